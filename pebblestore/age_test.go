@@ -55,18 +55,28 @@ func (f countedFile) Write(p []byte) (int, error) {
 	return f.File.Write(p)
 }
 
-// The same work is given to a store, and to one with eight times the messages in the same timelines. A cost that is in
-// proportion to the store's size would be eight times as high.
+// The same work is given to a store, and to one with eight times the messages. A cost that is in proportion to the
+// store's size would be eight times as high.
 func TestCostsDoNotGrowWithTheStore(t *testing.T) {
 	t.Parallel()
-	t.Run("fresh tables", func(t *testing.T) { compareCosts(t, false) })
-	t.Run("merged tables", func(t *testing.T) { compareCosts(t, true) })
+	t.Run("fresh tables", func(t *testing.T) { compareCosts(t, growth{}) })
+	t.Run("merged tables", func(t *testing.T) { compareCosts(t, growth{merged: true}) })
+	t.Run("more timelines", func(t *testing.T) { compareCosts(t, growth{moreTimelines: true}) })
+	t.Run("filters", func(t *testing.T) { compareCosts(t, growth{filterBytes: 256 << 10}) })
 }
 
-func compareCosts(t *testing.T, merged bool) {
+// growth says how both stores of a comparison are filled.
+type growth struct {
+	merged bool
+	// moreTimelines has the number of timelines grow with the messages, instead of their length.
+	moreTimelines bool
+	filterBytes   int64
+}
+
+func compareCosts(t *testing.T, g growth) {
 	var young, aged map[string]int64
-	synctest.Test(t, func(t *testing.T) { young = costsAt(t, 8000, merged) })
-	synctest.Test(t, func(t *testing.T) { aged = costsAt(t, 64_000, merged) })
+	synctest.Test(t, func(t *testing.T) { young = costsAt(t, 8000, g) })
+	synctest.Test(t, func(t *testing.T) { aged = costsAt(t, 64_000, g) })
 	// A block or two come and go by chance.
 	const slack = 32 << 10
 	for work, cost := range aged {
@@ -82,12 +92,17 @@ func compareCosts(t *testing.T, merged bool) {
 	}
 }
 
-func costsAt(t *testing.T, messages int, merged bool) map[string]int64 {
-	const timelines = 500
+func costsAt(t *testing.T, messages int, g growth) map[string]int64 {
+	const active = 500
+	merged := g.merged
+	timelines := active
+	if g.moreTimelines {
+		timelines = messages / 16
+	}
 	disk := vfs.NewCrashableMem()
 	fs := &countingFS{FS: disk}
 	options := storetest.Options(t, fs)
-	options.FilterBytes, options.BlockCacheBytes, options.MemtableBytes = 0, 4<<20, 100*messages
+	options.FilterBytes, options.BlockCacheBytes, options.MemtableBytes = g.filterBytes, 4<<20, 100*messages
 	options.MaxCompactions = 1 // two would shape the levels by chance
 	open := func(merge bool) *pebblestore.Store {
 		if merged {
@@ -104,7 +119,7 @@ func costsAt(t *testing.T, messages int, merged bool) map[string]int64 {
 	raiseTo(t, s, pebblestore.LeanLevel)
 	commit(t, s, 2, draft("conv/old", "m1", secret), draft("conv/old", "m2", "text"), draft("conv/gone", "m1", secret))
 	random, sent := rand.New(rand.NewPCG(1, 2)), 0
-	name := func(i int) tidemark.TimelineID { return tidemark.TimelineID(fmt.Sprint("conv/", i)) }
+	name := func(i int) tidemark.TimelineID { return tidemark.TimelineID(fmt.Sprintf("conv/%04d", i)) }
 	chat := func(n int) {
 		drafts := make([]tidemark.Draft, n)
 		for i := range drafts {
@@ -122,6 +137,7 @@ func costsAt(t *testing.T, messages int, merged bool) map[string]int64 {
 		}
 		time.Sleep(time.Minute) // merges end
 	}
+	timelines = active
 	costs := make(map[string]int64)
 	measure := func(work string, do func()) {
 		time.Sleep(time.Minute) // background work ends
@@ -131,6 +147,13 @@ func costsAt(t *testing.T, messages int, merged bool) map[string]int64 {
 		costs[work+", read"], costs[work+", written"] = fs.read.Load()-read, fs.written.Load()-written
 	}
 	mustClose(t, s)
+	if g.filterBytes > 0 {
+		// Only a store that is larger than its memtable saves its filters, as every large store is.
+		options.MemtableBytes = 256 << 10
+		s = open(false)
+		time.Sleep(time.Minute) // the filters fill
+		mustClose(t, s)
+	}
 	// A start reads a little of each table, which is a stated exception. Only the merged store has more of them.
 	start := func(work string, do func()) {
 		if measure(work, do); merged {
