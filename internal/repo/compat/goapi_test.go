@@ -3,8 +3,11 @@
 package compat
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"net/url"
+	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -21,7 +24,7 @@ var modules = []string{".", "bench"}
 // an earlier release is either, except those of the first one that are lost for good.
 func TestGoAPI(t *testing.T) {
 	t.Parallel()
-	tool := apidiff{t: t, program: tool(t, "golang.org/x/exp/cmd/apidiff"), dir: t.TempDir()}
+	tool := newAPIDiff(t)
 	accepted := acceptedDifferences(t, "go-accepted.txt")
 	moves := readMoves(t, "go-moved.txt")
 
@@ -59,8 +62,17 @@ func TestGoAPI(t *testing.T) {
 type apidiff struct {
 	t       *testing.T
 	program string
+	// version is a hash of the program. The format of its files depends on the versions of Go and of apidiff.
+	version string
 	// dir has the exports of the tree.
 	dir string
+}
+
+func newAPIDiff(t *testing.T) apidiff {
+	t.Helper()
+	program := tool(t, "golang.org/x/exp/cmd/apidiff")
+	hash := sha256.Sum256(must(os.ReadFile(program))(t))
+	return apidiff{t: t, program: program, version: hex.EncodeToString(hash[:6]), dir: t.TempDir()}
 }
 
 // compare returns the incompatible changes from a package or module of a release to one of the tree.
@@ -71,8 +83,7 @@ func (a apidiff) compare(release Commit, module, was, is string, flags ...string
 			output(a.t, filepath.Join(root, module), a.program, append(flags, "-w", file, name)...)
 		}
 	}
-	// The format of a file belongs to the versions of Go and of apidiff. The tool's path has a hash of both.
-	suffix := fmt.Sprintf("%s-%.12s.api", strings.Join(flags, ""), filepath.Base(filepath.Dir(a.program)))
+	suffix := fmt.Sprintf("%s-%s.api", strings.Join(flags, ""), a.version)
 	old := cached(a.t, release, url.PathEscape(was)+suffix, func(file string) {
 		export(sources(a.t, release), was)(file)
 	})
