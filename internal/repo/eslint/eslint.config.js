@@ -23,5 +23,6 @@ export default defineConfig(
   },
   // A browser test runs in Node, and passes functions to the page.
   { files: ["**/test/**/*.js"], languageOptions: { globals: { ...globals.nodeBuiltin, ...globals.browser } } },
+  { files: ["internal/repo/compat/testdata/*.js"], languageOptions: { globals: globals.nodeBuiltin } },
   { files: ["examples/chat/page/service-worker.js"], languageOptions: { globals: globals.serviceworker } },
 );

@@ -39,7 +39,7 @@ var settings = map[string][]string{
 	"docs/participants.md": {"5 seconds"},
 	"docs/search.md":       {"200 ms", "10 seconds", "30 seconds"},
 	"docs/security.md":     {"30 seconds", "500 handshakes a second"},
-	"docs/sizing.md":       {"15 GETs a second", "5 s"},
+	"docs/sizing.md":       {"5 s"},
 	"docs/upgrading.md":    {"1ms", "5ms"},
 }
 
