@@ -13,8 +13,10 @@ CACHE ?= $(or $(TIDEMARK_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/tidemark)
 # above, and compile the libraries once more.
 TOOL := go run -modfile=tools/go.mod
 BUF := $(TOOL) github.com/bufbuild/buf/cmd/buf
-# These two bring the libraries of Kubernetes and of three clouds, in versions of their own.
-PROMTOOL ?= go run -modfile=tools/promtool/go.mod github.com/prometheus/prometheus/cmd/promtool
+# These two bring the libraries of Kubernetes, in versions of their own. More than half of promtool's source discovers
+# targets in clouds, and the tags leave that out. It never calls Kubernetes here, so those libraries are not optimized.
+PROMTOOL ?= go run -modfile=tools/promtool/go.mod -tags remove_all_sd,enable_dns_sd \
+	-gcflags='k8s.io/...=-N -l -dwarf=false' github.com/prometheus/prometheus/cmd/promtool
 HELM ?= go run -modfile=tools/helm/go.mod helm.sh/helm/v4/cmd/helm
 BIN := bin/tidemark
 DURATION ?= 5m
@@ -51,7 +53,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	verify-vet verify-staticcheck verify-eslint verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart test-kubernetes jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
 	bench-dialogs bench-tags test-archive bench-archive jepsen-archive jepsen-everything model \
-	test-e2e-gateway test-e2e-others
+	test-e2e-gateway test-e2e-others test-web-gateway test-web-others
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -78,8 +80,10 @@ test: ## run the quick tests: units, models, clusters in one process, the README
 # goroutine, or in clusters whose parts it sees elsewhere.
 NOT_RACED := (pebblestore|fsm)$$|jepsen|examples|docs|internal/(e2e|repo|planted|recipe)|cmd/tidemark/(manuals|internal/(cli|bench|model))
 # Of the store and the state machine it sees the tests with several goroutines. Their models and crash searches have
-# one, and are ten times slower with the detector.
-RACED_IN_STORE := Beside|Concurrency|SharedHead|Pin|Wait|InstallReplaces|Outlives|ClosedStore
+# one, and are ten times slower with the detector. A test that starts a goroutine itself is found. Name any other here.
+STARTS_GOROUTINE := /^func / {split($$2, name, "[()]")} name[1] ~ /^Test/ && /^\t+go |\.Go.func/ {printf "|^%s$$", name[1]}
+RACED_IN_STORE = Beside|Concurrency|SharedHead|Pin|Wait|InstallReplaces|Outlives|ClosedStore$(shell \
+	awk '$(STARTS_GOROUTINE)' pebblestore/*_test.go fsm/*_test.go)
 # These test sizes, and would take minutes with the detector.
 TOO_LARGE_TO_RACE := TestAReadGoesOnAfterAPageOfLeftOutEntries|TestSameAnswersAsWithoutAnArchive|TestMoveOfALargeChannel|TestAConversationWithoutFanOutGrowsBeyondARecipientSet
 # In Go 1.26 the timers of a bubble share one context of the detector, which crashes when two fire at once.
@@ -94,8 +98,9 @@ E2E := TEST_TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -count=1 -tags e2e
 LONG := $(E2E),long
 tagged = $(sort $(dir $(shell grep -rlE --include='*_test.go' '^//go:build.*\b$(1)\b' . --exclude-dir=build --exclude-dir=node_modules)))
 E2E_PACKAGES = $(call tagged,e2e)
-# The tests of the files that have the word gateway, as a pattern. CI runs them apart from the others, which a change to
-# the gateway then does not repeat. The others run with an invalid setting, so that no gateway can start.
+# CI does not repeat some tiers after a change to the gateway. They run with this invalid setting, so none can start.
+NO_GATEWAY := TIDEMARK_SESSION_RATE=this-tier-starts-no-gateway-see-CONTRIBUTING.md
+# The tests of the files that have the word gateway, as a pattern.
 GATEWAY_FILES = $(shell grep -il gateway $(addsuffix *_test.go,$(E2E_PACKAGES)))
 GATEWAY_TESTS = ^($(shell sed -n 's/^func \(Test[A-Za-z0-9_]*\).*/\1/p' $(GATEWAY_FILES) | paste -s -d '|' -))$$
 test-e2e: build ## run the tests on real processes; as root, also those with namespaces and failing disks
@@ -105,8 +110,7 @@ test-e2e-gateway: build ## only those of them that may start a gateway
 	$(E2E) -timeout 40m -p 1 $(TESTFLAGS) -run '$(GATEWAY_TESTS)' $(E2E_PACKAGES)
 
 test-e2e-others: build ## only the rest of them
-	TIDEMARK_SESSION_RATE=name-the-gateway-in-the-file-of-this-test \
-		$(E2E) -timeout 40m -p 1 $(TESTFLAGS) -skip '$(GATEWAY_TESTS)' $(E2E_PACKAGES)
+	$(NO_GATEWAY) $(E2E) -timeout 40m -p 1 $(TESTFLAGS) -skip '$(GATEWAY_TESTS)' $(E2E_PACKAGES)
 
 lint: verify-format verify-tidy verify-generated verify-vet verify-staticcheck ## run the linters, and compare the generated files
 
@@ -131,7 +135,9 @@ CHAT_NPM := npm --prefix examples/chat run --silent
 BUNDLE_CONSOLE := $(TOOL) github.com/evanw/esbuild/cmd/esbuild console/src/main.tsx \
 	--bundle --minify --line-limit=120 --format=esm --target=es2022 \
 	--tsconfig=console/tsconfig.json --log-level=warning --banner:js='/* Built by make fix-console. Contains Preact (MIT). */'
-test-web: build verify-eslint sdk/typescript/node_modules examples/chat/node_modules examples/push/node_modules console/node_modules ## test the TypeScript device layer, and the chat, Web Push and the console in a browser; needs Node and Chromium
+test-web: test-web-gateway test-web-others ## test the TypeScript device layer, and the chat, Web Push and the console in a browser; needs Node and Chromium
+
+test-web-gateway: build verify-eslint sdk/typescript/node_modules examples/chat/node_modules examples/push/node_modules console/node_modules ## only the device layer, the chat, Web Push, and the console's pages that ask gateways
 	npm --prefix sdk/typescript test
 	sdk/test-device-readme $(abspath $(BIN))
 	TIDEMARK_REPLAY='npm --prefix ../sdk/typescript run --silent replay' go test -count=1 ./device -run TestModel
@@ -140,9 +146,12 @@ test-web: build verify-eslint sdk/typescript/node_modules examples/chat/node_mod
 	$(CHAT_NPM) test
 	npm --prefix examples/push run --silent check
 	npm --prefix examples/push run --silent test
+	npm --prefix console run --silent test-gateway
+
+test-web-others: build console/node_modules ## only the rest of the console
 	npm --prefix console run --silent check
 	@$(BUNDLE_CONSOLE) | cmp -s - console/page/console.js || { echo "the console's bundle is stale; run make fix-console"; exit 1; }
-	npm --prefix console run --silent test
+	$(NO_GATEWAY) npm --prefix console run --silent test
 
 CHART := deploy/helm/tidemark
 CHART_CASES := $(basename $(basename $(wildcard deploy/helm/testdata/*.values.yaml)))
@@ -203,7 +212,7 @@ test-postgres: build ## import chat from a real PostgreSQL; POSTGRES=its program
 WEED ?= $(or $(shell command -v weed),$(CACHE)/seaweedfs/bin/weed)
 WITH_S3 = go run ./internal/testbed/withs3 -weed $(abspath $(WEED))
 test-archive: build $(WEED) ## test the archive and backups against a real SeaweedFS; needs micromamba, or WEED=its program
-	$(WITH_S3) sh -ec '$(TEST) -count=1 -timeout 20m $(TESTFLAGS) ./internal/archive/...; \
+	$(NO_GATEWAY) $(WITH_S3) sh -ec '$(TEST) -count=1 -timeout 20m $(TESTFLAGS) ./internal/archive/...; \
 		$(E2E) -timeout 20m $(TESTFLAGS) -run "Archive|Bucket" ./internal/e2e'
 
 $(CACHE)/seaweedfs/bin/weed:

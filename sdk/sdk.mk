@@ -23,8 +23,7 @@ include sdk/java/java.mk sdk/python/python.mk sdk/node/node.mk
 
 # Python has a second driver, for asyncio.
 sdk_drivers = TEST_SDK_DRIVERS='$(addprefix $(SDK_BUILD)/$(1)/,$(patsubst python,python python-async,$(SDKS)))'
-# CI does not repeat these tests after a change to the gateway, so they must not start one.
-SDK_BINARY = TIDEMARK_SESSION_RATE=the-tests-of-the-sdks-start-no-gateway TEST_TIDEMARK_BINARY=$(abspath $(BIN))
+SDK_BINARY = $(NO_GATEWAY) TEST_TIDEMARK_BINARY=$(abspath $(BIN))
 SDK_TEST = $(SDK_BINARY) go test -tags sdk -count=1 -v -timeout 20m ./internal/e2e/sdk
 # The JVM's optimizing compiler only slows down runs that are short. The benchmark needs it.
 QUICK_JVM := JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1

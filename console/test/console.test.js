@@ -4,11 +4,12 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { countCalls } from "./calls.js";
 import { Tab } from "./tab.js";
 import { eventually, issuer, startBrowser, World } from "./world.js";
 
 const world = new World();
-let browser, alice, phone;
+let browser, alice;
 
 const hostile = `<img src=x onerror="document.title='owned'">`;
 const draft = (timeline, message_id, text, more) =>
@@ -39,14 +40,12 @@ before(async () => {
   await grant({ subject: "alice", verbs: ["read"], scope: "conv/long", deny: true });
   alice = await world.keyOf("alice");
   await world.cli("backup", join(world.dir, "full.tmb"));
-  phone = await world.device(alice, "phone", "conv/7");
-  await eventually(async () => assert.equal((await world.call("SessionService/ListSessions")).sessions.length, 1));
   await world.startSearch("conv/", "room/");
   await eventually(async () => assert.deepEqual((await search({ sender: "bob" })).map((r) => r.total), ["59", "60"]));
 });
 after(() => Promise.all([browser?.close(), world.stop()]));
 
-/** Each page, what it shows, and how many calls a second it may make while it stays open. */
+/** Each page but that of devices, what it shows, and how many calls a second it may make while it stays open. */
 const pages = [
   ["overview", /n\d leads, in term.*n3 (leader|voter) reachable.*Restore point \d{4}-/, 2],
   ["members", /survives the loss of 1/, 1],
@@ -54,7 +53,6 @@ const pages = [
   ["timeline?id=conv/7", /Redacts #3.*redacted.*masked.*beyond the newest 1,000.*alice#phone.*inbox\/bob/, 0],
   ["message?timeline=conv/7&seq=2", /Replicas 3 of 3.*Inboxes 2.*Stored by 1 of 2 alice#phone Read by 1 of 2/, 0],
   ["search?query=secret", /1 hit\. .*conv\/7 #1/, 0],
-  ["devices", /g1 answers 1 0.*g2 answers 0 0.*g1 pushed.*alice phone g1/, 1 / 3],
   ["hooks", /No hook that you may see has run/, 1 / 3],
   ["changes", /No change yet/, 1 / 3],
   ["policies", /conv\/ Trims what is beyond the newest 1,000/, 0],
@@ -83,35 +81,7 @@ test("every page is accessible, at both widths and in both schemes", async (t) =
 
 test("an open page makes few calls, and a hidden one none", async (t) => {
   const tab = await open(t);
-  // Time passes only when the test says so, and after all answers: that is the most that a page can ask.
-  await tab.page.clock.install();
-  await tab.page.evaluate(() => {
-    const real = fetch;
-    Object.assign(window, { started: 0, pending: 0 });
-    window.fetch = async (...args) => {
-      window.started++, window.pending++;
-      try {
-        const response = await real(...args);
-        await response.clone().text();
-        return response;
-      } finally {
-        window.pending--;
-      }
-    };
-  });
-  const idle = () => eventually(async () => assert.equal(await tab.page.evaluate(() => window.pending), 0));
-  async function callsWithin(seconds) {
-    await idle();
-    const [calls, began] = await tab.page.evaluate(() => [window.started, performance.now()]);
-    for (let i = 0; i < seconds; i++) await tab.page.clock.runFor(1000).then(idle);
-    return tab.page.evaluate(([n, t]) => [window.started - n, (performance.now() - t) / 1000], [calls, began]);
-  }
-  async function check(name, most) {
-    await tab.page.waitForFunction(() => !document.querySelector("[aria-busy]"));
-    const [calls, seconds] = await callsWithin(most ? 9 : 4);
-    t.diagnostic(`${name}: ${calls} calls in ${seconds.toFixed(1)} s; at most ${most.toFixed(2)} a second`);
-    assert.ok(calls <= most * (seconds + 3) && calls > 0 === most > 0, `${name}: ${calls} calls in ${seconds} s`);
-  }
+  const { check, callsWithin } = await countCalls(t, tab);
   for (const [route, shown, most] of pages) await tab.go(route, shown).then(() => check(route, most));
   await tab.go("timeline?id=conv/7", /masked/);
   await tab.click("Live");
@@ -313,68 +283,6 @@ test("timelines are paged, read both ways and tailed, and their text is never HT
   await tab.shows(/room\/149 appended #1/);
   await tab.click("Next");
   await tab.shows(/Content room\/150 .*room\/100 appended #2/);
-});
-
-test("a message is followed to a device, whose session is closed", async (t) => {
-  const tab = await open(t);
-  await tab.go("message?timeline=conv/7&id=b", /Pushed to/);
-  await eventually(async () => {
-    await tab.click("Ask again");
-    await tab.shows(/Pushed to/);
-    assert.match(await tab.text(), /Pushed to 1 alice#phone at g1/);
-  });
-  const trace = new URL(await tab.page.getByRole("link", { name: "tidemark.log_index" }).getAttribute("href"));
-  const { log_index, message } = await world.call("TimelineService/Explain", { timeline: "conv/7", message_id: "b" });
-  const millis = Date.parse(message.server_time);
-  assert.equal(trace.search, `?index=${log_index}&from=${millis - 60_000}&to=${millis + 60_000}`);
-  await tab.go("devices?user=alice", /alice phone/);
-  await tab.click("Position of alice#phone");
-  await tab.shows(/conv\/7 4 4 0/);
-  await tab.act("Close: Close the session of alice#phone", {}, /^tidemark session close alice phone$/, /was told/);
-  await eventually(() => assert.match(phone.heard(), /"CLOSED"/));
-  await assert.rejects(world.cli("session", "close", "alice", "phone"), /knows no session/);
-});
-
-test("all sessions are paged, a slow one is found, and delivery is measured", async (t) => {
-  const [tab, devices] = [await open(t), []];
-  t.after(() => devices.forEach((device) => device.leave()));
-  for (const user of ["u1", "u2", "u3", "u4"]) {
-    const key = await world.keyOf(user);
-    for (let i = 10; i < 24; i++) devices.push(await world.device(key, `d${i}`, "conv/busy"));
-  }
-  const slow = await world.device(alice, "tunnel", "conv/heavy");
-  devices.push(slow);
-  slow.stall();
-  await tab.go("devices", /g1 answers 57 0 .* alice tunnel .* u4 d16 [^#]* Page 1/);
-  await tab.click("Next");
-  await tab.shows(/Actions u4 d17 .* u4 d23 .*Page 2/);
-
-  await append("conv/busy", "m1", "news");
-  await eventually(() => assert.match(devices[0].heard(), /"m1"/));
-  const ack = { reader: "u1#d10", items: [{ timeline: "conv/busy", read_seq_id: "1" }] };
-  assert.equal(await world.status(world.gateway + "/v1/acks", ack), 200);
-  await tab.shows(RegExp(["pushed", "delivered", "read"]
-    .map((stage) => `g1 ${stage} \\d+ [\\d.]*[1-9]\\d* [\\d.]+ m?s [\\d.]+ m?s`).join(".*")));
-
-  await tab.click("Slow ones only");
-  // A burst makes a session slow for a moment, and the kernel may grow a full buffer later: so it is kept full.
-  let inspected = false;
-  const keepFull = async () => {
-    const { sessions = [] } = await world.call("SessionService/ListSessions", { slow_only: true });
-    if (sessions.length === 0) {
-      for (let i = 0; i < 4; i++) await append("conv/heavy", String(Math.random()), "x".repeat(200_000));
-    }
-    assert.ok(inspected, "the slow session was not shown");
-  };
-  const inspect = async () => {
-    await tab.shows(/g1 answers 57 1 .*Actions alice tunnel [^#]* slow Position Close$/);
-    await tab.click("Position of alice#tunnel");
-    await tab.shows(/Behind conv\/heavy \d+ \d+ \d+/);
-    await tab.inspect("slow");
-    inspected = true;
-  };
-  await Promise.all([eventually(keepFull), inspect()]);
-  await world.call("TimelineService/DeleteTimeline", { timeline: "conv/heavy" });
 });
 
 test("policies, grants and keys are changed, and the trail proves it", async (t) => {

@@ -5,7 +5,7 @@ import { patience, startBrowser, World } from "./world.js";
 
 const [world, browser] = [new World(), await startBrowser()];
 try {
-  await world.start();
+  await world.start("--gateways=2");
   for (const consoles of [0, 10, 0, 10]) {
     const context = await browser.newContext();
     await context.addInitScript((key) => sessionStorage.setItem("token", key), world.admin);

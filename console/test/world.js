@@ -1,4 +1,4 @@
-// The cluster that the tests share: three nodes with certificates, two gateways, search, and `tidemark console`.
+// The cluster that the tests share: three nodes with certificates, search, and `tidemark console`.
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -59,16 +59,16 @@ export class World {
     return lines;
   }
 
-  /** The arguments are more for `tidemark dev`. */
+  /** The arguments are more for `tidemark dev`, such as `--gateways=2`. */
   async start(...args) {
     this.dir = await mkdtemp(join(tmpdir(), "tidemark-console-"));
     this.#stops.push(() => rm(this.dir, { recursive: true }));
     this.port = await ownPorts();
-    const dev = ["dev", "--secure", "--gateways=2", `--data-dir=${this.dir}`, `--base-port=${this.port}`];
+    const dev = ["dev", "--secure", `--data-dir=${this.dir}`, `--base-port=${this.port}`];
     const rows = (await this.spawn([...dev, ...args], /^Ctrl-C/)).map((line) => line.split(/\s+/));
     this.nodes = rows.filter(([name]) => /^n\d$/.test(name))
       .map(([name, address, url, , , pid]) => ({ name, address, url, pid: Number(pid) }));
-    this.gateway = rows.find(([name]) => name === "g1")[1];
+    this.gateway = rows.find(([name]) => name === "g1")?.[1];
     this.ca = join(this.dir, "certs/ca.crt");
     this.admin = (await readFile(join(this.dir, "certs/admin.token"), "utf8")).trim();
     this.searchURLs = [7, 17].map((offset) => `http://127.0.0.1:${this.port + offset}`);
