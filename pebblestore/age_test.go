@@ -137,7 +137,7 @@ func costsAt(t *testing.T, messages int, g growth) map[string]int64 {
 		}
 		time.Sleep(time.Minute) // merges end
 	}
-	timelines = active
+	timelines = active // the same neighbours get the same work in both stores
 	costs := make(map[string]int64)
 	measure := func(work string, do func()) {
 		time.Sleep(time.Minute) // background work ends
@@ -148,7 +148,7 @@ func costsAt(t *testing.T, messages int, g growth) map[string]int64 {
 	}
 	mustClose(t, s)
 	if g.filterBytes > 0 {
-		// Only a store that is larger than its memtable saves its filters, as every large store is.
+		// Only a store that is larger than its memtable saves its filters.
 		options.MemtableBytes = 256 << 10
 		s = open(false)
 		time.Sleep(time.Minute) // the filters fill

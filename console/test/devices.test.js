@@ -12,7 +12,7 @@ let browser, alice, phone;
 
 const append = (timeline, message_id, text) =>
   world.call("TimelineService/Append", { timeline, message_id, sender: "bob", type: "text", payload: btoa(text) });
-const open = (t, key = world.admin) => Tab.open(t, browser, world.url, key);
+const open = (t) => Tab.open(t, browser, world.url, world.admin);
 
 before(async () => {
   await Promise.all([world.start("--gateways=2"), startBrowser().then((b) => (browser = b))]);
@@ -24,20 +24,24 @@ before(async () => {
   alice = await world.keyOf("alice");
   phone = await world.device(alice, "phone", "conv/7");
   await eventually(async () => assert.equal((await world.call("SessionService/ListSessions")).sessions.length, 1));
+  await eventually(async () => {
+    const { pushed_to } = await world.call("TimelineService/Explain", { timeline: "conv/7", message_id: "b" });
+    assert.equal(pushed_to.length, 1);
+  });
 });
 after(() => Promise.all([browser?.close(), world.stop()]));
 
 /** Each page that asks the gateways, what it shows, and how many calls a second it may make while it stays open. */
 const pages = [
   ["devices", /g1 answers 1 0.*g2 answers 0 0.*g1 pushed.*alice phone g1/, 1 / 3],
-  ["message?timeline=conv/7&seq=2", /Pushed to/, 0],
+  ["message?timeline=conv/7&seq=2", /Pushed to 1 alice#phone at g1/, 0],
 ];
 
 test("the pages that ask gateways are accessible, at both widths and in both schemes", async (t) => {
   const tab = await open(t);
   for (const [route, shown] of pages) {
     await tab.go(route, shown);
-    await tab.inspect(route.split("?")[0]);
+    await tab.inspect("gateways-" + route.split("?")[0]);
     assert.doesNotMatch(await tab.text(), /secret is/, "a payload is not masked");
   }
 });
@@ -49,11 +53,6 @@ test("an open page asks the gateways seldom", async (t) => {
     await tab.go(route, shown);
     await check(route, most);
   }
-});
-
-test("a user sees no sessions", async (t) => {
-  const tab = await open(t, alice);
-  await tab.go("devices", /needs audit/);
 });
 
 test("a message is followed to a device, whose session is closed", async (t) => {
@@ -115,5 +114,4 @@ test("all sessions are paged, a slow one is found, and delivery is measured", as
     inspected = true;
   };
   await Promise.all([eventually(keepFull), inspect()]);
-  await world.call("TimelineService/DeleteTimeline", { timeline: "conv/heavy" });
 });

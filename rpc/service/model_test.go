@@ -95,6 +95,9 @@ func TestModelComparesAgesAtOneMoment(t *testing.T) {
 			unary(m, admin, message("unrelated", i), api.Append)
 			m.dryRun(&pb.Policy{Prefix: "conv/", MaxAge: durationpb.New(time.Second)})
 		}
+		if m.answers["AppendRequest"] != 20 || m.answers["SetPolicyRequest"] != 10 {
+			t.Errorf("both sides refused calls; these succeeded: %v", m.answers)
+		}
 	})
 }
 
