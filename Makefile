@@ -98,7 +98,7 @@ E2E := TEST_TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -count=1 -tags e2e
 LONG := $(E2E),long
 tagged = $(sort $(dir $(shell grep -rlE --include='*_test.go' '^//go:build.*\b$(1)\b' . --exclude-dir=build --exclude-dir=node_modules)))
 E2E_PACKAGES = $(call tagged,e2e)
-# CI does not repeat some tiers after a change to the gateway. They run with this invalid setting, so none can start.
+# CI does not repeat some tiers after a change to the gateway. With this invalid setting, no gateway starts in them.
 NO_GATEWAY := TIDEMARK_SESSION_RATE=this-tier-starts-no-gateway-see-CONTRIBUTING.md
 # The tests of the files that have the word gateway, as a pattern.
 GATEWAY_FILES = $(shell grep -il gateway $(addsuffix *_test.go,$(E2E_PACKAGES)))
@@ -410,7 +410,7 @@ verify-staticcheck: ## run staticcheck
 	$(STATICCHECK) -tags $(TAGS) ./...
 	for module in bench deploy; do (cd $$module && $(STATICCHECK) ./...) || exit 1; done
 
-verify-eslint: internal/repo/eslint/node_modules ## run ESLint on the TypeScript device layer, the console and the chat; needs Node
+verify-eslint: internal/repo/eslint/node_modules ## run ESLint on the TypeScript device layer, the console, the chat and the gates; needs Node
 	npm --prefix internal/repo/eslint run --silent lint
 
 verify-vulnerabilities: ## run govulncheck, if its database can be reached
