@@ -332,11 +332,24 @@ func testRejoinedNodeOutlivesAPeerThatMissedIt(t *testing.T) {
 	away.machine.mu.Unlock()
 	apply.close()
 	defer apply.open()
+	// It would also believe any member that it asks, and the new one itself while it knows no leader.
+	for id := range c.nodes {
+		c.network.block(away.id, id)
+	}
+	c.network.block(again.id, away.id)
 	c.restart(away.id)
+	eventually(t, "the peer follows the leader", func() bool {
+		_, leader := away.raft.LeaderWithID()
+		return leader != ""
+	})
+	c.network.unblock(again.id, away.id)
 	eventually(t, "it is refused", func() bool {
 		_, err := again.peers.askInfo(testContext(t), away.id, away.address)
 		return err != nil && counterValue(t, away.metrics.refusals.WithLabelValues("dialer_changed")) > 0
 	})
+	for id := range c.nodes {
+		c.network.unblock(away.id, id)
+	}
 	apply.open()
 	c.agree()
 	eventually(t, "they talk", func() bool {
