@@ -10,13 +10,14 @@ import { eventually, startBrowser, World } from "./world.js";
 const world = new World();
 let browser, alice, phone;
 
-const append = (timeline, message_id, text) =>
-  world.call("TimelineService/Append", { timeline, message_id, sender: "bob", type: "text", payload: btoa(text) });
+const append = (timeline, message_id, text, fan_out) => world.call("TimelineService/Append",
+  { timeline, message_id, sender: "bob", type: "text", payload: btoa(text), fan_out });
 const open = (t) => Tab.open(t, browser, world.url, world.admin);
 
 before(async () => {
   await Promise.all([world.start("--gateways=2"), startBrowser().then((b) => (browser = b))]);
-  for (const id of ["a", "b", "c"]) await append("conv/7", id, "The secret is 42.");
+  await world.call("TimelineService/SetRecipients", { timeline: "conv/7", add: ["inbox/alice", "inbox/bob"] });
+  for (const id of ["a", "b", "c"]) await append("conv/7", id, "The secret is 42.", { recipients: true });
   await world.call("TimelineService/Revise", { timeline: "conv/7", seq_id: "3", message_id: "r", redact: true });
   await world.call("TimelineService/Ack", { reader: "alice#phone", items: [{ timeline: "conv/7", read_seq_id: "2" }] });
   const grant = { subject: "role:everyone", verbs: ["read", "tail"], scope: "conv/" };
@@ -34,7 +35,7 @@ after(() => Promise.all([browser?.close(), world.stop()]));
 /** Each page that asks the gateways, what it shows, and how many calls a second it may make while it stays open. */
 const pages = [
   ["devices", /g1 answers 1 0.*g2 answers 0 0.*g1 pushed.*alice phone g1/, 1 / 3],
-  ["message?timeline=conv/7&seq=2", /Pushed to 1 alice#phone at g1/, 0],
+  ["message?timeline=conv/7&seq=2", /Inboxes 2.*Pushed to 1 alice#phone at g1/, 0],
 ];
 
 test("the pages that ask gateways are accessible, at both widths and in both schemes", async (t) => {
