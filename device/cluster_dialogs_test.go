@@ -95,13 +95,17 @@ func TestClusterAppStartIsOneSmallCall(t *testing.T) {
 		m.add(tidemark.TimelineID(fmt.Sprint("conv/", n)), tidemark.Join{User: "bob"})
 	}
 	bob, counted := m.app("bob", "phone").start(), &meter{}
+	m.awaitDevices(t, "bob", 1)
 	bob.Close()
+	m.awaitDevices(t, "bob", 0)
 	bob.options.Dial = func(ctx context.Context) (_ device.Conn, err error) {
 		counted.Conn, err = m.dial(ctx)
 		return counted, err
 	}
 	bob.open()
 	eventually(t, "the first answer", func() bool { return counted.calls.Load() > 0 })
+	// If the mark comes before the leader knows this session, the leader cannot tell whose it is, and asks for a sync.
+	m.awaitDevices(t, "bob", 1)
 	m.write(room, "hello")
 	bob.got("hello")
 	must(0, bob.MarkRead(room, 1))
