@@ -281,8 +281,8 @@ jepsen-scripts: ## run part-kill and pause-kill TIMES times each, in new cluster
 	go run ./jepsen/cmd/jepsen run --mix part-kill --rounds 1 --repeat $(TIMES) --duration 1m --porcupine 5s --out build/jepsen/part-kill
 	go run ./jepsen/cmd/jepsen run --mix pause-kill --rounds 1 --repeat $(TIMES) --duration 1m --porcupine 5s --out build/jepsen/pause-kill
 
-jepsen-failover: ## lose the leader in each way TRIALS times, and write the time without appends into docs/benchmarks.md
-	go run ./jepsen/cmd/jepsen failover --trials $(TRIALS) --out build/jepsen/failover --publish docs/benchmarks.md
+jepsen-failover: ## lose the leader in each way TRIALS times, and write the time without appends into docs/reference/benchmarks.md
+	go run ./jepsen/cmd/jepsen failover --trials $(TRIALS) --out build/jepsen/failover --publish docs/reference/benchmarks.md
 
 jepsen-spikes: ## delay single fsyncs by 2 seconds for DURATION (20m) at full load: the leader must not change
 	go run ./jepsen/cmd/jepsen spikes --duration $(SPIKES) --out build/jepsen/spikes
@@ -318,22 +318,22 @@ bench: ## run the Go benchmarks of all packages
 	go test -run '^$$' -bench . -benchmem ./...
 
 SUITE := go run -C bench ./cmd/suite
-DRAW_DEVICE := go run -C bench ./cmd/device stress --svg ../docs/benchmarks/device.svg
+DRAW_DEVICE := go run -C bench ./cmd/device stress --svg ../docs/reference/benchmarks/device.svg
 # The sizes of the page. The defaults of the single experiments would take five hours on two cores, and nobody would
 # measure again. The comparison keeps NATS, PostgreSQL and Redis, each also in its fastest form.
 PAGE_SIZES := --aged=10000000 --duration=20s --warmup=15s --plain=2m --participations=1000000 --drill=1024 \
 	--search-messages=500000 --archive-backlog=400000 --archive-rounds=3 --failover-flags=--trials=5 \
 	--rush-flags='--users 5000 --online 1250 --duration 30s --first-rate 200' \
 	--peers-flags='--works append-1,append-256,fanout,read --systems tidemark,nats,nats-default,redis,postgres,postgres-sync'
-bench-all: ## write every table of docs/benchmarks.md, in about two hours; it continues where it stopped; BENCHFLAGS=flags
-	$(SUITE) all --resume --page ../docs/benchmarks.md $(PAGE_SIZES) $(BENCHFLAGS)
+bench-all: ## write every table of docs/reference/benchmarks.md, in about two hours; it continues where it stopped; BENCHFLAGS=flags
+	$(SUITE) all --resume --page ../docs/reference/benchmarks.md $(PAGE_SIZES) $(BENCHFLAGS)
 	$(DRAW_DEVICE)
 
-bench-peers: ## compare with other systems, and write docs/benchmarks.md; PEERS=flags, such as PEERS=--resume
+bench-peers: ## compare with other systems, and write docs/reference/benchmarks.md; PEERS=flags, such as PEERS=--resume
 	go run -C bench ./cmd/peers $(PEERS)
 
-bench-growth: ## measure what growth costs, and write docs/benchmarks.md; GROWTH=flags, such as GROWTH="--dimensions tails"
-	go run -C bench ./cmd/growth --markdown ../docs/benchmarks.md $(GROWTH)
+bench-growth: ## measure what growth costs, and write docs/reference/benchmarks.md; GROWTH=flags, such as GROWTH="--dimensions tails"
+	go run -C bench ./cmd/growth --markdown ../docs/reference/benchmarks.md $(GROWTH)
 
 bench-age: ## measure what a store's age costs, in about an hour; AGE=flags, such as AGE="--baseline FILE"
 	$(SUITE) age $(AGE)
@@ -348,10 +348,10 @@ bench-participants: ## measure participants among 10 million participations; BEN
 	$(SUITE) participants $(BENCHFLAGS)
 
 bench-dialogs: ## measure app starts, badges, lists and notifications, and write their tables; BENCHFLAGS="--baseline FILE"
-	$(SUITE) dialogs --page ../docs/benchmarks.md $(BENCHFLAGS)
+	$(SUITE) dialogs --page ../docs/reference/benchmarks.md $(BENCHFLAGS)
 
 bench-tags: ## measure appends with tags, pages of threads and posts with reactions, and write their tables; BENCHFLAGS="--baseline FILE"
-	$(SUITE) tags --page ../docs/benchmarks.md $(BENCHFLAGS)
+	$(SUITE) tags --page ../docs/reference/benchmarks.md $(BENCHFLAGS)
 
 bench-hooks: ## measure what a hook costs, whether it keeps up, and its memory; BENCHFLAGS=-prefix=conv/
 	$(SUITE) hooks $(BENCHFLAGS)
@@ -365,12 +365,12 @@ bench-archive: ## measure what the archive saves in disk and joins, and costs in
 bench-console: build console/node_modules ## measure the latency of appends without a console, and with ten open ones
 	node console/test/cost.js
 
-bench-device: ## measure the device layer, and draw docs/benchmarks/device.svg
+bench-device: ## measure the device layer, and draw docs/reference/benchmarks/device.svg
 	$(DRAW_DEVICE)
 	$(SUITE) device $(BENCHFLAGS)
 
-bench-devices: ## measure a gateway with 18,000 devices, without and with TLS, and write its table and docs/benchmarks/gateway.svg
-	$(SUITE) gateway --page ../docs/benchmarks.md $(BENCHFLAGS)
+bench-devices: ## measure a gateway with 18,000 devices, without and with TLS, and write its table and docs/reference/benchmarks/gateway.svg
+	$(SUITE) gateway --page ../docs/reference/benchmarks.md $(BENCHFLAGS)
 
 bench-rush: build ## find the rate that a messenger sustains from device to device; RUSH=flags, such as RUSH="--against FILE"
 	mkdir -p build/rush
@@ -421,7 +421,7 @@ verify-vulnerabilities: ## run govulncheck, if its database can be reached
 verify-generated: ## fail if a generated file differs from its source
 	$(BUF) lint
 	@$(MAKE) --no-print-directory fix-generated
-	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts console/src/api.ts docs/cli.md docs/metrics.md $(CHART)/flags.yaml); \
+	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts console/src/api.ts docs/reference/cli.md docs/reference/metrics.md $(CHART)/flags.yaml); \
 	if [ -n "$$stale" ]; then echo "generated code is not up to date; commit:"; echo "$$stale"; exit 1; fi
 
 # Go's cache of tests does not see the files outside a module, and these two modules use the product's.
@@ -433,10 +433,10 @@ verify-deploy: ## vet the module deploy, and run its quick tests
 	go vet -C deploy ./...
 	go test -C deploy -vet=off -count=1 -short ./...
 
-fix-references: ## write docs/cli.md, docs/metrics.md and the flags that the chart knows
-	go run ./cmd/tidemark/manuals -markdown docs/cli.md
+fix-references: ## write docs/reference/cli.md, docs/reference/metrics.md and the flags that the chart knows
+	go run ./cmd/tidemark/manuals -markdown docs/reference/cli.md
 	go run ./cmd/tidemark/manuals -chart $(CHART)/flags.yaml
-	go run ./internal/repo/gen/metrics docs/metrics.md
+	go run ./internal/repo/gen/metrics docs/reference/metrics.md
 
 fix-console: console/node_modules ## build the bundle of the console from its sources
 	$(BUNDLE_CONSOLE) --outfile=console/page/console.js

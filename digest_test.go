@@ -7,7 +7,7 @@ import (
 	"tidemark"
 )
 
-// docs/format.md lists these vectors too, computed there by another program, so that
+// docs/reference/format.md lists these vectors too, computed there by another program, so that
 // implementations in other languages can check themselves. They must never change.
 func TestDigestVectors(t *testing.T) {
 	first := tidemark.Draft{

@@ -11,7 +11,8 @@ import (
 )
 
 // TagsAttribute is the key of the attribute that has a message's tags, with a line feed between two of them. The
-// cluster indexes them; see docs/tags.md. As an attribute, they are part of the digest for every reader of any version.
+// cluster indexes them; see docs/reference/tags.md. As an attribute, they are part of the digest for every reader of
+// any version.
 const TagsAttribute = "tidemark.tags"
 
 // The limits of tags.

@@ -9,8 +9,8 @@ import (
 )
 
 // SetLifetime makes each message of a conversation disappear that long after its server time, also those that are
-// there already; see docs/tags.md. The lifetime is a whole number of seconds, and 0 removes it. The caller needs the
-// verbs recipients and trim. In all else the call is an [Client.UpdateTimeline].
+// there already; see docs/reference/tags.md. The lifetime is a whole number of seconds, and 0 removes it. The caller
+// needs the verbs recipients and trim. In all else the call is an [Client.UpdateTimeline].
 func (c *Client) SetLifetime(
 	ctx context.Context, timeline tidemark.TimelineID, lifetime time.Duration,
 ) (Timeline, error) {

@@ -31,8 +31,8 @@ func Announce(message Draft) ParticipantsOption {
 }
 
 // SetParticipants adds, changes and removes up to 1,000 participants of a timeline, all or none. It creates the
-// timeline if it does not exist. It needs the verb recipients, except to remove the caller alone. docs/participants.md
-// says what a participant sees.
+// timeline if it does not exist. It needs the verb recipients, except to remove the caller alone.
+// docs/reference/participants.md says what a participant sees.
 //
 // It is idempotent. With an ExpectedVersion and without [Announce], it is not repeated after an attempt with an
 // unknown outcome, because the retry could fail for its own earlier success.

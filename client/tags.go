@@ -8,7 +8,7 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// Tagged returns the draft with exactly these tags; see docs/tags.md. Its error wraps [tidemark.ErrInvalid].
+// Tagged returns the draft with exactly these tags; see docs/reference/tags.md. Its error wraps [tidemark.ErrInvalid].
 func (d Draft) Tagged(tags ...string) (_ Draft, err error) {
 	d.Attributes, err = tidemark.WithTags(d.Attributes, tags...)
 	return d, err

@@ -140,7 +140,7 @@ func (c *Client) Verify(
 }
 
 // NextDigest computes the digest of the message from its content and the digest of the message
-// before it, which is [tidemark.InitialDigest] for the first. docs/format.md defines the digest.
+// before it, which is [tidemark.InitialDigest] for the first. docs/reference/format.md defines the digest.
 // The error wraps [tidemark.ErrInvalid] if a time is out of range.
 func (m *Message) NextDigest(previous tidemark.Digest) (tidemark.Digest, error) {
 	draft, err := m.Tidemark()

@@ -1,4 +1,4 @@
-// Package console serves the page that shows a cluster to its operators. docs/console.md describes it.
+// Package console serves the page that shows a cluster to its operators. docs/operate/console.md describes it.
 //
 // The page is static. It calls the HTTP API with the credentials of whoever has opened it, so this package decides
 // nothing about who may do what. page/console.js is built from src by `make fix-console`.

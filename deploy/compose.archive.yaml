@@ -1,4 +1,4 @@
-# Gives the nodes of compose.yaml an archive in your S3-compatible store: see docs/installing.md#the-archive.
+# Gives the nodes of compose.yaml an archive in your S3-compatible store: see docs/operate/install.md#the-archive.
 #
 #     ARCHIVE=s3://bucket/prefix docker compose -f deploy/compose.yaml -f deploy/compose.archive.yaml up
 x-archive: &archive

@@ -6,7 +6,7 @@
 # at :7405, search at :7407, and the dashboard at http://127.0.0.1:3000. Nobody signs in, so all ports are published on
 # loopback only.
 #
-# The profile "hooks" also posts events to your backend: see docs/installing.md#with-compose.
+# The profile "hooks" also posts events to your backend: see docs/operate/install.md#with-compose.
 # compose.archive.yaml adds an object store for old messages.
 name: tidemark
 

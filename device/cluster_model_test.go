@@ -20,7 +20,7 @@ const (
 	mySettings = "settings/alice"
 )
 
-// model is a cluster as docs/guarantees.md describes it. The user is a recipient of every conversation.
+// model is a cluster as docs/concepts/guarantees.md describes it. The user is a recipient of every conversation.
 type model struct {
 	epoch uint32
 	clock int64

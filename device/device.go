@@ -213,8 +213,8 @@ type Content struct {
 	// Silent adds tidemark.SilentAttribute: the message is unread to nobody, and no preview. An edit keeps it by
 	// itself if the device has the message.
 	Silent bool
-	// Tags are those of docs/tags.md. An edit with nil keeps those of its message, if the device has it. Any other
-	// value replaces them all.
+	// Tags are those of docs/reference/tags.md. An edit with nil keeps those of its message, if the device has it. Any
+	// other value replaces them all.
 	Tags []string
 }
 

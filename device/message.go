@@ -48,7 +48,7 @@ func contentHash(m *pb.Message) []byte {
 	return hash[:]
 }
 
-// chainDigest returns the digest that an entry must have after another one (docs/format.md).
+// chainDigest returns the digest that an entry must have after another one (docs/reference/format.md).
 func chainDigest(previous []byte, m *pb.Message) []byte {
 	entry := tidemark.Message{
 		Draft: draftOf(m), SeqID: tidemark.SeqID(m.GetSeqId()), ServerTime: timeOf(m.GetServerTime()),

@@ -24,8 +24,8 @@ const (
 	maxQueueTime = time.Second
 )
 
-// calls admits what the gateway passes on, by the rules of a node: see docs/overload.md. The gateway does not know the
-// principal behind each token, so the token stands for it.
+// calls admits what the gateway passes on, by the rules of a node: see docs/reference/overload.md. The gateway does not
+// know the principal behind each token, so the token stands for it.
 type calls struct {
 	admitted, underWay *overload.Pool
 	congestion         *overload.Congestion

@@ -14,7 +14,7 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// stage is how far a message has come. docs/gateway.md says which ratios of them to watch.
+// stage is how far a message has come. docs/reference/gateway.md says which ratios of them to watch.
 type stage uint8
 
 const (

@@ -27,7 +27,7 @@ const (
 	updateBob = `"update_dialogs": {"user": "bob", "updates": [{"timeline": "conv/1", %s}]}`
 )
 
-// gatewayGrants are those of docs/gateway.md. The last one is for attaching.
+// gatewayGrants are those of docs/reference/gateway.md. The last one is for attaching.
 var gatewayGrants = []tidemark.Grant{
 	{Subject: "gateway", Verbs: tidemark.VerbAudit},
 	{Subject: "gateway", Verbs: tidemark.VerbRead | tidemark.VerbTail},

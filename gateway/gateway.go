@@ -1,5 +1,5 @@
 // Package gateway holds the connections of devices, and pushes to them what the cluster commits. It keeps nothing:
-// a device may come back to any gateway. docs/gateway.md describes it for its users.
+// a device may come back to any gateway. docs/reference/gateway.md describes it for its users.
 //
 // A session is one connection of one device, by WebSocket or Server-Sent Events. Its requests go to the cluster
 // with the device's own token, on a stream that all sessions share. The nodes decide what it may do. Its
@@ -46,7 +46,7 @@ type Options struct {
 	Name string
 	// Endpoints are client addresses of nodes.
 	Endpoints []string
-	// Credentials are the gateway's own. docs/gateway.md says which grants they need.
+	// Credentials are the gateway's own. docs/reference/gateway.md says which grants they need.
 	// Without TLS the cluster lets everybody in, and a device says itself who its user is.
 	Credentials signin.Credentials
 	// Origins and LocalOnly are those of web.Options.

@@ -23,7 +23,7 @@ func TestEveryCallHasItsClass(t *testing.T) {
 	methods := newMetrics().methods
 	for _, method := range methods {
 		if _, ok := requests.ClassByMethod[method.name]; !ok {
-			t.Errorf("%s has no class: give it one in package requests and in docs/overload.md", method.name)
+			t.Errorf("%s has no class: give it one in package requests and in docs/reference/overload.md", method.name)
 		}
 	}
 	if len(requests.ClassByMethod) != len(methods) {

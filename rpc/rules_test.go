@@ -220,7 +220,7 @@ func TestEveryCallHasARule(t *testing.T) {
 		delete(uncovered, rule.method)
 	}
 	for name := range uncovered {
-		t.Errorf("%s has no rule: give it one in service/rules.go, in docs/security.md, and here", name)
+		t.Errorf("%s has no rule: give it one in service/rules.go, in docs/operate/security.md, and here", name)
 	}
 }
 

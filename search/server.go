@@ -1,4 +1,4 @@
-// Package search keeps a full-text index of a cluster's messages, and answers queries from it. docs/search.md
+// Package search keeps a full-text index of a cluster's messages, and answers queries from it. docs/build/search.md
 // describes it.
 //
 // A search server is a client of the cluster. It follows the change feed into a Bleve index, and asks the nodes for

@@ -290,7 +290,7 @@ t",columns:{Principal:t=>t.principal,Role:t=>t.role}}),n(wt,{title:"Revoked cred
 field:"revocation",columns:{Principal:t=>t.principal,"Issued up to":t=>n(T,{of:t.not_before})}})]})]}):n("p",{class:"sof\
 t",children:"The lists of keys and grants need the verb admin."})]}),xn=({params:e})=>le(ie).caller.method!=="anonymous"?
 n(Qs,{params:e}):n(y,{title:"You have not signed in",children:[n("p",{children:["Keys and grants need a cluster with cer\
-tificates, and a principal. See ",n("code",{children:"docs/security.md"}),"."]}),n("div",{children:n("button",{onClick:()=>dispatchEvent(
+tificates, and a principal. See ",n("code",{children:"docs/operate/security.md"}),"."]}),n("div",{children:n("button",{onClick:()=>dispatchEvent(
 new Event("refused")),children:"Sign in"})})]});async function er(e){let t=AbortSignal.any([e,AbortSignal.timeout(Kt)]),o=await Promise.allSettled(P.nodes.map(a=>_("Arc\
 hiveService/GetArchiveStatus",{},t,a))),s=o.flatMap(a=>a.status==="fulfilled"?[a.value]:[]),r=o.flatMap(a=>a.status==="r\
 ejected"?[a.reason]:[]),i=s.find(({node:a})=>a?.leader)??s[0];if(!i&&r[0].status===501)throw new j("the nodes are too ol\

@@ -1,4 +1,4 @@
-// The console in Chromium. The last test is the night of docs/console.md, and kills the leader.
+// The console in Chromium. The last test is the night of docs/operate/console.md, and kills the leader.
 
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";

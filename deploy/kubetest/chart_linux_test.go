@@ -246,7 +246,7 @@ func (r *release) restore(moment string) {
 
 func (r *release) enlarge() {
 	before := r.uids()
-	r.refuses(upgrade+"--set storage.size=100Gi", "docs/kubernetes.md#enlarging-the-disks")
+	r.refuses(upgrade+"--set storage.size=100Gi", "docs/operate/kubernetes.md#enlarging-the-disks")
 	r.refuses(upgrade+"--set storage.className=fast", "storage.className is")
 	r.underAppends(func() { r.run(r.manual("Enlarging the disks")[0] + rollout) })
 	// The API server writes this size in another way.

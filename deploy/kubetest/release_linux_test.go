@@ -69,10 +69,10 @@ func (r *release) refuses(script, why string) {
 	}
 }
 
-// manual returns the blocks of shell commands directly below a heading of docs/kubernetes.md.
+// manual returns the blocks of shell commands directly below a heading of docs/operate/kubernetes.md.
 func (r *release) manual(heading string) (blocks []string) {
 	r.t.Helper()
-	page := string(must(os.ReadFile(filepath.Join(repository, "docs/kubernetes.md"))))
+	page := string(must(os.ReadFile(filepath.Join(repository, "docs/operate/kubernetes.md"))))
 	_, section, _ := strings.Cut(page, "# "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n#")
 	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, -1) {

@@ -1,4 +1,4 @@
-// Command backend is a small chat backend with public rooms. docs/tutorial.md explains it step by step. It needs a
+// Command backend is a small chat backend with public rooms. docs/start/backend.md explains it step by step. It needs a
 // cluster, such as that of make run.
 package main
 

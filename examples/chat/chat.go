@@ -1,5 +1,5 @@
 // Package chat is the page and the backend of a messenger. `tidemark dev --chat --secure` serves it, and so does the
-// command in the directory server. docs/messenger.md explains it.
+// command in the directory server. docs/start/messenger.md explains it.
 //
 // The backend issues tokens, and decides who is in which conversation. Messages, receipts and presence pass between
 // the page and the gateways, where the cluster judges them by the grants of [Setup].

@@ -11,7 +11,7 @@ import (
 	"tidemark"
 )
 
-// The backend keeps the Web Push subscriptions, and examples/push sends to them. docs/push.md describes both.
+// The backend keeps the Web Push subscriptions, and examples/push sends to them. docs/build/push.md describes both.
 const (
 	// pushRecord has the attribute "key": the public key of the push server, which writes it.
 	pushRecord = recordPrefix + "push/server"

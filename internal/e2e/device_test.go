@@ -14,7 +14,7 @@ import (
 )
 
 // device is the data that an app keeps on a phone: messages of some timelines, with edits and
-// redactions applied. docs/history.md shows a part of it.
+// redactions applied. docs/build/after-a-restore.md shows a part of it.
 type device struct {
 	reader    tm.ReaderID
 	timelines map[tm.TimelineID]*copied

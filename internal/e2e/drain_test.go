@@ -16,7 +16,7 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// crowdSize is the number of devices at each gateway in the story of docs/gateway.md.
+// crowdSize is the number of devices at each gateway in the story of docs/reference/gateway.md.
 const crowdSize = 50
 
 // startCrowd connects devices to each gateway, which follow one busy timeline. A device that is sent away goes to the

@@ -29,7 +29,7 @@ func (c *testCluster) startGateway() *localcluster.Gateway {
 	return must(c.StartGateway(testContext(c.t, patience), addresses[0], addresses[1], "--heartbeat", "2s"))
 }
 
-// TestGatewayConsole runs the commands of docs/gateway.md.
+// TestGatewayConsole runs the commands of docs/reference/gateway.md.
 func TestGatewayConsole(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
 		missing(t, "curl")
@@ -38,7 +38,7 @@ func TestGatewayConsole(t *testing.T) {
 	c.startGateway()
 	c.startGateway()
 	nothingIsLost := c.startCrowd()
-	c.runConsole("docs/gateway.md", 8)
+	c.runConsole("docs/reference/gateway.md", 8)
 	nothingIsLost()
 }
 
@@ -105,15 +105,15 @@ func balancer(gateways []devGateway) http.Handler {
 	}
 }
 
-// A real browser follows an inbox by an EventSource, and by the WebSocket of docs/gateway.md. While curl appends, its
-// gateway is killed, and then the next one is drained. Both ways show each message once.
+// A real browser follows an inbox by an EventSource, and by the WebSocket of docs/reference/gateway.md. While curl
+// appends, its gateway is killed, and then the next one is drained. Both ways show each message once.
 func TestBrowserOutlivesGateways(t *testing.T) {
 	browser, err := exec.LookPath("chromium")
 	if err != nil {
 		missing(t, "Chromium")
 	}
 	gateways, ctx := startDevWithGateways(t), testContext(t, 4*patience)
-	_, script, _ := strings.Cut(readRoot(t, "docs/gateway.md"), "```js\n")
+	_, script, _ := strings.Cut(readRoot(t, "docs/reference/gateway.md"), "```js\n")
 	script, _, _ = strings.Cut(script, "```")
 	var mu sync.Mutex
 	shown, pages := map[string]string{}, http.NewServeMux()

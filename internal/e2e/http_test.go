@@ -19,12 +19,12 @@ import (
 	"tidemark/internal/auth/signin"
 )
 
-// TestHTTPConsole runs the commands of docs/http.md as TestReadmeConsole runs those of the README.
+// TestHTTPConsole runs the commands of docs/reference/http.md as TestReadmeConsole runs those of the README.
 func TestHTTPConsole(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
 		missing(t, "curl")
 	}
-	start(t, 3).runConsole("docs/http.md", 10)
+	start(t, 3).runConsole("docs/reference/http.md", 10)
 }
 
 // missing skips a test that needs a program, except where nobody would read that: .ci/run sets the variable.
@@ -35,14 +35,14 @@ func missing(t *testing.T, program string) {
 	t.Skipf("there is no %s on this machine", program)
 }
 
-// A real browser, on a page of another origin, follows a timeline by the code of docs/http.md. Its node is killed
-// and started again.
+// A real browser, on a page of another origin, follows a timeline by the code of docs/reference/http.md. Its node is
+// killed and started again.
 func TestBrowserResumesItsEvents(t *testing.T) {
 	browser, err := exec.LookPath("chromium")
 	if err != nil {
 		missing(t, "Chromium")
 	}
-	_, script, _ := strings.Cut(readRoot(t, "docs/http.md"), "```js\n")
+	_, script, _ := strings.Cut(readRoot(t, "docs/reference/http.md"), "```js\n")
 	script, _, _ = strings.Cut(script, "```")
 	shown, pages := make(chan string, 100), http.NewServeMux()
 	site := httptest.NewServer(pages)

@@ -20,7 +20,7 @@ import (
 	"tidemark/internal/testbed/localcluster"
 )
 
-// messengerReader follows docs/messenger.md, in a directory and on ports of its own.
+// messengerReader follows docs/start/messenger.md, in a directory and on ports of its own.
 type messengerReader struct {
 	*testing.T
 	dir  string
@@ -119,7 +119,7 @@ func TestMessengerPage(t *testing.T) {
 		"--data-dir data", fmt.Sprint("--data-dir data --base-port ", m.port),
 		"127.0.0.1:7400", m.address(0), "127.0.0.1:7405", m.address(5), "127.0.0.1:7415", m.address(15),
 		"127.0.0.1:7408", m.address(8), "127.0.0.1:8080", m.address(29),
-	).Replace(readRoot(t, "docs/messenger.md"))
+	).Replace(readRoot(t, "docs/start/messenger.md"))
 	commands := 0
 	for _, block := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```\n").FindAllStringSubmatch(page, -1) {
 		commands += m.follow(block[0], block[1], block[2])

@@ -209,7 +209,7 @@ func TestTracesOfTheSDK(t *testing.T) {
 	}
 }
 
-// The memory that docs/sizing.md gives for a node holds only if its heap does not double between collections.
+// The memory that docs/operate/sizing.md gives for a node holds only if its heap does not double between collections.
 func TestNodeCollectsGarbageEarly(t *testing.T) {
 	t.Setenv("GOGC", "")
 	c := start(t, 1)

@@ -136,7 +136,7 @@ func TestMovingInFromPostgres(t *testing.T) {
 	}
 	fillPostgres(t, psql, chat)
 	want := movedIn(chat)
-	block := regexp.MustCompile("(?s)```sh\n(.*?)```").FindStringSubmatch(readRoot(t, "docs/moving-in.md"))[1]
+	block := regexp.MustCompile("(?s)```sh\n(.*?)```").FindStringSubmatch(readRoot(t, "docs/build/importing.md"))[1]
 	lines := strings.Split(strings.TrimSpace(strings.ReplaceAll(block, "|\n", "|")), "\n")
 	if len(lines) != 2 {
 		t.Fatalf("the page has the commands %q", lines)

@@ -22,7 +22,7 @@ func TestTutorial(t *testing.T) {
 	}
 	c := start(t, 3)
 	shell := c.shell("127.0.0.1:8080", c.startBackend())
-	before, after, _ := strings.Cut(readRoot(t, "docs/tutorial.md"), "Lose the leader\n")
+	before, after, _ := strings.Cut(readRoot(t, "docs/start/backend.md"), "Lose the leader\n")
 	run := func(part string, least int) {
 		commands := transcripts(part)
 		if len(commands) < least {
@@ -43,7 +43,7 @@ func TestTutorial(t *testing.T) {
 
 func TestPageOfDialogs(t *testing.T) {
 	t.Parallel()
-	shell, commands := start(t, 1).shell(), transcripts(readRoot(t, "docs/dialogs.md"))
+	shell, commands := start(t, 1).shell(), transcripts(readRoot(t, "docs/reference/dialogs.md"))
 	if len(commands) < 6 {
 		t.Fatalf("found only %d commands", len(commands))
 	}
@@ -83,8 +83,8 @@ func TestPagesShowRealCode(t *testing.T) {
 	t.Parallel()
 	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	for page, source := range map[string]string{
-		"docs/tutorial.md": "examples/backend/main.go",
-		"docs/history.md":  "internal/e2e/device_test.go",
+		"docs/start/backend.md": "examples/backend/main.go",
+		"docs/build/after-a-restore.md":  "internal/e2e/device_test.go",
 	} {
 		blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(readRoot(t, page), -1)
 		if len(blocks) == 0 {
@@ -108,10 +108,10 @@ func TestMetricsPage(t *testing.T) {
 	if err != nil || len(types) < 50 {
 		t.Fatalf("found %d metrics: %v", len(types), err)
 	}
-	page := readRoot(t, "docs/metrics.md")
+	page := readRoot(t, "docs/reference/metrics.md")
 	for _, metric := range types {
 		if !strings.Contains(page, fmt.Sprintf("| `%s` | %s |", metric[1], metric[2])) {
-			t.Errorf("docs/metrics.md lacks the %s %s; run make fix-generated", metric[2], metric[1])
+			t.Errorf("docs/reference/metrics.md lacks the %s %s; run make fix-generated", metric[2], metric[1])
 		}
 	}
 }

@@ -86,7 +86,7 @@ func (c *testCluster) restart(node *localcluster.Node) {
 	c.startAll()
 }
 
-// TestOperatingConsole goes from nothing to a secure cluster by the commands of docs/operating.md alone, and
+// TestOperatingConsole goes from nothing to a secure cluster by the commands of docs/operate/cluster.md alone, and
 // compares what they print with what the page shows.
 func TestOperatingConsole(t *testing.T) {
 	if runtime.GOOS != "linux" {
@@ -96,7 +96,7 @@ func TestOperatingConsole(t *testing.T) {
 	network := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(250), rand.IntN(250))
 	here := strings.NewReplacer("10.0.0.", network, "certs/", dir+"/certs/")
 	prelude := fmt.Sprintf("PATH=%s:%s:$PATH\n", filepath.Dir(program), filepath.Dir(grpcurlPath(t)))
-	commands := transcripts(readRoot(t, "docs/operating.md"))
+	commands := transcripts(readRoot(t, "docs/operate/cluster.md"))
 	for _, command := range commands {
 		line := here.Replace(command.line)
 		switch {
@@ -112,11 +112,11 @@ func TestOperatingConsole(t *testing.T) {
 		out, _ := cmd.CombinedOutput() // some must fail, and say so
 		printed := strings.NewReplacer(network, "10.0.0.", dir+"/", "").Replace(string(out))
 		if settled(printed) != settled(command.output) {
-			t.Errorf("$ %s\nprints\n%s\nand docs/operating.md shows\n%s", command.line, printed, command.output)
+			t.Errorf("$ %s\nprints\n%s\nand docs/operate/cluster.md shows\n%s", command.line, printed, command.output)
 		}
 	}
 	if len(commands) < 15 {
-		t.Errorf("docs/operating.md has only %d commands", len(commands))
+		t.Errorf("docs/operate/cluster.md has only %d commands", len(commands))
 	}
 }
 
@@ -317,7 +317,7 @@ func TestRotationUnderLoad(t *testing.T) {
 		"--ca", next.Files().CA, "--cert", old.AdminFiles.Cert, "--cert-key", old.AdminFiles.Key), 1)
 }
 
-// A cluster without certificates becomes a secure one as docs/security.md says, while clients append.
+// A cluster without certificates becomes a secure one as docs/operate/security.md says, while clients append.
 func TestRolloutWithoutAnOutage(t *testing.T) {
 	c := start(t, 3)
 	plain := startLoad(c, 4)

@@ -164,7 +164,7 @@ func secretsOfTheManual(p *pods) map[string]map[string][]byte {
 		key := p.cli("", "key", "create", name, "--principal", name)
 		secrets["chat-"+name] = map[string][]byte{"token": []byte(key)}
 	}
-	for line := range strings.Lines(readRoot(p.t, "docs/installing.md")) {
+	for line := range strings.Lines(readRoot(p.t, "docs/operate/install.md")) {
 		if strings.HasPrefix(line, "tidemark grant ") {
 			p.cli("", strings.Fields(line)[1:]...)
 		}

@@ -6,7 +6,7 @@ import "testing"
 
 func TestPageOfTags(t *testing.T) {
 	t.Parallel()
-	shell, commands := start(t, 1).shell(), transcripts(readRoot(t, "docs/tags.md"))
+	shell, commands := start(t, 1).shell(), transcripts(readRoot(t, "docs/reference/tags.md"))
 	if len(commands) < 20 {
 		t.Fatalf("found only %d commands", len(commands))
 	}

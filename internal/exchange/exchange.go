@@ -1,5 +1,5 @@
 // Package exchange reads and writes the import and export format: one JSON object per line, as
-// docs/format.md describes it. Every message survives an export and an import unchanged. The
+// docs/reference/format.md describes it. Every message survives an export and an import unchanged. The
 // package rejects what it could not preserve.
 //
 // The packages below it read the files of other systems: start with staging.

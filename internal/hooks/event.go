@@ -24,7 +24,7 @@ const (
 	TypeGap          = "gap"
 )
 
-// Event is one event. docs/hooks.md says which fields each type has.
+// Event is one event. docs/reference/hooks.md says which fields each type has.
 type Event struct {
 	// ID is the same on each attempt.
 	ID       string              `json:"id"`

@@ -138,7 +138,8 @@ func countInOrder(t *testing.T, events []Event) int {
 	return len(ids)
 }
 
-// The grants are those of docs/hooks.md. The server refuses to start without any one of them, and works with all.
+// The grants are those of docs/reference/hooks.md. The server refuses to start without any one of them, and works with
+// all.
 func TestGrants(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{Secure: true})

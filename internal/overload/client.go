@@ -1,5 +1,5 @@
 // Package overload decides who is served first when there is not enough for all, and who is not served. It knows
-// amounts and clients, and nothing of what is asked. docs/overload.md describes the rules for operators.
+// amounts and clients, and nothing of what is asked. docs/reference/overload.md describes the rules for operators.
 package overload
 
 import (

@@ -8,7 +8,7 @@ import (
 	"tidemark"
 )
 
-// Kind is a kind of read consistency; see docs/guarantees.md.
+// Kind is a kind of read consistency; see docs/concepts/guarantees.md.
 type Kind uint8
 
 const (

@@ -33,7 +33,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // ArchiveService is what operators call about the object store that has old messages. Policy.archive_after moves them
-// there, in runs of consecutive entries. Any node takes these calls. See docs/archive.md.
+// there, in runs of consecutive entries. Any node takes these calls. See docs/operate/archive.md.
 type ArchiveServiceClient interface {
 	// Says what is archived, and how the archive works for the node that is asked. It makes no request to the object
 	// store, and needs no leader.
@@ -142,7 +142,7 @@ func (c *archiveServiceClient) GiveUpRun(ctx context.Context, in *GiveUpRunReque
 // for forward compatibility.
 //
 // ArchiveService is what operators call about the object store that has old messages. Policy.archive_after moves them
-// there, in runs of consecutive entries. Any node takes these calls. See docs/archive.md.
+// there, in runs of consecutive entries. Any node takes these calls. See docs/operate/archive.md.
 type ArchiveServiceServer interface {
 	// Says what is archived, and how the archive works for the node that is asked. It makes no request to the object
 	// store, and needs no leader.

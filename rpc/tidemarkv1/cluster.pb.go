@@ -1291,7 +1291,7 @@ func (x *BackupRequest) GetAllowStale() bool {
 type BackupResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Pieces of the snapshot stream, or of the increment, whose checksums the receiver verifies; see
-	// docs/format.md.
+	// docs/reference/format.md.
 	Chunk         []byte `protobuf:"bytes,1,opt,name=chunk,proto3" json:"chunk,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

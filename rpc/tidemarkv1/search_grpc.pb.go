@@ -27,7 +27,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// SearchService is served by "tidemark search serve", not by nodes; see docs/search.md.
+// SearchService is served by "tidemark search serve", not by nodes; see docs/build/search.md.
 type SearchServiceClient interface {
 	// Search finds messages, or timelines by their attributes, among those that the caller may read.
 	// Only a search server answers it.
@@ -69,7 +69,7 @@ func (c *searchServiceClient) EraseIndex(ctx context.Context, in *EraseIndexRequ
 // All implementations must embed UnimplementedSearchServiceServer
 // for forward compatibility.
 //
-// SearchService is served by "tidemark search serve", not by nodes; see docs/search.md.
+// SearchService is served by "tidemark search serve", not by nodes; see docs/build/search.md.
 type SearchServiceServer interface {
 	// Search finds messages, or timelines by their attributes, among those that the caller may read.
 	// Only a search server answers it.

@@ -31,7 +31,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // SessionService is about the devices that are connected to gateways now. The leader connects the gateways with each
-// other, and keeps all of this in its memory only. Any node takes these calls. See docs/gateway.md.
+// other, and keeps all of this in its memory only. Any node takes these calls. See docs/reference/gateway.md.
 type SessionServiceClient interface {
 	// Sends something to those who follow a timeline at a gateway now. It is never stored, and may be lost.
 	Signal(ctx context.Context, in *SignalRequest, opts ...grpc.CallOption) (*SignalResponse, error)
@@ -111,7 +111,7 @@ type SessionService_AttachClient = grpc.BidiStreamingClient[AttachRequest, Attac
 // for forward compatibility.
 //
 // SessionService is about the devices that are connected to gateways now. The leader connects the gateways with each
-// other, and keeps all of this in its memory only. Any node takes these calls. See docs/gateway.md.
+// other, and keeps all of this in its memory only. Any node takes these calls. See docs/reference/gateway.md.
 type SessionServiceServer interface {
 	// Sends something to those who follow a timeline at a gateway now. It is never stored, and may be lost.
 	Signal(context.Context, *SignalRequest) (*SignalResponse, error)

@@ -416,7 +416,7 @@ type Message struct {
 	ClientTime *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=client_time,json=clientTime,proto3" json:"client_time,omitempty"`
 	// The cluster clock when the leader proposed it. It never runs backwards within a timeline.
 	ServerTime *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=server_time,json=serverTime,proto3" json:"server_time,omitempty"`
-	// Closes the digest chain up to this message; see docs/format.md.
+	// Closes the digest chain up to this message; see docs/reference/format.md.
 	Digest []byte `protobuf:"bytes,10,opt,name=digest,proto3" json:"digest,omitempty"`
 	// Of an entry of an inbox: the message that it refers to, which message_id, sender, type,
 	// payload, attributes and client_time are those of.
@@ -576,7 +576,7 @@ type Revision struct {
 	// type, payload and attributes were taken away for good.
 	Redacted bool `protobuf:"varint,4,opt,name=redacted,proto3" json:"redacted,omitempty"`
 	// The content hash of what was appended, with which the digest chain goes on; see
-	// docs/format.md.
+	// docs/reference/format.md.
 	OriginalContentHash []byte `protobuf:"bytes,5,opt,name=original_content_hash,json=originalContentHash,proto3" json:"original_content_hash,omitempty"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
@@ -1431,7 +1431,7 @@ type AppendStreamRequest struct {
 	// Chosen by the client, and returned with the reply. With a frame it is the tag of the first
 	// append. The others have the numbers after it.
 	Tag uint64 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
-	// An append, or a frame of them. docs/format.md says when a client may send frames.
+	// An append, or a frame of them. docs/reference/format.md says when a client may send frames.
 	Append        *AppendRequest `protobuf:"bytes,2,opt,name=append,proto3" json:"append,omitempty"`
 	Frame         *AppendFrame   `protobuf:"bytes,3,opt,name=frame,proto3" json:"frame,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1925,7 +1925,7 @@ func (x *AppendOutcome) GetError() *Error {
 }
 
 // History names the line of history that a cluster is on. When it is another one than before, as
-// after a restore, what a client has may not be what is here: see docs/guarantees.md.
+// after a restore, what a client has may not be what is here: see docs/concepts/guarantees.md.
 type History struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A UUID; empty for a cluster that was formed by an old version and has no name yet.
@@ -2110,7 +2110,7 @@ type ReadRequest struct {
 	// Leaves out the payloads and attributes of messages, and sets all digests and content hashes to
 	// zeros. The verb inspect then allows the call too, unless it names a reader.
 	WithoutContent bool `protobuf:"varint,12,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	// Only the messages that have one of these tags, of which there may be 16; see docs/tags.md. This field
+	// Only the messages that have one of these tags, of which there may be 16; see docs/reference/tags.md. This field
 	// and the next four need feature level 19, and do not go with without_content.
 	Tags []string `protobuf:"bytes,13,rep,name=tags,proto3" json:"tags,omitempty"`
 	// Leaves out the messages that give a reaction or take one back. Not with tags.
@@ -7817,7 +7817,7 @@ type ReviseRequest_Content struct {
 
 type ReviseRequest_Redact struct {
 	// Must be true. Takes type, payload and attributes away, for good: also from earlier
-	// revisions. docs/guarantees.md says when they are gone from disks.
+	// revisions. docs/concepts/guarantees.md says when they are gone from disks.
 	Redact bool `protobuf:"varint,7,opt,name=redact,proto3,oneof"`
 }
 

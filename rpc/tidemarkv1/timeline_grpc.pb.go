@@ -75,7 +75,7 @@ type TimelineServiceClient interface {
 	AppendBatch(ctx context.Context, in *AppendBatchRequest, opts ...grpc.CallOption) (*AppendBatchResponse, error)
 	// AppendStream is pipelined Append. Replies come in any order, by tag. Appends
 	// to one timeline take effect in the order sent. One request can carry many of them, and
-	// one response many outcomes: see "Frames of appends" in docs/format.md. The stream ends at the first
+	// one response many outcomes: see "Frames of appends" in docs/reference/format.md. The stream ends at the first
 	// append that may be retried, so that a retry cannot overtake: everything that
 	// was not answered is then to be sent again, in the same order.
 	AppendStream(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[AppendStreamRequest, AppendStreamResponse], error)
@@ -120,11 +120,11 @@ type TimelineServiceClient interface {
 	// ListRecipients lists them, in byte order.
 	ListRecipients(ctx context.Context, in *ListRecipientsRequest, opts ...grpc.CallOption) (*ListRecipientsResponse, error)
 	// SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
-	// docs/participants.md. It can be repeated. It needs feature level 13.
+	// docs/reference/participants.md. It can be repeated. It needs feature level 13.
 	SetParticipants(ctx context.Context, in *SetParticipantsRequest, opts ...grpc.CallOption) (*SetParticipantsResponse, error)
 	// ListParticipants lists the participants of a timeline, or the timelines of a user.
 	ListParticipants(ctx context.Context, in *ListParticipantsRequest, opts ...grpc.CallOption) (*ListParticipantsResponse, error)
-	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/dialogs.md. It can
+	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/reference/dialogs.md. It can
 	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE until the cluster has
 	// feature level 16, and has reconciled its older data.
 	UpdateDialogs(ctx context.Context, in *UpdateDialogsRequest, opts ...grpc.CallOption) (*UpdateDialogsResponse, error)
@@ -135,13 +135,13 @@ type TimelineServiceClient interface {
 	// GetUnread returns the unread totals of up to 1,000 users.
 	GetUnread(ctx context.Context, in *GetUnreadRequest, opts ...grpc.CallOption) (*GetUnreadResponse, error)
 	// CountTags counts the messages with some tags, and the reactions and replies to some messages; see
-	// docs/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
+	// docs/reference/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
 	CountTags(ctx context.Context, in *CountTagsRequest, opts ...grpc.CallOption) (*CountTagsResponse, error)
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error)
 	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
-	// docs/security.md. It can be repeated: a job that runs then makes one more pass. This call and the next
+	// docs/operate/security.md. It can be repeated: a job that runs then makes one more pass. This call and the next
 	// need the verb erase-user on the user, and feature level 18.
 	EraseUser(ctx context.Context, in *EraseUserRequest, opts ...grpc.CallOption) (*EraseUserResponse, error)
 	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.
@@ -548,7 +548,7 @@ type TimelineServiceServer interface {
 	AppendBatch(context.Context, *AppendBatchRequest) (*AppendBatchResponse, error)
 	// AppendStream is pipelined Append. Replies come in any order, by tag. Appends
 	// to one timeline take effect in the order sent. One request can carry many of them, and
-	// one response many outcomes: see "Frames of appends" in docs/format.md. The stream ends at the first
+	// one response many outcomes: see "Frames of appends" in docs/reference/format.md. The stream ends at the first
 	// append that may be retried, so that a retry cannot overtake: everything that
 	// was not answered is then to be sent again, in the same order.
 	AppendStream(grpc.BidiStreamingServer[AppendStreamRequest, AppendStreamResponse]) error
@@ -593,11 +593,11 @@ type TimelineServiceServer interface {
 	// ListRecipients lists them, in byte order.
 	ListRecipients(context.Context, *ListRecipientsRequest) (*ListRecipientsResponse, error)
 	// SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
-	// docs/participants.md. It can be repeated. It needs feature level 13.
+	// docs/reference/participants.md. It can be repeated. It needs feature level 13.
 	SetParticipants(context.Context, *SetParticipantsRequest) (*SetParticipantsResponse, error)
 	// ListParticipants lists the participants of a timeline, or the timelines of a user.
 	ListParticipants(context.Context, *ListParticipantsRequest) (*ListParticipantsResponse, error)
-	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/dialogs.md. It can
+	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/reference/dialogs.md. It can
 	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE until the cluster has
 	// feature level 16, and has reconciled its older data.
 	UpdateDialogs(context.Context, *UpdateDialogsRequest) (*UpdateDialogsResponse, error)
@@ -608,13 +608,13 @@ type TimelineServiceServer interface {
 	// GetUnread returns the unread totals of up to 1,000 users.
 	GetUnread(context.Context, *GetUnreadRequest) (*GetUnreadResponse, error)
 	// CountTags counts the messages with some tags, and the reactions and replies to some messages; see
-	// docs/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
+	// docs/reference/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
 	CountTags(context.Context, *CountTagsRequest) (*CountTagsResponse, error)
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error)
 	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
-	// docs/security.md. It can be repeated: a job that runs then makes one more pass. This call and the next
+	// docs/operate/security.md. It can be repeated: a job that runs then makes one more pass. This call and the next
 	// need the verb erase-user on the user, and feature level 18.
 	EraseUser(context.Context, *EraseUserRequest) (*EraseUserResponse, error)
 	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.

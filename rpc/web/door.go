@@ -1,5 +1,5 @@
 // Package web is the HTTP door: every unary call as Connect and gRPC-Web, a few routes that are easy to type,
-// and Server-Sent Events. docs/http.md describes it.
+// and Server-Sent Events. docs/reference/http.md describes it.
 //
 // It only translates. Each request becomes a call of the gRPC API, which validates, authorizes and admits it.
 // The door itself bounds what it reads, and keeps other sites' pages out.

@@ -3,7 +3,7 @@
 JAVA_BUILD := $(SDK_BUILD)/java
 MAVEN = env $(QUICK_JVM) mvn --batch-mode --no-transfer-progress -Dmaven.repo.local=$(CACHE)/m2
 JAVA_INPUTS := $(shell find sdk/java/src) sdk/java/pom.xml sdk/java/checkstyle.xml $(wildcard rpc/tidemarkv1/*.proto) \
-	docs/errors.md docs/format.md
+	docs/errors.md docs/reference/format.md
 
 # The package is tested on the oldest Java that it allows. If that in PATH is another, micromamba installs it. Without
 # micromamba, that in PATH has to do.

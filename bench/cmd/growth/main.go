@@ -1,4 +1,4 @@
-// Command growth measures what growth costs, and writes it into docs/benchmarks.md.
+// Command growth measures what growth costs, and writes it into docs/reference/benchmarks.md.
 package main
 
 import (
@@ -46,7 +46,7 @@ was away or is new. Each dimension has clusters of its own, which are removed at
 its place there, or at the end. The measurements are kept beside the file, so dimensions can
 be measured one at a time. With --dimensions= the file is only written again.`,
 		Example: `  go run -C bench ./cmd/growth
-  go run -C bench ./cmd/growth --dimensions payloads,tails --markdown ../docs/benchmarks.md
+  go run -C bench ./cmd/growth --dimensions payloads,tails --markdown ../docs/reference/benchmarks.md
   go run -C bench ./cmd/growth --dimensions messages --messages 10000,100000 --timelines 1000`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -1,5 +1,5 @@
 // Command peers does the same work with Tidemark and with other systems, all of them real servers on
-// loopback that it starts and stops, and writes docs/benchmarks.md.
+// loopback that it starts and stops, and writes docs/reference/benchmarks.md.
 package main
 
 import (
@@ -94,7 +94,7 @@ minutes. For a trial, --scale shortens that.`,
 	flags.IntVar(&o.pairs, "pairs", 0,
 		"how many times each system does each work, in turn; by default three times, and once if it takes minutes")
 	flags.Float64Var(&o.scale, "scale", 1, "`factor` for the duration of each work")
-	flags.StringVar(&o.out, "out", "../docs/benchmarks.md",
+	flags.StringVar(&o.out, "out", "../docs/reference/benchmarks.md",
 		"`file` for the report; its charts go into a directory beside it")
 	flags.StringVar(&o.json, "json", "build/benchmarks.json", "`file` for the measurements, written after each step")
 	flags.BoolVar(&o.resume, "resume", false, "continue with the measurements in the file of --json")

@@ -1,4 +1,4 @@
-// Command suite runs the experiments that docs/benchmarks.md shows.
+// Command suite runs the experiments that docs/reference/benchmarks.md shows.
 package main
 
 import (

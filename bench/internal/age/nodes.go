@@ -80,7 +80,8 @@ func (c *cluster) recordMemory(ctx context.Context) error {
 	return nil
 }
 
-// allowedMemory is the sum of docs/sizing.md for a node without an archive. It adds nothing for the program or calls.
+// allowedMemory is the sum of docs/operate/sizing.md for a node without an archive. It adds nothing for the program or
+// calls.
 func allowedMemory(config []byte) (float64, error) {
 	var flags struct{ StoreCache, StoreBuffer, StoreHeads, IDFilter float64 }
 	if err := json.Unmarshal(config, &flags); err != nil {

@@ -1,4 +1,4 @@
-# docs/kubernetes.md says how to install, change, back up and restore a cluster.
+# docs/operate/kubernetes.md says how to install, change, back up and restore a cluster.
 
 # The name of all objects. Empty is the name of the release; set it in a subchart. Never change it for a cluster that
 # has data: the pods and their volumes are named after it.
@@ -58,7 +58,7 @@ server:
   trailing-bytes: 4GiB
   trailing-time: 10m0s
 
-# An S3-compatible object store, to which policies may move old messages. docs/archive.md says how to change the
+# An S3-compatible object store, to which policies may move old messages. docs/operate/archive.md says how to change the
 # location later. The other flags, such as archive-cache, s3-ca-file and s3-metadata, go into server.
 archive:
   # Such as s3://bucket/prefix. Empty is no archive.
@@ -81,7 +81,7 @@ extraVolumes: []
 extraVolumeMounts: []
 
 storage:
-  # docs/kubernetes.md#enlarging-the-disks says how to raise it later.
+  # docs/operate/kubernetes.md#enlarging-the-disks says how to raise it later.
   size: 50Gi
   # Empty for the default class.
   className: ""
@@ -124,7 +124,7 @@ serviceMonitor:
   # Required unless insecure: a secret with tls.crt and tls.key of a client. Its principal needs no grant.
   certSecretName: ""
 
-# Scheduled backups. docs/kubernetes.md#backups says how to set them up.
+# Scheduled backups. docs/operate/kubernetes.md#backups says how to set them up.
 backup:
   enabled: false
   # Required: either a location such as s3://bucket/backups, or a volume claim of your own.
@@ -161,7 +161,7 @@ backup:
   extraVolumes: []
   extraVolumeMounts: []
 
-# Restores the backups that the values of backup name. Follow docs/kubernetes.md#restoring. The Job has the resources,
+# Restores the backups that the values of backup name. Follow docs/operate/kubernetes.md#restoring. The Job has the resources,
 # nodeSelector and tolerations of the nodes, and the other values of backup.
 restore:
   # Runs the Job, and no other pod.
@@ -171,7 +171,7 @@ restore:
   # More flags of `tidemark restore`, such as {to-index: 4711}.
   flags: {}
 
-# Gateways hold the connections of devices. docs/kubernetes.md#gateways-search-and-hooks says how to make their keys.
+# Gateways hold the connections of devices. docs/operate/kubernetes.md#gateways-search-and-hooks says how to make their keys.
 gateway:
   enabled: false
   replicas: 2

@@ -1,4 +1,4 @@
-// Command server serves the chat for a cluster with certificates. docs/messenger.md sets that up.
+// Command server serves the chat for a cluster with certificates. docs/start/messenger.md sets that up.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// The attributes of messages, as docs/attributes.md defines them. Any sender can write anything into them.
+// The attributes of messages, as docs/reference/attributes.md defines them. Any sender can write anything into them.
 
 import type { Line } from "./lines.js";
 

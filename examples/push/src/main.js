@@ -1,4 +1,4 @@
-// Turns the events `undelivered` and `withdrawn` into Web Push for the chat. docs/push.md describes it.
+// Turns the events `undelivered` and `withdrawn` into Web Push for the chat. docs/build/push.md describes it.
 
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -36,7 +36,7 @@ async function main() {
     },
   });
   const { subject, "secret-file": secretFile, "key-file": keyFile, "token-file": tokenFile } = flags;
-  if (!secretFile || !subject) throw new Error("--secret-file and --subject are required; see docs/push.md");
+  if (!secretFile || !subject) throw new Error("--secret-file and --subject are required; see docs/build/push.md");
   const secret = secretIn(secretFile);
   // Browsers subscribe for this key, so it has to stay the same.
   if (!existsSync(keyFile)) writeFileSync(keyFile, JSON.stringify(generateVAPIDKeys()), { mode: 0o600, flag: "wx" });

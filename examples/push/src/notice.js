@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 
 /**
- * The fields of `undelivered`, `withdrawn` and `badge` that are used. docs/hooks.md has all.
+ * The fields of `undelivered`, `withdrawn` and `badge` that are used. docs/reference/hooks.md has all.
  * @typedef {object} HookEvent
  * @property {string} id
  * @property {string} type

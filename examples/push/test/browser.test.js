@@ -1,4 +1,4 @@
-// The chat in Chromium, with the real hook server, the push server, and the backend of docs/before-append.md.
+// The chat in Chromium, with the real hook server, the push server, and the backend of docs/build/before-append.md.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,4 +1,4 @@
-// The programs of docs/push.md and docs/before-append.md, beside a cluster of the chat.
+// The programs of docs/build/push.md and docs/build/before-append.md, beside a cluster of the chat.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -22,7 +22,7 @@ async function startNode(args, options) {
 export async function startPush(cluster, port) {
   const file = (name) => join(cluster.dir, name);
   const service = await startService(cluster.dir);
-  const page = await readFile(inRepository("docs/push.md"), "utf8");
+  const page = await readFile(inRepository("docs/build/push.md"), "utf8");
   await cluster.run(.../^tidemark (grant .*)$/m.exec(page)[1].split(" "));
   const key = await cluster.run(.../tidemark (key create .*) > push.key/.exec(page)[1].split(" "));
   await writeFile(file("push.key"), key.stdout);
@@ -42,9 +42,9 @@ export async function startPush(cluster, port) {
   return { service, publicKey, stop: () => (service.stop(), stop()) };
 }
 
-/** Starts the backend that docs/before-append.md shows. Returns the function that stops it. */
+/** Starts the backend that docs/build/before-append.md shows. Returns the function that stops it. */
 export async function startModerator(cluster, port) {
-  const source = /```js\n(.*?)```/s.exec(await readFile(inRepository("docs/before-append.md"), "utf8"))[1]
+  const source = /```js\n(.*?)```/s.exec(await readFile(inRepository("docs/build/before-append.md"), "utf8"))[1]
     .replace('"check.secret"', JSON.stringify(join(cluster.dir, "hooks.secret")))
     .replace('8081, "127.0.0.1"', `${port}, "127.0.0.1", () => console.log("it listens")`);
   return startNode(["--input-type=module", "--eval", source], { cwd: inRepository("examples/push") });

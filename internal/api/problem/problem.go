@@ -1,4 +1,5 @@
-// Package problem turns a status of gRPC into the problem that clients of HTTP and devices get (docs/http.md).
+// Package problem turns a status of gRPC into the problem that clients of HTTP and devices get
+// (docs/reference/http.md).
 package problem
 
 import (
@@ -17,7 +18,7 @@ import (
 // Page is the path of the page that explains each title.
 const Page = "/docs/errors.md"
 
-// statusOfCode is the table in docs/http.md. Other codes are errors of the server.
+// statusOfCode is the table in docs/reference/http.md. Other codes are errors of the server.
 var statusOfCode = map[codes.Code]int{
 	codes.InvalidArgument:    http.StatusBadRequest,
 	codes.Unauthenticated:    http.StatusUnauthorized,

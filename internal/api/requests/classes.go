@@ -6,7 +6,7 @@ import (
 	"tidemark/internal/overload"
 )
 
-// classes has the methods of each class. docs/overload.md has the same as a table.
+// classes has the methods of each class. docs/reference/overload.md has the same as a table.
 var classes = map[overload.Class][]string{
 	overload.Cluster: {
 		"Status", "AddMember", "RemoveMember", "PromoteMember", "TransferLeadership", "ResetClock", "TakeSnapshot",

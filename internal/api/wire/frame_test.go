@@ -137,7 +137,7 @@ func sameFields(a, b Append) bool {
 	return reflect.DeepEqual(a, b)
 }
 
-// The example in docs/format.md is what the SDK sends.
+// The example in docs/reference/format.md is what the SDK sends.
 func TestFrameInTheDocs(t *testing.T) {
 	request := AppendStreamRequest{Tag: 7}
 	for _, draft := range []tidemark.Draft{
@@ -151,12 +151,12 @@ func TestFrameInTheDocs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("../../../docs/format.md")
+	page, err := os.ReadFile("../../../docs/reference/format.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if words := strings.Join(strings.Fields(string(page)), " "); !strings.Contains(words, fmt.Sprintf("% x", encoded)) {
-		t.Errorf("docs/format.md does not have the frame % x", encoded)
+		t.Errorf("docs/reference/format.md does not have the frame % x", encoded)
 	}
 }
 

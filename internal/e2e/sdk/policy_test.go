@@ -49,7 +49,7 @@ func TestPolicyOfTheManual(t *testing.T) {
 }
 
 func dialAsTheManualSays(t *testing.T, endpoints []string) *grpc.ClientConn {
-	page, err := os.ReadFile("../../../docs/languages.md")
+	page, err := os.ReadFile("../../../docs/reference/clients.md")
 	must(t, err)
 	find := func(pattern string) string {
 		found := regexp.MustCompile(pattern).FindSubmatch(page)

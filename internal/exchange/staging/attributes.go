@@ -9,7 +9,7 @@ import (
 	"tidemark"
 )
 
-// Attributes of messages and timelines, as docs/attributes.md defines them.
+// Attributes of messages and timelines, as docs/reference/attributes.md defines them.
 const (
 	ReplyTo       = "reply_to"
 	SenderName    = "sender_name"

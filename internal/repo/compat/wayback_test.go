@@ -13,8 +13,8 @@ import (
 	"tidemark/internal/testbed/localcluster"
 )
 
-// A cluster of each release is upgraded node by node, and goes back by the commands of docs/upgrading.md. It then has
-// what it had before the upgrade on every node, and takes writes.
+// A cluster of each release is upgraded node by node, and goes back by the commands of docs/operate/upgrade.md. It then
+// has what it had before the upgrade on every node, and takes writes.
 func TestWayBack(t *testing.T) {
 	t.Parallel()
 	for _, release := range Releases {
@@ -92,7 +92,7 @@ func runIndented(t *testing.T, page string, node *localcluster.Node, binary stri
 	t.Helper()
 	lines := regexp.MustCompile(`(?m)^ {7}\S.*\n`).FindAllString(page, -1)
 	if len(lines) == 0 {
-		t.Fatal("docs/upgrading.md has no commands where the test expects them")
+		t.Fatal("docs/operate/upgrade.md has no commands where the test expects them")
 	}
 	script := strings.NewReplacer("/var/lib/tidemark/data", node.DataDir, "tidemark recover", binary+" recover",
 		`"n1"`, `"`+node.ID+`"`, "10.0.0.1:7401", node.RaftListen).Replace(strings.Join(lines, ""))

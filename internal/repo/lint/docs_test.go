@@ -204,30 +204,30 @@ func TestLimits(t *testing.T) {
 		"participants of a conversation": count(tidemark.MaxRecipients) + ", or " + count(tidemark.MaxParticipants) +
 			" without fan-out",
 	}
-	limits, _ := section(pages(t)["docs/concepts.md"], "limits")
+	limits, _ := section(pages(t)["docs/concepts/timelines.md"], "limits")
 	got := map[string]string{}
 	for _, row := range regexp.MustCompile(`(?m)^\| ([a-z].*) \| (.+) \|$`).FindAllStringSubmatch(limits, -1) {
 		got[row[1]] = row[2]
 	}
 	if !maps.Equal(got, want) {
-		t.Errorf("docs/concepts.md has the limits\n%v\nand the code has\n%v", got, want)
+		t.Errorf("docs/concepts/timelines.md has the limits\n%v\nand the code has\n%v", got, want)
 	}
 }
 
-// The digests in docs/format.md, with which other programs test themselves, are those of TestDigestVectors.
+// The digests in docs/reference/format.md, with which other programs test themselves, are those of TestDigestVectors.
 func TestFormatVectors(t *testing.T) {
 	t.Chdir(root)
 	tested, err := os.ReadFile("digest_test.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	vectors := regexp.MustCompile(`\b[0-9a-f]{32,64}\b`).FindAllString(pages(t)["docs/format.md"], -1)
+	vectors := regexp.MustCompile(`\b[0-9a-f]{32,64}\b`).FindAllString(pages(t)["docs/reference/format.md"], -1)
 	if len(vectors) < 9 {
-		t.Errorf("docs/format.md has only %d digests", len(vectors))
+		t.Errorf("docs/reference/format.md has only %d digests", len(vectors))
 	}
 	for _, vector := range vectors {
 		if !strings.Contains(string(tested), vector) {
-			t.Errorf("docs/format.md has the digest %s, which no test computes", vector)
+			t.Errorf("docs/reference/format.md has the digest %s, which no test computes", vector)
 		}
 	}
 }
@@ -281,7 +281,7 @@ func TestNamedCommandsExist(t *testing.T) {
 		commands[use[1]] = true
 	}
 	for path, page := range pages(t) {
-		if path == "docs/cli.md" {
+		if path == "docs/reference/cli.md" {
 			continue // generated from the commands
 		}
 		page = foreign.ReplaceAllString(page, "")
@@ -345,13 +345,13 @@ func sources(t *testing.T) string {
 // The page on upgrades names each release, and the oldest version from which the harness upgrades.
 func TestOldestVersion(t *testing.T) {
 	t.Chdir(root)
-	text := strings.Join(strings.Fields(pages(t)["docs/upgrading.md"]), " ")
+	text := strings.Join(strings.Fields(pages(t)["docs/operate/upgrade.md"]), " ")
 	if want := "The oldest one is commit `" + compat.OldestFormat.Short() + "`"; !strings.Contains(text, want) {
-		t.Errorf("docs/upgrading.md does not say %q", want)
+		t.Errorf("docs/operate/upgrade.md does not say %q", want)
 	}
 	for _, release := range compat.Releases {
 		if !strings.Contains(text, "`"+release.Short()+"`") {
-			t.Errorf("docs/upgrading.md does not name the release %s", release.Short())
+			t.Errorf("docs/operate/upgrade.md does not name the release %s", release.Short())
 		}
 	}
 }
@@ -362,12 +362,12 @@ func TestPagesKeepNoDiary(t *testing.T) {
 	all := pages(t)
 	commit := regexp.MustCompile("(?:^|[ `(])([0-9a-f]{7,8})(?:$|[ `).,;:\\n])")
 	for path, page := range all {
-		if path == "docs/benchmarks.md" {
+		if path == "docs/reference/benchmarks.md" {
 			continue
 		}
 		for _, name := range commit.FindAllStringSubmatch(page, -1) {
 			isHash := strings.ContainsAny(name[1], "abcdef") && strings.ContainsAny(name[1], "0123456789")
-			if isHash && !strings.Contains(all["docs/upgrading.md"], "`"+name[1][:7]+"`") {
+			if isHash && !strings.Contains(all["docs/operate/upgrade.md"], "`"+name[1][:7]+"`") {
 				t.Errorf("%s names the commit %s: leave the past to the log of git", path, name[1])
 			}
 		}

@@ -21,30 +21,30 @@ var (
 // settings lists the times and rates of the manual that nobody has measured: timeouts and limits of the code, and the
 // numbers of examples. No pattern can tell them from a measured figure.
 var settings = map[string][]string{
-	"docs/backup.md":  {"3 seconds", "30 seconds"},
-	"docs/console.md": {"3 seconds"},
-	"docs/device.md":  {"100 ms", "500 ms", "10 seconds", "30 seconds"},
-	"docs/gateway.md": {
+	"docs/operate/backup.md":  {"3 seconds", "30 seconds"},
+	"docs/operate/console.md": {"3 seconds"},
+	"docs/reference/device.md":  {"100 ms", "500 ms", "10 seconds", "30 seconds"},
+	"docs/reference/gateway.md": {
 		"50 ms", "200 ms", "250 ms", "5 seconds", "5,000 changed timelines a second", // the pace of dialogs_changed
 		"10 ms", "15 ms", "30 ms", "6 s", "10 s", "7 seconds", "10 seconds", "25 seconds", "30 seconds",
 		"2,000 calls a second", "50 messages a second",
 	},
-	"docs/guarantees.md":   {"30 seconds"},
-	"docs/hooks.md":        {"100 ms", "250 ms", "30 seconds", "512 checks a second", "5,000 events a second"},
-	"docs/http.md":         {"2 seconds", "5 seconds", "10 seconds"},
-	"docs/installing.md":   {"300 ms"},
-	"docs/languages.md":    {"1 s", "5 s", "2 seconds", "5 seconds", "7 seconds"},
-	"docs/operating.md":    {"3 seconds", "30 seconds"},
-	"docs/overload.md":     {"50 ms", "100 ms", "1.5 seconds", "5 seconds", "10 seconds", "500 TLS handshakes a second", "250 times a second"},
-	"docs/participants.md": {"5 seconds"},
-	"docs/search.md":       {"200 ms", "10 seconds", "30 seconds"},
-	"docs/security.md":     {"30 seconds", "500 handshakes a second"},
-	"docs/sizing.md":       {"5 s"},
-	"docs/upgrading.md":    {"1ms", "5ms"},
+	"docs/concepts/guarantees.md":   {"30 seconds"},
+	"docs/reference/hooks.md":        {"100 ms", "250 ms", "30 seconds", "512 checks a second", "5,000 events a second"},
+	"docs/reference/http.md":         {"2 seconds", "5 seconds", "10 seconds"},
+	"docs/operate/install.md":   {"300 ms"},
+	"docs/reference/clients.md":    {"1 s", "5 s", "2 seconds", "5 seconds", "7 seconds"},
+	"docs/operate/cluster.md":    {"3 seconds", "30 seconds"},
+	"docs/reference/overload.md":     {"50 ms", "100 ms", "1.5 seconds", "5 seconds", "10 seconds", "500 TLS handshakes a second", "250 times a second"},
+	"docs/reference/participants.md": {"5 seconds"},
+	"docs/build/search.md":       {"200 ms", "10 seconds", "30 seconds"},
+	"docs/operate/security.md":     {"30 seconds", "500 handshakes a second"},
+	"docs/operate/sizing.md":       {"5 s"},
+	"docs/operate/upgrade.md":    {"1ms", "5ms"},
 }
 
-// looseFigures returns the figures of a page that are neither settings nor links to docs/benchmarks.md. Pages outside
-// the manual explain the timers of the code, so only what must be a measurement counts there.
+// looseFigures returns the figures of a page that are neither settings nor links to docs/reference/benchmarks.md. Pages
+// outside the manual explain the timers of the code, so only what must be a measurement counts there.
 func looseFigures(path, page string) []string {
 	page = linkToBenchmark.ReplaceAllString(page, "")
 	loose := measurement.FindAllString(page, -1)
@@ -60,17 +60,17 @@ func looseFigures(path, page string) []string {
 	return loose
 }
 
-// Only docs/benchmarks.md has rates and latencies. Other pages link to it: figures grow old, and nobody finds all
-// copies.
+// Only docs/reference/benchmarks.md has rates and latencies. Other pages link to it: figures grow old, and nobody finds
+// all copies.
 func TestFiguresAreMeasuredInOnePlace(t *testing.T) {
 	t.Chdir(root)
 	for path, page := range pages(t) {
 		// The two references are generated from the code.
-		if path == "docs/benchmarks.md" || path == "docs/cli.md" || path == "docs/metrics.md" {
+		if path == "docs/reference/benchmarks.md" || path == "docs/reference/cli.md" || path == "docs/reference/metrics.md" {
 			continue
 		}
 		for _, found := range looseFigures(path, page) {
-			t.Errorf("%s has the figure %q. If it was measured, move it to docs/benchmarks.md and link it. "+
+			t.Errorf("%s has the figure %q. If it was measured, move it to docs/reference/benchmarks.md and link it. "+
 				"If it is a timeout, a limit or an example, add it to settings in figures_test.go", path, found)
 		}
 	}
@@ -86,7 +86,7 @@ func TestLooseFiguresAreFound(t *testing.T) {
 		"It takes [12 ms](benchmarks.md#failover).":          "",
 		"It waits for 3 seconds, or as `--timeout 5s` says.": "",
 	} {
-		if got := strings.Join(looseFigures("docs/backup.md", page), "; "); got != want {
+		if got := strings.Join(looseFigures("docs/operate/backup.md", page), "; "); got != want {
 			t.Errorf("the figures of %q are %q, want %q", page, got, want)
 		}
 	}

@@ -16,7 +16,7 @@ var (
 	namedFlag = regexp.MustCompile(`(?:^|[^-\w])--([a-z][a-z0-9-]+)`)
 	// commandLine matches the arguments of the binary, up to the end of the code, a comment or another command.
 	commandLine = regexp.MustCompile("(?m)(?:^ *|[`$|] ?)(?:bin/)?tidemark ([a-z][^`|;&#\n]*)")
-	// flagRow matches a row of a table of flags in docs/cli.md.
+	// flagRow matches a row of a table of flags in docs/reference/cli.md.
 	flagRow = regexp.MustCompile("(?m)^\\| `(?:-\\w, )?--([a-z0-9-]+)")
 )
 
@@ -32,7 +32,7 @@ func readFlags(t *testing.T) knownFlags {
 	t.Helper()
 	known := knownFlags{ofCommand: map[string][]string{}, all: []string{"help"}}
 	// The reference is generated from the commands.
-	for _, part := range strings.Split(textOf(t, "docs/cli.md"), "\n## ")[1:] {
+	for _, part := range strings.Split(textOf(t, "docs/reference/cli.md"), "\n## ")[1:] {
 		command, text, _ := strings.Cut(part, "\n")
 		known.ofCommand[command] = append(captures(flagRow, text), "help")
 		known.all = append(known.all, known.ofCommand[command]...)
@@ -127,7 +127,7 @@ func TestNamedFlagsExist(t *testing.T) {
 	t.Chdir(root)
 	known := readFlags(t)
 	for path, page := range pages(t) {
-		if path == "docs/cli.md" {
+		if path == "docs/reference/cli.md" {
 			continue // generated from the commands
 		}
 		for _, name := range known.wrongIn(page) {

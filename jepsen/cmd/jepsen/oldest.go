@@ -15,7 +15,7 @@ import (
 )
 
 // oldest is the version with the oldest binary format that is kept: data and peers of it
-// can be upgraded from. Raising it is a decision about docs/upgrading.md too.
+// can be upgraded from. Raising it is a decision about docs/operate/upgrade.md too.
 var oldest = struct {
 	// commit is where it is built from.
 	commit string

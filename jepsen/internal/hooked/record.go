@@ -87,7 +87,7 @@ const (
 	TypePoison      = "poison"
 )
 
-// Event is the part of an event that is judged, as docs/hooks.md describes it.
+// Event is the part of an event that is judged, as docs/reference/hooks.md describes it.
 type Event struct {
 	ID           string `json:"id"`
 	Type         string `json:"type"`

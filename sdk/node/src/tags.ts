@@ -1,4 +1,4 @@
-// The tags of messages, and the lifetime of a timeline. Both are attributes; see docs/tags.md.
+// The tags of messages, and the lifetime of a timeline. Both are attributes; see docs/reference/tags.md.
 
 import { invalid } from "./failure.js";
 import type * as pb from "./generated/timeline.js";

@@ -1,4 +1,4 @@
-"""Each job of the backend of docs/messenger.md, with that page's grants and without the admin's key.
+"""Each job of the backend of docs/start/messenger.md, with that page's grants and without the admin's key.
 
 It starts a secure cluster of TEST_TIDEMARK_BINARY.
 """
@@ -22,7 +22,7 @@ from tidemark import pb
 
 # Bounds a wait against a hang.
 LONG = 60
-PAGE = Path(__file__).parents[3] / "docs/messenger.md"
+PAGE = Path(__file__).parents[3] / "docs/start/messenger.md"
 
 
 @dataclass

@@ -1,4 +1,4 @@
-// docs/format.md defines these hashes. All of them are in base64 here.
+// docs/reference/format.md defines these hashes. All of them are in base64 here.
 
 import { compareText, fromBase64, nanosOf, toBase64, utf8 } from "./encoding.js";
 import { sha256 } from "./platform.js";

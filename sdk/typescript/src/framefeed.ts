@@ -10,8 +10,8 @@ const maxSubscribes = 256;
 const unanswered: GatewayFrame = {};
 
 /**
- * FrameFeed is one stream with the frames of a WebSocket: see docs/gateway.md. Changes are posted to it. If a load
- * balancer brings one to another gateway, a new stream begins with all that the old one had.
+ * FrameFeed is one stream with the frames of a WebSocket: see docs/reference/gateway.md. Changes are posted to it. If a
+ * load balancer brings one to another gateway, a new stream begins with all that the old one had.
  */
 export class FrameFeed implements Feed {
   readonly #waiting = new Map<string, (answer: GatewayFrame) => void>();

@@ -1,4 +1,4 @@
-// docs/tags.md defines tags. They are one attribute, with a line feed between two of them.
+// docs/reference/tags.md defines tags. They are one attribute, with a line feed between two of them.
 
 import { utf8 } from "./encoding.js";
 

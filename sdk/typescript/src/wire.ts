@@ -214,7 +214,7 @@ export interface ReviseRequest {
   content?: RevisedContent;
   /**
    * Must be true. Takes type, payload and attributes away, for good: also from earlier
-   * revisions. docs/guarantees.md says when they are gone from disks.
+   * revisions. docs/concepts/guarantees.md says when they are gone from disks.
    */
   redact?: boolean;
 }
@@ -251,7 +251,7 @@ export interface ReadRequest {
    */
   without_content?: boolean;
   /**
-   * Only the messages that have one of these tags, of which there may be 16; see docs/tags.md. This field
+   * Only the messages that have one of these tags, of which there may be 16; see docs/reference/tags.md. This field
    * and the next four need feature level 19, and do not go with without_content.
    */
   tags?: string[];
@@ -927,7 +927,7 @@ export interface SyncTimeline {
 
 /**
  * History names the line of history that a cluster is on. When it is another one than before, as
- * after a restore, what a client has may not be what is here: see docs/guarantees.md.
+ * after a restore, what a client has may not be what is here: see docs/concepts/guarantees.md.
  */
 export interface History {
   /** A UUID; empty for a cluster that was formed by an old version and has no name yet. */
@@ -949,7 +949,7 @@ export interface Message {
   client_time?: string;
   /** The cluster clock when the leader proposed it. It never runs backwards within a timeline. */
   server_time?: string;
-  /** Closes the digest chain up to this message; see docs/format.md. */
+  /** Closes the digest chain up to this message; see docs/reference/format.md. */
   digest?: string;
   /**
    * Of an entry of an inbox: the message that it refers to, which message_id, sender, type,
@@ -1203,7 +1203,7 @@ export interface Revision {
   redacted?: boolean;
   /**
    * The content hash of what was appended, with which the digest chain goes on; see
-   * docs/format.md.
+   * docs/reference/format.md.
    */
   original_content_hash?: string;
 }

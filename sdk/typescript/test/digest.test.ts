@@ -7,7 +7,7 @@ import { compareText, nanosOf } from "../dist/encoding.js";
 const base64 = (hex: string) => Buffer.from(hex, "hex").toString("base64");
 const at = (nanos: number) => `2023-11-14T22:13:20.00000000${nanos}Z`;
 
-test("digests are those of docs/format.md", checkVectors);
+test("digests are those of docs/reference/format.md", checkVectors);
 
 test("also by crypto.subtle, as in a browser", (t) => {
   if ("getBuiltinModule" in process) t.mock.method(process, "getBuiltinModule", () => undefined);

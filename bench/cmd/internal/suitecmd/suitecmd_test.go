@@ -48,7 +48,7 @@ func TestSelection(t *testing.T) {
 // The page has a place for each experiment and no other, and no table of figures outside these places.
 func TestEveryTableOfThePageIsGenerated(t *testing.T) {
 	t.Chdir("../../..")
-	page, err := os.ReadFile("../docs/benchmarks.md")
+	page, err := os.ReadFile("../docs/reference/benchmarks.md")
 	if err != nil {
 		t.Fatal(err)
 	}

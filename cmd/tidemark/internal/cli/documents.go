@@ -10,7 +10,7 @@ import (
 )
 
 // These are the documents of --output json and jsonl. Their fields have the names of the API, and
-// docs/format.md describes them. A message is an exchange.Record. Positions are base64, as in the
+// docs/reference/format.md describes them. A message is an exchange.Record. Positions are base64, as in the
 // API's own JSON.
 
 type appendDocument struct {

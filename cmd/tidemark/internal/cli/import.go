@@ -63,8 +63,8 @@ func importDocumentOf(s transfer.Summary) importDocument {
 // progress.
 const maxInFlight = 1 << 16
 
-const importHelp = `Import messages from files: JSON Lines as export writes them (see docs/format.md), or with
---from the tables and exports of other systems (see docs/moving-in.md). Gzip is recognized by its
+const importHelp = `Import messages from files: JSON Lines as export writes them (see docs/reference/format.md), or with
+--from the tables and exports of other systems (see docs/build/importing.md). Gzip is recognized by its
 content, and "-" is standard input. It is safe to repeat an import: messages that exist already count
 as duplicates. What was removed, changed, deleted or erased in the cluster since stays so, and is named.
 
@@ -319,7 +319,7 @@ func exportCommand(a *app) *cobra.Command {
 		Use:   "export [FILE]",
 		Short: "Export messages to a file",
 		Long: `Write the messages of all timelines, or of those with --prefix, to a file or to standard output,
-one JSON object per line (see docs/format.md). A file name that ends in .gz means gzip.
+one JSON object per line (see docs/reference/format.md). A file name that ends in .gz means gzip.
 
 The export shows each timeline as it was when the command listed the timelines. If messages were
 trimmed since then, the command reports where the timeline begins now. It verifies every digest.

@@ -212,12 +212,13 @@ func (p provider) start(t *testing.T, key crypto.Signer) string {
 	return mock.URL
 }
 
-// recipeOf parses the flags of a provider in docs/security.md. The addresses that a node fetches lead to the mock.
+// recipeOf parses the flags of a provider in docs/operate/security.md. The addresses that a node fetches lead to the
+// mock.
 func recipeOf(t *testing.T, name, mock string) authn.TokenOptions {
-	page := string(orPanic(os.ReadFile("../../../../docs/security.md")))
+	page := string(orPanic(os.ReadFile("../../../../docs/operate/security.md")))
 	_, section, found := strings.Cut(page, "\n#### "+name+"\n")
 	if !found {
-		t.Fatalf("docs/security.md has no recipe for %s", name)
+		t.Fatalf("docs/operate/security.md has no recipe for %s", name)
 	}
 	section, _, _ = strings.Cut(section, "\n#")
 	line := strings.Join(regexp.MustCompile(`(?m)^ {4}--.*`).FindAllString(section, -1), " ")

@@ -16,7 +16,7 @@ import (
 	"tidemark/raftnode/logstore"
 )
 
-// These are the exit statuses. Scripts and supervisors may rely on them; docs/operating.md lists
+// These are the exit statuses. Scripts and supervisors may rely on them; docs/operate/cluster.md lists
 // them.
 const (
 	// OK means success.

@@ -60,7 +60,7 @@ func (c *GatewayConfig) openBackend() (err error) {
 	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.User != nil:
 		return exit.Usagef("--before-append must be an http:// or https:// URL without a user")
 	case c.SecretFile == "":
-		return exit.Usagef("--before-append needs --before-append-secret-file; see docs/before-append.md")
+		return exit.Usagef("--before-append needs --before-append-secret-file; see docs/build/before-append.md")
 	case u.Scheme == "https":
 	case c.BackendCA != "":
 		return exit.Usagef("--before-append-ca needs an https:// URL in --before-append")

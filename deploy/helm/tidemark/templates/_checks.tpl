@@ -12,7 +12,7 @@ Fails unless a command has all flags. A flag that is null is not passed on, so n
 {{- /* A node's file of settings may have keys in any case. */}}
 {{- $name := eq $.command "serve" | ternary (lower $flag) $flag }}
 {{- if not (or (has $name $known) (kindIs "invalid" $value)) }}
-{{- fail (printf "%s.%s is not a flag of tidemark %s; docs/cli.md lists the flags" $.key $flag $.command) }}
+{{- fail (printf "%s.%s is not a flag of tidemark %s; docs/reference/cli.md lists the flags" $.key $flag $.command) }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -42,10 +42,10 @@ then Helm has changed the other objects. Without a cluster, as in `helm template
 {{- $size := $claim.resources.requests.storage }}
 {{- $class := $claim.storageClassName | default "" }}
 {{- if ne (include "tidemark.bytes" $size) (include "tidemark.bytes" $.storage.size) }}
-{{- fail (printf "%s.size is %v, but the StatefulSet %s has %v, and Kubernetes cannot change that; see docs/kubernetes.md#enlarging-the-disks" $.key $.storage.size $.name $size) }}
+{{- fail (printf "%s.size is %v, but the StatefulSet %s has %v, and Kubernetes cannot change that; see docs/operate/kubernetes.md#enlarging-the-disks" $.key $.storage.size $.name $size) }}
 {{- end }}
 {{- if ne $class ($.storage.className | default "") }}
-{{- fail (printf "%s.className is %q, but the StatefulSet %s has %q, and Kubernetes cannot change that; see docs/kubernetes.md#enlarging-the-disks" $.key ($.storage.className | default "") $.name $class) }}
+{{- fail (printf "%s.className is %q, but the StatefulSet %s has %q, and Kubernetes cannot change that; see docs/operate/kubernetes.md#enlarging-the-disks" $.key ($.storage.className | default "") $.name $class) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -11,7 +11,7 @@ could bind all of them to one machine or zone, because no anti-affinity counts p
 {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
 {{- $restored := hasKey (.metadata.annotations | default dict) "tidemark/restored" }}
 {{- if and (regexMatch (printf "^data-%s-[0-9]+$" (regexQuoteMeta $name)) .metadata.name) (not $restored) }}
-{{- fail (printf "restore.enabled needs new volumes, but the claim %s exists; see docs/kubernetes.md#restoring" .metadata.name) }}
+{{- fail (printf "restore.enabled needs new volumes, but the claim %s exists; see docs/operate/kubernetes.md#restoring" .metadata.name) }}
 {{- end }}
 {{- end }}
 {{- $args := list (printf "--node-id=%s-0" $name) "--data-dir=/var/lib/tidemark/data"

@@ -1,6 +1,6 @@
 // Command metrics writes the reference of all metrics. Run it in the root of the module:
 //
-//	go run ./internal/repo/gen/metrics docs/metrics.md
+//	go run ./internal/repo/gen/metrics docs/reference/metrics.md
 //
 // It reads the source, because a running process serves a metric with labels only after its first sample.
 package main

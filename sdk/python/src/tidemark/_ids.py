@@ -1,4 +1,4 @@
-"""Message ids, and the client time that goes with them. docs/languages.md has the layout, which the SDKs share.
+"""Message ids, and the client time that goes with them. docs/reference/clients.md has the layout, which the SDKs share.
 
 A node recognizes the retry of an archived message only by its client time. That time is part of the content, so a
 retry with another one, or without it, is a conflict. The SDK therefore reads it from the id, which is all that a retry

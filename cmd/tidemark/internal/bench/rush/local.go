@@ -26,7 +26,7 @@ const (
 	undeliveredAfter = 3 * time.Second
 )
 
-// local is the deployment of docs/messenger.md on loopback.
+// local is the deployment of docs/start/messenger.md on loopback.
 type local struct {
 	Deployment
 	binary, dir, conversationPrefix string

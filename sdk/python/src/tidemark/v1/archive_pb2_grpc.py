@@ -7,7 +7,7 @@ from tidemark.v1 import archive_pb2 as tidemark_dot_v1_dot_archive__pb2
 
 class ArchiveServiceStub(object):
     """ArchiveService is what operators call about the object store that has old messages. Policy.archive_after moves them
-    there, in runs of consecutive entries. Any node takes these calls. See docs/archive.md.
+    there, in runs of consecutive entries. Any node takes these calls. See docs/operate/archive.md.
     """
 
     def __init__(self, channel):
@@ -55,7 +55,7 @@ class ArchiveServiceStub(object):
 
 class ArchiveServiceServicer(object):
     """ArchiveService is what operators call about the object store that has old messages. Policy.archive_after moves them
-    there, in runs of consecutive entries. Any node takes these calls. See docs/archive.md.
+    there, in runs of consecutive entries. Any node takes these calls. See docs/operate/archive.md.
     """
 
     def GetArchiveStatus(self, request, context):
@@ -162,7 +162,7 @@ def add_ArchiveServiceServicer_to_server(servicer, server):
  # This class is part of an EXPERIMENTAL API.
 class ArchiveService(object):
     """ArchiveService is what operators call about the object store that has old messages. Policy.archive_after moves them
-    there, in runs of consecutive entries. Any node takes these calls. See docs/archive.md.
+    there, in runs of consecutive entries. Any node takes these calls. See docs/operate/archive.md.
     """
 
     @staticmethod

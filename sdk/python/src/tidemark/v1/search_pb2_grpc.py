@@ -6,7 +6,7 @@ from tidemark.v1 import search_pb2 as tidemark_dot_v1_dot_search__pb2
 
 
 class SearchServiceStub(object):
-    """SearchService is served by "tidemark search serve", not by nodes; see docs/search.md.
+    """SearchService is served by "tidemark search serve", not by nodes; see docs/build/search.md.
     """
 
     def __init__(self, channel):
@@ -28,7 +28,7 @@ class SearchServiceStub(object):
 
 
 class SearchServiceServicer(object):
-    """SearchService is served by "tidemark search serve", not by nodes; see docs/search.md.
+    """SearchService is served by "tidemark search serve", not by nodes; see docs/build/search.md.
     """
 
     def Search(self, request, context):
@@ -68,7 +68,7 @@ def add_SearchServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class SearchService(object):
-    """SearchService is served by "tidemark search serve", not by nodes; see docs/search.md.
+    """SearchService is served by "tidemark search serve", not by nodes; see docs/build/search.md.
     """
 
     @staticmethod

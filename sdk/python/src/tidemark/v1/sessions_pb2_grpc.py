@@ -7,7 +7,7 @@ from tidemark.v1 import sessions_pb2 as tidemark_dot_v1_dot_sessions__pb2
 
 class SessionServiceStub(object):
     """SessionService is about the devices that are connected to gateways now. The leader connects the gateways with each
-    other, and keeps all of this in its memory only. Any node takes these calls. See docs/gateway.md.
+    other, and keeps all of this in its memory only. Any node takes these calls. See docs/reference/gateway.md.
     """
 
     def __init__(self, channel):
@@ -45,7 +45,7 @@ class SessionServiceStub(object):
 
 class SessionServiceServicer(object):
     """SessionService is about the devices that are connected to gateways now. The leader connects the gateways with each
-    other, and keeps all of this in its memory only. Any node takes these calls. See docs/gateway.md.
+    other, and keeps all of this in its memory only. Any node takes these calls. See docs/reference/gateway.md.
     """
 
     def Signal(self, request, context):
@@ -120,7 +120,7 @@ def add_SessionServiceServicer_to_server(servicer, server):
  # This class is part of an EXPERIMENTAL API.
 class SessionService(object):
     """SessionService is about the devices that are connected to gateways now. The leader connects the gateways with each
-    other, and keeps all of this in its memory only. Any node takes these calls. See docs/gateway.md.
+    other, and keeps all of this in its memory only. Any node takes these calls. See docs/reference/gateway.md.
     """
 
     @staticmethod

@@ -224,7 +224,7 @@ class TimelineServiceServicer(object):
     def AppendStream(self, request_iterator, context):
         """AppendStream is pipelined Append. Replies come in any order, by tag. Appends
         to one timeline take effect in the order sent. One request can carry many of them, and
-        one response many outcomes: see "Frames of appends" in docs/format.md. The stream ends at the first
+        one response many outcomes: see "Frames of appends" in docs/reference/format.md. The stream ends at the first
         append that may be retried, so that a retry cannot overtake: everything that
         was not answered is then to be sent again, in the same order.
         """
@@ -339,7 +339,7 @@ class TimelineServiceServicer(object):
 
     def SetParticipants(self, request, context):
         """SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
-        docs/participants.md. It can be repeated. It needs feature level 13.
+        docs/reference/participants.md. It can be repeated. It needs feature level 13.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -353,7 +353,7 @@ class TimelineServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def UpdateDialogs(self, request, context):
-        """UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/dialogs.md. It can
+        """UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/reference/dialogs.md. It can
         be repeated. This call and the next three fail with UPGRADE_INCOMPLETE until the cluster has
         feature level 16, and has reconciled its older data.
         """
@@ -384,7 +384,7 @@ class TimelineServiceServicer(object):
 
     def CountTags(self, request, context):
         """CountTags counts the messages with some tags, and the reactions and replies to some messages; see
-        docs/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
+        docs/reference/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -400,7 +400,7 @@ class TimelineServiceServicer(object):
 
     def EraseUser(self, request, context):
         """EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
-        docs/security.md. It can be repeated: a job that runs then makes one more pass. This call and the next
+        docs/operate/security.md. It can be repeated: a job that runs then makes one more pass. This call and the next
         need the verb erase-user on the user, and feature level 18.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)

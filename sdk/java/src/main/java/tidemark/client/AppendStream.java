@@ -15,7 +15,7 @@ import tidemark.api.AppendStreamResponse;
 import tidemark.api.TimelineServiceGrpc;
 import tidemark.client.AppendQueue.Pending;
 
-/** One stream that sends an {@link AppendQueue} to one node. See "Frames of appends" in docs/format.md. */
+/** One stream that sends an {@link AppendQueue} to one node. See "Frames of appends" in docs/reference/format.md. */
 final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
   static final Metadata.Key<String> FRAMES = Metadata.Key.of("tidemark-frames", Metadata.ASCII_STRING_MARSHALLER);
   private static final int FRAME_BYTES = 64 << 10;

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Message ids, and the client time that goes with them. docs/languages.md has the layout, which the SDKs share.
+ * Message ids, and the client time that goes with them. docs/reference/clients.md has the layout, which the SDKs share.
  *
  * <p>A node recognizes the retry of an archived message only by its client time. That time is part of the content, so
  * a retry with another one, or without it, is a conflict. The SDK therefore reads it from the id, which may be all that

@@ -11,8 +11,8 @@ import tidemark.api.Message;
 import tidemark.api.RevisedContent;
 
 /**
- * Mentions, threads, reactions and other tags; see docs/tags.md. An empty tag, or one with a line feed, throws with
- * {@link Reason#INVALID_ARGUMENT}. The nodes check all other rules.
+ * Mentions, threads, reactions and other tags; see docs/reference/tags.md. An empty tag, or one with a line feed,
+ * throws with {@link Reason#INVALID_ARGUMENT}. The nodes check all other rules.
  */
 public final class Tags {
   /** The attribute that has a message's tags, with a line feed between two of them. */

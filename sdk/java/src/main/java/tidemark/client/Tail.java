@@ -43,7 +43,7 @@ public final class Tail extends Follower<Tail.Event> {
 
   /**
    * The subscription has ended; the others go on. After a restore, the reason is {@link Reason#DIVERGED} or
-   * {@link Reason#HISTORY_CHANGED}: see docs/history.md.
+   * {@link Reason#HISTORY_CHANGED}: see docs/build/after-a-restore.md.
    */
   public record Failed(String timeline, TidemarkException error) implements Event {
   }
