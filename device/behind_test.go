@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark/device"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -30,23 +31,23 @@ func (m metered) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
 
 func copyOf(store device.Store) device.Store {
 	copied, batch := &device.Memory{}, &device.Batch{Puts: map[string][]byte{}}
-	must(0, store.Scan("", "\xff", func(key string, value []byte) error {
+	must.Get(0, store.Scan("", "\xff", func(key string, value []byte) error {
 		batch.Puts[key] = bytes.Clone(value)
 		return nil
 	}))
-	must(0, copied.Commit(batch))
+	must.Get(0, copied.Commit(batch))
 	return copied
 }
 
 // showNewest opens a device, and returns it when it shows the 50 messages up to last. A new one waits for its list.
 func showNewest(b *testing.B, o device.Options, last uint64) *device.Device {
-	d, ctx := must(device.Open(o)), within(b)
+	d, ctx := must.Get(device.Open(o)), within(b)
 	for list := range d.Timelines(ctx) {
 		if len(list) > 0 {
 			break
 		}
 	}
-	must(0, d.Follow(room, device.OnScreen))
+	must.Get(0, d.Follow(room, device.OnScreen))
 	for w := range d.Window(ctx, room, 0, 50) {
 		if len(w.Messages) == 50 && w.Messages[49].GetSeqId() == last {
 			return d

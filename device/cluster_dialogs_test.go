@@ -14,6 +14,7 @@ import (
 	"tidemark"
 	"tidemark/device"
 	"tidemark/device/direct"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -36,13 +37,13 @@ func TestClusterSettingsReachAllDevices(t *testing.T) {
 		phone, laptop := newApp(t, dial, "bob", "phone").start(), newApp(t, dial, "bob", "laptop").start()
 		phone.SetOnline(false)
 		end := time.Now().Add(time.Hour)
-		must(0, phone.MarkRead(room, 1))
-		must(0, phone.SetMarkedUnread(room, true))
-		must(0, phone.Pin(room, true))
-		must(0, phone.SetDialogAttributes(room, map[string]string{"folder": "work"}))
-		must(0, phone.MuteUntil("conv/2", end))
-		must(phone.Set("mute/conv/3", []byte("true")))
-		must(0, phone.Mute("conv/4", true))
+		must.Get(0, phone.MarkRead(room, 1))
+		must.Get(0, phone.SetMarkedUnread(room, true))
+		must.Get(0, phone.Pin(room, true))
+		must.Get(0, phone.SetDialogAttributes(room, map[string]string{"folder": "work"}))
+		must.Get(0, phone.MuteUntil("conv/2", end))
+		must.Get(phone.Set("mute/conv/3", []byte("true")))
+		must.Get(0, phone.Mute("conv/4", true))
 		want := tidemark.UnreadTotals{Unread: 3, UnreadDialogs: 4, BadgeDialogs: 1}
 		phone.sums(want)
 		phone.Close()
@@ -57,7 +58,7 @@ func TestClusterSettingsReachAllDevices(t *testing.T) {
 				t.Errorf("a folder with %s has %+v", id, got)
 			}
 		}
-		if got := must(c.sdk.ListDialogs(within(t), "bob", "")).Totals; got != want {
+		if got := must.Get(c.sdk.ListDialogs(within(t), "bob", "")).Totals; got != want {
 			t.Errorf("the cluster has %+v", got)
 		}
 	})
@@ -69,7 +70,7 @@ func TestClusterCallsReachTheList(t *testing.T) {
 	bob := m.app("bob", "phone").start()
 	for _, pinned := range []bool{true, false, true, false} { // a notice of the start may bring the first ones
 		update := &pb.UpdateDialogsRequest{User: "bob", Updates: []*pb.DialogUpdate{{Timeline: room, Pinned: &pinned}}}
-		must(bob.Call(within(t), &pb.DeviceFrame{Request: &pb.DeviceFrame_UpdateDialogs{UpdateDialogs: update}}))
+		must.Get(bob.Call(within(t), &pb.DeviceFrame{Request: &pb.DeviceFrame_UpdateDialogs{UpdateDialogs: update}}))
 		bob.knows(room, "the pin has changed", func(t device.Timeline) bool { return t.Pinned == pinned })
 	}
 }
@@ -108,7 +109,7 @@ func TestClusterAppStartIsOneSmallCall(t *testing.T) {
 	m.awaitDevices(t, "bob", 1)
 	m.write(room, "hello")
 	bob.got("hello")
-	must(0, bob.MarkRead(room, 1))
+	must.Get(0, bob.MarkRead(room, 1))
 	bob.knows(room, "the mark is sent", func(t device.Timeline) bool { return t.ReadAcked == 1 && t.Delivered == 1 })
 	t.Logf("%d answers with %d bytes", counted.calls.Load(), counted.bytes.Load())
 	if counted.calls.Load() != 1 || counted.bytes.Load() > 300 {
@@ -120,22 +121,22 @@ func TestClusterRefusalsEndWithTheirReason(t *testing.T) {
 	m := newMessenger(t)
 	const hall = "hall"
 	grant := tidemark.Grant{Subject: "bob", Verbs: tidemark.ParticipantVerbs, Scope: hall}
-	must(m.sdk.Access().Grant(within(t), grant))
+	must.Get(m.sdk.Access().Grant(within(t), grant))
 	m.join(hall, "bob")
 	m.write(hall, "hello")
 	bob := m.app("bob", "phone").start()
-	must(0, bob.Follow(hall, device.OnScreen))
+	must.Get(0, bob.Follow(hall, device.OnScreen))
 	bob.shows(hall, "hello")
-	must(m.sdk.Access().Revoke(within(t), grant))
+	must.Get(m.sdk.Access().Revoke(within(t), grant))
 	bob.told(device.Refused, 1)
 	bob.sums(tidemark.UnreadTotals{})
-	must(0, bob.MarkRead(hall, 1))
-	must(m.sdk.Access().Grant(within(t), grant))
+	must.Get(0, bob.MarkRead(hall, 1))
+	must.Get(m.sdk.Access().Grant(within(t), grant))
 	bob.knows(hall, "the mark is sent", func(t device.Timeline) bool { return t.ReadAcked == 1 && t.Listed })
 	typist := m.app("bob", "laptop").start()
 	eventually(t, "a signal comes", func() bool {
 		signal := &pb.SignalRequest{Timelines: []string{hall}, Sender: "bob#laptop", Type: "typing"}
-		must(typist.Call(within(t), &pb.DeviceFrame{Request: &pb.DeviceFrame_Signal{Signal: signal}}))
+		must.Get(typist.Call(within(t), &pb.DeviceFrame{Request: &pb.DeviceFrame_Signal{Signal: signal}}))
 		return slices.ContainsFunc(bob.told(device.News, 0), func(e device.Event) bool {
 			return e.Frame.GetSignal() != nil
 		})

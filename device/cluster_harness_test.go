@@ -18,6 +18,7 @@ import (
 	"tidemark/device/direct"
 	"tidemark/gateway"
 	"tidemark/internal/auth/signin"
+	"tidemark/internal/testbed/must"
 	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
@@ -30,13 +31,6 @@ func within(t testing.TB) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	t.Cleanup(cancel)
 	return ctx
-}
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
 }
 
 // until returns the first result of an observation that meets a condition. It never polls, so it also finds a change
@@ -68,10 +62,10 @@ type cluster struct {
 func newCluster(t testing.TB, nodes int, o rpctest.Options) *cluster {
 	c := &cluster{Cluster: rpctest.Start(t, nodes, o), t: t}
 	if o.Secure {
-		must(c.Certificates.FirstKey(within(t), c.Addresses()))
+		must.Get(c.Certificates.FirstKey(within(t), c.Addresses()))
 		c.credentials = c.Certificates.AsAdmin
 	}
-	c.sdk = must(c.credentials.Client(c.Addresses()))
+	c.sdk = must.Get(c.credentials.Client(c.Addresses()))
 	t.Cleanup(func() { c.sdk.Close() })
 	return c
 }
@@ -114,7 +108,7 @@ func (s *site) Accept() (net.Conn, error) {
 func (c *cluster) gateway() *site {
 	o := gateway.DefaultOptions()
 	o.Endpoints, o.Credentials = c.Addresses(), c.credentials
-	g := must(gateway.New(within(c.t), o))
+	g := must.Get(gateway.New(within(c.t), o))
 	server := httptest.NewUnstartedServer(g)
 	s := &site{Listener: server.Listener}
 	s.killed, s.kill = context.WithCancel(context.Background())
@@ -133,8 +127,8 @@ func (c *cluster) gateway() *site {
 func (c *cluster) join(timeline tidemark.TimelineID, users ...string) {
 	for _, user := range users {
 		inbox := tidemark.RecipientChange{Add: []tidemark.TimelineID{tidemark.TimelineID("inbox/" + user)}}
-		must(c.sdk.SetRecipients(within(c.t), timeline, inbox))
-		must(c.sdk.Ack(within(c.t), tidemark.ReaderID(user), client.AckItem{Timeline: timeline, Floor: 1}))
+		must.Get(c.sdk.SetRecipients(within(c.t), timeline, inbox))
+		must.Get(c.sdk.Ack(within(c.t), tidemark.ReaderID(user), client.AckItem{Timeline: timeline, Floor: 1}))
 	}
 }
 
@@ -142,7 +136,7 @@ func (c *cluster) join(timeline tidemark.TimelineID, users ...string) {
 func (c *cluster) awaitDevices(t *testing.T, user string, devices uint32) {
 	t.Helper()
 	eventually(t, "the leader knows the devices", func() bool {
-		return must(c.sdk.Sessions().Presence(within(t), user)).GetUsers()[0].GetDevices() == devices
+		return must.Get(c.sdk.Sessions().Presence(within(t), user)).GetUsers()[0].GetDevices() == devices
 	})
 }
 
@@ -152,7 +146,7 @@ func (c *cluster) write(timeline tidemark.TimelineID, texts ...string) {
 	for _, text := range texts {
 		drafts = append(drafts, client.Draft{Timeline: timeline, Sender: "zoe", Payload: []byte(text)})
 	}
-	must(c.sdk.AppendBatch(within(c.t), drafts, client.FanOutEach()))
+	must.Get(c.sdk.AppendBatch(within(c.t), drafts, client.FanOutEach()))
 }
 
 func numbers(first, last int) (texts []string) {
@@ -187,7 +181,7 @@ func newApp(t *testing.T, dial device.Dialer, user, name string) *app {
 }
 
 func (a *app) open() *app {
-	a.Device = must(device.Open(a.options))
+	a.Device = must.Get(device.Open(a.options))
 	a.t.Cleanup(a.Close)
 	return a
 }
@@ -208,7 +202,7 @@ func (a *app) reaches(phase device.Phase) device.Status {
 
 func (a *app) say(timeline string, texts ...string) {
 	for _, text := range texts {
-		must(a.Send(timeline, device.Content{Payload: []byte(text)}))
+		must.Get(a.Send(timeline, device.Content{Payload: []byte(text)}))
 	}
 }
 

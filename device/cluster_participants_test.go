@@ -8,6 +8,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 )
 
@@ -26,25 +27,25 @@ func newMessenger(t *testing.T) *messenger {
 		{Subject: everyone, Verbs: tidemark.Reader.Verbs(), Scope: "broadcast"},
 		{Subject: everyone, Verbs: tidemark.ParticipantVerbs, Scope: "conv/", Participants: true},
 	} {
-		must(c.sdk.Access().Grant(within(t), grant))
+		must.Get(c.sdk.Access().Grant(within(t), grant))
 	}
 	return &messenger{c, t, device.WebSocket(nil, c.gateway().URL)}
 }
 
 // app returns one that is not open yet.
 func (m *messenger) app(user, name string) *app {
-	key := must(m.sdk.Access().CreateKey(within(m.t), user+"-"+name, tidemark.Principal(user), 0))
+	key := must.Get(m.sdk.Access().CreateKey(within(m.t), user+"-"+name, tidemark.Principal(user), 0))
 	a := newApp(m.t, m.dial, user, name)
 	a.options.Token = func(context.Context) (string, error) { return key.Key, nil }
 	return a
 }
 
 func (m *messenger) add(id tidemark.TimelineID, joins ...tidemark.Join) {
-	must(m.sdk.SetParticipants(within(m.t), id, tidemark.ParticipantChange{Add: joins}))
+	must.Get(m.sdk.SetParticipants(within(m.t), id, tidemark.ParticipantChange{Add: joins}))
 }
 
 func (m *messenger) remove(id tidemark.TimelineID, users ...tidemark.Principal) {
-	must(m.sdk.SetParticipants(within(m.t), id, tidemark.ParticipantChange{Remove: users}))
+	must.Get(m.sdk.SetParticipants(within(m.t), id, tidemark.ParticipantChange{Remove: users}))
 }
 
 // lists waits until the list has a conversation, or lacks it.
@@ -65,7 +66,7 @@ func TestClusterParticipation(t *testing.T) {
 	if e := bob.told(device.Joined, 1)[0]; e.Timeline != room || e.Role != "writer" || e.To != 2 {
 		t.Errorf("the join is told as %+v", e)
 	}
-	must(0, bob.Follow(room, device.OnScreen))
+	must.Get(0, bob.Follow(room, device.OnScreen))
 	m.write(room, "new", "secret")
 	bob.shows(room, "new", "secret")
 	m.add(room, tidemark.Join{User: "bob", Role: tidemark.Moderator, First: 1})
@@ -75,9 +76,9 @@ func TestClusterParticipation(t *testing.T) {
 	bob.Close()
 	m.remove(room, "bob")
 	m.write(room, "without bob")
-	must(m.sdk.Revise(within(t), room, 2, client.Content{Payload: []byte("edited")}))
-	must(m.sdk.Revise(within(t), room, 3, client.Content{Payload: []byte("edited too")}))
-	must(m.sdk.Redact(within(t), room, 3))
+	must.Get(m.sdk.Revise(within(t), room, 2, client.Content{Payload: []byte("edited")}))
+	must.Get(m.sdk.Revise(within(t), room, 3, client.Content{Payload: []byte("edited too")}))
+	must.Get(m.sdk.Redact(within(t), room, 3))
 	bob.open().told(device.Left, 1)
 	bob.shows(room, "old", "new", "")
 
@@ -85,11 +86,11 @@ func TestClusterParticipation(t *testing.T) {
 	bob.told(device.Joined, 2)
 	bob.say(room, "back")
 	bob.shows(room, "back")
-	must(bob.Leave(room))
+	must.Get(bob.Leave(room))
 	bob.told(device.Left, 2)
-	must(0, bob.Forget(room))
+	must.Get(0, bob.Forget(room))
 	bob.lists(room, false)
-	must(m.sdk.DeleteTimeline(within(t), "conv/home"))
+	must.Get(m.sdk.DeleteTimeline(within(t), "conv/home"))
 	bob.told(device.Deleted, 1)
 	bob.got("new", "secret", "back")
 }
@@ -104,9 +105,9 @@ func TestClusterListsPreviews(t *testing.T) {
 	}
 	alice := m.app("alice", "phone").start()
 	alice.say(room, "hello")
-	must(alice.Send(room, device.Content{Payload: []byte("+1"), Silent: true}))
+	must.Get(alice.Send(room, device.Content{Payload: []byte("+1"), Silent: true}))
 	alice.shows(room, long, "hello", "+1")
-	must(alice.Edit(room, 3, device.Content{Payload: []byte("+2")}))
+	must.Get(alice.Edit(room, 3, device.Content{Payload: []byte("+2")}))
 	alice.shows(room, long, "hello", "+2")
 
 	bob := m.app("bob", "phone").start()
@@ -127,15 +128,15 @@ func TestClusterMarksReachAllDevices(t *testing.T) {
 	phone, laptop := m.app("bob", "phone").start(), m.app("bob", "laptop").start()
 	laptop.hasUnread(room, 3)
 	m.awaitDevices(t, "bob", 2)
-	must(0, phone.MarkRead(room, 3))
+	must.Get(0, phone.MarkRead(room, 3))
 	laptop.hasUnread(room, 0)
-	must(0, phone.MarkUnread(room, 3))
+	must.Get(0, phone.MarkUnread(room, 3))
 	phone.hasUnread(room, 1)
 	laptop.hasUnread(room, 1)
-	must(0, phone.Clear(room))
+	must.Get(0, phone.Clear(room))
 	laptop.shows(room)
 	laptop.lists(room, true)
-	must(0, phone.Hide(room))
+	must.Get(0, phone.Hide(room))
 	laptop.lists(room, false)
 	tablet := m.app("bob", "tablet").open()
 	tablet.knows(room, "it is hidden", func(t device.Timeline) bool { return t.Hidden })
@@ -155,8 +156,8 @@ func TestClusterEditsConflict(t *testing.T) {
 	phone.shows(room, "first")
 	phone.SetOnline(false)
 	phone.reaches(device.Offline)
-	must(m.sdk.Revise(within(t), room, 1, client.Content{Payload: []byte("laptop")}))
-	id := must(phone.Submit(device.Operation{
+	must.Get(m.sdk.Revise(within(t), room, 1, client.Content{Payload: []byte("laptop")}))
+	id := must.Get(phone.Submit(device.Operation{
 		Kind: device.Edit, Timeline: room, Target: 1, Payload: []byte("phone"), ExpectedRevision: new(uint64(0)),
 	}))
 	phone.SetOnline(true)
@@ -164,7 +165,7 @@ func TestClusterEditsConflict(t *testing.T) {
 		return len(w.Pending) == 1 && w.Pending[0].Reason == "REVISION_CONFLICT" &&
 			slices.Equal(textsOf(w.Messages), []string{"laptop"})
 	})
-	must(0, phone.Retry(room, id))
+	must.Get(0, phone.Retry(room, id))
 	phone.shows(room, "phone")
 }
 
@@ -189,7 +190,7 @@ func TestClusterSkips(t *testing.T) {
 	m.add("conv/gone", tidemark.Join{User: "bob"})
 	bob := m.app("bob", "phone")
 	bob.options.MaxBehind = 20
-	must(0, bob.start().Follow(room, device.OnScreen))
+	must.Get(0, bob.start().Follow(room, device.OnScreen))
 	m.write(room, "0")
 	bob.shows(room, "0")
 	bob.Close()
@@ -206,7 +207,7 @@ func TestClusterSkips(t *testing.T) {
 func TestClusterRecallsReachThoseWhoHaveLeft(t *testing.T) {
 	m := newMessenger(t)
 	const history, channel = "conv/history", "conv/channel"
-	must(m.sdk.SetParticipants(within(t), channel, tidemark.ParticipantChange{FanOut: new(false)}))
+	must.Get(m.sdk.SetParticipants(within(t), channel, tidemark.ParticipantChange{FanOut: new(false)}))
 	for _, id := range []tidemark.TimelineID{history, channel} {
 		m.write(id, "before the removal", "after the removal", "kept")
 		m.add(id, tidemark.Join{User: "bob", First: 1})
@@ -217,13 +218,13 @@ func TestClusterRecallsReachThoseWhoHaveLeft(t *testing.T) {
 	}
 	bob.Close()
 	for _, id := range []tidemark.TimelineID{history, channel} {
-		must(m.sdk.Redact(within(t), id, 1))
+		must.Get(m.sdk.Redact(within(t), id, 1))
 		m.remove(id, "bob")
-		must(m.sdk.Redact(within(t), id, 2))
+		must.Get(m.sdk.Redact(within(t), id, 2))
 	}
 	bob.open().told(device.Left, 2)
 	bob.shows(history, "", "", "kept")
 	bob.shows(channel, "", "", "kept")
-	must(m.sdk.DeleteTimeline(within(t), history))
+	must.Get(m.sdk.DeleteTimeline(within(t), history))
 	bob.shows(history)
 }

@@ -13,12 +13,13 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 func (a *app) views(v device.View, what string, met func(device.Window) bool) {
 	a.t.Helper()
-	until(a.t, what, must(a.View(within(a.t), room, v)), met)
+	until(a.t, what, must.Get(a.View(within(a.t), room, v)), met)
 }
 
 func TestClusterTags(t *testing.T) {
@@ -26,14 +27,14 @@ func TestClusterTags(t *testing.T) {
 		c.join(room, "alice", "bob")
 		c.write(room, "root")
 		alice := newApp(t, dial, "alice", "phone").start()
-		must(alice.Send(room, device.Content{Payload: []byte("yes"), Tags: []string{"thread/1", "@bob"}}))
+		must.Get(alice.Send(room, device.Content{Payload: []byte("yes"), Tags: []string{"thread/1", "@bob"}}))
 		alice.shows(room, "root", "yes")
-		must(alice.Edit(room, 2, device.Content{Payload: []byte("no")}))
+		must.Get(alice.Edit(room, 2, device.Content{Payload: []byte("no")}))
 		alice.shows(room, "root", "no")
 		phone, laptop := newApp(t, dial, "bob", "phone").start(), newApp(t, dial, "bob", "laptop").start()
 		phone.knows(room, "a mention", func(t device.Timeline) bool { return t.NextMention == 2 })
 		for _, a := range []*app{alice, phone, laptop} {
-			must(a.React(room, 1, "👍"))
+			must.Get(a.React(room, 1, "👍"))
 		}
 		summarizes := func(reactions uint64, own bool, unread uint64) {
 			t.Helper()
@@ -48,10 +49,10 @@ func TestClusterTags(t *testing.T) {
 		phone.views(device.View{Tag: "thread/1", Count: 9}, "the thread", func(w device.Window) bool {
 			return slices.Equal(textsOf(w.Messages), []string{"no"}) && w.Tagged.Unread == 1
 		})
-		must(0, phone.MarkTagRead(room, "thread/1", 2))
-		must(phone.Unreact(room, 1, "👍"))
+		must.Get(0, phone.MarkTagRead(room, "thread/1", 2))
+		must.Get(phone.Unreact(room, 1, "👍"))
 		summarizes(1, false, 0)
-		must(alice.Edit(room, 2, device.Content{Tags: []string{}}))
+		must.Get(alice.Edit(room, 2, device.Content{Tags: []string{}}))
 		phone.knows(room, "no mention", func(t device.Timeline) bool { return t.UnreadMentions == 0 })
 		if _, err := alice.React(room, 1, "a\nb"); !errors.Is(err, tidemark.ErrInvalid) {
 			t.Errorf("a bad key got %v", err)
@@ -80,14 +81,14 @@ func (m *messenger) openPosts(user string, reactions int, between bool) float64 
 		drafts = append(drafts, client.Draft{Timeline: id, Sender: "zoe", Payload: make([]byte, 140)})
 		for n := range reactions {
 			tag := fmt.Sprintf("react/%d/%c", len(drafts), '😀'+n%5)
-			later = append(later, must(client.Draft{Timeline: id, Sender: fmt.Sprint("user", n)}.Tagged(tag)))
+			later = append(later, must.Get(client.Draft{Timeline: id, Sender: fmt.Sprint("user", n)}.Tagged(tag)))
 		}
 		if between {
 			drafts, later = append(drafts, later...), nil
 		}
 	}
 	for batch := range slices.Chunk(append(drafts, later...), 200) {
-		must(m.sdk.AppendBatch(within(m.t), batch, client.FanOutEach()))
+		must.Get(m.sdk.AppendBatch(within(m.t), batch, client.FanOutEach()))
 	}
 	a, received := m.app(user, "phone"), &atomic.Int64{}
 	a.options.Dial = func(ctx context.Context) (device.Conn, error) {
@@ -96,7 +97,7 @@ func (m *messenger) openPosts(user string, reactions int, between bool) float64 
 	}
 	// A timeline that is followed before the device knows it would arrive from its first entry on.
 	a.start().knows(string(id), "the list", func(t device.Timeline) bool { return t.Listed })
-	must(0, a.Follow(string(id), device.OnScreen))
+	must.Get(0, a.Follow(string(id), device.OnScreen))
 	until(m.t, "all posts and counts", a.Window(within(m.t), string(id), 0, 50), func(w device.Window) bool {
 		counted := 0
 		for _, s := range w.Summaries {

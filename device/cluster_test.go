@@ -15,6 +15,7 @@ import (
 	"tidemark/client"
 	"tidemark/device"
 	"tidemark/device/boltstore"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -26,11 +27,11 @@ func TestClusterChat(t *testing.T) {
 		c.join(room, "alice", "bob")
 		alice, bob := newApp(t, dial, "alice", "phone").start(), newApp(t, dial, "bob", "phone").start()
 		laptop := newApp(t, dial, "bob", "laptop").start()
-		must(0, alice.Follow(room, device.OnScreen))
+		must.Get(0, alice.Follow(room, device.OnScreen))
 		alice.say(room, "one", "tow", "oops")
 		bob.hasUnread(room, 3)
-		must(alice.Edit(room, 2, device.Content{Payload: []byte("two")}))
-		must(alice.Recall(room, 3))
+		must.Get(alice.Edit(room, 2, device.Content{Payload: []byte("two")}))
+		must.Get(alice.Recall(room, 3))
 		for _, a := range []*app{alice, bob, laptop} {
 			a.shows(room, "one", "two", "")
 		}
@@ -39,12 +40,12 @@ func TestClusterChat(t *testing.T) {
 		}
 		alice.hasUnread(room, 0)
 		laptop.hasUnread(room, 2)
-		must(0, bob.MarkRead(room, 1))
+		must.Get(0, bob.MarkRead(room, 1))
 		bob.knows(room, "the mark is sent", func(t device.Timeline) bool { return t.ReadAcked == 1 && t.Unread == 1 })
 		laptop.SetOnline(true) // without a gateway there is no receipt
 		laptop.hasUnread(room, 1)
 		eventually(t, "the cluster knows what the laptop has stored", func() bool {
-			cursors := must(c.sdk.CursorsIn(t.Context(), "bob#laptop", []tidemark.TimelineID{room}))
+			cursors := must.Get(c.sdk.CursorsIn(t.Context(), "bob#laptop", []tidemark.TimelineID{room}))
 			return len(cursors) == 1 && cursors[0].Delivered == 5
 		})
 	})
@@ -65,11 +66,11 @@ func TestClusterNews(t *testing.T) {
 	c.write(room, "1", "2")
 	phone.hasUnread(room, 2)
 	laptop.hasUnread(room, 2)
-	must(0, phone.MarkRead(room, 2))
+	must.Get(0, phone.MarkRead(room, 2))
 	laptop.hasUnread(room, 0)
 
 	signal := &pb.DeviceFrame{Request: &pb.DeviceFrame_Signal{Signal: &pb.SignalRequest{Timelines: []string{room}}}}
-	if f := must(phone.Call(within(t), signal)); f.GetSignalled() == nil {
+	if f := must.Get(phone.Call(within(t), signal)); f.GetSignalled() == nil {
 		t.Errorf("a signal gives %v", f)
 	}
 	// The gateway has the same clock.
@@ -88,14 +89,14 @@ func TestClusterOutboxSurvivesARestart(t *testing.T) {
 		c.join(room, "alice", "bob")
 		path := filepath.Join(t.TempDir(), "alice.db")
 		alice, bob := newApp(t, dial, "alice", "phone"), newApp(t, dial, "bob", "phone").start()
-		store := must(boltstore.Open(path))
+		store := must.Get(boltstore.Open(path))
 		alice.options.Store = store
 		alice.options.Dial = func(context.Context) (device.Conn, error) { return nil, errors.New("a tunnel") }
 		alice.open().say(room, "1", "2", "3")
 		alice.Close()
-		must(0, store.Close())
+		must.Get(0, store.Close())
 
-		store = must(boltstore.Open(path))
+		store = must.Get(boltstore.Open(path))
 		t.Cleanup(func() { store.Close() })
 		alice.options.Store, alice.options.Dial = store, dial
 		alice.open().shows(room, "1", "2", "3")
@@ -162,14 +163,14 @@ func TestClusterTrimsAndDeletes(t *testing.T) {
 		bob.shows(room, numbers(1, 5)...)
 		bob.Close()
 		c.write(room, numbers(6, 10)...)
-		must(c.sdk.Trim(t.Context(), room, 8))
+		must.Get(c.sdk.Trim(t.Context(), room, 8))
 		bob.open().shows(room, numbers(8, 10)...)
 		bob.hasUnread(room, 3)
 		eventually(t, "the trim is told", func() bool {
 			return slices.ContainsFunc(bob.told(device.Trimmed, 1), func(e device.Event) bool { return e.To == 8 })
 		})
 		bob.Close()
-		must(c.sdk.DeleteTimeline(t.Context(), room))
+		must.Get(c.sdk.DeleteTimeline(t.Context(), room))
 		bob.open().told(device.Deleted, 1)
 		bob.shows(room)
 		bob.hasUnread(room, 0)
@@ -191,7 +192,7 @@ func TestClusterCountsUnreadAtRandom(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		for step := range 60 {
 			id := rooms[random.IntN(len(rooms))]
-			seq := 1 + tidemark.SeqID(random.Uint64N(uint64(must(c.sdk.Timeline(ctx, id)).Last)))
+			seq := 1 + tidemark.SeqID(random.Uint64N(uint64(must.Get(c.sdk.Timeline(ctx, id)).Last)))
 			switch random.IntN(8) {
 			case 0:
 				bob.say(string(id), "mine")
@@ -200,9 +201,9 @@ func TestClusterCountsUnreadAtRandom(t *testing.T) {
 			case 2:
 				_, _ = c.sdk.Revise(ctx, id, seq, client.Content{Payload: []byte("edited")})
 			case 3:
-				must(0, bob.MarkRead(string(id), uint64(seq)))
+				must.Get(0, bob.MarkRead(string(id), uint64(seq)))
 			case 4:
-				must(0, bob.Follow(string(id), device.Priority(random.IntN(3))))
+				must.Get(0, bob.Follow(string(id), device.Priority(random.IntN(3))))
 			case 5:
 				bob.Close()
 				c.write(id, "while away")
@@ -219,7 +220,7 @@ func TestClusterCountsUnreadAtRandom(t *testing.T) {
 
 func (c *cluster) countsAs(a *app, rooms []tidemark.TimelineID) bool {
 	list := until(a.t, "a list", a.Timelines(a.t.Context()), func([]device.Timeline) bool { return true })
-	for _, want := range must(c.sdk.CursorsIn(a.t.Context(), tidemark.ReaderID(a.options.User), rooms)) {
+	for _, want := range must.Get(c.sdk.CursorsIn(a.t.Context(), tidemark.ReaderID(a.options.User), rooms)) {
 		if !slices.ContainsFunc(list, func(t device.Timeline) bool {
 			return t.ID == string(want.Timeline) && t.Complete == uint64(want.Last) && t.Unread == want.Unread
 		}) {
@@ -270,11 +271,11 @@ func TestClusterRenewsTheToken(t *testing.T) {
 	const verbs = tidemark.VerbRead | tidemark.VerbTail | tidemark.VerbAppend | tidemark.VerbAck
 	for _, scope := range []string{"inbox/{sub}", "conv/"} {
 		grant := tidemark.Grant{Subject: tidemark.Everyone.Subject(), Verbs: verbs, Scope: scope}
-		must(c.sdk.Access().Grant(ctx, grant))
+		must.Get(c.sdk.Access().Grant(ctx, grant))
 	}
 	c.join(room, "alice")
-	dial, lasting := device.WebSocket(nil, c.gateway().URL), must(c.sdk.Access().CreateKey(ctx, "lasting", "alice", 0))
-	short := must(c.sdk.Access().CreateKey(ctx, "short", "alice", 8*time.Second))
+	dial, lasting := device.WebSocket(nil, c.gateway().URL), must.Get(c.sdk.Access().CreateKey(ctx, "lasting", "alice", 0))
+	short := must.Get(c.sdk.Access().CreateKey(ctx, "short", "alice", 8*time.Second))
 	var dials, tokens atomic.Int32
 	counted := func(ctx context.Context) (device.Conn, error) { dials.Add(1); return dial(ctx) }
 	alice := newApp(t, counted, "alice", "phone")
@@ -357,12 +358,12 @@ func TestClusterLogout(t *testing.T) {
 		if _, err := device.Open(bob.options); !errors.Is(err, device.ErrOtherAccount) {
 			t.Errorf("the store of another account gives %v", err)
 		}
-		must(0, alice.Logout())
+		must.Get(0, alice.Logout())
 		if _, err := alice.Send(room, device.Content{}); !errors.Is(err, device.ErrClosed) {
 			t.Errorf("after the logout a send gives %v", err)
 		}
 		left := func(key string, _ []byte) error { return errors.New(key + " is left") }
-		must(0, alice.options.Store.Scan("", "\xff", left))
+		must.Get(0, alice.options.Store.Scan("", "\xff", left))
 		bob.start().hasUnread(room, 1)
 	})
 }

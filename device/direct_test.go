@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -15,8 +16,8 @@ func TestDirectSendsTheFramesOfAGateway(t *testing.T) {
 	t.Parallel()
 	c, ctx := newCluster(t, 1, rpctest.Options{}), within(t)
 	c.write(room, numbers(1, 5)...)
-	must(c.sdk.Trim(ctx, room, 3))
-	must(c.sdk.Redact(ctx, room, 4))
+	must.Get(c.sdk.Trim(ctx, room, 3))
+	must.Get(c.sdk.Redact(ctx, room, 4))
 	const wrong = `"digest": "AAAAAAAAAAAAAAAAAAAAAQ=="`
 	steps := []struct {
 		request string
@@ -36,15 +37,15 @@ func TestDirectSendsTheFramesOfAGateway(t *testing.T) {
 	}
 	got := map[string][]*pb.GatewayFrame{}
 	for name, transport := range transports {
-		conn := must(transport(c)(ctx))
+		conn := must.Get(transport(c)(ctx))
 		defer conn.Close()
 		for _, step := range steps {
 			request := &pb.DeviceFrame{}
-			must(0, protojson.Unmarshal([]byte(`{"id": 1, `+step.request+"}"), request))
-			must(0, conn.Send(ctx, request))
+			must.Get(0, protojson.Unmarshal([]byte(`{"id": 1, `+step.request+"}"), request))
+			must.Get(0, conn.Send(ctx, request))
 			var answer, news []*pb.GatewayFrame
 			for len(answer) == 0 || len(news) < step.news {
-				if f := must(conn.Receive(ctx)); f.GetId() != 0 {
+				if f := must.Get(conn.Receive(ctx)); f.GetId() != 0 {
 					answer = append(answer, withoutTexts(f))
 				} else if f.GetCaughtUp().GetTimeline() != "broadcast" {
 					news = append(news, withoutTexts(f))

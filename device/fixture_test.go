@@ -4,14 +4,16 @@ import (
 	"encoding/json"
 	"os"
 	"testing"
+
+	"tidemark/internal/testbed/must"
 )
 
 // The fixture is what the first version with tags has stored. Never write it again: a new format adds another.
 func TestAStoreWithTagsOpensWhole(t *testing.T) {
 	var records Batch
-	must(0, json.Unmarshal(must(os.ReadFile("testdata/store-with-tags.json")), &records.Puts))
+	must.Get(0, json.Unmarshal(must.Get(os.ReadFile("testdata/store-with-tags.json")), &records.Puts))
 	w := newWorld(script{})
-	must(0, w.store.Commit(&records))
+	must.Get(0, w.store.Commit(&records))
 	w.now = 60_000
 	w.restart()
 	all := w.observe(group, View{Count: 9})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -23,7 +24,7 @@ func (c *scripted) Receive(ctx context.Context) (f *pb.GatewayFrame, _ error) {
 }
 
 func TestNewsBeforeTheWelcomeAndAReusedBuffer(t *testing.T) {
-	d := must(Open(Options{
+	d := must.Get(Open(Options{
 		Config: Config{User: me, Device: "phone"}, Store: &Memory{},
 		Dial: func(context.Context) (Conn, error) {
 			return &scripted{[]*pb.GatewayFrame{
@@ -41,7 +42,7 @@ func TestNewsBeforeTheWelcomeAndAReusedBuffer(t *testing.T) {
 		}
 	}
 	buffer := []byte("one")
-	must(d.Send("conv/1", Content{Payload: buffer}))
+	must.Get(d.Send("conv/1", Content{Payload: buffer}))
 	copy(buffer, "two")
 	for outbox := range d.Outbox(t.Context()) {
 		if string(outbox[0].Payload) != "one" {

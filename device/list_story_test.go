@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"tidemark"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -176,7 +177,7 @@ var listStories = map[string]func(*world){
 		w.settle()
 		w.sees(myInbox, 10, "[1,2] loading=false older=false")
 		w.told("arrived inbox/alice 2 m2 while-away", "loaded inbox/alice 1 1")
-		earlier := must(w.Messages(myInbox, Interval{1, 1}))[0]
+		earlier := must.Get(w.Messages(myInbox, Interval{1, 1}))[0]
 		w.require(string(earlier.GetPayload()) == "before", "the window has %v", earlier)
 	},
 	"pushes-and-broadcasts": func(w *world) {

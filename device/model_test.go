@@ -14,6 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/planted"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -247,8 +248,8 @@ func startReplay(t *testing.T, command string) (io.Writer, func()) {
 	cmd := exec.Command("sh", "-c", command)
 	var said strings.Builder
 	cmd.Stdout, cmd.Stderr = &said, &said
-	in := must(cmd.StdinPipe())
-	must(0, cmd.Start())
+	in := must.Get(cmd.StdinPipe())
+	must.Get(0, cmd.Start())
 	return in, func() {
 		in.Close()
 		err := cmd.Wait()

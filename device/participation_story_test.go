@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -41,7 +42,7 @@ func (w *world) neverTold(kind EventKind) {
 }
 
 func (w *world) storeLacks(text string) {
-	must(0, w.store.Scan("", lastKey, func(key string, value []byte) error {
+	must.Get(0, w.store.Scan("", lastKey, func(key string, value []byte) error {
 		w.require(!bytes.Contains(value, []byte(text)), "%q still has %s", key, text)
 		return nil
 	}))

@@ -10,6 +10,7 @@ import (
 	"tidemark"
 	"tidemark/device"
 	"tidemark/device/direct"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -26,12 +27,12 @@ func TestARecalledTextCannotBeGuessed(t *testing.T) {
 	c, alice := saltWorld(t)
 	alice.start().say("conv/1", "4711")
 	alice.shows("conv/1", "hi", "4711")
-	must(alice.Edit("conv/1", 2, device.Content{Payload: []byte("4712")}))
+	must.Get(alice.Edit("conv/1", 2, device.Content{Payload: []byte("4712")}))
 	alice.shows("conv/1", "hi", "4712")
-	must(alice.Recall("conv/1", 2))
+	must.Get(alice.Recall("conv/1", 2))
 	alice.shows("conv/1", "hi", "")
-	m, edit := must(c.sdk.Get(within(t), "conv/1", 2)), must(c.sdk.Get(within(t), "conv/1", 3))
-	guess := must(m.Tidemark())
+	m, edit := must.Get(c.sdk.Get(within(t), "conv/1", 2)), must.Get(c.sdk.Get(within(t), "conv/1", 3))
+	guess := must.Get(m.Tidemark())
 	for text, kept := range map[string]tidemark.ContentHash{"4711": m.Revision.Original, "4712": edit.Revises.Content} {
 		if guess.Hash(tidemark.HashPayload([]byte(text))) == kept {
 			t.Errorf("what a reader gets confirms %s", text)
@@ -60,7 +61,7 @@ func TestAnAppGetsItsOwnAttributesBack(t *testing.T) {
 			return nil
 		})
 		alice.shows("conv/1", "hi")
-		must(alice.Send("conv/1", device.Content{Payload: []byte("x"), Attributes: c.own}))
+		must.Get(alice.Send("conv/1", device.Content{Payload: []byte("x"), Attributes: c.own}))
 		inWindow := alice.shows("conv/1", "hi", "x").Messages[1]
 		m := <-consumed
 		if m.GetSeqId() == 1 {
@@ -77,7 +78,7 @@ func TestAnAppGetsItsOwnAttributesBack(t *testing.T) {
 				t.Errorf("%s, %s: got %.40v", name, where, got)
 			}
 		}
-		if stored := must(cluster.sdk.Get(within(t), "conv/1", 2)); len(stored.Attributes) != len(c.own)+c.added {
+		if stored := must.Get(cluster.sdk.Get(within(t), "conv/1", 2)); len(stored.Attributes) != len(c.own)+c.added {
 			t.Errorf("%s: the cluster has %.40v", name, stored.Attributes)
 		}
 	}
@@ -91,7 +92,7 @@ func TestASecondSubmissionIsADuplicate(t *testing.T) {
 		Kind: device.Append, ID: "m", Timeline: "conv/1", Payload: []byte("x"), ClientTime: "2026-01-02T03:04:05Z",
 	}
 	for range 2 {
-		must(alice.start().Submit(op))
+		must.Get(alice.start().Submit(op))
 		alice.shows("conv/1", "hi", "x") // a rejected operation would stay pending
 		alice.Close()
 	}
@@ -101,10 +102,10 @@ func TestASecondSubmissionIsADuplicate(t *testing.T) {
 func TestAStoredOperationGetsNoSalt(t *testing.T) {
 	t.Parallel()
 	c, alice := saltWorld(t)
-	replica := must(device.OpenReplica(alice.options.Store, alice.options.Config))
-	must(replica.Submit(time.Now(), device.Operation{Kind: device.Append, ID: "m", Timeline: "conv/1"}))
+	replica := must.Get(device.OpenReplica(alice.options.Store, alice.options.Config))
+	must.Get(replica.Submit(time.Now(), device.Operation{Kind: device.Append, ID: "m", Timeline: "conv/1"}))
 	alice.start().shows("conv/1", "hi", "")
-	if stored := must(c.sdk.Get(within(t), "conv/1", 2)); len(stored.Attributes) > 0 {
+	if stored := must.Get(c.sdk.Get(within(t), "conv/1", 2)); len(stored.Attributes) > 0 {
 		t.Errorf("the cluster has %v", stored.Attributes)
 	}
 }
@@ -113,9 +114,9 @@ func TestAStoredOperationGetsNoSalt(t *testing.T) {
 func TestAFollowedTimelineIsDeletedAndCreatedAgain(t *testing.T) {
 	t.Parallel()
 	c, alice := saltWorld(t)
-	must(0, alice.start().Follow("conv/1", device.OnScreen))
+	must.Get(0, alice.start().Follow("conv/1", device.OnScreen))
 	alice.shows("conv/1", "hi")
-	must(c.sdk.DeleteTimeline(within(t), "conv/1"))
+	must.Get(c.sdk.DeleteTimeline(within(t), "conv/1"))
 	alice.shows("conv/1")
 	alice.Close()
 	alice.open().told(device.Deleted, 1)

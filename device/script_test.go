@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -92,20 +93,13 @@ type player struct {
 	lastWindow Window
 }
 
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
-
 func newPlayer(s *script) *player {
 	p := &player{config: Config{
 		User: s.User, Device: s.Device, MaxAttempts: s.MaxAttempts,
 		MaxAge:    time.Duration(s.MaxAgeMillis) * time.Millisecond,
 		MaxBehind: s.MaxBehind, OverwritingEdits: !s.ConditionalEdits, WithoutPushes: !s.Pushes,
 	}}
-	p.Replica = must(OpenReplica(&p.store, p.config))
+	p.Replica = must.Get(OpenReplica(&p.store, p.config))
 	return p
 }
 
@@ -115,7 +109,7 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	p.seen = ""
 	switch in.Do {
 	case "restart":
-		p.Replica = must(OpenReplica(&p.store, p.config))
+		p.Replica = must.Get(OpenReplica(&p.store, p.config))
 		return p.Tick(now)
 	case "tick":
 		return p.Tick(now)
@@ -163,7 +157,7 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 }
 
 func toJSON(m proto.Message) json.RawMessage {
-	return must(protojson.MarshalOptions{UseProtoNames: true}.Marshal(m))
+	return must.Get(protojson.MarshalOptions{UseProtoNames: true}.Marshal(m))
 }
 
 func (p *player) outcomeOf(out Output, err error) outcome {
@@ -286,26 +280,26 @@ func describeCount(name string, c tidemark.TagCount) string {
 
 // plain returns a value as JSON has it, so that spaces do not count.
 func plain(v any) (decoded any) {
-	must(0, json.Unmarshal(encode(v), &decoded))
+	must.Get(0, json.Unmarshal(encode(v), &decoded))
 	return decoded
 }
 
 const scripts = "../testdata/device"
 
 func TestConformance(t *testing.T) {
-	files := must(filepath.Glob(scripts + "/*.json"))
+	files := must.Get(filepath.Glob(scripts + "/*.json"))
 	if len(files) < len(allStories()) {
 		t.Errorf("there are %d scripts of %d stories; run the tests with -update", len(files), len(allStories()))
 	}
 	for _, file := range files {
 		var s script
-		must(0, json.Unmarshal(must(os.ReadFile(file)), &s))
+		must.Get(0, json.Unmarshal(must.Get(os.ReadFile(file)), &s))
 		p := newPlayer(&s)
 		for n, step := range s.Steps {
 			frames := make([]*pb.GatewayFrame, len(step.Frames))
 			for i, text := range step.Frames {
 				frames[i] = &pb.GatewayFrame{}
-				must(0, protojson.Unmarshal(text, frames[i]))
+				must.Get(0, protojson.Unmarshal(text, frames[i]))
 			}
 			if got := p.outcomeOf(p.play(&step.input, frames)); !reflect.DeepEqual(plain(got), plain(step.outcome)) {
 				t.Errorf("%s, step %d:\ngot  %s\nwant %s", file, n, encode(got), encode(step.outcome))

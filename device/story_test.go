@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -78,7 +79,7 @@ var stories = map[string]func(*world){
 		w.told("arrived conv/a 1 m1 text-m1", "arrived conv/a 2 m2 text-m2", "revised conv/a 1 text-m1 to better",
 			"unread conv/a 0 2", "revised conv/a 2 text-m2 to", "unread conv/a 2 1")
 		w.pulled(0)
-		must(0, w.store.Scan("", lastKey, func(key string, value []byte) error {
+		must.Get(0, w.store.Scan("", lastKey, func(key string, value []byte) error {
 			w.require(!bytes.Contains(value, []byte("text-m2")), "%q still has what was redacted", key)
 			return nil
 		}))
@@ -221,7 +222,7 @@ func TestStories(t *testing.T) {
 			w := newWorld(script{Name: name})
 			w.tellStory(t, story)
 			if *update {
-				must(0, os.WriteFile(scripts+"/"+name+".json", format(&w.script), 0o644))
+				must.Get(0, os.WriteFile(scripts+"/"+name+".json", format(&w.script), 0o644))
 			}
 		})
 	}
@@ -272,7 +273,7 @@ func TestStoresThatCannotBeOpened(t *testing.T) {
 	var migrated []int
 	config := Config{User: me, Device: "phone"}
 	store := &failingStore{}
-	must(OpenReplica(store, config))
+	must.Get(OpenReplica(store, config))
 	newer := config
 	for n := range 2 {
 		newer.Migrations = append(newer.Migrations, func(Store, *Batch) error {
@@ -283,10 +284,10 @@ func TestStoresThatCannotBeOpened(t *testing.T) {
 	if _, err := OpenReplica(store, newer); !errors.Is(err, errFull) {
 		t.Errorf("got %v", err)
 	}
-	if must(OpenReplica(store, newer)); !slices.Equal(migrated, []int{0, 1, 1}) {
+	if must.Get(OpenReplica(store, newer)); !slices.Equal(migrated, []int{0, 1, 1}) {
 		t.Errorf("migrations %v ran, want the one that was not stored twice", migrated)
 	}
-	must(0, store.Commit(&Batch{Puts: map[string][]byte{timelinePrefix + "a": []byte("{")}}))
+	must.Get(0, store.Commit(&Batch{Puts: map[string][]byte{timelinePrefix + "a": []byte("{")}}))
 	for want, c := range map[error]Config{
 		ErrNewer: config, ErrOtherAccount: {User: "bob", Device: "phone"}, ErrCorrupt: newer,
 	} {
@@ -294,6 +295,6 @@ func TestStoresThatCannotBeOpened(t *testing.T) {
 			t.Errorf("got %v, want %v", err, want)
 		}
 	}
-	must(0, Wipe(store))
-	must(OpenReplica(store, config))
+	must.Get(0, Wipe(store))
+	must.Get(OpenReplica(store, config))
 }

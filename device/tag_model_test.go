@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"tidemark"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -112,7 +113,7 @@ func (m *model) markTags(l *modelLog, c *modelCursor, marks []*pb.TagMark) {
 	}
 }
 
-func tagged(tags ...string) map[string]string { return must(tidemark.WithTags(nil, tags...)) }
+func tagged(tags ...string) map[string]string { return must.Get(tidemark.WithTags(nil, tags...)) }
 
 // post has somebody else append a message with tags.
 func (w *world) post(id, sender string, tags ...string) {

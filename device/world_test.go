@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -99,7 +100,7 @@ func (w *world) checkFrames(frames []*pb.DeviceFrame) {
 		for _, item := range f.GetAck().GetItems() {
 			var stored Timeline
 			key := timelinePrefix + item.Timeline
-			must(0, w.store.Scan(key, key, func(_ string, v []byte) error { return json.Unmarshal(v, &stored) }))
+			must.Get(0, w.store.Scan(key, key, func(_ string, v []byte) error { return json.Unmarshal(v, &stored) }))
 			w.require(item.GetDeliveredSeqId() <= stored.Complete, "ack before store: %v", item)
 		}
 	}
@@ -394,7 +395,7 @@ func (w *world) checkEqual() {
 	}
 	w.checkDialogs()
 	w.checkViews()
-	reopened := must(OpenReplica(&w.store, w.config))
+	reopened := must.Get(OpenReplica(&w.store, w.config))
 	for id, t := range reopened.timelines {
 		l := w.cluster.log(id)
 		if l == nil {
@@ -410,7 +411,7 @@ func (w *world) checkEqual() {
 			w.checkUnread(id)
 			w.checkListing(t.Timeline)
 		}
-		for _, m := range must(reopened.Messages(id, Interval{l.first, l.last()})) {
+		for _, m := range must.Get(reopened.Messages(id, Interval{l.first, l.last()})) {
 			want := w.cluster.resolve(id, m.SeqId)
 			hasContent := m.Source == nil && m.Revises == nil
 			w.require(bytes.Equal(m.Digest, want.Digest) && (!hasContent || proto.Equal(m, want)),

@@ -16,6 +16,7 @@ import (
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/overload"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 )
 
@@ -29,10 +30,10 @@ func secureWorld(t *testing.T, nodes int) *world {
 	return w
 }
 
-func (w *world) grant(g tidemark.Grant) { must(w.sdk.Access().Grant(within(w.t), g)) }
+func (w *world) grant(g tidemark.Grant) { must.Get(w.sdk.Access().Grant(within(w.t), g)) }
 
 func (w *world) key(name string, user tidemark.Principal, lifetime time.Duration) string {
-	return must(w.sdk.Access().CreateKey(within(w.t), name, user, lifetime)).Key
+	return must.Get(w.sdk.Access().CreateKey(within(w.t), name, user, lifetime)).Key
 }
 
 // The gateway signs in as an admin, by certificate. No device gets any of that.
@@ -104,7 +105,7 @@ func testCallsOfOneTokenAreBounded(t *testing.T) {
 	s, alice, bob := w.gateway(nil), w.key("a", "alice", 0), w.key("b", "bob", 0)
 	reading := overload.Client{Class: overload.History, Principal: alice}
 	for range maxCallsOfToken * 5 / 8 {
-		must(s.cluster.calls.enter(t.Context(), reading))
+		must.Get(s.cluster.calls.enter(t.Context(), reading))
 	}
 	s.want(http.StatusTooManyRequests, "GET /v1/timelines", "", "Authorization: Bearer "+alice)
 	s.want(http.StatusOK, "GET /v1/timelines", "", "Authorization: Bearer "+bob)
@@ -125,9 +126,9 @@ func testChangesOfAccessReachSessions(t *testing.T) {
 	dora := bufio.NewScanner(
 		s.request("GET /v1/events?timeline=conv/1", "", "Cookie: tidemark_token="+w.key("d", "dora", 0)).Body)
 	carol.next()
-	must(admin.RevokePrincipal(ctx, "alice"))
+	must.Get(admin.RevokePrincipal(ctx, "alice"))
 	alice.goodbye("UNAUTHENTICATED", 4002)
-	must(admin.RevokeKey(ctx, "b"))
+	must.Get(admin.RevokeKey(ctx, "b"))
 	bob.goodbye("UNAUTHENTICATED", 4002)
 	// This one names no user.
 	w.grant(tidemark.Grant{Subject: tidemark.Everyone.Subject(), Verbs: tidemark.VerbTail, Scope: "conv/1", Deny: true})
@@ -171,7 +172,7 @@ func testGatewayNeedsTheTrail(t *testing.T) {
 	trail := tidemark.Grant{Subject: "gateway", Verbs: tidemark.VerbAudit}
 	w.grant(trail)
 	s := w.gateway(func(own *Options) { own.Credentials = o.Credentials })
-	must(w.sdk.Access().Revoke(within(t), trail))
+	must.Get(w.sdk.Access().Revoke(within(t), trail))
 	eventually(t, "the gateway fails", func() bool { return s.Failed().Err() != nil })
 	if cause := context.Cause(s.Failed()); !strings.Contains(cause.Error(), "revocations") {
 		t.Errorf("got %v", cause)

@@ -12,6 +12,7 @@ import (
 
 	"tidemark/internal/api/gatewayname"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 )
@@ -19,16 +20,16 @@ import (
 // trickle sends a beginning, and then a space every 97 ms. It returns the answer's head, and all that follows it.
 // No space is due at the instant of a timeout: the reset that it causes could then overtake the reader of the answer.
 func trickle(t *testing.T, address net.Addr, beginning string) (*http.Response, string) {
-	conn := must(bubble.Dial(t, address.String()))
+	conn := must.Get(bubble.Dial(t, address.String()))
 	defer conn.Close()
-	must(0, conn.SetDeadline(time.Now().Add(patience)))
+	must.Get(0, conn.SetDeadline(time.Now().Add(patience)))
 	go func() {
 		for _, err := io.WriteString(conn, beginning); err == nil; _, err = io.WriteString(conn, " ") {
 			time.Sleep(97 * time.Millisecond)
 		}
 	}()
 	in := bufio.NewReader(conn)
-	response := must(http.ReadResponse(in, nil))
+	response := must.Get(http.ReadResponse(in, nil))
 	rest, _ := io.ReadAll(in) // the spaces may reset the connection
 	return response, string(rest)
 }

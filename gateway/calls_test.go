@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/overload"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -27,10 +28,10 @@ func TestAppendsPassAFloodOfHistory(t *testing.T) {
 		}
 		const reading = maxCallsUnderWay * 7 / 8
 		for n := range reading {
-			must(0, enter(reader(n)))
+			must.Get(0, enter(reader(n)))
 		}
 		for n := range maxCallsUnderWay - reading {
-			must(0, enter(overload.Client{Class: overload.Write, Principal: fmt.Sprint(n % 100)}))
+			must.Get(0, enter(overload.Client{Class: overload.Write, Principal: fmt.Sprint(n % 100)}))
 		}
 		for n := range maxCalls - maxCallsUnderWay {
 			go func() { refused <- enter(reader(n)) }()
@@ -44,7 +45,7 @@ func TestAppendsPassAFloodOfHistory(t *testing.T) {
 		go func() { entered <- enter(writer) }()
 		synctest.Wait()
 		c.leave(reader(0))
-		must(0, <-entered) // ahead of all reads that wait
+		must.Get(0, <-entered) // ahead of all reads that wait
 
 		// Reads that go on waiting are given up.
 		for n := range 200 {

@@ -17,6 +17,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -88,7 +89,7 @@ func TestDialogsOnEveryTransport(t *testing.T) {
 			id := tidemark.TimelineID(fmt.Sprint("conv/", i))
 			w.invite(id, tidemark.Join{User: "bob"})
 			note := tidemark.Attributes{{Key: "note", Value: strings.Repeat("x", 1000)}}
-			must(w.sdk.UpdateDialogs(within(t), "bob", tidemark.DialogUpdate{Timeline: id, SetAttributes: note}))
+			must.Get(w.sdk.UpdateDialogs(within(t), "bob", tidemark.DialogUpdate{Timeline: id, SetAttributes: note}))
 		}
 		s := w.gateway(nil)
 		const large = `{"user": "bob", "max_bytes": 4000000`
@@ -184,7 +185,7 @@ func TestDialogsChangedComesForWhatOthersDo(t *testing.T) {
 		})
 		step("a message", "", "", func() {
 			phone.ok(`"append": {"timeline": "conv/1", "message_id": "m", "sender": "bob#1"}`)
-			must(w.sdk.Append(within(t), client.Draft{Timeline: "conv/1"}, client.FanOut()))
+			must.Get(w.sdk.Append(within(t), client.Draft{Timeline: "conv/1"}, client.FanOut()))
 		})
 		step("a mark without effect in the entry of another", "dialogs", "dialogs", func() {
 			released.send(readBob, 7)
@@ -194,7 +195,7 @@ func TestDialogsChangedComesForWhatOthersDo(t *testing.T) {
 			}
 		})
 		step("a title", "dialogs", "dialogs", func() {
-			must(w.sdk.UpdateTimeline(within(t), "conv/1", map[string]string{"title": "Tides"}))
+			must.Get(w.sdk.UpdateTimeline(within(t), "conv/1", map[string]string{"title": "Tides"}))
 		})
 		step("an append without fan-out", "dialogs", "dialogs", func() { w.append("conv/1", 1, 1) })
 		step("an append elsewhere", "", "", func() { w.append("conv/2", 1, 1) })

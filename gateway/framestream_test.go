@@ -15,6 +15,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -33,7 +34,7 @@ func (s *site) openStream(body string, headers ...string) *streamDevice {
 	s.t.Cleanup(func() { response.Body.Close() })
 	d := &streamDevice{t: s.t, lines: bufio.NewScanner(response.Body)}
 	var first struct{ ID string }
-	must(0, json.Unmarshal(d.data(), &first))
+	must.Get(0, json.Unmarshal(d.data(), &first))
 	d.frames = "POST " + framesPath + "?stream=" + first.ID
 	return d
 }
@@ -54,7 +55,7 @@ func (d *streamDevice) until(met func(*pb.GatewayFrame) bool) *pb.GatewayFrame {
 	d.t.Helper()
 	for {
 		f := &pb.GatewayFrame{}
-		must(0, protojson.Unmarshal(d.data(), f))
+		must.Get(0, protojson.Unmarshal(d.data(), f))
 		if met(f) {
 			return f
 		}
@@ -94,7 +95,7 @@ func testFrameStreamHasTheLimitsOfASocket(t *testing.T) {
 		wish.Presence = append(wish.Presence, fmt.Sprintf("%036d", i))
 	}
 	d := s.openStream(fmt.Sprintf("{\"hello\": %s}\n{\"id\": 2, \"watch\": %s}",
-		must(protojson.Marshal(hello)), must(protojson.Marshal(wish))))
+		must.Get(protojson.Marshal(hello)), must.Get(protojson.Marshal(wish))))
 	if f := d.answer(2); f.GetDone() == nil {
 		t.Fatalf("the answer to the watch is %v", f)
 	}
@@ -181,7 +182,7 @@ func testOpenFrameStreamsLeaveRoomForBodies(t *testing.T) {
 	server := bubble.StartHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r = r.Clone(r.Context())
 		r.Body = body
-		must(0, streams.serveStream(w, r, []byte(`{"id": 1, "hello": {"user": "a", "device": "d"}}`)))
+		must.Get(0, streams.serveStream(w, r, []byte(`{"id": 1, "hello": {"user": "a", "device": "d"}}`)))
 	}), nil)
 	(&site{t: t, server: server}).openStream("").answer(1)
 	defer time.AfterFunc(patience, func() { body.CloseWithError(errors.New("it is still open")) }).Stop()
@@ -196,7 +197,7 @@ func testFrameStreamEndsAtItsAge(t *testing.T) {
 	s := newWorld(t, 1, rpctest.Options{}).gateway(nil)
 	const hello = `{"hello": {"user": "a", "device": "d"}}`
 	began := time.Now()
-	response := must(s.server.Client().Post(s.server.URL+streamPath, "application/json", strings.NewReader(hello)))
+	response := must.Get(s.server.Client().Post(s.server.URL+streamPath, "application/json", strings.NewReader(hello)))
 	defer response.Body.Close()
 	d := &streamDevice{t: t, lines: bufio.NewScanner(response.Body)}
 	d.data()

@@ -16,6 +16,7 @@ import (
 	"tidemark"
 	"tidemark/internal/api/gatewayname"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 )
 
@@ -56,7 +57,7 @@ func TestPushes(t *testing.T) { bubble.Run(t, testPushes) }
 func testPushes(t *testing.T) {
 	w := newWorld(t, 1, rpctest.Options{})
 	one, other := w.gateway(nil), w.gateway(nil)
-	must(w.sdk.SetRecipients(within(t), "conv/1", tidemark.RecipientChange{Add: []tidemark.TimelineID{"inbox/a"}}))
+	must.Get(w.sdk.SetRecipients(within(t), "conv/1", tidemark.RecipientChange{Add: []tidemark.TimelineID{"inbox/a"}}))
 	var devices []*device
 	for i, s := range []*site{one, other} {
 		d := s.connect(`"user": "a", "device": "%d",
@@ -148,7 +149,7 @@ func testOperatorClosesASession(t *testing.T) {
 	phone, laptop := s.connect(hello, "phone"), s.connect(hello, "laptop")
 	w.awaitDevices("alice", 2)
 	for _, want := range []bool{true, false} {
-		if got := must(w.sdk.Sessions().Close(within(t), "alice", "phone")).GetFound(); got != want {
+		if got := must.Get(w.sdk.Sessions().Close(within(t), "alice", "phone")).GetFound(); got != want {
 			t.Errorf("found is %v, want %v", got, want)
 		}
 	}
@@ -277,7 +278,7 @@ func testConnectionsAreBounded(t *testing.T) {
 		s := w.gateway(bound)
 		first := s.connect(`"user": "a", "device": "d"`)
 		second := s.dialTCP()
-		must(0, second.SetDeadline(time.Now().Add(patience)))
+		must.Get(0, second.SetDeadline(time.Now().Add(patience)))
 		if _, err := second.Read(make([]byte, 1)); err != io.EOF {
 			t.Errorf("a second connection gets %v", err)
 		}

@@ -17,6 +17,7 @@ import (
 	"tidemark"
 	"tidemark/internal/hooks/signature"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -44,7 +45,7 @@ func (m *moderator) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		return
 	}
-	if err := must(webhooks.NewWebhook(m.secret)).Verify(body, r.Header); err != nil || r.URL.Path != "/check" {
+	if err := must.Get(webhooks.NewWebhook(m.secret)).Verify(body, r.Header); err != nil || r.URL.Path != "/check" {
 		m.t.Errorf("a request for %s: %v", r.URL, err)
 	}
 	m.mu.Lock()
@@ -52,7 +53,7 @@ func (m *moderator) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	override := m.override
 	m.mu.Unlock()
 	var q struct{ Message struct{ Body string } }
-	must(0, json.Unmarshal(body, &q))
+	must.Get(0, json.Unmarshal(body, &q))
 	switch {
 	case override != nil:
 		override(w, r)
@@ -89,7 +90,7 @@ func (m *moderator) questions() []string {
 // guards has a gateway ask the moderator.
 func (m *moderator) guards(o *Options) {
 	o.BeforeAppend.URL = m.url
-	o.BeforeAppend.Signer = must(signature.New(m.secret))
+	o.BeforeAppend.Signer = must.Get(signature.New(m.secret))
 	o.BeforeAppend.dial = bubble.Dialer(m.t)
 }
 
@@ -115,7 +116,7 @@ func (w *world) wantTexts(id tidemark.TimelineID, want ...string) {
 // draftJSON returns an append of alice to conv/1.
 func draftJSON(id, text string) string {
 	return fmt.Sprintf(`{"timeline": "conv/1", "sender": "alice#d", "message_id": %q, "payload": %s}`, id,
-		must(json.Marshal([]byte(text))))
+		must.Get(json.Marshal([]byte(text))))
 }
 
 // say appends to conv/1, and requires a reason, or "" for success.
@@ -130,7 +131,7 @@ func (d *device) say(id, text, reason string) *pb.GatewayFrame {
 
 func countOf(c prometheus.Counter) int {
 	var m dto.Metric
-	must(0, c.Write(&m))
+	must.Get(0, c.Write(&m))
 	return int(m.GetCounter().GetValue())
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -72,7 +73,7 @@ func testABackendThatFails(t *testing.T) {
 		o.Name, o.BeforeAppend.AllowUnanswered = "lenient", true
 	})
 	stalling := func(w http.ResponseWriter, r *http.Request) {
-		must(0, http.NewResponseController(w).Flush())
+		must.Get(0, http.NewResponseController(w).Flush())
 		hanging(w, r)
 	}
 	for i, c := range []struct {

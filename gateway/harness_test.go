@@ -19,6 +19,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
@@ -33,13 +34,6 @@ func within(t *testing.T) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	t.Cleanup(cancel)
 	return ctx
-}
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
 }
 
 func eventually(t *testing.T, what string, condition func() bool) {
@@ -59,10 +53,10 @@ func newWorld(t *testing.T, nodes int, o rpctest.Options) *world {
 	w := &world{Cluster: rpctest.Start(t, nodes, o), t: t}
 	network := client.WithDialOptions(bubble.DialOption(t))
 	if o.Secure {
-		must(w.Certificates.FirstKey(within(t), w.Addresses(), network))
+		must.Get(w.Certificates.FirstKey(within(t), w.Addresses(), network))
 		w.credentials = w.Certificates.AsAdmin
 	}
-	w.sdk = must(w.credentials.Client(w.Addresses(), network))
+	w.sdk = must.Get(w.credentials.Client(w.Addresses(), network))
 	t.Cleanup(func() { w.sdk.Close() })
 	return w
 }
@@ -71,10 +65,10 @@ func newWorld(t *testing.T, nodes int, o rpctest.Options) *world {
 func (w *world) append(id tidemark.TimelineID, messages, size int) (last *client.AppendResult) {
 	ctx, pending := within(w.t), make([]*client.Pending, messages)
 	for i := range pending {
-		pending[i] = must(w.sdk.AppendAsync(ctx, client.Draft{Timeline: id, Payload: make([]byte, size)}))
+		pending[i] = must.Get(w.sdk.AppendAsync(ctx, client.Draft{Timeline: id, Payload: make([]byte, size)}))
 	}
 	for _, p := range pending {
-		last = must(p.Wait(ctx))
+		last = must.Get(p.Wait(ctx))
 	}
 	return last
 }
@@ -102,7 +96,7 @@ func (w *world) gateway(change func(*Options)) *site {
 	if change != nil {
 		change(&o)
 	}
-	s := &site{Gateway: must(New(within(w.t), o)), t: w.t}
+	s := &site{Gateway: must.Get(New(within(w.t), o)), t: w.t}
 	s.server = bubble.StartHTTP(w.t, s, func(h *httptest.Server) { h.Listener = s.Listener(h.Listener) })
 	w.t.Cleanup(func() {
 		s.Close()
@@ -128,16 +122,16 @@ func (s *site) feeds() (n int) {
 // request sends a request such as "POST /v1/push" with headers such as "Accept: text/plain".
 func (s *site) request(line, body string, headers ...string) *http.Response {
 	method, path, _ := strings.Cut(line, " ")
-	request := must(http.NewRequestWithContext(within(s.t), method, s.server.URL+path, strings.NewReader(body)))
+	request := must.Get(http.NewRequestWithContext(within(s.t), method, s.server.URL+path, strings.NewReader(body)))
 	request.Header = headerOf(append(headers, "Content-Type: application/json"))
-	return must(s.server.Client().Do(request))
+	return must.Get(s.server.Client().Do(request))
 }
 
 func (s *site) want(status int, line, body string, headers ...string) string {
 	s.t.Helper()
 	response := s.request(line, body, headers...)
 	defer response.Body.Close()
-	text := string(must(io.ReadAll(response.Body)))
+	text := string(must.Get(io.ReadAll(response.Body)))
 	if response.StatusCode != status {
 		s.t.Errorf("%s %s: got %s %s, want %d", line, body, response.Status, text, status)
 	}
@@ -177,7 +171,7 @@ func (s *site) dial(protocol string, headers ...string) *device {
 
 // dialTCP opens a bare connection. It ends with the test.
 func (s *site) dialTCP() net.Conn {
-	conn := must(bubble.Dial(s.t, s.server.Listener.Addr().String()))
+	conn := must.Get(bubble.Dial(s.t, s.server.Listener.Addr().String()))
 	s.t.Cleanup(func() { conn.Close() })
 	return conn
 }
@@ -197,8 +191,8 @@ func (d *device) send(fields string, args ...any) {
 	encoded, kind := []byte(`{"id": 7, `+fmt.Sprintf(fields, args...)+"}"), websocket.MessageText
 	if d.conn.Subprotocol() == ProtobufProtocol {
 		request := &pb.DeviceFrame{}
-		must(0, protojson.Unmarshal(encoded, request))
-		encoded, kind = must(proto.Marshal(request)), websocket.MessageBinary
+		must.Get(0, protojson.Unmarshal(encoded, request))
+		encoded, kind = must.Get(proto.Marshal(request)), websocket.MessageBinary
 	}
 	_ = d.conn.Write(within(d.t), kind, encoded) // the next read says more
 }
@@ -213,7 +207,7 @@ func (d *device) read() *pb.GatewayFrame {
 	if kind == websocket.MessageText {
 		unmarshal = protojson.Unmarshal
 	}
-	return must(f, unmarshal(encoded, f))
+	return must.Get(f, unmarshal(encoded, f))
 }
 
 // ask returns the answer to a request, or a goodbye.

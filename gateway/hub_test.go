@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 )
 
@@ -170,7 +171,7 @@ func testSubscriptionsBeginAndEndAsTailsDo(t *testing.T) {
 	digest := w.append("a", 5, 1).Digest
 	right, wrong := base64.StdEncoding.EncodeToString(digest[:]), base64.StdEncoding.EncodeToString(make([]byte, 15))
 	wrong += "AQ=="
-	must(w.sdk.Trim(within(t), "a", 4))
+	must.Get(w.sdk.Trim(within(t), "a", 4))
 	other, d := s.connect(`"user": "u", "device": "1", "subscribe": [{"timeline": "a"}]`),
 		s.connect(`"user": "u", "device": "2"`)
 	if f := other.next(); f.GetTrimmed().GetSeqId() != 4 {

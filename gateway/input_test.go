@@ -12,6 +12,7 @@ import (
 	"github.com/coder/websocket"
 
 	"tidemark"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 )
 
@@ -24,7 +25,7 @@ func TestDeletedTimelinesBlockNoOthers(t *testing.T) {
 	for i := range maxCatchingUp + 1 {
 		id := tidemark.TimelineID(fmt.Sprint("gone/", i))
 		w.append(id, 5, 1)
-		must(w.sdk.DeleteTimeline(within(t), id))
+		must.Get(w.sdk.DeleteTimeline(within(t), id))
 		follows = append(follows, fmt.Sprintf(`{"timeline": %q, "after_seq_id": %d}`, id, 5-i%2*2))
 	}
 	w.append("a", 1, 1)

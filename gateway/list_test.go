@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -25,7 +26,7 @@ func testSessionsArePagedAcrossGateways(t *testing.T) {
 	for _, request := range []*pb.ListSessionsRequest{{Limit: 3}, {Limit: 3, Timelines: []string{"conv/1"}}} {
 		var got []string
 		for more := true; more && len(got) < 30; {
-			page := must(w.sdk.Sessions().List(within(t), request))
+			page := must.Get(w.sdk.Sessions().List(within(t), request))
 			for _, s := range page.GetSessions() {
 				request.AfterUser, request.AfterDevice = s.GetUser(), s.GetDevice()
 				got = append(got, s.GetUser()+"#"+s.GetDevice())
@@ -47,7 +48,7 @@ func testGatewaysReportTheirFigures(t *testing.T) {
 	bob.receive(0, 1)
 	bob.ask(`"ack": {"reader": "bob#d", "items": [{"timeline": "conv/1", "delivered_seq_id": 1}]}`)
 	eventually(t, "the message is pushed and delivered, and not read", func() bool {
-		list := must(w.sdk.Sessions().List(within(t), &pb.ListSessionsRequest{SlowOnly: true, WithFigures: true}))
+		list := must.Get(w.sdk.Sessions().List(within(t), &pb.ListSessionsRequest{SlowOnly: true, WithFigures: true}))
 		got := fmt.Sprint(len(list.GetSessions()))
 		for _, f := range list.GetFigures() {
 			got += fmt.Sprintf(" %s %d", f.GetGateway(), f.GetSessions())

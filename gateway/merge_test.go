@@ -8,6 +8,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 )
 
 // notebook is a link that notes the SeqIds of its messages.
@@ -18,7 +19,7 @@ type notebook struct {
 
 func (n *notebook) write(frames []*frame) (int, error) {
 	for _, f := range frames {
-		for _, m := range must(f.decoded()).GetMessages().GetMessages() {
+		for _, m := range must.Get(f.decoded()).GetMessages().GetMessages() {
 			n.seqs = append(n.seqs, m.GetSeqId())
 		}
 	}
@@ -31,11 +32,11 @@ func TestFeedsMergeOnlyAtTheSameSeqID(t *testing.T) {
 }
 
 func testFeedsMergeOnlyAtTheSameSeqID(t *testing.T) {
-	sdk := must(client.New([]string{"127.0.0.1:1"}, client.WithDialOptions(bubble.DialOption(t))))
+	sdk := must.Get(client.New([]string{"127.0.0.1:1"}, client.WithDialOptions(bubble.DialOption(t))))
 	defer sdk.Close()
 	h := &hub{seed: maphash.MakeSeed()}
 	s := h.shardOf("a")
-	s.init(must(sdk.Tail()))
+	s.init(must.Get(sdk.Tail()))
 	send := func(f *feed, seq tidemark.SeqID) {
 		s.dispatch(&client.TailEvent{Subscription: f.upstream, Messages: []client.Message{{SeqID: seq}}})
 	}

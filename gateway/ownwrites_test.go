@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -46,7 +47,7 @@ func TestOnlyWritesThatANoticeCountsAreOwn(t *testing.T) {
 		`"update_dialogs": {"user": "ann"}`:                                                  false,
 	} {
 		r := &pb.DeviceFrame{}
-		if must(0, protojson.Unmarshal([]byte("{"+request+"}"), r)); writesDialogs(r, "bob") != want {
+		if must.Get(0, protojson.Unmarshal([]byte("{"+request+"}"), r)); writesDialogs(r, "bob") != want {
 			t.Errorf("%s: want %t", request, want)
 		}
 	}

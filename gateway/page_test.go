@@ -12,6 +12,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/api/relay"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -44,14 +45,14 @@ func TestPageIsWhatTheLibrariesEncode(t *testing.T) {
 	}
 	for i, messages := range pages {
 		for _, previous := range []tidemark.Digest{{}, {9}} {
-			f := must(excerptOf(previous, messages...).frame())
+			f := must.Get(excerptOf(previous, messages...).frame())
 			want := &pb.GatewayFrame{
-				Content: &pb.GatewayFrame_Messages{Messages: must(relay.Messages(messages, previous))},
+				Content: &pb.GatewayFrame_Messages{Messages: must.Get(relay.Messages(messages, previous))},
 			}
-			if got := must(f.decoded()); !proto.Equal(got, want) {
+			if got := must.Get(f.decoded()); !proto.Equal(got, want) {
 				t.Fatalf("page %d is\n%.500v\nwant\n%.500v", i, got, want)
 			}
-			if !bytes.Equal(must(f.encoded(asProtobuf))[0], ws.MustCompileFrame(ws.NewBinaryFrame(f.page.protobuf))) {
+			if !bytes.Equal(must.Get(f.encoded(asProtobuf))[0], ws.MustCompileFrame(ws.NewBinaryFrame(f.page.protobuf))) {
 				t.Fatalf("page %d is no message of a WebSocket", i)
 			}
 		}
@@ -66,7 +67,7 @@ func TestNarrowingLeavesTheMessagesOfOthers(t *testing.T) {
 		return excerptOf(tidemark.Digest{}, m)
 	}
 	shared := edit()
-	own := must(shared.narrowed(2)[0].decoded()).GetMessages().GetMessages()[0]
+	own := must.Get(shared.narrowed(2)[0].decoded()).GetMessages().GetMessages()[0]
 	if len(own.GetPayload()) > 0 || !own.GetRevises().GetGone() {
 		t.Errorf("a newcomer sees the edit of an older message: %v", own)
 	}

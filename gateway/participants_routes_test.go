@@ -14,6 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -40,7 +41,7 @@ func (tr *trial) newPerson(user string) *person {
 		tailed: map[string]*following{}, pushed: map[string]*following{},
 	}
 	p.sdk = tr.as(p.token)
-	p.tail = must(p.sdk.Tail())
+	p.tail = must.Get(p.sdk.Tail())
 	p.socket = tr.site.connect(`"token": %q, "device": "phone"`, p.token)
 	for _, id := range modelRooms {
 		p.tailed[id] = &following{}
@@ -60,7 +61,7 @@ func (p *person) overHTTP(method string, request, reply proto.Message) error {
 	response := p.site.request("POST /tidemark.v1.TimelineService/"+method, protojson.Format(request),
 		"Authorization: Bearer "+p.token)
 	defer response.Body.Close()
-	body := must(io.ReadAll(response.Body))
+	body := must.Get(io.ReadAll(response.Body))
 	switch response.StatusCode {
 	case http.StatusOK:
 		return protojson.Unmarshal(body, reply)
@@ -147,11 +148,11 @@ func (tr *trial) tryPages(p *person, call route, id string, m *member) {
 		{Timeline: id}, {Timeline: id, Start: &pb.ReadRequest_Newest{Newest: true}},
 	} {
 		page := &pb.ReadResponse{}
-		must(0, call("Read", request, page))
+		must.Get(0, call("Read", request, page))
 		tr.same(p, "Read of "+id, lines(page.GetMessages()), r.page(m))
 	}
 	synced := &pb.SyncResponse{}
-	must(0, call("Sync", &pb.SyncRequest{Have: []*pb.SyncPosition{{Timeline: id}}}, synced))
+	must.Get(0, call("Sync", &pb.SyncRequest{Have: []*pb.SyncPosition{{Timeline: id}}}, synced))
 	var messages []*pb.Message
 	for _, timeline := range synced.GetTimelines() {
 		messages = timeline.GetMessages()
@@ -161,14 +162,14 @@ func (tr *trial) tryPages(p *person, call route, id string, m *member) {
 
 	everybody := slices.Sorted(maps.Keys(r.members))
 	roster, users := &pb.ListParticipantsResponse{}, []string(nil)
-	must(0, call("ListParticipants",
+	must.Get(0, call("ListParticipants",
 		&pb.ListParticipantsRequest{By: &pb.ListParticipantsRequest_Timeline{Timeline: id}}, roster))
 	for _, one := range roster.GetParticipants() {
 		users = append(users, one.GetUser())
 	}
 	tr.same(p, "participants of "+id, users, everybody)
 	cursors, readers := &pb.ListCursorsResponse{}, []string(nil)
-	must(0, call("ListCursors", &pb.ListCursorsRequest{By: &pb.ListCursorsRequest_Timeline{Timeline: id}}, cursors))
+	must.Get(0, call("ListCursors", &pb.ListCursorsRequest{By: &pb.ListCursorsRequest_Timeline{Timeline: id}}, cursors))
 	for _, c := range cursors.GetCursors() {
 		readers = append(readers, c.GetReader())
 	}
@@ -180,7 +181,7 @@ func (tr *trial) tryPages(p *person, call route, id string, m *member) {
 
 // tryVerify checks that a page proves itself although contents are kept from it.
 func (tr *trial) tryVerify(p *person, id string) {
-	page := must(p.sdk.Read(within(tr.t), tidemark.TimelineID(id)))
+	page := must.Get(p.sdk.Read(within(tr.t), tidemark.TimelineID(id)))
 	if len(page.Messages) == 0 {
 		return
 	}
@@ -202,7 +203,7 @@ func (tr *trial) tryMessage(p *person, call route, id string, m *member) {
 			errors.Is(err, tidemark.ErrMessageNotFound) && errors.Is(explainErr, tidemark.ErrMessageNotFound), true)
 		return
 	}
-	must(0, errors.Join(err, explainErr))
+	must.Get(0, errors.Join(err, explainErr))
 	tr.same(p, "Get in "+id, string(got.GetMessage().GetPayload()), r.shown(seq, first))
 	tr.same(p, "Explain in "+id, string(explained.Message.Payload), r.shown(seq, first))
 	if r.private {
@@ -223,7 +224,7 @@ func (tr *trial) tryLists(p *person, call route) {
 	list := &pb.ListTimelinesRequest{Prefix: "conv/", PageSize: 1}
 	for more := true; more; more = list.GetPageToken() != "" {
 		page := &pb.ListTimelinesResponse{}
-		must(0, call("ListTimelines", list, page))
+		must.Get(0, call("ListTimelines", list, page))
 		for _, timeline := range page.GetTimelines() {
 			got = append(got, timeline.GetTimeline())
 		}
@@ -233,14 +234,14 @@ func (tr *trial) tryLists(p *person, call route) {
 
 	got = nil
 	for own, err := range p.sdk.Participations(within(tr.t), tidemark.Principal(p.user)) {
-		got = append(got, string(must(own, err).Timeline))
+		got = append(got, string(must.Get(own, err).Timeline))
 	}
 	tr.same(p, "participations", got, rooms)
 
 	got = nil
 	for c, err := range p.sdk.Conversations(within(tr.t), tidemark.ReaderID(p.user), client.WithPreviews()) {
 		var newest tidemark.SeqID
-		if m := must(c, err).Preview.Newest; m != nil {
+		if m := must.Get(c, err).Preview.Newest; m != nil {
 			newest = m.SeqID
 			tr.entitled(p, "a preview", m.Payload)
 		}
@@ -254,7 +255,7 @@ func (tr *trial) tryLists(p *person, call route) {
 func (tr *trial) tryStreams(p *person) {
 	for range 2 {
 		for !tr.settled(p, p.tailed) {
-			tr.takeTail(p, must(p.tail.Next(within(tr.t))))
+			tr.takeTail(p, must.Get(p.tail.Next(within(tr.t))))
 		}
 		for !tr.settled(p, p.pushed) || len(p.socket.news) > 0 {
 			tr.takeFrame(p, p.socket.next())
@@ -262,7 +263,7 @@ func (tr *trial) tryStreams(p *person) {
 		for _, id := range modelRooms {
 			if f := p.tailed[id]; !f.open {
 				f.open = true
-				must(p.tail.Follow(tidemark.TimelineID(id), client.After(tidemark.SeqID(f.at))))
+				must.Get(p.tail.Follow(tidemark.TimelineID(id), client.After(tidemark.SeqID(f.at))))
 			}
 			if f := p.pushed[id]; !f.open {
 				f.open = true

@@ -10,6 +10,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -25,7 +26,7 @@ func messengerWorld(t *testing.T, nodes int) *world {
 
 // as returns a client with a token.
 func (w *world) as(token string) *client.Client {
-	c := must(client.New(w.Addresses(), client.WithTLS(w.credentials.TLS), client.WithToken(token),
+	c := must.Get(client.New(w.Addresses(), client.WithTLS(w.credentials.TLS), client.WithToken(token),
 		client.WithDialOptions(bubble.DialOption(w.t))))
 	w.t.Cleanup(func() { c.Close() })
 	return c
@@ -123,7 +124,7 @@ func (tr *trial) change(c *client.Client, id string, change tidemark.Participant
 		notice = tr.text()
 		options = append(options, client.Announce(client.Draft{Payload: []byte(notice)}.Silently()))
 	}
-	must(c.SetParticipants(within(tr.t), tidemark.TimelineID(id), change, options...))
+	must.Get(c.SetParticipants(within(tr.t), tidemark.TimelineID(id), change, options...))
 	if notice != "" {
 		tr.add(id, roomEntry{text: notice, silent: true}, tr.rooms[id].last()+1, nil)
 	}

@@ -13,11 +13,12 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 func (w *world) invite(id tidemark.TimelineID, joins ...tidemark.Join) {
-	must(w.sdk.SetParticipants(within(w.t), id, tidemark.ParticipantChange{Add: joins}))
+	must.Get(w.sdk.SetParticipants(within(w.t), id, tidemark.ParticipantChange{Add: joins}))
 }
 
 const helloInConversation = `"token": %q, "device": "d", "subscribe": [{"timeline": "conv/1"}]`
@@ -48,7 +49,7 @@ func TestAJoinOrARemovalCostsOtherSessionsNoCall(t *testing.T) {
 		callsOf := func(change tidemark.ParticipantChange) int64 {
 			synctest.Wait()
 			calls.Store(0)
-			must(w.sdk.SetParticipants(within(t), "conv/1", change))
+			must.Get(w.sdk.SetParticipants(within(t), "conv/1", change))
 			time.Sleep(time.Second) // of virtual time, for checks that are paced
 			return calls.Load()
 		}
@@ -73,7 +74,7 @@ func TestMoreHistoryEndsASubscriptionForAMoment(t *testing.T) {
 		for bob.next().GetCaughtUp() == nil {
 		}
 		w.invite("conv/1", tidemark.Join{User: "bob", First: 1})
-		must(w.sdk.Revise(within(t), "conv/1", 1, client.Content{Payload: []byte("edited")}))
+		must.Get(w.sdk.Revise(within(t), "conv/1", 1, client.Content{Payload: []byte("edited")}))
 		if f := bob.next(); f.GetEnded().GetTitle() != "STALE" {
 			t.Fatalf("got %v", f)
 		}
@@ -90,7 +91,7 @@ func TestOneDeviceIsSignedOutForGood(t *testing.T) {
 		s, token := w.gateway(nil), w.key("b", "bob", 0)
 		const hello = `"token": %q, "device": %q`
 		phone, laptop := s.connect(hello, token, "phone"), s.connect(hello, token, "laptop")
-		must(w.sdk.Access().SignOut(within(t), "bob", "phone"))
+		must.Get(w.sdk.Access().SignOut(within(t), "bob", "phone"))
 		phone.goodbye("PERMISSION_DENIED", 1008)
 		again := s.dial(ProtobufProtocol).ask(`"hello": {`+hello+`}`, w.key("new", "bob", 0), "phone")
 		if again.GetGoodbye().GetTitle() != "PERMISSION_DENIED" {
@@ -113,14 +114,14 @@ func TestPrivateReadMarksEndTheReceiptsOfOthers(t *testing.T) {
 		bob.ask(`"watch": {"receipts": ["conv/1"]}`)
 		bob.ask(`"watch": {"receipts": ["conv/1"], "presence": ["bob"]}`)
 		bob.awaitPresence("bob", 1) // so the leader has the watches
-		must(alice.Ack(within(t), "alice", client.AckItem{Timeline: "conv/1", Read: 1}))
+		must.Get(alice.Ack(within(t), "alice", client.AckItem{Timeline: "conv/1", Read: 1}))
 		if f := bob.next(); f.GetReceipt().GetReader() != "alice" {
 			t.Fatalf("got %v", f)
 		}
-		must(w.sdk.SetParticipants(within(t), "conv/1", tidemark.ParticipantChange{PrivateReadMarks: new(true)}))
-		must(alice.Ack(within(t), "alice", client.AckItem{Timeline: "conv/1", Read: 2}))
+		must.Get(w.sdk.SetParticipants(within(t), "conv/1", tidemark.ParticipantChange{PrivateReadMarks: new(true)}))
+		must.Get(alice.Ack(within(t), "alice", client.AckItem{Timeline: "conv/1", Read: 2}))
 		time.Sleep(time.Second) // of virtual time: receipts are collected for a while
-		must(w.as(token).Ack(within(t), "bob", client.AckItem{Timeline: "conv/1", Read: 2}))
+		must.Get(w.as(token).Ack(within(t), "bob", client.AckItem{Timeline: "conv/1", Read: 2}))
 		if f := bob.next(); f.GetReceipt().GetReader() != "bob" {
 			t.Errorf("got %v", f)
 		}

@@ -8,6 +8,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -36,7 +37,7 @@ func TestBroadcastsComeWhileTheyAreGranted(t *testing.T) {
 		for range 2 {
 			w.grant(grant)
 			want("with the grant", true)
-			must(w.sdk.Access().Revoke(within(t), grant))
+			must.Get(w.sdk.Access().Revoke(within(t), grant))
 			want("without it", false)
 		}
 		d.ok(`"unsubscribe": %q`, broadcastTimeline)
@@ -56,9 +57,9 @@ func TestARefusedWatchBeginsWhenItsReasonEnds(t *testing.T) {
 			join, {Remove: []tidemark.Principal{"bob"}}, join, {PrivateReadMarks: new(true)}, {PrivateReadMarks: new(false)},
 		} {
 			time.Sleep(2 * retryPause)
-			must(w.sdk.SetParticipants(within(t), "conv/1", change))
+			must.Get(w.sdk.SetParticipants(within(t), "conv/1", change))
 			read := func() {
-				must(w.sdk.Ack(within(t), "ann", client.AckItem{Timeline: "conv/1", Read: tidemark.SeqID(i + 1)}))
+				must.Get(w.sdk.Ack(within(t), "ann", client.AckItem{Timeline: "conv/1", Read: tidemark.SeqID(i + 1)}))
 			}
 			if got := d.gets(read, func(f *pb.GatewayFrame) bool { return f.GetReceipt() != nil }); got != (i%2 == 0) {
 				t.Errorf("after change %d a receipt comes: %t", i, got)

@@ -8,6 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -50,8 +51,8 @@ func TestNothingIsDeliveredAfterARevocation(t *testing.T) {
 	deny := func(subject tidemark.Subject, scope string) (client.AccessChanged, error) {
 		return admin.Grant(ctx, tidemark.Grant{Subject: subject, Verbs: tidemark.VerbTail, Scope: scope, Deny: true})
 	}
-	must(deny("role:banned", "conv/"))
-	must(admin.AssignRole(ctx, "of a role", "guests"))
+	must.Get(deny("role:banned", "conv/"))
+	must.Get(admin.AssignRole(ctx, "of a role", "guests"))
 	for user, revoke := range map[tidemark.Principal]func() (client.AccessChanged, error){
 		"denied to x": func() (client.AccessChanged, error) { return deny("denied to x", last) },
 		"of a role":   func() (client.AccessChanged, error) { return deny("role:guests", "") },
@@ -64,7 +65,7 @@ func TestNothingIsDeliveredAfterARevocation(t *testing.T) {
 		ahead.Index += 1 << 30
 		d.send(`"read": {"timeline": "conv/0", "consistency": {"session": {"position": %q}}}`,
 			base64.StdEncoding.EncodeToString(ahead.Token()))
-		must(revoke())
+		must.Get(revoke())
 		w.append(last, 3, 1)
 		d.endsWithoutMessages(string(user), last)
 	}
@@ -78,7 +79,7 @@ func TestOtherSubscriptionsLoseNothingByARevocation(t *testing.T) {
 	d := s.follower(w.key("a", "alice", 0), 2)
 	for round := range uint64(5) {
 		role := tidemark.Role(fmt.Sprint("r", round))
-		must(w.sdk.Access().AssignRole(within(t), "alice", role))
+		must.Get(w.sdk.Access().AssignRole(within(t), "alice", role))
 		w.append("conv/1", 4, 1)
 		d.receive(4*round, 4*round+4)
 	}
@@ -96,10 +97,10 @@ func TestOnlyChangesOfAccessCauseChecks(t *testing.T) {
 	d.receive(0, 1)
 	before := s.accessChanges.Load()
 	w.append("inbox/bob", 2, 1)
-	must(w.sdk.Trim(ctx, "inbox/bob", 2))
-	must(w.sdk.DeleteTimeline(ctx, "inbox/bob"))
+	must.Get(w.sdk.Trim(ctx, "inbox/bob", 2))
+	must.Get(w.sdk.DeleteTimeline(ctx, "inbox/bob"))
 	w.key("b", "bob", 0)
-	must(w.sdk.Access().RevokePrincipal(ctx, "alice"))
+	must.Get(w.sdk.Access().RevokePrincipal(ctx, "alice"))
 	var f *pb.GatewayFrame
 	for f.GetGoodbye() == nil {
 		f = d.next()

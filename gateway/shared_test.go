@@ -22,6 +22,7 @@ import (
 	"tidemark/internal/api/multiplex"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
@@ -52,8 +53,8 @@ func (*callCounter) HandleConn(context.Context, stats.ConnStats)                
 func newTokenWorld(t *testing.T, nodes int, server func(string, *rpc.Options)) *tokenWorld {
 	w := &tokenWorld{secret: bytes.Repeat([]byte("s"), 32)}
 	file := filepath.Join(t.TempDir(), "secret")
-	must(0, os.WriteFile(file, w.secret, 0o600))
-	w.tokens = must(authn.NewVerifier(authn.TokenOptions{
+	must.Get(0, os.WriteFile(file, w.secret, 0o600))
+	w.tokens = must.Get(authn.NewVerifier(authn.TokenOptions{
 		Issuer: "chat", Audience: "tidemark", Algorithms: []string{"HS256"}, SecretFile: file,
 	}))
 	w.world = newWorld(t, nodes, rpctest.Options{
@@ -65,7 +66,7 @@ func newTokenWorld(t *testing.T, nodes int, server func(string, *rpc.Options)) *
 	w.grant(tidemark.Grant{Subject: everyone, Verbs: tidemark.ParticipantVerbs, Scope: "conv/", Participants: true})
 	w.site = w.attached("g", func(o *Options) { o.DialOptions = append(o.DialOptions, grpc.WithStatsHandler(&w.calls)) })
 	for range 2 * nodes { // the first call to a node opens the stream
-		must(w.site.cluster.whoIs(within(t), w.token("nobody", time.Hour)))
+		must.Get(w.site.cluster.whoIs(within(t), w.token("nobody", time.Hour)))
 		time.Sleep(100 * time.Millisecond)
 	}
 	w.calls.Store(0)
@@ -75,7 +76,7 @@ func newTokenWorld(t *testing.T, nodes int, server func(string, *rpc.Options)) *
 func (w *tokenWorld) token(user string, life time.Duration) string {
 	now := time.Now()
 	claims := jwt.MapClaims{"iss": "chat", "aud": "tidemark", "sub": user, "iat": now.Unix(), "exp": now.Add(life).Unix()}
-	return must(jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString(w.secret))
+	return must.Get(jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString(w.secret))
 }
 
 // chatter is a user with a device that follows its inbox, and one conversation.
@@ -141,7 +142,7 @@ func costsOfAMessage(t *testing.T, users int) costs {
 		}
 	}
 	round(1)
-	must(0, node.Store.Sync()) // what the next round needs is on the disk now
+	must.Get(0, node.Store.Sync()) // what the next round needs is on the disk now
 	before := measure()
 	round(2)
 	after, messages := measure(), float64(users/2)
@@ -205,7 +206,7 @@ func TestOnASharedStreamTokensEnd(t *testing.T) {
 			read(200, user, token)
 		}
 		time.Sleep(3 * time.Minute)
-		must(w.sdk.Access().RevokePrincipal(within(t), "b"))
+		must.Get(w.sdk.Access().RevokePrincipal(within(t), "b"))
 		read(401, "a", short)
 		read(401, "b", revoked)
 		read(401, "c", good+"x")
@@ -347,7 +348,7 @@ func TestReceiptsAreMerged(t *testing.T) {
 		}
 
 		// Its user's own mark reaches a device that closes the conversation before the tick.
-		must(w.as(w.token(merging.name, time.Hour)).Ack(within(t), "u0", client.AckItem{Timeline: "conv/0", Read: 1}))
+		must.Get(w.as(w.token(merging.name, time.Hour)).Ack(within(t), "u0", client.AckItem{Timeline: "conv/0", Read: 1}))
 		time.Sleep(receiptTick / 4)
 		merging.ask(`"watch": {}`)
 		if r := merging.next().GetReceipt(); r.GetReader() != "u0" {
@@ -359,7 +360,7 @@ func TestReceiptsAreMerged(t *testing.T) {
 		merging.ask(`"watch": {"receipts": ["conv/0"], "merge_receipts": true}`)
 		time.Sleep(time.Second)
 		single.ask(readFrame, single.name, single.conversation, 1)
-		must(w.sdk.SetParticipants(within(t), "conv/0", tidemark.ParticipantChange{Remove: []tidemark.Principal{"u0"}}))
+		must.Get(w.sdk.SetParticipants(within(t), "conv/0", tidemark.ParticipantChange{Remove: []tidemark.Principal{"u0"}}))
 		time.Sleep(time.Second)
 		merging.ask(`"ping": {}`)
 		for _, f := range merging.news {

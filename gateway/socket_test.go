@@ -12,6 +12,7 @@ import (
 	"github.com/coder/websocket"
 
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 )
 
@@ -40,20 +41,20 @@ const handshake = "GET /v1/connect HTTP/1.1\r\nHost: h\r\nUpgrade: websocket\r\n
 func (s *site) exchange(sent string) (pongs string, code int) {
 	conn := s.dialTCP()
 	defer conn.Close()
-	must(0, conn.SetDeadline(time.Now().Add(patience)))
-	must(io.WriteString(conn, handshake+sent))
+	must.Get(0, conn.SetDeadline(time.Now().Add(patience)))
+	must.Get(io.WriteString(conn, handshake+sent))
 	in := bufio.NewReader(conn)
-	response := must(http.ReadResponse(in, nil))
+	response := must.Get(http.ReadResponse(in, nil))
 	if agreed := response.Header.Get("Sec-WebSocket-Extensions") != ""; agreed != s.options.Compress {
 		s.t.Errorf("the handshake has %v", response.Header)
 	}
 	for {
-		first, length := must(in.ReadByte()), int(must(in.ReadByte()))
+		first, length := must.Get(in.ReadByte()), int(must.Get(in.ReadByte()))
 		if length == 126 {
-			length = int(must(in.ReadByte()))<<8 | int(must(in.ReadByte()))
+			length = int(must.Get(in.ReadByte()))<<8 | int(must.Get(in.ReadByte()))
 		}
 		payload := make([]byte, length)
-		switch must(io.ReadFull(in, payload)); first {
+		switch must.Get(io.ReadFull(in, payload)); first {
 		case fin | pong:
 			pongs += string(payload)
 		case fin | closing:
@@ -158,7 +159,7 @@ func testCompressionIsAskedForAndBounded(t *testing.T) {
 	}
 	conn, _, err := websocket.Dial(within(t), s.server.URL+connectPath,
 		&websocket.DialOptions{HTTPClient: s.server.Client(), CompressionMode: websocket.CompressionContextTakeover})
-	asking, plain := &device{t: t, conn: must(conn, err)}, s.dial(JSONProtocol)
+	asking, plain := &device{t: t, conn: must.Get(conn, err)}, s.dial(JSONProtocol)
 	defer conn.CloseNow()
 	conn.SetReadLimit(-1)
 	const size = 100_000

@@ -14,6 +14,7 @@ import (
 	"tidemark/internal/api/multiplex"
 	"tidemark/internal/overload"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -46,7 +47,7 @@ func TestMessagesPassOtherRequestsOfSessions(t *testing.T) {
 		time.Sleep(2 * maxQueueTime)
 		call("message", appends, &session{})
 		writer.mu.Lock()
-		must(0, writer.in.add(request{DeviceFrame: &pb.DeviceFrame{
+		must.Get(0, writer.in.add(request{DeviceFrame: &pb.DeviceFrame{
 			Request: &pb.DeviceFrame_Append{Append: &pb.AppendRequest{}},
 		}}))
 		writer.mu.Unlock()
@@ -73,7 +74,7 @@ func TestAnAcknowledgementMovesUpForTheAppendBehindIt(t *testing.T) {
 		for calls.underWay.TakeNow(reads, 1) {
 		}
 		s := &session{}
-		must(0, s.in.add(request{DeviceFrame: &pb.DeviceFrame{Request: &pb.DeviceFrame_Append{Append: &pb.AppendRequest{}}}}))
+		must.Get(0, s.in.add(request{DeviceFrame: &pb.DeviceFrame{Request: &pb.DeviceFrame_Append{Append: &pb.AppendRequest{}}}}))
 		if s.in.take(); s.messageWaits().Err() == nil {
 			t.Error("an append that has begun does not count")
 		}

@@ -14,6 +14,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
@@ -29,7 +30,7 @@ func (w *world) attached(name string, change func(*Options)) *site {
 		}
 	})
 	eventually(w.t, name+" is attached", func() bool {
-		known := must(w.sdk.Sessions().List(within(w.t), &pb.ListSessionsRequest{}))
+		known := must.Get(w.sdk.Sessions().List(within(w.t), &pb.ListSessionsRequest{}))
 		return strings.Contains(fmt.Sprint(known.GetGateways()), name)
 	})
 	return s
@@ -38,7 +39,7 @@ func (w *world) attached(name string, change func(*Options)) *site {
 func (w *world) awaitDevices(user string, devices uint32) {
 	w.t.Helper()
 	eventually(w.t, fmt.Sprint(user, " has ", devices, " devices"), func() bool {
-		return must(w.sdk.Sessions().Presence(within(w.t), user)).GetUsers()[0].GetDevices() == devices
+		return must.Get(w.sdk.Sessions().Presence(within(w.t), user)).GetUsers()[0].GetDevices() == devices
 	})
 }
 
@@ -191,7 +192,7 @@ func testWatchesObeyGrants(t *testing.T) {
 	alice.awaitPresence("bob", 0)
 	for _, id := range []tidemark.TimelineID{"conv/closed", "conv/open"} {
 		w.append(id, 1, 1)
-		must(w.sdk.Ack(within(t), "bob", client.AckItem{Timeline: id, Read: 1}))
+		must.Get(w.sdk.Ack(within(t), "bob", client.AckItem{Timeline: id, Read: 1}))
 	}
 	if f := alice.next(); f.GetReceipt().GetTimeline() != "conv/open" {
 		t.Errorf("got %v", f)
@@ -200,7 +201,7 @@ func testWatchesObeyGrants(t *testing.T) {
 		t.Errorf("got %v", f)
 	}
 	for _, g := range allowed {
-		must(w.sdk.Access().Revoke(within(t), g))
+		must.Get(w.sdk.Access().Revoke(within(t), g))
 	}
 	eventually(t, "nothing is watched", func() bool {
 		s.mu.Lock()
@@ -211,7 +212,7 @@ func testWatchesObeyGrants(t *testing.T) {
 
 func valueOf(c prometheus.Counter) float64 {
 	var m dto.Metric
-	return must(&m, c.Write(&m)).GetCounter().GetValue()
+	return must.Get(&m, c.Write(&m)).GetCounter().GetValue()
 }
 
 func TestStagesOfAMessage(t *testing.T) { bubble.Run(t, testStagesOfAMessage) }
@@ -238,11 +239,11 @@ func testStagesOfAMessage(t *testing.T) {
 			return valueOf(d.messages.WithLabelValues(labels[:]...)) == want
 		})
 	}
-	e := must(w.sdk.Explain(within(t), "conv/1", 2))
+	e := must.Get(w.sdk.Explain(within(t), "conv/1", 2))
 	if len(e.PushedTo) != 1 || e.PushedTo[0].GetGateway() != "a" || e.PushedTo[0].GetAppVersion() != "2.1" {
 		t.Errorf("pushed to %v", e.PushedTo)
 	}
-	if e := must(w.sdk.Explain(within(t), "inbox/bob", 1)); len(e.PushedTo) > 0 {
+	if e := must.Get(w.sdk.Explain(within(t), "inbox/bob", 1)); len(e.PushedTo) > 0 {
 		t.Errorf("what the device had before was pushed to %v", e.PushedTo)
 	}
 }

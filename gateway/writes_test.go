@@ -16,6 +16,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
@@ -29,7 +30,7 @@ var storingNoContent = []string{
 }
 
 func newMessage(d protoreflect.MessageDescriptor) protoreflect.Message {
-	return must(protoregistry.GlobalTypes.FindMessageByName(d.FullName())).New()
+	return must.Get(protoregistry.GlobalTypes.FindMessageByName(d.FullName())).New()
 }
 
 // withSpam returns one request for each place at which a type can have a payload, however deep.
@@ -68,9 +69,9 @@ func withSpam(d protoreflect.MessageDescriptor) (all []proto.Message) {
 }
 
 func (s *site) post(path string, request proto.Message, headers ...string) string {
-	response := s.request("POST "+path, string(must(web.ToJSON(request))), headers...)
+	response := s.request("POST "+path, string(must.Get(web.ToJSON(request))), headers...)
 	defer response.Body.Close()
-	return string(must(io.ReadAll(response.Body)))
+	return string(must.Get(io.ReadAll(response.Body)))
 }
 
 // The calls, routes and frames come from the API's own tables. A new one that can store a payload fails here until
@@ -113,11 +114,11 @@ func testEveryForwardedCallIsGuarded(t *testing.T) {
 	for i, request := range withSpam((&pb.DeviceFrame{}).ProtoReflect().Descriptor()) {
 		if frame := request.(*pb.DeviceFrame); frame.GetSignal() == nil {
 			frame.Id = uint64(100 + i)
-			encoded := string(must(web.ToJSON(frame)))
+			encoded := string(must.Get(web.ToJSON(frame)))
 			s.want(http.StatusNoContent, stream.frames, encoded)
 			refused("stream", stream.answer(frame.Id).GetProblem().GetDetail())
 			frame.Id = 0
-			_, fields, _ := strings.Cut(strings.TrimSuffix(string(must(web.ToJSON(frame))), "}"), ",")
+			_, fields, _ := strings.Cut(strings.TrimSuffix(string(must.Get(web.ToJSON(frame))), "}"), ",")
 			refused("socket", socket.ask("%s", fields).GetProblem().GetDetail())
 		}
 	}
@@ -178,7 +179,7 @@ func testBatchesAreJudgedByItem(t *testing.T) {
 func TestARetryStoresNothingNew(t *testing.T) { bubble.Run(t, testARetryStoresNothingNew) }
 func testARetryStoresNothingNew(t *testing.T) {
 	w := newWorld(t, 1, rpctest.Options{})
-	must(w.sdk.Append(within(t), client.Draft{Timeline: "conv/1", Sender: "alice#d", Payload: []byte("hello")}))
+	must.Get(w.sdk.Append(within(t), client.Draft{Timeline: "conv/1", Sender: "alice#d", Payload: []byte("hello")}))
 	tried := 0
 	for method, d := range web.Procedures() {
 		for _, request := range withSpam(d.Input()) {

@@ -6,6 +6,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/testbed/must"
 	"tidemark/internal/testbed/wait"
 )
 
@@ -26,18 +27,18 @@ func testDeleteAccount(s site) {
 	token := s.signIn("una")
 	id := s.ok(s.signIn("vic"), "conversations", `{"title": "Ours", "members": ["una"]}`)
 	draft := client.Draft{Timeline: tidemark.TimelineID(id), Sender: user, Payload: []byte("my address")}
-	sent := must(s.admin.Append(s.Context(), draft))
+	sent := must.Get(s.admin.Append(s.Context(), draft))
 	s.ok(token, "delete-account", `{"user": "vic"}`)
 	s.want(http.StatusUnauthorized, token, "conversations", `{"title": "Mine"}`)
 	wait.Until(s.T, time.Minute, "the erasure ends", func() bool {
 		job, _, err := s.backend.cluster.UserErasure(s.Context(), user)
-		return !must(job, err).Ended.IsZero()
+		return !must.Get(job, err).Ended.IsZero()
 	})
 	s.wantMembers(id, "vic:moderator")
-	if m := must(s.admin.Get(s.Context(), draft.Timeline, sent.SeqID)); len(m.Payload) > 0 {
+	if m := must.Get(s.admin.Get(s.Context(), draft.Timeline, sent.SeqID)); len(m.Payload) > 0 {
 		s.Errorf("the message still says %q", m.Payload)
 	}
-	if record := must(s.backend.attributes(s.Context(), userRecord(user))); len(record) > 0 {
+	if record := must.Get(s.backend.attributes(s.Context(), userRecord(user))); len(record) > 0 {
 		s.Errorf("the backend still has %v", record)
 	}
 }

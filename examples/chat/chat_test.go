@@ -12,6 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/testbed/must"
 )
 
 func TestBackend(t *testing.T) {
@@ -32,8 +33,8 @@ func testTokens(s site) {
 	_, otherKey, _ := ed25519.GenerateKey(nil)
 	other := &Backend{config: Config{Key: otherKey}}
 	ann := newClaims("ann", "laptop", time.Now())
-	forged := must(other.sign(ann, Audience, time.Hour))
-	expired := must(s.backend.sign(ann, Audience, -time.Second))
+	forged := must.Get(other.sign(ann, Audience, time.Hour))
+	expired := must.Get(s.backend.sign(ann, Audience, -time.Second))
 	session := s.session("ann", "laptop")
 	for _, path := range strings.Fields("conversations open-groups join leave members remove rename lifetime permissions upload download sign-out delete-account") {
 		for _, token := range []string{"", forged, expired, session} {
@@ -45,7 +46,7 @@ func testTokens(s site) {
 	// Neither the backend nor a user who calls itself admin is one.
 	id := s.ok(s.signIn("admin"), "conversations", `{"title": "Mine"}`)
 	for _, p := range []tidemark.Principal{Service, UserPrefix + "admin"} {
-		verbs := must(s.admin.Access().Can(s.Context(), p, tidemark.TimelineID(id)))
+		verbs := must.Get(s.admin.Access().Can(s.Context(), p, tidemark.TimelineID(id)))
 		if verbs == 0 || verbs&(tidemark.VerbAdmin|tidemark.VerbAppendAs) != 0 {
 			s.Errorf("%s may %v", p, verbs)
 		}
@@ -55,11 +56,11 @@ func testTokens(s site) {
 func testRevocation(s site) {
 	laptop, phone := s.session("rita", "laptop"), s.session("rita", "phone")
 	stolen := s.ok(phone, "token", "{}")
-	must(s.admin.Access().SignOut(s.Context(), UserPrefix+"rita", "phone"))
+	must.Get(s.admin.Access().SignOut(s.Context(), UserPrefix+"rita", "phone"))
 	s.want(http.StatusUnauthorized, stolen, "conversations", `{"title": "Mine"}`)
 	s.want(http.StatusUnauthorized, phone, "token", "{}")
 	s.ok(s.ok(laptop, "token", "{}"), "conversations", `{"title": "Mine"}`)
-	must(s.admin.Access().RevokePrincipal(s.Context(), UserPrefix+"rita"))
+	must.Get(s.admin.Access().RevokePrincipal(s.Context(), UserPrefix+"rita"))
 	s.want(http.StatusUnauthorized, laptop, "token", "{}")
 }
 
@@ -73,7 +74,7 @@ func testDialogs(s site) {
 	owner, newcomer := s.signIn("olga"), s.signIn("nick")
 	id := s.ok(owner, "conversations", `{"title": "Before"}`)
 	plain := client.Draft{Timeline: tidemark.TimelineID(id), Sender: "bot"}
-	if sent := must(s.admin.Append(s.Context(), plain)); sent.Inboxes != 1 {
+	if sent := must.Get(s.admin.Append(s.Context(), plain)); sent.Inboxes != 1 {
 		s.Errorf("a plain append reaches %d inboxes", sent.Inboxes)
 	}
 	s.ok(owner, "members", adding, id, "nick")
@@ -81,7 +82,7 @@ func testDialogs(s site) {
 	s.ok(owner, "rename", titled, id, "After")
 	s.want(http.StatusForbidden, newcomer, "rename", titled, id, "Mine")
 	s.want(http.StatusBadRequest, owner, "rename", titled, id, " ")
-	d := must(s.admin.ListDialogs(s.Context(), UserPrefix+"nick", "", client.DialogPreviews())).Dialogs[0]
+	d := must.Get(s.admin.ListDialogs(s.Context(), UserPrefix+"nick", "", client.DialogPreviews())).Dialogs[0]
 	if d.Unread != 0 || d.First != 1 || d.Preview.Attributes["title"] != "After" {
 		s.Errorf("a newcomer has %+v with %+v", d, d.Preview)
 	}
@@ -105,7 +106,7 @@ func testRoles(s site) {
 	s.wantMembers(id, "bob:writer cy:moderator")
 
 	var notices []string
-	for _, m := range must(s.admin.Read(s.Context(), tidemark.TimelineID(id))).Messages {
+	for _, m := range must.Get(s.admin.Read(s.Context(), tidemark.TimelineID(id))).Messages {
 		notices = append(notices, string(m.Payload))
 	}
 	const want = "ann created the group; cy added bob, dee; ann removed dee; ann left, and cy is now a moderator"
@@ -113,7 +114,7 @@ func testRoles(s site) {
 		s.Errorf("the notices are %q", got)
 	}
 	for cursor, err := range s.admin.ReaderCursors(s.Context(), UserPrefix+"cy") {
-		if must(cursor, err).Unread != 0 {
+		if must.Get(cursor, err).Unread != 0 {
 			s.Errorf("notices are unread: %+v", cursor)
 		}
 	}
@@ -173,14 +174,14 @@ func testAttachments(s site) {
 	ned, olga, pat := s.signIn("ned"), s.signIn("olga"), s.signIn("pat")
 	id := s.ok(ned, "conversations", `{"title": "Photos", "members": ["olga"], "hide_history": true}`)
 	send := func(user, name string) tidemark.SeqID {
-		return must(s.admin.Append(s.Context(), client.Draft{
+		return must.Get(s.admin.Append(s.Context(), client.Draft{
 			Timeline: tidemark.TimelineID(id), Sender: UserPrefix + user + "#laptop",
 			Attributes: map[string]string{"attachment": name},
 		})).SeqID
 	}
 	s.want(http.StatusForbidden, pat, "upload", inGroup, id)
 	var up struct{ Attachment, URL string }
-	must(0, json.Unmarshal(s.want(http.StatusOK, ned, "upload", inGroup, id), &up))
+	must.Get(0, json.Unmarshal(s.want(http.StatusOK, ned, "upload", inGroup, id), &up))
 	seq := send("ned", up.Attachment)
 	down := s.ok(olga, "download", message, id, seq)
 	if object, ok := strings.CutSuffix(up.URL, "?PUT"); !ok || down != object+"?GET" {
@@ -195,13 +196,13 @@ func testAttachments(s site) {
 	s.want(http.StatusNotFound, pat, "download", message, id, send("pat", "../"+up.Attachment))
 	s.ok(ned, "remove", withUser, id, "olga")
 	s.want(http.StatusForbidden, olga, "download", message, id, seq)
-	must(s.admin.Redact(s.Context(), tidemark.TimelineID(id), seq))
+	must.Get(s.admin.Redact(s.Context(), tidemark.TimelineID(id), seq))
 	s.want(http.StatusNotFound, ned, "download", message, id, seq)
 }
 
 func testBadInput(s site) {
 	token := s.signIn("zed")
-	before := must(s.admin.CountTimelines(s.Context(), ""))
+	before := must.Get(s.admin.CountTimelines(s.Context(), ""))
 	for _, bad := range [][2]string{
 		{"sign-in", `{"user": "a#b", "device": "laptop"}`},
 		{"sign-in", `{"user": "service:chat", "device": "laptop"}`},
@@ -225,7 +226,7 @@ func testBadInput(s site) {
 			s.Errorf("a sign-in at %s from %s gets %d", site, from, w.Code)
 		}
 	}
-	if after := must(s.admin.CountTimelines(s.Context(), "")); after != before {
+	if after := must.Get(s.admin.CountTimelines(s.Context(), "")); after != before {
 		s.Errorf("refused calls have made %d timelines", after-before)
 	}
 	w := s.serve(httptest.NewRequest("GET", origin+"/", nil))

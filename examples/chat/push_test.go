@@ -10,19 +10,21 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"tidemark/internal/testbed/must"
 )
 
 func testSubscriptions(s site) {
-	point := base64.RawURLEncoding.EncodeToString(must(ecdh.P256().GenerateKey(rand.Reader)).PublicKey().Bytes())
+	point := base64.RawURLEncoding.EncodeToString(must.Get(ecdh.P256().GenerateKey(rand.Reader)).PublicKey().Bytes())
 	const body = `{"device": "other", "subscription": {"endpoint": %q, "keys": {"p256dh": %q, "auth": %q}}}`
 	auth, endpoint := strings.Repeat("A", 22), "https://127.0.0.1/"+strings.Repeat("x", 1000)
 	token := func(age int) string {
 		signedIn := time.Now().Add(-time.Duration(age) * time.Hour)
-		return must(s.backend.sign(newClaims("pia", fmt.Sprint("d", age), signedIn), Audience, time.Hour))
+		return must.Get(s.backend.sign(newClaims("pia", fmt.Sprint("d", age), signedIn), Audience, time.Hour))
 	}
 	has := func(want ...string) {
 		s.Helper()
-		record := must(s.backend.attributes(s.Context(), subscriptionPrefix+UserPrefix+"pia"))
+		record := must.Get(s.backend.attributes(s.Context(), subscriptionPrefix+UserPrefix+"pia"))
 		if got := slices.Sorted(maps.Keys(record)); !slices.Equal(got, want) {
 			s.Errorf("the devices are %v, want %v", got, want)
 		}

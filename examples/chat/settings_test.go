@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/testbed/must"
 )
 
 func (s site) wantNotices(id string, want ...string) {
 	s.Helper()
 	var got []string
-	for _, m := range must(s.admin.Read(s.Context(), tidemark.TimelineID(id))).Messages {
+	for _, m := range must.Get(s.admin.Read(s.Context(), tidemark.TimelineID(id))).Messages {
 		got = append(got, string(m.Payload))
 	}
 	if !slices.Equal(got, want) {
@@ -24,7 +25,7 @@ func testLifetime(s site) {
 	lea, lou := s.signIn("lea"), s.signIn("lou")
 	wantLifetime := func(id string, want time.Duration) {
 		s.Helper()
-		head := must(s.admin.Timeline(s.Context(), tidemark.TimelineID(id)))
+		head := must.Get(s.admin.Timeline(s.Context(), tidemark.TimelineID(id)))
 		if got := tidemark.LifetimeOf(head.Attributes); got != want {
 			s.Errorf("the lifetime is %v; want %v", got, want)
 		}
@@ -58,7 +59,7 @@ func testPermissions(s site) {
 	s.ok(pam, "permissions", setting, id, "moderators_mention_all", true)
 	s.want(http.StatusForbidden, pat, "permissions", setting, id, "moderators_mention_all", false)
 	s.want(http.StatusBadRequest, pam, "permissions", inGroup, id)
-	if c := must(s.admin.Conversation(s.Context(), tidemark.TimelineID(id))); !c.ReadersReact || !c.ModeratorsMentionAll {
+	if c := must.Get(s.admin.Conversation(s.Context(), tidemark.TimelineID(id))); !c.ReadersReact || !c.ModeratorsMentionAll {
 		s.Errorf("the settings are %+v", c)
 	}
 	s.wantNotices(id, "pam created the group", "pam let readers react", "pam kept @all to moderators")

@@ -21,15 +21,9 @@ import (
 	"tidemark/client"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/auth/pki"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 )
-
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
 
 // site is a backend as a test calls it.
 type site struct {
@@ -42,26 +36,26 @@ type site struct {
 func secureSite(t *testing.T) site {
 	_, key, _ := ed25519.GenerateKey(nil)
 	keys := filepath.Join(t.TempDir(), "token.pub")
-	public := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: must(x509.MarshalPKIXPublicKey(key.Public()))})
-	must(0, os.WriteFile(keys, public, 0o600))
-	verifier := must(authn.NewVerifier(authn.TokenOptions{
+	public := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: must.Get(x509.MarshalPKIXPublicKey(key.Public()))})
+	must.Get(0, os.WriteFile(keys, public, 0o600))
+	verifier := must.Get(authn.NewVerifier(authn.TokenOptions{
 		Issuer: Issuer, Audience: Audience, PrincipalPrefix: UserPrefix, Keys: keys,
 		Algorithms: authn.PublicAlgorithms, Logger: slog.New(slog.DiscardHandler),
 	}))
-	must(0, verifier.Reload(t.Context()))
+	must.Get(0, verifier.Reload(t.Context()))
 	cluster := rpctest.Start(t, 1, rpctest.Options{
 		Secure: true, Auth: func(_ string, o *authn.Options) { o.Tokens = verifier },
 	})
 	closing := func(c *client.Client, err error) *client.Client {
 		t.Cleanup(func() { c.Close() })
-		return must(c, err)
+		return must.Get(c, err)
 	}
 	admin := closing(cluster.Certificates.AsAdmin.Client(cluster.Addresses()))
-	must(0, Setup(t.Context(), admin))
-	files := must(cluster.Certificates.IssueClient(Service, time.Hour))
-	return site{t, must(Open(Config{
-		Cluster:  closing(client.New(cluster.Addresses(), client.WithTLS(must(files.ClientConfig())))),
-		Callers:  closing(NewCallers(cluster.Addresses(), must(pki.Files{CA: files.CA}.ClientConfig()))),
+	must.Get(0, Setup(t.Context(), admin))
+	files := must.Get(cluster.Certificates.IssueClient(Service, time.Hour))
+	return site{t, must.Get(Open(Config{
+		Cluster:  closing(client.New(cluster.Addresses(), client.WithTLS(must.Get(files.ClientConfig())))),
+		Callers:  closing(NewCallers(cluster.Addresses(), must.Get(pki.Files{CA: files.CA}.ClientConfig()))),
 		Key:      key,
 		Gateways: []string{"/tidemark", "ws://127.0.0.1:7405"},
 		Presign: func(_ context.Context, method, object string) (*url.URL, error) {
@@ -94,14 +88,14 @@ func (s site) want(status int, token, path, format string, args ...any) []byte {
 // ok makes a call whose answer is a string.
 func (s site) ok(token, path, format string, args ...any) (result string) {
 	s.Helper()
-	must(0, json.Unmarshal(s.want(http.StatusOK, token, path, format, args...), &result))
+	must.Get(0, json.Unmarshal(s.want(http.StatusOK, token, path, format, args...), &result))
 	return result
 }
 
 func (s site) session(user, device string) string {
 	s.Helper()
 	var answer struct{ Session string }
-	must(0, json.Unmarshal(s.want(http.StatusOK, "", "sign-in", `{"user": %q, "device": %q}`, user, device), &answer))
+	must.Get(0, json.Unmarshal(s.want(http.StatusOK, "", "sign-in", `{"user": %q, "device": %q}`, user, device), &answer))
 	return answer.Session
 }
 
@@ -115,7 +109,7 @@ func (s site) wantMembers(id, want string) {
 	s.Helper()
 	var members []string
 	for p, err := range s.admin.Participants(s.Context(), tidemark.TimelineID(id)) {
-		members = append(members, nameOf(must(p, err).User)+":"+p.Role.String())
+		members = append(members, nameOf(must.Get(p, err).User)+":"+p.Role.String())
 	}
 	if got := strings.Join(members, " "); got != want {
 		s.Errorf("the members are %q; want %q", got, want)

@@ -11,6 +11,7 @@ import (
 	"tidemark/internal/archive/bucket"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/must"
 )
 
 // failingFor is a bucket in which one object cannot be read.
@@ -49,12 +50,12 @@ func TestOneUnreadableObjectHoldsUpNoOther(t *testing.T) {
 				}
 				n.do(fsm.SetPolicy{Policy: tidemark.Policy{Prefix: "conv/", MaxMessages: 10}})
 				pass(2 * round)
-				if head := must(n.store.Head("conv/2")); head.First != 21 {
+				if head := must.Get(n.store.Head("conv/2")); head.First != 21 {
 					t.Errorf("the other timeline begins at %d", head.First)
 				}
-				must(n.archive.GiveUp(t.Context(), bad))
+				must.Get(n.archive.GiveUp(t.Context(), bad))
 				pass(2 * grace)
-				if head := must(n.store.Head("conv/1")); head.First != 29 || n.bucketHas("of conv/1>") {
+				if head := must.Get(n.store.Head("conv/1")); head.First != 29 || n.bucketHas("of conv/1>") {
 					t.Errorf("the timeline begins at %d, or its object is still there", head.First)
 				}
 			})
@@ -70,7 +71,7 @@ func (n *node) withLostRun() query.Run {
 	pass(ripe)
 	n.wantRuns("1-28")
 	run := n.runs()[0]
-	must(0, n.bucket.Bucket.Delete(n.t.Context(), run.Object.String()))
+	must.Get(0, n.bucket.Bucket.Delete(n.t.Context(), run.Object.String()))
 	n.start(n.bucket.Bucket)
 	return run
 }
@@ -79,11 +80,11 @@ func TestRunThatWasGivenUpReadsAsLost(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node) {
 		run := n.withLostRun()
 		for range 2 {
-			if given := must(n.archive.GiveUp(t.Context(), run.Object)); given.Run.First != 1 || given.Recovered {
+			if given := must.Get(n.archive.GiveUp(t.Context(), run.Object)); given.Run.First != 1 || given.Recovered {
 				t.Errorf("got %+v", given)
 			}
 		}
-		page := must(n.read("conv/1", 1, 100))
+		page := must.Get(n.read("conv/1", 1, 100))
 		digest := page.PreviousDigest
 		for _, m := range page.Messages {
 			if lost := m.Revises != nil && m.Revises.Lost; lost != (m.SeqID <= 28) || m.ChainDigest(digest) != m.Digest {
@@ -94,7 +95,7 @@ func TestRunThatWasGivenUpReadsAsLost(t *testing.T) {
 		if len(page.Messages) != 30 || digest != page.Head.Digest {
 			t.Errorf("the page has %d entries", len(page.Messages))
 		}
-		for _, m := range must(n.read(inboxes[0], 1, 100)).Messages {
+		for _, m := range must.Get(n.read(inboxes[0], 1, 100)).Messages {
 			if m.Source.Gone != (m.SeqID <= 28) {
 				t.Errorf("entry %d of the inbox has the source %+v", m.SeqID, m.Source)
 			}
@@ -107,16 +108,16 @@ func TestRunThatWasGivenUpReadsAsLost(t *testing.T) {
 		if r := n.do(redaction("conv/1", 3)).(fsm.ReviseResult); !errors.Is(r.Err, tidemark.ErrMessageNotFound) {
 			t.Errorf("a redaction has %+v", r)
 		}
-		must(n.store.Check(nil))
+		must.Get(n.store.Check(nil))
 
 		n.fill("conv/1", 31, 60)
 		pass(ripe + 2*grace)
 		n.wantRuns("29-58")
 		n.wantTidy()
-		if head := must(n.store.Head(inboxes[0])); head.NonMessages != 28 {
+		if head := must.Get(n.store.Head(inboxes[0])); head.NonMessages != 28 {
 			t.Errorf("the inbox has %d entries that count as gone", head.NonMessages)
 		}
-		must(n.store.Check(nil))
+		must.Get(n.store.Check(nil))
 		if r := n.do(fsm.Trim{Timeline: "conv/1", First: 10}).(fsm.TrimResult); r.Head.First != 29 {
 			t.Errorf("a trim into the lost run has %+v", r)
 		}
@@ -145,7 +146,7 @@ func TestRetentionPassesALostRunThatInboxesReferTo(t *testing.T) {
 		n.withLostRun()
 		n.do(fsm.SetPolicy{Policy: tidemark.Policy{Prefix: "conv/", MaxMessages: 1}})
 		pass(3 * round)
-		if head, inbox := must(n.store.Head("conv/1")), must(n.store.Head(inboxes[0])); head.First != 30 ||
+		if head, inbox := must.Get(n.store.Head("conv/1")), must.Get(n.store.Head(inboxes[0])); head.First != 30 ||
 			inbox.NonMessages != 29 {
 			t.Errorf("the timeline begins at %d, and %d references count as gone", head.First, inbox.NonMessages)
 		}

@@ -10,11 +10,12 @@ import (
 	"tidemark/internal/archive"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/must"
 )
 
 // copied returns a node with a plain copy of the state, as changed by a function. It has no bucket yet.
 func (n *node) copied(change func(*tidemark.Applied)) *node {
-	snapshot := must(n.store.OpenSnapshot())
+	snapshot := must.Get(n.store.OpenSnapshot())
 	defer snapshot.Close()
 	copied := install(n.t, snapshot, change)
 	copied.home = n.home
@@ -24,7 +25,7 @@ func (n *node) copied(change func(*tidemark.Applied)) *node {
 func (n *node) cloned() *node    { return n.copied(func(*tidemark.Applied) {}) }
 func (n *node) recovered() *node { return n.copied(func(a *tidemark.Applied) { a.History.Epoch++ }) }
 
-func (n *node) status() archive.Status { return must(n.archive.Status()) }
+func (n *node) status() archive.Status { return must.Get(n.archive.Status()) }
 func (n *node) name() string           { return query.OwnerName(n.status().Own) }
 
 func (n *node) collectNow() error {
@@ -59,7 +60,7 @@ func (n *node) successor(id byte) *node {
 	next, name := n.restored(id), n.name()
 	n.stop()
 	next.start(n.bucket.Bucket)
-	must(0, next.archive.Adopt(n.t.Context(), name))
+	must.Get(0, next.archive.Adopt(n.t.Context(), name))
 	return next
 }
 
@@ -91,12 +92,12 @@ func TestCopyOnlyReadsUntilItIsClaimed(t *testing.T) {
 				drill.wantOnlyReads()
 
 				// The claim does not bring back the adoption that the copy has inherited.
-				name := must(drill.archive.Allow(t.Context()))
-				if again := must(drill.archive.Allow(t.Context())); again != name || name == live.status().Own {
+				name := must.Get(drill.archive.Allow(t.Context()))
+				if again := must.Get(drill.archive.Allow(t.Context())); again != name || name == live.status().Own {
 					t.Errorf("the copy is %v, and then %v", name, again)
 				}
 				pass(3 * grace)
-				must(0, drill.collectNow())
+				must.Get(0, drill.collectNow())
 				drill.wantRuns("1-28 1-28")
 				drill.wantFailure("")
 				live.wantRuns("1-28 1-28")
@@ -104,7 +105,7 @@ func TestCopyOnlyReadsUntilItIsClaimed(t *testing.T) {
 				live.wantFailure("")
 
 				// Nor does a mistaken adoption take what the live cluster reads.
-				must(0, drill.archive.Adopt(t.Context(), first.name()))
+				must.Get(0, drill.archive.Adopt(t.Context(), first.name()))
 				pass(2 * grace)
 				drill.wantFailure("is alive and may need")
 				live.wantIntact()
@@ -146,7 +147,7 @@ func TestEachRecoveryHasItsOwnName(t *testing.T) {
 		rehearsal, live := n.recovered(), n.recovered()
 		for _, cluster := range []*node{rehearsal, live} {
 			cluster.start(n.bucket.Bucket)
-			must(cluster.archive.Allow(t.Context()))
+			must.Get(cluster.archive.Allow(t.Context()))
 		}
 		live.fill("conv/2", 1, 30)
 		pass(4 * grace)
@@ -164,7 +165,7 @@ func TestClonesDeleteNothing(t *testing.T) {
 		clone := live.cloned()
 		clone.start(live.bucket.Bucket)
 		clone.do(fsm.DeleteTimeline{Timeline: "conv/1"})
-		must(clone.archive.Collect(t.Context(), grace, func(archive.Collection) {})) // it renews the marker first
+		must.Get(clone.archive.Collect(t.Context(), grace, func(archive.Collection) {})) // it renews the marker first
 		pass(4 * grace)
 		live.wantIntact()
 		live.wantFailure("another cluster writes")
@@ -172,8 +173,8 @@ func TestClonesDeleteNothing(t *testing.T) {
 
 		clone.stop()
 		shared := live.name()
-		must(live.archive.Allow(t.Context()))
-		must(0, live.archive.Adopt(t.Context(), shared))
+		must.Get(live.archive.Allow(t.Context()))
+		must.Get(0, live.archive.Adopt(t.Context(), shared))
 		live.do(redaction("conv/1", 3))
 		pass(3 * grace)
 		live.wantFailure("")
@@ -218,7 +219,7 @@ func TestSilentOwnerIsListedAndRemoved(t *testing.T) {
 		pass(ripe)
 		drill := live.restored(2)
 		drill.start(live.bucket.Bucket)
-		name := query.OwnerName(must(drill.archive.Allow(t.Context())))
+		name := query.OwnerName(must.Get(drill.archive.Allow(t.Context())))
 		drill.fill("conv/drill", 1, 30)
 		pass(ripe)
 		if err := live.archive.Adopt(t.Context(), name); !errors.Is(err, tidemark.ErrInvalid) {
@@ -229,13 +230,13 @@ func TestSilentOwnerIsListedAndRemoved(t *testing.T) {
 		if listed := live.status().Neighbors; len(listed) != 1 || !listed[0].Silent || !live.bucketHas("conv/drill") {
 			t.Fatalf("the other owners are %+v", listed)
 		}
-		must(0, live.archive.Adopt(t.Context(), name))
+		must.Get(0, live.archive.Adopt(t.Context(), name))
 		pass(grace + 3*round)
 		live.wantTidy()
-		folders := must(live.bucket.Folders(t.Context()))
+		folders := must.Get(live.bucket.Folders(t.Context()))
 		if s := live.status(); len(s.Neighbors) != 0 || len(s.State.Owners) != 1 || len(folders) != 1 {
 			t.Errorf("the folders are %q, and the status is %+v", folders, s)
 		}
-		must(live.store.Check(nil))
+		must.Get(live.store.Check(nil))
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"tidemark/internal/archive"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/must"
 )
 
 func TestRemovedTextLeavesAfterTheGrace(t *testing.T) {
@@ -46,13 +47,13 @@ func TestLateCommandsAreFencedOff(t *testing.T) {
 		n.fill("late", 1, 30)
 		pass(ripe)
 		now := tidemark.Time(n.store.Applied().Time) + tidemark.Time(ripe)
-		plan := must(n.archive.Plan("late", &tidemark.Policy{ArchiveAfter: age}, now, 0))
+		plan := must.Get(n.archive.Plan("late", &tidemark.Policy{ArchiveAfter: age}, now, 0))
 		object := plan.Run.Object
-		object.Owner, object.Generation = n.store.Applied().History, must(n.archive.Status()).State.Generation
+		object.Owner, object.Generation = n.store.Applied().History, must.Get(n.archive.Status()).State.Generation
 		late := fsm.Archive{Object: object.String(), First: 1, Hash: plan.Run.Hash}
 		// While it may still become a run, it is no orphan.
 		n.do(fsm.TendArchive{Orphans: []string{late.Object}})
-		if garbage := must(n.archive.Status()).State.Garbage; garbage != 0 {
+		if garbage := must.Get(n.archive.Status()).State.Garbage; garbage != 0 {
 			t.Errorf("there are %d objects of garbage", garbage)
 		}
 		n.do(fsm.TendArchive{Begin: true})
@@ -82,7 +83,7 @@ func TestSweepListsOnlyTheLastGenerations(t *testing.T) {
 		})
 		old.Random++
 		for _, name := range []string{old.String(), query.OwnerPrefix(old.Owner) + "notes.txt"} {
-			must(0, n.bucket.Put(t.Context(), name, strings.NewReader("x"), 1))
+			must.Get(0, n.bucket.Put(t.Context(), name, strings.NewReader("x"), 1))
 		}
 		pass(2 * grace)
 		n.bucket.Observe(func(buckettest.Op, string) {})
@@ -104,19 +105,19 @@ func TestRestoredCopyDeletesNothingOfALiveCluster(t *testing.T) {
 		copied.do(redaction("conv/1", 3))
 		for _, adopted := range []bool{false, true} {
 			if adopted {
-				must(0, copied.archive.Adopt(t.Context(), owner))
+				must.Get(0, copied.archive.Adopt(t.Context(), owner))
 			}
 			copied.archive.Collect(t.Context(), 0, func(archive.Collection) {})
 			pass(3 * grace)
 			live.wantRuns("1-28 1-28")
-			must(live.read("conv/1", 1, 30))
-			must(live.read("conv/2", 1, 30))
+			must.Get(live.read("conv/1", 1, 30))
+			must.Get(live.read("conv/2", 1, 30))
 		}
-		if failure := must(copied.archive.Status()).Failure.Text; !strings.Contains(failure, "since it was adopted") {
+		if failure := must.Get(copied.archive.Status()).Failure.Text; !strings.Contains(failure, "since it was adopted") {
 			t.Errorf("the copy's failure is %q", failure)
 		}
 		live.stop()
-		must(0, copied.archive.Adopt(t.Context(), owner))
+		must.Get(0, copied.archive.Adopt(t.Context(), owner))
 		pass(3 * grace)
 		copied.wantRuns("1-28")
 		copied.wantTidy()

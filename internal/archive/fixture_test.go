@@ -14,6 +14,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/must"
 )
 
 const level14Fixture = "testdata/level-14.json"
@@ -45,13 +46,13 @@ func fillLevel14(n *node) {
 }
 
 func storedOf(n *node) []byte {
-	snapshot := must(n.store.OpenSnapshot())
+	snapshot := must.Get(n.store.OpenSnapshot())
 	defer snapshot.Close()
-	s := stored{Snapshot: must(io.ReadAll(snapshot)), Objects: make(map[string][]byte)}
+	s := stored{Snapshot: must.Get(io.ReadAll(snapshot)), Objects: make(map[string][]byte)}
 	for object := range n.bucket.List(n.t.Context(), "") {
-		s.Objects[object.Name] = must(io.ReadAll(must(n.bucket.Get(n.t.Context(), object.Name))))
+		s.Objects[object.Name] = must.Get(io.ReadAll(must.Get(n.bucket.Get(n.t.Context(), object.Name))))
 	}
-	return must(json.MarshalIndent(s, "", " "))
+	return must.Get(json.MarshalIndent(s, "", " "))
 }
 
 // What was archived at feature level 14 is read, and the same entries still make the same run: each replica hashes its
@@ -62,21 +63,21 @@ func TestLevel14Fixture(t *testing.T) {
 		today := newNode(t, buckettest.Memory())
 		fillLevel14(today)
 		if _, err := os.Stat(level14Fixture); os.IsNotExist(err) && *writeFixture {
-			must(0, os.WriteFile(level14Fixture, storedOf(today), 0o644))
+			must.Get(0, os.WriteFile(level14Fixture, storedOf(today), 0o644))
 		}
 		var s stored
-		must(0, json.Unmarshal(must(os.ReadFile(level14Fixture)), &s))
+		must.Get(0, json.Unmarshal(must.Get(os.ReadFile(level14Fixture)), &s))
 		objects := buckettest.Memory()
 		for name, data := range s.Objects {
-			must(0, objects.Put(t.Context(), name, bytes.NewReader(data), -1))
+			must.Get(0, objects.Put(t.Context(), name, bytes.NewReader(data), -1))
 		}
 		old := restore(t, bytes.NewReader(s.Snapshot), 2)
 		old.start(objects)
 		old.wantRuns("1-11")
 		describe := func(n *node) string {
-			page := must(n.read("conv/1", 1, 100))
-			explained := must(n.reads().Explain("conv/1", 0, "m4", 10))
-			return fmt.Sprintf("%s %v %x", must(json.Marshal(page.Messages)), explained.Inboxes, n.runs()[0].Hash)
+			page := must.Get(n.read("conv/1", 1, 100))
+			explained := must.Get(n.reads().Explain("conv/1", 0, "m4", 10))
+			return fmt.Sprintf("%s %v %x", must.Get(json.Marshal(page.Messages)), explained.Inboxes, n.runs()[0].Hash)
 		}
 		if got, want := describe(old), describe(today); got != want {
 			t.Errorf("the fixture has\n%s\nwant\n%s", got, want)

@@ -15,6 +15,7 @@ import (
 	"tidemark/internal/archive/bucket"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/must"
 )
 
 const (
@@ -43,12 +44,12 @@ func fillLevel15(t *testing.T) *node {
 	first.stop()
 	twin := first.restored(3)
 	twin.start(first.bucket.Bucket)
-	must(twin.archive.Allow(t.Context()))
+	must.Get(twin.archive.Allow(t.Context()))
 	twin.fill("conv/2", 1, 30)
 	pass(ripe + grace)
 	second := twin.cloned()
 	second.start(first.bucket.Bucket)
-	must(0, second.collectNow())
+	must.Get(0, second.collectNow())
 	pass(round)
 	twin.stop()
 	second.stop()
@@ -59,15 +60,15 @@ func fillLevel15(t *testing.T) *node {
 func withLevel15(t *testing.T, test func(t *testing.T, snapshot []byte, objects bucket.Bucket)) {
 	synctest.Test(t, func(t *testing.T) {
 		if _, err := os.Stat(level15Fixture); os.IsNotExist(err) && *writeLevel15 {
-			must(0, os.WriteFile(level15Fixture, storedOf(fillLevel15(t)), 0o644))
+			must.Get(0, os.WriteFile(level15Fixture, storedOf(fillLevel15(t)), 0o644))
 		} else {
 			time.Sleep(level15Time)
 		}
 		var s stored
-		must(0, json.Unmarshal(must(os.ReadFile(level15Fixture)), &s))
+		must.Get(0, json.Unmarshal(must.Get(os.ReadFile(level15Fixture)), &s))
 		objects := buckettest.Memory()
 		for name, data := range s.Objects {
-			must(0, objects.Put(t.Context(), name, bytes.NewReader(data), -1))
+			must.Get(0, objects.Put(t.Context(), name, bytes.NewReader(data), -1))
 		}
 		test(t, s.Snapshot, objects)
 	})
@@ -84,7 +85,7 @@ func TestLevel15FixtureForItsOwner(t *testing.T) {
 		n.wantFailure("a clone of this cluster has used its name")
 		own := query.OwnerPrefix(level15Second)
 		for _, name := range []string{own + "disputed/owner.json", own + "owner.json"} {
-			must(0, objects.Delete(t.Context(), name))
+			must.Get(0, objects.Delete(t.Context(), name))
 			pass(round)
 			n.wantFailure("")
 		}
@@ -108,7 +109,7 @@ func TestLevel15FixtureForAStranger(t *testing.T) {
 		if len(owners) != 2 || !first.Silent || second.Silent || time.Since(second.Written) != 2*round {
 			t.Errorf("the other owners are %+v", owners)
 		}
-		must(0, n.archive.Adopt(t.Context(), query.OwnerName(level15First)))
+		must.Get(0, n.archive.Adopt(t.Context(), query.OwnerName(level15First)))
 		pass(round)
 		n.wantFailure("is alive and may need")
 	})

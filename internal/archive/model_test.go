@@ -14,6 +14,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/must"
 )
 
 var seeds = flag.Uint64("archive.seeds", 2, "how many seeds the model test runs")
@@ -67,8 +68,8 @@ func (w *twins) run() {
 		w.compare(id)
 		w.compare(pick(w, append(inboxes, conversations...)))
 	}
-	must(w.archived.store.Check(nil))
-	status := must(w.archived.archive.Status())
+	must.Get(w.archived.store.Check(nil))
+	status := must.Get(w.archived.archive.Status())
 	if status.Moved == 0 || status.Thawed == 0 || status.Deletes == 0 || status.Gets < 2*status.Moved {
 		w.t.Errorf("the archive was hardly used: %+v", status)
 	}
@@ -230,7 +231,7 @@ func (w *twins) compare(id tidemark.TimelineID) {
 		return page.Timelines, err
 	})
 	w.ask("list of "+user, viewer, func(r query.Reads) (any, error) {
-		page := must(r.Conversations(tidemark.ReaderID(user), nil, 10))
+		page := must.Get(r.Conversations(tidemark.ReaderID(user), nil, 10))
 		page.Applied = 0
 		previews, err := r.Previews(&page, 1<<20)
 		return []any{page, previews}, err
@@ -243,7 +244,7 @@ func (w *twins) compare(id tidemark.TimelineID) {
 func sentBy(r query.Reads, user string) map[tidemark.TimelineID][]tidemark.SeqID {
 	sent := make(map[tidemark.TimelineID][]tidemark.SeqID)
 	for page := (query.TracePage{More: true}); page.More; {
-		page = must(r.Traces(tidemark.Principal(user), page.Next))
+		page = must.Get(r.Traces(tidemark.Principal(user), page.Next))
 		for _, trace := range page.Traces {
 			sent[trace.Timeline] = append(sent[trace.Timeline], trace.Sent...)
 		}

@@ -9,6 +9,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/must"
 )
 
 func TestWhatLeavesAndWhen(t *testing.T) {
@@ -25,10 +26,10 @@ func TestWhatLeavesAndWhen(t *testing.T) {
 		pass(age / 4)
 		n.wantRuns("1-1000 1001-1499")
 		gets := n.bucket.Count(buckettest.Get)
-		if page := must(n.newest("conv/1", 2)); len(page.Messages) != 2 || n.bucket.Count(buckettest.Get) != gets {
+		if page := must.Get(n.newest("conv/1", 2)); len(page.Messages) != 2 || n.bucket.Count(buckettest.Get) != gets {
 			t.Errorf("the newest page has %d messages, or has asked the bucket", len(page.Messages))
 		}
-		page := must(n.read("conv/1", 951, 100))
+		page := must.Get(n.read("conv/1", 951, 100))
 		if gets = n.bucket.Count(buckettest.Get) - gets; len(page.Messages) != 100 || gets != 2 {
 			t.Errorf("a cold page has %d messages, by %d requests", len(page.Messages), gets)
 		}
@@ -87,8 +88,8 @@ func TestRetentionThawsOnlyWhereItCuts(t *testing.T) {
 		}
 		pass(round)
 		n.wantRuns("3001-3498")
-		status := must(n.archive.Status())
-		if head := must(n.store.Head("conv/1")); head.First != 2321 || status.Thawed != 1 || status.Moved != 4 {
+		status := must.Get(n.archive.Status())
+		if head := must.Get(n.store.Head("conv/1")); head.First != 2321 || status.Thawed != 1 || status.Moved != 4 {
 			t.Errorf("the first entry is %d, after %d thaws and %d moves", head.First, status.Thawed, status.Moved)
 		}
 	})
@@ -102,7 +103,7 @@ func TestRetentionByAgeRewritesARunSeldom(t *testing.T) {
 			n.fill("conv/1", i, i)
 			pass(round)
 		}
-		status, head := must(n.archive.Status()), must(n.store.Head("conv/1"))
+		status, head := must.Get(n.archive.Status()), must.Get(n.store.Head("conv/1"))
 		if head.Entries() != uint64(rounds/2) || status.Moved > uint64(rounds/10) ||
 			status.State.Entries < head.Entries()/2 {
 			t.Errorf("%d entries are left: %+v", head.Entries(), status)
@@ -135,7 +136,7 @@ func TestRetries(t *testing.T) {
 		}
 		for _, c := range []command{redaction("conv/1", 2), fsm.Trim{Timeline: "conv/1", First: 10}} {
 			n.do(c)
-			must(n.store.Check(nil))
+			must.Get(n.store.Check(nil))
 			if r := n.do(bare).(fsm.AppendResult); !r.Duplicate || r.SeqID != 32 {
 				t.Errorf("after a %T: %+v", c, r)
 			}
@@ -170,7 +171,7 @@ func TestObjectCountsOnlyAfterItWasReadBack(t *testing.T) {
 				n.bucket.Set(fault, buckettest.Put)
 				pass(ripe)
 				n.wantRuns("")
-				if status := must(n.archive.Status()); status.Failure.Text == "" || status.Waiting != 1 {
+				if status := must.Get(n.archive.Status()); status.Failure.Text == "" || status.Waiting != 1 {
 					t.Errorf("the status is %+v", status)
 				}
 				n.bucket.Set(buckettest.None)
@@ -215,6 +216,6 @@ func TestThawAll(t *testing.T) {
 		}
 		n.wantRuns("1-28")
 		n.start(nil)
-		must(n.read("conv/1", 1, 1000))
+		must.Get(n.read("conv/1", 1, 1000))
 	})
 }

@@ -22,6 +22,7 @@ import (
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/must"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
@@ -96,7 +97,7 @@ func (n *node) start(b bucket.Bucket) {
 
 // restored returns a new cluster with a copy of the state, which has no bucket yet.
 func (n *node) restored(id byte) *node {
-	snapshot := must(n.store.OpenSnapshot())
+	snapshot := must.Get(n.store.OpenSnapshot())
 	defer snapshot.Close()
 	return restore(n.t, snapshot, id)
 }
@@ -112,23 +113,16 @@ func restore(t *testing.T, snapshot io.Reader, id byte) *node {
 // install returns a node with the state of a snapshot, as changed by a function. It has no bucket yet.
 func install(t *testing.T, snapshot io.Reader, change func(*tidemark.Applied)) *node {
 	n := &node{t: t, store: storetest.Open(t, nil)}
-	in := must(n.store.Receive())
-	must(io.Copy(in, snapshot))
-	applied := must(in.Finish())
-	must(0, n.store.Install(in))
+	in := must.Get(n.store.Receive())
+	must.Get(io.Copy(in, snapshot))
+	applied := must.Get(in.Finish())
+	must.Get(0, n.store.Install(in))
 	change(&applied)
 	batch := n.store.NewBatch()
 	batch.SetApplied(applied)
-	must(0, batch.Commit())
+	must.Get(0, batch.Commit())
 	n.machine = fsm.New(n.store, fsm.Options{Fatal: func(err error) { panic(err) }})
 	return n
-}
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
 }
 
 func (n *node) apply(commands ...[]byte) raftlog.Proposal {
@@ -224,7 +218,7 @@ func (n *node) newest(timeline tidemark.TimelineID, limit int) (query.Page, erro
 }
 
 func (n *node) runs() []query.Run {
-	return must(n.store.Archive().Runs("", query.RunPosition{}, 4096)).Runs
+	return must.Get(n.store.Archive().Runs("", query.RunPosition{}, 4096)).Runs
 }
 
 // wantRuns compares the runs of all timelines, as in "1-1000 1001-1498".
@@ -241,13 +235,13 @@ func (n *node) wantRuns(want string) {
 
 // objects returns the names of the runs' objects in the bucket, with their contents.
 func (n *node) objects() map[string][]byte {
-	decoder := must(zstd.NewReader(nil, zstd.WithDecoderConcurrency(1)))
+	decoder := must.Get(zstd.NewReader(nil, zstd.WithDecoderConcurrency(1)))
 	defer decoder.Close()
 	objects := make(map[string][]byte)
 	for object, err := range n.bucket.Bucket.List(n.t.Context(), "") {
-		if _, ok := query.ParseObject(must(object, err).Name); ok {
-			body := must(n.bucket.Bucket.Get(n.t.Context(), object.Name))
-			objects[object.Name], _ = decoder.DecodeAll(must(io.ReadAll(body)), nil)
+		if _, ok := query.ParseObject(must.Get(object, err).Name); ok {
+			body := must.Get(n.bucket.Bucket.Get(n.t.Context(), object.Name))
+			objects[object.Name], _ = decoder.DecodeAll(must.Get(io.ReadAll(body)), nil)
 			body.Close()
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/must"
 )
 
 func wantError(t *testing.T, what string, err, want error) {
@@ -37,13 +38,13 @@ func TestWhatGoesOnInAnOutage(t *testing.T) {
 				began = time.Now()
 				_, err = n.try(redaction("conv/1", 1))
 				wantError(t, "redaction", err, tidemark.ErrArchiveUnavailable)
-				if page := must(n.newest("conv/1", 10)); len(page.Messages) != 2 || !page.More {
+				if page := must.Get(n.newest("conv/1", 10)); len(page.Messages) != 2 || !page.More {
 					t.Errorf("the newest page has %d messages", len(page.Messages))
 				}
 				sync := query.SyncQuery{MaxBytes: 1 << 20, MaxMessages: 10, Positions: []query.SyncPosition{
 					{Timeline: "conv/1"}, {Timeline: "conv/2", Class: 1},
 				}}
-				if page := must(n.reads().ReadSync(sync)); len(page.Timelines[1].Messages) != 3 || !page.More {
+				if page := must.Get(n.reads().ReadSync(sync)); len(page.Timelines[1].Messages) != 3 || !page.More {
 					t.Errorf("a sync has %+v", page)
 				}
 				sync.Positions[1].After = 3
@@ -57,7 +58,7 @@ func TestWhatGoesOnInAnOutage(t *testing.T) {
 				}
 				n.bucket.Set(buckettest.None)
 				pass(time.Second)
-				must(n.read("conv/1", 1, 10))
+				must.Get(n.read("conv/1", 1, 10))
 			})
 		})
 	}
@@ -71,12 +72,12 @@ func TestRetentionGoesOnInAnOutage(t *testing.T) {
 		n.bucket.Set(buckettest.Hang)
 		n.do(fsm.SetPolicy{Policy: tidemark.Policy{Prefix: "conv/", MaxMessages: 10}})
 		pass(2 * round)
-		if cold, hot := must(n.store.Head("conv/1")), must(n.store.Head("conv/2")); cold.First != 1 || hot.First != 21 {
+		if cold, hot := must.Get(n.store.Head("conv/1")), must.Get(n.store.Head("conv/2")); cold.First != 1 || hot.First != 21 {
 			t.Errorf("the first entries are %d and %d", cold.First, hot.First)
 		}
 		n.bucket.Set(buckettest.None)
 		pass(2 * round)
-		if head := must(n.store.Head("conv/1")); head.First != 21 {
+		if head := must.Get(n.store.Head("conv/1")); head.First != 21 {
 			t.Errorf("afterwards the first entry is %d", head.First)
 		}
 	})
@@ -87,15 +88,15 @@ func TestLostAndDamagedObjects(t *testing.T) {
 		n.fill("conv/1", 1, 3500)
 		pass(ripe)
 		runs, raw := n.runs(), n.bucket.Bucket
-		must(0, raw.Delete(t.Context(), runs[0].Object.String()))
+		must.Get(0, raw.Delete(t.Context(), runs[0].Object.String()))
 		other := strings.Repeat("x", int(runs[2].Stored))
-		must(0, raw.Put(t.Context(), runs[2].Object.String(), strings.NewReader(other), -1))
+		must.Get(0, raw.Put(t.Context(), runs[2].Object.String(), strings.NewReader(other), -1))
 		n.start(raw)
 		for _, seq := range []tidemark.SeqID{1, 2001} {
 			_, err := n.read("conv/1", seq, 10)
 			wantError(t, "read", err, tidemark.ErrArchiveDamaged)
 		}
-		if page := must(n.read("conv/1", 1996, 10)); len(page.Messages) != 5 || !page.More {
+		if page := must.Get(n.read("conv/1", 1996, 10)); len(page.Messages) != 5 || !page.More {
 			t.Errorf("the page before the damage has %d messages", len(page.Messages))
 		}
 		page, problems, err := n.archive.Verify(t.Context(), "", query.RunPosition{})
@@ -124,7 +125,7 @@ func TestNodeWithAnotherBucketOrNone(t *testing.T) {
 		pass(2 * grace)
 		_, err = n.read("conv/1", 1, 10)
 		wantError(t, "with another one", err, tidemark.ErrArchiveUnavailable)
-		s := must(n.archive.Status())
+		s := must.Get(n.archive.Status())
 		if s.Puts > 0 || s.State.Garbage != 1 || !strings.Contains(s.Failure.Text, "--archive") {
 			t.Errorf("the status is %+v", s)
 		}
@@ -155,7 +156,7 @@ func TestBucketIsFoundWithoutItsMarker(t *testing.T) {
 		n.fill("conv/1", 1, 30)
 		pass(ripe)
 		n.do(fsm.DeleteTimeline{Timeline: "conv/1"})
-		must(0, n.bucket.Delete(t.Context(), query.OwnerPrefix(n.store.Applied().History)+"owner.json"))
+		must.Get(0, n.bucket.Delete(t.Context(), query.OwnerPrefix(n.store.Applied().History)+"owner.json"))
 		n.start(n.bucket.Bucket)
 		pass(2 * grace)
 		n.wantTidy()
@@ -168,7 +169,7 @@ func TestErrorOfAReferenceNamesTheInbox(t *testing.T) {
 		n.do(fsm.Append{Draft: draft("conv/1", 0), FanOut: tidemark.FanOut{Inboxes: inboxes}})
 		n.fill("conv/1", 1, 30)
 		pass(ripe)
-		must(0, n.bucket.Delete(t.Context(), n.runs()[0].Object.String()))
+		must.Get(0, n.bucket.Delete(t.Context(), n.runs()[0].Object.String()))
 		_, err := n.read(inboxes[0], 1, 10)
 		if named, ok := errors.AsType[*tidemark.TimelineError](err); !ok || named.Timeline != inboxes[0] {
 			t.Errorf("the error is %v", err)

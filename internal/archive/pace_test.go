@@ -12,6 +12,7 @@ import (
 	"tidemark/housekeeping"
 	"tidemark/internal/archive"
 	"tidemark/internal/archive/bucket"
+	"tidemark/internal/testbed/must"
 )
 
 // busyNode makes each plan take time, which the store's work does not in a bubble.
@@ -66,7 +67,7 @@ func TestArchivingKeepsUpWithTheAppends(t *testing.T) {
 					<-ended
 					a.Close()
 				})
-				archived := func() uint64 { return must(n.store.Archive().State()).Entries }
+				archived := func() uint64 { return must.Get(n.store.Archive().State()).Entries }
 				// The appends before the round pay for its first entries at once.
 				for archived() < 8000 && time.Since(begun) < round {
 					pass(100 * time.Millisecond)

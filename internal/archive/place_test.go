@@ -18,6 +18,7 @@ import (
 	"tidemark/internal/archive"
 	"tidemark/internal/archive/bucket"
 	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/internal/testbed/must"
 )
 
 // followers are the archives of the other voters, by their ids.
@@ -54,16 +55,16 @@ type elsewhere struct{ bucket.Bucket }
 func (elsewhere) String() string { return "memory://elsewhere" }
 
 func contentOf(t *testing.T, b bucket.Bucket, name string) []byte {
-	body := must(b.Get(t.Context(), name))
+	body := must.Get(b.Get(t.Context(), name))
 	defer body.Close()
-	return must(io.ReadAll(body))
+	return must.Get(io.ReadAll(body))
 }
 
 // copyMissing copies the objects that the target lacks, and returns the target.
 func copyMissing(t *testing.T, from, to bucket.Bucket) bucket.Bucket {
 	for object := range from.List(t.Context(), "") {
 		if _, err := to.Get(t.Context(), object.Name); err != nil {
-			must(0, to.Put(t.Context(), object.Name, bytes.NewReader(contentOf(t, from, object.Name)), -1))
+			must.Get(0, to.Put(t.Context(), object.Name, bytes.NewReader(contentOf(t, from, object.Name)), -1))
 		}
 	}
 	return to
@@ -80,7 +81,7 @@ func TestMajorityMustSeeEachObject(t *testing.T) {
 		// The copies have the newest marker when the next run is due.
 		n.fill("conv/2", 1, 30)
 		pass(age)
-		must(0, n.collectNow())
+		must.Get(0, n.collectNow())
 		n.withFollowers(copyMissing(t, shared, buckettest.Memory()), nil)
 		pass(ripe)
 		n.wantRuns("1-28")
@@ -104,11 +105,11 @@ func TestOldCopyOfTheBucketIsOnlyRead(t *testing.T) {
 		n.start(old)
 		n.do(redaction("conv/1", 3))
 		pass(3 * grace)
-		must(n.read("conv/2", 1, 10))
+		must.Get(n.read("conv/2", 1, 10))
 		n.wantOnlyReads()
 		n.wantFailure("lacks the cluster's newest marker")
 
-		must(0, n.archive.Adopt(t.Context(), n.name()))
+		must.Get(0, n.archive.Adopt(t.Context(), n.name()))
 		pass(2 * round)
 		n.wantFailure("")
 		n.wantTidy()
@@ -122,7 +123,7 @@ func TestMarkerThatArrivesLateStopsNothing(t *testing.T) {
 		name := n.name() + "/owner.json"
 		late := contentOf(t, n.bucket, name)
 		pass(grace)
-		must(0, n.bucket.Put(t.Context(), name, bytes.NewReader(late), -1))
+		must.Get(0, n.bucket.Put(t.Context(), name, bytes.NewReader(late), -1))
 		n.fill("conv/2", 1, 30)
 		pass(ripe)
 		n.wantRuns("1-28 1-28")
@@ -169,16 +170,16 @@ func TestRegularComparison(t *testing.T) {
 		raw, lost, orphan := n.bucket.Bucket, n.runs()[1].Object.String(), n.runs()[0].Object
 		content := contentOf(t, raw, lost)
 		orphan.Random++
-		must(0, raw.Put(t.Context(), orphan.String(), strings.NewReader("x"), 1))
-		must(0, raw.Delete(t.Context(), lost))
+		must.Get(0, raw.Put(t.Context(), orphan.String(), strings.NewReader("x"), 1))
+		must.Get(0, raw.Delete(t.Context(), lost))
 		pass(n.status().CompareEvery)
 		if s := n.status(); s.State.Missing != 1 || s.Uncompared > s.CompareEvery {
 			t.Errorf("the status is %+v", s)
 		}
-		if missing := must(must(archive.IndexOf(n.store)).Missing(t.Context(), raw)); missing != 1 {
+		if missing := must.Get(must.Get(archive.IndexOf(n.store)).Missing(t.Context(), raw)); missing != 1 {
 			t.Errorf("a restore would miss %d objects", missing)
 		}
-		must(0, raw.Put(t.Context(), lost, bytes.NewReader(content), -1))
+		must.Get(0, raw.Put(t.Context(), lost, bytes.NewReader(content), -1))
 		pass(grace)
 		if n.wantTidy(); n.status().State.Missing != 0 {
 			t.Error("the repair went unseen")

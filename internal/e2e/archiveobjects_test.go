@@ -16,6 +16,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"tidemark/internal/archive/bucket"
+	"tidemark/internal/testbed/must"
 )
 
 // objectNames returns those with a prefix, in order.
@@ -41,7 +42,7 @@ func readObject(t *testing.T, b bucket.Bucket, name string) []byte {
 		t.Fatal(err)
 	}
 	defer body.Close()
-	return must(io.ReadAll(body))
+	return must.Get(io.ReadAll(body))
 }
 
 // objectsWith returns the objects with a prefix that have a text, compressed or not.
@@ -56,9 +57,9 @@ func objectsWith(t *testing.T, b bucket.Bucket, prefix, text string) []string {
 func decompressed(t *testing.T, object []byte) []byte {
 	switch {
 	case bytes.HasPrefix(object, []byte("\x28\xb5\x2f\xfd")):
-		decoder := must(zstd.NewReader(nil))
+		decoder := must.Get(zstd.NewReader(nil))
 		defer decoder.Close()
-		return must(decoder.DecodeAll(object, nil))
+		return must.Get(decoder.DecodeAll(object, nil))
 	case bytes.HasPrefix(object, []byte("tmsnap\r\n")):
 		return backupContent(t, object)
 	}
@@ -93,8 +94,8 @@ func backupContent(t *testing.T, stream []byte) (content []byte) {
 func tableContent(t *testing.T, file []byte) (content []byte) {
 	var options pebble.Options
 	options.EnsureDefaults()
-	table := must(sstable.NewMemReader(file, options.MakeReaderOptions()))
-	records := must(table.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles))
+	table := must.Get(sstable.NewMemReader(file, options.MakeReaderOptions()))
+	records := must.Get(table.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles))
 	for record := records.First(); record != nil; record = records.Next() {
 		value, _, err := record.Value(nil)
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -16,10 +17,10 @@ import (
 func TestConnectionsOfAPrincipalAreBounded(t *testing.T) {
 	c, ctx := startSecure(t, 1, "--principal-share", "1"), testContext(t, patience)
 	admin, alice := c.client(), c.credentials
-	alice.Token = must(admin.Access().CreateKey(ctx, "alice", "alice", 0)).Key
+	alice.Token = must.Get(admin.Access().CreateKey(ctx, "alice", "alice", 0)).Key
 	err := errors.New("all connections were served")
 	for range 41 {
-		conn := must(alice.Dial(c.Endpoints()[0]))
+		conn := must.Get(alice.Dial(c.Endpoints()[0]))
 		defer conn.Close()
 		if _, refused := pb.NewAccessServiceClient(conn).WhoAmI(ctx, &pb.WhoAmIRequest{}); refused != nil {
 			err = refused
@@ -29,5 +30,5 @@ func TestConnectionsOfAPrincipalAreBounded(t *testing.T) {
 	if status.Code(err) != codes.ResourceExhausted {
 		t.Errorf("got %v", err)
 	}
-	must(c.client().Access().WhoAmI(ctx))
+	must.Get(c.client().Access().WhoAmI(ctx))
 }

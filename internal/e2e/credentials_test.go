@@ -24,6 +24,7 @@ import (
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/child"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -37,8 +38,8 @@ type eventStream struct {
 func (c *testCluster) followEvents(address, token string) eventStream {
 	c.t.Helper()
 	target := "https://" + address + "/v1/events?timeline=conv/1"
-	request := must(http.NewRequestWithContext(testContext(c.t, patience), http.MethodGet, target, nil))
-	response := must(signin.Credentials{TLS: c.credentials.TLS, Token: token}.HTTPClient(nil).Do(request))
+	request := must.Get(http.NewRequestWithContext(testContext(c.t, patience), http.MethodGet, target, nil))
+	response := must.Get(signin.Credentials{TLS: c.credentials.TLS, Token: token}.HTTPClient(nil).Do(request))
 	c.t.Cleanup(func() { response.Body.Close() })
 	return eventStream{c.t, bufio.NewScanner(response.Body)}
 }
@@ -59,7 +60,7 @@ func (s eventStream) await(text string) {
 func awaitLog(t *testing.T, p *child.Process, text string) {
 	t.Helper()
 	eventually(t, patience, func() error {
-		if log := string(must(os.ReadFile(p.LogPath))); !strings.Contains(log, text) {
+		if log := string(must.Get(os.ReadFile(p.LogPath))); !strings.Contains(log, text) {
 			return fmt.Errorf("the log of %s lacks %q:\n%s", p.Name, text, log)
 		}
 		return nil
@@ -71,8 +72,8 @@ func awaitLog(t *testing.T, p *child.Process, text string) {
 func (c *testCluster) outliveCredentials(flags []string, renew, endOld func()) {
 	t := c.t
 	c.cli("", "grant", "front", "admin")
-	addresses := must(localcluster.FreeAddresses(2))
-	gateway := must(c.StartGateway(testContext(t, patience), addresses[0], addresses[1], flags...))
+	addresses := must.Get(localcluster.FreeAddresses(2))
+	gateway := must.Get(c.StartGateway(testContext(t, patience), addresses[0], addresses[1], flags...))
 	search := c.startSearch(flags...)
 	awaitIndex(t, search)
 	open := c.followEvents(gateway.Listen, c.credentials.Token)
@@ -116,10 +117,10 @@ func TestServersOutliveTheirFirstKey(t *testing.T) {
 func TestServersOutliveTheirFirstCertificate(t *testing.T) {
 	t.Parallel()
 	c := startSecure(t, 1)
-	files := must(c.Certificates.IssueClient("front", time.Hour))
-	old := must(pki.ReadCertificates(files.Cert))[0]
+	files := must.Get(c.Certificates.IssueClient("front", time.Hour))
+	old := must.Get(pki.ReadCertificates(files.Cert))[0]
 	c.outliveCredentials([]string{"--token-file=", "--cert", files.Cert, "--cert-key", files.Key},
-		func() { must(c.Certificates.IssueClient("front", time.Hour)) },
+		func() { must.Get(c.Certificates.IssueClient("front", time.Hour)) },
 		func() {
 			if err := c.Certificates.Revoke(old); err != nil {
 				t.Fatal(err)
@@ -133,10 +134,10 @@ func TestAWithdrawnSigningKeyEndsStreams(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "keys.pem")
 	replaceKey := func() (token string) {
 		public, private, _ := ed25519.GenerateKey(nil)
-		block := &pem.Block{Type: "PUBLIC KEY", Bytes: must(x509.MarshalPKIXPublicKey(public))}
+		block := &pem.Block{Type: "PUBLIC KEY", Bytes: must.Get(x509.MarshalPKIXPublicKey(public))}
 		writeFile(t, file, pem.EncodeToMemory(block))
 		claims := jwt.MapClaims{"iss": "i", "aud": "a", "sub": "alice", "exp": 1 << 33}
-		return must(jwt.NewWithClaims(jwt.SigningMethodEdDSA, claims).SignedString(private))
+		return must.Get(jwt.NewWithClaims(jwt.SigningMethodEdDSA, claims).SignedString(private))
 	}
 	token := replaceKey()
 	c := startSecure(t, 1, "--jwt-issuer", "i", "--jwt-audience", "a", "--jwt-keys", file)
@@ -151,7 +152,7 @@ func TestAWithdrawnSigningKeyEndsStreams(t *testing.T) {
 
 func TestAHangupLeavesNoUnfinishedExport(t *testing.T) {
 	t.Parallel()
-	dir, silent := t.TempDir(), must(net.Listen("tcp", "127.0.0.1:0"))
+	dir, silent := t.TempDir(), must.Get(net.Listen("tcp", "127.0.0.1:0"))
 	defer silent.Close()
 	export := exec.CommandContext(testContext(t, patience), program,
 		"export", filepath.Join(dir, "all.jsonl"), "--endpoints", silent.Addr().String(), "--timeout", "1h")
@@ -159,7 +160,7 @@ func TestAHangupLeavesNoUnfinishedExport(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, patience, func() error {
-		if len(must(os.ReadDir(dir))) == 0 {
+		if len(must.Get(os.ReadDir(dir))) == 0 {
 			return fmt.Errorf("the export has begun no file in %s", dir)
 		}
 		return nil
@@ -168,7 +169,7 @@ func TestAHangupLeavesNoUnfinishedExport(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := export.Wait()
-	if left := must(os.ReadDir(dir)); len(left) > 0 || export.ProcessState.ExitCode() <= 0 {
+	if left := must.Get(os.ReadDir(dir)); len(left) > 0 || export.ProcessState.ExitCode() <= 0 {
 		t.Errorf("the export ends with %v, and leaves %v", err, left)
 	}
 }

@@ -22,6 +22,7 @@ import (
 
 	"tidemark/client"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 )
 
 // pods are nodes with an address each, which find each other by names that only they know.
@@ -46,7 +47,7 @@ func describePods(t *testing.T, n int) *pods {
 	// A file that this process has open for writing while it forks cannot be executed.
 	write := exec.Command("install", "/dev/stdin", filepath.Join(dir, "pod"))
 	write.Stdin = strings.NewReader(script)
-	must(write.Output())
+	must.Get(write.Output())
 	p.testCluster = describeWith(t, filepath.Join(dir, "pod"), n)
 	return p
 }
@@ -111,7 +112,7 @@ func TestPodsOfTheChart(t *testing.T) {
 	t.Parallel()
 	const domain, service = ".chat-nodes.im.svc.cluster.local", "chat.im.svc.cluster.local"
 	p, dir := describePods(t, 4), t.TempDir()
-	p.Certificates = must(localcluster.OpenCertificates(dir))
+	p.Certificates = must.Get(localcluster.OpenCertificates(dir))
 	for i, node := range p.Nodes {
 		args, settings := rendered(t, []string{"new", "new", "new", "grown"}[i])
 		own := t.TempDir()
@@ -123,7 +124,7 @@ func TestPodsOfTheChart(t *testing.T) {
 		}
 		p.place(node, node.ID+domain, i+1)
 		hosts := []string{node.ID + domain, service, fmt.Sprint(p.network, i+1), p.network + "9"}
-		must(p.Certificates.IssueNode(node.ID, hosts, time.Hour))
+		must.Get(p.Certificates.IssueNode(node.ID, hosts, time.Hour))
 	}
 	all := p.Nodes
 	p.Nodes, p.credentials, p.options = all[:3], p.Certificates.AsAdmin, []client.Option{client.WithoutDiscovery()}
@@ -165,13 +166,13 @@ func TestNodesOfCompose(t *testing.T) {
 	}
 	p.startAll()
 	for _, node := range p.Nodes {
-		must(p.only(node).Append(testContext(t, patience), client.Draft{Timeline: "conv/1"}))
+		must.Get(p.only(node).Append(testContext(t, patience), client.Draft{Timeline: "conv/1"}))
 	}
 }
 
 // proxy passes each connection on to the next of some addresses that takes it.
 func proxy(t *testing.T, addresses []string) (address string) {
-	listener := must(net.Listen("tcp", "127.0.0.1:0"))
+	listener := must.Get(net.Listen("tcp", "127.0.0.1:0"))
 	t.Cleanup(func() { listener.Close() })
 	go func() {
 		for turn := 0; ; turn++ {
@@ -206,8 +207,8 @@ func TestDrainBehindAProxy(t *testing.T) {
 	c.startAll()
 	front := &testCluster{t: t, options: []client.Option{client.WithoutDiscovery()}}
 	front.Cluster = &localcluster.Cluster{Nodes: []*localcluster.Node{{Listen: proxy(t, c.Endpoints())}}}
-	tail := must(front.client().Tail())
-	must(tail.Follow("load/0", client.After(0)))
+	tail := must.Get(front.client().Tail())
+	must.Get(tail.Follow("load/0", client.After(0)))
 	l := startLoad(front, 4)
 	for _, node := range c.Nodes {
 		l.waitFor(50)
@@ -222,8 +223,8 @@ func TestDrainBehindAProxy(t *testing.T) {
 		t.Errorf("%d appends have an unknown outcome", l.unknown.Load())
 	}
 	ctx := testContext(t, patience)
-	for next, last := uint64(1), uint64(must(c.client().Timeline(ctx, "load/0")).Last); next <= last; {
-		for _, m := range must(tail.Next(ctx)).Messages {
+	for next, last := uint64(1), uint64(must.Get(c.client().Timeline(ctx, "load/0")).Last); next <= last; {
+		for _, m := range must.Get(tail.Next(ctx)).Messages {
 			if next++; uint64(m.SeqID) != next-1 {
 				t.Fatalf("the tail delivers %d in place of %d", m.SeqID, next-1)
 			}
@@ -234,7 +235,7 @@ func TestDrainBehindAProxy(t *testing.T) {
 // The node speaks the protocol of Type=notify-reload, and does not wait for its cluster to say that it has started.
 func TestSystemdIsNotified(t *testing.T) {
 	socket := fmt.Sprint("@tidemark-test-", rand.Uint64())
-	systemd := must(net.ListenPacket("unixgram", socket))
+	systemd := must.Get(net.ListenPacket("unixgram", socket))
 	defer systemd.Close()
 	t.Setenv("NOTIFY_SOCKET", socket)
 	node := describe(t, 3).Nodes[0]

@@ -16,6 +16,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"tidemark/internal/testbed/must"
 )
 
 // demo runs the program behind `make demo`, with dir for its temporary files.
@@ -126,7 +128,7 @@ func TestDevSecure(t *testing.T) {
 	dir, port := t.TempDir(), strconv.Itoa(10_000+30*rand.IntN(300))
 	for range 2 {
 		cmd := exec.Command(program, "dev", "--secure", "--nodes", "1", "--data-dir", dir, "--base-port", port)
-		lines := bufio.NewScanner(must(cmd.StdoutPipe()))
+		lines := bufio.NewScanner(must.Get(cmd.StdoutPipe()))
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}

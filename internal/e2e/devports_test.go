@@ -14,6 +14,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"tidemark/internal/testbed/must"
 )
 
 // freeDev is `tidemark dev` on free ports, with what it has printed.
@@ -33,7 +35,7 @@ func startFreeDev(t *testing.T, dir string, flags ...string) *freeDev {
 	args := []string{"dev", "--nodes", "1", "--base-port", "0", "--data-dir", "data", "--output", "jsonl"}
 	cmd := exec.CommandContext(testContext(t, 3*patience), program, append(args, flags...)...)
 	cmd.Dir, cmd.Stderr = dir, os.Stderr
-	d := &freeDev{cmd: cmd, out: bufio.NewReader(must(cmd.StdoutPipe()))}
+	d := &freeDev{cmd: cmd, out: bufio.NewReader(must.Get(cmd.StdoutPipe()))}
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +53,7 @@ func (d *freeDev) await(t *testing.T) {
 func (d *freeDev) stop(t *testing.T) {
 	t.Helper()
 	err := d.cmd.Process.Signal(syscall.SIGTERM)
-	rest := must(io.ReadAll(d.out))
+	rest := must.Get(io.ReadAll(d.out))
 	if err := errors.Join(err, d.cmd.Wait()); err != nil || len(rest) > 0 {
 		t.Errorf("after the first line: %q, %v", rest, err)
 	}

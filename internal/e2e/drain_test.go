@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"tidemark/client"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -40,11 +41,11 @@ func (c *testCluster) startCrowd() (check func()) {
 	c.t.Cleanup(func() { stopDevices(); devices.Wait() })
 	c.reaches("devices are online", &online, uint64(len(have)))
 	writing, stopWriter := context.WithCancel(ctx)
-	sdk, last := must(client.New(c.Endpoints())), uint64(0)
+	sdk, last := must.Get(client.New(c.Endpoints())), uint64(0)
 	writer.Go(func() {
 		defer sdk.Close()
 		for tick := time.Tick(20 * time.Millisecond); writing.Err() == nil; <-tick {
-			last = uint64(must(sdk.Append(ctx, client.Draft{Timeline: "conv/busy"})).SeqID)
+			last = uint64(must.Get(sdk.Append(ctx, client.Draft{Timeline: "conv/busy"})).SeqID)
 		}
 	})
 	return func() {

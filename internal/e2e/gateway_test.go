@@ -21,12 +21,13 @@ import (
 
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 )
 
 func (c *testCluster) startGateway() *localcluster.Gateway {
-	addresses := must(localcluster.FreeAddresses(2))
+	addresses := must.Get(localcluster.FreeAddresses(2))
 	// curl notices the end of its pipe at the next heartbeat.
-	return must(c.StartGateway(testContext(c.t, patience), addresses[0], addresses[1], "--heartbeat", "2s"))
+	return must.Get(c.StartGateway(testContext(c.t, patience), addresses[0], addresses[1], "--heartbeat", "2s"))
 }
 
 // TestGatewayConsole runs the commands of docs/reference/gateway.md.
@@ -69,8 +70,8 @@ func startDevWithGateways(t *testing.T) (gateways []devGateway) {
 	// These ports are above those of startDev.
 	port := strconv.Itoa(19_000 + 30*rand.IntN(30))
 	cmd := exec.Command(program, "dev", "--data-dir", t.TempDir(), "--base-port", port, "--gateways", "3")
-	out := must(cmd.StdoutPipe())
-	must(0, cmd.Start())
+	out := must.Get(cmd.StdoutPipe())
+	must.Get(0, cmd.Start())
 	t.Cleanup(func() {
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		_ = cmd.Wait()
@@ -78,7 +79,7 @@ func startDevWithGateways(t *testing.T) (gateways []devGateway) {
 	row := regexp.MustCompile(`^g\d +http://(\S+) +http://(\S+) .* (\d+)$`)
 	for lines := bufio.NewScanner(out); lines.Scan() && !strings.Contains(lines.Text(), "Ctrl-C"); {
 		if found := row.FindStringSubmatch(lines.Text()); found != nil {
-			gateways = append(gateways, devGateway{found[1], found[2], must(strconv.Atoi(found[3]))})
+			gateways = append(gateways, devGateway{found[1], found[2], must.Get(strconv.Atoi(found[3]))})
 		}
 	}
 	if len(gateways) != 3 {
@@ -138,7 +139,7 @@ func TestBrowserOutlivesGateways(t *testing.T) {
 		for range 10 {
 			count++
 			sent += fmt.Sprint("m", count, " ")
-			must(exec.CommandContext(ctx, "curl", "-fs", "-H", fmt.Sprint("Idempotency-Key: m", count), "-d",
+			must.Get(exec.CommandContext(ctx, "curl", "-fs", "-H", fmt.Sprint("Idempotency-Key: m", count), "-d",
 				`{"users": ["alice"]}`, "http://"+gateways[2].listen+"/v1/push").Output())
 		}
 		eventually(t, patience, func() error {
@@ -151,7 +152,7 @@ func TestBrowserOutlivesGateways(t *testing.T) {
 		})
 	}
 	sendAndSee()
-	must(0, syscall.Kill(gateways[0].pid, syscall.SIGKILL))
+	must.Get(0, syscall.Kill(gateways[0].pid, syscall.SIGKILL))
 	sendAndSee()
 	drained := tidemark(t, "", "gateway", "drain", "--admin-listen", gateways[1].admin, "--over", "1s")
 	if drained.stdout != "closed 2 sessions\n" {

@@ -21,6 +21,7 @@ import (
 	"tidemark/internal/hooks"
 	"tidemark/internal/hooks/signature"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 )
 
 // background runs a program until the test ends.
@@ -46,10 +47,10 @@ func TestHooksPage(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-o", example, "tidemark/examples/hooks").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	address := must(localcluster.FreeAddresses(1))[0]
+	address := must.Get(localcluster.FreeAddresses(1))[0]
 	dev := exec.Command(program, "dev", "--secure", "--nodes", "1", "--hooks", "http://"+address,
 		"--data-dir", dir, "--base-port", fmt.Sprint(port))
-	lines := bufio.NewScanner(must(dev.StdoutPipe()))
+	lines := bufio.NewScanner(must.Get(dev.StdoutPipe()))
 	background(t, dev)
 	exports := ""
 	for lines.Scan() && !strings.Contains(lines.Text(), "Ctrl-C") {
@@ -58,7 +59,7 @@ func TestHooksPage(t *testing.T) {
 		}
 	}
 	endpoint := exec.Command(example, "-listen", address, "-secret-file", filepath.Join(dir, "hooks.secret"))
-	printed := must(os.Create(events))
+	printed := must.Get(os.Create(events))
 	defer printed.Close()
 	endpoint.Stdout = printed
 	background(t, endpoint)
@@ -117,7 +118,7 @@ func TestHookServerIsKilledAmidARequest(t *testing.T) {
 		t.Fatal(err)
 	}
 	serve := func() *exec.Cmd {
-		admin := must(localcluster.FreeAddresses(1))[0]
+		admin := must.Get(localcluster.FreeAddresses(1))[0]
 		cmd := exec.Command(program, "hooks", "serve", "--name", "h", "--url", endpoint.URL, "--secret-file", secret,
 			"--lease", "3s", "--request-timeout", "10m", "--hooks-admin-listen", admin, "--endpoints", c.Endpoints()[0])
 		background(t, cmd)

@@ -17,6 +17,7 @@ import (
 	tm "tidemark"
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
+	"tidemark/internal/testbed/must"
 )
 
 // TestHTTPConsole runs the commands of docs/reference/http.md as TestReadmeConsole runs those of the README.
@@ -58,7 +59,7 @@ func TestBrowserResumesItsEvents(t *testing.T) {
 	})
 	send := func(texts ...string) {
 		for _, text := range texts {
-			must(sdk.Append(ctx, client.Draft{Timeline: "conv/42", Payload: []byte(text)}))
+			must.Get(sdk.Append(ctx, client.Draft{Timeline: "conv/42", Payload: []byte(text)}))
 		}
 	}
 	see := func(texts ...string) {
@@ -92,7 +93,7 @@ func TestBrowserResumesItsEvents(t *testing.T) {
 
 // browse keeps a page open until the test ends.
 func browse(ctx context.Context, t *testing.T, browser, address string) {
-	profile := must(os.MkdirTemp("", "chromium"))
+	profile := must.Get(os.MkdirTemp("", "chromium"))
 	cmd := exec.CommandContext(ctx, browser, "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run",
 		"--disable-background-networking", "--disable-component-update", "--no-proxy-server",
 		"--remote-debugging-port=0", "--user-data-dir="+profile, address)
@@ -112,13 +113,13 @@ func TestHTTPObeysGrants(t *testing.T) {
 	c := startSecure(t, 3)
 	admin, ctx := c.client().Access(), testContext(t, 2*patience)
 	const verbs = tm.VerbRead | tm.VerbTail | tm.VerbAppend
-	must(admin.Grant(ctx, tm.Grant{Subject: "alice", Verbs: verbs, Scope: "inbox/{sub}"}))
-	key := must(admin.CreateKey(ctx, "alice", "alice", 0)).Key
+	must.Get(admin.Grant(ctx, tm.Grant{Subject: "alice", Verbs: verbs, Scope: "inbox/{sub}"}))
+	key := must.Get(admin.CreateKey(ctx, "alice", "alice", 0)).Key
 	ask := func(token, address, line, body string) *http.Response {
 		method, path, _ := strings.Cut(line, " ")
-		request := must(http.NewRequestWithContext(ctx, method, "https://"+address+path, strings.NewReader(body)))
+		request := must.Get(http.NewRequestWithContext(ctx, method, "https://"+address+path, strings.NewReader(body)))
 		request.Header.Set("Content-Type", "application/json")
-		response := must(signin.Credentials{TLS: c.credentials.TLS, Token: token}.HTTPClient(nil).Do(request))
+		response := must.Get(signin.Credentials{TLS: c.credentials.TLS, Token: token}.HTTPClient(nil).Do(request))
 		t.Cleanup(func() { response.Body.Close() })
 		return response
 	}
@@ -140,13 +141,13 @@ func TestHTTPObeysGrants(t *testing.T) {
 			{401, "", "POST /tidemark.v1.ClusterService/Status", "{}"},
 		} {
 			if got := ask(call.token, node.HTTPListen, call.line, call.body); got.StatusCode != call.want {
-				t.Errorf("%s at %s: got %s %s", call.line, node.ID, got.Status, must(io.ReadAll(got.Body)))
+				t.Errorf("%s at %s: got %s %s", call.line, node.ID, got.Status, must.Get(io.ReadAll(got.Body)))
 			}
 		}
 	}
 	events := ask(key, c.Nodes[0].HTTPListen, "GET /v1/events?timeline=inbox/alice", "")
-	must(admin.RevokeKey(ctx, "alice"))
-	if got := string(must(io.ReadAll(events.Body))); !strings.Contains(got, "CREDENTIALS_ENDED") {
+	must.Get(admin.RevokeKey(ctx, "alice"))
+	if got := string(must.Get(io.ReadAll(events.Body))); !strings.Contains(got, "CREDENTIALS_ENDED") {
 		t.Errorf("the stream ends with %s", got)
 	}
 }

@@ -18,6 +18,7 @@ import (
 
 	"tidemark/examples/chat"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 )
 
 // messengerReader follows docs/start/messenger.md, in a directory and on ports of its own.
@@ -47,7 +48,7 @@ func (m *messengerReader) run(line string) string {
 
 // serve runs a command until the test ends, and waits until it is ready.
 func (m *messengerReader) serve(line string) {
-	log := must(os.CreateTemp(m.dir, "log"))
+	log := must.Get(os.CreateTemp(m.dir, "log"))
 	defer log.Close()
 	cmd := m.command("exec " + line)
 	cmd.Stdout = log
@@ -60,7 +61,7 @@ func (m *messengerReader) serve(line string) {
 		_ = cmd.Wait() // a signal has ended it
 	})
 	eventually(m.T, 2*patience, func() error {
-		printed := string(must(os.ReadFile(log.Name())))
+		printed := string(must.Get(os.ReadFile(log.Name())))
 		if strings.Contains(printed, "Ctrl-C") {
 			return nil
 		}
@@ -79,7 +80,7 @@ func (m *messengerReader) follow(block, kind, text string) (commands int) {
 	case "sh":
 		m.serve(text)
 	case "nginx":
-		must(0, os.WriteFile(filepath.Join(m.dir, "nginx.conf"), []byte(text), 0o600))
+		must.Get(0, os.WriteFile(filepath.Join(m.dir, "nginx.conf"), []byte(text), 0o600))
 	case "console":
 		for _, command := range transcripts(block) {
 			commands++
@@ -113,7 +114,7 @@ func TestMessengerPage(t *testing.T) {
 	// dev uses thirty consecutive ports for nodes and gateways, below those of the other tests' nodes.
 	m := &messengerReader{T: t, dir: t.TempDir(), port: 10_000 + 30*rand.IntN(300)}
 	bin := t.TempDir()
-	must(0, os.Symlink(program, filepath.Join(bin, "tidemark")))
+	must.Get(0, os.Symlink(program, filepath.Join(bin, "tidemark")))
 	page := strings.NewReplacer(
 		"build/messenger", m.dir, "$PWD/bin", bin,
 		"--data-dir data", fmt.Sprint("--data-dir data --base-port ", m.port),
@@ -139,10 +140,10 @@ func TestMessengerPage(t *testing.T) {
 
 	// The page gives each grant that the browser's tests run with.
 	before := m.run("tidemark grants")
-	certificates := must(localcluster.OpenCertificates(filepath.Join(m.dir, "data", "certs")))
-	admin := must(certificates.AsAdmin.Client([]string{m.address(0)}))
+	certificates := must.Get(localcluster.OpenCertificates(filepath.Join(m.dir, "data", "certs")))
+	admin := must.Get(certificates.AsAdmin.Client([]string{m.address(0)}))
 	defer admin.Close()
-	must(0, chat.Setup(ctx, admin))
+	must.Get(0, chat.Setup(ctx, admin))
 	if after := m.run("tidemark grants"); after != before {
 		t.Errorf("the page gives\n%s\nand the chat needs\n%s", before, after)
 	}

@@ -27,6 +27,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -37,7 +38,7 @@ func TestMonitoringNamesRealMetrics(t *testing.T) {
 	c.cli("", "append", "conv/1", "hello")
 	verdict := filepath.Join(t.TempDir(), "audit.prom")
 	c.cli("", "audit", "--state", "--metrics-file", verdict)
-	exported := "\n" + string(must(os.ReadFile(verdict)))
+	exported := "\n" + string(must.Get(os.ReadFile(verdict)))
 	if !strings.Contains(exported, "\n"+`tidemark_comparison_difference{command="audit",timeline=""} 0`) {
 		t.Errorf("the verdict of the audit is%s", exported)
 	}
@@ -83,12 +84,12 @@ func (c *testCluster) metricsWith(admin, name string) (page string) {
 // metricsOfGateway returns those of a gateway that has had a session.
 func (c *testCluster) metricsOfGateway() string {
 	g := c.startGateway()
-	must(c.credentials.HTTPClient(nil).Get("http://" + g.Listen + "/v1/events?timeline=conv/1")).Body.Close()
+	must.Get(c.credentials.HTTPClient(nil).Get("http://" + g.Listen + "/v1/events?timeline=conv/1")).Body.Close()
 	return c.metricsWith(g.AdminListen, "tidemark_gateway_closed_total")
 }
 
 func (c *testCluster) metricsOfHooks() string {
-	admin, secret := must(localcluster.FreeAddresses(1))[0], filepath.Join(c.t.TempDir(), "secret")
+	admin, secret := must.Get(localcluster.FreeAddresses(1))[0], filepath.Join(c.t.TempDir(), "secret")
 	backend := httptest.NewServer(http.NotFoundHandler())
 	c.t.Cleanup(backend.Close)
 	writeFile(c.t, secret, []byte("whsec_"+strings.Repeat("A", 32)))
@@ -159,7 +160,7 @@ func (r *receiver) below(t *testing.T, parent []byte) string {
 
 // tracesOf returns the spans that a cluster exports while do uses it.
 func tracesOf(t *testing.T, ratio string, do func(*testCluster)) *receiver {
-	r, server, listener := new(receiver), grpc.NewServer(), must(net.Listen("tcp", "127.0.0.1:0"))
+	r, server, listener := new(receiver), grpc.NewServer(), must.Get(net.Listen("tcp", "127.0.0.1:0"))
 	collector.RegisterTraceServiceServer(server, r)
 	go server.Serve(listener)
 	defer server.GracefulStop()
@@ -177,16 +178,16 @@ func TestTraceOfAForwardedAppend(t *testing.T) {
 	t.Parallel()
 	const trace, parent = "4bf92f3577b34da6a3ce929d0e0e4736", "00f067aa0ba902b7"
 	r := tracesOf(t, "0", func(c *testCluster) {
-		conn := must(grpc.NewClient(c.follower(c.client()).Listen,
+		conn := must.Get(grpc.NewClient(c.follower(c.client()).Listen,
 			grpc.WithTransportCredentials(insecure.NewCredentials())))
 		defer conn.Close()
 		api, ctx := tidemarkv1.NewTimelineServiceClient(conn), testContext(t, patience)
-		must(api.Append(ctx, &tidemarkv1.AppendRequest{Timeline: "conv/1", MessageId: "m1"}))
+		must.Get(api.Append(ctx, &tidemarkv1.AppendRequest{Timeline: "conv/1", MessageId: "m1"}))
 		ctx = metadata.AppendToOutgoingContext(ctx, "traceparent", "00-"+trace+"-"+parent+"-01")
-		must(api.Append(ctx, &tidemarkv1.AppendRequest{Timeline: "conv/1", MessageId: "m2"}))
+		must.Get(api.Append(ctx, &tidemarkv1.AppendRequest{Timeline: "conv/1", MessageId: "m2"}))
 	})
 	const want = "Append(Append(queue replication apply))"
-	if got := r.below(t, must(hex.DecodeString(parent))); got != want || len(r.spans) != 5 {
+	if got := r.below(t, must.Get(hex.DecodeString(parent))); got != want || len(r.spans) != 5 {
 		t.Errorf("of %d spans, the trace has %s; want %s", len(r.spans), got, want)
 	}
 }
@@ -197,7 +198,7 @@ func TestTracesOfTheSDK(t *testing.T) {
 		sdk := c.client()
 		var callers sync.WaitGroup
 		for range 50 { // so many share a stream
-			callers.Go(func() { must(sdk.Append(testContext(t, patience), client.Draft{Timeline: "conv/1"})) })
+			callers.Go(func() { must.Get(sdk.Append(testContext(t, patience), client.Draft{Timeline: "conv/1"})) })
 		}
 		callers.Wait()
 		c.cli("", "trim", "conv/1", "--first", "2")

@@ -26,6 +26,7 @@ import (
 
 	"tidemark/internal/exchange"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 )
 
 // startPostgres starts a server on loopback, and returns the psql command that reaches it. It skips the test unless
@@ -35,12 +36,12 @@ func startPostgres(t *testing.T) string {
 	if programs == "" {
 		t.Skip("make test-postgres runs this")
 	}
-	dir := must(os.MkdirTemp("", "tidemark-postgres-"))
+	dir := must.Get(os.MkdirTemp("", "tidemark-postgres-"))
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	as := &syscall.SysProcAttr{}
 	if os.Getuid() == 0 { // PostgreSQL refuses root.
-		nobody := must(accounts.Lookup("nobody"))
-		uid, gid := must(strconv.Atoi(nobody.Uid)), must(strconv.Atoi(nobody.Gid))
+		nobody := must.Get(accounts.Lookup("nobody"))
+		uid, gid := must.Get(strconv.Atoi(nobody.Uid)), must.Get(strconv.Atoi(nobody.Gid))
 		as.Credential = &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}
 		if err := os.Chown(dir, uid, gid); err != nil {
 			t.Fatal(err)
@@ -57,7 +58,7 @@ func startPostgres(t *testing.T) string {
 	if out, err := initdb.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	host, port, _ := net.SplitHostPort(must(localcluster.FreeAddresses(1))[0])
+	host, port, _ := net.SplitHostPort(must.Get(localcluster.FreeAddresses(1))[0])
 	// The zone has summer time, and half an hour in its offset.
 	server := command("postgres", "-F", "-h", host, "-p", port, "-k", "", "-c", "timezone=America/St_Johns")
 	if err := server.Start(); err != nil {
@@ -70,14 +71,14 @@ func startPostgres(t *testing.T) string {
 }
 
 func recordsOf(name string) (records []exchange.Record) {
-	lines := must(exchange.Open(name))
+	lines := must.Get(exchange.Open(name))
 	defer lines.Close()
 	for {
 		record, _, err := lines.NextRecord()
 		if errors.Is(err, io.EOF) {
 			return records
 		}
-		records = append(records, must(record, err))
+		records = append(records, must.Get(record, err))
 	}
 }
 
@@ -86,7 +87,7 @@ func fillPostgres(t *testing.T, psql string, chat []exchange.Record) {
 	var script strings.Builder
 	script.WriteString("CREATE TABLE lines (id serial, line jsonb);\nCOPY lines (line) FROM STDIN;\n")
 	for _, record := range chat {
-		script.WriteString(strings.ReplaceAll(string(must(json.Marshal(record))), `\`, `\\`) + "\n")
+		script.WriteString(strings.ReplaceAll(string(must.Get(json.Marshal(record))), `\`, `\\`) + "\n")
 	}
 	script.WriteString(`\.
 		CREATE TABLE messages AS SELECT id, line->>'timeline' AS room_id, line->>'sender' AS sender,
@@ -160,7 +161,7 @@ func TestMovingInFromPostgres(t *testing.T) {
 		}
 		for i := range got {
 			if got[i].Digest = ""; !reflect.DeepEqual(got[i], want[i]) {
-				t.Fatalf("got\n%swant\n%s", must(got[i].AppendLine(nil)), must(want[i].AppendLine(nil)))
+				t.Fatalf("got\n%swant\n%s", must.Get(got[i].AppendLine(nil)), must.Get(want[i].AppendLine(nil)))
 			}
 		}
 	}
@@ -169,7 +170,7 @@ func TestMovingInFromPostgres(t *testing.T) {
 // BenchmarkMovingIn imports a table, and one with ten times its rows and rooms, each into a new node. It reports the
 // ratios of the whole time, and of the command's CPU time and peak memory.
 func BenchmarkMovingIn(b *testing.B) {
-	rows := must(strconv.Atoi(cmp.Or(os.Getenv("TIDEMARK_ROWS"), "100000")))
+	rows := must.Get(strconv.Atoi(cmp.Or(os.Getenv("TIDEMARK_ROWS"), "100000")))
 	for b.Loop() {
 		small := moveIn(b, rows)
 		for what, cost := range moveIn(b, 10*rows) {
@@ -180,7 +181,7 @@ func BenchmarkMovingIn(b *testing.B) {
 
 // writeTable writes the rooms in turn, with times in no order.
 func writeTable(b *testing.B, rows int) string {
-	file := must(os.Create(filepath.Join(b.TempDir(), "messages.csv")))
+	file := must.Get(os.Create(filepath.Join(b.TempDir(), "messages.csv")))
 	w := bufio.NewWriter(file)
 	fmt.Fprintln(w, "id,room_id,sender,text,created_at")
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -198,7 +199,7 @@ func writeTable(b *testing.B, rows int) string {
 // moveIn returns the costs of an import, in seconds and MiB.
 func moveIn(b *testing.B, rows int) map[string]float64 {
 	table := writeTable(b, rows)
-	cluster := must(localcluster.New(program, b.TempDir(), 1, 0))
+	cluster := must.Get(localcluster.New(program, b.TempDir(), 1, 0))
 	defer func() {
 		if err := cluster.KillAll(); err != nil {
 			b.Error(err)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 )
 
 // The commands of the tutorial print what the page shows. The leader is killed where the page says so.
@@ -61,7 +62,7 @@ func (c *testCluster) startBackend() string {
 	if out, err := exec.Command("go", "build", "-o", binary, "tidemark/examples/backend").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	address := must(localcluster.FreeAddresses(1))[0]
+	address := must.Get(localcluster.FreeAddresses(1))[0]
 	endpoints := strings.Join(c.Endpoints(), ",")
 	backend := exec.CommandContext(t.Context(), binary, "-listen", address, "-endpoints", endpoints)
 	if err := backend.Start(); err != nil {
@@ -83,8 +84,8 @@ func TestPagesShowRealCode(t *testing.T) {
 	t.Parallel()
 	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	for page, source := range map[string]string{
-		"docs/start/backend.md": "examples/backend/main.go",
-		"docs/build/after-a-restore.md":  "internal/e2e/device_test.go",
+		"docs/start/backend.md":         "examples/backend/main.go",
+		"docs/build/after-a-restore.md": "internal/e2e/device_test.go",
 	} {
 		blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(readRoot(t, page), -1)
 		if len(blocks) == 0 {

@@ -13,13 +13,14 @@ import (
 	"tidemark/internal/hooks/signature"
 	"tidemark/internal/testbed/child"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 )
 
 // Each server is still serving when all of them have had SIGHUP, and a hook server has logged its new secret.
 func TestEveryServerOutlivesSIGHUP(t *testing.T) {
 	t.Parallel()
 	c := start(t, 1)
-	dir, at := t.TempDir(), must(localcluster.FreeAddresses(7))
+	dir, at := t.TempDir(), must.Get(localcluster.FreeAddresses(7))
 	secret := filepath.Join(dir, "secret")
 	writeFile(t, secret, []byte(signature.NewSecret()))
 	_, consolePort, _ := net.SplitHostPort(at[5])
@@ -34,7 +35,7 @@ func TestEveryServerOutlivesSIGHUP(t *testing.T) {
 		at[5] + "/console": {"console", "--port", consolePort, "--nodes", "http://" + at[6]},
 	} {
 		cmd := exec.Command(program, append(args, "--endpoints", c.Endpoints()[0])...)
-		p := must(child.Start(args[0], filepath.Join(dir, args[0]+".log"), cmd, nil))
+		p := must.Get(child.Start(args[0], filepath.Join(dir, args[0]+".log"), cmd, nil))
 		t.Cleanup(func() { _ = p.Kill() }) // it may have ended
 		servers[args[0]] = p
 		probes = append(probes, "http://"+probe)

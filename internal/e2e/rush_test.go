@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 )
 
 // tinyRush has a limit that a busy machine keeps too.
@@ -77,22 +78,22 @@ func TestBenchRushOnADeployment(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, kind string, key []byte) string {
 		path := filepath.Join(dir, name)
-		must(0, os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: key}), 0o600))
+		must.Get(0, os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: key}), 0o600))
 		return path
 	}
 	public, private, _ := ed25519.GenerateKey(nil)
 	tokens := []string{"--jwt-issuer", "chat", "--jwt-audience", "tidemark", "--jwt-principal-prefix", "user:"}
-	publicFile := write("token.pub", "PUBLIC KEY", must(x509.MarshalPKIXPublicKey(public)))
+	publicFile := write("token.pub", "PUBLIC KEY", must.Get(x509.MarshalPKIXPublicKey(public)))
 	c := startSecure(t, 1, append(tokens, "--jwt-keys", publicFile)...)
 	c.cli("", "grant", "role:everyone", "read,tail,append,ack", "conv/", "--participants")
 	c.cli("", "grant", "role:everyone", "read,tail,ack", "inbox/{sub}")
-	at := must(localcluster.FreeAddresses(2))
-	gateway := must(c.StartGateway(testContext(t, patience), at[0], at[1]))
+	at := must.Get(localcluster.FreeAddresses(2))
+	gateway := must.Get(c.StartGateway(testContext(t, patience), at[0], at[1]))
 	defer gateway.Kill()
 	args := slices.Concat(c.flags, tokens, []string{
 		"--endpoints", c.Nodes[0].Listen, "--gateway-urls", "https://" + at[0], "--gateway-http", at[1],
 		"--gateway-ca", c.Certificates.Files().CA, "--prefix", "rush", "--first-rate", "40", "--max-rate", "40",
-		"--signing-key", write("token.key", "PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(private))),
+		"--signing-key", write("token.key", "PRIVATE KEY", must.Get(x509.MarshalPKCS8PrivateKey(private))),
 	})
 	runRush(t, map[string]int{"deployed": 2}, args...)
 	for flag, want := range map[string]string{

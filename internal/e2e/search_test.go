@@ -19,6 +19,7 @@ import (
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/exchange"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -27,12 +28,12 @@ const chatSample = root + "/testdata/irc-sample.jsonl.gz"
 // startSearch starts the search server, or starts it again, and returns a client of it.
 func (c *testCluster) startSearch(args ...string) pb.SearchServiceClient {
 	c.t.Helper()
-	addresses := must(localcluster.FreeAddresses(2))
+	addresses := must.Get(localcluster.FreeAddresses(2))
 	c.t.Cleanup(func() { localcluster.ReleaseAddresses(addresses...) })
 	if err := c.StartSearch(testContext(c.t, patience), addresses[0], addresses[1], args...); err != nil {
 		c.t.Fatal(err)
 	}
-	server, conn := c.Search, must(c.credentials.Dial(addresses[0]))
+	server, conn := c.Search, must.Get(c.credentials.Dial(addresses[0]))
 	c.t.Cleanup(func() { _, _ = conn.Close(), server.Kill() })
 	return pb.NewSearchServiceClient(conn)
 }
@@ -54,7 +55,7 @@ func awaitIndex(t *testing.T, service pb.SearchServiceClient) {
 // chatBatches reads the file of TIDEMARK_CHAT, or the sample.
 func chatBatches(t *testing.T) (batches [][]client.Draft) {
 	const size = 500
-	export := must(exchange.Open(cmp.Or(os.Getenv("TIDEMARK_CHAT"), chatSample)))
+	export := must.Get(exchange.Open(cmp.Or(os.Getenv("TIDEMARK_CHAT"), chatSample)))
 	defer export.Close()
 	for n := 0; ; n++ {
 		d, _, err := export.Next()
@@ -80,7 +81,7 @@ func TestSearchFailover(t *testing.T) {
 	service := c.startSearch()
 	awaitIndex(t, service)
 	for i, batch := range batches {
-		must(cl.AppendBatch(ctx, batch))
+		must.Get(cl.AppendBatch(ctx, batch))
 		var err error
 		switch i {
 		case len(batches) / 4, len(batches) * 3 / 4:
@@ -107,7 +108,7 @@ func TestSearchFailover(t *testing.T) {
 		}
 		got := map[string]int{}
 		for r, more := (&pb.SearchRequest{Query: word, PageSize: 100}), true; more; more = r.PageToken != "" {
-			answer := must(service.Search(ctx, r))
+			answer := must.Get(service.Search(ctx, r))
 			for _, hit := range answer.GetHits() {
 				got[hit.GetTimeline()+" "+hit.GetMessageId()]++
 			}

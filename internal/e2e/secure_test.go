@@ -32,15 +32,9 @@ import (
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/tidemarkv1"
 )
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
 
 func writeFile(t *testing.T, name string, content []byte) {
 	t.Helper()
@@ -62,7 +56,7 @@ func startSecure(t *testing.T, n int, args ...string) *testCluster {
 }
 
 func (c *testCluster) useKey() {
-	c.credentials = must(c.Certificates.FirstKey(testContext(c.t, patience), c.Endpoints()))
+	c.credentials = must.Get(c.Certificates.FirstKey(testContext(c.t, patience), c.Endpoints()))
 	c.flags = []string{"--ca", c.Certificates.Files().CA, "--token-file", c.Certificates.KeyFile()}
 }
 
@@ -123,7 +117,7 @@ func TestOperatingConsole(t *testing.T) {
 // serveLike starts n1 by a command of the docs, and n2 and n3 by the same with their own name and address.
 func (c *testCluster) serveLike(command, network, certs string) {
 	c.t.Helper()
-	credentials := signin.Credentials{TLS: must(pki.Files{CA: certs + "ca.crt"}.ClientConfig())}
+	credentials := signin.Credentials{TLS: must.Get(pki.Files{CA: certs + "ca.crt"}.ClientConfig())}
 	for i, node := range c.Nodes {
 		own := strings.NewReplacer(
 			"\\\n", " ", "--node-id n1", "--node-id "+node.ID, "/var/lib/tidemark/data", node.DataDir,
@@ -219,11 +213,11 @@ func TestScan(t *testing.T) {
 	for _, path := range []string{"/v1/timelines", "/v1/nothing", "/tidemark.v1.ClusterService/Status"} {
 		check(path, get(stranger, path), refusal)
 	}
-	conn := must(stranger.Dial(node.Listen))
+	conn := must.Get(stranger.Dial(node.Listen))
 	defer conn.Close()
 	health, err := grpc_health_v1.NewHealthClient(conn).Check(ctx, &grpc_health_v1.HealthCheckRequest{})
 	check("gRPC health", fmt.Sprint(health.GetStatus(), err), "SERVING <nil>")
-	_, err = must(grpc_reflection_v1.NewServerReflectionClient(conn).ServerReflectionInfo(ctx)).Recv()
+	_, err = must.Get(grpc_reflection_v1.NewServerReflectionClient(conn).ServerReflectionInfo(ctx)).Recv()
 	check("gRPC reflection", fmt.Sprint(err), refusal)
 	_, err = tidemarkv1.NewClusterServiceClient(conn).Status(ctx, &tidemarkv1.StatusRequest{})
 	check("gRPC Status", fmt.Sprint(err), refusal)
@@ -252,8 +246,8 @@ func TestScan(t *testing.T) {
 // Leaf and authority change under load, and no attempt of any call fails. Afterwards only the new ones count.
 func TestRotationUnderLoad(t *testing.T) {
 	c := startSecure(t, 3)
-	old, next := c.Certificates, must(localcluster.OpenCertificates(t.TempDir()))
-	oldCA, nextCA := must(os.ReadFile(old.Files().CA)), must(os.ReadFile(next.Files().CA))
+	old, next := c.Certificates, must.Get(localcluster.OpenCertificates(t.TempDir()))
+	oldCA, nextCA := must.Get(os.ReadFile(old.Files().CA)), must.Get(os.ReadFile(next.Files().CA))
 	c.credentials.TLS.RootCAs.AppendCertsFromPEM(nextCA)
 	var failed atomic.Int64
 	c.options = []client.Option{client.WithObserver(func(a client.Attempt) {
@@ -280,15 +274,15 @@ func TestRotationUnderLoad(t *testing.T) {
 				}
 				return nil
 			})
-			must(c.only(node).Append(testContext(t, patience), client.Draft{Timeline: "new/connection"}))
+			must.Get(c.only(node).Append(testContext(t, patience), client.Draft{Timeline: "new/connection"}))
 		}
 		l.waitFor(100)
 	}
 	issueBy := func(by *localcluster.Certificates) func(*localcluster.Node) {
 		return func(node *localcluster.Node) {
-			issued := must(by.IssueNode(node.ID, []string{"127.0.0.1"}, time.Hour))
-			writeFile(t, node.Args[slices.Index(node.Args, "--tls-key")+1], must(os.ReadFile(issued.Key)))
-			writeFile(t, node.Args[slices.Index(node.Args, "--tls-cert")+1], must(os.ReadFile(issued.Cert)))
+			issued := must.Get(by.IssueNode(node.ID, []string{"127.0.0.1"}, time.Hour))
+			writeFile(t, node.Args[slices.Index(node.Args, "--tls-key")+1], must.Get(os.ReadFile(issued.Key)))
+			writeFile(t, node.Args[slices.Index(node.Args, "--tls-cert")+1], must.Get(os.ReadFile(issued.Cert)))
 		}
 	}
 	step(issueBy(old))
@@ -296,7 +290,7 @@ func TestRotationUnderLoad(t *testing.T) {
 
 	writeFile(t, old.Files().CA, oldCA[:100])
 	waitPage(t, c.Nodes[0], "/metrics", "\ntidemark_tls_files_broken 1\n")
-	status := must(c.only(c.Nodes[0]).Cluster().Status(testContext(t, patience)))
+	status := must.Get(c.only(c.Nodes[0]).Cluster().Status(testContext(t, patience)))
 	if says := "the new TLS files are not usable"; !strings.Contains(fmt.Sprint(status.GetWarnings()), says) ||
 		!strings.Contains(c.Nodes[0].Log(), says) {
 		t.Errorf("the status or the log does not say that a file is broken: %v", status.GetWarnings())
@@ -322,11 +316,11 @@ func TestRolloutWithoutAnOutage(t *testing.T) {
 	c := start(t, 3)
 	plain := startLoad(c, 4)
 	plain.waitFor(50)
-	certificates := must(localcluster.OpenCertificates(filepath.Join(c.dir, "certs")))
+	certificates := must.Get(localcluster.OpenCertificates(filepath.Join(c.dir, "certs")))
 	roll := func(l *load, args ...string) {
 		t.Helper()
 		for _, node := range c.Nodes {
-			node.Args = slices.Concat(node.Args[:2], must(certificates.NodeArgs(node.ID, "127.0.0.1")), args)
+			node.Args = slices.Concat(node.Args[:2], must.Get(certificates.NodeArgs(node.ID, "127.0.0.1")), args)
 			node.Credentials = certificates.AsAdmin
 			c.restart(node)
 			l.waitFor(50)
@@ -358,7 +352,7 @@ func TestRolloutWithoutAnOutage(t *testing.T) {
 func TestJoinAndRevokeANode(t *testing.T) {
 	t.Parallel()
 	c := startSecure(t, 3)
-	joiner := must(c.Join())
+	joiner := must.Get(c.Join())
 	c.startAll()
 	eventually(t, patience, func() error {
 		if trail := c.cli("", "read", "_audit/admin"); !strings.Contains(settled(trail), "_node/n4 member.promote") {
@@ -387,7 +381,7 @@ func TestSecretsStaySecret(t *testing.T) {
 	node, ca := c.Nodes[0], c.Certificates.Files().CA
 	token := func(issuer string) string {
 		claims := jwt.MapClaims{"iss": issuer, "aud": "a", "sub": "alice", "exp": time.Now().Add(time.Hour).Unix()}
-		return must(jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(shared)))
+		return must.Get(jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(shared)))
 	}
 	tokens := []string{c.credentials.Token, token("i"), token("other"), "tmk_" + strings.Repeat("Z", 43),
 		"planted-garbage"}
@@ -410,9 +404,9 @@ func TestSecretsStaySecret(t *testing.T) {
 		_, seen[path], _ = node.HTTPGet(testContext(t, patience), path)
 	}
 	c.cli("", "diagnose", dir+"/report.tar.gz", "--http", node.HTTPListen)
-	archive := tar.NewReader(must(gzip.NewReader(bytes.NewReader(must(os.ReadFile(dir + "/report.tar.gz"))))))
+	archive := tar.NewReader(must.Get(gzip.NewReader(bytes.NewReader(must.Get(os.ReadFile(dir + "/report.tar.gz"))))))
 	for header, err := archive.Next(); err == nil; header, err = archive.Next() {
-		seen[filepath.Base(header.Name)] = string(must(io.ReadAll(archive)))
+		seen[filepath.Base(header.Name)] = string(must.Get(io.ReadAll(archive)))
 	}
 	for name, text := range map[string]string{
 		"status.json": "node_id", "readyz.txt": "ok", "config.json": dir + "/secret", "metrics.txt": "tidemark_raft",
@@ -426,11 +420,11 @@ func TestSecretsStaySecret(t *testing.T) {
 	seen["the log"] = node.Log()
 	filepath.WalkDir(node.DataDir, func(path string, entry fs.DirEntry, _ error) error {
 		if entry.Type().IsRegular() && entry.Name() != "ballast" {
-			seen[path] = string(must(os.ReadFile(path)))
+			seen[path] = string(must.Get(os.ReadFile(path)))
 		}
 		return nil
 	})
-	privateKey := strings.Split(string(must(os.ReadFile(filepath.Join(c.dir, "certs", "node-n1.key")))), "\n")[2]
+	privateKey := strings.Split(string(must.Get(os.ReadFile(filepath.Join(c.dir, "certs", "node-n1.key")))), "\n")[2]
 	for where, text := range seen {
 		for _, secret := range append(tokens, shared, privateKey) {
 			if tail := secret[max(0, len(secret)-20):]; strings.Contains(text, tail) {

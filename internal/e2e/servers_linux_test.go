@@ -23,6 +23,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/testbed/child"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 )
 
 // servers are the gateway, the search server and the hook server of a deployment, and the hook's backend.
@@ -61,10 +62,10 @@ func (s *servers) start(name, root string, args, environment []string) {
 	}
 	cmd := exec.Command(filepath.Join(filepath.Dir(s.hostsFile), "pod"), append(args, "--timeout=1m")...)
 	cmd.Env = append(os.Environ(), environment...)
-	process := must(child.Start(name, filepath.Join(root, name+".log"), cmd, nil))
+	process := must.Get(child.Start(name, filepath.Join(root, name+".log"), cmd, nil))
 	t.Cleanup(func() {
 		if err := process.Kill(); err != nil || t.Failed() {
-			t.Logf("%s: %v\n%s", name, err, must(os.ReadFile(process.LogPath)))
+			t.Logf("%s: %v\n%s", name, err, must.Get(os.ReadFile(process.LogPath)))
 		}
 	})
 	ready := func(ctx context.Context) error { return localcluster.Ready(ctx, http.DefaultClient, s.admins[name]) }
@@ -76,7 +77,7 @@ func (s *servers) start(name, root string, args, environment []string) {
 // work sends a message to a user without a device, and waits until each server has done its part.
 func (s *servers) work() {
 	draft := client.Draft{Timeline: "conv/1", Sender: "alice", Payload: []byte("hello")}
-	must(s.client().Append(testContext(s.t, patience), draft, client.FanOutTo("inbox/bob")))
+	must.Get(s.client().Append(testContext(s.t, patience), draft, client.FanOutTo("inbox/bob")))
 	eventually(s.t, 2*patience, func() error {
 		for name, want := range map[string]string{
 			"gateway": "tidemark_gateway_attached 1", "search": "tidemark_search_documents [1-9]",
@@ -154,10 +155,10 @@ func (spec podSpec) mount(t *testing.T, name, dir string, secrets map[string]map
 
 // secretsOfTheManual makes the keys, grants and secrets that installing.md describes.
 func secretsOfTheManual(p *pods) map[string]map[string][]byte {
-	devices := must(p.Certificates.IssueNode("devices", []string{"chat.example.com"}, time.Hour))
+	devices := must.Get(p.Certificates.IssueNode("devices", []string{"chat.example.com"}, time.Hour))
 	secrets := map[string]map[string][]byte{
-		"chat-tls":          {"ca.crt": must(os.ReadFile(devices.CA))},
-		"chat-devices":      {"tls.crt": must(os.ReadFile(devices.Cert)), "tls.key": must(os.ReadFile(devices.Key))},
+		"chat-tls":          {"ca.crt": must.Get(os.ReadFile(devices.CA))},
+		"chat-devices":      {"tls.crt": must.Get(os.ReadFile(devices.Cert)), "tls.key": must.Get(os.ReadFile(devices.Key))},
 		"chat-hook-backend": {"secret": []byte(hookSecret)},
 	}
 	for _, name := range []string{"gateway", "search", "hooks"} {
@@ -178,8 +179,8 @@ func TestServersOfTheChart(t *testing.T) {
 	const service = "chat.im.svc.cluster.local"
 	p := describePods(t, 1)
 	node := p.Nodes[0]
-	p.Certificates = must(localcluster.OpenCertificates(t.TempDir()))
-	node.Args = must(p.Certificates.NodeArgs(node.ID, service, p.network+"1"))
+	p.Certificates = must.Get(localcluster.OpenCertificates(t.TempDir()))
+	node.Args = must.Get(p.Certificates.NodeArgs(node.ID, service, p.network+"1"))
 	node.Credentials = p.Certificates.AsAdmin
 	p.place(node, service, 1)
 	node.Args = append(node.Args, "--initial-cluster", node.ID+"="+node.RaftListen)

@@ -9,6 +9,7 @@ import (
 
 	"tidemark/internal/archive/bucket"
 	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/internal/testbed/must"
 )
 
 // withAddressing returns a client of a mock that has the name host, and takes only requests of one style.
@@ -31,7 +32,7 @@ func withAddressing(t *testing.T, host, addressing string, takesVirtual bool) bu
 	o.Endpoint = "http://" + host
 	o.Addressing = addressing
 	o.PartBytes = bucket.MinPartBytes
-	b := must(bucket.Open("s3://tidemark/prefix", o))
+	b := must.Get(bucket.Open("s3://tidemark/prefix", o))
 	bucket.DialOnly(b, server.Listener.Addr().String())
 	return b
 }
@@ -54,7 +55,7 @@ func TestAddressing(t *testing.T) {
 			check(t, put(t.Context(), b, "small", "text"))
 			check(t, b.Put(t.Context(), "large", strings.NewReader(large), -1))
 			check(t, b.Delete(t.Context(), "small"))
-			if got := must(get(t.Context(), b, "large")); got != large || len(must(list(t.Context(), b, ""))) != 1 {
+			if got := must.Get(get(t.Context(), b, "large")); got != large || len(must.Get(list(t.Context(), b, ""))) != 1 {
 				t.Errorf("got %d bytes of %d, or a wrong listing", len(got), len(large))
 			}
 		})

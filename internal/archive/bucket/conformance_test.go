@@ -18,14 +18,8 @@ import (
 
 	"tidemark/internal/archive/bucket"
 	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/internal/testbed/must"
 )
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
 
 func check(t *testing.T, err error) {
 	t.Helper()
@@ -103,10 +97,10 @@ func s3Stores(t *testing.T, test func(t *testing.T, location string, o bucket.Op
 func allStores(t *testing.T, test func(*testing.T, bucket.Bucket)) {
 	t.Parallel()
 	t.Run("memory", func(t *testing.T) { test(t, buckettest.Memory()) })
-	t.Run("directory", func(t *testing.T) { test(t, must(bucket.Open("file://"+t.TempDir(), bucket.Options{}))) })
+	t.Run("directory", func(t *testing.T) { test(t, must.Get(bucket.Open("file://"+t.TempDir(), bucket.Options{}))) })
 	s3Stores(t, func(t *testing.T, location string, o bucket.Options) {
 		o.PartBytes = bucket.MinPartBytes
-		test(t, must(bucket.Open(location, o)))
+		test(t, must.Get(bucket.Open(location, o)))
 	})
 }
 
@@ -117,11 +111,11 @@ func TestPutGetDelete(t *testing.T) {
 		for _, name := range []string{"a", "deep/er/name", "ü 消息+%41&<x>?#=.tmb"} {
 			for _, text := range []string{"first", "", "replaced"} {
 				check(t, put(ctx, b, name, text))
-				if got := must(get(ctx, b, name)); got != text {
+				if got := must.Get(get(ctx, b, name)); got != text {
 					t.Errorf("%s has %q, want %q", name, got, text)
 				}
 			}
-			if got := must(list(ctx, b, "")); !slices.Equal(got, []string{name}) {
+			if got := must.Get(list(ctx, b, "")); !slices.Equal(got, []string{name}) {
 				t.Errorf("listed %q, want %q", got, name)
 			}
 			check(t, b.Delete(ctx, name))
@@ -143,7 +137,7 @@ func TestListByPrefix(t *testing.T) {
 		}
 		for _, prefix := range []string{"", "a", "a/", "a/b", "a/b/", "a/b/c", "ab/", "c", "c/d/"} {
 			want := slices.DeleteFunc(slices.Clone(names), func(n string) bool { return !strings.HasPrefix(n, prefix) })
-			if got := must(list(ctx, b, prefix)); !slices.Equal(got, want) {
+			if got := must.Get(list(ctx, b, prefix)); !slices.Equal(got, want) {
 				t.Errorf("%q has %q, want %q", prefix, got, want)
 			}
 		}
@@ -174,7 +168,7 @@ func TestListInPages(t *testing.T) {
 			group.Go(func() error { return put(ctx, b, name, "x") })
 		}
 		check(t, group.Wait())
-		if got := must(list(ctx, b, "")); !slices.Equal(got, names) {
+		if got := must.Get(list(ctx, b, "")); !slices.Equal(got, names) {
 			t.Errorf("listed %d names, want %d", len(got), len(names))
 		}
 		var last error
@@ -195,7 +189,7 @@ func TestLargeObjects(t *testing.T) {
 		} {
 			stream := struct{ io.Reader }{bytes.NewReader(data[:c.length])}
 			check(t, b.Put(t.Context(), "large", stream, int64(c.stated)))
-			if got := must(get(t.Context(), b, "large")); got != string(data[:c.length]) {
+			if got := must.Get(get(t.Context(), b, "large")); got != string(data[:c.length]) {
 				t.Errorf("%+v: got %d other bytes", c, len(got))
 			}
 		}
@@ -216,8 +210,8 @@ func TestFailedPutChangesNothing(t *testing.T) {
 			wantError(t, b.Put(ctx, name, strings.NewReader("short"), 6), "stated size")
 			wantError(t, b.Put(ctx, name, strings.NewReader("long"), 3), "stated size")
 		}
-		names := must(list(ctx, b, ""))
-		if text := must(get(ctx, b, "old")); text != "whole" || len(names) != 1 {
+		names := must.Get(list(ctx, b, ""))
+		if text := must.Get(get(ctx, b, "old")); text != "whole" || len(names) != 1 {
 			t.Errorf("the bucket has %q, and the old object %d bytes", names, len(text))
 		}
 	})
@@ -243,7 +237,7 @@ func TestBadNamesAndEndedContexts(t *testing.T) {
 				t.Errorf("a request with an ended context returned %v", err)
 			}
 		}
-		if names := must(list(t.Context(), b, "")); len(names) > 0 {
+		if names := must.Get(list(t.Context(), b, "")); len(names) > 0 {
 			t.Errorf("the bucket has %q", names)
 		}
 	})

@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"tidemark/internal/archive/bucket"
+	"tidemark/internal/testbed/must"
 )
 
 func openDirectory(path ...string) bucket.Bucket {
-	return must(bucket.Open("file://"+filepath.Join(path...), bucket.Options{}))
+	return must.Get(bucket.Open("file://"+filepath.Join(path...), bucket.Options{}))
 }
 
 func TestMissingDirectoryIsAnOutage(t *testing.T) {
@@ -25,7 +26,7 @@ func TestMissingDirectoryIsAnOutage(t *testing.T) {
 	check(t, b.Check(ctx))
 	_, err := b.Get(ctx, "name")
 	wantError(t, err, "not available")
-	if left := must(os.ReadDir(dir)); len(left) > 0 {
+	if left := must.Get(os.ReadDir(dir)); len(left) > 0 {
 		t.Errorf("created %v", left)
 	}
 	check(t, put(ctx, b, "name", "text"))
@@ -34,7 +35,7 @@ func TestMissingDirectoryIsAnOutage(t *testing.T) {
 		wantError(t, err, "not available")
 	}
 	check(t, os.Rename(filepath.Join(dir, "away"), filepath.Join(dir, "root")))
-	must(get(ctx, b, "name"))
+	must.Get(get(ctx, b, "name"))
 }
 
 func TestLinksDoNotLeaveTheDirectory(t *testing.T) {
@@ -46,7 +47,7 @@ func TestLinksDoNotLeaveTheDirectory(t *testing.T) {
 	for _, err := range everyRequest(t.Context(), openDirectory(root), "link/name") {
 		wantError(t, err, "link")
 	}
-	if text := must(os.ReadFile(filepath.Join(outside, "name"))); string(text) != "outside" {
+	if text := must.Get(os.ReadFile(filepath.Join(outside, "name"))); string(text) != "outside" {
 		t.Errorf("the file outside has %q", text)
 	}
 }
@@ -57,7 +58,7 @@ func TestFilesThatACrashLeft(t *testing.T) {
 		"put":   func(b bucket.Bucket) { check(t, put(t.Context(), b, "name", "text")) },
 		"check": func(b bucket.Bucket) { check(t, b.Check(t.Context())) },
 		"list": func(b bucket.Bucket) {
-			if names := must(list(t.Context(), b, "")); len(names) > 0 {
+			if names := must.Get(list(t.Context(), b, "")); len(names) > 0 {
 				t.Errorf("listed %q", names)
 			}
 		},
@@ -70,7 +71,7 @@ func TestFilesThatACrashLeft(t *testing.T) {
 			check(t, os.Chtimes(filepath.Join(temp, file), time.Time{}, time.Now().Add(-age)))
 		}
 		request(openDirectory(root))
-		if left := must(os.ReadDir(temp)); len(left) != 1 || left[0].Name() != "in-flight" {
+		if left := must.Get(os.ReadDir(temp)); len(left) != 1 || left[0].Name() != "in-flight" {
 			t.Errorf("%s left %v", name, left)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"tidemark/internal/archive/bucket"
 	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/internal/testbed/must"
 )
 
 // withoutAWS hides the settings of whoever runs the test.
@@ -27,7 +28,7 @@ func TestLocations(t *testing.T) {
 		"s3://chat": "s3://chat", "s3://chat/": "s3://chat", "s3://chat/a/b/": "s3://chat/a/b",
 		"file:///no/such/a%20b/": "file:///no/such/a%20b",
 	} {
-		if got := must(bucket.Open(location, o)).String(); got != want || !bucket.IsLocation(location) {
+		if got := must.Get(bucket.Open(location, o)).String(); got != want || !bucket.IsLocation(location) {
 			t.Errorf("%s is %s, want %s", location, got, want)
 		}
 	}
@@ -90,7 +91,7 @@ func TestEnvironment(t *testing.T) {
 	}
 	t.Setenv("AWS_ENDPOINT_URL", "http://127.0.0.1:1")
 	t.Setenv("AWS_ENDPOINT_URL_S3", o.Endpoint)
-	if got := must(bucket.FindEndpoint(bucket.Options{})).String(); got != o.Endpoint {
+	if got := must.Get(bucket.FindEndpoint(bucket.Options{})).String(); got != o.Endpoint {
 		t.Fatalf("the endpoint is %s, want %s", got, o.Endpoint)
 	}
 	bare := bucket.Options{Endpoint: o.Endpoint}

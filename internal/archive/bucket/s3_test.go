@@ -21,6 +21,7 @@ import (
 
 	"tidemark/internal/archive/bucket"
 	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/internal/testbed/must"
 )
 
 // faultyS3 returns a client of the mock, and what is behind the mock.
@@ -29,14 +30,14 @@ func faultyS3(t *testing.T) (bucket.Bucket, *buckettest.Server, *buckettest.Faul
 	server := &buckettest.Server{Bucket: faulty}
 	o := buckettest.Serve(t, server)
 	o.PartBytes = bucket.MinPartBytes
-	return must(bucket.Open("s3://tidemark", o)), server, faulty
+	return must.Get(bucket.Open("s3://tidemark", o)), server, faulty
 }
 
 // answering returns a client of a server that is no working store.
 func answering(t *testing.T, handler http.HandlerFunc) bucket.Bucket {
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
-	return must(bucket.Open("s3://tidemark", buckettest.Options(t, server.URL)))
+	return must.Get(bucket.Open("s3://tidemark", buckettest.Options(t, server.URL)))
 }
 
 func writeKeys(t *testing.T, o bucket.Options, id, secret string) {
@@ -51,8 +52,8 @@ func TestEachCallIsOneRequest(t *testing.T) {
 		t.Errorf("Open made %d requests", server.Requests())
 	}
 	check(t, put(t.Context(), b, "name", "text"))
-	must(get(t.Context(), b, "name"))
-	must(list(t.Context(), b, ""))
+	must.Get(get(t.Context(), b, "name"))
+	must.Get(list(t.Context(), b, ""))
 	check(t, b.Delete(t.Context(), "name"))
 	if _, err := b.Get(t.Context(), "name"); !errors.Is(err, bucket.ErrNotFound) || server.Requests() != 5 {
 		t.Errorf("five calls made %d requests; the last returned %v", server.Requests(), err)
@@ -79,7 +80,7 @@ func TestRetryAfterOneFault(t *testing.T) {
 			faulty.Set([]buckettest.Fault{buckettest.None, fault}[faulty.Count()%2])
 		})
 		check(t, put(t.Context(), b, "name", "text"))
-		if text := must(get(t.Context(), b, "name")); text != "text" || faulty.Count() != 4 {
+		if text := must.Get(get(t.Context(), b, "name")); text != "text" || faulty.Count() != 4 {
 			t.Errorf("fault %d: got %q with %d requests", fault, text, faulty.Count())
 		}
 	}
@@ -125,7 +126,7 @@ func TestFailedUploadIsAborted(t *testing.T) {
 	}
 	faulty.Set(buckettest.Fail, buckettest.Put)
 	wantError(t, b.Put(t.Context(), "name", bytes.NewReader(data), -1), "503")
-	if names := must(list(t.Context(), b, "")); len(names) > 0 || server.Uploads() != 0 {
+	if names := must.Get(list(t.Context(), b, "")); len(names) > 0 || server.Uploads() != 0 {
 		t.Errorf("left are the objects %q and %d uploads", names, server.Uploads())
 	}
 }
@@ -133,7 +134,7 @@ func TestFailedUploadIsAborted(t *testing.T) {
 func TestSizeLimit(t *testing.T) {
 	t.Parallel()
 	server := &buckettest.Server{Bucket: buckettest.Memory()}
-	b := must(bucket.Open("s3://tidemark", buckettest.Serve(t, server)))
+	b := must.Get(bucket.Open("s3://tidemark", buckettest.Serve(t, server)))
 	// A terabyte passes the limit, and fails only for want of content.
 	wantError(t, b.Put(t.Context(), "name", strings.NewReader(""), 1<<40), "stated size")
 	wantError(t, b.Put(t.Context(), "name", strings.NewReader(""), 2<<40), "10000 parts")
@@ -145,7 +146,7 @@ func TestSizeLimit(t *testing.T) {
 func TestMissingBucket(t *testing.T) {
 	t.Parallel()
 	s3Stores(t, func(t *testing.T, _ string, o bucket.Options) {
-		b := must(bucket.Open("s3://missing-"+strings.ToLower(rand.Text()), o))
+		b := must.Get(bucket.Open("s3://missing-"+strings.ToLower(rand.Text()), o))
 		_, getError := b.Get(t.Context(), "name")
 		_, listError := list(t.Context(), b, "")
 		// SeaweedFS creates a bucket when an admin puts an object into it, so Put is left out.
@@ -158,7 +159,7 @@ func TestMissingBucket(t *testing.T) {
 func TestWrongKeysAndRotation(t *testing.T) {
 	t.Parallel()
 	s3Stores(t, func(t *testing.T, location string, o bucket.Options) {
-		b := must(bucket.Open(location, o))
+		b := must.Get(bucket.Open(location, o))
 		check(t, put(t.Context(), b, "name", "text"))
 		wrong := [][2]string{{"other-key", "other-secret"}}
 		if o.Endpoint == os.Getenv(buckettest.Variable) { // The mock checks no signature.
@@ -173,7 +174,7 @@ func TestWrongKeysAndRotation(t *testing.T) {
 		writeKeys(t, o, buckettest.AccessKey, "")
 		wantError(t, b.Delete(t.Context(), "name"), "lacks aws_access_key_id or aws_secret_access_key")
 		writeKeys(t, o, buckettest.AccessKey, buckettest.SecretKey)
-		must(get(t.Context(), b, "name"))
+		must.Get(get(t.Context(), b, "name"))
 	})
 }
 
@@ -181,11 +182,11 @@ func TestVersioning(t *testing.T) {
 	t.Parallel()
 	refused := func(location string, o bucket.Options) {
 		t.Helper()
-		if err := must(bucket.Open(location, o)).Check(t.Context()); !errors.Is(err, bucket.ErrVersioning) {
+		if err := must.Get(bucket.Open(location, o)).Check(t.Context()); !errors.Is(err, bucket.ErrVersioning) {
 			t.Errorf("%s at %s: %v", location, o.Endpoint, err)
 		}
 		o.AllowVersioning = true
-		check(t, must(bucket.Open(location, o)).Check(t.Context()))
+		check(t, must.Get(bucket.Open(location, o)).Check(t.Context()))
 	}
 	for _, status := range []string{"Enabled", "Suspended"} {
 		server := &buckettest.Server{Bucket: buckettest.Memory(), Versioning: status}
@@ -196,7 +197,7 @@ func TestVersioning(t *testing.T) {
 	if endpoint := os.Getenv(buckettest.Variable); endpoint != "" {
 		o := buckettest.Options(t, endpoint)
 		keys := credentials.NewStaticV4(buckettest.AccessKey, buckettest.SecretKey, "")
-		admin := must(minio.New(strings.TrimPrefix(endpoint, "http://"), &minio.Options{Creds: keys, Region: o.Region}))
+		admin := must.Get(minio.New(strings.TrimPrefix(endpoint, "http://"), &minio.Options{Creds: keys, Region: o.Region}))
 		name := "versioned-" + strings.ToLower(rand.Text())
 		check(t, admin.MakeBucket(t.Context(), name, minio.MakeBucketOptions{}))
 		check(t, admin.EnableVersioning(t.Context(), name))
@@ -249,9 +250,9 @@ func TestTLS(t *testing.T) {
 	defer server.Close()
 	o := buckettest.Options(t, server.URL)
 	o.Endpoint = strings.TrimPrefix(o.Endpoint, "https://") // Without a scheme it is https.
-	wantError(t, put(t.Context(), must(bucket.Open("s3://tidemark", o)), "name", "text"), "certificate")
+	wantError(t, put(t.Context(), must.Get(bucket.Open("s3://tidemark", o)), "name", "text"), "certificate")
 	o.CAFile = filepath.Join(t.TempDir(), "ca.pem")
 	certificate := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
 	check(t, os.WriteFile(o.CAFile, certificate, 0o600))
-	check(t, put(t.Context(), must(bucket.Open("s3://tidemark", o)), "name", "text"))
+	check(t, put(t.Context(), must.Get(bucket.Open("s3://tidemark", o)), "name", "text"))
 }

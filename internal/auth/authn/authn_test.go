@@ -31,20 +31,14 @@ import (
 	"tidemark"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/pki"
+	"tidemark/internal/testbed/must"
 )
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
 
 var (
 	// The seed is fixed, so all processes of a fuzz test have the same key.
 	edKey  = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
-	ecKey  = must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
-	rsaKey = must(rsa.GenerateKey(rand.Reader, 2048))
+	ecKey  = must.Get(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
+	rsaKey = must.Get(rsa.GenerateKey(rand.Reader, 2048))
 	secret = []byte(strings.Repeat("s", minSecretBytes))
 )
 
@@ -52,13 +46,13 @@ func jwks(keys map[string]crypto.Signer) []byte {
 	var set jwkset.JWKSMarshal
 	for id, key := range keys {
 		options := jwkset.JWKOptions{Metadata: jwkset.JWKMetadataOptions{KID: id}}
-		set.Keys = append(set.Keys, must(jwkset.NewJWKFromKey(key.Public(), options)).Marshal())
+		set.Keys = append(set.Keys, must.Get(jwkset.NewJWKFromKey(key.Public(), options)).Marshal())
 	}
-	return must(json.Marshal(set))
+	return must.Get(json.Marshal(set))
 }
 
 func pemOf(key crypto.Signer) []byte {
-	return pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: must(x509.MarshalPKIXPublicKey(key.Public()))})
+	return pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: must.Get(x509.MarshalPKIXPublicKey(key.Public()))})
 }
 
 func file(tb testing.TB, content []byte) string {
@@ -85,7 +79,7 @@ func sign(method jwt.SigningMethod, key any, id string, changes jwt.MapClaims) s
 	if id != "" {
 		token.Header["kid"] = id
 	}
-	return must(token.SignedString(key))
+	return must.Get(token.SignedString(key))
 }
 
 func in(d time.Duration) int64 { return time.Now().Add(d).Unix() }
@@ -111,7 +105,7 @@ func (d *door) show(token string) (*Caller, error) {
 func TestGoodTokens(t *testing.T) {
 	o := tokenOptions(file(t, jwks(map[string]crypto.Signer{"ed": edKey, "ec": ecKey, "rsa": rsaKey})))
 	o.Algorithms, o.SecretFile = Algorithms, file(t, append(secret, '\n'))
-	d, byPEM := newDoor(must(NewVerifier(o))), newDoor(must(NewVerifier(tokenOptions(file(t, pemOf(ecKey))))))
+	d, byPEM := newDoor(must.Get(NewVerifier(o))), newDoor(must.Get(NewVerifier(tokenOptions(file(t, pemOf(ecKey))))))
 	for name, c := range map[string]struct {
 		door  *door
 		token string
@@ -144,7 +138,7 @@ func TestBadTokens(t *testing.T) {
 	critical := jwt.NewWithClaims(jwt.SigningMethodEdDSA,
 		jwt.MapClaims{"iss": "issuer", "aud": "chat", "sub": "a", "exp": in(time.Hour)})
 	critical.Header["crit"] = []string{"x"}
-	for _, d := range []*door{newDoor(must(NewVerifier(o))), newDoor(must(NewVerifier(withSecret))), newDoor(nil)} {
+	for _, d := range []*door{newDoor(must.Get(NewVerifier(o))), newDoor(must.Get(NewVerifier(withSecret))), newDoor(nil)} {
 		for name, token := range map[string]string{
 			"alg none":            sign(jwt.SigningMethodNone, jwt.UnsafeAllowNoneSignatureType, "ed", nil),
 			"RSA key as a secret": sign(jwt.SigningMethodHS256, pemOf(rsaKey), "rsa", nil),
@@ -155,7 +149,7 @@ func TestBadTokens(t *testing.T) {
 			"unknown key":              sign(jwt.SigningMethodEdDSA, edKey, "other", nil),
 			"other claims":             good[0] + "." + forged[1] + "." + good[2],
 			"no signature":             good[0] + "." + good[1] + ".",
-			"critical extension":       must(critical.SignedString(edKey)),
+			"critical extension":       must.Get(critical.SignedString(edKey)),
 			"expired":                  ed(jwt.MapClaims{"exp": in(-time.Minute)}),
 			"never expires":            ed(jwt.MapClaims{"exp": nil}),
 			"not valid yet":            ed(jwt.MapClaims{"nbf": in(time.Minute)}),
@@ -196,7 +190,7 @@ func TestBadTokenOptions(t *testing.T) {
 		"an https address": func(o *TokenOptions) { o.Keys = "http://example.com/keys" },
 		"without a user":   func(o *TokenOptions) { o.Keys = "https://me:hunter2@example.com/keys" },
 		"there are 0 public keys": func(o *TokenOptions) {
-			o.Keys = file(t, pemOf(must(rsa.GenerateKey(rand.Reader, 1024))))
+			o.Keys = file(t, pemOf(must.Get(rsa.GenerateKey(rand.Reader, 1024))))
 		},
 	} {
 		o := tokenOptions(keys)
@@ -221,7 +215,7 @@ func TestIssuerHasABadDay(t *testing.T) {
 	defer issuer.Close()
 	o := tokenOptions(issuer.URL)
 	o.CacheFile = filepath.Join(t.TempDir(), "cache")
-	v := must(NewVerifier(o))
+	v := must.Get(NewVerifier(o))
 	d, old, next := newDoor(v), sign(jwt.SigningMethodEdDSA, edKey, "old", nil),
 		sign(jwt.SigningMethodES256, ecKey, "next", nil)
 	if _, err := d.show(old); !errors.Is(err, tidemark.ErrNotCaughtUp) || len(v.fetches.wake) != 1 {
@@ -252,18 +246,18 @@ func TestIssuerHasABadDay(t *testing.T) {
 			t.Errorf("%s is taken for keys", name)
 		}
 		cancel()
-		for _, d := range []*door{newDoor(v), newDoor(must(NewVerifier(o)))} {
+		for _, d := range []*door{newDoor(v), newDoor(must.Get(NewVerifier(o)))} {
 			if _, err := d.show(old); err != nil {
 				t.Errorf("while the issuer is %s: %v", name, err)
 			}
 		}
 	}
-	must(d.show(old))
+	must.Get(d.show(old))
 	set(serve(jwks(map[string]crypto.Signer{"next": ecKey})))
 	if err := v.Reload(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	must(d.show(next))
+	must.Get(d.show(next))
 	if _, err := d.show(old); err == nil {
 		t.Error("a connection still takes a token whose key was withdrawn")
 	}
@@ -279,7 +273,7 @@ func keyRecord(token string, expires tidemark.Time) tidemark.AccessRecord {
 // Each kind of credential ends when it expires and when its principal is revoked, also for a caller that is
 // already in.
 func TestCredentialsEnd(t *testing.T) {
-	tokens := must(NewVerifier(tokenOptions(file(t, pemOf(edKey)))))
+	tokens := must.Get(NewVerifier(tokenOptions(file(t, pemOf(edKey)))))
 	for name, signIn := range map[string]func(*door) (*Caller, error){
 		"token": func(d *door) (*Caller, error) { return d.show(sign(jwt.SigningMethodEdDSA, edKey, "", nil)) },
 		"key": func(d *door) (*Caller, error) {
@@ -294,16 +288,16 @@ func TestCredentialsEnd(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			d := newDoor(tokens)
-			before := must(signIn(d))
+			before := must.Get(signIn(d))
 			d.rules = d.rules.With(tidemark.AccessRecord{Revocation: &tidemark.Revocation{Principal: "alice",
 				NotBefore: now()}})
 			if _, err := before.Permissions(); err != tidemark.ErrCredentialsEnded {
 				t.Errorf("a revoked %s: %v", name, err)
 			}
 			time.Sleep(time.Second)
-			after := must(signIn(d))
+			after := must.Get(signIn(d))
 			time.Sleep(59 * time.Minute)
-			must(after.Permissions())
+			must.Get(after.Permissions())
 			time.Sleep(2 * time.Minute)
 			if _, err := after.Permissions(); err != tidemark.ErrCredentialsEnded {
 				t.Errorf("an expired %s: %v", name, err)
@@ -313,11 +307,11 @@ func TestCredentialsEnd(t *testing.T) {
 }
 
 func TestASignedOutDeviceStaysOut(t *testing.T) {
-	d := newDoor(must(NewVerifier(tokenOptions(file(t, pemOf(edKey))))))
+	d := newDoor(must.Get(NewVerifier(tokenOptions(file(t, pemOf(edKey))))))
 	tokenOf := func(device string) string {
 		return sign(jwt.SigningMethodEdDSA, edKey, "", jwt.MapClaims{"sid": device})
 	}
-	before := must(d.show(tokenOf("phone")))
+	before := must.Get(d.show(tokenOf("phone")))
 	earlier := now() - tidemark.Time(time.Hour) // so the tokens are newer than the revocation
 	d.rules = d.rules.With(
 		tidemark.AccessRecord{Revocation: &tidemark.Revocation{Principal: "alice#phone", NotBefore: earlier}})
@@ -327,16 +321,16 @@ func TestASignedOutDeviceStaysOut(t *testing.T) {
 	if _, err := d.show(tokenOf("phone")); err == nil {
 		t.Error("a new token of the device was accepted")
 	}
-	must(d.show(tokenOf("laptop")))
+	must.Get(d.show(tokenOf("laptop")))
 }
 
 func TestFirstAdmin(t *testing.T) {
-	d := newDoor(must(NewVerifier(tokenOptions(file(t, pemOf(edKey))))))
+	d := newDoor(must.Get(NewVerifier(tokenOptions(file(t, pemOf(edKey))))))
 	holder := &pki.Identity{Name: "admin", NotAfter: time.Now().Add(time.Hour)}
-	isAdmin := func(c *Caller) bool { return must(c.Permissions()).OnCluster().Has(tidemark.VerbAdmin) }
-	first := must(d.Authenticate(&Connection{Certificate: holder}, Proof{}))
+	isAdmin := func(c *Caller) bool { return must.Get(c.Permissions()).OnCluster().Has(tidemark.VerbAdmin) }
+	first := must.Get(d.Authenticate(&Connection{Certificate: holder}, Proof{}))
 	if !isAdmin(first) ||
-		isAdmin(must(d.show(sign(jwt.SigningMethodEdDSA, edKey, "", jwt.MapClaims{"sub": "admin"})))) {
+		isAdmin(must.Get(d.show(sign(jwt.SigningMethodEdDSA, edKey, "", jwt.MapClaims{"sub": "admin"})))) {
 		t.Error("only the certificate is that of the first admin")
 	}
 	if d.options.Current = func() bool { return false }; isAdmin(first) {
@@ -385,7 +379,7 @@ func signedIn(tb testing.TB) func() {
 	d := newDoor(nil, keyRecord(key, now()+tidemark.Time(time.Hour)), tidemark.AccessRecord{Grant: grant})
 	proof := Proof{Authorization: "Bearer " + key}
 	return func() {
-		if !must(must(d.Authenticate(&d.connection, proof)).Permissions()).On("inbox/alice").Has(tidemark.VerbRead) {
+		if !must.Get(must.Get(d.Authenticate(&d.connection, proof)).Permissions()).On("inbox/alice").Has(tidemark.VerbRead) {
 			tb.Fatal("denied")
 		}
 	}
@@ -406,7 +400,7 @@ func BenchmarkCall(b *testing.B) {
 
 // Nothing is accepted but the token that the issuer has signed.
 func FuzzToken(f *testing.F) {
-	d := newDoor(must(NewVerifier(tokenOptions(file(f,
+	d := newDoor(must.Get(NewVerifier(tokenOptions(file(f,
 		jwks(map[string]crypto.Signer{"ed": edKey, "ec": ecKey, "rsa": rsaKey}))))))
 	genuine := sign(jwt.SigningMethodEdDSA, edKey, "ed", jwt.MapClaims{"iat": 1, "exp": 1 << 33})
 	f.Add(genuine)

@@ -8,6 +8,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"tidemark"
+	"tidemark/internal/testbed/must"
 )
 
 func TestClaimsChooseThePrincipalAndWhoGetsIn(t *testing.T) {
@@ -54,7 +55,7 @@ func TestClaimsChooseThePrincipalAndWhoGetsIn(t *testing.T) {
 	} {
 		o := tokenOptions(file(t, pemOf(edKey)))
 		c.change(&o)
-		d := newDoor(must(NewVerifier(o)))
+		d := newDoor(must.Get(NewVerifier(o)))
 		caller, err := d.show(sign(jwt.SigningMethodEdDSA, edKey, "", c.claims))
 		if c.want == "" && err != tidemark.ErrUnauthenticated || c.want != "" && (err != nil || caller.Name != c.want) {
 			t.Errorf("%s: got %v, want %q: %v", name, err, c.want, d.Refusals.Tallies())
@@ -64,12 +65,12 @@ func TestClaimsChooseThePrincipalAndWhoGetsIn(t *testing.T) {
 
 func TestTheTypeOfATokenCounts(t *testing.T) {
 	t.Parallel()
-	d := newDoor(must(NewVerifier(tokenOptions(file(t, pemOf(edKey))))))
+	d := newDoor(must.Get(NewVerifier(tokenOptions(file(t, pemOf(edKey))))))
 	for kind, accepted := range map[string]bool{"at+jwt": true, "logout+jwt": false, "application/Logout+JWT": false} {
 		token := jwt.NewWithClaims(jwt.SigningMethodEdDSA,
 			jwt.MapClaims{"iss": "issuer", "aud": "chat", "sub": "alice", "exp": 1 << 33})
 		token.Header["typ"] = kind
-		if _, err := d.show(must(token.SignedString(edKey))); (err == nil) != accepted {
+		if _, err := d.show(must.Get(token.SignedString(edKey))); (err == nil) != accepted {
 			t.Errorf("%s: %v", kind, err)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"tidemark"
+	"tidemark/internal/testbed/must"
 )
 
 // issuer publishes keys at /keys, and a discovery document for the issuer /tenant/.
@@ -54,7 +55,7 @@ func TestDiscovery(t *testing.T) {
 	for _, keys := range []string{"", discoveryAddress(name), file(t, i.document())} {
 		o := tokenOptions(keys)
 		o.Issuer = name
-		v := must(NewVerifier(o))
+		v := must.Get(NewVerifier(o))
 		err := v.Reload(t.Context())
 		if err == nil {
 			_, err = newDoor(v).show(sign(jwt.SigningMethodEdDSA, edKey, "k", jwt.MapClaims{"iss": name}))
@@ -65,7 +66,7 @@ func TestDiscovery(t *testing.T) {
 	}
 	o := tokenOptions("")
 	o.Issuer = i.URL + "/tenant"
-	if err := must(NewVerifier(o)).Reload(t.Context()); err == nil || !strings.Contains(err.Error(), name) {
+	if err := must.Get(NewVerifier(o)).Reload(t.Context()); err == nil || !strings.Contains(err.Error(), name) {
 		t.Errorf("an issuer without its last slash: %v", err)
 	}
 	for _, keys := range []string{"http://id.example.com/keys", "http://127.0.0.1/keys", "file:///keys"} {
@@ -79,10 +80,10 @@ func TestDiscovery(t *testing.T) {
 func TestAWithdrawnKeyEndsItsCallers(t *testing.T) {
 	t.Parallel()
 	i := startIssuer(t, map[string]crypto.Signer{"old": edKey, "kept": ecKey})
-	v := must(NewVerifier(tokenOptions(i.URL + "/keys")))
+	v := must.Get(NewVerifier(tokenOptions(i.URL + "/keys")))
 	v.Reload(t.Context())
 	d, oldToken := newDoor(v), sign(jwt.SigningMethodEdDSA, edKey, "old", nil)
-	old, kept := must(d.show(oldToken)), must(d.show(sign(jwt.SigningMethodES256, ecKey, "kept", nil)))
+	old, kept := must.Get(d.show(oldToken)), must.Get(d.show(sign(jwt.SigningMethodES256, ecKey, "kept", nil)))
 
 	i.publish(map[string]crypto.Signer{"old": edKey, "kept": ecKey, "new": rsaKey})
 	if v.Reload(t.Context()); d.Withdrawals() != 0 {
@@ -115,10 +116,10 @@ func TestANewSecretEndsTheCallersOfTheOld(t *testing.T) {
 	o := tokenOptions(startIssuer(t, nil).URL + "/missing")
 	o.Algorithms = Algorithms
 	o.SecretFile = file(t, secret)
-	v := must(NewVerifier(o))
+	v := must.Get(NewVerifier(o))
 	v.Reload(t.Context())
 	d, next := newDoor(v), []byte(strings.Repeat("n", minSecretBytes))
-	old := must(d.show(sign(jwt.SigningMethodHS256, secret, "", nil)))
+	old := must.Get(d.show(sign(jwt.SigningMethodHS256, secret, "", nil)))
 	if err := os.WriteFile(o.SecretFile, next, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +134,7 @@ func TestANewSecretEndsTheCallersOfTheOld(t *testing.T) {
 
 func TestAnUnknownKeyIsRefusedForGoodOnlyAfterAFetch(t *testing.T) {
 	t.Parallel()
-	v := must(NewVerifier(tokenOptions(startIssuer(t, map[string]crypto.Signer{"k": edKey}).URL + "/keys")))
+	v := must.Get(NewVerifier(tokenOptions(startIssuer(t, map[string]crypto.Signer{"k": edKey}).URL + "/keys")))
 	v.Reload(t.Context())
 	d, token := newDoor(v), sign(jwt.SigningMethodES256, ecKey, "new", nil)
 	if _, err := d.show(token); !errors.Is(err, tidemark.ErrNotCaughtUp) {

@@ -17,6 +17,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"tidemark"
+	"tidemark/internal/testbed/must"
 )
 
 // jwksWith returns a set with one key, after the changes of its fields; nil removes one.
@@ -26,7 +27,7 @@ func jwksWith(key crypto.Signer, changes map[string]any) []byte {
 		panic(err)
 	}
 	maps.Copy(set["keys"][0], changes)
-	return must(json.Marshal(set))
+	return must.Get(json.Marshal(set))
 }
 
 // asUTF16 encodes ASCII as the > of Windows PowerShell does.
@@ -40,14 +41,14 @@ func asUTF16(text []byte) []byte {
 
 func TestFormsOfKeys(t *testing.T) {
 	t.Parallel()
-	der := must(x509.CreateCertificate(rand.Reader, &x509.Certificate{}, &x509.Certificate{}, rsaKey.Public(), rsaKey))
+	der := must.Get(x509.CreateCertificate(rand.Reader, &x509.Certificate{}, &x509.Certificate{}, rsaKey.Public(), rsaKey))
 	certificate := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 	chain := []string{base64.StdEncoding.EncodeToString(der)}
 	pkcs1 := &pem.Block{Type: "RSA PUBLIC KEY", Bytes: x509.MarshalPKCS1PublicKey(&rsaKey.PublicKey)}
 	for name, text := range map[string][]byte{
 		"a certificate":         certificate,
 		"PKCS #1":               pem.EncodeToMemory(pkcs1),
-		"certificates by id":    must(json.Marshal(map[string]string{"k": string(certificate)})),
+		"certificates by id":    must.Get(json.Marshal(map[string]string{"k": string(certificate)})),
 		"a wrong thumbprint":    jwksWith(rsaKey, map[string]any{"x5c": chain, "x5t": "MEEwQg"}),
 		"x5c alone":             jwksWith(rsaKey, map[string]any{"x5c": chain, "n": nil, "e": nil}),
 		"odd unused fields":     jwksWith(rsaKey, map[string]any{"key_ops": "verify", "x5u": 7}),
@@ -70,14 +71,14 @@ func TestEveryAlgorithm(t *testing.T) {
 	t.Parallel()
 	keys := map[string]crypto.Signer{
 		"EdDSA": edKey, "Ed25519": edKey, "ES256": ecKey,
-		"ES384": must(ecdsa.GenerateKey(elliptic.P384(), rand.Reader)),
-		"ES512": must(ecdsa.GenerateKey(elliptic.P521(), rand.Reader)),
+		"ES384": must.Get(ecdsa.GenerateKey(elliptic.P384(), rand.Reader)),
+		"ES512": must.Get(ecdsa.GenerateKey(elliptic.P521(), rand.Reader)),
 		"RS256": rsaKey, "RS384": rsaKey, "RS512": rsaKey, "PS256": rsaKey, "PS384": rsaKey, "PS512": rsaKey,
 	}
 	for name, key := range keys {
 		o := tokenOptions(file(t, jwksWith(key, map[string]any{"alg": name})))
 		o.Algorithms = PublicAlgorithms
-		d := newDoor(must(NewVerifier(o)))
+		d := newDoor(must.Get(NewVerifier(o)))
 		for other, otherKey := range keys {
 			_, err := d.show(sign(jwt.GetSigningMethod(other), otherKey, "k", nil))
 			if (err == nil) != (usualName(name) == usualName(other)) {
@@ -89,12 +90,12 @@ func TestEveryAlgorithm(t *testing.T) {
 
 func TestUnusableKeysAreReported(t *testing.T) {
 	t.Parallel()
-	weak := must(rsa.GenerateKey(rand.Reader, 1024))
-	v := must(NewVerifier(tokenOptions(file(t, jwks(map[string]crypto.Signer{"good": edKey, "weak": weak})))))
+	weak := must.Get(rsa.GenerateKey(rand.Reader, 1024))
+	v := must.Get(NewVerifier(tokenOptions(file(t, jwks(map[string]crypto.Signer{"good": edKey, "weak": weak})))))
 	if got := strings.Join(v.Warnings(), "\n"); !strings.Contains(got, `"weak" is skipped: it is not RSA of at least`) {
 		t.Errorf("the warnings are %q", got)
 	}
-	private := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: must(x509.MarshalPKCS8PrivateKey(edKey))})
+	private := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: must.Get(x509.MarshalPKCS8PrivateKey(edKey))})
 	for says, text := range map[string][]byte{
 		"it is a private key": private, "it must be a JWK set": nil, "there are 0": []byte(`{"keys": []}`),
 		"there are 0 public":  jwksWith(rsaKey, map[string]any{"use": "enc"}),
@@ -119,7 +120,7 @@ func TestSecretsAsPeopleSaveThem(t *testing.T) {
 		o := tokenOptions("")
 		o.Algorithms = []string{"HS256"}
 		o.SecretFile = file(t, c.saved)
-		d := newDoor(must(NewVerifier(o)))
+		d := newDoor(must.Get(NewVerifier(o)))
 		if _, err := d.show(sign(jwt.SigningMethodHS256, c.used, "", nil)); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -12,12 +12,13 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"tidemark"
+	"tidemark/internal/testbed/must"
 )
 
 // A gateway has far more users than a connection remembers, and each of them makes several calls at once.
 func TestEachTokenIsVerifiedOnce(t *testing.T) {
 	for _, users := range []int{10, 1000} {
-		d := newDoor(must(NewVerifier(tokenOptions(file(t, pemOf(edKey))))))
+		d := newDoor(must.Get(NewVerifier(tokenOptions(file(t, pemOf(edKey))))))
 		proofs := make([]Proof, users)
 		for i := range proofs {
 			proofs[i].Authorization = "Bearer " + sign(jwt.SigningMethodEdDSA, edKey, "", jwt.MapClaims{"sub": fmt.Sprint("u", i)})
@@ -50,15 +51,15 @@ func TestARememberedTokenEnds(t *testing.T) {
 			d.rules = d.rules.With(tidemark.AccessRecord{Revocation: &tidemark.Revocation{Principal: "alice", NotBefore: now()}})
 		},
 		"withdrawn": func(d *door, keys string) {
-			must(0, os.WriteFile(keys, pemOf(ecKey), 0o600))
-			must(0, d.options.Tokens.Reload(t.Context()))
+			must.Get(0, os.WriteFile(keys, pemOf(ecKey), 0o600))
+			must.Get(0, d.options.Tokens.Reload(t.Context()))
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			keys := file(t, pemOf(edKey))
-			d := newDoor(must(NewVerifier(tokenOptions(keys))))
+			d := newDoor(must.Get(NewVerifier(tokenOptions(keys))))
 			proof := Proof{Authorization: "Bearer " + sign(jwt.SigningMethodEdDSA, edKey, "", nil)}
-			must(d.Authenticate(new(Connection), proof))
+			must.Get(d.Authenticate(new(Connection), proof))
 			end(d, keys)
 			if _, err := d.Authenticate(new(Connection), proof); err != tidemark.ErrUnauthenticated {
 				t.Errorf("%s: %v", name, err)

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"tidemark/internal/testbed/must"
 )
 
 func saved(t *testing.T, parts ...[]byte) string {
@@ -26,8 +28,8 @@ func saved(t *testing.T, parts ...[]byte) string {
 
 func TestFilesAsWindowsSavesThem(t *testing.T) {
 	t.Parallel()
-	good := must(newAuthority(t, "chat").IssueNode("n1", nil, time.Hour))
-	other := must(os.ReadFile(newAuthority(t, "chat").Files().CA))
+	good := must.Get(newAuthority(t, "chat").IssueNode("n1", nil, time.Hour))
+	other := must.Get(os.ReadFile(newAuthority(t, "chat").Files().CA))
 	mark := []byte("\ufeff")
 	for name, encode := range map[string]func([]byte) []byte{
 		"a byte order mark": func(text []byte) []byte { return slices.Concat(mark, text) },
@@ -41,14 +43,14 @@ func TestFilesAsWindowsSavesThem(t *testing.T) {
 	} {
 		files := good
 		for _, file := range []*string{&files.Cert, &files.Key, &files.CA, &files.CRL} {
-			*file = saved(t, encode(must(os.ReadFile(*file))))
+			*file = saved(t, encode(must.Get(os.ReadFile(*file))))
 		}
 		_, ofNode := open(files, "n1")
 		if _, ofClient := files.ClientConfig(); ofNode != nil || ofClient != nil {
 			t.Errorf("%s: %v, %v", name, ofNode, ofClient)
 		}
 	}
-	good.CA = saved(t, mark, other, mark, must(os.ReadFile(good.CA)))
+	good.CA = saved(t, mark, other, mark, must.Get(os.ReadFile(good.CA)))
 	if _, err := open(good, "n1"); err != nil {
 		t.Errorf("a bundle of two such files: %v", err)
 	}
@@ -57,13 +59,13 @@ func TestFilesAsWindowsSavesThem(t *testing.T) {
 func TestErrorsNameTheFileAndTheRemedy(t *testing.T) {
 	t.Parallel()
 	a := newAuthority(t, "chat")
-	good := must(a.IssueNode("n2", nil, time.Hour))
-	cert, key, ca := must(os.ReadFile(good.Cert)), must(os.ReadFile(good.Key)), must(os.ReadFile(good.CA))
+	good := must.Get(a.IssueNode("n2", nil, time.Hour))
+	cert, key, ca := must.Get(os.ReadFile(good.Cert)), must.Get(os.ReadFile(good.Key)), must.Get(os.ReadFile(good.CA))
 	legacy := &pem.Block{Type: "RSA PRIVATE KEY", Headers: map[string]string{"Proc-Type": "4,ENCRYPTED"}}
 	serverOnly := custom(a, func(c *x509.Certificate) {
 		c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 	})
-	foreign := must(newAuthority(t, "chat").IssueNode("n2", nil, time.Hour))
+	foreign := must.Get(newAuthority(t, "chat").IssueNode("n2", nil, time.Hour))
 	for _, c := range []struct {
 		cert, key string
 		keyIsBad  bool
@@ -75,7 +77,7 @@ func TestErrorsNameTheFileAndTheRemedy(t *testing.T) {
 		{good.Cert, foreign.Key, true, "the key that the certificate was issued for"},
 		{good.Key, good.Cert, false, "which file goes with which flag"},
 		{saved(t, ca, cert), good.Key, false, "wrong order"},
-		{saved(t, must(ReadCertificates(good.Cert))[0].Raw), good.Key, false, "convert it to PEM"},
+		{saved(t, must.Get(ReadCertificates(good.Cert))[0].Raw), good.Key, false, "convert it to PEM"},
 		{saved(t, base64.StdEncoding.AppendEncode(nil, cert)), good.Key, false, "base64 -d"},
 		{serverOnly.Cert, serverOnly.Key, false, "serverAuth and clientAuth"},
 		{foreign.Cert, foreign.Key, false, "intermediate authorities"},
@@ -106,7 +108,7 @@ func TestCertificatesThatPeersWouldNotRecognize(t *testing.T) {
 		Files: issue("n2.example", both), NodeID: "n2", RaftAddress: members["n2"],
 		Logger: slog.New(slog.DiscardHandler),
 	}
-	running := must(Open(options))
+	running := must.Get(Open(options))
 	if err := running.Unrecognized(); err != nil {
 		t.Fatal(err)
 	}
@@ -120,7 +122,7 @@ func TestCertificatesThatPeersWouldNotRecognize(t *testing.T) {
 		{"other.example", `lack the host "n2.example"`, both, false},
 	} {
 		issue(c.name, c.usages)
-		err := must(Open(options)).Unrecognized()
+		err := must.Get(Open(options)).Unrecognized()
 		if err == nil || !strings.Contains(err.Error(), c.says) || errors.Is(err, ErrNamesNoNode) != c.never {
 			t.Errorf("got %v, want %q", err, c.says)
 		}
@@ -134,8 +136,8 @@ func TestExpiryIsLoggedAndARenewalHeals(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		a, log := newAuthority(t, "chat"), new(strings.Builder)
-		k := must(Open(Options{
-			Files: must(a.IssueNode("n1", nil, time.Minute)), NodeID: "n1",
+		k := must.Get(Open(Options{
+			Files: must.Get(a.IssueNode("n1", nil, time.Minute)), NodeID: "n1",
 			Logger: slog.New(slog.NewTextHandler(log, nil)),
 		}))
 		go k.Watch(t.Context())
@@ -145,7 +147,7 @@ func TestExpiryIsLoggedAndARenewalHeals(t *testing.T) {
 			strings.Count(log.String(), "has expired") != 1 {
 			t.Errorf("got %v, and the log\n%s", k.Expired(), log)
 		}
-		must(a.IssueNode("n1", nil, time.Minute))
+		must.Get(a.IssueNode("n1", nil, time.Minute))
 		time.Sleep(2 * watchInterval)
 		if err := k.Expired(); err != nil {
 			t.Error(err)

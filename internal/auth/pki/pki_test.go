@@ -12,17 +12,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"tidemark/internal/testbed/must"
 )
 
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
-
 func newAuthority(tb testing.TB, cluster string) *Authority {
-	return must(NewAuthority(tb.TempDir(), cluster, time.Hour))
+	return must.Get(NewAuthority(tb.TempDir(), cluster, time.Hour))
 }
 
 var members = map[string]string{"n1": "n1.example:7401", "n2": "n2.example:7401", "n3": "N3.example.:7401"}
@@ -36,7 +31,7 @@ func open(files Files, id string) (*Keeper, error) {
 }
 
 func node(a *Authority, id string) *Keeper {
-	return must(open(must(a.IssueNode(id, []string{"localhost"}, time.Hour)), id))
+	return must.Get(open(must.Get(a.IssueNode(id, []string{"localhost"}, time.Hour)), id))
 }
 
 // custom issues a certificate of the node n2 after change has changed it.
@@ -44,14 +39,14 @@ func custom(a *Authority, change func(*x509.Certificate)) Files {
 	c := a.leaf(claim{name: "n2", node: true}, time.Hour)
 	c.ExtKeyUsage = append(c.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
 	change(c)
-	return must(a.issue("custom", c))
+	return must.Get(a.issue("custom", c))
 }
 
 func connected(t *testing.T) (dialed, accepted net.Conn) {
-	l := must(net.Listen("tcp", "127.0.0.1:0"))
+	l := must.Get(net.Listen("tcp", "127.0.0.1:0"))
 	defer l.Close()
-	dialed = must(net.Dial("tcp", l.Addr().String()))
-	accepted = must(l.Accept())
+	dialed = must.Get(net.Dial("tcp", l.Addr().String()))
+	accepted = must.Get(l.Accept())
 	for _, conn := range []net.Conn{dialed, accepted} {
 		conn.SetDeadline(time.Now().Add(10 * time.Second))
 		t.Cleanup(func() { conn.Close() })
@@ -63,7 +58,7 @@ func connected(t *testing.T) (dialed, accepted net.Conn) {
 func show(t *testing.T, port *Acceptor, files Files, change ...func(*tls.Config)) (*Conn, *Identity, error) {
 	dialed, accepted := connected(t)
 	files.CA = ""
-	config := must(files.ClientConfig())
+	config := must.Get(files.ClientConfig())
 	config.InsecureSkipVerify = true
 	for _, f := range change {
 		f(config)
@@ -76,8 +71,8 @@ func show(t *testing.T, port *Acceptor, files Files, change ...func(*tls.Config)
 
 func TestBadCertificates(t *testing.T) {
 	a := newAuthority(t, "chat")
-	revoked := must(a.IssueNode("n2", nil, time.Hour))
-	if err := a.Revoke(must(ReadCertificates(revoked.Cert))[0]); err != nil {
+	revoked := must.Get(a.IssueNode("n2", nil, time.Hour))
+	if err := a.Revoke(must.Get(ReadCertificates(revoked.Cert))[0]); err != nil {
 		t.Fatal(err)
 	}
 	port := node(a, "n1").Acceptor(Port{OnlyNodes: true})
@@ -85,7 +80,7 @@ func TestBadCertificates(t *testing.T) {
 		return func(c *x509.Certificate) {
 			c.URIs = nil
 			for _, text := range texts {
-				c.URIs = append(c.URIs, must(url.Parse(text)))
+				c.URIs = append(c.URIs, must.Get(url.Parse(text)))
 			}
 		}
 	}
@@ -94,11 +89,11 @@ func TestBadCertificates(t *testing.T) {
 		files func() Files
 	}{
 		{"no certificate of a node", func() Files { return Files{} }},
-		{"no certificate of a node", func() Files { return must(a.IssueClient("n2", time.Hour)) }},
+		{"no certificate of a node", func() Files { return must.Get(a.IssueClient("n2", time.Hour)) }},
 		{"revoked", func() Files { return revoked }},
-		{"unknown authority", func() Files { return must(newAuthority(t, "chat").IssueNode("n2", nil, time.Hour)) }},
+		{"unknown authority", func() Files { return must.Get(newAuthority(t, "chat").IssueNode("n2", nil, time.Hour)) }},
 		{"unknown authority", func() Files { // signed by itself
-			return must((&Authority{dir: t.TempDir()}).issue("self", a.leaf(claim{name: "n2", node: true}, time.Hour)))
+			return must.Get((&Authority{dir: t.TempDir()}).issue("self", a.leaf(claim{name: "n2", node: true}, time.Hour)))
 		}},
 		{"is before", func() Files {
 			return custom(a, func(c *x509.Certificate) { c.NotBefore = time.Now().Add(time.Minute) })
@@ -107,7 +102,7 @@ func TestBadCertificates(t *testing.T) {
 			files := custom(a, func(c *x509.Certificate) {
 				c.NotBefore, c.NotAfter = time.Now().Add(-time.Hour), time.Now().Add(100*time.Millisecond)
 			})
-			time.Sleep(time.Until(must(ReadCertificates(files.Cert))[0].NotAfter) + time.Millisecond)
+			time.Sleep(time.Until(must.Get(ReadCertificates(files.Cert))[0].NotAfter) + time.Millisecond)
 			return files
 		}},
 		{"key usage", func() Files {
@@ -150,9 +145,9 @@ func TestIdentities(t *testing.T) {
 		return func() Files { return custom(a, func(c *x509.Certificate) { c.URIs, c.DNSNames = uris, names }) }
 	}
 	for want, files := range map[Identity]func() Files{
-		{Name: "n2", Node: true}: func() Files { return must(a.IssueNode("n2", []string{"n3.example"}, time.Hour)) },
+		{Name: "n2", Node: true}: func() Files { return must.Get(a.IssueNode("n2", []string{"n3.example"}, time.Hour)) },
 		{Name: "n3", Node: true}: named(nil, "other.example", "n3.example"),
-		{Name: "auth0|1 ü/%2F"}:  func() Files { return must(a.IssueClient("auth0|1 ü/%2F", time.Hour)) },
+		{Name: "auth0|1 ü/%2F"}:  func() Files { return must.Get(a.IssueClient("auth0|1 ü/%2F", time.Hour)) },
 		{Name: "n3.example"}: func() Files {
 			return custom(a, func(c *x509.Certificate) {
 				c.URIs, c.DNSNames, c.ExtKeyUsage = nil, []string{"n3.example"},
@@ -160,7 +155,7 @@ func TestIdentities(t *testing.T) {
 			})
 		},
 		{Name: "web.example"}:           named(nil, "web.example"),
-		{Name: "spiffe://example/chat"}: named([]*url.URL{must(url.Parse("spiffe://example/chat"))}, "web.example"),
+		{Name: "spiffe://example/chat"}: named([]*url.URL{must.Get(url.Parse("spiffe://example/chat"))}, "web.example"),
 	} {
 		if _, got, err := show(t, port, files()); err != nil || got.Name != want.Name || got.Node != want.Node {
 			t.Errorf("got %+v, %v; want %+v", got, err, want)
@@ -207,7 +202,7 @@ func TestPeers(t *testing.T) {
 	}
 	byName := func(id string) *Peers {
 		files := custom(a, func(c *x509.Certificate) { c.URIs, c.DNSNames = nil, []string{id + ".example"} })
-		return must(open(files, id)).Peers(false, false, nil)
+		return must.Get(open(files, id)).Peers(false, false, nil)
 	}
 	if id, err := meet(t, byName("n1"), byName("n2"), "n2"); id != "n1" || err != nil {
 		t.Errorf("by DNS names: %q, %v", id, err)
@@ -216,7 +211,7 @@ func TestPeers(t *testing.T) {
 
 func TestANodeRefusesToStartWithAnothersCertificate(t *testing.T) {
 	a := newAuthority(t, "chat")
-	for _, files := range []Files{must(a.IssueNode("n2", nil, time.Hour)), must(a.IssueClient("n1", time.Hour))} {
+	for _, files := range []Files{must.Get(a.IssueNode("n2", nil, time.Hour)), must.Get(a.IssueClient("n1", time.Hour))} {
 		if _, err := open(files, "n1"); err == nil || !strings.Contains(err.Error(), "not of the node n1") {
 			t.Errorf("got %v", err)
 		}
@@ -225,13 +220,13 @@ func TestANodeRefusesToStartWithAnothersCertificate(t *testing.T) {
 
 func TestBrokenFilesLeaveTheOldOnesInForce(t *testing.T) {
 	a := newAuthority(t, "chat")
-	k, alice := node(a, "n1"), must(a.IssueClient("alice", time.Hour))
-	files, other := k.options.Files, must(newAuthority(t, "chat").IssueNode("n1", nil, time.Hour))
+	k, alice := node(a, "n1"), must.Get(a.IssueClient("alice", time.Hour))
+	files, other := k.options.Files, must.Get(newAuthority(t, "chat").IssueNode("n1", nil, time.Hour))
 	for name, foreign := range map[string]string{files.Cert: other.Cert, files.Key: other.Key, files.CA: other.CA,
 		files.CRL: other.Key} {
-		good := must(os.ReadFile(name))
+		good := must.Get(os.ReadFile(name))
 		for _, broken := range [][]byte{nil, good[:len(good)/2], append(good[:len(good):len(good)], good[:40]...),
-			must(os.ReadFile(foreign))} {
+			must.Get(os.ReadFile(foreign))} {
 			if name == files.Key && len(broken) > len(good) {
 				continue // the key is whole
 			}
@@ -249,7 +244,7 @@ func TestBrokenFilesLeaveTheOldOnesInForce(t *testing.T) {
 		}
 	}
 	before := k.Expires()
-	must(a.IssueNode("n1", nil, time.Minute))
+	must.Get(a.IssueNode("n1", nil, time.Minute))
 	if k.Reload(); k.Broken() != nil || !k.Expires().Before(before) {
 		t.Errorf("a new certificate is not in force: %v", k.Broken())
 	}
@@ -258,10 +253,10 @@ func TestBrokenFilesLeaveTheOldOnesInForce(t *testing.T) {
 func TestRevocationClosesConnections(t *testing.T) {
 	a := newAuthority(t, "chat")
 	k := node(a, "n1")
-	alice, bob := must(a.IssueClient("alice", time.Hour)), must(a.IssueClient("bob", time.Hour))
+	alice, bob := must.Get(a.IssueClient("alice", time.Hour)), must.Get(a.IssueClient("bob", time.Hour))
 	ofAlice, _, _ := show(t, k.Acceptor(Port{}), alice)
 	ofBob, _, _ := show(t, k.Acceptor(Port{}), bob)
-	if err := a.Revoke(must(ReadCertificates(alice.Cert))[0]); err != nil {
+	if err := a.Revoke(must.Get(ReadCertificates(alice.Cert))[0]); err != nil {
 		t.Fatal(err)
 	}
 	k.Reload()
@@ -291,7 +286,7 @@ func TestAnAuthorityIsNeverReplaced(t *testing.T) {
 	if _, err := NewAuthority(a.dir, "chat", time.Hour); !errors.Is(err, os.ErrExist) {
 		t.Errorf("got %v", err)
 	}
-	if mode := must(os.Stat(a.Files().Key)).Mode().Perm(); mode != 0o600 {
+	if mode := must.Get(os.Stat(a.Files().Key)).Mode().Perm(); mode != 0o600 {
 		t.Errorf("the key has the mode %v", mode)
 	}
 }
@@ -300,7 +295,7 @@ func TestAnAuthorityIsNeverReplaced(t *testing.T) {
 func FuzzCertificate(f *testing.F) {
 	a := newAuthority(f, "chat")
 	m := node(a, "n1").current.Load()
-	genuine := must(ReadCertificates(must(a.IssueNode("n2", []string{"n2.example", "::1"}, time.Hour)).Cert))[0]
+	genuine := must.Get(ReadCertificates(must.Get(a.IssueNode("n2", []string{"n2.example", "::1"}, time.Hour)).Cert))[0]
 	f.Add(genuine.Raw)
 	f.Add(a.certificate.Raw)
 	f.Fuzz(func(t *testing.T, der []byte) {
@@ -323,7 +318,7 @@ func TestHangingUpIsNoRefusal(t *testing.T) {
 		refused := false
 		port := keeper.Acceptor(Port{Refused: func(net.Addr, error) { refused = true }})
 		dialed, accepted := connected(t)
-		must(io.WriteString(dialed, sent))
+		must.Get(io.WriteString(dialed, sent))
 		dialed.Close()
 		if _, err := port.accept(accepted).Handshake(); err == nil || refused != want {
 			t.Errorf("after %q: %v, and refused is %v", sent, err, refused)

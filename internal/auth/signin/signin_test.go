@@ -17,14 +17,8 @@ import (
 	"google.golang.org/grpc/peer"
 
 	"tidemark/internal/auth/pki"
+	"tidemark/internal/testbed/must"
 )
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
 
 func write(t *testing.T, name string, content []byte) {
 	if err := os.WriteFile(name, content, 0o600); err != nil {
@@ -54,8 +48,8 @@ func (l holderListener) Accept() (net.Conn, error) {
 
 // startNode answers health checks, and tells in the header "seen" which certificate and token it has seen.
 func startNode(t *testing.T, a *pki.Authority) (address string) {
-	keeper := must(pki.Open(pki.Options{
-		Files: must(a.IssueNode("n1", []string{"127.0.0.1"}, time.Hour)), NodeID: "n1",
+	keeper := must.Get(pki.Open(pki.Options{
+		Files: must.Get(a.IssueNode("n1", []string{"127.0.0.1"}, time.Hour)), NodeID: "n1",
 		Logger: slog.New(slog.DiscardHandler),
 	}))
 	server := grpc.NewServer(grpc.UnaryInterceptor(
@@ -69,7 +63,7 @@ func startNode(t *testing.T, a *pki.Authority) (address string) {
 			return next(ctx, request)
 		}))
 	healthpb.RegisterHealthServer(server, health.NewServer())
-	listener := must(net.Listen("tcp", "127.0.0.1:0"))
+	listener := must.Get(net.Listen("tcp", "127.0.0.1:0"))
 	go server.Serve(holderListener{keeper.Acceptor(pki.Port{Protocols: []string{"h2"}}).Listener(listener)})
 	t.Cleanup(server.Stop)
 	return listener.Addr().String()
@@ -82,7 +76,7 @@ type caller struct {
 }
 
 func dial(t *testing.T, c Credentials, address string) caller {
-	conn := must(c.Dial("passthrough:///" + address))
+	conn := must.Get(c.Dial("passthrough:///" + address))
 	t.Cleanup(func() { conn.Close() })
 	return caller{t, conn}
 }
@@ -111,42 +105,42 @@ func (c caller) untilSeen(want string) {
 
 func TestAnOpenConnectionFollowsTheFiles(t *testing.T) {
 	t.Parallel()
-	a := must(pki.NewAuthority(t.TempDir(), "chat", 24*time.Hour))
-	files, token := must(a.IssueClient("front", 4*time.Minute)), filepath.Join(t.TempDir(), "token")
+	a := must.Get(pki.NewAuthority(t.TempDir(), "chat", 24*time.Hour))
+	files, token := must.Get(a.IssueClient("front", 4*time.Minute)), filepath.Join(t.TempDir(), "token")
 	write(t, token, []byte("\ufeffone\r\n"))
-	c := dial(t, must(Open(files, token)), startNode(t, a))
+	c := dial(t, must.Get(Open(files, token)), startNode(t, a))
 	c.untilSeen("Bearer one front 4m0s")
 
 	write(t, token, []byte("two"))
-	must(a.IssueClient("front", time.Hour))
+	must.Get(a.IssueClient("front", time.Hour))
 	c.untilSeen("Bearer two front 1h0m0s")
 
-	other := must(a.IssueClient("other", time.Hour))
+	other := must.Get(a.IssueClient("other", time.Hour))
 	write(t, token, nil)
-	write(t, files.Cert, must(os.ReadFile(other.Cert)))
-	write(t, files.Key, must(os.ReadFile(other.Key)))
+	write(t, files.Cert, must.Get(os.ReadFile(other.Cert)))
+	write(t, files.Key, must.Get(os.ReadFile(other.Key)))
 	c.untilSeen("Bearer two other 1h0m0s")
 }
 
 func TestTLSIsNamedUntilTheFilesAreRight(t *testing.T) {
 	t.Parallel()
-	right := must(pki.NewAuthority(t.TempDir(), "chat", 24*time.Hour))
-	address, good := startNode(t, right), must(right.IssueClient("front", time.Hour))
+	right := must.Get(pki.NewAuthority(t.TempDir(), "chat", 24*time.Hour))
+	address, good := startNode(t, right), must.Get(right.IssueClient("front", time.Hour))
 	for says, wrongOnes := range map[string]func(pki.Files) pki.Files{
 		"unknown authority": func(f pki.Files) pki.Files { return pki.Files{CA: f.CA, Cert: good.Cert, Key: good.Key} },
 		"remote error":      func(f pki.Files) pki.Files { return pki.Files{CA: good.CA, Cert: f.Cert, Key: f.Key} },
 	} {
-		wrong := must(must(pki.NewAuthority(t.TempDir(), "chat", time.Hour)).IssueClient("front", time.Hour))
-		credentials := must(Open(wrongOnes(wrong), ""))
+		wrong := must.Get(must.Get(pki.NewAuthority(t.TempDir(), "chat", time.Hour)).IssueClient("front", time.Hour))
+		credentials := must.Get(Open(wrongOnes(wrong), ""))
 		c := dial(t, credentials, address)
 		c.until(says, func(string) bool {
 			err := credentials.TLSProblem()
 			return err != nil && strings.Contains(err.Error(), "TLS with "+address) &&
 				strings.Contains(err.Error(), says)
 		})
-		write(t, wrong.CA, must(os.ReadFile(good.CA)))
-		write(t, wrong.Cert, must(os.ReadFile(good.Cert)))
-		write(t, wrong.Key, must(os.ReadFile(good.Key)))
+		write(t, wrong.CA, must.Get(os.ReadFile(good.CA)))
+		write(t, wrong.Cert, must.Get(os.ReadFile(good.Cert)))
+		write(t, wrong.Key, must.Get(os.ReadFile(good.Key)))
 		c.untilSeen("front 1h0m0s")
 	}
 }
@@ -161,7 +155,7 @@ func TestAForwardedCallNeverHasTheServersToken(t *testing.T) {
 		"Bearer device": context.WithValue(t.Context(), key{}, "device"),
 		"Bearer ":       context.WithValue(t.Context(), key{}, ""),
 	} {
-		if got := must(b.GetRequestMetadata(ctx))["authorization"]; got != want {
+		if got := must.Get(b.GetRequestMetadata(ctx))["authorization"]; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -35,6 +35,7 @@ import (
 	"tidemark/console"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
+	"tidemark/internal/testbed/must"
 )
 
 type jsonObject = map[string]any
@@ -145,28 +146,21 @@ var providers = map[string]provider{
 	},
 }
 
-func orPanic[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
-
-var rsaKey = sync.OnceValue(func() crypto.Signer { return orPanic(rsa.GenerateKey(rand.Reader, 2048)) })
+var rsaKey = sync.OnceValue(func() crypto.Signer { return must.Get(rsa.GenerateKey(rand.Reader, 2048)) })
 
 func keyFor(method jwt.SigningMethod) crypto.Signer {
 	switch method {
 	case jwt.SigningMethodES256:
-		return orPanic(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
+		return must.Get(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
 	case jwt.SigningMethodES384:
-		return orPanic(ecdsa.GenerateKey(elliptic.P384(), rand.Reader))
+		return must.Get(ecdsa.GenerateKey(elliptic.P384(), rand.Reader))
 	}
 	return rsaKey()
 }
 
 func certificateOf(key crypto.Signer) []byte {
 	template := &x509.Certificate{NotAfter: time.Now().Add(time.Hour)}
-	return orPanic(x509.CreateCertificate(rand.Reader, template, template, key.Public(), key))
+	return must.Get(x509.CreateCertificate(rand.Reader, template, template, key.Public(), key))
 }
 
 func withFields(fields jsonObject) func(crypto.Signer) any {
@@ -183,7 +177,7 @@ func keySetOf(key crypto.Signer, further ...jsonObject) any {
 		case *rsa.PublicKey:
 			jwk = jsonObject{"kty": "RSA", "n": encode(public.N.Bytes()), "e": "AQAB"}
 		case *ecdsa.PublicKey:
-			point := orPanic(public.Bytes())[1:]
+			point := must.Get(public.Bytes())[1:]
 			half := len(point) / 2
 			jwk = jsonObject{
 				"kty": "EC", "crv": public.Params().Name, "x": encode(point[:half]), "y": encode(point[half:]),
@@ -215,7 +209,7 @@ func (p provider) start(t *testing.T, key crypto.Signer) string {
 // recipeOf parses the flags of a provider in docs/operate/security.md. The addresses that a node fetches lead to the
 // mock.
 func recipeOf(t *testing.T, name, mock string) authn.TokenOptions {
-	page := string(orPanic(os.ReadFile("../../../../docs/operate/security.md")))
+	page := string(must.Get(os.ReadFile("../../../../docs/operate/security.md")))
 	_, section, found := strings.Cut(page, "\n#### "+name+"\n")
 	if !found {
 		t.Fatalf("docs/operate/security.md has no recipe for %s", name)
@@ -247,7 +241,7 @@ func TestRecipesOfIdentityProviders(t *testing.T) {
 			t.Parallel()
 			key := keyFor(p.method)
 			mock := p.start(t, key)
-			verifier := orPanic(authn.NewVerifier(recipeOf(t, name, mock)))
+			verifier := must.Get(authn.NewVerifier(recipeOf(t, name, mock)))
 			if err := verifier.Reload(t.Context()); err != nil || len(verifier.Warnings()) > 0 {
 				t.Fatalf("the keys: %v %v", err, verifier.Warnings())
 			}
@@ -260,7 +254,7 @@ func TestRecipesOfIdentityProviders(t *testing.T) {
 				maps.DeleteFunc(claims, func(_ string, value any) bool { return value == nil })
 				token := jwt.NewWithClaims(p.method, claims)
 				token.Header["kid"] = "k"
-				proof := authn.Proof{Authorization: "Bearer " + orPanic(token.SignedString(key))}
+				proof := authn.Proof{Authorization: "Bearer " + must.Get(token.SignedString(key))}
 				return auth.Authenticate(&authn.Connection{}, proof)
 			}
 			accepted := map[string]jsonObject{"of a user": nil}

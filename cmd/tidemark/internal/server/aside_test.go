@@ -21,6 +21,7 @@ import (
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/internal/node"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -47,7 +48,7 @@ func (v setVolume) Free() (uint64, error) { return v.free.Load(), nil }
 const lonelyReserve = 100
 
 func startLonely(t *testing.T, free uint64) *lonely {
-	addresses := orPanic(localcluster.FreeAddresses(3))
+	addresses := must.Get(localcluster.FreeAddresses(3))
 	t.Cleanup(func() { localcluster.ReleaseAddresses(addresses...) })
 	cfg := DefaultConfig()
 	cfg.NodeID, cfg.DataDir, cfg.DiskReserve = "n1", t.TempDir(), lonelyReserve

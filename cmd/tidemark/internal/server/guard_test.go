@@ -21,22 +21,16 @@ import (
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/node"
+	"tidemark/internal/testbed/must"
 )
-
-func orPanic[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
 
 func TestANodeWithAnExpiredCertificateIsNotReady(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		authority := orPanic(pki.NewAuthority(t.TempDir(), "chat", time.Hour))
+		authority := must.Get(pki.NewAuthority(t.TempDir(), "chat", time.Hour))
 		s := &server{cfg: DefaultConfig(), logger: slog.New(slog.DiscardHandler)}
 		s.cfg.NodeID = "n1"
-		s.cfg.Security.TLS = orPanic(authority.IssueNode("n1", nil, time.Minute))
+		s.cfg.Security.TLS = must.Get(authority.IssueNode("n1", nil, time.Minute))
 		if err := s.openGuard(); err != nil {
 			t.Fatal(err)
 		}
@@ -46,7 +40,7 @@ func TestANodeWithAnExpiredCertificateIsNotReady(t *testing.T) {
 		if _, err := s.readiness(); err == nil || !strings.Contains(err.Error(), "has expired") {
 			t.Errorf("got %v", err)
 		}
-		orPanic(authority.IssueNode("n1", nil, time.Minute))
+		must.Get(authority.IssueNode("n1", nil, time.Minute))
 		s.guard.reload()
 		if _, err := s.readiness(); err != nil {
 			t.Errorf("after the renewal: %v", err)
@@ -70,7 +64,7 @@ func TestTheFlagsOfClientsDoNotPassForTLS(t *testing.T) {
 func TestADeviceCannotForceATrace(t *testing.T) {
 	t.Parallel()
 	key, file := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), filepath.Join(t.TempDir(), "key")
-	public := &pem.Block{Type: "PUBLIC KEY", Bytes: orPanic(x509.MarshalPKIXPublicKey(key.Public()))}
+	public := &pem.Block{Type: "PUBLIC KEY", Bytes: must.Get(x509.MarshalPKIXPublicKey(key.Public()))}
 	if err := os.WriteFile(file, pem.EncodeToMemory(public), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +73,7 @@ func TestADeviceCannotForceATrace(t *testing.T) {
 		tidemark.AccessRecord{Grant: &tidemark.Grant{Subject: "backend", Verbs: tidemark.VerbAppendAs}})
 	auth := authn.New(authn.Options{
 		Rules: func() *access.Rules { return rules },
-		Tokens: orPanic(authn.NewVerifier(
+		Tokens: must.Get(authn.NewVerifier(
 			authn.TokenOptions{Issuer: "i", Audience: "a", Algorithms: authn.PublicAlgorithms, Keys: file})),
 	})
 	// The sampler by ratio would take this trace id at any ratio above 0.
@@ -92,8 +86,8 @@ func TestADeviceCannotForceATrace(t *testing.T) {
 		traced    bool
 	}{{"alice", 1e-15, false}, {"alice", 1, true}, {"backend", 0, true}} {
 		claims := jwt.MapClaims{"iss": "i", "aud": "a", "sub": c.principal, "exp": 1 << 33}
-		token := orPanic(jwt.NewWithClaims(jwt.SigningMethodEdDSA, claims).SignedString(key))
-		caller := orPanic(auth.Authenticate(&authn.Connection{}, authn.Proof{Authorization: "Bearer " + token}))
+		token := must.Get(jwt.NewWithClaims(jwt.SigningMethodEdDSA, claims).SignedString(key))
+		caller := must.Get(auth.Authenticate(&authn.Connection{}, authn.Proof{Authorization: "Bearer " + token}))
 		result := newSampler(c.ratio).ShouldSample(
 			sdktrace.SamplingParameters{ParentContext: authn.WithCaller(asked, caller), TraceID: trace.TraceID{1}})
 		if (result.Decision == sdktrace.RecordAndSample) != c.traced {

@@ -16,14 +16,8 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
+	"tidemark/internal/testbed/must"
 )
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
 
 var (
 	testRole = Role{Flags: "device", AdminFlag: "--admin-listen"}
@@ -43,7 +37,7 @@ func get(handler http.Handler, path string) (status int, body string) {
 // issuedLongAgo returns files that were issued in a bubble, whose clock begins in the year 2000.
 func issuedLongAgo(t *testing.T, dir string, issue func(*pki.Authority) (pki.Files, error)) (files pki.Files) {
 	synctest.Test(t, func(*testing.T) {
-		files = must(issue(must(pki.NewAuthority(dir, "chat", 200*365*24*time.Hour))))
+		files = must.Get(issue(must.Get(pki.NewAuthority(dir, "chat", 200*365*24*time.Hour))))
 	})
 	return files
 }
@@ -57,9 +51,9 @@ func TestAServerWithAnExpiredCertificateIsNotReadyUntilItsRenewal(t *testing.T) 
 		ports, own := portsWith(files), signin.Credentials{}
 		if !ofCallers {
 			ports = portsWith(pki.Files{})
-			own = must(signin.Open(files, ""))
+			own = must.Get(signin.Open(files, ""))
 		}
-		s := must(Open(testRole, ports, own, discard))
+		s := must.Get(Open(testRole, ports, own, discard))
 		admin := s.AdminMux(func() error { return nil })
 		if status, body := get(admin, "/readyz"); status != http.StatusServiceUnavailable ||
 			!strings.Contains(body, files.Cert+": the TLS certificate has expired") {
@@ -68,13 +62,13 @@ func TestAServerWithAnExpiredCertificateIsNotReadyUntilItsRenewal(t *testing.T) 
 		if err := s.Explain(tidemark.ErrUnauthenticated); strings.Contains(err.Error(), "has expired") == ofCallers {
 			t.Errorf("a refusal by the cluster is explained as: %v", err)
 		}
-		must(issue(must(pki.OpenAuthority(dir))))
+		must.Get(issue(must.Get(pki.OpenAuthority(dir))))
 		s.credentials.reload()
 		if status, body := get(admin, "/readyz"); status != http.StatusOK {
 			t.Errorf("after the renewal: %d %s", status, body)
 		}
 		issuedLongAgo(t, t.TempDir(), func(*pki.Authority) (pki.Files, error) {
-			return issue(must(pki.OpenAuthority(dir)))
+			return issue(must.Get(pki.OpenAuthority(dir)))
 		})
 		s.credentials.reload()
 		if _, metrics := get(admin, "/metrics"); !strings.Contains(metrics, "\ntidemark_tls_files_broken 1\n") ||
@@ -87,8 +81,8 @@ func TestAServerWithAnExpiredCertificateIsNotReadyUntilItsRenewal(t *testing.T) 
 
 func TestTLS12OnlyOnRequest(t *testing.T) {
 	t.Parallel()
-	authority := must(pki.NewAuthority(t.TempDir(), "chat", time.Hour))
-	files := must(authority.IssueNode("g", []string{"127.0.0.1"}, time.Hour))
+	authority := must.Get(pki.NewAuthority(t.TempDir(), "chat", time.Hour))
+	files := must.Get(authority.IssueNode("g", []string{"127.0.0.1"}, time.Hour))
 	const modern, weak = tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, tls.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA
 	for _, c := range []struct {
 		minTLS   string
@@ -97,10 +91,10 @@ func TestTLS12OnlyOnRequest(t *testing.T) {
 	}{{"", modern, false}, {"1.3", modern, false}, {"1.2", modern, true}, {"1.2", weak, false}} {
 		ports := portsWith(files)
 		ports.MinTLS = c.minTLS
-		s := must(Open(testRole, ports, signin.Credentials{}, discard))
+		s := must.Get(Open(testRole, ports, signin.Credentials{}, discard))
 		disconnect := s.Serve(http.NotFoundHandler(), http.NotFoundHandler())
 		conn, err := tls.Dial("tcp", s.Callers.Addr().String(), &tls.Config{
-			RootCAs:    must(pki.OpenAuthorities(files.CA)).Current(),
+			RootCAs:    must.Get(pki.OpenAuthorities(files.CA)).Current(),
 			MaxVersion: tls.VersionTLS12, CipherSuites: []uint16{c.suite},
 		})
 		if (err == nil) != c.accepted {

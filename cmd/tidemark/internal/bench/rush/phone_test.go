@@ -20,16 +20,10 @@ import (
 	"tidemark/device"
 	gateways "tidemark/gateway"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
 
 // In the world of these tests, user 0 has three conversations with user 1. Each is longer than a screen.
 const testHistory = 25
@@ -52,16 +46,16 @@ func newWorld(t *testing.T, reads float64) *world {
 		p.add([]int{0, 1}, 1)
 	}
 	cluster := rpctest.Start(t, 1, rpctest.Options{})
-	sdk := must(client.New(cluster.Addresses(), client.WithDialOptions(bubble.DialOption(t))))
+	sdk := must.Get(client.New(cluster.Addresses(), client.WithDialOptions(bubble.DialOption(t))))
 	t.Cleanup(func() { sdk.Close() })
-	must(0, p.writeHistory(t.Context(), sdk, [][]byte{[]byte("earlier")}, func(int) {}))
+	must.Get(0, p.writeHistory(t.Context(), sdk, [][]byte{[]byte("earlier")}, func(int) {}))
 	time.Sleep(time.Second) // a device tells history from news by the time of the join
-	must(0, p.join(t.Context(), sdk, func(int) {}))
+	must.Get(0, p.join(t.Context(), sdk, func(int) {}))
 
 	o := gateways.DefaultOptions()
 	o.Endpoints = cluster.Addresses()
 	o.DialOptions = append(o.DialOptions, bubble.DialOption(t))
-	handler := must(gateways.New(t.Context(), o))
+	handler := must.Get(gateways.New(t.Context(), o))
 	listener, server := bubble.Listen(t), &http.Server{Handler: handler}
 	go server.Serve(handler.Listener(listener))
 	t.Cleanup(func() {
@@ -69,7 +63,7 @@ func newWorld(t *testing.T, reads float64) *world {
 		handler.Close()
 	})
 	web := &http.Client{Transport: &http.Transport{DialContext: bubble.Dialer(t)}}
-	w := &world{fleet: newFleet(t.Context(), p, must(Issuer{}.signer())), t: t, sdk: sdk, tap: &tap{}}
+	w := &world{fleet: newFleet(t.Context(), p, must.Get(Issuer{}.signer())), t: t, sdk: sdk, tap: &tap{}}
 	direct := device.WebSocket(web, "http://"+listener.Addr().String())
 	w.dial = func(ctx context.Context) (device.Conn, error) {
 		conn, err := direct(ctx)
@@ -192,7 +186,7 @@ type app struct {
 }
 
 func lightApp(w *world) app {
-	must(0, w.connect(func(int) {}))
+	must.Get(0, w.connect(func(int) {}))
 	p := w.phones[0]
 	return app{open: p.open, write: func(c int) { w.write(0, c) }, typing: p.typing, restart: p.restart}
 }
@@ -207,13 +201,13 @@ func realApp(w *world) app {
 	start := func() {
 		mu.Lock()
 		defer mu.Unlock()
-		d = must(device.Open(device.Options{
+		d = must.Get(device.Open(device.Options{
 			Config: device.Config{User: "u0", Device: deviceName, WithoutPushes: true}, Store: &store, Dial: w.dial,
 			OnEvent: func(e device.Event) {
 				mu.Lock()
 				defer mu.Unlock()
 				if e.Kind == device.Arrived && (e.Timeline == onScreen || w.Reads == 1) {
-					must(0, d.MarkRead(e.Timeline, e.New.GetSeqId()))
+					must.Get(0, d.MarkRead(e.Timeline, e.New.GetSeqId()))
 				}
 			},
 		}))
@@ -227,12 +221,12 @@ func realApp(w *world) app {
 	}
 	watch := func() {
 		d.Watch(nil, []string{onScreen})
-		must(d.Call(ctx, readersRequest(onScreen)))
+		must.Get(d.Call(ctx, readersRequest(onScreen)))
 	}
 	start()
 	t.Cleanup(func() { d.Close() })
 	w.phones = w.phones[1:]
-	must(0, w.connect(func(int) {}))
+	must.Get(0, w.connect(func(int) {}))
 	w.phones = append([]*phone{nil}, w.phones...)
 	time.Sleep(time.Second)
 	for c := range w.conversations {
@@ -244,22 +238,22 @@ func realApp(w *world) app {
 			before := onScreen
 			onScreen = w.timeline(c)
 			mu.Unlock()
-			must(0, d.MarkRead(onScreen, 1<<40))
+			must.Get(0, d.MarkRead(onScreen, 1<<40))
 			if before != "" {
-				must(0, d.Follow(before, device.Background))
+				must.Get(0, d.Follow(before, device.Background))
 			}
-			must(0, d.Follow(onScreen, device.OnScreen))
+			must.Get(0, d.Follow(onScreen, device.OnScreen))
 			show(onScreen, screenLines)
 			watch()
 		},
 		write: func(c int) {
 			m := &message{id: uuid.NewString(), from: member{0, c}, text: []byte("hello")}
 			w.checker.expect(m)
-			must(d.Submit(device.Operation{
+			must.Get(d.Submit(device.Operation{
 				Kind: device.Append, ID: m.id, Timeline: w.timeline(c), Type: textType, Payload: m.text,
 			}))
 		},
-		typing: func() { must(d.Call(ctx, typingRequest("u0", onScreen))) },
+		typing: func() { must.Get(d.Call(ctx, typingRequest("u0", onScreen))) },
 		restart: func() {
 			d.Close()
 			start()
@@ -321,7 +315,7 @@ func playDay(w *world, a app) []scene {
 	case newServers:
 		day = append(day, scene{name: "another device pins a conversation", play: func() {
 			pin := tidemark.DialogUpdate{Timeline: tidemark.TimelineID(w.timeline(2)), Pinned: new(true)}
-			must(w.sdk.UpdateDialogs(w.ctx, "u0", pin))
+			must.Get(w.sdk.UpdateDialogs(w.ctx, "u0", pin))
 		}})
 	case oldCluster:
 		day = append(day, scene{name: "the upgrade ends", play: func() {
@@ -336,7 +330,7 @@ func playDay(w *world, a app) []scene {
 		time.Sleep(1100 * time.Millisecond)
 		day[i].requests = w.tap.take()
 	}
-	must(0, context.Cause(w.ctx))
+	must.Get(0, context.Cause(w.ctx))
 	return day
 }
 
@@ -432,7 +426,7 @@ func TestAPhoneRetriesWhatIsRefusedForNow(t *testing.T) {
 		})
 		w.write(0, 0)
 		w.phones[0].restart() // the message may be in flight
-		must(0, w.settle())
+		must.Get(0, w.settle())
 		if c := w.phones[0].threads[0]; refusals != 3 || c.delivered != testHistory+1 || c.readAcked != testHistory+1 {
 			t.Errorf("after %d refusals the phone has %+v", refusals, c)
 		}

@@ -22,6 +22,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/must"
 )
 
 func TestPopulationHasItsShape(t *testing.T) {
@@ -57,7 +58,7 @@ func TestCheckerHoldsASenderToItsOrder(t *testing.T) {
 	c := newChecker(p)
 	c.expect(&message{id: "first"})
 	c.expect(&message{id: "second"})
-	must(0, c.inInbox(arrival{id: "second", seq: 2}))
+	must.Get(0, c.inInbox(arrival{id: "second", seq: 2}))
 	if err := c.inInbox(arrival{id: "first", seq: 3}); !strings.Contains(fmt.Sprint(err), "out of order") {
 		t.Errorf("got %v", err)
 	}
@@ -70,7 +71,7 @@ func TestLatencyCountsFromWhenAMessageWasDue(t *testing.T) {
 	counted := &tally{limit: 250 * time.Millisecond, latencies: load.NewHistogram()}
 	c.expect(&message{id: "m", due: due, tally: counted})
 	for user, after := range []time.Duration{time.Minute, 10 * time.Millisecond, time.Second} {
-		must(0, c.shown(arrival{member: member{user: user}, id: "m", seq: 2}, due.Add(after)))
+		must.Get(0, c.shown(arrival{member: member{user: user}, id: "m", seq: 2}, due.Add(after)))
 	}
 	latency := counted.latencies.Latency()
 	if latency.Count != 2 || latency.Max.Round(10*time.Millisecond) != time.Second || counted.late != 1 ||
@@ -86,7 +87,7 @@ func TestSearchFindsTheSustainedRate(t *testing.T) {
 	} {
 		var tried []int
 		best := 0
-		must(0, searchRate(c.first, c.most, func(rate int) (bool, error) {
+		must.Get(0, searchRate(c.first, c.most, func(rate int) (bool, error) {
 			if slices.Contains(tried, rate) || rate < 1 || rate > c.most || len(tried) > 10 {
 				t.Fatalf("%+v: %d after %v", c, rate, tried)
 			}
@@ -191,16 +192,16 @@ func TestReceiverCountsEventsAndSeesLateNotifications(t *testing.T) {
 }
 
 func TestTokensAreSignedByTheKindOfTheKey(t *testing.T) {
-	key := must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
+	key := must.Get(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
 	issuer := Issuer{KeyFile: filepath.Join(t.TempDir(), "key"), KeyID: "k1", Name: "chat", PrincipalPrefix: "user:"}
-	block := &pem.Block{Type: "PRIVATE KEY", Bytes: must(x509.MarshalPKCS8PrivateKey(key))}
-	must(0, os.WriteFile(issuer.KeyFile, pem.EncodeToMemory(block), 0o600))
-	token, err := jwt.Parse(must(must(issuer.signer())("user:ann")),
+	block := &pem.Block{Type: "PRIVATE KEY", Bytes: must.Get(x509.MarshalPKCS8PrivateKey(key))}
+	must.Get(0, os.WriteFile(issuer.KeyFile, pem.EncodeToMemory(block), 0o600))
+	token, err := jwt.Parse(must.Get(must.Get(issuer.signer())("user:ann")),
 		func(*jwt.Token) (any, error) { return key.Public(), nil }, jwt.WithIssuer("chat"), jwt.WithSubject("ann"))
 	if err != nil || token.Header["kid"] != "k1" {
 		t.Errorf("got %+v, %v", token, err)
 	}
-	must(0, os.WriteFile(issuer.KeyFile, []byte("no key"), 0o600))
+	must.Get(0, os.WriteFile(issuer.KeyFile, []byte("no key"), 0o600))
 	if _, err := issuer.signer(); !strings.Contains(fmt.Sprint(err), "has no private key") {
 		t.Errorf("got %v", err)
 	}
