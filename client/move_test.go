@@ -8,6 +8,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/testbed/balancer"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/rpctest"
 )
 
@@ -26,11 +27,9 @@ func dialBalancer(t *testing.T, b *balancer.Balancer, opts ...client.Option) *cl
 // awaitUnready returns when the node says that it is not ready, as a health check would see it.
 func awaitUnready(t *testing.T, node *rpctest.Node) {
 	t.Helper()
-	for ctx := testContext(t); node.Raft.Ready() == nil && !node.Server.Service().Draining(); {
-		if time.Sleep(10 * time.Millisecond); ctx.Err() != nil {
-			t.Fatal(node.ID, "stays ready")
-		}
-	}
+	wait.Until(t, time.Minute, node.ID+" is unready", func() bool {
+		return node.Raft.Ready() != nil || node.Server.Service().Draining()
+	})
 }
 
 // uses are the ways to use a client. Each begins, and returns a step that ends when the client has got the next

@@ -19,6 +19,7 @@ import (
 
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/wait"
 	"tidemark/raftnode/logstore"
 )
 
@@ -38,13 +39,7 @@ func testContext(t testing.TB) context.Context {
 // eventually waits until ok returns true, and otherwise fails the test with what.
 func eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(testTimeout)
-	for !ok() {
-		if time.Now().After(deadline) {
-			t.Fatalf("did not happen within %s: %s", testTimeout, what)
-		}
-		time.Sleep(2 * time.Millisecond)
-	}
+	wait.Until(t, testTimeout, what, ok)
 }
 
 // network lets tests cut nodes off. It knows which node dials which.

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"tidemark/internal/testbed/wait"
 	"tidemark/jepsen/disk"
 )
 
@@ -134,15 +135,12 @@ func endHarness(t *testing.T, folder string, env []string) {
 
 func awaitNoProcess(t *testing.T, folder string) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
-		left := processesOf(t, folder)
-		if len(left) == 0 {
-			return
+	wait.UntilNil(t, time.Minute, func() error {
+		if left := processesOf(t, folder); len(left) > 0 {
+			return fmt.Errorf("processes are left: %v", left)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("processes are left: %v", left)
-		}
-	}
+		return nil
+	})
 }
 
 func disksBelow(t *testing.T, folder string) int {
