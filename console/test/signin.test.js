@@ -1,4 +1,4 @@
-// Signing in with the recipes of docs/operate/security.md, at mocks of the providers on loopback.
+// Signing in with the recipes of docs/reference/identity-providers.md, at mocks of the providers on loopback.
 
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
@@ -37,9 +37,9 @@ async function listen(t, handler) {
 
 /** Returns the flags of the console in a provider's recipe. */
 async function recipeOf(name) {
-  const page = await readFile(new URL("../../docs/operate/security.md", import.meta.url), "utf8");
-  const section = page.split(`\n#### ${name}\n`)[1].split("\n#")[0];
-  const lines = section.match(/^ {4}--.*/gm).join(" ");
+  const page = await readFile(new URL("../../docs/reference/identity-providers.md", import.meta.url), "utf8");
+  const section = page.split(`\n### ${name}\n`)[1].split("\n#")[0];
+  const lines = section.match(/^--.*/gm).join(" ");
   return Object.fromEntries([...lines.matchAll(/(--oidc-\S+) (\S+)/g)].map((flag) => flag.slice(1)));
 }
 

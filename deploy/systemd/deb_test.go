@@ -107,13 +107,13 @@ func (m *machine) wantPids(before string) {
 
 // install runs the units with their settings as they are.
 func (m *machine) install() {
-	m.run(m.manual("installing.md", "systemctl enable tidemark\n"))
+	m.run(m.manual("operate/install.md", "systemctl enable tidemark\n"))
 	m.await(healthy)
 	m.run("systemctl list-unit-files --no-legend --state enabled 'tidemark*'", `^tidemark\.service[^\n]*$`)
 	m.run("tidemark append conv/1 hello --timeout 2m")
 	m.messages = []string{"hello"}
 	m.run(`echo "whsec_$(openssl rand -base64 32)" > /etc/tidemark-hooks/backend.secret; systemctl start ` + units)
-	m.run(m.manual("backup.md", "enable --now tidemark-backup.timer"))
+	m.run(m.manual("operate/backup.md", "enable --now tidemark-backup.timer"))
 	m.await("curl -sS 127.0.0.1:7405/v1/timelines/conv/1/messages | grep aGVsbG8=")
 	m.run("cd /usr/lib/systemd/system; systemd-analyze verify --man=no tidemark*.service tidemark*.timer", "^$")
 }
@@ -137,19 +137,19 @@ func (m *machine) secure() {
 	m.run("systemctl enable tidemark tidemark-gateway tidemark-search backend; systemctl start tidemark backend")
 	m.environment = asAdmin
 	m.await(healthy)
-	m.run(m.manual("installing.md", "tidemark grant gateway audit"))
+	m.run(m.manual("operate/servers.md", "tidemark grant gateway audit"))
 	m.run(`tidemark key create alice --principal alice > alice.token; tidemark grant alice read,append conv/
 		for name in gateway search; do
 			install -m 640 -g tidemark-$name certs/ca.crt /etc/tidemark-$name/
 			install -m 640 -g tidemark-$name $name.token /etc/tidemark-$name/token
 		done
 		systemctl start tidemark-gateway tidemark-search`)
-	m.run(m.manual("installing.md", "enable --now tidemark-hooks@backend"))
+	m.run(m.manual("operate/servers.md", "enable --now tidemark-hooks@backend"))
 	m.checkData("secured")
 }
 
 func (m *machine) upgrade() {
-	m.run(m.manual("installing.md", "data.before"))
+	m.run(m.manual("operate/maintenance.md", "data.before"))
 	m.await(healthy)
 	m.checkData("copied")
 	before := m.pids()
@@ -167,7 +167,11 @@ func (m *machine) upgrade() {
 // restartOf returns the commands that check the settings of a unit, and then restart it.
 func (m *machine) restartOf(unit string) string {
 	m.t.Helper()
-	return m.manual("installing.md", "systemctl restart "+unit+"\n")
+	page := "operate/servers.md"
+	if unit == "tidemark" {
+		page = "operate/maintenance.md"
+	}
+	return m.manual(page, "systemctl restart "+unit+"\n")
 }
 
 // reload renews the certificate of the node.
@@ -176,7 +180,7 @@ func (m *machine) reload() {
 	before := m.pids()
 	renewed := m.run(`rm certs/node-n1.*; tidemark cert node n1 --host 127.0.0.1 >/dev/null
 		install -m 640 -g tidemark certs/node-n1.* /etc/tidemark/; openssl x509 -in certs/node-n1.crt -noout -serial`)
-	m.run(m.manual("installing.md", "systemctl reload"))
+	m.run(m.manual("operate/maintenance.md", "systemctl reload"))
 	m.await("set +o pipefail; " + served + " | grep " + renewed)
 	m.checkData("reloaded")
 	m.wantPids(before)
@@ -204,7 +208,7 @@ func (m *machine) mistype() {
 
 // schedule gives the timer a key and an empty folder.
 func (m *machine) schedule() {
-	m.run(m.manual("backup.md", "tidemark grant backup"))
+	m.run(m.manual("operate/backup.md", "tidemark grant backup"))
 	m.run(`echo 'ARGS="file://` + backups + `/ --full-every 24h --keep-for 14d
 		--ca /etc/tidemark/ca.crt --token-file /etc/tidemark/backup.token"' >> /etc/tidemark/backup.env`)
 	m.run("systemctl stop tidemark-backup; rm -rf " + backups)
@@ -223,7 +227,7 @@ func (m *machine) backUp() {
 		for day in 01 02; do cp -p $full 202001${day}T000000.000Z-full.tmb; done`)
 	m.checkData("saved")
 	m.run("systemctl start tidemark-backup")
-	m.t.Log(m.run(m.manual("backup.md", "backup verify file://"), "20200102T", "-increment.tmb"))
+	m.t.Log(m.run(m.manual("operate/backup.md", "backup verify file://"), "20200102T", "-increment.tmb"))
 	m.refuse("ls " + backups + "/20200101T*")
 }
 
@@ -242,13 +246,13 @@ func (m *machine) restore() {
 	m.run("systemctl stop tidemark-backup.timer; systemctl reset-failed; systemctl start tidemark-backup")
 	m.checkData("lost")
 	m.messages = m.messages[:len(m.messages)-1]
-	m.run(m.manual("backup.md", "data.replaced"))
-	m.t.Log(m.run(m.manual("backup.md", "sudo -u tidemark tidemark restore")))
+	m.run(m.manual("operate/restore.md", "data.replaced"))
+	m.t.Log(m.run(m.manual("operate/restore.md", "sudo -u tidemark tidemark restore")))
 	m.await(healthy)
 	m.refuse("systemctl start tidemark-backup")
 	m.await("journalctl --unit tidemark-backup | grep 'choose a new folder'")
 	m.run("systemctl start " + units)
-	m.run(m.manual("backup.md", "before-restore"))
+	m.run(m.manual("operate/restore.md", "before-restore"))
 	m.run("ls "+backups, "-full.tmb")
 	m.checkData("restored")
 	if hits := m.run(searchFor("lost")); strings.Contains(hits, "snippet") {
@@ -273,7 +277,7 @@ func (m *machine) losePower() {
 
 // repair runs the commands for a stopped node, which must leave files that the unit can open.
 func (m *machine) repair() {
-	m.t.Log(m.run(m.manual("installing.md", "tidemark check")))
+	m.t.Log(m.run(m.manual("operate/troubleshooting.md", "tidemark check")))
 	m.checkData("checked")
 	m.run(`systemctl stop tidemark; cd /tmp; echo '[{"id": "n1", "address": "127.0.0.1:7401"}]' > peers.json
 		sudo -u tidemark tidemark recover --data-dir /var/lib/tidemark/data --peers peers.json

@@ -153,7 +153,7 @@ func (spec podSpec) mount(t *testing.T, name, dir string, secrets map[string]map
 	}
 }
 
-// secretsOfTheManual makes the keys, grants and secrets that installing.md describes.
+// secretsOfTheManual makes the keys, grants and secrets that docs/operate/servers.md describes.
 func secretsOfTheManual(p *pods) map[string]map[string][]byte {
 	devices := must.Get(p.Certificates.IssueNode("devices", []string{"chat.example.com"}, time.Hour))
 	secrets := map[string]map[string][]byte{
@@ -165,7 +165,7 @@ func secretsOfTheManual(p *pods) map[string]map[string][]byte {
 		key := p.cli("", "key", "create", name, "--principal", name)
 		secrets["chat-"+name] = map[string][]byte{"token": []byte(key)}
 	}
-	for line := range strings.Lines(readRoot(p.t, "docs/operate/install.md")) {
+	for line := range strings.Lines(readRoot(p.t, "docs/operate/servers.md")) {
 		if strings.HasPrefix(line, "tidemark grant ") {
 			p.cli("", strings.Fields(line)[1:]...)
 		}

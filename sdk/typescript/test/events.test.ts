@@ -80,7 +80,7 @@ test("a change that comes to another gateway opens the stream again, and loses n
   assert.deepEqual(breaks, []);
 });
 
-test("nginx as docs/reference/gateway.md has it", { skip: !hasNginx && "nginx is not installed" }, async (t) => {
+test("nginx as docs/operate/proxies.md has it", { skip: !hasNginx && "nginx is not installed" }, async (t) => {
   const url = await startNginx(t, cluster.gateways, cluster.sparePort);
   // The gateway compares the origin of a page with the host that nginx has passed on.
   class PageSocket extends WebSocket {

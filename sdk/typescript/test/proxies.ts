@@ -57,11 +57,11 @@ export async function startProxy(t: TestContext, { gateways, old }: Path) {
 
 export const hasNginx = !spawnSync("nginx", ["-v"]).error;
 
-/** Runs nginx with the configuration of docs/reference/gateway.md, and returns the address of its gateways. */
+/** Runs nginx with the configuration of docs/operate/proxies.md, and returns the address of its gateways. */
 export async function startNginx(t: TestContext, gateways: string[], port: number): Promise<string> {
   const dir = mkdtempSync(join(tmpdir(), "tidemark-nginx-"));
   const hosts = gateways.map((gateway) => new URL(gateway).host);
-  const documented = /```nginx\n(.*?)```/s.exec(readFileSync(join(root, "../../docs/reference/gateway.md"), "utf8"))![1]!
+  const documented = /```nginx\n(.*?)```/s.exec(readFileSync(join(root, "../../docs/operate/proxies.md"), "utf8"))![1]!
     .replace("127.0.0.1:7405", hosts[0]!).replace("127.0.0.1:7415", hosts[1]!).replace(":8080", ":" + port);
   const folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`);
   const main = "daemon off; master_process off; pid pid; error_log stderr info; events {}";

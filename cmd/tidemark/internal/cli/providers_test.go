@@ -206,16 +206,16 @@ func (p provider) start(t *testing.T, key crypto.Signer) string {
 	return mock.URL
 }
 
-// recipeOf parses the flags of a provider in docs/operate/security.md. The addresses that a node fetches lead to the
-// mock.
+// recipeOf parses the flags of a provider in docs/reference/identity-providers.md. The addresses that a node fetches
+// lead to the mock.
 func recipeOf(t *testing.T, name, mock string) authn.TokenOptions {
-	page := string(must.Get(os.ReadFile("../../../../docs/operate/security.md")))
-	_, section, found := strings.Cut(page, "\n#### "+name+"\n")
+	page := string(must.Get(os.ReadFile("../../../../docs/reference/identity-providers.md")))
+	_, section, found := strings.Cut(page, "\n### "+name+"\n")
 	if !found {
-		t.Fatalf("docs/operate/security.md has no recipe for %s", name)
+		t.Fatalf("docs/reference/identity-providers.md has no recipe for %s", name)
 	}
 	section, _, _ = strings.Cut(section, "\n#")
-	line := strings.Join(regexp.MustCompile(`(?m)^ {4}--.*`).FindAllString(section, -1), " ")
+	line := strings.Join(regexp.MustCompile(`(?m)^--.*`).FindAllString(section, -1), " ")
 	line = regexp.MustCompile(`(--jwt-(?:issuer|keys)) https://[^/\s]+`).ReplaceAllString(line, "$1 "+mock)
 	cfg, flags := server.DefaultConfig(), pflag.NewFlagSet(name, pflag.ContinueOnError)
 	registerTokens(flags, &cfg.Security.Tokens)
