@@ -36,7 +36,7 @@ func background(t *testing.T, cmd *exec.Cmd) {
 	})
 }
 
-// The commands of docs/reference/hooks.md print what the page shows. The cluster is secure, which the page's is not.
+// The commands of the two pages on hooks print what they show. The cluster is secure, which theirs is not.
 func TestHooksPage(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("curl"); err != nil {
@@ -64,7 +64,7 @@ func TestHooksPage(t *testing.T) {
 	endpoint.Stdout = printed
 	background(t, endpoint)
 
-	page := readRoot(t, "docs/reference/hooks.md")
+	page := readRoot(t, "docs/build/hooks.md") + readRoot(t, "docs/reference/hooks.md")
 	commands := transcripts(page)
 	if len(commands) < 10 || exports == "" {
 		t.Fatalf("the page has %d commands, and dev exports %q", len(commands), exports)

@@ -20,12 +20,12 @@ import (
 	"tidemark/internal/testbed/must"
 )
 
-// TestHTTPConsole runs the commands of docs/reference/http.md as TestReadmeConsole runs those of the README.
+// TestHTTPConsole runs the commands of docs/build/http.md as TestReadmeConsole runs those of the README.
 func TestHTTPConsole(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
 		missing(t, "curl")
 	}
-	start(t, 3).runConsole("docs/reference/http.md", 10)
+	start(t, 3).runConsole("docs/build/http.md", 10)
 }
 
 // missing skips a test that needs a program, except where nobody would read that: .ci/run sets the variable.
@@ -36,14 +36,14 @@ func missing(t *testing.T, program string) {
 	t.Skipf("there is no %s on this machine", program)
 }
 
-// A real browser, on a page of another origin, follows a timeline by the code of docs/reference/http.md. Its node is
+// A real browser, on a page of another origin, follows a timeline by the code of docs/build/http.md. Its node is
 // killed and started again.
 func TestBrowserResumesItsEvents(t *testing.T) {
 	browser, err := exec.LookPath("chromium")
 	if err != nil {
 		missing(t, "Chromium")
 	}
-	_, script, _ := strings.Cut(readRoot(t, "docs/reference/http.md"), "```js\n")
+	_, script, _ := strings.Cut(readRoot(t, "docs/build/http.md"), "```js\n")
 	script, _, _ = strings.Cut(script, "```")
 	shown, pages := make(chan string, 100), http.NewServeMux()
 	site := httptest.NewServer(pages)

@@ -55,7 +55,7 @@ func TestMovingInPage(t *testing.T) {
 	}
 }
 
-// The grants that the page names are enough.
+// The grants that docs/reference/importing.md names are enough.
 func TestMovingInWithFewGrants(t *testing.T) {
 	t.Parallel()
 	c := startSecure(t, 1)

@@ -124,11 +124,11 @@ func TestSearchFailover(t *testing.T) {
 	}
 }
 
-// The commands of docs/build/search.md print what the page shows.
+// The commands of the two pages on search print what they show.
 func TestSearchPage(t *testing.T) {
 	c := start(t, 1)
 	service, shell := c.startSearch("--attributes-interval", "50ms"), c.shell()
-	commands := transcripts(readRoot(t, "docs/build/search.md"))
+	commands := transcripts(readRoot(t, "docs/build/search.md") + readRoot(t, "docs/reference/search.md"))
 	if len(commands) < 10 {
 		t.Fatalf("the page has only %d commands", len(commands))
 	}

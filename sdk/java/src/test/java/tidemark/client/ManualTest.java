@@ -52,7 +52,7 @@ class ManualTest {
         .addAppends(Drafts.framed(second.build()));
     String bytes = HexFormat.ofDelimiter(" ")
         .formatHex(AppendStreamRequest.newBuilder().setTag(7).setFrame(frame).build().toByteArray());
-    assertTrue(page("format.md").replaceAll("\\s+", " ").contains(bytes), bytes);
+    assertTrue(page("reference/format.md").replaceAll("\\s+", " ").contains(bytes), bytes);
   }
 
   @Test
