@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -16,9 +17,9 @@ func TestPackageHasItsDocuments(t *testing.T) {
 	binary := filepath.Join(t.TempDir(), "tidemark")
 	run(t, exec.Command("go", "run", "-C", repository, "./internal/recipe/build", "-o", binary))
 	documents := must(r.documents(binary))
-	named := regexp.MustCompile(`[ (]docs/([a-z]+\.md)`).FindAllSubmatch(must(os.ReadFile(binary)), -1)
-	if len(named) == 0 {
-		t.Error("the binary names no page")
+	named := regexp.MustCompile(`[ (]docs/([a-z/-]+\.md)`).FindAllSubmatch(must(os.ReadFile(binary)), -1)
+	if !slices.ContainsFunc(named, func(page [][]byte) bool { return bytes.ContainsRune(page[1], '/') }) {
+		t.Error("the binary names no page in a folder")
 	}
 	for _, page := range named {
 		if documents[string(page[1])] == "" {

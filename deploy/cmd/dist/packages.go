@@ -127,14 +127,15 @@ func (r *release) documents(binary string) (map[string]string, error) {
 		"copyright": filepath.Join(r.source, "LICENSE"),
 		noticesName: filepath.Join(r.scratch, noticesName),
 	}
-	entries, err := os.ReadDir(filepath.Join(r.source, "docs"))
+	manual := filepath.Join(r.source, "docs")
+	err := fs.WalkDir(os.DirFS(manual), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && filepath.Ext(name) != ".go" {
+			paths[name] = filepath.Join(manual, name)
+		}
+		return err
+	})
 	if err != nil {
 		return nil, err
-	}
-	for _, entry := range entries {
-		if !entry.IsDir() && filepath.Ext(entry.Name()) != ".go" {
-			paths[entry.Name()] = filepath.Join(r.source, "docs", entry.Name())
-		}
 	}
 	return paths, r.writeNotices(paths[noticesName], binary)
 }
