@@ -11,7 +11,7 @@ import (
 // last change of an entry is the position of the next entry with Offset 0, even if that entry does
 // not exist yet.
 type ChangePosition struct {
-	// Feed identifies the history that the position belongs to; see docs/build/changes.md. It differs for
+	// Feed identifies the history that the position belongs to; see docs/reference/clients.md. It differs for
 	// another cluster, and for the same cluster before it was recovered by hand.
 	Feed uint64
 	// Index is at least 1, except in the zero value, which is the start of the retained feed.

@@ -61,7 +61,7 @@ func (s Subject) Validate(field string) error {
 	return Principal(s).Validate(field)
 }
 
-// Verbs is a set of things that a principal may do. docs/operate/security.md says which call needs which.
+// Verbs is a set of things that a principal may do. docs/reference/access.md says which call needs which.
 // The values are stored: never renumber them.
 type Verbs uint32
 

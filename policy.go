@@ -6,7 +6,7 @@ import (
 
 // Policy says which messages may be trimmed from the timelines whose ids start with Prefix. A
 // message may be trimmed if every given condition allows it; a policy without a condition trims
-// nothing. Conditions count messages, not entries: see docs/concepts/timelines.md. Other entries between
+// nothing. Conditions count messages, not entries: see docs/reference/calls.md. Other entries between
 // two messages are trimmed together with the older message. A policy can also remove cursors,
 // compact revision entries, and move old entries to the archive. If several policies match a
 // timeline, only the one with the longest prefix applies.

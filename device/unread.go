@@ -7,8 +7,8 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// The device counts what is unread as docs/concepts/timelines.md defines it. A new message adds one. Anything else has
-// it count its store again, or ask the cluster if the store lacks some of what is unread. The inbox has no count.
+// The device counts what is unread as docs/concepts/unread-counts.md defines it. A new message adds one. Anything else
+// has it count its store again, or ask the cluster if the store lacks some of what is unread. The inbox has no count.
 
 func (r *ledger) isUnread(t *timeline, m *pb.Message) bool {
 	return m.GetSeqId() > t.Read && isAloud(m) && !m.GetRevision().GetRedacted() &&

@@ -27,7 +27,7 @@ import (
 	"tidemark/internal/overload/ratelog"
 )
 
-// BeforeAppend names a backend that allows or refuses each append and edit. docs/build/before-append.md has the
+// BeforeAppend names a backend that allows or refuses each append and edit. docs/reference/hooks.md has the
 // protocol.
 type BeforeAppend struct {
 	// URL is empty for no backend.

@@ -46,7 +46,7 @@ type Options struct {
 	Name string
 	// Endpoints are client addresses of nodes.
 	Endpoints []string
-	// Credentials are the gateway's own. docs/reference/gateway.md says which grants they need.
+	// Credentials are the gateway's own. docs/operate/servers.md says which grants they need.
 	// Without TLS the cluster lets everybody in, and a device says itself who its user is.
 	Credentials signin.Credentials
 	// Origins and LocalOnly are those of web.Options.

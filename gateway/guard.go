@@ -16,7 +16,7 @@ import (
 const judgedAtOnce = 16
 
 // guard decides which writes of devices go on to the cluster: by the rate of their user, and then by the backend.
-// Every call of a device passes it in cluster.Invoke. docs/build/before-append.md describes the rules.
+// Every call of a device passes it in cluster.Invoke. docs/reference/hooks.md describes the rules.
 type guard struct {
 	cluster   *cluster
 	metrics   *metrics

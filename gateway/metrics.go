@@ -23,7 +23,7 @@ const (
 	checkSkipped = "unchecked"
 )
 
-// metrics are what a gateway counts. docs/reference/gateway.md lists them.
+// metrics are what a gateway counts. docs/reference/metrics.md lists them.
 type metrics struct {
 	attached                               prometheus.Gauge
 	sessions                               *prometheus.GaugeVec

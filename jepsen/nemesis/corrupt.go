@@ -62,7 +62,7 @@ type kindOfFile struct {
 }
 
 // The file of peers is not rolled back: a node whose file is older than a member that
-// came back under its name refuses that member, as docs/operate/cluster.md says.
+// came back under its name refuses that member, as docs/operate/maintenance.md says.
 var kindsOfFiles = []kindOfFile{
 	{"**/raft/log.wal/*.wal", []damage{flipped, cutShort, rolledBack, flippedLive}},
 	{"**/raft/log.wal/*.db", []damage{flipped, cutShort, rolledBack}},
@@ -226,7 +226,7 @@ func mend(ctx context.Context, w *World, n host.Node) (outcome string, err error
 	return fmt.Sprintf("%s, was rebuilt as %s", outcome, added.ID()), nil
 }
 
-// rebuild is the procedure of docs/operate/cluster.md for a damaged node. It comes back
+// rebuild is the procedure of docs/operate/troubleshooting.md for a damaged node. It comes back
 // under a new name, which is to be preferred where others may have been away.
 func rebuild(ctx context.Context, w *World, n host.Node) (host.Node, error) {
 	var others []string

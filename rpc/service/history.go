@@ -8,7 +8,7 @@ import (
 )
 
 // This file keeps histories apart: what a client has seen of another cluster, or of this one
-// before it was recovered, says nothing about this one. See docs/concepts/guarantees.md.
+// before it was recovered, says nothing about this one. See docs/build/after-a-restore.md.
 
 // refuseHistory refuses a read that is bound to another history than that of this node's state.
 // In a later epoch of the same cluster, others are ahead of this node. A node that does not know

@@ -11,7 +11,7 @@ import (
 	"tidemark/internal/auth/access"
 )
 
-// This file says what each call needs; docs/operate/security.md has the same as a table. The rules look at the
+// This file says what each call needs; docs/reference/access.md has the same as a table. The rules look at the
 // request and the grants alone, never at the store, so a refusal tells nothing about what exists.
 //
 // A rule that a grant for participants can satisfy is only the first half of a decision. The store makes the second

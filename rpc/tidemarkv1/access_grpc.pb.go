@@ -30,7 +30,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// AccessService says who may do what; see docs/operate/security.md.
+// AccessService says who may do what; see docs/reference/access.md.
 //
 // A caller proves who it is by the certificate of its connection, or by the metadata
 // "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
@@ -111,7 +111,7 @@ func (c *accessServiceClient) Record(ctx context.Context, in *RecordRequest, opt
 // All implementations must embed UnimplementedAccessServiceServer
 // for forward compatibility.
 //
-// AccessService says who may do what; see docs/operate/security.md.
+// AccessService says who may do what; see docs/reference/access.md.
 //
 // A caller proves who it is by the certificate of its connection, or by the metadata
 // "authorization: Bearer TOKEN" with an API key or a JSON Web Token.

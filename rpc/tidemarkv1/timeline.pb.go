@@ -1925,7 +1925,7 @@ func (x *AppendOutcome) GetError() *Error {
 }
 
 // History names the line of history that a cluster is on. When it is another one than before, as
-// after a restore, what a client has may not be what is here: see docs/concepts/guarantees.md.
+// after a restore, what a client has may not be what is here: see docs/build/after-a-restore.md.
 type History struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A UUID; empty for a cluster that was formed by an old version and has no name yet.
@@ -7817,7 +7817,7 @@ type ReviseRequest_Content struct {
 
 type ReviseRequest_Redact struct {
 	// Must be true. Takes type, payload and attributes away, for good: also from earlier
-	// revisions. docs/concepts/guarantees.md says when they are gone from disks.
+	// revisions. docs/concepts/deletion.md says when they are gone from disks.
 	Redact bool `protobuf:"varint,7,opt,name=redact,proto3,oneof"`
 }
 

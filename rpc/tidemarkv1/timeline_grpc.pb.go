@@ -141,7 +141,7 @@ type TimelineServiceClient interface {
 	// the verb admin.
 	FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error)
 	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
-	// docs/operate/security.md. It can be repeated: a job that runs then makes one more pass. This call and the next
+	// docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
 	// need the verb erase-user on the user, and feature level 18.
 	EraseUser(ctx context.Context, in *EraseUserRequest, opts ...grpc.CallOption) (*EraseUserResponse, error)
 	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.
@@ -614,7 +614,7 @@ type TimelineServiceServer interface {
 	// the verb admin.
 	FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error)
 	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
-	// docs/operate/security.md. It can be repeated: a job that runs then makes one more pass. This call and the next
+	// docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
 	// need the verb erase-user on the user, and feature level 18.
 	EraseUser(context.Context, *EraseUserRequest) (*EraseUserResponse, error)
 	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.

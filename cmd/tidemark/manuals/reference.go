@@ -13,7 +13,7 @@ import (
 const introduction = "# Commands and flags\n\n<!-- Written by make fix-generated. Do not edit. -->\n\n" +
 	"This page has the text of `tidemark COMMAND --help` for each command. A flag with a † can also be set in the\n" +
 	"environment (`--data-dir` as `TIDEMARK_DATA_DIR`) or in the file of `--config`: see\n" +
-	"[operating.md](operating.md#flags-environment-and-file). The flags of `tidemark` itself work with every command.\n"
+	"[Settings](settings.md#flags-environment-and-file). The flags of `tidemark` itself work with every command.\n"
 
 // reference returns a Markdown page about all commands. settable reports whether a flag of a command can be set in
 // the environment and the file.

@@ -117,7 +117,9 @@ const Records = ({ params }: { params: Params }) => (
 export const Access = ({ params }: { params: Params }) =>
   useContext(Session).caller.method !== "anonymous" ? <Records params={params} /> : (
     <Section title="You have not signed in">
-      <p>Keys and grants need a cluster with certificates, and a principal. See <code>docs/operate/security.md</code>.</p>
+      <p>
+        Keys and grants need a cluster with certificates, and a principal. See <code>docs/operate/security.md</code>.
+      </p>
       <div><button onClick={() => dispatchEvent(new Event("refused"))}>Sign in</button></div>
     </Section>
   );

@@ -161,8 +161,8 @@ backup:
   extraVolumes: []
   extraVolumeMounts: []
 
-# Restores the backups that the values of backup name. Follow docs/operate/kubernetes.md#restoring. The Job has the resources,
-# nodeSelector and tolerations of the nodes, and the other values of backup.
+# Restores the backups that the values of backup name. Follow docs/operate/kubernetes.md#restoring.
+# The Job has the resources, nodeSelector and tolerations of the nodes, and the other values of backup.
 restore:
   # Runs the Job, and no other pod.
   enabled: false
@@ -171,7 +171,8 @@ restore:
   # More flags of `tidemark restore`, such as {to-index: 4711}.
   flags: {}
 
-# Gateways hold the connections of devices. docs/operate/kubernetes.md#gateways-search-and-hooks says how to make their keys.
+# Gateways hold the connections of devices.
+# docs/operate/kubernetes.md#gateways-search-and-hooks says how to make their keys.
 gateway:
   enabled: false
   replicas: 2

@@ -38,7 +38,10 @@ export interface Content {
   attributes?: Record<string, string>;
   /** The message is unread to nobody, and no preview. An edit keeps that by itself if the device has the message. */
   silent?: boolean;
-  /** See docs/reference/tags.md. An edit without this keeps those of its message, if the device has it. An array replaces all. */
+  /**
+   * See docs/reference/tags.md. An edit without this keeps those of its message, if the device has it. An array
+   * replaces all.
+   */
   tags?: string[];
 }
 

@@ -1,5 +1,5 @@
-// The device counts what is unread as docs/concepts/timelines.md defines it. A new message adds one. Anything else has
-// it count its store again, or ask the cluster if the store lacks some of what is unread. The inbox has no count.
+// The device counts what is unread as docs/concepts/unread-counts.md defines it. A new message adds one. Anything else
+// has it count its store again, or ask the cluster if the store lacks some of what is unread. The inbox has no count.
 
 import { seqOf, userOf } from "./encoding.js";
 import { find, span } from "./intervals.js";

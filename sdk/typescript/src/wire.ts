@@ -214,7 +214,7 @@ export interface ReviseRequest {
   content?: RevisedContent;
   /**
    * Must be true. Takes type, payload and attributes away, for good: also from earlier
-   * revisions. docs/concepts/guarantees.md says when they are gone from disks.
+   * revisions. docs/concepts/deletion.md says when they are gone from disks.
    */
   redact?: boolean;
 }
@@ -927,7 +927,7 @@ export interface SyncTimeline {
 
 /**
  * History names the line of history that a cluster is on. When it is another one than before, as
- * after a restore, what a client has may not be what is here: see docs/concepts/guarantees.md.
+ * after a restore, what a client has may not be what is here: see docs/build/after-a-restore.md.
  */
 export interface History {
   /** A UUID; empty for a cluster that was formed by an old version and has no name yet. */

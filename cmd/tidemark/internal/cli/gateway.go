@@ -24,7 +24,7 @@ func gatewayCommand(a *app) *cobra.Command {
 cluster at --endpoints commits. A gateway keeps nothing: run as many as you like, and send a device to any.
 
 Devices sign in with their own tokens, and the cluster decides what they may do. The gateway's own
-credentials need the grants that docs/reference/gateway.md lists.
+credentials need the grants that docs/operate/servers.md lists.
 
 SIGTERM and Ctrl-C close the sessions evenly over --drain-time, and then end the gateway. It reads
 its certificates, keys and token file again when they change, and on SIGHUP.`,

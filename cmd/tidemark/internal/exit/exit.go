@@ -16,8 +16,8 @@ import (
 	"tidemark/raftnode/logstore"
 )
 
-// These are the exit statuses. Scripts and supervisors may rely on them; docs/operate/cluster.md lists
-// them.
+// These are the exit statuses. Scripts and supervisors may rely on them; docs/operate/troubleshooting.md
+// lists them.
 const (
 	// OK means success.
 	OK = 0

@@ -56,7 +56,7 @@ const introduction = `# Metrics
 Each server has Prometheus metrics at ` + "`/metrics`" + `: a node on its HTTP port, and the other servers on their
 admin ports. Those of a hook server also have the label ` + "`hook`" + `.
 All of them also serve the usual ` + "`go_*` and `process_*`" + ` metrics. A metric with labels
-may be missing until its first sample. [operating.md](operating.md#alerts-and-dashboard) sets up scraping, alerts and
+may be missing until its first sample. [Monitoring](../operate/monitoring.md) sets up scraping, alerts and
 the dashboard.
 `
 

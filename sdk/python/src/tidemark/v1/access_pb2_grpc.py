@@ -6,7 +6,7 @@ from tidemark.v1 import access_pb2 as tidemark_dot_v1_dot_access__pb2
 
 
 class AccessServiceStub(object):
-    """AccessService says who may do what; see docs/operate/security.md.
+    """AccessService says who may do what; see docs/reference/access.md.
 
     A caller proves who it is by the certificate of its connection, or by the metadata
     "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
@@ -46,7 +46,7 @@ class AccessServiceStub(object):
 
 
 class AccessServiceServicer(object):
-    """AccessService says who may do what; see docs/operate/security.md.
+    """AccessService says who may do what; see docs/reference/access.md.
 
     A caller proves who it is by the certificate of its connection, or by the metadata
     "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
@@ -125,7 +125,7 @@ def add_AccessServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class AccessService(object):
-    """AccessService says who may do what; see docs/operate/security.md.
+    """AccessService says who may do what; see docs/reference/access.md.
 
     A caller proves who it is by the certificate of its connection, or by the metadata
     "authorization: Bearer TOKEN" with an API key or a JSON Web Token.

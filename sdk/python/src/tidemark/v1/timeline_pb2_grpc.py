@@ -400,7 +400,7 @@ class TimelineServiceServicer(object):
 
     def EraseUser(self, request, context):
         """EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
-        docs/operate/security.md. It can be repeated: a job that runs then makes one more pass. This call and the next
+        docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
         need the verb erase-user on the user, and feature level 18.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)

@@ -7,8 +7,8 @@ import tidemark.api.TimelineServiceGrpc;
 /**
  * The change feed: each change of each timeline once, in the order of the log. An event is a batch of changes, which
  * is empty for a heartbeat. Store its position together with the effect of its changes, and start there after a
- * restart. docs/build/changes.md says what to do after {@link Reason#CHANGES_TRIMMED} and {@link
- * Reason#HISTORY_CHANGED}.
+ * restart. docs/build/changes.md says what to do after {@link Reason#CHANGES_TRIMMED} and
+ * {@link Reason#HISTORY_CHANGED}.
  */
 public final class Changes extends Follower<ChangesResponse> {
   private final Positions positions;
