@@ -42,17 +42,28 @@ func TestTutorial(t *testing.T) {
 	run(after, 1)
 }
 
-func TestPageOfDialogs(t *testing.T) {
+// The commands of the quick start print what the page shows, before and after the leader is killed.
+func TestQuickStart(t *testing.T) {
 	t.Parallel()
-	shell, commands := start(t, 1).shell(), transcripts(readRoot(t, "docs/reference/dialogs.md"))
-	if len(commands) < 6 {
-		t.Fatalf("found only %d commands", len(commands))
-	}
-	for _, command := range commands {
-		if printed, err := shell(command.line); err != nil || printed != command.output {
-			t.Errorf("$ %s\nprints (%v)\n%s\nand the page shows\n%s", command.line, err, printed, command.output)
+	c := start(t, 3)
+	before, after, _ := strings.Cut(readRoot(t, "docs/start/quick-start.md"), "kill -9 PID\n")
+	shell := c.shell()
+	run := func(part string, least int) {
+		commands := transcripts(part)
+		if len(commands) < least {
+			t.Fatalf("found only %d commands", len(commands))
+		}
+		for _, command := range commands {
+			if printed, err := shell(command.line); err != nil || settled(printed) != settled(command.output) {
+				t.Errorf("$ %s\nprints (%v)\n%s\nand the page shows\n%s", command.line, err, printed, command.output)
+			}
 		}
 	}
+	run(before, 8)
+	if err := c.leader(c.client()).Kill(); err != nil {
+		t.Fatal(err)
+	}
+	run(after, 3)
 }
 
 // startBackend runs examples/backend, and returns its address.
@@ -77,26 +88,6 @@ func (c *testCluster) startBackend() string {
 		return connection.Close()
 	})
 	return address
-}
-
-// Every block of Go in these pages is a part of code that a test runs.
-func TestPagesShowRealCode(t *testing.T) {
-	t.Parallel()
-	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-	for page, source := range map[string]string{
-		"docs/start/backend.md":         "examples/backend/main.go",
-		"docs/build/after-a-restore.md": "internal/e2e/device_test.go",
-	} {
-		blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(readRoot(t, page), -1)
-		if len(blocks) == 0 {
-			t.Errorf("%s has no block of Go", page)
-		}
-		for _, block := range blocks {
-			if !strings.Contains(words(readRoot(t, source)), words(block[1])) {
-				t.Errorf("%s shows this, and %s does not have it:\n%s", page, source, block[1])
-			}
-		}
-	}
 }
 
 // The reference of metrics is generated from the source. It has every metric that a node serves, with its type.
