@@ -21,34 +21,36 @@ var (
 // settings lists the times and rates of the manual that nobody has measured: timeouts and limits of the code, and the
 // numbers of examples. No pattern can tell them from a measured figure.
 var settings = map[string][]string{
-	"docs/operate/backup.md":  {"3 seconds", "30 seconds"},
-	"docs/operate/console.md": {"3 seconds"},
-	"docs/reference/device.md":  {"100 ms", "500 ms", "10 seconds", "30 seconds"},
+	"docs/operate/backup.md":          {"3 seconds"},
+	"docs/operate/console.md":         {"3 seconds"},
+	"docs/operate/proxies.md":         {"300 ms"},
+	"docs/operate/servers.md":         {"30 seconds"},
+	"docs/operate/troubleshooting.md": {"3 seconds", "30 seconds"},
+	"docs/reference/calls.md":         {"30 seconds"},
+	"docs/reference/clients.md":       {"1 s", "5 s", "2 seconds", "5 seconds", "7 seconds"},
+	"docs/reference/device.md":        {"100 ms", "500 ms", "10 seconds", "30 seconds"},
 	"docs/reference/gateway.md": {
-		"50 ms", "200 ms", "250 ms", "5 seconds", "5,000 changed timelines a second", // the pace of dialogs_changed
-		"10 ms", "15 ms", "30 ms", "6 s", "10 s", "7 seconds", "10 seconds", "25 seconds", "30 seconds",
-		"2,000 calls a second", "50 messages a second",
+		"50 ms", "200 ms", "250 ms", "5 seconds", "5,000 changed timelines a second", "10 ms",
+		"15 ms", "30 ms", "6 s", "10 s", "7 seconds", "10 seconds",
+		"25 seconds", "30 seconds", "2,000 calls a second", "50 messages a second",
 	},
-	"docs/concepts/guarantees.md":   {"30 seconds"},
-	"docs/reference/hooks.md":        {"100 ms", "250 ms", "30 seconds", "512 checks a second", "5,000 events a second"},
-	"docs/reference/http.md":         {"2 seconds", "5 seconds", "10 seconds"},
-	"docs/operate/install.md":   {"300 ms"},
-	"docs/reference/clients.md":    {"1 s", "5 s", "2 seconds", "5 seconds", "7 seconds"},
-	"docs/operate/cluster.md":    {"3 seconds", "30 seconds"},
-	"docs/reference/overload.md":     {"50 ms", "100 ms", "1.5 seconds", "5 seconds", "10 seconds", "500 TLS handshakes a second", "250 times a second"},
-	"docs/reference/participants.md": {"5 seconds"},
-	"docs/build/search.md":       {"200 ms", "10 seconds", "30 seconds"},
-	"docs/operate/security.md":     {"30 seconds", "500 handshakes a second"},
-	"docs/operate/sizing.md":       {"5 s"},
-	"docs/operate/upgrade.md":    {"1ms", "5ms"},
+	"docs/reference/hooks.md":              {"100 ms", "250 ms", "30 seconds", "5,000 events a second"},
+	"docs/reference/http.md":               {"2 seconds", "5 seconds", "10 seconds"},
+	"docs/reference/identity-providers.md": {"30 seconds"},
+	"docs/reference/overload.md": {
+		"50 ms", "100 ms", "1.5 seconds", "5 seconds", "10 seconds", "250 times a second",
+	},
+	"docs/reference/search.md":   {"200 ms", "30 seconds"},
+	"docs/reference/settings.md": {"30 seconds"},
 }
 
 // looseFigures returns the figures of a page that are neither settings nor links to docs/reference/benchmarks.md. Pages
-// outside the manual explain the timers of the code, so only what must be a measurement counts there.
+// outside the manual explain the timers of the code, so only what must be a measurement counts there. The same holds
+// for the page of limits.
 func looseFigures(path, page string) []string {
 	page = linkToBenchmark.ReplaceAllString(page, "")
 	loose := measurement.FindAllString(page, -1)
-	if path != "README.md" && !strings.HasPrefix(path, "docs/") {
+	if path != "README.md" && !strings.HasPrefix(path, "docs/") || path == "docs/reference/limits.md" {
 		return loose
 	}
 	prose := strings.Join(strings.Fields(codeOnPage.ReplaceAllString(page, "…")), " ")
@@ -65,8 +67,7 @@ func looseFigures(path, page string) []string {
 func TestFiguresAreMeasuredInOnePlace(t *testing.T) {
 	t.Chdir(root)
 	for path, page := range pages(t) {
-		// The two references are generated from the code.
-		if path == "docs/reference/benchmarks.md" || path == "docs/reference/cli.md" || path == "docs/reference/metrics.md" {
+		if path == "docs/reference/benchmarks.md" || slices.Contains(generatedPages, path) {
 			continue
 		}
 		for _, found := range looseFigures(path, page) {
