@@ -35,6 +35,8 @@ const (
 	ripe = age + age/4 + 2*round
 )
 
+var inboxes = []tidemark.TimelineID{"inbox/ann", "inbox/bob"}
+
 // node is a real store, state machine, archive and keeper. It applies each command at once, in virtual time.
 type node struct {
 	t       *testing.T
@@ -48,8 +50,6 @@ type node struct {
 	home   string
 
 	mu sync.Mutex
-	// index is the least one of the next entry.
-	index uint64
 }
 
 // inBubble runs a test with a node whose policy archives conv/ and keeps two messages.
@@ -129,7 +129,7 @@ func (n *node) apply(commands ...[]byte) raftlog.Proposal {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	entry := raftlog.Entry{
-		Index: max(n.index, n.store.Applied().Index+1), Term: 1, Kind: raftlog.EntryCommands,
+		Index: n.store.Applied().Index + 1, Term: 1, Kind: raftlog.EntryCommands,
 		Data: fsm.AppendEntry(nil, time.Now(), commands),
 	}
 	return raftlog.Proposal{Results: n.machine.ApplyBatch([]raftlog.Entry{entry})[0]}

@@ -1,6 +1,7 @@
 package service_test
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -20,17 +21,19 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/fsm"
 	"tidemark/internal/archive"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 var (
-	modelSeeds = flag.Int("archive.seeds", 2, "how many seeds the model of the archive runs")
+	modelSeeds = flag.Int("archive.seeds", 0, "how many seeds the model of the archive runs; 0 goes by the depth")
 	modelSeed  = flag.Uint64("archive.seed", 1, "the first seed")
 	modelSteps = flag.Int("archive.steps", 100, "how many writes each seed has")
 )
@@ -65,6 +68,8 @@ type model struct {
 	ctx             context.Context
 	archived, plain *side
 	bucket          *buckettest.Faulty
+	// inStep says that each side is one node, and applies a write at the same log index as the other.
+	inStep bool
 	// appended, revised and imported are earlier requests, for retries.
 	appended []*pb.AppendRequest
 	revised  []*pb.ReviseRequest
@@ -79,9 +84,13 @@ type model struct {
 }
 
 func TestArchiveChangesNoAnswer(t *testing.T) {
-	for i := range uint64(*modelSeeds) {
+	forModelSeeds(t, func(t *testing.T, seed uint64) { newModel(t, seed).run() })
+}
+
+func forModelSeeds(t *testing.T, test func(*testing.T, uint64)) {
+	for i := range cmp.Or(uint64(*modelSeeds), depth.Seeds(2)) {
 		seed := *modelSeed + i
-		bubble.Subtest(t, fmt.Sprint("seed ", seed), func(t *testing.T) { newModel(t, seed).run() })
+		bubble.Subtest(t, fmt.Sprint("seed ", seed), func(t *testing.T) { test(t, seed) })
 	}
 }
 
@@ -101,18 +110,23 @@ func TestModelComparesAgesAtOneMoment(t *testing.T) {
 	})
 }
 
-func newModel(t *testing.T, seed uint64) *model {
+func newModel(t *testing.T, seed uint64) *model { return startModel(t, seed, false) }
+
+func startModel(t *testing.T, seed uint64, inStep bool) *model {
 	ctx, cancel := context.WithTimeout(t.Context(), 55*time.Minute)
 	t.Cleanup(cancel)
-	m := &model{Rand: rand.New(rand.NewPCG(seed, 0)), t: t, ctx: ctx, answers: map[string]int{}}
+	m := &model{Rand: rand.New(rand.NewPCG(seed, 0)), t: t, ctx: ctx, inStep: inStep, answers: map[string]int{}}
 	m.bucket = buckettest.NewFaulty(buckettest.Memory())
 	m.bucket.Observe(func(op buckettest.Op, _ string) {
 		if op == buckettest.Get && m.reading.Load() {
 			m.coldReads.Add(1)
 		}
 	})
-	cache := [...]int64{400 << 10, 1}[seed%2]
-	m.archived = m.start(3, archive.Config{Bucket: m.bucket, Grace: 10 * time.Second, CacheBytes: cache})
+	nodes, cache := 3, [...]int64{400 << 10, 1}[seed%2]
+	if inStep {
+		nodes, cache = 1, 1
+	}
+	m.archived = m.start(nodes, archive.Config{Bucket: m.bucket, Grace: 10 * time.Second, CacheBytes: cache})
 	m.plain = m.start(1, archive.Config{})
 	m.setPolicy(&pb.Policy{Prefix: "conv/"})
 	return m
@@ -193,9 +207,11 @@ func (m *model) disturb() {
 }
 
 // setPolicy sets a policy on both sides. On one of them it also archives.
-func (m *model) setPolicy(policy *pb.Policy) {
+func (m *model) setPolicy(policy *pb.Policy) { m.setArchiving(policy, archiveAfter, 2) }
+
+func (m *model) setArchiving(policy *pb.Policy, after time.Duration, keepHot uint64) {
 	archiving := proto.CloneOf(policy)
-	archiving.ArchiveAfter, archiving.KeepHot = durationpb.New(archiveAfter), 2
+	archiving.ArchiveAfter, archiving.KeepHot = durationpb.New(after), keepHot
 	for s, policy := range map[*side]*pb.Policy{m.plain: policy, m.archived: archiving} {
 		api := pb.NewTimelineServiceClient(s.conns[admin][0])
 		must(api.SetPolicy(m.ctx, &pb.SetPolicyRequest{Policy: policy}))(m.t)
@@ -213,14 +229,18 @@ func (m *model) same(caller string, request proto.Message, ask asking) []proto.M
 	m.t.Helper()
 	var answers [2][]proto.Message
 	var errs [2]error
-	var asked sync.WaitGroup
+	var calls [2]func()
 	for i, s := range [...]*side{m.plain, m.archived} {
 		api := pb.NewTimelineServiceClient(pick(m, s.conns[caller]...))
-		asked.Go(func() { answers[i], errs[i] = ask(s, api) })
+		calls[i] = func() { answers[i], errs[i] = ask(s, api) }
 	}
-	asked.Wait()
+	m.callBoth(calls[0], calls[1])
+	withLocalIDs := userInboxes
+	if m.inStep {
+		withLocalIDs = nil
+	}
 	for _, answer := range slices.Concat(answers[:]...) {
-		dropLocal(answer.ProtoReflect())
+		dropLocal(answer.ProtoReflect(), withLocalIDs)
 	}
 	name := string(proto.MessageName(request).Name())
 	want, got := status.Convert(errs[0]), status.Convert(errs[1])
@@ -240,6 +260,33 @@ func (m *model) same(caller string, request proto.Message, ask asking) []proto.M
 		m.answers[name]++
 	}
 	return answers[0]
+}
+
+// callBoth makes the calls of the two sides. In step, the plain side first makes up for the thaws of the other.
+func (m *model) callBoth(plain, archived func()) {
+	if m.inStep {
+		m.padLog(m.archived, m.plain.applied())
+		archived()
+		m.padLog(m.plain, m.archived.applied()-1)
+		plain()
+		return
+	}
+	var calls sync.WaitGroup
+	calls.Go(plain)
+	calls.Go(archived)
+	calls.Wait()
+}
+
+func (s *side) applied() uint64 { return s.Leader().Store.Applied().Index }
+
+func (m *model) padLog(s *side, index uint64) {
+	for s.applied() < index {
+		m.propose(s, fsm.Noop{}.Encode())
+	}
+}
+
+func (m *model) propose(s *side, command []byte) any {
+	return must(s.Leader().Raft.Propose(m.ctx, command))(m.t).Results[0]
 }
 
 // unary is same for a call with one reply, which is nil if both sides fail.
@@ -266,11 +313,11 @@ var localFields = []protoreflect.Name{
 	"position", "applied_index", "log_index", "staleness_millis", "history", "next_page_token", "replicas",
 }
 
-func dropLocal(m protoreflect.Message) {
-	if page, ok := m.Interface().(*pb.TailMessages); ok && slices.Contains(userInboxes, page.Messages[0].Timeline) {
+func dropLocal(m protoreflect.Message, withLocalIDs []string) {
+	if page, ok := m.Interface().(*pb.TailMessages); ok && slices.Contains(withLocalIDs, page.Messages[0].Timeline) {
 		page.PreviousDigest = nil
 	}
-	if message, ok := m.Interface().(*pb.Message); ok && slices.Contains(userInboxes, message.Timeline) {
+	if message, ok := m.Interface().(*pb.Message); ok && slices.Contains(withLocalIDs, message.Timeline) {
 		message.MessageId, message.Digest = "", nil
 	}
 	m.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
@@ -280,10 +327,10 @@ func dropLocal(m protoreflect.Message) {
 		case field.Message() == nil || field.IsMap():
 		case field.IsList():
 			for i := range value.List().Len() {
-				dropLocal(value.List().Get(i).Message())
+				dropLocal(value.List().Get(i).Message(), withLocalIDs)
 			}
 		default:
-			dropLocal(value.Message())
+			dropLocal(value.Message(), withLocalIDs)
 		}
 		return true
 	})

@@ -60,8 +60,10 @@ func (m *model) points(timeline string, last uint64, most int) (points []*pb.Ver
 	return points
 }
 
-func (m *model) readPage(caller, timeline string) {
-	r, seq := &pb.ReadRequest{Timeline: timeline, WithoutContent: caller == admin && m.IntN(10) == 0}, m.seq(timeline)
+func (m *model) readPage(caller, timeline string) { m.readFrom(caller, timeline, m.seq(timeline)) }
+
+func (m *model) readFrom(caller, timeline string, seq uint64) {
+	r := &pb.ReadRequest{Timeline: timeline, WithoutContent: caller == admin && m.IntN(10) == 0}
 	r.Limit, r.MaxBytes = pick[uint32](m, 1, 3, 20, 0), pick[uint32](m, 0, 0, 2000)
 	direction := pick(m, pb.Direction_DIRECTION_FORWARD, pb.Direction_DIRECTION_BACKWARD)
 	switch m.IntN(4) {
@@ -74,6 +76,13 @@ func (m *model) readPage(caller, timeline string) {
 	default:
 		at := m.some(timeline, seq).GetServerTime().AsTime().Add(time.Duration(m.IntN(3) - 1))
 		r.Start, r.Direction = &pb.ReadRequest_FromTime{FromTime: timestamppb.New(at)}, direction
+	}
+	// A page ends early after 16 runs, which only long histories have. Both sides are asked for as much as it had.
+	if m.inStep && len(m.runs()) > 16 {
+		page, _ := pb.NewTimelineServiceClient(m.archived.conns[caller][0]).Read(m.ctx, r)
+		if page.GetHasMore() && len(page.Messages) >= 16 {
+			r.Limit = uint32(len(page.Messages))
+		}
 	}
 	if m.IntN(3) == 0 {
 		r.Reader, r.Ack = bob, pick(m, nil, &pb.ReadAck{DeliveredSeqId: seq})

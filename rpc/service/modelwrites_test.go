@@ -25,7 +25,7 @@ var (
 	allTimelines  = slices.Concat(conversations, []string{copied, listed})
 	users         = []string{"alice", bob, "carol"}
 	// userInboxes also get the notices of joins. The id of a notice is made of its log index, so these are compared
-	// without ids and digests.
+	// without ids and digests, unless the sides are in step.
 	userInboxes = []string{"inbox/alice", "inbox/bob", "inbox/carol"}
 )
 
@@ -64,6 +64,20 @@ func (m *model) newID() string {
 	return fmt.Sprint("id", m.ids)
 }
 
+func (m *model) newDraft(timeline string) *pb.AppendRequest {
+	a := &pb.AppendRequest{
+		Timeline: timeline, MessageId: m.newID(), Sender: pick(m, users...), Type: "text",
+		Payload: []byte(strings.Repeat("x", m.IntN(30))), AdvanceSenderCursor: m.IntN(10) == 0,
+	}
+	if m.IntN(2) == 0 {
+		a.ClientTime = timestamppb.Now()
+	}
+	if m.IntN(6) == 0 {
+		a.Attributes = map[string]string{tidemark.SilentAttribute: ""}
+	}
+	return a
+}
+
 // draft returns a new append, a retry, or one that conflicts with an earlier one.
 func (m *model) draft() *pb.AppendRequest {
 	if len(m.appended) > 0 && m.IntN(10) == 0 {
@@ -73,16 +87,7 @@ func (m *model) draft() *pb.AppendRequest {
 		}
 		return retry
 	}
-	a := &pb.AppendRequest{
-		Timeline: pick(m, conversations...), MessageId: m.newID(), Sender: pick(m, users...), Type: "text",
-		Payload: []byte(strings.Repeat("x", m.IntN(30))), AdvanceSenderCursor: m.IntN(10) == 0,
-	}
-	if m.IntN(2) == 0 {
-		a.ClientTime = timestamppb.Now()
-	}
-	if m.IntN(6) == 0 {
-		a.Attributes = map[string]string{tidemark.SilentAttribute: ""}
-	}
+	a := m.newDraft(pick(m, conversations...))
 	if m.IntN(60) == 0 {
 		a.Payload = []byte(strings.Repeat("large", 4_000+m.IntN(30_000)))
 	}
@@ -199,6 +204,9 @@ func (m *model) setParticipants() {
 	request := &pb.SetParticipantsRequest{Timeline: timeline, Remove: []string{user}}
 	if m.IntN(4) > 0 {
 		role := pick(m, pb.ParticipantRole_PARTICIPANT_ROLE_WRITER, pb.ParticipantRole_PARTICIPANT_ROLE_MODERATOR)
+		if m.inStep && m.IntN(3) == 0 { // elsewhere bob is to write often
+			role = pb.ParticipantRole_PARTICIPANT_ROLE_READER
+		}
 		request.Remove = nil
 		request.Add = []*pb.Join{{User: user, Role: role, FirstSeqId: pick(m, 0, 1, m.seq(timeline))}}
 	}
