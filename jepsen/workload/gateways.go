@@ -11,14 +11,13 @@ import (
 	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connecthttp"
 	"connectrpc.com/connect/v2/connectproto"
-	"github.com/coder/websocket"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-	"google.golang.org/protobuf/proto"
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/device"
 	"tidemark/jepsen/history"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -55,14 +54,30 @@ func (b bearer) RoundTrip(r *http.Request) (*http.Response, error) {
 	return b.RoundTripper.RoundTrip(r)
 }
 
-// dial opens a WebSocket to any gateway.
-func (g Gateways) dial(ctx context.Context, random *rand.Rand) (*websocket.Conn, error) {
-	conn, _, err := websocket.Dial(ctx, g.pick(random)+"/v1/connect",
-		&websocket.DialOptions{HTTPClient: g.signedIn(), Subprotocols: []string{"tidemark.v1.proto"}})
-	if err == nil {
-		conn.SetReadLimit(-1)
+// converse connects to any gateway, sends the hello, and passes each frame to take until that returns false. It also
+// ends if the gateway is silent, or sends a head: the device then gets what it has missed on its next connection.
+// hello is called only once there is a connection.
+func (g Gateways) converse(
+	ctx context.Context, random *rand.Rand, hello func() *pb.Hello,
+	take func(context.Context, device.Conn, *pb.GatewayFrame) bool,
+) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	silence := time.AfterFunc(deviceSilence, cancel)
+	defer silence.Stop()
+	conn, err := device.WebSocket(g.signedIn(), g.pick(random))(ctx)
+	if err != nil {
+		return
 	}
-	return conn, err
+	defer conn.Close()
+	go sendAndPing(ctx, conn, &pb.DeviceFrame{Request: &pb.DeviceFrame_Hello{Hello: hello()}})
+	for {
+		silence.Reset(deviceSilence)
+		frame, err := conn.Receive(ctx)
+		if err != nil || frame.GetHead() != nil || !take(ctx, conn, frame) {
+			return
+		}
+	}
 }
 
 // api returns the unary calls of the API at any gateway.
@@ -94,7 +109,12 @@ func (sockets) Run(ctx context.Context, t *Thread) {
 // throughGateways follows until done says so.
 func (w *tailing) throughGateways(ctx context.Context, done func() bool) {
 	for !done() && ctx.Err() == nil {
-		w.session(ctx, done)
+		w.Gateways.converse(ctx, w.rand, w.hello, func(_ context.Context, _ device.Conn, frame *pb.GatewayFrame) bool {
+			if messages := frame.GetMessages().GetMessages(); len(messages) > 0 {
+				w.got(messages[0].GetTimeline(), "", plainMessages(messages))
+			}
+			return frame.GetEnded() == nil && !done()
+		})
 		select {
 		case <-time.After(tailLook):
 		case <-ctx.Done():
@@ -102,18 +122,8 @@ func (w *tailing) throughGateways(ctx context.Context, done func() bool) {
 	}
 }
 
-// session follows on one connection. It sends no digests, so that only the checker stands between a wrong gateway
-// and a run that passes.
-func (w *tailing) session(ctx context.Context, done func() bool) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	silence := time.AfterFunc(deviceSilence, cancel)
-	defer silence.Stop()
-	conn, err := w.Gateways.dial(ctx, w.rand)
-	if err != nil {
-		return
-	}
-	defer conn.CloseNow()
+// hello has no digests, so that only the checker stands between a wrong gateway and a run that passes.
+func (w *tailing) hello() *pb.Hello {
 	hello := &pb.Hello{User: fmt.Sprint("jepsen-", w.number), Device: "d"}
 	if w.Gateways.Token != "" { // all threads are its user
 		hello = &pb.Hello{Device: hello.User}
@@ -121,25 +131,12 @@ func (w *tailing) session(ctx context.Context, done func() bool) {
 	for name, f := range w.timelines {
 		hello.Subscribe = append(hello.Subscribe, &pb.Follow{Timeline: name, AfterSeqId: f.last})
 	}
-	go sendAndPing(ctx, conn, &pb.DeviceFrame{Request: &pb.DeviceFrame_Hello{Hello: hello}})
-	for !done() {
-		silence.Reset(deviceSilence)
-		frame := &pb.GatewayFrame{}
-		_, encoded, err := conn.Read(ctx)
-		// After a head the device gets what it has missed on its next connection.
-		if err != nil || proto.Unmarshal(encoded, frame) != nil || frame.GetHead() != nil || frame.GetEnded() != nil {
-			return
-		}
-		if messages := frame.GetMessages().GetMessages(); len(messages) > 0 {
-			w.got(messages[0].GetTimeline(), "", plainMessages(messages))
-		}
-	}
+	return hello
 }
 
-func sendAndPing(ctx context.Context, conn *websocket.Conn, request *pb.DeviceFrame) {
+func sendAndPing(ctx context.Context, conn device.Conn, request *pb.DeviceFrame) {
 	for tick := time.Tick(devicePing); ; request = (&pb.DeviceFrame{Request: &pb.DeviceFrame_Ping{Ping: &pb.Ping{}}}) {
-		encoded, err := proto.Marshal(request)
-		if err != nil || conn.Write(ctx, websocket.MessageBinary, encoded) != nil {
+		if conn.Send(ctx, request) != nil {
 			return
 		}
 		select {

@@ -7,9 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/coder/websocket"
-	"google.golang.org/protobuf/proto"
-
+	"tidemark/device"
 	"tidemark/jepsen/internal/participation"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -60,42 +58,23 @@ func (d *guestDevice) run(ctx context.Context) {
 func (d *guestDevice) session(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(d.rand.Int64N(int64(guestSession))))
 	defer cancel()
-	silence := time.AfterFunc(deviceSilence, cancel)
-	defer silence.Stop()
-	conn, err := d.of.gateways.dial(ctx, d.rand)
-	if err != nil {
-		return
+	hello := func() *pb.Hello {
+		clear(d.open)
+		return &pb.Hello{Device: "d", Subscribe: d.follows()}
 	}
-	defer conn.CloseNow()
-	clear(d.open)
-	hello := &pb.Hello{Device: "d", Subscribe: d.follows()}
-	go sendAndPing(ctx, conn, &pb.DeviceFrame{Request: &pb.DeviceFrame_Hello{Hello: hello}})
-	for {
-		silence.Reset(deviceSilence)
-		frame := &pb.GatewayFrame{}
-		_, encoded, err := conn.Read(ctx)
-		// After a head the device gets what it has missed on its next connection.
-		if err != nil || proto.Unmarshal(encoded, frame) != nil || frame.GetHead() != nil {
-			return
-		}
-		d.take(frame)
-		if frame.GetPong() != nil && d.subscribeAgain(ctx, conn) != nil {
-			return
-		}
-	}
+	d.of.gateways.converse(ctx, d.rand, hello, func(ctx context.Context, conn device.Conn, f *pb.GatewayFrame) bool {
+		d.take(f)
+		return f.GetPong() == nil || d.subscribeAgain(ctx, conn) == nil
+	})
 }
 
-func (d *guestDevice) subscribeAgain(ctx context.Context, conn *websocket.Conn) error {
+func (d *guestDevice) subscribeAgain(ctx context.Context, conn device.Conn) error {
 	follows := d.follows()
 	if len(follows) == 0 {
 		return nil
 	}
 	request := &pb.DeviceFrame_Subscribe{Subscribe: &pb.Subscribe{Timelines: follows}}
-	encoded, err := proto.Marshal(&pb.DeviceFrame{Id: 1, Request: request})
-	if err != nil {
-		return err
-	}
-	return conn.Write(ctx, websocket.MessageBinary, encoded)
+	return conn.Send(ctx, &pb.DeviceFrame{Id: 1, Request: request})
 }
 
 // follows begins a subscription to each timeline that has none.
