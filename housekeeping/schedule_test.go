@@ -14,6 +14,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
@@ -96,7 +97,7 @@ func testScheduleMissesNothing(t *testing.T) {
 		{Prefix: "edits/", CompactRevisionsAfter: 4 * time.Hour, CursorMaxIdle: 2 * time.Hour},
 		{Prefix: "inbox/", MaxMessages: 6},
 	}
-	for seed := range uint64(3) {
+	for seed := range depth.Seeds(3) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		scheduled, all := newSoleNode(t, storetest.Open(t, nil)), newSoleNode(t, storetest.Open(t, nil))
 		keepers := map[*Keeper]*memory{

@@ -10,9 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"tidemark/bench/etcd"
+	"tidemark/bench/nats"
 	"tidemark/bench/report"
 	"tidemark/bench/result"
 	"tidemark/bench/system"
+	"tidemark/internal/testbed/depth"
 	"tidemark/internal/testbed/load"
 )
 
@@ -29,6 +32,12 @@ func TestEachSystem(t *testing.T) {
 	for _, s := range systems("test") {
 		d := s.Describe()
 		t.Run(d.Name, func(t *testing.T) {
+			switch s.(type) {
+			case *nats.System, *etcd.System:
+				if !depth.Deep() {
+					t.Skip("its server is built from source, which only the deep tests do")
+				}
+			}
 			// On a new machine this downloads and builds a server: that takes what it takes.
 			version, err := s.Prepare(t.Context(), env)
 			if errors.Is(err, system.ErrNotInstalled) {
