@@ -100,7 +100,7 @@ func (h *hook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.events.Add(int64(bytes.Count(body.Bytes(), []byte(`{"id":"`))))
 }
 
-func (h *hook) serve(ctx context.Context, args ...string) error {
+func (h *hook) serve(ctx context.Context) error {
 	secret := filepath.Join(h.Dir, "secret")
 	if err := os.WriteFile(secret, []byte(signature.NewSecret()), 0o600); err != nil {
 		return err
@@ -113,7 +113,7 @@ func (h *hook) serve(ctx context.Context, args ...string) error {
 	cmd := exec.Command(h.Build.Path, slices.Concat([]string{
 		"hooks", "serve", "--name", "bench", "--url", h.url, "--secret-file", secret,
 		"--hooks-admin-listen", h.admin, "--max-backoff", "1s", "--prefix", h.prefix,
-	}, h.ClientFlags(), args)...)
+	}, h.ClientFlags())...)
 	if h.server, err = child.Start("hooks", filepath.Join(h.Dir, "hooks.log"), cmd, nil); err != nil {
 		return err
 	}

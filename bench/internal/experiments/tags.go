@@ -23,12 +23,12 @@ const (
 	threadReplies, fewMessages = 20, 1000
 )
 
-// Tags measures what tags cost an append, the page of a thread, and opening posts with reactions.
+// Tags measures what tags cost an append, and the page of a thread.
 func Tags(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 	round := set.Duration("tags-round", 5*time.Second, "how long each load lasts")
 	messages := set.Int("tags-messages", 1_000_000, "messages around a thread")
 	return func() ([]suite.Experiment, error) {
-		return []suite.Experiment{taggedAppends(*round), threadPages(*round, *messages), openedPosts()}, cmp.Or(
+		return []suite.Experiment{taggedAppends(*round), threadPages(*round, *messages)}, cmp.Or(
 			suite.Within("tags-round", *round, time.Second, time.Hour),
 			suite.Within("tags-messages", *messages, 2*fewMessages, most))
 	}

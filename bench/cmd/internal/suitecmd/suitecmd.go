@@ -23,8 +23,8 @@ import (
 // groups are in the order of measurement.
 var groups = []suite.Group{
 	experiments.Failover, experiments.Growth, experiments.Targets, experiments.Commands, experiments.Device,
-	experiments.Hooks, experiments.Archive, experiments.Participants, experiments.Dialogs, experiments.Tags,
-	experiments.Rush, age.Group, experiments.Peers,
+	experiments.Hooks, experiments.Archive, experiments.Participants, experiments.Tags, experiments.Rush, age.Group,
+	experiments.Peers,
 }
 
 // Main runs the experiments that the arguments name. It exits the process if that fails.

@@ -92,7 +92,6 @@ func TestExperimentsOnRealServers(t *testing.T) {
 		hooks --round 1s --backlog 4000
 		archive --messages 5000 --archive-backlog 200000 --conversation-length 200 --archive-round 3s
 		participants --participations 10000
-		dialogs --dialogs-round 1s --dialogs-long 50 --dialogs-quiet 50 --dialogs-crowd 20
 		tags --tags-round 1s --tags-messages 2000
 		age --conversations 100 --young 500 --aged 2000 --callers 4 --peers=false
 			--duration 1s --warmup 1s --sustained 2s --quiet 2s`)
@@ -105,7 +104,7 @@ func TestExperimentsOnRealServers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := strings.Count(string(text), "<!-- measured: "); got != 21 {
+	if got := strings.Count(string(text), "<!-- measured: "); got != 17 {
 		t.Errorf("the page has %d sections:\n%s", got, text)
 	}
 	for pattern, want := range map[string]int{"stores/*.tmb": 5, "turns/*": 0} {
