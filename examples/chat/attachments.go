@@ -50,7 +50,7 @@ func (b *Backend) download(ctx context.Context, caller tidemark.Principal, r req
 	if err != nil {
 		return nil, err
 	}
-	name := message.Attributes["attachment"] // a recall takes it away
+	name := message.Attributes["attachment"] // a redaction takes it away
 	if !attachmentName.MatchString(name) {
 		return nil, &refusal{http.StatusNotFound, "this message has no attachment"}
 	}

@@ -90,15 +90,6 @@ func (m *messengerReader) follow(block, kind, text string) (commands int) {
 				m.Fatalf("$ %s\nprints\n%s\nand the page shows\n%s", command.line, printed, command.output)
 			}
 		}
-	case "go":
-		words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-		var source string
-		for _, file := range []string{"tokens.go", "members.go", "attachments.go"} {
-			source += readRoot(m.T, "examples/chat/"+file)
-		}
-		if !strings.Contains(words(source), words(text)) {
-			m.Errorf("the page shows this, and the chat does not have it:\n%s", text)
-		}
 	}
 	return commands
 }

@@ -16,3 +16,16 @@ func TestPageOfTags(t *testing.T) {
 		}
 	}
 }
+
+func TestPageOfDialogs(t *testing.T) {
+	t.Parallel()
+	shell, commands := start(t, 1).shell(), transcripts(readRoot(t, "docs/reference/dialogs.md"))
+	if len(commands) < 6 {
+		t.Fatalf("found only %d commands", len(commands))
+	}
+	for _, command := range commands {
+		if printed, err := shell(command.line); err != nil || printed != command.output {
+			t.Errorf("$ %s\nprints (%v)\n%s\nand the page shows\n%s", command.line, err, printed, command.output)
+		}
+	}
+}

@@ -15,7 +15,8 @@ import { chromium } from "playwright-core";
 /** Returns a path within the repository. */
 export const inRepository = (path) => fileURLToPath(new URL("../../../" + path, import.meta.url));
 
-const binary = process.env.TEST_TIDEMARK_BINARY ?? inRepository("bin/tidemark");
+/** The path of the tidemark program. */
+export const binary = process.env.TEST_TIDEMARK_BINARY ?? inRepository("bin/tidemark");
 
 /** Owns a block of 100 ports by listening on its first one, as internal/testbed/localcluster does. */
 export async function ownPorts() {

@@ -1,0 +1,21 @@
+import { textOf, type Device, type Operation } from "@tidemark/device";
+
+function pendingLine(operation: Operation): string {
+  if (!operation.reason) return `${textOf(operation)} (sending)`;
+  const outcome = operation.state === "unknown" ? "not confirmed" : "not sent";
+  return `${textOf(operation)} (${outcome}: ${operation.reason})`;
+}
+
+export function showConversation(device: Device, conversation: string, draw: (lines: string[]) => void) {
+  return device.window(conversation, 0, 50, ({ messages, pending }) => {
+    const unsent = pending.filter((operation) => operation.kind === "append");
+    draw([...messages.map(textOf), ...unsent.map(pendingLine)]);
+  });
+}
+
+export function choicesFor(device: Device, failed: Operation) {
+  return {
+    "Try again": () => device.retry(failed.timeline, failed.id),
+    "Discard": () => device.discard(failed.timeline, failed.id),
+  };
+}
