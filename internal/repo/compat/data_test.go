@@ -120,6 +120,9 @@ func testDataDirectory(t *testing.T, f *fixture) {
 		f.wantHookToContinue(c)
 		f.wantMessengerToContinue(c)
 	}
+	if hasTags(f.release) {
+		wantTagsToContinue(c)
+	}
 	wantToContinue(c)
 	if secure(f.release, f.logStore) {
 		if who := c.cli("whoami --token-file %s", f.file(keyFile)); !strings.Contains(who, `"alice"`) {
@@ -151,6 +154,9 @@ func testBackup(t *testing.T, f *fixture) {
 	if isMessenger(f.release) {
 		f.wantMessengerToContinue(c)
 	}
+	if hasTags(f.release) {
+		wantTagsToContinue(c)
+	}
 	wantToContinue(c)
 }
 
@@ -162,6 +168,9 @@ func testExport(t *testing.T, f *fixture) {
 	f.wantAnswers(c, "read conv/")
 	if isMessenger(f.release) {
 		f.wantAnswers(c, "participants conv/", joinedAnew)
+	}
+	if hasTags(f.release) {
+		wantLifetimes(c)
 	}
 }
 

@@ -19,9 +19,10 @@ const deviceLogStore = "wal"
 // testdata/device/main.go describes. The keys are the stores' file names.
 var devicePrograms = map[string]func(t *testing.T, sources string) (command []string){
 	"bbolt": func(t *testing.T, sources string) []string {
-		binary := filepath.Join(t.TempDir(), "device")
-		output(t, sources, "go", "build", "-trimpath", "-o", binary,
-			inTree(t, "internal/repo/compat/testdata/device/main.go"))
+		binary := createOnce(t, filepath.Join(scratch, "go", sources, "device"), func(path string) {
+			output(t, sources, "go", "build", "-trimpath", "-ldflags=-s", "-o", path,
+				inTree(t, "internal/repo/compat/testdata/device/main.go"))
+		})
 		return []string{binary}
 	},
 	"indexeddb": func(t *testing.T, sources string) []string {
@@ -64,5 +65,8 @@ func testDeviceStore(t *testing.T, f *fixture, store string, program []string) {
 	}
 	if want := []string{"offline 1", "offline 2"}; !slices.Equal(sent, want) {
 		t.Errorf("the outbox has become %q, want %q", sent, want)
+	}
+	if hasTags(f.release) {
+		wantOfflineChanges(c)
 	}
 }

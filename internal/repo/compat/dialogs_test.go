@@ -19,6 +19,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
+	"tidemark/internal/testbed/depth"
 )
 
 // sdk returns a client of the admin.
@@ -117,8 +118,8 @@ func (p puppet) do(t *testing.T, conversation, command string) string {
 	return strings.TrimSpace(must(p.answers.ReadString('\n'))(t))
 }
 
-// A user has devices of the last release and of the tree, in Go and in TypeScript. What one of them does shows on all
-// others and in the cluster, without a reconnect.
+// A user has devices of the last release, of the last one without dialogs, and of the tree, in Go and in TypeScript.
+// What one of them does shows on all others and in the cluster, without a reconnect.
 func TestDevicesOfTheLastReleaseShareDialogs(t *testing.T) {
 	t.Parallel()
 	c := describe(t, today(t), today(t), 1)
@@ -127,7 +128,9 @@ func TestDevicesOfTheLastReleaseShareDialogs(t *testing.T) {
 	sdk, devices := c.sdk(), map[string]puppet{}
 	allDialogs(t, sdk, "bob")
 	for store, build := range devicePrograms {
-		for age, from := range map[string]string{"released-": sources(t, Baseline()), "new-": inTree(t)} {
+		for age, from := range map[string]string{
+			"older-": sources(t, lastWithoutDialogs), "released-": sources(t, Baseline()), "new-": inTree(t),
+		} {
 			devices[age+store] = c.startPuppet(build(t, from), age+store, gateway)
 		}
 	}
@@ -189,7 +192,8 @@ func TestModelWithReleasedDevices(t *testing.T) {
 	}
 	overlay := filepath.Join(dir, "overlay.json")
 	check(t, os.WriteFile(overlay, must(json.Marshal(map[string]any{"Replace": replaced}))(t), 0o600))
-	output(t, inTree(t), "go", "test", "-vet=off", "-count=1", "-overlay", overlay, "./"+model)
+	output(t, inTree(t), "go", "test", "-vet=off", "-count=1", "-overlay", overlay, "./"+model,
+		"-model.seeds", fmt.Sprint(depth.Seeds(3)))
 }
 
 var lastWithoutDialogs = Releases[2]

@@ -12,7 +12,7 @@ import (
 )
 
 // TestWriteFixtures has each release write the fixtures that are missing. One that exists is never written again: it
-// is the record of what the release stored.
+// is the record of what the release stored. Only the recording is replaced, when its inputs have changed.
 func TestWriteFixtures(t *testing.T) {
 	for _, release := range Releases {
 		for _, logStore := range logStores {
@@ -21,7 +21,36 @@ func TestWriteFixtures(t *testing.T) {
 				t.Run(release.Short()+"/"+logStore, func(t *testing.T) { writeFixture(t, release, logStore, archive) })
 			}
 		}
+		if _, err := os.Stat(protocolImage(t, release)); err != nil {
+			r := buf(t, "build", sources(t, release), "--exclude-source-info", "--output", protocolImage(t, release))
+			if r.status != 0 {
+				t.Errorf("buf cannot build the protocol of %s:\n%s%s", release.Short(), r.stdout, r.stderr)
+			}
+		}
 	}
+	if _, err := loadRecording(t); err != nil {
+		t.Run("recording", writeRecording)
+	}
+}
+
+// writeRecording runs the latest release, and records what it shows.
+func writeRecording(t *testing.T) {
+	old := released(t, Baseline())
+	r := recording{Inputs: recordingInputs(t), Help: map[string]help{}, Facts: runScript(t, old, old)}
+	for pending := []string{""}; len(pending) > 0; pending = pending[1:] {
+		command := pending[0]
+		r.Help[command] = readHelp(t, old, command)
+		for _, name := range r.Help[command].Commands {
+			pending = append(pending, strings.TrimSpace(command+" "+name))
+		}
+	}
+	testSettings(t, old)
+	if t.Failed() {
+		t.Fatal("the release itself does not do what testdata/script.txt and testdata/settings.txt say")
+	}
+	plain := filepath.Join(t.TempDir(), "recording.json")
+	check(t, os.WriteFile(plain, must(json.MarshalIndent(r, "", " "))(t), 0o600))
+	check(t, os.WriteFile(recordingFile, []byte(output(t, "", "gzip", "-9cn", plain)), 0o644))
 }
 
 // writeFixture leaves one half of the data in tables, and the other half only in the Raft log of a killed node.
@@ -37,6 +66,7 @@ func writeFixture(t *testing.T, release Commit, logStore, archive string) {
 	if isMessenger(release) {
 		files = append(files, fillImports(c)...)
 		fillMessenger(c, "flushed")
+		fillDialogsAndTags(c, release, "flushed")
 		fillHook(c)
 	}
 	if release != firstRelease {
@@ -46,6 +76,7 @@ func writeFixture(t *testing.T, release Commit, logStore, archive string) {
 	fill(c, release, "replayed")
 	if isMessenger(release) {
 		fillMessenger(c, "replayed")
+		fillDialogsAndTags(c, release, "replayed")
 		files = append(files, archiveDirectory)
 	}
 	if secure(release, logStore) {
@@ -150,6 +181,9 @@ func answers(c *cluster, release Commit) map[string][]any {
 	}
 	if isMessenger(release) {
 		commands = append(commands, "participants --user alice", "participants --user carol")
+	}
+	if hasTags(release) {
+		commands = append(commands, questionsOnDialogsAndTags()...)
 	}
 	if c.Certificates != nil {
 		commands = append(commands, "grants", "grants --revoked", "role list", "read _audit/admin --from 1 --limit 5")

@@ -4,14 +4,20 @@
 # GATES selects gates by the names of their tests, as in make gates GATES=GoAPI.
 GATES ?= .
 
-.PHONY: gates test-upgrade fix-fixtures
+.PHONY: gates gates-deep test-upgrade fix-fixtures
 
-gates: build sdk/typescript/node_modules ## fail if the tree breaks a program or the data of a release
-	go vet -tags gates,fixtures ./internal/repo/compat ./internal/repo/compat/testdata/device
-	TIDEMARK_BINARY=$(abspath $(BIN)) go test -tags gates -count=1 -timeout 40m -parallel 4 $(TESTFLAGS) -run '$(GATES)' ./internal/repo/compat
+# The pattern ./... of verify-vet leaves out the program in testdata. The gates start thousands of short commands, and
+# GOGC spares each the collections of garbage while it starts.
+gates: build sdk/typescript/node_modules ## fail if the tree breaks a program of the latest release, or the data of any
+	go vet ./internal/repo/compat/testdata/device
+	GOGC=400 TEST_BUF='$(BUF)' TIDEMARK_BINARY=$(abspath $(BIN)) \
+		$(TEST) -tags gates -count=1 -timeout 40m -parallel 4 $(TESTFLAGS) -run '$(GATES)' ./internal/repo/compat
+
+gates-deep: ## also build each earlier release, compare its Go API, and run it beside the tree
+	TEST_TIDEMARK_DEPTH=deep $(MAKE) --no-print-directory gates
 
 test-upgrade: build ## upgrade a messenger of 418f1f6 during rush hour, and kill the leader while it makes dialogs
 	TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -tags gates,long -count=1 -v -timeout 30m -run TestRollingUpgrade ./internal/repo/compat
 
-fix-fixtures: sdk/typescript/node_modules ## have each release that has no fixtures for the gates write them
-	go test -tags gates,fixtures -count=1 -timeout 40m -run TestWriteFixtures ./internal/repo/compat
+fix-fixtures: sdk/typescript/node_modules ## have the releases write the fixtures of the gates that are missing or stale
+	TEST_BUF='$(BUF)' $(TEST) -tags gates,fixtures -count=1 -timeout 40m -run TestWriteFixtures ./internal/repo/compat

@@ -17,9 +17,16 @@ import (
 )
 
 // The users of a messenger get each message once and in order, also if only the gateway or only the nodes are upgraded.
-func TestGatewaysAndNodesOfTheLastRelease(t *testing.T) {
+func TestGatewaysAndNodesOfReleases(t *testing.T) {
 	t.Parallel()
-	old := released(t, Baseline())
+	for _, release := range builtReleases() {
+		if isMessenger(release) {
+			t.Run(release.Short(), func(t *testing.T) { testGatewaysAndNodes(t, released(t, release)) })
+		}
+	}
+}
+
+func testGatewaysAndNodes(t *testing.T, old string) {
 	for name, programs := range map[string]struct{ nodes, gateway string }{
 		"old gateway": {today(t), old},
 		"old nodes":   {old, today(t)},

@@ -21,7 +21,8 @@ import (
 var modules = []string{".", "bench"}
 
 // No exported name of an importable package of the latest release is gone or changed. In the main module, no name of
-// an earlier release is either, except those of the first one that are lost for good.
+// an earlier release is either, except those of the first one that are lost for good. The quick depth relies on the
+// latest release having passed that second comparison.
 func TestGoAPI(t *testing.T) {
 	t.Parallel()
 	tool := newAPIDiff(t)
@@ -39,7 +40,8 @@ func TestGoAPI(t *testing.T) {
 	wantExactly(t, Baseline(), found, accepted, "go-accepted.txt")
 
 	// What was accepted since a release also differs from each release before it.
-	for _, release := range slices.Backward(Releases[:len(Releases)-1]) {
+	built := builtReleases()
+	for _, release := range slices.Backward(built[:len(built)-1]) {
 		lost := "go-lost-" + release.Short() + ".txt"
 		var names, listed []string
 		if release == firstRelease {
@@ -62,7 +64,8 @@ func TestGoAPI(t *testing.T) {
 type apidiff struct {
 	t       *testing.T
 	program string
-	// version is a hash of the program. The format of its files depends on the versions of Go and of apidiff.
+	// version is a hash of the program. The format of its files depends on the versions of Go and of apidiff, so
+	// they are cached, and are no fixtures.
 	version string
 	// dir has the exports of the tree.
 	dir string

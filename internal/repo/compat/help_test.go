@@ -22,9 +22,9 @@ type flag struct {
 
 // help is the help of one command.
 type help struct {
-	exists   bool
-	commands []string
-	flags    map[string]flag
+	Exists   bool
+	Commands []string
+	Flags    map[string]flag
 }
 
 func readHelp(t *testing.T, binary, command string) help {
@@ -34,18 +34,18 @@ func readHelp(t *testing.T, binary, command string) help {
 	// For a command that it does not know, the program prints the help of the parent.
 	path := strings.Fields("tidemark " + command)
 	words := strings.Fields(usage)
-	h := help{exists: len(words) >= len(path) && slices.Equal(words[:len(path)], path), flags: map[string]flag{}}
+	h := help{Exists: len(words) >= len(path) && slices.Equal(words[:len(path)], path), Flags: map[string]flag{}}
 	section := "Usage:"
 	for line := range strings.SplitSeq(usage, "\n") {
 		if line != "" && line[0] != ' ' {
 			section = line
 		} else if strings.HasSuffix(section, "Flags:") {
 			if m := flagLine.FindStringSubmatch(line); m != nil {
-				h.flags[m[2]] = flag{Shorthand: m[1], Default: m[4], TakesValue: m[3] != ""}
+				h.Flags[m[2]] = flag{Shorthand: m[1], Default: m[4], TakesValue: m[3] != ""}
 			}
 		} else if m := commandLine.FindStringSubmatch(line); m != nil &&
 			!slices.Contains([]string{"Usage:", "Examples:", "Aliases:"}, section) {
-			h.commands = append(h.commands, m[1])
+			h.Commands = append(h.Commands, m[1])
 		}
 	}
 	return h
@@ -54,23 +54,23 @@ func readHelp(t *testing.T, binary, command string) help {
 // Every command of the release is there, with every flag and its default. The script uses each command.
 func TestCommandsAndFlags(t *testing.T) {
 	t.Parallel()
-	old := released(t, Baseline())
+	recorded := must(loadRecording(t))(t).Help
 	script := "\n" + strings.Join(entries(t, "script.txt"), " \n") + " \n"
 	flags := 0
 	pending := []string{""}
 	for i := 0; i < len(pending); i++ {
 		command := pending[i]
-		was := readHelp(t, old, command)
-		for _, name := range was.commands {
+		was := recorded[command]
+		for _, name := range was.Commands {
 			pending = append(pending, strings.TrimSpace(command+" "+name))
 		}
-		if len(was.commands) == 0 && !regexp.MustCompile(`\n\d+ `+command+` `).MatchString(script) {
+		if len(was.Commands) == 0 && !regexp.MustCompile(`\n\d+ `+command+` `).MatchString(script) {
 			t.Errorf("testdata/script.txt does not run tidemark %s", command)
 		}
-		if !was.exists || len(was.flags) == 0 {
+		if !was.Exists || len(was.Flags) == 0 {
 			t.Fatalf("cannot read the release's help of tidemark %s: %+v", command, was)
 		}
-		flags += len(was.flags)
+		flags += len(was.Flags)
 		compareHelp(t, command, was, readHelp(t, today(t), command))
 	}
 	t.Logf("compared %d commands and %d flags", len(pending), flags)
@@ -85,9 +85,9 @@ func acceptDefaults(t *testing.T, command string, was help) {
 			t.Fatalf("testdata/defaults-accepted.txt: %q needs a flag, a default and a reason", line)
 		}
 		if name, ok := strings.CutPrefix(parts[0], command+" --"); ok {
-			f := was.flags[name]
+			f := was.Flags[name]
 			f.Default = parts[1]
-			was.flags[name] = f
+			was.Flags[name] = f
 		}
 	}
 }
@@ -95,12 +95,12 @@ func acceptDefaults(t *testing.T, command string, was help) {
 func compareHelp(t *testing.T, command string, was, is help) {
 	t.Helper()
 	acceptDefaults(t, command, was)
-	if !is.exists {
+	if !is.Exists {
 		t.Errorf("tidemark %s is gone", command)
 		return
 	}
-	for name, old := range was.flags {
-		current, listed := is.flags[name]
+	for name, old := range was.Flags {
+		current, listed := is.Flags[name]
 		if listed && keepsDefault(name, old.Default, current.Default) && current.TakesValue == old.TakesValue &&
 			(old.Shorthand == "" || current.Shorthand == old.Shorthand) {
 			continue

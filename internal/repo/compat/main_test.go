@@ -15,6 +15,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"tidemark/internal/testbed/depth"
 )
 
 // commandTimeout bounds one command, which may be a build with a cold cache.
@@ -116,6 +118,12 @@ func createOnce(t *testing.T, path string, create func(path string)) string {
 	create(created)
 	check(t, os.Rename(created, path))
 	return path
+}
+
+// builtReleases returns the releases that the gates compile. Each takes minutes with a cold cache, so the quick depth
+// has only the latest.
+func builtReleases() []Commit {
+	return depth.Pick([]Commit{Baseline()}, Releases)
 }
 
 // released returns the program of a release. TIDEMARK_RELEASES may name a directory that has it as tidemark-COMMIT.

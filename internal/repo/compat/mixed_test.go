@@ -21,7 +21,7 @@ func TestClientsAndNodesOfReleases(t *testing.T) {
 	t.Parallel()
 	sample := inTree(t, "testdata", "irc-sample.jsonl.gz")
 	want, count := readMessages(t, sample)
-	for _, release := range Releases {
+	for _, release := range builtReleases() {
 		old := released(t, release)
 		for name, programs := range map[string]struct{ nodes, client string }{
 			"client of " + release.Short(): {today(t), old},

@@ -13,12 +13,16 @@ func TestOneDataDirectoryEverywhere(t *testing.T) {
 	t.Parallel()
 	const want = "/var/lib/tidemark/data"
 	setting := regexp.MustCompile(`(?i)(?:data[-_]dir[=: ]+|\bdir: "|cp -a )(/var/lib/[\w/-]+)`)
-	for _, pattern := range []string{
-		"docs/*.md", "cmd/tidemark/internal/cli/*.go", "console/src/pages/*.tsx", "deploy/Dockerfile",
+	for _, patterns := range []string{
+		"docs/*.md docs/*/*.md", "cmd/tidemark/internal/cli/*.go", "console/src/pages/*.tsx", "deploy/Dockerfile",
 		"deploy/package/*", "deploy/helm/tidemark/templates/*",
 	} {
+		var names []string
+		for pattern := range strings.FieldsSeq(patterns) {
+			names = append(names, must(filepath.Glob("../../../"+pattern))(t)...)
+		}
 		found := 0
-		for _, name := range must(filepath.Glob("../../../" + pattern))(t) {
+		for _, name := range names {
 			for _, match := range setting.FindAllStringSubmatch(string(must(os.ReadFile(name))(t)), -1) {
 				if found++; match[1] != want {
 					t.Errorf("%s has %q, want the path %s", strings.TrimLeft(name, "./"), match[0], want)
@@ -26,7 +30,7 @@ func TestOneDataDirectoryEverywhere(t *testing.T) {
 			}
 		}
 		if found == 0 {
-			t.Errorf("no file of %s names the data directory", pattern)
+			t.Errorf("no file of %s names the data directory", patterns)
 		}
 	}
 }

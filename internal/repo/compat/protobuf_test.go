@@ -2,18 +2,36 @@
 
 package compat
 
-import "testing"
+import (
+	"os"
+	"testing"
+)
 
 // The .proto files break no rule of buf.yaml against any release.
 func TestProtobuf(t *testing.T) {
 	t.Parallel()
-	buf := tool(t, "github.com/bufbuild/buf/cmd/buf")
 	for _, release := range Releases {
-		image := cached(t, release, "protobuf.binpb", func(path string) {
-			output(t, sources(t, release), buf, "build", "--output", path)
-		})
-		if r := try(t, inTree(t), nil, buf, "breaking", "--against", image); r.status != 0 {
+		image := protocolImage(t, release)
+		if _, err := os.Stat(image); err != nil {
+			t.Fatalf("%v; make fix-fixtures writes the fixtures of a new release", err)
+		}
+		if r := buf(t, "breaking", "--against", image); r.status != 0 {
 			t.Errorf("breaks clients of %s:\n%s%s", release.Short(), r.stdout, r.stderr)
 		}
 	}
+}
+
+// protocolImage returns the path of the fixture with the descriptors of a release's .proto files.
+func protocolImage(t *testing.T, release Commit) string {
+	return inTree(t, "internal", "repo", "compat", "testdata", release.Short(), "protocol.binpb.gz")
+}
+
+// buf runs the Makefile's buf in the root of the tree.
+func buf(t *testing.T, args ...string) result {
+	t.Helper()
+	command := os.Getenv("TEST_BUF")
+	if command == "" {
+		t.Fatal("TEST_BUF must be the command line that runs buf; make gates sets it")
+	}
+	return try(t, inTree(t), nil, "sh", append([]string{"-c", "exec " + command + ` "$@"`, "buf"}, args...)...)
 }

@@ -23,6 +23,7 @@ var Releases = []Commit{
 	"287ade45a08ad1852e8fc8b4f6e8a351e0cba8df",
 	"6e3360e7c56a88f0c48b0caac0fef4ce87af3653",
 	"418f1f6a7de1788da9fca1aa270e26684214de2a",
+	"82868f1cbace900d7d2080035bbf01aea4cf0e32",
 }
 
 // OldestFormat has the oldest format of data and peers that a node can be upgraded from. It is no release.

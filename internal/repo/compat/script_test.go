@@ -30,11 +30,8 @@ type facts map[string]bool
 // servers meet those of the release.
 func TestCommandLineAndHTTP(t *testing.T) {
 	t.Parallel()
+	want := must(loadRecording(t))(t).Facts
 	old := released(t, Baseline())
-	want := runScript(t, old, old)
-	if t.Failed() {
-		t.Fatal("the release itself does not do what testdata/script.txt says")
-	}
 	t.Logf("the release shows %d facts", len(want))
 	for name, programs := range map[string]struct{ servers, client string }{
 		"tree":             {today(t), today(t)},
@@ -44,9 +41,17 @@ func TestCommandLineAndHTTP(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got := runScript(t, programs.servers, programs.client)
-			for _, fact := range slices.Sorted(maps.Keys(want)) {
-				if !got[fact] {
+			missing := slices.DeleteFunc(slices.Sorted(maps.Keys(want)), func(fact string) bool { return got[fact] })
+			if len(missing) == 0 {
+				return
+			}
+			// Some metrics depend on the system and on the version of Go, so the release may lack them here too.
+			here := runScript(t, old, old)
+			for _, fact := range missing {
+				if here[fact] {
 					t.Errorf("no longer true: %s", fact)
+				} else {
+					t.Logf("not true of the release on this machine either: %s", fact)
 				}
 			}
 		})
@@ -93,7 +98,7 @@ func (r *scriptRun) startCompanions() {
 	r.variables = map[string]string{
 		"DATA": node.DataDir, "HTTP": node.HTTPListen, "RAFT": node.RaftListen, "NODE": r.url(node.HTTPListen),
 		"GATEWAY": gatewayURL, "GATEWAY_ADMIN": gateway.AdminListen,
-		"SEARCH": r.url(addresses[0]), "SEARCH_ADMIN": addresses[1], "UNUSED": addresses[2],
+		"SEARCH": r.url(addresses[0]), "SEARCH_ADMIN": addresses[1], "UNUSED": addresses[2], "BACKUPS": r.t.TempDir(),
 	}
 	r.hook = r.startHook(r.servers, func([]byte) bool { return true })
 	r.variables["HOOKS_ADMIN"] = r.hook.admin

@@ -54,10 +54,15 @@ func TestTypeScriptDeclarations(t *testing.T) {
 }
 
 // The released package passes its own tests of a real gateway with the tree's gateway and node. It also
-// verifies and shows messages with tags.
+// verifies and shows messages with tags. So does the last package that knows neither dialogs nor tags.
 func TestTypeScriptReleaseWithGateway(t *testing.T) {
 	t.Parallel()
-	release := sources(t, Baseline())
+	for _, release := range []Commit{lastWithoutDialogs, Baseline()} {
+		t.Run(release.Short(), func(t *testing.T) { testPackageWithGateway(t, sources(t, release)) })
+	}
+}
+
+func testPackageWithGateway(t *testing.T, release string) {
 	built := buildPackage(t, release)
 	buildTests(t, release, built)
 	output(t, built, "cp", inTree(t, "internal/repo/compat/testdata/tags.test.js"), "build/tagged.test.js")

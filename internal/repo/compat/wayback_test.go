@@ -17,7 +17,7 @@ import (
 // has what it had before the upgrade on every node, and takes writes.
 func TestWayBack(t *testing.T) {
 	t.Parallel()
-	for _, release := range Releases {
+	for _, release := range builtReleases() {
 		t.Run(release.Short(), func(t *testing.T) {
 			t.Parallel()
 			testWayBack(t, released(t, release))
@@ -31,7 +31,7 @@ func testWayBack(t *testing.T, old string) {
 		check(t, os.RemoveAll(installed))
 		check(t, os.Symlink(binary, installed))
 	}
-	page := string(must(os.ReadFile(inTree(t, "docs", "upgrading.md")))(t))
+	page := string(must(os.ReadFile(inTree(t, "docs", "operate", "upgrade.md")))(t))
 	keep, goBack, _ := strings.Cut(page, "## Going back")
 
 	install(old)

@@ -1,4 +1,4 @@
-// This runs among the compiled tests of a released TypeScript package, which knows nothing of tags.
+// This runs among the compiled tests of a released TypeScript package, which may know nothing of tags.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -31,7 +31,8 @@ test("tagged messages and reactions are verified and shown", async (t) => {
   const { summaries } = await cluster.call("CountTags", { timeline, seq_ids: ["1"] });
   assert.deepEqual([summaries[0].replies.count, summaries[0].reactions[0].count], ["1", "1"]);
   for (const device of [early, await open("late")]) {
-    const window = await shows(device, "root,reply,like");
+    // A package that knows reactions keeps them out of its windows.
+    const window = await shows(device, "react" in device ? "root,reply" : "root,reply,like");
     assert.equal(window.messages[1].attributes["tidemark.tags"], "thread/1\n@bob");
     assert.equal(window.timeline.unread, 2);
     assert.equal((await device.stats()).differences, 0);

@@ -8,6 +8,7 @@ import WebSocket from "ws";
 
 const [verb, file, gateway] = process.argv.slice(2);
 const conversation = "conv/replayed";
+const tagged = "conv/tagged/replayed";
 const config = { user: "bob", device: "browser", maxAgeMillis: 100 * 365 * 24 * 3600_000 };
 const name = "fixture";
 
@@ -44,11 +45,11 @@ async function dump() {
   return { version: db.version, stores };
 }
 
-function until(device, met) {
+function until(device, met, timeline = conversation) {
   return new Promise((resolve, reject) => {
     let last;
     const timer = setTimeout(() => reject(new Error("the window stays at " + JSON.stringify(last))), 120_000);
-    device.window(conversation, 0, 100, (window) => {
+    device.window(timeline, 0, 100, (window) => {
       last = window;
       if (!met(window)) return;
       clearTimeout(timer);
@@ -62,9 +63,23 @@ async function fill(device) {
   await until(device, (w) => w.messages.length >= 5 && !w.loading);
   await device.markRead(conversation, 5);
   await until(device, (w) => w.timeline.readAcked === 5);
+  const hasTags = "react" in device;
+  if (hasTags) {
+    await device.follow(tagged, Priority.OnScreen);
+    await until(device, (w) => w.messages.length >= 3 && !w.loading, tagged);
+  }
   await device.setOnline(false);
+  if (hasTags) {
+    await device.markTagRead(tagged, "thread/1", 2);
+    await device.pin(conversation, true);
+    await device.react(conversation, 5, "offline");
+  }
   await device.send(conversation, { payload: "offline 1", attributes: { a: "b" } });
   await device.send(conversation, { payload: "offline 2", type: "text/plain" });
+}
+
+function allSent({ pending, timeline }) {
+  return pending.length === 0 && Boolean(timeline.pinned) === Boolean(timeline.dialog?.pinned);
 }
 
 async function windowOf(device, id, count) {
@@ -110,7 +125,7 @@ if (verb === "show") {
   await obey(await Device.open({ ...config, device: file, store, dial: webSocket(gateway, WebSocket) }));
 } else {
   const device = await Device.open({ ...config, store, dial: webSocket(gateway, WebSocket) });
-  await (verb === "fill" ? fill(device) : until(device, (w) => w.pending.length === 0));
+  await (verb === "fill" ? fill(device) : until(device, allSent));
   await device.close();
   writeFileSync(file, JSON.stringify(await dump()));
 }

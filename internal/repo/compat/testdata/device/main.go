@@ -1,6 +1,6 @@
 // Command device uses a device's bbolt store. It compiles against the releases and against the tree.
 //
-//	device fill STORE GATEWAY   follow a conversation, read a part of it, and write two messages offline
+//	device fill STORE GATEWAY   follow a conversation, read a part of it, and then pin, react and write offline
 //	device show STORE           print what the store holds, as JSON
 //	device send STORE GATEWAY   go online until the outbox is empty
 //	device obey STORE GATEWAY   do each line "CONVERSATION VERB NUMBER" of the input, and print its state
@@ -21,7 +21,7 @@ import (
 	"tidemark/device/boltstore"
 )
 
-const conversation = "conv/replayed"
+const conversation, tagged = "conv/replayed", "conv/tagged/replayed"
 
 var config = device.Config{User: "bob", Device: "laptop", MaxAge: 100 * 365 * 24 * time.Hour}
 
@@ -53,14 +53,24 @@ func main() {
 		return
 	}
 	if os.Args[1] == "send" {
-		await(d, func(w device.Window) bool { return len(w.Pending) == 0 })
+		await(d, conversation, func(w device.Window) bool { return len(w.Pending) == 0 && !hasUnsentPin(w.Timeline) })
 		return
 	}
 	check(d.Follow(conversation, device.OnScreen))
-	await(d, func(w device.Window) bool { return len(w.Messages) >= 5 && !w.Loading })
+	await(d, conversation, func(w device.Window) bool { return len(w.Messages) >= 5 && !w.Loading })
 	check(d.MarkRead(conversation, 5))
-	await(d, func(w device.Window) bool { return w.Timeline.ReadAcked == 5 })
+	await(d, conversation, func(w device.Window) bool { return w.Timeline.ReadAcked == 5 })
+	tags, hasTags := any(d).(tagger)
+	if hasTags {
+		check(d.Follow(tagged, device.OnScreen))
+		await(d, tagged, func(w device.Window) bool { return len(w.Messages) >= 3 && !w.Loading })
+	}
 	d.SetOnline(false)
+	if hasTags {
+		check(tags.MarkTagRead(tagged, "thread/1", 2))
+		check(tags.Pin(conversation, true))
+		must(tags.React(conversation, 5, "offline"))
+	}
 	must(d.Send(conversation, device.Content{Payload: []byte("offline 1"), Attributes: map[string]string{"a": "b"}}))
 	must(d.Send(conversation, device.Content{Payload: []byte("offline 2"), Type: "text/plain"}))
 }
@@ -75,7 +85,22 @@ type (
 	muter interface {
 		Mute(timeline string, muted bool) error
 	}
+	tagger interface {
+		MarkTagRead(timeline, tag string, seq uint64) error
+		Pin(timeline string, pinned bool) error
+		React(timeline string, seq uint64, key string) (string, error)
+	}
 )
+
+// hasUnsentPin reads the fields through JSON, because older releases lack them.
+func hasUnsentPin(t device.Timeline) bool {
+	var newer struct {
+		Pinned bool
+		Dialog struct{ Pinned bool }
+	}
+	check(json.Unmarshal(must(json.Marshal(t)), &newer))
+	return newer.Pinned != newer.Dialog.Pinned
+}
 
 func obey(d *device.Device) {
 	dialogs, hasDialogs := any(d).(muter)
@@ -123,11 +148,11 @@ func first[T any](values iter.Seq[T]) (value T) {
 	return value
 }
 
-func await(d *device.Device, met func(device.Window) bool) {
+func await(d *device.Device, timeline string, met func(device.Window) bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
 	var last device.Window
-	for last = range d.Window(ctx, conversation, 0, 100) {
+	for last = range d.Window(ctx, timeline, 0, 100) {
 		if met(last) {
 			return
 		}
