@@ -181,7 +181,10 @@ func (n *Node) configureRaft(cfg *raftnode.Config, initial map[string]string) {
 	cfg.LeaderLeaseTimeout = 500 * time.Millisecond
 	cfg.CommitTimeout = 10 * time.Millisecond
 	cfg.PeerTimeout = time.Second
-	cfg.ProbeInterval = 20 * time.Millisecond
+	// In virtual time a wait costs nothing, and probes are most of what a waiting cluster does.
+	if n.files == nil {
+		cfg.ProbeInterval = 20 * time.Millisecond
+	}
 	cfg.Logger = n.cluster.options.Logger.With("node", n.ID)
 	if n.files != nil {
 		cfg.OpenLogs = openUnsynced
