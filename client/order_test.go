@@ -13,6 +13,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 )
 
 // This is the property that the pipeline exists for. Callers append thousands of messages without
@@ -22,7 +23,7 @@ import (
 // the others.
 func TestOrderUnderFailures(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(4) {
+	for seed := range depth.Seeds(4) {
 		bubble.Subtest(t, fmt.Sprint(seed), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 1))
 			c := newCluster(t, 3)

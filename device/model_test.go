@@ -14,13 +14,14 @@ import (
 
 	"tidemark"
 	"tidemark/internal/planted"
+	"tidemark/internal/testbed/depth"
 	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 var (
-	scriptCount = flag.Int("scripts", 300, "random scripts of TestModel")
-	firstSeed   = flag.Int("seed", 0, "seed of the first of them")
+	askedScripts = flag.Int("scripts", 0, "random scripts of TestModel; 0 follows the depth")
+	firstSeed    = flag.Int("seed", 0, "seed of the first of them")
 )
 
 // replayVariable may have a command that runs the scripts on its input with another implementation.
@@ -253,12 +254,14 @@ func startReplay(t *testing.T, command string) (io.Writer, func()) {
 	return in, func() {
 		in.Close()
 		err := cmd.Wait()
-		if err != nil || !strings.Contains(said.String(), fmt.Sprint(*scriptCount, " scripts agree")) {
+		if err != nil || !strings.Contains(said.String(), fmt.Sprint(scriptCount(), " scripts agree")) {
 			t.Errorf("%s: %v", command, err)
 		}
 		t.Log(said.String())
 	}
 }
+
+func scriptCount() int { return cmp.Or(*askedScripts, depth.Pick(20, 300)) }
 
 func TestModel(t *testing.T) {
 	other, command := io.Discard, os.Getenv(replayVariable)
@@ -268,8 +271,8 @@ func TestModel(t *testing.T) {
 		defer wait()
 	}
 	seen, failures := map[string]int{}, 0
-	for seed := *firstSeed; seed < *firstSeed+*scriptCount && failures < 5; seed++ {
-		w, broken := randomScript(seed, command != "" || *scriptCount == 1)
+	for seed := *firstSeed; seed < *firstSeed+scriptCount() && failures < 5; seed++ {
+		w, broken := randomScript(seed, command != "" || scriptCount() == 1)
 		if broken != "" {
 			t.Errorf("-seed %d -scripts 1: %s", seed, broken)
 			failures++
@@ -277,7 +280,7 @@ func TestModel(t *testing.T) {
 		for _, e := range w.events {
 			seen[strings.Fields(e)[0]]++
 		}
-		if *scriptCount == 1 {
+		if scriptCount() == 1 {
 			t.Logf("%s", format(&w.script))
 		}
 		if _, err := other.Write(append(encode(w.script), '\n')); err != nil {
@@ -289,7 +292,7 @@ func TestModel(t *testing.T) {
 		Arrived, Loaded, Revised, Trimmed, Deleted, Diverged, Damaged, HistoryChanged, Joined, Changed, Left, Skipped,
 		Expired,
 	} {
-		if seen[string(kind)] == 0 && *scriptCount >= 300 {
+		if seen[string(kind)] == 0 && scriptCount() >= 300 {
 			t.Errorf("no script had the event %s", kind)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/crashfs"
+	"tidemark/internal/testbed/depth"
 )
 
 // listed is a change that the feed must show.
@@ -88,7 +89,7 @@ func feedOf(t *testing.T, b *bench, random *rand.Rand, from tidemark.ChangePosit
 // from each of its positions, with the results of the commands.
 func TestChanges(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(8) {
+	for seed := range depth.Seeds(8) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 77))
 			b := newBench(t, crashfs.New())

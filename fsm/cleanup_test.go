@@ -12,6 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/depth"
 )
 
 func (b *bench) makeRoom() {
@@ -38,6 +39,7 @@ func readUpTo(reader string, timeline tidemark.TimelineID, last tidemark.SeqID) 
 // The cursors of a deleted channel are gone at once for every read, although most are removed in later steps. Those
 // of a channel with the same name are not touched, wherever they lie among them.
 func TestCursorsOfAChannelAreRemovedInSteps(t *testing.T) {
+	depth.Only(t)
 	t.Parallel()
 	b := benchAt(t, Level)
 	b.makeRoom()
@@ -116,6 +118,7 @@ func TestReferencesToADeletedTimelineAreMarkedInSteps(t *testing.T) {
 
 // Runs that wait for a later step belong to no timeline: nothing reads, lists or thaws them.
 func TestRunsOfADeletedTimelineAreDroppedInSteps(t *testing.T) {
+	depth.Only(t)
 	t.Parallel()
 	const runs = 1002
 	b := newArchiveBench(t)

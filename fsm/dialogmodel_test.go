@@ -3,6 +3,7 @@
 package fsm
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -12,9 +13,10 @@ import (
 	"tidemark"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/crashfs"
+	"tidemark/internal/testbed/depth"
 )
 
-var dialogSeeds = flag.Uint64("dialogs.seeds", 4, "how many random histories TestDialogsAgree runs")
+var dialogSeeds = flag.Uint64("dialogs.seeds", 0, "how many random histories TestDialogsAgree runs; 0 follows the depth")
 
 // aboutDialogs returns a command that a cluster below LevelDialogs takes too, unless level16 is set.
 func (g generator) aboutDialogs(b *bench, level16 bool) []byte {
@@ -112,7 +114,7 @@ func (c *dialogCopy) recount(b *bench) {
 // that applies the log in one batch.
 func TestDialogsAgree(t *testing.T) {
 	t.Parallel()
-	for seed := range *dialogSeeds {
+	for seed := range cmp.Or(*dialogSeeds, depth.Seeds(4)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			g, b := generator{rand.New(rand.NewPCG(seed, 16))}, newBench(t, crashfs.New())
 			var log []raftlog.Entry

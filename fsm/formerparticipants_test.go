@@ -6,10 +6,12 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/crashfs"
+	"tidemark/internal/testbed/depth"
 )
 
 // A command tells a bounded number of inboxes. The removal of a user whom it leaves out says so.
 func TestARemovalSaysWhichRedactionsTheInboxLacks(t *testing.T) {
+	depth.Only(t)
 	t.Parallel()
 	b := newBench(t, crashfs.New())
 	b.next(RaiseLevel{Level: LevelRecallReach}.Encode())

@@ -9,13 +9,14 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 )
 
 // Whatever an import claims, the commands after it stop no machine, every read is answered, the store stays sound, and
 // its export can be imported.
 func FuzzCommandsAfterAnImport(f *testing.F) {
-	for seed := range uint64(20) {
+	for seed := range depth.Seeds(20) {
 		random := rand.New(rand.NewPCG(seed, 18))
 		choices := make([]byte, 500)
 		for i := range choices {

@@ -13,6 +13,7 @@ import (
 	"tidemark/internal/exchange"
 	"tidemark/internal/query"
 	"tidemark/internal/testbed/crashfs"
+	"tidemark/internal/testbed/depth"
 )
 
 const moved = "conv/1"
@@ -23,7 +24,7 @@ const moved = "conv/1"
 // With every other seed, source and copy also compact their entries, independently.
 func TestImportOfRandomHistories(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(40) {
+	for seed := range depth.Pick[uint64](2, 40) {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 15))
 			compacting := seed%2 == 1

@@ -14,6 +14,7 @@ import (
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/crashfs"
+	"tidemark/internal/testbed/depth"
 )
 
 // TestModel applies random commands to a machine and to a model, with random boundaries of entries
@@ -21,7 +22,7 @@ import (
 // whole state.
 func TestModel(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(12) {
+	for seed := range depth.Seeds(12) {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 77))

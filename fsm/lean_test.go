@@ -3,6 +3,7 @@
 package fsm
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -14,13 +15,14 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/testbed/crashfs"
+	"tidemark/internal/testbed/depth"
 )
 
 const level17Fixture = "testdata/level-17.snapshot"
 
 var (
 	writeLevel17 = flag.Bool("write-level-17", false, "write "+level17Fixture+" if it is missing")
-	leanSeeds    = flag.Uint64("lean.seeds", 3, "how many seeds TestLeanFormsChangeNoResult runs")
+	leanSeeds    = flag.Uint64("lean.seeds", 0, "how many seeds TestLeanFormsChangeNoResult runs; 0 follows the depth")
 
 	leanTimelines = []tidemark.TimelineID{"conv/pair", "conv/group", "inbox/ann"}
 	leanUsers     = []string{"ann", "a user with a long name", "bob", "a user with a long name, too", "eve"}
@@ -36,20 +38,20 @@ type leanTwins struct {
 
 func TestLeanFormsChangeNoResult(t *testing.T) {
 	t.Parallel()
-	for seed := range *leanSeeds {
+	for seed := range cmp.Or(*leanSeeds, depth.Seeds(3)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			w := &leanTwins{Rand: rand.New(rand.NewPCG(seed, 17)), old: newArchiveBench(t), lean: newArchiveBench(t)}
 			w.both(RaiseLevel{LevelDialogs})
 			w.both(NameCluster{ID: tidemark.ClusterID{1}})
 			w.both(TendArchive{Begin: true})
-			for step := range 1200 {
+			for step := range depth.Pick(600, 1200) {
 				if step == 200*int(seed%3) {
 					w.old.do(RaiseLevel{LevelDialogs}.Encode())
 					w.lean.do(RaiseLevel{LevelLean}.Encode())
 				}
 				w.step(leanTimelines[w.IntN(2)])
-				if step%25 == 0 {
+				if step%depth.Pick(149, 25) == 0 {
 					w.compare()
 				}
 			}

@@ -12,6 +12,7 @@ import (
 	"tidemark"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/crashfs"
+	"tidemark/internal/testbed/depth"
 )
 
 // randomLog returns a log with many conflicts: it has few timelines, ids and readers.
@@ -246,7 +247,7 @@ func (g generator) seq() *tidemark.SeqID {
 // batches, and whatever stops and crashes happen in between.
 func TestSameLogSameBytes(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(11) {
+	for _, seed := range depth.Pick([]uint64{0, 8}, []uint64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10}) {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 1))
 			command := generator{random}.command
@@ -260,7 +261,7 @@ func TestSameLogSameBytes(t *testing.T) {
 				answers[i] = plain.mustApply(log[i])[0]
 			}
 			want := plain.dump()
-			for run := range uint64(4) {
+			for run := range depth.Seeds(4) {
 				torn := newBench(t, crashfs.New())
 				replay(t, torn, log, answers, rand.New(rand.NewPCG(seed, 100+run)))
 				if got := torn.dump(); got != want {

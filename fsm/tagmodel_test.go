@@ -14,6 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 )
 
@@ -278,7 +279,7 @@ func (w *tagWorld) pages(reads query.Reads, o *tidemark.TagOptions) (seqs []tide
 
 func TestTagsAgreeWithARecount(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(2) {
+	for seed := range depth.Seeds(2) {
 		w := &tagWorld{archiveBench: newArchiveBench(t), Rand: rand.New(rand.NewPCG(seed, 19)), first: 1, users: map[string]*tagUser{}}
 		w.makeRoom()
 		w.raise()
@@ -288,7 +289,7 @@ func TestTagsAgreeWithARecount(t *testing.T) {
 		}
 		w.do(fanOutTo(tagged, "first"))
 		w.entries = []*tagEntry{{}}
-		for round := range 9 {
+		for round := range depth.Pick(3, 9) {
 			for range 500 {
 				w.step()
 			}

@@ -18,6 +18,7 @@ import (
 	"tidemark/internal/erasure"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 )
 
@@ -321,6 +322,7 @@ func TestJobsThatWaitHoldUpNoLaterOne(t *testing.T) {
 }
 
 func TestSignOutLeavesRoomForAdmins(t *testing.T) {
+	depth.Only(t)
 	t.Parallel()
 	records := []tidemark.AccessRecord{
 		{Grant: &tidemark.Grant{Subject: "root", Verbs: tidemark.VerbAdmin}},

@@ -16,6 +16,7 @@ import (
 	"tidemark"
 	"tidemark/internal/api/gatewayname"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 )
@@ -306,7 +307,7 @@ func testClusterWithoutALeader(t *testing.T) {
 	if d.ask(`"ping": {}`).GetPong().GetClusterAvailable() {
 		t.Error("the cluster is said to be available")
 	}
-	for began := time.Now(); time.Since(began) < time.Minute; time.Sleep(time.Second) {
+	for began := time.Now(); time.Since(began) < depth.Pick(10*time.Second, time.Minute); time.Sleep(time.Second) {
 		p := d.ask(`"append": {"timeline": "a", "message_id": "m"}`).GetProblem()
 		if p.GetTitle() != "NO_LEADER" && p.GetTitle() != "OUTCOME_UNKNOWN" || p.GetRetryAfterMillis() == 0 ||
 			strings.Contains(p.String(), "127.0.0.1") {

@@ -10,6 +10,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
@@ -51,7 +52,7 @@ type trial struct {
 // Users join, change, write and leave, and nodes restart. After every few steps each user tries every route.
 func TestParticipantsSeeTheirParticipationAndNothingElse(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(3) {
+	for seed := range depth.Seeds(3) {
 		bubble.Subtest(t, fmt.Sprint("seed ", seed), func(t *testing.T) {
 			w := messengerWorld(t, 3)
 			tr := &trial{

@@ -22,6 +22,7 @@ import (
 	"tidemark/internal/api/multiplex"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 	"tidemark/internal/testbed/must"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
@@ -154,7 +155,7 @@ func costsOfAMessage(t *testing.T, users int) costs {
 
 // Caches that were made for a few callers forget each of a thousand before it comes again.
 func TestTheCostsOfAMessageDoNotGrowWithTheUsers(t *testing.T) {
-	for _, users := range []int{10, 1000} {
+	for _, users := range []int{10, depth.Pick(100, 1000)} {
 		bubble.Subtest(t, fmt.Sprint(users), func(t *testing.T) {
 			got := costsOfAMessage(t, users)
 			if got.signatures > 0 || got.ownCalls > 0 || got.calls > 2 || got.seeks > 0.5 {

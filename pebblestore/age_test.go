@@ -14,6 +14,7 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
@@ -58,6 +59,7 @@ func (f countedFile) Write(p []byte) (int, error) {
 // The same work is given to a store, and to one with eight times the messages. A cost that is in proportion to the
 // store's size would be eight times as high.
 func TestCostsDoNotGrowWithTheStore(t *testing.T) {
+	depth.Only(t)
 	t.Parallel()
 	t.Run("fresh tables", func(t *testing.T) { compareCosts(t, growth{}) })
 	t.Run("merged tables", func(t *testing.T) { compareCosts(t, growth{merged: true}) })

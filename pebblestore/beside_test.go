@@ -16,6 +16,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
@@ -170,7 +171,7 @@ func TestSnapshotsBesideInstalls(t *testing.T) {
 	}()
 	go func() {
 		defer stop.Store(true)
-		for index := uint64(1); index < 80; index += 2 {
+		for index := uint64(1); index < depth.Pick[uint64](20, 80); index += 2 {
 			commit(t, s, index, draft("a", fmt.Sprintf("m%d", index), "x"))
 			if err := s.Install(received(t, s, index+1)); err != nil {
 				installs <- err

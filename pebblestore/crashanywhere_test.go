@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore/storetest"
 )
 
@@ -19,7 +20,7 @@ import (
 // applied record, and no earlier than what was known to be durable.
 func TestCrashLeavesPrefix(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(3) {
+	for seed := range depth.Seeds(3) {
 		fs := newCrashes(seed)
 		o := storetest.Options(t, fs)
 		o.MemtableBytes = 16 << 10
@@ -43,7 +44,7 @@ func TestCrashLeavesPrefix(t *testing.T) {
 			t.Errorf("seed %d: there were only %d crashes", seed, len(fs.clones))
 		}
 		reached := map[uint64]bool{}
-		for _, crash := range fs.clones {
+		for _, crash := range depth.Sample(fs.clones) {
 			index := afterCrash(t, crash.fs, history, crash.note.(uint64))
 			reached[index] = true
 		}
@@ -57,7 +58,7 @@ func TestCrashLeavesPrefix(t *testing.T) {
 // next Open gives an empty store each time, and never takes it for a damaged one.
 func TestCreateCrash(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(5) {
+	for seed := range depth.Seeds(5) {
 		fs := newCrashes(seed)
 		fs.setEvery(1)
 		s := storetest.Open(t, fs)
@@ -66,7 +67,7 @@ func TestCreateCrash(t *testing.T) {
 		if len(fs.clones) < 10 {
 			t.Errorf("there were only %d crashes", len(fs.clones))
 		}
-		for _, crash := range fs.clones {
+		for _, crash := range depth.Sample(fs.clones) {
 			afterCrash(t, crash.fs, map[uint64]*model{0: newModel()}, 0)
 		}
 	}

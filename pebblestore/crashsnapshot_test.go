@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
@@ -48,7 +49,7 @@ func backUp(t *testing.T, s *pebblestore.Store, stop <-chan struct{}) <-chan int
 // checkpoint of theirs.
 func TestBackupsBesideCrashes(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(4) {
+	for seed := range depth.Seeds(4) {
 		fs := newCrashes(seed)
 		o := storetest.Options(t, fs)
 		o.MemtableBytes = 16 << 10
@@ -80,7 +81,7 @@ func TestBackupsBesideCrashes(t *testing.T) {
 // other for ever, and what is left is one of the states that were installed, whole.
 func TestSnapshotsBesideInstallsAndCrashes(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(4) {
+	for seed := range depth.Seeds(4) {
 		c := chance{rand.New(rand.NewPCG(seed, 10))}
 		source := storetest.Open(t, nil)
 		sent := newModel()
@@ -107,7 +108,7 @@ func TestSnapshotsBesideInstallsAndCrashes(t *testing.T) {
 		if n := <-count; n == 0 || len(fs.taken()) < 10 {
 			t.Errorf("seed %d: %d snapshots were opened, and there were %d crashes", seed, n, len(fs.taken()))
 		}
-		for _, crash := range fs.taken() {
+		for _, crash := range depth.Sample(fs.taken()) {
 			afterCrash(t, crash.fs, history, 0)
 			onlyOneGeneration(t, crash.fs)
 		}

@@ -20,6 +20,7 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/testbed/crashfs"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
@@ -160,7 +161,7 @@ func TestDamagedManifest(t *testing.T) {
 			whole := read(t, fs, path)
 			last := slices.Max(slices.Collect(maps.Keys(history)))
 			refused, opened := 0, 0
-			for at := range whole {
+			for at := range depth.Points(len(whole)) {
 				for _, damaged := range [][]byte{whole[:at], flipped(whole, at)} {
 					left := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))})
 					overwrite(t, left, path, damaged)

@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/engine"
 	"tidemark/pebblestore/storetest"
@@ -33,7 +34,7 @@ func TestMetamorphic(t *testing.T) {
 	}
 	for name, change := range variants {
 		t.Run(name, func(t *testing.T) {
-			for seed := range uint64(3) {
+			for seed := range depth.Seeds(3) {
 				metamorph(t, seed, change)
 			}
 		})
@@ -46,7 +47,7 @@ func metamorph(t *testing.T, seed uint64, change func(*pebblestore.Options)) {
 	change(&o)
 	s := storetest.OpenAt(t, storetest.Dir, o)
 	m := newModel()
-	for range 200 {
+	for range depth.Pick(80, 200) {
 		switch n := c.IntN(100); {
 		case n < 40:
 			m = c.batch(t, s, m)

@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
@@ -139,7 +140,7 @@ func (c chance) pull() query.SyncQuery {
 
 func TestPullIsComplete(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(4) {
+	for seed := range depth.Seeds(4) {
 		c := chance{rand.New(rand.NewPCG(seed, 7))}
 		s, m := storetest.Open(t, nil), newModel()
 		for range 30 {

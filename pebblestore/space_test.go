@@ -8,12 +8,14 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 )
 
 // What is trimmed gives its space back to the file system after some rounds of trims, of a
 // store that is otherwise left alone.
 func TestTrimsGiveSpaceBack(t *testing.T) {
+	depth.Only(t)
 	t.Parallel()
 	const (
 		timelines = 50

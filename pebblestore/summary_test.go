@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
@@ -45,7 +46,7 @@ func stateDigest(t *testing.T, s *pebblestore.Store) [32]byte {
 // up equal.
 func TestSummariesChangeNoResult(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(4) {
+	for seed := range depth.Seeds(4) {
 		warm := summarize(t, seed, false)
 		if cold := summarize(t, seed, true); cold != warm {
 			t.Errorf("seed %d: the states differ", seed)

@@ -8,12 +8,14 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
+	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
 
 // Each timeline gets a second message after a start. The check at the end of the test finds a head that was stale.
 func TestHeadsAreReadInOrderAfterAStart(t *testing.T) {
+	depth.Only(t)
 	t.Parallel()
 	const timelines, batch = 10_000, 100
 	options := storetest.Options(t, vfs.NewMem())
@@ -79,6 +81,7 @@ func TestReadsWarmTheHeadsBesideAppends(t *testing.T) {
 
 // A replay has few batches. If each read as few heads as one that callers wait for, most would be looked up.
 func TestAReplayReadsTheHeadsInLargeSteps(t *testing.T) {
+	depth.Only(t)
 	t.Parallel()
 	const timelines, batch = 10_000, 2000
 	options := storetest.Options(t, vfs.NewMem())

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 	"tidemark/raftnode/logstore"
 )
 
@@ -37,7 +38,7 @@ func TestBareMajorityElectsSoon(t *testing.T) {
 	t.Parallel()
 	for name, fault := range secondFaults {
 		for _, loss := range []string{"dies", "vanishes"} {
-			for seed := range uint64(3) {
+			for seed := range depth.Seeds(3) {
 				bubble.Subtest(t, fmt.Sprintf("leader %s, fourth %s, seed %d", loss, name, seed), func(t *testing.T) {
 					testBareMajorityElectsSoon(t, loss == "dies", fault, seed)
 				})

@@ -20,6 +20,7 @@ import (
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -195,6 +196,7 @@ func testRevocationReachesOpenStreams(t *testing.T) {
 
 // Half of 100,000 idle subscriptions lose their grant. They end, and the others go on.
 func TestPermissionsChangeUnderManySubscriptions(t *testing.T) {
+	depth.Only(t)
 	bubble.Run(t, testPermissionsChangeUnderManySubscriptions)
 }
 

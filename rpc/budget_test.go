@@ -26,6 +26,7 @@ import (
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -218,6 +219,7 @@ func (c *largeCluster) requests() map[string]proto.Message {
 
 // No reply is too large for a client that was told nothing. A method that is new has to be added here.
 func TestDefaultClientsTakeEveryReply(t *testing.T) {
+	depth.Only(t)
 	bubble.Run(t, testDefaultClientsTakeEveryReply)
 }
 

@@ -10,6 +10,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 )
 
 // startMessenger is startSecure with the two grants of a messenger.
@@ -203,6 +204,7 @@ func TestSilentMessagesStaySilent(t *testing.T) {
 }
 
 func TestAConversationWithoutFanOutGrowsBeyondARecipientSet(t *testing.T) {
+	depth.Only(t)
 	bubble.Run(t, func(t *testing.T) {
 		c, ctx := startMessenger(t), within(t)
 		thousand := func(n int) (change tidemark.ParticipantChange) {

@@ -10,6 +10,7 @@ import (
 	"tidemark/client"
 	"tidemark/fsm"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 )
@@ -83,6 +84,7 @@ func TestTagsWaitForTheirLevel(t *testing.T) {
 }
 
 func TestAReadGoesOnAfterAPageOfLeftOutEntries(t *testing.T) {
+	depth.Only(t)
 	bubble.Run(t, func(t *testing.T) {
 		sdk, ctx := must(client.New(rpctest.Start(t, 1, rpctest.Options{}).Addresses(), network(t)))(t), within(t)
 		defer sdk.Close()

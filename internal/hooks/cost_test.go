@@ -15,6 +15,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 )
 
 // countCalls returns a function that counts the calls of the world's servers while something happens.
@@ -77,6 +78,7 @@ func (w *world) awaitEvents(n int) {
 }
 
 func TestCallsForALargeGroup(t *testing.T) {
+	depth.Only(t)
 	bubble.Run(t, func(t *testing.T) {
 		w := newCrowd(t)
 		count := w.countCalls()

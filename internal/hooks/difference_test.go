@@ -11,6 +11,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/rpctest"
 )
@@ -232,7 +233,7 @@ func (b *backend) lastBadges() map[string]uint64 {
 }
 
 func TestLastBadgeBecomesTrue(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range depth.Pick[uint64](2, 4) {
 		bubble.Subtest(t, fmt.Sprint(seed), func(t *testing.T) {
 			w := newWorld(t, 1, rpctest.Options{})
 			w.options.Events = []string{TypeUndelivered}

@@ -14,6 +14,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -83,7 +84,7 @@ func TestFailingHookHoldsUpNoOther(t *testing.T) {
 // Every message arrives, and first arrivals are in order, while servers and nodes crash and the endpoint fails.
 func TestAtLeastOnceAndInOrder(t *testing.T) {
 	const timelines, rounds = 3, 60
-	for seed := range uint64(2) {
+	for seed := range depth.Seeds(2) {
 		bubble.Subtest(t, fmt.Sprint("seed ", seed), func(t *testing.T) {
 			w := newWorld(t, 3, rpctest.Options{})
 			w.options.Lease = time.Second

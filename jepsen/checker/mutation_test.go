@@ -6,16 +6,13 @@ import (
 	"testing"
 	"time"
 
+	"tidemark/internal/testbed/depth"
 	"tidemark/jepsen/history"
 )
 
 // A right history is right, whatever the seed.
 func TestRightHistoriesPass(t *testing.T) {
-	seeds := uint64(60)
-	if testing.Short() {
-		seeds = 20
-	}
-	for seed := range seeds {
+	for seed := range depth.Seeds(60) {
 		v := Judge(generate(small(seed)), All())
 		if !v.OK() {
 			t.Fatalf("seed %d: %d anomalies, the first: %+v", seed, len(v.Anomalies), v.Anomalies[0])
@@ -191,6 +188,9 @@ func TestMutationsAreFound(t *testing.T) {
 			t.Parallel()
 			applied := 0
 			for seed := range uint64(seeds) {
+				if applied > 0 && !depth.Deep() {
+					break
+				}
 				h := generate(small(1000 + seed))
 				if !mutation.apply(&mutant{h, newIndex(h)}) {
 					continue

@@ -14,6 +14,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/depth"
 	"tidemark/rpc/service"
 )
 
@@ -195,7 +196,7 @@ func TestOneWrongClock(t *testing.T) {
 			t.Parallel()
 			withClocks(t, 3, func(c *clockedCluster) {
 				c.live(5 * time.Second)
-				for range 2 {
+				for range depth.Pick(1, 2) {
 					leader, other := c.leading(), c.other()
 					leader.clock.set(wrong)
 					c.live(7 * time.Second)

@@ -3,12 +3,14 @@ package sim
 import (
 	"testing"
 	"time"
+
+	"tidemark/internal/testbed/depth"
 )
 
 // The faults that find the planted bug SettleLate do no harm without it.
 func TestFailingSyncs(t *testing.T) {
 	t.Parallel()
-	result, verdict := judge(t, Options{Seed: *first, LogStore: true, FailingSyncs: true, Duration: 3 * time.Minute})
+	result, verdict := judge(t, Options{Seed: *first, LogStore: true, FailingSyncs: true, Duration: depth.Pick(30*time.Second, 3*time.Minute)})
 	for _, err := range result.Failures {
 		t.Error(err)
 	}

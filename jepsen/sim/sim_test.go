@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"log/slog"
@@ -12,12 +13,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"tidemark/internal/testbed/depth"
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
 )
 
 var (
-	seeds     = flag.Int("sim.seeds", 2, "how many seeds to simulate")
+	seeds     = flag.Int("sim.seeds", 0, "how many seeds to simulate; 0 follows the depth")
 	first     = flag.Uint64("sim.seed", 1, "the first seed")
 	minutes   = flag.Float64("sim.minutes", 0.2, "virtual minutes of work for each seed")
 	nodes     = flag.Int("sim.nodes", 0, "nodes; 0 is three and five in turn")
@@ -124,9 +126,10 @@ const spareSeeds = 4
 
 func TestSimulation(t *testing.T) {
 	t.Parallel()
+	asked := cmp.Or(*seeds, depth.Pick(1, 2))
 	total := &totals{begun: time.Now(), campaigns: map[string]int{}}
-	t.Run("asked", func(t *testing.T) { simulateSeeds(t, 0, *seeds, total) })
-	for i := *seeds; i < *seeds+spareSeeds && len(total.unseen()) > 0; i++ {
+	t.Run("asked", func(t *testing.T) { simulateSeeds(t, 0, asked, total) })
+	for i := asked; i < asked+spareSeeds && len(total.unseen()) > 0; i++ {
 		t.Run("spare", func(t *testing.T) { simulateSeeds(t, i, i+1, total) })
 	}
 	total.summarize()

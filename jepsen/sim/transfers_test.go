@@ -4,10 +4,13 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"tidemark/internal/testbed/depth"
 )
 
 // A follower that falls behind the log needs one snapshot, however long it takes, while clients write.
 func TestTransfers(t *testing.T) {
+	depth.Only(t)
 	t.Parallel()
 	for seed := *first; seed < *first+uint64(*transfers); seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {

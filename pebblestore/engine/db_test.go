@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
+	"tidemark/internal/testbed/depth"
 )
 
 // The tables of the tests.
@@ -142,13 +143,8 @@ func (c chance) write(b *Batch, m model) {
 
 // TestModel makes random writes to a store and to a map, with flushes, discarded batches and new starts
 // in between, and reads both in all ways. Views stay as they were.
-func TestModel(t *testing.T) { testModel(t, 0, seedsWithRaceDetector) }
-
-// seedsWithRaceDetector are few, because Pebble then checks itself at each step. TestModelOfManySeeds has the rest.
-const seedsWithRaceDetector = 4
-
-func testModel(t *testing.T, firstSeed, endSeed uint64) {
-	for seed := firstSeed; seed < endSeed; seed++ {
+func TestModel(t *testing.T) {
+	for seed := range depth.Seeds(40) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			c := chance{rand.New(rand.NewPCG(seed, 77))}
 			o := testOptions(t, vfs.NewMem())

@@ -11,6 +11,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"tidemark/internal/testbed/depth"
 )
 
 // TestFlushIsWhole: the database has all of what was committed together, or nothing, whatever is committed
@@ -70,9 +72,8 @@ func TestOverwritesWithinABatch(t *testing.T) {
 
 // TestReadersBesideWriter: readers see each commit as a whole, in all sections, while memtables fill up and are
 // flushed.
-func TestReadersBesideWriter(t *testing.T) { testReadersBesideWriter(t, 1000) }
-
-func testReadersBesideWriter(t *testing.T, commits uint64) {
+func TestReadersBesideWriter(t *testing.T) {
+	commits := depth.Pick[uint64](400, 6000)
 	o := testOptions(t, vfs.NewMem())
 	o.MemtableBytes = 64 << 10
 	db := open(t, o)

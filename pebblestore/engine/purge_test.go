@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"tidemark/internal/testbed/depth"
 )
 
 const purgeDelay = time.Hour
@@ -79,7 +81,7 @@ func replace(t *testing.T, db *DB, key, value string) {
 // files have the present values and no others.
 func TestPurgeLeavesOnlyPresentValues(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(6) {
+	for seed := range depth.Seeds(6) {
 		synctest.Test(t, func(t *testing.T) { purgeAtRandom(t, rand.New(rand.NewPCG(seed, 1))) })
 	}
 }

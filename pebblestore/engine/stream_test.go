@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
+	"tidemark/internal/testbed/depth"
 )
 
 // newStore opens a store with a key of 500 bytes, committed at an index.
@@ -143,7 +144,7 @@ func TestDamagedStream(t *testing.T) {
 			t.Fatalf("%s at byte %d of %d is verified: %v", what, at, len(stream), err)
 		}
 	}
-	for at := range stream {
+	for at := range depth.Points(len(stream)) {
 		refuse("cut", at, stream[:at])
 		damaged := bytes.Clone(stream)
 		damaged[at] ^= 1 << (at % 8)

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/internal/testbed/depth"
 )
 
 func TestAppendAndRestart(t *testing.T) {
@@ -214,9 +216,10 @@ func TestCrashAfterEveryAppend(t *testing.T) {
 	forKinds(t, func(t *testing.T, o Options) {
 		o.SegmentBytes = 8 << 10
 		s := mustOpen(t, o)
+		crashes := slices.Collect(depth.Points(121))
 		for i := uint64(1); i <= 120; i++ {
 			mustAppend(t, s, i, i, 1)
-			if i%3 != 0 && o.Kind == BoltDB {
+			if !slices.Contains(crashes, int(i)) || i%3 != 0 && o.Kind == BoltDB {
 				continue
 			}
 			after := o

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"tidemark"
+	"tidemark/internal/testbed/depth"
 )
 
 // damage is one way to damage a file.
@@ -99,10 +100,7 @@ func mustHoldDamaged(t *testing.T, s *Store) {
 // changes nothing.
 func TestDamageIsNeverSilent(t *testing.T) {
 	t.Parallel()
-	rounds := 10
-	if testing.Short() {
-		rounds = 4
-	}
+	rounds := depth.Pick(1, 10)
 	for _, segment := range []int{32 << 10, 1 << 20} {
 		forKinds(t, func(t *testing.T, o Options) {
 			o.SegmentBytes = segment
@@ -212,7 +210,7 @@ func TestOneDamagedSlotIsNoHarm(t *testing.T) {
 	forKinds(t, func(t *testing.T, o Options) {
 		damagedStore(t, o)
 		good := readFiles(t, o.Dir)
-		for off := 0; off < slotBytes; off += 7 {
+		for off := 0; off < slotBytes; off += depth.Pick(7*7, 7) {
 			for _, slot := range []int{0, slotStride} {
 				d := damage{fmt.Sprintf("flip byte %d", off+slot), func(_ *rand.Rand, path string, b []byte) error {
 					b[off+slot] ^= 0xff

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/testbed/depth"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -69,6 +70,7 @@ func TestLongListsAreRefusedBeforeTheyAreDecoded(t *testing.T) {
 }
 
 func TestLargeValidRequestsAreDecoded(t *testing.T) {
+	depth.Only(t)
 	t.Parallel()
 	sync := &pb.SyncRequest{}
 	for i := range tidemark.MaxSyncPositions {

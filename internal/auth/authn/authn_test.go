@@ -31,6 +31,7 @@ import (
 	"tidemark"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/pki"
+	"tidemark/internal/testbed/depth"
 	"tidemark/internal/testbed/must"
 )
 
@@ -359,6 +360,7 @@ func TestOldRulesRefuseNobodyForGood(t *testing.T) {
 
 // A million wrong keys leave a count behind, and nothing else.
 func TestAMillionWrongKeys(t *testing.T) {
+	depth.Only(t)
 	d := newDoor(nil, keyRecord(tidemark.NewAPIKey(), 0))
 	const guesses = 1_000_000
 	for i := range guesses {

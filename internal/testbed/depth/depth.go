@@ -51,7 +51,7 @@ func Points(n int, boundaries ...int) iter.Seq[int] {
 	deep := Deep()
 	return func(yield func(int) bool) {
 		for point := range n {
-			// The sample moves on by one in each stride. Otherwise it would always hit the same byte of aligned records.
+			// The sample moves on by one in each stride, or it would always hit the same byte of aligned records.
 			sampled := point%stride == point/stride%stride
 			atBoundary := point == n-1 || slices.Contains(boundaries, point) || slices.Contains(boundaries, point+1)
 			if (deep || sampled || atBoundary) && !yield(point) {
@@ -59,6 +59,14 @@ func Points(n int, boundaries ...int) iter.Seq[int] {
 			}
 		}
 	}
+}
+
+// Sample returns the items at Points, in their order.
+func Sample[T any](items []T) (sample []T) {
+	for point := range Points(len(items)) {
+		sample = append(sample, items[point])
+	}
+	return sample
 }
 
 // Only skips the test at the quick depth. It is for a test of a size, which has no smaller form.

@@ -1,17 +1,19 @@
 package model
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"slices"
 	"testing"
 
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 )
 
 var (
 	firstSeed = flag.Uint64("model.first", 1, "the first seed of the model")
-	seeds     = flag.Uint64("model.seeds", 3, "how many seeds the model runs")
+	seeds     = flag.Uint64("model.seeds", 0, "how many seeds the model runs; 0 follows the depth")
 )
 
 // step is something that a user, the backend, an operator or a failure does.
@@ -82,7 +84,7 @@ var steps = []step{
 const postponements = 4
 
 func TestWholeProduct(t *testing.T) {
-	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*seeds, depth.Seeds(3)); seed++ {
 		bubble.Subtest(t, fmt.Sprint("seed=", seed), func(t *testing.T) {
 			defer reportFailure(t, seed)
 			w := newWorld(t, seed)

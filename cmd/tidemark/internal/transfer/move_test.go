@@ -14,6 +14,7 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange/staging"
+	"tidemark/internal/testbed/depth"
 )
 
 var longAgo = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -199,6 +200,7 @@ func TestMovedHistoryIsNotUnread(t *testing.T) {
 }
 
 func TestMoveOfALargeChannel(t *testing.T) {
+	depth.Only(t)
 	t.Parallel()
 	ctx, c := connect(t)
 	var members []staging.Entry
