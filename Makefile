@@ -12,7 +12,7 @@ CACHE ?= $(or $(TIDEMARK_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/tidemark)
 # Tools live in a module of their own, so that the product does not depend on them. `go tool` would ignore the flags
 # above, and compile the libraries once more.
 TOOL := go run -modfile=tools/go.mod
-BUF := $(TOOL) github.com/bufbuild/buf/cmd/buf
+BUF ?= $(TOOL) github.com/bufbuild/buf/cmd/buf
 # These two bring the libraries of Kubernetes, in versions of their own. More than half of promtool's source discovers
 # targets in clouds, and the tags leave that out. It never calls Kubernetes here, so those libraries are not optimized.
 PROMTOOL ?= go run -modfile=tools/promtool/go.mod -tags remove_all_sd,enable_dns_sd \
@@ -36,6 +36,8 @@ SUBSCRIPTIONS ?= 100000
 PARTY ?= 10m
 ARCHIVING ?= $(if $(filter command%,$(origin DURATION)),$(DURATION),10m)
 TESTFLAGS ?=
+PACKAGES ?= ./...
+BINDIR ?= $(or $(shell go env GOBIN),$(shell go env GOPATH | cut -d : -f 1)/bin)
 PLATFORMS ?=
 PEERS ?=
 GROWTH ?= --dimensions payloads,tails
@@ -52,8 +54,8 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	bench-age bench-fanout bench-console bench-device bench-devices bench-rush release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-eslint verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart test-kubernetes jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
-	bench-dialogs bench-tags test-archive bench-archive jepsen-archive jepsen-everything model \
-	test-e2e-gateway test-e2e-others test-web-gateway test-web-others
+	bench-tags test-archive bench-archive jepsen-archive jepsen-everything model \
+	install test-deep test-sizes test-harnesses compile-race
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -62,6 +64,10 @@ help:
 
 build: ## build bin/tidemark
 	go run ./internal/recipe/build -version $(VERSION) -o $(BIN)
+
+install: build ## build the binary as it is shipped, and copy it to BINDIR (default: where go install puts programs)
+	mkdir -p "$(BINDIR:~/%=$(HOME)/%)"
+	install -m 755 $(BIN) "$(BINDIR:~/%=$(HOME)/%)/tidemark"
 
 demo: build ## import real chat into three nodes, kill the leader in the middle, and compare: nothing is lost
 	go run -C bench ./cmd/demo --binary $(abspath $(BIN))
@@ -72,9 +78,34 @@ run: build ## run a local cluster of three nodes until Ctrl-C
 # `make check` runs all of vet. The part that go test would run costs a minute with a cold cache.
 TEST := go test -vet=off
 
-# TESTFLAGS=-count=1 turns the cache of this and the next target off.
-test: ## run the quick tests: units, models, clusters in one process, the README's commands; needs only Go
-	$(TEST) -timeout 30m $(TESTFLAGS) ./...
+# internal/testbed/depth says what a depth is.
+DEEP := TEST_TIDEMARK_DEPTH=deep
+
+# The tests of these packages test a harness, an example or the repository, and not the product. The simulation is the
+# one harness whose tests run the product.
+HARNESSES = $(filter-out tidemark/jepsen/sim,$(shell go list ./jepsen/... ./examples/... ./internal/repo/... \
+	./internal/testbed/... ./internal/archive/bucket/buckettest ./rpc/rpctest ./cmd/tidemark/manuals \
+	./cmd/tidemark/internal/bench/...))
+# go test would compile a package without tests too.
+PRODUCT = $(filter-out $(HARNESSES),$(shell go list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
+# Most tests have a small heap, which Go would collect hundreds of times a second.
+FEW_COLLECTIONS := GOGC=800 GOMEMLIMIT=1GiB
+
+# TESTFLAGS=-count=1 turns the cache of test results off.
+test: ## run each kind of test of the product at the quick depth; needs only Go
+	@$(FEW_COLLECTIONS) $(TEST) -timeout 30m $(TESTFLAGS) $(PRODUCT)
+
+test-deep: ## run the tests with all their seeds, crash points and sizes; PACKAGES="./fsm ./rpc/..." (default: all)
+	$(DEEP) $(TEST) -timeout 60m $(TESTFLAGS) $(PACKAGES)
+
+SIZE_FILES = $(shell git grep -l --untracked 'depth\.Only(t)' -- '*_test.go' ':!bench' ':!internal/repo')
+CALLS_ONLY := /^func / {split($$2, name, "[()]")} /depth\.Only\(t\)/ {printf "|^%s$$", name[1]}
+test-sizes: ## run only the tests of sizes, which the quick depth skips
+	$(DEEP) $(TEST) -timeout 30m $(TESTFLAGS) -run '^$$$(shell awk '$(CALLS_ONLY)' $(SIZE_FILES))' \
+		$(addprefix ./,$(sort $(dir $(SIZE_FILES))))
+
+test-harnesses: ## run the tests of the harnesses, the examples, the manual and the repository
+	@$(TEST) -timeout 30m $(TESTFLAGS) $(HARNESSES)
 
 # The detector sees all packages but these: it cannot see into the processes that some start, and the others run in one
 # goroutine, or in clusters whose parts it sees elsewhere.
@@ -84,37 +115,30 @@ NOT_RACED := (pebblestore|fsm)$$|jepsen|examples|docs|internal/(e2e|repo|planted
 STARTS_GOROUTINE := /^func / {split($$2, name, "[()]")} name[1] ~ /^Test/ && /^\t+go |\.Go.func/ {printf "|^%s$$", name[1]}
 RACED_IN_STORE = Beside|Concurrency|SharedHead|Pin|Wait|InstallReplaces|Outlives|ClosedStore$(shell \
 	awk '$(STARTS_GOROUTINE)' pebblestore/*_test.go fsm/*_test.go)
-# These test sizes, and would take minutes with the detector.
-TOO_LARGE_TO_RACE := TestAReadGoesOnAfterAPageOfLeftOutEntries|TestSameAnswersAsWithoutAnArchive|TestMoveOfALargeChannel|TestAConversationWithoutFanOutGrowsBeyondARecipientSet
 # In Go 1.26 the timers of a bubble share one context of the detector, which crashes when two fire at once.
 RACE_GO = $(if $(filter go1.26%,$(shell go env GOVERSION)),GOTOOLCHAIN=go1.27.3)
-RACE = CGO_ENABLED=1 $(RACE_GO) $(TEST) -race -tags pebblegozstd -timeout 30m $(TESTFLAGS)
+RACE = CGO_ENABLED=1 $(RACE_GO) go $(1) -race -tags pebblegozstd
+RACE_TEST = $(call RACE,test) -vet=off -timeout 30m $(TESTFLAGS)
+RACED = $$(go list ./... | grep -vE '^tidemark/($(NOT_RACED))(/|$$)')
 test-race: ## run the quick tests with the race detector; needs a C compiler
-	$(RACE) -skip '$(TOO_LARGE_TO_RACE)' $$(go list ./... | grep -vE '^tidemark/($(NOT_RACED))(/|$$)')
-	$(RACE) -run '$(RACED_IN_STORE)' ./pebblestore ./fsm
+	$(RACE_TEST) $(RACED)
+	$(RACE_TEST) -run '$(RACED_IN_STORE)' ./pebblestore ./fsm
+
+# CI fills Go's build cache with this while other tests wait for timeouts. It links and runs nothing.
+compile-race:
+	$(call RACE,list) -test -export $(RACED) ./pebblestore ./fsm >/dev/null
 
 # Clusters of processes have real timeouts, so their packages run one after the other.
 E2E := TEST_TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -count=1 -tags e2e
 LONG := $(E2E),long
 tagged = $(sort $(dir $(shell grep -rlE --include='*_test.go' '^//go:build.*\b$(1)\b' . --exclude-dir=build --exclude-dir=node_modules)))
 E2E_PACKAGES = $(call tagged,e2e)
-# CI does not repeat some tiers after a change to the gateway. With this invalid setting, no gateway starts in them.
-NO_GATEWAY := TIDEMARK_SESSION_RATE=this-tier-starts-no-gateway-see-CONTRIBUTING.md
-# The tests of the files that have the word gateway, as a pattern.
-GATEWAY_FILES = $(shell grep -il gateway $(addsuffix *_test.go,$(E2E_PACKAGES)))
-GATEWAY_TESTS = ^($(shell sed -n 's/^func \(Test[A-Za-z0-9_]*\).*/\1/p' $(GATEWAY_FILES) | paste -s -d '|' -))$$
 test-e2e: build ## run the tests on real processes; as root, also those with namespaces and failing disks
 	$(E2E) -timeout 40m -p 1 $(TESTFLAGS) $(E2E_PACKAGES)
 
-test-e2e-gateway: build ## only those of them that may start a gateway
-	$(E2E) -timeout 40m -p 1 $(TESTFLAGS) -run '$(GATEWAY_TESTS)' $(E2E_PACKAGES)
-
-test-e2e-others: build ## only the rest of them
-	$(NO_GATEWAY) $(E2E) -timeout 40m -p 1 $(TESTFLAGS) -skip '$(GATEWAY_TESTS)' $(E2E_PACKAGES)
-
 lint: verify-format verify-tidy verify-generated verify-vet verify-staticcheck ## run the linters, and compare the generated files
 
-check: lint verify-bench verify-deploy gates ## run the linters, and the gates that keep programs and data of releases working
+check: lint test-harnesses verify-bench verify-deploy gates ## run the linters, the tests of the harnesses, and the gates that keep programs and data of releases working
 
 fix-format: ## format all files
 	git ls-files '*.go' | xargs gofmt -w
@@ -122,6 +146,7 @@ fix-format: ## format all files
 fix-generated: ## generate code, OpenAPI and TypeScript from the .proto files, and the references from the code
 	$(BUF) generate
 	$(BUF) build --as-file-descriptor-set -o - | go run ./internal/repo/gen/openapi docs/openapi.json
+	$(BUF) build --as-file-descriptor-set -o - | go run ./internal/repo/gen/apidoc docs/reference/api.md
 	$(BUF) build --as-file-descriptor-set -o - | go run ./internal/repo/gen/typescript sdk/typescript/src/wire.ts
 	$(BUF) build --as-file-descriptor-set -o - | go run ./internal/repo/gen/typescript -calls console/src/api.ts
 	@$(MAKE) --no-print-directory fix-references
@@ -135,23 +160,18 @@ CHAT_NPM := npm --prefix examples/chat run --silent
 BUNDLE_CONSOLE := $(TOOL) github.com/evanw/esbuild/cmd/esbuild console/src/main.tsx \
 	--bundle --minify --line-limit=120 --format=esm --target=es2022 \
 	--tsconfig=console/tsconfig.json --log-level=warning --banner:js='/* Built by make fix-console. Contains Preact (MIT). */'
-test-web: test-web-gateway test-web-others ## test the TypeScript device layer, and the chat, Web Push and the console in a browser; needs Node and Chromium
-
-test-web-gateway: build verify-eslint sdk/typescript/node_modules examples/chat/node_modules examples/push/node_modules console/node_modules ## only the device layer, the chat, Web Push, and the console's pages that ask gateways
+test-web: build verify-eslint sdk/typescript/node_modules examples/chat/node_modules examples/push/node_modules console/node_modules ## test the TypeScript device layer, and the chat, Web Push and the console in a browser; needs Node and Chromium
 	npm --prefix sdk/typescript test
 	sdk/test-device-readme $(abspath $(BIN))
-	TIDEMARK_REPLAY='npm --prefix ../sdk/typescript run --silent replay' go test -count=1 ./device -run TestModel
+	TIDEMARK_REPLAY='npm --prefix ../sdk/typescript run --silent replay' $(DEEP) $(TEST) -count=1 ./device -run TestModel
 	$(CHAT_NPM) check
 	@$(CHAT_NPM) bundle | cmp -s - examples/chat/page/chat.js || { echo "the chat's bundle is stale; run make fix-chat"; exit 1; }
 	$(CHAT_NPM) test
 	npm --prefix examples/push run --silent check
 	npm --prefix examples/push run --silent test
-	npm --prefix console run --silent test-gateway
-
-test-web-others: build console/node_modules ## only the rest of the console
 	npm --prefix console run --silent check
 	@$(BUNDLE_CONSOLE) | cmp -s - console/page/console.js || { echo "the console's bundle is stale; run make fix-console"; exit 1; }
-	$(NO_GATEWAY) npm --prefix console run --silent test
+	npm --prefix console run --silent test
 
 CHART := deploy/helm/tidemark
 CHART_CASES := $(basename $(basename $(wildcard deploy/helm/testdata/*.values.yaml)))
@@ -180,12 +200,12 @@ $(KUBERNETES)/bin/helm:
 		kubernetes-server=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 etcd=3.4.16
 
 test-install: ## install the binary and use the SDK from a local git host, outside the checkout; check a package's documents
-	go test -C deploy -count=1 -timeout 30m -run 'TestInstall|TestPackageHasItsDocuments' ./cmd/release ./cmd/dist
+	go test -C deploy -vet=off -count=1 -timeout 30m -run 'TestInstall|TestPackageHasItsDocuments' ./cmd/release ./cmd/dist
 
 test-long: build ## before a release: planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
-	go test -C bench -count=1 -timeout 30m ./cmd/internal/suitecmd
-	$(MAKE) model sim sim-bugs store-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-systemd test-postgres test-kubernetes test-upgrade jepsen-soak
+	$(DEEP) go test -C bench -count=1 -timeout 30m -p 1 ./cmd/internal/suitecmd ./cmd/peers
+	$(MAKE) test-deep gates-deep model sim sim-bugs store-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-systemd test-postgres test-kubernetes test-upgrade jepsen-soak
 
 coverage: ## print the statement coverage of each package by all quick tests together
 	mkdir -p build
@@ -212,7 +232,7 @@ test-postgres: build ## import chat from a real PostgreSQL; POSTGRES=its program
 WEED ?= $(or $(shell command -v weed),$(CACHE)/seaweedfs/bin/weed)
 WITH_S3 = go run ./internal/testbed/withs3 -weed $(abspath $(WEED))
 test-archive: build $(WEED) ## test the archive and backups against a real SeaweedFS; needs micromamba, or WEED=its program
-	$(NO_GATEWAY) $(WITH_S3) sh -ec '$(TEST) -count=1 -timeout 20m $(TESTFLAGS) ./internal/archive/...; \
+	$(WITH_S3) sh -ec '$(TEST) -count=1 -timeout 20m $(TESTFLAGS) ./internal/archive/...; \
 		$(E2E) -timeout 20m $(TESTFLAGS) -run "Archive|Bucket" ./internal/e2e'
 
 $(CACHE)/seaweedfs/bin/weed:
@@ -244,7 +264,7 @@ restore-drill: build ## back up DRILL (2048) MiB under load, wipe all nodes, res
 ##@ Faults
 
 sim: ## simulate the cluster in virtual time: planted bugs, traps of the library, and SEEDS minutes of random faults
-	go test -count=1 -v -timeout 60m ./jepsen/sim -sim.seeds=$(SEEDS) -sim.minutes=1 -sim.trials=100 -sim.installs=8 -sim.bugs
+	$(DEEP) go test -count=1 -v -timeout 60m ./jepsen/sim -sim.seeds=$(SEEDS) -sim.minutes=1 -sim.trials=100 -sim.installs=8 -sim.bugs
 
 # The slowest come first, since two run at a time.
 SIM_BUGS := snapshot-behind-install hold-one-short settle-late early-ack no-read-index no-dedupe cursor-regress \
@@ -347,10 +367,7 @@ bench-fanout: build ## measure fan-outs of three nodes to 10 to 5,000 inboxes: e
 bench-participants: ## measure participants among 10 million participations; BENCHFLAGS=-participations=100000
 	$(SUITE) participants $(BENCHFLAGS)
 
-bench-dialogs: ## measure app starts, badges, lists and notifications, and write their tables; BENCHFLAGS="--baseline FILE"
-	$(SUITE) dialogs --page ../docs/reference/benchmarks.md $(BENCHFLAGS)
-
-bench-tags: ## measure appends with tags, pages of threads and posts with reactions, and write their tables; BENCHFLAGS="--baseline FILE"
+bench-tags: ## measure appends with tags and pages of threads, and write their tables; BENCHFLAGS="--baseline FILE"
 	$(SUITE) tags --page ../docs/reference/benchmarks.md $(BENCHFLAGS)
 
 bench-hooks: ## measure what a hook costs, whether it keeps up, and its memory; BENCHFLAGS=-prefix=conv/
@@ -378,7 +395,7 @@ bench-rush: build ## find the rate that a messenger sustains from device to devi
 
 ##@ Releases
 
-release: verify-vulnerabilities ## tag a commit on which go get and go install work: make release MODULE=host/owner/tidemark TAG=v0.1.0
+release: verify-vulnerabilities ## tag a commit on which go get and go install work: make release MODULE=host/owner/tidemark TAG=v0.5.0
 	go run -C deploy ./cmd/release -module '$(MODULE)' -tag '$(TAG)'
 
 dist: ## build binaries, packages, images and their checksums into build/dist; PLATFORMS=linux/amd64
@@ -421,7 +438,7 @@ verify-vulnerabilities: ## run govulncheck, if its database can be reached
 verify-generated: ## fail if a generated file differs from its source
 	$(BUF) lint
 	@$(MAKE) --no-print-directory fix-generated
-	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts console/src/api.ts docs/reference/cli.md docs/reference/metrics.md $(CHART)/flags.yaml); \
+	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts console/src/api.ts docs/reference/api.md docs/reference/cli.md docs/reference/metrics.md $(CHART)/flags.yaml); \
 	if [ -n "$$stale" ]; then echo "generated code is not up to date; commit:"; echo "$$stale"; exit 1; fi
 
 # Go's cache of tests does not see the files outside a module, and these two modules use the product's.
@@ -447,4 +464,4 @@ fix-chat: examples/chat/node_modules ## build the bundle of the chat from its so
 fix-chart: ## write the golden files of the chart
 	@for case in $(CHART_CASES); do $(RENDER) > $$case.golden.yaml || exit 1; done
 
-include internal/repo/compat/gates.mk sdk/sdk.mk deploy/systemd/systemd.mk
+include internal/repo/compat/gates.mk sdk/sdk.mk deploy/systemd/systemd.mk tools/site/site.mk

@@ -14,7 +14,7 @@ SDK_RELEASED := $(SDK_BUILD)/released/$(SDK_RELEASE)
 
 $(SDK_RELEASED)/sdk:
 	mkdir -p $(SDK_RELEASED)
-	git archive --output $(SDK_RELEASED).tar $(SDK_RELEASE) sdk/java sdk/python sdk/node rpc/tidemarkv1/timeline.proto
+	git archive --output $(SDK_RELEASED).tar $(SDK_RELEASE) sdk/java sdk/python sdk/node rpc/tidemarkv1
 	tar -xf $(SDK_RELEASED).tar -C $(SDK_RELEASED)
 
 include sdk/java/java.mk sdk/python/python.mk sdk/node/node.mk
@@ -23,8 +23,8 @@ include sdk/java/java.mk sdk/python/python.mk sdk/node/node.mk
 
 # Python has a second driver, for asyncio.
 sdk_drivers = TEST_SDK_DRIVERS='$(addprefix $(SDK_BUILD)/$(1)/,$(patsubst python,python python-async,$(SDKS)))'
-SDK_BINARY = $(NO_GATEWAY) TEST_TIDEMARK_BINARY=$(abspath $(BIN))
-SDK_TEST = $(SDK_BINARY) go test -tags sdk -count=1 -v -timeout 20m ./internal/e2e/sdk
+SDK_BINARY = TEST_TIDEMARK_BINARY=$(abspath $(BIN))
+SDK_TEST = $(SDK_BINARY) $(TEST) -tags sdk -count=1 -v -timeout 20m ./internal/e2e/sdk
 # The JVM's optimizing compiler only slows down runs that are short. The benchmark needs it.
 QUICK_JVM := JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1
 

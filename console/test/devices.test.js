@@ -1,5 +1,4 @@
-// What the console shows of gateways and their devices. No other test of the console starts a gateway, so CI repeats
-// only this file after a change to the gateway.
+// What the console shows of gateways and their devices.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

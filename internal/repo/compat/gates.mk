@@ -14,7 +14,7 @@ gates: build sdk/typescript/node_modules ## fail if the tree breaks a program of
 		$(TEST) -tags gates -count=1 -timeout 40m -parallel 4 $(TESTFLAGS) -run '$(GATES)' ./internal/repo/compat
 
 gates-deep: ## also build each earlier release, compare its Go API, and run it beside the tree
-	TEST_TIDEMARK_DEPTH=deep $(MAKE) --no-print-directory gates
+	$(DEEP) $(MAKE) --no-print-directory gates
 
 test-upgrade: build ## upgrade a messenger of 418f1f6 during rush hour, and kill the leader while it makes dialogs
 	TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -tags gates,long -count=1 -v -timeout 30m -run TestRollingUpgrade ./internal/repo/compat
