@@ -23,7 +23,7 @@ import (
 // the others.
 func TestOrderUnderFailures(t *testing.T) {
 	t.Parallel()
-	for seed := range depth.Seeds(4) {
+	for seed := range depth.Variants(4, 0, 1) {
 		bubble.Subtest(t, fmt.Sprint(seed), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 1))
 			c := newCluster(t, 3)

@@ -46,7 +46,7 @@ func TestLeanFormsChangeNoResult(t *testing.T) {
 			w.both(NameCluster{ID: tidemark.ClusterID{1}})
 			w.both(TendArchive{Begin: true})
 			for step := range depth.Pick(600, 1200) {
-				if step == 200*int(seed%3) {
+				if step == depth.Pick(200, 200*int(seed%3)) {
 					w.old.do(RaiseLevel{LevelDialogs}.Encode())
 					w.lean.do(RaiseLevel{LevelLean}.Encode())
 				}

@@ -247,7 +247,7 @@ func (g generator) seq() *tidemark.SeqID {
 // batches, and whatever stops and crashes happen in between.
 func TestSameLogSameBytes(t *testing.T) {
 	t.Parallel()
-	for _, seed := range depth.Pick([]uint64{0, 8}, []uint64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10}) {
+	for seed := range depth.Variants(11, 0, 8) {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 1))
 			command := generator{random}.command

@@ -155,7 +155,7 @@ func costsOfAMessage(t *testing.T, users int) costs {
 
 // Caches that were made for a few callers forget each of a thousand before it comes again.
 func TestTheCostsOfAMessageDoNotGrowWithTheUsers(t *testing.T) {
-	for _, users := range []int{10, depth.Pick(100, 1000)} {
+	for _, users := range []int{10, depth.Pick(300, 1000)} { // more than the 256 callers that a connection remembers
 		bubble.Subtest(t, fmt.Sprint(users), func(t *testing.T) {
 			got := costsOfAMessage(t, users)
 			if got.signatures > 0 || got.ownCalls > 0 || got.calls > 2 || got.seeks > 0.5 {

@@ -20,7 +20,7 @@ import (
 // applied record, and no earlier than what was known to be durable.
 func TestCrashLeavesPrefix(t *testing.T) {
 	t.Parallel()
-	for seed := range depth.Seeds(3) {
+	for seed := range depth.Variants(3, 1) {
 		fs := newCrashes(seed)
 		o := storetest.Options(t, fs)
 		o.MemtableBytes = 16 << 10
@@ -48,6 +48,7 @@ func TestCrashLeavesPrefix(t *testing.T) {
 			index := afterCrash(t, crash.fs, history, crash.note.(uint64))
 			reached[index] = true
 		}
+		t.Logf("seed %d: the crashes led to %d states", seed, len(reached))
 		if len(reached) < 5 {
 			t.Errorf("seed %d: all crashes led to %d states; the test shows little", seed, len(reached))
 		}
@@ -58,7 +59,7 @@ func TestCrashLeavesPrefix(t *testing.T) {
 // next Open gives an empty store each time, and never takes it for a damaged one.
 func TestCreateCrash(t *testing.T) {
 	t.Parallel()
-	for seed := range depth.Seeds(5) {
+	for seed := range depth.Variants(5, 0, 1) {
 		fs := newCrashes(seed)
 		fs.setEvery(1)
 		s := storetest.Open(t, fs)

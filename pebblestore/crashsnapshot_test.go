@@ -49,7 +49,7 @@ func backUp(t *testing.T, s *pebblestore.Store, stop <-chan struct{}) <-chan int
 // checkpoint of theirs.
 func TestBackupsBesideCrashes(t *testing.T) {
 	t.Parallel()
-	for seed := range depth.Seeds(4) {
+	for seed := range depth.Variants(4, 1) {
 		fs := newCrashes(seed)
 		o := storetest.Options(t, fs)
 		o.MemtableBytes = 16 << 10
@@ -81,7 +81,7 @@ func TestBackupsBesideCrashes(t *testing.T) {
 // other for ever, and what is left is one of the states that were installed, whole.
 func TestSnapshotsBesideInstallsAndCrashes(t *testing.T) {
 	t.Parallel()
-	for seed := range depth.Seeds(4) {
+	for seed := range depth.Variants(4, 1) {
 		c := chance{rand.New(rand.NewPCG(seed, 10))}
 		source := storetest.Open(t, nil)
 		sent := newModel()

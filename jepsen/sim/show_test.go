@@ -10,8 +10,6 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
-
-	"tidemark/internal/testbed/depth"
 )
 
 // trap is one of the library's, shown over many trials: the bare library falls
@@ -36,7 +34,6 @@ func showTrap(t *testing.T, s trap) {
 	if red == 0 || s.always && red < s.bareTrials {
 		t.Errorf("trap %d: the bare library fell into it in %d of %d trials; it may have been mended", s.number, red, s.bareTrials)
 	}
-	s.trials = depth.Pick(1, s.trials)
 	hits := overTrials(t, s.trials, false, s.ours)
 	if hits > 0 {
 		t.Errorf("trap %d: ours fell into it in %d of %d trials", s.number, hits, s.trials)

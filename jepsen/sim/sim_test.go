@@ -44,6 +44,7 @@ func judge(t *testing.T, o Options) (*Result, checker.Verdict) {
 // totals is what all seeds together did.
 type totals struct {
 	mu                                    sync.Mutex
+	first                                 uint64
 	begun                                 time.Time
 	seeds, failed                         int
 	virtual                               time.Duration
@@ -98,7 +99,7 @@ func (s *totals) add(r *Result, acknowledged int, failed bool) {
 func (s *totals) summarize() {
 	wall := time.Since(s.begun)
 	summary.add(fmt.Sprintf("seeds %d to %d: %d green, %d red; %.2f virtual hours in %v, %.1f virtual hours a minute",
-		*first, *first+uint64(s.seeds)-1, s.seeds-s.failed, s.failed, s.virtual.Hours(), wall.Round(100*time.Millisecond), s.virtual.Hours()/wall.Minutes()))
+		s.first, s.first+uint64(s.seeds)-1, s.seeds-s.failed, s.failed, s.virtual.Hours(), wall.Round(100*time.Millisecond), s.virtual.Hours()/wall.Minutes()))
 	summary.add(fmt.Sprintf("seeds: %d operations judged, %d appends acknowledged, %d faults, %d processes started, %d of which ended themselves as they must",
 		s.operations, s.acknowledged, s.faults, s.starts, s.selfEnded))
 	summary.add(fmt.Sprintf("seeds: %d times a node waited for disk space", s.asides))
@@ -126,9 +127,12 @@ const spareSeeds = 4
 
 func TestSimulation(t *testing.T) {
 	t.Parallel()
-	asked := cmp.Or(*seeds, depth.Pick(1, 2))
-	total := &totals{begun: time.Now(), campaigns: map[string]int{}}
-	t.Run("asked", func(t *testing.T) { simulateSeeds(t, 0, asked, total) })
+	from, asked := 0, cmp.Or(*seeds, 2)
+	if *seeds == 0 && *first == 1 {
+		from = depth.Pick(1, 0) // the second seed has the real log store, and checks of identity
+	}
+	total := &totals{first: *first + uint64(from), begun: time.Now(), campaigns: map[string]int{}}
+	t.Run("asked", func(t *testing.T) { simulateSeeds(t, from, asked, total) })
 	for i := asked; i < asked+spareSeeds && len(total.unseen()) > 0; i++ {
 		t.Run("spare", func(t *testing.T) { simulateSeeds(t, i, i+1, total) })
 	}

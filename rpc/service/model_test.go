@@ -34,7 +34,7 @@ import (
 
 var (
 	modelSeeds = flag.Int("archive.seeds", 0, "how many seeds the model of the archive runs; 0 goes by the depth")
-	modelSeed  = flag.Uint64("archive.seed", 1, "the first seed")
+	modelSeed  = flag.Uint64("archive.seed", 0, "the first seed; 0 goes by the depth")
 	modelSteps = flag.Int("archive.steps", 100, "how many writes each seed has")
 )
 
@@ -89,7 +89,7 @@ func TestArchiveChangesNoAnswer(t *testing.T) {
 
 func forModelSeeds(t *testing.T, test func(*testing.T, uint64)) {
 	for i := range cmp.Or(uint64(*modelSeeds), depth.Seeds(2)) {
-		seed := *modelSeed + i
+		seed := cmp.Or(*modelSeed, depth.Pick[uint64](2, 1)) + i // even seeds have a cache
 		bubble.Subtest(t, fmt.Sprint("seed ", seed), func(t *testing.T) { test(t, seed) })
 	}
 }

@@ -1,8 +1,8 @@
 // Package depth decides how many cases a test tries. The quick depth is the default: one seed, and a sample of the
 // bytes or crash points. `make test-deep` sets the deep one, which tries them all.
 //
-// Both depths make the same assertions. Call this package from a test, and not while a package initializes: only then
-// does the cache of go test tell the results of the two depths apart.
+// Call this package from a test, and not while a package initializes: only then does the cache of go test tell the
+// results of the two depths apart.
 package depth
 
 import (
@@ -43,6 +43,19 @@ func Pick[T any](quick, deep T) T {
 // Seeds returns how many of n seeds to try: one at the quick depth.
 func Seeds(n uint64) uint64 {
 	return Pick(min(1, n), n)
+}
+
+// Variants is Seeds for a test whose seed also selects a variant, such as the size of the cluster. It yields the seeds
+// 0 to n-1, and at the quick depth only those named.
+func Variants(n uint64, quick ...uint64) iter.Seq[uint64] {
+	deep := Deep()
+	return func(yield func(uint64) bool) {
+		for seed := range n {
+			if (deep || slices.Contains(quick, seed)) && !yield(seed) {
+				return
+			}
+		}
+	}
 }
 
 // Points yields which of the bytes or crash points 0 to n-1 to try, in rising order. At the quick depth these are the

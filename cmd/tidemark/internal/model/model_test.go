@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	firstSeed = flag.Uint64("model.first", 1, "the first seed of the model")
+	firstSeed = flag.Uint64("model.first", 0, "the first seed of the model; 0 follows the depth")
 	seeds     = flag.Uint64("model.seeds", 0, "how many seeds the model runs; 0 follows the depth")
 )
 
@@ -84,7 +84,8 @@ var steps = []step{
 const postponements = 4
 
 func TestWholeProduct(t *testing.T) {
-	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*seeds, depth.Seeds(3)); seed++ {
+	first := cmp.Or(*firstSeed, depth.Pick[uint64](3, 1)) // seed 3 has three nodes
+	for seed := first; seed < first+cmp.Or(*seeds, depth.Seeds(3)); seed++ {
 		bubble.Subtest(t, fmt.Sprint("seed=", seed), func(t *testing.T) {
 			defer reportFailure(t, seed)
 			w := newWorld(t, seed)
