@@ -173,6 +173,10 @@ test-web: build verify-eslint sdk/typescript/node_modules examples/chat/node_mod
 	@$(BUNDLE_CONSOLE) | cmp -s - console/page/console.js || { echo "the console's bundle is stale; run make fix-console"; exit 1; }
 	npm --prefix console run --silent test
 
+# Scripts that were written for a release may still name the halves of these two tiers.
+test-e2e-gateway test-e2e-others: test-e2e
+test-web-gateway test-web-others: test-web
+
 CHART := deploy/helm/tidemark
 CHART_CASES := $(basename $(basename $(wildcard deploy/helm/testdata/*.values.yaml)))
 RENDER = $(HELM) template chat $(CHART) --namespace im --kube-version 1.33.0 --values $$case.values.yaml
@@ -279,7 +283,7 @@ store-bugs: ## cut the power of a store whose saved filters lose a flush: the re
 	TIDEMARK_PLANTED_BUG=flush-hashes-lost go test -count=1 -v -tags plantedbugs ./pebblestore -run TestRetriesAfterPowerLoss
 
 model: ## run MODEL_SEEDS (200) random histories of the whole product in virtual time, against one reference model
-	$(TEST) -count=1 -timeout 60m ./cmd/tidemark/internal/model -model.seeds $(MODEL_SEEDS)
+	$(DEEP) $(TEST) -count=1 -timeout 60m ./cmd/tidemark/internal/model -model.seeds $(MODEL_SEEDS)
 
 device-model: ## run SCRIPTS random scripts on the device layer in Go and in TypeScript, against a model of the cluster
 	npm --prefix sdk/typescript ci && npm --prefix sdk/typescript run build

@@ -2,8 +2,12 @@ module tidemark
 
 go 1.26.0
 
-// Some packages of npm bring Go source.
-ignore node_modules
+// Some packages of npm bring Go source. The builds of the SDKs delete directories while CI walks ./... beside them.
+ignore (
+	./build
+	./sdk
+	node_modules
+)
 
 // raft v1.8.0 imports github.com/hashicorp/go-metrics v0.7.0, which dropped the
 // compat package that raft-boltdb/v2 v2.3.1 and raft-wal v0.4.2 import. The
