@@ -37,12 +37,24 @@ type Member struct {
 	LastHeard   time.Time
 	// Stalled says that it answers, but has seen no commit for seconds although one is due.
 	Stalled bool
+	// Behind says why the member does not keep up; empty if it does.
+	Behind string
+	// Transfer is the snapshot that it receives; zero if there is none.
+	Transfer Transfer
 	// Lag is the number of entries between AppliedIndex and the commit index that this node knows.
 	Lag uint64
 	// ClockKnown reports whether the member's time is known. Its wall clock is then ahead of the
 	// cluster clock by ClockOffset, with an error of at most ClockError.
 	ClockKnown              bool
 	ClockOffset, ClockError time.Duration
+}
+
+// Transfer is the progress of a snapshot on its way to a member.
+type Transfer struct {
+	// DoneBytes of about TotalBytes have arrived.
+	DoneBytes, TotalBytes uint64
+	// Started is when the first byte arrived.
+	Started time.Time
 }
 
 // Status is the status of a node, and of the cluster as the node sees it.
