@@ -17,6 +17,9 @@ import (
 // an entry is applied: see rules.go and DESIGN.md.
 const entryVersion = 1
 
+// commandsField is the number of the field of an entry that holds its commands.
+const commandsField = 3
+
 // entry is a decoded log entry. Its commands are still encoded, and share memory with the data.
 type entry struct {
 	leaderTime tidemark.Time
@@ -35,7 +38,7 @@ func AppendEntry(b []byte, leaderTime time.Time, commands [][]byte) []byte {
 	b = protowire.AppendVarint(protowire.AppendTag(b, 1, protowire.VarintType), entryVersion)
 	b = protowire.AppendFixed64(protowire.AppendTag(b, 2, protowire.Fixed64Type), uint64(clampTime(leaderTime)))
 	for _, command := range commands {
-		b = protowire.AppendBytes(protowire.AppendTag(b, 3, protowire.BytesType), command)
+		b = protowire.AppendBytes(protowire.AppendTag(b, commandsField, protowire.BytesType), command)
 	}
 	return b
 }
@@ -75,9 +78,9 @@ func decodeEntry(data []byte, commands [][]byte) (e entry, err error) {
 	c.Advance(2)
 	timed := c.Is(2, protowire.Fixed64Type)
 	coder.Instant(&c, 2, &e.leaderTime, 0)
-	for c.Is(3, protowire.BytesType) {
+	for c.Is(commandsField, protowire.BytesType) {
 		e.commands = append(e.commands, c.Bytes())
-		c.Advance(3)
+		c.Advance(commandsField)
 	}
 	if c.Unread(); c.Err() == nil && !timed {
 		return e, fmt.Errorf("%w: entry has no leader time", tidemark.ErrCorrupt)
@@ -102,6 +105,14 @@ func encode(cmd *command) []byte {
 		return c.Out
 	}
 	return slices.Clone(c.Out)
+}
+
+// spareCommands are for a look into a command outside apply. Release puts one back.
+var spareCommands = sync.Pool{New: func() any { return new(command) }}
+
+func (c *command) release() {
+	*c = command{} // it shares memory with its entry
+	spareCommands.Put(c)
 }
 
 // decodeCommand decodes one command of an entry.

@@ -95,6 +95,9 @@ type Config struct {
 	AppendEntry func(b []byte, leaderTime time.Time, commands [][]byte) []byte
 	TimeOf      func(entry []byte) (tidemark.Time, error)
 	Noop        []byte
+	// Removes reports whether an entry's data takes text or access away. After a crash, Open replays the log up to
+	// the last such entry that the node has applied. If nil, Open replays nothing.
+	Removes func(entry []byte) bool
 	// Levels describes the feature levels of the state machine. The zero value means that it has
 	// none.
 	Levels Levels

@@ -32,6 +32,8 @@ type fsmAdapter struct {
 	awaitSynced func(index uint64) error
 	// skipped returns an error unless the entries from first to last are Raft's own.
 	skipped func(first, last uint64) error
+	// removals is zero while the node replays.
+	removals removals
 
 	// applied is the applied index, for callers that must not wait for the state machine.
 	applied atomic.Uint64
@@ -114,6 +116,10 @@ func (f *fsmAdapter) ApplyBatch(logs []*raft.Log) []any {
 	}
 	if err := f.checkOrder(logs); err != nil {
 		f.fatal(err)
+		panic(err) // fatal must not return
+	}
+	if err := f.removals.record(entries); err != nil {
+		f.fatal(fmt.Errorf("record the index of a removal: %w", err))
 		panic(err) // fatal must not return
 	}
 	start := time.Now()

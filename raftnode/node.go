@@ -195,6 +195,9 @@ func (n *Node) openStores() error {
 	if n.members, err = newMemberView(n.machine.Applied()); err != nil {
 		return err
 	}
+	if err := n.replayRemovals(); err != nil {
+		return err
+	}
 	if n.cluster.ShouldForm() {
 		if err := n.cfg.checkInitial(cluster.Initial()); err != nil {
 			return err
@@ -284,6 +287,7 @@ func (n *Node) startRaft() error {
 	n.snapshots.receive = &n.watchdog.receive
 	n.snapshots.kept = &n.kept
 	n.fsm.onMembership, n.fsm.awaitSynced = n.tracker.membershipApplied, n.logs.AwaitSynced
+	n.fsm.removals = removals{n.logs.Stable(), n.cfg.Removes}
 	n.fsm.skipped = func(first, last uint64) error { return onlyRaftsOwn(n.logs.Log(), first, last) }
 	if err := n.formation.bootstrap(); err != nil {
 		return err

@@ -36,6 +36,10 @@ func plantedIncrementStart(next, to uint64) uint64 {
 	return next
 }
 
+// plantedForgetsRemoval reports whether a node applies a removal without recording its index. The planted bug
+// CrashForgetsRemoval does, and shows the removed text again after a crash.
+func plantedForgetsRemoval() bool { return planted.Is(planted.CrashForgetsRemoval) }
+
 // plantedFormsAlone reports whether a node without data forms a cluster without asking the other
 // first members. The planted bug FormsAlone does. The check "identity" finds it.
 func plantedFormsAlone() bool { return planted.Is(planted.FormsAlone) }

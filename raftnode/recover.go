@@ -10,7 +10,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/raftlog"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
 )
@@ -72,7 +71,8 @@ func Recover(cfg Config, peers []Peer) (err error) {
 // rewrite replaces the members and empties the log. The order makes it crash-safe: the record that
 // explains a missing log is durable before the log goes.
 func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configuration) error {
-	a, err := replay(cfg, logs)
+	adapter := newFSMAdapter(cfg, nil, newRetention(cfg.TrailingTime, cfg.TrailingBytes))
+	a, err := replay(adapter, logs, logs.LastIndex())
 	if err != nil {
 		return err
 	}
@@ -100,27 +100,6 @@ func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configur
 	cfg.Logger.Warn("recovered this node after the majority was lost", "node_id", cfg.NodeID, "index", a.Index,
 		"members", len(configuration.Servers))
 	return nil
-}
-
-// replay applies the log entries that the state machine lacks. The returned record has the index
-// and term of the last log entry of any type.
-func replay(cfg *Config, logs Logs) (raftlog.Applied, error) {
-	adapter := newFSMAdapter(cfg, nil, newRetention(cfg.TrailingTime, cfg.TrailingBytes))
-	a := cfg.Machine.Applied()
-	index, term := a.Index, a.Term
-	for i := a.Index + 1; i <= logs.LastIndex(); i++ {
-		entry := new(raft.Log)
-		if err := logs.Log().GetLog(i, entry); err != nil {
-			return a, fmt.Errorf("read log entry %d: %w", i, err)
-		}
-		if entry.Type == raft.LogCommand || entry.Type == raft.LogConfiguration {
-			adapter.ApplyBatch([]*raft.Log{entry})
-		}
-		index, term = entry.Index, entry.Term
-	}
-	a = cfg.Machine.Applied()
-	a.Index, a.Term = index, term
-	return a, nil
 }
 
 // Peer is a member of the cluster that Recover starts.

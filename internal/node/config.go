@@ -91,6 +91,7 @@ func DefaultConfig() Config {
 	}
 	cfg.Raft.AppendEntry = fsm.AppendEntry
 	cfg.Raft.TimeOf = fsm.TimeOf
+	cfg.Raft.Removes = fsm.Removes
 	cfg.Raft.Noop = fsm.Noop{}.Encode()
 	return cfg
 }

@@ -111,6 +111,8 @@ const (
 	RemovalUnheard Bug = "removal-unheard"
 	// SessionsMixed sends some calls of a gateway under the session of another user (internal/api/multiplex).
 	SessionsMixed Bug = "sessions-mixed"
+	// CrashForgetsRemoval does not replay the log up to the last removal when a node starts (raftnode).
+	CrashForgetsRemoval Bug = "crash-forgets-removal"
 )
 
 // These are bugs of package device. Its model test finds them.

@@ -27,9 +27,9 @@ import (
 //	24-31  first: a log that is not empty starts at this index or before; 0: anywhere
 //	32-39  last: the log reaches this index or further; 0: it may be empty
 //	40-43  sum of the entry last, see trailer.go
-//	44-47  0
+//	44-47  removal, its lower half: the entry with this index is committed; 0: none is known to be
 //	48-55  stable: the stable store holds this write or a later one
-//	56-59  0
+//	56-59  removal, its upper half
 //	60-63  CRC-32C of bytes 0-59
 //
 // All numbers are little-endian. Invariant: what a slot on the disk says is true of the log on the
@@ -49,6 +49,7 @@ type bounds struct {
 	first, last uint64
 	sum         uint32
 	stable      uint64
+	removal     uint64
 }
 
 type slot struct {
@@ -75,7 +76,9 @@ func (s slot) encode() ([]byte, error) {
 	le.PutUint64(b[24:], s.first)
 	le.PutUint64(b[32:], s.last)
 	le.PutUint32(b[40:], s.sum)
+	le.PutUint32(b[44:], uint32(s.removal))
 	le.PutUint64(b[48:], s.stable)
+	le.PutUint32(b[56:], uint32(s.removal>>32))
 	le.PutUint32(b[60:], crc32.Checksum(b[:60], castagnoli))
 	return b, nil
 }
@@ -97,10 +100,11 @@ func decodeSlot(b []byte) (slot, error) {
 		creating: b[13] == 1,
 		writes:   le.Uint64(b[16:]),
 		bounds: bounds{
-			first:  le.Uint64(b[24:]),
-			last:   le.Uint64(b[32:]),
-			sum:    le.Uint32(b[40:]),
-			stable: le.Uint64(b[48:]),
+			first:   le.Uint64(b[24:]),
+			last:    le.Uint64(b[32:]),
+			sum:     le.Uint32(b[40:]),
+			stable:  le.Uint64(b[48:]),
+			removal: uint64(le.Uint32(b[56:]))<<32 | uint64(le.Uint32(b[44:])),
 		},
 	}, nil
 }
@@ -178,6 +182,13 @@ func openMark(path string, s slot, disk Disk) (*mark, error) {
 func (m *mark) finish(b bounds) error {
 	m.now.creating = false
 	return m.set(func(now *bounds) { *now = b })
+}
+
+// removal returns the index that was last written.
+func (m *mark) removal() uint64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.now.removal
 }
 
 // raise writes new bounds to one slot without syncing it. The other slot stays true.

@@ -208,7 +208,8 @@ func openChecked(o Options, path string, s slot) (_ *Store, err error) {
 	undo = append(undo, m.close)
 	l.mark = m
 	st := newStable(stablePath, db, c.values, m, stop, o.OnStableWrite)
-	if err := m.finish(bounds{first: l.first, last: l.last, sum: l.sum, stable: st.seq}); err != nil {
+	found := bounds{first: l.first, last: l.last, sum: l.sum, stable: st.seq, removal: s.removal}
+	if err := m.finish(found); err != nil {
 		return nil, err
 	}
 	store := &Store{log: l, stable: st, mark: m, stop: make(chan struct{})}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+
+	"tidemark/raftnode/internal/stablekey"
 )
 
 // The stable store holds the current term and the vote. hashicorp/raft writes a vote as two values,
@@ -152,6 +154,9 @@ func (s *stable) Set(key, value []byte) error {
 // SetUint64 writes a number durably, except for the term of a vote, which Set writes with the
 // candidate.
 func (s *stable) SetUint64(key []byte, n uint64) error {
+	if string(key) == stablekey.LastRemoval {
+		return s.putRemoval(n)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if string(key) == keyVoteTerm {
@@ -159,6 +164,17 @@ func (s *stable) SetUint64(key []byte, n uint64) error {
 		return s.stop.failed()
 	}
 	return s.put(string(key), binary.BigEndian.AppendUint64(nil, n))
+}
+
+// putRemoval writes the index into the mark alone. That takes one sync instead of three, and the state machine waits
+// for it with each redaction.
+func (s *stable) putRemoval(index uint64) error {
+	return s.stop.run("write "+stablekey.LastRemoval, s.mark.path, func() error {
+		if err := s.mark.raise(func(m *bounds) { m.removal = index }); err != nil {
+			return err
+		}
+		return s.mark.sync()
+	})
 }
 
 // put writes a value and then the mark, and syncs both. Only terms and votes are written, which is
@@ -223,6 +239,9 @@ func (s *stable) Get(key []byte) ([]byte, error) {
 
 // GetUint64 returns a number. If there is none, the error is that of Get.
 func (s *stable) GetUint64(key []byte) (uint64, error) {
+	if string(key) == stablekey.LastRemoval {
+		return s.mark.removal(), s.stop.failed()
+	}
 	b, err := s.Get(key)
 	if err != nil {
 		return 0, err

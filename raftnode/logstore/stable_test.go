@@ -12,6 +12,7 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"tidemark"
+	"tidemark/raftnode/internal/stablekey"
 )
 
 // setVote writes a vote as hashicorp/raft does.
@@ -32,6 +33,24 @@ func mustHaveVote(t testing.TB, s *Store, term uint64, candidate string) {
 	if gotTerm != term || string(got) != candidate || err1 != nil || err2 != nil {
 		t.Fatalf("vote is %d, %q (%v, %v), want %d, %q", gotTerm, got, err1, err2, term, candidate)
 	}
+}
+
+func TestTheLastRemovalSurvivesCutsAndRestarts(t *testing.T) {
+	t.Parallel()
+	forKinds(t, func(t *testing.T, o Options) {
+		const index = 7<<32 + 5 // both halves
+		key := []byte(stablekey.LastRemoval)
+		s := mustOpen(t, o)
+		mustAppend(t, s, 1, 9, 1)
+		if err := errors.Join(s.Stable().SetUint64(key, index), s.Log().DeleteRange(8, 9)); err != nil {
+			t.Fatal(err)
+		}
+		setVote(t, s, 2, "n2")
+		mustAppend(t, s, 8, 9, 2)
+		if got, err := reopen(t, reopen(t, s)).Stable().GetUint64(key); got != index || err != nil {
+			t.Errorf("the last removal is %d (%v), want %d", got, err, uint64(index))
+		}
+	})
 }
 
 func TestStableValuesSurviveARestart(t *testing.T) {

@@ -84,7 +84,6 @@ func (s *server) claim() (*raftnode.Directory, error) {
 }
 
 func (s *server) beforeRaft(p *node.Parts, _ *raftnode.Config) error {
-	s.guard.store.Store(p.Store)
 	if p.Directory.IsNew() && p.Machine.Applied().Index == 0 {
 		return s.cfg.checkNew()
 	}
@@ -104,6 +103,7 @@ func (s *server) newAPI(p *node.Parts, o rpc.Options) (node.API, error) {
 	o.Retries = s.retries
 	o.Warnings = s.warnings
 	if p != nil {
+		s.guard.store.Store(p.Store) // not earlier: until Raft is open, the store may have revoked keys again
 		s.guard.node.Store(p.Raft)
 		u := &upkeep{cfg: &s.cfg, parts: p, shortages: &shortages{cfg: &s.cfg, logger: s.logger}}
 		s.upkeep = u

@@ -1,0 +1,49 @@
+package fsm
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/encoding/protowire"
+)
+
+// Removes reports whether the data of a log entry may take text or access away from somebody. A node must not go back
+// behind such an entry after a crash, and pays a sync for that. Only the frequent commands are looked into: all others
+// count as removals, so a new kind is safe without a line here.
+func Removes(data []byte) bool {
+	for len(data) > 0 {
+		number, wire, n := protowire.ConsumeField(data)
+		if n < 0 {
+			return true
+		}
+		if number == commandsField && wire == protowire.BytesType {
+			command, _ := protowire.ConsumeBytes(data[protowire.SizeTag(number):])
+			if removes(command) {
+				return true
+			}
+		}
+		data = data[n:]
+	}
+	return false
+}
+
+func removes(encoded []byte) bool {
+	switch kind, _, _ := protowire.ConsumeTag(encoded); kind {
+	case kindAppend, kindAppendBatch, kindNoop:
+		return false
+	case kindAck, kindUpdateDialogs:
+		c := spareCommands.Get().(*command)
+		defer c.release()
+		return decodeCommand(encoded, c) != nil || c.hides()
+	}
+	return true
+}
+
+// hides reports whether a change of cursors or dialogs can hide messages, or replace the text of a dialog's attributes.
+func (c *command) hides() bool {
+	if c.kind == kindAck {
+		return slices.ContainsFunc(c.ack.Items, func(item AckItem) bool { return item.Floor != nil })
+	}
+	return slices.ContainsFunc(c.updateDialogs.Items, func(item DialogItem) bool {
+		return item.Floor != 0 || item.HideBefore != 0 || len(item.SetAttributes)+len(item.RemoveAttributes) > 0
+	})
+}

@@ -1,0 +1,5 @@
+// Package stablekey names what a node keeps in its stable store beside Raft's term and vote.
+package stablekey
+
+// LastRemoval is the index of the last committed entry that removes text or access.
+const LastRemoval = "tidemark.LastRemoval"
