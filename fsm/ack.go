@@ -33,6 +33,7 @@ func (t *transition) ack(a *Ack) (result AckResult, err error) {
 		}
 		valid, result.Heads = append(valid, item), append(result.Heads, head)
 	}
+	t.delivered += len(valid)
 	result.Cursors = make([]tidemark.Cursor, len(valid))
 	for i, item := range valid {
 		if item.Read != nil || item.Floor != nil {
@@ -187,6 +188,7 @@ func (t *transition) deleteCursors(c *DeleteCursors) (result DeleteCursorsResult
 		}
 		if found {
 			t.batch.DeleteCursor(head.Number, name.Reader)
+			t.delivered++
 			result.Deleted++
 		}
 	}

@@ -79,8 +79,8 @@ type transition struct {
 	index uint64
 	// applied is the applied record of the entry before, with the changes that this entry has made.
 	applied *raftlog.Applied
-	// delivered counts writes whose size the entry's data does not show, such as references. Each
-	// counts as deliveredBytes.
+	// delivered counts the records that the commands write beyond one each, such as references. Each
+	// counts as deliveredBytes. Machine.Weigh must foresee them.
 	delivered int
 	planted   *plantedState
 }
@@ -88,6 +88,12 @@ type transition struct {
 // deliveredBytes is the size of one reference against maxBatchBytes: roughly the bytes that it and
 // the head of its inbox take in a store batch.
 const deliveredBytes = 256
+
+// dialogWrites is about the records that a change of a dialog writes, and runWrites those of a run.
+const (
+	dialogWrites = 4
+	runWrites    = rule4TrimMessages
+)
 
 func (r *run) begin() {
 	r.batch, r.open = r.machine.store.NewBatch(), true
@@ -178,6 +184,9 @@ func (r *run) applyCommands(e *raftlog.Entry) []any {
 	}
 	r.batch.EndEntry(e.Index, t.time, r.batch.Level() >= LevelChangeFeed)
 	r.bytes += (t.delivered + r.batch.Dialogs().Journaled()) * deliveredBytes
+	if writes := int64(len(results) + t.delivered); len(results) > 1 && writes > r.machine.heaviest.Load() {
+		r.machine.heaviest.Store(writes)
+	}
 	return results
 }
 

@@ -120,7 +120,7 @@ func (a archiving) archive(c *Archive) (ArchiveResult, error) {
 	done, err := a.store.IsOrphan(run.Object)
 	if done && err == nil {
 		done, err = a.store.PutRun(&run, c.Referenced)
-		a.delivered += rule4TrimMessages
+		a.delivered += runWrites
 	}
 	return ArchiveResult{Stale: !done}, err
 }
@@ -135,6 +135,7 @@ func (a archiving) thaw(c *Thaw) (ArchiveResult, error) {
 	if err != nil {
 		return ArchiveResult{Err: err}, nil
 	}
+	a.delivered += runWrites
 	if c.Lost {
 		return a.giveUp(objects[0])
 	}

@@ -59,6 +59,7 @@ func (t *transition) appendBatch(b *AppendBatch) (AppendBatchResult, error) {
 	if p.failed != whole {
 		return p.abort(), nil
 	}
+	t.delivered += len(b.Items)
 	result := AppendBatchResult{Results: make([]AppendResult, len(b.Items))}
 	for i := range b.Items {
 		head, exists, err := t.batch.Head(b.Items[i].Draft.Timeline)

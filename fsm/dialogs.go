@@ -188,7 +188,7 @@ func (t *transition) moveDialog(user tidemark.Principal, p *dialogPlan, result *
 func (t *transition) setDialog(user tidemark.Principal, p *dialogPlan) error {
 	item := p.item
 	t.batch.Dialogs().Named(item.Timeline, tidemark.ReaderID(user))
-	t.delivered += 4 * (1 + len(item.ReadTags))
+	t.delivered += dialogWrites * (1 + len(item.ReadTags))
 	for _, mark := range item.ReadTags {
 		if err := t.batch.Dialogs().MarkTag(&p.head, user, mark); err != nil {
 			return err
@@ -219,7 +219,7 @@ func (t *transition) setMute(m *pebblestore.Mute) error {
 	if has, err := t.batch.Dialogs().HasMute(m); has || err != nil {
 		return err
 	}
-	t.delivered += 4
+	t.delivered += dialogWrites
 	return t.appendNews(new(m.Draft()))
 }
 

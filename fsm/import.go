@@ -35,6 +35,7 @@ func (t importing) importHistory(c *Import) (ImportResult, error) {
 	switch {
 	case err != nil:
 	case len(chain.added) > 0:
+		t.delivered += len(chain.added)
 		err = t.writeImport(c, &chain, chain.added[0].ServerTime)
 	case len(c.Items) == 0 && t.batch.Level() >= LevelRevisedImports:
 		err = t.importEmptied(c, &chain)

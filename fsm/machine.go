@@ -7,6 +7,7 @@ import (
 	"iter"
 	"log/slog"
 	"os"
+	"sync/atomic"
 
 	"tidemark"
 	"tidemark/internal/failstop/ending"
@@ -50,6 +51,8 @@ type Machine struct {
 	planted plantedState
 	// batchBytes is maxBatchBytes, or less in tests.
 	batchBytes int
+	// heaviest is the result of HeaviestEntry.
+	heaviest atomic.Int64
 }
 
 // scratch is memory that is reused for each entry.

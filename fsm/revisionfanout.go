@@ -26,6 +26,7 @@ func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemar
 	if err != nil {
 		return 0, err
 	}
+	t.delivered += len(holders)
 	var targets []tidemark.TimelineID
 	if t.batch.Level() >= LevelPresentRecipients {
 		targets, err = t.revisionTargets(head, entry, list, holders)

@@ -95,6 +95,9 @@ type Config struct {
 	AppendEntry func(b []byte, leaderTime time.Time, commands [][]byte) []byte
 	TimeOf      func(entry []byte) (tidemark.Time, error)
 	Noop        []byte
+	// Weigh returns the work of an encoded command, by which the leader bounds entries and lets conversations take
+	// turns. It is called concurrently. If nil, all commands are light.
+	Weigh func(command []byte) raftlog.Load
 	// Removes reports whether an entry's data takes text or access away. After a crash, Open replays the log up to
 	// the last such entry that the node has applied. If nil, Open replays nothing.
 	Removes func(entry []byte) bool

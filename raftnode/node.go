@@ -314,6 +314,7 @@ func (n *Node) startRaft() error {
 		Apply:              func(l raft.Log) raft.ApplyFuture { return r.ApplyLog(l, 0) },
 		Now:                n.clock.Now,
 		AppendEntry:        n.cfg.AppendEntry,
+		Weigh:              n.cfg.Weigh,
 		MaxInFlightEntries: n.cfg.MaxInFlightEntries,
 		MaxQueuedBytes:     n.cfg.MaxQueuedBytes,
 		MaxQueuedCommands:  n.cfg.MaxQueuedCommands,

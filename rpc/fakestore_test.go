@@ -30,8 +30,8 @@ type fakeStore struct {
 	history       tidemark.History
 }
 
-func (*fakeStore) AlwaysFansOut(tidemark.TimelineID) (bool, error) { return false, nil }
-func (*fakeStore) WatchDialogs(func([]query.DialogNews))           {}
+func (s *fakeStore) AlwaysFansOut(tidemark.TimelineID) (bool, error) { return false, s.recipientsErr }
+func (*fakeStore) WatchDialogs(func([]query.DialogNews))             {}
 
 var fakeHead = tidemark.Head{Timeline: "t", Number: 1, First: 1, Last: 10, Bytes: 100, CreatedTime: 1, LastTime: 10}
 

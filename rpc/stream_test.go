@@ -335,7 +335,7 @@ func testStreamReportsDamage(t *testing.T) {
 		}
 	})
 	stream := openStream(t, testContext(t), d)
-	send(t, stream, tagged(1, func(r *pb.AppendRequest) { r.FanOut = &pb.FanOut{Recipients: true} }))
+	send(t, stream, tagged(1, nil))
 	select {
 	case <-damage:
 	case <-testContext(t).Done():

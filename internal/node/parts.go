@@ -129,6 +129,7 @@ func (n *Node) RaftConfig(p *Parts) raftnode.Config {
 	cfg.Machine = p.Machine
 	cfg.Watched = append(p.Machine.Meters(), cfg.Watched...)
 	cfg.Steps = p.Machine.Steps
+	cfg.Weigh = p.Machine.Weigh
 	cfg.SnapshotBytes = cmp.Or(cfg.SnapshotBytes, memtablesPerSnapshot*uint64(n.cfg.Store.MemtableBytes))
 	cfg.Levels = raftnode.Levels{
 		Supported: fsm.Level, InForce: p.Machine.Level,

@@ -57,10 +57,12 @@ type Proposer interface {
 // Pipeline proposes the commands of one caller in order. After a command that is not applied,
 // no later one is, so a caller that retries what failed keeps its order.
 type Pipeline interface {
-	// ProposeAsync queues a group of commands and does not wait. One log entry holds the whole
-	// group, so its commands are applied in their order, or none of them is. A group of several
-	// commands has at most MaxGroupCommands and MaxGroupBytes. The commands must not be changed
-	// until the group is Done. A group that is refused at once is Done when ProposeAsync returns.
+	// ProposeAsync queues a group of commands. It waits only while the earlier groups of the pipeline
+	// have more work left than two of the largest fan-outs. The commands are applied in their order, or none
+	// of them is; only after ErrOutcomeUnknown may the first ones alone be applied. A group of several
+	// commands has at most MaxGroupCommands and MaxGroupBytes.
+	// The commands must not be changed until the group is Done. A group that is refused at once is Done
+	// when ProposeAsync returns.
 	ProposeAsync(group ...[]byte) Pending
 }
 

@@ -11,9 +11,11 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
+	"tidemark/fsm"
 	"tidemark/housekeeping"
 	"tidemark/internal/archive"
 	"tidemark/internal/node"
+	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/crashfs"
@@ -38,6 +40,7 @@ type Node struct {
 	Archive *archive.Archive
 
 	cluster         *Cluster
+	machine         *fsm.Machine
 	dir             string
 	listener, peers net.Listener
 	conn            *grpc.ClientConn
@@ -105,6 +108,7 @@ func (n *Node) start(initial map[string]string) {
 	}()
 	select {
 	case p := <-started:
+		n.machine = p.Machine
 		n.Raft = p.Raft
 		n.Server = p.API.(patientServer).Server
 		n.Store = p.Store
@@ -259,6 +263,10 @@ func (n *Node) end(cause error) {
 	}
 	n.stop(cause)
 	<-n.ended
+	if writes := n.machine.HeaviestEntry(); writes > raftlog.MaxEntryWeight {
+		n.cluster.tb.Errorf("%s applied a log entry of several commands that wrote %d records; the bound is %d",
+			n.ID, writes, raftlog.MaxEntryWeight)
+	}
 	if n.conn != nil {
 		n.conn.Close()
 	}

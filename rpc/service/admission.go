@@ -2,12 +2,14 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync/atomic"
 	"time"
 
 	"tidemark"
 	"tidemark/internal/overload"
+	"tidemark/internal/raftlog"
 )
 
 // admission bounds what is in flight. Unary calls beyond a bound are refused at once. Those that are in wait for their
@@ -22,9 +24,6 @@ type admission struct {
 
 	calls, streams, bytes         limited
 	proposals, readIndexes, pages limited
-	// inboxes bounds the deliveries of appends in flight: all those of one log entry are one
-	// write of the store.
-	inboxes limited
 }
 
 // limited is a pool with the name of its limit.
@@ -32,13 +31,6 @@ type limited struct {
 	*overload.Pool
 	name string
 }
-
-const (
-	// maxInboxesInFlight lets two of the largest recipient sets be in flight at a time.
-	maxInboxesInFlight = 2 * tidemark.MaxRecipients
-	// inboxPatience is how long a call waits for room among the deliveries in flight.
-	inboxPatience = time.Second
-)
 
 // The names of the limits on what is in flight, in errors and for Meter.Refused.
 const (
@@ -70,7 +62,6 @@ func newAdmission(l Limits, meter Meter) *admission {
 		proposals:   queue(limitProposals, int64(l.MaxProposals)),
 		readIndexes: queue(limitReadIndexes, int64(l.MaxReadIndexes)),
 		pages:       queue(limitPages, l.MaxPageBytes),
-		inboxes:     queue(limitDeliveries, maxInboxesInFlight),
 	}
 }
 
@@ -189,17 +180,10 @@ func (a *admission) waitStreamPage(ctx context.Context, size int64) (release fun
 	return func() { a.pages.release(ctx, size) }, a.pages.Await(ctx, clientOf(ctx), size)
 }
 
-// enterInboxes waits a moment for room for n deliveries, or for other changes of many records.
-// leaveInboxes must follow a success.
-func (a *admission) enterInboxes(ctx context.Context, n int64) error {
-	if n == 0 {
-		return nil
+// countRefusal counts an error of the proposer if that refuses heavy work, and returns the error.
+func (a *admission) countRefusal(err error) error {
+	if errors.Is(err, raftlog.ErrTooMuchWork) {
+		a.meter.Refused(limitDeliveries)
 	}
-	return a.await(ctx, a.inboxes, n, inboxPatience)
-}
-
-func (a *admission) leaveInboxes(ctx context.Context, n int64) {
-	if n > 0 {
-		a.inboxes.release(ctx, n)
-	}
+	return err
 }

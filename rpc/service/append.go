@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -42,11 +41,6 @@ func (s *Service) Append(ctx context.Context, a *fsm.Append) (Written[fsm.Append
 		return Written[fsm.AppendResult]{}, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.AppendResult], err error) {
-		inboxes, err := s.appender.admitFanOut(ctx, a)
-		if err != nil {
-			return w, err
-		}
-		defer s.admission.leaveInboxes(ctx, inboxes)
 		if err := s.admission.enterProposer(ctx, 1); err != nil {
 			return w, err
 		}
@@ -54,7 +48,7 @@ func (s *Service) Append(ctx context.Context, a *fsm.Append) (Written[fsm.Append
 		start := time.Now()
 		proposal, err := s.node.Propose(ctx, a.Encode())
 		if err != nil {
-			return w, err
+			return w, s.admission.countRefusal(err)
 		}
 		s.proposer.traceSteps(ctx, start, &proposal)
 		w.Position = proposal.Position
@@ -99,16 +93,13 @@ func validateAppend(a *fsm.Append) error {
 // needsFanOut reports whether an append asks for what came with fsm.LevelFanOut.
 func needsFanOut(a *fsm.Append) bool { return a.AdvanceSender || !a.FanOut.None() }
 
-// mayFanOut is needsFanOut, and also asks the append's conversation.
-func (ap *appender) mayFanOut(a *fsm.Append) bool { return needsFanOut(a) || ap.reachesSet(a) }
-
-// reachesSet reports whether an append goes to the recipient set. After an error of the store it says so, and
-// counting that set meets the error again.
+// reachesSet reports whether an append goes to the recipient set. After an error of the store it says so.
 func (ap *appender) reachesSet(a *fsm.Append) bool {
 	if a.FanOut.Recipients {
 		return true
 	}
 	always, err := ap.store.AlwaysFansOut(a.Draft.Timeline)
+	ap.faults.checkCorrupt(err) // a stream may hand an error on late, or not at all
 	return always || err != nil
 }
 
@@ -125,34 +116,26 @@ func (ap *appender) appended(ctx context.Context, given any, took time.Duration)
 	return result, nil
 }
 
-// admitFanOut refuses appends that a member could not understand, or that deliver to too many
-// inboxes in one call, and waits for room among the deliveries in flight. The caller releases
-// what it returns when the appends have their outcome.
-func (ap *appender) admitFanOut(ctx context.Context, appends ...*fsm.Append) (inboxes int64, err error) {
-	if !slices.ContainsFunc(appends, ap.mayFanOut) {
-		return 0, nil
-	}
-	if err := ap.levels.need(ctx, fsm.LevelFanOut); err != nil {
-		return 0, err
-	}
+// maxCallInboxes bounds the deliveries of one call, because an atomic batch is one command.
+const maxCallInboxes = 2 * tidemark.MaxRecipients
+
+// checkFanOuts refuses appends that deliver to too many inboxes in one call.
+func (ap *appender) checkFanOuts(appends []*fsm.Append) error {
+	inboxes := 0
 	for _, a := range appends {
-		inboxes += int64(len(a.FanOut.Inboxes))
+		inboxes += len(a.FanOut.Inboxes)
 		if !ap.reachesSet(a) {
 			continue
 		}
 		count, err := ap.store.CountRecipients(a.Draft.Timeline)
 		if err != nil {
-			ap.faults.checkCorrupt(err) // a stream may hand the error on late, or not at all
-			return 0, err
+			return err
 		}
-		inboxes += int64(count)
+		inboxes += int(count)
 	}
-	if inboxes > maxInboxesInFlight {
-		return 0, tidemark.Invalid("fan_out", "of all items reaches %d inboxes; limit is %d inboxes in one call",
-			inboxes, maxInboxesInFlight)
+	if inboxes > maxCallInboxes {
+		return tidemark.Invalid("fan_out", "of all items reaches %d inboxes; limit is %d inboxes in one call",
+			inboxes, maxCallInboxes)
 	}
-	if err := ap.admission.enterInboxes(ctx, inboxes); err != nil {
-		return 0, err
-	}
-	return inboxes, nil
+	return nil
 }

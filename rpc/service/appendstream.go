@@ -146,7 +146,12 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 		a.next.refuse(received.Tag, err)
 		return received.More || a.propose(true)
 	}
-	if a.service.appender.mayFanOut(received.Append) {
+	if needsFanOut(received.Append) {
+		if err := a.service.levels.need(a.ctx, fsm.LevelFanOut); err != nil {
+			return a.refuseOrEnd(received, err)
+		}
+	}
+	if !received.Append.FanOut.None() || a.service.appender.reachesSet(received.Append) {
 		return a.takeFanOut(received)
 	}
 	command := received.command()
@@ -157,32 +162,22 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 	return received.More || a.propose(true)
 }
 
-// takeFanOut proposes an append alone, because it may have to wait for room.
+// refuseOrEnd answers an append with an error that is final, and ends the stream with any other.
+func (a *appendStream) refuseOrEnd(received *StreamedAppend, err error) bool {
+	if !IsFinal(err) {
+		return a.endAfter(err)
+	}
+	a.next.refuse(received.Tag, err)
+	return received.More || a.propose(true)
+}
+
+// takeFanOut proposes an append alone, because it may have to wait for the turn of its conversation.
 func (a *appendStream) takeFanOut(received *StreamedAppend) bool {
 	if !a.propose(false) {
 		return false
 	}
-	inboxes, err := a.service.appender.admitFanOut(a.ctx, received.Append)
-	switch {
-	case err != nil && !IsFinal(err):
-		return a.end(err)
-	case err != nil:
-		a.next.refuse(received.Tag, err)
-		return received.More || a.propose(true)
-	}
 	a.next.add(received.Tag, received.command())
-	group := a.next
-	going := a.propose(!received.More)
-	if group.pending == nil {
-		a.service.admission.leaveInboxes(a.ctx, inboxes)
-		return going
-	}
-	// Not with the reply: the client may not be there any more.
-	go func() {
-		<-group.pending.Done()
-		a.service.admission.leaveInboxes(a.ctx, inboxes)
-	}()
-	return going
+	return a.propose(!received.More)
 }
 
 func (r *StreamedAppend) command() []byte {
@@ -312,7 +307,7 @@ func (a *appendStream) reply(group *appendGroup, patience *time.Timer) error {
 	var failure error
 	if group.pending != nil {
 		if proposal, failure = a.outcome(group, patience); failure != nil && !IsFinal(failure) {
-			return failure
+			return a.service.admission.countRefusal(failure)
 		}
 	}
 	a.traceGroup(group, &proposal)

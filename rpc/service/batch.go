@@ -62,11 +62,9 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 		}
 	}
 	result, err := onLeader(ctx, s.leader, func(ctx context.Context) (BatchResult, error) {
-		inboxes, err := s.appender.admitFanOut(ctx, valid...)
-		if err != nil {
+		if err := s.appender.checkFanOuts(valid); err != nil {
 			return BatchResult{}, err
 		}
-		defer s.admission.leaveInboxes(ctx, inboxes)
 		if b.Atomic {
 			return s.appender.appendAtomic(ctx, command)
 		}
@@ -189,7 +187,7 @@ func (ap *appender) appendEach(
 			}
 		}
 		result.Results[i], result.Positions[i] = w.Result, w.Position
-		result.Results[i].Err = err
+		result.Results[i].Err = ap.admission.countRefusal(err)
 		settled = settled || err == nil || IsFinal(err)
 		failure = worse(failure, err)
 	}

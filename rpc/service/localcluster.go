@@ -119,23 +119,11 @@ func (c localCluster) Messages(ctx context.Context, id tidemark.TimelineID) iter
 	}
 }
 
-// proposeLocally proposes a command that writes to about as many inboxes as a timeline has recipients, or to more. It
-// waits for its turn among the deliveries in flight however long that takes, and thaws the runs that the command needs.
-func proposeLocally[T any](
-	ctx context.Context, s *Service, id tidemark.TimelineID, inboxes int, command []byte,
-) (result T, err error) {
-	recipients, err := s.store.CountRecipients(id)
-	if err != nil {
-		return result, err
-	}
-	weight := min(max(int64(recipients), int64(inboxes), 1), tidemark.MaxRecipients)
+// proposeLocally proposes a command, and thaws the runs that it needs.
+func proposeLocally[T any](ctx context.Context, s *Service, command []byte) (result T, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.limits.CallTimeout)
 	defer cancel()
 	return thawing(ctx, s.thawer, func(ctx context.Context) (result T, err error) {
-		if err := s.admission.inboxes.Await(ctx, clientOf(ctx), weight); err != nil {
-			return result, err
-		}
-		defer s.admission.leaveInboxes(ctx, weight)
 		w, err := propose[T](ctx, s.proposer, command)
 		return w.Result, err
 	})
@@ -145,15 +133,11 @@ func (c localCluster) Leave(ctx context.Context, id tidemark.TimelineID, user ti
 	command := fsm.SetParticipants{
 		Timeline: id, Change: tidemark.ParticipantChange{Remove: []tidemark.Principal{user}}, Actor: c.actor,
 	}
-	result, err := proposeLocally[fsm.SetParticipantsResult](ctx, c.service, id, 0, command.Encode())
+	result, err := proposeLocally[fsm.SetParticipantsResult](ctx, c.service, command.Encode())
 	return cmp.Or(err, result.Err)
 }
 
 func (c localCluster) Redact(ctx context.Context, id tidemark.TimelineID, seq tidemark.SeqID) error {
-	inboxes, err := c.service.store.CountDeliveries(id, seq)
-	if err != nil && neededRun(err) == nil {
-		return err
-	}
 	// As the ids of the SDKs, it rises with time, which spares the store a lookup.
 	messageID, err := uuid.NewV7()
 	if err != nil {
@@ -163,19 +147,19 @@ func (c localCluster) Redact(ctx context.Context, id tidemark.TimelineID, seq ti
 		Draft: tidemark.Draft{Timeline: id, ID: tidemark.MessageID(messageID.String()), ClientTime: tidemark.NoTime},
 		SeqID: seq, Redact: true,
 	}
-	result, err := proposeLocally[fsm.ReviseResult](ctx, c.service, id, inboxes, command.Encode())
+	result, err := proposeLocally[fsm.ReviseResult](ctx, c.service, command.Encode())
 	return cmp.Or(err, result.Err)
 }
 
 func (c localCluster) RemoveRecipient(ctx context.Context, id, inbox tidemark.TimelineID) error {
 	command := fsm.SetRecipients{Timeline: id, Change: tidemark.RecipientChange{Remove: []tidemark.TimelineID{inbox}}}
-	result, err := proposeLocally[fsm.SetRecipientsResult](ctx, c.service, id, 0, command.Encode())
+	result, err := proposeLocally[fsm.SetRecipientsResult](ctx, c.service, command.Encode())
 	return cmp.Or(err, result.Err)
 }
 
 func (c localCluster) DeleteCursor(ctx context.Context, id tidemark.TimelineID, reader tidemark.ReaderID) (int, error) {
 	command := fsm.DeleteCursors{Cursors: []fsm.CursorName{{Timeline: id, Reader: reader}}, IdleSince: tidemark.NoTime}
-	result, err := proposeLocally[fsm.DeleteCursorsResult](ctx, c.service, id, 0, command.Encode())
+	result, err := proposeLocally[fsm.DeleteCursorsResult](ctx, c.service, command.Encode())
 	return result.Deleted, cmp.Or(err, result.Err)
 }
 
@@ -184,6 +168,6 @@ func (c localCluster) Delete(ctx context.Context, id tidemark.TimelineID, expect
 	if len(expected) > 0 {
 		command.Expected = &expected[0]
 	}
-	result, err := proposeLocally[fsm.DeleteTimelineResult](ctx, c.service, id, 0, command.Encode())
+	result, err := proposeLocally[fsm.DeleteTimelineResult](ctx, c.service, command.Encode())
 	return cmp.Or(err, result.Err)
 }

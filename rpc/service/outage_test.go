@@ -249,7 +249,7 @@ func testWaitersHoldNoRoom(t *testing.T) {
 		})
 		wait("redact", func() error { return errOf(o.Revise(o.ctx, redaction(cold(1), 1, fmt.Sprint("r", i)))) })
 	}
-	for range 30 { // each asks for a twentieth of the room for deliveries
+	for range 30 {
 		wait("trim", func() error { return errOf(o.Trim(o.ctx, &pb.TrimRequest{Timeline: cold(2), FirstSeqId: 2})) })
 	}
 	time.Sleep(100 * time.Millisecond)

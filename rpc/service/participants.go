@@ -46,16 +46,6 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 	set.Written, err = onLeader(ctx, s.leader, func(
 		ctx context.Context,
 	) (w Written[fsm.SetParticipantsResult], err error) {
-		count, err := s.store.CountRecipients(c.Timeline)
-		if err != nil {
-			return w, err
-		}
-		// The whole set is compared, or gets the message. Each user of the change gets an entry in its inbox.
-		weight := int64(count) + int64(len(c.Change.Add)+len(c.Change.Remove))
-		if err := s.admission.enterInboxes(ctx, weight); err != nil {
-			return w, err
-		}
-		defer s.admission.leaveInboxes(ctx, weight)
 		if w, err = propose[fsm.SetParticipantsResult](ctx, s.proposer, c.Encode()); err == nil {
 			err = s.guard.counted(ctx, w.Result.Err)
 		}

@@ -40,7 +40,7 @@ func propose[T any](ctx context.Context, pr *proposer, command []byte) (w Writte
 	start := time.Now()
 	proposal, err := pr.node.Propose(ctx, command)
 	if err != nil {
-		return w, err
+		return w, pr.admission.countRefusal(err)
 	}
 	pr.traceSteps(ctx, start, &proposal)
 	w.Position = proposal.Position

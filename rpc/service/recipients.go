@@ -25,16 +25,6 @@ func (s *Service) SetRecipients(
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.SetRecipientsResult], err error) {
-		count, err := s.store.CountRecipients(command.Timeline)
-		if err != nil {
-			return w, err
-		}
-		// The whole set is read and compared when the change is applied.
-		weight := int64(count) + int64(len(command.Change.Add)+len(command.Change.Remove))
-		if err := s.admission.enterInboxes(ctx, weight); err != nil {
-			return w, err
-		}
-		defer s.admission.leaveInboxes(ctx, weight)
 		if w, err = propose[fsm.SetRecipientsResult](ctx, s.proposer, command.Encode()); err == nil {
 			err = w.Result.Err
 		}

@@ -28,20 +28,6 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 		if err := s.guard.authorizeTarget(ctx, command); err != nil {
 			return w, err
 		}
-		// The revision reaches the inboxes that the message was delivered to, or the present recipients.
-		count, err := s.store.CountDeliveries(command.Draft.Timeline, command.SeqID)
-		if err != nil {
-			return w, err
-		}
-		recipients, err := s.store.CountRecipients(command.Draft.Timeline)
-		if err != nil {
-			return w, err
-		}
-		weight := min(max(int64(count), int64(recipients)), maxInboxesInFlight)
-		if err := s.admission.enterInboxes(ctx, weight); err != nil {
-			return w, err
-		}
-		defer s.admission.leaveInboxes(ctx, weight)
 		if w, err = propose[fsm.ReviseResult](ctx, s.proposer, command.Encode()); err == nil {
 			err = erasureError(command.Draft.Timeline, s.guard.counted(ctx, w.Result.Err))
 		}

@@ -173,7 +173,7 @@ func (s *Service) makeParts() {
 	}
 	s.pager = &pager{store: s.store, admission: s.admission, gate: s.gate, guard: s.guard}
 	s.trimmer = &trimmer{
-		clock: s.node, store: s.store, history: s.guard.history, admission: s.admission, faults: s.faults,
+		clock: s.node, store: s.store, history: s.guard.history, faults: s.faults,
 	}
 	s.Archive = &ArchiveOperator{
 		nodeID: s.nodeID, node: s.node, store: s.store, archive: o.Archive,

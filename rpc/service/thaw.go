@@ -38,7 +38,7 @@ type thawer struct {
 }
 
 // thawing calls do until it needs no run. It waits between the calls, where do has given back its room among the
-// proposals and the deliveries. do must have changed nothing if it asks for a run.
+// proposals. do must have changed nothing if it asks for a run.
 func thawing[T any](ctx context.Context, t *thawer, do func(context.Context) (T, error)) (T, error) {
 	for {
 		result, err := do(ctx)

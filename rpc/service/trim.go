@@ -11,7 +11,6 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/archive"
-	"tidemark/internal/raftlog"
 	"tidemark/rpc/service/internal/check"
 )
 
@@ -53,11 +52,6 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 				return w, err
 			}
 		}
-		_, leave, err := s.trimmer.enter(ctx, r.Timeline)
-		if err != nil {
-			return w, err
-		}
-		defer leave()
 		detail := fmt.Sprintf("%s before SeqId %d", r.Timeline, command.First)
 		if w, err = proposeAct[fsm.TrimResult](ctx, s.trail, command.Encode(), "trim", detail); err == nil {
 			err = w.Result.Err
@@ -79,11 +73,10 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 
 // trimmer reads what a command that removes messages needs before and after it is applied.
 type trimmer struct {
-	clock     Clock
-	store     Store
-	history   wholeHistory
-	admission *admission
-	faults    *faults
+	clock   Clock
+	store   Store
+	history wholeHistory
+	faults  *faults
 }
 
 // firstOfNewest returns the first entry that stays if the newest keep messages do.
@@ -114,11 +107,10 @@ func (s *Service) DeleteTimeline(
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.DeleteTimelineResult], err error) {
-		before, leave, err := s.trimmer.enter(ctx, command.Timeline)
-		if err != nil {
+		before, _, err := s.store.GetHead(command.Timeline)
+		if err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) {
 			return w, err
 		}
-		defer leave()
 		detail := string(command.Timeline)
 		w, err = proposeAct[fsm.DeleteTimelineResult](ctx, s.trail, command.Encode(), "delete", detail)
 		if err != nil || w.Result.Left {
@@ -130,26 +122,6 @@ func (s *Service) DeleteTimeline(
 		w.Result.Head.NonMessages = min(before.NonMessages, w.Result.Head.Entries()) // they can no longer be counted
 		return w, err
 	})
-}
-
-// enter waits for room among the deliveries in flight for a command that removes messages of a
-// timeline: it meets the references to them, up to as many as the largest fan-out makes. It
-// returns the head, if there is one.
-func (t *trimmer) enter(
-	ctx context.Context, timeline tidemark.TimelineID,
-) (head tidemark.Head, leave func(), err error) {
-	if head, _, err = t.store.GetHead(timeline); err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) {
-		return head, nil, err
-	}
-	delivered, err := t.store.CountDeliveries(timeline, head.First)
-	if err != nil {
-		return head, nil, err
-	}
-	weight := int64(min(max(delivered, 1)*raftlog.MaxTrimMessages, tidemark.MaxRecipients))
-	if err := t.admission.enterInboxes(ctx, weight); err != nil {
-		return head, nil, err
-	}
-	return head, func() { t.admission.leaveInboxes(ctx, weight) }, nil
 }
 
 // countMessages counts the messages of a head that a command left, as they are now.

@@ -9,7 +9,7 @@ import (
 )
 
 // Pending is a group of proposed commands whose outcome may not be known yet. One entry holds the
-// whole group.
+// whole group, unless the group outweighs an entry.
 type Pending struct {
 	commands [][]byte
 	// bytes is the size of all commands.
@@ -18,6 +18,20 @@ type Pending struct {
 	// result and err are written before done is closed.
 	result raftlog.Proposal
 	err    error
+
+	// loads has one item for each command.
+	loads []weighed
+	// weight is that of all commands at their arrival, and conversation that of the heaviest one.
+	weight       int
+	conversation tidemark.TimelineID
+	heavy        bool
+	// arrival, due and place belong to the queue.
+	arrival, due, place int
+
+	// A part that was split off has rest. The rest has how many commands went before it, and their results.
+	rest    *Pending
+	went    int
+	earlier []any
 }
 
 func newPending(group [][]byte) *Pending {
@@ -42,6 +56,40 @@ func (p *Pending) check() error {
 	return nil
 }
 
+// weigh weighs the commands of a new group.
+func (p *Pending) weigh(s *scale) {
+	p.measure(s)
+	heaviest := 0
+	for i := range p.loads {
+		load := &p.loads[i]
+		p.weight += load.Weight
+		p.heavy = p.heavy || load.Weight > lightWeight || load.Alone
+		if load.Weight > heaviest {
+			heaviest = load.Weight
+			p.conversation = load.Timeline
+		}
+	}
+}
+
+func (p *Pending) measure(s *scale) {
+	p.loads = make([]weighed, len(p.commands))
+	for i, command := range p.commands {
+		p.loads[i] = s.measure(command)
+	}
+}
+
+// split removes the first n commands, and returns them as a group that nobody waits for.
+func (p *Pending) split(n int) *Pending {
+	part := newPending(p.commands[:n])
+	part.loads = p.loads[:n]
+	part.rest = p
+	p.commands = p.commands[n:]
+	p.loads = p.loads[n:]
+	p.bytes -= part.bytes
+	p.went += n
+	return part
+}
+
 func failedPending(err error) *Pending {
 	p := newPending(nil)
 	p.resolve(raftlog.Proposal{}, err)
@@ -49,8 +97,25 @@ func failedPending(err error) *Pending {
 }
 
 func (p *Pending) resolve(result raftlog.Proposal, err error) {
+	switch {
+	case p.rest != nil:
+		p.rest.earlier = append(p.rest.earlier, result.Results...)
+	case p.went > 0 && (err != nil || len(p.earlier) < p.went):
+		err = fmt.Errorf("%w: a heavy group was interrupted between two entries", tidemark.ErrOutcomeUnknown)
+	case p.went > 0:
+		result.Results = append(p.earlier, result.Results...)
+	}
 	p.result, p.err = result, err
 	close(p.done)
+}
+
+func (p *Pending) isDone() bool {
+	select {
+	case <-p.done:
+		return true
+	default:
+		return false
+	}
 }
 
 // Done returns a channel that is closed once the outcome is known.
@@ -60,10 +125,8 @@ func (p *Pending) Done() <-chan struct{} { return p.done }
 // ErrOverloaded, ErrStopping or ErrInvalid. If it wraps ErrOutcomeUnknown, as it does when ctx ends
 // first, the commands may be applied, now or later.
 func (p *Pending) Wait(ctx context.Context) (raftlog.Proposal, error) {
-	select {
-	case <-p.done:
+	if p.isDone() {
 		return p.result, p.err
-	default:
 	}
 	select {
 	case <-p.done:

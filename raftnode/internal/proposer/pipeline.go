@@ -18,7 +18,16 @@ type pipeline struct {
 	epoch uint64
 	// broken is the reason why the pipeline refuses commands, or nil.
 	broken error
+	// last is the last group that was queued.
+	last *Pending
+	// heavy has the heavy groups that may not be done, the oldest first, and weight is their sum.
+	heavy  []*Pending
+	weight int
 }
+
+// maxPipelineWeight is the heavy work from which a pipeline holds its caller back. A caller that sends without waiting
+// would otherwise be refused, or outwait its deadline in the queue.
+const maxPipelineWeight = 2 * tidemark.MaxRecipients
 
 // NewPipeline returns a pipeline, which needs no closing.
 func (p *Proposer) NewPipeline() raftlog.Pipeline { return &pipeline{proposer: p} }
@@ -31,13 +40,19 @@ func (p *pipeline) ProposeAsync(group ...[]byte) raftlog.Pending {
 	if p.broken != nil {
 		return failedPending(p.broken)
 	}
-	pending, epoch := p.proposer.enqueue(group, p.epoch)
-	select {
-	case <-pending.done:
-		if pending.err != nil {
-			p.broken = fmt.Errorf("%w: an earlier proposal failed: %w", tidemark.ErrNotLeader, pending.err)
-		}
-	default:
+	for len(p.heavy) > 0 && (p.weight > maxPipelineWeight || p.heavy[0].isDone()) {
+		<-p.heavy[0].done
+		p.weight -= p.heavy[0].weight
+		p.heavy[0] = nil
+		p.heavy = p.heavy[1:]
+	}
+	pending, epoch := p.proposer.enqueueWith(group, p.epoch, &p.last, nil)
+	if pending.heavy {
+		p.heavy = append(p.heavy, pending)
+		p.weight += pending.weight
+	}
+	if pending.isDone() && pending.err != nil {
+		p.broken = fmt.Errorf("%w: an earlier proposal failed: %w", tidemark.ErrNotLeader, pending.err)
 	}
 	p.epoch = epoch
 	return pending

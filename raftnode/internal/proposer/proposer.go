@@ -3,10 +3,10 @@
 package proposer
 
 import (
-	"context"
 	"fmt"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -21,22 +21,23 @@ type Config struct {
 	Apply func(raft.Log) raft.ApplyFuture
 	// Now returns the time to stamp an entry with.
 	Now func() time.Time
-	// AppendEntry and the limits are those of raftnode.Config.
+	// AppendEntry, Weigh and the limits are those of raftnode.Config.
 	AppendEntry                                           func(b []byte, leaderTime time.Time, commands [][]byte) []byte
+	Weigh                                                 func(command []byte) raftlog.Load
 	MaxInFlightEntries, MaxQueuedBytes, MaxQueuedCommands int
 	Metrics                                               Metrics
 }
 
 // Proposer batches the commands that callers propose into Raft entries (group commit). Callers
-// propose groups of one or more commands, and one entry holds a group as a whole. One goroutine,
-// run, takes a free slot and then all queued groups, up to the limits of one entry, and passes them
-// to Raft. Another, reap, waits for the entries in order and resolves the callers.
+// propose groups of one or more commands. One goroutine, run, takes a free slot and then the groups
+// that the queue chooses, up to the limits of one entry, and passes them to Raft. Another, reap,
+// waits for the entries in order and resolves the callers.
 // An idle proposer passes a command on at once; a busy one waits for more of them, see groupCommit.
 //
-// Order: a caller that proposes A, then B, must never see B applied and A refused. It would retry
-// A, and A would follow B. The proposer therefore works in epochs, one for each leadership, and
-// guarantees that the commands of an epoch that are not applied are a suffix of those proposed.
-// This holds because
+// Order: a caller that proposes A, then B, without waiting must never see B applied and A refused. It
+// would retry A, and A would follow B. The queue therefore keeps B behind A. The proposer works in epochs,
+// one for each leadership, and guarantees that the caller's commands of an epoch that are not applied
+// are a suffix of those proposed. This holds because
 //
 //   - an epoch opens only when the leadership's own first command is applied, and every entry is
 //     fenced with its term (entry.go), so no entry can be applied under another leadership;
@@ -55,6 +56,7 @@ type Proposer struct {
 	maxBytes int
 	maxCount int
 	metrics  Metrics
+	scale    *scale
 
 	mu    sync.Mutex
 	state proposerState
@@ -62,12 +64,13 @@ type Proposer struct {
 	refusal error
 	// epoch counts the leaderships, and term is that of the current one.
 	epoch, term uint64
-	queue       []*Pending
-	// queuedCommands and queuedBytes are the size of all groups in the queue.
-	queuedCommands, queuedBytes int
-	// inFlight counts the entries between take and release. idle, if not nil, is closed when it
-	// reaches 0.
-	inFlight int
+	queue       queue
+	// openings counts the epochs that were opened. The state machine of a new leader may be far behind until then.
+	openings atomic.Uint64
+	// lastAsync is the last group of ProposeAsync.
+	lastAsync *Pending
+	// inFlight counts the entries between take and release. idle, if not nil, is closed when there are none.
+	inFlight flying
 	idle     chan struct{}
 	// company decides how long the queue waits for more commands.
 	company groupCommit
@@ -97,11 +100,10 @@ const (
 
 // flight is an entry that was passed to Raft.
 type flight struct {
-	batch    []*Pending
-	commands int
-	term     uint64
-	sent     time.Time
-	future   raft.ApplyFuture
+	entry
+	term   uint64
+	sent   time.Time
+	future raft.ApplyFuture
 }
 
 // New starts a proposer. It refuses proposals until Begin.
@@ -113,6 +115,7 @@ func New(cfg Config) *Proposer {
 		maxBytes:  cfg.MaxQueuedBytes,
 		maxCount:  cfg.MaxQueuedCommands,
 		metrics:   cfg.Metrics,
+		scale:     newScale(cfg.Weigh),
 		refusal:   tidemark.ErrNotLeader,
 		wake:      make(chan struct{}, 1),
 		slots:     make(chan struct{}, cfg.MaxInFlightEntries),
@@ -120,61 +123,11 @@ func New(cfg Config) *Proposer {
 		stopping:  make(chan struct{}),
 		abandoned: make(chan struct{}),
 	}
+	p.queue.scale = p.scale
 	p.wg.Add(2)
 	go p.run()
 	go p.reap()
 	return p
-}
-
-// Propose queues a command and waits for its outcome. If ctx ended before the call, nothing was proposed.
-func (p *Proposer) Propose(ctx context.Context, command []byte) (raftlog.Proposal, error) {
-	if err := ctx.Err(); err != nil {
-		return raftlog.Proposal{}, fmt.Errorf("command was not proposed: %w", err)
-	}
-	pending, _ := p.enqueueWith([][]byte{command}, 0, raftlog.CompanyOf(ctx))
-	return pending.Wait(ctx)
-}
-
-// ProposeAsync queues a command, in whichever epoch is the current one.
-func (p *Proposer) ProposeAsync(command []byte) *Pending {
-	pending, _ := p.enqueue([][]byte{command}, 0)
-	return pending
-}
-
-// enqueue queues a group of commands. Raft receives groups in the order of these calls. If want is
-// not 0, it is the epoch that the proposal must belong to: enqueue refuses the proposal in any
-// other. It returns the epoch of the proposal.
-func (p *Proposer) enqueue(group [][]byte, want uint64) (*Pending, uint64) {
-	return p.enqueueWith(group, want, nil)
-}
-
-// enqueueWith is enqueue for a group that may belong to a company.
-func (p *Proposer) enqueueWith(group [][]byte, want uint64, company *raftlog.Company) (*Pending, uint64) {
-	pending := newPending(group)
-	if err := pending.check(); err != nil {
-		return failedPending(err), want
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	switch {
-	case p.state == proposerClosed:
-		return failedPending(p.refusal), want
-	case want != 0 && want != p.epoch:
-		return failedPending(fmt.Errorf("%w: leadership changed since the pipeline began", tidemark.ErrNotLeader)), want
-	case p.queuedCommands+len(group) > p.maxCount || p.queuedBytes+pending.bytes > p.maxBytes:
-		p.metrics.Overloads.Add(float64(len(group)))
-		return failedPending(fmt.Errorf("%w: %d commands with %d bytes are queued already; "+
-			"limits are %d commands and %d bytes",
-			tidemark.ErrOverloaded, p.queuedCommands, p.queuedBytes, p.maxCount, p.maxBytes)), p.epoch
-	}
-	p.queue = append(p.queue, pending)
-	p.queuedCommands += len(group)
-	p.queuedBytes += pending.bytes
-	if company != nil {
-		p.company.arrived(time.Now(), company.Arrive())
-	}
-	p.notify()
-	return pending, p.epoch
 }
 
 func (p *Proposer) notify() {
@@ -205,6 +158,10 @@ func (p *Proposer) Open(epoch uint64) bool {
 		return false
 	}
 	p.state = proposerOpen
+	p.openings.Add(1)
+	for _, pending := range p.queue.all() {
+		pending.measure(p.scale)
+	}
 	p.notify()
 	return true
 }
@@ -246,8 +203,8 @@ func (p *Proposer) endIf(current func() bool, reason error) {
 
 // close ends the epoch and returns the queued proposals to refuse. The caller holds mu.
 func (p *Proposer) close(reason error) []*Pending {
-	refused := p.queue
-	p.queue, p.queuedCommands, p.queuedBytes = nil, 0, 0
+	refused := p.queue.all()
+	p.queue = queue{scale: p.scale}
 	p.state = proposerClosed
 	if !p.isStopping() {
 		p.refusal = reason
@@ -273,31 +230,31 @@ func (p *Proposer) run() {
 		case <-p.stopping:
 			return
 		}
-		batch, term, ok := p.next()
+		e, term, ok := p.next()
 		if !ok {
 			return
 		}
-		for _, pending := range batch {
+		for _, pending := range e.groups {
 			commands = append(commands, pending.commands...)
 		}
 		data := p.encode(EntryHead(term), p.clock(), commands)
 		p.metrics.EntryBytes.Observe(float64(len(data)))
 		p.metrics.EntryCommands.Observe(float64(len(commands)))
 		sent := time.Now()
-		p.flights <- flight{batch, len(commands), term, sent, p.apply(raft.Log{Data: data})}
+		p.flights <- flight{e, term, sent, p.apply(raft.Log{Data: data})}
 		clear(commands)
 		commands = commands[:0]
 	}
 }
 
 // next waits until there are commands to propose, and takes them.
-func (p *Proposer) next() (batch []*Pending, term uint64, ok bool) {
+func (p *Proposer) next() (e entry, term uint64, ok bool) {
 	gathered := time.NewTimer(math.MaxInt64)
 	defer gathered.Stop()
 	for {
-		batch, term, wait := p.take(time.Now())
-		if len(batch) > 0 {
-			return batch, term, true
+		e, term, wait := p.take(time.Now())
+		if len(e.groups) > 0 {
+			return e, term, true
 		}
 		if wait > 0 {
 			gathered.Reset(wait)
@@ -306,41 +263,28 @@ func (p *Proposer) next() (batch []*Pending, term uint64, ok bool) {
 		case <-p.wake:
 		case <-gathered.C:
 		case <-p.stopping:
-			return nil, 0, false
+			return entry{}, 0, false
 		}
 	}
 }
 
 // take removes the groups of the next entry from the queue. If it returns none, wait says when to
 // try again; 0 means at the next wake.
-func (p *Proposer) take(now time.Time) (batch []*Pending, term uint64, wait time.Duration) {
+func (p *Proposer) take(now time.Time) (e entry, term uint64, wait time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.state != proposerOpen || len(p.queue) == 0 {
-		return nil, 0, 0
+	q := &p.queue
+	if p.state != proposerOpen || q.commands == 0 {
+		return e, 0, 0
 	}
-	if due, after := p.company.isDue(now, p.queuedCommands, p.queuedBytes, p.inFlight > 0); !due {
-		return nil, 0, after
+	if due, after := p.company.isDue(now, q.commands, q.bytes, p.inFlight.entries > 0); !due {
+		return e, 0, after
 	}
-	n, count, size := 0, 0, entryHeadBytes+envelopeBytes
-	for _, pending := range p.queue {
-		count += len(pending.commands)
-		size += pending.bytes + len(pending.commands)*perCommandBytes
-		if count > raftlog.MaxEntryCommands || size > raftlog.MaxEntryBytes {
-			count -= len(pending.commands)
-			break
-		}
-		p.queuedBytes -= pending.bytes
-		n++
+	if e = q.take(p.inFlight); len(e.groups) > 0 {
+		p.inFlight.count(&e, 1)
+		p.company.entryMade(e.commands)
 	}
-	p.queuedCommands -= count
-	p.inFlight++
-	p.company.entryMade(count)
-	batch, p.queue = p.queue[:n:n], p.queue[n:]
-	if len(p.queue) == 0 {
-		p.queue = nil
-	}
-	return batch, p.term, 0
+	return e, p.term, 0
 }
 
 // reap resolves the callers of each entry, in order.
@@ -350,16 +294,21 @@ func (p *Proposer) reap() {
 		err := Await(f.future, p.abandoned)
 		p.completed(f)
 		p.settle(f, err)
-		p.release()
+		p.release(&f.entry)
 	}
 }
 
-// completed tells company of an entry before its callers can propose again.
+// completed tells the scale and company of an entry before its callers can propose again.
 func (p *Proposer) completed(f flight) {
+	for _, pending := range f.groups {
+		for i := range pending.loads {
+			p.scale.completed(&pending.loads[i])
+		}
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
-	p.company.entryCompleted(now, now.Sub(f.sent), f.commands, p.queuedCommands)
+	p.company.entryCompleted(now, now.Sub(f.sent), f.commands, p.queue.commands)
 }
 
 func (p *Proposer) settle(f flight, err error) {
@@ -378,7 +327,7 @@ func (p *Proposer) settle(f flight, err error) {
 	p.metrics.observeProposal(f.commands, time.Since(f.sent), err)
 	if err != nil {
 		p.EndTerm(f.term, fmt.Errorf("%w: an earlier entry failed", tidemark.ErrNotLeader))
-		for _, pending := range f.batch {
+		for _, pending := range f.groups {
 			pending.resolve(raftlog.Proposal{}, err)
 		}
 		return
@@ -388,7 +337,7 @@ func (p *Proposer) settle(f flight, err error) {
 		Sent:     tidemark.Time(f.sent.UnixNano()), Committed: answer.Began, Applied: answer.Ended,
 	}
 	results := answer.Results
-	for _, pending := range f.batch {
+	for _, pending := range f.groups {
 		n := len(pending.commands)
 		proposal.Results, results = results[:n:n], results[n:]
 		pending.resolve(proposal, nil)
@@ -399,7 +348,7 @@ func (p *Proposer) settle(f flight, err error) {
 // must have ended.
 func (p *Proposer) Drained(giveUp <-chan struct{}) bool {
 	p.mu.Lock()
-	if p.inFlight == 0 {
+	if p.inFlight.entries == 0 {
 		p.mu.Unlock()
 		return true
 	}
@@ -417,12 +366,13 @@ func (p *Proposer) Drained(giveUp <-chan struct{}) bool {
 }
 
 // release frees the slot of an entry.
-func (p *Proposer) release() {
+func (p *Proposer) release(e *entry) {
 	p.mu.Lock()
-	if len(p.queue) > 0 {
+	if p.queue.commands > 0 {
 		p.notify()
 	}
-	if p.inFlight--; p.inFlight == 0 && p.idle != nil {
+	p.inFlight.count(e, -1)
+	if p.inFlight.entries == 0 && p.idle != nil {
 		close(p.idle)
 		p.idle = nil
 	}

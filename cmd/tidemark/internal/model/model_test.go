@@ -94,6 +94,7 @@ func TestWholeProduct(t *testing.T) {
 			eraseNow(w)
 			judgeAll(w)
 			w.backend.requireBadges()
+			storm(w)
 		})
 	}
 }

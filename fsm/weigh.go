@@ -1,0 +1,195 @@
+package fsm
+
+import (
+	"math"
+
+	"tidemark"
+	"tidemark/internal/raftlog"
+	"tidemark/pebblestore"
+)
+
+// Weigh returns an upper bound of the work of an encoded command, for the proposer. It reads the store, but no result
+// of any command depends on it: apply does what is committed, whatever that weighs.
+func (m *Machine) Weigh(encoded []byte) raftlog.Load {
+	c := spareCommands.Get().(*command)
+	defer c.release()
+	if decodeCommand(encoded, c) != nil {
+		return raftlog.Load{Weight: 1, Alone: true}
+	}
+	load, err := scale{m}.weigh(c)
+	load.Alone = load.Alone || err != nil // apply stops the node if it needs what cannot be read
+	return load
+}
+
+// HeaviestEntry returns the most records that an entry of several commands has written since New.
+func (m *Machine) HeaviestEntry() int { return int(m.heaviest.Load()) }
+
+// scale weighs commands. Its unit is that of transition.delivered, and one more for the command itself.
+type scale struct{ machine *Machine }
+
+func (s scale) weigh(c *command) (raftlog.Load, error) {
+	switch c.kind {
+	case kindAppend:
+		return s.append(&c.append)
+	case kindAppendBatch:
+		return s.batch(&c.batch)
+	case kindRevise:
+		return s.revise(&c.revise)
+	case kindTrim:
+		return s.trim(&c.trim)
+	case kindSetRecipients:
+		return s.recipients(&c.setRecipients)
+	case kindParticipants:
+		return s.participants(c.participants)
+	case kindAct:
+		return s.act(c.act), nil
+	case kindDelete:
+		return s.deletion(&c.deleteTimeline)
+	case kindImport:
+		return raftlog.Load{Weight: 1 + len(c.imp.Items), Timeline: c.imp.Timeline}, nil
+	case kindTidy:
+		entries := min(c.tidy.Last-c.tidy.First, rule9TidyEntries)
+		return raftlog.Load{Weight: 2 + int(entries), Timeline: c.tidy.Timeline}, nil
+	}
+	if weight := ownWeight(c); weight > 0 {
+		return raftlog.Load{Weight: weight}, nil
+	}
+	// A step of a job, which finds its work in the state.
+	return raftlog.Load{Weight: raftlog.MaxEntryWeight, Alone: true}, nil
+}
+
+// ownWeight weighs a command that shows its work without a look into the store. It returns 0 for any other.
+func ownWeight(c *command) int {
+	switch c.kind {
+	case kindNoop, kindRaiseLevel, kindNameCluster, kindUpdate, kindSetPolicy, kindTrimChanges, kindSettle,
+		kindChangeAccess, kindEraseUser, kindRecordErasure:
+		return 1
+	case kindAck:
+		return 1 + len(c.ack.Items)
+	case kindDeleteCursors:
+		return 1 + len(c.deleteCursors.Cursors)
+	case kindUpdateDialogs:
+		weight := 1
+		for i := range c.updateDialogs.Items {
+			weight += dialogWrites * (2 + len(c.updateDialogs.Items[i].ReadTags)) // the dialog, its mute, and marks
+		}
+		return weight
+	case kindArchive, kindThaw:
+		return 1 + runWrites
+	case kindTendArchive:
+		return 1 + len(c.tendArchive.Orphans) + len(c.tendArchive.Collected)
+	case kindCleanUp:
+		if n := len(c.cleanUp.References); n > 0 {
+			return 1 + n
+		}
+	}
+	return 0
+}
+
+// append reads nothing for a plain append, unless some conversation always fans out.
+func (s scale) append(a *Append) (load raftlog.Load, err error) {
+	store, id := s.machine.store, a.Draft.Timeline
+	load = raftlog.Load{Weight: 1 + len(a.FanOut.Inboxes), Timeline: id, Reach: 1}
+	toSet := a.FanOut.Recipients
+	if !toSet {
+		toSet, err = store.AlwaysFansOut(id)
+	}
+	if err != nil || !toSet {
+		return load, err
+	}
+	recipients, err := store.CountRecipients(id)
+	load.Weight += int(recipients)
+	return load, err
+}
+
+func (s scale) batch(b *AppendBatch) (load raftlog.Load, err error) {
+	load = raftlog.Load{Weight: 1, Reach: len(b.Items)}
+	for i := range b.Items {
+		item, err := s.append(&b.Items[i])
+		if err != nil {
+			return load, err
+		}
+		load.Weight += item.Weight
+		if i == 0 {
+			load.Timeline = item.Timeline
+		} else if item.Timeline != load.Timeline {
+			load.Timeline = ""
+		}
+	}
+	return load, nil
+}
+
+// revise counts a mark and a new entry for each inbox that has the message, and an entry for each that may lack it.
+func (s scale) revise(c *Revise) (raftlog.Load, error) {
+	load := raftlog.Load{Timeline: c.Draft.Timeline, Reach: 2}
+	e, err := s.machine.store.Extent(c.Draft.Timeline, c.SeqID, c.SeqID+1, 0)
+	load.Weight = 1 + 2*e.References + e.Recipients
+	if c.Redact {
+		load.Weight += min(e.Participants, rule3Recipients) + e.Formers
+	}
+	load.Alone = c.SeqID > e.Last // the message may be on its way
+	return load, err
+}
+
+// trim counts all entries before First, since other trims may take the oldest ones meanwhile.
+func (s scale) trim(c *Trim) (raftlog.Load, error) {
+	load := raftlog.Load{Timeline: c.Timeline, Weight: 1}
+	e, err := s.machine.store.Extent(c.Timeline, 0, c.First, rule9GoneReferences)
+	load.Alone = c.First > e.Last+1 // the messages may be on their way
+	if c.First > e.First {
+		most := tidemark.SeqID(rule4TrimMessages)
+		if e.Archived { // a trim goes on to the end of a run
+			most += runWrites
+		}
+		load.Weight += int(min(c.First-e.First, most)) + e.References
+	}
+	return load, err
+}
+
+// deletion goes alone: it also undoes what the commands before it have written, and nothing counts a timeline's cursors.
+func (s scale) deletion(c *DeleteTimeline) (raftlog.Load, error) {
+	e, err := s.machine.store.Extent(c.Timeline, 0, math.MaxUint64, rule9GoneReferences)
+	weight := 1 + e.References + 6*(min(e.Participants, rule3Recipients)+e.Formers)
+	return raftlog.Load{Weight: weight, Alone: true, Timeline: c.Timeline}, err
+}
+
+// recipients counts the whole set, which is compared before and after the change.
+func (s scale) recipients(c *SetRecipients) (raftlog.Load, error) {
+	count, err := s.machine.store.CountRecipients(c.Timeline)
+	joins := len(c.Change.Add)
+	return raftlog.Load{Weight: 1 + 2*int(count) + joins, Timeline: c.Timeline, Joins: joins, Reach: 2}, err
+}
+
+func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
+	const (
+		// A participant gets its records, an entry in its inbox, a place in the set, and perhaps the message.
+		joinWrites = 5
+		// One who leaves gets a record as a former participant, and loses the cursors of its devices.
+		removalWrites = 4 + rule15DeviceCursors
+	)
+	change := &c.Change
+	e, err := s.machine.store.Extent(c.Timeline, 0, 0, 0)
+	load := raftlog.Load{Timeline: c.Timeline, Joins: len(change.Add), Reach: 4}
+	if change.FanOut != nil || change.AlwaysFanOut != nil { // later appends may reach all who are there
+		load.Joins += e.Recipients + min(e.Participants, rule3Recipients)
+		load.Reach += 2
+	}
+	load.Weight = 1 + 2*e.Recipients + 2*(load.Joins-len(change.Add)) +
+		joinWrites*len(change.Add) + removalWrites*len(change.Remove)
+	if e.Participants-len(change.Remove) <= pebblestore.MaxJournaledParticipants {
+		load.Weight += e.Participants + len(change.Add) // their dialogs may begin or cease to be polled
+	}
+	if c.Message != nil {
+		load.Weight += 1 + e.Recipients + len(c.Message.FanOut.Inboxes)
+	}
+	return load, err
+}
+
+func (s scale) act(a *Act) raftlog.Load {
+	if len(a.Command) == 0 {
+		return raftlog.Load{Weight: 1}
+	}
+	load := s.machine.Weigh(a.Command)
+	load.Weight++
+	return load
+}

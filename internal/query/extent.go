@@ -1,0 +1,15 @@
+package query
+
+import "tidemark"
+
+// Extent has the sizes of a timeline that decide how much work a command on it is.
+type Extent struct {
+	// First and Last are those of its head.
+	First, Last tidemark.SeqID
+	// Archived says that some of its entries are in the archive, or were.
+	Archived bool
+	// Recipients is the size of its recipient set. Formers counts the ended participations that redactions reach.
+	Recipients, Participants, Formers int
+	// References counts the deliveries of the messages that were asked for, but not of archived ones.
+	References int
+}

@@ -1,0 +1,28 @@
+package raftlog
+
+import (
+	"fmt"
+
+	"tidemark"
+)
+
+// MaxEntryWeight bounds the records that a log entry of several commands writes: messages, entries of inboxes, marks
+// and cursors. All other writes wait while an entry is applied. A heavier command is an entry of its own.
+const MaxEntryWeight = 5000
+
+// Load says how much work a command can be. The state machine computes it when the command is proposed.
+type Load struct {
+	// Weight is an upper bound of the records that the command writes in the present state.
+	Weight int
+	// Alone says that the present state does not bound the work. Weight is a guess, and the command shares no entry.
+	Alone bool
+	// Timeline is the conversation whose turn the command takes. It is empty if there is no single one.
+	Timeline tidemark.TimelineID
+	// Joins is how many inboxes the command can add to those that later commands of Timeline reach.
+	// Reach is how many more records the command writes for each inbox that joins before it is applied.
+	// Without a Timeline, the joins of all timelines count.
+	Joins, Reach int
+}
+
+// ErrTooMuchWork refuses a heavy command because too many others wait, in its conversation or in all of them.
+var ErrTooMuchWork = fmt.Errorf("%w: too many deliveries to inboxes wait", tidemark.ErrOverloaded)

@@ -1,0 +1,56 @@
+package pebblestore
+
+import (
+	"encoding/binary"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// Extent returns the sizes that decide how much work a command on a timeline is. It counts the references to the
+// messages from first up to before end, and stops when it has more than limit. It is zero if there is no such timeline.
+func (s *Store) Extent(id tidemark.TimelineID, first, end tidemark.SeqID, limit int) (query.Extent, error) {
+	return viewed(s, func(v *view) (e query.Extent, err error) {
+		h, summary, found, err := v.summarizedHead(id)
+		if err != nil || !found || h.Deleted {
+			return e, err
+		}
+		e = query.Extent{First: h.First, Last: h.Last, Archived: summary.archived}
+		if first = max(first, h.First); first < end {
+			if e.References, err = v.countReferences(h.Number, first, end, limit); err != nil {
+				return e, err
+			}
+		}
+		_, recipients, err := v.recipientSet(h.Number)
+		if err != nil {
+			return e, err
+		}
+		c, err := v.conversation(h.Number)
+		if err != nil {
+			return e, err
+		}
+		e.Recipients, e.Participants = int(recipients), int(c.Count)
+		if c.Version == 0 {
+			return e, nil
+		}
+		reach, err := v.reach(h.Number)
+		e.Formers = int(reach.Formers)
+		return e, err
+	})
+}
+
+func (v *view) countReferences(number uint64, first, end tidemark.SeqID, limit int) (count int, err error) {
+	err = v.scanSeries(appendDeliveryKey(nil, number, first), func(key, record []byte) (bool, error) {
+		if tidemark.SeqID(binary.BigEndian.Uint64(key[len(key)-8:])) >= end {
+			return false, nil
+		}
+		// A list is its version and two varints for each delivery, and each varint ends with a byte below 128.
+		ends := 0
+		for _, b := range record {
+			ends += int(^b >> 7)
+		}
+		count += ends / 2
+		return count <= limit, nil
+	})
+	return count, err
+}

@@ -1,0 +1,118 @@
+package proposer
+
+import (
+	"cmp"
+	"container/heap"
+	"fmt"
+
+	"tidemark"
+	"tidemark/internal/raftlog"
+)
+
+const (
+	// maxWeightAhead is the most work that a heavy group may have to wait for: fifty posts to the largest group.
+	maxWeightAhead = 50 * tidemark.MaxRecipients
+	// maxLaneGroups keeps one conversation from taking more than half of the calls that a node lets propose at a time.
+	maxLaneGroups = 512
+)
+
+// turns lets the conversations with heavy work take turns by weight. It is self-clocked fair queueing (Golestani,
+// 1994): a group is due when its conversation has had as much work as the group and those before it weigh. A small
+// post therefore passes the backlog of another conversation, and each conversation keeps its own order.
+type turns struct {
+	waiting byDue
+	lanes   map[tidemark.TimelineID]lane
+	// served is the due value of the last group that left, and weight is that of all lanes.
+	served, weight int
+}
+
+// lane is what waits in one conversation. due is that of its last group.
+type lane struct{ due, weight, groups int }
+
+// admit returns an error if a heavy group would wait too long.
+func (t *turns) admit(p *Pending) error {
+	l := t.lanes[p.conversation]
+	ahead := min(t.weight, len(t.lanes)*(l.weight+p.weight))
+	if ahead > maxWeightAhead || l.groups >= maxLaneGroups {
+		return fmt.Errorf("%w: %d in %d writes of this conversation, and %d in all", raftlog.ErrTooMuchWork,
+			l.weight, l.groups, t.weight)
+	}
+	return nil
+}
+
+// add queues a group. It stays behind after, which may be nil. A light group waits here only for that reason.
+func (t *turns) add(p, after *Pending) {
+	if p.heavy {
+		if t.lanes == nil {
+			t.lanes = map[tidemark.TimelineID]lane{}
+		}
+		l := t.lanes[p.conversation]
+		p.due = max(l.due, t.served) + p.weight
+		t.lanes[p.conversation] = lane{p.due, l.weight + p.weight, l.groups + 1}
+		t.weight += p.weight
+	}
+	if t.has(after) {
+		p.due = max(p.due, after.due)
+	}
+	heap.Push(&t.waiting, p)
+}
+
+func (t *turns) has(p *Pending) bool {
+	return p != nil && p.place < len(t.waiting) && t.waiting[p.place] == p
+}
+
+// next returns the group whose turn it is, or nil.
+func (t *turns) next() *Pending {
+	if len(t.waiting) == 0 {
+		return nil
+	}
+	return t.waiting[0]
+}
+
+// serve removes a group that has had its turn.
+func (t *turns) serve(p *Pending) {
+	t.served = max(t.served, p.due)
+	t.remove(p)
+}
+
+func (t *turns) remove(p *Pending) {
+	heap.Remove(&t.waiting, p.place)
+	if !p.heavy {
+		return
+	}
+	t.weight -= p.weight
+	if l := t.lanes[p.conversation]; l.groups > 1 {
+		t.lanes[p.conversation] = lane{l.due, l.weight - p.weight, l.groups - 1}
+	} else {
+		delete(t.lanes, p.conversation)
+	}
+}
+
+// byDue implements heap.Interface.
+type byDue []*Pending
+
+func (h byDue) Len() int { return len(h) }
+
+func (h byDue) Less(i, j int) bool {
+	return cmp.Or(cmp.Compare(h[i].due, h[j].due), cmp.Compare(h[i].arrival, h[j].arrival)) < 0
+}
+
+func (h byDue) Swap(i, j int) {
+	h[i], h[j] = h[j], h[i]
+	h[i].place = i
+	h[j].place = j
+}
+
+func (h *byDue) Push(x any) {
+	p := x.(*Pending)
+	p.place = len(*h)
+	*h = append(*h, p)
+}
+
+func (h *byDue) Pop() any {
+	last := len(*h) - 1
+	p := (*h)[last]
+	(*h)[last] = nil
+	*h = (*h)[:last]
+	return p
+}
