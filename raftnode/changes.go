@@ -25,15 +25,15 @@ func (n *Node) AddMember(ctx context.Context, id, raftAddress string) error {
 }
 
 // PromoteMember makes a member a voter. It returns tidemark.ErrMemberNotReady if the member does
-// not answer, does not accept the log, has not applied the last membership change or lags behind by
-// more than Config.PromoteMaxLag entries. It returns tidemark.ErrMembershipUnsafe if the voters that
-// accept the log would no longer be a majority.
+// not answer, does not accept the log, has not applied the last membership change, does not keep up or
+// lags by more than Config.PromoteMaxLag entries. It returns tidemark.ErrMembershipUnsafe if the voters
+// that keep up would no longer be a majority.
 func (n *Node) PromoteMember(ctx context.Context, id string) error {
 	return n.changes.promote(ctx, id)
 }
 
 // RemoveMember removes a member permanently: its data directory can never join again. It returns
-// tidemark.ErrMembershipUnsafe if the remaining voters that accept the log would not be a majority.
+// tidemark.ErrMembershipUnsafe if the remaining voters that keep up would not be a majority.
 // A leader that is asked to remove itself transfers leadership and returns tidemark.ErrNotLeader; the
 // caller should ask the new leader.
 func (n *Node) RemoveMember(ctx context.Context, id string) error {
@@ -119,9 +119,8 @@ func (m *memberChanges) promote(ctx context.Context, id string) error {
 			return nil
 		}
 		commit := m.raft.CommitIndex()
-		infos := m.peers.survey(ctx, c)
-		info, ok := infos[id]
-		if !ok {
+		info, err := m.peers.askInfo(ctx, id, string(server.Address))
+		if err != nil {
 			if err := m.reachability.check(id, 0); err != nil {
 				return fmt.Errorf("%w: %s is %w", tidemark.ErrMemberNotReady, id, err)
 			}
@@ -131,20 +130,38 @@ func (m *memberChanges) promote(ctx context.Context, id string) error {
 			return fmt.Errorf("%w: %s runs version %s, which does not understand feature level %d of this cluster",
 				tidemark.ErrMemberNotReady, id, info.Version, m.cfg.Levels.InForce())
 		}
-		if info.AppliedIndex+m.cfg.PromoteMaxLag < commit {
-			return fmt.Errorf("%w: %s has applied %d of %d entries; at most %d may be missing",
-				tidemark.ErrMemberNotReady, id, info.AppliedIndex, commit, m.cfg.PromoteMaxLag)
+		if lack := m.cfg.lacksEntries(&info, commit); lack != "" {
+			return fmt.Errorf("%w: %s does not keep up: %s", tidemark.ErrMemberNotReady, id, lack)
 		}
 		if err := m.awaitJoined(ctx, server); err != nil {
 			return fmt.Errorf("%w: %w", tidemark.ErrMemberNotReady, err)
 		}
-		if err := m.checkQuorum(ctx, append(membership.Voters(c), server), infos, "promoting "+id); err != nil {
+		if err := m.checkPace(ctx, server); err != nil {
+			return fmt.Errorf("%w: %w", tidemark.ErrMemberNotReady, err)
+		}
+		if err := m.checkQuorum(ctx, append(membership.Voters(c), server), "promoting "+id); err != nil {
 			return err
 		}
 		return m.reconfigure(ctx, "promote "+id, func(timeout time.Duration) raft.IndexFuture {
 			return m.raft.AddVoter(server.ID, server.Address, 0, timeout)
 		})
 	})
+}
+
+// checkPace returns an error unless a member keeps up.
+func (m *memberChanges) checkPace(ctx context.Context, member raft.Server) (err error) {
+	m.cfg.untilMeasured(ctx, func() bool {
+		commit := m.raft.CommitIndex()
+		var info peer.Info
+		if info, err = m.peers.askInfo(ctx, string(member.ID), string(member.Address)); err != nil {
+			return true
+		}
+		if why := m.cfg.whyBehind(&info, commit); why != "" {
+			err = fmt.Errorf("%s does not keep up: %s", member.ID, why)
+		}
+		return err == nil
+	})
+	return err
 }
 
 // remove is Node.RemoveMember.
@@ -162,7 +179,7 @@ func (m *memberChanges) remove(ctx context.Context, id string) error {
 					rest = append(rest, v)
 				}
 			}
-			if err := m.checkQuorum(ctx, rest, m.peers.survey(ctx, c), "removing "+id); err != nil {
+			if err := m.checkQuorum(ctx, rest, "removing "+id); err != nil {
 				return err
 			}
 		}
@@ -228,17 +245,14 @@ func (m *memberChanges) beginChange(ctx context.Context) (err error) {
 
 func (m *memberChanges) endChange() { <-m.changing }
 
-// checkQuorum returns an error unless a majority of the voters in next answers and accepts the log.
-func (m *memberChanges) checkQuorum(
-	ctx context.Context, next []raft.Server, infos map[string]peer.Info, what string,
-) error {
-	alive := 0
-	for _, v := range next {
-		if _, ok := infos[string(v.ID)]; ok || string(v.ID) == m.cfg.NodeID {
-			alive++
-		}
-	}
-	if len(next) == 0 || alive < len(next)/2+1 {
+// checkQuorum returns an error unless a majority of the voters in next answers, keeps up and accepts the log.
+func (m *memberChanges) checkQuorum(ctx context.Context, next []raft.Server, what string) error {
+	var alive, keeping int
+	m.cfg.untilMeasured(ctx, func() bool {
+		alive, keeping = m.countVoters(ctx, next)
+		return alive <= len(next)/2 || keeping > len(next)/2
+	})
+	if alive <= len(next)/2 {
 		return fmt.Errorf("%w: %s leaves %d voters, and %d of them answer",
 			tidemark.ErrMembershipUnsafe, what, len(next), alive)
 	}
@@ -246,7 +260,28 @@ func (m *memberChanges) checkQuorum(
 		return fmt.Errorf("%w: %s leaves %d voters, and no majority of them accepts the log: %w",
 			tidemark.ErrMembershipUnsafe, what, len(next), err)
 	}
+	if keeping <= len(next)/2 {
+		return fmt.Errorf("%w: %s leaves %d voters, and %d of them keep up",
+			tidemark.ErrMembershipUnsafe, what, len(next), keeping)
+	}
 	return nil
+}
+
+// countVoters returns how many of the voters answer, and how many of those keep up. This node does both.
+func (m *memberChanges) countVoters(ctx context.Context, voters []raft.Server) (alive, keeping int) {
+	commit := m.raft.CommitIndex()
+	infos := m.peers.survey(ctx, raft.Configuration{Servers: voters})
+	for _, v := range voters {
+		info, answers := infos[string(v.ID)]
+		if !answers && string(v.ID) != m.cfg.NodeID {
+			continue
+		}
+		alive++
+		if !answers || m.cfg.whyBehind(&info, commit) == "" {
+			keeping++
+		}
+	}
+	return alive, keeping
 }
 
 // reconfigure changes Raft's configuration and waits until the change is committed.

@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"sync/atomic"
@@ -22,6 +23,9 @@ import (
 //   - it leads, and no majority accepts its requests, which shows the fault before anybody writes;
 //   - its leader says one of these.
 //
+// The leader refuses new commands meanwhile. No stall needs one to end: either an entry is waiting already, or the
+// requests without entries show that a majority accepts the log again.
+//
 // Like the watchdog, it counts checks: a process that was paused has missed them.
 
 // stallChecks is how many of the watchdog's intervals commits may stall: three seconds by default. That is longer
@@ -41,7 +45,11 @@ type commitWatch struct {
 	members     *memberView
 	peers       *surveyor
 	replication *replication
+	// sendsSnapshot reports whether a snapshot is being sent.
+	sendsSnapshot func() bool
 
+	// leaderStale is the highest staleness that the leader has reported in the last checks.
+	leaderStale atomic.Int64
 	// stall is nil while entries are committed, or none is due.
 	stall atomic.Pointer[stall]
 }
@@ -50,6 +58,9 @@ type commitWatch struct {
 type stall struct {
 	commit uint64
 	err    error
+	// led is the term in which this node has found it as the leader, and otherwise 0. found is when.
+	led   uint64
+	found time.Time
 }
 
 // cannotCommit is the error of a cluster whose leader commits nothing. Clients treat it as one without a leader.
@@ -70,6 +81,36 @@ func (w *commitWatch) stalled() error {
 	return nil
 }
 
+// ofCluster is stalled, but nil if only this node lacks the commits. Whether it keeps up is for pace to say.
+func (w *commitWatch) ofCluster() error {
+	if err := w.stalled(); !errors.Is(err, tidemark.ErrNotCaughtUp) {
+		return err
+	}
+	return nil
+}
+
+// refusal returns why this node, as the leader, could not commit a command now. It is cheap while all is well.
+func (w *commitWatch) refusal() error {
+	s := w.stall.Load()
+	if s == nil && !w.sendsSnapshot() {
+		return nil
+	}
+	voters, term := membership.Voters(w.members.configuration()), w.raft.CurrentTerm()
+	if s != nil && s.led == term && s.commit == w.raft.CommitIndex() {
+		if w.raft.LastIndex() > s.commit || w.replication.majorityAccepted(voters, term, s.found) != nil {
+			return s.err
+		}
+	}
+	// A transfer is known to take long, so there is no need to wait for the checks.
+	if err := w.replication.majorityWilling(voters, term); err != nil && w.sendsSnapshot() {
+		return cannotCommitf("no majority accepts the log: %v", err)
+	}
+	return nil
+}
+
+// leaderStaleness returns how stale the leader has lately been; 0 if this node follows none.
+func (w *commitWatch) leaderStaleness() time.Duration { return time.Duration(w.leaderStale.Load()) }
+
 // commitCheck is what one check has found.
 type commitCheck struct {
 	at           time.Time
@@ -85,22 +126,36 @@ func (c commitCheck) isDue() bool {
 	return c.last > c.commit || c.led == 0 && (c.leader == nil || c.leader.CommitIndex > c.commit)
 }
 
-// run keeps stall up to date.
-func (w *commitWatch) run() {
+// run keeps stall up to date. It calls refuseQueued while this node leads and cannot commit.
+func (w *commitWatch) run(refuseQueued func(error)) {
 	var checks []commitCheck
 	for pause.For(w.ctx, w.cfg.checkInterval()) {
 		now := w.check()
 		checks = append(checks[max(len(checks)-stallChecks, 0):], now)
+		w.leaderStale.Store(int64(stalestLeader(checks)))
 		err := w.judge(checks)
 		if err == nil {
 			w.stall.Store(nil)
 			continue
 		}
-		w.stall.Store(&stall{now.commit, err})
-		if now.led != 0 || now.leader != nil { // a missing leader has its own log lines
+		w.stall.Store(&stall{commit: now.commit, err: err, led: now.led, found: now.at})
+		if refusal := w.refusal(); refusal != nil {
+			refuseQueued(refusal)
+		}
+		// A missing leader has its own log lines.
+		if w.ofCluster() != nil && (now.led != 0 || now.leader != nil) {
 			w.failures.Warn(w.logger, "commits", "this node does not serve, because commits have stalled", "error", err)
 		}
 	}
+}
+
+func stalestLeader(checks []commitCheck) (staleness time.Duration) {
+	for _, c := range checks {
+		if c.leader != nil {
+			staleness = max(staleness, c.leader.Staleness)
+		}
+	}
+	return staleness
 }
 
 func (w *commitWatch) check() commitCheck {

@@ -123,8 +123,8 @@ type Config struct {
 	// SnapshotBytes is how many bytes of new entries are worth a snapshot; less than 16 MiB means that much. Until
 	// then the log stays beyond a TrailingTime of a minute or more, but not beyond TrailingBytes.
 	SnapshotBytes uint64
-	// TrailingTime is how long a follower can be away and still catch up from the log alone.
-	// TrailingBytes limits the log that is kept for it.
+	// TrailingTime is how long the log keeps an entry that all members have. One that a member lacks
+	// stays longer. TrailingBytes limits both.
 	TrailingTime  time.Duration
 	TrailingBytes uint64
 	// EraseAfter is the age from which an entry is erased from the files of the log, whatever
@@ -143,7 +143,8 @@ type Config struct {
 	ProbeInterval time.Duration
 
 	// StandstillWarning is how long work may wait without progress before the node reports a
-	// standstill and gives up leadership. StandstillLimit is how long until it ends the process.
+	// standstill and gives up leadership. It is also the staleness from which a node does not keep up.
+	// StandstillLimit is how long until a standstill ends the process.
 	// Watched are the progress meters of the state machine. Steps returns a count that changes
 	// while the machine applies a batch or installs a snapshot; nil means that it has none.
 	StandstillWarning, StandstillLimit time.Duration

@@ -14,7 +14,7 @@ import (
 // the log for followers that were away, and receives leadership only if a transfer names it.
 func (n *Node) SetDiskLow(short bool) { n.retention.setDiskLow(short) }
 
-// CheckDiskSpace returns nil if a majority of the voters follows the log and has disk space, or if none is
+// CheckDiskSpace returns nil if a majority of the voters keeps up and has disk space, or if none is
 // known to be short of it. Otherwise the cluster cannot continue without a member that is short of disk
 // space, and should store nothing more: the error wraps tidemark.ErrDiskFull and names those
 // members.
@@ -24,7 +24,7 @@ func (n *Node) SetDiskLow(short bool) { n.retention.setDiskLow(short) }
 func (n *Node) CheckDiskSpace(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	c := n.members.configuration()
+	c, commit := n.members.configuration(), n.raft.CommitIndex()
 	infos := n.peers.survey(ctx, c)
 	infos[n.cfg.NodeID] = peer.Info{DiskLow: n.retention.isDiskLow()}
 	var short []string
@@ -33,7 +33,7 @@ func (n *Node) CheckDiskSpace(ctx context.Context) error {
 		switch info, answers := infos[string(v.ID)]; {
 		case info.DiskLow:
 			short = append(short, string(v.ID))
-		case answers && info.CommitStall == "":
+		case answers && info.CommitStall == "" && n.cfg.whyBehindNow(&info, commit) == "":
 			roomy++
 		}
 	}

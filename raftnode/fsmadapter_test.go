@@ -324,13 +324,13 @@ func TestManyInstallsRaiseTheAlarm(t *testing.T) {
 	f := testAdapter(newFakeMachine())
 	now := time.Now()
 	for i := range 5 {
-		f.store.countInstall(now.Add(time.Duration(i) * 25 * time.Second))
+		f.store.countInstall(now.Add(time.Duration(i)*25*time.Second), 1)
 	}
 	if got := counterValue(t, f.metrics.installAlarms); got != 0 {
 		t.Fatalf("%v alarms for an install every 25 seconds", got)
 	}
 	for i := range 5 {
-		f.store.countInstall(now.Add(time.Hour + time.Duration(i)*time.Second))
+		f.store.countInstall(now.Add(time.Hour+time.Duration(i)*time.Second), 1)
 	}
 	if got := counterValue(t, f.metrics.installAlarms); got != 2 {
 		t.Fatalf("%v alarms for 5 installs in a minute", got)

@@ -80,7 +80,8 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	m.snapshotsInstalled = counter("snapshots_installed_total", "Snapshots received and installed.")
 	m.snapshotBytesSent = counter("snapshot_sent_bytes_total", "Bytes of snapshots sent.")
 	m.snapshotBytesReceived = counter("snapshot_received_bytes_total", "Bytes of snapshots received.")
-	m.installAlarms = counter("install_alarms_total", "Snapshots installed in excess of three a minute.")
+	m.installAlarms = counter("install_alarms_total",
+		"Snapshots installed in excess of three a minute, or without catching up since the last one.")
 	m.leadershipChanges = counter("leader_changes_total",
 		"Leader changes that this node saw, including the loss of a leader.")
 	m.election.Campaigns = counters("campaigns_total", "Elections that this node started early, "+
@@ -148,6 +149,8 @@ func (m *Metrics) watch(n *Node) (stop func()) {
 		return float64(size)
 	})
 	gauge("staleness_seconds", "How old a local read may be.", func() float64 { return n.Staleness().Seconds() })
+	gauge("installs_since_caught_up", "Snapshots installed since this node last kept up.",
+		func() float64 { return float64(n.arrival.installsSinceKeptUp()) })
 	collectors := []prometheus.Collector{
 		clockCollector{n.clock, n.members},
 		reachabilityCollector{&n.reachability, n.members},

@@ -49,8 +49,9 @@ type Node struct {
 	// while it led.
 	reachability reachability
 	replication  replication
-	// kept belongs to snapshots. The transport, which exists first, uses it too.
-	kept keptSnapshot
+	// kept and arrival belong to snapshots. The transport, which exists first, uses them too.
+	kept    keptSnapshot
+	arrival arrival
 
 	// openStores
 	dir       *Directory
@@ -69,6 +70,7 @@ type Node struct {
 	mux       *peer.Mux
 	clients   *peer.Clients
 	peers     *surveyor
+	needs     *memberNeeds
 	appends   *appendGate
 	transport *peer.Transport
 
@@ -86,6 +88,7 @@ type Node struct {
 	leadership   *leadership
 	reads        *reads.Reads
 	commits      *commitWatch
+	pace         *pace
 	followers    *followerMonitor
 	changes      *memberChanges
 	addressWatch *addressWatch
@@ -180,6 +183,7 @@ func (n *Node) openStores() error {
 		return err
 	}
 	n.retention.restart(max(n.logs.FirstIndex(), 1) - 1)
+	n.retention.estimate(n.logs.Log(), n.logs.FirstIndex(), min(n.logs.LastIndex(), n.machine.Applied().Index))
 	if n.clock, err = clock.Open(clock.Config{
 		NodeID:    n.cfg.NodeID,
 		Dir:       n.dir.Path(),
@@ -249,14 +253,16 @@ func (n *Node) listen() error {
 	n.clients = peer.NewClients(mux)
 	n.peers = &surveyor{self: n.cfg.NodeID, clients: n.clients, timeout: n.cfg.PeerTimeout}
 	n.appends = &appendGate{logs: n.logs, machine: n.machine, members: n.members}
-	sender := &resumer{ctx: n.ctx, members: n.members, peers: n.peers, retention: n.retention}
+	n.needs = &memberNeeds{environment: n.environment, members: n.members, peers: n.peers, logs: n.logs}
+	n.retention.needed = n.needs.needed
+	resuming := &resumer{ctx: n.ctx, members: n.members, peers: n.peers, retention: n.retention}
 	n.transport = peer.NewTransport(mux, peer.TransportConfig{
-		AdmitSnapshot: func(size int64) error { return n.kept.admit(n.cfg.DataDir, size) },
+		AdmitSnapshot: n.admitSnapshot,
 		// Raft's main loop waits for a snapshot. A leader that stalls while it sends one must be
 		// given up long before this node's watchdog takes the wait for a standstill.
 		StallTimeout:     n.cfg.StandstillLimit / 2,
 		ReceivedSnapshot: n.watchdog.receive.Step,
-		ResumeSnapshot:   sender.resume,
+		ResumeSnapshot:   resuming.resume,
 		Committed:        n.logs.Synced,
 		Rest:             n.cfg.restTime(),
 		Follows:          n.members.follows,
@@ -276,6 +282,11 @@ func (n *Node) listen() error {
 	return nil
 }
 
+func (n *Node) admitSnapshot(size int64) error {
+	n.arrival.announce(size)
+	return n.kept.admit(n.cfg.DataDir, size)
+}
+
 func (n *Node) startRaft() error {
 	n.formation = n.newFormation()
 	n.tracker = n.newMemberTracker()
@@ -286,6 +297,7 @@ func (n *Node) startRaft() error {
 	n.appends.fsm = n.fsm
 	n.snapshots.receive = &n.watchdog.receive
 	n.snapshots.kept = &n.kept
+	n.snapshots.arrival = &n.arrival
 	n.fsm.onMembership, n.fsm.awaitSynced = n.tracker.membershipApplied, n.logs.AwaitSynced
 	n.fsm.removals = removals{n.logs.Stable(), n.cfg.Removes}
 	n.fsm.skipped = func(first, last uint64) error { return onlyRaftsOwn(n.logs.Log(), first, last) }
@@ -303,14 +315,16 @@ func (n *Node) startRaft() error {
 		log = n.cfg.wrapLog(log)
 	}
 	notify := make(chan bool) // unbuffered: see leadership.follow
-	r, err := raft.NewRaft(n.cfg.raftConfig(notify), n.fsm, log, n.logs.Stable(), n.snapshots, n.transport)
+	r, err := raft.NewRaft(n.cfg.raftConfig(notify), n.fsm, log, n.logs.Stable(), n.snapshots, n.newSender())
 	if err != nil {
 		close(n.raftDone)
 		return fmt.Errorf("start raft: %w", err)
 	}
 	n.raft = r
 	leads.Store(r)
+	n.commits = n.newCommitWatch()
 	n.proposer = proposer.New(proposer.Config{
+		Stalled:            n.commits.refusal,
 		Apply:              func(l raft.Log) raft.ApplyFuture { return r.ApplyLog(l, 0) },
 		Now:                n.clock.Now,
 		AppendEntry:        n.cfg.AppendEntry,
@@ -337,7 +351,9 @@ func (n *Node) start() {
 	n.tasks.Go(n.clockSync.Run)
 	n.tasks.Go(n.reads.Probe)
 	n.tasks.Go(n.followers.watchFollowers)
-	n.tasks.Go(n.commits.run)
+	n.tasks.Go(func() { n.commits.run(n.proposer.RefuseQueued) })
+	n.tasks.Go(n.pace.run)
+	n.tasks.Go(n.needs.run)
 	n.tasks.Go(n.followers.watchHeartbeats)
 	n.tasks.Go(n.watchdog.run)
 	n.tasks.Go(n.watchdog.pingMainLoop)

@@ -136,14 +136,36 @@ func (n *Node) newMemberTracker() *memberTracker {
 	}
 }
 
+func (n *Node) newSender() *sender {
+	return &sender{
+		Transport: n.transport,
+		ctx:       n.ctx,
+		members:   n.members,
+		peers:     n.peers,
+		logs:      n.logs,
+		logger:    n.logger,
+	}
+}
+
+func (n *Node) newCommitWatch() *commitWatch {
+	return &commitWatch{
+		environment:   n.environment,
+		raft:          n.raft,
+		members:       n.members,
+		peers:         n.peers,
+		replication:   &n.replication,
+		sendsSnapshot: n.snapshots.sending,
+	}
+}
+
 // buildWatches builds the parts that observe replication.
 func (n *Node) buildWatches() {
-	n.commits = &commitWatch{
+	n.pace = &pace{
 		environment: n.environment,
 		raft:        n.raft,
-		members:     n.members,
-		peers:       n.peers,
-		replication: &n.replication,
+		reads:       n.reads,
+		commits:     n.commits,
+		arrival:     &n.arrival,
 	}
 	n.followers = &followerMonitor{
 		environment:   n.environment,

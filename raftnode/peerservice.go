@@ -46,8 +46,13 @@ func (s peerService) Introduce(context.Context, peer.Introduction) (peer.Introdu
 }
 
 // Info implements peer.Service.
-func (s peerService) Info(context.Context) (peer.Info, error) {
-	n := s.node
+func (s peerService) Info(context.Context) (peer.Info, error) { return s.node.info(), nil }
+
+// info describes this node.
+func (n *Node) info() peer.Info {
+	// First: a sender that sees no transfer must see the state that the last one has left.
+	var transfer peer.Info
+	n.snapshots.describeTransfer(&transfer)
 	_, leader := n.raft.LeaderWithID()
 	applied := n.machine.Applied()
 	info := peer.Info{
@@ -64,9 +69,18 @@ func (s peerService) Info(context.Context) (peer.Info, error) {
 		Level:         n.cfg.Levels.Supported,
 		DiskLow:       n.retention.isDiskLow(),
 		Drained:       n.drained.Load(),
+		Behind:        n.pace.reason(),
+		JudgesPace:    true,
+
+		ReceivesSnapshot: transfer.ReceivesSnapshot,
+		SnapshotBytes:    transfer.SnapshotBytes,
+		SnapshotSum:      transfer.SnapshotSum,
+		Transfer:         transfer.Transfer,
 	}
 	info.MembershipIndex = applied.MembershipIndex
-	n.snapshots.describeTransfer(&info)
+	if staleness := n.Staleness(); staleness != Never {
+		info.Staleness = staleness
+	}
 	for _, m := range n.members.peers() {
 		m = n.addressWatch.atCurrentAddress(m)
 		m.Incarnation, _ = n.registry.Known(m.ID)
@@ -78,5 +92,5 @@ func (s peerService) Info(context.Context) (peer.Info, error) {
 	if err := n.Ready(); err != nil {
 		info.NotServingReason = err.Error()
 	}
-	return info, nil
+	return info
 }

@@ -65,11 +65,20 @@ func (r *replication) fails(id string, term uint64) bool { return r.of(id, term)
 // majorityAccepted returns nil if a majority of the servers has accepted a request of term since a time.
 // Otherwise the error gives the reason for each one that has not.
 func (r *replication) majorityAccepted(servers []raft.Server, term uint64, since time.Time) error {
+	return r.majority(servers, term, func(member replica) bool { return !member.accepted.Before(since) })
+}
+
+// majorityWilling returns nil unless the last attempts have failed for so many servers that no majority is left.
+func (r *replication) majorityWilling(servers []raft.Server, term uint64) error {
+	return r.majority(servers, term, func(member replica) bool { return member.failure == nil })
+}
+
+func (r *replication) majority(servers []raft.Server, term uint64, counts func(replica) bool) error {
 	var reasons []string
 	for _, server := range servers {
 		member := r.of(string(server.ID), term)
 		switch {
-		case string(server.ID) == r.self, !member.accepted.Before(since):
+		case string(server.ID) == r.self, counts(member):
 		case member.failure != nil:
 			reasons = append(reasons, fmt.Sprintf("%s %v", server.ID, member.failure))
 		default:

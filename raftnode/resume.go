@@ -32,12 +32,21 @@ const (
 	resumeHeaderBytes = len(resumeMagic) + 8 + 4
 	// leastResumed is the number of bytes from which it is worth continuing.
 	leastResumed = 1 << 20
-	// resumePatience is how long the sender waits for the receiver. The receiver waits twice as long, and a
-	// second more for each rereadRate bytes that it has.
-	resumePatience = 2 * time.Minute
-	rereadRate     = 50 << 20
-	resumePoll     = 200 * time.Millisecond
+	// The sender waits for the receiver as long as the transfer has taken, but from resumePatience to
+	// longestPatience. The receiver waits twice as long, and a second more for each rereadRate bytes that it has.
+	resumePatience  = 2 * time.Minute
+	longestPatience = 30 * time.Minute
+	rereadRate      = 50 << 20
+	resumePoll      = 200 * time.Millisecond
 )
+
+// patienceSince returns how long the sender waits with a transfer that began at start; zero counts as now.
+func patienceSince(start time.Time) time.Duration {
+	if start.IsZero() {
+		return resumePatience
+	}
+	return min(max(time.Since(start), resumePatience), longestPatience)
+}
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -121,20 +130,26 @@ func (k *keptSnapshot) admit(dir string, size int64) error {
 // keep has the beginning of a snapshot wait for its rest.
 func (s *snapshotStore) keep(writer raftlog.SnapshotWriter, got received) {
 	broken := &brokenSnapshot{received: got, writer: writer}
+	transfer, _ := s.arrival.progress()
+	patience := 2*patienceSince(transfer.Started) + time.Duration(got.bytes/rereadRate)*time.Second
 	s.kept.mu.Lock()
 	defer s.kept.mu.Unlock()
 	s.kept.broken.Store(broken)
-	broken.expiry = time.AfterFunc(2*resumePatience+time.Duration(got.bytes/rereadRate)*time.Second, func() {
+	broken.expiry = time.AfterFunc(patience, func() {
 		if err := s.kept.drop(broken); err != nil {
 			s.logger.Warn("cannot remove the beginning of a snapshot", "error", err)
 		}
 	})
 }
 
-// describeTransfer tells a sender what it can continue.
+// describeTransfer reports the progress of a transfer, and tells a sender what it can continue.
 func (s *snapshotStore) describeTransfer(info *peer.Info) {
-	info.ReceivesSnapshot, _ = s.receive.Read()
-	if broken := s.kept.broken.Load(); broken != nil {
+	transfer, active := s.arrival.progress()
+	broken := s.kept.broken.Load()
+	if info.ReceivesSnapshot = active; active || broken != nil {
+		info.Transfer = transfer
+	}
+	if broken != nil {
 		info.SnapshotBytes, info.SnapshotSum = broken.bytes, broken.sum
 	}
 }
@@ -154,6 +169,7 @@ func (s *snapshotSink) resume(p []byte) (rest []byte, err error) {
 		s.broken, s.writer, s.got = nil, broken.writer, broken.received
 		s.meta.Size = int64(broken.bytes)
 		s.store.receive.Begin()
+		s.store.arrival.setActive(true)
 		s.store.logger.Info("the transfer of a snapshot continues", "index", s.meta.Index, "bytes", broken.bytes)
 	}
 	return s.first[n:], nil
@@ -181,7 +197,7 @@ func (r *resumer) resume(id, address string, term uint64, data io.Reader) (rest 
 	if !ok {
 		return nil, 0, false
 	}
-	has := r.awaitReceiver(id, address, term)
+	has := r.awaitReceiver(id, address, term, patienceSince(stream.opened))
 	if has.bytes == 0 || has.bytes >= uint64(stream.Size()) {
 		return nil, 0, false
 	}
@@ -199,8 +215,8 @@ func (r *resumer) resume(id, address string, term uint64, data io.Reader) (rest 
 }
 
 // awaitReceiver returns what a member has of a snapshot when it has noticed the break.
-func (r *resumer) awaitReceiver(id, address string, term uint64) received {
-	ctx, cancel := context.WithTimeout(r.ctx, resumePatience)
+func (r *resumer) awaitReceiver(id, address string, term uint64, patience time.Duration) received {
+	ctx, cancel := context.WithTimeout(r.ctx, patience)
 	defer cancel()
 	for pause.For(ctx, resumePoll) && r.members.sends(id, address, term) {
 		if info, err := r.peers.askInfo(ctx, id, address); err == nil && !info.ReceivesSnapshot {

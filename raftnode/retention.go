@@ -1,32 +1,37 @@
 package raftnode
 
 import (
+	"math"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 )
 
-// retention decides how much of the applied log is kept for followers that were away. It keeps the
-// entries of the last keepTime, but at most keepBytes, and always the entries that the receiver of
-// a snapshot will need. Raft's own TrailingLogs counts entries, and one entry can have ten bytes or
-// half a mebibyte. So Raft tries to delete nearly everything, and retainingLog deletes no further
-// than deletable.
+// retention decides how much of the applied log is kept. It keeps the entries of the last keepTime
+// and those that a member lacks, but at most keepBytes. Beyond that it keeps what the receiver of a
+// snapshot will need, and it cuts nothing under a member that gains on the leader. Raft's own
+// TrailingLogs counts entries, and one entry can have ten bytes or half a mebibyte. So Raft tries to
+// delete nearly everything, and retainingLog deletes no further than deletable.
 //
 // retention learns ages and sizes while entries are applied. After a restart, the existing log
-// counts as new and empty, so up to twice as much may be kept.
+// counts as new, and its size is estimated.
 type retention struct {
 	keepTime  time.Duration
 	keepBytes uint64
 	now       func() time.Time
+	// needed returns the first entry that any member needs, and the first one that a member needs
+	// that gains on the leader.
+	needed func() (byAny, byGaining uint64)
 
 	mu sync.Mutex
 	// diskLow means that the disk is nearly full.
 	diskLow bool
-	// marks are sorted by index and time. bytes is the size of all entries applied since the start.
-	marks []logMark
-	bytes uint64
-	holds map[*hold]struct{}
+	// marks reach back to keepTime or keepBytes, and sizes to keepBytes alone. Both are sorted by
+	// index and time. bytes is the size of all entries applied since the start.
+	marks, sizes []logMark
+	bytes        uint64
+	holds        map[*hold]struct{}
 }
 
 // logMark records when the entry at index was applied, and the value of retention.bytes then.
@@ -63,7 +68,10 @@ const (
 )
 
 func newRetention(keepTime time.Duration, keepBytes uint64) *retention {
-	return &retention{keepTime: keepTime, keepBytes: keepBytes, now: time.Now, holds: map[*hold]struct{}{}}
+	return &retention{
+		keepTime: keepTime, keepBytes: keepBytes, now: time.Now, holds: map[*hold]struct{}{},
+		needed: func() (uint64, uint64) { return math.MaxUint64, math.MaxUint64 },
+	}
 }
 
 // restart forgets everything. The log now begins at the entry after index.
@@ -72,6 +80,25 @@ func (r *retention) restart(index uint64) {
 	defer r.mu.Unlock()
 	r.bytes = 0
 	r.marks = []logMark{{index: index, at: r.now()}}
+	r.sizes = []logMark{{index: index}}
+}
+
+// sizeSamples is how many entries estimate reads at most.
+const sizeSamples = 32
+
+// estimate observes the entries from first to last, which were applied before the node started, by
+// a few samples. Otherwise each restart would allow keepBytes more for a member that is away.
+func (r *retention) estimate(log raft.LogStore, first, last uint64) {
+	if first == 0 || last < first {
+		return
+	}
+	stride := (last-first)/sizeSamples + 1
+	for index := first + stride - 1; index <= last; index += stride {
+		var entry raft.Log
+		if log.GetLog(index, &entry) == nil {
+			r.observe(index, int(stride)*(len(entry.Data)+entryOverhead)-entryOverhead)
+		}
+	}
 }
 
 // observe records that entries with entryBytes bytes were applied, the last one at index.
@@ -80,6 +107,9 @@ func (r *retention) observe(index uint64, entryBytes int) {
 	defer r.mu.Unlock()
 	now := r.now()
 	r.bytes += uint64(entryBytes) + entryOverhead
+	if n := len(r.sizes); n == 0 || r.bytes-r.sizes[n-1].bytes >= r.keepBytes/marksPerBound {
+		r.sizes = append(r.sizes, logMark{index: index, bytes: r.bytes})
+	}
 	if n := len(r.marks); n > 0 {
 		last := r.marks[n-1]
 		if now.Sub(last.at) < r.keepTime/marksPerBound && r.bytes-last.bytes < r.keepBytes/marksPerBound {
@@ -92,21 +122,25 @@ func (r *retention) observe(index uint64, entryBytes int) {
 
 // forget drops the marks that are no longer needed: those before the latest expired one.
 func (r *retention) forget(now time.Time) {
-	i := 0
-	for i+1 < len(r.marks) && r.expired(r.marks[i+1], now) {
-		i++
+	for len(r.marks) > 1 && r.expired(r.marks[1], now) {
+		r.marks = r.marks[1:]
 	}
-	if i > 0 {
-		r.marks = append(r.marks[:0], r.marks[i:]...)
+	for len(r.sizes) > 1 && r.exceeds(r.sizes[1]) {
+		r.sizes = r.sizes[1:]
 	}
 }
 
 func (r *retention) expired(m logMark, now time.Time) bool {
+	return now.Sub(m.at) > r.keepTime || r.exceeds(m)
+}
+
+// exceeds reports whether the entries after m are more than may be kept.
+func (r *retention) exceeds(m logMark) bool {
 	keepBytes := r.keepBytes
 	if r.diskLow {
 		keepBytes /= diskLowDivisor
 	}
-	return now.Sub(m.at) > r.keepTime || r.bytes-m.bytes > keepBytes
+	return r.bytes-m.bytes > keepBytes
 }
 
 // diskLowDivisor divides keepBytes while the disk is nearly full. The rest is still enough for a
@@ -127,18 +161,26 @@ func (r *retention) isDiskLow() bool {
 
 // deletable returns the last index that need not be kept. It is at most durable.
 func (r *retention) deletable(durable uint64) uint64 {
+	byAny, byGaining := r.needed()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := r.now()
 	r.forget(now)
 	index := uint64(0)
 	if len(r.marks) > 0 && r.expired(r.marks[0], now) {
-		index = min(r.marks[0].index, durable)
+		index = min(r.marks[0].index, max(byAny, 1)-1)
 	}
-	return r.unheld(index, now)
+	if len(r.sizes) > 0 && r.exceeds(r.sizes[0]) {
+		index = max(index, r.sizes[0].index)
+	}
+	if !r.diskLow {
+		index = min(index, max(byGaining, 1)-1)
+	}
+	return r.unheld(min(index, durable), now)
 }
 
-// erasable returns the last index up to the given one that no hold keeps.
+// erasable returns the last index up to the given one that no hold keeps. What members lack does not
+// count: the deadline for erasing comes first.
 func (r *retention) erasable(index uint64) uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -55,7 +55,8 @@ type snapshotStore struct {
 	// overtaken counts the local snapshots that were refused because of an installed one.
 	overtaken atomic.Uint64
 	// kept waits for the rest of its transfer; see resume.go.
-	kept *keptSnapshot
+	kept    *keptSnapshot
+	arrival *arrival
 
 	mu      sync.Mutex
 	serial  uint64
@@ -80,6 +81,7 @@ func newSnapshotStore(cfg *Config, keep *retention) *snapshotStore {
 		missed:    func(raft.Configuration) {},
 		receive:   new(progress.Work),
 		kept:      new(keptSnapshot),
+		arrival:   new(arrival),
 		logger:    cfg.Logger,
 		metrics:   cfg.Metrics,
 		fatal:     cfg.Fatal,
@@ -150,7 +152,7 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 	s.streams++
 	s.mu.Unlock()
 	s.metrics.snapshotsSent.Inc()
-	return meta, &snapshotStream{SnapshotReader: reader, store: s, hold: hold}, nil
+	return meta, &snapshotStream{SnapshotReader: reader, store: s, hold: hold, meta: meta, opened: time.Now()}, nil
 }
 
 // sending reports whether a snapshot is being sent.
@@ -171,6 +173,9 @@ type snapshotStream struct {
 	raftlog.SnapshotReader
 	store *snapshotStore
 	hold  *hold
+	// meta is what Raft knows of the snapshot; see sender.InstallSnapshot.
+	meta   *raft.SnapshotMeta
+	opened time.Time
 	// read counts the bytes that were sent.
 	read int64
 	once sync.Once
@@ -263,12 +268,14 @@ func (s *snapshotSink) write(p []byte) (int, error) {
 			return 0, fmt.Errorf("receive a snapshot: %w", err)
 		}
 		s.writer = writer
+		s.store.arrival.begin()
 		s.store.receive.Begin()
 	}
 	n, err := s.writer.Write(p)
 	_, _ = s.got.Write(p[:n])
 	s.failed = s.failed || err != nil
 	s.store.receive.Step()
+	s.store.arrival.add(n)
 	s.meta.Size += int64(n)
 	s.store.metrics.snapshotBytesReceived.Add(float64(n))
 	return n, err
@@ -298,6 +305,7 @@ func (s *snapshotSink) Close() error {
 			a.Index, a.Term, a.MembershipIndex, s.meta.Index, s.meta.Term, s.meta.ConfigurationIndex)
 	}
 	if err != nil {
+		defer s.store.arrival.setActive(false)
 		return errors.Join(fmt.Errorf("verify the received snapshot: %w", err), s.writer.Abort())
 	}
 	s.store.mu.Lock()
@@ -314,6 +322,7 @@ func (s *snapshotSink) Cancel() error {
 	}
 	s.closed = true
 	defer s.store.receive.End()
+	defer s.store.arrival.setActive(false)
 	if s.failed || s.got.bytes < leastResumed {
 		return s.writer.Abort()
 	}
@@ -333,6 +342,7 @@ func (s *snapshotSink) keepBroken() {
 func (s *snapshotStore) install() error {
 	s.receive.Begin()
 	defer s.receive.End()
+	defer s.arrival.setActive(false)
 	s.mu.Lock()
 	sink := s.opened
 	s.opened = nil
@@ -360,7 +370,7 @@ func (s *snapshotStore) install() error {
 	}
 	s.logger.Info("installed a snapshot from the leader", "index", sink.meta.Index, "term", sink.meta.Term,
 		"bytes", sink.meta.Size, "swap", time.Since(start))
-	s.countInstall(start)
+	s.countInstall(start, s.arrival.installed())
 	return nil
 }
 
@@ -384,7 +394,9 @@ func (s *snapshotStore) skip(sink *snapshotSink, have raftlog.Applied) error {
 // catches up (hashicorp/raft #697).
 const maxInstallsPerMinute = 3
 
-func (s *snapshotStore) countInstall(now time.Time) {
+// countInstall also raises the alarm if this is not the first install in a row, without keeping up in between. The
+// install of a large store takes hours.
+func (s *snapshotStore) countInstall(now time.Time, inARow int) {
 	s.metrics.snapshotsInstalled.Inc()
 	s.mu.Lock()
 	s.installs = append(s.installs, now)
@@ -393,11 +405,12 @@ func (s *snapshotStore) countInstall(now time.Time) {
 	}
 	n := len(s.installs)
 	s.mu.Unlock()
-	if n > maxInstallsPerMinute {
+	if n > maxInstallsPerMinute || inARow > 1 {
 		s.metrics.installAlarms.Inc()
 		s.logger.Error("this node keeps installing snapshots and does not catch up; "+
-			"compare its log with the leader's; `tidemark rebuild` lets it join again, "+
-			"and keeps its data directory", "installs_in_a_minute", n)
+			"raise --trailing-bytes on all nodes, or compare its log with the leader's; "+
+			"`tidemark rebuild` lets it join again, and keeps its data directory",
+			"installs_in_a_minute", n, "installs_in_a_row", inARow)
 	}
 }
 

@@ -3,7 +3,6 @@ package raftnode
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"strings"
 	"time"
 
@@ -21,9 +20,8 @@ func (n *Node) role() string {
 	return "stopped"
 }
 
-// Ready returns nil if the node can serve: it knows a leader and reaches it, it is not receiving or
-// installing a snapshot, since its start it has caught up once with everything committed then, and
-// commits have not stalled (commitstall.go).
+// Ready returns nil if the node can serve: it knows a leader and reaches it, it keeps up
+// (keepingup.go), and commits have not stalled (commitstall.go).
 // The error wraps tidemark.ErrStopping, ErrNoLeader or ErrNotCaughtUp, or is a *Standstill.
 func (n *Node) Ready() error {
 	// First, because the other checks take locks.
@@ -36,17 +34,14 @@ func (n *Node) Ready() error {
 	if err := n.formation.notMember(); err != nil {
 		return err
 	}
-	// Raft passes on no entry meanwhile, so each linearizable read would wait until its deadline.
-	if receiving, _ := n.watchdog.receive.Read(); receiving {
-		return fmt.Errorf("%w: it is receiving or installing a snapshot", tidemark.ErrNotCaughtUp)
+	behind := n.pace.behind()
+	if _, receiving := n.arrival.progress(); receiving && behind != nil {
+		return behind // the node learns of no leader meanwhile
 	}
 	if _, id := n.raft.LeaderWithID(); id == "" {
 		return n.addressWatch.noLeader()
 	}
-	if !n.reads.HasCaughtUp() {
-		return cmp.Or(n.commits.stalled(), tidemark.ErrNotCaughtUp)
-	}
-	return cmp.Or(n.addressWatch.reachesLeader(), n.commits.stalled())
+	return cmp.Or(n.addressWatch.reachesLeader(), n.commits.ofCluster(), behind)
 }
 
 // statusTimeout is how long Status waits for members that do not answer. It is less than the second
@@ -73,20 +68,19 @@ func (n *Node) Status(ctx context.Context) cluster.Status {
 	s.ClusterTime, s.ClockDoubt = n.AgreedTime()
 	c := n.members.configuration()
 	infos, failures := n.peers.surveyWithErrors(ctx, c)
+	infos[n.cfg.NodeID] = n.info()
 	for _, server := range c.Servers {
 		m := cluster.Member{
 			ID: string(server.ID), RaftAddress: string(server.Address),
 			Voter: server.Suffrage == raft.Voter, Leader: string(server.ID) == leader.ID,
 		}
-		if m.ID == n.cfg.NodeID {
-			m.Reachable, m.Version, m.Drained = true, n.cfg.Version, n.drained.Load()
-			m.ClientAddress, m.HTTPAddress = n.cfg.ClientAddress, n.cfg.HTTPAddress
-			m.AppliedIndex, m.LastLogIndex = s.AppliedIndex, s.LastLogIndex
-		} else if info, ok := infos[m.ID]; ok {
+		if info, ok := infos[m.ID]; ok {
 			m.Reachable, m.Version, m.Drained = true, info.Version, info.Drained
 			m.ClientAddress, m.HTTPAddress = info.ClientAddress, info.HTTPAddress
 			m.AppliedIndex, m.LastLogIndex = info.AppliedIndex, info.LastIndex
-			m.Stalled = info.CommitStall != ""
+			m.Stalled = info.CommitStall != "" && m.ID != n.cfg.NodeID // NotServing speaks for this node
+			m.Behind = n.cfg.whyBehind(&info, s.CommitIndex)
+			m.Transfer = cluster.Transfer(info.Transfer)
 		} else {
 			m.Unreachable = failures[m.ID].Error()
 			m.LastHeard = n.reachability.lastHeard(m.ID)

@@ -14,8 +14,8 @@ import (
 
 // TransferLeadership transfers leadership to the voter id, or to the most up-to-date voter if id is
 // empty, and returns the id of the new leader. From the start of the transfer, proposals fail with
-// tidemark.ErrNotLeader. If the voter does not answer or does not catch up within an election
-// timeout, TransferLeadership returns tidemark.ErrMemberNotReady, and this node continues to lead.
+// tidemark.ErrNotLeader. If the voter does not answer, does not keep up, or lacks entries after an
+// election timeout, TransferLeadership returns tidemark.ErrMemberNotReady, and this node still leads.
 func (n *Node) TransferLeadership(ctx context.Context, id string) (string, error) {
 	return n.leadership.transferOnRequest(ctx, id)
 }
@@ -87,8 +87,8 @@ func (l *leadership) transferTo(ctx context.Context, id string) (string, error) 
 }
 
 // chooseSuccessor returns the voter id, or the one with the longest log if id is empty. The voter
-// must answer and be nearly up to date. Voters that refuse the log come last, drained ones before
-// them, and before those the ones that are short of disk space.
+// must answer and keep up. Voters that refuse the log come last, drained ones before them, and
+// before those the ones that are short of disk space.
 func (l *leadership) chooseSuccessor(ctx context.Context, id string) (raft.Server, error) {
 	c := l.members.configuration()
 	if id != "" {
@@ -98,8 +98,22 @@ func (l *leadership) chooseSuccessor(ctx context.Context, id string) (raft.Serve
 			return raft.Server{}, fmt.Errorf("%w: %s is not a voter", tidemark.ErrMemberNotReady, id)
 		}
 	}
+	best, behind := l.fittest(ctx, c, id)
+	if best.ID == "" {
+		return best, fmt.Errorf("%w: no voter that could take over leadership answers", tidemark.ErrMemberNotReady)
+	}
+	// A leader that stops has nothing to lose by trying.
+	if behind != "" && !l.stopping.Load() {
+		return best, fmt.Errorf("%w: %s does not keep up: %s", tidemark.ErrMemberNotReady, best.ID, behind)
+	}
+	return best, nil
+}
+
+// fittest returns the best successor among the voters that answer, and why it does not keep up. If id is not empty,
+// no other voter counts.
+func (l *leadership) fittest(ctx context.Context, c raft.Configuration, id string) (best raft.Server, behind string) {
+	commit := l.raft.CommitIndex()
 	infos := l.peers.survey(ctx, c)
-	var best raft.Server
 	var longest uint64
 	var least int // the reluctance of best
 	for _, v := range membership.Voters(c) {
@@ -107,23 +121,21 @@ func (l *leadership) chooseSuccessor(ctx context.Context, id string) (raft.Serve
 		if !ok || id != "" && string(v.ID) != id {
 			continue
 		}
-		if r := l.reluctance(&info); best.ID == "" || r < least || r == least && info.LastIndex > longest {
-			best, longest, least = v, info.LastIndex, r
+		why := l.cfg.whyBehindNow(&info, commit)
+		if r := l.reluctance(&info, why != ""); best.ID == "" || r < least || r == least && info.LastIndex > longest {
+			best, behind = v, why
+			longest, least = info.LastIndex, r
 		}
 	}
-	if best.ID == "" {
-		return best, fmt.Errorf("%w: no voter that could take over leadership answers", tidemark.ErrMemberNotReady)
-	}
-	if last := l.raft.LastIndex(); longest+l.cfg.PromoteMaxLag < last {
-		return best, fmt.Errorf("%w: %s has %d of %d log entries", tidemark.ErrMemberNotReady, best.ID, longest, last)
-	}
-	return best, nil
+	return best, behind
 }
 
 // reluctance is higher for a voter that is less fit to lead.
-func (l *leadership) reluctance(info *peer.Info) int {
+func (l *leadership) reluctance(info *peer.Info, behind bool) int {
 	switch {
 	case l.replication.fails(info.NodeID, l.raft.CurrentTerm()):
+		return 4
+	case behind:
 		return 3
 	case info.Drained:
 		return 2

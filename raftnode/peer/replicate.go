@@ -27,7 +27,13 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress,
 	sent := *args
 	send := func() error {
 		sent.LeaderCommitIndex = t.cfg.Committed(provenCommit(args)) // older receivers do not look
-		return t.NetworkTransport.AppendEntries(id, Target(id, target), &sent, resp)
+		sent.Entries = args.Entries
+		err := t.NetworkTransport.AppendEntries(id, Target(id, target), &sent, resp)
+		if err != nil && len(args.Entries) > 1 {
+			// The request may be too large for the link. The library continues after what is left in args.
+			args.Entries = args.Entries[:len(args.Entries)/2]
+		}
+		return err
 	}
 	if isHeartbeat(args) {
 		return send()

@@ -149,6 +149,14 @@ type Info struct {
 	ReceivesSnapshot bool
 	SnapshotBytes    uint64
 	SnapshotSum      uint32
+	// Transfer is the snapshot that is on its way to the node; zero if there is none.
+	Transfer Transfer
+	// Behind says why the node does not keep up, and is empty if it does. JudgesPace is false for older
+	// versions, which do not report that.
+	Behind     string
+	JudgesPace bool
+	// Staleness is how old its data may be; 0 if that is unknown.
+	Staleness time.Duration
 }
 
 // Member is one server of a configuration.
@@ -234,20 +242,7 @@ func (s server) Info(ctx context.Context, _ *peerpb.InfoRequest) (*peerpb.InfoRe
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	r := &peerpb.InfoResponse{
-		NodeId: i.NodeID, ClientAddress: i.ClientAddress, HttpAddress: i.HTTPAddress, Version: i.Version,
-		Term: i.Term, AppliedIndex: i.AppliedIndex, CommitIndex: i.CommitIndex, LastIndex: i.LastIndex,
-		Role: i.Role, LeaderId: i.LeaderID, NotServingReason: i.NotServingReason,
-		Level: i.Level, ShortOfDisk: i.DiskLow, Drained: i.Drained,
-		MembershipIndex: i.MembershipIndex, CommitStall: i.CommitStall,
-		ReceivesSnapshot: i.ReceivesSnapshot, SnapshotBytes: i.SnapshotBytes, SnapshotSum: i.SnapshotSum,
-	}
-	for _, m := range i.Members {
-		r.Members = append(r.Members, &peerpb.Member{
-			NodeId: m.ID, RaftAddress: m.RaftAddress, Voter: m.Voter, Incarnation: m.Incarnation,
-		})
-	}
-	return r, nil
+	return i.toProto(), nil
 }
 
 func (s server) Canvass(ctx context.Context, r *peerpb.CanvassRequest) (*peerpb.CanvassResponse, error) {

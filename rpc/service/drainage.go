@@ -104,7 +104,7 @@ func (d *drainage) set(drained bool) {
 }
 
 // yield hands leadership over if this node leads. It fails unless this node could be stopped: the other voters that
-// answer and follow the log must be a majority. Those that are drained do not count, because they are about to be
+// answer and keep up must be a majority. Those that are drained do not count, because they are about to be
 // stopped too.
 func (d *drainage) yield(ctx context.Context) error {
 	voters, others := 0, 0
@@ -112,12 +112,12 @@ func (d *drainage) yield(ctx context.Context) error {
 		if m.Voter {
 			voters++
 		}
-		if m.Voter && m.ID != d.nodeID && m.Reachable && !m.Stalled && !m.Drained {
+		if m.Voter && m.ID != d.nodeID && m.Reachable && !m.Stalled && m.Behind == "" && !m.Drained {
 			others++
 		}
 	}
 	if others <= voters/2 {
-		return fmt.Errorf("%w: %d other voters answer, follow the log and are not drained, and a majority is %d",
+		return fmt.Errorf("%w: %d other voters answer, keep up and are not drained, and a majority is %d",
 			tidemark.ErrMemberNotReady, others, voters/2+1)
 	}
 	if !d.node.IsLeader() {

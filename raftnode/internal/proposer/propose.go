@@ -53,11 +53,14 @@ func (p *Proposer) enqueueWith(
 	}
 	opening := p.openings.Load()
 	pending.weigh(p.scale)
+	stall := p.stall()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
 	case p.state == proposerClosed:
 		return failedPending(p.refusal), want
+	case stall != nil:
+		return failedPending(stall), want
 	case want != 0 && want != p.epoch:
 		return failedPending(fmt.Errorf("%w: leadership changed since the pipeline began", tidemark.ErrNotLeader)), want
 	case opening != p.openings.Load():

@@ -19,6 +19,8 @@ import (
 type Config struct {
 	// Apply passes an entry to Raft, without a timeout. The response of its future is a Result.
 	Apply func(raft.Log) raft.ApplyFuture
+	// Stalled, if not nil, returns why no command can commit now. New ones are refused with that error.
+	Stalled func() error
 	// Now returns the time to stamp an entry with.
 	Now func() time.Time
 	// AppendEntry, Weigh and the limits are those of raftnode.Config.
@@ -53,6 +55,7 @@ type Proposer struct {
 	apply    func(raft.Log) raft.ApplyFuture
 	encode   func([]byte, time.Time, [][]byte) []byte
 	clock    func() time.Time
+	stalled  func() error
 	maxBytes int
 	maxCount int
 	metrics  Metrics
@@ -112,6 +115,7 @@ func New(cfg Config) *Proposer {
 		apply:     cfg.Apply,
 		encode:    cfg.AppendEntry,
 		clock:     cfg.Now,
+		stalled:   cfg.Stalled,
 		maxBytes:  cfg.MaxQueuedBytes,
 		maxCount:  cfg.MaxQueuedCommands,
 		metrics:   cfg.Metrics,

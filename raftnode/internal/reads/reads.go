@@ -72,6 +72,8 @@ type Reads struct {
 	leaderReads, followerReads sharedRounds[readPoint]
 	// fresh is the last moment up to which this node is known to have everything.
 	fresh atomic.Pointer[caughtUp]
+	// answerTime is how long the last probe waited for its read index.
+	answerTime atomic.Int64
 	// plantedLease stays nil outside test builds; see planted.go.
 	plantedLease atomic.Pointer[plantedLease]
 }

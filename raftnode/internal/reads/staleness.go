@@ -4,8 +4,6 @@ import (
 	"context"
 	"math"
 	"time"
-
-	"tidemark/internal/failstop/pause"
 )
 
 // caughtUp says that the node has everything that was acknowledged before at. The leader of term
@@ -69,27 +67,57 @@ func (r *Reads) Staleness() time.Duration {
 	return time.Since(fresh.at)
 }
 
-// Probe keeps asking for a read index. Once this node has applied it, the node has
-// everything that was acknowledged before the question.
+// Resolution returns the staleness that the measurement alone can cause on a node that has everything: the pause
+// between two questions, and the time for the last answer and the next one.
+func (r *Reads) Resolution() time.Duration {
+	return r.cfg.ProbeInterval + 2*time.Duration(r.answerTime.Load())
+}
+
+// probe is a read index that this node has not applied yet, and what it knows once it has.
+type probe struct {
+	index uint64
+	caughtUp
+}
+
+// maxProbes bounds the read indexes that wait.
+const maxProbes = 64
+
+// Probe keeps asking for a read index. Once this node has applied it, the node has everything that was acknowledged
+// before the question. It does not give up on an index: a node that stays some seconds behind has that staleness.
 func (r *Reads) Probe() {
-	for {
-		if fresh, ok := r.probeOnce(); ok {
-			r.fresh.Store(&fresh)
+	var waiting []probe
+	for r.cfg.Context.Err() == nil {
+		asked := time.Now()
+		if point, err := r.readIndex(r.cfg.Context); err == nil {
+			// Only a pause of this process makes an answer take longer than two rounds.
+			r.answerTime.Store(int64(min(time.Since(asked), 2*r.cfg.PeerTimeout)))
+			waiting = append(thinned(waiting), probe{point.index, caughtUp{asked, point.term, point.unopposed}})
 		}
-		if !pause.For(r.cfg.Context, r.cfg.ProbeInterval) {
-			return
-		}
+		waiting = r.awaitProbes(waiting)
 	}
 }
 
-func (r *Reads) probeOnce() (fresh caughtUp, ok bool) {
-	asked := time.Now()
-	point, err := r.readIndex(r.cfg.Context)
-	if err != nil {
-		return fresh, false
+// thinned drops every other probe if there are too many. The staleness then falls in larger steps.
+func thinned(waiting []probe) []probe {
+	if len(waiting) < maxProbes {
+		return waiting
 	}
-	ctx, cancel := context.WithTimeout(r.cfg.Context, r.cfg.PeerTimeout)
+	for i := range len(waiting) / 2 {
+		waiting[i] = waiting[2*i]
+	}
+	return waiting[:len(waiting)/2]
+}
+
+// awaitProbes records the probes that are applied within one ProbeInterval, and then returns the others.
+func (r *Reads) awaitProbes(waiting []probe) []probe {
+	ctx, cancel := context.WithTimeout(r.cfg.Context, r.cfg.ProbeInterval)
 	defer cancel()
-	err = r.cfg.WaitApplied(ctx, point.index)
-	return caughtUp{plantedProbeTime(asked), point.term, point.unopposed}, err == nil
+	for len(waiting) > 0 && r.cfg.WaitApplied(ctx, waiting[0].index) == nil {
+		fresh := waiting[0].caughtUp
+		fresh.at = plantedProbeTime(fresh.at)
+		r.fresh.Store(&fresh)
+		waiting = waiting[1:]
+	}
+	<-ctx.Done()
+	return waiting
 }

@@ -1016,6 +1016,12 @@ type InfoResponse struct {
 	// What it has kept of one whose transfer broke: the number of bytes, and their CRC-32C.
 	SnapshotBytes uint64 `protobuf:"varint,19,opt,name=snapshot_bytes,json=snapshotBytes,proto3" json:"snapshot_bytes,omitempty"`
 	SnapshotSum   uint32 `protobuf:"varint,20,opt,name=snapshot_sum,json=snapshotSum,proto3" json:"snapshot_sum,omitempty"`
+	// Why it does not keep up; empty if it does. Absent if its version does not judge that.
+	Behind *string `protobuf:"bytes,21,opt,name=behind,proto3,oneof" json:"behind,omitempty"`
+	// How old its data may be; 0 if that is unknown.
+	StalenessNanos int64 `protobuf:"varint,22,opt,name=staleness_nanos,json=stalenessNanos,proto3" json:"staleness_nanos,omitempty"`
+	// The snapshot that is on its way to it; absent if there is none.
+	Transfer      *Transfer `protobuf:"bytes,23,opt,name=transfer,proto3" json:"transfer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1190,6 +1196,89 @@ func (x *InfoResponse) GetSnapshotSum() uint32 {
 	return 0
 }
 
+func (x *InfoResponse) GetBehind() string {
+	if x != nil && x.Behind != nil {
+		return *x.Behind
+	}
+	return ""
+}
+
+func (x *InfoResponse) GetStalenessNanos() int64 {
+	if x != nil {
+		return x.StalenessNanos
+	}
+	return 0
+}
+
+func (x *InfoResponse) GetTransfer() *Transfer {
+	if x != nil {
+		return x.Transfer
+	}
+	return nil
+}
+
+// Transfer is the progress of a snapshot.
+type Transfer struct {
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	DoneBytes  uint64                 `protobuf:"varint,1,opt,name=done_bytes,json=doneBytes,proto3" json:"done_bytes,omitempty"`
+	TotalBytes uint64                 `protobuf:"varint,2,opt,name=total_bytes,json=totalBytes,proto3" json:"total_bytes,omitempty"`
+	// The time since its first byte arrived.
+	ElapsedNanos  int64 `protobuf:"varint,3,opt,name=elapsed_nanos,json=elapsedNanos,proto3" json:"elapsed_nanos,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Transfer) Reset() {
+	*x = Transfer{}
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Transfer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Transfer) ProtoMessage() {}
+
+func (x *Transfer) ProtoReflect() protoreflect.Message {
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
+func (*Transfer) Descriptor() ([]byte, []int) {
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *Transfer) GetDoneBytes() uint64 {
+	if x != nil {
+		return x.DoneBytes
+	}
+	return 0
+}
+
+func (x *Transfer) GetTotalBytes() uint64 {
+	if x != nil {
+		return x.TotalBytes
+	}
+	return 0
+}
+
+func (x *Transfer) GetElapsedNanos() int64 {
+	if x != nil {
+		return x.ElapsedNanos
+	}
+	return 0
+}
+
 var File_raftnode_peer_peerpb_peer_proto protoreflect.FileDescriptor
 
 const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
@@ -1253,7 +1342,7 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12!\n" +
 	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\x12\x14\n" +
 	"\x05voter\x18\x03 \x01(\bR\x05voter\x12 \n" +
-	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xb2\x05\n" +
+	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xbb\x06\n" +
 	"\fInfoResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12%\n" +
 	"\x0eclient_address\x18\x02 \x01(\tR\rclientAddress\x12!\n" +
@@ -1276,7 +1365,17 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\fcommit_stall\x18\x11 \x01(\tR\vcommitStall\x12+\n" +
 	"\x11receives_snapshot\x18\x12 \x01(\bR\x10receivesSnapshot\x12%\n" +
 	"\x0esnapshot_bytes\x18\x13 \x01(\x04R\rsnapshotBytes\x12!\n" +
-	"\fsnapshot_sum\x18\x14 \x01(\rR\vsnapshotSum2\xfe\x04\n" +
+	"\fsnapshot_sum\x18\x14 \x01(\rR\vsnapshotSum\x12\x1b\n" +
+	"\x06behind\x18\x15 \x01(\tH\x00R\x06behind\x88\x01\x01\x12'\n" +
+	"\x0fstaleness_nanos\x18\x16 \x01(\x03R\x0estalenessNanos\x126\n" +
+	"\btransfer\x18\x17 \x01(\v2\x1a.tidemark.peer.v1.TransferR\btransferB\t\n" +
+	"\a_behind\"o\n" +
+	"\bTransfer\x12\x1d\n" +
+	"\n" +
+	"done_bytes\x18\x01 \x01(\x04R\tdoneBytes\x12\x1f\n" +
+	"\vtotal_bytes\x18\x02 \x01(\x04R\n" +
+	"totalBytes\x12#\n" +
+	"\relapsed_nanos\x18\x03 \x01(\x03R\felapsedNanos2\xfe\x04\n" +
 	"\vPeerService\x12E\n" +
 	"\x04Term\x12\x1d.tidemark.peer.v1.TermRequest\x1a\x1e.tidemark.peer.v1.TermResponse\x12T\n" +
 	"\tReadIndex\x12\".tidemark.peer.v1.ReadIndexRequest\x1a#.tidemark.peer.v1.ReadIndexResponse\x12E\n" +
@@ -1299,7 +1398,7 @@ func file_raftnode_peer_peerpb_peer_proto_rawDescGZIP() []byte {
 	return file_raftnode_peer_peerpb_peer_proto_rawDescData
 }
 
-var file_raftnode_peer_peerpb_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_raftnode_peer_peerpb_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_raftnode_peer_peerpb_peer_proto_goTypes = []any{
 	(*ConsultRequest)(nil),    // 0: tidemark.peer.v1.ConsultRequest
 	(*ConsultResponse)(nil),   // 1: tidemark.peer.v1.ConsultResponse
@@ -1320,33 +1419,35 @@ var file_raftnode_peer_peerpb_peer_proto_goTypes = []any{
 	(*InfoRequest)(nil),       // 16: tidemark.peer.v1.InfoRequest
 	(*Member)(nil),            // 17: tidemark.peer.v1.Member
 	(*InfoResponse)(nil),      // 18: tidemark.peer.v1.InfoResponse
+	(*Transfer)(nil),          // 19: tidemark.peer.v1.Transfer
 }
 var file_raftnode_peer_peerpb_peer_proto_depIdxs = []int32{
 	4,  // 0: tidemark.peer.v1.IntroduceRequest.introduction:type_name -> tidemark.peer.v1.Introduction
 	4,  // 1: tidemark.peer.v1.IntroduceResponse.introduction:type_name -> tidemark.peer.v1.Introduction
 	5,  // 2: tidemark.peer.v1.Introduction.members:type_name -> tidemark.peer.v1.FirstMember
 	17, // 3: tidemark.peer.v1.InfoResponse.members:type_name -> tidemark.peer.v1.Member
-	8,  // 4: tidemark.peer.v1.PeerService.Term:input_type -> tidemark.peer.v1.TermRequest
-	10, // 5: tidemark.peer.v1.PeerService.ReadIndex:input_type -> tidemark.peer.v1.ReadIndexRequest
-	16, // 6: tidemark.peer.v1.PeerService.Info:input_type -> tidemark.peer.v1.InfoRequest
-	12, // 7: tidemark.peer.v1.PeerService.Canvass:input_type -> tidemark.peer.v1.CanvassRequest
-	14, // 8: tidemark.peer.v1.PeerService.Resign:input_type -> tidemark.peer.v1.ResignRequest
-	2,  // 9: tidemark.peer.v1.PeerService.Introduce:input_type -> tidemark.peer.v1.IntroduceRequest
-	6,  // 10: tidemark.peer.v1.PeerService.Clock:input_type -> tidemark.peer.v1.ClockRequest
-	0,  // 11: tidemark.peer.v1.PeerService.Consult:input_type -> tidemark.peer.v1.ConsultRequest
-	9,  // 12: tidemark.peer.v1.PeerService.Term:output_type -> tidemark.peer.v1.TermResponse
-	11, // 13: tidemark.peer.v1.PeerService.ReadIndex:output_type -> tidemark.peer.v1.ReadIndexResponse
-	18, // 14: tidemark.peer.v1.PeerService.Info:output_type -> tidemark.peer.v1.InfoResponse
-	13, // 15: tidemark.peer.v1.PeerService.Canvass:output_type -> tidemark.peer.v1.CanvassResponse
-	15, // 16: tidemark.peer.v1.PeerService.Resign:output_type -> tidemark.peer.v1.ResignResponse
-	3,  // 17: tidemark.peer.v1.PeerService.Introduce:output_type -> tidemark.peer.v1.IntroduceResponse
-	7,  // 18: tidemark.peer.v1.PeerService.Clock:output_type -> tidemark.peer.v1.ClockResponse
-	1,  // 19: tidemark.peer.v1.PeerService.Consult:output_type -> tidemark.peer.v1.ConsultResponse
-	12, // [12:20] is the sub-list for method output_type
-	4,  // [4:12] is the sub-list for method input_type
-	4,  // [4:4] is the sub-list for extension type_name
-	4,  // [4:4] is the sub-list for extension extendee
-	0,  // [0:4] is the sub-list for field type_name
+	19, // 4: tidemark.peer.v1.InfoResponse.transfer:type_name -> tidemark.peer.v1.Transfer
+	8,  // 5: tidemark.peer.v1.PeerService.Term:input_type -> tidemark.peer.v1.TermRequest
+	10, // 6: tidemark.peer.v1.PeerService.ReadIndex:input_type -> tidemark.peer.v1.ReadIndexRequest
+	16, // 7: tidemark.peer.v1.PeerService.Info:input_type -> tidemark.peer.v1.InfoRequest
+	12, // 8: tidemark.peer.v1.PeerService.Canvass:input_type -> tidemark.peer.v1.CanvassRequest
+	14, // 9: tidemark.peer.v1.PeerService.Resign:input_type -> tidemark.peer.v1.ResignRequest
+	2,  // 10: tidemark.peer.v1.PeerService.Introduce:input_type -> tidemark.peer.v1.IntroduceRequest
+	6,  // 11: tidemark.peer.v1.PeerService.Clock:input_type -> tidemark.peer.v1.ClockRequest
+	0,  // 12: tidemark.peer.v1.PeerService.Consult:input_type -> tidemark.peer.v1.ConsultRequest
+	9,  // 13: tidemark.peer.v1.PeerService.Term:output_type -> tidemark.peer.v1.TermResponse
+	11, // 14: tidemark.peer.v1.PeerService.ReadIndex:output_type -> tidemark.peer.v1.ReadIndexResponse
+	18, // 15: tidemark.peer.v1.PeerService.Info:output_type -> tidemark.peer.v1.InfoResponse
+	13, // 16: tidemark.peer.v1.PeerService.Canvass:output_type -> tidemark.peer.v1.CanvassResponse
+	15, // 17: tidemark.peer.v1.PeerService.Resign:output_type -> tidemark.peer.v1.ResignResponse
+	3,  // 18: tidemark.peer.v1.PeerService.Introduce:output_type -> tidemark.peer.v1.IntroduceResponse
+	7,  // 19: tidemark.peer.v1.PeerService.Clock:output_type -> tidemark.peer.v1.ClockResponse
+	1,  // 20: tidemark.peer.v1.PeerService.Consult:output_type -> tidemark.peer.v1.ConsultResponse
+	13, // [13:21] is the sub-list for method output_type
+	5,  // [5:13] is the sub-list for method input_type
+	5,  // [5:5] is the sub-list for extension type_name
+	5,  // [5:5] is the sub-list for extension extendee
+	0,  // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_raftnode_peer_peerpb_peer_proto_init() }
@@ -1356,13 +1457,14 @@ func file_raftnode_peer_peerpb_peer_proto_init() {
 	}
 	file_raftnode_peer_peerpb_peer_proto_msgTypes[7].OneofWrappers = []any{}
 	file_raftnode_peer_peerpb_peer_proto_msgTypes[9].OneofWrappers = []any{}
+	file_raftnode_peer_peerpb_peer_proto_msgTypes[18].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_raftnode_peer_peerpb_peer_proto_rawDesc), len(file_raftnode_peer_peerpb_peer_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1,0 +1,75 @@
+package raftnode
+
+import (
+	"sync"
+	"time"
+
+	"tidemark/raftnode/peer"
+)
+
+// arrival follows the snapshots that this node receives. The zero value has seen none.
+type arrival struct {
+	mu sync.Mutex
+	// announced is the size of the last snapshot that a leader has offered.
+	announced uint64
+	transfer  peer.Transfer
+	// active lasts from the first byte until the snapshot is installed or its transfer breaks.
+	active bool
+	// installs counts the snapshots that were installed since the node last kept up.
+	installs int
+}
+
+func (a *arrival) announce(size int64) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.announced = uint64(size)
+}
+
+// begin records the first byte of the snapshot that was announced last.
+func (a *arrival) begin() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.transfer = peer.Transfer{TotalBytes: a.announced, Started: time.Now()}
+	a.active = true
+}
+
+// setActive records that a transfer has ended, or that one that broke continues.
+func (a *arrival) setActive(active bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.active = active
+}
+
+func (a *arrival) add(bytes int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.transfer.DoneBytes += uint64(bytes)
+}
+
+// progress returns the last transfer, and whether it is still being received or installed.
+func (a *arrival) progress() (transfer peer.Transfer, active bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.transfer, a.active
+}
+
+// installed counts an install, and returns the number of those since the node last kept up.
+func (a *arrival) installed() int {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.installs++
+	return a.installs
+}
+
+// keptUp records that the node keeps up.
+func (a *arrival) keptUp() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.installs = 0
+}
+
+func (a *arrival) installsSinceKeptUp() int {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.installs
+}

@@ -1,0 +1,139 @@
+package raftnode
+
+import (
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/peer"
+)
+
+// sender is the transport that Raft sees. The library decides from its own counters what it sends to a member.
+// sender corrects that by what the member has, and by what its link carries.
+type sender struct {
+	*peer.Transport
+	// ctx ends when the node stops.
+	ctx     context.Context
+	members *memberView
+	peers   *surveyor
+	logs    Logs
+	logger  *slog.Logger
+
+	// portions holds a *portion for each member. spared holds the index at which a member was last spared a snapshot.
+	portions, spared sync.Map
+}
+
+// AppendEntries implements raft.Transport. The library continues after the entries that are left in args.
+func (s *sender) AppendEntries(id raft.ServerID, target raft.ServerAddress,
+	args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if len(args.Entries) <= 1 {
+		return s.Transport.AppendEntries(id, target, args, resp)
+	}
+	known, ok := s.portions.Load(id)
+	if !ok {
+		known, _ = s.portions.LoadOrStore(id, &portion{bytes: firstPortion})
+	}
+	p := known.(*portion)
+	offered := len(args.Entries)
+	args.Entries = p.of(args.Entries)
+	start := time.Now()
+	err := s.Transport.AppendEntries(id, target, args, resp)
+	if err == nil {
+		p.sent(args.Entries, len(args.Entries) < offered, time.Since(start))
+	}
+	return err
+}
+
+// A request has five seconds, and the library puts up to 16 MiB into it. On a slow link that would never arrive.
+const (
+	firstPortion = 1 << 20
+	leastPortion = 64 << 10
+	// A portion doubles after a request that took less than quickRequest, and halves after one that took twice as long.
+	quickRequest = 1500 * time.Millisecond
+)
+
+// portion is how many bytes of entries a member gets in one request.
+type portion struct {
+	mu    sync.Mutex
+	bytes int
+}
+
+// of returns the first entries that fit, and at least one.
+func (p *portion) of(entries []*raft.Log) []*raft.Log {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	room := p.bytes
+	for i, entry := range entries {
+		if room -= len(entry.Data); room < 0 {
+			return entries[:max(i, 1)]
+		}
+	}
+	return entries
+}
+
+// sent adapts the portion to the time that a request took. shortened says that more entries were waiting.
+func (p *portion) sent(entries []*raft.Log, shortened bool, took time.Duration) {
+	size := 0
+	for _, entry := range entries {
+		size += len(entry.Data)
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	switch {
+	case took > 2*quickRequest:
+		p.bytes = max(size/2, leastPortion)
+	case took < quickRequest && shortened:
+		p.bytes = max(p.bytes, 2*size)
+	}
+}
+
+var errLeadsNoMore = errors.New("this node no longer sends the log to the member")
+
+// InstallSnapshot implements raft.Transport. It sends nothing to a member that can continue from the log. The library
+// does not know that if the answer to a snapshot was lost, or if another node has sent one meanwhile.
+func (s *sender) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
+	args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+	info, answered := s.awaitIdle(string(id), string(target), args.Term)
+	if !s.members.sends(string(id), string(target), args.Term) {
+		return errLeadsNoMore // the member would read the whole snapshot before it refuses it
+	}
+	stream, ours := data.(*snapshotStream)
+	has := committedOn(&info)
+	if !answered || !ours || info.Term > args.Term || !s.spares(id, has) {
+		return s.Transport.InstallSnapshot(id, target, args, resp, data)
+	}
+	s.logger.Info("a member needs no snapshot, because the log reaches it", "peer", string(id), "index", has)
+	// The library continues after this index, and counts it as stored there. It is committed already.
+	stream.meta.Index = has
+	*resp = raft.InstallSnapshotResponse{Term: args.Term, Success: true}
+	return nil
+}
+
+// awaitIdle returns the status of a member once it receives and installs no snapshot.
+func (s *sender) awaitIdle(id, address string, term uint64) (info peer.Info, answered bool) {
+	for {
+		info, err := s.peers.askInfo(s.ctx, id, address)
+		if err != nil || !info.ReceivesSnapshot {
+			return info, err == nil
+		}
+		if !pause.For(s.ctx, resumePoll) || !s.members.sends(id, address, term) {
+			return info, false
+		}
+	}
+}
+
+// spares reports whether a member that has the entries up to index should get the log. It gets one chance at each
+// index: if it refuses the log, only a snapshot can help.
+func (s *sender) spares(id raft.ServerID, index uint64) bool {
+	if first := s.logs.FirstIndex(); first == 0 || index < first || index > s.logs.LastIndex() {
+		return false
+	}
+	before, _ := s.spared.Swap(id, index)
+	return before != index
+}
