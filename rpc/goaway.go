@@ -12,24 +12,25 @@ import (
 const (
 	frameHeaderBytes                 = 9
 	headersFrame, continuationFrame  = 0x1, 0x9
+	goAwayType                       = 0x7
 	endHeadersFlag                   = 0x4
 	frameTypeOffset, frameFlagOffset = 3, 4
 )
 
 // goAwayFrame has the highest stream id and no error. It forbids new calls on a connection, and lets all calls in
 // flight finish (RFC 9113, section 6.8). The client closes the connection after them.
-var goAwayFrame = []byte{0, 0, 8, 0x7, 0, 0, 0, 0, 0, 0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0}
+var goAwayFrame = []byte{0, 0, 8, goAwayType, 0, 0, 0, 0, 0, 0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0}
 
 // clientConn is the connection of a client, above TLS. It can put a GOAWAY between the frames that gRPC writes.
-// gRPC itself (v1.85) sends one only on all connections of a server at once, or at a fixed age.
+// gRPC itself (v1.85) sends one only on all connections of a server at once, or at a fixed age. The last stream id of a
+// connection must never rise, so clientConn sends none after any other.
 type clientConn struct {
 	net.Conn
 	opened time.Time
 	asked  atomic.Bool
 
-	// mu is held during a write, and guards the fields below.
+	// mu is held during a write, and guards frames, which follows all that either writer has sent.
 	mu     sync.Mutex
-	sent   bool
 	frames framePosition
 }
 
@@ -49,10 +50,10 @@ func (c *clientConn) goAway() {
 
 // sendGoAway writes the frame if it is due and may come next. The caller holds mu.
 func (c *clientConn) sendGoAway() error {
-	if !c.asked.Load() || c.sent || !c.frames.isBetween() {
+	if !c.asked.Load() || c.frames.goneAway || !c.frames.isBetween() {
 		return nil
 	}
-	c.sent = true
+	c.frames.advance(goAwayFrame)
 	_, err := c.Conn.Write(goAwayFrame)
 	return err
 }
@@ -82,6 +83,8 @@ type framePosition struct {
 	payload int
 	// continues says that a block of headers is not complete. No other frame may interrupt it.
 	continues bool
+	// goneAway says that there was a GOAWAY.
+	goneAway bool
 }
 
 // isBetween reports whether a frame of any type may come next.
@@ -101,6 +104,7 @@ func (f *framePosition) advance(p []byte) {
 		h := &f.header
 		hasHeaders := h[frameTypeOffset] == headersFrame || h[frameTypeOffset] == continuationFrame
 		f.continues = hasHeaders && h[frameFlagOffset]&endHeadersFlag == 0
+		f.goneAway = f.goneAway || h[frameTypeOffset] == goAwayType
 		f.have, f.payload = 0, int(h[0])<<16|int(h[1])<<8|int(h[2])
 	}
 }

@@ -48,3 +48,23 @@ func TestGoAwayInterruptsNoFrame(t *testing.T) {
 		}
 	}
 }
+
+// grpc-go ends a connection with all its calls if the last stream id rises.
+func TestNoGoAwayFollowsThatOfGRPC(t *testing.T) {
+	t.Parallel()
+	lastStreamIs3 := []byte{0, 0, 8, 0x7, 0, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 0}
+	stream := slices.Concat(lastStreamIs3, []byte{0, 0, 0, headersFrame, endHeadersFlag, 0, 0, 0, 1})
+	for askedAt := 1; askedAt < len(stream); askedAt++ {
+		below := &writtenConn{}
+		c := &clientConn{Conn: below}
+		for _, part := range [][]byte{stream[:askedAt], stream[askedAt:]} {
+			if _, err := c.Write(part); err != nil {
+				t.Fatal(err)
+			}
+			c.asked.Store(true)
+		}
+		if !bytes.Equal(below.written.Bytes(), stream) {
+			t.Fatalf("asked after %d bytes: %x", askedAt, below.written.Bytes())
+		}
+	}
+}
