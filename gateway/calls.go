@@ -17,7 +17,8 @@ const (
 	// maxCallsOfToken, which are enough for a business system that pushes.
 	maxCalls, maxCallsOfToken = 8192, 320
 	// maxCallsUnderWay leaves some of the 4,096 streams of a connection to the questions about access. The limit falls
-	// while even the quickest append is standingQueue slower than usual. minCallsUnderWay still keep a cluster busy.
+	// while even the quickest append takes standingQueue more than twice its usual time. minCallsUnderWay still keep a
+	// cluster busy.
 	minCallsUnderWay, maxCallsUnderWay = 64, 3072
 	standingQueue                      = 50 * time.Millisecond
 	// maxQueueTime is how long a message waits for its turn. Its sender is then told when to try again.
@@ -91,7 +92,11 @@ func (c calls) enter(ctx context.Context, caller overload.Client) (overload.Clie
 }
 
 // takeTurn gives up after maxQueueTime. The queue itself drops only the calls of a token that has many.
+// The time begins after a measurement of the congestion, which holds calls back although the cluster may have room.
 func (c calls) takeTurn(ctx context.Context, caller overload.Client) error {
+	if measuring := c.congestion.Measuring(); measuring != nil && c.awaitTurn(ctx, caller, measuring) {
+		return nil
+	}
 	waiting, cancel := context.WithTimeout(ctx, maxQueueTime)
 	defer cancel()
 	if c.underWay.Take(waiting, caller, 1) == nil {
@@ -100,12 +105,13 @@ func (c calls) takeTurn(ctx context.Context, caller overload.Client) error {
 	return cmp.Or(ctx.Err(), errTooManyCalls)
 }
 
-// awaitTurn is for a request of a session that is no message. It is not dropped from the queue, because a device sends
-// nothing for a while after a refusal. It reports false once a message of its session waits for it.
-func (c calls) awaitTurn(ctx context.Context, caller overload.Client, messageWaits context.Context) bool {
+// awaitTurn waits without being dropped from the queue, and reports false once until ends. A request of a session that
+// is no message waits in this way until a message waits for it, because a device sends nothing for a while after a
+// refusal.
+func (c calls) awaitTurn(ctx context.Context, caller overload.Client, until context.Context) bool {
 	waiting, moveUp := context.WithCancel(ctx)
 	defer moveUp()
-	defer context.AfterFunc(messageWaits, moveUp)()
+	defer context.AfterFunc(until, moveUp)()
 	return c.underWay.Await(waiting, caller, 1) == nil
 }
 

@@ -33,6 +33,9 @@ func TestCongestionFollowsTheServer(t *testing.T) {
 	if least, _ := c.run(&now, 1, 5*ms, 0); least != 1000 {
 		t.Errorf("an election makes the limit %d", least)
 	}
+	if least, _ := c.run(&now, 4, 5*ms, ms); least != c.Least || c.Measuring() != nil {
+		t.Errorf("the first queue is measured with a limit of %d, or for too long", least)
+	}
 	if least, last := c.run(&now, 100, 5*ms, ms); least < 30 || last > 70 {
 		t.Errorf("a server that does 50 calls in the standing time gets %d, and at least %d", last, least)
 	}
@@ -49,5 +52,25 @@ func TestAFewSlowCallsAreNoQueue(t *testing.T) {
 		if c.Ended(now, millis*time.Millisecond); c.Pool.Size() != 1000 {
 			t.Fatalf("one call at a time makes the limit %d", c.Pool.Size())
 		}
+	}
+}
+
+// Long reads may keep the pool from draining. Appends must not wait for them.
+func TestMeasurementEndsIfThePoolDoesNotDrain(t *testing.T) {
+	c := &Congestion{Pool: NewPool(1000, Caps{}), Least: 10, Most: 1000, Standing: 50 * time.Millisecond}
+	if err := c.Pool.TryTake(Client{}, 500); err != nil {
+		t.Fatal(err)
+	}
+	now := time.Now()
+	for _, millis := range []time.Duration{5, 100, 100} {
+		now = now.Add(congestionWindow)
+		c.Ended(now, millis*time.Millisecond)
+	}
+	measuring := c.Measuring()
+	if measuring == nil {
+		t.Fatal("slow calls start no measurement")
+	}
+	if c.Ended(now.Add(time.Second), 0); measuring.Err() == nil || c.Pool.Size() != 400 {
+		t.Errorf("after a second the limit is %d, and the measurement: %v", c.Pool.Size(), measuring.Err())
 	}
 }
