@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// discoveryTimeout is how long nodes have to name the leader.
+	// discoveryTimeout is how long nodes have to name the leader, beside the usual time of their status.
 	discoveryTimeout = time.Second
 	// refreshTimeout is the same when no call waits for the answer. A node needs up to two seconds
 	// to report its status while a member is unreachable.
@@ -114,7 +114,7 @@ func (e *endpoints) discover(ctx context.Context, timeout time.Duration) *endpoi
 	if !e.options.discovery {
 		return e.knownLeader()
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout+e.statusTimes.Longest())
 	defer cancel()
 	e.mu.Lock()
 	nodes, changed := slices.Concat(e.given, e.discovered), e.changed
@@ -194,10 +194,12 @@ func (n *endpoint) status(ctx context.Context) *pb.StatusResponse {
 	if n.ready(ctx) != nil {
 		return nil
 	}
+	asked := time.Now()
 	status, err := n.cluster.Status(ctx, &pb.StatusRequest{})
 	if err != nil {
 		return nil
 	}
+	n.all.statusTimes.Add(n.address, asked)
 	return status
 }
 
@@ -212,7 +214,7 @@ func (e *endpoints) doubt(node *endpoint) {
 	}
 	node.doubted = true
 	e.probes.Go(func() {
-		ctx, cancel := context.WithTimeout(e.ctx, discoveryTimeout)
+		ctx, cancel := context.WithTimeout(e.ctx, discoveryTimeout+e.statusTimes.Of(node.address))
 		defer cancel()
 		answers := node.status(ctx) != nil
 		e.mu.Lock()
@@ -235,7 +237,7 @@ func (e *endpoints) probe(node *endpoint) {
 			return
 		case <-time.After(pause):
 		}
-		ctx, cancel := context.WithTimeout(e.ctx, e.options.stallTimeout)
+		ctx, cancel := context.WithTimeout(e.ctx, e.options.stallTimeout+e.statusTimes.Longest())
 		status := node.status(ctx)
 		cancel()
 		if e.options.discovery {

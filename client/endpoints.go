@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"slices"
 	"strconv"
@@ -21,6 +22,7 @@ import (
 	"tidemark"
 	"tidemark/internal/api/affinity"
 	"tidemark/internal/api/wire"
+	"tidemark/internal/roundtrip"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -83,6 +85,8 @@ type endpoints struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	probes sync.WaitGroup
+	// statusTimes is how long each address takes to report its status. That includes a round trip between the nodes.
+	statusTimes roundtrip.Table
 
 	mu    sync.Mutex
 	given []*endpoint
@@ -128,6 +132,10 @@ func newEndpoints(addresses []string, o *options) (*endpoints, error) {
 	return e, nil
 }
 
+// dialTimeout bounds an attempt to connect, which takes three round trips. It continues after a call has turned to
+// another node, or a distant node could never be reached.
+func (o *options) dialTimeout() time.Duration { return 2 * min(o.connectTimeout, math.MaxInt64/2) }
+
 func dialOptions(o *options) []grpc.DialOption {
 	return slices.Concat(o.credentials(), []grpc.DialOption{
 		grpc.WithUserAgent(userAgent),
@@ -142,7 +150,7 @@ func dialOptions(o *options) []grpc.DialOption {
 			Backoff: grpcbackoff.Config{
 				BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second,
 			},
-			MinConnectTimeout: o.connectTimeout,
+			MinConnectTimeout: o.dialTimeout(),
 		}),
 		// Detects a dead node under an idle stream. Ten seconds is the shortest time that gRPC
 		// allows.

@@ -64,7 +64,9 @@ func (e *endpoints) usesOtherLocked(node *endpoint) bool {
 
 // tryMove replaces the link of an endpoint if its node does not serve, and that of a new link does.
 func (e *endpoints) tryMove(node *endpoint) {
-	ctx, cancel := context.WithTimeout(e.ctx, refreshTimeout)
+	// A status on a new link takes four round trips.
+	distance := 4 * e.statusTimes.Of(node.address)
+	ctx, cancel := context.WithTimeout(e.ctx, refreshTimeout+distance)
 	defer cancel()
 	present := make(chan bool, 1)
 	go func() { present <- serves(node.status(ctx)) }()
@@ -80,7 +82,7 @@ func (e *endpoints) tryMove(node *endpoint) {
 		return // the same address was valid for the first link
 	}
 	// A balancer may choose a node that is frozen.
-	asking, enough := context.WithTimeout(ctx, e.options.connectTimeout)
+	asking, enough := context.WithTimeout(ctx, e.options.connectTimeout+distance)
 	status, _ := pb.NewClusterServiceClient(next).Status(asking, &pb.StatusRequest{})
 	enough()
 	wasSlow := len(present) > 0 && <-present
