@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -51,6 +52,8 @@ type leaderConnection struct {
 
 	address leaderAddress
 	conn    *grpc.ClientConn
+	// dialTime is the duration of the last dial, which takes two or three round trips.
+	dialTime *atomic.Int64
 
 	// users are the calls that run on it, and 1 while it is current; guarded by
 	// leaderConnections.mu. The last one closes conn.
@@ -67,7 +70,8 @@ func newLeaderConnections(dial func(context.Context, cluster.Leader) (net.Conn, 
 			Backoff: backoff.Config{
 				BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second,
 			},
-			MinConnectTimeout: 2 * time.Second,
+			// The dial has its own deadlines, which follow the round trip.
+			MinConnectTimeout: 10 * time.Second,
 		}),
 		// A leader that vanished without a word is noticed within the time of an election or two.
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 3 * time.Second}),
@@ -89,9 +93,15 @@ func (l *leaderConnections) acquire(leader cluster.Leader) (*leaderConnection, e
 		return nil, tidemark.ErrStopping
 	}
 	if address := addressOf(leader); l.current == nil || l.current.address != address {
+		dialTime := new(atomic.Int64)
 		conn, err := grpc.NewClient("passthrough:///leader", append([]grpc.DialOption{
 			grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
-				return l.dial(ctx, leader)
+				began := time.Now()
+				conn, err := l.dial(ctx, leader)
+				if err == nil {
+					dialTime.Store(int64(time.Since(began)))
+				}
+				return conn, err
 			}),
 		}, l.options...)...)
 		if err != nil {
@@ -105,7 +115,7 @@ func (l *leaderConnections) acquire(leader cluster.Leader) (*leaderConnection, e
 			AccessServiceClient:   tidemarkv1.NewAccessServiceClient(conn),
 			SessionServiceClient:  tidemarkv1.NewSessionServiceClient(conn),
 			ArchiveServiceClient:  tidemarkv1.NewArchiveServiceClient(conn),
-			address:               address, conn: conn, users: 1,
+			address:               address, conn: conn, dialTime: dialTime, users: 1,
 		}
 	}
 	l.current.users++
@@ -140,7 +150,7 @@ const formerLeaderGrace = 500 * time.Millisecond
 
 // follow lets go of the connections to leaders but the one at that address. What
 // still waits for one, because it is cut off or was stopped, ends with an unknown outcome
-// after formerLeaderGrace.
+// after formerLeaderGrace and the round trips of a dial.
 func (l *leaderConnections) follow(address leaderAddress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -151,7 +161,7 @@ func (l *leaderConnections) follow(address leaderAddress) {
 		if c.address != address {
 			delete(l.former, c)
 			// Closing fails only if it is closed already.
-			time.AfterFunc(formerLeaderGrace, func() { _ = c.conn.Close() })
+			time.AfterFunc(formerLeaderGrace+time.Duration(c.dialTime.Load()), func() { _ = c.conn.Close() })
 		}
 	}
 }

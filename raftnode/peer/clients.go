@@ -25,7 +25,8 @@ var redial = grpc.ConnectParams{
 	Backoff: backoff.Config{
 		BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: 200 * time.Millisecond,
 	},
-	MinConnectTimeout: time.Second,
+	// Mux.Dial has its own deadlines, which follow the round trip. This only bounds the wait for HTTP/2 to begin.
+	MinConnectTimeout: 10 * time.Second,
 }
 
 // Clients holds one Client for each peer. Its methods are safe for concurrent use.
@@ -171,8 +172,8 @@ func (c *Client) Info(ctx context.Context) (Info, error) {
 	return i, nil
 }
 
-// canvassHedge is how long Canvass waits for an answer on the existing connection before it opens a
-// second one.
+// canvassHedge is how long Canvass waits for an answer on the existing connection, beside two round trips,
+// before it opens a second one.
 const canvassHedge = 50 * time.Millisecond
 
 // Canvass asks a voter whether it supports an election with this candidate now. If the existing
@@ -185,7 +186,7 @@ func (c *Client) Canvass(ctx context.Context, candidate Candidate) (granted bool
 	defer cancel()
 	var silent <-chan time.Time
 	if c.conn.GetState() == connectivity.Ready {
-		silent = time.After(canvassHedge)
+		silent = time.After(canvassHedge + 2*c.mux.roundTrips.Of(c.id))
 	}
 	answers := make(chan canvassAnswer, 2)
 	go func() { answers <- c.canvass(ctx, c.api, candidate) }()
@@ -242,11 +243,17 @@ func (c *Client) Introduce(ctx context.Context, own Introduction) (Introduction,
 	return introduction(r.GetIntroduction()), nil
 }
 
-// Clock returns the time that the peer's clocks show.
+// Clock returns the time that the peer's clocks show. The peer does no work for that, so the call also measures the
+// round trip.
 func (c *Client) Clock(ctx context.Context) (Clocks, error) {
+	connected := c.conn.GetState() == connectivity.Ready
+	asked := time.Now()
 	r, err := c.api.Clock(ctx, &peerpb.ClockRequest{})
 	if err != nil {
 		return Clocks{}, fromStatus(c.id, err)
+	}
+	if connected {
+		c.mux.roundTrips.Add(c.id, asked)
 	}
 	clocks := Clocks{Wall: tidemark.Time(r.GetWallNanos()), Cluster: tidemark.NoTime}
 	if r.ClusterNanos != nil {

@@ -66,10 +66,11 @@ type Config struct {
 	Listener net.Listener
 	// DialContext, if not nil, is used instead of a net.Dialer.
 	DialContext func(ctx context.Context, network, address string) (net.Conn, error)
-	// HandshakeTimeout bounds the TLS handshake and the preface together. Default 3 s.
+	// HandshakeTimeout bounds the TLS handshake and the preface together, beside their measured round trips.
+	// Default 3 s.
 	HandshakeTimeout time.Duration
-	// DialTimeout bounds a dial with its handshake. Default 2 s: a heartbeat to a host that does
-	// not answer can soon be retried.
+	// DialTimeout bounds each step of a dial (TCP, TLS and the preface), beside its measured round trips.
+	// Default 2 s: a heartbeat to a host that does not answer can soon be retried.
 	DialTimeout time.Duration
 	// MaxConns bounds the inbound connections after the preface. Default 256.
 	MaxConns int

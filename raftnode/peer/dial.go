@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,8 +11,8 @@ import (
 )
 
 // Dial connects to the node with this id and configured address, and performs the handshake. It
-// takes at most DialTimeout, or the time left in ctx. The error is a *RefusedError if one side
-// refused the other.
+// gives up when a step exceeds Config.DialTimeout, or ctx ends. The error is a *RefusedError if one
+// side refused the other.
 func (m *Mux) Dial(ctx context.Context, kind Kind, id, address string) (net.Conn, error) {
 	address = m.cfg.Locate(id, address)
 	conn, err := m.DialAt(ctx, kind, id, address)
@@ -24,8 +25,10 @@ func (m *Mux) Dial(ctx context.Context, kind Kind, id, address string) (net.Conn
 // DialAt is like Dial, but uses exactly this address, without Config.Locate, and does not call
 // Config.OnDialed.
 func (m *Mux) DialAt(ctx context.Context, kind Kind, id, address string) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, m.cfg.DialTimeout)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	ctx, steps, stopSteps := m.timeSteps(ctx, id)
+	defer stopSteps()
 	if m.ctx.Err() != nil {
 		return nil, fmt.Errorf("connect to node %q: %w", id, net.ErrClosed)
 	}
@@ -36,15 +39,16 @@ func (m *Mux) DialAt(ctx context.Context, kind Kind, id, address string) (net.Co
 	}
 	raw, err := m.cfg.DialContext(ctx, "tcp", address)
 	if err != nil {
-		return nil, fmt.Errorf("connect to node %q: %w", id, err)
+		return nil, fmt.Errorf("connect to node %q: %w", id, cmp.Or(context.Cause(ctx), err))
 	}
+	steps.next()
 	// From here on, the end of ctx breaks the connection.
-	if deadline, ok := ctx.Deadline(); ok {
-		raw.SetDeadline(deadline)
-	}
 	stop := context.AfterFunc(ctx, func() { raw.SetDeadline(time.Unix(1, 0)) })
-	conn, err := m.dialHandshake(raw, kind, id)
-	if !stop() && err == nil {
+	conn, err := m.dialHandshake(raw, kind, id, steps)
+	refused, _ := errors.AsType[*RefusedError](err)
+	// A TLS handshake that the end of ctx has broken is no refusal.
+	if !stop() && (refused == nil || refused.Reason == ReasonTLS) {
+		refused = nil
 		err = context.Cause(ctx)
 	}
 	if err != nil {
@@ -52,14 +56,12 @@ func (m *Mux) DialAt(ctx context.Context, kind Kind, id, address string) (net.Co
 		if conn != nil {
 			conn.Close()
 		}
-		var refused *RefusedError
-		if errors.As(err, &refused) {
+		if refused != nil {
 			m.refused(refused.Refusal)
 			return nil, err
 		}
-		return nil, fmt.Errorf("shake hands with node %q at %s: %w", id, address, errors.Join(err, ctx.Err()))
+		return nil, fmt.Errorf("shake hands with node %q at %s: %w", id, address, err)
 	}
-	raw.SetDeadline(time.Time{})
 	c, err := m.conns.add(conn, id, kind, false)
 	if err != nil {
 		conn.Close()
@@ -74,8 +76,8 @@ func (m *Mux) DialAt(ctx context.Context, kind Kind, id, address string) (net.Co
 // within DialTimeout or the time left in ctx.
 func (m *Mux) Refused(ctx context.Context, id, address string) bool {
 	address = m.cfg.Locate(id, address)
-	ctx, cancel := context.WithTimeout(ctx, m.cfg.DialTimeout)
-	defer cancel()
+	ctx, _, stop := m.timeSteps(ctx, id)
+	defer stop()
 	conn, err := m.cfg.DialContext(ctx, "tcp", address)
 	if err == nil {
 		conn.Close()
@@ -84,7 +86,7 @@ func (m *Mux) Refused(ctx context.Context, id, address string) bool {
 }
 
 // dialHandshake performs the TLS handshake and the preface as the dialer.
-func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string) (_ net.Conn, err error) {
+func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string, steps dialTimer) (_ net.Conn, err error) {
 	var theirs clusterInfo
 	refuse := func(reason Reason, detail string) error {
 		r := Refusal{Peer: id, Reason: reason, Detail: detail}
@@ -99,6 +101,7 @@ func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string) (_ net.Conn, er
 			return nil, refuse(ReasonTLS, err.Error())
 		}
 		conn = secured
+		steps.next()
 	}
 	defer closeIfFailed(conn, &err)
 	known, _ := m.cfg.Registry.Known(id)
@@ -107,6 +110,7 @@ func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string) (_ net.Conn, er
 		kind: kind, fromID: m.cfg.NodeID, from: m.life(), toID: id, expectedIncarnation: known,
 		cluster: own, address: m.advertise, standing: m.cfg.Standing.Own(),
 	}
+	asked := time.Now()
 	if _, err := conn.Write(h.encode()); err != nil {
 		return nil, err
 	}
@@ -127,6 +131,7 @@ func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string) (_ net.Conn, er
 	case a.id != id:
 		return nil, refuse(ReasonWrongNode, fmt.Sprintf("the address belongs to node %q", a.id))
 	}
+	m.roundTrips.Add(id, asked)
 	err = m.cfg.Registry.Remember(id, a.life)
 	rolledBack, _ := errors.AsType[*RolledBackError](err)
 	switch {

@@ -12,7 +12,7 @@ import (
 // accept performs the handshake with a dialer, and passes the connection to the listener of its
 // kind. It takes conn out of m.pending, and closes it if either fails.
 func (m *Mux) accept(conn net.Conn) {
-	conn.SetDeadline(time.Now().Add(m.cfg.HandshakeTimeout))
+	conn.SetDeadline(time.Now().Add(m.patience(m.cfg.HandshakeTimeout, DialRoundTrips)))
 	c, refusal, err := m.acceptHandshake(conn)
 	if !m.pending.remove(conn) && err == nil {
 		err = errEvicted

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"tidemark/internal/roundtrip"
 )
 
 // Mux owns the Raft port. It accepts and dials connections, performs the handshake, and passes each
@@ -21,6 +23,8 @@ type Mux struct {
 	conns     connSet
 	pending   pendingSet
 	refusals  refusalLog
+	// roundTrips are those to the other nodes, by id.
+	roundTrips roundtrip.Table
 
 	// ctx ends when the Mux closes; wg counts its goroutines.
 	ctx    context.Context

@@ -21,7 +21,7 @@ type Sync struct {
 	Context context.Context
 	Clock   *Clock
 	Clients *peer.Clients
-	// PeerTimeout limits one request.
+	// PeerTimeout limits one request, beside its round trip.
 	PeerTimeout time.Duration
 	Logger      *slog.Logger
 	// Members returns the latest configuration.
@@ -74,7 +74,7 @@ func (s *Sync) report(was bool) (wrong bool) {
 }
 
 // Ask asks all other members for their clocks, and adjusts the cluster clock if this node
-// leads. It returns when all have answered, after PeerTimeout at the latest.
+// leads. It returns when all have answered, or their time is over.
 func (s *Sync) Ask() {
 	c := s.Members()
 	var asking sync.WaitGroup
@@ -92,7 +92,7 @@ func (s *Sync) Ask() {
 // askOne asks one member. The clock of a member stays unknown if it does not answer or runs a
 // version without clocks.
 func (s *Sync) askOne(id, address string) {
-	ctx, cancel := context.WithTimeout(s.Context, s.PeerTimeout)
+	ctx, cancel := s.Clients.Within(s.Context, s.PeerTimeout, 1)
 	defer cancel()
 	client, err := s.Clients.Get(id, address)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"tidemark/raftnode/internal/membership"
 )
 
-// preVoteTimeout is how long a candidate waits for pre-votes. Voters that grant one do so within
-// milliseconds.
+// preVoteTimeout is how long a candidate waits for pre-votes, beside the round trips. Voters that grant one do so
+// within milliseconds.
 const preVoteTimeout = 250 * time.Millisecond
 
 // candidacy is what this node has observed of its Raft as a candidate.
@@ -29,6 +29,9 @@ type candidacy struct {
 // make a node that hears nobody a candidate, and it remains one until it hears a leader. A
 // candidate ignores TimeoutNow, and if its log is the longest, no other node can win. When a
 // majority returns, the cluster would be without a leader for up to two timeouts.
+//
+// It also ends the pre-votes of a node that supports another candidate. At a distance, the library's timer fires
+// before that candidate's request for a vote arrives, and the two would split the votes.
 func (e *Elections) watchCandidate() {
 	term := e.Raft.CurrentTerm() // before the state: a later term belongs to a later candidacy
 	last := e.candidacy.Load()
@@ -39,7 +42,8 @@ func (e *Elections) watchCandidate() {
 		}
 	case last.since.IsZero() || last.term != term:
 		e.candidacy.Store(&candidacy{term: term, since: time.Now(), elects: last.elects || last.term != term})
-	case last.stuckInPreVote(e.cfg.ElectionTimeout):
+	case !last.elects && e.Canvass.defers(),
+		last.stuckInPreVote(e.electionTimeout(), e.patience(preVoteTimeout, voteRoundTrips)):
 		ctx, cancel := context.WithTimeout(e.Context, campaignTimeout)
 		defer cancel()
 		e.Transport.StepDown(ctx, term)
@@ -48,23 +52,23 @@ func (e *Elections) watchCandidate() {
 
 // stuckInPreVote reports whether Raft has asked for pre-votes for too long. An election takes at
 // most two timeouts, and pre-votes follow it again.
-func (c *candidacy) stuckInPreVote(electionTimeout time.Duration) bool {
+func (c *candidacy) stuckInPreVote(election, preVote time.Duration) bool {
 	if c.elects {
-		return time.Since(c.since) > 2*electionTimeout+preVoteTimeout
+		return time.Since(c.since) > 2*election+preVote
 	}
-	return time.Since(c.since) > preVoteTimeout
+	return time.Since(c.since) > preVote
 }
 
 // electing reports whether an election is under way in which this node is a candidate or was asked
 // for its vote. Another election would take votes from it, and depose its winner. A candidacy
-// counts for ElectionTimeout, which is how long a candidate waits for votes at least.
+// counts for electionTimeout.
 func (e *Elections) electing() bool {
 	if e.Transport.VotePending() {
 		return true
 	}
 	c := e.candidacy.Load()
 	return e.Raft.State() == raft.Candidate && !e.lostElection() &&
-		(c.since.IsZero() || time.Since(c.since) < e.cfg.ElectionTimeout)
+		(c.since.IsZero() || time.Since(c.since) < e.electionTimeout())
 }
 
 // refusedVotes are the votes that this node was refused in its last election.
@@ -124,7 +128,7 @@ func (e *Elections) VoteRefused(voter string, term uint64) {
 func (e *Elections) Voted(candidate string, term uint64, granted bool, took time.Duration) {
 	switch {
 	case granted:
-		e.Canvass.endWithin(candidate, max(supportTime, took))
+		e.Canvass.endWithin(candidate, e.patience(max(supportTime, took), 1))
 	case e.attached.Load() && term >= e.Raft.CurrentTerm(): // otherwise the vote belongs to an earlier election
 		e.Canvass.endWithin(candidate, 0)
 	}

@@ -57,6 +57,8 @@ type Raft interface {
 	LeaderWithID() (raft.ServerAddress, raft.ServerID)
 	LastIndex() uint64
 	LastContact() time.Time
+	ReloadableConfig() raft.ReloadableConfig
+	ReloadConfig(raft.ReloadableConfig) error
 }
 
 // Transport is a part of *peer.Transport, which documents each method.

@@ -50,6 +50,8 @@ type Elections struct {
 	// it has asked since it last saw a leader.
 	standing atomic.Bool
 	tries    atomic.Int32
+	// probing is set while probeLeader runs.
+	probing atomic.Bool
 }
 
 // resignation is that of the leader of a term: when it resigned, and when it last told the voters.
@@ -81,6 +83,7 @@ func New(cfg Config) *Elections {
 		Canvass: Canvass{self: cfg.NodeID},
 		kicked:  make(chan struct{}, 1),
 	}
+	e.Canvass.patience = e.patience
 	e.candidacy.Store(&candidacy{})
 	return e
 }
@@ -116,6 +119,7 @@ func (e *Elections) Run() {
 	defer tick.Stop()
 	last := time.Now()
 	var seen leaderObservation
+	distance := distance{electionTimeout: e.cfg.ElectionTimeout}
 	for calm := false; ; {
 		select {
 		case <-tick.C:
@@ -138,10 +142,15 @@ func (e *Elections) Run() {
 			e.Canvass.endWithin(seen.leader, 0)
 			e.tries.Store(0)
 		}
+		e.followDistance(&distance)
 		e.watchCandidate()
 		e.checkResignation()
-		if e.detector.suspects() {
-			e.probeLeader()
+		if e.detector.suspects() && e.probing.CompareAndSwap(false, true) {
+			// The detector must count the leader's silence meanwhile.
+			e.Go(func() {
+				defer e.probing.Store(false)
+				e.probeLeader()
+			})
 		}
 		cause := e.detector.gone(0)
 		if cause == "" || !e.mayStand() || e.Canvass.defers() || !e.standing.CompareAndSwap(false, true) {
@@ -215,7 +224,7 @@ func (e *Elections) probeLeader() {
 		return
 	}
 	asked := time.Now()
-	ctx, cancel := context.WithTimeout(e.Context, leaderProbeTimeout)
+	ctx, cancel := context.WithTimeout(e.Context, e.patience(leaderProbeTimeout, refusals+1))
 	defer cancel()
 	for i := range refusals {
 		if i > 0 && !pause.For(ctx, refusalsApart) {
@@ -227,6 +236,7 @@ func (e *Elections) probeLeader() {
 		}
 	}
 	e.detector.conclude(id, term, CauseDead, asked)
+	e.Kick()
 }
 
 func (e *Elections) askWhetherItLeads(ctx context.Context, leader raft.Server, term uint64, asked time.Time) {
@@ -237,5 +247,6 @@ func (e *Elections) askWhetherItLeads(ctx context.Context, leader raft.Server, t
 	info, err := client.Info(ctx)
 	if err == nil && info.Term >= term && info.Role != LeaderRole {
 		e.detector.conclude(string(leader.ID), term, CauseResigned, asked)
+		e.Kick()
 	}
 }

@@ -31,6 +31,8 @@ const (
 // in memory only: safety rests on Raft's votes.
 type Canvass struct {
 	self string
+	// patience adds round trips to the times of support. It is nil if they are not measured.
+	patience func(work time.Duration, roundTrips int) time.Duration
 
 	mu sync.Mutex
 	// supported is the candidate that this node supports, until that time.
@@ -38,6 +40,14 @@ type Canvass struct {
 	until     time.Time
 	// decided means that this node supports itself, and that a majority agreed.
 	decided bool
+}
+
+// after returns the end of a support that lasts for work and a number of round trips.
+func (c *Canvass) after(work time.Duration, roundTrips int) time.Time {
+	if c.patience != nil {
+		work = c.patience(work, roundTrips)
+	}
+	return time.Now().Add(work)
 }
 
 // outranks reports whether a is the better candidate: the one with the longer log, by the rule for
@@ -84,7 +94,7 @@ func (c *Canvass) Decide() bool {
 	if c.supported.ID != c.self {
 		return false
 	}
-	c.decided, c.until = true, time.Now().Add(ElectionSupportTime)
+	c.decided, c.until = true, c.after(ElectionSupportTime, voteRoundTrips)
 	return true
 }
 
@@ -121,7 +131,7 @@ func (c *Canvass) Support(candidate, own peer.Candidate) (ok bool, reason string
 		}
 	}
 	if !candidate.Poll {
-		c.supported, c.until, c.decided = candidate, time.Now().Add(supportTime), false
+		c.supported, c.until, c.decided = candidate, c.after(supportTime, 1), false
 	}
 	return true, ""
 }
@@ -134,7 +144,7 @@ func (c *Canvass) Extend(candidate string) bool {
 	if c.supported.ID != candidate || !time.Now().Before(c.until) {
 		return false
 	}
-	c.until = time.Now().Add(ElectionSupportTime)
+	c.until = c.after(ElectionSupportTime, voteRoundTrips)
 	return true
 }
 

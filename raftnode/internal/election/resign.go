@@ -1,7 +1,6 @@
 package election
 
 import (
-	"context"
 	"fmt"
 	"time"
 
@@ -29,7 +28,7 @@ func (e *Elections) sendResignation(term uint64) {
 			continue
 		}
 		e.Go(func() {
-			ctx, cancel := context.WithTimeout(e.Context, e.cfg.PeerTimeout)
+			ctx, cancel := e.Clients.Within(e.Context, e.cfg.PeerTimeout, 1)
 			defer cancel()
 			client, err := e.Clients.Get(string(v.ID), string(v.Address))
 			if err == nil {

@@ -14,6 +14,7 @@ import (
 )
 
 const (
+	// canvassTimeout is how long voters have to answer, beside the round trips.
 	canvassTimeout = 250 * time.Millisecond
 	// campaignTimeout is much shorter than ElectionSupportTime: a node that has not started its
 	// election by then must ask for support again.
@@ -45,7 +46,7 @@ func (e *Elections) stand(cause string) {
 
 	self = e.Candidate()
 	self.Leader, self.Cause = leader, cause
-	timeout := max(canvassTimeout, 2*slowest)
+	timeout := max(e.patience(canvassTimeout, 1), 2*slowest)
 	if !e.Canvass.Begin(self, timeout) {
 		return
 	}
@@ -87,13 +88,13 @@ func (e *Elections) campaign(self peer.Candidate, term uint64, timeout time.Dura
 }
 
 // pollTimeout returns how long the voters have to answer the next poll. Every fourth time it is much
-// longer, for voters that are slow or far away. If it always were, a voter that is back would not be
+// longer, for voters that are slow or need a new connection. If it always were, a voter that is back would not be
 // asked again soon.
 func (e *Elections) pollTimeout() time.Duration {
 	if e.tries.Add(1)%4 == 0 {
-		return max(canvassTimeout, e.cfg.ElectionTimeout/2)
+		return e.patience(max(canvassTimeout, e.cfg.ElectionTimeout/2), voteRoundTrips+1)
 	}
-	return canvassTimeout
+	return e.patience(canvassTimeout, 1)
 }
 
 // rest waits for a random time, so that nodes that have asked at the same moment do not do it
