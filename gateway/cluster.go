@@ -36,13 +36,15 @@ type cluster struct {
 	secure    bool
 	available atomic.Bool
 	// count is told of each call that was passed on.
-	count func(ctx context.Context, request proto.Message, err error, took time.Duration)
-	calls calls
-	guard *guard
+	count         func(ctx context.Context, request proto.Message, err error, took time.Duration)
+	calls         calls
+	conversations conversations
+	guard         *guard
 }
 
 func connect(o Options) (c *cluster, err error) {
 	c = &cluster{secure: o.Credentials.TLS != nil, calls: newCalls()}
+	c.conversations = newConversations(c.calls)
 	options := []client.Option{client.WithLogger(o.Logger), client.WithDrainTimeout(time.Second)}
 	options = append(options, client.WithDialOptions(o.DialOptions...), client.WithEncodedTails())
 	if o.TailLeader {
@@ -129,8 +131,10 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 }
 
 func (c *cluster) forward(ctx context.Context, method string, request, reply proto.Message) error {
-	return c.admit(ctx, method, func(ctx context.Context) error {
-		return relay.Told(c.devices.Forward(ctx, method, request, reply))
+	return c.conversations.do(ctx, request, func() error {
+		return c.admit(ctx, method, func(ctx context.Context) error {
+			return relay.Told(c.devices.Forward(ctx, method, request, reply))
+		})
 	})
 }
 

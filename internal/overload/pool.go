@@ -94,6 +94,14 @@ func (p *Pool) Resize(size int64) {
 	p.serve()
 }
 
+// CapPrincipals changes the cap of one principal, which must be positive, in a pool that was made with one.
+func (p *Pool) CapPrincipals(most int64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.principals.most = most
+	p.serve()
+}
+
 // Used returns how much is taken.
 func (p *Pool) Used() int64 {
 	p.mu.Lock()
