@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
+	"strings"
 	"time"
 
 	"tidemark/jepsen/history"
@@ -194,10 +195,12 @@ func recovered(h *history.History, f *history.Fault, node string) time.Duration 
 		return 1<<63 - 1
 	}
 	at, started := f.To, false
+	// A busy host may take longer than startPatience to run a process. A node that was killed is down until then.
+	killed := strings.HasPrefix(f.Name, "kill-") && slices.Contains(strings.Fields(f.Target), node)
 	for _, e := range h.Events {
 		switch {
 		case e.Node != node || e.At < f.From:
-		case e.What == history.Starts && e.At <= f.To+startPatience:
+		case e.What == history.Starts && (killed || e.At <= f.To+startPatience):
 			started = true
 			// Until it serves, it does not.
 			at = 1<<63 - 1 - silenceSlack

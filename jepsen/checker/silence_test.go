@@ -44,6 +44,11 @@ func TestSilenceCountsWhileAMajorityLives(t *testing.T) {
 		turn(history.Starts, "n2", 1), turn(history.Serves, "n2", 2),
 		turn(history.Starts, "n2", 15), turn(history.Starts, "n3", 16), turn(history.Serves, "n2", 19), turn(history.Starts, "n2", 50), turn(history.Serves, "n2", 51),
 	}
+	slowStart := quiet(10, 30, history.Fault{Name: "kill-majority", Target: "n2 n3", From: seconds(10), To: seconds(15), Whole: [][]string{{"n1"}}})
+	slowStart.Events = []history.Event{
+		turn(history.Starts, "n2", 19), turn(history.Starts, "n3", 19), turn(history.Serves, "n2", 20), turn(history.Serves, "n3", 20),
+		turn(history.Starts, "n1", 50), turn(history.Serves, "n1", 51),
+	}
 	ended := quiet(50, 59)
 	ended.Meta.LoadEnded = seconds(51)
 	stalled := quiet(50, 61)
@@ -66,6 +71,7 @@ func TestSilenceCountsWhileAMajorityLives(t *testing.T) {
 		{"a majority after the other", quiet(10, 30, harmed(5, 15, []string{"n1", "n2"}), harmed(20, 40, []string{"n2", "n3"})), seconds(20)},
 		{"a cut and a kill leave no pair", quiet(10, 30, harmed(5, 20, []string{"n1", "n2"}, []string{"n3"}), harmed(5, 20, []string{"n2", "n3"})), seconds(8)},
 		{"a node counts 2 s after it serves", restarted, seconds(9)},
+		{"also if the host has run it late", slowStart, seconds(8)},
 	} {
 		s, _ := longestSilence(c.of)
 		if s.Longest != c.longest {
