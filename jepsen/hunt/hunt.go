@@ -16,6 +16,7 @@ import (
 	"tidemark/jepsen/internal/archived"
 	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
+	"tidemark/jepsen/internal/scenario"
 	"tidemark/jepsen/run"
 )
 
@@ -102,7 +103,7 @@ const (
 // unseen are the checkers whose anomalies no operation of the history shows.
 var unseen = []string{
 	logMismatch, "snapshots-for-ever", "identity", "standstill", logUnread, unexpectedExit, participation.Leak,
-	hooked.Lost, archived.Lost, archived.Early,
+	hooked.Lost, archived.Lost, archived.Early, scenario.TextReturned, scenario.AccessReturned,
 }
 
 // look finds the anomaly of an expected checker that clients could have seen first. One

@@ -14,12 +14,14 @@ import (
 	"tidemark/jepsen/internal/archived"
 	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
+	"tidemark/jepsen/internal/scenario"
 	"tidemark/jepsen/nemesis"
 )
 
 // Every bug is searched for, by nemeses and checkers that exist, and there is a control.
 func TestSearchesAreComplete(t *testing.T) {
-	names := []string{logUnread, unexpectedExit, participation.Leak, hooked.Lost, archived.Lost, archived.Early}
+	names := []string{logUnread, unexpectedExit, participation.Leak, hooked.Lost, archived.Lost, archived.Early,
+		scenario.TextReturned, scenario.AccessReturned}
 	for _, c := range checker.All() {
 		names = append(names, c.Name())
 	}

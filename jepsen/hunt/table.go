@@ -11,6 +11,7 @@ import (
 	"tidemark/jepsen/internal/archived"
 	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
+	"tidemark/jepsen/internal/scenario"
 	"tidemark/jepsen/run"
 )
 
@@ -112,6 +113,11 @@ var Searches = []Search{
 	{
 		Bug: planted.FanOutInTwo, Mix: []string{"kill"}, Checkers: []string{"fan-out"}, Duration: 12 * time.Second,
 		Adjust: hasty,
+	},
+	{
+		Bug: planted.CrashForgetsRemoval, Mix: []string{"kill-alone"},
+		Checkers: []string{scenario.TextReturned, scenario.AccessReturned}, Duration: 25 * time.Second,
+		Adjust: withRemovals,
 	},
 	{
 		Bug: planted.TrimOneTooFar, Mix: []string{"none"}, Checkers: []string{"retention"}, Duration: 8 * time.Second,
@@ -276,6 +282,16 @@ func withParticipants(o *run.Options) {
 	o.Participants = 8
 	o.Workloads = []string{"stream"}
 	o.Rate = 20
+}
+
+// withRemovals has text and access taken away, beside little other load. Between two crashes, the nodes have the time
+// to flush their stores and to remove some of what they have flushed.
+func withRemovals(o *run.Options) {
+	o.Secure = true
+	o.Workloads = []string{scenario.Removal, "stream"}
+	o.Rate = 20
+	o.Calm = 6 * time.Second
+	o.Hold = 3 * time.Second
 }
 
 // withHooks has two servers of one hook post to a receiver, which all fail often, beside little other load.

@@ -85,7 +85,7 @@ func All() []Nemesis {
 	var all []Nemesis
 	for _, list := range [][]named{
 		processes(), upgrades(), links(), disks(), corruption(), members(), identities(), installs(), clocks(),
-		scripts(),
+		scripts(), alones(),
 	} {
 		for _, n := range list {
 			all = append(all, n)
@@ -119,6 +119,7 @@ var Mixes = map[string][]string{
 	},
 	"rolling":  {"rolling-restart", "rolling-upgrade"},
 	"snapshot": {"install", "install-cut", "install-paused", "install-backup"},
+	"alone":    {"kill-alone", "power-alone"},
 	"none":     {},
 }
 

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/backoff"
 
 	"tidemark/client"
+	"tidemark/internal/auth/signin"
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/disk"
 	"tidemark/jepsen/history"
@@ -71,6 +72,7 @@ func (r *run) form(ctx context.Context) error {
 		Upgrading: r.OldBinary != "", Archiving: r.Archive,
 		Archive: workload.Archive{Folder: r.path(backupsName)},
 	}
+	r.env.SetStage(r.Secure)
 	if err := os.MkdirAll(r.env.Archive.Folder, 0o755); err != nil {
 		return err
 	}
@@ -229,7 +231,17 @@ func (r *run) doorTo(n host.Node) (*workload.Door, error) {
 	if err != nil {
 		return nil, err
 	}
-	conn, err := r.host.Credentials().Dial("passthrough:///"+n.Endpoint(),
+	id := string(n.ID())
+	door := &workload.Door{Name: "at-" + id, Node: id, SDK: sdk}
+	if door.Unary, err = r.connectUnary(n, r.host.Credentials()); err == nil && r.Secure {
+		door.Unsigned, err = r.connectUnary(n, signin.Credentials{TLS: r.host.Credentials().TLS})
+	}
+	return door, err
+}
+
+// connectUnary connects the generated API to a node. The caller holds mu.
+func (r *run) connectUnary(n host.Node, credentials signin.Credentials) (pb.TimelineServiceClient, error) {
+	conn, err := credentials.Dial("passthrough:///"+n.Endpoint(),
 		grpc.WithContextDialer(r.host.Dial),
 		// A node that was away is found again as soon as it is back.
 		grpc.WithConnectParams(grpc.ConnectParams{
@@ -242,8 +254,7 @@ func (r *run) doorTo(n host.Node) (*workload.Door, error) {
 		return nil, fmt.Errorf("connect to %s: %w", n.ID(), err)
 	}
 	r.conns = append(r.conns, conn)
-	id := string(n.ID())
-	return &workload.Door{Name: "at-" + id, Node: id, SDK: sdk, Unary: pb.NewTimelineServiceClient(conn)}, nil
+	return pb.NewTimelineServiceClient(conn), nil
 }
 
 // newClient makes a client of nodes on h that ends with the run. The caller holds mu.

@@ -50,11 +50,15 @@ func (r *run) readBack(ctx context.Context) error {
 	if r.uses("restore") {
 		r.troubles.note("not-backed-up", "cluster", r.backUpAll(ctx, end))
 	}
+	var caughtUp []host.Node
 	for _, n := range nodes {
 		if err := r.readBackFrom(ctx, r.host, n, end); err != nil {
 			r.troubles.note("not-caught-up", string(n.ID()), err)
+		} else {
+			caughtUp = append(caughtUp, n)
 		}
 	}
+	r.finishScenarios(ctx, caughtUp)
 	if err := errors.Join(ctx.Err(), r.audit(ctx)); err != nil {
 		return err
 	}

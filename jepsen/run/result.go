@@ -69,6 +69,7 @@ func (r *run) judge(h *history.History) (*Result, error) {
 		r.tamper(h)
 	}
 	ofArchive, archiveCounts := r.judgeArchive(h)
+	scenarioCounts := r.judgeScenarios(h)
 	found := slices.Concat(ofArchive, r.troubles.anomalies(h), r.logs.anomalies(h))
 	var failovers []failover.Case
 	if r.Trials > 0 {
@@ -92,7 +93,7 @@ func (r *run) judge(h *history.History) (*Result, error) {
 		result.Reason += "; hooks: " + r.hookCounts
 	}
 	if result.Pass {
-		result.Reason += archiveCounts
+		result.Reason += archiveCounts + scenarioCounts
 	}
 	result.Setting, result.Machine = r.host.Describe(), r.machine
 	page := result.Page(h)

@@ -48,6 +48,8 @@ type client struct {
 	ready  [groups]bool
 	feed   *feed
 	syncer *syncer
+	// home is the only node that it calls, or nil.
+	home *Node
 }
 
 // pool is what all clients know.
@@ -115,7 +117,9 @@ func (c *client) work(stop <-chan struct{}) {
 func (c *client) transit() { time.Sleep(time.Duration(c.rng.Int64N(int64(clientTransit)))) }
 
 // anyNode is where the client is connected now.
-func (c *client) anyNode() *Node { return c.cluster.Nodes[c.rng.IntN(len(c.cluster.Nodes))] }
+func (c *client) anyNode() *Node {
+	return cmp.Or(c.home, c.cluster.Nodes[c.rng.IntN(len(c.cluster.Nodes))])
+}
 
 // draft is a new message.
 func (c *client) draft() tidemark.Draft {

@@ -71,6 +71,7 @@
 //	go test ./jepsen/sim -run TestTrap -sim.trials 1000 -v               # the library's traps, red and green
 //	go test ./jepsen/sim -run TestTransfers -sim.transfers 10                # followers that fall behind the log
 //	go test ./jepsen/sim -run TestInstalls -sim.installs 20              # lost answers and crashes around installs
+//	go test ./jepsen/sim -run TestSilence -sim.silences 10               # the time without appends
 //	go test ./jepsen/sim -run FullDisk -sim.fulldisks 20                 # disks that fill up
 //	go test ./jepsen/sim -run 'Clock|Leap|Suspended'                        # what wrong clocks do
 //	go test ./jepsen/sim -run TestPlantedBugs -sim.bugs -v               # what the simulation finds

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/node"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/jepsen/history"
@@ -40,6 +41,10 @@ func (p *process) newDoor(parts *node.Parts, o rpc.Options) (_ node.API, err err
 	}
 	if p.node.cluster.options.Bug == BugNoReadIndex {
 		o.Node = unaskedNode{o.Node}
+	}
+	if p.node.cluster.options.removals {
+		i.auth = authn.New(authn.Options{Rules: i.store.Access, FirstAdmin: admin})
+		o.Auth = i.auth
 	}
 	o.Remote = i
 	o.OnCorrupt = p.exit // the goroutine of a client must go on
@@ -85,6 +90,10 @@ func (c *client) visit(n *Node, do func(context.Context, *instance) error) error
 	}
 	ctx, cancel := context.WithTimeout(p.ctx, callTimeout)
 	defer cancel()
+	ctx, err := p.signIn(ctx, "")
+	if err != nil {
+		return err
+	}
 	admitted, end, err := p.service.Begin(ctx, service.Call{Bytes: callBytes})
 	if err == nil {
 		err = do(admitted, p)

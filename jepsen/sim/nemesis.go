@@ -19,9 +19,11 @@ type nemesis struct {
 	cluster  *Cluster
 	recorder *history.Recorder
 	rng      *rand.Rand
+	// apart has what the present fault has broken, if that is recorded. See noteApart.
+	apart map[[2]*Node]bool
 }
 
-// fault is one kind of injury. inject returns what was hit, and how to heal it.
+// fault is one kind of injury. inject returns what was hit, and how to heal it, or nil if it is over.
 type fault struct {
 	name   string
 	inject func(n *nemesis) (target string, heal func())
@@ -77,7 +79,7 @@ var (
 			return node.ID, node.faults.hang()
 		}},
 		fullDiskFault,
-		{"clock-step", func(n *nemesis) (string, func()) {
+		{clockStep, func(n *nemesis) (string, func()) {
 			node := n.some(1)[0]
 			node.clock.set(time.Duration(n.rng.Int64N(int64(2*mostClockStep))) - mostClockStep)
 			return node.ID, func() { node.clock.set(0) }
@@ -97,6 +99,8 @@ var (
 	}}
 )
 
+const clockStep = "clock-step"
+
 // mostClockStep is much more than the age at which something is trimmed.
 const mostClockStep = 10 * 24 * time.Hour
 
@@ -109,8 +113,10 @@ func (n *nemesis) work(stop <-chan struct{}, faults []fault) {
 		f := faults[n.rng.IntN(len(faults))]
 		from := n.recorder.Now()
 		target, heal := f.inject(n)
-		sleepUnless(stop, time.Duration(n.rng.Int64N(int64(maxFault))))
-		heal()
+		if heal != nil {
+			sleepUnless(stop, time.Duration(n.rng.Int64N(int64(maxFault))))
+			heal()
+		}
 		n.recorder.Fault(history.Fault{Name: f.name, Target: target, From: from, To: n.recorder.Now()})
 	}
 }
@@ -162,7 +168,7 @@ func (n *nemesis) split(away []*Node) (string, func()) {
 	}
 	n.pairs(func(from, to *Node) {
 		if apart[from] != apart[to] {
-			n.cluster.Network.SetLink(from.ID, to.ID, cutLink)
+			n.cut(from, to)
 		}
 	})
 	return names(away), n.cluster.Network.Heal
@@ -173,7 +179,7 @@ func (n *nemesis) oneWay(node *Node) (string, func()) {
 	deaf := n.rng.IntN(2) == 0
 	n.pairs(func(from, to *Node) {
 		if deaf && to == node || !deaf && from == node {
-			n.cluster.Network.SetLink(from.ID, to.ID, cutLink)
+			n.cut(from, to)
 		}
 	})
 	return fmt.Sprintf("%s deaf=%v", node.ID, deaf), n.cluster.Network.Heal
@@ -189,7 +195,7 @@ func (n *nemesis) bridge() (string, func()) {
 	}
 	n.pairs(func(from, to *Node) {
 		if side[from]+side[to] == 3 && side[from] > 0 && side[to] > 0 {
-			n.cluster.Network.SetLink(from.ID, to.ID, cutLink)
+			n.cut(from, to)
 		}
 	})
 	return names(order[:1]), n.cluster.Network.Heal
@@ -206,7 +212,7 @@ func (n *nemesis) ring() (string, func()) {
 	n.pairs(func(from, to *Node) {
 		distance := (place[from] - place[to] + len(order)) % len(order)
 		if min(distance, len(order)-distance) > max(reach, 1) {
-			n.cluster.Network.SetLink(from.ID, to.ID, cutLink)
+			n.cut(from, to)
 		}
 	})
 	return names(order), n.cluster.Network.Heal
@@ -233,6 +239,7 @@ func (n *nemesis) flap() (string, func()) {
 // another moment.
 func (n *nemesis) kill(nodes []*Node, power bool) (string, func()) {
 	for _, node := range nodes {
+		n.noteApart(node, node)
 		if p := node.alive(); p != nil {
 			p.die(power)
 		}
@@ -336,13 +343,17 @@ func (n *nemesis) transfer() (string, func()) {
 
 func (n *nemesis) snapshot() (string, func()) {
 	node := n.some(1)[0]
-	if p := node.running(); p != nil {
+	node.takeSnapshot()
+	return node.ID, func() {}
+}
+
+func (n *Node) takeSnapshot() {
+	if p := n.running(); p != nil {
 		ctx, cancel := context.WithTimeout(p.ctx, 10*time.Second)
 		defer cancel()
 		// It may fail, for example while the process ends.
 		_, _, _ = p.raft.TakeSnapshot(ctx)
 	}
-	return node.ID, func() {}
 }
 
 // revive starts again what ended itself, as a supervisor does.

@@ -123,6 +123,8 @@ type Cluster struct {
 	failures  []error
 	restarts  int
 	transfers Transfers
+	// heaviest is the most records that an entry of several commands wrote.
+	heaviest int
 	// mishaps counts those that happened around installs.
 	mishaps int
 	// campaigns counts the elections that nodes began at once, by cause.

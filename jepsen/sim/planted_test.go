@@ -12,6 +12,7 @@ import (
 
 	"tidemark/internal/planted"
 	"tidemark/jepsen/checker"
+	"tidemark/jepsen/internal/scenario"
 )
 
 // Bugs that a server can be built with are found here too. One process has one bug:
@@ -46,6 +47,7 @@ func TestPlantedBuild(t *testing.T) {
 		planted.FormsAlone:             {CheckIdentity, "lost-append", "vanished-message", "replica-divergence"},
 		planted.RolledBackUnseen:       {CheckIdentity, "lost-append", "vanished-message", "replica-divergence", "log-mismatch"},
 		planted.EarlyAck:               {CheckStarts, "lost-append", "vanished-message", "replica-divergence", "log-mismatch"},
+		planted.CrashForgetsRemoval:    {scenario.TextReturned},
 	}[bug]
 	o.LogStore = bug == planted.SettleLate || bug == planted.EarlyAck
 	o.Identity = bug == planted.FormsAlone || bug == planted.RolledBackUnseen
@@ -62,6 +64,9 @@ func TestPlantedBuild(t *testing.T) {
 	if bug == planted.RepeatRefused {
 		o.Installs = true
 		o.Duration = oneInstall
+	}
+	if bug == planted.CrashForgetsRemoval {
+		o = removalOptions(0)
 	}
 	if !ok {
 		t.Fatalf("%s=%q is no bug that the simulation looks for", planted.Variable, bug)

@@ -18,6 +18,7 @@ import (
 
 	"tidemark/fsm"
 	"tidemark/housekeeping"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/node"
 	"tidemark/internal/testbed/crashfs"
 	"tidemark/pebblestore"
@@ -65,6 +66,8 @@ type instance struct {
 	raft    *raftnode.Node
 	logs    raftnode.Logs
 	service *service.Service
+	// auth is nil without security.
+	auth    *authn.Authenticator
 	metrics *prometheus.Registry
 	// aside says that it waits for disk space. It then has only a service, and the state of the instance before.
 	aside bool
@@ -130,8 +133,11 @@ func (p *process) config(files *crashfs.FS, log logMedium) node.Config {
 	cfg.Store.FilterBytes = 16 << 10
 	cfg.Store.ResidentBytes = 4 << 20 // a run keeps the caches of all its processes, which can be hundreds
 	cfg.Store.MemtableBytes = 64 << 10
-	if options.outages {
+	if options.outages || !options.mixed() {
 		cfg.Store.MemtableBytes = 16 << 20
+	}
+	if options.storms {
+		cfg.Store.BlockCacheBytes = 32 << 20 // the check of a store looks up each reference
 	}
 	cfg.Store.OnBackgroundError = func(err error) {
 		if !p.isDead() {
@@ -186,6 +192,7 @@ func (p *process) claim() (_ *raftnode.Directory, err error) {
 // attach begins an instance, and gives its Raft the machine's log and network.
 func (p *process) attach(parts *node.Parts, cfg *raftnode.Config, log logMedium) error {
 	i := &instance{process: p, store: parts.Store, machine: parts.Machine, metrics: parts.Metrics}
+	p.node.cluster.checkWeight(p.last)
 	p.last = i
 	cfg.Machine = mishapMachine{answeringMachine{i.machine}, i}
 	cfg.OpenLogs = func(o logstore.Options) (_ raftnode.Logs, err error) {
@@ -274,6 +281,7 @@ func (p *process) reap() {
 	p.node.faults.awaitAnswer()
 	p.stop(node.ErrAbort)
 	<-p.ended
+	p.node.cluster.checkWeight(p.last)
 	err := p.err
 	if p.last != nil && p.last.store != nil { // a node without disk space leaves it open
 		err = errors.Join(err, p.last.store.Close())

@@ -15,7 +15,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/scenario"
 )
 
 // Bug is a mistake that is made on purpose, to see that it is found.
@@ -58,6 +60,14 @@ type Options struct {
 	Installs bool
 	// outages has all nodes lose power at once, and nothing else. Their memtables are too large to fill in a run.
 	outages bool
+	// removals turns security on, and plays only the scenario of that name. All nodes crash at once, and return
+	// alone. Their memtables are as those of outages. The history has only the faults.
+	removals bool
+	// silence names mixes of silenceFaults, which are the only faults then. Each client appends through one node,
+	// and the time without an acknowledgement is bounded.
+	silence []string
+	// storms sends waves of heavy commands while processes end, and nothing else is done to the cluster.
+	storms bool
 	// fullDisks has disks fill up and processes end, and nothing else.
 	fullDisks bool
 	// Identity has nodes lose their disks, or come back with older ones, beside everything else.
@@ -96,6 +106,12 @@ type Result struct {
 	Campaigns map[string]int
 	// Traffic is what the network did.
 	Traffic *Traffic
+
+	// scenarios says how much the checkers of the scenarios had to judge. What they find is in Failures.
+	scenarios scenario.Counts
+	// storms is what Options.storms did, and heaviest the most records that an entry of several commands wrote.
+	storms   storms
+	heaviest int
 }
 
 // catchUp is how long the nodes have, once all is healed, to hold the same.
@@ -133,10 +149,7 @@ func Run(o Options, dir string) *Result {
 		}
 	}
 	r.work()
-	result := &Result{ReadBack: r.settle(), Traffic: &cluster.Network.Traffic}
-	if result.ReadBack {
-		r.readBack()
-	}
+	result := &Result{ReadBack: r.finish(), Traffic: &cluster.Network.Traffic}
 	for _, node := range cluster.Nodes {
 		result.Starts += node.starts
 		if p := node.running(); p != nil {
@@ -156,7 +169,10 @@ func Run(o Options, dir string) *Result {
 	result.Failures, result.SelfEnded, result.Transfers = cluster.failures, cluster.restarts, cluster.transfers
 	result.Asides = int(cluster.asides.Load())
 	result.InstallMishaps = cluster.mishaps
+	result.storms = r.storms
+	result.heaviest = cluster.heaviest
 	result.Campaigns = maps.Clone(cluster.campaigns)
+	r.judgeScenarios(result)
 	return result
 }
 
@@ -168,6 +184,8 @@ type run struct {
 	// feeds are those of the clients.
 	feeds   []*feed
 	tailers []*tailer
+	stage   *scenario.Stage
+	storms  storms
 }
 
 // afterwards is how long clients work on when all is healed.
@@ -179,8 +197,77 @@ func (r *run) work() {
 	for i := range 6 {
 		r.pool.timelines = append(r.pool.timelines, tidemark.TimelineID(fmt.Sprintf("conv/%d", i)))
 	}
+	options := &r.cluster.options
 	stopNemeses, stopClients := make(chan struct{}), make(chan struct{})
 	var injuring, working sync.WaitGroup
+	if !options.removals {
+		r.startClients(&working, stopClients)
+	}
+	if options.Identity {
+		n := r.nemesis()
+		injuring.Go(func() {
+			if r.cluster.awaitFormed(stopNemeses) {
+				n.work(stopNemeses, identityFaults)
+			}
+		})
+	}
+	for _, faults := range options.nemeses() {
+		n := r.nemesis()
+		injuring.Go(func() { n.work(stopNemeses, faults) })
+	}
+	for _, mix := range options.silence {
+		n := r.nemesis()
+		injuring.Go(func() { n.workSteadily(stopNemeses, silenceFaults[mix]) })
+		r.recorder.Amend(func(m *history.Meta) { m.Formed, m.SilenceBound = options.Nodes, checker.DefaultSilence })
+	}
+	supervisor := r.nemesis()
+	working.Go(func() { supervisor.revive(stopClients) })
+	working.Go(func() { r.play(stopClients) })
+	if options.storms {
+		injuring.Go(func() { r.storms = r.cluster.storm(stopNemeses) })
+	}
+	if options.mixed() {
+		working.Go(func() { r.cluster.setPolicies(stopClients) })
+		r.startTailers(&working, stopClients)
+	}
+	time.Sleep(options.Duration)
+	close(stopNemeses)
+	injuring.Wait()
+	time.Sleep(afterwards)
+	r.recorder.Amend(func(m *history.Meta) { m.LoadEnded = r.recorder.Now() })
+	close(stopClients)
+	working.Wait()
+}
+
+// mixed reports whether a run has all kinds of work. The others save the time of tails, policies and flushes.
+func (o *Options) mixed() bool { return !o.removals && !o.storms && o.silence == nil }
+
+// nemeses returns the faults of each nemesis.
+func (o *Options) nemeses() [][]fault {
+	switch {
+	case o.silence != nil:
+		return nil
+	case o.storms:
+		return [][]fault{processFaults}
+	case o.removals:
+		return [][]fault{aloneFaults}
+	case o.fullDisks:
+		return [][]fault{{fullDiskFault}, processFaults}
+	case o.outages:
+		return [][]fault{{outageFault}}
+	case o.FailingSyncs:
+		return [][]fault{{syncFault}}
+	case o.Installs:
+		return [][]fault{installFaults}
+	case o.Transfers:
+		return [][]fault{transferFaults}
+	case o.LogStore:
+		return [][]fault{networkFaults, processFaults, otherFaults, logFaults}
+	}
+	return [][]fault{networkFaults, processFaults, otherFaults}
+}
+
+func (r *run) startClients(working *sync.WaitGroup, stop <-chan struct{}) {
 	for i := range r.cluster.options.Clients {
 		name := clientName(i)
 		c := &client{
@@ -190,59 +277,41 @@ func (r *run) work() {
 		}
 		c.syncer = newSyncer(c, r.recorder)
 		r.feeds = append(r.feeds, c.feed)
-		working.Go(func() { c.work(stopClients) })
+		if nodes := r.cluster.Nodes; r.cluster.options.silence != nil {
+			working.Go(func() { c.probe(stop, nodes[i%len(nodes)]) })
+		} else {
+			working.Go(func() { c.work(stop) })
+		}
 	}
-	nemeses := [][]fault{networkFaults, processFaults, otherFaults}
-	if r.cluster.options.LogStore {
-		nemeses = append(nemeses, logFaults)
-	}
-	if r.cluster.options.Identity {
-		n := r.nemesis()
-		injuring.Go(func() {
-			if r.cluster.awaitFormed(stopNemeses) {
-				n.work(stopNemeses, identityFaults)
-			}
-		})
-	}
-	if r.cluster.options.Transfers {
-		nemeses = [][]fault{transferFaults}
-	}
-	if r.cluster.options.Installs {
-		nemeses = [][]fault{installFaults}
-	}
-	if r.cluster.options.FailingSyncs {
-		nemeses = [][]fault{{syncFault}}
-	}
-	if r.cluster.options.outages {
-		nemeses = [][]fault{{outageFault}}
-	}
-	if r.cluster.options.fullDisks {
-		nemeses = [][]fault{{fullDiskFault}, processFaults}
-	}
-	for _, faults := range nemeses {
-		n := r.nemesis()
-		injuring.Go(func() { n.work(stopNemeses, faults) })
-	}
-	supervisor := r.nemesis()
-	working.Go(func() { supervisor.revive(stopClients) })
-	working.Go(func() { r.cluster.setPolicies(stopClients) })
+}
+
+func (r *run) startTailers(working *sync.WaitGroup, stop <-chan struct{}) {
 	for range tailers {
 		t := newTailer(r.cluster, r.recorder, r.pool.timelines, rand.New(rand.NewPCG(r.rng.Uint64(), 9)))
 		r.tailers = append(r.tailers, t)
-		working.Go(func() { t.work(stopClients) })
+		working.Go(func() { t.work(stop) })
 	}
-	time.Sleep(r.cluster.options.Duration)
-	close(stopNemeses)
-	injuring.Wait()
-	time.Sleep(afterwards)
-	close(stopClients)
-	working.Wait()
 }
 
 func clientName(i int) string { return fmt.Sprintf("c%d", i+1) }
 
 func (r *run) nemesis() *nemesis {
 	return &nemesis{cluster: r.cluster, recorder: r.recorder, rng: rand.New(rand.NewPCG(r.rng.Uint64(), 7))}
+}
+
+// finish reads everything back, and reports whether the nodes have settled for that.
+func (r *run) finish() bool {
+	if !r.settle() {
+		return false
+	}
+	r.finishScenarios()
+	if !r.settle() {
+		return false
+	}
+	if !r.cluster.options.removals {
+		r.readBack()
+	}
+	return true
 }
 
 // settle heals everything and waits until all nodes hold the same.

@@ -51,6 +51,7 @@ type totals struct {
 	operations, acknowledged, faults      int
 	fannedOut, counts                     int
 	tailed, synced, trimmed               int
+	removals, tagged, expired             int
 	starts, selfEnded, asides             int
 	calls, lost, late, doubled, overtaken int64
 	packets, delayed                      int64
@@ -87,6 +88,9 @@ func (s *totals) add(r *Result, acknowledged int, failed bool) {
 		s.campaigns[cause] += n
 	}
 	s.faults += len(r.History.Faults)
+	s.removals += r.scenarios.Removals
+	s.tagged += min(r.scenarios.TagPages, r.scenarios.TagCounts)
+	s.expired += r.scenarios.Expired
 	s.starts += r.Starts
 	s.selfEnded += r.SelfEnded
 	s.asides += r.Asides
@@ -106,6 +110,7 @@ func (s *totals) summarize() {
 	summary.add(fmt.Sprintf("seeds: elections begun at once, by cause: %v", s.campaigns))
 	summary.add(fmt.Sprintf("seeds: %d fan-outs acknowledged, %d unread counts judged", s.fannedOut, s.counts))
 	summary.add(fmt.Sprintf("seeds: %d messages tailed, %d syncs with an acknowledgement, %d timelines trimmed by a policy", s.tailed, s.synced, s.trimmed))
+	summary.add(fmt.Sprintf("seeds: %d removals shown, %d pages of tags and as many counts, %d messages expired", s.removals, s.tagged, s.expired))
 	summary.add(fmt.Sprintf("seeds: %d packets, %d delayed; %d calls of Raft, %d lost, %d late, %d doubled, %d overtaken by later ones",
 		s.packets, s.delayed, s.calls, s.lost, s.late, s.doubled, s.overtaken))
 }
@@ -114,6 +119,7 @@ func (s *totals) summarize() {
 func (s *totals) unseen() (kinds []string) {
 	for what, n := range map[string]int{
 		"fan-outs": s.fannedOut, "unread counts": s.counts, "tails": s.tailed, "syncs": s.synced, "trims by a policy": s.trimmed,
+		"removals": s.removals, "tags": s.tagged, "expiry": s.expired,
 	} {
 		if n == 0 {
 			kinds = append(kinds, what)

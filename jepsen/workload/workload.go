@@ -12,6 +12,7 @@ import (
 
 	"tidemark/client"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/scenario"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -29,7 +30,8 @@ type Workload interface {
 func All() []Workload {
 	return []Workload{streams{}, unaries{}, batches{}, reuses{}, races{}, reads{}, syncs{}, tails{}, feeds{}, cursors{},
 		unreads{}, fanouts{}, retentions{}, revisions{},
-		deletions{}, imports{}, attributes{}, explains{}, backups{}, restores{}, audits{}}
+		deletions{}, imports{}, attributes{}, explains{}, backups{}, restores{}, audits{},
+		shared(scenario.Removal), shared(scenario.Tags), shared(scenario.Lifetime)}
 }
 
 // Named returns the workloads with the names, or all for none.
@@ -63,6 +65,8 @@ type Door struct {
 	SDK  *client.Client
 	// Unary is the generated API at Node; nil if the SDK is free to choose.
 	Unary pb.TimelineServiceClient
+	// Unsigned is Unary for calls that bring their own key; nil without security.
+	Unsigned pb.TimelineServiceClient
 }
 
 // Environment is what all threads share.
@@ -86,6 +90,8 @@ type Environment struct {
 	Archive Archive
 	// Gateways are for the workloads of ThroughGateways.
 	Gateways Gateways
+	// Stage is for the workloads that the simulation shares, which do nothing without it. See SetStage.
+	Stage *scenario.Stage
 	// Tally counts what has ended.
 	Tally Tally
 
@@ -232,20 +238,24 @@ func (t *Thread) enterAny(may func(*Door) bool) {
 // pause waits between two operations, and reports whether there is to be another.
 func (t *Thread) pause(ctx context.Context) bool {
 	// Between half the mean and half as much again, so that threads do not fall into step.
-	d := t.Pause/2 + time.Duration(t.rand.Int64N(int64(t.Pause)+1))
+	return t.rest(ctx, t.Pause/2+time.Duration(t.rand.Int64N(int64(t.Pause)+1)))
+}
+
+// rest is pause for a given time.
+func (e *Environment) rest(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):
-	case <-t.Stop:
+	case <-e.Stop:
 	case <-ctx.Done():
 	}
-	if speech := t.hushed(); speech != nil {
+	if speech := e.hushed(); speech != nil {
 		select {
 		case <-speech:
-		case <-t.Stop:
+		case <-e.Stop:
 		case <-ctx.Done():
 		}
 	}
-	return ctx.Err() == nil && !t.Stopped()
+	return ctx.Err() == nil && !e.Stopped()
 }
 
 // end records the end of an operation.

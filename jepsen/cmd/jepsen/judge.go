@@ -17,6 +17,7 @@ import (
 	"tidemark/jepsen/internal/archived"
 	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
+	"tidemark/jepsen/internal/scenario"
 	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/report"
 	"tidemark/jepsen/run"
@@ -52,6 +53,11 @@ func judgeCommand() *cobra.Command {
 			if record, err := archived.Load(filepath.Join(args[0], archived.File)); err == nil {
 				ofArchive, _ := archived.Check(record, h)
 				found = append(found, ofArchive...)
+			} else if !errors.Is(err, os.ErrNotExist) {
+				return err
+			}
+			if record, err := scenario.Load(filepath.Join(args[0], scenario.File)); err == nil {
+				found = append(found, scenario.Check(record, h.Faults).Anomalies...)
 			} else if !errors.Is(err, os.ErrNotExist) {
 				return err
 			}

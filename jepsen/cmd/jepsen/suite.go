@@ -19,7 +19,7 @@ func suiteCommand() *cobra.Command {
 	options := run.Defaults()
 	mixes := []string{
 		"kill", "pause", "partition", "links", "power", "disk", "corrupt", "members", "clock", "rolling", "snapshot",
-		"part-kill", "pause-kill", "kill+partition", "all",
+		"part-kill", "pause-kill", "kill+partition", "alone", "all",
 	}
 	sizes, parallel := []int{3}, 1
 	cmd := &cobra.Command{
