@@ -33,6 +33,9 @@ const (
 	rowBytes = 112
 	// A key has rowWays places. In a shard that cannot grow, a new row replaces the oldest of them.
 	rowWays = 4
+	// A shard of manySets grows only after it has lost a row in one of setsPerLoss sets. Some set of so many is full
+	// while most are still empty.
+	manySets, setsPerLoss = 256, 8
 	// absentRow is the length of the value of a key that does not exist.
 	absentRow = 0xff
 )
@@ -40,6 +43,8 @@ const (
 type rowShard struct {
 	mu   sync.Mutex
 	sets []rowSet
+	// replaced counts the rows that new keys have replaced since the shard last grew.
+	replaced int
 }
 
 // rowSet has no pointers, so the garbage collector does not look into the cache.
@@ -126,13 +131,17 @@ func (s *rowShard) place(hash uint64) *row {
 	return r
 }
 
-// makeRoom doubles a locked shard until a new key replaces no row, as far as it may grow. With its whole size from the
-// start, a small store would take hundreds of megabytes, and as much again at each install.
+// makeRoom doubles a locked shard until new keys replace hardly any row, as far as it may grow. With its whole size
+// from the start, a small store would take hundreds of megabytes, and as much again at each install.
 func (c *rowCache) makeRoom(shard *rowShard, hash uint64) {
 	for uint64(len(shard.sets)) < c.setsPerShard {
 		if set := shard.setOf(hash); set.rows[set.next].keyBytes == 0 {
 			return
 		}
+		if shard.replaced++; len(shard.sets) >= manySets && shard.replaced < len(shard.sets)/setsPerLoss {
+			return
+		}
+		shard.replaced = 0
 		old := shard.sets
 		shard.sets = make([]rowSet, min(2*uint64(len(old)), c.setsPerShard))
 		for i := range old {

@@ -90,3 +90,25 @@ func TestRowsTakeMemoryAsTheyCome(t *testing.T) {
 		t.Errorf("a full cache has %d bytes of %d", size, limit)
 	}
 }
+
+// Each doubling is work for a flush and for the garbage collector.
+func TestManyRowsAreNotSparse(t *testing.T) {
+	t.Parallel()
+	const rows = 50_000
+	c := newRowCache([]byte{'k'}, 256<<20)
+	for i := range rows {
+		c.add(fmt.Append(nil, "k", i), nil, 0)
+	}
+	places, kept := 0, 0
+	for i := range c.shards {
+		places += len(c.shards[i].sets) * rowWays
+	}
+	for i := range rows {
+		if _, known := c.find(fmt.Append(nil, "k", i), 0, new([]byte)); known {
+			kept++
+		}
+	}
+	if places > 3*rows || kept < rows*9/10 {
+		t.Errorf("%d places keep %d of %d rows", places, kept, rows)
+	}
+}
