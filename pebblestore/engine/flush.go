@@ -164,7 +164,7 @@ func (g *generation) flushImmutable() {
 	if m == nil {
 		return
 	}
-	pace := flushPace{worker: g.events.pace.worker(), next: next, lead: min(next.room/2, flushLeadBytes), all: m.size()}
+	pace := g.events.pace.flush(m, next)
 	if err := g.events.guard("flush", func() error { return g.write(m, pace) }); err != nil {
 		g.events.fatal(fmt.Sprintf("flush: %v", wrapDiskFull(err)))
 	}
@@ -178,7 +178,7 @@ func (g *generation) flushImmutable() {
 }
 
 // write puts a memtable into the database, all of it or nothing. It is durable afterwards.
-func (g *generation) write(m *memtable, pace flushPace) error {
+func (g *generation) write(m *memtable, pace *flushPace) error {
 	last := m.last.Load()
 	if planted.Is(planted.AppliedOutsideBatch) {
 		// A crash between the two leaves an index whose data is missing.

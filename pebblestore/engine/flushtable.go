@@ -54,7 +54,7 @@ func (g *generation) createTable(path string) (*sstable.Writer, error) {
 }
 
 // writeTables makes tables of a memtable, and returns their paths.
-func (g *generation) writeTables(m *memtable, last *commit, pace flushPace) ([]string, error) {
+func (g *generation) writeTables(m *memtable, last *commit, pace *flushPace) ([]string, error) {
 	w := tableWriter{generation: g, view: m.view(last), pace: pace}
 	g.rows.beginFlush(m.number, last.tombstones.ranges())
 	first := 0
@@ -74,7 +74,7 @@ func (g *generation) writeTables(m *memtable, last *commit, pace flushPace) ([]s
 type tableWriter struct {
 	*generation
 	view memview
-	pace flushPace
+	pace *flushPace
 	// out is the table that is being written, or nil. paths are those of all tables so far.
 	out   *sstable.Writer
 	paths []string
@@ -137,6 +137,7 @@ func (w *tableWriter) table(first byte) error {
 	var own, strays sectionIterator = none{}, none{}
 	of := w.view.section(first)
 	if of != nil {
+		of.sort(w.pace.step)
 		own = of.iterate(w.view.end, true)
 		own.seekGE(start, nil)
 	}

@@ -40,6 +40,8 @@ func (s *hashedSection) index() *hashIndex { return &s.byKey }
 
 func (s *hashedSection) names() (uint32, func(uint32) []byte) { return s.keys.len(), s.keyOf }
 
+func (s *hashedSection) sort(step func()) { s.order.prepare(s.keys.len(), s.keyOf, step) }
+
 func (s *hashedSection) size() int {
 	return s.byKey.size() + int(s.keys.len()+pageItems-1)/pageItems*pageItems*8
 }

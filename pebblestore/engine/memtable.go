@@ -56,7 +56,7 @@ type commit struct {
 func (g *generation) newMemtable(number uint64, last *commit) *memtable {
 	tables := g.layout.Tables
 	m := &memtable{
-		number: number, room: g.nextMemtableBytes(), sections: make([]section, len(tables)),
+		number: number, room: memtableRoom(g.memtableBytes, number), sections: make([]section, len(tables)),
 		ordered: newOrderedTree(), tombstones: newRangeTombstones(),
 	}
 	m.arena.init(&g.chunks)

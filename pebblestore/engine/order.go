@@ -59,23 +59,44 @@ type orderedItem struct {
 func (o *order) sorted(n uint32, key func(uint32) []byte) []orderedItem {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	known := uint32(len(o.items))
+	o.items = sortMore(o.items, n, key, func() {})
+	return o.items
+}
+
+// prepare does the work of sorted ahead, and calls step after each small piece of it. step may rest: prepare holds no
+// lock meanwhile, and a reader that needs the order earlier sorts by itself.
+func (o *order) prepare(n uint32, key func(uint32) []byte, step func()) {
+	o.mu.Lock()
+	items := o.items
+	o.mu.Unlock()
+	items = sortMore(items, n, key, step)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if len(items) > len(o.items) {
+		o.items = items
+	}
+}
+
+// sortMore returns sorted items together with the further keys whose numbers are below n. It does not change items.
+func sortMore(items []orderedItem, n uint32, key func(uint32) []byte, step func()) []orderedItem {
+	known := uint32(len(items))
 	if n <= known {
-		return o.items
+		return items
 	}
 	added := make([]orderedItem, 0, n-known)
 	for number := known; number < n; number++ {
+		step()
 		added = append(added, orderedItem{sortKeyOf(key(number)), number})
 	}
 	compare := func(a, b orderedItem) int {
+		step()
 		if c := a.sortKey.compare(&b.sortKey); c != 0 {
 			return c
 		}
 		return bytes.Compare(key(a.number), key(b.number))
 	}
 	sortItems(added, compare)
-	o.items = merge(o.items, added, compare)
-	return o.items
+	return merge(items, added, compare)
 }
 
 // sortItems sorts items. It first distributes them by the bits of their keys in which they differ, into about as many

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"math"
-	"math/rand/v2"
 	"sync/atomic"
 	"time"
 
@@ -16,13 +15,11 @@ import (
 // paced: a little before each batch, and the more the further they are behind, until both go at the same speed.
 
 const (
-	// restFactor is how long background work rests, as a multiple of how long it has worked.
+	// restFactor is how long a compaction or a purge rests, as a multiple of how long it has worked.
 	restFactor = 3
 	// workAtOnce is how long it works at once. Less would cost more wake-ups, and more would delay
 	// whoever needs the processor.
 	workAtOnce = time.Millisecond
-	// flushLeadBytes keeps the flush of a large memtable short. A crash during it costs the replay of two.
-	flushLeadBytes = 16 << 20
 	// A level is behind when it has behindFill times its size.
 	behindFill = 1.5
 	// At slowTables fresh tables the writer may fill its memtable with slowRate bytes a second. Each further one
@@ -143,36 +140,4 @@ func (f *pacedFile) Write(b []byte) (int, error) {
 	n, err := f.File.Write(b)
 	f.worker.rest(f.worker.pace.compactionRest())
 	return n, err
-}
-
-// flushPace is the pace of one flush, which is to end before the next memtable is half full, or has flushLeadBytes.
-type flushPace struct {
-	worker
-	// next is the memtable that is being filled meanwhile, and lead is its size when the flush should end.
-	next *memtable
-	lead int
-	// all is the size of the memtable that is flushed, done is how much of that was written, and rested
-	// is what done was at the last rest.
-	all, done, rested int
-}
-
-// wrote is called after each key.
-func (p *flushPace) wrote(n int) {
-	if p.done += n; p.done-p.rested < blockBytes {
-		return
-	}
-	p.rested = p.done
-	behind := float64(p.next.allocated.Load())/float64(p.lead) > float64(p.done)/float64(p.all)
-	if behind {
-		p.rest(0)
-	} else {
-		p.rest(restFactor)
-	}
-}
-
-// nextMemtableBytes returns the size at which the next memtable is flushed. It differs from node to node
-// and from time to time, so that the replicas do not flush and merge at the same moment, when a majority
-// of them would be slow.
-func (g *generation) nextMemtableBytes() int {
-	return g.memtableBytes - rand.IntN(g.memtableBytes/4+1)
 }

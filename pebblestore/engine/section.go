@@ -46,6 +46,8 @@ type section interface {
 	// iterate returns an iterator over the records that are older than end. far says that it will walk
 	// over many keys.
 	iterate(end place, far bool) sectionIterator
+	// sort does the sorting that a walk begins with, and calls step after each small piece of it.
+	sort(step func())
 	// index finds keys, or the prefixes of series, by their hashes.
 	index() *hashIndex
 	// names returns how many of those there are, and a function that returns the one with a number.

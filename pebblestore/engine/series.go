@@ -59,6 +59,8 @@ func (s *seriesSection) index() *hashIndex { return &s.byPrefix }
 
 func (s *seriesSection) names() (uint32, func(uint32) []byte) { return s.all.len(), s.prefixOf }
 
+func (s *seriesSection) sort(step func()) { s.order.prepare(s.all.len(), s.prefixOf, step) }
+
 func (s *seriesSection) size() int {
 	return s.byPrefix.size() + int(s.all.len()+pageItems-1)/pageItems*pageItems*24
 }
