@@ -43,6 +43,8 @@ type line struct {
 	merged map[string]struct{}
 	// since is when the line began, by the board's clock.
 	since int64
+	// pace is how long the gateway takes to answer a question.
+	pace answerPace
 	// next waits to be sent. waiting is the size of what may be left out.
 	next    *pb.AttachResponse
 	waiting int
@@ -157,6 +159,7 @@ func (b *Board) take(l *line, request *pb.AttachRequest) error {
 		l.watch(c)
 	}
 	for _, given := range request.GetAnswers() {
+		l.pace.answered(given.GetId())
 		select {
 		case b.answers[given.GetId()] <- answer{l, given}:
 		default: // nobody waits for it

@@ -13,8 +13,29 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// answerTime is how long a question waits for a gateway.
-const answerTime = 500 * time.Millisecond
+// A question waits answerTime longer than the slowest gateway took for its last answer, which counts up to
+// longestAnswer.
+const answerTime, longestAnswer = 500 * time.Millisecond, 2 * time.Second
+
+// answerPace measures the answers of one gateway, also those that come too late.
+type answerPace struct {
+	// question is being timed since asked, unless it is 0.
+	question uint64
+	asked    time.Time
+	took     time.Duration
+}
+
+func (p *answerPace) ask(question uint64) {
+	if p.question == 0 {
+		p.question, p.asked = question, time.Now()
+	}
+}
+
+func (p *answerPace) answered(question uint64) {
+	if p.question != 0 && question >= p.question {
+		p.question, p.took = 0, min(time.Since(p.asked), longestAnswer)
+	}
+}
 
 type answer struct {
 	line *line
@@ -23,10 +44,10 @@ type answer struct {
 
 // ListSessions asks all gateways. The limit of the request must be set. It keeps the request.
 func (b *Board) ListSessions(ctx context.Context, request *pb.ListSessionsRequest) *pb.ListSessionsResponse {
-	silent, answers, forget := b.ask(request)
+	silent, answers, patience, forget := b.ask(request)
 	defer forget()
 	reply := &pb.ListSessionsResponse{Gateways: slices.Sorted(maps.Values(silent))}
-	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	// known is the earliest end of an answer that was cut. Beyond it, sessions of that gateway would be missing.
 	var known *pb.Session
@@ -66,8 +87,10 @@ func byName(x, y *pb.Session) int {
 	return cmp.Or(cmp.Compare(x.GetUser(), y.GetUser()), cmp.Compare(x.GetDevice(), y.GetDevice()))
 }
 
-// ask puts a question to all gateways, and returns their names.
-func (b *Board) ask(request *pb.ListSessionsRequest) (asked map[*line]string, _ <-chan answer, forget func()) {
+// ask puts a question to all gateways, and returns their names and how long to wait for them.
+func (b *Board) ask(
+	request *pb.ListSessionsRequest,
+) (asked map[*line]string, _ <-chan answer, patience time.Duration, forget func()) {
 	size := proto.Size(request)
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -80,9 +103,11 @@ func (b *Board) ask(request *pb.ListSessionsRequest) (asked map[*line]string, _ 
 		}
 		if asked[l] = l.gateway; l.reserve(size) {
 			l.next.Questions = append(l.next.Questions, &pb.SessionsQuestion{Id: id, Request: request})
+			l.pace.ask(id)
+			patience = max(patience, l.pace.took)
 		}
 	}
-	return asked, answers, func() {
+	return asked, answers, answerTime + patience, func() {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		delete(b.answers, id)
