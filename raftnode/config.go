@@ -185,7 +185,7 @@ func DefaultConfig() Config {
 		CommitTimeout: 5 * time.Millisecond,
 		// At full load, the log grows by some 100 MB beyond TrailingBytes in this time.
 		SnapshotInterval: 10 * time.Second,
-		// A reboot or an upgrade takes less than ten minutes.
+		// An incremental backup can follow the last one for this long.
 		TrailingTime: 10 * time.Minute,
 		// Ten minutes at 7 MB/s. A node that writes faster keeps less time.
 		TrailingBytes: 4 << 30,

@@ -47,7 +47,7 @@ const (
 // Proposer has the cluster commit and apply commands. All methods are safe for concurrent use.
 type Proposer interface {
 	// Propose commits and applies one command. Its error wraps tidemark.ErrNotLeader,
-	// ErrOverloaded or ErrStopping (not applied), or ErrOutcomeUnknown.
+	// ErrNoLeader, ErrOverloaded or ErrStopping (not applied), or ErrOutcomeUnknown.
 	Propose(ctx context.Context, command []byte) (Proposal, error)
 	// NewPipeline returns a pipeline for proposals that must not overtake each other. It
 	// needs no closing.

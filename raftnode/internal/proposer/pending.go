@@ -122,7 +122,7 @@ func (p *Pending) isDone() bool {
 func (p *Pending) Done() <-chan struct{} { return p.done }
 
 // Wait returns the outcome. No command was applied if the error wraps tidemark.ErrNotLeader,
-// ErrOverloaded, ErrStopping or ErrInvalid. If it wraps ErrOutcomeUnknown, as it does when ctx ends
+// ErrNoLeader, ErrOverloaded, ErrStopping or ErrInvalid. If it wraps ErrOutcomeUnknown, as it does when ctx ends
 // first, the commands may be applied, now or later.
 func (p *Pending) Wait(ctx context.Context) (raftlog.Proposal, error) {
 	if p.isDone() {

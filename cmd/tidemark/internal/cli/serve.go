@@ -171,9 +171,9 @@ func registerLimits(flags *pflag.FlagSet, cfg *server.Config) {
 	flags.DurationVar(&cfg.SnapshotInterval, "snapshot-interval", cfg.SnapshotInterval,
 		"shortest time between two snapshots")
 	flags.DurationVar(&cfg.TrailingTime, "trailing-time", cfg.TrailingTime,
-		"how long a node can be down and still catch up from the log")
+		"how long the log keeps entries that all nodes have, for incremental backups")
 	flags.Var((*byteSize)(&cfg.TrailingBytes), "trailing-bytes",
-		"maximum size of the log that is kept for nodes that are down")
+		"maximum size of the log, which also keeps what a node that is down or behind lacks")
 	flags.Var((*byteSize)(&cfg.StoreCache), "store-cache", "memory for the store's block cache")
 	flags.Var((*byteSize)(&cfg.StoreBuffer), "store-buffer",
 		"memory for the store's memtable, 1MiB to 1GiB; a flush takes as much again")

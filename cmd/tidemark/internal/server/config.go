@@ -46,8 +46,8 @@ type Config struct {
 	LogStore string
 	// SnapshotInterval is the shortest time between two snapshots.
 	SnapshotInterval time.Duration
-	// TrailingTime is how long a follower can be down and still catch up from the log.
-	// TrailingBytes bounds the log that is kept for that.
+	// TrailingTime is how long the log keeps an entry that all members have. One that a member lacks
+	// stays longer. TrailingBytes bounds both.
 	TrailingTime  time.Duration
 	TrailingBytes uint64
 	// EraseWithin is the time after which no file has text that was removed. 0 means DefaultEraseWithin, or
