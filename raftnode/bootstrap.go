@@ -1,7 +1,6 @@
 package raftnode
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -141,7 +140,7 @@ func (f *formation) rememberFirstMembers(members []peer.FirstMember) error {
 // agree asks the other first members once. It returns the members of the cluster to form now, or an
 // error that says why there is none yet.
 func (f *formation) agree() ([]peer.FirstMember, error) {
-	ctx, cancel := context.WithTimeout(f.ctx, f.cfg.PeerTimeout)
+	ctx, cancel := f.clients.Within(f.ctx, f.cfg.PeerTimeout, 1)
 	defer cancel()
 	own := f.introduction()
 	members := slices.Clone(own.Members)

@@ -94,8 +94,6 @@ func (m *memberChanges) add(ctx context.Context, id, raftAddress string) error {
 // mayBeAdded refuses a node that has another id or belongs to another cluster. A node that does not
 // answer passes, because it may not have started yet.
 func (m *memberChanges) mayBeAdded(ctx context.Context, id, raftAddress string) error {
-	ctx, cancel := context.WithTimeout(ctx, m.cfg.PeerTimeout)
-	defer cancel()
 	conn, err := m.mux.DialAt(ctx, peer.KindGRPC, id, raftAddress)
 	if err == nil {
 		return conn.Close()

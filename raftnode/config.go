@@ -136,7 +136,7 @@ type Config struct {
 	MaxQueuedBytes, MaxQueuedCommands int
 	// PromoteMaxLag is how many entries a member may lag behind and still become a voter.
 	PromoteMaxLag uint64
-	// PeerTimeout limits one request to a peer.
+	// PeerTimeout limits one request to a peer, beside the measured round trips.
 	PeerTimeout time.Duration
 	// ProbeInterval is how often the node measures the staleness of its data. It is the resolution
 	// of Staleness. Keep it below a fifth of HeartbeatTimeout, or an idle node's Staleness is not always 0.

@@ -22,7 +22,7 @@ func (n *Node) SetDiskLow(short bool) { n.retention.setDiskLow(short) }
 // A member should report its own disk with SetDiskLow first, and leave only while CheckDiskSpace returns
 // nil. A majority then remains, even if all disks fill up at the same moment.
 func (n *Node) CheckDiskSpace(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := n.clients.Within(ctx, statusTimeout, 1)
 	defer cancel()
 	c, commit := n.members.configuration(), n.raft.CommitIndex()
 	infos := n.peers.survey(ctx, c)

@@ -183,9 +183,7 @@ func (w *addressWatch) checkClaim(id, address string) (done bool) {
 	if !ok || w.addresses.locate(id, string(server.Address)) == address {
 		return true
 	}
-	ctx, cancel := context.WithTimeout(w.ctx, w.cfg.PeerTimeout)
-	defer cancel()
-	conn, err := w.mux.DialAt(ctx, peer.KindGRPC, id, address)
+	conn, err := w.mux.DialAt(w.ctx, peer.KindGRPC, id, address)
 	if err != nil {
 		if omitted, due := w.warnings.Due(id); due {
 			w.logger.Warn("cannot reach a member at the address that it advertises", "peer", id,

@@ -13,6 +13,10 @@ import (
 // shutdownLimit bounds Shutdown if its context does not.
 const shutdownLimit = 15 * time.Second
 
+// transferRoundTrips is what a transfer of leadership takes: a survey, the entries in flight, a look at the successor's
+// log, the request to it, its votes on new connections, and its first heartbeat.
+const transferRoundTrips = 10
+
 // Shutdown stops the node. It transfers leadership if the node leads, refuses queued proposals,
 // waits a moment for those in flight, stops Raft, and closes everything that the node opened, but
 // not the state machine. When it returns, every proposal is resolved. It is idempotent. If ctx ends
@@ -29,7 +33,7 @@ func (n *Node) shutdown(ctx context.Context) error {
 	n.stopping.Store(true)
 	n.leader.kick()
 	if n.IsLeader() && len(membership.Voters(n.members.configuration())) > 1 {
-		handOver, cancel := context.WithTimeout(ctx, 2*n.cfg.ElectionTimeout)
+		handOver, cancel := n.clients.Within(ctx, 2*n.cfg.ElectionTimeout, transferRoundTrips)
 		if next, err := n.leadership.transfer(handOver, ""); err != nil {
 			n.logger.Warn("cannot transfer leadership before stopping; the other members will elect a leader",
 				"error", err)

@@ -3,6 +3,7 @@ package raftnode
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"strings"
 	"time"
 
@@ -39,20 +40,23 @@ func (n *Node) Ready() error {
 		return behind // the node learns of no leader meanwhile
 	}
 	if _, id := n.raft.LeaderWithID(); id == "" {
+		if distant := n.elections.TooDistant(); distant != nil {
+			return fmt.Errorf("%w; %w", n.addressWatch.noLeader(), distant)
+		}
 		return n.addressWatch.noLeader()
 	}
 	return cmp.Or(n.addressWatch.reachesLeader(), n.commits.ofCluster(), behind)
 }
 
-// statusTimeout is how long Status waits for members that do not answer. It is less than the second
-// for which a client waits when it asks a node for the leader, and much more than a healthy member
-// needs.
+// statusTimeout is how long Status waits for members that do not answer, beside the round trip. It is
+// less than the second for which a client waits when it asks a node for the leader, and much more
+// than a healthy member needs.
 const statusTimeout = 500 * time.Millisecond
 
 // Status reports the status of the node and of the other members, which it asks. It returns within
-// half a second or when ctx ends. Members that have not answered by then count as unreachable.
+// half a second and a round trip, or when ctx ends. Members that have not answered by then count as unreachable.
 func (n *Node) Status(ctx context.Context) cluster.Status {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := n.clients.Within(ctx, statusTimeout, 1)
 	defer cancel()
 	leader, _ := n.Leader()
 	s := cluster.Status{

@@ -13,13 +13,13 @@ import (
 type surveyor struct {
 	self    string
 	clients *peer.Clients
-	// timeout limits each request.
+	// timeout limits each request, beside its round trip.
 	timeout time.Duration
 }
 
 // askInfo asks a member for its status.
 func (s *surveyor) askInfo(ctx context.Context, id, address string) (peer.Info, error) {
-	ctx, cancel := context.WithTimeout(ctx, s.timeout)
+	ctx, cancel := s.clients.Within(ctx, s.timeout, 1)
 	defer cancel()
 	client, err := s.clients.Get(id, address)
 	if err != nil {

@@ -148,7 +148,8 @@ func (l *leadership) reluctance(info *peer.Info, behind bool) int {
 // handOver waits until the successor has every entry of the term, and then asks Raft to transfer
 // leadership.
 func (l *leadership) handOver(ctx context.Context, target raft.Server, term uint64) error {
-	ready, cancel := context.WithTimeout(ctx, l.cfg.ElectionTimeout)
+	// Each entry in flight takes a round trip, and asking for the log one or two.
+	ready, cancel := l.peers.clients.Within(ctx, l.cfg.ElectionTimeout, l.cfg.MaxInFlightEntries+2)
 	defer cancel()
 	if !l.proposer.Drained(ready.Done()) {
 		return fmt.Errorf("%w: earlier proposals are not committed yet", tidemark.ErrMemberNotReady)

@@ -85,6 +85,12 @@ func TestDistantNodesServe(t *testing.T) {
 				t.Errorf("the term has risen from %d to %d", term, now)
 			}
 
+			for _, m := range leader.Raft.Status(t.Context()).Members {
+				if !m.Reachable {
+					t.Errorf("%s counts as unreachable: %s", m.ID, m.Unreachable)
+				}
+			}
+
 			must.Get(leader.Raft.TransferLeadership(t.Context(), followers[1].ID))
 			d.serves(leader, time.Second+12*roundTrip, near)
 

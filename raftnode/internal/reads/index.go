@@ -79,10 +79,15 @@ func (r *Reads) readIndex(ctx context.Context) (readPoint, error) {
 	return r.followerReads.wait(ctx)
 }
 
+// within returns the context of a round. A follower's may wait for two rounds of the leader.
+func (r *Reads) within() (context.Context, context.CancelFunc) {
+	return r.cfg.Clients.Within(r.cfg.Context, r.cfg.PeerTimeout, 3)
+}
+
 // leaderRound runs one round on the leader.
 func (r *Reads) leaderRound() (readPoint, error) {
 	start := time.Now()
-	ctx, cancel := context.WithTimeout(r.cfg.Context, r.cfg.PeerTimeout)
+	ctx, cancel := r.within()
 	defer cancel()
 	point, err := r.confirmLeadership(ctx, r.majorityAtMost)
 	r.plantedTakeLease(start, point.term, err)
@@ -231,7 +236,7 @@ func termAtMost(other string, theirs, term uint64) error {
 // followerRound asks the leader for a read index.
 func (r *Reads) followerRound() (readPoint, error) {
 	start := time.Now()
-	ctx, cancel := context.WithTimeout(r.cfg.Context, r.cfg.PeerTimeout)
+	ctx, cancel := r.within()
 	defer cancel()
 	point, err := r.askLeader(ctx)
 	r.countRound("follower", start, err)
