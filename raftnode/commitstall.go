@@ -45,8 +45,6 @@ type commitWatch struct {
 	members     *memberView
 	peers       *surveyor
 	replication *replication
-	// sendsSnapshot reports whether a snapshot is being sent.
-	sendsSnapshot func() bool
 
 	// leaderStale is the highest staleness that the leader has reported in the last checks.
 	leaderStale atomic.Int64
@@ -92,7 +90,7 @@ func (w *commitWatch) ofCluster() error {
 // refusal returns why this node, as the leader, could not commit a command now. It is cheap while all is well.
 func (w *commitWatch) refusal() error {
 	s := w.stall.Load()
-	if s == nil && !w.sendsSnapshot() {
+	if s == nil && !w.replication.anyFar.Load() {
 		return nil
 	}
 	voters, term := membership.Voters(w.members.configuration()), w.raft.CurrentTerm()
@@ -101,8 +99,8 @@ func (w *commitWatch) refusal() error {
 			return s.err
 		}
 	}
-	// A transfer is known to take long, so there is no need to wait for the checks.
-	if err := w.replication.majorityWilling(voters, term); err != nil && w.sendsSnapshot() {
+	// Catching up is known to take long, so there is no need to wait for the checks.
+	if err := w.replication.majorityNear(voters, term); err != nil {
 		return cannotCommitf("no majority accepts the log: %v", err)
 	}
 	return nil

@@ -36,6 +36,8 @@ func TestVoterThatIsFarBehindCountsForNothing(t *testing.T) {
 		if !errors.Is(err, tidemark.ErrMemberNotReady) || !strings.Contains(err.Error(), "does not keep up") {
 			t.Errorf("transferring leadership to it: %v", err)
 		}
+		c.stop(sound.id)
+		refusesAtOnce(t, leader, lagging.id+" is still catching up")
 		c.allKeepUp()
 	})
 }
@@ -119,6 +121,18 @@ func TestDistantNodesKeepUp(t *testing.T) {
 	})
 }
 
+// refusesAtOnce gives the leader a second to notice that a member has failed, and then proposes "refused".
+func refusesAtOnce(t *testing.T, leader *testNode, reason string) {
+	t.Helper()
+	time.Sleep(time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+	defer cancel()
+	_, err := leader.Propose(ctx, []byte("refused"))
+	if !errors.Is(err, tidemark.ErrNoLeader) || !strings.Contains(err.Error(), reason) {
+		t.Errorf("got %v, want a refusal because %s", err, reason)
+	}
+}
+
 func TestWritesAreRefusedWhileTheMajorityNeedsASnapshot(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		c := newSlowCluster(t, 3, func(cfg *Config) { cfg.TrailingBytes = 64 << 10 })
@@ -130,13 +144,7 @@ func TestWritesAreRefusedWhileTheMajorityNeedsASnapshot(t *testing.T) {
 		c.slowDown(installing, linkRate)
 		c.awaitTransfer(c.restart(installing.id), 1)
 		c.stop(other.id)
-		time.Sleep(time.Second)
-		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
-		defer cancel()
-		_, err := leader.Propose(ctx, []byte("refused"))
-		if !errors.Is(err, tidemark.ErrNoLeader) || !strings.Contains(err.Error(), installing.id+" needs a snapshot") {
-			t.Errorf("got %v, want a refusal with the reason", err)
-		}
+		refusesAtOnce(t, leader, installing.id+" needs a snapshot")
 		c.allKeepUp()
 		c.propose("later")
 		if slices.Contains(c.agree(), "refused") {

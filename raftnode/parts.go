@@ -138,23 +138,23 @@ func (n *Node) newMemberTracker() *memberTracker {
 
 func (n *Node) newSender() *sender {
 	return &sender{
-		Transport: n.transport,
-		ctx:       n.ctx,
-		members:   n.members,
-		peers:     n.peers,
-		logs:      n.logs,
-		logger:    n.logger,
+		Transport:   n.transport,
+		ctx:         n.ctx,
+		members:     n.members,
+		peers:       n.peers,
+		logs:        n.logs,
+		logger:      n.logger,
+		replication: &n.replication,
 	}
 }
 
 func (n *Node) newCommitWatch() *commitWatch {
 	return &commitWatch{
-		environment:   n.environment,
-		raft:          n.raft,
-		members:       n.members,
-		peers:         n.peers,
-		replication:   &n.replication,
-		sendsSnapshot: n.snapshots.sending,
+		environment: n.environment,
+		raft:        n.raft,
+		members:     n.members,
+		peers:       n.peers,
+		replication: &n.replication,
 	}
 }
 

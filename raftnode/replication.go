@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -17,6 +18,9 @@ type replication struct {
 	// self is the id of this node.
 	self string
 
+	// anyFar says that replica.far is set for a member. It spares each proposal the lock.
+	anyFar atomic.Bool
+
 	mu      sync.Mutex
 	members map[string]replica
 }
@@ -27,10 +31,27 @@ type replica struct {
 	// accepted is when it last accepted a request. failure is nil if that was the last attempt.
 	accepted time.Time
 	failure  error
+	// far says that it is getting a snapshot, or entries that were committed long ago.
+	far bool
 }
 
 // record implements peer.TransportConfig.OnReplicated.
 func (r *replication) record(id string, term uint64, failure error) {
+	r.update(id, term, func(member *replica) {
+		if member.failure = failure; failure == nil {
+			member.accepted = time.Now()
+		}
+	})
+}
+
+// recordFar sets replica.far.
+func (r *replication) recordFar(id string, term uint64, far bool) {
+	if far || r.anyFar.Load() {
+		r.update(id, term, func(member *replica) { member.far = far })
+	}
+}
+
+func (r *replication) update(id string, term uint64, change func(*replica)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	member := r.members[id]
@@ -40,13 +61,16 @@ func (r *replication) record(id string, term uint64, failure error) {
 	if term > member.term {
 		member = replica{term: term}
 	}
-	if member.failure = failure; failure == nil {
-		member.accepted = time.Now()
-	}
+	change(&member)
 	if r.members == nil {
 		r.members = map[string]replica{}
 	}
 	r.members[id] = member
+	anyFar := false
+	for _, other := range r.members {
+		anyFar = anyFar || other.far && other.term == term
+	}
+	r.anyFar.Store(anyFar)
 }
 
 // of returns the zero value if nothing was sent to the member in term.
@@ -68,9 +92,17 @@ func (r *replication) majorityAccepted(servers []raft.Server, term uint64, since
 	return r.majority(servers, term, func(member replica) bool { return !member.accepted.Before(since) })
 }
 
-// majorityWilling returns nil unless the last attempts have failed for so many servers that no majority is left.
-func (r *replication) majorityWilling(servers []raft.Server, term uint64) error {
-	return r.majority(servers, term, func(member replica) bool { return member.failure == nil })
+// majorityNear returns an error if some servers fail, and the majority therefore needs one that is far behind.
+func (r *replication) majorityNear(servers []raft.Server, term uint64) error {
+	far := false
+	err := r.majority(servers, term, func(member replica) bool {
+		far = far || member.far
+		return member.failure == nil && !member.far
+	})
+	if !far {
+		return nil // a failure alone may be over in a moment
+	}
+	return err
 }
 
 func (r *replication) majority(servers []raft.Server, term uint64, counts func(replica) bool) error {
@@ -81,6 +113,8 @@ func (r *replication) majority(servers []raft.Server, term uint64, counts func(r
 		case string(server.ID) == r.self, counts(member):
 		case member.failure != nil:
 			reasons = append(reasons, fmt.Sprintf("%s %v", server.ID, member.failure))
+		case member.far:
+			reasons = append(reasons, fmt.Sprintf("%s is still catching up", server.ID))
 		default:
 			reasons = append(reasons, fmt.Sprintf("%s does not answer a request with the log", server.ID))
 		}

@@ -19,11 +19,12 @@ import (
 type sender struct {
 	*peer.Transport
 	// ctx ends when the node stops.
-	ctx     context.Context
-	members *memberView
-	peers   *surveyor
-	logs    Logs
-	logger  *slog.Logger
+	ctx         context.Context
+	members     *memberView
+	peers       *surveyor
+	logs        Logs
+	logger      *slog.Logger
+	replication *replication
 
 	// portions holds a *portion for each member. spared holds the index at which a member was last spared a snapshot.
 	portions, spared sync.Map
@@ -31,6 +32,17 @@ type sender struct {
 
 // AppendEntries implements raft.Transport. The library continues after the entries that are left in args.
 func (s *sender) AppendEntries(id raft.ServerID, target raft.ServerAddress,
+	args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	err := s.sendPortion(id, target, args, resp)
+	// A heartbeat has no commit index.
+	if err == nil && resp.Success && args.LeaderCommitIndex > 0 {
+		has := args.PrevLogEntry + uint64(len(args.Entries))
+		s.replication.recordFar(string(id), args.Term, has+trailingEntries < args.LeaderCommitIndex)
+	}
+	return err
+}
+
+func (s *sender) sendPortion(id raft.ServerID, target raft.ServerAddress,
 	args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	if len(args.Entries) <= 1 {
 		return s.Transport.AppendEntries(id, target, args, resp)
@@ -99,6 +111,7 @@ var errLeadsNoMore = errors.New("this node no longer sends the log to the member
 // does not know that if the answer to a snapshot was lost, or if another node has sent one meanwhile.
 func (s *sender) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+	s.replication.recordFar(string(id), args.Term, true)
 	info, answered := s.awaitIdle(string(id), string(target), args.Term)
 	if !s.members.sends(string(id), string(target), args.Term) {
 		return errLeadsNoMore // the member would read the whole snapshot before it refuses it
