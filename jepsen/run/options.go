@@ -100,8 +100,8 @@ func Defaults() Options {
 		Calm: 2 * time.Second, Hold: 4 * time.Second, Patience: 5 * time.Second,
 		Porcupine: 20 * time.Second,
 		// So that snapshots, logs that are cut, and nodes that need a snapshot to catch
-		// up are part of every run.
-		Args: []string{"--snapshot-interval=5s", "--trailing-time=2s", "--trailing-bytes=512KiB"},
+		// up are part of every run. Nodes keep what a member lacks, so only the bytes leave one behind.
+		Args: []string{"--snapshot-interval=5s", "--trailing-time=2s", "--trailing-bytes=128KiB"},
 	}
 }
 

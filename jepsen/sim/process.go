@@ -175,6 +175,10 @@ func (p *process) configureRaft(cfg *raftnode.Config) {
 	cfg.ProbeInterval = 2 * time.Second
 	cfg.SnapshotInterval = n.cluster.options.SnapshotInterval
 	cfg.TrailingTime = n.cluster.options.TrailingTime
+	if cfg.TrailingTime < time.Minute {
+		// Age alone cuts nothing that a member lacks. Clients write about this much in that time.
+		cfg.TrailingBytes = uint64(cfg.TrailingTime.Seconds() * (2 << 10))
+	}
 	cfg.OnCampaign = n.cluster.campaigned
 }
 
