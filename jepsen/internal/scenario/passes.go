@@ -57,10 +57,10 @@ type passes struct {
 	withdrawn int
 }
 
-// prepare creates the room and the first passes, and reports whether it did before the load ended.
+// prepare creates the room and the grant for its participants, and reports whether it did before the load ended.
 func (p *passes) prepare(ctx context.Context) bool {
 	s := p.stage
-	prepared := s.insist(ctx, func(ctx context.Context) error {
+	return s.insist(ctx, func(ctx context.Context) error {
 		if _, err := s.Cluster.Append(ctx, draft(gateRoom, "welcome", "remover")); err != nil {
 			return err
 		}
@@ -68,14 +68,13 @@ func (p *passes) prepare(ctx context.Context) bool {
 			Subject: tidemark.Everyone.Subject(), Verbs: tidemark.VerbRead, Scope: string(gateRoom), Participants: true,
 		}, true)
 	})
-	for i := 0; prepared && i < validPasses; i++ {
-		p.issue(ctx)
-	}
-	return prepared
 }
 
-// issue tries to add a pass. A user whose pass is in doubt is not used again.
+// issue tries to add one pass if there are too few. A user whose pass is in doubt is not used again.
 func (p *passes) issue(ctx context.Context) {
+	if len(p.issued)-p.withdrawn >= validPasses {
+		return
+	}
 	if p.users++; p.users > maxPasses {
 		return
 	}

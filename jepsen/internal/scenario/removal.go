@@ -76,10 +76,14 @@ func playRemoval(ctx context.Context, s *Stage) *RemovalRecord {
 // work needs no outcome of its writes, because the checker goes by what the nodes show.
 func (r *remover) work(ctx context.Context) {
 	ways := []func(context.Context){r.recall, r.edit, r.recall, r.edit, r.trim, r.delete}
-	if r.Guard != nil && r.passes.prepare(ctx) {
+	secure := r.Guard != nil && r.passes.prepare(ctx)
+	if secure {
 		ways = append(ways, r.withdraw, r.withdraw, r.withdraw, r.withdraw)
 	}
 	for r.pace(ctx, r.rng, removalPause) {
+		if secure {
+			r.passes.issue(ctx)
+		}
 		if r.say(ctx) != 0 && r.say(ctx) != 0 {
 			pick(r.rng, ways)(ctx)
 		}
@@ -134,7 +138,6 @@ func (r *remover) delete(ctx context.Context) {
 }
 
 func (r *remover) withdraw(ctx context.Context) {
-	r.passes.issue(ctx)
 	if number := r.passes.withdraw(ctx); number != 0 {
 		r.passes.mark(number, r.say(ctx))
 	}
