@@ -23,7 +23,8 @@ type Act struct {
 	// Outcome is that of an act without a command. That of a command is Done or Refused.
 	Outcome string
 	// Command is an encoded ChangeAccess, SetPolicy, Trim, DeleteTimeline, Import, EraseUser or RecordErasure, or nil.
-	// From LevelLifetimes on it may be an UpdateTimeline.
+	// From LevelLifetimes on it may be an UpdateTimeline. From LevelExactErasures on, a RecordErasure is recorded only
+	// if it ends its job, and the job gives the Detail.
 	Command []byte
 }
 
@@ -57,6 +58,9 @@ func (t *transition) act(a *Act) (any, error) {
 	result, err := t.apply(&c)
 	if err != nil {
 		return nil, err
+	}
+	if ended, ok := result.(ErasureResult); ok && c.kind == kindRecordErasure && t.batch.Level() >= LevelExactErasures {
+		return result, t.recordErased(*a, c.recordErasure.User, &ended.Job)
 	}
 	outcome, err := outcomeOf(result)
 	if err == nil {

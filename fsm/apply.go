@@ -270,6 +270,8 @@ func (t *transition) apply(c *command) (any, error) {
 		return boxed(t.eraseUser(c.eraseUser))
 	case kindRecordErasure:
 		return boxed(t.recordErasure(c.recordErasure))
+	case kindCountErased:
+		return t.countErased(c.countErased)
 	case kindTendUsers:
 		return boxed(t.tendUsers(c.tendUsers))
 	case kindArchive:

@@ -175,6 +175,7 @@ var golden = []struct {
 	{"tend-dialogs", someChore.Encode(), command{kind: kindTendDialogs, tendDialogs: &someChore}},
 	{"erase-user", someErasure.Encode(), command{kind: kindEraseUser, eraseUser: &someErasure}},
 	{"record-erasure", someRecord.Encode(), command{kind: kindRecordErasure, recordErasure: &someRecord}},
+	{"count-erased", someCounted.Encode(), command{kind: kindCountErased, countErased: &someCounted}},
 	{"tend-users", TendUsers{ForgetBefore: 1}.Encode(), command{kind: kindTendUsers, tendUsers: &TendUsers{1}}},
 	{"set-participants-dialogs", someJoin.Encode(), command{kind: kindParticipants, participants: &someJoin}},
 	{"update-dialogs-tags", someTagMarks.Encode(), command{kind: kindUpdateDialogs, updateDialogs: &someTagMarks}},

@@ -155,6 +155,8 @@ func Grows(command []byte) bool {
 		return false
 	case kindAct:
 		return actGrows(command)
+	case kindCountErased:
+		return countErasedGrows(command)
 	case kindParticipants:
 		return participantsGrow(command)
 	}

@@ -43,6 +43,7 @@ const (
 	kindEraseUser     = 28
 	kindRecordErasure = 29
 	kindTendUsers     = 30
+	kindCountErased   = 31
 )
 
 // kindNames has the name of each kind, for errors.
@@ -76,6 +77,7 @@ var kindNames = [...]string{
 	kindEraseUser:     "erase_user",
 	kindRecordErasure: "record_erasure",
 	kindTendUsers:     "tend_users",
+	kindCountErased:   "count_erased",
 }
 
 // Encode returns the command for AppendEntry, as do the methods below.
@@ -146,6 +148,7 @@ type command struct {
 	eraseUser     *EraseUser
 	recordErasure *RecordErasure
 	tendUsers     *TendUsers
+	countErased   *CountErased
 }
 
 func (cmd *command) fields(c *coder.Coder) {
@@ -206,6 +209,8 @@ func (cmd *command) fields(c *coder.Coder) {
 		allocated(&cmd.recordErasure).fields(c)
 	case kindTendUsers:
 		coder.Number(c, 1, &allocated(&cmd.tendUsers).ForgetBefore)
+	case kindCountErased:
+		allocated(&cmd.countErased).fields(c)
 	}
 }
 

@@ -98,7 +98,11 @@ const (
 	// LevelLifetimes gives tidemark.LifetimeAttribute its meaning, from the next UpdateTimeline that sets it. That
 	// command may be an Act's.
 	LevelLifetimes uint32 = pebblestore.TagLevel
+
+	// LevelExactErasures adds CountErased. The state machine keeps the counts of an erasure that starts at this level,
+	// and puts them into the audit record of its end.
+	LevelExactErasures uint32 = 20
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 19
+const Level uint32 = 20

@@ -31,7 +31,7 @@ type EraseUser struct {
 }
 
 // RecordErasure records how far the job of a user has come. It changes nothing unless the job runs and has the
-// version. It needs LevelUserErasure. Its result is an ErasureResult.
+// version. A job with exact counts keeps its own. It needs LevelUserErasure. Its result is an ErasureResult.
 type RecordErasure struct {
 	User     tidemark.Principal
 	Version  uint64
@@ -124,6 +124,7 @@ func (t *transition) eraseUser(c *EraseUser) (ErasureResult, error) {
 	}
 	if job == nil || job.Phase == erasure.Done {
 		job = &erasure.Job{User: c.User, Actor: c.Author.Principal, Version: t.index, Started: t.time}
+		job.Exact = t.batch.Level() >= LevelExactErasures
 	} else {
 		job.Again = true
 	}
@@ -157,7 +158,11 @@ func (t *transition) recordErasure(c *RecordErasure) (ErasureResult, error) {
 		return ErasureResult{Err: tidemark.Invalid("phase", "is %d, which is unknown", c.Progress.Phase)}, nil
 	}
 	job.Version = t.index
-	job.Progress = c.Progress
+	progress := c.Progress
+	if job.Exact {
+		progress.TakeCounts(&job.Progress)
+	}
+	job.Progress = progress
 	job.Outage = c.Outage
 	if job.Phase == erasure.Done && job.Again {
 		job.Again = false

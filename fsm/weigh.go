@@ -43,6 +43,10 @@ func (s scale) weigh(c *command) (raftlog.Load, error) {
 		return s.participants(c.participants)
 	case kindAct:
 		return s.act(c.act), nil
+	case kindCountErased:
+		load := s.machine.Weigh(c.countErased.Command)
+		load.Weight++ // the record of the job
+		return load, nil
 	case kindDelete:
 		return s.deletion(&c.deleteTimeline)
 	case kindImport:

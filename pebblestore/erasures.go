@@ -19,8 +19,8 @@ const (
 // listedErasures bounds the jobs with an outage in erasure.Chores.Running, and likewise those without.
 const listedErasures = 64
 
-// phaseAgain is the bit of a stored phase that stands for erasure.Job.Again.
-const phaseAgain = 0x80
+// These bits of a stored phase stand for erasure.Job.Again and erasure.Job.Exact.
+const phaseAgain, phaseExact = 0x80, 0x40
 
 func erasureKey(user tidemark.Principal) []byte {
 	hash := sha256.Sum256([]byte(user))
@@ -40,6 +40,9 @@ func appendErasure(b []byte, j *erasure.Job) []byte {
 	if j.Again {
 		phase |= phaseAgain
 	}
+	if j.Exact {
+		phase |= phaseExact
+	}
 	b = appendTime(appendTime(append(b, recordVersion, phase), j.Started), j.Ended)
 	for _, n := range [...]uint64{
 		j.Version, j.Participations, j.Messages, j.Cursors, j.Recipients, j.Inboxes, j.Searched, j.Total,
@@ -58,7 +61,8 @@ func decodeErasure(key, record []byte) (j erasure.Job, err error) {
 		return j, err
 	}
 	phase := d.u8()
-	j.Phase = erasure.Phase(phase &^ phaseAgain)
+	j.Phase = erasure.Phase(phase &^ (phaseAgain | phaseExact))
+	j.Exact = phase&phaseExact != 0
 	j.Again = phase&phaseAgain != 0
 	j.Started = d.time()
 	j.Ended = d.time()

@@ -133,6 +133,7 @@ type Command struct {
 	//	*Command_EraseUser
 	//	*Command_RecordErasure
 	//	*Command_TendUsers
+	//	*Command_CountErased
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -436,6 +437,15 @@ func (x *Command) GetTendUsers() *TendUsers {
 	return nil
 }
 
+func (x *Command) GetCountErased() *CountErased {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_CountErased); ok {
+			return x.CountErased
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -556,6 +566,10 @@ type Command_TendUsers struct {
 	TendUsers *TendUsers `protobuf:"bytes,30,opt,name=tend_users,json=tendUsers,proto3,oneof"`
 }
 
+type Command_CountErased struct {
+	CountErased *CountErased `protobuf:"bytes,31,opt,name=count_erased,json=countErased,proto3,oneof"`
+}
+
 func (*Command_Append) isCommand_Kind() {}
 
 func (*Command_AppendBatch) isCommand_Kind() {}
@@ -613,6 +627,8 @@ func (*Command_EraseUser) isCommand_Kind() {}
 func (*Command_RecordErasure) isCommand_Kind() {}
 
 func (*Command_TendUsers) isCommand_Kind() {}
+
+func (*Command_CountErased) isCommand_Kind() {}
 
 // Append appends one message to a timeline, and creates the timeline if it does not exist. Names and
 // texts are bytes, because apply decides whether they are valid, not the decoder.
@@ -3698,6 +3714,60 @@ func (x *RecordErasure) GetOutage() []byte {
 	return nil
 }
 
+// CountErased applies a write of an erasure, and counts it in the job of the user. It needs feature level 20.
+type CountErased struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  []byte                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// An encoded Command: a removal of the user or of its inbox, a redaction, or a deletion of cursors or of a timeline.
+	Command       []byte `protobuf:"bytes,2,opt,name=command,proto3" json:"command,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CountErased) Reset() {
+	*x = CountErased{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CountErased) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CountErased) ProtoMessage() {}
+
+func (x *CountErased) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CountErased.ProtoReflect.Descriptor instead.
+func (*CountErased) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *CountErased) GetUser() []byte {
+	if x != nil {
+		return x.User
+	}
+	return nil
+}
+
+func (x *CountErased) GetCommand() []byte {
+	if x != nil {
+		return x.Command
+	}
+	return nil
+}
+
 // TendUsers adds the next part of the older data to the index of users, unless it has forget_before.
 type TendUsers struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3709,7 +3779,7 @@ type TendUsers struct {
 
 func (x *TendUsers) Reset() {
 	*x = TendUsers{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3721,7 +3791,7 @@ func (x *TendUsers) String() string {
 func (*TendUsers) ProtoMessage() {}
 
 func (x *TendUsers) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3734,7 +3804,7 @@ func (x *TendUsers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendUsers.ProtoReflect.Descriptor instead.
 func (*TendUsers) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *TendUsers) GetForgetBefore() uint64 {
@@ -3753,7 +3823,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x1f\n" +
 	"\vleader_time\x18\x02 \x01(\x10R\n" +
 	"leaderTime\x12\x1a\n" +
-	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xe9\r\n" +
+	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xac\x0e\n" +
 	"\aCommand\x121\n" +
 	"\x06append\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendH\x00R\x06append\x12A\n" +
 	"\fappend_batch\x18\x02 \x01(\v2\x1c.tidemark.fsm.v1.AppendBatchH\x00R\vappendBatch\x12(\n" +
@@ -3788,7 +3858,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"erase_user\x18\x1c \x01(\v2\x1a.tidemark.fsm.v1.EraseUserH\x00R\teraseUser\x12G\n" +
 	"\x0erecord_erasure\x18\x1d \x01(\v2\x1e.tidemark.fsm.v1.RecordErasureH\x00R\rrecordErasure\x12;\n" +
 	"\n" +
-	"tend_users\x18\x1e \x01(\v2\x1a.tidemark.fsm.v1.TendUsersH\x00R\ttendUsersB\x06\n" +
+	"tend_users\x18\x1e \x01(\v2\x1a.tidemark.fsm.v1.TendUsersH\x00R\ttendUsers\x12A\n" +
+	"\fcount_erased\x18\x1f \x01(\v2\x1c.tidemark.fsm.v1.CountErasedH\x00R\vcountErasedB\x06\n" +
 	"\x04kind\"\xc2\x04\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
@@ -4100,7 +4171,10 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	" \x01(\x04R\bsearched\x12\x14\n" +
 	"\x05total\x18\v \x01(\x04R\x05total\x12\x16\n" +
 	"\x06damage\x18\f \x01(\fR\x06damage\x12\x16\n" +
-	"\x06outage\x18\r \x01(\fR\x06outage\"0\n" +
+	"\x06outage\x18\r \x01(\fR\x06outage\";\n" +
+	"\vCountErased\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\fR\x04user\x12\x18\n" +
+	"\acommand\x18\x02 \x01(\fR\acommand\"0\n" +
 	"\tTendUsers\x12#\n" +
 	"\rforget_before\x18\x01 \x01(\x04R\fforgetBeforeB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
 
@@ -4116,7 +4190,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
@@ -4158,7 +4232,8 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*TendDialogs)(nil),     // 37: tidemark.fsm.v1.TendDialogs
 	(*EraseUser)(nil),       // 38: tidemark.fsm.v1.EraseUser
 	(*RecordErasure)(nil),   // 39: tidemark.fsm.v1.RecordErasure
-	(*TendUsers)(nil),       // 40: tidemark.fsm.v1.TendUsers
+	(*CountErased)(nil),     // 40: tidemark.fsm.v1.CountErased
+	(*TendUsers)(nil),       // 41: tidemark.fsm.v1.TendUsers
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -4189,28 +4264,29 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	37, // 25: tidemark.fsm.v1.Command.tend_dialogs:type_name -> tidemark.fsm.v1.TendDialogs
 	38, // 26: tidemark.fsm.v1.Command.erase_user:type_name -> tidemark.fsm.v1.EraseUser
 	39, // 27: tidemark.fsm.v1.Command.record_erasure:type_name -> tidemark.fsm.v1.RecordErasure
-	40, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
-	3,  // 29: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
-	2,  // 30: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
-	6,  // 31: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
-	11, // 32: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
-	2,  // 33: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
-	3,  // 34: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
-	17, // 35: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
-	2,  // 36: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
-	18, // 37: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
-	19, // 38: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
-	2,  // 39: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	24, // 40: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	28, // 41: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
-	35, // 42: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
-	3,  // 43: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
-	36, // 44: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
-	45, // [45:45] is the sub-list for method output_type
-	45, // [45:45] is the sub-list for method input_type
-	45, // [45:45] is the sub-list for extension type_name
-	45, // [45:45] is the sub-list for extension extendee
-	0,  // [0:45] is the sub-list for field type_name
+	41, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
+	40, // 29: tidemark.fsm.v1.Command.count_erased:type_name -> tidemark.fsm.v1.CountErased
+	3,  // 30: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
+	2,  // 31: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
+	6,  // 32: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
+	11, // 33: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
+	2,  // 34: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
+	3,  // 35: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
+	17, // 36: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
+	2,  // 37: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
+	18, // 38: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
+	19, // 39: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
+	2,  // 40: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
+	24, // 41: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	28, // 42: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
+	35, // 43: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
+	3,  // 44: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
+	36, // 45: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
+	46, // [46:46] is the sub-list for method output_type
+	46, // [46:46] is the sub-list for method input_type
+	46, // [46:46] is the sub-list for extension type_name
+	46, // [46:46] is the sub-list for extension extendee
+	0,  // [0:46] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -4248,6 +4324,7 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_EraseUser)(nil),
 		(*Command_RecordErasure)(nil),
 		(*Command_TendUsers)(nil),
+		(*Command_CountErased)(nil),
 	}
 	file_fsm_fsmpb_command_proto_msgTypes[2].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[5].OneofWrappers = []any{}
@@ -4268,7 +4345,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   41,
+			NumMessages:   42,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

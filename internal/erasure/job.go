@@ -1,6 +1,7 @@
 package erasure
 
 import (
+	"fmt"
 	"time"
 
 	"tidemark"
@@ -33,10 +34,18 @@ type Progress struct {
 
 // Rewind moves to the start, and keeps the counts of what is erased.
 func (p *Progress) Rewind() {
-	*p = Progress{
-		Participations: p.Participations, Messages: p.Messages, Cursors: p.Cursors, Recipients: p.Recipients,
-		Inboxes: p.Inboxes,
-	}
+	var start Progress
+	start.TakeCounts(p)
+	*p = start
+}
+
+// TakeCounts replaces the counts of what is erased by those of another Progress.
+func (p *Progress) TakeCounts(of *Progress) {
+	p.Participations = of.Participations
+	p.Messages = of.Messages
+	p.Cursors = of.Cursors
+	p.Recipients = of.Recipients
+	p.Inboxes = of.Inboxes
 }
 
 // Job is an erasure that the cluster does by itself.
@@ -53,6 +62,30 @@ type Job struct {
 	// Again says that the job was requested again during this pass, which may have missed what the user has written
 	// meanwhile. Another pass follows.
 	Again bool
+	// Exact says that each write is counted when it is applied. Otherwise the counts are lower bounds: they miss what a
+	// leader did just before it failed.
+	Exact bool
+}
+
+// Summary returns the detail of the audit record about the end of a job. It goes into digests, so it must not change.
+func (j *Job) Summary(user tidemark.Principal) string {
+	bound, damage := "", ""
+	if !j.Exact {
+		bound = "at least "
+	}
+	if j.Damage != "" {
+		damage = ", but not those in damaged objects of the archive"
+	}
+	return fmt.Sprintf("%s, %s%d messages%s", user, bound, j.Messages, damage)
+}
+
+// Page is a part of the jobs that have not ended, in the order of their starts.
+type Page struct {
+	Jobs []Job
+	// Next is where the next page begins, or nil after the last one.
+	Next []byte
+	// Applied is a log index that covers the page.
+	Applied uint64
 }
 
 // KeptFor is how long the cluster keeps a job that has ended.
