@@ -1,89 +1,118 @@
 package housekeeping
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"sync"
 	"time"
 
+	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/archive"
+	"tidemark/internal/jobs"
 	"tidemark/internal/query"
 )
 
-// cleaner is a Store that lists what deletions have left; a *pebblestore.Store is one.
-type cleaner interface {
+// remainsStore is the part of a wholeStore that lists what deletions have left.
+type remainsStore interface {
 	Remains() (query.Remains, error)
 	// ReferencesTo returns the entries that inboxes got for those of a run.
 	ReferencesTo(*query.RunContent) ([]query.Reference, error)
 }
 
-// maxFailedFetches is the number of rounds in a row that fail to read a dropped run before the leader looks through
-// all inboxes instead.
-const maxFailedFetches = 5
+const (
+	// maxFailedFetches is the number of rounds in a row that fail to read a dropped run before the leader looks through
+	// all inboxes instead.
+	maxFailedFetches = 5
+	// cleanUpFetches is how many dropped runs are read at a time. Each is followed by heavy commands.
+	cleanUpFetches = 4
+	// listedRemains is the length at which the store cuts off each list of remains.
+	listedRemains = 100
+)
 
 var errRunGone = errors.New("the object of a dropped run is gone")
 
-// cleanUp works off what deletions have left, a step of each timeline in turn. It leaves the rest to the next round
-// when it has taken an Interval.
-func (k *Keeper) cleanUp(ctx context.Context, last *memory) error {
-	store, ok := k.Store.(cleaner)
-	if !ok {
-		return nil
+// cleaner works off what deletions have left, a command for each timeline in turn.
+type cleaner struct {
+	*Keeper
+	job   *jobs.Worker
+	fetch func(context.Context, *query.Run) (*query.RunContent, error)
+	// failing has the time of the first failure of each query.Object that cannot be read.
+	failing sync.Map
+}
+
+func (k *Keeper) addCleaner() *cleaner {
+	c := &cleaner{Keeper: k}
+	c.fetch = c.fetchFromArchive
+	c.job = k.runner.Add(jobs.Job{
+		Name: "clean-up", Level: fsm.LevelCleanUp, Every: k.Interval, Unable: k.partial, MaxWaiting: cleanUpFetches,
+		Pending: c.pending, Step: c.step, Idle: func(context.Context) { c.failing.Clear() },
+	})
+	return c
+}
+
+func (c *cleaner) pending(tidemark.Time) (jobs.Backlog, error) {
+	left, err := c.whole.Remains()
+	more := max(len(left.Timelines), len(left.Runs)) >= listedRemains
+	return jobs.Backlog{Items: uint64(len(left.Timelines) + len(left.Runs)), More: more}, err
+}
+
+func (c *cleaner) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
+	left, err := c.whole.Remains()
+	if err != nil {
+		return false, err
 	}
-	for begun := time.Now(); ; {
-		left, err := store.Remains()
-		if err != nil {
-			return err
-		}
-		for _, number := range left.Timelines {
-			if err := k.propose(ctx, fsm.CleanUp{Number: number}.Encode()); err != nil {
-				return err
-			}
-		}
-		// The runs come last, so a bucket that fails holds up nothing else.
-		if len(left.Timelines) == 0 && len(left.Runs) > 0 {
-			err = k.cleanUpRun(ctx, store, &left.Runs[0], last)
-		}
-		if err != nil || len(left.Timelines)+len(left.Runs) == 0 || time.Since(begun) >= k.Interval {
-			return err
+	for _, number := range left.Timelines {
+		if err := cmp.Or(c.propose(ctx, fsm.CleanUp{Number: number}.Encode()), jobs.Rest(ctx)); err != nil {
+			return false, err
 		}
 	}
+	for i := 0; i < len(left.Runs) && c.job.HasRoom(); i++ {
+		run := &left.Runs[i]
+		if c.job.Do(ctx, run.Object, func(ctx context.Context) error { return c.cleanUpRun(ctx, run) }) {
+			return true, nil // a search may have replaced the other runs
+		}
+	}
+	return len(left.Timelines) > 0, nil
 }
 
 // cleanUpRun has the references to a dropped run marked. Its object is garbage, which stays for a while. The commands
 // get only the delivery lists: deleted text must not enter the log again.
-func (k *Keeper) cleanUpRun(ctx context.Context, store cleaner, run *query.Run, last *memory) error {
-	content, err := k.fetch(ctx, run)
+func (c *cleaner) cleanUpRun(ctx context.Context, run *query.Run) error {
+	content, err := c.fetch(ctx, run)
 	if err != nil {
-		if last.failedFetches++; err != errRunGone && last.failedFetches < maxFailedFetches {
+		first, _ := c.failing.LoadOrStore(run.Object, time.Now())
+		if err != errRunGone && time.Since(first.(time.Time)) < (maxFailedFetches-1)*c.Interval {
 			return err
 		}
-		k.Logger.Warn("a run of a deleted timeline cannot be read; all inboxes are searched for references to it",
+		c.Logger.Warn("a run of a deleted timeline cannot be read; all inboxes are searched for references to it",
 			"object", run.Object.String(), "error", err)
-		last.failedFetches = 0
-		return k.propose(ctx, fsm.CleanUp{Search: true}.Encode())
+		c.failing.Clear()
+		return c.propose(ctx, fsm.CleanUp{Search: true}.Encode())
 	}
-	last.failedFetches = 0
-	references, err := store.ReferencesTo(content)
+	c.failing.Delete(run.Object)
+	references, err := c.whole.ReferencesTo(content)
 	if err != nil {
 		return err
 	}
 	for ; len(references) > fsm.MaxCleanUpReferences; references = references[fsm.MaxCleanUpReferences:] {
-		if err := k.propose(ctx, fsm.CleanUp{References: references[:fsm.MaxCleanUpReferences]}.Encode()); err != nil {
+		command := fsm.CleanUp{References: references[:fsm.MaxCleanUpReferences]}
+		if err := cmp.Or(c.propose(ctx, command.Encode()), jobs.Rest(ctx)); err != nil {
 			return err
 		}
 	}
-	return k.propose(ctx, fsm.CleanUp{Number: run.Object.Number, References: references, Run: run.Object.Last}.Encode())
+	return c.propose(ctx, fsm.CleanUp{Number: run.Object.Number, References: references, Run: run.Object.Last}.Encode())
 }
 
 // fetchFromArchive returns the content of a run, or errRunGone.
-func (k *Keeper) fetchFromArchive(ctx context.Context, run *query.Run) (*query.RunContent, error) {
-	if k.Archive == nil || !k.Archive.Configured() {
+func (c *cleaner) fetchFromArchive(ctx context.Context, run *query.Run) (*query.RunContent, error) {
+	if c.Archive == nil || !c.Archive.Configured() {
 		return nil, archive.ErrNotConfigured
 	}
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
-	held := k.Archive.Hold(archive.HoldOptions{})
+	held := c.Archive.Hold(archive.HoldOptions{})
 	if err := held.Fetch(ctx, run); err != nil {
 		return nil, err
 	}

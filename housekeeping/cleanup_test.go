@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -59,7 +60,7 @@ func TestDeletedGroupIsCountedOutWithoutASearch(t *testing.T) {
 	n.apply(fsm.DeleteTimeline{Timeline: "conv/1"}.Encode())
 	n.wantUnread(t, "p0", 5)
 	keeper, store := n.newLeader(time.Hour)
-	keeper.round(t.Context(), &memory{})
+	keeper.doRound(t.Context())
 	n.wantUnread(t, "p0", 0)
 	if store.looks != 0 {
 		t.Errorf("the leader has looked at %d timelines", store.looks)
@@ -87,7 +88,7 @@ func TestCountsOfAnOlderVersionAreRepairedOnce(t *testing.T) {
 	n.apply(fsm.RaiseLevel{Level: fsm.LevelCleanUp}.Encode())
 	for leader, want := range []int{searchLooks, participants + 1 - searchLooks, 0} {
 		keeper, store := n.newLeader(time.Nanosecond) // each round has time for one step
-		if keeper.round(t.Context(), &memory{}); store.looks != want {
+		if keeper.doRound(t.Context()); store.looks != want {
 			t.Errorf("leader %d looks at %d timelines; want %d", leader+1, store.looks, want)
 		}
 	}
@@ -125,24 +126,25 @@ func TestReferencesToADeletedRunAreCountedOut(t *testing.T) {
 		"a long outage":        {errors.New("outage"), maxFailedFetches, maxFailedFetches, true},
 		"the object is erased": {errRunGone, 1, 1, true},
 	} {
-		t.Run(name, func(t *testing.T) {
+		check := func(t *testing.T) {
 			n := newSoleNode(t, storetest.Open(t, nil))
 			content := deletedWithARun(t, n)
 			keeper, store := n.newLeader(time.Hour)
-			keeper.fetch = func(_ context.Context, run *query.Run) (*query.RunContent, error) {
+			keeper.cleaner.fetch = func(_ context.Context, run *query.Run) (*query.RunContent, error) {
 				if test.failures--; test.failures >= 0 {
 					return nil, test.failure
 				}
 				return pebblestore.ParseRun(run, content)
 			}
-			var last memory
 			for range test.rounds {
-				keeper.round(t.Context(), &last)
+				keeper.doRound(t.Context())
+				time.Sleep(keeper.Interval)
 			}
 			n.wantUnread(t, "p1", 0)
 			if left, err := n.store.Remains(); err != nil || len(left.Runs) > 0 || (store.looks > 0) != test.searches {
 				t.Errorf("%+v is left after %d looks, %v", left, store.looks, err)
 			}
-		})
+		}
+		t.Run(name, func(t *testing.T) { synctest.Test(t, check) })
 	}
 }

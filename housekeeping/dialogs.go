@@ -3,91 +3,99 @@ package housekeeping
 import (
 	"context"
 	"errors"
-	"time"
 
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/archive"
-	"tidemark/internal/failstop/pause"
+	"tidemark/internal/jobs"
 	"tidemark/internal/query"
 )
 
-// dialogStore is a Store that has dialogs; a *pebblestore.Store is one.
+// dialogStore is the part of a wholeStore that has dialogs.
 type dialogStore interface {
 	DialogChores() (query.DialogChores, error)
+	CountEndedMutes(now tidemark.Time, limit int) (int, error)
 }
 
-// dialogBackoff is the pause after a failure.
-const dialogBackoff = 5 * time.Second
+// muteEnder ends mutes. A user can mute again, so it goes by the cluster clock even while that is in doubt.
+type muteEnder struct{ *Keeper }
 
-// tendDialogs reconciles the data from before dialogs, and ends mutes, until ctx ends.
-func (k *Keeper) tendDialogs(ctx context.Context) {
-	store, ok := k.Store.(dialogStore)
-	for ok && pause.For(ctx, k.PollInterval) {
-		if err := k.doDialogChores(ctx, store); err != nil {
-			k.report(ctx, "the work on dialogs was given up for now", err)
-			pause.For(ctx, dialogBackoff)
-		}
+func (k *Keeper) muteJob() jobs.Job {
+	m := muteEnder{k}
+	return jobs.Job{
+		Name: "mutes", Level: fsm.LevelDialogs, Urgent: true, Every: k.PollInterval, Unable: k.partial,
+		Pending: m.pending, Step: m.step,
 	}
 }
 
-// doDialogChores returns when there is nothing to do.
-func (k *Keeper) doDialogChores(ctx context.Context, store dialogStore) error {
-	pace := trims{keeper: k}
-	pace.begin()
-	var logged time.Time
-	for k.Node.IsLeader() && k.Store.Level() >= fsm.LevelDialogs && ctx.Err() == nil {
-		chores, err := store.DialogChores()
-		if err != nil {
-			return err
-		}
-		if chores.Reconciled < chores.Timelines {
-			if time.Since(logged) >= time.Minute {
-				k.Logger.Info("making dialogs of older data", "done", chores.Reconciled, "timelines", chores.Timelines)
-				logged = time.Now()
-			}
-			err = k.reconcile(ctx)
-		} else if now, due := k.isDue(chores.NextMuteEnd); due {
-			_, err = k.proposeOnce(ctx, fsm.TendDialogs{EndMutes: now}.Encode())
-		} else {
-			if !logged.IsZero() {
-				k.Logger.Info("dialogs are ready", "timelines", chores.Timelines)
-			}
-			return nil
-		}
-		if err := errors.Join(err, pace.rest(ctx)); err != nil {
-			return err
-		}
+// oldest returns the first end that has come, or 0. No mute ends before all older settings are read: its end would
+// replace a newer setting among them.
+func (m muteEnder) oldest(now tidemark.Time) (tidemark.Time, error) {
+	chores, err := m.whole.DialogChores()
+	if err != nil || chores.Reconciled < chores.Timelines || chores.NextMuteEnd > now {
+		return 0, err
 	}
-	return nil
+	return chores.NextMuteEnd, nil
 }
 
-// isDue reports whether a mute has ended by the clocks of a majority.
-func (k *Keeper) isDue(end tidemark.Time) (now tidemark.Time, due bool) {
-	if end == 0 {
-		return 0, false
+func (m muteEnder) pending(now tidemark.Time) (jobs.Backlog, error) {
+	oldest, err := m.oldest(now)
+	if oldest == 0 {
+		return jobs.Backlog{}, err
 	}
-	agreed, err := k.Node.AgreedTime()
-	return timeOf(agreed), err == nil && timeOf(agreed) >= end
+	ended, err := m.whole.CountEndedMutes(now, jobs.MaxCounted)
+	return jobs.Counted(ended, oldest), err
 }
 
-// reconcile proposes one step, or brings back the archived settings that it needs.
-func (k *Keeper) reconcile(ctx context.Context) error {
-	result, err := k.proposeOnce(ctx, fsm.TendDialogs{}.Encode())
-	archived, ok := result.(fsm.ArchivedResult)
-	if err != nil || !ok {
-		return err
+func (m muteEnder) step(ctx context.Context, now tidemark.Time) (more bool, err error) {
+	if oldest, err := m.oldest(now); oldest == 0 {
+		return false, err
 	}
-	run := &archived.Run
-	if k.Archive == nil {
+	return true, m.propose(ctx, fsm.TendDialogs{EndMutes: now}.Encode())
+}
+
+// reconciler makes dialogs of the data from before dialogs.
+type reconciler struct {
+	*Keeper
+	log progressLog
+}
+
+func (k *Keeper) dialogIndexJob() jobs.Job {
+	r := &reconciler{k, progressLog{logger: k.Logger, doing: "making dialogs of older data", done: "dialogs are ready"}}
+	return jobs.Job{
+		Name: "dialog-index", Level: fsm.LevelDialogs, Urgent: true, Every: k.PollInterval, Unable: k.partial,
+		Pending: r.pending, Step: r.step,
+	}
+}
+
+func (r *reconciler) pending(tidemark.Time) (jobs.Backlog, error) {
+	chores, err := r.whole.DialogChores()
+	return jobs.Backlog{Items: chores.Timelines - chores.Reconciled}, err
+}
+
+// step proposes one command, or brings back the archived settings that it needs.
+func (r *reconciler) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
+	chores, err := r.whole.DialogChores()
+	if err != nil || !r.log.continues(chores.Reconciled, chores.Timelines) {
+		return false, err
+	}
+	result, err := r.proposeFor(ctx, fsm.TendDialogs{}.Encode())
+	if archived, ok := result.(fsm.ArchivedResult); ok && err == nil {
+		err = r.thaw(ctx, &archived.Run)
+	}
+	return true, err
+}
+
+func (r *reconciler) thaw(ctx context.Context, run *query.Run) error {
+	if r.Archive == nil {
 		return run.Blame(archive.ErrNotConfigured)
 	}
 	thawing, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
-	if err = k.Archive.Thaw(thawing, k.Node, run); !errors.Is(err, tidemark.ErrArchiveDamaged) {
+	err := r.Archive.Thaw(thawing, r.Node, run)
+	if !errors.Is(err, tidemark.ErrArchiveDamaged) {
 		return err
 	}
-	k.Logger.Warn("archived settings cannot be read; the mutes in them are left out", "error", err)
-	_, err = k.proposeOnce(ctx, fsm.TendDialogs{Number: run.Object.Number, Skip: run.Object.Last}.Encode())
-	return err
+	r.Logger.Warn("archived settings cannot be read; the mutes in them are left out", "error", err)
+	return r.propose(ctx, fsm.TendDialogs{Number: run.Object.Number, Skip: run.Object.Last}.Encode())
 }

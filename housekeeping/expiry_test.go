@@ -13,6 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/jobs"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
@@ -32,8 +33,11 @@ func setLifetime(id string, seconds int) []byte {
 // expireOnce is the first second of a new leader.
 func expireOnce(t *testing.T, n Node, s *pebblestore.Store) {
 	t.Helper()
-	if err := newExpirer(New(Options{Node: n, Store: s}), s).expire(t.Context()); err != nil {
-		t.Fatal(err)
+	k := New(Options{Node: n, Store: s})
+	for k.expiry.Work(t.Context()) {
+	}
+	if job := k.statusOf("expiry"); job.Failures > 0 {
+		t.Fatalf("the job is %+v", job)
 	}
 }
 
@@ -173,21 +177,20 @@ func TestNoTimelineHoldsUpAnother(t *testing.T) {
 		n.apply(long...)
 		n.now = n.now.Add(time.Hour)
 		store := &stuckStore{Store: n.store, upTo: 200}
-		e := newExpirer(New(Options{Node: n, Store: store}), store)
-		if err := e.expire(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		k := New(Options{Node: n, Store: store})
+		k.expiry.Work(t.Context())
 		n.wantEntries(t, "conv/199", 1)
 		n.wantEntries(t, "conv/200", 0)
 		n.wantEntries(t, "conv/299", 0)
 		if len(store.read) != 101 || store.read[100] != 201 {
 			t.Errorf("the long history does not take its second turn after the others: %v", store.read)
 		}
-		store.upTo = 0
-		<-time.After(expiryBackoff + e.keeper.PollInterval)
-		if err := e.expire(t.Context()); err != nil {
-			t.Fatal(err)
+		if job := k.statusOf("expiry"); job.Backlog != 200 || job.Failures != 200 || job.Age != 59*time.Minute {
+			t.Errorf("the job is %+v", job)
 		}
+		store.upTo = 0
+		<-time.After(jobs.Backoff)
+		k.expiry.Work(t.Context())
 		n.wantEntries(t, "conv/199", 0)
 	})
 }
@@ -204,16 +207,13 @@ func BenchmarkIdleLifetimes(b *testing.B) {
 			b.Fatal(err)
 		}
 		b.Cleanup(func() { store.Close() })
-		keeper, last := New(Options{Node: withLifetimes(b, store, count), Store: store}), &memory{}
+		keeper := New(Options{Node: withLifetimes(b, store, count), Store: store})
 		if err := store.Sync(); err != nil {
 			b.Fatal(err)
 		}
-		e := newExpirer(keeper, store)
 		idle[i] = func() {
-			keeper.round(b.Context(), last)
-			if err := e.expire(b.Context()); err != nil {
-				b.Fatal(err)
-			}
+			keeper.doRound(b.Context())
+			keeper.expiry.Work(b.Context())
 		}
 	}
 	var took [2]time.Duration

@@ -4,15 +4,13 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"tidemark"
-	"tidemark/fsm"
 	"tidemark/internal/archive"
 	"tidemark/internal/erasure"
-	"tidemark/internal/failstop/pause"
+	"tidemark/internal/jobs"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 )
@@ -64,7 +62,7 @@ type Options struct {
 	// PollInterval is the time between two looks for the work that users wait for; 0 is a second. A mute may end that
 	// late, an expired entry may be trimmed that late, and a new leader continues to erase users that soon.
 	PollInterval time.Duration
-	// Share is the part of the time, in percent from 1 to 100, that a round works while clients ask
+	// Share is the part of the time, in percent from 1 to 100, that all jobs together work while clients ask
 	// the node for anything; 0 is DefaultShare.
 	Share int
 	// ChangesMaxAge and ChangesMaxEntries bound the change feed, by the age of changes and by the
@@ -81,25 +79,47 @@ type Options struct {
 	// EraseUser works on a job for a short time, records its progress, and calls rest between two pieces of work. Nil
 	// leaves the jobs that erase users undone.
 	EraseUser func(ctx context.Context, job erasure.Job, rest func(context.Context) error) error
-	// OnCorrupt is called when a round meets damaged data: a node that cannot trust a file of its store
+	// OnCorrupt is called when a job meets damaged data: a node that cannot trust a file of its store
 	// must not lead. May be nil.
 	OnCorrupt func(error)
-	// Logger receives why a round was given up; nil discards it.
+	// Logger receives why a job has failed; nil discards it.
 	Logger *slog.Logger
 }
 
-// Keeper does the rounds of one node. It works only while the node leads.
+// wholeStore has what Store lacks; a *pebblestore.Store is one. Store is released, and cannot get more methods.
+type wholeStore interface {
+	scheduler
+	remainsStore
+	searchStore
+	dialogStore
+	expiryStore
+	userStore
+}
+
+var errPartialStore = errors.New("it needs a *pebblestore.Store, or a Store that embeds one")
+
+// maxThaws is how many items of one job wait for the archive at a time.
+const maxThaws = 16
+
+// Keeper runs the jobs of one node. They work only while the node leads.
 type Keeper struct {
 	Options
-	// referencesLeft says that a deletion may have left references in inboxes that still count.
-	referencesLeft atomic.Bool
+	// whole is the Store. If that is no wholeStore, whole is nil, and partial is the error that the jobs show.
+	whole   wholeStore
+	partial error
+
+	runner    *jobs.Runner
+	erasures  *userEraser
+	expiry    *jobs.Worker
+	search    *jobs.Worker
+	cleaner   *cleaner
+	retention *retention
+	archived  *archivedTrimmer
+	// mover is nil without an archive.
+	mover *mover
 	// revisionsImported says that there may be revision entries older than those that the last round
 	// has looked at.
 	revisionsImported atomic.Bool
-	erasureStarted    chan struct{}
-	trims             trims
-	mover             *mover
-	fetch             func(context.Context, *query.Run) (*query.RunContent, error)
 }
 
 // New returns a Keeper that does nothing until Start.
@@ -122,125 +142,123 @@ func New(o Options) *Keeper {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	k := &Keeper{Options: o, erasureStarted: make(chan struct{}, 1)}
-	k.trims.keeper, k.mover = k, newMover(k)
-	k.fetch = k.fetchFromArchive
+	k := &Keeper{Options: o}
+	if k.whole, _ = o.Store.(wholeStore); k.whole == nil {
+		k.partial = errPartialStore
+	}
+	k.runner = jobs.New(jobs.Options{
+		Node: o.Node, Level: func() uint32 { return k.Store.Level() }, Share: o.Share, Asked: o.Asked,
+		OnFailure: k.onFailure, Logger: o.Logger,
+	})
+	k.addJobs()
 	return k
 }
 
-// ReferencesLeft has the next round look through all inboxes for references to messages that are gone. From
-// fsm.LevelSettle on the state says what is left, and the call has no effect.
-func (k *Keeper) ReferencesLeft() { k.referencesLeft.Store(true) }
+// addJobs adds the jobs in the order in which the status shows them.
+func (k *Keeper) addJobs() {
+	k.erasures = k.addUserEraser()
+	k.runner.Add(k.muteJob())
+	k.expiry = k.addExpirer()
+	k.runner.Add(k.feedJob())
+	k.cleaner = k.addCleaner()
+	// Policies count the references that are not marked yet as messages, so retention follows the clean-up.
+	k.retention = k.addRetention(k.cleaner.job)
+	k.archived = k.addArchivedTrimmer(k.retention.job)
+	if k.Archive != nil {
+		k.mover = k.addMover(k.retention.job)
+	}
+	k.search = k.runner.Add(k.searchJob(k.retention.job))
+	k.runner.Add(k.erasureRecordJob())
+	k.runner.Add(k.dialogIndexJob())
+	k.runner.Add(k.userIndexJob())
+}
+
+// ReferencesLeft has no effect: the state says which references are left.
+func (k *Keeper) ReferencesLeft() {}
 
 // RevisionsImported has the next round look at all revision entries again.
 func (k *Keeper) RevisionsImported() { k.revisionsImported.Store(true) }
 
-// memory is what a leader remembers from one round to the next.
-type memory struct {
-	// policies are those of the last round that was finished, and begun is when it began; zero if
-	// there was none. Revision entries that were old enough then were looked at.
-	policies []tidemark.Policy
-	begun    time.Time
-	// schedule has the timelines that the next round has to look at; nil means all.
-	schedule *schedule
-	// inboxes says that all inboxes were looked through.
-	inboxes bool
-	// failedFetches counts the rounds in a row that could not read a dropped run.
-	failedFetches int
-	// held says that the clocks keep it from deleting what is old.
-	held bool
-}
-
-// Start does a round at each Interval until ctx ends. The channel is closed when nothing is under way any
-// more.
+// Start runs the jobs until ctx ends. The channel is closed when nothing is in flight any more.
 func (k *Keeper) Start(ctx context.Context) (ended <-chan struct{}) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		var moving sync.WaitGroup
-		if k.Archive != nil {
-			moving.Go(func() { k.mover.run(ctx) })
-		}
-		moving.Go(func() { k.tendDialogs(ctx) })
-		moving.Go(func() { k.tendUsers(ctx) })
-		if store, ok := k.Store.(expiryStore); ok {
-			moving.Go(func() { newExpirer(k, store).run(ctx) })
-		}
-		k.run(ctx)
-		moving.Wait()
+		k.runner.Run(ctx)
 	}()
 	return done
 }
 
-func (k *Keeper) run(ctx context.Context) {
-	var last memory
-	for ; pause.For(ctx, k.Interval); k.mover.signal() {
-		if !k.Node.IsLeader() || k.Store.Level() < fsm.LevelPolicies {
-			last = memory{held: last.held}
-			k.mover.forget()
-			if store, ok := k.Store.(scheduler); ok {
-				store.TakeTouched(nil)
-			}
-			continue
-		}
-		k.round(ctx, &last)
-	}
-}
+// Jobs describes the jobs. Only the leader knows what is due. The result must not be changed.
+func (k *Keeper) Jobs() []jobs.Status { return k.runner.Status() }
 
-// round does everything once. What fails is tried again in the next round.
-func (k *Keeper) round(ctx context.Context, last *memory) {
-	last.held = k.reportClocks(last.held)
-	k.trims.begin()
-	k.report(ctx, "trimming the change feed was given up for now", k.trimChanges(ctx))
-	// This comes first, because policies count the references that are not marked yet as messages.
-	k.report(ctx, "cleaning up after deletions was given up for now", k.cleanUp(ctx, last))
-	k.report(ctx, "trimming by the retention policies was given up for now", k.retain(ctx, last))
-	k.trims.begin() // what a round left that was given up must not come later
-	k.report(ctx, "looking for references to what is gone was given up for now", k.settle(ctx, last))
-}
-
-func (k *Keeper) report(ctx context.Context, message string, err error) {
+// onFailure leaves the log of an outage to the archive.
+func (k *Keeper) onFailure(err error) (log bool) {
 	if k.OnCorrupt != nil && errors.Is(err, tidemark.ErrCorrupt) {
 		k.OnCorrupt(err)
 	}
-	if err != nil && ctx.Err() == nil {
-		k.Logger.Warn(message, "error", err)
-	}
-}
-
-// reportClocks logs when the clocks begin to keep from deleting what is old, and when they no longer do.
-func (k *Keeper) reportClocks(was bool) (held bool) {
-	_, err := k.Node.AgreedTime()
-	held = err != nil
-	switch {
-	case held && !was:
-		k.Logger.Warn("retention by age is held back until the clocks agree", "reason", err)
-	case was && !held:
-		k.Logger.Info("the clocks agree; retention by age continues")
-	}
-	return held
+	return !archive.IsOutage(err) || errors.Is(err, archive.ErrNotConfigured)
 }
 
 // proposeTimeout bounds one command.
 const proposeTimeout = 10 * time.Second
 
-// propose proposes one command, and rests when it is time to. It ignores the command's result: what the
-// command asks for may have become needless meanwhile.
+// unproposed is the error of a command that the cluster has not taken. It says nothing about the command's item.
+type unproposed struct{ error }
+
+func (e unproposed) Unwrap() error { return e.error }
+
+// propose proposes one command. It ignores the result: what the command asks for may have become needless meanwhile.
 func (k *Keeper) propose(ctx context.Context, command []byte) error {
-	if _, err := k.proposeOnce(ctx, command); err != nil {
-		return err
-	}
-	if err := k.trims.rest(ctx); err != nil {
-		return err
-	}
-	return ctx.Err()
+	_, err := k.proposeFor(ctx, command)
+	return err
 }
 
-func (k *Keeper) proposeOnce(ctx context.Context, command []byte) (result any, err error) {
+func (k *Keeper) proposeFor(ctx context.Context, command []byte) (result any, err error) {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	proposal, err := k.Node.Propose(ctx, command)
-	return proposal.Result(), err
+	if err != nil {
+		return nil, unproposed{err}
+	}
+	return proposal.Result(), nil
+}
+
+// inTimeline names the timeline of an error, which may be nil.
+func inTimeline(id tidemark.TimelineID, err error) error {
+	if err == nil {
+		return nil
+	}
+	return &tidemark.TimelineError{Timeline: id, Err: err}
+}
+
+// some returns the backlog of a job that knows only whether it has one.
+func some(due bool) jobs.Backlog {
+	if !due {
+		return jobs.Backlog{}
+	}
+	return jobs.Backlog{Items: 1, More: true}
+}
+
+// progressLog logs the progress through older data once a minute, and its end.
+type progressLog struct {
+	logger      *slog.Logger
+	doing, done string
+	// logged is zero before the first line, and after the last one.
+	logged time.Time
+}
+
+// continues reports whether timelines are left.
+func (l *progressLog) continues(done, timelines uint64) bool {
+	switch {
+	case done < timelines && time.Since(l.logged) >= time.Minute:
+		l.logger.Info(l.doing, "done", done, "timelines", timelines)
+		l.logged = time.Now()
+	case done >= timelines && !l.logged.IsZero():
+		l.logger.Info(l.done)
+		l.logged = time.Time{}
+	}
+	return done < timelines
 }
 
 func timeOf(t time.Time) tidemark.Time { return tidemark.Time(t.UnixNano()) }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"tidemark/internal/failstop/pause"
+	"tidemark/internal/jobs"
 	"tidemark/internal/query"
 )
 
@@ -18,15 +18,13 @@ const (
 	appendCredit = 1 + planCredit
 	// maxCredit is a few runs. It makes up for a short delay, but the appends between two rounds start no burst.
 	maxCredit = 4000
-	// Each request has the node count as busy for busyFor longer, up to maxRest from now. So a gap between two bursts
-	// does not pass for an idle node, and a few requests at night hold up little.
+	// Each request has the node count as busy for busyFor longer, up to jobs.MaxRest from now. So a gap between two
+	// bursts does not pass for an idle node, and a few requests at night hold up little.
 	busyFor = 5 * time.Millisecond
-	// creditPoll is how often a rest looks at the appends.
-	creditPoll = 5 * time.Millisecond
 )
 
-// movePace says how long the mover rests while clients ask for anything. It rests until its work is Options.Share of
-// the time, or until appends have paid for that work. By time alone it would do the less, the more is appended.
+// movePace says how long the mover rests while clients ask for anything. It rests for the share of all jobs, or
+// until appends have paid for its work. By time alone it would do the less, the more is appended.
 type movePace struct {
 	options *Options
 	// worked is the work since the last rest.
@@ -54,15 +52,11 @@ func (p *movePace) planned(plan *query.RunPlan, took time.Duration) {
 }
 
 func (p *movePace) rest(ctx context.Context) {
-	if p.worked < workBeforeRest/10 {
+	if p.worked < jobs.Slice/10 {
 		return
 	}
-	if p.busy() {
-		share := time.Duration(p.options.Share)
-		end := time.Now().Add(min(maxRest, p.worked*(100-share)/share))
-		for !p.paid() && time.Now().Before(end) && ctx.Err() == nil {
-			pause.For(ctx, min(creditPoll, time.Until(end)))
-		}
+	if p.busy() && !p.paid() {
+		jobs.Spend(ctx, p.worked, p.paid)
 	}
 	p.worked = 0
 	p.credit = max(0, p.credit)
@@ -71,8 +65,8 @@ func (p *movePace) rest(ctx context.Context) {
 // busy reports whether clients have asked for something since the last call, or for much shortly before.
 func (p *movePace) busy() bool {
 	asked := p.options.Asked()
-	requests := min(asked-p.asked, uint64(maxRest/busyFor))
-	left := min(maxRest, max(0, time.Until(p.busyUntil))+time.Duration(requests)*busyFor)
+	requests := min(asked-p.asked, uint64(jobs.MaxRest/busyFor))
+	left := min(jobs.MaxRest, max(0, time.Until(p.busyUntil))+time.Duration(requests)*busyFor)
 	p.asked = asked
 	p.busyUntil = time.Now().Add(left)
 	return left > 0

@@ -1,10 +1,14 @@
 package housekeeping
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -12,6 +16,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/archive"
+	"tidemark/internal/jobs"
 	"tidemark/internal/query"
 )
 
@@ -24,13 +29,11 @@ const (
 	timelineRuns = 64
 )
 
-// mover moves old entries to the archive, and has its garbage collected. It has a goroutine and a schedule of its own,
-// so a bucket that hangs does not hold up retention.
+// mover moves old entries to the archive, and has its garbage collected. It has a schedule of its own.
 type mover struct {
 	*Keeper
-	// wake has room for one.
-	wake chan struct{}
-	// resume is the number of the timeline with which the next round begins.
+	job *jobs.Worker
+	// resume is the number of the timeline with which the next step begins.
 	resume uint64
 	// turn is held for a plan and the rest after it. It guards pace.
 	turn chan struct{}
@@ -38,122 +41,128 @@ type mover struct {
 
 	mu       sync.Mutex
 	schedule *schedule
+	// oldest is since when the timelines have been due that the schedule had at the last look, or 0.
+	oldest tidemark.Time
 }
 
-func newMover(k *Keeper) *mover {
-	return &mover{
-		Keeper: k, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), schedule: newSchedule(),
-		pace: movePace{options: &k.Options},
-	}
+func (k *Keeper) addMover(after *jobs.Worker) *mover {
+	m := &mover{Keeper: k, turn: make(chan struct{}, 1), schedule: newSchedule(), pace: movePace{options: &k.Options}}
+	m.job = k.runner.Add(jobs.Job{
+		Name: "archiving", Level: fsm.LevelArchiveClaims, Clock: jobs.TrustedClockInPart, Every: k.Interval,
+		After: after, Unable: k.partial, Pending: m.pending, Step: m.step, Idle: m.idle,
+	})
+	return m
 }
 
 // offer has a timeline looked at after the present round of retention.
-func (m *mover) offer(number uint64) {
+func (m *mover) offer(number uint64, since tidemark.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.schedule.now[number] = struct{}{}
+	m.schedule.addNow(number, since)
 }
 
-// forget is for a node that does not lead. When it does, retention offers all timelines again.
-func (m *mover) forget() {
+// idle is for a node that does not lead. When it does, retention offers all timelines again.
+func (m *mover) idle(ctx context.Context) {
+	m.Archive.Watch(ctx)
+	m.Archive.SetWaiting(0)
+	if !m.Node.IsLeader() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.schedule = newSchedule()
+	}
+}
+
+func (m *mover) pending(tidemark.Time) (jobs.Backlog, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.schedule = newSchedule()
+	return jobs.Backlog{Items: uint64(len(m.schedule.now)), Oldest: m.oldest}, nil
 }
 
-// signal starts a round, or another one after that which is under way.
-func (m *mover) signal() {
-	select {
-	case m.wake <- struct{}{}:
-	default:
+func (m *mover) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
+	defer jobs.Waiting(ctx)() // the pace counts the work
+	m.Archive.Watch(ctx)
+	now, doubt := m.Node.AgreedTime()
+	if doubt == nil {
+		more, err = m.moveDue(ctx, timeOf(now))
 	}
-}
-
-func (m *mover) run(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-m.wake:
-		}
-		m.Archive.Watch(ctx)
-		if !m.Node.IsLeader() || m.Store.Level() < fsm.LevelArchiveClaims {
-			m.Archive.SetWaiting(0)
-			continue
-		}
-		m.reportArchive(ctx, "archiving was given up for now", m.round(ctx))
-		if m.Archive.Configured() {
-			m.reportArchive(ctx, "collecting garbage was given up for now", m.Archive.Tend(ctx, moveSlice))
+	if m.Archive.Configured() {
+		// While the clock is in doubt, Tend only tells the archive's status so.
+		if untended := m.Archive.Tend(ctx, moveSlice); doubt == nil {
+			err = errors.Join(err, untended)
 		}
 	}
-}
-
-// reportArchive leaves the failures of the bucket to the archive, which has logged them.
-func (m *mover) reportArchive(ctx context.Context, message string, err error) {
-	if !archive.IsError(err) {
-		m.report(ctx, message, err)
-	}
+	return more, err
 }
 
 // due returns the timelines to look at, in the order of their keys, and tells the archive how many they are.
-func (m *mover) due(now time.Time) []uint64 {
+func (m *mover) due(now tidemark.Time) []uint64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.schedule.advance(timeOf(now))
+	m.schedule.advance(now)
 	m.Archive.SetWaiting(len(m.schedule.now))
+	m.oldest = 0
+	for _, since := range m.schedule.now {
+		m.oldest = min(cmp.Or(m.oldest, since), since)
+	}
 	return slices.Sorted(maps.Keys(m.schedule.now))
 }
 
-// round looks at the timelines that are due, for a moveSlice. The first failure ends it, and what is left stays due.
-func (m *mover) round(ctx context.Context) error {
-	now, err := m.Node.AgreedTime()
-	if err != nil {
-		return nil // the clocks do not say what is old
-	}
+// moveDue looks at the timelines that are due, for a moveSlice. What is left or has failed stays due. Only an error
+// that all timelines would meet ends it early.
+func (m *mover) moveDue(ctx context.Context, now tidemark.Time) (more bool, err error) {
 	due := m.due(now)
-	// Those that the last round has not reached come first.
+	// Those that the last step has not reached come first.
 	resume, _ := slices.BinarySearch(due, m.resume)
 	group, going := errgroup.WithContext(ctx)
 	group.SetLimit(movers)
 	end := time.Now().Add(moveSlice)
+	var left atomic.Bool
 	for _, number := range slices.Concat(due[resume:], due[:resume]) {
-		if going.Err() != nil {
+		if going.Err() != nil || time.Now().After(end) {
+			left.Store(true)
 			break
 		}
-		if time.Now().After(end) {
-			m.signal()
-			break
+		if m.job.Aside(number) {
+			continue
 		}
 		m.resume = number + 1
-		group.Go(func() error { return m.visit(ctx, number) })
+		group.Go(func() error {
+			more, err := m.visit(ctx, number)
+			if more {
+				left.Store(true)
+			}
+			if err == nil || archive.IsOutage(err) || ctx.Err() != nil || !m.Node.IsLeader() {
+				return err
+			}
+			m.job.Fail(number, fmt.Errorf("timeline number %d: %w", number, err))
+			return nil
+		})
 	}
 	err = group.Wait()
 	m.due(now)
-	return err
+	return left.Load(), err
 }
 
-// visit archives what the policy of a timeline asks for.
-func (m *mover) visit(ctx context.Context, number uint64) error {
+// visit archives what the policy of a timeline asks for, and reports whether it has left some.
+func (m *mover) visit(ctx context.Context, number uint64) (more bool, err error) {
 	m.mu.Lock()
+	since := m.schedule.now[number]
 	delete(m.schedule.now, number) // first, so that an offer meanwhile counts
 	m.mu.Unlock()
 	due, more, err := m.moveRuns(ctx, number)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if err != nil || more {
-		m.schedule.now[number] = struct{}{}
+		m.schedule.addNow(number, since)
 	} else if due != 0 {
 		m.schedule.add(number, due)
 	}
-	if more {
-		m.signal()
-	}
-	return err
+	return more, err
 }
 
 // moveRuns returns when time alone may bring more work, or 0, and whether it has left some.
 func (m *mover) moveRuns(ctx context.Context, number uint64) (due tidemark.Time, more bool, err error) {
-	id, err := m.Store.(scheduler).TimelineOf(number)
+	id, err := m.whole.TimelineOf(number)
 	if err != nil {
 		return 0, false, err
 	}
@@ -207,7 +216,7 @@ func (m *mover) plan(ctx context.Context, id tidemark.TimelineID, from tidemark.
 	}
 	now, err := m.Node.AgreedTime()
 	if err != nil {
-		return plan, err
+		return plan, fmt.Errorf("%w: %w", tidemark.ErrArchiveUnavailable, err) // for all timelines
 	}
 	plan, err = m.Archive.Plan(id, policy, timeOf(now), from)
 	m.pace.planned(&plan, time.Since(began))

@@ -6,288 +6,252 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/archive"
+	"tidemark/internal/jobs"
 	"tidemark/internal/query"
-	"tidemark/internal/raftlog"
 )
 
-// retain does what the policies ask for. It looks at the timelines that were written to or have become due since the
-// last round, or at all if it does not know which those are.
-func (k *Keeper) retain(ctx context.Context, last *memory) error {
-	k.trims.begin()
-	policies, _, err := k.Store.Policies()
+// retention does what the policies ask for, in rounds. A round looks at the timelines that were written to or have
+// become due since the last one, or at all if it does not know which those are.
+type retention struct {
+	*Keeper
+	job *jobs.Worker
+	memory
+	// backlog is what the last step has left.
+	backlog atomic.Pointer[jobs.Backlog]
+}
+
+// memory is what a leader remembers from one step to the next.
+type memory struct {
+	policies []tidemark.Policy
+	// compacted is when the last round began that has finished all its timelines; zero if there was none. Revision
+	// entries that were old enough then were looked at.
+	compacted time.Time
+	// schedule has the timelines that the next round has to look at; nil means all.
+	schedule *schedule
+	// carried are those that the next round looks at in any case: they have failed, or wait for the archive.
+	carried map[tidemark.TimelineID]bool
+	// round is nil between two rounds.
+	round *round
+}
+
+// round is the work that is left of one round.
+type round struct {
+	// begun is its beginning by the cluster clock, or zero while the clocks do not agree. started is that by this node's.
+	begun, started time.Time
+	// queue comes first, then due, then the timelines of the policies in unlisted that follow after.
+	queue    []visit
+	due      []uint64
+	unlisted []tidemark.Policy
+	after    tidemark.TimelineID
+	// again are the timelines that need another command. They come last, so a long one holds up no other.
+	again  []visit
+	failed uint64
+	// passedOver says that the policies or the clocks have changed during the round.
+	passedOver bool
+}
+
+// visit is a look at a timeline. Its revision entries before from are done.
+type visit struct {
+	id   tidemark.TimelineID
+	from tidemark.SeqID
+}
+
+func (k *Keeper) addRetention(after *jobs.Worker) *retention {
+	r := &retention{Keeper: k}
+	r.backlog.Store(&jobs.Backlog{})
+	r.job = k.runner.Add(jobs.Job{
+		Name: "retention", Level: fsm.LevelPolicies, Clock: jobs.TrustedClockInPart, Every: k.Interval, After: after,
+		Pending: func(tidemark.Time) (jobs.Backlog, error) { return *r.backlog.Load(), nil },
+		Step:    r.step, Idle: r.forget,
+	})
+	return r
+}
+
+func (r *retention) forget(context.Context) {
+	r.memory = memory{}
+	r.backlog.Store(&jobs.Backlog{})
+	if r.whole != nil {
+		r.whole.TakeTouched(nil)
+	}
+}
+
+func (r *retention) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
+	if r.round == nil {
+		if err := r.begin(); err != nil {
+			return false, err
+		}
+	}
+	round := r.round
+	if err = r.fill(); err == nil {
+		err = r.visitSome(ctx)
+	}
+	first := len(round.queue) + len(round.due)
+	r.backlog.Store(&jobs.Backlog{Items: uint64(first+len(round.again)) + round.failed, More: len(round.unlisted) > 0})
+	switch {
+	case err != nil || first+len(round.unlisted) > 0:
+		return true, err
+	case len(round.again) > 0 && time.Since(round.started) < r.Interval:
+		round.queue, round.again = round.again, nil
+		return true, nil
+	}
+	r.finish()
+	return len(round.again) > 0, nil
+}
+
+func (r *retention) begin() error {
+	policies, _, err := r.Store.Policies()
 	if err != nil {
 		return err
 	}
-	begun, err := k.Node.AgreedTime()
-	if err != nil {
-		begun = time.Time{}
+	round := &round{started: time.Now()}
+	if now, err := r.Node.AgreedTime(); err == nil {
+		round.begun = now
 	}
-	if imported := k.revisionsImported.Swap(false); imported || !reflect.DeepEqual(policies, last.policies) {
-		last.policies, last.begun, last.schedule = policies, time.Time{}, nil
+	if imported := r.revisionsImported.Swap(false); imported || !reflect.DeepEqual(policies, r.policies) {
+		r.memory = memory{policies: policies}
 	}
-	r := retention{Keeper: k, policies: policies, last: last.begun, begun: begun}
-	r.store, _ = k.Store.(scheduler)
-	if r.resume(last.schedule) {
-		err = r.visitDue(ctx)
+	if r.addTouched() {
+		if !round.begun.IsZero() {
+			r.schedule.advance(timeOf(round.begun))
+		}
+		round.due = slices.Sorted(maps.Keys(r.schedule.now)) // in the order of their keys, which the store reads fastest
+		if !round.begun.IsZero() {
+			r.schedule.now = make(map[uint64]tidemark.Time)
+		}
+		for _, id := range slices.Sorted(maps.Keys(r.carried)) {
+			round.queue = append(round.queue, visit{id: id})
+		}
 	} else {
-		err = r.visitAll(ctx)
+		round.unlisted = policies
+		r.schedule = nil
+		if r.whole != nil && !round.begun.IsZero() {
+			r.schedule = newSchedule()
+		}
 	}
-	last.schedule = r.schedule
-	if err == nil && !begun.IsZero() {
-		last.begun = begun
-	}
-	return err
+	r.carried = make(map[tidemark.TimelineID]bool)
+	r.round = round
+	return nil
 }
 
-// retention is one round of retain.
-type retention struct {
-	*Keeper
-	// store is nil if the Store is no scheduler.
-	store    scheduler
-	schedule *schedule
-	policies []tidemark.Policy
-	// last and begun are the beginnings of the last finished round and of this one. begun is zero while the clocks do
-	// not agree.
-	last, begun time.Time
-	// passedOver says that the policies or the clocks have changed during the round.
-	passedOver bool
-	// archiveFails says that the rest of the round does not wait for the archive.
-	archiveFails bool
-}
-
-// resume adds what was written to a schedule, and reports whether that has all timelines then.
-func (r *retention) resume(s *schedule) bool {
-	if r.store == nil {
+// addTouched adds what was written to the schedule, and reports whether that has all timelines then.
+func (r *retention) addTouched() bool {
+	if r.whole == nil {
 		return false
 	}
 	var prefixes []string
 	for i := range r.policies {
 		prefixes = append(prefixes, r.policies[i].Prefix)
 	}
-	touched, complete := r.store.TakeTouched(prefixes)
-	if s == nil || !complete {
+	touched, complete := r.whole.TakeTouched(prefixes)
+	if r.schedule == nil || !complete {
 		return false
 	}
 	for _, number := range touched {
-		s.now[number] = struct{}{}
+		r.schedule.addNow(number, 0)
 	}
-	r.schedule = s
 	return true
 }
 
-// visitAll leaves a schedule if it ends well.
-func (r *retention) visitAll(ctx context.Context) (err error) {
-	if r.store != nil && !r.begun.IsZero() {
-		r.schedule = newSchedule()
+// fill adds the next timelines to an empty queue.
+func (r *retention) fill() error {
+	round := r.round
+	if len(round.queue) > 0 {
+		return nil
 	}
-	defer func() {
-		if err != nil {
-			r.schedule = nil
-		}
-	}()
-	for i := range r.policies {
-		if err := query.EachTimeline(r.Store, r.policies[i].Prefix, func(id tidemark.TimelineID) error {
-			if query.PolicyOf(r.policies, id) != &r.policies[i] {
-				return ctx.Err() // it has its turn with its own policy
-			}
-			return r.visit(ctx, id)
-		}); err != nil {
-			return err
-		}
-	}
-	return r.finish(ctx)
-}
-
-// visitDue keeps its timelines for the next round unless it ends well.
-func (r *retention) visitDue(ctx context.Context) error {
-	if !r.begun.IsZero() {
-		r.schedule.advance(timeOf(r.begun))
-	}
-	// In the order of their keys, which the store reads fastest.
-	for _, number := range slices.Sorted(maps.Keys(r.schedule.now)) {
-		id, err := r.store.TimelineOf(number)
-		if err == nil {
-			err = r.visit(ctx, id)
-		}
+	for ; len(round.due) > 0 && len(round.queue) < maxTrims; round.due = round.due[1:] {
+		id, err := r.whole.TimelineOf(round.due[0])
 		if err != nil {
 			return err
 		}
+		round.queue = append(round.queue, visit{id: id})
 	}
-	if err := r.finish(ctx); err != nil {
-		return err
-	}
-	if r.schedule != nil && !r.begun.IsZero() {
-		r.schedule.now = make(map[uint64]struct{})
+	for pages := len(round.unlisted); pages > 0 && len(round.queue) < maxTrims; pages-- {
+		if err := r.list(); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// finish applies the last trims. It drops the schedule if the round may have passed over something for good.
-func (r *retention) finish(ctx context.Context) error {
-	if err := r.trims.flush(ctx); err != nil {
+// list adds the next page of the timelines of the first unlisted policy.
+func (r *retention) list() error {
+	round := r.round
+	policy := &round.unlisted[0]
+	page, err := r.Store.Timelines(policy.Prefix, round.after, tidemark.MaxListItems)
+	if err != nil {
 		return err
 	}
-	if r.passedOver && !r.begun.IsZero() {
+	for i := range page.Timelines {
+		round.after = page.Timelines[i].Head.Timeline
+		// Any other timeline has its turn with its own policy.
+		if holds := query.PolicyOf(r.policies, round.after); holds != nil && holds.Prefix == policy.Prefix {
+			round.queue = append(round.queue, visit{id: round.after})
+		}
+	}
+	if !page.More {
+		round.unlisted = round.unlisted[1:]
+		round.after = ""
+	}
+	return nil
+}
+
+// visitSome works off the start of the queue. After an error, the queue still has those timelines.
+func (r *retention) visitSome(ctx context.Context) error {
+	round := r.round
+	var batch trims
+	var again []tidemark.TimelineID
+	visited := 0
+	for ; visited < len(round.queue) && !batch.full() && (visited == 0 || !jobs.Tired(ctx)); visited++ {
+		v := &round.queue[visited]
+		more, err := r.visit(ctx, &batch, v)
+		if _, ok := errors.AsType[unproposed](err); ok || ctx.Err() != nil {
+			return errors.Join(err, ctx.Err())
+		}
+		if err != nil {
+			r.fail(v.id, inTimeline(v.id, err))
+		} else if more {
+			again = append(again, v.id)
+		}
+	}
+	unfinished, err := batch.propose(ctx, r.Node, r.fail)
+	if err != nil {
+		return err
+	}
+	for _, v := range round.queue[:visited] {
+		if (slices.Contains(again, v.id) || slices.Contains(unfinished, v.id)) && !r.job.Aside(v.id) {
+			round.again = append(round.again, v)
+		}
+	}
+	round.queue = round.queue[visited:]
+	return nil
+}
+
+// fail leaves a timeline to the next round.
+func (r *retention) fail(id any, err error) {
+	r.job.Fail(id, err)
+	r.carried[id.(tidemark.TimelineID)] = true
+	r.round.failed++
+}
+
+// finish ends the round. It drops the schedule if the round may have passed over something for good.
+func (r *retention) finish() {
+	round := r.round
+	r.round = nil
+	for _, v := range round.again {
+		r.carried[v.id] = true
+	}
+	if round.begun.IsZero() {
+		return
+	}
+	if round.passedOver {
 		r.schedule = nil
 	}
-	return nil
-}
-
-// visit does for a timeline what the policy that holds for it asks for, and notes when it is due again. A command
-// that changes the timeline brings it back in the next round.
-func (r *retention) visit(ctx context.Context, id tidemark.TimelineID) error {
-	// Cursors first: a trim may wait for them.
-	if err := r.removeIdle(ctx, id); err != nil {
-		return err
-	}
-	err := r.trimTimeline(ctx, id)
-	postponed := archive.IsError(err)
-	if r.archiveFails = r.archiveFails || archive.IsOutage(err); err != nil && !postponed {
-		return err
-	}
-	if err := r.compactRevisions(ctx, id, r.last, r.begun); err != nil {
-		return err
-	}
-	policy := query.PolicyOf(r.policies, id)
-	if policy == nil || r.schedule == nil || r.begun.IsZero() {
-		return nil
-	}
-	number, due, ok, err := r.store.NextDue(id, policy, timeOf(r.begun))
-	if ok {
-		r.schedule.add(number, due)
-	}
-	if err != nil || !postponed && policy.ArchiveAfter == 0 {
-		return err
-	}
-	head, err := r.store.Head(id)
-	if errors.Is(err, tidemark.ErrTimelineNotFound) {
-		return nil
-	}
-	if err == nil && postponed {
-		r.schedule.add(head.Number, timeOf(r.begun))
-	}
-	if err == nil && policy.ArchiveAfter > 0 && r.Archive != nil {
-		r.mover.offer(head.Number)
-	}
-	return err
-}
-
-// policyOf returns the policy that holds for a timeline now, empty if there is none. A round takes
-// long, and what it deletes is gone for good: therefore it asks each time.
-func (r *retention) policyOf(id tidemark.TimelineID) (policy tidemark.Policy, err error) {
-	policies, _, err := r.Store.Policies()
-	r.passedOver = r.passedOver || !reflect.DeepEqual(policies, r.policies)
-	if holds := query.PolicyOf(policies, id); holds != nil {
-		policy = *holds
-	}
-	return policy, err
-}
-
-// trimTimeline trims one timeline by the policy that holds for it now.
-func (r *retention) trimTimeline(ctx context.Context, id tidemark.TimelineID) error {
-	for ctx.Err() == nil {
-		if err := r.trims.rest(ctx); err != nil {
-			return err
-		}
-		policy, err := r.policyOf(id)
-		if err != nil || policy.Empty() {
-			return err
-		}
-		now, err := r.Node.AgreedTime()
-		if err != nil && policy.MaxAge > 0 {
-			r.passedOver = true
-			return nil // the clocks do not say what is old
-		}
-		if err != nil {
-			policy.CursorMaxIdle = 0 // nor who is idle
-		}
-		trim, entries, err := r.nextTrim(ctx, id, &policy, timeOf(now))
-		if errors.Is(err, tidemark.ErrTimelineNotFound) {
-			return nil
-		}
-		if err != nil || entries == 0 {
-			return err
-		}
-		if err := r.trims.add(ctx, trim, entries); err != nil || entries < raftlog.MaxTrimMessages {
-			return err
-		}
-	}
-	return ctx.Err()
-}
-
-// nextTrim returns the next command for a timeline, and how many entries the policy lets go in all.
-func (r *retention) nextTrim(
-	ctx context.Context, id tidemark.TimelineID, policy *tidemark.Policy, now tidemark.Time,
-) (trim fsm.Trim, entries uint64, err error) {
-	trimPoint := r.Store.TrimPoint
-	if r.Archive != nil && !r.archiveFails {
-		trimPoint = r.Archive.Reads(ctx, nil).TrimPoint
-	}
-	point, err := trimPoint(id, policy, now)
-	first, head := plantedTrimOneTooFar(&point), &point.Head
-	if err != nil || first <= head.First {
-		return trim, 0, err
-	}
-	trim = fsm.Trim{Timeline: id, First: min(first, head.First+raftlog.MaxTrimMessages)}
-	if r.Archive != nil {
-		trim.First, err = r.Archive.TrimStep(ctx, id, first, !r.archiveFails)
-	}
-	return trim, uint64(first - head.First), err
-}
-
-// removeIdle removes the cursors of a timeline that have had no sign of life for longer than the
-// policy says. Each may be one tidemark.CursorLifeInterval fresher than it says.
-func (r *retention) removeIdle(ctx context.Context, id tidemark.TimelineID) error {
-	p, err := r.policyOf(id)
-	if err != nil || p.CursorMaxIdle == 0 {
-		return err
-	}
-	now, err := r.Node.AgreedTime()
-	if err != nil {
-		r.passedOver = true
-		return nil // the clocks do not say who is idle
-	}
-	command := fsm.DeleteCursors{IdleSince: timeOf(now.Add(-p.CursorMaxIdle - tidemark.CursorLifeInterval))}
-	for {
-		readers, err := r.Store.IdleCursors(id, command.IdleSince, tidemark.MaxDeleteCursors)
-		if err != nil || len(readers) == 0 {
-			return err
-		}
-		command.Cursors = command.Cursors[:0]
-		for _, reader := range readers {
-			command.Cursors = append(command.Cursors, fsm.CursorName{Timeline: id, Reader: reader})
-		}
-		if err := r.propose(ctx, command.Encode()); err != nil || len(readers) < tidemark.MaxDeleteCursors {
-			return err
-		}
-	}
-}
-
-// compactRevisions compacts the superseded revision entries of a timeline that have become old enough
-// between the beginning of the last round, if there was one, and that of this one. While the clocks do
-// not agree, now is zero and nothing is old.
-func (r *retention) compactRevisions(ctx context.Context, id tidemark.TimelineID, last, now time.Time) error {
-	p, err := r.policyOf(id)
-	if err != nil || p.CompactRevisionsAfter == 0 || now.IsZero() {
-		return err
-	}
-	since, before := timeOf(tidemark.MinTime), timeOf(now.Add(-p.CompactRevisionsAfter))
-	if !last.IsZero() {
-		since = timeOf(last.Add(-p.CompactRevisionsAfter))
-	}
-	for from := tidemark.SeqID(0); ; {
-		first, end, err := r.Store.Superseded(id, from, since, before)
-		if err != nil || first == 0 {
-			return err
-		}
-		if err := r.propose(ctx, fsm.Tidy{Timeline: id, First: first, Last: end, Compact: true}.Encode()); err != nil {
-			return err
-		}
-		from = end + 1
+	if round.failed == 0 && len(round.again) == 0 {
+		r.compacted = round.begun
 	}
 }

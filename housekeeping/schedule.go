@@ -6,8 +6,8 @@ import (
 	"tidemark"
 )
 
-// scheduler is a Store that says which timelines a round has to look at; a *pebblestore.Store is one. With any other
-// Store, each round looks at all.
+// scheduler is the part of a wholeStore that says which timelines a round has to look at. Without it, each round looks
+// at all.
 type scheduler interface {
 	// TakeTouched returns the timelines that were written to since the last call, and whether these are all.
 	TakeTouched(prefixes []string) (numbers []uint64, complete bool)
@@ -20,15 +20,16 @@ type scheduler interface {
 // schedule says when to look at each timeline again. It is in the leader's memory: a new leader, and one whose
 // policies have changed, looks at all timelines once.
 type schedule struct {
-	// now are the timelines that have not been looked at since they were written to or became due.
-	now map[uint64]struct{}
+	// now are the timelines that have not been looked at since they were written to or became due, each with the
+	// time of that.
+	now map[uint64]tidemark.Time
 	// at has the first time of each timeline in later. Its other times there no longer count.
 	at    map[uint64]tidemark.Time
 	later dueHeap
 }
 
 func newSchedule() *schedule {
-	return &schedule{now: make(map[uint64]struct{}), at: make(map[uint64]tidemark.Time)}
+	return &schedule{now: make(map[uint64]tidemark.Time), at: make(map[uint64]tidemark.Time)}
 }
 
 // add has a timeline looked at by a time. It keeps an earlier one: a look that finds nothing does no harm.
@@ -39,13 +40,20 @@ func (s *schedule) add(number uint64, due tidemark.Time) {
 	}
 }
 
+// addNow has a timeline looked at in the next round. It keeps the earlier time.
+func (s *schedule) addNow(number uint64, since tidemark.Time) {
+	if before, found := s.now[number]; !found || since < before {
+		s.now[number] = since
+	}
+}
+
 // advance moves what is due before a time to now.
 func (s *schedule) advance(to tidemark.Time) {
 	for len(s.later) > 0 && s.later[0].due < to {
 		next := heap.Pop(&s.later).(dueTimeline)
 		if at, found := s.at[next.number]; found && at == next.due {
 			delete(s.at, next.number)
-			s.now[next.number] = struct{}{}
+			s.addNow(next.number, to)
 		}
 	}
 }

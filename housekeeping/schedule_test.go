@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,6 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/jobs"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/depth"
@@ -77,12 +79,29 @@ func appendTo(timeline string, id any, fanOut ...tidemark.TimelineID) []byte {
 	return fsm.Append{Draft: draft, FanOut: tidemark.FanOut{Inboxes: fanOut}}.Encode()
 }
 
+// The product's store has all that the jobs need.
+var _ wholeStore = (*pebblestore.Store)(nil)
+
+// doRound does what each Interval brings, without any backoff.
+func (k *Keeper) doRound(ctx context.Context) {
+	for _, job := range []*jobs.Worker{k.cleaner.job, k.retention.job, k.search} {
+		job.Retry()
+		job.Work(ctx)
+	}
+}
+
+// statusOf returns the status of a job.
+func (k *Keeper) statusOf(name string) jobs.Status {
+	all := k.Jobs()
+	return all[slices.IndexFunc(all, func(s jobs.Status) bool { return s.Name == name })]
+}
+
 // unscheduled hides what makes a store a scheduler.
 type unscheduled struct{ Store }
 
 // A keeper with a schedule leaves the same state after each round as one that looks at every timeline.
 //
-// It needs a bubble, where work takes no time. A keeper that has worked for workBeforeRest applies its trims at once,
+// It needs a bubble, where work takes no time. A keeper that has worked for jobs.Slice applies its trims at once,
 // and an inbox that it looks at afterwards has fewer messages, so the two would come to different ends.
 func TestScheduleMissesNothing(t *testing.T) {
 	t.Parallel()
@@ -100,9 +119,9 @@ func testScheduleMissesNothing(t *testing.T) {
 	for seed := range depth.Seeds(3) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		scheduled, all := newSoleNode(t, storetest.Open(t, nil)), newSoleNode(t, storetest.Open(t, nil))
-		keepers := map[*Keeper]*memory{
-			New(Options{Node: scheduled, Store: scheduled.store}):  {},
-			New(Options{Node: all, Store: unscheduled{all.store}}): {},
+		keepers := []*Keeper{
+			New(Options{Node: scheduled, Store: scheduled.store}),
+			New(Options{Node: all, Store: unscheduled{all.store}}),
 		}
 		both := func(command []byte) {
 			scheduled.apply(command)
@@ -119,8 +138,8 @@ func testScheduleMissesNothing(t *testing.T) {
 			all.now = scheduled.now
 			// A command of one round can make another timeline due, in an order that differs between the two.
 			for range 3 {
-				for keeper, last := range keepers {
-					keeper.round(t.Context(), last)
+				for _, keeper := range keepers {
+					keeper.doRound(t.Context())
 				}
 			}
 			if got, want := describe(t, scheduled.store), describe(t, all.store); got != want {
@@ -191,7 +210,7 @@ func (s *watchedStore) Unmarked(
 }
 
 // withInboxes returns a keeper that has done its first round over inboxes with a policy by age.
-func withInboxes(tb testing.TB, n *soleNode, inboxes int) (*Keeper, *memory, *watchedStore) {
+func withInboxes(tb testing.TB, n *soleNode, inboxes int) (*Keeper, *watchedStore) {
 	n.apply(fsm.SetPolicy{Policy: tidemark.Policy{Prefix: "inbox/", MaxAge: 24 * time.Hour}}.Encode())
 	for first := 0; first < inboxes; first += 100 {
 		var commands [][]byte
@@ -201,15 +220,15 @@ func withInboxes(tb testing.TB, n *soleNode, inboxes int) (*Keeper, *memory, *wa
 		n.apply(commands...)
 	}
 	store := &watchedStore{Store: n.store}
-	keeper, last := New(Options{Node: n, Store: store}), &memory{}
-	keeper.round(tb.Context(), last)
-	return keeper, last, store
+	keeper := New(Options{Node: n, Store: store})
+	keeper.doRound(tb.Context())
+	return keeper, store
 }
 
 func TestRoundLooksOnlyAtWhatChanged(t *testing.T) {
 	t.Parallel()
 	n := newSoleNode(t, storetest.Open(t, nil))
-	keeper, last, store := withInboxes(t, n, 300)
+	keeper, store := withInboxes(t, n, 300)
 	if store.looks != 300 {
 		t.Errorf("a new leader looks %d times at 300 inboxes that are settled", store.looks)
 	}
@@ -217,7 +236,7 @@ func TestRoundLooksOnlyAtWhatChanged(t *testing.T) {
 	n.apply(appendTo("inbox/7", 2), appendTo("conv/7", 2))
 	for range 3 {
 		n.now = n.now.Add(time.Hour)
-		keeper.round(t.Context(), last)
+		keeper.doRound(t.Context())
 	}
 	if store.looks != 1 {
 		t.Errorf("%d looks after one inbox was written to", store.looks)
@@ -229,12 +248,12 @@ func TestSettledIsInTheState(t *testing.T) {
 	t.Parallel()
 	s := storetest.Open(t, nil)
 	n := &soleNode{store: s, machine: fsm.New(s, fsm.Options{}), now: time.Unix(1_800_000_000, 0)}
-	n.apply(fsm.RaiseLevel{Level: fsm.LevelSettle - 1}.Encode(), appendTo("conv/1", 1, "inbox/bob"))
-	n.apply(fsm.RaiseLevel{Level: fsm.LevelSettle}.Encode())
+	n.apply(fsm.RaiseLevel{Level: fsm.LevelCleanUp - 1}.Encode(), appendTo("conv/1", 1, "inbox/bob"))
+	n.apply(fsm.RaiseLevel{Level: fsm.LevelCleanUp}.Encode())
 	n.apply(fsm.Settle{Index: 1}.Encode())
 	for leader, want := range []int{2, 0} {
 		store := &watchedStore{Store: s}
-		New(Options{Node: n, Store: store}).round(t.Context(), &memory{})
+		New(Options{Node: n, Store: store}).doRound(t.Context())
 		if store.looks != want {
 			t.Errorf("leader %d looks at %d timelines; want %d", leader+1, store.looks, want)
 		}
@@ -252,13 +271,13 @@ func BenchmarkIdleRound(b *testing.B) {
 				b.Fatal(err)
 			}
 			defer store.Close()
-			keeper, last, _ := withInboxes(b, newSoleNode(b, store), inboxes)
+			keeper, _ := withInboxes(b, newSoleNode(b, store), inboxes)
 			// Both sizes then read their few records from tables.
 			if err := store.Sync(); err != nil {
 				b.Fatal(err)
 			}
 			for b.Loop() {
-				keeper.round(b.Context(), last)
+				keeper.doRound(b.Context())
 			}
 		})
 	}

@@ -2,83 +2,57 @@ package housekeeping
 
 import (
 	"context"
-	"time"
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/jobs"
 	"tidemark/internal/query"
 )
 
-// settler is a Store whose state says whether all inboxes are to be searched for references that still count although
-// their messages are gone; a *pebblestore.Store is one.
-type settler interface {
+// searchStore is the part of a wholeStore that says whether all inboxes are to be searched for references that still
+// count although their messages are gone.
+type searchStore interface {
 	Search() (query.Search, error)
 }
 
 // searchLooks is how often the search looks at a timeline, or at a part of one, before it records how far it is.
 const searchLooks = 256
 
-// settle continues the search, if there is one. Below fsm.LevelSettle only the leader that has applied a deletion
-// knows that one is needed, so each new leader has to look.
-func (k *Keeper) settle(ctx context.Context, last *memory) error {
-	left := k.referencesLeft.Swap(false)
-	level := k.Store.Level()
-	store, ok := k.Store.(settler)
-	if ok && level >= fsm.LevelCleanUp {
-		return k.resumeSearch(ctx, store)
-	}
-	if ok && level >= fsm.LevelSettle {
-		search, err := store.Search()
-		if err != nil || search.Index == 0 {
-			return err
-		}
-		if err := k.settleInboxes(ctx); err != nil {
-			return err
-		}
-		return k.propose(ctx, fsm.Settle{Index: search.Index}.Encode())
-	}
-	if level < fsm.LevelTidy || last.inboxes && !left {
-		return nil
-	}
-	err := k.settleInboxes(ctx)
-	last.inboxes = err == nil
-	return err
-}
+// searcher continues the search where the state says. The entry that raises the cluster to its level begins one, which
+// finds whatever lower levels have left.
+type searcher struct{ *Keeper }
 
-// resumeSearch continues where the state says. It leaves the rest to the next round when it has taken an Interval.
-func (k *Keeper) resumeSearch(ctx context.Context, store settler) error {
-	for begun := time.Now(); ; {
-		at, err := store.Search()
-		if err != nil || at.Index == 0 {
-			return err
-		}
-		done, err := k.searchOn(ctx, &at)
-		if err != nil {
-			return err
-		}
-		if done {
-			return k.propose(ctx, fsm.Settle{Index: at.Index}.Encode())
-		}
-		err = k.propose(ctx, fsm.Settle{Index: at.Index, Timeline: at.Timeline, Next: at.Next}.Encode())
-		if err != nil || time.Since(begun) >= k.Interval {
-			return err
-		}
+func (k *Keeper) searchJob(after *jobs.Worker) jobs.Job {
+	s := searcher{k}
+	return jobs.Job{
+		Name: "inbox-search", Level: fsm.LevelCleanUp, Every: k.Interval, After: after, Unable: k.partial,
+		Pending: s.pending, Step: s.step,
 	}
 }
 
-// settleInboxes is the whole search, for a cluster that cannot record how far it is.
-func (k *Keeper) settleInboxes(ctx context.Context) error {
-	var at query.Search
-	for {
-		if done, err := k.searchOn(ctx, &at); done || err != nil {
-			return err
-		}
+func (s searcher) pending(tidemark.Time) (jobs.Backlog, error) {
+	at, err := s.whole.Search()
+	return some(at.Index != 0), err
+}
+
+func (s searcher) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
+	at, err := s.whole.Search()
+	if err != nil || at.Index == 0 {
+		return false, err
 	}
+	done, err := s.searchOn(ctx, &at)
+	if err != nil {
+		return false, err
+	}
+	if done {
+		at = query.Search{Index: at.Index}
+	}
+	return true, s.propose(ctx, fsm.Settle{Index: at.Index, Timeline: at.Timeline, Next: at.Next}.Encode())
 }
 
 // searchOn moves a search on by searchLooks, and reports whether it has come to the end.
-func (k *Keeper) searchOn(ctx context.Context, at *query.Search) (done bool, err error) {
-	page, err := k.Store.Timelines("", at.Timeline, searchLooks)
+func (s searcher) searchOn(ctx context.Context, at *query.Search) (done bool, err error) {
+	page, err := s.Store.Timelines("", at.Timeline, searchLooks)
 	if err != nil {
 		return false, err
 	}
@@ -89,7 +63,7 @@ func (k *Keeper) searchOn(ctx context.Context, at *query.Search) (done bool, err
 			}
 			at.Timeline, page.Timelines = page.Timelines[0].Head.Timeline, page.Timelines[1:]
 		}
-		if at.Next, err = k.look(ctx, at.Timeline, at.Next); err != nil {
+		if at.Next, err = s.look(ctx, at.Timeline, at.Next); err != nil {
 			return false, err
 		}
 	}
@@ -97,19 +71,13 @@ func (k *Keeper) searchOn(ctx context.Context, at *query.Search) (done bool, err
 }
 
 // look has the references marked that need it in a part of a timeline. It returns where the next part begins, or 0.
-func (k *Keeper) look(ctx context.Context, id tidemark.TimelineID, from tidemark.SeqID) (tidemark.SeqID, error) {
-	if ctx.Err() != nil {
-		return 0, ctx.Err()
-	}
-	if !k.Node.IsLeader() {
-		return 0, tidemark.ErrNotLeader
-	}
-	first, last, next, err := k.Store.Unmarked(id, from)
-	switch {
-	case err != nil:
+func (s searcher) look(ctx context.Context, id tidemark.TimelineID, from tidemark.SeqID) (tidemark.SeqID, error) {
+	if err := jobs.Rest(ctx); err != nil { // reading is work, too
 		return 0, err
-	case first == 0:
-		return next, k.trims.rest(ctx) // reading is work, too
 	}
-	return next, k.propose(ctx, fsm.Tidy{Timeline: id, First: first, Last: last}.Encode())
+	first, last, next, err := s.Store.Unmarked(id, from)
+	if err != nil || first == 0 {
+		return next, err
+	}
+	return next, s.propose(ctx, fsm.Tidy{Timeline: id, First: first, Last: last}.Encode())
 }

@@ -2,9 +2,8 @@ package housekeeping
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"tidemark"
@@ -41,67 +40,36 @@ func (p fakePending) Wait(context.Context) (raftlog.Proposal, error) {
 	return raftlog.Proposal{Results: []any{p.result}}, nil
 }
 
-// Housekeeping works for its share of the time, whatever its work takes, as long as others use the node.
-func TestTrimsRestInProportion(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		for share, want := range map[int]time.Duration{20: 400 * time.Millisecond, 50: 100 * time.Millisecond, 100: 0} {
-			asked := uint64(0)
-			trims := &New(Options{Share: share, Asked: func() uint64 { return asked }}).trims
-			trims.begin()
-			begin := time.Now()
-			if err := trims.rest(t.Context()); err != nil || time.Since(begin) != 0 {
-				t.Errorf("it rested without having worked, %v", err)
-			}
-			time.Sleep(100 * time.Millisecond)
-			if err := trims.rest(t.Context()); err != nil || time.Since(begin) != 100*time.Millisecond {
-				t.Errorf("it rested although nobody wanted anything, %v", err)
-			}
-			time.Sleep(100 * time.Millisecond)
-			asked++
-			begin = time.Now()
-			if err := trims.rest(t.Context()); err != nil || time.Since(begin) != want {
-				t.Errorf("with %d %% it rested for %v after 100 ms of work, not %v, %v", share, time.Since(begin), want,
-					err)
-			}
-		}
-	})
-}
-
-// A trim stops early when it has met many references. It is handed in again until it has come to its end.
-func TestTrimsGoOn(t *testing.T) {
+// A trim stops early when it has met many references, and one that is refused holds up no other.
+func TestTrimsFailOneByOne(t *testing.T) {
 	node := &fakeNode{outcome: func(n int) fsm.TrimResult {
-		return fsm.TrimResult{Head: tidemark.Head{First: tidemark.SeqID(1 + 10*n)}, Trimmed: 10}
+		return []fsm.TrimResult{
+			{Err: tidemark.ErrInvalid}, {Head: tidemark.Head{First: 11}, Trimmed: 10},
+			{Head: tidemark.Head{First: 31}, Trimmed: 30}, {Err: tidemark.ErrTimelineNotFound},
+		}[n-1]
 	}}
-	trims := &New(Options{Node: node}).trims
-	if err := errors.Join(trims.add(t.Context(), fsm.Trim{Timeline: "t", First: 31}, 30), trims.flush(t.Context())); err != nil ||
-
-		node.proposed != 3 {
-		t.Errorf("%d were proposed, not 3, %v", node.proposed, err)
+	var batch trims
+	for _, id := range []tidemark.TimelineID{"refused", "early", "done", "deleted"} {
+		batch.add(id, fsm.Trim{Timeline: id, First: 31}, 30)
+	}
+	var refused []any
+	unfinished, err := batch.propose(t.Context(), node, func(key any, _ error) { refused = append(refused, key) })
+	if got := fmt.Sprint(refused, unfinished, err); got != "[refused] [early] <nil>" {
+		t.Errorf("got %s", got)
 	}
 }
 
 // Trims are handed in together, until they are so many, or take so many messages away, that the
 // state machine would be held up.
 func TestTrimsGoTogether(t *testing.T) {
-	node := &fakeNode{outcome: func(int) fsm.TrimResult { return fsm.TrimResult{} }}
-	trims := &New(Options{Node: node, Share: 100}).trims
-	add := func(messages uint64, want int) {
-		t.Helper()
-		if err := trims.add(t.Context(), fsm.Trim{Timeline: "t", First: 2}, messages); err != nil ||
-			node.proposed != want {
-			t.Fatalf("%d were proposed, not %d, %v", node.proposed, want, err)
+	for messages, want := range map[uint64]int{1: maxTrims, raftlog.MaxTrimMessages / 2: 2} {
+		var batch trims
+		for !batch.full() {
+			batch.add("t", fsm.Trim{Timeline: "t", First: 2}, messages)
 		}
-	}
-	for range maxTrims - 1 {
-		add(1, 0)
-	}
-	add(1, maxTrims)
-	add(1, maxTrims)
-	add(raftlog.MaxTrimMessages, maxTrims+2)
-	add(1, maxTrims+2)
-	trims.rested = time.Now().Add(-time.Minute)
-	if err := trims.rest(t.Context()); err != nil || node.proposed != maxTrims+3 {
-		t.Errorf("%d were proposed before it rests, %v", node.proposed, err)
+		if len(batch.waiting) != want {
+			t.Errorf("%d trims of %d messages go together; want %d", len(batch.waiting), messages, want)
+		}
 	}
 }
 

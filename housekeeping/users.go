@@ -3,114 +3,147 @@ package housekeeping
 import (
 	"context"
 	"errors"
-	"maps"
-	"time"
 
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/erasure"
+	"tidemark/internal/jobs"
 )
 
-// userStore is a Store that has the jobs that erase users; a *pebblestore.Store is one.
+// userStore is the part of a wholeStore that has the erasures of users.
 type userStore interface {
 	UserChores() (erasure.Chores, error)
+	Erasure(tidemark.Principal) (job *erasure.Job, applied uint64, err error)
+	RunningErasures(from []byte, limit int) (erasure.Page, error)
+	CountErasures(limit int) (count int, oldest tidemark.Time, err error)
+	CountEndedErasures(before tidemark.Time, limit int) (int, error)
 }
 
-// userBackoff is how long a job waits after a failure.
-const userBackoff = 5 * time.Second
+// retriedErasures is how many erasures one pass looks through for those that have failed.
+const retriedErasures = 64
 
 // ErasureStarted has the leader look at the jobs that erase users at once, also at those that have failed.
-func (k *Keeper) ErasureStarted() {
-	select {
-	case k.erasureStarted <- struct{}{}:
-	default:
-	}
-}
+func (k *Keeper) ErasureStarted() { k.erasures.job.Retry() }
 
-// userKeeper erases users, and adds older data to the index of users. Users wait for the former, so it does not wait
-// for a round.
-type userKeeper struct {
+// userEraser gives each erasure a turn in each pass, so a large one holds up no other.
+type userEraser struct {
 	*Keeper
-	store userStore
-	pace  trims
-	// failed has the time of each job's last failure, and under "" that of the other chores.
-	failed map[tidemark.Principal]time.Time
-	// logged is when the progress of the index was logged last, or zero if that is complete.
-	logged time.Time
+	job *jobs.Worker
+	// pass has the users whose turn is still to come, and worked says that one before them got something done.
+	pass   []tidemark.Principal
+	worked bool
+	// retryFrom is where the next pass looks for erasures that have failed.
+	retryFrom []byte
 }
 
-// tendUsers works until ctx ends.
-func (k *Keeper) tendUsers(ctx context.Context) {
-	store, ok := k.Store.(userStore)
-	if !ok {
-		return
+func (k *Keeper) addUserEraser() *userEraser {
+	u := &userEraser{Keeper: k}
+	job := jobs.Job{
+		Name: "user-erasure", Level: fsm.LevelUserErasure, Urgent: true, Every: k.PollInterval, Unable: k.partial,
+		MaxWaiting: maxThaws, Pending: u.pending, Step: u.step, Idle: func(context.Context) { u.pass = nil },
 	}
-	u := userKeeper{Keeper: k, store: store, pace: trims{keeper: k}, failed: map[tidemark.Principal]time.Time{}}
-	for look := time.Tick(k.PollInterval); ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-k.erasureStarted:
-			clear(u.failed)
-		case <-look:
-		}
-		u.pace.begin()
-		for more := true; more && ctx.Err() == nil && k.Node.IsLeader() && k.Store.Level() >= fsm.LevelUserErasure; {
-			more = u.turn(ctx)
-		}
+	if k.EraseUser == nil {
+		job.Unable = errors.New("the node was made without housekeeping.Options.EraseUser")
 	}
+	u.job = k.runner.Add(job)
+	return u
 }
 
-// turn does a part of each job, so that a large one holds up no other. It reports whether it got anything done.
-func (u *userKeeper) turn(ctx context.Context) (worked bool) {
-	maps.DeleteFunc(u.failed, func(_ tidemark.Principal, at time.Time) bool { return time.Since(at) >= userBackoff })
-	var chores erasure.Chores
-	attempt := func(user tidemark.Principal, message string, do func() error) (done bool) {
-		if _, waits := u.failed[user]; waits || ctx.Err() != nil {
-			return false
-		}
-		err := do()
-		if err != nil {
-			u.report(ctx, message, err)
-			u.failed[user] = time.Now()
-		}
-		return err == nil
+func (u *userEraser) pending(tidemark.Time) (jobs.Backlog, error) {
+	if chores, err := u.whole.UserChores(); len(chores.Running) == 0 {
+		return jobs.Backlog{}, err
 	}
-	attempt("", "the work on users was given up for now", func() (err error) {
-		if chores, err = u.store.UserChores(); err == nil {
-			worked, err = u.tend(ctx, &chores)
+	count, oldest, err := u.whole.CountErasures(jobs.MaxCounted)
+	return jobs.Counted(count, oldest), err
+}
+
+func (u *userEraser) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
+	if len(u.pass) == 0 {
+		if err := u.beginPass(); err != nil || len(u.pass) == 0 {
+			return false, err
 		}
-		return err
+	}
+	user := u.pass[0]
+	u.pass = u.pass[1:]
+	done := u.job.Do(ctx, user, func(ctx context.Context) error {
+		job, _, err := u.whole.Erasure(user)
+		if err != nil || job == nil || job.Phase == erasure.Done {
+			return err
+		}
+		return u.EraseUser(ctx, *job, jobs.Rest)
 	})
-	for i := 0; i < len(chores.Running) && u.EraseUser != nil; i++ {
-		job := chores.Running[i]
-		worked = attempt(job.User, "the erasure of a user was given up for now", func() error {
-			return u.EraseUser(ctx, job, u.pace.rest)
-		}) || worked
-	}
-	return worked
+	u.worked = u.worked || done
+	return u.worked || len(u.pass) > 0, nil
 }
 
-// tend proposes one step of the index, or else has old jobs forgotten. It reports whether there was anything to do.
-func (u *userKeeper) tend(ctx context.Context, chores *erasure.Chores) (worked bool, err error) {
-	var command fsm.TendUsers
-	if chores.Timelines == 0 {
-		if !u.logged.IsZero() {
-			u.Logger.Info("the index of users is complete")
-			u.logged = time.Time{}
-		}
-		if chores.OldestEnd == 0 {
-			return false, nil
-		}
-		now, due := u.isDue(chores.OldestEnd + tidemark.Time(erasure.KeptFor) + 1)
-		if !due {
-			return false, nil
-		}
-		command.ForgetBefore = now - tidemark.Time(erasure.KeptFor)
-	} else if time.Since(u.logged) >= time.Minute {
-		u.Logger.Info("adding older data to the index of users", "done", chores.Indexed, "timelines", chores.Timelines)
-		u.logged = time.Now()
+// beginPass takes the erasures that have not failed, and then the next ones of the others.
+func (u *userEraser) beginPass() error {
+	u.worked = false
+	chores, err := u.whole.UserChores()
+	if err != nil || len(chores.Running) == 0 {
+		return err
 	}
-	_, err = u.proposeOnce(ctx, command.Encode())
-	return err == nil, errors.Join(err, u.pace.rest(ctx))
+	failed := false
+	for i := range chores.Running {
+		if job := &chores.Running[i]; job.Outage == "" {
+			u.pass = append(u.pass, job.User)
+		} else {
+			failed = true
+		}
+	}
+	if !failed {
+		return nil
+	}
+	page, err := u.whole.RunningErasures(u.retryFrom, retriedErasures)
+	u.retryFrom = page.Next
+	for i := range page.Jobs {
+		if job := &page.Jobs[i]; job.Outage != "" {
+			u.pass = append(u.pass, job.User)
+		}
+	}
+	return err
+}
+
+// userIndexJob adds older data to the index of users.
+func (k *Keeper) userIndexJob() jobs.Job {
+	log := progressLog{
+		logger: k.Logger, doing: "adding older data to the index of users", done: "the index of users is complete",
+	}
+	return jobs.Job{
+		Name: "user-index", Level: fsm.LevelUserErasure, Every: k.PollInterval, Unable: k.partial,
+		Pending: func(tidemark.Time) (jobs.Backlog, error) {
+			chores, err := k.whole.UserChores()
+			return jobs.Backlog{Items: chores.Timelines - chores.Indexed}, err
+		},
+		Step: func(ctx context.Context, _ tidemark.Time) (more bool, err error) {
+			chores, err := k.whole.UserChores()
+			if err != nil || !log.continues(chores.Indexed, chores.Timelines) {
+				return false, err
+			}
+			return true, k.propose(ctx, fsm.TendUsers{}.Encode())
+		},
+	}
+}
+
+// erasureRecordJob deletes the records of erasures that have ended erasure.KeptFor ago.
+func (k *Keeper) erasureRecordJob() jobs.Job {
+	const keptFor = tidemark.Time(erasure.KeptFor)
+	pending := func(now tidemark.Time) (jobs.Backlog, error) {
+		chores, err := k.whole.UserChores()
+		if err != nil || chores.OldestEnd == 0 || chores.OldestEnd >= now-keptFor {
+			return jobs.Backlog{}, err
+		}
+		count, err := k.whole.CountEndedErasures(now-keptFor, jobs.MaxCounted)
+		return jobs.Counted(count, chores.OldestEnd+keptFor), err
+	}
+	return jobs.Job{
+		Name: "erasure-records", Level: fsm.LevelUserErasure, Clock: jobs.TrustedClock, Every: k.PollInterval,
+		Unable: k.partial, Pending: pending,
+		Step: func(ctx context.Context, now tidemark.Time) (more bool, err error) {
+			if due, err := pending(now); err != nil || due.Items == 0 {
+				return false, err
+			}
+			return true, k.propose(ctx, fsm.TendUsers{ForgetBefore: now - keptFor}.Encode())
+		},
+	}
 }

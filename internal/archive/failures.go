@@ -16,10 +16,10 @@ const (
 	moving
 	tending
 	finding
-	jobs
+	jobKinds
 )
 
-var jobNames = [jobs]string{"reading", "archiving", "collecting", "checking the location"}
+var jobNames = [jobKinds]string{"reading", "archiving", "collecting", "checking the location"}
 
 // Failure is what goes wrong at present. It is zero if nothing does.
 type Failure struct {
@@ -34,7 +34,7 @@ const logEvery = time.Minute
 type failures struct {
 	logger *slog.Logger
 	mu     sync.Mutex
-	of     [jobs]Failure
+	of     [jobKinds]Failure
 }
 
 // outcome notes how a job has ended, and returns its error for clients. Errors of the node are no failures here.

@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"tidemark"
+	"tidemark/internal/jobs"
 	"tidemark/internal/query"
 )
 
@@ -90,6 +91,7 @@ func (f *fetcher) fetch(ctx context.Context, run query.Run, until time.Time) (*q
 		return nil, err
 	}
 	defer f.leave()
+	defer jobs.Waiting(ctx)()
 	timer := time.NewTimer(patience)
 	defer timer.Stop()
 	select {
