@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -150,6 +151,28 @@ func (s *Cluster) drain(ctx context.Context, request *pb.DrainRequest) (*pb.Drai
 func (s *Cluster) ResetClock(ctx context.Context) (*pb.ResetClockResponse, error) {
 	kind := call{name: "ResetClock", write: true, repeatable: true}
 	return operate(ctx, s, kind, pb.ClusterServiceClient.ResetClock, &pb.ResetClockRequest{})
+}
+
+// UserErasures yields the erasures of users that have not ended, the oldest first. It needs the verb audit.
+func (s *Cluster) UserErasures(ctx context.Context) iter.Seq2[*pb.RunningUserErasure, error] {
+	return func(yield func(*pb.RunningUserErasure, error) bool) {
+		for request := (&pb.ListUserErasuresRequest{}); ; {
+			reply, err := operate(ctx, s, call{name: "ListUserErasures"}, pb.ClusterServiceClient.ListUserErasures, request)
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			for _, erasure := range reply.GetErasures() {
+				if !yield(erasure, nil) {
+					return
+				}
+			}
+			if reply.GetNextPageToken() == "" {
+				return
+			}
+			request = &pb.ListUserErasuresRequest{PageToken: reply.GetNextPageToken()}
+		}
+	}
 }
 
 // TakeSnapshot makes the state of the node that answers durable and truncates its log. It returns

@@ -29,6 +29,28 @@ func (s *Server) GetUserErasure(
 		})
 }
 
+// ListUserErasures implements tidemarkv1.ClusterServiceServer.
+func (s *Server) ListUserErasures(
+	ctx context.Context, req *tidemarkv1.ListUserErasuresRequest,
+) (*tidemarkv1.ListUserErasuresResponse, error) {
+	return read(ctx, s, req, parseListUserErasures, (*service.Service).ListUserErasures, toListUserErasuresResponse)
+}
+
+func parseListUserErasures(req *tidemarkv1.ListUserErasuresRequest) (service.Listing, error) {
+	return service.Listing{PageSize: int(req.GetPageSize()), PageToken: req.GetPageToken()}, nil
+}
+
+func toListUserErasuresResponse(list service.UserErasureList) *tidemarkv1.ListUserErasuresResponse {
+	reply := &tidemarkv1.ListUserErasuresResponse{NextPageToken: list.NextPageToken, Position: list.Position.Token()}
+	for i := range list.Jobs {
+		job := &list.Jobs[i]
+		reply.Erasures = append(reply.Erasures, &tidemarkv1.RunningUserErasure{
+			User: string(job.User), RequestedBy: string(job.Actor), Erasure: toUserErasure(job),
+		})
+	}
+	return reply
+}
+
 func parseUser[Q interface{ GetUser() string }](req Q) (tidemark.Principal, error) {
 	return tidemark.Principal(req.GetUser()), nil
 }

@@ -100,7 +100,7 @@ func TestAnErasureSurvivesItsLeader(t *testing.T) {
 				c := startSlowErasures(t, 3)
 				before := c.job("user:bob")
 				fail(c)
-				if job := c.wantErased(); job.Started != before.Started || job.Messages <= before.Messages || job.Participations != 1 {
+				if job := c.wantErased(); job.Started != before.Started || job.Messages != manyMessages || job.Participations != 1 {
 					t.Errorf("the job %+v has become %+v", before, job)
 				}
 			})

@@ -3,11 +3,14 @@ package rpc
 import (
 	"context"
 	"strings"
+	"sync"
+	"time"
 
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
+	"tidemark/internal/jobs"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
@@ -19,8 +22,19 @@ func (s *Server) Status(ctx context.Context, req *tidemarkv1.StatusRequest) (*ti
 	if err := refuseUnknownFields(req); err != nil {
 		return nil, err
 	}
+	var leaderJobs []jobs.Status
+	var unknown error
+	var asking sync.WaitGroup
+	if s.options.Jobs != nil {
+		asking.Go(func() { leaderJobs, unknown = s.options.Jobs(ctx) })
+	}
 	status, saving := s.service.Status(ctx)
+	asking.Wait()
 	reply := toStatusResponse(&status)
+	reply.Jobs = toJobs(leaderJobs)
+	if unknown != nil {
+		reply.JobsUnknownReason = unknown.Error()
+	}
 	reply.StoreFormatVersion = s.options.StoreFormat
 	if s.options.Warnings != nil {
 		reply.Warnings = s.options.Warnings()
@@ -82,6 +96,7 @@ func toMembers(members []cluster.Member) []*tidemarkv1.Member {
 			Role: tidemarkv1.MemberRole_MEMBER_ROLE_NON_VOTER, Leader: m.Leader, Reachable: m.Reachable,
 			AppliedIndex: m.AppliedIndex, Version: m.Version, Lag: m.Lag, Drained: m.Drained,
 			Stalled: m.Stalled, UnreachableReason: strings.ToValidUTF8(m.Unreachable, "?"),
+			BehindReason: strings.ToValidUTF8(m.Behind, "?"), Transfer: toTransfer(m.Transfer),
 		}
 		if !m.LastHeard.IsZero() {
 			converted[i].LastHeardAt = timestamppb.New(m.LastHeard)
@@ -92,6 +107,42 @@ func toMembers(members []cluster.Member) []*tidemarkv1.Member {
 		if m.ClockKnown {
 			converted[i].ClockOffset = durationpb.New(m.ClockOffset)
 			converted[i].ClockError = durationpb.New(m.ClockError)
+		}
+	}
+	return converted
+}
+
+func toTransfer(t cluster.Transfer) *tidemarkv1.SnapshotTransfer {
+	if t == (cluster.Transfer{}) {
+		return nil
+	}
+	converted := &tidemarkv1.SnapshotTransfer{DoneBytes: t.DoneBytes, TotalBytes: t.TotalBytes}
+	if t.Started.IsZero() {
+		return converted
+	}
+	converted.StartedAt = timestamppb.New(t.Started)
+	if took := time.Since(t.Started); took >= time.Second {
+		converted.BytesPerSecond = uint64(float64(t.DoneBytes) / took.Seconds())
+	}
+	return converted
+}
+
+func toJobs(all []jobs.Status) []*tidemarkv1.Job {
+	converted := make([]*tidemarkv1.Job, len(all))
+	for i := range all {
+		job := &all[i]
+		converted[i] = &tidemarkv1.Job{
+			Name: job.Name, Backlog: job.Backlog, BacklogIsLowerBound: job.More, Failures: job.Failures,
+			Failure: job.Failure, HeldReason: job.Held,
+		}
+		if job.Backlog > 0 {
+			converted[i].OldestDueAge = durationpb.New(job.Age)
+		}
+		if !job.LastSuccess.IsZero() {
+			converted[i].LastSuccessAt = timestamppb.New(job.LastSuccess)
+		}
+		if job.Failure != "" {
+			converted[i].FailingFor = durationpb.New(job.FailingFor)
 		}
 	}
 	return converted

@@ -115,6 +115,7 @@ var callRules = []callRule{
 	{"PromoteMember", `{"node_id": "n8"}`, "member"},
 	{"TransferLeadership", `{"node_id": "n8"}`, "member"},
 	{"Drain", `{"node_id": "DOOR", "resume": true}`, "member"},
+	{"ListUserErasures", `{}`, "audit"},
 	{"ResetClock", `{}`, "admin"},
 	{"Erase", `{"begin": true}`, "admin"},
 	{"Erase", `{"advance": true}`, "admin"},

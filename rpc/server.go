@@ -22,6 +22,7 @@ import (
 	"tidemark/internal/api/multiplex/multiplexpb"
 	"tidemark/internal/api/requests"
 	"tidemark/internal/api/wire"
+	"tidemark/internal/jobs"
 	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/overload/retryafter"
 	"tidemark/internal/raftlog/cluster"
@@ -63,6 +64,8 @@ type Options struct {
 	StoreFormat uint32
 	// Warnings returns what Status says about the security of the node; may be nil.
 	Warnings func() []string
+	// Jobs returns the leader's jobs for Status, or an error that anybody may see; may be nil.
+	Jobs func(context.Context) ([]jobs.Status, error)
 
 	// ServerOptions come after the server's own. Chained interceptors run inside the server's own. With any,
 	// gateways make a call for each request of a device, which is slower than their shared stream.

@@ -28,6 +28,7 @@ export interface Calls {
   "ClusterService/Audit": [AuditRequest, AuditResponse];
   "ClusterService/Drain": [DrainRequest, DrainResponse];
   "ClusterService/Erase": [EraseRequest, EraseResponse];
+  "ClusterService/ListUserErasures": [ListUserErasuresRequest, ListUserErasuresResponse];
   "ClusterService/PromoteMember": [PromoteMemberRequest, PromoteMemberResponse];
   "ClusterService/RemoveMember": [RemoveMemberRequest, RemoveMemberResponse];
   "ClusterService/ResetClock": [ResetClockRequest, ResetClockResponse];
@@ -128,6 +129,9 @@ export interface InfoResponse {
   receives_snapshot: boolean;
   snapshot_bytes: string;
   snapshot_sum: number;
+  behind?: string;
+  staleness_nanos: string;
+  transfer?: Transfer;
 }
 
 export interface IntroduceRequest {
@@ -356,6 +360,17 @@ export interface EraseResponse {
   waits: string;
 }
 
+export interface ListUserErasuresRequest {
+  page_size: number;
+  page_token: string;
+}
+
+export interface ListUserErasuresResponse {
+  erasures: RunningUserErasure[];
+  next_page_token: string;
+  position: string;
+}
+
 export interface PromoteMemberRequest {
   node_id: string;
 }
@@ -410,6 +425,8 @@ export interface StatusResponse {
   retention_held_reason: string;
   sparing_reason: string;
   warnings: string[];
+  jobs: Job[];
+  jobs_unknown_reason: string;
 }
 
 export interface TakeSnapshotRequest {
@@ -1028,6 +1045,12 @@ export interface Member {
   incarnation: string;
 }
 
+export interface Transfer {
+  done_bytes: string;
+  total_bytes: string;
+  elapsed_nanos: string;
+}
+
 export interface Introduction {
   node_id: string;
   incarnation: string;
@@ -1148,6 +1171,8 @@ export interface Member {
   unreachable_reason: string;
   last_heard_at?: string;
   stalled: boolean;
+  behind_reason: string;
+  transfer?: SnapshotTransfer;
 }
 
 export interface AuditPart {
@@ -1155,10 +1180,28 @@ export interface AuditPart {
   max_records: number;
 }
 
+export interface RunningUserErasure {
+  user: string;
+  requested_by: string;
+  erasure?: UserErasure;
+}
+
 export interface LogPlace {
   cluster_id: string;
   epoch: number;
   index: string;
+}
+
+export interface Job {
+  name: string;
+  backlog: string;
+  backlog_is_lower_bound: boolean;
+  oldest_due_age?: string;
+  last_success_at?: string;
+  failures: string;
+  failing_for?: string;
+  failure: string;
+  held_reason: string;
 }
 
 export type SearchOrder =
@@ -1533,6 +1576,13 @@ export type MemberRole =
   | "MEMBER_ROLE_UNSPECIFIED"
   | "MEMBER_ROLE_VOTER"
   | "MEMBER_ROLE_NON_VOTER";
+
+export interface SnapshotTransfer {
+  done_bytes: string;
+  total_bytes: string;
+  started_at?: string;
+  bytes_per_second: string;
+}
 
 export interface SnippetPart {
   text: string;

@@ -68,18 +68,25 @@ type Erasure struct {
 	Report func() error
 	// Damaged is the first error of this run about a damaged object of the archive. It does not end the run.
 	Damaged error
+	// PassArchived leaves out each write and each phase that fails because the archive is unavailable. The run then
+	// reaches the phase Done without having erased everything.
+	PassArchived bool
 }
 
 // Run continues from e.Progress until the phase is Done, or until an error.
 func (e *Erasure) Run(ctx context.Context) error {
 	phases := [Done]func(context.Context) error{e.leave, e.search, e.dropMutes, e.deleteInboxes}
 	for ; e.Phase < Done; e.Phase++ {
-		if err := e.UnlessDamaged(phases[e.Phase](ctx)); err != nil {
+		if err := e.UnlessDamaged(phases[e.Phase](ctx)); err != nil && !e.passes(err) {
 			return err
 		}
 		e.Token = ""
 	}
 	return nil
+}
+
+func (e *Erasure) passes(err error) bool {
+	return e.PassArchived && errors.Is(err, tidemark.ErrArchiveUnavailable)
 }
 
 // UnlessDamaged keeps an error about a damaged object for the end, and returns any other.
@@ -116,7 +123,7 @@ func (e *Erasure) do(writes ...write) error {
 		for i, err := range errs {
 			if err == nil {
 				*some[i].count += uint64(counts[i])
-			} else if !isGone(err) {
+			} else if !isGone(err) && !e.passes(err) {
 				failed = cmp.Or(failed, e.UnlessDamaged(err))
 			}
 		}

@@ -25,7 +25,7 @@ import (
 
 // Parts are the open parts of a node. Each depends on those before it.
 type Parts struct {
-	// Metrics has those of Raft and of the API.
+	// Metrics has those of Raft, of the jobs and of the API.
 	Metrics   *prometheus.Registry
 	Directory *raftnode.Directory
 	Store     *pebblestore.Store
@@ -37,6 +37,7 @@ type Parts struct {
 	listener net.Listener
 	tails    *service.Tails
 	eraser   *eraser
+	jobs     leaderJobs
 	// stopKeeper ends housekeeping, and keeperEnded is closed when it has ended; nil before it has begun.
 	stopKeeper  context.CancelFunc
 	keeperEnded <-chan struct{}
@@ -65,7 +66,7 @@ func (n *Node) open() (p *Parts, err error) {
 		fsm.Options{Logger: n.logger.With("floor", "fsm"), Fatal: n.cfg.Fatal, Changed: p.tails.Changed})
 	raft := n.RaftConfig(p)
 	var late lateArchive
-	raft.Answer = late.answer
+	raft.Answer = p.jobs.answering(late.answer)
 	if n.cfg.BeforeRaft != nil {
 		if err := n.cfg.BeforeRaft(p, &raft); err != nil {
 			return p, err
@@ -76,6 +77,8 @@ func (n *Node) open() (p *Parts, err error) {
 	}
 	p.Archive = late.open(n, p)
 	keeper := housekeeping.New(n.housekeepingOptions(p))
+	p.jobs.opened.Store(&openJobs{p.Raft, keeper})
+	Guarded(p.Metrics).MustRegister(jobCollector{keeper})
 	untilStopped, stop := context.WithCancel(context.Background())
 	p.eraser = &eraser{store: p.Store, node: p.Raft, ctx: untilStopped}
 	api, err := n.cfg.NewAPI(p, n.apiOptions(p, keeper))
@@ -186,6 +189,7 @@ func (n *Node) apiOptions(p *Parts, keeper *housekeeping.Keeper) rpc.Options {
 	options.Tails = p.tails
 	options.OpenSnapshot = n.disk.withRoom(n.cfg.flushBytes(), p.Machine.OpenSnapshot)
 	options.Housekeeper = keeper
+	options.Jobs = p.jobs.status
 	options.Eraser = p.eraser
 	options.DialLeader = p.Raft.DialLeader
 	options.MemberAddress, options.DialMember = p.Raft.MemberAddress, p.Raft.DialMember

@@ -3,20 +3,18 @@ package service
 import (
 	"context"
 	"errors"
-	"fmt"
-	"time"
 
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/erasure"
-	"tidemark/rpc/service/internal/check"
 )
 
 // erasureStore is a Store that has the jobs that erase users; a *pebblestore.Store is one.
 type erasureStore interface {
 	Erasure(tidemark.Principal) (job *erasure.Job, applied uint64, err error)
+	RunningErasures(from []byte, limit int) (erasure.Page, error)
 }
 
 // UserErasure is the answer of EraseUser and GetUserErasure.
@@ -78,71 +76,47 @@ func (s *Service) GetUserErasure(ctx context.Context, user tidemark.Principal) (
 	if _, _, err := s.guard.awaitAllowed(ctx, c, s.guard.actsOn(tidemark.VerbEraseUser, user)); err != nil {
 		return found, err
 	}
-	store, ok := s.store.(erasureStore)
-	if err := s.levels.need(ctx, fsm.LevelUserErasure); err != nil || !ok {
+	store, err := s.erasureStore(ctx)
+	if err != nil {
 		return found, err
 	}
 	job, applied, err := store.Erasure(user)
 	return UserErasure{job, s.gate.shown(c, applied, 0).Position}, err
 }
 
-// erasureTurn is how long a job works before it records its progress, and gives way to the next one.
-const erasureTurn = 500 * time.Millisecond
-
-var errTurnOver = errors.New("the turn of the job is over")
-
-// ContinueErasure works on a job for one turn, and records how far it has come. It calls rest between two pieces of
-// work. Housekeeping calls it on the leader. No door may call it, because it asks for no permission.
-func (s *Service) ContinueErasure(ctx context.Context, job erasure.Job, rest func(context.Context) error) error {
-	e := &erasure.Erasure{Cluster: localCluster{s, job.Actor}, User: job.User, Progress: job.Progress}
-	begun := time.Now()
-	e.Report = func() error {
-		if err := errors.Join(rest(ctx), ctx.Err()); err != nil {
-			return err
-		}
-		// A turn that ended without progress would be repeated for ever.
-		if time.Since(begun) >= erasureTurn && e.Progress != job.Progress {
-			return errTurnOver
-		}
-		return nil
-	}
-	err := e.Run(ctx)
-	if errors.Is(err, errTurnOver) {
-		err = nil
-	}
-	record := fsm.RecordErasure{User: job.User, Version: job.Version, Progress: e.Progress, Outage: outageOf(err)}
-	record.Progress.Damage = actText(e.Damage)
-	if record.Progress == job.Progress && record.Outage == job.Outage {
-		return err
-	}
-	return errors.Join(err, s.recordErasure(ctx, &record, job.Again))
+// UserErasureList is a page of the erasures that have not ended.
+type UserErasureList struct {
+	Jobs          []erasure.Job
+	NextPageToken string
+	Position      tidemark.Position
 }
 
-// outageOf returns what the caller may know of the error of a turn. Others than these may name files or addresses.
-func outageOf(err error) string {
-	switch {
-	case err == nil:
-		return ""
-	case errors.Is(err, tidemark.ErrArchiveUnavailable), check.IsFinal(err):
-		return actText(err.Error())
+// ListUserErasures returns the erasures that have not ended, the oldest first. The audit trail has the same names.
+func (s *Service) ListUserErasures(ctx context.Context, l Listing) (list UserErasureList, err error) {
+	const name = "erasures of users"
+	from, err := l.prepare(name, "erasures")
+	if err != nil {
+		return list, err
 	}
-	return "the last attempt has failed; the leader's log says why"
+	if _, _, err := s.guard.awaitAllowed(ctx, &l.Consistency, onCluster(tidemark.VerbAudit)); err != nil {
+		return list, err
+	}
+	store, err := s.erasureStore(ctx)
+	if err != nil {
+		return list, err
+	}
+	page, err := store.RunningErasures(from, l.PageSize)
+	list = UserErasureList{Jobs: page.Jobs, Position: s.gate.shown(&l.Consistency, page.Applied, 0).Position}
+	if page.Next != nil {
+		list.NextPageToken = s.gate.pageToken(name, page.Next)
+	}
+	return list, err
 }
 
-// recordErasure also puts the end of a pass into the audit trail, unless again says that another one follows.
-func (s *Service) recordErasure(ctx context.Context, r *fsm.RecordErasure, again bool) error {
-	command := r.Encode()
-	if p := &r.Progress; p.Phase == erasure.Done && !again && s.options.Auth != nil {
-		detail := fmt.Sprintf("%s, %d messages", r.User, p.Messages)
-		if p.Damage != "" {
-			detail += ", but not those in damaged objects of the archive"
-		}
-		act := s.trail.newAct(&authn.Credential{Method: authn.Member, Name: s.nodeID}, "user.erased", detail)
-		act.Command = command
-		command = act.Encode()
+func (s *Service) erasureStore(ctx context.Context) (erasureStore, error) {
+	store, ok := s.store.(erasureStore)
+	if !ok {
+		return nil, errors.New("erasures of users need a *pebblestore.Store, or a Store that embeds one")
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.limits.CallTimeout)
-	defer cancel()
-	w, err := propose[fsm.ErasureResult](ctx, s.proposer, command)
-	return errors.Join(err, w.Result.Err)
+	return store, s.levels.need(ctx, fsm.LevelUserErasure)
 }

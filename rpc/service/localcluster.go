@@ -6,9 +6,11 @@ import (
 	"iter"
 
 	"github.com/google/uuid"
+	"golang.org/x/sync/semaphore"
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/archive"
 	"tidemark/internal/erasure"
 	"tidemark/internal/query"
 )
@@ -17,8 +19,11 @@ import (
 // the job has seen the result or the record of.
 type localCluster struct {
 	service *Service
-	// actor is who removes the user from conversations, for the change feed.
-	actor tidemark.Principal
+	job     *erasure.Job
+	// inboxes has room for those that the writes in flight reach.
+	inboxes *semaphore.Weighted
+	// heldOnly leaves the archive alone. The search passes over runs, and whatever else needs one fails.
+	heldOnly bool
 }
 
 // localPageItems and localPageBytes bound a page of a listing.
@@ -67,6 +72,31 @@ func (c localCluster) Timelines(_ context.Context, prefix string) iter.Seq2[tide
 	})
 }
 
+func (c localCluster) reads(ctx context.Context) query.Reads {
+	history := c.service.guard.history
+	switch {
+	case !c.heldOnly:
+		return history.reads(ctx)
+	case history.archive == nil:
+		return history.store
+	}
+	return passingRuns{history.archive.Hold(archive.HoldOptions{}).Reads(nil, true)}
+}
+
+// passingRuns has reads whose pages end before a run. Its search continues after that run.
+type passingRuns struct{ query.Reads }
+
+func (r passingRuns) Traces(user tidemark.Principal, from query.TracePosition) (query.TracePage, error) {
+	for {
+		page, err := r.Reads.Traces(user, from)
+		run := neededRun(err)
+		if run == nil {
+			return page, err
+		}
+		from.Seq = run.Object.Last + 1
+	}
+}
+
 func (c localCluster) Find(ctx context.Context, user tidemark.Principal, token string) (erasure.Found, error) {
 	var at traceToken
 	var err error
@@ -77,7 +107,7 @@ func (c localCluster) Find(ctx context.Context, user tidemark.Principal, token s
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.service.limits.CallTimeout)
 	defer cancel()
-	page, err := at.step(c.service.guard.history.reads(ctx), user)
+	page, err := at.step(c.reads(ctx), user)
 	found := erasure.Found{Traces: page.Traces, Searched: page.Searched(), Total: page.Timelines}
 	if page.More {
 		found.Next = string(at.encode())
@@ -98,7 +128,7 @@ func (c localCluster) Messages(ctx context.Context, id tidemark.TimelineID) iter
 		}
 		for {
 			reading, cancel := context.WithTimeout(ctx, c.service.limits.CallTimeout)
-			page, err := c.service.guard.history.reads(reading).Read(r)
+			page, err := c.reads(reading).Read(r)
 			cancel()
 			if err != nil {
 				yield(erasure.Message{}, err)
@@ -119,25 +149,65 @@ func (c localCluster) Messages(ctx context.Context, id tidemark.TimelineID) iter
 	}
 }
 
-// proposeLocally proposes a command, and thaws the runs that it needs.
-func proposeLocally[T any](ctx context.Context, s *Service, command []byte) (result T, err error) {
-	ctx, cancel := context.WithTimeout(ctx, s.limits.CallTimeout)
-	defer cancel()
-	return thawing(ctx, s.thawer, func(ctx context.Context) (result T, err error) {
+// proposeLocally proposes a command that writes to about as many inboxes as a timeline has recipients, or to more. It
+// has the command counted in the job, and thaws the runs that it needs.
+func proposeLocally[T any](
+	ctx context.Context, c localCluster, id tidemark.TimelineID, inboxes int, command []byte,
+) (result T, err error) {
+	s := c.service
+	recipients, err := s.store.CountRecipients(id)
+	if err != nil {
+		return result, err
+	}
+	weight := min(max(int64(recipients), int64(inboxes), 1), tidemark.MaxRecipients)
+	if c.job.Exact {
+		command = fsm.CountErased{User: c.job.User, Command: command}.Encode()
+	}
+	// The wait for room has no timeout, and the wait for the archive takes no room.
+	attempt := func() (result T, err error) {
+		if err := c.inboxes.Acquire(ctx, weight); err != nil {
+			return result, err
+		}
+		defer c.inboxes.Release(weight)
+		ctx, cancel := context.WithTimeout(ctx, s.limits.CallTimeout)
+		defer cancel()
 		w, err := propose[T](ctx, s.proposer, command)
 		return w.Result, err
-	})
+	}
+	for {
+		result, err = attempt()
+		run := neededRun(err)
+		if run == nil || c.heldOnly {
+			return result, err
+		}
+		thawing, cancel := context.WithTimeout(ctx, s.limits.CallTimeout)
+		err = s.thawer.thaw(thawing, run)
+		cancel()
+		if err != nil {
+			return result, err
+		}
+	}
 }
 
 func (c localCluster) Leave(ctx context.Context, id tidemark.TimelineID, user tidemark.Principal) error {
 	command := fsm.SetParticipants{
-		Timeline: id, Change: tidemark.ParticipantChange{Remove: []tidemark.Principal{user}}, Actor: c.actor,
+		Timeline: id, Change: tidemark.ParticipantChange{Remove: []tidemark.Principal{user}}, Actor: c.job.Actor,
 	}
-	result, err := proposeLocally[fsm.SetParticipantsResult](ctx, c.service, command.Encode())
+	result, err := proposeLocally[fsm.SetParticipantsResult](ctx, c, id, 0, command.Encode())
 	return cmp.Or(err, result.Err)
 }
 
 func (c localCluster) Redact(ctx context.Context, id tidemark.TimelineID, seq tidemark.SeqID) error {
+	inboxes, err := c.service.store.CountDeliveries(id, seq)
+	if err != nil && neededRun(err) == nil {
+		return err
+	}
+	// A redaction also reaches the participants of a channel, which got no delivery.
+	info, _, err := c.service.store.Describe(id)
+	if err != nil {
+		return err
+	}
+	inboxes = max(inboxes, int(info.Participants))
 	// As the ids of the SDKs, it rises with time, which spares the store a lookup.
 	messageID, err := uuid.NewV7()
 	if err != nil {
@@ -147,19 +217,19 @@ func (c localCluster) Redact(ctx context.Context, id tidemark.TimelineID, seq ti
 		Draft: tidemark.Draft{Timeline: id, ID: tidemark.MessageID(messageID.String()), ClientTime: tidemark.NoTime},
 		SeqID: seq, Redact: true,
 	}
-	result, err := proposeLocally[fsm.ReviseResult](ctx, c.service, command.Encode())
+	result, err := proposeLocally[fsm.ReviseResult](ctx, c, id, inboxes, command.Encode())
 	return cmp.Or(err, result.Err)
 }
 
 func (c localCluster) RemoveRecipient(ctx context.Context, id, inbox tidemark.TimelineID) error {
 	command := fsm.SetRecipients{Timeline: id, Change: tidemark.RecipientChange{Remove: []tidemark.TimelineID{inbox}}}
-	result, err := proposeLocally[fsm.SetRecipientsResult](ctx, c.service, command.Encode())
+	result, err := proposeLocally[fsm.SetRecipientsResult](ctx, c, id, 0, command.Encode())
 	return cmp.Or(err, result.Err)
 }
 
 func (c localCluster) DeleteCursor(ctx context.Context, id tidemark.TimelineID, reader tidemark.ReaderID) (int, error) {
 	command := fsm.DeleteCursors{Cursors: []fsm.CursorName{{Timeline: id, Reader: reader}}, IdleSince: tidemark.NoTime}
-	result, err := proposeLocally[fsm.DeleteCursorsResult](ctx, c.service, command.Encode())
+	result, err := proposeLocally[fsm.DeleteCursorsResult](ctx, c, id, 0, command.Encode())
 	return result.Deleted, cmp.Or(err, result.Err)
 }
 
@@ -168,6 +238,6 @@ func (c localCluster) Delete(ctx context.Context, id tidemark.TimelineID, expect
 	if len(expected) > 0 {
 		command.Expected = &expected[0]
 	}
-	result, err := proposeLocally[fsm.DeleteTimelineResult](ctx, c.service, command.Encode())
+	result, err := proposeLocally[fsm.DeleteTimelineResult](ctx, c, id, 0, command.Encode())
 	return cmp.Or(err, result.Err)
 }

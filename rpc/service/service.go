@@ -86,6 +86,7 @@ type Service struct {
 	gate      *readGate
 	guard     *guard
 	thawer    *thawer
+	erasures  *erasures
 	leader    *leaderWatch
 	levels    *levelGate
 	proposer  *proposer
@@ -147,6 +148,7 @@ func (s *Service) makeParts() {
 	s.guard = &guard{
 		auth: o.Auth, store: s.store, history: wholeHistory{s.store, o.Archive}, gate: s.gate, levels: s.levels,
 	}
+	s.erasures = newErasures(s)
 	s.thawer = &thawer{archive: o.Archive, node: s.node, maxBytes: s.limits.MaxBytes / 4}
 	s.leader = &leaderWatch{
 		nodeID: s.nodeID, node: s.node, thawer: s.thawer, wait: s.limits.LeaderWait, stopping: s.stopping,

@@ -97,7 +97,11 @@ type Member struct {
 	UnreachableReason string                 `protobuf:"bytes,13,opt,name=unreachable_reason,json=unreachableReason,proto3" json:"unreachable_reason,omitempty"`
 	LastHeardAt       *timestamppb.Timestamp `protobuf:"bytes,14,opt,name=last_heard_at,json=lastHeardAt,proto3" json:"last_heard_at,omitempty"`
 	// It answers, but has seen no commit for seconds although one is due.
-	Stalled       bool `protobuf:"varint,15,opt,name=stalled,proto3" json:"stalled,omitempty"`
+	Stalled bool `protobuf:"varint,15,opt,name=stalled,proto3" json:"stalled,omitempty"`
+	// Why it does not keep up with the leader; empty if it does.
+	BehindReason string `protobuf:"bytes,16,opt,name=behind_reason,json=behindReason,proto3" json:"behind_reason,omitempty"`
+	// The snapshot that it receives; absent if there is none.
+	Transfer      *SnapshotTransfer `protobuf:"bytes,17,opt,name=transfer,proto3" json:"transfer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -237,6 +241,208 @@ func (x *Member) GetStalled() bool {
 	return false
 }
 
+func (x *Member) GetBehindReason() string {
+	if x != nil {
+		return x.BehindReason
+	}
+	return ""
+}
+
+func (x *Member) GetTransfer() *SnapshotTransfer {
+	if x != nil {
+		return x.Transfer
+	}
+	return nil
+}
+
+// SnapshotTransfer is the progress of a snapshot on its way to a member.
+type SnapshotTransfer struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// So many of about total_bytes have arrived.
+	DoneBytes  uint64 `protobuf:"varint,1,opt,name=done_bytes,json=doneBytes,proto3" json:"done_bytes,omitempty"`
+	TotalBytes uint64 `protobuf:"varint,2,opt,name=total_bytes,json=totalBytes,proto3" json:"total_bytes,omitempty"`
+	// When the first byte arrived.
+	StartedAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=started_at,json=startedAt,proto3" json:"started_at,omitempty"`
+	// The average since then; 0 if it is not known yet.
+	BytesPerSecond uint64 `protobuf:"varint,4,opt,name=bytes_per_second,json=bytesPerSecond,proto3" json:"bytes_per_second,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *SnapshotTransfer) Reset() {
+	*x = SnapshotTransfer{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SnapshotTransfer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SnapshotTransfer) ProtoMessage() {}
+
+func (x *SnapshotTransfer) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SnapshotTransfer.ProtoReflect.Descriptor instead.
+func (*SnapshotTransfer) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *SnapshotTransfer) GetDoneBytes() uint64 {
+	if x != nil {
+		return x.DoneBytes
+	}
+	return 0
+}
+
+func (x *SnapshotTransfer) GetTotalBytes() uint64 {
+	if x != nil {
+		return x.TotalBytes
+	}
+	return 0
+}
+
+func (x *SnapshotTransfer) GetStartedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.StartedAt
+	}
+	return nil
+}
+
+func (x *SnapshotTransfer) GetBytesPerSecond() uint64 {
+	if x != nil {
+		return x.BytesPerSecond
+	}
+	return 0
+}
+
+// Job is a kind of work that the leader does by itself. Each new leader begins to count anew.
+type Job struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Such as expiry or retention; see docs/operate/monitoring.md.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// How many items are due. With backlog_is_lower_bound there may be more.
+	Backlog             uint64 `protobuf:"varint,2,opt,name=backlog,proto3" json:"backlog,omitempty"`
+	BacklogIsLowerBound bool   `protobuf:"varint,3,opt,name=backlog_is_lower_bound,json=backlogIsLowerBound,proto3" json:"backlog_is_lower_bound,omitempty"`
+	// How long the oldest of them has been due; absent if there is none.
+	OldestDueAge *durationpb.Duration `protobuf:"bytes,4,opt,name=oldest_due_age,json=oldestDueAge,proto3" json:"oldest_due_age,omitempty"`
+	// When the job last ran while nothing of it was failing; absent if it has not on this leader.
+	LastSuccessAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=last_success_at,json=lastSuccessAt,proto3" json:"last_success_at,omitempty"`
+	// How many steps and items have failed.
+	Failures uint64 `protobuf:"varint,6,opt,name=failures,proto3" json:"failures,omitempty"`
+	// Only while it fails: for how long, and the kind of the error. The leader's log has the error itself.
+	FailingFor *durationpb.Duration `protobuf:"bytes,7,opt,name=failing_for,json=failingFor,proto3" json:"failing_for,omitempty"`
+	Failure    string               `protobuf:"bytes,8,opt,name=failure,proto3" json:"failure,omitempty"`
+	// What keeps it from all or a part of its work, such as clocks that are not trusted; empty if nothing does.
+	HeldReason    string `protobuf:"bytes,9,opt,name=held_reason,json=heldReason,proto3" json:"held_reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Job) Reset() {
+	*x = Job{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Job) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Job) ProtoMessage() {}
+
+func (x *Job) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Job.ProtoReflect.Descriptor instead.
+func (*Job) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Job) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Job) GetBacklog() uint64 {
+	if x != nil {
+		return x.Backlog
+	}
+	return 0
+}
+
+func (x *Job) GetBacklogIsLowerBound() bool {
+	if x != nil {
+		return x.BacklogIsLowerBound
+	}
+	return false
+}
+
+func (x *Job) GetOldestDueAge() *durationpb.Duration {
+	if x != nil {
+		return x.OldestDueAge
+	}
+	return nil
+}
+
+func (x *Job) GetLastSuccessAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.LastSuccessAt
+	}
+	return nil
+}
+
+func (x *Job) GetFailures() uint64 {
+	if x != nil {
+		return x.Failures
+	}
+	return 0
+}
+
+func (x *Job) GetFailingFor() *durationpb.Duration {
+	if x != nil {
+		return x.FailingFor
+	}
+	return nil
+}
+
+func (x *Job) GetFailure() string {
+	if x != nil {
+		return x.Failure
+	}
+	return ""
+}
+
+func (x *Job) GetHeldReason() string {
+	if x != nil {
+		return x.HeldReason
+	}
+	return ""
+}
+
 type StatusRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -245,7 +451,7 @@ type StatusRequest struct {
 
 func (x *StatusRequest) Reset() {
 	*x = StatusRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[1]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -257,7 +463,7 @@ func (x *StatusRequest) String() string {
 func (*StatusRequest) ProtoMessage() {}
 
 func (x *StatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[1]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -270,7 +476,7 @@ func (x *StatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusRequest.ProtoReflect.Descriptor instead.
 func (*StatusRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{1}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{3}
 }
 
 type StatusResponse struct {
@@ -315,14 +521,18 @@ type StatusResponse struct {
 	// What is wrong with the security of the node: that it runs with --insecure, that new certificates or
 	// keys for tokens are not usable, or that its certificate expires within two weeks. Also which cache is too
 	// small, and that an erasure is late.
-	Warnings      []string `protobuf:"bytes,25,rep,name=warnings,proto3" json:"warnings,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Warnings []string `protobuf:"bytes,25,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// The leader's jobs. A follower asks the leader for them.
+	Jobs []*Job `protobuf:"bytes,26,rep,name=jobs,proto3" json:"jobs,omitempty"`
+	// Why jobs is empty, such as a leader that does not answer.
+	JobsUnknownReason string `protobuf:"bytes,27,opt,name=jobs_unknown_reason,json=jobsUnknownReason,proto3" json:"jobs_unknown_reason,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *StatusResponse) Reset() {
 	*x = StatusResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -334,7 +544,7 @@ func (x *StatusResponse) String() string {
 func (*StatusResponse) ProtoMessage() {}
 
 func (x *StatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -347,7 +557,7 @@ func (x *StatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusResponse.ProtoReflect.Descriptor instead.
 func (*StatusResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{2}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *StatusResponse) GetNodeId() string {
@@ -525,6 +735,197 @@ func (x *StatusResponse) GetWarnings() []string {
 	return nil
 }
 
+func (x *StatusResponse) GetJobs() []*Job {
+	if x != nil {
+		return x.Jobs
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetJobsUnknownReason() string {
+	if x != nil {
+		return x.JobsUnknownReason
+	}
+	return ""
+}
+
+type ListUserErasuresRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// At most 1,000; 0 for the default.
+	PageSize uint32 `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
+	// next_page_token of the page before.
+	PageToken     string `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListUserErasuresRequest) Reset() {
+	*x = ListUserErasuresRequest{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListUserErasuresRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListUserErasuresRequest) ProtoMessage() {}
+
+func (x *ListUserErasuresRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListUserErasuresRequest.ProtoReflect.Descriptor instead.
+func (*ListUserErasuresRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *ListUserErasuresRequest) GetPageSize() uint32 {
+	if x != nil {
+		return x.PageSize
+	}
+	return 0
+}
+
+func (x *ListUserErasuresRequest) GetPageToken() string {
+	if x != nil {
+		return x.PageToken
+	}
+	return ""
+}
+
+type ListUserErasuresResponse struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Erasures []*RunningUserErasure  `protobuf:"bytes,1,rep,name=erasures,proto3" json:"erasures,omitempty"`
+	// Empty after the last page.
+	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListUserErasuresResponse) Reset() {
+	*x = ListUserErasuresResponse{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListUserErasuresResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListUserErasuresResponse) ProtoMessage() {}
+
+func (x *ListUserErasuresResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListUserErasuresResponse.ProtoReflect.Descriptor instead.
+func (*ListUserErasuresResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *ListUserErasuresResponse) GetErasures() []*RunningUserErasure {
+	if x != nil {
+		return x.Erasures
+	}
+	return nil
+}
+
+func (x *ListUserErasuresResponse) GetNextPageToken() string {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return ""
+}
+
+func (x *ListUserErasuresResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+// RunningUserErasure is an erasure that has not ended, with its user.
+type RunningUserErasure struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// Who has asked for it; empty if that needed no grant.
+	RequestedBy   string       `protobuf:"bytes,2,opt,name=requested_by,json=requestedBy,proto3" json:"requested_by,omitempty"`
+	Erasure       *UserErasure `protobuf:"bytes,3,opt,name=erasure,proto3" json:"erasure,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RunningUserErasure) Reset() {
+	*x = RunningUserErasure{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RunningUserErasure) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RunningUserErasure) ProtoMessage() {}
+
+func (x *RunningUserErasure) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RunningUserErasure.ProtoReflect.Descriptor instead.
+func (*RunningUserErasure) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *RunningUserErasure) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *RunningUserErasure) GetRequestedBy() string {
+	if x != nil {
+		return x.RequestedBy
+	}
+	return ""
+}
+
+func (x *RunningUserErasure) GetErasure() *UserErasure {
+	if x != nil {
+		return x.Erasure
+	}
+	return nil
+}
+
 // LogPlace is the state after a log entry of a cluster.
 type LogPlace struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -538,7 +939,7 @@ type LogPlace struct {
 
 func (x *LogPlace) Reset() {
 	*x = LogPlace{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -550,7 +951,7 @@ func (x *LogPlace) String() string {
 func (*LogPlace) ProtoMessage() {}
 
 func (x *LogPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -563,7 +964,7 @@ func (x *LogPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogPlace.ProtoReflect.Descriptor instead.
 func (*LogPlace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{3}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *LogPlace) GetClusterId() string {
@@ -597,7 +998,7 @@ type AddMemberRequest struct {
 
 func (x *AddMemberRequest) Reset() {
 	*x = AddMemberRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -609,7 +1010,7 @@ func (x *AddMemberRequest) String() string {
 func (*AddMemberRequest) ProtoMessage() {}
 
 func (x *AddMemberRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -622,7 +1023,7 @@ func (x *AddMemberRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddMemberRequest.ProtoReflect.Descriptor instead.
 func (*AddMemberRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{4}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *AddMemberRequest) GetNodeId() string {
@@ -648,7 +1049,7 @@ type AddMemberResponse struct {
 
 func (x *AddMemberResponse) Reset() {
 	*x = AddMemberResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -660,7 +1061,7 @@ func (x *AddMemberResponse) String() string {
 func (*AddMemberResponse) ProtoMessage() {}
 
 func (x *AddMemberResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -673,7 +1074,7 @@ func (x *AddMemberResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddMemberResponse.ProtoReflect.Descriptor instead.
 func (*AddMemberResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{5}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *AddMemberResponse) GetMembers() []*Member {
@@ -692,7 +1093,7 @@ type RemoveMemberRequest struct {
 
 func (x *RemoveMemberRequest) Reset() {
 	*x = RemoveMemberRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -704,7 +1105,7 @@ func (x *RemoveMemberRequest) String() string {
 func (*RemoveMemberRequest) ProtoMessage() {}
 
 func (x *RemoveMemberRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -717,7 +1118,7 @@ func (x *RemoveMemberRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMemberRequest.ProtoReflect.Descriptor instead.
 func (*RemoveMemberRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{6}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *RemoveMemberRequest) GetNodeId() string {
@@ -736,7 +1137,7 @@ type RemoveMemberResponse struct {
 
 func (x *RemoveMemberResponse) Reset() {
 	*x = RemoveMemberResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -748,7 +1149,7 @@ func (x *RemoveMemberResponse) String() string {
 func (*RemoveMemberResponse) ProtoMessage() {}
 
 func (x *RemoveMemberResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -761,7 +1162,7 @@ func (x *RemoveMemberResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMemberResponse.ProtoReflect.Descriptor instead.
 func (*RemoveMemberResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *RemoveMemberResponse) GetMembers() []*Member {
@@ -780,7 +1181,7 @@ type PromoteMemberRequest struct {
 
 func (x *PromoteMemberRequest) Reset() {
 	*x = PromoteMemberRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -792,7 +1193,7 @@ func (x *PromoteMemberRequest) String() string {
 func (*PromoteMemberRequest) ProtoMessage() {}
 
 func (x *PromoteMemberRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -805,7 +1206,7 @@ func (x *PromoteMemberRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteMemberRequest.ProtoReflect.Descriptor instead.
 func (*PromoteMemberRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *PromoteMemberRequest) GetNodeId() string {
@@ -824,7 +1225,7 @@ type PromoteMemberResponse struct {
 
 func (x *PromoteMemberResponse) Reset() {
 	*x = PromoteMemberResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -836,7 +1237,7 @@ func (x *PromoteMemberResponse) String() string {
 func (*PromoteMemberResponse) ProtoMessage() {}
 
 func (x *PromoteMemberResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -849,7 +1250,7 @@ func (x *PromoteMemberResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteMemberResponse.ProtoReflect.Descriptor instead.
 func (*PromoteMemberResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{9}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *PromoteMemberResponse) GetMembers() []*Member {
@@ -867,7 +1268,7 @@ type ResetClockRequest struct {
 
 func (x *ResetClockRequest) Reset() {
 	*x = ResetClockRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -879,7 +1280,7 @@ func (x *ResetClockRequest) String() string {
 func (*ResetClockRequest) ProtoMessage() {}
 
 func (x *ResetClockRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -892,7 +1293,7 @@ func (x *ResetClockRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResetClockRequest.ProtoReflect.Descriptor instead.
 func (*ResetClockRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{10}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{15}
 }
 
 type ResetClockResponse struct {
@@ -908,7 +1309,7 @@ type ResetClockResponse struct {
 
 func (x *ResetClockResponse) Reset() {
 	*x = ResetClockResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -920,7 +1321,7 @@ func (x *ResetClockResponse) String() string {
 func (*ResetClockResponse) ProtoMessage() {}
 
 func (x *ResetClockResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -933,7 +1334,7 @@ func (x *ResetClockResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResetClockResponse.ProtoReflect.Descriptor instead.
 func (*ResetClockResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{11}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ResetClockResponse) GetMoved() *durationpb.Duration {
@@ -967,7 +1368,7 @@ type TransferLeadershipRequest struct {
 
 func (x *TransferLeadershipRequest) Reset() {
 	*x = TransferLeadershipRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -979,7 +1380,7 @@ func (x *TransferLeadershipRequest) String() string {
 func (*TransferLeadershipRequest) ProtoMessage() {}
 
 func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -992,7 +1393,7 @@ func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *TransferLeadershipRequest) GetNodeId() string {
@@ -1011,7 +1412,7 @@ type TransferLeadershipResponse struct {
 
 func (x *TransferLeadershipResponse) Reset() {
 	*x = TransferLeadershipResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1023,7 +1424,7 @@ func (x *TransferLeadershipResponse) String() string {
 func (*TransferLeadershipResponse) ProtoMessage() {}
 
 func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1036,7 +1437,7 @@ func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{13}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *TransferLeadershipResponse) GetLeaderId() string {
@@ -1058,7 +1459,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1070,7 +1471,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1083,7 +1484,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *DrainRequest) GetNodeId() string {
@@ -1110,7 +1511,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1122,7 +1523,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1135,7 +1536,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *DrainResponse) GetStreams() uint32 {
@@ -1153,7 +1554,7 @@ type TakeSnapshotRequest struct {
 
 func (x *TakeSnapshotRequest) Reset() {
 	*x = TakeSnapshotRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1165,7 +1566,7 @@ func (x *TakeSnapshotRequest) String() string {
 func (*TakeSnapshotRequest) ProtoMessage() {}
 
 func (x *TakeSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1178,7 +1579,7 @@ func (x *TakeSnapshotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeSnapshotRequest.ProtoReflect.Descriptor instead.
 func (*TakeSnapshotRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{21}
 }
 
 type TakeSnapshotResponse struct {
@@ -1191,7 +1592,7 @@ type TakeSnapshotResponse struct {
 
 func (x *TakeSnapshotResponse) Reset() {
 	*x = TakeSnapshotResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1203,7 +1604,7 @@ func (x *TakeSnapshotResponse) String() string {
 func (*TakeSnapshotResponse) ProtoMessage() {}
 
 func (x *TakeSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1216,7 +1617,7 @@ func (x *TakeSnapshotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeSnapshotResponse.ProtoReflect.Descriptor instead.
 func (*TakeSnapshotResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{17}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *TakeSnapshotResponse) GetIndex() uint64 {
@@ -1246,7 +1647,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1258,7 +1659,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1271,7 +1672,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{18}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *BackupRequest) GetAfter() *LogPlace {
@@ -1299,7 +1700,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1311,7 +1712,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1324,7 +1725,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{19}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *BackupResponse) GetChunk() []byte {
@@ -1352,7 +1753,7 @@ type AuditRequest struct {
 
 func (x *AuditRequest) Reset() {
 	*x = AuditRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1364,7 +1765,7 @@ func (x *AuditRequest) String() string {
 func (*AuditRequest) ProtoMessage() {}
 
 func (x *AuditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1377,7 +1778,7 @@ func (x *AuditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRequest.ProtoReflect.Descriptor instead.
 func (*AuditRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{20}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *AuditRequest) GetAuditId() string {
@@ -1475,7 +1876,7 @@ type AuditPart struct {
 
 func (x *AuditPart) Reset() {
 	*x = AuditPart{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1487,7 +1888,7 @@ func (x *AuditPart) String() string {
 func (*AuditPart) ProtoMessage() {}
 
 func (x *AuditPart) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1500,7 +1901,7 @@ func (x *AuditPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditPart.ProtoReflect.Descriptor instead.
 func (*AuditPart) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{21}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *AuditPart) GetAfterKey() []byte {
@@ -1536,7 +1937,7 @@ type AuditResponse struct {
 
 func (x *AuditResponse) Reset() {
 	*x = AuditResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1548,7 +1949,7 @@ func (x *AuditResponse) String() string {
 func (*AuditResponse) ProtoMessage() {}
 
 func (x *AuditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1561,7 +1962,7 @@ func (x *AuditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditResponse.ProtoReflect.Descriptor instead.
 func (*AuditResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{22}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *AuditResponse) GetRecords() uint64 {
@@ -1627,7 +2028,7 @@ type EraseRequest struct {
 
 func (x *EraseRequest) Reset() {
 	*x = EraseRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1639,7 +2040,7 @@ func (x *EraseRequest) String() string {
 func (*EraseRequest) ProtoMessage() {}
 
 func (x *EraseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1652,7 +2053,7 @@ func (x *EraseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseRequest.ProtoReflect.Descriptor instead.
 func (*EraseRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{23}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *EraseRequest) GetStep() isEraseRequest_Step {
@@ -1732,7 +2133,7 @@ type EraseResponse struct {
 
 func (x *EraseResponse) Reset() {
 	*x = EraseResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1744,7 +2145,7 @@ func (x *EraseResponse) String() string {
 func (*EraseResponse) ProtoMessage() {}
 
 func (x *EraseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1757,7 +2158,7 @@ func (x *EraseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseResponse.ProtoReflect.Descriptor instead.
 func (*EraseResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{24}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *EraseResponse) GetIndex() uint64 {
@@ -1799,7 +2200,7 @@ var File_rpc_tidemarkv1_cluster_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/cluster.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xbc\x04\n" +
+	"\x1crpc/tidemarkv1/cluster.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\x9c\x05\n" +
 	"\x06Member\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12!\n" +
 	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\x12%\n" +
@@ -1817,8 +2218,30 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\adrained\x18\f \x01(\bR\adrained\x12-\n" +
 	"\x12unreachable_reason\x18\r \x01(\tR\x11unreachableReason\x12>\n" +
 	"\rlast_heard_at\x18\x0e \x01(\v2\x1a.google.protobuf.TimestampR\vlastHeardAt\x12\x18\n" +
-	"\astalled\x18\x0f \x01(\bR\astalled\"\x0f\n" +
-	"\rStatusRequest\"\xca\a\n" +
+	"\astalled\x18\x0f \x01(\bR\astalled\x12#\n" +
+	"\rbehind_reason\x18\x10 \x01(\tR\fbehindReason\x129\n" +
+	"\btransfer\x18\x11 \x01(\v2\x1d.tidemark.v1.SnapshotTransferR\btransfer\"\xb7\x01\n" +
+	"\x10SnapshotTransfer\x12\x1d\n" +
+	"\n" +
+	"done_bytes\x18\x01 \x01(\x04R\tdoneBytes\x12\x1f\n" +
+	"\vtotal_bytes\x18\x02 \x01(\x04R\n" +
+	"totalBytes\x129\n" +
+	"\n" +
+	"started_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\tstartedAt\x12(\n" +
+	"\x10bytes_per_second\x18\x04 \x01(\x04R\x0ebytesPerSecond\"\x80\x03\n" +
+	"\x03Job\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\abacklog\x18\x02 \x01(\x04R\abacklog\x123\n" +
+	"\x16backlog_is_lower_bound\x18\x03 \x01(\bR\x13backlogIsLowerBound\x12?\n" +
+	"\x0eoldest_due_age\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\foldestDueAge\x12B\n" +
+	"\x0flast_success_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\rlastSuccessAt\x12\x1a\n" +
+	"\bfailures\x18\x06 \x01(\x04R\bfailures\x12:\n" +
+	"\vfailing_for\x18\a \x01(\v2\x19.google.protobuf.DurationR\n" +
+	"failingFor\x12\x18\n" +
+	"\afailure\x18\b \x01(\tR\afailure\x12\x1f\n" +
+	"\vheld_reason\x18\t \x01(\tR\n" +
+	"heldReason\"\x0f\n" +
+	"\rStatusRequest\"\xa0\b\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x12\n" +
@@ -1847,7 +2270,21 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\fcluster_time\x18\x15 \x01(\v2\x1a.google.protobuf.TimestampR\vclusterTime\x122\n" +
 	"\x15retention_held_reason\x18\x16 \x01(\tR\x13retentionHeldReason\x12%\n" +
 	"\x0esparing_reason\x18\x18 \x01(\tR\rsparingReason\x12\x1a\n" +
-	"\bwarnings\x18\x19 \x03(\tR\bwarnings\"U\n" +
+	"\bwarnings\x18\x19 \x03(\tR\bwarnings\x12$\n" +
+	"\x04jobs\x18\x1a \x03(\v2\x10.tidemark.v1.JobR\x04jobs\x12.\n" +
+	"\x13jobs_unknown_reason\x18\x1b \x01(\tR\x11jobsUnknownReason\"U\n" +
+	"\x17ListUserErasuresRequest\x12\x1b\n" +
+	"\tpage_size\x18\x01 \x01(\rR\bpageSize\x12\x1d\n" +
+	"\n" +
+	"page_token\x18\x02 \x01(\tR\tpageToken\"\x9b\x01\n" +
+	"\x18ListUserErasuresResponse\x12;\n" +
+	"\berasures\x18\x01 \x03(\v2\x1f.tidemark.v1.RunningUserErasureR\berasures\x12&\n" +
+	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1a\n" +
+	"\bposition\x18\x03 \x01(\fR\bposition\"\x7f\n" +
+	"\x12RunningUserErasure\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12!\n" +
+	"\frequested_by\x18\x02 \x01(\tR\vrequestedBy\x122\n" +
+	"\aerasure\x18\x03 \x01(\v2\x18.tidemark.v1.UserErasureR\aerasure\"U\n" +
 	"\bLogPlace\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x14\n" +
@@ -1926,7 +2363,7 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"MemberRole\x12\x1b\n" +
 	"\x17MEMBER_ROLE_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11MEMBER_ROLE_VOTER\x10\x01\x12\x19\n" +
-	"\x15MEMBER_ROLE_NON_VOTER\x10\x022\xdc\x06\n" +
+	"\x15MEMBER_ROLE_NON_VOTER\x10\x022\xbd\a\n" +
 	"\x0eClusterService\x12A\n" +
 	"\x06Status\x12\x1a.tidemark.v1.StatusRequest\x1a\x1b.tidemark.v1.StatusResponse\x12J\n" +
 	"\tAddMember\x12\x1d.tidemark.v1.AddMemberRequest\x1a\x1e.tidemark.v1.AddMemberResponse\x12S\n" +
@@ -1939,7 +2376,8 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\fTakeSnapshot\x12 .tidemark.v1.TakeSnapshotRequest\x1a!.tidemark.v1.TakeSnapshotResponse\x12C\n" +
 	"\x06Backup\x12\x1a.tidemark.v1.BackupRequest\x1a\x1b.tidemark.v1.BackupResponse0\x01\x12>\n" +
 	"\x05Audit\x12\x19.tidemark.v1.AuditRequest\x1a\x1a.tidemark.v1.AuditResponse\x12>\n" +
-	"\x05Erase\x12\x19.tidemark.v1.EraseRequest\x1a\x1a.tidemark.v1.EraseResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
+	"\x05Erase\x12\x19.tidemark.v1.EraseRequest\x1a\x1a.tidemark.v1.EraseResponse\x12_\n" +
+	"\x10ListUserErasures\x12$.tidemark.v1.ListUserErasuresRequest\x1a%.tidemark.v1.ListUserErasuresResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
 
 var (
 	file_rpc_tidemarkv1_cluster_proto_rawDescOnce sync.Once
@@ -1954,80 +2392,96 @@ func file_rpc_tidemarkv1_cluster_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpc_tidemarkv1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_rpc_tidemarkv1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
 var file_rpc_tidemarkv1_cluster_proto_goTypes = []any{
 	(MemberRole)(0),                    // 0: tidemark.v1.MemberRole
 	(*Member)(nil),                     // 1: tidemark.v1.Member
-	(*StatusRequest)(nil),              // 2: tidemark.v1.StatusRequest
-	(*StatusResponse)(nil),             // 3: tidemark.v1.StatusResponse
-	(*LogPlace)(nil),                   // 4: tidemark.v1.LogPlace
-	(*AddMemberRequest)(nil),           // 5: tidemark.v1.AddMemberRequest
-	(*AddMemberResponse)(nil),          // 6: tidemark.v1.AddMemberResponse
-	(*RemoveMemberRequest)(nil),        // 7: tidemark.v1.RemoveMemberRequest
-	(*RemoveMemberResponse)(nil),       // 8: tidemark.v1.RemoveMemberResponse
-	(*PromoteMemberRequest)(nil),       // 9: tidemark.v1.PromoteMemberRequest
-	(*PromoteMemberResponse)(nil),      // 10: tidemark.v1.PromoteMemberResponse
-	(*ResetClockRequest)(nil),          // 11: tidemark.v1.ResetClockRequest
-	(*ResetClockResponse)(nil),         // 12: tidemark.v1.ResetClockResponse
-	(*TransferLeadershipRequest)(nil),  // 13: tidemark.v1.TransferLeadershipRequest
-	(*TransferLeadershipResponse)(nil), // 14: tidemark.v1.TransferLeadershipResponse
-	(*DrainRequest)(nil),               // 15: tidemark.v1.DrainRequest
-	(*DrainResponse)(nil),              // 16: tidemark.v1.DrainResponse
-	(*TakeSnapshotRequest)(nil),        // 17: tidemark.v1.TakeSnapshotRequest
-	(*TakeSnapshotResponse)(nil),       // 18: tidemark.v1.TakeSnapshotResponse
-	(*BackupRequest)(nil),              // 19: tidemark.v1.BackupRequest
-	(*BackupResponse)(nil),             // 20: tidemark.v1.BackupResponse
-	(*AuditRequest)(nil),               // 21: tidemark.v1.AuditRequest
-	(*AuditPart)(nil),                  // 22: tidemark.v1.AuditPart
-	(*AuditResponse)(nil),              // 23: tidemark.v1.AuditResponse
-	(*EraseRequest)(nil),               // 24: tidemark.v1.EraseRequest
-	(*EraseResponse)(nil),              // 25: tidemark.v1.EraseResponse
-	(*durationpb.Duration)(nil),        // 26: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),      // 27: google.protobuf.Timestamp
+	(*SnapshotTransfer)(nil),           // 2: tidemark.v1.SnapshotTransfer
+	(*Job)(nil),                        // 3: tidemark.v1.Job
+	(*StatusRequest)(nil),              // 4: tidemark.v1.StatusRequest
+	(*StatusResponse)(nil),             // 5: tidemark.v1.StatusResponse
+	(*ListUserErasuresRequest)(nil),    // 6: tidemark.v1.ListUserErasuresRequest
+	(*ListUserErasuresResponse)(nil),   // 7: tidemark.v1.ListUserErasuresResponse
+	(*RunningUserErasure)(nil),         // 8: tidemark.v1.RunningUserErasure
+	(*LogPlace)(nil),                   // 9: tidemark.v1.LogPlace
+	(*AddMemberRequest)(nil),           // 10: tidemark.v1.AddMemberRequest
+	(*AddMemberResponse)(nil),          // 11: tidemark.v1.AddMemberResponse
+	(*RemoveMemberRequest)(nil),        // 12: tidemark.v1.RemoveMemberRequest
+	(*RemoveMemberResponse)(nil),       // 13: tidemark.v1.RemoveMemberResponse
+	(*PromoteMemberRequest)(nil),       // 14: tidemark.v1.PromoteMemberRequest
+	(*PromoteMemberResponse)(nil),      // 15: tidemark.v1.PromoteMemberResponse
+	(*ResetClockRequest)(nil),          // 16: tidemark.v1.ResetClockRequest
+	(*ResetClockResponse)(nil),         // 17: tidemark.v1.ResetClockResponse
+	(*TransferLeadershipRequest)(nil),  // 18: tidemark.v1.TransferLeadershipRequest
+	(*TransferLeadershipResponse)(nil), // 19: tidemark.v1.TransferLeadershipResponse
+	(*DrainRequest)(nil),               // 20: tidemark.v1.DrainRequest
+	(*DrainResponse)(nil),              // 21: tidemark.v1.DrainResponse
+	(*TakeSnapshotRequest)(nil),        // 22: tidemark.v1.TakeSnapshotRequest
+	(*TakeSnapshotResponse)(nil),       // 23: tidemark.v1.TakeSnapshotResponse
+	(*BackupRequest)(nil),              // 24: tidemark.v1.BackupRequest
+	(*BackupResponse)(nil),             // 25: tidemark.v1.BackupResponse
+	(*AuditRequest)(nil),               // 26: tidemark.v1.AuditRequest
+	(*AuditPart)(nil),                  // 27: tidemark.v1.AuditPart
+	(*AuditResponse)(nil),              // 28: tidemark.v1.AuditResponse
+	(*EraseRequest)(nil),               // 29: tidemark.v1.EraseRequest
+	(*EraseResponse)(nil),              // 30: tidemark.v1.EraseResponse
+	(*durationpb.Duration)(nil),        // 31: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),      // 32: google.protobuf.Timestamp
+	(*UserErasure)(nil),                // 33: tidemark.v1.UserErasure
 }
 var file_rpc_tidemarkv1_cluster_proto_depIdxs = []int32{
 	0,  // 0: tidemark.v1.Member.role:type_name -> tidemark.v1.MemberRole
-	26, // 1: tidemark.v1.Member.clock_offset:type_name -> google.protobuf.Duration
-	26, // 2: tidemark.v1.Member.clock_error:type_name -> google.protobuf.Duration
-	27, // 3: tidemark.v1.Member.last_heard_at:type_name -> google.protobuf.Timestamp
-	1,  // 4: tidemark.v1.StatusResponse.members:type_name -> tidemark.v1.Member
-	27, // 5: tidemark.v1.StatusResponse.started_at:type_name -> google.protobuf.Timestamp
-	4,  // 6: tidemark.v1.StatusResponse.parent:type_name -> tidemark.v1.LogPlace
-	27, // 7: tidemark.v1.StatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
-	1,  // 8: tidemark.v1.AddMemberResponse.members:type_name -> tidemark.v1.Member
-	1,  // 9: tidemark.v1.RemoveMemberResponse.members:type_name -> tidemark.v1.Member
-	1,  // 10: tidemark.v1.PromoteMemberResponse.members:type_name -> tidemark.v1.Member
-	26, // 11: tidemark.v1.ResetClockResponse.moved:type_name -> google.protobuf.Duration
-	27, // 12: tidemark.v1.ResetClockResponse.cluster_time:type_name -> google.protobuf.Timestamp
-	4,  // 13: tidemark.v1.BackupRequest.after:type_name -> tidemark.v1.LogPlace
-	22, // 14: tidemark.v1.AuditRequest.part:type_name -> tidemark.v1.AuditPart
-	2,  // 15: tidemark.v1.ClusterService.Status:input_type -> tidemark.v1.StatusRequest
-	5,  // 16: tidemark.v1.ClusterService.AddMember:input_type -> tidemark.v1.AddMemberRequest
-	7,  // 17: tidemark.v1.ClusterService.RemoveMember:input_type -> tidemark.v1.RemoveMemberRequest
-	9,  // 18: tidemark.v1.ClusterService.PromoteMember:input_type -> tidemark.v1.PromoteMemberRequest
-	13, // 19: tidemark.v1.ClusterService.TransferLeadership:input_type -> tidemark.v1.TransferLeadershipRequest
-	15, // 20: tidemark.v1.ClusterService.Drain:input_type -> tidemark.v1.DrainRequest
-	11, // 21: tidemark.v1.ClusterService.ResetClock:input_type -> tidemark.v1.ResetClockRequest
-	17, // 22: tidemark.v1.ClusterService.TakeSnapshot:input_type -> tidemark.v1.TakeSnapshotRequest
-	19, // 23: tidemark.v1.ClusterService.Backup:input_type -> tidemark.v1.BackupRequest
-	21, // 24: tidemark.v1.ClusterService.Audit:input_type -> tidemark.v1.AuditRequest
-	24, // 25: tidemark.v1.ClusterService.Erase:input_type -> tidemark.v1.EraseRequest
-	3,  // 26: tidemark.v1.ClusterService.Status:output_type -> tidemark.v1.StatusResponse
-	6,  // 27: tidemark.v1.ClusterService.AddMember:output_type -> tidemark.v1.AddMemberResponse
-	8,  // 28: tidemark.v1.ClusterService.RemoveMember:output_type -> tidemark.v1.RemoveMemberResponse
-	10, // 29: tidemark.v1.ClusterService.PromoteMember:output_type -> tidemark.v1.PromoteMemberResponse
-	14, // 30: tidemark.v1.ClusterService.TransferLeadership:output_type -> tidemark.v1.TransferLeadershipResponse
-	16, // 31: tidemark.v1.ClusterService.Drain:output_type -> tidemark.v1.DrainResponse
-	12, // 32: tidemark.v1.ClusterService.ResetClock:output_type -> tidemark.v1.ResetClockResponse
-	18, // 33: tidemark.v1.ClusterService.TakeSnapshot:output_type -> tidemark.v1.TakeSnapshotResponse
-	20, // 34: tidemark.v1.ClusterService.Backup:output_type -> tidemark.v1.BackupResponse
-	23, // 35: tidemark.v1.ClusterService.Audit:output_type -> tidemark.v1.AuditResponse
-	25, // 36: tidemark.v1.ClusterService.Erase:output_type -> tidemark.v1.EraseResponse
-	26, // [26:37] is the sub-list for method output_type
-	15, // [15:26] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	31, // 1: tidemark.v1.Member.clock_offset:type_name -> google.protobuf.Duration
+	31, // 2: tidemark.v1.Member.clock_error:type_name -> google.protobuf.Duration
+	32, // 3: tidemark.v1.Member.last_heard_at:type_name -> google.protobuf.Timestamp
+	2,  // 4: tidemark.v1.Member.transfer:type_name -> tidemark.v1.SnapshotTransfer
+	32, // 5: tidemark.v1.SnapshotTransfer.started_at:type_name -> google.protobuf.Timestamp
+	31, // 6: tidemark.v1.Job.oldest_due_age:type_name -> google.protobuf.Duration
+	32, // 7: tidemark.v1.Job.last_success_at:type_name -> google.protobuf.Timestamp
+	31, // 8: tidemark.v1.Job.failing_for:type_name -> google.protobuf.Duration
+	1,  // 9: tidemark.v1.StatusResponse.members:type_name -> tidemark.v1.Member
+	32, // 10: tidemark.v1.StatusResponse.started_at:type_name -> google.protobuf.Timestamp
+	9,  // 11: tidemark.v1.StatusResponse.parent:type_name -> tidemark.v1.LogPlace
+	32, // 12: tidemark.v1.StatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	3,  // 13: tidemark.v1.StatusResponse.jobs:type_name -> tidemark.v1.Job
+	8,  // 14: tidemark.v1.ListUserErasuresResponse.erasures:type_name -> tidemark.v1.RunningUserErasure
+	33, // 15: tidemark.v1.RunningUserErasure.erasure:type_name -> tidemark.v1.UserErasure
+	1,  // 16: tidemark.v1.AddMemberResponse.members:type_name -> tidemark.v1.Member
+	1,  // 17: tidemark.v1.RemoveMemberResponse.members:type_name -> tidemark.v1.Member
+	1,  // 18: tidemark.v1.PromoteMemberResponse.members:type_name -> tidemark.v1.Member
+	31, // 19: tidemark.v1.ResetClockResponse.moved:type_name -> google.protobuf.Duration
+	32, // 20: tidemark.v1.ResetClockResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	9,  // 21: tidemark.v1.BackupRequest.after:type_name -> tidemark.v1.LogPlace
+	27, // 22: tidemark.v1.AuditRequest.part:type_name -> tidemark.v1.AuditPart
+	4,  // 23: tidemark.v1.ClusterService.Status:input_type -> tidemark.v1.StatusRequest
+	10, // 24: tidemark.v1.ClusterService.AddMember:input_type -> tidemark.v1.AddMemberRequest
+	12, // 25: tidemark.v1.ClusterService.RemoveMember:input_type -> tidemark.v1.RemoveMemberRequest
+	14, // 26: tidemark.v1.ClusterService.PromoteMember:input_type -> tidemark.v1.PromoteMemberRequest
+	18, // 27: tidemark.v1.ClusterService.TransferLeadership:input_type -> tidemark.v1.TransferLeadershipRequest
+	20, // 28: tidemark.v1.ClusterService.Drain:input_type -> tidemark.v1.DrainRequest
+	16, // 29: tidemark.v1.ClusterService.ResetClock:input_type -> tidemark.v1.ResetClockRequest
+	22, // 30: tidemark.v1.ClusterService.TakeSnapshot:input_type -> tidemark.v1.TakeSnapshotRequest
+	24, // 31: tidemark.v1.ClusterService.Backup:input_type -> tidemark.v1.BackupRequest
+	26, // 32: tidemark.v1.ClusterService.Audit:input_type -> tidemark.v1.AuditRequest
+	29, // 33: tidemark.v1.ClusterService.Erase:input_type -> tidemark.v1.EraseRequest
+	6,  // 34: tidemark.v1.ClusterService.ListUserErasures:input_type -> tidemark.v1.ListUserErasuresRequest
+	5,  // 35: tidemark.v1.ClusterService.Status:output_type -> tidemark.v1.StatusResponse
+	11, // 36: tidemark.v1.ClusterService.AddMember:output_type -> tidemark.v1.AddMemberResponse
+	13, // 37: tidemark.v1.ClusterService.RemoveMember:output_type -> tidemark.v1.RemoveMemberResponse
+	15, // 38: tidemark.v1.ClusterService.PromoteMember:output_type -> tidemark.v1.PromoteMemberResponse
+	19, // 39: tidemark.v1.ClusterService.TransferLeadership:output_type -> tidemark.v1.TransferLeadershipResponse
+	21, // 40: tidemark.v1.ClusterService.Drain:output_type -> tidemark.v1.DrainResponse
+	17, // 41: tidemark.v1.ClusterService.ResetClock:output_type -> tidemark.v1.ResetClockResponse
+	23, // 42: tidemark.v1.ClusterService.TakeSnapshot:output_type -> tidemark.v1.TakeSnapshotResponse
+	25, // 43: tidemark.v1.ClusterService.Backup:output_type -> tidemark.v1.BackupResponse
+	28, // 44: tidemark.v1.ClusterService.Audit:output_type -> tidemark.v1.AuditResponse
+	30, // 45: tidemark.v1.ClusterService.Erase:output_type -> tidemark.v1.EraseResponse
+	7,  // 46: tidemark.v1.ClusterService.ListUserErasures:output_type -> tidemark.v1.ListUserErasuresResponse
+	35, // [35:47] is the sub-list for method output_type
+	23, // [23:35] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_cluster_proto_init() }
@@ -2035,13 +2489,14 @@ func file_rpc_tidemarkv1_cluster_proto_init() {
 	if File_rpc_tidemarkv1_cluster_proto != nil {
 		return
 	}
-	file_rpc_tidemarkv1_cluster_proto_msgTypes[20].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_init()
+	file_rpc_tidemarkv1_cluster_proto_msgTypes[25].OneofWrappers = []any{
 		(*AuditRequest_Arm)(nil),
 		(*AuditRequest_Advance)(nil),
 		(*AuditRequest_Part)(nil),
 		(*AuditRequest_End)(nil),
 	}
-	file_rpc_tidemarkv1_cluster_proto_msgTypes[23].OneofWrappers = []any{
+	file_rpc_tidemarkv1_cluster_proto_msgTypes[28].OneofWrappers = []any{
 		(*EraseRequest_Begin)(nil),
 		(*EraseRequest_Advance)(nil),
 		(*EraseRequest_Before)(nil),
@@ -2052,7 +2507,7 @@ func file_rpc_tidemarkv1_cluster_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_cluster_proto_rawDesc), len(file_rpc_tidemarkv1_cluster_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   25,
+			NumMessages:   30,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

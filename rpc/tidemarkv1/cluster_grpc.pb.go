@@ -30,6 +30,7 @@ const (
 	ClusterService_Backup_FullMethodName             = "/tidemark.v1.ClusterService/Backup"
 	ClusterService_Audit_FullMethodName              = "/tidemark.v1.ClusterService/Audit"
 	ClusterService_Erase_FullMethodName              = "/tidemark.v1.ClusterService/Erase"
+	ClusterService_ListUserErasures_FullMethodName   = "/tidemark.v1.ClusterService/ListUserErasures"
 )
 
 // ClusterServiceClient is the client API for ClusterService service.
@@ -73,6 +74,9 @@ type ClusterServiceClient interface {
 	// (advance), and asks each member until it is done (before). The SDK's Erase and "tidemark erase" do all of it.
 	// begin and advance go to the leader; before is for the node that is asked.
 	Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseResponse, error)
+	// ListUserErasures lists the erasures of users that have not ended, the oldest first. It is linearizable. It names
+	// the users, as the audit trail does, and therefore needs the verb audit.
+	ListUserErasures(ctx context.Context, in *ListUserErasuresRequest, opts ...grpc.CallOption) (*ListUserErasuresResponse, error)
 }
 
 type clusterServiceClient struct {
@@ -202,6 +206,16 @@ func (c *clusterServiceClient) Erase(ctx context.Context, in *EraseRequest, opts
 	return out, nil
 }
 
+func (c *clusterServiceClient) ListUserErasures(ctx context.Context, in *ListUserErasuresRequest, opts ...grpc.CallOption) (*ListUserErasuresResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListUserErasuresResponse)
+	err := c.cc.Invoke(ctx, ClusterService_ListUserErasures_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // ClusterServiceServer is the server API for ClusterService service.
 // All implementations must embed UnimplementedClusterServiceServer
 // for forward compatibility.
@@ -243,6 +257,9 @@ type ClusterServiceServer interface {
 	// (advance), and asks each member until it is done (before). The SDK's Erase and "tidemark erase" do all of it.
 	// begin and advance go to the leader; before is for the node that is asked.
 	Erase(context.Context, *EraseRequest) (*EraseResponse, error)
+	// ListUserErasures lists the erasures of users that have not ended, the oldest first. It is linearizable. It names
+	// the users, as the audit trail does, and therefore needs the verb audit.
+	ListUserErasures(context.Context, *ListUserErasuresRequest) (*ListUserErasuresResponse, error)
 	mustEmbedUnimplementedClusterServiceServer()
 }
 
@@ -285,6 +302,9 @@ func (UnimplementedClusterServiceServer) Audit(context.Context, *AuditRequest) (
 }
 func (UnimplementedClusterServiceServer) Erase(context.Context, *EraseRequest) (*EraseResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Erase not implemented")
+}
+func (UnimplementedClusterServiceServer) ListUserErasures(context.Context, *ListUserErasuresRequest) (*ListUserErasuresResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListUserErasures not implemented")
 }
 func (UnimplementedClusterServiceServer) mustEmbedUnimplementedClusterServiceServer() {}
 func (UnimplementedClusterServiceServer) testEmbeddedByValue()                        {}
@@ -498,6 +518,24 @@ func _ClusterService_Erase_Handler(srv interface{}, ctx context.Context, dec fun
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ClusterService_ListUserErasures_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListUserErasuresRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ClusterServiceServer).ListUserErasures(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ClusterService_ListUserErasures_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ClusterServiceServer).ListUserErasures(ctx, req.(*ListUserErasuresRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // ClusterService_ServiceDesc is the grpc.ServiceDesc for ClusterService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -544,6 +582,10 @@ var ClusterService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Erase",
 			Handler:    _ClusterService_Erase_Handler,
+		},
+		{
+			MethodName: "ListUserErasures",
+			Handler:    _ClusterService_ListUserErasures_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

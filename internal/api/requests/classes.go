@@ -23,7 +23,7 @@ var classes = map[overload.Class][]string{
 	overload.History: {
 		"Read", "Get", "Explain", "ListCursors", "ListRecipients", "ListPolicies", "GetTimeline", "ListTimelines",
 		"ListAccess", "ListSessions", "ListParticipants", "FindUser", "ListDialogs", "GetUnread", "GetUserErasure",
-		"CountTags",
+		"CountTags", "ListUserErasures",
 	},
 	overload.Import: {"Import"},
 	overload.Bulk:   {"Changes", "Audit", "Backup", "VerifyArchive", "ThawArchive"},

@@ -44,7 +44,7 @@ func statusCommand(a *app) *cobra.Command {
 		Short: "Show the status of each node",
 		Long: `Ask each of the --endpoints for its status. The command fails if a node does not answer or cannot
 serve, or if the nodes belong to different clusters. A balancer leads to any one node: name those
-that you mean in --member.`,
+that you mean in --member. It also shows the members, snapshots on their way, and the leader's jobs.`,
 		Example: `  tidemark status --endpoints 10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400
   tidemark status --endpoints chat.internal:7400 --member n1 --member n2`,
 		Args: cobra.NoArgs,
@@ -159,7 +159,7 @@ func statusRows(t *table, replies []*tidemarkv1.StatusResponse) {
 		}
 	}
 	memberRows(t, best.GetMembers())
-	alarms := clockAlarms(best)
+	alarms := slices.Concat(catchUpNotes(best.GetMembers()), jobRows(t, best), clockAlarms(best))
 	for _, r := range replies {
 		for _, warning := range r.GetWarnings() {
 			alarms = append(alarms, r.GetNodeId()+": "+warning)
@@ -223,6 +223,8 @@ func memberRows(t *table, members []*tidemarkv1.Member) {
 		var reachable any = m.GetReachable()
 		if m.GetDrained() {
 			reachable = "drained"
+		} else if m.GetReachable() && m.GetBehindReason() != "" {
+			reachable = "behind"
 		}
 		t.row(m.GetNodeId(), m.GetRole() == tidemarkv1.MemberRole_MEMBER_ROLE_VOTER, m.GetLeader(), m.GetRaftAddress(),
 			m.GetClientAddress(), reachable, m.GetAppliedIndex(), m.GetLag(), m.GetVersion(), clockText(m))

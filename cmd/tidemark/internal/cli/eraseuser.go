@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"sync/atomic"
 
@@ -9,10 +10,11 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/rpc/tidemarkv1"
 )
 
 func eraseUserCommand(a *app) *cobra.Command {
-	var yes bool
+	var yes, list bool
 	cmd := &cobra.Command{
 		Use:   "erase-user USER",
 		Short: "Redact all messages of a user, and remove it everywhere",
@@ -29,9 +31,18 @@ the sender of its redacted messages, and in grants and the audit trail.
 If settings/USER was trimmed, the command deletes it, because only that ends the trimmed mutes. If it
 still has attributes or other settings that the user has not sent, delete it yourself.`,
 		Example: `  tidemark revoke bob --credentials
-  tidemark erase-user bob --yes`,
-		Args: cobra.ExactArgs(1),
+  tidemark erase-user bob --yes
+  tidemark erase-user --list`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if list {
+				return cobra.ExactArgs(0)(cmd, args)
+			}
+			return cobra.ExactArgs(1)(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if list {
+				return a.call(cmd.Context(), a.listErasures)
+			}
 			if a.interactive && !yes {
 				if err := a.confirm("This redacts every message of " + args[0] + " for good. Continue?"); err != nil {
 					return err
@@ -41,7 +52,31 @@ still has attributes or other settings that the user has not sent, delete it you
 		},
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&list, "list", false, "erase nobody, and list the erasures that have not ended; needs audit")
 	return takesPrincipal(cmd)
+}
+
+func (a *app) listErasures(ctx context.Context, c *client.Client) error {
+	var running []*tidemarkv1.RunningUserErasure
+	documents := []json.RawMessage{}
+	for erasure, err := range c.Cluster().UserErasures(ctx) {
+		if err != nil {
+			return err
+		}
+		document, err := jsonOf(erasure)
+		if err != nil {
+			return err
+		}
+		running = append(running, erasure)
+		documents = append(documents, document)
+	}
+	return printList(a, documents, documents, func(t *table) {
+		t.row("USER", "REQUESTED BY", "STARTED", "MESSAGES", "WAITS FOR")
+		for _, r := range running {
+			e := r.GetErasure()
+			t.row(r.GetUser(), r.GetRequestedBy(), e.GetStartedAt().AsTime(), e.GetMessages(), e.GetOutage())
+		}
+	})
 }
 
 func eraseUser(ctx context.Context, a *app, user tidemark.Principal) error {

@@ -69,6 +69,7 @@ var groups = []group{
 	{"Node: Raft", "tidemark_raft_"},
 	{"Node: store", "tidemark_store_"},
 	{"Node: archive", "tidemark_archive_"},
+	{"Node: the leader's jobs", "tidemark_job_"},
 	{"Gateway", "tidemark_gateway_"},
 	{"Search server", "tidemark_search_"},
 	{"Hook server", "tidemark_hooks_"},
