@@ -30,6 +30,10 @@ const unreachable: Check = (history) => now(history)
 const members = (test: (member: Member) => boolean): Check => (history) =>
   (bestStatus(now(history))?.members ?? []).filter(test).map((member) => member.node_id);
 
+const jobs = (test: (metric: (name: string) => number) => boolean): Check => (history) =>
+  now(history).flatMap(({ metrics }) => (metrics?.get("job_held") ?? []).map((series) => series.labels.name!)
+    .filter((job) => test((name) => metrics!.get(name)?.find((series) => series.labels.name === job)?.value ?? NaN)));
+
 type Rule<Test> = [name: string, severity: "critical" | "warning", summary: string, Test];
 
 const rules: Rule<Check>[] = [
@@ -64,7 +68,11 @@ const rules: Rule<Check>[] = [
   ["TidemarkRetentionHeldBack", "warning", "Nothing is deleted by age, because the clocks disagree.",
     nodes((metric) => metric("raft_clock_agreed") === 0 && metric("raft_is_leader") === 1)],
   ["TidemarkSnapshotInstallsRepeat", "warning", "A node needs one snapshot after the other.",
-    spans((span) => increase(span, "raft_snapshots_installed_total") > 2.5)],
+    (history) => spans((span) => increase(span, "raft_snapshots_installed_total") > 2.5)(history, 0)
+      .concat(nodes((metric) => metric("raft_installs_since_caught_up") > 1)(history))],
+  ["TidemarkJobBehind", "warning", "A job of the leader keeps failing, or is more than an hour behind.",
+    jobs((metric) => metric("job_failing_seconds") > 900
+      || (metric("job_oldest_due_seconds") > metric("job_interval_seconds") + 3600 && metric("job_held") === 0))],
   ["TidemarkErasureOverdue", "warning", "Removed text is not erased from a server's files in time.",
     nodes((metric) => metric("erasure_pending_seconds") > metric("erasure_deadline_seconds"))],
   ["TidemarkCacheTooSmall", "warning", "A cache of the store is too small.",

@@ -75,6 +75,28 @@ test("a former cluster with late garbage is offered for adoption", async (t) => 
   await tab.act(`Adopt: Adopt ${id}`, {}, /archive adopt 0123\S+cdef\.1$/, /^Failed.*does not descend from it/);
 });
 
+test("the overview shows a transfer, and names waiting erasures only to those who may audit", async (t) => {
+  await world.cli("grant", "watcher", "inspect", "--everywhere");
+  const [tab, watcher] = [await open(t), await open(t, await world.keyOf("watcher"))];
+  for (const { page } of [tab, watcher]) {
+    await page.route("**/*.ClusterService/Status", async (route) => {
+      const json = await (await route.fetch()).json();
+      json.members[1].behind_reason = "it is 44s behind";
+      json.members[2].transfer = { done_bytes: "1048576", total_bytes: "4194304", bytes_per_second: "65536" };
+      Object.assign(json.jobs[0] ?? {}, { backlog: "1000", backlog_is_lower_bound: true, oldest_due_age: "7200s" });
+      return route.fulfill({ json });
+    });
+    await page.route("**/ListUserErasures", (route) => route.fulfill({
+      json: { erasures: [{ user: "user:zoe", erasure: { messages: "3", outage: "the archive is away" } }] },
+    }));
+  }
+  await tab.go("members", /does not keep up: it is 44s behind.*snapshot: 25%, 1 MiB of 4 MiB, 64 KiB\/s, about 48 s left/);
+  await tab.go("overview", /user-erasure 1,000\+ 2 h .*user:zoe .*3 the archive is away/);
+  await tab.inspect("overview-jobs");
+  await watcher.go("overview", /user-erasure 1,000\+ 2 h/);
+  assert.doesNotMatch(await watcher.text(), /zoe/);
+});
+
 test("an outage and a lost object are told from each other, and from a trim", async (t) => {
   await world.cli("grant", "oncall", "inspect", "--everywhere");
   const [tab, observer] = [await open(t), await open(t, await world.keyOf("oncall"))];
@@ -87,6 +109,7 @@ test("an outage and a lost object are told from each other, and from a trim", as
   await observer.go("archive", /The archive fails for n\d\./);
   assert.ok(!(await observer.text()).includes(world.dir), "an observer sees the location");
   await tab.go("overview", /TidemarkArchiveFails/);
+  await tab.shows(/The leader's jobs .*user-erasure 0 .*idle .*archiving \d+ .*failing for .*archive/);
 
   await rename(dir + ".away", dir);
   await tab.go("timeline?id=conv/1&from=1", /#30 .*#1 /);

@@ -47,7 +47,7 @@ after(() => Promise.all([browser?.close(), world.stop()]));
 
 /** Each page but that of devices, what it shows, and how many calls a second it may make while it stays open. */
 const pages = [
-  ["overview", /n\d leads, in term.*n3 (leader|voter) reachable.*Restore point \d{4}-/, 2],
+  ["overview", /n\d leads, in term.*n3 (leader|voter) reachable.*expiry 0 – .* ago \d+ idle.*Restore point \d{4}-/, 2],
   ["members", /survives the loss of 1/, 1],
   ["timelines", /conv\/7 3 .*conv\/long 57/, 0],
   ["timeline?id=conv/7", /Redacts #3.*redacted.*masked.*beyond the newest 1,000.*alice#phone.*inbox\/bob/, 0],

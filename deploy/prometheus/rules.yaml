@@ -170,12 +170,24 @@ groups:
           summary: Nothing is deleted by age, because the clocks disagree.
           runbook: docs/runbooks.md#tidemarkretentionheldback
 
+      # A large store takes hours for one install, so the rate alone would never show it.
       - alert: TidemarkSnapshotInstallsRepeat
-        expr: increase(tidemark_raft_snapshots_installed_total[1h]) > 2.5
+        expr: increase(tidemark_raft_snapshots_installed_total[1h]) > 2.5 or tidemark_raft_installs_since_caught_up > 1
         labels: {severity: warning}
         annotations:
           summary: A node needs one snapshot after the other.
           runbook: docs/runbooks.md#tidemarksnapshotinstallsrepeat
+
+      # A job that waits for the clock has TidemarkRetentionHeldBack.
+      - alert: TidemarkJobBehind
+        expr: |-
+          tidemark_job_failing_seconds > 900
+            or (tidemark_job_oldest_due_seconds > tidemark_job_interval_seconds + 3600 and tidemark_job_held == 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A job of the leader keeps failing, or is more than an hour behind.
+          runbook: docs/runbooks.md#tidemarkjobbehind
 
       - alert: TidemarkErasureOverdue
         expr: |-

@@ -380,11 +380,62 @@ tests:
             exp_annotations:
               summary: A node needs one snapshot after the other.
               runbook: docs/runbooks.md#tidemarksnapshotinstallsrepeat
+  - name: TidemarkSnapshotInstallsRepeat fires for installs that take hours
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_raft_snapshots_installed_total{job="tidemark", instance="n1"}', values: '0x180 1x180 2x20'}
+      - {series: 'tidemark_raft_installs_since_caught_up{job="tidemark", instance="n1"}', values: '0x180 1x180 2x20'}
+    alert_rule_test:
+      - {alertname: TidemarkSnapshotInstallsRepeat, eval_time: 350m, exp_alerts: []}
+      - alertname: TidemarkSnapshotInstallsRepeat
+        eval_time: 370m
+        exp_alerts:
+          - exp_labels: {job: tidemark, instance: n1, severity: warning}
+            exp_annotations:
+              summary: A node needs one snapshot after the other.
+              runbook: docs/runbooks.md#tidemarksnapshotinstallsrepeat
   - name: TidemarkSnapshotInstallsRepeat is quiet
     interval: 1m
     input_series:
       - {series: 'tidemark_raft_snapshots_installed_total{job="tidemark", instance="n1"}', values: '0x10 1x20'}
     alert_rule_test: [{alertname: TidemarkSnapshotInstallsRepeat, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkJobBehind fires
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_job_oldest_due_seconds{job="tidemark", instance="n1", name="user-erasure"}', values: '0+60x30'}
+      - {series: 'tidemark_job_interval_seconds{job="tidemark", instance="n1", name="user-erasure"}', values: '1x30'}
+      - {series: 'tidemark_job_held{job="tidemark", instance="n1", name="user-erasure"}', values: '0x30'}
+      - {series: 'tidemark_job_failing_seconds{job="tidemark", instance="n1", name="user-erasure"}', values: '0+60x30'}
+      - {series: 'tidemark_job_oldest_due_seconds{job="tidemark", instance="n1", name="expiry"}', values: '3000+60x30'}
+      - {series: 'tidemark_job_interval_seconds{job="tidemark", instance="n1", name="expiry"}', values: '1x30'}
+      - {series: 'tidemark_job_held{job="tidemark", instance="n1", name="expiry"}', values: '0x30'}
+      - {series: 'tidemark_job_failing_seconds{job="tidemark", instance="n1", name="expiry"}', values: '0x30'}
+    alert_rule_test:
+      - {alertname: TidemarkJobBehind, eval_time: 10m, exp_alerts: []}
+      - alertname: TidemarkJobBehind
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: tidemark, instance: n1, name: user-erasure, severity: warning}
+            exp_annotations:
+              summary: A job of the leader keeps failing, or is more than an hour behind.
+              runbook: docs/runbooks.md#tidemarkjobbehind
+          - exp_labels: {job: tidemark, instance: n1, name: expiry, severity: warning}
+            exp_annotations:
+              summary: A job of the leader keeps failing, or is more than an hour behind.
+              runbook: docs/runbooks.md#tidemarkjobbehind
+  - name: TidemarkJobBehind is quiet
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_job_oldest_due_seconds{job="tidemark", instance="n1", name="expiry"}', values: '90000+60x30'}
+      - {series: 'tidemark_job_interval_seconds{job="tidemark", instance="n1", name="expiry"}', values: '1x30'}
+      - {series: 'tidemark_job_held{job="tidemark", instance="n1", name="expiry"}', values: '1x30'}
+      - {series: 'tidemark_job_failing_seconds{job="tidemark", instance="n1", name="expiry"}', values: '0x30'}
+      - {series: 'tidemark_job_oldest_due_seconds{job="tidemark", instance="n1", name="clean-up"}', values: '7200+60x30'}
+      - {series: 'tidemark_job_interval_seconds{job="tidemark", instance="n1", name="clean-up"}', values: '86400x30'}
+      - {series: 'tidemark_job_held{job="tidemark", instance="n1", name="clean-up"}', values: '0x30'}
+      - {series: 'tidemark_job_failing_seconds{job="tidemark", instance="n1", name="clean-up"}', values: '0+60x10 0x19'}
+    alert_rule_test: [{alertname: TidemarkJobBehind, eval_time: 25m, exp_alerts: []}]
 
   - name: TidemarkErasureOverdue fires
     interval: 1m

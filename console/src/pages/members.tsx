@@ -1,9 +1,9 @@
 import { Act, useVerb } from "../action.js";
-import type { Member, StatusResponse } from "../api.js";
+import type { Member, SnapshotTransfer, StatusResponse } from "../api.js";
 import { call } from "../client.js";
 import { askNodes, bestStatus, votes, type Node } from "../cluster.js";
 import { compare } from "../compare.js";
-import { command, count, duration, plural } from "../format.js";
+import { bytes, command, count, duration, plural } from "../format.js";
 import { liveMillis, useLoad } from "../load.js";
 import { Badge, Note, Section, Show, Table, Time } from "../ui.js";
 import { Replace } from "./replace.js";
@@ -15,7 +15,8 @@ export const memberColumns = {
   Role: (m: Member) => (m.leader ? "leader" : votes(m) ? "voter" : "non-voter"),
   State: (m: Member) => !m.reachable ? <Badge tone="bad">unreachable</Badge>
     : m.stalled ? <Badge tone="bad">stalled</Badge>
-    : m.drained ? <Badge tone="warn">drained</Badge> : <Badge tone="good">reachable</Badge>,
+    : m.drained ? <Badge tone="warn">drained</Badge>
+    : m.behind_reason || m.transfer ? <Badge tone="warn">behind</Badge> : <Badge tone="good">reachable</Badge>,
   Applied: (m: Member) => m.reachable && count(m.applied_index),
   Lag: (m: Member) => m.reachable && count(m.lag),
   Clock: (m: Member) => m.reachable && m.clock_error && `${duration(m.clock_offset)} ± ${duration(m.clock_error)}`,
@@ -37,6 +38,29 @@ export const Unreachable = ({ of: status }: { of: StatusResponse }) => (
         </Note>
       );
     })}
+  </>
+);
+
+/** The total is an estimate, so it may be unknown or too low. */
+function progressOf(t: SnapshotTransfer): string {
+  const [done, total, rate] = [Number(t.done_bytes), Number(t.total_bytes), Number(t.bytes_per_second)];
+  return [
+    total ? `${Math.min(100, Math.floor((100 * done) / total))}%, ${bytes(done)} of ${bytes(Math.max(done, total))}`
+      : bytes(done),
+    rate && `${bytes(rate)}/s`,
+    rate && done < total && `about ${duration(Math.ceil((total - done) / rate))} left`,
+  ].filter(Boolean).join(", ");
+}
+
+/** CatchingUp says which members receive a snapshot, or why they do not keep up. */
+export const CatchingUp = ({ of: status }: { of: StatusResponse }) => (
+  <>
+    {status.members.filter((m) => m.transfer || (m.reachable && m.behind_reason)).map((m) => (
+      <Note tone="warn">
+        {m.node_id} {m.transfer ? `receives a snapshot: ${progressOf(m.transfer)}`
+          : `does not keep up: ${m.behind_reason}`}.
+      </Note>
+    ))}
   </>
 );
 
@@ -129,12 +153,13 @@ export function Members() {
         const { members } = status;
         const nodeOf = (m: Member) => nodes.find((node) => node.status?.node_id === m.node_id);
         const voters = members.filter(votes);
-        const spare = voters.filter((m) => m.reachable).length - (Math.floor(voters.length / 2) + 1);
+        const spare = voters.filter((m) => m.reachable && !m.behind_reason).length - (Math.floor(voters.length / 2) + 1);
         return (
           <>
             <Note tone={spare > 0 ? "good" : spare ? "bad" : "warn"}>
               {spare > 0 ? `The cluster survives the loss of ${spare} of its ${voters.length} voters.`
-                : spare ? "A majority of the voters is not reachable." : "The next loss of a voter stops all writes."}
+                : spare ? "A majority of the voters is not reachable, or does not keep up."
+                : "The next loss of a voter stops all writes."}
             </Note>
             <Section title="Configuration" tools={<><Add /><Audit members={members} nodes={members.map(nodeOf)} /></>}>
               <Table name="Members" rows={members} id={(m) => m.node_id} columns={{
@@ -143,6 +168,7 @@ export function Members() {
                 ...(may && { Actions: (m: Member) => <Actions member={m} members={members} node={nodeOf(m)} /> }),
               }} />
               <Unreachable of={status} />
+              <CatchingUp of={status} />
               {!may && <p class="soft">Changing members needs the verb member.</p>}
             </Section>
           </>

@@ -11,7 +11,8 @@ import { increase, p99, sum, value, type Span } from "../metrics.js";
 import { href } from "../route.js";
 import { Badge, Facts, Note, Section, Show, Table, Time } from "../ui.js";
 import { ageOf, coverageOf, coverageOfTrail, RestorePoint, restorePointMetric } from "./backups.js";
-import { memberColumns, Unreachable } from "./members.js";
+import { Jobs } from "./jobs.js";
+import { CatchingUp, memberColumns, Unreachable } from "./members.js";
 import { RunbookLink } from "./runbook.js";
 
 const wanted = new RegExp(`^(${[
@@ -19,6 +20,7 @@ const wanted = new RegExp(`^(${[
   "raft_(commit|log_append)_seconds_bucket", "raft_(staleness|standstill)_seconds", "raft_(is_leader|clock_agreed)",
   "raft_(leader_changes|snapshots_installed)_total", "erasure_.*", "store_memory_short", restorePointMetric,
   "archive_(failing|garbage_age|grace)_seconds", "archive_damaged_reads_total",
+  "job_(oldest_due_seconds|interval_seconds|failing_seconds|held)", "raft_installs_since_caught_up",
 ].join("|")})$`);
 
 async function sample(signal: AbortSignal, history: Sample[] = []): Promise<Sample[]> {
@@ -126,7 +128,7 @@ function Members({ nodes }: { nodes: Node[] }) {
           </span>
         ))(m)),
       }} />
-      {best && <Unreachable of={best} />}
+      {best && <><Unreachable of={best} /><CatchingUp of={best} /></>}
       {nodes.flatMap((node) => troubleOf(node).map((text) => <Note tone="warn">{node.name}: {text}</Note>))}
     </Section>
   );
@@ -159,6 +161,7 @@ export function Overview() {
               </p>
             )}
             <Members nodes={nodes} />
+            {status && <Jobs of={status} />}
             {status && (
               <Section title="Cluster">
                 <Facts of={{
