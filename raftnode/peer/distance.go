@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// A deadline between nodes has two parts: a fixed time for the work and the pauses of both nodes, and the measured round
-// trips of the exchange. The preface of each dial and each call of Clock are the samples.
+// A deadline between nodes has two parts: a fixed time for the work and the pauses of both nodes, and the measured
+// round trips of the exchange. The preface of each dial and each call of Clock are the samples.
 
 // DialRoundTrips is the number of round trips of a dial: TCP, TLS and the preface.
 const DialRoundTrips = 3
