@@ -55,18 +55,19 @@ func (a Archive) Garbage(owner tidemark.History, limit int) ([]query.Garbage, er
 func (a Archive) GarbageAfter(owner tidemark.History, after *query.Garbage, limit int) ([]query.Garbage, error) {
 	return viewed(a.store, func(v *view) (oldest []query.Garbage, err error) {
 		prefix := appendGarbageQueuePrefix(nil, owner)
-		first := prefix
-		if after != nil {
-			first = append(appendGarbageQueueKey(nil, *after), 0)
-		}
-		err = v.scan(prefix, first, func(key, _ []byte) (bool, error) {
+		visit := func(key, _ []byte) (bool, error) {
 			g, ok := splitGarbageQueueKey(key)
 			if !ok {
 				return false, damaged(key, "key is malformed")
 			}
 			oldest = append(oldest, g)
 			return len(oldest) < limit, nil
-		})
+		}
+		if after == nil {
+			err = v.scanQueue(prefix, visit)
+		} else {
+			err = v.scan(prefix, append(appendGarbageQueueKey(nil, *after), 0), visit)
+		}
 		return oldest, err
 	})
 }

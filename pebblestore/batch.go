@@ -147,6 +147,7 @@ func (s *Store) NewBatch() *Batch {
 		b.number = 1
 	}
 	b.view = view{rows: rows{iter: opened.Iterator(), key: last.view.key}, index: opened.Index(), pending: &w.heads}
+	b.view.queues = queueView{fronts: &s.fronts, ofBatch: true}
 	b.entry.index = opened.Index() + 1
 	w.warm(b.view.iter)
 	return b
@@ -317,6 +318,7 @@ func (b *Batch) Commit() error {
 		b.store.access.Store(rules)
 		return err
 	}
+	b.store.fronts.committed(b.view.queues.added)
 	b.store.level.Store(level)
 	b.store.touched.committed(b.heads, b.touched)
 	b.store.shared.share(&b.store.writer.heads, record)

@@ -104,8 +104,12 @@ func appendGarbageQueuePrefix(b []byte, owner tidemark.History) []byte {
 	return appendHistory(append(b, tableGarbageQueue), owner)
 }
 
-// garbageQueueNameAt is where the name begins, after the table, the owner and the time.
-const garbageQueueNameAt = 1 + 20 + 8
+const (
+	// garbageQueuePrefixBytes are those of the table and the owner.
+	garbageQueuePrefixBytes = 1 + 20
+	// garbageQueueNameAt is where the name begins, after the time.
+	garbageQueueNameAt = garbageQueuePrefixBytes + 8
+)
 
 func appendGarbageQueueKey(b []byte, g query.Garbage) []byte {
 	return append(appendTime(appendGarbageQueuePrefix(b, g.Object.Owner), g.Since), g.Object.String()...)
@@ -173,7 +177,7 @@ func (a ArchiveBatch) putGarbage(o query.Object) error {
 	state.Garbage++
 	a.SetState(&state)
 	b.engine.Set(appendGarbageKey(nil, o), appendTime(nil, b.now))
-	b.engine.Set(appendGarbageQueueKey(nil, query.Garbage{Object: o, Since: b.now}), nil)
+	b.enqueue(garbageQueuePrefixBytes, appendGarbageQueueKey(nil, query.Garbage{Object: o, Since: b.now}), nil)
 	return nil
 }
 

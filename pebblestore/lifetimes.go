@@ -107,7 +107,7 @@ func (b *Batch) putLifetime(h *tidemark.Head, before lifetimeRecord, lifetime ti
 		b.engine.Delete(appendExpiryKey(nil, query.Expiry{Due: before.due, Number: h.Number}))
 	}
 	if due != 0 {
-		b.engine.Set(appendExpiryKey(nil, query.Expiry{Due: due, Number: h.Number}), nil)
+		b.enqueue(1, appendExpiryKey(nil, query.Expiry{Due: due, Number: h.Number}), nil)
 	}
 	key := appendNumberPrefix(nil, tableLifetime, h.Number)
 	if lifetime == 0 {
@@ -127,21 +127,25 @@ func (s *Store) Expiries(after query.Expiry, now tidemark.Time, limit int) ([]qu
 		if err != nil || len(first) == 0 || first[0].Due > now {
 			return nil, err
 		}
-		after.Due = first[0].Due // the tombstones of earlier items lie before it
 	}
 	return viewed(s, func(v *view) ([]query.Expiry, error) { return v.expiries(after, now, limit) })
 }
 
 func (v *rows) expiries(after query.Expiry, now tidemark.Time, limit int) (due []query.Expiry, err error) {
-	after.Number++
-	err = v.scan([]byte{tableExpiry}, appendExpiryKey(nil, after), func(key, value []byte) (bool, error) {
+	visit := func(key, value []byte) (bool, error) {
 		e, err := decodeExpiry(key, value)
 		if err != nil || e.Due > now {
 			return false, err
 		}
 		due = append(due, e)
 		return len(due) < limit, nil
-	})
+	}
+	if after == (query.Expiry{}) {
+		err = v.scanQueue([]byte{tableExpiry}, visit)
+	} else {
+		after.Number++
+		err = v.scan([]byte{tableExpiry}, appendExpiryKey(nil, after), visit)
+	}
 	return due, err
 }
 

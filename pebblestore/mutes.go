@@ -136,8 +136,7 @@ func (v *rows) mute(settings uint64, id tidemark.TimelineID) (muteRecord, error)
 
 // muteEnds returns the first ones up to a time.
 func (v *rows) muteEnds(upTo tidemark.Time, limit int) (ends []muteEnd, err error) {
-	table := []byte{tableMuteEnd}
-	err = v.scan(table, table, func(key, _ []byte) (bool, error) {
+	err = v.scanQueue([]byte{tableMuteEnd}, func(key, _ []byte) (bool, error) {
 		end, err := decodeMuteEnd(key)
 		if err != nil || end.until > upTo {
 			return false, err
@@ -198,7 +197,7 @@ func (d DialogBatch) putMute(settings uint64, m *Mute, seq tidemark.SeqID, after
 		b.engine.Delete(appendMuteEndKey(nil, before.until, settings, m.Timeline))
 	}
 	if after.until != 0 {
-		b.engine.Set(appendMuteEndKey(nil, after.until, settings, m.Timeline), nil)
+		b.enqueue(1, appendMuteEndKey(nil, after.until, settings, m.Timeline), nil)
 	}
 	b.changesUpkeep = b.changesUpkeep || before.until != after.until
 	if before.muted == after.muted && before.until == after.until {

@@ -77,8 +77,7 @@ func (s *Store) Remains() (query.Remains, error) {
 }
 
 func (v *view) listRemains() (left query.Remains, err error) {
-	table := []byte{tableRemains}
-	err = v.scan(table, table, func(key, _ []byte) (bool, error) {
+	err = v.scanQueue([]byte{tableRemains}, func(key, _ []byte) (bool, error) {
 		number, _, ok := splitNumber(key)
 		if !ok {
 			return false, damaged(key, "key is malformed")
@@ -89,8 +88,7 @@ func (v *view) listRemains() (left query.Remains, err error) {
 	if err != nil {
 		return left, err
 	}
-	table = []byte{tableDroppedRun}
-	err = v.scan(table, table, func(key, record []byte) (bool, error) {
+	err = v.scanQueue([]byte{tableDroppedRun}, func(key, record []byte) (bool, error) {
 		run, err := decodeRun(key, record)
 		left.Runs = append(left.Runs, run.Run)
 		return len(left.Runs) < listedRemains, err
@@ -150,7 +148,7 @@ func (c *cleanup) step() error {
 	key := appendNumberPrefix(nil, tableRemains, c.number)
 	switch {
 	case c.more:
-		b.engine.Set(key, appendRemains(nil, &c.remains))
+		b.enqueue(1, key, appendRemains(nil, &c.remains))
 	case c.stored:
 		b.engine.Delete(key)
 		b.engine.Purge(key) // it had the names of readers
@@ -227,7 +225,7 @@ func (c *cleanup) dropRun(run *runRecord) error {
 	}
 	if run.referenced {
 		c.referenced = true
-		b.engine.Set(appendDroppedRunKey(nil, c.number, run.Object.Last), appendRun(nil, run))
+		b.enqueue(1, appendDroppedRunKey(nil, c.number, run.Object.Last), appendRun(nil, run))
 	}
 	if err := b.Archive().countObject(&run.Run, -1); err != nil {
 		return err

@@ -87,6 +87,7 @@ func (s *Store) Install(in *Incoming) error {
 		return err
 	}
 	defer s.upkeep.change()()
+	defer s.fronts.forget()
 	// The rules come first, as in Batch.Commit.
 	rules = s.access.Swap(rules)
 	if err := s.db.Install(in.Incoming); err != nil {

@@ -33,6 +33,7 @@ type Store struct {
 	shared  sharedHeads
 	touched touched
 	upkeep  upkeep
+	fronts  queueFronts
 	feedIDs feedIDs
 	dialogs dialogCache
 	// dialogWatcher is that of WatchDialogs.

@@ -48,15 +48,19 @@ type rows struct {
 	astray uint64
 	// checking makes runs that were given up count as archived: the indexes describe what they had.
 	checking bool
+	// queues says where the scan of a queue begins.
+	queues queueView
 }
 
 // view returns a view of the last commit.
 func (s *Store) view() (*view, error) {
+	queues := s.fronts.beforeView()
 	opened, err := s.db.View()
 	if err != nil {
 		return nil, err
 	}
-	return &view{rows: rows{engine: opened, iter: opened.Iterator()}, store: s, index: opened.Index()}, nil
+	stored := rows{engine: opened, iter: opened.Iterator(), queues: queues}
+	return &view{rows: stored, store: s, index: opened.Index()}, nil
 }
 
 func (v *view) close() {

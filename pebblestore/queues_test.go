@@ -1,0 +1,128 @@
+package pebblestore
+
+import (
+	"bytes"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"tidemark"
+	"tidemark/internal/query"
+	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/must"
+)
+
+func commitNext(s *Store, write func(*Batch)) {
+	b := s.NewBatch()
+	write(b)
+	b.changesUpkeep = true
+	b.SetApplied(raftlog.Applied{Index: s.Applied().Index + 1, Term: 1})
+	must.Get(0, b.Commit())
+}
+
+// Each change of what the leader has to do makes it look at all queues again.
+func TestPollsPassNoTombstonesTwice(t *testing.T) {
+	t.Parallel()
+	owner := tidemark.History{Cluster: tidemark.ClusterID{1}, Epoch: 1}
+	expiries := func(s *Store) { must.Get(s.Expiries(query.Expiry{}, math.MaxInt64, 10)) }
+	muteEnds := func(s *Store) {
+		must.Get(viewed(s, func(v *view) ([]muteEnd, error) { return v.muteEnds(math.MaxInt64, 1) }))
+	}
+	remains := func(s *Store) { must.Get(s.Remains()) }
+	for name, queue := range map[string]struct {
+		key  func(n int) []byte
+		poll func(*Store)
+	}{
+		"expiries":     {func(n int) []byte { return appendExpiryKey(nil, query.Expiry{Due: tidemark.Time(n)}) }, expiries},
+		"mutes":        {func(n int) []byte { return appendMuteEndKey(nil, tidemark.Time(n), 1, "conv/1") }, muteEnds},
+		"remains":      {func(n int) []byte { return appendNumberPrefix(nil, tableRemains, uint64(n)) }, remains},
+		"dropped runs": {func(n int) []byte { return appendDroppedRunKey(nil, uint64(n), 1) }, remains},
+		"garbage": {func(n int) []byte {
+			return appendGarbageQueueKey(nil, query.Garbage{Object: query.Object{Owner: owner}, Since: tidemark.Time(n)})
+		}, func(s *Store) { must.Get(s.Archive().GarbageAfter(owner, nil, 10)) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := testOptions(vfs.NewMem())
+			o.DeferCompactions, o.MemtableBytes = true, 4<<20
+			s := must.Get(Open("store", o))
+			defer mustClose(t, s)
+			commitNext(s, func(b *Batch) {
+				for n := 1; n <= 10_000; n++ {
+					b.engine.Delete(queue.key(n))
+				}
+			})
+			must.Get(0, s.Sync())
+			blocksOfPoll := func() int64 {
+				commitNext(s, func(*Batch) {})
+				before := s.Metrics()
+				queue.poll(s)
+				after := s.Metrics()
+				return after.BlockCacheHits + after.BlockCacheMisses - before.BlockCacheHits - before.BlockCacheMisses
+			}
+			first, second := blocksOfPoll(), blocksOfPoll()
+			t.Logf("the polls read %d and %d blocks", first, second)
+			if first < 5 || second > 2 {
+				t.Errorf("the first poll reads %d blocks of tombstones, and the second %d", first, second)
+			}
+		})
+	}
+}
+
+// Views of any age move the front, and batches that were discarded must not.
+func TestAQueueFromItsFrontIsTheWholeQueue(t *testing.T) {
+	t.Parallel()
+	s := must.Get(Open("store", testOptions(vfs.NewMem())))
+	defer mustClose(t, s)
+	prefix, random := []byte{tableExpiry}, rand.New(rand.NewPCG(1, 2))
+	compare := func(v *view) {
+		t.Helper()
+		var whole, fromFront [][]byte
+		into := func(keys *[][]byte) func(key, _ []byte) (bool, error) {
+			return func(key, _ []byte) (bool, error) {
+				*keys = append(*keys, bytes.Clone(key))
+				return true, nil
+			}
+		}
+		must.Get(0, v.scan(prefix, prefix, into(&whole)))
+		must.Get(0, v.scanQueue(prefix, into(&fromFront)))
+		if !slices.EqualFunc(whole, fromFront, bytes.Equal) {
+			t.Fatalf("the queue has %x, and from its front %x", whole, fromFront)
+		}
+	}
+	change := func(b *Batch) {
+		key := appendExpiryKey(nil, query.Expiry{Due: tidemark.Time(1 + random.IntN(5))})
+		if random.IntN(3) == 0 {
+			b.enqueue(len(prefix), key, nil)
+		} else {
+			b.engine.Delete(key)
+		}
+		compare(&b.view)
+	}
+	var old [3]*view
+	for range 2000 {
+		switch at := random.IntN(len(old)); random.IntN(5) {
+		case 0:
+			b := s.NewBatch()
+			change(b)
+			b.Discard()
+		case 1, 2:
+			commitNext(s, change)
+		case 3:
+			v := must.Get(s.view())
+			compare(v)
+			v.close()
+		default:
+			if old[at] != nil {
+				must.Get(0, old[at].scanQueue(prefix, func(_, _ []byte) (bool, error) { return false, nil }))
+				old[at].close()
+			}
+			old[at] = must.Get(s.view())
+		}
+	}
+	for _, v := range old {
+		v.close()
+	}
+}
