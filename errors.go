@@ -99,6 +99,9 @@ var (
 	// ErrArchiveUnavailable is returned when a call needs archived messages, and the object store is
 	// down, slow, or refuses the node's credentials.
 	ErrArchiveUnavailable = errors.New("archive is unavailable")
+	// ErrWithheld is returned when a read meets an expired message whose removal is late, and the caller does not
+	// accept a message without its content; see Message.Withheld.
+	ErrWithheld = errors.New("expired message is withheld until it is removed")
 )
 
 // ErrOutcomeUnknown is returned when a write may or may not take effect, now or later. A retry with

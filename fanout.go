@@ -131,9 +131,12 @@ func (m *Message) ChainDigest(previous Digest) Digest {
 		return NextRevisionDigest(previous, m)
 	}
 	content := ContentHash{}
-	if m.Revision != nil {
+	switch {
+	case m.Revision != nil:
 		content = m.Revision.Original
-	} else {
+	case m.Withheld != nil:
+		content = m.Withheld.Content
+	default:
 		content = m.Hash(HashPayload(m.Payload))
 	}
 	return NextDigest(previous, m.SeqID, m.ServerTime, m.ID, content)

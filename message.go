@@ -46,13 +46,23 @@ type Message struct {
 	Revises *Revises
 	// Silent marks a message that was appended with SilentAttribute. For an inbox entry it is the source's.
 	Silent bool
+	// Withheld is set if the content has expired, and its removal is late. Type, Attributes and Payload are then empty.
+	Withheld *Withheld
+}
+
+// Withheld stands for expired content that the cluster still stores. The content returns if the clock was wrong or the
+// lifetime grows, so a reader must not keep the message as it is.
+type Withheld struct {
+	// Content is the ContentHash of what was appended. For an inbox entry it is the source's, and for a revision entry
+	// it equals Revises.Content.
+	Content ContentHash
 }
 
 // ReplyBytes returns an upper bound, and a close one, of the message's encoded size in an API
 // reply. It is what limits the size of a page.
 func (m *Message) ReplyBytes() int {
 	// The overhead of each part: tags, lengths, SeqIDs, times and digests.
-	const message, attribute, source, revision, revises = 96, 9, 40, 88, 72
+	const message, attribute, source, revision, revises, withheld = 96, 9, 40, 88, 72, 36
 	size := message + len(m.Timeline) + m.Size() + attribute*len(m.Attributes)
 	if m.Silent {
 		size += 2
@@ -65,6 +75,9 @@ func (m *Message) ReplyBytes() int {
 	}
 	if m.Revises != nil {
 		size += revises
+	}
+	if m.Withheld != nil {
+		size += withheld
 	}
 	return size
 }

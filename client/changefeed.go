@@ -174,6 +174,7 @@ func (c *Client) Changes(opts ...ChangesOption) (*Changes, error) {
 // Next waits for the next batch. While the client can reach no node, it waits until ctx ends; the
 // feed stays open then, and Next can be called again. It also waits while the next change needs the
 // archive and that is unavailable; the error of ctx then comes with [tidemark.ErrArchiveUnavailable].
+// The same holds for a withheld message and [tidemark.ErrWithheld], unless the client has [WithWithheld].
 //
 // Any other error ends the feed. It wraps [ErrClosed] after Close, [tidemark.ErrChangesTrimmed] if
 // the cluster no longer retains the next change, [tidemark.ErrHistoryChanged] if the position is of
@@ -217,7 +218,7 @@ func (f *Changes) run() {
 
 // refused ends the feed after a failure that every node would repeat.
 func (f *Changes) refused(_ *endpoint, failed *failure) bool {
-	if errors.Is(failed.err, tidemark.ErrArchiveUnavailable) {
+	if errors.Is(failed.err, tidemark.ErrArchiveUnavailable) || failed.isWithheld() {
 		f.stalled.Store(failed)
 	} else {
 		f.stalled.Store(nil)

@@ -77,6 +77,7 @@ var reasons = map[string]struct {
 	"DATA_LOST":         {tidemark.ErrDataLost, notApplied},
 	"ROLLED_BACK":       {tidemark.ErrRolledBack, notApplied},
 	"DISK_FULL":         {tidemark.ErrDiskFull, notApplied},
+	"WITHHELD":          {tidemark.ErrWithheld, notApplied},
 	"OUTCOME_UNKNOWN":   {tidemark.ErrOutcomeUnknown, unknown},
 	"INTERNAL":          {nil, unknown},
 
@@ -102,6 +103,9 @@ type failure struct {
 func (f *failure) isOfArchive() bool {
 	return errors.Is(f.err, tidemark.ErrArchiveUnavailable) || errors.Is(f.err, tidemark.ErrArchiveDamaged)
 }
+
+// isWithheld reports whether the cause is an expired message, which all nodes withhold alike.
+func (f *failure) isWithheld() bool { return errors.Is(f.err, tidemark.ErrWithheld) }
 
 // statusError is a gRPC status from a node. It wraps the error of package tidemark that the status
 // stands for, and status.FromError still finds the status. endpoint may be empty.

@@ -12,7 +12,8 @@ import (
 
 // Forward sends a request of the generated API as it is, and fills in the reply. It is for gateways, which pass on
 // what devices ask. It chooses nodes and retries as the client's own methods do, and has their errors, but leaves the
-// client's session alone. It returns [tidemark.ErrArchiveUnavailable] at once, for the device to retry.
+// client's session alone. It returns [tidemark.ErrArchiveUnavailable] and [tidemark.ErrWithheld] at once, for the
+// device to retry.
 //
 // method is a full name, such as pb.TimelineService_Sync_FullMethodName. Forward takes the calls that a device
 // needs: Append, AppendBatch, Revise, Ack, Sync, Read, Get, Verify, GetTimeline, ListTimelines, ListCursors,

@@ -50,6 +50,10 @@ func (c *Client) Import(
 			return Imported{}, tidemark.Invalid(fmt.Sprintf("items[%d].source", i),
 				"must not be given: inboxes are not imported")
 		}
+		if m.Withheld != nil {
+			return Imported{}, tidemark.Invalid(fmt.Sprintf("items[%d].withheld", i),
+				"must not be given: the message lacks its content")
+		}
 		request.Items[i] = importRequestOf(m)
 	}
 	return c.importHistory(ctx, request)

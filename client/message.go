@@ -55,6 +55,9 @@ type Message struct {
 	Revises *tidemark.Revises
 	// Silent marks a message that was appended with [tidemark.SilentAttribute], even after a redaction.
 	Silent bool
+	// Withheld is set if the content has expired, and its removal is late. Type, Payload and Attributes are then empty.
+	// Only a client with [WithWithheld] gets such a message.
+	Withheld *tidemark.Withheld
 	// Summary is nil unless the read has the option [WithSummaries], and the message has reactions or replies.
 	Summary *tidemark.MessageSummary
 }
@@ -202,6 +205,7 @@ func messageOf(m *tidemark.Message) Message {
 		Revision:   m.Revision,
 		Revises:    m.Revises,
 		Silent:     m.Silent,
+		Withheld:   m.Withheld,
 	}
 }
 

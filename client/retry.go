@@ -88,7 +88,7 @@ func do[T any](
 			return result, err
 		}
 		asked, overloaded := f.retryAfter, errors.Is(f.err, tidemark.ErrOverloaded)
-		if !overloaded && !r.awaitsArchive() && call.node == nil && c.nodes.hasOther(node) {
+		if !overloaded && !r.awaitsArchive() && !f.isWithheld() && call.node == nil && c.nodes.hasOther(node) {
 			// The pause is for this node. Another one may answer at once.
 			asked = 0
 		}
@@ -236,6 +236,9 @@ func once[T any](
 			return result, f
 		}
 	}
+	if f.isWithheld() {
+		return result, f
+	}
 	// Neither a short deadline nor a caller that gives up is the fault of the node.
 	if !givenUp(ctx) && r.call.node == nil && !r.call.blameless && (!timeout || time.Since(begin) >= minBlame) {
 		r.c.nodes.failed(node, f)
@@ -333,7 +336,7 @@ func (r *retrier) conclude(ctx context.Context, node *endpoint, f *failure) erro
 			return r.unknown(r.cause(ctx))
 		}
 	case errors.Is(f.err, tidemark.ErrCorrupt) && r.corruptEverywhere(node),
-		f.isOfArchive() && r.call.forwarded && !r.maybe:
+		(f.isOfArchive() || f.isWithheld()) && r.call.forwarded && !r.maybe:
 		return fmt.Errorf("%s: %w", r.call.name, f.err)
 	}
 	r.c.options.logger.Debug("attempt failed", "operation", r.call.name, "error", f.err)

@@ -153,7 +153,7 @@ func (m *Message) NextDigest(previous tidemark.Digest) (tidemark.Digest, error) 
 	}
 	message := tidemark.Message{
 		Draft: draft, SeqID: m.SeqID, ServerTime: serverTime, Digest: m.Digest,
-		Source: m.Source, Revision: m.Revision, Revises: m.Revises,
+		Source: m.Source, Revision: m.Revision, Revises: m.Revises, Withheld: m.Withheld,
 	}
 	return message.ChainDigest(previous), nil
 }

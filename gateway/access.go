@@ -123,7 +123,7 @@ func (s *session) welcome(who *pb.WhoAmIResponse, token string) *pb.Welcome {
 	g := s.gateway
 	welcome := &pb.Welcome{
 		User: who.GetPrincipal(), HeartbeatMillis: uint32(g.options.Heartbeat.Milliseconds()), MergesReceipts: true,
-		KnowsDialogs: true, KnowsTags: true,
+		KnowsDialogs: true, KnowsTags: true, KnowsWithheld: true,
 	}
 	var left *time.Duration
 	if who.GetExpiresAt() != nil {

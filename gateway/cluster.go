@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -51,7 +52,7 @@ func connect(o Options) (c *cluster, err error) {
 		options = append(options, client.WithTailOnLeader())
 	}
 	options = append(options, o.Credentials.OnBehalf(tokenKey{})...)
-	if c.own, err = client.New(o.Endpoints, options...); err != nil {
+	if c.own, err = client.New(o.Endpoints, append(slices.Clip(options), client.WithWithheld())...); err != nil {
 		return nil, err
 	}
 	c.shared = multiplex.NewClient(tokenKey{})

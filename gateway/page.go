@@ -67,7 +67,15 @@ func (f *feed) excerpt(event *client.TailEvent) excerpt {
 }
 
 // frame returns the messages as the API has them. There must be some.
+//
+// If one is withheld, the frame only says how far the timeline goes. Devices share a frame, and an older one would keep
+// the message without its content. Each device then pulls, and says whether it accepts such a message.
 func (e *excerpt) frame() (*frame, error) {
+	for i := range e.messages {
+		if e.messages[i].Withheld != nil {
+			return headFrame(e.timeline, e.messages[len(e.messages)-1].SeqID), nil
+		}
+	}
 	encoded := e.encoded
 	if encoded == nil {
 		messages, err := relay.Messages(e.messages, e.previous)

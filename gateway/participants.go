@@ -116,6 +116,7 @@ func (e *excerpt) narrowed(first tidemark.SeqID) (frames []*frame) {
 			m.Type = ""
 			m.Payload = nil
 			m.Attributes = nil
+			m.Withheld = nil
 			m.Revises = new(*m.Revises) // the other members get the original
 			m.Revises.Gone = true
 			m.Revises.Superseded = false

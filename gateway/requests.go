@@ -105,6 +105,7 @@ func (s *session) answer(r *pb.DeviceFrame, hurry <-chan struct{}) *frame {
 	var err error
 	if call, ok := relay.CallOf(r, answer); ok {
 		ctx := context.WithValue(withToken(s.gateway.ctx, s.credentials.currentToken()), sessionKey{}, s)
+		ctx = relay.Accepted(ctx, r)
 		options := multiplex.Options{Reply: call.Reply, Hurry: hurry, Undecoded: s.speaksProtobuf()}
 		if s.beginCall(r) {
 			options.Undecoded = false

@@ -72,6 +72,9 @@ func (v *view) previewIn(
 		return p, err
 	}
 	newest, err := v.message(h.Timeline, h.Number, seq)
+	if newest.Withheld != nil || isRefusedAsWithheld(err) { // all older messages have expired too
+		return p, nil
+	}
 	p.Newest = &newest
 	return p, err
 }

@@ -15,21 +15,38 @@ type sources struct {
 	view view
 	// ids has the timelines of the sources by number.
 	ids map[uint64]tidemark.TimelineID
+	// origin is that of the content that was filled in last.
+	origin origin
+}
+
+// openSources returns v.sources.
+func (v *view) openSources() *sources {
+	if v.sources == nil {
+		v.sources = &sources{ids: map[uint64]tidemark.TimelineID{}}
+		v.sources.view.rows = rows{iter: v.iter.Clone(), held: v.held, checking: v.checking}
+	}
+	return v.sources
 }
 
 // decode returns the message of a record. The message of a reference is that of its source, with the SeqID
 // and the time that the inbox gave it. The message of a revision entry has the content of the message that it
-// revises.
+// revises. All content that a sight returns passes through here.
 func (v *view) decode(timeline tidemark.TimelineID, key, record []byte) (tidemark.Message, error) {
+	m, err := v.decodeWhole(timeline, key, record)
+	if err == nil && v.expired != nil {
+		number, _, _ := splitMessageKey(key)
+		err = v.expired.withhold(&m, number, v.openSources())
+	}
+	return m, err
+}
+
+func (v *view) decodeWhole(timeline tidemark.TimelineID, key, record []byte) (tidemark.Message, error) {
 	record, room := v.copyOf(record)
 	m, r, err := decodeWithRoom(timeline, key, record, room)
 	if err != nil || r == (reference{}) && (m.Revises == nil || m.Revises.Compacted) {
 		return m, err
 	}
-	if v.sources == nil {
-		v.sources = &sources{ids: map[uint64]tidemark.TimelineID{}}
-		v.sources.view.rows = rows{iter: v.iter.Clone(), held: v.held, checking: v.checking}
-	}
+	v.openSources()
 	number, _, _ := splitMessageKey(key)
 	switch {
 	case m.Revises == nil:
@@ -78,6 +95,7 @@ func (s *sources) resolve(m *tidemark.Message, inbox uint64, r reference) error 
 	if source.Digest != r.digest || source.ID != r.id && !compacted || r.revision != (source.Revises != nil) {
 		return damaged(key, "it is not the message that %q refers to", m.Timeline)
 	}
+	s.origin = origin{r.number, source.ServerTime}
 	if source.Revises != nil && !compacted {
 		if err := s.revised(&source, r.number); err != nil {
 			return err
@@ -138,6 +156,7 @@ func (s *sources) revised(m *tidemark.Message, number uint64) error {
 	}
 	if r.Superseded = target.Revision.Number > r.Number; !r.Superseded {
 		m.Type, m.Attributes, m.Payload = target.Type, target.Attributes, target.Payload
+		s.origin = origin{number, target.ServerTime}
 	}
 	return nil
 }

@@ -19,7 +19,9 @@ func isArchived(err error) bool {
 }
 
 // shortens reports whether a page that has something ends at an error, and does not fail.
-func (v *rows) shortens(err error) bool { return v.held != nil && isArchived(err) && v.held.Short() }
+func (v *rows) shortens(err error) bool {
+	return v.held != nil && isArchived(err) && v.held.Short() || isRefusedAsWithheld(err)
+}
 
 // needs returns the error that asks for the content of a run.
 func (v *rows) needs(run *query.Run) (err error) {

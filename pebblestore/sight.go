@@ -21,10 +21,20 @@ func (s *Store) SeenBy(viewer query.Viewer) query.Sight { return sight{store: s,
 
 func (s sight) view() (*view, error) {
 	v, err := s.store.view()
-	if err == nil {
-		v.viewer, v.held = s.viewer, s.held
+	if err != nil {
+		return nil, err
 	}
-	return v, err
+	v.held = s.held
+	if s.viewer == nil {
+		return v, nil
+	}
+	if s.viewer.Limited != nil {
+		v.viewer = s.viewer
+	}
+	if s.viewer.Withholding != nil {
+		v.expired = &expiredContent{Withholding: *s.viewer.Withholding}
+	}
+	return v, nil
 }
 
 // Sees returns the error that a read of the first hidden one of the timelines would get, or nil.

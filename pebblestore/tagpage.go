@@ -141,7 +141,7 @@ func (p *tagPager) add(seq tidemark.SeqID) (full bool, err error) {
 	if full, err = v.addRecord(page, record, err, p.maxBytes, &p.size); full || err != nil {
 		return full, err
 	}
-	if !summary.Empty() {
+	if !summary.Empty() && page.Messages[len(page.Messages)-1].Withheld == nil {
 		page.Summaries = append(page.Summaries, summary)
 	}
 	if p.WithPreviousDigests {

@@ -30,6 +30,8 @@ type view struct {
 	// head was narrowed, by number.
 	viewer    *query.Viewer
 	firstSeen map[uint64]tidemark.SeqID
+	// expired is nil for a view that shows all content.
+	expired *expiredContent
 }
 
 // rows finds, decodes and walks the records under one iterator. It knows no cache, no reference and no viewer.

@@ -21,7 +21,7 @@ func (s *Server) Changes(
 	if err != nil {
 		return err
 	}
-	return s.service.Changes(stream.Context(), &r,
+	return s.service.Changes(withAccepted(stream.Context()), &r,
 		func(changes *service.Changes) error { return stream.Send(toChangesResponse(changes)) })
 }
 

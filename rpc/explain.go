@@ -11,7 +11,7 @@ import (
 
 // Explain implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Explain(ctx context.Context, req *tidemarkv1.ExplainRequest) (*tidemarkv1.ExplainResponse, error) {
-	return read(ctx, s, req, parseExplain, (*service.Service).Explain,
+	return read(withAccepted(ctx), s, req, parseExplain, (*service.Service).Explain,
 		func(e service.Explanation) *tidemarkv1.ExplainResponse {
 			reply := toExplainResponse(e)
 			if !req.GetWithoutReplicas() {

@@ -80,6 +80,8 @@ func parseImportItem(timeline tidemark.TimelineID, m *tidemarkv1.Message, item *
 		return tidemark.Invalid("timeline", "is another one than that of the request")
 	case m.GetSource() != nil:
 		return tidemark.Invalid("source", "must not be given: inboxes are not imported")
+	case m.GetWithheld() != nil:
+		return tidemark.Invalid("withheld", "must not be given: the message lacks its content")
 	}
 	if item.Digest, err = parseDigest("digest", m.GetDigest()); err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 
 // Read implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Read(ctx context.Context, req *tidemarkv1.ReadRequest) (*tidemarkv1.ReadResponse, error) {
-	return read(ctx, s, req, parseRead, (*service.Service).Read, toReadResponse)
+	return read(withAccepted(ctx), s, req, parseRead, (*service.Service).Read, toReadResponse)
 }
 
 func parseRead(req *tidemarkv1.ReadRequest) (r *service.ReadRequest, err error) {
@@ -114,7 +114,7 @@ func toReadResponse(page service.Page) *tidemarkv1.ReadResponse {
 
 // Get implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Get(ctx context.Context, req *tidemarkv1.GetRequest) (*tidemarkv1.GetResponse, error) {
-	return read(ctx, s, req, parseGet, (*service.Service).Get, toGetResponse)
+	return read(withAccepted(ctx), s, req, parseGet, (*service.Service).Get, toGetResponse)
 }
 
 func parseGet(req *tidemarkv1.GetRequest) (r *service.GetRequest, err error) {

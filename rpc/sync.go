@@ -14,7 +14,7 @@ import (
 
 // Sync implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Sync(ctx context.Context, req *tidemarkv1.SyncRequest) (*tidemarkv1.SyncResponse, error) {
-	return read(ctx, s, req, parseSync, (*service.Service).Sync, toSyncResponse(req))
+	return read(withAccepted(ctx), s, req, parseSync, (*service.Service).Sync, toSyncResponse(req))
 }
 
 // classOf is the class in which a priority is served.

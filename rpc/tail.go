@@ -16,7 +16,7 @@ func (s *Server) Tail(stream tailServer) error {
 	if s.options.Tails == nil {
 		return s.UnimplementedTimelineServiceServer.Tail(stream)
 	}
-	return s.service.Tail(stream.Context(), tailClient{stream})
+	return s.service.Tail(withAccepted(stream.Context()), tailClient{stream})
 }
 
 // tailClient is the service.TailClient of a gRPC stream.

@@ -112,16 +112,17 @@ getItem("token")??"",set:e=>sessionStorage.setItem("token",e)},U=class extends E
 status=s;this.reason=r}status;reason;get transient(){return this.status===0||this.status===429||this.status>=500&&this.status!==
 501}};function qs(e=[]){let t=atob(e.find(({type:o})=>o==="google.rpc.ErrorInfo")?.value??"");return t[0]===`
 `?t.slice(2,2+t.charCodeAt(1)):""}var Bs=15e3;async function _e(e,t,o){let s=new Headers(t&&{"Content-Type":"application\
-/json"});de.get()&&s.set("Authorization","Bearer "+de.get());let r,i;try{r=await fetch(e,{method:t?"POST":"GET",body:JSON.
-stringify(t),headers:s,redirect:"error",signal:AbortSignal.any([o,AbortSignal.timeout(Bs)])}),i=await r.text()}catch{throw new U(
-"the server does not answer",0)}if(r.ok)return i;r.status===401&&e.startsWith("/")&&dispatchEvent(new Event("refused"));
-let a=r.headers.get("Content-Type")??"",c="";if(a.includes("json")){let{message:l,detail:u,details:m}=JSON.parse(i);c=qs(
-m),i=l??u??i}else(a.includes("html")||!i.trim())&&(i=`a proxy answers ${e} with the HTTP status ${r.status}`);throw new U(
-i.trim(),r.status,c)}var Ft=0,Zo=[];function Xo(e,t){Ft=P.nodes.indexOf(e),Zo=t}function Ds(e){let t=P.nodes.map((o,s)=>(e+
-1+s)%P.nodes.length);return t.find(o=>!Zo.includes(P.nodes[o]))??t[0]}async function Ut(e,t,o){let s=Ft;try{return JSON.
-parse(await _e(P.nodes[s]+e,t,o))}catch(r){throw r instanceof U&&r.transient&&!o.aborted&&(Ft=Ds(s),dispatchEvent(new Event(
-"failed"))),r}}async function _(e,t,o,s){let r="/tidemark.v1."+e;return Ee.on&&Is.test(e)&&(t={...t,consistency:{local:{}}}),
-s===void 0?Ut(r,t,o):JSON.parse(await _e(s+r,t,o))}var Oe=(...e)=>t=>{if(!(t instanceof U&&e.includes(t.status)))throw t};function H(e,t={}){let o=new URLSearchParams(Object.entries(t).filter(s=>!!s[1]));return`#/${e}${o.size?"?"+o:""}`}var D=(e,t)=>{
+/json"});s.set("Tidemark-Accept","withheld"),de.get()&&s.set("Authorization","Bearer "+de.get());let r,i;try{r=await fetch(
+e,{method:t?"POST":"GET",body:JSON.stringify(t),headers:s,redirect:"error",signal:AbortSignal.any([o,AbortSignal.timeout(
+Bs)])}),i=await r.text()}catch{throw new U("the server does not answer",0)}if(r.ok)return i;r.status===401&&e.startsWith(
+"/")&&dispatchEvent(new Event("refused"));let a=r.headers.get("Content-Type")??"",c="";if(a.includes("json")){let{message:l,
+detail:u,details:m}=JSON.parse(i);c=qs(m),i=l??u??i}else(a.includes("html")||!i.trim())&&(i=`a proxy answers ${e} with t\
+he HTTP status ${r.status}`);throw new U(i.trim(),r.status,c)}var Ft=0,Zo=[];function Xo(e,t){Ft=P.nodes.indexOf(e),Zo=t}
+function Ds(e){let t=P.nodes.map((o,s)=>(e+1+s)%P.nodes.length);return t.find(o=>!Zo.includes(P.nodes[o]))??t[0]}async function Ut(e,t,o){
+let s=Ft;try{return JSON.parse(await _e(P.nodes[s]+e,t,o))}catch(r){throw r instanceof U&&r.transient&&!o.aborted&&(Ft=Ds(
+s),dispatchEvent(new Event("failed"))),r}}async function _(e,t,o,s){let r="/tidemark.v1."+e;return Ee.on&&Is.test(e)&&(t=
+{...t,consistency:{local:{}}}),s===void 0?Ut(r,t,o):JSON.parse(await _e(s+r,t,o))}var Oe=(...e)=>t=>{if(!(t instanceof U&&
+e.includes(t.status)))throw t};function H(e,t={}){let o=new URLSearchParams(Object.entries(t).filter(s=>!!s[1]));return`#/${e}${o.size?"?"+o:""}`}var D=(e,t)=>{
 location.hash=H(e,t)};function Qo(){let[e,t]=T(location.hash);oe(()=>{let r=()=>t(location.hash);return r(),addEventListener(
 "hashchange",r),()=>removeEventListener("hashchange",r)},[]);let[,o,s]=/^#\/([^?]*)\??(.*)/.exec(e)??[];return{page:o||"\
 overview",params:Object.fromEntries(new URLSearchParams(s))}}var js=Symbol.for("pv"),Fs=0;function n(e,t,o,s,r,i){t||(t={});var a,c,l=t;if("ref"in l&&typeof e!="function")for(c in l={},t)c=="ref"?a=t[c]:l[c]=t[c];
@@ -346,14 +347,14 @@ Show payloads"}):t?n("span",{class:"soft",children:["Payloads need the verb ",e.
 0,Zt)}\u2026 (${o})`:i;if(t!==void 0)return n("div",{class:"payload",children:s(t)});let r=ke(e.slice(0,2*Zt));return n(
 "details",{children:[n("summary",{children:["Binary, ",o]}),n("pre",{children:s(r.replace(/.{8}/g,"$& "))})]})}var St=e=>Object.
 entries(e).map(([t,o])=>`${t}=${o}`).join(`
-`);function pr({of:{timeline:e,source:t,revision:o,revises:s,silent:r}}){let i=s?.compacted?"compacted":s?.superseded?"s\
-uperseded":s?.gone&&"trimmed";return n(p,{children:[t&&n("div",{children:t.gone?`From ${t.timeline} #${t.seq_id}, ${mr}`:
+`);function pr({of:{timeline:e,source:t,revision:o,revises:s,silent:r,withheld:i}}){let a=s?.compacted?"compacted":s?.superseded?
+"superseded":s?.gone&&"trimmed";return n(p,{children:[t&&n("div",{children:t.gone?`From ${t.timeline} #${t.seq_id}, ${mr}`:
 n(p,{children:["From ",n(ne,{timeline:t.timeline,seq:t.seq_id,children:[t.timeline," #",t.seq_id]})]})}),s&&!s.compacted&&
 n("div",{children:[s.redacted?"Redacts ":"Edits ",n(ne,{timeline:t?.timeline??e,seq:s.seq_id})]}),r&&n(S,{children:"sile\
-nt"}),i&&n(S,{children:i}),o&&n(S,{tone:"warn",children:o.redacted?"redacted":`revision ${o.revision}`})]})}var fr=({source:e,
-revision:t,revises:o})=>e?.gone||t?.redacted||o?.redacted||o?.superseded||o?.gone,$e=({of:e,shown:t})=>n(p,{children:[n(
-pr,{of:e}),t?n(p,{children:[n(ur,{of:e.payload}),n("div",{class:"payload soft",children:St(e.attributes)})]}):!fr(e)&&n(
-"div",{class:"soft",children:"masked"})]});var Tt="_audit/admin",xt=async(e,t,o)=>await _("TimelineService/Read",{timeline:Tt,limit:t,...e?{before_seq_id:e}:{newest:!0}},
+nt"}),i&&n(S,{tone:"warn",children:"expired"}),a&&n(S,{children:a}),o&&n(S,{tone:"warn",children:o.redacted?"redacted":`\
+revision ${o.revision}`})]})}var fr=({source:e,revision:t,revises:o,withheld:s})=>s||e?.gone||t?.redacted||o?.redacted||
+o?.superseded||o?.gone,$e=({of:e,shown:t})=>n(p,{children:[n(pr,{of:e}),t?n(p,{children:[n(ur,{of:e.payload}),n("div",{class:"\
+payload soft",children:St(e.attributes)})]}):!fr(e)&&n("div",{class:"soft",children:"masked"})]});var Tt="_audit/admin",xt=async(e,t,o)=>await _("TimelineService/Read",{timeline:Tt,limit:t,...e?{before_seq_id:e}:{newest:!0}},
 o).catch(Oe(404))??null,Xt=n("p",{class:"soft",children:"There is no audit trail. Only a cluster with certificates keeps\
  one."});function Qt(e){let[t,o]=[tt(e.payload)??"",`: ${e.attributes.outcome}`];return t.endsWith(o)?t.slice(0,-o.length):
 t}var ot={SeqId:e=>e.seq_id,Time:e=>n(x,{of:e.server_time}),Who:e=>n(p,{children:[e.sender,n("br",{}),n("small",{class:"\

@@ -1344,6 +1344,7 @@ export interface Message {
   revision?: Revision;
   revises?: Revises;
   silent: boolean;
+  withheld?: Withheld;
 }
 
 export interface InboxEntry {
@@ -1650,6 +1651,10 @@ export interface Revises {
   gone: boolean;
   compacted: boolean;
   lost: boolean;
+}
+
+export interface Withheld {
+  content_hash: string;
 }
 
 export interface Progress {

@@ -57,6 +57,7 @@ const timeoutMillis = 15_000;
 /** Returns the text at an address: by POST if there is a request, and else by GET. */
 export async function send(url: string, request: object | undefined, signal: AbortSignal): Promise<string> {
   const headers = new Headers(request && { "Content-Type": "application/json" });
+  headers.set("Tidemark-Accept", "withheld"); // the console keeps no message
   if (token.get()) headers.set("Authorization", "Bearer " + token.get());
   let response: Response, text: string;
   try {

@@ -42,7 +42,7 @@ export const pairs = (attributes: Record<string, string>) =>
   Object.entries(attributes).map(([key, value]) => `${key}=${value}`).join("\n");
 
 /** Says what an entry is besides a plain message, and so why it may have no content. */
-function History({ of: { timeline, source, revision, revises, silent } }: { of: Message }) {
+function History({ of: { timeline, source, revision, revises, silent, withheld } }: { of: Message }) {
   const fate = revises?.compacted ? "compacted" : revises?.superseded ? "superseded" : revises?.gone && "trimmed";
   return (
     <>
@@ -62,14 +62,15 @@ function History({ of: { timeline, source, revision, revises, silent } }: { of: 
         </div>
       )}
       {silent && <Badge>silent</Badge>}
+      {withheld && <Badge tone="warn">expired</Badge>}
       {fate && <Badge>{fate}</Badge>}
       {revision && <Badge tone="warn">{revision.redacted ? "redacted" : `revision ${revision.revision}`}</Badge>}
     </>
   );
 }
 
-const isEmptied = ({ source, revision, revises }: Message) =>
-  source?.gone || revision?.redacted || revises?.redacted || revises?.superseded || revises?.gone;
+const isEmptied = ({ source, revision, revises, withheld }: Message) =>
+  withheld || source?.gone || revision?.redacted || revises?.redacted || revises?.superseded || revises?.gone;
 
 export const Content = ({ of, shown }: { of: Message; shown: boolean }) => (
   <>

@@ -33,6 +33,8 @@ const (
 
 // Dialer returns a Dialer that makes its calls by a client. The client signs in and renews its token, so
 // device.Options needs no Token. Many devices may share a client. Close it after them.
+//
+// Give the client [client.WithWithheld]. Otherwise an expired message whose removal is late holds up the user's inbox.
 func Dialer(c *client.Client) device.Dialer { return PollingDialer(c, defaultPollInterval) }
 
 // PollingDialer is Dialer with another time between two questions for changed dialogs. With nothing new, each costs a
@@ -153,7 +155,7 @@ func (s *session) poll() {
 // do does a request, and fills in the answer unless it is "done".
 func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 	if call, ok := relay.CallOf(r, answer); ok {
-		ctx, cancel := context.WithTimeout(s.ctx, callTimeout)
+		ctx, cancel := context.WithTimeout(relay.Accepted(s.ctx, r), callTimeout)
 		defer cancel()
 		return s.client.Forward(ctx, call.Method, call.Request, call.Reply)
 	}
@@ -161,7 +163,7 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 	case *pb.DeviceFrame_Hello:
 		welcome := &pb.Welcome{
 			User: r.Hello.GetUser(), HeartbeatMillis: uint32(heartbeat.Milliseconds()), KnowsDialogs: true,
-			KnowsTags: true,
+			KnowsTags: true, KnowsWithheld: true,
 		}
 		answer.Content = &pb.GatewayFrame_Welcome{Welcome: welcome}
 		return nil

@@ -31,6 +31,7 @@ var reasons = []struct {
 	{tidemark.ErrPermissionDenied, "PERMISSION_DENIED", codes.PermissionDenied, 0},
 	{tidemark.ErrArchiveDamaged, "ARCHIVE_DAMAGED", codes.FailedPrecondition, 0},
 	{tidemark.ErrArchiveUnavailable, "ARCHIVE_UNAVAILABLE", codes.Unavailable, time.Second},
+	{tidemark.ErrWithheld, "WITHHELD", codes.Unavailable, time.Second},
 	{tidemark.ErrNoLeader, "NO_LEADER", codes.Unavailable, 200 * time.Millisecond},
 	{tidemark.ErrOverloaded, "OVERLOADED", codes.ResourceExhausted, 100 * time.Millisecond},
 	{tidemark.ErrDiskFull, "DISK_FULL", codes.Unavailable, time.Second},

@@ -51,6 +51,8 @@ type Record struct {
 	Revision *Revision `json:"revision,omitempty"`
 	// Revises is set for a revision entry.
 	Revises *Revises `json:"revises,omitempty"`
+	// Withheld is set for a message whose expired content was left out. Only commands that show messages write it.
+	Withheld *Withheld `json:"withheld,omitempty"`
 	// A line with Conversation or Participant is no message. Of the fields above it has only Timeline.
 	Conversation *Conversation `json:"conversation,omitempty"`
 	Participant  *Participant  `json:"participant,omitempty"`
@@ -79,6 +81,12 @@ type Revises struct {
 	Compacted bool `json:"compacted,omitempty"`
 	// Lost marks a compacted entry that stands for one which the archive has lost. An import does not keep the mark.
 	Lost bool `json:"lost,omitempty"`
+}
+
+// Withheld stands for content that has expired.
+type Withheld struct {
+	// ContentHash is hexadecimal.
+	ContentHash string `json:"content_hash"`
 }
 
 // Source is a message of another timeline.
@@ -112,6 +120,9 @@ func FromMessage(m *tidemark.Message) Record {
 	if v := m.Revises; v != nil {
 		r.Revises = &Revises{Uint64(v.SeqID), Uint64(v.Number), v.Redacted,
 			hex.EncodeToString(v.Content[:]), v.Superseded, v.Gone, v.Compacted, v.Lost}
+	}
+	if m.Withheld != nil {
+		r.Withheld = &Withheld{hex.EncodeToString(m.Withheld.Content[:])}
 	}
 	if utf8.Valid(m.Payload) {
 		body := string(m.Payload)
@@ -150,6 +161,9 @@ func (r *Record) UncheckedDraft() (tidemark.Draft, error) {
 		Payload:    r.Payload,
 		Attributes: tidemark.AttributesFromMap(r.Attributes),
 		ClientTime: tidemark.NoTime,
+	}
+	if r.Withheld != nil {
+		return draft, tidemark.Invalid("withheld", "must not be given: the message lacks its content")
 	}
 	if r.Body != nil {
 		if r.Payload != nil {

@@ -134,7 +134,6 @@ type Held interface {
 // Reads are all reads that may return an *ArchivedError. Only those of the Sight obey a Viewer.
 type Reads interface {
 	Sight
-	Feed(ChangesQuery) (FeedPage, error)
 	Traces(tidemark.Principal, TracePosition) (TracePage, error)
 	TrimPoint(tidemark.TimelineID, *tidemark.Policy, tidemark.Time) (TrimPoint, error)
 	ListedInboxes(tidemark.TimelineID, tidemark.SeqID) ([]tidemark.TimelineID, error)

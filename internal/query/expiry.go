@@ -16,3 +16,12 @@ type Expired struct {
 	// Step is how far one command can trim without a thaw. It is From if the oldest entry needs one.
 	Step tidemark.SeqID
 }
+
+// Withholding has reads leave out the content that has expired.
+type Withholding struct {
+	// Now is the cluster clock.
+	Now tidemark.Time
+	// Accepted says that the reader gets such a message with tidemark.Message.Withheld. Otherwise a page ends before
+	// it, and a read that would have nothing else returns tidemark.ErrWithheld. A preview never has one.
+	Accepted bool
+}

@@ -2,13 +2,15 @@ package query
 
 import "tidemark"
 
-// Viewer is a user who may read some timelines only as their participant.
+// Viewer says what a caller's reads leave out. The zero value sees everything.
 type Viewer struct {
 	User tidemark.Principal
-	// Limited reports whether a timeline is one of these. It must not wait.
+	// Limited reports whether User may read a timeline only as its participant. It must not wait, and may be nil.
 	Limited func(tidemark.TimelineID) bool
 	// Rights is the same for two viewers only if Limited is. If it is empty, nothing is cached for the viewer.
 	Rights string
+	// Withholding is nil while expired content is removed on time.
+	Withholding *Withholding
 }
 
 // Sight reads a store as one Viewer sees it, or as it is. Each call judges the participation in the view that it
@@ -24,6 +26,8 @@ type Sight interface {
 	GetByID(tidemark.TimelineID, tidemark.MessageID) (tidemark.Message, uint64, error)
 	Explain(timeline tidemark.TimelineID, seq tidemark.SeqID, id tidemark.MessageID, limit int) (Explained, error)
 	Describe(tidemark.TimelineID) (TimelineInfo, uint64, error)
+	// Feed withholds as the other reads do, but does not judge participation.
+	Feed(ChangesQuery) (FeedPage, error)
 
 	CursorsByTimeline(timeline tidemark.TimelineID, readAtLeast tidemark.SeqID, after tidemark.ReaderID,
 		limit int) (CursorPage, error)

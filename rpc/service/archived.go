@@ -11,9 +11,11 @@ import (
 type wholeHistory struct {
 	store   Store
 	archive *archive.Archive
+	expiry  *expiryWatch
 }
 
-// reads returns the reads of everything. They wait for the archive, so their caller must hold no page.
+// reads returns the reads of everything, also of expired content, so no message of them may leave the node. They wait
+// for the archive, so their caller must hold no page.
 func (h wholeHistory) reads(ctx context.Context) query.Reads {
 	if h.archive == nil {
 		return h.store
@@ -21,8 +23,9 @@ func (h wholeHistory) reads(ctx context.Context) query.Reads {
 	return h.archive.Reads(ctx, nil)
 }
 
-// sight is reads for a viewer, who may be nil.
+// sight is reads for a call and its viewer, who may be nil.
 func (h wholeHistory) sight(ctx context.Context, viewer *query.Viewer) query.Sight {
+	viewer = h.expiry.limit(ctx, viewer)
 	if h.archive == nil {
 		return h.stored(viewer)
 	}
@@ -37,8 +40,10 @@ func (h wholeHistory) stored(viewer *query.Viewer) query.Sight {
 	return h.store.SeenBy(*viewer)
 }
 
-// hasRuns reports whether a read may need the archive.
-func (h wholeHistory) hasRuns() bool { return h.archive != nil && h.archive.HasRuns() }
+// mayRefuse reports whether a read may need the archive, or meet content that is withheld.
+func (h wholeHistory) mayRefuse() bool {
+	return h.archive != nil && h.archive.HasRuns() || h.expiry.isLate()
+}
 
 // hold returns a holding without runs.
 func (h wholeHistory) hold(o archive.HoldOptions) holding {
@@ -57,6 +62,7 @@ type holding struct {
 
 // again calls read until it has the runs that it needs. Its sight never waits.
 func (h holding) again(ctx context.Context, viewer *query.Viewer, read func(query.Sight) error) error {
+	viewer = h.history.expiry.limit(ctx, viewer)
 	if h.runs == nil {
 		return read(h.history.stored(viewer))
 	}
@@ -65,7 +71,8 @@ func (h holding) again(ctx context.Context, viewer *query.Viewer, read func(quer
 
 // atHand is for streams, which fetch by themselves. A page ends before the first run that is neither held nor cached.
 // If it would be empty, the read returns a *query.ArchivedError.
-func (h holding) atHand(viewer *query.Viewer) query.Sight {
+func (h holding) atHand(ctx context.Context, viewer *query.Viewer) query.Sight {
+	viewer = h.history.expiry.limit(ctx, viewer)
 	if h.runs == nil {
 		return h.history.stored(viewer)
 	}
@@ -73,11 +80,8 @@ func (h holding) atHand(viewer *query.Viewer) query.Sight {
 }
 
 // feed reads the change feed as atHand reads timelines.
-func (h holding) feed(q query.ChangesQuery) (query.FeedPage, error) {
-	if h.runs == nil {
-		return h.history.store.Feed(q)
-	}
-	return h.runs.Reads(nil, true).Feed(q)
+func (h holding) feed(ctx context.Context, q query.ChangesQuery) (query.FeedPage, error) {
+	return h.atHand(ctx, nil).Feed(q)
 }
 
 // fetch adds a run, unless it is gone.

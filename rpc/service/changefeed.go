@@ -165,7 +165,7 @@ func (f *changesStream) readHeld(ctx context.Context, held holding) (query.FeedP
 		return query.FeedPage{}, err
 	}
 	defer release()
-	return held.feed(f.next)
+	return held.feed(forEnvelopes(ctx, f.withoutContent), f.next)
 }
 
 // fetch waits for a run, and meanwhile sends the empty page before it as heartbeats.

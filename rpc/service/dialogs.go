@@ -51,7 +51,7 @@ func (s *Service) ListDialogs(ctx context.Context, r *DialogsRequest) (list Dial
 	if err != nil {
 		return list, err
 	}
-	if list.DialogPage, err = s.guard.history.reads(ctx).Dialogs(q, after, r.WithHidden); err != nil {
+	if list.DialogPage, err = s.guard.history.sight(ctx, nil).Dialogs(q, after, r.WithHidden); err != nil {
 		return list, err
 	}
 	if list.More {
@@ -75,7 +75,7 @@ func (s *Service) SyncDialogs(ctx context.Context, r *DialogsRequest) (list Dial
 	if scope := syncScopeOf(s.store.Applied().History, &q.DialogScope); token.scope != scope {
 		token = syncToken{scope: scope}
 	}
-	if list.DialogPage, err = s.guard.history.reads(ctx).SyncDialogs(q, token.DialogSync); err != nil {
+	if list.DialogPage, err = s.guard.history.sight(ctx, nil).SyncDialogs(q, token.DialogSync); err != nil {
 		return list, err
 	}
 	token.DialogSync = list.Sync

@@ -51,7 +51,7 @@ func (s *Service) Explain(ctx context.Context, r *ExplainRequest) (e Explanation
 	if err != nil {
 		return e, err
 	}
-	sight := s.guard.sight(ctx, p, either(tidemark.VerbRead, r.WithoutContent))
+	sight := s.guard.sight(forEnvelopes(ctx, r.WithoutContent), p, either(tidemark.VerbRead, r.WithoutContent))
 	if e.Explained, err = sight.Explain(r.Timeline, r.SeqID, r.ID, r.MaxItems); err != nil {
 		return e, s.guard.refusal(ctx, err)
 	}

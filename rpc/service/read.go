@@ -130,7 +130,7 @@ func (pg *pager) pageOf(
 		r.Tags.User = userOfCounts(p, r.Reader)
 	}
 	viewer := viewerOf(p, either(tidemark.VerbRead, r.WithoutContent && r.Reader == ""))
-	err = held.again(ctx, viewer, func(sight query.Sight) (err error) {
+	err = held.again(forEnvelopes(ctx, r.WithoutContent), viewer, func(sight query.Sight) (err error) {
 		page, err = pg.tryPage(ctx, sight, r)
 		return err
 	})
@@ -206,7 +206,8 @@ func (s *Service) Get(ctx context.Context, r *GetRequest) (m Message, err error)
 		return m, err
 	}
 	var applied uint64
-	if sight := s.guard.sight(ctx, p, either(tidemark.VerbRead, r.WithoutContent)); r.ID != "" {
+	sight := s.guard.sight(forEnvelopes(ctx, r.WithoutContent), p, either(tidemark.VerbRead, r.WithoutContent))
+	if r.ID != "" {
 		m.Message, applied, err = sight.GetByID(r.Timeline, r.ID)
 	} else {
 		m.Message, applied, err = sight.Get(r.Timeline, r.SeqID)

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"tidemark"
@@ -12,32 +13,32 @@ import (
 
 // After an acknowledgement, a read that fails can only report an unknown outcome. That would hide a failure of the
 // archive, and blame the node for it. So the read is rehearsed before. The rehearsal fetches the runs, and fails the
-// call only for the archive.
+// call only for the archive, or for content that is withheld.
 
 // rehearseRead is for a read with an acknowledgement.
 func (pg *pager) rehearseRead(ctx context.Context, held holding, p *access.Permissions, r *ReadRequest) error {
-	if !held.history.hasRuns() || r.Ack.Floor != nil { // the floor may hide all that is archived
+	if !held.history.mayRefuse() || r.Ack.Floor != nil { // the floor may hide all that would fail
 		return nil
 	}
 	page, err := pg.pageOf(ctx, held, p, r)
 	page.Release()
-	return ofArchive(err)
+	return ofRehearsal(err)
 }
 
 // rehearseSync is for a sync with acknowledgements.
 func (pg *pager) rehearseSync(ctx context.Context, held holding, p *access.Permissions, r *SyncRequest) error {
-	if !held.history.hasRuns() {
+	if !held.history.mayRefuse() {
 		return nil
 	}
 	rehearsal := *r
 	rehearsal.rehearsal = true
 	page, err := pg.syncPageOf(ctx, held, p, &rehearsal)
 	page.Release()
-	return ofArchive(err)
+	return ofRehearsal(err)
 }
 
-func ofArchive(err error) error {
-	if archive.IsError(err) {
+func ofRehearsal(err error) error {
+	if archive.IsError(err) || errors.Is(err, tidemark.ErrWithheld) {
 		return err
 	}
 	return nil

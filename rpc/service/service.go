@@ -127,6 +127,7 @@ func New(o Options) (*Service, error) {
 	s.makeParts()
 	s.leader.note()
 	go s.leader.watch()
+	go s.guard.history.expiry.run(s.stopping)
 	if o.Tails != nil {
 		go s.tails.Run(s.stopping)
 	}
@@ -145,9 +146,8 @@ func (s *Service) makeParts() {
 	s.faults = &faults{onCorrupt: o.OnCorrupt, asError: o.Recovered}
 	s.gate = &readGate{node: s.node, store: s.store, admission: s.admission, sessionWait: s.limits.SessionWait}
 	s.levels = &levelGate{node: s.node, store: s.store}
-	s.guard = &guard{
-		auth: o.Auth, store: s.store, history: wholeHistory{s.store, o.Archive}, gate: s.gate, levels: s.levels,
-	}
+	history := wholeHistory{s.store, o.Archive, newExpiryWatch(s.node, s.store)}
+	s.guard = &guard{auth: o.Auth, store: s.store, history: history, gate: s.gate, levels: s.levels}
 	s.erasures = newErasures(s)
 	s.thawer = &thawer{archive: o.Archive, node: s.node, maxBytes: s.limits.MaxBytes / 4}
 	s.leader = &leaderWatch{

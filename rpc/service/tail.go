@@ -86,8 +86,8 @@ func (g tailGuard) Authorize(ctx context.Context, id tidemark.TimelineID) error 
 	return g.guard.authorize(ctx, follows(id))
 }
 
-func (g tailGuard) Sight(p *access.Permissions) query.Sight {
-	return g.guard.history.hold(archive.HoldOptions{}).atHand(viewerOf(p, tidemark.VerbTail))
+func (g tailGuard) Sight(ctx context.Context, p *access.Permissions) query.Sight {
+	return g.guard.history.hold(archive.HoldOptions{}).atHand(ctx, viewerOf(p, tidemark.VerbTail))
 }
 
 func (g tailGuard) Counted(ctx context.Context, err error) error { return g.guard.counted(ctx, err) }
@@ -127,8 +127,8 @@ type tailHolding struct {
 	fetches *semaphore.Weighted
 }
 
-func (h tailHolding) Sight(p *access.Permissions) query.Sight {
-	return h.held.atHand(viewerOf(p, tidemark.VerbTail))
+func (h tailHolding) Sight(ctx context.Context, p *access.Permissions) query.Sight {
+	return h.held.atHand(ctx, viewerOf(p, tidemark.VerbTail))
 }
 
 func (h tailHolding) Fetch(ctx context.Context, run *query.Run) error {

@@ -50,9 +50,12 @@ type DeviceFrame struct {
 	//	*DeviceFrame_ListDialogs
 	//	*DeviceFrame_SyncDialogs
 	//	*DeviceFrame_CountTags
-	Request       isDeviceFrame_Request `protobuf_oneof:"request"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Request isDeviceFrame_Request `protobuf_oneof:"request"`
+	// The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
+	// after a request has failed with WITHHELD: such a request costs the gateway more.
+	AcceptWithheld bool `protobuf:"varint,33,opt,name=accept_withheld,json=acceptWithheld,proto3" json:"accept_withheld,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *DeviceFrame) Reset() {
@@ -277,6 +280,13 @@ func (x *DeviceFrame) GetCountTags() *CountTagsRequest {
 		}
 	}
 	return nil
+}
+
+func (x *DeviceFrame) GetAcceptWithheld() bool {
+	if x != nil {
+		return x.AcceptWithheld
+	}
+	return false
 }
 
 type isDeviceFrame_Request interface {
@@ -1144,7 +1154,8 @@ type GatewayFrame_CaughtUp struct {
 }
 
 type GatewayFrame_Head struct {
-	// The device reads too slowly. The timeline has messages up to this SeqId that were not sent: get them by sync.
+	// The device reads too slowly, or a message is withheld.
+	// The timeline has messages up to this SeqId that were not sent: get them by sync.
 	Head *TimelineMark `protobuf:"bytes,18,opt,name=head,proto3,oneof"`
 }
 
@@ -1305,7 +1316,9 @@ type Welcome struct {
 	KnowsDialogs bool `protobuf:"varint,5,opt,name=knows_dialogs,json=knowsDialogs,proto3" json:"knows_dialogs,omitempty"`
 	// The gateway knows count_tags, the options of read for tags, and read_tags. While the cluster does not, they
 	// fail with UPGRADE_INCOMPLETE.
-	KnowsTags     bool `protobuf:"varint,6,opt,name=knows_tags,json=knowsTags,proto3" json:"knows_tags,omitempty"`
+	KnowsTags bool `protobuf:"varint,6,opt,name=knows_tags,json=knowsTags,proto3" json:"knows_tags,omitempty"`
+	// The gateway knows DeviceFrame.accept_withheld.
+	KnowsWithheld bool `protobuf:"varint,7,opt,name=knows_withheld,json=knowsWithheld,proto3" json:"knows_withheld,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1378,6 +1391,13 @@ func (x *Welcome) GetKnowsDialogs() bool {
 func (x *Welcome) GetKnowsTags() bool {
 	if x != nil {
 		return x.KnowsTags
+	}
+	return false
+}
+
+func (x *Welcome) GetKnowsWithheld() bool {
+	if x != nil {
+		return x.KnowsWithheld
 	}
 	return false
 }
@@ -1645,7 +1665,7 @@ var File_rpc_tidemarkv1_gateway_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\x87\t\n" +
+	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xb0\t\n" +
 	"\vDeviceFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12*\n" +
 	"\x05hello\x18\x02 \x01(\v2\x12.tidemark.v1.HelloH\x00R\x05hello\x12'\n" +
@@ -1669,7 +1689,8 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\flist_dialogs\x18\x1d \x01(\v2\x1f.tidemark.v1.ListDialogsRequestH\x00R\vlistDialogs\x12D\n" +
 	"\fsync_dialogs\x18\x1e \x01(\v2\x1f.tidemark.v1.SyncDialogsRequestH\x00R\vsyncDialogs\x12>\n" +
 	"\n" +
-	"count_tags\x18  \x01(\v2\x1d.tidemark.v1.CountTagsRequestH\x00R\tcountTagsB\t\n" +
+	"count_tags\x18  \x01(\v2\x1d.tidemark.v1.CountTagsRequestH\x00R\tcountTags\x12'\n" +
+	"\x0faccept_withheld\x18! \x01(\bR\x0eacceptWithheldB\t\n" +
 	"\arequest\"\x9d\x01\n" +
 	"\x05Hello\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x12\n" +
@@ -1726,7 +1747,7 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x0fdialogs_changed\x18\x1f \x01(\v2\x1b.tidemark.v1.DialogsChangedH\x00R\x0edialogsChangedB\t\n" +
 	"\acontent\"<\n" +
 	"\bReceipts\x120\n" +
-	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xfc\x01\n" +
+	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xa3\x02\n" +
 	"\aWelcome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12)\n" +
 	"\x10heartbeat_millis\x18\x02 \x01(\rR\x0fheartbeatMillis\x12/\n" +
@@ -1734,7 +1755,8 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x0fmerges_receipts\x18\x04 \x01(\bR\x0emergesReceipts\x12#\n" +
 	"\rknows_dialogs\x18\x05 \x01(\bR\fknowsDialogs\x12\x1d\n" +
 	"\n" +
-	"knows_tags\x18\x06 \x01(\bR\tknowsTagsB\x14\n" +
+	"knows_tags\x18\x06 \x01(\bR\tknowsTags\x12%\n" +
+	"\x0eknows_withheld\x18\a \x01(\bR\rknowsWithheldB\x14\n" +
 	"\x12_expires_in_millis\"V\n" +
 	"\x04Pong\x12+\n" +
 	"\x11cluster_available\x18\x01 \x01(\bR\x10clusterAvailable\x12!\n" +

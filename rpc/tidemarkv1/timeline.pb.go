@@ -430,7 +430,10 @@ type Message struct {
 	Revises *Revises `protobuf:"bytes,13,opt,name=revises,proto3" json:"revises,omitempty"`
 	// It was appended with the attribute "tidemark.silent": it is unread to nobody, and no preview.
 	// This stays after a redaction. Of an entry of an inbox it is the source's.
-	Silent        bool `protobuf:"varint,14,opt,name=silent,proto3" json:"silent,omitempty"`
+	Silent bool `protobuf:"varint,14,opt,name=silent,proto3" json:"silent,omitempty"`
+	// The content has expired, and its removal is late: type, payload and attributes are empty. Only a call with the
+	// header "tidemark-accept: withheld" gets such a message. Any other call fails with WITHHELD.
+	Withheld      *Withheld `protobuf:"bytes,15,opt,name=withheld,proto3" json:"withheld,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -563,6 +566,61 @@ func (x *Message) GetSilent() bool {
 	return false
 }
 
+func (x *Message) GetWithheld() *Withheld {
+	if x != nil {
+		return x.Withheld
+	}
+	return nil
+}
+
+// Withheld stands for expired content that the cluster still stores. The content returns if the clock was wrong or the
+// lifetime grows, so do not keep the message as it is.
+type Withheld struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The content hash of what was appended, which the digest chain needs; see docs/reference/format.md. For an entry of
+	// an inbox it is the source's, and for a revision entry it equals revises.content_hash.
+	ContentHash   []byte `protobuf:"bytes,1,opt,name=content_hash,json=contentHash,proto3" json:"content_hash,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Withheld) Reset() {
+	*x = Withheld{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Withheld) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Withheld) ProtoMessage() {}
+
+func (x *Withheld) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Withheld.ProtoReflect.Descriptor instead.
+func (*Withheld) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Withheld) GetContentHash() []byte {
+	if x != nil {
+		return x.ContentHash
+	}
+	return nil
+}
+
 // Revision says how a message differs from what was appended. SeqId, message_id, sender,
 // times and digest stay.
 type Revision struct {
@@ -584,7 +642,7 @@ type Revision struct {
 
 func (x *Revision) Reset() {
 	*x = Revision{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[1]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -596,7 +654,7 @@ func (x *Revision) String() string {
 func (*Revision) ProtoMessage() {}
 
 func (x *Revision) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[1]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -609,7 +667,7 @@ func (x *Revision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revision.ProtoReflect.Descriptor instead.
 func (*Revision) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{1}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Revision) GetRevision() uint64 {
@@ -675,7 +733,7 @@ type Revises struct {
 
 func (x *Revises) Reset() {
 	*x = Revises{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -687,7 +745,7 @@ func (x *Revises) String() string {
 func (*Revises) ProtoMessage() {}
 
 func (x *Revises) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -700,7 +758,7 @@ func (x *Revises) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revises.ProtoReflect.Descriptor instead.
 func (*Revises) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{2}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Revises) GetSeqId() uint64 {
@@ -774,7 +832,7 @@ type Source struct {
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -786,7 +844,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -799,7 +857,7 @@ func (x *Source) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Source.ProtoReflect.Descriptor instead.
 func (*Source) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{3}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Source) GetTimeline() string {
@@ -861,7 +919,7 @@ type AppendRequest struct {
 
 func (x *AppendRequest) Reset() {
 	*x = AppendRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -873,7 +931,7 @@ func (x *AppendRequest) String() string {
 func (*AppendRequest) ProtoMessage() {}
 
 func (x *AppendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -886,7 +944,7 @@ func (x *AppendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendRequest.ProtoReflect.Descriptor instead.
 func (*AppendRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{4}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *AppendRequest) GetTimeline() string {
@@ -974,7 +1032,7 @@ type FanOut struct {
 
 func (x *FanOut) Reset() {
 	*x = FanOut{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -986,7 +1044,7 @@ func (x *FanOut) String() string {
 func (*FanOut) ProtoMessage() {}
 
 func (x *FanOut) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -999,7 +1057,7 @@ func (x *FanOut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FanOut.ProtoReflect.Descriptor instead.
 func (*FanOut) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *FanOut) GetRecipients() bool {
@@ -1035,7 +1093,7 @@ type AppendResponse struct {
 
 func (x *AppendResponse) Reset() {
 	*x = AppendResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1047,7 +1105,7 @@ func (x *AppendResponse) String() string {
 func (*AppendResponse) ProtoMessage() {}
 
 func (x *AppendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1060,7 +1118,7 @@ func (x *AppendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendResponse.ProtoReflect.Descriptor instead.
 func (*AppendResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{6}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *AppendResponse) GetSeqId() uint64 {
@@ -1124,7 +1182,7 @@ type AppendBatchRequest struct {
 
 func (x *AppendBatchRequest) Reset() {
 	*x = AppendBatchRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1136,7 +1194,7 @@ func (x *AppendBatchRequest) String() string {
 func (*AppendBatchRequest) ProtoMessage() {}
 
 func (x *AppendBatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1149,7 +1207,7 @@ func (x *AppendBatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendBatchRequest.ProtoReflect.Descriptor instead.
 func (*AppendBatchRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *AppendBatchRequest) GetItems() []*AppendRequest {
@@ -1177,7 +1235,7 @@ type AppendBatchResponse struct {
 
 func (x *AppendBatchResponse) Reset() {
 	*x = AppendBatchResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1189,7 +1247,7 @@ func (x *AppendBatchResponse) String() string {
 func (*AppendBatchResponse) ProtoMessage() {}
 
 func (x *AppendBatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1202,7 +1260,7 @@ func (x *AppendBatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendBatchResponse.ProtoReflect.Descriptor instead.
 func (*AppendBatchResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *AppendBatchResponse) GetResults() []*AppendBatchResult {
@@ -1232,7 +1290,7 @@ type AppendBatchResult struct {
 
 func (x *AppendBatchResult) Reset() {
 	*x = AppendBatchResult{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1244,7 +1302,7 @@ func (x *AppendBatchResult) String() string {
 func (*AppendBatchResult) ProtoMessage() {}
 
 func (x *AppendBatchResult) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1257,7 +1315,7 @@ func (x *AppendBatchResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendBatchResult.ProtoReflect.Descriptor instead.
 func (*AppendBatchResult) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{9}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *AppendBatchResult) GetOutcome() isAppendBatchResult_Outcome {
@@ -1317,7 +1375,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1329,7 +1387,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1342,7 +1400,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{10}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Error) GetCode() int32 {
@@ -1384,7 +1442,7 @@ type TimelineError struct {
 
 func (x *TimelineError) Reset() {
 	*x = TimelineError{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1396,7 +1454,7 @@ func (x *TimelineError) String() string {
 func (*TimelineError) ProtoMessage() {}
 
 func (x *TimelineError) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1409,7 +1467,7 @@ func (x *TimelineError) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TimelineError.ProtoReflect.Descriptor instead.
 func (*TimelineError) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{11}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *TimelineError) GetTimeline() string {
@@ -1440,7 +1498,7 @@ type AppendStreamRequest struct {
 
 func (x *AppendStreamRequest) Reset() {
 	*x = AppendStreamRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1452,7 +1510,7 @@ func (x *AppendStreamRequest) String() string {
 func (*AppendStreamRequest) ProtoMessage() {}
 
 func (x *AppendStreamRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1465,7 +1523,7 @@ func (x *AppendStreamRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendStreamRequest.ProtoReflect.Descriptor instead.
 func (*AppendStreamRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *AppendStreamRequest) GetTag() uint64 {
@@ -1500,7 +1558,7 @@ type AppendFrame struct {
 
 func (x *AppendFrame) Reset() {
 	*x = AppendFrame{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1512,7 +1570,7 @@ func (x *AppendFrame) String() string {
 func (*AppendFrame) ProtoMessage() {}
 
 func (x *AppendFrame) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1525,7 +1583,7 @@ func (x *AppendFrame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendFrame.ProtoReflect.Descriptor instead.
 func (*AppendFrame) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{13}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *AppendFrame) GetAppends() []*FramedAppend {
@@ -1561,7 +1619,7 @@ type FramedAppend struct {
 
 func (x *FramedAppend) Reset() {
 	*x = FramedAppend{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1573,7 +1631,7 @@ func (x *FramedAppend) String() string {
 func (*FramedAppend) ProtoMessage() {}
 
 func (x *FramedAppend) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1586,7 +1644,7 @@ func (x *FramedAppend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FramedAppend.ProtoReflect.Descriptor instead.
 func (*FramedAppend) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *FramedAppend) GetTimeline() []byte {
@@ -1676,7 +1734,7 @@ type FramedAttribute struct {
 
 func (x *FramedAttribute) Reset() {
 	*x = FramedAttribute{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1688,7 +1746,7 @@ func (x *FramedAttribute) String() string {
 func (*FramedAttribute) ProtoMessage() {}
 
 func (x *FramedAttribute) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1701,7 +1759,7 @@ func (x *FramedAttribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FramedAttribute.ProtoReflect.Descriptor instead.
 func (*FramedAttribute) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *FramedAttribute) GetKey() []byte {
@@ -1737,7 +1795,7 @@ type AppendStreamResponse struct {
 
 func (x *AppendStreamResponse) Reset() {
 	*x = AppendStreamResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1749,7 +1807,7 @@ func (x *AppendStreamResponse) String() string {
 func (*AppendStreamResponse) ProtoMessage() {}
 
 func (x *AppendStreamResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1762,7 +1820,7 @@ func (x *AppendStreamResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendStreamResponse.ProtoReflect.Descriptor instead.
 func (*AppendStreamResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *AppendStreamResponse) GetTag() uint64 {
@@ -1847,7 +1905,7 @@ type AppendOutcome struct {
 
 func (x *AppendOutcome) Reset() {
 	*x = AppendOutcome{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1859,7 +1917,7 @@ func (x *AppendOutcome) String() string {
 func (*AppendOutcome) ProtoMessage() {}
 
 func (x *AppendOutcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1872,7 +1930,7 @@ func (x *AppendOutcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendOutcome.ProtoReflect.Descriptor instead.
 func (*AppendOutcome) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{17}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *AppendOutcome) GetSeqId() uint64 {
@@ -1938,7 +1996,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1950,7 +2008,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1963,7 +2021,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{18}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *History) GetClusterId() string {
@@ -1995,7 +2053,7 @@ type Consistency struct {
 
 func (x *Consistency) Reset() {
 	*x = Consistency{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2007,7 +2065,7 @@ func (x *Consistency) String() string {
 func (*Consistency) ProtoMessage() {}
 
 func (x *Consistency) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2020,7 +2078,7 @@ func (x *Consistency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consistency.ProtoReflect.Descriptor instead.
 func (*Consistency) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{19}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Consistency) GetLevel() isConsistency_Level {
@@ -2127,7 +2185,7 @@ type ReadRequest struct {
 
 func (x *ReadRequest) Reset() {
 	*x = ReadRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2139,7 +2197,7 @@ func (x *ReadRequest) String() string {
 func (*ReadRequest) ProtoMessage() {}
 
 func (x *ReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2152,7 +2210,7 @@ func (x *ReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRequest.ProtoReflect.Descriptor instead.
 func (*ReadRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ReadRequest) GetTimeline() string {
@@ -2333,7 +2391,7 @@ type ReadAck struct {
 
 func (x *ReadAck) Reset() {
 	*x = ReadAck{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2345,7 +2403,7 @@ func (x *ReadAck) String() string {
 func (*ReadAck) ProtoMessage() {}
 
 func (x *ReadAck) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2358,7 +2416,7 @@ func (x *ReadAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadAck.ProtoReflect.Descriptor instead.
 func (*ReadAck) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{21}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ReadAck) GetDeliveredSeqId() uint64 {
@@ -2407,7 +2465,7 @@ type ReadResponse struct {
 
 func (x *ReadResponse) Reset() {
 	*x = ReadResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2419,7 +2477,7 @@ func (x *ReadResponse) String() string {
 func (*ReadResponse) ProtoMessage() {}
 
 func (x *ReadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2432,7 +2490,7 @@ func (x *ReadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResponse.ProtoReflect.Descriptor instead.
 func (*ReadResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{22}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ReadResponse) GetMessages() []*Message {
@@ -2543,7 +2601,7 @@ type GetRequest struct {
 
 func (x *GetRequest) Reset() {
 	*x = GetRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2555,7 +2613,7 @@ func (x *GetRequest) String() string {
 func (*GetRequest) ProtoMessage() {}
 
 func (x *GetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2568,7 +2626,7 @@ func (x *GetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRequest.ProtoReflect.Descriptor instead.
 func (*GetRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{23}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *GetRequest) GetTimeline() string {
@@ -2645,7 +2703,7 @@ type GetResponse struct {
 
 func (x *GetResponse) Reset() {
 	*x = GetResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[24]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2657,7 +2715,7 @@ func (x *GetResponse) String() string {
 func (*GetResponse) ProtoMessage() {}
 
 func (x *GetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[24]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2670,7 +2728,7 @@ func (x *GetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetResponse.ProtoReflect.Descriptor instead.
 func (*GetResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{24}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *GetResponse) GetMessage() *Message {
@@ -2729,7 +2787,7 @@ type SyncRequest struct {
 
 func (x *SyncRequest) Reset() {
 	*x = SyncRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[25]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2741,7 +2799,7 @@ func (x *SyncRequest) String() string {
 func (*SyncRequest) ProtoMessage() {}
 
 func (x *SyncRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[25]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2754,7 +2812,7 @@ func (x *SyncRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncRequest.ProtoReflect.Descriptor instead.
 func (*SyncRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{25}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *SyncRequest) GetReader() string {
@@ -2835,7 +2893,7 @@ type SyncPosition struct {
 
 func (x *SyncPosition) Reset() {
 	*x = SyncPosition{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[26]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2847,7 +2905,7 @@ func (x *SyncPosition) String() string {
 func (*SyncPosition) ProtoMessage() {}
 
 func (x *SyncPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[26]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2860,7 +2918,7 @@ func (x *SyncPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncPosition.ProtoReflect.Descriptor instead.
 func (*SyncPosition) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{26}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *SyncPosition) GetTimeline() string {
@@ -2945,7 +3003,7 @@ type SeqInterval struct {
 
 func (x *SeqInterval) Reset() {
 	*x = SeqInterval{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2957,7 +3015,7 @@ func (x *SeqInterval) String() string {
 func (*SeqInterval) ProtoMessage() {}
 
 func (x *SeqInterval) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2970,7 +3028,7 @@ func (x *SeqInterval) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeqInterval.ProtoReflect.Descriptor instead.
 func (*SeqInterval) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{27}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SeqInterval) GetFirst() uint64 {
@@ -3015,7 +3073,7 @@ type SyncResponse struct {
 
 func (x *SyncResponse) Reset() {
 	*x = SyncResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3027,7 +3085,7 @@ func (x *SyncResponse) String() string {
 func (*SyncResponse) ProtoMessage() {}
 
 func (x *SyncResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3040,7 +3098,7 @@ func (x *SyncResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncResponse.ProtoReflect.Descriptor instead.
 func (*SyncResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{28}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SyncResponse) GetTimelines() []*SyncTimeline {
@@ -3132,7 +3190,7 @@ type SyncTimeline struct {
 
 func (x *SyncTimeline) Reset() {
 	*x = SyncTimeline{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3144,7 +3202,7 @@ func (x *SyncTimeline) String() string {
 func (*SyncTimeline) ProtoMessage() {}
 
 func (x *SyncTimeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3157,7 +3215,7 @@ func (x *SyncTimeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncTimeline.ProtoReflect.Descriptor instead.
 func (*SyncTimeline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{29}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *SyncTimeline) GetTimeline() *Timeline {
@@ -3229,7 +3287,7 @@ type Diverged struct {
 
 func (x *Diverged) Reset() {
 	*x = Diverged{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3241,7 +3299,7 @@ func (x *Diverged) String() string {
 func (*Diverged) ProtoMessage() {}
 
 func (x *Diverged) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3254,7 +3312,7 @@ func (x *Diverged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Diverged.ProtoReflect.Descriptor instead.
 func (*Diverged) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{30}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Diverged) GetEqualToSeqId() uint64 {
@@ -3284,7 +3342,7 @@ type VerifyRequest struct {
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3296,7 +3354,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3309,7 +3367,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{31}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *VerifyRequest) GetTimeline() string {
@@ -3345,7 +3403,7 @@ type VerifyPoint struct {
 
 func (x *VerifyPoint) Reset() {
 	*x = VerifyPoint{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3357,7 +3415,7 @@ func (x *VerifyPoint) String() string {
 func (*VerifyPoint) ProtoMessage() {}
 
 func (x *VerifyPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3370,7 +3428,7 @@ func (x *VerifyPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyPoint.ProtoReflect.Descriptor instead.
 func (*VerifyPoint) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{32}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *VerifyPoint) GetSeqId() uint64 {
@@ -3407,7 +3465,7 @@ type VerifyResponse struct {
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3419,7 +3477,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3432,7 +3490,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{33}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *VerifyResponse) GetEqual() bool {
@@ -3501,7 +3559,7 @@ type TailRequest struct {
 
 func (x *TailRequest) Reset() {
 	*x = TailRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3513,7 +3571,7 @@ func (x *TailRequest) String() string {
 func (*TailRequest) ProtoMessage() {}
 
 func (x *TailRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3526,7 +3584,7 @@ func (x *TailRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailRequest.ProtoReflect.Descriptor instead.
 func (*TailRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{34}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *TailRequest) GetSubscribe() []*TailSubscription {
@@ -3576,7 +3634,7 @@ type TailSubscription struct {
 
 func (x *TailSubscription) Reset() {
 	*x = TailSubscription{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3588,7 +3646,7 @@ func (x *TailSubscription) String() string {
 func (*TailSubscription) ProtoMessage() {}
 
 func (x *TailSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3601,7 +3659,7 @@ func (x *TailSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailSubscription.ProtoReflect.Descriptor instead.
 func (*TailSubscription) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{35}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *TailSubscription) GetTag() uint64 {
@@ -3700,7 +3758,7 @@ type TailResponse struct {
 
 func (x *TailResponse) Reset() {
 	*x = TailResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3712,7 +3770,7 @@ func (x *TailResponse) String() string {
 func (*TailResponse) ProtoMessage() {}
 
 func (x *TailResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3725,7 +3783,7 @@ func (x *TailResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailResponse.ProtoReflect.Descriptor instead.
 func (*TailResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{36}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *TailResponse) GetEvents() []*TailEvent {
@@ -3782,7 +3840,7 @@ type TailEvent struct {
 
 func (x *TailEvent) Reset() {
 	*x = TailEvent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3794,7 +3852,7 @@ func (x *TailEvent) String() string {
 func (*TailEvent) ProtoMessage() {}
 
 func (x *TailEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3807,7 +3865,7 @@ func (x *TailEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailEvent.ProtoReflect.Descriptor instead.
 func (*TailEvent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{37}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *TailEvent) GetTag() uint64 {
@@ -3938,7 +3996,7 @@ type TailMessages struct {
 
 func (x *TailMessages) Reset() {
 	*x = TailMessages{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3950,7 +4008,7 @@ func (x *TailMessages) String() string {
 func (*TailMessages) ProtoMessage() {}
 
 func (x *TailMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3963,7 +4021,7 @@ func (x *TailMessages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailMessages.ProtoReflect.Descriptor instead.
 func (*TailMessages) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{38}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TailMessages) GetMessages() []*Message {
@@ -3989,7 +4047,7 @@ type TailNotice struct {
 
 func (x *TailNotice) Reset() {
 	*x = TailNotice{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4001,7 +4059,7 @@ func (x *TailNotice) String() string {
 func (*TailNotice) ProtoMessage() {}
 
 func (x *TailNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4014,7 +4072,7 @@ func (x *TailNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailNotice.ProtoReflect.Descriptor instead.
 func (*TailNotice) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{39}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *TailNotice) GetLastSeqId() uint64 {
@@ -4035,7 +4093,7 @@ type TailCaughtUp struct {
 
 func (x *TailCaughtUp) Reset() {
 	*x = TailCaughtUp{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4047,7 +4105,7 @@ func (x *TailCaughtUp) String() string {
 func (*TailCaughtUp) ProtoMessage() {}
 
 func (x *TailCaughtUp) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4060,7 +4118,7 @@ func (x *TailCaughtUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailCaughtUp.ProtoReflect.Descriptor instead.
 func (*TailCaughtUp) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{40}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *TailCaughtUp) GetLastSeqId() uint64 {
@@ -4079,7 +4137,7 @@ type TailTrimmed struct {
 
 func (x *TailTrimmed) Reset() {
 	*x = TailTrimmed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4091,7 +4149,7 @@ func (x *TailTrimmed) String() string {
 func (*TailTrimmed) ProtoMessage() {}
 
 func (x *TailTrimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4104,7 +4162,7 @@ func (x *TailTrimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailTrimmed.ProtoReflect.Descriptor instead.
 func (*TailTrimmed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{41}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *TailTrimmed) GetFirstSeqId() uint64 {
@@ -4122,7 +4180,7 @@ type TailUnsubscribed struct {
 
 func (x *TailUnsubscribed) Reset() {
 	*x = TailUnsubscribed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4134,7 +4192,7 @@ func (x *TailUnsubscribed) String() string {
 func (*TailUnsubscribed) ProtoMessage() {}
 
 func (x *TailUnsubscribed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4147,7 +4205,7 @@ func (x *TailUnsubscribed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailUnsubscribed.ProtoReflect.Descriptor instead.
 func (*TailUnsubscribed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{42}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{43}
 }
 
 type ChangesRequest struct {
@@ -4179,7 +4237,7 @@ type ChangesRequest struct {
 
 func (x *ChangesRequest) Reset() {
 	*x = ChangesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4191,7 +4249,7 @@ func (x *ChangesRequest) String() string {
 func (*ChangesRequest) ProtoMessage() {}
 
 func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4204,7 +4262,7 @@ func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesRequest.ProtoReflect.Descriptor instead.
 func (*ChangesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{43}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ChangesRequest) GetStart() isChangesRequest_Start {
@@ -4318,7 +4376,7 @@ type ChangesResponse struct {
 
 func (x *ChangesResponse) Reset() {
 	*x = ChangesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4330,7 +4388,7 @@ func (x *ChangesResponse) String() string {
 func (*ChangesResponse) ProtoMessage() {}
 
 func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4343,7 +4401,7 @@ func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesResponse.ProtoReflect.Descriptor instead.
 func (*ChangesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{44}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ChangesResponse) GetChanges() []*Change {
@@ -4429,7 +4487,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4441,7 +4499,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4454,7 +4512,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{45}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Change) GetPosition() []byte {
@@ -4633,7 +4691,7 @@ type AckRequest struct {
 
 func (x *AckRequest) Reset() {
 	*x = AckRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4645,7 +4703,7 @@ func (x *AckRequest) String() string {
 func (*AckRequest) ProtoMessage() {}
 
 func (x *AckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4658,7 +4716,7 @@ func (x *AckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckRequest.ProtoReflect.Descriptor instead.
 func (*AckRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{46}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *AckRequest) GetReader() string {
@@ -4706,7 +4764,7 @@ type AckItem struct {
 
 func (x *AckItem) Reset() {
 	*x = AckItem{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4718,7 +4776,7 @@ func (x *AckItem) String() string {
 func (*AckItem) ProtoMessage() {}
 
 func (x *AckItem) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4731,7 +4789,7 @@ func (x *AckItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckItem.ProtoReflect.Descriptor instead.
 func (*AckItem) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{47}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *AckItem) GetTimeline() string {
@@ -4775,7 +4833,7 @@ type AckResponse struct {
 
 func (x *AckResponse) Reset() {
 	*x = AckResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4787,7 +4845,7 @@ func (x *AckResponse) String() string {
 func (*AckResponse) ProtoMessage() {}
 
 func (x *AckResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4800,7 +4858,7 @@ func (x *AckResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckResponse.ProtoReflect.Descriptor instead.
 func (*AckResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{48}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *AckResponse) GetCursors() []*Cursor {
@@ -4858,7 +4916,7 @@ type Cursor struct {
 
 func (x *Cursor) Reset() {
 	*x = Cursor{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4870,7 +4928,7 @@ func (x *Cursor) String() string {
 func (*Cursor) ProtoMessage() {}
 
 func (x *Cursor) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4883,7 +4941,7 @@ func (x *Cursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cursor.ProtoReflect.Descriptor instead.
 func (*Cursor) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{49}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Cursor) GetTimeline() string {
@@ -4992,7 +5050,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5004,7 +5062,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5017,7 +5075,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{50}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Preview) GetNewest() *Message {
@@ -5054,7 +5112,7 @@ type DeleteCursorsRequest struct {
 
 func (x *DeleteCursorsRequest) Reset() {
 	*x = DeleteCursorsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5066,7 +5124,7 @@ func (x *DeleteCursorsRequest) String() string {
 func (*DeleteCursorsRequest) ProtoMessage() {}
 
 func (x *DeleteCursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5079,7 +5137,7 @@ func (x *DeleteCursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursorsRequest.ProtoReflect.Descriptor instead.
 func (*DeleteCursorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{51}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *DeleteCursorsRequest) GetReader() string {
@@ -5107,7 +5165,7 @@ type DeleteCursorsResponse struct {
 
 func (x *DeleteCursorsResponse) Reset() {
 	*x = DeleteCursorsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5119,7 +5177,7 @@ func (x *DeleteCursorsResponse) String() string {
 func (*DeleteCursorsResponse) ProtoMessage() {}
 
 func (x *DeleteCursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5132,7 +5190,7 @@ func (x *DeleteCursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursorsResponse.ProtoReflect.Descriptor instead.
 func (*DeleteCursorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{52}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *DeleteCursorsResponse) GetDeleted() uint32 {
@@ -5180,7 +5238,7 @@ type ListCursorsRequest struct {
 
 func (x *ListCursorsRequest) Reset() {
 	*x = ListCursorsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5192,7 +5250,7 @@ func (x *ListCursorsRequest) String() string {
 func (*ListCursorsRequest) ProtoMessage() {}
 
 func (x *ListCursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5205,7 +5263,7 @@ func (x *ListCursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCursorsRequest.ProtoReflect.Descriptor instead.
 func (*ListCursorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{53}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ListCursorsRequest) GetBy() isListCursorsRequest_By {
@@ -5331,7 +5389,7 @@ type ListCursorsResponse struct {
 
 func (x *ListCursorsResponse) Reset() {
 	*x = ListCursorsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5343,7 +5401,7 @@ func (x *ListCursorsResponse) String() string {
 func (*ListCursorsResponse) ProtoMessage() {}
 
 func (x *ListCursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5356,7 +5414,7 @@ func (x *ListCursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCursorsResponse.ProtoReflect.Descriptor instead.
 func (*ListCursorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{54}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ListCursorsResponse) GetCursors() []*Cursor {
@@ -5428,7 +5486,7 @@ type SetRecipientsRequest struct {
 
 func (x *SetRecipientsRequest) Reset() {
 	*x = SetRecipientsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5440,7 +5498,7 @@ func (x *SetRecipientsRequest) String() string {
 func (*SetRecipientsRequest) ProtoMessage() {}
 
 func (x *SetRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5453,7 +5511,7 @@ func (x *SetRecipientsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRecipientsRequest.ProtoReflect.Descriptor instead.
 func (*SetRecipientsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{55}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *SetRecipientsRequest) GetTimeline() string {
@@ -5503,7 +5561,7 @@ type SetRecipientsResponse struct {
 
 func (x *SetRecipientsResponse) Reset() {
 	*x = SetRecipientsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5515,7 +5573,7 @@ func (x *SetRecipientsResponse) String() string {
 func (*SetRecipientsResponse) ProtoMessage() {}
 
 func (x *SetRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5528,7 +5586,7 @@ func (x *SetRecipientsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRecipientsResponse.ProtoReflect.Descriptor instead.
 func (*SetRecipientsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{56}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *SetRecipientsResponse) GetVersion() uint64 {
@@ -5566,7 +5624,7 @@ type ListRecipientsRequest struct {
 
 func (x *ListRecipientsRequest) Reset() {
 	*x = ListRecipientsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5578,7 +5636,7 @@ func (x *ListRecipientsRequest) String() string {
 func (*ListRecipientsRequest) ProtoMessage() {}
 
 func (x *ListRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5591,7 +5649,7 @@ func (x *ListRecipientsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRecipientsRequest.ProtoReflect.Descriptor instead.
 func (*ListRecipientsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{57}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ListRecipientsRequest) GetTimeline() string {
@@ -5639,7 +5697,7 @@ type ListRecipientsResponse struct {
 
 func (x *ListRecipientsResponse) Reset() {
 	*x = ListRecipientsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5651,7 +5709,7 @@ func (x *ListRecipientsResponse) String() string {
 func (*ListRecipientsResponse) ProtoMessage() {}
 
 func (x *ListRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5664,7 +5722,7 @@ func (x *ListRecipientsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRecipientsResponse.ProtoReflect.Descriptor instead.
 func (*ListRecipientsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{58}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ListRecipientsResponse) GetInboxes() []string {
@@ -5724,7 +5782,7 @@ type Participant struct {
 
 func (x *Participant) Reset() {
 	*x = Participant{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5736,7 +5794,7 @@ func (x *Participant) String() string {
 func (*Participant) ProtoMessage() {}
 
 func (x *Participant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5749,7 +5807,7 @@ func (x *Participant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Participant.ProtoReflect.Descriptor instead.
 func (*Participant) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{59}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Participant) GetTimeline() string {
@@ -5804,7 +5862,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5816,7 +5874,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5829,7 +5887,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{60}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Conversation) GetVersion() uint64 {
@@ -5900,7 +5958,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5912,7 +5970,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5925,7 +5983,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{61}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Join) GetUser() string {
@@ -5986,7 +6044,7 @@ type SetParticipantsRequest struct {
 
 func (x *SetParticipantsRequest) Reset() {
 	*x = SetParticipantsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5998,7 +6056,7 @@ func (x *SetParticipantsRequest) String() string {
 func (*SetParticipantsRequest) ProtoMessage() {}
 
 func (x *SetParticipantsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6011,7 +6069,7 @@ func (x *SetParticipantsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetParticipantsRequest.ProtoReflect.Descriptor instead.
 func (*SetParticipantsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{62}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *SetParticipantsRequest) GetTimeline() string {
@@ -6097,7 +6155,7 @@ type SetParticipantsResponse struct {
 
 func (x *SetParticipantsResponse) Reset() {
 	*x = SetParticipantsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6109,7 +6167,7 @@ func (x *SetParticipantsResponse) String() string {
 func (*SetParticipantsResponse) ProtoMessage() {}
 
 func (x *SetParticipantsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6122,7 +6180,7 @@ func (x *SetParticipantsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetParticipantsResponse.ProtoReflect.Descriptor instead.
 func (*SetParticipantsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{63}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *SetParticipantsResponse) GetConversation() *Conversation {
@@ -6164,7 +6222,7 @@ type ListParticipantsRequest struct {
 
 func (x *ListParticipantsRequest) Reset() {
 	*x = ListParticipantsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6176,7 +6234,7 @@ func (x *ListParticipantsRequest) String() string {
 func (*ListParticipantsRequest) ProtoMessage() {}
 
 func (x *ListParticipantsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6189,7 +6247,7 @@ func (x *ListParticipantsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParticipantsRequest.ProtoReflect.Descriptor instead.
 func (*ListParticipantsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{64}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ListParticipantsRequest) GetBy() isListParticipantsRequest_By {
@@ -6273,7 +6331,7 @@ type ListParticipantsResponse struct {
 
 func (x *ListParticipantsResponse) Reset() {
 	*x = ListParticipantsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6285,7 +6343,7 @@ func (x *ListParticipantsResponse) String() string {
 func (*ListParticipantsResponse) ProtoMessage() {}
 
 func (x *ListParticipantsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6298,7 +6356,7 @@ func (x *ListParticipantsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParticipantsResponse.ProtoReflect.Descriptor instead.
 func (*ListParticipantsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{65}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ListParticipantsResponse) GetParticipants() []*Participant {
@@ -6354,7 +6412,7 @@ type FindUserRequest struct {
 
 func (x *FindUserRequest) Reset() {
 	*x = FindUserRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6366,7 +6424,7 @@ func (x *FindUserRequest) String() string {
 func (*FindUserRequest) ProtoMessage() {}
 
 func (x *FindUserRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6379,7 +6437,7 @@ func (x *FindUserRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindUserRequest.ProtoReflect.Descriptor instead.
 func (*FindUserRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{66}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *FindUserRequest) GetUser() string {
@@ -6412,7 +6470,7 @@ type FindUserResponse struct {
 
 func (x *FindUserResponse) Reset() {
 	*x = FindUserResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6424,7 +6482,7 @@ func (x *FindUserResponse) String() string {
 func (*FindUserResponse) ProtoMessage() {}
 
 func (x *FindUserResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6437,7 +6495,7 @@ func (x *FindUserResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindUserResponse.ProtoReflect.Descriptor instead.
 func (*FindUserResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{67}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *FindUserResponse) GetTraces() []*UserTrace {
@@ -6491,7 +6549,7 @@ type UserTrace struct {
 
 func (x *UserTrace) Reset() {
 	*x = UserTrace{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6503,7 +6561,7 @@ func (x *UserTrace) String() string {
 func (*UserTrace) ProtoMessage() {}
 
 func (x *UserTrace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6516,7 +6574,7 @@ func (x *UserTrace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserTrace.ProtoReflect.Descriptor instead.
 func (*UserTrace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{68}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *UserTrace) GetTimeline() string {
@@ -6556,7 +6614,7 @@ type EraseUserRequest struct {
 
 func (x *EraseUserRequest) Reset() {
 	*x = EraseUserRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6568,7 +6626,7 @@ func (x *EraseUserRequest) String() string {
 func (*EraseUserRequest) ProtoMessage() {}
 
 func (x *EraseUserRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6581,7 +6639,7 @@ func (x *EraseUserRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUserRequest.ProtoReflect.Descriptor instead.
 func (*EraseUserRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *EraseUserRequest) GetUser() string {
@@ -6601,7 +6659,7 @@ type EraseUserResponse struct {
 
 func (x *EraseUserResponse) Reset() {
 	*x = EraseUserResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6613,7 +6671,7 @@ func (x *EraseUserResponse) String() string {
 func (*EraseUserResponse) ProtoMessage() {}
 
 func (x *EraseUserResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6626,7 +6684,7 @@ func (x *EraseUserResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUserResponse.ProtoReflect.Descriptor instead.
 func (*EraseUserResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *EraseUserResponse) GetErasure() *UserErasure {
@@ -6652,7 +6710,7 @@ type GetUserErasureRequest struct {
 
 func (x *GetUserErasureRequest) Reset() {
 	*x = GetUserErasureRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6664,7 +6722,7 @@ func (x *GetUserErasureRequest) String() string {
 func (*GetUserErasureRequest) ProtoMessage() {}
 
 func (x *GetUserErasureRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6677,7 +6735,7 @@ func (x *GetUserErasureRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUserErasureRequest.ProtoReflect.Descriptor instead.
 func (*GetUserErasureRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *GetUserErasureRequest) GetUser() string {
@@ -6698,7 +6756,7 @@ type GetUserErasureResponse struct {
 
 func (x *GetUserErasureResponse) Reset() {
 	*x = GetUserErasureResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6710,7 +6768,7 @@ func (x *GetUserErasureResponse) String() string {
 func (*GetUserErasureResponse) ProtoMessage() {}
 
 func (x *GetUserErasureResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6723,7 +6781,7 @@ func (x *GetUserErasureResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUserErasureResponse.ProtoReflect.Descriptor instead.
 func (*GetUserErasureResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *GetUserErasureResponse) GetErasure() *UserErasure {
@@ -6768,7 +6826,7 @@ type UserErasure struct {
 
 func (x *UserErasure) Reset() {
 	*x = UserErasure{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6780,7 +6838,7 @@ func (x *UserErasure) String() string {
 func (*UserErasure) ProtoMessage() {}
 
 func (x *UserErasure) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6793,7 +6851,7 @@ func (x *UserErasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserErasure.ProtoReflect.Descriptor instead.
 func (*UserErasure) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *UserErasure) GetState() UserErasureState {
@@ -6907,7 +6965,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6919,7 +6977,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6932,7 +6990,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Timeline) GetTimeline() string {
@@ -7025,7 +7083,7 @@ type UpdateTimelineRequest struct {
 
 func (x *UpdateTimelineRequest) Reset() {
 	*x = UpdateTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7037,7 +7095,7 @@ func (x *UpdateTimelineRequest) String() string {
 func (*UpdateTimelineRequest) ProtoMessage() {}
 
 func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7050,7 +7108,7 @@ func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineRequest.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *UpdateTimelineRequest) GetTimeline() string {
@@ -7084,7 +7142,7 @@ type UpdateTimelineResponse struct {
 
 func (x *UpdateTimelineResponse) Reset() {
 	*x = UpdateTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7096,7 +7154,7 @@ func (x *UpdateTimelineResponse) String() string {
 func (*UpdateTimelineResponse) ProtoMessage() {}
 
 func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7109,7 +7167,7 @@ func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineResponse.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *UpdateTimelineResponse) GetTimeline() *Timeline {
@@ -7147,7 +7205,7 @@ type ExplainRequest struct {
 
 func (x *ExplainRequest) Reset() {
 	*x = ExplainRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7159,7 +7217,7 @@ func (x *ExplainRequest) String() string {
 func (*ExplainRequest) ProtoMessage() {}
 
 func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7172,7 +7230,7 @@ func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRequest.ProtoReflect.Descriptor instead.
 func (*ExplainRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ExplainRequest) GetTimeline() string {
@@ -7259,7 +7317,7 @@ type ExplainResponse struct {
 
 func (x *ExplainResponse) Reset() {
 	*x = ExplainResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7271,7 +7329,7 @@ func (x *ExplainResponse) String() string {
 func (*ExplainResponse) ProtoMessage() {}
 
 func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7284,7 +7342,7 @@ func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
 func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ExplainResponse) GetMessage() *Message {
@@ -7399,7 +7457,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7411,7 +7469,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7424,7 +7482,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Session) GetUser() string {
@@ -7503,7 +7561,7 @@ type Pushed struct {
 
 func (x *Pushed) Reset() {
 	*x = Pushed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7515,7 +7573,7 @@ func (x *Pushed) String() string {
 func (*Pushed) ProtoMessage() {}
 
 func (x *Pushed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7528,7 +7586,7 @@ func (x *Pushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pushed.ProtoReflect.Descriptor instead.
 func (*Pushed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Pushed) GetTimeline() string {
@@ -7565,7 +7623,7 @@ type InboxEntry struct {
 
 func (x *InboxEntry) Reset() {
 	*x = InboxEntry{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7577,7 +7635,7 @@ func (x *InboxEntry) String() string {
 func (*InboxEntry) ProtoMessage() {}
 
 func (x *InboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7590,7 +7648,7 @@ func (x *InboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InboxEntry.ProtoReflect.Descriptor instead.
 func (*InboxEntry) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *InboxEntry) GetInbox() string {
@@ -7631,7 +7689,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7643,7 +7701,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7656,7 +7714,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Replica) GetNodeId() string {
@@ -7719,7 +7777,7 @@ type ReviseRequest struct {
 
 func (x *ReviseRequest) Reset() {
 	*x = ReviseRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7731,7 +7789,7 @@ func (x *ReviseRequest) String() string {
 func (*ReviseRequest) ProtoMessage() {}
 
 func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7744,7 +7802,7 @@ func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseRequest.ProtoReflect.Descriptor instead.
 func (*ReviseRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *ReviseRequest) GetTimeline() string {
@@ -7840,7 +7898,7 @@ type RevisedContent struct {
 
 func (x *RevisedContent) Reset() {
 	*x = RevisedContent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7852,7 +7910,7 @@ func (x *RevisedContent) String() string {
 func (*RevisedContent) ProtoMessage() {}
 
 func (x *RevisedContent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7865,7 +7923,7 @@ func (x *RevisedContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevisedContent.ProtoReflect.Descriptor instead.
 func (*RevisedContent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *RevisedContent) GetType() string {
@@ -7908,7 +7966,7 @@ type ReviseResponse struct {
 
 func (x *ReviseResponse) Reset() {
 	*x = ReviseResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7920,7 +7978,7 @@ func (x *ReviseResponse) String() string {
 func (*ReviseResponse) ProtoMessage() {}
 
 func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7933,7 +7991,7 @@ func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseResponse.ProtoReflect.Descriptor instead.
 func (*ReviseResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{85}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ReviseResponse) GetRevision() uint64 {
@@ -8000,7 +8058,7 @@ type TrimRequest struct {
 
 func (x *TrimRequest) Reset() {
 	*x = TrimRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8012,7 +8070,7 @@ func (x *TrimRequest) String() string {
 func (*TrimRequest) ProtoMessage() {}
 
 func (x *TrimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8025,7 +8083,7 @@ func (x *TrimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimRequest.ProtoReflect.Descriptor instead.
 func (*TrimRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{86}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *TrimRequest) GetTimeline() string {
@@ -8063,7 +8121,7 @@ type TrimResponse struct {
 
 func (x *TrimResponse) Reset() {
 	*x = TrimResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8075,7 +8133,7 @@ func (x *TrimResponse) String() string {
 func (*TrimResponse) ProtoMessage() {}
 
 func (x *TrimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8088,7 +8146,7 @@ func (x *TrimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimResponse.ProtoReflect.Descriptor instead.
 func (*TrimResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{87}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *TrimResponse) GetTimeline() *Timeline {
@@ -8150,7 +8208,7 @@ type Policy struct {
 
 func (x *Policy) Reset() {
 	*x = Policy{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8162,7 +8220,7 @@ func (x *Policy) String() string {
 func (*Policy) ProtoMessage() {}
 
 func (x *Policy) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8175,7 +8233,7 @@ func (x *Policy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Policy.ProtoReflect.Descriptor instead.
 func (*Policy) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{88}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Policy) GetPrefix() string {
@@ -8268,7 +8326,7 @@ type SetPolicyRequest struct {
 
 func (x *SetPolicyRequest) Reset() {
 	*x = SetPolicyRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8280,7 +8338,7 @@ func (x *SetPolicyRequest) String() string {
 func (*SetPolicyRequest) ProtoMessage() {}
 
 func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8293,7 +8351,7 @@ func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyRequest.ProtoReflect.Descriptor instead.
 func (*SetPolicyRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{89}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *SetPolicyRequest) GetPolicy() *Policy {
@@ -8327,7 +8385,7 @@ type SetPolicyResponse struct {
 
 func (x *SetPolicyResponse) Reset() {
 	*x = SetPolicyResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8339,7 +8397,7 @@ func (x *SetPolicyResponse) String() string {
 func (*SetPolicyResponse) ProtoMessage() {}
 
 func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8352,7 +8410,7 @@ func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyResponse.ProtoReflect.Descriptor instead.
 func (*SetPolicyResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *SetPolicyResponse) GetTimelinesSeen() uint64 {
@@ -8417,7 +8475,7 @@ type ImportRequest struct {
 
 func (x *ImportRequest) Reset() {
 	*x = ImportRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8429,7 +8487,7 @@ func (x *ImportRequest) String() string {
 func (*ImportRequest) ProtoMessage() {}
 
 func (x *ImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8442,7 +8500,7 @@ func (x *ImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRequest.ProtoReflect.Descriptor instead.
 func (*ImportRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *ImportRequest) GetTimeline() string {
@@ -8486,7 +8544,7 @@ type ImportResponse struct {
 
 func (x *ImportResponse) Reset() {
 	*x = ImportResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8498,7 +8556,7 @@ func (x *ImportResponse) String() string {
 func (*ImportResponse) ProtoMessage() {}
 
 func (x *ImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8511,7 +8569,7 @@ func (x *ImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportResponse.ProtoReflect.Descriptor instead.
 func (*ImportResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *ImportResponse) GetTimeline() *Timeline {
@@ -8544,7 +8602,7 @@ type ListPoliciesRequest struct {
 
 func (x *ListPoliciesRequest) Reset() {
 	*x = ListPoliciesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8556,7 +8614,7 @@ func (x *ListPoliciesRequest) String() string {
 func (*ListPoliciesRequest) ProtoMessage() {}
 
 func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8569,7 +8627,7 @@ func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesRequest.ProtoReflect.Descriptor instead.
 func (*ListPoliciesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ListPoliciesRequest) GetConsistency() *Consistency {
@@ -8590,7 +8648,7 @@ type ListPoliciesResponse struct {
 
 func (x *ListPoliciesResponse) Reset() {
 	*x = ListPoliciesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8602,7 +8660,7 @@ func (x *ListPoliciesResponse) String() string {
 func (*ListPoliciesResponse) ProtoMessage() {}
 
 func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8615,7 +8673,7 @@ func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesResponse.ProtoReflect.Descriptor instead.
 func (*ListPoliciesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *ListPoliciesResponse) GetPolicies() []*Policy {
@@ -8651,7 +8709,7 @@ type DeleteTimelineRequest struct {
 
 func (x *DeleteTimelineRequest) Reset() {
 	*x = DeleteTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8663,7 +8721,7 @@ func (x *DeleteTimelineRequest) String() string {
 func (*DeleteTimelineRequest) ProtoMessage() {}
 
 func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8676,7 +8734,7 @@ func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineRequest.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *DeleteTimelineRequest) GetTimeline() string {
@@ -8707,7 +8765,7 @@ type DeleteTimelineResponse struct {
 
 func (x *DeleteTimelineResponse) Reset() {
 	*x = DeleteTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8719,7 +8777,7 @@ func (x *DeleteTimelineResponse) String() string {
 func (*DeleteTimelineResponse) ProtoMessage() {}
 
 func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8732,7 +8790,7 @@ func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineResponse.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *DeleteTimelineResponse) GetTimeline() *Timeline {
@@ -8761,7 +8819,7 @@ type GetTimelineRequest struct {
 
 func (x *GetTimelineRequest) Reset() {
 	*x = GetTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8773,7 +8831,7 @@ func (x *GetTimelineRequest) String() string {
 func (*GetTimelineRequest) ProtoMessage() {}
 
 func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8786,7 +8844,7 @@ func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineRequest.ProtoReflect.Descriptor instead.
 func (*GetTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *GetTimelineRequest) GetTimeline() string {
@@ -8821,7 +8879,7 @@ type GetTimelineResponse struct {
 
 func (x *GetTimelineResponse) Reset() {
 	*x = GetTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8833,7 +8891,7 @@ func (x *GetTimelineResponse) String() string {
 func (*GetTimelineResponse) ProtoMessage() {}
 
 func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8846,7 +8904,7 @@ func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineResponse.ProtoReflect.Descriptor instead.
 func (*GetTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *GetTimelineResponse) GetTimeline() *Timeline {
@@ -8892,7 +8950,7 @@ type ListTimelinesRequest struct {
 
 func (x *ListTimelinesRequest) Reset() {
 	*x = ListTimelinesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8904,7 +8962,7 @@ func (x *ListTimelinesRequest) String() string {
 func (*ListTimelinesRequest) ProtoMessage() {}
 
 func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8917,7 +8975,7 @@ func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesRequest.ProtoReflect.Descriptor instead.
 func (*ListTimelinesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ListTimelinesRequest) GetPrefix() string {
@@ -8984,7 +9042,7 @@ type ListTimelinesResponse struct {
 
 func (x *ListTimelinesResponse) Reset() {
 	*x = ListTimelinesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8996,7 +9054,7 @@ func (x *ListTimelinesResponse) String() string {
 func (*ListTimelinesResponse) ProtoMessage() {}
 
 func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9009,7 +9067,7 @@ func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesResponse.ProtoReflect.Descriptor instead.
 func (*ListTimelinesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *ListTimelinesResponse) GetCount() uint64 {
@@ -9088,7 +9146,7 @@ type Dialog struct {
 
 func (x *Dialog) Reset() {
 	*x = Dialog{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9100,7 +9158,7 @@ func (x *Dialog) String() string {
 func (*Dialog) ProtoMessage() {}
 
 func (x *Dialog) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9113,7 +9171,7 @@ func (x *Dialog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dialog.ProtoReflect.Descriptor instead.
 func (*Dialog) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Dialog) GetTimeline() string {
@@ -9270,7 +9328,7 @@ type UnreadTotals struct {
 
 func (x *UnreadTotals) Reset() {
 	*x = UnreadTotals{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9282,7 +9340,7 @@ func (x *UnreadTotals) String() string {
 func (*UnreadTotals) ProtoMessage() {}
 
 func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9295,7 +9353,7 @@ func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadTotals.ProtoReflect.Descriptor instead.
 func (*UnreadTotals) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *UnreadTotals) GetUnread() uint64 {
@@ -9366,7 +9424,7 @@ type DialogUpdate struct {
 
 func (x *DialogUpdate) Reset() {
 	*x = DialogUpdate{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9378,7 +9436,7 @@ func (x *DialogUpdate) String() string {
 func (*DialogUpdate) ProtoMessage() {}
 
 func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9391,7 +9449,7 @@ func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogUpdate.ProtoReflect.Descriptor instead.
 func (*DialogUpdate) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *DialogUpdate) GetTimeline() string {
@@ -9487,7 +9545,7 @@ type UpdateDialogsRequest struct {
 
 func (x *UpdateDialogsRequest) Reset() {
 	*x = UpdateDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9499,7 +9557,7 @@ func (x *UpdateDialogsRequest) String() string {
 func (*UpdateDialogsRequest) ProtoMessage() {}
 
 func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9512,7 +9570,7 @@ func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsRequest.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *UpdateDialogsRequest) GetUser() string {
@@ -9549,7 +9607,7 @@ type UpdateDialogsResponse struct {
 
 func (x *UpdateDialogsResponse) Reset() {
 	*x = UpdateDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9561,7 +9619,7 @@ func (x *UpdateDialogsResponse) String() string {
 func (*UpdateDialogsResponse) ProtoMessage() {}
 
 func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9574,7 +9632,7 @@ func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsResponse.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *UpdateDialogsResponse) GetFailed() []*TimelineError {
@@ -9619,7 +9677,7 @@ type ListDialogsRequest struct {
 
 func (x *ListDialogsRequest) Reset() {
 	*x = ListDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9631,7 +9689,7 @@ func (x *ListDialogsRequest) String() string {
 func (*ListDialogsRequest) ProtoMessage() {}
 
 func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9644,7 +9702,7 @@ func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsRequest.ProtoReflect.Descriptor instead.
 func (*ListDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ListDialogsRequest) GetUser() string {
@@ -9718,7 +9776,7 @@ type ListDialogsResponse struct {
 
 func (x *ListDialogsResponse) Reset() {
 	*x = ListDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9730,7 +9788,7 @@ func (x *ListDialogsResponse) String() string {
 func (*ListDialogsResponse) ProtoMessage() {}
 
 func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9743,7 +9801,7 @@ func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsResponse.ProtoReflect.Descriptor instead.
 func (*ListDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *ListDialogsResponse) GetDialogs() []*Dialog {
@@ -9805,7 +9863,7 @@ type SyncDialogsRequest struct {
 
 func (x *SyncDialogsRequest) Reset() {
 	*x = SyncDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9817,7 +9875,7 @@ func (x *SyncDialogsRequest) String() string {
 func (*SyncDialogsRequest) ProtoMessage() {}
 
 func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9830,7 +9888,7 @@ func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsRequest.ProtoReflect.Descriptor instead.
 func (*SyncDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *SyncDialogsRequest) GetUser() string {
@@ -9900,7 +9958,7 @@ type SyncDialogsResponse struct {
 
 func (x *SyncDialogsResponse) Reset() {
 	*x = SyncDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9912,7 +9970,7 @@ func (x *SyncDialogsResponse) String() string {
 func (*SyncDialogsResponse) ProtoMessage() {}
 
 func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9925,7 +9983,7 @@ func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsResponse.ProtoReflect.Descriptor instead.
 func (*SyncDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *SyncDialogsResponse) GetDialogs() []*Dialog {
@@ -10004,7 +10062,7 @@ type GetUnreadRequest struct {
 
 func (x *GetUnreadRequest) Reset() {
 	*x = GetUnreadRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10016,7 +10074,7 @@ func (x *GetUnreadRequest) String() string {
 func (*GetUnreadRequest) ProtoMessage() {}
 
 func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10029,7 +10087,7 @@ func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadRequest.ProtoReflect.Descriptor instead.
 func (*GetUnreadRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *GetUnreadRequest) GetUsers() []*UnreadQuery {
@@ -10068,7 +10126,7 @@ type UnreadQuery struct {
 
 func (x *UnreadQuery) Reset() {
 	*x = UnreadQuery{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10080,7 +10138,7 @@ func (x *UnreadQuery) String() string {
 func (*UnreadQuery) ProtoMessage() {}
 
 func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10093,7 +10151,7 @@ func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadQuery.ProtoReflect.Descriptor instead.
 func (*UnreadQuery) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *UnreadQuery) GetUser() string {
@@ -10137,7 +10195,7 @@ type GetUnreadResponse struct {
 
 func (x *GetUnreadResponse) Reset() {
 	*x = GetUnreadResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10149,7 +10207,7 @@ func (x *GetUnreadResponse) String() string {
 func (*GetUnreadResponse) ProtoMessage() {}
 
 func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10162,7 +10220,7 @@ func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadResponse.ProtoReflect.Descriptor instead.
 func (*GetUnreadResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *GetUnreadResponse) GetUsers() []*UserUnread {
@@ -10205,7 +10263,7 @@ type UserUnread struct {
 
 func (x *UserUnread) Reset() {
 	*x = UserUnread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10217,7 +10275,7 @@ func (x *UserUnread) String() string {
 func (*UserUnread) ProtoMessage() {}
 
 func (x *UserUnread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10230,7 +10288,7 @@ func (x *UserUnread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserUnread.ProtoReflect.Descriptor instead.
 func (*UserUnread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *UserUnread) GetUser() string {
@@ -10281,7 +10339,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10293,7 +10351,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10306,7 +10364,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Progress) GetTimeline() string {
@@ -10406,7 +10464,7 @@ type DialogChange struct {
 
 func (x *DialogChange) Reset() {
 	*x = DialogChange{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10418,7 +10476,7 @@ func (x *DialogChange) String() string {
 func (*DialogChange) ProtoMessage() {}
 
 func (x *DialogChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10431,7 +10489,7 @@ func (x *DialogChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogChange.ProtoReflect.Descriptor instead.
 func (*DialogChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *DialogChange) GetUser() string {
@@ -10456,7 +10514,7 @@ type CountTagsRequest struct {
 
 func (x *CountTagsRequest) Reset() {
 	*x = CountTagsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10468,7 +10526,7 @@ func (x *CountTagsRequest) String() string {
 func (*CountTagsRequest) ProtoMessage() {}
 
 func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10481,7 +10539,7 @@ func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsRequest.ProtoReflect.Descriptor instead.
 func (*CountTagsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *CountTagsRequest) GetTimeline() string {
@@ -10535,7 +10593,7 @@ type CountTagsResponse struct {
 
 func (x *CountTagsResponse) Reset() {
 	*x = CountTagsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10547,7 +10605,7 @@ func (x *CountTagsResponse) String() string {
 func (*CountTagsResponse) ProtoMessage() {}
 
 func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10560,7 +10618,7 @@ func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsResponse.ProtoReflect.Descriptor instead.
 func (*CountTagsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *CountTagsResponse) GetCounts() []*TagCount {
@@ -10617,7 +10675,7 @@ type TagCount struct {
 
 func (x *TagCount) Reset() {
 	*x = TagCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10629,7 +10687,7 @@ func (x *TagCount) String() string {
 func (*TagCount) ProtoMessage() {}
 
 func (x *TagCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10642,7 +10700,7 @@ func (x *TagCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagCount.ProtoReflect.Descriptor instead.
 func (*TagCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *TagCount) GetTag() string {
@@ -10701,7 +10759,7 @@ type MessageSummary struct {
 
 func (x *MessageSummary) Reset() {
 	*x = MessageSummary{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10713,7 +10771,7 @@ func (x *MessageSummary) String() string {
 func (*MessageSummary) ProtoMessage() {}
 
 func (x *MessageSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10726,7 +10784,7 @@ func (x *MessageSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageSummary.ProtoReflect.Descriptor instead.
 func (*MessageSummary) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *MessageSummary) GetSeqId() uint64 {
@@ -10763,7 +10821,7 @@ type ReactionCount struct {
 
 func (x *ReactionCount) Reset() {
 	*x = ReactionCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10775,7 +10833,7 @@ func (x *ReactionCount) String() string {
 func (*ReactionCount) ProtoMessage() {}
 
 func (x *ReactionCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10788,7 +10846,7 @@ func (x *ReactionCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionCount.ProtoReflect.Descriptor instead.
 func (*ReactionCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *ReactionCount) GetKey() string {
@@ -10824,7 +10882,7 @@ type TagMark struct {
 
 func (x *TagMark) Reset() {
 	*x = TagMark{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10836,7 +10894,7 @@ func (x *TagMark) String() string {
 func (*TagMark) ProtoMessage() {}
 
 func (x *TagMark) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10849,7 +10907,7 @@ func (x *TagMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
 func (*TagMark) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *TagMark) GetTag() string {
@@ -10874,7 +10932,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10886,7 +10944,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10899,7 +10957,7 @@ func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consistency_Linearizable.ProtoReflect.Descriptor instead.
 func (*Consistency_Linearizable) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{19, 0}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20, 0}
 }
 
 type Consistency_Session struct {
@@ -10911,7 +10969,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10923,7 +10981,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10936,7 +10994,7 @@ func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consistency_Session.ProtoReflect.Descriptor instead.
 func (*Consistency_Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{19, 1}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20, 1}
 }
 
 func (x *Consistency_Session) GetPosition() []byte {
@@ -10957,7 +11015,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10969,7 +11027,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10982,7 +11040,7 @@ func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consistency_Local.ProtoReflect.Descriptor instead.
 func (*Consistency_Local) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{19, 2}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20, 2}
 }
 
 func (x *Consistency_Local) GetMaxStalenessMillis() uint64 {
@@ -10996,7 +11054,7 @@ var File_rpc_tidemarkv1_timeline_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\n" +
-	"\x1drpc/tidemarkv1/timeline.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xe0\x04\n" +
+	"\x1drpc/tidemarkv1/timeline.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x93\x05\n" +
 	"\aMessage\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x1d\n" +
@@ -11017,10 +11075,13 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x06source\x18\v \x01(\v2\x13.tidemark.v1.SourceR\x06source\x121\n" +
 	"\brevision\x18\f \x01(\v2\x15.tidemark.v1.RevisionR\brevision\x12.\n" +
 	"\arevises\x18\r \x01(\v2\x14.tidemark.v1.RevisesR\arevises\x12\x16\n" +
-	"\x06silent\x18\x0e \x01(\bR\x06silent\x1a=\n" +
+	"\x06silent\x18\x0e \x01(\bR\x06silent\x121\n" +
+	"\bwithheld\x18\x0f \x01(\v2\x15.tidemark.v1.WithheldR\bwithheld\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xbd\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"-\n" +
+	"\bWithheld\x12!\n" +
+	"\fcontent_hash\x18\x01 \x01(\fR\vcontentHash\"\xbd\x01\n" +
 	"\bRevision\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x04R\brevision\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x15\n" +
@@ -12000,7 +12061,7 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 7)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 134)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 135)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
@@ -12010,380 +12071,382 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(UserErasureState)(0),            // 5: tidemark.v1.UserErasureState
 	(TimelineOrder)(0),               // 6: tidemark.v1.TimelineOrder
 	(*Message)(nil),                  // 7: tidemark.v1.Message
-	(*Revision)(nil),                 // 8: tidemark.v1.Revision
-	(*Revises)(nil),                  // 9: tidemark.v1.Revises
-	(*Source)(nil),                   // 10: tidemark.v1.Source
-	(*AppendRequest)(nil),            // 11: tidemark.v1.AppendRequest
-	(*FanOut)(nil),                   // 12: tidemark.v1.FanOut
-	(*AppendResponse)(nil),           // 13: tidemark.v1.AppendResponse
-	(*AppendBatchRequest)(nil),       // 14: tidemark.v1.AppendBatchRequest
-	(*AppendBatchResponse)(nil),      // 15: tidemark.v1.AppendBatchResponse
-	(*AppendBatchResult)(nil),        // 16: tidemark.v1.AppendBatchResult
-	(*Error)(nil),                    // 17: tidemark.v1.Error
-	(*TimelineError)(nil),            // 18: tidemark.v1.TimelineError
-	(*AppendStreamRequest)(nil),      // 19: tidemark.v1.AppendStreamRequest
-	(*AppendFrame)(nil),              // 20: tidemark.v1.AppendFrame
-	(*FramedAppend)(nil),             // 21: tidemark.v1.FramedAppend
-	(*FramedAttribute)(nil),          // 22: tidemark.v1.FramedAttribute
-	(*AppendStreamResponse)(nil),     // 23: tidemark.v1.AppendStreamResponse
-	(*AppendOutcome)(nil),            // 24: tidemark.v1.AppendOutcome
-	(*History)(nil),                  // 25: tidemark.v1.History
-	(*Consistency)(nil),              // 26: tidemark.v1.Consistency
-	(*ReadRequest)(nil),              // 27: tidemark.v1.ReadRequest
-	(*ReadAck)(nil),                  // 28: tidemark.v1.ReadAck
-	(*ReadResponse)(nil),             // 29: tidemark.v1.ReadResponse
-	(*GetRequest)(nil),               // 30: tidemark.v1.GetRequest
-	(*GetResponse)(nil),              // 31: tidemark.v1.GetResponse
-	(*SyncRequest)(nil),              // 32: tidemark.v1.SyncRequest
-	(*SyncPosition)(nil),             // 33: tidemark.v1.SyncPosition
-	(*SeqInterval)(nil),              // 34: tidemark.v1.SeqInterval
-	(*SyncResponse)(nil),             // 35: tidemark.v1.SyncResponse
-	(*SyncTimeline)(nil),             // 36: tidemark.v1.SyncTimeline
-	(*Diverged)(nil),                 // 37: tidemark.v1.Diverged
-	(*VerifyRequest)(nil),            // 38: tidemark.v1.VerifyRequest
-	(*VerifyPoint)(nil),              // 39: tidemark.v1.VerifyPoint
-	(*VerifyResponse)(nil),           // 40: tidemark.v1.VerifyResponse
-	(*TailRequest)(nil),              // 41: tidemark.v1.TailRequest
-	(*TailSubscription)(nil),         // 42: tidemark.v1.TailSubscription
-	(*TailResponse)(nil),             // 43: tidemark.v1.TailResponse
-	(*TailEvent)(nil),                // 44: tidemark.v1.TailEvent
-	(*TailMessages)(nil),             // 45: tidemark.v1.TailMessages
-	(*TailNotice)(nil),               // 46: tidemark.v1.TailNotice
-	(*TailCaughtUp)(nil),             // 47: tidemark.v1.TailCaughtUp
-	(*TailTrimmed)(nil),              // 48: tidemark.v1.TailTrimmed
-	(*TailUnsubscribed)(nil),         // 49: tidemark.v1.TailUnsubscribed
-	(*ChangesRequest)(nil),           // 50: tidemark.v1.ChangesRequest
-	(*ChangesResponse)(nil),          // 51: tidemark.v1.ChangesResponse
-	(*Change)(nil),                   // 52: tidemark.v1.Change
-	(*AckRequest)(nil),               // 53: tidemark.v1.AckRequest
-	(*AckItem)(nil),                  // 54: tidemark.v1.AckItem
-	(*AckResponse)(nil),              // 55: tidemark.v1.AckResponse
-	(*Cursor)(nil),                   // 56: tidemark.v1.Cursor
-	(*Preview)(nil),                  // 57: tidemark.v1.Preview
-	(*DeleteCursorsRequest)(nil),     // 58: tidemark.v1.DeleteCursorsRequest
-	(*DeleteCursorsResponse)(nil),    // 59: tidemark.v1.DeleteCursorsResponse
-	(*ListCursorsRequest)(nil),       // 60: tidemark.v1.ListCursorsRequest
-	(*ListCursorsResponse)(nil),      // 61: tidemark.v1.ListCursorsResponse
-	(*SetRecipientsRequest)(nil),     // 62: tidemark.v1.SetRecipientsRequest
-	(*SetRecipientsResponse)(nil),    // 63: tidemark.v1.SetRecipientsResponse
-	(*ListRecipientsRequest)(nil),    // 64: tidemark.v1.ListRecipientsRequest
-	(*ListRecipientsResponse)(nil),   // 65: tidemark.v1.ListRecipientsResponse
-	(*Participant)(nil),              // 66: tidemark.v1.Participant
-	(*Conversation)(nil),             // 67: tidemark.v1.Conversation
-	(*Join)(nil),                     // 68: tidemark.v1.Join
-	(*SetParticipantsRequest)(nil),   // 69: tidemark.v1.SetParticipantsRequest
-	(*SetParticipantsResponse)(nil),  // 70: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsRequest)(nil),  // 71: tidemark.v1.ListParticipantsRequest
-	(*ListParticipantsResponse)(nil), // 72: tidemark.v1.ListParticipantsResponse
-	(*FindUserRequest)(nil),          // 73: tidemark.v1.FindUserRequest
-	(*FindUserResponse)(nil),         // 74: tidemark.v1.FindUserResponse
-	(*UserTrace)(nil),                // 75: tidemark.v1.UserTrace
-	(*EraseUserRequest)(nil),         // 76: tidemark.v1.EraseUserRequest
-	(*EraseUserResponse)(nil),        // 77: tidemark.v1.EraseUserResponse
-	(*GetUserErasureRequest)(nil),    // 78: tidemark.v1.GetUserErasureRequest
-	(*GetUserErasureResponse)(nil),   // 79: tidemark.v1.GetUserErasureResponse
-	(*UserErasure)(nil),              // 80: tidemark.v1.UserErasure
-	(*Timeline)(nil),                 // 81: tidemark.v1.Timeline
-	(*UpdateTimelineRequest)(nil),    // 82: tidemark.v1.UpdateTimelineRequest
-	(*UpdateTimelineResponse)(nil),   // 83: tidemark.v1.UpdateTimelineResponse
-	(*ExplainRequest)(nil),           // 84: tidemark.v1.ExplainRequest
-	(*ExplainResponse)(nil),          // 85: tidemark.v1.ExplainResponse
-	(*Session)(nil),                  // 86: tidemark.v1.Session
-	(*Pushed)(nil),                   // 87: tidemark.v1.Pushed
-	(*InboxEntry)(nil),               // 88: tidemark.v1.InboxEntry
-	(*Replica)(nil),                  // 89: tidemark.v1.Replica
-	(*ReviseRequest)(nil),            // 90: tidemark.v1.ReviseRequest
-	(*RevisedContent)(nil),           // 91: tidemark.v1.RevisedContent
-	(*ReviseResponse)(nil),           // 92: tidemark.v1.ReviseResponse
-	(*TrimRequest)(nil),              // 93: tidemark.v1.TrimRequest
-	(*TrimResponse)(nil),             // 94: tidemark.v1.TrimResponse
-	(*Policy)(nil),                   // 95: tidemark.v1.Policy
-	(*SetPolicyRequest)(nil),         // 96: tidemark.v1.SetPolicyRequest
-	(*SetPolicyResponse)(nil),        // 97: tidemark.v1.SetPolicyResponse
-	(*ImportRequest)(nil),            // 98: tidemark.v1.ImportRequest
-	(*ImportResponse)(nil),           // 99: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 100: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 101: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 102: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 103: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 104: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 105: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 106: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 107: tidemark.v1.ListTimelinesResponse
-	(*Dialog)(nil),                   // 108: tidemark.v1.Dialog
-	(*UnreadTotals)(nil),             // 109: tidemark.v1.UnreadTotals
-	(*DialogUpdate)(nil),             // 110: tidemark.v1.DialogUpdate
-	(*UpdateDialogsRequest)(nil),     // 111: tidemark.v1.UpdateDialogsRequest
-	(*UpdateDialogsResponse)(nil),    // 112: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsRequest)(nil),       // 113: tidemark.v1.ListDialogsRequest
-	(*ListDialogsResponse)(nil),      // 114: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsRequest)(nil),       // 115: tidemark.v1.SyncDialogsRequest
-	(*SyncDialogsResponse)(nil),      // 116: tidemark.v1.SyncDialogsResponse
-	(*GetUnreadRequest)(nil),         // 117: tidemark.v1.GetUnreadRequest
-	(*UnreadQuery)(nil),              // 118: tidemark.v1.UnreadQuery
-	(*GetUnreadResponse)(nil),        // 119: tidemark.v1.GetUnreadResponse
-	(*UserUnread)(nil),               // 120: tidemark.v1.UserUnread
-	(*Progress)(nil),                 // 121: tidemark.v1.Progress
-	(*DialogChange)(nil),             // 122: tidemark.v1.DialogChange
-	(*CountTagsRequest)(nil),         // 123: tidemark.v1.CountTagsRequest
-	(*CountTagsResponse)(nil),        // 124: tidemark.v1.CountTagsResponse
-	(*TagCount)(nil),                 // 125: tidemark.v1.TagCount
-	(*MessageSummary)(nil),           // 126: tidemark.v1.MessageSummary
-	(*ReactionCount)(nil),            // 127: tidemark.v1.ReactionCount
-	(*TagMark)(nil),                  // 128: tidemark.v1.TagMark
-	nil,                              // 129: tidemark.v1.Message.AttributesEntry
-	nil,                              // 130: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 131: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 132: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 133: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 134: tidemark.v1.Consistency.Local
-	nil,                              // 135: tidemark.v1.Preview.AttributesEntry
-	nil,                              // 136: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 137: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 138: tidemark.v1.RevisedContent.AttributesEntry
-	nil,                              // 139: tidemark.v1.Dialog.AttributesEntry
-	nil,                              // 140: tidemark.v1.DialogUpdate.SetAttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 141: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 142: google.protobuf.Duration
+	(*Withheld)(nil),                 // 8: tidemark.v1.Withheld
+	(*Revision)(nil),                 // 9: tidemark.v1.Revision
+	(*Revises)(nil),                  // 10: tidemark.v1.Revises
+	(*Source)(nil),                   // 11: tidemark.v1.Source
+	(*AppendRequest)(nil),            // 12: tidemark.v1.AppendRequest
+	(*FanOut)(nil),                   // 13: tidemark.v1.FanOut
+	(*AppendResponse)(nil),           // 14: tidemark.v1.AppendResponse
+	(*AppendBatchRequest)(nil),       // 15: tidemark.v1.AppendBatchRequest
+	(*AppendBatchResponse)(nil),      // 16: tidemark.v1.AppendBatchResponse
+	(*AppendBatchResult)(nil),        // 17: tidemark.v1.AppendBatchResult
+	(*Error)(nil),                    // 18: tidemark.v1.Error
+	(*TimelineError)(nil),            // 19: tidemark.v1.TimelineError
+	(*AppendStreamRequest)(nil),      // 20: tidemark.v1.AppendStreamRequest
+	(*AppendFrame)(nil),              // 21: tidemark.v1.AppendFrame
+	(*FramedAppend)(nil),             // 22: tidemark.v1.FramedAppend
+	(*FramedAttribute)(nil),          // 23: tidemark.v1.FramedAttribute
+	(*AppendStreamResponse)(nil),     // 24: tidemark.v1.AppendStreamResponse
+	(*AppendOutcome)(nil),            // 25: tidemark.v1.AppendOutcome
+	(*History)(nil),                  // 26: tidemark.v1.History
+	(*Consistency)(nil),              // 27: tidemark.v1.Consistency
+	(*ReadRequest)(nil),              // 28: tidemark.v1.ReadRequest
+	(*ReadAck)(nil),                  // 29: tidemark.v1.ReadAck
+	(*ReadResponse)(nil),             // 30: tidemark.v1.ReadResponse
+	(*GetRequest)(nil),               // 31: tidemark.v1.GetRequest
+	(*GetResponse)(nil),              // 32: tidemark.v1.GetResponse
+	(*SyncRequest)(nil),              // 33: tidemark.v1.SyncRequest
+	(*SyncPosition)(nil),             // 34: tidemark.v1.SyncPosition
+	(*SeqInterval)(nil),              // 35: tidemark.v1.SeqInterval
+	(*SyncResponse)(nil),             // 36: tidemark.v1.SyncResponse
+	(*SyncTimeline)(nil),             // 37: tidemark.v1.SyncTimeline
+	(*Diverged)(nil),                 // 38: tidemark.v1.Diverged
+	(*VerifyRequest)(nil),            // 39: tidemark.v1.VerifyRequest
+	(*VerifyPoint)(nil),              // 40: tidemark.v1.VerifyPoint
+	(*VerifyResponse)(nil),           // 41: tidemark.v1.VerifyResponse
+	(*TailRequest)(nil),              // 42: tidemark.v1.TailRequest
+	(*TailSubscription)(nil),         // 43: tidemark.v1.TailSubscription
+	(*TailResponse)(nil),             // 44: tidemark.v1.TailResponse
+	(*TailEvent)(nil),                // 45: tidemark.v1.TailEvent
+	(*TailMessages)(nil),             // 46: tidemark.v1.TailMessages
+	(*TailNotice)(nil),               // 47: tidemark.v1.TailNotice
+	(*TailCaughtUp)(nil),             // 48: tidemark.v1.TailCaughtUp
+	(*TailTrimmed)(nil),              // 49: tidemark.v1.TailTrimmed
+	(*TailUnsubscribed)(nil),         // 50: tidemark.v1.TailUnsubscribed
+	(*ChangesRequest)(nil),           // 51: tidemark.v1.ChangesRequest
+	(*ChangesResponse)(nil),          // 52: tidemark.v1.ChangesResponse
+	(*Change)(nil),                   // 53: tidemark.v1.Change
+	(*AckRequest)(nil),               // 54: tidemark.v1.AckRequest
+	(*AckItem)(nil),                  // 55: tidemark.v1.AckItem
+	(*AckResponse)(nil),              // 56: tidemark.v1.AckResponse
+	(*Cursor)(nil),                   // 57: tidemark.v1.Cursor
+	(*Preview)(nil),                  // 58: tidemark.v1.Preview
+	(*DeleteCursorsRequest)(nil),     // 59: tidemark.v1.DeleteCursorsRequest
+	(*DeleteCursorsResponse)(nil),    // 60: tidemark.v1.DeleteCursorsResponse
+	(*ListCursorsRequest)(nil),       // 61: tidemark.v1.ListCursorsRequest
+	(*ListCursorsResponse)(nil),      // 62: tidemark.v1.ListCursorsResponse
+	(*SetRecipientsRequest)(nil),     // 63: tidemark.v1.SetRecipientsRequest
+	(*SetRecipientsResponse)(nil),    // 64: tidemark.v1.SetRecipientsResponse
+	(*ListRecipientsRequest)(nil),    // 65: tidemark.v1.ListRecipientsRequest
+	(*ListRecipientsResponse)(nil),   // 66: tidemark.v1.ListRecipientsResponse
+	(*Participant)(nil),              // 67: tidemark.v1.Participant
+	(*Conversation)(nil),             // 68: tidemark.v1.Conversation
+	(*Join)(nil),                     // 69: tidemark.v1.Join
+	(*SetParticipantsRequest)(nil),   // 70: tidemark.v1.SetParticipantsRequest
+	(*SetParticipantsResponse)(nil),  // 71: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsRequest)(nil),  // 72: tidemark.v1.ListParticipantsRequest
+	(*ListParticipantsResponse)(nil), // 73: tidemark.v1.ListParticipantsResponse
+	(*FindUserRequest)(nil),          // 74: tidemark.v1.FindUserRequest
+	(*FindUserResponse)(nil),         // 75: tidemark.v1.FindUserResponse
+	(*UserTrace)(nil),                // 76: tidemark.v1.UserTrace
+	(*EraseUserRequest)(nil),         // 77: tidemark.v1.EraseUserRequest
+	(*EraseUserResponse)(nil),        // 78: tidemark.v1.EraseUserResponse
+	(*GetUserErasureRequest)(nil),    // 79: tidemark.v1.GetUserErasureRequest
+	(*GetUserErasureResponse)(nil),   // 80: tidemark.v1.GetUserErasureResponse
+	(*UserErasure)(nil),              // 81: tidemark.v1.UserErasure
+	(*Timeline)(nil),                 // 82: tidemark.v1.Timeline
+	(*UpdateTimelineRequest)(nil),    // 83: tidemark.v1.UpdateTimelineRequest
+	(*UpdateTimelineResponse)(nil),   // 84: tidemark.v1.UpdateTimelineResponse
+	(*ExplainRequest)(nil),           // 85: tidemark.v1.ExplainRequest
+	(*ExplainResponse)(nil),          // 86: tidemark.v1.ExplainResponse
+	(*Session)(nil),                  // 87: tidemark.v1.Session
+	(*Pushed)(nil),                   // 88: tidemark.v1.Pushed
+	(*InboxEntry)(nil),               // 89: tidemark.v1.InboxEntry
+	(*Replica)(nil),                  // 90: tidemark.v1.Replica
+	(*ReviseRequest)(nil),            // 91: tidemark.v1.ReviseRequest
+	(*RevisedContent)(nil),           // 92: tidemark.v1.RevisedContent
+	(*ReviseResponse)(nil),           // 93: tidemark.v1.ReviseResponse
+	(*TrimRequest)(nil),              // 94: tidemark.v1.TrimRequest
+	(*TrimResponse)(nil),             // 95: tidemark.v1.TrimResponse
+	(*Policy)(nil),                   // 96: tidemark.v1.Policy
+	(*SetPolicyRequest)(nil),         // 97: tidemark.v1.SetPolicyRequest
+	(*SetPolicyResponse)(nil),        // 98: tidemark.v1.SetPolicyResponse
+	(*ImportRequest)(nil),            // 99: tidemark.v1.ImportRequest
+	(*ImportResponse)(nil),           // 100: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 101: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 102: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 103: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 104: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 105: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 106: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 107: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 108: tidemark.v1.ListTimelinesResponse
+	(*Dialog)(nil),                   // 109: tidemark.v1.Dialog
+	(*UnreadTotals)(nil),             // 110: tidemark.v1.UnreadTotals
+	(*DialogUpdate)(nil),             // 111: tidemark.v1.DialogUpdate
+	(*UpdateDialogsRequest)(nil),     // 112: tidemark.v1.UpdateDialogsRequest
+	(*UpdateDialogsResponse)(nil),    // 113: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsRequest)(nil),       // 114: tidemark.v1.ListDialogsRequest
+	(*ListDialogsResponse)(nil),      // 115: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsRequest)(nil),       // 116: tidemark.v1.SyncDialogsRequest
+	(*SyncDialogsResponse)(nil),      // 117: tidemark.v1.SyncDialogsResponse
+	(*GetUnreadRequest)(nil),         // 118: tidemark.v1.GetUnreadRequest
+	(*UnreadQuery)(nil),              // 119: tidemark.v1.UnreadQuery
+	(*GetUnreadResponse)(nil),        // 120: tidemark.v1.GetUnreadResponse
+	(*UserUnread)(nil),               // 121: tidemark.v1.UserUnread
+	(*Progress)(nil),                 // 122: tidemark.v1.Progress
+	(*DialogChange)(nil),             // 123: tidemark.v1.DialogChange
+	(*CountTagsRequest)(nil),         // 124: tidemark.v1.CountTagsRequest
+	(*CountTagsResponse)(nil),        // 125: tidemark.v1.CountTagsResponse
+	(*TagCount)(nil),                 // 126: tidemark.v1.TagCount
+	(*MessageSummary)(nil),           // 127: tidemark.v1.MessageSummary
+	(*ReactionCount)(nil),            // 128: tidemark.v1.ReactionCount
+	(*TagMark)(nil),                  // 129: tidemark.v1.TagMark
+	nil,                              // 130: tidemark.v1.Message.AttributesEntry
+	nil,                              // 131: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 132: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 133: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 134: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 135: tidemark.v1.Consistency.Local
+	nil,                              // 136: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 137: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 138: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 139: tidemark.v1.RevisedContent.AttributesEntry
+	nil,                              // 140: tidemark.v1.Dialog.AttributesEntry
+	nil,                              // 141: tidemark.v1.DialogUpdate.SetAttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 142: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 143: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	129, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	141, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	141, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
-	10,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
-	8,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
-	9,   // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
-	141, // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	130, // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	141, // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
-	12,  // 9: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	141, // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
-	11,  // 11: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
-	16,  // 12: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
-	13,  // 13: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
-	17,  // 14: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	131, // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
-	17,  // 16: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
-	11,  // 17: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
-	20,  // 18: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
-	21,  // 19: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
-	22,  // 20: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
-	13,  // 21: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
-	17,  // 22: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
-	24,  // 23: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
-	17,  // 24: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	132, // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	133, // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	134, // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	141, // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
-	0,   // 29: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
-	26,  // 30: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
-	28,  // 31: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
-	7,   // 32: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	81,  // 33: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	126, // 34: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	26,  // 35: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
-	7,   // 36: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
-	33,  // 37: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	54,  // 38: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
-	26,  // 39: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
-	1,   // 40: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
-	39,  // 41: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
-	34,  // 42: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
-	36,  // 43: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
-	25,  // 44: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
-	18,  // 45: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	81,  // 46: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
-	7,   // 47: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	56,  // 48: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
-	37,  // 49: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
-	39,  // 50: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	26,  // 51: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	81,  // 52: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
-	42,  // 53: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
-	2,   // 54: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
-	39,  // 55: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
-	44,  // 56: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
-	25,  // 57: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	45,  // 58: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	46,  // 59: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	47,  // 60: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	48,  // 61: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	17,  // 62: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	49,  // 63: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	7,   // 64: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	26,  // 65: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	52,  // 66: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	25,  // 67: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	7,   // 68: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	66,  // 69: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	122, // 70: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	141, // 71: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
-	88,  // 72: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
-	54,  // 73: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	56,  // 74: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	18,  // 75: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	141, // 76: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	141, // 77: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	57,  // 78: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
-	7,   // 79: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	135, // 80: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
-	4,   // 81: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
-	26,  // 82: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
-	3,   // 83: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	56,  // 84: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	25,  // 85: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	18,  // 86: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	26,  // 87: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
-	4,   // 88: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	141, // 89: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
-	4,   // 90: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
-	68,  // 91: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
-	11,  // 92: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
-	67,  // 93: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	13,  // 94: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
-	26,  // 95: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
-	66,  // 96: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
-	67,  // 97: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	75,  // 98: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
-	80,  // 99: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
-	80,  // 100: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
-	5,   // 101: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
-	141, // 102: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
-	141, // 103: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
-	141, // 104: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	141, // 105: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	136, // 106: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	137, // 107: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	81,  // 108: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	7,   // 109: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	88,  // 110: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	56,  // 111: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	89,  // 112: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	86,  // 113: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	87,  // 114: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	91,  // 115: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	138, // 116: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	141, // 117: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	81,  // 118: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	142, // 119: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	142, // 120: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	142, // 121: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	142, // 122: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
-	95,  // 123: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	7,   // 124: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	7,   // 125: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	81,  // 126: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	26,  // 127: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	95,  // 128: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	81,  // 129: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	26,  // 130: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	81,  // 131: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	26,  // 132: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	6,   // 133: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	81,  // 134: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 135: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	141, // 136: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	139, // 137: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	141, // 138: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	57,  // 139: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	141, // 140: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	140, // 141: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	128, // 142: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
-	110, // 143: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	18,  // 144: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	26,  // 145: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	108, // 146: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	109, // 147: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	25,  // 148: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	26,  // 149: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	108, // 150: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	109, // 151: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	25,  // 152: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	118, // 153: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	26,  // 154: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	120, // 155: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	25,  // 156: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	109, // 157: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	121, // 158: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	26,  // 159: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
-	125, // 160: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
-	126, // 161: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	127, // 162: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
-	125, // 163: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
-	11,  // 164: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	14,  // 165: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	19,  // 166: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	27,  // 167: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	30,  // 168: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	32,  // 169: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	38,  // 170: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	41,  // 171: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	84,  // 172: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	90,  // 173: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	50,  // 174: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	53,  // 175: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	58,  // 176: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	60,  // 177: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	62,  // 178: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	64,  // 179: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	69,  // 180: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	71,  // 181: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	111, // 182: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	113, // 183: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	115, // 184: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	117, // 185: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	123, // 186: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
-	73,  // 187: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	76,  // 188: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	78,  // 189: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	82,  // 190: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	93,  // 191: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	102, // 192: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	96,  // 193: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	100, // 194: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	98,  // 195: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	104, // 196: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	106, // 197: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	13,  // 198: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	15,  // 199: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	23,  // 200: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	29,  // 201: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	31,  // 202: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	35,  // 203: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	40,  // 204: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	43,  // 205: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	85,  // 206: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	92,  // 207: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	51,  // 208: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	55,  // 209: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	59,  // 210: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	61,  // 211: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	63,  // 212: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	65,  // 213: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	70,  // 214: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	72,  // 215: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	112, // 216: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	114, // 217: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	116, // 218: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	119, // 219: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	124, // 220: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
-	74,  // 221: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	77,  // 222: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	79,  // 223: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	83,  // 224: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	94,  // 225: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	103, // 226: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	97,  // 227: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	101, // 228: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	99,  // 229: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	105, // 230: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	107, // 231: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	198, // [198:232] is the sub-list for method output_type
-	164, // [164:198] is the sub-list for method input_type
-	164, // [164:164] is the sub-list for extension type_name
-	164, // [164:164] is the sub-list for extension extendee
-	0,   // [0:164] is the sub-list for field type_name
+	130, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	142, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	142, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	11,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
+	9,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
+	10,  // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
+	8,   // 6: tidemark.v1.Message.withheld:type_name -> tidemark.v1.Withheld
+	142, // 7: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	131, // 8: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	142, // 9: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	13,  // 10: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
+	142, // 11: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	12,  // 12: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
+	17,  // 13: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
+	14,  // 14: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
+	18,  // 15: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
+	132, // 16: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	18,  // 17: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
+	12,  // 18: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
+	21,  // 19: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
+	22,  // 20: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
+	23,  // 21: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
+	14,  // 22: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
+	18,  // 23: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
+	25,  // 24: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
+	18,  // 25: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
+	133, // 26: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	134, // 27: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	135, // 28: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	142, // 29: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	0,   // 30: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
+	27,  // 31: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
+	29,  // 32: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
+	7,   // 33: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
+	82,  // 34: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	127, // 35: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	27,  // 36: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
+	7,   // 37: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
+	34,  // 38: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
+	55,  // 39: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	27,  // 40: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
+	1,   // 41: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
+	40,  // 42: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
+	35,  // 43: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
+	37,  // 44: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
+	26,  // 45: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
+	19,  // 46: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
+	82,  // 47: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	7,   // 48: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
+	57,  // 49: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	38,  // 50: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
+	40,  // 51: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
+	27,  // 52: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	82,  // 53: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	43,  // 54: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
+	2,   // 55: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
+	40,  // 56: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
+	45,  // 57: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
+	26,  // 58: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
+	46,  // 59: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	47,  // 60: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	48,  // 61: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	49,  // 62: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	18,  // 63: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	50,  // 64: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	7,   // 65: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
+	27,  // 66: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	53,  // 67: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	26,  // 68: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	7,   // 69: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	67,  // 70: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
+	123, // 71: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	142, // 72: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	89,  // 73: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
+	55,  // 74: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	57,  // 75: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	19,  // 76: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	142, // 77: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	142, // 78: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	58,  // 79: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
+	7,   // 80: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
+	136, // 81: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	4,   // 82: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
+	27,  // 83: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	3,   // 84: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
+	57,  // 85: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	26,  // 86: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	19,  // 87: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	27,  // 88: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	4,   // 89: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
+	142, // 90: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	4,   // 91: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
+	69,  // 92: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
+	12,  // 93: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
+	68,  // 94: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	14,  // 95: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	27,  // 96: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	67,  // 97: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
+	68,  // 98: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	76,  // 99: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	81,  // 100: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
+	81,  // 101: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
+	5,   // 102: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
+	142, // 103: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	142, // 104: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	142, // 105: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	142, // 106: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	137, // 107: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	138, // 108: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	82,  // 109: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	7,   // 110: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	89,  // 111: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	57,  // 112: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	90,  // 113: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	87,  // 114: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	88,  // 115: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	92,  // 116: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	139, // 117: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	142, // 118: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	82,  // 119: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	143, // 120: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	143, // 121: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	143, // 122: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	143, // 123: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	96,  // 124: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	7,   // 125: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	7,   // 126: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	82,  // 127: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	27,  // 128: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	96,  // 129: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	82,  // 130: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	27,  // 131: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	82,  // 132: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	27,  // 133: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	6,   // 134: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	82,  // 135: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 136: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	142, // 137: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	140, // 138: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	142, // 139: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	58,  // 140: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	142, // 141: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	141, // 142: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	129, // 143: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	111, // 144: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	19,  // 145: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	27,  // 146: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	109, // 147: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	110, // 148: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	26,  // 149: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	27,  // 150: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	109, // 151: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	110, // 152: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	26,  // 153: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	119, // 154: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	27,  // 155: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	121, // 156: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	26,  // 157: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	110, // 158: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	122, // 159: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	27,  // 160: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	126, // 161: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	127, // 162: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	128, // 163: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	126, // 164: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	12,  // 165: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	15,  // 166: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	20,  // 167: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	28,  // 168: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	31,  // 169: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	33,  // 170: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	39,  // 171: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	42,  // 172: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	85,  // 173: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	91,  // 174: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	51,  // 175: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	54,  // 176: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	59,  // 177: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	61,  // 178: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	63,  // 179: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	65,  // 180: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	70,  // 181: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	72,  // 182: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	112, // 183: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	114, // 184: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	116, // 185: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	118, // 186: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	124, // 187: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	74,  // 188: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	77,  // 189: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	79,  // 190: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	83,  // 191: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	94,  // 192: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	103, // 193: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	97,  // 194: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	101, // 195: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	99,  // 196: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	105, // 197: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	107, // 198: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	14,  // 199: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	16,  // 200: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	24,  // 201: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	30,  // 202: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	32,  // 203: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	36,  // 204: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	41,  // 205: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	44,  // 206: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	86,  // 207: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	93,  // 208: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	52,  // 209: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	56,  // 210: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	60,  // 211: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	62,  // 212: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	64,  // 213: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	66,  // 214: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	71,  // 215: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	73,  // 216: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	113, // 217: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	115, // 218: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	117, // 219: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	120, // 220: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	125, // 221: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	75,  // 222: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	78,  // 223: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	80,  // 224: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	84,  // 225: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	95,  // 226: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	104, // 227: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	98,  // 228: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	102, // 229: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	100, // 230: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	106, // 231: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	108, // 232: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	199, // [199:233] is the sub-list for method output_type
+	165, // [165:199] is the sub-list for method input_type
+	165, // [165:165] is the sub-list for extension type_name
+	165, // [165:165] is the sub-list for extension extendee
+	0,   // [0:165] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -12391,40 +12454,40 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 	if File_rpc_tidemarkv1_timeline_proto != nil {
 		return
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[4].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[9].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[5].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[10].OneofWrappers = []any{
 		(*AppendBatchResult_Response)(nil),
 		(*AppendBatchResult_Error)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[14].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[16].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[15].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[17].OneofWrappers = []any{
 		(*AppendStreamResponse_Response)(nil),
 		(*AppendStreamResponse_Error)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[19].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[20].OneofWrappers = []any{
 		(*Consistency_Linearizable_)(nil),
 		(*Consistency_Session_)(nil),
 		(*Consistency_Local_)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[20].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[21].OneofWrappers = []any{
 		(*ReadRequest_FromSeqId)(nil),
 		(*ReadRequest_BeforeSeqId)(nil),
 		(*ReadRequest_Newest)(nil),
 		(*ReadRequest_FromTime)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[23].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[24].OneofWrappers = []any{
 		(*GetRequest_SeqId)(nil),
 		(*GetRequest_MessageId)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[26].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[27].OneofWrappers = []any{
 		(*SyncPosition_AfterSeqId)(nil),
 		(*SyncPosition_FromCursor)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[35].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[36].OneofWrappers = []any{
 		(*TailSubscription_AfterSeqId)(nil),
 		(*TailSubscription_Newest)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[37].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[38].OneofWrappers = []any{
 		(*TailEvent_Messages)(nil),
 		(*TailEvent_Notice)(nil),
 		(*TailEvent_CaughtUp)(nil),
@@ -12432,11 +12495,11 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*TailEvent_Error)(nil),
 		(*TailEvent_Unsubscribed)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[43].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[44].OneofWrappers = []any{
 		(*ChangesRequest_Position)(nil),
 		(*ChangesRequest_Now)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[45].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[46].OneofWrappers = []any{
 		(*Change_Appended)(nil),
 		(*Change_GoneSeqId)(nil),
 		(*Change_TrimmedFirstSeqId)(nil),
@@ -12444,33 +12507,33 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*Change_Participant)(nil),
 		(*Change_Dialog)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[47].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[49].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[53].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[48].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[50].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[54].OneofWrappers = []any{
 		(*ListCursorsRequest_Timeline)(nil),
 		(*ListCursorsRequest_Reader)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[55].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[62].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[64].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[56].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[63].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[65].OneofWrappers = []any{
 		(*ListParticipantsRequest_Timeline)(nil),
 		(*ListParticipantsRequest_User)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[83].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[84].OneofWrappers = []any{
 		(*ReviseRequest_Content)(nil),
 		(*ReviseRequest_Redact)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[86].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[95].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[103].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[127].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[87].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[96].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[104].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[128].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
 			NumEnums:      7,
-			NumMessages:   134,
+			NumMessages:   135,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

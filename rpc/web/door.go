@@ -59,6 +59,8 @@ const (
 	tokenCookie = "tidemark_token"
 	// HistoryHeader binds a call to the history of a position, as the gRPC metadata of that name does.
 	HistoryHeader = "Tidemark-If-History-Of-Bin"
+	// acceptHeader asks for withheld messages instead of an error, as the gRPC metadata of that name does.
+	acceptHeader = "Tidemark-Accept"
 
 	routePrefix   = "/v1/"
 	connectPrefix = "/tidemark.v1."
@@ -187,7 +189,7 @@ func (d *Door) callContext(r *http.Request) (ctx context.Context, err error) {
 			return nil, err
 		}
 	}
-	for _, name := range []string{"Traceparent", "Tracestate", HistoryHeader} {
+	for _, name := range []string{"Traceparent", "Tracestate", acceptHeader, HistoryHeader} {
 		for _, value := range r.Header[name] {
 			if name == HistoryHeader {
 				position, err := parseBytes(name, value)

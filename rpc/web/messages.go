@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -144,11 +145,15 @@ func isClosed(request *pb.ReadRequest, page *pb.ReadResponse) bool {
 		return false
 	case request.GetWithSummaries() || len(request.GetTags()) > 0: // a later reaction changes both
 		return false
+	case slices.ContainsFunc(page.GetMessages(), isWithheld): // a cache would give it to a caller that keeps it
+		return false
 	case request.GetBeforeSeqId() != 0:
 		return request.GetBeforeSeqId()-1 <= page.GetTimeline().GetLastSeqId()
 	}
 	return page.GetHasMore() && !isBackward(request)
 }
+
+func isWithheld(m *pb.Message) bool { return m.GetWithheld() != nil }
 
 // nextPage returns the address of the page after this one, in the direction of the read.
 func (x *exchange) nextPage(request *pb.ReadRequest, page *pb.ReadResponse) string {

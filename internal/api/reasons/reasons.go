@@ -85,6 +85,7 @@ var reasons = []reason{
 		err: tidemark.ErrOverloaded, name: "OVERLOADED", code: codes.ResourceExhausted,
 		retryAfter: 100 * time.Millisecond,
 	},
+	{err: tidemark.ErrWithheld, name: "WITHHELD", code: codes.Unavailable, retryAfter: time.Second},
 	{err: tidemark.ErrStopping, name: "STOPPING", code: codes.Unavailable},
 	{err: tidemark.ErrStale, name: "STALE", code: codes.Unavailable},
 	{err: tidemark.ErrNotCaughtUp, name: "NOT_CAUGHT_UP", code: codes.Unavailable, retryAfter: 50 * time.Millisecond},

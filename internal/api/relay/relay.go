@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
@@ -26,7 +27,7 @@ func Messages(messages []client.Message, previous tidemark.Digest) (*pb.TailMess
 		}
 		words[i] = tidemark.Message{
 			Draft: draft, SeqID: m.SeqID, ServerTime: tidemark.Time(m.ServerTime.UnixNano()), Digest: m.Digest,
-			Source: m.Source, Revision: m.Revision, Revises: m.Revises, Silent: m.Silent,
+			Source: m.Source, Revision: m.Revision, Revises: m.Revises, Silent: m.Silent, Withheld: m.Withheld,
 		}
 	}
 	page := &pb.TailMessages{}
@@ -37,6 +38,14 @@ func Messages(messages []client.Message, previous tidemark.Digest) (*pb.TailMess
 		page.PreviousDigest = previous[:]
 	}
 	return page, nil
+}
+
+// Accepted returns the context for the call of a frame, with what the frame accepts.
+func Accepted(ctx context.Context, request *pb.DeviceFrame) context.Context {
+	if !request.GetAcceptWithheld() {
+		return ctx
+	}
+	return metadata.AppendToOutgoingContext(ctx, wire.AcceptKey, wire.AcceptWithheld)
 }
 
 // ErrUnreachable stands for a call that no node has answered in time.

@@ -49,7 +49,14 @@ func messageFields(c *coder.Coder, m *tidemark.Message) {
 		coder.Flag(c, 8, &revises.Lost)
 	}
 	coder.Flag(c, 14, &m.Silent)
+	for withheld := range coder.Message(c, 15, "withheld", &m.Withheld) {
+		fullHash(c, 1, withheld.Content[:])
+	}
 }
+
+// A call with the value AcceptWithheld in its header AcceptKey may get withheld messages. It is a header because nodes
+// refuse a field that they do not know.
+const AcceptKey, AcceptWithheld = "tidemark-accept", "withheld"
 
 // fieldOf returns the number of a field by its name.
 func fieldOf(m proto.Message, name protoreflect.Name) protowire.Number {

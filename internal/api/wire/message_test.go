@@ -45,6 +45,9 @@ func randomMessage(rng *rand.Rand) tidemark.Message {
 			Compacted: some(), Lost: some(),
 		}
 	}
+	if rng.IntN(4) == 0 {
+		m.Withheld = &tidemark.Withheld{Content: tidemark.ContentHash{6}}
+	}
 	return m
 }
 
@@ -76,6 +79,9 @@ func generatedMessage(m *tidemark.Message) *pb.Message {
 			SeqId: uint64(r.SeqID), Revision: r.Number, Redacted: r.Redacted, ContentHash: r.Content[:],
 			Superseded: r.Superseded, Gone: r.Gone, Compacted: r.Compacted, Lost: r.Lost,
 		}
+	}
+	if m.Withheld != nil {
+		out.Withheld = &pb.Withheld{ContentHash: m.Withheld.Content[:]}
 	}
 	return out
 }
@@ -116,7 +122,7 @@ func TestMessagesOnTheWire(t *testing.T) {
 			}
 		}
 	}
-	for _, m := range []proto.Message{&pb.Message{}, &pb.Source{}, &pb.Revision{}, &pb.Revises{}} {
+	for _, m := range []proto.Message{&pb.Message{}, &pb.Source{}, &pb.Revision{}, &pb.Revises{}, &pb.Withheld{}} {
 		fields := m.ProtoReflect().Descriptor().Fields()
 		for i := range fields.Len() {
 			if name := fields.Get(i).FullName(); !seen[name] {

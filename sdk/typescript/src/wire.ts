@@ -38,6 +38,11 @@ export interface DeviceFrame {
   sync_dialogs?: SyncDialogsRequest;
   /** Send this only if the welcome has knows_tags. */
   count_tags?: CountTagsRequest;
+  /**
+   * The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
+   * after a request has failed with WITHHELD: such a request costs the gateway more.
+   */
+  accept_withheld?: boolean;
 }
 
 /** GatewayFrame is an answer, or news. */
@@ -67,7 +72,10 @@ export interface GatewayFrame {
   messages?: TailMessages;
   /** The subscription has had everything up to this SeqId, and is live from now on. */
   caught_up?: TimelineMark;
-  /** The device reads too slowly. The timeline has messages up to this SeqId that were not sent: get them by sync. */
+  /**
+   * The device reads too slowly, or a message is withheld.
+   * The timeline has messages up to this SeqId that were not sent: get them by sync.
+   */
   head?: TimelineMark;
   /** Messages before this SeqId are gone, and were not sent. */
   trimmed?: TimelineMark;
@@ -434,6 +442,8 @@ export interface Welcome {
    * fail with UPGRADE_INCOMPLETE.
    */
   knows_tags?: boolean;
+  /** The gateway knows DeviceFrame.accept_withheld. */
+  knows_withheld?: boolean;
 }
 
 export interface Pong {
@@ -972,6 +982,11 @@ export interface Message {
    * This stays after a redaction. Of an entry of an inbox it is the source's.
    */
   silent?: boolean;
+  /**
+   * The content has expired, and its removal is late: type, payload and attributes are empty. Only a call with the
+   * header "tidemark-accept: withheld" gets such a message. Any other call fails with WITHHELD.
+   */
+  withheld?: Withheld;
 }
 
 export interface Timeline {
@@ -1235,6 +1250,18 @@ export interface Revises {
    * entry was, it reads as a compacted one. Its server_time and its digest may be stand-ins.
    */
   lost?: boolean;
+}
+
+/**
+ * Withheld stands for expired content that the cluster still stores. The content returns if the clock was wrong or the
+ * lifetime grows, so do not keep the message as it is.
+ */
+export interface Withheld {
+  /**
+   * The content hash of what was appended, which the digest chain needs; see docs/reference/format.md. For an entry of
+   * an inbox it is the source's, and for a revision entry it equals revises.content_hash.
+   */
+  content_hash?: string;
 }
 
 /** ReactionCount counts the users who have given one reaction to a message. */

@@ -84,7 +84,7 @@ node. Each change is one line of JSON with -o json too.`,
 func (a *app) changes(
 	ctx context.Context, f *feedFlags, from tidemark.ChangePosition, options []client.ChangesOption,
 ) error {
-	c, err := a.client()
+	c, err := a.client(client.WithWithheld())
 	if err != nil {
 		return err
 	}

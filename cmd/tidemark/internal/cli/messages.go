@@ -24,6 +24,8 @@ func bodyText(m *client.Message) string {
 	switch r := m.Revises; {
 	case m.Source != nil && m.Source.Gone:
 		return "(gone)"
+	case m.Withheld != nil:
+		return "(expired)"
 	case m.Revision != nil && m.Revision.Redacted:
 		return "(redacted)"
 	case r == nil:

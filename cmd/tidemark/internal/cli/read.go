@@ -179,7 +179,7 @@ func readPage(
 // readAll streams a timeline. It may take any time, but a message must arrive at least once in
 // --timeout.
 func readAll(ctx context.Context, a *app, timeline tidemark.TimelineID, options []client.ReadOption) error {
-	c, err := a.client()
+	c, err := a.client(client.WithWithheld())
 	if err != nil {
 		return err
 	}

@@ -251,9 +251,10 @@ func (a *app) clientOf(endpoints []string, options ...client.Option) (*client.Cl
 	return credentials.Client(endpoints, append([]client.Option{client.WithLogger(logger)}, options...)...)
 }
 
-// call makes one call to the cluster, with the time limit --timeout.
+// call makes one call to the cluster, with the time limit --timeout. It may get withheld messages, so a
+// command that copies messages makes a client of its own.
 func (a *app) call(ctx context.Context, f func(context.Context, *client.Client) error) error {
-	c, err := a.client()
+	c, err := a.client(client.WithWithheld())
 	if err != nil {
 		return err
 	}

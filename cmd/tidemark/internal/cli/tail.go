@@ -72,7 +72,7 @@ too.`,
 
 // tail prints events until ctx ends or a flag ends it. It calls progress for each event.
 func (a *app) tail(ctx context.Context, f *tailFlags, after client.Digest, timelines []string, progress func()) error {
-	c, err := a.client()
+	c, err := a.client(client.WithWithheld())
 	if err != nil {
 		return err
 	}

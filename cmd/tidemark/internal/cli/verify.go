@@ -51,7 +51,7 @@ type verifyDocument struct {
 func (a *app) verify(ctx context.Context, timeline tidemark.TimelineID, consistency client.Consistency) error {
 	// Each page is read at the position of the one before, which a node of another cluster would refuse.
 	first := a.global.endpoints[:min(1, len(a.global.endpoints))]
-	c, err := a.clientOf(first, client.WithoutDiscovery())
+	c, err := a.clientOf(first, client.WithoutDiscovery(), client.WithWithheld())
 	if err != nil {
 		return err
 	}

@@ -104,6 +104,9 @@ var nextSteps = []struct {
 	{tidemark.ErrArchiveUnavailable,
 		"Check the object store and the nodes' credentials for it; see `tidemark archive status` and the nodes' " +
 			"logs. Then run the command again."},
+	{tidemark.ErrWithheld,
+		"A message has expired, and the cluster has yet to remove it; `tidemark status` says why. If it waits for " +
+			"its clock and the clocks are right, run `tidemark clock reset`. Then run the command again."},
 	{raftnode.ErrRestart, "Start the node again; nothing is wrong with its data."},
 	{raftnode.ErrRestoring, "Run `tidemark restore` again; it starts over."},
 	{backup.ErrDamaged, "Use another copy of the file, or the backups before it."},

@@ -197,6 +197,6 @@ func Words(m *client.Message) (*tidemark.Message, error) {
 	}
 	return &tidemark.Message{
 		Draft: draft, SeqID: m.SeqID, ServerTime: serverTime, Digest: m.Digest,
-		Source: m.Source, Revision: m.Revision, Revises: m.Revises, Silent: m.Silent,
+		Source: m.Source, Revision: m.Revision, Revises: m.Revises, Silent: m.Silent, Withheld: m.Withheld,
 	}, nil
 }

@@ -49,7 +49,7 @@ func (t *tailStream) readAllowed(
 	if err != nil {
 		return query.Page{}, nil, err
 	}
-	sight := see(before)
+	sight := see(t.ctx, before)
 	page, err := t.readPage(sight, s, limit, memory)
 	if errors.Is(err, tidemark.ErrPermissionDenied) {
 		// This node may not have applied the join yet.

@@ -1,6 +1,7 @@
 package tail
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"sync/atomic"
@@ -17,6 +18,8 @@ const (
 	maxFetches = 8
 	// fetchPause is how long a fetch that has failed keeps its place.
 	fetchPause = time.Second
+	// withheldPause is how long a subscription waits before it asks for a withheld message again.
+	withheldPause = time.Second
 )
 
 // parking has the subscriptions of a stream that wait for the archive. It belongs to the sender. A few have a fetch.
@@ -61,6 +64,10 @@ func (t *tailStream) turn(s *subscription, credit uint64, response *batch) (size
 		see = f.held.Sight
 	}
 	size, err = t.advance(s, see, credit, response)
+	if errors.Is(err, tidemark.ErrWithheld) {
+		t.retryLater(s)
+		err = nil
+	}
 	needed, archived := errors.AsType[*query.ArchivedError](err)
 	switch {
 	case busy:
@@ -75,8 +82,20 @@ func (t *tailStream) turn(s *subscription, credit uint64, response *batch) (size
 	return size, err
 }
 
+// retryLater has a subscription wait before a message that is withheld. A trim wakes it, but a change of the clock or
+// of another timeline's lifetime does not. An error would end the subscription for good.
+func (t *tailStream) retryLater(s *subscription) {
+	if s.retrying.Swap(true) {
+		return
+	}
+	time.AfterFunc(withheldPause, func() {
+		s.retrying.Store(false)
+		t.ready(s)
+	})
+}
+
 // seer returns the store as a tail with the permissions sees it.
-type seer func(*access.Permissions) query.Sight
+type seer func(context.Context, *access.Permissions) query.Sight
 
 // await has a subscription wait for a run, or ends it if the run is damaged. f is its fetch, or nil.
 func (t *tailStream) await(s *subscription, f *fetch, run *query.Run, response *batch) {

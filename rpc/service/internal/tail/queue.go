@@ -1,6 +1,8 @@
 package tail
 
 import (
+	"sync/atomic"
+
 	"tidemark"
 	"tidemark/internal/query"
 )
@@ -36,6 +38,8 @@ type subscription struct {
 	queued, ended bool
 	// catchUp is guarded by tailStream.mu, too.
 	catchUp catchUpState
+	// retrying says that a timer will queue it.
+	retrying atomic.Bool
 }
 
 // catchUpState is about a subscription whose client has more than this node.

@@ -170,7 +170,8 @@ func (t *tailStream) readPage(
 		next.Previous = s.newest.Digest
 	}
 	page, err := sight.Read(next)
-	if _, archived := errors.AsType[*query.ArchivedError](err); archived && limit == 0 {
+	_, archived := errors.AsType[*query.ArchivedError](err)
+	if limit == 0 && (archived || errors.Is(err, tidemark.ErrWithheld)) {
 		next.Seq = math.MaxUint64
 		page, err = sight.Read(next)
 		page.PreviousDigest = tidemark.Digest{} // it is not that of the position

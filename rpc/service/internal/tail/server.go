@@ -56,7 +56,7 @@ type Guard interface {
 	Authorize(ctx context.Context, id tidemark.TimelineID) error
 	// Sight returns the store as a tail with the permissions sees it. It never waits for the archive: a page ends
 	// before a run that is not at hand, and a read that has nothing without it returns a *query.ArchivedError.
-	Sight(p *access.Permissions) query.Sight
+	Sight(ctx context.Context, p *access.Permissions) query.Sight
 	// Counted counts a refusal by a sight, and returns it.
 	Counted(ctx context.Context, err error) error
 	// Rechecks returns a channel that tells an idle stream to ask again; nil if permissions never change.
@@ -82,7 +82,7 @@ type Holding interface {
 	// Fetch adds a run, unless it is gone. It gives up after some seconds.
 	Fetch(context.Context, *query.Run) error
 	// Sight is Guard.Sight with those runs.
-	Sight(p *access.Permissions) query.Sight
+	Sight(ctx context.Context, p *access.Permissions) query.Sight
 }
 
 // Run wakes the subscriptions whose timelines change, until stop is closed. Call it once.

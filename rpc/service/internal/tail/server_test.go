@@ -57,13 +57,13 @@ func onBench(t *testing.T, test func(*testing.T, *bench)) {
 	})
 }
 
-func (b *bench) ReadIndex(context.Context) (uint64, error)       { return b.committed.Load(), nil }
-func (b *bench) Staleness() time.Duration                        { return 0 }
-func (b *bench) Sight(*access.Permissions) query.Sight           { return b.store }
-func (b *bench) Counted(_ context.Context, err error) error      { return err }
-func (b *bench) Rechecks() <-chan time.Time                      { return time.Tick(recheck) }
-func (b *bench) RefuseSubscription(int64) error                  { return tidemark.ErrOverloaded }
-func (b *bench) WaitPage(context.Context, int64) (func(), error) { return func() {}, nil }
+func (b *bench) ReadIndex(context.Context) (uint64, error)              { return b.committed.Load(), nil }
+func (b *bench) Staleness() time.Duration                               { return 0 }
+func (b *bench) Sight(context.Context, *access.Permissions) query.Sight { return b.store }
+func (b *bench) Counted(_ context.Context, err error) error             { return err }
+func (b *bench) Rechecks() <-chan time.Time                             { return time.Tick(recheck) }
+func (b *bench) RefuseSubscription(int64) error                         { return tidemark.ErrOverloaded }
+func (b *bench) WaitPage(context.Context, int64) (func(), error)        { return func() {}, nil }
 
 func (b *bench) Permissions(context.Context) (*access.Permissions, error) {
 	return b.permissions.Load(), nil
