@@ -131,6 +131,10 @@ func (r *Replica) apply(t *timeline, m parkedMessage) {
 	}
 	t.Complete, t.Digest = m.GetSeqId(), m.GetDigest()
 	r.put(t, m.Message)
+	if r.isWithheld(m.Message) {
+		r.echo(t, m.Message)
+		return
+	}
 	r.count(t, m.Message)
 	r.noteTags(t, m.Message)
 	r.echo(t, m.Message)
@@ -189,6 +193,7 @@ func (r *Replica) derive(entry *pb.Message) {
 	r.placeJoined(t, max(1, source.GetSeqId())-1)
 	m := withContent(entry, entry)
 	m.Timeline, m.SeqId, m.Digest, m.Source = t.ID, source.GetSeqId(), source.GetDigest(), nil
+	m.Withheld = entry.GetWithheld()
 	r.take(t, parkedMessage{m, true})
 	switch {
 	case !redacts:

@@ -30,6 +30,7 @@ func (r *Replica) Welcomed(now time.Time, welcome *pb.Welcome) (Output, error) {
 			t.revised = nil
 			r.pending[id] = t
 		}
+		r.link.knowsWithheld = welcome.GetKnowsWithheld()
 		r.learnTags(welcome.GetKnowsTags())
 		r.beginListing(welcome.GetKnowsDialogs())
 	})

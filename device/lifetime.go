@@ -112,7 +112,8 @@ func (r *ledger) endOfOperation(op *Operation) int64 {
 
 func (r *ledger) reviewLifetime(t *timeline) {
 	t.expiryDue = never
-	if t.Expired > 0 && !r.hasPassed(t.endOf(t.ExpiredMillis)) {
+	r.reviewWithheld(t)
+	if t.Expired > 0 && t.withheld.until == 0 && !r.hasPassed(t.endOf(t.ExpiredMillis)) {
 		r.change(t.ID)
 		t.Expired, t.ExpiredMillis = 0, 0
 		t.Stale, t.unseen = true, true
@@ -136,15 +137,19 @@ func (r *ledger) reviewLifetime(t *timeline) {
 		r.change(t.ID).Newest = nil
 		t.setTally(tally{}) // what is unread is no newer
 	}
-	if last == nil {
-		return
+	if last != nil {
+		r.dropExpired(t, last.GetSeqId(), millisOf(last.GetServerTime()))
 	}
-	gone := Interval{1, last.GetSeqId()}
+}
+
+// dropExpired drops the entries up to one with a server time.
+func (r *ledger) dropExpired(t *timeline, last uint64, millis int64) {
+	gone := Interval{1, last}
 	r.drop(r.change(t.ID), gone)
 	t.wanted = t.wanted.Without(gone)
 	if gone.Last >= t.first() {
 		r.emit(Event{Kind: Expired, Timeline: t.ID, From: t.first(), To: gone.Last})
-		t.Expired, t.ExpiredMillis = gone.Last, millisOf(last.GetServerTime())
+		t.Expired, t.ExpiredMillis = last, millis
 		t.uncounted = true
 	}
 }

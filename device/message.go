@@ -43,6 +43,9 @@ func contentHash(m *pb.Message) []byte {
 	if m.GetRevision() != nil {
 		return m.GetRevision().GetOriginalContentHash()
 	}
+	if m.GetWithheld() != nil {
+		return m.GetWithheld().GetContentHash()
+	}
 	draft := draftOf(m)
 	hash := draft.Hash(tidemark.HashPayload(m.GetPayload()))
 	return hash[:]
@@ -69,6 +72,10 @@ func chainDigest(previous []byte, m *pb.Message) []byte {
 	if m.GetRevision() != nil {
 		entry.Revision = &tidemark.Revision{}
 		copy(entry.Revision.Original[:], m.GetRevision().GetOriginalContentHash())
+	}
+	if m.GetWithheld() != nil {
+		entry.Withheld = &tidemark.Withheld{}
+		copy(entry.Withheld.Content[:], m.GetWithheld().GetContentHash())
 	}
 	var before tidemark.Digest
 	copy(before[:], previous)

@@ -364,6 +364,9 @@ func (r *ledger) get(t *timeline, seq uint64) *pb.Message {
 // put stores an entry. Of a revision entry, and of an inbox entry for a conversation, it keeps no content: a redaction
 // would not reach that copy.
 func (r *ledger) put(t *timeline, m *pb.Message) {
+	if r.noteWithheld(t, m) {
+		return
+	}
 	if m.GetSource() == nil && m.GetRevises() != nil || r.refersToConversation(m) {
 		m = withContent(m, nil)
 	} else if m.GetSource() != nil {

@@ -57,6 +57,8 @@ type link struct {
 	// knowsTags is that of the welcome. If the cluster does not know them yet, it is asked again at tagsAt.
 	knowsTags bool
 	tagsAt    time.Time
+	// knowsWithheld is that of the welcome. acceptsWithheld is set by the first failure that needs it.
+	knowsWithheld, acceptsWithheld bool
 	// unfollowed are subscriptions that the device has given up, and the gateway may still have.
 	unfollowed []string
 	// pausedUntil is when requests go on after a failure. ackAt is when stored messages are acknowledged, or zero.
@@ -70,6 +72,7 @@ func (r *Replica) ask(kind string, request *pb.DeviceFrame, answered func(*pb.Ga
 	l, grants := r.link, r.link.grants
 	l.lastID++
 	request.Id, l.busy[kind] = l.lastID, true
+	request.AcceptWithheld = l.acceptsWithheld && (request.GetSync() != nil || request.GetRead() != nil)
 	l.waiting[l.lastID] = func(f *pb.GatewayFrame) {
 		l.busy[kind] = false
 		answered(f)
@@ -81,6 +84,9 @@ func (r *Replica) ask(kind string, request *pb.DeviceFrame, answered func(*pb.Ga
 }
 
 func (r *Replica) pause(p *pb.Problem) {
+	if r.link.acceptWithheld(p) {
+		return
+	}
 	if until := r.now.Add(pauseOf(p)); until.After(r.link.pausedUntil) {
 		r.link.pausedUntil = until
 	}

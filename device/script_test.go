@@ -114,7 +114,7 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	case "tick":
 		return p.Tick(now)
 	case "connected":
-		return p.Welcomed(now, &pb.Welcome{KnowsDialogs: in.Dialogs, KnowsTags: in.Tags})
+		return p.Welcomed(now, &pb.Welcome{KnowsDialogs: in.Dialogs, KnowsTags: in.Tags, KnowsWithheld: in.Tags})
 	case "mark_tag_read":
 		return p.MarkTagRead(now, in.Timeline, in.Tag, in.Last)
 	case "set_clock_offset":

@@ -208,6 +208,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, unverifiedStories)
 	maps.Copy(all, dialogStories)
 	maps.Copy(all, tagStories)
+	maps.Copy(all, withheldStories)
 	return all
 }
 

@@ -146,6 +146,7 @@ type timeline struct {
 	// expiryDue is when the next entry expires. The inbox has no copy of an entry before the SeqId copiesFrom.
 	expiryDue  int64
 	copiesFrom uint64
+	withheld   withholding
 	viewing
 	access
 }

@@ -43,7 +43,8 @@ func (r *Replica) window(id string, v View) (w Window, fetch func(*Replica, time
 	}
 	w, page := r.storedWindow(t, v)
 	lacking := r.addCounts(t, v, &w)
-	loads := w.Loading && !slices.Contains(t.pages, page) && !t.isWanted(page.Interval)
+	loads := w.Loading && !slices.Contains(t.pages, page) && !t.isWanted(page.Interval) &&
+		(t.withheld.until == 0 || !r.isFeed(t.ID)) // an inbox has a hole for each withheld entry
 	if !loads && lacking.none() {
 		return w, nil
 	}

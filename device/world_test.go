@@ -39,6 +39,10 @@ type world struct {
 	// tags says that a gateway with dialogs knows tags too.
 	tags     bool
 	observed []*observed
+	// withheld has the last message of each timeline that the cluster withholds. Unless restsAt is 0, settle leaves out
+	// the wakes after it.
+	withheld map[string]uint64
+	restsAt  int64
 
 	// shown is the last SeqId of each timeline that the app was told of, and events all that it was told.
 	shown  map[string]uint64
@@ -168,7 +172,7 @@ func (w *world) serve() {
 	}
 	delete(w.tails, f.GetUnsubscribe())
 	w.notice()
-	w.answers = append(w.answers, w.cluster.answer(f, w.syncLimit))
+	w.answers = append(w.answers, w.withholding(f, w.cluster.answer(f, w.syncLimit)))
 	w.served(f)
 	w.push()
 }
@@ -219,7 +223,7 @@ func (w *world) push() {
 			w.news = append(w.news, &pb.GatewayFrame{Content: &pb.GatewayFrame_Trimmed{Trimmed: mark(id, l.first)}})
 		}
 		for w.tails[id] = max(w.tails[id], l.first-1); w.tails[id] < l.last(); w.tails[id]++ {
-			w.news = append(w.news, messages(w.cluster.resolve(id, w.tails[id]+1)))
+			w.news = append(w.news, w.pushed(w.cluster.resolve(id, w.tails[id]+1)))
 		}
 	}
 }
@@ -297,7 +301,7 @@ func (w *world) settle() {
 			all := w.news
 			w.news = nil
 			w.do(input{Do: "receive"}, all...)
-		case w.wake != 0 && w.wake < w.now+farMillis:
+		case w.wake != 0 && w.wake < w.now+farMillis && (w.restsAt == 0 || w.wake <= w.restsAt):
 			w.now = max(w.now, w.wake)
 			w.do(input{Do: "tick"})
 		default:

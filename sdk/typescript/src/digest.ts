@@ -55,6 +55,7 @@ export const shortHash = (text: string): Promise<string> => new Input("").raw(ut
 /** Returns the content hash of what was appended, whatever became of it. */
 export async function contentHash(m: Message): Promise<string> {
   if (m.revision) return m.revision.original_content_hash ?? "";
+  if (m.withheld) return m.withheld.content_hash ?? "";
   const attributes = Object.entries(m.attributes ?? {}).sort(([a], [b]) => compareText(a, b));
   const input = new Input("tidemark content 1\n").text(m.sender).text(m.type).u32(attributes.length);
   for (const [key, value] of attributes) input.text(key).text(value);

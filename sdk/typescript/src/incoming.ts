@@ -16,6 +16,7 @@ import { Doubt } from "./timeline.js";
 import { count } from "./unread.js";
 import { keepUnverified } from "./unverified.js";
 import type { GatewayFrame, History, Message } from "./wire.js";
+import { isWithheld } from "./withheld.js";
 
 /** Bounds the parked messages of all timelines. Beyond it only the height is kept. */
 const maxParked = 1024;
@@ -112,6 +113,7 @@ async function apply(r: State, t: Tracked, { message: m, derived }: Parked): Pro
   t.complete = seqOf(m);
   t.digest = m.digest ?? "";
   r.put(t, m);
+  if (isWithheld(r, m)) return echo(r, t, m);
   count(r, t, m);
   await noteTags(r, t, m);
   await echo(r, t, m);

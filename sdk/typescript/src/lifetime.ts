@@ -25,7 +25,7 @@ export function setClockOffset(r: State, offset: number): void {
   for (const t of r.timelines.values()) t.expiryDue = 0;
 }
 
-export const clusterMillis = (r: State, now = r.now): number => now - r.setBack + (r.account.offsetMillis ?? 0);
+export const clusterMillis = (r: State, now = r.now): number => r.clusterMillis(now);
 
 /** Returns when an entry with a server time expires, if ever. */
 export const endOf = (t: Tracked, millis = 0): number | undefined =>
@@ -79,7 +79,8 @@ function endOfOperation(r: State, op: Operation): number | undefined {
 
 async function reviewLifetime(r: State, t: Tracked): Promise<void> {
   t.expiryDue = Infinity;
-  if (t.expired && !hasPassed(r, endOf(t, t.expiredMillis))) {
+  reviewWithheld(r, t);
+  if (t.expired && !t.withheld.until && !hasPassed(r, endOf(t, t.expiredMillis))) {
     r.change(t.id);
     t.expired = t.expiredMillis = undefined;
     t.stale = t.unseen = true;
@@ -97,14 +98,33 @@ async function reviewLifetime(r: State, t: Tracked): Promise<void> {
     t.newest = undefined;
     Object.assign(t, noTally); // what is unread is no newer
   }
-  if (!last) return;
-  const gone = span(1, seqOf(last));
+  if (last) dropExpired(r, t, seqOf(last), millisOf(last.server_time));
+}
+
+/** Drops what this step has found withheld, and ends the pause when it is time. */
+function reviewWithheld(r: State, t: Tracked): void {
+  const w = t.withheld;
+  if (w.last > 0) {
+    if (seqOf(t.newest) <= w.last) t.newest = undefined;
+    dropExpired(r, t, w.last, w.millis);
+    w.last = 0;
+  }
+  if (hasPassed(r, w.until)) {
+    w.until = undefined;
+    r.change(t.id); // windows ask again
+  }
+  t.expiryDue = Math.min(t.expiryDue, w.until ?? Infinity);
+}
+
+/** Drops the entries up to one with a server time. */
+function dropExpired(r: State, t: Tracked, last: number, millis: number): void {
+  const gone = span(1, last);
   r.drop(r.change(t.id)!, gone);
   t.wanted = without(t.wanted, gone);
   if (gone.last < firstOf(t)) return;
   r.emit({ kind: "expired", timeline: t.id, from: firstOf(t), to: gone.last });
   t.expired = gone.last;
-  t.expiredMillis = millisOf(last.server_time);
+  t.expiredMillis = millis;
   t.uncounted = true;
 }
 

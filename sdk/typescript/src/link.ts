@@ -36,6 +36,9 @@ export class Link {
   /** That of the welcome. If the cluster does not know tags yet, it is asked again at tagsAt. */
   knowsTags = false;
   tagsAt = longAgo;
+  /** That of the welcome. acceptsWithheld is set by the first failure that needs it. */
+  knowsWithheld = false;
+  acceptsWithheld = false;
 }
 
 /** Listing is what a connection knows of dialogs. */
@@ -64,11 +67,16 @@ export function ask(r: State, kind: RequestKind, request: DeviceFrame, answered:
     await answered(f);
     if (l.grants !== grants) endRefusals(r); // a refusal may be older than the change
   });
-  r.out.frames.push({ id: String(l.lastId), ...request });
+  const accepts = l.acceptsWithheld && (request.sync ?? request.read) && { accept_withheld: true };
+  r.out.frames.push({ id: String(l.lastId), ...request, ...accepts });
 }
 
-/** Holds all requests back after a failure. */
+/** Holds all requests back after a failure, unless it is cured by accepting withheld messages. */
 export function pause(r: State, p?: Problem): void {
+  if (p?.title === "WITHHELD" && r.link!.knowsWithheld && !r.link!.acceptsWithheld) {
+    r.link!.acceptsWithheld = true;
+    return;
+  }
   r.link!.pausedUntil = Math.max(r.link!.pausedUntil, r.now + (p?.retry_after_millis || defaultPause));
 }
 

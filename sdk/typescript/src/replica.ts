@@ -166,6 +166,7 @@ export class Replica {
         t.revised = undefined;
         r.pending.add(t);
       }
+      r.link.knowsWithheld = !!welcome.knows_withheld;
       learnTags(r, !!welcome.knows_tags);
       beginListing(r, !!welcome.knows_dialogs);
     });

@@ -7,6 +7,7 @@ import { accountKey, corrupt, messageKey, scanRecords, type Account, type Batch,
 import { Doubt, hasDialogs, lifetimeOf, newTimeline } from "./timeline.js";
 import type { Config, Event, Filter, Operation, Stats, Timeline } from "./timeline.js";
 import type { DeviceFrame, Message } from "./wire.js";
+import { noteWithheld, type Withholding } from "./withheld.js";
 
 /** Output is the result of a step. The store has all that it tells of. */
 export interface Output {
@@ -56,6 +57,7 @@ export interface Tracked extends Timeline, Access {
   /** When the next entry expires. The inbox has no copy of an entry before the SeqId copiesFrom. */
   expiryDue: number;
   copiesFrom: number;
+  withheld: Withholding;
   views: Viewing;
 }
 
@@ -148,7 +150,7 @@ export function track(t: Timeline, saved?: Timeline): Tracked {
   return Object.assign(newTimeline(t.id), t, {
     saved, parked: new Map(), holeSince: longAgo, lastPush: longAgo, wanted: [], revised: undefined, uncounted: false,
     overtaken: false, unseen: false, previewed: 0, turn: 0, writing: 0, returned: false, ...noAccess,
-    expiryDue: 0, copiesFrom: 0, views: noViews(),
+    expiryDue: 0, copiesFrom: 0, withheld: { last: 0, millis: 0 }, views: noViews(),
   });
 }
 
@@ -162,7 +164,9 @@ export function suspect(t: Timeline): void {
 
 /** Returns a copy of a message with the type, payload and attributes of another one. */
 export function withContent(m: Message, { type = "", payload = "", attributes = {} }: Message): Message {
-  return { ...m, type, payload, attributes };
+  const copy = { ...m, type, payload, attributes };
+  delete copy.withheld;
+  return copy;
 }
 
 /** Reports whether an entry only tells of an edit or a redaction in its own timeline. */
@@ -312,6 +316,7 @@ export class State {
    * would not reach that copy.
    */
   put(t: Tracked, m: Message): void {
+    if (noteWithheld(this, t, m)) return;
     const seq = seqOf(m);
     if (!this.written.has(t.id)) this.written.set(t.id, new Map());
     const kept = isOwnRevision(m) || this.refersToConversation(m) ? withContent(m, {}) : m;
@@ -319,6 +324,11 @@ export class State {
     this.#offerPreview(t, kept);
     if (kept === m) this.#noteCopy(m);
     t.intervals = union(t.intervals, span(seq, seq));
+  }
+
+  /** Returns the cluster's clock at a time of the device. */
+  clusterMillis(now = this.now): number {
+    return now - this.setBack + (this.account.offsetMillis ?? 0);
   }
 
   /** Follows an entry that may be stored with the content of a source. */

@@ -53,7 +53,8 @@ export async function windowOf(r: State, t: Tracked, v: View): Promise<[Window, 
     older: first > floor && (!t.left || !!find(t.intervals, first - 1)),
   };
   const page = { ...v, first, last: next };
-  return loading && !isWanted(t, page) ? [window, page] : [window];
+  const pauses = !!t.withheld.until && r.isFeed(t.id); // an inbox has a hole for each withheld entry
+  return loading && !pauses && !isWanted(t, page) ? [window, page] : [window];
 }
 
 function isWanted(t: Tracked, page: PageWish): boolean {

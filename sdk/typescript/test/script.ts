@@ -75,7 +75,8 @@ export class Player {
     switch (input.do) {
       case "restart": return (await this.open()).replica.tick(at);
       case "tick": return r.tick(at);
-      case "connected": return r.welcomed(at, { knows_dialogs: input.dialogs, knows_tags: input.tags });
+      case "connected":
+        return r.welcomed(at, { knows_dialogs: input.dialogs, knows_tags: input.tags, knows_withheld: input.tags });
       case "mark_tag_read": return r.markTagRead(at, timeline, input.tag ?? "", last);
       case "set_clock_offset": return r.setClockOffset(at, input.offset ?? 0);
       case "update_dialog": {
