@@ -2,6 +2,7 @@ package hooks
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"time"
 
@@ -61,11 +62,19 @@ func (s *stream) sendChanges(ctx context.Context) error {
 func (s *stream) sendBatch(ctx context.Context, batch *client.ChangeBatch, outdated time.Time) (done bool, err error) {
 	events := make([]Event, 0, len(batch.Changes))
 	positions := make([]tidemark.ChangePosition, 0, len(batch.Changes))
+	var withheld error
 	for i := range batch.Changes {
-		if event, wanted := s.options.eventOf(&batch.Changes[i]); wanted {
-			events = append(events, event)
-			positions = append(positions, batch.Changes[i].Position)
+		c := &batch.Changes[i]
+		event, wanted := s.options.eventOf(c)
+		if !wanted {
+			continue
 		}
+		if s.options.awaitsRemoval(c.Message) {
+			withheld = withheldError(c.Timeline, c.SeqID)
+			break
+		}
+		events = append(events, event)
+		positions = append(positions, c.Position)
 	}
 	plantedPositionEarly(s, batch.Position)
 	for sent := 0; sent < len(events); {
@@ -83,9 +92,22 @@ func (s *stream) sendBatch(ctx context.Context, batch *client.ChangeBatch, outda
 			return false, nil
 		}
 	}
+	if withheld != nil {
+		return false, withheld
+	}
 	s.advance(batch.Position)
 	s.succeeded()
 	return true, nil
+}
+
+// awaitsRemoval reports whether the event of a message has to wait, because the message is withheld. A backend would
+// take it for gone, but its content may return. m may be nil.
+func (o *Options) awaitsRemoval(m *client.Message) bool {
+	return m != nil && m.Withheld != nil && !o.WithoutContent
+}
+
+func withheldError(timeline tidemark.TimelineID, seq tidemark.SeqID) error {
+	return fmt.Errorf("message %d of %q: %w", seq, timeline, tidemark.ErrWithheld)
 }
 
 // raiseComplete never goes back, because imported messages are older than their place in the feed.

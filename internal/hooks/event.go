@@ -103,7 +103,7 @@ func (e *Event) setTotals(t totals) {
 // setMessage puts a message into the event. nil stands for one that is gone.
 func (e *Event) setMessage(m *client.Message, withoutContent bool) {
 	e.Message = nil
-	e.Gone = m == nil || m.Source != nil && m.Source.Gone
+	e.Gone = m == nil || m.Source != nil && m.Source.Gone || m.Withheld != nil
 	if e.Gone {
 		return
 	}

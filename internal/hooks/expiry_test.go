@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/longstop"
 )
 
 func TestTrimOfSomeUnreadMessagesWithdrawsThem(t *testing.T) {
@@ -78,5 +79,37 @@ func TestExpiryWithdrawsEachNotification(t *testing.T) {
 		w.tag("two", "@all")
 		w.expect("undelivered bob conv/1 from 2 2 two [@all] 2/0 mention @2/2/2")
 		w.expect("withdrawn bob conv/1 trimmed 1 1/0 @1/1/1", "withdrawn bob conv/1 trimmed 2 0/0")
+	})
+}
+
+func TestAWithheldMessageHoldsUpItsEventAndNoNotification(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		var clock longstop.Clock
+		w := newWorld(t, 1, clock.Options())
+		w.options.Prefix = "conv/"
+		w.options.Events = []string{TypeMessage, TypeUndelivered}
+		w.options.UndeliveredAfter = time.Second
+		w.join("conv/1", "alice", "bob")
+		w.join("conv/2", "alice", "bob")
+		must(w.SetLifetime(w.ctx, "conv/1", time.Hour))
+		hook := w.serve()
+		w.expect()
+		hook.crash()
+		w.chat("conv/1", "secret")
+		w.chat("conv/2", "lasting")
+		clock.Pass(w.cluster)
+		w.serve()
+		has := func(kind, text string) bool {
+			return slices.ContainsFunc(w.backend.events(), func(e Event) bool {
+				return e.Type == kind && e.Message != nil && e.Message.Body == text
+			})
+		}
+		<-time.After(longstop.Length / 100)
+		w.eventually("the other notification has come", func() bool { return has(TypeUndelivered, "lasting") })
+		if slices.ContainsFunc(w.backend.events(), func(e Event) bool { return e.Timeline == "conv/1" }) {
+			t.Errorf("the endpoint has %q", w.backend.summaries())
+		}
+		must(w.SetLifetime(w.ctx, "conv/1", 0))
+		w.eventually("the event has its text", func() bool { return has(TypeMessage, "secret") })
 	})
 }

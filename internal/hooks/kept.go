@@ -161,6 +161,8 @@ func (s *Server) restoreMessage(ctx context.Context, e *Event) error {
 	case isDamaged(err) || isLost(&m): // it is not gone, so the event goes as it was kept, without content
 	case err != nil:
 		return err
+	case e.Type != TypeUndelivered && s.options.awaitsRemoval(&m):
+		return withheldError(source.timeline, source.seq)
 	default:
 		e.setMessage(&m, s.options.WithoutContent)
 		e.Mention = e.Inbox != "" && place{e.Inbox, e.Timeline}.mentions(tidemark.TagsOf(m.Attributes))

@@ -82,7 +82,7 @@ func (q *queue) isFull() bool {
 // notifies reports whether a user should hear of a message, or of an entry of an inbox. m may be nil.
 func notifies(m *client.Message) bool {
 	return m != nil && m.Revises == nil && !m.Silent && (m.Revision == nil || !m.Revision.Redacted) &&
-		(m.Source == nil || !m.Source.Gone)
+		(m.Source == nil || !m.Source.Gone) && m.Withheld == nil
 }
 
 // add queues the message of a change, unless it has reached no other user.

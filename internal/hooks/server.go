@@ -51,7 +51,7 @@ func New(o Options) (s *Server, err error) {
 	s = &Server{options: &o, logger: o.Logger.With("hook", o.Name)}
 	s.setReady(errors.New("the server has not reached the cluster yet"))
 	own := []client.Option{
-		client.WithLogger(o.Logger), client.WithObserver(s.observe),
+		client.WithLogger(o.Logger), client.WithObserver(s.observe), client.WithWithheld(),
 		client.WithDialOptions(grpc.WithStaticStreamWindowSize(readAhead)),
 	}
 	if s.cluster, err = o.Credentials.Client(o.Endpoints, append(own, o.ClientOptions...)...); err != nil {
