@@ -44,11 +44,12 @@ func (s *Server) listAttributes(ctx context.Context, rest func()) error {
 	if err != nil {
 		return err
 	}
-	b, listed := s.index.newBatch(), 0
+	b, listed, found := s.index.newBatch(), 0, lifetimes{}
 	for timeline, err := range s.cluster.own.Timelines(ctx, s.options.Prefix) {
 		switch {
 		case err != nil:
 		case len(timeline.Attributes) > 0:
+			found.note(string(timeline.ID), timeline.Attributes)
 			err = b.putIfChanged(timelineHit(&timeline), unlisted[timeline.ID])
 		case unlisted[timeline.ID]:
 			b.remove(timeline.ID, 0)
@@ -66,6 +67,7 @@ func (s *Server) listAttributes(ctx context.Context, rest func()) error {
 			rest()
 		}
 	}
+	s.lifetimes.Store(&found)
 	for id := range unlisted {
 		b.remove(id, 0)
 	}

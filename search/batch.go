@@ -24,9 +24,13 @@ type batch struct {
 	bytes int
 	// since is the server time in nanoseconds before which putMessage leaves messages out; 0 for none.
 	since int64
+	// withheld has the timelines of the withheld messages that putMessage has left out. A write keeps it.
+	withheld map[tidemark.TimelineID]bool
 }
 
-func (x *index) newBatch() *batch { return &batch{index: x, hits: map[string]*pb.SearchHit{}} }
+func (x *index) newBatch() *batch {
+	return &batch{index: x, hits: map[string]*pb.SearchHit{}, withheld: map[tidemark.TimelineID]bool{}}
+}
 
 func (b *batch) full() bool { return len(b.hits) >= batchDocuments || b.bytes >= batchBytes }
 
@@ -46,6 +50,9 @@ func (b *batch) remove(timeline tidemark.TimelineID, seq tidemark.SeqID) {
 func (b *batch) putMessage(m *client.Message) {
 	switch {
 	case m.Source != nil || m.Revises != nil || m.Type == tidemark.ParticipationType:
+	case m.Withheld != nil:
+		b.remove(m.Timeline, m.SeqID)
+		b.withheld[m.Timeline] = true
 	case m.Silent && tidemark.TagsOf(m.Attributes).IsReaction():
 	case m.Revision != nil && m.Revision.Redacted:
 		b.remove(m.Timeline, m.SeqID)

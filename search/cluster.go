@@ -26,7 +26,7 @@ func dial(o *Options, observe func(client.Attempt)) (c *cluster, err error) {
 	options := []client.Option{
 		client.WithLogger(o.Logger), client.WithDrainTimeout(time.Second), client.WithObserver(observe),
 	}
-	if c.own, err = o.Credentials.Client(o.Endpoints, options...); err != nil {
+	if c.own, err = o.Credentials.Client(o.Endpoints, append(options, client.WithWithheld())...); err != nil {
 		return nil, err
 	}
 	options = append(options, o.Credentials.OnBehalf(tokenKey{})...)

@@ -23,7 +23,7 @@ func (s *Server) keepUp(ctx context.Context) error {
 			err = s.catchUp(ctx)
 		}
 		if err == nil {
-			return s.expire(ctx)
+			return cmp.Or(s.expire(ctx), s.readWithheld(ctx))
 		}
 		// Stepping over a change that cannot be read could miss a redaction.
 		if !errors.Is(err, tidemark.ErrChangesTrimmed) && !errors.Is(err, tidemark.ErrHistoryChanged) &&
@@ -96,7 +96,7 @@ func nextChanges(ctx context.Context, feed *client.Changes) (client.ChangeBatch,
 
 // advance is commit, unless the position is the same: an idle cluster costs no write.
 func (s *Server) advance(b *batch, to progress) error {
-	if to.Position != s.progress.Load().Position || len(b.hits) > 0 {
+	if to.Position != s.progress.Load().Position || len(b.hits) > 0 || len(b.withheld) > 0 {
 		return s.commit(b, to)
 	}
 	s.progress.Store(&to)
@@ -106,6 +106,7 @@ func (s *Server) advance(b *batch, to progress) error {
 // commit writes a batch and the progress after it in one transaction. That is what makes each change count once.
 func (s *Server) commit(b *batch, to progress) error {
 	to.Format = to.format()
+	to.Withheld = to.withWithheld(b)
 	if err := s.write(b, &to); err != nil {
 		return err
 	}

@@ -43,6 +43,8 @@ type progress struct {
 	// The index has all messages from the server time Since on, and none before Expired. Both are in nanoseconds, and
 	// 0 without a window.
 	Since, Expired int64
+	// Withheld are the timelines of which the index lacks messages that the cluster has withheld.
+	Withheld []tidemark.TimelineID `json:",omitempty"`
 }
 
 func (p *progress) format() int {

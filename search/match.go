@@ -73,10 +73,11 @@ func (m *matcher) matches(q *query, p *phrases, v *sight) *roaring.Bitmap {
 	if docs.IsEmpty() || !m.ok(m.loadColumns()) {
 		return roaring.New()
 	}
-	if !v.all || q.prefix != "" || q.since != math.MinInt64 || q.until != math.MaxInt64 {
+	if !v.all || q.prefix != "" || q.since != math.MinInt64 || q.until != math.MaxInt64 || len(q.lifetimes) > 0 {
 		docs = m.filter(docs, func(doc uint32) bool {
 			nanos, timeline := m.nanos[doc], m.timelineOf(doc)
 			return q.since <= nanos && nanos < q.until && strings.HasPrefix(timeline, q.prefix) &&
+				!q.lifetimes.hasExpired(timeline, nanos, q.now) &&
 				!v.hides(timeline, func() string { return m.idOf(doc) })
 		})
 	}

@@ -25,6 +25,9 @@ const (
 
 // query is a valid request in the terms of the index.
 type query struct {
+	// lifetimes leave out the messages that have expired at now, in nanoseconds.
+	lifetimes lifetimes
+	now       int64
 	phrases
 	// respelled are other spellings of the query. A hit may match one of them instead.
 	respelled []phrases

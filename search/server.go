@@ -82,6 +82,9 @@ type Server struct {
 	now func() time.Time
 	// expiry is nil unless keepUp is in the middle of one.
 	expiry *expiry
+	// lifetimes is never nil. lookedAtWithheld belongs to keepUp.
+	lifetimes        atomic.Pointer[lifetimes]
+	lookedAtWithheld time.Time
 	// progress is what queries can rely on. Only keepUp changes it.
 	progress atomic.Pointer[progress]
 	// listing is held while the documents of timelines are compared with a listing.
@@ -107,7 +110,7 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 	if err == nil && stored.Format == stored.format() && stored.Unicode == unicodeVersion &&
 		stored.Prefix == o.Prefix && s.fillsWindow(&stored) {
 		s.progress.Store(&stored)
-		err = s.erasure.resume()
+		err = errors.Join(s.erasure.resume(), s.loadLifetimes(ctx))
 	} else if err == nil {
 		if err = s.index.clear(); err == nil {
 			err = s.erasure.reached(time.Now())
@@ -132,6 +135,7 @@ func connect(ctx context.Context, o Options) (s *Server, err error) {
 		now: time.Now,
 	}
 	s.progress.Store(&progress{})
+	s.lifetimes.Store(&lifetimes{})
 	s.erasure.turn = make(chan struct{}, 1)
 	s.erasure.file = filepath.Join(o.Dir, "erased")
 	s.metrics = newMetrics(s)
