@@ -26,6 +26,7 @@ export const clientOptions = is.shape<api.ClientOptions>("the options", {
   tls: is.shape<Tls>("the TLS options", { ca: is.content, cert: is.content, key: is.content, serverName: is.text }),
   token: is.must("a string or a function", (value) => typeof value === "string" || typeof value === "function"),
   onRetry: is.callback,
+  acceptWithheld: is.flag,
   consistency,
   timeoutMs: is.number,
   stallTimeoutMs: is.number,

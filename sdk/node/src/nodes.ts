@@ -30,6 +30,11 @@ export interface ConnectOptions {
   token?: string | (() => string | Promise<string>);
   /** Receives each failure after which the client tries again. It is meant for logs, and must not throw. */
   onRetry?: (error: TidemarkError) => void;
+  /**
+   * Has reads return an expired message whose removal is late, with `withheld` in place of its content. Use it to show
+   * messages, and not to copy them: the content may return. By default a read waits before such a message.
+   */
+  acceptWithheld?: boolean;
 }
 
 const connectTimeoutMs = 2000;
@@ -43,7 +48,7 @@ const healthCheck = "/grpc.health.v1.Health/Check";
 /** A HealthCheckResponse with the status SERVING. */
 const serving = Buffer.from([8, 1]);
 /** After these reasons, another node would do no better. */
-const reasonsToStay = ["OVERLOADED", "ARCHIVE_UNAVAILABLE", "CREDENTIALS_ENDED"];
+const reasonsToStay = ["OVERLOADED", "ARCHIVE_UNAVAILABLE", "CREDENTIALS_ENDED", "WITHHELD"];
 const channelOptions: grpc.ChannelOptions = {
   "grpc.primary_user_agent": "tidemark-node/1",
   "grpc.max_receive_message_length": 16 << 20,
@@ -278,6 +283,7 @@ export class Nodes {
   async prepare(node: Node, ms: number, signals: Signals, source = this.options.token): Promise<grpc.Metadata> {
     await node.connect(ms, signals);
     const metadata = new grpc.Metadata();
+    if (this.options.acceptWithheld) metadata.set("tidemark-accept", "withheld");
     if (source !== undefined) {
       const answer = await within(ms, signals, tokenOf(source));
       if (answer === undefined) throw new TokenFailure(new UnavailableError("the token source did not answer"));

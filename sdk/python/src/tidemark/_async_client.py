@@ -34,7 +34,8 @@ class AsyncClient(Services):
     token. If it raises, the client pauses and asks again. `timeout` is the default time in seconds for a call with all
     its retries. After `stall_timeout` without an answer, the client turns to another node. At most
     `max_in_flight` appends are sent and unanswered. `search_endpoints` are the HOST:PORT of search servers, which get
-    the same `tls` and `token`.
+    the same `tls` and `token`. With `accept_withheld`, reads return an expired message whose removal is late, with
+    `withheld` in place of its content. By default they wait before it, because the content may return.
     """
 
     @checked
@@ -49,9 +50,11 @@ class AsyncClient(Services):
         stall_timeout: float = 3,
         max_in_flight: int = 4096,
         search_endpoints: str | Iterable[str] | None = None,
+        accept_withheld: bool = False,
     ) -> None:
         super().__init__(endpoints, search_endpoints, tls, token, consistency, timeout, stall_timeout)
         positive("max_in_flight", max_in_flight)
+        self._nodes.accept_withheld = accept_withheld
         self._appends = Pipeline(self._nodes, self._session, max_in_flight, stall_timeout)
 
     async def __aenter__(self) -> Self:

@@ -105,6 +105,7 @@ class Client:
         stall_timeout: float = 3,
         max_in_flight: int = 4096,
         search_endpoints: str | Iterable[str] | None = None,
+        accept_withheld: bool = False,
     ) -> None:
         self._client = AsyncClient(
             endpoints,
@@ -115,6 +116,7 @@ class Client:
             stall_timeout=stall_timeout,
             max_in_flight=max_in_flight,
             search_endpoints=search_endpoints,
+            accept_withheld=accept_withheld,
         )
         self._bridge = Bridge(self._client)
         self._submissions = Submissions(self._bridge, self._client._appends, max_in_flight)

@@ -43,7 +43,7 @@ _HEALTH_CHECK = "/grpc.health.v1.Health/Check"
 # A HealthCheckResponse with the status SERVING.
 _SERVING = b"\x08\x01"
 # After these reasons, another node would do no better.
-_REASONS_TO_STAY = ("OVERLOADED", "ARCHIVE_UNAVAILABLE", "CREDENTIALS_ENDED")
+_REASONS_TO_STAY = ("OVERLOADED", "ARCHIVE_UNAVAILABLE", "CREDENTIALS_ENDED", "WITHHELD")
 _CHANNEL_OPTIONS = (
     ("grpc.primary_user_agent", "tidemark-python/1"),
     ("grpc.max_receive_message_length", 16 << 20),
@@ -199,6 +199,7 @@ class Nodes:
             raise invalid(option, f"must be one or more of HOST:PORT, not {self.addresses}")
         random.shuffle(self.addresses)
         self._token = token
+        self.accept_withheld = False
         self.offload: Offload = in_thread
         self._options: list[tuple[str, str | int]] = list(_CHANNEL_OPTIONS)
         self._credentials: grpc.ChannelCredentials | None = None
@@ -339,7 +340,7 @@ class Nodes:
         await node.connect(timeout)
         metadata = caller or await self._sign_in(timeout)
         self.check()
-        return metadata
+        return (*metadata, ("tidemark-accept", "withheld")) if self.accept_withheld else metadata
 
     async def _sign_in(self, timeout: float) -> Metadata:
         token: object = self._token

@@ -1,5 +1,8 @@
 package tidemark.client;
 
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.Optional;
 import tidemark.api.Timeline;
@@ -36,5 +39,16 @@ public final class Lifetimes {
         .map(Long::parseLong)
         .filter(seconds -> seconds <= MAX_SECONDS)
         .map(Duration::ofSeconds);
+  }
+
+  /**
+   * Has reads return an expired message whose removal is late, with {@code hasWithheld()} and without its content. Pass
+   * it to {@link TidemarkClient.Builder#channels}. Use it to show messages, and not to copy them: the content may
+   * return. By default a read waits before such a message.
+   */
+  public static void acceptWithheld(ManagedChannelBuilder<?> channel) {
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("tidemark-accept", Metadata.ASCII_STRING_MARSHALLER), "withheld");
+    channel.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 }

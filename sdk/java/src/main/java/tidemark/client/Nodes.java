@@ -42,7 +42,7 @@ final class Nodes {
   private static final Duration MAX_STALENESS = Duration.ofSeconds(5);
   /** After these reasons, another node would do no better. */
   private static final Set<Reason> REASONS_TO_STAY =
-      Set.of(Reason.OVERLOADED, Reason.ARCHIVE_UNAVAILABLE, Reason.CREDENTIALS_ENDED);
+      Set.of(Reason.OVERLOADED, Reason.ARCHIVE_UNAVAILABLE, Reason.CREDENTIALS_ENDED, Reason.WITHHELD);
 
   /** One connection to an endpoint. */
   record Node(Endpoint endpoint, ManagedChannel channel) {
