@@ -261,6 +261,8 @@ func (r *run) connectUnary(n host.Node, credentials signin.Credentials) (pb.Time
 func (r *run) newClient(h *host.Host, endpoints []string, options ...client.Option) (*client.Client, error) {
 	options = append(options,
 		client.WithDialOptions(grpc.WithContextDialer(h.Dial)),
+		// A change feed would otherwise wait at an expired message while its trim waits for the clocks.
+		client.WithWithheld(),
 		// At the end, what was given up is not waited for.
 		client.WithDrainTimeout(time.Second))
 	c, err := h.Credentials().Client(endpoints, options...)

@@ -94,7 +94,7 @@ func (c *client) visit(n *Node, do func(context.Context, *instance) error) error
 	if err != nil {
 		return err
 	}
-	admitted, end, err := p.service.Begin(ctx, service.Call{Bytes: callBytes})
+	admitted, end, err := p.service.Begin(service.AcceptWithheld(ctx), service.Call{Bytes: callBytes})
 	if err == nil {
 		err = do(admitted, p)
 		end(err)

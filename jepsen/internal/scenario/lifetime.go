@@ -98,10 +98,10 @@ func expiryLookOf(node string, now time.Duration, page *Page) ExpiryLook {
 	return look
 }
 
-// finish waits until each member has lost all messages.
+// finish waits until each member has trimmed all messages or, after a step of a clock, withholds them.
 func (r *LifetimeRecord) finish(ctx context.Context, c Cluster, members []string, steppedClocks bool) error {
 	r.SteppedClocks = steppedClocks
-	if len(r.Sent) == 0 || steppedClocks {
+	if len(r.Sent) == 0 {
 		return nil
 	}
 	deadline := time.Now().Add(lifetime + expiryPatience)
