@@ -2,11 +2,13 @@ package raftnode
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/peer"
 )
 
 const (
@@ -39,20 +41,18 @@ func (c *slowCluster) awaitTransfer(node *testNode, bytes float64) {
 func TestMemberThatGainsNeedsOneSnapshot(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		keepBytes uint64
-		midway    func(c *slowCluster, sender *testNode)
-		ratio     float64
+		midway func(c *slowCluster, sender *testNode)
+		ratio  float64
 	}{
-		"the leader changes": {1 << 30, func(c *slowCluster, sender *testNode) {
+		"the leader changes": {func(c *slowCluster, sender *testNode) {
 			if _, err := sender.TransferLeadership(testContext(c.t), ""); err != nil {
 				c.t.Fatal(err)
 			}
 		}, 1.1},
-		"the sender dies":                {1 << 30, func(c *slowCluster, sender *testNode) { c.stop(sender.id) }, 1.5},
-		"it lacks more than may be kept": {64 << 10, func(*slowCluster, *testNode) {}, 1.1},
+		"the sender dies": {func(c *slowCluster, sender *testNode) { c.stop(sender.id) }, 1.5},
 	} {
 		bubble.Subtest(t, name, func(t *testing.T) {
-			c := newSlowCluster(t, 3, func(cfg *Config) { cfg.TrailingBytes = test.keepBytes })
+			c := newSlowCluster(t, 3, nil)
 			voters, sender := c.followers(nil), c.leader()
 			joined := c.joinSlowly()
 			stop := load(t, voters, linkRate*4/5/10, 100*time.Millisecond)
@@ -97,6 +97,42 @@ func TestLogForAMemberEndsAtTheDeadlineForErasing(t *testing.T) {
 		c.stop(c.followers(c.leader())[0].id)
 		c.store(1, 100)
 		c.awaitCut(12)
+	})
+}
+
+// firstAt is a log of which only the first index is known.
+type firstAt struct {
+	Logs
+	first uint64
+}
+
+func (l firstAt) FirstIndex() uint64 { return l.first }
+
+func TestLogIsNotCutUnderAMemberThatGains(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		members := &memberView{applied: raft.Configuration{Servers: []raft.Server{{ID: "n1"}, {ID: "n2"}}}}
+		needs := &memberNeeds{environment: &environment{cfg: Config{NodeID: "n1"}}, members: members, logs: firstAt{first: 1}}
+		keep := newRetention(time.Second, 1)
+		keep.needed = needs.needed
+		keep.restart(0)
+		report := func(has, applied uint64) (deletable uint64) {
+			time.Sleep(holdTime * 2 / 3)
+			keep.observe(applied-1, 100)
+			keep.observe(applied, 100)
+			needs.update(map[string]peer.Info{"n2": {AppliedIndex: has}}, applied)
+			return keep.deletable(applied)
+		}
+		report(100, 1000)
+		for step := uint64(1); step <= 5; step++ {
+			if has := 100 + 200*step; report(has, 1000+100*step) != has-1 {
+				t.Fatalf("the log is not kept from %d, although the member gains", has)
+			}
+		}
+		report(1150, 1700)
+		if got := report(1200, 1900); got != 1899 {
+			t.Errorf("deletable up to %d of 1900, although the member loses and lacks more than may be kept", got)
+		}
 	})
 }
 
