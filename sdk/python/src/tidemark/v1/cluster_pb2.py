@@ -14,9 +14,10 @@ _sym_db = _symbol_database.Default()
 
 from google.protobuf import duration_pb2 as google_dot_protobuf_dot_duration__pb2
 from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__pb2
+from tidemark.v1 import timeline_pb2 as tidemark_dot_v1_dot_timeline__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19tidemark/v1/cluster.proto\x12\x0btidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x98\x03\n\x06Member\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x14\n\x0craft_address\x18\x02 \x01(\t\x12\x16\n\x0e\x63lient_address\x18\x03 \x01(\t\x12%\n\x04role\x18\x04 \x01(\x0e\x32\x17.tidemark.v1.MemberRole\x12\x0e\n\x06leader\x18\x05 \x01(\x08\x12\x11\n\treachable\x18\x06 \x01(\x08\x12\x15\n\rapplied_index\x18\x07 \x01(\x04\x12\x0f\n\x07version\x18\x08 \x01(\t\x12\x0b\n\x03lag\x18\t \x01(\x04\x12/\n\x0c\x63lock_offset\x18\n \x01(\x0b\x32\x19.google.protobuf.Duration\x12.\n\x0b\x63lock_error\x18\x0b \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x0f\n\x07\x64rained\x18\x0c \x01(\x08\x12\x1a\n\x12unreachable_reason\x18\r \x01(\t\x12\x31\n\rlast_heard_at\x18\x0e \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x0f\n\x07stalled\x18\x0f \x01(\x08\"\x0f\n\rStatusRequest\"\x90\x05\n\x0eStatusResponse\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x0f\n\x07version\x18\x02 \x01(\t\x12\x0c\n\x04role\x18\x03 \x01(\t\x12\x11\n\tleader_id\x18\x04 \x01(\t\x12\x1d\n\x15leader_client_address\x18\x05 \x01(\t\x12\x0c\n\x04term\x18\x06 \x01(\x04\x12\x14\n\x0c\x63ommit_index\x18\x07 \x01(\x04\x12\x15\n\rapplied_index\x18\x08 \x01(\x04\x12\x17\n\x0f\x66irst_log_index\x18\t \x01(\x04\x12\x16\n\x0elast_log_index\x18\n \x01(\x04\x12\x16\n\x0esnapshot_index\x18\x0b \x01(\x04\x12$\n\x07members\x18\x0c \x03(\x0b\x32\x13.tidemark.v1.Member\x12\x17\n\x0f\x64isk_used_bytes\x18\r \x01(\x04\x12\x17\n\x0f\x64isk_free_bytes\x18\x0e \x01(\x04\x12.\n\nstarted_at\x18\x0f \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x1a\n\x12not_serving_reason\x18\x10 \x01(\t\x12\x11\n\tlog_store\x18\x11 \x01(\t\x12\x1c\n\x14store_format_version\x18\x12 \x01(\r\x12\x12\n\ncluster_id\x18\x13 \x01(\t\x12\r\n\x05\x65poch\x18\x14 \x01(\r\x12%\n\x06parent\x18\x17 \x01(\x0b\x32\x15.tidemark.v1.LogPlace\x12\x30\n\x0c\x63luster_time\x18\x15 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x1d\n\x15retention_held_reason\x18\x16 \x01(\t\x12\x16\n\x0esparing_reason\x18\x18 \x01(\t\x12\x10\n\x08warnings\x18\x19 \x03(\t\"<\n\x08LogPlace\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12\r\n\x05\x65poch\x18\x02 \x01(\r\x12\r\n\x05index\x18\x03 \x01(\x04\"9\n\x10\x41\x64\x64MemberRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x14\n\x0craft_address\x18\x02 \x01(\t\"9\n\x11\x41\x64\x64MemberResponse\x12$\n\x07members\x18\x01 \x03(\x0b\x32\x13.tidemark.v1.Member\"&\n\x13RemoveMemberRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\"<\n\x14RemoveMemberResponse\x12$\n\x07members\x18\x01 \x03(\x0b\x32\x13.tidemark.v1.Member\"\'\n\x14PromoteMemberRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\"=\n\x15PromoteMemberResponse\x12$\n\x07members\x18\x01 \x03(\x0b\x32\x13.tidemark.v1.Member\"\x13\n\x11ResetClockRequest\"\x8f\x01\n\x12ResetClockResponse\x12(\n\x05moved\x18\x01 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x30\n\x0c\x63luster_time\x18\x02 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x1d\n\x15retention_held_reason\x18\x03 \x01(\t\",\n\x19TransferLeadershipRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\"/\n\x1aTransferLeadershipResponse\x12\x11\n\tleader_id\x18\x01 \x01(\t\"/\n\x0c\x44rainRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x0e\n\x06resume\x18\x02 \x01(\x08\" \n\rDrainResponse\x12\x0f\n\x07streams\x18\x01 \x01(\r\"\x15\n\x13TakeSnapshotRequest\"3\n\x14TakeSnapshotResponse\x12\r\n\x05index\x18\x01 \x01(\x04\x12\x0c\n\x04term\x18\x02 \x01(\x04\"J\n\rBackupRequest\x12$\n\x05\x61\x66ter\x18\x01 \x01(\x0b\x32\x15.tidemark.v1.LogPlace\x12\x13\n\x0b\x61llow_stale\x18\x02 \x01(\x08\"\x1f\n\x0e\x42\x61\x63kupResponse\x12\r\n\x05\x63hunk\x18\x01 \x01(\x0c\"\x81\x01\n\x0c\x41uditRequest\x12\x10\n\x08\x61udit_id\x18\x01 \x01(\t\x12\r\n\x03\x61rm\x18\x02 \x01(\x04H\x00\x12\x11\n\x07\x61\x64vance\x18\x03 \x01(\x04H\x00\x12&\n\x04part\x18\x04 \x01(\x0b\x32\x16.tidemark.v1.AuditPartH\x00\x12\r\n\x03\x65nd\x18\x05 \x01(\x08H\x00\x42\x06\n\x04step\"3\n\tAuditPart\x12\x11\n\tafter_key\x18\x01 \x01(\x0c\x12\x13\n\x0bmax_records\x18\x02 \x01(\r\"\x87\x01\n\rAuditResponse\x12\x0f\n\x07records\x18\x01 \x01(\x04\x12\r\n\x05\x62ytes\x18\x02 \x01(\x04\x12\x0e\n\x06\x64igest\x18\x03 \x01(\x0c\x12\x10\n\x08last_key\x18\x04 \x01(\x0c\x12\x0f\n\x07last_is\x18\x05 \x01(\t\x12\x0c\n\x04more\x18\x06 \x01(\x08\x12\x15\n\rapplied_index\x18\x07 \x01(\x04\"L\n\x0c\x45raseRequest\x12\x0f\n\x05\x62\x65gin\x18\x01 \x01(\x08H\x00\x12\x11\n\x07\x61\x64vance\x18\x02 \x01(\x08H\x00\x12\x10\n\x06\x62\x65\x66ore\x18\x03 \x01(\x04H\x00\x42\x06\n\x04step\"d\n\rEraseResponse\x12\r\n\x05index\x18\x01 \x01(\x04\x12\x0c\n\x04\x64one\x18\x02 \x01(\x08\x12\x12\n\ndone_bytes\x18\x03 \x01(\x04\x12\x13\n\x0btotal_bytes\x18\x04 \x01(\x04\x12\r\n\x05waits\x18\x05 \x01(\t*[\n\nMemberRole\x12\x1b\n\x17MEMBER_ROLE_UNSPECIFIED\x10\x00\x12\x15\n\x11MEMBER_ROLE_VOTER\x10\x01\x12\x19\n\x15MEMBER_ROLE_NON_VOTER\x10\x02\x32\xdc\x06\n\x0e\x43lusterService\x12\x41\n\x06Status\x12\x1a.tidemark.v1.StatusRequest\x1a\x1b.tidemark.v1.StatusResponse\x12J\n\tAddMember\x12\x1d.tidemark.v1.AddMemberRequest\x1a\x1e.tidemark.v1.AddMemberResponse\x12S\n\x0cRemoveMember\x12 .tidemark.v1.RemoveMemberRequest\x1a!.tidemark.v1.RemoveMemberResponse\x12V\n\rPromoteMember\x12!.tidemark.v1.PromoteMemberRequest\x1a\".tidemark.v1.PromoteMemberResponse\x12\x65\n\x12TransferLeadership\x12&.tidemark.v1.TransferLeadershipRequest\x1a\'.tidemark.v1.TransferLeadershipResponse\x12>\n\x05\x44rain\x12\x19.tidemark.v1.DrainRequest\x1a\x1a.tidemark.v1.DrainResponse\x12M\n\nResetClock\x12\x1e.tidemark.v1.ResetClockRequest\x1a\x1f.tidemark.v1.ResetClockResponse\x12S\n\x0cTakeSnapshot\x12 .tidemark.v1.TakeSnapshotRequest\x1a!.tidemark.v1.TakeSnapshotResponse\x12\x43\n\x06\x42\x61\x63kup\x12\x1a.tidemark.v1.BackupRequest\x1a\x1b.tidemark.v1.BackupResponse0\x01\x12>\n\x05\x41udit\x12\x19.tidemark.v1.AuditRequest\x1a\x1a.tidemark.v1.AuditResponse\x12>\n\x05\x45rase\x12\x19.tidemark.v1.EraseRequest\x1a\x1a.tidemark.v1.EraseResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19tidemark/v1/cluster.proto\x12\x0btidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atidemark/v1/timeline.proto\"\xe0\x03\n\x06Member\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x14\n\x0craft_address\x18\x02 \x01(\t\x12\x16\n\x0e\x63lient_address\x18\x03 \x01(\t\x12%\n\x04role\x18\x04 \x01(\x0e\x32\x17.tidemark.v1.MemberRole\x12\x0e\n\x06leader\x18\x05 \x01(\x08\x12\x11\n\treachable\x18\x06 \x01(\x08\x12\x15\n\rapplied_index\x18\x07 \x01(\x04\x12\x0f\n\x07version\x18\x08 \x01(\t\x12\x0b\n\x03lag\x18\t \x01(\x04\x12/\n\x0c\x63lock_offset\x18\n \x01(\x0b\x32\x19.google.protobuf.Duration\x12.\n\x0b\x63lock_error\x18\x0b \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x0f\n\x07\x64rained\x18\x0c \x01(\x08\x12\x1a\n\x12unreachable_reason\x18\r \x01(\t\x12\x31\n\rlast_heard_at\x18\x0e \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x0f\n\x07stalled\x18\x0f \x01(\x08\x12\x15\n\rbehind_reason\x18\x10 \x01(\t\x12/\n\x08transfer\x18\x11 \x01(\x0b\x32\x1d.tidemark.v1.SnapshotTransfer\"\x85\x01\n\x10SnapshotTransfer\x12\x12\n\ndone_bytes\x18\x01 \x01(\x04\x12\x13\n\x0btotal_bytes\x18\x02 \x01(\x04\x12.\n\nstarted_at\x18\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x18\n\x10\x62ytes_per_second\x18\x04 \x01(\x04\"\x94\x02\n\x03Job\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x0f\n\x07\x62\x61\x63klog\x18\x02 \x01(\x04\x12\x1e\n\x16\x62\x61\x63klog_is_lower_bound\x18\x03 \x01(\x08\x12\x31\n\x0eoldest_due_age\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x33\n\x0flast_success_at\x18\x05 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x10\n\x08\x66\x61ilures\x18\x06 \x01(\x04\x12.\n\x0b\x66\x61iling_for\x18\x07 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x0f\n\x07\x66\x61ilure\x18\x08 \x01(\t\x12\x13\n\x0bheld_reason\x18\t \x01(\t\"\x0f\n\rStatusRequest\"\xcd\x05\n\x0eStatusResponse\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x0f\n\x07version\x18\x02 \x01(\t\x12\x0c\n\x04role\x18\x03 \x01(\t\x12\x11\n\tleader_id\x18\x04 \x01(\t\x12\x1d\n\x15leader_client_address\x18\x05 \x01(\t\x12\x0c\n\x04term\x18\x06 \x01(\x04\x12\x14\n\x0c\x63ommit_index\x18\x07 \x01(\x04\x12\x15\n\rapplied_index\x18\x08 \x01(\x04\x12\x17\n\x0f\x66irst_log_index\x18\t \x01(\x04\x12\x16\n\x0elast_log_index\x18\n \x01(\x04\x12\x16\n\x0esnapshot_index\x18\x0b \x01(\x04\x12$\n\x07members\x18\x0c \x03(\x0b\x32\x13.tidemark.v1.Member\x12\x17\n\x0f\x64isk_used_bytes\x18\r \x01(\x04\x12\x17\n\x0f\x64isk_free_bytes\x18\x0e \x01(\x04\x12.\n\nstarted_at\x18\x0f \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x1a\n\x12not_serving_reason\x18\x10 \x01(\t\x12\x11\n\tlog_store\x18\x11 \x01(\t\x12\x1c\n\x14store_format_version\x18\x12 \x01(\r\x12\x12\n\ncluster_id\x18\x13 \x01(\t\x12\r\n\x05\x65poch\x18\x14 \x01(\r\x12%\n\x06parent\x18\x17 \x01(\x0b\x32\x15.tidemark.v1.LogPlace\x12\x30\n\x0c\x63luster_time\x18\x15 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x1d\n\x15retention_held_reason\x18\x16 \x01(\t\x12\x16\n\x0esparing_reason\x18\x18 \x01(\t\x12\x10\n\x08warnings\x18\x19 \x03(\t\x12\x1e\n\x04jobs\x18\x1a \x03(\x0b\x32\x10.tidemark.v1.Job\x12\x1b\n\x13jobs_unknown_reason\x18\x1b \x01(\t\"@\n\x17ListUserErasuresRequest\x12\x11\n\tpage_size\x18\x01 \x01(\r\x12\x12\n\npage_token\x18\x02 \x01(\t\"x\n\x18ListUserErasuresResponse\x12\x31\n\x08\x65rasures\x18\x01 \x03(\x0b\x32\x1f.tidemark.v1.RunningUserErasure\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12\x10\n\x08position\x18\x03 \x01(\x0c\"c\n\x12RunningUserErasure\x12\x0c\n\x04user\x18\x01 \x01(\t\x12\x14\n\x0crequested_by\x18\x02 \x01(\t\x12)\n\x07\x65rasure\x18\x03 \x01(\x0b\x32\x18.tidemark.v1.UserErasure\"<\n\x08LogPlace\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12\r\n\x05\x65poch\x18\x02 \x01(\r\x12\r\n\x05index\x18\x03 \x01(\x04\"9\n\x10\x41\x64\x64MemberRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x14\n\x0craft_address\x18\x02 \x01(\t\"9\n\x11\x41\x64\x64MemberResponse\x12$\n\x07members\x18\x01 \x03(\x0b\x32\x13.tidemark.v1.Member\"&\n\x13RemoveMemberRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\"<\n\x14RemoveMemberResponse\x12$\n\x07members\x18\x01 \x03(\x0b\x32\x13.tidemark.v1.Member\"\'\n\x14PromoteMemberRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\"=\n\x15PromoteMemberResponse\x12$\n\x07members\x18\x01 \x03(\x0b\x32\x13.tidemark.v1.Member\"\x13\n\x11ResetClockRequest\"\x8f\x01\n\x12ResetClockResponse\x12(\n\x05moved\x18\x01 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x30\n\x0c\x63luster_time\x18\x02 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x1d\n\x15retention_held_reason\x18\x03 \x01(\t\",\n\x19TransferLeadershipRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\"/\n\x1aTransferLeadershipResponse\x12\x11\n\tleader_id\x18\x01 \x01(\t\"/\n\x0c\x44rainRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x0e\n\x06resume\x18\x02 \x01(\x08\" \n\rDrainResponse\x12\x0f\n\x07streams\x18\x01 \x01(\r\"\x15\n\x13TakeSnapshotRequest\"3\n\x14TakeSnapshotResponse\x12\r\n\x05index\x18\x01 \x01(\x04\x12\x0c\n\x04term\x18\x02 \x01(\x04\"J\n\rBackupRequest\x12$\n\x05\x61\x66ter\x18\x01 \x01(\x0b\x32\x15.tidemark.v1.LogPlace\x12\x13\n\x0b\x61llow_stale\x18\x02 \x01(\x08\"\x1f\n\x0e\x42\x61\x63kupResponse\x12\r\n\x05\x63hunk\x18\x01 \x01(\x0c\"\x81\x01\n\x0c\x41uditRequest\x12\x10\n\x08\x61udit_id\x18\x01 \x01(\t\x12\r\n\x03\x61rm\x18\x02 \x01(\x04H\x00\x12\x11\n\x07\x61\x64vance\x18\x03 \x01(\x04H\x00\x12&\n\x04part\x18\x04 \x01(\x0b\x32\x16.tidemark.v1.AuditPartH\x00\x12\r\n\x03\x65nd\x18\x05 \x01(\x08H\x00\x42\x06\n\x04step\"3\n\tAuditPart\x12\x11\n\tafter_key\x18\x01 \x01(\x0c\x12\x13\n\x0bmax_records\x18\x02 \x01(\r\"\x87\x01\n\rAuditResponse\x12\x0f\n\x07records\x18\x01 \x01(\x04\x12\r\n\x05\x62ytes\x18\x02 \x01(\x04\x12\x0e\n\x06\x64igest\x18\x03 \x01(\x0c\x12\x10\n\x08last_key\x18\x04 \x01(\x0c\x12\x0f\n\x07last_is\x18\x05 \x01(\t\x12\x0c\n\x04more\x18\x06 \x01(\x08\x12\x15\n\rapplied_index\x18\x07 \x01(\x04\"L\n\x0c\x45raseRequest\x12\x0f\n\x05\x62\x65gin\x18\x01 \x01(\x08H\x00\x12\x11\n\x07\x61\x64vance\x18\x02 \x01(\x08H\x00\x12\x10\n\x06\x62\x65\x66ore\x18\x03 \x01(\x04H\x00\x42\x06\n\x04step\"d\n\rEraseResponse\x12\r\n\x05index\x18\x01 \x01(\x04\x12\x0c\n\x04\x64one\x18\x02 \x01(\x08\x12\x12\n\ndone_bytes\x18\x03 \x01(\x04\x12\x13\n\x0btotal_bytes\x18\x04 \x01(\x04\x12\r\n\x05waits\x18\x05 \x01(\t*[\n\nMemberRole\x12\x1b\n\x17MEMBER_ROLE_UNSPECIFIED\x10\x00\x12\x15\n\x11MEMBER_ROLE_VOTER\x10\x01\x12\x19\n\x15MEMBER_ROLE_NON_VOTER\x10\x02\x32\xbd\x07\n\x0e\x43lusterService\x12\x41\n\x06Status\x12\x1a.tidemark.v1.StatusRequest\x1a\x1b.tidemark.v1.StatusResponse\x12J\n\tAddMember\x12\x1d.tidemark.v1.AddMemberRequest\x1a\x1e.tidemark.v1.AddMemberResponse\x12S\n\x0cRemoveMember\x12 .tidemark.v1.RemoveMemberRequest\x1a!.tidemark.v1.RemoveMemberResponse\x12V\n\rPromoteMember\x12!.tidemark.v1.PromoteMemberRequest\x1a\".tidemark.v1.PromoteMemberResponse\x12\x65\n\x12TransferLeadership\x12&.tidemark.v1.TransferLeadershipRequest\x1a\'.tidemark.v1.TransferLeadershipResponse\x12>\n\x05\x44rain\x12\x19.tidemark.v1.DrainRequest\x1a\x1a.tidemark.v1.DrainResponse\x12M\n\nResetClock\x12\x1e.tidemark.v1.ResetClockRequest\x1a\x1f.tidemark.v1.ResetClockResponse\x12S\n\x0cTakeSnapshot\x12 .tidemark.v1.TakeSnapshotRequest\x1a!.tidemark.v1.TakeSnapshotResponse\x12\x43\n\x06\x42\x61\x63kup\x12\x1a.tidemark.v1.BackupRequest\x1a\x1b.tidemark.v1.BackupResponse0\x01\x12>\n\x05\x41udit\x12\x19.tidemark.v1.AuditRequest\x1a\x1a.tidemark.v1.AuditResponse\x12>\n\x05\x45rase\x12\x19.tidemark.v1.EraseRequest\x1a\x1a.tidemark.v1.EraseResponse\x12_\n\x10ListUserErasures\x12$.tidemark.v1.ListUserErasuresRequest\x1a%.tidemark.v1.ListUserErasuresResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -24,58 +25,68 @@ _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'tidemark.v1.cluster_pb2', _
 if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['DESCRIPTOR']._options = None
   _globals['DESCRIPTOR']._serialized_options = b'Z\"tidemark/rpc/tidemarkv1;tidemarkv1'
-  _globals['_MEMBERROLE']._serialized_start=2613
-  _globals['_MEMBERROLE']._serialized_end=2704
-  _globals['_MEMBER']._serialized_start=108
-  _globals['_MEMBER']._serialized_end=516
-  _globals['_STATUSREQUEST']._serialized_start=518
-  _globals['_STATUSREQUEST']._serialized_end=533
-  _globals['_STATUSRESPONSE']._serialized_start=536
-  _globals['_STATUSRESPONSE']._serialized_end=1192
-  _globals['_LOGPLACE']._serialized_start=1194
-  _globals['_LOGPLACE']._serialized_end=1254
-  _globals['_ADDMEMBERREQUEST']._serialized_start=1256
-  _globals['_ADDMEMBERREQUEST']._serialized_end=1313
-  _globals['_ADDMEMBERRESPONSE']._serialized_start=1315
-  _globals['_ADDMEMBERRESPONSE']._serialized_end=1372
-  _globals['_REMOVEMEMBERREQUEST']._serialized_start=1374
-  _globals['_REMOVEMEMBERREQUEST']._serialized_end=1412
-  _globals['_REMOVEMEMBERRESPONSE']._serialized_start=1414
-  _globals['_REMOVEMEMBERRESPONSE']._serialized_end=1474
-  _globals['_PROMOTEMEMBERREQUEST']._serialized_start=1476
-  _globals['_PROMOTEMEMBERREQUEST']._serialized_end=1515
-  _globals['_PROMOTEMEMBERRESPONSE']._serialized_start=1517
-  _globals['_PROMOTEMEMBERRESPONSE']._serialized_end=1578
-  _globals['_RESETCLOCKREQUEST']._serialized_start=1580
-  _globals['_RESETCLOCKREQUEST']._serialized_end=1599
-  _globals['_RESETCLOCKRESPONSE']._serialized_start=1602
-  _globals['_RESETCLOCKRESPONSE']._serialized_end=1745
-  _globals['_TRANSFERLEADERSHIPREQUEST']._serialized_start=1747
-  _globals['_TRANSFERLEADERSHIPREQUEST']._serialized_end=1791
-  _globals['_TRANSFERLEADERSHIPRESPONSE']._serialized_start=1793
-  _globals['_TRANSFERLEADERSHIPRESPONSE']._serialized_end=1840
-  _globals['_DRAINREQUEST']._serialized_start=1842
-  _globals['_DRAINREQUEST']._serialized_end=1889
-  _globals['_DRAINRESPONSE']._serialized_start=1891
-  _globals['_DRAINRESPONSE']._serialized_end=1923
-  _globals['_TAKESNAPSHOTREQUEST']._serialized_start=1925
-  _globals['_TAKESNAPSHOTREQUEST']._serialized_end=1946
-  _globals['_TAKESNAPSHOTRESPONSE']._serialized_start=1948
-  _globals['_TAKESNAPSHOTRESPONSE']._serialized_end=1999
-  _globals['_BACKUPREQUEST']._serialized_start=2001
-  _globals['_BACKUPREQUEST']._serialized_end=2075
-  _globals['_BACKUPRESPONSE']._serialized_start=2077
-  _globals['_BACKUPRESPONSE']._serialized_end=2108
-  _globals['_AUDITREQUEST']._serialized_start=2111
-  _globals['_AUDITREQUEST']._serialized_end=2240
-  _globals['_AUDITPART']._serialized_start=2242
-  _globals['_AUDITPART']._serialized_end=2293
-  _globals['_AUDITRESPONSE']._serialized_start=2296
-  _globals['_AUDITRESPONSE']._serialized_end=2431
-  _globals['_ERASEREQUEST']._serialized_start=2433
-  _globals['_ERASEREQUEST']._serialized_end=2509
-  _globals['_ERASERESPONSE']._serialized_start=2511
-  _globals['_ERASERESPONSE']._serialized_end=2611
-  _globals['_CLUSTERSERVICE']._serialized_start=2707
-  _globals['_CLUSTERSERVICE']._serialized_end=3567
+  _globals['_MEMBERROLE']._serialized_start=3478
+  _globals['_MEMBERROLE']._serialized_end=3569
+  _globals['_MEMBER']._serialized_start=136
+  _globals['_MEMBER']._serialized_end=616
+  _globals['_SNAPSHOTTRANSFER']._serialized_start=619
+  _globals['_SNAPSHOTTRANSFER']._serialized_end=752
+  _globals['_JOB']._serialized_start=755
+  _globals['_JOB']._serialized_end=1031
+  _globals['_STATUSREQUEST']._serialized_start=1033
+  _globals['_STATUSREQUEST']._serialized_end=1048
+  _globals['_STATUSRESPONSE']._serialized_start=1051
+  _globals['_STATUSRESPONSE']._serialized_end=1768
+  _globals['_LISTUSERERASURESREQUEST']._serialized_start=1770
+  _globals['_LISTUSERERASURESREQUEST']._serialized_end=1834
+  _globals['_LISTUSERERASURESRESPONSE']._serialized_start=1836
+  _globals['_LISTUSERERASURESRESPONSE']._serialized_end=1956
+  _globals['_RUNNINGUSERERASURE']._serialized_start=1958
+  _globals['_RUNNINGUSERERASURE']._serialized_end=2057
+  _globals['_LOGPLACE']._serialized_start=2059
+  _globals['_LOGPLACE']._serialized_end=2119
+  _globals['_ADDMEMBERREQUEST']._serialized_start=2121
+  _globals['_ADDMEMBERREQUEST']._serialized_end=2178
+  _globals['_ADDMEMBERRESPONSE']._serialized_start=2180
+  _globals['_ADDMEMBERRESPONSE']._serialized_end=2237
+  _globals['_REMOVEMEMBERREQUEST']._serialized_start=2239
+  _globals['_REMOVEMEMBERREQUEST']._serialized_end=2277
+  _globals['_REMOVEMEMBERRESPONSE']._serialized_start=2279
+  _globals['_REMOVEMEMBERRESPONSE']._serialized_end=2339
+  _globals['_PROMOTEMEMBERREQUEST']._serialized_start=2341
+  _globals['_PROMOTEMEMBERREQUEST']._serialized_end=2380
+  _globals['_PROMOTEMEMBERRESPONSE']._serialized_start=2382
+  _globals['_PROMOTEMEMBERRESPONSE']._serialized_end=2443
+  _globals['_RESETCLOCKREQUEST']._serialized_start=2445
+  _globals['_RESETCLOCKREQUEST']._serialized_end=2464
+  _globals['_RESETCLOCKRESPONSE']._serialized_start=2467
+  _globals['_RESETCLOCKRESPONSE']._serialized_end=2610
+  _globals['_TRANSFERLEADERSHIPREQUEST']._serialized_start=2612
+  _globals['_TRANSFERLEADERSHIPREQUEST']._serialized_end=2656
+  _globals['_TRANSFERLEADERSHIPRESPONSE']._serialized_start=2658
+  _globals['_TRANSFERLEADERSHIPRESPONSE']._serialized_end=2705
+  _globals['_DRAINREQUEST']._serialized_start=2707
+  _globals['_DRAINREQUEST']._serialized_end=2754
+  _globals['_DRAINRESPONSE']._serialized_start=2756
+  _globals['_DRAINRESPONSE']._serialized_end=2788
+  _globals['_TAKESNAPSHOTREQUEST']._serialized_start=2790
+  _globals['_TAKESNAPSHOTREQUEST']._serialized_end=2811
+  _globals['_TAKESNAPSHOTRESPONSE']._serialized_start=2813
+  _globals['_TAKESNAPSHOTRESPONSE']._serialized_end=2864
+  _globals['_BACKUPREQUEST']._serialized_start=2866
+  _globals['_BACKUPREQUEST']._serialized_end=2940
+  _globals['_BACKUPRESPONSE']._serialized_start=2942
+  _globals['_BACKUPRESPONSE']._serialized_end=2973
+  _globals['_AUDITREQUEST']._serialized_start=2976
+  _globals['_AUDITREQUEST']._serialized_end=3105
+  _globals['_AUDITPART']._serialized_start=3107
+  _globals['_AUDITPART']._serialized_end=3158
+  _globals['_AUDITRESPONSE']._serialized_start=3161
+  _globals['_AUDITRESPONSE']._serialized_end=3296
+  _globals['_ERASEREQUEST']._serialized_start=3298
+  _globals['_ERASEREQUEST']._serialized_end=3374
+  _globals['_ERASERESPONSE']._serialized_start=3376
+  _globals['_ERASERESPONSE']._serialized_end=3476
+  _globals['_CLUSTERSERVICE']._serialized_start=3572
+  _globals['_CLUSTERSERVICE']._serialized_end=4529
 # @@protoc_insertion_point(module_scope)

@@ -2,6 +2,7 @@ import datetime
 
 from google.protobuf import duration_pb2 as _duration_pb2
 from google.protobuf import timestamp_pb2 as _timestamp_pb2
+from tidemark.v1 import timeline_pb2 as _timeline_pb2
 from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
@@ -21,7 +22,7 @@ MEMBER_ROLE_VOTER: MemberRole
 MEMBER_ROLE_NON_VOTER: MemberRole
 
 class Member(_message.Message):
-    __slots__ = ("node_id", "raft_address", "client_address", "role", "leader", "reachable", "applied_index", "version", "lag", "clock_offset", "clock_error", "drained", "unreachable_reason", "last_heard_at", "stalled")
+    __slots__ = ("node_id", "raft_address", "client_address", "role", "leader", "reachable", "applied_index", "version", "lag", "clock_offset", "clock_error", "drained", "unreachable_reason", "last_heard_at", "stalled", "behind_reason", "transfer")
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     RAFT_ADDRESS_FIELD_NUMBER: _ClassVar[int]
     CLIENT_ADDRESS_FIELD_NUMBER: _ClassVar[int]
@@ -37,6 +38,8 @@ class Member(_message.Message):
     UNREACHABLE_REASON_FIELD_NUMBER: _ClassVar[int]
     LAST_HEARD_AT_FIELD_NUMBER: _ClassVar[int]
     STALLED_FIELD_NUMBER: _ClassVar[int]
+    BEHIND_REASON_FIELD_NUMBER: _ClassVar[int]
+    TRANSFER_FIELD_NUMBER: _ClassVar[int]
     node_id: str
     raft_address: str
     client_address: str
@@ -52,14 +55,50 @@ class Member(_message.Message):
     unreachable_reason: str
     last_heard_at: _timestamp_pb2.Timestamp
     stalled: bool
-    def __init__(self, node_id: _Optional[str] = ..., raft_address: _Optional[str] = ..., client_address: _Optional[str] = ..., role: _Optional[_Union[MemberRole, str]] = ..., leader: _Optional[bool] = ..., reachable: _Optional[bool] = ..., applied_index: _Optional[int] = ..., version: _Optional[str] = ..., lag: _Optional[int] = ..., clock_offset: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., clock_error: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., drained: _Optional[bool] = ..., unreachable_reason: _Optional[str] = ..., last_heard_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., stalled: _Optional[bool] = ...) -> None: ...
+    behind_reason: str
+    transfer: SnapshotTransfer
+    def __init__(self, node_id: _Optional[str] = ..., raft_address: _Optional[str] = ..., client_address: _Optional[str] = ..., role: _Optional[_Union[MemberRole, str]] = ..., leader: _Optional[bool] = ..., reachable: _Optional[bool] = ..., applied_index: _Optional[int] = ..., version: _Optional[str] = ..., lag: _Optional[int] = ..., clock_offset: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., clock_error: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., drained: _Optional[bool] = ..., unreachable_reason: _Optional[str] = ..., last_heard_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., stalled: _Optional[bool] = ..., behind_reason: _Optional[str] = ..., transfer: _Optional[_Union[SnapshotTransfer, _Mapping]] = ...) -> None: ...
+
+class SnapshotTransfer(_message.Message):
+    __slots__ = ("done_bytes", "total_bytes", "started_at", "bytes_per_second")
+    DONE_BYTES_FIELD_NUMBER: _ClassVar[int]
+    TOTAL_BYTES_FIELD_NUMBER: _ClassVar[int]
+    STARTED_AT_FIELD_NUMBER: _ClassVar[int]
+    BYTES_PER_SECOND_FIELD_NUMBER: _ClassVar[int]
+    done_bytes: int
+    total_bytes: int
+    started_at: _timestamp_pb2.Timestamp
+    bytes_per_second: int
+    def __init__(self, done_bytes: _Optional[int] = ..., total_bytes: _Optional[int] = ..., started_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., bytes_per_second: _Optional[int] = ...) -> None: ...
+
+class Job(_message.Message):
+    __slots__ = ("name", "backlog", "backlog_is_lower_bound", "oldest_due_age", "last_success_at", "failures", "failing_for", "failure", "held_reason")
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    BACKLOG_FIELD_NUMBER: _ClassVar[int]
+    BACKLOG_IS_LOWER_BOUND_FIELD_NUMBER: _ClassVar[int]
+    OLDEST_DUE_AGE_FIELD_NUMBER: _ClassVar[int]
+    LAST_SUCCESS_AT_FIELD_NUMBER: _ClassVar[int]
+    FAILURES_FIELD_NUMBER: _ClassVar[int]
+    FAILING_FOR_FIELD_NUMBER: _ClassVar[int]
+    FAILURE_FIELD_NUMBER: _ClassVar[int]
+    HELD_REASON_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    backlog: int
+    backlog_is_lower_bound: bool
+    oldest_due_age: _duration_pb2.Duration
+    last_success_at: _timestamp_pb2.Timestamp
+    failures: int
+    failing_for: _duration_pb2.Duration
+    failure: str
+    held_reason: str
+    def __init__(self, name: _Optional[str] = ..., backlog: _Optional[int] = ..., backlog_is_lower_bound: _Optional[bool] = ..., oldest_due_age: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., last_success_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., failures: _Optional[int] = ..., failing_for: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., failure: _Optional[str] = ..., held_reason: _Optional[str] = ...) -> None: ...
 
 class StatusRequest(_message.Message):
     __slots__ = ()
     def __init__(self) -> None: ...
 
 class StatusResponse(_message.Message):
-    __slots__ = ("node_id", "version", "role", "leader_id", "leader_client_address", "term", "commit_index", "applied_index", "first_log_index", "last_log_index", "snapshot_index", "members", "disk_used_bytes", "disk_free_bytes", "started_at", "not_serving_reason", "log_store", "store_format_version", "cluster_id", "epoch", "parent", "cluster_time", "retention_held_reason", "sparing_reason", "warnings")
+    __slots__ = ("node_id", "version", "role", "leader_id", "leader_client_address", "term", "commit_index", "applied_index", "first_log_index", "last_log_index", "snapshot_index", "members", "disk_used_bytes", "disk_free_bytes", "started_at", "not_serving_reason", "log_store", "store_format_version", "cluster_id", "epoch", "parent", "cluster_time", "retention_held_reason", "sparing_reason", "warnings", "jobs", "jobs_unknown_reason")
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     ROLE_FIELD_NUMBER: _ClassVar[int]
@@ -85,6 +124,8 @@ class StatusResponse(_message.Message):
     RETENTION_HELD_REASON_FIELD_NUMBER: _ClassVar[int]
     SPARING_REASON_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
+    JOBS_FIELD_NUMBER: _ClassVar[int]
+    JOBS_UNKNOWN_REASON_FIELD_NUMBER: _ClassVar[int]
     node_id: str
     version: str
     role: str
@@ -110,7 +151,37 @@ class StatusResponse(_message.Message):
     retention_held_reason: str
     sparing_reason: str
     warnings: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, node_id: _Optional[str] = ..., version: _Optional[str] = ..., role: _Optional[str] = ..., leader_id: _Optional[str] = ..., leader_client_address: _Optional[str] = ..., term: _Optional[int] = ..., commit_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., first_log_index: _Optional[int] = ..., last_log_index: _Optional[int] = ..., snapshot_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., disk_used_bytes: _Optional[int] = ..., disk_free_bytes: _Optional[int] = ..., started_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., not_serving_reason: _Optional[str] = ..., log_store: _Optional[str] = ..., store_format_version: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., parent: _Optional[_Union[LogPlace, _Mapping]] = ..., cluster_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., retention_held_reason: _Optional[str] = ..., sparing_reason: _Optional[str] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
+    jobs: _containers.RepeatedCompositeFieldContainer[Job]
+    jobs_unknown_reason: str
+    def __init__(self, node_id: _Optional[str] = ..., version: _Optional[str] = ..., role: _Optional[str] = ..., leader_id: _Optional[str] = ..., leader_client_address: _Optional[str] = ..., term: _Optional[int] = ..., commit_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., first_log_index: _Optional[int] = ..., last_log_index: _Optional[int] = ..., snapshot_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., disk_used_bytes: _Optional[int] = ..., disk_free_bytes: _Optional[int] = ..., started_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., not_serving_reason: _Optional[str] = ..., log_store: _Optional[str] = ..., store_format_version: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., parent: _Optional[_Union[LogPlace, _Mapping]] = ..., cluster_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., retention_held_reason: _Optional[str] = ..., sparing_reason: _Optional[str] = ..., warnings: _Optional[_Iterable[str]] = ..., jobs: _Optional[_Iterable[_Union[Job, _Mapping]]] = ..., jobs_unknown_reason: _Optional[str] = ...) -> None: ...
+
+class ListUserErasuresRequest(_message.Message):
+    __slots__ = ("page_size", "page_token")
+    PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    page_size: int
+    page_token: str
+    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ...) -> None: ...
+
+class ListUserErasuresResponse(_message.Message):
+    __slots__ = ("erasures", "next_page_token", "position")
+    ERASURES_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    erasures: _containers.RepeatedCompositeFieldContainer[RunningUserErasure]
+    next_page_token: str
+    position: bytes
+    def __init__(self, erasures: _Optional[_Iterable[_Union[RunningUserErasure, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class RunningUserErasure(_message.Message):
+    __slots__ = ("user", "requested_by", "erasure")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    REQUESTED_BY_FIELD_NUMBER: _ClassVar[int]
+    ERASURE_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    requested_by: str
+    erasure: _timeline_pb2.UserErasure
+    def __init__(self, user: _Optional[str] = ..., requested_by: _Optional[str] = ..., erasure: _Optional[_Union[_timeline_pb2.UserErasure, _Mapping]] = ...) -> None: ...
 
 class LogPlace(_message.Message):
     __slots__ = ("cluster_id", "epoch", "index")

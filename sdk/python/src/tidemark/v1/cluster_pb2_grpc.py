@@ -71,6 +71,11 @@ class ClusterServiceStub(object):
                 request_serializer=tidemark_dot_v1_dot_cluster__pb2.EraseRequest.SerializeToString,
                 response_deserializer=tidemark_dot_v1_dot_cluster__pb2.EraseResponse.FromString,
                 )
+        self.ListUserErasures = channel.unary_unary(
+                '/tidemark.v1.ClusterService/ListUserErasures',
+                request_serializer=tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresResponse.FromString,
+                )
 
 
 class ClusterServiceServicer(object):
@@ -167,6 +172,14 @@ class ClusterServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def ListUserErasures(self, request, context):
+        """ListUserErasures lists the erasures of users that have not ended, the oldest first. It is linearizable. It names
+        the users, as the audit trail does, and therefore needs the verb audit.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_ClusterServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -224,6 +237,11 @@ def add_ClusterServiceServicer_to_server(servicer, server):
                     servicer.Erase,
                     request_deserializer=tidemark_dot_v1_dot_cluster__pb2.EraseRequest.FromString,
                     response_serializer=tidemark_dot_v1_dot_cluster__pb2.EraseResponse.SerializeToString,
+            ),
+            'ListUserErasures': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListUserErasures,
+                    request_deserializer=tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -421,5 +439,22 @@ class ClusterService(object):
         return grpc.experimental.unary_unary(request, target, '/tidemark.v1.ClusterService/Erase',
             tidemark_dot_v1_dot_cluster__pb2.EraseRequest.SerializeToString,
             tidemark_dot_v1_dot_cluster__pb2.EraseResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ListUserErasures(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/tidemark.v1.ClusterService/ListUserErasures',
+            tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresRequest.SerializeToString,
+            tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

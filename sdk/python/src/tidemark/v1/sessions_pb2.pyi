@@ -5,6 +5,7 @@ from google.protobuf import message as _message
 from collections.abc import Iterable as _Iterable, Mapping as _Mapping
 from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 from tidemark.v1.timeline_pb2 import Message as Message
+from tidemark.v1.timeline_pb2 import Withheld as Withheld
 from tidemark.v1.timeline_pb2 import Revision as Revision
 from tidemark.v1.timeline_pb2 import Revises as Revises
 from tidemark.v1.timeline_pb2 import Source as Source

@@ -83,7 +83,7 @@ TIMELINE_ORDER_BYTES: TimelineOrder
 TIMELINE_ORDER_ACTIVITY: TimelineOrder
 
 class Message(_message.Message):
-    __slots__ = ("timeline", "seq_id", "message_id", "sender", "type", "payload", "attributes", "client_time", "server_time", "digest", "source", "revision", "revises", "silent")
+    __slots__ = ("timeline", "seq_id", "message_id", "sender", "type", "payload", "attributes", "client_time", "server_time", "digest", "source", "revision", "revises", "silent", "withheld")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -105,6 +105,7 @@ class Message(_message.Message):
     REVISION_FIELD_NUMBER: _ClassVar[int]
     REVISES_FIELD_NUMBER: _ClassVar[int]
     SILENT_FIELD_NUMBER: _ClassVar[int]
+    WITHHELD_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     seq_id: int
     message_id: str
@@ -119,7 +120,14 @@ class Message(_message.Message):
     revision: Revision
     revises: Revises
     silent: bool
-    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., source: _Optional[_Union[Source, _Mapping]] = ..., revision: _Optional[_Union[Revision, _Mapping]] = ..., revises: _Optional[_Union[Revises, _Mapping]] = ..., silent: _Optional[bool] = ...) -> None: ...
+    withheld: Withheld
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., source: _Optional[_Union[Source, _Mapping]] = ..., revision: _Optional[_Union[Revision, _Mapping]] = ..., revises: _Optional[_Union[Revises, _Mapping]] = ..., silent: _Optional[bool] = ..., withheld: _Optional[_Union[Withheld, _Mapping]] = ...) -> None: ...
+
+class Withheld(_message.Message):
+    __slots__ = ("content_hash",)
+    CONTENT_HASH_FIELD_NUMBER: _ClassVar[int]
+    content_hash: bytes
+    def __init__(self, content_hash: _Optional[bytes] = ...) -> None: ...
 
 class Revision(_message.Message):
     __slots__ = ("revision", "time", "seq_id", "redacted", "original_content_hash")
