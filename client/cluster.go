@@ -156,8 +156,9 @@ func (s *Cluster) ResetClock(ctx context.Context) (*pb.ResetClockResponse, error
 // UserErasures yields the erasures of users that have not ended, the oldest first. It needs the verb audit.
 func (s *Cluster) UserErasures(ctx context.Context) iter.Seq2[*pb.RunningUserErasure, error] {
 	return func(yield func(*pb.RunningUserErasure, error) bool) {
+		kind := call{name: "ListUserErasures"}
 		for request := (&pb.ListUserErasuresRequest{}); ; {
-			reply, err := operate(ctx, s, call{name: "ListUserErasures"}, pb.ClusterServiceClient.ListUserErasures, request)
+			reply, err := operate(ctx, s, kind, pb.ClusterServiceClient.ListUserErasures, request)
 			if err != nil {
 				yield(nil, err)
 				return

@@ -24,7 +24,8 @@ type UserErased struct {
 	Searched, Total uint64
 }
 
-// UserErasure is a job of the cluster that erases a user. Its counts may miss what a leader did just before it failed.
+// UserErasure is a job of the cluster that erases a user. Its counts are exact. If it began below feature level 20,
+// they are lower bounds: they may miss what a leader did just before it failed.
 type UserErasure struct {
 	UserErased
 	// Ended is zero while the job runs.

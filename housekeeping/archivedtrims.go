@@ -26,7 +26,7 @@ type archivedTrimmer struct {
 func (k *Keeper) addArchivedTrimmer(after *jobs.Worker) *archivedTrimmer {
 	a := &archivedTrimmer{Keeper: k, queued: map[tidemark.TimelineID]bool{}}
 	a.job = k.runner.Add(jobs.Job{
-		Name: "archived-retention", Level: fsm.LevelPolicies, Clock: jobs.TrustedClockInPart, Every: k.Interval,
+		Name: "cold-retention", Level: fsm.LevelPolicies, Clock: jobs.TrustedClockInPart, Every: k.Interval,
 		After: after, MaxWaiting: maxThaws, Pending: a.pending, Step: a.step, Idle: a.forget,
 	})
 	return a

@@ -41,7 +41,8 @@ type memory struct {
 
 // round is the work that is left of one round.
 type round struct {
-	// begun is its beginning by the cluster clock, or zero while the clocks do not agree. started is that by this node's.
+	// begun is its beginning by the cluster clock, or zero while the clocks do not agree.
+	// started is the same moment by this node's clock.
 	begun, started time.Time
 	// queue comes first, then due, then the timelines of the policies in unlisted that follow after.
 	queue    []visit
@@ -119,7 +120,8 @@ func (r *retention) begin() error {
 		if !round.begun.IsZero() {
 			r.schedule.advance(timeOf(round.begun))
 		}
-		round.due = slices.Sorted(maps.Keys(r.schedule.now)) // in the order of their keys, which the store reads fastest
+		// In the order of their keys, which the store reads fastest.
+		round.due = slices.Sorted(maps.Keys(r.schedule.now))
 		if !round.begun.IsZero() {
 			r.schedule.now = make(map[uint64]tidemark.Time)
 		}

@@ -43,7 +43,7 @@ func testErasureInAnOutage(t *testing.T, fault buckettest.Fault) {
 	}
 	door := pb.NewClusterServiceClient(c.Followers()[0].Dial(c.signIn("nobody", tidemark.Grant{Verbs: tidemark.VerbRead})))
 	wait.Until(t, time.Minute, "a follower shows the failure", func() bool {
-		return c.jobAt(door, "user-erasure").GetFailure() == tidemark.ErrArchiveUnavailable.Error()
+		return c.jobAt(door, "user-erasure").GetFailure() == "it cannot use the object store"
 	})
 	if job := c.jobAt(door, "user-erasure"); job.GetBacklog() != 1 || job.GetFailures() == 0 ||
 		job.GetOldestDueAge().AsDuration() < time.Since(begun)-time.Second {

@@ -109,7 +109,7 @@ test("an outage and a lost object are told from each other, and from a trim", as
   await observer.go("archive", /The archive fails for n\d\./);
   assert.ok(!(await observer.text()).includes(world.dir), "an observer sees the location");
   await tab.go("overview", /TidemarkArchiveFails/);
-  await tab.shows(/The leader's jobs .*user-erasure 0 .*idle .*archiving \d+ .*failing for .*archive/);
+  await tab.shows(/The leader's jobs .*user-erasure 0 .*idle .*archiving \d+ .*failing for .*object store/);
 
   await rename(dir + ".away", dir);
   await tab.go("timeline?id=conv/1&from=1", /#30 .*#1 /);

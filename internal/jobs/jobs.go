@@ -47,8 +47,8 @@ type Job struct {
 	// Unable says why the job can never run on this node; nil if it can.
 	Unable error
 
-	// Pending returns what is due at a time of the cluster clock. It is called concurrently with Step. Its cost must not
-	// grow with the store.
+	// Pending returns what is due at a time of the cluster clock. It is called concurrently with Step. Its cost must
+	// not grow with the store.
 	Pending func(now tidemark.Time) (Backlog, error)
 	// Step does a bounded piece of work, and reports whether another one could follow at once.
 	Step func(ctx context.Context, now tidemark.Time) (more bool, err error)
@@ -128,7 +128,7 @@ func (r *Runner) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	for _, w := range r.workers {
 		if w.job.Unable != nil {
-			r.options.Logger.Warn("a job of the leader cannot run on this node", "job", w.job.Name, "error", w.job.Unable)
+			r.options.Logger.Warn("a job of the leader cannot run here", "job", w.job.Name, "error", w.job.Unable)
 		}
 		running.Go(func() { w.run(ctx) })
 	}

@@ -161,7 +161,7 @@ func TestAnItemHoldsUpNoOther(t *testing.T) {
 			t.Errorf("the attempts are %s", got)
 		}
 		s := w.Status()[0]
-		if s.Failures != 2 || s.Failure != tidemark.ErrArchiveDamaged.Error() || s.FailingFor < 9*time.Second ||
+		if s.Failures != 2 || s.Failure != "an archived object is damaged" || s.FailingFor < 9*time.Second ||
 			s.Age < 9*time.Second || !s.LastSuccess.IsZero() {
 			t.Errorf("the job is %+v", s)
 		}

@@ -120,12 +120,15 @@ func (w *Worker) observe() {
 
 // kindOf returns what anybody may know of an error. Its text may name users, timelines, files or addresses.
 func kindOf(err error) string {
-	for _, kind := range []error{
-		tidemark.ErrArchiveUnavailable, tidemark.ErrArchiveDamaged, tidemark.ErrDiskFull, tidemark.ErrOverloaded,
-	} {
-		if errors.Is(err, kind) {
-			return kind.Error()
-		}
+	switch {
+	case errors.Is(err, tidemark.ErrArchiveUnavailable):
+		return "it cannot use the object store"
+	case errors.Is(err, tidemark.ErrArchiveDamaged):
+		return "an archived object is damaged"
+	case errors.Is(err, tidemark.ErrDiskFull):
+		return "the leader's disk is full"
+	case errors.Is(err, tidemark.ErrOverloaded):
+		return "the leader is overloaded"
 	}
 	return "see the leader's log"
 }

@@ -153,9 +153,9 @@ func (w *Worker) logDoubt(doubt error) {
 	logger := w.runner.options.Logger
 	switch {
 	case doubt != nil && !w.held:
-		logger.Warn("work by age is held back until the clocks agree", "job", w.job.Name, "reason", doubt)
+		logger.Warn("retention by age is held back until the clocks agree", "job", w.job.Name, "reason", doubt)
 	case doubt == nil && w.held:
-		logger.Info("the clocks agree; work by age continues", "job", w.job.Name)
+		logger.Info("the clocks agree; retention by age continues", "job", w.job.Name)
 	}
 	w.held = doubt != nil
 }

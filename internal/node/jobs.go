@@ -15,7 +15,8 @@ import (
 	"tidemark/raftnode"
 )
 
-// jobsQuestion asks a member for its jobs. It is no JSON, so a version that knows only the archive's questions refuses it.
+// jobsQuestion asks a member for its jobs. It is no JSON, so a version that knows only the archive's questions
+// refuses it.
 const jobsQuestion = "jobs"
 
 // jobsPatience is how long a follower waits for the leader's jobs. The status waits as long for the other members.
@@ -92,7 +93,8 @@ type jobCollector struct{ keeper *housekeeping.Keeper }
 
 // Describe implements prometheus.Collector.
 func (jobCollector) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{jobBacklog, jobAge, jobInterval, jobSuccess, jobFailures, jobFailing, jobHeld} {
+	all := []*prometheus.Desc{jobBacklog, jobAge, jobInterval, jobSuccess, jobFailures, jobFailing, jobHeld}
+	for _, d := range all {
 		out <- d
 	}
 }

@@ -62,7 +62,7 @@ func newErasures(s *Service) *erasures {
 	}
 }
 
-// turn reports an outage of the archive only after the detour. A caller that sees it then knows that all else is erased.
+// turn reports an outage of the archive only after the detour. A caller that sees it knows that all else is erased.
 func (r *erasures) turn(ctx context.Context, job *erasure.Job, rest func(context.Context) error) (err error) {
 	progress, d := job.Progress, r.detourOf(job)
 	if d.cause == nil || d.Phase == erasure.Done {
@@ -138,7 +138,8 @@ func (r *erasures) keepDetour(user tidemark.Principal, version uint64, d detour)
 	}
 	if time.Since(r.swept) >= detourKept {
 		r.swept = time.Now()
-		maps.DeleteFunc(r.detours, func(_ tidemark.Principal, d detour) bool { return time.Since(d.used) >= detourKept })
+		unused := func(_ tidemark.Principal, d detour) bool { return time.Since(d.used) >= detourKept }
+		maps.DeleteFunc(r.detours, unused)
 	}
 }
 
