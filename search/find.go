@@ -39,8 +39,8 @@ func (s *Server) search(ctx context.Context, r *pb.SearchRequest) (answer *pb.Se
 	if err != nil {
 		return nil, err
 	}
-	if !r.GetTimelines() {
-		q.lifetimes, q.now = *s.lifetimes.Load(), s.now().UnixNano()
+	if known := s.lifetimes.Load(); known != nil && !r.GetTimelines() {
+		q.lifetimes, q.now = *known, s.now().UnixNano()
 	}
 	answer = &pb.SearchResponse{IndexedPrefix: s.options.Prefix}
 	before := s.progress.Load() // the snapshot has at least this

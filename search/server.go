@@ -82,7 +82,7 @@ type Server struct {
 	now func() time.Time
 	// expiry is nil unless keepUp is in the middle of one.
 	expiry *expiry
-	// lifetimes is never nil. lookedAtWithheld belongs to keepUp.
+	// lifetimes is nil before they are known. lookedAtWithheld belongs to keepUp.
 	lifetimes        atomic.Pointer[lifetimes]
 	lookedAtWithheld time.Time
 	// progress is what queries can rely on. Only keepUp changes it.
@@ -135,7 +135,6 @@ func connect(ctx context.Context, o Options) (s *Server, err error) {
 		now: time.Now,
 	}
 	s.progress.Store(&progress{})
-	s.lifetimes.Store(&lifetimes{})
 	s.erasure.turn = make(chan struct{}, 1)
 	s.erasure.file = filepath.Join(o.Dir, "erased")
 	s.metrics = newMetrics(s)
