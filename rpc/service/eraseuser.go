@@ -114,9 +114,12 @@ func (s *Service) ListUserErasures(ctx context.Context, l Listing) (list UserEra
 }
 
 func (s *Service) erasureStore(ctx context.Context) (erasureStore, error) {
+	if err := s.levels.need(ctx, fsm.LevelUserErasure); err != nil {
+		return nil, err
+	}
 	store, ok := s.store.(erasureStore)
 	if !ok {
 		return nil, errors.New("erasures of users need a *pebblestore.Store, or a Store that embeds one")
 	}
-	return store, s.levels.need(ctx, fsm.LevelUserErasure)
+	return store, nil
 }
