@@ -24,7 +24,8 @@ test("after an unknown outcome, the other services repeat only reads and signing
     if (left < 0) repeated.push(method);
     assert.equal(error instanceof OutcomeUnknownError, left === 0, method);
   }
-  const reads = "can getArchiveStatus getPresence listAccess listSessions search status verifyArchive whoAmI";
+  const reads =
+    "can getArchiveStatus getPresence listAccess listSessions listUserErasures search status verifyArchive whoAmI";
   assert.equal(repeated.sort().join(" "), reads);
 
   const signing = await start(t, [refuse("OUTCOME_UNKNOWN"), answer(pb.ChangeAccessResponse)]);
