@@ -49,6 +49,10 @@ func (s scale) weigh(c *command) (raftlog.Load, error) {
 		return load, nil
 	case kindDelete:
 		return s.deletion(&c.deleteTimeline)
+	case kindAck: // its reader takes turns as a conversation does
+		return raftlog.Load{Weight: 1 + len(c.ack.Items), Timeline: tidemark.TimelineID(c.ack.Reader)}, nil
+	case kindUpdateDialogs:
+		return dialogsLoad(c.updateDialogs), nil
 	case kindImport:
 		return raftlog.Load{Weight: 1 + len(c.imp.Items), Timeline: c.imp.Timeline}, nil
 	case kindTidy:
@@ -68,16 +72,8 @@ func ownWeight(c *command) int {
 	case kindNoop, kindRaiseLevel, kindNameCluster, kindUpdate, kindSetPolicy, kindTrimChanges, kindSettle,
 		kindChangeAccess, kindEraseUser, kindRecordErasure:
 		return 1
-	case kindAck:
-		return 1 + len(c.ack.Items)
 	case kindDeleteCursors:
 		return 1 + len(c.deleteCursors.Cursors)
-	case kindUpdateDialogs:
-		weight := 1
-		for i := range c.updateDialogs.Items {
-			weight += dialogWrites * (2 + len(c.updateDialogs.Items[i].ReadTags)) // the dialog, its mute, and marks
-		}
-		return weight
 	case kindArchive, kindThaw:
 		return 1 + runWrites
 	case kindTendArchive:
@@ -88,6 +84,14 @@ func ownWeight(c *command) int {
 		}
 	}
 	return 0
+}
+
+func dialogsLoad(c *UpdateDialogs) raftlog.Load {
+	load := raftlog.Load{Weight: 1, Timeline: tidemark.TimelineID(c.User)}
+	for i := range c.Items {
+		load.Weight += dialogWrites * (2 + len(c.Items[i].ReadTags)) // the dialog, its mute, and marks
+	}
+	return load
 }
 
 // append reads nothing for a plain append, unless some conversation always fans out.
@@ -131,7 +135,9 @@ func (s scale) revise(c *Revise) (raftlog.Load, error) {
 	if c.Redact {
 		load.Weight += min(e.Participants, rule3Recipients) + e.Formers
 	}
-	load.Alone = c.SeqID > e.Last // the message may be on its way
+	if c.SeqID > e.Last { // the message may be on its way
+		load.Undoes = 2
+	}
 	return load, err
 }
 
@@ -139,7 +145,9 @@ func (s scale) revise(c *Revise) (raftlog.Load, error) {
 func (s scale) trim(c *Trim) (raftlog.Load, error) {
 	load := raftlog.Load{Timeline: c.Timeline, Weight: 1}
 	e, err := s.machine.store.Extent(c.Timeline, 0, c.First, rule9GoneReferences)
-	load.Alone = c.First > e.Last+1 // the messages may be on their way
+	if c.First > e.Last+1 { // the messages may be on their way
+		load.Undoes = 1
+	}
 	if c.First > e.First {
 		most := tidemark.SeqID(rule4TrimMessages)
 		if e.Archived { // a trim goes on to the end of a run
@@ -150,11 +158,15 @@ func (s scale) trim(c *Trim) (raftlog.Load, error) {
 	return load, err
 }
 
-// deletion goes alone: it also undoes what the commands before it have written, and nothing counts a timeline's cursors.
+// deletion tells each present and former participant. It cannot count runs, or what an earlier one has left.
 func (s scale) deletion(c *DeleteTimeline) (raftlog.Load, error) {
+	// The range deletions of a timeline's tables cost about this much, and one record says that it was deleted.
+	const emptyWrites = 65
 	e, err := s.machine.store.Extent(c.Timeline, 0, math.MaxUint64, rule9GoneReferences)
-	weight := 1 + e.References + 6*(min(e.Participants, rule3Recipients)+e.Formers)
-	return raftlog.Load{Weight: weight, Alone: true, Timeline: c.Timeline}, err
+	senders := int(min(e.Last+1-e.First, raftlog.MaxEntryWeight))
+	weight := emptyWrites + senders + e.References + e.Cursors + e.Recipients +
+		2*(min(e.Participants, rule3Recipients)+e.Formers)
+	return raftlog.Load{Weight: weight, Alone: e.Archived || e.Remains, Timeline: c.Timeline, Undoes: 1}, err
 }
 
 // recipients counts the whole set, which is compared before and after the change.

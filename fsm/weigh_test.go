@@ -19,7 +19,7 @@ func (b *bench) writesOf(command []byte) int {
 	return b.machine.HeaviestEntry() - 1
 }
 
-// A command writes no more than it was said to, also if others have joined its conversation since it was weighed.
+// A command writes no more than it was said to, also if its conversation has grown since it was weighed.
 func TestAWeightBoundsTheWrites(t *testing.T) {
 	t.Parallel()
 	for seed := range depth.Seeds(20) {
@@ -31,10 +31,12 @@ func TestAWeightBoundsTheWrites(t *testing.T) {
 			for _, command := range commands {
 				loads = append(loads, b.machine.Weigh(command))
 			}
-			joins := map[tidemark.TimelineID]int{}
+			joins, written := map[tidemark.TimelineID]int{}, map[tidemark.TimelineID]int{}
 			for i, load := range loads {
 				most := load.Weight + load.Reach*joins[load.Timeline]
-				if writes := b.writesOf(commands[i]); writes > most && !load.Alone {
+				undone := load.Undoes * written[load.Timeline]
+				written[load.Timeline] += most
+				if writes := b.writesOf(commands[i]); writes > most+undone && !load.Alone {
 					t.Fatalf("seed %d, step %d: a %s wrote %d records, with the load %+v and the joins %v",
 						seed, step, kindNames[commands[i][0]>>3&31], writes, load, joins)
 				}

@@ -2,13 +2,15 @@ package pebblestore
 
 import (
 	"encoding/binary"
+	"math"
 
 	"tidemark"
 	"tidemark/internal/query"
 )
 
 // Extent returns the sizes that decide how much work a command on a timeline is. It counts the references to the
-// messages from first up to before end, and stops when it has more than limit. It is zero if there is no such timeline.
+// messages from first up to before end, and stops when it has more than limit. With the greatest SeqID as end it counts
+// the cursors in the same way. The result is zero if there is no such timeline.
 func (s *Store) Extent(id tidemark.TimelineID, first, end tidemark.SeqID, limit int) (query.Extent, error) {
 	return viewed(s, func(v *view) (e query.Extent, err error) {
 		h, summary, found, err := v.summarizedHead(id)
@@ -20,6 +22,12 @@ func (s *Store) Extent(id tidemark.TimelineID, first, end tidemark.SeqID, limit 
 			if e.References, err = v.countReferences(h.Number, first, end, limit); err != nil {
 				return e, err
 			}
+		}
+		if end == math.MaxUint64 {
+			e.Cursors, e.Remains, err = v.countCursors(h.Number, limit)
+		}
+		if err != nil {
+			return e, err
 		}
 		_, recipients, err := v.recipientSet(h.Number)
 		if err != nil {
@@ -37,6 +45,18 @@ func (s *Store) Extent(id tidemark.TimelineID, first, end tidemark.SeqID, limit 
 		e.Formers = int(reach.Formers)
 		return e, err
 	})
+}
+
+func (v *view) countCursors(number uint64, limit int) (count int, hasRemains bool, err error) {
+	left, err := v.remains(number)
+	if err != nil || left.first != 0 {
+		return 0, true, err
+	}
+	err = v.cursors(number, "", "", func(*tidemark.Cursor) bool {
+		count++
+		return count <= limit
+	})
+	return count, false, err
 }
 
 func (v *view) countReferences(number uint64, first, end tidemark.SeqID, limit int) (count int, err error) {

@@ -10,6 +10,9 @@ type Extent struct {
 	Archived bool
 	// Recipients is the size of its recipient set. Formers counts the ended participations that redactions reach.
 	Recipients, Participants, Formers int
+	// Cursors and Remains are zero unless they were asked for. Remains says that an earlier deletion has left work.
+	Cursors int
+	Remains bool
 	// References counts the deliveries of the messages that were asked for, but not of archived ones.
 	References int
 }

@@ -25,6 +25,8 @@ type Pending struct {
 	weight       int
 	conversation tidemark.TimelineID
 	heavy        bool
+	// ordered says that later groups of its caller stay behind it.
+	ordered bool
 	// arrival, due and place belong to the queue.
 	arrival, due, place int
 
@@ -62,10 +64,14 @@ func (p *Pending) weigh(s *scale) {
 	heaviest := 0
 	for i := range p.loads {
 		load := &p.loads[i]
-		p.weight += load.Weight
-		p.heavy = p.heavy || load.Weight > lightWeight || load.Alone
-		if load.Weight > heaviest {
-			heaviest = load.Weight
+		weight := load.Weight
+		if load.Alone { // it takes the turn of a whole entry, however little it writes
+			weight = max(weight, entryWeight)
+		}
+		p.weight += weight
+		p.heavy = p.heavy || weight > lightWeight
+		if weight > heaviest {
+			heaviest = weight
 			p.conversation = load.Timeline
 		}
 	}

@@ -51,6 +51,7 @@ func (p *Proposer) enqueueWith(
 	if err := pending.check(); err != nil {
 		return failedPending(err), want
 	}
+	pending.ordered = last != nil
 	opening := p.openings.Load()
 	pending.weigh(p.scale)
 	stall := p.stall()

@@ -19,6 +19,9 @@ import (
 func weighFake(command []byte) raftlog.Load {
 	name, numbers, _ := strings.Cut(string(command), ":")
 	load := raftlog.Load{Timeline: tidemark.TimelineID(name), Weight: 1, Reach: 1, Alone: name == "alone"}
+	if strings.HasSuffix(numbers, "undo") {
+		load.Undoes = 1
+	}
 	_, _ = fmt.Sscanf(numbers, "%d+%d", &load.Weight, &load.Joins) // both are optional
 	return load
 }
@@ -105,6 +108,14 @@ func TestWaitingWorkTakesTurns(t *testing.T) {
 			[]string{"alone", "alone", "dm", "dm"},
 			[]string{"dm dm", "alone", "alone"},
 		},
+		"unbounded work takes a whole turn": {
+			[]string{"alone", "alone", "alone", "g:5000"},
+			[]string{"alone", "g:5000", "alone", "alone"},
+		},
+		"a deletion undoes what is written before it": {
+			[]string{"g:3000", "g:64undo"},
+			[]string{"g:3000", "g:64undo"},
+		},
 		"joins make later commands heavier": {
 			[]string{"g:1+3000", "g:1", "g:2", "g:3"},
 			[]string{"g:1+3000 g:1", "g:2", "g:3"},
@@ -146,11 +157,14 @@ func TestABacklogRefusesOnlyItsOwnConversation(t *testing.T) {
 		for range maxWeightAhead/10_000 + 1 {
 			w.call("news:10000")
 		}
-		for range maxLaneGroups {
-			w.call("likes:40")
+		for i := range maxHeavyCalls {
+			w.call(fmt.Sprintf("likes%d:40", i%3))
 		}
 		wantError(t, w.call("news:10000"), tidemark.ErrOverloaded)
-		wantError(t, w.call("likes:40"), raftlog.ErrTooMuchWork)
+		wantError(t, w.call("likes0:40"), raftlog.ErrTooMuchWork)
+		if w.NewPipeline().ProposeAsync([]byte("likes0:40")).(*Pending).isDone() {
+			t.Error("a pipeline was refused, although it would hold its caller back")
+		}
 		for _, command := range []string{"news:1", "other:10000"} {
 			if p := w.call(command); p.isDone() {
 				t.Errorf("%s was refused: %v", command, p.err)

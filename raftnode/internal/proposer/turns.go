@@ -12,8 +12,9 @@ import (
 const (
 	// maxWeightAhead is the most work that a heavy group may have to wait for: fifty posts to the largest group.
 	maxWeightAhead = 50 * tidemark.MaxRecipients
-	// maxLaneGroups keeps one conversation from taking more than half of the calls that a node lets propose at a time.
-	maxLaneGroups = 512
+	// maxHeavyCalls is the number of waiting calls from which only conversations below their part of it get more. Such
+	// a call holds one of the 1,024 places that a node has for proposals, and light calls need the others.
+	maxHeavyCalls = 512
 )
 
 // turns lets the conversations with heavy work take turns by weight. It is self-clocked fair queueing (Golestani,
@@ -22,18 +23,27 @@ const (
 type turns struct {
 	waiting byDue
 	lanes   map[tidemark.TimelineID]lane
-	// served is the due value of the last group that left, and weight is that of all lanes.
-	served, weight int
+	// served is the due value of the last group that left. weight and calls are those of all lanes.
+	served, weight, calls int
 }
 
 // lane is what waits in one conversation. due is that of its last group.
-type lane struct{ due, weight, groups int }
+type lane struct{ due, weight, groups, calls int }
+
+// callsOf returns 0 for a group of a pipeline, which holds its caller back by itself.
+func callsOf(p *Pending) int {
+	if p.ordered {
+		return 0
+	}
+	return 1
+}
 
 // admit returns an error if a heavy group would wait too long.
 func (t *turns) admit(p *Pending) error {
 	l := t.lanes[p.conversation]
 	ahead := min(t.weight, len(t.lanes)*(l.weight+p.weight))
-	if ahead > maxWeightAhead || l.groups >= maxLaneGroups {
+	crowds := !p.ordered && t.calls >= maxHeavyCalls && 2*l.calls*len(t.lanes) >= maxHeavyCalls
+	if ahead > maxWeightAhead || crowds {
 		return fmt.Errorf("%w: %d in %d writes of this conversation, and %d in all", raftlog.ErrTooMuchWork,
 			l.weight, l.groups, t.weight)
 	}
@@ -48,7 +58,8 @@ func (t *turns) add(p, after *Pending) {
 		}
 		l := t.lanes[p.conversation]
 		p.due = max(l.due, t.served) + p.weight
-		t.lanes[p.conversation] = lane{p.due, l.weight + p.weight, l.groups + 1}
+		t.lanes[p.conversation] = lane{p.due, l.weight + p.weight, l.groups + 1, l.calls + callsOf(p)}
+		t.calls += callsOf(p)
 		t.weight += p.weight
 	}
 	if t.has(after) {
@@ -81,8 +92,9 @@ func (t *turns) remove(p *Pending) {
 		return
 	}
 	t.weight -= p.weight
+	t.calls -= callsOf(p)
 	if l := t.lanes[p.conversation]; l.groups > 1 {
-		t.lanes[p.conversation] = lane{l.due, l.weight - p.weight, l.groups - 1}
+		t.lanes[p.conversation] = lane{l.due, l.weight - p.weight, l.groups - 1, l.calls - callsOf(p)}
 	} else {
 		delete(t.lanes, p.conversation)
 	}
