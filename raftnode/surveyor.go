@@ -25,7 +25,7 @@ func (s *surveyor) askInfo(ctx context.Context, id, address string) (peer.Info, 
 	if err != nil {
 		return peer.Info{}, err
 	}
-	return client.Describe(ctx)
+	return client.Info(ctx)
 }
 
 // survey asks the other members of a configuration for their status, all at the same time. The

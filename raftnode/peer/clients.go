@@ -154,22 +154,7 @@ func (c *Client) Info(ctx context.Context) (Info, error) {
 	if err != nil {
 		return Info{}, fromStatus(c.id, err)
 	}
-	i := Info{
-		NodeID: r.GetNodeId(), Version: r.GetVersion(),
-		ClientAddress: r.GetClientAddress(), HTTPAddress: r.GetHttpAddress(),
-		Term: r.GetTerm(), AppliedIndex: r.GetAppliedIndex(),
-		CommitIndex: r.GetCommitIndex(), LastIndex: r.GetLastIndex(),
-		Role: r.GetRole(), LeaderID: r.GetLeaderId(), NotServingReason: r.GetNotServingReason(), Level: r.GetLevel(),
-		DiskLow: r.GetShortOfDisk(), Drained: r.GetDrained(),
-		MembershipIndex: r.GetMembershipIndex(), CommitStall: r.GetCommitStall(),
-		ReceivesSnapshot: r.GetReceivesSnapshot(), SnapshotBytes: r.GetSnapshotBytes(), SnapshotSum: r.GetSnapshotSum(),
-	}
-	for _, m := range r.GetMembers() {
-		i.Members = append(i.Members, Member{
-			ID: m.GetNodeId(), RaftAddress: m.GetRaftAddress(), Voter: m.GetVoter(), Incarnation: m.GetIncarnation(),
-		})
-	}
-	return i, nil
+	return infoOf(r), nil
 }
 
 // canvassHedge is how long Canvass waits for an answer on the existing connection, beside two round trips,

@@ -1,7 +1,6 @@
 package peer
 
 import (
-	"context"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -41,15 +40,6 @@ func (i *Info) toProto() *peerpb.InfoResponse {
 		})
 	}
 	return r
-}
-
-// Describe returns the status of the peer.
-func (c *Client) Describe(ctx context.Context) (Info, error) {
-	r, err := c.api.Info(ctx, &peerpb.InfoRequest{})
-	if err != nil {
-		return Info{}, fromStatus(c.id, err)
-	}
-	return infoOf(r), nil
 }
 
 func infoOf(r *peerpb.InfoResponse) Info {
