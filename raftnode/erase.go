@@ -130,7 +130,8 @@ func (c *compactor) lastBefore(t time.Time, applied uint64) uint64 {
 		err := c.logs.Log().GetLog(first+uint64(i), &entry)
 		return !errors.Is(err, raft.ErrLogNotFound) && (err != nil || !entry.AppendedAt.Before(t))
 	})
-	if young == 0 {
+	// Entry 1 is the first configuration, which has no time. It goes together with the entries after it.
+	if young == 0 || first+uint64(young) == 2 {
 		return 0
 	}
 	return first + uint64(young) - 1

@@ -135,3 +135,19 @@ func testErasingByHandEndsWhatIsDue(t *testing.T) {
 		t.Errorf("entries of %v are still due", due)
 	}
 }
+
+// Erasing it would make all nodes of a new cluster flush at the same moment.
+func TestFirstConfigurationIsNotOld(t *testing.T) {
+	bothLogStores(t, func(t *testing.T, kind logstore.Kind) {
+		c := newCluster(t, kind, 3, func(cfg *Config) {
+			calm(cfg)
+			cfg.EraseAfter = time.Hour
+		})
+		c.propose("young")
+		for id, node := range c.nodes {
+			if old := node.compactor.lastBefore(time.Now().Add(-time.Hour), node.raft.LastIndex()); old > 0 {
+				t.Errorf("%s takes entry %d for an hour old", id, old)
+			}
+		}
+	})
+}
