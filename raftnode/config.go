@@ -315,6 +315,10 @@ func (c *Config) checkTimes() error {
 	return nil
 }
 
+// maxAppendEntries of the largest size are 16 MiB: one message, which a slow link carries within the transport's
+// timeout. The proposer has already batched the commands.
+const maxAppendEntries = 32
+
 // raftConfig returns the configuration of hashicorp/raft.
 func (c *Config) raftConfig(notify chan<- bool) *raft.Config {
 	rc := raft.DefaultConfig()
@@ -323,9 +327,7 @@ func (c *Config) raftConfig(notify chan<- bool) *raft.Config {
 	rc.ElectionTimeout = c.ElectionTimeout
 	rc.LeaderLeaseTimeout = c.LeaderLeaseTimeout
 	rc.CommitTimeout = c.CommitTimeout
-	// 32 entries of the largest size are 16 MiB: one message, which a slow link carries within the
-	// transport's timeout. The proposer has already batched the commands.
-	rc.MaxAppendEntries = 32
+	rc.MaxAppendEntries = maxAppendEntries
 	// The proposer batches by itself, and with true a shutdown leaves futures hanging.
 	rc.BatchApplyCh = false
 	// A removed node stops voting but still answers. Its operator stops it.

@@ -14,8 +14,9 @@ import (
 func TestDiskSpaceOfAMajority(t *testing.T) { bubble.Run(t, testDiskSpaceOfAMajority) }
 
 func testDiskSpaceOfAMajority(t *testing.T) {
-	c := newCluster(t, logstore.WAL, 3, nil)
-	c.leader()
+	c := newCluster(t, logstore.WAL, 3, func(cfg *Config) { cfg.PromoteMaxLag = 1 }) // less than the log has
+	c.propose("a")
+	c.agree()
 	check := func(short ...string) {
 		t.Helper()
 		for id, node := range c.nodes {

@@ -66,9 +66,9 @@ func (p *pace) judge() string {
 	}
 	limit := p.cfg.StandstillWarning / 2
 	if p.keepsUp.Load() {
-		limit = p.cfg.StandstillWarning + p.commits.leaderStaleness()
+		limit = p.cfg.StandstillWarning
 	}
-	if staleness-p.reads.Resolution() <= limit {
+	if staleness-p.reads.Resolution() <= limit+p.commits.leaderStaleness() {
 		return ""
 	}
 	return fmt.Sprintf("its data is %s old", staleness.Round(time.Second))

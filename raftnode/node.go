@@ -174,16 +174,9 @@ func (n *Node) openStores() error {
 		return err
 	}
 	n.cluster = cluster
-	logs, err := openLog(&n.cfg, n.dir)
-	if err != nil {
+	if err := n.openCheckedLog(); err != nil {
 		return err
 	}
-	n.logs = logs
-	if err := checkStart(n.logs, n.machine); err != nil {
-		return err
-	}
-	n.retention.restart(max(n.logs.FirstIndex(), 1) - 1)
-	n.retention.estimate(n.logs.Log(), n.logs.FirstIndex(), min(n.logs.LastIndex(), n.machine.Applied().Index))
 	if n.clock, err = clock.Open(clock.Config{
 		NodeID:    n.cfg.NodeID,
 		Dir:       n.dir.Path(),
@@ -215,6 +208,24 @@ func (n *Node) openStores() error {
 		return err
 	}
 	return n.forgetNonMembers()
+}
+
+// openCheckedLog opens the log, compares it with the state machine, and tells the retention what it holds.
+func (n *Node) openCheckedLog() error {
+	logs, err := openLog(&n.cfg, n.dir)
+	if err != nil {
+		return err
+	}
+	n.logs = logs
+	if err := checkStart(n.logs, n.machine); err != nil {
+		return err
+	}
+	n.retention.restart(max(n.logs.FirstIndex(), 1) - 1)
+	if size, err := n.logs.DiskBytes(); err == nil { // without it the log only grows further
+		applied := min(n.logs.LastIndex(), n.machine.Applied().Index)
+		n.retention.estimate(n.logs.Log(), n.logs.FirstIndex(), applied, uint64(size))
+	}
+	return nil
 }
 
 func (n *Node) listen() error {

@@ -16,9 +16,6 @@ import (
 // index. Until then the node would show text and accept keys that it had removed. So it records the index of each
 // entry that removes something before it applies the entry, and replays to there by itself when it starts.
 
-// replayBatch is how many entries are applied at a time: as many as Raft passes on.
-const replayBatch = 32
-
 // removals keeps the index of the last committed entry that removes text or access.
 type removals struct {
 	stable raft.StableStore
@@ -88,7 +85,7 @@ func replay(adapter *fsmAdapter, logs Logs, last uint64) (raftlog.Applied, error
 		if entry.Type == raft.LogCommand || entry.Type == raft.LogConfiguration {
 			batch = append(batch, entry)
 		}
-		if len(batch) == replayBatch || i == last && len(batch) > 0 {
+		if len(batch) == maxAppendEntries || i == last && len(batch) > 0 {
 			adapter.ApplyBatch(batch)
 			batch = nil
 		}

@@ -13,7 +13,7 @@ func TestANodeAloneReplaysUpToItsLastRemoval(t *testing.T) {
 		c := newCluster(t, kind, 3, func(cfg *Config) {
 			cfg.Removes = func(entry []byte) bool { return bytes.Contains(entry, []byte("recall")) }
 		})
-		for i := range replayBatch + 3 {
+		for i := range maxAppendEntries + 3 {
 			c.propose(string(rune('A' + i)))
 		}
 		c.propose("recall")

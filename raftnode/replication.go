@@ -33,7 +33,15 @@ type replica struct {
 	failure  error
 	// far says that it is getting a snapshot, or entries that were committed long ago.
 	far bool
+	// slowFrom is the time from which it counts as a member that needs long to catch up, if it is still far then.
+	slowFrom time.Time
 }
+
+// farPatience is how long a member may be far behind in the log before writes that need it are refused. After a pause
+// of its disk it catches up within milliseconds.
+const farPatience = time.Second
+
+func (m *replica) isSlow() bool { return m.far && !time.Now().Before(m.slowFrom) }
 
 // record implements peer.TransportConfig.OnReplicated.
 func (r *replication) record(id string, term uint64, failure error) {
@@ -44,11 +52,17 @@ func (r *replication) record(id string, term uint64, failure error) {
 	})
 }
 
-// recordFar sets replica.far.
-func (r *replication) recordFar(id string, term uint64, far bool) {
-	if far || r.anyFar.Load() {
-		r.update(id, term, func(member *replica) { member.far = far })
+// recordFar sets replica.far. The member counts as slow once it has been far for patience.
+func (r *replication) recordFar(id string, term uint64, far bool, patience time.Duration) {
+	if !far && !r.anyFar.Load() {
+		return
 	}
+	r.update(id, term, func(member *replica) {
+		if from := time.Now().Add(patience); !member.far || from.Before(member.slowFrom) {
+			member.slowFrom = from
+		}
+		member.far = far
+	})
 }
 
 func (r *replication) update(id string, term uint64, change func(*replica)) {
@@ -96,8 +110,8 @@ func (r *replication) majorityAccepted(servers []raft.Server, term uint64, since
 func (r *replication) majorityNear(servers []raft.Server, term uint64) error {
 	far := false
 	err := r.majority(servers, term, func(member replica) bool {
-		far = far || member.far
-		return member.failure == nil && !member.far
+		far = far || member.isSlow()
+		return member.failure == nil && !member.isSlow()
 	})
 	if !far {
 		return nil // a failure alone may be over in a moment

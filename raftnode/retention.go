@@ -87,17 +87,26 @@ func (r *retention) restart(index uint64) {
 const sizeSamples = 32
 
 // estimate observes the entries from first to last, which were applied before the node started, by
-// a few samples. Otherwise each restart would allow keepBytes more for a member that is away.
-func (r *retention) estimate(log raft.LogStore, first, last uint64) {
+// a few samples. Otherwise each restart would allow keepBytes more for a member that is away. One large entry
+// among the samples would stand for thousands, so together they count as at most diskBytes.
+func (r *retention) estimate(log raft.LogStore, first, last, diskBytes uint64) {
 	if first == 0 || last < first {
 		return
 	}
 	stride := (last-first)/sizeSamples + 1
+	var samples []logMark
+	total := uint64(0)
 	for index := first + stride - 1; index <= last; index += stride {
 		var entry raft.Log
 		if log.GetLog(index, &entry) == nil {
-			r.observe(index, int(stride)*(len(entry.Data)+entryOverhead)-entryOverhead)
+			bytes := stride * uint64(len(entry.Data)+entryOverhead)
+			samples = append(samples, logMark{index: index, bytes: bytes})
+			total += bytes
 		}
+	}
+	for _, sample := range samples {
+		bytes := float64(sample.bytes) * min(1, float64(diskBytes)/float64(total))
+		r.observe(sample.index, max(int(bytes)-entryOverhead, 0))
 	}
 }
 

@@ -37,7 +37,7 @@ func (s *sender) AppendEntries(id raft.ServerID, target raft.ServerAddress,
 	// A heartbeat has no commit index.
 	if err == nil && resp.Success && args.LeaderCommitIndex > 0 {
 		has := args.PrevLogEntry + uint64(len(args.Entries))
-		s.replication.recordFar(string(id), args.Term, has+trailingEntries < args.LeaderCommitIndex)
+		s.replication.recordFar(string(id), args.Term, has+trailingEntries < args.LeaderCommitIndex, farPatience)
 	}
 	return err
 }
@@ -52,6 +52,7 @@ func (s *sender) sendPortion(id raft.ServerID, target raft.ServerAddress,
 		known, _ = s.portions.LoadOrStore(id, &portion{bytes: firstPortion})
 	}
 	p := known.(*portion)
+	args.Entries = s.extended(args.Entries, args.LeaderCommitIndex, p.extension())
 	offered := len(args.Entries)
 	args.Entries = p.of(args.Entries)
 	start := time.Now()
@@ -60,6 +61,32 @@ func (s *sender) sendPortion(id raft.ServerID, target raft.ServerAddress,
 		p.sent(args.Entries, len(args.Entries) < offered, time.Since(start))
 	}
 	return err
+}
+
+// maxSmallEntries is how many entries a request may have if they are small. A peer accepts 5,000.
+const maxSmallEntries = 1024
+
+// extended adds committed entries, up to bytes in all, to a request that the library has filled with small ones. A
+// member gets one request for each round trip. A distant one would otherwise fall behind a leader that makes a few
+// hundred entries a second.
+func (s *sender) extended(entries []*raft.Log, commit uint64, bytes int) []*raft.Log {
+	if len(entries) < maxAppendEntries {
+		return entries
+	}
+	size := 0
+	for _, entry := range entries {
+		size += len(entry.Data)
+	}
+	next := entries[len(entries)-1].Index + 1
+	for ; next <= commit && size < bytes && len(entries) < maxSmallEntries; next++ {
+		entry := new(raft.Log)
+		if s.logs.Log().GetLog(next, entry) != nil {
+			break // the library meets the error with its next request
+		}
+		entries = append(entries, entry)
+		size += len(entry.Data)
+	}
+	return entries
 }
 
 // A request has five seconds, and the library puts up to 16 MiB into it. On a slow link that would never arrive.
@@ -74,6 +101,22 @@ const (
 type portion struct {
 	mu    sync.Mutex
 	bytes int
+	// last is the size of the last request that arrived, and took its time.
+	last int
+	took time.Duration
+}
+
+// A request that takes less than nearRequest has no need for more entries, and one above farRequest no room.
+const nearRequest, farRequest = 25 * time.Millisecond, 1200 * time.Millisecond
+
+// extension returns the size up to which a request gets more entries than the library allows.
+func (p *portion) extension() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.took < nearRequest || p.took > farRequest {
+		return 0
+	}
+	return min(2*p.last, firstPortion)
 }
 
 // of returns the first entries that fit, and at least one.
@@ -97,6 +140,8 @@ func (p *portion) sent(entries []*raft.Log, shortened bool, took time.Duration) 
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.last = size
+	p.took = took
 	switch {
 	case took > 2*quickRequest:
 		p.bytes = max(size/2, leastPortion)
@@ -111,7 +156,7 @@ var errLeadsNoMore = errors.New("this node no longer sends the log to the member
 // does not know that if the answer to a snapshot was lost, or if another node has sent one meanwhile.
 func (s *sender) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	s.replication.recordFar(string(id), args.Term, true)
+	s.replication.recordFar(string(id), args.Term, true, 0)
 	info, answered := s.awaitIdle(string(id), string(target), args.Term)
 	if !s.members.sends(string(id), string(target), args.Term) {
 		return errLeadsNoMore // the member would read the whole snapshot before it refuses it

@@ -147,9 +147,20 @@ func TestRestartsDoNotLetTheLogGrow(t *testing.T) {
 	keep := newRetention(time.Hour, 100_000)
 	keep.needed = func() (uint64, uint64) { return 0, 1000 }
 	keep.restart(0)
-	keep.estimate(log, 1, 320)
+	keep.estimate(log, 1, 320, 1<<30)
 	if got := keep.deletable(1000); got != 210 {
 		t.Errorf("deletable up to %d of 320 entries, of which 100 fit", got)
+	}
+
+	// The one large entry is a sample. All entries together are within the limit.
+	if err := log.StoreLog(&raft.Log{Index: 160, Data: make([]byte, 50_000)}); err != nil {
+		t.Fatal(err)
+	}
+	keep.keepBytes = 400_000
+	keep.restart(0)
+	keep.estimate(log, 1, 320, 370_000)
+	if got := keep.deletable(1000); got != 0 {
+		t.Errorf("deletable up to %d, although the whole log fits", got)
 	}
 }
 

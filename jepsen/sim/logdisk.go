@@ -218,7 +218,7 @@ var _ raftnode.Logs = (*openLogs)(nil)
 
 func (l *openLogs) Log() raft.LogStore        { return raftLog{l} }
 func (l *openLogs) Stable() raft.StableStore  { return raftStable{l} }
-func (l *openLogs) DiskBytes() (int64, error) { return 0, nil }
+func (l *openLogs) DiskBytes() (int64, error) { return 64 << 20, nil } // one preallocated segment
 func (l *openLogs) Close() error              { return l.AwaitSynced(math.MaxUint64) }
 
 func (l *openLogs) FirstIndex() uint64 {
