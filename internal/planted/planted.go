@@ -167,7 +167,7 @@ func All() []Bug {
 		TrimOneTooFar, SessionForgets, TailSkip, ChangesSkip, UnreadRedacted, FalseConflict, PinAmidBatch,
 		DeleteRestarts, ImportUnchecked, AttributesReplaced, ExplainNext, BackupCutShort,
 		SnapshotBesideInstall, SettleLate, SnapshotBehindInstall, HoldOneShort, FormsAlone,
-		RolledBackUnseen, IncrementOneShort, GatewaySkip, RemovalUnheard, SessionsMixed,
+		RolledBackUnseen, IncrementOneShort, GatewaySkip, RemovalUnheard, SessionsMixed, CrashForgetsRemoval,
 	}
 }
 
