@@ -36,6 +36,12 @@ func (w *Worker) HasRoom() bool {
 	return w.waiting < w.job.MaxWaiting
 }
 
+func (w *Worker) hasWaiting() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.waiting > 0
+}
+
 // Unfinished counts the items that wait for the object store, and those whose last attempt has failed.
 func (w *Worker) Unfinished() (items uint64) {
 	w.mu.Lock()

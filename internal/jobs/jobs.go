@@ -40,7 +40,8 @@ type Job struct {
 	Urgent bool
 	// Every is the pause after it has caught up.
 	Every time.Duration
-	// After replaces the timer: the job runs each time that another one has had its turn. It may be nil.
+	// After replaces the timer: the job runs each time that another one has had its turn. It waits for that one's
+	// items too, but no longer than its Every. It may be nil.
 	After *Worker
 	// MaxWaiting is how many of its items may wait for the object store at a time; see Worker.Do.
 	MaxWaiting int

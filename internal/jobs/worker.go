@@ -59,7 +59,8 @@ func (w *Worker) run(ctx context.Context) {
 	if w.job.After != nil {
 		due = nil
 	}
-	for {
+	// owed says that the followers wait for their turn, because items are still in flight.
+	for owed := false; ; {
 		regular := true
 		select {
 		case <-ctx.Done():
@@ -74,7 +75,12 @@ func (w *Worker) run(ctx context.Context) {
 		}
 		if regular {
 			timer.Reset(w.job.Every)
+		}
+		// The items get until the next regular turn to end.
+		overdue := owed && regular
+		if owed = owed || regular; overdue || owed && !w.hasWaiting() {
 			w.passTurn()
+			owed = overdue && w.hasWaiting()
 		}
 	}
 }
