@@ -60,7 +60,7 @@ class ServicesTest {
   @Test
   void otherServicesRepeatOnlyReadsAfterAnUnknownOutcome() throws InterruptedException {
     var reads = Set.of("Can", "GetArchiveStatus", "GetPresence", "ListAccess", "ListSessions", "Search", "Status",
-        "VerifyArchive", "WhoAmI");
+        "ListUserErasures", "VerifyArchive", "WhoAmI");
     var methods = FakeCluster.SERVICES.stream()
         .filter(service -> !service.getName().equals(TimelineServiceGrpc.SERVICE_NAME))
         .flatMap(service -> service.getMethods().stream())
