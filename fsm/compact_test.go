@@ -89,3 +89,21 @@ func TestRedactionsAreNotCompacted(t *testing.T) {
 		}
 	}
 }
+
+// Compacting gives the oldest entry a later time, and leaves the timeline's place in the queue of lifetimes.
+func TestACompactedTimelineIsNotOverdue(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, crashfs.New())
+	b.next(RaiseLevel{Level: Level}.Encode(), appendOf("conv", "m", "text"))
+	for i := range 4 { // entry n has the time n seconds
+		b.next(Revise{Draft: draft("conv", fmt.Sprint("edit", i), fmt.Sprint(i)), SeqID: 1}.Encode())
+	}
+	lifetime := tidemark.Attributes{{Key: tidemark.LifetimeAttribute, Value: "60"}}
+	b.next(Trim{Timeline: "conv", First: 2}.Encode(), UpdateTimeline{Timeline: "conv", Set: lifetime}.Encode())
+	b.next(Tidy{Timeline: "conv", First: 2, Last: 4, Compact: true}.Encode())
+	for now, want := range map[tidemark.Time]int{63e9: 0, 64e9: 1} {
+		if due, err := b.store.Expiries(query.Expiry{}, now, 10); len(due) != want || err != nil {
+			t.Errorf("at %d, %v is due (%v)", now, due, err)
+		}
+	}
+}

@@ -97,7 +97,7 @@ type queuedErasure struct {
 // queuedErasures returns the first entries of one part of the queue.
 func (v *rows) queuedErasures(part byte, limit int) (queued []queuedErasure, err error) {
 	prefix := []byte{tableErasureQueue, part}
-	err = v.scan(prefix, prefix, func(key, _ []byte) (bool, error) {
+	err = v.scanQueue(prefix, func(key, _ []byte) (bool, error) {
 		d := decoder{rest: key[len(prefix):]}
 		queued = append(queued, queuedErasure{d.time(), append([]byte{tableErasure}, d.take(sha256.Size)...)})
 		return len(queued) < limit, d.finish(key)
@@ -146,7 +146,7 @@ func (v *view) runningErasures() (jobs []erasure.Job, err error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, queued := range queue[seen:] {
+		for _, queued := range queue[min(seen, len(queue)):] {
 			j, err := v.erasure(queued.key)
 			if err != nil {
 				return nil, err
@@ -188,7 +188,7 @@ func (b *Batch) PutErasure(user tidemark.Principal, j *erasure.Job) error {
 		b.engine.Delete(erasureQueueKey(key, before))
 	}
 	b.engine.Set(key, appendErasure(nil, j))
-	b.engine.Set(erasureQueueKey(key, j), nil)
+	b.enqueue(2, erasureQueueKey(key, j), nil)
 	if j.Phase == erasure.Done {
 		b.engine.Purge(key) // it had the user's name
 	}

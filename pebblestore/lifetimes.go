@@ -118,7 +118,8 @@ func (b *Batch) putLifetime(h *tidemark.Head, before lifetimeRecord, lifetime ti
 	return nil
 }
 
-// Expiries returns up to limit items of the queue that follow after, and that are due at the time now.
+// Expiries returns up to limit items of the queue that follow after, and that are due at the time now. With the zero
+// value for after, the first one really has an expired entry: its age says how late the expiry is.
 func (s *Store) Expiries(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error) {
 	if after == (query.Expiry{}) {
 		first, _, err := readUpkeep(s, &s.upkeep.expiry, func(v *view) ([]query.Expiry, error) {
@@ -128,7 +129,23 @@ func (s *Store) Expiries(after query.Expiry, now tidemark.Time, limit int) ([]qu
 			return nil, err
 		}
 	}
-	return viewed(s, func(v *view) ([]query.Expiry, error) { return v.expiries(after, now, limit) })
+	return viewed(s, func(v *view) ([]query.Expiry, error) {
+		due, err := v.expiries(after, now, limit)
+		for after == (query.Expiry{}) && err == nil && len(due) > 0 && v.isEarly(due[0], now) {
+			due, err = v.expiries(due[0], now, limit)
+		}
+		return due, err
+	})
+}
+
+// isEarly reports whether an item is due although nothing has expired; see lifetimeRecord.due. Expired reports errors.
+func (v *view) isEarly(e query.Expiry, now tidemark.Time) bool {
+	r, h, err := v.lifetimeAndHead(e.Number)
+	if err != nil {
+		return false
+	}
+	due, err := v.firstExpiry(&h, r.lifetime)
+	return err == nil && due > now
 }
 
 func (v *rows) expiries(after query.Expiry, now tidemark.Time, limit int) (due []query.Expiry, err error) {

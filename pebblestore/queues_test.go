@@ -2,6 +2,7 @@ package pebblestore
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
+	"tidemark/internal/erasure"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/must"
@@ -26,18 +28,28 @@ func commitNext(s *Store, write func(*Batch)) {
 // Each change of what the leader has to do makes it look at all queues again.
 func TestPollsPassNoTombstonesTwice(t *testing.T) {
 	t.Parallel()
+	scattered := func(n int) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)*0x9e3779b97f4a7c15) }
+	job := func(n int) []byte { return append([]byte{tableErasure}, bytes.Repeat(scattered(n), 4)...) }
 	owner := tidemark.History{Cluster: tidemark.ClusterID{1}, Epoch: 1}
 	expiries := func(s *Store) { must.Get(s.Expiries(query.Expiry{}, math.MaxInt64, 10)) }
 	muteEnds := func(s *Store) {
 		must.Get(viewed(s, func(v *view) ([]muteEnd, error) { return v.muteEnds(math.MaxInt64, 1) }))
 	}
+	erasures := func(s *Store) { must.Get(s.UserChores()) }
 	remains := func(s *Store) { must.Get(s.Remains()) }
 	for name, queue := range map[string]struct {
 		key  func(n int) []byte
 		poll func(*Store)
 	}{
-		"expiries":     {func(n int) []byte { return appendExpiryKey(nil, query.Expiry{Due: tidemark.Time(n)}) }, expiries},
-		"mutes":        {func(n int) []byte { return appendMuteEndKey(nil, tidemark.Time(n), 1, "conv/1") }, muteEnds},
+		"expiries": {func(n int) []byte { return appendExpiryKey(nil, query.Expiry{Due: tidemark.Time(n)}) }, expiries},
+		"mutes":    {func(n int) []byte { return appendMuteEndKey(nil, tidemark.Time(n), 1, "conv/1") }, muteEnds},
+		"running erasures": {func(n int) []byte {
+			return erasureQueueKey(job(n), &erasure.Job{Started: tidemark.Time(n)})
+		}, erasures},
+		"ended erasures": {func(n int) []byte {
+			ended := erasure.Job{Ended: tidemark.Time(n), Progress: erasure.Progress{Phase: erasure.Done}}
+			return erasureQueueKey(job(n), &ended)
+		}, erasures},
 		"remains":      {func(n int) []byte { return appendNumberPrefix(nil, tableRemains, uint64(n)) }, remains},
 		"dropped runs": {func(n int) []byte { return appendDroppedRunKey(nil, uint64(n), 1) }, remains},
 		"garbage": {func(n int) []byte {

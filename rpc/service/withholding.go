@@ -17,7 +17,7 @@ const (
 	// expiryWatchInterval is how often a node looks whether the removal is late.
 	expiryWatchInterval = time.Second
 	// expiryPatience is how long the oldest expired entry may stay, although this node trusts its clock. The leader may
-	// distrust its own, or be missing, or wait for the archive.
+	// distrust its own, or be missing, or wait for the archive. A backlog of overdue entries may last as long.
 	expiryPatience = 5 * time.Second
 	// expiryLookAge is how long reads rely on a look that has found a doubt or a late removal.
 	expiryLookAge = 100 * time.Millisecond
@@ -73,6 +73,8 @@ type expiryWatch struct {
 	// oldest is the first item of the queue that was due at the last look, and since when it has been the first.
 	oldest query.Expiry
 	since  time.Time
+	// punctual is the last look at which no item was overdue by expiryPatience.
+	punctual time.Time
 	// backlog is the last time at which the removal was late, or 0. It stays late until all that was due then is gone.
 	// Otherwise text would return between the end of a wait and the trims.
 	backlog tidemark.Time
@@ -80,7 +82,7 @@ type expiryWatch struct {
 
 func newExpiryWatch(clock Clock, store Store) *expiryWatch {
 	queue, _ := store.(expiryQueue)
-	return &expiryWatch{clock: clock, queue: queue}
+	return &expiryWatch{clock: clock, queue: queue, punctual: time.Now()}
 }
 
 // run looks until stop is closed.
@@ -118,10 +120,13 @@ func (w *expiryWatch) look() (late bool) {
 	if oldest != w.oldest {
 		w.oldest, w.since = oldest, time.Now()
 	}
+	if len(due) == 0 || now-oldest.Due < tidemark.Time(expiryPatience) {
+		w.punctual = time.Now()
+	}
 	switch {
 	case len(due) == 0:
 		w.backlog = 0
-	case doubt != nil || time.Since(w.since) >= expiryPatience:
+	case doubt != nil || time.Since(w.since) >= expiryPatience || time.Since(w.punctual) >= expiryPatience:
 		w.backlog = now
 	case oldest.Due > w.backlog:
 		w.backlog = 0

@@ -1,0 +1,40 @@
+package service
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// shrinkingBacklog has another first item at each look, which is overdue by the same time. Its clock is trusted.
+type shrinkingBacklog struct {
+	Clock
+	overdue time.Duration
+}
+
+func (shrinkingBacklog) AgreedTime() (time.Time, error) { return time.Now(), nil }
+
+func (b shrinkingBacklog) Expiries(_ query.Expiry, now tidemark.Time, _ int) ([]query.Expiry, error) {
+	return []query.Expiry{{Due: now - tidemark.Time(b.overdue), Number: uint64(now)}}, nil
+}
+
+func TestABacklogOfExpiriesIsLateAlthoughItShrinks(t *testing.T) {
+	for overdue, want := range map[time.Duration]bool{time.Second: false, 50 * time.Minute: true} {
+		synctest.Test(t, func(t *testing.T) {
+			backlog := shrinkingBacklog{overdue: overdue}
+			w := &expiryWatch{clock: backlog, queue: backlog, punctual: time.Now()}
+			for range expiryPatience / expiryWatchInterval {
+				if w.look() {
+					t.Fatal("reads withhold before the trims have had their time")
+				}
+				time.Sleep(expiryWatchInterval) // in virtual time
+			}
+			if got := w.look(); got != want {
+				t.Errorf("overdue by %v: late is %v", overdue, got)
+			}
+		})
+	}
+}
