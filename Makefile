@@ -105,7 +105,7 @@ test-sizes: ## run only the tests of sizes, which the quick depth skips
 		$(addprefix ./,$(sort $(dir $(SIZE_FILES))))
 
 test-harnesses: ## run the tests of the harnesses, the examples, the manual and the repository
-	@$(TEST) -timeout 30m $(TESTFLAGS) $(HARNESSES)
+	@$(FEW_COLLECTIONS) $(TEST) -timeout 30m $(TESTFLAGS) $(HARNESSES)
 
 # The detector sees all packages but these: it cannot see into the processes that some start, and the others run in one
 # goroutine, or in clusters whose parts it sees elsewhere.
@@ -118,7 +118,7 @@ RACED_IN_STORE = Beside|Concurrency|SharedHead|Pin|Wait|InstallReplaces|Outlives
 # In Go 1.26 the timers of a bubble share one context of the detector, which crashes when two fire at once.
 RACE_GO = $(if $(filter go1.26%,$(shell go env GOVERSION)),GOTOOLCHAIN=go1.27.3)
 RACE = CGO_ENABLED=1 $(RACE_GO) go $(1) -race -tags pebblegozstd
-RACE_TEST = $(call RACE,test) -vet=off -timeout 30m $(TESTFLAGS)
+RACE_TEST = $(FEW_COLLECTIONS) $(call RACE,test) -vet=off -timeout 30m $(TESTFLAGS)
 RACED = $$(go list ./... | grep -vE '^tidemark/($(NOT_RACED))(/|$$)')
 test-race: ## run the quick tests with the race detector; needs a C compiler
 	$(RACE_TEST) $(RACED)
@@ -427,10 +427,11 @@ verify-vet: ## run go vet, also on the build with planted bugs
 	go vet -tags plantedbugs ./internal/planted
 
 STATICCHECK := $(abspath $(CACHE))/staticcheck
+FEW_COLLECTIONS_IN_LINT := GOGC=800 GOMEMLIMIT=4GiB
 verify-staticcheck: ## run staticcheck
 	go build -modfile=tools/go.mod -o $(STATICCHECK) honnef.co/go/tools/cmd/staticcheck
-	$(STATICCHECK) -tags $(TAGS) ./...
-	for module in bench deploy; do (cd $$module && $(STATICCHECK) ./...) || exit 1; done
+	$(FEW_COLLECTIONS_IN_LINT) $(STATICCHECK) -tags $(TAGS) ./...
+	for module in bench deploy; do (cd $$module && $(FEW_COLLECTIONS_IN_LINT) $(STATICCHECK) ./...) || exit 1; done
 
 verify-eslint: internal/repo/eslint/node_modules ## run ESLint on the TypeScript device layer, the console, the chat and the gates; needs Node
 	npm --prefix internal/repo/eslint run --silent lint
