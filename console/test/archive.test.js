@@ -90,7 +90,8 @@ test("the overview shows a transfer, and names waiting erasures only to those wh
       json: { erasures: [{ user: "user:zoe", erasure: { messages: "3", outage: "the archive is away" } }] },
     }));
   }
-  await tab.go("members", /does not keep up: it is 44s behind.*snapshot: 25%, 1 MiB of 4 MiB, 64 KiB\/s, about 48 s left/);
+  await tab.go("members",
+    /does not keep up: it is 44s behind.*snapshot: 25%, 1 MiB of 4 MiB, 64 KiB\/s, about 48 s left/);
   await tab.go("overview", /user-erasure 1,000\+ 2 h .*user:zoe .*3 the archive is away/);
   await tab.inspect("overview-jobs");
   await watcher.go("overview", /user-erasure 1,000\+ 2 h/);
