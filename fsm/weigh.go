@@ -160,11 +160,15 @@ func (s scale) trim(c *Trim) (raftlog.Load, error) {
 
 // deletion tells each present and former participant. It cannot count runs, or what an earlier one has left.
 func (s scale) deletion(c *DeleteTimeline) (raftlog.Load, error) {
-	// The range deletions of a timeline's tables cost about this much, and one record says that it was deleted.
-	const emptyWrites = 65
+	const (
+		// The range deletions of a timeline's tables cost about this much, and one record says that it was deleted.
+		emptyWrites = 65
+		// Marks and mutes take their user's turn, so Undoes misses the cursors and senders that they add meanwhile.
+		lateWrites = 32
+	)
 	e, err := s.machine.store.Extent(c.Timeline, 0, math.MaxUint64, rule9GoneReferences)
 	senders := int(min(e.Last+1-e.First, raftlog.MaxEntryWeight))
-	weight := emptyWrites + senders + e.References + e.Cursors + e.Recipients +
+	weight := emptyWrites + lateWrites + senders + e.References + e.Cursors + e.Recipients +
 		2*(min(e.Participants, rule3Recipients)+e.Formers)
 	return raftlog.Load{Weight: weight, Alone: e.Archived || e.Remains, Timeline: c.Timeline, Undoes: 1}, err
 }

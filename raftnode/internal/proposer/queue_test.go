@@ -34,9 +34,14 @@ type weighing struct {
 	flying []*fakeFuture
 }
 
-func startWeighing(t *testing.T) *weighing {
+func startWeighing(t *testing.T) *weighing { return startWeighingWith(t, 2) }
+
+func startWeighingWith(t *testing.T, inFlight int) *weighing {
 	w := &weighing{t: t, raft: newFakeRaft()}
-	w.Proposer = testProposer(t, w.raft, func(c *Config) { c.Weigh = weighFake })
+	w.Proposer = testProposer(t, w.raft, func(c *Config) {
+		c.Weigh = weighFake
+		c.MaxInFlightEntries = inFlight
+	})
 	t.Cleanup(func() {
 		for w.Stop(); len(w.flying) > 0; {
 			w.step()
@@ -153,7 +158,7 @@ func TestLightAndHeavyWorkDoNotStarveEachOther(t *testing.T) {
 func TestABacklogRefusesOnlyItsOwnConversation(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := startWeighing(t)
+		w := startWeighingWith(t, 1) // a second entry would take some of the backlog
 		for range maxWeightAhead/10_000 + 1 {
 			w.call("news:10000")
 		}
