@@ -131,8 +131,15 @@ func (s *Store) Expiries(after query.Expiry, now tidemark.Time, limit int) ([]qu
 	}
 	return viewed(s, func(v *view) ([]query.Expiry, error) {
 		due, err := v.expiries(after, now, limit)
-		for after == (query.Expiry{}) && err == nil && len(due) > 0 && v.isEarly(due[0], now) {
-			due, err = v.expiries(due[0], now, limit)
+		for after == (query.Expiry{}) && err == nil {
+			early := 0
+			for early < len(due) && v.isEarly(due[early], now) {
+				early++
+			}
+			if early == 0 {
+				break
+			}
+			due, err = v.expiries(due[early-1], now, limit)
 		}
 		return due, err
 	})

@@ -22,7 +22,8 @@ type Load struct {
 	// Reach is how many more records the command writes for each inbox that joins before it is applied.
 	// Without a Timeline, the joins of all timelines count.
 	Joins, Reach int
-	// Undoes is how many more records the command writes for each that commands of Timeline write before it.
+	// Undoes is how many more records the command writes for each that is written before it, by commands of Timeline
+	// or of no single one.
 	Undoes int
 }
 

@@ -121,6 +121,10 @@ func TestWaitingWorkTakesTurns(t *testing.T) {
 			[]string{"g:3000", "g:64undo"},
 			[]string{"g:3000", "g:64undo"},
 		},
+		"it also undoes a batch over several conversations": {
+			[]string{":1500", "g:1501undo"},
+			[]string{":1500", "g:1501undo"},
+		},
 		"joins make later commands heavier": {
 			[]string{"g:1+3000", "g:1", "g:2", "g:3"},
 			[]string{"g:1+3000 g:1", "g:2", "g:3"},
@@ -174,6 +178,21 @@ func TestABacklogRefusesOnlyItsOwnConversation(t *testing.T) {
 			if p := w.call(command); p.isDone() {
 				t.Errorf("%s was refused: %v", command, p.err)
 			}
+		}
+	})
+}
+
+func TestManyBacklogsLeavePlacesForLightCalls(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, waiting := startWeighingWith(t, 1), 0
+		for conversation := range 20 {
+			for !w.call(fmt.Sprintf("c%d:40", conversation)).isDone() {
+				waiting++
+			}
+		}
+		if waiting != mostHeavyCalls {
+			t.Errorf("%d heavy calls wait", waiting)
 		}
 	})
 }

@@ -15,7 +15,7 @@ type scale struct {
 	weigh func(command []byte) raftlog.Load
 	seed  maphash.Seed
 	// Conversations share the counters by a hash, which can only make a command seem heavier. The first has the joins
-	// of all. The proposer's lock guards taken.
+	// of all, and the writes of commands without a single conversation. The proposer's lock guards taken.
 	taken   [counters]growth
 	applied [counters]struct{ joins, writes atomic.Int64 }
 }
@@ -48,7 +48,7 @@ func (s *scale) measure(command []byte) weighed {
 	w := weighed{Load: s.weigh(command)}
 	w.counter = s.counterOf(w.Timeline)
 	applied := &s.applied[w.counter]
-	w.seen = growth{int(applied.joins.Load()), int(applied.writes.Load())}
+	w.seen = growth{int(applied.joins.Load()), int(applied.writes.Load() + s.applied[0].writes.Load())}
 	if w.Undoes > 0 || s.applied[0].joins.Load() != joins { // seen may count what the weight lacks
 		w.Load = s.weigh(command)
 	}
@@ -64,7 +64,8 @@ func (s *scale) counterOf(id tidemark.TimelineID) int {
 
 // now returns the weight of a command that goes into the log next.
 func (s *scale) now(w *weighed) int {
-	weight := s.withJoins(w) + w.Undoes*(s.taken[w.counter].writes-w.seen.writes)
+	written := s.taken[w.counter].writes + s.taken[0].writes - w.seen.writes
+	weight := s.withJoins(w) + w.Undoes*written
 	if w.Alone {
 		return max(weight, entryWeight+1)
 	}

@@ -15,6 +15,8 @@ const (
 	// maxHeavyCalls is the number of waiting calls from which only conversations below their part of it get more. Such
 	// a call holds one of the 1,024 places that a node has for proposals, and light calls need the others.
 	maxHeavyCalls = 512
+	// mostHeavyCalls is the number from which none does.
+	mostHeavyCalls = 768
 )
 
 // turns lets the conversations with heavy work take turns by weight. It is self-clocked fair queueing (Golestani,
@@ -42,8 +44,8 @@ func callsOf(p *Pending) int {
 func (t *turns) admit(p *Pending) error {
 	l := t.lanes[p.conversation]
 	ahead := min(t.weight, len(t.lanes)*(l.weight+p.weight))
-	crowds := !p.ordered && t.calls >= maxHeavyCalls && 2*l.calls*len(t.lanes) >= maxHeavyCalls
-	if ahead > maxWeightAhead || crowds {
+	crowds := t.calls >= mostHeavyCalls || t.calls >= maxHeavyCalls && 2*l.calls*len(t.lanes) >= maxHeavyCalls
+	if ahead > maxWeightAhead || crowds && !p.ordered {
 		return fmt.Errorf("%w: %d in %d writes of this conversation, and %d in all", raftlog.ErrTooMuchWork,
 			l.weight, l.groups, t.weight)
 	}
