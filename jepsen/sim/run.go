@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"maps"
 	"math/rand/v2"
+	"strings"
 	"sync"
 	"time"
 
@@ -63,9 +64,9 @@ type Options struct {
 	// removals turns security on, and plays only the scenario of that name. All nodes crash at once, and return
 	// alone. Their memtables are as those of outages. The history has only the faults.
 	removals bool
-	// silence names mixes of silenceFaults, which are the only faults then. Each client appends through one node,
-	// and the time without an acknowledgement is bounded.
-	silence []string
+	// silence names mixes of silenceFaults, separated by spaces, which are the only faults then. Each client appends
+	// through one node, and the time without an acknowledgement is bounded. A slice would make Options incomparable.
+	silence string
 	// storms sends waves of heavy commands while processes end, and nothing else is done to the cluster.
 	storms bool
 	// fullDisks has disks fill up and processes end, and nothing else.
@@ -215,7 +216,7 @@ func (r *run) work() {
 		n := r.nemesis()
 		injuring.Go(func() { n.work(stopNemeses, faults) })
 	}
-	for _, mix := range options.silence {
+	for _, mix := range strings.Fields(options.silence) {
 		n := r.nemesis()
 		injuring.Go(func() { n.workSteadily(stopNemeses, silenceFaults[mix]) })
 		r.recorder.Amend(func(m *history.Meta) { m.Formed, m.SilenceBound = options.Nodes, checker.DefaultSilence })
@@ -240,12 +241,12 @@ func (r *run) work() {
 }
 
 // mixed reports whether a run has all kinds of work. The others save the time of tails, policies and flushes.
-func (o *Options) mixed() bool { return !o.removals && !o.storms && o.silence == nil }
+func (o *Options) mixed() bool { return !o.removals && !o.storms && o.silence == "" }
 
 // nemeses returns the faults of each nemesis.
 func (o *Options) nemeses() [][]fault {
 	switch {
-	case o.silence != nil:
+	case o.silence != "":
 		return nil
 	case o.storms:
 		return [][]fault{processFaults}
@@ -277,7 +278,7 @@ func (r *run) startClients(working *sync.WaitGroup, stop <-chan struct{}) {
 		}
 		c.syncer = newSyncer(c, r.recorder)
 		r.feeds = append(r.feeds, c.feed)
-		if nodes := r.cluster.Nodes; r.cluster.options.silence != nil {
+		if nodes := r.cluster.Nodes; r.cluster.options.silence != "" {
 			working.Go(func() { c.probe(stop, nodes[i%len(nodes)]) })
 		} else {
 			working.Go(func() { c.work(stop) })

@@ -29,7 +29,8 @@ func TestSilence(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/%d/seed=%d", c.mix, c.nodes, seed), func(t *testing.T) {
 				t.Parallel()
 				result, verdict := judge(t, Options{
-					Seed: seed, Nodes: c.nodes, Clients: c.nodes, Duration: duration, silence: strings.Split(c.mix, "+"),
+					Seed: seed, Nodes: c.nodes, Clients: c.nodes, Duration: duration,
+					silence:          strings.ReplaceAll(c.mix, "+", " "),
 					SnapshotInterval: 5 * time.Second, TrailingTime: 2 * time.Second,
 				})
 				for _, err := range result.Failures {

@@ -84,7 +84,7 @@ func (r *remover) work(ctx context.Context) {
 		if secure {
 			r.passes.issue(ctx)
 		}
-		if r.say(ctx) != 0 && r.say(ctx) != 0 {
+		if first := r.say(ctx); first != 0 && r.say(ctx) != 0 {
 			pick(r.rng, ways)(ctx)
 		}
 	}
