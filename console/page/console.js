@@ -333,8 +333,8 @@ let s=atob(t??"");for(let r=0;r<o;r++)this.#e.push(s.charCodeAt(r)||0);return th
 16,t>>>8,t),this}u64(t=0n){let o=BigInt(t);return this.u32(Number(BigInt.asUintN(32,o>>32n))).u32(Number(BigInt.asUintN(
 32,o)))}text(t=""){let o=ge(t);return this.u32(o.length).raw(o)}async hash(t){return be((await zt(new Uint8Array(this.#e))).
 subarray(0,t))}},Rn=e=>new et(`tidemark timeline 1
-`).raw(ge(e)).hash(16);async function lr(e){if(e.revision)return e.revision.original_content_hash??"";let t=Object.entries(e.attributes??{}).sort(
-([s],[r])=>_t(s,r)),o=new et(`tidemark content 1
+`).raw(ge(e)).hash(16);async function lr(e){if(e.revision)return e.revision.original_content_hash??"";if(e.withheld)return e.withheld.content_hash??
+"";let t=Object.entries(e.attributes??{}).sort(([s],[r])=>_t(s,r)),o=new et(`tidemark content 1
 `).text(e.sender).text(e.type).u32(t.length);for(let[s,r]of t)o.text(s).text(r);return e.client_time?o.raw([1]).u64(Pe(e.
 client_time)):o.raw([0]),o.raw(await zt(ht(e.payload))).hash(32)}async function dr(e,t){let{source:o,revises:s}=t;if(!o&&
 s?.compacted)return t.digest??"";let r=new et(`tidemark ${o?"reference":s?"revision":"message"} 1
