@@ -51,6 +51,9 @@ const (
 	kindRaft      = 1
 )
 
+// tlsHandshake begins a connection with TLS. Its kind is hidden, although its sixth byte is that of Raft.
+const tlsHandshake = 0x16
+
 // callConn is the dialer's end of a connection between two nodes. On one for Raft a call
 // is what is written until the answer is read, and nothing else is under way
 // meanwhile. So whole calls can be lost, doubled and sent late, each copy on a connection
@@ -71,7 +74,7 @@ func (c *callConn) Write(b []byte) (int, error) {
 		c.hello = slices.Clone(b)
 		return c.conn.Write(b)
 	}
-	if c.hello[prefaceKind] != kindRaft {
+	if c.hello[0] == tlsHandshake || c.hello[prefaceKind] != kindRaft {
 		return c.conn.Write(b)
 	}
 	if !c.asking {
