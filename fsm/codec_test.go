@@ -437,3 +437,5 @@ func TestGrows(t *testing.T) {
 		}
 	}
 }
+
+var someCounted = CountErased{User: "bob", Command: DeleteTimeline{Timeline: "inbox/bob"}.Encode()}

@@ -14,8 +14,6 @@ const level20Fixture = "testdata/level-20.snapshot"
 
 var writeLevel20 = flag.Bool("write-level-20", false, "write "+level20Fixture+" if it is missing")
 
-var someCounted = CountErased{User: "bob", Command: DeleteTimeline{Timeline: "inbox/bob"}.Encode()}
-
 // erasingBob returns a cluster in which bob's job has begun at a level, and has done each kind of write twice.
 func erasingBob(t *testing.T, level uint32) *bench {
 	b := newDialogBench(t, level)
