@@ -1410,6 +1410,7 @@ export interface Dialog {
   preview?: Preview;
   unread_mentions: string;
   next_mention_seq_id: string;
+  digest: string;
 }
 
 export interface UnreadTotals {

@@ -9,6 +9,7 @@ package tidemarkv1
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -24,6 +25,9 @@ const (
 // DeviceFrame is a request. Requests are done one after the other, and each gets one answer. At most 32, with 1 MiB
 // together, may be unanswered. An ack may wait 30 ms for those of other devices. The acks, appends and signals after it
 // begin meanwhile, and are answered after it.
+//
+// The fields from 34 on need version 2 of the protocol, in which 64 requests may be unanswered. There a signal or a
+// report with the id 0 gets no answer, and does not count.
 type DeviceFrame struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Chosen by the device, and returned with the answer. It should not be 0.
@@ -50,12 +54,26 @@ type DeviceFrame struct {
 	//	*DeviceFrame_ListDialogs
 	//	*DeviceFrame_SyncDialogs
 	//	*DeviceFrame_CountTags
+	//	*DeviceFrame_Open
 	Request isDeviceFrame_Request `protobuf_oneof:"request"`
 	// The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
 	// after a request has failed with WITHHELD: such a request costs the gateway more.
 	AcceptWithheld bool `protobuf:"varint,33,opt,name=accept_withheld,json=acceptWithheld,proto3" json:"accept_withheld,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Further requests of the same act of the user, each with its own id. They follow this frame's request, and have no
+	// frames, report or history of their own. Consecutive reads, subscribes and opens among them cost one read at one node.
+	Frames []*DeviceFrame `protobuf:"bytes,35,rep,name=frames,proto3" json:"frames,omitempty"`
+	// It precedes the frame's requests, and cannot go with a hello. A frame that has an id and no request is answered by
+	// done once all reports so far are confirmed.
+	Report *Report `protobuf:"bytes,36,opt,name=report,proto3" json:"report,omitempty"`
+	// From this frame on, the session's appends and reports fail with HISTORY_CHANGED in any other history.
+	History *History `protobuf:"bytes,37,opt,name=history,proto3" json:"history,omitempty"`
+	// With append: the id of an earlier append that is unanswered. Unless that is applied or refused for good, this one
+	// fails with NOT_ATTEMPTED.
+	After uint64 `protobuf:"varint,38,opt,name=after,proto3" json:"after,omitempty"`
+	// With append: the answer may have an echo.
+	AcceptEcho    bool `protobuf:"varint,39,opt,name=accept_echo,json=acceptEcho,proto3" json:"accept_echo,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DeviceFrame) Reset() {
@@ -282,9 +300,53 @@ func (x *DeviceFrame) GetCountTags() *CountTagsRequest {
 	return nil
 }
 
+func (x *DeviceFrame) GetOpen() *Open {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_Open); ok {
+			return x.Open
+		}
+	}
+	return nil
+}
+
 func (x *DeviceFrame) GetAcceptWithheld() bool {
 	if x != nil {
 		return x.AcceptWithheld
+	}
+	return false
+}
+
+func (x *DeviceFrame) GetFrames() []*DeviceFrame {
+	if x != nil {
+		return x.Frames
+	}
+	return nil
+}
+
+func (x *DeviceFrame) GetReport() *Report {
+	if x != nil {
+		return x.Report
+	}
+	return nil
+}
+
+func (x *DeviceFrame) GetHistory() *History {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
+func (x *DeviceFrame) GetAfter() uint64 {
+	if x != nil {
+		return x.After
+	}
+	return 0
+}
+
+func (x *DeviceFrame) GetAcceptEcho() bool {
+	if x != nil {
+		return x.AcceptEcho
 	}
 	return false
 }
@@ -380,6 +442,10 @@ type DeviceFrame_CountTags struct {
 	CountTags *CountTagsRequest `protobuf:"bytes,32,opt,name=count_tags,json=countTags,proto3,oneof"`
 }
 
+type DeviceFrame_Open struct {
+	Open *Open `protobuf:"bytes,34,opt,name=open,proto3,oneof"`
+}
+
 func (*DeviceFrame_Hello) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Ping) isDeviceFrame_Request() {}
@@ -420,6 +486,382 @@ func (*DeviceFrame_SyncDialogs) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_CountTags) isDeviceFrame_Request() {}
 
+func (*DeviceFrame_Open) isDeviceFrame_Request() {}
+
+// Open shows a conversation, and is answered by opened. It subscribes, but leaves out the messages that the session gets
+// through the user's inbox. It also brings the conversation's receipts. A session has at most 32 open conversations.
+// A refusal comes as a frame "ended". That frame, an unsubscribe and a subscribe each close the conversation.
+type Open struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Follow *Follow                `protobuf:"bytes,1,opt,name=follow,proto3" json:"follow,omitempty"`
+	// Up to 32 timelines to unsubscribe from first. That is done even if the cluster then fails.
+	Close         []string `protobuf:"bytes,2,rep,name=close,proto3" json:"close,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Open) Reset() {
+	*x = Open{}
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Open) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Open) ProtoMessage() {}
+
+func (x *Open) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Open.ProtoReflect.Descriptor instead.
+func (*Open) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Open) GetFollow() *Follow {
+	if x != nil {
+		return x.Follow
+	}
+	return nil
+}
+
+func (x *Open) GetClose() []string {
+	if x != nil {
+		return x.Close
+	}
+	return nil
+}
+
+type Opened struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Up to 400 cursors that the user may see, without timeline and log_index.
+	Marks []*Receipt `protobuf:"bytes,1,rep,name=marks,proto3" json:"marks,omitempty"`
+	// If there are more, list_cursors continues with this token.
+	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Opened) Reset() {
+	*x = Opened{}
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Opened) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Opened) ProtoMessage() {}
+
+func (x *Opened) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Opened.ProtoReflect.Descriptor instead.
+func (*Opened) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Opened) GetMarks() []*Receipt {
+	if x != nil {
+		return x.Marks
+	}
+	return nil
+}
+
+func (x *Opened) GetNextPageToken() string {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return ""
+}
+
+// Report says what a device has stored, and what its user has read. Keep each mark until its report is confirmed.
+type Report struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Counts the reports of a connection, from 1.
+	Number uint64 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	// 1 to 256, each of another timeline.
+	Marks         []*Mark `protobuf:"bytes,2,rep,name=marks,proto3" json:"marks,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Report) Reset() {
+	*x = Report{}
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Report) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Report) ProtoMessage() {}
+
+func (x *Report) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Report.ProtoReflect.Descriptor instead.
+func (*Report) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Report) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *Report) GetMarks() []*Mark {
+	if x != nil {
+		return x.Marks
+	}
+	return nil
+}
+
+// Mark raises cursors. 0 leaves one as it is, and at least one must be given.
+type Mark struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// The delivered mark of the reader USER#DEVICE.
+	StoredSeqId uint64 `protobuf:"varint,2,opt,name=stored_seq_id,json=storedSeqId,proto3" json:"stored_seq_id,omitempty"`
+	// The read mark of the reader USER.
+	ReadSeqId     uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Mark) Reset() {
+	*x = Mark{}
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Mark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Mark) ProtoMessage() {}
+
+func (x *Mark) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Mark.ProtoReflect.Descriptor instead.
+func (*Mark) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Mark) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *Mark) GetStoredSeqId() uint64 {
+	if x != nil {
+		return x.StoredSeqId
+	}
+	return 0
+}
+
+func (x *Mark) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
+// ReportFailed precedes the confirmation of a report of which something has failed.
+type ReportFailed struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Number uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	// Any of its marks may not have been applied. Report them again, after the time that the problem names.
+	Problem *Problem `protobuf:"bytes,2,opt,name=problem,proto3" json:"problem,omitempty"`
+	// The marks that were refused, as in AckResponse.failed. They hold up no others.
+	Stored        []*TimelineError `protobuf:"bytes,3,rep,name=stored,proto3" json:"stored,omitempty"`
+	Read          []*TimelineError `protobuf:"bytes,4,rep,name=read,proto3" json:"read,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportFailed) Reset() {
+	*x = ReportFailed{}
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportFailed) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportFailed) ProtoMessage() {}
+
+func (x *ReportFailed) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportFailed.ProtoReflect.Descriptor instead.
+func (*ReportFailed) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *ReportFailed) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *ReportFailed) GetProblem() *Problem {
+	if x != nil {
+		return x.Problem
+	}
+	return nil
+}
+
+func (x *ReportFailed) GetStored() []*TimelineError {
+	if x != nil {
+		return x.Stored
+	}
+	return nil
+}
+
+func (x *ReportFailed) GetRead() []*TimelineError {
+	if x != nil {
+		return x.Read
+	}
+	return nil
+}
+
+// Echo makes the answer to an append stand for a frame "messages", at the same place among the frames. The message has
+// the request's content, and the answer's seq_id, server_time and digest. Such an answer has no position, and is never a
+// duplicate. It may change places with other answers.
+type Echo struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The entry of the user's inbox that has the message as its source. If this is 0, the answer stands for the message in
+	// its own timeline.
+	InboxSeqId  uint64 `protobuf:"varint,1,opt,name=inbox_seq_id,json=inboxSeqId,proto3" json:"inbox_seq_id,omitempty"`
+	InboxDigest []byte `protobuf:"bytes,2,opt,name=inbox_digest,json=inboxDigest,proto3" json:"inbox_digest,omitempty"`
+	// Only if it differs from the message's.
+	InboxServerTime *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=inbox_server_time,json=inboxServerTime,proto3" json:"inbox_server_time,omitempty"`
+	// As in Message.
+	Silent        bool `protobuf:"varint,4,opt,name=silent,proto3" json:"silent,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Echo) Reset() {
+	*x = Echo{}
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Echo) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Echo) ProtoMessage() {}
+
+func (x *Echo) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Echo.ProtoReflect.Descriptor instead.
+func (*Echo) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Echo) GetInboxSeqId() uint64 {
+	if x != nil {
+		return x.InboxSeqId
+	}
+	return 0
+}
+
+func (x *Echo) GetInboxDigest() []byte {
+	if x != nil {
+		return x.InboxDigest
+	}
+	return nil
+}
+
+func (x *Echo) GetInboxServerTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.InboxServerTime
+	}
+	return nil
+}
+
+func (x *Echo) GetSilent() bool {
+	if x != nil {
+		return x.Silent
+	}
+	return false
+}
+
 type Hello struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// An API key or a JSON Web Token, unless the handshake had one in a header or a cookie.
@@ -438,7 +880,7 @@ type Hello struct {
 
 func (x *Hello) Reset() {
 	*x = Hello{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[1]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -450,7 +892,7 @@ func (x *Hello) String() string {
 func (*Hello) ProtoMessage() {}
 
 func (x *Hello) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[1]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -463,7 +905,7 @@ func (x *Hello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hello.ProtoReflect.Descriptor instead.
 func (*Hello) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{1}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Hello) GetToken() string {
@@ -517,7 +959,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -529,7 +971,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -542,7 +984,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{2}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Watch) GetPresence() []string {
@@ -574,7 +1016,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -586,7 +1028,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -599,7 +1041,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{3}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{9}
 }
 
 // Subscribe is answered by done. A subscription that is refused gets a frame "ended".
@@ -613,7 +1055,7 @@ type Subscribe struct {
 
 func (x *Subscribe) Reset() {
 	*x = Subscribe{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -625,7 +1067,7 @@ func (x *Subscribe) String() string {
 func (*Subscribe) ProtoMessage() {}
 
 func (x *Subscribe) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -638,7 +1080,7 @@ func (x *Subscribe) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscribe.ProtoReflect.Descriptor instead.
 func (*Subscribe) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{4}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Subscribe) GetTimelines() []*Follow {
@@ -664,7 +1106,7 @@ type Follow struct {
 
 func (x *Follow) Reset() {
 	*x = Follow{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -676,7 +1118,7 @@ func (x *Follow) String() string {
 func (*Follow) ProtoMessage() {}
 
 func (x *Follow) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -689,7 +1131,7 @@ func (x *Follow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Follow.ProtoReflect.Descriptor instead.
 func (*Follow) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{5}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Follow) GetTimeline() string {
@@ -745,6 +1187,7 @@ type GatewayFrame struct {
 	//	*GatewayFrame_ListDialogs
 	//	*GatewayFrame_SyncDialogs
 	//	*GatewayFrame_CountTags
+	//	*GatewayFrame_Opened
 	//	*GatewayFrame_Messages
 	//	*GatewayFrame_CaughtUp
 	//	*GatewayFrame_Head
@@ -756,14 +1199,20 @@ type GatewayFrame struct {
 	//	*GatewayFrame_Presence
 	//	*GatewayFrame_Receipts
 	//	*GatewayFrame_DialogsChanged
-	Content       isGatewayFrame_Content `protobuf_oneof:"content"`
+	//	*GatewayFrame_ReportFailed
+	//	*GatewayFrame_Confirmed
+	Content isGatewayFrame_Content `protobuf_oneof:"content"`
+	// In version 2, frames that leave together come in one that has nothing else. Take them in order.
+	Frames []*GatewayFrame `protobuf:"bytes,35,rep,name=frames,proto3" json:"frames,omitempty"`
+	// Only with append, if the request had accept_echo.
+	Echo          *Echo `protobuf:"bytes,39,opt,name=echo,proto3" json:"echo,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GatewayFrame) Reset() {
 	*x = GatewayFrame{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -775,7 +1224,7 @@ func (x *GatewayFrame) String() string {
 func (*GatewayFrame) ProtoMessage() {}
 
 func (x *GatewayFrame) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -788,7 +1237,7 @@ func (x *GatewayFrame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatewayFrame.ProtoReflect.Descriptor instead.
 func (*GatewayFrame) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{6}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *GatewayFrame) GetId() uint64 {
@@ -967,6 +1416,15 @@ func (x *GatewayFrame) GetCountTags() *CountTagsResponse {
 	return nil
 }
 
+func (x *GatewayFrame) GetOpened() *Opened {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_Opened); ok {
+			return x.Opened
+		}
+	}
+	return nil
+}
+
 func (x *GatewayFrame) GetMessages() *TailMessages {
 	if x != nil {
 		if x, ok := x.Content.(*GatewayFrame_Messages); ok {
@@ -1066,6 +1524,38 @@ func (x *GatewayFrame) GetDialogsChanged() *DialogsChanged {
 	return nil
 }
 
+func (x *GatewayFrame) GetReportFailed() *ReportFailed {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_ReportFailed); ok {
+			return x.ReportFailed
+		}
+	}
+	return nil
+}
+
+func (x *GatewayFrame) GetConfirmed() uint64 {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_Confirmed); ok {
+			return x.Confirmed
+		}
+	}
+	return 0
+}
+
+func (x *GatewayFrame) GetFrames() []*GatewayFrame {
+	if x != nil {
+		return x.Frames
+	}
+	return nil
+}
+
+func (x *GatewayFrame) GetEcho() *Echo {
+	if x != nil {
+		return x.Echo
+	}
+	return nil
+}
+
 type isGatewayFrame_Content interface {
 	isGatewayFrame_Content()
 }
@@ -1143,6 +1633,10 @@ type GatewayFrame_CountTags struct {
 	CountTags *CountTagsResponse `protobuf:"bytes,32,opt,name=count_tags,json=countTags,proto3,oneof"`
 }
 
+type GatewayFrame_Opened struct {
+	Opened *Opened `protobuf:"bytes,34,opt,name=opened,proto3,oneof"`
+}
+
 type GatewayFrame_Messages struct {
 	// The next messages of one timeline. They follow the start, or the last frame about it, without a gap.
 	Messages *TailMessages `protobuf:"bytes,16,opt,name=messages,proto3,oneof"`
@@ -1200,6 +1694,16 @@ type GatewayFrame_DialogsChanged struct {
 	DialogsChanged *DialogsChanged `protobuf:"bytes,31,opt,name=dialogs_changed,json=dialogsChanged,proto3,oneof"`
 }
 
+type GatewayFrame_ReportFailed struct {
+	ReportFailed *ReportFailed `protobuf:"bytes,36,opt,name=report_failed,json=reportFailed,proto3,oneof"`
+}
+
+type GatewayFrame_Confirmed struct {
+	// The marks of all reports up to this number are durable, but for those that report_failed has named. It waits for
+	// another frame to leave with.
+	Confirmed uint64 `protobuf:"varint,37,opt,name=confirmed,proto3,oneof"`
+}
+
 func (*GatewayFrame_Welcome) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Pong) isGatewayFrame_Content() {}
@@ -1236,6 +1740,8 @@ func (*GatewayFrame_SyncDialogs) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_CountTags) isGatewayFrame_Content() {}
 
+func (*GatewayFrame_Opened) isGatewayFrame_Content() {}
+
 func (*GatewayFrame_Messages) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_CaughtUp) isGatewayFrame_Content() {}
@@ -1258,6 +1764,10 @@ func (*GatewayFrame_Receipts) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_DialogsChanged) isGatewayFrame_Content() {}
 
+func (*GatewayFrame_ReportFailed) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_Confirmed) isGatewayFrame_Content() {}
+
 // Receipts are of one watched timeline, and of different readers.
 type Receipts struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1268,7 +1778,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1280,7 +1790,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1293,7 +1803,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Receipts) GetReceipts() []*Receipt {
@@ -1325,7 +1835,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1337,7 +1847,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1350,7 +1860,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Welcome) GetUser() string {
@@ -1414,7 +1924,7 @@ type Pong struct {
 
 func (x *Pong) Reset() {
 	*x = Pong{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1426,7 +1936,7 @@ func (x *Pong) String() string {
 func (*Pong) ProtoMessage() {}
 
 func (x *Pong) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1439,7 +1949,7 @@ func (x *Pong) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pong.ProtoReflect.Descriptor instead.
 func (*Pong) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{9}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Pong) GetClusterAvailable() bool {
@@ -1464,7 +1974,7 @@ type Done struct {
 
 func (x *Done) Reset() {
 	*x = Done{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1476,7 +1986,7 @@ func (x *Done) String() string {
 func (*Done) ProtoMessage() {}
 
 func (x *Done) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1489,7 +1999,7 @@ func (x *Done) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Done.ProtoReflect.Descriptor instead.
 func (*Done) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{10}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{16}
 }
 
 type DialogsChanged struct {
@@ -1502,7 +2012,7 @@ type DialogsChanged struct {
 
 func (x *DialogsChanged) Reset() {
 	*x = DialogsChanged{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1514,7 +2024,7 @@ func (x *DialogsChanged) String() string {
 func (*DialogsChanged) ProtoMessage() {}
 
 func (x *DialogsChanged) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1527,7 +2037,7 @@ func (x *DialogsChanged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogsChanged.ProtoReflect.Descriptor instead.
 func (*DialogsChanged) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{11}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *DialogsChanged) GetAccess() bool {
@@ -1563,7 +2073,7 @@ type PushRequest struct {
 
 func (x *PushRequest) Reset() {
 	*x = PushRequest{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1575,7 +2085,7 @@ func (x *PushRequest) String() string {
 func (*PushRequest) ProtoMessage() {}
 
 func (x *PushRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1588,7 +2098,7 @@ func (x *PushRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushRequest.ProtoReflect.Descriptor instead.
 func (*PushRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *PushRequest) GetMessageId() string {
@@ -1665,7 +2175,7 @@ var File_rpc_tidemarkv1_gateway_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xb0\t\n" +
+	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\x9f\v\n" +
 	"\vDeviceFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12*\n" +
 	"\x05hello\x18\x02 \x01(\v2\x12.tidemark.v1.HelloH\x00R\x05hello\x12'\n" +
@@ -1690,8 +2200,39 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\fsync_dialogs\x18\x1e \x01(\v2\x1f.tidemark.v1.SyncDialogsRequestH\x00R\vsyncDialogs\x12>\n" +
 	"\n" +
 	"count_tags\x18  \x01(\v2\x1d.tidemark.v1.CountTagsRequestH\x00R\tcountTags\x12'\n" +
-	"\x0faccept_withheld\x18! \x01(\bR\x0eacceptWithheldB\t\n" +
-	"\arequest\"\x9d\x01\n" +
+	"\x04open\x18\" \x01(\v2\x11.tidemark.v1.OpenH\x00R\x04open\x12'\n" +
+	"\x0faccept_withheld\x18! \x01(\bR\x0eacceptWithheld\x120\n" +
+	"\x06frames\x18# \x03(\v2\x18.tidemark.v1.DeviceFrameR\x06frames\x12+\n" +
+	"\x06report\x18$ \x01(\v2\x13.tidemark.v1.ReportR\x06report\x12.\n" +
+	"\ahistory\x18% \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12\x14\n" +
+	"\x05after\x18& \x01(\x04R\x05after\x12\x1f\n" +
+	"\vaccept_echo\x18' \x01(\bR\n" +
+	"acceptEchoB\t\n" +
+	"\arequest\"I\n" +
+	"\x04Open\x12+\n" +
+	"\x06follow\x18\x01 \x01(\v2\x13.tidemark.v1.FollowR\x06follow\x12\x14\n" +
+	"\x05close\x18\x02 \x03(\tR\x05close\"\\\n" +
+	"\x06Opened\x12*\n" +
+	"\x05marks\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\x05marks\x12&\n" +
+	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\"I\n" +
+	"\x06Report\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x12'\n" +
+	"\x05marks\x18\x02 \x03(\v2\x11.tidemark.v1.MarkR\x05marks\"f\n" +
+	"\x04Mark\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\"\n" +
+	"\rstored_seq_id\x18\x02 \x01(\x04R\vstoredSeqId\x12\x1e\n" +
+	"\vread_seq_id\x18\x03 \x01(\x04R\treadSeqId\"\xba\x01\n" +
+	"\fReportFailed\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x12.\n" +
+	"\aproblem\x18\x02 \x01(\v2\x14.tidemark.v1.ProblemR\aproblem\x122\n" +
+	"\x06stored\x18\x03 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06stored\x12.\n" +
+	"\x04read\x18\x04 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x04read\"\xab\x01\n" +
+	"\x04Echo\x12 \n" +
+	"\finbox_seq_id\x18\x01 \x01(\x04R\n" +
+	"inboxSeqId\x12!\n" +
+	"\finbox_digest\x18\x02 \x01(\fR\vinboxDigest\x12F\n" +
+	"\x11inbox_server_time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x0finboxServerTime\x12\x16\n" +
+	"\x06silent\x18\x04 \x01(\bR\x06silent\"\x9d\x01\n" +
 	"\x05Hello\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
@@ -1711,7 +2252,7 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
 	"afterSeqId\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x16\n" +
-	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xb2\r\n" +
+	"\x06newest\x18\x04 \x01(\bR\x06newest\"\x9d\x0f\n" +
 	"\fGatewayFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\awelcome\x18\x02 \x01(\v2\x14.tidemark.v1.WelcomeH\x00R\awelcome\x12'\n" +
@@ -1733,7 +2274,8 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\flist_dialogs\x18\x1d \x01(\v2 .tidemark.v1.ListDialogsResponseH\x00R\vlistDialogs\x12E\n" +
 	"\fsync_dialogs\x18\x1e \x01(\v2 .tidemark.v1.SyncDialogsResponseH\x00R\vsyncDialogs\x12?\n" +
 	"\n" +
-	"count_tags\x18  \x01(\v2\x1e.tidemark.v1.CountTagsResponseH\x00R\tcountTags\x127\n" +
+	"count_tags\x18  \x01(\v2\x1e.tidemark.v1.CountTagsResponseH\x00R\tcountTags\x12-\n" +
+	"\x06opened\x18\" \x01(\v2\x13.tidemark.v1.OpenedH\x00R\x06opened\x127\n" +
 	"\bmessages\x18\x10 \x01(\v2\x19.tidemark.v1.TailMessagesH\x00R\bmessages\x128\n" +
 	"\tcaught_up\x18\x11 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\bcaughtUp\x12/\n" +
 	"\x04head\x18\x12 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\x04head\x125\n" +
@@ -1744,7 +2286,11 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\areceipt\x18\x17 \x01(\v2\x14.tidemark.v1.ReceiptH\x00R\areceipt\x123\n" +
 	"\bpresence\x18\x18 \x01(\v2\x15.tidemark.v1.PresenceH\x00R\bpresence\x123\n" +
 	"\breceipts\x18\x1b \x01(\v2\x15.tidemark.v1.ReceiptsH\x00R\breceipts\x12F\n" +
-	"\x0fdialogs_changed\x18\x1f \x01(\v2\x1b.tidemark.v1.DialogsChangedH\x00R\x0edialogsChangedB\t\n" +
+	"\x0fdialogs_changed\x18\x1f \x01(\v2\x1b.tidemark.v1.DialogsChangedH\x00R\x0edialogsChanged\x12@\n" +
+	"\rreport_failed\x18$ \x01(\v2\x19.tidemark.v1.ReportFailedH\x00R\freportFailed\x12\x1e\n" +
+	"\tconfirmed\x18% \x01(\x04H\x00R\tconfirmed\x121\n" +
+	"\x06frames\x18# \x03(\v2\x19.tidemark.v1.GatewayFrameR\x06frames\x12%\n" +
+	"\x04echo\x18' \x01(\v2\x11.tidemark.v1.EchoR\x04echoB\t\n" +
 	"\acontent\"<\n" +
 	"\bReceipts\x120\n" +
 	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xa3\x02\n" +
@@ -1795,113 +2341,137 @@ func file_rpc_tidemarkv1_gateway_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_gateway_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_gateway_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_rpc_tidemarkv1_gateway_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
 	(*DeviceFrame)(nil),              // 0: tidemark.v1.DeviceFrame
-	(*Hello)(nil),                    // 1: tidemark.v1.Hello
-	(*Watch)(nil),                    // 2: tidemark.v1.Watch
-	(*Ping)(nil),                     // 3: tidemark.v1.Ping
-	(*Subscribe)(nil),                // 4: tidemark.v1.Subscribe
-	(*Follow)(nil),                   // 5: tidemark.v1.Follow
-	(*GatewayFrame)(nil),             // 6: tidemark.v1.GatewayFrame
-	(*Receipts)(nil),                 // 7: tidemark.v1.Receipts
-	(*Welcome)(nil),                  // 8: tidemark.v1.Welcome
-	(*Pong)(nil),                     // 9: tidemark.v1.Pong
-	(*Done)(nil),                     // 10: tidemark.v1.Done
-	(*DialogsChanged)(nil),           // 11: tidemark.v1.DialogsChanged
-	(*PushRequest)(nil),              // 12: tidemark.v1.PushRequest
-	nil,                              // 13: tidemark.v1.PushRequest.AttributesEntry
-	(*AppendRequest)(nil),            // 14: tidemark.v1.AppendRequest
-	(*AckRequest)(nil),               // 15: tidemark.v1.AckRequest
-	(*SyncRequest)(nil),              // 16: tidemark.v1.SyncRequest
-	(*ReviseRequest)(nil),            // 17: tidemark.v1.ReviseRequest
-	(*ReadRequest)(nil),              // 18: tidemark.v1.ReadRequest
-	(*VerifyRequest)(nil),            // 19: tidemark.v1.VerifyRequest
-	(*ListCursorsRequest)(nil),       // 20: tidemark.v1.ListCursorsRequest
-	(*SignalRequest)(nil),            // 21: tidemark.v1.SignalRequest
-	(*SetParticipantsRequest)(nil),   // 22: tidemark.v1.SetParticipantsRequest
-	(*ListParticipantsRequest)(nil),  // 23: tidemark.v1.ListParticipantsRequest
-	(*UpdateDialogsRequest)(nil),     // 24: tidemark.v1.UpdateDialogsRequest
-	(*ListDialogsRequest)(nil),       // 25: tidemark.v1.ListDialogsRequest
-	(*SyncDialogsRequest)(nil),       // 26: tidemark.v1.SyncDialogsRequest
-	(*CountTagsRequest)(nil),         // 27: tidemark.v1.CountTagsRequest
-	(*Problem)(nil),                  // 28: tidemark.v1.Problem
-	(*AppendResponse)(nil),           // 29: tidemark.v1.AppendResponse
-	(*AckResponse)(nil),              // 30: tidemark.v1.AckResponse
-	(*SyncResponse)(nil),             // 31: tidemark.v1.SyncResponse
-	(*ReviseResponse)(nil),           // 32: tidemark.v1.ReviseResponse
-	(*ReadResponse)(nil),             // 33: tidemark.v1.ReadResponse
-	(*VerifyResponse)(nil),           // 34: tidemark.v1.VerifyResponse
-	(*ListCursorsResponse)(nil),      // 35: tidemark.v1.ListCursorsResponse
-	(*SignalResponse)(nil),           // 36: tidemark.v1.SignalResponse
-	(*SetParticipantsResponse)(nil),  // 37: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsResponse)(nil), // 38: tidemark.v1.ListParticipantsResponse
-	(*UpdateDialogsResponse)(nil),    // 39: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsResponse)(nil),      // 40: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsResponse)(nil),      // 41: tidemark.v1.SyncDialogsResponse
-	(*CountTagsResponse)(nil),        // 42: tidemark.v1.CountTagsResponse
-	(*TailMessages)(nil),             // 43: tidemark.v1.TailMessages
-	(*TimelineMark)(nil),             // 44: tidemark.v1.TimelineMark
-	(*Receipt)(nil),                  // 45: tidemark.v1.Receipt
-	(*Presence)(nil),                 // 46: tidemark.v1.Presence
+	(*Open)(nil),                     // 1: tidemark.v1.Open
+	(*Opened)(nil),                   // 2: tidemark.v1.Opened
+	(*Report)(nil),                   // 3: tidemark.v1.Report
+	(*Mark)(nil),                     // 4: tidemark.v1.Mark
+	(*ReportFailed)(nil),             // 5: tidemark.v1.ReportFailed
+	(*Echo)(nil),                     // 6: tidemark.v1.Echo
+	(*Hello)(nil),                    // 7: tidemark.v1.Hello
+	(*Watch)(nil),                    // 8: tidemark.v1.Watch
+	(*Ping)(nil),                     // 9: tidemark.v1.Ping
+	(*Subscribe)(nil),                // 10: tidemark.v1.Subscribe
+	(*Follow)(nil),                   // 11: tidemark.v1.Follow
+	(*GatewayFrame)(nil),             // 12: tidemark.v1.GatewayFrame
+	(*Receipts)(nil),                 // 13: tidemark.v1.Receipts
+	(*Welcome)(nil),                  // 14: tidemark.v1.Welcome
+	(*Pong)(nil),                     // 15: tidemark.v1.Pong
+	(*Done)(nil),                     // 16: tidemark.v1.Done
+	(*DialogsChanged)(nil),           // 17: tidemark.v1.DialogsChanged
+	(*PushRequest)(nil),              // 18: tidemark.v1.PushRequest
+	nil,                              // 19: tidemark.v1.PushRequest.AttributesEntry
+	(*AppendRequest)(nil),            // 20: tidemark.v1.AppendRequest
+	(*AckRequest)(nil),               // 21: tidemark.v1.AckRequest
+	(*SyncRequest)(nil),              // 22: tidemark.v1.SyncRequest
+	(*ReviseRequest)(nil),            // 23: tidemark.v1.ReviseRequest
+	(*ReadRequest)(nil),              // 24: tidemark.v1.ReadRequest
+	(*VerifyRequest)(nil),            // 25: tidemark.v1.VerifyRequest
+	(*ListCursorsRequest)(nil),       // 26: tidemark.v1.ListCursorsRequest
+	(*SignalRequest)(nil),            // 27: tidemark.v1.SignalRequest
+	(*SetParticipantsRequest)(nil),   // 28: tidemark.v1.SetParticipantsRequest
+	(*ListParticipantsRequest)(nil),  // 29: tidemark.v1.ListParticipantsRequest
+	(*UpdateDialogsRequest)(nil),     // 30: tidemark.v1.UpdateDialogsRequest
+	(*ListDialogsRequest)(nil),       // 31: tidemark.v1.ListDialogsRequest
+	(*SyncDialogsRequest)(nil),       // 32: tidemark.v1.SyncDialogsRequest
+	(*CountTagsRequest)(nil),         // 33: tidemark.v1.CountTagsRequest
+	(*History)(nil),                  // 34: tidemark.v1.History
+	(*Receipt)(nil),                  // 35: tidemark.v1.Receipt
+	(*Problem)(nil),                  // 36: tidemark.v1.Problem
+	(*TimelineError)(nil),            // 37: tidemark.v1.TimelineError
+	(*timestamppb.Timestamp)(nil),    // 38: google.protobuf.Timestamp
+	(*AppendResponse)(nil),           // 39: tidemark.v1.AppendResponse
+	(*AckResponse)(nil),              // 40: tidemark.v1.AckResponse
+	(*SyncResponse)(nil),             // 41: tidemark.v1.SyncResponse
+	(*ReviseResponse)(nil),           // 42: tidemark.v1.ReviseResponse
+	(*ReadResponse)(nil),             // 43: tidemark.v1.ReadResponse
+	(*VerifyResponse)(nil),           // 44: tidemark.v1.VerifyResponse
+	(*ListCursorsResponse)(nil),      // 45: tidemark.v1.ListCursorsResponse
+	(*SignalResponse)(nil),           // 46: tidemark.v1.SignalResponse
+	(*SetParticipantsResponse)(nil),  // 47: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsResponse)(nil), // 48: tidemark.v1.ListParticipantsResponse
+	(*UpdateDialogsResponse)(nil),    // 49: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsResponse)(nil),      // 50: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsResponse)(nil),      // 51: tidemark.v1.SyncDialogsResponse
+	(*CountTagsResponse)(nil),        // 52: tidemark.v1.CountTagsResponse
+	(*TailMessages)(nil),             // 53: tidemark.v1.TailMessages
+	(*TimelineMark)(nil),             // 54: tidemark.v1.TimelineMark
+	(*Presence)(nil),                 // 55: tidemark.v1.Presence
 }
 var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
-	1,  // 0: tidemark.v1.DeviceFrame.hello:type_name -> tidemark.v1.Hello
-	3,  // 1: tidemark.v1.DeviceFrame.ping:type_name -> tidemark.v1.Ping
-	4,  // 2: tidemark.v1.DeviceFrame.subscribe:type_name -> tidemark.v1.Subscribe
-	14, // 3: tidemark.v1.DeviceFrame.append:type_name -> tidemark.v1.AppendRequest
-	15, // 4: tidemark.v1.DeviceFrame.ack:type_name -> tidemark.v1.AckRequest
-	16, // 5: tidemark.v1.DeviceFrame.sync:type_name -> tidemark.v1.SyncRequest
-	17, // 6: tidemark.v1.DeviceFrame.revise:type_name -> tidemark.v1.ReviseRequest
-	18, // 7: tidemark.v1.DeviceFrame.read:type_name -> tidemark.v1.ReadRequest
-	19, // 8: tidemark.v1.DeviceFrame.verify:type_name -> tidemark.v1.VerifyRequest
-	20, // 9: tidemark.v1.DeviceFrame.list_cursors:type_name -> tidemark.v1.ListCursorsRequest
-	21, // 10: tidemark.v1.DeviceFrame.signal:type_name -> tidemark.v1.SignalRequest
-	2,  // 11: tidemark.v1.DeviceFrame.watch:type_name -> tidemark.v1.Watch
-	22, // 12: tidemark.v1.DeviceFrame.set_participants:type_name -> tidemark.v1.SetParticipantsRequest
-	23, // 13: tidemark.v1.DeviceFrame.list_participants:type_name -> tidemark.v1.ListParticipantsRequest
-	24, // 14: tidemark.v1.DeviceFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsRequest
-	25, // 15: tidemark.v1.DeviceFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsRequest
-	26, // 16: tidemark.v1.DeviceFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsRequest
-	27, // 17: tidemark.v1.DeviceFrame.count_tags:type_name -> tidemark.v1.CountTagsRequest
-	5,  // 18: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
-	5,  // 19: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
-	8,  // 20: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
-	9,  // 21: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
-	10, // 22: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
-	28, // 23: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
-	29, // 24: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
-	30, // 25: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
-	31, // 26: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
-	32, // 27: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
-	33, // 28: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
-	34, // 29: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
-	35, // 30: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
-	36, // 31: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
-	37, // 32: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
-	38, // 33: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
-	39, // 34: tidemark.v1.GatewayFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsResponse
-	40, // 35: tidemark.v1.GatewayFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsResponse
-	41, // 36: tidemark.v1.GatewayFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsResponse
-	42, // 37: tidemark.v1.GatewayFrame.count_tags:type_name -> tidemark.v1.CountTagsResponse
-	43, // 38: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
-	44, // 39: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
-	44, // 40: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
-	44, // 41: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
-	28, // 42: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
-	28, // 43: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
-	21, // 44: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
-	45, // 45: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
-	46, // 46: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
-	7,  // 47: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
-	11, // 48: tidemark.v1.GatewayFrame.dialogs_changed:type_name -> tidemark.v1.DialogsChanged
-	45, // 49: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
-	13, // 50: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
-	51, // [51:51] is the sub-list for method output_type
-	51, // [51:51] is the sub-list for method input_type
-	51, // [51:51] is the sub-list for extension type_name
-	51, // [51:51] is the sub-list for extension extendee
-	0,  // [0:51] is the sub-list for field type_name
+	7,  // 0: tidemark.v1.DeviceFrame.hello:type_name -> tidemark.v1.Hello
+	9,  // 1: tidemark.v1.DeviceFrame.ping:type_name -> tidemark.v1.Ping
+	10, // 2: tidemark.v1.DeviceFrame.subscribe:type_name -> tidemark.v1.Subscribe
+	20, // 3: tidemark.v1.DeviceFrame.append:type_name -> tidemark.v1.AppendRequest
+	21, // 4: tidemark.v1.DeviceFrame.ack:type_name -> tidemark.v1.AckRequest
+	22, // 5: tidemark.v1.DeviceFrame.sync:type_name -> tidemark.v1.SyncRequest
+	23, // 6: tidemark.v1.DeviceFrame.revise:type_name -> tidemark.v1.ReviseRequest
+	24, // 7: tidemark.v1.DeviceFrame.read:type_name -> tidemark.v1.ReadRequest
+	25, // 8: tidemark.v1.DeviceFrame.verify:type_name -> tidemark.v1.VerifyRequest
+	26, // 9: tidemark.v1.DeviceFrame.list_cursors:type_name -> tidemark.v1.ListCursorsRequest
+	27, // 10: tidemark.v1.DeviceFrame.signal:type_name -> tidemark.v1.SignalRequest
+	8,  // 11: tidemark.v1.DeviceFrame.watch:type_name -> tidemark.v1.Watch
+	28, // 12: tidemark.v1.DeviceFrame.set_participants:type_name -> tidemark.v1.SetParticipantsRequest
+	29, // 13: tidemark.v1.DeviceFrame.list_participants:type_name -> tidemark.v1.ListParticipantsRequest
+	30, // 14: tidemark.v1.DeviceFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsRequest
+	31, // 15: tidemark.v1.DeviceFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsRequest
+	32, // 16: tidemark.v1.DeviceFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsRequest
+	33, // 17: tidemark.v1.DeviceFrame.count_tags:type_name -> tidemark.v1.CountTagsRequest
+	1,  // 18: tidemark.v1.DeviceFrame.open:type_name -> tidemark.v1.Open
+	0,  // 19: tidemark.v1.DeviceFrame.frames:type_name -> tidemark.v1.DeviceFrame
+	3,  // 20: tidemark.v1.DeviceFrame.report:type_name -> tidemark.v1.Report
+	34, // 21: tidemark.v1.DeviceFrame.history:type_name -> tidemark.v1.History
+	11, // 22: tidemark.v1.Open.follow:type_name -> tidemark.v1.Follow
+	35, // 23: tidemark.v1.Opened.marks:type_name -> tidemark.v1.Receipt
+	4,  // 24: tidemark.v1.Report.marks:type_name -> tidemark.v1.Mark
+	36, // 25: tidemark.v1.ReportFailed.problem:type_name -> tidemark.v1.Problem
+	37, // 26: tidemark.v1.ReportFailed.stored:type_name -> tidemark.v1.TimelineError
+	37, // 27: tidemark.v1.ReportFailed.read:type_name -> tidemark.v1.TimelineError
+	38, // 28: tidemark.v1.Echo.inbox_server_time:type_name -> google.protobuf.Timestamp
+	11, // 29: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
+	11, // 30: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
+	14, // 31: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
+	15, // 32: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
+	16, // 33: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
+	36, // 34: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
+	39, // 35: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
+	40, // 36: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
+	41, // 37: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
+	42, // 38: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
+	43, // 39: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
+	44, // 40: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
+	45, // 41: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
+	46, // 42: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
+	47, // 43: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
+	48, // 44: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
+	49, // 45: tidemark.v1.GatewayFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsResponse
+	50, // 46: tidemark.v1.GatewayFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsResponse
+	51, // 47: tidemark.v1.GatewayFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsResponse
+	52, // 48: tidemark.v1.GatewayFrame.count_tags:type_name -> tidemark.v1.CountTagsResponse
+	2,  // 49: tidemark.v1.GatewayFrame.opened:type_name -> tidemark.v1.Opened
+	53, // 50: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
+	54, // 51: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
+	54, // 52: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
+	54, // 53: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
+	36, // 54: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
+	36, // 55: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
+	27, // 56: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
+	35, // 57: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
+	55, // 58: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
+	13, // 59: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
+	17, // 60: tidemark.v1.GatewayFrame.dialogs_changed:type_name -> tidemark.v1.DialogsChanged
+	5,  // 61: tidemark.v1.GatewayFrame.report_failed:type_name -> tidemark.v1.ReportFailed
+	12, // 62: tidemark.v1.GatewayFrame.frames:type_name -> tidemark.v1.GatewayFrame
+	6,  // 63: tidemark.v1.GatewayFrame.echo:type_name -> tidemark.v1.Echo
+	35, // 64: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
+	19, // 65: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
+	66, // [66:66] is the sub-list for method output_type
+	66, // [66:66] is the sub-list for method input_type
+	66, // [66:66] is the sub-list for extension type_name
+	66, // [66:66] is the sub-list for extension extendee
+	0,  // [0:66] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_gateway_proto_init() }
@@ -1933,8 +2503,9 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*DeviceFrame_ListDialogs)(nil),
 		(*DeviceFrame_SyncDialogs)(nil),
 		(*DeviceFrame_CountTags)(nil),
+		(*DeviceFrame_Open)(nil),
 	}
-	file_rpc_tidemarkv1_gateway_proto_msgTypes[6].OneofWrappers = []any{
+	file_rpc_tidemarkv1_gateway_proto_msgTypes[12].OneofWrappers = []any{
 		(*GatewayFrame_Welcome)(nil),
 		(*GatewayFrame_Pong)(nil),
 		(*GatewayFrame_Done)(nil),
@@ -1953,6 +2524,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_ListDialogs)(nil),
 		(*GatewayFrame_SyncDialogs)(nil),
 		(*GatewayFrame_CountTags)(nil),
+		(*GatewayFrame_Opened)(nil),
 		(*GatewayFrame_Messages)(nil),
 		(*GatewayFrame_CaughtUp)(nil),
 		(*GatewayFrame_Head)(nil),
@@ -1964,15 +2536,17 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_Presence)(nil),
 		(*GatewayFrame_Receipts)(nil),
 		(*GatewayFrame_DialogsChanged)(nil),
+		(*GatewayFrame_ReportFailed)(nil),
+		(*GatewayFrame_Confirmed)(nil),
 	}
-	file_rpc_tidemarkv1_gateway_proto_msgTypes[8].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_gateway_proto_msgTypes[14].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_gateway_proto_rawDesc), len(file_rpc_tidemarkv1_gateway_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   14,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

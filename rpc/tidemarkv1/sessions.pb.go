@@ -727,7 +727,13 @@ type AttachRequest struct {
 	Watches  []*WatchChange    `protobuf:"bytes,4,rep,name=watches,proto3" json:"watches,omitempty"`
 	Answers  []*SessionsAnswer `protobuf:"bytes,5,rep,name=answers,proto3" json:"answers,omitempty"`
 	// Only in the first: a random number of the process. The stream replaces any other with the same one.
-	Instance      uint64 `protobuf:"fixed64,6,opt,name=instance,proto3" json:"instance,omitempty"`
+	Instance uint64 `protobuf:"fixed64,6,opt,name=instance,proto3" json:"instance,omitempty"`
+	// Send these three only if the first response has routes_signals.
+	// Only in the first: the gateway lists the conversations that it follows, and needs no signals of others.
+	ListsFollows bool           `protobuf:"varint,7,opt,name=lists_follows,json=listsFollows,proto3" json:"lists_follows,omitempty"`
+	Follows      []*WatchChange `protobuf:"bytes,8,rep,name=follows,proto3" json:"follows,omitempty"`
+	// Signals that the gateway has judged, each for one conversation that it may follow. They go to the other gateways.
+	Signals       []*SignalRequest `protobuf:"bytes,9,rep,name=signals,proto3" json:"signals,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -802,6 +808,27 @@ func (x *AttachRequest) GetInstance() uint64 {
 		return x.Instance
 	}
 	return 0
+}
+
+func (x *AttachRequest) GetListsFollows() bool {
+	if x != nil {
+		return x.ListsFollows
+	}
+	return false
+}
+
+func (x *AttachRequest) GetFollows() []*WatchChange {
+	if x != nil {
+		return x.Follows
+	}
+	return nil
+}
+
+func (x *AttachRequest) GetSignals() []*SignalRequest {
+	if x != nil {
+		return x.Signals
+	}
+	return nil
 }
 
 type SessionChange struct {
@@ -965,7 +992,9 @@ type AttachResponse struct {
 	// Of the gateway's users. None is left out, but those of one user may be merged.
 	Dialogs []*DialogNotice `protobuf:"bytes,8,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
 	// The dialogs of any user may have changed without a notice.
-	AllDialogs    bool `protobuf:"varint,9,opt,name=all_dialogs,json=allDialogs,proto3" json:"all_dialogs,omitempty"`
+	AllDialogs bool `protobuf:"varint,9,opt,name=all_dialogs,json=allDialogs,proto3" json:"all_dialogs,omitempty"`
+	// Only in the first: the leader knows AttachRequest.signals.
+	RoutesSignals bool `protobuf:"varint,10,opt,name=routes_signals,json=routesSignals,proto3" json:"routes_signals,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1059,6 +1088,13 @@ func (x *AttachResponse) GetDialogs() []*DialogNotice {
 func (x *AttachResponse) GetAllDialogs() bool {
 	if x != nil {
 		return x.AllDialogs
+	}
+	return false
+}
+
+func (x *AttachResponse) GetRoutesSignals() bool {
+	if x != nil {
+		return x.RoutesSignals
 	}
 	return false
 }
@@ -1461,7 +1497,7 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\tR\x06device\",\n" +
 	"\x14CloseSessionResponse\x12\x14\n" +
-	"\x05found\x18\x01 \x01(\bR\x05found\"\x89\x02\n" +
+	"\x05found\x18\x01 \x01(\bR\x05found\"\x98\x03\n" +
 	"\rAttachRequest\x12\x18\n" +
 	"\agateway\x18\x01 \x01(\tR\agateway\x12\x1f\n" +
 	"\vmax_devices\x18\x02 \x01(\rR\n" +
@@ -1469,7 +1505,10 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\bsessions\x18\x03 \x03(\v2\x1a.tidemark.v1.SessionChangeR\bsessions\x122\n" +
 	"\awatches\x18\x04 \x03(\v2\x18.tidemark.v1.WatchChangeR\awatches\x125\n" +
 	"\aanswers\x18\x05 \x03(\v2\x1b.tidemark.v1.SessionsAnswerR\aanswers\x12\x1a\n" +
-	"\binstance\x18\x06 \x01(\x06R\binstance\"\x9e\x01\n" +
+	"\binstance\x18\x06 \x01(\x06R\binstance\x12#\n" +
+	"\rlists_follows\x18\a \x01(\bR\flistsFollows\x122\n" +
+	"\afollows\x18\b \x03(\v2\x18.tidemark.v1.WatchChangeR\afollows\x124\n" +
+	"\asignals\x18\t \x03(\v2\x1a.tidemark.v1.SignalRequestR\asignals\"\x9e\x01\n" +
 	"\rSessionChange\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
@@ -1479,7 +1518,7 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\aunnamed\x18\x06 \x01(\bR\aunnamed\"?\n" +
 	"\vWatchChange\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x14\n" +
-	"\x05ended\x18\x02 \x01(\bR\x05ended\"\xbe\x03\n" +
+	"\x05ended\x18\x02 \x01(\bR\x05ended\"\xe5\x03\n" +
 	"\x0eAttachResponse\x12!\n" +
 	"\fclock_micros\x18\x01 \x01(\x04R\vclockMicros\x124\n" +
 	"\asignals\x18\x02 \x03(\v2\x1a.tidemark.v1.SignalRequestR\asignals\x120\n" +
@@ -1490,7 +1529,9 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\x0fremovals_seq_id\x18\a \x01(\x04R\rremovalsSeqId\x123\n" +
 	"\adialogs\x18\b \x03(\v2\x19.tidemark.v1.DialogNoticeR\adialogs\x12\x1f\n" +
 	"\vall_dialogs\x18\t \x01(\bR\n" +
-	"allDialogs\"\xe3\x01\n" +
+	"allDialogs\x12%\n" +
+	"\x0eroutes_signals\x18\n" +
+	" \x01(\bR\rroutesSignals\"\xe3\x01\n" +
 	"\aReceipt\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12(\n" +
@@ -1569,30 +1610,32 @@ var file_rpc_tidemarkv1_sessions_proto_depIdxs = []int32{
 	12, // 4: tidemark.v1.AttachRequest.sessions:type_name -> tidemark.v1.SessionChange
 	13, // 5: tidemark.v1.AttachRequest.watches:type_name -> tidemark.v1.WatchChange
 	19, // 6: tidemark.v1.AttachRequest.answers:type_name -> tidemark.v1.SessionsAnswer
-	0,  // 7: tidemark.v1.AttachResponse.signals:type_name -> tidemark.v1.SignalRequest
-	15, // 8: tidemark.v1.AttachResponse.receipts:type_name -> tidemark.v1.Receipt
-	4,  // 9: tidemark.v1.AttachResponse.presence:type_name -> tidemark.v1.Presence
-	17, // 10: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
-	18, // 11: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
-	16, // 12: tidemark.v1.AttachResponse.dialogs:type_name -> tidemark.v1.DialogNotice
-	5,  // 13: tidemark.v1.SessionsQuestion.request:type_name -> tidemark.v1.ListSessionsRequest
-	20, // 14: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
-	7,  // 15: tidemark.v1.SessionsAnswer.figures:type_name -> tidemark.v1.GatewayFigures
-	0,  // 16: tidemark.v1.SessionService.Signal:input_type -> tidemark.v1.SignalRequest
-	2,  // 17: tidemark.v1.SessionService.GetPresence:input_type -> tidemark.v1.GetPresenceRequest
-	5,  // 18: tidemark.v1.SessionService.ListSessions:input_type -> tidemark.v1.ListSessionsRequest
-	9,  // 19: tidemark.v1.SessionService.CloseSession:input_type -> tidemark.v1.CloseSessionRequest
-	11, // 20: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
-	1,  // 21: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
-	3,  // 22: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
-	6,  // 23: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
-	10, // 24: tidemark.v1.SessionService.CloseSession:output_type -> tidemark.v1.CloseSessionResponse
-	14, // 25: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
-	21, // [21:26] is the sub-list for method output_type
-	16, // [16:21] is the sub-list for method input_type
-	16, // [16:16] is the sub-list for extension type_name
-	16, // [16:16] is the sub-list for extension extendee
-	0,  // [0:16] is the sub-list for field type_name
+	13, // 7: tidemark.v1.AttachRequest.follows:type_name -> tidemark.v1.WatchChange
+	0,  // 8: tidemark.v1.AttachRequest.signals:type_name -> tidemark.v1.SignalRequest
+	0,  // 9: tidemark.v1.AttachResponse.signals:type_name -> tidemark.v1.SignalRequest
+	15, // 10: tidemark.v1.AttachResponse.receipts:type_name -> tidemark.v1.Receipt
+	4,  // 11: tidemark.v1.AttachResponse.presence:type_name -> tidemark.v1.Presence
+	17, // 12: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
+	18, // 13: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
+	16, // 14: tidemark.v1.AttachResponse.dialogs:type_name -> tidemark.v1.DialogNotice
+	5,  // 15: tidemark.v1.SessionsQuestion.request:type_name -> tidemark.v1.ListSessionsRequest
+	20, // 16: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
+	7,  // 17: tidemark.v1.SessionsAnswer.figures:type_name -> tidemark.v1.GatewayFigures
+	0,  // 18: tidemark.v1.SessionService.Signal:input_type -> tidemark.v1.SignalRequest
+	2,  // 19: tidemark.v1.SessionService.GetPresence:input_type -> tidemark.v1.GetPresenceRequest
+	5,  // 20: tidemark.v1.SessionService.ListSessions:input_type -> tidemark.v1.ListSessionsRequest
+	9,  // 21: tidemark.v1.SessionService.CloseSession:input_type -> tidemark.v1.CloseSessionRequest
+	11, // 22: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
+	1,  // 23: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
+	3,  // 24: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
+	6,  // 25: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
+	10, // 26: tidemark.v1.SessionService.CloseSession:output_type -> tidemark.v1.CloseSessionResponse
+	14, // 27: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
+	23, // [23:28] is the sub-list for method output_type
+	18, // [18:23] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_sessions_proto_init() }

@@ -3990,8 +3990,11 @@ type TailMessages struct {
 	Messages []*Message             `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
 	// The digest before the first of messages.
 	PreviousDigest []byte `protobuf:"bytes,2,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// A hint for gateways and devices: each of the messages went to more than 32 inboxes, so nobody waits to see this
+	// one's delivered mark. It may be absent although that is so.
+	Crowded       bool `protobuf:"varint,3,opt,name=crowded,proto3" json:"crowded,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TailMessages) Reset() {
@@ -4036,6 +4039,13 @@ func (x *TailMessages) GetPreviousDigest() []byte {
 		return x.PreviousDigest
 	}
 	return nil
+}
+
+func (x *TailMessages) GetCrowded() bool {
+	if x != nil {
+		return x.Crowded
+	}
+	return false
 }
 
 type TailNotice struct {
@@ -9140,8 +9150,11 @@ type Dialog struct {
 	// How many of the unread messages have the tag @USER or @all, and the oldest of them, or 0.
 	UnreadMentions   uint64 `protobuf:"varint,18,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
 	NextMentionSeqId uint64 `protobuf:"varint,19,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The timeline's digest at last_seq_id, by which the next message can be checked. Only with with_previews, and only
+	// if the preview's newest message is not the last entry.
+	Digest        []byte `protobuf:"bytes,20,opt,name=digest,proto3" json:"digest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Dialog) Reset() {
@@ -9305,6 +9318,13 @@ func (x *Dialog) GetNextMentionSeqId() uint64 {
 		return x.NextMentionSeqId
 	}
 	return 0
+}
+
+func (x *Dialog) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
 }
 
 // UnreadTotals are sums over the dialogs of a user that the caller may see.
@@ -11365,10 +11385,11 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\atrimmed\x18\x05 \x01(\v2\x18.tidemark.v1.TailTrimmedH\x00R\atrimmed\x12*\n" +
 	"\x05error\x18\x06 \x01(\v2\x12.tidemark.v1.ErrorH\x00R\x05error\x12C\n" +
 	"\funsubscribed\x18\a \x01(\v2\x1d.tidemark.v1.TailUnsubscribedH\x00R\funsubscribedB\a\n" +
-	"\x05event\"i\n" +
+	"\x05event\"\x83\x01\n" +
 	"\fTailMessages\x120\n" +
 	"\bmessages\x18\x01 \x03(\v2\x14.tidemark.v1.MessageR\bmessages\x12'\n" +
-	"\x0fprevious_digest\x18\x02 \x01(\fR\x0epreviousDigest\",\n" +
+	"\x0fprevious_digest\x18\x02 \x01(\fR\x0epreviousDigest\x12\x18\n" +
+	"\acrowded\x18\x03 \x01(\bR\acrowded\",\n" +
 	"\n" +
 	"TailNotice\x12\x1e\n" +
 	"\vlast_seq_id\x18\x01 \x01(\x04R\tlastSeqId\".\n" +
@@ -11810,7 +11831,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ttimelines\x18\x01 \x03(\v2\x15.tidemark.v1.TimelineR\ttimelines\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1a\n" +
 	"\bposition\x18\x03 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"\xaa\x06\n" +
+	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"\xc2\x06\n" +
 	"\x06Dialog\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x120\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
@@ -11836,7 +11857,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\tactive_at\x18\x10 \x01(\v2\x1a.google.protobuf.TimestampR\bactiveAt\x12.\n" +
 	"\apreview\x18\x11 \x01(\v2\x14.tidemark.v1.PreviewR\apreview\x12'\n" +
 	"\x0funread_mentions\x18\x12 \x01(\x04R\x0eunreadMentions\x12-\n" +
-	"\x13next_mention_seq_id\x18\x13 \x01(\x04R\x10nextMentionSeqId\x1a=\n" +
+	"\x13next_mention_seq_id\x18\x13 \x01(\x04R\x10nextMentionSeqId\x12\x16\n" +
+	"\x06digest\x18\x14 \x01(\fR\x06digest\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xcb\x01\n" +

@@ -7,6 +7,9 @@
  * DeviceFrame is a request. Requests are done one after the other, and each gets one answer. At most 32, with 1 MiB
  * together, may be unanswered. An ack may wait 30 ms for those of other devices. The acks, appends and signals after it
  * begin meanwhile, and are answered after it.
+ *
+ * The fields from 34 on need version 2 of the protocol, in which 64 requests may be unanswered. There a signal or a
+ * report with the id 0 gets no answer, and does not count.
  */
 export interface DeviceFrame {
   /** Chosen by the device, and returned with the answer. It should not be 0. */
@@ -38,11 +41,31 @@ export interface DeviceFrame {
   sync_dialogs?: SyncDialogsRequest;
   /** Send this only if the welcome has knows_tags. */
   count_tags?: CountTagsRequest;
+  open?: Open;
   /**
    * The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
    * after a request has failed with WITHHELD: such a request costs the gateway more.
    */
   accept_withheld?: boolean;
+  /**
+   * Further requests of the same act of the user, each with its own id. They follow this frame's request, and have no
+   * frames, report or history of their own. Consecutive reads, subscribes and opens among them cost one read at one node.
+   */
+  frames?: DeviceFrame[];
+  /**
+   * It precedes the frame's requests, and cannot go with a hello. A frame that has an id and no request is answered by
+   * done once all reports so far are confirmed.
+   */
+  report?: Report;
+  /** From this frame on, the session's appends and reports fail with HISTORY_CHANGED in any other history. */
+  history?: History;
+  /**
+   * With append: the id of an earlier append that is unanswered. Unless that is applied or refused for good, this one
+   * fails with NOT_ATTEMPTED.
+   */
+  after?: string;
+  /** With append: the answer may have an echo. */
+  accept_echo?: boolean;
 }
 
 /** GatewayFrame is an answer, or news. */
@@ -68,6 +91,7 @@ export interface GatewayFrame {
   list_dialogs?: ListDialogsResponse;
   sync_dialogs?: SyncDialogsResponse;
   count_tags?: CountTagsResponse;
+  opened?: Opened;
   /** The next messages of one timeline. They follow the start, or the last frame about it, without a gap. */
   messages?: TailMessages;
   /** The subscription has had everything up to this SeqId, and is live from now on. */
@@ -98,6 +122,16 @@ export interface GatewayFrame {
    * ack or update_dialogs.
    */
   dialogs_changed?: DialogsChanged;
+  report_failed?: ReportFailed;
+  /**
+   * The marks of all reports up to this number are durable, but for those that report_failed has named. It waits for
+   * another frame to leave with.
+   */
+  confirmed?: string;
+  /** In version 2, frames that leave together come in one that has nothing else. Take them in order. */
+  frames?: GatewayFrame[];
+  /** Only with append, if the request had accept_echo. */
+  echo?: Echo;
 }
 
 export interface Hello {
@@ -427,6 +461,36 @@ export interface CountTagsRequest {
   consistency?: Consistency;
 }
 
+/**
+ * Open shows a conversation, and is answered by opened. It subscribes, but leaves out the messages that the session gets
+ * through the user's inbox. It also brings the conversation's receipts. A session has at most 32 open conversations.
+ * A refusal comes as a frame "ended". That frame, an unsubscribe and a subscribe each close the conversation.
+ */
+export interface Open {
+  follow?: Follow;
+  /** Up to 32 timelines to unsubscribe from first. That is done even if the cluster then fails. */
+  close?: string[];
+}
+
+/** Report says what a device has stored, and what its user has read. Keep each mark until its report is confirmed. */
+export interface Report {
+  /** Counts the reports of a connection, from 1. */
+  number?: string;
+  /** 1 to 256, each of another timeline. */
+  marks?: Mark[];
+}
+
+/**
+ * History names the line of history that a cluster is on. When it is another one than before, as
+ * after a restore, what a client has may not be what is here: see docs/build/after-a-restore.md.
+ */
+export interface History {
+  /** A UUID; empty for a cluster that was formed by an old version and has no name yet. */
+  cluster_id?: string;
+  /** Counts, from 1, how often the cluster was made of what was left of it. */
+  epoch?: number;
+}
+
 export interface Welcome {
   user?: string;
   /** Send a ping, or any other frame, at least this often. A device that is silent for twice as long is dropped. */
@@ -677,10 +741,22 @@ export interface CountTagsResponse {
   applied_index?: string;
 }
 
+export interface Opened {
+  /** Up to 400 cursors that the user may see, without timeline and log_index. */
+  marks?: Receipt[];
+  /** If there are more, list_cursors continues with this token. */
+  next_page_token?: string;
+}
+
 export interface TailMessages {
   messages?: Message[];
   /** The digest before the first of messages. */
   previous_digest?: string;
+  /**
+   * A hint for gateways and devices: each of the messages went to more than 32 inboxes, so nobody waits to see this
+   * one's delivered mark. It may be absent although that is so.
+   */
+  crowded?: boolean;
 }
 
 /** TimelineMark is the data of the events "notice", "caught_up" and "trimmed". */
@@ -717,6 +793,34 @@ export interface Receipts {
 export interface DialogsChanged {
   /** The user's grants may have changed. Try again what was refused. */
   access?: boolean;
+}
+
+/** ReportFailed precedes the confirmation of a report of which something has failed. */
+export interface ReportFailed {
+  number?: string;
+  /** Any of its marks may not have been applied. Report them again, after the time that the problem names. */
+  problem?: Problem;
+  /** The marks that were refused, as in AckResponse.failed. They hold up no others. */
+  stored?: TimelineError[];
+  read?: TimelineError[];
+}
+
+/**
+ * Echo makes the answer to an append stand for a frame "messages", at the same place among the frames. The message has
+ * the request's content, and the answer's seq_id, server_time and digest. Such an answer has no position, and is never a
+ * duplicate. It may change places with other answers.
+ */
+export interface Echo {
+  /**
+   * The entry of the user's inbox that has the message as its source. If this is 0, the answer stands for the message in
+   * its own timeline.
+   */
+  inbox_seq_id?: string;
+  inbox_digest?: string;
+  /** Only if it differs from the message's. */
+  inbox_server_time?: string;
+  /** As in Message. */
+  silent?: boolean;
 }
 
 /** Follow asks for the messages of a timeline, which need not exist yet. */
@@ -869,6 +973,15 @@ export interface DialogUpdate {
   read_tags?: TagMark[];
 }
 
+/** Mark raises cursors. 0 leaves one as it is, and at least one must be given. */
+export interface Mark {
+  timeline?: string;
+  /** The delivered mark of the reader USER#DEVICE. */
+  stored_seq_id?: string;
+  /** The read mark of the reader USER. */
+  read_seq_id?: string;
+}
+
 export interface Cursor {
   timeline?: string;
   reader?: string;
@@ -933,17 +1046,6 @@ export interface SyncTimeline {
    * Verify finds, and sync from there.
    */
   diverged?: Diverged;
-}
-
-/**
- * History names the line of history that a cluster is on. When it is another one than before, as
- * after a restore, what a client has may not be what is here: see docs/build/after-a-restore.md.
- */
-export interface History {
-  /** A UUID; empty for a cluster that was formed by an old version and has no name yet. */
-  cluster_id?: string;
-  /** Counts, from 1, how often the cluster was made of what was left of it. */
-  epoch?: number;
 }
 
 /** Message is one message of a timeline. */
@@ -1082,6 +1184,11 @@ export interface Dialog {
   /** How many of the unread messages have the tag @USER or @all, and the oldest of them, or 0. */
   unread_mentions?: string;
   next_mention_seq_id?: string;
+  /**
+   * The timeline's digest at last_seq_id, by which the next message can be checked. Only with with_previews, and only
+   * if the preview's newest message is not the last entry.
+   */
+  digest?: string;
 }
 
 /** UnreadTotals are sums over the dialogs of a user that the caller may see. */
