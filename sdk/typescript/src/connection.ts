@@ -1,7 +1,7 @@
-import type { Options } from "./device.js";
 import type { Phase, Status } from "./engine.js";
 import { offline, SignedOut, type DeviceError } from "./errors.js";
-import { mayPass } from "./link.js";
+import type { Options } from "./options.js";
+import { mayPass } from "./problems.js";
 import { Goodbye, Session } from "./session.js";
 import type { DeviceFrame, GatewayFrame, Watch } from "./wire.js";
 

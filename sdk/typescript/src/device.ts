@@ -1,63 +1,20 @@
 import { toBase64 } from "./encoding.js";
-import type { Engine, Handler, Status, Unsubscribe, View, Window } from "./engine.js";
+import type { Engine, Handler, Status, Unsubscribe } from "./engine.js";
 import type { Interval } from "./intervals.js";
+import { isPendingIn, matches } from "./message.js";
+import type { Content, Options, Submission } from "./options.js";
 import { randomId } from "./platform.js";
 import { Runtime } from "./runtime.js";
-import { matches } from "./selections.js";
-import type { Dialer } from "./session.js";
-import { checkView } from "./shapes.js";
-import { checkContent, checkInterval, checkNames, checkOptions, checkSubmission, checkUpdate } from "./shapes.js";
-import type { Store } from "./store.js";
+import {
+  checkContent, checkInterval, checkNames, checkOptions, checkSubmission, checkUpdate, checkView,
+} from "./shapes.js";
 import { reactionIn, tagsAttribute } from "./tags.js";
-import { silentAttribute } from "./timeline.js";
-import type { Config, DialogUpdate, Event, Kind, Operation, Priority, Stats, Timeline } from "./timeline.js";
+import {
+  silentAttribute, type DialogUpdate, type Operation, type Priority, type Stats, type Timeline, type View, type Window,
+} from "./timeline.js";
 import { checkSeq, checkTags, checkText } from "./validate.js";
 import { totalsOf, type Totals } from "./views.js";
-import { isPendingIn } from "./window.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
-
-/** Options are what a Device is made of. */
-export interface Options extends Config {
-  /** `new Memory()`, or `await openIndexedDB(name)`. */
-  store: Store;
-  /** `webSocket(gateway)`, or `events(gateway)`. */
-  dial: Dialer;
-  /** Returns the user's token, for each connection and before one expires. It may throw `SignedOut`. */
-  token?: () => string | Promise<string>;
-  /** Labels the gateway's metrics of delivery. */
-  appVersion?: string;
-  /** Is called with each event in order, after it was stored. */
-  onEvent?: (event: Event) => void;
-}
-
-/** Content is what a message says. */
-export interface Content {
-  type?: string;
-  /** Bytes, or a text that is sent as UTF-8. `bytesOf` and `textOf` get it back from a message or an operation. */
-  payload?: string | Uint8Array;
-  attributes?: Record<string, string>;
-  /** The message is unread to nobody, and no preview. An edit keeps that by itself if the device has the message. */
-  silent?: boolean;
-  /**
-   * See docs/reference/tags.md. An edit without this keeps those of its message, if the device has it. An array
-   * replaces all.
-   */
-  tags?: string[];
-}
-
-/** Submission is an operation as the app gives it. */
-export interface Submission extends Content {
-  kind: Kind;
-  timeline: string;
-  /** The message id; by default a random one. */
-  id?: string;
-  /** The SeqId that an edit or a recall is about. */
-  target?: number;
-  /** In RFC 3339. That of an append is by default the device's clock, corrected by the measured offset. */
-  clientTime?: string;
-  /** Has an edit or a recall rejected with REVISION_CONFLICT unless it is the revision of the message. */
-  expectedRevision?: number;
-}
 
 /**
  * Device keeps a replica connected. The methods that change something resolve when it is stored, and work offline.

@@ -1,6 +1,7 @@
 import type { Interval } from "./intervals.js";
-import type { ConditionalDraft, DialogUpdate, Draft, Operation, Priority, Stats, Timeline } from "./timeline.js";
-import type { Filter, Summary, TagCount } from "./timeline.js";
+import type {
+  ConditionalDraft, DialogUpdate, Draft, Operation, Priority, Stats, Timeline, Window,
+} from "./timeline.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 /**
@@ -21,33 +22,6 @@ export interface Status {
   clockOffset: number;
   /** The true offset is within this many milliseconds of clockOffset. It is 0 until that was measured. */
   clockError: number;
-}
-
-/** View says which messages a window has. */
-export interface View extends Filter {
-  /** The SeqId at which it ends; by default the newest one. */
-  last?: number;
-  /** The most messages. Silent ones count only with a tag. */
-  count: number;
-}
-
-/** Window is a part of a timeline in which no message of its view is missing. */
-export interface Window {
-  timeline: Timeline;
-  /** In the order of their SeqIds, without revision entries and reactions. */
-  messages: Message[];
-  /** The timeline's operations, without the appends that the view leaves out. None of them is in messages too. */
-  pending: Operation[];
-  /** Older messages of the window are being fetched. */
-  loading: boolean;
-  /** There are more messages before the window. */
-  older: boolean;
-  /** By SeqId, for the messages that have reactions or replies. It includes what the device has yet to send. */
-  summaries?: Record<number, Summary>;
-  /** Counts the view's tag in the whole timeline. */
-  tagged?: TagCount;
-  /** Either may be outdated until the cluster has answered. */
-  counting?: boolean;
 }
 
 /** Unsubscribe ends an observation. No call of the observer follows. */

@@ -3,7 +3,7 @@ import { offline } from "./errors.js";
 import { authorization, stopStreams, type Feed, type Line } from "./feed.js";
 import { FrameFeed } from "./framefeed.js";
 import { post } from "./post.js";
-import { inTurn, type Conn, type Dialer, type Listener } from "./session.js";
+import { inTurn, type Conn, type Dialer, type Listener } from "./transport.js";
 import type { DeviceFrame, GatewayFrame, Hello } from "./wire.js";
 
 /**

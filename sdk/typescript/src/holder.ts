@@ -1,8 +1,8 @@
-import type { Options } from "./device.js";
 import { abortOf } from "./election.js";
 import type { Commands, Engine, Handler, Query, Status, Unsubscribe } from "./engine.js";
 import { asDeviceError, closed } from "./errors.js";
 import type { Term } from "./indexeddb.js";
+import type { Options } from "./options.js";
 import { Runtime } from "./runtime.js";
 import type { Store } from "./store.js";
 import type { Event } from "./timeline.js";

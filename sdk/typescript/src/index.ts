@@ -1,6 +1,7 @@
-export { Device, type Content, type Options, type Submission } from "./device.js";
-export { openShared, type SharedOptions } from "./tabs.js";
-export type { Phase, Status, Unsubscribe, View, Window } from "./engine.js";
+export { Device } from "./device.js";
+export { openShared } from "./tabs.js";
+export type { Content, Options, SharedOptions, Submission } from "./options.js";
+export type { Phase, Status, Unsubscribe } from "./engine.js";
 export { DeviceError, SignedOut } from "./errors.js";
 export { setCryptography, type Cryptography } from "./platform.js";
 export { Priority, Doubt, lifetimeAttribute, lifetimeOf } from "./timeline.js";
@@ -12,10 +13,10 @@ export { badge, interleave, totalsOf, type Badge, type Folder, type Totals } fro
 export { bytesOf, seqOf, textOf, toBase64, userOf } from "./encoding.js";
 export { Memory, wipe, type Batch, type Migration, type Store } from "./store.js";
 export { openIndexedDB } from "./indexeddb.js";
-export type { Conn, Dialer, Listener } from "./session.js";
+export type { Conn, Dialer, Listener } from "./transport.js";
 export { webSocket } from "./websocket.js";
 export { events } from "./events.js";
 export { Replica } from "./replica.js";
-export type { Output } from "./state.js";
+export type { Output, View, Window } from "./timeline.js";
 export type { Cursor, DeviceFrame, GatewayFrame, Message, Presence, Problem, Receipt } from "./wire.js";
 export type * as wire from "./wire.js";

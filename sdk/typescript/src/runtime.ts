@@ -1,16 +1,15 @@
 import { Connection } from "./connection.js";
-import type { Options } from "./device.js";
 import type { Commands, Engine, Handler, Query, Results, Unsubscribe } from "./engine.js";
 import { asDeviceError, closed, type DeviceError } from "./errors.js";
 import { span } from "./intervals.js";
-import { defaultPause } from "./link.js";
+import type { Options } from "./options.js";
 import { checkPlatform } from "./platform.js";
+import { defaultPause } from "./problems.js";
 import { Replica } from "./replica.js";
 import { eventForApp, withoutSalt } from "./salt.js";
 import type { Session } from "./session.js";
-import { firstOf, type Output } from "./state.js";
 import { wipe } from "./store.js";
-import { newTimeline, type Timeline } from "./timeline.js";
+import { firstOf, newTimeline, type Output, type Timeline } from "./timeline.js";
 import { totalsOf } from "./views.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 

@@ -1,12 +1,10 @@
 // JavaScript has no compiler that finds a misspelt field, and a spread hides one in TypeScript. A device that ignored
 // `expected_revision` would overwrite another edit, so it refuses what it does not know.
 
-import type { Content, Submission } from "./device.js";
-import type { View } from "./engine.js";
 import type { Interval } from "./intervals.js";
-import type { SharedOptions } from "./tabs.js";
+import type { Content, SharedOptions, Submission } from "./options.js";
 import { reactionIn } from "./tags.js";
-import type { DialogUpdate } from "./timeline.js";
+import type { DialogUpdate, View } from "./timeline.js";
 import { check, checkSeq, checkTags } from "./validate.js";
 
 /** Rule is what a value must be, in words and as a test. */

@@ -1,23 +1,13 @@
-import { Device, type Options } from "./device.js";
+import { Device } from "./device.js";
 import { Election } from "./election.js";
 import type { Commands, Engine, Handler, Query, Results, Status, Unsubscribe } from "./engine.js";
 import { asDeviceError, closed, DeviceError, offline } from "./errors.js";
 import { failureOf, Holder, type Failure, type Note, type Request, type Wish } from "./holder.js";
 import { openForTerm, type Term } from "./indexeddb.js";
+import type { SharedOptions } from "./options.js";
 import { need, randomId } from "./platform.js";
 import { checkSharedOptions } from "./shapes.js";
-import { type Store, wipe } from "./store.js";
-
-/** SharedOptions are the Options of a device that many tabs may open. */
-export interface SharedOptions extends Omit<Options, "store"> {
-  /** Names the lock, the channel and the IndexedDB; by default "tidemark/USER#DEVICE". */
-  name?: string;
-  /**
-   * Opens the store in the tab that is elected; by default `openIndexedDB`. The tab closes it too. Only the default
-   * can be taken from a tab that stands still without notice.
-   */
-  store?: (name: string) => Promise<Store>;
-}
+import { wipe } from "./store.js";
 
 /**
  * Opens a device that any number of tabs and Workers of one origin use together. One of them, elected by Web Locks,

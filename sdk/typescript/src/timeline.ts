@@ -1,6 +1,6 @@
 import type { Intervals } from "./intervals.js";
 import type { Migration } from "./store.js";
-import type { GatewayFrame, Message } from "./wire.js";
+import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 /** Config says whose replica it is, and how patient. */
 export interface Config {
@@ -158,6 +158,9 @@ export function lifetimeOf(t: Pick<Timeline, "attributes">): number {
   const seconds = t.attributes?.[lifetimeAttribute] ?? "";
   return /^[1-9]\d*$/.test(seconds) && Number(seconds) <= maxLifetimeSeconds ? 1000 * Number(seconds) : 0;
 }
+
+/** Returns the first SeqId that the app may see. */
+export const firstOf = (t: Timeline): number => Math.max(t.floor, (t.expired ?? 0) + 1);
 
 /** Filter says which messages a view has. None has reactions. */
 export interface Filter {
@@ -368,3 +371,41 @@ export type Event =
 
 /** EventKind is what an event is about. */
 export type EventKind = Event["kind"];
+
+/** View says which messages a window has. */
+export interface View extends Filter {
+  /** The SeqId at which it ends; by default the newest one. */
+  last?: number;
+  /** The most messages. Silent ones count only with a tag. */
+  count: number;
+}
+
+/** Window is a part of a timeline in which no message of its view is missing. */
+export interface Window {
+  timeline: Timeline;
+  /** In the order of their SeqIds, without revision entries and reactions. */
+  messages: Message[];
+  /** The timeline's operations, without the appends that the view leaves out. None of them is in messages too. */
+  pending: Operation[];
+  /** Older messages of the window are being fetched. */
+  loading: boolean;
+  /** There are more messages before the window. */
+  older: boolean;
+  /** By SeqId, for the messages that have reactions or replies. It includes what the device has yet to send. */
+  summaries?: Record<number, Summary>;
+  /** Counts the view's tag in the whole timeline. */
+  tagged?: TagCount;
+  /** Either may be outdated until the cluster has answered. */
+  counting?: boolean;
+}
+
+/** Output is the result of a step. The store has all that it tells of. */
+export interface Output {
+  /** They go to the gateway, in order. */
+  frames: DeviceFrame[];
+  events: Event[];
+  /** The ids of the timelines whose state or messages may have changed, sorted. One may be forgotten. */
+  changed: string[];
+  /** When tick has something to do, if ever. */
+  wake?: number;
+}

@@ -1,6 +1,6 @@
 import { offline } from "./errors.js";
 import { need } from "./platform.js";
-import { inTurn, type Dialer } from "./session.js";
+import { inTurn, type Dialer } from "./transport.js";
 
 /** Socket is what this package needs of a WebSocket. That of the package ws has it too. */
 export interface Socket {

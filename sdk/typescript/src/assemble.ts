@@ -1,0 +1,54 @@
+import { Cursors } from "./parts/dialogs/cursors.js";
+import { Dialogs } from "./parts/dialogs/dialogs.js";
+import { Fallback } from "./parts/dialogs/fallback.js";
+import { Expiry } from "./parts/expiry/expiry.js";
+import { Fetch } from "./parts/fetch/fetch.js";
+import { Index } from "./parts/index/index.js";
+import type { Ledger } from "./parts/ledger/ledger.js";
+import { Link } from "./parts/link/link.js";
+import { Marks } from "./parts/marks/marks.js";
+import { TagMarks } from "./parts/marks/tagmarks.js";
+import { Audiences } from "./parts/outbox/audiences.js";
+import { Outbox } from "./parts/outbox/outbox.js";
+import { Restore } from "./parts/outbox/restore.js";
+import { Sender } from "./parts/outbox/sender.js";
+import { Repair } from "./parts/repair/repair.js";
+import { Settings } from "./parts/settings/settings.js";
+import { Holes } from "./parts/stream/holes.js";
+import { Resets } from "./parts/stream/resets.js";
+import { Revisions } from "./parts/stream/revisions.js";
+import { Stream } from "./parts/stream/stream.js";
+import { Pages } from "./parts/views/pages.js";
+import { Views } from "./parts/views/views.js";
+
+/** Parts are those of one replica. Only the coordinator has them all: replica.ts and requests.ts. */
+export type Parts = Readonly<ReturnType<typeof assemble>>;
+
+/** Makes the parts from the lowest up. Each gets the lower ones that it calls. */
+export function assemble(ledger: Ledger) {
+  const index = new Index(ledger);
+  const link = new Link(ledger);
+  const outbox = new Outbox(ledger);
+  const audiences = new Audiences(ledger, link, outbox);
+  const sender = new Sender(ledger, link, outbox, audiences);
+  const restore = new Restore(ledger, outbox);
+  const expiry = new Expiry(ledger, outbox);
+  const holes = new Holes(ledger);
+  const revisions = new Revisions(ledger, link, holes);
+  const resets = new Resets(ledger, link, outbox, audiences, restore, holes);
+  const stream = new Stream(ledger, index, link, outbox, restore, holes, revisions, resets);
+  const fetch = new Fetch(ledger, link, holes, resets, stream);
+  const repair = new Repair(ledger, link, restore, holes, resets, stream);
+  const marks = new Marks(ledger, link, stream);
+  const tagMarks = new TagMarks(ledger, index, link);
+  const cursors = new Cursors(ledger, link, outbox, restore, resets, stream, marks);
+  const fallback = new Fallback(ledger, link, resets, stream, marks, cursors);
+  const dialogs = new Dialogs(ledger, link, resets, cursors, fallback);
+  const settings = new Settings(ledger, link, outbox, dialogs);
+  const pages = new Pages(ledger, index, link, stream);
+  const views = new Views(ledger, index, link, outbox);
+  return {
+    ledger, link, outbox, audiences, sender, expiry, holes, resets, stream, fetch, repair, marks, tagMarks, cursors,
+    fallback, dialogs, settings, pages, views,
+  };
+}

@@ -1,0 +1,45 @@
+import { toBase64 } from "./encoding.js";
+import type { Dialog, DialogUpdate, Operation } from "./timeline.js";
+
+type Dropped = (key: string, value: unknown) => boolean;
+
+/** Returns a copy with the fields that are defined and not dropped, or nothing if there are none. */
+export function pruned<T extends object>(fields?: T, dropped?: Dropped): T | undefined {
+  const kept = Object.entries(fields ?? {}).filter(([key, value]) => value !== undefined && !dropped?.(key, value));
+  return kept.length > 0 ? (Object.fromEntries(kept) as T) : undefined;
+}
+
+/** Returns the update that does what two others do. */
+export function combine(u: DialogUpdate | undefined, later: DialogUpdate): DialogUpdate | undefined {
+  const mute = typeof later.muted === "boolean" ? later : u;
+  return pruned({
+    ...u, muted: mute?.muted, mutedUntilMillis: mute?.mutedUntilMillis || undefined,
+    pinned: later.pinned ?? u?.pinned, markedUnread: later.markedUnread ?? u?.markedUnread,
+    attributes: pruned({ ...u?.attributes, ...later.attributes }),
+  });
+}
+
+/** Returns what is left of an update after another one was sent. */
+export function unsentRest(u: DialogUpdate | undefined, sent: DialogUpdate): DialogUpdate | undefined {
+  const rest = { ...u, attributes: pruned(u?.attributes, (key, value) => sent.attributes?.[key] === value) };
+  if (rest.muted === sent.muted && rest.mutedUntilMillis === sent.mutedUntilMillis) {
+    rest.muted = rest.mutedUntilMillis = undefined;
+  }
+  if (rest.pinned === sent.pinned) rest.pinned = undefined;
+  if (rest.markedUnread === sent.markedUnread) rest.markedUnread = undefined;
+  return pruned(rest);
+}
+
+/** Returns a dialog after an update. */
+export function applied(d: Dialog = {}, u?: DialogUpdate): Dialog {
+  if (!u) return d;
+  const both = combine(d, u);
+  const timed = u.muted === undefined ? d.timed : undefined;
+  return pruned({ ...both, timed, attributes: pruned(both?.attributes, (key) => u.attributes?.[key] === "") }) ?? {};
+}
+
+/** Setting is a message or an operation. */
+export type Setting = Partial<Pick<Operation, "kind" | "timeline" | "type" | "payload">>;
+
+/** Returns what such a message does. */
+export const muteOf = ({ payload }: Setting): DialogUpdate => ({ muted: payload === toBase64("true") });

@@ -1,0 +1,19 @@
+import type { Operation } from "./timeline.js";
+
+/** The reason of an edit whose message no longer has the expected revision. */
+export const conflict = "REVISION_CONFLICT";
+
+/** The reason of an operation whose target the cluster has lost. Its SeqId may be another message's now. */
+export const diverged = "DIVERGED";
+
+/** The reason of an operation that might reach other people than it was written for. */
+export const participantsChanged = "PARTICIPANTS_CHANGED";
+
+/** Reports whether an operation is to be sent. */
+export const waits = (op: Operation): boolean => !op.reason && (op.state === "queued" || op.state === "unknown");
+
+/** Reports whether an operation has content that others get to read. */
+export const writes = (op: Operation): boolean => op.kind === "append" || op.kind === "edit";
+
+/** Reports whether an operation waits for the comparison of the participants. */
+export const awaitsAudience = (op: Operation): boolean => !!op.restored && writes(op) && waits(op);

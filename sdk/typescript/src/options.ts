@@ -1,0 +1,57 @@
+import type { Store } from "./store.js";
+import type { Config, Event, Kind } from "./timeline.js";
+import type { Dialer } from "./transport.js";
+
+/** Options are what a Device is made of. */
+export interface Options extends Config {
+  /** `new Memory()`, or `await openIndexedDB(name)`. */
+  store: Store;
+  /** `webSocket(gateway)`, or `events(gateway)`. */
+  dial: Dialer;
+  /** Returns the user's token, for each connection and before one expires. It may throw `SignedOut`. */
+  token?: () => string | Promise<string>;
+  /** Labels the gateway's metrics of delivery. */
+  appVersion?: string;
+  /** Is called with each event in order, after it was stored. */
+  onEvent?: (event: Event) => void;
+}
+
+/** SharedOptions are the Options of a device that many tabs may open. */
+export interface SharedOptions extends Omit<Options, "store"> {
+  /** Names the lock, the channel and the IndexedDB; by default "tidemark/USER#DEVICE". */
+  name?: string;
+  /**
+   * Opens the store in the tab that is elected; by default `openIndexedDB`. The tab closes it too. Only the default
+   * can be taken from a tab that stands still without notice.
+   */
+  store?: (name: string) => Promise<Store>;
+}
+
+/** Content is what a message says. */
+export interface Content {
+  type?: string;
+  /** Bytes, or a text that is sent as UTF-8. `bytesOf` and `textOf` get it back from a message or an operation. */
+  payload?: string | Uint8Array;
+  attributes?: Record<string, string>;
+  /** The message is unread to nobody, and no preview. An edit keeps that by itself if the device has the message. */
+  silent?: boolean;
+  /**
+   * See docs/reference/tags.md. An edit without this keeps those of its message, if the device has it. An array
+   * replaces all.
+   */
+  tags?: string[];
+}
+
+/** Submission is an operation as the app gives it. */
+export interface Submission extends Content {
+  kind: Kind;
+  timeline: string;
+  /** The message id; by default a random one. */
+  id?: string;
+  /** The SeqId that an edit or a recall is about. */
+  target?: number;
+  /** In RFC 3339. That of an append is by default the device's clock, corrected by the measured offset. */
+  clientTime?: string;
+  /** Has an edit or a recall rejected with REVISION_CONFLICT unless it is the revision of the message. */
+  expectedRevision?: number;
+}

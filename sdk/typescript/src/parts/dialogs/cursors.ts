@@ -1,0 +1,244 @@
+import { millisOf, num } from "../../encoding.js";
+import { Doubt, firstOf, type Operation } from "../../timeline.js";
+import type { Cursor, ListCursorsRequest, ListCursorsResponse, Problem } from "../../wire.js";
+import type { Ledger } from "../ledger/ledger.js";
+import { askedOf, frozen, hasContent, mayMissRecalls, suspect, type Tracked } from "../ledger/tracked.js";
+import { countStored } from "../ledger/unread.js";
+import { outdateMarks } from "../ledger/viewing.js";
+import type { Link } from "../link/link.js";
+import type { Marks } from "../marks/marks.js";
+import type { Outbox } from "../outbox/outbox.js";
+import type { Restore } from "../outbox/restore.js";
+import { isFarBehind } from "../stream/behind.js";
+import { joinedAfter } from "../stream/participation.js";
+import type { Resets } from "../stream/resets.js";
+import type { Stream } from "../stream/stream.js";
+
+/** Bounds the cursors of one request. */
+export const maxCursors = 400;
+
+/**
+ * How many previews a connection asks for by name at first. Such an answer has one page, and fails if they do not
+ * fit: the next request then has a quarter as many.
+ */
+const maxPreviews = 64;
+
+/** The fields of a request for previews. It names the bound of a gateway's answers: an older one would not. */
+export const withPreviews = { with_previews: true, max_bytes: 256 << 10 };
+
+const sameJSON = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
+
+/**
+ * Reports whether a restored cluster may not know that the user has read a conversation which it has left. No recall
+ * would then reach the device.
+ */
+const mayBeUnknown = (t: Tracked) => t.left && t.doubt === Doubt.Restored && !t.leftAt;
+
+/** Cursors takes what the cluster says of the user in each timeline: marks, counts and previews. */
+export class Cursors {
+  /** That of the next page of the list. */
+  pageToken = "";
+  /** Has the announced of what the list has not shown yet. */
+  unlisted = new Map<string, number>();
+  /** Bounds the previews of a count. */
+  #previews = maxPreviews;
+
+  constructor(
+    private readonly ledger: Ledger,
+    private readonly link: Link,
+    private readonly outbox: Outbox,
+    private readonly restore: Restore,
+    private readonly resets: Resets,
+    private readonly stream: Stream,
+    private readonly marks: Marks,
+  ) {}
+
+  /** Begins a connection. */
+  reset(): void {
+    this.pageToken = "";
+    this.unlisted = new Map();
+    this.#previews = maxPreviews;
+  }
+
+  /** Takes what the cluster says of the user in a timeline. had was its announced when the device asked. */
+  async #takeCursor(t: Tracked, c: Cursor, had = 0): Promise<void> {
+    const last = num(c.last_seq_id);
+    if (t.left) return;
+    t.probed = true;
+    if (last < had) suspect(t);
+    if (this.ledger.account.missed && hasContent(t) && !this.ledger.isFeed(t.id)) mayMissRecalls(t, last);
+    if (t.joinedMillis && this.link.hasWholeInbox()) await this.stream.placeJoined(t, joinedAfter(t, c));
+    if (frozen(t)) return;
+    if (this.ledger.isFeed(t.id)) {
+      await this.stream.raiseFloor(t, num(c.first_seq_id));
+      if (isFarBehind(this.ledger, t, last) || (this.link.dialogs && this.link.live)) {
+        t.announced = Math.max(t.announced, last);
+      }
+      return;
+    }
+    t.announced = Math.max(t.announced, last);
+    if (t.activityMillis === 0 || isFarBehind(this.ledger, t, last)) t.activityMillis = millisOf(c.last_server_time);
+    await this.#takePreview(t, c);
+    if (!t.left) await this.#takeCount(t, c);
+  }
+
+  async #takeCount(t: Tracked, c: Cursor): Promise<void> {
+    const last = num(c.last_seq_id);
+    const read = num(c.read_seq_id);
+    const floor = Math.max(num(c.first_seq_id), num(c.floor_seq_id));
+    // Rewound, or the user left.
+    if (!t.overtaken && t.readAcked >= t.read && read < t.read) t.read = t.readAcked = read;
+    // A participant may get more of the history.
+    if (!t.overtaken && t.role && !t.cleared && floor > 0) t.floor = Math.min(t.floor, floor);
+    // An answer that is older than what the device knows is asked for again.
+    const behind = read < t.read || !!t.rewound || !!t.cleared;
+    t.stale = t.overtaken || last < t.complete || (behind && !t.unackable);
+    t.stale ||= t.unseen && this.link.dialogs && this.hasPreviews();
+    await this.marks.takeMarks(t, read, floor);
+    if (t.stale) return;
+    t.unread = num(c.unread);
+    t.unreadMentions = num(c.unread_mentions) || undefined;
+    t.nextMention = num(c.next_mention_seq_id) || undefined;
+    const stored = await countStored(this.ledger, t, last);
+    if (firstOf(t) > t.floor) Object.assign(t, stored); // the cluster has yet to trim
+    // An older cluster tells of a trim below what the device has by nothing but this.
+    if (stored && stored.unread !== t.unread && !t.unackable) suspect(t);
+    t.counted = last;
+    t.uncounted = false;
+  }
+
+  /** Precedes the request for the first page of a list. */
+  beginList(): void {
+    this.link.listed = true;
+    this.pageToken = "";
+    this.unlisted = asking([...this.ledger.timelines.values()]);
+  }
+
+  /** Takes an entry of the list. */
+  async takeListed(c: Cursor): Promise<void> {
+    const id = c.timeline ?? "";
+    const had = this.unlisted.get(id);
+    this.unlisted.delete(id);
+    let t = this.ledger.change(id);
+    if (!t && had !== undefined) return; // it was forgotten meanwhile
+    t ??= await this.ledger.create(id, num(c.last_seq_id));
+    if (t.left) {
+      if (t.overtaken) return; // the answer is older than the removal
+      t.returned ||= !t.leftAt; // the device had concluded the removal, so no join may follow
+      this.resets.readmit(t);
+      t.overtaken = false;
+    }
+    t.listed = true;
+    outdateMarks(t);
+    await this.#takeCursor(t, c, had);
+  }
+
+  /**
+   * Asks about a timeline that is not in the list. It may have been deleted, or the user removed. With mayBeRemoved, a
+   * participant who is then refused counts as removed.
+   */
+  takeUnlisted(t: Tracked, mayBeRemoved: boolean): void {
+    if (mayBeUnknown(t) || (this.ledger.account.missed && (t.left || t.role || this.ledger.isConversation(t.id)))) {
+      mayMissRecalls(t, t.complete + 1);
+    }
+    if (t.left || this.ledger.isFeed(t.id)) {
+      t.listed = false;
+      return;
+    }
+    t.stale = true;
+    if (t.role && t.overtaken) {
+      // The answer may be older than the join.
+      if (this.link.dialogs) this.link.relist();
+      return;
+    }
+    t.listed = false;
+    // What was missed or lost may have told of a join too.
+    let unsure = this.ledger.account.missed || t.doubt === Doubt.Restored;
+    // A removal before the inbox's first subscription leaves no role, and an echo would be awaited for ever.
+    const awaitsEcho = (op: Operation) => op.timeline === t.id && op.state === "sent";
+    unsure ||= mayBeRemoved && t.refused && this.outbox.operations.some(awaitsEcho);
+    if ((t.role && (mayBeRemoved || unsure)) || (unsure && this.ledger.isConversation(t.id) && t.announced > 0)) {
+      t.unaccounted = true;
+      t.unseen = true;
+      t.refused = false;
+    }
+  }
+
+  /** Follows the last page of a list. */
+  async endList(): Promise<void> {
+    if (!this.link.listed) return; // the list is read again
+    await this.restore.leaveAgain();
+    this.link.setMissed(false);
+  }
+
+  /** Asks for fewer previews if they did not fit, and for none if a node does not know them. */
+  cursorsFailed(request: ListCursorsRequest, p?: Problem): void {
+    if (!request.with_previews || p?.title !== "INVALID_ARGUMENT") return this.link.pause(p);
+    this.#previews = Math.floor(((request.timelines?.length ?? 0) + 2) / 4);
+  }
+
+  /** Asks for the counts that are stale. The first answer of a connection also tells the history. */
+  askCursors(all: Tracked[]): void {
+    let stale = all.slice(0, maxCursors);
+    const sorts = this.link.greeted && this.hasPreviews();
+    const previews = sorts && stale[0]!.unseen;
+    if (sorts) stale = stale.filter((t) => t.unseen === previews); // the others come with the next request
+    if (previews) stale = stale.slice(0, this.#previews);
+    const had = asking(stale);
+    const isCurrent = askedOf(stale);
+    const request = { reader: this.ledger.config.user, timelines: [...had.keys()], ...(previews && withPreviews) };
+    this.link.ask("count", { list_cursors: request }, async ({ list_cursors: page, problem }) => {
+      if (!page) return this.cursorsFailed(request, problem);
+      this.resets.takeHistory(page.history);
+      this.learnVersion(page);
+      this.link.greeted = true;
+      for (const c of page.cursors ?? []) {
+        if (isCurrent(c.timeline)) await this.#takeCursor(this.ledger.change(c.timeline)!, c, had.get(c.timeline!));
+      }
+      for (const { timeline } of page.failed ?? []) {
+        if (isCurrent(timeline)) await this.#takeNoCursor(this.ledger.change(timeline)!, had.get(timeline!)!);
+      }
+    });
+  }
+
+  /** Takes the answer that a timeline does not exist, or that the user may not read it. */
+  async #takeNoCursor(t: Tracked, had: number): Promise<void> {
+    t.probed = true;
+    await this.stream.placeJoined(t, 0);
+    if (had > 0 || t.unaccounted) suspect(t);
+    else t.stale = false;
+  }
+
+  /** Takes the preview of a cursor, unless the device knows of something later. */
+  async #takePreview(t: Tracked, c: Cursor): Promise<void> {
+    if (!c.preview) return;
+    const newest = c.preview.newest ?? undefined;
+    const attributes = Object.keys(c.preview.attributes ?? {}).length > 0 ? c.preview.attributes : undefined;
+    if (!sameJSON(t.attributes, attributes)) t.attributes = attributes;
+    t.unseen = t.overtaken || num(c.last_seq_id) < t.complete;
+    if (t.unseen) return;
+    t.previewed = num(c.last_seq_id);
+    if (t.dialog?.exists && newest) t.activityMillis = 0; // it may be that of a message which a restore has lost
+    t.activityMillis = Math.max(t.activityMillis, millisOf(newest?.server_time));
+    if (!sameJSON(t.newest, newest)) t.newest = newest;
+    await this.stream.takeRole(t, c);
+  }
+
+  /** Reports whether previews may be asked for. An older gateway ends a connection in JSON that does. */
+  hasPreviews(): boolean {
+    return this.link.modern && this.#previews > 0;
+  }
+
+  /** Looks for a field that came with previews and participants. */
+  learnVersion(page: ListCursorsResponse): void {
+    if (this.link.modern || num(page.cursors?.[0]?.first_seq_id) === 0) return;
+    this.link.modern = true;
+    this.link.listed = false; // what was listed so far has no previews
+  }
+}
+
+/** Notes that the cluster is asked for the counts of timelines now, and returns their announced. */
+function asking(timelines: Tracked[]): Map<string, number> {
+  for (const t of timelines) t.overtaken = false;
+  return new Map(timelines.map((t) => [t.id, t.announced]));
+}

@@ -1,0 +1,261 @@
+// The list comes by sync_dialogs, which tells of each change once. So Timeline.dialog takes every answer, and a
+// timeline that cannot take its marks and its preview stays stale in the store until a count has brought them.
+
+import { pruned } from "../../dialog.js";
+import { compareText, millisOf, num } from "../../encoding.js";
+import { dialogsRetry, lacksDialogs, mayPass } from "../../problems.js";
+import { Doubt, Priority } from "../../timeline.js";
+import type { DialogsChanged, SyncDialogsResponse } from "../../wire.js";
+import type { Ledger } from "../ledger/ledger.js";
+import { frozen } from "../ledger/tracked.js";
+import type { Link } from "../link/link.js";
+import { maySkip } from "../stream/behind.js";
+import { roleOf } from "../stream/participation.js";
+import type { Resets } from "../stream/resets.js";
+import { withPreviews, type Cursors } from "./cursors.js";
+import type { Fallback } from "./fallback.js";
+import type * as wire from "../../wire.js";
+
+/** The least milliseconds between two syncs. It lets changes come together. */
+const syncGap = 200;
+/** Bounds the first answer of a connection, because that may be of no use. */
+const greetingBytes = 32 << 10;
+/** That answer is taken before the inbox has caught up if it announces at most so many entries. */
+const fewEntries = 64;
+/** How many milliseconds connections go without the inbox's cursor. Nothing else tells of a trim of its old entries. */
+const inboxLife = 24 * 3_600_000;
+
+/** Listing is what a connection knows of dialogs. */
+interface Listing {
+  /** When a connection without dialogs tries them again, if ever. */
+  retryAt?: number;
+  /** The next sync goes at syncAt or later. synced says that one has ended. */
+  syncAt?: number;
+  synced?: boolean;
+  /** A sync is the first request. inboxFrom is where the inbox stood then. */
+  resumes?: boolean;
+  inboxFrom?: number;
+  /** The device has asked where the inbox ends since the last sync. */
+  inboxAsked?: boolean;
+}
+
+/** Dialogs keeps the list of the user's conversations up to date. */
+export class Dialogs {
+  #listing: Listing = {};
+
+  constructor(
+    private readonly ledger: Ledger,
+    private readonly link: Link,
+    private readonly resets: Resets,
+    private readonly cursors: Cursors,
+    private readonly fallback: Fallback,
+  ) {}
+
+  /** A sync of this connection has ended. */
+  get synced(): boolean {
+    return !!this.#listing.synced;
+  }
+
+  /** Decides how a new connection gets the list. */
+  beginListing(): void {
+    const { dialogs } = this.link;
+    this.cursors.reset();
+    let incomplete = !!this.ledger.account.forgotten?.length;
+    for (const t of this.ledger.timelines.values()) {
+      incomplete ||= t.listed && !t.dialog?.exists; // an older version may have written the store since
+      t.unseen ||= t.stale && dialogs;
+    }
+    if (incomplete || !dialogs) this.link.relist();
+    const { token, inboxMillis = 0 } = this.ledger.account;
+    const resumes = !!token && Math.abs(this.ledger.now - inboxMillis) < inboxLife;
+    this.#listing = { resumes, inboxFrom: this.ledger.timelines.get(this.ledger.inbox)!.complete };
+  }
+
+  /** Sends the request whose answer tells the history. */
+  greet(): void {
+    if (this.#listing.resumes && this.ledger.account.token) return this.#syncDialogs(greetingBytes);
+    this.link.greeted = this.#listing.resumes = false;
+    this.#listing.inboxAsked = true;
+    this.cursors.askCursors([this.ledger.timelines.get(this.ledger.inbox)!]);
+  }
+
+  /** Reports whether the device asks where the inbox ends before it catches up with so many entries. */
+  #isMany(entries: number) {
+    return entries > Math.min(fewEntries, this.ledger.config.maxBehind || fewEntries);
+  }
+
+  /** Reports whether the inbox may be far behind by pushes, of which no dialog tells. */
+  mayBeFlooded(): boolean {
+    const { inboxFrom = 0 } = this.#listing;
+    const inbox = this.ledger.timelines.get(this.ledger.inbox)!;
+    if (!this.link.dialogs || this.link.live || inbox.probed) return false;
+    return maySkip(this.ledger, inbox) && this.#isMany(inbox.complete - inboxFrom);
+  }
+
+  /** Asks for the next part of the list, if one is due. */
+  list(): void {
+    const { dialogs, changed } = this.link;
+    const { inboxAsked, syncAt = 0 } = this.#listing;
+    const ended = this.link.listed && !this.cursors.pageToken;
+    if (!dialogs) return this.#listWithoutDialogs();
+    if ((ended && !changed) || !this.link.hasWholeInbox()) return;
+    if (!this.ledger.account.token && !inboxAsked) this.greet();
+    else if (ended && this.ledger.now < syncAt) this.ledger.wakeAt(syncAt);
+    else this.#syncDialogs(withPreviews.max_bytes);
+  }
+
+  #syncDialogs(max_bytes: number): void {
+    const first = !this.link.listed || !this.cursors.pageToken;
+    if (first) {
+      this.cursors.beginList();
+      this.link.changed = false;
+      this.#listing.syncAt = this.ledger.now + syncGap;
+    }
+    const request = {
+      user: this.ledger.config.user, sync_token: this.cursors.pageToken || this.ledger.account.token,
+      with_previews: true, max_bytes,
+    };
+    this.link.ask("count", { sync_dialogs: request }, ({ sync_dialogs: page, problem }) => {
+      if (!this.link.dialogs) return;
+      if (page) return this.#takeSync(page, first);
+      if (lacksDialogs(problem) || !mayPass(problem)) return this.fallBack();
+      this.link.listed &&= !first;
+      return this.link.pause(problem);
+    });
+  }
+
+  async #takeSync(page: SyncDialogsResponse, first: boolean): Promise<void> {
+    this.link.modern = true;
+    this.#listing.resumes = false;
+    this.resets.takeHistory(page.history);
+    if (page.from_start && this.ledger.account.token) {
+      this.ledger.setToken();
+      this.ledger.endRefusals(); // the grants may be the reason
+    }
+    if (!this.link.listed) return;
+    if (page.from_start && !first) return this.link.relist();
+    if (!this.#listing.inboxAsked && this.#isAheadOfInbox(page)) {
+      this.link.greeted = this.link.listed = false;
+      return;
+    }
+    this.link.greeted = true;
+    await this.#takeChanges(page);
+  }
+
+  /**
+   * Reports whether an answer has what the inbox must tell first. Otherwise the messages after a join would not arrive,
+   * nor those before a removal.
+   */
+  #isAheadOfInbox(page: SyncDialogsResponse): boolean {
+    let behind = 0;
+    for (const d of page.dialogs ?? []) {
+      const t = this.ledger.timelines.get(d.timeline ?? "");
+      if (!t || t.left || t.role !== roleOf(d.role)) return true;
+      behind += Math.max(0, num(d.last_seq_id) - t.complete);
+    }
+    const stays = (id: string) => this.ledger.timelines.has(id) && !this.ledger.timelines.get(id)!.left;
+    return page.from_start || page.has_more || page.removed?.some(stays) || (!this.link.live && this.#isMany(behind));
+  }
+
+  /** Stores only the token of the last page: what a whole list lacks is known only then. */
+  async #takeChanges(page: SyncDialogsResponse): Promise<void> {
+    if (page.from_start) {
+      this.ledger.account.forgotten = undefined;
+      this.ledger.storeAccount();
+    }
+    for (const id of page.removed ?? []) {
+      this.link.setForgotten(id, false);
+      const t = this.ledger.change(id);
+      if (!t) continue;
+      t.dialog = undefined;
+      this.cursors.takeUnlisted(t, true);
+    }
+    for (const d of page.dialogs ?? []) await this.#takeDialog(d);
+    if (page.has_more) this.cursors.pageToken = page.sync_token ?? "";
+    else if (this.link.listed) await this.#endSync(page.sync_token);
+  }
+
+  async #takeDialog(d: wire.Dialog): Promise<void> {
+    await this.cursors.takeListed({ ...d, last_server_time: d.active_at, preview: { ...d.preview, role: d.role } });
+    const t = this.ledger.change(d.timeline);
+    this.link.setForgotten(d.timeline ?? "", !t);
+    if (!t) return;
+    t.dialog = pruned({
+      exists: true, muted: d.muted, mutedUntilMillis: millisOf(d.muted_until), pinned: d.pinned,
+      markedUnread: d.marked_unread, attributes: d.attributes, hiddenBefore: num(d.hidden_before_seq_id),
+      timed: !!d.muted_until || undefined,
+    })!;
+    if (!t.hiding && t.doubt !== Doubt.Restored) t.hiddenAt = t.dialog.hiddenBefore || undefined;
+    if (num(d.last_seq_id) >= t.complete) t.activityMillis = millisOf(d.active_at);
+    if (frozen(t)) t.stale = t.unseen = true;
+  }
+
+  /** Draws the conclusions about the timelines that no page has shown. */
+  async #endSync(token?: string): Promise<void> {
+    const { synced, inboxAsked } = this.#listing;
+    for (const id of [...this.cursors.unlisted.keys()].sort(compareText)) {
+      const t = this.ledger.timelines.get(id);
+      if (!t) continue;
+      const followsSettings = id === this.ledger.settings && t.priority > Priority.Background;
+      if (this.ledger.isSynced(t) && t.left && !t.overtaken) {
+        this.resets.readmit(this.ledger.change(id)!); // it has got a new dialog since the removal
+      } else if (this.ledger.isSynced(t) || (followsSettings && !t.stale && !inboxAsked)) {
+        t.probed = true;
+      } else if (!this.ledger.account.token || !synced) {
+        this.ledger.change(id)!.dialog = undefined;
+        // A connected device hears of a removal. What leaves the list otherwise has lost its grant.
+        this.cursors.takeUnlisted(t, !synced);
+      }
+      if (!this.link.listed) return;
+    }
+    if (inboxAsked) {
+      this.ledger.account.inboxMillis = this.ledger.now;
+      this.ledger.storeAccount();
+    }
+    this.cursors.pageToken = "";
+    this.#listing.synced = true;
+    this.#listing.inboxAsked = false;
+    await this.cursors.endList();
+    this.ledger.setToken(token);
+  }
+
+  /** Takes the gateway's word that dialogs, or the user's grants, have changed. */
+  takeDialogsChanged({ access }: DialogsChanged): void {
+    this.link.resync();
+    this.#listing.retryAt &&= this.ledger.now;
+    if (!access) return;
+    this.link.grants++;
+    this.ledger.endRefusals();
+  }
+
+  /** Goes on without dialogs for now. */
+  fallBack(): void {
+    this.link.relist();
+    this.cursors.pageToken = "";
+    this.link.dialogs = this.link.changed = false;
+    this.#listing = { retryAt: this.ledger.now + dialogsRetry };
+  }
+
+  /** Asks for the next part of the list, or tries dialogs again, if either is due. */
+  #listWithoutDialogs(): void {
+    const { retryAt } = this.#listing;
+    if (!this.link.listed || this.cursors.pageToken) return this.fallback.listCursors();
+    if (!retryAt) return;
+    if (this.ledger.now < retryAt) return this.ledger.wakeAt(retryAt);
+    this.#listing.retryAt = this.ledger.now + dialogsRetry;
+    this.link.ask("count", { sync_dialogs: { user: this.ledger.config.user, max_bytes: 1 } }, (f) => {
+      if (!f.sync_dialogs) return;
+      this.link.relist();
+      this.link.dialogs = true;
+      this.link.changed = false;
+      this.#listing = {};
+    });
+  }
+
+  /** Holds the list back until the inbox has told of all joins since a restore, if leaveAgain needs that. */
+  mayList(): boolean {
+    const inbox = this.ledger.timelines.get(this.ledger.inbox)!;
+    if (!this.ledger.account.restored) return true;
+    return this.link.hasWholeInbox() && (inbox.doubt === Doubt.NoDoubt || inbox.refused);
+  }
+}

@@ -1,0 +1,184 @@
+// A view fetches only the messages that it shows. They are stored as any others, and the SeqIds between them are noted
+// as gaps. A SeqId that is neither stored nor in a gap has to be fetched.
+
+import { num, seqOf, userOf } from "../../encoding.js";
+import { back, find, only, span, union, without, type Interval } from "../../intervals.js";
+import { isAloud, isOwnRevision, matches, sameFilter } from "../../message.js";
+import { scanRecords, summaryKey } from "../../store.js";
+import { reactionOf, type Reaction } from "../../tags.js";
+import { firstOf, type Filter, type Selection, type Summary, type TagCount } from "../../timeline.js";
+import type { Message } from "../../wire.js";
+import type { Ledger } from "../ledger/ledger.js";
+import type { Tracked } from "../ledger/tracked.js";
+import { changeGaps, outdateAll, outdateTags, selection, unsentMark } from "../ledger/viewing.js";
+import type * as wire from "../../wire.js";
+
+// Beyond maxSelections, a timeline forgets those that were last fetched more than selectionLife milliseconds ago.
+const maxSelections = 16;
+const selectionLife = 60_000;
+
+/** StoredSummary is the record of a stored message that has reactions or replies. It counts up to the SeqId at. */
+export interface StoredSummary extends Summary {
+  seq: number;
+  at: number;
+}
+
+export const tagCountOf = (c?: wire.TagCount): TagCount => ({
+  count: num(c?.count), last: num(c?.last_seq_id), read: num(c?.read_seq_id), unread: num(c?.unread),
+  firstUnread: num(c?.first_unread_seq_id),
+});
+
+export const blankSummary = (seq: number): StoredSummary => ({ seq, at: 0, reactions: [], replies: tagCountOf() });
+
+/** Finding is the result of readBack. */
+interface Finding {
+  messages: Message[];
+  /** The SeqId at which it has stopped, and how many messages it has not found. */
+  next: number;
+  lacks: number;
+  /** The other entries that it has read, and those of them that match the filter. */
+  passed: number;
+  uncounted: number;
+}
+
+/** Index keeps the selections and the summaries of the stored messages up to date. */
+export class Index {
+  constructor(private readonly ledger: Ledger) {}
+
+  storeSelection(t: Tracked, s: Selection): void {
+    const all = t.selections ?? [];
+    const isOld = (other: Selection) => other.tag && this.ledger.now - other.fetchedMillis > selectionLife;
+    const old = all.slice(0, -maxSelections).filter(isOld);
+    for (const { tag } of old) if (tag !== s.tag) t.views.fresh.tags.delete(tag!);
+    const kept = all.filter((other) => !old.includes(other) && !sameFilter(other, s));
+    t.selections = [...kept, { ...s, fetchedMillis: this.ledger.now }];
+  }
+
+  /** Takes the entry at complete, before it revises anything. */
+  async noteTags(t: Tracked, m: Message): Promise<void> {
+    if (this.ledger.isFeed(t.id)) return;
+    const one = only(seqOf(m));
+    t.views.fresh.summaries = union(t.views.fresh.summaries, one); // whatever refers to it comes later
+    outdateTags(t, m);
+    changeGaps(t, (s) => (!s.tag || matches(s, m) ? s.gaps : union(s.gaps, one)));
+    const reaction = reactionOf(m);
+    if (reaction && userOf(m.sender) === this.ledger.config.user) await this.#keepOwnReaction(t, seqOf(m), reaction);
+    if (isOwnRevision(m)) await this.#noteRevision(t, m);
+  }
+
+  /** Takes an entry that may move its message into a view, or out of a count. */
+  async #noteRevision(t: Tracked, { revises, attributes }: Message): Promise<void> {
+    const one = only(seqOf(revises));
+    t.views.unrevised = without(t.views.unrevised, one);
+    // The gaps of the empty filter are reactions, which never become messages.
+    changeGaps(t, (s) => (sameFilter(s, {}) || !matches(s, { attributes }) ? s.gaps : without(s.gaps, one)));
+    const old = await this.ledger.get(t, one.first);
+    // Its earlier tags are unknown.
+    if (!old || num(old.revision?.revision) + 1 !== num(revises!.revision)) outdateAll(t);
+    outdateTags(t, old);
+    outdateTags(t, { attributes });
+  }
+
+  readSummaries(t: Tracked, { first, last }: Interval) {
+    return scanRecords<StoredSummary>(this.ledger.store, summaryKey(t.id, first), summaryKey(t.id, last));
+  }
+
+  /** Changes the summary of a message, if the message is stored. */
+  async changeSummary(t: Tracked, seq: number, change: (s: StoredSummary) => unknown): Promise<void> {
+    if (!find(t.intervals, seq)) return;
+    const key = summaryKey(t.id, seq);
+    const written = this.ledger.batch.puts.get(key);
+    const deleted = this.ledger.batch.deletes.some(([first, last]) => first <= key && key <= last);
+    let s = blankSummary(seq);
+    if (written) s = JSON.parse(written) as StoredSummary;
+    else if (!deleted) s = (await this.readSummaries(t, only(seq)))[0] ?? s;
+    await change(s);
+    this.ledger.batch.puts.set(key, JSON.stringify(s));
+  }
+
+  /** Keeps a reaction on the screen between its echo and the next count. */
+  #keepOwnReaction(t: Tracked, seq: number, reaction: Reaction): Promise<void> {
+    t.views.reacted = seq;
+    return this.changeSummary(t, reaction.target, (s) => seq > s.at && react(s, reaction));
+  }
+
+  /** Takes what the cluster has counted up to the SeqId at, for the messages seqs. */
+  async takeSummaries(
+    t: Tracked, seqs: number[], summaries: wire.MessageSummary[], at: number,
+  ): Promise<void> {
+    const { fresh, asking, wished, reacted } = t.views;
+    if (at < reacted) return;
+    for (const seq of seqs) {
+      this.ledger.deleteKey(summaryKey(t.id, seq));
+      wished.summaries = without(wished.summaries, only(seq));
+      if (find(asking.summaries, seq) && find(t.intervals, seq)) fresh.summaries = union(fresh.summaries, only(seq));
+      if (find(asking.replies, seq)) fresh.replies = union(fresh.replies, only(seq));
+    }
+    for (const given of summaries) {
+      const reactions = (given.reactions ?? []).map((c) => ({ key: c.key, count: num(c.count), own: !!c.own }));
+      const replies = tagCountOf(given.replies);
+      await this.changeSummary(t, seqOf(given), (s) => Object.assign(s, { at, reactions, replies }));
+    }
+  }
+
+  /**
+   * Returns the last count messages of an interval that match a filter. It stops at an entry that the device knows
+   * nothing of, or when it has passed patience others. Each read goes at least as far again as the entries that did not
+   * count, so a long run of edits takes few.
+   */
+  async readBack(
+    t: Tracked, f: Filter, bounds: Interval, count: number, patience: number,
+  ): Promise<Finding> {
+    const found: Finding = { messages: [], next: bounds.last, lacks: count, passed: 0, uncounted: 0 };
+    const { gaps } = selection(t, f);
+    const reactions = selection(t, {}).gaps;
+    const read = new Map<number, Message>();
+    for (let run = 1; found.next >= bounds.first; run++) {
+      const { next } = found;
+      const gap = find(gaps, next) ?? find(reactions, next);
+      if (gap) {
+        found.next = gap.first - 1;
+        run = 0;
+        continue;
+      }
+      if (found.lacks === 0 || !find(t.intervals, next)) break;
+      if (!read.has(next)) {
+        // The next gap of a tag may be near, and full of stored messages.
+        const n = f.tag ? run : Math.max(found.lacks, found.passed);
+        for (const m of await this.ledger.read(t, span(back(t.intervals, next, n), next))) read.set(seqOf(m), m);
+      }
+      const m = read.get(next)!;
+      const matched = matches(f, m);
+      if (!matched && found.passed >= patience) break;
+      if (matched && this.ledger.isMessage(m)) found.messages.push(m);
+      found.next--;
+      if (matched && (isAloud(m) || f.tag)) {
+        found.lacks--;
+      } else {
+        found.passed++;
+        if (matched) found.uncounted++;
+      }
+    }
+    found.messages.reverse();
+    return found;
+  }
+
+  /** Applies the unsent mark and the floor to a count of the cluster, as far as the store allows. */
+  async shownCount(t: Tracked, tag: string, c?: TagCount): Promise<TagCount> {
+    if (!c || c.last < firstOf(t)) return tagCountOf();
+    const marked = { ...c, read: Math.max(c.read, unsentMark(t, tag)) };
+    const first = Math.max(marked.read + 1, firstOf(t));
+    if (c.unread === 0 || c.firstUnread >= first) return marked;
+    const found = await this.readBack(t, { tag }, span(first, c.last), Infinity, Infinity);
+    const unread = found.messages.filter((m) => isAloud(m) && userOf(m.sender) !== this.ledger.config.user);
+    return found.next >= first ? marked : { ...marked, unread: unread.length, firstUnread: seqOf(unread[0]) };
+  }
+}
+
+/** Applies a reaction of the user. It changes nothing if the summary has it already. */
+export function react(s: Summary, { key, removed }: Reaction): void {
+  if (!s.reactions.some((c) => c.key === key)) s.reactions.push({ key, count: 0, own: false });
+  s.reactions = s.reactions
+    .map((c) => (c.key === key ? { key, count: c.count - Number(c.own) + Number(!removed), own: !removed } : c))
+    .filter((c) => c.count > 0);
+}

@@ -1,0 +1,137 @@
+import { combine } from "../../dialog.js";
+import { span, union, without, type Interval, type Intervals } from "../../intervals.js";
+import { Doubt, firstOf, lifetimeOf, newTimeline, type Timeline } from "../../timeline.js";
+import { noViews, type Viewed } from "./viewing.js";
+
+/** Tracked is a Timeline with what is not stored. */
+export interface Tracked extends Viewed, Access {
+  /** What the store has. It is replaced and never changed, so the app can have it. */
+  saved?: Timeline;
+  /** History that the app has asked for. */
+  wanted: Intervals;
+  /** Unread has to be counted again in this step. */
+  uncounted: boolean;
+  /** The cluster's read mark or the floor has risen since the cluster was last asked for the count. */
+  overtaken: boolean;
+  /** The next count is asked for with a preview. previewed is the last SeqId at the last one. */
+  unseen: boolean;
+  previewed: number;
+  /** Counts the changes that make the answers under way worthless. */
+  turn: number;
+  /** A restore may have undone the user's removal, and the app has not been told. */
+  returned: boolean;
+  /** When the next entry expires. The inbox has no copy of an entry before the SeqId copiesFrom. */
+  expiryDue: number;
+  copiesFrom: number;
+  withheld: Withholding;
+}
+
+/** Access holds for one connection and one participation. */
+interface Access {
+  /** refused stops all requests, and the next three only their own. */
+  subscribed: boolean;
+  refused: boolean;
+  unfollowable: boolean;
+  unackable: boolean;
+  unsettable?: boolean;
+  /** A refused subscription was tried again. */
+  resubscribed: boolean;
+  /** The user's cursor was asked for, and whether the timeline is hidden. */
+  probed: boolean;
+  hiddenAsked: boolean;
+  /** The conversation has left the list, and the inbox has not said why. */
+  unaccounted: boolean;
+  /** This connection has moved the read mark back. A receipt may be older than that. */
+  movedBack: boolean;
+}
+
+/** Refusals hold until the user's grants or role change, at the longest. */
+export const noRefusals = {
+  refused: false, unfollowable: false, unackable: false, unsettable: false, resubscribed: false,
+};
+
+/** The Access with which a connection and a participation begin. */
+export const noAccess: Readonly<Access> = {
+  ...noRefusals, subscribed: false, probed: false, hiddenAsked: false, unaccounted: false, movedBack: false,
+};
+
+/** Returns what reports, for the timelines of a request, whether the answer about one still counts. */
+export function askedOf(timelines: Tracked[]): (id?: string) => boolean {
+  const asked = new Map(timelines.map((t) => [t.id, { t, turn: t.turn }]));
+  return (id = "") => asked.has(id) && asked.get(id)!.turn === asked.get(id)!.t.turn;
+}
+
+/** The timeline of the pushes to everybody. */
+export const broadcast = "broadcast";
+
+/** A time before all others. */
+export const longAgo = -Infinity;
+
+/** Returns a timeline with nothing but what is stored. */
+export function track(t: Timeline, saved?: Timeline): Tracked {
+  return Object.assign(newTimeline(t.id), t, {
+    saved, wanted: [], uncounted: false, overtaken: false, unseen: false, previewed: 0, turn: 0, returned: false,
+    ...noAccess, expiryDue: 0, copiesFrom: 0, withheld: { last: 0, millis: 0 }, views: noViews(),
+  });
+}
+
+/** Reports whether messages have to wait. */
+export const frozen = (t: Timeline): boolean => t.doubt !== Doubt.NoDoubt || t.fromNow || !!t.joinedMillis;
+
+/** Has a timeline compared with the cluster's. */
+export function suspect(t: Timeline): void {
+  t.doubt ||= Doubt.Suspected;
+}
+
+/**
+ * Withholding is what a timeline keeps in memory of withheld entries. The cluster withholds the content of an expired
+ * message while its removal is late. Such an entry extends the chain of digests, and is never stored or shown. The
+ * device treats it as expired whatever its own clock says, but only for a while: the content may return, and windows
+ * then fetch it.
+ */
+interface Withholding {
+  /** The last message that this step has found withheld, or 0. millis is its server time, or a later one. */
+  last: number;
+  millis: number;
+  /** The end of the pause by the cluster's clock. */
+  until?: number;
+}
+
+/** Asks for older entries. */
+export function want(t: Tracked, { first, last }: Interval): void {
+  t.wanted = union(t.wanted, span(Math.max(first, firstOf(t)), Math.min(last, t.complete)));
+}
+
+/** Returns what the app has asked for, and the store lacks. */
+export function history(t: Tracked): Intervals {
+  if (t.wanted.length > 0) t.wanted = t.intervals.reduce(without, t.wanted);
+  return t.wanted;
+}
+
+/** Reports whether the device has a message or a preview of a timeline. */
+export const hasContent = (t: Tracked): boolean => t.intervals.length > 0 || !!t.newest;
+
+/** Notes that the entries up to a SeqId may have recalls that the inbox does not bring. */
+export function mayMissRecalls(t: Tracked, upTo: number): void {
+  if (upTo > t.complete) t.unreached = Math.max(t.unreached ?? 0, upTo);
+}
+
+/** Follows a loss of messages that may have revised the preview. */
+export function dropPreview(t: Tracked): void {
+  t.newest = undefined;
+  t.unseen = true;
+  t.stale = true;
+}
+
+/** Returns when an entry with a server time expires, if ever. */
+export const endOf = (t: Tracked, millis = 0): number | undefined =>
+  (lifetimeOf(t) ? millis + lifetimeOf(t) : undefined);
+
+/** Follows a rise of the read mark or the floor. */
+export function endReminder(t: Tracked): void {
+  if (t.markedUnread) t.unsent = combine(t.unsent, { markedUnread: false });
+}
+
+/** Reports whether the cluster's count is not the user's yet. */
+export const hasUnsentMarks = (t: Tracked): boolean =>
+  !t.unackable && (t.read > t.readAcked || !!t.rewound || !!t.cleared);

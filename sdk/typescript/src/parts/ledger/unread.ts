@@ -1,0 +1,77 @@
+// The device counts what is unread as docs/concepts/unread-counts.md defines it. A new message adds one. Anything else
+// has it count its store again, or ask the cluster if the store lacks some of what is unread. The inbox has no count.
+
+import { seqOf, userOf } from "../../encoding.js";
+import { find, span } from "../../intervals.js";
+import { isAloud } from "../../message.js";
+import { mentions } from "../../tags.js";
+import { firstOf } from "../../timeline.js";
+import type { Message } from "../../wire.js";
+import type { Ledger } from "./ledger.js";
+import type { Tracked } from "./tracked.js";
+import { selection } from "./viewing.js";
+
+function isUnread(ledger: Ledger, t: Tracked, m: Message): boolean {
+  const counts = isAloud(m) && !m.revision?.redacted && !m.source?.gone;
+  return counts && seqOf(m) > t.read && userOf(m.sender) !== ledger.config.user;
+}
+
+/** Tally is what is unread in a timeline. */
+type Tally = Pick<Tracked, "unread" | "unreadMentions" | "nextMention">;
+
+export const noTally: Readonly<Tally> = { unread: 0, unreadMentions: undefined, nextMention: undefined };
+
+function add(ledger: Ledger, t: Tracked, to: Tally, m: Message): void {
+  if (!isUnread(ledger, t, m)) return;
+  to.unread++;
+  if (!mentions(m, ledger.config.user)) return;
+  to.unreadMentions = (to.unreadMentions ?? 0) + 1;
+  to.nextMention ??= seqOf(m);
+}
+
+/** Reports whether an entry revises a message that was an unread mention, or is one now. */
+function mayChangeMentions(ledger: Ledger, t: Tracked, { revises, attributes }: Message): boolean {
+  return seqOf(revises) > t.read && (!!t.unreadMentions || mentions({ attributes }, ledger.config.user));
+}
+
+/** Counts the entry at complete. */
+export function count(ledger: Ledger, t: Tracked, m: Message): void {
+  const seq = seqOf(m);
+  if (seq <= t.counted || ledger.isFeed(t.id)) return;
+  if (seq !== t.counted + 1 || m.revises?.redacted || mayChangeMentions(ledger, t, m)) {
+    t.uncounted = true;
+    return;
+  }
+  add(ledger, t, t, m);
+  t.counted = seq;
+}
+
+/** Counts from the store, if that has all that may be unread up to a SeqId. */
+export async function countStored(ledger: Ledger, t: Tracked, upTo: number): Promise<Tally | undefined> {
+  const first = Math.max(t.read + 1, firstOf(t));
+  // Views leave out the reactions after the newest message.
+  const last = t.selections && t.newest && upTo === t.complete ? Math.min(upTo, seqOf(t.newest)) : upTo;
+  const reactions = selection(t, {}).gaps;
+  for (let next = first; next <= last; ) {
+    const known = find(t.intervals, next) ?? find(reactions, next);
+    if (!known) return undefined;
+    next = known.last + 1;
+  }
+  const tally = { ...noTally };
+  for (const m of await ledger.read(t, span(first, last))) add(ledger, t, tally, m);
+  return tally;
+}
+
+/** Counts again, if the step has made that necessary. */
+export async function recount(ledger: Ledger, t: Tracked): Promise<void> {
+  if (!t.uncounted || ledger.isFeed(t.id)) return;
+  const upTo = Math.max(t.complete, t.counted);
+  const tally = await countStored(ledger, t, upTo);
+  if (!tally) {
+    t.stale = true;
+  } else {
+    Object.assign(t, tally);
+    t.counted = upTo;
+  }
+  t.uncounted = false;
+}

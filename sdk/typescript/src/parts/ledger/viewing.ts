@@ -1,0 +1,95 @@
+import { only, without, type Interval, type Intervals } from "../../intervals.js";
+import { sameFilter } from "../../message.js";
+import { refersTo, tagsOf, type Tagged } from "../../tags.js";
+import type { Filter, Selection, TagMark, Timeline } from "../../timeline.js";
+
+/** PageWish asks for as many messages as its interval has SeqIds, back from the last of those. */
+export type PageWish = Filter & Interval;
+
+/** Counts names some counts of a timeline. replies stands for the part of summaries that read marks change. */
+export interface Counts {
+  summaries: Intervals;
+  replies: Intervals;
+  tags: Set<string>;
+}
+
+export const countsOf = (summaries: Intervals = [], tags?: string[]): Counts =>
+  ({ summaries, replies: summaries, tags: new Set(tags) });
+
+export const hasCounts = (c: Counts): boolean => c.summaries.length + c.tags.size > 0;
+
+/** Viewing is what a timeline keeps in memory for its views. */
+export interface Viewing {
+  pages: PageWish[];
+  /** The SeqIds of the page in flight that no revision has overtaken. */
+  unrevised: Intervals;
+  /** The counts that nothing has changed since the cluster gave them, and the same for the request in flight. */
+  fresh: Counts;
+  asking: Counts;
+  /** Those that views lack. They are asked for at countAt or later. */
+  wished: Counts;
+  countAt: number;
+  /** The SeqId of the user's last reaction. Older counts would undo it. */
+  reacted: number;
+  /**
+   * The marks that the cluster has answered. It stores none that passes no message, so an app that marks after each
+   * change of a window would otherwise never come to rest.
+   */
+  sentMarks: Map<string, number>;
+}
+
+/** Viewed is a timeline with that. */
+export interface Viewed extends Timeline {
+  views: Viewing;
+}
+
+export const noViews = (): Viewing => ({
+  pages: [], unrevised: [], fresh: countsOf(), asking: countsOf(), wished: countsOf(), countAt: 0, reacted: 0,
+  sentMarks: new Map(),
+});
+
+/** Follows a part of the timeline that the device will never see. */
+export function forgetViews(t: Viewed): void {
+  t.selections = undefined;
+  t.views = noViews();
+}
+
+export function selection(t: Viewed, f: Filter): Selection {
+  const { tag = "", withoutReplies = false } = f;
+  return t.selections?.find((s) => sameFilter(s, f)) ?? { tag, withoutReplies, gaps: [], fetchedMillis: 0 };
+}
+
+export function changeGaps(t: Viewed, gaps: (s: Selection) => Intervals): void {
+  t.selections &&= t.selections.map((s) => ({ ...s, gaps: gaps(s) }));
+}
+
+/** Follows a message that has got or lost these tags. */
+export function outdateTags({ views }: Viewed, m?: Tagged): void {
+  for (const tag of tagsOf(m)) {
+    for (const c of [views.fresh, views.asking]) {
+      c.summaries = without(c.summaries, only(refersTo(m)));
+      c.tags.delete(tag);
+    }
+  }
+}
+
+/** Follows a change of the floor, or one that may have moved the read mark of any tag. */
+export function outdateMarks({ views }: Viewed): void {
+  for (const c of [views.fresh, views.asking]) {
+    c.replies = [];
+    c.tags.clear();
+  }
+}
+
+/** Follows a change that may concern any count. */
+export function outdateAll({ views }: Viewed): void {
+  views.fresh = countsOf();
+  views.asking = countsOf();
+}
+
+export const unsentMark = (t: Viewed, tag: string) => t.unsentTags?.find((mark) => mark.tag === tag)?.read ?? 0;
+
+/** Keeps some of the unsent marks. */
+export function keepMarks(t: Viewed, keeps: (mark: TagMark) => boolean): void {
+  t.unsentTags = t.unsentTags?.some(keeps) ? t.unsentTags.filter(keeps) : undefined;
+}

@@ -1,0 +1,167 @@
+import { num } from "../../encoding.js";
+import { defaultPause, mayPass } from "../../problems.js";
+import type { DeviceFrame, GatewayFrame, Problem, Welcome } from "../../wire.js";
+import { maxRemembered, type Ledger } from "../ledger/ledger.js";
+import { longAgo, suspect, type Tracked } from "../ledger/tracked.js";
+
+/** One request of each kind is under way at a time, except those of the outbox. */
+export type RequestKind =
+  | "subscribe" | "unsubscribe" | "count" | "verify" | "pull" | "ack stored" | "ack read" | "audience" | "outbox"
+  | "select";
+
+type Answered = (answer: GatewayFrame) => void | Promise<void>;
+
+/** Link is the state of the present connection, or of the last one. It gives each answer to the part that asked. */
+export class Link {
+  up = false;
+  private lastId = 0;
+  private readonly waiting = new Map<number, Answered>();
+  readonly busy = new Set<RequestKind>();
+  /** The history is known. Nothing else is asked before. */
+  greeted = false;
+  /** The inbox has caught up. Nothing is listed before. */
+  live = false;
+  /** The list was asked for. */
+  listed = false;
+  /** The list comes by sync_dialogs, and changed asks for another sync. */
+  dialogs = false;
+  changed = false;
+  /** The gateway and the cluster know previews and participants. */
+  modern = false;
+  /** The subscriptions that the device has given up. */
+  unfollowed: string[] = [];
+  /** When requests go on after a failure. */
+  pausedUntil = longAgo;
+  /** When the outbox goes on after a failure that concerns nothing else. */
+  outboxPausedUntil = longAgo;
+  /** Counts the changes of the user's grants. */
+  grants = 0;
+  /** That of the welcome. If the cluster does not know tags yet, it is asked again at tagsAt. */
+  knowsTags = false;
+  tagsAt = longAgo;
+  /** That of the welcome. acceptsWithheld is set by the first failure that needs it. */
+  knowsWithheld = false;
+  acceptsWithheld = false;
+
+  constructor(private readonly ledger: Ledger) {}
+
+  /** Begins a connection, and forgets the last one. */
+  connect(welcome: Welcome): void {
+    Object.assign(this, new Link(this.ledger));
+    this.up = true;
+    this.knowsWithheld = !!welcome.knows_withheld;
+    this.dialogs = !!welcome.knows_dialogs;
+    this.#learnTags(!!welcome.knows_tags);
+  }
+
+  /** Takes the answer to a request. */
+  async takeAnswer(f: GatewayFrame): Promise<void> {
+    const answered = this.waiting.get(num(f.id));
+    this.waiting.delete(num(f.id));
+    await answered?.(f);
+  }
+
+  hasWholeInbox(): boolean {
+    const inbox = this.ledger.timelines.get(this.ledger.inbox)!;
+    return this.live && (inbox.announced <= inbox.complete || inbox.refused);
+  }
+
+  /** Sends a request. */
+  ask(kind: RequestKind, request: DeviceFrame, answered: Answered): void {
+    const { grants } = this;
+    this.busy.add(kind);
+    this.waiting.set(++this.lastId, async (f) => {
+      this.busy.delete(kind);
+      await answered(f);
+      if (this.grants !== grants) this.ledger.endRefusals(); // a refusal may be older than the change
+    });
+    const accepts = this.acceptsWithheld && (request.sync ?? request.read) && { accept_withheld: true };
+    this.ledger.out.frames.push({ id: String(this.lastId), ...request, ...accepts });
+  }
+
+  /** Holds all requests back after a failure, unless it is cured by accepting withheld messages. */
+  pause(p?: Problem): void {
+    if (p?.title === "WITHHELD" && this.knowsWithheld && !this.acceptsWithheld) {
+      this.acceptsWithheld = true;
+      return;
+    }
+    this.pausedUntil = Math.max(this.pausedUntil, this.ledger.now + (p?.retry_after_millis || defaultPause));
+  }
+
+  /** Is pause for the failure of an operation. A device that may not write for now can still read. */
+  pauseOutbox(p?: Problem): void {
+    if (p?.title !== "RATE_LIMITED" && p?.title !== "CHECK_UNAVAILABLE") return this.pause(p);
+    const until = this.ledger.now + (p.retry_after_millis || defaultPause);
+    this.outboxPausedUntil = Math.max(this.outboxPausedUntil, until);
+  }
+
+  /** Handles the failure of a request about one timeline, and reports whether it would only fail again. */
+  failedFor(t: Tracked, p?: Problem): boolean {
+    if (p?.title === "DIVERGED") {
+      suspect(t);
+    } else if (p?.title === "HISTORY_CHANGED") {
+      this.greeted = false;
+      this.pause(p);
+    } else if (mayPass(p)) {
+      this.pause(p);
+    } else {
+      this.ledger.emit({ kind: "refused", timeline: t.id, reason: p?.title ?? "" });
+      return true;
+    }
+    return false;
+  }
+
+  /** Has the whole list read again. A sync in flight no longer counts. */
+  relist(): void {
+    this.ledger.setToken();
+    this.listed = false;
+  }
+
+  /** Asks for what has changed in the dialogs. */
+  resync(): void {
+    this.changed = true;
+  }
+
+  /** Notes whether a part of the inbox was missed that the list has not made up for. */
+  setMissed(missed: boolean): void {
+    if (missed) this.relist();
+    if (!!this.ledger.account.missed === missed) return;
+    this.ledger.account.missed = missed;
+    this.ledger.storeAccount();
+  }
+
+  /** Notes whether the token covers a dialog that the device has dropped. */
+  setForgotten(id: string, forgotten: boolean): void {
+    const all = this.ledger.account.forgotten ?? [];
+    if (forgotten === all.includes(id)) return;
+    if (!forgotten) this.ledger.account.forgotten = all.filter((other) => other !== id);
+    else if (all.length < maxRemembered) this.ledger.account.forgotten = [...all, id];
+    else this.relist();
+    this.ledger.storeAccount();
+  }
+
+  /** Follows a sign that the list has changed. With dialogs, the gateway says so itself. */
+  doubtCursors(): void {
+    this.listed &&= this.dialogs;
+  }
+
+  /** Gives up a subscription. The timeline gets a new one if it needs one. */
+  unfollow(t: Tracked): void {
+    if (t.subscribed && this.up) this.unfollowed.push(t.id);
+    t.subscribed = false;
+  }
+
+  /** Reports whether the requests about tags may be sent now. */
+  hasTags(): boolean {
+    return this.up && this.knowsTags && this.ledger.now >= this.tagsAt;
+  }
+
+  /** Takes a welcome. A list that an older device or gateway has brought lacks the mentions. */
+  #learnTags(knows: boolean): void {
+    this.knowsTags = knows;
+    if (!!this.ledger.account.mentions === knows) return;
+    this.ledger.account.mentions = knows;
+    this.ledger.storeAccount();
+    if (knows) this.relist();
+  }
+}

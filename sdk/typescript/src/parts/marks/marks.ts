@@ -1,0 +1,182 @@
+import { num, seqOf } from "../../encoding.js";
+import { mayPass } from "../../problems.js";
+import type { AckItem, GatewayFrame } from "../../wire.js";
+import type { Ledger } from "../ledger/ledger.js";
+import { askedOf, endReminder, suspect, type Tracked } from "../ledger/tracked.js";
+import type { Link } from "../link/link.js";
+import type { Stream } from "../stream/stream.js";
+
+/** In milliseconds. It lets the acknowledgements of what was stored come together. */
+const ackDelay = 200;
+
+/** Bounds the items of one request. */
+const maxAcks = 256;
+
+/** AckKind is what is acknowledged. "hide" takes turns with the read marks. */
+type AckKind = "ack stored" | "ack read" | "hide";
+
+/** Marks tells the cluster what the device has stored and the user has read, and takes the marks of other devices. */
+export class Marks {
+  /** When stored messages are acknowledged. */
+  #ackAt?: number;
+
+  constructor(private readonly ledger: Ledger, private readonly link: Link, private readonly stream: Stream) {}
+
+  /** Begins a connection. */
+  reset(): void {
+    this.#ackAt = undefined;
+  }
+
+  /**
+   * Returns the reader whose floor says up to where the user has hidden a conversation. As a cursor it reaches the
+   * other devices by a receipt, needs no grant of its own, and goes with the participation.
+   */
+  hiddenReader(): string {
+    return this.ledger.config.user + "#tidemark.hidden";
+  }
+
+  /** Raises the user's floor above all that the device shows. */
+  async clear(t: Tracked, hide: boolean): Promise<void> {
+    const floor = Math.max(t.complete, seqOf(t.newest)) + 1;
+    if (floor > t.floor) {
+      t.cleared = floor;
+      t.clearedTo = floor;
+      endReminder(t);
+      await this.stream.raiseFloor(t, floor);
+    }
+    if (hide) {
+      t.hiddenAt = t.floor;
+      t.hiding = true;
+    }
+  }
+
+  /** Takes the floor of the hidden reader. */
+  takeHidden({ timeline = "", floor_seq_id }: AckItem): void {
+    const t = this.ledger.timelines.get(timeline);
+    if (t && num(floor_seq_id) > (t.hiddenAt ?? 0)) this.ledger.change(timeline)!.hiddenAt = num(floor_seq_id);
+  }
+
+  /** Takes a frame with a receipt. */
+  async takeReceipt(frame: GatewayFrame): Promise<void> {
+    const receipt = frame.receipt!;
+    if (receipt.reader === this.hiddenReader()) return this.takeHidden(receipt);
+    if (receipt.reader === this.ledger.config.user) {
+      const t = this.ledger.change(receipt.timeline);
+      const read = num(receipt.read_seq_id);
+      if (t && (read < t.readAcked || (t.movedBack && read > t.read))) {
+        // It may be late, or the mark was moved back: the cursor tells.
+        t.stale = true;
+        t.overtaken = true;
+      }
+      if (t) await this.takeMarks(t, read, num(receipt.floor_seq_id));
+      else this.link.doubtCursors(); // the user has joined
+    }
+    this.ledger.emit({ kind: "news", frame });
+  }
+
+  /** Takes the marks of the user's cursor. */
+  async takeMarks(t: Tracked, read: number, floor: number): Promise<void> {
+    if (!t.rewound) {
+      t.readAcked = Math.max(t.readAcked, read);
+      if (read > t.read) {
+        t.read = read;
+        t.uncounted = true;
+        t.overtaken = true;
+      }
+    }
+    await this.stream.raiseFloor(t, floor);
+  }
+
+  /** Tells the cluster what the device has stored, or what the user has read, cleared or hidden. */
+  ack(kind: AckKind, timelines: Tracked[]): void {
+    const { user } = this.ledger.config;
+    const reader = { "ack stored": this.ledger.reader, "ack read": user, hide: this.hiddenReader() }[kind];
+    // A request moves all its marks back, or none.
+    const rewind = kind === "ack read" && !!timelines[0]!.rewound;
+    const asked = timelines.filter((t) => kind !== "ack read" || !!t.rewound === rewind).slice(0, maxAcks);
+    const isCurrent = askedOf(asked);
+    const items = asked.map((t) => ackItem(t, kind));
+    const request = { reader, partial_success: true, items, ...(rewind && { rewind }) };
+    this.link.ask(kind === "hide" ? "ack read" : kind, { ack: request }, (f) => {
+      if (!f.ack && (kind !== "hide" || mayPass(f.problem))) return this.link.pause(f.problem);
+      const failed = new Map(f.ack?.failed?.map((item) => [item.timeline, item.error?.reason]));
+      for (const [i, t] of asked.entries()) {
+        if (kind !== "ack stored" && this.link.dialogs && !failed.has(t.id)) this.#marked(t.id);
+        if (!isCurrent(t.id)) continue;
+        this.ledger.change(t.id);
+        if (failed.has(t.id)) {
+          t.unackable ||= failed.get(t.id) !== "TIMELINE_NOT_FOUND"; // the verify tells whether that lasts
+          if (failed.get(t.id) !== "PERMISSION_DENIED") suspect(t);
+        } else if (!t.unackable) {
+          acked(t, kind, items[i]!, rewind);
+        }
+      }
+    });
+  }
+
+  /**
+   * Follows a mark of this device, of which the gateway tells nothing. It may have made a dialog, or ended a reminder.
+   * If it was refused before, the count is that of the cluster's older mark.
+   */
+  #marked(id: string): void {
+    const t = this.ledger.change(id);
+    if (!t || !this.ledger.mayHaveDialog(id)) return;
+    t.uncounted = true;
+    if (!t.dialog?.exists || (t.dialog.markedUnread && t.unsent?.markedUnread === undefined)) this.link.resync();
+  }
+
+  isAckDue(): boolean {
+    this.#ackAt ??= this.ledger.now + ackDelay;
+    if (this.ledger.now < this.#ackAt) {
+      this.ledger.wakeAt(this.#ackAt);
+      return false;
+    }
+    this.#ackAt = undefined;
+    return true;
+  }
+}
+
+/** Moves the read mark forward, but not beyond complete. */
+export function markRead(t: Tracked, seq: number): void {
+  if (Math.min(seq, t.complete) <= t.read) return;
+  t.read = Math.min(seq, t.complete);
+  t.uncounted = true;
+  endReminder(t);
+}
+
+/** Moves the read mark back to before a message. */
+export function markUnread(t: Tracked, seq: number): void {
+  if (seq > t.read) return;
+  t.read = seq - 1;
+  t.readAcked = Math.min(t.readAcked, t.read);
+  t.rewound = true;
+  t.uncounted = true;
+}
+
+function ackItem(t: Tracked, kind: AckKind): AckItem {
+  if (kind === "ack stored") return { timeline: t.id, delivered_seq_id: String(t.complete) };
+  if (kind === "hide") return { timeline: t.id, floor_seq_id: String(t.hiddenAt) };
+  const item: AckItem = { timeline: t.id };
+  if (t.rewound || t.read > t.readAcked) item.read_seq_id = String(t.read);
+  if (!t.rewound && t.cleared) item.floor_seq_id = String(t.cleared);
+  return item;
+}
+
+/** Takes what the cluster has confirmed. The user may have moved the marks again meanwhile. */
+function acked(t: Tracked, kind: AckKind, item: AckItem, rewind: boolean): void {
+  const read = num(item.read_seq_id);
+  const floor = num(item.floor_seq_id);
+  if (kind === "ack stored") {
+    t.delivered = Math.max(t.delivered, Math.min(num(item.delivered_seq_id), t.complete));
+  } else if (kind === "hide") {
+    if (floor >= (t.hiddenAt ?? 0)) t.hiding = undefined;
+  } else {
+    t.readAcked = Math.max(t.readAcked, Math.min(read, t.read));
+    if (rewind && read <= t.read) {
+      t.rewound = undefined;
+      t.movedBack = true;
+      t.readAcked = read;
+    }
+    if (floor >= (t.cleared ?? 0)) t.cleared = undefined;
+  }
+}

@@ -1,0 +1,226 @@
+import { applied, muteOf } from "../../dialog.js";
+import { contentHash } from "../../digest.js";
+import { num, seqOf } from "../../encoding.js";
+import { withContent } from "../../message.js";
+import { conflict, diverged, waits, writes } from "../../operation.js";
+import { corrupt, outboxKey, scanRecords } from "../../store.js";
+import { tagsAttribute, tagsOf } from "../../tags.js";
+import { silentAttribute, type ConditionalDraft, type DialogUpdate, type Operation } from "../../timeline.js";
+import type { Message } from "../../wire.js";
+import type { Ledger } from "../ledger/ledger.js";
+import { endOf, type Tracked } from "../ledger/tracked.js";
+
+const isConditionalLike = (op: Operation, other: ConditionalDraft) =>
+  op.expectedRevision !== undefined && op.timeline === other.timeline && op.target === other.target;
+
+/** Outbox has the operations, from the act of the user until the timeline has them. */
+export class Outbox {
+  /** By order. */
+  operations: Operation[] = [];
+  #muteChanged = false;
+
+  constructor(private readonly ledger: Ledger) {}
+
+  /** Reads the operations of the store. */
+  async load(): Promise<void> {
+    this.operations = await scanRecords<Operation>(this.ledger.store, "o", "p");
+    for (const op of this.operations) {
+      if (!this.ledger.timelines.has(op.timeline)) throw corrupt("an operation lacks its timeline");
+      if (op.state === "sending") Object.assign(op, { state: "unknown", maybe: true });
+    }
+  }
+
+  /** Reports whether an operation that mutes has changed since the last call. */
+  takeMuteChange(): boolean {
+    const changed = this.#muteChanged;
+    this.#muteChanged = false;
+    return changed;
+  }
+
+  /** Returns an operation, if the outbox has it. */
+  operation(timeline: string, id?: string): Operation | undefined {
+    return this.operations.find((op) => op.timeline === timeline && op.id === id);
+  }
+
+  /** Returns the place after the last operation. */
+  nextOrder(): number {
+    return (this.operations.at(-1)?.order ?? 0) + 1;
+  }
+
+  /** Adds an operation at the end. */
+  enqueue(draft: ConditionalDraft): Operation {
+    const { kind, id, timeline, target = 0, type = "", payload = "", attributes, clientTime = "" } = draft;
+    const op: Operation = {
+      kind, id, timeline, target, type, payload, attributes: { ...attributes }, clientTime,
+      order: this.nextOrder(), state: "queued", seqId: 0, reason: "", attempts: 0, sinceMillis: this.ledger.now,
+      maybe: false,
+    };
+    if (draft.expectedRevision !== undefined) op.expectedRevision = draft.expectedRevision;
+    this.operations.push(op);
+    this.setState(op, "queued");
+    return op;
+  }
+
+  /** Stores a change of an operation that the app need not be told of. */
+  storeOperation(op: Operation): void {
+    this.ledger.batch.puts.set(outboxKey(op.order), JSON.stringify(op));
+  }
+
+  setState(op: Operation, state: Operation["state"]): void {
+    op.state = state;
+    if (state === "sent") this.#rebase(op);
+    if (state === "sent" && writes(op)) {
+      op.expiresMillis = endOf(this.ledger.timelines.get(op.timeline)!, this.ledger.clusterMillis());
+      if (!op.expiresMillis) delete op.expiresMillis;
+    }
+    this.#noteMute(op);
+    this.storeOperation(op);
+    this.ledger.emit({ kind: "outbox", timeline: op.timeline, operation: { ...op } });
+  }
+
+  /** Has an operation wait for its turn again. */
+  requeue(op: Operation): void {
+    return this.setState(op, op.maybe ? "unknown" : "queued");
+  }
+
+  /** Stops the sending of an operation. It is rejected only if it was certainly not applied. */
+  end(op: Operation, reason: string): void {
+    op.reason = reason;
+    this.setState(op, op.maybe ? "unknown" : "rejected");
+  }
+
+  /** Takes an operation out. It replaces the array, so a loop over the outbox may call it. */
+  remove(op: Operation): void {
+    this.operations = this.operations.filter((other) => other !== op);
+    if (op.state !== "sent") this.#noteMute(op);
+    this.ledger.deleteKey(outboxKey(op.order));
+    this.ledger.emit({ kind: "removed", timeline: op.timeline, operation: { ...op } });
+  }
+
+  /**
+   * Takes the operation out that an entry stands for, in the transaction that stores the entry. If the entry may merely
+   * have the same id, the cluster's answer decides.
+   */
+  async echo(t: Tracked, m: Message): Promise<void> {
+    const op = this.operation(t.id, m.message_id);
+    const mayBeApplied = op && op.state !== "sent" && (op.maybe || op.state === "sending");
+    if (mayBeApplied && m.sender === this.ledger.reader && (await saysTheSame(op, m))) {
+      op.seqId = seqOf(m);
+      op.reason = "";
+      delete op.detail;
+      if (writes(op)) outdate(t);
+      this.setState(op, "sent");
+    }
+    this.forgetSent(t);
+  }
+
+  /** Removes the operations that the timeline has come past. */
+  forgetSent(t: Tracked): void {
+    for (const op of this.operations) {
+      if (op.timeline === t.id && op.state === "sent" && op.seqId <= t.complete) this.remove(op);
+    }
+  }
+
+  /** Follows a change of the history, which may lack what was acknowledged. */
+  resendSent(): void {
+    for (const op of this.operations) {
+      if (op.state !== "sent") continue;
+      op.seqId = 0;
+      op.maybe = true;
+      this.requeue(op);
+    }
+  }
+
+  /** Follows the end of a connection. What was in flight may have been applied. */
+  disconnect(): void {
+    for (const op of this.operations) {
+      if (op.state !== "sending") continue;
+      op.maybe = true;
+      this.requeue(op);
+    }
+  }
+
+  /** Applies the policy of attempts and time. */
+  expire(): void {
+    const { maxAttempts = 0, maxAgeMillis = 0 } = this.ledger.config;
+    for (const op of this.operations.filter(waits)) {
+      const until = op.sinceMillis + maxAgeMillis;
+      const exhausted = maxAttempts > 0 && op.attempts >= maxAttempts;
+      if (exhausted || (maxAgeMillis > 0 && this.ledger.now >= until)) this.end(op, "GAVE_UP");
+      else if (maxAgeMillis > 0) this.ledger.wakeAt(until);
+    }
+  }
+
+  /** Sends an operation again that has a reason. */
+  async retry(timeline: string, id: string): Promise<void> {
+    const op = this.operation(timeline, id);
+    if (!op?.reason || op.reason === diverged) return;
+    if (op.reason === conflict) op.expectedRevision = await this.#knownRevision(op);
+    delete op.detail;
+    delete op.restored;
+    this.requeue(Object.assign(op, { reason: "", attempts: 0, sinceMillis: this.ledger.now }));
+  }
+
+  /** Returns an edit that keeps the silence and the tags of a message, with its condition unless overwritingEdits. */
+  async prepareEdit(draft: ConditionalDraft): Promise<ConditionalDraft> {
+    const edit = { ...draft };
+    const m = await this.ledger.shown(this.ledger.timelines.get(edit.timeline)!, edit.target!);
+    if (m?.silent) edit.attributes = { [silentAttribute]: "", ...edit.attributes };
+    // An edit before it in the outbox has newer tags. An empty attribute removes them.
+    const earlier = this.operations.filter((op) =>
+      op.kind === "edit" && op.timeline === edit.timeline && op.target === edit.target && !op.reason);
+    edit.attributes = { [tagsAttribute]: (earlier.at(-1) ?? m)?.attributes?.[tagsAttribute] ?? "", ...edit.attributes };
+    if (tagsOf(edit).length === 0) delete edit.attributes[tagsAttribute];
+    if (!this.ledger.config.overwritingEdits) edit.expectedRevision ??= await this.#knownRevision(edit);
+    return edit;
+  }
+
+  /** Returns the revision of a target that the device has, with its own edits that have yet to come back. */
+  async #knownRevision(op: ConditionalDraft): Promise<number | undefined> {
+    const m = await this.ledger.shown(this.ledger.timelines.get(op.timeline)!, op.target!);
+    const sent = this.operations.filter((other) => other.state === "sent" && isConditionalLike(other, op));
+    return m && Math.max(num(m.revision?.revision), ...sent.map((other) => other.expectedRevision! + 1));
+  }
+
+  /**
+   * Has the operations that wait behind an applied one expect its revision: a device does not conflict with itself. If
+   * the first one conflicts instead, so do they.
+   */
+  #rebase(applied: Operation): void {
+    for (const op of this.operations) {
+      if (!isConditionalLike(applied, op) || op.order <= applied.order || op.state !== "queued") continue;
+      if (op.expectedRevision !== applied.expectedRevision) continue;
+      op.expectedRevision!++;
+      this.ledger.batch.puts.set(outboxKey(op.order), JSON.stringify(op));
+    }
+  }
+
+  /** Returns what the settings in the outbox will do to a timeline. */
+  queuedMute(t: Tracked): DialogUpdate | undefined {
+    const mutes = (op: Operation) => !op.reason && op.state !== "sent" && this.ledger.mutedBy(op) === t;
+    return this.operations.filter(mutes).map(muteOf).at(-1);
+  }
+
+  /** Follows a new state of an operation, which may be a setting that mutes. */
+  #noteMute(op: Operation): void {
+    const t = this.ledger.mutedBy(op);
+    if (!t || op.state === "sending") return;
+    this.#muteChanged = true;
+    // An earlier attempt may be older than what the last sync has brought.
+    if (op.state === "sent" && (!this.ledger.account.token || (t.dialog?.exists && !op.maybe))) {
+      this.ledger.change(t.id)!.dialog = applied(t.dialog, muteOf(op));
+    }
+  }
+}
+
+/** Compares an append by the hash of what was appended, which a later revision leaves alone. */
+async function saysTheSame(op: Operation, m: Message): Promise<boolean> {
+  if (op.target !== seqOf(m.revises)) return false;
+  const appended = withContent({ sender: m.sender, client_time: op.clientTime }, op);
+  return op.kind !== "append" || (await contentHash(m)) === (await contentHash(appended));
+}
+
+/** Notes that the device has written since it listed the participants. */
+export function outdate(t: Tracked): void {
+  if (!t.audience?.outdated) t.audience = { ...t.audience, outdated: true };
+}

@@ -1,0 +1,109 @@
+import { seqOf } from "../../encoding.js";
+import { span, union, type Intervals } from "../../intervals.js";
+import { Priority } from "../../timeline.js";
+import type { Message } from "../../wire.js";
+import type { Ledger } from "../ledger/ledger.js";
+import { history, longAgo, type Tracked } from "../ledger/tracked.js";
+
+/** Bounds the parked messages of all timelines. Beyond it only the height is kept. */
+const maxParked = 1024;
+
+// A hole is pulled when nothing was parked for a quiet time, or when it has reached an age. Packets that are merely
+// out of order keep coming, and close it.
+const onScreen = { quiet: 100, age: 1000 };
+const inBackground = { quiet: 500, age: 5000 };
+const maxIntervals = 64;
+
+/** Parked is a message above complete. */
+export interface Parked {
+  message: Message;
+  /** It was made of an inbox entry, and is only a guess until its digest fits. */
+  derived?: boolean;
+}
+
+interface Hole {
+  parked: Map<number, Parked>;
+  /** When the hole opened, and when a message was last parked, or longAgo. */
+  since: number;
+  lastPush: number;
+}
+
+/** Holes knows what the timelines lack above complete, and keeps the messages that have come too early. */
+export class Holes {
+  readonly #holes = new WeakMap<Tracked, Hole>();
+  #parked = 0;
+  /** Messages that were revised while a pull was in flight, which may bring their old content. */
+  readonly #revised = new WeakMap<Tracked, Set<number>>();
+
+  constructor(private readonly ledger: Ledger) {}
+
+  #of(t: Tracked): Hole {
+    if (!this.#holes.has(t)) this.#holes.set(t, { parked: new Map(), since: longAgo, lastPush: longAgo });
+    return this.#holes.get(t)!;
+  }
+
+  /** Keeps a message above complete, if there is room. */
+  park(t: Tracked, m: Parked): void {
+    const hole = this.#of(t);
+    const before = hole.parked.get(seqOf(m.message));
+    hole.lastPush = this.ledger.now;
+    if (before ? !before.derived : this.#parked >= maxParked) return;
+    hole.parked.set(seqOf(m.message), m);
+    if (!before) this.#parked++;
+  }
+
+  /** Removes and returns the message after complete, if it is parked. */
+  takeNext(t: Tracked): Parked | undefined {
+    const parked = this.#holes.get(t)?.parked;
+    const m = parked?.get(t.complete + 1);
+    if (parked?.delete(t.complete + 1)) this.#parked--;
+    return m;
+  }
+
+  /** Notes whether a step has opened or closed a hole. */
+  settle(t: Tracked): void {
+    if (t.announced <= t.complete && !this.#holes.has(t)) return;
+    const hole = this.#of(t);
+    if (t.announced <= t.complete) hole.since = longAgo;
+    else if (hole.since === longAgo) hole.since = hole.lastPush = this.ledger.now;
+  }
+
+  noteRevised(t: Tracked, seq: number): void {
+    this.#revised.set(t, (this.#revised.get(t) ?? new Set<number>()).add(seq));
+  }
+
+  wasRevised(t: Tracked, seq: number): boolean {
+    return !!this.#revised.get(t)?.has(seq);
+  }
+
+  forgetRevised(t: Tracked): void {
+    this.#revised.delete(t);
+  }
+
+  /** Forgets the parked messages up to a SeqId. */
+  unpark(t: Tracked, upTo = Infinity): void {
+    const parked = this.#holes.get(t)?.parked;
+    for (const seq of parked?.keys() ?? []) {
+      if (seq <= upTo && parked!.delete(seq)) this.#parked--;
+    }
+  }
+
+  /** Returns the first intervals that are neither stored nor parked. */
+  missing(t: Tracked): Intervals {
+    let all = history(t);
+    let next = t.complete + 1;
+    for (const [seq, { derived }] of [...this.#of(t).parked].sort(([a], [b]) => a - b)) {
+      if (derived) continue;
+      all = union(all, span(next, seq - 1));
+      next = seq + 1;
+    }
+    return union(all, span(next, t.announced)).slice(0, maxIntervals);
+  }
+
+  /** Returns when the timeline has waited long enough. */
+  pullAt(t: Tracked): number {
+    const { quiet, age } = t.priority === Priority.OnScreen ? onScreen : inBackground;
+    const { lastPush, since } = this.#of(t);
+    return t.wanted.length > 0 ? longAgo : Math.min(lastPush + quiet, since + age);
+  }
+}

@@ -1,0 +1,317 @@
+import { applied, muteOf } from "../../dialog.js";
+import { follows } from "../../digest.js";
+import { millisOf, num, seqOf } from "../../encoding.js";
+import { find, span, union, without, type Intervals } from "../../intervals.js";
+import { isOwnRevision } from "../../message.js";
+import { Doubt, type Role } from "../../timeline.js";
+import { isTimeline } from "../../validate.js";
+import type { Cursor, Message } from "../../wire.js";
+import type { Index } from "../index/index.js";
+import type { Ledger } from "../ledger/ledger.js";
+import {
+  dropPreview, frozen, hasContent, mayMissRecalls, noRefusals, suspect, type Tracked,
+} from "../ledger/tracked.js";
+import { count } from "../ledger/unread.js";
+import { changeGaps, forgetViews } from "../ledger/viewing.js";
+import type { Link } from "../link/link.js";
+import type { Outbox } from "../outbox/outbox.js";
+import type { Restore } from "../outbox/restore.js";
+import type { Holes, Parked } from "./holes.js";
+import { roleOf, takeLacks } from "./participation.js";
+import type { Resets } from "./resets.js";
+import type { Revisions } from "./revisions.js";
+
+/** Stream applies the entries of each timeline once and in order, with the joins and removals that they tell of. */
+export class Stream {
+  constructor(
+    private readonly ledger: Ledger,
+    private readonly index: Index,
+    private readonly link: Link,
+    private readonly outbox: Outbox,
+    private readonly restore: Restore,
+    private readonly holes: Holes,
+    private readonly revisions: Revisions,
+    private readonly resets: Resets,
+  ) {}
+
+  head(t: Tracked, last: number): void {
+    t.announced = Math.max(t.announced, last);
+    if (t.id === this.ledger.inbox) this.link.doubtCursors(); // receipts were left out too
+  }
+
+  async caughtUp(t: Tracked, last: number): Promise<void> {
+    t.resubscribed = false;
+    if (t.fromNow) {
+      t.fromNow = false;
+      t.complete = t.delivered = t.consumed = last;
+      if (last > 0) t.digest = "";
+      await this.drain(t);
+    }
+    t.announced = Math.max(t.announced, last);
+    if (t.id === this.ledger.inbox) this.link.live = true;
+  }
+
+  /** Takes a message in whatever order it comes. */
+  async take(t: Tracked, m: Parked): Promise<void> {
+    const seq = seqOf(m.message);
+    if (seq <= t.complete) return;
+    t.announced = Math.max(t.announced, seq);
+    if (seq === t.complete + 1 && !frozen(t)) {
+      await this.#apply(t, m);
+      return this.drain(t);
+    }
+    this.holes.park(t, m);
+  }
+
+  /** Applies what is parked and next, and forgets what is parked and past. */
+  async drain(t: Tracked): Promise<void> {
+    for (let m; !frozen(t) && (m = this.holes.takeNext(t)); ) await this.#apply(t, m);
+    this.holes.unpark(t, t.complete);
+  }
+
+  /** Applies the message after complete, unless its digest does not fit. It then stays missing. */
+  async #apply(t: Tracked, { message: m, derived }: Parked): Promise<void> {
+    if (!(t.digest && (await follows(t.digest, m)))) {
+      if (derived) return;
+      if (t.digest) return this.ledger.damaged(t, seqOf(m));
+    }
+    t.complete = seqOf(m);
+    t.digest = m.digest ?? "";
+    this.ledger.put(t, m);
+    if (this.ledger.isWithheld(m)) return this.outbox.echo(t, m);
+    count(this.ledger, t, m);
+    await this.index.noteTags(t, m);
+    await this.outbox.echo(t, m);
+    if (this.ledger.refersToConversation(m)) return this.#derive(m);
+    if (isOwnRevision(m)) return this.revisions.revise(t, m);
+    if (this.ledger.isParticipation(m)) return this.#takeParticipation(m);
+    if (m.revises?.redacted) await this.revisions.redactCopies(t, m);
+    await this.restore.recallAgain(t, m);
+    this.takeMutes([m]);
+    const source = this.ledger.timelines.get(m.source?.timeline ?? "");
+    // It has a count, but does not get its messages out of the inbox.
+    if (source?.listed && !source.subscribed) this.link.resync();
+    if (!m.silent) t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
+    this.ledger.emit({ kind: "arrived", timeline: t.id, new: m });
+  }
+
+  /**
+   * Passes an inbox entry on to its conversation. The entry has all of the message but its server time, which nearly
+   * always is the entry's. The digest then proves it, and no pull is needed.
+   */
+  async #derive({ source = {}, ...entry }: Message): Promise<void> {
+    let t = this.ledger.change(source.timeline);
+    const redacts = !!entry.revises?.redacted;
+    const before = Math.max(1, seqOf(source)) - 1;
+    if (source.gone) {
+      if (!t || seqOf(source) < t.floor) return;
+      mayMissRecalls(t, seqOf(source)); // the entry may have been one
+      if (!t.left) suspect(t);
+      return;
+    }
+    if (!t && redacts) return; // that also reaches a user who has left, and forgotten the conversation
+    t ??= await this.ledger.create(source.timeline!, before);
+    if (t.left && !redacts) this.resets.readmit(t);
+    t.refused = false; // the user may have been let in again
+    await this.placeJoined(t, before);
+    const message = { ...entry, timeline: t.id, seq_id: source.seq_id, digest: source.digest };
+    await this.take(t, { message, derived: true });
+    if (!redacts) return;
+    const restored = t.doubt === Doubt.Restored;
+    // The SeqId may be another message's. A verify and a pull tell.
+    if (restored && !t.left) return mayMissRecalls(t, t.complete + 1);
+    // After a removal no pull closes the hole before a redaction, so it does not wait for one.
+    if (t.complete >= seqOf(message) && !restored) return;
+    if (!(await this.ledger.shown(t, seqOf(entry.revises)))?.revision?.redacted) {
+      await this.revisions.revise(t, message);
+    }
+  }
+
+  /** Forgets what is below a SeqId. */
+  async raiseFloor(t: Tracked, floor: number): Promise<void> {
+    if (floor <= t.floor) return;
+    await this.restore.keepUnverified(t, floor);
+    this.ledger.emit({ kind: "trimmed", timeline: t.id, from: t.floor, to: floor });
+    const gone = span(1, floor - 1);
+    this.ledger.drop(t, gone);
+    changeGaps(t, (s) => without(s.gaps, gone));
+    t.floor = floor;
+    t.wanted = without(t.wanted, gone);
+    t.uncounted = t.overtaken = true;
+    if (t.complete < gone.last) {
+      if (t.id === this.ledger.inbox && !t.fromNow) this.link.setMissed(true);
+      t.complete = gone.last;
+      t.announced = Math.max(t.announced, gone.last);
+      t.digest = "";
+      this.outbox.forgetSent(t);
+      await this.drain(t);
+    }
+  }
+
+  /**
+   * Stores older messages that a pull has brought, as far as their digests fit those of their neighbours. previous is
+   * the digest before the first, if it is known.
+   */
+  async fill(t: Tracked, messages: Message[], previous?: string): Promise<void> {
+    let filled: Intervals = [];
+    for (const [i, m] of messages.entries()) {
+      const seq = seqOf(m);
+      if (i > 0) previous = seqOf(messages[i - 1]) === seq - 1 ? messages[i - 1]!.digest : "";
+      if (frozen(t) || !find(t.wanted, seq) || find(t.intervals, seq) || this.holes.wasRevised(t, seq)) continue;
+      if (!(await this.ledger.fitsBetween(t, m, previous))) {
+        this.ledger.damaged(t, seq);
+        break;
+      }
+      this.ledger.put(t, m);
+      if (seq === t.complete) t.digest = m.digest ?? "";
+      filled = union(filled, span(seq, seq));
+    }
+    for (const i of filled) this.ledger.emit({ kind: "loaded", timeline: t.id, from: i.first, to: i.last });
+  }
+
+  /** Takes such an entry. */
+  async #takeParticipation(m: Message): Promise<void> {
+    const { timeline = "", event } = m.attributes ?? {};
+    if (!isTimeline(timeline) || this.ledger.isFeed(timeline)) return;
+    this.link.resync();
+    const t = this.ledger.change(timeline);
+    if (event === "joined" || event === "changed") {
+      if (event === "joined") this.ledger.setQuit(timeline, false);
+      await this.#takeJoin(event, m, t);
+    } else if (event === "removed") {
+      if (!t?.left) this.ledger.emit({ kind: "left", timeline });
+      if (!t) return;
+      await this.depart(t);
+      t.leftAt = seqOf(m);
+      takeLacks(t, m.attributes);
+    } else if (event === "deleted") {
+      if (!t || (t.complete === 0 && !t.left)) this.ledger.emit({ kind: "deleted", timeline, from: 0 });
+      if (!t) return;
+      await this.resets.vanished(t, t.announced);
+      await this.depart(t);
+    }
+  }
+
+  /** Takes an entry that says what the user is now. */
+  async #takeJoin(kind: "joined" | "changed", m: Message, t?: Tracked): Promise<void> {
+    const { timeline = "", role, first_seq_id = "" } = m.attributes ?? {};
+    const first = Math.max(1, /^\d{1,15}$/.test(first_seq_id) ? num(first_seq_id) : 0); // without one the cursor tells
+    if (!t) {
+      t = await this.ledger.create(timeline, first - 1);
+      t.floor = first;
+      t.joinedMillis = millisOf(m.server_time);
+    }
+    this.resets.readmit(t);
+    t.role = role as Role;
+    t.listed = true;
+    t.returned = false;
+    this.ledger.emit({ kind, timeline, role: t.role, to: first });
+    await this.raiseFloor(t, first); // only the cursor can lower it: the user may have cleared the history
+  }
+
+  /** Begins the stream of a joined conversation after a SeqId, so that its history does not arrive as news. */
+  async placeJoined(t: Tracked, after: number): Promise<void> {
+    if (!t.joinedMillis) return;
+    t.joinedMillis = undefined;
+    await this.#jump(t, after);
+  }
+
+  /** Ends all requests about a conversation. Its messages stay, as far as dropUnreached leaves them. */
+  async depart(t: Tracked): Promise<void> {
+    if (t.doubt === Doubt.Suspected) t.doubt = Doubt.NoDoubt; // nobody would answer a verify
+    t.joinedMillis = undefined;
+    await this.drain(t);
+    this.resets.beginTurn(t);
+    t.left = true;
+    t.leftAt = undefined;
+    t.listed = false;
+    t.role = undefined;
+    t.rewound = undefined;
+    t.cleared = undefined;
+    t.hiding = undefined;
+    t.clearedTo = undefined;
+    t.unsent = undefined;
+    t.audience = undefined; // the user's own removal has changed them
+    if (this.ledger.account.missed || t.doubt === Doubt.Restored) mayMissRecalls(t, t.complete + 1);
+  }
+
+  /** Takes the role of a preview. */
+  async takeRole(t: Tracked, c: Cursor): Promise<void> {
+    const role = roleOf(c.preview?.role);
+    if (role === t.role) return;
+    if (!role) return void (await this.concludeRemoval(t));
+    Object.assign(t, noRefusals);
+    const kind = t.role ? "changed" : "joined";
+    t.role = role;
+    if (this.ledger.account.missed || t.returned) {
+      this.ledger.emit({ kind, timeline: t.id, role, to: num(c.first_seq_id) });
+    }
+    t.returned = false;
+  }
+
+  /**
+   * Follows an answer that the user is no participant, and reports whether that was news: the inbox tells of a removal
+   * by itself, unless the conversation had left the list when the inbox had caught up.
+   */
+  async concludeRemoval(t: Tracked): Promise<boolean> {
+    if (!t.unaccounted) return false;
+    this.ledger.emit({ kind: "left", timeline: t.id });
+    const { rewound, cleared, hiding, unsent } = t;
+    await this.depart(t);
+    Object.assign(t, { rewound, cleared, hiding, unsent }); // the user may only have lost a grant for a while
+    return true;
+  }
+
+  /** Has the stream of messages go on at the end of the timeline. */
+  async skip(t: Tracked): Promise<void> {
+    this.ledger.emit({ kind: "skipped", timeline: t.id, from: t.complete + 1, to: t.announced });
+    if (t.id === this.ledger.inbox) {
+      this.link.setMissed(true);
+    } else {
+      this.ledger.drop(t, span(1)); // what is skipped may have edited or recalled any of it
+      forgetViews(t);
+      t.stale ||= t.counted < t.announced;
+      if (t.previewed < t.announced) dropPreview(t);
+    }
+    t.turn++;
+    t.wanted = [];
+    this.link.unfollow(t);
+    await this.#jump(t, t.announced);
+  }
+
+  /** Moves complete forward without the messages. */
+  async #jump(t: Tracked, to: number): Promise<void> {
+    if (to > t.complete) {
+      t.complete = to;
+      t.delivered = to;
+      t.consumed = to;
+      t.announced = Math.max(t.announced, to);
+      t.counted = Math.max(t.counted, to);
+      t.digest = "";
+      this.outbox.forgetSent(t);
+    }
+    await this.drain(t);
+  }
+
+  /**
+   * Drops the messages of a conversation that the user has left, if any of them may have been recalled. After a
+   * removal, recalls come only by the inbox, and the device must have seen all of those.
+   */
+  async dropUnreached(t: Tracked): Promise<void> {
+    const open = (t.unreached ?? 0) > t.complete;
+    if (t.left && open && hasContent(t)) {
+      t.dropped = true;
+      await this.raiseFloor(t, Math.max(t.complete, seqOf(t.newest)) + 1);
+    }
+    if (t.left || !open) t.unreached = undefined;
+  }
+
+  /** Takes the newest setting among some messages for each conversation. */
+  takeMutes(messages: Message[]): void {
+    if (this.link.dialogs) return;
+    for (const [t, m] of new Map(messages.map((m) => [this.ledger.mutedBy(m), m]))) {
+      // A setting does not say when its mute ends.
+      if (t && muteOf(m).muted !== !!t.dialog?.muted) this.ledger.change(t.id)!.dialog = applied(t.dialog, muteOf(m));
+    }
+  }
+}

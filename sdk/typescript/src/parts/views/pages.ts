@@ -1,0 +1,120 @@
+import { num, seqOf } from "../../encoding.js";
+import { find, only, span, union, without, type Intervals } from "../../intervals.js";
+import { dialogsRetry, lacksDialogs } from "../../problems.js";
+import type { Filter } from "../../timeline.js";
+import type { DeviceFrame, GatewayFrame, ReadResponse } from "../../wire.js";
+import { pullMessages } from "../fetch/fetch.js";
+import { tagCountOf, type Index } from "../index/index.js";
+import type { Ledger } from "../ledger/ledger.js";
+import { frozen, suspect, want, type Tracked } from "../ledger/tracked.js";
+import { countsOf, selection, type PageWish } from "../ledger/viewing.js";
+import type { Link } from "../link/link.js";
+import type { Stream } from "../stream/stream.js";
+
+/** The least milliseconds between two rounds of counts in a timeline. It lets changes come together. */
+const countGap = 200;
+/** Bounds the tags of one request, and its messages. */
+const maxCounted = 100;
+
+/** Pages fetches the messages and the counts that views lack. */
+export class Pages {
+  constructor(
+    private readonly ledger: Ledger,
+    private readonly index: Index,
+    private readonly link: Link,
+    private readonly stream: Stream,
+  ) {}
+
+  /** Has whole intervals pulled where nobody can select from them. */
+  pullPages(t: Tracked): void {
+    if (!this.link.hasTags() || this.ledger.isFeed(t.id)) for (const page of t.views.pages.splice(0)) want(t, page);
+  }
+
+  /** Sends the first request that a view waits for. */
+  askViews(timelines: Tracked[]): void {
+    for (const t of timelines) {
+      const { pages: [page], countAt } = t.views;
+      if (page) return this.#askPage(t, page);
+      if (this.ledger.now >= countAt) return this.#askCounts(t);
+      this.ledger.wakeAt(countAt);
+    }
+  }
+
+  /** Sends a request for a view, and calls take unless it fails or its answer no longer counts. */
+  #askSelected(t: Tracked, frame: DeviceFrame, take: (f: GatewayFrame) => Promise<void>): void {
+    const { turn, complete } = t;
+    this.link.ask("select", frame, async (f) => {
+      const p = f.problem;
+      const last = num((f.read?.timeline ?? f.count_tags)?.last_seq_id);
+      if (t.turn !== turn || frozen(this.ledger.change(t.id)!)) return;
+      if (p?.title === "PERMISSION_DENIED" && (await this.stream.concludeRemoval(t))) return;
+      if (lacksDialogs(p)) this.link.tagsAt = this.ledger.now + dialogsRetry;
+      else if (p ? p.title === "TIMELINE_NOT_FOUND" : last < complete) suspect(t);
+      else if (!p) await take(f);
+      else t.refused = this.link.failedFor(t, p);
+    });
+  }
+
+  #askPage(t: Tracked, p: PageWish): void {
+    const read = {
+      timeline: t.id, reader: this.ledger.config.user, before_seq_id: String(p.last + 1),
+      limit: Math.min(p.last + 1 - p.first, pullMessages), with_summaries: true, with_previous_digests: true,
+      without_reactions: !p.tag, without_replies: p.withoutReplies, tags: p.tag ? [p.tag] : [],
+    };
+    t.views.unrevised = [span(1, p.last)];
+    t.views.asking = countsOf(t.views.unrevised);
+    this.ledger.stats.pulls++;
+    this.#askSelected(t, { read }, (f) => {
+      t.views.pages = []; // the page may serve other views too, and those that it does not serve wish again
+      return this.#takePage(t, p, f.read ?? {});
+    });
+  }
+
+  async #takePage(t: Tracked, f: Filter, page: ReadResponse): Promise<void> {
+    const { timeline: head, messages = [] } = page;
+    await this.stream.raiseFloor(t, Math.max(num(head?.first_seq_id), num(page.floor_seq_id)));
+    let gaps = without(t.views.unrevised, span(1, Math.max(t.floor - 1, num(page.next_seq_id))));
+    let loaded: Intervals = [];
+    for (const [i, m] of messages.entries()) {
+      const seq = seqOf(m);
+      const previous = page.previous_digests?.[i];
+      if (find(gaps, seq) && !find(t.intervals, seq)) {
+        if (!previous || !(await this.ledger.fitsBetween(t, m, previous))) {
+          this.ledger.damaged(t, seq);
+          break;
+        }
+        this.ledger.put(t, m);
+        loaded = union(loaded, only(seq));
+        if (seq === t.complete) t.digest = m.digest ?? "";
+      }
+      gaps = without(gaps, only(seq));
+    }
+    for (const i of loaded) this.ledger.emit({ kind: "loaded", timeline: t.id, from: i.first, to: i.last });
+    if (frozen(t)) return;
+    if (num(head?.last_seq_id) === t.complete) t.digest ||= head?.digest ?? "";
+    const s = selection(t, f);
+    if (gaps.length > 0) this.index.storeSelection(t, { ...s, gaps: gaps.reduce(union, s.gaps) });
+    await this.index.takeSummaries(t, messages.map(seqOf), page.summaries ?? [], num(head?.last_seq_id));
+  }
+
+  /** Asks for counts that views lack. */
+  #askCounts(t: Tracked): void {
+    const { wished } = t.views;
+    const tags = [...wished.tags].slice(0, maxCounted);
+    const seqs: number[] = [];
+    for (const i of wished.summaries) {
+      for (let seq = i.first; seq <= i.last && seqs.length < maxCounted; seq++) seqs.push(seq);
+    }
+    if (seqs.length < maxCounted) t.views.countAt = this.ledger.now + countGap;
+    t.views.asking = countsOf(wished.summaries, tags);
+    const request = { timeline: t.id, reader: this.ledger.config.user, tags, seq_ids: seqs.map(String) };
+    this.#askSelected(t, { count_tags: request }, async ({ count_tags: answer = {} }) => {
+      await this.index.takeSummaries(t, seqs, answer.summaries ?? [], num(answer.last_seq_id));
+      for (const c of answer.counts ?? []) {
+        this.index.storeSelection(t, { ...selection(t, c), count: tagCountOf(c) });
+        t.views.wished.tags.delete(c.tag!);
+      }
+      for (const tag of t.views.asking.tags) t.views.fresh.tags.add(tag);
+    });
+  }
+}

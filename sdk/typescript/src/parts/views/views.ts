@@ -1,0 +1,113 @@
+// Only the cluster counts reactions and replies. The device stores its last answers, notes which of them an entry has
+// outdated, and asks again for those that a view shows. The user's own reactions and marks are applied on top.
+
+import { seqOf } from "../../encoding.js";
+import { covers, find, only, span, union, type Intervals } from "../../intervals.js";
+import { isPendingIn, sameFilter } from "../../message.js";
+import { reactionOf, rootOf, threadTag } from "../../tags.js";
+import { firstOf, type View, type Window } from "../../timeline.js";
+import { blankSummary, react, type Index, type StoredSummary } from "../index/index.js";
+import type { Ledger } from "../ledger/ledger.js";
+import type { Tracked } from "../ledger/tracked.js";
+import { countsOf, hasCounts, selection, type Counts, type PageWish } from "../ledger/viewing.js";
+import type { Link } from "../link/link.js";
+import type { Outbox } from "../outbox/outbox.js";
+
+/** How many stored entries without its tag a view reads before it asks the cluster's index instead. */
+const maxPassed = 256;
+
+/** Views makes windows of what is stored, and finds what they lack. */
+export class Views {
+  constructor(
+    private readonly ledger: Ledger,
+    private readonly index: Index,
+    private readonly link: Link,
+    private readonly outbox: Outbox,
+  ) {}
+
+  /** Returns what is stored of a view, and the input of a step that asks for what it lacks. */
+  async viewOf(t: Tracked, v: View): Promise<[Window, (() => void)?]> {
+    const [window, page] = await this.windowOf(t, v);
+    const lacking = await this.#addCounts(t, v, window);
+    if (!page && !hasCounts(lacking)) return [window];
+    const wish = () => {
+      const { wished } = t.views;
+      if (page) this.ledger.change(t.id)!.views.pages.push(page);
+      wished.summaries = lacking.summaries.reduce(union, wished.summaries);
+      for (const tag of lacking.tags) wished.tags.add(tag);
+      this.ledger.pending.add(t);
+    };
+    return [window, wish];
+  }
+
+  /** Returns a window without counts, and what has to be loaded for it if nobody has asked for that yet. */
+  async windowOf(t: Tracked, v: View): Promise<[Window, PageWish?]> {
+    const selects = v.tag && this.link.hasTags() && !t.left && !t.refused && !this.ledger.isFeed(t.id);
+    const floor = Math.max(firstOf(t), rootOf(v.tag) + 1);
+    const bounds = span(floor, Math.min(v.last || t.complete, t.complete));
+    const found = await this.index.readBack(t, v, bounds, Math.max(0, v.count), selects ? maxPassed : Infinity);
+    const { messages, next, lacks, passed, uncounted } = found;
+    const loading = lacks > 0 && next >= floor && !t.left;
+    // The cluster leaves out most of what was passed.
+    const more = Math.max(lacks, this.link.hasTags() ? uncounted : passed);
+    const first = loading ? Math.max(floor, next + 1 - more) : next + 1;
+    const pending = this.outbox.operations.filter((op) => op.timeline === t.id && isPendingIn(v, op));
+    const window = {
+      timeline: t.saved!,
+      messages,
+      pending: pending.map((op) => ({ ...op })),
+      loading,
+      older: first > floor && (!t.left || !!find(t.intervals, first - 1)),
+    };
+    const page = { ...v, first, last: next };
+    const pauses = !!t.withheld.until && this.ledger.isFeed(t.id); // an inbox has a hole for each withheld entry
+    return loading && !pauses && !isWanted(t, page) ? [window, page] : [window];
+  }
+
+  /** Gives a window its counts, and returns the outdated ones that no view has wished for yet. */
+  async #addCounts(t: Tracked, { tag, last }: View, w: Window): Promise<Counts> {
+    if (this.ledger.isFeed(t.id) || t.complete === 0) return countsOf();
+    const { fresh, wished } = t.views;
+    const outdated = await this.#summarize(t, w, !!tag);
+    if (tag) {
+      w.tagged = await this.index.shownCount(t, tag, selection(t, { tag }).count);
+      if (!last && !w.loading && !w.older) w.tagged.count = w.messages.length; // it has them all, also offline
+    }
+    if (t.left) return countsOf();
+    const tags = tag && !fresh.tags.has(tag) ? [tag] : [];
+    w.counting = outdated.length + tags.length > 0;
+    return countsOf(outdated.filter((i) => !covers(wished.summaries, i)), tags.filter((one) => !wished.tags.has(one)));
+  }
+
+  /** Gives a window its summaries, and returns the messages whose summaries are outdated. */
+  async #summarize(t: Tracked, w: Window, scattered: boolean): Promise<Intervals> {
+    const seqs = w.messages.map(seqOf);
+    const parts = scattered || seqs.length === 0 ? seqs.map(only) : [span(seqs[0]!, seqs.at(-1))];
+    const stored = new Map<number, StoredSummary>();
+    for (const part of parts) for (const s of await this.index.readSummaries(t, part)) stored.set(s.seq, s);
+    for (const op of this.outbox.operations) {
+      const reaction = op.timeline === t.id && !op.reason && reactionOf(op);
+      if (!reaction) continue;
+      const s = stored.get(reaction.target) ?? blankSummary(reaction.target);
+      stored.set(s.seq, s);
+      if (op.state !== "sent" || op.seqId > s.at) react(s, reaction);
+    }
+    const { fresh } = t.views;
+    let outdated: Intervals = [];
+    w.summaries = {};
+    for (const m of w.messages) {
+      const { seq, replies, reactions: given } = stored.get(seqOf(m)) ?? blankSummary(seqOf(m));
+      const isFresh = find(fresh.summaries, seq) && (replies.count === 0 || find(fresh.replies, seq));
+      if (!isFresh) outdated = union(outdated, only(seq));
+      const reactions = m.revision?.redacted ? [] : given;
+      if (reactions.length + replies.count === 0) continue;
+      w.summaries[seq] = { reactions, replies: await this.index.shownCount(t, threadTag(seq), replies) };
+    }
+    return outdated;
+  }
+}
+
+function isWanted(t: Tracked, page: PageWish): boolean {
+  if (t.views.pages.some((p) => sameFilter(p, page) && p.first === page.first && p.last === page.last)) return true;
+  return !find(t.intervals, page.last) && covers(t.wanted.reduce(union, t.intervals), page);
+}

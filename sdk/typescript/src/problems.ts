@@ -1,0 +1,15 @@
+import type { Problem } from "./wire.js";
+
+/** In milliseconds. It follows a failure that names no time. */
+export const defaultPause = 1000;
+
+/** After so many milliseconds a device asks again whether the cluster has got dialogs. */
+export const dialogsRetry = 60_000;
+
+/** Reports whether a failure may go away by itself. */
+export function mayPass(p?: Problem): boolean {
+  return !p || p.retry_after_millis !== undefined || (p.status ?? 0) >= 500 || p.status === 401;
+}
+
+/** Reports whether a request has failed because the cluster has no dialogs. */
+export const lacksDialogs = (p?: Problem): boolean => p?.title === "UPGRADE_INCOMPLETE" || p?.status === 501;
