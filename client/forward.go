@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/api/forwarding"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -38,7 +39,9 @@ func (c *Client) Forward(ctx context.Context, method string, request, reply prot
 	case *pb.ListDialogsRequest, *pb.SyncDialogsRequest, *pb.GetUnreadRequest, *pb.CountTagsRequest:
 	case *pb.GetRequest, *pb.VerifyRequest, *pb.GetTimelineRequest, *pb.ListTimelinesRequest, *pb.ListCursorsRequest:
 	default:
-		return tidemark.Invalid("method", "is %s, which gateways do not pass on; call a node", kind.name)
+		if !forwarding.IsRead(ctx) {
+			return tidemark.Invalid("method", "is %s, which gateways do not pass on; call a node", kind.name)
+		}
 	}
 	// A stranger's session may never be caught up with, and its bound on staleness never kept.
 	if read, ok := request.(interface{ GetConsistency() *pb.Consistency }); ok {
