@@ -11,6 +11,9 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/outbox"
+	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -93,7 +96,7 @@ func (m *model) log(id string) *modelLog {
 
 func (m *model) digest(id string, seq uint64) []byte {
 	if seq == 0 {
-		return initialDigest(id)
+		return record.InitialDigest(id)
 	}
 	return m.logs[id].entries[seq-1].GetDigest()
 }
@@ -105,7 +108,7 @@ func (m *model) add(entry *pb.Message) *pb.Message {
 		m.logs[entry.Timeline] = l
 	}
 	entry.SeqId, entry.ServerTime = l.last()+1, timestamppb.New(time.Unix(1_800_000_000, m.clock))
-	entry.Digest = chainDigest(m.digest(entry.Timeline, l.last()), entry)
+	entry.Digest = record.ChainDigest(m.digest(entry.Timeline, l.last()), entry)
 	l.entries, l.deleted = append(l.entries, entry), false
 	return entry
 }
@@ -142,14 +145,14 @@ func (m *model) append(r *pb.AppendRequest) (*pb.Message, string) {
 		Attributes: r.Attributes, ClientTime: r.ClientTime, Silent: tidemark.AttributesFromMap(r.Attributes).Silent(),
 	}
 	switch before := m.find(r.Timeline, r.MessageId); {
-	case refersTo(TagsOf(entry)) > cmp.Or(m.logs[r.Timeline], &modelLog{}).last():
+	case record.RefersTo(TagsOf(entry)) > cmp.Or(m.logs[r.Timeline], &modelLog{}).last():
 		return nil, "INVALID_ARGUMENT"
 	case before == nil:
 		if id, mutes := strings.CutPrefix(r.Type, "mute/"); mutes && r.Timeline == mySettings {
 			m.mute(id, string(r.Payload) == "true", 0)
 		}
 		return m.fanOut(entry), ""
-	case slices.Equal(contentHash(before), contentHash(entry)):
+	case slices.Equal(record.ContentHash(before), record.ContentHash(entry)):
 		return before, ""
 	}
 	return nil, "MESSAGE_ID_CONFLICT"
@@ -165,13 +168,13 @@ func (m *model) revise(r *pb.ReviseRequest) (*pb.Message, string) {
 	case l.entries[r.SeqId-1].GetRevision().GetRedacted():
 		return nil, "REDACTED"
 	case !r.GetRedact() && TagsOf(l.entries[r.SeqId-1]).IsReaction(),
-		refersTo(tidemark.TagsOf(r.GetContent().GetAttributes())) >= r.SeqId:
+		record.RefersTo(tidemark.TagsOf(r.GetContent().GetAttributes())) >= r.SeqId:
 		return nil, "INVALID_ARGUMENT"
 	case r.ExpectedRevision != nil && *r.ExpectedRevision != l.entries[r.SeqId-1].GetRevision().GetRevision():
-		return nil, conflict
+		return nil, outbox.Conflict
 	}
 	old, content := l.entries[r.SeqId-1], r.GetContent()
-	revised := withContent(old, &pb.Message{
+	revised := record.WithContent(old, &pb.Message{
 		Type: content.GetType(), Payload: content.GetPayload(),
 		Attributes: content.GetAttributes(),
 	})
@@ -180,12 +183,12 @@ func (m *model) revise(r *pb.ReviseRequest) (*pb.Message, string) {
 		ContentHash: make([]byte, 32),
 	}
 	if revised.Revision = nil; !about.Redacted {
-		about.ContentHash = contentHash(revised)
+		about.ContentHash = record.ContentHash(revised)
 	}
 	entry := m.fanOut(&pb.Message{Timeline: r.Timeline, MessageId: r.MessageId, Sender: r.Sender, Revises: about})
 	revised.Revision = &pb.Revision{
 		Revision: about.Revision, Time: entry.ServerTime, SeqId: entry.SeqId, Redacted: about.Redacted,
-		OriginalContentHash: contentHash(old),
+		OriginalContentHash: record.ContentHash(old),
 	}
 	l.entries[r.SeqId-1] = revised
 	return entry, ""
@@ -208,7 +211,7 @@ func (m *model) resolve(id string, seq uint64) *pb.Message {
 		target := l.entries[about.SeqId-1]
 		about.Gone, about.Superseded = about.SeqId < l.first, target.GetRevision().GetRevision() > about.Revision
 		if !about.Gone && !about.Superseded {
-			return withContent(entry, target)
+			return record.WithContent(entry, target)
 		}
 	}
 	return entry
@@ -377,13 +380,13 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 	case *pb.DeviceFrame_UpdateDialogs:
 		answer.Content = &pb.GatewayFrame_UpdateDialogs{UpdateDialogs: m.updateDialogs(r.UpdateDialogs.Updates...)}
 	case *pb.DeviceFrame_Read:
-		answer.Content, reason = m.read(r.Read, cmp.Or(limit, pullMessages))
+		answer.Content, reason = m.read(r.Read, cmp.Or(limit, link.PullMessages))
 	case *pb.DeviceFrame_CountTags:
 		answer.Content, reason = m.countTags(r.CountTags)
 	case *pb.DeviceFrame_Ack:
 		answer.Content = &pb.GatewayFrame_Ack{Ack: m.ack(r.Ack)}
 	case *pb.DeviceFrame_Sync:
-		answer.Content = &pb.GatewayFrame_Sync{Sync: m.sync(r.Sync, cmp.Or(limit, pullMessages))}
+		answer.Content = &pb.GatewayFrame_Sync{Sync: m.sync(r.Sync, cmp.Or(limit, link.PullMessages))}
 	case *pb.DeviceFrame_ListCursors:
 		answer.Content = &pb.GatewayFrame_ListCursors{ListCursors: m.listCursors(r.ListCursors)}
 	case *pb.DeviceFrame_Verify:

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"tidemark"
+	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -161,8 +162,8 @@ func (d *Device) doLocked(step func(*Replica, time.Time) (Output, error)) error 
 		return context.Cause(d.ctx)
 	}
 	out, err := step(d.replica, time.Now())
-	if d.replica.failed != nil {
-		d.fail(d.replica.failed)
+	if d.replica.ledger.Failed != nil {
+		d.fail(d.replica.ledger.Failed)
 	}
 	if err != nil {
 		return err
@@ -200,7 +201,7 @@ func (d *Device) tell() {
 		d.events = nil
 		d.mu.Unlock()
 		for _, e := range events {
-			d.options.OnEvent(eventForApp(e))
+			d.options.OnEvent(record.EventForApp(e))
 		}
 	}
 }
@@ -221,7 +222,7 @@ type Content struct {
 func (d *Device) submitContent(op Operation, c Content) (id string, err error) {
 	op.Type, op.Payload, op.Attributes = c.Type, c.Payload, c.Attributes
 	if c.Silent {
-		op.Attributes = withSilence(op.Attributes)
+		op.Attributes = record.WithSilence(op.Attributes)
 	}
 	if c.Tags != nil {
 		if op.Attributes, err = tidemark.WithTags(op.Attributes, c.Tags...); err != nil {

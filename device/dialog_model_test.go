@@ -11,6 +11,9 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
+	"tidemark/device/internal/marks"
+	"tidemark/device/internal/record"
+	"tidemark/device/internal/settings"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -51,11 +54,11 @@ func (m *model) dialogs() modelToken {
 		d := &pb.Dialog{
 			Timeline: id, Role: c.Preview.Role, FirstSeqId: l.first, LastSeqId: l.last(), ReadSeqId: own.read,
 			FloorSeqId: own.floor, Unread: c.GetUnread(), Muted: muted, Pinned: own.pinned, MarkedUnread: own.marked,
-			HiddenBeforeSeqId: l.cursors[me+"#"+hiddenDevice].floor, Attributes: own.attributes, Version: own.version,
+			HiddenBeforeSeqId: l.cursors[me+"#"+marks.HiddenDevice].floor, Attributes: own.attributes, Version: own.version,
 			Preview: c.Preview, UnreadMentions: c.UnreadMentions, NextMentionSeqId: c.NextMentionSeqId,
 		}
 		for _, e := range l.entries {
-			if isAloud(e) {
+			if record.IsAloud(e) {
 				d.ActiveAt = e.ServerTime
 			}
 		}
@@ -147,8 +150,8 @@ func (m *model) updateDialog(u *pb.DialogUpdate) (reason string) {
 		return "PERMISSION_DENIED"
 	case d == nil || tidemark.AttributesFromMap(attributes).Size() > tidemark.MaxDialogAttributesBytes:
 		return "INVALID_ARGUMENT"
-	case u.GetMuted() && !m.hasPassed(millisOf(u.MutedUntil)):
-		m.mute(u.Timeline, true, millisOf(u.MutedUntil))
+	case u.GetMuted() && !m.hasPassed(record.MillisOf(u.MutedUntil)):
+		m.mute(u.Timeline, true, record.MillisOf(u.MutedUntil))
 	case u.Muted != nil && d.Muted:
 		m.mute(u.Timeline, false, 0)
 	}
@@ -250,7 +253,7 @@ func (d *dice) changeDialog() {
 	case d.cluster.dialogs()[id] == nil:
 		d.markElsewhere(id, 0, 1)
 	case n < 16:
-		d.cluster.updateDialogs(u.request(id))
+		d.cluster.updateDialogs(settings.RequestOf(u, id))
 	case n < 19:
 		d.cluster.logs[id].title = d.newID()
 	case !d.mixed:
@@ -270,13 +273,13 @@ func (d *dice) grantAll() {
 
 // checkDialogs checks that a settled device has the cluster's list and totals, without another connection.
 func (w *world) checkDialogs() {
-	if w.link == nil || !w.link.dialogs {
+	if !w.link.Up || !w.link.Dialogs {
 		return
 	}
 	var unread, badge uint64
 	dialogs := w.cluster.dialogs()
 	for id, d := range dialogs {
-		t, until := w.timelines[id], millisOf(d.MutedUntil)
+		t, until := w.ledger.Timelines[id], record.MillisOf(d.MutedUntil)
 		if t == nil {
 			w.require(w.session.forgot, "the device lacks %v", d)
 			continue

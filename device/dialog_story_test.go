@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/device/internal/dialogs"
+	"tidemark/device/internal/settings"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -66,7 +68,7 @@ var dialogStories = map[string]func(*world){
 		w.told("arrived conv/b 2 m4 text-m4", "arrived conv/b 3 m5 text-m5")
 		w.restart()
 		w.cluster.logs[myInbox].first = 3
-		w.pass(inboxLife.Milliseconds())
+		w.pass(dialogs.InboxLife.Milliseconds())
 		w.settle()
 		w.told("trimmed inbox/alice 1 3")
 	},
@@ -137,7 +139,7 @@ var dialogStories = map[string]func(*world){
 		w.update("conv/unknown", DialogUpdate{Pinned: new(true)})
 		w.update(myInbox, DialogUpdate{Pinned: new(true)})
 		w.update(group, DialogUpdate{Muted: new(false), MutedUntilMillis: 5})
-		w.update(group, DialogUpdate{Muted: new(true), MutedUntilMillis: maxMillis + 1})
+		w.update(group, DialogUpdate{Muted: new(true), MutedUntilMillis: settings.MaxMillis + 1})
 		w.update(group, DialogUpdate{Attributes: map[string]string{"": "x"}})
 		w.update(group, DialogUpdate{Attributes: map[string]string{"a": long, "b": long}})
 		w.called("")

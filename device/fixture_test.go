@@ -23,5 +23,5 @@ func TestAStoreWithTagsOpensWhole(t *testing.T) {
 	w.mentioned(1, 5)
 	w.pass(60_000)
 	w.displays(all, "[]")
-	w.require(len(w.outbox) == 0, "the reaction has not expired")
+	w.require(len(w.outbox.Operations()) == 0, "the reaction has not expired")
 }

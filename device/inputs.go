@@ -19,30 +19,12 @@ func (r *Replica) Connected(now time.Time) (Output, error) { return r.Welcomed(n
 func (r *Replica) Welcomed(now time.Time, welcome *pb.Welcome) (Output, error) {
 	return r.step(now, func() {
 		r.disconnect()
-		r.link = &link{waiting: map[uint64]func(*pb.GatewayFrame){}, busy: map[string]bool{}, previews: maxPreviews}
-		r.addFeed(r.inbox(), true)
-		if !r.config.WithoutPushes {
-			r.addFeed(r.deviceInbox(), false)
-			r.addFeed(broadcast, true)
-		}
-		for id, t := range r.timelines {
-			t.access = access{}
-			t.revised = nil
-			r.pending[id] = t
-		}
-		r.link.knowsWithheld = welcome.GetKnowsWithheld()
-		r.learnTags(welcome.GetKnowsTags())
-		r.beginListing(welcome.GetKnowsDialogs())
+		r.link.Connect(welcome)
+		r.marks.Begin()
+		r.ledger.Reconnect()
+		r.dialogs.LearnTags()
+		r.dialogs.Begin()
 	})
-}
-
-func (r *ledger) addFeed(id string, fromNow bool) {
-	if r.timelines[id] == nil {
-		r.create(id, 0).FromNow = fromNow
-	}
-	if r.timelines[id].Priority == Background {
-		r.change(id).Priority = Followed
-	}
 }
 
 // Disconnected says that the connection has ended. No frame of it may follow.
@@ -53,14 +35,13 @@ func (r *Replica) Disconnected(now time.Time) (Output, error) { return r.step(no
 func (r *Replica) Receive(now time.Time, frames ...*pb.GatewayFrame) (Output, error) {
 	return r.step(now, func() {
 		for _, f := range frames {
-			if r.link == nil {
+			if !r.link.Up {
 				return
 			}
-			if answered := r.link.waiting[f.GetId()]; answered != nil {
-				delete(r.link.waiting, f.GetId())
-				answered(f)
-			} else if f.GetId() == 0 {
+			if f.GetId() == 0 {
 				r.takeNews(f)
+			} else {
+				r.link.TakeAnswer(f)
 			}
 		}
 	})
@@ -71,49 +52,128 @@ func (r *Replica) Follow(now time.Time, id string, priority Priority) (Output, e
 	if err := tidemark.TimelineID(id).Validate("timeline"); err != nil {
 		return Output{}, err
 	}
-	if priority > OnScreen || id == r.inbox() {
+	if priority > OnScreen || id == r.ledger.Inbox() {
 		return Output{}, tidemark.Invalid("priority", "must be 0 to %d, and not be given for the inbox", OnScreen)
 	}
-	return r.step(now, func() {
-		t := r.change(id)
-		if t == nil {
-			t = r.create(id, 0)
-		}
-		// Without a dialog, a receipt may have been lost, or the attributes changed.
-		if priority == OnScreen && t.Priority != OnScreen && !r.isSynced(t) {
-			t.Stale = true
-			t.unseen = true
-		}
-		t.probed = t.probed && (t.Priority > Background || r.isSynced(t))
-		t.Priority, t.refused, t.unfollowable = priority, false, false
-	})
+	return r.step(now, func() { r.fetch.Follow(id, priority) })
 }
 
 // Load asks for older messages of a timeline that the device knows. The wish lasts until it is met or the replica is
 // closed.
 func (r *Replica) Load(now time.Time, id string, wanted Interval) (Output, error) {
 	return r.step(now, func() {
-		if t := r.change(id); t != nil {
-			t.want(wanted)
+		if t := r.ledger.Change(id); t != nil {
+			t.Want(wanted)
 		}
 	})
 }
 
 // MarkRead moves the user's read mark forward, but not beyond Complete. The cluster gets only the newest one.
 func (r *Replica) MarkRead(now time.Time, id string, seq uint64) (Output, error) {
-	return r.step(now, func() {
-		if t := r.change(id); t != nil && min(seq, t.Complete) > t.Read {
-			t.Read, t.uncounted = min(seq, t.Complete), true
-			t.endReminder()
-		}
-	})
+	return r.step(now, func() { r.marks.MarkRead(id, seq) })
 }
 
 // MarkConsumed sets Timeline.Consumed, unless it has moved away from where the consumer began.
 func (r *Replica) MarkConsumed(now time.Time, id string, from, to uint64) (Output, error) {
 	return r.step(now, func() {
-		if t := r.change(id); t != nil && t.Consumed == from {
+		if t := r.ledger.Change(id); t != nil && t.Consumed == from {
 			t.Consumed = min(to, t.Complete)
 		}
 	})
+}
+
+func (r *Replica) disconnect() {
+	r.link.Up = false
+	r.outbox.Interrupt()
+}
+
+// Submit puts an operation into the outbox, in one step. It fails, and changes nothing, if the cluster would find it
+// invalid or the outbox has its id already. A timeline that the device does not know is followed in the background.
+// The replica keeps the payload and the attributes. It adds no salt: see tidemark.SaltAttribute.
+func (r *Replica) Submit(now time.Time, op Operation) (Output, error) {
+	return r.submit(now, op, false)
+}
+
+func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, error) {
+	if err := r.outbox.Validate(&op); err != nil {
+		return Output{}, err
+	}
+	return r.step(now, func() { r.outbox.Submit(op, salted) })
+}
+
+// Retry sends an operation again that has a Reason, with the same id, in one step. After REVISION_CONFLICT it expects
+// the revision that the device has now. After DIVERGED it does nothing: the target is no longer the same message.
+func (r *Replica) Retry(now time.Time, timeline, id string) (Output, error) {
+	return r.step(now, func() { r.outbox.Retry(timeline, id) })
+}
+
+// Discard takes an operation out of the outbox in one step, unless it is Sending. One that is Sent or Unknown may
+// still arrive.
+func (r *Replica) Discard(now time.Time, timeline, id string) (Output, error) {
+	return r.step(now, func() { r.outbox.Discard(timeline, id) })
+}
+
+// MarkUnread moves the user's read mark back to before a message, on all devices, in one step.
+func (r *Replica) MarkUnread(now time.Time, id string, seq uint64) (Output, error) {
+	if seq == 0 {
+		return Output{}, tidemark.Invalid("seq", "must be the SeqId of the first message that is unread again")
+	}
+	return r.step(now, func() { r.marks.MarkUnread(id, seq) })
+}
+
+// MarkTagRead moves the user's read mark for a tag forward on all devices, but not beyond Complete, in one step. The
+// mark of the conversation stays. If the cluster does not take it, the event Refused follows.
+func (r *Replica) MarkTagRead(now time.Time, id, tag string, seq uint64) (Output, error) {
+	if err := tidemark.ValidateTag("tag", tag); err != nil {
+		return Output{}, err
+	}
+	return r.step(now, func() { r.marks.MarkTagRead(id, tag, seq) })
+}
+
+// Clear takes the messages that a timeline has so far away from the user, on all devices, in one step.
+func (r *Replica) Clear(now time.Time, id string) (Output, error) { return r.clear(now, id, false) }
+
+// Hide is Clear, and also takes the timeline out of the list on all devices until its next message: "delete for me".
+func (r *Replica) Hide(now time.Time, id string) (Output, error) { return r.clear(now, id, true) }
+
+func (r *Replica) clear(now time.Time, id string, hide bool) (Output, error) {
+	if r.ledger.IsFeed(id) {
+		return Output{}, tidemark.Invalid("timeline", "must not be one that the device always follows")
+	}
+	return r.step(now, func() { r.marks.Clear(id, hide) })
+}
+
+// UpdateDialog changes the user's settings in a conversation on all devices, in one step. It fails, and changes
+// nothing, if the update is invalid, the device does not know the conversation, or the user has left it. If the cluster
+// does not take the update, the event Refused follows.
+func (r *Replica) UpdateDialog(now time.Time, id string, u DialogUpdate) (Output, error) {
+	if err := r.settings.Validate(id, u); err != nil {
+		return Output{}, err
+	}
+	return r.step(now, func() { r.settings.Update(id, u) })
+}
+
+// Forget removes a timeline from the device, with its messages and its operations, in one step. The cluster is not
+// told: a conversation that the user still has comes back with the list or its next message.
+func (r *Replica) Forget(now time.Time, id string) (Output, error) {
+	if r.ledger.IsFeed(id) {
+		return Output{}, tidemark.Invalid("timeline", "must not be one that the device always follows")
+	}
+	return r.step(now, func() {
+		t := r.ledger.Change(id)
+		if t == nil {
+			return
+		}
+		r.outbox.Forget(id)
+		r.stream.Forget(t)
+		r.repair.Forget(t)
+		r.link.Unfollow(t)
+		r.dialogs.SetForgotten(id, t.Dialog.Exists)
+		r.ledger.Forget(t)
+	})
+}
+
+// SetClockOffset stores the cluster's clock minus the device's, in one step. Messages expire by the corrected clock.
+func (r *Replica) SetClockOffset(now time.Time, offset time.Duration) (Output, error) {
+	return r.step(now, func() { r.expiry.SetClockOffset(offset) })
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"tidemark"
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/record"
 	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -24,12 +26,12 @@ var listStories = map[string]func(*world){
 	"silent-messages-are-neither-unread-nor-the-preview": func(w *world) {
 		w.listedWith(group, 1)
 		w.show(group)
-		activity := w.timelines[group].ActivityMillis
+		activity := w.ledger.Timelines[group].ActivityMillis
 		w.whisper(group)
 		w.settle()
 		w.told("arrived conv/a 2 m2 +1")
 		w.has(group, "unread=1", "newest=1:text-m1")
-		w.require(w.timelines[group].ActivityMillis == activity, "it has moved in the list")
+		w.require(w.ledger.Timelines[group].ActivityMillis == activity, "it has moved in the list")
 		w.submit(Edit, group, "edit", 2)
 		w.sees(group, 1, "[1,2] loading=false older=false")
 		_, kept := w.cluster.logs[group].entries[1].Attributes[tidemark.SilentAttribute]
@@ -152,7 +154,7 @@ var listStories = map[string]func(*world){
 		w.do(input{Do: "clear", Timeline: group})
 		w.storeLacks("text-m2")
 		w.settle()
-		w.require(w.cluster.logs[group].cursors[me].floor == 3 && !w.timelines[group].Hidden, "it is not cleared")
+		w.require(w.cluster.logs[group].cursors[me].floor == 3 && !w.ledger.Timelines[group].Hidden, "it is not cleared")
 		w.do(input{Do: "hide", Timeline: group})
 		w.whisper(group)
 		w.settle()
@@ -162,10 +164,10 @@ var listStories = map[string]func(*world){
 		w.has(group, "unread=0", "hidden")
 		w.write(group, "bob", 1)
 		w.sees(group, 9, "[3,4] loading=false older=false")
-		w.require(!w.timelines[group].Hidden, "a message has not brought it back")
+		w.require(!w.ledger.Timelines[group].Hidden, "a message has not brought it back")
 		w.markElsewhere(group, 0, 5)
-		w.cluster.logs[group].cursors[w.hiddenReader()] = modelCursor{floor: 5}
-		w.receipt(group, w.hiddenReader())
+		w.cluster.logs[group].cursors[w.marks.HiddenReader()] = modelCursor{floor: 5}
+		w.receipt(group, w.marks.HiddenReader())
 		w.settle()
 		w.has(group, "[]", "hidden")
 	},
@@ -177,22 +179,22 @@ var listStories = map[string]func(*world){
 		w.settle()
 		w.sees(myInbox, 10, "[1,2] loading=false older=false")
 		w.told("arrived inbox/alice 2 m2 while-away", "loaded inbox/alice 1 1")
-		earlier := must.Get(w.Messages(myInbox, Interval{1, 1}))[0]
+		earlier := must.Get(w.Messages(myInbox, record.Only(1)))[0]
 		w.require(string(earlier.GetPayload()) == "before", "the window has %v", earlier)
 	},
 	"pushes-and-broadcasts": func(w *world) {
 		w.configure(func(s *script) { s.Pushes = true })
-		w.write(broadcast, "backend", 1)
+		w.write(ledger.Broadcast, "backend", 1)
 		w.pushTo("inbox/alice/phone", &pb.Message{Payload: []byte("early")})
 		w.settle()
-		w.write(broadcast, "backend", 1)
+		w.write(ledger.Broadcast, "backend", 1)
 		w.settle()
 		w.disconnect()
-		w.write(broadcast, "backend", 1)
+		w.write(ledger.Broadcast, "backend", 1)
 		w.settle()
 		w.neverTold(Unread)
 		w.told("arrived inbox/alice/phone 1 m2 early", "arrived broadcast 2 m3 text-m3",
 			"arrived broadcast 3 m4 text-m4")
-		w.require(len(w.cluster.logs[broadcast].cursors) == 0, "a broadcast was acknowledged")
+		w.require(len(w.cluster.logs[ledger.Broadcast].cursors) == 0, "a broadcast was acknowledged")
 	},
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"tidemark"
+	"tidemark/device/internal/record"
 	"tidemark/internal/planted"
 	"tidemark/internal/testbed/depth"
 	"tidemark/internal/testbed/must"
@@ -121,8 +122,8 @@ func (d *dice) app() {
 		d.do(input{Do: "load", Timeline: id, First: seq - min(seq, d.Uint64N(5)), Last: seq})
 	case n < 19:
 		d.do(input{Do: "mark_read", Timeline: id, Last: seq})
-	case len(d.outbox) > 0:
-		op := d.outbox[d.IntN(len(d.outbox))]
+	case len(d.outbox.Operations()) > 0:
+		op := d.outbox.Operations()[d.IntN(len(d.outbox.Operations()))]
 		d.do(input{Do: []string{"retry", "discard"}[d.IntN(2)], Timeline: op.Timeline, ID: op.ID})
 	}
 }
@@ -159,7 +160,7 @@ func (d *dice) network() {
 // damageCheckable spares a message that the device has nothing to compare with.
 func (d *dice) damageCheckable(at int) {
 	for _, m := range d.news[at].GetMessages().GetMessages() {
-		if t := d.timelines[m.Timeline]; t != nil && len(t.Digest) > 0 && m.SeqId == t.Complete+1 && !t.frozen() {
+		if t := d.ledger.Timelines[m.Timeline]; t != nil && len(t.Digest) > 0 && m.SeqId == t.Complete+1 && !t.Frozen() {
 			d.damage(at)
 			d.deliver(at)
 		}
@@ -283,7 +284,7 @@ func TestModel(t *testing.T) {
 		if scriptCount() == 1 {
 			t.Logf("%s", format(&w.script))
 		}
-		if _, err := other.Write(append(encode(w.script), '\n')); err != nil {
+		if _, err := other.Write(append(record.Encode(w.script), '\n')); err != nil {
 			return // it has ended at a difference
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -74,7 +75,7 @@ func (m *model) listed(id string, r *pb.ListCursorsRequest) *pb.Cursor {
 		role := pb.ParticipantRole_value["PARTICIPANT_ROLE_"+strings.ToUpper(l.role)]
 		c.Preview = &pb.Preview{Newest: m.newest(id), Role: pb.ParticipantRole(role)}
 		attributes := map[string]string{"title": l.title, tidemark.LifetimeAttribute: l.lifetime}
-		c.Preview.Attributes = merged(attributes, nil, func(_, value string) bool { return value == "" })
+		c.Preview.Attributes = record.Merged(attributes, nil, func(_, value string) bool { return value == "" })
 	}
 	return c
 }
@@ -125,7 +126,7 @@ func (w *world) deny(id string) {
 // whisper has somebody else append a silent message.
 func (w *world) whisper(id string) {
 	w.cluster.append(&pb.AppendRequest{
-		Timeline: id, MessageId: w.newID(), Sender: "bob", Payload: []byte("+1"), Attributes: withSilence(nil),
+		Timeline: id, MessageId: w.newID(), Sender: "bob", Payload: []byte("+1"), Attributes: record.WithSilence(nil),
 	})
 	w.push()
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/device/internal/record"
 	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -19,7 +20,7 @@ func (w *world) configure(change func(*script)) {
 
 // has requires that the line of a timeline has some words.
 func (w *world) has(id string, words ...string) {
-	line := describeTimeline(w.timelines[id].Timeline)
+	line := describeTimeline(w.ledger.Timelines[id].Timeline)
 	for _, word := range words {
 		w.require(strings.Contains(line+" ", " "+word+" "), "%s lacks %s", line, word)
 	}
@@ -42,7 +43,7 @@ func (w *world) neverTold(kind EventKind) {
 }
 
 func (w *world) storeLacks(text string) {
-	must.Get(0, w.store.Scan("", lastKey, func(key string, value []byte) error {
+	must.Get(0, w.store.Scan("", record.LastKey, func(key string, value []byte) error {
 		w.require(!bytes.Contains(value, []byte(text)), "%q still has %s", key, text)
 		return nil
 	}))
@@ -146,7 +147,7 @@ var participationStories = map[string]func(*world){
 		w.revise(group, 2, "")
 		w.settle()
 		w.do(input{Do: "restart"})
-		w.require(w.timelines[group] == nil && len(w.outbox) == 0, "it was not forgotten")
+		w.require(w.ledger.Timelines[group] == nil && len(w.outbox.Operations()) == 0, "it was not forgotten")
 	},
 	"a-trimmed-inbox-is-made-up-for-by-the-list": func(w *world) {
 		w.join(group, "writer", 1)

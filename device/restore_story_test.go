@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/device/internal/outbox"
+	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -50,7 +52,7 @@ func (w *world) withBob(ids ...string) *model {
 // act submits an operation whose text is its id, and lets it arrive if there is a connection.
 func (w *world) act(kind Kind, id string, target uint64) {
 	op := &Operation{Kind: kind, ID: id, Timeline: group, Target: target}
-	if op.writes() {
+	if record.Writes(op) {
 		op.Payload = []byte(id)
 	}
 	if w.do(input{Do: "submit", Operation: op}); w.connected {
@@ -69,7 +71,7 @@ func (w *world) holds(texts string, outbox ...string) {
 			got = append(got, string(m.Payload))
 		}
 	}
-	for _, op := range w.outbox {
+	for _, op := range w.outbox.Operations() {
 		kept = append(kept, string(op.Payload)+" "+op.Reason)
 	}
 	w.require(strings.Join(got, " ") == texts && slices.Equal(kept, outbox), "the cluster has %q, and the outbox %q",
@@ -95,7 +97,7 @@ var restoreStories = map[string]func(*world){
 		w.act(Append, "secret", 0)
 		w.restore(backup)
 		w.act(Append, "offline", 0)
-		const kept = " " + participantsChanged
+		const kept = " " + outbox.ParticipantsChanged
 		w.holds("hello - typo", "mended"+kept, "secret"+kept, "offline"+kept)
 		w.connected = false
 		w.do(input{Do: "restart"})
@@ -119,7 +121,7 @@ var restoreStories = map[string]func(*world){
 		w.act(Append, "secret", 0)
 		w.restore(backup)
 		w.expel(group, "carol")
-		w.holds("hello", "secret "+participantsChanged)
+		w.holds("hello", "secret "+outbox.ParticipantsChanged)
 	},
 	"an-unanswered-message-waits-after-a-restore": func(w *world) {
 		backup := w.withBob("hello")
@@ -127,7 +129,7 @@ var restoreStories = map[string]func(*world){
 		w.submit(Append, group, "secret", 0)
 		w.serve()
 		w.restore(backup)
-		w.holds("hello", "own-m1 "+participantsChanged)
+		w.holds("hello", "own-m1 "+outbox.ParticipantsChanged)
 	},
 	"a-restore-brings-back-a-recipient": func(w *world) {
 		w.write(group, "bob", 1)
@@ -140,7 +142,7 @@ var restoreStories = map[string]func(*world){
 		w.expel(group, "bob")
 		w.act(Append, "secret", 0)
 		w.restore(backup)
-		w.holds("text-m1", "plain "+participantsChanged, "secret "+participantsChanged)
+		w.holds("text-m1", "plain "+outbox.ParticipantsChanged, "secret "+outbox.ParticipantsChanged)
 	},
 	"edits-and-recalls-outlast-a-restore": func(w *world) {
 		backup := w.withBob("a", "b", "c", "d", "e", "f")
@@ -173,12 +175,12 @@ var restoreStories = map[string]func(*world){
 		w.act(Recall, "recall", 2)
 		w.restore(backup)
 		w.act(Edit, "edit", 3)
-		w.holds("hello", "edit "+diverged)
+		w.holds("hello", "edit "+outbox.Diverged)
 		w.write(group, "alice#laptop", 2)
 		w.cluster.append(laptop)
 		w.push()
 		w.do(input{Do: "retry", Timeline: group, ID: "edit"})
-		w.holds("hello text-m2 text-m3 -", "edit "+diverged)
+		w.holds("hello text-m2 text-m3 -", "edit "+outbox.Diverged)
 	},
 	"leaving-outlasts-a-restore": func(w *world) {
 		backup := w.withBob("hello", "password")
@@ -203,7 +205,7 @@ var restoreStories = map[string]func(*world){
 		w.settle()
 		w.events = nil
 		w.restore(backup)
-		w.holds("hello", "late "+participantsChanged)
+		w.holds("hello", "late "+outbox.ParticipantsChanged)
 		w.told("joined conv/a writer 1")
 	},
 	"hiding-outlasts-a-restore": func(w *world) {

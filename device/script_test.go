@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/device/internal/record"
 	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -128,7 +129,7 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	case "follow":
 		return p.Follow(now, in.Timeline, in.Priority)
 	case "load":
-		return p.Load(now, in.Timeline, Interval{in.First, in.Last})
+		return p.Load(now, in.Timeline, record.Span(in.First, in.Last))
 	case "mark_read":
 		return p.MarkRead(now, in.Timeline, in.Last)
 	case "mark_unread":
@@ -140,7 +141,7 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	case "forget":
 		return p.Forget(now, in.Timeline)
 	case "window":
-		w, fetch := p.window(in.Timeline, View{in.Tag, in.MainLine, in.Last, in.Count})
+		w, fetch := p.window(in.Timeline, View{Tag: in.Tag, WithoutReplies: in.MainLine, Last: in.Last, Count: in.Count})
 		p.lastWindow = w
 		if p.seen = describeWindow(w); fetch != nil {
 			return fetch(p.Replica, now)
@@ -175,7 +176,7 @@ func (p *player) outcomeOf(out Output, err error) outcome {
 		o.Events = append(o.Events, describeEvent(e))
 	}
 	for _, id := range out.Changed {
-		if t := p.timelines[id]; t != nil {
+		if t := p.ledger.Timelines[id]; t != nil {
 			o.State = append(o.State, describeTimeline(t.Timeline))
 		} else {
 			o.State = append(o.State, id+" forgotten")
@@ -280,7 +281,7 @@ func describeCount(name string, c tidemark.TagCount) string {
 
 // plain returns a value as JSON has it, so that spaces do not count.
 func plain(v any) (decoded any) {
-	must.Get(0, json.Unmarshal(encode(v), &decoded))
+	must.Get(0, json.Unmarshal(record.Encode(v), &decoded))
 	return decoded
 }
 
@@ -302,7 +303,7 @@ func TestConformance(t *testing.T) {
 				must.Get(0, protojson.Unmarshal(text, frames[i]))
 			}
 			if got := p.outcomeOf(p.play(&step.input, frames)); !reflect.DeepEqual(plain(got), plain(step.outcome)) {
-				t.Errorf("%s, step %d:\ngot  %s\nwant %s", file, n, encode(got), encode(step.outcome))
+				t.Errorf("%s, step %d:\ngot  %s\nwant %s", file, n, record.Encode(got), record.Encode(step.outcome))
 				break
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"tidemark/device/internal/link"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -77,7 +78,7 @@ func (d *Device) afterConnection(err error, failures int) <-chan time.Time {
 	if bye, ok := errors.AsType[Goodbye](err); ok {
 		if bye.GetTitle() == "REPLACED" && d.strayHello { // that hello may have come late
 			d.strayHello = false
-		} else if !mayPass(bye.Problem) || bye.GetStatus() == 401 && d.options.Token == nil {
+		} else if !link.MayPass(bye.Problem) || bye.GetStatus() == 401 && d.options.Token == nil {
 			d.setPhase(Stopped, err)
 			return nil
 		} else if bye.RetryAfterMillis != nil {
@@ -286,8 +287,8 @@ func (s *session) watch(wish *pb.Watch) {
 		for sent := wish; ; {
 			watch := &pb.Watch{Presence: sent.Presence, Receipts: sent.Receipts, MergeReceipts: s.mergesReceipts}
 			f, err := s.call(s.ctx, &pb.DeviceFrame{Request: &pb.DeviceFrame_Watch{Watch: watch}})
-			again := f.GetProblem() != nil && mayPass(f.GetProblem())
-			if err != nil || again && !s.sleep(defaultPause) {
+			again := f.GetProblem() != nil && link.MayPass(f.GetProblem())
+			if err != nil || again && !s.sleep(link.DefaultPause) {
 				return
 			}
 			s.mu.Lock()

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"tidemark/device/internal/record"
+	"tidemark/device/internal/stream"
 	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -34,7 +36,7 @@ func (w *world) show(id string) {
 }
 
 func (w *world) pulled(times int) {
-	w.require(w.stats.Pulls == times, "%d pulls, want %d", w.stats.Pulls, times)
+	w.require(w.ledger.Stats.Pulls == times, "%d pulls, want %d", w.ledger.Stats.Pulls, times)
 }
 
 // stories make the scripts of testdata/device. They say themselves what is right, so -update cannot bless a bug.
@@ -79,7 +81,7 @@ var stories = map[string]func(*world){
 		w.told("arrived conv/a 1 m1 text-m1", "arrived conv/a 2 m2 text-m2", "revised conv/a 1 text-m1 to better",
 			"unread conv/a 0 2", "revised conv/a 2 text-m2 to", "unread conv/a 2 1")
 		w.pulled(0)
-		must.Get(0, w.store.Scan("", lastKey, func(key string, value []byte) error {
+		must.Get(0, w.store.Scan("", record.LastKey, func(key string, value []byte) error {
 			w.require(!bytes.Contains(value, []byte("text-m2")), "%q still has what was redacted", key)
 			return nil
 		}))
@@ -89,7 +91,7 @@ var stories = map[string]func(*world){
 		w.markElsewhere("conv/a", 6, 2)
 		w.settle()
 		w.told("unread conv/a 0 3")
-		for _, wanted := range []Interval{{8, 9}, {1, 3}, {1, 9}} {
+		for _, wanted := range []Interval{record.Span(8, 9), record.Span(1, 3), record.Span(1, 9)} {
 			w.do(input{Do: "load", Timeline: "conv/a", First: wanted.First, Last: wanted.Last})
 			w.settle()
 		}
@@ -126,7 +128,7 @@ var stories = map[string]func(*world){
 		w.write("room", "bob", 1)
 		w.storeFails = true
 		w.deliver(0)
-		w.require(len(w.events) == 0 && w.timelines["room"].Complete == 0, "told %v", w.events)
+		w.require(len(w.events) == 0 && w.ledger.Timelines["room"].Complete == 0, "told %v", w.events)
 		w.settle()
 		w.told("arrived room 1 m1 text-m1")
 		w.require(w.cluster.logs["room"].cursors["alice#phone"].delivered == 1, "it was not acknowledged")
@@ -158,7 +160,7 @@ var stories = map[string]func(*world){
 		delete(w.cluster.logs["conv/a"].cursors, me)
 		w.settle()
 		_, back := w.cluster.logs["conv/a"].cursors[me]
-		w.require(!back && !w.timelines["conv/a"].Listed, "the cursor is back")
+		w.require(!back && !w.ledger.Timelines["conv/a"].Listed, "the cursor is back")
 	},
 	"what-was-trimmed-is-not-sent-again": func(w *world) {
 		w.show("room")
@@ -214,7 +216,7 @@ func allStories() map[string]func(*world) {
 
 // format returns a script with one step on each line.
 func format(s *script) []byte {
-	return append(bytes.ReplaceAll(encode(s), []byte(`{"at":`), []byte("\n"+`{"at":`)), '\n')
+	return append(bytes.ReplaceAll(record.Encode(s), []byte(`{"at":`), []byte("\n"+`{"at":`)), '\n')
 }
 
 func TestStories(t *testing.T) {
@@ -261,12 +263,12 @@ func TestTenThousandHoles(t *testing.T) {
 	isOdd := func(f *pb.GatewayFrame) bool { return f.GetMessages().Messages[0].SeqId%2 == 1 }
 	w.news = slices.DeleteFunc(w.news, isOdd)
 	w.do(input{Do: "receive"}, w.news...)
-	if w.news = nil; w.parked != maxParked {
-		t.Errorf("%d messages are parked", w.parked)
+	if w.news = nil; w.stream.Parked() != stream.MaxParked {
+		t.Errorf("%d messages are parked", w.stream.Parked())
 	}
 	w.settle()
-	if w.checkEqual(); w.parked != 0 || w.stats.Pulls > 40 {
-		t.Errorf("%d pulls, and %d are still parked", w.stats.Pulls, w.parked)
+	if w.checkEqual(); w.stream.Parked() != 0 || w.ledger.Stats.Pulls > 40 {
+		t.Errorf("%d pulls, and %d are still parked", w.ledger.Stats.Pulls, w.stream.Parked())
 	}
 }
 
@@ -288,7 +290,7 @@ func TestStoresThatCannotBeOpened(t *testing.T) {
 	if must.Get(OpenReplica(store, newer)); !slices.Equal(migrated, []int{0, 1, 1}) {
 		t.Errorf("migrations %v ran, want the one that was not stored twice", migrated)
 	}
-	must.Get(0, store.Commit(&Batch{Puts: map[string][]byte{timelinePrefix + "a": []byte("{")}}))
+	must.Get(0, store.Commit(&Batch{Puts: map[string][]byte{record.TimelinePrefix + "a": []byte("{")}}))
 	for want, c := range map[error]Config{
 		ErrNewer: config, ErrOtherAccount: {User: "bob", Device: "phone"}, ErrCorrupt: newer,
 	} {

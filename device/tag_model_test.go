@@ -7,6 +7,9 @@ import (
 	"slices"
 
 	"tidemark"
+	"tidemark/device/internal/index"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/record"
 	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -46,7 +49,7 @@ func (l *modelLog) summaries(seqs ...uint64) (all []*pb.MessageSummary) {
 		seq, users := tidemark.SeqID(target.SeqId), map[string][]string{}
 		for _, e := range l.visible() {
 			if r := TagsOf(e).Reaction; r.Target == seq && !target.GetRevision().GetRedacted() {
-				if users[r.Key] = without(users[r.Key], tidemark.UserOf(e.Sender)); !r.Removed {
+				if users[r.Key] = record.Without(users[r.Key], tidemark.UserOf(e.Sender)); !r.Removed {
 					users[r.Key] = append(users[r.Key], tidemark.UserOf(e.Sender))
 				}
 			}
@@ -211,25 +214,25 @@ func (d *dice) useTags() {
 func (w *world) checkViews() {
 	for _, o := range w.observed {
 		l := w.cluster.log(o.Timeline)
-		if l == nil || l.removed || w.timelines[o.Timeline] == nil || !w.hasTags() {
+		if l == nil || l.removed || w.ledger.Timelines[o.Timeline] == nil || !w.link.HasTags() {
 			continue
 		}
 		request := &pb.ReadRequest{
-			Timeline: o.Timeline, Start: &pb.ReadRequest_BeforeSeqId{BeforeSeqId: l.last() + 1}, Limit: pullMessages,
-			WithoutReactions: true, WithoutReplies: o.MainLine, Tags: without([]string{o.Tag}, ""),
+			Timeline: o.Timeline, Start: &pb.ReadRequest_BeforeSeqId{BeforeSeqId: l.last() + 1}, Limit: link.PullMessages,
+			WithoutReactions: true, WithoutReplies: o.MainLine, Tags: record.Without([]string{o.Tag}, ""),
 		}
-		page, _ := w.cluster.read(request, pullMessages)
-		uncounted := func(m *pb.Message) bool { return !isAloud(m) && o.Tag == "" }
+		page, _ := w.cluster.read(request, link.PullMessages)
+		uncounted := func(m *pb.Message) bool { return !record.IsAloud(m) && o.Tag == "" }
 		got, all := o.window, slices.DeleteFunc(page.Read.Messages, uncounted)
 		got.Messages = slices.DeleteFunc(slices.Clone(got.Messages), uncounted)
 		want := Window{
 			Messages: all[max(0, len(all)-o.Count):], Older: got.Older || len(all) > o.Count,
-			Tagged: tagCountOf(l.countTag(o.Tag)), Summaries: map[uint64]tidemark.MessageSummary{},
+			Tagged: index.TagCountOf(l.countTag(o.Tag)), Summaries: map[uint64]tidemark.MessageSummary{},
 		}
 		for _, s := range page.Read.Summaries {
-			want.Summaries[s.SeqId] = summaryOf(s)
+			want.Summaries[s.SeqId] = index.SummaryOf(s)
 		}
 		w.require(!got.Counting && describeWindow(got) == describeWindow(want), "%s shows %s, counting=%t, want %s",
-			encode(o.input), describeWindow(got), got.Counting, describeWindow(want))
+			record.Encode(o.input), describeWindow(got), got.Counting, describeWindow(want))
 	}
 }

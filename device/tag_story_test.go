@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	"tidemark"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/outbox"
+	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -31,12 +34,12 @@ func (w *world) settlesAt(o *observed, want string) {
 }
 
 func (w *world) mentioned(unread, next uint64) {
-	t := w.timelines[group]
+	t := w.ledger.Timelines[group]
 	w.require(t.UnreadMentions == unread && t.NextMention == next, "%s", describeTimeline(t.Timeline))
 }
 
 func (w *world) storesText(text string, want bool) {
-	has, inJSON := false, encode([]byte(text))
+	has, inJSON := false, record.Encode([]byte(text))
 	for _, value := range w.store.values {
 		has = has || bytes.Contains(value, []byte(text)) || bytes.Contains(value, inJSON)
 	}
@@ -44,7 +47,7 @@ func (w *world) storesText(text string, want bool) {
 }
 
 func (w *world) endedWith(id, reason string) {
-	op := w.operation(group, id)
+	op := w.outbox.Operation(group, id)
 	w.require(op != nil && op.Reason == reason, "%s is %+v, want %s", id, op, reason)
 }
 
@@ -89,12 +92,12 @@ var tagStories = map[string]func(*world){
 		w.post(group, "bob", "react/1/👍")
 		all := w.observe(group, View{Count: 9})
 		w.settlesAt(all, "[1 👍=1]")
-		w.require(!w.timelines[group].Intervals.Has(2), "the reaction was fetched")
+		w.require(!w.ledger.Timelines[group].Intervals.Has(2), "the reaction was fetched")
 		w.sendTagged(group, "mine", "react/1/👍")
 		w.displays(all, "[1 👍=2*]")
 		w.fail(true)
 		w.deliver(0)
-		w.require(len(w.outbox) == 0, "the echo has not come")
+		w.require(len(w.outbox.Operations()) == 0, "the echo has not come")
 		w.restart()
 		w.displays(all, "[1 👍=2*]")
 		w.post(group, "alice#laptop", "react/1/👍")
@@ -157,7 +160,7 @@ var tagStories = map[string]func(*world){
 			attributes := map[string]string{tidemark.TagsAttribute: tags}
 			op := &Operation{Kind: Append, ID: "m", Timeline: group, Attributes: attributes}
 			w.do(input{Do: "submit", Operation: op})
-			w.require(len(w.outbox) == 0, "the outbox took %q", tags)
+			w.require(len(w.outbox.Operations()) == 0, "the outbox took %q", tags)
 		}
 	},
 	"tags-wait-for-an-upgrade": func(w *world) {
@@ -166,7 +169,7 @@ var tagStories = map[string]func(*world){
 		w.post(group, "bob", "thread/1")
 		w.settlesAt(w.observe(group, View{Tag: "thread/1", Count: 9}), "[2] tagged=1:0:0")
 		w.sendTagged(group, "like", "react/1/a")
-		w.endedWith("like", unsupported)
+		w.endedWith("like", outbox.Unsupported)
 		w.do(input{Do: "mark_tag_read", Timeline: group, Tag: "thread/1", Last: 2})
 		w.tags, w.cluster.untagged = true, true
 		w.restart()
@@ -176,7 +179,7 @@ var tagStories = map[string]func(*world){
 		w.settlesAt(all, "[1,2,3]")
 		w.endedWith("like", "UPGRADE_INCOMPLETE")
 		w.cluster.untagged = false
-		w.pass(dialogsRetry.Milliseconds())
+		w.pass(link.DialogsRetry.Milliseconds())
 		w.settlesAt(all, "[1 replies=1:0:0,2,3]")
 	},
 	"a-reply-finds-no-other-root-after-a-restore": func(w *world) {
@@ -194,8 +197,8 @@ var tagStories = map[string]func(*world){
 		w.sendTagged(group, "offline", "react/2/a")
 		w.write(group, "carol", 1)
 		w.settlesAt(all, "[1 a=1*,2]")
-		w.endedWith("reply", diverged)
-		w.endedWith("offline", diverged)
+		w.endedWith("reply", outbox.Diverged)
+		w.endedWith("offline", outbox.Diverged)
 	},
 	"messages-expire-offline": func(w *world) {
 		all := w.withLifetime()
@@ -282,13 +285,13 @@ var tagStories = map[string]func(*world){
 	"a-restore-takes-back-a-place-in-the-list": func(w *world) {
 		w.withTags()
 		w.settlesAt(w.observe(group, View{Count: 9}), "[1]")
-		backup, before := w.cluster.clone(), w.timelines[group].ActivityMillis
+		backup, before := w.cluster.clone(), w.ledger.Timelines[group].ActivityMillis
 		w.cluster.clock += 50e9
 		w.write(group, "bob", 1)
 		w.settle()
 		w.restore(backup)
 		// The list comes while the conversation has yet to be compared.
-		for w.connect(); !w.link.synced; w.pass(100) {
+		for w.connect(); !w.Replica.dialogs.HasSynced(); w.pass(100) {
 			for len(w.news) > 0 {
 				w.deliver(0)
 			}
@@ -302,7 +305,7 @@ var tagStories = map[string]func(*world){
 			w.require(w.now < 60_000, "no list has come")
 		}
 		w.settle()
-		after := w.timelines[group].ActivityMillis
+		after := w.ledger.Timelines[group].ActivityMillis
 		w.require(after == before, "the activity is %d, want %d", after, before)
 	},
 	"what-waits-after-a-restore-expires": func(w *world) {
@@ -310,11 +313,11 @@ var tagStories = map[string]func(*world){
 		backup := w.cluster.clone()
 		w.invite(group, "dave")
 		w.submit(Append, group, "mine", 0)
-		text := string(w.outbox[0].Payload)
+		text := string(w.outbox.Operations()[0].Payload)
 		w.settle()
 		w.restore(backup)
 		w.settle()
-		w.endedWith("mine", participantsChanged)
+		w.endedWith("mine", outbox.ParticipantsChanged)
 		w.pass(101_000)
 		w.storesText(text, false)
 		w.cluster.logs[group].first = 3
@@ -347,7 +350,7 @@ func TestAThreadCostsTheSameAmongManyStoredMessages(t *testing.T) {
 		w.write("room", "bob", others)
 		w.settle()
 		counted := &countingStore{Store: &w.store}
-		w.Replica.store = counted
+		w.Replica.ledger.Store = counted
 		w.settlesAt(w.observe("room", View{Tag: "thread/1", Count: 20}), "[2] tagged=1:1:2")
 		costs = append(costs, counted.read)
 	}

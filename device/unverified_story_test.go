@@ -1,6 +1,9 @@
 package device
 
-import "tidemark"
+import (
+	"tidemark"
+	"tidemark/device/internal/outbox"
+)
 
 // outsider has Bob write in a group that the user is not in. It returns a backup, and then has the user join.
 func (w *world) outsider() *model {
@@ -15,7 +18,7 @@ func (w *world) outsider() *model {
 	return backup
 }
 
-const asksUser = " " + participantsChanged
+const asksUser = " " + outbox.ParticipantsChanged
 
 var unverifiedStories = map[string]func(*world){
 	"a-restore-undoes-a-join": func(w *world) {
@@ -47,7 +50,7 @@ var unverifiedStories = map[string]func(*world){
 		w.settle()
 		w.restore(backup)
 		w.write("conv/b", "bob", 2)
-		w.cluster.logs[myInbox].first = w.timelines[myInbox].Complete + 1
+		w.cluster.logs[myInbox].first = w.ledger.Timelines[myInbox].Complete + 1
 		w.settle()
 		w.storeLacks("text-m3")
 	},

@@ -9,6 +9,10 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/record"
+	"tidemark/device/internal/views"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -40,13 +44,13 @@ func observe[T any](ctx context.Context, d *Device, of topic, query func() T) it
 		}()
 		for {
 			d.mu.Lock()
-			if d.replica.clusterMillis(time.Now()) >= d.replica.expiryDue { // the timer may be late
+			if d.replica.expiry.IsDue(time.Now()) { // the timer may be late
 				_ = d.doLocked((*Replica).Tick)
 			}
 			d.observers[wake] = of
 			result := query()
-			if d.replica.failed != nil {
-				d.fail(d.replica.failed)
+			if d.replica.ledger.Failed != nil {
+				d.fail(d.replica.ledger.Failed)
 			}
 			failed := d.ctx.Err() != nil
 			d.mu.Unlock()
@@ -72,7 +76,7 @@ func (d *Device) Status(ctx context.Context) iter.Seq[Status] {
 
 // Outbox observes the operations that no timeline has yet.
 func (d *Device) Outbox(ctx context.Context) iter.Seq[[]Operation] {
-	return observe(ctx, d, topic{outbox: true}, d.replica.outboxForApp)
+	return observe(ctx, d, topic{outbox: true}, d.replica.outbox.ForApp)
 }
 
 // Timelines observes the list of conversations: all timelines but the inbox, those of pushes and the hidden
@@ -80,10 +84,10 @@ func (d *Device) Outbox(ctx context.Context) iter.Seq[[]Operation] {
 func (d *Device) Timelines(ctx context.Context) iter.Seq[[]Timeline] {
 	return observe(ctx, d, topic{timelines: true}, func() []Timeline {
 		all := slices.DeleteFunc(d.replica.Timelines(), func(t Timeline) bool {
-			return t.Hidden || d.replica.isFeed(t.ID)
+			return t.Hidden || d.replica.ledger.IsFeed(t.ID)
 		})
 		for i := range all {
-			all[i] = timelineForApp(all[i])
+			all[i] = record.TimelineForApp(all[i])
 		}
 		return all
 	})
@@ -97,12 +101,12 @@ func (d *Device) Totals(ctx context.Context) iter.Seq[tidemark.UnreadTotals] {
 }
 
 // isUnread leaves out the reminder of a hidden conversation: no list would show the user why it counts.
-func (t *Timeline) isUnread() bool { return t.Unread > 0 || t.MarkedUnread && !t.Hidden }
+func isUnread(t *Timeline) bool { return t.Unread > 0 || t.MarkedUnread && !t.Hidden }
 
 // TotalsOf sums timelines as the cluster does: only those count in which the user has a dialog.
 func TotalsOf(timelines []Timeline) (totals tidemark.UnreadTotals) {
 	for _, t := range timelines {
-		if !t.Listed || !tidemark.TimelineID(t.ID).HasDialogs() || !t.isUnread() {
+		if !t.Listed || !tidemark.TimelineID(t.ID).HasDialogs() || !isUnread(&t) {
 			continue
 		}
 		totals.Unread += t.Unread
@@ -118,24 +122,6 @@ func TotalsOf(timelines []Timeline) (totals tidemark.UnreadTotals) {
 	return totals
 }
 
-// Window is a part of a timeline in which no message of its View is missing.
-type Window struct {
-	Timeline Timeline
-	// Messages are in the order of their SeqIds, without revision entries and reactions.
-	Messages []*pb.Message
-	// Pending are the timeline's operations, without the appends that the view leaves out. None of them is in
-	// Messages too.
-	Pending []Operation
-	// Loading says that older messages of the window are being fetched, and Older that there are more before it.
-	Loading, Older bool
-	// Summaries has the reactions and replies of the messages that have some, by SeqId. Tagged counts the view's tag in
-	// the whole timeline. Both include the reactions and marks that the device has yet to send.
-	Summaries map[uint64]tidemark.MessageSummary
-	Tagged    tidemark.TagCount
-	// Counting says that either may be outdated until the cluster has answered.
-	Counting bool
-}
-
 // Window observes up to count messages of a timeline that end at the SeqId last, or at the newest one if that is 0.
 // Silent messages among and after them come too, and do not count. It fetches what the device lacks.
 func (d *Device) Window(ctx context.Context, timeline string, last uint64, count int) iter.Seq[Window] {
@@ -144,7 +130,7 @@ func (d *Device) Window(ctx context.Context, timeline string, last uint64, count
 
 // View is Window for a thread, another tag, or the main line. Its error wraps tidemark.ErrInvalid.
 func (d *Device) View(ctx context.Context, timeline string, v View) (iter.Seq[Window], error) {
-	if err := v.validate(); err != nil {
+	if err := views.Validate(v); err != nil {
 		return nil, err
 	}
 	return d.view(ctx, timeline, v), nil
@@ -171,7 +157,7 @@ func (d *Device) Consume(prefix string, handle func(context.Context, *pb.Message
 	d.running.Go(func() {
 		running := map[string]bool{} // guarded by mu
 		for range observe(d.ctx, d, topic{timelines: true}, func() (none struct{}) {
-			for id, t := range d.replica.timelines {
+			for id, t := range d.replica.ledger.Timelines {
 				if strings.HasPrefix(id, prefix) && t.Consumed < t.Complete && !running[id] {
 					running[id] = true
 					d.running.Go(func() { d.consume(t, handle, running) })
@@ -183,25 +169,25 @@ func (d *Device) Consume(prefix string, handle func(context.Context, *pb.Message
 	})
 }
 
-func (d *Device) consume(t *timeline, handle func(context.Context, *pb.Message) error, running map[string]bool) {
+func (d *Device) consume(t *ledger.Timeline, handle func(context.Context, *pb.Message) error, running map[string]bool) {
 	for {
 		d.mu.Lock()
 		id, from := t.ID, t.Consumed
-		to := min(max(from, t.first()-1)+consumerBatch, t.Complete)
-		if from >= to || d.ctx.Err() != nil || d.replica.timelines[id] != t {
+		to := min(max(from, t.First()-1)+consumerBatch, t.Complete)
+		if from >= to || d.ctx.Err() != nil || d.replica.ledger.Timelines[id] != t {
 			delete(running, id)
-			if again := d.replica.timelines[id]; again != nil && again != t { // it was forgotten, and is back
+			if again := d.replica.ledger.Timelines[id]; again != nil && again != t { // it was forgotten, and is back
 				d.notify(topic{timelines: true})
 			}
 			d.mu.Unlock()
 			return
 		}
-		entries := d.replica.read(t, Interval{from + 1, to})
+		entries := d.replica.ledger.Read(t, record.Span(from+1, to))
 		d.mu.Unlock()
 		for _, m := range entries {
-			for handle(d.ctx, messageForApp(m)) != nil {
+			for handle(d.ctx, record.MessageForApp(m)) != nil {
 				select {
-				case <-time.After(defaultPause):
+				case <-time.After(link.DefaultPause):
 				case <-d.ctx.Done():
 					return
 				}
@@ -223,7 +209,7 @@ func Interleave(messages []*pb.Message) []*pb.Message {
 	}
 	for _, own := range bySender {
 		slices.SortStableFunc(own, func(a, b *pb.Message) int {
-			return cmp.Compare(timeOf(a.GetClientTime()), timeOf(b.GetClientTime()))
+			return cmp.Compare(record.TimeOf(a.GetClientTime()), record.TimeOf(b.GetClientTime()))
 		})
 	}
 	for i, m := range messages {
@@ -254,7 +240,7 @@ type Badge struct {
 // Badge sums the folder and all below it. A conversation counts once, in however many of them it is.
 func (f *Folder) Badge(timelines []Timeline) (b Badge) {
 	for _, t := range timelines {
-		if t.isUnread() {
+		if isUnread(&t) {
 			has, loud := f.has(t)
 			if b.Dot = b.Dot || has; loud && !t.Muted {
 				b.Unread += t.Unread

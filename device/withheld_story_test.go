@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -53,7 +54,7 @@ func (w *world) withholding(request *pb.DeviceFrame, answer *pb.GatewayFrame) *p
 				Metadata: map[string]string{"timeline": m.GetTimeline()},
 			}}}
 		}
-		m.Withheld = &pb.Withheld{ContentHash: contentHash(m)}
+		m.Withheld = &pb.Withheld{ContentHash: record.ContentHash(m)}
 		m.Type, m.Payload, m.Attributes = "", nil, nil
 	}
 	return answer
@@ -80,10 +81,10 @@ var withheldStories = map[string]func(*world){
 		w.displays(all, "[3]")
 		w.told("arrived "+group+" 3 m3 text-m3", "arrived conv/b 1 m4 text-m4")
 		w.storesText("text-m1", false)
-		pulls := w.stats.Pulls
+		pulls := w.ledger.Stats.Pulls
 		w.settleFor(25_000)
 		w.displays(all, "[3]")
-		w.require(w.stats.Pulls <= pulls+3 && w.stats.Differences == 0, "%+v, after %d pulls", w.stats, pulls)
+		w.require(w.ledger.Stats.Pulls <= pulls+3 && w.ledger.Stats.Differences == 0, "%+v, after %d pulls", w.ledger.Stats, pulls)
 		w.withheld = nil
 		w.settlesAt(all, "[1,2,3]")
 	},

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tidemark/device/internal/record"
 	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -81,7 +82,7 @@ func (w *world) do(in input, frames ...*pb.GatewayFrame) {
 		delete(w.shown, in.Timeline)
 		w.session.forgot = true
 	}
-	if w.failed != nil {
+	if w.ledger.Failed != nil {
 		w.connected = false
 		w.do(input{Do: "restart"})
 		return
@@ -103,7 +104,7 @@ func (w *world) checkFrames(frames []*pb.DeviceFrame) {
 	for _, f := range frames {
 		for _, item := range f.GetAck().GetItems() {
 			var stored Timeline
-			key := timelinePrefix + item.Timeline
+			key := record.TimelinePrefix + item.Timeline
 			must.Get(0, w.store.Scan(key, key, func(_ string, v []byte) error { return json.Unmarshal(v, &stored) }))
 			w.require(item.GetDeliveredSeqId() <= stored.Complete, "ack before store: %v", item)
 		}
@@ -139,11 +140,11 @@ func (w *world) checkEvent(e Event) {
 
 // checkOutbox checks that no message is both stored and on its way.
 func (w *world) checkOutbox() {
-	for _, op := range w.outbox {
+	for _, op := range w.outbox.Operations() {
 		if op.State != Sending && op.State != Sent || op.Attempts > 1 || op.Maybe || op.ID == reusedID {
 			continue
 		}
-		for _, m := range w.read(w.timelines[op.Timeline], everything) {
+		for _, m := range w.ledger.Read(w.ledger.Timelines[op.Timeline], record.Everything) {
 			w.require(m.MessageId != op.ID, "double echo: %s is stored and %s", op.ID, op.State)
 		}
 	}
@@ -373,10 +374,10 @@ func (w *world) submit(kind Kind, id, messageID string, target uint64) {
 
 // checkComplete checks that a settled device has come to the end of every timeline that reaches it.
 func (w *world) checkComplete() {
-	for id, t := range w.timelines {
+	for id, t := range w.ledger.Timelines {
 		l := w.cluster.log(id)
 		if l != nil && !l.removed &&
-			(t.Priority > Background || w.isConversation(id) && l.first == 1 && w.cluster.epoch == 1) {
+			(t.Priority > Background || w.ledger.IsConversation(id) && l.first == 1 && w.cluster.epoch == 1) {
 			w.require(t.Complete >= l.last(), "hole forgotten: %s, of %d", describeTimeline(t.Timeline), l.last())
 		}
 	}
@@ -384,7 +385,7 @@ func (w *world) checkComplete() {
 
 // checkUnread checks the counts of a settled device.
 func (w *world) checkUnread(id string) {
-	if t := w.timelines[id]; t != nil && w.cluster.log(id) != nil && !w.cluster.refuses(id) {
+	if t := w.ledger.Timelines[id]; t != nil && w.cluster.log(id) != nil && !w.cluster.refuses(id) {
 		want := w.cluster.cursor(id)
 		w.require(t.Unread == want.GetUnread() && t.UnreadMentions == want.UnreadMentions &&
 			t.NextMention == want.NextMentionSeqId && !t.Stale, "unread differs: %s, and the cluster has %v",
@@ -394,13 +395,13 @@ func (w *world) checkUnread(id string) {
 
 // checkEqual checks that the store has what the cluster has, as if the device had just been opened.
 func (w *world) checkEqual() {
-	for _, op := range w.outbox {
+	for _, op := range w.outbox.Operations() {
 		w.require(op.Reason != "", "the outbox still has %+v", op)
 	}
 	w.checkDialogs()
 	w.checkViews()
 	reopened := must.Get(OpenReplica(&w.store, w.config))
-	for id, t := range reopened.timelines {
+	for id, t := range reopened.ledger.Timelines {
 		l := w.cluster.log(id)
 		if l == nil {
 			w.require(len(t.Intervals) == 0 || id == myInbox, "%s is still there", describeTimeline(t.Timeline))
@@ -411,11 +412,11 @@ func (w *world) checkEqual() {
 			continue
 		}
 		w.require(t.Complete == l.last(), "%s, of %d", describeTimeline(t.Timeline), l.last())
-		if !w.isFeed(id) {
+		if !w.ledger.IsFeed(id) {
 			w.checkUnread(id)
 			w.checkListing(t.Timeline)
 		}
-		for _, m := range must.Get(reopened.Messages(id, Interval{l.first, l.last()})) {
+		for _, m := range must.Get(reopened.Messages(id, record.Span(l.first, l.last()))) {
 			want := w.cluster.resolve(id, m.SeqId)
 			hasContent := m.Source == nil && m.Revises == nil
 			w.require(bytes.Equal(m.Digest, want.Digest) && (!hasContent || proto.Equal(m, want)),

@@ -1,0 +1,259 @@
+package dialogs
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// takeCursor takes what the cluster says of the user in a timeline. had was its Announced when the device asked.
+func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
+	last, floor := c.GetLastSeqId(), max(c.GetFirstSeqId(), c.GetFloorSeqId())
+	if t.Left {
+		return
+	}
+	if t.Probed = true; last < had {
+		t.Doubt = max(t.Doubt, record.Suspected)
+	}
+	if ds.ledger.Account.Missed && t.HasContent() && !ds.ledger.IsFeed(t.ID) {
+		t.MayMissRecalls(last)
+	}
+	if t.JoinedMillis != 0 && ds.link.HasWholeInbox() {
+		ds.stream.PlaceJoined(t, joinedAfter(t, c))
+	}
+	if t.Frozen() {
+		return
+	}
+	if ds.ledger.IsFeed(t.ID) {
+		ds.stream.RaiseFloor(t, c.GetFirstSeqId())
+		if ds.stream.IsFarBehind(t, last) || ds.link.Dialogs && ds.link.Live {
+			t.Announced = max(t.Announced, last)
+		}
+		return
+	}
+	t.Announced = max(t.Announced, last)
+	if t.ActivityMillis == 0 || ds.stream.IsFarBehind(t, last) {
+		t.ActivityMillis = record.MillisOf(c.GetLastServerTime())
+	}
+	if ds.takePreview(t, c); t.Left {
+		return
+	}
+	if !t.Overtaken && t.ReadAcked >= t.Read && c.GetReadSeqId() < t.Read { // it was rewound, or the user has left
+		t.Read = c.GetReadSeqId()
+		t.ReadAcked = t.Read
+	}
+	if !t.Overtaken && t.Role != "" && t.Cleared == 0 && floor > 0 { // a participant may get more of the history
+		t.Floor = min(t.Floor, floor)
+	}
+	// An answer that is older than what the device knows is asked for again.
+	behind := c.GetReadSeqId() < t.Read || t.Rewound || t.Cleared > 0
+	t.Stale = t.Overtaken || last < t.Complete || behind && !t.Unackable ||
+		t.Unseen && ds.link.Dialogs && ds.link.HasPreviews()
+	if ds.marks.Take(t, c.GetReadSeqId(), floor); t.Stale {
+		return
+	}
+	t.SetTally(ledger.Tally{
+		Unread: c.GetUnread(), Mentions: c.GetUnreadMentions(), NextMention: c.GetNextMentionSeqId(),
+	})
+	switch stored, ok := ds.ledger.CountStored(t, last); {
+	case ok && t.Expired >= t.Floor: // the cluster has yet to trim
+		t.SetTally(stored)
+	case ok && stored.Unread != c.GetUnread() && !t.Unackable:
+		t.Doubt = record.Suspected // an older cluster tells of a trim below what the device has by nothing but this
+	}
+	t.Counted = last
+	t.Uncounted = false
+}
+
+// beginList precedes the request for the first page of a list.
+func (ds *Dialogs) beginList() {
+	l := ds.link
+	l.Listed, ds.pageToken = true, ""
+	ds.unlisted = map[string]uint64{}
+	for id, t := range ds.ledger.Timelines {
+		ds.unlisted[id] = t.Announced
+		t.Overtaken = false
+	}
+}
+
+func (ds *Dialogs) takeListed(c *pb.Cursor) {
+	id := c.GetTimeline()
+	had, known := ds.unlisted[id]
+	delete(ds.unlisted, id)
+	t := ds.ledger.Change(id)
+	switch {
+	case t == nil && known: // it was forgotten meanwhile
+		return
+	case t == nil:
+		t = ds.ledger.Create(id, c.GetLastSeqId())
+	case t.Left && t.Overtaken: // the answer is older than the removal
+		return
+	case t.Left:
+		t.Returned = t.Returned || t.LeftAt == 0 // the device had concluded the removal, so no join may follow
+		ds.stream.Readmit(t)
+		t.Overtaken = false
+	}
+	t.Listed = true
+	t.OutdateMarks()
+	ds.takeCursor(t, c, had)
+}
+
+// takeUnlisted asks about a timeline that is not in the list. It may have been deleted, or the user removed. With
+// mayBeRemoved, a participant who is then refused counts as removed.
+func (ds *Dialogs) takeUnlisted(t *ledger.Timeline, mayBeRemoved bool) {
+	if mayBeUnknown(t) || ds.ledger.Account.Missed && (t.Left || t.Role != "" || ds.ledger.IsConversation(t.ID)) {
+		t.MayMissRecalls(t.Complete + 1)
+	}
+	if t.Left || ds.ledger.IsFeed(t.ID) {
+		t.Listed = false
+		return
+	}
+	t.Stale = true
+	if t.Role != "" && t.Overtaken { // the answer may be older than the join
+		if ds.link.Dialogs {
+			ds.link.Relist()
+		}
+		return
+	}
+	t.Listed = false
+	// What was missed or lost may have told of a join too.
+	unsure := ds.ledger.Account.Missed || t.Doubt == record.Restored
+	// A removal before the inbox's first subscription leaves no role, and an echo would be awaited for ever.
+	unsure = unsure || mayBeRemoved && t.Refused && ds.outbox.AwaitsEcho(t)
+	if t.Role != "" && (mayBeRemoved || unsure) || unsure && ds.ledger.IsConversation(t.ID) && t.Announced > 0 {
+		t.Unaccounted = true
+		t.Unseen = true
+		t.Refused = false
+	}
+}
+
+// endList follows the last page of a list.
+func (ds *Dialogs) endList() {
+	if ds.link.Listed { // otherwise the list is read again
+		ds.outbox.LeaveAgain()
+		ds.link.SetMissed(false)
+	}
+}
+
+func cursorsRequest(reader string, timelines []string) *pb.DeviceFrame {
+	return &pb.DeviceFrame{Request: &pb.DeviceFrame_ListCursors{ListCursors: &pb.ListCursorsRequest{
+		By: &pb.ListCursorsRequest_Reader{Reader: reader}, Timelines: timelines,
+	}}}
+}
+
+// cursorsFailed asks for fewer previews if they did not fit, and for none if a node does not know them.
+func (ds *Dialogs) cursorsFailed(request *pb.ListCursorsRequest, p *pb.Problem) {
+	if request.GetWithPreviews() && p.GetTitle() == "INVALID_ARGUMENT" {
+		ds.link.Previews = (len(request.GetTimelines()) + 2) / 4
+	} else {
+		ds.link.Pause(p)
+	}
+}
+
+// AskCursors asks for the counts that are stale. The first answer of a connection also tells the history.
+func (ds *Dialogs) AskCursors(stale []*ledger.Timeline) {
+	l := ds.link
+	previews := l.Greeted && l.HasPreviews() && stale[0].Unseen
+	if l.Greeted && l.HasPreviews() { // the others come with the next request
+		stale = slices.DeleteFunc(stale, func(t *ledger.Timeline) bool { return t.Unseen != previews })
+	}
+	if previews {
+		stale = stale[:min(len(stale), l.Previews)]
+	}
+	var ids []string
+	had := map[string]uint64{}
+	for _, t := range stale {
+		ids = append(ids, t.ID)
+		had[t.ID] = t.Announced
+		t.Overtaken = false
+	}
+	all, frame := ledger.AskedOf(stale), cursorsRequest(ds.ledger.Config.User, ids)
+	if previews {
+		addPreviews(frame.GetListCursors())
+	}
+	ds.link.Ask(link.Counting, frame, func(f *pb.GatewayFrame) {
+		page := f.GetListCursors()
+		if page == nil {
+			ds.cursorsFailed(frame.GetListCursors(), f.GetProblem())
+			return
+		}
+		ds.stream.TakeHistory(page.GetHistory())
+		learnVersion(l, page)
+		l.Greeted = true
+		current := map[string]bool{}
+		for _, t := range all {
+			current[t.ID] = t.Current()
+		}
+		for _, c := range page.GetCursors() {
+			if id := c.GetTimeline(); current[id] {
+				ds.takeCursor(ds.ledger.Change(id), c, had[id])
+			}
+		}
+		for _, failed := range page.GetFailed() {
+			if id := failed.GetTimeline(); current[id] {
+				ds.takeNoCursor(ds.ledger.Change(id), had[id])
+			}
+		}
+	})
+}
+
+// takeNoCursor takes the answer that a timeline does not exist, or that the user may not read it.
+func (ds *Dialogs) takeNoCursor(t *ledger.Timeline, had uint64) {
+	t.Probed = true
+	ds.stream.PlaceJoined(t, 0)
+	if had > 0 || t.Unaccounted {
+		t.Doubt = max(t.Doubt, record.Suspected)
+	} else {
+		t.Stale = false
+	}
+}
+
+// takePreview takes that of a cursor, unless the device knows of something later.
+func (ds *Dialogs) takePreview(t *ledger.Timeline, c *pb.Cursor) {
+	p := c.GetPreview()
+	if p == nil {
+		return
+	}
+	t.Attributes = p.GetAttributes()
+	if t.Unseen = t.Overtaken || c.GetLastSeqId() < t.Complete; t.Unseen {
+		return
+	}
+	t.Previewed = c.GetLastSeqId()
+	if t.Dialog.Exists && p.GetNewest() != nil {
+		t.ActivityMillis = 0 // it may be that of a message which a restore has lost
+	}
+	t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(p.GetNewest().GetServerTime()))
+	if !proto.Equal(t.Newest, p.GetNewest()) {
+		t.Newest = p.GetNewest()
+	}
+	ds.stream.TakeRole(t, c)
+}
+
+// addPreviews names the bound of a gateway's answers itself: an older one passes the request on as it is.
+func addPreviews(request *pb.ListCursorsRequest) {
+	request.WithPreviews = true
+	request.MaxBytes = link.MaxAnswerBytes
+}
+
+// joinedAfter returns a SeqId that is not after the join, and near it.
+func joinedAfter(t *ledger.Timeline, c *pb.Cursor) uint64 {
+	if record.MillisOf(c.GetLastServerTime()) < t.JoinedMillis {
+		return c.GetLastSeqId()
+	}
+	return c.GetLastSeqId() - min(c.GetLastSeqId(), maxJoinRace)
+}
+
+// maxJoinRace bounds the older messages that arrive in a conversation where somebody has written since the join, and
+// whose inbox entries have not told where that was.
+const maxJoinRace = 100
+
+// mayBeUnknown reports whether a restored cluster may not know that the user has read a conversation which it has
+// left. No recall would then reach the device.
+func mayBeUnknown(t *ledger.Timeline) bool {
+	return t.Left && t.Doubt == record.Restored && t.LeftAt == 0
+}

@@ -1,0 +1,314 @@
+// Package dialogs keeps the list of conversations and their counts equal to the cluster's.
+package dialogs
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/marks"
+	"tidemark/device/internal/outbox"
+	"tidemark/device/internal/record"
+	"tidemark/device/internal/stream"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Dialogs owns the progress of the list.
+type Dialogs struct {
+	ledger *ledger.Ledger
+	link   *link.Link
+	outbox *outbox.Outbox
+	stream *stream.Stream
+	marks  *marks.Marks
+
+	listing
+}
+
+// New returns the part on top of those that it calls.
+func New(l *ledger.Ledger, c *link.Link, o *outbox.Outbox, s *stream.Stream, m *marks.Marks) *Dialogs {
+	return &Dialogs{ledger: l, link: c, outbox: o, stream: s, marks: m}
+}
+
+// The list comes by sync_dialogs, which tells of each change once. So Timeline.Dialog takes every answer, and a
+// timeline that cannot take its marks and its preview stays Stale in the store until a count has brought them.
+
+const (
+	// syncGap is the least time between two syncs. It lets changes come together.
+	syncGap = 200 * time.Millisecond
+	// The first answer of a connection has at most greetingBytes, because it may be of no use. It is taken before the
+	// inbox has caught up if it announces at most fewEntries.
+	greetingBytes, fewEntries = 32 << 10, 64
+	// InboxLife is how long connections go without the inbox's cursor. Nothing else tells of a trim of its old entries.
+	InboxLife = 24 * time.Hour
+)
+
+// listing is what a connection knows of the list.
+type listing struct {
+	// retryAt is when a connection without sync_dialogs tries that again, or zero.
+	retryAt time.Time
+	// unlisted has the Announced of what the list has not shown yet.
+	pageToken string
+	unlisted  map[string]uint64
+	// The next sync begins at syncAt or later. synced says that one has ended.
+	synced bool
+	syncAt time.Time
+	// resumes says that a sync is the first request. inboxFrom is where the inbox stood then.
+	resumes   bool
+	inboxFrom uint64
+	// inboxAsked says that the device has asked where the inbox ends since the last sync.
+	inboxAsked bool
+}
+
+// Begin decides how a new connection gets the list.
+func (ds *Dialogs) Begin() {
+	dialogs := ds.link.Dialogs
+	incomplete := len(ds.ledger.Account.Forgotten) > 0
+	for _, t := range ds.ledger.Timelines {
+		incomplete = incomplete || t.Listed && !t.Dialog.Exists // an older version may have written the store since
+		t.Unseen = t.Unseen || t.Stale && dialogs
+	}
+	if incomplete || !dialogs {
+		ds.link.Relist()
+	}
+	ds.listing = listing{}
+	ds.inboxFrom = ds.ledger.Timelines[ds.ledger.Inbox()].Complete
+	age := ds.ledger.Now.Sub(time.UnixMilli(ds.ledger.Account.InboxMillis)).Abs()
+	ds.resumes = ds.ledger.Account.Token != "" && age < InboxLife
+}
+
+// SetForgotten notes whether the token covers a dialog that the device has dropped.
+func (ds *Dialogs) SetForgotten(id string, forgotten bool) {
+	switch {
+	case forgotten == slices.Contains(ds.ledger.Account.Forgotten, id):
+		return
+	case !forgotten:
+		ds.ledger.Account.Forgotten = record.Without(ds.ledger.Account.Forgotten, id)
+	case len(ds.ledger.Account.Forgotten) < record.MaxRemembered:
+		ds.ledger.Account.Forgotten = append(ds.ledger.Account.Forgotten, id)
+	default:
+		ds.link.Relist()
+	}
+	ds.ledger.StoreAccount()
+}
+
+// Greet sends the request whose answer tells the history.
+func (ds *Dialogs) Greet() {
+	l := ds.link
+	if ds.resumes && ds.ledger.Account.Token != "" {
+		ds.syncDialogs(greetingBytes)
+		return
+	}
+	l.Greeted, ds.resumes, ds.inboxAsked = false, false, true
+	ds.AskCursors([]*ledger.Timeline{ds.ledger.Timelines[ds.ledger.Inbox()]})
+}
+
+// isMany reports whether the device asks where the inbox ends before it catches up with so many entries.
+func (ds *Dialogs) isMany(entries uint64) bool {
+	return entries > fewEntries || ds.ledger.Config.MaxBehind > 0 && entries > ds.ledger.Config.MaxBehind
+}
+
+// MayBeFlooded reports whether the inbox may be far behind by pushes, of which no dialog tells.
+func (ds *Dialogs) MayBeFlooded() bool {
+	l, inbox := ds.link, ds.ledger.Timelines[ds.ledger.Inbox()]
+	return l.Dialogs && !l.Live && !inbox.Probed && ds.stream.MaySkip(inbox) &&
+		ds.isMany(inbox.Complete-min(inbox.Complete, ds.inboxFrom))
+}
+
+// List asks for the next part of the list, if one is due.
+func (ds *Dialogs) List() {
+	switch l := ds.link; {
+	case !l.Dialogs:
+		ds.listWithoutDialogs()
+	case l.Listed && ds.pageToken == "" && !l.Changed || !ds.link.HasWholeInbox():
+	case ds.ledger.Account.Token == "" && !ds.inboxAsked:
+		ds.Greet()
+	case l.Listed && ds.pageToken == "" && ds.ledger.Now.Before(ds.syncAt):
+		ds.ledger.WakeAt(ds.syncAt)
+	default:
+		ds.syncDialogs(link.MaxAnswerBytes)
+	}
+}
+
+func syncFrame(request *pb.SyncDialogsRequest) *pb.DeviceFrame {
+	return &pb.DeviceFrame{Request: &pb.DeviceFrame_SyncDialogs{SyncDialogs: request}}
+}
+
+func (ds *Dialogs) syncDialogs(maxBytes uint32) {
+	l := ds.link
+	request := &pb.SyncDialogsRequest{
+		User: ds.ledger.Config.User, SyncToken: ds.pageToken, WithPreviews: true, MaxBytes: maxBytes,
+	}
+	first := !l.Listed || ds.pageToken == ""
+	if first {
+		ds.beginList()
+		request.SyncToken = ds.ledger.Account.Token
+		l.Changed = false
+		ds.syncAt = ds.ledger.Now.Add(syncGap)
+	}
+	ds.link.Ask(link.Counting, syncFrame(request), func(f *pb.GatewayFrame) {
+		switch p := f.GetProblem(); {
+		case !l.Dialogs:
+		case f.GetSyncDialogs() != nil:
+			ds.takeSync(f.GetSyncDialogs(), first)
+		case link.LacksDialogs(p) || !link.MayPass(p):
+			ds.FallBack()
+		default:
+			l.Listed = l.Listed && !first
+			ds.link.Pause(p)
+		}
+	})
+}
+
+func (ds *Dialogs) takeSync(page *pb.SyncDialogsResponse, first bool) {
+	l := ds.link
+	l.Modern, ds.resumes = true, false
+	ds.stream.TakeHistory(page.GetHistory())
+	if page.GetFromStart() && ds.ledger.Account.Token != "" {
+		ds.ledger.SetToken("")
+		ds.ledger.EndRefusals() // the grants may be the reason
+	}
+	switch {
+	case !l.Listed:
+	case page.GetFromStart() && !first:
+		ds.link.Relist()
+	case !ds.inboxAsked && ds.isAheadOfInbox(page):
+		l.Greeted, l.Listed = false, false
+	default:
+		l.Greeted = true
+		ds.takeChanges(page)
+	}
+}
+
+// isAheadOfInbox reports whether an answer has what the inbox must tell first. Otherwise the messages after a join
+// would not arrive, nor those before a removal.
+func (ds *Dialogs) isAheadOfInbox(page *pb.SyncDialogsResponse) bool {
+	var behind uint64
+	for _, d := range page.GetDialogs() {
+		t := ds.ledger.Timelines[d.GetTimeline()]
+		if t == nil || t.Left || t.Role != stream.RoleOf(d.GetRole()) {
+			return true
+		}
+		behind += d.GetLastSeqId() - min(d.GetLastSeqId(), t.Complete)
+	}
+	stays := func(id string) bool { return ds.ledger.Timelines[id] != nil && !ds.ledger.Timelines[id].Left }
+	return page.GetFromStart() || page.GetHasMore() || slices.ContainsFunc(page.GetRemoved(), stays) ||
+		!ds.link.Live && ds.isMany(behind)
+}
+
+// takeChanges stores only the token of the last page: what a whole list lacks is known only then.
+func (ds *Dialogs) takeChanges(page *pb.SyncDialogsResponse) {
+	l := ds.link
+	if page.GetFromStart() {
+		ds.ledger.Account.Forgotten = nil
+		ds.ledger.StoreAccount()
+	}
+	for _, id := range page.GetRemoved() {
+		ds.SetForgotten(id, false)
+		if t := ds.ledger.Change(id); t != nil {
+			t.Dialog = record.Dialog{}
+			ds.takeUnlisted(t, true)
+		}
+	}
+	for _, d := range page.GetDialogs() {
+		ds.takeDialog(d)
+	}
+	if page.GetHasMore() {
+		ds.pageToken = page.GetSyncToken()
+	} else if l.Listed {
+		ds.endSync(page.GetSyncToken())
+	}
+}
+
+func (ds *Dialogs) takeDialog(d *pb.Dialog) {
+	id, preview := d.GetTimeline(), d.GetPreview()
+	ds.takeListed(&pb.Cursor{
+		Timeline: id, FirstSeqId: d.GetFirstSeqId(), LastSeqId: d.GetLastSeqId(), ReadSeqId: d.GetReadSeqId(),
+		FloorSeqId: d.GetFloorSeqId(), Unread: new(d.GetUnread()), LastServerTime: d.GetActiveAt(),
+		UnreadMentions: d.GetUnreadMentions(), NextMentionSeqId: d.GetNextMentionSeqId(),
+		Preview: &pb.Preview{Newest: preview.GetNewest(), Attributes: preview.GetAttributes(), Role: d.GetRole()},
+	})
+	t := ds.ledger.Change(id)
+	ds.SetForgotten(id, t == nil)
+	if t == nil {
+		return
+	}
+	t.Dialog = record.Dialog{
+		Exists: true, Muted: d.GetMuted(), MutedUntilMillis: record.MillisOf(d.GetMutedUntil()), Pinned: d.GetPinned(),
+		MarkedUnread: d.GetMarkedUnread(), Attributes: d.GetAttributes(), HiddenBefore: d.GetHiddenBeforeSeqId(),
+		Timed: d.GetMutedUntil() != nil,
+	}
+	if !t.Hiding && t.Doubt != record.Restored {
+		t.HiddenAt = t.Dialog.HiddenBefore
+	}
+	if d.GetLastSeqId() >= t.Complete {
+		t.ActivityMillis = record.MillisOf(d.GetActiveAt())
+	}
+	if t.Frozen() {
+		t.Stale, t.Unseen = true, true
+	}
+}
+
+// endSync draws the conclusions about the timelines that no page has shown.
+func (ds *Dialogs) endSync(token string) {
+	l, whole := ds.link, ds.ledger.Account.Token == ""
+	for _, id := range slices.Sorted(maps.Keys(ds.unlisted)) {
+		switch t := ds.ledger.Timelines[id]; {
+		case t == nil:
+		case ds.ledger.IsSynced(t) && t.Left && !t.Overtaken: // it has got a new dialog since the removal
+			ds.stream.Readmit(ds.ledger.Change(id))
+		case ds.ledger.IsSynced(t),
+			id == ds.ledger.Settings() && t.Priority > record.Background && !t.Stale && !ds.inboxAsked:
+			t.Probed = true
+		case whole || !ds.synced:
+			ds.ledger.Change(id).Dialog = record.Dialog{}
+			// A connected device hears of a removal. What leaves the list otherwise has lost its grant.
+			ds.takeUnlisted(t, !ds.synced)
+		}
+		if !l.Listed {
+			return
+		}
+	}
+	if ds.inboxAsked {
+		ds.ledger.Account.InboxMillis = ds.ledger.Now.UnixMilli()
+		ds.ledger.StoreAccount()
+	}
+	ds.pageToken, ds.synced, ds.inboxAsked = "", true, false
+	ds.endList()
+	ds.ledger.SetToken(token)
+}
+
+// TakeChanged takes the news that a dialog or the user's grants have changed.
+func (ds *Dialogs) TakeChanged(news *pb.DialogsChanged) {
+	ds.link.Resync()
+	if !ds.retryAt.IsZero() {
+		ds.retryAt = ds.ledger.Now
+	}
+	if news.GetAccess() {
+		ds.link.Grants++
+		ds.ledger.EndRefusals()
+	}
+}
+
+// LearnTags takes a welcome. A list that an older device or gateway has brought lacks the mentions.
+func (ds *Dialogs) LearnTags() {
+	knows := ds.link.KnowsTags
+	if ds.ledger.Account.Mentions == knows {
+		return
+	}
+	ds.ledger.Account.Mentions = knows
+	ds.ledger.StoreAccount()
+	if knows {
+		ds.link.Relist()
+	}
+}
+
+// HasSynced reports whether a sync has ended on the present connection.
+func (ds *Dialogs) HasSynced() bool { return ds.link.Up && ds.synced }
+
+// MayList holds the list back until the inbox has told of all joins since a restore, if LeaveAgain needs that.
+func (ds *Dialogs) MayList() bool {
+	inbox := ds.ledger.Timelines[ds.ledger.Inbox()]
+	return !ds.ledger.Account.Restored || ds.link.HasWholeInbox() && (inbox.Doubt == record.NoDoubt || inbox.Refused)
+}

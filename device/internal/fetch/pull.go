@@ -1,0 +1,83 @@
+package fetch
+
+import (
+	"slices"
+
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+var syncPriorities = [...]pb.SyncPriority{
+	record.Background: pb.SyncPriority_SYNC_PRIORITY_LOW, record.Followed: pb.SyncPriority_SYNC_PRIORITY_NORMAL,
+	record.OnScreen: pb.SyncPriority_SYNC_PRIORITY_HIGH,
+}
+
+// Pull asks for what all timelines miss, as soon as one of them has waited long enough.
+func (x *Fetcher) Pull(timelines []*ledger.Timeline) {
+	sooner := func(a, b *ledger.Timeline) int { return x.stream.PullAt(a).Compare(x.stream.PullAt(b)) }
+	earliest := x.stream.PullAt(slices.MinFunc(timelines, sooner))
+	if x.ledger.Now.Before(earliest) {
+		x.ledger.WakeAt(earliest)
+		return
+	}
+	timelines = timelines[:min(len(timelines), link.MaxPulled)]
+	request := &pb.SyncRequest{Reader: x.ledger.Config.User, Limit: link.PullMessages}
+	for _, t := range timelines {
+		missing := x.stream.Missing(t)
+		have := &pb.SyncPosition{
+			Timeline: t.ID, Start: &pb.SyncPosition_AfterSeqId{AfterSeqId: missing[0].First - 1},
+			Priority: syncPriorities[t.Priority],
+		}
+		for _, i := range missing {
+			have.Only = append(have.Only, &pb.SeqInterval{First: i.First, Last: i.Last})
+		}
+		request.Have = append(request.Have, have)
+		x.stream.BeginPull(t)
+	}
+	x.ledger.Stats.Pulls++
+	all := ledger.AskedOf(timelines)
+	x.link.Ask(link.Pulling, &pb.DeviceFrame{Request: &pb.DeviceFrame_Sync{Sync: request}}, func(f *pb.GatewayFrame) {
+		p := f.GetProblem()
+		switch at := slices.IndexFunc(all, func(t ledger.Asked) bool { return t.ID == p.GetMetadata()["timeline"] }); {
+		case f.GetSync() != nil:
+			x.merge(all, f.GetSync())
+		case at < 0:
+			x.link.Pause(p)
+		case !all[at].Current():
+		case p.GetTitle() == "PERMISSION_DENIED" && x.stream.ConcludeRemoval(x.ledger.Change(all[at].ID)):
+		default:
+			all[at].Refused = x.link.FailedFor(x.ledger.Change(all[at].ID), p)
+		}
+	})
+}
+
+// merge takes the answer to a pull.
+func (x *Fetcher) merge(all []ledger.Asked, answer *pb.SyncResponse) {
+	x.stream.TakeHistory(answer.GetHistory())
+	parts := map[string]*pb.SyncTimeline{}
+	for _, part := range answer.GetTimelines() {
+		parts[part.GetTimeline().GetTimeline()] = part
+	}
+	for _, a := range all {
+		if !a.Current() {
+			continue
+		}
+		t := x.ledger.Change(a.ID)
+		part, floor := parts[t.ID], t.Floor
+		if t.Frozen() {
+			continue
+		}
+		x.stream.RaiseFloor(t, max(part.GetTimeline().GetFirstSeqId(), part.GetCursor().GetFloorSeqId()))
+		messages := part.GetMessages()
+		x.stream.Fill(t, messages, part.GetPreviousDigest())
+		for _, m := range messages {
+			x.stream.Take(t, m)
+		}
+		// The cluster does not have what was announced.
+		if len(messages) == 0 && t.Floor == floor && !part.GetHasMore() && (part != nil || !answer.GetHasMore()) {
+			t.Doubt = record.Suspected
+		}
+	}
+}

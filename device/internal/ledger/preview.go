@@ -1,0 +1,55 @@
+package ledger
+
+import (
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Timeline.Newest comes from the cluster's previews, and from the messages that arrive. It has a record of its own,
+// so that a mark does not write a payload again.
+
+func (l *Ledger) readPreviews() error {
+	return l.Scan(record.PreviewPrefix, func(key string, value []byte) error {
+		m := &pb.Message{}
+		if err := proto.Unmarshal(value, m); err != nil {
+			return fmt.Errorf("%w: %w", record.ErrCorrupt, err)
+		}
+		if t := l.Timelines[key[len(record.PreviewPrefix):]]; t != nil {
+			t.Newest = m
+		}
+		return nil
+	})
+}
+
+// StorePreview stores Newest if the step has changed it.
+func (l *Ledger) StorePreview(t Touch) {
+	switch {
+	case t.Newest == t.Before.Newest:
+	case t.Newest == nil:
+		l.DeleteKey(record.PreviewPrefix + t.ID)
+	default:
+		l.Batch.Puts[record.PreviewPrefix+t.ID], _ = proto.Marshal(t.Newest) // it was decoded, so it is valid
+	}
+}
+
+// offerPreview makes a message the preview if it is newer, or a newer revision.
+func (l *Ledger) offerPreview(t *Timeline, m *pb.Message) {
+	seq, had := m.GetSeqId(), t.Newest.GetSeqId()
+	switch {
+	case !record.IsAloud(m) || l.IsFeed(t.ID) || seq < had:
+	case seq == had && m.GetRevision().GetRevision() < t.Newest.GetRevision().GetRevision():
+	case had > 0 || seq == t.Complete: // otherwise there may be newer ones that are not stored
+		t.Newest = m
+	}
+}
+
+// DropPreview follows a loss of messages that may have revised the preview.
+func (t *Timeline) DropPreview() {
+	t.Newest = nil
+	t.Unseen = true
+	t.Stale = true
+}

@@ -1,0 +1,115 @@
+package ledger
+
+import (
+	"tidemark"
+	"tidemark/device/internal/record"
+)
+
+// Timeline is a stored timeline with the notes that the parts leave for each other.
+type Timeline struct {
+	record.Timeline
+	// Wanted is history that the app has asked for.
+	Wanted record.Intervals
+	// Uncounted says that Unread has to be counted again in this step.
+	Uncounted bool
+	// Overtaken says that the cluster's read mark or the floor has risen since it was last asked for the count.
+	Overtaken bool
+	// Unseen says that the next count is asked for with a preview. Previewed is the last SeqId at the last one.
+	Unseen    bool
+	Previewed uint64
+	// Turn counts the changes that make the answers under way worthless.
+	Turn int
+	// Returned says that a restore may have undone the user's removal, and the app has not been told.
+	Returned bool
+	// ExpiryDue is when the next entry expires. The inbox has no copy of an entry before the SeqId CopiesFrom.
+	ExpiryDue  int64
+	CopiesFrom uint64
+	Withheld   Withholding
+	Viewing
+	Access
+}
+
+// Access holds for one connection and one participation.
+type Access struct {
+	Refusals
+	Subscribed bool
+	// Probed says that the user's cursor was asked for, and HiddenAsked that of HiddenDevice.
+	Probed, HiddenAsked bool
+	// Unaccounted says that a conversation has left the list, and the inbox has not said why.
+	Unaccounted bool
+	// MovedBack says that this connection has moved the read mark back. A receipt may be older than that.
+	MovedBack bool
+}
+
+// Refusals hold until the user's grants or role change, at the longest.
+type Refusals struct {
+	// Refused stops all requests, and the next three only their own.
+	Refused, Unfollowable, Unackable, Unsettable bool
+	// Resubscribed says that a refused subscription was tried again.
+	Resubscribed bool
+}
+
+// Asked is a timeline in a request.
+type Asked struct {
+	*Timeline
+	at int
+}
+
+// Asked notes the turn of a timeline for a request.
+func (t *Timeline) Asked() Asked { return Asked{t, t.Turn} }
+
+// AskedOf is Asked for each timeline.
+func AskedOf(timelines []*Timeline) []Asked {
+	all := make([]Asked, len(timelines))
+	for i, t := range timelines {
+		all[i] = Asked{t, t.Turn}
+	}
+	return all
+}
+
+// Current reports whether the answer still counts.
+func (a Asked) Current() bool { return a.at == a.Turn }
+
+// Frozen reports whether messages have to wait.
+func (t *Timeline) Frozen() bool {
+	return t.Doubt != record.NoDoubt || t.FromNow || t.JoinedMillis != 0
+}
+
+// First returns the first SeqId that the app may see.
+func (t *Timeline) First() uint64 { return max(t.Floor, t.Expired+1) }
+
+// EndOf returns when an entry with a server time expires, or 0 without a lifetime.
+func (t *Timeline) EndOf(millis int64) int64 {
+	if lifetime := tidemark.LifetimeOf(t.Attributes); lifetime > 0 {
+		return millis + lifetime.Milliseconds()
+	}
+	return 0
+}
+
+// Want has the visible part of an interval pulled.
+func (t *Timeline) Want(i record.Interval) {
+	t.Wanted = t.Wanted.With(record.Span(max(i.First, t.First()), min(i.Last, t.Complete)))
+}
+
+// Lacking returns what the app has asked for, and the store lacks.
+func (t *Timeline) Lacking() record.Intervals {
+	for _, i := range t.Intervals {
+		t.Wanted = t.Wanted.Without(i)
+	}
+	return t.Wanted
+}
+
+// HasContent reports whether the device stores any message of the timeline.
+func (t *Timeline) HasContent() bool { return len(t.Intervals) > 0 || t.Newest != nil }
+
+// MayMissRecalls notes that the entries up to a SeqId may have recalls that the inbox does not bring.
+func (t *Timeline) MayMissRecalls(upTo uint64) {
+	if upTo > t.Complete {
+		t.Unreached = max(t.Unreached, upTo)
+	}
+}
+
+// HasUnsentMarks reports whether the cluster's count is not the user's yet.
+func (t *Timeline) HasUnsentMarks() bool {
+	return !t.Unackable && (t.Read > t.ReadAcked || t.Rewound || t.Cleared > 0)
+}

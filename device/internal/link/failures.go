@@ -1,0 +1,83 @@
+package link
+
+import (
+	"cmp"
+	"time"
+
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Pause holds all requests back after a failure.
+func (l *Link) Pause(p *pb.Problem) {
+	if l.acceptWithheld(p) {
+		return
+	}
+	if until := l.ledger.Now.Add(pauseOf(p)); until.After(l.PausedUntil) {
+		l.PausedUntil = until
+	}
+}
+
+// PauseOutbox is pause for the failure of an operation. A device that may not write for now can still read.
+func (l *Link) PauseOutbox(p *pb.Problem) {
+	until := l.ledger.Now.Add(pauseOf(p))
+	switch title := p.GetTitle(); {
+	case title != "RATE_LIMITED" && title != "CHECK_UNAVAILABLE":
+		l.Pause(p)
+	case until.After(l.OutboxPausedUntil):
+		l.OutboxPausedUntil = until
+	}
+}
+
+func pauseOf(p *pb.Problem) time.Duration {
+	return cmp.Or(time.Duration(p.GetRetryAfterMillis())*time.Millisecond, DefaultPause)
+}
+
+// MayPass reports whether a failure may go away by itself.
+func MayPass(p *pb.Problem) bool {
+	return p == nil || p.RetryAfterMillis != nil || p.GetStatus() >= 500 || p.GetStatus() == 401
+}
+
+// FailedFor handles the failure of a request about one timeline, and reports whether it would only fail again.
+func (l *Link) FailedFor(t *ledger.Timeline, p *pb.Problem) (final bool) {
+	switch {
+	case p.GetTitle() == "DIVERGED":
+		t.Doubt = max(t.Doubt, record.Suspected)
+	case p.GetTitle() == "HISTORY_CHANGED":
+		l.Greeted = false
+		l.Pause(p)
+	case MayPass(p):
+		l.Pause(p)
+	default:
+		l.ledger.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: p.GetTitle()})
+		return true
+	}
+	return false
+}
+
+// acceptWithheld reports whether a failure is cured by accepting withheld messages, which later requests then do.
+func (l *Link) acceptWithheld(p *pb.Problem) bool {
+	if p.GetTitle() != "WITHHELD" || !l.knowsWithheld || l.acceptsWithheld {
+		return false
+	}
+	l.acceptsWithheld = true
+	return true
+}
+
+// DialogsRetry is how often a device asks whether the cluster has got dialogs.
+const DialogsRetry = time.Minute
+
+// LacksDialogs reports whether the cluster is too old for a request.
+func LacksDialogs(p *pb.Problem) bool {
+	return p.GetTitle() == "UPGRADE_INCOMPLETE" || p.GetStatus() == 501
+}
+
+// ReasonsOf returns the reason of each failed timeline.
+func ReasonsOf(failed []*pb.TimelineError) map[string]string {
+	reasons := map[string]string{}
+	for _, item := range failed {
+		reasons[item.GetTimeline()] = item.GetError().GetReason()
+	}
+	return reasons
+}

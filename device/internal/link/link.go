@@ -1,0 +1,153 @@
+// Package link keeps the state of a connection: the requests in flight, the pauses, and what the gateway knows.
+package link
+
+import (
+	"time"
+
+	"tidemark/device/internal/ledger"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+const (
+	// DefaultPause follows a failure that names no time.
+	DefaultPause = time.Second
+
+	// These bound the items of one request.
+	MaxCursors, MaxAcks, MaxSubscribes, MaxPulled, MaxIntervals = 400, 256, 256, 256, 64
+	PullMessages                                                = 1000
+	// MaxAnswerBytes is the bound of a gateway.
+	MaxAnswerBytes = 256 << 10
+)
+
+// One request of each kind is under way at a time. Lists and counts are one kind, so that an answer is older only
+// than what overtaken knows of.
+const (
+	Subscribing   = "subscribe"
+	Unsubscribing = "unsubscribe"
+	Counting      = "count"
+	Verifying     = "verify"
+	Pulling       = "pull"
+	AckingStored  = "ack stored"
+	AckingRead    = "ack read"
+	Selecting     = "select"
+
+	ListingAudience = "audience"
+)
+
+// Link is the state of one connection.
+type Link struct {
+	ledger *ledger.Ledger
+
+	// Up says that there is a connection. The other fields mean nothing without one.
+	Up      bool
+	lastID  uint64
+	waiting map[uint64]func(*pb.GatewayFrame)
+	Busy    map[string]bool
+	// Greeted says that the history is known, and Live that the inbox has caught up. Nothing else is asked
+	// before the first, and nothing is listed before the second.
+	Greeted, Live bool
+	// Dialogs says that the list comes by sync_dialogs. Listed says that it was asked for, and Changed asks for another
+	// sync.
+	Dialogs, Listed, Changed bool
+	// Grants counts the changes of the user's grants.
+	Grants int
+	// Modern says that the cluster and the gateway know previews and participants. Previews bounds those of a count.
+	Modern   bool
+	Previews int
+	// KnowsTags is that of the welcome. If the cluster does not know them yet, it is asked again at TagsAt.
+	KnowsTags bool
+	TagsAt    time.Time
+	// knowsWithheld is that of the welcome. acceptsWithheld is set by the first failure that needs it.
+	knowsWithheld, acceptsWithheld bool
+	// Unfollowed are subscriptions that the device has given up, and the gateway may still have.
+	Unfollowed []string
+	// PausedUntil is when requests go on after a failure.
+	PausedUntil time.Time
+	// OutboxPausedUntil is PausedUntil after a failure that concerns only the outbox.
+	OutboxPausedUntil time.Time
+}
+
+// maxPreviews is how many previews a connection asks for by name at first. Such an answer has one page, and fails if
+// they do not fit: the next request then has a quarter as many.
+const maxPreviews = 64
+
+// New returns a link without a connection.
+func New(l *ledger.Ledger) *Link { return &Link{ledger: l} }
+
+// Connect begins a connection, and forgets the last one.
+func (l *Link) Connect(welcome *pb.Welcome) {
+	*l = Link{
+		ledger: l.ledger, Up: true, waiting: map[uint64]func(*pb.GatewayFrame){}, Busy: map[string]bool{},
+		Previews: maxPreviews, Dialogs: welcome.GetKnowsDialogs(), KnowsTags: welcome.GetKnowsTags(),
+		knowsWithheld: welcome.GetKnowsWithheld(),
+	}
+}
+
+// Ask sends a request. kind may be empty.
+func (l *Link) Ask(kind string, request *pb.DeviceFrame, answered func(*pb.GatewayFrame)) {
+	grants := l.Grants
+	l.lastID++
+	request.Id, l.Busy[kind] = l.lastID, true
+	request.AcceptWithheld = l.acceptsWithheld && (request.GetSync() != nil || request.GetRead() != nil)
+	l.waiting[l.lastID] = func(f *pb.GatewayFrame) {
+		l.Busy[kind] = false
+		answered(f)
+		if l.Grants != grants { // a refusal may be older than the change
+			l.ledger.EndRefusals()
+		}
+	}
+	l.ledger.Out.Frames = append(l.ledger.Out.Frames, request)
+}
+
+// TakeAnswer passes an answer to the part that has asked.
+func (l *Link) TakeAnswer(f *pb.GatewayFrame) {
+	if answered := l.waiting[f.GetId()]; answered != nil {
+		delete(l.waiting, f.GetId())
+		answered(f)
+	}
+}
+
+// HasPreviews reports whether previews may be asked for. An older gateway ends a connection in JSON that does.
+func (l *Link) HasPreviews() bool { return l.Modern && l.Previews > 0 }
+
+// HasTags reports whether the requests about tags may be sent now.
+func (l *Link) HasTags() bool {
+	return l.Up && l.KnowsTags && !l.ledger.Now.Before(l.TagsAt)
+}
+
+// HasWholeInbox reports whether the inbox has caught up, and has no hole.
+func (l *Link) HasWholeInbox() bool {
+	inbox := l.ledger.Timelines[l.ledger.Inbox()]
+	return l.Live && (inbox.Announced <= inbox.Complete || inbox.Refused)
+}
+
+// Unfollow gives up a subscription. The timeline gets a new one if it needs one.
+func (l *Link) Unfollow(t *ledger.Timeline) {
+	if t.Subscribed && l.Up {
+		l.Unfollowed = append(l.Unfollowed, t.ID)
+	}
+	t.Subscribed = false
+}
+
+// Relist has the whole list read again. A sync in flight no longer counts.
+func (l *Link) Relist() {
+	l.ledger.SetToken("")
+	l.Listed = false
+}
+
+// Resync asks for what has changed in the dialogs.
+func (l *Link) Resync() { l.Changed = true }
+
+// DoubtCursors follows a sign that the list has changed. With dialogs, the gateway says so itself.
+func (l *Link) DoubtCursors() { l.Listed = l.Listed && l.Dialogs }
+
+// SetMissed notes whether a part of the inbox was missed that the list has not made up for.
+func (l *Link) SetMissed(missed bool) {
+	if missed {
+		l.Relist()
+	}
+	if l.ledger.Account.Missed != missed {
+		l.ledger.Account.Missed = missed
+		l.ledger.StoreAccount()
+	}
+}

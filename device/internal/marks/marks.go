@@ -1,0 +1,124 @@
+// Package marks tells the cluster what the device has stored, and what the user has read, cleared or hidden.
+package marks
+
+import (
+	"time"
+
+	"tidemark/device/internal/index"
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/record"
+	"tidemark/device/internal/stream"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Marks moves the marks, and decides when they are sent.
+type Marks struct {
+	ledger *ledger.Ledger
+	index  *index.Index
+	link   *link.Link
+	stream *stream.Stream
+
+	// ackAt is when stored messages are acknowledged, or zero.
+	ackAt time.Time
+}
+
+// New returns the part on top of those that it calls.
+func New(l *ledger.Ledger, x *index.Index, c *link.Link, s *stream.Stream) *Marks {
+	return &Marks{ledger: l, index: x, link: c, stream: s}
+}
+
+// Begin begins a connection.
+func (m *Marks) Begin() { m.ackAt = time.Time{} }
+
+// MarkRead moves the user's read mark forward.
+func (m *Marks) MarkRead(id string, seq uint64) {
+	if t := m.ledger.Change(id); t != nil && min(seq, t.Complete) > t.Read {
+		t.Read, t.Uncounted = min(seq, t.Complete), true
+		endReminder(t)
+	}
+}
+
+// MarkUnread moves the user's read mark back to before a message.
+func (m *Marks) MarkUnread(id string, seq uint64) {
+	if t := m.ledger.Change(id); t != nil && seq <= t.Read {
+		t.Read = seq - 1
+		t.ReadAcked = min(t.ReadAcked, t.Read)
+		t.Rewound = true
+		t.Uncounted = true
+	}
+}
+
+// Clear raises the user's floor above the messages that a timeline has.
+func (m *Marks) Clear(id string, hide bool) {
+	t := m.ledger.Change(id)
+	if t == nil {
+		return
+	}
+	if floor := max(t.Complete, t.Newest.GetSeqId()) + 1; floor > t.Floor {
+		t.Cleared = floor
+		t.ClearedTo = floor
+		endReminder(t)
+		m.stream.RaiseFloor(t, floor)
+	}
+	if hide {
+		t.HiddenAt = t.Floor
+		t.Hiding = true
+	}
+}
+
+// endReminder follows a rise of the read mark or the floor.
+func endReminder(t *ledger.Timeline) {
+	if t.MarkedUnread {
+		t.Unsent.MarkedUnread = new(false)
+	}
+}
+
+// HiddenDevice names the reader whose floor says up to where the user has hidden a conversation. As a cursor it
+// reaches the other devices by a receipt, needs no grant of its own, and goes with the participation.
+const HiddenDevice = "tidemark.hidden"
+
+// HiddenReader returns the user's reader of HiddenDevice.
+func (m *Marks) HiddenReader() string { return m.ledger.Config.User + "#" + HiddenDevice }
+
+// TakeHidden takes the floor of that reader.
+func (m *Marks) TakeHidden(id string, floor uint64) {
+	if t := m.ledger.Timelines[id]; t != nil && floor > t.HiddenAt {
+		m.ledger.Change(id).HiddenAt = floor
+	}
+}
+
+// TakeReceipt takes the user's own marks, and passes the receipt on to the app.
+func (m *Marks) TakeReceipt(f *pb.GatewayFrame) {
+	receipt := f.GetReceipt()
+	switch receipt.GetReader() {
+	case m.HiddenReader():
+		m.TakeHidden(receipt.GetTimeline(), receipt.GetFloorSeqId())
+		return
+	case m.ledger.Config.User:
+		t := m.ledger.Change(receipt.GetTimeline())
+		if t == nil {
+			m.link.DoubtCursors() // the user has joined
+			break
+		}
+		// It may be late, or the mark was moved back: the cursor tells.
+		if read := receipt.GetReadSeqId(); read < t.ReadAcked || t.MovedBack && read > t.Read {
+			t.Stale = true
+			t.Overtaken = true
+		}
+		m.Take(t, receipt.GetReadSeqId(), receipt.GetFloorSeqId())
+	}
+	m.ledger.Emit(record.Event{Kind: record.News, Frame: f})
+}
+
+// Take takes marks of the user's cursor.
+func (m *Marks) Take(t *ledger.Timeline, read, floor uint64) {
+	if !t.Rewound {
+		if t.ReadAcked = max(t.ReadAcked, read); read > t.Read {
+			t.Read = read
+			t.Uncounted = true
+			t.Overtaken = true
+		}
+	}
+	m.stream.RaiseFloor(t, floor)
+}

@@ -1,0 +1,139 @@
+package outbox
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"strings"
+
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// A restore can bring back a participant who was removed. The device therefore lists the participants after it has
+// written, and again before it sends anything that is older than a restore. The hash of a list has the time of each
+// join. If the two are equal, everybody who takes part now did so from before the backup until after the last write.
+
+// ParticipantsChanged is the Reason of an operation that might reach other people than it was written for.
+const ParticipantsChanged = "PARTICIPANTS_CHANGED"
+
+// maxAudience is the most participants that are compared: one page of a gateway.
+const maxAudience = 400
+
+// awaitsAudience reports whether an operation waits for the comparison of the participants.
+func awaitsAudience(op *record.Operation) bool { return op.Restored && record.Writes(op) && waits(op) }
+
+func hasAudience(t *ledger.Timeline) bool { return t.Role != "" || t.Left || t.Audience.Exists }
+
+// wrote takes the answer to an append or an edit. answer is nil for an edit.
+func (o *Outbox) wrote(t *ledger.Timeline, answer *pb.AppendResponse) {
+	a, version := t.Audience, answer.GetRecipientsVersion()
+	if answer.GetInboxes() > 0 && version > 0 {
+		if version != a.Version {
+			a = record.Audience{Exists: true, Version: version}
+		}
+		a.Outdated = a.Hash == ""
+	} else {
+		a.Outdated = true
+	}
+	if a != t.Audience {
+		o.ledger.Change(t.ID).Audience = a
+	}
+}
+
+// NeedsAudience reports whether the participants are to be listed. An answer that is yet to come may spare that.
+func (o *Outbox) NeedsAudience(t *ledger.Timeline) bool {
+	return hasAudience(t) && o.link.Modern && t.Audience.Outdated && !t.Audience.TooMany && o.writing[t] == 0 ||
+		slices.ContainsFunc(o.ops, func(op *record.Operation) bool {
+			return op.Timeline == t.ID && awaitsAudience(op) && o.link.Modern
+		})
+}
+
+// AskAudience lists the participants.
+func (o *Outbox) AskAudience(t *ledger.Timeline) {
+	request := &pb.ListParticipantsRequest{
+		By: &pb.ListParticipantsRequest_Timeline{Timeline: t.ID}, PageSize: maxAudience,
+	}
+	a, frame := t.Asked(), &pb.DeviceFrame{Request: &pb.DeviceFrame_ListParticipants{ListParticipants: request}}
+	o.link.Ask(link.ListingAudience, frame, func(f *pb.GatewayFrame) {
+		page := f.GetListParticipants()
+		switch {
+		case page == nil && link.MayPass(f.GetProblem()):
+			o.link.Greeted = false // the cluster that answers next may be a restored one
+			o.link.Pause(f.GetProblem())
+		case a.Current() && t.Doubt != record.Restored:
+			o.takeAudience(o.ledger.Change(t.ID), page)
+		}
+	})
+}
+
+// takeAudience lets the operations go that have waited for the participants, or keeps them for the user to decide.
+// page is nil if the cluster has refused it.
+func (o *Outbox) takeAudience(t *ledger.Timeline, page *pb.ListParticipantsResponse) {
+	before, now := t.Audience.Hash, audienceHash(page)
+	waiting := slices.DeleteFunc(slices.Clone(o.ops), func(op *record.Operation) bool {
+		return op.Timeline != t.ID || !awaitsAudience(op)
+	})
+	// What was never sent is no replay. It stays only if a change is known, or behind something else that stays.
+	replays := slices.ContainsFunc(waiting, func(op *record.Operation) bool { return op.Maybe })
+	same := before != "" && before == now || before == "" && !replays
+	for _, op := range waiting {
+		op.Restored = false
+		if same {
+			o.storeOperation(op)
+		} else {
+			o.end(op, ParticipantsChanged)
+		}
+	}
+	t.Audience.Hash = now
+	t.Audience.TooMany = now == ""
+	t.Audience.Outdated = o.writing[t] > 0
+	if c := page.GetConversation(); c.GetCount() > 0 && !c.GetFanOut() { // the recipient set does not follow them
+		t.Audience.Version = 0
+	}
+}
+
+// audienceHash returns "" unless the page has all participants. Of a plain recipient set it has only the version.
+func audienceHash(page *pb.ListParticipantsResponse) string {
+	if page == nil || page.GetNextPageToken() != "" {
+		return ""
+	}
+	var text strings.Builder
+	for _, p := range page.GetParticipants() {
+		fmt.Fprintln(&text, p.GetUser(), p.GetFirstSeqId(), record.MillisOf(p.GetJoinedAt()))
+	}
+	if text.Len() == 0 {
+		fmt.Fprint(&text, page.GetRecipientsVersion())
+	}
+	return shortHash(text.String())
+}
+
+func shortHash(text string) string {
+	hash := sha256.Sum256([]byte(text))
+	return base64.StdEncoding.EncodeToString(hash[:18])
+}
+
+// DoubtAudiences follows a change of the history. What the outbox has waits for a comparison of the participants.
+func (o *Outbox) DoubtAudiences() {
+	for _, op := range o.ops {
+		t := o.ledger.Timelines[op.Timeline]
+		if !record.Writes(op) || op.Reason != "" || !hasAudience(t) {
+			continue
+		}
+		if op.Maybe || op.State == record.Sending { // it may have been applied after the last list
+			t.Audience.Outdated = true
+		}
+		op.Restored = true
+		o.storeOperation(op)
+	}
+	for _, t := range o.ledger.Timelines {
+		a := record.Audience{Exists: t.Audience.Exists}
+		if !t.Audience.Outdated {
+			a.Hash = t.Audience.Hash
+		}
+		t.Audience = a
+	}
+}

@@ -1,0 +1,79 @@
+package outbox
+
+import (
+	"maps"
+
+	"tidemark"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Conflict is the Reason of an edit whose message no longer has the expected revision.
+const Conflict = "REVISION_CONFLICT"
+
+// prepareEdit keeps the silence and the tags of a message, and adds the condition unless Config.OverwritingEdits.
+func (o *Outbox) prepareEdit(op *record.Operation) {
+	m := o.ledger.Shown(o.ledger.Timelines[op.Timeline], op.Target)
+	if _, has := op.Attributes[tidemark.SilentAttribute]; m.GetSilent() && !has {
+		op.Attributes = record.WithSilence(op.Attributes)
+	}
+	o.keepTags(op, m)
+	if !o.ledger.Config.OverwritingEdits && op.ExpectedRevision == nil {
+		op.ExpectedRevision = o.knownRevision(op)
+	}
+}
+
+// knownRevision returns that of an operation's target, with the device's own edits that have yet to come back. It is
+// nil if the device does not have the message.
+func (o *Outbox) knownRevision(op *record.Operation) *uint64 {
+	m := o.ledger.Shown(o.ledger.Timelines[op.Timeline], op.Target)
+	if m == nil {
+		return nil
+	}
+	revision := m.GetRevision().GetRevision()
+	for _, other := range o.ops {
+		if other.State == record.Sent && isConditionalLike(other, op) {
+			revision = max(revision, *other.ExpectedRevision+1)
+		}
+	}
+	return &revision
+}
+
+func isConditionalLike(op *record.Operation, other *record.Operation) bool {
+	return op.ExpectedRevision != nil && op.Timeline == other.Timeline && op.Target == other.Target
+}
+
+// rebase has the operations that wait behind an applied one expect its revision: a device does not conflict with
+// itself. If the first one conflicts instead, so do they.
+func (o *Outbox) rebase(applied *record.Operation) {
+	for _, op := range o.ops {
+		if isConditionalLike(applied, op) && op.ExpectedRevision != nil && op.Order > applied.Order &&
+			op.State == record.Queued && *op.ExpectedRevision == *applied.ExpectedRevision {
+			op.ExpectedRevision = new(*applied.ExpectedRevision + 1)
+			o.storeOperation(op)
+		}
+	}
+}
+
+// keepTags gives an edit that says nothing of tags those of its message, or of the edit before it in the outbox. An
+// empty attribute removes them.
+func (o *Outbox) keepTags(op *record.Operation, m *pb.Message) {
+	tags, given := op.Attributes[tidemark.TagsAttribute]
+	if !given {
+		tags = m.GetAttributes()[tidemark.TagsAttribute]
+		for _, other := range o.ops {
+			if other.Kind == record.Edit && other.Timeline == op.Timeline && other.Target == op.Target &&
+				other.Reason == "" {
+				tags = other.Attributes[tidemark.TagsAttribute]
+			}
+		}
+	}
+	all := map[string]string{tidemark.TagsAttribute: tags}
+	maps.Copy(all, op.Attributes)
+	if tidemark.TagsOf(all).None() {
+		delete(all, tidemark.TagsAttribute)
+	}
+	if len(all) != len(op.Attributes) {
+		op.Attributes = all
+	}
+}

@@ -1,0 +1,5 @@
+package outbox
+
+import "tidemark/internal/planted"
+
+func plantedDoubleEcho() bool { return planted.Is(planted.DeviceDoubleEcho) }

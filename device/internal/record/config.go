@@ -1,0 +1,28 @@
+// Package record declares the data of a device, and the format of its store. Package device gives the types that apps
+// use their public names, so their fields and methods are a promise.
+package record
+
+import "time"
+
+// Config says whose replica it is, and how patient. User and Device are required.
+type Config struct {
+	User, Device string
+	// Conversations begins the id of each timeline whose messages are taken out of the inbox; by default "conv/". The
+	// inbox keeps only a reference to those. Its other entries arrive as its own messages.
+	Conversations string
+	// MaxAttempts and MaxAge end the sending of an operation, by whichever comes first. 0 is no bound.
+	MaxAttempts int
+	MaxAge      time.Duration
+	// Migrations are those of the app's own records, the oldest first. Their keys begin with "x". Only ever add one.
+	Migrations []Migration
+	// MaxBehind, if not 0, is the most entries that a conversation or the inbox catches up with. Beyond it the device
+	// goes on at the end, tells Skipped, and drops what it has stored of the conversation: windows fetch what they
+	// show. Consumers miss what is skipped.
+	MaxBehind uint64
+	// OverwritingEdits sends edits without a condition. Otherwise each gets the ExpectedRevision of the message as the
+	// device has it.
+	OverwritingEdits bool
+	// WithoutPushes keeps the device from following its own inbox, inbox/USER/DEVICE, from the first message on, and
+	// "broadcast" from its first connection on. Otherwise their messages arrive, and they are no conversations.
+	WithoutPushes bool
+}

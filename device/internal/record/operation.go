@@ -1,0 +1,74 @@
+package record
+
+import "tidemark"
+
+// Kind is what an Operation does.
+type Kind string
+
+// The kinds of operations.
+const (
+	Append Kind = "append"
+	Edit   Kind = "edit"
+	Recall Kind = "recall"
+	// Leave removes the user from the participants. It has no target and no content.
+	Leave Kind = "leave"
+)
+
+// State is how far an Operation has come.
+type State string
+
+const (
+	// Queued waits for its turn, and was certainly not applied.
+	Queued State = "queued"
+	// Sending waits for its answer.
+	Sending State = "sending"
+	// Sent is acknowledged by the cluster. It leaves the outbox when the timeline has it.
+	Sent State = "sent"
+	// Rejected was not applied, and is not sent again unless the app says so.
+	Rejected State = "rejected"
+	// Unknown may have been applied. It is sent again with the same id, unless it has a Reason.
+	Unknown State = "unknown"
+)
+
+// Operation is something that the user has done, from then until the timeline has it.
+type Operation struct {
+	// The app sets these. ID is the message id. Target is the SeqId that an edit or a recall is about.
+	Kind       Kind              `json:"kind"`
+	ID         string            `json:"id"`
+	Timeline   string            `json:"timeline"`
+	Target     uint64            `json:"target,omitempty"`
+	Type       string            `json:"type,omitempty"`
+	Payload    []byte            `json:"payload,omitempty"`
+	Attributes map[string]string `json:"attributes,omitempty"`
+	// ClientTime is in RFC 3339, or empty.
+	ClientTime string `json:"client_time,omitempty"`
+	// ExpectedRevision, if not nil, has an edit or a recall rejected with REVISION_CONFLICT unless it is the revision
+	// of the message. That of a message that was never revised is 0.
+	ExpectedRevision *uint64 `json:"expected_revision,omitempty"`
+
+	// Order is its place in the outbox.
+	Order uint64 `json:"order,omitempty"`
+	State State  `json:"state,omitempty"`
+	// SeqID is that of its entry, once it is Sent.
+	SeqID uint64 `json:"seq_id,omitempty"`
+	// Reason says why it is not sent again: one of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway, or
+	// PARTICIPANTS_CHANGED after a restore.
+	Reason string `json:"reason,omitempty"`
+	// Detail is the text that came with the Reason. That of REFUSED is the backend's, and is meant for the user.
+	Detail string `json:"detail,omitempty"`
+	// Attempts counts from SinceMillis. Maybe says that one of them may have been applied.
+	Attempts    int   `json:"attempts,omitempty"`
+	SinceMillis int64 `json:"since_millis,omitempty"`
+	Maybe       bool  `json:"maybe,omitempty"`
+	// Restored marks a recall that the device repeats after a restore, and an append or an edit that waits until the
+	// participants have been compared after one.
+	Restored bool `json:"restored,omitempty"`
+	// ExpiresMillis is when content that the cluster has once taken expires and leaves the outbox, or 0.
+	ExpiresMillis int64 `json:"expires_millis,omitempty"`
+}
+
+// OperationTags returns the tags of an operation's content.
+func OperationTags(op *Operation) tidemark.Tags { return tidemark.TagsOf(op.Attributes) }
+
+// Writes reports whether an operation has content that others get to read.
+func Writes(op *Operation) bool { return op.Kind == Append || op.Kind == Edit }

@@ -1,0 +1,154 @@
+package record
+
+import (
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Priority says how a timeline is kept up to date.
+type Priority uint8
+
+const (
+	// Background timelines have no subscription. Their messages come by way of the inbox.
+	Background Priority = iota
+	// Followed timelines have one.
+	Followed
+	// OnScreen timelines are followed and pulled first, and wait less for a hole to close.
+	OnScreen
+)
+
+// Doubt says why a timeline is compared with the cluster's before anything more is applied to it.
+type Doubt uint8
+
+const (
+	// NoDoubt is the normal case.
+	NoDoubt Doubt = iota
+	// Suspected follows an answer or a digest that does not fit.
+	Suspected
+	// Restored follows a change of the cluster's history.
+	Restored
+)
+
+// Timeline is what a device knows of one timeline. All of it is stored in the same transaction as its messages.
+type Timeline struct {
+	ID       string   `json:"id"`
+	Priority Priority `json:"priority"`
+	// Intervals are the SeqIds that are stored. None is below Floor or above Complete.
+	Intervals Intervals `json:"intervals"`
+	// Floor is the first SeqId that exists and that the user may see, as far as the device knows.
+	Floor uint64 `json:"floor"`
+	// Complete is where the app's stream of messages stands. It began at 0, or at the newest message when the device
+	// first heard of the timeline. Digest is that of Complete, or empty if it is not known.
+	Complete uint64 `json:"complete"`
+	Digest   []byte `json:"digest"`
+	// Announced is the highest SeqId that the device has heard of. There is a hole while it is above Complete.
+	Announced uint64 `json:"announced"`
+	// Read is the user's read mark. The cluster has ReadAcked of it, and Delivered as the mark of this device.
+	Read      uint64 `json:"read"`
+	ReadAcked uint64 `json:"read_acked"`
+	Delivered uint64 `json:"delivered"`
+	// Unread counts as the cluster does, up to the SeqId Counted. While it is Stale, the cluster has to be asked.
+	Unread  uint64 `json:"unread"`
+	Counted uint64 `json:"counted"`
+	Stale   bool   `json:"stale"`
+	// Consumed is how far the timeline's consumer has come.
+	Consumed uint64 `json:"consumed"`
+	// ActivityMillis is the server time of the newest message, since 1970.
+	ActivityMillis int64 `json:"activity_millis"`
+	Doubt          Doubt `json:"doubt"`
+	// Listed says that the user has a dialog in it. FromNow says that Complete has yet to be learnt.
+	Listed  bool `json:"listed"`
+	FromNow bool `json:"from_now"`
+
+	// Newest is the newest message that is not silent, or nil. It need not be among the stored ones. Attributes are
+	// those of the timeline. Nobody may change either.
+	Newest     *pb.Message       `json:"-"`
+	Attributes map[string]string `json:"attributes,omitempty"`
+	// Role is "reader", "writer" or "moderator" for a participant, and else empty.
+	Role string `json:"role,omitempty"`
+	// Left says that the user was removed, or the conversation deleted. The device then asks nothing about it.
+	Left bool `json:"left,omitempty"`
+	// JoinedMillis is the time of a join while Complete has yet to be learnt after it, and else 0.
+	JoinedMillis int64 `json:"joined_millis,omitempty"`
+	// Hidden says that the user has deleted it for itself, when the floor was HiddenAt, and no message has come since.
+	Hidden   bool   `json:"hidden,omitempty"`
+	HiddenAt uint64 `json:"hidden_at,omitempty"`
+	// The cluster has yet to learn these: that Read was moved back, the floor of a Clear, and HiddenAt.
+	Rewound bool   `json:"rewound,omitempty"`
+	Cleared uint64 `json:"cleared,omitempty"`
+	Hiding  bool   `json:"hiding,omitempty"`
+
+	// These are the user's settings, the same on all devices. MutedUntilMillis is the end of the mute since 1970, or 0.
+	// MarkedUnread is a reminder that changes no count. DialogAttributes are the app's own; nobody may change them.
+	Muted            bool              `json:"muted,omitempty"`
+	MutedUntilMillis int64             `json:"muted_until_millis,omitempty"`
+	Pinned           bool              `json:"pinned,omitempty"`
+	MarkedUnread     bool              `json:"marked_unread,omitempty"`
+	DialogAttributes map[string]string `json:"dialog_attributes,omitempty"`
+	// Dialog is what the cluster has of them, and Unsent what it has yet to learn.
+	Dialog Dialog       `json:"dialog,omitzero"`
+	Unsent DialogUpdate `json:"unsent,omitzero"`
+
+	// These are for a restore. ClearedTo is the floor of this device's last Clear. Recalled has the ids of recalled
+	// messages that the cluster has lost, and that their senders may send again. Nobody may change it.
+	Audience  Audience `json:"audience,omitzero"`
+	ClearedTo uint64   `json:"cleared_to,omitempty"`
+	Recalled  []string `json:"recalled,omitempty"`
+	// Unreached is the SeqId up to which the timeline may have recalls that the inbox does not bring, or 0. Dropped
+	// says that the device has raised Floor for that, after the user had left.
+	Unreached uint64 `json:"unreached,omitempty"`
+	Dropped   bool   `json:"dropped,omitempty"`
+	// LeftAt is the SeqId of the inbox entry that told of the removal, or 0 if the cluster may not have one.
+	LeftAt uint64 `json:"left_at,omitempty"`
+	// LostAfterMillis is the server time after which a restore may have lost entries, until they are compared; or 0.
+	LostAfterMillis int64 `json:"lost_after_millis,omitempty"`
+
+	// UnreadMentions counts those of Unread that mention the user. NextMention is the oldest of them, or 0.
+	UnreadMentions uint64 `json:"unread_mentions,omitempty"`
+	NextMention    uint64 `json:"next_mention,omitempty"`
+	// UnsentTags are the read marks of tags that the cluster has yet to learn. Nobody may change them or Selections.
+	UnsentTags []tidemark.TagMark `json:"unsent_tags,omitempty"`
+	Selections []Selection        `json:"selections,omitempty"`
+	// Expired is the last entry that the device has dropped for its lifetime, or 0. ExpiredMillis is its server time.
+	Expired       uint64 `json:"expired,omitempty"`
+	ExpiredMillis int64  `json:"expired_millis,omitempty"`
+}
+
+// Audience is what a device knows of those who could read what it has written in a timeline.
+type Audience struct {
+	// Hash is that of the participants, or empty if they are not known.
+	Hash string `json:"hash,omitempty"`
+	// Outdated says that the device has written since it listed them. TooMany says that it cannot list them.
+	Outdated bool `json:"outdated,omitempty"`
+	TooMany  bool `json:"too_many,omitempty"`
+	// Exists says that the timeline has had participants or a recipient set. Version is that of the set, or 0. While
+	// appends report the same one, the participants need not be listed again.
+	Exists  bool   `json:"exists,omitempty"`
+	Version uint64 `json:"version,omitempty"`
+}
+
+// Selection is what a device remembers of the views with one Tag and WithoutReplies. Apps do not need it.
+type Selection struct {
+	Tag            string `json:"tag,omitempty"`
+	WithoutReplies bool   `json:"without_replies,omitempty"`
+	// Gaps are SeqIds that such a view leaves out.
+	Gaps Intervals `json:"gaps,omitempty"`
+	// Count is what the cluster has last said of the tag.
+	Count         tidemark.TagCount `json:"count,omitzero"`
+	FetchedMillis int64             `json:"fetched_millis"`
+}
+
+// Dialog is what the cluster has last said of the user's settings in a conversation. Apps show the fields of Timeline,
+// which include what the user has changed since.
+type Dialog struct {
+	Exists           bool              `json:"exists,omitempty"`
+	Muted            bool              `json:"muted,omitempty"`
+	MutedUntilMillis int64             `json:"muted_until_millis,omitempty"`
+	Pinned           bool              `json:"pinned,omitempty"`
+	MarkedUnread     bool              `json:"marked_unread,omitempty"`
+	Attributes       map[string]string `json:"attributes,omitempty"`
+	HiddenBefore     uint64            `json:"hidden_before,omitempty"`
+	// Timed says that a sync has shown the end of the mute, so the cluster will tell when that has come. It does not
+	// tell of an update whose time had passed.
+	Timed bool `json:"timed,omitempty"`
+}

@@ -1,0 +1,90 @@
+package record
+
+import (
+	"cmp"
+	"maps"
+)
+
+// DialogUpdate changes the user's settings in a conversation. A field that is nil changes nothing.
+type DialogUpdate struct {
+	Muted *bool `json:"muted,omitempty"`
+	// MutedUntilMillis goes with a Muted that is true. It is the end of the mute since 1970, or 0 for none.
+	MutedUntilMillis int64 `json:"muted_until_millis,omitempty"`
+	Pinned           *bool `json:"pinned,omitempty"`
+	MarkedUnread     *bool `json:"marked_unread,omitempty"`
+	// Attributes are set key by key. An empty value removes its key. A dialog has at most 1,024 bytes of them.
+	Attributes map[string]string `json:"attributes,omitempty"`
+}
+
+// IsZero reports whether the update changes nothing.
+func (u DialogUpdate) IsZero() bool {
+	return u.Muted == nil && u.Pinned == nil && u.MarkedUnread == nil && len(u.Attributes) == 0
+}
+
+// Combined returns the update that does what u and a later one do. It shares no memory with the later one.
+func Combined(u DialogUpdate, later DialogUpdate) DialogUpdate {
+	if later.Muted != nil {
+		u.Muted, u.MutedUntilMillis = new(*later.Muted), later.MutedUntilMillis
+	}
+	if later.Pinned != nil {
+		u.Pinned = new(*later.Pinned)
+	}
+	if later.MarkedUnread != nil {
+		u.MarkedUnread = new(*later.MarkedUnread)
+	}
+	u.Attributes = Merged(u.Attributes, later.Attributes, func(_, _ string) bool { return false })
+	return u
+}
+
+// Remaining returns what is left of an update after another one was sent.
+func Remaining(u DialogUpdate, sent DialogUpdate) DialogUpdate {
+	same := func(a, b *bool) bool { return a != nil && b != nil && *a == *b }
+	if same(u.Muted, sent.Muted) && u.MutedUntilMillis == sent.MutedUntilMillis {
+		u.Muted, u.MutedUntilMillis = nil, 0
+	}
+	if same(u.Pinned, sent.Pinned) {
+		u.Pinned = nil
+	}
+	if same(u.MarkedUnread, sent.MarkedUnread) {
+		u.MarkedUnread = nil
+	}
+	wasSent := func(key, value string) bool { return hasPair(sent.Attributes, key, value) }
+	u.Attributes = Merged(u.Attributes, nil, wasSent)
+	return u
+}
+
+// Updated returns a dialog after an update.
+func Updated(d Dialog, u DialogUpdate) Dialog {
+	if u.Muted != nil {
+		d.Muted, d.MutedUntilMillis = *u.Muted, u.MutedUntilMillis
+		d.Timed = false
+	}
+	d.Pinned = *cmp.Or(u.Pinned, &d.Pinned)
+	d.MarkedUnread = *cmp.Or(u.MarkedUnread, &d.MarkedUnread)
+	if len(u.Attributes) > 0 {
+		d.Attributes = Merged(d.Attributes, u.Attributes, func(key, _ string) bool {
+			return hasPair(u.Attributes, key, "")
+		})
+	}
+	return d
+}
+
+func hasPair(attributes map[string]string, key, value string) bool {
+	found, has := attributes[key]
+	return has && found == value
+}
+
+// Merged returns a new map with the pairs of two others that are not dropped, or nil if there are none.
+func Merged(earlier, later map[string]string, dropped func(key, value string) bool) map[string]string {
+	all := map[string]string{}
+	maps.Copy(all, earlier)
+	maps.Copy(all, later)
+	maps.DeleteFunc(all, dropped)
+	if len(all) == 0 {
+		return nil
+	}
+	return all
+}
+
+// MuteOf returns the update that a setting's payload stands for.
+func MuteOf(payload []byte) DialogUpdate { return DialogUpdate{Muted: new(string(payload) == "true")} }

@@ -1,0 +1,36 @@
+package record
+
+import (
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// View says which messages a window has. None has reactions.
+type View struct {
+	// Tag, if not empty, selects the messages with it, such as the replies of tidemark.ThreadTag.
+	Tag string
+	// WithoutReplies leaves out the messages that are in a thread. It does not go with Tag.
+	WithoutReplies bool
+	// The window has up to Count messages that end at the SeqId Last, or at the newest one if that is 0. Silent ones
+	// count only with a Tag.
+	Last  uint64
+	Count int
+}
+
+// Window is a part of a timeline in which no message of its View is missing.
+type Window struct {
+	Timeline Timeline
+	// Messages are in the order of their SeqIds, without revision entries and reactions.
+	Messages []*pb.Message
+	// Pending are the timeline's operations, without the appends that the view leaves out. None of them is in
+	// Messages too.
+	Pending []Operation
+	// Loading says that older messages of the window are being fetched, and Older that there are more before it.
+	Loading, Older bool
+	// Summaries has the reactions and replies of the messages that have some, by SeqId. Tagged counts the view's tag in
+	// the whole timeline. Both include the reactions and marks that the device has yet to send.
+	Summaries map[uint64]tidemark.MessageSummary
+	Tagged    tidemark.TagCount
+	// Counting says that either may be outdated until the cluster has answered.
+	Counting bool
+}

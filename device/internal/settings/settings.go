@@ -1,0 +1,194 @@
+// Package settings shows and sends the user's settings of each conversation, such as a mute.
+package settings
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tidemark"
+	"tidemark/device/internal/dialogs"
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/outbox"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Settings knows when the next mute ends.
+type Settings struct {
+	ledger  *ledger.Ledger
+	link    *link.Link
+	outbox  *outbox.Outbox
+	dialogs *dialogs.Dialogs
+
+	// mutesDue is when a mute may change without a change of its timeline, in milliseconds since 1970.
+	mutesDue int64
+	// hearsOfMutes says that the device is connected, and has synced its dialogs.
+	hearsOfMutes bool
+}
+
+// New returns the part on top of those that it calls.
+func New(l *ledger.Ledger, c *link.Link, o *outbox.Outbox, d *dialogs.Dialogs) *Settings {
+	return &Settings{ledger: l, link: c, outbox: o, dialogs: d}
+}
+
+// A timeline shows the cluster's settings with those on top that the device has yet to send.
+
+// Validate fails if an update is invalid, or the user does not have the conversation.
+func (s *Settings) Validate(id string, u record.DialogUpdate) error {
+	t := s.ledger.Timelines[id]
+	switch {
+	case t == nil || t.Left || !s.ledger.MayHaveDialog(id):
+		return tidemark.Invalid("timeline", "must be a conversation that the user has")
+	case u.MutedUntilMillis != 0 && (u.Muted == nil || !*u.Muted):
+		return tidemark.Invalid("muted_until", "goes only with muted set to true")
+	case u.MutedUntilMillis < 0 || u.MutedUntilMillis > MaxMillis:
+		return tidemark.Invalid("muted_until", "must be between 1970 and 2262")
+	}
+	if err := tidemark.AttributesFromMap(u.Attributes).Validate("attributes"); err != nil {
+		return err
+	}
+	unsent := record.Combined(t.Unsent, u)
+	size := tidemark.AttributesFromMap(record.Updated(t.Dialog, unsent).Attributes).Size()
+	removed := len(strings.Join(RequestOf(unsent, id).GetRemoveAttributes(), ""))
+	if limit := tidemark.MaxDialogAttributesBytes; len(u.Attributes) > 0 && max(size, removed) > limit {
+		return tidemark.Invalid("attributes", "must have at most %d bytes in a dialog", limit)
+	}
+	return nil
+}
+
+// Update keeps a valid update until the cluster has it.
+func (s *Settings) Update(id string, u record.DialogUpdate) {
+	t := s.ledger.Change(id)
+	t.Unsent = record.Combined(t.Unsent, u)
+}
+
+// MaxMillis is the last time that the cluster can store, in the year 2262.
+const MaxMillis int64 = math.MaxInt64 / 1_000_000
+
+// shownDialog returns the settings that the user sees now, and notes when their mute ends.
+func (s *Settings) shownDialog(t *ledger.Timeline) record.Dialog {
+	if t.Left {
+		return record.Dialog{}
+	}
+	d := record.Updated(record.Updated(t.Dialog, s.outbox.QueuedMute(t)), t.Unsent)
+	if d.Timed && s.hearsOfMutes { // the device's clock may be wrong
+		return d
+	}
+	if d.MutedUntilMillis > s.ledger.Now.UnixMilli() {
+		s.mutesDue = min(s.mutesDue, d.MutedUntilMillis)
+	} else if d.MutedUntilMillis > 0 {
+		d.Muted, d.MutedUntilMillis = false, 0
+	}
+	return d
+}
+
+// Review has the step settle the timelines whose mutes the clock, the outbox or the connection has changed.
+func (s *Settings) Review() {
+	hears := s.dialogs.HasSynced()
+	if s.ledger.Now.UnixMilli() < s.mutesDue && hears == s.hearsOfMutes {
+		return
+	}
+	s.hearsOfMutes = hears
+	s.mutesDue = math.MaxInt64
+	for id, t := range s.ledger.Timelines {
+		if d := s.shownDialog(t); d.Muted != t.Muted || d.MutedUntilMillis != t.MutedUntilMillis {
+			s.ledger.Change(id)
+		}
+	}
+}
+
+// Settle gives a timeline the settings that the user sees.
+func (s *Settings) Settle(t *ledger.Timeline) {
+	d := s.shownDialog(t)
+	t.Muted, t.MutedUntilMillis = d.Muted, d.MutedUntilMillis
+	t.Pinned, t.MarkedUnread, t.DialogAttributes = d.Pinned, d.MarkedUnread, d.Attributes
+	t.Listed = t.Listed || s.ledger.IsSynced(t) && !t.Left
+	t.Hidden = max(t.HiddenAt, d.HiddenBefore) >= t.First() && t.Newest == nil && t.Unread == 0
+}
+
+// RequestOf converts an update of a timeline for the protocol.
+func RequestOf(u record.DialogUpdate, id string) *pb.DialogUpdate {
+	request := &pb.DialogUpdate{
+		Timeline: id, Muted: u.Muted, Pinned: u.Pinned, MarkedUnread: u.MarkedUnread,
+		SetAttributes: record.Updated(record.Dialog{}, u).Attributes,
+	}
+	if u.MutedUntilMillis > 0 {
+		request.MutedUntil = timestamppb.New(time.UnixMilli(u.MutedUntilMillis))
+	}
+	for _, key := range slices.Sorted(maps.Keys(u.Attributes)) {
+		if u.Attributes[key] == "" {
+			request.RemoveAttributes = append(request.RemoveAttributes, key)
+		}
+	}
+	return request
+}
+
+// MayUpdate holds settings back behind what the user did earlier and would undo them: a mark ends a reminder.
+func (s *Settings) MayUpdate(t *ledger.Timeline) bool {
+	return s.link.Dialogs && !t.Unsettable && !t.HasUnsentMarks() && s.outbox.QueuedMute(t).IsZero()
+}
+
+// Send sends the unsent settings of some timelines.
+func (s *Settings) Send(timelines []*ledger.Timeline) {
+	request := &pb.UpdateDialogsRequest{User: s.ledger.Config.User, PartialSuccess: true}
+	all := ledger.AskedOf(timelines[:min(len(timelines), tidemark.MaxDialogUpdates)])
+	var sent []record.DialogUpdate
+	for _, t := range all {
+		sent = append(sent, t.Unsent)
+		request.Updates = append(request.Updates, RequestOf(t.Unsent, t.ID))
+	}
+	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_UpdateDialogs{UpdateDialogs: request}}
+	s.link.Ask(link.AckingRead, frame, func(f *pb.GatewayFrame) {
+		switch p := f.GetProblem(); {
+		case link.LacksDialogs(p):
+			s.dialogs.FallBack()
+		case f.GetUpdateDialogs() == nil && link.MayPass(p):
+			s.link.PauseOutbox(p)
+		default:
+			failed := link.ReasonsOf(f.GetUpdateDialogs().GetFailed())
+			for i, t := range all {
+				s.updated(t, sent[i], cmp.Or(p.GetTitle(), failed[t.ID]))
+			}
+		}
+	})
+}
+
+// updated takes the answer to an update. reason is empty if the cluster has applied it.
+func (s *Settings) updated(t ledger.Asked, sent record.DialogUpdate, reason string) {
+	if s.ledger.Change(t.ID) != t.Timeline || reason != "" && !t.Current() {
+		return
+	}
+	if reason != "" {
+		s.ledger.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: reason})
+	}
+	switch {
+	case reason == "":
+		t.Dialog = record.Updated(t.Dialog, sent)
+		if sent.MutedUntilMillis > 0 { // the time may have passed by the cluster's clock
+			s.link.Resync()
+		}
+	case reason == "PERMISSION_DENIED":
+		t.Unsettable = true
+		return
+	case len(sent.Attributes) > 0: // another device may have used up their room, so the rest is tried alone
+		sent = record.DialogUpdate{Attributes: sent.Attributes}
+	}
+	t.Unsent = record.Remaining(t.Unsent, sent)
+}
+
+// Outdate has the next Review look at all mutes.
+func (s *Settings) Outdate() { s.mutesDue = 0 }
+
+// Wake asks for a step when the next mute ends.
+func (s *Settings) Wake() {
+	if s.mutesDue <= MaxMillis {
+		s.ledger.WakeAt(time.UnixMilli(max(s.mutesDue, s.ledger.Now.UnixMilli())))
+	}
+}

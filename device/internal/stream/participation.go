@@ -1,0 +1,171 @@
+package stream
+
+import (
+	"strconv"
+	"strings"
+
+	"tidemark"
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// The inbox tells of joins, changes and removals, in order with the messages. Where the device has missed a part of
+// the inbox, it concludes them from the list of conversations.
+
+func (s *Stream) takeParticipation(m *pb.Message) {
+	said := m.GetAttributes()
+	id := said["timeline"]
+	if tidemark.TimelineID(id).Validate("timeline") != nil || s.ledger.IsFeed(id) {
+		return
+	}
+	s.link.Resync()
+	switch t := s.ledger.Change(id); said["event"] {
+	case tidemark.EventJoined:
+		s.ledger.SetQuit(id, false)
+		s.takeJoin(record.Joined, t, m)
+	case tidemark.EventChanged:
+		s.takeJoin(record.Changed, t, m)
+	case tidemark.EventRemoved:
+		if t == nil || !t.Left {
+			s.ledger.Emit(record.Event{Kind: record.Left, Timeline: id})
+		}
+		if t != nil {
+			s.Depart(t)
+			t.LeftAt = m.GetSeqId()
+			takeLacks(t, said)
+		}
+	case tidemark.EventDeleted:
+		if t == nil || t.Complete == 0 && !t.Left {
+			s.ledger.Emit(record.Event{Kind: record.Deleted, Timeline: id})
+		}
+		if t != nil {
+			s.Vanished(t, t.Announced)
+			s.Depart(t)
+		}
+	}
+}
+
+// takeJoin takes an entry that says what the user is now. t is nil if the device does not know the conversation.
+func (s *Stream) takeJoin(kind record.EventKind, t *ledger.Timeline, m *pb.Message) {
+	said := m.GetAttributes()
+	first, _ := strconv.ParseUint(said["first_seq_id"], 10, 53) // without one the cursor tells
+	first = max(first, 1)
+	if t == nil {
+		t = s.ledger.Create(said["timeline"], first-1)
+		t.Floor = first
+		t.JoinedMillis = record.MillisOf(m.GetServerTime())
+	}
+	s.Readmit(t)
+	t.Role = said["role"]
+	t.Listed = true
+	t.Returned = false
+	s.ledger.Emit(record.Event{Kind: kind, Timeline: t.ID, Role: t.Role, To: first})
+	s.RaiseFloor(t, first) // only the cursor can lower it: the user may have cleared the history
+}
+
+// PlaceJoined begins the stream of a joined conversation after a SeqId, so that its history does not arrive as news.
+func (s *Stream) PlaceJoined(t *ledger.Timeline, after uint64) {
+	if t.JoinedMillis != 0 {
+		t.JoinedMillis = 0
+		s.jump(t, after)
+	}
+}
+
+// Readmit forgets what the cluster has refused, and has the timeline counted and followed again.
+func (s *Stream) Readmit(t *ledger.Timeline) {
+	s.link.Unfollow(t)
+	t.Turn++
+	t.Access = ledger.Access{}
+	if t.Left && t.Doubt == record.Restored {
+		t.Returned = true
+		t.Audience.Exists = true // the role comes later
+	}
+	if t.Dropped { // the cursor tells the floor
+		t.Floor = 1
+		t.Dropped = false
+	}
+	t.Left = false
+	t.Viewing = ledger.Viewing{}
+	t.Stale = true
+	t.Overtaken = true
+	t.Unseen = true
+}
+
+// Depart ends all requests about a conversation. Its messages stay, as far as DropUnreached leaves them.
+func (s *Stream) Depart(t *ledger.Timeline) {
+	if t.Doubt == record.Suspected { // nobody would answer a verify
+		t.Doubt = record.NoDoubt
+	}
+	t.JoinedMillis = 0
+	s.Drain(t)
+	s.link.Unfollow(t)
+	t.Turn++
+	t.Access = ledger.Access{}
+	t.Overtaken = true
+	t.Left = true
+	t.LeftAt = 0
+	t.Listed = false
+	t.Role = ""
+	t.Rewound = false
+	t.Cleared = 0
+	t.Hiding = false
+	t.ClearedTo = 0
+	t.Unsent = record.DialogUpdate{}
+	t.Audience = record.Audience{} // the user's own removal has changed them
+	if s.ledger.Account.Missed || t.Doubt == record.Restored {
+		t.MayMissRecalls(t.Complete + 1)
+	}
+}
+
+// SettleLeft gives up what only the cluster could bring.
+func (s *Stream) SettleLeft(t *ledger.Timeline) {
+	s.Unpark(t, record.Everything.Last)
+	t.Announced = t.Complete
+	t.Wanted = nil
+	t.SetTally(ledger.Tally{})
+	t.Stale = false
+	s.outbox.DropSent(t)
+}
+
+// RoleOf returns a role as Timeline has it.
+func RoleOf(role pb.ParticipantRole) string {
+	if role == pb.ParticipantRole_PARTICIPANT_ROLE_UNSPECIFIED {
+		return ""
+	}
+	return strings.ToLower(strings.TrimPrefix(role.String(), "PARTICIPANT_ROLE_"))
+}
+
+// TakeRole takes the role of a preview.
+func (s *Stream) TakeRole(t *ledger.Timeline, c *pb.Cursor) {
+	role := RoleOf(c.GetPreview().GetRole())
+	switch {
+	case role == t.Role:
+	case role == "":
+		s.ConcludeRemoval(t)
+	default:
+		t.Refusals = ledger.Refusals{}
+		kind := record.Changed
+		if t.Role == "" {
+			kind = record.Joined
+		}
+		if t.Role = role; s.ledger.Account.Missed || t.Returned {
+			s.ledger.Emit(record.Event{Kind: kind, Timeline: t.ID, Role: role, To: c.GetFirstSeqId()})
+		}
+		t.Returned = false
+	}
+}
+
+// ConcludeRemoval follows an answer that the user is no participant. It reports whether that was news: the inbox tells
+// of a removal by itself, unless the conversation had left the list when the inbox had caught up.
+func (s *Stream) ConcludeRemoval(t *ledger.Timeline) bool {
+	if !t.Unaccounted {
+		return false
+	}
+	s.ledger.Emit(record.Event{Kind: record.Left, Timeline: t.ID})
+	before := t.Timeline
+	s.Depart(t)
+	// The user may only have lost a grant for a while.
+	t.Rewound, t.Cleared, t.Hiding, t.Unsent = before.Rewound, before.Cleared, before.Hiding, before.Unsent
+	return true
+}

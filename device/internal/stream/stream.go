@@ -1,0 +1,266 @@
+// Package stream applies the entries of each timeline once and in order, however they come.
+package stream
+
+import (
+	"bytes"
+
+	"tidemark/device/internal/index"
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/outbox"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Stream owns the entries that have come early.
+type Stream struct {
+	ledger *ledger.Ledger
+	index  *index.Index
+	link   *link.Link
+	outbox *outbox.Outbox
+
+	holes map[*ledger.Timeline]*hole
+	// parked counts the messages of all holes.
+	parked int
+}
+
+// New returns the part on top of those that it calls.
+func New(l *ledger.Ledger, x *index.Index, c *link.Link, o *outbox.Outbox) *Stream {
+	return &Stream{ledger: l, index: x, link: c, outbox: o, holes: map[*ledger.Timeline]*hole{}}
+}
+
+// Take takes a message of the timeline itself, in whatever order it comes.
+func (s *Stream) Take(t *ledger.Timeline, m *pb.Message) { s.take(t, parkedMessage{Message: m}) }
+
+// CaughtUp takes the news that a subscription has reached the end.
+func (s *Stream) CaughtUp(t *ledger.Timeline, last uint64) {
+	t.Resubscribed = false
+	if t.FromNow {
+		t.FromNow, t.Complete, t.Delivered, t.Consumed = false, last, last, last
+		if last > 0 {
+			t.Digest = nil
+		}
+		s.Drain(t)
+	}
+	if t.Announced = max(t.Announced, last); t.ID == s.ledger.Inbox() {
+		s.link.Live = true
+	}
+}
+
+// take takes a message in whatever order it comes.
+func (s *Stream) take(t *ledger.Timeline, m parkedMessage) {
+	seq := m.GetSeqId()
+	if seq <= t.Complete {
+		return
+	}
+	t.Announced = max(t.Announced, seq)
+	if seq == t.Complete+1 && !t.Frozen() {
+		s.apply(t, m)
+		s.Drain(t)
+		return
+	}
+	h := s.holeOf(t)
+	h.lastPush = s.ledger.Now
+	switch before, parked := h.parked[seq]; {
+	case parked && before.derived:
+		h.parked[seq] = m
+	case !parked && s.parked < MaxParked:
+		if h.parked == nil {
+			h.parked = map[uint64]parkedMessage{}
+		}
+		h.parked[seq] = m
+		s.parked++
+	}
+}
+
+// Drain applies what is parked and next, and forgets what is parked and past.
+func (s *Stream) Drain(t *ledger.Timeline) {
+	h := s.holeOf(t)
+	for !t.Frozen() {
+		m, next := h.parked[t.Complete+1]
+		if !next {
+			break
+		}
+		delete(h.parked, t.Complete+1)
+		s.parked--
+		s.apply(t, m)
+	}
+	s.Unpark(t, t.Complete)
+}
+
+// apply applies the message after Complete, unless its digest does not fit. It then stays missing.
+func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
+	switch fits := len(t.Digest) > 0 && bytes.Equal(record.ChainDigest(t.Digest, m.Message), m.GetDigest()); {
+	case !fits && m.derived:
+		return
+	case !fits && len(t.Digest) > 0:
+		s.ledger.Damaged(t, m.GetSeqId())
+		return
+	}
+	t.Complete, t.Digest = m.GetSeqId(), m.GetDigest()
+	s.ledger.Put(t, m.Message)
+	if s.ledger.IsWithheld(m.Message) {
+		s.outbox.Echo(t, m.Message)
+		return
+	}
+	s.ledger.Count(t, m.Message)
+	s.index.Note(t, m.Message)
+	s.outbox.Echo(t, m.Message)
+	switch {
+	case s.ledger.RefersToConversation(m.Message):
+		s.derive(m.Message)
+	case m.GetSource() == nil && m.GetRevises() != nil:
+		s.revise(t, m.Message)
+	case s.ledger.IsParticipation(m.Message):
+		s.takeParticipation(m.Message)
+	default:
+		if m.GetRevises().GetRedacted() {
+			s.redactCopies(t, m.Message)
+		}
+		s.outbox.RecallAgain(t, m.Message)
+		s.TakeMutes(m.Message)
+		source := s.ledger.Timelines[m.GetSource().GetTimeline()]
+		if source != nil && source.Listed && !source.Subscribed {
+			s.link.Resync() // it has a count, but does not get its messages out of the inbox
+		}
+		if !m.GetSilent() {
+			t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(m.GetServerTime()))
+		}
+		s.ledger.Emit(record.Event{Kind: record.Arrived, Timeline: t.ID, New: m.Message})
+	}
+}
+
+// derive passes an inbox entry on to its conversation. The entry has all of the message but its server time, which
+// nearly always is the entry's. The digest then proves it, and no pull is needed.
+func (s *Stream) derive(entry *pb.Message) {
+	source, redacts := entry.GetSource(), entry.GetRevises().GetRedacted()
+	t := s.ledger.Change(source.GetTimeline())
+	switch {
+	case source.GetGone():
+		if t == nil || source.GetSeqId() < t.Floor {
+			return
+		}
+		t.MayMissRecalls(source.GetSeqId()) // the entry may have been one
+		if !t.Left {
+			t.Doubt = max(t.Doubt, record.Suspected)
+		}
+		return
+	case t == nil && redacts: // that also reaches a user who has left, and forgotten the conversation
+		return
+	case t == nil:
+		t = s.ledger.Create(source.GetTimeline(), max(1, source.GetSeqId())-1)
+	case t.Left && !redacts:
+		s.Readmit(t)
+	}
+	t.Refused = false // the user may have been let in again
+	s.PlaceJoined(t, max(1, source.GetSeqId())-1)
+	m := record.WithContent(entry, entry)
+	m.Timeline, m.SeqId, m.Digest, m.Source = t.ID, source.GetSeqId(), source.GetDigest(), nil
+	m.Withheld = entry.GetWithheld()
+	s.take(t, parkedMessage{m, true})
+	switch {
+	case !redacts:
+	case t.Doubt == record.Restored && !t.Left: // the SeqId may be another message's; a verify and a pull tell
+		t.MayMissRecalls(t.Complete + 1)
+	case (t.Complete < m.GetSeqId() || t.Doubt == record.Restored) &&
+		!s.ledger.Shown(t, m.GetRevises().GetSeqId()).GetRevision().GetRedacted():
+		s.revise(t, m) // after a removal no pull closes the hole before a redaction, so it does not wait for one
+	}
+}
+
+// revise changes the stored message, or the preview, that a revision entry is about.
+func (s *Stream) revise(t *ledger.Timeline, entry *pb.Message) {
+	about := entry.GetRevises()
+	old, stored := s.ledger.Shown(t, about.GetSeqId()), t.Intervals.Has(about.GetSeqId())
+	if !stored && s.link.Busy[link.Pulling] {
+		h := s.holeOf(t)
+		if h.revised == nil {
+			h.revised = map[uint64]bool{}
+		}
+		h.revised[about.GetSeqId()] = true
+	}
+	hasContent := about.GetRedacted() || !about.GetSuperseded() && !about.GetGone() && !about.GetCompacted()
+	had := old.GetRevision()
+	// A redaction that did not wait has the time of its inbox entry until its own entry comes.
+	known := had.GetRevision() == about.GetRevision()
+	if old == nil || !hasContent || had.GetRevision() > about.GetRevision() ||
+		known && record.TimeOf(had.GetTime()) == record.TimeOf(entry.GetServerTime()) {
+		return
+	}
+	revised := record.WithContent(old, entry)
+	revised.Revision = &pb.Revision{
+		Revision: about.GetRevision(), Time: entry.GetServerTime(), SeqId: entry.GetSeqId(),
+		Redacted: about.GetRedacted(), OriginalContentHash: record.ContentHash(old),
+	}
+	if !stored {
+		t.Newest = revised
+		return
+	}
+	if s.ledger.Put(t, revised); !known {
+		s.ledger.Emit(record.Event{Kind: record.Revised, Timeline: t.ID, Old: old, New: revised})
+	}
+}
+
+// RaiseFloor forgets what is below a SeqId.
+func (s *Stream) RaiseFloor(t *ledger.Timeline, floor uint64) {
+	if floor <= t.Floor {
+		return
+	}
+	s.outbox.KeepUnverified(t, floor)
+	s.ledger.Emit(record.Event{Kind: record.Trimmed, Timeline: t.ID, From: t.Floor, To: floor})
+	gone := record.Span(1, floor-1)
+	s.ledger.Drop(t, gone)
+	t.ChangeGaps(func(s record.Selection) record.Intervals { return s.Gaps.Without(gone) })
+	t.Floor, t.Wanted, t.Uncounted, t.Overtaken = floor, t.Wanted.Without(gone), true, true
+	if t.Complete < gone.Last {
+		if t.ID == s.ledger.Inbox() && !t.FromNow {
+			s.link.SetMissed(true)
+		}
+		t.Complete, t.Announced, t.Digest = gone.Last, max(t.Announced, gone.Last), nil
+		s.outbox.ForgetSent(t)
+		s.Drain(t)
+	}
+}
+
+// Fill stores older messages that a pull has brought, as far as their digests fit those of their neighbours.
+// previous is the digest before the first, or empty.
+func (s *Stream) Fill(t *ledger.Timeline, messages []*pb.Message, previous []byte) {
+	var filled record.Intervals
+	for i, m := range messages {
+		seq := m.GetSeqId()
+		if i > 0 {
+			if previous = nil; messages[i-1].GetSeqId() == seq-1 {
+				previous = messages[i-1].GetDigest()
+			}
+		}
+		if t.Frozen() || !t.Wanted.Has(seq) || t.Intervals.Has(seq) || s.holeOf(t).revised[seq] {
+			continue
+		}
+		if !s.ledger.FitsBetween(t, m, previous) {
+			s.ledger.Damaged(t, seq)
+			break
+		}
+		if s.ledger.Put(t, m); seq == t.Complete {
+			t.Digest = m.GetDigest()
+		}
+		filled = filled.With(record.Only(seq))
+	}
+	for _, i := range filled {
+		s.ledger.Emit(record.Event{Kind: record.Loaded, Timeline: t.ID, From: i.First, To: i.Last})
+	}
+}
+
+// TakeMutes takes the newest setting among some messages for each conversation.
+func (s *Stream) TakeMutes(messages ...*pb.Message) {
+	newest := map[*ledger.Timeline]record.DialogUpdate{}
+	for _, m := range messages {
+		if t := s.ledger.MutedBy(m.GetTimeline(), m.GetType()); t != nil && !s.link.Dialogs {
+			newest[t] = record.MuteOf(m.GetPayload())
+		}
+	}
+	for t, u := range newest {
+		if *u.Muted != t.Dialog.Muted { // a setting does not say when its mute ends
+			s.ledger.Change(t.ID).Dialog = record.Updated(t.Dialog, u)
+		}
+	}
+}

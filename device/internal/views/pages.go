@@ -1,0 +1,146 @@
+package views
+
+import (
+	"slices"
+	"time"
+
+	"tidemark"
+	"tidemark/device/internal/index"
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// A view fetches only the messages that it shows. They are stored as any others, and the SeqIds between them are noted
+// as gaps. A SeqId that is neither stored nor in a gap has to be fetched.
+
+// PullPages has whole intervals pulled where nobody can select from them.
+func (vs *Views) PullPages(t *ledger.Timeline) {
+	if vs.link.HasTags() && !vs.ledger.IsFeed(t.ID) {
+		return
+	}
+	for _, p := range t.Pages {
+		t.Want(p.Interval)
+	}
+	t.Pages = nil
+}
+
+// Ask sends the first request that a view waits for.
+func (vs *Views) Ask(timelines []*ledger.Timeline) {
+	for _, t := range timelines {
+		switch {
+		case len(t.Pages) > 0:
+			vs.askPage(t, t.Pages[0])
+			return
+		case !vs.ledger.Now.Before(t.CountAt):
+			vs.askCounts(t)
+			return
+		}
+		vs.ledger.WakeAt(t.CountAt)
+	}
+}
+
+// askSelected sends a request for a view, and calls take unless it fails or its answer no longer counts.
+func (vs *Views) askSelected(t *ledger.Timeline, request *pb.DeviceFrame, take func(*pb.GatewayFrame)) {
+	a, complete := t.Asked(), t.Complete
+	vs.link.Ask(link.Selecting, request, func(f *pb.GatewayFrame) {
+		last := max(f.GetRead().GetTimeline().GetLastSeqId(), f.GetCountTags().GetLastSeqId())
+		switch p := f.GetProblem(); {
+		case !a.Current() || vs.ledger.Change(t.ID).Frozen():
+		case link.LacksDialogs(p):
+			vs.link.TagsAt = vs.ledger.Now.Add(link.DialogsRetry)
+		case p.GetTitle() == "TIMELINE_NOT_FOUND" || p == nil && last < complete:
+			t.Doubt = record.Suspected
+		case p == nil:
+			take(f)
+		case p.GetTitle() != "PERMISSION_DENIED" || !vs.stream.ConcludeRemoval(t):
+			t.Refused = vs.link.FailedFor(t, p)
+		}
+	})
+}
+
+func (vs *Views) askPage(t *ledger.Timeline, p ledger.PageWish) {
+	request := &pb.ReadRequest{
+		Timeline: t.ID, Reader: vs.ledger.Config.User, Start: &pb.ReadRequest_BeforeSeqId{BeforeSeqId: p.Last + 1},
+		Limit: uint32(min(p.Last+1-p.First, link.PullMessages)), WithSummaries: true, WithPreviousDigests: true,
+		WithoutReactions: p.Tag == "", WithoutReplies: p.WithoutReplies,
+	}
+	if p.Tag != "" {
+		request.Tags = []string{p.Tag}
+	}
+	t.Unrevised = record.Intervals{record.Span(1, p.Last)}
+	t.Asking = ledger.Counts{Summaries: t.Unrevised, Replies: t.Unrevised}
+	vs.ledger.Stats.Pulls++
+	vs.askSelected(t, &pb.DeviceFrame{Request: &pb.DeviceFrame_Read{Read: request}}, func(f *pb.GatewayFrame) {
+		t.Pages = nil // the page may serve other views too, and those that it does not serve wish again
+		vs.takePage(t, p.Filter, f.GetRead())
+	})
+}
+
+func (vs *Views) takePage(t *ledger.Timeline, f ledger.Filter, page *pb.ReadResponse) {
+	head, previous := page.GetTimeline(), page.GetPreviousDigests()
+	vs.stream.RaiseFloor(t, max(head.GetFirstSeqId(), page.GetFloorSeqId()))
+	gaps := t.Unrevised.Without(record.Span(1, max(t.Floor-1, page.GetNextSeqId())))
+	var loaded record.Intervals
+	var seqs []uint64
+	for i, m := range page.GetMessages() {
+		seq := m.GetSeqId()
+		if gaps.Has(seq) && !t.Intervals.Has(seq) {
+			if i >= len(previous) || !vs.ledger.FitsBetween(t, m, previous[i]) {
+				vs.ledger.Damaged(t, seq)
+				break
+			}
+			vs.ledger.Put(t, m)
+			loaded = loaded.With(record.Only(seq))
+			if seq == t.Complete {
+				t.Digest = m.GetDigest()
+			}
+		}
+		gaps = gaps.Without(record.Only(seq))
+		seqs = append(seqs, seq)
+	}
+	for _, i := range loaded {
+		vs.ledger.Emit(record.Event{Kind: record.Loaded, Timeline: t.ID, From: i.First, To: i.Last})
+	}
+	if t.Frozen() {
+		return
+	}
+	if len(t.Digest) == 0 && head.GetLastSeqId() == t.Complete {
+		t.Digest = head.GetDigest()
+	}
+	if s := t.Selection(f); len(gaps) > 0 {
+		s.Gaps = record.Union(s.Gaps, gaps)
+		vs.index.StoreSelection(t, s)
+	}
+	vs.index.TakeSummaries(t, seqs, page.GetSummaries(), head.GetLastSeqId())
+}
+
+// countGap is the least time between two rounds of counts in a timeline. It lets changes come together.
+const countGap = 200 * time.Millisecond
+
+func (vs *Views) askCounts(t *ledger.Timeline) {
+	tags := slices.Clone(t.Wished.Tags[:min(len(t.Wished.Tags), tidemark.MaxCountedTags)])
+	request := &pb.CountTagsRequest{Timeline: t.ID, Reader: vs.ledger.Config.User, Tags: tags}
+	for _, i := range t.Wished.Summaries {
+		for seq := i.First; seq <= i.Last && len(request.SeqIds) < tidemark.MaxCountedTags; seq++ {
+			request.SeqIds = append(request.SeqIds, seq)
+		}
+	}
+	if len(request.SeqIds) < tidemark.MaxCountedTags {
+		t.CountAt = vs.ledger.Now.Add(countGap)
+	}
+	t.Asking = ledger.Counts{Summaries: t.Wished.Summaries, Replies: t.Wished.Summaries, Tags: tags}
+	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_CountTags{CountTags: request}}
+	vs.askSelected(t, frame, func(f *pb.GatewayFrame) {
+		answer := f.GetCountTags()
+		vs.index.TakeSummaries(t, request.GetSeqIds(), answer.GetSummaries(), answer.GetLastSeqId())
+		for _, c := range answer.GetCounts() {
+			s := t.Selection(ledger.Filter{Tag: c.GetTag()})
+			s.Count = index.TagCountOf(c)
+			vs.index.StoreSelection(t, s)
+			t.Wished.Tags = record.Without(t.Wished.Tags, s.Tag)
+		}
+		t.Fresh.Tags = append(t.Fresh.Tags, t.Asking.Tags...)
+	})
+}

@@ -1,0 +1,43 @@
+package device
+
+import pb "tidemark/rpc/tidemarkv1"
+
+func (r *Replica) takeNews(f *pb.GatewayFrame) {
+	switch news := f.GetContent().(type) {
+	case *pb.GatewayFrame_Messages:
+		for _, m := range news.Messages.GetMessages() {
+			if t := r.ledger.Known(m.GetTimeline()); t != nil {
+				r.stream.Take(t, m)
+			}
+		}
+	case *pb.GatewayFrame_Head:
+		if t := r.ledger.Known(news.Head.GetTimeline()); t != nil && !plantedHoleForgotten() {
+			t.Announced = max(t.Announced, news.Head.GetSeqId())
+			if t.ID == r.ledger.Inbox() {
+				r.link.DoubtCursors() // receipts were left out too
+			}
+		}
+	case *pb.GatewayFrame_CaughtUp:
+		if t := r.ledger.Known(news.CaughtUp.GetTimeline()); t != nil {
+			r.stream.CaughtUp(t, news.CaughtUp.GetSeqId())
+		}
+	case *pb.GatewayFrame_Trimmed:
+		if t := r.ledger.Known(news.Trimmed.GetTimeline()); t != nil {
+			r.stream.RaiseFloor(t, news.Trimmed.GetSeqId())
+		}
+	case *pb.GatewayFrame_Ended:
+		if t := r.ledger.Known(news.Ended.GetMetadata()["timeline"]); t != nil {
+			r.fetch.Ended(t, news.Ended)
+		}
+	case *pb.GatewayFrame_Receipt:
+		r.marks.TakeReceipt(f)
+	case *pb.GatewayFrame_Receipts:
+		for _, receipt := range news.Receipts.GetReceipts() {
+			r.marks.TakeReceipt(&pb.GatewayFrame{Content: &pb.GatewayFrame_Receipt{Receipt: receipt}})
+		}
+	case *pb.GatewayFrame_DialogsChanged:
+		r.dialogs.TakeChanged(news.DialogsChanged)
+	case *pb.GatewayFrame_Signal, *pb.GatewayFrame_Presence:
+		r.ledger.Emit(Event{Kind: News, Frame: f})
+	}
+}
