@@ -36,6 +36,8 @@ type model struct {
 	grants    int
 	// untagged has it refuse tags.
 	untagged bool
+	// digests has its dialogs carry them.
+	digests bool
 	// mutes has the end of each mute, or 0. tokens are those that it has given out.
 	mutes   map[string]int64
 	tokens  []modelToken

@@ -120,8 +120,10 @@ func Open(o Options) (*Device, error) {
 	return d, nil
 }
 
-// Close disconnects, and waits for consumers and OnEvent. It leaves the store open.
+// Close disconnects, and waits for consumers and OnEvent. It leaves the store open. It first waits up to a second
+// for the cluster to confirm the pending marks.
 func (d *Device) Close() {
+	d.flush()
 	d.mu.Lock()
 	d.fail(ErrClosed)
 	d.mu.Unlock()
@@ -161,6 +163,7 @@ func (d *Device) doLocked(step func(*Replica, time.Time) (Output, error)) error 
 	if d.ctx.Err() != nil {
 		return context.Cause(d.ctx)
 	}
+	awaited := d.replica.marks.AwaitsConfirmation()
 	out, err := step(d.replica, time.Now())
 	if d.replica.ledger.Failed != nil {
 		d.fail(d.replica.ledger.Failed)
@@ -173,6 +176,9 @@ func (d *Device) doLocked(step func(*Replica, time.Time) (Output, error)) error 
 	}
 	if len(out.Frames) > 0 {
 		d.session.send(out.Frames...)
+	}
+	if awaited && !d.replica.marks.AwaitsConfirmation() {
+		d.notify(topic{reports: true})
 	}
 	for _, id := range out.Changed {
 		d.notify(topic{timeline: id, timelines: true})
@@ -373,7 +379,7 @@ func (d *Device) Watch(presence, receipts []string) {
 	}
 }
 
-// Call sends a request that is not stored, such as a signal or a list of cursors, and returns its answer. It sets the
+// Call sends a request that is not stored, such as a list of cursors, and returns its answer. It sets the
 // id. It fails with ErrOffline unless there is a connection, and that lasts.
 func (d *Device) Call(ctx context.Context, request *pb.DeviceFrame) (*pb.GatewayFrame, error) {
 	d.mu.Lock()
@@ -387,6 +393,7 @@ func (d *Device) Call(ctx context.Context, request *pb.DeviceFrame) (*pb.Gateway
 		request.GetAck().GetReader() == d.options.User {
 		defer d.resync()
 	}
+	d.sendWithMarks(s) // the request may depend on them
 	return s.call(ctx, request)
 }
 
@@ -397,8 +404,12 @@ func (d *Device) resync() {
 }
 
 // SetOnline says whether there is a network. Call it with true also when the network has changed, or the device wakes:
-// it then connects again at once, without waiting for the old connection to time out.
+// it then connects again at once, without waiting for the old connection to time out. Call it with false also
+// before the app is suspended: it then waits up to a second for the cluster to confirm the pending marks.
 func (d *Device) SetOnline(online bool) {
+	if !online {
+		d.flush()
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.hangUp(ErrOffline); online {

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
-	"tidemark/device/internal/marks"
+	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/record"
 	"tidemark/device/internal/settings"
 	pb "tidemark/rpc/tidemarkv1"
@@ -31,6 +31,8 @@ type modelSession struct {
 	calls []string
 	// forgot says that the app has called Forget.
 	forgot bool
+	// v2 is nil in version 1.
+	v2 *modelSession2
 }
 
 func isAboutDialogs(f *pb.DeviceFrame) bool {
@@ -54,13 +56,16 @@ func (m *model) dialogs() modelToken {
 		d := &pb.Dialog{
 			Timeline: id, Role: c.Preview.Role, FirstSeqId: l.first, LastSeqId: l.last(), ReadSeqId: own.read,
 			FloorSeqId: own.floor, Unread: c.GetUnread(), Muted: muted, Pinned: own.pinned, MarkedUnread: own.marked,
-			HiddenBeforeSeqId: l.cursors[me+"#"+marks.HiddenDevice].floor, Attributes: own.attributes, Version: own.version,
+			HiddenBeforeSeqId: l.cursors[me+"#"+ledger.HiddenDevice].floor, Attributes: own.attributes, Version: own.version,
 			Preview: c.Preview, UnreadMentions: c.UnreadMentions, NextMentionSeqId: c.NextMentionSeqId,
 		}
 		for _, e := range l.entries {
 			if record.IsAloud(e) {
 				d.ActiveAt = e.ServerTime
 			}
+		}
+		if m.digests && c.Preview.Newest.GetSeqId() != l.last() {
+			d.Digest = m.digest(id, l.last())
 		}
 		if until > 0 {
 			d.MutedUntil = timestamppb.New(time.UnixMilli(until))
@@ -177,7 +182,7 @@ func (m *model) noticeable() modelToken {
 	for id, d := range all {
 		if strings.HasPrefix(id, "conv/") {
 			d.LastSeqId, d.Unread, d.ActiveAt, d.Preview.Newest = 0, 0, nil, nil
-			d.UnreadMentions, d.NextMentionSeqId = 0, 0
+			d.UnreadMentions, d.NextMentionSeqId, d.Digest = 0, 0, nil
 		}
 	}
 	return all
@@ -206,7 +211,7 @@ func (w *world) served(f *pb.DeviceFrame) {
 	s, frame := &w.session, f.ProtoReflect()
 	s.calls = append(s.calls, string(frame.WhichOneof(frame.Descriptor().Oneofs().Get(0)).Name()))
 	w.require(s.dialogs || !isAboutDialogs(f), "an older gateway ends the connection after %v", f)
-	w.require(s.dialogs && w.tags || !isAboutTags(f), "a gateway without tags ends the connection after %v", f)
+	w.require(s.dialogs && w.tags || s.v2 != nil || !isAboutTags(f), "a gateway without tags ends the connection after %v", f)
 	if f.GetSyncDialogs() != nil || s.noticed != nil && (f.GetAck() != nil || f.GetUpdateDialogs() != nil) {
 		s.noticed = w.cluster.noticeable()
 	}

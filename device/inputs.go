@@ -4,10 +4,11 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/device/internal/link"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// Each method of this file is one step, at the time that it is given. That is a steady clock where there is one.
+// Each exported method here is one step, at the time that it is given. That is a steady clock where there is one.
 
 // Tick does what has become due.
 func (r *Replica) Tick(now time.Time) (Output, error) { return r.step(now, func() {}) }
@@ -17,31 +18,41 @@ func (r *Replica) Connected(now time.Time) (Output, error) { return r.Welcomed(n
 
 // Welcomed says that a gateway has welcomed the device. It ends any earlier connection.
 func (r *Replica) Welcomed(now time.Time, welcome *pb.Welcome) (Output, error) {
-	return r.step(now, func() {
-		r.disconnect()
-		r.link.Connect(welcome)
-		r.marks.Begin()
-		r.ledger.Reconnect()
-		r.dialogs.LearnTags()
-		r.dialogs.Begin()
+	return r.step(now, func() { r.connect(welcome) })
+}
+
+// Hello takes the place of Welcomed on a connection of version 2. Call it before the hello is sent: its frames go in
+// the hello's frame, and so does the History of the first one. Call Disconnected if no welcome follows.
+func (r *Replica) Hello(now time.Time) (Output, error) {
+	turnedAway := r.link.V2 && !r.link.Answered
+	return r.stepThen(now, func() {
+		r.connect(&pb.Welcome{KnowsDialogs: true, KnowsTags: true, KnowsWithheld: true})
+		r.link.V2 = true
+		r.link.ReportWithin(link.AwaitedDelay)
+	}, func() {
+		r.requestWithHello()
+		if !turnedAway { // a gateway that refuses hellos must not use up the attempts
+			r.outbox.SendWithHello()
+		}
 	})
+}
+
+// Flush sends the marks that wait for another frame. With confirm, it also asks for their confirmation: do that
+// before the connection is given up. It has no effect on a connection of version 1.
+func (r *Replica) Flush(now time.Time, confirm bool) (Output, error) {
+	return r.step(now, func() { r.marks.Flush(confirm) })
 }
 
 // Disconnected says that the connection has ended. No frame of it may follow.
 func (r *Replica) Disconnected(now time.Time) (Output, error) { return r.step(now, r.disconnect) }
 
 // Receive takes frames of the gateway. Answers must come in the order of their requests. News may be lost, doubled or
-// out of order.
+// out of order, except the news about reports.
 func (r *Replica) Receive(now time.Time, frames ...*pb.GatewayFrame) (Output, error) {
 	return r.step(now, func() {
 		for _, f := range frames {
-			if !r.link.Up {
-				return
-			}
-			if f.GetId() == 0 {
-				r.takeNews(f)
-			} else {
-				r.link.TakeAnswer(f)
+			if r.link.Up {
+				r.take(f)
 			}
 		}
 	})
@@ -80,6 +91,16 @@ func (r *Replica) MarkConsumed(now time.Time, id string, from, to uint64) (Outpu
 			t.Consumed = min(to, t.Complete)
 		}
 	})
+}
+
+func (r *Replica) connect(welcome *pb.Welcome) {
+	r.disconnect()
+	r.link.Connect(welcome)
+	r.fetch.Begin()
+	r.marks.Begin()
+	r.ledger.Reconnect()
+	r.dialogs.LearnTags()
+	r.dialogs.Begin()
 }
 
 func (r *Replica) disconnect() {

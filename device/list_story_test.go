@@ -166,8 +166,8 @@ var listStories = map[string]func(*world){
 		w.sees(group, 9, "[3,4] loading=false older=false")
 		w.require(!w.ledger.Timelines[group].Hidden, "a message has not brought it back")
 		w.markElsewhere(group, 0, 5)
-		w.cluster.logs[group].cursors[w.marks.HiddenReader()] = modelCursor{floor: 5}
-		w.receipt(group, w.marks.HiddenReader())
+		w.cluster.logs[group].cursors[w.ledger.HiddenReader()] = modelCursor{floor: 5}
+		w.receipt(group, w.ledger.HiddenReader())
 		w.settle()
 		w.has(group, "[]", "hidden")
 	},

@@ -39,6 +39,8 @@ type dice struct {
 	harsh bool
 	// mixed has gateways with and without dialogs, and a cluster that gets them late.
 	mixed bool
+	// newer has gateways of version 2 among them.
+	newer bool
 }
 
 // somewhere returns a timeline, and one of its SeqIds or 0.
@@ -112,6 +114,9 @@ func (d *dice) app() {
 		d.do(input{Do: "submit", Operation: &Operation{Kind: Leave, ID: d.newID(), Timeline: "conv/c"}})
 	case n < 6:
 		d.submit(Append, id, d.newID(), 0)
+		for d.newer && d.IntN(3) == 0 {
+			d.submit(Append, id, d.newID(), 0)
+		}
 	case n < 7:
 		d.submit(Append, id, reusedID, 0)
 	case n < 10:
@@ -134,7 +139,10 @@ func (d *dice) network() {
 		if d.mixed {
 			d.dialogs = d.IntN(3) > 0
 		}
+		d.version2 = d.newer && d.IntN(5) > 0
 		d.connect()
+	case n == 99 && d.newer:
+		d.do(input{Do: "flush", Confirm: d.IntN(2) == 0})
 	case n < 25 && len(d.requests) > 0:
 		d.syncLimit = 1 + d.Uint64N(8)
 		d.serve()
@@ -194,6 +202,8 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	d.recording = recording
 	d.dialogs, d.mixed = seed%8 >= 2, seed%8 >= 6
 	d.cluster.upgrading = d.mixed && d.IntN(2) == 0
+	d.newer = seed%5 >= 2
+	d.version2, d.crowded = d.newer, seed%5 == 4
 	d.tags = d.dialogs && seed%16 >= 8
 	defer func() {
 		fault := recover()

@@ -2,14 +2,29 @@ package device
 
 import pb "tidemark/rpc/tidemarkv1"
 
+// take hands a frame to the part that it concerns.
+func (r *Replica) take(f *pb.GatewayFrame) {
+	for _, part := range f.GetFrames() {
+		r.take(part)
+	}
+	if f.GetId() == 0 {
+		r.takeNews(f)
+		return
+	}
+	r.link.TakeAnswer(f)
+	if m := r.outbox.TakeEchoed(); m != nil {
+		r.stream.TakePushed(&pb.TailMessages{Messages: []*pb.Message{m}})
+	}
+}
+
 func (r *Replica) takeNews(f *pb.GatewayFrame) {
 	switch news := f.GetContent().(type) {
 	case *pb.GatewayFrame_Messages:
-		for _, m := range news.Messages.GetMessages() {
-			if t := r.ledger.Known(m.GetTimeline()); t != nil {
-				r.stream.Take(t, m)
-			}
-		}
+		r.stream.TakePushed(news.Messages)
+	case *pb.GatewayFrame_Confirmed:
+		r.marks.TakeConfirmation(news.Confirmed)
+	case *pb.GatewayFrame_ReportFailed:
+		r.marks.TakeFailure(news.ReportFailed)
 	case *pb.GatewayFrame_Head:
 		if t := r.ledger.Known(news.Head.GetTimeline()); t != nil && !plantedHoleForgotten() {
 			t.Announced = max(t.Announced, news.Head.GetSeqId())

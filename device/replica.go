@@ -118,6 +118,11 @@ func (r *Replica) Messages(id string, within Interval) ([]*pb.Message, error) {
 
 // step runs one input, and all that follows from it, as one transaction.
 func (r *Replica) step(now time.Time, input func()) (Output, error) {
+	return r.stepThen(now, input, r.request)
+}
+
+// stepThen is step with the function that sends the requests.
+func (r *Replica) stepThen(now time.Time, input, request func()) (Output, error) {
 	if r.ledger.Failed != nil {
 		return Output{}, r.ledger.Failed
 	}
@@ -136,7 +141,8 @@ func (r *Replica) step(now time.Time, input func()) (Output, error) {
 	r.passMutes()
 	r.settings.Wake()
 	if r.link.Up {
-		r.request()
+		request()
+		r.link.Fence()
 	}
 	r.ledger.Commit()
 	if r.ledger.Failed != nil {

@@ -13,8 +13,8 @@ import (
 
 // needs are the timelines that need each kind of request, by priority and then by id.
 type needs struct {
-	subscribe, unsubscribe, verify, count, pull, ackStored, ackRead []*ledger.Timeline
-	hide, update, askHidden, audience, views, markTags              []*ledger.Timeline
+	subscribe, open, unsubscribe, verify, count, pull, ackStored, ackRead []*ledger.Timeline
+	hide, update, askHidden, audience, views, markTags, report            []*ledger.Timeline
 }
 
 func byPriority(a, b *ledger.Timeline) int {
@@ -32,17 +32,18 @@ func (r *Replica) findNeeds() (n needs) {
 		r.views.PullPages(t)
 		sure, probe := t.Doubt == NoDoubt, r.fetch.MustProbe(t)
 		add(&n.verify, !sure)
-		add(&n.subscribe, sure && t.Priority > Background && !t.Subscribed && !t.Unfollowable && !probe)
+		follow := sure && !probe && r.fetch.LacksSubscription(t)
+		add(&n.subscribe, follow && !r.fetch.Opens(t))
+		add(&n.open, follow && r.fetch.Opens(t))
 		add(&n.unsubscribe, t.Priority == Background && t.Subscribed)
 		// The rest of the inbox may tell where the stream of a joined conversation begins.
 		count := sure && (probe || t.Stale && !t.HasUnsentMarks() || t.JoinedMillis != 0)
 		needed = needed || count
 		add(&n.count, count && (t.JoinedMillis == 0 || r.link.HasWholeInbox()))
 		add(&n.pull, !t.Frozen() && (t.Announced > t.Complete || len(t.Lacking()) > 0))
-		// A cursor of each device in the broadcasts would be a write for each device and broadcast.
-		add(&n.ackStored, !t.Frozen() && !t.Unackable && t.Complete > t.Delivered &&
-			(t.ID != ledger.Broadcast || r.ledger.Config.WithoutPushes))
-		add(&n.ackRead, sure && t.HasUnsentMarks())
+		add(&n.ackStored, r.marks.OwesStored(t))
+		add(&n.ackRead, sure && t.HasUnsentMarks() && !r.marks.ReportsRead(t))
+		add(&n.report, r.marks.OwesStored(t) || r.marks.ReportsRead(t))
 		add(&n.hide, sure && !t.Unackable && t.Hiding && t.Cleared == 0)
 		needed = needed || !t.Unsent.IsZero()
 		add(&n.update, sure && !t.Unsent.IsZero() && r.settings.MayUpdate(t))
@@ -71,46 +72,75 @@ func (r *Replica) request() {
 		return
 	}
 	n := r.findNeeds()
-	due := func(kind string, timelines []*ledger.Timeline) bool { return !l.Busy[kind] && len(timelines) > 0 }
-	if due(link.Subscribing, n.subscribe) {
+	if r.isDue(link.Subscribing, n.subscribe) {
 		r.fetch.Subscribe(n.subscribe[:min(len(n.subscribe), link.MaxSubscribes)])
+	}
+	if r.fetch.Open(n.open, n.unsubscribe) {
+		n.unsubscribe = nil
+		r.requestViews(n) // next to the open, they share its read
 	}
 	if !l.Busy[link.Unsubscribing] {
 		r.fetch.Unsubscribe(n.unsubscribe)
 	}
-	if due(link.Counting, n.count) {
+	if r.isDue(link.Counting, n.count) {
 		r.dialogs.AskCursors(n.count[:min(len(n.count), link.MaxCursors)])
 	}
-	if due(link.Verifying, n.verify) {
+	if r.isDue(link.Verifying, n.verify) {
 		inbox := slices.Index(n.verify, r.ledger.Timelines[r.ledger.Inbox()])
 		r.repair.Verify(n.verify[max(0, inbox)]) // the others are judged by the inbox
 	}
-	if due(link.Pulling, n.pull) {
+	if r.isDue(link.Pulling, n.pull) {
 		r.fetch.Pull(n.pull)
 	}
 	r.outbox.Send()
-	if due(link.ListingAudience, n.audience) {
+	if r.isDue(link.ListingAudience, n.audience) {
 		r.outbox.AskAudience(n.audience[0])
 	}
-	if due(link.AckingRead, n.ackRead) {
+	if r.isDue(link.AckingRead, n.ackRead) {
 		r.marks.Ack(link.AckingRead, n.ackRead)
 	}
-	if due(link.AckingRead, n.hide) {
+	if r.isDue(link.AckingRead, n.hide) {
 		r.marks.Ack(marks.Hiding, n.hide)
 	}
-	if due(link.AckingRead, n.update) && !r.ledger.Now.Before(l.OutboxPausedUntil) {
+	if r.isDue(link.AckingRead, n.update) && !r.ledger.Now.Before(l.OutboxPausedUntil) {
 		r.settings.Send(n.update)
 	}
 	r.requestTags(n)
-	if due(link.Counting, n.askHidden) {
+	if r.isDue(link.Counting, n.askHidden) {
 		r.dialogs.AskHidden(n.askHidden[:min(len(n.askHidden), link.MaxCursors)])
 	}
-	if due(link.AckingStored, n.ackStored) && r.marks.IsAckDue() {
+	if !l.V2 && r.isDue(link.AckingStored, n.ackStored) && r.marks.IsAckDue() {
 		r.marks.Ack(link.AckingStored, n.ackStored)
 	}
 	if l.Live && !l.Busy[link.Counting] && r.dialogs.MayList() {
 		r.dialogs.List()
 	}
+	if l.V2 {
+		r.marks.Report(n.report)
+	}
+}
+
+func (r *Replica) isDue(kind string, timelines []*ledger.Timeline) bool {
+	return !r.link.Busy[kind] && len(timelines) > 0
+}
+
+// maxHelloSubscribes keeps the frame of a hello small.
+const maxHelloSubscribes = 32
+
+// requestWithHello asks for the history, and for what the user waits to see.
+func (r *Replica) requestWithHello() {
+	r.dialogs.Greet()
+	// Only after a sync does the gateway hold back what is meant for another history.
+	if r.ledger.Out.Frames[0].GetSyncDialogs() == nil && r.ledger.Account.History != "" {
+		return
+	}
+	n := r.findNeeds()
+	// What may be skipped waits for the answer, which tells how far behind it is.
+	if early := slices.DeleteFunc(n.subscribe, r.stream.MaySkip); len(early) > 0 {
+		r.fetch.Subscribe(early[:min(len(early), maxHelloSubscribes)])
+	}
+	r.fetch.Open(n.open, nil)
+	r.requestViews(n)
 }
 
 func (r *Replica) requestTags(n needs) {
@@ -122,7 +152,11 @@ func (r *Replica) requestTags(n needs) {
 	if len(n.markTags) > 0 && !l.Busy[link.AckingRead] && !r.ledger.Now.Before(l.OutboxPausedUntil) {
 		r.marks.SendTagMarks(n.markTags[0])
 	}
-	if !l.Busy[link.Selecting] {
+	r.requestViews(n)
+}
+
+func (r *Replica) requestViews(n needs) {
+	if r.link.HasTags() && !r.link.Busy[link.Selecting] {
 		r.views.Ask(n.views)
 	}
 }

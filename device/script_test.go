@@ -57,6 +57,7 @@ type input struct {
 	Tag        string            `json:"tag,omitempty"`
 	MainLine   bool              `json:"without_replies,omitempty"`
 	Offset     int64             `json:"offset,omitempty"`
+	Confirm    bool              `json:"confirm,omitempty"`
 	StoreFails bool              `json:"store_fails,omitempty"`
 }
 
@@ -116,6 +117,10 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 		return p.Tick(now)
 	case "connected":
 		return p.Welcomed(now, &pb.Welcome{KnowsDialogs: in.Dialogs, KnowsTags: in.Tags, KnowsWithheld: in.Tags})
+	case "hello":
+		return p.Hello(now)
+	case "flush":
+		return p.Flush(now, in.Confirm)
 	case "mark_tag_read":
 		return p.MarkTagRead(now, in.Timeline, in.Tag, in.Last)
 	case "set_clock_offset":

@@ -211,6 +211,8 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, dialogStories)
 	maps.Copy(all, tagStories)
 	maps.Copy(all, withheldStories)
+	maps.Copy(all, version2Stories)
+	maps.Copy(all, cutStories)
 	return all
 }
 

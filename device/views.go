@@ -18,15 +18,15 @@ import (
 
 // topic is what an observer looks at, or what has changed.
 type topic struct {
-	timeline                  string
-	timelines, outbox, status bool
+	timeline                           string
+	timelines, outbox, status, reports bool
 }
 
 // notify is called with mu held.
 func (d *Device) notify(changed topic) {
 	for wake, t := range d.observers {
 		if t.timeline != "" && t.timeline == changed.timeline || t.timelines && changed.timelines ||
-			t.outbox && changed.outbox || t.status && changed.status {
+			t.outbox && changed.outbox || t.status && changed.status || t.reports && changed.reports {
 			wake.raise()
 		}
 	}

@@ -14,6 +14,8 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
+const subprotocol1, subprotocol2 = "tidemark.v1.proto", "tidemark.v2.proto"
+
 // WebSocket returns a Dialer that connects to some gateways, such as https://chat.example.com, in turn from a random
 // one on. A retry then avoids a dead one. If a goodbye names another gateway, the next attempt goes there.
 // There must be at least one. client may be nil.
@@ -26,13 +28,17 @@ func WebSocket(client *http.Client, gateways ...string) Dialer {
 		if named := elsewhere.Swap(nil); named != nil && (isEncrypted(*named) || !isEncrypted(gateway)) {
 			gateway = *named
 		}
+		offered := []string{subprotocol1}
+		if offers, _ := ctx.Value(offersVersion2{}).(bool); offers {
+			offered = []string{subprotocol2, subprotocol1}
+		}
 		conn, _, err := websocket.Dial(ctx, gateway+"/v1/connect",
-			&websocket.DialOptions{HTTPClient: client, Subprotocols: []string{"tidemark.v1.proto"}})
+			&websocket.DialOptions{HTTPClient: client, Subprotocols: offered})
 		if err != nil {
 			return nil, err
 		}
 		conn.SetReadLimit(tidemark.MaxPageBytes)
-		return socket{conn, &elsewhere}, nil
+		return &socket{conn: conn, elsewhere: &elsewhere}, nil
 	}
 }
 
@@ -43,9 +49,17 @@ func isEncrypted(gateway string) bool {
 type socket struct {
 	conn      *websocket.Conn
 	elsewhere *atomic.Pointer[string]
+	// packed says that the caller takes frames within frames. Otherwise rest has those that it has yet to get.
+	packed bool
+	rest   []*pb.GatewayFrame
 }
 
-func (s socket) Send(ctx context.Context, f *pb.DeviceFrame) error {
+func (s *socket) UseVersion2() bool {
+	s.packed = s.conn.Subprotocol() == subprotocol2
+	return s.packed
+}
+
+func (s *socket) Send(ctx context.Context, f *pb.DeviceFrame) error {
 	encoded, err := proto.Marshal(f)
 	if err != nil {
 		return err
@@ -53,7 +67,20 @@ func (s socket) Send(ctx context.Context, f *pb.DeviceFrame) error {
 	return s.conn.Write(ctx, websocket.MessageBinary, encoded)
 }
 
-func (s socket) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
+func (s *socket) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
+	if len(s.rest) == 0 {
+		f, err := s.read(ctx)
+		if err != nil || s.packed {
+			return f, err
+		}
+		s.rest = unpack(f)
+	}
+	f := s.rest[0]
+	s.rest = s.rest[1:]
+	return f, nil
+}
+
+func (s *socket) read(ctx context.Context) (*pb.GatewayFrame, error) {
 	_, encoded, err := s.conn.Read(ctx)
 	if err != nil {
 		return nil, err
@@ -66,4 +93,4 @@ func (s socket) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
 	return f, err
 }
 
-func (s socket) Close() { _ = s.conn.CloseNow() } // it may be closed already
+func (s *socket) Close() { _ = s.conn.CloseNow() } // it may be closed already

@@ -26,7 +26,9 @@ func (w *world) pushed(m *pb.Message) *pb.GatewayFrame {
 	if w.isWithheld(m) {
 		return &pb.GatewayFrame{Content: &pb.GatewayFrame_Head{Head: mark(m.GetTimeline(), m.GetSeqId())}}
 	}
-	return messages(m)
+	f := messages(m)
+	f.GetMessages().Crowded = w.crowded
+	return f
 }
 
 // withholding returns an answer without the content that is withheld, or refuses the request.

@@ -38,8 +38,10 @@ type world struct {
 	dialogs bool
 	session modelSession
 	// tags says that a gateway with dialogs knows tags too.
-	tags     bool
-	observed []*observed
+	tags bool
+	// version2 says that it also speaks that, and crowded that it calls all messages so.
+	version2, crowded bool
+	observed          []*observed
 	// withheld has the last message of each timeline that the cluster withholds. Unless restsAt is 0, settle leaves out
 	// the wakes after it.
 	withheld map[string]uint64
@@ -96,13 +98,17 @@ func (w *world) do(in input, frames ...*pb.GatewayFrame) {
 		w.checkEvent(e)
 	}
 	w.checkOutbox()
-	w.require(!w.connected || len(w.requests)+len(w.answers) <= 20, "too many requests are under way")
+	most := 20
+	if w.session.v2 != nil {
+		most = 54 // the session needs ten for itself
+	}
+	w.require(!w.connected || len(w.requests)+len(w.answers) <= most, "too many requests are under way")
 }
 
 // checkFrames checks that only what is stored is acknowledged.
 func (w *world) checkFrames(frames []*pb.DeviceFrame) {
 	for _, f := range frames {
-		for _, item := range f.GetAck().GetItems() {
+		for _, item := range slices.Concat(f.GetAck().GetItems(), ackOf(f.Report, true).Items) {
 			var stored Timeline
 			key := record.TimelinePrefix + item.Timeline
 			must.Get(0, w.store.Scan(key, key, func(_ string, v []byte) error { return json.Unmarshal(v, &stored) }))
@@ -156,6 +162,10 @@ const reusedID = "reused"
 func (w *world) connect() {
 	w.requests, w.answers, w.news, w.tails, w.connected = nil, nil, nil, map[string]uint64{}, true
 	w.session = modelSession{dialogs: w.dialogs && !w.cluster.old}
+	if w.session.dialogs && w.version2 {
+		w.hello()
+		return
+	}
 	w.do(input{Do: "connected", Dialogs: w.session.dialogs, Tags: w.session.dialogs && w.tags})
 }
 
@@ -166,16 +176,28 @@ func (w *world) disconnect() {
 
 // serve has the gateway do the next request.
 func (w *world) serve() {
+	if w.session.v2 != nil {
+		w.serve2(nil, true)
+		return
+	}
 	f := w.requests[0]
 	w.requests = w.requests[1:]
+	w.require(f.Report == nil && f.History == nil && f.GetOpen() == nil && f.After == 0 && !f.AcceptEcho,
+		"a gateway of version 1 ends the connection after %v", f)
+	w.answers = append(w.answers, w.perform(f))
+}
+
+// perform does a request of version 1, and returns its answer.
+func (w *world) perform(f *pb.DeviceFrame) *pb.GatewayFrame {
 	for _, follow := range f.GetSubscribe().GetTimelines() {
 		w.subscribe(follow)
 	}
 	delete(w.tails, f.GetUnsubscribe())
 	w.notice()
-	w.answers = append(w.answers, w.withholding(f, w.cluster.answer(f, w.syncLimit)))
+	answer := w.withholding(f, w.cluster.answer(f, w.syncLimit))
 	w.served(f)
 	w.push()
+	return answer
 }
 
 func (w *world) subscribe(f *pb.Follow) {
@@ -224,7 +246,9 @@ func (w *world) push() {
 			w.news = append(w.news, &pb.GatewayFrame{Content: &pb.GatewayFrame_Trimmed{Trimmed: mark(id, l.first)}})
 		}
 		for w.tails[id] = max(w.tails[id], l.first-1); w.tails[id] < l.last(); w.tails[id]++ {
-			w.news = append(w.news, w.pushed(w.cluster.resolve(id, w.tails[id]+1)))
+			if !w.comesByInbox(id, w.tails[id]+1) {
+				w.news = append(w.news, w.pushed(w.cluster.resolve(id, w.tails[id]+1)))
+			}
 		}
 	}
 }
@@ -265,8 +289,15 @@ func (w *world) fail(applied bool) {
 	f := w.requests[0]
 	p := &pb.Problem{Title: "OVERLOADED", Status: 429, RetryAfterMillis: new(uint32(300))}
 	if applied {
+		p.Title, p.Status = "OUTCOME_UNKNOWN", 504
+	}
+	if w.session.v2 != nil {
+		w.serve2(p, applied)
+		return
+	}
+	if applied {
 		w.serve()
-		w.answers, p.Title, p.Status = w.answers[:len(w.answers)-1], "OUTCOME_UNKNOWN", 504
+		w.answers = w.answers[:len(w.answers)-1]
 	} else {
 		w.requests = w.requests[1:]
 	}

@@ -247,7 +247,17 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 	}
 	if t.Frozen() {
 		t.Stale, t.Unseen = true, true
+	} else if ds.link.V2 && len(t.Digest) == 0 && !t.Left && t.Complete == d.GetLastSeqId() {
+		t.Digest = lastDigest(d) // the next message can then be taken from the inbox
 	}
+}
+
+// lastDigest returns the digest of a dialog's last entry, or nil.
+func lastDigest(d *pb.Dialog) []byte {
+	if newest := d.GetPreview().GetNewest(); len(d.GetDigest()) == 0 && newest.GetSeqId() == d.GetLastSeqId() {
+		return newest.GetDigest()
+	}
+	return d.GetDigest()
 }
 
 // endSync draws the conclusions about the timelines that no page has shown.

@@ -97,7 +97,7 @@ func (ds *Dialogs) AskHidden(timelines []*ledger.Timeline) {
 	for _, t := range timelines {
 		ids = append(ids, t.ID)
 	}
-	ds.link.Ask(link.Counting, cursorsRequest(ds.marks.HiddenReader(), ids), func(f *pb.GatewayFrame) {
+	ds.link.Ask(link.Counting, cursorsRequest(ds.ledger.HiddenReader(), ids), func(f *pb.GatewayFrame) {
 		if f.GetListCursors() == nil && link.MayPass(f.GetProblem()) {
 			ds.link.Pause(f.GetProblem())
 			return

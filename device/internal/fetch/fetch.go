@@ -3,6 +3,7 @@ package fetch
 
 import (
 	"slices"
+	"time"
 
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/link"
@@ -11,17 +12,26 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// Fetcher supplies the stream.
+// Fetcher owns the open conversations.
 type Fetcher struct {
 	ledger *ledger.Ledger
 	link   *link.Link
 	stream *stream.Stream
+
+	// open has the conversations that the gateway may hold open, and opening counts the unanswered requests for that.
+	open    map[string]bool
+	opening int
+	// closeAt is when needless subscriptions stop waiting for an open, or zero.
+	closeAt time.Time
 }
 
 // New returns the part on top of those that it calls.
 func New(l *ledger.Ledger, c *link.Link, s *stream.Stream) *Fetcher {
 	return &Fetcher{ledger: l, link: c, stream: s}
 }
+
+// Begin begins a connection.
+func (x *Fetcher) Begin() { x.open, x.opening, x.closeAt = map[string]bool{}, 0, time.Time{} }
 
 // Follow sets the priority of a timeline, and adds one that the device does not know.
 func (x *Fetcher) Follow(id string, priority record.Priority) {
@@ -49,36 +59,56 @@ func (x *Fetcher) MustProbe(t *ledger.Timeline) bool {
 func (x *Fetcher) Subscribe(timelines []*ledger.Timeline) {
 	request := &pb.Subscribe{}
 	for _, t := range timelines {
-		follow := &pb.Follow{Timeline: t.ID, Newest: t.FromNow}
-		if t.Subscribed = true; t.Complete > 0 && !t.FromNow { // a trim moves Complete before it is learnt
-			follow.AfterSeqId = t.Complete
-			follow.Digest = t.Digest
-		}
-		request.Timelines = append(request.Timelines, follow)
+		t.Subscribed = true
+		delete(x.open, t.ID)
+		request.Timelines = append(request.Timelines, followOf(t))
 	}
 	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_Subscribe{Subscribe: request}}
 	x.link.Ask(link.Subscribing, frame, func(f *pb.GatewayFrame) {
 		if f.GetDone() == nil {
-			x.link.Pause(f.GetProblem())
-			for _, t := range timelines {
-				t.Subscribed = false
-				x.ledger.Change(t.ID)
-			}
+			x.failed(f.GetProblem(), timelines...)
 		}
+	})
+}
+
+func followOf(t *ledger.Timeline) *pb.Follow {
+	follow := &pb.Follow{Timeline: t.ID, Newest: t.FromNow}
+	if t.Complete > 0 && !t.FromNow { // a trim moves Complete before it is learnt
+		follow.AfterSeqId = t.Complete
+		follow.Digest = t.Digest
+	}
+	return follow
+}
+
+// failed has timelines subscribed to again after a pause.
+func (x *Fetcher) failed(p *pb.Problem, timelines ...*ledger.Timeline) {
+	x.link.Pause(p)
+	for _, t := range timelines {
+		t.Subscribed = false
+		x.ledger.Change(t.ID)
+	}
+}
+
+// keepReplaced spares the subscriptions that were given up, and then made again.
+func (x *Fetcher) keepReplaced() {
+	x.link.Unfollowed = slices.DeleteFunc(x.link.Unfollowed, func(id string) bool {
+		return x.ledger.Timelines[id] != nil && x.ledger.Timelines[id].Subscribed
 	})
 }
 
 // Unsubscribe ends one subscription: one that was given up and not replaced, or else the first of needless.
 func (x *Fetcher) Unsubscribe(needless []*ledger.Timeline) {
 	l := x.link
-	l.Unfollowed = slices.DeleteFunc(l.Unfollowed, func(id string) bool {
-		return x.ledger.Timelines[id] != nil && x.ledger.Timelines[id].Subscribed
-	})
+	x.keepReplaced()
+	if l.V2 && !x.isCloseDue(len(l.Unfollowed)+len(needless) > 0) {
+		return
+	}
 	if len(l.Unfollowed) == 0 && len(needless) > 0 {
 		x.link.Unfollow(needless[0])
 	}
 	if len(l.Unfollowed) > 0 {
 		request := &pb.DeviceFrame{Request: &pb.DeviceFrame_Unsubscribe{Unsubscribe: l.Unfollowed[0]}}
+		delete(x.open, l.Unfollowed[0])
 		l.Unfollowed = l.Unfollowed[1:]
 		x.link.Ask(link.Unsubscribing, request, func(*pb.GatewayFrame) {})
 	}
@@ -87,6 +117,7 @@ func (x *Fetcher) Unsubscribe(needless []*ledger.Timeline) {
 // Ended takes the end of a subscription.
 func (x *Fetcher) Ended(t *ledger.Timeline, p *pb.Problem) {
 	t.Subscribed = false
+	delete(x.open, t.ID)
 	switch {
 	case t.Left:
 	case t.Role != "" && !t.Resubscribed && p.GetTitle() == "PERMISSION_DENIED":

@@ -89,3 +89,14 @@ func (l *Ledger) ClusterMillis(now time.Time) int64 { return now.UnixMilli() + l
 
 // HasPassed reports whether the cluster's clock has reached a time. 0 never passes.
 func (l *Ledger) HasPassed(end int64) bool { return end != 0 && end <= l.ClusterMillis(l.Now) }
+
+// Acknowledges reports whether the device has a cursor of its own in a timeline. One in the broadcasts would be a write
+// for each device and broadcast.
+func (l *Ledger) Acknowledges(id string) bool { return id != Broadcast || l.Config.WithoutPushes }
+
+// HiddenDevice names the reader whose floor says up to where the user has hidden a conversation. As a cursor it
+// reaches the other devices by a receipt, needs no grant of its own, and goes with the participation.
+const HiddenDevice = "tidemark.hidden"
+
+// HiddenReader returns the user's reader of HiddenDevice.
+func (l *Ledger) HiddenReader() string { return l.Config.User + "#" + HiddenDevice }

@@ -184,3 +184,12 @@ func (l *Ledger) EndRefusals() {
 func (l *Ledger) Scan(prefix string, visit func(key string, value []byte) error) error {
 	return l.Store.Scan(prefix, prefix+record.LastKey, visit)
 }
+
+// IsDue reports whether a time has come. Otherwise it asks for a step then.
+func (l *Ledger) IsDue(at time.Time) bool {
+	if l.Now.Before(at) {
+		l.WakeAt(at)
+		return false
+	}
+	return true
+}

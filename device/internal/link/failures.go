@@ -9,9 +9,25 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
+// notAttempted answers a request that has depended on a failed one. That failure decides the pause.
+const notAttempted = "NOT_ATTEMPTED"
+
+const historyChanged = "HISTORY_CHANGED"
+
+// WasHeldBack reports whether a request has failed by no fault of its own, and was certainly not applied.
+func (l *Link) WasHeldBack(p *pb.Problem) bool {
+	return l.V2 && (p.GetTitle() == notAttempted || p.GetTitle() == historyChanged)
+}
+
+// Recover is Pause, and also has the history asked for if that has changed.
+func (l *Link) Recover(p *pb.Problem) {
+	l.Greeted = l.Greeted && p.GetTitle() != historyChanged
+	l.Pause(p)
+}
+
 // Pause holds all requests back after a failure.
 func (l *Link) Pause(p *pb.Problem) {
-	if l.acceptWithheld(p) {
+	if l.acceptWithheld(p) || p.GetTitle() == notAttempted && p.RetryAfterMillis == nil {
 		return
 	}
 	if until := l.ledger.Now.Add(pauseOf(p)); until.After(l.PausedUntil) {
@@ -36,7 +52,8 @@ func pauseOf(p *pb.Problem) time.Duration {
 
 // MayPass reports whether a failure may go away by itself.
 func MayPass(p *pb.Problem) bool {
-	return p == nil || p.RetryAfterMillis != nil || p.GetStatus() >= 500 || p.GetStatus() == 401
+	return p == nil || p.RetryAfterMillis != nil || p.GetStatus() >= 500 || p.GetStatus() == 401 ||
+		p.GetTitle() == notAttempted
 }
 
 // FailedFor handles the failure of a request about one timeline, and reports whether it would only fail again.
@@ -44,11 +61,8 @@ func (l *Link) FailedFor(t *ledger.Timeline, p *pb.Problem) (final bool) {
 	switch {
 	case p.GetTitle() == "DIVERGED":
 		t.Doubt = max(t.Doubt, record.Suspected)
-	case p.GetTitle() == "HISTORY_CHANGED":
-		l.Greeted = false
-		l.Pause(p)
-	case MayPass(p):
-		l.Pause(p)
+	case p.GetTitle() == historyChanged || MayPass(p):
+		l.Recover(p)
 	default:
 		l.ledger.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: p.GetTitle()})
 		return true

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -20,7 +21,7 @@ const (
 )
 
 // One request of each kind is under way at a time. Lists and counts are one kind, so that an answer is older only
-// than what overtaken knows of.
+// than what Overtaken knows of.
 const (
 	Subscribing   = "subscribe"
 	Unsubscribing = "unsubscribe"
@@ -30,6 +31,7 @@ const (
 	AckingStored  = "ack stored"
 	AckingRead    = "ack read"
 	Selecting     = "select"
+	Confirming    = "confirm"
 
 	ListingAudience = "audience"
 )
@@ -43,6 +45,11 @@ type Link struct {
 	lastID  uint64
 	waiting map[uint64]func(*pb.GatewayFrame)
 	Busy    map[string]bool
+	// V2 says that the connection speaks version 2 of the protocol. Answered says that any answer has come.
+	V2, Answered bool
+	// fence is the history that the gateway was last given.
+	fence string
+	Progress
 	// Greeted says that the history is known, and Live that the inbox has caught up. Nothing else is asked
 	// before the first, and nothing is listed before the second.
 	Greeted, Live bool
@@ -103,6 +110,7 @@ func (l *Link) Ask(kind string, request *pb.DeviceFrame, answered func(*pb.Gatew
 func (l *Link) TakeAnswer(f *pb.GatewayFrame) {
 	if answered := l.waiting[f.GetId()]; answered != nil {
 		delete(l.waiting, f.GetId())
+		l.Answered = true
 		answered(f)
 	}
 }
@@ -149,5 +157,14 @@ func (l *Link) SetMissed(missed bool) {
 	if l.ledger.Account.Missed != missed {
 		l.ledger.Account.Missed = missed
 		l.ledger.StoreAccount()
+	}
+}
+
+// Fence gives the step's first frame the store's history, if the gateway does not have it yet. The cluster then applies
+// no append or report in another one.
+func (l *Link) Fence() {
+	if frames, a := l.ledger.Out.Frames, &l.ledger.Account; l.V2 && len(frames) > 0 && l.fence != a.History {
+		l.fence = a.History
+		frames[0].History = record.ParseHistory(a.History)
 	}
 }

@@ -13,7 +13,7 @@ import (
 // ackDelay lets the acknowledgements of what was stored come together.
 const ackDelay = 200 * time.Millisecond
 
-// Hiding is the acknowledgement of that reader. It takes turns with those of the read marks.
+// Hiding is the acknowledgement of the hidden reader. It takes turns with those of the read marks.
 const Hiding = "hide"
 
 // IsAckDue reports whether stored messages have waited long enough. The first call begins the wait.
@@ -36,7 +36,7 @@ func (m *Marks) Ack(kind string, timelines []*ledger.Timeline) {
 	case link.AckingStored:
 		request.Reader = m.ledger.Reader()
 	case Hiding:
-		request.Reader = m.HiddenReader()
+		request.Reader = m.ledger.HiddenReader()
 	default: // a request moves all its marks back, or none
 		request.Rewind = timelines[0].Rewound
 		timelines = slices.DeleteFunc(timelines, func(t *ledger.Timeline) bool { return t.Rewound != request.Rewind })
@@ -56,23 +56,30 @@ func (m *Marks) Ack(kind string, timelines []*ledger.Timeline) {
 		}
 		failed := link.ReasonsOf(f.GetAck().GetFailed())
 		for i, t := range asked {
-			if kind != link.AckingStored && m.link.Dialogs && failed[t.ID] == "" {
-				m.marked(t.ID)
-			}
-			if !t.Current() {
-				continue
-			}
-			m.ledger.Change(t.ID)
-			if reason, fails := failed[t.ID]; fails {
-				t.Unackable = t.Unackable || reason != "TIMELINE_NOT_FOUND" // the verify tells whether that lasts
-				if reason != "PERMISSION_DENIED" {
-					t.Doubt = max(t.Doubt, record.Suspected)
-				}
-			} else if !t.Unackable {
+			if m.answered(kind, t, failed) {
 				acked(t.Timeline, kind, request.GetItems()[i], request.GetRewind())
 			}
 		}
 	})
+}
+
+// answered takes the cluster's verdict on a mark, and reports whether the timeline may count it as acknowledged.
+func (m *Marks) answered(kind string, t ledger.Asked, failed map[string]string) bool {
+	if kind != link.AckingStored && m.link.Dialogs && failed[t.ID] == "" {
+		m.marked(t.ID)
+	}
+	if !t.Current() {
+		return false
+	}
+	m.ledger.Change(t.ID)
+	if reason, fails := failed[t.ID]; fails {
+		t.Unackable = t.Unackable || reason != "TIMELINE_NOT_FOUND" // the verify tells whether that lasts
+		if reason != "PERMISSION_DENIED" {
+			t.Doubt = max(t.Doubt, record.Suspected)
+		}
+		return false
+	}
+	return !t.Unackable
 }
 
 // marked follows a mark of this device, of which the gateway tells nothing. It may have made a dialog, or ended a

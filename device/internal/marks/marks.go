@@ -21,6 +21,7 @@ type Marks struct {
 
 	// ackAt is when stored messages are acknowledged, or zero.
 	ackAt time.Time
+	reporting
 }
 
 // New returns the part on top of those that it calls.
@@ -29,11 +30,14 @@ func New(l *ledger.Ledger, x *index.Index, c *link.Link, s *stream.Stream) *Mark
 }
 
 // Begin begins a connection.
-func (m *Marks) Begin() { m.ackAt = time.Time{} }
+func (m *Marks) Begin() { m.ackAt, m.reporting = time.Time{}, reporting{} }
 
 // MarkRead moves the user's read mark forward.
 func (m *Marks) MarkRead(id string, seq uint64) {
 	if t := m.ledger.Change(id); t != nil && min(seq, t.Complete) > t.Read {
+		if t.Unread > 0 || t.Stale {
+			m.link.ReportWithin(link.AwaitedDelay)
+		}
 		t.Read, t.Uncounted = min(seq, t.Complete), true
 		endReminder(t)
 	}
@@ -74,13 +78,6 @@ func endReminder(t *ledger.Timeline) {
 	}
 }
 
-// HiddenDevice names the reader whose floor says up to where the user has hidden a conversation. As a cursor it
-// reaches the other devices by a receipt, needs no grant of its own, and goes with the participation.
-const HiddenDevice = "tidemark.hidden"
-
-// HiddenReader returns the user's reader of HiddenDevice.
-func (m *Marks) HiddenReader() string { return m.ledger.Config.User + "#" + HiddenDevice }
-
 // TakeHidden takes the floor of that reader.
 func (m *Marks) TakeHidden(id string, floor uint64) {
 	if t := m.ledger.Timelines[id]; t != nil && floor > t.HiddenAt {
@@ -92,7 +89,7 @@ func (m *Marks) TakeHidden(id string, floor uint64) {
 func (m *Marks) TakeReceipt(f *pb.GatewayFrame) {
 	receipt := f.GetReceipt()
 	switch receipt.GetReader() {
-	case m.HiddenReader():
+	case m.ledger.HiddenReader():
 		m.TakeHidden(receipt.GetTimeline(), receipt.GetFloorSeqId())
 		return
 	case m.ledger.Config.User:

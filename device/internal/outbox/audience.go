@@ -30,6 +30,9 @@ func hasAudience(t *ledger.Timeline) bool { return t.Role != "" || t.Left || t.A
 
 // wrote takes the answer to an append or an edit. answer is nil for an edit.
 func (o *Outbox) wrote(t *ledger.Timeline, answer *pb.AppendResponse) {
+	if o.link.V2 && o.listing == t { // an echo may overtake the answer with an older list
+		o.listing = nil
+	}
 	a, version := t.Audience, answer.GetRecipientsVersion()
 	if answer.GetInboxes() > 0 && version > 0 {
 		if version != a.Version {
@@ -58,6 +61,7 @@ func (o *Outbox) AskAudience(t *ledger.Timeline) {
 		By: &pb.ListParticipantsRequest_Timeline{Timeline: t.ID}, PageSize: maxAudience,
 	}
 	a, frame := t.Asked(), &pb.DeviceFrame{Request: &pb.DeviceFrame_ListParticipants{ListParticipants: request}}
+	o.listing = t
 	o.link.Ask(link.ListingAudience, frame, func(f *pb.GatewayFrame) {
 		page := f.GetListParticipants()
 		switch {
@@ -90,7 +94,7 @@ func (o *Outbox) takeAudience(t *ledger.Timeline, page *pb.ListParticipantsRespo
 	}
 	t.Audience.Hash = now
 	t.Audience.TooMany = now == ""
-	t.Audience.Outdated = o.writing[t] > 0
+	t.Audience.Outdated = o.writing[t] > 0 || o.listing != t
 	if c := page.GetConversation(); c.GetCount() > 0 && !c.GetFanOut() { // the recipient set does not follow them
 		t.Audience.Version = 0
 	}
@@ -123,7 +127,8 @@ func (o *Outbox) DoubtAudiences() {
 		if !record.Writes(op) || op.Reason != "" || !hasAudience(t) {
 			continue
 		}
-		if op.Maybe || op.State == record.Sending { // it may have been applied after the last list
+		fenced := o.link.V2 && op.Kind == record.Append
+		if op.Maybe || op.State == record.Sending && !fenced { // it may have been applied after the last list
 			t.Audience.Outdated = true
 		}
 		op.Restored = true

@@ -25,13 +25,21 @@ type Outbox struct {
 	// ops is by Order.
 	ops []*record.Operation
 	// writing counts the appends and edits whose answers have yet to come.
-	writing     map[*ledger.Timeline]int
+	writing map[*ledger.Timeline]int
+	// requests are the unanswered ones of operations.
+	requests map[*record.Operation]*pb.DeviceFrame
+	// listing is the timeline whose participants were last asked for, until a write in it is answered.
+	listing *ledger.Timeline
+	// These two are results that the replica has yet to pass on.
+	echoed      *pb.Message
 	muteChanged bool
 }
 
 // New returns the part on top of those that it calls.
 func New(l *ledger.Ledger, c *link.Link) *Outbox {
-	return &Outbox{ledger: l, link: c, writing: map[*ledger.Timeline]int{}}
+	return &Outbox{
+		ledger: l, link: c, writing: map[*ledger.Timeline]int{}, requests: map[*record.Operation]*pb.DeviceFrame{},
+	}
 }
 
 // Load reads the operations from the store.

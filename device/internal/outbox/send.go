@@ -7,57 +7,115 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// A gateway takes 32 requests and 1 MiB of them. One operation may be larger than maxSendingBytes.
-const maxSending, maxSendingBytes = 8, 128 << 10
+const (
+	// A gateway takes 32 requests, or 64 in version 2, and 1 MiB of them. One operation may be larger than
+	// maxSendingBytes.
+	maxSending, maxSendingV2, maxSendingBytes = 8, 16, 128 << 10
+	// maxHelloBytes bounds the content that goes with a hello, whose frame may have 64 KiB also in JSON.
+	maxHelloBytes = 8 << 10
+)
 
-// Send sends the first operation that waits in each timeline, unless one of that timeline is under way.
+// flight is what is Sending. last has the operation with the highest Order in each timeline.
+type flight struct {
+	count, bytes int
+	last         map[string]*record.Operation
+}
+
+func (f *flight) add(op *record.Operation) {
+	f.count++
+	f.bytes += len(op.Payload)
+	f.last[op.Timeline] = op
+}
+
+func (o *Outbox) hasRoom(f flight, op *record.Operation) bool {
+	if f.count > 0 && f.bytes+len(op.Payload) > maxSendingBytes {
+		return false
+	}
+	return f.count < maxSending || o.link.V2 && f.count < maxSendingV2
+}
+
+// mayFollow reports whether an operation may be sent while another of its timeline is in flight. last may be nil.
+func (o *Outbox) mayFollow(op, last *record.Operation) bool {
+	return last == nil || o.link.V2 && op.Kind == record.Append && last.Kind == record.Append && last.Order < op.Order
+}
+
+// Send sends the operations whose turn it is.
 func (o *Outbox) Send() {
 	if until := o.link.OutboxPausedUntil; o.ledger.Now.Before(until) {
 		o.ledger.WakeAt(until)
 		return
 	}
-	sending, size, blocked := 0, 0, map[string]bool{}
+	o.sendReady(func(t *ledger.Timeline, _ *record.Operation) bool {
+		return t.Doubt == record.NoDoubt || t.Refused || t.Left
+	})
+}
+
+// SendWithHello sends the first small appends before the history is confirmed. The link's fence protects them.
+func (o *Outbox) SendWithHello() {
+	if record.ParseHistory(o.ledger.Account.History) == nil {
+		return
+	}
+	room := maxHelloBytes
+	o.sendReady(func(t *ledger.Timeline, op *record.Operation) bool {
+		size := len(op.Payload) + len(op.Type)
+		for key, value := range op.Attributes {
+			size += len(key) + len(value)
+		}
+		if op.Kind != record.Append || op.Restored || t.Doubt != record.NoDoubt || size > room {
+			return false
+		}
+		room -= size
+		return true
+	})
+}
+
+// sendReady sends the waiting operations of each timeline in order, up to the first that is not ready.
+func (o *Outbox) sendReady(ready func(*ledger.Timeline, *record.Operation) bool) {
+	f, blocked := flight{last: map[string]*record.Operation{}}, map[string]bool{}
 	for _, op := range o.ops {
 		if op.State == record.Sending {
-			sending, size, blocked[op.Timeline] = sending+1, size+len(op.Payload), true
+			f.add(op)
 		}
 	}
 	for _, op := range o.ops {
-		t := o.ledger.Timelines[op.Timeline]
-		if !waits(op) || blocked[t.ID] || t.Doubt != record.NoDoubt && !t.Refused && !t.Left {
-			continue
-		}
-		if op.Kind == record.Leave && !o.link.Modern { // an older gateway would end each connection in JSON
+		switch t := o.ledger.Timelines[op.Timeline]; {
+		case !waits(op) || blocked[t.ID]:
+		case !o.mayFollow(op, f.last[t.ID]) || !ready(t, op):
+			blocked[t.ID] = true
+		case op.Kind == record.Leave && !o.link.Modern, // an older gateway would end each connection in JSON
+			!o.link.KnowsTags && record.OperationTags(op).IsReaction(): // an older cluster would never count it
 			o.end(op, Unsupported)
-			continue
-		}
-		if !o.link.KnowsTags && record.OperationTags(op).IsReaction() { // an older cluster would never count it
-			o.end(op, Unsupported)
-			continue
-		}
-		if awaitsAudience(op) {
-			if t.Left || t.Refused || !o.link.Modern { // nobody would list the participants
-				o.end(op, ParticipantsChanged)
-			} else {
-				blocked[t.ID] = true
-			}
-			continue
-		}
-		if sending >= maxSending || sending > 0 && size+len(op.Payload) > maxSendingBytes {
+		case awaitsAudience(op) && (t.Left || t.Refused || !o.link.Modern): // nobody would list the participants
+			o.end(op, ParticipantsChanged)
+		case awaitsAudience(op):
+			blocked[t.ID] = true
+		case !o.hasRoom(f, op):
 			return
+		default:
+			o.send(t, op, f.last[t.ID])
+			f.add(op)
 		}
-		sending, size, blocked[t.ID] = sending+1, size+len(op.Payload), true
-		op.Attempts++
-		o.setState(op, record.Sending)
-		o.send(t, op)
 	}
 }
 
-func (o *Outbox) send(t *ledger.Timeline, op *record.Operation) {
+// send sends an operation. after is nil, or the append in flight that it must not overtake.
+func (o *Outbox) send(t *ledger.Timeline, op, after *record.Operation) {
+	op.Attempts++
+	o.setState(op, record.Sending)
 	if record.Writes(op) {
 		o.writing[t]++
 	}
-	o.link.Ask("", o.requestOf(op), func(f *pb.GatewayFrame) {
+	request := o.requestOf(op)
+	request.After = o.requests[after].GetId()
+	request.AcceptEcho = o.link.V2 && op.Kind == record.Append
+	o.requests[op] = request
+	o.link.Ask("", request, func(f *pb.GatewayFrame) {
+		if o.requests[op] == request {
+			delete(o.requests, op)
+		}
+		if f.GetEcho() != nil && request.GetAcceptEcho() {
+			o.echoed = entryOf(o.ledger.Inbox(), request.GetAppend(), f)
+		}
 		if record.Writes(op) && o.ledger.Timelines[t.ID] == t { // unless it was forgotten
 			o.writing[t]--
 			o.ledger.Pending[t.ID] = t
@@ -109,8 +167,11 @@ func (o *Outbox) answered(op *record.Operation, f *pb.GatewayFrame) {
 		op.SeqID, t.Announced = seq, max(t.Announced, seq)
 		o.setState(op, record.Sent)
 		o.ForgetSent(t)
-		// An upgrade would hold up the outbox for too long.
-	case link.MayPass(p) && (!link.LacksDialogs(p) || record.OperationTags(op).None()):
+	case o.link.WasHeldBack(p):
+		op.Attempts--
+		o.link.Recover(p)
+		o.requeue(op)
+	case link.MayPass(p) && (!link.LacksDialogs(p) || record.OperationTags(op).None()): // an upgrade takes too long
 		// Of the failures that name a time, only this one may have changed something.
 		op.Maybe = op.Maybe || p == nil || p.RetryAfterMillis == nil || p.GetTitle() == "OUTCOME_UNKNOWN"
 		o.link.PauseOutbox(p)
@@ -126,6 +187,7 @@ func (o *Outbox) answered(op *record.Operation, f *pb.GatewayFrame) {
 // Interrupt follows the end of a connection. The outcome of what was in flight is unknown.
 func (o *Outbox) Interrupt() {
 	clear(o.writing)
+	clear(o.requests)
 	for _, op := range o.ops {
 		if op.State == record.Sending {
 			op.Maybe = true

@@ -5,6 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
+
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 // Store keeps values by keys, in the order of their bytes. One account of one device has one. Its methods are safe for
@@ -136,4 +140,19 @@ func Remember(names []string, name string) []string {
 // Without returns a copy of a list that lacks a name.
 func Without(names []string, name string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(other string) bool { return other == name })
+}
+
+// FormatHistory returns a history as Account has it.
+func FormatHistory(h *pb.History) string {
+	return h.GetClusterId() + "/" + strconv.Itoa(int(h.GetEpoch()))
+}
+
+// ParseHistory is the reverse. It returns nil unless the history names a cluster.
+func ParseHistory(history string) *pb.History {
+	at := strings.LastIndexByte(history, '/')
+	epoch, err := strconv.ParseUint(history[at+1:], 10, 32)
+	if at <= 0 || err != nil {
+		return nil
+	}
+	return &pb.History{ClusterId: history[:at], Epoch: uint32(epoch)}
 }

@@ -2,7 +2,6 @@ package stream
 
 import (
 	"slices"
-	"strconv"
 
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/record"
@@ -11,7 +10,7 @@ import (
 
 // TakeHistory compares the history of an answer with the one that the store belongs to.
 func (s *Stream) TakeHistory(h *pb.History) {
-	history := h.GetClusterId() + "/" + strconv.Itoa(int(h.GetEpoch()))
+	history := record.FormatHistory(h)
 	if history == s.ledger.Account.History {
 		return
 	}

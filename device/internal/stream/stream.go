@@ -22,11 +22,24 @@ type Stream struct {
 	holes map[*ledger.Timeline]*hole
 	// parked counts the messages of all holes.
 	parked int
+	// crowded is that of the frame whose messages are being taken.
+	crowded bool
 }
 
 // New returns the part on top of those that it calls.
 func New(l *ledger.Ledger, x *index.Index, c *link.Link, o *outbox.Outbox) *Stream {
 	return &Stream{ledger: l, index: x, link: c, outbox: o, holes: map[*ledger.Timeline]*hole{}}
+}
+
+// TakePushed takes the messages of a frame.
+func (s *Stream) TakePushed(pushed *pb.TailMessages) {
+	s.crowded = pushed.GetCrowded()
+	for _, m := range pushed.GetMessages() {
+		if t := s.ledger.Known(m.GetTimeline()); t != nil {
+			s.Take(t, m)
+		}
+	}
+	s.crowded = false
 }
 
 // Take takes a message of the timeline itself, in whatever order it comes.
@@ -98,6 +111,7 @@ func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
 		return
 	}
 	t.Complete, t.Digest = m.GetSeqId(), m.GetDigest()
+	s.noteProgress(t, m)
 	s.ledger.Put(t, m.Message)
 	if s.ledger.IsWithheld(m.Message) {
 		s.outbox.Echo(t, m.Message)
@@ -127,6 +141,21 @@ func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
 			t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(m.GetServerTime()))
 		}
 		s.ledger.Emit(record.Event{Kind: record.Arrived, Timeline: t.ID, New: m.Message})
+	}
+}
+
+// noteProgress decides how soon the cluster learns of a stored entry. A derived one has counted as its inbox entry.
+func (s *Stream) noteProgress(t *ledger.Timeline, m parkedMessage) {
+	if m.derived || !s.ledger.Acknowledges(t.ID) {
+		return
+	}
+	s.link.Unreported++
+	switch {
+	case !record.IsAloud(m.Message) || s.ledger.IsUsers(m.Message):
+	case s.crowded:
+		s.link.ReportWithin(link.CrowdedDelay)
+	default:
+		s.link.ReportWithin(link.AwaitedDelay)
 	}
 }
 

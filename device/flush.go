@@ -1,0 +1,68 @@
+package device
+
+import (
+	"context"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// flushTime bounds the wait for the confirmation of marks before a connection is given up.
+const flushTime = time.Second
+
+// Signal sends a signal such as "typing", and does not wait. It may be lost or refused without notice: Call tells the
+// outcome. Signal fails with ErrOffline unless there is a connection.
+func (d *Device) Signal(signal *pb.SignalRequest) error {
+	d.mu.Lock()
+	s := d.session
+	d.mu.Unlock()
+	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_Signal{Signal: proto.CloneOf(signal)}}
+	switch {
+	case len(signal.GetTimelines()) == 0:
+		return tidemark.Invalid("timelines", "must not be empty")
+	case len(signal.GetPayload()) > tidemark.MaxSignalBytes:
+		return tidemark.Invalid("payload", "must have at most %d bytes", tidemark.MaxSignalBytes)
+	case s == nil:
+		return ErrOffline
+	case s.version2:
+		d.sendWithMarks(s, frame)
+	default:
+		select {
+		case s.calls <- struct{}{}:
+			s.start(frame)
+		default: // it would come too late
+		}
+	}
+	return nil
+}
+
+// sendWithMarks sends frames of the session's own, and lets the pending marks ride on them.
+func (d *Device) sendWithMarks(s *session, frames ...*pb.DeviceFrame) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !s.version2 || d.session != s {
+		s.send(frames...)
+		return
+	}
+	_ = d.doLocked(func(r *Replica, now time.Time) (Output, error) { // the status has the error
+		out, err := r.Flush(now, false)
+		out.Frames = append(out.Frames, frames...)
+		return out, err
+	})
+}
+
+// flush sends the pending marks, and waits for their confirmation. The next connection repeats an unconfirmed read
+// mark, which would undo a MarkUnread that another device has made meanwhile.
+func (d *Device) flush() {
+	ctx, cancel := context.WithTimeout(d.ctx, flushTime)
+	defer cancel()
+	_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.Flush(now, true) }) // the status has the error
+	for awaits := range observe(ctx, d, topic{reports: true}, d.replica.marks.AwaitsConfirmation) {
+		if !awaits {
+			return
+		}
+	}
+}
