@@ -48,21 +48,41 @@ func (g *Gateway) authenticate(r *http.Request, authorization string) (context.C
 
 // signIn finds out who the user is, and makes the session one of that user's devices.
 func (s *session) signIn(claimed, device, appVersion string) (*pb.Welcome, error) {
-	g := s.gateway
 	if err := checkDevice("device", device); err != nil {
 		return nil, err
 	}
 	changes := s.changes()
-	token := s.credentials.currentToken()
-	who, err := g.identify(token, claimed)
-	if err == nil {
-		err = checkSignedIn(who, device)
-	}
+	who, err := s.gateway.identify(s.credentials.currentToken(), claimed)
 	if err != nil {
 		return nil, err
 	}
-	g.register(s, who.GetPrincipal(), device, versionLabel(appVersion))
-	welcome := s.welcome(who, token)
+	return s.enter(who, device, appVersion, changes)
+}
+
+// takeHello takes the token of a hello, which may be nil, and refuses one about which the cluster need not be asked.
+func (s *session) takeHello(hello *pb.Hello) error {
+	if hello == nil {
+		return tidemark.Invalid("frame", "must be a hello first")
+	}
+	if hello.GetToken() != "" {
+		s.credentials.setToken(hello.GetToken())
+	}
+	if err := checkDevice("device", hello.GetDevice()); err != nil {
+		return err
+	}
+	if !s.gateway.cluster.secure {
+		return tidemark.Principal(hello.GetUser()).Validate("user")
+	}
+	return checkToken(s.credentials.currentToken())
+}
+
+// enter makes the session one of a user's devices. changes is what session.changes returned before the cluster was asked.
+func (s *session) enter(who *pb.WhoAmIResponse, device, appVersion string, changes uint64) (*pb.Welcome, error) {
+	if err := checkSignedIn(who, device); err != nil {
+		return nil, err
+	}
+	s.gateway.register(s, who.GetPrincipal(), device, versionLabel(appVersion))
+	welcome := s.welcome(who, s.credentials.currentToken())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.missedChange(changes) {
@@ -112,10 +132,17 @@ func (g *Gateway) identify(token, claimed string) (*pb.WhoAmIResponse, error) {
 		return nil, err
 	}
 	who, err := g.cluster.whoIs(affinity.With(g.ctx, cmp.Or(claimed, token)), token)
-	if err == nil && claimed != "" && claimed != who.GetPrincipal() {
-		return nil, fmt.Errorf("%w: the token is that of another user", tidemark.ErrPermissionDenied)
+	if err != nil {
+		return nil, err
 	}
-	return who, err
+	return who, checkHolder(who, claimed)
+}
+
+func checkHolder(who *pb.WhoAmIResponse, claimed string) error {
+	if claimed != "" && claimed != who.GetPrincipal() {
+		return fmt.Errorf("%w: the token is that of another user", tidemark.ErrPermissionDenied)
+	}
+	return nil
 }
 
 // welcome has the session end when a token expires, unless the session has another token by now.

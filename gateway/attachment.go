@@ -2,8 +2,12 @@ package gateway
 
 import (
 	"context"
+	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"tidemark"
 	"tidemark/internal/overload/ratelog"
@@ -13,9 +17,11 @@ import (
 const (
 	// attachHeartbeat is what sessions.proto asks for, with time to spare.
 	attachHeartbeat = time.Second
-	// gatherTime lets changes come together in one request. maxChanges keeps a request below 2 MiB.
+	// gatherTime lets changes come together in one request. maxChanges keeps a request below 3 MiB.
 	gatherTime = 10 * time.Millisecond
 	maxChanges = 2048
+	// maxSignalBytes bounds the signals that wait for a request. Further ones are lost.
+	maxSignalBytes = 256 << 10
 	// maxAnswers bounds those that wait. The leader waits for none that is behind more.
 	maxAnswers = 32
 	// The rates of two clocks differ by less than one part in clockTolerance.
@@ -28,19 +34,27 @@ type attachment struct {
 	instance uint64
 	wake     chan struct{}
 	lines    ratelog.Lines[struct{}]
+	// watches are for receipts and presence, and follows for signals.
+	watches, follows *interests
+	// routes says that the leader of the present stream takes signals and follows.
+	routes atomic.Bool
 
 	// Gateway.mu guards these. next is what has changed since the last request, or nil while there is no stream.
 	next *pb.AttachRequest
-	// watches belongs to next. However fast devices change theirs, it has one change for a timeline.
-	watches map[string]watchChange
+	// signalBytes is the size of the signals in next.
+	signalBytes int
 	// leaderZero is when the leader's clock read zero, or a little later, as a time since Gateway.began.
 	leaderZero time.Duration
 	// heardAt is when the last response came.
 	heardAt time.Time
 }
 
-// watchChange says whether a watch has ended, and whether the leader knows of it from before.
-type watchChange struct{ ended, known bool }
+func newAttachment(g *Gateway) *attachment {
+	a := &attachment{Gateway: g, instance: rand.Uint64(), wake: make(chan struct{}, 1)}
+	a.watches = newInterests(a.notify)
+	a.follows = newInterests(a.notify)
+	return a
+}
 
 // tell lets change add to the next request. Without a stream it does nothing: the next one begins with the whole
 // state. The caller holds mu.
@@ -49,6 +63,10 @@ func (a *attachment) tell(change func(*pb.AttachRequest)) {
 		return
 	}
 	change(a.next)
+	a.notify()
+}
+
+func (a *attachment) notify() {
 	select {
 	case a.wake <- struct{}{}:
 	default:
@@ -65,33 +83,36 @@ func (a *attachment) tellSession(s *session, ended bool) {
 	})
 }
 
-// tellWatch is called with mu held, whenever Gateway.watched changes.
-func (a *attachment) tellWatch(timeline string, ended bool) {
-	a.tell(func(*pb.AttachRequest) {
-		change, pending := a.watches[timeline]
-		if !pending {
-			change.known = ended
-		}
-		if change.ended = ended; ended && !change.known {
-			delete(a.watches, timeline)
-		} else {
-			a.watches[timeline] = change
-		}
-	})
+// tellSignal forwards a signal that a session may send. It reaches even this gateway's followers by way of the leader, who
+// says which removals precede it.
+func (a *attachment) tellSignal(from *session, signal *pb.SignalRequest) {
+	passed := &pb.PassedSignal{Signal: &pb.SignalRequest{ // without unknown fields, for which the leader ends a stream
+		Timelines: signal.GetTimelines(), Sender: signal.GetSender(), Type: signal.GetType(),
+		Payload: signal.GetPayload(),
+	}}
+	if a.follows.count(signal.GetTimelines()[0]) > 1 {
+		passed.Session = from.id
+	}
+	size := proto.Size(passed)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.routes.Load() && len(signal.GetPayload()) <= tidemark.MaxSignalBytes && a.signalBytes+size <= maxSignalBytes {
+		a.signalBytes += size
+		a.tell(func(r *pb.AttachRequest) { r.Signals = append(r.Signals, passed) })
+	}
 }
 
 // Speak implements client.Gateway.
 func (a *attachment) Speak(ctx context.Context, send func(*pb.AttachRequest) error) {
 	a.mu.Lock()
 	a.next = &pb.AttachRequest{Gateway: a.options.Name, MaxDevices: uint32(a.options.MaxDevices), Instance: a.instance}
-	a.watches = map[string]watchChange{}
+	a.next.ListsFollows = a.routes.Load()
+	a.watches.restart(true)
+	a.follows.restart(a.routes.Load())
 	for _, sessions := range a.users {
 		for _, s := range sessions {
 			a.tellSession(s, false)
 		}
-	}
-	for timeline := range a.watched {
-		a.tellWatch(timeline, false)
 	}
 	a.mu.Unlock()
 	a.metrics.attached.Set(1)
@@ -110,14 +131,10 @@ func (a *attachment) takeRequest() *pb.AttachRequest {
 	defer a.mu.Unlock()
 	request := a.next
 	a.next = &pb.AttachRequest{}
-	for timeline, change := range a.watches {
-		if len(request.Watches) == maxChanges {
-			break
-		}
-		request.Watches = append(request.Watches, &pb.WatchChange{Timeline: timeline, Ended: change.ended})
-		delete(a.watches, timeline)
-	}
-	if len(request.Sessions) > maxChanges || len(request.Answers) > 1 || len(a.watches) > 0 {
+	a.signalBytes = 0
+	request.Watches = a.watches.take(maxChanges)
+	request.Follows = a.follows.take(maxChanges)
+	if len(request.Sessions) > maxChanges || len(request.Answers) > 1 {
 		a.tell(func(rest *pb.AttachRequest) {
 			request.Sessions, rest.Sessions = splitAt(request.Sessions, maxChanges)
 			request.Answers, rest.Answers = splitAt(request.Answers, 1)
@@ -136,6 +153,9 @@ func (a *attachment) Detached(why error) {
 	a.mu.Lock()
 	wasAttached := a.next != nil
 	a.next = nil
+	a.routes.Store(false)
+	a.watches.restart(false)
+	a.follows.restart(false)
 	a.mu.Unlock()
 	a.metrics.attached.Set(0)
 	if wasAttached || a.ctx.Err() != nil {
@@ -152,6 +172,7 @@ func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 	zero := time.Since(a.began) - time.Duration(response.GetClockMicros())*time.Microsecond
 	if !a.awaitRemovals(tidemark.SeqID(response.GetRemovalsSeqId())) {
 		response.Signals = nil
+		response.Returned = nil
 		response.Receipts = nil
 	}
 	a.mu.Lock()
@@ -169,10 +190,14 @@ func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 	}
 	a.mu.Unlock()
 	a.passNotices(response, first)
+	if first { // the notices have just put all permits in doubt
+		a.routes.Store(response.GetRoutesSignals())
+	}
 	for _, signal := range response.GetSignals() {
-		for _, timeline := range signal.GetTimelines() {
-			a.hub.signal(tidemark.TimelineID(timeline), signal)
-		}
+		a.hub.signal(signal, 0)
+	}
+	for _, passed := range response.GetReturned() {
+		a.hub.signal(passed.GetSignal(), passed.GetSession())
 	}
 	for _, eviction := range response.GetEvictions() {
 		a.evict(eviction)

@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"sync"
@@ -11,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/client"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -132,7 +134,10 @@ func (d *delivery) leave(v *version) {
 
 // written counts the messages of a frame that was written. Only a live one has a latency.
 func (v *version) written(f *frame) {
-	p := f.page
+	for _, part := range f.parts {
+		v.written(part)
+	}
+	p := cmp.Or(f.page, f.echoed)
 	if p == nil {
 		return
 	}
@@ -174,6 +179,19 @@ func (p *progress) queued(f *frame) {
 		if c.sample == 0 {
 			c.sample, c.appended = first, f.page.appended
 		}
+	}
+}
+
+// passed is queued for a message that came by the inbox. It counts as delivered there, and as read here.
+func (p *progress) passed(m *client.Message) {
+	if m.SeqID != p.last+1 {
+		p.after = m.SeqID - 1
+	}
+	p.last = m.SeqID
+	p.delivered.counted = min(max(p.delivered.counted, p.after)+1, p.last)
+	if p.read.sample == 0 {
+		p.read.sample = m.SeqID
+		p.read.appended = tidemark.Time(m.ServerTime.UnixNano())
 	}
 }
 

@@ -65,7 +65,8 @@ func (s *session) doubt(c *change, now bool) {
 	// A prefix covers more than a scope does, which costs only a question.
 	prefix := strings.TrimSuffix(strings.ReplaceAll(c.scope, tidemark.CallerPlaceholder, s.user), "/")
 	for _, sub := range s.subscriptions {
-		if c.narrows && strings.HasPrefix(string(sub.timeline), prefix) {
+		// The receipts of an open conversation also begin when they are allowed later.
+		if (c.narrows || c.grants && sub.screen != nil) && strings.HasPrefix(string(sub.timeline), prefix) {
 			s.doubts.add(sub)
 		}
 	}
@@ -157,7 +158,7 @@ func (s *session) resolve(d *doubts, token string) error {
 	questions.SetLimit(maxSessionChecks)
 	for timeline, first := range d.timelines {
 		questions.Go(func() error {
-			err := g.inTurn(func() error { return g.mayGoOn(ctx, token, timeline, first) })
+			err := g.inTurn(func() error { return s.mayGoOn(ctx, token, timeline, first) })
 			if isRefusal(err) || err == (otherHistory{}) {
 				s.deny(timeline, err)
 				return nil
@@ -179,9 +180,19 @@ func (otherHistory) Error() string {
 }
 func (otherHistory) Unwrap() error { return tidemark.ErrStale }
 
-// mayGoOn returns nil if the holder of a token may still follow a timeline from a SeqId on.
-func (g *Gateway) mayGoOn(ctx context.Context, token string, id tidemark.TimelineID, first tidemark.SeqID) error {
-	d, err := g.may(ctx, token, tidemark.VerbTail, id)
+// mayGoOn returns nil if the holder of a token may still follow a timeline from a SeqId on. It also judges the receipts of
+// an open conversation anew.
+func (s *session) mayGoOn(ctx context.Context, token string, id tidemark.TimelineID, first tidemark.SeqID) error {
+	d, err := s.gateway.may(ctx, token, tidemark.VerbTail, id)
+	receipts := !s.gateway.cluster.secure || s.gateway.showsReceipts(&d)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if sub := s.subscriptions.find(id); sub != nil && sub.screen != nil {
+		sub.screen.receipts = receipts
+	}
+	if !receipts {
+		s.out.remove(func(f *frame) bool { return f.content.GetReceipts() != nil && f.watched() == string(id) })
+	}
 	if err == nil && max(d.First(tidemark.VerbTail), 1) != max(first, 1) {
 		return otherHistory{}
 	}
@@ -218,9 +229,25 @@ func (s *session) deny(timeline tidemark.TimelineID, why error) {
 	}
 	s.mu.Lock()
 	s.out.remove(func(f *frame) bool { return f.followed() == string(timeline) })
+	if timeline == tidemark.InboxOf(tidemark.Principal(s.user)) {
+		s.retellOpen()
+	}
 	s.mu.Unlock()
 	if sub != nil {
 		s.ended(sub, why)
+	}
+}
+
+// retellOpen follows the removal of inbox entries from the queue. Open conversations may have left their messages out, so
+// the device must fetch them. The caller holds mu.
+func (s *session) retellOpen() {
+	for _, sub := range s.subscriptions {
+		if sub.screen == nil || len(sub.screen.byInbox) == 0 {
+			continue
+		}
+		if sub.screen.byInbox = nil; sub.progress.last > 0 {
+			s.enqueue(headFrame(sub.timeline, sub.progress.last))
+		}
 	}
 }
 

@@ -72,7 +72,7 @@ func (g *Gateway) serveEvents(w http.ResponseWriter, r *http.Request, following 
 	}
 	link.out = web.NewEventWriter(w)
 	close(link.ready)
-	go s.work()
+	go s.work(true)
 	s.keepStream(r.Context(), age, link.done)
 	return nil
 }
@@ -152,7 +152,7 @@ func (s *session) begin(r *http.Request, following web.Subscriptions) error {
 	if _, err := s.signIn(user, device, query.Get("app_version")); err != nil {
 		return err
 	}
-	defer s.dropPermits()
+	defer func() { s.permits = permits{} }()
 	for _, sub := range subscriptions {
 		s.askPermits(sub.timeline)
 		if err := s.subscribe(sub); err != nil {

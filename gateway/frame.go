@@ -15,10 +15,13 @@ import (
 // frame is something to send. Many sessions may share one: each encoding is made once, by the first that needs it.
 // It must not be changed.
 type frame struct {
-	// A frame of messages has a page in place of content. A control frame of a WebSocket has neither, and its
-	// encodings are given.
+	// A frame of messages has a page in place of content, and an envelope has parts. A control frame of a WebSocket has
+	// none of these, and its encodings are given.
 	content *pb.GatewayFrame
 	page    *page
+	parts   []*frame
+	// echoed is the page that an answer stands for, or nil.
+	echoed *page
 	// size is about the memory that the frame holds.
 	size int
 
@@ -85,6 +88,11 @@ func (f *frame) watched() string {
 // isNews reports whether the gateway sends the frame on its own authority, and not as an answer of the cluster.
 func (f *frame) isNews() bool { return f.followed() != "" || f.watched() != "" }
 
+// isOfTransport reports whether the frame is a control frame of a WebSocket, or the heartbeat of an event stream.
+func (f *frame) isOfTransport() bool {
+	return f.page == nil && f.parts == nil && f.content.GetContent() == nil
+}
+
 // controlFrame returns a frame of the WebSocket protocol itself.
 func controlFrame(code ws.OpCode, payload []byte) *frame {
 	f := &frame{size: frameOverhead}
@@ -116,6 +124,9 @@ func (f *frame) decoded() (*pb.GatewayFrame, error) {
 
 // payload returns the frame as JSON, or else as protobuf.
 func (f *frame) payload(text bool) ([]byte, error) {
+	if f.parts != nil {
+		return appendEnvelope(make([]byte, 0, f.size), f.parts, text)
+	}
 	if f.page != nil && !text {
 		return f.page.protobuf, nil
 	}
@@ -127,6 +138,20 @@ func (f *frame) payload(text bool) ([]byte, error) {
 		return web.ToJSON(content)
 	}
 	return proto.Marshal(content)
+}
+
+// sharedPayload takes the payload from the frame's message for WebSockets, so all sessions share one encoding.
+func (f *frame) sharedPayload(text bool) ([]byte, error) {
+	as := asProtobuf
+	if text {
+		as = asJSON
+	}
+	parts, err := f.encoded(as)
+	if err != nil {
+		return nil, err
+	}
+	header, err := ws.ReadHeader(bytes.NewReader(parts[0]))
+	return parts[0][ws.HeaderSize(header):], err
 }
 
 func (f *frame) events() (parts [][]byte, err error) {
@@ -151,7 +176,7 @@ func (f *frame) encode(as encoding) ([][]byte, error) {
 		return f.events()
 	case as == asProtobuf && f.page != nil:
 		return [][]byte{f.page.compiled}, nil
-	case as == asProtobuf:
+	case as == asProtobuf && f.parts == nil:
 		return f.compileProtobuf()
 	case as.isText():
 		code = ws.OpText

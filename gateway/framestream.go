@@ -8,8 +8,6 @@ import (
 	"net/http"
 	"sync"
 
-	"github.com/gobwas/ws"
-
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
@@ -21,6 +19,8 @@ import (
 const (
 	streamPath = "/v1/events"
 	framesPath = "/v1/frames"
+	// streamPathV2 is below /v1 as well, because proxies are set up to forward that.
+	streamPathV2 = "/v1/session/events"
 )
 
 // frameStreams serves the frame streams of a gateway.
@@ -30,10 +30,13 @@ type frameStreams struct {
 	open sync.Map
 }
 
-// serveStream answers a POST to streamPath.
+// serveStream answers a POST to streamPath or streamPathV2.
 func (f *frameStreams) serveStream(w http.ResponseWriter, r *http.Request, body []byte) error {
-	g := f.gateway
-	requests, err := parseFrames(body)
+	g, spoken := f.gateway, version1
+	if r.URL.Path == streamPathV2 {
+		spoken = version2
+	}
+	requests, err := parseFrames(body, spoken)
 	if err != nil {
 		return err
 	}
@@ -42,6 +45,7 @@ func (f *frameStreams) serveStream(w http.ResponseWriter, r *http.Request, body 
 	}
 	link := &frameStream{id: rand.Text(), w: w, ready: make(chan struct{}), done: make(chan struct{})}
 	s := g.newSession(link, tokenOf(r.Context()))
+	s.protocol = spoken
 	if err := g.admit(s, r); err != nil {
 		return err
 	}
@@ -71,7 +75,7 @@ func (f *frameStreams) serveFrames(w http.ResponseWriter, r *http.Request, body 
 	if s == nil || !s.takesFramesOf(tokenOf(r.Context())) {
 		return tidemark.Invalid("stream", "is not open at this gateway with this token; open a new one")
 	}
-	requests, err := parseFrames(body)
+	requests, err := parseFrames(body, s.protocol)
 	if err != nil {
 		return err
 	}
@@ -87,20 +91,23 @@ func (s *session) takesFramesOf(token string) bool {
 }
 
 // parseFrames returns at least one request. The body has one frame in JSON on each line.
-func parseFrames(body []byte) ([]request, error) {
+func parseFrames(body []byte, spoken protocol) ([]request, error) {
 	if len(body) == 0 || len(body) > maxAskedBytes {
 		return nil, tidemark.Invalid("body", "must be 1 to %d bytes, with one frame on each line", maxAskedBytes)
 	}
 	var requests []request
 	for line := range bytes.Lines(body) {
-		if len(requests) == maxRequests {
-			return nil, tidemark.Invalid("body", "must have at most %d frames", maxRequests)
+		if len(requests) == spoken.maxRequests() {
+			return nil, tidemark.Invalid("body", "must have at most %d frames", spoken.maxRequests())
 		}
 		if len(line) > maxMessageBytes {
 			return nil, tidemark.Invalid("frame", "must be at most %d bytes", maxMessageBytes)
 		}
 		r := request{DeviceFrame: &pb.DeviceFrame{}, size: len(line)}
 		if err := web.FromJSON(line, r.DeviceFrame); err != nil {
+			return nil, err
+		}
+		if err := spoken.check(r.DeviceFrame); err != nil {
 			return nil, err
 		}
 		requests = append(requests, r)
@@ -136,27 +143,17 @@ func (c *frameStream) write(frames []*frame) (int, error) {
 		return 0, errStreamEnds
 	}
 	for _, f := range frames {
-		if f.page == nil && f.content.GetContent() == nil {
+		if f.isOfTransport() {
 			c.out.Heartbeat()
 			continue
 		}
-		data, err := jsonOf(f)
+		data, err := f.sharedPayload(true)
 		if err != nil {
 			return 0, err
 		}
 		c.out.AddJSON("frame", nil, data)
 	}
 	return c.out.Pending(), c.out.Flush(0)
-}
-
-// jsonOf takes the JSON of a frame from its message for WebSockets, so all sessions share one encoding.
-func jsonOf(f *frame) ([]byte, error) {
-	parts, err := f.encoded(asJSON)
-	if err != nil {
-		return nil, err
-	}
-	header, err := ws.ReadHeader(bytes.NewReader(parts[0]))
-	return parts[0][ws.HeaderSize(header):], err
 }
 
 func (c *frameStream) hurry() { hurryResponse(c.w) }

@@ -1,15 +1,6 @@
 // Package gateway holds the connections of devices, and pushes to them what the cluster commits. It keeps nothing:
 // a device may come back to any gateway. docs/reference/gateway.md describes it for its users.
-//
-// A session is one connection of one device, by WebSocket or Server-Sent Events. Its requests go to the cluster
-// with the device's own token, on a stream that all sessions share. The nodes decide what it may do. Its
-// subscriptions ride on the few tails of the hub, which has the gateway's rights: the session asks the cluster before
-// each, and again when access changes. From such a change until the answer, the session sends nothing: see doubts.
-//
-// An idle session has one goroutine, which waits for the device. Writers and workers exist while they have work.
-// What is never stored, such as signals and presence, passes between gateways by way of the leader: see attachment.
-//
-// The lock of a session is taken last: after that of the gateway, or of a shard. None is held during I/O.
+// DESIGN.md describes its parts and their locks.
 package gateway
 
 import (
@@ -19,7 +10,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"math/rand/v2"
 	"net/http"
 	"slices"
 	"sync"
@@ -37,6 +27,7 @@ import (
 	"tidemark/internal/overload"
 	"tidemark/internal/overload/retryafter"
 	"tidemark/internal/workers"
+	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
 )
 
@@ -65,7 +56,7 @@ type Options struct {
 	Heartbeat time.Duration
 	// Compress accepts permessage-deflate from devices that offer it.
 	Compress bool
-	// TailLeader gets messages from the leader, which has them first. Otherwise all nodes share that work.
+	// TailLeader gets messages from the leader, which has them first. Otherwise any node serves them.
 	TailLeader bool
 	// Elsewhere are other gateways, such as https://b.example.com. A drain names one of them to each device.
 	Elsewhere []string
@@ -122,13 +113,14 @@ type Gateway struct {
 	began       time.Time
 	connections *overload.Pool
 	attachment  *attachment
+	screens     screens
 	// A change for everybody has its own queue, so it does not delay those that name their users.
 	named, everybody *noticeQueue
 	// backlog is that of the Listener, or nil.
 	backlog atomic.Pointer[overload.Backlog]
-	// accessChanges counts the changes of access that the gateway has heard of.
-	accessChanges atomic.Uint64
-	trail         trailReader
+	// accessChanges counts the changes of access that the gateway has heard of, and removals those of participants.
+	accessChanges, removals atomic.Uint64
+	trail                   trailReader
 	// checks has a token for each question about a change of access that is in flight.
 	checks  chan struct{}
 	workers workers.Pool
@@ -145,9 +137,9 @@ type Gateway struct {
 	// registered counts the sessions that have signed in.
 	registered uint64
 	watched    map[string]*watched
-	// gathering are the watched timelines with receipts for the next tick.
-	gathering []*watched
-	draining  bool
+	// gathered has the receipts for the next tick, by timeline and reader.
+	gathered map[string]map[string]*pb.Receipt
+	draining bool
 }
 
 // New connects to the cluster. It fails if it cannot follow the audit trail of a cluster with certificates before
@@ -168,10 +160,11 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		begins:  rate.NewLimiter(rate.Limit(o.SessionRate), max(1, o.SessionRate/10)),
 		watched: map[string]*watched{}, began: time.Now(), named: newNoticeQueue(), everybody: newNoticeQueue(),
 		trail:       trailReader{changed: make(chan struct{}, 1), removalsHeard: make(chan struct{})},
+		screens:     screens{byTimeline: map[tidemark.TimelineID]map[*subscription]struct{}{}},
 		checks:      make(chan struct{}, maxChecks),
 		connections: overload.NewPool(int64(o.MaxConnections), overload.Caps{Network: int64(o.MaxPerAddress)}),
 	}
-	g.attachment = &attachment{Gateway: g, instance: rand.Uint64(), wake: make(chan struct{}, 1)}
+	g.attachment = newAttachment(g)
 	if g.cluster, err = connect(o); err != nil {
 		return nil, err
 	}
@@ -194,6 +187,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		Others: map[string]func(http.ResponseWriter, *http.Request, []byte) error{
 			"GET " + connectPath: g.serveSocket, "POST /v1/push": g.servePush,
 			"POST " + streamPath: streams.serveStream, "POST " + framesPath: streams.serveFrames,
+			"POST " + streamPathV2: streams.serveStream,
 		},
 	})
 	if err != nil {

@@ -153,6 +153,9 @@ type device struct {
 	conn *websocket.Conn
 	// news came while the device waited for an answer.
 	news []*pb.GatewayFrame
+	// parts are the rest of an envelope. frames counts the messages of the WebSocket that were read.
+	parts  []*pb.GatewayFrame
+	frames int
 }
 
 func (s *site) dial(protocol string, headers ...string) *device {
@@ -188,8 +191,13 @@ func (s *site) connect(hello string, args ...any) *device {
 
 // send sends a frame with the fields of a JSON object.
 func (d *device) send(fields string, args ...any) {
-	encoded, kind := []byte(`{"id": 7, `+fmt.Sprintf(fields, args...)+"}"), websocket.MessageText
-	if d.conn.Subprotocol() == ProtobufProtocol {
+	d.write(`"id": 7, `+fields, args...)
+}
+
+// write is send without an id.
+func (d *device) write(fields string, args ...any) {
+	encoded, kind := []byte("{"+fmt.Sprintf(fields, args...)+"}"), websocket.MessageText
+	if strings.HasSuffix(d.conn.Subprotocol(), ".proto") {
 		request := &pb.DeviceFrame{}
 		must.Get(0, protojson.Unmarshal(encoded, request))
 		encoded, kind = must.Get(proto.Marshal(request)), websocket.MessageBinary
@@ -197,8 +205,22 @@ func (d *device) send(fields string, args ...any) {
 	_ = d.conn.Write(within(d.t), kind, encoded) // the next read says more
 }
 
-func (d *device) read() *pb.GatewayFrame {
+// read returns the next frame, or the next part of an envelope.
+func (d *device) read() (f *pb.GatewayFrame) {
 	d.t.Helper()
+	if len(d.parts) == 0 {
+		if f = d.readMessage(); len(f.GetFrames()) == 0 || !strings.Contains(d.conn.Subprotocol(), ".v2.") {
+			return f
+		}
+		d.parts = f.GetFrames()
+	}
+	f, d.parts = d.parts[0], d.parts[1:]
+	return f
+}
+
+func (d *device) readMessage() *pb.GatewayFrame {
+	d.t.Helper()
+	d.frames++
 	kind, encoded, err := d.conn.Read(within(d.t))
 	if err != nil {
 		d.t.Fatal(err)

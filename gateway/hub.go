@@ -1,9 +1,9 @@
 package gateway
 
 import (
-	"hash/maphash"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"tidemark"
 	"tidemark/client"
@@ -11,8 +11,12 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// shards is the number of tails. Each follows up to 100,000 timelines.
-const shards = 8
+const (
+	// shards is the number of tails. Each follows up to 100,000 timelines.
+	shards = 8
+	// A shard takes new sessions up to roomyFeeds, and further subscriptions of its sessions up to fullFeeds.
+	roomyFeeds, fullFeeds = 50_000, 95_000
+)
 
 // hub serves the subscriptions of all sessions from a few tails of the cluster.
 //
@@ -21,11 +25,11 @@ const shards = 8
 // shared feed, its member moves over. A subscription therefore gets exactly what a tail of the cluster would send.
 // The hub keeps no messages, and never decides what is missing.
 type hub struct {
-	seed   maphash.Seed
 	shards [shards]shard
 }
 
-// shard is one tail. All feeds of a timeline are on the same one, so they read the same node.
+// shard is one tail. The hub fills one after the other, because a node sends a message once on each. The subscriptions of
+// a session share a shard, where the entry of an inbox precedes the message in its conversation.
 type shard struct {
 	tail *client.Tail
 	// trail is the tail's subscription to the audit trail, or nil. The node sends each change of access in there
@@ -33,6 +37,8 @@ type shard struct {
 	trail *client.Subscription
 	// removals is the same for the removal trail.
 	removals *client.Subscription
+	// load is the number of feeds.
+	load atomic.Int64
 
 	// mu guards the maps, the feeds, and the fields of subscriptions that say so.
 	mu     sync.Mutex
@@ -63,8 +69,12 @@ type feed struct {
 type subscription struct {
 	session  *session
 	timeline tidemark.TimelineID
-	// first is the first SeqId that the user may see. It is set before the subscription begins.
-	first tidemark.SeqID
+	// These are set before the subscription begins. first is the first SeqId that the user may see. isInbox says that the
+	// timeline is the user's inbox. screen is nil unless it is an open conversation.
+	first   tidemark.SeqID
+	shard   *shard
+	isInbox bool
+	screen  *screen
 
 	// shard.mu guards these. The subscription is feed.members[index], or else waits at from, or ended.
 	feed   *feed
@@ -81,7 +91,7 @@ type subscription struct {
 
 // newHub starts the tails. In a cluster with certificates, each also follows the two trails after a SeqId.
 func newHub(g *Gateway, trailAfter, removalsAfter tidemark.SeqID) (*hub, error) {
-	h := &hub{seed: maphash.MakeSeed()}
+	h := &hub{}
 	for i := range h.shards {
 		tail, err := g.cluster.own.Tail()
 		if err != nil {
@@ -131,13 +141,27 @@ func (s *shard) init(tail *client.Tail) {
 	s.tail, s.feeds, s.shared = tail, map[*client.Subscription]*feed{}, map[tidemark.TimelineID]*feed{}
 }
 
-func (h *hub) shardOf(id tidemark.TimelineID) *shard {
-	return &h.shards[maphash.String(h.seed, string(id))%shards]
+// shardBeside returns the shard for another subscription of a session.
+func (h *hub) shardBeside(others subscriptions) *shard {
+	if len(others) > 0 && others[0].shard.load.Load() < fullFeeds {
+		return others[0].shard
+	}
+	emptiest := &h.shards[0]
+	for i := range h.shards {
+		s := &h.shards[i]
+		if s.load.Load() < roomyFeeds {
+			return s
+		}
+		if s.load.Load() < emptiest.load.Load() {
+			emptiest = s
+		}
+	}
+	return emptiest
 }
 
 // start begins to serve a subscription that is new or paused.
 func (h *hub) start(sub *subscription) {
-	s := h.shardOf(sub.timeline)
+	s := sub.shard
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if sub.ended {
@@ -162,21 +186,29 @@ func (h *hub) start(sub *subscription) {
 	}
 	f := &feed{upstream: upstream, at: sub.from}
 	s.feeds[upstream] = f
+	s.load.Add(1)
 	f.add(sub)
 }
 
 // end ends a subscription for good. Nothing is offered to it afterwards.
 func (h *hub) end(sub *subscription) {
-	s := h.shardOf(sub.timeline)
+	s := sub.shard
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sub.ended = true
 	s.detach(sub)
 }
 
-// eachLive calls visit with the sessions that follow a timeline live.
-func (h *hub) eachLive(id tidemark.TimelineID, visit func(*session)) {
-	s := h.shardOf(id)
+// eachLive calls visit with the live subscriptions to a timeline.
+func (h *hub) eachLive(id tidemark.TimelineID, visit func(*subscription)) {
+	for i := range h.shards {
+		if s := &h.shards[i]; s.load.Load() > 0 {
+			s.eachLive(id, visit)
+		}
+	}
+}
+
+func (s *shard) eachLive(id tidemark.TimelineID, visit func(*subscription)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	shared := s.shared[id]
@@ -185,20 +217,25 @@ func (h *hub) eachLive(id tidemark.TimelineID, visit func(*session)) {
 	}
 	for _, f := range append([]*feed{shared}, shared.joining...) {
 		for _, sub := range f.members {
-			visit(sub.session)
+			visit(sub)
 		}
 	}
 }
 
-// signal sends a signal to the sessions that follow one of its timelines live, and have room.
-func (h *hub) signal(id tidemark.TimelineID, signal *pb.SignalRequest) {
-	var news *frame
-	h.eachLive(id, func(s *session) {
-		if news == nil {
-			news = signalFrame(id, signal)
-		}
-		s.sendIfRoom(news)
-	})
+// signal sends a signal to the sessions that follow one of its timelines live, and have room. It leaves out the session
+// with the id from, which may be 0.
+func (h *hub) signal(signal *pb.SignalRequest, from uint64) {
+	for _, timeline := range signal.GetTimelines() {
+		var news *frame
+		h.eachLive(tidemark.TimelineID(timeline), func(sub *subscription) {
+			if news == nil {
+				news = signalFrame(sub.timeline, signal)
+			}
+			if sub.session.id != from {
+				sub.session.sendIfRoom(news)
+			}
+		})
+	}
 }
 
 func (f *feed) add(sub *subscription) {
@@ -222,6 +259,7 @@ func (s *shard) detach(sub *subscription) {
 	id := f.upstream.Timeline
 	f.upstream.Unfollow()
 	delete(s.feeds, f.upstream)
+	s.load.Add(-1)
 	if s.shared[id] != f {
 		return
 	}
@@ -272,7 +310,7 @@ func (s *shard) dispatch(event *client.TailEvent) {
 func (s *shard) publish(f *feed, news *frame, shown *excerpt, after place) {
 	if !f.live {
 		// A device that catches up sets the pace. The cluster is asked again when it has read what it has.
-		if sub := f.members[0]; !sub.offerBacklog(news, shown) {
+		if sub := f.members[0]; !(offer{sub: sub, news: news, shown: shown}).make() {
 			sub.from, sub.newest = f.at, false
 			s.detach(sub)
 		}
@@ -280,13 +318,7 @@ func (s *shard) publish(f *feed, news *frame, shown *excerpt, after place) {
 		return
 	}
 	for _, sub := range f.members {
-		if !shown.showsBefore(sub.first) {
-			sub.session.offerLive(sub, news, after.seq)
-			continue
-		}
-		for _, own := range shown.narrowed(sub.first) {
-			sub.session.offerLive(sub, own, after.seq)
-		}
+		offer{sub: sub, news: news, shown: shown, last: after.seq, live: true}.make()
 	}
 	f.at = after
 	if shared := s.shared[f.upstream.Timeline]; shared != f {
@@ -294,20 +326,6 @@ func (s *shard) publish(f *feed, news *frame, shown *excerpt, after place) {
 	} else {
 		f.joining = slices.DeleteFunc(f.joining, func(other *feed) bool { return hasEnded(other) || s.merge(other, f) })
 	}
-}
-
-// offerBacklog is session.offerBacklog for what the user may see of a frame. If a device does not take all of that,
-// it may get the news of a trim twice.
-func (sub *subscription) offerBacklog(news *frame, shown *excerpt) bool {
-	if !shown.showsBefore(sub.first) {
-		return sub.session.offerBacklog(sub, news)
-	}
-	for _, own := range shown.narrowed(sub.first) {
-		if !sub.session.offerBacklog(sub, own) {
-			return false
-		}
-	}
-	return true
 }
 
 // merge moves the members of a live feed to the shared one if both have come equally far, and reports whether it did.

@@ -81,7 +81,7 @@ func testBacklogsTakeTurns(t *testing.T) {
 	d := s.connect(`"user": "u", "device": "d", "subscribe": [%s]`, strings.Join(follows, ","))
 	// The broadcasts do not wait for their turn.
 	eventually(t, "the broadcasts are followed", func() bool {
-		shard := s.hub.shardOf(broadcastTimeline)
+		shard := s.hub.shardBeside(nil)
 		shard.mu.Lock()
 		defer shard.mu.Unlock()
 		return shard.shared[broadcastTimeline] != nil

@@ -54,7 +54,7 @@ func (g *Gateway) candidates(asked *pb.ListSessionsRequest) (all []*session) {
 	case len(asked.GetTimelines()) > 0:
 		found := map[*session]bool{}
 		for _, timeline := range asked.GetTimelines() {
-			g.hub.eachLive(tidemark.TimelineID(timeline), func(s *session) { found[s] = true })
+			g.hub.eachLive(tidemark.TimelineID(timeline), func(sub *subscription) { found[sub.session] = true })
 		}
 		return slices.Collect(maps.Keys(found))
 	}

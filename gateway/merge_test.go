@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"fmt"
-	"hash/maphash"
 	"testing"
 
 	"tidemark"
@@ -34,8 +33,8 @@ func TestFeedsMergeOnlyAtTheSameSeqID(t *testing.T) {
 func testFeedsMergeOnlyAtTheSameSeqID(t *testing.T) {
 	sdk := must.Get(client.New([]string{"127.0.0.1:1"}, client.WithDialOptions(bubble.DialOption(t))))
 	defer sdk.Close()
-	h := &hub{seed: maphash.MakeSeed()}
-	s := h.shardOf("a")
+	h := &hub{}
+	s := h.shardBeside(nil)
 	s.init(must.Get(sdk.Tail()))
 	send := func(f *feed, seq tidemark.SeqID) {
 		s.dispatch(&client.TailEvent{Subscription: f.upstream, Messages: []client.Message{{SeqID: seq}}})
@@ -43,7 +42,7 @@ func testFeedsMergeOnlyAtTheSameSeqID(t *testing.T) {
 	g := &Gateway{}
 	defer g.workers.Close()
 	follow := func(after tidemark.SeqID) (*subscription, *feed) {
-		sub := &subscription{session: g.newSession(&notebook{}, ""), timeline: "a"}
+		sub := &subscription{session: g.newSession(&notebook{}, ""), timeline: "a", shard: s}
 		sub.from.seq = after
 		h.start(sub)
 		f := sub.feed

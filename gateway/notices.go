@@ -96,6 +96,7 @@ func (s *session) match(isForeign func(*ownWrites) bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if isForeign(&s.notices.own) {
+		s.dialogChanges.Add(1)
 		s.notices.dialogs = true
 		s.act()
 	}
@@ -151,6 +152,7 @@ func (q *noticeQueue) add(sessions []*session, access bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for _, s := range sessions {
+		s.dialogChanges.Add(1)
 		s.mu.Lock()
 		s.notices.dialogs = true
 		s.notices.access = s.notices.access || access

@@ -96,3 +96,13 @@ func (e *excerpt) frame() (*frame, error) {
 		protobuf: room[ws.MaxHeaderSize:], compiled: withHeader(room),
 	}}, nil
 }
+
+// frameOrHead is frame for messages that the SDK has decoded, so no error is expected. After one, the device can still
+// ask the cluster.
+func (e *excerpt) frameOrHead() *frame {
+	news, err := e.frame()
+	if err != nil {
+		return headFrame(e.timeline, e.messages[len(e.messages)-1].SeqID)
+	}
+	return news
+}

@@ -64,6 +64,7 @@ func (g *Gateway) applyRemoval(removal *client.Message) {
 	timeline := removal.Attributes["timeline"]
 	switch removal.Type {
 	case tidemark.RemovalOfUsers:
+		g.removals.Add(1)
 		users := strings.Split(strings.TrimSuffix(string(removal.Payload), "\n"), "\n")
 		for _, s := range g.sessionsOfAll(plantedRemovalUnheard(users)) {
 			s.doubtParticipation(tidemark.TimelineID(timeline))
@@ -122,11 +123,7 @@ func (e *excerpt) narrowed(first tidemark.SeqID) (frames []*frame) {
 			m.Revises.Superseded = false
 		}
 	}
-	news, err := own.frame()
-	if err != nil { // the SDK has decoded them, so this is not expected. The device can still ask the cluster
-		news = headFrame(e.timeline, own.messages[len(own.messages)-1].SeqID)
-	}
-	return append(frames, news)
+	return append(frames, own.frameOrHead())
 }
 
 // oldestShown returns the lowest SeqId whose content messages may show.
@@ -145,13 +142,22 @@ func oldestShown(messages []client.Message) tidemark.SeqID {
 // showsBefore reports whether the excerpt has something of a message before a SeqId.
 func (e *excerpt) showsBefore(first tidemark.SeqID) bool { return e.oldest != 0 && e.oldest < first }
 
-// may is cluster.may for what the gateway goes on serving. It serves no participant whose removal it would miss.
+// may is cluster.may for what the gateway goes on serving.
 func (g *Gateway) may(
 	ctx context.Context, token string, verb tidemark.Verbs, id tidemark.TimelineID,
 ) (client.Decision, error) {
 	d, err := g.cluster.may(ctx, token, verb, id)
-	if err == nil && !d.Verbs.Has(verb) && !g.trail.followsRemovals {
-		err = errRemovalsUnheard
+	if err != nil {
+		return d, err
 	}
-	return d, err
+	return d, g.serves(&d, verb)
+}
+
+// serves is allows for what the gateway goes on serving. It serves no participant whose removal it would miss.
+func (g *Gateway) serves(d *client.Decision, verb tidemark.Verbs) error {
+	err := allows(d, verb)
+	if err == nil && !d.Verbs.Has(verb) && !g.trail.followsRemovals {
+		return errRemovalsUnheard
+	}
+	return err
 }

@@ -15,24 +15,31 @@ const (
 	receiptTick = 200 * time.Millisecond
 	// frameReceipts keeps a frame well within the room of a session.
 	frameReceipts = 256
+	// fewReceipts are worth a frame of its own for a session that knows some of them.
+	fewReceipts = 8
 )
 
 // passReceipt is called with mu held.
 func (g *Gateway) passReceipt(receipt *pb.Receipt) {
-	single := receiptFrame(receipt)
-	w := g.watched[receipt.GetTimeline()]
-	if w == nil {
-		w = &watched{}
-	}
-	for s := range w.sessions {
+	var single *frame
+	send := func(s *session) {
+		if single == nil {
+			single = receiptFrame(receipt)
+		}
 		s.sendIfRoom(single)
 	}
-	if len(w.merging) > 0 {
-		g.gather(w, receipt)
+	w := g.watched[receipt.GetTimeline()]
+	if w != nil {
+		for s := range w.sessions {
+			send(s)
+		}
+	}
+	if g.attachment.watches.count(receipt.GetTimeline()) > 0 {
+		g.gather(receipt)
 	}
 	for _, s := range g.users[tidemark.UserOf(receipt.GetReader())] {
-		if !w.has(s) && s.wantsOwn(receipt) {
-			s.sendIfRoom(single)
+		if s.wantsOwn(receipt) && !w.has(s) {
+			send(s)
 		}
 	}
 }
@@ -44,43 +51,77 @@ func receiptFrame(receipt *pb.Receipt) *frame {
 // wantsOwn reports whether a session gets a receipt of its user in a timeline that it does not watch. What others
 // acknowledge for a user may be in a timeline that the user must not know of.
 func (s *session) wantsOwn(receipt *pb.Receipt) bool {
-	return !s.isReader(receipt.GetReader()) &&
-		(receipt.GetByReader() || s.subscriptionTo(tidemark.TimelineID(receipt.GetTimeline())) != nil)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.isReader(receipt.GetReader()) || receipt.GetReader() == s.user && s.marks.explains(receipt) {
+		return false
+	}
+	return receipt.GetByReader() || s.subscriptions.find(tidemark.TimelineID(receipt.GetTimeline())) != nil
 }
 
 // gather keeps a receipt until the next tick, unless its reader has a newer one. The caller holds mu.
-func (g *Gateway) gather(w *watched, receipt *pb.Receipt) {
-	if w.gathered == nil {
-		w.gathered = map[string]*pb.Receipt{}
-		if g.gathering = append(g.gathering, w); len(g.gathering) == 1 {
-			time.AfterFunc(receiptTick, g.sendGathered)
-		}
+func (g *Gateway) gather(receipt *pb.Receipt) {
+	if g.gathered == nil {
+		g.gathered = map[string]map[string]*pb.Receipt{}
+		time.AfterFunc(receiptTick, g.sendGathered)
 	}
-	if receipt.GetLogIndex() >= w.gathered[receipt.GetReader()].GetLogIndex() {
-		w.gathered[receipt.GetReader()] = receipt
+	byReader := g.gathered[receipt.GetTimeline()]
+	if byReader == nil {
+		byReader = map[string]*pb.Receipt{}
+		g.gathered[receipt.GetTimeline()] = byReader
+	}
+	if receipt.GetLogIndex() >= byReader[receipt.GetReader()].GetLogIndex() {
+		byReader[receipt.GetReader()] = receipt
 	}
 }
 
-// sendGathered ends a tick. All watchers of a timeline share its frames.
+// sendGathered ends a tick. The watchers of a timeline and the sessions that have it open share its frames.
 func (g *Gateway) sendGathered() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for _, w := range g.gathering {
-		for receipts := range slices.Chunk(slices.Collect(maps.Values(w.gathered)), frameReceipts) {
-			content := &pb.GatewayFrame_Receipts{Receipts: &pb.Receipts{Receipts: receipts}}
-			f := newFrame(&pb.GatewayFrame{Content: content})
-			for s := range w.merging {
-				s.sendIfRoom(f)
+	for timeline, byReader := range g.gathered {
+		w := g.watched[timeline]
+		for receipts := range slices.Chunk(slices.Collect(maps.Values(byReader)), frameReceipts) {
+			f := receiptsFrame(receipts)
+			if w != nil {
+				for s := range w.merging {
+					s.sendIfRoom(f)
+				}
+			}
+			for _, sub := range g.screens.of(timeline) {
+				if !w.has(sub.session) {
+					sub.offerReceipts(f)
+				}
 			}
 		}
-		w.gathered = nil
 	}
-	g.gathering = nil
+	g.gathered = nil
+}
+
+func receiptsFrame(receipts []*pb.Receipt) *frame {
+	return newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Receipts{Receipts: &pb.Receipts{Receipts: receipts}}})
+}
+
+// offerReceipts is for an open conversation. Its session has had the receipts of its own user already.
+func (sub *subscription) offerReceipts(f *frame) {
+	s, receipts := sub.session, f.content.GetReceipts().GetReceipts()
+	isOwn := func(receipt *pb.Receipt) bool { return tidemark.UserOf(receipt.GetReader()) == s.user }
+	if len(receipts) <= fewReceipts && slices.ContainsFunc(receipts, isOwn) {
+		if receipts = slices.DeleteFunc(slices.Clone(receipts), isOwn); len(receipts) == 0 {
+			return
+		}
+		f = receiptsFrame(receipts)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if sub.screen.receipts && s.subscriptions.find(sub.timeline) == sub && s.out.hasRoom() {
+		s.enqueue(f)
+	}
 }
 
 // sendOwnGathered is for a session that leaves before the tick. It must not miss the marks of its user's other devices.
-func (w *watched) sendOwnGathered(s *session) {
-	for reader, receipt := range w.gathered {
+func (g *Gateway) sendOwnGathered(s *session, timeline string) {
+	for reader, receipt := range g.gathered[timeline] {
 		if tidemark.UserOf(reader) == s.user && receipt.GetByReader() && !s.isReader(reader) {
 			s.sendIfRoom(receiptFrame(receipt))
 		}

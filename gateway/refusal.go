@@ -37,6 +37,11 @@ func rateLimited(what string, retry time.Duration) *refusal {
 	}
 }
 
+// notAttempted refuses a request that must not pass an earlier one. It names no time, because that one's problem does.
+func notAttempted(why string) *refusal {
+	return &refusal{code: codes.Aborted, reason: "NOT_ATTEMPTED", text: "the request was not attempted: " + why}
+}
+
 // checkUnavailable does not name the cause, which may have the backend's address. The retry time has jitter.
 func checkUnavailable() *refusal {
 	return &refusal{

@@ -3,7 +3,6 @@ package gateway
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"tidemark"
@@ -11,25 +10,46 @@ import (
 )
 
 const (
-	// maxRequests and maxAskedBytes bound the requests of a session that wait for its worker.
-	maxRequests   = 32
-	maxAskedBytes = 1 << 20
-	// maxWaitingAcks is more than a device sends at a time: one for its read marks, and one for what it has stored.
-	maxWaitingAcks = 4
+	// maxRequests and maxAskedBytes bound the requests of a session that wait for its worker. Version 2 has room for
+	// several appends of each conversation.
+	maxRequests, maxRequestsV2 = 32, 64
+	maxAskedBytes              = 1 << 20
+	// unansweredBytes is added to the size of a request without an answer, whose number has no other bound.
+	unansweredBytes = 512
 )
 
-// request is a frame of a device, with the size in which it came.
+// request is one request of a device. Only the first of a frame has the size in which that came.
 type request struct {
 	*pb.DeviceFrame
 	size int
 	// arrived is since Gateway.began.
 	arrived time.Duration
+	// history is the one in which its writes apply, or zero for any.
+	history tidemark.History
+	// joined says that it came in one frame with the request before it, and unanswered that it gets no answer.
+	joined, unanswered bool
+	// showsHistory says that it is a sync_dialogs on which the rest of its frame depends.
+	showsHistory bool
 }
+
+// raisesMarks reports whether the request has the same effect before and after another such, an append or a signal.
+func (r request) raisesMarks() bool {
+	return r.GetReport() != nil || r.GetAck() != nil && !r.GetAck().GetRewind()
+}
+
+// isBatched reports whether the request begins without waiting, and ends by a callback.
+func (r request) isBatched() bool { return r.raisesMarks() || r.GetAppend() != nil }
+
+// passesMarks reports whether the request may begin while earlier marks are in flight.
+func (r request) passesMarks() bool { return r.isBatched() || r.GetSignal() != nil }
 
 // requestQueue has the requests of a device that have not begun. It is not safe for concurrent use.
 type requestQueue struct {
-	waiting []request
-	bytes   int
+	waiting           []request
+	bytes, unanswered int
+	// history is the last one that the device has named, and reports the number of its last report.
+	history tidemark.History
+	reports uint64
 	// appending says that the request which was taken last is an append.
 	appending bool
 	// message, if not nil, ends when an append is added.
@@ -39,13 +59,41 @@ type requestQueue struct {
 
 func (q *requestQueue) empty() bool { return len(q.waiting) == 0 }
 
-func (q *requestQueue) add(r request) error {
-	if len(q.waiting) >= maxRequests || q.bytes+r.size > maxAskedBytes {
-		return tidemark.Invalid("frame", "must wait: %d requests or %d bytes are unanswered",
-			maxRequests, maxAskedBytes)
+// bind has the writes that are added from now on apply only in a history. It does nothing for nil.
+func (q *requestQueue) bind(h *pb.History) error {
+	if h == nil {
+		return nil
 	}
+	cluster, err := tidemark.ParseClusterID("history.cluster_id", h.GetClusterId())
+	if err == nil && (cluster.IsZero() || h.GetEpoch() == 0) {
+		err = tidemark.Invalid("history", "must have the cluster_id and the epoch of an earlier answer")
+	}
+	if err == nil {
+		q.history = tidemark.History{Cluster: cluster, Epoch: h.GetEpoch()}
+	}
+	return err
+}
+
+// add queues a request, unless limit others wait for their answers.
+func (q *requestQueue) add(r request, limit int) error {
+	if r.unanswered {
+		r.size += unansweredBytes
+	}
+	if !r.unanswered && len(q.waiting)-q.unanswered >= limit || q.bytes+r.size > maxAskedBytes {
+		return tidemark.Invalid("frame", "must wait: %d requests or %d bytes are unanswered", limit, maxAskedBytes)
+	}
+	if report := r.GetReport(); report != nil {
+		if report.GetNumber() <= q.reports {
+			return tidemark.Invalid("report.number", "is %d; it must be above %d", report.GetNumber(), q.reports)
+		}
+		q.reports = report.GetNumber()
+	}
+	r.history = q.history
 	q.waiting = append(q.waiting, r)
 	q.bytes += r.size
+	if r.unanswered {
+		q.unanswered++
+	}
 	if r.GetAppend() != nil && q.message != nil {
 		q.messageCame()
 		q.message = nil
@@ -70,6 +118,9 @@ func (q *requestQueue) messageWaits() context.Context {
 func (q *requestQueue) take() request {
 	first := q.waiting[0]
 	q.bytes -= first.size
+	if first.unanswered {
+		q.unanswered--
+	}
 	q.appending = first.GetAppend() != nil
 	if q.waiting = slices.Delete(q.waiting, 0, 1); q.empty() {
 		q.waiting = nil // an idle session keeps no memory for it
@@ -77,67 +128,10 @@ func (q *requestQueue) take() request {
 	return first
 }
 
-// waitingAcks are the acknowledgements of a session that have begun, and may wait for company. The worker goes on
-// meanwhile. This keeps the answers in the order of the requests.
-type waitingAcks struct {
-	mu    sync.Mutex
-	count int
-	// hurry ends the wait of all, and last is closed when the newest is answered. Both are nil while none waits.
-	hurry, last chan struct{}
-}
-
-// ackTurn is the place of one acknowledgement among them.
-type ackTurn struct {
-	hurry <-chan struct{}
-	// before is nil for the first.
-	before <-chan struct{}
-	done   chan struct{}
-}
-
-// add is called by the worker. answer must follow.
-func (w *waitingAcks) add() ackTurn {
-	w.mu.Lock()
-	full := w.count >= maxWaitingAcks
-	w.mu.Unlock()
-	if full {
-		w.finish()
+// takeJoined returns up to limit further requests of the frame that was taken last, as long as they fit.
+func (q *requestQueue) takeJoined(limit int, fits func(request) bool) (joined []request) {
+	for len(joined) < limit && !q.empty() && q.waiting[0].joined && fits(q.waiting[0]) {
+		joined = append(joined, q.take())
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.hurry == nil {
-		w.hurry = make(chan struct{})
-	}
-	turn := ackTurn{hurry: w.hurry, before: w.last, done: make(chan struct{})}
-	w.last = turn.done
-	w.count++
-	return turn
-}
-
-// answer calls send after the earlier acknowledgements were answered.
-func (w *waitingAcks) answer(turn ackTurn, send func()) {
-	if turn.before != nil {
-		<-turn.before
-	}
-	send()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.count--; w.count == 0 {
-		w.hurry = nil
-		w.last = nil
-	}
-	close(turn.done)
-}
-
-// finish is called by the worker. It ends the wait of all, and returns when they are answered.
-func (w *waitingAcks) finish() {
-	w.mu.Lock()
-	last := w.last
-	if w.hurry != nil {
-		close(w.hurry)
-		w.hurry = nil
-	}
-	w.mu.Unlock()
-	if last != nil {
-		<-last
-	}
+	return joined
 }

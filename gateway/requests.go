@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"tidemark"
@@ -10,36 +11,78 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// ask takes a request from the device. An error ends the session: to refuse one request and do the next would
-// change their order.
-func (s *session) ask(r request) error {
-	if r.GetPing() != nil {
-		pong := &pb.Pong{ClusterAvailable: s.gateway.cluster.available.Load(), ClockMillis: time.Now().UnixMilli()}
-		s.sendIfRoom(newFrame(&pb.GatewayFrame{Id: r.GetId(), Content: &pb.GatewayFrame_Pong{Pong: pong}}))
-		return nil
+// ask takes a frame from the device. An error ends the session: to refuse one request and do the next would change
+// their order.
+func (s *session) ask(frame request) error {
+	if err := s.protocol.check(frame.DeviceFrame); err != nil {
+		return err
 	}
+	var room [4]request
+	requests := s.protocol.unpack(room[:0], frame.DeviceFrame)
+	if frame.GetHello() == nil {
+		requests = slices.DeleteFunc(requests, s.doAtOnce)
+	}
+	works, err := s.queue(frame, requests)
+	if works {
+		s.work(false)
+	}
+	return err
+}
+
+// doAtOnce does a request that need not wait for earlier ones, and reports whether it was one.
+func (s *session) doAtOnce(r request) bool {
+	if r.GetPing() != nil {
+		s.sendIfRoom(s.answer(r.DeviceFrame))
+		return true
+	}
+	return r.unanswered && r.GetSignal() != nil && s.passSignal(r.GetSignal())
+}
+
+// queue adds the requests of a frame, and reports whether the caller has become the worker.
+func (s *session) queue(frame request, requests []request) (works bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
-		return nil
+		return false, nil
 	}
-	r.arrived = time.Since(s.gateway.began)
-	if err := s.in.add(r); err != nil {
-		return err
+	if err := s.in.bind(frame.GetHistory()); err != nil {
+		return false, err
 	}
-	s.startWorker()
-	return nil
+	for i, r := range requests {
+		r.arrived = time.Since(s.gateway.began)
+		r.showsHistory = r.GetSyncDialogs() != nil && (frame.GetHello() != nil || frame.GetHistory() != nil)
+		if r.joined = i > 0; !r.joined {
+			r.size = frame.size
+		}
+		if err := s.in.add(r, s.protocol.maxRequests()); err != nil {
+			return false, err
+		}
+	}
+	works = !s.working
+	s.working = true
+	return works, nil
 }
 
-// startWorker is called with mu held. Requests wait while the device has much to read, which bounds their answers.
+// startWorker is called with mu held.
 func (s *session) startWorker() {
 	if !s.working && s.hasWork() {
 		s.working = true
-		s.gateway.workers.Go(s.work)
+		s.gateway.workers.Go(func() { s.work(true) })
 	}
 }
 
-func (s *session) hasWork() bool { return (!s.in.empty() || s.hasRetry()) && s.out.hasRoom() }
+// hasWork reports whether something can begin. Requests wait while the device has much to read, which bounds their
+// answers. Marks that hold one up stop waiting for company. The caller holds mu.
+func (s *session) hasWork() bool {
+	switch {
+	case s.in.empty() && !s.hasRetry() || !s.out.hasRoom():
+		return false
+	case s.marks.empty() || !s.hasRetry() && s.in.waiting[0].passesMarks() && !s.marks.full():
+		return true
+	}
+	s.gateway.cluster.hurry()
+	return false
+}
 
 func (s *session) messageWaits() context.Context {
 	s.mu.Lock()
@@ -47,23 +90,44 @@ func (s *session) messageWaits() context.Context {
 	return s.in.messageWaits()
 }
 
-// work does one request after the other, until none can be done now.
-func (s *session) work() {
-	for next, due, ok := s.takeWork(); ok; next, due, ok = s.takeWork() {
-		if next.DeviceFrame == nil {
+// work does one request after the other, until none can be done now. The worker is a role and no goroutine: the reader
+// begins appends and marks itself, and the end of an append continues the work. Neither may wait.
+func (s *session) work(mayWait bool) {
+	for r, due, ok := s.takeWork(mayWait); ok; r, due, ok = s.takeWork(mayWait) {
+		s.postponement.arrived = r.arrived
+		switch {
+		case r.DeviceFrame == nil:
 			s.retry(due)
-			continue
+		case s.user == "" || r.joinsAct():
+			s.newAct(r).do()
+		case r.GetReport() != nil:
+			s.report(r)
+		case r.raisesMarks():
+			s.ack(r)
+		case r.GetAppend() != nil:
+			if inFlight := s.append(r); inFlight {
+				return
+			}
+		case r.unanswered:
+			s.callSignal(r.DeviceFrame)
+		default:
+			answer := s.answer(r.DeviceFrame)
+			s.mu.Lock()
+			s.answerAfterMarks(answer)
+			s.mu.Unlock()
 		}
-		s.postponement.arrived = next.arrived
-		s.serve(next.DeviceFrame)
 	}
 }
 
-// takeWork returns the retries that are due, or else a request.
-func (s *session) takeWork() (next request, due retries, ok bool) {
+// takeWork returns the retries that are due, or else a request. What may wait goes to another goroutine if need be.
+func (s *session) takeWork(mayWait bool) (next request, due retries, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.working = s.hasWork(); !s.working {
+		return next, due, false
+	}
+	if !mayWait && (s.hasRetry() || !s.in.waiting[0].isBatched()) {
+		s.gateway.workers.Go(func() { s.work(true) })
 		return next, due, false
 	}
 	if !s.hasRetry() {
@@ -75,48 +139,31 @@ func (s *session) takeWork() (next request, due retries, ok bool) {
 	return next, due, true
 }
 
-// serve does a request, or begins it. An acknowledgement that only raises marks has the same effect before and after
-// another one, an append or a signal. Those therefore do not wait for it, and all other requests do.
-func (s *session) serve(r *pb.DeviceFrame) {
-	switch {
-	case s.user == "":
-		if err := s.greet(r); err != nil {
-			s.close(s.gateway.goodbyeOf(err))
-		}
-	case r.GetAck() != nil && !r.GetAck().GetRewind():
-		turn := s.acks.add()
-		s.gateway.workers.Go(func() {
-			answer := s.answer(r, turn.hurry)
-			s.acks.answer(turn, func() { s.send(answer) })
-		})
-	case r.GetAppend() != nil || r.GetSignal() != nil:
-		answer := s.answer(r, nil)
-		s.acks.finish()
-		s.send(answer)
-	default:
-		s.acks.finish()
-		s.send(s.answer(r, nil))
-	}
+// callContext returns the context of the session's calls.
+func (s *session) callContext() context.Context {
+	return context.WithValue(withToken(s.gateway.ctx, s.credentials.currentToken()), sessionKey{}, s)
 }
 
-// answer does a request after the first. hurry is that of multiplex.Options.
-func (s *session) answer(r *pb.DeviceFrame, hurry <-chan struct{}) *frame {
+// answer does a request by itself.
+func (s *session) answer(r *pb.DeviceFrame) *frame {
 	answer := &pb.GatewayFrame{Id: r.GetId(), Content: &pb.GatewayFrame_Done{Done: &pb.Done{}}}
-	var err error
-	if call, ok := relay.CallOf(r, answer); ok {
-		ctx := context.WithValue(withToken(s.gateway.ctx, s.credentials.currentToken()), sessionKey{}, s)
-		ctx = relay.Accepted(ctx, r)
-		options := multiplex.Options{Reply: call.Reply, Hurry: hurry, Undecoded: s.speaksProtobuf()}
-		if s.beginCall(r) {
-			options.Undecoded = false
-			defer s.endWrite(answer)
-		}
-		err = s.gateway.cluster.Invoke(multiplex.WithOptions(ctx, options), call.Method, call.Request, call.Reply)
-	} else {
-		err = s.do(r, answer)
+	call, isCall := relay.CallOf(r, answer)
+	if !isCall {
+		return s.gateway.answerFrame(answer, s.do(r, answer))
 	}
+	options := multiplex.Options{Reply: call.Reply, Undecoded: s.speaksProtobuf()}
+	if s.beginCall(r) {
+		options.Undecoded = false
+		defer s.endWrite(answer)
+	}
+	ctx := multiplex.WithOptions(relay.Accepted(s.callContext(), r), options)
+	return s.gateway.answerFrame(answer, s.gateway.cluster.Invoke(ctx, call.Method, call.Request, call.Reply))
+}
+
+// answerFrame returns the frame of an answer. An error takes the place of its content.
+func (g *Gateway) answerFrame(answer *pb.GatewayFrame, err error) *frame {
 	if err != nil {
-		answer.Content = &pb.GatewayFrame_Problem{Problem: s.gateway.door.Problem(err)}
+		answer.Content = &pb.GatewayFrame_Problem{Problem: g.door.Problem(err)}
 	}
 	return newFrame(answer)
 }
@@ -127,38 +174,29 @@ func (s *session) speaksProtobuf() bool {
 	return isSocket && !c.encoding.isText()
 }
 
-// greet does the first request.
-func (s *session) greet(r *pb.DeviceFrame) error {
-	hello := r.GetHello()
-	if hello == nil {
-		return tidemark.Invalid("frame", "must be a hello first")
-	}
-	if hello.GetToken() != "" {
-		s.credentials.setToken(hello.GetToken())
-	}
-	welcome, err := s.signIn(hello.GetUser(), hello.GetDevice(), hello.GetAppVersion())
-	if err != nil {
-		return err
-	}
-	s.send(newFrame(&pb.GatewayFrame{Id: r.GetId(), Content: &pb.GatewayFrame_Welcome{Welcome: welcome}}))
-	return s.subscribeFirst(hello.GetSubscribe())
-}
-
 // do does a request that is no call of the API, and fills in the answer unless it is "done".
 func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
-	switch r := r.GetRequest().(type) {
+	switch asked := r.GetRequest().(type) {
+	case *pb.DeviceFrame_Ping:
+		pong := &pb.Pong{ClusterAvailable: s.gateway.cluster.available.Load(), ClockMillis: time.Now().UnixMilli()}
+		answer.Content = &pb.GatewayFrame_Pong{Pong: pong}
+		return nil
 	case *pb.DeviceFrame_Renew:
-		welcome, err := s.renew(r.Renew)
+		welcome, err := s.renew(asked.Renew)
 		answer.Content = &pb.GatewayFrame_Welcome{Welcome: welcome}
 		return err
 	case *pb.DeviceFrame_Subscribe:
-		return s.subscribeAll(r.Subscribe.GetTimelines())
+		return s.subscribeAll(asked.Subscribe.GetTimelines())
 	case *pb.DeviceFrame_Unsubscribe:
-		s.choseBroadcast = s.choseBroadcast || r.Unsubscribe == broadcastTimeline
-		s.unsubscribe(tidemark.TimelineID(r.Unsubscribe))
+		s.choseBroadcast = s.choseBroadcast || asked.Unsubscribe == broadcastTimeline
+		s.unsubscribe(tidemark.TimelineID(asked.Unsubscribe))
 		return nil
 	case *pb.DeviceFrame_Watch:
-		return s.watch(r.Watch)
+		return s.watch(asked.Watch)
+	case nil:
+		if s.protocol == version2 && len(r.ProtoReflect().GetUnknown()) == 0 {
+			return nil // it has only waited for the marks
+		}
 	}
 	return tidemark.Invalid("frame", "has no request that this gateway knows, or a second hello")
 }

@@ -54,7 +54,7 @@ func (s *session) retryAfter(wait time.Duration, set func()) {
 // retry is called by the worker.
 func (s *session) retry(due retries) {
 	if due.access {
-		s.acks.finish()
+		defer s.permits.dropUsed()
 		if s.subscribeToBroadcast() == nil {
 			s.tellAccess()
 		} else {

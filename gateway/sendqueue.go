@@ -24,45 +24,68 @@ type sendQueue struct {
 	// rest of what is being written.
 	frames          []*frame
 	backlog, unsent int
+	// due says that a frame must leave now, and takes the others along. corked holds all of them back.
+	due, corked bool
 	// behind are the subscriptions with a head to tell. waiting are those that are new or paused, in their order.
 	behind, waiting []*subscription
 	catchingUp      int
+	// inboxBehind says that the user's inbox waits or catches up. It may bring what open conversations lack.
+	inboxBehind bool
 	// presence has, by user, what has found no room.
 	presence map[string]*frame
 }
 
 func (q *sendQueue) hasRoom() bool { return q.unsent < maxUnsentBytes }
 
-// add queues a frame, whatever waits.
+// add queues a frame, whatever waits. A confirmation replaces one that it follows.
 func (q *sendQueue) add(f *frame) {
+	if n := len(q.frames); n > 0 && f.content.GetConfirmed() > 0 && q.frames[n-1].content.GetConfirmed() > 0 {
+		q.frames[n-1] = f
+		return
+	}
 	q.frames = append(q.frames, f)
 	q.unsent += f.size
 }
 
-// addBacklog queues a frame of a subscription that catches up, and reports whether there was room.
-func (q *sendQueue) addBacklog(sub *subscription, f *frame) bool {
-	if q.backlog >= maxBacklogBytes {
-		return false
-	}
-	q.frames = append(q.frames, f)
-	q.backlog += f.size
-	sub.progress.queued(f)
-	return true
+// addFirst queues a frame before all others.
+func (q *sendQueue) addFirst(f *frame) {
+	q.frames = slices.Insert(q.frames, 0, f)
+	q.unsent += f.size
 }
 
-// addLive queues a frame that reaches up to a SeqId, and reports whether there was room. Otherwise the device is only
-// told that SeqId later.
-func (q *sendQueue) addLive(sub *subscription, f *frame, last tidemark.SeqID) bool {
-	if sub.head == 0 && q.hasRoom() {
-		q.add(f)
-		sub.progress.queued(f)
+// admit reports whether there is room for news that reaches up to a SeqId. Otherwise a backlog waits for its turn again,
+// and of live news the device is only told that SeqId later.
+func (q *sendQueue) admit(sub *subscription, live bool, last tidemark.SeqID) bool {
+	switch {
+	case live && sub.head == 0 && q.hasRoom() || !live && q.backlog < maxBacklogBytes:
 		return true
-	}
-	if sub.head == 0 {
+	case !live:
+		q.await(sub)
+		return false
+	case sub.head == 0:
 		q.behind = append(q.behind, sub)
 	}
 	sub.head = last
 	return false
+}
+
+// addNews queues a frame that was admitted.
+func (q *sendQueue) addNews(sub *subscription, f *frame, live bool) {
+	q.frames = append(q.frames, f)
+	if sub.progress.queued(f); live {
+		q.unsent += f.size
+	} else {
+		q.backlog += f.size
+	}
+}
+
+// replace puts a frame in the place of a larger one, and reports whether that was still there.
+func (q *sendQueue) replace(queued, by *frame) bool {
+	at := slices.Index(q.frames, queued)
+	if at >= 0 {
+		q.frames[at] = by
+	}
+	return at >= 0
 }
 
 // addPresence queues a frame, and reports whether there was room. Otherwise the newest one about each user is kept.
@@ -82,9 +105,11 @@ func (q *sendQueue) addPresence(f *frame) bool {
 func (q *sendQueue) await(sub *subscription) {
 	q.endCatchUp(sub)
 	q.waiting = append(q.waiting, sub)
+	q.inboxBehind = q.inboxBehind || sub.isInbox
 }
 
 func (q *sendQueue) endCatchUp(sub *subscription) {
+	q.inboxBehind = q.inboxBehind && !sub.isInbox
 	if sub.catchingUp {
 		sub.catchingUp = false
 		q.catchingUp--
@@ -118,6 +143,10 @@ func (q *sendQueue) take() (frames []*frame, size, heads int) {
 	if len(q.frames) == 0 {
 		q.unsent = 0 // frames may have been removed
 	}
+	if !q.due && len(q.behind)+len(q.presence) == 0 {
+		return nil, 0, 0
+	}
+	q.due = false
 	// Heads follow what was queued before the gap, and precede what will be.
 	for _, sub := range q.behind {
 		if sub.head != 0 {
@@ -136,10 +165,14 @@ func (q *sendQueue) take() (frames []*frame, size, heads int) {
 
 // nextToCatchUp returns the waiting subscriptions whose turn has come.
 func (q *sendQueue) nextToCatchUp() (next []*subscription) {
-	for ; len(q.waiting) > 0 && q.catchingUp < maxCatchingUp; q.waiting = q.waiting[1:] {
-		q.waiting[0].catchingUp = true
+	q.waiting = slices.DeleteFunc(q.waiting, func(sub *subscription) bool {
+		if q.catchingUp == maxCatchingUp || q.inboxBehind && sub.screen != nil && !sub.isInbox {
+			return false
+		}
+		sub.catchingUp = true
 		q.catchingUp++
-		next = append(next, q.waiting[0])
-	}
+		next = append(next, sub)
+		return true
+	})
 	return next
 }

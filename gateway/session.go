@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -26,10 +25,11 @@ type link interface {
 }
 
 // session is one connection of one device. Its parts keep the state, and know nothing of each other. The session
-// joins them, and runs up to three goroutines while they have work: the writer, the worker and the checker.
+// joins them, and has three roles that exist while they have work: the writer, the worker and the checker.
 type session struct {
-	gateway *Gateway
-	link    link
+	gateway  *Gateway
+	link     link
+	protocol protocol
 	// These are set once, before the session is one of a user or has a subscription. began is since Gateway.began.
 	id           uint64
 	began        time.Duration
@@ -40,24 +40,28 @@ type session struct {
 	// watches is sorted. Gateway.mu guards it. wish is what the device has asked to watch.
 	watches []string
 	wish    atomic.Pointer[pb.Watch]
-	// removals counts how often the user has left a timeline during the session.
-	removals atomic.Uint64
+	// removals counts how often the user has left a timeline during the session, and dialogChanges how often
+	// somebody else has changed its dialogs.
+	removals, dialogChanges atomic.Uint64
 
 	credentials credentials
-	acks        waitingAcks
 	// These belong to the worker. choseBroadcast says that the device has subscribed or unsubscribed there itself.
 	postponement   postponement
 	permits        permits
+	settled        settled
 	choseBroadcast bool
 
 	mu            sync.Mutex // guards the fields below
-	subscriptions []*subscription
+	subscriptions subscriptions
 	out           sendQueue
 	in            requestQueue
+	marks         marks
+	echoes        echoes
+	alarm         alarm
 	doubts        doubts
 	notices       notices
 	retries       retries
-	// writing, working and checking say that the goroutine runs.
+	// writing, working and checking say that the role is taken.
 	writing, working, checking bool
 	// closed never turns false again. goodbye is set with it.
 	closed  bool
@@ -68,132 +72,6 @@ func (g *Gateway) newSession(l link, token string) *session {
 	return &session{gateway: g, link: l, credentials: credentials{token: token}}
 }
 
-// send queues a frame, whatever waits. Callers bound how often they do.
-func (s *session) send(f *frame) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.enqueue(f)
-}
-
-// sendIfRoom drops a frame that is of no use to a device with much to read.
-func (s *session) sendIfRoom(f *frame) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.out.hasRoom() {
-		s.enqueue(f)
-	}
-}
-
-// offerBacklog queues a frame of a subscription that catches up, or else has the subscription wait and returns false.
-func (s *session) offerBacklog(sub *subscription, f *frame) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.closed || !s.out.addBacklog(sub, f) {
-		s.out.await(sub)
-		return false
-	}
-	s.startWriter()
-	return true
-}
-
-// caughtUp tells the device that a subscription is live after a SeqId.
-func (s *session) caughtUp(sub *subscription, last tidemark.SeqID) {
-	f := caughtUpFrame(sub.timeline, last)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.out.endCatchUp(sub) // the writer's next turn starts the next subscription
-	s.enqueue(f)
-}
-
-// offerLive queues a frame that reaches up to a SeqId. If there is no room, the device is only told that SeqId later.
-func (s *session) offerLive(sub *subscription, f *frame, last tidemark.SeqID) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !s.closed && s.out.addLive(sub, f, last) {
-		s.startWriter()
-	}
-}
-
-// offerPresence queues a frame. If there is no room, only the newest one about each user is kept.
-func (s *session) offerPresence(f *frame) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !s.closed && s.out.addPresence(f) {
-		s.startWriter()
-	}
-}
-
-// enqueue is called with mu held. While anything is unsent, the writer or the checker runs.
-func (s *session) enqueue(f *frame) {
-	if !s.closed {
-		s.out.add(f)
-		s.startWriter()
-	}
-}
-
-func (s *session) startWriter() {
-	if !s.writing {
-		s.writing = true
-		s.gateway.workers.Go(s.write)
-	}
-}
-
-// write sends what waits until nothing does. After close it finishes the session, and no writer follows.
-func (s *session) write() {
-	g, written := s.gateway, 0
-	for {
-		next := s.takeTurn(written)
-		for _, sub := range next.start {
-			g.hub.start(sub)
-		}
-		if written = next.size; len(next.frames) > 0 {
-			n, err := s.link.write(next.frames)
-			g.metrics.written(s.version.Load(), next.frames, n)
-			if err != nil {
-				s.close(nil)
-			}
-			continue
-		}
-		if next.last {
-			s.link.finish(s.goodbye)
-			g.release(s)
-		}
-		return
-	}
-}
-
-// turn is what the writer does next. Without frames it ends.
-type turn struct {
-	frames []*frame
-	size   int
-	start  []*subscription
-	last   bool
-}
-
-func (s *session) takeTurn(written int) (next turn) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.out.written(written)
-	if s.isHeld() {
-		if !s.closed { // the checker starts the next writer
-			s.startChecker()
-			s.writing = false
-			return next
-		}
-		s.out.remove((*frame).isNews)
-	}
-	var heads int
-	if next.frames, next.size, heads = s.out.take(); heads > 0 {
-		s.gateway.metrics.heads.Add(float64(heads))
-	}
-	if !s.closed {
-		next.start = s.out.nextToCatchUp()
-	}
-	s.startWorker()
-	next.last, s.writing = s.closed, s.closed || len(next.frames) > 0
-	return next
-}
-
 // close ends the session after what is queued, or within goodbyeTime. Only the first call counts. The caller must
 // hold no lock.
 func (s *session) close(bye *goodbye) {
@@ -202,16 +80,22 @@ func (s *session) close(bye *goodbye) {
 		s.mu.Unlock()
 		return
 	}
+	answers, _ := s.echoes.takeLate(time.Now().Add(echoTime))
+	for _, answer := range answers {
+		s.out.add(answer)
+	}
+	s.alarm.stop()
 	subscriptions := s.subscriptions
 	s.closed, s.goodbye, s.subscriptions, s.in = true, bye, nil, requestQueue{}
 	s.out.stop()
 	s.credentials.end()
 	s.link.hurry()
-	s.startWriter()
+	s.flush()
 	s.mu.Unlock()
 	s.gateway.metrics.closed(bye)
 	for _, sub := range subscriptions {
 		s.gateway.hub.end(sub)
+		s.gateway.countInterest(sub, -1)
 	}
 }
 
@@ -221,6 +105,7 @@ func (s *session) forget(sub *subscription) bool {
 	if at >= 0 {
 		s.subscriptions = slices.Delete(s.subscriptions, at, at+1)
 		s.out.forget(sub)
+		s.gateway.countInterest(sub, -1)
 	}
 	return at >= 0
 }

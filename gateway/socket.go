@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"net"
@@ -20,11 +21,21 @@ import (
 	"tidemark/rpc/web"
 )
 
-// The subprotocols of a WebSocket. Without one, frames are JSON.
+// The subprotocols of a WebSocket. The first known one in a device's offer holds. Without one, that is JSONProtocol.
 const (
-	ProtobufProtocol = "tidemark.v1.proto"
-	JSONProtocol     = "tidemark.v1.json"
+	ProtobufProtocol   = "tidemark.v1.proto"
+	JSONProtocol       = "tidemark.v1.json"
+	ProtobufProtocolV2 = "tidemark.v2.proto"
+	JSONProtocolV2     = "tidemark.v2.json"
 )
+
+var subprotocols = map[string]struct {
+	protocol
+	encoding
+}{
+	ProtobufProtocol: {version1, asProtobuf}, JSONProtocol: {version1, asJSON},
+	ProtobufProtocolV2: {version2, asProtobuf}, JSONProtocolV2: {version2, asJSON},
+}
 
 const (
 	connectPath = "/v1/connect"
@@ -52,8 +63,11 @@ func (g *Gateway) serveSocket(w http.ResponseWriter, r *http.Request, _ []byte) 
 		return tidemark.Invalid("Upgrade", "must be websocket; /v1/events needs none")
 	}
 	upgrader := ws.HTTPUpgrader{
-		Timeout:  helloTime,
-		Protocol: func(name string) bool { return name == ProtobufProtocol || name == JSONProtocol },
+		Timeout: helloTime,
+		Protocol: func(name string) bool {
+			_, known := subprotocols[name]
+			return known
+		},
 	}
 	compression := wsflate.Extension{Parameters: wsflate.DefaultParameters}
 	if g.options.Compress {
@@ -72,10 +86,8 @@ func (g *Gateway) serveSocket(w http.ResponseWriter, r *http.Request, _ []byte) 
 		}
 		return nil
 	}
-	c := &socket{conn: conn, encoding: asJSON}
-	if handshake.Protocol == ProtobufProtocol {
-		c.encoding = asProtobuf
-	}
+	spoken := subprotocols[cmp.Or(handshake.Protocol, JSONProtocol)]
+	c := &socket{conn: conn, encoding: spoken.encoding}
 	if _, agreed := compression.Accepted(); agreed {
 		c.encoding += asDeflatedProtobuf
 	}
@@ -83,6 +95,7 @@ func (g *Gateway) serveSocket(w http.ResponseWriter, r *http.Request, _ []byte) 
 		c.early = bytes.Clone(early)
 	}
 	s := g.newSession(c, tokenOf(r.Context()))
+	s.protocol = spoken.protocol
 	c.done.Add(1)
 	// A browser does not show a page the status of a handshake, so a refusal is a goodbye too.
 	if err := g.admit(s, r); err != nil {

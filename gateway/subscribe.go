@@ -39,7 +39,7 @@ func (s *session) subscribeTogether(subscriptions []*subscription) error {
 		s.choseBroadcast = s.choseBroadcast || sub.timeline == broadcastTimeline
 	}
 	s.askPermits(timelines...)
-	defer s.dropPermits()
+	s.permits.used = true
 	for _, sub := range subscriptions {
 		switch err := s.subscribe(sub); {
 		case isRefusal(err):
@@ -80,14 +80,17 @@ func (s *session) subscribe(sub *subscription) error {
 	if sub.from.seq > 0 {
 		g.metrics.resumes.Inc()
 	}
-	sub.first = permit.first
+	sub.first = permit.First(tidemark.VerbTail)
+	sub.isInbox = sub.timeline == tidemark.InboxOf(tidemark.Principal(s.user))
 	skips := !sub.newest && sub.from.seq < sub.first-1
 	if skips {
 		sub.from = place{seq: sub.first - 1}
 	}
 	s.mu.Lock()
-	closed, full, fromNow := s.closed, len(s.subscriptions) >= maxSubscriptions, sub.newest
-	if !closed && !full {
+	closed, full, fromNow := s.closed, s.subscriptions.admit(sub), sub.newest
+	if !closed && full == nil {
+		sub.shard = g.hub.shardBeside(s.subscriptions)
+		g.countInterest(sub, 1)
 		if s.missedChange(changes) {
 			s.doubts.add(sub)
 			s.startChecker()
@@ -104,8 +107,8 @@ func (s *session) subscribe(sub *subscription) error {
 	switch {
 	case closed:
 		return tidemark.ErrStopping
-	case full:
-		return errTooManySubscriptions
+	case full != nil:
+		return full
 	case fromNow: // it has no backlog, and would miss what comes while it waits
 		g.hub.start(sub)
 	}
@@ -115,10 +118,7 @@ func (s *session) subscribe(sub *subscription) error {
 func (s *session) subscriptionTo(id tidemark.TimelineID) *subscription {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if at := slices.IndexFunc(s.subscriptions, func(sub *subscription) bool { return sub.timeline == id }); at >= 0 {
-		return s.subscriptions[at]
-	}
-	return nil
+	return s.subscriptions.find(id)
 }
 
 func (s *session) unsubscribe(id tidemark.TimelineID) {
@@ -137,7 +137,6 @@ func (s *session) subscribeToBroadcast() error {
 		return nil
 	}
 	s.askPermits(broadcastTimeline)
-	defer s.dropFailures()
 	if err := s.subscribe(&subscription{session: s, timeline: broadcastTimeline, newest: true}); !isRefusal(err) {
 		return err
 	}

@@ -49,7 +49,7 @@ func TestMessagesPassOtherRequestsOfSessions(t *testing.T) {
 		writer.mu.Lock()
 		must.Get(0, writer.in.add(request{DeviceFrame: &pb.DeviceFrame{
 			Request: &pb.DeviceFrame_Append{Append: &pb.AppendRequest{}},
-		}}))
+		}}, maxRequests))
 		writer.mu.Unlock()
 		synctest.Wait()
 		c.congestion.Most = 1
@@ -74,7 +74,8 @@ func TestAnAcknowledgementMovesUpForTheAppendBehindIt(t *testing.T) {
 		for calls.underWay.TakeNow(reads, 1) {
 		}
 		s := &session{}
-		must.Get(0, s.in.add(request{DeviceFrame: &pb.DeviceFrame{Request: &pb.DeviceFrame_Append{Append: &pb.AppendRequest{}}}}))
+		must.Get(0, s.in.add(request{DeviceFrame: &pb.DeviceFrame{Request: &pb.DeviceFrame_Append{Append: &pb.AppendRequest{}}}},
+			maxRequests))
 		if s.in.take(); s.messageWaits().Err() == nil {
 			t.Error("an append that has begun does not count")
 		}

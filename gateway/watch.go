@@ -15,14 +15,17 @@ const maxReceipts = 32
 
 // watched is a timeline whose cursors sessions watch, or one that stands for the presence of a user.
 type watched struct {
-	// sessions get each receipt at once, and merging get those that were gathered during a tick, by reader.
+	// sessions get each receipt at once, and merging get those that were gathered during a tick.
 	sessions, merging map[*session]struct{}
-	gathered          map[string]*pb.Receipt
 	// presence is the last that the leader has said, or nil.
 	presence *frame
 }
 
+// has reports whether a session watches. w may be nil.
 func (w *watched) has(s *session) bool {
+	if w == nil {
+		return false
+	}
 	_, single := w.sessions[s]
 	_, merging := w.merging[s]
 	return single || merging
@@ -114,7 +117,7 @@ func (g *Gateway) mayWatch(token string, wish *pb.Watch) ([]string, error) {
 		if err != nil && !isRefusal(err) {
 			return nil, err
 		}
-		if err == nil && (d.Verbs.Has(tidemark.VerbRead) || !d.PrivateReadMarks) {
+		if err == nil && g.showsReceipts(&d) {
 			allowed = append(allowed, timeline)
 		}
 	}
@@ -139,7 +142,7 @@ func (g *Gateway) setWatches(s *session, timelines []string, merges bool) {
 		_, stays := slices.BinarySearch(timelines, timeline)
 		w := g.watched[timeline]
 		if _, merged := w.merging[s]; merged && (!stays || !merges) {
-			w.sendOwnGathered(s)
+			g.sendOwnGathered(s, timeline)
 		}
 		if stays {
 			continue
@@ -147,7 +150,7 @@ func (g *Gateway) setWatches(s *session, timelines []string, merges bool) {
 		delete(w.sessions, s)
 		if delete(w.merging, s); len(w.sessions)+len(w.merging) == 0 {
 			delete(g.watched, timeline)
-			g.attachment.tellWatch(timeline, true)
+			g.attachment.watches.add(timeline, -1)
 		}
 	}
 	for _, timeline := range timelines {
@@ -155,7 +158,7 @@ func (g *Gateway) setWatches(s *session, timelines []string, merges bool) {
 		if w == nil {
 			w = &watched{}
 			g.watched[timeline] = w
-			g.attachment.tellWatch(timeline, false)
+			g.attachment.watches.add(timeline, 1)
 		}
 		if !w.has(s) && w.presence != nil {
 			s.offerPresence(w.presence)

@@ -40,7 +40,7 @@ func withSpam(d protoreflect.MessageDescriptor) (all []proto.Message) {
 		var values []protoreflect.Value
 		if field.Name() == "payload" {
 			values = append(values, protoreflect.ValueOf([]byte("spam")))
-		} else if field.Message() != nil && !field.IsMap() {
+		} else if field.Message() != nil && !field.IsMap() && field.Message() != d {
 			for _, inner := range withSpam(field.Message()) {
 				values = append(values, protoreflect.ValueOf(inner.ProtoReflect()))
 			}
@@ -111,6 +111,8 @@ func testEveryForwardedCallIsGuarded(t *testing.T) {
 		}
 	}
 	stream := s.openStream(`{"hello": {"user": "alice", "device": "other"}}`)
+	packing := s.dial(JSONProtocolV2)
+	packing.ask(`"hello": {"user": "alice", "device": "packing"}`)
 	for i, request := range withSpam((&pb.DeviceFrame{}).ProtoReflect().Descriptor()) {
 		if frame := request.(*pb.DeviceFrame); frame.GetSignal() == nil {
 			frame.Id = uint64(100 + i)
@@ -120,6 +122,8 @@ func testEveryForwardedCallIsGuarded(t *testing.T) {
 			frame.Id = 0
 			_, fields, _ := strings.Cut(strings.TrimSuffix(string(must.Get(web.ToJSON(frame))), "}"), ",")
 			refused("socket", socket.ask("%s", fields).GetProblem().GetDetail())
+			packing.write(`"frames": [{"id": 1, %s}]`, fields)
+			refused("packed", packing.next().GetProblem().GetDetail())
 		}
 	}
 	w.wantTexts("conv/1", "hello")

@@ -173,7 +173,7 @@ type afterRemovals struct {
 }
 
 func (a afterRemovals) Send(response *tidemarkv1.AttachResponse) error {
-	if len(response.GetSignals())+len(response.GetReceipts()) > 0 {
+	if len(response.GetSignals())+len(response.GetReturned())+len(response.GetReceipts()) > 0 {
 		last, err := a.service.LastRemoval()
 		if err != nil {
 			return err

@@ -37,6 +37,8 @@ type line struct {
 	// end ends the stream.
 	end     context.CancelCauseFunc
 	watches map[string]struct{}
+	// follows has the conversations whose signals the gateway needs. It is nil if the gateway needs all.
+	follows map[string]struct{}
 	// stale are the watched users whose presence the gateway has yet to be told.
 	stale map[string]struct{}
 	// merged are the users whose notice stands for any number of changes.
@@ -74,7 +76,7 @@ func (b *Board) Serve(ctx context.Context, stream Stream, has func(tidemark.Verb
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	l := &line{
-		watches: map[string]struct{}{}, stale: map[string]struct{}{}, next: &pb.AttachResponse{},
+		watches: map[string]struct{}{}, stale: map[string]struct{}{}, next: &pb.AttachResponse{RoutesSignals: true},
 		wake: make(chan struct{}, 1), end: end, merged: map[string]struct{}{}, since: b.clock(),
 	}
 	b.mu.Lock()
@@ -96,6 +98,8 @@ func (b *Board) Serve(ctx context.Context, stream Stream, has func(tidemark.Verb
 				end(context.Canceled)
 			} else if err := b.take(l, request); err != nil {
 				end(err)
+			} else {
+				b.route(l, request.GetSignals(), has)
 			}
 		}
 	}()
@@ -129,6 +133,9 @@ func (b *Board) introduce(l *line, first *pb.AttachRequest) error {
 		}
 	}
 	l.gateway, l.instance, l.maxDevices = first.GetGateway(), first.GetInstance(), int(first.GetMaxDevices())
+	if first.GetListsFollows() {
+		l.follows = map[string]struct{}{}
+	}
 	return nil
 }
 
@@ -158,6 +165,7 @@ func (b *Board) take(l *line, request *pb.AttachRequest) error {
 	for _, c := range request.GetWatches() {
 		l.watch(c)
 	}
+	l.follow(request.GetFollows())
 	for _, given := range request.GetAnswers() {
 		l.pace.answered(given.GetId())
 		select {
@@ -178,6 +186,11 @@ func validate(request *pb.AttachRequest) error {
 		}
 		if len(c.GetDevice()) > tidemark.MaxDeviceBytes {
 			return tidemark.Invalid("sessions.device", "must be at most %d bytes", tidemark.MaxDeviceBytes)
+		}
+	}
+	for _, c := range request.GetFollows() {
+		if err := tidemark.TimelineID(c.GetTimeline()).Validate("follows.timeline"); err != nil {
+			return err
 		}
 	}
 	for _, c := range request.GetWatches() {

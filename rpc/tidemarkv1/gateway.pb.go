@@ -66,11 +66,12 @@ type DeviceFrame struct {
 	// done once all reports so far are confirmed.
 	Report *Report `protobuf:"bytes,36,opt,name=report,proto3" json:"report,omitempty"`
 	// From this frame on, the session's appends and reports fail with HISTORY_CHANGED in any other history.
+	// If a sync_dialogs in this frame fails or shows another history, the requests after it fail with NOT_ATTEMPTED.
 	History *History `protobuf:"bytes,37,opt,name=history,proto3" json:"history,omitempty"`
 	// With append: the id of an earlier append that is unanswered. Unless that is applied or refused for good, this one
 	// fails with NOT_ATTEMPTED.
 	After uint64 `protobuf:"varint,38,opt,name=after,proto3" json:"after,omitempty"`
-	// With append: the answer may have an echo.
+	// With append: the answer may have an echo. It may then wait 100 ms for that, while later answers pass it.
 	AcceptEcho    bool `protobuf:"varint,39,opt,name=accept_echo,json=acceptEcho,proto3" json:"accept_echo,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -789,7 +790,7 @@ func (x *ReportFailed) GetRead() []*TimelineError {
 
 // Echo makes the answer to an append stand for a frame "messages", at the same place among the frames. The message has
 // the request's content, and the answer's seq_id, server_time and digest. Such an answer has no position, and is never a
-// duplicate. It may change places with other answers.
+// duplicate.
 type Echo struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The entry of the user's inbox that has the message as its source. If this is 0, the answer stands for the message in

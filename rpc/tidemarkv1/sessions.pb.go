@@ -730,10 +730,9 @@ type AttachRequest struct {
 	Instance uint64 `protobuf:"fixed64,6,opt,name=instance,proto3" json:"instance,omitempty"`
 	// Send these three only if the first response has routes_signals.
 	// Only in the first: the gateway lists the conversations that it follows, and needs no signals of others.
-	ListsFollows bool           `protobuf:"varint,7,opt,name=lists_follows,json=listsFollows,proto3" json:"lists_follows,omitempty"`
-	Follows      []*WatchChange `protobuf:"bytes,8,rep,name=follows,proto3" json:"follows,omitempty"`
-	// Signals that the gateway has judged, each for one conversation that it may follow. They go to the other gateways.
-	Signals       []*SignalRequest `protobuf:"bytes,9,rep,name=signals,proto3" json:"signals,omitempty"`
+	ListsFollows  bool            `protobuf:"varint,7,opt,name=lists_follows,json=listsFollows,proto3" json:"lists_follows,omitempty"`
+	Follows       []*WatchChange  `protobuf:"bytes,8,rep,name=follows,proto3" json:"follows,omitempty"`
+	Signals       []*PassedSignal `protobuf:"bytes,9,rep,name=signals,proto3" json:"signals,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -824,11 +823,66 @@ func (x *AttachRequest) GetFollows() []*WatchChange {
 	return nil
 }
 
-func (x *AttachRequest) GetSignals() []*SignalRequest {
+func (x *AttachRequest) GetSignals() []*PassedSignal {
 	if x != nil {
 		return x.Signals
 	}
 	return nil
+}
+
+// PassedSignal is a signal whose sender a gateway has judged. It goes to the other gateways that follow its conversation.
+type PassedSignal struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// For one conversation, on which the gateway has the verb tail. Any other signal is dropped.
+	Signal *SignalRequest `protobuf:"bytes,1,opt,name=signal,proto3" json:"signal,omitempty"`
+	// Unless it is 0, the signal also returns to its own gateway, with this number.
+	Session       uint64 `protobuf:"varint,2,opt,name=session,proto3" json:"session,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PassedSignal) Reset() {
+	*x = PassedSignal{}
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PassedSignal) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PassedSignal) ProtoMessage() {}
+
+func (x *PassedSignal) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PassedSignal.ProtoReflect.Descriptor instead.
+func (*PassedSignal) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *PassedSignal) GetSignal() *SignalRequest {
+	if x != nil {
+		return x.Signal
+	}
+	return nil
+}
+
+func (x *PassedSignal) GetSession() uint64 {
+	if x != nil {
+		return x.Session
+	}
+	return 0
 }
 
 type SessionChange struct {
@@ -849,7 +903,7 @@ type SessionChange struct {
 
 func (x *SessionChange) Reset() {
 	*x = SessionChange{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -861,7 +915,7 @@ func (x *SessionChange) String() string {
 func (*SessionChange) ProtoMessage() {}
 
 func (x *SessionChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -874,7 +928,7 @@ func (x *SessionChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionChange.ProtoReflect.Descriptor instead.
 func (*SessionChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SessionChange) GetId() uint64 {
@@ -930,7 +984,7 @@ type WatchChange struct {
 
 func (x *WatchChange) Reset() {
 	*x = WatchChange{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -942,7 +996,7 @@ func (x *WatchChange) String() string {
 func (*WatchChange) ProtoMessage() {}
 
 func (x *WatchChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -955,7 +1009,7 @@ func (x *WatchChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchChange.ProtoReflect.Descriptor instead.
 func (*WatchChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{13}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *WatchChange) GetTimeline() string {
@@ -995,13 +1049,15 @@ type AttachResponse struct {
 	AllDialogs bool `protobuf:"varint,9,opt,name=all_dialogs,json=allDialogs,proto3" json:"all_dialogs,omitempty"`
 	// Only in the first: the leader knows AttachRequest.signals.
 	RoutesSignals bool `protobuf:"varint,10,opt,name=routes_signals,json=routesSignals,proto3" json:"routes_signals,omitempty"`
+	// The gateway's own signals that have a session. Some are left out, as of signals.
+	Returned      []*PassedSignal `protobuf:"bytes,11,rep,name=returned,proto3" json:"returned,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *AttachResponse) Reset() {
 	*x = AttachResponse{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1013,7 +1069,7 @@ func (x *AttachResponse) String() string {
 func (*AttachResponse) ProtoMessage() {}
 
 func (x *AttachResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1026,7 +1082,7 @@ func (x *AttachResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachResponse.ProtoReflect.Descriptor instead.
 func (*AttachResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *AttachResponse) GetClockMicros() uint64 {
@@ -1099,6 +1155,13 @@ func (x *AttachResponse) GetRoutesSignals() bool {
 	return false
 }
 
+func (x *AttachResponse) GetReturned() []*PassedSignal {
+	if x != nil {
+		return x.Returned
+	}
+	return nil
+}
+
 // Receipt is a cursor after an acknowledgement.
 type Receipt struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
@@ -1117,7 +1180,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1129,7 +1192,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1142,7 +1205,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Receipt) GetTimeline() string {
@@ -1208,7 +1271,7 @@ type DialogNotice struct {
 
 func (x *DialogNotice) Reset() {
 	*x = DialogNotice{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1220,7 +1283,7 @@ func (x *DialogNotice) String() string {
 func (*DialogNotice) ProtoMessage() {}
 
 func (x *DialogNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1233,7 +1296,7 @@ func (x *DialogNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogNotice.ProtoReflect.Descriptor instead.
 func (*DialogNotice) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *DialogNotice) GetUser() string {
@@ -1271,7 +1334,7 @@ type Eviction struct {
 
 func (x *Eviction) Reset() {
 	*x = Eviction{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1283,7 +1346,7 @@ func (x *Eviction) String() string {
 func (*Eviction) ProtoMessage() {}
 
 func (x *Eviction) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1296,7 +1359,7 @@ func (x *Eviction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eviction.ProtoReflect.Descriptor instead.
 func (*Eviction) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{17}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Eviction) GetId() uint64 {
@@ -1337,7 +1400,7 @@ type SessionsQuestion struct {
 
 func (x *SessionsQuestion) Reset() {
 	*x = SessionsQuestion{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1349,7 +1412,7 @@ func (x *SessionsQuestion) String() string {
 func (*SessionsQuestion) ProtoMessage() {}
 
 func (x *SessionsQuestion) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1362,7 +1425,7 @@ func (x *SessionsQuestion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionsQuestion.ProtoReflect.Descriptor instead.
 func (*SessionsQuestion) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{18}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *SessionsQuestion) GetId() uint64 {
@@ -1391,7 +1454,7 @@ type SessionsAnswer struct {
 
 func (x *SessionsAnswer) Reset() {
 	*x = SessionsAnswer{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1403,7 +1466,7 @@ func (x *SessionsAnswer) String() string {
 func (*SessionsAnswer) ProtoMessage() {}
 
 func (x *SessionsAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1416,7 +1479,7 @@ func (x *SessionsAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionsAnswer.ProtoReflect.Descriptor instead.
 func (*SessionsAnswer) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{19}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *SessionsAnswer) GetId() uint64 {
@@ -1497,7 +1560,7 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\tR\x06device\",\n" +
 	"\x14CloseSessionResponse\x12\x14\n" +
-	"\x05found\x18\x01 \x01(\bR\x05found\"\x98\x03\n" +
+	"\x05found\x18\x01 \x01(\bR\x05found\"\x97\x03\n" +
 	"\rAttachRequest\x12\x18\n" +
 	"\agateway\x18\x01 \x01(\tR\agateway\x12\x1f\n" +
 	"\vmax_devices\x18\x02 \x01(\rR\n" +
@@ -1507,8 +1570,11 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\aanswers\x18\x05 \x03(\v2\x1b.tidemark.v1.SessionsAnswerR\aanswers\x12\x1a\n" +
 	"\binstance\x18\x06 \x01(\x06R\binstance\x12#\n" +
 	"\rlists_follows\x18\a \x01(\bR\flistsFollows\x122\n" +
-	"\afollows\x18\b \x03(\v2\x18.tidemark.v1.WatchChangeR\afollows\x124\n" +
-	"\asignals\x18\t \x03(\v2\x1a.tidemark.v1.SignalRequestR\asignals\"\x9e\x01\n" +
+	"\afollows\x18\b \x03(\v2\x18.tidemark.v1.WatchChangeR\afollows\x123\n" +
+	"\asignals\x18\t \x03(\v2\x19.tidemark.v1.PassedSignalR\asignals\"\\\n" +
+	"\fPassedSignal\x122\n" +
+	"\x06signal\x18\x01 \x01(\v2\x1a.tidemark.v1.SignalRequestR\x06signal\x12\x18\n" +
+	"\asession\x18\x02 \x01(\x04R\asession\"\x9e\x01\n" +
 	"\rSessionChange\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
@@ -1518,7 +1584,7 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\aunnamed\x18\x06 \x01(\bR\aunnamed\"?\n" +
 	"\vWatchChange\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x14\n" +
-	"\x05ended\x18\x02 \x01(\bR\x05ended\"\xe5\x03\n" +
+	"\x05ended\x18\x02 \x01(\bR\x05ended\"\x9c\x04\n" +
 	"\x0eAttachResponse\x12!\n" +
 	"\fclock_micros\x18\x01 \x01(\x04R\vclockMicros\x124\n" +
 	"\asignals\x18\x02 \x03(\v2\x1a.tidemark.v1.SignalRequestR\asignals\x120\n" +
@@ -1531,7 +1597,8 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\vall_dialogs\x18\t \x01(\bR\n" +
 	"allDialogs\x12%\n" +
 	"\x0eroutes_signals\x18\n" +
-	" \x01(\bR\rroutesSignals\"\xe3\x01\n" +
+	" \x01(\bR\rroutesSignals\x125\n" +
+	"\breturned\x18\v \x03(\v2\x19.tidemark.v1.PassedSignalR\breturned\"\xe3\x01\n" +
 	"\aReceipt\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12(\n" +
@@ -1578,7 +1645,7 @@ func file_rpc_tidemarkv1_sessions_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_sessions_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_sessions_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_rpc_tidemarkv1_sessions_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_rpc_tidemarkv1_sessions_proto_goTypes = []any{
 	(*SignalRequest)(nil),        // 0: tidemark.v1.SignalRequest
 	(*SignalResponse)(nil),       // 1: tidemark.v1.SignalResponse
@@ -1592,50 +1659,53 @@ var file_rpc_tidemarkv1_sessions_proto_goTypes = []any{
 	(*CloseSessionRequest)(nil),  // 9: tidemark.v1.CloseSessionRequest
 	(*CloseSessionResponse)(nil), // 10: tidemark.v1.CloseSessionResponse
 	(*AttachRequest)(nil),        // 11: tidemark.v1.AttachRequest
-	(*SessionChange)(nil),        // 12: tidemark.v1.SessionChange
-	(*WatchChange)(nil),          // 13: tidemark.v1.WatchChange
-	(*AttachResponse)(nil),       // 14: tidemark.v1.AttachResponse
-	(*Receipt)(nil),              // 15: tidemark.v1.Receipt
-	(*DialogNotice)(nil),         // 16: tidemark.v1.DialogNotice
-	(*Eviction)(nil),             // 17: tidemark.v1.Eviction
-	(*SessionsQuestion)(nil),     // 18: tidemark.v1.SessionsQuestion
-	(*SessionsAnswer)(nil),       // 19: tidemark.v1.SessionsAnswer
-	(*Session)(nil),              // 20: tidemark.v1.Session
+	(*PassedSignal)(nil),         // 12: tidemark.v1.PassedSignal
+	(*SessionChange)(nil),        // 13: tidemark.v1.SessionChange
+	(*WatchChange)(nil),          // 14: tidemark.v1.WatchChange
+	(*AttachResponse)(nil),       // 15: tidemark.v1.AttachResponse
+	(*Receipt)(nil),              // 16: tidemark.v1.Receipt
+	(*DialogNotice)(nil),         // 17: tidemark.v1.DialogNotice
+	(*Eviction)(nil),             // 18: tidemark.v1.Eviction
+	(*SessionsQuestion)(nil),     // 19: tidemark.v1.SessionsQuestion
+	(*SessionsAnswer)(nil),       // 20: tidemark.v1.SessionsAnswer
+	(*Session)(nil),              // 21: tidemark.v1.Session
 }
 var file_rpc_tidemarkv1_sessions_proto_depIdxs = []int32{
 	4,  // 0: tidemark.v1.GetPresenceResponse.users:type_name -> tidemark.v1.Presence
-	20, // 1: tidemark.v1.ListSessionsResponse.sessions:type_name -> tidemark.v1.Session
+	21, // 1: tidemark.v1.ListSessionsResponse.sessions:type_name -> tidemark.v1.Session
 	7,  // 2: tidemark.v1.ListSessionsResponse.figures:type_name -> tidemark.v1.GatewayFigures
 	8,  // 3: tidemark.v1.GatewayFigures.stages:type_name -> tidemark.v1.StageFigures
-	12, // 4: tidemark.v1.AttachRequest.sessions:type_name -> tidemark.v1.SessionChange
-	13, // 5: tidemark.v1.AttachRequest.watches:type_name -> tidemark.v1.WatchChange
-	19, // 6: tidemark.v1.AttachRequest.answers:type_name -> tidemark.v1.SessionsAnswer
-	13, // 7: tidemark.v1.AttachRequest.follows:type_name -> tidemark.v1.WatchChange
-	0,  // 8: tidemark.v1.AttachRequest.signals:type_name -> tidemark.v1.SignalRequest
-	0,  // 9: tidemark.v1.AttachResponse.signals:type_name -> tidemark.v1.SignalRequest
-	15, // 10: tidemark.v1.AttachResponse.receipts:type_name -> tidemark.v1.Receipt
-	4,  // 11: tidemark.v1.AttachResponse.presence:type_name -> tidemark.v1.Presence
-	17, // 12: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
-	18, // 13: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
-	16, // 14: tidemark.v1.AttachResponse.dialogs:type_name -> tidemark.v1.DialogNotice
-	5,  // 15: tidemark.v1.SessionsQuestion.request:type_name -> tidemark.v1.ListSessionsRequest
-	20, // 16: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
-	7,  // 17: tidemark.v1.SessionsAnswer.figures:type_name -> tidemark.v1.GatewayFigures
-	0,  // 18: tidemark.v1.SessionService.Signal:input_type -> tidemark.v1.SignalRequest
-	2,  // 19: tidemark.v1.SessionService.GetPresence:input_type -> tidemark.v1.GetPresenceRequest
-	5,  // 20: tidemark.v1.SessionService.ListSessions:input_type -> tidemark.v1.ListSessionsRequest
-	9,  // 21: tidemark.v1.SessionService.CloseSession:input_type -> tidemark.v1.CloseSessionRequest
-	11, // 22: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
-	1,  // 23: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
-	3,  // 24: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
-	6,  // 25: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
-	10, // 26: tidemark.v1.SessionService.CloseSession:output_type -> tidemark.v1.CloseSessionResponse
-	14, // 27: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
-	23, // [23:28] is the sub-list for method output_type
-	18, // [18:23] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	13, // 4: tidemark.v1.AttachRequest.sessions:type_name -> tidemark.v1.SessionChange
+	14, // 5: tidemark.v1.AttachRequest.watches:type_name -> tidemark.v1.WatchChange
+	20, // 6: tidemark.v1.AttachRequest.answers:type_name -> tidemark.v1.SessionsAnswer
+	14, // 7: tidemark.v1.AttachRequest.follows:type_name -> tidemark.v1.WatchChange
+	12, // 8: tidemark.v1.AttachRequest.signals:type_name -> tidemark.v1.PassedSignal
+	0,  // 9: tidemark.v1.PassedSignal.signal:type_name -> tidemark.v1.SignalRequest
+	0,  // 10: tidemark.v1.AttachResponse.signals:type_name -> tidemark.v1.SignalRequest
+	16, // 11: tidemark.v1.AttachResponse.receipts:type_name -> tidemark.v1.Receipt
+	4,  // 12: tidemark.v1.AttachResponse.presence:type_name -> tidemark.v1.Presence
+	18, // 13: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
+	19, // 14: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
+	17, // 15: tidemark.v1.AttachResponse.dialogs:type_name -> tidemark.v1.DialogNotice
+	12, // 16: tidemark.v1.AttachResponse.returned:type_name -> tidemark.v1.PassedSignal
+	5,  // 17: tidemark.v1.SessionsQuestion.request:type_name -> tidemark.v1.ListSessionsRequest
+	21, // 18: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
+	7,  // 19: tidemark.v1.SessionsAnswer.figures:type_name -> tidemark.v1.GatewayFigures
+	0,  // 20: tidemark.v1.SessionService.Signal:input_type -> tidemark.v1.SignalRequest
+	2,  // 21: tidemark.v1.SessionService.GetPresence:input_type -> tidemark.v1.GetPresenceRequest
+	5,  // 22: tidemark.v1.SessionService.ListSessions:input_type -> tidemark.v1.ListSessionsRequest
+	9,  // 23: tidemark.v1.SessionService.CloseSession:input_type -> tidemark.v1.CloseSessionRequest
+	11, // 24: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
+	1,  // 25: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
+	3,  // 26: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
+	6,  // 27: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
+	10, // 28: tidemark.v1.SessionService.CloseSession:output_type -> tidemark.v1.CloseSessionResponse
+	15, // 29: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
+	25, // [25:30] is the sub-list for method output_type
+	20, // [20:25] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_sessions_proto_init() }
@@ -1650,7 +1720,7 @@ func file_rpc_tidemarkv1_sessions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_sessions_proto_rawDesc), len(file_rpc_tidemarkv1_sessions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   20,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -173,7 +173,7 @@ func FromProtobuf(body []byte, m proto.Message) error {
 	if err := requests.CheckParts(body, m.ProtoReflect().Descriptor()); err != nil {
 		return err
 	}
-	if proto.Unmarshal(body, m) != nil {
+	if (proto.UnmarshalOptions{RecursionLimit: requests.MaxDepth}).Unmarshal(body, m) != nil {
 		return tidemark.Invalid("request", "cannot be decoded; is it of this API, and all text UTF-8?")
 	}
 	return nil

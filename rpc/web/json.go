@@ -37,7 +37,7 @@ func FromJSON(body []byte, m proto.Message) error {
 	if err := checkValues(body); err != nil {
 		return err
 	}
-	if err := protojson.Unmarshal(body, m); err != nil {
+	if err := (protojson.UnmarshalOptions{RecursionLimit: requests.MaxDepth}).Unmarshal(body, m); err != nil {
 		return tidemark.Invalid("body", "is no %s in JSON: %s", m.ProtoReflect().Descriptor().Name(), causeOf(err))
 	}
 	return nil

@@ -6,12 +6,8 @@ import (
 	"tidemark/internal/api/requests"
 )
 
-const (
-	// maxDepth is deeper than any request. The decoder refuses a text at its first value that is too deep.
-	maxDepth = 16
-	// maxNameBytes is longer than the name of any field.
-	maxNameBytes = 64
-)
+// maxNameBytes is longer than the name of any field.
+const maxNameBytes = 64
 
 // container is an array or an object that is open.
 type container struct {
@@ -27,7 +23,7 @@ func checkValues(text []byte) error {
 		return nil
 	}
 	var (
-		open       [maxDepth]container
+		open       [requests.MaxDepth]container
 		lastString []byte
 		previous   byte
 		depth, all int
@@ -41,8 +37,8 @@ func checkValues(text []byte) error {
 			lastString = text[i+1 : end]
 			i = end
 		case '[', '{':
-			if depth == maxDepth {
-				return nil
+			if depth == requests.MaxDepth {
+				return requests.ErrTooDeep
 			}
 			open[depth] = container{name: lastString}
 			depth++

@@ -38,11 +38,21 @@ func CheckParts(encoded []byte, of protoreflect.MessageDescriptor) error {
 	return c.count(encoded, of, new(int))
 }
 
-type partCounter struct{ parts, values int }
+// MaxDepth is deeper than any valid request. A frame of a device could otherwise contain itself without end.
+const MaxDepth = 16
 
-// count stops at what cannot be decoded. No type of the API contains itself, which bounds the recursion. inItem has
-// the values of the request or item that the message belongs to: the decoder merges a message that is given twice.
+// ErrTooDeep refuses a request beyond MaxDepth.
+var ErrTooDeep = tidemark.Invalid("request", "is nested more than %d levels deep", MaxDepth)
+
+type partCounter struct{ parts, values, depth int }
+
+// count stops at what cannot be decoded. inItem has the values of the request or item that the message belongs to: the
+// decoder merges a message that is given twice.
 func (c *partCounter) count(encoded []byte, of protoreflect.MessageDescriptor, inItem *int) error {
+	if c.depth++; c.depth > MaxDepth {
+		return ErrTooDeep
+	}
+	defer func() { c.depth-- }()
 	for len(encoded) > 0 {
 		number, kind, size := protowire.ConsumeField(encoded)
 		if size < 0 {

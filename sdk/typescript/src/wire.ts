@@ -57,14 +57,17 @@ export interface DeviceFrame {
    * done once all reports so far are confirmed.
    */
   report?: Report;
-  /** From this frame on, the session's appends and reports fail with HISTORY_CHANGED in any other history. */
+  /**
+   * From this frame on, the session's appends and reports fail with HISTORY_CHANGED in any other history.
+   * If a sync_dialogs in this frame fails or shows another history, the requests after it fail with NOT_ATTEMPTED.
+   */
   history?: History;
   /**
    * With append: the id of an earlier append that is unanswered. Unless that is applied or refused for good, this one
    * fails with NOT_ATTEMPTED.
    */
   after?: string;
-  /** With append: the answer may have an echo. */
+  /** With append: the answer may have an echo. It may then wait 100 ms for that, while later answers pass it. */
   accept_echo?: boolean;
 }
 
@@ -808,7 +811,7 @@ export interface ReportFailed {
 /**
  * Echo makes the answer to an append stand for a frame "messages", at the same place among the frames. The message has
  * the request's content, and the answer's seq_id, server_time and digest. Such an answer has no position, and is never a
- * duplicate. It may change places with other answers.
+ * duplicate.
  */
 export interface Echo {
   /**

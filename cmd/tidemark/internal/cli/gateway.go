@@ -66,7 +66,7 @@ its certificates, keys and token file again when they change, and on SIGHUP.`,
 	flags.IntVar(&cfg.SessionRate, "session-rate", cfg.SessionRate, "most sessions that begin in a second")
 	flags.BoolVar(&cfg.Compress, "compress", false, "accept permessage-deflate from devices that offer it")
 	flags.BoolVar(&cfg.TailLeader, "tail-leader", false,
-		"get all messages from the leader, which has them first, instead of from all nodes")
+		"get all messages from the leader, which has them first, instead of from any node")
 	flags.StringSliceVar(&cfg.Elsewhere, "elsewhere", nil,
 		"gateways to which a drain sends the devices, `https://HOST`,…")
 	flags.DurationVar(&cfg.Heartbeat, "heartbeat", cfg.Heartbeat, "how often a device must send something")

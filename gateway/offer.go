@@ -1,0 +1,100 @@
+package gateway
+
+import (
+	"tidemark"
+)
+
+// offer is the next news of a feed, on its way to one subscription. It has a message reach a session once: an open
+// conversation leaves out what the inbox has brought, and an answer stands for the device's own message.
+type offer struct {
+	sub *subscription
+	// news is the frame that all members share. shown has its messages, and last is the SeqId that it reaches.
+	news  *frame
+	shown *excerpt
+	last  tidemark.SeqID
+	live  bool
+}
+
+// make reports whether the session has taken the news. If not, a backlog waits for its turn again, and a live
+// subscription gets a head later.
+func (o offer) make() bool {
+	s := o.sub.session
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case s.closed || !s.out.admit(o.sub, o.live, o.last):
+		return false
+	case o.shown.showsBefore(o.sub.first):
+		for _, own := range o.shown.narrowed(o.sub.first) {
+			o.queue(own)
+		}
+	case o.news.page == nil:
+		o.queue(o.news)
+	default:
+		o.queueMessages()
+	}
+	return true
+}
+
+func (o offer) queue(f *frame) {
+	o.sub.session.out.addNews(o.sub, f, o.live)
+	o.sub.session.flush()
+}
+
+// queueMessages queues the shared frame, or else frames of the messages that the device lacks.
+func (o offer) queueMessages() {
+	s, from := o.sub.session, 0
+	for i := range o.shown.messages {
+		m := &o.shown.messages[i]
+		if o.sub.isInbox && m.Source != nil && !m.Source.Gone {
+			s.subscriptions.cameByInbox(m.Source)
+		}
+		known, own := o.sub.screen.pass(m.SeqID), s.echoes.find(o.sub, m)
+		if !known && own == nil {
+			continue
+		}
+		if from < i {
+			o.queue(o.part(from, i))
+		}
+		if from = i + 1; known {
+			o.sub.progress.passed(m)
+		} else {
+			own.takeEntry(o.part(i, i+1), m)
+			o.queueOwn(own)
+		}
+	}
+	if from < len(o.shown.messages) {
+		o.queue(o.part(from, len(o.shown.messages)))
+	}
+}
+
+// queueOwn queues a message of the device as its echo, or has it wait for the answer.
+func (o offer) queueOwn(own *echo) {
+	s := o.sub.session
+	s.out.addNews(o.sub, own.entry, o.live)
+	switch {
+	case own.answer == nil:
+		s.flushWithin(echoTime)
+		return
+	case own.fits(own.answer.content.GetAppend()):
+		s.out.replace(own.entry, own.merged(own.answer))
+	default:
+		s.out.add(own.answer)
+	}
+	s.echoes.remove(own)
+	s.flush()
+}
+
+// part returns a frame of some of the messages.
+func (o offer) part(from, to int) *frame {
+	if to-from == len(o.shown.messages) {
+		return o.news
+	}
+	part := *o.shown
+	part.encoded = nil
+	part.messages = part.messages[from:to]
+	if from > 0 {
+		part.previous = o.shown.messages[from-1].Digest
+	}
+	return part.frameOrHead()
+}

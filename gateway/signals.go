@@ -1,0 +1,52 @@
+package gateway
+
+import (
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// doubted counts what may have ended the user's right to signal. A new role shows only as a change of the dialogs.
+func (s *session) doubted() uint64 { return s.changes() + s.dialogChanges.Load() }
+
+// screenFor returns that of the open conversation whose permit can judge a signal, or nil. The caller holds mu.
+func (s *session) screenFor(signal *pb.SignalRequest) *screen {
+	if len(signal.GetTimelines()) != 1 {
+		return nil
+	}
+	sub := s.subscriptions.find(tidemark.TimelineID(signal.GetTimelines()[0]))
+	if sub == nil || !sub.timeline.HasDialogs() || !tidemark.Principal(s.user).Owns(signal.GetSender()) {
+		return nil
+	}
+	return sub.screen
+}
+
+// passSignal deals with a signal that gets no answer, or reports false if a node must judge it.
+func (s *session) passSignal(signal *pb.SignalRequest) bool {
+	g := s.gateway
+	s.mu.Lock()
+	c := s.screenFor(signal)
+	permitted := c != nil && c.signals && c.judgedAt == s.doubted() && !s.isHeld()
+	waiting := len(s.in.waiting)
+	s.mu.Unlock()
+	if !permitted || !g.attachment.routes.Load() {
+		return waiting >= maxRequests // it would be stale by its turn
+	}
+	if g.cluster.guard.judgeSignal(s.callContext(), signal) == nil {
+		g.attachment.tellSignal(s, signal)
+	}
+	return true
+}
+
+// callSignal has a node judge a signal that gets no answer. A success renews the permit of its conversation.
+func (s *session) callSignal(r *pb.DeviceFrame) {
+	doubted := s.doubted()
+	if s.answer(r).content.GetProblem() != nil {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if c := s.screenFor(r.GetSignal()); c != nil {
+		c.signals = true
+		c.judgedAt = doubted
+	}
+}

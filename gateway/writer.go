@@ -1,0 +1,173 @@
+package gateway
+
+import (
+	"time"
+
+	"tidemark"
+)
+
+// send queues a frame, whatever waits. Callers bound how often they do.
+func (s *session) send(f *frame) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.enqueue(f)
+}
+
+// sendIfRoom drops a frame that is of no use to a device with much to read.
+func (s *session) sendIfRoom(f *frame) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.out.hasRoom() {
+		s.enqueue(f)
+	}
+}
+
+// caughtUp tells the device that a subscription is live after a SeqId. The caller holds the lock of its shard.
+func (s *session) caughtUp(sub *subscription, last tidemark.SeqID) {
+	f := caughtUpFrame(sub.timeline, last)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.out.endCatchUp(sub)
+	if s.protocol == version1 || sub.isInbox || sub.newest || last != sub.from.seq {
+		s.enqueue(f) // the writer's next turn starts the next subscription
+		return
+	}
+	if s.enqueueWithin(rideTime, f); len(s.out.waiting) > 0 {
+		s.startWriter()
+	}
+}
+
+// offerPresence queues a frame. If there is no room, only the newest one about each user is kept.
+func (s *session) offerPresence(f *frame) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.closed && s.out.addPresence(f) {
+		s.flush()
+	}
+}
+
+// enqueue is called with mu held. While anything is due, the writer or the checker runs, or the queue is corked.
+func (s *session) enqueue(f *frame) {
+	if !s.closed {
+		s.out.add(f)
+		s.flush()
+	}
+}
+
+// enqueueWithin is enqueue for a frame that may wait for another one.
+func (s *session) enqueueWithin(patience time.Duration, f *frame) {
+	if !s.closed {
+		s.out.add(f)
+		s.flushWithin(patience)
+	}
+}
+
+// flush has all that is queued leave. The caller holds mu.
+func (s *session) flush() {
+	s.out.due = true
+	s.startWriter()
+}
+
+// flushWithin is flush after a time at the latest. Frames that wait must not make a device look slow.
+func (s *session) flushWithin(patience time.Duration) {
+	if s.out.unsent+s.out.backlog >= maxEnvelopeBytes {
+		s.flush()
+	} else {
+		s.alarm.set(patience, s.ring)
+	}
+}
+
+// ring sends what has waited long enough.
+func (s *session) ring() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.alarm.stop()
+	answers, next := s.echoes.takeLate(time.Now())
+	for _, answer := range answers {
+		s.enqueue(answer)
+	}
+	if next > 0 {
+		s.alarm.set(next, s.ring)
+	}
+	s.flush()
+}
+
+// cork holds the writer back while the worker queues frames that leave together.
+func (s *session) cork(corked bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.out.corked = corked; !corked {
+		s.flush()
+	}
+}
+
+func (s *session) startWriter() {
+	if !s.writing && (!s.out.corked || s.closed) {
+		s.writing = true
+		s.gateway.workers.Go(s.write)
+	}
+}
+
+// write sends what waits until nothing does. After close it finishes the session, and no writer follows.
+func (s *session) write() {
+	g, written := s.gateway, 0
+	for {
+		next := s.takeTurn(written)
+		for _, sub := range next.start {
+			g.hub.start(sub)
+		}
+		if written = next.size; len(next.frames) > 0 {
+			packed := s.protocol.pack(next.frames)
+			n, err := s.link.write(packed)
+			g.metrics.written(s.version.Load(), packed, n)
+			if err != nil {
+				s.close(nil)
+			}
+			continue
+		}
+		if next.last {
+			s.link.finish(s.goodbye)
+			g.release(s)
+		}
+		return
+	}
+}
+
+// turn is what the writer does next. Without frames it ends.
+type turn struct {
+	frames []*frame
+	size   int
+	start  []*subscription
+	last   bool
+}
+
+func (s *session) takeTurn(written int) (next turn) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.out.written(written)
+	if s.out.corked && !s.closed {
+		s.writing = false
+		return next
+	}
+	if s.isHeld() {
+		if !s.closed { // the checker starts the next writer
+			s.startChecker()
+			s.writing = false
+			return next
+		}
+		s.out.remove((*frame).isNews)
+	}
+	var heads int
+	if next.frames, next.size, heads = s.out.take(); heads > 0 {
+		s.gateway.metrics.heads.Add(float64(heads))
+	}
+	if len(s.out.frames)+len(s.echoes) == 0 {
+		s.alarm.stop()
+	}
+	if !s.closed {
+		next.start = s.out.nextToCatchUp()
+	}
+	s.startWorker()
+	next.last, s.writing = s.closed, s.closed || len(next.frames) > 0
+	return next
+}
