@@ -136,7 +136,8 @@ func (r *Replica) requestWithHello() {
 	}
 	n := r.findNeeds()
 	// What may be skipped waits for the answer, which tells how far behind it is.
-	if early := slices.DeleteFunc(n.subscribe, r.stream.MaySkip); len(early) > 0 {
+	mayFlood := func(t *ledger.Timeline) bool { return r.stream.MaySkip(t) && !t.FromNow }
+	if early := slices.DeleteFunc(n.subscribe, mayFlood); len(early) > 0 {
 		r.fetch.Subscribe(early[:min(len(early), maxHelloSubscribes)])
 	}
 	r.fetch.Open(n.open, nil)
