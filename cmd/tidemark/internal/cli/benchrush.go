@@ -23,8 +23,8 @@ arrival stays within --limit for --duration, and no lag grows. That takes about 
 for each mode.
 
 With --local, start nodes and a gateway with TLS. The mode full adds a hook with webhooks and
-notifications, and a search server. --against measures the servers of another binary first,
-and prints ratios.
+notifications, and a search server. The mode released is plain with --released-devices.
+--against measures the servers of another binary first, and prints ratios.
 
 Without --local, measure the deployment at --endpoints and --gateway-urls, as an admin. Its
 users need the grants of a messenger, and its nodes must accept the tokens that --signing-key
@@ -87,11 +87,13 @@ func rushLoadFlags(set *pflag.FlagSet, c *rush.Config) {
 	set.Float64Var(&c.Starts, "starts", 0.1, "app starts for each message, 0 to 1")
 	set.Float64Var(&c.Opens, "opens", 0.2, "share of the messages before which the sender chooses a conversation")
 	set.Float64Var(&c.Reads, "reads", 0.5, "share of the messages outside the open conversation that are marked read")
+	set.BoolVar(&c.ReleasedDevices, "released-devices", false, "speak version 1 of the protocol to any gateway")
 	set.Uint64Var(&c.Seed, "seed", 1, "seed of the conversations, and of who writes when")
 	set.StringVar(&c.Text, "text", "testdata/irc-sample.jsonl.gz", "export `file` with the texts that users write")
 	set.IntSliceVar(&c.Rates, "rates", nil, "measure these messages per second, and do not search")
 	set.IntVar(&c.FirstRate, "first-rate", 100, "messages per second with which the search begins")
 	set.IntVar(&c.MaxRate, "max-rate", 100_000, "most messages per second that are tried")
+	set.IntVar(&c.Overload, "overload", 0, "also measure this many `times` the sustained rate")
 	set.DurationVar(&c.Limit, "limit", 250*time.Millisecond, "highest p99 from send to arrival of a sustained rate")
 	set.DurationVar(&c.Warmup, "warmup", 5*time.Second, "how long each rate runs before the measurement")
 	set.DurationVar(&c.Duration, "duration", time.Minute, "how long each rate is measured")
@@ -106,7 +108,8 @@ func rushServerFlags(set *pflag.FlagSet, c *rush.Config) {
 		"start this many `nodes` and a gateway on loopback in place of --endpoints, and stop them at the end")
 	set.StringVar(&c.Binary, "binary", "", "`file` that runs the servers of --local; by default this program")
 	set.StringVar(&c.Against, "against", "", "`file` of another version, whose servers are measured first")
-	set.StringSliceVar(&c.Modes, "modes", []string{rush.Plain, rush.Full}, "what --local runs: plain, full or both")
+	set.StringSliceVar(&c.Modes, "modes", []string{rush.Plain, rush.Full},
+		"what --local runs: some of plain, full and released")
 	set.StringSliceVar(&d.HTTP, "http", nil, httpUsage)
 	set.StringSliceVar(&d.Gateways, "gateway-urls", nil, "gateways to which the devices connect, `https://HOST`,…")
 	set.StringVar(&d.GatewayCA, "gateway-ca", "", "`file` with the gateways' authorities; by default the system's")

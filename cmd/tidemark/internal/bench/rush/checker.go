@@ -42,14 +42,31 @@ type message struct {
 	seq    uint64
 	// lacking counts the inboxes that it has yet to reach.
 	lacking int
+	// read says that a recipient has read it as it arrived.
+	read bool
 }
+
+// The sender of a direct message sees these ticks beside it.
+const (
+	deliveredTick = iota
+	readTick
+	ticks
+)
 
 // tally has the deliveries of some messages. A delivery is an arrival at a device other than the sender's.
 type tally struct {
 	limit     time.Duration
 	latencies load.Histogram
+	ticks     [ticks]load.Histogram
 	// inboxes and deliveries are those that the messages are to have. late counts the deliveries beyond limit.
 	messages, inboxes, deliveries, late int64
+}
+
+func newTally(limit time.Duration) tally {
+	return tally{
+		limit: limit, latencies: load.NewHistogram(),
+		ticks: [ticks]load.Histogram{load.NewHistogram(), load.NewHistogram()},
+	}
 }
 
 // arrival is a message as a device has got it.
@@ -58,6 +75,7 @@ type arrival struct {
 	id   string
 	seq  uint64
 	text []byte
+	read bool
 }
 
 func newChecker(p *population) *checker {
@@ -88,11 +106,31 @@ func (c *checker) shown(a arrival, now time.Time) error {
 	if err != nil || m.tally == nil || a.user == m.from.user {
 		return err
 	}
+	m.read = a.read
 	took := now.Sub(m.due)
 	if m.tally.latencies.Record(took); took > m.tally.limit {
 		m.tally.late++
 	}
 	return nil
+}
+
+// ticked reports whether a mark that the sender has learnt of covers a message. The time until a message is read
+// counts only if the recipient did not let it wait.
+func (c *checker) ticked(m *message, tick int, mark uint64, now time.Time) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	covered := m.seq > 0 && m.seq <= mark
+	if covered && m.tally != nil && (tick == deliveredTick || m.read) {
+		m.tally.ticks[tick].Record(now.Sub(m.due))
+	}
+	return covered
+}
+
+// ticksOf may be called while receipts still arrive.
+func (c *checker) ticksOf(t *tally) (delivered, read load.Latency) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return t.ticks[deliveredTick].Latency(), t.ticks[readTick].Latency()
 }
 
 // inInbox takes the next entry of an inbox.

@@ -16,6 +16,8 @@ const (
 	Plain = "plain"
 	// Full has a hook with webhooks and notifications, and a search server.
 	Full = "full"
+	// Released is Plain with Shape.ReleasedDevices. It is compared with Plain of the baseline.
+	Released = "released"
 	// Deployed has whatever a deployment runs.
 	Deployed = "deployed"
 )
@@ -37,6 +39,8 @@ type Shape struct {
 	// Reads is the share of the messages that are marked read although their conversation is not open.
 	Reads float64 `json:"reads"`
 	Seed  uint64  `json:"seed"`
+	// ReleasedDevices speak version 1 of the protocol to any gateway.
+	ReleasedDevices bool `json:"released_devices,omitempty"`
 }
 
 // Pace says at which rates the users write, in messages a second, and for how long.
@@ -45,10 +49,20 @@ type Pace struct {
 	Rates     []int `json:"rates,omitempty"`
 	FirstRate int   `json:"first_rate"`
 	MaxRate   int   `json:"max_rate"`
+	// Overload times the sustained rate is measured last, unless it is 0.
+	Overload int `json:"overload,omitempty"`
 	// Limit is the highest p99 from send to arrival at which a rate counts as sustained.
 	Limit    time.Duration `json:"limit_ns"`
 	Warmup   time.Duration `json:"warmup_ns"`
 	Duration time.Duration `json:"duration_ns"`
+}
+
+// firstRate is the rate that is measured of all servers.
+func (p *Pace) firstRate() int {
+	if len(p.Rates) > 0 {
+		return p.Rates[0]
+	}
+	return min(p.FirstRate, p.MaxRate)
 }
 
 // Deployment is what runs already.
@@ -111,19 +125,20 @@ func (c *Config) Validate() error {
 		within("starts", c.Starts, 0, 1), within("opens", c.Opens, 0, 1), within("reads", c.Reads, 0, 1),
 		within("max-rate", c.MaxRate, 1, maxRate), within("first-rate", c.FirstRate, 1, maxRate),
 		within("limit", c.Limit, time.Millisecond, time.Minute), within("warmup", c.Warmup, 0, maxTime),
-		within("duration", c.Duration, time.Second, maxTime),
+		within("duration", c.Duration, time.Second, maxTime), within("overload", c.Overload, 0, maxCount),
 		tidemark.TimelineID(c.ConversationPrefix+c.Prefix+"/0").Validate("prefix"),
 	)
 	for _, rate := range c.Rates {
 		err = cmp.Or(err, within("rates", rate, 1, c.MaxRate))
 	}
+	unknown := func(mode string) bool { return mode != Plain && mode != Full && mode != Released }
 	switch {
 	case err != nil:
 		return err
 	case c.Nodes == 0:
 		return c.Deployment.validate()
-	case len(c.Modes) == 0 || slices.ContainsFunc(c.Modes, func(m string) bool { return m != Plain && m != Full }):
-		return tidemark.Invalid("modes", "must be %s, %s or both; it is %q", Plain, Full, c.Modes)
+	case len(c.Modes) == 0 || slices.ContainsFunc(c.Modes, unknown):
+		return tidemark.Invalid("modes", "must be %s, %s or both, or have %s; it is %q", Plain, Full, Released, c.Modes)
 	}
 	return nil
 }

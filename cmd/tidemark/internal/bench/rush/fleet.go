@@ -37,6 +37,8 @@ type fleet struct {
 	sign    signer
 	checker *checker
 	traffic traffic
+	// released says that the phones offer only version 1 of the protocol.
+	released atomic.Bool
 	// receiver gets the notifications of the users who have no phone here.
 	receiver receiver
 	// lastError is the last failure that a phone has retried after.
@@ -54,6 +56,7 @@ type fleet struct {
 func newFleet(ctx context.Context, p *population, sign signer) *fleet {
 	f := &fleet{population: p, sign: sign, checker: newChecker(p), starts: load.NewHistogram()}
 	f.ctx, f.fail = context.WithCancelCause(ctx)
+	f.released.Store(p.ReleasedDevices)
 	for user := range p.Online {
 		f.phones = append(f.phones, newPhone(f, user))
 	}
@@ -74,6 +77,16 @@ func (f *fleet) connect(progress func(done int)) error {
 		p.step(func(now time.Time) { p.startedAt = now })
 		f.running.Go(p.stayConnected)
 		progress(n)
+		time.Sleep(connectGap)
+	}
+	return f.settle()
+}
+
+// downgrade starts each app again, with version 1 of the protocol.
+func (f *fleet) downgrade() error {
+	f.released.Store(true)
+	for _, p := range f.phones {
+		p.restart()
 		time.Sleep(connectGap)
 	}
 	return f.settle()
@@ -111,7 +124,7 @@ func (f *fleet) behind() (longest time.Duration, busy int) {
 	return longest, busy
 }
 
-// settle waits until each message has reached everybody, and the phones have nothing more to ask.
+// settle waits until each message has reached everybody, each mark is confirmed, and no phone has more to ask.
 func (f *fleet) settle() error {
 	err := f.await(func() int {
 		_, flying := f.checker.counts()
@@ -124,6 +137,9 @@ func (f *fleet) settle() error {
 		return err
 	}
 	err = f.await(func() int {
+		for _, p := range f.phones {
+			p.hurry()
+		}
 		_, busy := f.behind()
 		return busy
 	})
@@ -153,8 +169,10 @@ func (f *fleet) await(left func() int) error {
 
 // traffic counts what passes between all phones and the gateways.
 type traffic struct {
-	// requests and frames count by the number of the field that a frame has.
+	// requests and frames count by the number of the field that a frame or a part of one has.
 	requests, frames [64]atomic.Int64
+	// framesUp and framesDown are the messages of the WebSockets.
+	framesUp, framesDown atomic.Int64
 	// up and down are the bytes on the sockets, with those of TLS.
 	up, down atomic.Int64
 }
@@ -162,18 +180,30 @@ type traffic struct {
 var (
 	requestFields = (&pb.DeviceFrame{}).ProtoReflect().Descriptor().Oneofs().ByName("request")
 	frameFields   = (&pb.GatewayFrame{}).ProtoReflect().Descriptor().Oneofs().ByName("content")
+	reportField   = (&pb.DeviceFrame{}).ProtoReflect().Descriptor().Fields().ByName("report")
 )
 
+// sent counts a bare request for the confirmation of reports as a report too.
 func (t *traffic) sent(f *pb.DeviceFrame) {
-	t.requests[f.ProtoReflect().WhichOneof(requestFields).Number()].Add(1)
+	t.framesUp.Add(1)
+	for _, part := range append([]*pb.DeviceFrame{f}, f.GetFrames()...) {
+		field := part.ProtoReflect().WhichOneof(requestFields)
+		if field != nil {
+			t.requests[field.Number()].Add(1)
+		}
+		if field == nil || part.GetReport() != nil {
+			t.requests[reportField.Number()].Add(1)
+		}
+	}
 }
 
-func (t *traffic) received(f *pb.GatewayFrame) {
-	if isTooOld(f.GetProblem()) { // it is no sign of overload
-		return
-	}
-	if field := f.ProtoReflect().WhichOneof(frameFields); field != nil { // a newer gateway may have more
-		t.frames[field.Number()].Add(1)
+func (t *traffic) received(parts []*pb.GatewayFrame) {
+	t.framesDown.Add(1)
+	for _, f := range parts {
+		// A newer gateway may have more fields. An older cluster is no sign of overload.
+		if field := f.ProtoReflect().WhichOneof(frameFields); field != nil && !isTooOld(f.GetProblem()) {
+			t.frames[field.Number()].Add(1)
+		}
 	}
 }
 

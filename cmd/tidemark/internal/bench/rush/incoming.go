@@ -2,6 +2,8 @@ package rush
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	pb "tidemark/rpc/tidemarkv1"
@@ -20,9 +22,11 @@ func (p *phone) receive(f *pb.GatewayFrame, now time.Time) {
 	}
 	switch news := f.GetContent().(type) {
 	case *pb.GatewayFrame_Messages:
+		l.crowded = news.Messages.GetCrowded()
 		for _, m := range news.Messages.GetMessages() {
 			p.takeStreamed(m, now)
 		}
+		l.crowded = false
 	case *pb.GatewayFrame_Head:
 		t := p.thread(news.Head.GetTimeline())
 		if t.announce(news.Head.GetSeqId()); t == p.inbox {
@@ -44,6 +48,10 @@ func (p *phone) receive(f *pb.GatewayFrame, now time.Time) {
 		}
 	case *pb.GatewayFrame_DialogsChanged:
 		p.takeDialogsChanged(news.DialogsChanged, now)
+	case *pb.GatewayFrame_Confirmed:
+		p.takeConfirmed(news.Confirmed)
+	case *pb.GatewayFrame_ReportFailed:
+		p.takeReportFailed(news.ReportFailed, now)
 	case *pb.GatewayFrame_Receipt:
 		p.takeReceipt(news.Receipt)
 	case *pb.GatewayFrame_Receipts:
@@ -55,11 +63,49 @@ func (p *phone) receive(f *pb.GatewayFrame, now time.Time) {
 
 func (p *phone) takeReceipt(receipt *pb.Receipt) {
 	if receipt.GetReader() != p.name {
+		p.showTicks(receipt.GetTimeline(), receipt)
 		return
 	}
 	if t := p.thread(receipt.GetTimeline()); t != nil {
 		t.takeRead(receipt.GetReadSeqId())
 	}
+}
+
+// cursor is a pb.Receipt or a pb.Cursor.
+type cursor interface {
+	GetReader() string
+	GetDeliveredSeqId() uint64
+	GetReadSeqId() uint64
+}
+
+// showTicks is what the app does with the cursor of a reader.
+func (p *phone) showTicks(timeline string, c cursor) {
+	if p.onScreen == nil || timeline != p.onScreen.id || p.isOwn(c.GetReader()) {
+		return
+	}
+	for tick, mark := range [ticks]uint64{max(c.GetDeliveredSeqId(), c.GetReadSeqId()), c.GetReadSeqId()} {
+		p.unticked[tick] = slices.DeleteFunc(p.unticked[tick], func(m *message) bool {
+			return p.checker.ticked(m, tick, mark, time.Now())
+		})
+	}
+}
+
+// isOwn reports whether a sender or a reader is the user, or its device.
+func (p *phone) isOwn(name string) bool { return strings.TrimSuffix(name, "#"+deviceName) == p.name }
+
+// takeEcho takes the message that the answer to an append stands for.
+func (p *phone) takeEcho(request *pb.AppendRequest, f *pb.GatewayFrame) {
+	m := &pb.Message{
+		Timeline: request.GetTimeline(), SeqId: f.GetAppend().GetSeqId(), Digest: f.GetAppend().GetDigest(),
+		MessageId: request.GetMessageId(), Sender: request.GetSender(), Payload: request.GetPayload(),
+	}
+	if echo := f.GetEcho(); echo.GetInboxSeqId() > 0 {
+		m.Source = &pb.Source{Timeline: m.Timeline, SeqId: m.SeqId, Digest: m.Digest}
+		m.Timeline = p.inbox.id
+		m.SeqId = echo.GetInboxSeqId()
+		m.Digest = echo.GetInboxDigest()
+	}
+	p.takeStreamed(m, time.Now())
 }
 
 // announce notes that a timeline has a message. The thread may be nil.
@@ -104,6 +150,11 @@ func (p *phone) take(t *thread, m *pb.Message, seq uint64, digest []byte, now ti
 	var err error
 	if source := m.GetSource(); t != p.inbox {
 		p.confirmed(m.GetMessageId())
+		if !p.isOwn(m.GetSender()) {
+			if t.foreign = seq; !p.link.crowded {
+				t.awaited = seq
+			}
+		}
 		p.arrived(t)
 		err = p.checker.shown(p.arrival(t, m, seq), now)
 	} else if of := p.thread(source.GetTimeline()); of != nil {
@@ -118,7 +169,7 @@ func (p *phone) take(t *thread, m *pb.Message, seq uint64, digest []byte, now ti
 }
 
 func (p *phone) arrival(t *thread, m *pb.Message, seq uint64) arrival {
-	return arrival{member{p.number, t.conversation}, m.GetMessageId(), seq, m.GetPayload()}
+	return arrival{member{p.number, t.conversation}, m.GetMessageId(), seq, m.GetPayload(), t.read >= seq}
 }
 
 func (p *phone) takePulled(f *pb.GatewayFrame) {

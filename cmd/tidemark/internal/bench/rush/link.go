@@ -17,6 +17,7 @@ import (
 const (
 	welcomeTime     = 30 * time.Second
 	maxPingInterval = 25 * time.Second
+	maxPingGap      = 5 * time.Minute
 	defaultPause    = time.Second
 )
 
@@ -25,12 +26,18 @@ var (
 	errSilent  = errors.New("the gateway is silent")
 )
 
-// link is one connection of a phone after its welcome. The phone's mutex guards it.
+// link is one connection of a phone. The phone's mutex guards it.
 type link struct {
 	ctx    context.Context
 	hangUp context.CancelCauseFunc
 	conn   device.Conn
 	lastID uint64
+	// In version 2 of the protocol, leaving has the requests of the current step, or is nil.
+	version2 bool
+	leaving  *pb.DeviceFrame
+	// named says that a frame has named the history. crowded is that of the frame that is being taken.
+	named, crowded bool
+	reporting
 	// mergesReceipts is that of the welcome.
 	mergesReceipts bool
 	// tags says that the gateway knows them, and that the cluster has not said otherwise.
@@ -46,9 +53,10 @@ type link struct {
 	// These are the requests of the app that have yet to be sent.
 	watchDue, readersDue, typingDue bool
 	// Each of these times is zero if nothing waits for it. timer fires at wake, which is not after any of them.
-	pausedUntil, ackAt, pingAt, renewAt, wake time.Time
-	pingInterval                              time.Duration
-	timer                                     *time.Timer
+	pausedUntil, ackAt, renewAt, wake time.Time
+	pingedAt, sentAt, heardAt         time.Time
+	pingInterval                      time.Duration
+	timer                             *time.Timer
 }
 
 // question is a request without an answer. answered is called only if it succeeds, and failed only otherwise.
@@ -82,79 +90,128 @@ func (p *phone) connect() error {
 	ended, hangUp := context.WithCancelCause(p.ctx)
 	defer hangUp(nil)
 	silence := time.AfterFunc(welcomeTime, func() { hangUp(errSilent) })
-	conn, welcome, err := p.greet(ended, p.dial, p.name)
-	if silence.Stop(); err != nil {
+	defer silence.Stop()
+	hello, err := p.hello(p.name)
+	if err != nil {
+		return err
+	}
+	dial := p.dial
+	if p.released.Load() {
+		dial = dial.Version1()
+	}
+	conn, version2, err := dial.Negotiate(ended)
+	if err != nil {
 		return err
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ended, conn.Close)()
 	ctx := context.WithoutCancel(ended) // the library would watch it anew for each frame
-	l := &link{ctx: ctx, hangUp: hangUp, conn: conn, mergesReceipts: welcome.GetMergesReceipts()}
-	heartbeat := time.Duration(welcome.GetHeartbeatMillis()) * time.Millisecond
-	l.pingInterval = min(max(heartbeat, time.Second/10), maxPingInterval)
+	l := &link{ctx: ctx, hangUp: hangUp, conn: conn, version2: version2, pingInterval: maxPingInterval}
 	l.timer = time.AfterFunc(time.Hour, func() { p.step(func(time.Time) { l.wake = time.Time{} }) })
 	defer l.timer.Stop()
-	p.step(func(now time.Time) {
-		p.link = l
-		p.beginListing(welcome.GetKnowsDialogs())
-		p.beginScreens(welcome.GetKnowsTags())
-		l.pingAt = now
-		l.welcomed(welcome, now)
-		l.watchDue = p.onScreen != nil
-		l.readersDue = p.onScreen != nil
-	})
+	if !version2 {
+		welcome, err := p.greet(ended, conn, hello)
+		if silence.Stop(); err != nil {
+			return err
+		}
+		p.step(func(now time.Time) { p.beginAfter(l, welcome, now) })
+	} else {
+		p.step(func(now time.Time) { p.beginWith(l, hello, silence, now) })
+	}
 	defer p.step(func(time.Time) { p.unlink() })
 	for ended.Err() == nil {
-		f, err := conn.Receive(ctx)
-		if f.GetGoodbye() != nil {
-			p.traffic.received(f)
-			err = device.Goodbye{Problem: f.GetGoodbye()}
-		}
+		parts, err := p.next(ctx, conn)
 		if err != nil {
 			hangUp(err)
 			break
 		}
-		p.traffic.received(f)
 		p.step(func(now time.Time) {
-			if p.link == l {
-				p.receive(f, now)
+			l.heardAt = now
+			for _, part := range parts {
+				if p.link == l {
+					p.receive(part, now)
+				}
 			}
 		})
 	}
 	return context.Cause(ended)
 }
 
-// greet connects with a new token, as an app does when it starts.
-func (f *fleet) greet(ctx context.Context, dial device.Dialer, user string) (device.Conn, *pb.Welcome, error) {
+// beginAfter begins a connection of version 1.
+func (p *phone) beginAfter(l *link, welcome *pb.Welcome, now time.Time) {
+	p.link = l
+	p.beginListing(welcome.GetKnowsDialogs())
+	p.beginScreens(welcome.GetKnowsTags())
+	l.welcomed(welcome, now)
+	l.watchDue = p.onScreen != nil
+	l.readersDue = p.onScreen != nil
+}
+
+// beginWith begins a connection of version 2, whose first requests go with the hello.
+func (p *phone) beginWith(l *link, hello *pb.DeviceFrame, silence *time.Timer, now time.Time) {
+	p.link = l
+	p.beginListing(true)
+	p.beginScreens(true)
+	l.pingedAt = now // the first ping follows the welcome
+	p.ask(hello, question{kind: renewing, answered: func(f *pb.GatewayFrame) {
+		silence.Stop()
+		l.pingedAt = time.Time{}
+		l.welcomed(f.GetWelcome(), time.Now())
+	}})
+	p.askFirst(now)
+	if l.resumes || p.history == nil {
+		p.follow()
+	}
+	if p.history != nil {
+		p.sendOutbox()
+	}
+}
+
+// hello has a new token, as that of an app has when it starts.
+func (f *fleet) hello(user string) (*pb.DeviceFrame, error) {
 	token, err := f.sign(user)
-	if err != nil {
-		return nil, nil, err
-	}
-	conn, err := dial(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
-	hello := &pb.DeviceFrame{
-		Id: 1, Request: &pb.DeviceFrame_Hello{Hello: &pb.Hello{User: user, Device: deviceName, Token: token}},
-	}
+	hello := &pb.Hello{User: user, Device: deviceName, Token: token}
+	return &pb.DeviceFrame{Id: 1, Request: &pb.DeviceFrame_Hello{Hello: hello}}, err
+}
+
+// greet sends a hello alone, and waits for its answer.
+func (f *fleet) greet(ctx context.Context, conn device.Conn, hello *pb.DeviceFrame) (*pb.Welcome, error) {
 	f.traffic.sent(hello)
-	var answer *pb.GatewayFrame
-	for err = conn.Send(ctx, hello); err == nil && answer.GetWelcome() == nil; {
-		if answer, err = conn.Receive(ctx); answer.GetGoodbye() != nil {
-			f.traffic.received(answer)
-			err = device.Goodbye{Problem: answer.GetGoodbye()}
+	err := conn.Send(ctx, hello)
+	for err == nil {
+		var parts []*pb.GatewayFrame
+		if parts, err = f.next(ctx, conn); err == nil && parts[0].GetWelcome() != nil {
+			return parts[0].GetWelcome(), nil
 		}
 	}
+	return nil, err
+}
+
+// next returns the parts of the next frame. A goodbye is an error.
+func (f *fleet) next(ctx context.Context, conn device.Conn) ([]*pb.GatewayFrame, error) {
+	frame, err := conn.Receive(ctx)
 	if err != nil {
-		conn.Close()
-		return nil, nil, err
+		return nil, err
 	}
-	f.traffic.received(answer)
-	return conn, answer.GetWelcome(), nil
+	parts := partsOf(frame)
+	if f.traffic.received(parts); frame.GetGoodbye() != nil {
+		return nil, device.Goodbye{Problem: frame.GetGoodbye()}
+	}
+	return parts, nil
+}
+
+func partsOf(f *pb.GatewayFrame) []*pb.GatewayFrame {
+	if parts := f.GetFrames(); len(parts) > 0 {
+		return parts
+	}
+	return []*pb.GatewayFrame{f}
 }
 
 // welcomed has the token renewed after half of its life.
 func (l *link) welcomed(welcome *pb.Welcome, now time.Time) {
+	l.mergesReceipts = welcome.GetMergesReceipts()
+	heartbeat := time.Duration(welcome.GetHeartbeatMillis()) * time.Millisecond
+	l.pingInterval = min(max(heartbeat, time.Second/10), maxPingInterval)
 	if l.renewAt = (time.Time{}); welcome.ExpiresInMillis != nil {
 		l.renewAt = now.Add(time.Duration(welcome.GetExpiresInMillis()/2) * time.Millisecond)
 	}
@@ -164,11 +221,13 @@ func (l *link) welcomed(welcome *pb.Welcome, now time.Time) {
 func (p *phone) unlink() {
 	p.link = nil
 	p.inbox.subscribed = false
+	p.inbox.reportAgain()
 	for _, t := range p.threads {
 		t.subscribed = false
+		t.reportAgain()
 	}
 	for _, o := range p.outbox {
-		o.sending = false
+		o.request = 0
 	}
 }
 
@@ -184,13 +243,36 @@ func (l *link) isDue(at, now time.Time) bool {
 	return false
 }
 
-// write never blocks: a socket has room for all requests that may be unanswered.
+// write gives a request an id, and sends it.
 func (p *phone) write(request *pb.DeviceFrame) {
+	p.link.lastID++
+	request.Id = p.link.lastID
+	p.post(request)
+}
+
+// post sends a request at once in version 1, and otherwise at the end of the step.
+func (p *phone) post(request *pb.DeviceFrame) {
+	if l := p.link; l.leaving != nil {
+		l.leaving.Frames = append(l.leaving.Frames, request)
+	} else if l.leaving = request; !l.version2 {
+		p.flush()
+	}
+}
+
+// flush never blocks: a socket has room for all requests that may be unanswered.
+func (p *phone) flush() {
 	l := p.link
-	l.lastID++
-	request.Id = l.lastID
-	p.traffic.sent(request)
-	_ = l.conn.Send(l.ctx, request) // the reader gets the error too, or a goodbye that says more
+	if l.leaving == nil {
+		return
+	}
+	if l.version2 && !l.named {
+		l.leaving.History = p.history
+		l.named = p.history != nil
+	}
+	p.traffic.sent(l.leaving)
+	_ = l.conn.Send(l.ctx, l.leaving) // the reader gets the error too, or a goodbye that says more
+	l.leaving = nil
+	l.sentAt = time.Now()
 }
 
 // ask sends a request. The callbacks of the question may be nil.
@@ -223,7 +305,10 @@ func (p *phone) answer(f *pb.GatewayFrame, now time.Time) {
 	case q.kind == signalling: // a signal may be lost
 		p.refused(f.GetProblem())
 	default:
-		if p.pause(f.GetProblem(), now); q.failed != nil {
+		if f.GetProblem().GetTitle() != "NOT_ATTEMPTED" { // otherwise an earlier request has caused the pause
+			p.pause(f.GetProblem(), now)
+		}
+		if q.failed != nil {
 			q.failed()
 		}
 	}

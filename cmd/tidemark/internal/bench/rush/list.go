@@ -47,7 +47,10 @@ func (p *phone) askFirst(now time.Time) {
 	l.greeted = false
 	l.inboxAsked = true
 	p.ask(cursorsRequest(p.name, false, p.inbox.id),
-		question{kind: counting, answered: func(*pb.GatewayFrame) { l.greeted = true }})
+		question{kind: counting, answered: func(f *pb.GatewayFrame) {
+			l.greeted = true
+			p.history = f.GetListCursors().GetHistory()
+		}})
 }
 
 // list asks for the next part of the user's conversations, if one is due.
@@ -151,7 +154,7 @@ func (p *phone) probeDialogs(now time.Time) {
 func (p *phone) takeDialogsChanged(news *pb.DialogsChanged, now time.Time) {
 	l := p.link
 	l.changed = true
-	l.watchDue = l.watchDue || news.GetAccess() && p.onScreen != nil
+	l.watchDue = l.watchDue || news.GetAccess() && p.onScreen != nil && !l.version2
 	if !l.retryAt.IsZero() {
 		l.retryAt = now
 	}

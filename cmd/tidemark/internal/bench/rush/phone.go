@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 const (
@@ -35,6 +36,9 @@ type phone struct {
 	outbox  []*outgoing
 	// syncToken is that of the last sync of the dialogs, or empty. It outlasts a start of the app.
 	syncToken string
+	history   *pb.History
+	// unticked has the direct messages on the screen that do not show each tick yet.
+	unticked [ticks][]*message
 	// link is nil without a connection.
 	link    *link
 	typedAt time.Time
@@ -51,6 +55,10 @@ type thread struct {
 	wanted, oldest, complete, announced uint64
 	digest                              []byte
 	delivered, read, readAcked          uint64
+	// The connection has reported these marks.
+	storedReported, readReported uint64
+	// foreign is the last message of another user, and awaited the last whose sender waits to see it delivered.
+	foreign, awaited uint64
 	// It has the counts beside the messages from summarized on, and wants those from unsummarized on unless that is 0.
 	summarized, unsummarized uint64
 	// holeSince is when announced has passed complete, or zero.
@@ -63,9 +71,10 @@ type thread struct {
 // outgoing is a message in the outbox.
 type outgoing struct {
 	*message
-	thread  *thread
-	salt    string
-	sending bool
+	thread *thread
+	salt   string
+	// request is the id of its unanswered request, or 0.
+	request uint64
 }
 
 func newPhone(f *fleet, user int) *phone {
@@ -75,6 +84,7 @@ func newPhone(f *fleet, user int) *phone {
 	for _, c := range f.of[user] {
 		p.threads = append(p.threads, &thread{
 			id: f.timeline(c), conversation: c, oldest: last, complete: last, announced: last, delivered: last,
+			foreign: last,
 		})
 	}
 	slices.SortFunc(p.threads, func(a, b *thread) int { return cmp.Compare(a.id, b.id) })
@@ -112,6 +122,7 @@ func (p *phone) step(change func(now time.Time)) {
 	now := time.Now()
 	if change(now); p.link != nil {
 		p.request(now)
+		p.flush()
 	}
 }
 
@@ -123,6 +134,7 @@ func (p *phone) open(conversation int) {
 			return
 		}
 		p.onScreen = t
+		clear(p.unticked[:])
 		t.read = t.complete
 		if p.syncToken == "" { // otherwise the gateway tells of each change
 			t.stale = true
@@ -135,7 +147,7 @@ func (p *phone) open(conversation int) {
 		if stored := max(first, t.oldest); stored < t.summarized {
 			t.unsummarized = stored
 		}
-		if p.link != nil {
+		if p.link != nil && !p.link.version2 {
 			p.link.watchDue = true
 			p.link.readersDue = true
 		}
@@ -157,18 +169,39 @@ func (p *phone) send(m *message) {
 	p.step(func(time.Time) {
 		t := p.thread(p.timeline(m.from.conversation))
 		p.outbox = append(p.outbox, &outgoing{message: m, thread: t, salt: tidemark.NewSalt()})
+		if c := p.conversations[t.conversation]; len(c.members) == 2 && c.online == 2 && t == p.onScreen {
+			for tick := range ticks {
+				p.unticked[tick] = append(p.unticked[tick], m)
+			}
+		}
 	})
 }
 
 // restart ends the app and starts it again, unless it is starting.
 func (p *phone) restart() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.link != nil && p.startedAt.IsZero() {
+	end := func(*pb.GatewayFrame) {
 		p.startedAt = time.Now()
 		p.link.hangUp(errRestart)
 		p.unlink()
 	}
+	p.step(func(time.Time) {
+		switch l := p.link; {
+		case l == nil || !p.startedAt.IsZero():
+		case l.version2 && l.owesMarks():
+			p.ask(&pb.DeviceFrame{}, question{kind: confirming, answered: end})
+		default:
+			end(nil)
+		}
+	})
+}
+
+// hurry has the phone ask for the confirmation of its marks.
+func (p *phone) hurry() {
+	p.step(func(time.Time) {
+		if p.link != nil {
+			p.link.settling = true
+		}
+	})
 }
 
 // arrived is what the app does with a new message.
@@ -186,7 +219,7 @@ func (p *phone) behind(now time.Time) (longest time.Duration, idle bool) {
 	if p.link != nil && len(p.link.waiting) > 0 {
 		since = append(since, p.link.waiting[0].at)
 	}
-	idle = p.link != nil && p.link.ackAt.IsZero()
+	idle = p.link != nil && !p.link.owesMarks()
 	for _, at := range since {
 		if !at.IsZero() {
 			longest = max(longest, now.Sub(at))

@@ -37,9 +37,10 @@ type world struct {
 	tap *tap
 }
 
-func newWorld(t *testing.T, reads float64) *world {
+func newWorld(t *testing.T, servers string, reads float64) *world {
 	p := &population{
-		Shape: Shape{Online: 2, History: testHistory, Reads: reads}, userPrefix: "u", timelinePrefix: "conv/",
+		Shape:      Shape{Online: 2, History: testHistory, Reads: reads},
+		userPrefix: "u", timelinePrefix: "conv/",
 		of: make([][]int, 2),
 	}
 	for range 3 {
@@ -63,8 +64,11 @@ func newWorld(t *testing.T, reads float64) *world {
 		handler.Close()
 	})
 	web := &http.Client{Transport: &http.Transport{DialContext: bubble.Dialer(t)}}
-	w := &world{fleet: newFleet(t.Context(), p, must.Get(Issuer{}.signer())), t: t, sdk: sdk, tap: &tap{}}
+	w := &world{fleet: newFleet(t.Context(), p, must.Get(Issuer{}.signer())), t: t, sdk: sdk, tap: &tap{servers: servers}}
 	direct := device.WebSocket(web, "http://"+listener.Addr().String())
+	if !w.tap.version2() {
+		direct = direct.Version1()
+	}
 	w.dial = func(ctx context.Context) (device.Conn, error) {
 		conn, err := direct(ctx)
 		return &tapped{Conn: conn, tap: w.tap}, err
@@ -89,7 +93,13 @@ type tap struct {
 	servers string
 }
 
-const newServers, oldGateway, oldCluster = "new servers", "an old gateway", "an old cluster"
+const (
+	newServers = "new servers"
+	// These speak only version 1 of the protocol.
+	releasedServers, oldGateway, oldCluster = "released servers", "an old gateway", "an old cluster"
+)
+
+func (t *tap) version2() bool { return t.servers == newServers }
 
 func (t *tap) age(f *pb.GatewayFrame) []*pb.GatewayFrame {
 	switch {
@@ -124,7 +134,11 @@ type tapped struct {
 	*tap
 	// chosen is set by the hello of user 0.
 	chosen bool
-	next   []*pb.GatewayFrame
+}
+
+func (c *tapped) UseVersion2() bool {
+	conn, can := c.Conn.(device.Conn2)
+	return can && conn.UseVersion2()
 }
 
 func (c *tapped) Send(ctx context.Context, f *pb.DeviceFrame) error {
@@ -140,29 +154,45 @@ func (c *tapped) Send(ctx context.Context, f *pb.DeviceFrame) error {
 }
 
 func (c *tapped) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
-	for len(c.next) == 0 {
+	var parts []*pb.GatewayFrame
+	for len(parts) == 0 {
 		f, err := c.Conn.Receive(ctx)
 		if err != nil {
 			return nil, err
 		}
 		c.mu.Lock()
-		c.next = c.age(f)
-		if c.chosen && len(c.next) > 0 && c.change != nil {
-			c.next = c.change(f)
+		for _, part := range partsOf(f) {
+			arriving := c.age(part)
+			if c.chosen && len(arriving) > 0 && c.change != nil {
+				arriving = c.change(part)
+			}
+			parts = append(parts, arriving...)
 		}
 		c.mu.Unlock()
 	}
-	f := c.next[0]
-	c.next = c.next[1:]
-	return f, nil
+	if len(parts) == 1 {
+		return parts[0], nil
+	}
+	return &pb.GatewayFrame{Frames: parts}, nil
 }
 
 // withoutChance prints a request with only the sizes of what differs from run to run.
 func withoutChance(f *pb.DeviceFrame) string {
 	f = proto.CloneOf(f)
-	f.Id = 0
-	for _, follow := range f.GetSubscribe().GetTimelines() {
-		follow.Digest = fmt.Append(nil, len(follow.GetDigest()))
+	var further string
+	for _, part := range f.GetFrames() {
+		further += " + " + withoutChance(part)
+	}
+	f.Frames = nil
+	f.Id = min(f.Id, 1)
+	f.After = min(f.After, 1)
+	if f.History != nil {
+		f.History = &pb.History{}
+	}
+	for _, follow := range append(f.GetSubscribe().GetTimelines(), f.GetOpen().GetFollow()) {
+		if follow != nil {
+			follow.Digest = fmt.Append(nil, len(follow.GetDigest()))
+		}
 	}
 	if s := f.GetSyncDialogs(); s.GetSyncToken() != "" {
 		s.SyncToken = "kept"
@@ -176,7 +206,7 @@ func withoutChance(f *pb.DeviceFrame) string {
 			a.ClientTime = &timestamppb.Timestamp{}
 		}
 	}
-	return strings.Join(strings.Fields(prototext.Format(f)), " ")
+	return strings.Join(strings.Fields(prototext.Format(f)), " ") + further
 }
 
 // app is what user 0 can do.
@@ -202,7 +232,8 @@ func realApp(w *world) app {
 		mu.Lock()
 		defer mu.Unlock()
 		d = must.Get(device.Open(device.Options{
-			Config: device.Config{User: "u0", Device: deviceName, WithoutPushes: true}, Store: &store, Dial: w.dial,
+			Config: device.Config{User: "u0", Device: deviceName, WithoutPushes: true}, Store: &store,
+			Dial: w.dial,
 			OnEvent: func(e device.Event) {
 				mu.Lock()
 				defer mu.Unlock()
@@ -219,7 +250,11 @@ func realApp(w *world) app {
 			}
 		}
 	}
+	version2 := w.tap.version2()
 	watch := func() {
+		if version2 { // the open conversation brings its receipts
+			return
+		}
 		d.Watch(nil, []string{onScreen})
 		must.Get(d.Call(ctx, readersRequest(onScreen)))
 	}
@@ -253,7 +288,7 @@ func realApp(w *world) app {
 				Kind: device.Append, ID: m.id, Timeline: w.timeline(c), Type: textType, Payload: m.text,
 			}))
 		},
-		typing: func() { must.Get(d.Call(ctx, typingRequest("u0", onScreen))) },
+		typing: func() { d.Signal(typingRequest("u0", onScreen).GetSignal()) },
 		restart: func() {
 			d.Close()
 			start()
@@ -312,7 +347,7 @@ func playDay(w *world, a app) []scene {
 		}},
 	}
 	switch w.tap.servers {
-	case newServers:
+	case newServers, releasedServers:
 		day = append(day, scene{name: "another device pins a conversation", play: func() {
 			pin := tidemark.DialogUpdate{Timeline: tidemark.TimelineID(w.timeline(2)), Pinned: new(true)}
 			must.Get(w.sdk.UpdateDialogs(w.ctx, "u0", pin))
@@ -338,16 +373,17 @@ func TestPhonesSendWhatTheDeviceLayerSends(t *testing.T) {
 	for _, c := range []struct {
 		servers string
 		reads   float64
-	}{{newServers, 0}, {newServers, 1}, {oldGateway, 0}, {oldGateway, 1}, {oldCluster, 1}} {
+	}{
+		{newServers, 0}, {newServers, 1},
+		{releasedServers, 0}, {releasedServers, 1}, {oldGateway, 0}, {oldGateway, 1}, {oldCluster, 1},
+	} {
 		bubble.Subtest(t, fmt.Sprint(c.servers, ", reads=", c.reads), func(t *testing.T) {
-			w := newWorld(t, c.reads)
-			w.tap.servers = c.servers
+			w := newWorld(t, c.servers, c.reads)
 			light := playDay(w, lightApp(w))
 			if err := w.settle(); err != nil {
 				t.Error(err)
 			}
-			w = newWorld(t, c.reads)
-			w.tap.servers = c.servers
+			w = newWorld(t, c.servers, c.reads)
 			for i, want := range playDay(w, realApp(w)) {
 				if got := light[i].requests; !slices.Equal(got, want.requests) || len(got) == 0 {
 					t.Errorf("%s. A phone sends\n\t%s\nand the device layer\n\t%s",
@@ -356,84 +392,4 @@ func TestPhonesSendWhatTheDeviceLayerSends(t *testing.T) {
 			}
 		})
 	}
-}
-
-// Each fault is in the frames of user 0's inbox, as a broken gateway or node would send them.
-func TestARunFailsUnlessEachMessageArrivesOnceAndInOrder(t *testing.T) {
-	// renumbered gives the entries the inbox's next SeqIds, so that only their contents show the fault.
-	renumbered := func(first uint64, entries ...*pb.Message) (all []*pb.Message) {
-		for i, entry := range entries {
-			all = append(all, proto.CloneOf(entry))
-			all[i].SeqId = first + uint64(i)
-		}
-		return all
-	}
-	type entries = []*pb.Message
-	for name, c := range map[string]struct {
-		deliver func(a, b *pb.Message) entries
-		want    string
-	}{
-		"nothing":                {func(a, b *pb.Message) entries { return entries{a, b} }, ""},
-		"the last is lost":       {func(a, _ *pb.Message) entries { return entries{a} }, "1 messages are lost"},
-		"the first is lost":      {func(_, b *pb.Message) entries { return entries{b} }, "entry 5 of its inbox in place of 4"},
-		"a frame is doubled":     {func(a, b *pb.Message) entries { return entries{a, a, b} }, "entry 4 of its inbox in place of 5"},
-		"frames are reordered":   {func(a, b *pb.Message) entries { return entries{b, a} }, "entry 5 of its inbox in place of 4"},
-		"the inbox lacks one":    {func(a, b *pb.Message) entries { return renumbered(a.SeqId, b) }, "out of order: the next is 26"},
-		"the inbox has it twice": {func(a, b *pb.Message) entries { return renumbered(a.SeqId, a, a, b) }, ") again"},
-		"the inbox is reordered": {func(a, b *pb.Message) entries { return renumbered(a.SeqId, b, a) }, "out of order: the next is 26"},
-		"the text is changed": {func(a, b *pb.Message) entries {
-			b.Payload = []byte("other")
-			return entries{a, b}
-		}, "another conversation or text"},
-		"a retry is stored twice": {func(a, b *pb.Message) entries {
-			b.MessageId = a.MessageId
-			return entries{a, b}
-		}, ") again"},
-	} {
-		bubble.Subtest(t, name, func(t *testing.T) {
-			w := newWorld(t, 0)
-			lightApp(w)
-			var held entries
-			w.tap.set(func(f *pb.GatewayFrame) []*pb.GatewayFrame {
-				if f.GetMessages() != nil {
-					if held = append(held, f.GetMessages().GetMessages()...); len(held) < 2 {
-						return nil
-					}
-					f.GetMessages().Messages = c.deliver(held[0], held[1])
-				}
-				return []*pb.GatewayFrame{f}
-			})
-			w.write(1, 0)
-			w.write(1, 0)
-			if err := w.settle(); (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
-				t.Errorf("got %v, want %q", err, c.want)
-			}
-		})
-	}
-}
-
-func TestAPhoneRetriesWhatIsRefusedForNow(t *testing.T) {
-	bubble.Run(t, func(t *testing.T) {
-		w := newWorld(t, 1)
-		lightApp(w)
-		refusals, problem := 0, &pb.Problem{Title: "OVERLOADED", Status: 503, RetryAfterMillis: new(uint32(300))}
-		w.tap.set(func(f *pb.GatewayFrame) []*pb.GatewayFrame {
-			if f.GetAck() != nil && refusals < 3 {
-				refusals++
-				f.Content = &pb.GatewayFrame_Problem{Problem: problem}
-			}
-			return []*pb.GatewayFrame{f}
-		})
-		w.write(0, 0)
-		w.phones[0].restart() // the message may be in flight
-		must.Get(0, w.settle())
-		if c := w.phones[0].threads[0]; refusals != 3 || c.delivered != testHistory+1 || c.readAcked != testHistory+1 {
-			t.Errorf("after %d refusals the phone has %+v", refusals, c)
-		}
-		refusals, problem = 0, &pb.Problem{Title: "PERMISSION_DENIED", Status: 403}
-		w.write(0, 0)
-		if err := w.settle(); !strings.Contains(fmt.Sprint(err), "u0 got PERMISSION_DENIED") {
-			t.Errorf("got %v", err)
-		}
-	})
 }

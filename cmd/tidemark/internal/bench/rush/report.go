@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tidemark/cmd/tidemark/internal/bench"
+	"tidemark/internal/testbed/load"
 	"tidemark/internal/testbed/measure"
 )
 
@@ -55,6 +56,16 @@ type Mode struct {
 	// Sustained is the highest rate that was sustained, or 0.
 	Sustained int    `json:"sustained_rate"`
 	Steps     []Step `json:"steps"`
+	// Overloaded divides what was carried at Pace.Overload by the most that was carried.
+	Overloaded float64 `json:"overloaded_over_most_carried,omitempty"`
+}
+
+// baseline returns the mode that another one is compared with.
+func (r *Report) baseline(name string) *Mode {
+	if name == Released {
+		name = Plain
+	}
+	return r.Results[0].mode(name)
 }
 
 // mode returns an empty one if the result lacks it.
@@ -104,11 +115,15 @@ func (r *Report) compare() {
 	ratio("gateway_bytes_per_idle_device", float64(now.DeviceMemory), float64(old.DeviceMemory))
 	ratio("receipt_frames", now.Receipts, old.Receipts)
 	for _, m := range now.Modes {
-		was := old.mode(m.Name)
+		was := r.baseline(m.Name)
 		ratio(m.Name+"_sustained_rate", float64(m.Sustained), float64(was.Sustained))
 		ratio(m.Name+"_cpu_per_message_when_busiest", m.busiest().CPU.Seconds(), was.busiest().CPU.Seconds())
 		ratio(m.Name+"_p99_at_baseline_rate",
 			m.at(was.Sustained).Latency.P99.Seconds(), was.at(was.Sustained).Latency.P99.Seconds())
+		a, b := m.at(r.Pace.firstRate()), was.at(r.Pace.firstRate())
+		ratio(m.Name+"_p50_at_first_rate", a.Latency.P50.Seconds(), b.Latency.P50.Seconds())
+		ratio(m.Name+"_device_bytes_at_first_rate",
+			a.Bytes[fromDevices]+a.Bytes[toDevices], b.Bytes[fromDevices]+b.Bytes[toDevices])
 	}
 }
 
@@ -118,8 +133,10 @@ func (r *Report) Tables() []bench.Table {
 		Head: head("RUN,RATE,CARRIED,DELIVERIES/MESSAGE,P50,P99,MAX,P99 OF APP START,LAG GREW,OUTCOME"),
 	}
 	costs := bench.Table{Head: head("RUN,RATE,CPU/MESSAGE,BY SERVER,CALLS,REQUESTS,BYTES UP,DOWN,LOGGED,EVENTS")}
+	frames := bench.Table{Head: head("RUN,RATE,FRAMES/MESSAGE,UP,DOWN,PARTS IN THEM,P99 UNTIL DELIVERED,UNTIL READ")}
+	byKind := bench.Table{Head: head("RUN,AT THE FIRST RATE,FOR A MESSAGE")}
 	modes := bench.Table{
-		Head: head("RUN,SUSTAINED RATE,CPU/MESSAGE WHEN BUSIEST,ACKS IN IT,IN BARE APPENDS,RATE/PLAIN"),
+		Head: head("RUN,SUSTAINED RATE,CPU/MESSAGE WHEN BUSIEST,ACKS IN IT,IN BARE APPENDS,RATE/PLAIN,OVERLOADED/MOST"),
 	}
 	others := bench.Table{Head: head("SERVERS,VERSION,CPU/BARE APPEND,IDLE CPU/SECOND,MEMORY/DEVICE,RECEIPTS/MESSAGE")}
 	for _, result := range r.Results {
@@ -128,7 +145,11 @@ func (r *Report) Tables() []bench.Table {
 			for _, s := range m.Steps {
 				steps.Rows = append(steps.Rows, s.latencyRow(name))
 				costs.Rows = append(costs.Rows, s.costRow(name))
+				frames.Rows = append(frames.Rows, s.frameRow(name))
 			}
+			first := m.at(r.Pace.firstRate())
+			byKind.Rows = append(byKind.Rows, kindRow(name, "parts up", first.Requests),
+				kindRow(name, "parts down", first.Frames), kindRow(name, "calls", first.Calls))
 			modes.Rows = append(modes.Rows, r.modeRow(result, m))
 		}
 		memory := "-"
@@ -140,7 +161,7 @@ func (r *Report) Tables() []bench.Table {
 			fmt.Sprintf("%.0f to %d devices", result.Receipts, result.Watchers),
 		})
 	}
-	tables := []bench.Table{steps, costs, others, modes}
+	tables := []bench.Table{steps, costs, frames, byKind, others, modes}
 	if len(r.Ratios) > 0 {
 		ratios := bench.Table{Head: head("FIGURE,MEASURED/BASELINE")}
 		for _, name := range slices.Sorted(maps.Keys(r.Ratios)) {
@@ -183,6 +204,23 @@ func (m *Step) costRow(name string) []string {
 	}
 }
 
+func (m *Step) frameRow(name string) []string {
+	up, down := m.SocketFrames[fromDevices], m.SocketFrames[toDevices]
+	p99 := func(l load.Latency) string { return fmt.Sprintf("%s of %d", measure.Rounded(l.P99), l.Count) }
+	return []string{
+		name, strconv.Itoa(m.Rate), decimals(up+down, 1), decimals(up, 1), decimals(down, 1),
+		decimals(counters(m.Requests).sum()+counters(m.Frames).sum(), 1), p99(m.Delivered), p99(m.Read),
+	}
+}
+
+func kindRow(name, what string, counts counters) []string {
+	var each []string
+	for _, kind := range slices.Sorted(maps.Keys(counts)) {
+		each = append(each, kind+" "+decimals(counts[kind], 2))
+	}
+	return []string{name, what, cmp.Or(strings.Join(each, ", "), "-")}
+}
+
 func (r *Report) modeRow(result *Result, m *Mode) []string {
 	sustained, cpu, appends := fmt.Sprint(m.Sustained, "/s"), m.busiest().CPU, "-"
 	switch {
@@ -194,10 +232,14 @@ func (r *Report) modeRow(result *Result, m *Mode) []string {
 	if result.BareAppend > 0 {
 		appends = decimals(cpu.Seconds()/result.BareAppend.Seconds(), 1)
 	}
-	acks := decimals(m.busiest().Requests["ack"], 1) // under overload, one has the marks of several messages
-	ratio := "-"
+	requests := m.busiest().Requests
+	acks := decimals(requests["ack"]+requests["report"], 1) // under overload, one has the marks of several messages
+	ratio, overloaded := "-", "-"
+	if m.Overloaded > 0 {
+		overloaded = decimals(m.Overloaded, 2)
+	}
 	if m.Name == Full && result.FullOverPlain > 0 {
 		ratio = decimals(result.FullOverPlain, 2)
 	}
-	return []string{r.runName(result, m), sustained, measure.Rounded(cpu), acks, appends, ratio}
+	return []string{r.runName(result, m), sustained, measure.Rounded(cpu), acks, appends, ratio, overloaded}
 }

@@ -26,6 +26,8 @@ const (
 	watching
 	listingReaders
 	signalling
+	opening
+	confirming
 	kinds
 )
 
@@ -34,6 +36,7 @@ const (
 	ackDelay                       = 200 * time.Millisecond
 	quietOnScreen, quietBackground = 100 * time.Millisecond, 500 * time.Millisecond
 	maxSending, maxItems           = 8, 256
+	maxPipelined                   = 16
 	pullMessages                   = 1000
 )
 
@@ -53,22 +56,38 @@ func (p *phone) request(now time.Time) {
 		p.pull(now)
 		p.fillScreens()
 		p.sendOutbox()
-		p.ackRead()
-		p.ackStored(now)
+		if !l.version2 {
+			p.ackRead()
+			p.ackStored(now)
+		}
 		p.list(now)
 	} else if !l.busy[counting] {
 		p.askFirst(now)
 	}
-	if p.requestForApp(); len(l.waiting) == 0 { // what has failed is not tried again
+	if p.requestForApp(); l.version2 && l.greeted {
+		p.awaitConfirmation(now)
+		p.report(now)
+	}
+	l.settling = l.settling && l.owesMarks()
+	if len(l.waiting) == 0 { // what has failed is not tried again
 		p.failingSince = time.Time{}
 	}
 }
 
+// pingAt returns when the next ping is due. In version 2, other frames in both directions put it off.
+func (l *link) pingAt() time.Time {
+	if !l.version2 {
+		return l.pingedAt.Add(l.pingInterval)
+	}
+	busy := min(l.sentAt.Sub(l.pingedAt), l.heardAt.Sub(l.pingedAt), maxPingGap-l.pingInterval)
+	return l.pingedAt.Add(max(busy, 0) + l.pingInterval)
+}
+
 func (p *phone) keepAlive(now time.Time) {
 	l := p.link
-	for l.isDue(l.pingAt, now) {
+	for l.isDue(l.pingAt(), now) {
 		p.write(&pb.DeviceFrame{Request: &pb.DeviceFrame_Ping{Ping: &pb.Ping{}}})
-		l.pingAt = now.Add(l.pingInterval)
+		l.pingedAt = now
 	}
 	if l.renewAt.IsZero() || l.busy[renewing] || !l.isDue(l.pausedUntil, now) || !l.isDue(l.renewAt, now) {
 		return
@@ -103,15 +122,14 @@ func (p *phone) needing(k kind, needs func(*thread) bool) (threads []*thread) {
 
 // follow subscribes to the inbox and the open conversation, and to nothing else.
 func (p *phone) follow() {
-	followed := func(t *thread) bool { return t == p.inbox || t == p.onScreen }
+	followed := func(t *thread) bool { return t == p.inbox || t == p.onScreen && !p.link.version2 }
 	if threads := p.needing(subscribing, func(t *thread) bool { return !t.subscribed && followed(t) }); threads != nil {
 		request := &pb.Subscribe{}
 		for _, t := range threads {
 			if t.subscribed = true; t == p.inbox {
 				p.link.streamed = t.complete
 			}
-			request.Timelines = append(request.Timelines,
-				&pb.Follow{Timeline: t.id, AfterSeqId: t.complete, Digest: t.digest})
+			request.Timelines = append(request.Timelines, t.follow())
 		}
 		p.ask(&pb.DeviceFrame{Request: &pb.DeviceFrame_Subscribe{Subscribe: request}},
 			question{kind: subscribing, failed: func() {
@@ -120,12 +138,20 @@ func (p *phone) follow() {
 				}
 			}})
 	}
+	if p.link.version2 {
+		p.openScreen()
+		return
+	}
 	needless := func(t *thread) bool { return t.subscribed && !followed(t) }
 	if threads := p.needing(unsubscribing, needless); threads != nil {
 		threads[0].subscribed = false
 		p.ask(&pb.DeviceFrame{Request: &pb.DeviceFrame_Unsubscribe{Unsubscribe: threads[0].id}},
 			question{kind: unsubscribing})
 	}
+}
+
+func (t *thread) follow() *pb.Follow {
+	return &pb.Follow{Timeline: t.id, AfterSeqId: t.complete, Digest: t.digest}
 }
 
 func cursorsRequest(reader string, previews bool, timelines ...string) *pb.DeviceFrame {
@@ -186,33 +212,36 @@ func (p *phone) pull(now time.Time) {
 		question{kind: pulling, answered: p.takePulled})
 }
 
-// sendOutbox sends the first message of each conversation, unless it is in flight.
+// sendOutbox sends the oldest messages that are not in flight: in version 1, only the first of each conversation.
 func (p *phone) sendOutbox() {
-	var first []*thread
-	for _, o := range p.outbox {
-		if len(first) == maxSending {
+	pipelines := p.link.version2
+	last := map[*thread]uint64{}
+	for i, o := range p.outbox {
+		if pipelines && i == maxPipelined || !pipelines && len(last) == maxSending {
 			return
 		}
-		if slices.Contains(first, o.thread) {
-			continue
+		after, follows := last[o.thread]
+		if o.request == 0 && (pipelines || !follows) {
+			p.sendAppend(o, &pb.DeviceFrame{After: after, AcceptEcho: pipelines})
 		}
-		if first = append(first, o.thread); o.sending {
-			continue
-		}
-		o.sending = true
-		request := &pb.AppendRequest{
-			Timeline: o.thread.id, MessageId: o.id, Sender: p.name + "#" + deviceName, Type: textType, Payload: o.text,
-			Attributes: map[string]string{tidemark.SaltAttribute: o.salt}, ClientTime: timestamppb.New(o.due),
-			FanOut: &pb.FanOut{Recipients: true},
-		}
-		p.ask(&pb.DeviceFrame{Request: &pb.DeviceFrame_Append{Append: request}}, question{
-			kind: appending, failed: func() { o.sending = false },
-			answered: func(f *pb.GatewayFrame) {
-				p.confirmed(o.id)
-				p.thread(o.thread.id).announce(f.GetAppend().GetSeqId())
-			},
-		})
+		last[o.thread] = o.request
 	}
+}
+
+func (p *phone) sendAppend(o *outgoing, frame *pb.DeviceFrame) {
+	request := &pb.AppendRequest{
+		Timeline: o.thread.id, MessageId: o.id, Sender: p.name + "#" + deviceName, Type: textType, Payload: o.text,
+		Attributes: map[string]string{tidemark.SaltAttribute: o.salt}, ClientTime: timestamppb.New(o.due),
+		FanOut: &pb.FanOut{Recipients: true},
+	}
+	frame.Request = &pb.DeviceFrame_Append{Append: request}
+	p.ask(frame, question{kind: appending, failed: func() { o.request = 0 }, answered: func(f *pb.GatewayFrame) {
+		if p.confirmed(o.id); f.GetEcho() != nil {
+			p.takeEcho(request, f)
+		}
+		p.thread(o.thread.id).announce(f.GetAppend().GetSeqId())
+	}})
+	o.request = frame.GetId()
 }
 
 // confirmed takes a message out of the outbox, if it is there.
@@ -254,9 +283,7 @@ func (p *phone) ack(k kind, reader string, threads []*thread) {
 	}
 	p.ask(&pb.DeviceFrame{Request: &pb.DeviceFrame_Ack{Ack: request}}, question{
 		kind: k, answered: func(f *pb.GatewayFrame) {
-			for _, failed := range f.GetAck().GetFailed() {
-				p.wrong("may not acknowledge %s: %s", failed.GetTimeline(), failed.GetError().GetReason())
-			}
+			p.mayAcknowledge(f.GetAck().GetFailed())
 			for i, t := range threads {
 				t.readAcked = max(t.readAcked, request.Items[i].GetReadSeqId())
 				t.delivered = max(t.delivered, request.Items[i].GetDeliveredSeqId())
@@ -276,11 +303,19 @@ func (p *phone) requestForApp() {
 	}
 	if l.readersDue && !l.busy[listingReaders] {
 		l.readersDue = false
-		p.ask(readersRequest(p.onScreen.id), question{kind: listingReaders})
+		p.ask(readersRequest(p.onScreen.id), question{kind: listingReaders, answered: func(f *pb.GatewayFrame) {
+			for _, c := range f.GetListCursors().GetCursors() {
+				p.showTicks(c.GetTimeline(), c)
+			}
+		}})
 	}
 	if l.typingDue && !l.busy[signalling] {
 		l.typingDue = false
-		p.ask(typingRequest(p.name, p.onScreen.id), question{kind: signalling})
+		if request := typingRequest(p.name, p.onScreen.id); !l.version2 {
+			p.ask(request, question{kind: signalling})
+		} else {
+			p.post(request)
+		}
 	}
 }
 

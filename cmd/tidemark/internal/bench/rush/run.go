@@ -99,18 +99,30 @@ func (r *run) reachGateways(trust *tls.Config) error {
 	var urls []string
 	for _, url := range r.deployed.Gateways {
 		urls = append(urls, strings.TrimSuffix(url, "/"))
-		ctx, cancel := context.WithTimeout(f.ctx, welcomeTime)
-		conn, _, err := f.greet(ctx, device.WebSocket(web, urls[len(urls)-1]), f.user(0))
-		cancel()
+		err := f.reach(device.WebSocket(web, urls[len(urls)-1]))
 		if _, refused := errors.AsType[device.Goodbye](err); refused {
 			return fmt.Errorf("%s refuses a device: %w; compare --signing-key and --jwt flags with the nodes", url, err)
 		} else if err != nil {
 			return fmt.Errorf("a device cannot connect to %s: %w", url, err)
 		}
-		conn.Close()
 	}
 	f.dial = device.WebSocket(web, urls...)
 	_, err := takeSample(f.ctx, r.deployed.servers(), f)
+	return err
+}
+
+func (f *fleet) reach(dial device.Dialer) error {
+	ctx, cancel := context.WithTimeout(f.ctx, welcomeTime)
+	defer cancel()
+	conn, err := dial(ctx)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	hello, err := f.hello(f.user(0))
+	if err == nil {
+		_, err = f.greet(ctx, conn, hello)
+	}
 	return err
 }
 

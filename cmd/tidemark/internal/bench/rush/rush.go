@@ -84,13 +84,23 @@ func (r *run) measureModes(l *local) error {
 			return err
 		}
 	}
-	if slices.Contains(r.Modes, Plain) {
-		return r.measureMode(Plain)
+	released := slices.Contains(r.Modes, Released)
+	if slices.Contains(r.Modes, Plain) || released && r.result.Name == baseline {
+		if err := r.measureMode(Plain); err != nil {
+			return err
+		}
 	}
-	return nil
+	if !released || r.result.Name == baseline {
+		return nil
+	}
+	if err := r.fleet.downgrade(); err != nil {
+		return err
+	}
+	return r.measureMode(Released)
 }
 
-// measureMode measures the fixed rates, or searches. A search also measures the rate that the baseline has sustained.
+// measureMode measures the fixed rates, or searches. A search also measures the first rate, and the one that the
+// baseline has sustained.
 func (r *run) measureMode(name string) (err error) {
 	mode := &Mode{Name: name}
 	r.result.Modes = append(r.result.Modes, mode)
@@ -107,11 +117,18 @@ func (r *run) measureMode(name string) (err error) {
 		}
 	}
 	if len(r.Rates) == 0 {
-		first, compared := r.FirstRate, r.report.Results[0].mode(name).Sustained
-		if compared > 0 {
+		first, compared := r.firstRate(), r.report.baseline(name).Sustained
+		if compared > 0 && compared != first {
+			if _, err := try(first, true); err != nil {
+				return err
+			}
 			first = compared
 		}
 		err = searchRate(first, r.MaxRate, func(rate int) (bool, error) { return try(rate, rate != compared) })
+	}
+	if rate := min(r.Overload*mode.Sustained, r.MaxRate); rate > 0 && err == nil {
+		_, err = try(rate, false)
+		mode.Overloaded = mode.Steps[len(mode.Steps)-1].Carried / max(mode.busiest().Carried, 1)
 	}
 	slices.SortStableFunc(mode.Steps, func(a, b Step) int { return cmp.Compare(a.Rate, b.Rate) })
 	return err

@@ -133,7 +133,7 @@ func TestReportComparesAndDraws(t *testing.T) {
 		return Step{Rate: rate, Carried: float64(rate), CPU: cpu, Latency: load.Latency{Count: 1, P50: p99 / 2, P99: p99}}
 	}
 	const ms = time.Millisecond
-	r := &Report{Pace: Pace{Limit: 250 * ms}, Results: []*Result{
+	r := &Report{Pace: Pace{Limit: 250 * ms, Rates: []int{100}}, Results: []*Result{
 		{Name: baseline, Idle: 200 * ms, Modes: []*Mode{
 			{Name: Plain, Sustained: 100, Steps: []Step{step(100, 200*ms, 9*ms), step(200, 900*ms, 8*ms)}},
 			{Name: Full, Steps: []Step{{Rate: 100}}},
@@ -141,6 +141,7 @@ func TestReportComparesAndDraws(t *testing.T) {
 		{Name: measured, Idle: 50 * ms, Modes: []*Mode{
 			{Name: Plain, Sustained: 500, Steps: []Step{step(100, 20*ms, 5*ms), step(500, 200*ms, 2*ms)}},
 			{Name: Full, Sustained: 100, Steps: []Step{step(100, 20*ms, 5*ms)}},
+			{Name: Released, Sustained: 150, Steps: []Step{{Rate: 150}}},
 		}},
 	}}
 	r.compare()
@@ -149,7 +150,7 @@ func TestReportComparesAndDraws(t *testing.T) {
 	}
 	want := map[string]float64{
 		"idle_cpu": 0.25, "plain_sustained_rate": 5, "plain_p99_at_baseline_rate": 0.1,
-		"plain_cpu_per_message_when_busiest": 0.25,
+		"plain_cpu_per_message_when_busiest": 0.25, "plain_p50_at_first_rate": 0.1, "released_sustained_rate": 1.5,
 	}
 	if !maps.Equal(r.Ratios, want) {
 		t.Errorf("got %v", r.Ratios)
@@ -158,7 +159,7 @@ func TestReportComparesAndDraws(t *testing.T) {
 		t.Errorf("full over plain is %v and %v", old, now)
 	}
 	tables := fmt.Sprint(r.Tables())
-	for _, row := range []string{"baseline plain 100/s", "baseline full none", "measured plain at least 500/s", "- 0.20]"} {
+	for _, row := range []string{"baseline plain 100/s", "baseline full none", "measured plain at least 500/s", "- 0.20 -]"} {
 		if !strings.Contains(tables, row) {
 			t.Errorf("%q is not in %s", row, tables)
 		}

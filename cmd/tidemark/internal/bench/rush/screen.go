@@ -11,6 +11,30 @@ func (p *phone) beginScreens(knowsTags bool) {
 	}
 }
 
+// openScreen opens the conversation on the screen, and closes the one before.
+func (p *phone) openScreen() {
+	t := p.onScreen
+	if t == nil || t.subscribed {
+		return
+	}
+	request := &pb.Open{Follow: t.follow()}
+	for _, other := range p.touched {
+		if other.subscribed {
+			other.subscribed = false
+			request.Close = append(request.Close, other.id)
+		}
+	}
+	t.subscribed = true
+	p.ask(&pb.DeviceFrame{Request: &pb.DeviceFrame_Open{Open: request}}, question{
+		kind: opening, failed: func() { t.subscribed = false },
+		answered: func(f *pb.GatewayFrame) {
+			for _, mark := range f.GetOpened().GetMarks() {
+				p.showTicks(t.id, mark)
+			}
+		},
+	})
+}
+
 // pullsHistory reports whether a thread's older messages come by a sync, as they do from servers without tags.
 func (p *phone) pullsHistory(t *thread) bool { return t.wanted > 0 && !p.link.tags }
 

@@ -88,7 +88,7 @@ type sample struct {
 	// cpu is in seconds, and resident in bytes, both by server. applied is the log index of each node.
 	cpu, resident, applied counters
 	// calls are those of the nodes by method. requests and frames are those of the devices by kind.
-	calls, requests, frames, bytes counters
+	calls, requests, frames, socketFrames, bytes counters
 	// events are those of a local hook, by type.
 	events counters
 	// lags are in seconds.
@@ -103,6 +103,9 @@ func takeSample(ctx context.Context, servers []server, f *fleet) (*sample, error
 		at: time.Now(), cpu: counters{}, resident: counters{}, applied: counters{}, calls: counters{},
 		requests: byName(&f.traffic.requests, &pb.DeviceFrame{}), frames: byName(&f.traffic.frames, &pb.GatewayFrame{}),
 		bytes: counters{fromDevices: float64(f.traffic.up.Load()), toDevices: float64(f.traffic.down.Load())},
+		socketFrames: counters{
+			fromDevices: float64(f.traffic.framesUp.Load()), toDevices: float64(f.traffic.framesDown.Load()),
+		},
 	}
 	s.finished, _ = f.checker.counts()
 	all := make([]measure.Metrics, len(servers))

@@ -44,7 +44,7 @@ func (r *run) measureRate(mode string, rate int, mayGiveUp bool) (Step, error) {
 	if err := r.catchUp(); err != nil {
 		return Step{}, err
 	}
-	s := &step{run: r, rate: rate, mayGiveUp: mayGiveUp, tally: tally{limit: r.Limit, latencies: load.NewHistogram()}}
+	s := &step{run: r, rate: rate, mayGiveUp: mayGiveUp, tally: newTally(r.Limit)}
 	s.begin = time.Now().Add(writingTime + r.Warmup)
 	s.end = s.begin.Add(r.Duration)
 	writing, stop := context.WithCancel(r.fleet.ctx)

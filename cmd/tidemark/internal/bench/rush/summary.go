@@ -28,6 +28,9 @@ type Step struct {
 	// had its list of conversations.
 	Latency load.Latency `json:"latency"`
 	Starts  load.Latency `json:"app_starts"`
+	// Delivered and Read are from when a direct message was due until its sender saw that on the open screen.
+	Delivered load.Latency `json:"seen_delivered"`
+	Read      load.Latency `json:"seen_read"`
 	// CPU is that of all servers together. LoadCPU is that of the devices, which is not in it.
 	CPU         time.Duration            `json:"cpu_per_message_ns"`
 	CPUByServer map[string]time.Duration `json:"cpu_per_message_by_server_ns"`
@@ -38,6 +41,8 @@ type Step struct {
 	Frames     map[string]float64 `json:"frames_per_message"`
 	Bytes      map[string]float64 `json:"bytes_per_message"`
 	LogEntries float64            `json:"log_entries_per_message"`
+	// SocketFrames are the WebSocket messages in each direction. One may carry several Requests or Frames.
+	SocketFrames map[string]float64 `json:"socket_frames_per_message"`
 	// Events are those that a local hook has posted, by type.
 	Events map[string]float64 `json:"events_per_message,omitempty"`
 	// Resident is the most memory that each server had.
@@ -86,7 +91,9 @@ func (s *step) summary(gaveUp bool) Step {
 		Calls: last.calls.since(first.calls, n), Requests: last.requests.since(first.requests, n),
 		Frames: last.frames.since(first.frames, n), Bytes: last.bytes.since(first.bytes, n),
 		LogEntries: (to - from) / n, Events: last.events.since(first.events, n), Resident: map[string]int64{},
+		SocketFrames: last.socketFrames.since(first.socketFrames, n),
 	}
+	m.Delivered, m.Read = s.fleet.checker.ticksOf(&s.tally)
 	m.Carried = carried / m.Lasted.Seconds()
 	var lags []counters
 	for _, taken := range s.samples {
@@ -139,7 +146,8 @@ func (m *Step) fault(limit time.Duration) string {
 	if m.Latency.P99 > limit {
 		return fmt.Sprint("p99 above ", limit)
 	}
-	if refused := m.Frames["problem"] + m.Frames["ended"] + m.Frames["goodbye"]; refused > maxRefused {
+	refused := m.Frames["problem"] + m.Frames["ended"] + m.Frames["goodbye"] + m.Frames["report_failed"]
+	if refused > maxRefused {
 		return fmt.Sprintf("%.2f requests were refused for each message", refused)
 	}
 	if lag := m.Lags["devices"].Last; lag > maxDeviceLag {
