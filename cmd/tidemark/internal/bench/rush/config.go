@@ -49,7 +49,7 @@ type Pace struct {
 	Rates     []int `json:"rates,omitempty"`
 	FirstRate int   `json:"first_rate"`
 	MaxRate   int   `json:"max_rate"`
-	// Overload times the sustained rate is measured last, unless it is 0.
+	// Overload times the sustained rate is measured last, unless that is 0 or above MaxRate.
 	Overload int `json:"overload,omitempty"`
 	// Limit is the highest p99 from send to arrival at which a rate counts as sustained.
 	Limit    time.Duration `json:"limit_ns"`

@@ -96,6 +96,7 @@ func (r *run) measureModes(l *local) error {
 	if err := r.fleet.downgrade(); err != nil {
 		return err
 	}
+	r.Seed++ // otherwise the users would choose the conversations that they have open from the same rate before
 	return r.measureMode(Released)
 }
 
@@ -126,7 +127,7 @@ func (r *run) measureMode(name string) (err error) {
 		}
 		err = searchRate(first, r.MaxRate, func(rate int) (bool, error) { return try(rate, rate != compared) })
 	}
-	if rate := min(r.Overload*mode.Sustained, r.MaxRate); rate > 0 && err == nil {
+	if rate := r.Overload * mode.Sustained; rate > 0 && rate <= r.MaxRate && err == nil {
 		_, err = try(rate, false)
 		mode.Overloaded = mode.Steps[len(mode.Steps)-1].Carried / max(mode.busiest().Carried, 1)
 	}
