@@ -125,6 +125,9 @@ func WithTailOnLeader() Option {
 }
 
 // WithEncodedTails fills in [TailEvent.Encoded]. It is for gateways, which pass messages on as they came.
+//
+// A node then sends a new message once for all followed inboxes, and their events share its Payload: do not change it.
+// Changes of subscriptions that follow each other within milliseconds go to the node together.
 func WithEncodedTails() Option {
 	return func(o *options) { o.encodedTails = true }
 }

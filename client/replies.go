@@ -1,7 +1,6 @@
 package client
 
 import (
-	"bytes"
 	"errors"
 
 	"google.golang.org/grpc"
@@ -165,12 +164,19 @@ func (r *syncReply) decode(data []byte) error {
 type tailReply struct {
 	pb.TailResponse
 	events []tailReplyEvent
+	shared sharedMessages
 }
 
 // encodedTailReply is a tailReply whose events may use their pages after decode.
 type encodedTailReply struct{ tailReply }
 
-func (r *encodedTailReply) decode(data []byte) error { return r.tailReply.decode(bytes.Clone(data)) }
+func (r *encodedTailReply) decode(data []byte) error {
+	rest, err := r.shared.decode(data)
+	if err != nil {
+		return err
+	}
+	return r.tailReply.decode(rest)
+}
 
 // tailReplyEvent is an event with messages if delivers is set, and the embedded event otherwise.
 type tailReplyEvent struct {
@@ -179,14 +185,20 @@ type tailReplyEvent struct {
 	messages []Message
 	// page is their TailMessages, as a part of the data that was decoded.
 	page []byte
+	// entries is set for an event whose messages are shared.
+	entries *wire.TailEntries
 }
 
 func (r *tailReply) decode(data []byte) error {
 	var d messageDecoder
 	r.events = make([]tailReplyEvent, 0, count(data, wire.TailEvents))
-	return cut(data, wire.TailEvents, &r.TailResponse, func(event []byte) error {
+	return cut(data, wire.TailEvents, &r.TailResponse, func(event []byte) (err error) {
 		r.events = append(r.events, tailReplyEvent{})
 		e := &r.events[len(r.events)-1]
+		e.Tag, e.entries, err = wire.DecodeTailEntries(event, len(r.shared.messages))
+		if err != nil || e.entries != nil {
+			return err
+		}
 		return cut(event, wire.TailPage, &e.TailEvent, func(page []byte) (err error) {
 			e.delivers = true
 			e.page = page

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 	"sync"
+	"time"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -14,6 +15,16 @@ import (
 // tailEvents is how many events wait for Next at most. When it is reached, the client stops reading
 // the stream. The node then holds only a position for each timeline, not its messages.
 const tailEvents = 16
+
+// These are for a client with WithEncodedTails, whose tails are busy.
+const (
+	// encodedTailEvents is its tailEvents. The events of a usual response fit, so Next is woken once for them.
+	encodedTailEvents = 128
+	// tailRequestPause is the least time between two requests that are not full.
+	tailRequestPause = 5 * time.Millisecond
+	// unfollowDelay is how long the end of a subscription waits for a request to go with.
+	unfollowDelay = 100 * time.Millisecond
+)
 
 // Tail follows up to 100,000 timelines over one stream. It delivers each message after the start of
 // a subscription exactly once and in order. If the node that serves the stream fails, the tail
@@ -39,6 +50,8 @@ type Tail struct {
 	removed []uint64
 	// changed has room for one signal: that a subscription was added or removed.
 	changed chan struct{}
+	// unfollowed signals a removal after unfollowDelay. It is nil before the first one.
+	unfollowed *time.Timer
 	// withoutDigests is the node that refused the last stream because its version does not know
 	// digests.
 	withoutDigests *endpoint
@@ -74,7 +87,7 @@ type TailEvent struct {
 	Subscription *Subscription
 	// Messages are the next messages, in ascending order of SeqID.
 	Messages []Message
-	// Encoded has the Messages as the node has sent them, with [WithEncodedTails]: the protobuf of a TailMessages.
+	// Encoded has the Messages as the API has them, with [WithEncodedTails]: the protobuf of a TailMessages.
 	Encoded []byte
 	// Notified is the last SeqID of the timeline, for a subscription with [NotifyOnly].
 	Notified tidemark.SeqID
@@ -148,8 +161,12 @@ func (c *Client) Tail() (*Tail, error) {
 	if err := c.begin(); err != nil {
 		return nil, fmt.Errorf("Tail: %w", err)
 	}
+	room := tailEvents
+	if c.options.encodedTails {
+		room = encodedTailEvents
+	}
 	t := &Tail{
-		c: c, events: make(chan TailEvent, tailEvents), ended: make(chan struct{}),
+		c: c, events: make(chan TailEvent, room), ended: make(chan struct{}),
 		subscriptions: make(map[uint64]*Subscription), changed: make(chan struct{}, 1),
 	}
 	t.ctx, t.cancel = context.WithCancel(c.closing)
@@ -205,10 +222,17 @@ func (s *Subscription) Unfollow() {
 		return
 	}
 	t.removed = append(t.removed, s.tag)
-	t.signalChange()
+	switch {
+	case !t.c.options.encodedTails:
+		t.signalChange()
+	case t.unfollowed == nil:
+		t.unfollowed = time.AfterFunc(unfollowDelay, t.signalChange)
+	case len(t.removed) == 1:
+		t.unfollowed.Reset(unfollowDelay)
+	}
 }
 
-// signalChange wakes the goroutine that waits for changed. The caller holds mu.
+// signalChange wakes the goroutine that waits for changed.
 func (t *Tail) signalChange() {
 	select {
 	case t.changed <- struct{}{}:

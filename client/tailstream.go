@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
 
 	"tidemark"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -83,6 +86,9 @@ func (t *Tail) serve(node *endpoint) (answered int, f *failure) {
 	}
 	ctx, cancel := context.WithCancelCause(t.ctx)
 	defer cancel(context.Canceled)
+	if t.c.options.encodedTails {
+		ctx = metadata.AppendToOutgoingContext(ctx, wire.AcceptKey, wire.AcceptShared)
+	}
 	stream, err := node.timelines.Tail(ctx, withMessages...)
 	if err != nil {
 		return 0, understand(node.address, err)
@@ -121,18 +127,21 @@ func (t *Tail) subscribeAll() {
 // send sends added and removed subscriptions to the node until ctx ends. It ignores errors, because
 // the receiver gets them too.
 func (t *Tail) send(ctx context.Context, stream pb.TimelineService_TailClient) {
+	var sent time.Time
 	for {
-		request := t.nextRequest()
-		if request == nil {
-			select {
-			case <-t.changed:
-				continue
-			case <-ctx.Done():
+		select {
+		case <-t.changed:
+		case <-ctx.Done():
+			return
+		}
+		if t.c.options.encodedTails {
+			time.Sleep(tailRequestPause - time.Since(sent))
+		}
+		for request := t.nextRequest(); request != nil; request = t.nextRequest() {
+			if stream.Send(request) != nil {
 				return
 			}
-		}
-		if stream.Send(request) != nil {
-			return
+			sent = time.Now()
 		}
 	}
 }
@@ -141,6 +150,10 @@ func (t *Tail) send(ctx context.Context, stream pb.TimelineService_TailClient) {
 func (t *Tail) nextRequest() *pb.TailRequest {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	select {
+	case <-t.changed: // this call sees the change
+	default:
+	}
 	if len(t.added) == 0 && len(t.removed) == 0 {
 		return nil
 	}
@@ -198,12 +211,20 @@ func (t *Tail) takeEvents(node *endpoint, response *tailReply) error {
 		if s == nil {
 			continue // Unfollow ended it, and the node does not know yet
 		}
+		if reply.entries != nil {
+			response.shared.expand(reply, s.Timeline)
+		}
 		event, err := s.advance(node, history, reply)
 		if err != nil {
 			return err
 		}
 		if event == nil {
 			continue
+		}
+		select {
+		case t.events <- *event: // cheaper than the wait below
+			continue
+		default:
 		}
 		select {
 		case t.events <- *event:

@@ -130,6 +130,7 @@ func (s *Store) NewBatch() *Batch {
 		return &Batch{stage: stage{store: s, err: err}}
 	}
 	s.shared.withdraw()
+	s.recorder.serial++
 	w := &s.writer
 	if w.heads.trim() {
 		w.evicted.Store(true)
@@ -258,6 +259,7 @@ func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.
 		b.indexSender(number, m, b.countSent(number, s, user, m.SeqID))
 	}
 	b.changed(tidemark.ChangeAppended, number, m.SeqID)
+	b.store.recorder.message(number, m)
 	return record
 }
 
@@ -266,6 +268,7 @@ func (b *Batch) ReplaceMessage(number uint64, m *tidemark.Message) {
 	if b.err == nil {
 		b.putRecord(number, m, spell(m.ID, b.Level() >= LeanLevel))
 		b.engine.Purge(b.key)
+		b.store.recorder.removing(number)
 		b.fail(b.Tags().revised(number, m))
 	}
 }
@@ -322,6 +325,7 @@ func (b *Batch) Commit() error {
 	b.store.level.Store(level)
 	b.store.touched.committed(b.heads, b.touched)
 	b.store.shared.share(&b.store.writer.heads, record)
+	b.store.recorder.committed(b.heads, b.applied.Index)
 	b.end()
 	b.store.publishNews(b.news)
 	return nil
@@ -348,5 +352,6 @@ func (b *stage) end() {
 		number: b.number, heads: b.heads, changes: b.changes, key: b.key, value: b.value,
 		view: view{rows: rows{key: b.view.key}},
 	}
+	b.store.recorder.reset()
 	b.engine.Discard()
 }

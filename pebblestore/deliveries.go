@@ -79,6 +79,7 @@ func (b *Batch) PutDeliveries(number uint64, seq tidemark.SeqID, list []Delivery
 	if b.err == nil {
 		b.value = appendDeliveries(b.value[:0], list)
 		b.engine.Set(appendDeliveryKey(b.key[:0], number, seq), b.value)
+		b.store.recorder.delivered(number, seq, len(list))
 	}
 }
 

@@ -108,11 +108,14 @@ func (p *dialogPager) fits(bytes int) bool {
 
 // add adds a dialog, or sets More.
 func (p *dialogPager) add(s *standing) error {
-	const settingsBytes, attributeBytes = 48, 9 // tags, lengths and numbers
+	const settingsBytes, attributeBytes = 68, 9 // tags, lengths, numbers and the digest
 	d, err := p.user.dialog(s)
 	var preview query.Preview
 	if err == nil && p.query.WithPreviews {
 		preview, err = p.user.view.previewIn(&s.head, &s.cursor.Cursor, s.role, s.head.Last)
+		if preview.Newest == nil || preview.Newest.SeqID != s.head.Last {
+			preview.LastDigest = s.head.Digest
+		}
 	}
 	if err != nil && p.bytes > 0 && p.user.view.shortens(err) {
 		p.page.More = true

@@ -110,6 +110,9 @@ func (b *Batch) PutHead(h tidemark.Head) {
 		if row.first != h.First || row.last < row.first && h.Last >= h.First || h.Deleted {
 			b.fail(b.requeue(&h))
 		}
+		if row.first != h.First || row.deleted || h.Deleted {
+			b.store.recorder.removing(h.Number)
+		}
 		row.set(&h)
 	}
 	if row.summary.stamp != 0 {

@@ -209,6 +209,7 @@ func (b *Batch) PutReference(h *tidemark.Head, source *tidemark.Message, sourceN
 	id := spell(r.id, s.isLean(h.Last))
 	record := b.putEntry(h.Number, referenceRecordSize(r, id))
 	appendReference(record[:0], h.LastTime, h.Digest, r, id)
+	b.store.recorder.reference(h, source, sourceNumber)
 	if (r.user != "" || r.revision) && b.countSent(h.Number, s, r.user, h.Last) {
 		b.indexReference(h, r.user)
 	}

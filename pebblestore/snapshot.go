@@ -88,6 +88,7 @@ func (s *Store) Install(in *Incoming) error {
 	}
 	defer s.upkeep.change()()
 	defer s.fronts.forget()
+	s.recorder.replacing()
 	// The rules come first, as in Batch.Commit.
 	rules = s.access.Swap(rules)
 	if err := s.db.Install(in.Incoming); err != nil {
@@ -98,6 +99,7 @@ func (s *Store) Install(in *Incoming) error {
 	s.writer.forget()
 	s.touched.replaced()
 	s.dialogs.clear()
+	defer s.recorder.replaced()
 	if err := s.loadLevel(); err != nil && !errors.Is(err, tidemark.ErrStopping) {
 		return fmt.Errorf("install snapshot: %w", err)
 	}

@@ -28,7 +28,8 @@ type Store struct {
 	// access has the records of tableAccess that the last commit left.
 	access atomic.Pointer[access.Rules]
 	// writer is used by the one batch, and by Install, which excludes it.
-	writer writer
+	writer   writer
+	recorder recorder
 	// shared offers the writer's heads to reads between batches.
 	shared  sharedHeads
 	touched touched

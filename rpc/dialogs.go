@@ -124,6 +124,9 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 		}
 		if list.Previews != nil {
 			dialogs[i].Preview = toPreview(&list.Previews[i])
+			if digest := &list.Previews[i].LastDigest; *digest != (tidemark.Digest{}) {
+				dialogs[i].Digest = digest[:]
+			}
 		}
 	}
 	return dialogs

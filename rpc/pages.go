@@ -34,12 +34,14 @@ func ownRoom(size int) []byte { return make([]byte, 0, size) }
 // sentRoom is for what is sent as it is, by pooledCodec, which gives the room back.
 func sentRoom(size int) []byte { return (*wire.Buffers.Get(size))[:0] }
 
-// tailBatch is a TailResponse in the making. Its pages are encoded as they come, each into a buffer
-// that gRPC sends as it is.
+// tailBatch is a TailResponse in the making. Its pages are encoded as they come, into buffers
+// that gRPC sends as they are.
 type tailBatch struct {
 	// TailResponse has everything but what is in encoded. Its events come after those.
 	tidemarkv1.TailResponse
 	encoded mem.BufferSlice
+	// open is the buffer after those, which may have room left.
+	open []byte
 }
 
 // AddEvent implements service.TailResponse.
@@ -49,17 +51,37 @@ func (b *tailBatch) AddEvent(event service.TailEvent) {
 
 // AddPage implements service.TailResponse.
 func (b *tailBatch) AddPage(tag uint64, page *query.Page) error {
-	if len(b.Events) > 0 {
-		// Encoded responses can be joined: the next one continues the events.
-		before, err := proto.Marshal(&tidemarkv1.TailResponse{Events: b.Events})
-		if err != nil {
-			return err
-		}
-		b.Events, b.encoded = nil, append(b.encoded, mem.SliceBuffer(before))
+	if err := b.encodeEvents(); err != nil {
+		return err
 	}
-	out := wire.AppendTailPage(sentRoom(wire.TailPageSize(page.Messages)), tag, page.Messages, page.PreviousDigest)
-	b.encoded = append(b.encoded, mem.NewBuffer(&out, wire.Buffers))
+	b.open = wire.AppendTailPage(b.room(wire.TailPageSize(page.Messages)), tag, page.Messages, page.PreviousDigest)
 	return nil
+}
+
+// encodeEvents encodes the events so far. Encoded responses can be joined: the next one continues the events.
+func (b *tailBatch) encodeEvents() (err error) {
+	if len(b.Events) > 0 {
+		before := &tidemarkv1.TailResponse{Events: b.Events}
+		b.Events = nil
+		b.open, err = proto.MarshalOptions{}.MarshalAppend(b.room(proto.Size(before)), before)
+	}
+	return err
+}
+
+// room returns the open buffer, with room for size more bytes.
+func (b *tailBatch) room(size int) []byte {
+	if cap(b.open)-len(b.open) < size {
+		b.closeBuffer()
+		b.open = sentRoom(size)
+	}
+	return b.open
+}
+
+func (b *tailBatch) closeBuffer() {
+	if b.open != nil {
+		b.encoded = append(b.encoded, mem.NewBuffer(new(b.open), wire.Buffers))
+		b.open = nil
+	}
 }
 
 // marshal returns the whole response, which then belongs to the sender.
@@ -68,5 +90,6 @@ func (b *tailBatch) marshal(codec pooledCodec) (mem.BufferSlice, error) {
 	if err != nil {
 		return nil, err
 	}
+	b.closeBuffer()
 	return append(b.encoded, rest...), nil
 }

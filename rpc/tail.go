@@ -1,9 +1,13 @@
 package rpc
 
 import (
+	"slices"
+
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 
 	"tidemark"
+	"tidemark/internal/api/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -16,11 +20,16 @@ func (s *Server) Tail(stream tailServer) error {
 	if s.options.Tails == nil {
 		return s.UnimplementedTimelineServiceServer.Tail(stream)
 	}
-	return s.service.Tail(withAccepted(stream.Context()), tailClient{stream})
+	shares := slices.Contains(metadata.ValueFromIncomingContext(stream.Context(), wire.AcceptKey), wire.AcceptShared)
+	return s.service.Tail(withAccepted(stream.Context()), tailClient{stream, shares})
 }
 
 // tailClient is the service.TailClient of a gRPC stream.
-type tailClient struct{ stream tailServer }
+type tailClient struct {
+	stream tailServer
+	// shares says that the client accepts wire.AcceptShared.
+	shares bool
+}
 
 // Receive implements service.TailClient.
 func (c tailClient) Receive() (r service.TailRequest, err error) {
@@ -35,7 +44,7 @@ func (c tailClient) Receive() (r service.TailRequest, err error) {
 		return r, err
 	}
 	r = service.TailRequest{
-		Unsubscribe: req.GetUnsubscribe(), Credit: req.GetCredit(),
+		Unsubscribe: req.GetUnsubscribe(), Credit: req.GetCredit(), Patient: c.shares,
 		Subscribe: make([]service.TailSubscription, len(req.GetSubscribe())),
 	}
 	for i, item := range req.GetSubscribe() {
@@ -73,11 +82,19 @@ func parseTailSubscription(item *tidemarkv1.TailSubscription) service.TailSubscr
 }
 
 // NewResponse implements service.TailClient.
-func (c tailClient) NewResponse() service.TailResponse { return &tailBatch{} }
+func (c tailClient) NewResponse() service.TailResponse {
+	if c.shares {
+		return &sharingBatch{}
+	}
+	return &tailBatch{}
+}
 
 // Send implements service.TailClient.
 func (c tailClient) Send(response service.TailResponse, status service.TailStatus) error {
-	batch := response.(*tailBatch)
+	batch, plain := response.(*tailBatch)
+	if !plain {
+		batch = &response.(*sharingBatch).tailBatch
+	}
 	batch.AppliedIndex = status.AppliedIndex
 	batch.History = toHistory(status.History)
 	batch.StalenessMillis = toMillis(status.Staleness)

@@ -62,8 +62,8 @@ func (n *Node) open() (p *Parts, err error) {
 		return p, err
 	}
 	p.tails = service.NewTails()
-	p.Machine = fsm.New(p.Store,
-		fsm.Options{Logger: n.logger.With("floor", "fsm"), Fatal: n.cfg.Fatal, Changed: p.tails.Changed})
+	p.Store.WatchCommits(p.tails)
+	p.Machine = fsm.New(p.Store, fsm.Options{Logger: n.logger.With("floor", "fsm"), Fatal: n.cfg.Fatal})
 	raft := n.RaftConfig(p)
 	var late lateArchive
 	raft.Answer = p.jobs.answering(late.answer)

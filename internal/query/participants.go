@@ -71,6 +71,8 @@ type Preview struct {
 	Attributes tidemark.Attributes
 	// Role is that of the reader's user, or 0.
 	Role tidemark.ParticipantRole
+	// LastDigest is the digest of the timeline's last entry, unless that is Newest. Only a dialog's preview has it.
+	LastDigest tidemark.Digest
 }
 
 // Trace is what one timeline has of a user.

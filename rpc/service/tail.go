@@ -16,8 +16,8 @@ import (
 )
 
 type (
-	// Tails wakes the subscriptions of all Tail streams of a node. The state machine calls its method Changed
-	// with the timelines that it has changed.
+	// Tails wakes the subscriptions of all Tail streams of a node. Pass it to the store's WatchCommits, or else have
+	// the state machine call its method Changed, after which live messages are read from the store.
 	Tails = tail.Tails
 	// TailClient is the client's end of a Tail.
 	TailClient = tail.TailClient
@@ -90,6 +90,7 @@ func (g tailGuard) Sight(ctx context.Context, p *access.Permissions) query.Sight
 	return g.guard.history.hold(archive.HoldOptions{}).atHand(ctx, viewerOf(p, tidemark.VerbTail))
 }
 
+func (g tailGuard) Withholds() bool                              { return g.guard.history.expiry.isLate() }
 func (g tailGuard) Counted(ctx context.Context, err error) error { return g.guard.counted(ctx, err) }
 func (g tailGuard) Rechecks() <-chan time.Time                   { return g.guard.rechecks() }
 

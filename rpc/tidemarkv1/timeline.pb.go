@@ -3752,8 +3752,10 @@ type TailResponse struct {
 	// off delivers nothing new: turn to another one.
 	StalenessMillis uint64   `protobuf:"varint,4,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
 	History         *History `protobuf:"bytes,5,opt,name=history,proto3" json:"history,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// The messages that TailEvent.entries of this response refer to, each as its own timeline shows it.
+	Shared        []*Message `protobuf:"bytes,6,rep,name=shared,proto3" json:"shared,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TailResponse) Reset() {
@@ -3821,6 +3823,13 @@ func (x *TailResponse) GetHistory() *History {
 	return nil
 }
 
+func (x *TailResponse) GetShared() []*Message {
+	if x != nil {
+		return x.Shared
+	}
+	return nil
+}
+
 // TailEvent is one event of the subscription with the tag.
 type TailEvent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3833,7 +3842,10 @@ type TailEvent struct {
 	//	*TailEvent_Trimmed
 	//	*TailEvent_Error
 	//	*TailEvent_Unsubscribed
-	Event         isTailEvent_Event `protobuf_oneof:"event"`
+	Event isTailEvent_Event `protobuf_oneof:"event"`
+	// In place of messages, and only on a call with the header "tidemark-accept: shared". A message that goes to many
+	// followed inboxes then travels once. On such a call, unsubscribed may wait for other events, or for 2 seconds.
+	Entries       *TailEntries `protobuf:"bytes,8,opt,name=entries,proto3" json:"entries,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3936,6 +3948,13 @@ func (x *TailEvent) GetUnsubscribed() *TailUnsubscribed {
 	return nil
 }
 
+func (x *TailEvent) GetEntries() *TailEntries {
+	if x != nil {
+		return x.Entries
+	}
+	return nil
+}
+
 type isTailEvent_Event interface {
 	isTailEvent_Event()
 }
@@ -3985,6 +4004,139 @@ func (*TailEvent_Error) isTailEvent_Event() {}
 
 func (*TailEvent_Unsubscribed) isTailEvent_Event() {}
 
+// TailEntries is a TailMessages whose contents are in TailResponse.shared.
+type TailEntries struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Entries        []*TailEntry           `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
+	PreviousDigest []byte                 `protobuf:"bytes,2,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
+	Crowded        bool                   `protobuf:"varint,3,opt,name=crowded,proto3" json:"crowded,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *TailEntries) Reset() {
+	*x = TailEntries{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TailEntries) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TailEntries) ProtoMessage() {}
+
+func (x *TailEntries) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TailEntries.ProtoReflect.Descriptor instead.
+func (*TailEntries) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *TailEntries) GetEntries() []*TailEntry {
+	if x != nil {
+		return x.Entries
+	}
+	return nil
+}
+
+func (x *TailEntries) GetPreviousDigest() []byte {
+	if x != nil {
+		return x.PreviousDigest
+	}
+	return nil
+}
+
+func (x *TailEntries) GetCrowded() bool {
+	if x != nil {
+		return x.Crowded
+	}
+	return false
+}
+
+// TailEntry is a shared message itself if seq_id is 0. Otherwise it is the entry of the subscription's timeline that
+// has the message as its source.
+type TailEntry struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// An index of TailResponse.shared.
+	Shared uint32 `protobuf:"varint,1,opt,name=shared,proto3" json:"shared,omitempty"`
+	SeqId  uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// In nanoseconds since 1970.
+	ServerTimeNanos int64  `protobuf:"varint,3,opt,name=server_time_nanos,json=serverTimeNanos,proto3" json:"server_time_nanos,omitempty"`
+	Digest          []byte `protobuf:"bytes,4,opt,name=digest,proto3" json:"digest,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *TailEntry) Reset() {
+	*x = TailEntry{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TailEntry) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TailEntry) ProtoMessage() {}
+
+func (x *TailEntry) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TailEntry.ProtoReflect.Descriptor instead.
+func (*TailEntry) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *TailEntry) GetShared() uint32 {
+	if x != nil {
+		return x.Shared
+	}
+	return 0
+}
+
+func (x *TailEntry) GetSeqId() uint64 {
+	if x != nil {
+		return x.SeqId
+	}
+	return 0
+}
+
+func (x *TailEntry) GetServerTimeNanos() int64 {
+	if x != nil {
+		return x.ServerTimeNanos
+	}
+	return 0
+}
+
+func (x *TailEntry) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
 type TailMessages struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Messages []*Message             `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
@@ -3999,7 +4151,7 @@ type TailMessages struct {
 
 func (x *TailMessages) Reset() {
 	*x = TailMessages{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4011,7 +4163,7 @@ func (x *TailMessages) String() string {
 func (*TailMessages) ProtoMessage() {}
 
 func (x *TailMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4024,7 +4176,7 @@ func (x *TailMessages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailMessages.ProtoReflect.Descriptor instead.
 func (*TailMessages) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{39}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *TailMessages) GetMessages() []*Message {
@@ -4057,7 +4209,7 @@ type TailNotice struct {
 
 func (x *TailNotice) Reset() {
 	*x = TailNotice{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4069,7 +4221,7 @@ func (x *TailNotice) String() string {
 func (*TailNotice) ProtoMessage() {}
 
 func (x *TailNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4082,7 +4234,7 @@ func (x *TailNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailNotice.ProtoReflect.Descriptor instead.
 func (*TailNotice) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{40}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *TailNotice) GetLastSeqId() uint64 {
@@ -4103,7 +4255,7 @@ type TailCaughtUp struct {
 
 func (x *TailCaughtUp) Reset() {
 	*x = TailCaughtUp{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4115,7 +4267,7 @@ func (x *TailCaughtUp) String() string {
 func (*TailCaughtUp) ProtoMessage() {}
 
 func (x *TailCaughtUp) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4128,7 +4280,7 @@ func (x *TailCaughtUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailCaughtUp.ProtoReflect.Descriptor instead.
 func (*TailCaughtUp) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{41}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *TailCaughtUp) GetLastSeqId() uint64 {
@@ -4147,7 +4299,7 @@ type TailTrimmed struct {
 
 func (x *TailTrimmed) Reset() {
 	*x = TailTrimmed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4159,7 +4311,7 @@ func (x *TailTrimmed) String() string {
 func (*TailTrimmed) ProtoMessage() {}
 
 func (x *TailTrimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4172,7 +4324,7 @@ func (x *TailTrimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailTrimmed.ProtoReflect.Descriptor instead.
 func (*TailTrimmed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{42}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *TailTrimmed) GetFirstSeqId() uint64 {
@@ -4190,7 +4342,7 @@ type TailUnsubscribed struct {
 
 func (x *TailUnsubscribed) Reset() {
 	*x = TailUnsubscribed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4202,7 +4354,7 @@ func (x *TailUnsubscribed) String() string {
 func (*TailUnsubscribed) ProtoMessage() {}
 
 func (x *TailUnsubscribed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4215,7 +4367,7 @@ func (x *TailUnsubscribed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailUnsubscribed.ProtoReflect.Descriptor instead.
 func (*TailUnsubscribed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{43}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{45}
 }
 
 type ChangesRequest struct {
@@ -4247,7 +4399,7 @@ type ChangesRequest struct {
 
 func (x *ChangesRequest) Reset() {
 	*x = ChangesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4259,7 +4411,7 @@ func (x *ChangesRequest) String() string {
 func (*ChangesRequest) ProtoMessage() {}
 
 func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4272,7 +4424,7 @@ func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesRequest.ProtoReflect.Descriptor instead.
 func (*ChangesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{44}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ChangesRequest) GetStart() isChangesRequest_Start {
@@ -4386,7 +4538,7 @@ type ChangesResponse struct {
 
 func (x *ChangesResponse) Reset() {
 	*x = ChangesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4398,7 +4550,7 @@ func (x *ChangesResponse) String() string {
 func (*ChangesResponse) ProtoMessage() {}
 
 func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4411,7 +4563,7 @@ func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesResponse.ProtoReflect.Descriptor instead.
 func (*ChangesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{45}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ChangesResponse) GetChanges() []*Change {
@@ -4497,7 +4649,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4509,7 +4661,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4522,7 +4674,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{46}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Change) GetPosition() []byte {
@@ -4701,7 +4853,7 @@ type AckRequest struct {
 
 func (x *AckRequest) Reset() {
 	*x = AckRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4713,7 +4865,7 @@ func (x *AckRequest) String() string {
 func (*AckRequest) ProtoMessage() {}
 
 func (x *AckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4726,7 +4878,7 @@ func (x *AckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckRequest.ProtoReflect.Descriptor instead.
 func (*AckRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{47}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *AckRequest) GetReader() string {
@@ -4774,7 +4926,7 @@ type AckItem struct {
 
 func (x *AckItem) Reset() {
 	*x = AckItem{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4786,7 +4938,7 @@ func (x *AckItem) String() string {
 func (*AckItem) ProtoMessage() {}
 
 func (x *AckItem) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4799,7 +4951,7 @@ func (x *AckItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckItem.ProtoReflect.Descriptor instead.
 func (*AckItem) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{48}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *AckItem) GetTimeline() string {
@@ -4843,7 +4995,7 @@ type AckResponse struct {
 
 func (x *AckResponse) Reset() {
 	*x = AckResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4855,7 +5007,7 @@ func (x *AckResponse) String() string {
 func (*AckResponse) ProtoMessage() {}
 
 func (x *AckResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4868,7 +5020,7 @@ func (x *AckResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckResponse.ProtoReflect.Descriptor instead.
 func (*AckResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{49}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *AckResponse) GetCursors() []*Cursor {
@@ -4926,7 +5078,7 @@ type Cursor struct {
 
 func (x *Cursor) Reset() {
 	*x = Cursor{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4938,7 +5090,7 @@ func (x *Cursor) String() string {
 func (*Cursor) ProtoMessage() {}
 
 func (x *Cursor) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4951,7 +5103,7 @@ func (x *Cursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cursor.ProtoReflect.Descriptor instead.
 func (*Cursor) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{50}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Cursor) GetTimeline() string {
@@ -5060,7 +5212,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5072,7 +5224,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5085,7 +5237,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{51}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Preview) GetNewest() *Message {
@@ -5122,7 +5274,7 @@ type DeleteCursorsRequest struct {
 
 func (x *DeleteCursorsRequest) Reset() {
 	*x = DeleteCursorsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5134,7 +5286,7 @@ func (x *DeleteCursorsRequest) String() string {
 func (*DeleteCursorsRequest) ProtoMessage() {}
 
 func (x *DeleteCursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5147,7 +5299,7 @@ func (x *DeleteCursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursorsRequest.ProtoReflect.Descriptor instead.
 func (*DeleteCursorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{52}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *DeleteCursorsRequest) GetReader() string {
@@ -5175,7 +5327,7 @@ type DeleteCursorsResponse struct {
 
 func (x *DeleteCursorsResponse) Reset() {
 	*x = DeleteCursorsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5187,7 +5339,7 @@ func (x *DeleteCursorsResponse) String() string {
 func (*DeleteCursorsResponse) ProtoMessage() {}
 
 func (x *DeleteCursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5200,7 +5352,7 @@ func (x *DeleteCursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursorsResponse.ProtoReflect.Descriptor instead.
 func (*DeleteCursorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{53}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *DeleteCursorsResponse) GetDeleted() uint32 {
@@ -5248,7 +5400,7 @@ type ListCursorsRequest struct {
 
 func (x *ListCursorsRequest) Reset() {
 	*x = ListCursorsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5260,7 +5412,7 @@ func (x *ListCursorsRequest) String() string {
 func (*ListCursorsRequest) ProtoMessage() {}
 
 func (x *ListCursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5273,7 +5425,7 @@ func (x *ListCursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCursorsRequest.ProtoReflect.Descriptor instead.
 func (*ListCursorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{54}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ListCursorsRequest) GetBy() isListCursorsRequest_By {
@@ -5399,7 +5551,7 @@ type ListCursorsResponse struct {
 
 func (x *ListCursorsResponse) Reset() {
 	*x = ListCursorsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5411,7 +5563,7 @@ func (x *ListCursorsResponse) String() string {
 func (*ListCursorsResponse) ProtoMessage() {}
 
 func (x *ListCursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5424,7 +5576,7 @@ func (x *ListCursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCursorsResponse.ProtoReflect.Descriptor instead.
 func (*ListCursorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{55}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ListCursorsResponse) GetCursors() []*Cursor {
@@ -5496,7 +5648,7 @@ type SetRecipientsRequest struct {
 
 func (x *SetRecipientsRequest) Reset() {
 	*x = SetRecipientsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5508,7 +5660,7 @@ func (x *SetRecipientsRequest) String() string {
 func (*SetRecipientsRequest) ProtoMessage() {}
 
 func (x *SetRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5521,7 +5673,7 @@ func (x *SetRecipientsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRecipientsRequest.ProtoReflect.Descriptor instead.
 func (*SetRecipientsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{56}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *SetRecipientsRequest) GetTimeline() string {
@@ -5571,7 +5723,7 @@ type SetRecipientsResponse struct {
 
 func (x *SetRecipientsResponse) Reset() {
 	*x = SetRecipientsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5583,7 +5735,7 @@ func (x *SetRecipientsResponse) String() string {
 func (*SetRecipientsResponse) ProtoMessage() {}
 
 func (x *SetRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5596,7 +5748,7 @@ func (x *SetRecipientsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRecipientsResponse.ProtoReflect.Descriptor instead.
 func (*SetRecipientsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{57}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *SetRecipientsResponse) GetVersion() uint64 {
@@ -5634,7 +5786,7 @@ type ListRecipientsRequest struct {
 
 func (x *ListRecipientsRequest) Reset() {
 	*x = ListRecipientsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5646,7 +5798,7 @@ func (x *ListRecipientsRequest) String() string {
 func (*ListRecipientsRequest) ProtoMessage() {}
 
 func (x *ListRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5659,7 +5811,7 @@ func (x *ListRecipientsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRecipientsRequest.ProtoReflect.Descriptor instead.
 func (*ListRecipientsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{58}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ListRecipientsRequest) GetTimeline() string {
@@ -5707,7 +5859,7 @@ type ListRecipientsResponse struct {
 
 func (x *ListRecipientsResponse) Reset() {
 	*x = ListRecipientsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5719,7 +5871,7 @@ func (x *ListRecipientsResponse) String() string {
 func (*ListRecipientsResponse) ProtoMessage() {}
 
 func (x *ListRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5732,7 +5884,7 @@ func (x *ListRecipientsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRecipientsResponse.ProtoReflect.Descriptor instead.
 func (*ListRecipientsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{59}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ListRecipientsResponse) GetInboxes() []string {
@@ -5792,7 +5944,7 @@ type Participant struct {
 
 func (x *Participant) Reset() {
 	*x = Participant{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5804,7 +5956,7 @@ func (x *Participant) String() string {
 func (*Participant) ProtoMessage() {}
 
 func (x *Participant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5817,7 +5969,7 @@ func (x *Participant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Participant.ProtoReflect.Descriptor instead.
 func (*Participant) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{60}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Participant) GetTimeline() string {
@@ -5872,7 +6024,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5884,7 +6036,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5897,7 +6049,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{61}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Conversation) GetVersion() uint64 {
@@ -5968,7 +6120,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5980,7 +6132,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5993,7 +6145,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{62}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Join) GetUser() string {
@@ -6054,7 +6206,7 @@ type SetParticipantsRequest struct {
 
 func (x *SetParticipantsRequest) Reset() {
 	*x = SetParticipantsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6066,7 +6218,7 @@ func (x *SetParticipantsRequest) String() string {
 func (*SetParticipantsRequest) ProtoMessage() {}
 
 func (x *SetParticipantsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6079,7 +6231,7 @@ func (x *SetParticipantsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetParticipantsRequest.ProtoReflect.Descriptor instead.
 func (*SetParticipantsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{63}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *SetParticipantsRequest) GetTimeline() string {
@@ -6165,7 +6317,7 @@ type SetParticipantsResponse struct {
 
 func (x *SetParticipantsResponse) Reset() {
 	*x = SetParticipantsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6177,7 +6329,7 @@ func (x *SetParticipantsResponse) String() string {
 func (*SetParticipantsResponse) ProtoMessage() {}
 
 func (x *SetParticipantsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6190,7 +6342,7 @@ func (x *SetParticipantsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetParticipantsResponse.ProtoReflect.Descriptor instead.
 func (*SetParticipantsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{64}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *SetParticipantsResponse) GetConversation() *Conversation {
@@ -6232,7 +6384,7 @@ type ListParticipantsRequest struct {
 
 func (x *ListParticipantsRequest) Reset() {
 	*x = ListParticipantsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6244,7 +6396,7 @@ func (x *ListParticipantsRequest) String() string {
 func (*ListParticipantsRequest) ProtoMessage() {}
 
 func (x *ListParticipantsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6257,7 +6409,7 @@ func (x *ListParticipantsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParticipantsRequest.ProtoReflect.Descriptor instead.
 func (*ListParticipantsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{65}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ListParticipantsRequest) GetBy() isListParticipantsRequest_By {
@@ -6341,7 +6493,7 @@ type ListParticipantsResponse struct {
 
 func (x *ListParticipantsResponse) Reset() {
 	*x = ListParticipantsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6353,7 +6505,7 @@ func (x *ListParticipantsResponse) String() string {
 func (*ListParticipantsResponse) ProtoMessage() {}
 
 func (x *ListParticipantsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6366,7 +6518,7 @@ func (x *ListParticipantsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParticipantsResponse.ProtoReflect.Descriptor instead.
 func (*ListParticipantsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{66}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ListParticipantsResponse) GetParticipants() []*Participant {
@@ -6422,7 +6574,7 @@ type FindUserRequest struct {
 
 func (x *FindUserRequest) Reset() {
 	*x = FindUserRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6434,7 +6586,7 @@ func (x *FindUserRequest) String() string {
 func (*FindUserRequest) ProtoMessage() {}
 
 func (x *FindUserRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6447,7 +6599,7 @@ func (x *FindUserRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindUserRequest.ProtoReflect.Descriptor instead.
 func (*FindUserRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{67}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *FindUserRequest) GetUser() string {
@@ -6480,7 +6632,7 @@ type FindUserResponse struct {
 
 func (x *FindUserResponse) Reset() {
 	*x = FindUserResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6492,7 +6644,7 @@ func (x *FindUserResponse) String() string {
 func (*FindUserResponse) ProtoMessage() {}
 
 func (x *FindUserResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6505,7 +6657,7 @@ func (x *FindUserResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindUserResponse.ProtoReflect.Descriptor instead.
 func (*FindUserResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{68}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *FindUserResponse) GetTraces() []*UserTrace {
@@ -6559,7 +6711,7 @@ type UserTrace struct {
 
 func (x *UserTrace) Reset() {
 	*x = UserTrace{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6571,7 +6723,7 @@ func (x *UserTrace) String() string {
 func (*UserTrace) ProtoMessage() {}
 
 func (x *UserTrace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6584,7 +6736,7 @@ func (x *UserTrace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserTrace.ProtoReflect.Descriptor instead.
 func (*UserTrace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *UserTrace) GetTimeline() string {
@@ -6624,7 +6776,7 @@ type EraseUserRequest struct {
 
 func (x *EraseUserRequest) Reset() {
 	*x = EraseUserRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6636,7 +6788,7 @@ func (x *EraseUserRequest) String() string {
 func (*EraseUserRequest) ProtoMessage() {}
 
 func (x *EraseUserRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6649,7 +6801,7 @@ func (x *EraseUserRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUserRequest.ProtoReflect.Descriptor instead.
 func (*EraseUserRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *EraseUserRequest) GetUser() string {
@@ -6669,7 +6821,7 @@ type EraseUserResponse struct {
 
 func (x *EraseUserResponse) Reset() {
 	*x = EraseUserResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6681,7 +6833,7 @@ func (x *EraseUserResponse) String() string {
 func (*EraseUserResponse) ProtoMessage() {}
 
 func (x *EraseUserResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6694,7 +6846,7 @@ func (x *EraseUserResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUserResponse.ProtoReflect.Descriptor instead.
 func (*EraseUserResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *EraseUserResponse) GetErasure() *UserErasure {
@@ -6720,7 +6872,7 @@ type GetUserErasureRequest struct {
 
 func (x *GetUserErasureRequest) Reset() {
 	*x = GetUserErasureRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6732,7 +6884,7 @@ func (x *GetUserErasureRequest) String() string {
 func (*GetUserErasureRequest) ProtoMessage() {}
 
 func (x *GetUserErasureRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6745,7 +6897,7 @@ func (x *GetUserErasureRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUserErasureRequest.ProtoReflect.Descriptor instead.
 func (*GetUserErasureRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *GetUserErasureRequest) GetUser() string {
@@ -6766,7 +6918,7 @@ type GetUserErasureResponse struct {
 
 func (x *GetUserErasureResponse) Reset() {
 	*x = GetUserErasureResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6778,7 +6930,7 @@ func (x *GetUserErasureResponse) String() string {
 func (*GetUserErasureResponse) ProtoMessage() {}
 
 func (x *GetUserErasureResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6791,7 +6943,7 @@ func (x *GetUserErasureResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUserErasureResponse.ProtoReflect.Descriptor instead.
 func (*GetUserErasureResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *GetUserErasureResponse) GetErasure() *UserErasure {
@@ -6836,7 +6988,7 @@ type UserErasure struct {
 
 func (x *UserErasure) Reset() {
 	*x = UserErasure{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6848,7 +7000,7 @@ func (x *UserErasure) String() string {
 func (*UserErasure) ProtoMessage() {}
 
 func (x *UserErasure) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6861,7 +7013,7 @@ func (x *UserErasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserErasure.ProtoReflect.Descriptor instead.
 func (*UserErasure) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *UserErasure) GetState() UserErasureState {
@@ -6975,7 +7127,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6987,7 +7139,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7000,7 +7152,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Timeline) GetTimeline() string {
@@ -7093,7 +7245,7 @@ type UpdateTimelineRequest struct {
 
 func (x *UpdateTimelineRequest) Reset() {
 	*x = UpdateTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7105,7 +7257,7 @@ func (x *UpdateTimelineRequest) String() string {
 func (*UpdateTimelineRequest) ProtoMessage() {}
 
 func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7118,7 +7270,7 @@ func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineRequest.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *UpdateTimelineRequest) GetTimeline() string {
@@ -7152,7 +7304,7 @@ type UpdateTimelineResponse struct {
 
 func (x *UpdateTimelineResponse) Reset() {
 	*x = UpdateTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7164,7 +7316,7 @@ func (x *UpdateTimelineResponse) String() string {
 func (*UpdateTimelineResponse) ProtoMessage() {}
 
 func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7177,7 +7329,7 @@ func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineResponse.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *UpdateTimelineResponse) GetTimeline() *Timeline {
@@ -7215,7 +7367,7 @@ type ExplainRequest struct {
 
 func (x *ExplainRequest) Reset() {
 	*x = ExplainRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7227,7 +7379,7 @@ func (x *ExplainRequest) String() string {
 func (*ExplainRequest) ProtoMessage() {}
 
 func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7240,7 +7392,7 @@ func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRequest.ProtoReflect.Descriptor instead.
 func (*ExplainRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ExplainRequest) GetTimeline() string {
@@ -7327,7 +7479,7 @@ type ExplainResponse struct {
 
 func (x *ExplainResponse) Reset() {
 	*x = ExplainResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7339,7 +7491,7 @@ func (x *ExplainResponse) String() string {
 func (*ExplainResponse) ProtoMessage() {}
 
 func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7352,7 +7504,7 @@ func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
 func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ExplainResponse) GetMessage() *Message {
@@ -7467,7 +7619,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7479,7 +7631,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7492,7 +7644,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Session) GetUser() string {
@@ -7571,7 +7723,7 @@ type Pushed struct {
 
 func (x *Pushed) Reset() {
 	*x = Pushed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7583,7 +7735,7 @@ func (x *Pushed) String() string {
 func (*Pushed) ProtoMessage() {}
 
 func (x *Pushed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7596,7 +7748,7 @@ func (x *Pushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pushed.ProtoReflect.Descriptor instead.
 func (*Pushed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Pushed) GetTimeline() string {
@@ -7633,7 +7785,7 @@ type InboxEntry struct {
 
 func (x *InboxEntry) Reset() {
 	*x = InboxEntry{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7645,7 +7797,7 @@ func (x *InboxEntry) String() string {
 func (*InboxEntry) ProtoMessage() {}
 
 func (x *InboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7658,7 +7810,7 @@ func (x *InboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InboxEntry.ProtoReflect.Descriptor instead.
 func (*InboxEntry) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *InboxEntry) GetInbox() string {
@@ -7699,7 +7851,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7711,7 +7863,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7724,7 +7876,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Replica) GetNodeId() string {
@@ -7787,7 +7939,7 @@ type ReviseRequest struct {
 
 func (x *ReviseRequest) Reset() {
 	*x = ReviseRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7799,7 +7951,7 @@ func (x *ReviseRequest) String() string {
 func (*ReviseRequest) ProtoMessage() {}
 
 func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7812,7 +7964,7 @@ func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseRequest.ProtoReflect.Descriptor instead.
 func (*ReviseRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ReviseRequest) GetTimeline() string {
@@ -7908,7 +8060,7 @@ type RevisedContent struct {
 
 func (x *RevisedContent) Reset() {
 	*x = RevisedContent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7920,7 +8072,7 @@ func (x *RevisedContent) String() string {
 func (*RevisedContent) ProtoMessage() {}
 
 func (x *RevisedContent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7933,7 +8085,7 @@ func (x *RevisedContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevisedContent.ProtoReflect.Descriptor instead.
 func (*RevisedContent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{85}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *RevisedContent) GetType() string {
@@ -7976,7 +8128,7 @@ type ReviseResponse struct {
 
 func (x *ReviseResponse) Reset() {
 	*x = ReviseResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7988,7 +8140,7 @@ func (x *ReviseResponse) String() string {
 func (*ReviseResponse) ProtoMessage() {}
 
 func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8001,7 +8153,7 @@ func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseResponse.ProtoReflect.Descriptor instead.
 func (*ReviseResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{86}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ReviseResponse) GetRevision() uint64 {
@@ -8068,7 +8220,7 @@ type TrimRequest struct {
 
 func (x *TrimRequest) Reset() {
 	*x = TrimRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8080,7 +8232,7 @@ func (x *TrimRequest) String() string {
 func (*TrimRequest) ProtoMessage() {}
 
 func (x *TrimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8093,7 +8245,7 @@ func (x *TrimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimRequest.ProtoReflect.Descriptor instead.
 func (*TrimRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{87}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *TrimRequest) GetTimeline() string {
@@ -8131,7 +8283,7 @@ type TrimResponse struct {
 
 func (x *TrimResponse) Reset() {
 	*x = TrimResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8143,7 +8295,7 @@ func (x *TrimResponse) String() string {
 func (*TrimResponse) ProtoMessage() {}
 
 func (x *TrimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8156,7 +8308,7 @@ func (x *TrimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimResponse.ProtoReflect.Descriptor instead.
 func (*TrimResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{88}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *TrimResponse) GetTimeline() *Timeline {
@@ -8218,7 +8370,7 @@ type Policy struct {
 
 func (x *Policy) Reset() {
 	*x = Policy{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8230,7 +8382,7 @@ func (x *Policy) String() string {
 func (*Policy) ProtoMessage() {}
 
 func (x *Policy) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8243,7 +8395,7 @@ func (x *Policy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Policy.ProtoReflect.Descriptor instead.
 func (*Policy) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{89}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Policy) GetPrefix() string {
@@ -8336,7 +8488,7 @@ type SetPolicyRequest struct {
 
 func (x *SetPolicyRequest) Reset() {
 	*x = SetPolicyRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8348,7 +8500,7 @@ func (x *SetPolicyRequest) String() string {
 func (*SetPolicyRequest) ProtoMessage() {}
 
 func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8361,7 +8513,7 @@ func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyRequest.ProtoReflect.Descriptor instead.
 func (*SetPolicyRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *SetPolicyRequest) GetPolicy() *Policy {
@@ -8395,7 +8547,7 @@ type SetPolicyResponse struct {
 
 func (x *SetPolicyResponse) Reset() {
 	*x = SetPolicyResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8407,7 +8559,7 @@ func (x *SetPolicyResponse) String() string {
 func (*SetPolicyResponse) ProtoMessage() {}
 
 func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8420,7 +8572,7 @@ func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyResponse.ProtoReflect.Descriptor instead.
 func (*SetPolicyResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *SetPolicyResponse) GetTimelinesSeen() uint64 {
@@ -8485,7 +8637,7 @@ type ImportRequest struct {
 
 func (x *ImportRequest) Reset() {
 	*x = ImportRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8497,7 +8649,7 @@ func (x *ImportRequest) String() string {
 func (*ImportRequest) ProtoMessage() {}
 
 func (x *ImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8510,7 +8662,7 @@ func (x *ImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRequest.ProtoReflect.Descriptor instead.
 func (*ImportRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ImportRequest) GetTimeline() string {
@@ -8554,7 +8706,7 @@ type ImportResponse struct {
 
 func (x *ImportResponse) Reset() {
 	*x = ImportResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8566,7 +8718,7 @@ func (x *ImportResponse) String() string {
 func (*ImportResponse) ProtoMessage() {}
 
 func (x *ImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8579,7 +8731,7 @@ func (x *ImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportResponse.ProtoReflect.Descriptor instead.
 func (*ImportResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *ImportResponse) GetTimeline() *Timeline {
@@ -8612,7 +8764,7 @@ type ListPoliciesRequest struct {
 
 func (x *ListPoliciesRequest) Reset() {
 	*x = ListPoliciesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8624,7 +8776,7 @@ func (x *ListPoliciesRequest) String() string {
 func (*ListPoliciesRequest) ProtoMessage() {}
 
 func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8637,7 +8789,7 @@ func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesRequest.ProtoReflect.Descriptor instead.
 func (*ListPoliciesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ListPoliciesRequest) GetConsistency() *Consistency {
@@ -8658,7 +8810,7 @@ type ListPoliciesResponse struct {
 
 func (x *ListPoliciesResponse) Reset() {
 	*x = ListPoliciesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8670,7 +8822,7 @@ func (x *ListPoliciesResponse) String() string {
 func (*ListPoliciesResponse) ProtoMessage() {}
 
 func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8683,7 +8835,7 @@ func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesResponse.ProtoReflect.Descriptor instead.
 func (*ListPoliciesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ListPoliciesResponse) GetPolicies() []*Policy {
@@ -8719,7 +8871,7 @@ type DeleteTimelineRequest struct {
 
 func (x *DeleteTimelineRequest) Reset() {
 	*x = DeleteTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8731,7 +8883,7 @@ func (x *DeleteTimelineRequest) String() string {
 func (*DeleteTimelineRequest) ProtoMessage() {}
 
 func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8744,7 +8896,7 @@ func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineRequest.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *DeleteTimelineRequest) GetTimeline() string {
@@ -8775,7 +8927,7 @@ type DeleteTimelineResponse struct {
 
 func (x *DeleteTimelineResponse) Reset() {
 	*x = DeleteTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8787,7 +8939,7 @@ func (x *DeleteTimelineResponse) String() string {
 func (*DeleteTimelineResponse) ProtoMessage() {}
 
 func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8800,7 +8952,7 @@ func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineResponse.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *DeleteTimelineResponse) GetTimeline() *Timeline {
@@ -8829,7 +8981,7 @@ type GetTimelineRequest struct {
 
 func (x *GetTimelineRequest) Reset() {
 	*x = GetTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8841,7 +8993,7 @@ func (x *GetTimelineRequest) String() string {
 func (*GetTimelineRequest) ProtoMessage() {}
 
 func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8854,7 +9006,7 @@ func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineRequest.ProtoReflect.Descriptor instead.
 func (*GetTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *GetTimelineRequest) GetTimeline() string {
@@ -8889,7 +9041,7 @@ type GetTimelineResponse struct {
 
 func (x *GetTimelineResponse) Reset() {
 	*x = GetTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8901,7 +9053,7 @@ func (x *GetTimelineResponse) String() string {
 func (*GetTimelineResponse) ProtoMessage() {}
 
 func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8914,7 +9066,7 @@ func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineResponse.ProtoReflect.Descriptor instead.
 func (*GetTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *GetTimelineResponse) GetTimeline() *Timeline {
@@ -8960,7 +9112,7 @@ type ListTimelinesRequest struct {
 
 func (x *ListTimelinesRequest) Reset() {
 	*x = ListTimelinesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8972,7 +9124,7 @@ func (x *ListTimelinesRequest) String() string {
 func (*ListTimelinesRequest) ProtoMessage() {}
 
 func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8985,7 +9137,7 @@ func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesRequest.ProtoReflect.Descriptor instead.
 func (*ListTimelinesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *ListTimelinesRequest) GetPrefix() string {
@@ -9052,7 +9204,7 @@ type ListTimelinesResponse struct {
 
 func (x *ListTimelinesResponse) Reset() {
 	*x = ListTimelinesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9064,7 +9216,7 @@ func (x *ListTimelinesResponse) String() string {
 func (*ListTimelinesResponse) ProtoMessage() {}
 
 func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9077,7 +9229,7 @@ func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesResponse.ProtoReflect.Descriptor instead.
 func (*ListTimelinesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *ListTimelinesResponse) GetCount() uint64 {
@@ -9159,7 +9311,7 @@ type Dialog struct {
 
 func (x *Dialog) Reset() {
 	*x = Dialog{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9171,7 +9323,7 @@ func (x *Dialog) String() string {
 func (*Dialog) ProtoMessage() {}
 
 func (x *Dialog) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9184,7 +9336,7 @@ func (x *Dialog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dialog.ProtoReflect.Descriptor instead.
 func (*Dialog) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Dialog) GetTimeline() string {
@@ -9348,7 +9500,7 @@ type UnreadTotals struct {
 
 func (x *UnreadTotals) Reset() {
 	*x = UnreadTotals{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9360,7 +9512,7 @@ func (x *UnreadTotals) String() string {
 func (*UnreadTotals) ProtoMessage() {}
 
 func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9373,7 +9525,7 @@ func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadTotals.ProtoReflect.Descriptor instead.
 func (*UnreadTotals) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *UnreadTotals) GetUnread() uint64 {
@@ -9444,7 +9596,7 @@ type DialogUpdate struct {
 
 func (x *DialogUpdate) Reset() {
 	*x = DialogUpdate{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9456,7 +9608,7 @@ func (x *DialogUpdate) String() string {
 func (*DialogUpdate) ProtoMessage() {}
 
 func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9469,7 +9621,7 @@ func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogUpdate.ProtoReflect.Descriptor instead.
 func (*DialogUpdate) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *DialogUpdate) GetTimeline() string {
@@ -9565,7 +9717,7 @@ type UpdateDialogsRequest struct {
 
 func (x *UpdateDialogsRequest) Reset() {
 	*x = UpdateDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9577,7 +9729,7 @@ func (x *UpdateDialogsRequest) String() string {
 func (*UpdateDialogsRequest) ProtoMessage() {}
 
 func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9590,7 +9742,7 @@ func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsRequest.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *UpdateDialogsRequest) GetUser() string {
@@ -9627,7 +9779,7 @@ type UpdateDialogsResponse struct {
 
 func (x *UpdateDialogsResponse) Reset() {
 	*x = UpdateDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9639,7 +9791,7 @@ func (x *UpdateDialogsResponse) String() string {
 func (*UpdateDialogsResponse) ProtoMessage() {}
 
 func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9652,7 +9804,7 @@ func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsResponse.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *UpdateDialogsResponse) GetFailed() []*TimelineError {
@@ -9697,7 +9849,7 @@ type ListDialogsRequest struct {
 
 func (x *ListDialogsRequest) Reset() {
 	*x = ListDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9709,7 +9861,7 @@ func (x *ListDialogsRequest) String() string {
 func (*ListDialogsRequest) ProtoMessage() {}
 
 func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9722,7 +9874,7 @@ func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsRequest.ProtoReflect.Descriptor instead.
 func (*ListDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *ListDialogsRequest) GetUser() string {
@@ -9796,7 +9948,7 @@ type ListDialogsResponse struct {
 
 func (x *ListDialogsResponse) Reset() {
 	*x = ListDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9808,7 +9960,7 @@ func (x *ListDialogsResponse) String() string {
 func (*ListDialogsResponse) ProtoMessage() {}
 
 func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9821,7 +9973,7 @@ func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsResponse.ProtoReflect.Descriptor instead.
 func (*ListDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *ListDialogsResponse) GetDialogs() []*Dialog {
@@ -9883,7 +10035,7 @@ type SyncDialogsRequest struct {
 
 func (x *SyncDialogsRequest) Reset() {
 	*x = SyncDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9895,7 +10047,7 @@ func (x *SyncDialogsRequest) String() string {
 func (*SyncDialogsRequest) ProtoMessage() {}
 
 func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9908,7 +10060,7 @@ func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsRequest.ProtoReflect.Descriptor instead.
 func (*SyncDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *SyncDialogsRequest) GetUser() string {
@@ -9978,7 +10130,7 @@ type SyncDialogsResponse struct {
 
 func (x *SyncDialogsResponse) Reset() {
 	*x = SyncDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9990,7 +10142,7 @@ func (x *SyncDialogsResponse) String() string {
 func (*SyncDialogsResponse) ProtoMessage() {}
 
 func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10003,7 +10155,7 @@ func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsResponse.ProtoReflect.Descriptor instead.
 func (*SyncDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *SyncDialogsResponse) GetDialogs() []*Dialog {
@@ -10082,7 +10234,7 @@ type GetUnreadRequest struct {
 
 func (x *GetUnreadRequest) Reset() {
 	*x = GetUnreadRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10094,7 +10246,7 @@ func (x *GetUnreadRequest) String() string {
 func (*GetUnreadRequest) ProtoMessage() {}
 
 func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10107,7 +10259,7 @@ func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadRequest.ProtoReflect.Descriptor instead.
 func (*GetUnreadRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *GetUnreadRequest) GetUsers() []*UnreadQuery {
@@ -10146,7 +10298,7 @@ type UnreadQuery struct {
 
 func (x *UnreadQuery) Reset() {
 	*x = UnreadQuery{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10158,7 +10310,7 @@ func (x *UnreadQuery) String() string {
 func (*UnreadQuery) ProtoMessage() {}
 
 func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10171,7 +10323,7 @@ func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadQuery.ProtoReflect.Descriptor instead.
 func (*UnreadQuery) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *UnreadQuery) GetUser() string {
@@ -10215,7 +10367,7 @@ type GetUnreadResponse struct {
 
 func (x *GetUnreadResponse) Reset() {
 	*x = GetUnreadResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10227,7 +10379,7 @@ func (x *GetUnreadResponse) String() string {
 func (*GetUnreadResponse) ProtoMessage() {}
 
 func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10240,7 +10392,7 @@ func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadResponse.ProtoReflect.Descriptor instead.
 func (*GetUnreadResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *GetUnreadResponse) GetUsers() []*UserUnread {
@@ -10283,7 +10435,7 @@ type UserUnread struct {
 
 func (x *UserUnread) Reset() {
 	*x = UserUnread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10295,7 +10447,7 @@ func (x *UserUnread) String() string {
 func (*UserUnread) ProtoMessage() {}
 
 func (x *UserUnread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10308,7 +10460,7 @@ func (x *UserUnread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserUnread.ProtoReflect.Descriptor instead.
 func (*UserUnread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *UserUnread) GetUser() string {
@@ -10359,7 +10511,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10371,7 +10523,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10384,7 +10536,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Progress) GetTimeline() string {
@@ -10484,7 +10636,7 @@ type DialogChange struct {
 
 func (x *DialogChange) Reset() {
 	*x = DialogChange{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10496,7 +10648,7 @@ func (x *DialogChange) String() string {
 func (*DialogChange) ProtoMessage() {}
 
 func (x *DialogChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10509,7 +10661,7 @@ func (x *DialogChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogChange.ProtoReflect.Descriptor instead.
 func (*DialogChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *DialogChange) GetUser() string {
@@ -10534,7 +10686,7 @@ type CountTagsRequest struct {
 
 func (x *CountTagsRequest) Reset() {
 	*x = CountTagsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10546,7 +10698,7 @@ func (x *CountTagsRequest) String() string {
 func (*CountTagsRequest) ProtoMessage() {}
 
 func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10559,7 +10711,7 @@ func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsRequest.ProtoReflect.Descriptor instead.
 func (*CountTagsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *CountTagsRequest) GetTimeline() string {
@@ -10613,7 +10765,7 @@ type CountTagsResponse struct {
 
 func (x *CountTagsResponse) Reset() {
 	*x = CountTagsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10625,7 +10777,7 @@ func (x *CountTagsResponse) String() string {
 func (*CountTagsResponse) ProtoMessage() {}
 
 func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10638,7 +10790,7 @@ func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsResponse.ProtoReflect.Descriptor instead.
 func (*CountTagsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *CountTagsResponse) GetCounts() []*TagCount {
@@ -10695,7 +10847,7 @@ type TagCount struct {
 
 func (x *TagCount) Reset() {
 	*x = TagCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10707,7 +10859,7 @@ func (x *TagCount) String() string {
 func (*TagCount) ProtoMessage() {}
 
 func (x *TagCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10720,7 +10872,7 @@ func (x *TagCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagCount.ProtoReflect.Descriptor instead.
 func (*TagCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *TagCount) GetTag() string {
@@ -10779,7 +10931,7 @@ type MessageSummary struct {
 
 func (x *MessageSummary) Reset() {
 	*x = MessageSummary{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10791,7 +10943,7 @@ func (x *MessageSummary) String() string {
 func (*MessageSummary) ProtoMessage() {}
 
 func (x *MessageSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10804,7 +10956,7 @@ func (x *MessageSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageSummary.ProtoReflect.Descriptor instead.
 func (*MessageSummary) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *MessageSummary) GetSeqId() uint64 {
@@ -10841,7 +10993,7 @@ type ReactionCount struct {
 
 func (x *ReactionCount) Reset() {
 	*x = ReactionCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10853,7 +11005,7 @@ func (x *ReactionCount) String() string {
 func (*ReactionCount) ProtoMessage() {}
 
 func (x *ReactionCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10866,7 +11018,7 @@ func (x *ReactionCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionCount.ProtoReflect.Descriptor instead.
 func (*ReactionCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *ReactionCount) GetKey() string {
@@ -10902,7 +11054,7 @@ type TagMark struct {
 
 func (x *TagMark) Reset() {
 	*x = TagMark{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10914,7 +11066,7 @@ func (x *TagMark) String() string {
 func (*TagMark) ProtoMessage() {}
 
 func (x *TagMark) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10927,7 +11079,7 @@ func (x *TagMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
 func (*TagMark) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *TagMark) GetTag() string {
@@ -10952,7 +11104,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10964,7 +11116,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10989,7 +11141,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11001,7 +11153,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11035,7 +11187,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11047,7 +11199,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11370,13 +11522,14 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vnotify_only\x18\x06 \x01(\bR\n" +
 	"notifyOnly\x122\n" +
 	"\adigests\x18\a \x03(\v2\x18.tidemark.v1.VerifyPointR\adigestsB\a\n" +
-	"\x05start\"\xda\x01\n" +
+	"\x05start\"\x88\x02\n" +
 	"\fTailResponse\x12.\n" +
 	"\x06events\x18\x01 \x03(\v2\x16.tidemark.v1.TailEventR\x06events\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\fR\bposition\x12#\n" +
 	"\rapplied_index\x18\x03 \x01(\x04R\fappliedIndex\x12)\n" +
 	"\x10staleness_millis\x18\x04 \x01(\x04R\x0fstalenessMillis\x12.\n" +
-	"\ahistory\x18\x05 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\"\xf3\x02\n" +
+	"\ahistory\x18\x05 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12,\n" +
+	"\x06shared\x18\x06 \x03(\v2\x14.tidemark.v1.MessageR\x06shared\"\xa7\x03\n" +
 	"\tTailEvent\x12\x10\n" +
 	"\x03tag\x18\x01 \x01(\x04R\x03tag\x127\n" +
 	"\bmessages\x18\x02 \x01(\v2\x19.tidemark.v1.TailMessagesH\x00R\bmessages\x121\n" +
@@ -11384,8 +11537,18 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\tcaught_up\x18\x04 \x01(\v2\x19.tidemark.v1.TailCaughtUpH\x00R\bcaughtUp\x124\n" +
 	"\atrimmed\x18\x05 \x01(\v2\x18.tidemark.v1.TailTrimmedH\x00R\atrimmed\x12*\n" +
 	"\x05error\x18\x06 \x01(\v2\x12.tidemark.v1.ErrorH\x00R\x05error\x12C\n" +
-	"\funsubscribed\x18\a \x01(\v2\x1d.tidemark.v1.TailUnsubscribedH\x00R\funsubscribedB\a\n" +
-	"\x05event\"\x83\x01\n" +
+	"\funsubscribed\x18\a \x01(\v2\x1d.tidemark.v1.TailUnsubscribedH\x00R\funsubscribed\x122\n" +
+	"\aentries\x18\b \x01(\v2\x18.tidemark.v1.TailEntriesR\aentriesB\a\n" +
+	"\x05event\"\x82\x01\n" +
+	"\vTailEntries\x120\n" +
+	"\aentries\x18\x01 \x03(\v2\x16.tidemark.v1.TailEntryR\aentries\x12'\n" +
+	"\x0fprevious_digest\x18\x02 \x01(\fR\x0epreviousDigest\x12\x18\n" +
+	"\acrowded\x18\x03 \x01(\bR\acrowded\"~\n" +
+	"\tTailEntry\x12\x16\n" +
+	"\x06shared\x18\x01 \x01(\rR\x06shared\x12\x15\n" +
+	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12*\n" +
+	"\x11server_time_nanos\x18\x03 \x01(\x03R\x0fserverTimeNanos\x12\x16\n" +
+	"\x06digest\x18\x04 \x01(\fR\x06digest\"\x83\x01\n" +
 	"\fTailMessages\x120\n" +
 	"\bmessages\x18\x01 \x03(\v2\x14.tidemark.v1.MessageR\bmessages\x12'\n" +
 	"\x0fprevious_digest\x18\x02 \x01(\fR\x0epreviousDigest\x12\x18\n" +
@@ -12083,7 +12246,7 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 7)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 135)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 137)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
@@ -12131,123 +12294,125 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(*TailSubscription)(nil),         // 43: tidemark.v1.TailSubscription
 	(*TailResponse)(nil),             // 44: tidemark.v1.TailResponse
 	(*TailEvent)(nil),                // 45: tidemark.v1.TailEvent
-	(*TailMessages)(nil),             // 46: tidemark.v1.TailMessages
-	(*TailNotice)(nil),               // 47: tidemark.v1.TailNotice
-	(*TailCaughtUp)(nil),             // 48: tidemark.v1.TailCaughtUp
-	(*TailTrimmed)(nil),              // 49: tidemark.v1.TailTrimmed
-	(*TailUnsubscribed)(nil),         // 50: tidemark.v1.TailUnsubscribed
-	(*ChangesRequest)(nil),           // 51: tidemark.v1.ChangesRequest
-	(*ChangesResponse)(nil),          // 52: tidemark.v1.ChangesResponse
-	(*Change)(nil),                   // 53: tidemark.v1.Change
-	(*AckRequest)(nil),               // 54: tidemark.v1.AckRequest
-	(*AckItem)(nil),                  // 55: tidemark.v1.AckItem
-	(*AckResponse)(nil),              // 56: tidemark.v1.AckResponse
-	(*Cursor)(nil),                   // 57: tidemark.v1.Cursor
-	(*Preview)(nil),                  // 58: tidemark.v1.Preview
-	(*DeleteCursorsRequest)(nil),     // 59: tidemark.v1.DeleteCursorsRequest
-	(*DeleteCursorsResponse)(nil),    // 60: tidemark.v1.DeleteCursorsResponse
-	(*ListCursorsRequest)(nil),       // 61: tidemark.v1.ListCursorsRequest
-	(*ListCursorsResponse)(nil),      // 62: tidemark.v1.ListCursorsResponse
-	(*SetRecipientsRequest)(nil),     // 63: tidemark.v1.SetRecipientsRequest
-	(*SetRecipientsResponse)(nil),    // 64: tidemark.v1.SetRecipientsResponse
-	(*ListRecipientsRequest)(nil),    // 65: tidemark.v1.ListRecipientsRequest
-	(*ListRecipientsResponse)(nil),   // 66: tidemark.v1.ListRecipientsResponse
-	(*Participant)(nil),              // 67: tidemark.v1.Participant
-	(*Conversation)(nil),             // 68: tidemark.v1.Conversation
-	(*Join)(nil),                     // 69: tidemark.v1.Join
-	(*SetParticipantsRequest)(nil),   // 70: tidemark.v1.SetParticipantsRequest
-	(*SetParticipantsResponse)(nil),  // 71: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsRequest)(nil),  // 72: tidemark.v1.ListParticipantsRequest
-	(*ListParticipantsResponse)(nil), // 73: tidemark.v1.ListParticipantsResponse
-	(*FindUserRequest)(nil),          // 74: tidemark.v1.FindUserRequest
-	(*FindUserResponse)(nil),         // 75: tidemark.v1.FindUserResponse
-	(*UserTrace)(nil),                // 76: tidemark.v1.UserTrace
-	(*EraseUserRequest)(nil),         // 77: tidemark.v1.EraseUserRequest
-	(*EraseUserResponse)(nil),        // 78: tidemark.v1.EraseUserResponse
-	(*GetUserErasureRequest)(nil),    // 79: tidemark.v1.GetUserErasureRequest
-	(*GetUserErasureResponse)(nil),   // 80: tidemark.v1.GetUserErasureResponse
-	(*UserErasure)(nil),              // 81: tidemark.v1.UserErasure
-	(*Timeline)(nil),                 // 82: tidemark.v1.Timeline
-	(*UpdateTimelineRequest)(nil),    // 83: tidemark.v1.UpdateTimelineRequest
-	(*UpdateTimelineResponse)(nil),   // 84: tidemark.v1.UpdateTimelineResponse
-	(*ExplainRequest)(nil),           // 85: tidemark.v1.ExplainRequest
-	(*ExplainResponse)(nil),          // 86: tidemark.v1.ExplainResponse
-	(*Session)(nil),                  // 87: tidemark.v1.Session
-	(*Pushed)(nil),                   // 88: tidemark.v1.Pushed
-	(*InboxEntry)(nil),               // 89: tidemark.v1.InboxEntry
-	(*Replica)(nil),                  // 90: tidemark.v1.Replica
-	(*ReviseRequest)(nil),            // 91: tidemark.v1.ReviseRequest
-	(*RevisedContent)(nil),           // 92: tidemark.v1.RevisedContent
-	(*ReviseResponse)(nil),           // 93: tidemark.v1.ReviseResponse
-	(*TrimRequest)(nil),              // 94: tidemark.v1.TrimRequest
-	(*TrimResponse)(nil),             // 95: tidemark.v1.TrimResponse
-	(*Policy)(nil),                   // 96: tidemark.v1.Policy
-	(*SetPolicyRequest)(nil),         // 97: tidemark.v1.SetPolicyRequest
-	(*SetPolicyResponse)(nil),        // 98: tidemark.v1.SetPolicyResponse
-	(*ImportRequest)(nil),            // 99: tidemark.v1.ImportRequest
-	(*ImportResponse)(nil),           // 100: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 101: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 102: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 103: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 104: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 105: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 106: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 107: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 108: tidemark.v1.ListTimelinesResponse
-	(*Dialog)(nil),                   // 109: tidemark.v1.Dialog
-	(*UnreadTotals)(nil),             // 110: tidemark.v1.UnreadTotals
-	(*DialogUpdate)(nil),             // 111: tidemark.v1.DialogUpdate
-	(*UpdateDialogsRequest)(nil),     // 112: tidemark.v1.UpdateDialogsRequest
-	(*UpdateDialogsResponse)(nil),    // 113: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsRequest)(nil),       // 114: tidemark.v1.ListDialogsRequest
-	(*ListDialogsResponse)(nil),      // 115: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsRequest)(nil),       // 116: tidemark.v1.SyncDialogsRequest
-	(*SyncDialogsResponse)(nil),      // 117: tidemark.v1.SyncDialogsResponse
-	(*GetUnreadRequest)(nil),         // 118: tidemark.v1.GetUnreadRequest
-	(*UnreadQuery)(nil),              // 119: tidemark.v1.UnreadQuery
-	(*GetUnreadResponse)(nil),        // 120: tidemark.v1.GetUnreadResponse
-	(*UserUnread)(nil),               // 121: tidemark.v1.UserUnread
-	(*Progress)(nil),                 // 122: tidemark.v1.Progress
-	(*DialogChange)(nil),             // 123: tidemark.v1.DialogChange
-	(*CountTagsRequest)(nil),         // 124: tidemark.v1.CountTagsRequest
-	(*CountTagsResponse)(nil),        // 125: tidemark.v1.CountTagsResponse
-	(*TagCount)(nil),                 // 126: tidemark.v1.TagCount
-	(*MessageSummary)(nil),           // 127: tidemark.v1.MessageSummary
-	(*ReactionCount)(nil),            // 128: tidemark.v1.ReactionCount
-	(*TagMark)(nil),                  // 129: tidemark.v1.TagMark
-	nil,                              // 130: tidemark.v1.Message.AttributesEntry
-	nil,                              // 131: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 132: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 133: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 134: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 135: tidemark.v1.Consistency.Local
-	nil,                              // 136: tidemark.v1.Preview.AttributesEntry
-	nil,                              // 137: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 138: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 139: tidemark.v1.RevisedContent.AttributesEntry
-	nil,                              // 140: tidemark.v1.Dialog.AttributesEntry
-	nil,                              // 141: tidemark.v1.DialogUpdate.SetAttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 142: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 143: google.protobuf.Duration
+	(*TailEntries)(nil),              // 46: tidemark.v1.TailEntries
+	(*TailEntry)(nil),                // 47: tidemark.v1.TailEntry
+	(*TailMessages)(nil),             // 48: tidemark.v1.TailMessages
+	(*TailNotice)(nil),               // 49: tidemark.v1.TailNotice
+	(*TailCaughtUp)(nil),             // 50: tidemark.v1.TailCaughtUp
+	(*TailTrimmed)(nil),              // 51: tidemark.v1.TailTrimmed
+	(*TailUnsubscribed)(nil),         // 52: tidemark.v1.TailUnsubscribed
+	(*ChangesRequest)(nil),           // 53: tidemark.v1.ChangesRequest
+	(*ChangesResponse)(nil),          // 54: tidemark.v1.ChangesResponse
+	(*Change)(nil),                   // 55: tidemark.v1.Change
+	(*AckRequest)(nil),               // 56: tidemark.v1.AckRequest
+	(*AckItem)(nil),                  // 57: tidemark.v1.AckItem
+	(*AckResponse)(nil),              // 58: tidemark.v1.AckResponse
+	(*Cursor)(nil),                   // 59: tidemark.v1.Cursor
+	(*Preview)(nil),                  // 60: tidemark.v1.Preview
+	(*DeleteCursorsRequest)(nil),     // 61: tidemark.v1.DeleteCursorsRequest
+	(*DeleteCursorsResponse)(nil),    // 62: tidemark.v1.DeleteCursorsResponse
+	(*ListCursorsRequest)(nil),       // 63: tidemark.v1.ListCursorsRequest
+	(*ListCursorsResponse)(nil),      // 64: tidemark.v1.ListCursorsResponse
+	(*SetRecipientsRequest)(nil),     // 65: tidemark.v1.SetRecipientsRequest
+	(*SetRecipientsResponse)(nil),    // 66: tidemark.v1.SetRecipientsResponse
+	(*ListRecipientsRequest)(nil),    // 67: tidemark.v1.ListRecipientsRequest
+	(*ListRecipientsResponse)(nil),   // 68: tidemark.v1.ListRecipientsResponse
+	(*Participant)(nil),              // 69: tidemark.v1.Participant
+	(*Conversation)(nil),             // 70: tidemark.v1.Conversation
+	(*Join)(nil),                     // 71: tidemark.v1.Join
+	(*SetParticipantsRequest)(nil),   // 72: tidemark.v1.SetParticipantsRequest
+	(*SetParticipantsResponse)(nil),  // 73: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsRequest)(nil),  // 74: tidemark.v1.ListParticipantsRequest
+	(*ListParticipantsResponse)(nil), // 75: tidemark.v1.ListParticipantsResponse
+	(*FindUserRequest)(nil),          // 76: tidemark.v1.FindUserRequest
+	(*FindUserResponse)(nil),         // 77: tidemark.v1.FindUserResponse
+	(*UserTrace)(nil),                // 78: tidemark.v1.UserTrace
+	(*EraseUserRequest)(nil),         // 79: tidemark.v1.EraseUserRequest
+	(*EraseUserResponse)(nil),        // 80: tidemark.v1.EraseUserResponse
+	(*GetUserErasureRequest)(nil),    // 81: tidemark.v1.GetUserErasureRequest
+	(*GetUserErasureResponse)(nil),   // 82: tidemark.v1.GetUserErasureResponse
+	(*UserErasure)(nil),              // 83: tidemark.v1.UserErasure
+	(*Timeline)(nil),                 // 84: tidemark.v1.Timeline
+	(*UpdateTimelineRequest)(nil),    // 85: tidemark.v1.UpdateTimelineRequest
+	(*UpdateTimelineResponse)(nil),   // 86: tidemark.v1.UpdateTimelineResponse
+	(*ExplainRequest)(nil),           // 87: tidemark.v1.ExplainRequest
+	(*ExplainResponse)(nil),          // 88: tidemark.v1.ExplainResponse
+	(*Session)(nil),                  // 89: tidemark.v1.Session
+	(*Pushed)(nil),                   // 90: tidemark.v1.Pushed
+	(*InboxEntry)(nil),               // 91: tidemark.v1.InboxEntry
+	(*Replica)(nil),                  // 92: tidemark.v1.Replica
+	(*ReviseRequest)(nil),            // 93: tidemark.v1.ReviseRequest
+	(*RevisedContent)(nil),           // 94: tidemark.v1.RevisedContent
+	(*ReviseResponse)(nil),           // 95: tidemark.v1.ReviseResponse
+	(*TrimRequest)(nil),              // 96: tidemark.v1.TrimRequest
+	(*TrimResponse)(nil),             // 97: tidemark.v1.TrimResponse
+	(*Policy)(nil),                   // 98: tidemark.v1.Policy
+	(*SetPolicyRequest)(nil),         // 99: tidemark.v1.SetPolicyRequest
+	(*SetPolicyResponse)(nil),        // 100: tidemark.v1.SetPolicyResponse
+	(*ImportRequest)(nil),            // 101: tidemark.v1.ImportRequest
+	(*ImportResponse)(nil),           // 102: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 103: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 104: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 105: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 106: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 107: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 108: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 109: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 110: tidemark.v1.ListTimelinesResponse
+	(*Dialog)(nil),                   // 111: tidemark.v1.Dialog
+	(*UnreadTotals)(nil),             // 112: tidemark.v1.UnreadTotals
+	(*DialogUpdate)(nil),             // 113: tidemark.v1.DialogUpdate
+	(*UpdateDialogsRequest)(nil),     // 114: tidemark.v1.UpdateDialogsRequest
+	(*UpdateDialogsResponse)(nil),    // 115: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsRequest)(nil),       // 116: tidemark.v1.ListDialogsRequest
+	(*ListDialogsResponse)(nil),      // 117: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsRequest)(nil),       // 118: tidemark.v1.SyncDialogsRequest
+	(*SyncDialogsResponse)(nil),      // 119: tidemark.v1.SyncDialogsResponse
+	(*GetUnreadRequest)(nil),         // 120: tidemark.v1.GetUnreadRequest
+	(*UnreadQuery)(nil),              // 121: tidemark.v1.UnreadQuery
+	(*GetUnreadResponse)(nil),        // 122: tidemark.v1.GetUnreadResponse
+	(*UserUnread)(nil),               // 123: tidemark.v1.UserUnread
+	(*Progress)(nil),                 // 124: tidemark.v1.Progress
+	(*DialogChange)(nil),             // 125: tidemark.v1.DialogChange
+	(*CountTagsRequest)(nil),         // 126: tidemark.v1.CountTagsRequest
+	(*CountTagsResponse)(nil),        // 127: tidemark.v1.CountTagsResponse
+	(*TagCount)(nil),                 // 128: tidemark.v1.TagCount
+	(*MessageSummary)(nil),           // 129: tidemark.v1.MessageSummary
+	(*ReactionCount)(nil),            // 130: tidemark.v1.ReactionCount
+	(*TagMark)(nil),                  // 131: tidemark.v1.TagMark
+	nil,                              // 132: tidemark.v1.Message.AttributesEntry
+	nil,                              // 133: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 134: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 135: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 136: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 137: tidemark.v1.Consistency.Local
+	nil,                              // 138: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 139: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 140: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 141: tidemark.v1.RevisedContent.AttributesEntry
+	nil,                              // 142: tidemark.v1.Dialog.AttributesEntry
+	nil,                              // 143: tidemark.v1.DialogUpdate.SetAttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 144: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 145: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	130, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	142, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	142, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	132, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	144, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	144, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
 	11,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
 	9,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
 	10,  // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
 	8,   // 6: tidemark.v1.Message.withheld:type_name -> tidemark.v1.Withheld
-	142, // 7: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	131, // 8: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	142, // 9: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	144, // 7: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	133, // 8: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	144, // 9: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
 	13,  // 10: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	142, // 11: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	144, // 11: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
 	12,  // 12: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
 	17,  // 13: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
 	14,  // 14: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
 	18,  // 15: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	132, // 16: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	134, // 16: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
 	18,  // 17: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
 	12,  // 18: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
 	21,  // 19: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
@@ -12257,20 +12422,20 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	18,  // 23: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
 	25,  // 24: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
 	18,  // 25: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	133, // 26: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	134, // 27: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	135, // 28: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	142, // 29: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	135, // 26: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	136, // 27: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	137, // 28: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	144, // 29: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
 	0,   // 30: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
 	27,  // 31: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
 	29,  // 32: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
 	7,   // 33: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	82,  // 34: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	127, // 35: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	84,  // 34: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	129, // 35: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
 	27,  // 36: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
 	7,   // 37: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
 	34,  // 38: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	55,  // 39: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	57,  // 39: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
 	27,  // 40: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
 	1,   // 41: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
 	40,  // 42: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
@@ -12278,197 +12443,200 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	37,  // 44: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
 	26,  // 45: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
 	19,  // 46: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	82,  // 47: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	84,  // 47: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
 	7,   // 48: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	57,  // 49: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	59,  // 49: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
 	38,  // 50: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
 	40,  // 51: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
 	27,  // 52: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	82,  // 53: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	84,  // 53: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
 	43,  // 54: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
 	2,   // 55: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
 	40,  // 56: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
 	45,  // 57: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
 	26,  // 58: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	46,  // 59: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	47,  // 60: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	48,  // 61: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	49,  // 62: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	18,  // 63: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	50,  // 64: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	7,   // 65: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	27,  // 66: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	53,  // 67: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	26,  // 68: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	7,   // 69: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	67,  // 70: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	123, // 71: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	142, // 72: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
-	89,  // 73: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
-	55,  // 74: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	57,  // 75: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	19,  // 76: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	142, // 77: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	142, // 78: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	58,  // 79: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
-	7,   // 80: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	136, // 81: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
-	4,   // 82: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
-	27,  // 83: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
-	3,   // 84: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	57,  // 85: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	26,  // 86: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	19,  // 87: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	27,  // 88: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
-	4,   // 89: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	142, // 90: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
-	4,   // 91: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
-	69,  // 92: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
-	12,  // 93: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
-	68,  // 94: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	14,  // 95: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
-	27,  // 96: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
-	67,  // 97: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
-	68,  // 98: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	76,  // 99: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
-	81,  // 100: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
-	81,  // 101: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
-	5,   // 102: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
-	142, // 103: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
-	142, // 104: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
-	142, // 105: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	142, // 106: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	137, // 107: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	138, // 108: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	82,  // 109: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	7,   // 110: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	89,  // 111: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	57,  // 112: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	90,  // 113: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	87,  // 114: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	88,  // 115: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	92,  // 116: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	139, // 117: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	142, // 118: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	82,  // 119: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	143, // 120: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	143, // 121: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	143, // 122: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	143, // 123: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
-	96,  // 124: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	7,   // 125: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	7,   // 126: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	82,  // 127: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	27,  // 128: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	96,  // 129: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	82,  // 130: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	27,  // 131: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	82,  // 132: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	27,  // 133: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	6,   // 134: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	82,  // 135: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 136: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	142, // 137: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	140, // 138: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	142, // 139: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	58,  // 140: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	142, // 141: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	141, // 142: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	129, // 143: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
-	111, // 144: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	19,  // 145: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	27,  // 146: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	109, // 147: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	110, // 148: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	26,  // 149: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	27,  // 150: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	109, // 151: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	110, // 152: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	26,  // 153: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	119, // 154: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	27,  // 155: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	121, // 156: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	26,  // 157: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	110, // 158: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	122, // 159: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	27,  // 160: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
-	126, // 161: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
-	127, // 162: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	128, // 163: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
-	126, // 164: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
-	12,  // 165: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	15,  // 166: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	20,  // 167: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	28,  // 168: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	31,  // 169: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	33,  // 170: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	39,  // 171: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	42,  // 172: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	85,  // 173: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	91,  // 174: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	51,  // 175: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	54,  // 176: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	59,  // 177: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	61,  // 178: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	63,  // 179: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	65,  // 180: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	70,  // 181: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	72,  // 182: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	112, // 183: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	114, // 184: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	116, // 185: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	118, // 186: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	124, // 187: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
-	74,  // 188: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	77,  // 189: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	79,  // 190: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	83,  // 191: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	94,  // 192: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	103, // 193: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	97,  // 194: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	101, // 195: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	99,  // 196: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	105, // 197: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	107, // 198: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	14,  // 199: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	16,  // 200: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	24,  // 201: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	30,  // 202: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	32,  // 203: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	36,  // 204: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	41,  // 205: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	44,  // 206: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	86,  // 207: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	93,  // 208: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	52,  // 209: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	56,  // 210: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	60,  // 211: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	62,  // 212: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	64,  // 213: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	66,  // 214: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	71,  // 215: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	73,  // 216: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	113, // 217: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	115, // 218: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	117, // 219: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	120, // 220: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	125, // 221: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
-	75,  // 222: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	78,  // 223: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	80,  // 224: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	84,  // 225: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	95,  // 226: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	104, // 227: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	98,  // 228: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	102, // 229: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	100, // 230: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	106, // 231: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	108, // 232: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	199, // [199:233] is the sub-list for method output_type
-	165, // [165:199] is the sub-list for method input_type
-	165, // [165:165] is the sub-list for extension type_name
-	165, // [165:165] is the sub-list for extension extendee
-	0,   // [0:165] is the sub-list for field type_name
+	7,   // 59: tidemark.v1.TailResponse.shared:type_name -> tidemark.v1.Message
+	48,  // 60: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	49,  // 61: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	50,  // 62: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	51,  // 63: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	18,  // 64: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	52,  // 65: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	46,  // 66: tidemark.v1.TailEvent.entries:type_name -> tidemark.v1.TailEntries
+	47,  // 67: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
+	7,   // 68: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
+	27,  // 69: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	55,  // 70: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	26,  // 71: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	7,   // 72: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	69,  // 73: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
+	125, // 74: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	144, // 75: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	91,  // 76: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
+	57,  // 77: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	59,  // 78: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	19,  // 79: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	144, // 80: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	144, // 81: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	60,  // 82: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
+	7,   // 83: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
+	138, // 84: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	4,   // 85: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
+	27,  // 86: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	3,   // 87: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
+	59,  // 88: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	26,  // 89: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	19,  // 90: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	27,  // 91: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	4,   // 92: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
+	144, // 93: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	4,   // 94: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
+	71,  // 95: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
+	12,  // 96: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
+	70,  // 97: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	14,  // 98: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	27,  // 99: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	69,  // 100: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
+	70,  // 101: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	78,  // 102: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	83,  // 103: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
+	83,  // 104: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
+	5,   // 105: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
+	144, // 106: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	144, // 107: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	144, // 108: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	144, // 109: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	139, // 110: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	140, // 111: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	84,  // 112: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	7,   // 113: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	91,  // 114: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	59,  // 115: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	92,  // 116: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	89,  // 117: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	90,  // 118: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	94,  // 119: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	141, // 120: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	144, // 121: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	84,  // 122: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	145, // 123: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	145, // 124: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	145, // 125: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	145, // 126: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	98,  // 127: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	7,   // 128: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	7,   // 129: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	84,  // 130: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	27,  // 131: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	98,  // 132: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	84,  // 133: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	27,  // 134: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	84,  // 135: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	27,  // 136: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	6,   // 137: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	84,  // 138: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 139: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	144, // 140: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	142, // 141: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	144, // 142: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	60,  // 143: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	144, // 144: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	143, // 145: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	131, // 146: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	113, // 147: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	19,  // 148: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	27,  // 149: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	111, // 150: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	112, // 151: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	26,  // 152: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	27,  // 153: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	111, // 154: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	112, // 155: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	26,  // 156: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	121, // 157: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	27,  // 158: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	123, // 159: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	26,  // 160: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	112, // 161: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	124, // 162: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	27,  // 163: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	128, // 164: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	129, // 165: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	130, // 166: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	128, // 167: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	12,  // 168: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	15,  // 169: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	20,  // 170: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	28,  // 171: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	31,  // 172: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	33,  // 173: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	39,  // 174: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	42,  // 175: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	87,  // 176: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	93,  // 177: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	53,  // 178: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	56,  // 179: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	61,  // 180: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	63,  // 181: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	65,  // 182: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	67,  // 183: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	72,  // 184: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	74,  // 185: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	114, // 186: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	116, // 187: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	118, // 188: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	120, // 189: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	126, // 190: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	76,  // 191: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	79,  // 192: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	81,  // 193: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	85,  // 194: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	96,  // 195: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	105, // 196: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	99,  // 197: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	103, // 198: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	101, // 199: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	107, // 200: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	109, // 201: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	14,  // 202: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	16,  // 203: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	24,  // 204: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	30,  // 205: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	32,  // 206: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	36,  // 207: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	41,  // 208: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	44,  // 209: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	88,  // 210: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	95,  // 211: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	54,  // 212: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	58,  // 213: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	62,  // 214: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	64,  // 215: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	66,  // 216: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	68,  // 217: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	73,  // 218: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	75,  // 219: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	115, // 220: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	117, // 221: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	119, // 222: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	122, // 223: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	127, // 224: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	77,  // 225: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	80,  // 226: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	82,  // 227: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	86,  // 228: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	97,  // 229: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	106, // 230: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	100, // 231: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	104, // 232: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	102, // 233: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	108, // 234: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	110, // 235: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	202, // [202:236] is the sub-list for method output_type
+	168, // [168:202] is the sub-list for method input_type
+	168, // [168:168] is the sub-list for extension type_name
+	168, // [168:168] is the sub-list for extension extendee
+	0,   // [0:168] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -12517,11 +12685,11 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*TailEvent_Error)(nil),
 		(*TailEvent_Unsubscribed)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[44].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[46].OneofWrappers = []any{
 		(*ChangesRequest_Position)(nil),
 		(*ChangesRequest_Now)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[46].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[48].OneofWrappers = []any{
 		(*Change_Appended)(nil),
 		(*Change_GoneSeqId)(nil),
 		(*Change_TrimmedFirstSeqId)(nil),
@@ -12529,33 +12697,33 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*Change_Participant)(nil),
 		(*Change_Dialog)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[48].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[50].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[54].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[52].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[56].OneofWrappers = []any{
 		(*ListCursorsRequest_Timeline)(nil),
 		(*ListCursorsRequest_Reader)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[56].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[63].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[65].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[58].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[65].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[67].OneofWrappers = []any{
 		(*ListParticipantsRequest_Timeline)(nil),
 		(*ListParticipantsRequest_User)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[84].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[86].OneofWrappers = []any{
 		(*ReviseRequest_Content)(nil),
 		(*ReviseRequest_Redact)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[87].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[96].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[104].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[128].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[89].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[98].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[106].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[130].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
 			NumEnums:      7,
-			NumMessages:   135,
+			NumMessages:   137,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -21,8 +21,16 @@ type TailClient interface {
 // TailResponse is a response in the making. Its events reach the client in the order of the calls.
 type TailResponse interface {
 	AddEvent(TailEvent)
-	// AddPage adds an event with messages. The memory of the page is used again afterwards.
+	// AddPage adds an event with messages. The memory of the page is used again afterwards. A page of live messages
+	// has no Head.
 	AddPage(tag uint64, page *query.Page) error
+}
+
+// SharingResponse is a TailResponse that carries a message once, however many of its events have it.
+type SharingResponse interface {
+	// AddEntries adds an event with the entries that follow a digest, and returns about how many bytes that takes. The
+	// memory of entries is used again afterwards.
+	AddEntries(tag uint64, entries []query.LiveEntry, previous tidemark.Digest) (size int, err error)
 }
 
 // TailStatus is what each response says of the node.
@@ -41,6 +49,8 @@ type TailRequest struct {
 	// Credit is how many more messages may be sent. The stream is metered if the first request
 	// gives credit.
 	Credit uint64
+	// Patient lets the answers to Unsubscribe wait for other events, or for the next heartbeat.
+	Patient bool
 }
 
 // TailSubscription asks for the entries of one timeline.

@@ -57,13 +57,13 @@ func (p *parking) remove(f *fetch) {
 }
 
 // turn gives a subscription its turn, and parks it if that needs a run.
-func (t *tailStream) turn(s *subscription, credit uint64, response *batch) (size int, err error) {
+func (t *tailStream) turn(s *subscription, may allowance, response *batch) (size int, err error) {
 	f, see := t.parking.fetchOf(s), t.server.Guard.Sight
 	busy := f != nil && f.busy.Load()
 	if f != nil && !busy {
 		see = f.held.Sight
 	}
-	size, err = t.advance(s, see, credit, response)
+	size, err = t.advance(s, see, may, response)
 	if errors.Is(err, tidemark.ErrWithheld) {
 		t.retryLater(s)
 		err = nil

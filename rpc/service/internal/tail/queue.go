@@ -40,6 +40,10 @@ type subscription struct {
 	catchUp catchUpState
 	// retrying says that a timer will queue it.
 	retrying atomic.Bool
+	// due is its news in the present round, and waiting that for the next one. inbox says that its timeline has got
+	// references. tailStream.mu guards them.
+	due, waiting []news
+	inbox        bool
 }
 
 // catchUpState is about a subscription whose client has more than this node.

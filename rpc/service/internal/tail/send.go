@@ -25,11 +25,11 @@ func (t *tailStream) gather() (*batch, error) {
 	response := &batch{TailResponse: t.client.NewResponse()}
 	size := 0
 	for size < ResponseBytes && response.count < ResponseEvents {
-		s, credit := t.next(response)
+		s, due, credit := t.next(response)
 		if s == nil || t.ctx.Err() != nil {
 			break
 		}
-		n, err := t.turn(s, credit, response)
+		n, err := t.serve(s, due, credit, response)
 		if err != nil {
 			return nil, err
 		}
@@ -39,9 +39,9 @@ func (t *tailStream) gather() (*batch, error) {
 }
 
 // next moves the answers to requests into the response, and takes the next subscription out of the
-// queue, with how much may be sent of it; nil if there is none. The answers come first, so nothing
+// queue, with its news and how much may be sent of it; nil if there is none. The answers come first, so nothing
 // follows the one that ends a subscription.
-func (t *tailStream) next(response *batch) (*subscription, uint64) {
+func (t *tailStream) next(response *batch) (*subscription, []news, uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if len(t.notes) > 0 {
@@ -52,36 +52,54 @@ func (t *tailStream) next(response *batch) (*subscription, uint64) {
 		t.notes = t.notes[n:]
 		signal(t.room)
 		if len(t.notes) > 0 {
-			return nil, 0
+			return nil, nil, 0
 		}
 	}
 	t.unpark()
 	for {
+		for p := range t.rounds {
+			t.rounds[p].begin(&t.queue)
+		}
 		s := t.queue.pop()
 		if s == nil {
-			return nil, 0
+			return nil, nil, 0
 		}
 		s.queued = false
+		due := t.rounds[s.priority].take(s)
 		if s.ended {
 			continue
 		}
 		if !t.metered {
-			return s, math.MaxUint64
+			return s, due, math.MaxUint64
 		}
-		return s, t.credit
+		return s, due, t.credit
 	}
+}
+
+// allowance bounds a turn that reads the store.
+type allowance struct {
+	credit uint64
+	// until is the last entry of the subscription's round, or 0. Later entries have news of their own.
+	until tidemark.SeqID
+}
+
+// limit returns how many messages the turn may read.
+func (a allowance) limit(s *subscription) int {
+	switch {
+	case s.notifyOnly || s.fromNewest:
+		return 0
+	case a.until > s.position:
+		return int(min(pageMessages, a.credit, uint64(a.until-s.position)))
+	}
+	return int(min(pageMessages, a.credit))
 }
 
 // advance sends what one turn of a subscription has, and queues it again if there is more. It
 // returns about how many bytes that is.
-func (t *tailStream) advance(s *subscription, see seer, credit uint64, response *batch) (size int, err error) {
-	limit := int(min(uint64(pageMessages), credit))
-	if s.notifyOnly || s.fromNewest {
-		limit = 0
-	}
+func (t *tailStream) advance(s *subscription, see seer, may allowance, response *batch) (size int, err error) {
 	memory := query.TakePageMemory()
 	defer memory.Release()
-	page, sight, err := t.readAllowed(s, see, limit, memory)
+	page, sight, err := t.readAllowed(s, see, may.limit(s), memory)
 	if sight == nil {
 		return 0, err
 	}
@@ -94,12 +112,12 @@ func (t *tailStream) advance(s *subscription, see seer, credit uint64, response 
 	}
 	s.skipRemoved(&page.Head, response)
 	if page.Head.Last > s.position {
-		if credit == 0 {
+		if may.credit == 0 {
 			t.waitForCredit(s)
 			return 0, nil
 		}
 		var sent bool
-		if size, sent, err = t.sendTrailBefore(s, &page, response); err != nil || !sent {
+		if size, sent, err = t.sendTrailBefore(s, page.Applied, response); err != nil || !sent {
 			return size, err
 		}
 		n, err := t.emit(s, &page, response)
@@ -112,6 +130,8 @@ func (t *tailStream) advance(s *subscription, see seer, credit uint64, response 
 		s.newest = query.Point{SeqID: s.position, Digest: page.Head.Digest}
 	}
 	switch {
+	case s.position < page.Head.Last && s.position == may.until && s.live:
+		s.newest = query.Point{SeqID: s.position, Digest: page.Messages[len(page.Messages)-1].Digest}
 	case s.position < page.Head.Last:
 		s.live = false
 		t.ready(s)

@@ -1,5 +1,6 @@
-// Package tail serves subscriptions to timelines. A subscription is a position, from which its stream reads the
-// store when the timeline has changed. rpc/service/DESIGN.md gives the reasons.
+// Package tail serves subscriptions to timelines. A subscription is a position, from which its stream continues when
+// the timeline has changed: with the recent commits, or else from the store.
+// rpc/service/DESIGN.md gives the reasons.
 //
 // The exported names that begin with Tail are also those of package service.
 package tail
@@ -57,6 +58,8 @@ type Guard interface {
 	// Sight returns the store as a tail with the permissions sees it. It never waits for the archive: a page ends
 	// before a run that is not at hand, and a read that has nothing without it returns a *query.ArchivedError.
 	Sight(ctx context.Context, p *access.Permissions) query.Sight
+	// Withholds reports whether a sight may hide expired content now.
+	Withholds() bool
 	// Counted counts a refusal by a sight, and returns it.
 	Counted(ctx context.Context, err error) error
 	// Rechecks returns a channel that tells an idle stream to ask again; nil if permissions never change.

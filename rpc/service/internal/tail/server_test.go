@@ -2,6 +2,7 @@ package tail
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -37,6 +38,11 @@ type bench struct {
 	committed   atomic.Uint64
 	permissions atomic.Pointer[access.Permissions]
 	sent        int
+	// model hears only names, so its subscriptions read the store.
+	model *Tails
+	// reads counts the pages that were read from the store.
+	reads     atomic.Int64
+	withholds atomic.Bool
 }
 
 // onBench runs a test in virtual time.
@@ -45,7 +51,9 @@ func onBench(t *testing.T, test func(*testing.T, *bench)) {
 	synctest.Test(t, func(t *testing.T) {
 		b := &bench{t: t, store: storetest.Open(t, nil)}
 		tails := NewTails()
-		b.Machine = fsm.New(b.store, fsm.Options{Changed: tails.Changed})
+		b.store.WatchCommits(tails)
+		b.model = NewTails()
+		b.Machine = fsm.New(b.store, fsm.Options{Changed: b.model.Changed})
 		b.permissions.Store(access.Unrestricted)
 		b.server = &Server{
 			Tails: tails, Node: b, Store: b.store, Guard: b, Admission: b,
@@ -63,7 +71,12 @@ func (b *bench) Sight(context.Context, *access.Permissions) query.Sight { return
 func (b *bench) Counted(_ context.Context, err error) error             { return err }
 func (b *bench) Rechecks() <-chan time.Time                             { return time.Tick(recheck) }
 func (b *bench) RefuseSubscription(int64) error                         { return tidemark.ErrOverloaded }
-func (b *bench) WaitPage(context.Context, int64) (func(), error)        { return func() {}, nil }
+func (b *bench) Withholds() bool                                        { return b.withholds.Load() }
+
+func (b *bench) WaitPage(context.Context, int64) (func(), error) {
+	b.reads.Add(1)
+	return func() {}, nil
+}
 
 func (b *bench) Permissions(context.Context) (*access.Permissions, error) {
 	return b.permissions.Load(), nil
@@ -119,15 +132,19 @@ type follower struct {
 }
 
 type response struct {
-	events  []string
-	failure error
-	status  TailStatus
+	events []string
+	// contents has each message in full, after its tag and the digest before it.
+	contents []string
+	failure  error
+	status   TailStatus
 }
 
-func (b *bench) follow(first TailRequest) *follower {
+func (b *bench) follow(first TailRequest) *follower { return b.followAt(b.server, first) }
+
+func (b *bench) followAt(server *Server, first TailRequest) *follower {
 	f := &follower{t: b.t, requests: make(chan TailRequest), responses: make(chan response), ended: make(chan error, 1)}
 	f.ctx, f.cancel = context.WithCancel(b.t.Context())
-	go func() { f.ended <- b.server.Serve(f.ctx, f) }()
+	go func() { f.ended <- server.Serve(f.ctx, f) }()
 	f.requests <- first
 	return f
 }
@@ -176,18 +193,26 @@ func (r *response) AddEvent(e TailEvent) {
 func (r *response) AddPage(tag uint64, page *query.Page) error {
 	first, last := page.Messages[0].SeqID, page.Messages[len(page.Messages)-1].SeqID
 	r.events = append(r.events, fmt.Sprintf("%d:%d-%d", tag, first, last))
+	previous := page.PreviousDigest
+	for _, m := range page.Messages {
+		text, err := json.Marshal(m)
+		if err != nil {
+			return err
+		}
+		r.contents = append(r.contents, fmt.Sprintf("%d:%x %s", tag, previous, text))
+		previous = m.Digest
+	}
 	return nil
 }
 
-// want reads all that is sent without time passing, and compares it.
-func (f *follower) want(events string) {
-	f.t.Helper()
-	var got []string
+// read returns all that is sent without time passing.
+func (f *follower) read() (got, contents []string) {
 	for more := true; more; {
 		synctest.Wait()
 		select {
 		case r := <-f.responses:
 			got = append(got, r.events...)
+			contents = append(contents, r.contents...)
 			f.status = r.status
 			if r.failure != nil {
 				f.failure = r.failure
@@ -196,6 +221,13 @@ func (f *follower) want(events string) {
 			more = false
 		}
 	}
+	return got, contents
+}
+
+// want reads, and compares the events.
+func (f *follower) want(events string) {
+	f.t.Helper()
+	got, _ := f.read()
 	if text := strings.Join(got, " "); text != events {
 		f.t.Fatalf("got %q, want %q", text, events)
 	}

@@ -29,9 +29,9 @@ const (
 )
 
 // tailStream runs one Tail. One goroutine receives and keeps the subscriptions; the caller's own
-// sends. It takes the subscriptions that may have something to send in turn, and reads each one's
-// next page from the store at its own position. Therefore a slow client costs one response and, for
-// each subscription, the note that it has to be looked at.
+// sends. It takes the subscriptions that may have something to send in turn, and gets each one's
+// next page from the recent commits or the store, at its own position. Therefore a slow client costs
+// one response and, for each subscription, the note that it has to be looked at.
 type tailStream struct {
 	server *Server
 	client TailClient
@@ -47,13 +47,17 @@ type tailStream struct {
 	// permissions are those that all subscriptions were last compared with. They belong to the sender.
 	permissions *access.Permissions
 	parking     parking
-	// woken says that Tails is about to wake the sender. Tails.topicsMu guards it.
-	woken bool
+	page        livePage
+	// woken says that Tails is about to wake the sender, and arrivals is what it has found of one commit so far.
+	// Tails.topicsMu guards them.
+	woken    bool
+	arrivals []arrival
 
 	// mu guards the fields below.
 	mu            sync.Mutex
 	subscriptions map[uint64]*subscription
 	queue         readyQueue
+	rounds        [priorities]round
 	// trails are the subscriptions that precede all others, or nil: see sendTrailBefore.
 	trails [2]*subscription
 	// notes are answers to requests.
@@ -196,8 +200,17 @@ func (t *tailStream) take(request *TailRequest) error {
 			t.note(TailEvent{Tag: asked.Tag, Kind: TailFailed, Err: err})
 		}
 	}
-	signal(t.wake)
+	if !request.Patient || len(request.Subscribe) > 0 || request.Credit > 0 || t.hasManyNotes() {
+		signal(t.wake)
+	}
 	return nil
+}
+
+// hasManyNotes reports whether the answers fill a response.
+func (t *tailStream) hasManyNotes() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.notes) >= ResponseEvents
 }
 
 // maxCredit is the most that a client can have: more than it can ever use.
@@ -272,7 +285,7 @@ func (t *tailStream) subscribe(asked *TailSubscription) error {
 		tails.leave(s)
 		return nil
 	}
-	t.ready(s)
+	t.enqueue(s)
 	return nil
 }
 
@@ -343,16 +356,30 @@ func (t *tailStream) ready(s *subscription) {
 	}
 }
 
-// enqueue puts a subscription in the queue. It reports false if it is there already, or has ended.
+// enqueue puts a subscription in the queue, for a read of the store. It reports false if it is there already, or has
+// ended.
 func (t *tailStream) enqueue(s *subscription) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.rounds[s.priority].take(s)
 	if s.queued || s.ended {
 		return false
 	}
 	s.queued = true
 	t.queue.push(s)
 	return true
+}
+
+// takeArrivals shows the sender all news of a commit at once. The caller holds Tails.topicsMu.
+func (t *tailStream) takeArrivals() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for i := range t.arrivals {
+		a := &t.arrivals[i]
+		t.rounds[a.subscription.priority].add(a)
+	}
+	clear(t.arrivals)
+	t.arrivals = t.arrivals[:0]
 }
 
 // following reports whether there are subscriptions.
@@ -366,5 +393,6 @@ func (t *tailStream) following() bool {
 func (t *tailStream) idle() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.queue.len() == 0 && t.parking.empty()
+	hasNews := slices.ContainsFunc(t.rounds[:], func(r round) bool { return len(r.waiting) > 0 })
+	return !hasNews && t.queue.len() == 0 && t.parking.empty()
 }

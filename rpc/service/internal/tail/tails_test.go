@@ -37,7 +37,7 @@ func (t *Tails) pass() {
 	changed, all := t.changed, t.all
 	t.changed, t.all = nil, false
 	t.mu.Unlock()
-	t.wake(changed, all)
+	t.wake(nil, changed, all)
 }
 
 func TestTailsWakeWhoWaits(t *testing.T) {

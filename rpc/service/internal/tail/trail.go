@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/internal/query"
 )
 
 // trails are the timelines that say who has lost access.
@@ -17,19 +16,19 @@ var trails = [...]tidemark.TimelineID{tidemark.AuditTrail, tidemark.RemovalTrail
 // It returns about how many bytes it has added. If a trail has more than one page to send, it reports false and
 // queues s again.
 func (t *tailStream) sendTrailBefore(
-	s *subscription, page *query.Page, response *batch,
+	s *subscription, applied uint64, response *batch,
 ) (size int, sent bool, err error) {
 	t.mu.Lock()
 	followed := t.trails
 	t.mu.Unlock()
-	if slices.Contains(followed[:], s) || page.Applied <= t.trailSent {
+	if slices.Contains(followed[:], s) || applied <= t.trailSent {
 		return 0, true, nil
 	}
 	for _, trail := range followed {
 		if trail == nil {
 			continue
 		}
-		n, err := t.turn(trail, maxCredit, response)
+		n, err := t.turn(trail, allowance{credit: maxCredit}, response)
 		if size += n; err != nil {
 			return 0, false, err
 		}
@@ -40,7 +39,14 @@ func (t *tailStream) sendTrailBefore(
 		}
 	}
 	if followed != [len(trails)]*subscription{} {
-		t.trailSent = page.Applied
+		t.trailSent = applied
 	}
 	return size, true, nil
+}
+
+// trailsAreSent reports whether the client has the trails up to all commits of which the stream has news.
+func (t *tailStream) trailsAreSent() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return !slices.ContainsFunc(t.trails[:], func(s *subscription) bool { return s != nil && (s.queued || !s.live) })
 }
