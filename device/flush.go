@@ -14,12 +14,14 @@ import (
 const flushTime = time.Second
 
 // Signal sends a signal such as "typing", and does not wait. It may be lost or refused without notice: Call tells the
-// outcome. Signal fails with ErrOffline unless there is a connection.
+// outcome. The sender is USER#DEVICE by default. Signal fails with ErrOffline unless there is a connection.
 func (d *Device) Signal(signal *pb.SignalRequest) error {
 	d.mu.Lock()
 	s := d.session
 	d.mu.Unlock()
-	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_Signal{Signal: proto.CloneOf(signal)}}
+	own := &pb.SignalRequest{Sender: d.replica.ledger.Reader()}
+	proto.Merge(own, signal)
+	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_Signal{Signal: own}}
 	switch {
 	case len(signal.GetTimelines()) == 0:
 		return tidemark.Invalid("timelines", "must not be empty")
