@@ -21,7 +21,7 @@ import (
 // SetParticipants, ListParticipants, UpdateDialogs, ListDialogs, SyncDialogs, GetUnread, CountTags, Signal and
 // GetPresence. For any other its error wraps [tidemark.ErrInvalid].
 func (c *Client) Forward(ctx context.Context, method string, request, reply proto.Message) error {
-	kind := call{name: path.Base(method), repeatable: true, forwarded: true}
+	kind := call{name: path.Base(method), repeatable: true, forwarded: true, first: forwarding.AttemptOf(ctx)}
 	switch request := request.(type) {
 	case *pb.AppendRequest, *pb.ReviseRequest, *pb.UpdateDialogsRequest:
 		kind.write = true

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"tidemark"
+	"tidemark/internal/api/forwarding"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -61,17 +62,27 @@ type call struct {
 	named bool
 	// node is the only node to ask, or nil for any.
 	node *endpoint
+	// first, if not nil, is an attempt that the caller has made itself.
+	first *forwarding.Attempt
 }
 
 // do repeats attempt until it succeeds, fails with an error that a retry would repeat, or ctx ends.
 func do[T any](
 	ctx context.Context, c *Client, call call, attempt func(context.Context, *endpoint) (T, error),
 ) (result T, err error) {
+	r := retrier{c: c, call: call, wait: backoff{base: c.options.backoffBase, limit: c.options.backoffMax}}
+	if call.first != nil {
+		if err := r.resume(ctx, call.first); err != nil {
+			return result, err
+		}
+	}
 	if err := c.begin(); err != nil {
+		if r.maybe {
+			return result, r.unknown(err)
+		}
 		return result, fmt.Errorf("%s: %w", call.name, err)
 	}
 	defer c.calls.Done()
-	r := retrier{c: c, call: call, wait: backoff{base: c.options.backoffBase, limit: c.options.backoffMax}}
 	for {
 		r.skipLastMoment(ctx)
 		if err := r.ended(ctx); err != nil {
@@ -84,22 +95,31 @@ func do[T any](
 			c.budget.successes.Add(1)
 			return result, nil
 		}
-		if err := r.conclude(ctx, node, f); err != nil {
+		if err := r.afterFailure(ctx, node, f); err != nil {
 			return result, err
 		}
-		asked, overloaded := f.retryAfter, errors.Is(f.err, tidemark.ErrOverloaded)
-		if !overloaded && !r.awaitsArchive() && !f.isWithheld() && call.node == nil && c.nodes.hasOther(node) {
-			// The pause is for this node. Another one may answer at once.
-			asked = 0
-		}
-		var early <-chan struct{}
-		if call.write {
-			early = c.nodes.otherLeads(node, f, r.wait.failures)
-		}
-		if c.sleep(ctx, r.wait.next(asked), early); overloaded {
-			c.awaitBudget(ctx, &r.wait)
-		}
 	}
+}
+
+// afterFailure returns the error of the call if a failure ends it. Otherwise it pauses before the next attempt.
+func (r *retrier) afterFailure(ctx context.Context, node *endpoint, f *failure) error {
+	if err := r.conclude(ctx, node, f); err != nil {
+		return err
+	}
+	c, call := r.c, &r.call
+	asked, overloaded := f.retryAfter, errors.Is(f.err, tidemark.ErrOverloaded)
+	if !overloaded && !r.awaitsArchive() && !f.isWithheld() && call.node == nil && c.nodes.hasOther(node) {
+		// The pause is for this node. Another one may answer at once.
+		asked = 0
+	}
+	var early <-chan struct{}
+	if call.write {
+		early = c.nodes.otherLeads(node, f, r.wait.failures)
+	}
+	if c.sleep(ctx, r.wait.next(asked), early); overloaded {
+		c.awaitBudget(ctx, &r.wait)
+	}
+	return nil
 }
 
 // timelineMethod is a method of the TimelineService, such as pb.TimelineServiceClient.Trim.

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"tidemark"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -21,7 +22,7 @@ func IfHistoryOf(ctx context.Context, position tidemark.Position) context.Contex
 	return metadata.AppendToOutgoingContext(ctx, ifHistoryOf, string(position.Token()))
 }
 
-const ifHistoryOf = "tidemark-if-history-of-bin"
+const ifHistoryOf = wire.HistoryKey
 
 // isBound reports whether ctx comes from IfHistoryOf.
 func isBound(ctx context.Context) bool {

@@ -82,7 +82,14 @@ type transition struct {
 	// delivered counts the records that the commands write beyond one each, such as references. Each
 	// counts as deliveredBytes. Machine.Weigh must foresee them.
 	delivered int
-	planted   *plantedState
+	// begun counts the commands so far, and the parts of an Acks.
+	begun   int
+	planted *plantedState
+}
+
+func (t *transition) beginCommand() {
+	t.batch.BeginCommand(t.index, t.begun)
+	t.begun++
 }
 
 // deliveredBytes is the size of one reference against maxBatchBytes: roughly the bytes that it and
@@ -170,7 +177,7 @@ func (r *run) applyCommands(e *raftlog.Entry) []any {
 		if at == 0 {
 			r.decodeGroup(e, decoded.commands, i)
 		}
-		r.batch.BeginCommand(e.Index, i)
+		t.beginCommand()
 		if results[i], err = t.apply(&scratch.group[at]); err != nil {
 			archived, ok := errors.AsType[*query.ArchivedError](err)
 			if !ok {
@@ -226,6 +233,8 @@ func (t *transition) apply(c *command) (any, error) {
 		return boxed(t.appendBatch(&c.batch))
 	case kindAck:
 		return boxed(t.ack(&c.ack))
+	case kindAcks:
+		return boxed(t.acks(c.acks))
 	case kindNoop:
 		return NoopResult{}, nil
 	case kindRaiseLevel:

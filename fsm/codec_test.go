@@ -176,6 +176,7 @@ var golden = []struct {
 	{"erase-user", someErasure.Encode(), command{kind: kindEraseUser, eraseUser: &someErasure}},
 	{"record-erasure", someRecord.Encode(), command{kind: kindRecordErasure, recordErasure: &someRecord}},
 	{"count-erased", someCounted.Encode(), command{kind: kindCountErased, countErased: &someCounted}},
+	{"acks", someAcks.Encode(), command{kind: kindAcks, acks: &someAcks}},
 	{"tend-users", TendUsers{ForgetBefore: 1}.Encode(), command{kind: kindTendUsers, tendUsers: &TendUsers{1}}},
 	{"set-participants-dialogs", someJoin.Encode(), command{kind: kindParticipants, participants: &someJoin}},
 	{"update-dialogs-tags", someTagMarks.Encode(), command{kind: kindUpdateDialogs, updateDialogs: &someTagMarks}},
@@ -439,3 +440,5 @@ func TestGrows(t *testing.T) {
 }
 
 var someCounted = CountErased{User: "bob", Command: DeleteTimeline{Timeline: "inbox/bob"}.Encode()}
+
+var someAcks = Acks{Acks: []Ack{someAck, {Reader: "ann", Partial: true}}}

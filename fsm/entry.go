@@ -149,7 +149,7 @@ func decodeCommand(data []byte, cmd *command) error {
 func Grows(command []byte) bool {
 	kind, _, _ := protowire.ConsumeTag(command)
 	switch kind {
-	case kindAck, kindNoop, kindRaiseLevel, kindTrim, kindDelete, kindSetPolicy,
+	case kindAck, kindAcks, kindNoop, kindRaiseLevel, kindTrim, kindDelete, kindSetPolicy,
 		kindTrimChanges, kindNameCluster, kindDeleteCursors, kindTidy, kindSettle, kindChangeAccess,
 		kindArchive, kindTendArchive, kindCleanUp, kindEraseUser, kindRecordErasure:
 		return false

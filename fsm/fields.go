@@ -44,6 +44,7 @@ const (
 	kindRecordErasure = 29
 	kindTendUsers     = 30
 	kindCountErased   = 31
+	kindAcks          = 32
 )
 
 // kindNames has the name of each kind, for errors.
@@ -78,6 +79,7 @@ var kindNames = [...]string{
 	kindRecordErasure: "record_erasure",
 	kindTendUsers:     "tend_users",
 	kindCountErased:   "count_erased",
+	kindAcks:          "acks",
 }
 
 // Encode returns the command for AppendEntry, as do the methods below.
@@ -149,6 +151,7 @@ type command struct {
 	recordErasure *RecordErasure
 	tendUsers     *TendUsers
 	countErased   *CountErased
+	acks          *Acks
 }
 
 func (cmd *command) fields(c *coder.Coder) {
@@ -159,6 +162,8 @@ func (cmd *command) fields(c *coder.Coder) {
 		cmd.batch.fields(c)
 	case kindAck:
 		cmd.ack.fields(c)
+	case kindAcks:
+		allocated(&cmd.acks).fields(c)
 	case kindRaiseLevel:
 		coder.Number(c, 1, &cmd.raiseLevel.Level)
 	case kindSetRecipients:

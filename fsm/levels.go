@@ -102,6 +102,8 @@ const (
 	// LevelExactErasures adds CountErased. The state machine keeps the counts of an erasure that starts at this level,
 	// and puts them into the audit record of its end.
 	LevelExactErasures uint32 = 20
+	// LevelAcks adds Acks.
+	LevelAcks uint32 = 20
 )
 
 // Level is the feature level that this version knows.

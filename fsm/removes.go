@@ -30,7 +30,7 @@ func removes(encoded []byte) bool {
 	switch kind, _, _ := protowire.ConsumeTag(encoded); kind {
 	case kindAppend, kindAppendBatch, kindNoop:
 		return false
-	case kindAck, kindUpdateDialogs:
+	case kindAck, kindAcks, kindUpdateDialogs:
 		c := spareCommands.Get().(*command)
 		defer c.release()
 		return decodeCommand(encoded, c) != nil || c.hides()
@@ -40,10 +40,17 @@ func removes(encoded []byte) bool {
 
 // hides reports whether a change of cursors or dialogs can hide messages, or replace the text of a dialog's attributes.
 func (c *command) hides() bool {
-	if c.kind == kindAck {
-		return slices.ContainsFunc(c.ack.Items, func(item AckItem) bool { return item.Floor != nil })
+	switch c.kind {
+	case kindAck:
+		return c.ack.hides()
+	case kindAcks:
+		return slices.ContainsFunc(c.acks.Acks, Ack.hides)
 	}
 	return slices.ContainsFunc(c.updateDialogs.Items, func(item DialogItem) bool {
 		return item.Floor != 0 || item.HideBefore != 0 || len(item.SetAttributes)+len(item.RemoveAttributes) > 0
 	})
+}
+
+func (a Ack) hides() bool {
+	return slices.ContainsFunc(a.Items, func(item AckItem) bool { return item.Floor != nil })
 }

@@ -22,6 +22,8 @@ func TestRemoves(t *testing.T) {
 		"no-op":                {Noop{}.Encode(), false},
 		"marks":                {ack(AckItem{Delivered: seq(2), Read: seq(1)}), false},
 		"reading a dialog":     {dialog(tidemark.DialogUpdate{Read: 3}), false},
+		"marks of many":        {Acks{[]Ack{{}, {Items: []AckItem{{Read: seq(1)}}}}}.Encode(), false},
+		"a floor among them":   {Acks{[]Ack{{}, {Items: []AckItem{{Floor: seq(1)}}}}}.Encode(), true},
 		"floor":                {ack(AckItem{Floor: seq(2)}), true},
 		"clearing a dialog":    {dialog(tidemark.DialogUpdate{Floor: 3}), true},
 		"hiding a dialog":      {dialog(tidemark.DialogUpdate{HideBefore: 3}), true},

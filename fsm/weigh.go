@@ -51,6 +51,8 @@ func (s scale) weigh(c *command) (raftlog.Load, error) {
 		return s.deletion(&c.deleteTimeline)
 	case kindAck: // its reader takes turns as a conversation does
 		return raftlog.Load{Weight: 1 + len(c.ack.Items), Timeline: tidemark.TimelineID(c.ack.Reader)}, nil
+	case kindAcks:
+		return c.acks.load(), nil
 	case kindUpdateDialogs:
 		return dialogsLoad(c.updateDialogs), nil
 	case kindImport:

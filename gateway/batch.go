@@ -2,12 +2,18 @@ package gateway
 
 import (
 	"context"
+	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/api/forwarding"
+	"tidemark/internal/api/multiplex"
 	"tidemark/internal/api/relay"
+	"tidemark/internal/api/requests"
+	"tidemark/internal/overload"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -27,29 +33,144 @@ type batchedWrite struct {
 	done func(reply proto.Message, err error)
 }
 
-func (w *batchedWrite) call() relay.Call {
-	if w.append != nil {
-		return relay.Call{Method: pb.TimelineService_Append_FullMethodName, Request: w.append, Reply: &pb.AppendResponse{}}
-	}
-	return relay.Call{Method: pb.TimelineService_Ack_FullMethodName, Request: w.ack, Reply: &pb.AckResponse{}}
-}
-
-// start begins a write. It never blocks.
+// start begins a write, and never blocks. Only a write that must wait for something gets a goroutine: for the guard, for
+// its turn, or for a retry.
 func (c *cluster) start(w *batchedWrite) {
-	g := w.session.gateway
-	g.workers.Go(func() {
-		ctx := context.WithValue(withToken(g.ctx, w.token), sessionKey{}, w.session)
-		if !w.history.IsZero() {
-			ctx = client.IfHistoryOf(ctx, tidemark.Position{History: w.history})
-		}
-		call := w.call()
-		if err := c.Invoke(ctx, call.Method, call.Request, call.Reply); err != nil {
-			w.done(nil, err)
-			return
-		}
-		w.done(call.Reply, nil)
-	})
+	f := &flight{batchedWrite: w, cluster: c, began: time.Now()}
+	if w.append != nil {
+		f.Method, f.Request, f.Reply = pb.TimelineService_Append_FullMethodName, w.append, &pb.AppendResponse{}
+	} else {
+		f.Method, f.Request, f.Reply = pb.TimelineService_Ack_FullMethodName, w.ack, &pb.AckResponse{}
+	}
+	if requests.CheckSize(f.Request) == nil && (w.append == nil || c.guard.allowsAtOnce(w.session)) {
+		f.send()
+	} else {
+		w.session.gateway.workers.Go(f.judge)
+	}
 }
 
 // hurry ends the wait of acknowledgements for other writes. It never blocks.
-func (c *cluster) hurry() {}
+func (c *cluster) hurry() { c.shared.Hurry() }
+
+// allowsAtOnce is judge for an append that needs no question. If it reports false, it has changed nothing.
+func (g *guard) allowsAtOnce(s *session) bool {
+	if !g.checksWrites() || slices.Contains(g.unchecked, s.user) {
+		return true
+	}
+	return g.backend == nil && s.postponed() == nil && g.rates.take(s.user, 1) == 0
+}
+
+// flight takes a batchedWrite through the steps of cluster.Invoke.
+type flight struct {
+	*batchedWrite
+	relay.Call
+	cluster *cluster
+	// admitted is when the write got its place and its turn.
+	began, admitted time.Time
+	share           share
+	route           forwarding.Route
+}
+
+func (f *flight) caller() overload.Client {
+	return overload.Client{Class: classOf(f.Method), Principal: f.token}
+}
+
+func (f *flight) ofSession() context.Context {
+	return context.WithValue(f.session.gateway.ctx, sessionKey{}, f.session)
+}
+
+// ofCall returns the context for the SDK.
+func (f *flight) ofCall() context.Context {
+	ctx := withToken(f.ofSession(), f.token)
+	if f.history.IsZero() {
+		return ctx
+	}
+	return client.IfHistoryOf(ctx, tidemark.Position{History: f.history})
+}
+
+// judge waits for the guard.
+func (f *flight) judge() {
+	writes := writesOf(f.Request)
+	err := requests.CheckSize(f.Request)
+	if err == nil {
+		err = f.cluster.guard.judge(withToken(f.ofSession(), f.token), writes)
+	}
+	if err == nil {
+		err = withhold(f.Request, writes)
+	}
+	if err != nil {
+		f.end(err)
+		return
+	}
+	f.send()
+}
+
+// send makes the first attempt, or leaves the write to a goroutine that waits for its turn.
+func (f *flight) send() {
+	c := f.cluster
+	if !f.enterNow() {
+		f.session.gateway.workers.Go(func() { f.end(c.forward(f.ofCall(), f.Method, f.Request, f.Reply)) })
+		return
+	}
+	attempt := multiplex.Write{
+		Token: f.token, Method: f.Method, Request: f.Request, Lean: f.lean, Patient: f.ack != nil, Done: f.answered,
+	}
+	if !f.history.IsZero() {
+		attempt.IfHistoryOf = tidemark.Position{History: f.history}.Token()
+	}
+	if f.route = forwarding.RouteOf(c.devices); !c.shared.Start(f.route, attempt) {
+		f.answered(nil, multiplex.ErrNotBegun)
+	}
+}
+
+// enterNow reports whether the write has its turn. leave must then follow.
+func (f *flight) enterNow() (ok bool) {
+	c := f.cluster
+	if f.share, ok = c.conversations.enterNow(f.append.GetTimeline(), f.token); !ok {
+		return false
+	}
+	if ok = c.calls.enterNow(f.caller()); !ok {
+		c.conversations.leave(f.share)
+	}
+	f.admitted = time.Now()
+	return ok
+}
+
+// answered takes the outcome of the first attempt.
+func (f *flight) answered(response []byte, err error) {
+	if err == nil {
+		err = multiplex.Decode(response, f.Reply, false)
+	}
+	if failure := err; failure != nil {
+		f.session.gateway.workers.Go(func() { f.leave(f.retry(failure)) })
+		return
+	}
+	f.route.Succeeded()
+	f.leave(nil)
+}
+
+// retry has the SDK go on after the first attempt.
+func (f *flight) retry(failure error) error {
+	ctx, cancel := context.WithDeadline(f.ofCall(), f.admitted.Add(callTimeout))
+	defer cancel()
+	if failure != multiplex.ErrNotBegun {
+		ctx = forwarding.After(ctx, f.route, failure)
+	}
+	return relay.Told(f.cluster.devices.Forward(ctx, f.Method, f.Request, f.Reply))
+}
+
+func (f *flight) leave(err error) {
+	c := f.cluster
+	c.calls.ended(f.Method, f.admitted, err)
+	c.calls.leave(f.caller())
+	c.conversations.leave(f.share)
+	f.end(err)
+}
+
+func (f *flight) end(err error) {
+	f.cluster.count(f.ofSession(), f.Request, err, time.Since(f.began))
+	if err != nil {
+		f.Reply = nil
+	}
+	f.done(f.Reply, err)
+}

@@ -61,12 +61,29 @@ func (c calls) do(ctx context.Context, token, method string, call func(context.C
 	defer c.leave(caller)
 	began := time.Now()
 	err = call(ctx)
+	c.ended(method, began, err)
+	return err
+}
+
+// ended tells the congestion of a call, before that leaves.
+func (c calls) ended(method string, began time.Time, err error) {
 	now, took := time.Now(), time.Duration(0)
 	if err == nil && method == pb.TimelineService_Append_FullMethodName {
 		took = max(now.Sub(began), 1)
 	}
 	c.congestion.Ended(now, took)
-	return err
+}
+
+// enterNow is enter for a call that cannot wait. It reports whether the call has its turn.
+func (c calls) enterNow(caller overload.Client) bool {
+	if c.admitted.TryTake(caller, 1) != nil {
+		return false
+	}
+	entered := c.underWay.TakeNow(caller, 1)
+	if !entered {
+		c.admitted.Release(caller, 1)
+	}
+	return entered
 }
 
 // enter waits for the turn of a call, or refuses it. leave must follow a success, with the returned caller.

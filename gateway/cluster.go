@@ -3,7 +3,6 @@ package gateway
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -88,19 +87,7 @@ func tokenOf(ctx context.Context) string {
 
 // Invoke implements grpc.ClientConnInterface. It passes on a call with the token of ctx.
 func (c *cluster) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) (err error) {
-	switch request := request.(type) {
-	case *pb.SyncRequest:
-		request.MaxBytes = boundAnswer(request.GetMaxBytes())
-	case *pb.ReadRequest:
-		request.MaxBytes = boundAnswer(request.GetMaxBytes())
-	case *pb.ListCursorsRequest:
-		request.PageSize = min(request.GetPageSize(), maxAnswerCursors)
-		if request.GetWithPreviews() { // an older node knows neither field
-			request.MaxBytes = boundAnswer(request.GetMaxBytes())
-		}
-	case *pb.ListParticipantsRequest:
-		request.PageSize = min(request.GetPageSize(), maxAnswerCursors)
-	}
+	boundAnswer(request)
 	began := time.Now()
 	defer func() { c.count(ctx, request.(proto.Message), err, time.Since(began)) }()
 	if err := requests.CheckSize(request.(proto.Message)); err != nil {
@@ -147,11 +134,29 @@ func (c *cluster) admit(ctx context.Context, method string, call func(context.Co
 	return c.calls.do(bounded, token, method, call)
 }
 
-func boundAnswer(asked uint32) uint32 {
-	if asked == 0 {
-		return maxAnswerBytes
+// boundAnswer lowers the limits of a request. It returns the one on bytes, or nil if there is none.
+func boundAnswer(request any) (maxBytes *uint32) {
+	switch request := request.(type) {
+	case *pb.SyncRequest:
+		maxBytes = &request.MaxBytes
+	case *pb.ReadRequest:
+		maxBytes = &request.MaxBytes
+	case *pb.ListDialogsRequest:
+		maxBytes = &request.MaxBytes
+	case *pb.SyncDialogsRequest:
+		maxBytes = &request.MaxBytes
+	case *pb.ListCursorsRequest:
+		request.PageSize = min(request.GetPageSize(), maxAnswerCursors)
+		if request.GetWithPreviews() { // an older node knows neither field
+			maxBytes = &request.MaxBytes
+		}
+	case *pb.ListParticipantsRequest:
+		request.PageSize = min(request.GetPageSize(), maxAnswerCursors)
 	}
-	return min(asked, maxAnswerBytes)
+	if maxBytes != nil && (*maxBytes == 0 || *maxBytes > maxAnswerBytes) {
+		*maxBytes = maxAnswerBytes
+	}
+	return maxBytes
 }
 
 // NewStream implements grpc.ClientConnInterface. The door opens no stream, because the hub serves its events.
@@ -186,13 +191,10 @@ func (c *cluster) may(
 	ctx, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
 	d, err := c.devices.Access().Decide(ctx, "", id)
-	switch {
-	case err != nil || id == "" || d.Allowed().Has(verb):
+	if err != nil || id == "" {
 		return d, relay.Told(err)
-	case d.ParticipantVerbs.Has(verb):
-		return d, fmt.Errorf("%w: the user is no participant", tidemark.ErrPermissionDenied)
 	}
-	return d, fmt.Errorf("%w: it needs %v on the timeline", tidemark.ErrPermissionDenied, verb)
+	return d, allows(&d, verb)
 }
 
 // watch keeps available up to date until ctx ends.

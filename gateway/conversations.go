@@ -33,19 +33,54 @@ func (c conversations) do(ctx context.Context, request proto.Message, call func(
 	if timeline == "" {
 		return call()
 	}
+	c.followLimit()
+	return holding(ctx, c.senders, senderIn(timeline, tokenOf(ctx)), func() error {
+		return holding(ctx, c.writing, timeline, call)
+	})
+}
+
+func (c conversations) followLimit() {
 	// A measurement lowers the limit for a moment, although the cluster may have room.
 	if c.calls.congestion.Measuring() == nil {
 		limit := c.calls.underWay.Size()
 		c.writing.CapPrincipals(limit / 4)
 		c.senders.CapPrincipals(limit / 8)
 	}
-	token := tokenOf(ctx)
-	if token == "" { // without security, all callers look alike
-		return holding(ctx, c.writing, timeline, call)
+}
+
+// senderIn returns the holder of a place among the senders. Without security all callers look alike, and have no cap.
+func senderIn(timeline, token string) string {
+	if token == "" {
+		return ""
 	}
-	return holding(ctx, c.senders, timeline+" "+token, func() error {
-		return holding(ctx, c.writing, timeline, call)
-	})
+	return timeline + " " + token
+}
+
+// share is what one write holds of a conversation. That of an acknowledgement is zero.
+type share struct{ writing, sender overload.Client }
+
+// enterNow takes a place without waiting, or reports false. leave must follow a success.
+func (c conversations) enterNow(timeline, token string) (p share, ok bool) {
+	if timeline == "" {
+		return p, true
+	}
+	c.followLimit()
+	p.writing.Principal = timeline
+	p.sender.Principal = senderIn(timeline, token)
+	if c.senders.TryTake(p.sender, 1) != nil {
+		return p, false
+	}
+	if ok = c.writing.TryTake(p.writing, 1) == nil; !ok {
+		c.senders.Release(p.sender, 1)
+	}
+	return p, ok
+}
+
+func (c conversations) leave(p share) {
+	if p.writing.Principal != "" {
+		c.writing.Release(p.writing, 1)
+		c.senders.Release(p.sender, 1)
+	}
 }
 
 // conversationOf returns the timeline to which a request may deliver, or "".

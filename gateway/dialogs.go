@@ -32,10 +32,8 @@ func (c *cluster) forwardDialogs(ctx context.Context, method string, request, re
 			return err
 		}
 	case *pb.ListDialogsRequest:
-		request.MaxBytes = boundAnswer(request.GetMaxBytes())
 		ctx = affinity.With(ctx, request.GetUser())
 	case *pb.SyncDialogsRequest:
-		request.MaxBytes = boundAnswer(request.GetMaxBytes())
 		ctx = affinity.With(ctx, request.GetUser())
 	case *pb.GetUnreadRequest:
 		if users := request.GetUsers(); len(users) > 0 {

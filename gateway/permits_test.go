@@ -11,7 +11,12 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark"
+	"tidemark/internal/api/affinity"
+	"tidemark/internal/api/forwarding"
+	"tidemark/internal/api/multiplex"
+	"tidemark/internal/api/multiplex/multiplexpb"
 	"tidemark/internal/testbed/bubble"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 const followFeeds = `"subscribe": {"timelines": [{"timeline": "inbox/bob"}, {"timeline": "inbox/bob/d"}, ` +
@@ -28,18 +33,30 @@ func TestAnAppStartAsksOneNodeEachQuestionOnce(t *testing.T) {
 			if tokenOf(ctx) != "" {
 				mu.Lock()
 				calls[path.Base(method)]++
+				reads, _ := request.(*multiplexpb.Reads)
+				for _, part := range reads.GetParts() {
+					calls[path.Base(part.GetMethod())]++
+				}
 				nodes[conn.Target()] = true
 				mu.Unlock()
 			}
 			return invoke(ctx, method, request, reply, conn, options...)
 		}
 		s := w.gateway(func(o *Options) { o.DialOptions = append(o.DialOptions, grpc.WithChainUnaryInterceptor(count)) })
-		d := s.connect(`"token": %q, "user": "bob", "device": "d"`, w.key("b", "bob", 0))
+		token := w.key("b", "bob", 0)
+		eventually(t, "the stream is open", func() bool {
+			part := &multiplexpb.Call{Method: pb.AccessService_WhoAmI_FullMethodName}
+			ctx := forwarding.Read(affinity.With(withToken(within(t), token), "bob"))
+			request := &multiplexpb.Reads{Parts: []*multiplexpb.Call{part}}
+			return s.cluster.devices.Forward(ctx, multiplex.ReadsMethod, request, &multiplexpb.ReadAnswers{}) == nil
+		})
+		clear(calls)
+		d := s.connect(`"token": %q, "user": "bob", "device": "d"`, token)
 		d.ok(followFeeds)
 		d.ok(syncBob)
 		mu.Lock()
 		defer mu.Unlock()
-		if fmt.Sprint(calls) != "map[Can:3 SyncDialogs:1 WhoAmI:1]" || len(nodes) != 1 {
+		if fmt.Sprint(calls) != "map[Can:3 Reads:1 SyncDialogs:1 WhoAmI:1]" || len(nodes) != 1 {
 			t.Errorf("got %v at %v", calls, nodes)
 		}
 	})

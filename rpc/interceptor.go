@@ -15,6 +15,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/reasons"
+	"tidemark/internal/api/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -117,7 +118,7 @@ func isOperating(fullMethod string) bool {
 }
 
 // ifHistoryOf is the metadata by which a caller binds a call to the history of a position.
-const ifHistoryOf = "tidemark-if-history-of-bin"
+const ifHistoryOf = wire.HistoryKey
 
 // parseIfHistoryOf returns service.Call.IfHistoryOf.
 func parseIfHistoryOf(ctx context.Context) (position tidemark.Position, err error) {
@@ -128,7 +129,11 @@ func parseIfHistoryOf(ctx context.Context) (position tidemark.Position, err erro
 	if len(given) > 1 {
 		return position, tidemark.Invalid(ifHistoryOf, "is given %d times", len(given))
 	}
-	position, err = tidemark.ParsePosition(ifHistoryOf, []byte(given[0]))
+	return parseHistoryBound([]byte(given[0]))
+}
+
+func parseHistoryBound(token []byte) (tidemark.Position, error) {
+	position, err := tidemark.ParsePosition(ifHistoryOf, token)
 	if err == nil && position == (tidemark.Position{}) {
 		err = tidemark.Invalid(ifHistoryOf, "must be a position that a reply had")
 	}

@@ -38,10 +38,10 @@ func (m multiplexServer) Multiplex(stream multiplexpb.MultiplexService_Multiplex
 	defer context.AfterFunc(stream.Context(), cancel)()
 	connection := from.AuthInfo.(connectionInfo).Connection
 	return multiplex.Serve(stream, multiplex.Handler{
-		Context: ctx, Leave: following.Done(),
+		Context: ctx, Leave: following.Done(), Write: m.writeTogether,
 		Introduce: func(token string) multiplex.Session {
 			proof := authn.Proof{Authorization: "Bearer " + token}
-			return (&userSession{server: s, connection: connection, proof: proof}).call
+			return &userSession{server: s, connection: connection, proof: proof}
 		},
 	})
 }
@@ -53,25 +53,38 @@ type userSession struct {
 	proof      authn.Proof
 	// caller is nil until the token was accepted.
 	caller atomic.Pointer[authn.Caller]
+	// writer is the last result of asWriter, or nil.
+	writer atomic.Pointer[context.Context]
 }
 
-// call is a multiplex.Session. It takes the steps that a call with its own stream takes.
-func (u *userSession) call(ctx context.Context, method string, request []byte) ([]byte, error) {
-	local := u.server.inProcess
-	desc, ok := local.unary[method]
-	if !ok {
+// Do implements multiplex.Session. It takes the steps that a call with its own stream takes.
+func (u *userSession) Do(ctx context.Context, call *multiplexpb.Call) ([]byte, error) {
+	local, method := u.server.inProcess, call.GetMethod()
+	if method == multiplex.ReadsMethod {
+		return u.readTogether(ctx, call.GetRequest())
+	}
+	if _, ok := local.unary[method]; !ok {
 		return nil, status.Errorf(codes.Unimplemented, "unknown method %.100q", method)
 	}
-	ctx, err := u.authenticate(grpc.NewContextWithServerTransportStream(ctx, namedCall(method)), method)
+	ctx, err := u.authenticate(ctx, method)
 	if err != nil {
 		return nil, err
 	}
-	decode := func(into any) error { return local.codec.Unmarshal(mem.BufferSlice{mem.SliceBuffer(request)}, into) }
-	reply, err := desc.Handler(u.server, ctx, decode, local.around)
+	return local.callEncoded(ctx, call, local.around)
+}
+
+// callEncoded runs the handler of a known method, and returns the encoded response.
+func (c *inProcess) callEncoded(
+	ctx context.Context, call *multiplexpb.Call, around grpc.UnaryServerInterceptor,
+) ([]byte, error) {
+	ctx = grpc.NewContextWithServerTransportStream(ctx, namedCall(call.GetMethod()))
+	request := mem.BufferSlice{mem.SliceBuffer(call.GetRequest())}
+	decode := func(into any) error { return c.codec.Unmarshal(request, into) }
+	reply, err := c.unary[call.GetMethod()].Handler(c.server, ctx, decode, around)
 	if err != nil {
 		return nil, err
 	}
-	encoded, err := local.codec.Marshal(reply)
+	encoded, err := c.codec.Marshal(reply)
 	if err != nil {
 		return nil, status.Errorf(codes.Internal, "the response cannot be encoded: %v", err)
 	}
@@ -84,12 +97,38 @@ func (u *userSession) authenticate(ctx context.Context, method string) (context.
 	if u.server.options.Auth == nil {
 		return ctx, nil
 	}
-	if caller := u.caller.Load(); caller != nil {
-		if _, err := caller.Permissions(); err == nil {
-			return authn.WithCaller(ctx, caller), nil
-		}
+	if caller := u.caller.Load(); stillHolds(caller) {
+		return authn.WithCaller(ctx, caller), nil
 	}
 	ctx = u.server.identify(ctx, u.connection, u.proof, method)
 	u.caller.Store(authn.CallerOf(ctx))
 	return ctx, refusalOf(ctx)
+}
+
+func stillHolds(caller *authn.Caller) bool {
+	if caller == nil {
+		return false
+	}
+	_, err := caller.Permissions()
+	return err == nil
+}
+
+// mustVerify reports whether authenticate would check a signature.
+func (u *userSession) mustVerify() bool {
+	auth := u.server.options.Auth
+	return auth != nil && u.caller.Load() == nil && auth.MustVerify(u.connection, u.proof)
+}
+
+// asWriter is authenticate for a write. ctx is that of the stream, so all writes of the session share the result.
+func (u *userSession) asWriter(ctx context.Context, method string) (context.Context, error) {
+	if last := u.writer.Load(); last != nil && (u.server.options.Auth == nil || stillHolds(authn.CallerOf(*last))) {
+		return *last, nil
+	}
+	ctx, err := u.authenticate(ctx, method)
+	if err != nil {
+		return nil, err
+	}
+	writer := ofClient(ctx, u.server.metrics.nameOf(method))
+	u.writer.Store(&writer)
+	return writer, nil
 }

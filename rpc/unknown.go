@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
@@ -22,6 +23,10 @@ func refuseUnknownFields(req proto.Message) error {
 	switch req := req.(type) {
 	case *tidemarkv1.AppendRequest:
 		if isPlain(req) {
+			return nil
+		}
+	case *tidemarkv1.AckRequest:
+		if !hasUnknown(req) && !slices.ContainsFunc(req.GetItems(), hasUnknown) {
 			return nil
 		}
 	case *tidemarkv1.AppendBatchRequest:
@@ -45,8 +50,16 @@ func nameOfUnknown(number int) string { return fmt.Sprint("field ", number) }
 // isPlain reports, without reflection over the fields, that an append has no unknown field. False means
 // that it may have one.
 func isPlain(req *tidemarkv1.AppendRequest) bool {
-	return req == nil || len(req.ProtoReflect().GetUnknown()) == 0 && req.FanOut == nil &&
-		(req.ClientTime == nil || len(req.ClientTime.ProtoReflect().GetUnknown()) == 0)
+	return req == nil || !hasUnknown(req) && !hasUnknown(req.FanOut) && !hasUnknown(req.ClientTime)
+}
+
+// hasUnknown looks only at the message itself, which may be nil.
+func hasUnknown[M interface {
+	comparable
+	proto.Message
+}](m M) bool {
+	var none M
+	return m != none && len(m.ProtoReflect().GetUnknown()) > 0
 }
 
 // unknownField returns the name of the first unknown field of m or of what it holds, or "".

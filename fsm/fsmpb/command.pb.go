@@ -134,6 +134,7 @@ type Command struct {
 	//	*Command_RecordErasure
 	//	*Command_TendUsers
 	//	*Command_CountErased
+	//	*Command_Acks
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -446,6 +447,15 @@ func (x *Command) GetCountErased() *CountErased {
 	return nil
 }
 
+func (x *Command) GetAcks() *Acks {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Acks); ok {
+			return x.Acks
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -570,6 +580,10 @@ type Command_CountErased struct {
 	CountErased *CountErased `protobuf:"bytes,31,opt,name=count_erased,json=countErased,proto3,oneof"`
 }
 
+type Command_Acks struct {
+	Acks *Acks `protobuf:"bytes,32,opt,name=acks,proto3,oneof"`
+}
+
 func (*Command_Append) isCommand_Kind() {}
 
 func (*Command_AppendBatch) isCommand_Kind() {}
@@ -629,6 +643,8 @@ func (*Command_RecordErasure) isCommand_Kind() {}
 func (*Command_TendUsers) isCommand_Kind() {}
 
 func (*Command_CountErased) isCommand_Kind() {}
+
+func (*Command_Acks) isCommand_Kind() {}
 
 // Append appends one message to a timeline, and creates the timeline if it does not exist. Names and
 // texts are bytes, because apply decides whether they are valid, not the decoder.
@@ -3814,6 +3830,51 @@ func (x *TendUsers) GetForgetBefore() uint64 {
 	return 0
 }
 
+// Acks applies each Ack as if it were a command of its own. It needs feature level 20.
+type Acks struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Acks          []*Ack                 `protobuf:"bytes,1,rep,name=acks,proto3" json:"acks,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Acks) Reset() {
+	*x = Acks{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Acks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Acks) ProtoMessage() {}
+
+func (x *Acks) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Acks.ProtoReflect.Descriptor instead.
+func (*Acks) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
+}
+
+func (x *Acks) GetAcks() []*Ack {
+	if x != nil {
+		return x.Acks
+	}
+	return nil
+}
+
 var File_fsm_fsmpb_command_proto protoreflect.FileDescriptor
 
 const file_fsm_fsmpb_command_proto_rawDesc = "" +
@@ -3823,7 +3884,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x1f\n" +
 	"\vleader_time\x18\x02 \x01(\x10R\n" +
 	"leaderTime\x12\x1a\n" +
-	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xac\x0e\n" +
+	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xd9\x0e\n" +
 	"\aCommand\x121\n" +
 	"\x06append\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendH\x00R\x06append\x12A\n" +
 	"\fappend_batch\x18\x02 \x01(\v2\x1c.tidemark.fsm.v1.AppendBatchH\x00R\vappendBatch\x12(\n" +
@@ -3859,7 +3920,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0erecord_erasure\x18\x1d \x01(\v2\x1e.tidemark.fsm.v1.RecordErasureH\x00R\rrecordErasure\x12;\n" +
 	"\n" +
 	"tend_users\x18\x1e \x01(\v2\x1a.tidemark.fsm.v1.TendUsersH\x00R\ttendUsers\x12A\n" +
-	"\fcount_erased\x18\x1f \x01(\v2\x1c.tidemark.fsm.v1.CountErasedH\x00R\vcountErasedB\x06\n" +
+	"\fcount_erased\x18\x1f \x01(\v2\x1c.tidemark.fsm.v1.CountErasedH\x00R\vcountErased\x12+\n" +
+	"\x04acks\x18  \x01(\v2\x15.tidemark.fsm.v1.AcksH\x00R\x04acksB\x06\n" +
 	"\x04kind\"\xc2\x04\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
@@ -4176,7 +4238,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x12\x18\n" +
 	"\acommand\x18\x02 \x01(\fR\acommand\"0\n" +
 	"\tTendUsers\x12#\n" +
-	"\rforget_before\x18\x01 \x01(\x04R\fforgetBeforeB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
+	"\rforget_before\x18\x01 \x01(\x04R\fforgetBefore\"0\n" +
+	"\x04Acks\x12(\n" +
+	"\x04acks\x18\x01 \x03(\v2\x14.tidemark.fsm.v1.AckR\x04acksB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
 
 var (
 	file_fsm_fsmpb_command_proto_rawDescOnce sync.Once
@@ -4190,7 +4254,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
@@ -4234,6 +4298,7 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*RecordErasure)(nil),   // 39: tidemark.fsm.v1.RecordErasure
 	(*CountErased)(nil),     // 40: tidemark.fsm.v1.CountErased
 	(*TendUsers)(nil),       // 41: tidemark.fsm.v1.TendUsers
+	(*Acks)(nil),            // 42: tidemark.fsm.v1.Acks
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -4266,27 +4331,29 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	39, // 27: tidemark.fsm.v1.Command.record_erasure:type_name -> tidemark.fsm.v1.RecordErasure
 	41, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
 	40, // 29: tidemark.fsm.v1.Command.count_erased:type_name -> tidemark.fsm.v1.CountErased
-	3,  // 30: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
-	2,  // 31: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
-	6,  // 32: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
-	11, // 33: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
-	2,  // 34: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
-	3,  // 35: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
-	17, // 36: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
-	2,  // 37: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
-	18, // 38: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
-	19, // 39: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
-	2,  // 40: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	24, // 41: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	28, // 42: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
-	35, // 43: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
-	3,  // 44: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
-	36, // 45: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
-	46, // [46:46] is the sub-list for method output_type
-	46, // [46:46] is the sub-list for method input_type
-	46, // [46:46] is the sub-list for extension type_name
-	46, // [46:46] is the sub-list for extension extendee
-	0,  // [0:46] is the sub-list for field type_name
+	42, // 30: tidemark.fsm.v1.Command.acks:type_name -> tidemark.fsm.v1.Acks
+	3,  // 31: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
+	2,  // 32: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
+	6,  // 33: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
+	11, // 34: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
+	2,  // 35: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
+	3,  // 36: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
+	17, // 37: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
+	2,  // 38: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
+	18, // 39: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
+	19, // 40: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
+	2,  // 41: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
+	24, // 42: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	28, // 43: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
+	35, // 44: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
+	3,  // 45: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
+	36, // 46: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
+	5,  // 47: tidemark.fsm.v1.Acks.acks:type_name -> tidemark.fsm.v1.Ack
+	48, // [48:48] is the sub-list for method output_type
+	48, // [48:48] is the sub-list for method input_type
+	48, // [48:48] is the sub-list for extension type_name
+	48, // [48:48] is the sub-list for extension extendee
+	0,  // [0:48] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -4325,6 +4392,7 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_RecordErasure)(nil),
 		(*Command_TendUsers)(nil),
 		(*Command_CountErased)(nil),
+		(*Command_Acks)(nil),
 	}
 	file_fsm_fsmpb_command_proto_msgTypes[2].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[5].OneofWrappers = []any{}
@@ -4345,7 +4413,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   42,
+			NumMessages:   43,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

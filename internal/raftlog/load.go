@@ -10,10 +10,16 @@ import (
 // and cursors. All other writes wait while an entry is applied. A heavier command is an entry of its own.
 const MaxEntryWeight = 5000
 
+// LightWeight is the weight of a write up to which it costs no more than the call that brings it. A heavier one waits
+// for the turn of its conversation.
+const LightWeight = 32
+
 // Load says how much work a command can be. The state machine computes it when the command is proposed.
 type Load struct {
 	// Weight is an upper bound of the records that the command writes in the present state.
 	Weight int
+	// Parts is the number of callers whose writes the command merges, or 0. It is light if they are on average.
+	Parts int
 	// Alone says that the present state does not bound the work. Weight is a guess, and the command shares no entry.
 	Alone bool
 	// Timeline is the conversation whose turn the command takes. It is empty if there is no single one.

@@ -116,6 +116,15 @@ func (ap *appender) appended(ctx context.Context, given any, took time.Duration)
 	return result, nil
 }
 
+// inboxesOf returns how many inboxes an append reaches at most, by the applied state.
+func (ap *appender) inboxesOf(a *fsm.Append) (int, error) {
+	if !ap.reachesSet(a) {
+		return len(a.FanOut.Inboxes), nil
+	}
+	count, err := ap.store.CountRecipients(a.Draft.Timeline)
+	return len(a.FanOut.Inboxes) + int(count), err
+}
+
 // maxCallInboxes bounds the deliveries of one call, because an atomic batch is one command.
 const maxCallInboxes = 2 * tidemark.MaxRecipients
 
@@ -123,15 +132,11 @@ const maxCallInboxes = 2 * tidemark.MaxRecipients
 func (ap *appender) checkFanOuts(appends []*fsm.Append) error {
 	inboxes := 0
 	for _, a := range appends {
-		inboxes += len(a.FanOut.Inboxes)
-		if !ap.reachesSet(a) {
-			continue
-		}
-		count, err := ap.store.CountRecipients(a.Draft.Timeline)
+		count, err := ap.inboxesOf(a)
 		if err != nil {
 			return err
 		}
-		inboxes += int(count)
+		inboxes += count
 	}
 	if inboxes > maxCallInboxes {
 		return tidemark.Invalid("fan_out", "of all items reaches %d inboxes; limit is %d inboxes in one call",

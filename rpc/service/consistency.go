@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"tidemark"
@@ -87,8 +88,30 @@ func (g *readGate) await(ctx context.Context, c *Consistency) (age time.Duration
 	}
 }
 
+type oneReadIndexKey struct{}
+
+// oneReadIndex is the outcome of the first wait for a read index.
+type oneReadIndex struct {
+	once sync.Once
+	err  error
+}
+
+// WithOneReadIndex returns the context of reads that their caller has asked for at the same time, before this call.
+// One read index makes them all linearizable.
+func WithOneReadIndex(ctx context.Context) context.Context {
+	return context.WithValue(ctx, oneReadIndexKey{}, &oneReadIndex{})
+}
+
 // awaitReadIndex waits until this node has applied all that was acknowledged before the call.
 func (g *readGate) awaitReadIndex(ctx context.Context) error {
+	if shared, ok := ctx.Value(oneReadIndexKey{}).(*oneReadIndex); ok {
+		shared.once.Do(func() { shared.err = g.awaitNewReadIndex(ctx) })
+		return shared.err
+	}
+	return g.awaitNewReadIndex(ctx)
+}
+
+func (g *readGate) awaitNewReadIndex(ctx context.Context) error {
 	if err := g.admission.queue(ctx, g.admission.readIndexes, 1); err != nil {
 		return err
 	}

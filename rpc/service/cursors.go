@@ -28,17 +28,22 @@ type Acked struct {
 
 // Ack moves cursors.
 func (s *Service) Ack(ctx context.Context, a Ack) (Acked, error) {
-	if err := a.Reader.Validate("reader"); err != nil {
-		return Acked{}, err
-	}
-	if len(a.Items) == 0 {
-		return Acked{}, tidemark.Invalid("items", "must not be empty; limit is 1 to %d items", tidemark.MaxAckItems)
-	}
-	failed, err := validateAcks("items", &a)
+	failed, err := validateAck(&a)
 	if err != nil {
 		return Acked{}, err
 	}
 	return s.acker.ack(ctx, a, failed)
+}
+
+// validateAck is validateAcks for a call that only acknowledges.
+func validateAck(a *Ack) (failed []*tidemark.TimelineError, err error) {
+	if err := a.Reader.Validate("reader"); err != nil {
+		return nil, err
+	}
+	if len(a.Items) == 0 {
+		return nil, tidemark.Invalid("items", "must not be empty; limit is 1 to %d items", tidemark.MaxAckItems)
+	}
+	return validateAcks("items", a)
 }
 
 // PartialAcks reports whether all members know acknowledgements that may fail in part. Before that,
@@ -61,39 +66,47 @@ func (k *acker) mayFailInPart() bool { return k.store.Level() >= fsm.LevelPartia
 
 // ack moves cursors by items that are valid. failed are the others.
 func (k *acker) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineError) (Acked, error) {
-	a.Partial = a.Partial && k.mayFailInPart()
-	if len(failed) > 0 && !a.Partial {
-		return Acked{}, failed[0].Err
-	}
-	denied, err := k.guard.authorizeAcks(ctx, &a)
-	if err != nil {
-		return Acked{}, err
-	}
-	failed = slices.Concat(failed, denied)
-	if len(a.Items) == 0 {
-		return Acked{Failed: failed}, nil
-	}
-	needsLevel := a.Rewind
-	for i := range a.Items {
-		needsLevel = needsLevel || a.Items[i].Floor != nil
-	}
-	if needsLevel {
-		if err := k.levels.need(ctx, fsm.LevelCursorFloors); err != nil {
-			return Acked{}, err
-		}
+	failed, err := k.prepare(ctx, &a, failed)
+	if err != nil || len(a.Items) == 0 {
+		return Acked{Failed: failed}, err
 	}
 	return onLeader(ctx, k.leader, func(ctx context.Context) (Acked, error) {
 		return k.propose(ctx, a.Encode(), &a, failed)
 	})
 }
 
+// prepare leaves the items that may be proposed in a, and adds the others to failed.
+func (k *acker) prepare(
+	ctx context.Context, a *Ack, failed []*tidemark.TimelineError,
+) ([]*tidemark.TimelineError, error) {
+	a.Partial = a.Partial && k.mayFailInPart()
+	if len(failed) > 0 && !a.Partial {
+		return nil, failed[0].Err
+	}
+	denied, err := k.guard.authorizeAcks(ctx, a)
+	if err == nil && slices.ContainsFunc(a.Items, func(item AckItem) bool { return a.Rewind || item.Floor != nil }) {
+		err = k.levels.need(ctx, fsm.LevelCursorFloors)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return slices.Concat(failed, denied), nil
+}
+
 // propose proposes a command that moves cursors, and has receipts sent as for a.
 func (k *acker) propose(ctx context.Context, command []byte, a *Ack, failed []*tidemark.TimelineError) (Acked, error) {
 	w, err := propose[fsm.AckResult](ctx, k.proposer, command)
-	if err == nil {
-		err = k.guard.counted(ctx, w.Result.Err)
-	}
 	if err != nil {
+		return Acked{}, err
+	}
+	return k.acked(ctx, a, &w, failed)
+}
+
+// acked returns the outcome of an applied Ack, and has its receipts sent.
+func (k *acker) acked(
+	ctx context.Context, a *Ack, w *Written[fsm.AckResult], failed []*tidemark.TimelineError,
+) (Acked, error) {
+	if err := k.guard.counted(ctx, w.Result.Err); err != nil {
 		return Acked{}, err
 	}
 	acked := Acked{

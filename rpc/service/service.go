@@ -225,19 +225,7 @@ type Call struct {
 // a success the call runs with the returned context, and end must follow with its error,
 // before the caller gets the answer.
 func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end func(error), err error) {
-	if err := s.guard.authorize(ctx, anybody); err != nil {
-		return nil, nil, err
-	}
-	if s.store == nil && !c.Always {
-		return nil, nil, cmp.Or(s.node.Ready(), tidemark.ErrNotCaughtUp)
-	}
-	if s.isStopping() {
-		return nil, nil, tidemark.ErrStopping
-	}
-	if err := s.drainage.turnAway(c); err != nil {
-		return nil, nil, err
-	}
-	if err := s.admission.enterCall(ctx, c.Bytes); err != nil {
+	if err := s.admit(ctx, c); err != nil {
 		return nil, nil, err
 	}
 	cancel := context.CancelFunc(func() {})
@@ -254,6 +242,23 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 		return nil, nil, err
 	}
 	return withRequestBytes(ctx, c.Bytes), end, nil
+}
+
+// admit lets a unary call in, without waiting. admission.leaveCall must follow a success.
+func (s *Service) admit(ctx context.Context, c Call) error {
+	if err := s.guard.authorize(ctx, anybody); err != nil {
+		return err
+	}
+	if s.store == nil && !c.Always {
+		return cmp.Or(s.node.Ready(), tidemark.ErrNotCaughtUp)
+	}
+	if s.isStopping() {
+		return tidemark.ErrStopping
+	}
+	if err := s.drainage.turnAway(c); err != nil {
+		return err
+	}
+	return s.admission.enterCall(ctx, c.Bytes)
 }
 
 // BeginStream is Begin for a stream, which has no deadline but its client's.

@@ -3,7 +3,6 @@ package multiplex
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -56,9 +55,6 @@ func (c *Client) Close() {
 type Options struct {
 	// Reply is that of the call. Other calls with the same context, such as a question about access, have no options.
 	Reply any
-	// Hurry, if not nil, makes the call patient until it is closed: the call waits up to Patience for the next write.
-	// Both then share one entry of the log.
-	Hurry <-chan struct{}
 	// Undecoded may leave the whole response in the unknown fields of the reply, for a caller that only encodes that.
 	Undecoded bool
 }
@@ -70,15 +66,6 @@ func WithOptions(ctx context.Context, o Options) context.Context {
 	return context.WithValue(ctx, optionsKey{}, o)
 }
 
-type togetherKey struct{}
-
-// Together returns the context of n calls that begin at about the same time. Their frame waits a moment for the last.
-func Together(ctx context.Context, n int) context.Context {
-	missing := new(atomic.Int64)
-	missing.Store(int64(n))
-	return context.WithValue(ctx, togetherKey{}, missing)
-}
-
 // Intercept is a grpc.UnaryClientInterceptor, and must be the innermost one.
 func (c *Client) Intercept(
 	ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
@@ -88,43 +75,37 @@ func (c *Client) Intercept(
 	if o.Reply != reply {
 		o = Options{}
 	}
-	s, pending := c.prepare(ctx, conn, method, request)
-	if s == nil {
-		return invoke(ctx, method, request, reply, conn, callOptions...)
+	response, err := []byte(nil), ErrNotBegun
+	if s, pending := c.prepare(ctx, conn, method, request); s != nil {
+		response, err = s.do(ctx, pending)
 	}
-	response, err := s.do(ctx, pending, o.Hurry)
-	switch message := reply.(proto.Message); {
-	case err == errNotBegun:
+	switch {
+	case err == ErrNotBegun && method == ReadsMethod:
+		return errNoReads
+	case err == ErrNotBegun:
 		return invoke(ctx, method, request, reply, conn, callOptions...)
 	case err != nil:
 		return err
-	case o.Undecoded:
-		proto.Reset(message)
-		message.ProtoReflect().SetUnknown(response)
-	case proto.Unmarshal(response, message) != nil:
-		return status.Error(codes.Internal, "the node's answer cannot be decoded")
 	}
-	return nil
+	return Decode(response, reply.(proto.Message), o.Undecoded)
 }
 
 // prepare returns a nil stream for a call that must go the usual way.
 func (c *Client) prepare(ctx context.Context, conn *grpc.ClientConn, method string, request any) (*stream, *call) {
 	token, ofUser := ctx.Value(c.tokenKey).(string)
 	message, isMessage := request.(proto.Message)
-	// A trace or a bound on the history is in the headers of its own call.
-	if _, hasHeaders := metadata.FromOutgoingContext(ctx); !ofUser || !isMessage || hasHeaders {
+	if !ofUser || !isMessage {
 		return nil, nil
 	}
+	headers, _ := metadata.FromOutgoingContext(ctx)
 	s := c.streamOf(conn)
-	if s == nil || proto.Size(message) > maxRequestBytes {
+	if s == nil || !s.extended && (len(headers) > 0 || method == ReadsMethod) {
 		return nil, nil
 	}
-	encoded, err := proto.MarshalOptions{UseCachedSize: true}.Marshal(message)
-	if err != nil {
-		return nil, nil // gRPC reports it in its own words, which the SDK knows
+	pending := newCall(token, method, message)
+	if pending == nil || !pending.takeHeaders(headers) {
+		return nil, nil
 	}
-	pending := &call{ctx: ctx, token: token, method: method, request: encoded, done: make(chan struct{})}
-	pending.missing, _ = ctx.Value(togetherKey{}).(*atomic.Int64)
 	return s, pending
 }
 
@@ -160,10 +141,12 @@ func (c *Client) run(conn *grpc.ClientConn) error {
 	if err != nil {
 		return err
 	}
-	if _, err := upstream.Recv(); err != nil {
+	first, err := upstream.Recv()
+	if err != nil {
 		return err
 	}
 	s := newStream(upstream)
+	s.extended = first.GetExtended()
 	c.running.Go(func() { s.send(ctx) })
 	c.set(conn, s)
 	return s.receive()

@@ -6,19 +6,26 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+
 	"tidemark"
+	"tidemark/internal/api/forwarding"
 	"tidemark/internal/api/multiplex/multiplexpb"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
+// tokenSession answers each call with its token.
+type tokenSession string
+
+func (s tokenSession) Do(context.Context, *multiplexpb.Call) ([]byte, error) { return []byte(s), nil }
+
 func newTable() *sessionTable {
-	return &sessionTable{introduce: func(token string) Session {
-		return func(context.Context, string, []byte) ([]byte, error) { return []byte(token), nil }
-	}}
+	return &sessionTable{introduce: func(token string) Session { return tokenSession(token) }}
 }
 
 // The numbers begin anew by count, by size and by age.
@@ -40,7 +47,7 @@ func TestACallIsAlwaysOfItsOwnToken(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got, _ := session(t.Context(), "", nil); string(got) != token {
+			if got, _ := session.Do(t.Context(), nil); string(got) != token {
 				t.Fatalf("a call of %.10s is one of %.10s", token, got)
 			}
 			if call.Token == nil {
@@ -73,7 +80,7 @@ func TestWhenFramesLeave(t *testing.T) {
 	now := time.Now()
 	q := &queue{roundTrip: 2 * time.Millisecond}
 	add := func(method string, patient bool) *call {
-		c := &call{method: method}
+		c := &call{Call: multiplexpb.Call{Method: method}}
 		q.add(c, patient, now)
 		return c
 	}
@@ -101,7 +108,8 @@ func TestWhenFramesLeave(t *testing.T) {
 	expect("an append, which does", 0, 0, 3)
 	add(ack, true)
 	expect("an acknowledgement alone", 0, Patience, 1)
-	q.hurry(add(ack, true))
+	add(ack, true)
+	q.release()
 	expect("one that is hurried", 0, 0, 1)
 	for range frameCalls + 1 {
 		add(ack, true)
@@ -110,13 +118,21 @@ func TestWhenFramesLeave(t *testing.T) {
 	expect("the rest", frameCalls, 0, 1)
 }
 
-func TestAFrameWaitsForCallsThatComeTogether(t *testing.T) {
-	now, missing := time.Now(), Together(t.Context(), 3).Value(togetherKey{}).(*atomic.Int64)
-	var q queue
-	for i, want := range []time.Time{now.Add(togetherWait), now.Add(togetherWait), {}} {
-		q.add(&call{missing: missing}, false, now.Add(time.Duration(i)))
-		if due, _ := q.due(0); !due.Equal(want) {
-			t.Errorf("after call %d the frame is due at %v, want %v", i, due, want)
-		}
+// anyRoute leads to the stream of the nil connection.
+type anyRoute struct{ forwarding.Route }
+
+func (anyRoute) Conn() *grpc.ClientConn { return nil }
+
+// Such a node would ignore the field, and apply the write in any history.
+func TestNoHistoryGoesOnTheStreamOfAnOlderNode(t *testing.T) {
+	type tokenKey struct{}
+	c := NewClient(tokenKey{})
+	defer c.Close()
+	c.set(nil, newStream(nil))
+	ctx := context.WithValue(t.Context(), tokenKey{}, "token")
+	plain, _ := c.prepare(ctx, nil, "Append", &pb.AppendRequest{})
+	bound, _ := c.prepare(metadata.AppendToOutgoingContext(ctx, wire.HistoryKey, "h"), nil, "Append", &pb.AppendRequest{})
+	if plain == nil || bound != nil || c.Start(anyRoute{}, Write{Request: &pb.AppendRequest{}, IfHistoryOf: []byte("h")}) {
+		t.Error("the stream takes a write with a history, or none without")
 	}
 }

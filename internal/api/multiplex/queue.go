@@ -13,8 +13,6 @@ const (
 	Patience = 30 * time.Millisecond
 	// maxGathering bounds the time between two frames of a busy stream.
 	maxGathering = 15 * time.Millisecond
-	// togetherWait is the longest that a frame waits for the other calls of Together.
-	togetherWait = time.Millisecond
 	// worthwhileCalls wait for nothing: the costs of the frame are a small part of theirs.
 	worthwhileCalls = 64
 )
@@ -27,8 +25,6 @@ type queue struct {
 	// ready go into the next frame, and patient wait for a write since patientSince.
 	ready, patient []*call
 	patientSince   time.Time
-	// heldUntil is zero unless all of ready wait for other calls of Together.
-	heldUntil time.Time
 	// writes says that one of ready is a write.
 	writes bool
 	// sentAt is when the last frame left, and shared says that it had several calls.
@@ -42,13 +38,8 @@ func isWrite(method string) bool { return requests.ClassOf(method) == overload.W
 
 func (q *queue) add(c *call, patient bool, now time.Time) {
 	if !patient {
-		if c.missing == nil || c.missing.Add(-1) <= 0 {
-			q.heldUntil = time.Time{}
-		} else if len(q.ready) == 0 {
-			q.heldUntil = now.Add(togetherWait)
-		}
 		q.ready = append(q.ready, c)
-		q.writes = q.writes || isWrite(c.method)
+		q.writes = q.writes || isWrite(c.Method)
 		return
 	}
 	if len(q.patient) == 0 {
@@ -57,24 +48,16 @@ func (q *queue) add(c *call, patient bool, now time.Time) {
 	q.patient = append(q.patient, c)
 }
 
-// hurry ends the wait of a patient call, and so that of all.
-func (q *queue) hurry(c *call) {
-	if slices.Contains(q.patient, c) {
-		q.release()
-	}
-}
-
+// release ends the wait of the patient calls.
 func (q *queue) release() {
+	q.writes = q.writes || len(q.patient) > 0
 	q.ready = append(q.ready, q.patient...)
 	q.patient = nil
-	q.writes = true
 }
 
 // due returns when the next frame leaves, and false if no call waits.
 func (q *queue) due(inFlight int) (time.Time, bool) {
 	switch {
-	case len(q.ready) > 0 && !q.heldUntil.IsZero():
-		return q.heldUntil, true
 	case len(q.ready)+len(q.patient) >= worthwhileCalls || len(q.ready) > 0 && inFlight == 0 && !q.shared:
 		return time.Time{}, true
 	case len(q.ready) > 0:
@@ -90,7 +73,7 @@ func (q *queue) take(now time.Time) []*call {
 	}
 	n := 0
 	for size := 0; n < min(len(q.ready), frameCalls) && size < frameBytes; n++ {
-		size += len(q.ready[n].request) + len(q.ready[n].token)
+		size += len(q.ready[n].Request) + len(q.ready[n].token)
 	}
 	calls := q.ready[:n:n]
 	q.ready = slices.Clone(q.ready[n:])

@@ -4,20 +4,47 @@ import (
 	"context"
 	"io"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
-	"google.golang.org/grpc/status"
-	"google.golang.org/protobuf/proto"
-
 	"tidemark"
 	"tidemark/internal/api/multiplex/multiplexpb"
-	"tidemark/internal/raftlog"
 	"tidemark/internal/workers"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
-// Session does a call for one user, and returns the encoded response or a status. It is called concurrently.
-type Session func(ctx context.Context, method string, request []byte) ([]byte, error)
+// Session does calls for one user, concurrently.
+type Session interface {
+	// Do returns the encoded response or a status. ctx has the call's deadline and headers.
+	Do(ctx context.Context, call *multiplexpb.Call) ([]byte, error)
+}
+
+// Call is a call at the node's end of a stream.
+type Call struct {
+	*multiplexpb.Call
+	Session Session
+
+	server *server
+	// answer and alone belong to the goroutine of Handler.Write.
+	answer *multiplexpb.Answer
+	alone  bool
+	// server.mu guards these. cancel is nil unless the call runs alone.
+	cancel    context.CancelFunc
+	cancelled bool
+}
+
+// Answer sets the encoded response or the status.
+func (c *Call) Answer(response []byte, err error) { c.answer = AnswerOf(response, err) }
+
+// Alone has the session do the call, at once and on another goroutine.
+func (c *Call) Alone() {
+	c.alone = true
+	c.server.workers.Go(func() { c.server.doAlone(c) })
+}
+
+// IsOpen reports whether neither Answer nor Alone was called.
+func (c *Call) IsOpen() bool { return !c.alone && c.answer == nil }
 
 // Handler is what a node serves a stream with.
 type Handler struct {
@@ -25,6 +52,9 @@ type Handler struct {
 	Context context.Context
 	// Introduce returns the session of a token. It holds up all other users, so it must not verify the token.
 	Introduce func(token string) Session
+	// Write does the appends and acknowledgements of one frame. It calls Answer or Alone of each, and the answers
+	// leave when it returns. It is called concurrently, always with the same context.
+	Write func(context.Context, []*Call)
 	// Leave ends the stream in order: calls that have begun are answered, and no others begin.
 	Leave <-chan struct{}
 }
@@ -41,8 +71,8 @@ type server struct {
 
 	mu      sync.Mutex // guards the fields below
 	answers []*multiplexpb.Answer
-	// open cancels the calls that have no answer yet, by their ids. After closed, none begins.
-	open   map[uint64]context.CancelFunc
+	// open has the calls that have no answer yet, by their ids. After closed, none begins.
+	open   map[uint64]*Call
 	closed bool
 }
 
@@ -50,7 +80,7 @@ type server struct {
 func Serve(downstream multiplexpb.MultiplexService_MultiplexServer, h Handler) error {
 	s := &server{
 		Handler: h, downstream: downstream, places: make(chan struct{}, maxCalls), wake: make(chan struct{}, 1),
-		open: map[uint64]context.CancelFunc{},
+		open: map[uint64]*Call{},
 	}
 	var cancel context.CancelFunc
 	s.Context, cancel = context.WithCancel(h.Context)
@@ -60,7 +90,7 @@ func Serve(downstream multiplexpb.MultiplexService_MultiplexServer, h Handler) e
 		s.running.Wait()
 		s.workers.Close()
 	}()
-	if err := downstream.Send(&multiplexpb.MultiplexResponse{}); err != nil {
+	if err := downstream.Send(&multiplexpb.MultiplexResponse{Extended: true}); err != nil {
 		return err
 	}
 	received := make(chan error, 1)
@@ -101,91 +131,118 @@ func (s *server) receive() error {
 			return err
 		}
 		s.cancel(frame.GetCancelled())
-		ofWrites := raftlog.WithCompany(s.Context, countWrites(frame))
-		for _, c := range frame.GetCalls() {
-			session, err := sessions.of(c)
-			if err != nil {
+		for calls := range slices.Chunk(frame.GetCalls(), frameCalls) {
+			if err := s.begin(calls, &sessions); err != nil {
 				return err
 			}
-			ctx := s.Context
-			if isWrite(c.GetMethod()) {
-				ctx = ofWrites
-			}
-			if ctx, err = s.admit(ctx, c); err != nil {
-				return err
-			}
-			s.workers.Go(func() { s.answer(do(ctx, session, c)) })
 		}
 	}
 }
 
-func countWrites(frame *multiplexpb.MultiplexRequest) (n int) {
-	for _, c := range frame.GetCalls() {
-		if isWrite(c.GetMethod()) {
-			n++
+// begin begins calls of one frame, up to the first error.
+func (s *server) begin(frame []*multiplexpb.Call, sessions *sessionTable) (err error) {
+	var writes []*Call
+	calls := make([]Call, len(frame))
+	for i := range calls {
+		c := &calls[i]
+		*c = Call{Call: frame[i], server: s}
+		if c.Session, err = sessions.of(c.Call); err != nil {
+			break
+		}
+		if err = s.admit(c); err != nil {
+			break
+		}
+		switch c.GetMethod() {
+		case pb.TimelineService_Append_FullMethodName, pb.TimelineService_Ack_FullMethodName:
+			writes = append(writes, c)
+		default:
+			c.Alone()
 		}
 	}
-	return n
+	if len(writes) > 0 {
+		s.running.Add(1) // the writes keep the count above 0
+		s.workers.Go(func() { s.write(writes) })
+	}
+	return err
 }
 
-// maxTimeout keeps a number of the gateway from overflowing.
-const maxTimeout = time.Hour
-
-// admit waits for a place, and returns the context of the call. answer must then follow. io.EOF says that no call may
-// begin any more.
-func (s *server) admit(ctx context.Context, c *multiplexpb.Call) (context.Context, error) {
+// admit waits for a place. answer must then follow. io.EOF says that no call may begin any more.
+func (s *server) admit(c *Call) error {
 	select {
 	case s.places <- struct{}{}:
 	case <-s.Context.Done():
-		return nil, io.EOF
+		return io.EOF
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	switch micros := min(c.GetTimeoutMicros(), uint64(maxTimeout.Microseconds())); {
+	switch {
 	case s.closed:
-		return nil, io.EOF
+		return io.EOF
 	case s.open[c.GetId()] != nil:
-		return nil, tidemark.Invalid("id", "is that of a call without an answer")
-	case micros > 0:
-		ctx, s.open[c.GetId()] = context.WithTimeout(ctx, time.Duration(micros)*time.Microsecond)
-	default:
-		ctx, s.open[c.GetId()] = context.WithCancel(ctx)
+		return tidemark.Invalid("id", "is that of a call without an answer")
 	}
+	s.open[c.GetId()] = c
 	s.running.Add(1)
-	return ctx, nil
+	return nil
 }
 
 func (s *server) cancel(ids []uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, id := range ids {
-		if cancel := s.open[id]; cancel != nil {
-			cancel()
+		if c := s.open[id]; c != nil {
+			if c.cancelled = true; c.cancel != nil {
+				c.cancel()
+			}
 		}
 	}
 }
 
-func do(ctx context.Context, session Session, c *multiplexpb.Call) *multiplexpb.Answer {
-	response, err := session(ctx, c.GetMethod(), c.GetRequest())
-	if err == nil {
-		return &multiplexpb.Answer{Id: c.GetId(), Response: response}
+func (s *server) write(calls []*Call) {
+	defer s.running.Done()
+	s.Write(s.Context, calls)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, c := range calls {
+		if !c.alone {
+			s.answer(c, c.answer)
+		}
 	}
-	failure := status.Convert(err)
-	encoded, err := proto.Marshal(failure.Proto())
-	if err != nil { // its text is not UTF-8
-		encoded, _ = proto.Marshal(status.New(failure.Code(), "").Proto())
-	}
-	return &multiplexpb.Answer{Id: c.GetId(), Status: encoded}
 }
 
-func (s *server) answer(a *multiplexpb.Answer) {
-	defer s.running.Done()
+func (s *server) doAlone(c *Call) {
+	ctx := s.contextOf(c)
+	answer := AnswerOf(c.Session.Do(withHeaders(ctx, c.Call), c.Call))
 	s.mu.Lock()
+	defer s.mu.Unlock()
+	c.cancel()
+	s.answer(c, answer)
+}
+
+// maxTimeout keeps a number of the gateway from overflowing.
+const maxTimeout = time.Hour
+
+// contextOf sets the cancel of a call.
+func (s *server) contextOf(c *Call) (ctx context.Context) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if micros := min(c.GetTimeoutMicros(), uint64(maxTimeout.Microseconds())); micros > 0 {
+		ctx, c.cancel = context.WithTimeout(s.Context, time.Duration(micros)*time.Microsecond)
+	} else {
+		ctx, c.cancel = context.WithCancel(s.Context)
+	}
+	if c.cancelled {
+		c.cancel()
+	}
+	return ctx
+}
+
+// answer is called with mu held.
+func (s *server) answer(c *Call, a *multiplexpb.Answer) {
+	a.Id = c.GetId()
 	s.answers = append(s.answers, a)
-	cancel := s.open[a.GetId()]
-	delete(s.open, a.GetId())
-	s.mu.Unlock()
-	cancel()
+	delete(s.open, a.Id)
+	s.running.Done()
 	signal(s.wake)
 }
 

@@ -2,50 +2,23 @@ package multiplex
 
 import (
 	"context"
-	"errors"
 	"io"
 	"math"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	statuspb "google.golang.org/genproto/googleapis/rpc/status"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-	"google.golang.org/protobuf/proto"
 
 	"tidemark/internal/api/multiplex/multiplexpb"
 )
-
-// errNotBegun says that the stream has ended or is full, and that the node has done nothing of the call.
-var errNotBegun = errors.New("the call was not begun")
-
-// call is one call on a stream.
-type call struct {
-	ctx           context.Context
-	token, method string
-	request       []byte
-	// missing, if not nil, counts the calls of Together that have not come.
-	missing *atomic.Int64
-	// id is 0 until the call is sent.
-	id     uint64
-	sentAt time.Time
-	// response or err is set before done is closed.
-	response []byte
-	err      error
-	done     chan struct{}
-}
-
-func (c *call) end(response []byte, err error) {
-	c.response = response
-	c.err = err
-	close(c.done)
-}
 
 // stream is the gateway's end of one stream.
 type stream struct {
 	upstream multiplexpb.MultiplexService_MultiplexClient
 	wake     chan struct{}
+	// extended is that of multiplexpb.MultiplexResponse.
+	extended bool
 	// sessions belongs to the sender.
 	sessions sessionNumbers
 
@@ -56,29 +29,29 @@ type stream struct {
 	lastID uint64
 	// cancelled has the ids for the next frame.
 	cancelled []uint64
-	ended     bool
+	// watcher is not nil while watch is due.
+	watcher *time.Timer
+	ended   bool
 }
 
 func newStream(upstream multiplexpb.MultiplexService_MultiplexClient) *stream {
 	return &stream{upstream: upstream, wake: make(chan struct{}, 1), sent: map[uint64]*call{}}
 }
 
-// do returns the response to a call. hurry is that of Options.
-func (s *stream) do(ctx context.Context, c *call, hurry <-chan struct{}) ([]byte, error) {
-	if !s.change(func(q *queue) { q.add(c, hurry != nil, time.Now()) }) {
-		return nil, errNotBegun
+// do returns the response to a call.
+func (s *stream) do(ctx context.Context, c *call) ([]byte, error) {
+	done := make(chan outcome, 1)
+	c.ctx = ctx
+	c.done = func(response []byte, err error) { done <- outcome{response: response, err: err} }
+	if !s.change(func(q *queue) { q.add(c, false, time.Now()) }) {
+		return nil, ErrNotBegun
 	}
-	for {
-		select {
-		case <-c.done:
-			return c.response, c.err
-		case <-hurry:
-			hurry = nil
-			s.change(func(q *queue) { q.hurry(c) })
-		case <-ctx.Done():
-			s.cancel(c)
-			return nil, status.FromContextError(ctx.Err()).Err()
-		}
+	select {
+	case ended := <-done:
+		return ended.response, ended.err
+	case <-ctx.Done():
+		s.cancel(c)
+		return nil, status.FromContextError(ctx.Err()).Err()
 	}
 }
 
@@ -86,8 +59,8 @@ func (s *stream) do(ctx context.Context, c *call, hurry <-chan struct{}) ([]byte
 func (s *stream) cancel(c *call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.sent[c.id] != nil {
-		s.cancelled = append(s.cancelled, c.id)
+	if s.sent[c.Id] != nil {
+		s.cancelled = append(s.cancelled, c.Id)
 		signal(s.wake)
 	}
 }
@@ -131,6 +104,8 @@ func (s *stream) send(ctx context.Context) {
 
 // nextFrame returns a frame, or else how long to wait for one.
 func (s *stream) nextFrame() (*multiplexpb.MultiplexRequest, time.Duration) {
+	var refused outcomes
+	defer refused.deliver()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if cancelled := s.cancelled; cancelled != nil {
@@ -145,35 +120,33 @@ func (s *stream) nextFrame() (*multiplexpb.MultiplexRequest, time.Duration) {
 		return nil, at.Sub(now)
 	}
 	calls := s.queue.take(now)
-	items := make([]multiplexpb.Call, len(calls))
 	frame := &multiplexpb.MultiplexRequest{Calls: make([]*multiplexpb.Call, 0, len(calls))}
-	for i, c := range calls {
-		if c.ctx.Err() != nil {
-			continue
+	for _, c := range calls {
+		if c.ctx != nil {
+			if c.ctx.Err() != nil {
+				continue
+			}
+			if deadline, bounded := c.ctx.Deadline(); bounded {
+				c.TimeoutMicros = uint64(max(1, deadline.Sub(now).Microseconds()))
+			}
 		}
 		if len(s.sent) >= maxCalls { // the node would stop reading, also the ids of cancelled calls
-			c.end(nil, errNotBegun)
+			refused.add(c, nil, ErrNotBegun)
 			continue
 		}
 		s.lastID++
 		s.sent[s.lastID] = c
-		c.id = s.lastID
+		c.Id = s.lastID
 		c.sentAt = now
-		item := &items[i]
-		item.Id = s.lastID
-		item.Method = c.method
-		item.Request = c.request
-		item.Session, item.Token = s.sessions.numberOf(c.token, now)
-		if deadline, bounded := c.ctx.Deadline(); bounded {
-			item.TimeoutMicros = uint64(max(1, deadline.Sub(now).Microseconds()))
-		}
-		frame.Calls = append(frame.Calls, item)
+		c.Session, c.Token = s.sessions.numberOf(c.token, now)
+		frame.Calls = append(frame.Calls, &c.Call)
 	}
 	return frame, 0
 }
 
 // receive passes answers on until the stream ends. It then ends all calls, and returns the reason.
 func (s *stream) receive() error {
+	var answered outcomes
 	for {
 		frame, err := s.upstream.Recv()
 		if err != nil {
@@ -186,38 +159,30 @@ func (s *stream) receive() error {
 				if c := s.sent[answer.GetId()]; c != nil {
 					delete(s.sent, answer.GetId())
 					q.answered(now.Sub(c.sentAt))
-					c.end(answer.GetResponse(), errorOf(answer))
+					answered.add(c, answer.GetResponse(), ErrorOf(answer))
 				}
 			}
 		})
+		answered.deliver()
 	}
-}
-
-func errorOf(answer *multiplexpb.Answer) error {
-	if len(answer.GetStatus()) == 0 {
-		return nil
-	}
-	failure := &statuspb.Status{}
-	if proto.Unmarshal(answer.GetStatus(), failure) != nil || failure.GetCode() == int32(codes.OK) {
-		return status.Error(codes.Internal, "the node's status cannot be decoded")
-	}
-	return status.ErrorProto(failure)
 }
 
 func (s *stream) end(why error) {
 	// The stream's own reason is left out: the SDK would conclude from it that a call was not applied.
-	outcome := status.Errorf(codes.Unavailable, "the shared stream has ended: %s", status.Convert(why).Message())
+	ofSent := status.Errorf(codes.Unavailable, "the shared stream has ended: %s", status.Convert(why).Message())
 	if why == io.EOF {
-		outcome = errNotBegun
+		ofSent = ErrNotBegun
 	}
+	var ended outcomes
+	defer ended.deliver()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ended = true
 	for _, c := range s.sent {
-		c.end(nil, outcome)
+		ended.add(c, nil, ofSent)
 	}
 	for _, c := range s.queue.takeAll() {
-		c.end(nil, errNotBegun)
+		ended.add(c, nil, ErrNotBegun)
 	}
 	s.sent = nil
 }

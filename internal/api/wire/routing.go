@@ -12,3 +12,6 @@ const (
 	// send such a client away.
 	MovesItself = "tidemark-moves-itself"
 )
+
+// HistoryKey is the metadata by which a caller binds a call to the history of a position.
+const HistoryKey = "tidemark-if-history-of-bin"

@@ -15,7 +15,6 @@ import (
 //   - When nothing is in flight, the callers of the last entry have just had their answers, and most of them are
 //     about to propose again. The next entry waits for them, but at most half of the time that the last one
 //     took, and at most maxGathering.
-//   - Commands that came in one frame of a gateway wait for each other, at most maxGathering.
 //
 // A caller that proposes alone never waits.
 type groupCommit struct {
@@ -26,8 +25,6 @@ type groupCommit struct {
 	completedAt time.Time
 	// expected is the number of commands that were queued then, and of those that were answered.
 	expected int
-	// awaited is when a command of a raftlog.Company came whose others are missing, or zero.
-	awaited time.Time
 }
 
 const (
@@ -38,19 +35,7 @@ const (
 )
 
 // entryMade notes an entry that is passed to Raft.
-func (g *groupCommit) entryMade(commands int) {
-	g.made = commands
-	g.awaited = time.Time{}
-}
-
-// arrived notes a command of a company.
-func (g *groupCommit) arrived(now time.Time, othersMissing bool) {
-	if !othersMissing {
-		g.awaited = time.Time{}
-	} else if g.awaited.IsZero() {
-		g.awaited = now
-	}
-}
+func (g *groupCommit) entryMade(commands int) { g.made = commands }
 
 // entryCompleted notes that the callers of an entry get their answers, while that many other commands are queued.
 func (g *groupCommit) entryCompleted(now time.Time, took time.Duration, commands, queued int) {
@@ -66,8 +51,6 @@ func (g *groupCommit) isDue(now time.Time, commands, bytes int, inFlight bool) (
 		return true, 0
 	case inFlight:
 		return commands >= max(g.made, worthwhileCommands), 0
-	case now.Sub(g.awaited) < maxGathering:
-		return false, maxGathering - now.Sub(g.awaited)
 	case commands >= min(g.expected, worthwhileCommands)*7/8: // some callers do not come back
 		return true, 0
 	}

@@ -69,7 +69,7 @@ func (p *Pending) weigh(s *scale) {
 			weight = max(weight, entryWeight)
 		}
 		p.weight += weight
-		p.heavy = p.heavy || weight > lightWeight
+		p.heavy = p.heavy || weight > lightWeight*max(1, load.Parts)
 		if weight > heaviest {
 			heaviest = weight
 			p.conversation = load.Timeline

@@ -46,7 +46,7 @@ func (p *pipeline) ProposeAsync(group ...[]byte) raftlog.Pending {
 		p.heavy[0] = nil
 		p.heavy = p.heavy[1:]
 	}
-	pending, epoch := p.proposer.enqueueWith(group, p.epoch, &p.last, nil)
+	pending, epoch := p.proposer.enqueueWith(group, p.epoch, &p.last)
 	if pending.heavy {
 		p.heavy = append(p.heavy, pending)
 		p.weight += pending.weight

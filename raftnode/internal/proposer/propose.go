@@ -3,7 +3,6 @@ package proposer
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"tidemark"
 	"tidemark/internal/raftlog"
@@ -15,7 +14,7 @@ func (p *Proposer) Propose(ctx context.Context, command []byte) (raftlog.Proposa
 	if err := ctx.Err(); err != nil {
 		return raftlog.Proposal{}, fmt.Errorf("command was not proposed: %w", err)
 	}
-	pending, _ := p.enqueueWith([][]byte{command}, 0, nil, raftlog.CompanyOf(ctx))
+	pending, _ := p.enqueueWith([][]byte{command}, 0, nil)
 	proposal, err := pending.Wait(ctx)
 	if err != nil && pending.heavy && p.withdraw(pending) {
 		return proposal, fmt.Errorf("command was not proposed, because others came first: %w", ctx.Err())
@@ -39,14 +38,12 @@ func (p *Proposer) ProposeAsync(command []byte) *Pending {
 
 // enqueue is enqueueWith for the groups that keep the order of its calls.
 func (p *Proposer) enqueue(group [][]byte, want uint64) (*Pending, uint64) {
-	return p.enqueueWith(group, want, &p.lastAsync, nil)
+	return p.enqueueWith(group, want, &p.lastAsync)
 }
 
 // enqueueWith queues a group of commands, and returns the epoch of the proposal. If want is not 0, it refuses the
 // proposal in any other epoch. If last is not nil, the group stays behind *last, and then becomes that; mu guards it.
-func (p *Proposer) enqueueWith(
-	group [][]byte, want uint64, last **Pending, company *raftlog.Company,
-) (*Pending, uint64) {
+func (p *Proposer) enqueueWith(group [][]byte, want uint64, last **Pending) (*Pending, uint64) {
 	pending := newPending(group)
 	if err := pending.check(); err != nil {
 		return failedPending(err), want
@@ -70,9 +67,6 @@ func (p *Proposer) enqueueWith(
 	if err := p.admit(pending, last); err != nil {
 		p.metrics.Overloads.Add(float64(len(group)))
 		return failedPending(err), p.epoch
-	}
-	if company != nil {
-		p.company.arrived(time.Now(), company.Arrive())
 	}
 	p.notify()
 	return pending, p.epoch

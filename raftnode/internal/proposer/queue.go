@@ -10,8 +10,7 @@ const (
 	// entryWeight is the weight up to which an entry is filled. The rest of the bound is for the one trim of the
 	// removal trail that a removal may cause.
 	entryWeight = raftlog.MaxEntryWeight - raftlog.MaxTrimMessages
-	// lightWeight is the weight of a command up to which it costs no more than the call that brings it.
-	lightWeight = 32
+	lightWeight = raftlog.LightWeight
 )
 
 // queue has the groups that wait, and decides which of them make the next entry.

@@ -22,6 +22,9 @@ func weighFake(command []byte) raftlog.Load {
 	if strings.HasSuffix(numbers, "undo") {
 		load.Undoes = 1
 	}
+	if name == "marks" {
+		load.Parts = 100
+	}
 	_, _ = fmt.Sscanf(numbers, "%d+%d", &load.Weight, &load.Joins) // both are optional
 	return load
 }
@@ -56,7 +59,7 @@ func startWeighingWith(t *testing.T, inFlight int) *weighing {
 // call queues commands of independent callers.
 func (w *weighing) call(commands ...string) (last *Pending) {
 	for _, command := range commands {
-		last, _ = w.enqueueWith([][]byte{[]byte(command)}, 0, nil, nil)
+		last, _ = w.enqueueWith([][]byte{[]byte(command)}, 0, nil)
 	}
 	return last
 }
@@ -96,6 +99,10 @@ func TestWaitingWorkTakesTurns(t *testing.T) {
 		"light work passes a backlog": {
 			[]string{"news:9001", "news:9002", "dm"},
 			[]string{"dm", "news:9001", "news:9002"},
+		},
+		"the marks of many readers are light": {
+			[]string{"a:100", "marks:300", "dm"},
+			[]string{"marks:300 dm a:100"},
 		},
 		"an entry is filled up to its bound": {
 			[]string{"a:1500", "a:1501", "a:1502", "dm"},

@@ -88,6 +88,12 @@ type Call struct {
 	Request []byte `protobuf:"bytes,5,opt,name=request,proto3" json:"request,omitempty"`
 	// 0 leaves the time limit to the node.
 	TimeoutMicros uint64 `protobuf:"varint,6,opt,name=timeout_micros,json=timeoutMicros,proto3" json:"timeout_micros,omitempty"`
+	// Stands for the header tidemark-if-history-of-bin. This field and those below need MultiplexResponse.extended.
+	IfHistoryOf []byte `protobuf:"bytes,7,opt,name=if_history_of,json=ifHistoryOf,proto3" json:"if_history_of,omitempty"`
+	// Stands for the header that accepts withheld messages.
+	AcceptWithheld bool `protobuf:"varint,8,opt,name=accept_withheld,json=acceptWithheld,proto3" json:"accept_withheld,omitempty"`
+	// The response to an Ack needs no cursors.
+	Lean          bool `protobuf:"varint,9,opt,name=lean,proto3" json:"lean,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -164,9 +170,32 @@ func (x *Call) GetTimeoutMicros() uint64 {
 	return 0
 }
 
+func (x *Call) GetIfHistoryOf() []byte {
+	if x != nil {
+		return x.IfHistoryOf
+	}
+	return nil
+}
+
+func (x *Call) GetAcceptWithheld() bool {
+	if x != nil {
+		return x.AcceptWithheld
+	}
+	return false
+}
+
+func (x *Call) GetLean() bool {
+	if x != nil {
+		return x.Lean
+	}
+	return false
+}
+
 type MultiplexResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Answers       []*Answer              `protobuf:"bytes,1,rep,name=answers,proto3" json:"answers,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Answers []*Answer              `protobuf:"bytes,1,rep,name=answers,proto3" json:"answers,omitempty"`
+	// Set in the first response by a node that knows Reads, and the fields 7 to 9 of Call.
+	Extended      bool `protobuf:"varint,2,opt,name=extended,proto3" json:"extended,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -206,6 +235,13 @@ func (x *MultiplexResponse) GetAnswers() []*Answer {
 		return x.Answers
 	}
 	return nil
+}
+
+func (x *MultiplexResponse) GetExtended() bool {
+	if x != nil {
+		return x.Extended
+	}
+	return false
 }
 
 type Answer struct {
@@ -269,6 +305,98 @@ func (x *Answer) GetStatus() []byte {
 	return nil
 }
 
+// Reads is the request of a call with the method /tidemark.multiplex.v1.MultiplexService/Reads. Its parts share the
+// session, the headers, one admission and one read index.
+type Reads struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// 1 to 32 linearizable reads without acknowledgements. Only their methods and requests count.
+	Parts         []*Call `protobuf:"bytes,1,rep,name=parts,proto3" json:"parts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Reads) Reset() {
+	*x = Reads{}
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reads) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reads) ProtoMessage() {}
+
+func (x *Reads) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reads.ProtoReflect.Descriptor instead.
+func (*Reads) Descriptor() ([]byte, []int) {
+	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Reads) GetParts() []*Call {
+	if x != nil {
+		return x.Parts
+	}
+	return nil
+}
+
+type ReadAnswers struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// In the order of the request, without ids. The last ones are missing if the node had no time or room for them.
+	Parts         []*Answer `protobuf:"bytes,1,rep,name=parts,proto3" json:"parts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadAnswers) Reset() {
+	*x = ReadAnswers{}
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadAnswers) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadAnswers) ProtoMessage() {}
+
+func (x *ReadAnswers) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadAnswers.ProtoReflect.Descriptor instead.
+func (*ReadAnswers) Descriptor() ([]byte, []int) {
+	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *ReadAnswers) GetParts() []*Answer {
+	if x != nil {
+		return x.Parts
+	}
+	return nil
+}
+
 var File_internal_api_multiplex_multiplexpb_multiplex_proto protoreflect.FileDescriptor
 
 const file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDesc = "" +
@@ -276,21 +404,29 @@ const file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDesc = "" +
 	"2internal/api/multiplex/multiplexpb/multiplex.proto\x12\x15tidemark.multiplex.v1\"c\n" +
 	"\x10MultiplexRequest\x121\n" +
 	"\x05calls\x18\x01 \x03(\v2\x1b.tidemark.multiplex.v1.CallR\x05calls\x12\x1c\n" +
-	"\tcancelled\x18\x02 \x03(\x04R\tcancelled\"\xae\x01\n" +
+	"\tcancelled\x18\x02 \x03(\x04R\tcancelled\"\x8f\x02\n" +
 	"\x04Call\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\asession\x18\x02 \x01(\rR\asession\x12\x19\n" +
 	"\x05token\x18\x03 \x01(\tH\x00R\x05token\x88\x01\x01\x12\x16\n" +
 	"\x06method\x18\x04 \x01(\tR\x06method\x12\x18\n" +
 	"\arequest\x18\x05 \x01(\fR\arequest\x12%\n" +
-	"\x0etimeout_micros\x18\x06 \x01(\x04R\rtimeoutMicrosB\b\n" +
-	"\x06_token\"L\n" +
+	"\x0etimeout_micros\x18\x06 \x01(\x04R\rtimeoutMicros\x12\"\n" +
+	"\rif_history_of\x18\a \x01(\fR\vifHistoryOf\x12'\n" +
+	"\x0faccept_withheld\x18\b \x01(\bR\x0eacceptWithheld\x12\x12\n" +
+	"\x04lean\x18\t \x01(\bR\x04leanB\b\n" +
+	"\x06_token\"h\n" +
 	"\x11MultiplexResponse\x127\n" +
-	"\aanswers\x18\x01 \x03(\v2\x1d.tidemark.multiplex.v1.AnswerR\aanswers\"L\n" +
+	"\aanswers\x18\x01 \x03(\v2\x1d.tidemark.multiplex.v1.AnswerR\aanswers\x12\x1a\n" +
+	"\bextended\x18\x02 \x01(\bR\bextended\"L\n" +
 	"\x06Answer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1a\n" +
 	"\bresponse\x18\x02 \x01(\fR\bresponse\x12\x16\n" +
-	"\x06status\x18\x03 \x01(\fR\x06status2v\n" +
+	"\x06status\x18\x03 \x01(\fR\x06status\":\n" +
+	"\x05Reads\x121\n" +
+	"\x05parts\x18\x01 \x03(\v2\x1b.tidemark.multiplex.v1.CallR\x05parts\"B\n" +
+	"\vReadAnswers\x123\n" +
+	"\x05parts\x18\x01 \x03(\v2\x1d.tidemark.multiplex.v1.AnswerR\x05parts2v\n" +
 	"\x10MultiplexService\x12b\n" +
 	"\tMultiplex\x12'.tidemark.multiplex.v1.MultiplexRequest\x1a(.tidemark.multiplex.v1.MultiplexResponse(\x010\x01B9Z7tidemark/internal/api/multiplex/multiplexpb;multiplexpbb\x06proto3"
 
@@ -306,23 +442,27 @@ func file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP() []byt
 	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescData
 }
 
-var file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_internal_api_multiplex_multiplexpb_multiplex_proto_goTypes = []any{
 	(*MultiplexRequest)(nil),  // 0: tidemark.multiplex.v1.MultiplexRequest
 	(*Call)(nil),              // 1: tidemark.multiplex.v1.Call
 	(*MultiplexResponse)(nil), // 2: tidemark.multiplex.v1.MultiplexResponse
 	(*Answer)(nil),            // 3: tidemark.multiplex.v1.Answer
+	(*Reads)(nil),             // 4: tidemark.multiplex.v1.Reads
+	(*ReadAnswers)(nil),       // 5: tidemark.multiplex.v1.ReadAnswers
 }
 var file_internal_api_multiplex_multiplexpb_multiplex_proto_depIdxs = []int32{
 	1, // 0: tidemark.multiplex.v1.MultiplexRequest.calls:type_name -> tidemark.multiplex.v1.Call
 	3, // 1: tidemark.multiplex.v1.MultiplexResponse.answers:type_name -> tidemark.multiplex.v1.Answer
-	0, // 2: tidemark.multiplex.v1.MultiplexService.Multiplex:input_type -> tidemark.multiplex.v1.MultiplexRequest
-	2, // 3: tidemark.multiplex.v1.MultiplexService.Multiplex:output_type -> tidemark.multiplex.v1.MultiplexResponse
-	3, // [3:4] is the sub-list for method output_type
-	2, // [2:3] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	1, // 2: tidemark.multiplex.v1.Reads.parts:type_name -> tidemark.multiplex.v1.Call
+	3, // 3: tidemark.multiplex.v1.ReadAnswers.parts:type_name -> tidemark.multiplex.v1.Answer
+	0, // 4: tidemark.multiplex.v1.MultiplexService.Multiplex:input_type -> tidemark.multiplex.v1.MultiplexRequest
+	2, // 5: tidemark.multiplex.v1.MultiplexService.Multiplex:output_type -> tidemark.multiplex.v1.MultiplexResponse
+	5, // [5:6] is the sub-list for method output_type
+	4, // [4:5] is the sub-list for method input_type
+	4, // [4:4] is the sub-list for extension type_name
+	4, // [4:4] is the sub-list for extension extendee
+	0, // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_internal_api_multiplex_multiplexpb_multiplex_proto_init() }
@@ -337,7 +477,7 @@ func file_internal_api_multiplex_multiplexpb_multiplex_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDesc), len(file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -31,8 +31,8 @@ type MultiplexServiceClient interface {
 	// Multiplex carries unary calls of the API for many users. It needs the rights that Attach needs, and gives its
 	// caller no others: the node judges each call by the token of its session, as if it had come alone.
 	//
-	// The first response is empty, and comes at once. Calls run concurrently, and are answered in any order. If the
-	// stream ends with OK, the calls without an answer were never begun.
+	// The first response has no answers, and comes at once. Calls run concurrently, and are answered in any order. If
+	// the stream ends with OK, the calls without an answer were never begun.
 	Multiplex(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[MultiplexRequest, MultiplexResponse], error)
 }
 
@@ -66,8 +66,8 @@ type MultiplexServiceServer interface {
 	// Multiplex carries unary calls of the API for many users. It needs the rights that Attach needs, and gives its
 	// caller no others: the node judges each call by the token of its session, as if it had come alone.
 	//
-	// The first response is empty, and comes at once. Calls run concurrently, and are answered in any order. If the
-	// stream ends with OK, the calls without an answer were never begun.
+	// The first response has no answers, and comes at once. Calls run concurrently, and are answered in any order. If
+	// the stream ends with OK, the calls without an answer were never begun.
 	Multiplex(grpc.BidiStreamingServer[MultiplexRequest, MultiplexResponse]) error
 	mustEmbedUnimplementedMultiplexServiceServer()
 }
