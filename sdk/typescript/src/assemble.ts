@@ -2,11 +2,13 @@ import { Cursors } from "./parts/dialogs/cursors.js";
 import { Dialogs } from "./parts/dialogs/dialogs.js";
 import { Fallback } from "./parts/dialogs/fallback.js";
 import { Expiry } from "./parts/expiry/expiry.js";
-import { Fetch } from "./parts/fetch/fetch.js";
+import { Pulls } from "./parts/fetch/pulls.js";
+import { Subscriptions } from "./parts/fetch/subscriptions.js";
 import { Index } from "./parts/index/index.js";
 import type { Ledger } from "./parts/ledger/ledger.js";
 import { Link } from "./parts/link/link.js";
 import { Marks } from "./parts/marks/marks.js";
+import { Reports } from "./parts/marks/reports.js";
 import { TagMarks } from "./parts/marks/tagmarks.js";
 import { Audiences } from "./parts/outbox/audiences.js";
 import { Outbox } from "./parts/outbox/outbox.js";
@@ -37,9 +39,11 @@ export function assemble(ledger: Ledger) {
   const revisions = new Revisions(ledger, link, holes);
   const resets = new Resets(ledger, link, outbox, audiences, restore, holes);
   const stream = new Stream(ledger, index, link, outbox, restore, holes, revisions, resets);
-  const fetch = new Fetch(ledger, link, holes, resets, stream);
+  const subscriptions = new Subscriptions(ledger, link);
+  const pulls = new Pulls(ledger, link, holes, resets, stream);
   const repair = new Repair(ledger, link, restore, holes, resets, stream);
   const marks = new Marks(ledger, link, stream);
+  const reports = new Reports(ledger, link, marks);
   const tagMarks = new TagMarks(ledger, index, link);
   const cursors = new Cursors(ledger, link, outbox, restore, resets, stream, marks);
   const fallback = new Fallback(ledger, link, resets, stream, marks, cursors);
@@ -48,7 +52,7 @@ export function assemble(ledger: Ledger) {
   const pages = new Pages(ledger, index, link, stream);
   const views = new Views(ledger, index, link, outbox);
   return {
-    ledger, link, outbox, audiences, sender, expiry, holes, resets, stream, fetch, repair, marks, tagMarks, cursors,
-    fallback, dialogs, settings, pages, views,
+    ledger, link, outbox, audiences, sender, expiry, holes, resets, stream, subscriptions, pulls, repair, marks,
+    reports, tagMarks, cursors, fallback, dialogs, settings, pages, views,
   };
 }

@@ -3,18 +3,22 @@ import { offline, SignedOut, type DeviceError } from "./errors.js";
 import type { Options } from "./options.js";
 import { mayPass } from "./problems.js";
 import { Goodbye, Session } from "./session.js";
+import { Redial } from "./transport.js";
 import type { DeviceFrame, GatewayFrame, Watch } from "./wire.js";
 
 // Pauses between connections are random, up to a bound that doubles from firstBackoff to maxBackoff.
 const firstBackoff = 1000;
 const maxBackoff = 30_000;
 
-/** Subscriber hears of the sessions that were welcomed, one after the other. */
+/** Subscriber hears of the sessions that were upgraded or welcomed, one after the other. */
 export interface Subscriber {
-  connected(session: Session): void;
+  /** Resolves when the first requests were sent. */
+  connected(session: Session): Promise<void>;
   frame(frame: GatewayFrame): void;
   disconnected(): void;
   statusChanged(): void;
+  /** The page may stand still or close at any moment. */
+  suspending(): void;
 }
 
 /** Connection has one session after the other, as long as the app, the browser and the gateway allow. */
@@ -36,7 +40,12 @@ export class Connection {
     const { signal } = this.#listening;
     globalThis.addEventListener?.("online", () => this.#networkChanged(true), { signal });
     globalThis.addEventListener?.("offline", () => this.#networkChanged(false), { signal });
-    globalThis.document?.addEventListener("visibilitychange", () => document.hidden || this.#wake(), { signal });
+    const visibilityChanged = () => (document.hidden ? subscriber.suspending() : this.#wake());
+    globalThis.document?.addEventListener("visibilitychange", visibilityChanged, { signal });
+    // These precede the listeners by which a tab gives up the store.
+    const first = { signal, capture: true };
+    globalThis.document?.addEventListener("freeze", () => subscriber.suspending(), first);
+    globalThis.addEventListener?.("pagehide", () => subscriber.suspending(), first);
     this.#connect();
   }
 
@@ -58,7 +67,7 @@ export class Connection {
 
   async call(request: DeviceFrame): Promise<GatewayFrame> {
     if (this.status.phase !== "online") throw offline();
-    return this.#session!.call(request);
+    return this.#session!.call(request).catch((e) => (e instanceof Redial ? this.call(request) : Promise.reject(e)));
   }
 
   #networkChanged(online: boolean): void {
@@ -101,17 +110,19 @@ export class Connection {
       }
     };
     const session: Session = new Session({ ...this.options, token: this.options.token && token }, {
+      upgraded: () => this.subscriber.connected(session),
       welcomed: () => {
-        this.#update({ phase: "online", error: undefined, clusterAvailable: true });
-        this.subscriber.connected(session);
+        this.#update({ phase: "online", error: undefined, clusterAvailable: true, receiptsOnScreen: session.upgraded });
+        if (!session.upgraded) void this.subscriber.connected(session);
         if (this.#watch) session.watch(this.#watch);
       },
       frame: (frame) => this.subscriber.frame(frame),
       pong: (clusterAvailable, clock) => this.#update({ clusterAvailable, ...clock }),
       ended: (error) => {
         this.#session = undefined;
-        if (this.status.phase === "online") this.subscriber.disconnected();
-        else this.#strayHello ||= session.dialled && !(error instanceof Goodbye);
+        if (session.welcomed || session.upgraded) this.subscriber.disconnected();
+        if (error instanceof Redial && session.welcomed) return this.#connect();
+        if (!session.welcomed) this.#strayHello ||= session.dialled && !(error instanceof Goodbye);
         if (Date.now() - began > maxBackoff) this.#failures = 0;
         this.#comeAgain(error);
       },

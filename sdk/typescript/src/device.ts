@@ -12,7 +12,7 @@ import { reactionIn, tagsAttribute } from "./tags.js";
 import {
   silentAttribute, type DialogUpdate, type Operation, type Priority, type Stats, type Timeline, type View, type Window,
 } from "./timeline.js";
-import { checkSeq, checkTags, checkText } from "./validate.js";
+import { checkSeq, checkSignal, checkTags, checkText } from "./validate.js";
 import { totalsOf, type Totals } from "./views.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
@@ -29,12 +29,14 @@ export class Device {
    * counts. Follow it to get those of the other devices.
    */
   readonly settings: string;
+  readonly #user: string;
   readonly #engine: Engine;
 
   /** Use `Device.open` or `openShared`. */
   constructor(user: string, engine: Engine) {
     this.inbox = "inbox/" + user;
     this.settings = "settings/" + user;
+    this.#user = user;
     this.#engine = engine;
   }
 
@@ -213,7 +215,20 @@ export class Device {
     return this.#engine.run("call", request);
   }
 
-  /** With false, disconnects until further notice. With true, connects again at once. */
+  /**
+   * Tells those who follow a timeline something that is not stored, such as that the user is typing. It may be lost,
+   * and nothing tells of a refusal. It fails with OFFLINE unless there is a connection.
+   */
+  async signal(timeline: string, type: string, payload: string | Uint8Array = ""): Promise<void> {
+    checkContent({ type, payload });
+    const signal = { timelines: [timeline], sender: this.#user, type, payload: toBase64(payload) };
+    checkSignal(timeline, type, signal.payload);
+    await this.#engine.run("call", { signal }, true);
+  }
+
+  /**
+   * With false, reports the marks that wait, and disconnects until further notice. With true, connects again at once.
+   */
   setOnline(online: boolean): Promise<void> {
     return this.#engine.run("setOnline", online);
   }
@@ -286,7 +301,7 @@ export class Device {
     this.#engine.consume(prefix, handle);
   }
 
-  /** Disconnects, and waits for the last transaction. It leaves the store open. */
+  /** Reports the marks that wait, disconnects, and waits for the last transaction. It leaves the store open. */
   close(): Promise<void> {
     return this.#engine.close();
   }

@@ -22,6 +22,11 @@ export interface Status {
   clockOffset: number;
   /** The true offset is within this many milliseconds of clockOffset. It is 0 until that was measured. */
   clockError: number;
+  /**
+   * The connection has version 2 of the protocol. A conversation that comes on the screen then brings the marks of its
+   * readers as receipts, and later receipts too, without `watch`.
+   */
+  receiptsOnScreen?: boolean;
 }
 
 /** Unsubscribe ends an observation. No call of the observer follows. */
@@ -45,7 +50,8 @@ export interface Commands {
   updateDialog(timeline: string, update: DialogUpdate): void;
   forget(timeline: string): void;
   watch(presence: string[], receipts: string[]): void;
-  call(request: DeviceFrame): GatewayFrame;
+  /** A tab of an older version ignores `unanswered`, and waits for the answer. */
+  call(request: DeviceFrame, unanswered?: boolean): GatewayFrame;
   setOnline(online: boolean): void;
   stats(): Stats;
   messages(timeline: string, within?: Interval): Message[];

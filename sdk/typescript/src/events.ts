@@ -3,16 +3,23 @@ import { offline } from "./errors.js";
 import { authorization, stopStreams, type Feed, type Line } from "./feed.js";
 import { FrameFeed } from "./framefeed.js";
 import { post } from "./post.js";
+import { StreamConn } from "./streamconn.js";
 import { inTurn, type Conn, type Dialer, type Listener } from "./transport.js";
 import type { DeviceFrame, GatewayFrame, Hello } from "./wire.js";
 
 /**
  * Returns a Dialer that listens by one stream of Server-Sent Events and sends by POST, for networks that let no
- * WebSocket through. Each request may come to any gateway. The clock is measured to half a second, and only from the
- * same origin.
+ * WebSocket through. Each request may come to any gateway, but version 2 of the protocol needs them at that of the
+ * stream. Without version 2, the clock is measured to half a second, and only from the same origin.
  */
 export function events(gateways: string | readonly string[]): Dialer {
-  return inTurn(gateways, (gateway, listener) => new EventConn(gateway, listener));
+  let scattered = false;
+  return inTurn(gateways, (gateway, listener) => {
+    const now = () => new EventConn(gateway, listener);
+    if (!scattered) return new StreamConn(gateway, listener, { now, next: () => (scattered = true) });
+    scattered = false;
+    return now();
+  });
 }
 
 const heartbeatMillis = 25_000;
@@ -23,7 +30,7 @@ const requestTime = 30_000;
 /** A call that takes longer is taken to wait for a connection of the browser. */
 const starvedTime = 5000;
 
-/** EventConn plays the gateway's side of a WebSocket. */
+/** EventConn plays the gateway's side of a WebSocket with version 1. */
 class EventConn implements Conn {
   /** A ping is a call, which a gateway without a cluster fails after ten seconds. */
   readonly pongTime = 15_000;

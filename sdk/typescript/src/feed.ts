@@ -40,6 +40,16 @@ export interface Line {
 export const authorization = ({ token }: Hello): Record<string, string> =>
   token ? { Authorization: "Bearer " + token } : {};
 
+/** Posts frames in JSON, one on each line. */
+export function postFrames(url: string, hello: Hello, body: string, init: RequestInit): Promise<Response> {
+  const headers = { ...authorization(hello), "Content-Type": "application/x-ndjson" };
+  return fetch(url, { method: "POST", headers, body, credentials: "include", ...init });
+}
+
+/** Reports whether a response has a gateway's problem, and not the page of a proxy. */
+export const hasProblem = (response: Response): boolean =>
+  !!response.headers.get("Content-Type")?.startsWith("application/problem+json");
+
 /** Returns a stream that ends with the connection at the latest. */
 export function newStream(line: Line): Stream {
   if (line.closed.aborted) throw offline();
@@ -72,7 +82,7 @@ export function noteNews({ following }: Line, { messages, head, trimmed, caught_
 
 /** Returns the problem of a response that is not ok. It fails if that is the page of a proxy. */
 export async function refusalOf(response: Response): Promise<Problem> {
-  if (response.headers.get("Content-Type")?.startsWith("application/problem+json")) return response.json();
+  if (hasProblem(response)) return response.json();
   throw notTheGateway(response);
 }
 

@@ -1,6 +1,7 @@
 import { offline } from "./errors.js";
-import { authorization, newStream, noteFollows, noteNews, readEvents, refusalOf, stopStreams } from "./feed.js";
-import type { Feed, Line, Stream } from "./feed.js";
+import {
+  newStream, noteFollows, noteNews, postFrames, readEvents, refusalOf, stopStreams, type Feed, type Line, type Stream,
+} from "./feed.js";
 import type { DeviceFrame, GatewayFrame } from "./wire.js";
 
 /** Bounds the timelines of one frame. */
@@ -100,10 +101,8 @@ export class FrameFeed implements Feed {
   async #post(path: string, frames: DeviceFrame[], signal: AbortSignal): Promise<[Response, Promise<GatewayFrame[]>]> {
     const numbered = frames.map((frame) => ({ ...frame, id: String(++this.#lastId) }));
     const answers = numbered.map(({ id }) => new Promise<GatewayFrame>((resolve) => this.#waiting.set(id, resolve)));
-    const response = await fetch(this.line.gateway + path, {
-      method: "POST", headers: { ...authorization(this.line.hello), "Content-Type": "application/x-ndjson" },
-      body: numbered.map((frame) => JSON.stringify(frame)).join("\n"), credentials: "include", signal,
-    });
+    const body = numbered.map((frame) => JSON.stringify(frame)).join("\n");
+    const response = await postFrames(this.line.gateway + path, this.line.hello, body, { signal });
     return [response, Promise.all(answers)];
   }
 

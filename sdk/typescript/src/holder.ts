@@ -80,13 +80,18 @@ export class Holder {
     await abortOf(over);
     this.host.say({ is: "resigned", from });
     // It disconnects before its last step is done. To connect again would replace the session of the next holder.
-    await Promise.all([this.#runtime?.close(), this.#runtime?.run("setOnline", false)]);
+    await this.#runtime?.abandon();
     store?.close?.();
     // The lock may be faster than the channel. A tab that got it now would connect, and fill a wiped store again.
     const patience = new AbortController();
     const timer = setTimeout(() => patience.abort(), dismissalTime);
     await Promise.allSettled(this.#dismissed.map((id) => this.#afterEndOf(id, patience.signal, () => {})));
     clearTimeout(timer);
+  }
+
+  /** Reports the marks that wait, before the tab closes. The end of the term closes the device. */
+  async report(): Promise<void> {
+    await this.#runtime?.close(async () => {});
   }
 
   consume(prefix: string, handle: Handler): void {

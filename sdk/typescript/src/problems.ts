@@ -6,9 +6,13 @@ export const defaultPause = 1000;
 /** After so many milliseconds a device asks again whether the cluster has got dialogs. */
 export const dialogsRetry = 60_000;
 
+/** The reason of a request that was left out because an earlier one has failed. */
+export const notAttempted = "NOT_ATTEMPTED";
+
 /** Reports whether a failure may go away by itself. */
 export function mayPass(p?: Problem): boolean {
-  return !p || p.retry_after_millis !== undefined || (p.status ?? 0) >= 500 || p.status === 401;
+  if (!p || p.title === notAttempted) return true;
+  return p.retry_after_millis !== undefined || (p.status ?? 0) >= 500 || p.status === 401;
 }
 
 /** Reports whether a request has failed because the cluster has no dialogs. */

@@ -6,10 +6,10 @@ import { Ledger } from "./parts/ledger/ledger.js";
 import { broadcast, noAccess, track, want, type Tracked } from "./parts/ledger/tracked.js";
 import { recount } from "./parts/ledger/unread.js";
 import { outdateMarks } from "./parts/ledger/viewing.js";
-import { markRead, markUnread } from "./parts/marks/marks.js";
+import { markUnread } from "./parts/marks/marks.js";
 import { addSalt } from "./parts/outbox/salting.js";
 import { isFarBehind } from "./parts/stream/behind.js";
-import { request } from "./requests.js";
+import { request, requestWithHello } from "./requests.js";
 import { checkUpdate } from "./shapes.js";
 import { openAccount, type Store } from "./store.js";
 import {
@@ -18,6 +18,8 @@ import {
 } from "./timeline.js";
 import { check, checkConfig, checkDraft, checkSeq, checkTags, checkTimeline } from "./validate.js";
 import type { GatewayFrame, Message, Welcome } from "./wire.js";
+
+type Work = (p: Parts) => void | Promise<void>;
 
 /**
  * Replica is the protocol of one device, without a connection or a clock. Each method that takes `now`, in
@@ -127,22 +129,31 @@ export class Replica {
 
   /** Says that a gateway has welcomed the device. It ends any earlier connection. */
   welcomed(now: number, welcome: Welcome): Promise<Output> {
-    return this.#step(now, async (p) => {
-      endLink(p);
-      p.link.connect(welcome);
-      p.marks.reset();
-      await addFeed(p, p.ledger.inbox, true);
-      if (!p.ledger.config.withoutPushes) {
-        await addFeed(p, p.ledger.deviceInbox, false);
-        await addFeed(p, broadcast, true);
-      }
-      for (const t of p.ledger.timelines.values()) {
-        Object.assign(t, noAccess);
-        p.holes.forgetRevised(t);
-        p.ledger.pending.add(t);
-      }
-      p.dialogs.beginListing();
+    return this.#step(now, (p) => beginLink(p, welcome, false));
+  }
+
+  /**
+   * Takes the place of welcomed if the gateway speaks version 2. Send its frames with the hello. A Replica gives and
+   * takes single frames, and knows no envelopes.
+   */
+  hello(now: number): Promise<Output> {
+    // A gateway that refuses each hello must not use up the attempts of the outbox.
+    const refused = this.#parts.link.v2 && !this.#parts.link.answered;
+    const welcome = { knows_dialogs: true, knows_tags: true, knows_withheld: true };
+    return this.#step(now, (p) => beginLink(p, welcome, true), (p) => {
+      requestWithHello(p);
+      if (!refused) p.sender.sendWithHello();
     });
+  }
+
+  /** Reports the marks that wait, in version 2. With confirm, it asks the gateway to confirm them at once. */
+  flush(now: number, confirm: boolean): Promise<Output> {
+    return this.#step(now, (p) => p.reports.flush(confirm));
+  }
+
+  /** Reports whether the device has asked for a confirmation that has yet to come. */
+  awaitsConfirmation(): boolean {
+    return this.#parts.reports.awaitsConfirmation();
   }
 
   /** Says that the connection has ended. No frame of it may follow. */
@@ -154,7 +165,7 @@ export class Replica {
   receive(now: number, ...frames: GatewayFrame[]): Promise<Output> {
     return this.#step(now, async (p) => {
       if (!p.link.up) return;
-      for (const f of frames) await (num(f.id) === 0 ? takeNews(p, f) : p.link.takeAnswer(f));
+      for (const f of frames) await (num(f.id) === 0 ? takeNews(p, f) : takeAnswer(p, f));
     });
   }
 
@@ -186,7 +197,7 @@ export class Replica {
   /** Moves the user's read mark forward, but not beyond complete. The cluster gets only the newest one. */
   async markRead(now: number, id: string, seq: number): Promise<Output> {
     checkSeq("seq", seq);
-    return this.#change(now, id, (t) => markRead(t, seq));
+    return this.#change(now, id, (t) => this.#parts.marks.markRead(t, seq));
   }
 
   /** Moves the user's read mark for a tag forward on all devices, but not beyond complete. */
@@ -297,7 +308,7 @@ export class Replica {
   }
 
   /** Runs one input, and all that follows from it, as one transaction. */
-  #step(now: number, input: (p: Parts) => void | Promise<void>): Promise<Output> {
+  #step(now: number, input: Work, send: Work = request): Promise<Output> {
     const p = this.#parts;
     return this.#guarded(async () => {
       p.ledger.begin(now);
@@ -309,7 +320,8 @@ export class Replica {
       p.outbox.expire();
       if (p.outbox.takeMuteChange()) p.settings.outdate();
       p.settings.wake();
-      if (p.link.up) await request(p);
+      if (p.link.up) await send(p);
+      p.link.fence();
       return p.ledger.commit();
     });
   }
@@ -343,20 +355,46 @@ async function settle(p: Parts, t: Tracked): Promise<void> {
   p.ledger.pending.add(t);
 }
 
+async function beginLink(p: Parts, welcome: Welcome, v2: boolean): Promise<void> {
+  endLink(p);
+  p.link.connect(welcome, v2);
+  p.subscriptions.reset();
+  p.marks.reset();
+  p.reports.reset();
+  await addFeed(p, p.ledger.inbox, true);
+  if (!p.ledger.config.withoutPushes) {
+    await addFeed(p, p.ledger.deviceInbox, false);
+    await addFeed(p, broadcast, true);
+  }
+  for (const t of p.ledger.timelines.values()) {
+    Object.assign(t, noAccess);
+    p.holes.forgetRevised(t);
+    p.ledger.pending.add(t);
+  }
+  p.dialogs.beginListing();
+}
+
 function endLink(p: Parts): void {
   p.link.up = false;
   p.audiences.disconnect();
   p.outbox.disconnect();
 }
 
+async function takeAnswer(p: Parts, f: GatewayFrame): Promise<void> {
+  await p.link.takeAnswer(f);
+  const echoed = p.sender.takeEchoed();
+  if (echoed) await p.stream.takePushed({ messages: [echoed] });
+}
+
 /** Takes a frame that is no answer. */
-export async function takeNews(p: Parts, f: GatewayFrame): Promise<void> {
+async function takeNews(p: Parts, f: GatewayFrame): Promise<void> {
   const mark = f.head ?? f.caught_up ?? f.trimmed;
   if (f.messages) {
-    for (const message of f.messages.messages ?? []) {
-      const t = p.ledger.known(message.timeline);
-      if (t) await p.stream.take(t, { message });
-    }
+    await p.stream.takePushed(f.messages);
+  } else if (f.confirmed) {
+    p.reports.takeConfirmation(num(f.confirmed));
+  } else if (f.report_failed) {
+    p.reports.takeFailure(f.report_failed);
   } else if (mark) {
     const t = p.ledger.known(mark.timeline);
     if (!t) return;
@@ -365,7 +403,7 @@ export async function takeNews(p: Parts, f: GatewayFrame): Promise<void> {
     else await p.stream.raiseFloor(t, seqOf(mark));
   } else if (f.ended) {
     const t = p.ledger.known(f.ended.metadata?.timeline);
-    if (t) p.fetch.ended(t, f.ended);
+    if (t) p.subscriptions.ended(t, f.ended);
   } else if (f.receipt) {
     await p.marks.takeReceipt(f);
   } else if (f.receipts) {

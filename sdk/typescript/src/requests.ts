@@ -2,14 +2,17 @@ import type { Parts } from "./assemble.js";
 import { compareText } from "./encoding.js";
 import { maxCursors } from "./parts/dialogs/cursors.js";
 import { mayBeHidden } from "./parts/dialogs/fallback.js";
-import { broadcast, frozen, hasUnsentMarks, history, type Tracked } from "./parts/ledger/tracked.js";
+import { frozen, hasUnsentMarks, history, type Tracked } from "./parts/ledger/tracked.js";
 import { hasCounts } from "./parts/ledger/viewing.js";
 import type { RequestKind } from "./parts/link/link.js";
-import { mustProbe } from "./parts/stream/behind.js";
+import { maySkip, mustProbe } from "./parts/stream/behind.js";
 import { Doubt, Priority } from "./timeline.js";
 
-/** The last four needs take turns with requests of another kind. */
-type Need = RequestKind | "hide" | "update" | "ask hidden" | "mark tags";
+/** Keeps the frame of a hello small. */
+const maxHelloSubscribes = 32;
+
+/** A report is no request. The last four needs take turns with requests of another kind. */
+type Need = RequestKind | "report" | "hide" | "update" | "ask hidden" | "mark tags";
 
 /** Returns the timelines that need each kind of request, by priority and then by id. */
 function findNeeds(p: Parts): Map<Need, Tracked[]> {
@@ -26,17 +29,15 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
     const sure = t.doubt === Doubt.NoDoubt;
     add("verify", !sure);
     const probe = mustProbe(p.ledger, t);
-    add("subscribe", sure && t.priority > Priority.Background && !t.subscribed && !t.unfollowable && !probe);
+    add(p.subscriptions.opens(t) ? "open" : "subscribe", sure && !probe && p.subscriptions.lacks(t));
     add("unsubscribe", t.priority === Priority.Background && t.subscribed);
     // The rest of the inbox may tell where the stream of a joined conversation begins.
     const count = sure && (probe || (t.stale && !hasUnsentMarks(t)) || !!t.joinedMillis);
     needed ||= count;
     add("count", count && (!t.joinedMillis || p.link.hasWholeInbox()));
     add("pull", !frozen(t) && (t.announced > t.complete || history(t).length > 0));
-    // A cursor of each device in the broadcasts would be a write for each device and broadcast.
-    const acks = t.id !== broadcast || !!p.ledger.config.withoutPushes;
-    add("ack stored", acks && !frozen(t) && !t.unackable && t.complete > t.delivered);
-    add("ack read", sure && hasUnsentMarks(t));
+    add(p.link.v2 ? "report" : "ack stored", p.marks.owesStored(t) || p.reports.carriesRead(t));
+    add("ack read", sure && hasUnsentMarks(t) && !p.reports.carriesRead(t));
     add("hide", sure && !t.unackable && !!t.hiding && !t.cleared);
     needed ||= !!t.unsent;
     add("update", sure && !!t.unsent && p.settings.mayUpdate(t));
@@ -59,12 +60,16 @@ export async function request(p: Parts): Promise<void> {
   const needs = findNeeds(p);
   const ifDue = <T>(kind: RequestKind, send: (timelines: Tracked[]) => T, need: Need = kind) =>
     needs.has(need) && !p.link.busy.has(kind) && send(needs.get(need)!);
-  ifDue("subscribe", (all) => p.fetch.subscribe(all));
-  if (!p.link.busy.has("unsubscribe")) p.fetch.unsubscribe(needs.get("unsubscribe")?.[0]);
+  ifDue("subscribe", (all) => p.subscriptions.subscribe(all));
+  if (p.subscriptions.open(needs.get("open"), needs.get("unsubscribe"))) {
+    needs.delete("unsubscribe");
+    if (p.link.hasTags()) ifDue("select", (all) => p.pages.askViews(all)); // next to the open, it shares its read
+  }
+  if (!p.link.busy.has("unsubscribe")) p.subscriptions.unsubscribe(needs.get("unsubscribe")?.[0]);
   ifDue("count", (all) => p.cursors.askCursors(all));
   // The inbox comes first, because the others are judged by it.
   await ifDue("verify", (all) => p.repair.verify(all.find((t) => t.id === p.ledger.inbox) ?? all[0]!));
-  ifDue("pull", (all) => p.fetch.pull(all));
+  ifDue("pull", (all) => p.pulls.pull(all));
   p.sender.sendOutbox();
   ifDue("audience", ([t]) => p.audiences.askAudience(t!));
   ifDue("ack read", (all) => p.marks.ack("ack read", all));
@@ -80,4 +85,18 @@ export async function request(p: Parts): Promise<void> {
   ifDue("count", (all) => p.fallback.askHidden(all.slice(0, maxCursors)), "ask hidden");
   ifDue("ack stored", (all) => p.marks.isAckDue() && p.marks.ack("ack stored", all));
   if (p.link.live && !p.link.busy.has("count") && p.dialogs.mayList()) p.dialogs.list();
+  if (p.link.v2) p.reports.report(needs.get("report"));
+}
+
+/** Asks for the history, and for what the user waits to see. */
+export function requestWithHello(p: Parts): void {
+  p.dialogs.greet();
+  // Only after a sync does the gateway hold back what is meant for another history.
+  if (!p.ledger.out.frames[0]!.sync_dialogs && p.ledger.account.history) return;
+  const needs = findNeeds(p);
+  // What may be skipped waits for the answer, which tells how far behind it is.
+  const early = needs.get("subscribe")?.filter((t) => t.fromNow || !maySkip(p.ledger, t));
+  if (early?.length) p.subscriptions.subscribe(early.slice(0, maxHelloSubscribes));
+  p.subscriptions.open(needs.get("open"));
+  p.pages.askViews(needs.get("select") ?? []);
 }

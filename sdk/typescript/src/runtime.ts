@@ -3,6 +3,7 @@ import type { Commands, Engine, Handler, Query, Results, Unsubscribe } from "./e
 import { asDeviceError, closed, type DeviceError } from "./errors.js";
 import { span } from "./intervals.js";
 import type { Options } from "./options.js";
+import { Outgoing } from "./outgoing.js";
 import { checkPlatform } from "./platform.js";
 import { defaultPause } from "./problems.js";
 import { Replica } from "./replica.js";
@@ -17,6 +18,9 @@ import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 const maxBatchFrames = 256;
 /** Bounds the entries that a consumer has in memory. */
 const consumerBatch = 256;
+
+/** Bounds the milliseconds that a device which disconnects waits for the confirmation of its marks. */
+const reportTime = 1000;
 
 type Step = (replica: Replica, now: number) => Promise<Output>;
 
@@ -46,6 +50,13 @@ export class Runtime implements Engine {
   /** Frames whose step has not begun. What comes during a transaction goes into the next one. */
   #inbound?: GatewayFrame[];
   #timer?: ReturnType<typeof setTimeout>;
+  readonly #outgoing = new Outgoing();
+  /** Is there while the device waits for its last report. Commands wait behind it, and so keep their order. */
+  #leaving?: Promise<void>;
+  /** Ends that wait. */
+  #reported?: () => void;
+  /** The app has called close, so no observer or consumer gets anything more. */
+  #closing = false;
   #lastNow = 0;
   #setBack = 0;
 
@@ -59,16 +70,18 @@ export class Runtime implements Engine {
     this.#replica = replica;
     this.#connection = new Connection(options, {
       connected: (session) =>
-        this.#start((r, now) => {
+        this.#step((r, now) => {
           this.#session = session;
-          return r.welcomed(now, session.welcome);
-        }),
+          return session.upgraded ? r.hello(now) : r.welcomed(now, session.welcome);
+        }).then(() => this.#outgoing.flush(), inStatus),
       frame: (frame) => this.#receive(frame),
       disconnected: () => {
         this.#inbound = undefined;
+        this.#reported?.();
         this.#start((r, now) => r.disconnected(now));
       },
       statusChanged: () => this.#statusChanged(),
+      suspending: () => this.#start((r, now) => r.flush(now, true)),
     });
     this.#start((r, now) => r.tick(now));
   }
@@ -91,8 +104,9 @@ export class Runtime implements Engine {
     updateDialog: (timeline, update) => this.#step((r, now) => r.updateDialog(now, timeline, update)),
     forget: (timeline) => this.#step((r, now) => r.forget(now, timeline)),
     watch: async (presence, receipts) => this.#connection.watch({ presence, receipts }),
-    call: (request) => this.#connection.call(request).finally(() => this.#called(request)),
-    setOnline: async (online) => this.#connection.setOnline(online),
+    call: (request, unanswered) => (unanswered && this.#upgraded ? this.#signal(request) : this.#call(request)),
+    setOnline: async (online) =>
+      online ? this.#connection.setOnline(true) : this.#afterReport(() => this.#connection.setOnline(false)),
     stats: async () => this.#replica.stats(),
     messages: (timeline, within) =>
       this.#look(() => this.#replica.messages(timeline, within))
@@ -101,6 +115,7 @@ export class Runtime implements Engine {
   };
 
   run<C extends keyof Commands>(command: C, ...args: Parameters<Commands[C]>): Promise<ReturnType<Commands[C]>> {
+    if (this.#leaving) return this.#leaving.then(() => this.run(command, ...args));
     return this.#commands[command](...args);
   }
 
@@ -116,8 +131,61 @@ export class Runtime implements Engine {
     this.#inTurn(async () => this.#replica.timelines().forEach((t) => this.#wakeConsumer(t.id))).catch(inStatus);
   }
 
-  close(): Promise<void> {
+  /** `end` stands in for the closing itself, for a caller that calls abandon next. */
+  close(end = () => this.#close()): Promise<void> {
+    if (this.#leaving) return this.#leaving.then(() => this.close(end));
+    this.#inTurn(async () => (this.#closing = true)).catch(inStatus);
+    return this.#afterReport(end);
+  }
+
+  /** Closes, and disconnects before the last step is done. It waits for nothing from the network. */
+  abandon(): Promise<void> {
+    const done = this.#close();
+    this.#connection.setOnline(false);
+    return done;
+  }
+
+  #close(): Promise<void> {
     return this.#inTurn(async () => this.#fail(closed())).catch(inStatus);
+  }
+
+  /**
+   * Reports the marks that wait, and calls leave when they are confirmed, or after a short time. An unconfirmed read
+   * mark is repeated by the next connection, and could then undo the markUnread of another device.
+   */
+  async #afterReport(leave: () => void | Promise<void>): Promise<void> {
+    if (!this.#upgraded) return leave();
+    const reported = new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, reportTime);
+      this.#start((r, now) => {
+        this.#reported = () => {
+          clearTimeout(timer);
+          resolve();
+        };
+        return r.flush(now, true);
+      });
+    });
+    this.#leaving = reported.then(leave).finally(() => (this.#leaving = this.#reported = undefined));
+    return this.#leaving;
+  }
+
+  get #upgraded(): boolean {
+    const { phase, receiptsOnScreen } = this.#connection.status;
+    return phase === "online" && !!receiptsOnScreen;
+  }
+
+  /** Sends a signal that gets no answer. The marks that wait go with it. */
+  #signal(request: DeviceFrame): Promise<GatewayFrame> {
+    return this.#inTurn(async () => {
+      const output = await this.#replica.flush(this.#now(), false);
+      if (this.#session?.upgraded) output.frames.push(request);
+      this.#passOn(output);
+      return {};
+    });
+  }
+
+  #call(request: DeviceFrame): Promise<GatewayFrame> {
+    return this.#connection.call(request).finally(() => this.#called(request));
   }
 
   #statusChanged(): void {
@@ -130,6 +198,7 @@ export class Runtime implements Engine {
   /** Runs a query without what has expired. The timer for that may be late. */
   #look<T>(query: () => Promise<T>): Promise<T> {
     return this.#inTurn(async () => {
+      if (this.#closing) throw closed();
       if (this.#replica.mayHaveExpired(this.#now())) this.#passOn(await this.#replica.tick(this.#now()));
       return query();
     });
@@ -170,6 +239,8 @@ export class Runtime implements Engine {
   }
 
   #receive(frame: GatewayFrame): void {
+    // To the app, the connection has ended. The next one brings the rest again.
+    if (this.#leaving && !(frame.confirmed ?? frame.report_failed ?? frame.done)) return;
     if (this.#inbound && this.#inbound.length < maxBatchFrames) return void this.#inbound.push(frame);
     const batch = (this.#inbound = [frame]);
     this.#start((r, now) => {
@@ -184,7 +255,8 @@ export class Runtime implements Engine {
       const millis = Math.min(Math.max(0, wake - this.#now()), 2 ** 31 - 1);
       this.#timer = setTimeout(() => this.#start((r, now) => r.tick(now)), millis);
     }
-    for (const frame of frames) this.#session!.send(frame);
+    this.#outgoing.send(this.#session!, frames, this.#queue);
+    if (!this.#replica.awaitsConfirmation()) this.#reported?.();
     const operated = new Set(events.flatMap((e) => ("operation" in e ? [e.timeline] : [])));
     this.#notify((query) => {
       if (query.of === "window") return changed.includes(query.timeline) || operated.has(query.timeline);

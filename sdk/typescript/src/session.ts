@@ -2,7 +2,7 @@ import { num } from "./encoding.js";
 import { asDeviceError, DeviceError, offline } from "./errors.js";
 import type { Options } from "./options.js";
 import { defaultPause, mayPass } from "./problems.js";
-import type { Conn } from "./transport.js";
+import { Redial, upgrades, type Conn } from "./transport.js";
 import type { DeviceFrame, GatewayFrame, Pong, Problem, Watch, Welcome } from "./wire.js";
 
 /** Goodbye is the error of a connection that the gateway has ended. */
@@ -20,6 +20,8 @@ export interface Clock {
 
 /** Owner hears what becomes of a session. Nothing follows `ended`. */
 export interface Owner {
+  /** The gateway speaks version 2. This precedes `welcomed`, and resolves when the first requests were sent. */
+  upgraded(): Promise<void>;
   welcomed(): void;
   /** The frame is news, or answers the replica. */
   frame(frame: GatewayFrame): void;
@@ -33,6 +35,8 @@ const welcomeTime = 30_000;
 const pongTime = 10_000;
 /** Holds against a long heartbeat. */
 const maxPingInterval = 25_000;
+/** Other frames spare the pings of version 2 for so long. Only a pong tells the clock. */
+const clockLife = 300_000;
 /** Bounds the requests of the app under way. */
 const maxCalls = 8;
 /** Begins the ids of the requests that are not the replica's. */
@@ -43,16 +47,24 @@ export class Session {
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
   readonly #waiting = new Map<number, (answer: GatewayFrame) => void>();
   /** The first maxCalls of these are under way. */
-  readonly #calls: { request: DeviceFrame; answered(answer?: GatewayFrame): void }[] = [];
+  readonly #calls: { request: DeviceFrame; resolve(f: GatewayFrame): void; reject(why: DeviceError): void }[] = [];
   #conn?: Conn;
   #over = false;
   #lastId = ownIds;
   #heard = 0;
+  /** When a frame has last come, and when one has last left. */
+  #heardAt = 0;
+  #sentAt = 0;
+  /** When a pong has said that the cluster is available, unless a request has failed since. */
+  #availableAt = 0;
   #clock?: Clock;
   /** The watch that the gateway has yet to confirm. */
   #wish?: Watch;
   /** The answer to the hello, once it has come. */
   welcome: Welcome = {};
+  welcomed = false;
+  /** The session speaks version 2. */
+  upgraded = false;
 
   constructor(readonly options: Options, readonly owner: Owner) {
     this.#expectFrame(welcomeTime);
@@ -64,9 +76,16 @@ export class Session {
     const token = await this.options.token?.();
     if (this.#over) return;
     this.#conn = dial({ frame: (f) => this.#take(f), closed: (error) => this.end(error) });
-    this.#ask({ hello: { user, device, token, app_version: appVersion } }, (f) => {
+    const hello = { user, device, token, app_version: appVersion };
+    upgrades.set(hello, async () => {
+      this.upgraded = true;
+      if (!this.#over) await this.owner.upgraded();
+    });
+    this.#ask({ hello }, (f) => {
       if (!f.welcome) return this.end(offline("the gateway has sent no welcome"));
       this.welcome = f.welcome;
+      this.welcomed = true;
+      for (let place = 0; place < maxCalls; place++) this.#begin(place);
       this.owner.welcomed();
       this.#ping(Math.min(Math.max(f.welcome.heartbeat_millis ?? 0, 100), maxPingInterval));
       this.#renew(f.welcome);
@@ -84,21 +103,23 @@ export class Session {
     this.#over = true;
     this.#timers.forEach(clearTimeout);
     this.#conn?.close();
-    for (const call of this.#calls.splice(0)) call.answered();
+    for (const call of this.#calls.splice(0)) call.reject(why instanceof Redial ? why : offline());
     this.owner.ended(asDeviceError(why, "OFFLINE"));
   }
 
   /** Sends a frame, unless the session has ended. */
   send(frame: DeviceFrame): void {
-    if (!this.#over) this.#conn!.send(frame);
+    if (this.#over) return;
+    this.#sentAt = Date.now();
+    this.#conn!.send(frame);
   }
 
   /** Sends a request of the app, and returns its answer. */
   call(request: DeviceFrame): Promise<GatewayFrame> {
     return new Promise((resolve, reject) => {
       if (this.#over) throw offline();
-      const call = { request, answered: (f?: GatewayFrame) => (f ? resolve(f) : reject(offline())) };
-      if (this.#calls.push(call) <= maxCalls) this.#begin(this.#calls.length - 1);
+      const place = this.#calls.push({ request, resolve, reject }) - 1;
+      if (place < maxCalls && this.welcomed) this.#begin(place);
     });
   }
 
@@ -108,12 +129,13 @@ export class Session {
     this.#ask(call.request, (f) => {
       this.#calls.splice(this.#calls.indexOf(call), 1);
       this.#begin(maxCalls - 1);
-      call.answered(f);
+      call.resolve(f);
     });
   }
 
   /** Sends the newest wish, and again after a failure that may pass. */
   watch(wish: Watch): void {
+    if (!this.welcomed) return; // the owner repeats it
     const underWay = this.#wish;
     this.#wish = wish;
     if (!underWay) this.#sendWish();
@@ -130,6 +152,7 @@ export class Session {
 
   /** Asks whether the connection still works, and ends the session if nothing comes. */
   probe(): void {
+    if (!this.welcomed) return;
     const sent = Date.now();
     const within = this.#conn!.pongTime ?? pongTime;
     this.#expectFrame(within);
@@ -140,6 +163,8 @@ export class Session {
   #take(f: GatewayFrame): void {
     if (this.#over) return;
     this.#heard++;
+    this.#heardAt = Date.now();
+    if (((f.problem ?? f.report_failed?.problem)?.status ?? 0) >= 500) this.#availableAt = 0;
     if (f.goodbye) return this.end(new Goodbye(f.goodbye));
     const id = num(f.id);
     if (id < ownIds) return this.owner.frame(f);
@@ -168,9 +193,12 @@ export class Session {
 
   /** Timers stand still while a device sleeps, and its wall clock does not. The connection is then likely dead. */
   #ping(interval: number): void {
-    const due = Date.now() + interval;
-    this.probe();
-    this.#after(interval, () => {
+    const now = Date.now();
+    const quiet = now - Math.min(this.#heardAt, this.#sentAt);
+    const spared = this.upgraded && now - this.#availableAt < clockLife && quiet >= 0 && quiet < interval;
+    const due = now + interval - (spared ? quiet : 0);
+    if (!spared) this.probe();
+    this.#after(due - now, () => {
       if (Date.now() > due + interval + pongTime) this.end(offline("the device has slept"));
       else this.#ping(interval);
     });
@@ -190,6 +218,7 @@ export class Session {
     if (num(pong.clock_millis) && (!old || clockError <= old.clockError || contradicts)) {
       this.#clock = { clockOffset, clockError };
     }
+    this.#availableAt = pong.cluster_available ? Date.now() : 0;
     this.owner.pong(!!pong.cluster_available, this.#clock);
   }
 

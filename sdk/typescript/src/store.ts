@@ -1,4 +1,5 @@
 import { DeviceError } from "./errors.js";
+import type { History } from "./wire.js";
 
 /** Store keeps texts by keys, in the order of `<`. One account of one device has one. */
 export interface Store {
@@ -128,4 +129,10 @@ export class Memory implements Store {
     }
     return low;
   }
+}
+
+/** Returns the history of an account, if it names a cluster. */
+export function historyOf({ history }: Account): History | undefined {
+  const [, cluster_id, epoch] = /^(.+)\/(\d+)$/s.exec(history) ?? [];
+  return cluster_id ? { cluster_id, epoch: Number(epoch) } : undefined;
 }

@@ -1,4 +1,5 @@
-import type { DeviceFrame, GatewayFrame } from "./wire.js";
+import { DeviceError } from "./errors.js";
+import type { DeviceFrame, GatewayFrame, Hello } from "./wire.js";
 
 /** Conn carries the frames of gateway.proto. It takes them from the moment it is dialled. */
 export interface Conn {
@@ -40,4 +41,23 @@ export function inTurn(gateways: string | readonly string[], dial: (gateway: str
       closed: (error) => listener.closed(error),
     });
   };
+}
+
+/**
+ * Upgrade tells a session that its gateway speaks version 2. A transport calls it before it forwards the welcome. It
+ * resolves when the session has sent the requests that go with the hello.
+ */
+export type Upgrade = () => Promise<void>;
+
+/**
+ * Has the Upgrade of each hello. An app that wraps a Conn or a Listener would hide a method of either, but forwards the
+ * hello. A transport of the app's own never looks here, and gets frames of version 1.
+ */
+export const upgrades = new WeakMap<Hello, Upgrade>();
+
+/** Redial ends a Conn of version 2 in good order. The next one follows at once, and the device stays online. */
+export class Redial extends DeviceError {
+  constructor() {
+    super("OFFLINE", "the stream has to be opened again");
+  }
 }

@@ -70,3 +70,10 @@ export function checkTags(field: string, tags: string[]): void {
   const rule = brokenRule(tags);
   check(!rule, field, rule ?? "");
 }
+
+/** Throws unless the cluster would find a signal valid. Its refusal would not be answered. */
+export function checkSignal(timeline: string, type: string, payload: string): void {
+  checkTimeline(timeline);
+  checkText("type", type, 255);
+  check(sizeOf(payload) <= 16 << 10, "payload", "must have at most 16 KiB");
+}

@@ -1,6 +1,11 @@
+import { pack, unpack } from "./envelopes.js";
 import { offline } from "./errors.js";
 import { need } from "./platform.js";
-import { inTurn, type Dialer } from "./transport.js";
+import { inTurn, upgrades, type Conn, type Dialer, type Listener, type Upgrade } from "./transport.js";
+import type { DeviceFrame } from "./wire.js";
+
+const version1 = "tidemark.v1.json";
+const version2 = "tidemark.v2.json";
 
 /** Socket is what this package needs of a WebSocket. That of the package ws has it too. */
 export interface Socket {
@@ -18,25 +23,44 @@ export function webSocket(
   gateways: string | readonly string[],
   constructor: new (url: string, protocol: string) => Socket = need(globalThis.WebSocket, "WebSocket", "pass one"),
 ): Dialer {
-  return inTurn(gateways, (gateway, listener) => {
-    const socket = new constructor(gateway.replace(/^http/, "ws") + "/v1/connect", "tidemark.v1.json");
-    let early: string[] | undefined = [];
-    socket.addEventListener("open", () => {
-      early?.forEach((text) => socket.send(text));
-      early = undefined;
-    });
-    socket.addEventListener("message", ({ data }) => {
-      try {
-        listener.frame(JSON.parse(String(data)));
-      } catch (error) {
-        listener.closed(error);
-      }
-    });
-    socket.addEventListener("error", () => listener.closed(offline("the WebSocket has failed")));
-    socket.addEventListener("close", () => listener.closed(offline("the WebSocket was closed")));
-    return {
-      send: (frame) => (early ? early.push(JSON.stringify(frame)) : socket.send(JSON.stringify(frame))),
-      close: () => socket.close(),
-    };
+  // A class of the app's own may take only one subprotocol, and not tell which one holds.
+  const negotiates = constructor === globalThis.WebSocket || "protocol" in Object(constructor.prototype);
+  const offer = negotiates ? [version2, version1] : version1;
+  return inTurn(gateways, (gateway, listener) =>
+    connOf(new constructor(gateway.replace(/^http/, "ws") + "/v1/connect", offer as string), listener));
+}
+
+function connOf(socket: Socket & { protocol?: unknown }, listener: Listener): Conn {
+  const queue: DeviceFrame[] = [];
+  let ready = false;
+  let upgrade: Upgrade | undefined;
+  const flush = () => {
+    while (queue.length > 0) socket.send(upgrade ? pack(queue) : JSON.stringify(queue.shift()));
+  };
+  const fail = (error: unknown) => listener.closed(error);
+  const begin = async () => {
+    if (socket.protocol === version2) upgrade = upgrades.get(queue[0]?.hello ?? {});
+    if (upgrade) await upgrade();
+    ready = true;
+    flush();
+  };
+  socket.addEventListener("open", () => void begin().catch(fail));
+  socket.addEventListener("message", ({ data }) => {
+    try {
+      for (const frame of unpack(JSON.parse(String(data)))) listener.frame(frame);
+    } catch (error) {
+      fail(error);
+    }
   });
+  socket.addEventListener("error", () => fail(offline("the WebSocket has failed")));
+  socket.addEventListener("close", () => fail(offline("the WebSocket was closed")));
+  return {
+    send(frame) {
+      queue.push(frame);
+      if (!ready) return;
+      if (!upgrade) flush();
+      else if (queue.length === 1) Promise.resolve().then(flush).catch(fail); // after the other frames of its step
+    },
+    close: () => socket.close(),
+  };
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 import { Device, Memory, SignedOut, webSocket, type Options, type Phase } from "@tidemark/device";
+import { chainDigest, initialDigest } from "../dist/digest.js";
 import { Stage } from "./stage.js";
 import { until } from "./support.js";
 
@@ -165,4 +166,76 @@ test("the next attempt goes where a goodbye says, but never without TLS", () => 
     say({ data: JSON.stringify({ goodbye: { metadata: { elsewhere } } }) });
   }
   assert.deepEqual(called, ["a", "b", "a", "a"].map((host) => `wss://${host}/v1/connect`));
+});
+
+test("a WebSocket of the app's own is offered version 2 only if it can tell the subprotocol", () => {
+  const offers: unknown[] = [];
+  class Plain extends EventTarget {
+    constructor(_: string, protocol: string) {
+      super();
+      offers.push(protocol);
+    }
+  }
+  class Telling extends Plain {
+    get protocol() {
+      return "";
+    }
+  }
+  for (const Socket of [Plain, Telling]) webSocket("https://a", Socket as never)({ frame() {}, closed() {} });
+  assert.deepEqual(offers, ["tidemark.v1.json", ["tidemark.v2.json", "tidemark.v1.json"]]);
+});
+
+/** Opens a device of version 2 that has stored a push, and has yet to report that. */
+async function withMark(t: TestContext) {
+  const stage = new Stage();
+  t.after(() => stage.say({ goodbye: { title: "REPLACED" } })); // or close would wait for the stopped timers
+  const made = await setUp(t, { dial: stage.dial2 }, stage);
+  await stage.answer("list_cursors", { list_cursors: {} });
+  const m = { timeline: "inbox/alice/d", seq_id: "1" };
+  stage.say({ messages: { messages: [{ ...m, digest: await chainDigest(await initialDigest(m.timeline), m) }] } });
+  assert.equal((await made.device.messages(m.timeline)).length, 1);
+  assert.ok(!stage.requests.all.some((f) => f.report));
+  return made;
+}
+
+for (const event of ["visibilitychange", "freeze", "pagehide"]) {
+  test(`marks are reported at the event ${event}`, async (t) => {
+    const { stage } = await withMark(t);
+    page.hidden = true;
+    page.dispatchEvent(new Event(event));
+    page.hidden = false;
+    assert.equal((await stage.take("report")).report!.marks![0]!.stored_seq_id, "1");
+  });
+}
+
+test("going offline waits for the confirmation of the marks, but only for a second", async (t) => {
+  const { device, stage, pass } = await withMark(t);
+  const left = device.setOnline(false);
+  await stage.take("report");
+  await new Promise(setImmediate);
+  assert.equal(stage.open.size, 1);
+  pass(1000);
+  await left;
+  assert.equal(stage.open.size, 0);
+});
+
+test("marks ride on a signal, and one that the cluster would refuse fails at once", async (t) => {
+  const { device, stage } = await withMark(t);
+  await assert.rejects(device.signal("", "typing"), /timeline must not be empty/);
+  await assert.rejects(device.signal("conv/1", "draft", "x".repeat(16_385)), /at most 16 KiB/);
+  await device.signal("conv/1", "typing");
+  assert.deepEqual(stage.requests.all.slice(-2).map(Object.keys), [["report"], ["signal"]]);
+});
+
+test("frames in both directions put a ping off", async (t) => {
+  const { device, stage, pass } = await withMark(t);
+  const pinged = () => stage.requests.all.some((f) => f.ping);
+  await stage.answer("ping", { pong: { cluster_available: true } });
+  pass(15_000);
+  await device.signal("conv/1", "typing");
+  stage.say({ confirmed: "1" });
+  pass(5000);
+  assert.equal(pinged(), false);
+  pass(15_000);
+  assert.equal(pinged(), true);
 });

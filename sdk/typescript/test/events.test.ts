@@ -59,7 +59,7 @@ async function holdsEveryLimit(t: TestContext, dial: Dialer): Promise<void> {
 test("one stream holds every limit within those of a proxy and a browser", async (t) => {
   const { url, requests } = await startProxy(t, { gateways: [cluster.gateway] });
   await holdsEveryLimit(t, events(url));
-  assert.deepEqual(requests.all.filter((line) => line.includes("/v1/events")), ["POST /v1/events 200"]);
+  assert.deepEqual(requests.all.filter((line) => line.includes("/events")), ["POST /v1/session/events 200"]);
 });
 
 test("a change that comes to another gateway opens the stream again, and loses nothing", async (t) => {

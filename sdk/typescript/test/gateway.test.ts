@@ -4,7 +4,7 @@ import { Device, events, Memory, Priority, textOf, toBase64, webSocket } from "@
 import type { Dialer, Event, Window } from "@tidemark/device";
 import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
-import { Log, until } from "./support.js";
+import { Log, until, version1 } from "./support.js";
 
 const cluster = await startCluster();
 const transports = { WebSocket: webSocket(cluster.gateway, WebSocket), events: events(cluster.gateway) };
@@ -112,6 +112,8 @@ async function news(t: TestContext, dial: Dialer) {
   const answer = await a.device.call({ signal: { timelines: [conv], sender: alice, type: "typing" } });
   assert.ok(answer.signalled);
   await b.log.find((e) => e.kind === "news" && e.frame.signal?.type === "typing");
+  await a.device.signal(conv, "recording", "voice");
+  await b.log.find((e) => e.kind === "news" && e.frame.signal?.sender === alice && textOf(e.frame.signal) === "voice");
   await b.device.markRead(conv, 1);
   await a.log.find((e) => e.kind === "news" && e.frame.receipt?.reader === bob);
   const { problem } = await a.device.call({ verify: { timeline: "" } });
@@ -147,9 +149,12 @@ const cases = {
   "of 40 followed timelines, a slow consumer holds up its own": consumers,
 };
 
-describe("against a gateway", { concurrency: true }, () => {
-  after(cluster.stop);
-  for (const [transport, dial] of Object.entries(transports)) {
-    for (const [name, run] of Object.entries(cases)) test(`${transport}: ${name}`, (t) => run(t, dial));
-  }
-});
+after(cluster.stop);
+for (const version of [1, 2]) {
+  describe(`against a gateway, with version ${version}`, { concurrency: true }, () => {
+    for (const [transport, newest] of Object.entries(transports)) {
+      const dial = version === 1 ? version1(newest) : newest;
+      for (const [name, run] of Object.entries(cases)) test(`${transport}: ${name}`, (t) => run(t, dial));
+    }
+  });
+}

@@ -27,7 +27,7 @@ export async function startProxy(t: TestContext, { gateways, old }: Path) {
   const pass = (from: IncomingMessage, to: ServerResponse) => {
     const line = `${from.method} ${from.url!.split("?")[0]}`;
     if (from.url!.length > 8192) return void to.writeHead(414).end("<html>Request-URI Too Large</html>");
-    if (old && line === "POST /v1/events") return void to.writeHead(405).end();
+    if (old && /^POST .*\/events$/.test(line)) return void to.writeHead(405).end();
     const { method, headers } = from;
     const onward = request(gateways[turn++ % gateways.length] + from.url!, { method, headers, agent: false });
     onward.on("response", (answer) => {

@@ -35,6 +35,7 @@ interface Input {
   tag?: string;
   without_replies?: boolean;
   offset?: number;
+  confirm?: boolean;
   store_fails?: boolean;
 }
 
@@ -75,6 +76,8 @@ export class Player {
     switch (input.do) {
       case "restart": return (await this.open()).replica.tick(at);
       case "tick": return r.tick(at);
+      case "hello": return r.hello(at);
+      case "flush": return r.flush(at, !!input.confirm);
       case "connected":
         return r.welcomed(at, { knows_dialogs: input.dialogs, knows_tags: input.tags, knows_withheld: input.tags });
       case "mark_tag_read": return r.markTagRead(at, timeline, input.tag ?? "", last);

@@ -1,4 +1,5 @@
 import type { DeviceFrame, Dialer, GatewayFrame, Listener } from "@tidemark/device";
+import { upgrades } from "../dist/transport.js";
 import { Log } from "./support.js";
 
 /** Stage is a gateway that welcomes, and leaves all else to the test. */
@@ -19,6 +20,16 @@ export class Stage {
       },
       close: () => this.open.delete(listener),
     };
+  };
+
+  /** Is dial for a gateway of version 2. */
+  readonly dial2: Dialer = (listener) => {
+    const conn = this.dial(listener);
+    const send = (frame: DeviceFrame) => {
+      if (frame.hello) void upgrades.get(frame.hello)!().then(() => conn.send(frame));
+      else conn.send(frame);
+    };
+    return { ...conn, send };
   };
 
   say(frame: GatewayFrame): void {

@@ -115,6 +115,9 @@ test("after a kill at any commit, the store opens, and has all that was told or 
       if (!out) continue;
       assert.deepEqual(survivor.timelines(), player.replica.timelines());
       assert.deepEqual(survivor.outbox().map((op) => op.id), player.replica.outbox().map((op) => op.id));
+      for (const mark of out.frames.flatMap((f) => f.report?.marks ?? [])) {
+        assert.ok(survivor.timeline(mark.timeline!)!.complete >= Number(mark.stored_seq_id ?? 0));
+      }
       for (const item of out.frames.flatMap((f) => f.ack?.items ?? [])) {
         assert.ok(survivor.timeline(item.timeline!)!.complete >= Number(item.delivered_seq_id ?? 0));
       }

@@ -54,3 +54,11 @@ export class Log<T> {
 
 /** A gateway that never answers. */
 export const nowhere: Dialer = () => ({ send() {}, close() {} });
+
+/** Returns a transport that speaks version 1 with any gateway: no session knows the copy of its hello. */
+export const version1 = (dial: Dialer): Dialer => (listener) => {
+  const conn = dial(listener);
+  const send = conn.send.bind(conn);
+  conn.send = (frame) => send(structuredClone(frame));
+  return conn;
+};

@@ -2,7 +2,7 @@
 // timeline that cannot take its marks and its preview stays stale in the store until a count has brought them.
 
 import { pruned } from "../../dialog.js";
-import { compareText, millisOf, num } from "../../encoding.js";
+import { compareText, millisOf, num, seqOf } from "../../encoding.js";
 import { dialogsRetry, lacksDialogs, mayPass } from "../../problems.js";
 import { Doubt, Priority } from "../../timeline.js";
 import type { DialogsChanged, SyncDialogsResponse } from "../../wire.js";
@@ -188,6 +188,7 @@ export class Dialogs {
     if (!t.hiding && t.doubt !== Doubt.Restored) t.hiddenAt = t.dialog.hiddenBefore || undefined;
     if (num(d.last_seq_id) >= t.complete) t.activityMillis = millisOf(d.active_at);
     if (frozen(t)) t.stale = t.unseen = true;
+    else if (this.link.v2 && !t.left && t.complete === num(d.last_seq_id)) t.digest ||= lastDigest(d);
   }
 
   /** Draws the conclusions about the timelines that no page has shown. */
@@ -258,4 +259,9 @@ export class Dialogs {
     if (!this.ledger.account.restored) return true;
     return this.link.hasWholeInbox() && (inbox.doubt === Doubt.NoDoubt || inbox.refused);
   }
+}
+
+/** Returns the digest of a dialog's last entry, or "". With it, the next message can be taken from the inbox. */
+function lastDigest({ digest, preview, last_seq_id }: wire.Dialog): string {
+  return digest || (seqOf(preview?.newest) === num(last_seq_id) && preview?.newest?.digest) || "";
 }

@@ -56,7 +56,7 @@ export class Fallback {
 
   /** Asks whether they are hidden. */
   askHidden(timelines: Tracked[]): void {
-    const list_cursors = { reader: this.marks.hiddenReader(), timelines: timelines.map((t) => t.id) };
+    const list_cursors = { reader: this.ledger.hiddenReader(), timelines: timelines.map((t) => t.id) };
     this.link.ask("count", { list_cursors }, ({ list_cursors: page, problem }) => {
       if (!page && mayPass(problem)) return this.link.pause(problem);
       for (const t of timelines) t.hiddenAsked = true;

@@ -88,6 +88,22 @@ export class Ledger {
     return this.account.reader;
   }
 
+  /**
+   * Returns the reader whose floor says up to where the user has hidden a conversation. As a cursor it reaches the
+   * other devices by a receipt, needs no grant of its own, and goes with the participation.
+   */
+  hiddenReader(): string {
+    return this.config.user + "#tidemark.hidden";
+  }
+
+  /**
+   * Reports whether the device has a cursor of its own in a timeline. One in the broadcasts would be a write for each
+   * device and broadcast.
+   */
+  acknowledges(id: string): boolean {
+    return id !== broadcast || !!this.config.withoutPushes;
+  }
+
   /** Returns a timeline that the step may change, if the device knows it. */
   change(id = ""): Tracked | undefined {
     const t = this.timelines.get(id);
@@ -148,6 +164,12 @@ export class Ledger {
   /** Has tick called at a time, or earlier. */
   wakeAt(at: number): void {
     this.out.wake = Math.min(at, this.out.wake ?? at);
+  }
+
+  /** Reports whether a time has come. Otherwise it asks for a tick then. */
+  isDue(at: number): boolean {
+    if (this.now < at) this.wakeAt(at);
+    return this.now >= at;
   }
 
   /** Returns the stored entries of an interval, with those of this step. */

@@ -1,19 +1,28 @@
 import { num } from "../../encoding.js";
-import { defaultPause, mayPass } from "../../problems.js";
+import { defaultPause, mayPass, notAttempted } from "../../problems.js";
+import { historyOf } from "../../store.js";
 import type { DeviceFrame, GatewayFrame, Problem, Welcome } from "../../wire.js";
 import { maxRemembered, type Ledger } from "../ledger/ledger.js";
 import { longAgo, suspect, type Tracked } from "../ledger/tracked.js";
+import { Progress, reportDelays } from "./progress.js";
 
-/** One request of each kind is under way at a time, except those of the outbox. */
+/** One request of each kind is in flight at a time, except opens and those of the outbox. */
 export type RequestKind =
   | "subscribe" | "unsubscribe" | "count" | "verify" | "pull" | "ack stored" | "ack read" | "audience" | "outbox"
-  | "select";
+  | "select" | "open" | "confirm";
 
 type Answered = (answer: GatewayFrame) => void | Promise<void>;
 
 /** Link is the state of the present connection, or of the last one. It gives each answer to the part that asked. */
 export class Link {
   up = false;
+  /** The connection speaks version 2 of the protocol. */
+  v2 = false;
+  /** Any answer has come. */
+  answered = false;
+  progress = new Progress();
+  /** The history that the gateway was last given. */
+  private fencedBy = "";
   private lastId = 0;
   private readonly waiting = new Map<number, Answered>();
   readonly busy = new Set<RequestKind>();
@@ -46,9 +55,11 @@ export class Link {
   constructor(private readonly ledger: Ledger) {}
 
   /** Begins a connection, and forgets the last one. */
-  connect(welcome: Welcome): void {
+  connect(welcome: Welcome, v2: boolean): void {
     Object.assign(this, new Link(this.ledger));
     this.up = true;
+    this.v2 = v2;
+    this.reportWithin(reportDelays.awaited); // an earlier connection may have left marks
     this.knowsWithheld = !!welcome.knows_withheld;
     this.dialogs = !!welcome.knows_dialogs;
     this.#learnTags(!!welcome.knows_tags);
@@ -58,6 +69,7 @@ export class Link {
   async takeAnswer(f: GatewayFrame): Promise<void> {
     const answered = this.waiting.get(num(f.id));
     this.waiting.delete(num(f.id));
+    this.answered ||= !!answered;
     await answered?.(f);
   }
 
@@ -66,8 +78,8 @@ export class Link {
     return this.live && (inbox.announced <= inbox.complete || inbox.refused);
   }
 
-  /** Sends a request. */
-  ask(kind: RequestKind, request: DeviceFrame, answered: Answered): void {
+  /** Sends a request, and returns its id. */
+  ask(kind: RequestKind, request: DeviceFrame, answered: Answered): string {
     const { grants } = this;
     this.busy.add(kind);
     this.waiting.set(++this.lastId, async (f) => {
@@ -77,10 +89,40 @@ export class Link {
     });
     const accepts = this.acceptsWithheld && (request.sync ?? request.read) && { accept_withheld: true };
     this.ledger.out.frames.push({ id: String(this.lastId), ...request, ...accepts });
+    return String(this.lastId);
+  }
+
+  /**
+   * Gives the step's first frame the store's history, if the gateway does not have it yet. The cluster then applies no
+   * append or report in another one.
+   */
+  fence(): void {
+    const { account, out: { frames: [first] } } = this.ledger;
+    if (!this.v2 || !first || this.fencedBy === account.history) return;
+    this.fencedBy = account.history;
+    const history = historyOf(account);
+    if (history) first.history = history;
+  }
+
+  /** Has the next report leave after some milliseconds, or earlier. */
+  reportWithin(delay: number): void {
+    this.progress.reportAt = Math.min(this.progress.reportAt, this.ledger.now + delay);
+  }
+
+  /** Reports whether a request has failed by no fault of its own, and was certainly not applied. */
+  wasHeldBack(p?: Problem): boolean {
+    return this.v2 && (p?.title === notAttempted || p?.title === "HISTORY_CHANGED");
+  }
+
+  /** Is pause, and also has the history asked for if that has changed. */
+  recover(p?: Problem): void {
+    this.greeted &&= p?.title !== "HISTORY_CHANGED";
+    this.pause(p);
   }
 
   /** Holds all requests back after a failure, unless it is cured by accepting withheld messages. */
   pause(p?: Problem): void {
+    if (p?.title === notAttempted && p.retry_after_millis === undefined) return; // the earlier failure decides
     if (p?.title === "WITHHELD" && this.knowsWithheld && !this.acceptsWithheld) {
       this.acceptsWithheld = true;
       return;
@@ -99,11 +141,8 @@ export class Link {
   failedFor(t: Tracked, p?: Problem): boolean {
     if (p?.title === "DIVERGED") {
       suspect(t);
-    } else if (p?.title === "HISTORY_CHANGED") {
-      this.greeted = false;
-      this.pause(p);
-    } else if (mayPass(p)) {
-      this.pause(p);
+    } else if (p?.title === "HISTORY_CHANGED" || mayPass(p)) {
+      this.recover(p);
     } else {
       this.ledger.emit({ kind: "refused", timeline: t.id, reason: p?.title ?? "" });
       return true;

@@ -1,19 +1,28 @@
 import { num, seqOf } from "../../encoding.js";
 import { mayPass } from "../../problems.js";
-import type { AckItem, GatewayFrame } from "../../wire.js";
+import type { AckItem, GatewayFrame, TimelineError } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
-import { askedOf, endReminder, suspect, type Tracked } from "../ledger/tracked.js";
+import { endReminder, frozen, suspect, type Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
+import { reportDelays } from "../link/progress.js";
 import type { Stream } from "../stream/stream.js";
 
 /** In milliseconds. It lets the acknowledgements of what was stored come together. */
 const ackDelay = 200;
 
 /** Bounds the items of one request. */
-const maxAcks = 256;
+export const maxAcks = 256;
 
 /** AckKind is what is acknowledged. "hide" takes turns with the read marks. */
 type AckKind = "ack stored" | "ack read" | "hide";
+
+/** SentMark is a mark in flight, with the turn in which it has left. */
+export interface SentMark {
+  t: Tracked;
+  turn: number;
+  item: AckItem;
+  rewind?: boolean;
+}
 
 /** Marks tells the cluster what the device has stored and the user has read, and takes the marks of other devices. */
 export class Marks {
@@ -27,12 +36,18 @@ export class Marks {
     this.#ackAt = undefined;
   }
 
-  /**
-   * Returns the reader whose floor says up to where the user has hidden a conversation. As a cursor it reaches the
-   * other devices by a receipt, needs no grant of its own, and goes with the participation.
-   */
-  hiddenReader(): string {
-    return this.ledger.config.user + "#tidemark.hidden";
+  /** Moves the read mark forward, but not beyond complete. */
+  markRead(t: Tracked, seq: number): void {
+    if (Math.min(seq, t.complete) <= t.read) return;
+    if (t.unread > 0 || t.stale) this.link.reportWithin(reportDelays.awaited);
+    t.read = Math.min(seq, t.complete);
+    t.uncounted = true;
+    endReminder(t);
+  }
+
+  /** Reports whether the cluster has yet to confirm what the device has stored of a timeline. */
+  owesStored(t: Tracked): boolean {
+    return !frozen(t) && !t.unackable && t.complete > t.delivered && this.ledger.acknowledges(t.id);
   }
 
   /** Raises the user's floor above all that the device shows. */
@@ -59,7 +74,7 @@ export class Marks {
   /** Takes a frame with a receipt. */
   async takeReceipt(frame: GatewayFrame): Promise<void> {
     const receipt = frame.receipt!;
-    if (receipt.reader === this.hiddenReader()) return this.takeHidden(receipt);
+    if (receipt.reader === this.ledger.hiddenReader()) return this.takeHidden(receipt);
     if (receipt.reader === this.ledger.config.user) {
       const t = this.ledger.change(receipt.timeline);
       const read = num(receipt.read_seq_id);
@@ -90,28 +105,31 @@ export class Marks {
   /** Tells the cluster what the device has stored, or what the user has read, cleared or hidden. */
   ack(kind: AckKind, timelines: Tracked[]): void {
     const { user } = this.ledger.config;
-    const reader = { "ack stored": this.ledger.reader, "ack read": user, hide: this.hiddenReader() }[kind];
+    const reader = { "ack stored": this.ledger.reader, "ack read": user, hide: this.ledger.hiddenReader() }[kind];
     // A request moves all its marks back, or none.
     const rewind = kind === "ack read" && !!timelines[0]!.rewound;
     const asked = timelines.filter((t) => kind !== "ack read" || !!t.rewound === rewind).slice(0, maxAcks);
-    const isCurrent = askedOf(asked);
-    const items = asked.map((t) => ackItem(t, kind));
+    const sent = asked.map((t): SentMark => ({ t, turn: t.turn, item: ackItem(t, kind), rewind }));
+    const items = sent.map(({ item }) => item);
     const request = { reader, partial_success: true, items, ...(rewind && { rewind }) };
     this.link.ask(kind === "hide" ? "ack read" : kind, { ack: request }, (f) => {
       if (!f.ack && (kind !== "hide" || mayPass(f.problem))) return this.link.pause(f.problem);
-      const failed = new Map(f.ack?.failed?.map((item) => [item.timeline, item.error?.reason]));
-      for (const [i, t] of asked.entries()) {
-        if (kind !== "ack stored" && this.link.dialogs && !failed.has(t.id)) this.#marked(t.id);
-        if (!isCurrent(t.id)) continue;
-        this.ledger.change(t.id);
-        if (failed.has(t.id)) {
-          t.unackable ||= failed.get(t.id) !== "TIMELINE_NOT_FOUND"; // the verify tells whether that lasts
-          if (failed.get(t.id) !== "PERMISSION_DENIED") suspect(t);
-        } else if (!t.unackable) {
-          acked(t, kind, items[i]!, rewind);
-        }
-      }
+      for (const mark of sent) this.answered(kind, mark, f.ack?.failed);
     });
+  }
+
+  /** Takes the cluster's verdict on a mark. */
+  answered(kind: AckKind, { t, turn, item, rewind = false }: SentMark, failed?: TimelineError[]): void {
+    const failure = failed?.find(({ timeline }) => timeline === t.id);
+    if (kind !== "ack stored" && this.link.dialogs && !failure) this.#marked(t.id);
+    if (t.turn !== turn) return;
+    this.ledger.change(t.id);
+    if (failure) {
+      t.unackable ||= failure.error?.reason !== "TIMELINE_NOT_FOUND"; // the verify tells whether that lasts
+      if (failure.error?.reason !== "PERMISSION_DENIED") suspect(t);
+    } else if (!t.unackable) {
+      acked(t, kind, item, rewind);
+    }
   }
 
   /**
@@ -127,21 +145,10 @@ export class Marks {
 
   isAckDue(): boolean {
     this.#ackAt ??= this.ledger.now + ackDelay;
-    if (this.ledger.now < this.#ackAt) {
-      this.ledger.wakeAt(this.#ackAt);
-      return false;
-    }
+    if (!this.ledger.isDue(this.#ackAt)) return false;
     this.#ackAt = undefined;
     return true;
   }
-}
-
-/** Moves the read mark forward, but not beyond complete. */
-export function markRead(t: Tracked, seq: number): void {
-  if (Math.min(seq, t.complete) <= t.read) return;
-  t.read = Math.min(seq, t.complete);
-  t.uncounted = true;
-  endReminder(t);
 }
 
 /** Moves the read mark back to before a message. */

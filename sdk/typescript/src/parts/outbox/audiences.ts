@@ -23,6 +23,8 @@ export const hasAudience = (t: Tracked): boolean => !!(t.role || t.left || t.aud
 export class Audiences {
   /** Counts the appends and edits whose answers have yet to come. */
   readonly #writing = new Map<Tracked, number>();
+  /** The timeline whose participants were last asked for, until a write in it is answered. */
+  #listing?: Tracked;
 
   constructor(private readonly ledger: Ledger, private readonly link: Link, private readonly outbox: Outbox) {}
 
@@ -39,6 +41,7 @@ export class Audiences {
 
   /** Takes the answer to an append or an edit. There is none for an edit. */
   wrote(t: Tracked, answer?: AppendResponse): void {
+    if (this.link.v2 && this.#listing === t) this.#listing = undefined; // an echo may overtake an older list
     const before: Audience = t.audience ?? {};
     const version = answer?.inboxes ? num(answer.recipients_version) : 0;
     if (version > 0 && version !== before.version) {
@@ -59,6 +62,7 @@ export class Audiences {
   /** Lists the participants. */
   askAudience(t: Tracked): void {
     const { turn } = t;
+    this.#listing = t;
     const list_participants = { timeline: t.id, page_size: maxAudience };
     this.link.ask("audience", { list_participants }, async ({ list_participants: page, problem }) => {
       if (!page && mayPass(problem)) {
@@ -84,7 +88,7 @@ export class Audiences {
       if (same) this.outbox.storeOperation(op);
       else this.outbox.end(op, participantsChanged);
     }
-    t.audience = { ...t.audience, hash, tooMany: !hash, outdated: this.#writing.has(t) };
+    t.audience = { ...t.audience, hash, tooMany: !hash, outdated: this.#writing.has(t) || this.#listing !== t };
     // The recipient set does not follow the participants of a conversation without fan-out.
     if (num(page?.conversation?.count) > 0 && !page?.conversation?.fan_out) t.audience.version = 0;
   }
@@ -94,7 +98,8 @@ export class Audiences {
     for (const op of this.outbox.operations) {
       const t = this.ledger.timelines.get(op.timeline)!;
       if (!writes(op) || op.reason || !hasAudience(t)) continue;
-      if (op.maybe || op.state === "sending") outdate(t); // it may have been applied after the last list
+      const fenced = this.link.v2 && op.kind === "append";
+      if (op.maybe || (op.state === "sending" && !fenced)) outdate(t); // it may have been applied after the last list
       op.restored = true;
       this.outbox.storeOperation(op);
     }

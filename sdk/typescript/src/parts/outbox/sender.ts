@@ -1,21 +1,29 @@
-import { seqOf, sizeOf } from "../../encoding.js";
+import { num, seqOf, sizeOf, utf8 } from "../../encoding.js";
 import { awaitsAudience, conflict, participantsChanged, waits, writes } from "../../operation.js";
 import { lacksDialogs, mayPass } from "../../problems.js";
+import { historyOf } from "../../store.js";
 import { reactionOf, tagsOf } from "../../tags.js";
 import { Doubt, type Operation } from "../../timeline.js";
-import type { DeviceFrame, GatewayFrame, Problem } from "../../wire.js";
+import type { AppendRequest, DeviceFrame, GatewayFrame, Message, Problem } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
 import type { Audiences } from "./audiences.js";
 import type { Outbox } from "./outbox.js";
 
-// A gateway takes 32 requests and 1 MiB of them. One operation may be larger than maxSendingBytes.
+// A gateway takes 32 requests, or 64 in version 2, and 1 MiB of them. One operation may be larger than maxSendingBytes.
 const maxSending = 8;
+const maxSendingV2 = 16;
 const maxSendingBytes = 128 << 10;
+/** Bounds the content that goes with a hello. */
+const maxHelloBytes = 8 << 10;
 
 /** Sender sends the operations of the outbox, and takes their answers. */
 export class Sender {
+  /** The id of each operation's last request. */
+  readonly #requests = new WeakMap<Operation, string>();
+  #echoed?: Message;
+
   constructor(
     private readonly ledger: Ledger,
     private readonly link: Link,
@@ -23,43 +31,81 @@ export class Sender {
     private readonly audiences: Audiences,
   ) {}
 
-  /** Sends the first operation that waits in each timeline, unless one of that timeline is under way. */
+  /** Sends the operations whose turn it is. */
   sendOutbox(): void {
-    const until = this.link.outboxPausedUntil;
-    if (this.ledger.now < until) return this.ledger.wakeAt(until);
+    if (!this.ledger.isDue(this.link.outboxPausedUntil)) return;
+    this.#sendReady((t) => t.doubt === Doubt.NoDoubt || t.refused || !!t.left);
+  }
+
+  /** Sends the first small appends before the history is confirmed. The link's fence protects them. */
+  sendWithHello(): void {
+    if (!historyOf(this.ledger.account)) return;
+    let room = maxHelloBytes;
+    this.#sendReady((t, op) => {
+      const size = sizeOf(op.payload) + utf8(op.type + Object.entries(op.attributes).flat().join("")).length;
+      if (op.kind !== "append" || op.restored || t.doubt !== Doubt.NoDoubt || size > room) return false;
+      room -= size;
+      return true;
+    });
+  }
+
+  /** Returns the entry that the last answer has stood for, if any, once. */
+  takeEchoed(): Message | undefined {
+    const m = this.#echoed;
+    this.#echoed = undefined;
+    return m;
+  }
+
+  /** Sends the waiting operations of each timeline in order, up to the first that is not ready. */
+  #sendReady(ready: (t: Tracked, op: Operation) => boolean): void {
     const sending = this.outbox.operations.filter((op) => op.state === "sending");
-    const blocked = new Set(sending.map((op) => op.timeline));
+    const blocked = new Set<Tracked>();
     for (const op of this.outbox.operations) {
       const t = this.ledger.timelines.get(op.timeline)!;
-      const doubted = t.doubt !== Doubt.NoDoubt && !t.refused && !t.left;
-      if (!waits(op) || doubted || blocked.has(t.id)) continue;
-      if (op.kind === "leave" && !this.link.modern) {
-        this.outbox.end(op, "UNSUPPORTED"); // an older gateway would end each connection
-        continue;
+      if (!waits(op) || blocked.has(t)) continue;
+      const last = sending.filter((other) => other.timeline === t.id).at(-1);
+      if (!this.#mayFollow(op, last) || !ready(t, op)) {
+        blocked.add(t);
+      } else if (this.#isUnsupported(op)) {
+        this.outbox.end(op, "UNSUPPORTED");
+      } else if (awaitsAudience(op) && (t.left || t.refused || !this.link.modern)) {
+        this.outbox.end(op, participantsChanged); // nobody would list them
+      } else if (awaitsAudience(op)) {
+        blocked.add(t);
+      } else {
+        if (!this.#hasRoom(sending, op)) return;
+        sending.push(op);
+        this.#send(t, op, last);
       }
-      if (!this.link.knowsTags && reactionOf(op)) {
-        this.outbox.end(op, "UNSUPPORTED"); // an older cluster would never count it
-        continue;
-      }
-      if (awaitsAudience(op)) {
-        // Nobody would list them.
-        if (t.left || t.refused || !this.link.modern) this.outbox.end(op, participantsChanged);
-        else blocked.add(t.id);
-        continue;
-      }
-      const bytes = sending.reduce((sum, other) => sum + sizeOf(other.payload), sizeOf(op.payload));
-      if (sending.length >= maxSending || (sending.length > 0 && bytes > maxSendingBytes)) return;
-      sending.push(op);
-      blocked.add(t.id);
-      op.attempts++;
-      this.outbox.setState(op, "sending");
-      this.#send(t, op);
     }
   }
 
-  #send(t: Tracked, op: Operation): void {
+  /** Reports whether an operation may be sent behind the last one of its timeline that is in flight. */
+  #mayFollow(op: Operation, last?: Operation): boolean {
+    return !last || (this.link.v2 && op.kind === "append" && last.kind === "append" && last.order < op.order);
+  }
+
+  /** An older gateway would end each connection at a leave, and an older cluster would never count a reaction. */
+  #isUnsupported(op: Operation): boolean {
+    return (op.kind === "leave" && !this.link.modern) || (!this.link.knowsTags && !!reactionOf(op));
+  }
+
+  #hasRoom(sending: Operation[], op: Operation): boolean {
+    const bytes = sending.reduce((sum, other) => sum + sizeOf(other.payload), sizeOf(op.payload));
+    if (sending.length > 0 && bytes > maxSendingBytes) return false;
+    return sending.length < (this.link.v2 ? maxSendingV2 : maxSending);
+  }
+
+  /** Sends an operation. It must not overtake the append `after`. */
+  #send(t: Tracked, op: Operation, after?: Operation): void {
+    op.attempts++;
+    this.outbox.setState(op, "sending");
     if (writes(op)) this.audiences.countWrites(t, 1);
-    this.link.ask("outbox", this.#requestOf(op), (f) => {
+    const request = this.#requestOf(op);
+    if (after) request.after = this.#requests.get(after);
+    if (this.link.v2 && request.append) request.accept_echo = true;
+    const id = this.link.ask("outbox", request, (f) => {
+      if (f.echo && request.accept_echo) this.#echoed = entryOf(this.ledger.inbox, request.append!, f);
       const forgotten = this.ledger.timelines.get(t.id) !== t;
       if (writes(op) && !forgotten) {
         this.audiences.countWrites(t, -1);
@@ -68,6 +114,7 @@ export class Sender {
       }
       this.#answered(op, f);
     });
+    this.#requests.set(op, id);
   }
 
   #requestOf(op: Operation): DeviceFrame {
@@ -75,9 +122,8 @@ export class Sender {
     const about = { timeline: op.timeline, message_id: op.id, sender: this.ledger.reader };
     const content = { type: op.type, payload: op.payload, attributes: op.attributes };
     if (op.kind === "append") {
-      return {
-        append: { ...about, ...content, client_time: op.clientTime || undefined, fan_out: { recipients: true } },
-      };
+      const time = op.clientTime && { client_time: op.clientTime };
+      return { append: { ...about, ...content, ...time, fan_out: { recipients: true } } };
     }
     const change = op.kind === "edit" ? { content } : { redact: true };
     const condition = op.expectedRevision !== undefined && { expected_revision: String(op.expectedRevision) };
@@ -100,6 +146,10 @@ export class Sender {
       t.announced = Math.max(t.announced, seq);
       this.outbox.setState(op, "sent");
       this.outbox.forgetSent(t);
+    } else if (this.link.wasHeldBack(p)) {
+      op.attempts--;
+      this.link.recover(p);
+      this.outbox.requeue(op);
     } else if (mayPass(p) && !needsUpgrade) {
       // Of the failures that name a time, only this one may have changed something.
       op.maybe ||= p?.retry_after_millis === undefined || p.title === "OUTCOME_UNKNOWN";
@@ -117,4 +167,15 @@ export class Sender {
 /** Reports whether a refusal of a repeated recall says that there is nothing left to recall. */
 function isDone(op: Operation, p?: Problem): boolean {
   return !!op.restored && op.kind === "recall" && (p?.title === "REDACTED" || p?.title === "MESSAGE_NOT_FOUND");
+}
+
+/** Builds the entry that the gateway has left out. The stream checks its digest as that of any other. */
+function entryOf(inbox: string, { fan_out, ...content }: AppendRequest, { append, echo = {} }: GatewayFrame): Message {
+  const { seq_id, server_time, digest } = append ?? {};
+  const m = { ...content, seq_id, server_time, digest, silent: !!echo.silent };
+  if (num(echo.inbox_seq_id) === 0) return m;
+  return {
+    ...m, timeline: inbox, seq_id: echo.inbox_seq_id, digest: echo.inbox_digest,
+    server_time: echo.inbox_server_time ?? server_time, source: { timeline: m.timeline, seq_id, digest, gone: false },
+  };
 }

@@ -1,11 +1,11 @@
 import { applied, muteOf } from "../../dialog.js";
 import { follows } from "../../digest.js";
-import { millisOf, num, seqOf } from "../../encoding.js";
+import { millisOf, num, seqOf, userOf } from "../../encoding.js";
 import { find, span, union, without, type Intervals } from "../../intervals.js";
-import { isOwnRevision } from "../../message.js";
+import { isAloud, isOwnRevision } from "../../message.js";
 import { Doubt, type Role } from "../../timeline.js";
 import { isTimeline } from "../../validate.js";
-import type { Cursor, Message } from "../../wire.js";
+import type { Cursor, Message, TailMessages } from "../../wire.js";
 import type { Index } from "../index/index.js";
 import type { Ledger } from "../ledger/ledger.js";
 import {
@@ -14,6 +14,7 @@ import {
 import { count } from "../ledger/unread.js";
 import { changeGaps, forgetViews } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
+import { reportDelays } from "../link/progress.js";
 import type { Outbox } from "../outbox/outbox.js";
 import type { Restore } from "../outbox/restore.js";
 import type { Holes, Parked } from "./holes.js";
@@ -23,6 +24,9 @@ import type { Revisions } from "./revisions.js";
 
 /** Stream applies the entries of each timeline once and in order, with the joins and removals that they tell of. */
 export class Stream {
+  /** That of the frame whose messages are being taken. */
+  #crowded = false;
+
   constructor(
     private readonly ledger: Ledger,
     private readonly index: Index,
@@ -51,6 +55,23 @@ export class Stream {
     if (t.id === this.ledger.inbox) this.link.live = true;
   }
 
+  /** Takes the messages of a frame. */
+  async takePushed({ messages = [], crowded = false }: TailMessages): Promise<void> {
+    this.#crowded = crowded;
+    for (const message of messages) {
+      const t = this.ledger.known(message.timeline);
+      if (t) await this.take(t, { message });
+    }
+    this.#crowded = false;
+  }
+
+  /** Decides how soon the cluster learns of a stored entry. */
+  #noteProgress(m: Message): void {
+    this.link.progress.unreported++;
+    if (!isAloud(m) || userOf(m.sender) === this.ledger.config.user) return;
+    this.link.reportWithin(this.#crowded ? reportDelays.crowded : reportDelays.awaited);
+  }
+
   /** Takes a message in whatever order it comes. */
   async take(t: Tracked, m: Parked): Promise<void> {
     const seq = seqOf(m.message);
@@ -75,6 +96,7 @@ export class Stream {
       if (derived) return;
       if (t.digest) return this.ledger.damaged(t, seqOf(m));
     }
+    if (!derived && this.ledger.acknowledges(t.id)) this.#noteProgress(m); // a derived one has counted in the inbox
     t.complete = seqOf(m);
     t.digest = m.digest ?? "";
     this.ledger.put(t, m);

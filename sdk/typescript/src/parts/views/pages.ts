@@ -3,7 +3,7 @@ import { find, only, span, union, without, type Intervals } from "../../interval
 import { dialogsRetry, lacksDialogs } from "../../problems.js";
 import type { Filter } from "../../timeline.js";
 import type { DeviceFrame, GatewayFrame, ReadResponse } from "../../wire.js";
-import { pullMessages } from "../fetch/fetch.js";
+import { pullMessages } from "../fetch/pulls.js";
 import { tagCountOf, type Index } from "../index/index.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { frozen, suspect, want, type Tracked } from "../ledger/tracked.js";

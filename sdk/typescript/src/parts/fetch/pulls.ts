@@ -1,5 +1,5 @@
 import { num } from "../../encoding.js";
-import type { Follow, Problem, SyncPosition, SyncResponse } from "../../wire.js";
+import type { SyncPosition, SyncResponse } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { askedOf, frozen, suspect, type Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
@@ -7,17 +7,14 @@ import type { Holes } from "../stream/holes.js";
 import type { Resets } from "../stream/resets.js";
 import type { Stream } from "../stream/stream.js";
 
-/** Bounds the items of one request. */
-const maxSubscribes = 256;
-
 // These bound the items of one request.
 const maxPulled = 256;
 export const pullMessages = 1000;
 
 const syncPriorities = ["SYNC_PRIORITY_LOW", "SYNC_PRIORITY_NORMAL", "SYNC_PRIORITY_HIGH"] as const;
 
-/** Fetch brings entries to the stream, by subscriptions and pulls. */
-export class Fetch {
+/** Pulls brings the stream the entries that it lacks. */
+export class Pulls {
   constructor(
     private readonly ledger: Ledger,
     private readonly link: Link,
@@ -25,45 +22,6 @@ export class Fetch {
     private readonly resets: Resets,
     private readonly stream: Stream,
   ) {}
-
-  subscribe(all: Tracked[]): void {
-    const asked = all.slice(0, maxSubscribes);
-    const timelines = asked.map((t): Follow => {
-      t.subscribed = true;
-      const after = t.fromNow ? 0 : t.complete; // a trim moves complete before it is learnt
-      return { timeline: t.id, after_seq_id: String(after), newest: t.fromNow, digest: after ? t.digest : "" };
-    });
-    this.link.ask("subscribe", { subscribe: { timelines } }, (f) => {
-      if (f.done) return;
-      this.link.pause(f.problem);
-      for (const t of asked) {
-        t.subscribed = false;
-        this.ledger.change(t.id);
-      }
-    });
-  }
-
-  /** Ends one subscription: one that was given up and not replaced, or else a needless one. */
-  unsubscribe(needless?: Tracked): void {
-    this.link.unfollowed = this.link.unfollowed.filter((id) => !this.ledger.timelines.get(id)?.subscribed);
-    if (this.link.unfollowed.length === 0 && needless) this.link.unfollow(needless);
-    if (this.link.unfollowed.length > 0) {
-      this.link.ask("unsubscribe", { unsubscribe: this.link.unfollowed.shift()! }, () => {});
-    }
-  }
-
-  /** Takes the end of a subscription. */
-  ended(t: Tracked, p: Problem): void {
-    t.subscribed = false;
-    if (t.left) return;
-    if (t.role && !t.resubscribed && p.title === "PERMISSION_DENIED") {
-      // A change of the participation ends a subscription too, and its inbox entry may have come first.
-      t.resubscribed = true;
-      return;
-    }
-    t.unfollowable = this.link.failedFor(t, p);
-    this.link.live ||= t.unfollowable && t.id === this.ledger.inbox;
-  }
 
   /** Asks for what all timelines miss, as soon as one of them has waited long enough. */
   pull(timelines: Tracked[]): void {
