@@ -5,6 +5,9 @@ import { Conversation, pageSize } from "./conversation.js";
 import { Live } from "./live.js";
 import { nameOf, service } from "./names.js";
 
+/** How many conversations on the screen bring their receipts. */
+const maxOpen = 32;
+
 /** Account is all that the screen of one device shows. It follows the observers of the device, and never polls. */
 export class Account {
   /** The name that people see. */
@@ -23,6 +26,8 @@ export class Account {
   #stopHidden?: Unsubscribe;
   /** The conversations that the user is leaving on this device. */
   readonly #leaving = new Set<string>();
+  /** The conversation that this tab has put on the screen, until the list shows that. */
+  #opening = "";
 
   constructor(
     readonly principal: string, readonly device: Device, readonly backend: Backend, readonly changed: () => void,
@@ -32,8 +37,8 @@ export class Account {
     device.status((status) => {
       const connected = status.phase === "online" && this.status?.phase !== "online";
       this.status = status;
-      if (status.phase === "online") void this.live.readCursors();
-      else this.live.online.clear();
+      if (status.phase !== "online") this.live.online.clear();
+      else if (!connected || !status.receiptsOnScreen) void this.live.readCursors();
       if (connected || this.current?.members.length === 0) void this.current?.readMembers();
       changed();
     });
@@ -94,12 +99,22 @@ export class Account {
     const members = open?.members.map((m) => m.principal) ?? [];
     const people = new Set([...members, ...this.conversations.flatMap((c) => c.partner ?? [])]);
     people.delete(this.principal);
-    void this.live.watch([...people].slice(0, 1024).sort(), open?.id ?? "");
+    this.live.show(open?.id ?? "");
+    void this.live.watch([...people].slice(0, 1024).sort(), open && !this.#bringsReceipts(open) ? open.id : "");
+  }
+
+  /** Other tabs may have put the conversation into the background, or have left too many on the screen. */
+  #bringsReceipts({ id, timeline }: Conversation): boolean {
+    const onScreen = (t: Timeline) => t.priority === Priority.OnScreen;
+    if (onScreen(timeline)) this.#opening = "";
+    else if (this.#opening !== id) return false;
+    return !!this.status?.receiptsOnScreen && this.#listed.filter(onScreen).length <= maxOpen;
   }
 
   /** Takes an event of the device. */
   take(event: Event): void {
     if (event.kind === "news") this.live.take(event.frame);
+    if (event.kind === "history_changed") this.live.forgetMarks();
     // In another history, the SeqId of the root may be that of another message.
     if (event.kind === "history_changed") this.current?.openThread(0);
     if (event.kind !== "arrived" || event.timeline !== this.openId) return;
@@ -123,6 +138,9 @@ export class Account {
   #showCurrent(): void {
     const c = this.current;
     if (!c || c.count > 0) return;
+    this.#opening = c.id;
+    this.live.show(c.id);
+    if (c.timeline.priority === Priority.OnScreen) void this.live.readCursors(); // another tab may have got its marks
     void this.device.follow(c.id, Priority.OnScreen);
     c.show(pageSize);
     void c.readMembers();

@@ -10,6 +10,7 @@ export class Live {
   readonly online = new Map<string, boolean>();
   /** The users who are typing, each with the timer that ends it. */
   readonly typing = new Map<string, number>();
+  /** By conversation and user. A conversation that is on the screen again within a moment does not bring them again. */
   readonly #marks = new Map<string, { delivered: number; read: number }>();
   #conversation = "";
   #watched = "";
@@ -17,18 +18,25 @@ export class Live {
 
   constructor(readonly principal: string, readonly device: Device, readonly changed: () => void) {}
 
+  /** Follows the conversation on the screen, or none. */
+  show(conversation: string): void {
+    if (conversation !== this.#conversation) this.typing.clear();
+    this.#conversation = conversation;
+  }
+
   /** Asks for the presence of some principals, and the receipts of a conversation or of none. */
   async watch(people: string[], conversation: string): Promise<void> {
     const wish = JSON.stringify([people, conversation]);
     if (wish === this.#watched) return;
     this.#watched = wish;
-    if (conversation !== this.#conversation) {
-      this.#conversation = conversation;
-      this.#marks.clear();
-      this.typing.clear();
-    }
     await this.device.watch(people, conversation ? [conversation] : []);
-    await this.readCursors();
+    if (conversation) await this.readCursors();
+  }
+
+  /** Follows a restore, after which the cursors may be lower. */
+  forgetMarks(): void {
+    this.#marks.clear();
+    void this.readCursors();
   }
 
   /** Fetches what receipts have not told: they are lost while there is no connection, but cursors are durable. */
@@ -41,9 +49,10 @@ export class Live {
   }
 
   /** Takes a frame of news. */
-  take({ presence, receipt, signal }: GatewayFrame): void {
+  take({ presence, receipt, signal, opened }: GatewayFrame): void {
     if (presence) this.online.set(nameOf(presence.user), !!presence.devices);
     if (receipt) this.#mark(receipt);
+    if (opened) void this.readCursors(); // it has brought only the first page
     const isTyping = signal?.type === "typing" && signal.timelines?.includes(this.#conversation);
     if (isTyping && signal.sender !== this.principal) {
       const user = nameOf(signal.sender);
@@ -63,21 +72,19 @@ export class Live {
   signalTyping(): void {
     if (performance.now() - this.#signalledAt < typingMillis) return;
     this.#signalledAt = performance.now();
-    const signal = { timelines: [this.#conversation], sender: this.principal, type: "typing" };
-    this.device.call({ signal }).catch(() => {}); // a signal may be lost
+    this.device.signal(this.#conversation, "typing").catch(() => {}); // a signal may be lost
   }
 
   /** Returns those of the users who have read a message, or who have stored it on a device. */
   reached(users: string[], mark: "read" | "delivered", seq: number): string[] {
-    return users.filter((user) => (this.#marks.get(user)?.[mark] ?? 0) >= seq);
+    return users.filter((user) => (this.#marks.get(`${this.#conversation}\n${user}`)?.[mark] ?? 0) >= seq);
   }
 
   /** A user's own cursor has the read mark. Those of the devices, USER#DEVICE, say what is stored. */
   #mark(cursor: Cursor | Receipt): void {
-    if (cursor.timeline !== this.#conversation) return;
-    const user = nameOf(cursor.reader);
-    const { delivered = 0, read = 0 } = this.#marks.get(user) ?? {};
-    this.#marks.set(user, {
+    const key = `${cursor.timeline}\n${nameOf(cursor.reader)}`;
+    const { delivered = 0, read = 0 } = this.#marks.get(key) ?? {};
+    this.#marks.set(key, {
       delivered: Math.max(delivered, Number(cursor.delivered_seq_id ?? 0)),
       read: Math.max(read, userOf(cursor.reader) === cursor.reader ? Number(cursor.read_seq_id ?? 0) : 0),
     });

@@ -13,8 +13,10 @@ test("a message that may reach other members waits until its user decides", asyn
   let [losing, restored] = [false, false];
   await page.routeWebSocket(/connect/, (socket) => {
     const gateway = socket.connectToServer();
-    socket.onMessage((frame) => (losing && JSON.parse(frame).append) || gateway.send(frame));
-    gateway.onMessage((frame) => socket.send(restored ? frame.replace(/"epoch": ?1\b/, '"epoch":2') : frame));
+    // The page's epoch 2 is the cluster's 1, and the cluster refuses what is meant for the page's 1.
+    const swapped = (frame) => (restored ? frame.replace(/(?<="epoch": ?)[12]\b/g, (epoch) => 3 - epoch) : frame);
+    socket.onMessage((frame) => (losing && frame.includes('"append"')) || gateway.send(swapped(frame)));
+    gateway.onMessage((frame) => socket.send(swapped(frame)));
   });
   await page.reload();
   const [ann] = await group(page, "Plans", "ann");
