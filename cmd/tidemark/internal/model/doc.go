@@ -2,7 +2,8 @@
 //
 // Each seed runs a messenger in virtual time, with security on: a cluster with an archive, a gateway, devices, and a
 // hook with its backend. It shuffles the steps of all features, and applies each to the product and to the reference.
-// The judges then compare what users, devices, the backend, the files and the bucket have.
+// The judges then compare what users, devices, the backend, the files and the bucket have. Three users have two
+// devices each: one speaks version 1 of the device protocol, and the other version 2.
 //
 // After each step, a user's list, counts and badge must agree in the cluster, on each connected device and in the last
 // notification. Every fourth seed waits for devices and badges only now and then, so that its steps overtake them.

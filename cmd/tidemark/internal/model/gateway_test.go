@@ -21,6 +21,27 @@ func newGateway(w *world) *gatewayServer {
 	return g
 }
 
+// Each of these users has a device that speaks version 2 of the protocol, and one that speaks version 1. The tablet
+// is the older one, except for withOldPhone.
+var withOldestTablet, withOldPhone = users[0], users[2]
+
+// webClient reaches the gateway. That of a released device offers only version 1 of the protocol.
+func (w *world) webClient(released bool) *http.Client {
+	transport := &http.Transport{DialContext: bubble.Dialer(w.t)}
+	if released {
+		return &http.Client{Transport: version1{transport}}
+	}
+	return &http.Client{Transport: transport}
+}
+
+type version1 struct{ http.RoundTripper }
+
+func (v version1) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set("Sec-WebSocket-Protocol", gateway.ProtobufProtocol)
+	return v.RoundTripper.RoundTrip(r)
+}
+
 func (g *gatewayServer) start(w *world) {
 	o := gateway.DefaultOptions()
 	o.Endpoints = w.live.cluster.Addresses()

@@ -41,6 +41,8 @@ var steps = []step{
 	{5, importHistory},
 	{1, eraseUser},
 	{4, switchPhone},
+	{8, switchScreen},
+	{4, sendBurst},
 
 	{3, act(reading)},
 	{3, act(rewinding)},

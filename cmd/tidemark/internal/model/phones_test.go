@@ -5,12 +5,11 @@ import (
 	"fmt"
 	"iter"
 	"math"
-	"net/http"
 	"slices"
 
 	"tidemark"
 	"tidemark/device"
-	"tidemark/internal/testbed/bubble"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 // phone is a device of a user. It connects to the gateway, and so to the live cluster.
@@ -20,9 +19,13 @@ type phone struct {
 	user   user
 	store  *device.Memory
 	online bool
+	// screen is the open room, or empty.
+	screen roomID
 
 	// queued are the messages that were written offline. lost and lostRecalls are what a restore has undone.
 	queued, lost, lostRecalls map[tidemark.MessageID]roomID
+	// order has the queued messages as the user has written them.
+	order []tidemark.MessageID
 	// unverified has the rooms that the phone could not compare with the cluster since a restore.
 	unverified map[roomID]bool
 	// recalls has the messages that the phone has recalled, and leaves the rooms that it has left.
@@ -48,7 +51,7 @@ func newPhone(w *world, u user) *phone {
 // start starts the app on the phone's store.
 func (p *phone) start(w *world) {
 	p.online = true
-	web := &http.Client{Transport: &http.Transport{DialContext: bubble.Dialer(w.t)}}
+	web := w.webClient(p.user == withOldPhone)
 	p.Device = must(device.Open(device.Options{
 		Config: device.Config{User: string(p.user), Device: "phone", OverwritingEdits: true, WithoutPushes: true},
 		Store:  p.store,
@@ -119,7 +122,9 @@ func errorOf(reason string) error {
 }
 
 func (p *phone) queue(op device.Operation) {
-	p.queued[tidemark.MessageID(must(p.Submit(op)))] = roomID(op.Timeline)
+	id := tidemark.MessageID(must(p.Submit(op)))
+	p.queued[id] = roomID(op.Timeline)
+	p.order = append(p.order, id)
 }
 
 func (p *phone) reconnect() {
@@ -179,7 +184,11 @@ func (p *phone) open(w *world, r *room) {
 func (p *phone) follow(r *room) {
 	if r.id == channel { // no inbox has its messages
 		await(func() error { return p.compareRole(r) })
-		check(p.Follow(string(r.id), device.Followed))
+		priority := device.Followed
+		if p.screen == r.id {
+			priority = device.OnScreen
+		}
+		check(p.Follow(string(r.id), priority))
 	}
 }
 
@@ -206,18 +215,23 @@ func (p *phone) compareRole(r *room) error {
 
 // compareWindow ignores what the phone shows before a SeqID.
 func (p *phone) compareWindow(r *room, from seqID) error {
-	var lines []string
 	window := now(p.Window(p.ctx, string(r.id), 0, math.MaxInt))
-	for _, m := range window.Messages {
+	if err := r.compareShown(p.String(), window.Messages, from); err != nil {
+		return fmt.Errorf("%w: %+v", err, window.Timeline)
+	}
+	return nil
+}
+
+// compareShown compares the messages of a device, USER#DEVICE, from a SeqID on.
+func (r *room) compareShown(on string, shown []*pb.Message, from seqID) error {
+	var lines []string
+	for _, m := range shown {
 		if seq := seqID(m.GetSeqId()); seq >= from && !r.isRecalledReaction(seq) {
 			lines = append(lines, entryLine(seq, string(m.GetPayload())))
 		}
 	}
-	want := r.window(r.visible(r.members[p.user]))
-	if err := difference(fmt.Sprintf("%s on %s", r.id, p), lines, want); err != nil {
-		return fmt.Errorf("%w: %+v", err, window.Timeline)
-	}
-	return nil
+	want := r.window(r.visible(r.members[user(tidemark.UserOf(on))]))
+	return difference(fmt.Sprintf("%s on %s", r.id, on), lines, want)
 }
 
 // compareRoom is for a phone that has connected since the last change.

@@ -126,6 +126,7 @@ func takeReplay(w *world, phones []*phone, c *client.Change) {
 		if _, queued := p.queued[e.id]; !queued {
 			p.judgeAudience(w, r, r.last()+1, cmp.Or(e.text, e.reaction.Key))
 		}
+		p.judgeOrder(r, e.id)
 		s.add(r, e)
 	}
 	w.learn()
@@ -198,6 +199,7 @@ func (p *phone) judgeOutbox(w *world) {
 		delete(p.recalls, id)
 	}
 	clear(p.lostRecalls)
+	p.order = nil
 	for _, op := range outbox {
 		if op.Reason != "" {
 			w.log(w.live, "%s discards its %s of %q in %s: %s", p, op.Kind, op.Payload, op.Timeline, op.Reason)

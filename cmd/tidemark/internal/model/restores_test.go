@@ -58,6 +58,7 @@ func restoreInPlace(w *world) bool {
 		return false
 	}
 	lost := w.live
+	writeOn := pick(w, w.phones).writeIntoOutage(w)
 	w.log(lost, "is lost, and restored from backup %d", len(chain))
 	for _, p := range w.phones {
 		p.noteLoss(w, lost, chain[len(chain)-1].reference)
@@ -74,6 +75,7 @@ func restoreInPlace(w *world) bool {
 	w.gateway.stop()
 	w.backend.stopHook()
 	lost.destroy()
+	writeOn()
 	w.backups = nil
 	w.live = startSite(w, w.nodes, chain)
 	w.live.signIn(w)

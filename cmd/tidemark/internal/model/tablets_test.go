@@ -4,34 +4,36 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"net/http"
 
 	"tidemark"
 	"tidemark/device"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// The gate TestModelWithReleasedDevices compiles this file against the device layer of the release 418f1f6, so it may
-// use only what that has. Otherwise the tree's device layer plays that part, and is told of no dialogs.
+// The gate TestModelWithReleasedDevices compiles this file against the device layers of releases, so it may use only
+// what 418f1f6 has. Otherwise the tree's device layer plays those parts, and the oldest tablet is told of no dialogs.
 
-// tablet is a user's second device, which knows only cursors and settings. It writes no messages, and its app is
-// installed anew after a restore.
+// tablet is a user's second device, whose app knows only cursors and settings. The app is installed anew after a
+// restore.
 type tablet struct {
 	*device.Device
 	user user
+	// screen is the open room, or empty.
+	screen roomID
 }
 
 func newTablet(w *world, u user) *tablet {
-	web := &http.Client{Transport: &http.Transport{DialContext: bubble.Dialer(w.t)}}
-	dial := device.WebSocket(web, "http://"+w.gateway.address)
+	dial := device.WebSocket(w.webClient(u != withOldPhone), "http://"+w.gateway.address)
 	t := &tablet{user: u, Device: must(device.Open(device.Options{
 		Config: device.Config{User: string(u), Device: "tablet", WithoutPushes: true},
 		Store:  &device.Memory{},
 		Token:  func(context.Context) (string, error) { return w.keys[u], nil },
 		Dial: func(ctx context.Context) (device.Conn, error) {
 			conn, err := dial(ctx)
-			return withoutDialogs{conn}, err
+			if u == withOldestTablet {
+				conn = withoutDialogs{conn}
+			}
+			return conn, err
 		},
 	}))}
 	w.t.Cleanup(t.Close)
@@ -59,6 +61,46 @@ func (t *tablet) judge(w *world) {
 		t.SetOnline(true)
 		await(func() error { return t.compareList(w) })
 	}
+	if r := w.live.rooms[t.screen]; r != nil && r.has(t.user) {
+		await(func() error {
+			shown := now(t.Window(w.ctx, string(r.id), 0, math.MaxInt)).Messages
+			return r.compareShown(string(t.user)+"#tablet", shown, r.visible(r.members[t.user]))
+		})
+	}
+}
+
+func (t *tablet) show(w *world, r *room) {
+	w.log(w.live, "%s#tablet shows %s in place of %q", t.user, r.id, t.screen)
+	t.judge(w)
+	if t.screen != "" {
+		check(t.Follow(string(t.screen), device.Background))
+	}
+	t.screen = r.id
+	check(t.Follow(string(r.id), device.OnScreen))
+}
+
+// sendBurst returns when the cluster has the messages.
+func (t *tablet) sendBurst(w *world, r *room, burst []entry) {
+	w.log(w.live, "%s#tablet queues %d messages for %s, from %s on", t.user, len(burst), r.id, burst[0].text)
+	t.judge(w)
+	t.SetOnline(false)
+	for _, e := range burst {
+		must(t.Submit(device.Operation{
+			Kind: device.Append, ID: string(e.id), Timeline: string(r.id), Payload: []byte(e.text),
+		}))
+		e.sender = string(t.user) + "#tablet"
+		w.live.add(r, e)
+		w.learn()
+	}
+	t.SetOnline(true)
+	await(func() error {
+		for _, op := range now(t.Outbox(w.ctx)) {
+			if op.State != device.Sent {
+				return fmt.Errorf("%s#tablet has not sent %+v", t.user, op)
+			}
+		}
+		return nil
+	})
 }
 
 func (t *tablet) compareList(w *world) error {

@@ -89,13 +89,12 @@ func newWorld(t *testing.T, seed uint64) *world {
 	w.backend = newBackend(w)
 	for _, u := range users[:3] {
 		w.phones = append(w.phones, newPhone(w, u))
-	}
-	for _, u := range users[:2] {
 		w.tablets[u] = newTablet(w, u)
 	}
 	applyPolicy(w, w.live, tidemark.Policy{Prefix: "conv/", ArchiveAfter: archiveAfter, KeepHot: 2})
 	for range 6 {
 		addParticipant(w)
+		switchScreen(w)
 		w.afterStep()
 	}
 	return w
