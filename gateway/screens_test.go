@@ -10,6 +10,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/depth"
 	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -322,6 +323,30 @@ func TestFramesThatBreakTheirVersionEndTheSession(t *testing.T) {
 			if p := d.goodbye("INVALID_ARGUMENT", c.code); !strings.Contains(p.GetDetail(), c.cause) {
 				t.Errorf("%.40s: got %v", c.frame, p)
 			}
+		}
+	})
+}
+
+func TestAnOpenGroupOfTenThousand(t *testing.T) {
+	depth.Only(t)
+	bubble.Run(t, func(t *testing.T) {
+		w, ann, bob := pair(t, 1)
+		joins := make([]tidemark.Join, 10_000-2)
+		for i := range joins {
+			joins[i].User = tidemark.Principal(fmt.Sprint("u", i))
+		}
+		for some := range slices.Chunk(joins, 1000) {
+			w.invite("conv/1", some...)
+		}
+		ann.send(echoedFrame, "conv/1", "a", "ann")
+		ann.wants("append 1 echo 2")
+		if f := bob.read(); describe(f) != "messages inbox/bob:2" || !f.GetMessages().GetCrowded() {
+			t.Errorf("got %v", f)
+		}
+		bob.wants("")
+		opened := bob.ask(`"open": {"follow": {"timeline": "conv/1", "after_seq_id": 1}}`).GetOpened()
+		if len(opened.GetMarks()) != maxAnswerCursors || opened.GetNextPageToken() == "" {
+			t.Errorf("got %d marks, and the token %q", len(opened.GetMarks()), opened.GetNextPageToken())
 		}
 	})
 }

@@ -12,6 +12,7 @@ from google.protobuf.internal import builder as _builder
 _sym_db = _symbol_database.Default()
 
 
+from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__pb2
 from tidemark.v1 import http_pb2 as tidemark_dot_v1_dot_http__pb2
 from tidemark.v1 import sessions_pb2 as tidemark_dot_v1_dot_sessions__pb2
 try:
@@ -21,7 +22,7 @@ except AttributeError:
 from tidemark.v1 import timeline_pb2 as tidemark_dot_v1_dot_timeline__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19tidemark/v1/gateway.proto\x12\x0btidemark.v1\x1a\x16tidemark/v1/http.proto\x1a\x1atidemark/v1/sessions.proto\x1a\x1atidemark/v1/timeline.proto\"\xd4\x07\n\x0b\x44\x65viceFrame\x12\n\n\x02id\x18\x01 \x01(\x04\x12#\n\x05hello\x18\x02 \x01(\x0b\x32\x12.tidemark.v1.HelloH\x00\x12!\n\x04ping\x18\x03 \x01(\x0b\x32\x11.tidemark.v1.PingH\x00\x12\x0f\n\x05renew\x18\x04 \x01(\tH\x00\x12+\n\tsubscribe\x18\x05 \x01(\x0b\x32\x16.tidemark.v1.SubscribeH\x00\x12\x15\n\x0bunsubscribe\x18\x06 \x01(\tH\x00\x12,\n\x06\x61ppend\x18\x07 \x01(\x0b\x32\x1a.tidemark.v1.AppendRequestH\x00\x12&\n\x03\x61\x63k\x18\x08 \x01(\x0b\x32\x17.tidemark.v1.AckRequestH\x00\x12(\n\x04sync\x18\t \x01(\x0b\x32\x18.tidemark.v1.SyncRequestH\x00\x12,\n\x06revise\x18\n \x01(\x0b\x32\x1a.tidemark.v1.ReviseRequestH\x00\x12(\n\x04read\x18\x0b \x01(\x0b\x32\x18.tidemark.v1.ReadRequestH\x00\x12,\n\x06verify\x18\x0c \x01(\x0b\x32\x1a.tidemark.v1.VerifyRequestH\x00\x12\x37\n\x0clist_cursors\x18\r \x01(\x0b\x32\x1f.tidemark.v1.ListCursorsRequestH\x00\x12,\n\x06signal\x18\x0e \x01(\x0b\x32\x1a.tidemark.v1.SignalRequestH\x00\x12#\n\x05watch\x18\x0f \x01(\x0b\x32\x12.tidemark.v1.WatchH\x00\x12?\n\x10set_participants\x18\x19 \x01(\x0b\x32#.tidemark.v1.SetParticipantsRequestH\x00\x12\x41\n\x11list_participants\x18\x1a \x01(\x0b\x32$.tidemark.v1.ListParticipantsRequestH\x00\x12;\n\x0eupdate_dialogs\x18\x1c \x01(\x0b\x32!.tidemark.v1.UpdateDialogsRequestH\x00\x12\x37\n\x0clist_dialogs\x18\x1d \x01(\x0b\x32\x1f.tidemark.v1.ListDialogsRequestH\x00\x12\x37\n\x0csync_dialogs\x18\x1e \x01(\x0b\x32\x1f.tidemark.v1.SyncDialogsRequestH\x00\x12\x33\n\ncount_tags\x18  \x01(\x0b\x32\x1d.tidemark.v1.CountTagsRequestH\x00\x12\x17\n\x0f\x61\x63\x63\x65pt_withheld\x18! \x01(\x08\x42\t\n\x07request\"q\n\x05Hello\x12\r\n\x05token\x18\x01 \x01(\t\x12\x0c\n\x04user\x18\x02 \x01(\t\x12\x0e\n\x06\x64\x65vice\x18\x03 \x01(\t\x12&\n\tsubscribe\x18\x04 \x03(\x0b\x32\x13.tidemark.v1.Follow\x12\x13\n\x0b\x61pp_version\x18\x05 \x01(\t\"C\n\x05Watch\x12\x10\n\x08presence\x18\x01 \x03(\t\x12\x10\n\x08receipts\x18\x02 \x03(\t\x12\x16\n\x0emerge_receipts\x18\x03 \x01(\x08\"\x06\n\x04Ping\"3\n\tSubscribe\x12&\n\ttimelines\x18\x01 \x03(\x0b\x32\x13.tidemark.v1.Follow\"P\n\x06\x46ollow\x12\x10\n\x08timeline\x18\x01 \x01(\t\x12\x14\n\x0c\x61\x66ter_seq_id\x18\x02 \x01(\x04\x12\x0e\n\x06\x64igest\x18\x03 \x01(\x0c\x12\x0e\n\x06newest\x18\x04 \x01(\x08\"\x90\x0b\n\x0cGatewayFrame\x12\n\n\x02id\x18\x01 \x01(\x04\x12\'\n\x07welcome\x18\x02 \x01(\x0b\x32\x14.tidemark.v1.WelcomeH\x00\x12!\n\x04pong\x18\x03 \x01(\x0b\x32\x11.tidemark.v1.PongH\x00\x12!\n\x04\x64one\x18\x04 \x01(\x0b\x32\x11.tidemark.v1.DoneH\x00\x12\'\n\x07problem\x18\x05 \x01(\x0b\x32\x14.tidemark.v1.ProblemH\x00\x12-\n\x06\x61ppend\x18\x07 \x01(\x0b\x32\x1b.tidemark.v1.AppendResponseH\x00\x12\'\n\x03\x61\x63k\x18\x08 \x01(\x0b\x32\x18.tidemark.v1.AckResponseH\x00\x12)\n\x04sync\x18\t \x01(\x0b\x32\x19.tidemark.v1.SyncResponseH\x00\x12-\n\x06revise\x18\n \x01(\x0b\x32\x1b.tidemark.v1.ReviseResponseH\x00\x12)\n\x04read\x18\x0b \x01(\x0b\x32\x19.tidemark.v1.ReadResponseH\x00\x12-\n\x06verify\x18\x0c \x01(\x0b\x32\x1b.tidemark.v1.VerifyResponseH\x00\x12\x38\n\x0clist_cursors\x18\r \x01(\x0b\x32 .tidemark.v1.ListCursorsResponseH\x00\x12\x30\n\tsignalled\x18\x0e \x01(\x0b\x32\x1b.tidemark.v1.SignalResponseH\x00\x12@\n\x10set_participants\x18\x19 \x01(\x0b\x32$.tidemark.v1.SetParticipantsResponseH\x00\x12\x42\n\x11list_participants\x18\x1a \x01(\x0b\x32%.tidemark.v1.ListParticipantsResponseH\x00\x12<\n\x0eupdate_dialogs\x18\x1c \x01(\x0b\x32\".tidemark.v1.UpdateDialogsResponseH\x00\x12\x38\n\x0clist_dialogs\x18\x1d \x01(\x0b\x32 .tidemark.v1.ListDialogsResponseH\x00\x12\x38\n\x0csync_dialogs\x18\x1e \x01(\x0b\x32 .tidemark.v1.SyncDialogsResponseH\x00\x12\x34\n\ncount_tags\x18  \x01(\x0b\x32\x1e.tidemark.v1.CountTagsResponseH\x00\x12-\n\x08messages\x18\x10 \x01(\x0b\x32\x19.tidemark.v1.TailMessagesH\x00\x12.\n\tcaught_up\x18\x11 \x01(\x0b\x32\x19.tidemark.v1.TimelineMarkH\x00\x12)\n\x04head\x18\x12 \x01(\x0b\x32\x19.tidemark.v1.TimelineMarkH\x00\x12,\n\x07trimmed\x18\x13 \x01(\x0b\x32\x19.tidemark.v1.TimelineMarkH\x00\x12%\n\x05\x65nded\x18\x14 \x01(\x0b\x32\x14.tidemark.v1.ProblemH\x00\x12\'\n\x07goodbye\x18\x15 \x01(\x0b\x32\x14.tidemark.v1.ProblemH\x00\x12,\n\x06signal\x18\x16 \x01(\x0b\x32\x1a.tidemark.v1.SignalRequestH\x00\x12\'\n\x07receipt\x18\x17 \x01(\x0b\x32\x14.tidemark.v1.ReceiptH\x00\x12)\n\x08presence\x18\x18 \x01(\x0b\x32\x15.tidemark.v1.PresenceH\x00\x12)\n\x08receipts\x18\x1b \x01(\x0b\x32\x15.tidemark.v1.ReceiptsH\x00\x12\x36\n\x0f\x64ialogs_changed\x18\x1f \x01(\x0b\x32\x1b.tidemark.v1.DialogsChangedH\x00\x42\t\n\x07\x63ontent\"2\n\x08Receipts\x12&\n\x08receipts\x18\x01 \x03(\x0b\x32\x14.tidemark.v1.Receipt\"\xc3\x01\n\x07Welcome\x12\x0c\n\x04user\x18\x01 \x01(\t\x12\x18\n\x10heartbeat_millis\x18\x02 \x01(\r\x12\x1e\n\x11\x65xpires_in_millis\x18\x03 \x01(\x04H\x00\x88\x01\x01\x12\x17\n\x0fmerges_receipts\x18\x04 \x01(\x08\x12\x15\n\rknows_dialogs\x18\x05 \x01(\x08\x12\x12\n\nknows_tags\x18\x06 \x01(\x08\x12\x16\n\x0eknows_withheld\x18\x07 \x01(\x08\x42\x14\n\x12_expires_in_millis\"7\n\x04Pong\x12\x19\n\x11\x63luster_available\x18\x01 \x01(\x08\x12\x14\n\x0c\x63lock_millis\x18\x02 \x01(\x03\"\x06\n\x04\x44one\" \n\x0e\x44ialogsChanged\x12\x0e\n\x06\x61\x63\x63\x65ss\x18\x01 \x01(\x08\"\x99\x02\n\x0bPushRequest\x12\x12\n\nmessage_id\x18\x01 \x01(\t\x12\x0e\n\x06sender\x18\x02 \x01(\t\x12\x0c\n\x04type\x18\x03 \x01(\t\x12\x0f\n\x07payload\x18\x04 \x01(\x0c\x12<\n\nattributes\x18\x05 \x03(\x0b\x32(.tidemark.v1.PushRequest.AttributesEntry\x12\x10\n\x08timeline\x18\x06 \x01(\t\x12\r\n\x05users\x18\x07 \x03(\t\x12\x0f\n\x07\x64\x65vices\x18\x08 \x03(\t\x12\x11\n\tbroadcast\x18\t \x01(\x08\x12\x11\n\tephemeral\x18\n \x01(\x08\x1a\x31\n\x0f\x41ttributesEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01\x42$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19tidemark/v1/gateway.proto\x12\x0btidemark.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x16tidemark/v1/http.proto\x1a\x1atidemark/v1/sessions.proto\x1a\x1atidemark/v1/timeline.proto\"\x91\t\n\x0b\x44\x65viceFrame\x12\n\n\x02id\x18\x01 \x01(\x04\x12#\n\x05hello\x18\x02 \x01(\x0b\x32\x12.tidemark.v1.HelloH\x00\x12!\n\x04ping\x18\x03 \x01(\x0b\x32\x11.tidemark.v1.PingH\x00\x12\x0f\n\x05renew\x18\x04 \x01(\tH\x00\x12+\n\tsubscribe\x18\x05 \x01(\x0b\x32\x16.tidemark.v1.SubscribeH\x00\x12\x15\n\x0bunsubscribe\x18\x06 \x01(\tH\x00\x12,\n\x06\x61ppend\x18\x07 \x01(\x0b\x32\x1a.tidemark.v1.AppendRequestH\x00\x12&\n\x03\x61\x63k\x18\x08 \x01(\x0b\x32\x17.tidemark.v1.AckRequestH\x00\x12(\n\x04sync\x18\t \x01(\x0b\x32\x18.tidemark.v1.SyncRequestH\x00\x12,\n\x06revise\x18\n \x01(\x0b\x32\x1a.tidemark.v1.ReviseRequestH\x00\x12(\n\x04read\x18\x0b \x01(\x0b\x32\x18.tidemark.v1.ReadRequestH\x00\x12,\n\x06verify\x18\x0c \x01(\x0b\x32\x1a.tidemark.v1.VerifyRequestH\x00\x12\x37\n\x0clist_cursors\x18\r \x01(\x0b\x32\x1f.tidemark.v1.ListCursorsRequestH\x00\x12,\n\x06signal\x18\x0e \x01(\x0b\x32\x1a.tidemark.v1.SignalRequestH\x00\x12#\n\x05watch\x18\x0f \x01(\x0b\x32\x12.tidemark.v1.WatchH\x00\x12?\n\x10set_participants\x18\x19 \x01(\x0b\x32#.tidemark.v1.SetParticipantsRequestH\x00\x12\x41\n\x11list_participants\x18\x1a \x01(\x0b\x32$.tidemark.v1.ListParticipantsRequestH\x00\x12;\n\x0eupdate_dialogs\x18\x1c \x01(\x0b\x32!.tidemark.v1.UpdateDialogsRequestH\x00\x12\x37\n\x0clist_dialogs\x18\x1d \x01(\x0b\x32\x1f.tidemark.v1.ListDialogsRequestH\x00\x12\x37\n\x0csync_dialogs\x18\x1e \x01(\x0b\x32\x1f.tidemark.v1.SyncDialogsRequestH\x00\x12\x33\n\ncount_tags\x18  \x01(\x0b\x32\x1d.tidemark.v1.CountTagsRequestH\x00\x12!\n\x04open\x18\" \x01(\x0b\x32\x11.tidemark.v1.OpenH\x00\x12\x17\n\x0f\x61\x63\x63\x65pt_withheld\x18! \x01(\x08\x12(\n\x06\x66rames\x18# \x03(\x0b\x32\x18.tidemark.v1.DeviceFrame\x12#\n\x06report\x18$ \x01(\x0b\x32\x13.tidemark.v1.Report\x12%\n\x07history\x18% \x01(\x0b\x32\x14.tidemark.v1.History\x12\r\n\x05\x61\x66ter\x18& \x01(\x04\x12\x13\n\x0b\x61\x63\x63\x65pt_echo\x18\' \x01(\x08\x42\t\n\x07request\":\n\x04Open\x12#\n\x06\x66ollow\x18\x01 \x01(\x0b\x32\x13.tidemark.v1.Follow\x12\r\n\x05\x63lose\x18\x02 \x03(\t\"F\n\x06Opened\x12#\n\x05marks\x18\x01 \x03(\x0b\x32\x14.tidemark.v1.Receipt\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\":\n\x06Report\x12\x0e\n\x06number\x18\x01 \x01(\x04\x12 \n\x05marks\x18\x02 \x03(\x0b\x32\x11.tidemark.v1.Mark\"D\n\x04Mark\x12\x10\n\x08timeline\x18\x01 \x01(\t\x12\x15\n\rstored_seq_id\x18\x02 \x01(\x04\x12\x13\n\x0bread_seq_id\x18\x03 \x01(\x04\"\x9b\x01\n\x0cReportFailed\x12\x0e\n\x06number\x18\x01 \x01(\x04\x12%\n\x07problem\x18\x02 \x01(\x0b\x32\x14.tidemark.v1.Problem\x12*\n\x06stored\x18\x03 \x03(\x0b\x32\x1a.tidemark.v1.TimelineError\x12(\n\x04read\x18\x04 \x03(\x0b\x32\x1a.tidemark.v1.TimelineError\"y\n\x04\x45\x63ho\x12\x14\n\x0cinbox_seq_id\x18\x01 \x01(\x04\x12\x14\n\x0cinbox_digest\x18\x02 \x01(\x0c\x12\x35\n\x11inbox_server_time\x18\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x0e\n\x06silent\x18\x04 \x01(\x08\"q\n\x05Hello\x12\r\n\x05token\x18\x01 \x01(\t\x12\x0c\n\x04user\x18\x02 \x01(\t\x12\x0e\n\x06\x64\x65vice\x18\x03 \x01(\t\x12&\n\tsubscribe\x18\x04 \x03(\x0b\x32\x13.tidemark.v1.Follow\x12\x13\n\x0b\x61pp_version\x18\x05 \x01(\t\"C\n\x05Watch\x12\x10\n\x08presence\x18\x01 \x03(\t\x12\x10\n\x08receipts\x18\x02 \x03(\t\x12\x16\n\x0emerge_receipts\x18\x03 \x01(\x08\"\x06\n\x04Ping\"3\n\tSubscribe\x12&\n\ttimelines\x18\x01 \x03(\x0b\x32\x13.tidemark.v1.Follow\"P\n\x06\x46ollow\x12\x10\n\x08timeline\x18\x01 \x01(\t\x12\x14\n\x0c\x61\x66ter_seq_id\x18\x02 \x01(\x04\x12\x0e\n\x06\x64igest\x18\x03 \x01(\x0c\x12\x0e\n\x06newest\x18\x04 \x01(\x08\"\xcc\x0c\n\x0cGatewayFrame\x12\n\n\x02id\x18\x01 \x01(\x04\x12\'\n\x07welcome\x18\x02 \x01(\x0b\x32\x14.tidemark.v1.WelcomeH\x00\x12!\n\x04pong\x18\x03 \x01(\x0b\x32\x11.tidemark.v1.PongH\x00\x12!\n\x04\x64one\x18\x04 \x01(\x0b\x32\x11.tidemark.v1.DoneH\x00\x12\'\n\x07problem\x18\x05 \x01(\x0b\x32\x14.tidemark.v1.ProblemH\x00\x12-\n\x06\x61ppend\x18\x07 \x01(\x0b\x32\x1b.tidemark.v1.AppendResponseH\x00\x12\'\n\x03\x61\x63k\x18\x08 \x01(\x0b\x32\x18.tidemark.v1.AckResponseH\x00\x12)\n\x04sync\x18\t \x01(\x0b\x32\x19.tidemark.v1.SyncResponseH\x00\x12-\n\x06revise\x18\n \x01(\x0b\x32\x1b.tidemark.v1.ReviseResponseH\x00\x12)\n\x04read\x18\x0b \x01(\x0b\x32\x19.tidemark.v1.ReadResponseH\x00\x12-\n\x06verify\x18\x0c \x01(\x0b\x32\x1b.tidemark.v1.VerifyResponseH\x00\x12\x38\n\x0clist_cursors\x18\r \x01(\x0b\x32 .tidemark.v1.ListCursorsResponseH\x00\x12\x30\n\tsignalled\x18\x0e \x01(\x0b\x32\x1b.tidemark.v1.SignalResponseH\x00\x12@\n\x10set_participants\x18\x19 \x01(\x0b\x32$.tidemark.v1.SetParticipantsResponseH\x00\x12\x42\n\x11list_participants\x18\x1a \x01(\x0b\x32%.tidemark.v1.ListParticipantsResponseH\x00\x12<\n\x0eupdate_dialogs\x18\x1c \x01(\x0b\x32\".tidemark.v1.UpdateDialogsResponseH\x00\x12\x38\n\x0clist_dialogs\x18\x1d \x01(\x0b\x32 .tidemark.v1.ListDialogsResponseH\x00\x12\x38\n\x0csync_dialogs\x18\x1e \x01(\x0b\x32 .tidemark.v1.SyncDialogsResponseH\x00\x12\x34\n\ncount_tags\x18  \x01(\x0b\x32\x1e.tidemark.v1.CountTagsResponseH\x00\x12%\n\x06opened\x18\" \x01(\x0b\x32\x13.tidemark.v1.OpenedH\x00\x12-\n\x08messages\x18\x10 \x01(\x0b\x32\x19.tidemark.v1.TailMessagesH\x00\x12.\n\tcaught_up\x18\x11 \x01(\x0b\x32\x19.tidemark.v1.TimelineMarkH\x00\x12)\n\x04head\x18\x12 \x01(\x0b\x32\x19.tidemark.v1.TimelineMarkH\x00\x12,\n\x07trimmed\x18\x13 \x01(\x0b\x32\x19.tidemark.v1.TimelineMarkH\x00\x12%\n\x05\x65nded\x18\x14 \x01(\x0b\x32\x14.tidemark.v1.ProblemH\x00\x12\'\n\x07goodbye\x18\x15 \x01(\x0b\x32\x14.tidemark.v1.ProblemH\x00\x12,\n\x06signal\x18\x16 \x01(\x0b\x32\x1a.tidemark.v1.SignalRequestH\x00\x12\'\n\x07receipt\x18\x17 \x01(\x0b\x32\x14.tidemark.v1.ReceiptH\x00\x12)\n\x08presence\x18\x18 \x01(\x0b\x32\x15.tidemark.v1.PresenceH\x00\x12)\n\x08receipts\x18\x1b \x01(\x0b\x32\x15.tidemark.v1.ReceiptsH\x00\x12\x36\n\x0f\x64ialogs_changed\x18\x1f \x01(\x0b\x32\x1b.tidemark.v1.DialogsChangedH\x00\x12\x32\n\rreport_failed\x18$ \x01(\x0b\x32\x19.tidemark.v1.ReportFailedH\x00\x12\x13\n\tconfirmed\x18% \x01(\x04H\x00\x12)\n\x06\x66rames\x18# \x03(\x0b\x32\x19.tidemark.v1.GatewayFrame\x12\x1f\n\x04\x65\x63ho\x18\' \x01(\x0b\x32\x11.tidemark.v1.EchoB\t\n\x07\x63ontent\"2\n\x08Receipts\x12&\n\x08receipts\x18\x01 \x03(\x0b\x32\x14.tidemark.v1.Receipt\"\xc3\x01\n\x07Welcome\x12\x0c\n\x04user\x18\x01 \x01(\t\x12\x18\n\x10heartbeat_millis\x18\x02 \x01(\r\x12\x1e\n\x11\x65xpires_in_millis\x18\x03 \x01(\x04H\x00\x88\x01\x01\x12\x17\n\x0fmerges_receipts\x18\x04 \x01(\x08\x12\x15\n\rknows_dialogs\x18\x05 \x01(\x08\x12\x12\n\nknows_tags\x18\x06 \x01(\x08\x12\x16\n\x0eknows_withheld\x18\x07 \x01(\x08\x42\x14\n\x12_expires_in_millis\"7\n\x04Pong\x12\x19\n\x11\x63luster_available\x18\x01 \x01(\x08\x12\x14\n\x0c\x63lock_millis\x18\x02 \x01(\x03\"\x06\n\x04\x44one\" \n\x0e\x44ialogsChanged\x12\x0e\n\x06\x61\x63\x63\x65ss\x18\x01 \x01(\x08\"\x99\x02\n\x0bPushRequest\x12\x12\n\nmessage_id\x18\x01 \x01(\t\x12\x0e\n\x06sender\x18\x02 \x01(\t\x12\x0c\n\x04type\x18\x03 \x01(\t\x12\x0f\n\x07payload\x18\x04 \x01(\x0c\x12<\n\nattributes\x18\x05 \x03(\x0b\x32(.tidemark.v1.PushRequest.AttributesEntry\x12\x10\n\x08timeline\x18\x06 \x01(\t\x12\r\n\x05users\x18\x07 \x03(\t\x12\x0f\n\x07\x64\x65vices\x18\x08 \x03(\t\x12\x11\n\tbroadcast\x18\t \x01(\x08\x12\x11\n\tephemeral\x18\n \x01(\x08\x1a\x31\n\x0f\x41ttributesEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01\x42$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -31,32 +32,44 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['DESCRIPTOR']._serialized_options = b'Z\"tidemark/rpc/tidemarkv1;tidemarkv1'
   _globals['_PUSHREQUEST_ATTRIBUTESENTRY']._options = None
   _globals['_PUSHREQUEST_ATTRIBUTESENTRY']._serialized_options = b'8\001'
-  _globals['_DEVICEFRAME']._serialized_start=123
-  _globals['_DEVICEFRAME']._serialized_end=1103
-  _globals['_HELLO']._serialized_start=1105
-  _globals['_HELLO']._serialized_end=1218
-  _globals['_WATCH']._serialized_start=1220
-  _globals['_WATCH']._serialized_end=1287
-  _globals['_PING']._serialized_start=1289
-  _globals['_PING']._serialized_end=1295
-  _globals['_SUBSCRIBE']._serialized_start=1297
-  _globals['_SUBSCRIBE']._serialized_end=1348
-  _globals['_FOLLOW']._serialized_start=1350
-  _globals['_FOLLOW']._serialized_end=1430
-  _globals['_GATEWAYFRAME']._serialized_start=1433
-  _globals['_GATEWAYFRAME']._serialized_end=2857
-  _globals['_RECEIPTS']._serialized_start=2859
-  _globals['_RECEIPTS']._serialized_end=2909
-  _globals['_WELCOME']._serialized_start=2912
-  _globals['_WELCOME']._serialized_end=3107
-  _globals['_PONG']._serialized_start=3109
-  _globals['_PONG']._serialized_end=3164
-  _globals['_DONE']._serialized_start=3166
-  _globals['_DONE']._serialized_end=3172
-  _globals['_DIALOGSCHANGED']._serialized_start=3174
-  _globals['_DIALOGSCHANGED']._serialized_end=3206
-  _globals['_PUSHREQUEST']._serialized_start=3209
-  _globals['_PUSHREQUEST']._serialized_end=3490
-  _globals['_PUSHREQUEST_ATTRIBUTESENTRY']._serialized_start=3441
-  _globals['_PUSHREQUEST_ATTRIBUTESENTRY']._serialized_end=3490
+  _globals['_DEVICEFRAME']._serialized_start=156
+  _globals['_DEVICEFRAME']._serialized_end=1325
+  _globals['_OPEN']._serialized_start=1327
+  _globals['_OPEN']._serialized_end=1385
+  _globals['_OPENED']._serialized_start=1387
+  _globals['_OPENED']._serialized_end=1457
+  _globals['_REPORT']._serialized_start=1459
+  _globals['_REPORT']._serialized_end=1517
+  _globals['_MARK']._serialized_start=1519
+  _globals['_MARK']._serialized_end=1587
+  _globals['_REPORTFAILED']._serialized_start=1590
+  _globals['_REPORTFAILED']._serialized_end=1745
+  _globals['_ECHO']._serialized_start=1747
+  _globals['_ECHO']._serialized_end=1868
+  _globals['_HELLO']._serialized_start=1870
+  _globals['_HELLO']._serialized_end=1983
+  _globals['_WATCH']._serialized_start=1985
+  _globals['_WATCH']._serialized_end=2052
+  _globals['_PING']._serialized_start=2054
+  _globals['_PING']._serialized_end=2060
+  _globals['_SUBSCRIBE']._serialized_start=2062
+  _globals['_SUBSCRIBE']._serialized_end=2113
+  _globals['_FOLLOW']._serialized_start=2115
+  _globals['_FOLLOW']._serialized_end=2195
+  _globals['_GATEWAYFRAME']._serialized_start=2198
+  _globals['_GATEWAYFRAME']._serialized_end=3810
+  _globals['_RECEIPTS']._serialized_start=3812
+  _globals['_RECEIPTS']._serialized_end=3862
+  _globals['_WELCOME']._serialized_start=3865
+  _globals['_WELCOME']._serialized_end=4060
+  _globals['_PONG']._serialized_start=4062
+  _globals['_PONG']._serialized_end=4117
+  _globals['_DONE']._serialized_start=4119
+  _globals['_DONE']._serialized_end=4125
+  _globals['_DIALOGSCHANGED']._serialized_start=4127
+  _globals['_DIALOGSCHANGED']._serialized_end=4159
+  _globals['_PUSHREQUEST']._serialized_start=4162
+  _globals['_PUSHREQUEST']._serialized_end=4443
+  _globals['_PUSHREQUEST_ATTRIBUTESENTRY']._serialized_start=4394
+  _globals['_PUSHREQUEST_ATTRIBUTESENTRY']._serialized_end=4443
 # @@protoc_insertion_point(module_scope)

@@ -1,3 +1,6 @@
+import datetime
+
+from google.protobuf import timestamp_pb2 as _timestamp_pb2
 from tidemark.v1 import http_pb2 as _http_pb2
 from tidemark.v1 import sessions_pb2 as _sessions_pb2
 from tidemark.v1 import timeline_pb2 as _timeline_pb2
@@ -11,7 +14,7 @@ from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class DeviceFrame(_message.Message):
-    __slots__ = ("id", "hello", "ping", "renew", "subscribe", "unsubscribe", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signal", "watch", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "accept_withheld")
+    __slots__ = ("id", "hello", "ping", "renew", "subscribe", "unsubscribe", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signal", "watch", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "open", "accept_withheld", "frames", "report", "history", "after", "accept_echo")
     ID_FIELD_NUMBER: _ClassVar[int]
     HELLO_FIELD_NUMBER: _ClassVar[int]
     PING_FIELD_NUMBER: _ClassVar[int]
@@ -33,7 +36,13 @@ class DeviceFrame(_message.Message):
     LIST_DIALOGS_FIELD_NUMBER: _ClassVar[int]
     SYNC_DIALOGS_FIELD_NUMBER: _ClassVar[int]
     COUNT_TAGS_FIELD_NUMBER: _ClassVar[int]
+    OPEN_FIELD_NUMBER: _ClassVar[int]
     ACCEPT_WITHHELD_FIELD_NUMBER: _ClassVar[int]
+    FRAMES_FIELD_NUMBER: _ClassVar[int]
+    REPORT_FIELD_NUMBER: _ClassVar[int]
+    HISTORY_FIELD_NUMBER: _ClassVar[int]
+    AFTER_FIELD_NUMBER: _ClassVar[int]
+    ACCEPT_ECHO_FIELD_NUMBER: _ClassVar[int]
     id: int
     hello: Hello
     ping: Ping
@@ -55,8 +64,72 @@ class DeviceFrame(_message.Message):
     list_dialogs: _timeline_pb2_1.ListDialogsRequest
     sync_dialogs: _timeline_pb2_1.SyncDialogsRequest
     count_tags: _timeline_pb2_1.CountTagsRequest
+    open: Open
     accept_withheld: bool
-    def __init__(self, id: _Optional[int] = ..., hello: _Optional[_Union[Hello, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., renew: _Optional[str] = ..., subscribe: _Optional[_Union[Subscribe, _Mapping]] = ..., unsubscribe: _Optional[str] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendRequest, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckRequest, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncRequest, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseRequest, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadRequest, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyRequest, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsRequest, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsRequest, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsRequest, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsRequest, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsRequest, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsRequest, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsRequest, _Mapping]] = ..., accept_withheld: _Optional[bool] = ...) -> None: ...
+    frames: _containers.RepeatedCompositeFieldContainer[DeviceFrame]
+    report: Report
+    history: _timeline_pb2_1.History
+    after: int
+    accept_echo: bool
+    def __init__(self, id: _Optional[int] = ..., hello: _Optional[_Union[Hello, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., renew: _Optional[str] = ..., subscribe: _Optional[_Union[Subscribe, _Mapping]] = ..., unsubscribe: _Optional[str] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendRequest, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckRequest, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncRequest, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseRequest, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadRequest, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyRequest, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsRequest, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsRequest, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsRequest, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsRequest, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsRequest, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsRequest, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsRequest, _Mapping]] = ..., open: _Optional[_Union[Open, _Mapping]] = ..., accept_withheld: _Optional[bool] = ..., frames: _Optional[_Iterable[_Union[DeviceFrame, _Mapping]]] = ..., report: _Optional[_Union[Report, _Mapping]] = ..., history: _Optional[_Union[_timeline_pb2_1.History, _Mapping]] = ..., after: _Optional[int] = ..., accept_echo: _Optional[bool] = ...) -> None: ...
+
+class Open(_message.Message):
+    __slots__ = ("follow", "close")
+    FOLLOW_FIELD_NUMBER: _ClassVar[int]
+    CLOSE_FIELD_NUMBER: _ClassVar[int]
+    follow: Follow
+    close: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, follow: _Optional[_Union[Follow, _Mapping]] = ..., close: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class Opened(_message.Message):
+    __slots__ = ("marks", "next_page_token")
+    MARKS_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    marks: _containers.RepeatedCompositeFieldContainer[_sessions_pb2.Receipt]
+    next_page_token: str
+    def __init__(self, marks: _Optional[_Iterable[_Union[_sessions_pb2.Receipt, _Mapping]]] = ..., next_page_token: _Optional[str] = ...) -> None: ...
+
+class Report(_message.Message):
+    __slots__ = ("number", "marks")
+    NUMBER_FIELD_NUMBER: _ClassVar[int]
+    MARKS_FIELD_NUMBER: _ClassVar[int]
+    number: int
+    marks: _containers.RepeatedCompositeFieldContainer[Mark]
+    def __init__(self, number: _Optional[int] = ..., marks: _Optional[_Iterable[_Union[Mark, _Mapping]]] = ...) -> None: ...
+
+class Mark(_message.Message):
+    __slots__ = ("timeline", "stored_seq_id", "read_seq_id")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    STORED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    stored_seq_id: int
+    read_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., stored_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ...) -> None: ...
+
+class ReportFailed(_message.Message):
+    __slots__ = ("number", "problem", "stored", "read")
+    NUMBER_FIELD_NUMBER: _ClassVar[int]
+    PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    STORED_FIELD_NUMBER: _ClassVar[int]
+    READ_FIELD_NUMBER: _ClassVar[int]
+    number: int
+    problem: _http_pb2.Problem
+    stored: _containers.RepeatedCompositeFieldContainer[_timeline_pb2_1.TimelineError]
+    read: _containers.RepeatedCompositeFieldContainer[_timeline_pb2_1.TimelineError]
+    def __init__(self, number: _Optional[int] = ..., problem: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., stored: _Optional[_Iterable[_Union[_timeline_pb2_1.TimelineError, _Mapping]]] = ..., read: _Optional[_Iterable[_Union[_timeline_pb2_1.TimelineError, _Mapping]]] = ...) -> None: ...
+
+class Echo(_message.Message):
+    __slots__ = ("inbox_seq_id", "inbox_digest", "inbox_server_time", "silent")
+    INBOX_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    INBOX_DIGEST_FIELD_NUMBER: _ClassVar[int]
+    INBOX_SERVER_TIME_FIELD_NUMBER: _ClassVar[int]
+    SILENT_FIELD_NUMBER: _ClassVar[int]
+    inbox_seq_id: int
+    inbox_digest: bytes
+    inbox_server_time: _timestamp_pb2.Timestamp
+    silent: bool
+    def __init__(self, inbox_seq_id: _Optional[int] = ..., inbox_digest: _Optional[bytes] = ..., inbox_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., silent: _Optional[bool] = ...) -> None: ...
 
 class Hello(_message.Message):
     __slots__ = ("token", "user", "device", "subscribe", "app_version")
@@ -105,7 +178,7 @@ class Follow(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., newest: _Optional[bool] = ...) -> None: ...
 
 class GatewayFrame(_message.Message):
-    __slots__ = ("id", "welcome", "pong", "done", "problem", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signalled", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "messages", "caught_up", "head", "trimmed", "ended", "goodbye", "signal", "receipt", "presence", "receipts", "dialogs_changed")
+    __slots__ = ("id", "welcome", "pong", "done", "problem", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signalled", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "opened", "messages", "caught_up", "head", "trimmed", "ended", "goodbye", "signal", "receipt", "presence", "receipts", "dialogs_changed", "report_failed", "confirmed", "frames", "echo")
     ID_FIELD_NUMBER: _ClassVar[int]
     WELCOME_FIELD_NUMBER: _ClassVar[int]
     PONG_FIELD_NUMBER: _ClassVar[int]
@@ -125,6 +198,7 @@ class GatewayFrame(_message.Message):
     LIST_DIALOGS_FIELD_NUMBER: _ClassVar[int]
     SYNC_DIALOGS_FIELD_NUMBER: _ClassVar[int]
     COUNT_TAGS_FIELD_NUMBER: _ClassVar[int]
+    OPENED_FIELD_NUMBER: _ClassVar[int]
     MESSAGES_FIELD_NUMBER: _ClassVar[int]
     CAUGHT_UP_FIELD_NUMBER: _ClassVar[int]
     HEAD_FIELD_NUMBER: _ClassVar[int]
@@ -136,6 +210,10 @@ class GatewayFrame(_message.Message):
     PRESENCE_FIELD_NUMBER: _ClassVar[int]
     RECEIPTS_FIELD_NUMBER: _ClassVar[int]
     DIALOGS_CHANGED_FIELD_NUMBER: _ClassVar[int]
+    REPORT_FAILED_FIELD_NUMBER: _ClassVar[int]
+    CONFIRMED_FIELD_NUMBER: _ClassVar[int]
+    FRAMES_FIELD_NUMBER: _ClassVar[int]
+    ECHO_FIELD_NUMBER: _ClassVar[int]
     id: int
     welcome: Welcome
     pong: Pong
@@ -155,6 +233,7 @@ class GatewayFrame(_message.Message):
     list_dialogs: _timeline_pb2_1.ListDialogsResponse
     sync_dialogs: _timeline_pb2_1.SyncDialogsResponse
     count_tags: _timeline_pb2_1.CountTagsResponse
+    opened: Opened
     messages: _timeline_pb2_1.TailMessages
     caught_up: _http_pb2.TimelineMark
     head: _http_pb2.TimelineMark
@@ -166,7 +245,11 @@ class GatewayFrame(_message.Message):
     presence: _sessions_pb2.Presence
     receipts: Receipts
     dialogs_changed: DialogsChanged
-    def __init__(self, id: _Optional[int] = ..., welcome: _Optional[_Union[Welcome, _Mapping]] = ..., pong: _Optional[_Union[Pong, _Mapping]] = ..., done: _Optional[_Union[Done, _Mapping]] = ..., problem: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendResponse, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckResponse, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncResponse, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseResponse, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadResponse, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyResponse, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsResponse, _Mapping]] = ..., signalled: _Optional[_Union[_sessions_pb2.SignalResponse, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsResponse, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsResponse, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsResponse, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsResponse, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsResponse, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsResponse, _Mapping]] = ..., messages: _Optional[_Union[_timeline_pb2_1.TailMessages, _Mapping]] = ..., caught_up: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., head: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., trimmed: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., ended: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., goodbye: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., receipt: _Optional[_Union[_sessions_pb2.Receipt, _Mapping]] = ..., presence: _Optional[_Union[_sessions_pb2.Presence, _Mapping]] = ..., receipts: _Optional[_Union[Receipts, _Mapping]] = ..., dialogs_changed: _Optional[_Union[DialogsChanged, _Mapping]] = ...) -> None: ...
+    report_failed: ReportFailed
+    confirmed: int
+    frames: _containers.RepeatedCompositeFieldContainer[GatewayFrame]
+    echo: Echo
+    def __init__(self, id: _Optional[int] = ..., welcome: _Optional[_Union[Welcome, _Mapping]] = ..., pong: _Optional[_Union[Pong, _Mapping]] = ..., done: _Optional[_Union[Done, _Mapping]] = ..., problem: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendResponse, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckResponse, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncResponse, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseResponse, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadResponse, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyResponse, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsResponse, _Mapping]] = ..., signalled: _Optional[_Union[_sessions_pb2.SignalResponse, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsResponse, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsResponse, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsResponse, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsResponse, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsResponse, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsResponse, _Mapping]] = ..., opened: _Optional[_Union[Opened, _Mapping]] = ..., messages: _Optional[_Union[_timeline_pb2_1.TailMessages, _Mapping]] = ..., caught_up: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., head: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., trimmed: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., ended: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., goodbye: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., receipt: _Optional[_Union[_sessions_pb2.Receipt, _Mapping]] = ..., presence: _Optional[_Union[_sessions_pb2.Presence, _Mapping]] = ..., receipts: _Optional[_Union[Receipts, _Mapping]] = ..., dialogs_changed: _Optional[_Union[DialogsChanged, _Mapping]] = ..., report_failed: _Optional[_Union[ReportFailed, _Mapping]] = ..., confirmed: _Optional[int] = ..., frames: _Optional[_Iterable[_Union[GatewayFrame, _Mapping]]] = ..., echo: _Optional[_Union[Echo, _Mapping]] = ...) -> None: ...
 
 class Receipts(_message.Message):
     __slots__ = ("receipts",)

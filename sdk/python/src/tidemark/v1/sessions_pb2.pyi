@@ -275,20 +275,34 @@ class CloseSessionResponse(_message.Message):
     def __init__(self, found: _Optional[bool] = ...) -> None: ...
 
 class AttachRequest(_message.Message):
-    __slots__ = ("gateway", "max_devices", "sessions", "watches", "answers", "instance")
+    __slots__ = ("gateway", "max_devices", "sessions", "watches", "answers", "instance", "lists_follows", "follows", "signals")
     GATEWAY_FIELD_NUMBER: _ClassVar[int]
     MAX_DEVICES_FIELD_NUMBER: _ClassVar[int]
     SESSIONS_FIELD_NUMBER: _ClassVar[int]
     WATCHES_FIELD_NUMBER: _ClassVar[int]
     ANSWERS_FIELD_NUMBER: _ClassVar[int]
     INSTANCE_FIELD_NUMBER: _ClassVar[int]
+    LISTS_FOLLOWS_FIELD_NUMBER: _ClassVar[int]
+    FOLLOWS_FIELD_NUMBER: _ClassVar[int]
+    SIGNALS_FIELD_NUMBER: _ClassVar[int]
     gateway: str
     max_devices: int
     sessions: _containers.RepeatedCompositeFieldContainer[SessionChange]
     watches: _containers.RepeatedCompositeFieldContainer[WatchChange]
     answers: _containers.RepeatedCompositeFieldContainer[SessionsAnswer]
     instance: int
-    def __init__(self, gateway: _Optional[str] = ..., max_devices: _Optional[int] = ..., sessions: _Optional[_Iterable[_Union[SessionChange, _Mapping]]] = ..., watches: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ..., answers: _Optional[_Iterable[_Union[SessionsAnswer, _Mapping]]] = ..., instance: _Optional[int] = ...) -> None: ...
+    lists_follows: bool
+    follows: _containers.RepeatedCompositeFieldContainer[WatchChange]
+    signals: _containers.RepeatedCompositeFieldContainer[PassedSignal]
+    def __init__(self, gateway: _Optional[str] = ..., max_devices: _Optional[int] = ..., sessions: _Optional[_Iterable[_Union[SessionChange, _Mapping]]] = ..., watches: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ..., answers: _Optional[_Iterable[_Union[SessionsAnswer, _Mapping]]] = ..., instance: _Optional[int] = ..., lists_follows: _Optional[bool] = ..., follows: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ..., signals: _Optional[_Iterable[_Union[PassedSignal, _Mapping]]] = ...) -> None: ...
+
+class PassedSignal(_message.Message):
+    __slots__ = ("signal", "session")
+    SIGNAL_FIELD_NUMBER: _ClassVar[int]
+    SESSION_FIELD_NUMBER: _ClassVar[int]
+    signal: SignalRequest
+    session: int
+    def __init__(self, signal: _Optional[_Union[SignalRequest, _Mapping]] = ..., session: _Optional[int] = ...) -> None: ...
 
 class SessionChange(_message.Message):
     __slots__ = ("id", "user", "device", "began_micros", "ended", "unnamed")
@@ -315,7 +329,7 @@ class WatchChange(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., ended: _Optional[bool] = ...) -> None: ...
 
 class AttachResponse(_message.Message):
-    __slots__ = ("clock_micros", "signals", "receipts", "presence", "evictions", "questions", "removals_seq_id", "dialogs", "all_dialogs")
+    __slots__ = ("clock_micros", "signals", "receipts", "presence", "evictions", "questions", "removals_seq_id", "dialogs", "all_dialogs", "routes_signals", "returned")
     CLOCK_MICROS_FIELD_NUMBER: _ClassVar[int]
     SIGNALS_FIELD_NUMBER: _ClassVar[int]
     RECEIPTS_FIELD_NUMBER: _ClassVar[int]
@@ -325,6 +339,8 @@ class AttachResponse(_message.Message):
     REMOVALS_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     DIALOGS_FIELD_NUMBER: _ClassVar[int]
     ALL_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    ROUTES_SIGNALS_FIELD_NUMBER: _ClassVar[int]
+    RETURNED_FIELD_NUMBER: _ClassVar[int]
     clock_micros: int
     signals: _containers.RepeatedCompositeFieldContainer[SignalRequest]
     receipts: _containers.RepeatedCompositeFieldContainer[Receipt]
@@ -334,7 +350,9 @@ class AttachResponse(_message.Message):
     removals_seq_id: int
     dialogs: _containers.RepeatedCompositeFieldContainer[DialogNotice]
     all_dialogs: bool
-    def __init__(self, clock_micros: _Optional[int] = ..., signals: _Optional[_Iterable[_Union[SignalRequest, _Mapping]]] = ..., receipts: _Optional[_Iterable[_Union[Receipt, _Mapping]]] = ..., presence: _Optional[_Iterable[_Union[Presence, _Mapping]]] = ..., evictions: _Optional[_Iterable[_Union[Eviction, _Mapping]]] = ..., questions: _Optional[_Iterable[_Union[SessionsQuestion, _Mapping]]] = ..., removals_seq_id: _Optional[int] = ..., dialogs: _Optional[_Iterable[_Union[DialogNotice, _Mapping]]] = ..., all_dialogs: _Optional[bool] = ...) -> None: ...
+    routes_signals: bool
+    returned: _containers.RepeatedCompositeFieldContainer[PassedSignal]
+    def __init__(self, clock_micros: _Optional[int] = ..., signals: _Optional[_Iterable[_Union[SignalRequest, _Mapping]]] = ..., receipts: _Optional[_Iterable[_Union[Receipt, _Mapping]]] = ..., presence: _Optional[_Iterable[_Union[Presence, _Mapping]]] = ..., evictions: _Optional[_Iterable[_Union[Eviction, _Mapping]]] = ..., questions: _Optional[_Iterable[_Union[SessionsQuestion, _Mapping]]] = ..., removals_seq_id: _Optional[int] = ..., dialogs: _Optional[_Iterable[_Union[DialogNotice, _Mapping]]] = ..., all_dialogs: _Optional[bool] = ..., routes_signals: _Optional[bool] = ..., returned: _Optional[_Iterable[_Union[PassedSignal, _Mapping]]] = ...) -> None: ...
 
 class Receipt(_message.Message):
     __slots__ = ("timeline", "reader", "delivered_seq_id", "read_seq_id", "floor_seq_id", "log_index", "by_reader")

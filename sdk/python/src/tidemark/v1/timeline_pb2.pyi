@@ -689,12 +689,14 @@ class TailEvent(_message.Message):
     def __init__(self, tag: _Optional[int] = ..., messages: _Optional[_Union[TailMessages, _Mapping]] = ..., notice: _Optional[_Union[TailNotice, _Mapping]] = ..., caught_up: _Optional[_Union[TailCaughtUp, _Mapping]] = ..., trimmed: _Optional[_Union[TailTrimmed, _Mapping]] = ..., error: _Optional[_Union[Error, _Mapping]] = ..., unsubscribed: _Optional[_Union[TailUnsubscribed, _Mapping]] = ...) -> None: ...
 
 class TailMessages(_message.Message):
-    __slots__ = ("messages", "previous_digest")
+    __slots__ = ("messages", "previous_digest", "crowded")
     MESSAGES_FIELD_NUMBER: _ClassVar[int]
     PREVIOUS_DIGEST_FIELD_NUMBER: _ClassVar[int]
+    CROWDED_FIELD_NUMBER: _ClassVar[int]
     messages: _containers.RepeatedCompositeFieldContainer[Message]
     previous_digest: bytes
-    def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ...) -> None: ...
+    crowded: bool
+    def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ..., crowded: _Optional[bool] = ...) -> None: ...
 
 class TailNotice(_message.Message):
     __slots__ = ("last_seq_id",)
@@ -1567,7 +1569,7 @@ class ListTimelinesResponse(_message.Message):
     def __init__(self, count: _Optional[int] = ..., timelines: _Optional[_Iterable[_Union[Timeline, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
 
 class Dialog(_message.Message):
-    __slots__ = ("timeline", "role", "first_seq_id", "last_seq_id", "read_seq_id", "floor_seq_id", "unread", "muted", "muted_until", "pinned", "marked_unread", "hidden", "hidden_before_seq_id", "attributes", "version", "active_at", "preview", "unread_mentions", "next_mention_seq_id")
+    __slots__ = ("timeline", "role", "first_seq_id", "last_seq_id", "read_seq_id", "floor_seq_id", "unread", "muted", "muted_until", "pinned", "marked_unread", "hidden", "hidden_before_seq_id", "attributes", "version", "active_at", "preview", "unread_mentions", "next_mention_seq_id", "digest")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -1594,6 +1596,7 @@ class Dialog(_message.Message):
     PREVIEW_FIELD_NUMBER: _ClassVar[int]
     UNREAD_MENTIONS_FIELD_NUMBER: _ClassVar[int]
     NEXT_MENTION_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     role: ParticipantRole
     first_seq_id: int
@@ -1613,7 +1616,8 @@ class Dialog(_message.Message):
     preview: Preview
     unread_mentions: int
     next_mention_seq_id: int
-    def __init__(self, timeline: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., hidden: _Optional[bool] = ..., hidden_before_seq_id: _Optional[int] = ..., attributes: _Optional[_Mapping[str, str]] = ..., version: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ...) -> None: ...
+    digest: bytes
+    def __init__(self, timeline: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., hidden: _Optional[bool] = ..., hidden_before_seq_id: _Optional[int] = ..., attributes: _Optional[_Mapping[str, str]] = ..., version: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ...) -> None: ...
 
 class UnreadTotals(_message.Message):
     __slots__ = ("unread", "badge", "unread_dialogs", "badge_dialogs", "mentions", "muted_mentions")
