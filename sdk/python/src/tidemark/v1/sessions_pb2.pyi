@@ -43,6 +43,8 @@ from tidemark.v1.timeline_pb2 import TailRequest as TailRequest
 from tidemark.v1.timeline_pb2 import TailSubscription as TailSubscription
 from tidemark.v1.timeline_pb2 import TailResponse as TailResponse
 from tidemark.v1.timeline_pb2 import TailEvent as TailEvent
+from tidemark.v1.timeline_pb2 import TailEntries as TailEntries
+from tidemark.v1.timeline_pb2 import TailEntry as TailEntry
 from tidemark.v1.timeline_pb2 import TailMessages as TailMessages
 from tidemark.v1.timeline_pb2 import TailNotice as TailNotice
 from tidemark.v1.timeline_pb2 import TailCaughtUp as TailCaughtUp

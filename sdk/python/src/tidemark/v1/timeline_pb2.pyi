@@ -657,21 +657,23 @@ class TailSubscription(_message.Message):
     def __init__(self, tag: _Optional[int] = ..., timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., priority: _Optional[_Union[TailPriority, str]] = ..., notify_only: _Optional[bool] = ..., digests: _Optional[_Iterable[_Union[VerifyPoint, _Mapping]]] = ...) -> None: ...
 
 class TailResponse(_message.Message):
-    __slots__ = ("events", "position", "applied_index", "staleness_millis", "history")
+    __slots__ = ("events", "position", "applied_index", "staleness_millis", "history", "shared")
     EVENTS_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
     STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
     HISTORY_FIELD_NUMBER: _ClassVar[int]
+    SHARED_FIELD_NUMBER: _ClassVar[int]
     events: _containers.RepeatedCompositeFieldContainer[TailEvent]
     position: bytes
     applied_index: int
     staleness_millis: int
     history: History
-    def __init__(self, events: _Optional[_Iterable[_Union[TailEvent, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ...) -> None: ...
+    shared: _containers.RepeatedCompositeFieldContainer[Message]
+    def __init__(self, events: _Optional[_Iterable[_Union[TailEvent, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., shared: _Optional[_Iterable[_Union[Message, _Mapping]]] = ...) -> None: ...
 
 class TailEvent(_message.Message):
-    __slots__ = ("tag", "messages", "notice", "caught_up", "trimmed", "error", "unsubscribed")
+    __slots__ = ("tag", "messages", "notice", "caught_up", "trimmed", "error", "unsubscribed", "entries")
     TAG_FIELD_NUMBER: _ClassVar[int]
     MESSAGES_FIELD_NUMBER: _ClassVar[int]
     NOTICE_FIELD_NUMBER: _ClassVar[int]
@@ -679,6 +681,7 @@ class TailEvent(_message.Message):
     TRIMMED_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     UNSUBSCRIBED_FIELD_NUMBER: _ClassVar[int]
+    ENTRIES_FIELD_NUMBER: _ClassVar[int]
     tag: int
     messages: TailMessages
     notice: TailNotice
@@ -686,7 +689,30 @@ class TailEvent(_message.Message):
     trimmed: TailTrimmed
     error: Error
     unsubscribed: TailUnsubscribed
-    def __init__(self, tag: _Optional[int] = ..., messages: _Optional[_Union[TailMessages, _Mapping]] = ..., notice: _Optional[_Union[TailNotice, _Mapping]] = ..., caught_up: _Optional[_Union[TailCaughtUp, _Mapping]] = ..., trimmed: _Optional[_Union[TailTrimmed, _Mapping]] = ..., error: _Optional[_Union[Error, _Mapping]] = ..., unsubscribed: _Optional[_Union[TailUnsubscribed, _Mapping]] = ...) -> None: ...
+    entries: TailEntries
+    def __init__(self, tag: _Optional[int] = ..., messages: _Optional[_Union[TailMessages, _Mapping]] = ..., notice: _Optional[_Union[TailNotice, _Mapping]] = ..., caught_up: _Optional[_Union[TailCaughtUp, _Mapping]] = ..., trimmed: _Optional[_Union[TailTrimmed, _Mapping]] = ..., error: _Optional[_Union[Error, _Mapping]] = ..., unsubscribed: _Optional[_Union[TailUnsubscribed, _Mapping]] = ..., entries: _Optional[_Union[TailEntries, _Mapping]] = ...) -> None: ...
+
+class TailEntries(_message.Message):
+    __slots__ = ("entries", "previous_digest", "crowded")
+    ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    PREVIOUS_DIGEST_FIELD_NUMBER: _ClassVar[int]
+    CROWDED_FIELD_NUMBER: _ClassVar[int]
+    entries: _containers.RepeatedCompositeFieldContainer[TailEntry]
+    previous_digest: bytes
+    crowded: bool
+    def __init__(self, entries: _Optional[_Iterable[_Union[TailEntry, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ..., crowded: _Optional[bool] = ...) -> None: ...
+
+class TailEntry(_message.Message):
+    __slots__ = ("shared", "seq_id", "server_time_nanos", "digest")
+    SHARED_FIELD_NUMBER: _ClassVar[int]
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    SERVER_TIME_NANOS_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    shared: int
+    seq_id: int
+    server_time_nanos: int
+    digest: bytes
+    def __init__(self, shared: _Optional[int] = ..., seq_id: _Optional[int] = ..., server_time_nanos: _Optional[int] = ..., digest: _Optional[bytes] = ...) -> None: ...
 
 class TailMessages(_message.Message):
     __slots__ = ("messages", "previous_digest", "crowded")
