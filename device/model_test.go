@@ -247,6 +247,11 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	if d.checkComplete(); !d.harsh {
 		for _, id := range modelTimelines[:3] {
 			d.checkUnread(id)
+			if d.cluster.log(id) != nil { // at rest, no other change has the device count again
+				d.revise(id, d.cluster.newest(id).GetSeqId(), "")
+				d.settle()
+				d.checkUnread(id)
+			}
 		}
 	}
 	d.disconnect()
