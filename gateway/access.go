@@ -76,7 +76,8 @@ func (s *session) takeHello(hello *pb.Hello) error {
 	return checkToken(s.credentials.currentToken())
 }
 
-// enter makes the session one of a user's devices. changes is what session.changes returned before the cluster was asked.
+// enter makes the session one of a user's devices. changes is what session.changes returned before the cluster was
+// asked.
 func (s *session) enter(who *pb.WhoAmIResponse, device, appVersion string, changes uint64) (*pb.Welcome, error) {
 	if err := checkSignedIn(who, device); err != nil {
 		return nil, err

@@ -2,7 +2,8 @@ package gateway
 
 import "time"
 
-// alarm is one timer for all deadlines of a session. It may ring when nothing is due. It is not safe for concurrent use.
+// alarm is one timer for all deadlines of a session. It may ring when nothing is due. It is not safe for concurrent
+// use.
 type alarm struct {
 	timer *time.Timer
 	// at is zero while it is not set.

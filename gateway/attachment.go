@@ -83,8 +83,8 @@ func (a *attachment) tellSession(s *session, ended bool) {
 	})
 }
 
-// tellSignal forwards a signal that a session may send. It reaches even this gateway's followers by way of the leader, who
-// says which removals precede it.
+// tellSignal forwards a signal that a session may send. It reaches even this gateway's followers by way of the leader,
+// who says which removals precede it.
 func (a *attachment) tellSignal(from *session, signal *pb.SignalRequest) {
 	passed := &pb.PassedSignal{Signal: &pb.SignalRequest{ // without unknown fields, for which the leader ends a stream
 		Timelines: signal.GetTimelines(), Sender: signal.GetSender(), Type: signal.GetType(),

@@ -33,8 +33,8 @@ type batchedWrite struct {
 	done func(reply proto.Message, err error)
 }
 
-// start begins a write, and never blocks. Only a write that must wait for something gets a goroutine: for the guard, for
-// its turn, or for a retry.
+// start begins a write, and never blocks. Only a write that must wait for something gets a goroutine: for the guard,
+// for its turn, or for a retry.
 func (c *cluster) start(w *batchedWrite) {
 	f := &flight{batchedWrite: w, cluster: c, began: time.Now()}
 	if w.append != nil {

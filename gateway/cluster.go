@@ -3,6 +3,7 @@ package gateway
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -51,7 +52,10 @@ func connect(o Options) (c *cluster, err error) {
 		options = append(options, client.WithTailOnLeader())
 	}
 	options = append(options, o.Credentials.OnBehalf(tokenKey{})...)
-	if c.own, err = client.New(o.Endpoints, append(slices.Clip(options), client.WithWithheld())...); err != nil {
+	// The first tail has most subscriptions, so gateways must not all begin with the same node.
+	shuffled := slices.Clone(o.Endpoints)
+	rand.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
+	if c.own, err = client.New(shuffled, append(slices.Clip(options), client.WithWithheld())...); err != nil {
 		return nil, err
 	}
 	c.shared = multiplex.NewClient(tokenKey{})

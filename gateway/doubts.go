@@ -180,8 +180,8 @@ func (otherHistory) Error() string {
 }
 func (otherHistory) Unwrap() error { return tidemark.ErrStale }
 
-// mayGoOn returns nil if the holder of a token may still follow a timeline from a SeqId on. It also judges the receipts of
-// an open conversation anew.
+// mayGoOn returns nil if the holder of a token may still follow a timeline from a SeqId on. It also judges the receipts
+// of an open conversation anew.
 func (s *session) mayGoOn(ctx context.Context, token string, id tidemark.TimelineID, first tidemark.SeqID) error {
 	d, err := s.gateway.may(ctx, token, tidemark.VerbTail, id)
 	receipts := !s.gateway.cluster.secure || s.gateway.showsReceipts(&d)
@@ -238,8 +238,8 @@ func (s *session) deny(timeline tidemark.TimelineID, why error) {
 	}
 }
 
-// retellOpen follows the removal of inbox entries from the queue. Open conversations may have left their messages out, so
-// the device must fetch them. The caller holds mu.
+// retellOpen follows the removal of inbox entries from the queue. Open conversations may have left their messages out,
+// so the device must fetch them. The caller holds mu.
 func (s *session) retellOpen() {
 	for _, sub := range s.subscriptions {
 		if sub.screen == nil || len(sub.screen.byInbox) == 0 {

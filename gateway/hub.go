@@ -28,8 +28,8 @@ type hub struct {
 	shards [shards]shard
 }
 
-// shard is one tail. The hub fills one after the other, because a node sends a message once on each. The subscriptions of
-// a session share a shard, where the entry of an inbox precedes the message in its conversation.
+// shard is one tail. The hub fills one after the other, because a node sends a message once on each. The subscriptions
+// of a session share a shard, where the entry of an inbox precedes the message in its conversation.
 type shard struct {
 	tail *client.Tail
 	// trail is the tail's subscription to the audit trail, or nil. The node sends each change of access in there
@@ -69,8 +69,8 @@ type feed struct {
 type subscription struct {
 	session  *session
 	timeline tidemark.TimelineID
-	// These are set before the subscription begins. first is the first SeqId that the user may see. isInbox says that the
-	// timeline is the user's inbox. screen is nil unless it is an open conversation.
+	// These are set before the subscription begins. first is the first SeqId that the user may see. isInbox says that
+	// the timeline is the user's inbox. screen is nil unless it is an open conversation.
 	first   tidemark.SeqID
 	shard   *shard
 	isInbox bool

@@ -19,7 +19,8 @@ const (
 	maxSpans = 64
 )
 
-var errTooManyOpen = fmt.Errorf("%w: a session has at most %d open conversations", tidemark.ErrPermissionDenied, maxOpen)
+var errTooManyOpen = fmt.Errorf("%w: a session has at most %d open conversations",
+	tidemark.ErrPermissionDenied, maxOpen)
 
 // screen is what an open conversation has beyond a subscription. session.mu guards it.
 type screen struct {
@@ -108,8 +109,8 @@ func (s *session) open(asked *pb.Open, marks *readCall, answer *pb.GatewayFrame)
 	return err
 }
 
-// screens are the open conversations of all sessions, also while they catch up. Its methods are safe for concurrent use,
-// and take no other lock.
+// screens are the open conversations of all sessions, also while they catch up. Its methods are safe for concurrent
+// use, and take no other lock.
 type screens struct {
 	mu         sync.Mutex
 	byTimeline map[tidemark.TimelineID]map[*subscription]struct{}

@@ -53,8 +53,8 @@ func (q *sendQueue) addFirst(f *frame) {
 	q.unsent += f.size
 }
 
-// admit reports whether there is room for news that reaches up to a SeqId. Otherwise a backlog waits for its turn again,
-// and of live news the device is only told that SeqId later.
+// admit reports whether there is room for news that reaches up to a SeqId. Otherwise a backlog waits for its turn
+// again, and of live news the device is only told that SeqId later.
 func (q *sendQueue) admit(sub *subscription, live bool, last tidemark.SeqID) bool {
 	switch {
 	case live && sub.head == 0 && q.hasRoom() || !live && q.backlog < maxBacklogBytes:

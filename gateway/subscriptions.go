@@ -51,8 +51,8 @@ func (all subscriptions) cameByInbox(source *tidemark.Source) {
 	}
 }
 
-// countInterest has the gateway hear the signals and receipts that a subscription needs. delta is 1 at its beginning, and
-// -1 at its end.
+// countInterest has the gateway hear the signals and receipts that a subscription needs. delta is 1 at its beginning,
+// and -1 at its end.
 func (g *Gateway) countInterest(sub *subscription, delta int) {
 	if sub.timeline.HasDialogs() {
 		g.attachment.follows.add(string(sub.timeline), delta)

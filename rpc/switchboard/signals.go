@@ -29,7 +29,8 @@ func (l *line) needsSignalsOf(timeline string) bool {
 	return follows || l.follows == nil
 }
 
-// route passes the signals of a gateway to those that have a follower. An invalid one is a device's, so it ends no stream.
+// route passes the signals of a gateway to those that have a follower. An invalid one is a device's, so it ends no
+// stream.
 func (b *Board) route(from *line, signals []*pb.PassedSignal, has func(tidemark.Verbs, tidemark.TimelineID) bool) {
 	signals = slices.DeleteFunc(signals, func(passed *pb.PassedSignal) bool {
 		id, valid := conversationOf(passed.GetSignal())
