@@ -1,15 +1,15 @@
 var T=class extends Error{constructor(t,i,r){super(i,r);this.reason=t}reason;name="DeviceError"},je=class extends T{constructor(e="\
 the user is signed out"){super("SIGNED_OUT",e)}};function Z(s,e){return s instanceof T?s:new T(e,String(s),{cause:s})}var Ie=()=>new T(
-"CLOSED","the device is closed"),Y=(s="the device is not connected")=>new T("OFFLINE",s);var yi={};function ee(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
+"CLOSED","the device is closed"),Y=(s="the device is not connected")=>new T("OFFLINE",s);var vi={};function ee(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
 "";throw new T("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function Xr(s,e,t){if(s?.byteLength===e)return new Uint8Array(
-s);throw new T("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function vi(s){return yi.randomBytes?
-Xr(yi.randomBytes(s),s,"randomBytes"):(ee(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
-to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function ht(){let s=vi(16);return s[6]=s[6]&15|64,s[8]=s[8]&
+s);throw new T("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function yi(s){return vi.randomBytes?
+Xr(vi.randomBytes(s),s,"randomBytes"):(ee(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
+to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function ht(){let s=yi(16);return s[6]=s[6]&15|64,s[8]=s[8]&
 63|128,Array.from(s,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function ft(s){
-if(yi.sha256)return Xr(await yi.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
+if(vi.sha256)return Xr(await vi.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
 hash)return e.hash("sha256",s,"buffer");let t=ee(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograp\
 hy");return new Uint8Array(await t.digest("SHA-256",s))}async function Zr(){for(let s of["TextEncoder","atob","btoa"])ee(
-globalThis[s],s,"add a polyfill");vi(1),await ft(new Uint8Array(1))}var da,en,H=s=>(da??=new(ee(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function pe(s){let e="";for(let t of typeof s==
+globalThis[s],s,"add a polyfill");yi(1),await ft(new Uint8Array(1))}var da,en,H=s=>(da??=new(ee(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function pe(s){let e="";for(let t of typeof s==
 "string"?H(s):s)e+=String.fromCharCode(t);return btoa(e)}function er(s=""){let e=atob(s),t=new Uint8Array(e.length);for(let i=0;i<
 t.length;i++)t[i]=e.charCodeAt(i);return t}function ze(s){return s.length/4*3-(s.endsWith("==")?2:s.endsWith("=")?1:0)}var tn=s=>er(
 s.payload),Oe=s=>(en??=new(ee(globalThis.TextDecoder,"TextDecoder","add a polyfill")),en.decode(tn(s))),m=s=>Number(s??0),
@@ -32,10 +32,10 @@ Ye(s,e);var ki="NOT_ATTEMPTED";function E(s){return!s||s.title===ki?!0:s.retry_a
 401}var be=s=>s?.title==="UPGRADE_INCOMPLETE"||s?.status===501;function rn(s,e){let t=[s].flat(),i=o=>/^(https|wss):/.test(o),r=Math.floor(Math.random()*t.length),n;return o=>{let a=t[r++%
 t.length].replace(/\/$/,""),d=n&&(i(n)||!i(a))?n:a;return n=void 0,e(d,{frame(l){n=l.goodbye?.metadata?.elsewhere??n,o.frame(
 l)},closed:l=>o.closed(l)})}}var xi=new WeakMap,Xe=class extends T{constructor(){super("OFFLINE","the stream has to be o\
-pened again")}};var yt=class extends T{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}problem},la=3e4,nn=1e4,
+pened again")}};var vt=class extends T{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}problem},la=3e4,nn=1e4,
 ca=25e3,ua=3e5,nr=8,on=2**40,Ti=class{constructor(e,t){this.options=e;this.owner=t;this.#w(la),this.#m().catch(i=>this.end(
 i))}options;owner;#e=new Set;#t=new Map;#i=[];#r;#s=!1;#n=on;#o=0;#a=0;#l=0;#d=0;#u;#c;welcome={};welcomed=!1;upgraded=!1;async#m(){
-let{user:e,device:t,appVersion:i,dial:r}=this.options,n=await this.options.token?.();if(this.#s)return;this.#r=r({frame:a=>this.#y(
+let{user:e,device:t,appVersion:i,dial:r}=this.options,n=await this.options.token?.();if(this.#s)return;this.#r=r({frame:a=>this.#v(
 a),closed:a=>this.end(a)});let o={user:e,device:t,token:n,app_version:i};xi.set(o,async()=>{this.upgraded=!0,this.#s||await this.
 owner.upgraded()}),this.#b({hello:o},a=>{if(!a.welcome)return this.end(Y("the gateway has sent no welcome"));this.welcome=
 a.welcome,this.welcomed=!0;for(let d=0;d<nr;d++)this.#f(d);this.owner.welcomed(),this.#p(Math.min(Math.max(a.welcome.heartbeat_millis??
@@ -44,20 +44,20 @@ this.#r?.close();for(let t of this.#i.splice(0))t.reject(e instanceof Xe?e:Y());
 this.#s||(this.#l=Date.now(),this.#r.send(e))}call(e){return new Promise((t,i)=>{if(this.#s)throw Y();let r=this.#i.push(
 {request:e,resolve:t,reject:i})-1;r<nr&&this.welcomed&&this.#f(r)})}#f(e){let t=this.#i[e];t&&this.#b(t.request,i=>{this.#i.
 splice(this.#i.indexOf(t),1),this.#f(nr-1),t.resolve(i)})}watch(e){if(!this.welcomed)return;let t=this.#c;this.#c=e,t||this.#g()}#g(){
-let e=this.#c;this.#b({watch:{...e,merge_receipts:this.welcome.merges_receipts||void 0}},({problem:t})=>{t&&E(t)?this.#v(
+let e=this.#c;this.#b({watch:{...e,merge_receipts:this.welcome.merges_receipts||void 0}},({problem:t})=>{t&&E(t)?this.#y(
 1e3,()=>this.#g()):this.#c!==e?this.#g():this.#c=void 0})}probe(){if(!this.welcomed)return;let e=Date.now(),t=this.#r.pongTime??
-nn;this.#w(t);let i=this.#b({ping:{}},({pong:r={}})=>this.#O(e,r));this.#v(t,()=>this.#t.delete(i))}#y(e){if(this.#s)return;
+nn;this.#w(t);let i=this.#b({ping:{}},({pong:r={}})=>this.#O(e,r));this.#y(t,()=>this.#t.delete(i))}#v(e){if(this.#s)return;
 if(this.#o++,this.#a=Date.now(),((e.problem??e.report_failed?.problem)?.status??0)>=500&&(this.#d=0),e.goodbye)return this.
-end(new yt(e.goodbye));let t=m(e.id);if(t<on)return this.owner.frame(e);let i=this.#t.get(t);this.#t.delete(t),i?.(e)}#b(e,t){
-let i=++this.#n;return this.#t.set(i,t),this.send({...e,id:String(i)}),i}#v(e,t){if(this.#s)return;let i=setTimeout(()=>this.#e.
-delete(i)&&t(),Math.min(e,2**31-1));this.#e.add(i)}#w(e){let t=this.#o;this.#v(e,()=>this.#o===t&&this.end(Y("the gatewa\
+end(new vt(e.goodbye));let t=m(e.id);if(t<on)return this.owner.frame(e);let i=this.#t.get(t);this.#t.delete(t),i?.(e)}#b(e,t){
+let i=++this.#n;return this.#t.set(i,t),this.send({...e,id:String(i)}),i}#y(e,t){if(this.#s)return;let i=setTimeout(()=>this.#e.
+delete(i)&&t(),Math.min(e,2**31-1));this.#e.add(i)}#w(e){let t=this.#o;this.#y(e,()=>this.#o===t&&this.end(Y("the gatewa\
 y is silent")))}#p(e){let t=Date.now(),i=t-Math.min(this.#a,this.#l),r=this.upgraded&&t-this.#d<ua&&i>=0&&i<e,n=t+e-(r?i:
-0);r||this.probe(),this.#v(n-t,()=>{Date.now()>n+e+nn?this.end(Y("the device has slept")):this.#p(e)})}#O(e,t){let i=Math.
+0);r||this.probe(),this.#y(n-t,()=>{Date.now()>n+e+nn?this.end(Y("the device has slept")):this.#p(e)})}#O(e,t){let i=Math.
 abs(Date.now()-e)/2,r=this.#r.clockStep??1,n=Math.round(m(t.clock_millis)+r/2-e-i),o=Math.ceil(i+r/2)+1,a=this.#u,d=a&&Math.
 abs(n-a.clockOffset)>o+a.clockError;m(t.clock_millis)&&(!a||o<=a.clockError||d)&&(this.#u={clockOffset:n,clockError:o}),
 this.#d=t.cluster_available?Date.now():0,this.owner.pong(!!t.cluster_available,this.#u)}#P({expires_in_millis:e}){let{token:t}=this.
 options;if(e===void 0||!t)return;let i=m(e)/2,r=o=>this.#P(o?.welcome??{expires_in_millis:String(i)}),n=async()=>this.#b(
-{renew:await t()},r);this.#v(Math.max(i,100),()=>n().catch(()=>r()))}};var ma=1e3,an=3e4,Mi=class{constructor(e,t){this.options=e;this.subscriber=t;let{signal:i}=this.#o;globalThis.addEventListener?.(
+{renew:await t()},r);this.#y(Math.max(i,100),()=>n().catch(()=>r()))}};var ma=1e3,an=3e4,Mi=class{constructor(e,t){this.options=e;this.subscriber=t;let{signal:i}=this.#o;globalThis.addEventListener?.(
 "online",()=>this.#a(!0),{signal:i}),globalThis.addEventListener?.("offline",()=>this.#a(!1),{signal:i});let r=()=>document.
 hidden?t.suspending():this.#l();globalThis.document?.addEventListener("visibilitychange",r,{signal:i});let n={signal:i,capture:!0};
 globalThis.document?.addEventListener("freeze",()=>t.suspending(),n),globalThis.addEventListener?.("pagehide",()=>t.suspending(),
@@ -73,16 +73,16 @@ queueMicrotask(()=>i.end(r)),r}},i=new Ti({...this.options,token:this.options.to
 i),welcomed:()=>{this.#c({phase:"online",error:void 0,clusterAvailable:!0,receiptsOnScreen:i.upgraded}),i.upgraded||this.
 subscriber.connected(i),this.#r&&i.watch(this.#r)},frame:r=>this.subscriber.frame(r),pong:(r,n)=>this.#c({clusterAvailable:r,
 ...n}),ended:r=>{if(this.#e=void 0,(i.welcomed||i.upgraded)&&this.subscriber.disconnected(),r instanceof Xe&&i.welcomed)
-return this.#m();i.welcomed||(this.#n||=i.dialled&&!(r instanceof yt)),Date.now()-e>an&&(this.#i=0),this.#f(r)}});this.#e=
-i}#f(e){if(e instanceof je)return this.#u("stopped",e);let t=e instanceof yt?e.problem:void 0;if(t?.title==="REPLACED"&&
+return this.#m();i.welcomed||(this.#n||=i.dialled&&!(r instanceof vt)),Date.now()-e>an&&(this.#i=0),this.#f(r)}});this.#e=
+i}#f(e){if(e instanceof je)return this.#u("stopped",e);let t=e instanceof vt?e.problem:void 0;if(t?.title==="REPLACED"&&
 this.#n)this.#n=!1;else if(!E(t)||t?.status===401&&!this.options.token)return this.#u("stopped",e);let i=Math.random()*Math.
 min(ma*2**this.#i++,an);this.#u("connecting",e),this.#t=setTimeout(()=>this.#m(),t?.retry_after_millis??i)}};var g=(s,e=Number.MAX_SAFE_INTEGER)=>({first:s,last:e}),K=s=>g(s,s);function x(s,e){for(let t=0,i=s.length;t<i;){let r=t+
 i>>>1,n=s[r];if(n.last<e)t=r+1;else if(n.first>e)i=r;else return n}}function or(s,e){return e.last<e.first||(x(s,e.first)?.
 last??-1)>=e.last}function A(s,e){if(e.last<e.first)return s;let t=[],i=[];for(let r of s)r.last+1<e.first?t.push(r):r.first>
 e.last+1?i.push(r):e=g(Math.min(r.first,e.first),Math.max(r.last,e.last));return[...t,e,...i]}function R(s,e){if(e.last<
 e.first)return s;let t=[];for(let i of s)i.first<e.first&&t.push(g(i.first,Math.min(i.last,e.first-1))),i.last>e.last&&t.
-push(g(Math.max(i.first,e.last+1),i.last));return t}function vt(s,e){return s.map(t=>g(Math.max(t.first,e.first),Math.min(
-t.last,e.last))).filter(t=>t.first<=t.last)}function dn(s,e,t){for(let i of[...vt(s,g(1,e))].reverse()){if(i.last+1-i.first>=
+push(g(Math.max(i.first,e.last+1),i.last));return t}function yt(s,e){return s.map(t=>g(Math.max(t.first,e.first),Math.min(
+t.last,e.last))).filter(t=>t.first<=t.last)}function dn(s,e,t){for(let i of[...yt(s,g(1,e))].reverse()){if(i.last+1-i.first>=
 t)return i.last+1-t;t-=i.last+1-i.first}return 1}var Oi=class{#e=[];send(e,t,i){let r=this.#e.length>0;for(let n of t)this.#e.push([e,n]);r||(t.some(n=>n.open)?i.then(()=>this.
 flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var S={Background:0,Followed:1,OnScreen:2},w={NoDoubt:0,Suspected:1,Restored:2},ln="tidemark.lifetime",ha=100*365*86400;
 function le(s){let e=s.attributes?.[ln]??"";return/^[1-9]\d*$/.test(e)&&Number(e)<=ha?1e3*Number(e):0}var B=s=>Math.max(
@@ -96,7 +96,7 @@ t):void 0}function Vt(s,e){let t=typeof e.muted=="boolean"?e:s;return ie({...s,m
 void 0,pinned:e.pinned??s?.pinned,markedUnread:e.markedUnread??s?.markedUnread,attributes:ie({...s?.attributes,...e.attributes})})}
 function un(s,e){let t={...s,attributes:ie(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return t.muted===e.muted&&t.mutedUntilMillis===
 e.mutedUntilMillis&&(t.muted=t.mutedUntilMillis=void 0),t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&
-(t.markedUnread=void 0),ie(t)}function ye(s={},e){if(!e)return s;let t=Vt(s,e),i=e.muted===void 0?s.timed:void 0;return ie(
+(t.markedUnread=void 0),ie(t)}function ve(s={},e){if(!e)return s;let t=Vt(s,e),i=e.muted===void 0?s.timed:void 0;return ie(
 {...t,timed:i,attributes:ie(t?.attributes,r=>e.attributes?.[r]==="")})??{}}var kt=({payload:s})=>({muted:s===pe("true")});var de=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),Si=s=>s.summaries.length+s.tags.size>0,Kt=()=>({pages:[],unrevised:[],
 fresh:de(),asking:de(),wished:de(),countAt:0,reacted:0,sentMarks:new Map});function _i(s){s.selections=void 0,s.views=Kt()}
 function se(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>Qe(r,e))??{tag:t,withoutReplies:i,gaps:[],
@@ -105,7 +105,7 @@ e))for(let i of[s.fresh,s.asking])i.summaries=R(i.summaries,K(Je(e))),i.tags.del
 s.fresh,s.asking])e.replies=[],e.tags.clear()}function Di({views:s}){s.fresh=de(),s.asking=de()}var Ri=(s,e)=>s.unsentTags?.
 find(t=>t.tag===e)?.read??0;function Jt(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var Tt={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},Qt={...Tt,subscribed:!1,probed:!1,hiddenAsked:!1,
 unaccounted:!1,movedBack:!1};function Mt(s){let e=new Map(s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(
-t).turn===e.get(t).t.turn}var Ot="broadcast",ve=-1/0;function Pt(s,e){return Object.assign(ae(s.id),s,{saved:e,wanted:[],
+t).turn===e.get(t).t.turn}var Ot="broadcast",ye=-1/0;function Pt(s,e){return Object.assign(ae(s.id),s,{saved:e,wanted:[],
 uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...Qt,expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},
 views:Kt()})}var L=s=>s.doubt!==w.NoDoubt||s.fromNow||!!s.joinedMillis;function $(s){s.doubt||=w.Suspected}function Ci(s,{
 first:e,last:t}){s.wanted=A(s.wanted,g(Math.max(e,B(s)),Math.min(t,s.complete)))}function Li(s){return s.wanted.length>0&&
@@ -124,10 +124,10 @@ t):e.stale=!0,e.uncounted=!1}var _t=(s,e)=>!!s.config.maxBehind&&(s.isConversati
 e.complete>s.config.maxBehind}function pn(s,e){return e.priority===S.Background||e.subscribed||e.probed||s.isFeed(e.id)?
 !1:e.complete===0||!!e.joinedMillis||_t(s,e)}var ga=100;function gn(s,e){let t=m(e.last_seq_id);return P(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-ga)}function ji(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}function bn(s,{missed_seq_id:e="",
-recalls:t}={}){/^\d{1,15}$/.test(e)&&we(s,m(e)),t==="none"&&we(s,s.complete+1)}var Zt=400,yn=64,ei={with_previews:!0,max_bytes:262144},vn=(s,e)=>JSON.stringify(s)===JSON.stringify(e),ba=s=>s.left&&s.
+recalls:t}={}){/^\d{1,15}$/.test(e)&&we(s,m(e)),t==="none"&&we(s,s.complete+1)}var Zt=400,vn=64,ei={with_previews:!0,max_bytes:262144},yn=(s,e)=>JSON.stringify(s)===JSON.stringify(e),ba=s=>s.left&&s.
 doubt===w.Restored&&!s.leftAt,Ii=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;
-this.resets=n;this.stream=o;this.marks=a}ledger;link;outbox;restore;resets;stream;marks;pageToken="";unlisted=new Map;#e=yn;reset(){
-this.pageToken="",this.unlisted=new Map,this.#e=yn}async#t(e,t,i=0){let r=m(t.last_seq_id);if(!e.left&&(e.probed=!0,r<i&&
+this.resets=n;this.stream=o;this.marks=a}ledger;link;outbox;restore;resets;stream;marks;pageToken="";unlisted=new Map;#e=vn;reset(){
+this.pageToken="",this.unlisted=new Map,this.#e=vn}async#t(e,t,i=0){let r=m(t.last_seq_id);if(!e.left&&(e.probed=!0,r<i&&
 $(e),this.ledger.account.missed&&Ei(e)&&!this.ledger.isFeed(e.id)&&we(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.
 stream.placeJoined(e,gn(e,t)),!L(e))){if(this.ledger.isFeed(e.id)){await this.stream.raiseFloor(e,m(t.first_seq_id)),(Xt(
 this.ledger,e,r)||this.link.dialogs&&this.link.live)&&(e.announced=Math.max(e.announced,r));return}e.announced=Math.max(
@@ -154,22 +154,22 @@ if(!d)return this.cursorsFailed(a,l);this.resets.takeHistory(d.history),this.lea
 cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??
 [])o(c)&&await this.#r(this.ledger.change(c),n.get(c))})}async#r(e,t){e.probed=!0,await this.stream.placeJoined(e,0),t>0||
 e.unaccounted?$(e):e.stale=!1}async#s(e,t){if(!t.preview)return;let i=t.preview.newest??void 0,r=Object.keys(t.preview.attributes??
-{}).length>0?t.preview.attributes:void 0;vn(e.attributes,r)||(e.attributes=r),e.unseen=e.overtaken||m(t.last_seq_id)<e.complete,
+{}).length>0?t.preview.attributes:void 0;yn(e.attributes,r)||(e.attributes=r),e.unseen=e.overtaken||m(t.last_seq_id)<e.complete,
 !e.unseen&&(e.previewed=m(t.last_seq_id),e.dialog?.exists&&i&&(e.activityMillis=0),e.activityMillis=Math.max(e.activityMillis,
-P(i?.server_time)),vn(e.newest,i)||(e.newest=i),await this.stream.takeRole(e,t))}hasPreviews(){return this.link.modern&&
+P(i?.server_time)),yn(e.newest,i)||(e.newest=i),await this.stream.takeRole(e,t))}hasPreviews(){return this.link.modern&&
 this.#e>0}learnVersion(e){this.link.modern||m(e.cursors?.[0]?.first_seq_id)===0||(this.link.modern=!0,this.link.listed=!1)}};
-function wn(s){for(let e of s)e.overtaken=!1;return new Map(s.map(e=>[e.id,e.announced]))}var ya=200,va=32768,kn=64,wa=24*36e5,qi=class{constructor(e,t,i,r,n){this.ledger=e;this.link=t;this.resets=i;this.cursors=
+function wn(s){for(let e of s)e.overtaken=!1;return new Map(s.map(e=>[e.id,e.announced]))}var va=200,ya=32768,kn=64,wa=24*36e5,qi=class{constructor(e,t,i,r,n){this.ledger=e;this.link=t;this.resets=i;this.cursors=
 r;this.fallback=n}ledger;link;resets;cursors;fallback;#e={};get synced(){return!!this.#e.synced}beginListing(){let{dialogs:e}=this.
 link;this.cursors.reset();let t=!!this.ledger.account.forgotten?.length;for(let o of this.ledger.timelines.values())t||=
 o.listed&&!o.dialog?.exists,o.unseen||=o.stale&&e;(t||!e)&&this.link.relist();let{token:i,inboxMillis:r=0}=this.ledger.account,
 n=!!i&&Math.abs(this.ledger.now-r)<wa;this.#e={resumes:n,inboxFrom:this.ledger.timelines.get(this.ledger.inbox).complete}}greet(){
-if(this.#e.resumes&&this.ledger.account.token)return this.#i(va);this.link.greeted=this.#e.resumes=!1,this.#e.inboxAsked=
+if(this.#e.resumes&&this.ledger.account.token)return this.#i(ya);this.link.greeted=this.#e.resumes=!1,this.#e.inboxAsked=
 !0,this.cursors.askCursors([this.ledger.timelines.get(this.ledger.inbox)])}#t(e){return e>Math.min(kn,this.ledger.config.
 maxBehind||kn)}mayBeFlooded(){let{inboxFrom:e=0}=this.#e,t=this.ledger.timelines.get(this.ledger.inbox);return!this.link.
 dialogs||this.link.live||t.probed?!1:_t(this.ledger,t)&&this.#t(t.complete-e)}list(){let{dialogs:e,changed:t}=this.link,
 {inboxAsked:i,syncAt:r=0}=this.#e,n=this.link.listed&&!this.cursors.pageToken;if(!e)return this.#l();n&&!t||!this.link.hasWholeInbox()||
 (!this.ledger.account.token&&!i?this.greet():n&&this.ledger.now<r?this.ledger.wakeAt(r):this.#i(ei.max_bytes))}#i(e){let t=!this.
-link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.changed=!1,this.#e.syncAt=this.ledger.now+ya);
+link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.changed=!1,this.#e.syncAt=this.ledger.now+va);
 let i={user:this.ledger.config.user,sync_token:this.cursors.pageToken||this.ledger.account.token,with_previews:!0,max_bytes:e};
 this.link.ask("count",{sync_dialogs:i},({sync_dialogs:r,problem:n})=>{if(this.link.dialogs)return r?this.#r(r,t):be(n)||
 !E(n)?this.fallBack():(this.link.listed&&=!t,this.link.pause(n))})}async#r(e,t){if(this.link.modern=!0,this.#e.resumes=!1,
@@ -321,7 +321,7 @@ for(let[e,t]of this.#e)for(let[i,r]of t)this.batch.puts.set(Dt(e,i),JSON.stringi
 clear(),this.batch.puts.size+this.batch.deletes.length>0&&await this.store.commit(this.batch),this.out}storeAccount(){this.
 batch.puts.set(ti,JSON.stringify(this.account))}deleteKey(e){this.batch.puts.delete(e),this.batch.deletes.push([e,e])}emit(e){
 this.out.events.push(e)}wakeAt(e){this.out.wake=Math.min(e,this.out.wake??e)}isDue(e){return this.now<e&&this.wakeAt(e),
-this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of vt(e.intervals,t))for(let a=o.first;a<=o.last;a++){
+this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of yt(e.intervals,t))for(let a=o.first;a<=o.last;a++){
 let d=i?.get(a)??(n??=await this.#t(e.id,a,t.last)).get(a);if(!d)throw Rt(`message ${a} of ${e.id} is missing`);r.push(d)}
 return r}async#t(e,t,i){let r=await _e(this.store,Dt(e,t),Dt(e,i));return new Map(r.map(n=>[u(n),n]))}async get(e,t){return x(
 e.intervals,t)&&(await this.read(e,g(t,t)))[0]}async shown(e,t){return await this.get(e,t)??(u(e.newest)===t?e.newest:void 0)}put(e,t){
@@ -332,7 +332,7 @@ gone||(t.copiesFrom=Math.min(t.copiesFrom,u(e)),le(t)&&this.change(t.id))}#r(e,t
 isFeed(e.id)||i<r||i===r&&m(t.revision?.revision)<m(e.newest?.revision?.revision)||(r>0||i===e.complete)&&(e.newest=t)}refersToConversation(e){
 return!!e.source&&this.isConversation(e.source.timeline??"")}dropSummaries(e,t){let[i,r]=[Be(e.id,t.first),Be(e.id,t.last)];
 for(let n of this.batch.puts.keys())i<=n&&n<=r&&this.batch.puts.delete(n);this.batch.deletes.push([i,r]),e.views.fresh.summaries=
-R(e.views.fresh.summaries,t)}drop(e,t){if(vt(e.intervals,t).length===0)return;e.intervals=R(e.intervals,t),this.dropSummaries(
+R(e.views.fresh.summaries,t)}drop(e,t){if(yt(e.intervals,t).length===0)return;e.intervals=R(e.intervals,t),this.dropSummaries(
 e,t),this.batch.deletes.push([Dt(e.id,t.first),Dt(e.id,t.last)]);let i=this.#e.get(e.id);i?.forEach((r,n)=>x(e.intervals,
 n)||i.delete(n))}isWithheld(e){return!!e.withheld&&!this.refersToConversation(e)}#s(e,t){if(!this.isWithheld(t))return!1;
 let i=e.withheld;if(e.wanted=R(e.wanted,g(u(t),u(t))),i.until=this.clusterMillis()+Ra,t.source)return!0;let r=u(t.revises??
@@ -348,7 +348,7 @@ type:i}){if(!(e!=="append"||t!==this.settings||!i?.startsWith("mute/")))return t
 this.account.token!==e&&(this.account.token=e,this.storeAccount())}setQuit(e,t){!t&&!this.account.quit?.includes(e)||(this.
 account.quit=(t?hr:Qi)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(Tt);for(let t of this.timelines.
 values())e.some(i=>t[i])&&Object.assign(this.change(t.id),Tt),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,
-tooMany:void 0})}};var Ae={awaited:150,crowded:2e3,idle:5e3},jt=class{reportAt=1/0;unreported=0};var Xi=class s{constructor(e){this.ledger=e}ledger;up=!1;v2=!1;answered=!1;progress=new jt;fencedBy="";lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;dialogs=!1;changed=!1;modern=!1;unfollowed=[];pausedUntil=ve;outboxPausedUntil=ve;grants=0;knowsTags=!1;tagsAt=ve;knowsWithheld=!1;acceptsWithheld=!1;connect(e,t){
+tooMany:void 0})}};var Ae={awaited:150,crowded:2e3,idle:5e3},jt=class{reportAt=1/0;unreported=0};var Xi=class s{constructor(e){this.ledger=e}ledger;up=!1;v2=!1;answered=!1;progress=new jt;fencedBy="";lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;dialogs=!1;changed=!1;modern=!1;unfollowed=[];pausedUntil=ye;outboxPausedUntil=ye;grants=0;knowsTags=!1;tagsAt=ye;knowsWithheld=!1;acceptsWithheld=!1;connect(e,t){
 Object.assign(this,new s(this.ledger)),this.up=!0,this.v2=t,this.reportWithin(Ae.awaited),this.knowsWithheld=!!e.knows_withheld,
 this.dialogs=!!e.knows_dialogs,this.#e(!!e.knows_tags)}async takeAnswer(e){let t=this.waiting.get(m(e.id));this.waiting.
 delete(m(e.id)),this.answered||=!!t,await t?.(e)}hasWholeInbox(){let e=this.ledger.timelines.get(this.ledger.inbox);return this.
@@ -454,7 +454,7 @@ m(t.revision?.revision),...i.map(r=>r.expectedRevision+1))}#i(e){for(let t of th
 t.state!=="queued"||t.expectedRevision===e.expectedRevision&&(t.expectedRevision++,this.ledger.batch.puts.set(Wi(t.order),
 JSON.stringify(t)))}queuedMute(e){let t=i=>!i.reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.
 filter(t).map(kt).at(-1)}#r(e){let t=this.ledger.mutedBy(e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(!this.
-ledger.account.token||t.dialog?.exists&&!e.maybe)&&(this.ledger.change(t.id).dialog=ye(t.dialog,kt(e))))}};async function qa(s,e){
+ledger.account.token||t.dialog?.exists&&!e.maybe)&&(this.ledger.change(t.id).dialog=ve(t.dialog,kt(e))))}};async function qa(s,e){
 if(s.target!==u(e.revises))return!1;let t=ge({sender:e.sender,client_time:s.clientTime},s);return s.kind!=="append"||await et(
 e)===await et(t)}function fr(s){s.audience?.outdated||(s.audience={...s.audience,outdated:!0})}var Ua=400,ns=s=>!!(s.role||s.left||s.audience?.exists),os=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}ledger;link;outbox;#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){
@@ -544,7 +544,7 @@ intervals[0]?.first??1/0;for(let d=0,l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Mat
 get(e,l);c&&t.set(l,c.digest)}let n=this.#e.get(e),o=n?await this.ledger.read(e,n):[],a=Math.floor(o.length/Va)+1;for(let[
 d,l]of o.entries())(d%a===0||d===o.length-1)&&t.set(u(l),l.digest);return[...t].sort(([d],[l])=>d-l).map(([d,l])=>({seq_id:String(
 d),digest:l}))}#i(e,t){let i=m(t.equal_to_seq_id),r=Math.max(1,m(t.timeline?.first_seq_id)),n={first:Math.max(i,r),last:m(
-t.differs_at_seq_id)},o=this.#e.get(e),a=n.first!==o?.first||n.last!==o.last,d=vt(e.intervals,{first:Math.max(i+1,r),last:n.
+t.differs_at_seq_id)},o=this.#e.get(e),a=n.first!==o?.first||n.last!==o.last,d=yt(e.intervals,{first:Math.max(i+1,r),last:n.
 last-1}),l=pr(e,t)&&a&&d.length>0;return this.#e.set(e,l?n:void 0),l}async verify(e){let t=await this.#t(e),{announced:i,
 complete:r,turn:n}=e;this.link.ask("verify",{verify:{timeline:e.id,points:t}},async({verify:o,problem:a})=>{if(e.turn!==
 n||this.ledger.change(e.id).complete!==r||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e))return;let d=a?.
@@ -585,10 +585,10 @@ this.#e=0}wake(){this.#e<1/0&&this.ledger.wakeAt(Math.max(this.#e,this.ledger.no
 get(e),r=t.mutedUntilMillis??0;O(!!i&&!i.left&&this.ledger.mayHaveDialog(e),"timeline","must be a conversation that the \
 user has"),O(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to true");let n=Number.isInteger(r)&&r>=0&&r<=
 za;O(n,"mutedUntilMillis","must be a whole number, and between 1970 and 2262");let o=Vt(i.unsent,t);if(!ie(t.attributes))
-return o;O(t.attributes[""]===void 0,"attributes","must not have an empty key");let a=Object.entries(ye(i.dialog,o).attributes??
+return o;O(t.attributes[""]===void 0,"attributes","must not have an empty key");let a=Object.entries(ve(i.dialog,o).attributes??
 {}).flat();for(let d of[a,qn(e,o).remove_attributes])for(let l of[...d,d.join("")])He("attributes",l,Ja);return o}replaceMute(e){
 let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=ie({...t.unsent,muted:void 0,mutedUntilMillis:void 0}))}#i(e){
-if(e.left)return{};let t=ie(ye(ye(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??{};return!t.mutedUntilMillis||
+if(e.left)return{};let t=ie(ve(ve(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??{};return!t.mutedUntilMillis||
 t.timed&&this.#t||(t.mutedUntilMillis>this.ledger.now?this.#e=Math.min(this.#e,t.mutedUntilMillis):t.muted=t.mutedUntilMillis=
 void 0),t}reviewMutes(){let e=this.link.up&&this.dialogs.synced;if(!(this.ledger.now<this.#e&&e===this.#t)){this.#t=e,this.#e=
 1/0;for(let t of this.ledger.timelines.values()){let i=this.#i(t);(i.muted!==t.muted||i.mutedUntilMillis!==t.mutedUntilMillis)&&
@@ -600,20 +600,20 @@ e)}updateDialogs(e){let t=e.slice(0,Qa).map(n=>[n,n.unsent]),i=Mt(e),r={user:thi
 updates:t.map(([n,o])=>qn(n.id,o))};this.link.ask("ack read",{update_dialogs:r},({update_dialogs:n,problem:o})=>{if(be(o))
 return this.dialogs.fallBack();if(!n&&E(o))return this.link.pauseOutbox(o);for(let[a,d]of t){let l=o?.title??n?.failed?.
 find(c=>c.timeline===a.id)?.error?.reason;this.ledger.change(a.id)===a&&(!l||i(a.id))&&this.#r(a,d,l)}})}#r(e,t,i){if(i?
-this.ledger.emit({kind:"refused",timeline:e.id,reason:i}):e.dialog=ye(e.dialog,t),!i&&t.mutedUntilMillis&&this.link.resync(),
+this.ledger.emit({kind:"refused",timeline:e.id,reason:i}):e.dialog=ve(e.dialog,t),!i&&t.mutedUntilMillis&&this.link.resync(),
 i==="PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=un(e.unsent,i&&t.attributes?{attributes:t.attributes}:t)}};function qn(s,e){
 return{timeline:s,muted:e.muted,pinned:e.pinned,marked_unread:e.markedUnread,muted_until:e.mutedUntilMillis?new Date(e.mutedUntilMillis).
-toISOString():void 0,set_attributes:ye({},e).attributes,remove_attributes:Object.keys(e.attributes??{}).filter(t=>!e.attributes[t]).
+toISOString():void 0,set_attributes:ve({},e).attributes,remove_attributes:Object.keys(e.attributes??{}).filter(t=>!e.attributes[t]).
 sort(te)}}var Ya=1024,Xa={quiet:100,age:1e3},Za={quiet:500,age:5e3},ed=64,ps=class{constructor(e){this.ledger=e}ledger;#e=new WeakMap;#t=0;#i=new WeakMap;#r(e){
-return this.#e.has(e)||this.#e.set(e,{parked:new Map,since:ve,lastPush:ve}),this.#e.get(e)}park(e,t){let i=this.#r(e),r=i.
+return this.#e.has(e)||this.#e.set(e,{parked:new Map,since:ye,lastPush:ye}),this.#e.get(e)}park(e,t){let i=this.#r(e),r=i.
 parked.get(u(t.message));i.lastPush=this.ledger.now,!(r?!r.derived:this.#t>=Ya)&&(i.parked.set(u(t.message),t),r||this.#t++)}takeNext(e){
 let t=this.#e.get(e)?.parked,i=t?.get(e.complete+1);return t?.delete(e.complete+1)&&this.#t--,i}settle(e){if(e.announced<=
-e.complete&&!this.#e.has(e))return;let t=this.#r(e);e.announced<=e.complete?t.since=ve:t.since===ve&&(t.since=t.lastPush=
+e.complete&&!this.#e.has(e))return;let t=this.#r(e);e.announced<=e.complete?t.since=ye:t.since===ye&&(t.since=t.lastPush=
 this.ledger.now)}noteRevised(e,t){this.#i.set(e,(this.#i.get(e)??new Set).add(t))}wasRevised(e,t){return!!this.#i.get(e)?.
 has(t)}forgetRevised(e){this.#i.delete(e)}unpark(e,t=1/0){let i=this.#e.get(e)?.parked;for(let r of i?.keys()??[])r<=t&&
 i.delete(r)&&this.#t--}missing(e){let t=Li(e),i=e.complete+1;for(let[r,{derived:n}]of[...this.#r(e).parked].sort(([o],[a])=>o-
 a))n||(t=A(t,g(i,r-1)),i=r+1);return A(t,g(i,e.announced)).slice(0,ed)}pullAt(e){let{quiet:t,age:i}=e.priority===S.OnScreen?
-Xa:Za,{lastPush:r,since:n}=this.#r(e);return e.wanted.length>0?ve:Math.min(r+t,n+i)}};var gs=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
+Xa:Za,{lastPush:r,since:n}=this.#r(e);return e.wanted.length>0?ye:Math.min(r+t,n+i)}};var gs=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
 o}ledger;link;outbox;audiences;restore;holes;beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,Qt),e.overtaken=
 !0}readmit(e){this.beginTurn(e),e.left&&e.doubt===w.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.dropped&&
 (e.floor=1),e.dropped=void 0,e.left=void 0,e.views=Kt(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=
@@ -646,7 +646,7 @@ revises:r}=t,n=!1;for(let o=u(t)-1;!n&&o>=(e.intervals[0]?.first??1/0);o-=Yi)for
 max(1,o-Yi+1),o)))if(a.source?.timeline===i?.timeline){if(n||=u(a.source)<=u(r),u(a.revises)===u(r))this.ledger.put(e,ge(
 a,{}));else if(u(a.source)===u(r)&&!a.revision?.redacted){let d=ge(a,{});d.revision={revision:r?.revision,time:t.server_time,
 seq_id:i?.seq_id,redacted:!0,original_content_hash:await et(a)},this.ledger.put(e,d),this.ledger.emit({kind:"revised",timeline:e.
-id,old:a,new:d})}}}};var ys=class{constructor(e,t,i,r,n,o,a,d){this.ledger=e;this.index=t;this.link=i;this.outbox=r;this.restore=n;this.holes=
+id,old:a,new:d})}}}};var vs=class{constructor(e,t,i,r,n,o,a,d){this.ledger=e;this.index=t;this.link=i;this.outbox=r;this.restore=n;this.holes=
 o;this.revisions=a;this.resets=d}ledger;index;link;outbox;restore;holes;revisions;resets;#e=!1;head(e,t){e.announced=Math.
 max(e.announced,t),e.id===this.ledger.inbox&&this.link.doubtCursors()}async caughtUp(e,t){e.resubscribed=!1,e.fromNow&&(e.
 fromNow=!1,e.complete=e.delivered=e.consumed=t,t>0&&(e.digest=""),await this.drain(e)),e.announced=Math.max(e.announced,
@@ -696,7 +696,7 @@ e.delivered=t,e.consumed=t,e.announced=Math.max(e.announced,t),e.counted=Math.ma
 e)),await this.drain(e)}async dropUnreached(e){let t=(e.unreached??0)>e.complete;e.left&&t&&Ei(e)&&(e.dropped=!0,await this.
 raiseFloor(e,Math.max(e.complete,u(e.newest))+1)),(e.left||!t)&&(e.unreached=void 0)}takeMutes(e){if(!this.link.dialogs)
 for(let[t,i]of new Map(e.map(r=>[this.ledger.mutedBy(r),r])))t&&kt(i).muted!==!!t.dialog?.muted&&(this.ledger.change(t.id).
-dialog=ye(t.dialog,kt(i)))}};var id=200,gr=100,vs=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.stream=r}ledger;index;link;stream;pullPages(e){
+dialog=ve(t.dialog,kt(i)))}};var id=200,gr=100,ys=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.stream=r}ledger;index;link;stream;pullPages(e){
 if(!this.link.hasTags()||this.ledger.isFeed(e.id))for(let t of e.views.pages.splice(0))Ci(e,t)}askViews(e){for(let t of e){
 let{pages:[i],countAt:r}=t.views;if(i)return this.#t(t,i);if(this.ledger.now>=r)return this.#r(t);this.ledger.wakeAt(r)}}#e(e,t,i){
 let{turn:r,complete:n}=e;this.link.ask("select",t,async o=>{let a=o.problem,d=m((o.read?.timeline??o.count_tags)?.last_seq_id);
@@ -735,14 +735,14 @@ summaries={};for(let l of t.messages){let{seq:c,replies:h,reactions:b}=o.get(u(l
 0||x(a.replies,c))||(d=A(d,K(c)));let _=l.revision?.redacted?[]:b;_.length+h.count!==0&&(t.summaries[c]={reactions:_,replies:await this.
 index.shownCount(e,Ne(c),h)})}return d}};function rd(s,e){return s.views.pages.some(t=>Qe(t,e)&&t.first===e.first&&t.last===
 e.last)?!0:!x(s.intervals,e.last)&&or(s.wanted.reduce(A,s.intervals),e)}function Un(s){let e=new Ki(s),t=new Xi(s),i=new rs(s),r=new os(s,t,i),n=new us(s,t,i,r),o=new cs(s,i),a=new Fi(s,i),d=new ps(
-s),l=new bs(s,t,d),c=new gs(s,t,i,r,o,d),h=new ys(s,e,t,i,o,d,l,c),b=new Bi(s,t),I=new Ni(s,t,d,c,h),_=new ms(s,t,o,d,c,
+s),l=new bs(s,t,d),c=new gs(s,t,i,r,o,d),h=new vs(s,e,t,i,o,d,l,c),b=new Bi(s,t),I=new Ni(s,t,d,c,h),_=new ms(s,t,o,d,c,
 h),V=new Zi(s,t,h),ne=new ts(s,t,V),X=new is(s,e,t),Q=new Ii(s,t,i,o,c,h,V),q=new Ui(s,t,c,h,V,Q),Te=new qi(s,t,c,Q,q),Re=new fs(
-s,t,i,Te),dt=new vs(s,e,t,h),Ce=new ws(s,e,t,i);return{ledger:s,link:t,outbox:i,audiences:r,sender:n,expiry:a,holes:d,resets:c,
+s,t,i,Te),dt=new ys(s,e,t,h),Ce=new ws(s,e,t,i);return{ledger:s,link:t,outbox:i,audiences:r,sender:n,expiry:a,holes:d,resets:c,
 stream:h,subscriptions:b,pulls:I,repair:_,marks:V,reports:ne,tagMarks:X,cursors:Q,fallback:q,dialogs:Te,settings:Re,pages:dt,
 views:Ce}}var oi="tidemark.salt",nd=/^[A-Za-z0-9_-]{22}$/;function ue(s){if(!nd.test(s.attributes?.[oi]??""))return s;let e={...s.
 attributes};return delete e[oi],{...s,attributes:e}}function Fn(s){return s.kind==="arrived"?{...s,new:ue(s.new)}:s.kind===
 "revised"?{...s,old:ue(s.old),new:ue(s.new)}:"operation"in s?{...s,operation:ue(s.operation)}:s}var Nn=16,od=4096,Bn=s=>pe(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function Hn(s,e){if(e.kind===
-"recall"||e.attributes?.[oi]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Bn(vi(Nn)),s.storeAccount());let t=await ft(
+"recall"||e.attributes?.[oi]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Bn(yi(Nn)),s.storeAccount());let t=await ft(
 H(`${s.account.saltKey}
 ${e.timeline}
 ${e.id}`)),i={...e.attributes,[oi]:Bn(t.subarray(0,Nn))};return H(Object.entries(i).flat().join("")).length>od?e:{...e,attributes:i}}var ad=32;function Wn(s){let e=new Map;for(let t of[...s.ledger.pending].sort((i,r)=>r.priority-i.priority||te(i.id,r.id))){
@@ -768,21 +768,21 @@ r.slice(0,Zt)),"ask hidden"),t("ack stored",r=>s.marks.isAckDue()&&s.marks.ack("
 has("count")&&s.dialogs.mayList()&&s.dialogs.list(),s.link.v2&&s.reports.report(e.get("report"))}function Gn(s){if(s.dialogs.
 greet(),!s.ledger.out.frames[0].sync_dialogs&&s.ledger.account.history)return;let e=Wn(s),t=e.get("subscribe")?.filter(i=>i.
 fromNow||!_t(s.ledger,i));t?.length&&s.subscriptions.subscribe(t.slice(0,ad)),s.subscriptions.open(e.get("open")),s.pages.
-askViews(e.get("select")??[])}var br=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,ai=s=>typeof s=="string",yr=s=>typeof s=="function",me=[
+askViews(e.get("select")??[])}var br=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,ai=s=>typeof s=="string",vr=s=>typeof s=="function",me=[
 "a string",ai],st=["true or false",s=>typeof s=="boolean"],ke=["a number, and not negative",s=>typeof s=="number"&&s>=0],
-ks=["a function",yr],Vn={type:me,payload:["a string or a Uint8Array",s=>ai(s)||br("Uint8Array",s)],attributes:["a plain \
+ks=["a function",vr],Vn={type:me,payload:["a string or a Uint8Array",s=>ai(s)||br("Uint8Array",s)],attributes:["a plain \
 object of strings",s=>br("Object",s)&&Object.values(s).every(ai)],silent:st,tags:["an array of strings",s=>Array.isArray(
 s)&&s.every(ai)]},Kn={...Vn,kind:me,timeline:me,id:me,target:ke,clientTime:me,expectedRevision:ke},dd={muted:st,mutedUntilMillis:ke,
 pinned:st,markedUnread:st,attributes:Vn.attributes},ld={tag:me,withoutReplies:st,last:ke,count:ke},cd={first:ke,last:ke},
 zn={user:me,device:me,conversations:me,maxAttempts:ke,maxAgeMillis:ke,maxBehind:ke,migrations:["an array of functions",s=>Array.
-isArray(s)&&s.every(yr)],overwritingEdits:st,withoutPushes:st,dial:ks,token:ks,appVersion:me,onEvent:ks};function rt(s,e,t,i=[]){
+isArray(s)&&s.every(vr)],overwritingEdits:st,withoutPushes:st,dial:ks,token:ks,appVersion:me,onEvent:ks};function rt(s,e,t,i=[]){
 O(br("Object",e),s,"must be an object");let r=e,n=Object.keys(t);for(let o of Object.keys(r))O(n.includes(o),o,`is no fi\
 eld of ${s}, which has ${n.join(", ")}`);for(let[o,[a,d]]of Object.entries(t)){let l=r[o]===void 0||r[o]===null;O(l?!i.includes(
 o):d(r[o]),o,"must be "+a)}}var xs=s=>rt("the content",s,Kn);function Jn(s){rt("the submission",s,Kn,["kind","timeline"])}
 function di(s,e){rt("the update",s,dd,e)}function Qn(s){if(rt("the view",s,ld,["count"]),G("last",s.last??0),G("count",s.
 count),!s.tag)return;it("tag",[s.tag]);let e=!gt(s.tag)&&!s.withoutReplies;O(e,"tag","must not be that of a reaction, or\
- go with withoutReplies")}var vr=s=>rt("the interval",s,cd,["first","last"]);function Yn(s){rt("the options",s,{...zn,store:[
-"a Store",t=>["scan","commit"].every(i=>yr(Object(t)[i]))]},["user","device","dial","store"])}function Xn(s){rt("the opt\
+ go with withoutReplies")}var yr=s=>rt("the interval",s,cd,["first","last"]);function Yn(s){rt("the options",s,{...zn,store:[
+"a Store",t=>["scan","commit"].every(i=>vr(Object(t)[i]))]},["user","device","dial","store"])}function Xn(s){rt("the opt\
 ions",s,{...zn,name:me,store:ks},["user","device","dial"])}function wr(s,e){O(Array.isArray(e)&&e.every(ai),s,"must be a\
 n array of strings")}var Ts=class s{failed;#e;constructor(e){this.#e=e}static async open(e,t){En(t);let i=await Pn(e,`${t.user}#${t.device}`,
 t.migrations??[]),r=Un(new Ji(t,e,i));return await r.ledger.load(),await r.outbox.load(),new s(r)}get inbox(){return this.#e.
@@ -840,7 +840,7 @@ muted),i=n=>n.reduce((o,a)=>o+a.unread,0),r={unread:i(e),badge:i(t),unreadDialog
 unreadMentions:n,muted:o}of e)n&&(r.mentions=(r.mentions??0)+n,o&&(r.mutedMentions=(r.mutedMentions??0)+n));return r}var pd=256,gd=256,bd=1e3,Ut=class s{constructor(e,t){this.options=e;this.#e=t,this.#t=new Mi(e,{connected:i=>this.#h((r,n)=>(this.#a=
 i,i.upgraded?r.hello(n):r.welcomed(n,i.welcome))).then(()=>this.#u.flush(),ot),frame:i=>this.#E(i),disconnected:()=>{this.#l=
 void 0,this.#m?.(),this.#k((i,r)=>i.disconnected(r))},statusChanged:()=>this.#_(),suspending:()=>this.#k((i,r)=>i.flush(
-r,!0))}),this.#k((i,r)=>i.tick(r))}options;#e;#t;#i=new Set;#r=new Map;#s=new Set;#n=Promise.resolve();#o;#a;#l;#d;#u=new Oi;#c;#m;#f=!1;#g=0;#y=0;static async open(e){
+r,!0))}),this.#k((i,r)=>i.tick(r))}options;#e;#t;#i=new Set;#r=new Map;#s=new Set;#n=Promise.resolve();#o;#a;#l;#d;#u=new Oi;#c;#m;#f=!1;#g=0;#v=0;static async open(e){
 await Zr();let t=await Ts.open(e.store,e).catch(i=>Promise.reject(Z(i,"STORE")));return new s(e,t)}get clockOffset(){return this.#t.
 status.clockOffset}#b={submit:e=>this.#h((t,i)=>t.submit(i,e,{salted:!0})),retry:(e,t)=>this.#h((i,r)=>i.retry(r,e,t)),discard:(e,t)=>this.#h(
 (i,r)=>i.discard(r,e,t)),follow:(e,t)=>this.#h((i,r)=>i.follow(r,e,t)),load:(e,t)=>this.#h((i,r)=>i.load(r,e,t)),markRead:(e,t)=>this.#h(
@@ -851,16 +851,16 @@ this.#p?this.#O(e):this.#P(e),setOnline:async e=>e?this.#t.setOnline(!0):this.#w
 stats(),messages:(e,t)=>this.#T(()=>this.#e.messages(e,t)).then(i=>i.filter(r=>this.#e.isMessage(r)).map(ue)),logout:()=>this.
 close().then(()=>Gi(this.options.store))};run(e,...t){return this.#c?this.#c.then(()=>this.run(e,...t)):this.#b[e](...t)}observe(e,t){
 let i={query:e,observer:t,due:!1};return this.#i.add(i),this.#C(i),()=>{this.#i.delete(i)}}consume(e,t){this.#r.set(e,t),
-this.#M(async()=>this.#e.timelines().forEach(i=>this.#L(i.id))).catch(ot)}close(e=()=>this.#v()){return this.#c?this.#c.
-then(()=>this.close(e)):(this.#M(async()=>this.#f=!0).catch(ot),this.#w(e))}abandon(){let e=this.#v();return this.#t.setOnline(
-!1),e}#v(){return this.#M(async()=>this.#S(Ie())).catch(ot)}async#w(e){if(!this.#p)return e();let t=new Promise(i=>{let r=setTimeout(
+this.#M(async()=>this.#e.timelines().forEach(i=>this.#L(i.id))).catch(ot)}close(e=()=>this.#y()){return this.#c?this.#c.
+then(()=>this.close(e)):(this.#M(async()=>this.#f=!0).catch(ot),this.#w(e))}abandon(){let e=this.#y();return this.#t.setOnline(
+!1),e}#y(){return this.#M(async()=>this.#S(Ie())).catch(ot)}async#w(e){if(!this.#p)return e();let t=new Promise(i=>{let r=setTimeout(
 i,bd);this.#k((n,o)=>(this.#m=()=>{clearTimeout(r),i()},n.flush(o,!0)))});return this.#c=t.then(e).finally(()=>this.#c=this.#m=
 void 0),this.#c}get#p(){let{phase:e,receiptsOnScreen:t}=this.#t.status;return e==="online"&&!!t}#O(e){return this.#M(async()=>{
 let t=await this.#e.flush(this.#x(),!1);return this.#a?.upgraded&&t.frames.push(e),this.#A(t),{}})}#P(e){return this.#t.
 call(e).finally(()=>this.#D(e))}#_(){if(this.#R(i=>i.of==="status"),!this.#a)return;let{clockOffset:e,clockError:t}=this.#t.
 status;t>0&&this.#k((i,r)=>i.setClockOffset(r,e))}#T(e){return this.#M(async()=>{if(this.#f)throw Ie();return this.#e.mayHaveExpired(
-this.#x())&&this.#A(await this.#e.tick(this.#x())),e()})}#S(e){this.#o??=e,clearTimeout(this.#d),this.#t.fail(e)}#x(){return this.#y=
-Math.max(this.#y,this.#g-Date.now()),this.#e.clockWasSetBack(this.#y),this.#g=Date.now()+this.#y}#M(e){let t=this.#n.then(
+this.#x())&&this.#A(await this.#e.tick(this.#x())),e()})}#S(e){this.#o??=e,clearTimeout(this.#d),this.#t.fail(e)}#x(){return this.#v=
+Math.max(this.#v,this.#g-Date.now()),this.#e.clockWasSetBack(this.#v),this.#g=Date.now()+this.#v}#M(e){let t=this.#n.then(
 ()=>this.#o?Promise.reject(this.#o):e());return this.#n=t.catch(()=>this.#e.failed&&this.#S(this.#e.failed)),t}#h(e){return this.#M(
 async()=>this.#A(await e(this.#e,this.#x())))}#k(e){this.#h(e).catch(ot)}#D({update_dialogs:e,sync_dialogs:t,ack:i}){!e&&
 !t&&i?.reader!==this.options.user||this.#k((r,n)=>r.receive(n,{dialogs_changed:{}}))}#E(e){if(this.#c&&!(e.confirmed??e.
@@ -878,18 +878,18 @@ timeline,e);r&&this.#A(r);let{timeline:n,messages:o,pending:a}=i;return{...i,tim
 map(ue)}}#L(e){for(let[t,i]of this.#r){let r=this.#e.timeline(e);!r||!e.startsWith(t)||r.consumed>=r.complete||this.#s.has(
 e)||(this.#s.add(e),this.#I(e,i).catch(ot))}}async#I(e,t){let[i,r,n]=await this.#T(async()=>{let o=this.#e.timeline(e)??
 ae(e),a=Math.min(Math.max(o.consumed,B(o)-1)+gd,o.complete);return[o.consumed,a,await this.#e.messages(e,g(o.consumed+1,
-a))]});for(let o of n)for(;!this.#o&&!await yd(t,o);)await new Promise(a=>setTimeout(a,1e3));await this.#h((o,a)=>(this.#s.
+a))]});for(let o of n)for(;!this.#o&&!await vd(t,o);)await new Promise(a=>setTimeout(a,1e3));await this.#h((o,a)=>(this.#s.
 delete(e),o.markConsumed(a,e,i,r)))}};function to(s){let e=s.newest&&ue(s.newest);return e===s.newest?s:{...s,newest:e}}
-function ot(){}async function yd(s,e){try{return await s(ue(e)),!0}catch{return!1}}var Ms=class s{inbox;settings;#e;#t;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=
+function ot(){}async function vd(s,e){try{return await s(ue(e)),!0}catch{return!1}}var Ms=class s{inbox;settings;#e;#t;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=
 t}static async open(e){return Yn(e),new s(e.user,await Ut.open(e))}async send(e,t){return xs(t),this.submit({...t,kind:"\
 append",timeline:e})}async edit(e,t,i){return xs(i),this.submit({...i,kind:"edit",timeline:e,target:t})}recall(e,t){return this.
 submit({kind:"recall",timeline:e,target:t})}react(e,t,i){return this.#i("react",e,t,i)}unreact(e,t,i){return this.#i("un\
 react",e,t,i)}async#i(e,t,i,r){return G("seq",i),He("key",r,64),this.send(t,{type:"reaction",tags:[`${e}/${i}/${r}`]})}leave(e){
 return this.submit({kind:"leave",timeline:e})}set(e,t){return this.send(this.settings,{type:e,payload:t})}async submit(e){
 Jn(e);let t=e.id||ht(),i=e.kind==="append"?new Date(Date.now()+this.#t.clockOffset).toISOString():"",r=pe(e.payload??""),
-n=vd(e);return await this.#t.run("submit",{...e,id:t,payload:r,attributes:n,clientTime:e.clientTime||i}),t}retry(e,t){return this.#t.
+n=yd(e);return await this.#t.run("submit",{...e,id:t,payload:r,attributes:n,clientTime:e.clientTime||i}),t}retry(e,t){return this.#t.
 run("retry",e,t)}discard(e,t){return this.#t.run("discard",e,t)}follow(e,t){return this.#t.run("follow",e,t)}async load(e,t){
-return vr(t),this.#t.run("load",e,t)}markRead(e,t){return this.#t.run("markRead",e,t)}markTagRead(e,t,i){return this.#t.
+return yr(t),this.#t.run("load",e,t)}markRead(e,t){return this.#t.run("markRead",e,t)}markTagRead(e,t,i){return this.#t.
 run("markTagRead",e,t,i)}markUnread(e,t){return this.#t.run("markUnread",e,t)}async updateDialog(e,t){return di(t),this.#t.
 run("updateDialog",e,{...t,attributes:{...t.attributes}})}mute(e,t){return this.#r(e,{muted:t})}muteUntil(e,t){return this.#r(
 e,{muted:t!==0,mutedUntilMillis:t})}pin(e,t){return this.#r(e,{pinned:t})}setMarkedUnread(e,t){return this.#r(e,{markedUnread:t})}setDialogAttributes(e,t){
@@ -898,12 +898,12 @@ run("clear",e)}hide(e){return this.#t.run("hide",e)}forget(e){return this.#t.run
 "presence",e),wr("receipts",t),this.#t.run("watch",e,t)}call(e){return this.#t.run("call",e)}async signal(e,t,i=""){xs({
 type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:pe(i)};In(e,t,r.payload),await this.#t.run("call",
 {signal:r},!0)}setOnline(e){return this.#t.run("setOnline",e)}stats(){return this.#t.run("stats")}async messages(e,t){return t!==
-void 0&&vr(t),this.#t.run("messages",e,t)}status(e){return this.#t.observe({of:"status"},e)}outbox(e){return this.#t.observe(
+void 0&&yr(t),this.#t.run("messages",e,t)}status(e){return this.#t.observe({of:"status"},e)}outbox(e){return this.#t.observe(
 {of:"outbox"},e)}timelines(e){return this.#t.observe({of:"timelines"},e)}totals(e){let t=i=>e(Array.isArray(i)?nt(i):i);
 return this.#t.observe({of:"timelines",totals:!0},t)}window(e,t,i,r){return G("last",t),G("count",i),this.view(e,{last:t,
 count:i},r)}view(e,t,i){Qn(t);let r={...t,of:"window",timeline:e,last:t.last??0},n=o=>({...o,messages:o.messages.filter(
 a=>Ye(r,a)),pending:o.pending.filter(a=>wi(r,a))});return this.#t.observe(r,o=>i(o.summaries?o:n(o)))}consume(e,t){this.#t.
-consume(e,t)}close(){return this.#t.close()}logout(){return this.#t.run("logout")}};function vd({kind:s,attributes:e,silent:t,
+consume(e,t)}close(){return this.#t.close()}logout(){return this.#t.run("logout")}};function yd({kind:s,attributes:e,silent:t,
 tags:i}){let r=[...new Set(i)];it("tags",r);let n={...e};return(t||gt(r[0]))&&(n[wt]??=""),i&&(n[Ue]=r.join(`
 `)),i?.length===0&&s!=="edit"&&delete n[Ue],n}function Os(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var Ps=class{constructor(e,t,i,r){this.
 name=e;this.fenced=t;this.ended=i;this.hold=r;this.#s=e+`
@@ -924,21 +924,22 @@ let{id:e,over:t}=this.term,i;this.#n();try{i=await this.host.openStore();let o=d
 await Ut.open({...this.host.options,store:i,onEvent:o});a.observe({of:"status"},({phase:d,error:l})=>{d==="failed"&&l.reason!==
 "CLOSED"&&this.#o(l)}),this.host.consumers.forEach((d,l)=>a.consume(l,d)),this.#n()}catch(o){this.#o(Ft(o))}await Os(t),
 this.host.say({is:"resigned",from:e}),await this.#i?.abandon(),i?.close?.();let r=new AbortController,n=setTimeout(()=>r.
-abort(),wd);await Promise.allSettled(this.#t.map(o=>this.#u(o,r.signal,()=>{}))),clearTimeout(n)}async report(){await this.#i?.
-close(async()=>{})}consume(e,t){this.#i?.consume(e,t)}hear(e){if(!(this.term.over.aborted||e.to&&e.to!==this.term.id))switch(e.
-is){case"who":return this.#n(e.from);case"resigned":return this.#n();case"request":return this.#a(e.from,e.id,e.request);case"\
-unsubscribe":return this.#e.get(e.from)?.observations.get(e.id)?.(),void this.#e.get(e.from)?.observations.delete(e.id)}}#s(e){
-this.term.over.aborted||this.host.say(e)}#n(e){this.#s({is:this.#i?"holder":"opening",from:this.term.id,to:e})}#o(e){this.
-term.over.aborted||(this.#t=[...this.#e.keys()].filter(t=>t!==this.host.id),this.#s({is:"failed",from:this.term.id,error:e}))}#a(e,t,i){
-let r=this.#i,n=this.#d(e),o=this.term.id,a=h=>this.#s({is:"result",from:o,to:e,id:t,result:h});if("query"in i){let h=I=>this.#l(
-I,a),b=i.query.of==="status"?h:a;return void n.observations.set(t,r.observe(i.query,b))}let{command:d,args:l}=i;d==="wat\
-ch"&&(n.watch=l),d==="setOnline"&&this.#s({is:"online",from:o,online:!!l[0]}),(d==="watch"?this.#c():r.run(d,...l)).then(
-a,h=>this.#s({is:"result",from:o,to:e,id:t,error:Ft(h)})).then(()=>d==="logout"&&this.#o(Ft(Ie())))}#l(e,t){let i=async()=>{
-e.phase==="stopped"&&await this.#i.options.store.scan("","").catch(()=>{})};this.#r=this.#r.then(i).then(()=>t(e))}#d(e){
-let t=this.#e.get(e);if(t)return t;let i={observations:new Map,watch:[[],[]]};this.#e.set(e,i);let r=()=>(this.#e.delete(
-e),i.observations.forEach(n=>n()),this.#c());return this.#u(e,this.term.over,r).catch(()=>{}),i}#u(e,t,i){return navigator.
-locks.request(`${this.host.name}/${e}`,{signal:t},i)}#c(){let e=t=>[...new Set([...this.#e.values()].flatMap(i=>i.watch[t]))];
-return this.#i.run("watch",e(0),e(1))}};function Ft(s){let{reason:e,message:t}=Z(s,"STORE");return{reason:e,message:t}}var Mr="records",io=0,so=s=>[s];async function Pr(s,e){let t=new Or(s,e);return await t.open(),{async scan(i,r){if(r<i)return[];let n=IDBKeyRange.bound(
+abort(),wd);await Promise.allSettled(this.#t.map(o=>this.#u(o,r.signal,()=>{}))),clearTimeout(n)}async close(e){this.#i?
+await this.#i.close(async()=>e()):e()}consume(e,t){this.#i?.consume(e,t)}hear(e){if(!(this.term.over.aborted||e.to&&e.to!==
+this.term.id))switch(e.is){case"who":return this.#n(e.from);case"resigned":return this.#n();case"request":return this.#a(
+e.from,e.id,e.request);case"unsubscribe":return this.#e.get(e.from)?.observations.get(e.id)?.(),void this.#e.get(e.from)?.
+observations.delete(e.id)}}#s(e){this.term.over.aborted||this.host.say(e)}#n(e){this.#s({is:this.#i?"holder":"opening",from:this.
+term.id,to:e})}#o(e){this.term.over.aborted||(this.#t=[...this.#e.keys()].filter(t=>t!==this.host.id),this.#s({is:"faile\
+d",from:this.term.id,error:e}))}#a(e,t,i){let r=this.#i,n=this.#d(e),o=this.term.id,a=h=>this.#s({is:"result",from:o,to:e,
+id:t,result:h});if("query"in i){let h=I=>this.#l(I,a),b=i.query.of==="status"?h:a;return void n.observations.set(t,r.observe(
+i.query,b))}let{command:d,args:l}=i;d==="watch"&&(n.watch=l),d==="setOnline"&&this.#s({is:"online",from:o,online:!!l[0]}),
+(d==="watch"?this.#c():r.run(d,...l)).then(a,h=>this.#s({is:"result",from:o,to:e,id:t,error:Ft(h)})).then(()=>d==="logou\
+t"&&this.#o(Ft(Ie())))}#l(e,t){let i=async()=>{e.phase==="stopped"&&await this.#i.options.store.scan("","").catch(()=>{})};
+this.#r=this.#r.then(i).then(()=>t(e))}#d(e){let t=this.#e.get(e);if(t)return t;let i={observations:new Map,watch:[[],[]]};
+this.#e.set(e,i);let r=()=>(this.#e.delete(e),i.observations.forEach(n=>n()),this.#c());return this.#u(e,this.term.over,
+r).catch(()=>{}),i}#u(e,t,i){return navigator.locks.request(`${this.host.name}/${e}`,{signal:t},i)}#c(){let e=t=>[...new Set(
+[...this.#e.values()].flatMap(i=>i.watch[t]))];return this.#i.run("watch",e(0),e(1))}};function Ft(s){let{reason:e,message:t}=Z(
+s,"STORE");return{reason:e,message:t}}var Mr="records",io=0,so=s=>[s];async function Pr(s,e){let t=new Or(s,e);return await t.open(),{async scan(i,r){if(r<i)return[];let n=IDBKeyRange.bound(
 i,r),[o,a]=await t.transact("readonly",l=>[l.getAllKeys(n),l.getAll(n)]),d=a.result;return o.result.map((l,c)=>[l,d[c]])},
 commit:i=>t.transact("readwrite",r=>{for(let[n,o]of i.deletes)n<=o&&r.delete(IDBKeyRange.bound(n,o));for(let[n,o]of i.puts)
 r.put(o,n)}),close:()=>t.end()}}var xr=()=>new T("STORE","the browser has cleared the local store"),kd=["InvalidStateErr\
@@ -963,22 +964,22 @@ this.#t);let{signal:t}=this.#r;this.#a=new Ps(this.#t,!e.store,t,i=>this.#M(i)),
 /${this.#e}`,()=>{this.#i.onmessage=({data:r})=>this.#O(r),this.#p({is:"who",from:this.#e});let i=setInterval(()=>this.#h(),
 ro);return this.#a.run().finally(()=>clearInterval(i))}).catch(i=>this.#S(Z(i,"STORE"))),this.observe({of:"status"},i=>this.#g=
 i)}options;#e=ht();#t;#i;#r=new AbortController;#s;#n=new Map;#o=new Map;#a;#l=0;#d;#u;#c=0;#m=!1;#f=Date.now();#g={phase:"\
-connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#y;#b=!1;get clockOffset(){return this.#g.clockOffset}run(e,...t){
-return e==="logout"&&this.#r.signal.aborted?this.#v():(e==="watch"&&(this.#y=t),e==="setOnline"&&(this.#b=!t[0]),new Promise(
+connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#v;#b=!1;get clockOffset(){return this.#g.clockOffset}run(e,...t){
+return e==="logout"&&this.#r.signal.aborted?this.#y():(e==="watch"&&(this.#v=t),e==="setOnline"&&(this.#b=!t[0]),new Promise(
 (i,r)=>{this.#r.signal.throwIfAborted(),this.#w({request:{command:e,args:structuredClone(t)},resolve:i,reject:r})}))}observe(e,t){
 let i=this.#w({request:{query:e},resolve:t});return this.#r.signal.aborted?this.#x(i):this.#m&&e.of==="status"&&queueMicrotask(
 ()=>this.#T(i,this.#g)),()=>{this.#n.delete(i),this.#d&&this.#p({is:"unsubscribe",from:this.#e,to:this.#d,id:i})}}consume(e,t){
-this.#o.set(e,t),this.#u?.consume(e,t)}async close(){this.#d&&await this.run("markRead","",0).catch(()=>{}),this.#u&&await this.#u.
-report(),this.#S(Ie()),await this.#s}async#v(){await this.#s,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{
-if(!e)throw Ie();let t=await(this.options.store??Pr)(this.#t);await Gi(t).finally(()=>t.close?.())})}#w(e){let t=++this.#l;
+this.#o.set(e,t),this.#u?.consume(e,t)}async close(){this.#d&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#S(
+Ie());this.#u?await this.#u.close(e):e(),await this.#s}async#y(){await this.#s,await navigator.locks.request(this.#t,{ifAvailable:!0},
+async e=>{if(!e)throw Ie();let t=await(this.options.store??Pr)(this.#t);await Gi(t).finally(()=>t.close?.())})}#w(e){let t=++this.#l;
 return this.#n.set(t,e),this.#d&&this.#p({is:"request",from:this.#e,to:this.#d,id:t,request:e.request}),t}#p(e){this.#r.
 signal.aborted||((!e.to||e.to!==this.#e&&e.to!==this.#u?.term.id)&&this.#i.postMessage(e),queueMicrotask(()=>this.#O(e)))}#O(e){
 if(!this.#r.signal.aborted&&(this.#u?.hear(e),!(e.to&&e.to!==this.#e)))switch((e.is==="opening"||e.is==="holder"||e.is===
 "result")&&this.#k(e.from),e.is){case"holder":return this.#P(e.from);case"result":return e.from===this.#d?this.#T(e.id,e.
 result,e.error):void 0;case"online":return void(this.#b=!e.online);case"event":return this.options.onEvent?.(e.event);case"\
 failed":return this.#S(new T(e.error.reason,e.error.message))}}#P(e){if(e===this.#d)return;let t=!!this.#d;this.#d=e,this.#m=
-!1,this.#_(e,t),this.#b&&this.#w({request:{command:"setOnline",args:[!1]},resolve(){}}),this.#y&&this.#w({request:{command:"\
-watch",args:this.#y},resolve(){}})}#_(e,t=!0){let i=this.#e;for(let[r,n]of this.#n)n.repeated=t,t&&"query"in n.request&&
+!1,this.#_(e,t),this.#b&&this.#w({request:{command:"setOnline",args:[!1]},resolve(){}}),this.#v&&this.#w({request:{command:"\
+watch",args:this.#v},resolve(){}})}#_(e,t=!0){let i=this.#e;for(let[r,n]of this.#n)n.repeated=t,t&&"query"in n.request&&
 this.#p({is:"unsubscribe",from:i,to:e,id:r}),this.#p({is:"request",from:i,to:e,id:r,request:n.request})}#T(e,t,i){let r=this.#n.
 get(e);r&&"command"in r.request&&this.#n.delete(e),!i||r?.repeated&&i.reason==="MESSAGE_ID_CONFLICT"?r?.resolve(t):r?.reject?.(
 new T(i.reason,i.message))}#S(e){if(!this.#r.signal.aborted){this.#r.abort(e),this.#i.close();for(let t of this.#n.keys())
@@ -1032,21 +1033,21 @@ s.id}function jd(s){return function(t,i,r){if(r||(r={}),typeof i=="string")if(t.
 ML"){var n=i;i=z.createElement("html"),i.innerHTML=n}else if(t.nodeName==="BODY"){var o=i;i=z.createElement("html"),i.innerHTML=
 o;var a=i.querySelector("body");a&&(i=a)}else i=Rd(i);else i.nodeType===fo&&(i=i.firstElementChild);var d=r.getNodeKey||
 Ed,l=r.onBeforeNodeAdded||We,c=r.onNodeAdded||We,h=r.onBeforeElUpdated||We,b=r.onElUpdated||We,I=r.onBeforeNodeDiscarded||
-We,_=r.onNodeDiscarded||We,V=r.onBeforeElChildrenUpdated||We,ne=r.skipFromChildren||We,X=r.addChild||function(y,v){return y.
-appendChild(v)},Q=r.childrenOnly===!0,q=Object.create(null),Te=[];function Re(y){Te.push(y)}function dt(y,v){if(y.nodeType===
-ci)for(var D=y.firstChild;D;){var k=void 0;v&&(k=d(D))?Re(k):(_(D),D.firstChild&&dt(D,v)),D=D.nextSibling}}function Ce(y,v,D){
-I(y)!==!1&&(v&&v.removeChild(y),_(y),dt(y,D))}function Wt(y){if(y.nodeType===ci||y.nodeType===fo)for(var v=y.firstChild;v;){
-var D=d(v);D&&(q[D]=v),Wt(v),v=v.nextSibling}}Wt(t);function lt(y){c(y);for(var v=y.firstChild;v;){var D=v.nextSibling,k=d(
-v);if(k){var M=q[k];M&&Rs(v,M)?(v.parentNode.replaceChild(M,v),Ke(M,v)):lt(v)}else lt(v);v=D}}function fi(y,v,D){for(;v;){
-var k=v.nextSibling;(D=d(v))?Re(D):Ce(v,y,!0),v=k}}function Ke(y,v,D){var k=d(v);if(k&&delete q[k],!D){var M=h(y,v);if(M===
-!1||(M instanceof HTMLElement&&(y=M,Wt(y)),s(y,v),b(y),V(y,v)===!1))return}y.nodeName!=="TEXTAREA"?pi(y,v):ho.TEXTAREA(y,
-v)}function pi(y,v){var D=ne(y,v),k=v.firstChild,M=y.firstChild,ut,Me,mt,gi,Le;e:for(;k;){for(gi=k.nextSibling,ut=d(k);!D&&
+We,_=r.onNodeDiscarded||We,V=r.onBeforeElChildrenUpdated||We,ne=r.skipFromChildren||We,X=r.addChild||function(v,y){return v.
+appendChild(y)},Q=r.childrenOnly===!0,q=Object.create(null),Te=[];function Re(v){Te.push(v)}function dt(v,y){if(v.nodeType===
+ci)for(var D=v.firstChild;D;){var k=void 0;y&&(k=d(D))?Re(k):(_(D),D.firstChild&&dt(D,y)),D=D.nextSibling}}function Ce(v,y,D){
+I(v)!==!1&&(y&&y.removeChild(v),_(v),dt(v,D))}function Wt(v){if(v.nodeType===ci||v.nodeType===fo)for(var y=v.firstChild;y;){
+var D=d(y);D&&(q[D]=y),Wt(y),y=y.nextSibling}}Wt(t);function lt(v){c(v);for(var y=v.firstChild;y;){var D=y.nextSibling,k=d(
+y);if(k){var M=q[k];M&&Rs(y,M)?(y.parentNode.replaceChild(M,y),Ke(M,y)):lt(y)}else lt(y);y=D}}function fi(v,y,D){for(;y;){
+var k=y.nextSibling;(D=d(y))?Re(D):Ce(y,v,!0),y=k}}function Ke(v,y,D){var k=d(y);if(k&&delete q[k],!D){var M=h(v,y);if(M===
+!1||(M instanceof HTMLElement&&(v=M,Wt(v)),s(v,y),b(v),V(v,y)===!1))return}v.nodeName!=="TEXTAREA"?pi(v,y):ho.TEXTAREA(v,
+y)}function pi(v,y){var D=ne(v,y),k=y.firstChild,M=v.firstChild,ut,Me,mt,gi,Le;e:for(;k;){for(gi=k.nextSibling,ut=d(k);!D&&
 M;){if(mt=M.nextSibling,k.isSameNode&&k.isSameNode(M)){k=gi,M=mt;continue e}Me=d(M);var bi=M.nodeType,Ee=void 0;if(bi===
-k.nodeType&&(bi===ci?(ut?ut!==Me&&((Le=q[ut])?mt===Le?Ee=!1:(y.insertBefore(Le,M),Me?Re(Me):Ce(M,y,!0),M=Le,Me=d(M)):Ee=
+k.nodeType&&(bi===ci?(ut?ut!==Me&&((Le=q[ut])?mt===Le?Ee=!1:(v.insertBefore(Le,M),Me?Re(Me):Ce(M,v,!0),M=Le,Me=d(M)):Ee=
 !1):Me&&(Ee=!1),Ee=Ee!==!1&&Rs(M,k),Ee&&Ke(M,k)):(bi===po||bi==go)&&(Ee=!0,M.nodeValue!==k.nodeValue&&(M.nodeValue=k.nodeValue))),
-Ee){k=gi,M=mt;continue e}Me?Re(Me):Ce(M,y,!0),M=mt}if(ut&&(Le=q[ut])&&Rs(Le,k))D||X(y,Le),Ke(Le,k);else{var Zs=l(k);Zs!==
-!1&&(Zs&&(k=Zs),k.actualize&&(k=k.actualize(y.ownerDocument||z)),X(y,k),lt(k))}k=gi,M=mt}fi(y,M,Me);var Yr=ho[y.nodeName];
-Yr&&Yr(y,v)}var F=t,ct=F.nodeType,Qr=i.nodeType;if(!Q){if(ct===ci)Qr===ci?Rs(t,i)||(_(t),F=Ld(t,Cd(i.nodeName,i.namespaceURI))):
+Ee){k=gi,M=mt;continue e}Me?Re(Me):Ce(M,v,!0),M=mt}if(ut&&(Le=q[ut])&&Rs(Le,k))D||X(v,Le),Ke(Le,k);else{var Zs=l(k);Zs!==
+!1&&(Zs&&(k=Zs),k.actualize&&(k=k.actualize(v.ownerDocument||z)),X(v,k),lt(k))}k=gi,M=mt}fi(v,M,Me);var Yr=ho[v.nodeName];
+Yr&&Yr(v,y)}var F=t,ct=F.nodeType,Qr=i.nodeType;if(!Q){if(ct===ci)Qr===ci?Rs(t,i)||(_(t),F=Ld(t,Cd(i.nodeName,i.namespaceURI))):
 F=i;else if(ct===po||ct===go){if(Qr===ct)return F.nodeValue!==i.nodeValue&&(F.nodeValue=i.nodeValue),F;F=i}}if(F===i)_(t);else{
 if(i.isSameNode&&i.isSameNode(F))return;if(Ke(F,i,Q),Te)for(var Ys=0,aa=Te.length;Ys<aa;Ys++){var Xs=q[Te[Ys]];Xs&&Ce(Xs,
 Xs.parentNode,!1)}}return!Q&&F!==t&&t.parentNode&&(F.actualize&&(F=F.actualize(t.ownerDocument||z)),t.parentNode.replaceChild(
@@ -1081,15 +1082,15 @@ this.count),this.account.changed())}async readMembers(){let e=++this.#t,t={list_
 i=await this.account.device.call(t).catch(()=>{});!i?.list_participants||e!==this.#t||(this.permissions=i.list_participants.
 conversation??{},this.members=(i.list_participants.participants??[]).map(({user:r,role:n})=>({principal:r,name:C(r),moderator:n===
 "PARTICIPANT_ROLE_MODERATOR"})),this.account.changed())}close(){this.openThread(0),this.#e.splice(0).forEach(e=>e()),this.
-window=void 0,this.withReplies=void 0,this.count=0}};var yo=2e3,qs=class{constructor(e,t,i){this.principal=e;this.device=t;this.changed=i}principal;device;changed;online=new Map;typing=new Map;#e=new Map;#t="";#i="";#r=-1/0;show(e){
+window=void 0,this.withReplies=void 0,this.count=0}};var vo=2e3,qs=class{constructor(e,t,i){this.principal=e;this.device=t;this.changed=i}principal;device;changed;online=new Map;typing=new Map;#e=new Map;#t="";#i="";#r=-1/0;show(e){
 e!==this.#t&&this.typing.clear(),this.#t=e}async watch(e,t){let i=JSON.stringify([e,t]);i!==this.#i&&(this.#i=i,await this.
 device.watch(e,t?[t]:[]),t&&await this.readCursors())}forgetMarks(){this.#e.clear(),this.readCursors()}async readCursors(){
 if(!this.#t)return;let e={list_cursors:{timeline:this.#t,page_size:1e3}};(await this.device.call(e).catch(()=>{}))?.list_cursors?.
 cursors?.forEach(i=>this.#s(i)),this.changed()}take({presence:e,receipt:t,signal:i,opened:r}){if(e&&this.online.set(C(e.
 user),!!e.devices),t&&this.#s(t),r&&this.readCursors(),i?.type==="typing"&&i.timelines?.includes(this.#t)&&i.sender!==this.
-principal){let o=C(i.sender);clearTimeout(this.typing.get(o)),this.typing.set(o,setTimeout(()=>this.stopTyping(o),2*yo))}
+principal){let o=C(i.sender);clearTimeout(this.typing.get(o)),this.typing.set(o,setTimeout(()=>this.stopTyping(o),2*vo))}
 this.changed()}stopTyping(e){clearTimeout(this.typing.get(e)),this.typing.delete(e)&&this.changed()}signalTyping(){performance.
-now()-this.#r<yo||(this.#r=performance.now(),this.device.signal(this.#t,"typing").catch(()=>{}))}reached(e,t,i){return e.
+now()-this.#r<vo||(this.#r=performance.now(),this.device.signal(this.#t,"typing").catch(()=>{}))}reached(e,t,i){return e.
 filter(r=>(this.#e.get(`${this.#t}
 ${r}`)?.[t]??0)>=i)}#s(e){let t=`${e.timeline}
 ${C(e.reader)}`,{delivered:i=0,read:r=0}=this.#e.get(t)??{};this.#e.set(t,{delivered:Math.max(i,Number(e.delivered_seq_id??
@@ -1113,7 +1114,7 @@ this.#t))}))}#l(){let e=this.current;!e||e.count>0||(this.#n=e.id,this.live.show
 this.live.readCursors(),this.device.follow(e.id,S.OnScreen),e.show(mi),e.readMembers())}#d(e){this.#t=e,e.some(i=>i.id===
 this.#i?.id)&&(this.#i=void 0);let t=this.#e;this.#e=new Map;for(let i of this.#i?[this.#i,...e]:e){if(i.left&&this.#s.delete(
 i.id)){this.forget(i.id);continue}let r=t.get(i.id)??new Is(this,i);r.timeline=i,this.#e.set(i.id,r),t.delete(i.id)}t.forEach(
-i=>i.close()),this.#l(),this.changed()}};var Fs=new Map([["\u{1F44D}","Like"],["\u2764\uFE0F","Love"],["\u{1F602}","Laugh"]]),vo=[...Fs.keys(),..."\u{1F44E}\u{1F389}\u{1F64F}\u{1F44F}\u{1F525}\u{1F440}\u2705\u{1F4AF}\
+i=>i.close()),this.#l(),this.changed()}};var Fs=new Map([["\u{1F44D}","Like"],["\u2764\uFE0F","Love"],["\u{1F602}","Laugh"]]),yo=[...Fs.keys(),..."\u{1F44E}\u{1F389}\u{1F64F}\u{1F44F}\u{1F525}\u{1F440}\u2705\u{1F4AF}\
 \u{1F680}\u{1F914}\u{1F62E}\u{1F622}\u{1F621}\u{1F60D}\u{1F605}\u{1F60E}\u{1F91D}\u{1F4A1}\u{1F64C}\u{1F973}\u{1F355}"];
 function wo(s,e,t){let i=Oe(t);if(!Fs.has(i))return;let r=s.get(i)??new Set;t.attributes?.on==="true"?r.add(e):r.delete(
 e),r.size>0?s.set(i,r):s.delete(i)}function ko({summary:s,oldReactions:e},t){let i=new Map([...e].map(([r,n])=>[r,{key:r,
@@ -1125,7 +1126,7 @@ seq,r)}async function xo({device:s,openId:e},t,i){let{read:r}=await s.call({read
 limit:20}});return[...new Set([...t.oldReactions.get(i)??[],...(r?.messages??[]).map(o=>C(o.sender))])].join(", ")+(r?.has_more?
 " and others":"")}function Ve(s,e){let t=document.body.appendChild(Ge(s)),i=p(t,"form");return Cs(i,r=>e(r).then(()=>t.close())),p(t,".dis\
 miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:r=>ui(i,()=>r().then(()=>t.close()))}}function To(s){
-let{form:e,run:t}=Ve("picker",async()=>{});J(p(e,".emojis"),vo.map(i=>f("button",{type:"button","data-emoji":i},i))),xe(
+let{form:e,run:t}=Ve("picker",async()=>{});J(p(e,".emojis"),yo.map(i=>f("button",{type:"button","data-emoji":i},i))),xe(
 e,({emoji:i})=>i&&t(()=>s(i))),p(e,"button").focus()}var Mo=s=>s.split(/[\s,]+/).filter(Boolean);async function Oo({backend:s,
 conversations:e},t){let{form:i,run:r}=Ve("create",async d=>{let l={title:d("title"),members:Mo(d("members")),open:!!d("o\
 pen"),hide_history:!!d("hide")},c=e.find(b=>b.timeline.attributes?.["tidemark.import.source"]&&!b.isGroup&&b.writable&&b.

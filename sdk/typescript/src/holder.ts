@@ -89,9 +89,10 @@ export class Holder {
     clearTimeout(timer);
   }
 
-  /** Reports the marks that wait, before the tab closes. The end of the term closes the device. */
-  async report(): Promise<void> {
-    await this.#runtime?.close(async () => {});
+  /** Reports the marks that wait, and calls `end` before it serves anything else. That has to end the term. */
+  async close(end: () => void): Promise<void> {
+    if (this.#runtime) await this.#runtime.close(async () => end());
+    else end();
   }
 
   consume(prefix: string, handle: Handler): void {

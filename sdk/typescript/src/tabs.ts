@@ -110,8 +110,9 @@ class Tab implements Engine {
   async close(): Promise<void> {
     // The holder does what it was asked before, so the caller must learn of that. This request waits behind it.
     if (this.#holder) await this.run("markRead", "", 0).catch(() => {});
-    if (this.#ownHolder) await this.#ownHolder.report();
-    this.#end(closed());
+    const end = () => this.#end(closed());
+    if (this.#ownHolder) await this.#ownHolder.close(end);
+    else end();
     await this.#released;
   }
 
