@@ -82,6 +82,8 @@ type transition struct {
 	// delivered counts the records that the commands write beyond one each, such as references. Each
 	// counts as deliveredBytes. Machine.Weigh must foresee them.
 	delivered int
+	// upcoming is memory for prefetch.
+	upcoming []pebblestore.Upcoming
 	// begun counts the commands so far, and the parts of an Acks.
 	begun   int
 	planted *plantedState
@@ -168,7 +170,7 @@ func (r *run) applyCommands(e *raftlog.Entry) []any {
 	results := make([]any, len(decoded.commands))
 	t := transition{
 		batch: r.batch, time: decoded.leaderTime, index: e.Index, applied: &r.applied,
-		planted: &r.machine.planted,
+		planted: &r.machine.planted, upcoming: scratch.upcoming[:0],
 	}
 	r.batch.Archive().SetTime(t.time)
 	r.plantedDeliverLate(&t, e)

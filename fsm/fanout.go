@@ -91,11 +91,11 @@ func (t *transition) deliverTo(
 
 // prefetch loads what references to a message in these inboxes need. There are at most pebblestore.MaxPrefetch.
 func (t *transition) prefetch(inboxes []tidemark.TimelineID, message *tidemark.Message) {
-	var upcoming [pebblestore.MaxPrefetch]pebblestore.Upcoming
-	for i, inbox := range inboxes {
-		upcoming[i] = pebblestore.Upcoming{Timeline: inbox, User: pebblestore.CountedUser(message)}
+	upcoming, user := t.upcoming[:0], pebblestore.CountedUser(message)
+	for _, inbox := range inboxes {
+		upcoming = append(upcoming, pebblestore.Upcoming{Timeline: inbox, User: user})
 	}
-	t.batch.Prefetch(upcoming[:len(inboxes)])
+	t.batch.Prefetch(upcoming)
 }
 
 // targets returns the inboxes of a fan-out, each once and ordered by name, and the version of the
