@@ -77,6 +77,7 @@ func (b *Batch) writeCursor(number uint64, c *cursorRecord) error {
 	b.engine.Set(appendCursorKey(b.key[:0], number, c.Reader), b.value)
 	if !found {
 		b.engine.Set(appendReaderKey(b.key[:0], c.Reader, number), nil)
+		b.store.newDevices.note(c.Reader, b.engine.Index())
 	}
 	b.cursor = lastCursor{number, *c, true}
 	b.touched = append(b.touched, number)

@@ -20,6 +20,7 @@ type dialogCache struct {
 type userCache struct {
 	mu      sync.Mutex
 	derived []*derived
+	devices knownDevices
 	// bytes is its part of dialogCache.bytes, under that lock.
 	bytes int64
 }
@@ -83,8 +84,8 @@ func (c *userCache) find(key derivedKey) *derived {
 
 // size is about the memory of the cache, with the room that maps leave.
 func (c *userCache) size() int64 {
-	const userBytes, derivedBytes, shareBytes, placeBytes = 128, 448, 40, 88
-	size := userBytes
+	const userBytes, derivedBytes, shareBytes, placeBytes = 168, 448, 40, 88
+	size := userBytes + c.devices.size()
 	for _, d := range c.derived {
 		size += derivedBytes + len(d.key.prefix) + shareBytes*len(d.tally.shares) + placeBytes*len(d.ranking.sorted)
 	}

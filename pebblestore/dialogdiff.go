@@ -20,6 +20,8 @@ type userView struct {
 	// settings is the number of the user's settings or 0, if knowsSettings.
 	settings      uint64
 	knowsSettings bool
+	// last is the standing that was read last. Totals and progress mostly ask for the same one.
+	last standing
 }
 
 // openUser returns tidemark.ErrUpgradeIncomplete until all dialogs are reconciled.

@@ -19,6 +19,9 @@ type standing struct {
 func firstVisible(h *tidemark.Head, c *tidemark.Cursor) tidemark.SeqID { return max(h.First, c.Floor) }
 
 func (u *userView) standingIn(id tidemark.TimelineID) (s standing, err error) {
+	if u.last.head.Number != 0 && u.last.head.Timeline == id {
+		return u.last, nil
+	}
 	v := u.view
 	var exists bool
 	s.head, exists, err = v.head(id)
@@ -32,6 +35,9 @@ func (u *userView) standingIn(id tidemark.TimelineID) (s standing, err error) {
 	p, err := v.participantRecord(&s.head, tidemark.Principal(u.user))
 	s.role = p.Role
 	p.narrow(&s.head)
+	if err == nil {
+		u.last = s
+	}
 	return s, err
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 
 	"tidemark"
 	"tidemark/internal/raftlog"
@@ -89,6 +90,8 @@ func (s *Store) Install(in *Incoming) error {
 	defer s.upkeep.change()()
 	defer s.fronts.forget()
 	s.recorder.replacing()
+	s.newDevices.setAll(math.MaxUint64)
+	defer func() { s.newDevices.setAll(s.Applied().Index) }()
 	// The rules come first, as in Batch.Commit.
 	rules = s.access.Swap(rules)
 	if err := s.db.Install(in.Incoming); err != nil {

@@ -37,6 +37,8 @@ type Store struct {
 	fronts  queueFronts
 	feedIDs feedIDs
 	dialogs dialogCache
+	// newDevices says which lists of devices in that cache still hold.
+	newDevices newDevices
 	// dialogWatcher is that of WatchDialogs.
 	dialogWatcher atomic.Pointer[func([]query.DialogNews)]
 	// someAlwaysFanOut is that of dialogState, or is set a little earlier.

@@ -120,18 +120,22 @@ func (v *view) unreadOf(
 	} else if u, err = v.openUser(q.User); err == nil {
 		counted, err = cache.tally(u, scope)
 	}
+	var devices *knownDevices
+	if q.WithStored {
+		devices = &cache.devices
+	}
 	answer = tidemark.UserUnread{User: q.User, Totals: counted.totals}
 	for i := 0; i < len(q.Timelines) && err == nil; i++ {
 		var p tidemark.Progress
-		p, err = u.progress(q.Timelines[i], q.WithStored, scope, counted)
+		p, err = u.progress(q.Timelines[i], devices, scope, counted)
 		answer.Timelines = append(answer.Timelines, p)
 	}
 	return answer, err
 }
 
-// progress takes the unread count from counted if that has it.
+// progress takes the unread count from counted if that has it. Without devices it leaves out the stored mark.
 func (u *userView) progress(
-	id tidemark.TimelineID, withStored bool, scope *query.DialogScope, counted *tally,
+	id tidemark.TimelineID, devices *knownDevices, scope *query.DialogScope, counted *tally,
 ) (p tidemark.Progress, err error) {
 	s, err := u.standingIn(id)
 	h, c := &s.head, &s.cursor.Cursor
@@ -152,8 +156,8 @@ func (u *userView) progress(
 	if err == nil && s.role == 0 && id.HasDialogs() {
 		p.Outsider, err = u.isOutsider(h.Number)
 	}
-	if err == nil && withStored {
-		p.Stored, err = u.stored(h, c.Delivered)
+	if err == nil && devices != nil {
+		p.Stored, err = u.stored(h, c.Delivered, devices)
 	}
 	return p, err
 }
@@ -168,16 +172,31 @@ func (u *userView) isOutsider(number uint64) (bool, error) {
 }
 
 // stored raises the user's own delivered mark to the highest one of its devices.
-func (u *userView) stored(h *tidemark.Head, mark tidemark.SeqID) (tidemark.SeqID, error) {
+func (u *userView) stored(h *tidemark.Head, mark tidemark.SeqID, devices *knownDevices) (tidemark.SeqID, error) {
 	if mark == h.Last {
 		return mark, nil
 	}
-	devices := u.user + "#"
-	err := u.view.cursors(h.Number, devices, devices, func(c *tidemark.Cursor) bool {
+	raise := func(c *tidemark.Cursor) bool {
 		if _, hides := hiderOf(c.Reader); !hides {
 			mark = max(mark, c.Delivered)
 		}
 		return mark < h.Last
-	})
-	return mark, err
+	}
+	names, known, err := devices.get(u.view, u.user)
+	if err != nil {
+		return 0, err
+	}
+	if !known {
+		prefix := u.user + "#"
+		err = u.view.cursors(h.Number, prefix, prefix, raise)
+		return mark, err
+	}
+	for _, name := range names {
+		c, _, err := u.view.storedCursor(h.Number, name)
+		if err != nil {
+			return 0, err
+		}
+		raise(&c.Cursor)
+	}
+	return mark, nil
 }

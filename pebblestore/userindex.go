@@ -226,7 +226,7 @@ func (v *rows) timelinesOfUser(user tidemark.Principal, from uint64, limit int) 
 	if err != nil {
 		return nil, err
 	}
-	devices, err := v.devicesOf(user)
+	devices, err := v.devicesOf(user, unlimited)
 	if err != nil {
 		return nil, err
 	}
@@ -243,12 +243,12 @@ func (v *rows) timelinesOfUser(user tidemark.Principal, from uint64, limit int) 
 	return numbers, nil
 }
 
-// devicesOf returns the devices of a user that are in the index of readers. That is ordered by the length of the name
-// first, so each length that some reader has costs up to two seeks.
-func (v *rows) devicesOf(user tidemark.Principal) (devices []tidemark.ReaderID, err error) {
+// devicesOf returns up to limit devices of a user that are in the index of readers. That is ordered by the length of
+// the name first, so each length that some reader has costs up to two seeks.
+func (v *rows) devicesOf(user tidemark.Principal, limit int) (devices []tidemark.ReaderID, err error) {
 	prefix := string(user) + "#"
 	var from []byte
-	for length := len(prefix); length <= math.MaxUint8; {
+	for length := len(prefix); length <= math.MaxUint8 && len(devices) < limit; {
 		if len(from) == 0 {
 			from = append(append(from, tableReader, byte(length)), prefix...)
 		}
