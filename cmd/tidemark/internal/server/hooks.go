@@ -93,6 +93,7 @@ func RunHooks(ctx context.Context, cfg HooksConfig) (err error) {
 		return err
 	}
 	defer ports.Close()
+	defer keepHeapRoom()()
 	ports.Follow(cfg.files...)
 	cfg.Registerer = ports.Metrics
 	s, err := hooks.New(cfg.Options)

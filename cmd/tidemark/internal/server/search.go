@@ -54,6 +54,7 @@ func RunSearch(ctx context.Context, cfg SearchConfig) (err error) {
 		return err
 	}
 	defer ports.Close()
+	defer keepHeapRoom()()
 	cfg.Registerer = ports.Metrics
 	ports.Metrics.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "tidemark_search_erasure_deadline_seconds",
