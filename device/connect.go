@@ -140,6 +140,7 @@ func (d *Device) greet(s *session) (conn Conn, first []*pb.GatewayFrame, err err
 	}
 	if d.strayHello = d.strayHello || err != nil; err == nil && first[0].GetWelcome() == nil {
 		err = Goodbye{first[0].GetGoodbye()}
+		d.takeBack(frame.GetFrames())
 	}
 	if err != nil {
 		conn.Close()
@@ -157,6 +158,19 @@ func (d *Device) fillHello(hello *pb.DeviceFrame) error {
 		}
 		return out, err
 	})
+}
+
+// takeBack queues the appends of a refused hello again. Their outcome is not unknown: a gateway attempts none before
+// its welcome.
+func (d *Device) takeBack(requests []*pb.DeviceFrame) {
+	var answers []*pb.GatewayFrame
+	unsent := &pb.GatewayFrame_Problem{Problem: &pb.Problem{Title: link.NotAttempted}}
+	for _, request := range requests {
+		if request.GetAppend() != nil {
+			answers = append(answers, &pb.GatewayFrame{Id: request.GetId(), Content: unsent})
+		}
+	}
+	_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.Receive(now, answers...) })
 }
 
 // sayHello returns the frames from the welcome or a goodbye on. A receipt of another device may overtake those.
@@ -182,6 +196,7 @@ func (d *Device) begin(s *session, welcome *pb.Welcome) {
 	defer d.mu.Unlock()
 	if d.session = s; s.ctx.Err() == nil {
 		d.status.ClusterAvailable = true
+		d.status.ReceiptsOnScreen = s.version2
 		d.setPhase(Online, nil)
 	}
 	if !s.version2 {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"maps"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -56,6 +57,9 @@ type Status struct {
 	// ClockOffset is the gateway's clock minus the device's. The truth is within ClockError of it, which is 0 until
 	// it was measured.
 	ClockOffset, ClockError time.Duration
+	// ReceiptsOnScreen says that the connection speaks version 2 of the protocol. A conversation that is OnScreen then
+	// brings its receipts without Watch.
+	ReceiptsOnScreen bool
 }
 
 // ErrClosed is returned after Close, and ErrOffline by what needs a connection now.
@@ -76,6 +80,8 @@ type Device struct {
 	again, told signal
 	// strayHello says that a hello was sent and not answered. It belongs to the connection loop.
 	strayHello bool
+	// returns counts the calls of SetOnline(true). One overrules an earlier SetOnline(false) that still waits.
+	returns atomic.Uint64
 
 	mu      sync.Mutex // guards the fields below
 	replica *Replica
@@ -359,6 +365,8 @@ func (d *Device) SetDialogAttributes(timeline string, attributes map[string]stri
 
 // Forget is Replica.Forget.
 func (d *Device) Forget(timeline string) error {
+	// Its marks may still wait for a frame. A failure of the store fails the next step too.
+	_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.Flush(now, false) })
 	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Forget(now, timeline) })
 }
 
@@ -407,12 +415,17 @@ func (d *Device) resync() {
 // it then connects again at once, without waiting for the old connection to time out. Call it with false also
 // before the app is suspended: it then waits up to a second for the cluster to confirm the pending marks.
 func (d *Device) SetOnline(online bool) {
+	returns := d.returns.Load()
 	if !online {
 		d.flush()
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if !online && d.returns.Load() != returns {
+		return
+	}
 	if d.hangUp(ErrOffline); online {
+		d.returns.Add(1)
 		d.setPhase(Connecting, nil)
 		d.again.raise()
 	} else {

@@ -14,19 +14,17 @@ import (
 const flushTime = time.Second
 
 // Signal sends a signal such as "typing", and does not wait. It may be lost or refused without notice: Call tells the
-// outcome. The sender is USER#DEVICE by default. Signal fails with ErrOffline unless there is a connection.
+// outcome. The sender is the user by default. Signal fails with ErrOffline unless there is a connection.
 func (d *Device) Signal(signal *pb.SignalRequest) error {
 	d.mu.Lock()
 	s := d.session
 	d.mu.Unlock()
-	own := &pb.SignalRequest{Sender: d.replica.ledger.Reader()}
+	own := &pb.SignalRequest{Sender: d.options.User}
 	proto.Merge(own, signal)
 	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_Signal{Signal: own}}
-	switch {
-	case len(signal.GetTimelines()) == 0:
-		return tidemark.Invalid("timelines", "must not be empty")
-	case len(signal.GetPayload()) > tidemark.MaxSignalBytes:
-		return tidemark.Invalid("payload", "must have at most %d bytes", tidemark.MaxSignalBytes)
+	switch err := validateSignal(own); {
+	case err != nil:
+		return err
 	case s == nil:
 		return ErrOffline
 	case s.version2:
@@ -36,6 +34,25 @@ func (d *Device) Signal(signal *pb.SignalRequest) error {
 		case s.calls <- struct{}{}:
 			s.start(frame)
 		default: // it would come too late
+		}
+	}
+	return nil
+}
+
+// validateSignal fails if the cluster would find a signal invalid. No answer would say so, and a frame that cannot be
+// sent costs the connection.
+func validateSignal(signal *pb.SignalRequest) error {
+	if n := len(signal.GetTimelines()); n == 0 || n > tidemark.MaxSignalTimelines {
+		return tidemark.Invalid("timelines", "has %d timelines; limit is 1 to %d", n, tidemark.MaxSignalTimelines)
+	}
+	if len(signal.GetPayload()) > tidemark.MaxSignalBytes {
+		return tidemark.Invalid("payload", "must have at most %d bytes", tidemark.MaxSignalBytes)
+	}
+	like := tidemark.Draft{ID: "signal", Sender: signal.GetSender(), Type: signal.GetType()}
+	for _, id := range signal.GetTimelines() {
+		like.Timeline = tidemark.TimelineID(id)
+		if err := like.Validate(""); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -31,7 +31,7 @@ func (r *Replica) Hello(now time.Time) (Output, error) {
 		r.link.ReportWithin(link.AwaitedDelay)
 	}, func() {
 		r.requestWithHello()
-		if !turnedAway { // a gateway that refuses hellos must not use up the attempts
+		if !turnedAway { // hellos that get no answer must not use up the attempts
 			r.outbox.SendWithHello()
 		}
 	})

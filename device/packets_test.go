@@ -209,6 +209,9 @@ func TestFramesOfADirectMessage(t *testing.T) {
 		}) {
 			t.Error("Alice does not see that Bob has read it")
 		}
+		if !c.alice.status().ReceiptsOnScreen {
+			t.Error("the status says that receipts need a watch")
+		}
 		c.alice.exchanged(">append <append <receipts")
 		c.bob.exchanged("<messages >report")
 	})
@@ -311,6 +314,29 @@ func TestTransportsOfVersion1(t *testing.T) {
 			if !typed || !strings.Contains(frames, ">ack") || strings.Contains(frames, "+") {
 				t.Errorf("the frames are %s", frames)
 			}
+			if c.alice.status().ReceiptsOnScreen {
+				t.Error("the status says that receipts need no watch")
+			}
 		})
 	}
+}
+
+func TestAnInvalidSignalFailsAtOnceAndHarmsNoOther(t *testing.T) {
+	withCouple(t, unchanged, func(t *testing.T, c couple) {
+		for i, signal := range []*pb.SignalRequest{
+			{Timelines: []string{chat}, Type: "\xff"},
+			{Timelines: []string{chat}, Type: strings.Repeat("x", 1<<20)},
+			{Timelines: []string{chat, ""}},
+			{Timelines: slices.Repeat([]string{chat}, tidemark.MaxSignalTimelines+1)},
+		} {
+			if err := c.alice.Signal(signal); !errors.Is(err, tidemark.ErrInvalid) {
+				t.Errorf("signal %d: got %v", i, err)
+			}
+		}
+		must.Get(0, c.alice.Signal(typing))
+		time.Sleep(time.Second)
+		if !c.bob.heard(func(f *pb.GatewayFrame) bool { return f.GetSignal().GetSender() == "alice" }) {
+			t.Error("Bob does not see that Alice is typing")
+		}
+	})
 }

@@ -9,14 +9,14 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// notAttempted answers a request that has depended on a failed one. That failure decides the pause.
-const notAttempted = "NOT_ATTEMPTED"
+// NotAttempted answers a request that has depended on a failed one. That failure decides the pause.
+const NotAttempted = "NOT_ATTEMPTED"
 
 const historyChanged = "HISTORY_CHANGED"
 
 // WasHeldBack reports whether a request has failed by no fault of its own, and was certainly not applied.
 func (l *Link) WasHeldBack(p *pb.Problem) bool {
-	return l.V2 && (p.GetTitle() == notAttempted || p.GetTitle() == historyChanged)
+	return l.V2 && (p.GetTitle() == NotAttempted || p.GetTitle() == historyChanged)
 }
 
 // Recover is Pause, and also has the history asked for if that has changed.
@@ -27,7 +27,7 @@ func (l *Link) Recover(p *pb.Problem) {
 
 // Pause holds all requests back after a failure.
 func (l *Link) Pause(p *pb.Problem) {
-	if l.acceptWithheld(p) || p.GetTitle() == notAttempted && p.RetryAfterMillis == nil {
+	if l.acceptWithheld(p) || p.GetTitle() == NotAttempted && p.RetryAfterMillis == nil {
 		return
 	}
 	if until := l.ledger.Now.Add(pauseOf(p)); until.After(l.PausedUntil) {
@@ -53,7 +53,7 @@ func pauseOf(p *pb.Problem) time.Duration {
 // MayPass reports whether a failure may go away by itself.
 func MayPass(p *pb.Problem) bool {
 	return p == nil || p.RetryAfterMillis != nil || p.GetStatus() >= 500 || p.GetStatus() == 401 ||
-		p.GetTitle() == notAttempted
+		p.GetTitle() == NotAttempted
 }
 
 // FailedFor handles the failure of a request about one timeline, and reports whether it would only fail again.

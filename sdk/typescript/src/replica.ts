@@ -137,7 +137,7 @@ export class Replica {
    * takes single frames, and knows no envelopes.
    */
   hello(now: number): Promise<Output> {
-    // A gateway that refuses each hello must not use up the attempts of the outbox.
+    // Hellos that get no answer must not use up the attempts of the outbox.
     const refused = this.#parts.link.v2 && !this.#parts.link.answered;
     const welcome = { knows_dialogs: true, knows_tags: true, knows_withheld: true };
     return this.#step(now, (p) => beginLink(p, welcome, true), (p) => {

@@ -102,7 +102,10 @@ export class Runtime implements Engine {
     clear: (timeline) => this.#step((r, now) => r.clear(now, timeline)),
     hide: (timeline) => this.#step((r, now) => r.hide(now, timeline)),
     updateDialog: (timeline, update) => this.#step((r, now) => r.updateDialog(now, timeline, update)),
-    forget: (timeline) => this.#step((r, now) => r.forget(now, timeline)),
+    forget: (timeline) => {
+      void this.#sendMarks();
+      return this.#step((r, now) => r.forget(now, timeline));
+    },
     watch: async (presence, receipts) => this.#connection.watch({ presence, receipts }),
     call: (request, unanswered) => (unanswered && this.#upgraded ? this.#signal(request) : this.#call(request)),
     setOnline: async (online) =>
@@ -184,7 +187,13 @@ export class Runtime implements Engine {
     });
   }
 
-  #call(request: DeviceFrame): Promise<GatewayFrame> {
+  /** Sends the marks that wait for a frame. */
+  #sendMarks(): Promise<void> {
+    return this.#step((r, now) => r.flush(now, false)).then(() => this.#outgoing.flush(), inStatus);
+  }
+
+  async #call(request: DeviceFrame): Promise<GatewayFrame> {
+    if (this.#upgraded) await this.#sendMarks(); // the request may depend on them
     return this.#connection.call(request).finally(() => this.#called(request));
   }
 

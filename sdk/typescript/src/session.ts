@@ -1,7 +1,7 @@
 import { num } from "./encoding.js";
 import { asDeviceError, DeviceError, offline } from "./errors.js";
 import type { Options } from "./options.js";
-import { defaultPause, mayPass } from "./problems.js";
+import { defaultPause, mayPass, notAttempted } from "./problems.js";
 import { Redial, upgrades, type Conn } from "./transport.js";
 import type { DeviceFrame, GatewayFrame, Pong, Problem, Watch, Welcome } from "./wire.js";
 
@@ -48,6 +48,8 @@ export class Session {
   readonly #waiting = new Map<number, (answer: GatewayFrame) => void>();
   /** The first maxCalls of these are under way. */
   readonly #calls: { request: DeviceFrame; resolve(f: GatewayFrame): void; reject(why: DeviceError): void }[] = [];
+  /** The appends that have gone with the hello, until the welcome. */
+  #early: DeviceFrame[] = [];
   #conn?: Conn;
   #over = false;
   #lastId = ownIds;
@@ -85,6 +87,7 @@ export class Session {
       if (!f.welcome) return this.end(offline("the gateway has sent no welcome"));
       this.welcome = f.welcome;
       this.welcomed = true;
+      this.#early = [];
       for (let place = 0; place < maxCalls; place++) this.#begin(place);
       this.owner.welcomed();
       this.#ping(Math.min(Math.max(f.welcome.heartbeat_millis ?? 0, 100), maxPingInterval));
@@ -111,6 +114,7 @@ export class Session {
   send(frame: DeviceFrame): void {
     if (this.#over) return;
     this.#sentAt = Date.now();
+    if (frame.append && !this.welcomed) this.#early.push(frame);
     this.#conn!.send(frame);
   }
 
@@ -165,7 +169,11 @@ export class Session {
     this.#heard++;
     this.#heardAt = Date.now();
     if (((f.problem ?? f.report_failed?.problem)?.status ?? 0) >= 500) this.#availableAt = 0;
-    if (f.goodbye) return this.end(new Goodbye(f.goodbye));
+    if (f.goodbye) {
+      // Their outcome is not unknown: a gateway attempts none before its welcome.
+      for (const { id } of this.#early) this.owner.frame({ id, problem: { title: notAttempted } });
+      return this.end(new Goodbye(f.goodbye));
+    }
     const id = num(f.id);
     if (id < ownIds) return this.owner.frame(f);
     const answered = this.#waiting.get(id);

@@ -26,8 +26,16 @@ export function webSocket(
   // A class of the app's own may take only one subprotocol, and not tell which one holds.
   const negotiates = constructor === globalThis.WebSocket || "protocol" in Object(constructor.prototype);
   const offer = negotiates ? [version2, version1] : version1;
+  const open = (url: string) => {
+    try {
+      return new constructor(url, offer as string);
+    } catch (error) {
+      if (!negotiates) throw error;
+      return new constructor(url, version1); // a subclass may put its argument into a list of its own
+    }
+  };
   return inTurn(gateways, (gateway, listener) =>
-    connOf(new constructor(gateway.replace(/^http/, "ws") + "/v1/connect", offer as string), listener));
+    connOf(open(gateway.replace(/^http/, "ws") + "/v1/connect"), listener));
 }
 
 function connOf(socket: Socket & { protocol?: unknown }, listener: Listener): Conn {

@@ -130,13 +130,61 @@ async function closing(t: TestContext, transport: Transport): Promise<void> {
   assert.equal((answer as wire.ListCursorsResponse).cursors?.[0]?.read_seq_id, "3");
 }
 
+async function marksFirst(t: TestContext, transport: Transport): Promise<void> {
+  const { user, conv, device, append, sees } = await setUp(t, transport);
+  const read = async () => {
+    const { list_cursors } = await device.call({ list_cursors: { reader: user, timelines: [conv] } });
+    return list_cursors?.cursors?.[0]?.read_seq_id;
+  };
+  for (const text of ["c", "d"]) await append(text);
+  await sees((w) => texts(w) === "a b c d");
+  await device.markRead(conv, 3);
+  const beforeCall = await read();
+  await device.markRead(conv, 4);
+  await device.forget(conv);
+  assert.deepEqual([beforeCall, await read()], ["3", "4"]);
+}
+
 for (const [name, transport] of Object.entries({ WebSocket: bySocket, events: byEvents })) {
   test(`${name}: one frame opens a conversation, with its page, marks and receipts`, (t) => opening(t, transport));
   test(`${name}: a message comes once, an own one never, and typing has no answer`, (t) => once(t, transport));
   test(`${name}: the first requests have the list, the screen and ten messages`, (t) => resuming(t, transport));
   test(`${name}: a large outbox stays within the bounds of frames`, (t) => largeOutbox(t, transport));
   test(`${name}: the cluster has the read mark when the device has closed`, (t) => closing(t, transport));
+  test(`${name}: a read mark leaves before a call, and before forget`, (t) => marksFirst(t, transport));
 }
+
+test("WebSocket: a refused hello leaves its messages queued", async (t) => {
+  let refused = false;
+  const { conv, device, append, statuses, sees } = await setUp(t, () =>
+    webSocket(cluster.gateway, class extends WebSocket {
+      override send(text: string): void {
+        super.send(refused ? text.replace('"phone"', `"${"x".repeat(1000)}"`) : text);
+      }
+    }));
+  await device.setOnline(false);
+  for (const payload of "12") await device.send(conv, { payload });
+  refused = true;
+  await device.setOnline(true);
+  await statuses.find((s) => s.phase === "stopped");
+  const { pending } = await sees(() => true);
+  assert.deepEqual(pending.map((op) => [op.state, op.attempts]), [["queued", 0], ["queued", 0]]);
+  await append("c");
+  refused = false;
+  await device.setOnline(true);
+  await sees((w) => texts(w) === "a b c 1 2");
+});
+
+test("WebSocket: a subclass that takes one subprotocol, as its type says, gets version 1", async (t) => {
+  const { statuses, show } = await setUp(t, () =>
+    webSocket(cluster.gateway, class extends WebSocket {
+      constructor(url: string, protocol: string) {
+        super(url, [protocol, "key-for-a-proxy"]);
+      }
+    }));
+  await show();
+  assert.equal(statuses.all.at(-1)!.receiptsOnScreen, false);
+});
 
 test("events: a route that is missing, or whose preflight fails, leads to version 1", async (t) => {
   for (const fail of [() => new Response("", { status: 404 }), () => Promise.reject(new TypeError("CORS"))]) {
