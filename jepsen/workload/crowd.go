@@ -75,6 +75,9 @@ func NewCrowd(ctx context.Context, env *Environment, sdk *client.Client, devices
 			},
 			Store: &device.Memory{}, Dial: device.WebSocket(env.Gateways.Client, gateways...), OnEvent: p.note,
 		}
+		if i%3 == 0 {
+			p.options.Dial = p.options.Dial.Version1()
+		}
 		if err := errors.Join(c.join(ctx, p), p.prepare()); err != nil {
 			return nil, fmt.Errorf("%s joins its rooms: %w", p, err)
 		}

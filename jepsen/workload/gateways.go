@@ -56,26 +56,39 @@ func (b bearer) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // converse connects to any gateway, sends the hello, and passes each frame to take until that returns false. It also
 // ends if the gateway is silent, or sends a head: the device then gets what it has missed on its next connection.
-// hello is called only once there is a connection.
+// hello is called only once there is a connection. Every other one has version 2 of the protocol.
 func (g Gateways) converse(
-	ctx context.Context, random *rand.Rand, hello func() *pb.Hello,
+	ctx context.Context, random *rand.Rand, hello func(conn device.Conn, version2 bool) *pb.DeviceFrame,
 	take func(context.Context, device.Conn, *pb.GatewayFrame) bool,
 ) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	silence := time.AfterFunc(deviceSilence, cancel)
 	defer silence.Stop()
-	conn, err := device.WebSocket(g.signedIn(), g.pick(random))(ctx)
+	dial := device.WebSocket(g.signedIn(), g.pick(random))
+	if random.IntN(2) == 0 {
+		dial = dial.Version1()
+	}
+	conn, version2, err := dial.Negotiate(ctx)
 	if err != nil {
 		return
 	}
 	defer conn.Close()
-	go sendAndPing(ctx, conn, &pb.DeviceFrame{Request: &pb.DeviceFrame_Hello{Hello: hello()}})
+	go sendAndPing(ctx, conn, hello(conn, version2))
 	for {
 		silence.Reset(deviceSilence)
 		frame, err := conn.Receive(ctx)
-		if err != nil || frame.GetHead() != nil || !take(ctx, conn, frame) {
+		if err != nil {
 			return
+		}
+		parts := frame.GetFrames()
+		if len(parts) == 0 {
+			parts = append(parts, frame)
+		}
+		for _, part := range parts {
+			if part.GetHead() != nil || !take(ctx, conn, part) {
+				return
+			}
 		}
 	}
 }
@@ -123,7 +136,7 @@ func (w *tailing) throughGateways(ctx context.Context, done func() bool) {
 }
 
 // hello has no digests, so that only the checker stands between a wrong gateway and a run that passes.
-func (w *tailing) hello() *pb.Hello {
+func (w *tailing) hello(device.Conn, bool) *pb.DeviceFrame {
 	hello := &pb.Hello{User: fmt.Sprint("jepsen-", w.number), Device: "d"}
 	if w.Gateways.Token != "" { // all threads are its user
 		hello = &pb.Hello{Device: hello.User}
@@ -131,7 +144,7 @@ func (w *tailing) hello() *pb.Hello {
 	for name, f := range w.timelines {
 		hello.Subscribe = append(hello.Subscribe, &pb.Follow{Timeline: name, AfterSeqId: f.last})
 	}
-	return hello
+	return &pb.DeviceFrame{Request: &pb.DeviceFrame_Hello{Hello: hello}}
 }
 
 func sendAndPing(ctx context.Context, conn device.Conn, request *pb.DeviceFrame) {

@@ -209,18 +209,30 @@ func (c *caller) changeParticipant(ctx context.Context) {
 func (c *caller) write(ctx context.Context, room string, w participation.Write) participation.Write {
 	ctx, cancel := context.WithTimeout(ctx, partyPatience)
 	defer cancel()
+	w = c.begin(room, w)
+	var err error
+	w.Seq, err = send(ctx, c.gateways.api(c.rand), &w)
+	w.Outcome, w.Reason = unaryOutcome(err)
+	return c.end(w)
+}
+
+// begin gives a write its id.
+func (c *caller) begin(room string, w participation.Write) participation.Write {
 	c.writes++
 	w.ID = fmt.Sprint(c.name, ".", c.writes)
 	w.Call = participation.Call{Room: room, User: c.user, Began: c.now()}
-	var err error
-	w.Seq, err = send(ctx, c.gateways.api(c.rand), &w)
+	w.Outcome = history.Unknown
+	return w
+}
+
+// end records a write. Any goroutine may call it.
+func (c *caller) end(w participation.Write) participation.Write {
 	w.Ended = c.now()
-	w.Outcome, w.Reason = unaryOutcome(err)
 	w.Denied = w.Reason == permissionDenied
 	c.party.locked(func() {
 		c.party.record.Writes = append(c.party.record.Writes, w)
 		if w.Kind == participation.Append {
-			c.party.newest[room] = max(c.party.newest[room], w.Seq)
+			c.party.newest[w.Room] = max(c.party.newest[w.Room], w.Seq)
 		}
 	})
 	return w
@@ -240,9 +252,13 @@ func (c *caller) insist(ctx context.Context, room string, w participation.Write)
 
 const permissionDenied = "PERMISSION_DENIED"
 
+func messageOf(w *participation.Write) *pb.AppendRequest {
+	return &pb.AppendRequest{Timeline: w.Room, MessageId: w.ID, Sender: w.User, Payload: archived.Text(w.ID, nil)}
+}
+
 // send returns the SeqId of the write's entry.
 func send(ctx context.Context, api pb.TimelineServiceClient, w *participation.Write) (uint64, error) {
-	message := &pb.AppendRequest{Timeline: w.Room, MessageId: w.ID, Sender: w.User, Payload: archived.Text(w.ID, nil)}
+	message := messageOf(w)
 	if w.User == "" {
 		message.Sender = backendName
 	}

@@ -15,11 +15,16 @@ import (
 // guestSession is the longest time for which a guest's device stays at one gateway.
 const guestSession = 30 * time.Second
 
+const guestDeviceName = "d"
+
 // guestDevice follows its user's inbox and all rooms by WebSocket, and asks again for those that it is refused. It
-// takes whatever comes, so that only the checker stands between a wrong gateway and a run that passes.
+// takes whatever comes, so that only the checker stands between a wrong gateway and a run that passes. With version 2
+// of the protocol it opens the rooms, and its user writes through it.
 type guestDevice struct {
 	of   *caller
 	rand *rand.Rand
+	// history is nil until it is known. Only the goroutine of the user uses it.
+	history *pb.History
 
 	mu sync.Mutex
 	// at has the last SeqId of each timeline that has come, or was skipped with a notice.
@@ -31,12 +36,23 @@ type guestDevice struct {
 	// denied has the begin of the last subscription to each room that was denied.
 	denied map[string]time.Duration
 	inbox  []participation.Delivery
+	// referred has the entries that have come by the inbox.
+	referred map[roomEntry]bool
+	// socket is nil unless the connection has version 2. reported and confirmed are the marks of the inbox.
+	socket              *guestSocket
+	reported, confirmed uint64
+}
+
+type roomEntry struct {
+	room string
+	seq  uint64
 }
 
 func newGuestDevice(of *caller) *guestDevice {
 	return &guestDevice{
 		of: of, rand: rand.New(rand.NewPCG(of.rand.Uint64(), 0)), at: map[string]uint64{}, open: map[string]bool{},
 		latest: map[string]*participation.Subscription{}, denied: map[string]time.Duration{},
+		referred: map[roomEntry]bool{},
 	}
 }
 
@@ -58,29 +74,62 @@ func (d *guestDevice) run(ctx context.Context) {
 func (d *guestDevice) session(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(d.rand.Int64N(int64(guestSession))))
 	defer cancel()
-	hello := func() *pb.Hello {
-		clear(d.open)
-		return &pb.Hello{Device: "d", Subscribe: d.follows()}
-	}
-	d.of.gateways.converse(ctx, d.rand, hello, func(ctx context.Context, conn device.Conn, f *pb.GatewayFrame) bool {
-		d.take(f)
-		return f.GetPong() == nil || d.subscribeAgain(ctx, conn) == nil
+	defer d.dropSocket()
+	began := d.of.now()
+	d.of.gateways.converse(ctx, d.rand, d.hello, func(ctx context.Context, conn device.Conn, f *pb.GatewayFrame) bool {
+		d.takeSignal(f.GetSignal(), began)
+		return d.take(f) && (f.GetPong() == nil || d.subscribeAgain(ctx, conn) == nil)
 	})
 }
 
-func (d *guestDevice) subscribeAgain(ctx context.Context, conn device.Conn) error {
-	follows := d.follows()
-	if len(follows) == 0 {
-		return nil
-	}
-	request := &pb.DeviceFrame_Subscribe{Subscribe: &pb.Subscribe{Timelines: follows}}
-	return conn.Send(ctx, &pb.DeviceFrame{Id: 1, Request: request})
-}
-
-// follows begins a subscription to each timeline that has none.
-func (d *guestDevice) follows() (follows []*pb.Follow) {
+func (d *guestDevice) hello(conn device.Conn, version2 bool) *pb.DeviceFrame {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	clear(d.open)
+	hello := &pb.Hello{User: d.of.user, Device: guestDeviceName}
+	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_Hello{Hello: hello}}
+	if version2 {
+		d.socket = newGuestSocket(conn, d.of.now())
+		frame.Id = d.socket.nextID()
+		frame.Frames = d.requests()
+	} else {
+		hello.Subscribe = d.follows()
+	}
+	return frame
+}
+
+func (d *guestDevice) subscribeAgain(ctx context.Context, conn device.Conn) error {
+	d.mu.Lock()
+	requests := d.requests()
+	d.mu.Unlock()
+	if len(requests) == 0 {
+		return nil
+	}
+	requests[0].Frames = requests[1:]
+	return conn.Send(ctx, requests[0])
+}
+
+// requests asks for the follows: by one request in version 1. The caller holds mu.
+func (d *guestDevice) requests() (requests []*pb.DeviceFrame) {
+	subscribe := func(follows ...*pb.Follow) *pb.DeviceFrame_Subscribe {
+		return &pb.DeviceFrame_Subscribe{Subscribe: &pb.Subscribe{Timelines: follows}}
+	}
+	follows := d.follows()
+	if d.socket == nil && len(follows) > 0 {
+		return []*pb.DeviceFrame{{Id: 1, Request: subscribe(follows...)}}
+	}
+	for _, follow := range follows {
+		request := &pb.DeviceFrame{Id: d.socket.nextID(), Request: &pb.DeviceFrame_Open{Open: &pb.Open{Follow: follow}}}
+		if follow.GetTimeline() == d.of.inbox() {
+			request.Request = subscribe(follow)
+		}
+		requests = append(requests, request)
+	}
+	return requests
+}
+
+// follows begins a subscription to each timeline that has none. The caller holds mu.
+func (d *guestDevice) follows() (follows []*pb.Follow) {
 	for _, id := range append([]string{d.of.inbox()}, d.of.party.rooms...) {
 		if d.open[id] {
 			continue
@@ -90,7 +139,7 @@ func (d *guestDevice) follows() (follows []*pb.Follow) {
 		if id != d.of.inbox() {
 			d.record(id)
 			call := participation.Call{Room: id, User: d.of.user, Began: d.of.now()}
-			d.latest[id] = &participation.Subscription{Call: call, After: d.at[id]}
+			d.latest[id] = &participation.Subscription{Call: call, After: d.at[id], Open: d.socket != nil}
 		}
 	}
 	return follows
@@ -102,18 +151,13 @@ func (d *guestDevice) record(room string) {
 	}
 }
 
-func (d *guestDevice) take(frame *pb.GatewayFrame) {
+// take reports whether the connection is of further use.
+func (d *guestDevice) take(frame *pb.GatewayFrame) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now := d.of.now()
 	if messages := frame.GetMessages().GetMessages(); len(messages) > 0 {
-		id := messages[0].GetTimeline()
-		d.at[id] = messages[len(messages)-1].GetSeqId()
-		if s := d.latest[id]; s != nil {
-			s.Entries = append(s.Entries, entriesOf(messages, now)...)
-		} else {
-			d.inbox = append(d.inbox, deliveriesOf(messages, now)...)
-		}
+		d.takeMessages(messages)
 	}
 	if id, first := frame.GetTrimmed().GetTimeline(), frame.GetTrimmed().GetSeqId(); d.latest[id] != nil {
 		d.at[id] = max(d.at[id], first-1)
@@ -127,6 +171,30 @@ func (d *guestDevice) take(frame *pb.GatewayFrame) {
 			s.Denied = true
 			d.denied[id] = s.Began
 		}
+	}
+	if d.socket == nil {
+		return true
+	}
+	usable := d.takeOutcome(frame)
+	for room, s := range d.latest {
+		for d.open[room] && d.referred[roomEntry{room, d.at[room] + 1}] {
+			d.at[room]++
+			s.ByInbox = d.at[room]
+		}
+	}
+	return usable
+}
+
+func (d *guestDevice) takeMessages(messages []*pb.Message) {
+	id, now := messages[0].GetTimeline(), d.of.now()
+	d.at[id] = messages[len(messages)-1].GetSeqId()
+	if s := d.latest[id]; s != nil {
+		s.Entries = append(s.Entries, entriesOf(messages, now)...)
+		return
+	}
+	for _, delivery := range deliveriesOf(messages, now) {
+		d.inbox = append(d.inbox, delivery)
+		d.referred[roomEntry{delivery.Room, delivery.Seq}] = true
 	}
 }
 

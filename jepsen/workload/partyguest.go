@@ -45,6 +45,9 @@ func (g *guest) act(ctx context.Context) {
 		g.readRoom(ctx, room)
 	case choice < 55:
 		g.readInbox(ctx)
+	case choice < 60:
+		g.device.readMark(ctx)
+	case choice < 80 && g.device.chat(ctx, room):
 	default:
 		if w := g.write(ctx, room, participation.Write{Kind: participation.Append}); w.Outcome == history.OK {
 			own := append(g.own[room], w.Seq)

@@ -18,6 +18,8 @@ const (
 	Miss = "participant-miss"
 	// BadWrite is an entry that its writer's role did not allow, or a room that contradicts the answer to a write.
 	BadWrite = "participant-write"
+	// BadMark is a cursor that lacks a confirmed mark, or has one that nobody has reported.
+	BadMark = "participant-mark"
 )
 
 // maxAnomalies is how many anomalies of one name are described.
@@ -25,6 +27,7 @@ const maxAnomalies = 20
 
 type judge struct {
 	rooms  map[string]*room
+	writes map[string]*Write
 	found  []checker.Anomaly
 	counts map[string]int
 }
@@ -38,12 +41,22 @@ func (j *judge) add(name, room, format string, args ...any) {
 
 // Check returns the anomalies of a record, which must have the log of each room that its clients have used.
 func Check(record *Record) []checker.Anomaly {
-	j := &judge{rooms: map[string]*room{}, counts: map[string]int{}}
+	j := &judge{rooms: map[string]*room{}, writes: map[string]*Write{}, counts: map[string]int{}}
 	if !j.replay(record) {
 		return j.found // without the model of each room, nothing else can be judged
 	}
 	for i := range record.Writes {
 		j.answer(&record.Writes[i])
+		j.order(&record.Writes[i])
+	}
+	for _, m := range record.Marks {
+		if m.Stored < m.Confirmed || m.Stored > m.Reported {
+			j.add(BadMark, tidemark.InboxPrefix+m.User, "the device's mark is %d; %d was confirmed, and %d reported",
+				m.Stored, m.Confirmed, m.Reported)
+		}
+	}
+	for i := range record.Signals {
+		j.signal(&record.Signals[i])
 	}
 	for i := range record.Reads {
 		j.read(&record.Reads[i])
@@ -62,9 +75,8 @@ func Check(record *Record) []checker.Anomaly {
 
 // replay builds the model of each room, and reports whether its log consists of the recorded writes.
 func (j *judge) replay(record *Record) bool {
-	writes := map[string]*Write{}
 	for i := range record.Writes {
-		writes[record.Writes[i].ID] = &record.Writes[i]
+		j.writes[record.Writes[i].ID] = &record.Writes[i]
 	}
 	for _, name := range slices.Sorted(maps.Keys(record.Rooms)) {
 		r := &room{
@@ -73,7 +85,7 @@ func (j *judge) replay(record *Record) bool {
 		}
 		j.rooms[name] = r
 		for _, id := range record.Rooms[name].IDs {
-			w := writes[id]
+			w := j.writes[id]
 			if w == nil || w.Room != name || r.seqs[id] != 0 || w.Target > r.last() {
 				j.add(BadWrite, name, "#%d is %q, which nobody can have written there", r.last()+1, id)
 				return false
@@ -113,6 +125,18 @@ func (j *judge) answer(w *Write) {
 		j.add(BadWrite, r.name, "the %s %s has failed with %s, and is #%d", w.Kind, w.ID, w.Reason, seq)
 	case w.Kind == Append && w.User != "":
 		j.denial(&w.Call, "an append", tidemark.Writer)
+	}
+}
+
+// order finds an append that has overtaken the one that it was sent behind. Only a denial fails alone, and the lost
+// answer of an append may have been one.
+func (j *judge) order(w *Write) {
+	r, before := j.rooms[w.Room], j.writes[w.After]
+	if before == nil || r.seqs[w.ID] == 0 {
+		return
+	}
+	if seq := r.seqs[before.ID]; seq > r.seqs[w.ID] || seq == 0 && before.Reason != "" && !before.Denied {
+		j.add(BadWrite, r.name, "the append %s is #%d, and has overtaken %s", w.ID, r.seqs[w.ID], before.ID)
 	}
 }
 

@@ -64,7 +64,12 @@ func story() *Record {
 		{Call: bob(during(8), during(8), true), After: 6},
 		{Call: bob(during(11), 0, false), After: 6, Entries: []Entry{skip(11), live(11), live(12)}},
 		{Call: Call{Room: chat, User: "ann"}, After: 11, Entries: []Entry{live(12)}},
+		{Call: bob(during(3), 0, false), After: 2, Open: true, ByInbox: 5, Entries: []Entry{{Seq: 6, At: during(6)}}},
 	}
+	r.Writes[3].After = "w2"
+	r.Writes[3].Echoed = true
+	r.Marks = []Mark{{User: "bob", Confirmed: 2, Stored: 3, Reported: 4}}
+	r.Signals = []Signal{{Sent: Call{Room: chat, User: "ann"}, Got: bob(during(3), during(5), false)}}
 	r.Reads = []Read{
 		{Call: bob(during(5), during(5), false), Limit: 2, Last: 5, Entries: []Entry{live(3), live(4)}},
 		{Call: bob(late, late, false), Limit: 5, Newest: true, Last: 12, Entries: []Entry{live(11), live(12)}},
@@ -177,6 +182,7 @@ func TestLeaks(t *testing.T) {
 		{"delivered while away", "got #10 by its inbox", func(r *Record) {
 			r.Inboxes[0].Entries = slices.Insert(r.Inboxes[0].Entries, 6, reference(10, "w10"))
 		}},
+		{"a signal while away", "got a signal", func(r *Record) { r.Signals[0].Got = bob(during(8), during(9), false) }},
 		{"read while away", "at #10, and was no participant", func(r *Record) { r.Reads[0].Last = 10 }},
 		{"read from an earlier participation", "has read #3, and saw the room from #11", func(r *Record) {
 			r.Reads[1].Entries = []Entry{live(3)}
@@ -188,6 +194,9 @@ func TestMisses(t *testing.T) {
 	try(t, Miss, []variant{
 		{"a gap", "got #5 after #3", func(r *Record) {
 			r.Subscriptions[0].Entries = slices.Delete(r.Subscriptions[0].Entries, 2, 3)
+		}},
+		{"an open room leaves out what no inbox has", "got #11 after #5", func(r *Record) {
+			r.Subscriptions[4].Entries = []Entry{live(11)}
 		}},
 		{"twice", "got #12 after #12", func(r *Record) { r.push(2, live(12)) }},
 		{"a skip too far", "skip from #6 to #12", func(r *Record) {
@@ -261,7 +270,23 @@ func TestBadWrites(t *testing.T) {
 			r.Writes[12].Seq = 13
 		}},
 		{"failed and there", "has failed", func(r *Record) { r.Writes[6].Outcome = history.Fail }},
+		{"a signal of a reader", forbidden, func(r *Record) {
+			r.Signals[0] = Signal{Sent: bob(late, 0, false), Got: Call{Room: chat, User: "ann", Ended: late}}
+		}},
+		{"before its predecessor", "has overtaken w10", func(r *Record) { r.Writes[3].After = "w10" }},
+		{"behind one that may be retried", "has overtaken lost", func(r *Record) {
+			r.Writes[3].After = "lost"
+			r.Writes[12].Reason = "OVERLOADED"
+		}},
+		{"behind one without an answer", "", func(r *Record) { r.Writes[3].After = "lost" }},
 		{"by nobody", "nobody can have written", func(r *Record) { r.Rooms[chat].IDs[9] = "phantom" }},
+	})
+}
+
+func TestBadMarks(t *testing.T) {
+	try(t, BadMark, []variant{
+		{"confirmed and lost", "mark is 1", func(r *Record) { r.Marks[0].Stored = 1 }},
+		{"never reported", "mark is 5", func(r *Record) { r.Marks[0].Stored = 5 }},
 	})
 }
 

@@ -23,6 +23,8 @@ type Record struct {
 	Reads         []Read
 	Subscriptions []Subscription
 	Inboxes       []Inbox
+	Marks         []Mark
+	Signals       []Signal
 	Rooms         map[string]Log
 }
 
@@ -69,6 +71,10 @@ type Write struct {
 	Reason  string `json:",omitempty"`
 	// Seq is the acknowledged SeqId.
 	Seq uint64 `json:",omitempty"`
+	// After is the append that this one was sent behind, while that had no answer.
+	After string `json:",omitempty"`
+	// Echoed says that the answer stood for the delivery to the sender's device.
+	Echoed bool `json:",omitempty"`
 }
 
 // Entry is an entry of a room as a user has received it.
@@ -99,7 +105,21 @@ type Subscription struct {
 	Call
 	After   uint64
 	Entries []Entry
+	// Open lets it leave out what the inbox brings. ByInbox is the last entry that the device has taken from there.
+	Open    bool   `json:",omitempty"`
+	ByInbox uint64 `json:",omitempty"`
 }
+
+// Mark is a linearizable read of a device's delivered mark in its inbox.
+type Mark struct {
+	User string
+	// Stored is the answer. Confirmed and Reported are the highest marks of the device's reports before it.
+	Confirmed, Stored, Reported uint64
+}
+
+// Signal is one that a device has got. Both calls begin with their sessions, because a gateway judges a signal by the
+// rights that it has learned since then.
+type Signal struct{ Sent, Got Call }
 
 // Inbox is a part of a user's inbox.
 type Inbox struct {

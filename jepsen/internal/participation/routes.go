@@ -86,13 +86,31 @@ func (j *judge) subscription(s *Subscription) (at uint64) {
 			at = max(at, e.Seq-1)
 			continue
 		}
+		for s.Open && at+1 < e.Seq && r.guest(s.User).delivered[at+1] {
+			at++
+		}
 		if e.Seq != at+1 {
 			j.add(Miss, r.name, "%s got #%d after #%d by %s", s.User, e.Seq, at, bySubscription)
 		}
 		j.entry(r, s.User, bySubscription, e)
 		at = e.Seq
 	}
-	return at
+	return max(at, s.ByInbox)
+}
+
+// signal wants the sender to have been a writer, and the receiver a participant.
+func (j *judge) signal(s *Signal) {
+	r := j.rooms[s.Got.Room]
+	had := func(c *Call, role tidemark.ParticipantRole) bool {
+		suffices := func(then state) bool { return then.role >= role }
+		return r.guest(c.User).ever(r.reached(c.Began), r.possible(s.Got.Ended), suffices)
+	}
+	switch {
+	case r == nil || s.Sent.Room != s.Got.Room || !had(&s.Got, tidemark.Reader):
+		j.add(Leak, s.Got.Room, "%s got a signal at %v, from outside its participation", s.Got.User, s.Got.Ended)
+	case !had(&s.Sent, tidemark.Writer):
+		j.add(BadWrite, r.name, "a signal came at %v from %s, who was not allowed to", s.Got.Ended, s.Sent.User)
+	}
 }
 
 // entry judges an entry that a user has received from the room itself.
