@@ -20,6 +20,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/depth"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // sdk returns a client of the admin.
@@ -119,12 +120,28 @@ func (p puppet) do(t *testing.T, conversation, command string) string {
 }
 
 // A user has devices of the last release, of the last one without dialogs, and of the tree, in Go and in TypeScript.
-// What one of them does shows on all others and in the cluster, without a reconnect.
+// What one of them does shows on all others and in the cluster, without a reconnect. That also holds while only the
+// gateway or only the nodes are upgraded.
 func TestDevicesOfTheLastReleaseShareDialogs(t *testing.T) {
 	t.Parallel()
-	c := describe(t, today(t), today(t), 1)
+	old := released(t, Baseline())
+	for name, programs := range map[string]struct{ nodes, gateway string }{
+		"new servers": {today(t), today(t)},
+		"old gateway": {today(t), old},
+		"old nodes":   {old, today(t)},
+	} {
+		t.Run(name, func(t *testing.T) { testSharedDialogs(t, programs.nodes, programs.gateway) })
+	}
+}
+
+func testSharedDialogs(t *testing.T, nodes, gatewayProgram string) {
+	c := describe(t, nodes, today(t), 1)
 	c.start()
-	_, gateway := c.startGateway()
+	at := must(localcluster.FreeAddresses(2))(t)
+	process := must(localcluster.StartGateway(within(t), gatewayProgram, c.dir, "g1", at[0], at[1],
+		"--endpoints", c.Nodes[0].Listen))(t)
+	defer process.Kill()
+	gateway := c.url(at[0])
 	sdk, devices := c.sdk(), map[string]puppet{}
 	allDialogs(t, sdk, "bob")
 	for store, build := range devicePrograms {
@@ -151,6 +168,10 @@ func TestDevicesOfTheLastReleaseShareDialogs(t *testing.T) {
 			{command: "append", read: 1, unread: 1, muted: true},
 			{command: "mute 0", read: 1, unread: 1},
 			{command: "clear 0", read: 1},
+			{command: "open 0", read: 1},
+			{command: "burst 10", read: 1},
+			{command: "append", read: 1, unread: 1},
+			{command: "read 14", read: 14},
 		} {
 			if step.command == "append" {
 				c.cli("append %s hello --sender alice --fan-out", id)
@@ -172,22 +193,42 @@ func TestDevicesOfTheLastReleaseShareDialogs(t *testing.T) {
 				return nil
 			})
 		}
+		var burst string
+		for m, err := range sdk.Messages(within(t), tidemark.TimelineID(id)) {
+			if check(t, err); m.Sender == "bob#"+actor {
+				burst += string(m.Payload)
+			}
+		}
+		if burst != "0123456789" {
+			t.Errorf("the burst of %s has become %q", actor, burst)
+		}
 	}
 }
 
-// The model of the whole product passes when its tablets run the last device layer that has no dialogs. An overlay
-// adds those sources to the tree as another package.
+// The model of the whole product passes when one device of each user runs a released device layer.
 func TestModelWithReleasedDevices(t *testing.T) {
 	t.Parallel()
+	t.Run("tablets without dialogs", func(t *testing.T) { testModel(t, lastWithoutDialogs, true) })
+	t.Run("tablets", func(t *testing.T) { testModel(t, Baseline(), true) })
+	t.Run("phones", func(t *testing.T) { testModel(t, Baseline(), false) })
+}
+
+// testModel adds the device layer of a release to the tree as another package, by an overlay. The tablets of the model
+// import that, or else the phones do.
+func testModel(t *testing.T, release Commit, tablets bool) {
 	const model, added = "cmd/tidemark/internal/model", "internal/releaseddevice"
-	dir, tablets := t.TempDir(), inTree(t, model, "tablets_test.go")
-	replaced := map[string]string{tablets: filepath.Join(dir, "tablets_test.go")}
-	before, after, found := strings.Cut(string(must(os.ReadFile(tablets))(t)), `"tidemark/device"`)
-	if !found {
-		t.Fatalf("%s does not import the device layer", tablets)
+	dir, replaced := t.TempDir(), map[string]string{}
+	for _, file := range must(filepath.Glob(inTree(t, model, "*_test.go")))(t) {
+		before, after, found := strings.Cut(string(must(os.ReadFile(file))(t)), `"tidemark/device"`)
+		if name := filepath.Base(file); found && tablets == (name == "tablets_test.go") {
+			replaced[file] = filepath.Join(dir, name)
+			check(t, os.WriteFile(replaced[file], []byte(before+`"tidemark/`+added+`"`+after), 0o600))
+		}
 	}
-	check(t, os.WriteFile(replaced[tablets], []byte(before+`"tidemark/`+added+`"`+after), 0o600))
-	for _, file := range must(filepath.Glob(filepath.Join(sources(t, lastWithoutDialogs), "device", "*.go")))(t) {
+	if len(replaced) == 0 {
+		t.Fatalf("these devices of %s do not import the device layer", model)
+	}
+	for _, file := range must(filepath.Glob(filepath.Join(sources(t, release), "device", "*.go")))(t) {
 		replaced[inTree(t, added, filepath.Base(file))] = file
 	}
 	overlay := filepath.Join(dir, "overlay.json")

@@ -16,7 +16,8 @@ import (
 	"tidemark/internal/testbed/localcluster"
 )
 
-// The users of a messenger get each message once and in order, also if only the gateway or only the nodes are upgraded.
+// The users of a messenger get each message once and in order, also if only some of the devices, the gateway and the
+// nodes are upgraded.
 func TestGatewaysAndNodesOfReleases(t *testing.T) {
 	t.Parallel()
 	for _, release := range builtReleases() {
@@ -27,9 +28,15 @@ func TestGatewaysAndNodesOfReleases(t *testing.T) {
 }
 
 func testGatewaysAndNodes(t *testing.T, old string) {
-	for name, programs := range map[string]struct{ nodes, gateway string }{
-		"old gateway": {today(t), old},
-		"old nodes":   {old, today(t)},
+	for name, programs := range map[string]struct {
+		nodes, gateway, devices string
+		// reports says that the devices must have spoken version 2 of the protocol.
+		reports bool
+	}{
+		"old gateway":        {today(t), old, today(t), false},
+		"old nodes":          {old, today(t), today(t), true},
+		"only a new gateway": {old, today(t), released(t, Baseline()), false},
+		"old devices":        {today(t), today(t), released(t, Baseline()), false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, rush := startMessenger(t, programs.nodes)
@@ -42,8 +49,12 @@ func testGatewaysAndNodes(t *testing.T, old string) {
 			for _, node := range c.Nodes {
 				metrics = append(metrics, node.HTTPListen)
 			}
-			output(t, c.dir, c.client, append(rush, "--users", "20", "--online", "12", "--conversations", "6",
-				"--rates", "40", "--duration", "1s", "--gateway-urls", c.url(at[0]), "--http", strings.Join(metrics, ","))...)
+			figures := output(t, c.dir, programs.devices, append(rush, "--users", "20", "--online", "12",
+				"--conversations", "6", "--rates", "40", "--duration", "1s", "--gateway-urls", c.url(at[0]),
+				"--http", strings.Join(metrics, ","), "--output", "json")...)
+			if programs.reports && !strings.Contains(figures, `"report"`) {
+				t.Errorf("the devices have sent no report: %s", figures)
+			}
 		})
 	}
 }

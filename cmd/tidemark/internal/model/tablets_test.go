@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 
 	"tidemark"
 	"tidemark/device"
@@ -64,9 +65,19 @@ func (t *tablet) judge(w *world) {
 	if r := w.live.rooms[t.screen]; r != nil && r.has(t.user) {
 		await(func() error {
 			shown := now(t.Window(w.ctx, string(r.id), 0, math.MaxInt)).Messages
+			shown = slices.DeleteFunc(shown, func(m *pb.Message) bool { // 418f1f6 takes reactions for messages
+				return t.knowsNoTags() && tidemark.TagsOf(m.GetAttributes()).IsReaction()
+			})
 			return r.compareShown(string(t.user)+"#tablet", shown, r.visible(r.members[t.user]))
 		})
 	}
+}
+
+func (t *tablet) knowsNoTags() bool {
+	_, knows := any(t.Device).(interface {
+		MarkTagRead(timeline, tag string, seq uint64) error
+	})
+	return !knows
 }
 
 func (t *tablet) show(w *world, r *room) {

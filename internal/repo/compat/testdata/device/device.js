@@ -96,6 +96,13 @@ async function obey(device) {
   const verbs = {
     read: (id, seq) => device.markRead(id, seq),
     unread: (id, seq) => device.markUnread(id, seq),
+    open: (id) => device.follow(id, Priority.OnScreen),
+    burst: async (id, count) => {
+      await device.setOnline(false);
+      for (let i = 0; i < count; i++) await device.send(id, { payload: String(i) });
+      await device.setOnline(true);
+      await until(device, (w) => w.pending.length === 0, id);
+    },
     clear: (id) => device.clear(id),
     hide: (id) => device.hide(id),
     mute: (id, on) => (hasDialogs ? device.mute(id, on === 1) : device.set("mute/" + id, String(on === 1))),

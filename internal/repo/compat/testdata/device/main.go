@@ -116,6 +116,15 @@ func obey(d *device.Device) {
 			check(d.MarkRead(id, number))
 		case "unread":
 			check(marks.MarkUnread(id, number))
+		case "open":
+			check(d.Follow(id, device.OnScreen))
+		case "burst":
+			d.SetOnline(false)
+			for i := range number {
+				must(d.Send(id, device.Content{Payload: fmt.Append(nil, i)}))
+			}
+			d.SetOnline(true)
+			await(d, id, func(w device.Window) bool { return len(w.Pending) == 0 })
 		case "clear":
 			check(marks.Clear(id))
 		case "hide":
