@@ -1,6 +1,8 @@
 package gateway
 
 import (
+	"slices"
+
 	"tidemark"
 	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
@@ -17,9 +19,8 @@ func (r request) joinsAct() bool {
 	case *pb.DeviceFrame_Sync:
 		return len(asked.Sync.GetAcks()) == 0 && !r.GetAcceptWithheld()
 	case *pb.DeviceFrame_Verify, *pb.DeviceFrame_ListCursors, *pb.DeviceFrame_ListParticipants,
-		*pb.DeviceFrame_ListDialogs, *pb.DeviceFrame_SyncDialogs, *pb.DeviceFrame_CountTags:
-		return !r.GetAcceptWithheld()
-	case *pb.DeviceFrame_Open, *pb.DeviceFrame_Subscribe, *pb.DeviceFrame_Unsubscribe, *pb.DeviceFrame_Ping:
+		*pb.DeviceFrame_ListDialogs, *pb.DeviceFrame_SyncDialogs, *pb.DeviceFrame_CountTags,
+		*pb.DeviceFrame_Open, *pb.DeviceFrame_Subscribe, *pb.DeviceFrame_Unsubscribe, *pb.DeviceFrame_Ping:
 		return true
 	}
 	return false
@@ -33,9 +34,8 @@ type act struct {
 	calls   []readCall
 	// timelines need permits.
 	timelines []tidemark.TimelineID
-	// greets says that the first step must be a hello. changes and removals are the counts from before the read.
-	greets            bool
-	changes, removals uint64
+	// greets says that the first step must be a hello.
+	greets bool
 }
 
 // step is one request of an act.
@@ -46,9 +46,11 @@ type step struct {
 	call int
 }
 
+func (st step) subscribes() bool { return st.GetOpen() != nil || st.GetSubscribe() != nil }
+
 // newAct takes the requests that go with a first one. Only the worker calls it.
 func (s *session) newAct(first request) *act {
-	a := &act{session: s, greets: s.user == "", changes: s.changes(), removals: s.gateway.removals.Load()}
+	a := &act{session: s, greets: s.user == ""}
 	a.steps = []step{{request: first}}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -83,6 +85,7 @@ func (a *act) greet(hello *pb.Hello) error {
 	if err := s.takeHello(hello); err != nil {
 		return err
 	}
+	before := g.heard()
 	a.read(hello.GetUser())
 	who := &pb.WhoAmIResponse{Principal: hello.GetUser()}
 	if first.call >= 0 {
@@ -96,13 +99,11 @@ func (a *act) greet(hello *pb.Hello) error {
 	}
 	s.cork(true)
 	defer s.cork(false)
-	welcome, err := s.enter(who, hello.GetDevice(), hello.GetAppVersion(), a.changes)
+	welcome, err := s.enter(who, hello.GetDevice(), hello.GetAppVersion(), before.access)
 	if err != nil {
 		return err
 	}
-	if g.removals.Load() != a.removals { // it could not find a session without a user
-		s.removals.Add(1)
-	}
+	a.makeUpFor(before)
 	first.answer.Content = &pb.GatewayFrame_Welcome{Welcome: welcome}
 	s.mu.Lock()
 	s.out.addFirst(newFrame(first.answer))
@@ -113,6 +114,26 @@ func (a *act) greet(hello *pb.Hello) error {
 	a.finish(a.steps[1:])
 	defer s.permits.dropUsed()
 	return s.subscribeToBroadcast()
+}
+
+// heard counts the changes that a gateway has passed to its sessions.
+type heard struct{ access, removals, allDialogs uint64 }
+
+func (g *Gateway) heard() heard {
+	return heard{g.accessChanges.Load(), g.removals.Load(), g.allDialogs.Load()}
+}
+
+// makeUpFor acts on the changes during the read of a hello, which could not find a session without a user. The leader
+// makes up for the notices that name the user.
+func (a *act) makeUpFor(before heard) {
+	s, g := a.session, a.session.gateway
+	now := g.heard()
+	if now.removals != before.removals {
+		s.removals.Add(1)
+	}
+	if access := now.access != before.access; len(a.steps) > 1 && (access || now.allDialogs != before.allDialogs) {
+		g.named.add([]*session{s}, access)
+	}
 }
 
 // read asks the node all that the steps need.
@@ -171,6 +192,9 @@ func (a *act) needPermit(timeline string) {
 // finish has steps take effect, and answers them.
 func (a *act) finish(steps []step) {
 	s := a.session
+	if slices.ContainsFunc(steps, step.subscribes) { // also if it is not done: a join would not end a kept refusal
+		defer func() { s.permits.used = true }()
+	}
 	for i := range steps {
 		st := &steps[i]
 		if st.call < 0 {

@@ -183,11 +183,12 @@ func (otherHistory) Unwrap() error { return tidemark.ErrStale }
 // mayGoOn returns nil if the holder of a token may still follow a timeline from a SeqId on. It also judges the receipts
 // of an open conversation anew.
 func (s *session) mayGoOn(ctx context.Context, token string, id tidemark.TimelineID, first tidemark.SeqID) error {
+	sub := s.subscriptionTo(id) // a later one may have a newer permit than this answer
 	d, err := s.gateway.may(ctx, token, tidemark.VerbTail, id)
 	receipts := !s.gateway.cluster.secure || s.gateway.showsReceipts(&d)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if sub := s.subscriptions.find(id); sub != nil && sub.screen != nil {
+	if sub != nil && sub.screen != nil {
 		sub.screen.receipts = receipts
 	}
 	if !receipts {
@@ -242,7 +243,7 @@ func (s *session) deny(timeline tidemark.TimelineID, why error) {
 // so the device must fetch them. The caller holds mu.
 func (s *session) retellOpen() {
 	for _, sub := range s.subscriptions {
-		if sub.screen == nil || len(sub.screen.byInbox) == 0 {
+		if sub.screen == nil || sub.isInbox {
 			continue
 		}
 		if sub.screen.byInbox = nil; sub.progress.last > 0 {

@@ -112,5 +112,6 @@ func (own *echo) merged(answer *frame) *frame {
 		Id: answer.content.GetId(), Content: &pb.GatewayFrame_Append{Append: short}, Echo: told,
 	})
 	f.echoed = page
+	f.plain = answer
 	return f
 }

@@ -20,8 +20,9 @@ type frame struct {
 	content *pb.GatewayFrame
 	page    *page
 	parts   []*frame
-	// echoed is the page that an answer stands for, or nil.
+	// echoed is the page that an answer stands for, or nil. plain is then the answer without its echo.
 	echoed *page
+	plain  *frame
 	// size is about the memory that the frame holds.
 	size int
 

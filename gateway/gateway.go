@@ -121,6 +121,8 @@ type Gateway struct {
 	// accessChanges counts the changes of access that the gateway has heard of, and removals those of participants.
 	accessChanges, removals atomic.Uint64
 	trail                   trailReader
+	// allDialogs counts the notices for everybody.
+	allDialogs atomic.Uint64
 	// checks has a token for each question about a change of access that is in flight.
 	checks  chan struct{}
 	workers workers.Pool

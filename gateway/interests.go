@@ -46,6 +46,13 @@ func (n *interests) count(timeline string) int {
 	return n.counts[timeline]
 }
 
+// timelines returns the number of those that have a reason.
+func (n *interests) timelines() int {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return len(n.counts)
+}
+
 // restart makes all interests untold if a new leader listens, and otherwise stops keeping changes.
 func (n *interests) restart(listens bool) {
 	n.mu.Lock()

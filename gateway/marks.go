@@ -119,8 +119,8 @@ func itemsOf(report *pb.Report, outcome *pb.ReportFailed) (stored, read []*pb.Ac
 		if mark.GetStoredSeqId() > 0 {
 			stored = append(stored, &pb.AckItem{Timeline: mark.GetTimeline(), DeliveredSeqId: &mark.StoredSeqId})
 		}
-		if mark.GetReadSeqId() > 0 {
-			read = append(read, &pb.AckItem{Timeline: mark.GetTimeline(), ReadSeqId: &mark.ReadSeqId})
+		if mark.GetReadSeqId() > 0 { // marks.expected keeps the item, which must not keep the mark's unknown fields
+			read = append(read, &pb.AckItem{Timeline: mark.GetTimeline(), ReadSeqId: new(mark.GetReadSeqId())})
 		}
 	}
 	return stored, read, nil

@@ -53,7 +53,10 @@ func (g *Gateway) passNotices(response *pb.AttachResponse, first bool) {
 	}
 }
 
-func (g *Gateway) noticeAll() { g.everybody.add(g.sessionsOfAll(nil), false) }
+func (g *Gateway) noticeAll() {
+	g.allDialogs.Add(1)
+	g.everybody.add(g.sessionsOfAll(nil), false)
+}
 
 // noticeWhileDetached keeps devices up to date at a gateway that cannot attach, as when it lacks the grant.
 func (g *Gateway) noticeWhileDetached() {

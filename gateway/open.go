@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"tidemark"
@@ -24,6 +25,8 @@ var errTooManyOpen = fmt.Errorf("%w: a session has at most %d open conversations
 
 // screen is what an open conversation has beyond a subscription. session.mu guards it.
 type screen struct {
+	// watched says that the gateway hears the receipts. It never changes.
+	watched bool
 	// receipts says that the user may see the marks of others.
 	receipts bool
 	// signals says that the user may send some, for as long as session.doubted returns judgedAt.
@@ -81,7 +84,6 @@ func (s *session) open(asked *pb.Open, marks *readCall, answer *pb.GatewayFrame)
 	for _, timeline := range asked.GetClose() {
 		s.unsubscribe(tidemark.TimelineID(timeline))
 	}
-	s.permits.used = true
 	// A conversation opens without marks if it does not exist yet, or if the user may only follow it.
 	if marks.err != nil && !isFinal(g.door.Problem(marks.err)) {
 		return marks.err
@@ -89,6 +91,7 @@ func (s *session) open(asked *pb.Open, marks *readCall, answer *pb.GatewayFrame)
 	s.askPermits(sub.timeline)
 	permit := s.permits.find(sub.timeline)
 	sub.screen = &screen{
+		watched:  g.mayWatchMore(1) && !strings.HasPrefix(string(sub.timeline), tidemark.PresencePrefix),
 		receipts: g.showsReceipts(&permit.Decision),
 		signals:  permit.Allowed().Has(tidemark.VerbAppend), judgedAt: s.permits.doubted,
 	}

@@ -80,7 +80,7 @@ func (g *Gateway) sendGathered() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for timeline, byReader := range g.gathered {
-		w := g.watched[timeline]
+		w, open := g.watched[timeline], g.screens.of(timeline)
 		for receipts := range slices.Chunk(slices.Collect(maps.Values(byReader)), frameReceipts) {
 			f := receiptsFrame(receipts)
 			if w != nil {
@@ -88,7 +88,7 @@ func (g *Gateway) sendGathered() {
 					s.sendIfRoom(f)
 				}
 			}
-			for _, sub := range g.screens.of(timeline) {
+			for _, sub := range open {
 				if !w.has(sub.session) {
 					sub.offerReceipts(f)
 				}
@@ -114,7 +114,7 @@ func (sub *subscription) offerReceipts(f *frame) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if sub.screen.receipts && s.subscriptions.find(sub.timeline) == sub && s.out.hasRoom() {
+	if sub.screen.receipts && s.subscriptions.find(sub.timeline) == sub && s.out.hasSpareRoom() {
 		s.enqueue(f)
 	}
 }

@@ -37,6 +37,9 @@ type sendQueue struct {
 
 func (q *sendQueue) hasRoom() bool { return q.unsent < maxUnsentBytes }
 
+// hasSpareRoom is for frames that may be lost, and must not take the room of messages.
+func (q *sendQueue) hasSpareRoom() bool { return q.unsent < maxUnsentBytes/2 }
+
 // add queues a frame, whatever waits. A confirmation replaces one that it follows.
 func (q *sendQueue) add(f *frame) {
 	if n := len(q.frames); n > 0 && f.content.GetConfirmed() > 0 && q.frames[n-1].content.GetConfirmed() > 0 {
@@ -123,8 +126,13 @@ func (q *sendQueue) forget(sub *subscription) {
 	q.endCatchUp(sub)
 }
 
-// remove drops frames that the device may no longer have.
+// remove drops frames that the device may no longer have. An echo of such a frame becomes a plain answer.
 func (q *sendQueue) remove(forbidden func(*frame) bool) {
+	for i, f := range q.frames {
+		if f.echoed != nil && forbidden(&frame{page: f.echoed}) {
+			q.frames[i] = f.plain
+		}
+	}
 	q.frames = slices.DeleteFunc(q.frames, forbidden)
 	maps.DeleteFunc(q.presence, func(_ string, f *frame) bool { return forbidden(f) })
 }

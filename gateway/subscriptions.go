@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"slices"
-	"strings"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -57,7 +56,7 @@ func (g *Gateway) countInterest(sub *subscription, delta int) {
 	if sub.timeline.HasDialogs() {
 		g.attachment.follows.add(string(sub.timeline), delta)
 	}
-	if sub.screen != nil && !strings.HasPrefix(string(sub.timeline), tidemark.PresencePrefix) {
+	if sub.screen != nil && sub.screen.watched {
 		g.attachment.watches.add(string(sub.timeline), delta)
 		g.screens.set(sub, delta > 0)
 	}

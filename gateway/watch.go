@@ -125,9 +125,14 @@ func (g *Gateway) mayWatch(token string, wish *pb.Watch) ([]string, error) {
 	return slices.Compact(allowed), nil
 }
 
+// mayWatchMore keeps watches and open conversations together below what makes the leader end the attachment.
+func (g *Gateway) mayWatchMore(timelines int) bool {
+	return g.attachment.watches.timelines()+timelines <= tidemark.MaxGatewayWatches
+}
+
 // replaceWatches is setWatches within the gateway's limit, for a session that is still open.
 func (g *Gateway) replaceWatches(s *session, allowed []string, merges bool) error {
-	if added := len(allowed) - len(s.watches); added > 0 && len(g.watched)+added > tidemark.MaxGatewayWatches {
+	if added := len(allowed) - len(s.watches); added > 0 && !g.mayWatchMore(added) {
 		return fmt.Errorf("%w: the sessions of this gateway watch too much", tidemark.ErrOverloaded)
 	}
 	if _, open := g.sessions[s]; open {
