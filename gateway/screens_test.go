@@ -102,6 +102,11 @@ func TestAMessageReachesASessionOnce(t *testing.T) {
 		again.wants("welcome; done; opened ann=0/0 bob=0/0; messages inbox/bob:1 inbox/bob:2 inbox/bob:3; caught_up; " +
 			"messages conv/1:2; caught_up")
 
+		again.send(`"open": {"follow": {"timeline": "conv/1"}}, ` +
+			`"frames": [{"id": 9, "subscribe": {"timelines": [{"timeline": "inbox/bob", "after_seq_id": 1}]}}]`)
+		again.wants("opened ann=0/0 bob=0/0; done; messages inbox/bob:2 inbox/bob:3; caught_up; " +
+			"messages conv/1:2; caught_up")
+
 		must.Get(w.sdk.SetParticipants(within(t), "conv/1", tidemark.ParticipantChange{FanOut: new(false)}))
 		ann.send(echoedFrame, "conv/1", "d", "ann")
 		ann.wants("append 4 echo 0")
@@ -246,6 +251,11 @@ func TestTypingGoesByThePermitOfTheOpenConversation(t *testing.T) {
 		ann.write(typingFrame, "ann")
 		bob.wants("")
 		cat.wants("")
+
+		ann.send(`"open": {"follow": {"timeline": "conv/1"}}`)
+		ann.story()
+		ann.write(typingFrame, "ann")
+		bob.wants("")
 	})
 }
 
@@ -262,6 +272,8 @@ func TestAnOpenConversationFollowsAccess(t *testing.T) {
 		ann.wants("")
 		ann.send(`"open": {"follow": {"timeline": "conv/1", "after_seq_id": 3}}`)
 		ann.wants("opened ann=0/0; caught_up")
+		must.Get(w.sdk.Ack(within(t), "bob", client.AckItem{Timeline: "conv/1", Read: 2}))
+		ann.wants("")
 		readAfter(tidemark.ParticipantChange{PrivateReadMarks: new(false)}, 2)
 		ann.story()
 		ann.send(`"open": {"follow": {"timeline": "conv/1", "after_seq_id": 3}}`)
