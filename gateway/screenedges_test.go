@@ -86,7 +86,8 @@ func TestTheReceiptsOfACrowdLeaveRoomForMessages(t *testing.T) {
 		s.cork(true)
 		w.site.mu.Lock()
 		for i := range 10_000 {
-			w.site.passReceipt(&pb.Receipt{Timeline: "conv/1", Reader: "user-" + strconv.Itoa(i) + "#phone", ReadSeqId: 1})
+			reader := "user-" + strconv.Itoa(i) + "#phone"
+			w.site.passReceipt(&pb.Receipt{Timeline: "conv/1", Reader: reader, ReadSeqId: 1})
 		}
 		w.site.mu.Unlock()
 		time.Sleep(time.Second)

@@ -134,7 +134,8 @@ func TestAReportIsConfirmedOnALaterFrame(t *testing.T) {
 		w.append("conv/1", 3, 1)
 		ann.story()
 		bob.story()
-		const report = `"report": {"number": %d, "marks": [{"timeline": "conv/1", "stored_seq_id": 3, "read_seq_id": %[1]d}]}`
+		const report = `"report": {"number": %d, ` +
+			`"marks": [{"timeline": "conv/1", "stored_seq_id": 3, "read_seq_id": %[1]d}]}`
 		before := bob.frames
 		bob.write(report, 1)
 		if bob.wants("confirmed 1"); bob.frames != before+1 {
