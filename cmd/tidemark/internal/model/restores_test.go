@@ -58,7 +58,10 @@ func restoreInPlace(w *world) bool {
 		return false
 	}
 	lost := w.live
-	writeOn := pick(w, w.phones).writeIntoOutage(w)
+	var writers []func()
+	for _, p := range w.phones {
+		writers = append(writers, p.writeIntoOutage(w))
+	}
 	w.log(lost, "is lost, and restored from backup %d", len(chain))
 	for _, p := range w.phones {
 		p.noteLoss(w, lost, chain[len(chain)-1].reference)
@@ -75,7 +78,9 @@ func restoreInPlace(w *world) bool {
 	w.gateway.stop()
 	w.backend.stopHook()
 	lost.destroy()
-	writeOn()
+	for _, writeOn := range writers {
+		writeOn()
+	}
 	w.backups = nil
 	w.live = startSite(w, w.nodes, chain)
 	w.live.signIn(w)

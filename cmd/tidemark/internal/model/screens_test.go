@@ -73,10 +73,12 @@ func (p *phone) queueBurst(w *world, r *room, burst []entry) {
 // writeIntoOutage sends the first message of a burst to a cluster that is about to be lost. The returned function
 // queues the others. They could leave with the next hello, but must follow the first one, and reach no new reader.
 func (p *phone) writeIntoOutage(w *world) (rest func()) {
-	r, burst := w.someRoom(w.live), newBurst(w)
-	if !p.online || r.refusalOfWrite(p.user) != nil {
+	isClosed := func(id roomID) bool { return w.live.rooms[id].refusalOfWrite(p.user) != nil }
+	rooms := slices.DeleteFunc(slices.Clone(roomIDs), isClosed)
+	if !p.online || len(rooms) == 0 {
 		return func() {}
 	}
+	r, burst := w.live.rooms[pick(w, rooms)], newBurst(w)
 	burst[0].sender = p.reader()
 	w.log(w.live, "%s sends %s to %s", p, burst[0].text, r.id)
 	check(p.submit(appendOf(r, burst[0])))
