@@ -96,7 +96,9 @@ func (w *followerWatch) look(leaderLast uint64, infos map[string]peer.Info) map[
 	next := map[string]followerProgress{}
 	for id, info := range infos {
 		now := followerProgress{last: info.LastIndex}
-		if before, ok := w.seen[id]; ok && before.last == info.LastIndex && info.LastIndex < leaderLast {
+		// A former leader may be sending it a snapshot, which a restart would discard.
+		due := info.LastIndex < leaderLast && !info.ReceivesSnapshot
+		if before, ok := w.seen[id]; ok && before.last == info.LastIndex && due {
 			now.stood = before.stood + 1
 		}
 		next[id] = now

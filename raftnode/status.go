@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog/cluster"
+	"tidemark/raftnode/internal/reads"
 )
 
 // role returns Raft's state as Status and Info report it.
@@ -32,12 +33,16 @@ func (n *Node) Ready() error {
 	if n.stopping.Load() {
 		return tidemark.ErrStopping
 	}
-	if err := n.formation.notMember(); err != nil {
-		return err
-	}
 	behind := n.pace.behind()
 	if _, receiving := n.arrival.progress(); receiving && behind != nil {
 		return behind // the node learns of no leader meanwhile
+	}
+	if err := n.formation.notMember(); err != nil {
+		// A leader sends only to members. A new one learns that it is one near the end of the log.
+		if n.Staleness() == reads.Never && time.Since(n.raft.LastContact()) < n.cfg.stallTime() {
+			return cmp.Or(behind, err)
+		}
+		return err
 	}
 	if _, id := n.raft.LeaderWithID(); id == "" {
 		if distant := n.elections.TooDistant(); distant != nil {

@@ -1,12 +1,14 @@
 package raftnode
 
 import (
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"tidemark"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/peer"
 )
@@ -208,6 +210,44 @@ func TestStatusShowsATransfer(t *testing.T) {
 			t.Errorf("after the transfer: %+v", m)
 		}
 	})
+}
+
+// The manual tells operators to remove or to stop a node that says that it is no member.
+func TestANewMemberSaysThatItCatchesUp(t *testing.T) {
+	t.Parallel()
+	bubble.Subtest(t, "by a snapshot", func(t *testing.T) {
+		c := newSlowCluster(t, 1, nil)
+		if err := c.joinSlowly().Ready(); !errors.Is(err, tidemark.ErrNotCaughtUp) {
+			t.Errorf("it says: %v", err)
+		}
+		c.allKeepUp()
+	})
+	bubble.Subtest(t, "by the log", func(t *testing.T) {
+		c := newSlowCluster(t, 1, func(cfg *Config) { cfg.TrailingTime = time.Hour })
+		c.store(200, 4000)
+		leader, joined := c.leader(), c.join("new")
+		c.slowDown(joined, linkRate)
+		if err := leader.AddMember(testContext(t), joined.id, joined.address); err != nil {
+			t.Fatal(err)
+		}
+		c.within(time.Minute, "entries arrive", func() bool { return joined.logs.LastIndex() > 0 })
+		if err := joined.Ready(); !errors.Is(err, tidemark.ErrNotCaughtUp) {
+			t.Errorf("it says: %v", err)
+		}
+		c.allKeepUp()
+	})
+}
+
+func TestTheReceiverOfAnotherLeadersSnapshotIsNotStalled(t *testing.T) {
+	t.Parallel()
+	var watch followerWatch
+	var stalled map[string]bool
+	for range stalledChecks + 1 {
+		stalled = watch.look(100, map[string]peer.Info{"receives": {ReceivesSnapshot: true}, "stands": {}})
+	}
+	if stalled["receives"] || !stalled["stands"] {
+		t.Errorf("stalled: %v", stalled)
+	}
 }
 
 func TestInstallsInARowRaiseTheAlarmHoweverLongTheyTake(t *testing.T) {
