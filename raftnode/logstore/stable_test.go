@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -49,6 +50,34 @@ func TestTheLastRemovalSurvivesCutsAndRestarts(t *testing.T) {
 		mustAppend(t, s, 8, 9, 2)
 		if got, err := reopen(t, reopen(t, s)).Stable().GetUint64(key); got != index || err != nil {
 			t.Errorf("the last removal is %d (%v), want %d", got, err, uint64(index))
+		}
+	})
+}
+
+// markDisk knows whether a power failure could take the last write of the mark.
+type markDisk struct{ dirty atomic.Bool }
+
+func (d *markDisk) Wrote(path string, _ int64, _ int) {
+	if filepath.Base(path) == markName {
+		d.dirty.Store(true)
+	}
+}
+
+func (d *markDisk) Sync(path string, sync func() error) error {
+	if filepath.Base(path) == markName {
+		d.dirty.Store(false)
+	}
+	return sync()
+}
+
+func TestTheLastRemovalIsSyncedBeforeItIsShown(t *testing.T) {
+	t.Parallel()
+	forKinds(t, func(t *testing.T, o Options) {
+		disk := &markDisk{}
+		o.Disk = disk
+		err := mustOpen(t, o).Stable().SetUint64([]byte(stablekey.LastRemoval), 5)
+		if err != nil || disk.dirty.Load() {
+			t.Errorf("the write returns %v, and the mark is not synced", err)
 		}
 	})
 }

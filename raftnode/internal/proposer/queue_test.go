@@ -233,6 +233,21 @@ func TestAnInterruptedGroupHasAnUnknownOutcome(t *testing.T) {
 	})
 }
 
+// The caller retries the refused command, which would then follow its later ones.
+func TestAPipelineEndsWhenAStallRefusesItsCommand(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := startWeighingWith(t, 1)
+		pipeline := w.NewPipeline()
+		refused := pipeline.ProposeAsync([]byte("earlier"))
+		w.RefuseQueued(tidemark.ErrNoLeader)
+		wantError(t, refused.(*Pending), tidemark.ErrNoLeader)
+		pipeline.ProposeAsync([]byte("later"))
+		w.call("other")
+		w.wantEntries("other")
+	})
+}
+
 func TestANewLeaderWeighsAgainWhenItHasCaughtUp(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
