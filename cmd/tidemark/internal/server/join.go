@@ -34,8 +34,7 @@ func (s *server) join(ctx context.Context, raft *raftnode.Node) {
 	if len(s.cfg.Join) == 0 {
 		return
 	}
-	var lastError string
-	var reported time.Time
+	var reports joinReports
 	ticker := time.NewTicker(joinInterval)
 	defer ticker.Stop()
 	for {
@@ -43,9 +42,8 @@ func (s *server) join(ctx context.Context, raft *raftnode.Node) {
 		if done {
 			return
 		}
-		if err != nil && ctx.Err() == nil && (err.Error() != lastError || time.Since(reported) > joinReportInterval) {
+		if err != nil && ctx.Err() == nil && reports.due(err, time.Now()) {
 			s.logger.Warn("not a voter yet", "error", err)
-			lastError, reported = err.Error(), time.Now()
 		}
 		select {
 		case <-ctx.Done():
@@ -53,6 +51,23 @@ func (s *server) join(ctx context.Context, raft *raftnode.Node) {
 		case <-ticker.C:
 		}
 	}
+}
+
+// joinReports decides which failures of a join are logged: each new reason, and the same one now and then.
+type joinReports struct {
+	reason string
+	at     time.Time
+}
+
+func (r *joinReports) due(err error, now time.Time) bool {
+	if errors.Is(err, tidemark.ErrMemberNotReady) {
+		err = tidemark.ErrMemberNotReady // its text has the lag, which changes with each write
+	}
+	if err.Error() == r.reason && now.Sub(r.at) <= joinReportInterval {
+		return false
+	}
+	*r = joinReports{err.Error(), now}
+	return true
 }
 
 // joinStepAnew takes a step over new connections, so that no address of a name is the only one to be asked.
