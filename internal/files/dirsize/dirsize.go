@@ -7,13 +7,14 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 )
 
 // Of returns the size in bytes of all regular files below dir, except those with one of the given names. It follows
-// symbolic links to directories, dir included, and counts each directory once. Files that vanish meanwhile count as
-// empty, and so does a directory that does not exist.
+// symbolic links to directories, dir included, and counts each directory and file once. Files that vanish meanwhile
+// count as empty, and so does a directory that does not exist.
 func Of(dir string, except ...string) (int64, error) {
-	w := walk{except: except, seen: map[string]bool{}}
+	w := walk{except: except, seen: map[string]bool{}, linked: map[inode]bool{}}
 	err := w.link(dir)
 	return w.bytes, err
 }
@@ -21,8 +22,23 @@ func Of(dir string, except ...string) (int64, error) {
 type walk struct {
 	except []string
 	// seen holds the directories that were entered, by their absolute paths without links.
-	seen  map[string]bool
-	bytes int64
+	seen map[string]bool
+	// linked holds the files with several hard links that were counted.
+	linked map[inode]bool
+	bytes  int64
+}
+
+type inode struct{ device, number uint64 }
+
+func (w *walk) count(info fs.FileInfo) {
+	if stat, ok := info.Sys().(*syscall.Stat_t); ok && stat.Nlink > 1 {
+		file := inode{uint64(stat.Dev), stat.Ino}
+		if w.linked[file] {
+			return
+		}
+		w.linked[file] = true
+	}
+	w.bytes += info.Size()
 }
 
 // link measures the directory that a path leads to, if it leads to one.
@@ -56,7 +72,7 @@ func (w *walk) visit(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return unlessGone(err)
 		}
-		w.bytes += info.Size()
+		w.count(info)
 	}
 	return nil
 }

@@ -30,3 +30,16 @@ func TestSizeFollowsLinksAndCountsEachDirectoryOnce(t *testing.T) {
 		}
 	}
 }
+
+// A snapshot or a backup links all tables of the store for as long as it is sent.
+func TestHardLinksCountOnce(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	table := filepath.Join(dir, "table")
+	if err := errors.Join(os.WriteFile(table, make([]byte, 20), 0o600), os.Link(table, table+".link")); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := Of(dir); got != 20 || err != nil {
+		t.Errorf("%d bytes (%v), want 20", got, err)
+	}
+}
