@@ -69,7 +69,8 @@ func TestDrainDoesNotCountAVoterThatIsBehind(t *testing.T) {
 		}
 		time.Sleep(7 * time.Second)
 		drain := &pb.DrainRequest{NodeId: sound.ID}
-		if _, err := cluster(sound).Drain(ctx, drain); reason(err) != "MEMBER_NOT_READY" {
+		_, err := cluster(sound).Drain(ctx, drain)
+		if reason(err) != "MEMBER_NOT_READY" || !strings.Contains(err.Error(), lagging.ID+" does not keep up") {
 			t.Fatalf("%s is %s behind, and the drain says: %v", lagging.ID, lagging.Raft.Staleness(), err)
 		}
 		faults.Clear()

@@ -107,18 +107,28 @@ func (d *drainage) set(drained bool) {
 // answer and keep up must be a majority. Those that are drained do not count, because they are about to be
 // stopped too.
 func (d *drainage) yield(ctx context.Context) error {
-	voters, others := 0, 0
+	voters, others, reasons := 0, 0, ""
 	for _, m := range d.node.Status(ctx).Members {
 		if m.Voter {
 			voters++
 		}
-		if m.Voter && m.ID != d.nodeID && m.Reachable && !m.Stalled && m.Behind == "" && !m.Drained {
+		switch {
+		case !m.Voter || m.ID == d.nodeID:
+		case !m.Reachable:
+			reasons += "; " + m.ID + " does not answer"
+		case m.Drained:
+			reasons += "; " + m.ID + " is drained"
+		case m.Behind != "":
+			reasons += "; " + m.ID + " does not keep up: " + m.Behind
+		case m.Stalled:
+			reasons += "; " + m.ID + " commits nothing"
+		default:
 			others++
 		}
 	}
 	if others <= voters/2 {
-		return fmt.Errorf("%w: %d other voters answer, keep up and are not drained, and a majority is %d",
-			tidemark.ErrMemberNotReady, others, voters/2+1)
+		return fmt.Errorf("%w: %d other voters answer, keep up and are not drained, and a majority is %d%s",
+			tidemark.ErrMemberNotReady, others, voters/2+1, reasons)
 	}
 	if !d.node.IsLeader() {
 		return nil

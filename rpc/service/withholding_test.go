@@ -1,6 +1,7 @@
 package service
 
 import (
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -37,4 +38,36 @@ func TestABacklogOfExpiriesIsLateAlthoughItShrinks(t *testing.T) {
 			}
 		})
 	}
+}
+
+// heldExpiry is a queue with one item, and a clock that may be in doubt.
+type heldExpiry struct {
+	Clock
+	due   time.Time
+	doubt error
+}
+
+func (h *heldExpiry) AgreedTime() (time.Time, error) { return time.Now(), h.doubt }
+
+func (h *heldExpiry) Expiries(query.Expiry, tidemark.Time, int) ([]query.Expiry, error) {
+	return []query.Expiry{{Due: tidemark.Time(h.due.UnixNano())}}, nil
+}
+
+func TestExpiriesStayLateFromTheEndOfADoubtUntilTheirTrim(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		held := &heldExpiry{due: time.Now(), doubt: errors.New("the clocks differ")}
+		w := &expiryWatch{clock: held, queue: held, punctual: time.Now()}
+		if !w.look() {
+			t.Fatal("reads show expired text while the clock is in doubt")
+		}
+		held.doubt = nil
+		if !w.look() {
+			t.Error("withheld text returns before its trim")
+		}
+		time.Sleep(expiryWatchInterval) // in virtual time
+		held.due = time.Now()
+		if w.look() {
+			t.Error("reads still withhold after the trim")
+		}
+	})
 }
