@@ -157,6 +157,8 @@ type Stats struct {
 	// SnapshotBytes counts the received bytes of snapshots, SnapshotsInstalled the installed
 	// snapshots, and SnapshotsOpened the snapshots opened for other nodes.
 	SnapshotBytes, SnapshotsInstalled, SnapshotsOpened uint64
+	// FirstLogIndex and LastLogIndex are the ends of its log.
+	FirstLogIndex, LastLogIndex uint64
 }
 
 // Exit is the end of a process.

@@ -43,6 +43,8 @@ func (n *node) Stats(ctx context.Context) (Stats, error) {
 	stats.Term = metric(page, "tidemark_raft_term")
 	stats.CommitIndex = metric(page, "tidemark_raft_commit_index")
 	stats.AppliedIndex = metric(page, "tidemark_raft_applied_index")
+	stats.FirstLogIndex = metric(page, "tidemark_raft_first_log_index")
+	stats.LastLogIndex = metric(page, "tidemark_raft_last_log_index")
 	stats.SnapshotBytes = metric(page, "tidemark_raft_snapshot_received_bytes_total")
 	stats.SnapshotsInstalled = metric(page, "tidemark_raft_snapshots_installed_total")
 	stats.SnapshotsOpened = metric(page, "tidemark_raft_snapshots_sent_total")

@@ -71,6 +71,8 @@ const (
 	snapshotPause = time.Second
 	// transferPatience bounds a transfer, and catchUpPatience what is left to do after it.
 	transferPatience, catchUpPatience = 90 * time.Second, 45 * time.Second
+	// outrunPatience is longer than a leader keeps its log after the last transfer.
+	outrunPatience = 2 * transferPatience
 	// watchPoll is how often a node is asked how it is. The answer takes some of its bandwidth.
 	watchPoll = 250 * time.Millisecond
 )
@@ -93,14 +95,18 @@ func (a absence) inject(ctx context.Context, w *World) (Harm, error) {
 	if err := takeSnapshot(ctx, w, leader); err != nil {
 		return harm, err
 	}
-	if err := a.leave(w, victim); err != nil ||
-		!pause.For(ctx, between(w, 3500*time.Millisecond, 4500*time.Millisecond)) {
+	if err := a.leave(w, victim); err != nil {
+		return harm, err
+	}
+	left, err := leader.Stats(ctx)
+	if err != nil || !pause.For(ctx, between(w, 3500*time.Millisecond, 4500*time.Millisecond)) {
 		return harm, err
 	}
 	if err := a.hinder(w, leader, victim, &harm); err != nil {
 		return harm, err
 	}
-	if err := takeSnapshot(ctx, w, leader); err != nil {
+	shorten := func() error { return takeSnapshot(ctx, w, leader) }
+	if err := outrun(ctx, leader, left.LastLogIndex, shorten); err != nil || ctx.Err() != nil {
 		return harm, err
 	}
 	before, err := standing(ctx, leader, victim)
@@ -114,6 +120,26 @@ func (a absence) inject(ctx context.Context, w *World) (Harm, error) {
 	defer a.meanwhile(watching, w, leader, victim)()
 	defer cancel()
 	return a.watch(ctx, w, leader, victim, before, harm)
+}
+
+// outrun calls shorten until the leader's log begins after index, or ctx ends. Time alone does not bring that about: a
+// leader keeps what a member lacks up to --trailing-bytes, and everything for a while after a transfer.
+func outrun(ctx context.Context, leader host.Node, index uint64, shorten func() error) error {
+	var err error
+	ended := pollUntil(ctx, snapshotPause, outrunPatience, func() bool {
+		var stats host.Stats
+		if err = shorten(); err == nil {
+			stats, err = leader.Stats(ctx)
+		}
+		return err != nil || stats.FirstLogIndex > index
+	})
+	switch {
+	case ctx.Err() != nil:
+		return nil
+	case !ended:
+		return fmt.Errorf("no snapshot is needed: %s still has entry %d after %v", leader.ID(), index, outrunPatience)
+	}
+	return err
 }
 
 // anyBut is one of the nodes that do not lead.

@@ -85,3 +85,21 @@ func TestWhatATransferMustComeTo(t *testing.T) {
 		})
 	}
 }
+
+func TestANodeStaysAwayUntilTheLogHasPassedIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var first uint64
+		stats := func(time.Duration) host.Stats { return host.Stats{FirstLogIndex: first} }
+		leader := &reporting{newCluster(3).nodes[0].(*node), stats, time.Now()}
+		shorten := func() error {
+			first = min(first+10, 200)
+			return nil
+		}
+		if err := outrun(t.Context(), leader, 100, shorten); err != nil || first != 110 {
+			t.Errorf("a node with 100 entries returns when the log begins at %d: %v", first, err)
+		}
+		if outrun(t.Context(), leader, 200, shorten) == nil {
+			t.Error("a log that always reaches the node is not reported")
+		}
+	})
+}

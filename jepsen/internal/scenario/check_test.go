@@ -82,11 +82,19 @@ func TestRemovalsAreCounted(t *testing.T) {
 	alone := Look{Leaderless: true}
 	record := inTurn(Look{Pass: 1, Admitted: true}, room(2, 9, Text{Seq: 3, Revision: 1}), Look{Pass: 1}, alone, alone)
 	faults := []history.Fault{{Name: "kill-alone", From: 2500 * time.Millisecond, To: 3500 * time.Millisecond}}
-	if got, want := Check(record, faults).Counts, (Counts{Removals: 2, Refusals: 1, Alone: 1}); got != want {
+	want := Counts{Removals: 2, Refusals: 1, Alone: 1, Passes: len(record.Removal.Passes), Crashes: 1}
+	if got := Check(record, faults).Counts; got != want || got.Idle(Removal) {
 		t.Errorf("counted %+v, want %+v", got, want)
 	}
 	if !Check(inTurn(room(1, 2, Text{Seq: 2})), nil).Counts.Idle(Removal) {
 		t.Error("a run without a removal is not idle")
+	}
+	looks := record.Removal.Looks
+	if !Check(inTurn(looks[:2]...), nil).Counts.Idle(Removal) {
+		t.Error("a run with passes and without a refusal is not idle")
+	}
+	if !Check(inTurn(looks[:3]...), faults).Counts.Idle(Removal) {
+		t.Error("a run in which no node has answered alone is not idle")
 	}
 }
 

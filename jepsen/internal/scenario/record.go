@@ -68,17 +68,19 @@ type Counts struct {
 	Removals, Refusals int
 	// Alone counts the reads at a node that had shown a removal, and is back alone after a crash of all.
 	Alone int
+	// Passes counts those that were issued, and Crashes the faults that left a node alone.
+	Passes, Crashes int
 	// TagPages and TagCounts count the answers that had something of a tag.
 	TagPages, TagCounts int
 	// Expired counts the messages that were seen to expire.
 	Expired int
 }
 
-// Idle reports whether the scenario with a name has shown nothing.
+// Idle reports whether the scenario with a name has shown nothing of something that its run was set up for.
 func (c Counts) Idle(name string) bool {
 	switch name {
 	case Removal:
-		return c.Removals == 0
+		return c.Removals == 0 || c.Passes > 0 && c.Refusals == 0 || c.Crashes > 0 && c.Alone == 0
 	case Tags:
 		return c.TagPages == 0 || c.TagCounts == 0
 	case Lifetime:

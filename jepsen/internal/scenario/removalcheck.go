@@ -43,6 +43,8 @@ func newShown() *shown {
 func (r *RemovalRecord) check(v *Verdict, faults []history.Fault) {
 	losses := named(faults, "wiped-minority", "wiped-majority", "rolled-back", "disk-corrupt", "log-corrupt")
 	alone := named(faults, "kill-alone", "power-alone")
+	v.Counts.Passes = len(r.Passes)
+	v.Counts.Crashes = len(alone)
 	nodes := map[string]*shown{}
 	for i := range r.Looks {
 		look := &r.Looks[i]
