@@ -177,9 +177,12 @@ func newCluster(t testing.TB, kind logstore.Kind, n int, tune func(*Config)) *te
 		listeners = append(listeners, listener)
 		c.initial[fmt.Sprintf("n%d", i+1)] = listener.Addr().String()
 	}
+	// The network must know all addresses before the first dial, or it could never cut that connection.
+	for id, address := range c.initial {
+		c.add(id, address)
+	}
 	for i, listener := range listeners {
 		id := fmt.Sprintf("n%d", i+1)
-		c.add(id, c.initial[id])
 		c.start(id, c.initial, listener)
 	}
 	t.Cleanup(c.stopAll)
