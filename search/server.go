@@ -171,8 +171,10 @@ func (s *Server) Run(ctx context.Context) error {
 
 func (s *Server) repeat(ctx context.Context, interval time.Duration, update func(context.Context) error) error {
 	for {
-		next := time.After(interval)
-		switch err := update(ctx); {
+		began := time.Now()
+		err := update(ctx)
+		next := time.After(restAfter(time.Since(began), interval))
+		switch {
 		case errors.Is(err, tidemark.ErrPermissionDenied) || errors.Is(err, tidemark.ErrUnauthenticated):
 			return err
 		case err != nil && ctx.Err() == nil:
@@ -186,6 +188,13 @@ func (s *Server) repeat(ctx context.Context, interval time.Duration, update func
 			return ctx.Err()
 		}
 	}
+}
+
+// restAfter returns the pause after an update. Each one writes a segment that is merged several times, so a busy server
+// saves work by fewer and larger ones.
+func restAfter(took, interval time.Duration) time.Duration {
+	const timesTheWork, maxRest = 8, 800 * time.Millisecond
+	return max(interval-took, min(timesTheWork*took, 4*interval, maxRest))
 }
 
 // Ready returns nil if the index is built and keeps up, and otherwise why not. The server answers either way.
