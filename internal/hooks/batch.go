@@ -9,8 +9,14 @@ import (
 	"tidemark/client"
 )
 
-// itemsAtOnce bounds the places and suspects of a batch. A direct message waits for at most one batch.
-const itemsAtOnce = 256
+const (
+	// itemsAtOnce bounds the places and suspects of a batch. A direct message waits for at most one batch.
+	itemsAtOnce = 256
+	// itemsWhileLate is the bound once the stream is lateAfter behind, although its endpoint keeps up. A batch takes
+	// several round trips to the cluster, and those limit the rate when the nodes are busy.
+	itemsWhileLate = tidemark.MaxUnreadUsers
+	lateAfter      = 2 * tick
+)
 
 // batch has the users that one step compares, the most urgent first.
 type batch struct {
@@ -18,8 +24,8 @@ type batch struct {
 	byUser map[string]*comparison
 	places []*duePlace
 	// cutoff is the last server time that is due.
-	cutoff time.Time
-	items  int
+	cutoff       time.Time
+	items, limit int
 }
 
 // comparison is one user in a batch.
@@ -54,6 +60,10 @@ func (u *undelivered) nextBatch() *batch {
 	b := &batch{
 		byUser: map[string]*comparison{},
 		cutoff: u.clusterTime.Add(time.Since(u.askedAt) - u.options.UndeliveredAfter),
+		limit:  itemsAtOnce,
+	}
+	if u.sentAll && time.Since(u.complete) >= lateAfter {
+		b.limit = itemsWhileLate
 	}
 	u.queue.fill(b, directLane)
 	u.queue.fill(b, groupLane)
@@ -68,7 +78,7 @@ func (u *undelivered) nextBatch() *batch {
 	return b
 }
 
-func (b *batch) isFull() bool { return b.items >= itemsAtOnce }
+func (b *batch) isFull() bool { return b.items >= b.limit }
 
 func (b *batch) user(name string) *comparison {
 	c := b.byUser[name]

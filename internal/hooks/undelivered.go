@@ -39,6 +39,8 @@ type undelivered struct {
 	*backlog
 	// clusterTime is what the cluster clock showed at askedAt, or a little before.
 	clusterTime, askedAt time.Time
+	// sentAll says that the last batch was full, and that the endpoint has taken all its events in time.
+	sentAll bool
 }
 
 // follow is a round of the stream. It returns only after a failure.
@@ -82,7 +84,7 @@ func (u *undelivered) rest(ctx context.Context, more bool, took time.Duration) {
 	case u.behind:
 	case !more:
 		pause.For(ctx, tick-took)
-	case time.Since(u.complete) < 2*tick:
+	case time.Since(u.complete) < lateAfter:
 		pause.For(ctx, min(took, maxRest))
 	}
 }
@@ -193,6 +195,7 @@ func (u *undelivered) step(ctx context.Context) (more bool, err error) {
 	}
 	b := u.nextBatch()
 	done, err := u.notify(ctx, b)
+	u.sentAll = done && b.isFull()
 	u.queue.prune()
 	u.suspects.prune()
 	if err != nil {
