@@ -109,7 +109,9 @@ func (s *session) work(mayWait bool) {
 				return
 			}
 		case r.unanswered:
-			s.callSignal(r.DeviceFrame)
+			if !s.passSignal(r.GetSignal()) { // an open may have been before it
+				s.callSignal(r.DeviceFrame)
+			}
 		default:
 			answer := s.answer(r.DeviceFrame)
 			s.mu.Lock()

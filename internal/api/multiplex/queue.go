@@ -12,13 +12,11 @@ const (
 	// Patience is the longest that a patient call waits for a write.
 	Patience = 30 * time.Millisecond
 	// maxGathering bounds the time between two frames of a busy stream.
-	maxGathering = 15 * time.Millisecond
-	// worthwhileCalls wait for nothing: the costs of the frame are a small part of theirs.
-	worthwhileCalls = 64
+	maxGathering = 25 * time.Millisecond
 )
 
 // queue has the calls that wait for a frame, and decides when that leaves. The calls of a frame share their system
-// calls, their entry of the log and their read index, which cost more than a dozen calls do. So a busy stream sends a
+// calls, their entry of the log and their read index, which cost more than dozens of calls do. So a busy stream sends a
 // frame only once in two round trips. That follows the speed of the cluster, whatever it is. A caller that is alone
 // never waits.
 type queue struct {
@@ -58,7 +56,7 @@ func (q *queue) release() {
 // due returns when the next frame leaves, and false if no call waits.
 func (q *queue) due(inFlight int) (time.Time, bool) {
 	switch {
-	case len(q.ready)+len(q.patient) >= worthwhileCalls || len(q.ready) > 0 && inFlight == 0 && !q.shared:
+	case len(q.ready)+len(q.patient) >= frameCalls || len(q.ready) > 0 && inFlight == 0 && !q.shared:
 		return time.Time{}, true
 	case len(q.ready) > 0:
 		return q.sentAt.Add(min(2*q.roundTrip, maxGathering)), true
@@ -68,7 +66,7 @@ func (q *queue) due(inFlight int) (time.Time, bool) {
 
 // take returns the calls of a frame that is due.
 func (q *queue) take(now time.Time) []*call {
-	if q.writes || len(q.ready) == 0 || len(q.patient) >= worthwhileCalls || now.Sub(q.patientSince) >= Patience {
+	if q.writes || len(q.ready) == 0 || len(q.patient) >= frameCalls || now.Sub(q.patientSince) >= Patience {
 		q.release()
 	}
 	n := 0
