@@ -20,7 +20,9 @@ const (
 	// while even the quickest append takes standingQueue more than twice its usual time. minCallsUnderWay still keep a
 	// cluster busy.
 	minCallsUnderWay, maxCallsUnderWay = 64, 3072
-	standingQueue                      = 50 * time.Millisecond
+	// standingQueue is above what a busy cluster adds while it still keeps up: the wait for a frame, for the entry in
+	// flight, and for a large entry. A lower limit would then make the batches smaller, and each message more costly.
+	standingQueue = 150 * time.Millisecond
 	// maxQueueTime is how long a message waits for its turn. Its sender is then told when to try again.
 	maxQueueTime = time.Second
 )

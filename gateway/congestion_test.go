@@ -108,3 +108,24 @@ func TestOverloadIsRefusedEarlyAtAnyDistance(t *testing.T) {
 		})
 	}
 }
+
+func TestABusyClusterThatKeepsUpKeepsTheWholeLimit(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		o := &offered{calls: newCalls()}
+		o.log.set(time.Millisecond, 0)
+		o.run(100, time.Second)
+		o.log.set(80*time.Millisecond, 0) // its entries have become large
+		lowest := int64(maxCallsUnderWay)
+		o.sent.Go(func() {
+			for range 200 {
+				time.Sleep(10 * time.Millisecond)
+				lowest = min(lowest, o.calls.underWay.Size())
+			}
+		})
+		o.run(2000, 2*time.Second)
+		if o.sent.Wait(); lowest < maxCallsUnderWay {
+			t.Errorf("the limit fell to %d", lowest)
+		}
+	})
+}

@@ -39,7 +39,7 @@ var settings = map[string][]string{
 	"docs/reference/http.md":               {"2 seconds", "5 seconds", "10 seconds"},
 	"docs/reference/identity-providers.md": {"30 seconds"},
 	"docs/reference/overload.md": {
-		"50 ms", "100 ms", "1.5 seconds", "5 seconds", "10 seconds", "250 times a second",
+		"50 ms", "150 ms", "100 ms", "1.5 seconds", "5 seconds", "10 seconds", "250 times a second",
 	},
 	"docs/reference/search.md":   {"200 ms", "30 seconds"},
 	"docs/reference/settings.md": {"30 seconds"},
