@@ -20,6 +20,8 @@ const (
 	// gatherTime lets changes come together in one request. maxChanges keeps a request below 3 MiB.
 	gatherTime = 10 * time.Millisecond
 	maxChanges = 2048
+	// busyGatherTime takes its place after a request with busyChanges.
+	busyGatherTime, busyChanges = 40 * time.Millisecond, 8
 	// maxSignalBytes bounds the signals that wait for a request. Further ones are lost.
 	maxSignalBytes = 256 << 10
 	// maxAnswers bounds those that wait. The leader waits for none that is behind more.
@@ -116,12 +118,21 @@ func (a *attachment) Speak(ctx context.Context, send func(*pb.AttachRequest) err
 	}
 	a.mu.Unlock()
 	a.metrics.attached.Set(1)
-	for beats := time.Tick(attachHeartbeat); send(a.takeRequest()) == nil; time.Sleep(gatherTime) {
+	for beats := time.Tick(attachHeartbeat); ; {
+		request := a.takeRequest()
+		if send(request) != nil {
+			return
+		}
 		select {
 		case <-a.wake:
 		case <-beats:
 		case <-ctx.Done():
 			return
+		}
+		if len(request.GetSignals())+len(request.GetWatches()) >= busyChanges {
+			time.Sleep(busyGatherTime)
+		} else {
+			time.Sleep(gatherTime)
 		}
 	}
 }

@@ -11,11 +11,14 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 const (
 	heartbeat = 2 * time.Second
+	// gatherTime follows a response with busyReceipts, because each response costs both sides a wake-up.
+	gatherTime, busyReceipts = 40 * time.Millisecond, 8
 	// maxSilence is how long the users of a gateway that has vanished count as online.
 	maxSilence = 3 * heartbeat
 	// maxWaitingBytes bounds the signals, receipts and questions that wait for one gateway, each with itemBytes more.
@@ -221,6 +224,9 @@ func (b *Board) send(
 		hide(response, has)
 		if stream.Send(response) != nil {
 			return context.Canceled
+		}
+		if len(response.GetReceipts()) >= busyReceipts {
+			pause.For(ctx, gatherTime)
 		}
 		select {
 		case <-l.wake:

@@ -32,7 +32,7 @@ var settings = map[string][]string{
 	"docs/reference/frames.md":        {"8 seconds", "100 ms"},
 	"docs/reference/gateway.md": {
 		"50 ms", "200 ms", "250 ms", "5 seconds", "5,000 changed timelines a second", "10 ms",
-		"25 ms", "30 ms", "6 s", "10 s", "7 seconds", "10 seconds",
+		"25 ms", "80 ms", "30 ms", "6 s", "10 s", "7 seconds", "10 seconds",
 		"25 seconds", "30 seconds", "2,000 calls a second", "50 messages a second",
 	},
 	"docs/reference/hooks.md":              {"100 ms", "250 ms", "30 seconds", "5,000 events a second"},
