@@ -167,7 +167,7 @@ func TestABadMarkHarmsNoOther(t *testing.T) {
 		bob.wants("report_failed none:INVALID_ARGUMENT :INVALID_ARGUMENT conv/1:INVALID_ARGUMENT " +
 			"secret:PERMISSION_DENIED inbox/bob:INVALID_ARGUMENT; confirmed 1")
 		ann.wants("receipts bob=1/1")
-		bob.write(`"report": {"number": 2, "marks": [{}` + strings.Repeat(", {}", maxReportMarks) + `]}`)
+		bob.write(`"report": {"number": 2, "marks": [{}%s]}`, strings.Repeat(", {}", maxReportMarks))
 		bob.wants("report_failed INVALID_ARGUMENT; confirmed 2")
 	})
 }
@@ -332,7 +332,7 @@ func TestFramesThatBreakTheirVersionEndTheSession(t *testing.T) {
 		} {
 			d := w.site.dial(c.protocol)
 			d.ask(`"hello": {"token": %q, "device": "d"}`, w.token("ann", time.Hour))
-			d.send(c.frame)
+			d.send("%s", c.frame)
 			if p := d.goodbye("INVALID_ARGUMENT", c.code); !strings.Contains(p.GetDetail(), c.cause) {
 				t.Errorf("%.40s: got %v", c.frame, p)
 			}
