@@ -58,6 +58,12 @@ type Dialog struct {
 	// ActiveTime is the server time of the newest message that is not silent.
 	ActiveTime Time
 	Mentions   Mentions
+	// Notify is 0 unless Muted is set.
+	Notify NotificationLevel
+	// Threads is nil unless the conversation has collapsed threads.
+	Threads *DialogThreads
+	// Direct is that of the Conversation.
+	Direct bool
 }
 
 // UnreadTotals are sums over the dialogs of a user.
@@ -77,6 +83,8 @@ type UnreadQuery struct {
 	Timelines []TimelineID
 	// WithoutTotals saves counting them. WithStored asks for Progress.Stored.
 	WithoutTotals, WithStored bool
+	// Messages asks for the Attention of each. They count towards MaxUnreadTimelines.
+	Messages []MessagePlace
 }
 
 // UserUnread is the answer to an UnreadQuery. Timelines is in the order of the query.
@@ -84,6 +92,7 @@ type UserUnread struct {
 	User      Principal
 	Totals    UnreadTotals
 	Timelines []Progress
+	Messages  []Attention
 }
 
 // Progress says how far a user is in a timeline, whether or not it has a dialog there.
@@ -104,6 +113,9 @@ type Progress struct {
 	// Stored is the highest delivered mark of the user and its devices.
 	Stored   SeqID
 	Mentions Mentions
+	// Notify is that of the Dialog, and CollapsedThreads that of the Conversation.
+	Notify           NotificationLevel
+	CollapsedThreads bool
 }
 
 // DialogUpdate changes a dialog. A field that is zero changes nothing.
@@ -122,6 +134,12 @@ type DialogUpdate struct {
 	RemoveAttributes []string
 	// ReadTags raises up to MaxTags read marks of tags.
 	ReadTags []TagMark
+	// MainRead raises the read mark as Read does, but leaves the replies in collapsed threads unread.
+	MainRead SeqID
+	// Notify takes the place of Muted. Each level but NotifyEverything mutes, and may have MutedUntil.
+	Notify NotificationLevel
+	// FollowThreads and LeaveThreads have the roots of up to MaxTags collapsed threads together.
+	FollowThreads, LeaveThreads []SeqID
 }
 
 // Validate returns an *InvalidError unless the update is valid.

@@ -24,6 +24,9 @@ type Draft struct {
 	Attributes Attributes
 	// ClientTime is the time of sending by the sender's own clock, or NoTime.
 	ClientTime Time
+	// Timer says when the message disappears. The content hash does not cover it, and a stored message has
+	// Message.ExpiresAt in its place.
+	Timer Timer
 }
 
 // Message is a Draft with the SeqID, time and digest that the cluster assigned to it.
@@ -48,6 +51,10 @@ type Message struct {
 	Silent bool
 	// Withheld is set if the content has expired, and its removal is late. Type, Attributes and Payload are then empty.
 	Withheld *Withheld
+	// ExpiresAt is when the message disappears, or 0 if it lasts. Thread is the root of its thread, or 0. The append
+	// fixes both. A revision entry has those of its message, and an inbox entry those of its source.
+	ExpiresAt Time
+	Thread    SeqID
 }
 
 // Withheld stands for expired content that the cluster still stores. The content returns if the clock was wrong or the
@@ -63,9 +70,16 @@ type Withheld struct {
 func (m *Message) ReplyBytes() int {
 	// The overhead of each part: tags, lengths, SeqIDs, times and digests.
 	const message, attribute, source, revision, revises, withheld = 96, 9, 40, 88, 72, 36
+	const expiry, thread = 24, 12
 	size := message + len(m.Timeline) + m.Size() + attribute*len(m.Attributes)
 	if m.Silent {
 		size += 2
+	}
+	if m.ExpiresAt != 0 {
+		size += expiry
+	}
+	if m.Thread != 0 {
+		size += thread
 	}
 	if m.Source != nil {
 		size += source + len(m.Source.Timeline)
@@ -104,6 +118,9 @@ func (d *Draft) Validate(prefix string) error {
 		return err
 	}
 	if err := validateSize(prefix+"payload", len(d.Payload), MaxPayloadBytes); err != nil {
+		return err
+	}
+	if err := d.Timer.Validate(prefix); err != nil {
 		return err
 	}
 	return d.Attributes.Validate(prefix + "attributes")

@@ -86,6 +86,12 @@ type Conversation struct {
 	ReadersReact bool
 	// ModeratorsMentionAll refuses MentionAll from participants who are no moderators.
 	ModeratorsMentionAll bool
+	// CollapsedThreads makes replies count only for the followers of their thread, until those read the thread.
+	CollapsedThreads bool
+	// Direct allows at most two participants, and lets a block of one refuse the messages of the other.
+	Direct bool
+	// PrivateDeletions hides from other participants that a user has cleared or hidden the conversation.
+	PrivateDeletions bool
 }
 
 // Join adds a participant, or changes one.
@@ -111,6 +117,13 @@ type ParticipantChange struct {
 	ExpectedVersion *uint64
 	// AlwaysFanOut, ReadersReact and ModeratorsMentionAll change those settings too, unless they are nil.
 	AlwaysFanOut, ReadersReact, ModeratorsMentionAll *bool
+	// CollapsedThreads, Direct and PrivateDeletions do so too.
+	CollapsedThreads, Direct, PrivateDeletions *bool
+	// Messenger turns on what a messenger should have, unless the change sets it otherwise: CollapsedThreads,
+	// PrivateDeletions, ReadersReact, and with fan-out AlwaysFanOut.
+	Messenger bool
+	// AddedBy is the user for whom a backend adds participants. The change fails if a new one has blocked that user.
+	AddedBy Principal
 }
 
 // Validate returns an *InvalidError unless the change is valid for the timeline.
@@ -125,6 +138,11 @@ func (c *ParticipantChange) Validate(timeline TimelineID) error {
 	if n > MaxParticipantChanges {
 		return Invalid("add", "and remove have %d users; limit is %d users in one call: split the change",
 			n, MaxParticipantChanges)
+	}
+	if c.AddedBy != "" {
+		if err := c.AddedBy.Validate("added_by"); err != nil {
+			return err
+		}
 	}
 	seen := make(map[Principal]bool, n)
 	check := func(field string, user Principal) error {
@@ -173,6 +191,12 @@ const (
 	EventRemoved = "removed"
 	// EventDeleted says that the timeline was deleted, with all its participants.
 	EventDeleted = "deleted"
+	// EventCleared says that a former participant has cleared or hidden the conversation. It has the attributes
+	// "floor_seq_id" and "hidden_before_seq_id" unless they are 0, as EventRemoved does.
+	EventCleared = "cleared"
+	// EventRetention says that the conversation of a former participant has a new "lifetime" in seconds, or 0 for none.
+	// EventRemoved has that attribute too, unless it is 0.
+	EventRetention = "retention"
 )
 
 // RemovalTrail is the timeline from which gateways learn that users have lost access to a conversation. Only a

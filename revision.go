@@ -19,6 +19,8 @@ type Revision struct {
 	Redacted bool
 	// Original is the ContentHash of what was appended. The digest chain is built on it.
 	Original ContentHash
+	// Expired marks a message that was redacted because its timer ran out.
+	Expired bool
 }
 
 // Revises marks a message as a revision entry, which tells readers at the end of a timeline that an
@@ -43,6 +45,8 @@ type Revises struct {
 	// Lost marks an entry whose archived content was lost, and given up by an operator. It reads as
 	// a compacted entry, whatever it was. Its time and its digest may be stand-ins.
 	Lost bool
+	// Expired marks the redaction of a message whose timer ran out.
+	Expired bool
 }
 
 // NextRevisionDigest is NextDigest for a revision entry. It returns the first 16 bytes of the

@@ -27,6 +27,8 @@ type MessageSummary struct {
 	Reactions []ReactionCount
 	// Replies counts the message's thread. Its Tag is empty.
 	Replies TagCount
+	// Following says that the reader's user follows the message's collapsed thread.
+	Following bool
 }
 
 // Empty reports whether the message has neither reactions nor replies.
@@ -55,4 +57,7 @@ type TagOptions struct {
 	WithSummaries, WithPreviousDigests bool
 	// User is whose reactions and read marks the summaries have. It may be empty.
 	User Principal
+	// WithoutExpired leaves out the messages whose timers have run out, and their revision entries. The root of a
+	// thread that still has replies stays.
+	WithoutExpired bool
 }

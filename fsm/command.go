@@ -21,6 +21,8 @@ type Append struct {
 	Participant bool
 	// BoundCursors is that of AckItem, for AdvanceSender.
 	BoundCursors bool
+	// OwnLine limits AdvanceSender to the message's collapsed thread, or to the main line. It needs LevelThreads.
+	OwnLine bool
 }
 
 // AppendBatch appends all of its items, or none. Items take effect in order, and each one sees the
@@ -53,6 +55,9 @@ type AckItem struct {
 	Participant bool
 	// BoundCursors has a new cursor displace another if the user has too many devices. It needs LevelDeviceCursors.
 	BoundCursors bool
+	// MainRead, unless it is 0, raises the read mark but leaves the replies in collapsed threads unread. It needs
+	// LevelThreads.
+	MainRead tidemark.SeqID
 }
 
 // NameCluster names a cluster that was formed without a name or restored from a backup. A cluster

@@ -104,6 +104,15 @@ const (
 	LevelExactErasures uint32 = 20
 	// LevelAcks adds Acks.
 	LevelAcks uint32 = 20
+	// LevelTerms adds timers and Expire, and keeps a reply in its thread. It gives tidemark.TimerAttribute its meaning,
+	// from the next UpdateTimeline that sets it.
+	LevelTerms uint32 = 20
+	// LevelThreads adds collapsed threads, the levels of notifications, and private deletions that outlast a removal.
+	LevelThreads uint32 = 20
+	// LevelBlocks adds UpdateBlocks, and direct conversations.
+	LevelBlocks uint32 = 20
+	// LevelModeration adds the verb moderate, and lets a Revise be an Act's command.
+	LevelModeration uint32 = 20
 )
 
 // Level is the feature level that this version knows.

@@ -55,11 +55,13 @@ export interface Calls {
   "TimelineService/GetUnread": [GetUnreadRequest, GetUnreadResponse];
   "TimelineService/GetUserErasure": [GetUserErasureRequest, GetUserErasureResponse];
   "TimelineService/Import": [ImportRequest, ImportResponse];
+  "TimelineService/ListBlocks": [ListBlocksRequest, ListBlocksResponse];
   "TimelineService/ListCursors": [ListCursorsRequest, ListCursorsResponse];
   "TimelineService/ListDialogs": [ListDialogsRequest, ListDialogsResponse];
   "TimelineService/ListParticipants": [ListParticipantsRequest, ListParticipantsResponse];
   "TimelineService/ListPolicies": [ListPoliciesRequest, ListPoliciesResponse];
   "TimelineService/ListRecipients": [ListRecipientsRequest, ListRecipientsResponse];
+  "TimelineService/ListThreads": [ListThreadsRequest, ListThreadsResponse];
   "TimelineService/ListTimelines": [ListTimelinesRequest, ListTimelinesResponse];
   "TimelineService/Read": [ReadRequest, ReadResponse];
   "TimelineService/Revise": [ReviseRequest, ReviseResponse];
@@ -69,6 +71,7 @@ export interface Calls {
   "TimelineService/Sync": [SyncRequest, SyncResponse];
   "TimelineService/SyncDialogs": [SyncDialogsRequest, SyncDialogsResponse];
   "TimelineService/Trim": [TrimRequest, TrimResponse];
+  "TimelineService/UpdateBlocks": [UpdateBlocksRequest, UpdateBlocksResponse];
   "TimelineService/UpdateDialogs": [UpdateDialogsRequest, UpdateDialogsResponse];
   "TimelineService/UpdateTimeline": [UpdateTimelineRequest, UpdateTimelineResponse];
   "TimelineService/Verify": [VerifyRequest, VerifyResponse];
@@ -547,6 +550,9 @@ export interface AppendRequest {
   expected_last_seq_id?: string;
   fan_out?: FanOut;
   advance_sender_cursor: boolean;
+  timer_seconds?: number;
+  expires_at?: string;
+  advance_own_line: boolean;
 }
 
 export interface AppendResponse {
@@ -691,6 +697,7 @@ export interface GetUnreadResponse {
   position: string;
   applied_index: string;
   history?: History;
+  knows_messages: boolean;
 }
 
 export interface GetUserErasureRequest {
@@ -713,6 +720,18 @@ export interface ImportResponse {
   timeline?: Timeline;
   duplicates: number;
   position: string;
+}
+
+export interface ListBlocksRequest {
+  user: string;
+  consistency?: Consistency;
+}
+
+export interface ListBlocksResponse {
+  users: string[];
+  version: string;
+  position: string;
+  applied_index: string;
 }
 
 export interface ListCursorsRequest {
@@ -802,6 +821,24 @@ export interface ListRecipientsResponse {
   applied_index: string;
 }
 
+export interface ListThreadsRequest {
+  user: string;
+  prefix: string;
+  timeline: string;
+  page_size: number;
+  page_token: string;
+  consistency?: Consistency;
+  with_previews: boolean;
+  max_bytes: number;
+}
+
+export interface ListThreadsResponse {
+  threads: Thread[];
+  next_page_token: string;
+  position: string;
+  applied_index: string;
+}
+
 export interface ListTimelinesRequest {
   prefix: string;
   page_size: number;
@@ -838,6 +875,7 @@ export interface ReadRequest {
   without_replies: boolean;
   with_summaries: boolean;
   with_previous_digests: boolean;
+  without_expired: boolean;
 }
 
 export interface ReadResponse {
@@ -887,6 +925,11 @@ export interface SetParticipantsRequest {
   always_fan_out?: boolean;
   readers_react?: boolean;
   moderators_mention_all?: boolean;
+  collapsed_threads?: boolean;
+  direct?: boolean;
+  private_deletions?: boolean;
+  messenger: boolean;
+  added_by: string;
 }
 
 export interface SetParticipantsResponse {
@@ -964,6 +1007,7 @@ export interface SyncDialogsResponse {
   position: string;
   applied_index: string;
   history?: History;
+  blocks_version?: string;
 }
 
 export interface TrimRequest {
@@ -976,6 +1020,17 @@ export interface TrimResponse {
   timeline?: Timeline;
   trimmed: string;
   position: string;
+}
+
+export interface UpdateBlocksRequest {
+  user: string;
+  block: string[];
+  unblock: string[];
+}
+
+export interface UpdateBlocksResponse {
+  position: string;
+  applied_index: string;
 }
 
 export interface UpdateDialogsRequest {
@@ -1252,6 +1307,7 @@ export interface AckItem {
   delivered_seq_id?: string;
   read_seq_id?: string;
   floor_seq_id?: string;
+  main_read_seq_id: string;
 }
 
 export interface Cursor {
@@ -1298,6 +1354,7 @@ export interface MessageSummary {
   seq_id: string;
   reactions: ReactionCount[];
   replies?: TagCount;
+  following: boolean;
 }
 
 export interface Timeline {
@@ -1345,6 +1402,8 @@ export interface Message {
   revises?: Revises;
   silent: boolean;
   withheld?: Withheld;
+  expires_at?: string;
+  thread_seq_id: string;
 }
 
 export interface InboxEntry {
@@ -1373,12 +1432,14 @@ export interface UnreadQuery {
   timelines: string[];
   without_totals: boolean;
   with_stored: boolean;
+  messages: MessagePlace[];
 }
 
 export interface UserUnread {
   user: string;
   totals?: UnreadTotals;
   timelines: Progress[];
+  messages: Attention[];
 }
 
 export interface History {
@@ -1411,6 +1472,10 @@ export interface Dialog {
   unread_mentions: string;
   next_mention_seq_id: string;
   digest: string;
+  notification_level: NotificationLevel;
+  timer_seconds?: number;
+  threads?: DialogThreads;
+  direct: boolean;
 }
 
 export interface UnreadTotals {
@@ -1430,6 +1495,9 @@ export interface Conversation {
   always_fan_out: boolean;
   readers_react: boolean;
   moderators_mention_all: boolean;
+  collapsed_threads: boolean;
+  direct: boolean;
+  private_deletions: boolean;
 }
 
 export interface Policy {
@@ -1444,6 +1512,17 @@ export interface Policy {
   compact_revisions_after?: string;
   archive_after?: string;
   keep_hot: string;
+}
+
+export interface Thread {
+  timeline: string;
+  root_seq_id: string;
+  unread: string;
+  unread_mentions: string;
+  first_unread_seq_id: string;
+  last_seq_id: string;
+  active_at?: string;
+  root?: Message;
 }
 
 export type TimelineOrder =
@@ -1507,6 +1586,10 @@ export interface DialogUpdate {
   set_attributes: Record<string, string>;
   remove_attributes: string[];
   read_tags: TagMark[];
+  main_read_seq_id: string;
+  notification_level: NotificationLevel;
+  follow_threads: string[];
+  leave_threads: string[];
 }
 
 export interface VerifyPoint {
@@ -1641,6 +1724,7 @@ export interface Revision {
   seq_id: string;
   redacted: boolean;
   original_content_hash: string;
+  expired: boolean;
 }
 
 export interface Revises {
@@ -1652,10 +1736,16 @@ export interface Revises {
   gone: boolean;
   compacted: boolean;
   lost: boolean;
+  expired: boolean;
 }
 
 export interface Withheld {
   content_hash: string;
+}
+
+export interface MessagePlace {
+  timeline: string;
+  seq_id: string;
 }
 
 export interface Progress {
@@ -1671,6 +1761,29 @@ export interface Progress {
   stored_seq_id: string;
   unread_mentions: string;
   next_mention_seq_id: string;
+  notification_level: NotificationLevel;
+  collapsed_threads: boolean;
+}
+
+export type Attention =
+  | "ATTENTION_UNSPECIFIED"
+  | "ATTENTION_DUE"
+  | "ATTENTION_READ"
+  | "ATTENTION_NONE";
+
+export type NotificationLevel =
+  | "NOTIFICATION_LEVEL_UNSPECIFIED"
+  | "NOTIFICATION_LEVEL_EVERYTHING"
+  | "NOTIFICATION_LEVEL_MENTIONS"
+  | "NOTIFICATION_LEVEL_NAMED_MENTIONS"
+  | "NOTIFICATION_LEVEL_NOTHING";
+
+export interface DialogThreads {
+  unread: string;
+  unread_mentions: string;
+  read_seq_id: string;
+  count: string;
+  latest: Thread[];
 }
 
 export type SyncPriority =

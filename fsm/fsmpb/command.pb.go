@@ -670,9 +670,13 @@ type Append struct {
 	// The sender's user must be a participant who may write. Only a leader sets this, never a client's frame.
 	Participant bool `protobuf:"varint,12,opt,name=participant,proto3" json:"participant,omitempty"`
 	// As in AckItem, for advance_sender. Only a leader sets this.
-	BoundCursors  bool `protobuf:"varint,13,opt,name=bound_cursors,json=boundCursors,proto3" json:"bound_cursors,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	BoundCursors bool `protobuf:"varint,13,opt,name=bound_cursors,json=boundCursors,proto3" json:"bound_cursors,omitempty"`
+	// As in AppendRequest. expires_at is in nanoseconds since 1970.
+	TimerSeconds   *uint64 `protobuf:"varint,14,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
+	ExpiresAt      uint64  `protobuf:"varint,15,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	AdvanceOwnLine bool    `protobuf:"varint,16,opt,name=advance_own_line,json=advanceOwnLine,proto3" json:"advance_own_line,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Append) Reset() {
@@ -792,6 +796,27 @@ func (x *Append) GetParticipant() bool {
 func (x *Append) GetBoundCursors() bool {
 	if x != nil {
 		return x.BoundCursors
+	}
+	return false
+}
+
+func (x *Append) GetTimerSeconds() uint64 {
+	if x != nil && x.TimerSeconds != nil {
+		return *x.TimerSeconds
+	}
+	return 0
+}
+
+func (x *Append) GetExpiresAt() uint64 {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return 0
+}
+
+func (x *Append) GetAdvanceOwnLine() bool {
+	if x != nil {
+		return x.AdvanceOwnLine
 	}
 	return false
 }
@@ -3922,7 +3947,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"tend_users\x18\x1e \x01(\v2\x1a.tidemark.fsm.v1.TendUsersH\x00R\ttendUsers\x12A\n" +
 	"\fcount_erased\x18\x1f \x01(\v2\x1c.tidemark.fsm.v1.CountErasedH\x00R\vcountErased\x12+\n" +
 	"\x04acks\x18  \x01(\v2\x15.tidemark.fsm.v1.AcksH\x00R\x04acksB\x06\n" +
-	"\x04kind\"\xc2\x04\n" +
+	"\x04kind\"\xc7\x05\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
 	"\n" +
@@ -3941,11 +3966,16 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	" \x03(\fR\rfanOutInboxes\x12*\n" +
 	"\x0eadvance_sender\x18\v \x01(\bH\x03R\radvanceSender\x88\x01\x01\x12 \n" +
 	"\vparticipant\x18\f \x01(\bR\vparticipant\x12#\n" +
-	"\rbound_cursors\x18\r \x01(\bR\fboundCursorsB\x0e\n" +
+	"\rbound_cursors\x18\r \x01(\bR\fboundCursors\x12(\n" +
+	"\rtimer_seconds\x18\x0e \x01(\x04H\x04R\ftimerSeconds\x88\x01\x01\x12\x1d\n" +
+	"\n" +
+	"expires_at\x18\x0f \x01(\x04R\texpiresAt\x12(\n" +
+	"\x10advance_own_line\x18\x10 \x01(\bR\x0eadvanceOwnLineB\x0e\n" +
 	"\f_client_timeB\x17\n" +
 	"\x15_expected_last_seq_idB\x15\n" +
 	"\x13_fan_out_recipientsB\x11\n" +
-	"\x0f_advance_sender\"3\n" +
+	"\x0f_advance_senderB\x10\n" +
+	"\x0e_timer_seconds\"3\n" +
 	"\tAttribute\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\fR\x05value\"<\n" +

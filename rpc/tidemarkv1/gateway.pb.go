@@ -26,7 +26,7 @@ const (
 // together, may be unanswered. An ack may wait 30 ms for those of other devices. The acks, appends and signals after it
 // begin meanwhile, and are answered after it.
 //
-// The fields from 34 on need version 2 of the protocol, in which 64 requests may be unanswered. There a signal or a
+// The fields 34 to 39 need version 2 of the protocol, in which 64 requests may be unanswered. There a signal or a
 // report with the id 0 gets no answer, and does not count.
 type DeviceFrame struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -55,6 +55,9 @@ type DeviceFrame struct {
 	//	*DeviceFrame_SyncDialogs
 	//	*DeviceFrame_CountTags
 	//	*DeviceFrame_Open
+	//	*DeviceFrame_ListThreads
+	//	*DeviceFrame_UpdateBlocks
+	//	*DeviceFrame_ListBlocks
 	Request isDeviceFrame_Request `protobuf_oneof:"request"`
 	// The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
 	// after a request has failed with WITHHELD: such a request costs the gateway more.
@@ -310,6 +313,33 @@ func (x *DeviceFrame) GetOpen() *Open {
 	return nil
 }
 
+func (x *DeviceFrame) GetListThreads() *ListThreadsRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_ListThreads); ok {
+			return x.ListThreads
+		}
+	}
+	return nil
+}
+
+func (x *DeviceFrame) GetUpdateBlocks() *UpdateBlocksRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_UpdateBlocks); ok {
+			return x.UpdateBlocks
+		}
+	}
+	return nil
+}
+
+func (x *DeviceFrame) GetListBlocks() *ListBlocksRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_ListBlocks); ok {
+			return x.ListBlocks
+		}
+	}
+	return nil
+}
+
 func (x *DeviceFrame) GetAcceptWithheld() bool {
 	if x != nil {
 		return x.AcceptWithheld
@@ -447,6 +477,19 @@ type DeviceFrame_Open struct {
 	Open *Open `protobuf:"bytes,34,opt,name=open,proto3,oneof"`
 }
 
+type DeviceFrame_ListThreads struct {
+	// Send these three only if the welcome has knows_terms. They work in both versions.
+	ListThreads *ListThreadsRequest `protobuf:"bytes,40,opt,name=list_threads,json=listThreads,proto3,oneof"`
+}
+
+type DeviceFrame_UpdateBlocks struct {
+	UpdateBlocks *UpdateBlocksRequest `protobuf:"bytes,41,opt,name=update_blocks,json=updateBlocks,proto3,oneof"`
+}
+
+type DeviceFrame_ListBlocks struct {
+	ListBlocks *ListBlocksRequest `protobuf:"bytes,42,opt,name=list_blocks,json=listBlocks,proto3,oneof"`
+}
+
 func (*DeviceFrame_Hello) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Ping) isDeviceFrame_Request() {}
@@ -488,6 +531,12 @@ func (*DeviceFrame_SyncDialogs) isDeviceFrame_Request() {}
 func (*DeviceFrame_CountTags) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Open) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_ListThreads) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_UpdateBlocks) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_ListBlocks) isDeviceFrame_Request() {}
 
 // Open shows a conversation, and is answered by opened. It subscribes, but leaves out the messages that the session gets
 // through the user's inbox. It also brings the conversation's receipts. A session has at most 32 open conversations.
@@ -661,7 +710,9 @@ type Mark struct {
 	// The delivered mark of the reader USER#DEVICE.
 	StoredSeqId uint64 `protobuf:"varint,2,opt,name=stored_seq_id,json=storedSeqId,proto3" json:"stored_seq_id,omitempty"`
 	// The read mark of the reader USER.
-	ReadSeqId     uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	ReadSeqId uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	// As in AckItem, for the reader USER.
+	MainReadSeqId uint64 `protobuf:"varint,4,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -713,6 +764,13 @@ func (x *Mark) GetStoredSeqId() uint64 {
 func (x *Mark) GetReadSeqId() uint64 {
 	if x != nil {
 		return x.ReadSeqId
+	}
+	return 0
+}
+
+func (x *Mark) GetMainReadSeqId() uint64 {
+	if x != nil {
+		return x.MainReadSeqId
 	}
 	return 0
 }
@@ -800,7 +858,9 @@ type Echo struct {
 	// Only if it differs from the message's.
 	InboxServerTime *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=inbox_server_time,json=inboxServerTime,proto3" json:"inbox_server_time,omitempty"`
 	// As in Message.
-	Silent        bool `protobuf:"varint,4,opt,name=silent,proto3" json:"silent,omitempty"`
+	Silent        bool                   `protobuf:"varint,4,opt,name=silent,proto3" json:"silent,omitempty"`
+	ExpiresAt     *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	ThreadSeqId   uint64                 `protobuf:"varint,6,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -861,6 +921,20 @@ func (x *Echo) GetSilent() bool {
 		return x.Silent
 	}
 	return false
+}
+
+func (x *Echo) GetExpiresAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return nil
+}
+
+func (x *Echo) GetThreadSeqId() uint64 {
+	if x != nil {
+		return x.ThreadSeqId
+	}
+	return 0
 }
 
 type Hello struct {
@@ -1189,6 +1263,9 @@ type GatewayFrame struct {
 	//	*GatewayFrame_SyncDialogs
 	//	*GatewayFrame_CountTags
 	//	*GatewayFrame_Opened
+	//	*GatewayFrame_ListThreads
+	//	*GatewayFrame_UpdateBlocks
+	//	*GatewayFrame_ListBlocks
 	//	*GatewayFrame_Messages
 	//	*GatewayFrame_CaughtUp
 	//	*GatewayFrame_Head
@@ -1426,6 +1503,33 @@ func (x *GatewayFrame) GetOpened() *Opened {
 	return nil
 }
 
+func (x *GatewayFrame) GetListThreads() *ListThreadsResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_ListThreads); ok {
+			return x.ListThreads
+		}
+	}
+	return nil
+}
+
+func (x *GatewayFrame) GetUpdateBlocks() *UpdateBlocksResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_UpdateBlocks); ok {
+			return x.UpdateBlocks
+		}
+	}
+	return nil
+}
+
+func (x *GatewayFrame) GetListBlocks() *ListBlocksResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_ListBlocks); ok {
+			return x.ListBlocks
+		}
+	}
+	return nil
+}
+
 func (x *GatewayFrame) GetMessages() *TailMessages {
 	if x != nil {
 		if x, ok := x.Content.(*GatewayFrame_Messages); ok {
@@ -1638,6 +1742,18 @@ type GatewayFrame_Opened struct {
 	Opened *Opened `protobuf:"bytes,34,opt,name=opened,proto3,oneof"`
 }
 
+type GatewayFrame_ListThreads struct {
+	ListThreads *ListThreadsResponse `protobuf:"bytes,40,opt,name=list_threads,json=listThreads,proto3,oneof"`
+}
+
+type GatewayFrame_UpdateBlocks struct {
+	UpdateBlocks *UpdateBlocksResponse `protobuf:"bytes,41,opt,name=update_blocks,json=updateBlocks,proto3,oneof"`
+}
+
+type GatewayFrame_ListBlocks struct {
+	ListBlocks *ListBlocksResponse `protobuf:"bytes,42,opt,name=list_blocks,json=listBlocks,proto3,oneof"`
+}
+
 type GatewayFrame_Messages struct {
 	// The next messages of one timeline. They follow the start, or the last frame about it, without a gap.
 	Messages *TailMessages `protobuf:"bytes,16,opt,name=messages,proto3,oneof"`
@@ -1743,6 +1859,12 @@ func (*GatewayFrame_CountTags) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Opened) isGatewayFrame_Content() {}
 
+func (*GatewayFrame_ListThreads) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_UpdateBlocks) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_ListBlocks) isGatewayFrame_Content() {}
+
 func (*GatewayFrame_Messages) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_CaughtUp) isGatewayFrame_Content() {}
@@ -1830,6 +1952,9 @@ type Welcome struct {
 	KnowsTags bool `protobuf:"varint,6,opt,name=knows_tags,json=knowsTags,proto3" json:"knows_tags,omitempty"`
 	// The gateway knows DeviceFrame.accept_withheld.
 	KnowsWithheld bool `protobuf:"varint,7,opt,name=knows_withheld,json=knowsWithheld,proto3" json:"knows_withheld,omitempty"`
+	// The gateway knows the requests and fields of feature level 20: timers, collapsed threads, levels and blocks. The
+	// cluster has that level if its answers to sync_dialogs have blocks_version.
+	KnowsTerms    bool `protobuf:"varint,8,opt,name=knows_terms,json=knowsTerms,proto3" json:"knows_terms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1909,6 +2034,13 @@ func (x *Welcome) GetKnowsTags() bool {
 func (x *Welcome) GetKnowsWithheld() bool {
 	if x != nil {
 		return x.KnowsWithheld
+	}
+	return false
+}
+
+func (x *Welcome) GetKnowsTerms() bool {
+	if x != nil {
+		return x.KnowsTerms
 	}
 	return false
 }
@@ -2176,7 +2308,7 @@ var File_rpc_tidemarkv1_gateway_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\x9f\v\n" +
+	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xf1\f\n" +
 	"\vDeviceFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12*\n" +
 	"\x05hello\x18\x02 \x01(\v2\x12.tidemark.v1.HelloH\x00R\x05hello\x12'\n" +
@@ -2201,7 +2333,11 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\fsync_dialogs\x18\x1e \x01(\v2\x1f.tidemark.v1.SyncDialogsRequestH\x00R\vsyncDialogs\x12>\n" +
 	"\n" +
 	"count_tags\x18  \x01(\v2\x1d.tidemark.v1.CountTagsRequestH\x00R\tcountTags\x12'\n" +
-	"\x04open\x18\" \x01(\v2\x11.tidemark.v1.OpenH\x00R\x04open\x12'\n" +
+	"\x04open\x18\" \x01(\v2\x11.tidemark.v1.OpenH\x00R\x04open\x12D\n" +
+	"\flist_threads\x18( \x01(\v2\x1f.tidemark.v1.ListThreadsRequestH\x00R\vlistThreads\x12G\n" +
+	"\rupdate_blocks\x18) \x01(\v2 .tidemark.v1.UpdateBlocksRequestH\x00R\fupdateBlocks\x12A\n" +
+	"\vlist_blocks\x18* \x01(\v2\x1e.tidemark.v1.ListBlocksRequestH\x00R\n" +
+	"listBlocks\x12'\n" +
 	"\x0faccept_withheld\x18! \x01(\bR\x0eacceptWithheld\x120\n" +
 	"\x06frames\x18# \x03(\v2\x18.tidemark.v1.DeviceFrameR\x06frames\x12+\n" +
 	"\x06report\x18$ \x01(\v2\x13.tidemark.v1.ReportR\x06report\x12.\n" +
@@ -2218,22 +2354,26 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\"I\n" +
 	"\x06Report\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12'\n" +
-	"\x05marks\x18\x02 \x03(\v2\x11.tidemark.v1.MarkR\x05marks\"f\n" +
+	"\x05marks\x18\x02 \x03(\v2\x11.tidemark.v1.MarkR\x05marks\"\x8f\x01\n" +
 	"\x04Mark\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\"\n" +
 	"\rstored_seq_id\x18\x02 \x01(\x04R\vstoredSeqId\x12\x1e\n" +
-	"\vread_seq_id\x18\x03 \x01(\x04R\treadSeqId\"\xba\x01\n" +
+	"\vread_seq_id\x18\x03 \x01(\x04R\treadSeqId\x12'\n" +
+	"\x10main_read_seq_id\x18\x04 \x01(\x04R\rmainReadSeqId\"\xba\x01\n" +
 	"\fReportFailed\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12.\n" +
 	"\aproblem\x18\x02 \x01(\v2\x14.tidemark.v1.ProblemR\aproblem\x122\n" +
 	"\x06stored\x18\x03 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06stored\x12.\n" +
-	"\x04read\x18\x04 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x04read\"\xab\x01\n" +
+	"\x04read\x18\x04 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x04read\"\x8a\x02\n" +
 	"\x04Echo\x12 \n" +
 	"\finbox_seq_id\x18\x01 \x01(\x04R\n" +
 	"inboxSeqId\x12!\n" +
 	"\finbox_digest\x18\x02 \x01(\fR\vinboxDigest\x12F\n" +
 	"\x11inbox_server_time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x0finboxServerTime\x12\x16\n" +
-	"\x06silent\x18\x04 \x01(\bR\x06silent\"\x9d\x01\n" +
+	"\x06silent\x18\x04 \x01(\bR\x06silent\x129\n" +
+	"\n" +
+	"expires_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\"\n" +
+	"\rthread_seq_id\x18\x06 \x01(\x04R\vthreadSeqId\"\x9d\x01\n" +
 	"\x05Hello\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
@@ -2253,7 +2393,7 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
 	"afterSeqId\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x16\n" +
-	"\x06newest\x18\x04 \x01(\bR\x06newest\"\x9d\x0f\n" +
+	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xf2\x10\n" +
 	"\fGatewayFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\awelcome\x18\x02 \x01(\v2\x14.tidemark.v1.WelcomeH\x00R\awelcome\x12'\n" +
@@ -2276,7 +2416,11 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\fsync_dialogs\x18\x1e \x01(\v2 .tidemark.v1.SyncDialogsResponseH\x00R\vsyncDialogs\x12?\n" +
 	"\n" +
 	"count_tags\x18  \x01(\v2\x1e.tidemark.v1.CountTagsResponseH\x00R\tcountTags\x12-\n" +
-	"\x06opened\x18\" \x01(\v2\x13.tidemark.v1.OpenedH\x00R\x06opened\x127\n" +
+	"\x06opened\x18\" \x01(\v2\x13.tidemark.v1.OpenedH\x00R\x06opened\x12E\n" +
+	"\flist_threads\x18( \x01(\v2 .tidemark.v1.ListThreadsResponseH\x00R\vlistThreads\x12H\n" +
+	"\rupdate_blocks\x18) \x01(\v2!.tidemark.v1.UpdateBlocksResponseH\x00R\fupdateBlocks\x12B\n" +
+	"\vlist_blocks\x18* \x01(\v2\x1f.tidemark.v1.ListBlocksResponseH\x00R\n" +
+	"listBlocks\x127\n" +
 	"\bmessages\x18\x10 \x01(\v2\x19.tidemark.v1.TailMessagesH\x00R\bmessages\x128\n" +
 	"\tcaught_up\x18\x11 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\bcaughtUp\x12/\n" +
 	"\x04head\x18\x12 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\x04head\x125\n" +
@@ -2294,7 +2438,7 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x04echo\x18' \x01(\v2\x11.tidemark.v1.EchoR\x04echoB\t\n" +
 	"\acontent\"<\n" +
 	"\bReceipts\x120\n" +
-	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xa3\x02\n" +
+	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xc4\x02\n" +
 	"\aWelcome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12)\n" +
 	"\x10heartbeat_millis\x18\x02 \x01(\rR\x0fheartbeatMillis\x12/\n" +
@@ -2303,7 +2447,9 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\rknows_dialogs\x18\x05 \x01(\bR\fknowsDialogs\x12\x1d\n" +
 	"\n" +
 	"knows_tags\x18\x06 \x01(\bR\tknowsTags\x12%\n" +
-	"\x0eknows_withheld\x18\a \x01(\bR\rknowsWithheldB\x14\n" +
+	"\x0eknows_withheld\x18\a \x01(\bR\rknowsWithheld\x12\x1f\n" +
+	"\vknows_terms\x18\b \x01(\bR\n" +
+	"knowsTermsB\x14\n" +
 	"\x12_expires_in_millis\"V\n" +
 	"\x04Pong\x12+\n" +
 	"\x11cluster_available\x18\x01 \x01(\bR\x10clusterAvailable\x12!\n" +
@@ -2378,28 +2524,34 @@ var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
 	(*ListDialogsRequest)(nil),       // 31: tidemark.v1.ListDialogsRequest
 	(*SyncDialogsRequest)(nil),       // 32: tidemark.v1.SyncDialogsRequest
 	(*CountTagsRequest)(nil),         // 33: tidemark.v1.CountTagsRequest
-	(*History)(nil),                  // 34: tidemark.v1.History
-	(*Receipt)(nil),                  // 35: tidemark.v1.Receipt
-	(*Problem)(nil),                  // 36: tidemark.v1.Problem
-	(*TimelineError)(nil),            // 37: tidemark.v1.TimelineError
-	(*timestamppb.Timestamp)(nil),    // 38: google.protobuf.Timestamp
-	(*AppendResponse)(nil),           // 39: tidemark.v1.AppendResponse
-	(*AckResponse)(nil),              // 40: tidemark.v1.AckResponse
-	(*SyncResponse)(nil),             // 41: tidemark.v1.SyncResponse
-	(*ReviseResponse)(nil),           // 42: tidemark.v1.ReviseResponse
-	(*ReadResponse)(nil),             // 43: tidemark.v1.ReadResponse
-	(*VerifyResponse)(nil),           // 44: tidemark.v1.VerifyResponse
-	(*ListCursorsResponse)(nil),      // 45: tidemark.v1.ListCursorsResponse
-	(*SignalResponse)(nil),           // 46: tidemark.v1.SignalResponse
-	(*SetParticipantsResponse)(nil),  // 47: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsResponse)(nil), // 48: tidemark.v1.ListParticipantsResponse
-	(*UpdateDialogsResponse)(nil),    // 49: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsResponse)(nil),      // 50: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsResponse)(nil),      // 51: tidemark.v1.SyncDialogsResponse
-	(*CountTagsResponse)(nil),        // 52: tidemark.v1.CountTagsResponse
-	(*TailMessages)(nil),             // 53: tidemark.v1.TailMessages
-	(*TimelineMark)(nil),             // 54: tidemark.v1.TimelineMark
-	(*Presence)(nil),                 // 55: tidemark.v1.Presence
+	(*ListThreadsRequest)(nil),       // 34: tidemark.v1.ListThreadsRequest
+	(*UpdateBlocksRequest)(nil),      // 35: tidemark.v1.UpdateBlocksRequest
+	(*ListBlocksRequest)(nil),        // 36: tidemark.v1.ListBlocksRequest
+	(*History)(nil),                  // 37: tidemark.v1.History
+	(*Receipt)(nil),                  // 38: tidemark.v1.Receipt
+	(*Problem)(nil),                  // 39: tidemark.v1.Problem
+	(*TimelineError)(nil),            // 40: tidemark.v1.TimelineError
+	(*timestamppb.Timestamp)(nil),    // 41: google.protobuf.Timestamp
+	(*AppendResponse)(nil),           // 42: tidemark.v1.AppendResponse
+	(*AckResponse)(nil),              // 43: tidemark.v1.AckResponse
+	(*SyncResponse)(nil),             // 44: tidemark.v1.SyncResponse
+	(*ReviseResponse)(nil),           // 45: tidemark.v1.ReviseResponse
+	(*ReadResponse)(nil),             // 46: tidemark.v1.ReadResponse
+	(*VerifyResponse)(nil),           // 47: tidemark.v1.VerifyResponse
+	(*ListCursorsResponse)(nil),      // 48: tidemark.v1.ListCursorsResponse
+	(*SignalResponse)(nil),           // 49: tidemark.v1.SignalResponse
+	(*SetParticipantsResponse)(nil),  // 50: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsResponse)(nil), // 51: tidemark.v1.ListParticipantsResponse
+	(*UpdateDialogsResponse)(nil),    // 52: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsResponse)(nil),      // 53: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsResponse)(nil),      // 54: tidemark.v1.SyncDialogsResponse
+	(*CountTagsResponse)(nil),        // 55: tidemark.v1.CountTagsResponse
+	(*ListThreadsResponse)(nil),      // 56: tidemark.v1.ListThreadsResponse
+	(*UpdateBlocksResponse)(nil),     // 57: tidemark.v1.UpdateBlocksResponse
+	(*ListBlocksResponse)(nil),       // 58: tidemark.v1.ListBlocksResponse
+	(*TailMessages)(nil),             // 59: tidemark.v1.TailMessages
+	(*TimelineMark)(nil),             // 60: tidemark.v1.TimelineMark
+	(*Presence)(nil),                 // 61: tidemark.v1.Presence
 }
 var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	7,  // 0: tidemark.v1.DeviceFrame.hello:type_name -> tidemark.v1.Hello
@@ -2421,58 +2573,65 @@ var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	32, // 16: tidemark.v1.DeviceFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsRequest
 	33, // 17: tidemark.v1.DeviceFrame.count_tags:type_name -> tidemark.v1.CountTagsRequest
 	1,  // 18: tidemark.v1.DeviceFrame.open:type_name -> tidemark.v1.Open
-	0,  // 19: tidemark.v1.DeviceFrame.frames:type_name -> tidemark.v1.DeviceFrame
-	3,  // 20: tidemark.v1.DeviceFrame.report:type_name -> tidemark.v1.Report
-	34, // 21: tidemark.v1.DeviceFrame.history:type_name -> tidemark.v1.History
-	11, // 22: tidemark.v1.Open.follow:type_name -> tidemark.v1.Follow
-	35, // 23: tidemark.v1.Opened.marks:type_name -> tidemark.v1.Receipt
-	4,  // 24: tidemark.v1.Report.marks:type_name -> tidemark.v1.Mark
-	36, // 25: tidemark.v1.ReportFailed.problem:type_name -> tidemark.v1.Problem
-	37, // 26: tidemark.v1.ReportFailed.stored:type_name -> tidemark.v1.TimelineError
-	37, // 27: tidemark.v1.ReportFailed.read:type_name -> tidemark.v1.TimelineError
-	38, // 28: tidemark.v1.Echo.inbox_server_time:type_name -> google.protobuf.Timestamp
-	11, // 29: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
-	11, // 30: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
-	14, // 31: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
-	15, // 32: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
-	16, // 33: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
-	36, // 34: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
-	39, // 35: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
-	40, // 36: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
-	41, // 37: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
-	42, // 38: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
-	43, // 39: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
-	44, // 40: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
-	45, // 41: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
-	46, // 42: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
-	47, // 43: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
-	48, // 44: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
-	49, // 45: tidemark.v1.GatewayFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsResponse
-	50, // 46: tidemark.v1.GatewayFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsResponse
-	51, // 47: tidemark.v1.GatewayFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsResponse
-	52, // 48: tidemark.v1.GatewayFrame.count_tags:type_name -> tidemark.v1.CountTagsResponse
-	2,  // 49: tidemark.v1.GatewayFrame.opened:type_name -> tidemark.v1.Opened
-	53, // 50: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
-	54, // 51: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
-	54, // 52: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
-	54, // 53: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
-	36, // 54: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
-	36, // 55: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
-	27, // 56: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
-	35, // 57: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
-	55, // 58: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
-	13, // 59: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
-	17, // 60: tidemark.v1.GatewayFrame.dialogs_changed:type_name -> tidemark.v1.DialogsChanged
-	5,  // 61: tidemark.v1.GatewayFrame.report_failed:type_name -> tidemark.v1.ReportFailed
-	12, // 62: tidemark.v1.GatewayFrame.frames:type_name -> tidemark.v1.GatewayFrame
-	6,  // 63: tidemark.v1.GatewayFrame.echo:type_name -> tidemark.v1.Echo
-	35, // 64: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
-	19, // 65: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
-	66, // [66:66] is the sub-list for method output_type
-	66, // [66:66] is the sub-list for method input_type
-	66, // [66:66] is the sub-list for extension type_name
-	66, // [66:66] is the sub-list for extension extendee
-	0,  // [0:66] is the sub-list for field type_name
+	34, // 19: tidemark.v1.DeviceFrame.list_threads:type_name -> tidemark.v1.ListThreadsRequest
+	35, // 20: tidemark.v1.DeviceFrame.update_blocks:type_name -> tidemark.v1.UpdateBlocksRequest
+	36, // 21: tidemark.v1.DeviceFrame.list_blocks:type_name -> tidemark.v1.ListBlocksRequest
+	0,  // 22: tidemark.v1.DeviceFrame.frames:type_name -> tidemark.v1.DeviceFrame
+	3,  // 23: tidemark.v1.DeviceFrame.report:type_name -> tidemark.v1.Report
+	37, // 24: tidemark.v1.DeviceFrame.history:type_name -> tidemark.v1.History
+	11, // 25: tidemark.v1.Open.follow:type_name -> tidemark.v1.Follow
+	38, // 26: tidemark.v1.Opened.marks:type_name -> tidemark.v1.Receipt
+	4,  // 27: tidemark.v1.Report.marks:type_name -> tidemark.v1.Mark
+	39, // 28: tidemark.v1.ReportFailed.problem:type_name -> tidemark.v1.Problem
+	40, // 29: tidemark.v1.ReportFailed.stored:type_name -> tidemark.v1.TimelineError
+	40, // 30: tidemark.v1.ReportFailed.read:type_name -> tidemark.v1.TimelineError
+	41, // 31: tidemark.v1.Echo.inbox_server_time:type_name -> google.protobuf.Timestamp
+	41, // 32: tidemark.v1.Echo.expires_at:type_name -> google.protobuf.Timestamp
+	11, // 33: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
+	11, // 34: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
+	14, // 35: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
+	15, // 36: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
+	16, // 37: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
+	39, // 38: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
+	42, // 39: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
+	43, // 40: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
+	44, // 41: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
+	45, // 42: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
+	46, // 43: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
+	47, // 44: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
+	48, // 45: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
+	49, // 46: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
+	50, // 47: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
+	51, // 48: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
+	52, // 49: tidemark.v1.GatewayFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsResponse
+	53, // 50: tidemark.v1.GatewayFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsResponse
+	54, // 51: tidemark.v1.GatewayFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsResponse
+	55, // 52: tidemark.v1.GatewayFrame.count_tags:type_name -> tidemark.v1.CountTagsResponse
+	2,  // 53: tidemark.v1.GatewayFrame.opened:type_name -> tidemark.v1.Opened
+	56, // 54: tidemark.v1.GatewayFrame.list_threads:type_name -> tidemark.v1.ListThreadsResponse
+	57, // 55: tidemark.v1.GatewayFrame.update_blocks:type_name -> tidemark.v1.UpdateBlocksResponse
+	58, // 56: tidemark.v1.GatewayFrame.list_blocks:type_name -> tidemark.v1.ListBlocksResponse
+	59, // 57: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
+	60, // 58: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
+	60, // 59: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
+	60, // 60: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
+	39, // 61: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
+	39, // 62: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
+	27, // 63: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
+	38, // 64: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
+	61, // 65: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
+	13, // 66: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
+	17, // 67: tidemark.v1.GatewayFrame.dialogs_changed:type_name -> tidemark.v1.DialogsChanged
+	5,  // 68: tidemark.v1.GatewayFrame.report_failed:type_name -> tidemark.v1.ReportFailed
+	12, // 69: tidemark.v1.GatewayFrame.frames:type_name -> tidemark.v1.GatewayFrame
+	6,  // 70: tidemark.v1.GatewayFrame.echo:type_name -> tidemark.v1.Echo
+	38, // 71: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
+	19, // 72: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
+	73, // [73:73] is the sub-list for method output_type
+	73, // [73:73] is the sub-list for method input_type
+	73, // [73:73] is the sub-list for extension type_name
+	73, // [73:73] is the sub-list for extension extendee
+	0,  // [0:73] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_gateway_proto_init() }
@@ -2505,6 +2664,9 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*DeviceFrame_SyncDialogs)(nil),
 		(*DeviceFrame_CountTags)(nil),
 		(*DeviceFrame_Open)(nil),
+		(*DeviceFrame_ListThreads)(nil),
+		(*DeviceFrame_UpdateBlocks)(nil),
+		(*DeviceFrame_ListBlocks)(nil),
 	}
 	file_rpc_tidemarkv1_gateway_proto_msgTypes[12].OneofWrappers = []any{
 		(*GatewayFrame_Welcome)(nil),
@@ -2526,6 +2688,9 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_SyncDialogs)(nil),
 		(*GatewayFrame_CountTags)(nil),
 		(*GatewayFrame_Opened)(nil),
+		(*GatewayFrame_ListThreads)(nil),
+		(*GatewayFrame_UpdateBlocks)(nil),
+		(*GatewayFrame_ListBlocks)(nil),
 		(*GatewayFrame_Messages)(nil),
 		(*GatewayFrame_CaughtUp)(nil),
 		(*GatewayFrame_Head)(nil),

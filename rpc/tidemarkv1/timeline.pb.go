@@ -402,6 +402,120 @@ func (TimelineOrder) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{6}
 }
 
+// NotificationLevel says which messages of a dialog notify its user.
+type NotificationLevel int32
+
+const (
+	NotificationLevel_NOTIFICATION_LEVEL_UNSPECIFIED NotificationLevel = 0
+	NotificationLevel_NOTIFICATION_LEVEL_EVERYTHING  NotificationLevel = 1
+	// @USER and @all. A plain mute has this level.
+	NotificationLevel_NOTIFICATION_LEVEL_MENTIONS NotificationLevel = 2
+	// Only @USER.
+	NotificationLevel_NOTIFICATION_LEVEL_NAMED_MENTIONS NotificationLevel = 3
+	NotificationLevel_NOTIFICATION_LEVEL_NOTHING        NotificationLevel = 4
+)
+
+// Enum value maps for NotificationLevel.
+var (
+	NotificationLevel_name = map[int32]string{
+		0: "NOTIFICATION_LEVEL_UNSPECIFIED",
+		1: "NOTIFICATION_LEVEL_EVERYTHING",
+		2: "NOTIFICATION_LEVEL_MENTIONS",
+		3: "NOTIFICATION_LEVEL_NAMED_MENTIONS",
+		4: "NOTIFICATION_LEVEL_NOTHING",
+	}
+	NotificationLevel_value = map[string]int32{
+		"NOTIFICATION_LEVEL_UNSPECIFIED":    0,
+		"NOTIFICATION_LEVEL_EVERYTHING":     1,
+		"NOTIFICATION_LEVEL_MENTIONS":       2,
+		"NOTIFICATION_LEVEL_NAMED_MENTIONS": 3,
+		"NOTIFICATION_LEVEL_NOTHING":        4,
+	}
+)
+
+func (x NotificationLevel) Enum() *NotificationLevel {
+	p := new(NotificationLevel)
+	*p = x
+	return p
+}
+
+func (x NotificationLevel) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (NotificationLevel) Descriptor() protoreflect.EnumDescriptor {
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[7].Descriptor()
+}
+
+func (NotificationLevel) Type() protoreflect.EnumType {
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[7]
+}
+
+func (x NotificationLevel) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use NotificationLevel.Descriptor instead.
+func (NotificationLevel) EnumDescriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{7}
+}
+
+// Attention says whether a message calls for a notification, whatever the dialog's level.
+type Attention int32
+
+const (
+	Attention_ATTENTION_UNSPECIFIED Attention = 0
+	// None of the user's marks covers it.
+	Attention_ATTENTION_DUE Attention = 1
+	// A read mark covers it: that of the dialog, or that of its collapsed thread.
+	Attention_ATTENTION_READ Attention = 2
+	// It is not for the user's attention, such as a reply in a thread that the user does not follow.
+	Attention_ATTENTION_NONE Attention = 3
+)
+
+// Enum value maps for Attention.
+var (
+	Attention_name = map[int32]string{
+		0: "ATTENTION_UNSPECIFIED",
+		1: "ATTENTION_DUE",
+		2: "ATTENTION_READ",
+		3: "ATTENTION_NONE",
+	}
+	Attention_value = map[string]int32{
+		"ATTENTION_UNSPECIFIED": 0,
+		"ATTENTION_DUE":         1,
+		"ATTENTION_READ":        2,
+		"ATTENTION_NONE":        3,
+	}
+)
+
+func (x Attention) Enum() *Attention {
+	p := new(Attention)
+	*p = x
+	return p
+}
+
+func (x Attention) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Attention) Descriptor() protoreflect.EnumDescriptor {
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[8].Descriptor()
+}
+
+func (Attention) Type() protoreflect.EnumType {
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[8]
+}
+
+func (x Attention) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Attention.Descriptor instead.
+func (Attention) EnumDescriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{8}
+}
+
 // Message is one message of a timeline.
 type Message struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
@@ -433,7 +547,13 @@ type Message struct {
 	Silent bool `protobuf:"varint,14,opt,name=silent,proto3" json:"silent,omitempty"`
 	// The content has expired, and its removal is late: type, payload and attributes are empty. Only a call with the
 	// header "tidemark-accept: withheld" gets such a message. Any other call fails with WITHHELD.
-	Withheld      *Withheld `protobuf:"bytes,15,opt,name=withheld,proto3" json:"withheld,omitempty"`
+	Withheld *Withheld `protobuf:"bytes,15,opt,name=withheld,proto3" json:"withheld,omitempty"`
+	// The terms that the append has fixed, which the digest does not cover. They stay after edits and redactions. A
+	// revision entry has those of its message, and an entry of an inbox those of its source.
+	// When the message disappears; absent if it lasts.
+	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,16,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	// The root of the thread that the message replies to, or 0.
+	ThreadSeqId   uint64 `protobuf:"varint,17,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -573,6 +693,20 @@ func (x *Message) GetWithheld() *Withheld {
 	return nil
 }
 
+func (x *Message) GetExpiresAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return nil
+}
+
+func (x *Message) GetThreadSeqId() uint64 {
+	if x != nil {
+		return x.ThreadSeqId
+	}
+	return 0
+}
+
 // Withheld stands for expired content that the cluster still stores. The content returns if the clock was wrong or the
 // lifetime grows, so do not keep the message as it is.
 type Withheld struct {
@@ -636,8 +770,10 @@ type Revision struct {
 	// The content hash of what was appended, with which the digest chain goes on; see
 	// docs/reference/format.md.
 	OriginalContentHash []byte `protobuf:"bytes,5,opt,name=original_content_hash,json=originalContentHash,proto3" json:"original_content_hash,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// With redacted: the message's timer has run out. Apps draw nothing for it.
+	Expired       bool `protobuf:"varint,6,opt,name=expired,proto3" json:"expired,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Revision) Reset() {
@@ -705,6 +841,13 @@ func (x *Revision) GetOriginalContentHash() []byte {
 	return nil
 }
 
+func (x *Revision) GetExpired() bool {
+	if x != nil {
+		return x.Expired
+	}
+	return false
+}
+
 // Revises is what a revision entry says.
 type Revises struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -726,7 +869,9 @@ type Revises struct {
 	Compacted bool `protobuf:"varint,7,opt,name=compacted,proto3" json:"compacted,omitempty"`
 	// The archived content of the entry was lost, and an operator has given it up. Whatever the
 	// entry was, it reads as a compacted one. Its server_time and its digest may be stand-ins.
-	Lost          bool `protobuf:"varint,8,opt,name=lost,proto3" json:"lost,omitempty"`
+	Lost bool `protobuf:"varint,8,opt,name=lost,proto3" json:"lost,omitempty"`
+	// With redacted: as in Revision.
+	Expired       bool `protobuf:"varint,9,opt,name=expired,proto3" json:"expired,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -813,6 +958,13 @@ func (x *Revises) GetCompacted() bool {
 func (x *Revises) GetLost() bool {
 	if x != nil {
 		return x.Lost
+	}
+	return false
+}
+
+func (x *Revises) GetExpired() bool {
+	if x != nil {
+		return x.Expired
 	}
 	return false
 }
@@ -913,8 +1065,16 @@ type AppendRequest struct {
 	// Moves the read mark of the sender's cursor in this timeline to the message. The
 	// sender must be a valid reader then.
 	AdvanceSenderCursor bool `protobuf:"varint,10,opt,name=advance_sender_cursor,json=advanceSenderCursor,proto3" json:"advance_sender_cursor,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// The message disappears so long after its server time, or lasts if this is 0. If absent, the timeline's attribute
+	// "tidemark.timer" decides. A retry keeps the expiry of the first append. This field and the next two need feature level 20.
+	TimerSeconds *uint32 `protobuf:"varint,11,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
+	// In place of timer_seconds, for a message that is sent again after a restore. If that time has passed, the append fails
+	// with REDACTED.
+	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	// With advance_sender_cursor and collapsed threads: only the message's thread is marked as read, or only the main line.
+	AdvanceOwnLine bool `protobuf:"varint,13,opt,name=advance_own_line,json=advanceOwnLine,proto3" json:"advance_own_line,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *AppendRequest) Reset() {
@@ -1013,6 +1173,27 @@ func (x *AppendRequest) GetFanOut() *FanOut {
 func (x *AppendRequest) GetAdvanceSenderCursor() bool {
 	if x != nil {
 		return x.AdvanceSenderCursor
+	}
+	return false
+}
+
+func (x *AppendRequest) GetTimerSeconds() uint32 {
+	if x != nil && x.TimerSeconds != nil {
+		return *x.TimerSeconds
+	}
+	return 0
+}
+
+func (x *AppendRequest) GetExpiresAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return nil
+}
+
+func (x *AppendRequest) GetAdvanceOwnLine() bool {
+	if x != nil {
+		return x.AdvanceOwnLine
 	}
 	return false
 }
@@ -1613,8 +1794,12 @@ type FramedAppend struct {
 	FanOutInboxes    [][]byte `protobuf:"bytes,10,rep,name=fan_out_inboxes,json=fanOutInboxes,proto3" json:"fan_out_inboxes,omitempty"`
 	// AppendRequest.advance_sender_cursor.
 	AdvanceSender *bool `protobuf:"varint,11,opt,name=advance_sender,json=advanceSender,proto3,oneof" json:"advance_sender,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// As in AppendRequest. expires_at is in nanoseconds since 1970.
+	TimerSeconds   *uint64 `protobuf:"varint,14,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
+	ExpiresAt      uint64  `protobuf:"varint,15,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	AdvanceOwnLine bool    `protobuf:"varint,16,opt,name=advance_own_line,json=advanceOwnLine,proto3" json:"advance_own_line,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *FramedAppend) Reset() {
@@ -1720,6 +1905,27 @@ func (x *FramedAppend) GetFanOutInboxes() [][]byte {
 func (x *FramedAppend) GetAdvanceSender() bool {
 	if x != nil && x.AdvanceSender != nil {
 		return *x.AdvanceSender
+	}
+	return false
+}
+
+func (x *FramedAppend) GetTimerSeconds() uint64 {
+	if x != nil && x.TimerSeconds != nil {
+		return *x.TimerSeconds
+	}
+	return 0
+}
+
+func (x *FramedAppend) GetExpiresAt() uint64 {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return 0
+}
+
+func (x *FramedAppend) GetAdvanceOwnLine() bool {
+	if x != nil {
+		return x.AdvanceOwnLine
 	}
 	return false
 }
@@ -2179,8 +2385,11 @@ type ReadRequest struct {
 	WithSummaries bool `protobuf:"varint,16,opt,name=with_summaries,json=withSummaries,proto3" json:"with_summaries,omitempty"`
 	// Asks for previous_digests, by which each message of a page with gaps can be checked.
 	WithPreviousDigests bool `protobuf:"varint,17,opt,name=with_previous_digests,json=withPreviousDigests,proto3" json:"with_previous_digests,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// Leaves out the messages whose timers have run out, and their revision entries. The root of a thread that still has
+	// replies stays. It goes with the other options for tags, and needs feature level 20.
+	WithoutExpired bool `protobuf:"varint,18,opt,name=without_expired,json=withoutExpired,proto3" json:"without_expired,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ReadRequest) Reset() {
@@ -2343,6 +2552,13 @@ func (x *ReadRequest) GetWithSummaries() bool {
 func (x *ReadRequest) GetWithPreviousDigests() bool {
 	if x != nil {
 		return x.WithPreviousDigests
+	}
+	return false
+}
+
+func (x *ReadRequest) GetWithoutExpired() bool {
+	if x != nil {
+		return x.WithoutExpired
 	}
 	return false
 }
@@ -4919,7 +5135,10 @@ type AckItem struct {
 	ReadSeqId *uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3,oneof" json:"read_seq_id,omitempty"`
 	// The first message that the reader may see, who joined late or cleared the history; at
 	// most one more than the last SeqId. It moves no other mark.
-	FloorSeqId    *uint64 `protobuf:"varint,4,opt,name=floor_seq_id,json=floorSeqId,proto3,oneof" json:"floor_seq_id,omitempty"`
+	FloorSeqId *uint64 `protobuf:"varint,4,opt,name=floor_seq_id,json=floorSeqId,proto3,oneof" json:"floor_seq_id,omitempty"`
+	// In place of read_seq_id, or above it: raises the read mark, but leaves the replies in collapsed threads unread. Not
+	// with rewind. It needs feature level 20.
+	MainReadSeqId uint64 `protobuf:"varint,5,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4978,6 +5197,13 @@ func (x *AckItem) GetReadSeqId() uint64 {
 func (x *AckItem) GetFloorSeqId() uint64 {
 	if x != nil && x.FloorSeqId != nil {
 		return *x.FloorSeqId
+	}
+	return 0
+}
+
+func (x *AckItem) GetMainReadSeqId() uint64 {
+	if x != nil {
+		return x.MainReadSeqId
 	}
 	return 0
 }
@@ -6018,6 +6244,9 @@ type Conversation struct {
 	AlwaysFanOut         bool   `protobuf:"varint,5,opt,name=always_fan_out,json=alwaysFanOut,proto3" json:"always_fan_out,omitempty"`
 	ReadersReact         bool   `protobuf:"varint,6,opt,name=readers_react,json=readersReact,proto3" json:"readers_react,omitempty"`
 	ModeratorsMentionAll bool   `protobuf:"varint,7,opt,name=moderators_mention_all,json=moderatorsMentionAll,proto3" json:"moderators_mention_all,omitempty"`
+	CollapsedThreads     bool   `protobuf:"varint,8,opt,name=collapsed_threads,json=collapsedThreads,proto3" json:"collapsed_threads,omitempty"`
+	Direct               bool   `protobuf:"varint,9,opt,name=direct,proto3" json:"direct,omitempty"`
+	PrivateDeletions     bool   `protobuf:"varint,10,opt,name=private_deletions,json=privateDeletions,proto3" json:"private_deletions,omitempty"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -6097,6 +6326,27 @@ func (x *Conversation) GetReadersReact() bool {
 func (x *Conversation) GetModeratorsMentionAll() bool {
 	if x != nil {
 		return x.ModeratorsMentionAll
+	}
+	return false
+}
+
+func (x *Conversation) GetCollapsedThreads() bool {
+	if x != nil {
+		return x.CollapsedThreads
+	}
+	return false
+}
+
+func (x *Conversation) GetDirect() bool {
+	if x != nil {
+		return x.Direct
+	}
+	return false
+}
+
+func (x *Conversation) GetPrivateDeletions() bool {
+	if x != nil {
+		return x.PrivateDeletions
 	}
 	return false
 }
@@ -6200,8 +6450,21 @@ type SetParticipantsRequest struct {
 	ReadersReact *bool `protobuf:"varint,9,opt,name=readers_react,json=readersReact,proto3,oneof" json:"readers_react,omitempty"`
 	// Refuses the tag @all from participants who are no moderators.
 	ModeratorsMentionAll *bool `protobuf:"varint,10,opt,name=moderators_mention_all,json=moderatorsMentionAll,proto3,oneof" json:"moderators_mention_all,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// Replies count and notify only for the followers of their thread, until those read the thread. This field and the
+	// following ones need feature level 20.
+	CollapsedThreads *bool `protobuf:"varint,11,opt,name=collapsed_threads,json=collapsedThreads,proto3,oneof" json:"collapsed_threads,omitempty"`
+	// The conversation has at most two participants, and one who blocks the other gets nothing more from it.
+	Direct *bool `protobuf:"varint,12,opt,name=direct,proto3,oneof" json:"direct,omitempty"`
+	// Other participants do not learn that a user has cleared or hidden the conversation.
+	PrivateDeletions *bool `protobuf:"varint,13,opt,name=private_deletions,json=privateDeletions,proto3,oneof" json:"private_deletions,omitempty"`
+	// Turns on what a messenger should have, unless this request sets it otherwise: collapsed_threads, private_deletions,
+	// readers_react, and with fan-out always_fan_out.
+	Messenger bool `protobuf:"varint,14,opt,name=messenger,proto3" json:"messenger,omitempty"`
+	// The user for whom a backend adds participants. The call fails with PERMISSION_DENIED if a new participant has
+	// blocked that user. If empty, it is the caller.
+	AddedBy       string `protobuf:"bytes,15,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SetParticipantsRequest) Reset() {
@@ -6302,6 +6565,41 @@ func (x *SetParticipantsRequest) GetModeratorsMentionAll() bool {
 		return *x.ModeratorsMentionAll
 	}
 	return false
+}
+
+func (x *SetParticipantsRequest) GetCollapsedThreads() bool {
+	if x != nil && x.CollapsedThreads != nil {
+		return *x.CollapsedThreads
+	}
+	return false
+}
+
+func (x *SetParticipantsRequest) GetDirect() bool {
+	if x != nil && x.Direct != nil {
+		return *x.Direct
+	}
+	return false
+}
+
+func (x *SetParticipantsRequest) GetPrivateDeletions() bool {
+	if x != nil && x.PrivateDeletions != nil {
+		return *x.PrivateDeletions
+	}
+	return false
+}
+
+func (x *SetParticipantsRequest) GetMessenger() bool {
+	if x != nil {
+		return x.Messenger
+	}
+	return false
+}
+
+func (x *SetParticipantsRequest) GetAddedBy() string {
+	if x != nil {
+		return x.AddedBy
+	}
+	return ""
 }
 
 type SetParticipantsResponse struct {
@@ -9304,7 +9602,15 @@ type Dialog struct {
 	NextMentionSeqId uint64 `protobuf:"varint,19,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
 	// The timeline's digest at last_seq_id, by which the next message can be checked. Only with with_previews, and only
 	// if the preview's newest message is not the last entry.
-	Digest        []byte `protobuf:"bytes,20,opt,name=digest,proto3" json:"digest,omitempty"`
+	Digest []byte `protobuf:"bytes,20,opt,name=digest,proto3" json:"digest,omitempty"`
+	// Absent unless muted is set.
+	NotificationLevel NotificationLevel `protobuf:"varint,21,opt,name=notification_level,json=notificationLevel,proto3,enum=tidemark.v1.NotificationLevel" json:"notification_level,omitempty"`
+	// The conversation's timer, which is 0 if messages last. Only with with_previews, and from feature level 20 on.
+	TimerSeconds *uint32 `protobuf:"varint,22,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
+	// Present if the conversation has collapsed threads.
+	Threads *DialogThreads `protobuf:"bytes,23,opt,name=threads,proto3" json:"threads,omitempty"`
+	// As in Conversation.
+	Direct        bool `protobuf:"varint,24,opt,name=direct,proto3" json:"direct,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9479,6 +9785,34 @@ func (x *Dialog) GetDigest() []byte {
 	return nil
 }
 
+func (x *Dialog) GetNotificationLevel() NotificationLevel {
+	if x != nil {
+		return x.NotificationLevel
+	}
+	return NotificationLevel_NOTIFICATION_LEVEL_UNSPECIFIED
+}
+
+func (x *Dialog) GetTimerSeconds() uint32 {
+	if x != nil && x.TimerSeconds != nil {
+		return *x.TimerSeconds
+	}
+	return 0
+}
+
+func (x *Dialog) GetThreads() *DialogThreads {
+	if x != nil {
+		return x.Threads
+	}
+	return nil
+}
+
+func (x *Dialog) GetDirect() bool {
+	if x != nil {
+		return x.Direct
+	}
+	return false
+}
+
 // UnreadTotals are sums over the dialogs of a user that the caller may see.
 type UnreadTotals struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -9589,7 +9923,14 @@ type DialogUpdate struct {
 	SetAttributes    map[string]string `protobuf:"bytes,9,rep,name=set_attributes,json=setAttributes,proto3" json:"set_attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	RemoveAttributes []string          `protobuf:"bytes,10,rep,name=remove_attributes,json=removeAttributes,proto3" json:"remove_attributes,omitempty"`
 	// Raises up to 16 read marks of tags, such as those of threads. It needs feature level 19.
-	ReadTags      []*TagMark `protobuf:"bytes,11,rep,name=read_tags,json=readTags,proto3" json:"read_tags,omitempty"`
+	ReadTags []*TagMark `protobuf:"bytes,11,rep,name=read_tags,json=readTags,proto3" json:"read_tags,omitempty"`
+	// As in AckItem. This field and the following ones need feature level 20.
+	MainReadSeqId uint64 `protobuf:"varint,12,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
+	// In place of muted. Each level but EVERYTHING mutes, and may have muted_until.
+	NotificationLevel NotificationLevel `protobuf:"varint,13,opt,name=notification_level,json=notificationLevel,proto3,enum=tidemark.v1.NotificationLevel" json:"notification_level,omitempty"`
+	// The roots of up to 16 collapsed threads together. A follower's unread replies are those from then on.
+	FollowThreads []uint64 `protobuf:"varint,14,rep,packed,name=follow_threads,json=followThreads,proto3" json:"follow_threads,omitempty"`
+	LeaveThreads  []uint64 `protobuf:"varint,15,rep,packed,name=leave_threads,json=leaveThreads,proto3" json:"leave_threads,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9697,6 +10038,34 @@ func (x *DialogUpdate) GetRemoveAttributes() []string {
 func (x *DialogUpdate) GetReadTags() []*TagMark {
 	if x != nil {
 		return x.ReadTags
+	}
+	return nil
+}
+
+func (x *DialogUpdate) GetMainReadSeqId() uint64 {
+	if x != nil {
+		return x.MainReadSeqId
+	}
+	return 0
+}
+
+func (x *DialogUpdate) GetNotificationLevel() NotificationLevel {
+	if x != nil {
+		return x.NotificationLevel
+	}
+	return NotificationLevel_NOTIFICATION_LEVEL_UNSPECIFIED
+}
+
+func (x *DialogUpdate) GetFollowThreads() []uint64 {
+	if x != nil {
+		return x.FollowThreads
+	}
+	return nil
+}
+
+func (x *DialogUpdate) GetLeaveThreads() []uint64 {
+	if x != nil {
+		return x.LeaveThreads
 	}
 	return nil
 }
@@ -10120,10 +10489,13 @@ type SyncDialogsResponse struct {
 	// Store it together with the dialogs. It is good on every node.
 	SyncToken string `protobuf:"bytes,5,opt,name=sync_token,json=syncToken,proto3" json:"sync_token,omitempty"`
 	// Absent with has_more.
-	Totals        *UnreadTotals `protobuf:"bytes,6,opt,name=totals,proto3" json:"totals,omitempty"`
-	Position      []byte        `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex  uint64        `protobuf:"varint,8,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	History       *History      `protobuf:"bytes,9,opt,name=history,proto3" json:"history,omitempty"`
+	Totals       *UnreadTotals `protobuf:"bytes,6,opt,name=totals,proto3" json:"totals,omitempty"`
+	Position     []byte        `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
+	AppliedIndex uint64        `protobuf:"varint,8,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	History      *History      `protobuf:"bytes,9,opt,name=history,proto3" json:"history,omitempty"`
+	// As in ListBlocksResponse: list the blocks again if it has changed. Only the user itself gets it, and only from feature
+	// level 20 on.
+	BlocksVersion *uint64 `protobuf:"varint,10,opt,name=blocks_version,json=blocksVersion,proto3,oneof" json:"blocks_version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10221,6 +10593,13 @@ func (x *SyncDialogsResponse) GetHistory() *History {
 	return nil
 }
 
+func (x *SyncDialogsResponse) GetBlocksVersion() uint64 {
+	if x != nil && x.BlocksVersion != nil {
+		return *x.BlocksVersion
+	}
+	return 0
+}
+
 type GetUnreadRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// 1 to 1,000, with at most 4,000 timelines together. The rights are those of ListDialogs.
@@ -10291,7 +10670,10 @@ type UnreadQuery struct {
 	// Leaves the totals out, which saves counting them.
 	WithoutTotals bool `protobuf:"varint,3,opt,name=without_totals,json=withoutTotals,proto3" json:"without_totals,omitempty"`
 	// Asks for Progress.stored_seq_id, which costs a scan of the user's devices in each timeline.
-	WithStored    bool `protobuf:"varint,4,opt,name=with_stored,json=withStored,proto3" json:"with_stored,omitempty"`
+	WithStored bool `protobuf:"varint,4,opt,name=with_stored,json=withStored,proto3" json:"with_stored,omitempty"`
+	// Also asks what these messages are to the user. They count towards the limit of timelines. Send this only after an
+	// answer with knows_messages.
+	Messages      []*MessagePlace `protobuf:"bytes,5,rep,name=messages,proto3" json:"messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10354,13 +10736,22 @@ func (x *UnreadQuery) GetWithStored() bool {
 	return false
 }
 
+func (x *UnreadQuery) GetMessages() []*MessagePlace {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
 type GetUnreadResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// In the order of the request.
-	Users         []*UserUnread `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
-	Position      []byte        `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex  uint64        `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	History       *History      `protobuf:"bytes,4,opt,name=history,proto3" json:"history,omitempty"`
+	Users        []*UserUnread `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
+	Position     []byte        `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	AppliedIndex uint64        `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	History      *History      `protobuf:"bytes,4,opt,name=history,proto3" json:"history,omitempty"`
+	// The cluster knows UnreadQuery.messages.
+	KnowsMessages bool `protobuf:"varint,5,opt,name=knows_messages,json=knowsMessages,proto3" json:"knows_messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10423,12 +10814,20 @@ func (x *GetUnreadResponse) GetHistory() *History {
 	return nil
 }
 
+func (x *GetUnreadResponse) GetKnowsMessages() bool {
+	if x != nil {
+		return x.KnowsMessages
+	}
+	return false
+}
+
 type UserUnread struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	User   string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	Totals *UnreadTotals          `protobuf:"bytes,2,opt,name=totals,proto3" json:"totals,omitempty"`
 	// In the order of the request.
 	Timelines     []*Progress `protobuf:"bytes,3,rep,name=timelines,proto3" json:"timelines,omitempty"`
+	Messages      []Attention `protobuf:"varint,4,rep,packed,name=messages,proto3,enum=tidemark.v1.Attention" json:"messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10484,6 +10883,13 @@ func (x *UserUnread) GetTimelines() []*Progress {
 	return nil
 }
 
+func (x *UserUnread) GetMessages() []Attention {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
 // Progress says how far a user is in a timeline, whether or not it has a dialog there.
 type Progress struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -10505,6 +10911,10 @@ type Progress struct {
 	// These two are as in Dialog.
 	UnreadMentions   uint64 `protobuf:"varint,11,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
 	NextMentionSeqId uint64 `protobuf:"varint,12,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
+	// As in Dialog.
+	NotificationLevel NotificationLevel `protobuf:"varint,13,opt,name=notification_level,json=notificationLevel,proto3,enum=tidemark.v1.NotificationLevel" json:"notification_level,omitempty"`
+	// As in Conversation.
+	CollapsedThreads bool `protobuf:"varint,14,opt,name=collapsed_threads,json=collapsedThreads,proto3" json:"collapsed_threads,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -10621,6 +11031,20 @@ func (x *Progress) GetNextMentionSeqId() uint64 {
 		return x.NextMentionSeqId
 	}
 	return 0
+}
+
+func (x *Progress) GetNotificationLevel() NotificationLevel {
+	if x != nil {
+		return x.NotificationLevel
+	}
+	return NotificationLevel_NOTIFICATION_LEVEL_UNSPECIFIED
+}
+
+func (x *Progress) GetCollapsedThreads() bool {
+	if x != nil {
+		return x.CollapsedThreads
+	}
+	return false
 }
 
 // DialogChange says that a dialog may have changed, appeared or gone. Ask for its state. A message or
@@ -10924,7 +11348,9 @@ type MessageSummary struct {
 	// Up to 32, in the order in which their keys appeared. A redacted message has none.
 	Reactions []*ReactionCount `protobuf:"bytes,2,rep,name=reactions,proto3" json:"reactions,omitempty"`
 	// The count of the tag thread/SEQ; absent if that is 0.
-	Replies       *TagCount `protobuf:"bytes,3,opt,name=replies,proto3" json:"replies,omitempty"`
+	Replies *TagCount `protobuf:"bytes,3,opt,name=replies,proto3" json:"replies,omitempty"`
+	// The user follows the message's collapsed thread.
+	Following     bool `protobuf:"varint,4,opt,name=following,proto3" json:"following,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10978,6 +11404,13 @@ func (x *MessageSummary) GetReplies() *TagCount {
 		return x.Replies
 	}
 	return nil
+}
+
+func (x *MessageSummary) GetFollowing() bool {
+	if x != nil {
+		return x.Following
+	}
+	return false
 }
 
 // ReactionCount counts the users who have given one reaction to a message.
@@ -11096,6 +11529,653 @@ func (x *TagMark) GetReadSeqId() uint64 {
 	return 0
 }
 
+// MessagePlace names a message.
+type MessagePlace struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Timeline      string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	SeqId         uint64                 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MessagePlace) Reset() {
+	*x = MessagePlace{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MessagePlace) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MessagePlace) ProtoMessage() {}
+
+func (x *MessagePlace) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MessagePlace.ProtoReflect.Descriptor instead.
+func (*MessagePlace) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{125}
+}
+
+func (x *MessagePlace) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *MessagePlace) GetSeqId() uint64 {
+	if x != nil {
+		return x.SeqId
+	}
+	return 0
+}
+
+// DialogThreads is the share of collapsed threads in a dialog. Each change of the counts is a change of the dialog.
+type DialogThreads struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// How many of Dialog.unread and Dialog.unread_mentions are replies.
+	Unread         uint64 `protobuf:"varint,1,opt,name=unread,proto3" json:"unread,omitempty"`
+	UnreadMentions uint64 `protobuf:"varint,2,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	// All replies up to here are read. A read_seq_id raises it, and a main_read_seq_id does not.
+	ReadSeqId uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	// The number of threads with unread replies, and the latest 8 of them, without timeline and messages.
+	Count         uint64    `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
+	Latest        []*Thread `protobuf:"bytes,5,rep,name=latest,proto3" json:"latest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DialogThreads) Reset() {
+	*x = DialogThreads{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DialogThreads) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DialogThreads) ProtoMessage() {}
+
+func (x *DialogThreads) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DialogThreads.ProtoReflect.Descriptor instead.
+func (*DialogThreads) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{126}
+}
+
+func (x *DialogThreads) GetUnread() uint64 {
+	if x != nil {
+		return x.Unread
+	}
+	return 0
+}
+
+func (x *DialogThreads) GetUnreadMentions() uint64 {
+	if x != nil {
+		return x.UnreadMentions
+	}
+	return 0
+}
+
+func (x *DialogThreads) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
+func (x *DialogThreads) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *DialogThreads) GetLatest() []*Thread {
+	if x != nil {
+		return x.Latest
+	}
+	return nil
+}
+
+// Thread is a collapsed thread that a user follows, and that has unread replies.
+type Thread struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Timeline       string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	RootSeqId      uint64                 `protobuf:"varint,2,opt,name=root_seq_id,json=rootSeqId,proto3" json:"root_seq_id,omitempty"`
+	Unread         uint64                 `protobuf:"varint,3,opt,name=unread,proto3" json:"unread,omitempty"`
+	UnreadMentions uint64                 `protobuf:"varint,4,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	// The oldest and the newest unread reply, and the server time of the latter.
+	FirstUnreadSeqId uint64                 `protobuf:"varint,5,opt,name=first_unread_seq_id,json=firstUnreadSeqId,proto3" json:"first_unread_seq_id,omitempty"`
+	LastSeqId        uint64                 `protobuf:"varint,6,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	ActiveAt         *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
+	// Only with with_previews. It is absent if the user cannot see it, or if it is archived. The replies can still be read.
+	Root          *Message `protobuf:"bytes,8,opt,name=root,proto3" json:"root,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Thread) Reset() {
+	*x = Thread{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Thread) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Thread) ProtoMessage() {}
+
+func (x *Thread) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Thread.ProtoReflect.Descriptor instead.
+func (*Thread) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{127}
+}
+
+func (x *Thread) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *Thread) GetRootSeqId() uint64 {
+	if x != nil {
+		return x.RootSeqId
+	}
+	return 0
+}
+
+func (x *Thread) GetUnread() uint64 {
+	if x != nil {
+		return x.Unread
+	}
+	return 0
+}
+
+func (x *Thread) GetUnreadMentions() uint64 {
+	if x != nil {
+		return x.UnreadMentions
+	}
+	return 0
+}
+
+func (x *Thread) GetFirstUnreadSeqId() uint64 {
+	if x != nil {
+		return x.FirstUnreadSeqId
+	}
+	return 0
+}
+
+func (x *Thread) GetLastSeqId() uint64 {
+	if x != nil {
+		return x.LastSeqId
+	}
+	return 0
+}
+
+func (x *Thread) GetActiveAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ActiveAt
+	}
+	return nil
+}
+
+func (x *Thread) GetRoot() *Message {
+	if x != nil {
+		return x.Root
+	}
+	return nil
+}
+
+type ListThreadsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// These two are as in ListDialogsRequest.
+	User   string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// Only the threads of this conversation.
+	Timeline string `protobuf:"bytes,3,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// At most 100; 0 is 20.
+	PageSize uint32 `protobuf:"varint,4,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
+	// next_page_token of the page before.
+	PageToken    string       `protobuf:"bytes,5,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	Consistency  *Consistency `protobuf:"bytes,6,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	WithPreviews bool         `protobuf:"varint,7,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
+	// A page ends there, but has at least one thread. At most 4 MiB; 0 is 2 MiB.
+	MaxBytes      uint32 `protobuf:"varint,8,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListThreadsRequest) Reset() {
+	*x = ListThreadsRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListThreadsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListThreadsRequest) ProtoMessage() {}
+
+func (x *ListThreadsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListThreadsRequest.ProtoReflect.Descriptor instead.
+func (*ListThreadsRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{128}
+}
+
+func (x *ListThreadsRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *ListThreadsRequest) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+func (x *ListThreadsRequest) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *ListThreadsRequest) GetPageSize() uint32 {
+	if x != nil {
+		return x.PageSize
+	}
+	return 0
+}
+
+func (x *ListThreadsRequest) GetPageToken() string {
+	if x != nil {
+		return x.PageToken
+	}
+	return ""
+}
+
+func (x *ListThreadsRequest) GetConsistency() *Consistency {
+	if x != nil {
+		return x.Consistency
+	}
+	return nil
+}
+
+func (x *ListThreadsRequest) GetWithPreviews() bool {
+	if x != nil {
+		return x.WithPreviews
+	}
+	return false
+}
+
+func (x *ListThreadsRequest) GetMaxBytes() uint32 {
+	if x != nil {
+		return x.MaxBytes
+	}
+	return 0
+}
+
+type ListThreadsResponse struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Threads []*Thread              `protobuf:"bytes,1,rep,name=threads,proto3" json:"threads,omitempty"`
+	// Empty on the last page.
+	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
+	AppliedIndex  uint64 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListThreadsResponse) Reset() {
+	*x = ListThreadsResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListThreadsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListThreadsResponse) ProtoMessage() {}
+
+func (x *ListThreadsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListThreadsResponse.ProtoReflect.Descriptor instead.
+func (*ListThreadsResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{129}
+}
+
+func (x *ListThreadsResponse) GetThreads() []*Thread {
+	if x != nil {
+		return x.Threads
+	}
+	return nil
+}
+
+func (x *ListThreadsResponse) GetNextPageToken() string {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return ""
+}
+
+func (x *ListThreadsResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *ListThreadsResponse) GetAppliedIndex() uint64 {
+	if x != nil {
+		return x.AppliedIndex
+	}
+	return 0
+}
+
+type UpdateBlocksRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The caller, or a user on whose timeline settings/USER the caller has the verb append-as.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// 1 to 100 other users together, each once. One that is blocked already, or not, is no error. A user can block 1,000.
+	Block         []string `protobuf:"bytes,2,rep,name=block,proto3" json:"block,omitempty"`
+	Unblock       []string `protobuf:"bytes,3,rep,name=unblock,proto3" json:"unblock,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UpdateBlocksRequest) Reset() {
+	*x = UpdateBlocksRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UpdateBlocksRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UpdateBlocksRequest) ProtoMessage() {}
+
+func (x *UpdateBlocksRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UpdateBlocksRequest.ProtoReflect.Descriptor instead.
+func (*UpdateBlocksRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{130}
+}
+
+func (x *UpdateBlocksRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *UpdateBlocksRequest) GetBlock() []string {
+	if x != nil {
+		return x.Block
+	}
+	return nil
+}
+
+func (x *UpdateBlocksRequest) GetUnblock() []string {
+	if x != nil {
+		return x.Unblock
+	}
+	return nil
+}
+
+type UpdateBlocksResponse struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Position []byte                 `protobuf:"bytes,1,opt,name=position,proto3" json:"position,omitempty"`
+	// An answer whose applied_index is at least this shows the update.
+	AppliedIndex  uint64 `protobuf:"varint,2,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UpdateBlocksResponse) Reset() {
+	*x = UpdateBlocksResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UpdateBlocksResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UpdateBlocksResponse) ProtoMessage() {}
+
+func (x *UpdateBlocksResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UpdateBlocksResponse.ProtoReflect.Descriptor instead.
+func (*UpdateBlocksResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{131}
+}
+
+func (x *UpdateBlocksResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *UpdateBlocksResponse) GetAppliedIndex() uint64 {
+	if x != nil {
+		return x.AppliedIndex
+	}
+	return 0
+}
+
+type ListBlocksRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Consistency   *Consistency           `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListBlocksRequest) Reset() {
+	*x = ListBlocksRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListBlocksRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListBlocksRequest) ProtoMessage() {}
+
+func (x *ListBlocksRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListBlocksRequest.ProtoReflect.Descriptor instead.
+func (*ListBlocksRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{132}
+}
+
+func (x *ListBlocksRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *ListBlocksRequest) GetConsistency() *Consistency {
+	if x != nil {
+		return x.Consistency
+	}
+	return nil
+}
+
+type ListBlocksResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// In byte order.
+	Users []string `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
+	// The log index of the last change, or 0 if the user has never blocked anybody.
+	Version       uint64 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
+	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
+	AppliedIndex  uint64 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListBlocksResponse) Reset() {
+	*x = ListBlocksResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListBlocksResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListBlocksResponse) ProtoMessage() {}
+
+func (x *ListBlocksResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListBlocksResponse.ProtoReflect.Descriptor instead.
+func (*ListBlocksResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{133}
+}
+
+func (x *ListBlocksResponse) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *ListBlocksResponse) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *ListBlocksResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *ListBlocksResponse) GetAppliedIndex() uint64 {
+	if x != nil {
+		return x.AppliedIndex
+	}
+	return 0
+}
+
 type Consistency_Linearizable struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -11104,7 +12184,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11116,7 +12196,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11141,7 +12221,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11153,7 +12233,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11187,7 +12267,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11199,7 +12279,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11226,7 +12306,7 @@ var File_rpc_tidemarkv1_timeline_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\n" +
-	"\x1drpc/tidemarkv1/timeline.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x93\x05\n" +
+	"\x1drpc/tidemarkv1/timeline.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xf2\x05\n" +
 	"\aMessage\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x1d\n" +
@@ -11248,18 +12328,22 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\brevision\x18\f \x01(\v2\x15.tidemark.v1.RevisionR\brevision\x12.\n" +
 	"\arevises\x18\r \x01(\v2\x14.tidemark.v1.RevisesR\arevises\x12\x16\n" +
 	"\x06silent\x18\x0e \x01(\bR\x06silent\x121\n" +
-	"\bwithheld\x18\x0f \x01(\v2\x15.tidemark.v1.WithheldR\bwithheld\x1a=\n" +
+	"\bwithheld\x18\x0f \x01(\v2\x15.tidemark.v1.WithheldR\bwithheld\x129\n" +
+	"\n" +
+	"expires_at\x18\x10 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\"\n" +
+	"\rthread_seq_id\x18\x11 \x01(\x04R\vthreadSeqId\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"-\n" +
 	"\bWithheld\x12!\n" +
-	"\fcontent_hash\x18\x01 \x01(\fR\vcontentHash\"\xbd\x01\n" +
+	"\fcontent_hash\x18\x01 \x01(\fR\vcontentHash\"\xd7\x01\n" +
 	"\bRevision\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x04R\brevision\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x15\n" +
 	"\x06seq_id\x18\x03 \x01(\x04R\x05seqId\x12\x1a\n" +
 	"\bredacted\x18\x04 \x01(\bR\bredacted\x122\n" +
-	"\x15original_content_hash\x18\x05 \x01(\fR\x13originalContentHash\"\xe1\x01\n" +
+	"\x15original_content_hash\x18\x05 \x01(\fR\x13originalContentHash\x12\x18\n" +
+	"\aexpired\x18\x06 \x01(\bR\aexpired\"\xfb\x01\n" +
 	"\aRevises\x12\x15\n" +
 	"\x06seq_id\x18\x01 \x01(\x04R\x05seqId\x12\x1a\n" +
 	"\brevision\x18\x02 \x01(\x04R\brevision\x12\x1a\n" +
@@ -11270,12 +12354,13 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"superseded\x12\x12\n" +
 	"\x04gone\x18\x06 \x01(\bR\x04gone\x12\x1c\n" +
 	"\tcompacted\x18\a \x01(\bR\tcompacted\x12\x12\n" +
-	"\x04lost\x18\b \x01(\bR\x04lost\"g\n" +
+	"\x04lost\x18\b \x01(\bR\x04lost\x12\x18\n" +
+	"\aexpired\x18\t \x01(\bR\aexpired\"g\n" +
 	"\x06Source\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x12\n" +
-	"\x04gone\x18\x04 \x01(\bR\x04gone\"\x89\x04\n" +
+	"\x04gone\x18\x04 \x01(\bR\x04gone\"\xaa\x05\n" +
 	"\rAppendRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x1d\n" +
 	"\n" +
@@ -11291,11 +12376,16 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x14expected_last_seq_id\x18\b \x01(\x04H\x00R\x11expectedLastSeqId\x88\x01\x01\x12,\n" +
 	"\afan_out\x18\t \x01(\v2\x13.tidemark.v1.FanOutR\x06fanOut\x122\n" +
 	"\x15advance_sender_cursor\x18\n" +
-	" \x01(\bR\x13advanceSenderCursor\x1a=\n" +
+	" \x01(\bR\x13advanceSenderCursor\x12(\n" +
+	"\rtimer_seconds\x18\v \x01(\rH\x01R\ftimerSeconds\x88\x01\x01\x129\n" +
+	"\n" +
+	"expires_at\x18\f \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12(\n" +
+	"\x10advance_own_line\x18\r \x01(\bR\x0eadvanceOwnLine\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x17\n" +
-	"\x15_expected_last_seq_id\"B\n" +
+	"\x15_expected_last_seq_idB\x10\n" +
+	"\x0e_timer_seconds\"B\n" +
 	"\x06FanOut\x12\x1e\n" +
 	"\n" +
 	"recipients\x18\x01 \x01(\bR\n" +
@@ -11336,7 +12426,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x06append\x18\x02 \x01(\v2\x1a.tidemark.v1.AppendRequestR\x06append\x12.\n" +
 	"\x05frame\x18\x03 \x01(\v2\x18.tidemark.v1.AppendFrameR\x05frame\"B\n" +
 	"\vAppendFrame\x123\n" +
-	"\aappends\x18\x01 \x03(\v2\x19.tidemark.v1.FramedAppendR\aappends\"\x83\x04\n" +
+	"\aappends\x18\x01 \x03(\v2\x19.tidemark.v1.FramedAppendR\aappends\"\x88\x05\n" +
 	"\fFramedAppend\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
 	"\n" +
@@ -11353,11 +12443,16 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x12fan_out_recipients\x18\t \x01(\bH\x02R\x10fanOutRecipients\x88\x01\x01\x12&\n" +
 	"\x0ffan_out_inboxes\x18\n" +
 	" \x03(\fR\rfanOutInboxes\x12*\n" +
-	"\x0eadvance_sender\x18\v \x01(\bH\x03R\radvanceSender\x88\x01\x01B\x0e\n" +
+	"\x0eadvance_sender\x18\v \x01(\bH\x03R\radvanceSender\x88\x01\x01\x12(\n" +
+	"\rtimer_seconds\x18\x0e \x01(\x04H\x04R\ftimerSeconds\x88\x01\x01\x12\x1d\n" +
+	"\n" +
+	"expires_at\x18\x0f \x01(\x04R\texpiresAt\x12(\n" +
+	"\x10advance_own_line\x18\x10 \x01(\bR\x0eadvanceOwnLineB\x0e\n" +
 	"\f_client_timeB\x17\n" +
 	"\x15_expected_last_seq_idB\x15\n" +
 	"\x13_fan_out_recipientsB\x11\n" +
-	"\x0f_advance_sender\"9\n" +
+	"\x0f_advance_senderB\x10\n" +
+	"\x0e_timer_seconds\"9\n" +
 	"\x0fFramedAttribute\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\fR\x05value\"\xee\x01\n" +
@@ -11391,7 +12486,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x05Local\x125\n" +
 	"\x14max_staleness_millis\x18\x01 \x01(\x04H\x00R\x12maxStalenessMillis\x88\x01\x01B\x17\n" +
 	"\x15_max_staleness_millisB\a\n" +
-	"\x05level\"\xa2\x05\n" +
+	"\x05level\"\xcb\x05\n" +
 	"\vReadRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\vfrom_seq_id\x18\x02 \x01(\x04H\x00R\tfromSeqId\x12$\n" +
@@ -11410,7 +12505,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x11without_reactions\x18\x0e \x01(\bR\x10withoutReactions\x12'\n" +
 	"\x0fwithout_replies\x18\x0f \x01(\bR\x0ewithoutReplies\x12%\n" +
 	"\x0ewith_summaries\x18\x10 \x01(\bR\rwithSummaries\x122\n" +
-	"\x15with_previous_digests\x18\x11 \x01(\bR\x13withPreviousDigestsB\a\n" +
+	"\x15with_previous_digests\x18\x11 \x01(\bR\x13withPreviousDigests\x12'\n" +
+	"\x0fwithout_expired\x18\x12 \x01(\bR\x0ewithoutExpiredB\a\n" +
 	"\x05start\"S\n" +
 	"\aReadAck\x12(\n" +
 	"\x10delivered_seq_id\x18\x01 \x01(\x04R\x0edeliveredSeqId\x12\x1e\n" +
@@ -11605,13 +12701,14 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x06reader\x18\x01 \x01(\tR\x06reader\x12*\n" +
 	"\x05items\x18\x02 \x03(\v2\x14.tidemark.v1.AckItemR\x05items\x12\x16\n" +
 	"\x06rewind\x18\x03 \x01(\bR\x06rewind\x12'\n" +
-	"\x0fpartial_success\x18\x04 \x01(\bR\x0epartialSuccess\"\xd6\x01\n" +
+	"\x0fpartial_success\x18\x04 \x01(\bR\x0epartialSuccess\"\xff\x01\n" +
 	"\aAckItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12-\n" +
 	"\x10delivered_seq_id\x18\x02 \x01(\x04H\x00R\x0edeliveredSeqId\x88\x01\x01\x12#\n" +
 	"\vread_seq_id\x18\x03 \x01(\x04H\x01R\treadSeqId\x88\x01\x01\x12%\n" +
 	"\ffloor_seq_id\x18\x04 \x01(\x04H\x02R\n" +
-	"floorSeqId\x88\x01\x01B\x13\n" +
+	"floorSeqId\x88\x01\x01\x12'\n" +
+	"\x10main_read_seq_id\x18\x05 \x01(\x04R\rmainReadSeqIdB\x13\n" +
 	"\x11_delivered_seq_idB\x0e\n" +
 	"\f_read_seq_idB\x0f\n" +
 	"\r_floor_seq_id\"\x8c\x01\n" +
@@ -11707,7 +12804,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x04role\x18\x03 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
 	"\ffirst_seq_id\x18\x04 \x01(\x04R\n" +
 	"firstSeqId\x127\n" +
-	"\tjoined_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bjoinedAt\"\x86\x02\n" +
+	"\tjoined_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bjoinedAt\"\xf8\x02\n" +
 	"\fConversation\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\x04R\x05count\x12\x17\n" +
@@ -11715,13 +12812,17 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x12private_read_marks\x18\x04 \x01(\bR\x10privateReadMarks\x12$\n" +
 	"\x0ealways_fan_out\x18\x05 \x01(\bR\falwaysFanOut\x12#\n" +
 	"\rreaders_react\x18\x06 \x01(\bR\freadersReact\x124\n" +
-	"\x16moderators_mention_all\x18\a \x01(\bR\x14moderatorsMentionAll\"\x8b\x01\n" +
+	"\x16moderators_mention_all\x18\a \x01(\bR\x14moderatorsMentionAll\x12+\n" +
+	"\x11collapsed_threads\x18\b \x01(\bR\x10collapsedThreads\x12\x16\n" +
+	"\x06direct\x18\t \x01(\bR\x06direct\x12+\n" +
+	"\x11private_deletions\x18\n" +
+	" \x01(\bR\x10privateDeletions\"\x8b\x01\n" +
 	"\x04Join\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x120\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
 	"\ffirst_seq_id\x18\x03 \x01(\x04R\n" +
 	"firstSeqId\x12\x1b\n" +
-	"\tmark_read\x18\x04 \x01(\bR\bmarkRead\"\xb0\x04\n" +
+	"\tmark_read\x18\x04 \x01(\bR\bmarkRead\"\xa1\x06\n" +
 	"\x16SetParticipantsRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12#\n" +
 	"\x03add\x18\x02 \x03(\v2\x11.tidemark.v1.JoinR\x03add\x12\x16\n" +
@@ -11733,14 +12834,22 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x0ealways_fan_out\x18\b \x01(\bH\x03R\falwaysFanOut\x88\x01\x01\x12(\n" +
 	"\rreaders_react\x18\t \x01(\bH\x04R\freadersReact\x88\x01\x01\x129\n" +
 	"\x16moderators_mention_all\x18\n" +
-	" \x01(\bH\x05R\x14moderatorsMentionAll\x88\x01\x01B\n" +
+	" \x01(\bH\x05R\x14moderatorsMentionAll\x88\x01\x01\x120\n" +
+	"\x11collapsed_threads\x18\v \x01(\bH\x06R\x10collapsedThreads\x88\x01\x01\x12\x1b\n" +
+	"\x06direct\x18\f \x01(\bH\aR\x06direct\x88\x01\x01\x120\n" +
+	"\x11private_deletions\x18\r \x01(\bH\bR\x10privateDeletions\x88\x01\x01\x12\x1c\n" +
+	"\tmessenger\x18\x0e \x01(\bR\tmessenger\x12\x19\n" +
+	"\badded_by\x18\x0f \x01(\tR\aaddedByB\n" +
 	"\n" +
 	"\b_fan_outB\x15\n" +
 	"\x13_private_read_marksB\x13\n" +
 	"\x11_expected_versionB\x11\n" +
 	"\x0f_always_fan_outB\x10\n" +
 	"\x0e_readers_reactB\x19\n" +
-	"\x17_moderators_mention_all\"\xab\x01\n" +
+	"\x17_moderators_mention_allB\x14\n" +
+	"\x12_collapsed_threadsB\t\n" +
+	"\a_directB\x14\n" +
+	"\x12_private_deletions\"\xab\x01\n" +
 	"\x17SetParticipantsResponse\x12=\n" +
 	"\fconversation\x18\x01 \x01(\v2\x19.tidemark.v1.ConversationR\fconversation\x125\n" +
 	"\amessage\x18\x02 \x01(\v2\x1b.tidemark.v1.AppendResponseR\amessage\x12\x1a\n" +
@@ -11994,7 +13103,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ttimelines\x18\x01 \x03(\v2\x15.tidemark.v1.TimelineR\ttimelines\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1a\n" +
 	"\bposition\x18\x03 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"\xc2\x06\n" +
+	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"\x9b\b\n" +
 	"\x06Dialog\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x120\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
@@ -12021,17 +13130,22 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\apreview\x18\x11 \x01(\v2\x14.tidemark.v1.PreviewR\apreview\x12'\n" +
 	"\x0funread_mentions\x18\x12 \x01(\x04R\x0eunreadMentions\x12-\n" +
 	"\x13next_mention_seq_id\x18\x13 \x01(\x04R\x10nextMentionSeqId\x12\x16\n" +
-	"\x06digest\x18\x14 \x01(\fR\x06digest\x1a=\n" +
+	"\x06digest\x18\x14 \x01(\fR\x06digest\x12M\n" +
+	"\x12notification_level\x18\x15 \x01(\x0e2\x1e.tidemark.v1.NotificationLevelR\x11notificationLevel\x12(\n" +
+	"\rtimer_seconds\x18\x16 \x01(\rH\x00R\ftimerSeconds\x88\x01\x01\x124\n" +
+	"\athreads\x18\x17 \x01(\v2\x1a.tidemark.v1.DialogThreadsR\athreads\x12\x16\n" +
+	"\x06direct\x18\x18 \x01(\bR\x06direct\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xcb\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x10\n" +
+	"\x0e_timer_seconds\"\xcb\x01\n" +
 	"\fUnreadTotals\x12\x16\n" +
 	"\x06unread\x18\x01 \x01(\x04R\x06unread\x12\x14\n" +
 	"\x05badge\x18\x02 \x01(\x04R\x05badge\x12%\n" +
 	"\x0eunread_dialogs\x18\x03 \x01(\x04R\runreadDialogs\x12#\n" +
 	"\rbadge_dialogs\x18\x04 \x01(\x04R\fbadgeDialogs\x12\x1a\n" +
 	"\bmentions\x18\x05 \x01(\x04R\bmentions\x12%\n" +
-	"\x0emuted_mentions\x18\x06 \x01(\x04R\rmutedMentions\"\xd6\x04\n" +
+	"\x0emuted_mentions\x18\x06 \x01(\x04R\rmutedMentions\"\x9a\x06\n" +
 	"\fDialogUpdate\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x19\n" +
 	"\x05muted\x18\x02 \x01(\bH\x00R\x05muted\x88\x01\x01\x12;\n" +
@@ -12046,7 +13160,11 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x0eset_attributes\x18\t \x03(\v2,.tidemark.v1.DialogUpdate.SetAttributesEntryR\rsetAttributes\x12+\n" +
 	"\x11remove_attributes\x18\n" +
 	" \x03(\tR\x10removeAttributes\x121\n" +
-	"\tread_tags\x18\v \x03(\v2\x14.tidemark.v1.TagMarkR\breadTags\x1a@\n" +
+	"\tread_tags\x18\v \x03(\v2\x14.tidemark.v1.TagMarkR\breadTags\x12'\n" +
+	"\x10main_read_seq_id\x18\f \x01(\x04R\rmainReadSeqId\x12M\n" +
+	"\x12notification_level\x18\r \x01(\x0e2\x1e.tidemark.v1.NotificationLevelR\x11notificationLevel\x12%\n" +
+	"\x0efollow_threads\x18\x0e \x03(\x04R\rfollowThreads\x12#\n" +
+	"\rleave_threads\x18\x0f \x03(\x04R\fleaveThreads\x1a@\n" +
 	"\x12SetAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\b\n" +
@@ -12086,7 +13204,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"sync_token\x18\x03 \x01(\tR\tsyncToken\x12:\n" +
 	"\vconsistency\x18\x04 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12#\n" +
 	"\rwith_previews\x18\x05 \x01(\bR\fwithPreviews\x12\x1b\n" +
-	"\tmax_bytes\x18\x06 \x01(\rR\bmaxBytes\"\xdb\x02\n" +
+	"\tmax_bytes\x18\x06 \x01(\rR\bmaxBytes\"\x9a\x03\n" +
 	"\x13SyncDialogsResponse\x12-\n" +
 	"\adialogs\x18\x01 \x03(\v2\x13.tidemark.v1.DialogR\adialogs\x12\x18\n" +
 	"\aremoved\x18\x02 \x03(\tR\aremoved\x12\x1d\n" +
@@ -12098,27 +13216,33 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x06totals\x18\x06 \x01(\v2\x19.tidemark.v1.UnreadTotalsR\x06totals\x12\x1a\n" +
 	"\bposition\x18\a \x01(\fR\bposition\x12#\n" +
 	"\rapplied_index\x18\b \x01(\x04R\fappliedIndex\x12.\n" +
-	"\ahistory\x18\t \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\"\x96\x01\n" +
+	"\ahistory\x18\t \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12*\n" +
+	"\x0eblocks_version\x18\n" +
+	" \x01(\x04H\x00R\rblocksVersion\x88\x01\x01B\x11\n" +
+	"\x0f_blocks_version\"\x96\x01\n" +
 	"\x10GetUnreadRequest\x12.\n" +
 	"\x05users\x18\x01 \x03(\v2\x18.tidemark.v1.UnreadQueryR\x05users\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12:\n" +
-	"\vconsistency\x18\x03 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\"\x87\x01\n" +
+	"\vconsistency\x18\x03 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\"\xbe\x01\n" +
 	"\vUnreadQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1c\n" +
 	"\ttimelines\x18\x02 \x03(\tR\ttimelines\x12%\n" +
 	"\x0ewithout_totals\x18\x03 \x01(\bR\rwithoutTotals\x12\x1f\n" +
 	"\vwith_stored\x18\x04 \x01(\bR\n" +
-	"withStored\"\xb3\x01\n" +
+	"withStored\x125\n" +
+	"\bmessages\x18\x05 \x03(\v2\x19.tidemark.v1.MessagePlaceR\bmessages\"\xda\x01\n" +
 	"\x11GetUnreadResponse\x12-\n" +
 	"\x05users\x18\x01 \x03(\v2\x17.tidemark.v1.UserUnreadR\x05users\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\fR\bposition\x12#\n" +
 	"\rapplied_index\x18\x03 \x01(\x04R\fappliedIndex\x12.\n" +
-	"\ahistory\x18\x04 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\"\x88\x01\n" +
+	"\ahistory\x18\x04 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12%\n" +
+	"\x0eknows_messages\x18\x05 \x01(\bR\rknowsMessages\"\xbc\x01\n" +
 	"\n" +
 	"UserUnread\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x121\n" +
 	"\x06totals\x18\x02 \x01(\v2\x19.tidemark.v1.UnreadTotalsR\x06totals\x123\n" +
-	"\ttimelines\x18\x03 \x03(\v2\x15.tidemark.v1.ProgressR\ttimelines\"\x84\x03\n" +
+	"\ttimelines\x18\x03 \x03(\v2\x15.tidemark.v1.ProgressR\ttimelines\x122\n" +
+	"\bmessages\x18\x04 \x03(\x0e2\x16.tidemark.v1.AttentionR\bmessages\"\x80\x04\n" +
 	"\bProgress\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x18\n" +
 	"\amissing\x18\x02 \x01(\bR\amissing\x12\x16\n" +
@@ -12132,7 +13256,9 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\rstored_seq_id\x18\n" +
 	" \x01(\x04R\vstoredSeqId\x12'\n" +
 	"\x0funread_mentions\x18\v \x01(\x04R\x0eunreadMentions\x12-\n" +
-	"\x13next_mention_seq_id\x18\f \x01(\x04R\x10nextMentionSeqId\"\"\n" +
+	"\x13next_mention_seq_id\x18\f \x01(\x04R\x10nextMentionSeqId\x12M\n" +
+	"\x12notification_level\x18\r \x01(\x0e2\x1e.tidemark.v1.NotificationLevelR\x11notificationLevel\x12+\n" +
+	"\x11collapsed_threads\x18\x0e \x01(\bR\x10collapsedThreads\"\"\n" +
 	"\fDialogChange\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\"\xaf\x01\n" +
 	"\x10CountTagsRequest\x12\x1a\n" +
@@ -12153,18 +13279,67 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\x12\x1e\n" +
 	"\vread_seq_id\x18\x04 \x01(\x04R\treadSeqId\x12\x16\n" +
 	"\x06unread\x18\x05 \x01(\x04R\x06unread\x12-\n" +
-	"\x13first_unread_seq_id\x18\x06 \x01(\x04R\x10firstUnreadSeqId\"\x92\x01\n" +
+	"\x13first_unread_seq_id\x18\x06 \x01(\x04R\x10firstUnreadSeqId\"\xb0\x01\n" +
 	"\x0eMessageSummary\x12\x15\n" +
 	"\x06seq_id\x18\x01 \x01(\x04R\x05seqId\x128\n" +
 	"\treactions\x18\x02 \x03(\v2\x1a.tidemark.v1.ReactionCountR\treactions\x12/\n" +
-	"\areplies\x18\x03 \x01(\v2\x15.tidemark.v1.TagCountR\areplies\"I\n" +
+	"\areplies\x18\x03 \x01(\v2\x15.tidemark.v1.TagCountR\areplies\x12\x1c\n" +
+	"\tfollowing\x18\x04 \x01(\bR\tfollowing\"I\n" +
 	"\rReactionCount\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\x04R\x05count\x12\x10\n" +
 	"\x03own\x18\x03 \x01(\bR\x03own\";\n" +
 	"\aTagMark\x12\x10\n" +
 	"\x03tag\x18\x01 \x01(\tR\x03tag\x12\x1e\n" +
-	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId*U\n" +
+	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId\"A\n" +
+	"\fMessagePlace\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
+	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\"\xb3\x01\n" +
+	"\rDialogThreads\x12\x16\n" +
+	"\x06unread\x18\x01 \x01(\x04R\x06unread\x12'\n" +
+	"\x0funread_mentions\x18\x02 \x01(\x04R\x0eunreadMentions\x12\x1e\n" +
+	"\vread_seq_id\x18\x03 \x01(\x04R\treadSeqId\x12\x14\n" +
+	"\x05count\x18\x04 \x01(\x04R\x05count\x12+\n" +
+	"\x06latest\x18\x05 \x03(\v2\x13.tidemark.v1.ThreadR\x06latest\"\xb7\x02\n" +
+	"\x06Thread\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x1e\n" +
+	"\vroot_seq_id\x18\x02 \x01(\x04R\trootSeqId\x12\x16\n" +
+	"\x06unread\x18\x03 \x01(\x04R\x06unread\x12'\n" +
+	"\x0funread_mentions\x18\x04 \x01(\x04R\x0eunreadMentions\x12-\n" +
+	"\x13first_unread_seq_id\x18\x05 \x01(\x04R\x10firstUnreadSeqId\x12\x1e\n" +
+	"\vlast_seq_id\x18\x06 \x01(\x04R\tlastSeqId\x127\n" +
+	"\tactive_at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\bactiveAt\x12(\n" +
+	"\x04root\x18\b \x01(\v2\x14.tidemark.v1.MessageR\x04root\"\x96\x02\n" +
+	"\x12ListThreadsRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x1a\n" +
+	"\btimeline\x18\x03 \x01(\tR\btimeline\x12\x1b\n" +
+	"\tpage_size\x18\x04 \x01(\rR\bpageSize\x12\x1d\n" +
+	"\n" +
+	"page_token\x18\x05 \x01(\tR\tpageToken\x12:\n" +
+	"\vconsistency\x18\x06 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12#\n" +
+	"\rwith_previews\x18\a \x01(\bR\fwithPreviews\x12\x1b\n" +
+	"\tmax_bytes\x18\b \x01(\rR\bmaxBytes\"\xad\x01\n" +
+	"\x13ListThreadsResponse\x12-\n" +
+	"\athreads\x18\x01 \x03(\v2\x13.tidemark.v1.ThreadR\athreads\x12&\n" +
+	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1a\n" +
+	"\bposition\x18\x03 \x01(\fR\bposition\x12#\n" +
+	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"Y\n" +
+	"\x13UpdateBlocksRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
+	"\x05block\x18\x02 \x03(\tR\x05block\x12\x18\n" +
+	"\aunblock\x18\x03 \x03(\tR\aunblock\"W\n" +
+	"\x14UpdateBlocksResponse\x12\x1a\n" +
+	"\bposition\x18\x01 \x01(\fR\bposition\x12#\n" +
+	"\rapplied_index\x18\x02 \x01(\x04R\fappliedIndex\"c\n" +
+	"\x11ListBlocksRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12:\n" +
+	"\vconsistency\x18\x02 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\"\x85\x01\n" +
+	"\x12ListBlocksResponse\x12\x14\n" +
+	"\x05users\x18\x01 \x03(\tR\x05users\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x04R\aversion\x12\x1a\n" +
+	"\bposition\x18\x03 \x01(\fR\bposition\x12#\n" +
+	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex*U\n" +
 	"\tDirection\x12\x19\n" +
 	"\x15DIRECTION_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11DIRECTION_FORWARD\x10\x01\x12\x16\n" +
@@ -12196,7 +13371,18 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x1aTIMELINE_ORDER_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17TIMELINE_ORDER_MESSAGES\x10\x01\x12\x18\n" +
 	"\x14TIMELINE_ORDER_BYTES\x10\x02\x12\x1b\n" +
-	"\x17TIMELINE_ORDER_ACTIVITY\x10\x032\xe3\x14\n" +
+	"\x17TIMELINE_ORDER_ACTIVITY\x10\x03*\xc2\x01\n" +
+	"\x11NotificationLevel\x12\"\n" +
+	"\x1eNOTIFICATION_LEVEL_UNSPECIFIED\x10\x00\x12!\n" +
+	"\x1dNOTIFICATION_LEVEL_EVERYTHING\x10\x01\x12\x1f\n" +
+	"\x1bNOTIFICATION_LEVEL_MENTIONS\x10\x02\x12%\n" +
+	"!NOTIFICATION_LEVEL_NAMED_MENTIONS\x10\x03\x12\x1e\n" +
+	"\x1aNOTIFICATION_LEVEL_NOTHING\x10\x04*a\n" +
+	"\tAttention\x12\x19\n" +
+	"\x15ATTENTION_UNSPECIFIED\x10\x00\x12\x11\n" +
+	"\rATTENTION_DUE\x10\x01\x12\x12\n" +
+	"\x0eATTENTION_READ\x10\x02\x12\x12\n" +
+	"\x0eATTENTION_NONE\x10\x032\xd9\x16\n" +
 	"\x0fTimelineService\x12A\n" +
 	"\x06Append\x12\x1a.tidemark.v1.AppendRequest\x1a\x1b.tidemark.v1.AppendResponse\x12P\n" +
 	"\vAppendBatch\x12\x1f.tidemark.v1.AppendBatchRequest\x1a .tidemark.v1.AppendBatchResponse\x12W\n" +
@@ -12220,7 +13406,11 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vListDialogs\x12\x1f.tidemark.v1.ListDialogsRequest\x1a .tidemark.v1.ListDialogsResponse\x12P\n" +
 	"\vSyncDialogs\x12\x1f.tidemark.v1.SyncDialogsRequest\x1a .tidemark.v1.SyncDialogsResponse\x12J\n" +
 	"\tGetUnread\x12\x1d.tidemark.v1.GetUnreadRequest\x1a\x1e.tidemark.v1.GetUnreadResponse\x12J\n" +
-	"\tCountTags\x12\x1d.tidemark.v1.CountTagsRequest\x1a\x1e.tidemark.v1.CountTagsResponse\x12G\n" +
+	"\tCountTags\x12\x1d.tidemark.v1.CountTagsRequest\x1a\x1e.tidemark.v1.CountTagsResponse\x12P\n" +
+	"\vListThreads\x12\x1f.tidemark.v1.ListThreadsRequest\x1a .tidemark.v1.ListThreadsResponse\x12S\n" +
+	"\fUpdateBlocks\x12 .tidemark.v1.UpdateBlocksRequest\x1a!.tidemark.v1.UpdateBlocksResponse\x12M\n" +
+	"\n" +
+	"ListBlocks\x12\x1e.tidemark.v1.ListBlocksRequest\x1a\x1f.tidemark.v1.ListBlocksResponse\x12G\n" +
 	"\bFindUser\x12\x1c.tidemark.v1.FindUserRequest\x1a\x1d.tidemark.v1.FindUserResponse\x12J\n" +
 	"\tEraseUser\x12\x1d.tidemark.v1.EraseUserRequest\x1a\x1e.tidemark.v1.EraseUserResponse\x12Y\n" +
 	"\x0eGetUserErasure\x12\".tidemark.v1.GetUserErasureRequest\x1a#.tidemark.v1.GetUserErasureResponse\x12Y\n" +
@@ -12245,8 +13435,8 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 7)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 137)
+var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 9)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 146)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
@@ -12255,388 +13445,419 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(ParticipantRole)(0),             // 4: tidemark.v1.ParticipantRole
 	(UserErasureState)(0),            // 5: tidemark.v1.UserErasureState
 	(TimelineOrder)(0),               // 6: tidemark.v1.TimelineOrder
-	(*Message)(nil),                  // 7: tidemark.v1.Message
-	(*Withheld)(nil),                 // 8: tidemark.v1.Withheld
-	(*Revision)(nil),                 // 9: tidemark.v1.Revision
-	(*Revises)(nil),                  // 10: tidemark.v1.Revises
-	(*Source)(nil),                   // 11: tidemark.v1.Source
-	(*AppendRequest)(nil),            // 12: tidemark.v1.AppendRequest
-	(*FanOut)(nil),                   // 13: tidemark.v1.FanOut
-	(*AppendResponse)(nil),           // 14: tidemark.v1.AppendResponse
-	(*AppendBatchRequest)(nil),       // 15: tidemark.v1.AppendBatchRequest
-	(*AppendBatchResponse)(nil),      // 16: tidemark.v1.AppendBatchResponse
-	(*AppendBatchResult)(nil),        // 17: tidemark.v1.AppendBatchResult
-	(*Error)(nil),                    // 18: tidemark.v1.Error
-	(*TimelineError)(nil),            // 19: tidemark.v1.TimelineError
-	(*AppendStreamRequest)(nil),      // 20: tidemark.v1.AppendStreamRequest
-	(*AppendFrame)(nil),              // 21: tidemark.v1.AppendFrame
-	(*FramedAppend)(nil),             // 22: tidemark.v1.FramedAppend
-	(*FramedAttribute)(nil),          // 23: tidemark.v1.FramedAttribute
-	(*AppendStreamResponse)(nil),     // 24: tidemark.v1.AppendStreamResponse
-	(*AppendOutcome)(nil),            // 25: tidemark.v1.AppendOutcome
-	(*History)(nil),                  // 26: tidemark.v1.History
-	(*Consistency)(nil),              // 27: tidemark.v1.Consistency
-	(*ReadRequest)(nil),              // 28: tidemark.v1.ReadRequest
-	(*ReadAck)(nil),                  // 29: tidemark.v1.ReadAck
-	(*ReadResponse)(nil),             // 30: tidemark.v1.ReadResponse
-	(*GetRequest)(nil),               // 31: tidemark.v1.GetRequest
-	(*GetResponse)(nil),              // 32: tidemark.v1.GetResponse
-	(*SyncRequest)(nil),              // 33: tidemark.v1.SyncRequest
-	(*SyncPosition)(nil),             // 34: tidemark.v1.SyncPosition
-	(*SeqInterval)(nil),              // 35: tidemark.v1.SeqInterval
-	(*SyncResponse)(nil),             // 36: tidemark.v1.SyncResponse
-	(*SyncTimeline)(nil),             // 37: tidemark.v1.SyncTimeline
-	(*Diverged)(nil),                 // 38: tidemark.v1.Diverged
-	(*VerifyRequest)(nil),            // 39: tidemark.v1.VerifyRequest
-	(*VerifyPoint)(nil),              // 40: tidemark.v1.VerifyPoint
-	(*VerifyResponse)(nil),           // 41: tidemark.v1.VerifyResponse
-	(*TailRequest)(nil),              // 42: tidemark.v1.TailRequest
-	(*TailSubscription)(nil),         // 43: tidemark.v1.TailSubscription
-	(*TailResponse)(nil),             // 44: tidemark.v1.TailResponse
-	(*TailEvent)(nil),                // 45: tidemark.v1.TailEvent
-	(*TailEntries)(nil),              // 46: tidemark.v1.TailEntries
-	(*TailEntry)(nil),                // 47: tidemark.v1.TailEntry
-	(*TailMessages)(nil),             // 48: tidemark.v1.TailMessages
-	(*TailNotice)(nil),               // 49: tidemark.v1.TailNotice
-	(*TailCaughtUp)(nil),             // 50: tidemark.v1.TailCaughtUp
-	(*TailTrimmed)(nil),              // 51: tidemark.v1.TailTrimmed
-	(*TailUnsubscribed)(nil),         // 52: tidemark.v1.TailUnsubscribed
-	(*ChangesRequest)(nil),           // 53: tidemark.v1.ChangesRequest
-	(*ChangesResponse)(nil),          // 54: tidemark.v1.ChangesResponse
-	(*Change)(nil),                   // 55: tidemark.v1.Change
-	(*AckRequest)(nil),               // 56: tidemark.v1.AckRequest
-	(*AckItem)(nil),                  // 57: tidemark.v1.AckItem
-	(*AckResponse)(nil),              // 58: tidemark.v1.AckResponse
-	(*Cursor)(nil),                   // 59: tidemark.v1.Cursor
-	(*Preview)(nil),                  // 60: tidemark.v1.Preview
-	(*DeleteCursorsRequest)(nil),     // 61: tidemark.v1.DeleteCursorsRequest
-	(*DeleteCursorsResponse)(nil),    // 62: tidemark.v1.DeleteCursorsResponse
-	(*ListCursorsRequest)(nil),       // 63: tidemark.v1.ListCursorsRequest
-	(*ListCursorsResponse)(nil),      // 64: tidemark.v1.ListCursorsResponse
-	(*SetRecipientsRequest)(nil),     // 65: tidemark.v1.SetRecipientsRequest
-	(*SetRecipientsResponse)(nil),    // 66: tidemark.v1.SetRecipientsResponse
-	(*ListRecipientsRequest)(nil),    // 67: tidemark.v1.ListRecipientsRequest
-	(*ListRecipientsResponse)(nil),   // 68: tidemark.v1.ListRecipientsResponse
-	(*Participant)(nil),              // 69: tidemark.v1.Participant
-	(*Conversation)(nil),             // 70: tidemark.v1.Conversation
-	(*Join)(nil),                     // 71: tidemark.v1.Join
-	(*SetParticipantsRequest)(nil),   // 72: tidemark.v1.SetParticipantsRequest
-	(*SetParticipantsResponse)(nil),  // 73: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsRequest)(nil),  // 74: tidemark.v1.ListParticipantsRequest
-	(*ListParticipantsResponse)(nil), // 75: tidemark.v1.ListParticipantsResponse
-	(*FindUserRequest)(nil),          // 76: tidemark.v1.FindUserRequest
-	(*FindUserResponse)(nil),         // 77: tidemark.v1.FindUserResponse
-	(*UserTrace)(nil),                // 78: tidemark.v1.UserTrace
-	(*EraseUserRequest)(nil),         // 79: tidemark.v1.EraseUserRequest
-	(*EraseUserResponse)(nil),        // 80: tidemark.v1.EraseUserResponse
-	(*GetUserErasureRequest)(nil),    // 81: tidemark.v1.GetUserErasureRequest
-	(*GetUserErasureResponse)(nil),   // 82: tidemark.v1.GetUserErasureResponse
-	(*UserErasure)(nil),              // 83: tidemark.v1.UserErasure
-	(*Timeline)(nil),                 // 84: tidemark.v1.Timeline
-	(*UpdateTimelineRequest)(nil),    // 85: tidemark.v1.UpdateTimelineRequest
-	(*UpdateTimelineResponse)(nil),   // 86: tidemark.v1.UpdateTimelineResponse
-	(*ExplainRequest)(nil),           // 87: tidemark.v1.ExplainRequest
-	(*ExplainResponse)(nil),          // 88: tidemark.v1.ExplainResponse
-	(*Session)(nil),                  // 89: tidemark.v1.Session
-	(*Pushed)(nil),                   // 90: tidemark.v1.Pushed
-	(*InboxEntry)(nil),               // 91: tidemark.v1.InboxEntry
-	(*Replica)(nil),                  // 92: tidemark.v1.Replica
-	(*ReviseRequest)(nil),            // 93: tidemark.v1.ReviseRequest
-	(*RevisedContent)(nil),           // 94: tidemark.v1.RevisedContent
-	(*ReviseResponse)(nil),           // 95: tidemark.v1.ReviseResponse
-	(*TrimRequest)(nil),              // 96: tidemark.v1.TrimRequest
-	(*TrimResponse)(nil),             // 97: tidemark.v1.TrimResponse
-	(*Policy)(nil),                   // 98: tidemark.v1.Policy
-	(*SetPolicyRequest)(nil),         // 99: tidemark.v1.SetPolicyRequest
-	(*SetPolicyResponse)(nil),        // 100: tidemark.v1.SetPolicyResponse
-	(*ImportRequest)(nil),            // 101: tidemark.v1.ImportRequest
-	(*ImportResponse)(nil),           // 102: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 103: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 104: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 105: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 106: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 107: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 108: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 109: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 110: tidemark.v1.ListTimelinesResponse
-	(*Dialog)(nil),                   // 111: tidemark.v1.Dialog
-	(*UnreadTotals)(nil),             // 112: tidemark.v1.UnreadTotals
-	(*DialogUpdate)(nil),             // 113: tidemark.v1.DialogUpdate
-	(*UpdateDialogsRequest)(nil),     // 114: tidemark.v1.UpdateDialogsRequest
-	(*UpdateDialogsResponse)(nil),    // 115: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsRequest)(nil),       // 116: tidemark.v1.ListDialogsRequest
-	(*ListDialogsResponse)(nil),      // 117: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsRequest)(nil),       // 118: tidemark.v1.SyncDialogsRequest
-	(*SyncDialogsResponse)(nil),      // 119: tidemark.v1.SyncDialogsResponse
-	(*GetUnreadRequest)(nil),         // 120: tidemark.v1.GetUnreadRequest
-	(*UnreadQuery)(nil),              // 121: tidemark.v1.UnreadQuery
-	(*GetUnreadResponse)(nil),        // 122: tidemark.v1.GetUnreadResponse
-	(*UserUnread)(nil),               // 123: tidemark.v1.UserUnread
-	(*Progress)(nil),                 // 124: tidemark.v1.Progress
-	(*DialogChange)(nil),             // 125: tidemark.v1.DialogChange
-	(*CountTagsRequest)(nil),         // 126: tidemark.v1.CountTagsRequest
-	(*CountTagsResponse)(nil),        // 127: tidemark.v1.CountTagsResponse
-	(*TagCount)(nil),                 // 128: tidemark.v1.TagCount
-	(*MessageSummary)(nil),           // 129: tidemark.v1.MessageSummary
-	(*ReactionCount)(nil),            // 130: tidemark.v1.ReactionCount
-	(*TagMark)(nil),                  // 131: tidemark.v1.TagMark
-	nil,                              // 132: tidemark.v1.Message.AttributesEntry
-	nil,                              // 133: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 134: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 135: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 136: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 137: tidemark.v1.Consistency.Local
-	nil,                              // 138: tidemark.v1.Preview.AttributesEntry
-	nil,                              // 139: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 140: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 141: tidemark.v1.RevisedContent.AttributesEntry
-	nil,                              // 142: tidemark.v1.Dialog.AttributesEntry
-	nil,                              // 143: tidemark.v1.DialogUpdate.SetAttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 144: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 145: google.protobuf.Duration
+	(NotificationLevel)(0),           // 7: tidemark.v1.NotificationLevel
+	(Attention)(0),                   // 8: tidemark.v1.Attention
+	(*Message)(nil),                  // 9: tidemark.v1.Message
+	(*Withheld)(nil),                 // 10: tidemark.v1.Withheld
+	(*Revision)(nil),                 // 11: tidemark.v1.Revision
+	(*Revises)(nil),                  // 12: tidemark.v1.Revises
+	(*Source)(nil),                   // 13: tidemark.v1.Source
+	(*AppendRequest)(nil),            // 14: tidemark.v1.AppendRequest
+	(*FanOut)(nil),                   // 15: tidemark.v1.FanOut
+	(*AppendResponse)(nil),           // 16: tidemark.v1.AppendResponse
+	(*AppendBatchRequest)(nil),       // 17: tidemark.v1.AppendBatchRequest
+	(*AppendBatchResponse)(nil),      // 18: tidemark.v1.AppendBatchResponse
+	(*AppendBatchResult)(nil),        // 19: tidemark.v1.AppendBatchResult
+	(*Error)(nil),                    // 20: tidemark.v1.Error
+	(*TimelineError)(nil),            // 21: tidemark.v1.TimelineError
+	(*AppendStreamRequest)(nil),      // 22: tidemark.v1.AppendStreamRequest
+	(*AppendFrame)(nil),              // 23: tidemark.v1.AppendFrame
+	(*FramedAppend)(nil),             // 24: tidemark.v1.FramedAppend
+	(*FramedAttribute)(nil),          // 25: tidemark.v1.FramedAttribute
+	(*AppendStreamResponse)(nil),     // 26: tidemark.v1.AppendStreamResponse
+	(*AppendOutcome)(nil),            // 27: tidemark.v1.AppendOutcome
+	(*History)(nil),                  // 28: tidemark.v1.History
+	(*Consistency)(nil),              // 29: tidemark.v1.Consistency
+	(*ReadRequest)(nil),              // 30: tidemark.v1.ReadRequest
+	(*ReadAck)(nil),                  // 31: tidemark.v1.ReadAck
+	(*ReadResponse)(nil),             // 32: tidemark.v1.ReadResponse
+	(*GetRequest)(nil),               // 33: tidemark.v1.GetRequest
+	(*GetResponse)(nil),              // 34: tidemark.v1.GetResponse
+	(*SyncRequest)(nil),              // 35: tidemark.v1.SyncRequest
+	(*SyncPosition)(nil),             // 36: tidemark.v1.SyncPosition
+	(*SeqInterval)(nil),              // 37: tidemark.v1.SeqInterval
+	(*SyncResponse)(nil),             // 38: tidemark.v1.SyncResponse
+	(*SyncTimeline)(nil),             // 39: tidemark.v1.SyncTimeline
+	(*Diverged)(nil),                 // 40: tidemark.v1.Diverged
+	(*VerifyRequest)(nil),            // 41: tidemark.v1.VerifyRequest
+	(*VerifyPoint)(nil),              // 42: tidemark.v1.VerifyPoint
+	(*VerifyResponse)(nil),           // 43: tidemark.v1.VerifyResponse
+	(*TailRequest)(nil),              // 44: tidemark.v1.TailRequest
+	(*TailSubscription)(nil),         // 45: tidemark.v1.TailSubscription
+	(*TailResponse)(nil),             // 46: tidemark.v1.TailResponse
+	(*TailEvent)(nil),                // 47: tidemark.v1.TailEvent
+	(*TailEntries)(nil),              // 48: tidemark.v1.TailEntries
+	(*TailEntry)(nil),                // 49: tidemark.v1.TailEntry
+	(*TailMessages)(nil),             // 50: tidemark.v1.TailMessages
+	(*TailNotice)(nil),               // 51: tidemark.v1.TailNotice
+	(*TailCaughtUp)(nil),             // 52: tidemark.v1.TailCaughtUp
+	(*TailTrimmed)(nil),              // 53: tidemark.v1.TailTrimmed
+	(*TailUnsubscribed)(nil),         // 54: tidemark.v1.TailUnsubscribed
+	(*ChangesRequest)(nil),           // 55: tidemark.v1.ChangesRequest
+	(*ChangesResponse)(nil),          // 56: tidemark.v1.ChangesResponse
+	(*Change)(nil),                   // 57: tidemark.v1.Change
+	(*AckRequest)(nil),               // 58: tidemark.v1.AckRequest
+	(*AckItem)(nil),                  // 59: tidemark.v1.AckItem
+	(*AckResponse)(nil),              // 60: tidemark.v1.AckResponse
+	(*Cursor)(nil),                   // 61: tidemark.v1.Cursor
+	(*Preview)(nil),                  // 62: tidemark.v1.Preview
+	(*DeleteCursorsRequest)(nil),     // 63: tidemark.v1.DeleteCursorsRequest
+	(*DeleteCursorsResponse)(nil),    // 64: tidemark.v1.DeleteCursorsResponse
+	(*ListCursorsRequest)(nil),       // 65: tidemark.v1.ListCursorsRequest
+	(*ListCursorsResponse)(nil),      // 66: tidemark.v1.ListCursorsResponse
+	(*SetRecipientsRequest)(nil),     // 67: tidemark.v1.SetRecipientsRequest
+	(*SetRecipientsResponse)(nil),    // 68: tidemark.v1.SetRecipientsResponse
+	(*ListRecipientsRequest)(nil),    // 69: tidemark.v1.ListRecipientsRequest
+	(*ListRecipientsResponse)(nil),   // 70: tidemark.v1.ListRecipientsResponse
+	(*Participant)(nil),              // 71: tidemark.v1.Participant
+	(*Conversation)(nil),             // 72: tidemark.v1.Conversation
+	(*Join)(nil),                     // 73: tidemark.v1.Join
+	(*SetParticipantsRequest)(nil),   // 74: tidemark.v1.SetParticipantsRequest
+	(*SetParticipantsResponse)(nil),  // 75: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsRequest)(nil),  // 76: tidemark.v1.ListParticipantsRequest
+	(*ListParticipantsResponse)(nil), // 77: tidemark.v1.ListParticipantsResponse
+	(*FindUserRequest)(nil),          // 78: tidemark.v1.FindUserRequest
+	(*FindUserResponse)(nil),         // 79: tidemark.v1.FindUserResponse
+	(*UserTrace)(nil),                // 80: tidemark.v1.UserTrace
+	(*EraseUserRequest)(nil),         // 81: tidemark.v1.EraseUserRequest
+	(*EraseUserResponse)(nil),        // 82: tidemark.v1.EraseUserResponse
+	(*GetUserErasureRequest)(nil),    // 83: tidemark.v1.GetUserErasureRequest
+	(*GetUserErasureResponse)(nil),   // 84: tidemark.v1.GetUserErasureResponse
+	(*UserErasure)(nil),              // 85: tidemark.v1.UserErasure
+	(*Timeline)(nil),                 // 86: tidemark.v1.Timeline
+	(*UpdateTimelineRequest)(nil),    // 87: tidemark.v1.UpdateTimelineRequest
+	(*UpdateTimelineResponse)(nil),   // 88: tidemark.v1.UpdateTimelineResponse
+	(*ExplainRequest)(nil),           // 89: tidemark.v1.ExplainRequest
+	(*ExplainResponse)(nil),          // 90: tidemark.v1.ExplainResponse
+	(*Session)(nil),                  // 91: tidemark.v1.Session
+	(*Pushed)(nil),                   // 92: tidemark.v1.Pushed
+	(*InboxEntry)(nil),               // 93: tidemark.v1.InboxEntry
+	(*Replica)(nil),                  // 94: tidemark.v1.Replica
+	(*ReviseRequest)(nil),            // 95: tidemark.v1.ReviseRequest
+	(*RevisedContent)(nil),           // 96: tidemark.v1.RevisedContent
+	(*ReviseResponse)(nil),           // 97: tidemark.v1.ReviseResponse
+	(*TrimRequest)(nil),              // 98: tidemark.v1.TrimRequest
+	(*TrimResponse)(nil),             // 99: tidemark.v1.TrimResponse
+	(*Policy)(nil),                   // 100: tidemark.v1.Policy
+	(*SetPolicyRequest)(nil),         // 101: tidemark.v1.SetPolicyRequest
+	(*SetPolicyResponse)(nil),        // 102: tidemark.v1.SetPolicyResponse
+	(*ImportRequest)(nil),            // 103: tidemark.v1.ImportRequest
+	(*ImportResponse)(nil),           // 104: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 105: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 106: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 107: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 108: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 109: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 110: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 111: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 112: tidemark.v1.ListTimelinesResponse
+	(*Dialog)(nil),                   // 113: tidemark.v1.Dialog
+	(*UnreadTotals)(nil),             // 114: tidemark.v1.UnreadTotals
+	(*DialogUpdate)(nil),             // 115: tidemark.v1.DialogUpdate
+	(*UpdateDialogsRequest)(nil),     // 116: tidemark.v1.UpdateDialogsRequest
+	(*UpdateDialogsResponse)(nil),    // 117: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsRequest)(nil),       // 118: tidemark.v1.ListDialogsRequest
+	(*ListDialogsResponse)(nil),      // 119: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsRequest)(nil),       // 120: tidemark.v1.SyncDialogsRequest
+	(*SyncDialogsResponse)(nil),      // 121: tidemark.v1.SyncDialogsResponse
+	(*GetUnreadRequest)(nil),         // 122: tidemark.v1.GetUnreadRequest
+	(*UnreadQuery)(nil),              // 123: tidemark.v1.UnreadQuery
+	(*GetUnreadResponse)(nil),        // 124: tidemark.v1.GetUnreadResponse
+	(*UserUnread)(nil),               // 125: tidemark.v1.UserUnread
+	(*Progress)(nil),                 // 126: tidemark.v1.Progress
+	(*DialogChange)(nil),             // 127: tidemark.v1.DialogChange
+	(*CountTagsRequest)(nil),         // 128: tidemark.v1.CountTagsRequest
+	(*CountTagsResponse)(nil),        // 129: tidemark.v1.CountTagsResponse
+	(*TagCount)(nil),                 // 130: tidemark.v1.TagCount
+	(*MessageSummary)(nil),           // 131: tidemark.v1.MessageSummary
+	(*ReactionCount)(nil),            // 132: tidemark.v1.ReactionCount
+	(*TagMark)(nil),                  // 133: tidemark.v1.TagMark
+	(*MessagePlace)(nil),             // 134: tidemark.v1.MessagePlace
+	(*DialogThreads)(nil),            // 135: tidemark.v1.DialogThreads
+	(*Thread)(nil),                   // 136: tidemark.v1.Thread
+	(*ListThreadsRequest)(nil),       // 137: tidemark.v1.ListThreadsRequest
+	(*ListThreadsResponse)(nil),      // 138: tidemark.v1.ListThreadsResponse
+	(*UpdateBlocksRequest)(nil),      // 139: tidemark.v1.UpdateBlocksRequest
+	(*UpdateBlocksResponse)(nil),     // 140: tidemark.v1.UpdateBlocksResponse
+	(*ListBlocksRequest)(nil),        // 141: tidemark.v1.ListBlocksRequest
+	(*ListBlocksResponse)(nil),       // 142: tidemark.v1.ListBlocksResponse
+	nil,                              // 143: tidemark.v1.Message.AttributesEntry
+	nil,                              // 144: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 145: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 146: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 147: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 148: tidemark.v1.Consistency.Local
+	nil,                              // 149: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 150: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 151: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 152: tidemark.v1.RevisedContent.AttributesEntry
+	nil,                              // 153: tidemark.v1.Dialog.AttributesEntry
+	nil,                              // 154: tidemark.v1.DialogUpdate.SetAttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 155: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 156: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	132, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	144, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	144, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
-	11,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
-	9,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
-	10,  // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
-	8,   // 6: tidemark.v1.Message.withheld:type_name -> tidemark.v1.Withheld
-	144, // 7: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	133, // 8: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	144, // 9: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
-	13,  // 10: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	144, // 11: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
-	12,  // 12: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
-	17,  // 13: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
-	14,  // 14: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
-	18,  // 15: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	134, // 16: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
-	18,  // 17: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
-	12,  // 18: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
-	21,  // 19: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
-	22,  // 20: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
-	23,  // 21: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
-	14,  // 22: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
-	18,  // 23: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
-	25,  // 24: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
-	18,  // 25: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	135, // 26: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	136, // 27: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	137, // 28: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	144, // 29: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
-	0,   // 30: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
-	27,  // 31: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
-	29,  // 32: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
-	7,   // 33: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	84,  // 34: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	129, // 35: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	27,  // 36: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
-	7,   // 37: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
-	34,  // 38: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	57,  // 39: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
-	27,  // 40: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
-	1,   // 41: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
-	40,  // 42: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
-	35,  // 43: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
-	37,  // 44: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
-	26,  // 45: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
-	19,  // 46: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	84,  // 47: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
-	7,   // 48: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	59,  // 49: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
-	38,  // 50: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
-	40,  // 51: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	27,  // 52: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	84,  // 53: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
-	43,  // 54: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
-	2,   // 55: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
-	40,  // 56: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
-	45,  // 57: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
-	26,  // 58: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	7,   // 59: tidemark.v1.TailResponse.shared:type_name -> tidemark.v1.Message
-	48,  // 60: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	49,  // 61: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	50,  // 62: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	51,  // 63: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	18,  // 64: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	52,  // 65: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	46,  // 66: tidemark.v1.TailEvent.entries:type_name -> tidemark.v1.TailEntries
-	47,  // 67: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
-	7,   // 68: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	27,  // 69: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	55,  // 70: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	26,  // 71: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	7,   // 72: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	69,  // 73: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	125, // 74: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	144, // 75: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
-	91,  // 76: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
-	57,  // 77: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	59,  // 78: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	19,  // 79: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	144, // 80: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	144, // 81: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	60,  // 82: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
-	7,   // 83: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	138, // 84: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
-	4,   // 85: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
-	27,  // 86: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
-	3,   // 87: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	59,  // 88: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	26,  // 89: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	19,  // 90: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	27,  // 91: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
-	4,   // 92: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	144, // 93: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
-	4,   // 94: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
-	71,  // 95: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
-	12,  // 96: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
-	70,  // 97: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	14,  // 98: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
-	27,  // 99: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
-	69,  // 100: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
-	70,  // 101: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	78,  // 102: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
-	83,  // 103: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
-	83,  // 104: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
-	5,   // 105: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
-	144, // 106: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
-	144, // 107: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
-	144, // 108: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	144, // 109: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	139, // 110: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	140, // 111: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	84,  // 112: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	7,   // 113: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	91,  // 114: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	59,  // 115: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	92,  // 116: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	89,  // 117: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	90,  // 118: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	94,  // 119: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	141, // 120: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	144, // 121: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	84,  // 122: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	145, // 123: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	145, // 124: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	145, // 125: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	145, // 126: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
-	98,  // 127: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	7,   // 128: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	7,   // 129: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	84,  // 130: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	27,  // 131: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	98,  // 132: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	84,  // 133: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	27,  // 134: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	84,  // 135: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	27,  // 136: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	6,   // 137: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	84,  // 138: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 139: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	144, // 140: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	142, // 141: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	144, // 142: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	60,  // 143: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	144, // 144: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	143, // 145: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	131, // 146: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
-	113, // 147: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	19,  // 148: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	27,  // 149: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	111, // 150: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	112, // 151: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	26,  // 152: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	27,  // 153: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	111, // 154: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	112, // 155: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	26,  // 156: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	121, // 157: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	27,  // 158: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	123, // 159: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	26,  // 160: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	112, // 161: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	124, // 162: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	27,  // 163: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
-	128, // 164: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
-	129, // 165: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	130, // 166: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
-	128, // 167: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
-	12,  // 168: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	15,  // 169: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	20,  // 170: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	28,  // 171: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	31,  // 172: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	33,  // 173: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	39,  // 174: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	42,  // 175: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	87,  // 176: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	93,  // 177: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	53,  // 178: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	56,  // 179: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	61,  // 180: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	63,  // 181: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	65,  // 182: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	67,  // 183: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	72,  // 184: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	74,  // 185: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	114, // 186: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	116, // 187: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	118, // 188: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	120, // 189: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	126, // 190: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
-	76,  // 191: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	79,  // 192: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	81,  // 193: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	85,  // 194: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	96,  // 195: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	105, // 196: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	99,  // 197: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	103, // 198: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	101, // 199: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	107, // 200: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	109, // 201: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	14,  // 202: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	16,  // 203: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	24,  // 204: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	30,  // 205: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	32,  // 206: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	36,  // 207: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	41,  // 208: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	44,  // 209: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	88,  // 210: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	95,  // 211: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	54,  // 212: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	58,  // 213: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	62,  // 214: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	64,  // 215: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	66,  // 216: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	68,  // 217: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	73,  // 218: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	75,  // 219: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	115, // 220: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	117, // 221: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	119, // 222: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	122, // 223: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	127, // 224: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
-	77,  // 225: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	80,  // 226: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	82,  // 227: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	86,  // 228: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	97,  // 229: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	106, // 230: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	100, // 231: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	104, // 232: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	102, // 233: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	108, // 234: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	110, // 235: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	202, // [202:236] is the sub-list for method output_type
-	168, // [168:202] is the sub-list for method input_type
-	168, // [168:168] is the sub-list for extension type_name
-	168, // [168:168] is the sub-list for extension extendee
-	0,   // [0:168] is the sub-list for field type_name
+	143, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	155, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	155, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	13,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
+	11,  // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
+	12,  // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
+	10,  // 6: tidemark.v1.Message.withheld:type_name -> tidemark.v1.Withheld
+	155, // 7: tidemark.v1.Message.expires_at:type_name -> google.protobuf.Timestamp
+	155, // 8: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	144, // 9: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	155, // 10: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	15,  // 11: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
+	155, // 12: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
+	155, // 13: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	14,  // 14: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
+	19,  // 15: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
+	16,  // 16: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
+	20,  // 17: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
+	145, // 18: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	20,  // 19: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
+	14,  // 20: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
+	23,  // 21: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
+	24,  // 22: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
+	25,  // 23: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
+	16,  // 24: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
+	20,  // 25: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
+	27,  // 26: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
+	20,  // 27: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
+	146, // 28: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	147, // 29: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	148, // 30: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	155, // 31: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	0,   // 32: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
+	29,  // 33: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
+	31,  // 34: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
+	9,   // 35: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
+	86,  // 36: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	131, // 37: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	29,  // 38: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
+	9,   // 39: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
+	36,  // 40: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
+	59,  // 41: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	29,  // 42: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
+	1,   // 43: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
+	42,  // 44: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
+	37,  // 45: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
+	39,  // 46: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
+	28,  // 47: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
+	21,  // 48: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
+	86,  // 49: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	9,   // 50: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
+	61,  // 51: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	40,  // 52: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
+	42,  // 53: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
+	29,  // 54: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	86,  // 55: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	45,  // 56: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
+	2,   // 57: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
+	42,  // 58: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
+	47,  // 59: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
+	28,  // 60: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
+	9,   // 61: tidemark.v1.TailResponse.shared:type_name -> tidemark.v1.Message
+	50,  // 62: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	51,  // 63: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	52,  // 64: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	53,  // 65: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	20,  // 66: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	54,  // 67: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	48,  // 68: tidemark.v1.TailEvent.entries:type_name -> tidemark.v1.TailEntries
+	49,  // 69: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
+	9,   // 70: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
+	29,  // 71: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	57,  // 72: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	28,  // 73: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	9,   // 74: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	71,  // 75: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
+	127, // 76: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	155, // 77: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	93,  // 78: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
+	59,  // 79: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	61,  // 80: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	21,  // 81: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	155, // 82: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	155, // 83: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	62,  // 84: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
+	9,   // 85: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
+	149, // 86: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	4,   // 87: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
+	29,  // 88: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	3,   // 89: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
+	61,  // 90: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	28,  // 91: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	21,  // 92: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	29,  // 93: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	4,   // 94: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
+	155, // 95: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	4,   // 96: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
+	73,  // 97: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
+	14,  // 98: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
+	72,  // 99: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	16,  // 100: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	29,  // 101: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	71,  // 102: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
+	72,  // 103: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	80,  // 104: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	85,  // 105: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
+	85,  // 106: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
+	5,   // 107: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
+	155, // 108: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	155, // 109: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	155, // 110: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	155, // 111: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	150, // 112: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	151, // 113: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	86,  // 114: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	9,   // 115: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	93,  // 116: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	61,  // 117: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	94,  // 118: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	91,  // 119: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	92,  // 120: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	96,  // 121: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	152, // 122: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	155, // 123: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	86,  // 124: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	156, // 125: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	156, // 126: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	156, // 127: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	156, // 128: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	100, // 129: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	9,   // 130: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	9,   // 131: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	86,  // 132: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	29,  // 133: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	100, // 134: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	86,  // 135: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	29,  // 136: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	86,  // 137: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	29,  // 138: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	6,   // 139: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	86,  // 140: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 141: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	155, // 142: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	153, // 143: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	155, // 144: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	62,  // 145: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	7,   // 146: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
+	135, // 147: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
+	155, // 148: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	154, // 149: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	133, // 150: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	7,   // 151: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
+	115, // 152: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	21,  // 153: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	29,  // 154: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	113, // 155: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	114, // 156: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	28,  // 157: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	29,  // 158: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	113, // 159: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	114, // 160: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	28,  // 161: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	123, // 162: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	29,  // 163: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	134, // 164: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
+	125, // 165: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	28,  // 166: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	114, // 167: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	126, // 168: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	8,   // 169: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
+	7,   // 170: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
+	29,  // 171: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	130, // 172: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	131, // 173: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	132, // 174: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	130, // 175: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	136, // 176: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
+	155, // 177: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
+	9,   // 178: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
+	29,  // 179: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
+	136, // 180: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
+	29,  // 181: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
+	14,  // 182: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	17,  // 183: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	22,  // 184: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	30,  // 185: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	33,  // 186: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	35,  // 187: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	41,  // 188: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	44,  // 189: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	89,  // 190: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	95,  // 191: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	55,  // 192: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	58,  // 193: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	63,  // 194: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	65,  // 195: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	67,  // 196: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	69,  // 197: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	74,  // 198: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	76,  // 199: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	116, // 200: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	118, // 201: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	120, // 202: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	122, // 203: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	128, // 204: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	137, // 205: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
+	139, // 206: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
+	141, // 207: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
+	78,  // 208: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	81,  // 209: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	83,  // 210: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	87,  // 211: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	98,  // 212: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	107, // 213: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	101, // 214: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	105, // 215: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	103, // 216: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	109, // 217: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	111, // 218: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	16,  // 219: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	18,  // 220: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	26,  // 221: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	32,  // 222: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	34,  // 223: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	38,  // 224: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	43,  // 225: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	46,  // 226: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	90,  // 227: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	97,  // 228: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	56,  // 229: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	60,  // 230: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	64,  // 231: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	66,  // 232: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	68,  // 233: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	70,  // 234: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	75,  // 235: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	77,  // 236: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	117, // 237: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	119, // 238: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	121, // 239: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	124, // 240: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	129, // 241: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	138, // 242: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
+	140, // 243: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
+	142, // 244: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
+	79,  // 245: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	82,  // 246: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	84,  // 247: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	88,  // 248: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	99,  // 249: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	108, // 250: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	102, // 251: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	106, // 252: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	104, // 253: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	110, // 254: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	112, // 255: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	219, // [219:256] is the sub-list for method output_type
+	182, // [182:219] is the sub-list for method input_type
+	182, // [182:182] is the sub-list for extension type_name
+	182, // [182:182] is the sub-list for extension extendee
+	0,   // [0:182] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -12715,15 +13936,17 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 	}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[89].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[98].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[104].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[106].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[130].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[112].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[139].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
-			NumEnums:      7,
-			NumMessages:   137,
+			NumEnums:      9,
+			NumMessages:   146,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

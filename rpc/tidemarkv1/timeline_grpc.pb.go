@@ -42,6 +42,9 @@ const (
 	TimelineService_SyncDialogs_FullMethodName      = "/tidemark.v1.TimelineService/SyncDialogs"
 	TimelineService_GetUnread_FullMethodName        = "/tidemark.v1.TimelineService/GetUnread"
 	TimelineService_CountTags_FullMethodName        = "/tidemark.v1.TimelineService/CountTags"
+	TimelineService_ListThreads_FullMethodName      = "/tidemark.v1.TimelineService/ListThreads"
+	TimelineService_UpdateBlocks_FullMethodName     = "/tidemark.v1.TimelineService/UpdateBlocks"
+	TimelineService_ListBlocks_FullMethodName       = "/tidemark.v1.TimelineService/ListBlocks"
 	TimelineService_FindUser_FullMethodName         = "/tidemark.v1.TimelineService/FindUser"
 	TimelineService_EraseUser_FullMethodName        = "/tidemark.v1.TimelineService/EraseUser"
 	TimelineService_GetUserErasure_FullMethodName   = "/tidemark.v1.TimelineService/GetUserErasure"
@@ -137,6 +140,13 @@ type TimelineServiceClient interface {
 	// CountTags counts the messages with some tags, and the reactions and replies to some messages; see
 	// docs/reference/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
 	CountTags(ctx context.Context, in *CountTagsRequest, opts ...grpc.CallOption) (*CountTagsResponse, error)
+	// ListThreads lists the threads that a user follows and that have unread replies, the latest reply first. It covers
+	// conversations with collapsed threads; see docs/reference/threads.md. This call and the next two need feature level 20.
+	ListThreads(ctx context.Context, in *ListThreadsRequest, opts ...grpc.CallOption) (*ListThreadsResponse, error)
+	// UpdateBlocks blocks and unblocks users for one user; see docs/build/blocking.md. It can be repeated.
+	UpdateBlocks(ctx context.Context, in *UpdateBlocksRequest, opts ...grpc.CallOption) (*UpdateBlocksResponse, error)
+	// ListBlocks returns all users that a user has blocked. Only that user may call it.
+	ListBlocks(ctx context.Context, in *ListBlocksRequest, opts ...grpc.CallOption) (*ListBlocksResponse, error)
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error)
@@ -418,6 +428,36 @@ func (c *timelineServiceClient) CountTags(ctx context.Context, in *CountTagsRequ
 	return out, nil
 }
 
+func (c *timelineServiceClient) ListThreads(ctx context.Context, in *ListThreadsRequest, opts ...grpc.CallOption) (*ListThreadsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListThreadsResponse)
+	err := c.cc.Invoke(ctx, TimelineService_ListThreads_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *timelineServiceClient) UpdateBlocks(ctx context.Context, in *UpdateBlocksRequest, opts ...grpc.CallOption) (*UpdateBlocksResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(UpdateBlocksResponse)
+	err := c.cc.Invoke(ctx, TimelineService_UpdateBlocks_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *timelineServiceClient) ListBlocks(ctx context.Context, in *ListBlocksRequest, opts ...grpc.CallOption) (*ListBlocksResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListBlocksResponse)
+	err := c.cc.Invoke(ctx, TimelineService_ListBlocks_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *timelineServiceClient) FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(FindUserResponse)
@@ -610,6 +650,13 @@ type TimelineServiceServer interface {
 	// CountTags counts the messages with some tags, and the reactions and replies to some messages; see
 	// docs/reference/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
 	CountTags(context.Context, *CountTagsRequest) (*CountTagsResponse, error)
+	// ListThreads lists the threads that a user follows and that have unread replies, the latest reply first. It covers
+	// conversations with collapsed threads; see docs/reference/threads.md. This call and the next two need feature level 20.
+	ListThreads(context.Context, *ListThreadsRequest) (*ListThreadsResponse, error)
+	// UpdateBlocks blocks and unblocks users for one user; see docs/build/blocking.md. It can be repeated.
+	UpdateBlocks(context.Context, *UpdateBlocksRequest) (*UpdateBlocksResponse, error)
+	// ListBlocks returns all users that a user has blocked. Only that user may call it.
+	ListBlocks(context.Context, *ListBlocksRequest) (*ListBlocksResponse, error)
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error)
@@ -714,6 +761,15 @@ func (UnimplementedTimelineServiceServer) GetUnread(context.Context, *GetUnreadR
 }
 func (UnimplementedTimelineServiceServer) CountTags(context.Context, *CountTagsRequest) (*CountTagsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method CountTags not implemented")
+}
+func (UnimplementedTimelineServiceServer) ListThreads(context.Context, *ListThreadsRequest) (*ListThreadsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListThreads not implemented")
+}
+func (UnimplementedTimelineServiceServer) UpdateBlocks(context.Context, *UpdateBlocksRequest) (*UpdateBlocksResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method UpdateBlocks not implemented")
+}
+func (UnimplementedTimelineServiceServer) ListBlocks(context.Context, *ListBlocksRequest) (*ListBlocksResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListBlocks not implemented")
 }
 func (UnimplementedTimelineServiceServer) FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method FindUser not implemented")
@@ -1154,6 +1210,60 @@ func _TimelineService_CountTags_Handler(srv interface{}, ctx context.Context, de
 	return interceptor(ctx, in, info, handler)
 }
 
+func _TimelineService_ListThreads_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListThreadsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).ListThreads(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_ListThreads_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).ListThreads(ctx, req.(*ListThreadsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _TimelineService_UpdateBlocks_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(UpdateBlocksRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).UpdateBlocks(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_UpdateBlocks_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).UpdateBlocks(ctx, req.(*UpdateBlocksRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _TimelineService_ListBlocks_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListBlocksRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).ListBlocks(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_ListBlocks_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).ListBlocks(ctx, req.(*ListBlocksRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _TimelineService_FindUser_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(FindUserRequest)
 	if err := dec(in); err != nil {
@@ -1438,6 +1548,18 @@ var TimelineService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "CountTags",
 			Handler:    _TimelineService_CountTags_Handler,
+		},
+		{
+			MethodName: "ListThreads",
+			Handler:    _TimelineService_ListThreads_Handler,
+		},
+		{
+			MethodName: "UpdateBlocks",
+			Handler:    _TimelineService_UpdateBlocks_Handler,
+		},
+		{
+			MethodName: "ListBlocks",
+			Handler:    _TimelineService_ListBlocks_Handler,
 		},
 		{
 			MethodName: "FindUser",

@@ -8,7 +8,7 @@
  * together, may be unanswered. An ack may wait 30 ms for those of other devices. The acks, appends and signals after it
  * begin meanwhile, and are answered after it.
  *
- * The fields from 34 on need version 2 of the protocol, in which 64 requests may be unanswered. There a signal or a
+ * The fields 34 to 39 need version 2 of the protocol, in which 64 requests may be unanswered. There a signal or a
  * report with the id 0 gets no answer, and does not count.
  */
 export interface DeviceFrame {
@@ -42,6 +42,10 @@ export interface DeviceFrame {
   /** Send this only if the welcome has knows_tags. */
   count_tags?: CountTagsRequest;
   open?: Open;
+  /** Send these three only if the welcome has knows_terms. They work in both versions. */
+  list_threads?: ListThreadsRequest;
+  update_blocks?: UpdateBlocksRequest;
+  list_blocks?: ListBlocksRequest;
   /**
    * The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
    * after a request has failed with WITHHELD: such a request costs the gateway more.
@@ -95,6 +99,9 @@ export interface GatewayFrame {
   sync_dialogs?: SyncDialogsResponse;
   count_tags?: CountTagsResponse;
   opened?: Opened;
+  list_threads?: ListThreadsResponse;
+  update_blocks?: UpdateBlocksResponse;
+  list_blocks?: ListBlocksResponse;
   /** The next messages of one timeline. They follow the start, or the last frame about it, without a gap. */
   messages?: TailMessages;
   /** The subscription has had everything up to this SeqId, and is live from now on. */
@@ -189,6 +196,18 @@ export interface AppendRequest {
    * sender must be a valid reader then.
    */
   advance_sender_cursor?: boolean;
+  /**
+   * The message disappears so long after its server time, or lasts if this is 0. If absent, the timeline's attribute
+   * "tidemark.timer" decides. A retry keeps the expiry of the first append. This field and the next two need feature level 20.
+   */
+  timer_seconds?: number;
+  /**
+   * In place of timer_seconds, for a message that is sent again after a restore. If that time has passed, the append fails
+   * with REDACTED.
+   */
+  expires_at?: string;
+  /** With advance_sender_cursor and collapsed threads: only the message's thread is marked as read, or only the main line. */
+  advance_own_line?: boolean;
 }
 
 export interface AckRequest {
@@ -308,6 +327,11 @@ export interface ReadRequest {
   with_summaries?: boolean;
   /** Asks for previous_digests, by which each message of a page with gaps can be checked. */
   with_previous_digests?: boolean;
+  /**
+   * Leaves out the messages whose timers have run out, and their revision entries. The root of a thread that still has
+   * replies stays. It goes with the other options for tags, and needs feature level 20.
+   */
+  without_expired?: boolean;
 }
 
 export interface VerifyRequest {
@@ -399,6 +423,25 @@ export interface SetParticipantsRequest {
   readers_react?: boolean;
   /** Refuses the tag @all from participants who are no moderators. */
   moderators_mention_all?: boolean;
+  /**
+   * Replies count and notify only for the followers of their thread, until those read the thread. This field and the
+   * following ones need feature level 20.
+   */
+  collapsed_threads?: boolean;
+  /** The conversation has at most two participants, and one who blocks the other gets nothing more from it. */
+  direct?: boolean;
+  /** Other participants do not learn that a user has cleared or hidden the conversation. */
+  private_deletions?: boolean;
+  /**
+   * Turns on what a messenger should have, unless this request sets it otherwise: collapsed_threads, private_deletions,
+   * readers_react, and with fan-out always_fan_out.
+   */
+  messenger?: boolean;
+  /**
+   * The user for whom a backend adds participants. The call fails with PERMISSION_DENIED if a new participant has
+   * blocked that user. If empty, it is the caller.
+   */
+  added_by?: string;
 }
 
 export interface ListParticipantsRequest {
@@ -475,6 +518,35 @@ export interface Open {
   close?: string[];
 }
 
+export interface ListThreadsRequest {
+  /** These two are as in ListDialogsRequest. */
+  user?: string;
+  prefix?: string;
+  /** Only the threads of this conversation. */
+  timeline?: string;
+  /** At most 100; 0 is 20. */
+  page_size?: number;
+  /** next_page_token of the page before. */
+  page_token?: string;
+  consistency?: Consistency;
+  with_previews?: boolean;
+  /** A page ends there, but has at least one thread. At most 4 MiB; 0 is 2 MiB. */
+  max_bytes?: number;
+}
+
+export interface UpdateBlocksRequest {
+  /** The caller, or a user on whose timeline settings/USER the caller has the verb append-as. */
+  user?: string;
+  /** 1 to 100 other users together, each once. One that is blocked already, or not, is no error. A user can block 1,000. */
+  block?: string[];
+  unblock?: string[];
+}
+
+export interface ListBlocksRequest {
+  user?: string;
+  consistency?: Consistency;
+}
+
 /** Report says what a device has stored, and what its user has read. Keep each mark until its report is confirmed. */
 export interface Report {
   /** Counts the reports of a connection, from 1. */
@@ -511,6 +583,11 @@ export interface Welcome {
   knows_tags?: boolean;
   /** The gateway knows DeviceFrame.accept_withheld. */
   knows_withheld?: boolean;
+  /**
+   * The gateway knows the requests and fields of feature level 20: timers, collapsed threads, levels and blocks. The
+   * cluster has that level if its answers to sync_dialogs have blocks_version.
+   */
+  knows_terms?: boolean;
 }
 
 export interface Pong {
@@ -731,6 +808,11 @@ export interface SyncDialogsResponse {
   position?: string;
   applied_index?: string;
   history?: History;
+  /**
+   * As in ListBlocksResponse: list the blocks again if it has changed. Only the user itself gets it, and only from feature
+   * level 20 on.
+   */
+  blocks_version?: string;
 }
 
 export interface CountTagsResponse {
@@ -749,6 +831,29 @@ export interface Opened {
   marks?: Receipt[];
   /** If there are more, list_cursors continues with this token. */
   next_page_token?: string;
+}
+
+export interface ListThreadsResponse {
+  threads?: Thread[];
+  /** Empty on the last page. */
+  next_page_token?: string;
+  position?: string;
+  applied_index?: string;
+}
+
+export interface UpdateBlocksResponse {
+  position?: string;
+  /** An answer whose applied_index is at least this shows the update. */
+  applied_index?: string;
+}
+
+export interface ListBlocksResponse {
+  /** In byte order. */
+  users?: string[];
+  /** The log index of the last change, or 0 if the user has never blocked anybody. */
+  version?: string;
+  position?: string;
+  applied_index?: string;
 }
 
 export interface TailMessages {
@@ -824,6 +929,8 @@ export interface Echo {
   inbox_server_time?: string;
   /** As in Message. */
   silent?: boolean;
+  expires_at?: string;
+  thread_seq_id?: string;
 }
 
 /** Follow asks for the messages of a timeline, which need not exist yet. */
@@ -865,6 +972,11 @@ export interface AckItem {
    * most one more than the last SeqId. It moves no other mark.
    */
   floor_seq_id?: string;
+  /**
+   * In place of read_seq_id, or above it: raises the read mark, but leaves the replies in collapsed threads unread. Not
+   * with rewind. It needs feature level 20.
+   */
+  main_read_seq_id?: string;
 }
 
 export interface SyncPosition {
@@ -974,6 +1086,13 @@ export interface DialogUpdate {
   remove_attributes?: string[];
   /** Raises up to 16 read marks of tags, such as those of threads. It needs feature level 19. */
   read_tags?: TagMark[];
+  /** As in AckItem. This field and the following ones need feature level 20. */
+  main_read_seq_id?: string;
+  /** In place of muted. Each level but EVERYTHING mutes, and may have muted_until. */
+  notification_level?: NotificationLevel;
+  /** The roots of up to 16 collapsed threads together. A follower's unread replies are those from then on. */
+  follow_threads?: string[];
+  leave_threads?: string[];
 }
 
 /** Mark raises cursors. 0 leaves one as it is, and at least one must be given. */
@@ -983,6 +1102,8 @@ export interface Mark {
   stored_seq_id?: string;
   /** The read mark of the reader USER. */
   read_seq_id?: string;
+  /** As in AckItem, for the reader USER. */
+  main_read_seq_id?: string;
 }
 
 export interface Cursor {
@@ -1092,6 +1213,14 @@ export interface Message {
    * header "tidemark-accept: withheld" gets such a message. Any other call fails with WITHHELD.
    */
   withheld?: Withheld;
+  /**
+   * The terms that the append has fixed, which the digest does not cover. They stay after edits and redactions. A
+   * revision entry has those of its message, and an entry of an inbox those of its source.
+   * When the message disappears; absent if it lasts.
+   */
+  expires_at?: string;
+  /** The root of the thread that the message replies to, or 0. */
+  thread_seq_id?: string;
 }
 
 export interface Timeline {
@@ -1127,6 +1256,8 @@ export interface MessageSummary {
   reactions?: ReactionCount[];
   /** The count of the tag thread/SEQ; absent if that is 0. */
   replies?: TagCount;
+  /** The user follows the message's collapsed thread. */
+  following?: boolean;
 }
 
 /** Conversation describes the participants of a timeline as a whole. */
@@ -1139,6 +1270,9 @@ export interface Conversation {
   always_fan_out?: boolean;
   readers_react?: boolean;
   moderators_mention_all?: boolean;
+  collapsed_threads?: boolean;
+  direct?: boolean;
+  private_deletions?: boolean;
 }
 
 /** Participant is a user in a conversation. */
@@ -1192,6 +1326,14 @@ export interface Dialog {
    * if the preview's newest message is not the last entry.
    */
   digest?: string;
+  /** Absent unless muted is set. */
+  notification_level?: NotificationLevel;
+  /** The conversation's timer, which is 0 if messages last. Only with with_previews, and from feature level 20 on. */
+  timer_seconds?: number;
+  /** Present if the conversation has collapsed threads. */
+  threads?: DialogThreads;
+  /** As in Conversation. */
+  direct?: boolean;
 }
 
 /** UnreadTotals are sums over the dialogs of a user that the caller may see. */
@@ -1222,6 +1364,20 @@ export interface TagCount {
   /** Those after the mark that are neither silent nor the user's own, and the oldest of these. 0 without a user. */
   unread?: string;
   first_unread_seq_id?: string;
+}
+
+/** Thread is a collapsed thread that a user follows, and that has unread replies. */
+export interface Thread {
+  timeline?: string;
+  root_seq_id?: string;
+  unread?: string;
+  unread_mentions?: string;
+  /** The oldest and the newest unread reply, and the server time of the latter. */
+  first_unread_seq_id?: string;
+  last_seq_id?: string;
+  active_at?: string;
+  /** Only with with_previews. It is absent if the user cannot see it, or if it is archived. The replies can still be read. */
+  root?: Message;
 }
 
 /**
@@ -1269,6 +1425,14 @@ export interface TagMark {
   tag?: string;
   read_seq_id?: string;
 }
+
+/** NotificationLevel says which messages of a dialog notify its user. */
+export type NotificationLevel =
+  | "NOTIFICATION_LEVEL_UNSPECIFIED"
+  | "NOTIFICATION_LEVEL_EVERYTHING"
+  | "NOTIFICATION_LEVEL_MENTIONS"
+  | "NOTIFICATION_LEVEL_NAMED_MENTIONS"
+  | "NOTIFICATION_LEVEL_NOTHING";
 
 /** Preview is what a list of conversations shows of one. */
 export interface Preview {
@@ -1331,6 +1495,8 @@ export interface Revision {
    * docs/reference/format.md.
    */
   original_content_hash?: string;
+  /** With redacted: the message's timer has run out. Apps draw nothing for it. */
+  expired?: boolean;
 }
 
 /** Revises is what a revision entry says. */
@@ -1360,6 +1526,8 @@ export interface Revises {
    * entry was, it reads as a compacted one. Its server_time and its digest may be stand-ins.
    */
   lost?: boolean;
+  /** With redacted: as in Revision. */
+  expired?: boolean;
 }
 
 /**
@@ -1380,4 +1548,16 @@ export interface ReactionCount {
   count?: string;
   /** The user is one of them. */
   own?: boolean;
+}
+
+/** DialogThreads is the share of collapsed threads in a dialog. Each change of the counts is a change of the dialog. */
+export interface DialogThreads {
+  /** How many of Dialog.unread and Dialog.unread_mentions are replies. */
+  unread?: string;
+  unread_mentions?: string;
+  /** All replies up to here are read. A read_seq_id raises it, and a main_read_seq_id does not. */
+  read_seq_id?: string;
+  /** The number of threads with unread replies, and the latest 8 of them, without timeline and messages. */
+  count?: string;
+  latest?: Thread[];
 }
