@@ -1,6 +1,7 @@
 package tidemark
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -150,12 +151,16 @@ func (u *DialogUpdate) Validate() error {
 	switch {
 	case !u.Timeline.HasDialogs():
 		return Invalid("timeline", "must be a conversation: inboxes, settings and the cluster's own have no dialogs")
-	case u.MutedUntil != 0 && (u.Muted == nil || !*u.Muted):
-		return Invalid("muted_until", "goes only with muted set to true")
+	case u.Notify > NotifyNothing:
+		return Invalid("notification_level", "is %d; it must be one of 0 to %d", u.Notify, NotifyNothing)
+	case u.Notify != 0 && u.Muted != nil:
+		return Invalid("notification_level", "must not be set together with muted")
+	case u.MutedUntil != 0 && u.Level() <= NotifyEverything:
+		return Invalid("muted_until", "goes only with muted set to true, or with a notification_level that mutes")
 	case u.MutedUntil < 0:
 		return Invalid("muted_until", "must be after 1970")
-	case u.Muted == nil && u.Pinned == nil && u.MarkedUnread == nil && u.Read|u.Floor|u.HideBefore == 0 &&
-		len(u.SetAttributes)+len(u.RemoveAttributes)+len(u.ReadTags) == 0:
+	case u.Level() == 0 && u.Pinned == nil && u.MarkedUnread == nil && u.Read|u.MainRead|u.Floor|u.HideBefore == 0 &&
+		len(u.SetAttributes)+len(u.RemoveAttributes)+len(u.ReadTags)+len(u.FollowThreads)+len(u.LeaveThreads) == 0:
 		return Invalid("timeline", "is all that the update has: give a setting, a mark or an attribute")
 	case len(u.ReadTags) > MaxTags:
 		return Invalid("read_tags", "has %d marks; limit is %d marks", len(u.ReadTags), MaxTags)
@@ -168,7 +173,38 @@ func (u *DialogUpdate) Validate() error {
 			return Invalid("read_tags", "has no SeqId for %q", mark.Tag)
 		}
 	}
-	return u.validateAttributes()
+	return cmp.Or(u.validateThreads(), u.validateAttributes())
+}
+
+// Level returns the level of notifications that the update sets by Notify or Muted, or 0 if it sets none.
+func (u *DialogUpdate) Level() NotificationLevel {
+	switch {
+	case u.Muted == nil:
+		return u.Notify
+	case *u.Muted:
+		return NotifyMentions
+	}
+	return NotifyEverything
+}
+
+func (u *DialogUpdate) validateThreads() error {
+	if n := len(u.FollowThreads) + len(u.LeaveThreads); n > MaxTags {
+		return Invalid("follow_threads", "and leave_threads have %d threads; limit is %d threads", n, MaxTags)
+	}
+	roots := slices.Concat(u.FollowThreads, u.LeaveThreads)
+	for i, root := range roots {
+		field := "follow_threads"
+		if i >= len(u.FollowThreads) {
+			field = "leave_threads"
+		}
+		switch {
+		case root == 0:
+			return Invalid(field, "has 0; the SeqId of a root is at least 1")
+		case slices.Contains(roots[:i], root):
+			return Invalid(field, "has %d, which the update names twice", root)
+		}
+	}
+	return nil
 }
 
 func (u *DialogUpdate) validateAttributes() error {

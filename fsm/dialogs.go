@@ -74,6 +74,14 @@ func (u *UpdateDialogs) fields(c *coder.Coder) {
 			coder.Text(c, 1, &mark.Tag)
 			coder.Number(c, 2, &mark.Read)
 		}
+		coder.Number(c, 13, &item.MainRead)
+		coder.Number(c, 14, &item.Notify)
+		for root := range coder.Messages(c, 15, "thread_root", &item.FollowThreads) {
+			coder.Number(c, 1, root)
+		}
+		for root := range coder.Messages(c, 16, "thread_root", &item.LeaveThreads) {
+			coder.Number(c, 1, root)
+		}
 	}
 	coder.Flag(c, 3, &u.Partial)
 }

@@ -266,6 +266,7 @@ func (a *Ack) fields(c *coder.Coder) {
 		coder.Optional(c, 4, &item.Floor)
 		coder.Flag(c, 5, &item.Participant)
 		coder.Flag(c, 6, &item.BoundCursors)
+		coder.Number(c, 7, &item.MainRead)
 	}
 	coder.Flag(c, 3, &a.Rewind)
 	coder.Flag(c, 4, &a.Partial)
@@ -277,27 +278,6 @@ func (s *SetRecipients) fields(c *coder.Coder) {
 	coder.Texts(c, 3, &s.Change.Add)
 	coder.Texts(c, 4, &s.Change.Remove)
 	coder.Optional(c, 5, &s.Change.ExpectedVersion)
-}
-
-func (s *SetParticipants) fields(c *coder.Coder) {
-	coder.Text(c, 1, &s.Timeline)
-	for join := range coder.Messages(c, 2, "join", &s.Change.Add) {
-		coder.Text(c, 1, &join.User)
-		coder.Number(c, 2, &join.Role)
-		coder.Number(c, 3, &join.First)
-		coder.Flag(c, 4, &join.MarkRead)
-	}
-	coder.Texts(c, 3, &s.Change.Remove)
-	coder.Setting(c, 4, &s.Change.FanOut)
-	coder.Setting(c, 5, &s.Change.PrivateReadMarks)
-	coder.Optional(c, 6, &s.Change.ExpectedVersion)
-	for a := range coder.Message(c, 7, "append", &s.Message) {
-		a.fields(c)
-	}
-	coder.Setting(c, 8, &s.Change.AlwaysFanOut)
-	coder.Text(c, 9, &s.Actor)
-	coder.Setting(c, 10, &s.Change.ReadersReact)
-	coder.Setting(c, 11, &s.Change.ModeratorsMentionAll)
 }
 
 func (t *Trim) fields(c *coder.Coder) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/internal/api/coder"
 	"tidemark/pebblestore"
 )
 
@@ -33,6 +34,32 @@ type SetParticipantsResult struct {
 	// Err is nil, or wraps tidemark.ErrInvalid, ErrRecipientsConflict or an error of the message; then nothing
 	// changed.
 	Err error
+}
+
+func (s *SetParticipants) fields(c *coder.Coder) {
+	coder.Text(c, 1, &s.Timeline)
+	for join := range coder.Messages(c, 2, "join", &s.Change.Add) {
+		coder.Text(c, 1, &join.User)
+		coder.Number(c, 2, &join.Role)
+		coder.Number(c, 3, &join.First)
+		coder.Flag(c, 4, &join.MarkRead)
+	}
+	coder.Texts(c, 3, &s.Change.Remove)
+	coder.Setting(c, 4, &s.Change.FanOut)
+	coder.Setting(c, 5, &s.Change.PrivateReadMarks)
+	coder.Optional(c, 6, &s.Change.ExpectedVersion)
+	for a := range coder.Message(c, 7, "append", &s.Message) {
+		a.fields(c)
+	}
+	coder.Setting(c, 8, &s.Change.AlwaysFanOut)
+	coder.Text(c, 9, &s.Actor)
+	coder.Setting(c, 10, &s.Change.ReadersReact)
+	coder.Setting(c, 11, &s.Change.ModeratorsMentionAll)
+	coder.Setting(c, 12, &s.Change.CollapsedThreads)
+	coder.Setting(c, 13, &s.Change.Direct)
+	coder.Setting(c, 14, &s.Change.PrivateDeletions)
+	coder.Flag(c, 15, &s.Change.Messenger)
+	coder.Text(c, 16, &s.Change.AddedBy)
 }
 
 // participantPlan is what a SetParticipants will do, decided before anything is written.
@@ -103,27 +130,16 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 	if expected := change.ExpectedVersion; expected != nil && *expected != p.before.Version {
 		return p, businessError{&tidemark.VersionConflictError{Expected: *expected, Version: p.before.Version}}
 	}
-	if change.FanOut != nil {
-		p.after.WithoutFanOut = !*change.FanOut
-	}
-	if change.PrivateReadMarks != nil {
-		p.after.PrivateReadMarks = *change.PrivateReadMarks
-	}
-	if change.AlwaysFanOut != nil {
-		p.after.AlwaysFanOut = *change.AlwaysFanOut
-	}
-	if change.ReadersReact != nil {
-		p.after.ReadersReact = *change.ReadersReact
-	}
-	if change.ModeratorsMentionAll != nil {
-		p.after.ModeratorsMentionAll = *change.ModeratorsMentionAll
-	}
+	applySettings(&p.after, change)
 	if err := t.planEdits(c, &p); err != nil {
 		return p, err
 	}
 	switch {
 	case p.after.AlwaysFanOut && p.after.WithoutFanOut:
 		return p, businessError{tidemark.Invalid("always_fan_out", "needs fan_out: turn both off, or fan_out on")}
+	case p.after.Direct && p.after.Count > 2:
+		return p, businessError{tidemark.Invalid("direct",
+			"allows 2 participants, and there would be %d: turn it off for a group", p.after.Count)}
 	case p.after.Count > rule13Participants:
 		return p, businessError{tidemark.Invalid("add", "would make %d participants; limit is %d",
 			p.after.Count, rule13Participants)}
@@ -131,6 +147,31 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 		return p, businessError{errTooManyInboxes(int(p.after.Count))}
 	}
 	return p, t.planRecipients(c, &p)
+}
+
+// applySettings gives a conversation the settings that a change names.
+func applySettings(c *tidemark.Conversation, change *tidemark.ParticipantChange) {
+	if change.FanOut != nil {
+		c.WithoutFanOut = !*change.FanOut
+	}
+	if change.Messenger {
+		c.CollapsedThreads = true
+		c.PrivateDeletions = true
+		c.ReadersReact = true
+		c.AlwaysFanOut = !c.WithoutFanOut
+	}
+	set := func(setting, to *bool) {
+		if to != nil {
+			*setting = *to
+		}
+	}
+	set(&c.PrivateReadMarks, change.PrivateReadMarks)
+	set(&c.AlwaysFanOut, change.AlwaysFanOut)
+	set(&c.ReadersReact, change.ReadersReact)
+	set(&c.ModeratorsMentionAll, change.ModeratorsMentionAll)
+	set(&c.CollapsedThreads, change.CollapsedThreads)
+	set(&c.Direct, change.Direct)
+	set(&c.PrivateDeletions, change.PrivateDeletions)
 }
 
 func errTooManyInboxes(count int) error {

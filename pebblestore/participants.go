@@ -15,6 +15,9 @@ const (
 	flagAlwaysFanOut
 	flagReadersReact
 	flagModeratorsMentionAll
+	flagCollapsedThreads
+	flagDirect
+	flagPrivateDeletions
 )
 
 func appendParticipantKey(b []byte, number uint64, user tidemark.Principal) []byte {
@@ -74,7 +77,8 @@ func decodeParticipant(key, record []byte) (p participantRecord, err error) {
 
 func appendConversation(b []byte, c *tidemark.Conversation) []byte {
 	flags := flagIf(c.AlwaysFanOut, flagAlwaysFanOut) | flagIf(c.ReadersReact, flagReadersReact) |
-		flagIf(c.ModeratorsMentionAll, flagModeratorsMentionAll)
+		flagIf(c.ModeratorsMentionAll, flagModeratorsMentionAll) | flagIf(c.CollapsedThreads, flagCollapsedThreads) |
+		flagIf(c.Direct, flagDirect) | flagIf(c.PrivateDeletions, flagPrivateDeletions)
 	if c.WithoutFanOut {
 		flags |= flagWithoutFanOut
 	}
@@ -95,9 +99,12 @@ func decodeConversation(key, record []byte) (c tidemark.Conversation, err error)
 	c.AlwaysFanOut = flags&flagAlwaysFanOut != 0
 	c.ReadersReact = flags&flagReadersReact != 0
 	c.ModeratorsMentionAll = flags&flagModeratorsMentionAll != 0
+	c.CollapsedThreads = flags&flagCollapsedThreads != 0
+	c.Direct = flags&flagDirect != 0
+	c.PrivateDeletions = flags&flagPrivateDeletions != 0
 	c.Version = d.uvarint()
 	c.Count = d.uvarint()
-	d.bad = d.bad || c.Version == 0 || flags >= flagModeratorsMentionAll<<1
+	d.bad = d.bad || c.Version == 0
 	return c, d.finish(key)
 }
 

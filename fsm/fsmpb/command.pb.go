@@ -1001,7 +1001,9 @@ type AckItem struct {
 	// The reader's user must be a participant.
 	Participant bool `protobuf:"varint,5,opt,name=participant,proto3" json:"participant,omitempty"`
 	// A new cursor displaces another one if the user has too many devices.
-	BoundCursors  bool `protobuf:"varint,6,opt,name=bound_cursors,json=boundCursors,proto3" json:"bound_cursors,omitempty"`
+	BoundCursors bool `protobuf:"varint,6,opt,name=bound_cursors,json=boundCursors,proto3" json:"bound_cursors,omitempty"`
+	// Raises the read mark, but leaves the replies in collapsed threads unread. It needs feature level 20.
+	MainReadSeqId uint64 `protobuf:"varint,7,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1076,6 +1078,13 @@ func (x *AckItem) GetBoundCursors() bool {
 		return x.BoundCursors
 	}
 	return false
+}
+
+func (x *AckItem) GetMainReadSeqId() uint64 {
+	if x != nil {
+		return x.MainReadSeqId
+	}
+	return 0
 }
 
 // Noop changes nothing but the applied index. A new leader proposes one to learn when it has applied
@@ -1261,8 +1270,14 @@ type SetParticipants struct {
 	// These two need feature level 19.
 	ReadersReact         *bool `protobuf:"varint,10,opt,name=readers_react,json=readersReact,proto3,oneof" json:"readers_react,omitempty"`
 	ModeratorsMentionAll *bool `protobuf:"varint,11,opt,name=moderators_mention_all,json=moderatorsMentionAll,proto3,oneof" json:"moderators_mention_all,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// The rest needs feature level 20.
+	CollapsedThreads *bool  `protobuf:"varint,12,opt,name=collapsed_threads,json=collapsedThreads,proto3,oneof" json:"collapsed_threads,omitempty"`
+	Direct           *bool  `protobuf:"varint,13,opt,name=direct,proto3,oneof" json:"direct,omitempty"`
+	PrivateDeletions *bool  `protobuf:"varint,14,opt,name=private_deletions,json=privateDeletions,proto3,oneof" json:"private_deletions,omitempty"`
+	Messenger        bool   `protobuf:"varint,15,opt,name=messenger,proto3" json:"messenger,omitempty"`
+	AddedBy          []byte `protobuf:"bytes,16,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *SetParticipants) Reset() {
@@ -1370,6 +1385,41 @@ func (x *SetParticipants) GetModeratorsMentionAll() bool {
 		return *x.ModeratorsMentionAll
 	}
 	return false
+}
+
+func (x *SetParticipants) GetCollapsedThreads() bool {
+	if x != nil && x.CollapsedThreads != nil {
+		return *x.CollapsedThreads
+	}
+	return false
+}
+
+func (x *SetParticipants) GetDirect() bool {
+	if x != nil && x.Direct != nil {
+		return *x.Direct
+	}
+	return false
+}
+
+func (x *SetParticipants) GetPrivateDeletions() bool {
+	if x != nil && x.PrivateDeletions != nil {
+		return *x.PrivateDeletions
+	}
+	return false
+}
+
+func (x *SetParticipants) GetMessenger() bool {
+	if x != nil {
+		return x.Messenger
+	}
+	return false
+}
+
+func (x *SetParticipants) GetAddedBy() []byte {
+	if x != nil {
+		return x.AddedBy
+	}
+	return nil
 }
 
 // Join adds a participant, or changes one.
@@ -3308,9 +3358,14 @@ type DialogItem struct {
 	// The item fails unless the user is a participant.
 	Participant bool `protobuf:"varint,11,opt,name=participant,proto3" json:"participant,omitempty"`
 	// They need feature level 19.
-	ReadTags      []*TagMark `protobuf:"bytes,12,rep,name=read_tags,json=readTags,proto3" json:"read_tags,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	ReadTags []*TagMark `protobuf:"bytes,12,rep,name=read_tags,json=readTags,proto3" json:"read_tags,omitempty"`
+	// The rest needs feature level 20.
+	MainReadSeqId     uint64        `protobuf:"varint,13,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
+	NotificationLevel uint64        `protobuf:"varint,14,opt,name=notification_level,json=notificationLevel,proto3" json:"notification_level,omitempty"`
+	FollowThreads     []*ThreadRoot `protobuf:"bytes,15,rep,name=follow_threads,json=followThreads,proto3" json:"follow_threads,omitempty"`
+	LeaveThreads      []*ThreadRoot `protobuf:"bytes,16,rep,name=leave_threads,json=leaveThreads,proto3" json:"leave_threads,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *DialogItem) Reset() {
@@ -3427,6 +3482,78 @@ func (x *DialogItem) GetReadTags() []*TagMark {
 	return nil
 }
 
+func (x *DialogItem) GetMainReadSeqId() uint64 {
+	if x != nil {
+		return x.MainReadSeqId
+	}
+	return 0
+}
+
+func (x *DialogItem) GetNotificationLevel() uint64 {
+	if x != nil {
+		return x.NotificationLevel
+	}
+	return 0
+}
+
+func (x *DialogItem) GetFollowThreads() []*ThreadRoot {
+	if x != nil {
+		return x.FollowThreads
+	}
+	return nil
+}
+
+func (x *DialogItem) GetLeaveThreads() []*ThreadRoot {
+	if x != nil {
+		return x.LeaveThreads
+	}
+	return nil
+}
+
+type ThreadRoot struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	SeqId         uint64                 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ThreadRoot) Reset() {
+	*x = ThreadRoot{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ThreadRoot) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ThreadRoot) ProtoMessage() {}
+
+func (x *ThreadRoot) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ThreadRoot.ProtoReflect.Descriptor instead.
+func (*ThreadRoot) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *ThreadRoot) GetSeqId() uint64 {
+	if x != nil {
+		return x.SeqId
+	}
+	return 0
+}
+
 type TagMark struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Tag           []byte                 `protobuf:"bytes,1,opt,name=tag,proto3" json:"tag,omitempty"`
@@ -3437,7 +3564,7 @@ type TagMark struct {
 
 func (x *TagMark) Reset() {
 	*x = TagMark{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3449,7 +3576,7 @@ func (x *TagMark) String() string {
 func (*TagMark) ProtoMessage() {}
 
 func (x *TagMark) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3462,7 +3589,7 @@ func (x *TagMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
 func (*TagMark) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *TagMark) GetTag() []byte {
@@ -3493,7 +3620,7 @@ type TendDialogs struct {
 
 func (x *TendDialogs) Reset() {
 	*x = TendDialogs{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3505,7 +3632,7 @@ func (x *TendDialogs) String() string {
 func (*TendDialogs) ProtoMessage() {}
 
 func (x *TendDialogs) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3518,7 +3645,7 @@ func (x *TendDialogs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendDialogs.ProtoReflect.Descriptor instead.
 func (*TendDialogs) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *TendDialogs) GetEndMutes() uint64 {
@@ -3556,7 +3683,7 @@ type EraseUser struct {
 
 func (x *EraseUser) Reset() {
 	*x = EraseUser{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3568,7 +3695,7 @@ func (x *EraseUser) String() string {
 func (*EraseUser) ProtoMessage() {}
 
 func (x *EraseUser) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3581,7 +3708,7 @@ func (x *EraseUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUser.ProtoReflect.Descriptor instead.
 func (*EraseUser) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *EraseUser) GetUser() []byte {
@@ -3636,7 +3763,7 @@ type RecordErasure struct {
 
 func (x *RecordErasure) Reset() {
 	*x = RecordErasure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3648,7 +3775,7 @@ func (x *RecordErasure) String() string {
 func (*RecordErasure) ProtoMessage() {}
 
 func (x *RecordErasure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3661,7 +3788,7 @@ func (x *RecordErasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordErasure.ProtoReflect.Descriptor instead.
 func (*RecordErasure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RecordErasure) GetUser() []byte {
@@ -3767,7 +3894,7 @@ type CountErased struct {
 
 func (x *CountErased) Reset() {
 	*x = CountErased{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3779,7 +3906,7 @@ func (x *CountErased) String() string {
 func (*CountErased) ProtoMessage() {}
 
 func (x *CountErased) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3792,7 +3919,7 @@ func (x *CountErased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountErased.ProtoReflect.Descriptor instead.
 func (*CountErased) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *CountErased) GetUser() []byte {
@@ -3820,7 +3947,7 @@ type TendUsers struct {
 
 func (x *TendUsers) Reset() {
 	*x = TendUsers{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3832,7 +3959,7 @@ func (x *TendUsers) String() string {
 func (*TendUsers) ProtoMessage() {}
 
 func (x *TendUsers) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3845,7 +3972,7 @@ func (x *TendUsers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendUsers.ProtoReflect.Descriptor instead.
 func (*TendUsers) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *TendUsers) GetForgetBefore() uint64 {
@@ -3865,7 +3992,7 @@ type Acks struct {
 
 func (x *Acks) Reset() {
 	*x = Acks{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3877,7 +4004,7 @@ func (x *Acks) String() string {
 func (*Acks) ProtoMessage() {}
 
 func (x *Acks) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3890,7 +4017,7 @@ func (x *Acks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acks.ProtoReflect.Descriptor instead.
 func (*Acks) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Acks) GetAcks() []*Ack {
@@ -3988,7 +4115,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\apartial\x18\x04 \x01(\bH\x01R\apartial\x88\x01\x01B\t\n" +
 	"\a_rewindB\n" +
 	"\n" +
-	"\b_partial\"\x9d\x02\n" +
+	"\b_partial\"\xc6\x02\n" +
 	"\aAckItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12-\n" +
 	"\x10delivered_seq_id\x18\x02 \x01(\x04H\x00R\x0edeliveredSeqId\x88\x01\x01\x12#\n" +
@@ -3996,7 +4123,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\ffloor_seq_id\x18\x04 \x01(\x04H\x02R\n" +
 	"floorSeqId\x88\x01\x01\x12 \n" +
 	"\vparticipant\x18\x05 \x01(\bR\vparticipant\x12#\n" +
-	"\rbound_cursors\x18\x06 \x01(\bR\fboundCursorsB\x13\n" +
+	"\rbound_cursors\x18\x06 \x01(\bR\fboundCursors\x12'\n" +
+	"\x10main_read_seq_id\x18\a \x01(\x04R\rmainReadSeqIdB\x13\n" +
 	"\x11_delivered_seq_idB\x0e\n" +
 	"\f_read_seq_idB\x0f\n" +
 	"\r_floor_seq_id\"\x06\n" +
@@ -4012,7 +4140,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x10expected_version\x18\x05 \x01(\x04H\x01R\x0fexpectedVersion\x88\x01\x01B\n" +
 	"\n" +
 	"\b_replaceB\x13\n" +
-	"\x11_expected_version\"\xc0\x04\n" +
+	"\x11_expected_version\"\xb1\x06\n" +
 	"\x0fSetParticipants\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12'\n" +
 	"\x03add\x18\x02 \x03(\v2\x15.tidemark.fsm.v1.JoinR\x03add\x12\x16\n" +
@@ -4025,14 +4153,22 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x05actor\x18\t \x01(\fR\x05actor\x12(\n" +
 	"\rreaders_react\x18\n" +
 	" \x01(\bH\x04R\freadersReact\x88\x01\x01\x129\n" +
-	"\x16moderators_mention_all\x18\v \x01(\bH\x05R\x14moderatorsMentionAll\x88\x01\x01B\n" +
+	"\x16moderators_mention_all\x18\v \x01(\bH\x05R\x14moderatorsMentionAll\x88\x01\x01\x120\n" +
+	"\x11collapsed_threads\x18\f \x01(\bH\x06R\x10collapsedThreads\x88\x01\x01\x12\x1b\n" +
+	"\x06direct\x18\r \x01(\bH\aR\x06direct\x88\x01\x01\x120\n" +
+	"\x11private_deletions\x18\x0e \x01(\bH\bR\x10privateDeletions\x88\x01\x01\x12\x1c\n" +
+	"\tmessenger\x18\x0f \x01(\bR\tmessenger\x12\x19\n" +
+	"\badded_by\x18\x10 \x01(\fR\aaddedByB\n" +
 	"\n" +
 	"\b_fan_outB\x15\n" +
 	"\x13_private_read_marksB\x13\n" +
 	"\x11_expected_versionB\x11\n" +
 	"\x0f_always_fan_outB\x10\n" +
 	"\x0e_readers_reactB\x19\n" +
-	"\x17_moderators_mention_all\"m\n" +
+	"\x17_moderators_mention_allB\x14\n" +
+	"\x12_collapsed_threadsB\t\n" +
+	"\a_directB\x14\n" +
+	"\x12_private_deletions\"m\n" +
 	"\x04Join\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12 \n" +
@@ -4213,7 +4349,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rUpdateDialogs\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x121\n" +
 	"\x05items\x18\x02 \x03(\v2\x1b.tidemark.fsm.v1.DialogItemR\x05items\x12\x18\n" +
-	"\apartial\x18\x03 \x01(\bR\apartial\"\xe0\x03\n" +
+	"\apartial\x18\x03 \x01(\bR\apartial\"\xbe\x05\n" +
 	"\n" +
 	"DialogItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x19\n" +
@@ -4230,10 +4366,17 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06remove\x18\n" +
 	" \x03(\fR\x06remove\x12 \n" +
 	"\vparticipant\x18\v \x01(\bR\vparticipant\x125\n" +
-	"\tread_tags\x18\f \x03(\v2\x18.tidemark.fsm.v1.TagMarkR\breadTagsB\b\n" +
+	"\tread_tags\x18\f \x03(\v2\x18.tidemark.fsm.v1.TagMarkR\breadTags\x12'\n" +
+	"\x10main_read_seq_id\x18\r \x01(\x04R\rmainReadSeqId\x12-\n" +
+	"\x12notification_level\x18\x0e \x01(\x04R\x11notificationLevel\x12B\n" +
+	"\x0efollow_threads\x18\x0f \x03(\v2\x1b.tidemark.fsm.v1.ThreadRootR\rfollowThreads\x12@\n" +
+	"\rleave_threads\x18\x10 \x03(\v2\x1b.tidemark.fsm.v1.ThreadRootR\fleaveThreadsB\b\n" +
 	"\x06_mutedB\t\n" +
 	"\a_pinnedB\x10\n" +
-	"\x0e_marked_unread\";\n" +
+	"\x0e_marked_unread\"#\n" +
+	"\n" +
+	"ThreadRoot\x12\x15\n" +
+	"\x06seq_id\x18\x01 \x01(\x04R\x05seqId\";\n" +
 	"\aTagMark\x12\x10\n" +
 	"\x03tag\x18\x01 \x01(\fR\x03tag\x12\x1e\n" +
 	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId\"b\n" +
@@ -4284,7 +4427,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
@@ -4322,13 +4465,14 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*TendArchive)(nil),     // 33: tidemark.fsm.v1.TendArchive
 	(*UpdateDialogs)(nil),   // 34: tidemark.fsm.v1.UpdateDialogs
 	(*DialogItem)(nil),      // 35: tidemark.fsm.v1.DialogItem
-	(*TagMark)(nil),         // 36: tidemark.fsm.v1.TagMark
-	(*TendDialogs)(nil),     // 37: tidemark.fsm.v1.TendDialogs
-	(*EraseUser)(nil),       // 38: tidemark.fsm.v1.EraseUser
-	(*RecordErasure)(nil),   // 39: tidemark.fsm.v1.RecordErasure
-	(*CountErased)(nil),     // 40: tidemark.fsm.v1.CountErased
-	(*TendUsers)(nil),       // 41: tidemark.fsm.v1.TendUsers
-	(*Acks)(nil),            // 42: tidemark.fsm.v1.Acks
+	(*ThreadRoot)(nil),      // 36: tidemark.fsm.v1.ThreadRoot
+	(*TagMark)(nil),         // 37: tidemark.fsm.v1.TagMark
+	(*TendDialogs)(nil),     // 38: tidemark.fsm.v1.TendDialogs
+	(*EraseUser)(nil),       // 39: tidemark.fsm.v1.EraseUser
+	(*RecordErasure)(nil),   // 40: tidemark.fsm.v1.RecordErasure
+	(*CountErased)(nil),     // 41: tidemark.fsm.v1.CountErased
+	(*TendUsers)(nil),       // 42: tidemark.fsm.v1.TendUsers
+	(*Acks)(nil),            // 43: tidemark.fsm.v1.Acks
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -4356,12 +4500,12 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	33, // 22: tidemark.fsm.v1.Command.tend_archive:type_name -> tidemark.fsm.v1.TendArchive
 	27, // 23: tidemark.fsm.v1.Command.clean_up:type_name -> tidemark.fsm.v1.CleanUp
 	34, // 24: tidemark.fsm.v1.Command.update_dialogs:type_name -> tidemark.fsm.v1.UpdateDialogs
-	37, // 25: tidemark.fsm.v1.Command.tend_dialogs:type_name -> tidemark.fsm.v1.TendDialogs
-	38, // 26: tidemark.fsm.v1.Command.erase_user:type_name -> tidemark.fsm.v1.EraseUser
-	39, // 27: tidemark.fsm.v1.Command.record_erasure:type_name -> tidemark.fsm.v1.RecordErasure
-	41, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
-	40, // 29: tidemark.fsm.v1.Command.count_erased:type_name -> tidemark.fsm.v1.CountErased
-	42, // 30: tidemark.fsm.v1.Command.acks:type_name -> tidemark.fsm.v1.Acks
+	38, // 25: tidemark.fsm.v1.Command.tend_dialogs:type_name -> tidemark.fsm.v1.TendDialogs
+	39, // 26: tidemark.fsm.v1.Command.erase_user:type_name -> tidemark.fsm.v1.EraseUser
+	40, // 27: tidemark.fsm.v1.Command.record_erasure:type_name -> tidemark.fsm.v1.RecordErasure
+	42, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
+	41, // 29: tidemark.fsm.v1.Command.count_erased:type_name -> tidemark.fsm.v1.CountErased
+	43, // 30: tidemark.fsm.v1.Command.acks:type_name -> tidemark.fsm.v1.Acks
 	3,  // 31: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
 	2,  // 32: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
 	6,  // 33: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
@@ -4377,13 +4521,15 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	28, // 43: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
 	35, // 44: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
 	3,  // 45: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
-	36, // 46: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
-	5,  // 47: tidemark.fsm.v1.Acks.acks:type_name -> tidemark.fsm.v1.Ack
-	48, // [48:48] is the sub-list for method output_type
-	48, // [48:48] is the sub-list for method input_type
-	48, // [48:48] is the sub-list for extension type_name
-	48, // [48:48] is the sub-list for extension extendee
-	0,  // [0:48] is the sub-list for field type_name
+	37, // 46: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
+	36, // 47: tidemark.fsm.v1.DialogItem.follow_threads:type_name -> tidemark.fsm.v1.ThreadRoot
+	36, // 48: tidemark.fsm.v1.DialogItem.leave_threads:type_name -> tidemark.fsm.v1.ThreadRoot
+	5,  // 49: tidemark.fsm.v1.Acks.acks:type_name -> tidemark.fsm.v1.Ack
+	50, // [50:50] is the sub-list for method output_type
+	50, // [50:50] is the sub-list for method input_type
+	50, // [50:50] is the sub-list for extension type_name
+	50, // [50:50] is the sub-list for extension extendee
+	0,  // [0:50] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -4443,7 +4589,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   43,
+			NumMessages:   44,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

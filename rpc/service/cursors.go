@@ -83,6 +83,15 @@ func (k *acker) prepare(
 	if len(failed) > 0 && !a.Partial {
 		return nil, failed[0].Err
 	}
+	for i := range a.Items {
+		// Below that level no conversation has collapsed threads, so both marks mean the same.
+		if item := &a.Items[i]; item.MainRead != 0 && k.store.Level() < fsm.LevelThreads {
+			if item.Read == nil || *item.Read < item.MainRead {
+				item.Read = new(item.MainRead)
+			}
+			item.MainRead = 0
+		}
+	}
 	denied, err := k.guard.authorizeAcks(ctx, a)
 	if err == nil && slices.ContainsFunc(a.Items, func(item AckItem) bool { return a.Rewind || item.Floor != nil }) {
 		err = k.levels.need(ctx, fsm.LevelCursorFloors)
@@ -169,8 +178,11 @@ func validateAcks(field string, a *Ack) (failed []*tidemark.TimelineError, err e
 
 // validateMarks validates the marks of one item.
 func validateMarks(item *fsm.AckItem, rewind bool) error {
-	if item.Delivered == nil && item.Read == nil && item.Floor == nil {
+	if item.Delivered == nil && item.Read == nil && item.Floor == nil && item.MainRead == 0 {
 		return tidemark.Invalid("delivered_seq_id", "or read_seq_id or floor_seq_id must be given")
+	}
+	if item.MainRead != 0 && rewind {
+		return tidemark.Invalid("main_read_seq_id", "must not be set in a rewind")
 	}
 	for _, mark := range [...]struct {
 		field string

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -20,8 +19,18 @@ func (s *Service) UpdateDialogs(ctx context.Context, c *fsm.UpdateDialogs) (Acke
 		return Acked{Failed: failed}, err
 	}
 	level := fsm.LevelDialogs
-	if slices.ContainsFunc(c.Items, func(item fsm.DialogItem) bool { return len(item.ReadTags) > 0 }) {
-		level = fsm.LevelTags
+	for i := range c.Items {
+		item := &c.Items[i]
+		if s.store.Level() < fsm.LevelThreads {
+			item.Read = max(item.Read, item.MainRead)
+			item.MainRead = 0
+		}
+		switch {
+		case item.Notify != 0 || len(item.FollowThreads)+len(item.LeaveThreads) > 0:
+			level = fsm.LevelThreads
+		case len(item.ReadTags) > 0:
+			level = max(level, fsm.LevelTags)
+		}
 	}
 	if err := s.levels.need(ctx, level); err != nil {
 		return Acked{}, err
