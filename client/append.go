@@ -16,6 +16,7 @@ type appendOptions struct {
 	expected      *tidemark.SeqID
 	fanOut        tidemark.FanOut
 	advanceSender bool
+	ownLine       bool
 }
 
 // FanOut also delivers the message to the inboxes of the timeline's recipient set, in the same log
@@ -30,6 +31,12 @@ func FanOutTo(inboxes ...tidemark.TimelineID) AppendOption {
 
 // AdvanceSenderCursor also marks the timeline as read up to this message for its sender.
 func AdvanceSenderCursor() AppendOption { return func(o *appendOptions) { o.advanceSender = true } }
+
+// AdvanceOwnLine is [AdvanceSenderCursor] for an app that shows collapsed threads: a reply marks only its thread as
+// read, and any other message only the main line.
+func AdvanceOwnLine() AppendOption {
+	return func(o *appendOptions) { o.advanceSender, o.ownLine = true, true }
+}
 
 // ExpectLastSeqID makes the append conditional: unless seq is the last SeqID of the timeline, it
 // fails with a [*tidemark.SequenceConflictError] and changes nothing. 0 expects a timeline without
@@ -166,7 +173,7 @@ func (d *Draft) complete(prefix string, o appendOptions) (a wire.Append, err err
 			d.ClientTime = now
 		}
 	}
-	a = wire.Append{Expected: o.expected, FanOut: o.fanOut, AdvanceSender: o.advanceSender}
+	a = wire.Append{Expected: o.expected, FanOut: o.fanOut, AdvanceSender: o.advanceSender, OwnLine: o.ownLine}
 	if a.Draft, err = d.Tidemark(); err != nil {
 		return a, err
 	}

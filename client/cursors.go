@@ -7,7 +7,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -22,6 +21,8 @@ type AckItem struct {
 	// timeline. It is for readers who joined late or cleared their history. Reads with [As], Sync
 	// and unread counts respect it.
 	Floor tidemark.SeqID
+	// MainRead raises the read mark as Read does, but leaves the replies in collapsed threads unread.
+	MainRead tidemark.SeqID
 }
 
 // Ack moves cursors of a reader forward. It takes 1 to 1,024 items, each for a different timeline,
@@ -105,7 +106,7 @@ func (c *Client) DeleteCursors(
 func ackItems(items []AckItem) []*pb.AckItem {
 	out := make([]*pb.AckItem, len(items))
 	for i, item := range items {
-		out[i] = &pb.AckItem{Timeline: string(item.Timeline)}
+		out[i] = &pb.AckItem{Timeline: string(item.Timeline), MainReadSeqId: uint64(item.MainRead)}
 		if item.Delivered > 0 {
 			out[i].DeliveredSeqId = proto.Uint64(uint64(item.Delivered))
 		}
@@ -251,15 +252,6 @@ func previewOf(p *pb.Preview) (*Preview, error) {
 	if p == nil {
 		return nil, nil
 	}
-	preview := &Preview{Attributes: p.GetAttributes(), Role: tidemark.ParticipantRole(p.GetRole())}
-	if p.GetNewest() == nil {
-		return preview, nil
-	}
-	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(p.GetNewest())
-	if err != nil {
-		return nil, err
-	}
-	newest, err := new(wire.MessageDecoder).Decode(encoded)
-	preview.Newest = new(messageOf(newest))
-	return preview, err
+	newest, err := embeddedMessage(p.GetNewest())
+	return &Preview{Newest: newest, Attributes: p.GetAttributes(), Role: tidemark.ParticipantRole(p.GetRole())}, err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -17,6 +18,8 @@ type Dialog struct {
 	tidemark.Dialog
 	// Preview is nil unless the call has the option [DialogPreviews].
 	Preview *Preview
+	// Timer is that of the conversation, or 0 if its messages last. It needs [DialogPreviews] too.
+	Timer time.Duration
 }
 
 // DialogPage is one page of the dialogs of a user.
@@ -45,6 +48,8 @@ type DialogChanges struct {
 	// Totals is zero while More is set.
 	Totals   tidemark.UnreadTotals
 	Position tidemark.Position
+	// BlocksVersion is the Version of [Client.ListBlocks]. It is nil unless the caller may list the user's blocks.
+	BlocksVersion *uint64
 }
 
 // DialogOption is an option of a read of dialogs. Every [Consistency] is a DialogOption.
@@ -55,6 +60,7 @@ type dialogOptions struct {
 	prefix           string
 	previews, hidden bool
 	pageSize         int
+	threadsIn        tidemark.TimelineID
 }
 
 type dialogOption func(*dialogOptions)
@@ -208,7 +214,7 @@ func (c *Client) SyncDialogs(
 	}
 	changes := DialogChanges{
 		Dialogs: dialogs, FromStart: reply.GetFromStart(), More: reply.GetHasMore(), Token: reply.GetSyncToken(),
-		Totals: totalsOf(reply.GetTotals()), Position: positionOf(reply),
+		Totals: totalsOf(reply.GetTotals()), Position: positionOf(reply), BlocksVersion: reply.BlocksVersion,
 	}
 	for _, timeline := range reply.GetRemoved() {
 		changes.Removed = append(changes.Removed, tidemark.TimelineID(timeline))
@@ -218,6 +224,8 @@ func (c *Client) SyncDialogs(
 
 // GetUnread returns the unread totals of up to 1,000 users, and their progress in up to 4,000 timelines together, in
 // the order of the queries. Of the options, it uses the consistency and [DialogPrefix].
+//
+// Below feature level 20, queries with Messages fail with [tidemark.ErrUpgradeIncomplete].
 func (c *Client) GetUnread(
 	ctx context.Context, users []tidemark.UnreadQuery, opts ...DialogOption,
 ) ([]tidemark.UserUnread, error) {
@@ -229,7 +237,7 @@ func (c *Client) GetUnread(
 	for _, q := range users {
 		request.Users = append(request.Users, &pb.UnreadQuery{
 			User: string(q.User), Timelines: names(q.Timelines), WithoutTotals: q.WithoutTotals,
-			WithStored: q.WithStored,
+			WithStored: q.WithStored, Messages: placesOf(q.Messages),
 		})
 	}
 	ctx = atOneNode(ctx, "") // A user comes in calls with different others.
@@ -243,8 +251,18 @@ func (c *Client) GetUnread(
 		for _, p := range u.GetTimelines() {
 			answers[i].Timelines = append(answers[i].Timelines, progressOf(p))
 		}
+		for _, attention := range u.GetMessages() {
+			answers[i].Messages = append(answers[i].Messages, tidemark.Attention(attention))
+		}
 	}
 	return answers, nil
+}
+
+func placesOf(messages []tidemark.MessagePlace) (places []*pb.MessagePlace) {
+	for _, m := range messages {
+		places = append(places, &pb.MessagePlace{Timeline: string(m.Timeline), SeqId: uint64(m.SeqID)})
+	}
+	return places
 }
 
 // atOneNode sends the reads with one name to the node that has cached their totals and order. It keeps an affinity
@@ -261,6 +279,8 @@ func dialogUpdateOf(u *tidemark.DialogUpdate) *pb.DialogUpdate {
 		Timeline: string(u.Timeline), Muted: u.Muted, Pinned: u.Pinned, MarkedUnread: u.MarkedUnread,
 		ReadSeqId: uint64(u.Read), FloorSeqId: uint64(u.Floor), HideBeforeSeqId: uint64(u.HideBefore),
 		SetAttributes: u.SetAttributes.Map(), RemoveAttributes: u.RemoveAttributes,
+		MainReadSeqId: uint64(u.MainRead), NotificationLevel: pb.NotificationLevel(u.Notify),
+		FollowThreads: numbers(u.FollowThreads), LeaveThreads: numbers(u.LeaveThreads),
 	}
 	for _, mark := range u.ReadTags {
 		update.ReadTags = append(update.ReadTags, &pb.TagMark{Tag: mark.Tag, ReadSeqId: uint64(mark.Read)})
@@ -278,7 +298,8 @@ func dialogsOf(given []*pb.Dialog) ([]Dialog, error) {
 		if err != nil {
 			return nil, err
 		}
-		dialogs[i] = Dialog{Preview: preview, Dialog: tidemark.Dialog{
+		timer := time.Duration(d.GetTimerSeconds()) * time.Second
+		dialogs[i] = Dialog{Preview: preview, Timer: timer, Dialog: tidemark.Dialog{
 			Timeline: tidemark.TimelineID(d.GetTimeline()), Role: tidemark.ParticipantRole(d.GetRole()),
 			First: tidemark.SeqID(d.GetFirstSeqId()), Last: tidemark.SeqID(d.GetLastSeqId()),
 			Read: tidemark.SeqID(d.GetReadSeqId()), Floor: tidemark.SeqID(d.GetFloorSeqId()), Unread: d.GetUnread(),
@@ -287,6 +308,8 @@ func dialogsOf(given []*pb.Dialog) ([]Dialog, error) {
 			Hidden: d.GetHidden(), HiddenBefore: tidemark.SeqID(d.GetHiddenBeforeSeqId()),
 			Attributes: tidemark.AttributesFromMap(d.GetAttributes()), Version: d.GetVersion(),
 			ActiveTime: timeOr(d.GetActiveAt(), tidemark.NoTime), Mentions: mentionsOf(d),
+			Notify: tidemark.NotificationLevel(d.GetNotificationLevel()), Threads: dialogThreadsOf(d.GetThreads()),
+			Direct: d.GetDirect(),
 		}}
 	}
 	return dialogs, nil
@@ -307,5 +330,6 @@ func progressOf(p *pb.Progress) tidemark.Progress {
 		Visible: tidemark.SeqID(p.GetVisibleSeqId()), Last: tidemark.SeqID(p.GetLastSeqId()),
 		Read: tidemark.SeqID(p.GetReadSeqId()), Unread: p.GetUnread(), Muted: p.GetMuted(),
 		Stored: tidemark.SeqID(p.GetStoredSeqId()), Mentions: mentionsOf(p),
+		Notify: tidemark.NotificationLevel(p.GetNotificationLevel()), CollapsedThreads: p.GetCollapsedThreads(),
 	}
 }

@@ -18,12 +18,12 @@ import (
 //
 // method is a full name, such as pb.TimelineService_Sync_FullMethodName. Forward takes the calls that a device
 // needs: Append, AppendBatch, Revise, Ack, Sync, Read, Get, Verify, GetTimeline, ListTimelines, ListCursors,
-// SetParticipants, ListParticipants, UpdateDialogs, ListDialogs, SyncDialogs, GetUnread, CountTags, Signal and
-// GetPresence. For any other its error wraps [tidemark.ErrInvalid].
+// SetParticipants, ListParticipants, UpdateDialogs, ListDialogs, SyncDialogs, GetUnread, CountTags, ListThreads,
+// UpdateBlocks, ListBlocks, Signal and GetPresence. For any other its error wraps [tidemark.ErrInvalid].
 func (c *Client) Forward(ctx context.Context, method string, request, reply proto.Message) error {
 	kind := call{name: path.Base(method), repeatable: true, forwarded: true, first: forwarding.AttemptOf(ctx)}
 	switch request := request.(type) {
-	case *pb.AppendRequest, *pb.ReviseRequest, *pb.UpdateDialogsRequest:
+	case *pb.AppendRequest, *pb.ReviseRequest, *pb.UpdateDialogsRequest, *pb.UpdateBlocksRequest:
 		kind.write = true
 	case *pb.AckRequest:
 		kind.write, kind.repeatable = true, !request.GetRewind()
@@ -35,7 +35,7 @@ func (c *Client) Forward(ctx context.Context, method string, request, reply prot
 		kind.write, kind.repeatable = true, false
 	case *pb.SetParticipantsRequest:
 		kind.write, kind.repeatable = true, isRepeatable(request)
-	case *pb.GetPresenceRequest, *pb.ListParticipantsRequest:
+	case *pb.GetPresenceRequest, *pb.ListParticipantsRequest, *pb.ListThreadsRequest, *pb.ListBlocksRequest:
 	case *pb.ListDialogsRequest, *pb.SyncDialogsRequest, *pb.GetUnreadRequest, *pb.CountTagsRequest:
 	case *pb.GetRequest, *pb.VerifyRequest, *pb.GetTimelineRequest, *pb.ListTimelinesRequest, *pb.ListCursorsRequest:
 	default:

@@ -54,6 +54,9 @@ func (c *Client) Import(
 			return Imported{}, tidemark.Invalid(fmt.Sprintf("items[%d].withheld", i),
 				"must not be given: the message lacks its content")
 		}
+		if m.Timer != (tidemark.Timer{}) {
+			return Imported{}, tidemark.Invalid(fmt.Sprintf("items[%d].timer", i), "must not be given: set ExpiresAt")
+		}
 		request.Items[i] = importRequestOf(m)
 	}
 	return c.importHistory(ctx, request)
@@ -77,13 +80,17 @@ func (c *Client) importHistory(ctx context.Context, request *pb.ImportRequest) (
 
 func importRequestOf(m *Message) *pb.Message {
 	item := &pb.Message{
-		SeqId:      uint64(m.SeqID),
-		MessageId:  string(m.ID),
-		Sender:     m.Sender,
-		Type:       m.Type,
-		Payload:    m.Payload,
-		Attributes: m.Attributes,
-		ServerTime: timestamppb.New(m.ServerTime),
+		SeqId:       uint64(m.SeqID),
+		MessageId:   string(m.ID),
+		Sender:      m.Sender,
+		Type:        m.Type,
+		Payload:     m.Payload,
+		Attributes:  m.Attributes,
+		ServerTime:  timestamppb.New(m.ServerTime),
+		ThreadSeqId: uint64(m.Thread),
+	}
+	if !m.ExpiresAt.IsZero() {
+		item.ExpiresAt = timestamppb.New(m.ExpiresAt)
 	}
 	if m.Digest != (tidemark.Digest{}) {
 		item.Digest = m.Digest[:]
@@ -98,6 +105,7 @@ func importRequestOf(m *Message) *pb.Message {
 			SeqId:               uint64(r.SeqID),
 			Redacted:            r.Redacted,
 			OriginalContentHash: r.Original[:],
+			Expired:             r.Expired,
 		}
 	}
 	if r := m.Revises; r != nil {
@@ -109,6 +117,7 @@ func importRequestOf(m *Message) *pb.Message {
 			Superseded:  r.Superseded,
 			Gone:        r.Gone,
 			Compacted:   r.Compacted,
+			Expired:     r.Expired,
 		}
 	}
 	return item

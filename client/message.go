@@ -4,6 +4,7 @@ import (
 	"maps"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
@@ -32,6 +33,9 @@ type Draft struct {
 	// sets both. If ID is set, Append leaves ClientTime as it is: it is part of the content, and a
 	// retry with the same ID and a different time would be a conflict.
 	ClientTime time.Time
+	// Timer says when the message disappears. The zero value leaves that to the timeline; see [Client.SetTimer]. A
+	// retry keeps the expiry of the first append. A [Message] has ExpiresAt in its place.
+	Timer tidemark.Timer
 }
 
 // Message is a message of a timeline: the draft of its sender, and what the cluster assigned to it.
@@ -60,6 +64,10 @@ type Message struct {
 	Withheld *tidemark.Withheld
 	// Summary is nil unless the read has the option [WithSummaries], and the message has reactions or replies.
 	Summary *tidemark.MessageSummary
+	// ExpiresAt is when the message disappears, or zero if it lasts. Thread is the root of its thread, or 0. The append
+	// fixes both. A revision entry has those of its message, and an entry of an inbox those of its source.
+	ExpiresAt time.Time
+	Thread    tidemark.SeqID
 }
 
 // AppendResult describes a message that was appended.
@@ -162,6 +170,7 @@ func (d Draft) Tidemark() (tidemark.Draft, error) {
 		Payload:    d.Payload,
 		Attributes: tidemark.AttributesFromMap(d.Attributes),
 		ClientTime: clientTime,
+		Timer:      d.Timer,
 	}, nil
 }
 
@@ -176,12 +185,19 @@ func requestOf(a *wire.Append) *pb.AppendRequest {
 		ExpectedLastSeqId: (*uint64)(a.Expected),
 
 		AdvanceSenderCursor: a.AdvanceSender,
+		AdvanceOwnLine:      a.OwnLine,
 	}
 	if !a.FanOut.None() {
 		request.FanOut = &pb.FanOut{Recipients: a.FanOut.Recipients, Inboxes: names(a.FanOut.Inboxes)}
 	}
 	if a.Draft.ClientTime != tidemark.NoTime {
 		request.ClientTime = timestamppb.New(a.Draft.ClientTime.Go())
+	}
+	if a.Draft.Timer.Given {
+		request.TimerSeconds = new(a.Draft.Timer.Seconds)
+	}
+	if a.Draft.Timer.At != 0 {
+		request.ExpiresAt = timestamppb.New(a.Draft.Timer.At.Go())
 	}
 	return request
 }
@@ -206,13 +222,42 @@ func messageOf(m *tidemark.Message) Message {
 		Revises:    m.Revises,
 		Silent:     m.Silent,
 		Withheld:   m.Withheld,
+		ExpiresAt:  expiryOf(m.ExpiresAt),
+		Thread:     m.Thread,
 	}
 }
 
-func names(ids []tidemark.TimelineID) []string {
+func expiryOf(at tidemark.Time) time.Time {
+	if at == 0 {
+		return time.Time{}
+	}
+	return at.Go()
+}
+
+// embeddedMessage converts a message that generated code has decoded. It returns nil for nil.
+func embeddedMessage(m *pb.Message) (*Message, error) {
+	if m == nil {
+		return nil, nil
+	}
+	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(m)
+	if err != nil {
+		return nil, err
+	}
+	decoded, err := new(wire.MessageDecoder).Decode(encoded)
+	return new(messageOf(decoded)), err
+}
+
+func names[ID ~string](ids []ID) []string {
 	out := make([]string, len(ids))
 	for i, id := range ids {
 		out[i] = string(id)
+	}
+	return out
+}
+
+func numbers(seqs []tidemark.SeqID) (out []uint64) {
+	for _, seq := range seqs {
+		out = append(out, uint64(seq))
 	}
 	return out
 }

@@ -46,6 +46,8 @@ func (c *Client) SetParticipants(
 		Timeline: string(timeline), FanOut: change.FanOut, PrivateReadMarks: change.PrivateReadMarks,
 		ExpectedVersion: change.ExpectedVersion, AlwaysFanOut: change.AlwaysFanOut,
 		ReadersReact: change.ReadersReact, ModeratorsMentionAll: change.ModeratorsMentionAll,
+		CollapsedThreads: change.CollapsedThreads, Direct: change.Direct, PrivateDeletions: change.PrivateDeletions,
+		Messenger: change.Messenger, AddedBy: string(change.AddedBy),
 	}
 	for _, join := range change.Add {
 		request.Add = append(request.Add, &pb.Join{
@@ -62,6 +64,9 @@ func (c *Client) SetParticipants(
 	}
 	if o.message != nil {
 		draft, err := o.message.Tidemark()
+		if err == nil {
+			err = draft.Timer.Validate("message.")
+		}
 		if err != nil {
 			return ParticipantsSet{}, err
 		}
@@ -147,6 +152,7 @@ func conversationOf(c *pb.Conversation) tidemark.Conversation {
 		Version: c.GetVersion(), Count: c.GetCount(), WithoutFanOut: c != nil && !c.GetFanOut(),
 		PrivateReadMarks: c.GetPrivateReadMarks(), AlwaysFanOut: c.GetAlwaysFanOut(),
 		ReadersReact: c.GetReadersReact(), ModeratorsMentionAll: c.GetModeratorsMentionAll(),
+		CollapsedThreads: c.GetCollapsedThreads(), Direct: c.GetDirect(), PrivateDeletions: c.GetPrivateDeletions(),
 	}
 }
 

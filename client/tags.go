@@ -14,7 +14,8 @@ func (d Draft) Tagged(tags ...string) (_ Draft, err error) {
 	return d, err
 }
 
-// Tagged is [Draft.Tagged] for an edit. An edit without tags removes those of its message.
+// Tagged is [Draft.Tagged] for an edit. An edit without tags removes those of its message, but a reply stays in its
+// thread.
 func (c Content) Tagged(tags ...string) (_ Content, err error) {
 	c.Attributes, err = tidemark.WithTags(c.Attributes, tags...)
 	return c, err
@@ -51,6 +52,12 @@ func WithoutReplies() ReadOption {
 	return readOption(func(o *readOptions) { o.request.WithoutReplies = true })
 }
 
+// WithoutExpired leaves out the messages whose timers have run out, and their revision entries. The root of a thread
+// that still has replies stays.
+func WithoutExpired() ReadOption {
+	return readOption(func(o *readOptions) { o.request.WithoutExpired = true })
+}
+
 // WithSummaries gives a Summary to each message that has reactions or replies. It is for the user of [As], or else for
 // the caller.
 func WithSummaries() ReadOption {
@@ -59,7 +66,8 @@ func WithSummaries() ReadOption {
 
 // filters reports whether the pages have gaps.
 func (o *readOptions) filters() bool {
-	return len(o.request.GetTags()) > 0 || o.request.GetWithoutReactions() || o.request.GetWithoutReplies()
+	return len(o.request.GetTags()) > 0 || o.request.GetWithoutReactions() || o.request.GetWithoutReplies() ||
+		o.request.GetWithoutExpired()
 }
 
 // TagQuery asks for the counts of up to 100 tags, and the summaries of up to 100 messages.
@@ -86,11 +94,8 @@ func (c *Client) CountTags(
 	ctx context.Context, timeline tidemark.TimelineID, q TagQuery, consistency ...Consistency,
 ) (TagCounts, error) {
 	request := &pb.CountTagsRequest{
-		Timeline: string(timeline), Reader: string(q.Reader), Tags: q.Tags,
+		Timeline: string(timeline), Reader: string(q.Reader), Tags: q.Tags, SeqIds: numbers(q.SeqIDs),
 		Consistency: c.requestConsistency(consistency...),
-	}
-	for _, seq := range q.SeqIDs {
-		request.SeqIds = append(request.SeqIds, uint64(seq))
 	}
 	reply, err := ask(ctx, c, call{name: "CountTags"}, pb.TimelineServiceClient.CountTags, request)
 	if err != nil {
@@ -114,7 +119,9 @@ func tagCountOf(c *pb.TagCount) tidemark.TagCount {
 }
 
 func summaryOf(s *pb.MessageSummary) tidemark.MessageSummary {
-	summary := tidemark.MessageSummary{SeqID: tidemark.SeqID(s.GetSeqId()), Replies: tagCountOf(s.GetReplies())}
+	summary := tidemark.MessageSummary{
+		SeqID: tidemark.SeqID(s.GetSeqId()), Replies: tagCountOf(s.GetReplies()), Following: s.GetFollowing(),
+	}
 	for _, r := range s.GetReactions() {
 		count := tidemark.ReactionCount{Key: r.GetKey(), Count: r.GetCount(), Own: r.GetOwn()}
 		summary.Reactions = append(summary.Reactions, count)

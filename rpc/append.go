@@ -35,6 +35,11 @@ func readAppend(req *tidemarkv1.AppendRequest, a *fsm.Append) (err error) {
 	}
 	a.Expected = (*tidemark.SeqID)(req.ExpectedLastSeqId)
 	a.AdvanceSender = req.GetAdvanceSenderCursor()
+	a.OwnLine = req.GetAdvanceOwnLine()
+	a.Draft.Timer = tidemark.Timer{Given: req.TimerSeconds != nil, Seconds: req.GetTimerSeconds()}
+	if a.Draft.Timer.At, err = parseExpiry(req.GetExpiresAt()); err != nil {
+		return err
+	}
 	if fanOut := req.GetFanOut(); fanOut != nil {
 		a.FanOut = tidemark.FanOut{Recipients: fanOut.GetRecipients(), Inboxes: timelineIDs(fanOut.GetInboxes())}
 	}

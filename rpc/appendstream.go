@@ -139,6 +139,9 @@ func (c *appendClient) takeCommand() {
 	if err == nil {
 		err = checkTime("client_time", r.Append.Draft.ClientTime)
 	}
+	if err == nil {
+		err = checkTime("expires_at", r.Append.Draft.Timer.At)
+	}
 	r.Err = service.Within("append", err)
 }
 
@@ -154,6 +157,7 @@ func decodeCommand(command []byte, a *fsm.Append) error {
 	}
 	*a = fsm.Append{
 		Draft: decoded.Draft, Expected: decoded.Expected, FanOut: decoded.FanOut, AdvanceSender: decoded.AdvanceSender,
+		OwnLine: decoded.OwnLine,
 	}
 	return nil
 }

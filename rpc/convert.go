@@ -80,6 +80,13 @@ func timelineIDs(names []string) []tidemark.TimelineID {
 	return ids
 }
 
+func seqIDs(numbers []uint64) (seqs []tidemark.SeqID) {
+	for _, n := range numbers {
+		seqs = append(seqs, tidemark.SeqID(n))
+	}
+	return seqs
+}
+
 // parseTime refuses what a tidemark.Time cannot hold. A given timestamp never becomes NoTime.
 func parseTime(field string, stamp *timestamppb.Timestamp) (tidemark.Time, error) {
 	if err := stamp.CheckValid(); err != nil {
@@ -91,6 +98,18 @@ func parseTime(field string, stamp *timestamppb.Timestamp) (tidemark.Time, error
 		instant = instant.Add(time.Nanosecond) // as much out of range, but not "not given"
 	}
 	return tidemark.TimeOf(field, instant)
+}
+
+// parseExpiry returns 0 for an expires_at that is missing. One that is given never becomes 0.
+func parseExpiry(stamp *timestamppb.Timestamp) (tidemark.Time, error) {
+	if stamp == nil {
+		return 0, nil
+	}
+	at, err := parseTime("expires_at", stamp)
+	if err == nil && at <= 0 {
+		err = tidemark.Invalid("expires_at", "must be after 1970")
+	}
+	return at, err
 }
 
 // parseDuration returns 0 for a duration that is missing.

@@ -36,6 +36,7 @@ func parseAckItems(field string, given []*tidemarkv1.AckItem) ([]fsm.AckItem, er
 		items[i] = fsm.AckItem{
 			Timeline: tidemark.TimelineID(item.GetTimeline()), Delivered: (*tidemark.SeqID)(item.DeliveredSeqId),
 			Read: (*tidemark.SeqID)(item.ReadSeqId), Floor: (*tidemark.SeqID)(item.FloorSeqId),
+			MainRead: tidemark.SeqID(item.GetMainReadSeqId()),
 		}
 	}
 	return items, nil
@@ -64,7 +65,7 @@ func (r remote) Ack(ctx context.Context, leader cluster.Leader, a service.Ack) (
 	for i, item := range a.Items {
 		req.Items[i] = &tidemarkv1.AckItem{
 			Timeline: string(item.Timeline), DeliveredSeqId: (*uint64)(item.Delivered), ReadSeqId: (*uint64)(item.Read),
-			FloorSeqId: (*uint64)(item.Floor),
+			FloorSeqId: (*uint64)(item.Floor), MainReadSeqId: uint64(item.MainRead),
 		}
 	}
 	reply, err := forwardTo(ctx, r.Server, leader, "Ack", req, (*leaderConnection).Ack)

@@ -24,11 +24,18 @@ func parseUpdateDialogs(req *tidemarkv1.UpdateDialogsRequest) (*fsm.UpdateDialog
 	}
 	c := &fsm.UpdateDialogs{User: tidemark.Principal(req.GetUser()), Partial: req.GetPartialSuccess()}
 	for i, u := range req.GetUpdates() {
+		level := u.GetNotificationLevel()
+		if level < 0 || level > tidemarkv1.NotificationLevel_NOTIFICATION_LEVEL_NOTHING {
+			return nil, tidemark.Invalid(fmt.Sprintf("updates[%d].notification_level", i),
+				"is %d; it must be one of 0 to 4", level)
+		}
 		update := tidemark.DialogUpdate{
 			Timeline: tidemark.TimelineID(u.GetTimeline()), Muted: u.Muted, Pinned: u.Pinned,
 			MarkedUnread: u.MarkedUnread, Read: tidemark.SeqID(u.GetReadSeqId()),
 			Floor: tidemark.SeqID(u.GetFloorSeqId()), HideBefore: tidemark.SeqID(u.GetHideBeforeSeqId()),
 			SetAttributes: tidemark.AttributesFromMap(u.GetSetAttributes()), RemoveAttributes: u.GetRemoveAttributes(),
+			MainRead: tidemark.SeqID(u.GetMainReadSeqId()), Notify: tidemark.NotificationLevel(level),
+			FollowThreads: seqIDs(u.GetFollowThreads()), LeaveThreads: seqIDs(u.GetLeaveThreads()),
 		}
 		for _, mark := range u.GetReadTags() {
 			read := tidemark.SeqID(mark.GetReadSeqId())
@@ -118,6 +125,8 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 			HiddenBeforeSeqId: uint64(d.HiddenBefore), Attributes: d.Attributes.Map(), Version: d.Version,
 			ActiveAt:       toTimestamp(d.ActiveTime),
 			UnreadMentions: d.Mentions.Unread, NextMentionSeqId: uint64(d.Mentions.Next),
+			NotificationLevel: tidemarkv1.NotificationLevel(d.Notify), Threads: toDialogThreads(d.Threads),
+			Direct: d.Direct,
 		}
 		if d.MutedUntil != 0 {
 			dialogs[i].MutedUntil = toTimestamp(d.MutedUntil)
@@ -164,11 +173,20 @@ func parseGetUnread(req *tidemarkv1.GetUnreadRequest) (r *service.UnreadRequest,
 	for _, q := range req.GetUsers() {
 		r.Users = append(r.Users, tidemark.UnreadQuery{
 			User: tidemark.Principal(q.GetUser()), Timelines: timelineIDs(q.GetTimelines()),
-			WithoutTotals: q.GetWithoutTotals(), WithStored: q.GetWithStored(),
+			WithoutTotals: q.GetWithoutTotals(), WithStored: q.GetWithStored(), Messages: parsePlaces(q.GetMessages()),
 		})
 	}
 	r.Consistency, err = parseConsistency(req.GetConsistency())
 	return r, err
+}
+
+func parsePlaces(given []*tidemarkv1.MessagePlace) (places []tidemark.MessagePlace) {
+	for _, m := range given {
+		places = append(places, tidemark.MessagePlace{
+			Timeline: tidemark.TimelineID(m.GetTimeline()), SeqID: tidemark.SeqID(m.GetSeqId()),
+		})
+	}
+	return places
 }
 
 func toUserUnread(u *tidemark.UserUnread, asked *tidemarkv1.UnreadQuery) *tidemarkv1.UserUnread {
@@ -182,7 +200,11 @@ func toUserUnread(u *tidemark.UserUnread, asked *tidemarkv1.UnreadQuery) *tidema
 			VisibleSeqId: uint64(p.Visible), LastSeqId: uint64(p.Last), ReadSeqId: uint64(p.Read), Unread: p.Unread,
 			Muted: p.Muted, StoredSeqId: uint64(p.Stored),
 			UnreadMentions: p.Mentions.Unread, NextMentionSeqId: uint64(p.Mentions.Next),
+			NotificationLevel: tidemarkv1.NotificationLevel(p.Notify), CollapsedThreads: p.CollapsedThreads,
 		})
+	}
+	for _, attention := range u.Messages {
+		answer.Messages = append(answer.Messages, tidemarkv1.Attention(attention))
 	}
 	return answer
 }

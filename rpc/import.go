@@ -104,7 +104,7 @@ func parseImportItem(timeline tidemark.TimelineID, m *tidemarkv1.Message, item *
 
 func parseImportRevisions(m *tidemarkv1.Message, item *fsm.ImportItem) (err error) {
 	if r := m.GetRevision(); r != nil {
-		item.Revision = &tidemark.Revision{Number: r.GetRevision(), Redacted: r.GetRedacted()}
+		item.Revision = &tidemark.Revision{Number: r.GetRevision(), Redacted: r.GetRedacted(), Expired: r.GetExpired()}
 		if r.GetTime() == nil {
 			return tidemark.Invalid("revision.time", "must be given")
 		}
@@ -121,6 +121,7 @@ func parseImportRevisions(m *tidemarkv1.Message, item *fsm.ImportItem) (err erro
 			SeqID: tidemark.SeqID(r.GetSeqId()), Number: r.GetRevision(), Redacted: r.GetRedacted(),
 			// Only a redaction needs no content to be repeated here if the message is gone there.
 			Superseded: !r.GetRedacted() && (r.GetSuperseded() || r.GetGone()),
+			Expired:    r.GetExpired(),
 		}
 		item.Revises.Content, err = parseContentHash("revises.content_hash", r.GetContentHash())
 	}

@@ -23,6 +23,8 @@ func parseSetParticipants(req *tidemarkv1.SetParticipantsRequest) (*fsm.SetParti
 		FanOut: req.FanOut, PrivateReadMarks: req.PrivateReadMarks, ExpectedVersion: req.ExpectedVersion,
 		AlwaysFanOut: req.AlwaysFanOut,
 		ReadersReact: req.ReadersReact, ModeratorsMentionAll: req.ModeratorsMentionAll,
+		CollapsedThreads: req.CollapsedThreads, Direct: req.Direct, PrivateDeletions: req.PrivateDeletions,
+		Messenger: req.GetMessenger(), AddedBy: tidemark.Principal(req.GetAddedBy()),
 	}}
 	for i, join := range req.GetAdd() {
 		role := join.GetRole()
@@ -60,6 +62,7 @@ func toConversation(c *tidemark.Conversation) *tidemarkv1.Conversation {
 		Version: c.Version, Count: c.Count, FanOut: !c.WithoutFanOut, PrivateReadMarks: c.PrivateReadMarks,
 		AlwaysFanOut: c.AlwaysFanOut,
 		ReadersReact: c.ReadersReact, ModeratorsMentionAll: c.ModeratorsMentionAll,
+		CollapsedThreads: c.CollapsedThreads, Direct: c.Direct, PrivateDeletions: c.PrivateDeletions,
 	}
 }
 

@@ -19,11 +19,8 @@ func (s *Server) CountTags(
 func parseCountTags(req *tidemarkv1.CountTagsRequest) (r *service.CountTagsRequest, err error) {
 	r = &service.CountTagsRequest{TagQuery: query.TagQuery{
 		Timeline: tidemark.TimelineID(req.GetTimeline()), Reader: tidemark.ReaderID(req.GetReader()),
-		Tags: req.GetTags(),
+		Tags: req.GetTags(), SeqIDs: seqIDs(req.GetSeqIds()),
 	}}
-	for _, seq := range req.GetSeqIds() {
-		r.SeqIDs = append(r.SeqIDs, tidemark.SeqID(seq))
-	}
 	r.Consistency, err = parseConsistency(req.GetConsistency())
 	return r, err
 }
@@ -44,8 +41,10 @@ func parseTagOptions(req *tidemarkv1.ReadRequest) *tidemark.TagOptions {
 	o := tidemark.TagOptions{
 		Tags: req.GetTags(), WithoutReactions: req.GetWithoutReactions(), WithoutReplies: req.GetWithoutReplies(),
 		WithSummaries: req.GetWithSummaries(), WithPreviousDigests: req.GetWithPreviousDigests(),
+		WithoutExpired: req.GetWithoutExpired(),
 	}
-	if len(o.Tags) > 0 || o.WithoutReactions || o.WithoutReplies || o.WithSummaries || o.WithPreviousDigests {
+	filters := len(o.Tags) > 0 || o.WithoutReactions || o.WithoutReplies || o.WithoutExpired
+	if filters || o.WithSummaries || o.WithPreviousDigests {
 		return new(o)
 	}
 	return nil
@@ -60,7 +59,7 @@ func toTagCount(c tidemark.TagCount) *tidemarkv1.TagCount {
 
 func toSummaries(summaries []tidemark.MessageSummary) (converted []*tidemarkv1.MessageSummary) {
 	for _, s := range summaries {
-		one := &tidemarkv1.MessageSummary{SeqId: uint64(s.SeqID)}
+		one := &tidemarkv1.MessageSummary{SeqId: uint64(s.SeqID), Following: s.Following}
 		for _, r := range s.Reactions {
 			one.Reactions = append(one.Reactions, &tidemarkv1.ReactionCount{Key: r.Key, Count: r.Count, Own: r.Own})
 		}

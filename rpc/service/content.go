@@ -18,18 +18,20 @@ func either(usual tidemark.Verbs, withoutContent bool) tidemark.Verbs {
 func envelopeOf(m *tidemark.Message) tidemark.Message {
 	e := tidemark.Message{
 		Draft: tidemark.Draft{Timeline: m.Timeline, ID: m.ID, Sender: m.Sender, Type: m.Type, ClientTime: m.ClientTime},
-		SeqID: m.SeqID, ServerTime: m.ServerTime, Silent: m.Silent,
+		SeqID: m.SeqID, ServerTime: m.ServerTime, Silent: m.Silent, ExpiresAt: m.ExpiresAt, Thread: m.Thread,
 	}
 	if s := m.Source; s != nil {
 		e.Source = &tidemark.Source{Timeline: s.Timeline, SeqID: s.SeqID, Gone: s.Gone}
 	}
 	if r := m.Revision; r != nil {
-		e.Revision = &tidemark.Revision{Number: r.Number, Time: r.Time, SeqID: r.SeqID, Redacted: r.Redacted}
+		e.Revision = &tidemark.Revision{
+			Number: r.Number, Time: r.Time, SeqID: r.SeqID, Redacted: r.Redacted, Expired: r.Expired,
+		}
 	}
 	if r := m.Revises; r != nil {
 		e.Revises = &tidemark.Revises{
 			SeqID: r.SeqID, Number: r.Number, Redacted: r.Redacted, Superseded: r.Superseded, Gone: r.Gone,
-			Compacted: r.Compacted, Lost: r.Lost,
+			Compacted: r.Compacted, Lost: r.Lost, Expired: r.Expired,
 		}
 	}
 	return e

@@ -25,7 +25,8 @@ func IsRead(method string) bool {
 		pb.TimelineService_Read_FullMethodName, pb.TimelineService_Sync_FullMethodName,
 		pb.TimelineService_Verify_FullMethodName, pb.TimelineService_CountTags_FullMethodName,
 		pb.TimelineService_ListCursors_FullMethodName, pb.TimelineService_ListParticipants_FullMethodName,
-		pb.TimelineService_ListDialogs_FullMethodName, pb.TimelineService_SyncDialogs_FullMethodName:
+		pb.TimelineService_ListDialogs_FullMethodName, pb.TimelineService_SyncDialogs_FullMethodName,
+		pb.TimelineService_ListThreads_FullMethodName, pb.TimelineService_ListBlocks_FullMethodName:
 		return true
 	}
 	return false

@@ -57,6 +57,15 @@ func CallOf(frame *pb.DeviceFrame, answer *pb.GatewayFrame) (Call, bool) {
 	case *pb.DeviceFrame_CountTags:
 		answer.Content = &pb.GatewayFrame_CountTags{CountTags: &pb.CountTagsResponse{}}
 		return Call{pb.TimelineService_CountTags_FullMethodName, r.CountTags, answer.GetCountTags()}, true
+	case *pb.DeviceFrame_ListThreads:
+		answer.Content = &pb.GatewayFrame_ListThreads{ListThreads: &pb.ListThreadsResponse{}}
+		return Call{pb.TimelineService_ListThreads_FullMethodName, r.ListThreads, answer.GetListThreads()}, true
+	case *pb.DeviceFrame_UpdateBlocks:
+		answer.Content = &pb.GatewayFrame_UpdateBlocks{UpdateBlocks: &pb.UpdateBlocksResponse{}}
+		return Call{pb.TimelineService_UpdateBlocks_FullMethodName, r.UpdateBlocks, answer.GetUpdateBlocks()}, true
+	case *pb.DeviceFrame_ListBlocks:
+		answer.Content = &pb.GatewayFrame_ListBlocks{ListBlocks: &pb.ListBlocksResponse{}}
+		return Call{pb.TimelineService_ListBlocks_FullMethodName, r.ListBlocks, answer.GetListBlocks()}, true
 	case *pb.DeviceFrame_Signal:
 		answer.Content = &pb.GatewayFrame_Signalled{Signalled: &pb.SignalResponse{}}
 		return Call{pb.SessionService_Signal_FullMethodName, r.Signal, answer.GetSignalled()}, true

@@ -15,15 +15,16 @@ var classes = map[overload.Class][]string{
 	},
 	overload.Write: {
 		"Append", "AppendBatch", "AppendStream", "Ack", "Revise", "DeleteCursors", "SetRecipients", "UpdateTimeline",
-		"Trim", "DeleteTimeline", "SetPolicy", "SetParticipants", "UpdateDialogs", "EraseUser",
+		"Trim", "DeleteTimeline", "SetPolicy", "SetParticipants", "UpdateDialogs", "EraseUser", "UpdateBlocks",
 	},
 	overload.Sync: {
 		"Sync", "Tail", "Verify", "WhoAmI", "Can", "Attach", "Multiplex", "Signal", "GetPresence", "SyncDialogs",
+		"ListBlocks",
 	},
 	overload.History: {
 		"Read", "Get", "Explain", "ListCursors", "ListRecipients", "ListPolicies", "GetTimeline", "ListTimelines",
 		"ListAccess", "ListSessions", "ListParticipants", "FindUser", "ListDialogs", "GetUnread", "GetUserErasure",
-		"CountTags", "ListUserErasures",
+		"CountTags", "ListUserErasures", "ListThreads",
 	},
 	overload.Import: {"Import"},
 	overload.Bulk:   {"Changes", "Audit", "Backup", "VerifyArchive", "ThawArchive"},

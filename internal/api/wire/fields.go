@@ -46,6 +46,28 @@ func timestamp(c *coder.Coder, n protowire.Number, value *tidemark.Time) {
 	c.Leave(outer, 1)
 }
 
+// expiry is a timestamp that is written unless it is 0.
+func expiry(c *coder.Coder, n protowire.Number, value *tidemark.Time) {
+	if c.Reading() || *value != 0 {
+		timestamp(c, n, value)
+	}
+}
+
+// timerSeconds is an optional number. One that the timer cannot hold is read as the largest, which is invalid too.
+func timerSeconds(c *coder.Coder, n protowire.Number, timer *tidemark.Timer) {
+	switch {
+	case !c.Reading():
+		if timer.Given {
+			c.Out = protowire.AppendTag(c.Out, n, protowire.VarintType)
+			c.Out = protowire.AppendVarint(c.Out, uint64(timer.Seconds))
+		}
+	case c.Is(n, protowire.VarintType):
+		timer.Given = true
+		timer.Seconds = uint32(min(c.Value(), math.MaxUint32))
+		c.Advance(1)
+	}
+}
+
 func timestampFields(c *coder.Coder, seconds, nanos *uint64) {
 	coder.Number(c, 1, seconds)
 	coder.Number(c, 2, nanos)

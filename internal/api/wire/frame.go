@@ -25,6 +25,8 @@ type Append struct {
 	Expected      *tidemark.SeqID
 	FanOut        tidemark.FanOut
 	AdvanceSender bool
+	// OwnLine is advance_own_line.
+	OwnLine bool
 }
 
 func appendFields(c *coder.Coder, a *Append) {
@@ -43,6 +45,9 @@ func appendFields(c *coder.Coder, a *Append) {
 	coder.Flag(c, 9, &a.FanOut.Recipients)
 	coder.Texts(c, 10, &a.FanOut.Inboxes)
 	coder.Flag(c, 11, &a.AdvanceSender)
+	timerSeconds(c, 14, &d.Timer)
+	coder.Number(c, 15, &d.Timer.At)
+	coder.Flag(c, 16, &a.OwnLine)
 }
 
 // commandField is the field of an AppendFrame that holds an append. A command of the Raft log has
@@ -51,7 +56,7 @@ const commandField protowire.Number = 1
 
 // Command returns the append as a field of an AppendFrame, which is also a command of the Raft log.
 func (a *Append) Command() []byte {
-	const fixed, name, attribute = 64, 4, 12 // upper bounds for keys, lengths and numbers
+	const fixed, name, attribute = 80, 4, 12 // upper bounds for keys, lengths and numbers
 	size := fixed + len(a.Draft.Timeline) + a.Draft.Size() + attribute*len(a.Draft.Attributes)
 	for _, inbox := range a.FanOut.Inboxes {
 		size += name + len(inbox)

@@ -37,6 +37,7 @@ func messageFields(c *coder.Coder, m *tidemark.Message) {
 		coder.Number(c, 3, &revision.SeqID)
 		coder.Flag(c, 4, &revision.Redacted)
 		fullHash(c, 5, revision.Original[:])
+		coder.Flag(c, 6, &revision.Expired)
 	}
 	for revises := range coder.Message(c, 13, "revises", &m.Revises) {
 		coder.Number(c, 1, &revises.SeqID)
@@ -47,11 +48,14 @@ func messageFields(c *coder.Coder, m *tidemark.Message) {
 		coder.Flag(c, 6, &revises.Gone)
 		coder.Flag(c, 7, &revises.Compacted)
 		coder.Flag(c, 8, &revises.Lost)
+		coder.Flag(c, 9, &revises.Expired)
 	}
 	coder.Flag(c, 14, &m.Silent)
 	for withheld := range coder.Message(c, 15, "withheld", &m.Withheld) {
 		fullHash(c, 1, withheld.Content[:])
 	}
+	expiry(c, 16, &m.ExpiresAt)
+	coder.Number(c, 17, &m.Thread)
 }
 
 // A call with the value AcceptWithheld in its header AcceptKey may get withheld messages. It is a header because nodes
@@ -75,6 +79,7 @@ var (
 	TailPageMessages = fieldOf((*tidemarkv1.TailMessages)(nil), "messages")
 	Changes          = fieldOf((*tidemarkv1.ChangesResponse)(nil), "changes")
 	PreviewNewest    = fieldOf((*tidemarkv1.Preview)(nil), "newest")
+	ThreadRoot       = fieldOf((*tidemarkv1.Thread)(nil), "root")
 	ChangeAppended   = fieldOf((*tidemarkv1.Change)(nil), "appended")
 )
 
