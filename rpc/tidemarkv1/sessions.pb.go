@@ -239,7 +239,7 @@ func (x *GetPresenceResponse) GetComplete() bool {
 type Presence struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// The user's sessions at all gateways. 0 is offline.
+	// The user's sessions at all gateways. 0 is offline. A user is always offline to those whom it has blocked.
 	Devices       uint32 `protobuf:"varint,2,opt,name=devices,proto3" json:"devices,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -728,11 +728,13 @@ type AttachRequest struct {
 	Answers  []*SessionsAnswer `protobuf:"bytes,5,rep,name=answers,proto3" json:"answers,omitempty"`
 	// Only in the first: a random number of the process. The stream replaces any other with the same one.
 	Instance uint64 `protobuf:"fixed64,6,opt,name=instance,proto3" json:"instance,omitempty"`
-	// Send these three only if the first response has routes_signals.
+	// Send these four only if the first response has routes_signals.
 	// Only in the first: the gateway lists the conversations that it follows, and needs no signals of others.
-	ListsFollows  bool            `protobuf:"varint,7,opt,name=lists_follows,json=listsFollows,proto3" json:"lists_follows,omitempty"`
-	Follows       []*WatchChange  `protobuf:"bytes,8,rep,name=follows,proto3" json:"follows,omitempty"`
-	Signals       []*PassedSignal `protobuf:"bytes,9,rep,name=signals,proto3" json:"signals,omitempty"`
+	ListsFollows bool            `protobuf:"varint,7,opt,name=lists_follows,json=listsFollows,proto3" json:"lists_follows,omitempty"`
+	Follows      []*WatchChange  `protobuf:"bytes,8,rep,name=follows,proto3" json:"follows,omitempty"`
+	Signals      []*PassedSignal `protobuf:"bytes,9,rep,name=signals,proto3" json:"signals,omitempty"`
+	// Only in the first: the gateway acts on AttachResponse.blocks and private_receipts.
+	KeepsPrivacy  bool `protobuf:"varint,10,opt,name=keeps_privacy,json=keepsPrivacy,proto3" json:"keeps_privacy,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -828,6 +830,13 @@ func (x *AttachRequest) GetSignals() []*PassedSignal {
 		return x.Signals
 	}
 	return nil
+}
+
+func (x *AttachRequest) GetKeepsPrivacy() bool {
+	if x != nil {
+		return x.KeepsPrivacy
+	}
+	return false
 }
 
 // PassedSignal is a signal whose sender a gateway has judged. It goes to the other gateways that follow its conversation.
@@ -976,8 +985,11 @@ func (x *SessionChange) GetUnnamed() bool {
 type WatchChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// presence/USER stands for the presence of a user, and any other timeline for its cursors.
-	Timeline      string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Ended         bool   `protobuf:"varint,2,opt,name=ended,proto3" json:"ended,omitempty"`
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	Ended    bool   `protobuf:"varint,2,opt,name=ended,proto3" json:"ended,omitempty"`
+	// When the gateway began to listen, by AttachResponse.clock_micros. The leader passes on the receipts or signals since
+	// then that it still has. Send this only if the first response has routes_signals.
+	SinceMicros   *int64 `protobuf:"zigzag64,3,opt,name=since_micros,json=sinceMicros,proto3,oneof" json:"since_micros,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1026,6 +1038,13 @@ func (x *WatchChange) GetEnded() bool {
 	return false
 }
 
+func (x *WatchChange) GetSinceMicros() int64 {
+	if x != nil && x.SinceMicros != nil {
+		return *x.SinceMicros
+	}
+	return 0
+}
+
 // AttachResponse comes at once, and then at least every two seconds.
 type AttachResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1047,12 +1066,17 @@ type AttachResponse struct {
 	Dialogs []*DialogNotice `protobuf:"bytes,8,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
 	// The dialogs of any user may have changed without a notice.
 	AllDialogs bool `protobuf:"varint,9,opt,name=all_dialogs,json=allDialogs,proto3" json:"all_dialogs,omitempty"`
-	// Only in the first: the leader knows AttachRequest.signals.
+	// Only in the first: the leader knows AttachRequest.signals, and the other fields that name this one.
 	RoutesSignals bool `protobuf:"varint,10,opt,name=routes_signals,json=routesSignals,proto3" json:"routes_signals,omitempty"`
 	// The gateway's own signals that have a session. Some are left out, as of signals.
-	Returned      []*PassedSignal `protobuf:"bytes,11,rep,name=returned,proto3" json:"returned,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Returned []*PassedSignal `protobuf:"bytes,11,rep,name=returned,proto3" json:"returned,omitempty"`
+	// Only with keeps_privacy. They come for each new session, after each change, and with the presence of a user who is
+	// online and has blocked somebody. They apply to the signals and the presence of the same response.
+	Blocks []*UserBlocks `protobuf:"bytes,12,rep,name=blocks,proto3" json:"blocks,omitempty"`
+	// Only with keeps_privacy. They take the place of receipts that show a private deletion.
+	PrivateReceipts []*PrivateReceipt `protobuf:"bytes,13,rep,name=private_receipts,json=privateReceipts,proto3" json:"private_receipts,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *AttachResponse) Reset() {
@@ -1162,6 +1186,138 @@ func (x *AttachResponse) GetReturned() []*PassedSignal {
 	return nil
 }
 
+func (x *AttachResponse) GetBlocks() []*UserBlocks {
+	if x != nil {
+		return x.Blocks
+	}
+	return nil
+}
+
+func (x *AttachResponse) GetPrivateReceipts() []*PrivateReceipt {
+	if x != nil {
+		return x.PrivateReceipts
+	}
+	return nil
+}
+
+// UserBlocks says whose signals a user does not get, and who sees the user as offline. No device may get it.
+type UserBlocks struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// The 64-bit FNV-1a hash of each blocked user's name, in rising order.
+	Hashes []uint64 `protobuf:"fixed64,2,rep,packed,name=hashes,proto3" json:"hashes,omitempty"`
+	// The user's sessions at the gateway, for which the leader tells each change from now on. Hold back the signals for a
+	// session until the stream has named it here.
+	Sessions      []uint64 `protobuf:"varint,3,rep,packed,name=sessions,proto3" json:"sessions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UserBlocks) Reset() {
+	*x = UserBlocks{}
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UserBlocks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UserBlocks) ProtoMessage() {}
+
+func (x *UserBlocks) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UserBlocks.ProtoReflect.Descriptor instead.
+func (*UserBlocks) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *UserBlocks) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *UserBlocks) GetHashes() []uint64 {
+	if x != nil {
+		return x.Hashes
+	}
+	return nil
+}
+
+func (x *UserBlocks) GetSessions() []uint64 {
+	if x != nil {
+		return x.Sessions
+	}
+	return nil
+}
+
+type PrivateReceipt struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// For the sessions of the reader's user.
+	Own *Receipt `protobuf:"bytes,1,opt,name=own,proto3" json:"own,omitempty"`
+	// For all others. If it is absent, they get nothing.
+	Shown         *Receipt `protobuf:"bytes,2,opt,name=shown,proto3" json:"shown,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PrivateReceipt) Reset() {
+	*x = PrivateReceipt{}
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PrivateReceipt) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PrivateReceipt) ProtoMessage() {}
+
+func (x *PrivateReceipt) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PrivateReceipt.ProtoReflect.Descriptor instead.
+func (*PrivateReceipt) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *PrivateReceipt) GetOwn() *Receipt {
+	if x != nil {
+		return x.Own
+	}
+	return nil
+}
+
+func (x *PrivateReceipt) GetShown() *Receipt {
+	if x != nil {
+		return x.Shown
+	}
+	return nil
+}
+
 // Receipt is a cursor after an acknowledgement.
 type Receipt struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
@@ -1180,7 +1336,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1192,7 +1348,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1205,7 +1361,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Receipt) GetTimeline() string {
@@ -1271,7 +1427,7 @@ type DialogNotice struct {
 
 func (x *DialogNotice) Reset() {
 	*x = DialogNotice{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1283,7 +1439,7 @@ func (x *DialogNotice) String() string {
 func (*DialogNotice) ProtoMessage() {}
 
 func (x *DialogNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1296,7 +1452,7 @@ func (x *DialogNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogNotice.ProtoReflect.Descriptor instead.
 func (*DialogNotice) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{17}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *DialogNotice) GetUser() string {
@@ -1334,7 +1490,7 @@ type Eviction struct {
 
 func (x *Eviction) Reset() {
 	*x = Eviction{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1346,7 +1502,7 @@ func (x *Eviction) String() string {
 func (*Eviction) ProtoMessage() {}
 
 func (x *Eviction) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1359,7 +1515,7 @@ func (x *Eviction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eviction.ProtoReflect.Descriptor instead.
 func (*Eviction) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{18}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Eviction) GetId() uint64 {
@@ -1400,7 +1556,7 @@ type SessionsQuestion struct {
 
 func (x *SessionsQuestion) Reset() {
 	*x = SessionsQuestion{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1412,7 +1568,7 @@ func (x *SessionsQuestion) String() string {
 func (*SessionsQuestion) ProtoMessage() {}
 
 func (x *SessionsQuestion) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1425,7 +1581,7 @@ func (x *SessionsQuestion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionsQuestion.ProtoReflect.Descriptor instead.
 func (*SessionsQuestion) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{19}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *SessionsQuestion) GetId() uint64 {
@@ -1454,7 +1610,7 @@ type SessionsAnswer struct {
 
 func (x *SessionsAnswer) Reset() {
 	*x = SessionsAnswer{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1466,7 +1622,7 @@ func (x *SessionsAnswer) String() string {
 func (*SessionsAnswer) ProtoMessage() {}
 
 func (x *SessionsAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1479,7 +1635,7 @@ func (x *SessionsAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionsAnswer.ProtoReflect.Descriptor instead.
 func (*SessionsAnswer) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{20}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SessionsAnswer) GetId() uint64 {
@@ -1560,7 +1716,7 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\tR\x06device\",\n" +
 	"\x14CloseSessionResponse\x12\x14\n" +
-	"\x05found\x18\x01 \x01(\bR\x05found\"\x97\x03\n" +
+	"\x05found\x18\x01 \x01(\bR\x05found\"\xbc\x03\n" +
 	"\rAttachRequest\x12\x18\n" +
 	"\agateway\x18\x01 \x01(\tR\agateway\x12\x1f\n" +
 	"\vmax_devices\x18\x02 \x01(\rR\n" +
@@ -1571,7 +1727,9 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\binstance\x18\x06 \x01(\x06R\binstance\x12#\n" +
 	"\rlists_follows\x18\a \x01(\bR\flistsFollows\x122\n" +
 	"\afollows\x18\b \x03(\v2\x18.tidemark.v1.WatchChangeR\afollows\x123\n" +
-	"\asignals\x18\t \x03(\v2\x19.tidemark.v1.PassedSignalR\asignals\"\\\n" +
+	"\asignals\x18\t \x03(\v2\x19.tidemark.v1.PassedSignalR\asignals\x12#\n" +
+	"\rkeeps_privacy\x18\n" +
+	" \x01(\bR\fkeepsPrivacy\"\\\n" +
 	"\fPassedSignal\x122\n" +
 	"\x06signal\x18\x01 \x01(\v2\x1a.tidemark.v1.SignalRequestR\x06signal\x12\x18\n" +
 	"\asession\x18\x02 \x01(\x04R\asession\"\x9e\x01\n" +
@@ -1581,10 +1739,12 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\x06device\x18\x03 \x01(\tR\x06device\x12!\n" +
 	"\fbegan_micros\x18\x04 \x01(\x12R\vbeganMicros\x12\x14\n" +
 	"\x05ended\x18\x05 \x01(\bR\x05ended\x12\x18\n" +
-	"\aunnamed\x18\x06 \x01(\bR\aunnamed\"?\n" +
+	"\aunnamed\x18\x06 \x01(\bR\aunnamed\"x\n" +
 	"\vWatchChange\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x14\n" +
-	"\x05ended\x18\x02 \x01(\bR\x05ended\"\x9c\x04\n" +
+	"\x05ended\x18\x02 \x01(\bR\x05ended\x12&\n" +
+	"\fsince_micros\x18\x03 \x01(\x12H\x00R\vsinceMicros\x88\x01\x01B\x0f\n" +
+	"\r_since_micros\"\x95\x05\n" +
 	"\x0eAttachResponse\x12!\n" +
 	"\fclock_micros\x18\x01 \x01(\x04R\vclockMicros\x124\n" +
 	"\asignals\x18\x02 \x03(\v2\x1a.tidemark.v1.SignalRequestR\asignals\x120\n" +
@@ -1598,7 +1758,17 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"allDialogs\x12%\n" +
 	"\x0eroutes_signals\x18\n" +
 	" \x01(\bR\rroutesSignals\x125\n" +
-	"\breturned\x18\v \x03(\v2\x19.tidemark.v1.PassedSignalR\breturned\"\xe3\x01\n" +
+	"\breturned\x18\v \x03(\v2\x19.tidemark.v1.PassedSignalR\breturned\x12/\n" +
+	"\x06blocks\x18\f \x03(\v2\x17.tidemark.v1.UserBlocksR\x06blocks\x12F\n" +
+	"\x10private_receipts\x18\r \x03(\v2\x1b.tidemark.v1.PrivateReceiptR\x0fprivateReceipts\"T\n" +
+	"\n" +
+	"UserBlocks\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
+	"\x06hashes\x18\x02 \x03(\x06R\x06hashes\x12\x1a\n" +
+	"\bsessions\x18\x03 \x03(\x04R\bsessions\"d\n" +
+	"\x0ePrivateReceipt\x12&\n" +
+	"\x03own\x18\x01 \x01(\v2\x14.tidemark.v1.ReceiptR\x03own\x12*\n" +
+	"\x05shown\x18\x02 \x01(\v2\x14.tidemark.v1.ReceiptR\x05shown\"\xe3\x01\n" +
 	"\aReceipt\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12(\n" +
@@ -1645,7 +1815,7 @@ func file_rpc_tidemarkv1_sessions_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_sessions_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_sessions_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_rpc_tidemarkv1_sessions_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_rpc_tidemarkv1_sessions_proto_goTypes = []any{
 	(*SignalRequest)(nil),        // 0: tidemark.v1.SignalRequest
 	(*SignalResponse)(nil),       // 1: tidemark.v1.SignalResponse
@@ -1663,49 +1833,55 @@ var file_rpc_tidemarkv1_sessions_proto_goTypes = []any{
 	(*SessionChange)(nil),        // 13: tidemark.v1.SessionChange
 	(*WatchChange)(nil),          // 14: tidemark.v1.WatchChange
 	(*AttachResponse)(nil),       // 15: tidemark.v1.AttachResponse
-	(*Receipt)(nil),              // 16: tidemark.v1.Receipt
-	(*DialogNotice)(nil),         // 17: tidemark.v1.DialogNotice
-	(*Eviction)(nil),             // 18: tidemark.v1.Eviction
-	(*SessionsQuestion)(nil),     // 19: tidemark.v1.SessionsQuestion
-	(*SessionsAnswer)(nil),       // 20: tidemark.v1.SessionsAnswer
-	(*Session)(nil),              // 21: tidemark.v1.Session
+	(*UserBlocks)(nil),           // 16: tidemark.v1.UserBlocks
+	(*PrivateReceipt)(nil),       // 17: tidemark.v1.PrivateReceipt
+	(*Receipt)(nil),              // 18: tidemark.v1.Receipt
+	(*DialogNotice)(nil),         // 19: tidemark.v1.DialogNotice
+	(*Eviction)(nil),             // 20: tidemark.v1.Eviction
+	(*SessionsQuestion)(nil),     // 21: tidemark.v1.SessionsQuestion
+	(*SessionsAnswer)(nil),       // 22: tidemark.v1.SessionsAnswer
+	(*Session)(nil),              // 23: tidemark.v1.Session
 }
 var file_rpc_tidemarkv1_sessions_proto_depIdxs = []int32{
 	4,  // 0: tidemark.v1.GetPresenceResponse.users:type_name -> tidemark.v1.Presence
-	21, // 1: tidemark.v1.ListSessionsResponse.sessions:type_name -> tidemark.v1.Session
+	23, // 1: tidemark.v1.ListSessionsResponse.sessions:type_name -> tidemark.v1.Session
 	7,  // 2: tidemark.v1.ListSessionsResponse.figures:type_name -> tidemark.v1.GatewayFigures
 	8,  // 3: tidemark.v1.GatewayFigures.stages:type_name -> tidemark.v1.StageFigures
 	13, // 4: tidemark.v1.AttachRequest.sessions:type_name -> tidemark.v1.SessionChange
 	14, // 5: tidemark.v1.AttachRequest.watches:type_name -> tidemark.v1.WatchChange
-	20, // 6: tidemark.v1.AttachRequest.answers:type_name -> tidemark.v1.SessionsAnswer
+	22, // 6: tidemark.v1.AttachRequest.answers:type_name -> tidemark.v1.SessionsAnswer
 	14, // 7: tidemark.v1.AttachRequest.follows:type_name -> tidemark.v1.WatchChange
 	12, // 8: tidemark.v1.AttachRequest.signals:type_name -> tidemark.v1.PassedSignal
 	0,  // 9: tidemark.v1.PassedSignal.signal:type_name -> tidemark.v1.SignalRequest
 	0,  // 10: tidemark.v1.AttachResponse.signals:type_name -> tidemark.v1.SignalRequest
-	16, // 11: tidemark.v1.AttachResponse.receipts:type_name -> tidemark.v1.Receipt
+	18, // 11: tidemark.v1.AttachResponse.receipts:type_name -> tidemark.v1.Receipt
 	4,  // 12: tidemark.v1.AttachResponse.presence:type_name -> tidemark.v1.Presence
-	18, // 13: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
-	19, // 14: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
-	17, // 15: tidemark.v1.AttachResponse.dialogs:type_name -> tidemark.v1.DialogNotice
+	20, // 13: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
+	21, // 14: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
+	19, // 15: tidemark.v1.AttachResponse.dialogs:type_name -> tidemark.v1.DialogNotice
 	12, // 16: tidemark.v1.AttachResponse.returned:type_name -> tidemark.v1.PassedSignal
-	5,  // 17: tidemark.v1.SessionsQuestion.request:type_name -> tidemark.v1.ListSessionsRequest
-	21, // 18: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
-	7,  // 19: tidemark.v1.SessionsAnswer.figures:type_name -> tidemark.v1.GatewayFigures
-	0,  // 20: tidemark.v1.SessionService.Signal:input_type -> tidemark.v1.SignalRequest
-	2,  // 21: tidemark.v1.SessionService.GetPresence:input_type -> tidemark.v1.GetPresenceRequest
-	5,  // 22: tidemark.v1.SessionService.ListSessions:input_type -> tidemark.v1.ListSessionsRequest
-	9,  // 23: tidemark.v1.SessionService.CloseSession:input_type -> tidemark.v1.CloseSessionRequest
-	11, // 24: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
-	1,  // 25: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
-	3,  // 26: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
-	6,  // 27: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
-	10, // 28: tidemark.v1.SessionService.CloseSession:output_type -> tidemark.v1.CloseSessionResponse
-	15, // 29: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
-	25, // [25:30] is the sub-list for method output_type
-	20, // [20:25] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	16, // 17: tidemark.v1.AttachResponse.blocks:type_name -> tidemark.v1.UserBlocks
+	17, // 18: tidemark.v1.AttachResponse.private_receipts:type_name -> tidemark.v1.PrivateReceipt
+	18, // 19: tidemark.v1.PrivateReceipt.own:type_name -> tidemark.v1.Receipt
+	18, // 20: tidemark.v1.PrivateReceipt.shown:type_name -> tidemark.v1.Receipt
+	5,  // 21: tidemark.v1.SessionsQuestion.request:type_name -> tidemark.v1.ListSessionsRequest
+	23, // 22: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
+	7,  // 23: tidemark.v1.SessionsAnswer.figures:type_name -> tidemark.v1.GatewayFigures
+	0,  // 24: tidemark.v1.SessionService.Signal:input_type -> tidemark.v1.SignalRequest
+	2,  // 25: tidemark.v1.SessionService.GetPresence:input_type -> tidemark.v1.GetPresenceRequest
+	5,  // 26: tidemark.v1.SessionService.ListSessions:input_type -> tidemark.v1.ListSessionsRequest
+	9,  // 27: tidemark.v1.SessionService.CloseSession:input_type -> tidemark.v1.CloseSessionRequest
+	11, // 28: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
+	1,  // 29: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
+	3,  // 30: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
+	6,  // 31: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
+	10, // 32: tidemark.v1.SessionService.CloseSession:output_type -> tidemark.v1.CloseSessionResponse
+	15, // 33: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
+	29, // [29:34] is the sub-list for method output_type
+	24, // [24:29] is the sub-list for method input_type
+	24, // [24:24] is the sub-list for extension type_name
+	24, // [24:24] is the sub-list for extension extendee
+	0,  // [0:24] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_sessions_proto_init() }
@@ -1714,13 +1890,14 @@ func file_rpc_tidemarkv1_sessions_proto_init() {
 		return
 	}
 	file_rpc_tidemarkv1_timeline_proto_init()
+	file_rpc_tidemarkv1_sessions_proto_msgTypes[14].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_sessions_proto_rawDesc), len(file_rpc_tidemarkv1_sessions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   21,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

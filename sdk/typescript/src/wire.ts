@@ -889,7 +889,7 @@ export interface Receipt {
 
 export interface Presence {
   user?: string;
-  /** The user's sessions at all gateways. 0 is offline. */
+  /** The user's sessions at all gateways. 0 is offline. A user is always offline to those whom it has blocked. */
   devices?: number;
 }
 
