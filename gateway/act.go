@@ -44,6 +44,8 @@ type step struct {
 	answer *pb.GatewayFrame
 	// call is its index in act.calls, or -1.
 	call int
+	// opening is that of an open, or nil.
+	opening *opening
 }
 
 func (st step) subscribes() bool { return st.GetOpen() != nil || st.GetSubscribe() != nil }
@@ -62,6 +64,11 @@ func (s *session) newAct(first request) *act {
 
 func (a *act) do() {
 	s, first := a.session, &a.steps[0]
+	defer func() {
+		for _, st := range a.steps {
+			s.gateway.endOpening(st.opening, s)
+		}
+	}()
 	switch {
 	case a.greets:
 		if err := a.greet(first.GetHello()); err != nil {
@@ -169,6 +176,7 @@ func (a *act) prepare(st *step) (_ readCall, needed bool) {
 	case st.GetOpen() != nil:
 		timeline := st.GetOpen().GetFollow().GetTimeline()
 		a.needPermit(timeline)
+		st.opening = s.gateway.beginOpening(timeline)
 		return readCall{Call: marksCall(timeline)}, true
 	}
 	a.needPermits(st.GetSubscribe().GetTimelines())
@@ -203,7 +211,7 @@ func (a *act) finish(steps []step) {
 		}
 		err := a.calls[st.call].err
 		if st.GetOpen() != nil {
-			err = s.open(st.GetOpen(), &a.calls[st.call], st.answer)
+			err = s.open(st.GetOpen(), st.opening, &a.calls[st.call], st.answer)
 		}
 		s.send(s.gateway.answerFrame(st.answer, err))
 		if st.showsHistory && (err != nil || !isHistory(st.answer.GetSyncDialogs().GetHistory(), st.history)) {

@@ -40,6 +40,8 @@ type attachment struct {
 	watches, follows *interests
 	// routes says that the leader of the present stream takes signals and follows.
 	routes atomic.Bool
+	// breaks counts the streams that have followed an earlier one.
+	breaks atomic.Uint64
 
 	// Gateway.mu guards these. next is what has changed since the last request, or nil while there is no stream.
 	next *pb.AttachRequest
@@ -47,12 +49,12 @@ type attachment struct {
 	signalBytes int
 	// leaderZero is when the leader's clock read zero, or a little later, as a time since Gateway.began.
 	leaderZero time.Duration
-	// heardAt is when the last response came.
-	heardAt time.Time
+	// heardAt is when the last response came, and deafSince when the last one of an earlier stream did.
+	heardAt, deafSince time.Time
 }
 
 func newAttachment(g *Gateway) *attachment {
-	a := &attachment{Gateway: g, instance: rand.Uint64(), wake: make(chan struct{}, 1)}
+	a := &attachment{Gateway: g, instance: rand.Uint64(), wake: make(chan struct{}, 1), deafSince: g.began}
 	a.watches = newInterests(a.notify)
 	a.follows = newInterests(a.notify)
 	return a
@@ -109,8 +111,8 @@ func (a *attachment) Speak(ctx context.Context, send func(*pb.AttachRequest) err
 	a.mu.Lock()
 	a.next = &pb.AttachRequest{Gateway: a.options.Name, MaxDevices: uint32(a.options.MaxDevices), Instance: a.instance}
 	a.next.ListsFollows = a.routes.Load()
-	a.watches.restart(true)
-	a.follows.restart(a.routes.Load())
+	a.watches.restart(true, a.deafSince)
+	a.follows.restart(a.routes.Load(), a.deafSince)
 	for _, sessions := range a.users {
 		for _, s := range sessions {
 			a.tellSession(s, false)
@@ -143,8 +145,12 @@ func (a *attachment) takeRequest() *pb.AttachRequest {
 	request := a.next
 	a.next = &pb.AttachRequest{}
 	a.signalBytes = 0
-	request.Watches = a.watches.take(maxChanges)
-	request.Follows = a.follows.take(maxChanges)
+	var zero time.Time
+	if a.routes.Load() {
+		zero = a.began.Add(a.leaderZero)
+	}
+	request.Watches = a.watches.take(maxChanges, zero)
+	request.Follows = a.follows.take(maxChanges, zero)
 	if len(request.Sessions) > maxChanges || len(request.Answers) > 1 {
 		a.tell(func(rest *pb.AttachRequest) {
 			request.Sessions, rest.Sessions = splitAt(request.Sessions, maxChanges)
@@ -165,8 +171,8 @@ func (a *attachment) Detached(why error) {
 	wasAttached := a.next != nil
 	a.next = nil
 	a.routes.Store(false)
-	a.watches.restart(false)
-	a.follows.restart(false)
+	a.watches.restart(false, time.Time{})
+	a.follows.restart(false, time.Time{})
 	a.mu.Unlock()
 	a.metrics.attached.Set(0)
 	if wasAttached || a.ctx.Err() != nil {
@@ -187,6 +193,10 @@ func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 		response.Receipts = nil
 	}
 	a.mu.Lock()
+	if first && !a.heardAt.IsZero() {
+		a.deafSince = a.heardAt
+		a.breaks.Add(1)
+	}
 	// A session must never seem younger than it is, even if the leader's clock is slower: it would miss notices.
 	a.leaderZero += time.Since(a.heardAt) / clockTolerance
 	a.heardAt = time.Now()
@@ -205,10 +215,10 @@ func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 		a.routes.Store(response.GetRoutesSignals())
 	}
 	for _, signal := range response.GetSignals() {
-		a.hub.signal(signal, 0)
+		a.deliverSignal(signal, 0)
 	}
 	for _, passed := range response.GetReturned() {
-		a.hub.signal(passed.GetSignal(), passed.GetSession())
+		a.deliverSignal(passed.GetSignal(), passed.GetSession())
 	}
 	for _, eviction := range response.GetEvictions() {
 		a.evict(eviction)

@@ -141,6 +141,7 @@ type Gateway struct {
 	watched    map[string]*watched
 	// gathered has the receipts for the next tick, by timeline and reader.
 	gathered map[string]map[string]*pb.Receipt
+	openings map[string][]*opening
 	draining bool
 }
 
@@ -163,6 +164,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		watched: map[string]*watched{}, began: time.Now(), named: newNoticeQueue(), everybody: newNoticeQueue(),
 		trail:       trailReader{changed: make(chan struct{}, 1), removalsHeard: make(chan struct{})},
 		screens:     screens{byTimeline: map[tidemark.TimelineID]map[*subscription]struct{}{}},
+		openings:    map[string][]*opening{},
 		checks:      make(chan struct{}, maxChecks),
 		connections: overload.NewPool(int64(o.MaxConnections), overload.Caps{Network: int64(o.MaxPerAddress)}),
 	}

@@ -8,7 +8,6 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/api/relay"
-	pb "tidemark/rpc/tidemarkv1"
 )
 
 const (
@@ -219,22 +218,6 @@ func (s *shard) eachLive(id tidemark.TimelineID, visit func(*subscription)) {
 		for _, sub := range f.members {
 			visit(sub)
 		}
-	}
-}
-
-// signal sends a signal to the sessions that follow one of its timelines live, and have room. It leaves out the session
-// with the id from, which may be 0.
-func (h *hub) signal(signal *pb.SignalRequest, from uint64) {
-	for _, timeline := range signal.GetTimelines() {
-		var news *frame
-		h.eachLive(tidemark.TimelineID(timeline), func(sub *subscription) {
-			if news == nil {
-				news = signalFrame(sub.timeline, signal)
-			}
-			if sub.session.id != from {
-				sub.session.sendIfRoom(news)
-			}
-		})
 	}
 }
 

@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"sync"
+	"time"
 
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -15,7 +16,14 @@ type interests struct {
 	mu     sync.Mutex
 	counts map[string]int
 	// untold is nil while no leader listens. However fast devices change their minds, it has a timeline once.
-	untold map[string]struct{}
+	untold map[string]untold
+}
+
+// untold is a change of the interest in one timeline.
+type untold struct {
+	since time.Time
+	// known says that the leader knows of an earlier interest.
+	known bool
 }
 
 func newInterests(changed func()) *interests {
@@ -30,12 +38,12 @@ func (n *interests) add(timeline string, delta int) {
 	if n.counts[timeline] = before + delta; before+delta == 0 {
 		delete(n.counts, timeline)
 	}
-	switch _, undone := n.untold[timeline]; {
+	switch last, waits := n.untold[timeline]; {
 	case n.untold == nil || before != 0 && before+delta != 0:
-	case undone:
+	case waits && !last.known:
 		delete(n.untold, timeline)
-	default:
-		n.untold[timeline] = struct{}{}
+	default: // an interest that ends and begins again is told too, because the leader answers it with the presence
+		n.untold[timeline] = untold{since: time.Now(), known: waits || before != 0}
 		n.changed()
 	}
 }
@@ -53,29 +61,33 @@ func (n *interests) timelines() int {
 	return len(n.counts)
 }
 
-// restart makes all interests untold if a new leader listens, and otherwise stops keeping changes.
-func (n *interests) restart(listens bool) {
+// restart makes all interests untold since a time if a new leader listens, and otherwise stops keeping changes.
+func (n *interests) restart(listens bool, since time.Time) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.untold = nil; !listens {
 		return
 	}
-	n.untold = map[string]struct{}{}
+	n.untold = map[string]untold{}
 	for timeline := range n.counts {
-		n.untold[timeline] = struct{}{}
+		n.untold[timeline] = untold{since: since}
 	}
 }
 
-// take returns up to limit changes.
-func (n *interests) take(limit int) (changes []*pb.WatchChange) {
+// take returns up to limit changes. zero is that of the leader's clock, or is zero if the leader takes no times.
+func (n *interests) take(limit int, zero time.Time) (changes []*pb.WatchChange) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for timeline := range n.untold {
+	for timeline, last := range n.untold {
 		if len(changes) == limit {
 			n.changed()
 			break
 		}
-		changes = append(changes, &pb.WatchChange{Timeline: timeline, Ended: n.counts[timeline] == 0})
+		c := &pb.WatchChange{Timeline: timeline, Ended: n.counts[timeline] == 0}
+		if !c.Ended && !zero.IsZero() {
+			c.SinceMicros = new(last.since.Sub(zero).Microseconds())
+		}
+		changes = append(changes, c)
 		delete(n.untold, timeline)
 	}
 	return changes

@@ -112,6 +112,11 @@ func (s *session) act() (costs bool) {
 		return false
 	}
 	costs = s.retryWatchesSoon()
+	if len(s.staleScreens()) > 0 {
+		costs = true
+		s.retries.screens = true
+		s.startWorker()
+	}
 	switch {
 	case n.access:
 		costs = true

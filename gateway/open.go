@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	"tidemark"
@@ -27,6 +26,10 @@ var errTooManyOpen = fmt.Errorf("%w: a session has at most %d open conversations
 type screen struct {
 	// watched says that the gateway hears the receipts. It never changes.
 	watched bool
+	// shown is the log index up to which the answer had all marks, or 0. It never changes.
+	shown uint64
+	// breaks is that of the opening in which the marks were last read.
+	breaks uint64
 	// receipts says that the user may see the marks of others.
 	receipts bool
 	// signals says that the user may send some, for as long as session.doubted returns judgedAt.
@@ -72,7 +75,7 @@ func marksCall(timeline string) relay.Call {
 }
 
 // open does a request whose marksCall has ended, and fills in the answer. Only the worker calls it.
-func (s *session) open(asked *pb.Open, marks *readCall, answer *pb.GatewayFrame) error {
+func (s *session) open(asked *pb.Open, o *opening, marks *readCall, answer *pb.GatewayFrame) error {
 	g := s.gateway
 	sub, err := s.newSubscription(asked.GetFollow())
 	if len(asked.GetClose()) > maxOpen {
@@ -91,9 +94,16 @@ func (s *session) open(asked *pb.Open, marks *readCall, answer *pb.GatewayFrame)
 	s.askPermits(sub.timeline)
 	permit := s.permits.find(sub.timeline)
 	sub.screen = &screen{
-		watched:  g.mayWatchMore(1) && !strings.HasPrefix(string(sub.timeline), tidemark.PresencePrefix),
 		receipts: g.showsReceipts(&permit.Decision),
 		signals:  permit.Allowed().Has(tidemark.VerbAppend), judgedAt: s.permits.doubted,
+	}
+	if o != nil {
+		sub.screen.watched = true
+		sub.screen.breaks = o.breaks
+	}
+	page := marks.Reply.(*pb.ListCursorsResponse)
+	if page.GetNextPageToken() == "" {
+		sub.screen.shown = page.GetAppliedIndex()
 	}
 	opened := &pb.Opened{}
 	answer.Content = &pb.GatewayFrame_Opened{Opened: opened}
@@ -101,15 +111,22 @@ func (s *session) open(asked *pb.Open, marks *readCall, answer *pb.GatewayFrame)
 		s.send(s.endedFrame(string(sub.timeline), err))
 		return nil
 	}
-	page := marks.Reply.(*pb.ListCursorsResponse)
 	opened.NextPageToken = page.GetNextPageToken()
+	opened.Marks = marksOf(page)
+	if o != nil && o.breaks != g.attachment.breaks.Load() { // the notice of the break may have missed the screen
+		g.named.add([]*session{s}, false)
+	}
+	return err
+}
+
+func marksOf(page *pb.ListCursorsResponse) (marks []*pb.Receipt) {
 	for _, c := range page.GetCursors() {
-		opened.Marks = append(opened.Marks, &pb.Receipt{
+		marks = append(marks, &pb.Receipt{
 			Reader: c.GetReader(), DeliveredSeqId: c.GetDeliveredSeqId(), ReadSeqId: c.GetReadSeqId(),
 			FloorSeqId: c.GetFloorSeqId(),
 		})
 	}
-	return err
+	return marks
 }
 
 // screens are the open conversations of all sessions, also while they catch up. Its methods are safe for concurrent

@@ -70,9 +70,7 @@ func (g *Gateway) gather(receipt *pb.Receipt) {
 		byReader = map[string]*pb.Receipt{}
 		g.gathered[receipt.GetTimeline()] = byReader
 	}
-	if receipt.GetLogIndex() >= byReader[receipt.GetReader()].GetLogIndex() {
-		byReader[receipt.GetReader()] = receipt
-	}
+	keepNewer(byReader, receipt)
 }
 
 // sendGathered ends a tick. The watchers of a timeline and the sessions that have it open share its frames.
@@ -80,6 +78,11 @@ func (g *Gateway) sendGathered() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for timeline, byReader := range g.gathered {
+		for _, o := range g.openings[timeline] {
+			for _, receipt := range byReader {
+				keepNewer(o.byReader, receipt)
+			}
+		}
 		w, open := g.watched[timeline], g.screens.of(timeline)
 		for receipts := range slices.Chunk(slices.Collect(maps.Values(byReader)), frameReceipts) {
 			f := receiptsFrame(receipts)
@@ -105,9 +108,11 @@ func receiptsFrame(receipts []*pb.Receipt) *frame {
 // offerReceipts is for an open conversation. Its session has had the receipts of its own user already.
 func (sub *subscription) offerReceipts(f *frame) {
 	s, receipts := sub.session, f.content.GetReceipts().GetReceipts()
-	isOwn := func(receipt *pb.Receipt) bool { return tidemark.UserOf(receipt.GetReader()) == s.user }
-	if len(receipts) <= fewReceipts && slices.ContainsFunc(receipts, isOwn) {
-		if receipts = slices.DeleteFunc(slices.Clone(receipts), isOwn); len(receipts) == 0 {
+	isKnown := func(receipt *pb.Receipt) bool {
+		return tidemark.UserOf(receipt.GetReader()) == s.user || receipt.GetLogIndex() <= sub.screen.shown
+	}
+	if len(receipts) <= fewReceipts && slices.ContainsFunc(receipts, isKnown) {
+		if receipts = slices.DeleteFunc(slices.Clone(receipts), isKnown); len(receipts) == 0 {
 			return
 		}
 		f = receiptsFrame(receipts)

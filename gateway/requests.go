@@ -138,6 +138,7 @@ func (s *session) takeWork(mayWait bool) (next request, due retries, ok bool) {
 	due = s.retries
 	s.retries.access = false
 	s.retries.watches = false
+	s.retries.screens = false
 	return next, due, true
 }
 

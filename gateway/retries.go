@@ -17,6 +17,8 @@ const retryPause = 2 * time.Second
 type retries struct {
 	// access follows a change of grants, and watches one of dialogs, which may be a join.
 	access, watches bool
+	// screens asks for refreshScreens.
+	screens bool
 	// scheduled says that a timer will set watches. askedAt is when they were last asked about.
 	scheduled bool
 	askedAt   time.Time
@@ -24,7 +26,7 @@ type retries struct {
 
 // hasRetry is called with mu held.
 func (s *session) hasRetry() bool {
-	return (s.retries.access || s.retries.watches) && !s.checking && !s.closed
+	return (s.retries.access || s.retries.watches || s.retries.screens) && !s.checking && !s.closed
 }
 
 // retryWatchesSoon reports whether it has scheduled a retry. The caller holds mu.
@@ -60,6 +62,9 @@ func (s *session) retry(due retries) {
 		} else {
 			s.retryAfter(retryPause, func() { s.retries.access = true })
 		}
+	}
+	if due.screens && s.refreshScreens() != nil {
+		s.retryAfter(retryPause, func() { s.retries.screens = true })
 	}
 	if due.watches && s.retryWatches() != nil {
 		s.retryAfter(retryPause, func() { s.retries.watches = true })

@@ -1,6 +1,8 @@
 package gateway
 
 import (
+	"slices"
+
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -48,5 +50,36 @@ func (s *session) callSignal(r *pb.DeviceFrame) {
 	if c := s.screenFor(r.GetSignal()); c != nil {
 		c.signals = true
 		c.judgedAt = doubted
+	}
+}
+
+// deliverSignal sends a signal to the sessions that have one of its timelines open, or follow it live. It leaves out
+// the session with the id from, which may be 0.
+func (g *Gateway) deliverSignal(signal *pb.SignalRequest, from uint64) {
+	for _, timeline := range signal.GetTimelines() {
+		followers := g.screens.of(timeline)
+		g.hub.eachLive(tidemark.TimelineID(timeline), func(sub *subscription) {
+			if sub.screen == nil || !sub.screen.watched {
+				followers = append(followers, sub)
+			}
+		})
+		if len(followers) == 0 {
+			continue
+		}
+		news := signalFrame(tidemark.TimelineID(timeline), signal)
+		for _, sub := range followers {
+			if sub.session.id != from {
+				sub.offerSignal(news)
+			}
+		}
+	}
+}
+
+func (sub *subscription) offerSignal(f *frame) {
+	s := sub.session
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if slices.Contains(s.subscriptions, sub) && s.out.hasRoom() {
+		s.enqueue(f)
 	}
 }

@@ -33,6 +33,10 @@ type Board struct {
 	// leading is since when the node leads; zero if it does not.
 	leading time.Time
 	lines   map[*line]struct{}
+	// served counts the lines so far.
+	served   uint64
+	receipts recent[receipt]
+	signals  recent[*pb.SignalRequest]
 	// users has the sessions of each user, the oldest first.
 	users     map[string][]session
 	newsTimes newsTimes
@@ -55,6 +59,7 @@ func New(settleTime time.Duration) *Board {
 		settleTime: cmp.Or(settleTime, DefaultSettleTime), began: time.Now(),
 		lines: map[*line]struct{}{}, users: map[string][]session{}, answers: map[uint64]chan<- answer{},
 		desk: newsDesk{wake: make(chan struct{}, 1)}, newsTimes: newsTimes{seed: maphash.MakeSeed()},
+		receipts: recent[receipt]{life: receiptLife}, signals: recent[*pb.SignalRequest]{life: signalLife},
 	}
 }
 
@@ -83,33 +88,6 @@ func (b *Board) Signal(signal *pb.SignalRequest) (gateways uint32) {
 		}
 	}
 	return gateways
-}
-
-// Ack is how a cursor was moved.
-type Ack struct {
-	LogIndex uint64
-	// OfUser says that it concerns the other devices of the reader's user, and ByReader that the user has moved it.
-	OfUser, ByReader bool
-}
-
-// Acked passes a cursor to the gateways that watch its timeline, and to those of its user if it concerns them.
-func (b *Board) Acked(c *tidemark.Cursor, how Ack) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	own := b.users[tidemark.UserOf(string(c.Reader))]
-	for l := range b.lines {
-		_, wanted := l.watches[string(c.Timeline)]
-		if !wanted && !(how.OfUser && slices.ContainsFunc(own, func(s session) bool { return s.line == l })) {
-			continue
-		}
-		receipt := &pb.Receipt{
-			Timeline: string(c.Timeline), Reader: string(c.Reader), LogIndex: how.LogIndex, ByReader: how.ByReader,
-			DeliveredSeqId: uint64(c.Delivered), ReadSeqId: uint64(c.Read), FloorSeqId: uint64(c.Floor),
-		}
-		if l.reserve(proto.Size(receipt)) {
-			l.next.Receipts = append(l.next.Receipts, receipt)
-		}
-	}
 }
 
 // Presence says with how many devices users are online.

@@ -35,7 +35,7 @@ type Stream = grpc.BidiStreamingServer[pb.AttachRequest, pb.AttachResponse]
 // line is the stream of one gateway. Board.mu guards it.
 type line struct {
 	gateway              string
-	instance             uint64
+	number, instance     uint64
 	maxDevices, sessions int
 	// end ends the stream.
 	end     context.CancelCauseFunc
@@ -83,6 +83,8 @@ func (b *Board) Serve(ctx context.Context, stream Stream, has func(tidemark.Verb
 		wake: make(chan struct{}, 1), end: end, merged: map[string]struct{}{}, since: b.clock(),
 	}
 	b.mu.Lock()
+	b.served++
+	l.number = b.served
 	b.lines[l] = struct{}{}
 	b.mu.Unlock()
 	defer func() {
@@ -169,6 +171,8 @@ func (b *Board) take(l *line, request *pb.AttachRequest) error {
 		l.watch(c)
 	}
 	l.follow(request.GetFollows())
+	b.replayReceipts(l, request)
+	b.replaySignals(l, request.GetFollows())
 	for _, given := range request.GetAnswers() {
 		l.pace.answered(given.GetId())
 		select {

@@ -40,11 +40,13 @@ func (b *Board) route(from *line, signals []*pb.PassedSignal, has func(tidemark.
 	defer b.mu.Unlock()
 	for _, passed := range signals {
 		signal, size := passed.GetSignal(), proto.Size(passed)
+		k := b.signals.add(signal, size, b.clock())
+		k.lines = append(k.lines, from.number)
 		for l := range b.lines {
 			switch {
 			case l == from && passed.GetSession() != 0 && l.reserve(size):
 				l.next.Returned = append(l.next.Returned, passed)
-			case l != from && l.needsSignalsOf(signal.GetTimelines()[0]) && l.reserve(size):
+			case l.needsSignalsOf(signal.GetTimelines()[0]) && k.goesTo(l):
 				l.next.Signals = append(l.next.Signals, signal)
 			}
 		}

@@ -1,0 +1,59 @@
+package switchboard
+
+import (
+	"slices"
+	"strings"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Ack is how a cursor was moved.
+type Ack struct {
+	LogIndex uint64
+	// OfUser says that it concerns the other devices of the reader's user, and ByReader that the user has moved it.
+	OfUser, ByReader bool
+}
+
+// receipt is for the watchers of its timeline, and with ofUser for the devices of its user. All lines share it.
+type receipt struct {
+	*pb.Receipt
+	ofUser bool
+}
+
+// numberBytes is about what a receipt takes beside its names.
+const numberBytes = 24
+
+// Acked passes a cursor to the gateways that watch its timeline, and to those of its user if it concerns them.
+func (b *Board) Acked(c *tidemark.Cursor, how Ack) {
+	b.pass(receipt{Receipt: receiptOf(c, how), ofUser: how.OfUser})
+}
+
+// receiptOf copies the names, which would keep their whole log entry in memory.
+func receiptOf(c *tidemark.Cursor, how Ack) *pb.Receipt {
+	return &pb.Receipt{
+		Timeline: strings.Clone(string(c.Timeline)), Reader: strings.Clone(string(c.Reader)),
+		DeliveredSeqId: uint64(c.Delivered), ReadSeqId: uint64(c.Read), FloorSeqId: uint64(c.Floor),
+		LogIndex: how.LogIndex, ByReader: how.ByReader,
+	}
+}
+
+func (b *Board) pass(r receipt) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	k := b.receipts.add(r, len(r.GetTimeline())+len(r.GetReader())+numberBytes, b.clock())
+	own := b.users[tidemark.UserOf(r.GetReader())]
+	for l := range b.lines {
+		if _, watched := l.watches[r.GetTimeline()]; watched || r.ofUser && slices.ContainsFunc(own, l.holds) {
+			l.addReceipt(k)
+		}
+	}
+}
+
+func (l *line) holds(s session) bool { return s.line == l }
+
+func (l *line) addReceipt(k *kept[receipt]) {
+	if k.goesTo(l) {
+		l.next.Receipts = append(l.next.Receipts, k.item.Receipt)
+	}
+}
