@@ -57,7 +57,7 @@ type TagOptions struct {
 	WithSummaries, WithPreviousDigests bool
 	// User is whose reactions and read marks the summaries have. It may be empty.
 	User Principal
-	// WithoutExpired leaves out the messages whose timers have run out, and their revision entries. The root of a
-	// thread that still has replies stays.
+	// WithoutExpired leaves out the messages whose timers have run out, and the entries of their expiry. The root of
+	// a thread that still has replies stays.
 	WithoutExpired bool
 }

@@ -78,6 +78,12 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 	default:
 		v.err, err = tags.judgeAppend()
 	}
+	if v.err == nil && err == nil {
+		v.err, err = blocking{t}.judgeText(head, &a.Draft)
+	}
+	if v.err == nil {
+		v.err = timing{t}.judge(&a.Draft)
+	}
 	return v, err
 }
 
@@ -136,6 +142,9 @@ func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *ver
 	}
 	message := tidemark.Message{Draft: *d, SeqID: head.Last + 1, ServerTime: max(t.time, head.LastTime)}
 	message.Silent = t.isSilent(d)
+	if err := (timing{t}).fix(head.Number, &message); err != nil {
+		return AppendResult{}, err
+	}
 	t.plantedServerTime(head, &message)
 	message.Digest = tidemark.NextDigest(head.Digest, message.SeqID, message.ServerTime, d.ID, v.content)
 	t.batch.PutMessage(head.Number, &message, v.content)

@@ -257,6 +257,10 @@ func (t *transition) apply(c *command) (any, error) {
 		return boxed(importing{t}.importHistory(&c.imp))
 	case kindRevise:
 		return boxed(t.revise(&c.revise))
+	case kindExpire:
+		return NoopResult{}, timing{t}.expire(c.expire)
+	case kindUpdateBlocks:
+		return boxed(blocking{t}.update(c.updateBlocks))
 	case kindTrimChanges:
 		return boxed(t.trimChanges(&c.trimChanges))
 	case kindDeleteCursors:

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"tidemark"
@@ -36,20 +37,47 @@ func (t *transition) updateTimeline(c *UpdateTimeline) (UpdateTimelineResult, er
 	if named && refusal != nil {
 		return UpdateTimelineResult{Err: refusal}, nil
 	}
+	timer, namesTimer, refusal := c.Timer()
+	namesTimer = namesTimer && t.batch.Level() >= LevelTerms
+	if namesTimer && refusal != nil {
+		return UpdateTimelineResult{Err: refusal}, nil
+	}
 	if !exists {
 		head = t.batch.CreateTimeline(c.Timeline, t.time)
 	}
 	if named {
-		if err := t.batch.SetLifetime(&head, lifetime); err != nil {
-			return UpdateTimelineResult{}, err
-		}
+		err = t.setLifetime(&head, lifetime)
 	}
-	if !slices.Equal(before, after) {
+	if err == nil && namesTimer {
+		err = t.batch.Timers().Set(head.Number, timer)
+	}
+	if err == nil && !slices.Equal(before, after) {
 		if err = t.batch.SetAttributes(head.Number, after); err == nil {
 			err = t.batch.Dialogs().Touch(head.Timeline)
 		}
 	}
 	return UpdateTimelineResult{Head: head, Attributes: after}, err
+}
+
+// setLifetime also tells the former participants, whose devices get no dialog and no trim any more.
+func (t *transition) setLifetime(head *tidemark.Head, lifetime time.Duration) error {
+	before, err := t.batch.Lifetime(head.Number)
+	if err == nil {
+		err = t.batch.SetLifetime(head, lifetime)
+	}
+	if err != nil || lifetime == before || t.batch.Level() < LevelTerms {
+		return err
+	}
+	formers, err := t.formerUsers(head)
+	for i := 0; i < len(formers) && err == nil; i++ {
+		former := tidemark.Participant{Timeline: head.Timeline, User: formers[i].User}
+		err = t.tell(&former, tidemark.EventRetention, lifetimeNews(lifetime))
+	}
+	return err
+}
+
+func lifetimeNews(lifetime time.Duration) tidemark.Attribute {
+	return tidemark.Attribute{Key: "lifetime", Value: strconv.FormatInt(int64(lifetime/time.Second), 10)}
 }
 
 // Apply parses lifetimes with the root package, so this limit must stay as it is until a new feature level.
@@ -58,16 +86,30 @@ const _ = uint(-(tidemark.MaxLifetime ^ 100*365*24*time.Hour))
 // Lifetime reports whether the command sets or removes tidemark.LifetimeAttribute, and returns the new lifetime, which
 // is 0 for a removal. The error is an *InvalidError.
 func (u *UpdateTimeline) Lifetime() (lifetime time.Duration, named bool, err error) {
-	const key = tidemark.LifetimeAttribute
+	return u.duration(tidemark.LifetimeAttribute, tidemark.ParseLifetime)
+}
+
+// Timer is Lifetime for tidemark.TimerAttribute.
+func (u *UpdateTimeline) Timer() (timer time.Duration, named bool, err error) {
+	return u.duration(tidemark.TimerAttribute, tidemark.ParseTimer)
+}
+
+func (u *UpdateTimeline) duration(
+	key string, parse func(field, value string) (time.Duration, error),
+) (value time.Duration, named bool, err error) {
 	if !slices.ContainsFunc(u.Set, func(a tidemark.Attribute) bool { return a.Key == key }) {
 		return 0, slices.Contains(u.Remove, key), nil
 	}
 	if !u.Timeline.HasDialogs() {
-		return 0, true, tidemark.Invalid("set", `has %s, which is for conversations: the timeline must not begin `+
-			`with %q, %q or "_"`, key, tidemark.InboxPrefix, tidemark.SettingsPrefix)
+		return 0, true, errNoConversation("set", "has "+key)
 	}
-	lifetime, err = tidemark.ParseLifetime("set", u.Set.Value(key))
-	return lifetime, true, err
+	value, err = parse("set", u.Set.Value(key))
+	return value, true, err
+}
+
+func errNoConversation(field, what string) error {
+	return tidemark.Invalid(field, `%s, which is for conversations: the timeline must not begin with %q, %q or "_"`,
+		what, tidemark.InboxPrefix, tidemark.SettingsPrefix)
 }
 
 // merge returns the attributes after an update, ordered by key.

@@ -291,6 +291,9 @@ type ImportItem struct {
 	// lacks the revision's content because it is no longer known. Gone is ignored. Of a compacted
 	// entry only ServerTime and Digest are known: Compacted is set, and all other fields are zero.
 	Revises *tidemark.Revises
+	// ExpiresAt and Thread are those of tidemark.Message. They need LevelTerms, as Expired does.
+	ExpiresAt tidemark.Time
+	Thread    tidemark.SeqID
 }
 
 // ImportResult is the outcome of an Import.

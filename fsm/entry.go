@@ -151,7 +151,7 @@ func Grows(command []byte) bool {
 	switch kind {
 	case kindAck, kindAcks, kindNoop, kindRaiseLevel, kindTrim, kindDelete, kindSetPolicy,
 		kindTrimChanges, kindNameCluster, kindDeleteCursors, kindTidy, kindSettle, kindChangeAccess,
-		kindArchive, kindTendArchive, kindCleanUp, kindEraseUser, kindRecordErasure:
+		kindArchive, kindTendArchive, kindCleanUp, kindEraseUser, kindRecordErasure, kindExpire:
 		return false
 	case kindAct:
 		return actGrows(command)

@@ -12,6 +12,9 @@ func (t *transition) fanOutOf(a *Append) (fanOut tidemark.FanOut, err error) {
 	if fanOut = a.FanOut; !fanOut.Recipients {
 		fanOut.Recipients, err = t.batch.Dialogs().AlwaysFansOut(a.Draft.Timeline)
 	}
+	if err == nil {
+		fanOut.Inboxes, err = blocking{t}.open(fanOut.Inboxes, a.Draft.Sender)
+	}
 	return fanOut, err
 }
 

@@ -45,6 +45,8 @@ const (
 	kindTendUsers     = 30
 	kindCountErased   = 31
 	kindAcks          = 32
+	kindExpire        = 33
+	kindUpdateBlocks  = 34
 )
 
 // kindNames has the name of each kind, for errors.
@@ -80,6 +82,8 @@ var kindNames = [...]string{
 	kindTendUsers:     "tend_users",
 	kindCountErased:   "count_erased",
 	kindAcks:          "acks",
+	kindExpire:        "expire",
+	kindUpdateBlocks:  "update_blocks",
 }
 
 // Encode returns the command for AppendEntry, as do the methods below.
@@ -152,6 +156,8 @@ type command struct {
 	tendUsers     *TendUsers
 	countErased   *CountErased
 	acks          *Acks
+	expire        *Expire
+	updateBlocks  *UpdateBlocks
 }
 
 func (cmd *command) fields(c *coder.Coder) {
@@ -214,6 +220,10 @@ func (cmd *command) fields(c *coder.Coder) {
 		allocated(&cmd.recordErasure).fields(c)
 	case kindTendUsers:
 		coder.Number(c, 1, &allocated(&cmd.tendUsers).ForgetBefore)
+	case kindExpire:
+		allocated(&cmd.expire).fields(c)
+	case kindUpdateBlocks:
+		allocated(&cmd.updateBlocks).fields(c)
 	case kindCountErased:
 		allocated(&cmd.countErased).fields(c)
 	}
@@ -242,6 +252,8 @@ func (a *Append) fields(c *coder.Coder) {
 	coder.Flag(c, 11, &a.AdvanceSender)
 	coder.Flag(c, 12, &a.Participant)
 	coder.Flag(c, 13, &a.BoundCursors)
+	timerFields(c, &d.Timer)
+	coder.Flag(c, 16, &a.OwnLine)
 }
 
 func attributes(c *coder.Coder, n protowire.Number, values *tidemark.Attributes) {
@@ -330,6 +342,7 @@ func (i *ImportItem) fields(c *coder.Coder) {
 		coder.Instant(c, 2, &r.Time, 0)
 		coder.Flag(c, 3, &r.Redacted)
 		coder.Hash(c, 4, r.Original[:])
+		coder.Flag(c, 5, &r.Expired)
 	}
 	for r := range coder.Message(c, 5, "import_revises", &i.Revises) {
 		coder.Number(c, 1, &r.SeqID)
@@ -338,7 +351,10 @@ func (i *ImportItem) fields(c *coder.Coder) {
 		coder.Hash(c, 4, r.Content[:])
 		coder.Flag(c, 5, &r.Superseded)
 		coder.Flag(c, 6, &r.Compacted)
+		coder.Flag(c, 7, &r.Expired)
 	}
+	coder.Number(c, 6, &i.ExpiresAt)
+	coder.Number(c, 7, &i.Thread)
 }
 
 func (r *Revise) fields(c *coder.Coder) {
@@ -347,7 +363,7 @@ func (r *Revise) fields(c *coder.Coder) {
 	}
 	a := draftField(c, &r.Draft)
 	if a.Expected != nil || !a.FanOut.None() || a.AdvanceSender || a.Participant || a.BoundCursors ||
-		a.Draft.ClientTime != tidemark.NoTime {
+		a.OwnLine || a.Draft.ClientTime != tidemark.NoTime {
 		c.Fail(fmt.Errorf("%w: revise has a draft with more than its content", tidemark.ErrCorrupt))
 	}
 	coder.Number(c, 2, &r.SeqID)
@@ -359,6 +375,7 @@ func (r *Revise) fields(c *coder.Coder) {
 // draftField is field 1, an Append that stands for its draft. It returns the Append.
 func draftField(c *coder.Coder, d *tidemark.Draft) (a Append) {
 	a.Draft = *d
+	a.Draft.Timer = tidemark.Timer{} // only an append has one
 	always := &a
 	for range coder.Message(c, 1, "append", &always) {
 		a.fields(c)

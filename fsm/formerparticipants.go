@@ -87,9 +87,17 @@ func (t *transition) formerUsers(head *tidemark.Head) (users []tidemark.Particip
 // tellRemoval tells a user of its removal, and keeps what later redactions need to reach it. The event says which
 // redactions the inbox lacks, so that the user's devices can drop the messages instead.
 func (t *transition) tellRemoval(head *tidemark.Head, edit *participantEdit) error {
+	lifetime, err := t.batch.Lifetime(head.Number)
+	if err != nil {
+		return err
+	}
+	var more []tidemark.Attribute
+	if lifetime != 0 && t.batch.Level() >= LevelTerms {
+		more = append(more, lifetimeNews(lifetime))
+	}
 	first := max(edit.before.First, head.First)
 	if t.batch.Level() < LevelRecallReach || first > head.Last {
-		return t.tell(&edit.after, tidemark.EventRemoved)
+		return t.tell(&edit.after, tidemark.EventRemoved, more...)
 	}
 	if err := t.forgetOldestFormer(head); err != nil {
 		return err
@@ -99,13 +107,13 @@ func (t *transition) tellRemoval(head *tidemark.Head, edit *participantEdit) err
 		return err
 	}
 	if reach.Formers >= rule15Formers {
-		return t.tell(&edit.after, tidemark.EventRemoved, tidemark.Attribute{Key: "recalls", Value: "none"})
+		more = append(more, tidemark.Attribute{Key: "recalls", Value: "none"})
+		return t.tell(&edit.after, tidemark.EventRemoved, more...)
 	}
-	var lacks []tidemark.Attribute
 	if reach.Unsent > first {
-		lacks = append(lacks, tidemark.Attribute{Key: "missed_seq_id", Value: reach.Unsent.String()})
+		more = append(more, tidemark.Attribute{Key: "missed_seq_id", Value: reach.Unsent.String()})
 	}
-	if err := t.tell(&edit.after, tidemark.EventRemoved, lacks...); err != nil {
+	if err := t.tell(&edit.after, tidemark.EventRemoved, more...); err != nil {
 		return err
 	}
 	inbox, _, err := t.batch.Head(tidemark.InboxOf(edit.after.User))

@@ -128,6 +128,9 @@ func (t importing) judgeImport(
 		return false, businessError{err}
 	}
 	message := item.message(seq)
+	if err := t.checkTerms(item, at, &message.Message); err != nil {
+		return false, businessError{err}
+	}
 	if chain.exists {
 		if held, err := t.holds(item, at, &message, head); held || err != nil {
 			return held, err
@@ -299,6 +302,9 @@ func (t importing) writeImport(c *Import, chain *importChain, first tidemark.Tim
 		if err := t.batch.PutRedacted(head.Number, message.SeqID, pebblestore.CountedUser(message)); err != nil {
 			return err
 		}
+	}
+	if err := t.batch.Timers().Imported(head.Number, t.time); err != nil {
+		return err
 	}
 	return t.batch.Dialogs().Touch(c.Timeline)
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/pebblestore"
 )
 
 // An export has each message with its newest revision. The entry of that revision, which proves the
@@ -21,6 +22,7 @@ import (
 // message returns the item as it is stored. Only a compacted entry has its digest yet.
 func (item *ImportItem) message(seq tidemark.SeqID) importedMessage {
 	m := importedMessage{Message: tidemark.Message{Draft: item.Draft, SeqID: seq, ServerTime: item.ServerTime}}
+	m.ExpiresAt, m.Thread = item.ExpiresAt, item.Thread
 	d := &item.Draft
 	switch {
 	case item.Revises != nil && item.Revises.Compacted:
@@ -69,6 +71,10 @@ func (t importing) importRevision(
 	if target.Revises != nil {
 		return businessError{tidemark.Invalid(at.field("revises.seq_id"), "is %d, which is a revision entry", seq)}
 	}
+	if len(target.Attributes) > 0 {
+		target.Thread = pebblestore.TaggedThread(target)
+	}
+	t.passTerms(target, entry)
 	size := target.Size()
 	changed, err := item.revise(at, entry, target)
 	if err != nil || !changed {
@@ -133,6 +139,7 @@ func (item *ImportItem) revise(at itemIndex, entry, target *tidemark.Message) (c
 	}
 	target.Revision = &tidemark.Revision{
 		Number: r.Number, Time: entry.ServerTime, SeqID: entry.SeqID, Redacted: r.Redacted, Original: before.Original,
+		Expired: r.Expired || before.Expired,
 	}
 	return true, nil
 }

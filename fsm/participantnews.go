@@ -11,8 +11,7 @@ import (
 // A change of participants is told in two places. The user's inbox tells its devices, in order with its messages,
 // however long they are offline. The removal trail tells gateways, before any message that follows the change.
 
-// tell appends a message of tidemark.ParticipationType to the inbox of a user. The keys of more must keep the
-// attributes sorted.
+// tell appends a message of tidemark.ParticipationType to the inbox of a user.
 func (t *transition) tell(p *tidemark.Participant, event string, more ...tidemark.Attribute) error {
 	attributes := append(tidemark.Attributes{{Key: "event", Value: event}}, more...)
 	if p.Role != 0 {
@@ -23,6 +22,7 @@ func (t *transition) tell(p *tidemark.Participant, event string, more ...tidemar
 	attributes = append(attributes,
 		tidemark.Attribute{Key: tidemark.SilentAttribute},
 		tidemark.Attribute{Key: "timeline", Value: string(p.Timeline)})
+	slices.SortFunc(attributes, func(a, b tidemark.Attribute) int { return strings.Compare(a.Key, b.Key) })
 	t.delivered += 2 // the message and the participant's records
 	return t.appendNews(&tidemark.Draft{
 		Timeline: tidemark.InboxOf(p.User), Type: tidemark.ParticipationType, Attributes: attributes,
@@ -36,17 +36,25 @@ func (t *transition) appendNews(d *tidemark.Draft) error {
 		return err
 	}
 	d.ClientTime = tidemark.NoTime
-	// The ids of a timeline rise, which spares the lookup. Somebody who may append there can have taken one.
-	for n, taken := head.Last, true; taken; n++ {
-		d.ID = tidemark.MessageID(fmt.Sprintf("~%011x.%x", t.index, uint64(n)))
-		if taken = exists; exists {
-			if _, taken, err = t.batch.Lookup(head.Number, d.ID); err != nil {
-				return err
-			}
-		}
+	if d.ID, err = t.freeID(&head, exists); err != nil {
+		return err
 	}
 	_, err = t.execute(&Append{Draft: *d}, &head, exists, &verdict{content: d.Hash(tidemark.HashPayload(d.Payload))})
 	return err
+}
+
+// freeID returns a message id for an entry that the cluster writes by itself. The ids of a timeline rise, which spares
+// the lookup. Somebody who may append there can have taken one.
+func (t *transition) freeID(head *tidemark.Head, exists bool) (tidemark.MessageID, error) {
+	for n := head.Last; ; n++ {
+		id := tidemark.MessageID(fmt.Sprintf("~%011x.%x", t.index, uint64(n)))
+		if !exists {
+			return id, nil
+		}
+		if _, taken, err := t.batch.Lookup(head.Number, id); err != nil || !taken {
+			return id, err
+		}
+	}
 }
 
 // recordRemovals adds users to the removal trail who have left a timeline, or have got more of its history.

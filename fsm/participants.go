@@ -134,6 +134,9 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 	if err := t.planEdits(c, &p); err != nil {
 		return p, err
 	}
+	if err := (blocking{t}).judgeJoins(c, &p); err != nil {
+		return p, err
+	}
 	switch {
 	case p.after.AlwaysFanOut && p.after.WithoutFanOut:
 		return p, businessError{tidemark.Invalid("always_fan_out", "needs fan_out: turn both off, or fan_out on")}

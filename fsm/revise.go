@@ -60,12 +60,25 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 		return ReviseResult{}, err
 	}
 	if !c.Redact {
-		tags := tagging{t, *head, c.Draft, reviser.Role, reviser.First}
-		if refusal, err := tags.judgeEdit(&target); refusal != nil || err != nil {
+		if refusal, err := t.prepareEdit(c, head, &target, &reviser); refusal != nil || err != nil {
 			return ReviseResult{Err: refusal}, err
 		}
 	}
-	return t.execRevise(c, head, &target, request)
+	return t.execRevise(c, head, &target, request, false)
+}
+
+// prepareEdit judges the new content of a message, and completes it.
+func (t *transition) prepareEdit(
+	c *Revise, head *tidemark.Head, target *tidemark.Message, reviser *tidemark.Participant,
+) (refusal, err error) {
+	tags := tagging{t, *head, c.Draft, reviser.Role, reviser.First}
+	if refusal, err = tags.judgeEdit(target); refusal != nil || err != nil {
+		return refusal, err
+	}
+	if refusal = t.keepThread(&c.Draft, target); refusal != nil {
+		return refusal, nil
+	}
+	return blocking{t}.judgeText(head, &c.Draft)
 }
 
 // revisionConflict is conflict for the message id of a revision.
@@ -137,10 +150,10 @@ func (t *transition) revisable(
 // execRevise writes the revision. The order matters: the revision entry has the hash of the
 // message's new content, and the inboxes get references to the entry.
 func (t *transition) execRevise(
-	c *Revise, head *tidemark.Head, target *tidemark.Message, request tidemark.ContentHash,
+	c *Revise, head *tidemark.Head, target *tidemark.Message, request tidemark.ContentHash, expired bool,
 ) (ReviseResult, error) {
 	revision := &tidemark.Revision{
-		Number: 1, SeqID: head.Last + 1, Time: max(t.time, head.LastTime), Redacted: c.Redact,
+		Number: 1, SeqID: head.Last + 1, Time: max(t.time, head.LastTime), Redacted: c.Redact, Expired: expired,
 	}
 	if before := target.Revision; before != nil {
 		revision.Number, revision.Original = before.Number+1, before.Original
@@ -154,7 +167,6 @@ func (t *transition) execRevise(
 	target.Type, target.Attributes, target.Payload = c.Draft.Type, c.Draft.Attributes, c.Draft.Payload
 	target.Revision = revision
 	head.Bytes += uint64(target.Size())
-	t.batch.ReplaceMessage(head.Number, target)
 
 	entry := &tidemark.Message{
 		Draft: tidemark.Draft{
@@ -164,6 +176,9 @@ func (t *transition) execRevise(
 		ServerTime: revision.Time,
 		Revises:    &tidemark.Revises{SeqID: target.SeqID, Number: revision.Number, Redacted: c.Redact},
 	}
+	entry.Revises.Expired = expired
+	t.passTerms(target, entry)
+	t.batch.ReplaceMessage(head.Number, target)
 	if !c.Redact {
 		entry.Revises.Content = target.Hash(tidemark.HashPayload(target.Payload))
 	}

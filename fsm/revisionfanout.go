@@ -100,7 +100,7 @@ func (t *transition) holders(list []pebblestore.Delivery) ([]holder, error) {
 
 // revisionTargets returns the inboxes that get a revision, ordered by name:
 //
-//   - those that the append listed;
+//   - those that the append listed, unless their user has blocked the sender of an edit;
 //   - the present recipient set, if the message went to the set or the timeline has participants. That leaves out
 //     the participants who joined after the message and may not see it;
 //   - for a redaction, also all others that have the message, and those of all who could read it as participants.
@@ -134,7 +134,15 @@ func (t *transition) revisionTargets(
 	for i := range holders {
 		h := &holders[i]
 		_, inSet := slices.BinarySearch(set.Inboxes, h.inbox)
-		if r.Redacted || h.WasListed(set.Version) || inSet && !late[h.inbox] {
+		listed := h.WasListed(set.Version)
+		if listed && !r.Redacted {
+			closed, err := blocking{t}.closes(h.inbox, entry.Sender)
+			if err != nil {
+				return nil, err
+			}
+			listed = !closed
+		}
+		if r.Redacted || listed || inSet && !late[h.inbox] {
 			targets = append(targets, h.inbox)
 		}
 	}

@@ -128,6 +128,9 @@ func (t *transition) eraseUser(c *EraseUser) (ErasureResult, error) {
 	} else {
 		job.Again = true
 	}
+	if err := t.batch.Blocks().Erase(c.User); err != nil {
+		return ErasureResult{}, err
+	}
 	job.Outage = "" // the caller must not take an old error for the outcome of this attempt
 	return ErasureResult{Job: *job}, t.batch.PutErasure(c.User, job)
 }
@@ -169,6 +172,9 @@ func (t *transition) recordErasure(c *RecordErasure) (ErasureResult, error) {
 		job.Rewind()
 	}
 	if job.Phase == erasure.Done {
+		if err := t.batch.Blocks().Erase(c.User); err != nil { // a device may have added some meanwhile
+			return ErasureResult{}, err
+		}
 		job.Ended = max(t.time, job.Started)
 		job.User = ""
 		job.Actor = ""

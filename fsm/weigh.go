@@ -35,6 +35,12 @@ func (s scale) weigh(c *command) (raftlog.Load, error) {
 		return s.batch(&c.batch)
 	case kindRevise:
 		return s.revise(&c.revise)
+	case kindExpire:
+		return s.revise(c.expire.redaction())
+	case kindUpdate:
+		return s.update(&c.updateTimeline)
+	case kindUpdateBlocks: // it writes the whole set again
+		return raftlog.Load{Weight: 1 + dialogWrites, Timeline: tidemark.TimelineID(c.updateBlocks.User)}, nil
 	case kindTrim:
 		return s.trim(&c.trim)
 	case kindSetRecipients:
@@ -71,7 +77,7 @@ func (s scale) weigh(c *command) (raftlog.Load, error) {
 // ownWeight weighs a command that shows its work without a look into the store. It returns 0 for any other.
 func ownWeight(c *command) int {
 	switch c.kind {
-	case kindNoop, kindRaiseLevel, kindNameCluster, kindUpdate, kindSetPolicy, kindTrimChanges, kindSettle,
+	case kindNoop, kindRaiseLevel, kindNameCluster, kindSetPolicy, kindTrimChanges, kindSettle,
 		kindChangeAccess, kindEraseUser, kindRecordErasure:
 		return 1
 	case kindDeleteCursors:
@@ -141,6 +147,15 @@ func (s scale) revise(c *Revise) (raftlog.Load, error) {
 		load.Undoes = 2
 	}
 	return load, err
+}
+
+// update tells former participants of a new lifetime. Any participant may become one meanwhile.
+func (s scale) update(c *UpdateTimeline) (raftlog.Load, error) {
+	if _, named, _ := c.Lifetime(); !named {
+		return raftlog.Load{Weight: 1}, nil
+	}
+	e, err := s.machine.store.Extent(c.Timeline, 0, 0, 0)
+	return raftlog.Load{Weight: 1 + 2*min(e.Formers+e.Participants, rule15Formers), Timeline: c.Timeline, Reach: 2}, err
 }
 
 // trim counts all entries before First, since other trims may take the oldest ones meanwhile.

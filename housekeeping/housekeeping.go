@@ -93,6 +93,7 @@ type wholeStore interface {
 	searchStore
 	dialogStore
 	expiryStore
+	timerStore
 	userStore
 }
 
@@ -111,6 +112,7 @@ type Keeper struct {
 	runner    *jobs.Runner
 	erasures  *userEraser
 	expiry    *jobs.Worker
+	timers    *jobs.Worker
 	search    *jobs.Worker
 	cleaner   *cleaner
 	retention *retention
@@ -159,6 +161,7 @@ func (k *Keeper) addJobs() {
 	k.erasures = k.addUserEraser()
 	k.runner.Add(k.muteJob())
 	k.expiry = k.addExpirer()
+	k.timers = k.addTimerRunner()
 	k.runner.Add(k.feedJob())
 	k.cleaner = k.addCleaner()
 	// Policies count the references that are not marked yet as messages, so retention follows the clean-up.

@@ -241,8 +241,11 @@ func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.
 	if err == nil {
 		err = b.raiseCeiling(number, m)
 	}
-	if err == nil && m.Revises == nil {
+	if err == nil {
 		err = b.Tags().appended(number, m)
+	}
+	if err == nil {
+		err = b.Timers().appended(number, m)
 	}
 	if err != nil {
 		b.fail(err)

@@ -61,6 +61,7 @@ type CheckReport struct {
 //     reader's index, which has no others;
 //   - what the index of tags has of a message agrees with it, and the counts of blocks and reactions with the index;
 //   - each lifetime is that of its timeline's attribute, and is queued no later than the oldest entry expires;
+//   - each message that will expire is listed, its timeline is queued by the first one, and blocks are well formed;
 //   - the index of users has each sender and each user's inbox in a recipient set, but for older timelines that it has
 //     not reached yet, and nothing of a deleted timeline; each job that erases a user is in their queue.
 //
@@ -133,7 +134,7 @@ func (c *checker) run(s *Store) (err error) {
 	for _, step := range []func() error{
 		c.checkSingles, c.checkTimelines, c.checkHeads, c.checkReaders, c.checkDescriptions, c.checkChanges,
 		c.checkAccess, c.checkParticipations, c.checkGarbage, c.checkJournals, c.checkUsers, c.checkErasures,
-		c.checkLifetimes,
+		c.checkLifetimes, c.checkTimers, c.checkBlocks,
 	} {
 		if err := step(); err != nil {
 			return err

@@ -55,7 +55,7 @@ func (c *checker) checkLifetime(key []byte) (r lifetimeRecord, err error) {
 	case due == 0:
 		return r, nil
 	}
-	_, found, err := c.look.find(appendExpiryKey(nil, query.Expiry{Due: r.due, Number: number}))
+	_, found, err := c.look.find(expiryKey(tableExpiry, query.Expiry{Due: r.due, Number: number}))
 	if err == nil && !found {
 		err = damaged(key, "is not in the queue of expiries")
 	}

@@ -97,6 +97,12 @@ func (c *tagCheck) content(key []byte, entry *tagged) error {
 	if err != nil {
 		return err
 	}
+	if m.Revises != nil && m.Revises.Compacted { // it has lost its terms, and keeps its place
+		return nil
+	}
+	if place, has := placeOf(&m); has && place.tagClass == entry.tagClass && slices.Equal(place.names, entry.names) {
+		return nil
+	}
 	tags, _ := m.Tags()
 	var names []tagName
 	if entry.target == tags.Reaction.Target {

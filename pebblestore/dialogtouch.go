@@ -81,12 +81,17 @@ func (d DialogBatch) conversationOf(row *headRow) (tidemark.Conversation, error)
 
 // AlwaysFansOut reports whether a timeline has that setting.
 func (d DialogBatch) AlwaysFansOut(id tidemark.TimelineID) (bool, error) {
+	c, err := d.Conversation(id)
+	return c.AlwaysFanOut, err
+}
+
+// Conversation returns that of a timeline, if it has changed since DialogLevel. It reads nothing for any other.
+func (d DialogBatch) Conversation(id tidemark.TimelineID) (tidemark.Conversation, error) {
 	row, err := d.batch.headRow(id)
 	if err != nil {
-		return false, err
+		return tidemark.Conversation{}, err
 	}
-	c, err := d.conversationOf(row)
-	return c.AlwaysFanOut, err
+	return d.conversationOf(row)
 }
 
 // AlwaysFansOut reports whether a timeline has that setting. It reads nothing in a cluster that never used it.

@@ -32,8 +32,10 @@ func (e *expiredContent) withhold(m *tidemark.Message, number uint64, s *sources
 	if m.Source != nil || m.Revises != nil {
 		from = s.origin
 	}
-	if expired, err := e.hasExpired(from, &s.view.rows); err != nil || !expired {
-		return err
+	if m.ExpiresAt == 0 || m.ExpiresAt > e.Now {
+		if expired, err := e.hasExpired(from, &s.view.rows); err != nil || !expired {
+			return err
+		}
 	}
 	if !e.Accepted {
 		return &tidemark.TimelineError{Timeline: m.Timeline, Err: tidemark.ErrWithheld}

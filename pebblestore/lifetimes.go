@@ -23,8 +23,23 @@ type lifetimeRecord struct {
 	due tidemark.Time
 }
 
-func appendExpiryKey(b []byte, e query.Expiry) []byte {
-	return binary.BigEndian.AppendUint64(appendTime(append(b, tableExpiry), e.Due), e.Number)
+// expiryKey is for the queue of lifetimes, and for that of timers.
+func expiryKey(table byte, e query.Expiry) []byte {
+	return binary.BigEndian.AppendUint64(appendTime(append(make([]byte, 0, 1+8+8), table), e.Due), e.Number)
+}
+
+// moveInQueue gives a timeline another time in one of those queues. It is not there with the time 0.
+func (b *Batch) moveInQueue(table byte, number uint64, from, to tidemark.Time) {
+	if from == to {
+		return
+	}
+	b.changesUpkeep = true
+	if from != 0 {
+		b.engine.Delete(expiryKey(table, query.Expiry{Due: from, Number: number}))
+	}
+	if to != 0 {
+		b.enqueue(1, expiryKey(table, query.Expiry{Due: to, Number: number}), nil)
+	}
 }
 
 func decodeExpiry(key, value []byte) (query.Expiry, error) {
@@ -62,6 +77,15 @@ func (v *rows) firstExpiry(h *tidemark.Head, lifetime time.Duration) (_ tidemark
 		})
 	}
 	return max(later(oldest, lifetime), 1), err // imports have times before 1970, which would sort last
+}
+
+// Lifetime returns that of a timeline, or 0.
+func (b *Batch) Lifetime(number uint64) (time.Duration, error) {
+	if b.err != nil {
+		return 0, b.err
+	}
+	r, err := b.view.lifetime(number)
+	return r.lifetime, err
 }
 
 // SetLifetime has the entries of a timeline expire, or with 0 no longer. It needs TagLevel. The caller sets
@@ -102,13 +126,7 @@ func (b *Batch) putLifetime(h *tidemark.Head, before lifetimeRecord, lifetime ti
 	if err != nil || before == (lifetimeRecord{lifetime, due}) {
 		return err
 	}
-	b.changesUpkeep = true
-	if before.due != 0 {
-		b.engine.Delete(appendExpiryKey(nil, query.Expiry{Due: before.due, Number: h.Number}))
-	}
-	if due != 0 {
-		b.enqueue(1, appendExpiryKey(nil, query.Expiry{Due: due, Number: h.Number}), nil)
-	}
+	b.moveInQueue(tableExpiry, h.Number, before.due, due)
 	key := appendNumberPrefix(nil, tableLifetime, h.Number)
 	if lifetime == 0 {
 		b.engine.Delete(key)
@@ -123,14 +141,14 @@ func (b *Batch) putLifetime(h *tidemark.Head, before lifetimeRecord, lifetime ti
 func (s *Store) Expiries(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error) {
 	if after == (query.Expiry{}) {
 		first, _, err := readUpkeep(s, &s.upkeep.expiry, func(v *view) ([]query.Expiry, error) {
-			return v.expiries(query.Expiry{}, math.MaxInt64, 1)
+			return v.expiries(tableExpiry, query.Expiry{}, math.MaxInt64, 1)
 		})
 		if err != nil || len(first) == 0 || first[0].Due > now {
 			return nil, err
 		}
 	}
 	return viewed(s, func(v *view) ([]query.Expiry, error) {
-		due, err := v.expiries(after, now, limit)
+		due, err := v.expiries(tableExpiry, after, now, limit)
 		for after == (query.Expiry{}) && err == nil {
 			early := 0
 			for early < len(due) && v.isEarly(due[early], now) {
@@ -139,7 +157,7 @@ func (s *Store) Expiries(after query.Expiry, now tidemark.Time, limit int) ([]qu
 			if early == 0 {
 				break
 			}
-			due, err = v.expiries(due[early-1], now, limit)
+			due, err = v.expiries(tableExpiry, due[early-1], now, limit)
 		}
 		return due, err
 	})
@@ -155,7 +173,7 @@ func (v *view) isEarly(e query.Expiry, now tidemark.Time) bool {
 	return err == nil && due > now
 }
 
-func (v *rows) expiries(after query.Expiry, now tidemark.Time, limit int) (due []query.Expiry, err error) {
+func (v *rows) expiries(table byte, after query.Expiry, now tidemark.Time, limit int) (due []query.Expiry, err error) {
 	visit := func(key, value []byte) (bool, error) {
 		e, err := decodeExpiry(key, value)
 		if err != nil || e.Due > now {
@@ -165,10 +183,10 @@ func (v *rows) expiries(after query.Expiry, now tidemark.Time, limit int) (due [
 		return len(due) < limit, nil
 	}
 	if after == (query.Expiry{}) {
-		err = v.scanQueue([]byte{tableExpiry}, visit)
+		err = v.scanQueue([]byte{table}, visit)
 	} else {
 		after.Number++
-		err = v.scan([]byte{tableExpiry}, appendExpiryKey(nil, after), visit)
+		err = v.scan([]byte{table}, expiryKey(table, after), visit)
 	}
 	return due, err
 }

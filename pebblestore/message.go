@@ -31,7 +31,7 @@ const (
 
 // messageRecordSize returns the number of bytes that appendMessage appends.
 func messageRecordSize(m *tidemark.Message, id storedID) int {
-	size := messageFixed
+	size := messageFixed + termsOf(m).size()
 	if r := m.Revises; r != nil {
 		if r.Compacted {
 			return size
@@ -81,14 +81,15 @@ func appendMessage(b []byte, m *tidemark.Message, id storedID) []byte {
 	if m.Silent {
 		flags |= flagSilent
 	}
-	b = append(b, id.version(), flags)
+	terms := termsOf(m)
+	b = append(b, id.version()+flagIf(!terms.none(), termsStep), flags)
 	b = appendTime(b, m.ServerTime)
 	b = append(b, m.Digest[:]...)
 	if flags == flagCompacted {
 		return b
 	}
 	if m.Revises != nil {
-		return appendRevises(b, m, id)
+		return terms.append(appendRevises(b, m, id))
 	}
 	if flags&flagClientTime != 0 {
 		b = appendTime(b, m.ClientTime)
@@ -108,7 +109,7 @@ func appendMessage(b []byte, m *tidemark.Message, id storedID) []byte {
 		b = appendText(b, m.Attributes[i].Key)
 		b = appendText(b, m.Attributes[i].Value)
 	}
-	return appendText(b, m.Payload)
+	return terms.append(appendText(b, m.Payload))
 }
 
 // appendRevises encodes what follows the fixed fields of a revision entry. The new content is in the message that
@@ -208,7 +209,7 @@ func decodeWithRoom(
 		return m, r, damaged(key, "key is malformed")
 	}
 	d := decoder{rest: record}
-	version, err := d.versionUpTo(packedVersion, key)
+	version, err := d.versionUpTo(packedVersion+termsStep, key)
 	if err != nil {
 		return m, r, err
 	}
@@ -220,7 +221,7 @@ func decodeWithRoom(
 		r.id, r.user = d.messageID(version, room), d.ownString()
 		r.revision = flags&flagRevision != 0
 		d.bad = d.bad || flags&^flagRevision != flagReference || r.number == 0 || r.seq == 0 || r.revision &&
-			r.user != ""
+			r.user != "" || version > termsStep
 		return m, r, d.finish(key)
 	}
 	if flags&flagCompacted != 0 {
@@ -237,6 +238,7 @@ func decodeWithRoom(
 		m.ID, m.Sender = d.messageID(version, room), d.ownString()
 		d.bad = d.bad || flags&^flagUncounted != flagRevision || kind > revisionSuperseded || m.Revises.SeqID == 0 ||
 			m.Revises.SeqID >= seq || m.Revises.Number == 0
+		d.terms(version, &m)
 		return m, r, d.finish(key)
 	}
 	d.bad = d.bad || flags&flagUncounted != 0
@@ -257,6 +259,7 @@ func decodeWithRoom(
 	if payload := d.text(); len(payload) > 0 {
 		m.Payload = payload
 	}
+	d.terms(version, &m)
 	return m, r, d.finish(key)
 }
 
@@ -277,7 +280,7 @@ func (d *decoder) attributes() tidemark.Attributes {
 // messageServerTime reads only the server time of a record.
 func messageServerTime(key, record []byte) (tidemark.Time, error) {
 	d := decoder{rest: record}
-	if _, err := d.versionUpTo(packedVersion, key); err != nil {
+	if _, err := d.versionUpTo(packedVersion+termsStep, key); err != nil {
 		return 0, err
 	}
 	d.u8()

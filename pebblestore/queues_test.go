@@ -41,7 +41,7 @@ func TestPollsPassNoTombstonesTwice(t *testing.T) {
 		key  func(n int) []byte
 		poll func(*Store)
 	}{
-		"expiries": {func(n int) []byte { return appendExpiryKey(nil, query.Expiry{Due: tidemark.Time(n)}) }, expiries},
+		"expiries": {func(n int) []byte { return expiryKey(tableExpiry, query.Expiry{Due: tidemark.Time(n)}) }, expiries},
 		"mutes":    {func(n int) []byte { return appendMuteEndKey(nil, tidemark.Time(n), 1, "conv/1") }, muteEnds},
 		"running erasures": {func(n int) []byte {
 			return erasureQueueKey(job(n), &erasure.Job{Started: tidemark.Time(n)})
@@ -105,7 +105,7 @@ func TestAQueueFromItsFrontIsTheWholeQueue(t *testing.T) {
 		}
 	}
 	change := func(b *Batch) {
-		key := appendExpiryKey(nil, query.Expiry{Due: tidemark.Time(1 + random.IntN(5))})
+		key := expiryKey(tableExpiry, query.Expiry{Due: tidemark.Time(1 + random.IntN(5))})
 		if random.IntN(3) == 0 {
 			b.enqueue(len(prefix), key, nil)
 		} else {

@@ -83,7 +83,7 @@ func (t TagBatch) ReactionKeys(number uint64, target tidemark.SeqID) (keys []str
 func (t TagBatch) Target(number uint64, seq tidemark.SeqID) (message, redacted bool, err error) {
 	v := &t.batch.view
 	entry, err := v.tagged(number, seq)
-	if err != nil || entry.seq != 0 {
+	if err != nil || entry.flags&classHasSender != 0 { // a place has none; see placeOf
 		return entry.flags&classReaction == 0, false, err
 	}
 	message = true

@@ -108,6 +108,7 @@ func (s *sources) resolve(m *tidemark.Message, inbox uint64, r reference) error 
 	m.Draft, m.Revision, m.Revises = source.Draft, source.Revision, source.Revises
 	m.Timeline, m.ID = own, r.id
 	m.Silent = source.Silent
+	m.ExpiresAt, m.Thread = source.ExpiresAt, source.Thread
 	return nil
 }
 

@@ -47,6 +47,8 @@ type sealedMessage struct {
 	seq tidemark.SeqID
 	// edit is the newest revision of a message that was edited, and not redacted.
 	edit *tidemark.Revision
+	// expiry is when the message will expire, or 0.
+	expiry tidemark.Time
 	// request is where the content has room for the hash of a revision entry's request, or 0.
 	request int
 }
@@ -152,6 +154,9 @@ func (s *sealed) add(key, record []byte, seq tidemark.SeqID) error {
 	}
 	if m.Revision != nil && !m.Revision.Redacted {
 		own.edit = m.Revision
+	}
+	if awaitsExpiry(&m) {
+		own.expiry = m.ExpiresAt
 	}
 	if m.ID != "" {
 		s.messages = append(s.messages, own)

@@ -164,11 +164,11 @@ func (p *planner) planGap(g *gap, first tidemark.SeqID) error {
 			continue
 		}
 		whole := s.full || s.Object.Last == g.last
-		switch edited := p.firstEdited(&s); {
-		case edited != 0 && whole:
+		switch staying := p.firstStaying(&s); {
+		case staying != 0 && whole:
 			first = s.Object.Last + 1
-		case edited != 0:
-			last = edited - 1
+		case staying != 0:
+			last = staying - 1
 		case !whole && (p.waits(p.ripe(s.FirstTime)) ||
 			s.Entries() < leastRunEntries && p.waits(later(p.head.LastTime, p.wait()))):
 			return nil
@@ -179,10 +179,14 @@ func (p *planner) planGap(g *gap, first tidemark.SeqID) error {
 	return nil
 }
 
-// firstEdited returns the first message of a run whose newest edit stays in the store, or 0. The entry of the edit
-// shows the message's content, and recent pages must not need the archive.
-func (p *planner) firstEdited(s *sealed) tidemark.SeqID {
+// firstStaying returns the first message of a run that will expire, or whose newest edit stays in the store, or 0. The
+// entry of the edit shows the message's content, and neither recent pages nor an expiry must need the archive.
+func (p *planner) firstStaying(s *sealed) tidemark.SeqID {
 	for _, m := range s.messages {
+		if m.expiry != 0 {
+			p.waits(m.expiry)
+			return m.seq
+		}
 		if m.edit != nil && m.edit.SeqID >= p.hot {
 			p.waits(p.ripe(m.edit.Time))
 			return m.seq

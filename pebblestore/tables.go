@@ -58,6 +58,10 @@ const (
 	tableTagMark
 	tableLifetime
 	tableExpiry
+	tableTimer
+	tableTimed
+	tableTimerQueue
+	tableBlocks
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -180,6 +184,13 @@ func withNewerTables(all [tableEnd]table) [tableEnd]table {
 		Table: engine.Table{Shape: engine.Hashed, Filter: true}, numbered: true, describe: numbered("lifetime"),
 	}
 	all[tableExpiry] = table{describe: named("item %x in the queue of expiries")}
+	filtered := engine.Table{Shape: engine.Hashed, Filter: true}
+	all[tableTimer] = table{Table: filtered, numbered: true, describe: numbered("timer")}
+	all[tableTimed] = table{
+		numbered: true, deleted: true, describe: numberedName("expiry %x in"), check: (*checker).checkTimed,
+	}
+	all[tableTimerQueue] = table{describe: named("item %x in the queue of timers")}
+	all[tableBlocks] = table{Table: filtered, describe: named("blocks of user %q")}
 	return all
 }
 

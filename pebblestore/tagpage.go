@@ -7,7 +7,7 @@ import (
 	"tidemark/internal/query"
 )
 
-// maxLeftOut bounds the reactions and replies that one page passes over, and with that the time of a read.
+// maxLeftOut bounds the entries that one page passes over, and with that the time of a read.
 const maxLeftOut = 50_000
 
 // tagPager fills a page with tidemark.TagOptions. The index chooses the entries, so no other one is read or fetched.
@@ -57,7 +57,8 @@ func (v *view) readTagged(page *query.Page, start tidemark.SeqID, direction quer
 	switch {
 	case len(page.Messages) > 0:
 		page.PreviousDigest, err = v.digestBefore(&page.Head, page.Messages[0].SeqID)
-	case len(p.Tags) > 0 || p.WithoutReactions || p.WithoutReplies: // an empty selection has no place in the chain
+	case len(p.Tags) > 0 || p.WithoutReactions || p.WithoutReplies || p.WithoutExpired:
+		// An empty selection has no place in the chain.
 	case direction == query.Forward:
 		page.PreviousDigest = page.Head.Digest
 	default:
@@ -70,24 +71,59 @@ func (p *tagPager) sees(seq tidemark.SeqID) bool { return seq >= p.first && seq 
 
 // chooseTagged returns messages with one of the tags, in the direction of the read: one more than a page, if it can.
 func (p *tagPager) chooseTagged(start tidemark.SeqID) (seqs []tidemark.SeqID, err error) {
-	for _, tag := range p.Tags {
-		s, enough := tagSeries{p.number, seriesTag, nameOfTag(tag)}, len(seqs)+p.limit+1
-		err := p.view.walkClasses(s, start, p.direction, func(seq tidemark.SeqID, _ tagClass) bool {
-			if !p.sees(seq) {
+	var stops []tidemark.SeqID
+	for _, name := range p.names() {
+		s, enough, leftOut := tagSeries{p.number, seriesTag, name}, len(seqs)+p.limit+1, 0
+		err := p.view.walkClasses(s, start, p.direction, func(seq tidemark.SeqID, c tagClass) bool {
+			switch {
+			case !p.sees(seq):
 				return false
+			case leftOut == maxLeftOut:
+				stops = append(stops, seq)
+				return false
+			case p.WithoutExpired && c.flags&classExpired != 0:
+				leftOut++
+			default:
+				seqs = append(seqs, seq)
 			}
-			seqs = append(seqs, seq)
 			return len(seqs) < enough
 		})
 		if err != nil {
 			return nil, err
 		}
 	}
+	seqs = append(seqs, stops...)
 	slices.Sort(seqs)
 	if p.direction == query.Backward {
 		slices.Reverse(seqs)
 	}
+	if i := slices.IndexFunc(seqs, func(seq tidemark.SeqID) bool { return slices.Contains(stops, seq) }); i >= 0 {
+		p.page.Next = seqs[i]
+		seqs = seqs[:i]
+	}
 	return slices.Compact(seqs), nil
+}
+
+// names returns the series of the tags, and those of the redacted replies of threads.
+func (p *tagPager) names() (names []tagName) {
+	for _, tag := range p.Tags {
+		names = append(names, nameOfTag(tag))
+		if parsed, _ := tidemark.ParseTags(tag); parsed.Thread != 0 {
+			names = append(names, recalledIn(parsed.Thread))
+		}
+	}
+	return names
+}
+
+// hasVanished reports whether an entry is left out as expired. It may be called during a walk. After an error the
+// entry stays, and reading it or its summary reports that.
+func (p *tagPager) hasVanished(seq tidemark.SeqID, c tagClass) bool {
+	if !p.WithoutExpired || c.flags&classExpired == 0 {
+		return false
+	}
+	replies := tagSeries{p.number, seriesTag, nameOfTag(tidemark.ThreadTag(seq))}
+	first, err := p.view.openSources().view.firstIn(replies, seq)
+	return err == nil && first == 0
 }
 
 // chooseOthers is chooseTagged for the entries that are not left out. It sets the page's Next if it stops early.
@@ -102,7 +138,7 @@ func (p *tagPager) chooseOthers(next tidemark.SeqID) (seqs []tidemark.SeqID, err
 		for ; next != seq && wantsMore(); next += step {
 			seqs = append(seqs, next)
 		}
-		if wantsMore() && c.flags&unwanted != 0 {
+		if wantsMore() && (c.flags&unwanted != 0 || p.hasVanished(seq, c)) {
 			next += step
 			leftOut++
 		}

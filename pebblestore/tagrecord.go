@@ -94,6 +94,7 @@ const (
 	classReply
 	classReaction
 	classHasSender
+	classExpired
 )
 
 func classOf(m *tidemark.Message, tags tidemark.Tags, sender userKey) tagClass {
@@ -124,7 +125,7 @@ func (d *decoder) tagClass() (c tagClass) {
 	if c.flags = d.u8(); c.flags&classHasSender != 0 {
 		c.sender = d.userKey()
 	}
-	d.bad = d.bad || c.flags >= classHasSender<<1
+	d.bad = d.bad || c.flags >= classExpired<<1
 	return c
 }
 

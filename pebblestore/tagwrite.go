@@ -23,7 +23,11 @@ func tagBlockOf(seq tidemark.SeqID) tidemark.SeqID { return seq - seq%tagBlockSe
 
 // appended indexes a new message. Unless that is a reaction, it looks nothing up.
 func (t TagBatch) appended(number uint64, m *tidemark.Message) error {
-	if len(m.Attributes) == 0 || t.batch.Level() < TagLevel {
+	if place, has := placeOf(m); has {
+		t.put(number, &place)
+		return nil
+	}
+	if m.Revises != nil || len(m.Attributes) == 0 || t.batch.Level() < TagLevel {
 		return nil
 	}
 	tags, _ := m.Tags() // an exact copy of an older message may have any attribute
@@ -82,14 +86,18 @@ func (t TagBatch) revised(number uint64, m *tidemark.Message) error {
 		return err
 	}
 	tags, _ := m.Tags()
-	after := t.entryOf(m, tags, nil)
+	after, hasPlace := placeOf(m)
+	if !hasPlace {
+		after = t.entryOf(m, tags, nil)
+	}
 	if before.tagClass == after.tagClass && slices.Equal(before.names, after.names) {
 		return nil
 	}
 	if before.seq != 0 {
 		err = t.remove(number, &before)
 	}
-	if err != nil || tags.None() || tags.IsReaction() { // only an import can claim that an edit made a reaction
+	// Only an import can claim that an edit made a reaction.
+	if err != nil || tags.None() && !hasPlace || tags.IsReaction() {
 		return err
 	}
 	t.put(number, &after)

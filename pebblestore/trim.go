@@ -234,6 +234,9 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 	if err := b.Dialogs().deleting(h); err != nil {
 		return 0, false, err
 	}
+	if err := b.Timers().deleting(h.Number); err != nil {
+		return 0, false, err
+	}
 	recipients, err := b.indexRecipients(h.Number, false)
 	if err != nil {
 		return 0, false, err

@@ -19,6 +19,7 @@ type upkeep struct {
 	dialogs      atomic.Pointer[remembered[query.DialogChores]]
 	users        atomic.Pointer[remembered[erasure.Chores]]
 	expiry       atomic.Pointer[remembered[[]query.Expiry]]
+	timers       atomic.Pointer[remembered[[]query.Expiry]]
 }
 
 // remembered is what the records were after so many changes.

@@ -72,7 +72,11 @@ func spell(id tidemark.MessageID, lean bool) storedID {
 // packedVersion is the version of a message record whose id is packed.
 const packedVersion = 2
 
-func isPacked(record []byte) bool { return len(record) > 0 && record[0] == packedVersion }
+func isPacked(record []byte) bool { return len(record) > 0 && hasPackedID(record[0]) }
+
+func hasPackedID(version byte) bool {
+	return version == packedVersion || version == packedVersion+termsStep
+}
 
 // version, size and append are for the message record with the id.
 func (s *storedID) version() byte {
@@ -98,7 +102,7 @@ func (s *storedID) append(b []byte) []byte {
 
 // messageID reads the id of a record that is never written again. room is as in uuid.text.
 func (d *decoder) messageID(version byte, room []byte) tidemark.MessageID {
-	if version != packedVersion {
+	if !hasPackedID(version) {
 		return tidemark.MessageID(d.ownString())
 	}
 	var u uuid

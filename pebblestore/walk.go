@@ -120,6 +120,9 @@ func (c *checker) checkMessage(h *tidemark.Head, at *chain) error {
 		return nil
 	}
 	c.own++
+	if err := c.checkWillExpire(h.Number, &stored); err != nil {
+		return err
+	}
 	if stored.Revises == nil {
 		if err := c.checkAuthor(h, tidemark.UserOf(stored.Sender), traceKindOf(&stored)); err != nil {
 			return err

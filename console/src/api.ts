@@ -830,6 +830,7 @@ export interface ListThreadsRequest {
   consistency?: Consistency;
   with_previews: boolean;
   max_bytes: number;
+  all: boolean;
 }
 
 export interface ListThreadsResponse {
@@ -1523,6 +1524,9 @@ export interface Thread {
   last_seq_id: string;
   active_at?: string;
   root?: Message;
+  read_seq_id: string;
+  following: boolean;
+  left: boolean;
 }
 
 export type TimelineOrder =

@@ -135,6 +135,8 @@ type Command struct {
 	//	*Command_TendUsers
 	//	*Command_CountErased
 	//	*Command_Acks
+	//	*Command_Expire
+	//	*Command_UpdateBlocks
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -456,6 +458,24 @@ func (x *Command) GetAcks() *Acks {
 	return nil
 }
 
+func (x *Command) GetExpire() *Expire {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Expire); ok {
+			return x.Expire
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetUpdateBlocks() *UpdateBlocks {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_UpdateBlocks); ok {
+			return x.UpdateBlocks
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -584,6 +604,14 @@ type Command_Acks struct {
 	Acks *Acks `protobuf:"bytes,32,opt,name=acks,proto3,oneof"`
 }
 
+type Command_Expire struct {
+	Expire *Expire `protobuf:"bytes,33,opt,name=expire,proto3,oneof"`
+}
+
+type Command_UpdateBlocks struct {
+	UpdateBlocks *UpdateBlocks `protobuf:"bytes,34,opt,name=update_blocks,json=updateBlocks,proto3,oneof"`
+}
+
 func (*Command_Append) isCommand_Kind() {}
 
 func (*Command_AppendBatch) isCommand_Kind() {}
@@ -645,6 +673,10 @@ func (*Command_TendUsers) isCommand_Kind() {}
 func (*Command_CountErased) isCommand_Kind() {}
 
 func (*Command_Acks) isCommand_Kind() {}
+
+func (*Command_Expire) isCommand_Kind() {}
+
+func (*Command_UpdateBlocks) isCommand_Kind() {}
 
 // Append appends one message to a timeline, and creates the timeline if it does not exist. Names and
 // texts are bytes, because apply decides whether they are valid, not the decoder.
@@ -1884,7 +1916,10 @@ type ImportItem struct {
 	// Only of a revised message. Its draft has the present content.
 	Revision *ImportRevision `protobuf:"bytes,4,opt,name=revision,proto3" json:"revision,omitempty"`
 	// Only of a revision entry. Its draft has the content that it gave the message.
-	Revises       *ImportRevises `protobuf:"bytes,5,opt,name=revises,proto3" json:"revises,omitempty"`
+	Revises *ImportRevises `protobuf:"bytes,5,opt,name=revises,proto3" json:"revises,omitempty"`
+	// The terms of the message. The time is in nanoseconds since 1970.
+	ExpiresAt     uint64 `protobuf:"varint,6,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	ThreadSeqId   uint64 `protobuf:"varint,7,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1954,6 +1989,20 @@ func (x *ImportItem) GetRevises() *ImportRevises {
 	return nil
 }
 
+func (x *ImportItem) GetExpiresAt() uint64 {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return 0
+}
+
+func (x *ImportItem) GetThreadSeqId() uint64 {
+	if x != nil {
+		return x.ThreadSeqId
+	}
+	return 0
+}
+
 // ImportRevision is the present revision of a message.
 type ImportRevision struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -1963,6 +2012,7 @@ type ImportRevision struct {
 	Redacted *bool `protobuf:"varint,3,opt,name=redacted,proto3,oneof" json:"redacted,omitempty"`
 	// The hash of the content that was appended, 32 bytes.
 	OriginalContentHash []byte `protobuf:"bytes,4,opt,name=original_content_hash,json=originalContentHash,proto3" json:"original_content_hash,omitempty"`
+	Expired             bool   `protobuf:"varint,5,opt,name=expired,proto3" json:"expired,omitempty"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -2025,6 +2075,13 @@ func (x *ImportRevision) GetOriginalContentHash() []byte {
 	return nil
 }
 
+func (x *ImportRevision) GetExpired() bool {
+	if x != nil {
+		return x.Expired
+	}
+	return false
+}
+
 // ImportRevises describes a revision entry.
 type ImportRevises struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -2038,6 +2095,7 @@ type ImportRevises struct {
 	// Only the entry's server time and digest are known. The draft is empty, and this is the only
 	// field.
 	Compacted     *bool `protobuf:"varint,6,opt,name=compacted,proto3,oneof" json:"compacted,omitempty"`
+	Expired       bool  `protobuf:"varint,7,opt,name=expired,proto3" json:"expired,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2110,6 +2168,13 @@ func (x *ImportRevises) GetSuperseded() bool {
 func (x *ImportRevises) GetCompacted() bool {
 	if x != nil && x.Compacted != nil {
 		return *x.Compacted
+	}
+	return false
+}
+
+func (x *ImportRevises) GetExpired() bool {
+	if x != nil {
+		return x.Expired
 	}
 	return false
 }
@@ -4027,6 +4092,129 @@ func (x *Acks) GetAcks() []*Ack {
 	return nil
 }
 
+// Expire redacts a message whose timer has run out.
+type Expire struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline []byte                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	SeqId    uint64                 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// The message's expiry, in nanoseconds since 1970.
+	Due           uint64 `protobuf:"varint,3,opt,name=due,proto3" json:"due,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Expire) Reset() {
+	*x = Expire{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Expire) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Expire) ProtoMessage() {}
+
+func (x *Expire) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Expire.ProtoReflect.Descriptor instead.
+func (*Expire) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *Expire) GetTimeline() []byte {
+	if x != nil {
+		return x.Timeline
+	}
+	return nil
+}
+
+func (x *Expire) GetSeqId() uint64 {
+	if x != nil {
+		return x.SeqId
+	}
+	return 0
+}
+
+func (x *Expire) GetDue() uint64 {
+	if x != nil {
+		return x.Due
+	}
+	return 0
+}
+
+// UpdateBlocks blocks and unblocks users for one user.
+type UpdateBlocks struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          []byte                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Block         [][]byte               `protobuf:"bytes,2,rep,name=block,proto3" json:"block,omitempty"`
+	Unblock       [][]byte               `protobuf:"bytes,3,rep,name=unblock,proto3" json:"unblock,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UpdateBlocks) Reset() {
+	*x = UpdateBlocks{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UpdateBlocks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UpdateBlocks) ProtoMessage() {}
+
+func (x *UpdateBlocks) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UpdateBlocks.ProtoReflect.Descriptor instead.
+func (*UpdateBlocks) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *UpdateBlocks) GetUser() []byte {
+	if x != nil {
+		return x.User
+	}
+	return nil
+}
+
+func (x *UpdateBlocks) GetBlock() [][]byte {
+	if x != nil {
+		return x.Block
+	}
+	return nil
+}
+
+func (x *UpdateBlocks) GetUnblock() [][]byte {
+	if x != nil {
+		return x.Unblock
+	}
+	return nil
+}
+
 var File_fsm_fsmpb_command_proto protoreflect.FileDescriptor
 
 const file_fsm_fsmpb_command_proto_rawDesc = "" +
@@ -4036,7 +4224,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x1f\n" +
 	"\vleader_time\x18\x02 \x01(\x10R\n" +
 	"leaderTime\x12\x1a\n" +
-	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xd9\x0e\n" +
+	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xd2\x0f\n" +
 	"\aCommand\x121\n" +
 	"\x06append\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendH\x00R\x06append\x12A\n" +
 	"\fappend_batch\x18\x02 \x01(\v2\x1c.tidemark.fsm.v1.AppendBatchH\x00R\vappendBatch\x12(\n" +
@@ -4073,7 +4261,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\n" +
 	"tend_users\x18\x1e \x01(\v2\x1a.tidemark.fsm.v1.TendUsersH\x00R\ttendUsers\x12A\n" +
 	"\fcount_erased\x18\x1f \x01(\v2\x1c.tidemark.fsm.v1.CountErasedH\x00R\vcountErased\x12+\n" +
-	"\x04acks\x18  \x01(\v2\x15.tidemark.fsm.v1.AcksH\x00R\x04acksB\x06\n" +
+	"\x04acks\x18  \x01(\v2\x15.tidemark.fsm.v1.AcksH\x00R\x04acks\x121\n" +
+	"\x06expire\x18! \x01(\v2\x17.tidemark.fsm.v1.ExpireH\x00R\x06expire\x12D\n" +
+	"\rupdate_blocks\x18\" \x01(\v2\x1d.tidemark.fsm.v1.UpdateBlocksH\x00R\fupdateBlocksB\x06\n" +
 	"\x04kind\"\xc7\x05\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
@@ -4208,7 +4398,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"firstSeqId\x12'\n" +
 	"\x0fprevious_digest\x18\x03 \x01(\fR\x0epreviousDigest\x121\n" +
 	"\x05items\x18\x04 \x03(\v2\x1b.tidemark.fsm.v1.ImportItemR\x05items\x12#\n" +
-	"\rprevious_time\x18\x05 \x01(\x10R\fpreviousTime\"\x80\x02\n" +
+	"\rprevious_time\x18\x05 \x01(\x10R\fpreviousTime\"\xc3\x02\n" +
 	"\n" +
 	"ImportItem\x12-\n" +
 	"\x05draft\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendR\x05draft\x12$\n" +
@@ -4216,15 +4406,19 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"serverTime\x88\x01\x01\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12;\n" +
 	"\brevision\x18\x04 \x01(\v2\x1f.tidemark.fsm.v1.ImportRevisionR\brevision\x128\n" +
-	"\arevises\x18\x05 \x01(\v2\x1e.tidemark.fsm.v1.ImportRevisesR\arevisesB\x0e\n" +
-	"\f_server_time\"\xb0\x01\n" +
+	"\arevises\x18\x05 \x01(\v2\x1e.tidemark.fsm.v1.ImportRevisesR\arevises\x12\x1d\n" +
+	"\n" +
+	"expires_at\x18\x06 \x01(\x04R\texpiresAt\x12\"\n" +
+	"\rthread_seq_id\x18\a \x01(\x04R\vthreadSeqIdB\x0e\n" +
+	"\f_server_time\"\xca\x01\n" +
 	"\x0eImportRevision\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x04R\brevision\x12\x17\n" +
 	"\x04time\x18\x02 \x01(\x10H\x00R\x04time\x88\x01\x01\x12\x1f\n" +
 	"\bredacted\x18\x03 \x01(\bH\x01R\bredacted\x88\x01\x01\x122\n" +
-	"\x15original_content_hash\x18\x04 \x01(\fR\x13originalContentHashB\a\n" +
+	"\x15original_content_hash\x18\x04 \x01(\fR\x13originalContentHash\x12\x18\n" +
+	"\aexpired\x18\x05 \x01(\bR\aexpiredB\a\n" +
 	"\x05_timeB\v\n" +
-	"\t_redacted\"\xf8\x01\n" +
+	"\t_redacted\"\x92\x02\n" +
 	"\rImportRevises\x12\x15\n" +
 	"\x06seq_id\x18\x01 \x01(\x04R\x05seqId\x12\x1a\n" +
 	"\brevision\x18\x02 \x01(\x04R\brevision\x12\x1f\n" +
@@ -4233,7 +4427,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\n" +
 	"superseded\x18\x05 \x01(\bH\x01R\n" +
 	"superseded\x88\x01\x01\x12!\n" +
-	"\tcompacted\x18\x06 \x01(\bH\x02R\tcompacted\x88\x01\x01B\v\n" +
+	"\tcompacted\x18\x06 \x01(\bH\x02R\tcompacted\x88\x01\x01\x12\x18\n" +
+	"\aexpired\x18\a \x01(\bR\aexpiredB\v\n" +
 	"\t_redactedB\r\n" +
 	"\v_supersededB\f\n" +
 	"\n" +
@@ -4413,7 +4608,15 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\tTendUsers\x12#\n" +
 	"\rforget_before\x18\x01 \x01(\x04R\fforgetBefore\"0\n" +
 	"\x04Acks\x12(\n" +
-	"\x04acks\x18\x01 \x03(\v2\x14.tidemark.fsm.v1.AckR\x04acksB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
+	"\x04acks\x18\x01 \x03(\v2\x14.tidemark.fsm.v1.AckR\x04acks\"M\n" +
+	"\x06Expire\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x15\n" +
+	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x10\n" +
+	"\x03due\x18\x03 \x01(\x04R\x03due\"R\n" +
+	"\fUpdateBlocks\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\fR\x04user\x12\x14\n" +
+	"\x05block\x18\x02 \x03(\fR\x05block\x12\x18\n" +
+	"\aunblock\x18\x03 \x03(\fR\aunblockB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
 
 var (
 	file_fsm_fsmpb_command_proto_rawDescOnce sync.Once
@@ -4427,7 +4630,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
@@ -4473,6 +4676,8 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*CountErased)(nil),     // 41: tidemark.fsm.v1.CountErased
 	(*TendUsers)(nil),       // 42: tidemark.fsm.v1.TendUsers
 	(*Acks)(nil),            // 43: tidemark.fsm.v1.Acks
+	(*Expire)(nil),          // 44: tidemark.fsm.v1.Expire
+	(*UpdateBlocks)(nil),    // 45: tidemark.fsm.v1.UpdateBlocks
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -4506,30 +4711,32 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	42, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
 	41, // 29: tidemark.fsm.v1.Command.count_erased:type_name -> tidemark.fsm.v1.CountErased
 	43, // 30: tidemark.fsm.v1.Command.acks:type_name -> tidemark.fsm.v1.Acks
-	3,  // 31: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
-	2,  // 32: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
-	6,  // 33: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
-	11, // 34: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
-	2,  // 35: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
-	3,  // 36: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
-	17, // 37: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
-	2,  // 38: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
-	18, // 39: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
-	19, // 40: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
-	2,  // 41: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	24, // 42: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	28, // 43: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
-	35, // 44: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
-	3,  // 45: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
-	37, // 46: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
-	36, // 47: tidemark.fsm.v1.DialogItem.follow_threads:type_name -> tidemark.fsm.v1.ThreadRoot
-	36, // 48: tidemark.fsm.v1.DialogItem.leave_threads:type_name -> tidemark.fsm.v1.ThreadRoot
-	5,  // 49: tidemark.fsm.v1.Acks.acks:type_name -> tidemark.fsm.v1.Ack
-	50, // [50:50] is the sub-list for method output_type
-	50, // [50:50] is the sub-list for method input_type
-	50, // [50:50] is the sub-list for extension type_name
-	50, // [50:50] is the sub-list for extension extendee
-	0,  // [0:50] is the sub-list for field type_name
+	44, // 31: tidemark.fsm.v1.Command.expire:type_name -> tidemark.fsm.v1.Expire
+	45, // 32: tidemark.fsm.v1.Command.update_blocks:type_name -> tidemark.fsm.v1.UpdateBlocks
+	3,  // 33: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
+	2,  // 34: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
+	6,  // 35: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
+	11, // 36: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
+	2,  // 37: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
+	3,  // 38: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
+	17, // 39: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
+	2,  // 40: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
+	18, // 41: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
+	19, // 42: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
+	2,  // 43: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
+	24, // 44: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	28, // 45: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
+	35, // 46: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
+	3,  // 47: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
+	37, // 48: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
+	36, // 49: tidemark.fsm.v1.DialogItem.follow_threads:type_name -> tidemark.fsm.v1.ThreadRoot
+	36, // 50: tidemark.fsm.v1.DialogItem.leave_threads:type_name -> tidemark.fsm.v1.ThreadRoot
+	5,  // 51: tidemark.fsm.v1.Acks.acks:type_name -> tidemark.fsm.v1.Ack
+	52, // [52:52] is the sub-list for method output_type
+	52, // [52:52] is the sub-list for method input_type
+	52, // [52:52] is the sub-list for extension type_name
+	52, // [52:52] is the sub-list for extension extendee
+	0,  // [0:52] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -4569,6 +4776,8 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_TendUsers)(nil),
 		(*Command_CountErased)(nil),
 		(*Command_Acks)(nil),
+		(*Command_Expire)(nil),
+		(*Command_UpdateBlocks)(nil),
 	}
 	file_fsm_fsmpb_command_proto_msgTypes[2].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[5].OneofWrappers = []any{}
@@ -4589,7 +4798,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   44,
+			NumMessages:   46,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -25,3 +25,18 @@ type Withholding struct {
 	// it, and a read that would have nothing else returns tidemark.ErrWithheld. A preview never has one.
 	Accepted bool
 }
+
+// Timed is a message that expires by its timer.
+type Timed struct {
+	Due   tidemark.Time
+	SeqID tidemark.SeqID
+}
+
+// DueMessages are the first messages of a timeline whose timers have run out.
+type DueMessages struct {
+	Timeline tidemark.TimelineID
+	Messages []Timed
+	// Reach is about how many timelines get an entry for each. More says that further ones may be due.
+	Reach int
+	More  bool
+}

@@ -50,9 +50,23 @@ func forEnvelopes(ctx context.Context, withoutContent bool) context.Context {
 	return context.WithValue(ctx, expiredContentKey{}, expiredShown)
 }
 
-// expiryQueue is a Store that has lifetimes; a *pebblestore.Store is one.
+// expiryQueue is a Store that has lifetimes and timers; a *pebblestore.Store is one.
 type expiryQueue interface {
 	Expiries(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error)
+	DueTimers(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error)
+}
+
+// firstDue returns the earliest item of both queues, if that is due.
+func firstDue(q expiryQueue, now tidemark.Time) ([]query.Expiry, error) {
+	due, err := q.Expiries(query.Expiry{}, now, 1)
+	if err != nil {
+		return nil, err
+	}
+	timers, err := q.DueTimers(query.Expiry{}, now, 1)
+	if len(due) == 0 || len(timers) > 0 && timers[0].Due < due[0].Due {
+		return timers, err
+	}
+	return due, err
 }
 
 // expiryLook is the result of one look at the queue of expiries.
@@ -108,7 +122,7 @@ func (w *expiryWatch) look() (late bool) {
 	defer w.mu.Unlock()
 	at, doubt := w.clock.AgreedTime()
 	now := tidemark.Time(at.UnixNano())
-	due, err := w.queue.Expiries(query.Expiry{}, now, 1)
+	due, err := firstDue(w.queue, now)
 	if err != nil { // the read fails too, or decides by the lifetimes themselves
 		w.last.Store(nil)
 		return true

@@ -71,3 +71,11 @@ func TestExpiriesStayLateFromTheEndOfADoubtUntilTheirTrim(t *testing.T) {
 		}
 	})
 }
+
+func (shrinkingBacklog) DueTimers(query.Expiry, tidemark.Time, int) ([]query.Expiry, error) {
+	return nil, nil
+}
+
+func (*heldExpiry) DueTimers(query.Expiry, tidemark.Time, int) ([]query.Expiry, error) {
+	return nil, nil
+}

@@ -2385,8 +2385,8 @@ type ReadRequest struct {
 	WithSummaries bool `protobuf:"varint,16,opt,name=with_summaries,json=withSummaries,proto3" json:"with_summaries,omitempty"`
 	// Asks for previous_digests, by which each message of a page with gaps can be checked.
 	WithPreviousDigests bool `protobuf:"varint,17,opt,name=with_previous_digests,json=withPreviousDigests,proto3" json:"with_previous_digests,omitempty"`
-	// Leaves out the messages whose timers have run out, and their revision entries. The root of a thread that still has
-	// replies stays. It goes with the other options for tags, and needs feature level 20.
+	// Leaves out the messages whose timers have run out, and the entries of their expiry. The root of a thread that still
+	// has replies stays. It goes with the other options for tags, and needs feature level 20.
 	WithoutExpired bool `protobuf:"varint,18,opt,name=without_expired,json=withoutExpired,proto3" json:"without_expired,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -9928,7 +9928,8 @@ type DialogUpdate struct {
 	MainReadSeqId uint64 `protobuf:"varint,12,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
 	// In place of muted. Each level but EVERYTHING mutes, and may have muted_until.
 	NotificationLevel NotificationLevel `protobuf:"varint,13,opt,name=notification_level,json=notificationLevel,proto3,enum=tidemark.v1.NotificationLevel" json:"notification_level,omitempty"`
-	// The roots of up to 16 collapsed threads together. A follower's unread replies are those from then on.
+	// The roots of up to 16 collapsed threads together. A follower's unread replies are those from then on, or
+	// those after the thread's mark if read_tags of the same update has one.
 	FollowThreads []uint64 `protobuf:"varint,14,rep,packed,name=follow_threads,json=followThreads,proto3" json:"follow_threads,omitempty"`
 	LeaveThreads  []uint64 `protobuf:"varint,15,rep,packed,name=leave_threads,json=leaveThreads,proto3" json:"leave_threads,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -11674,7 +11675,11 @@ type Thread struct {
 	LastSeqId        uint64                 `protobuf:"varint,6,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
 	ActiveAt         *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
 	// Only with with_previews. It is absent if the user cannot see it, or if it is archived. The replies can still be read.
-	Root          *Message `protobuf:"bytes,8,opt,name=root,proto3" json:"root,omitempty"`
+	Root *Message `protobuf:"bytes,8,opt,name=root,proto3" json:"root,omitempty"`
+	// Only with all: the user's mark in the thread, and whether it follows the thread or has left it.
+	ReadSeqId     uint64 `protobuf:"varint,9,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	Following     bool   `protobuf:"varint,10,opt,name=following,proto3" json:"following,omitempty"`
+	Left          bool   `protobuf:"varint,11,opt,name=left,proto3" json:"left,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11765,6 +11770,27 @@ func (x *Thread) GetRoot() *Message {
 	return nil
 }
 
+func (x *Thread) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
+func (x *Thread) GetFollowing() bool {
+	if x != nil {
+		return x.Following
+	}
+	return false
+}
+
+func (x *Thread) GetLeft() bool {
+	if x != nil {
+		return x.Left
+	}
+	return false
+}
+
 type ListThreadsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// These two are as in ListDialogsRequest.
@@ -11779,7 +11805,9 @@ type ListThreadsRequest struct {
 	Consistency  *Consistency `protobuf:"bytes,6,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	WithPreviews bool         `protobuf:"varint,7,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
 	// A page ends there, but has at least one thread. At most 4 MiB; 0 is 2 MiB.
-	MaxBytes      uint32 `protobuf:"varint,8,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	MaxBytes uint32 `protobuf:"varint,8,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	// With timeline: lists each thread that the user follows, has left or has marked, by root and without counts.
+	All           bool `protobuf:"varint,9,opt,name=all,proto3" json:"all,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11868,6 +11896,13 @@ func (x *ListThreadsRequest) GetMaxBytes() uint32 {
 		return x.MaxBytes
 	}
 	return 0
+}
+
+func (x *ListThreadsRequest) GetAll() bool {
+	if x != nil {
+		return x.All
+	}
+	return false
 }
 
 type ListThreadsResponse struct {
@@ -13300,7 +13335,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x0funread_mentions\x18\x02 \x01(\x04R\x0eunreadMentions\x12\x1e\n" +
 	"\vread_seq_id\x18\x03 \x01(\x04R\treadSeqId\x12\x14\n" +
 	"\x05count\x18\x04 \x01(\x04R\x05count\x12+\n" +
-	"\x06latest\x18\x05 \x03(\v2\x13.tidemark.v1.ThreadR\x06latest\"\xb7\x02\n" +
+	"\x06latest\x18\x05 \x03(\v2\x13.tidemark.v1.ThreadR\x06latest\"\x89\x03\n" +
 	"\x06Thread\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x1e\n" +
 	"\vroot_seq_id\x18\x02 \x01(\x04R\trootSeqId\x12\x16\n" +
@@ -13309,7 +13344,11 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x13first_unread_seq_id\x18\x05 \x01(\x04R\x10firstUnreadSeqId\x12\x1e\n" +
 	"\vlast_seq_id\x18\x06 \x01(\x04R\tlastSeqId\x127\n" +
 	"\tactive_at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\bactiveAt\x12(\n" +
-	"\x04root\x18\b \x01(\v2\x14.tidemark.v1.MessageR\x04root\"\x96\x02\n" +
+	"\x04root\x18\b \x01(\v2\x14.tidemark.v1.MessageR\x04root\x12\x1e\n" +
+	"\vread_seq_id\x18\t \x01(\x04R\treadSeqId\x12\x1c\n" +
+	"\tfollowing\x18\n" +
+	" \x01(\bR\tfollowing\x12\x12\n" +
+	"\x04left\x18\v \x01(\bR\x04left\"\xa8\x02\n" +
 	"\x12ListThreadsRequest\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x1a\n" +
@@ -13319,7 +13358,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"page_token\x18\x05 \x01(\tR\tpageToken\x12:\n" +
 	"\vconsistency\x18\x06 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12#\n" +
 	"\rwith_previews\x18\a \x01(\bR\fwithPreviews\x12\x1b\n" +
-	"\tmax_bytes\x18\b \x01(\rR\bmaxBytes\"\xad\x01\n" +
+	"\tmax_bytes\x18\b \x01(\rR\bmaxBytes\x12\x10\n" +
+	"\x03all\x18\t \x01(\bR\x03all\"\xad\x01\n" +
 	"\x13ListThreadsResponse\x12-\n" +
 	"\athreads\x18\x01 \x03(\v2\x13.tidemark.v1.ThreadR\athreads\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1a\n" +

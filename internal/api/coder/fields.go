@@ -117,6 +117,19 @@ func Optional[T ~uint64](c *Coder, n protowire.Number, value **T) {
 	}
 }
 
+// Given is Optional for a number that has a flag in place of a pointer.
+func Given(c *Coder, n protowire.Number, value *uint32, given *bool) {
+	switch {
+	case !c.reading:
+		if *given {
+			putVarint(c, n, uint64(*value))
+		}
+	case c.Is(n, protowire.VarintType) && uint64(uint32(c.value)) == c.value:
+		*value, *given = uint32(c.value), true
+		c.Advance(n + 1)
+	}
+}
+
 // Flag is a bool.
 func Flag(c *Coder, n protowire.Number, value *bool) {
 	switch {

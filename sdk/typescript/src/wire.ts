@@ -328,8 +328,8 @@ export interface ReadRequest {
   /** Asks for previous_digests, by which each message of a page with gaps can be checked. */
   with_previous_digests?: boolean;
   /**
-   * Leaves out the messages whose timers have run out, and their revision entries. The root of a thread that still has
-   * replies stays. It goes with the other options for tags, and needs feature level 20.
+   * Leaves out the messages whose timers have run out, and the entries of their expiry. The root of a thread that still
+   * has replies stays. It goes with the other options for tags, and needs feature level 20.
    */
   without_expired?: boolean;
 }
@@ -532,6 +532,8 @@ export interface ListThreadsRequest {
   with_previews?: boolean;
   /** A page ends there, but has at least one thread. At most 4 MiB; 0 is 2 MiB. */
   max_bytes?: number;
+  /** With timeline: lists each thread that the user follows, has left or has marked, by root and without counts. */
+  all?: boolean;
 }
 
 export interface UpdateBlocksRequest {
@@ -1090,7 +1092,10 @@ export interface DialogUpdate {
   main_read_seq_id?: string;
   /** In place of muted. Each level but EVERYTHING mutes, and may have muted_until. */
   notification_level?: NotificationLevel;
-  /** The roots of up to 16 collapsed threads together. A follower's unread replies are those from then on. */
+  /**
+   * The roots of up to 16 collapsed threads together. A follower's unread replies are those from then on, or
+   * those after the thread's mark if read_tags of the same update has one.
+   */
   follow_threads?: string[];
   leave_threads?: string[];
 }
@@ -1378,6 +1383,10 @@ export interface Thread {
   active_at?: string;
   /** Only with with_previews. It is absent if the user cannot see it, or if it is archived. The replies can still be read. */
   root?: Message;
+  /** Only with all: the user's mark in the thread, and whether it follows the thread or has left it. */
+  read_seq_id?: string;
+  following?: boolean;
+  left?: boolean;
 }
 
 /**

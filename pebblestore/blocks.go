@@ -1,0 +1,163 @@
+package pebblestore
+
+import (
+	"bytes"
+	"encoding/binary"
+	"iter"
+
+	"tidemark"
+)
+
+// blockSet is the record of the users that one user has blocked. A message asks for one name, so the names stay
+// encoded. The zero value is that of a user who has never blocked anybody.
+type blockSet struct {
+	version uint64
+	names   []byte
+}
+
+func appendBlocksKey(b []byte, user tidemark.Principal) []byte {
+	return append(append(b, tableBlocks), user...)
+}
+
+func decodeBlocks(key, record []byte) (s blockSet, err error) {
+	d := decoder{rest: record}
+	if err := d.version(key); err != nil {
+		return s, err
+	}
+	s = blockSet{version: d.uvarint(), names: d.text()}
+	d.bad = d.bad || s.version == 0
+	return s, d.finish(key)
+}
+
+func (s blockSet) empty() bool { return len(s.names) == 0 }
+
+func (s blockSet) all() iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for d := (decoder{rest: s.names}); len(d.rest) > 0 && !d.bad; {
+			if !yield(d.text()) {
+				return
+			}
+		}
+	}
+}
+
+// has takes a user, or one of its devices.
+func (s blockSet) has(sender string) bool {
+	user := tidemark.UserOf(sender)
+	for name := range s.all() {
+		if string(name) == user {
+			return true
+		}
+	}
+	return false
+}
+
+func (s blockSet) list() tidemark.Blocks {
+	blocks := tidemark.Blocks{Version: s.version}
+	for name := range s.all() {
+		blocks.Users = append(blocks.Users, tidemark.Principal(name))
+	}
+	return blocks
+}
+
+// peekBlocks returns a set that is good until the next positioning.
+func (v *rows) peekBlocks(user tidemark.Principal) (blockSet, error) {
+	v.key = appendBlocksKey(v.key[:0], user)
+	record, found, err := v.find(v.key)
+	if !found {
+		return blockSet{}, err
+	}
+	return decodeBlocks(v.key, record)
+}
+
+func (v *rows) blocks(user tidemark.Principal) (blockSet, error) {
+	s, err := v.peekBlocks(user)
+	s.names = bytes.Clone(s.names)
+	return s, err
+}
+
+// Blocks returns the users that a user has blocked.
+func (s *Store) Blocks(user tidemark.Principal) (blocks tidemark.Blocks, applied uint64, err error) {
+	applied, err = viewed(s, func(v *view) (uint64, error) {
+		set, err := v.peekBlocks(user)
+		blocks = set.list()
+		return v.index, err
+	})
+	return blocks, applied, err
+}
+
+// HasBlocked reports whether a user has blocked a sender, which is a user or a device.
+func (s *Store) HasBlocked(user tidemark.Principal, sender string) (bool, error) {
+	return viewed(s, func(v *view) (bool, error) {
+		set, err := v.peekBlocks(user)
+		return set.has(sender), err
+	})
+}
+
+// BlockBatch is the only writer of blocks.
+type BlockBatch struct{ batch *Batch }
+
+// Blocks returns the part of the batch that concerns blocks.
+func (b *Batch) Blocks() BlockBatch { return BlockBatch{b} }
+
+func (k BlockBatch) peek(user tidemark.Principal) (blockSet, error) {
+	b := k.batch
+	b.view.key = appendBlocksKey(b.view.key[:0], user)
+	if b.err != nil || !b.engine.MayHave(b.view.key) {
+		return blockSet{}, b.err
+	}
+	return b.view.peekBlocks(user)
+}
+
+// Has is Store.HasBlocked.
+func (k BlockBatch) Has(user tidemark.Principal, sender string) (bool, error) {
+	set, err := k.peek(user)
+	return set.has(sender), err
+}
+
+// Of returns the users that a user has blocked, in byte order.
+func (k BlockBatch) Of(user tidemark.Principal) ([]tidemark.Principal, error) {
+	set, err := k.peek(user)
+	return set.list().Users, err
+}
+
+// Put replaces what Of returns.
+func (k BlockBatch) Put(user tidemark.Principal, blocked []tidemark.Principal) {
+	var names []byte
+	for _, name := range blocked {
+		names = appendText(names, name)
+	}
+	record := binary.AppendUvarint([]byte{recordVersion}, k.batch.entry.index)
+	k.batch.engine.Set(appendBlocksKey(nil, user), appendText(record, names))
+	k.announce(user)
+}
+
+// Erase removes the blocks of a user from the store and its files.
+func (k BlockBatch) Erase(user tidemark.Principal) error {
+	if set, err := k.peek(user); err != nil || set.version == 0 {
+		return err
+	}
+	key := appendBlocksKey(nil, user)
+	k.batch.engine.Delete(key)
+	k.batch.engine.Purge(key)
+	k.announce(user)
+	return nil
+}
+
+// announce tells the user's devices, by news without a timeline. The change feed gets nothing.
+func (k BlockBatch) announce(user tidemark.Principal) { k.batch.Dialogs().tellWatcher("", user) }
+
+func (c *checker) checkBlocks() error {
+	prefix := []byte{tableBlocks}
+	return c.look.scan(prefix, prefix, func(key, record []byte) (bool, error) {
+		set, err := decodeBlocks(key, record)
+		var last []byte
+		for name := range set.all() {
+			if bytes.Compare(name, last) <= 0 {
+				return false, damaged(key, "its users are malformed or out of order")
+			}
+			last = name
+		}
+		return true, err
+	})
+}

@@ -1,0 +1,98 @@
+package pebblestore
+
+import (
+	"encoding/binary"
+	"strings"
+
+	"tidemark"
+)
+
+// termsStep is added to the version of a message record that ends with terms.
+const termsStep = 2
+
+// terms are what a record says beside the content. A reply that has its content has its thread in its tags alone.
+type terms struct {
+	expiresAt tidemark.Time
+	thread    tidemark.SeqID
+	expired   bool
+}
+
+func termsOf(m *tidemark.Message) terms {
+	switch {
+	case m.Revises != nil && m.Revises.Compacted:
+		return terms{}
+	case m.Revises != nil:
+		return terms{m.ExpiresAt, m.Thread, m.Revises.Expired}
+	case m.Revision != nil && m.Revision.Redacted:
+		return terms{m.ExpiresAt, m.Thread, m.Revision.Expired}
+	}
+	return terms{expiresAt: m.ExpiresAt}
+}
+
+func (t terms) none() bool { return t == terms{} }
+
+func (t terms) size() int {
+	if t.none() {
+		return 0
+	}
+	return uvarintSize(uint64(t.expiresAt)) + uvarintSize(uint64(t.thread)) + 1
+}
+
+func (t terms) append(b []byte) []byte {
+	if t.none() {
+		return b
+	}
+	b = binary.AppendUvarint(b, uint64(t.expiresAt))
+	b = binary.AppendUvarint(b, uint64(t.thread))
+	return appendBool(b, t.expired)
+}
+
+// terms completes a message whose record has been read up to them.
+func (d *decoder) terms(version byte, m *tidemark.Message) {
+	if version > termsStep {
+		t := terms{tidemark.Time(d.uvarint()), tidemark.SeqID(d.uvarint()), d.boolean()}
+		m.ExpiresAt, m.Thread = t.expiresAt, t.thread
+		if m.Revises != nil {
+			m.Revises.Expired = t.expired
+		} else if m.Revision != nil {
+			m.Revision.Expired = t.expired
+		}
+		d.bad = d.bad || t.none() || t.expiresAt < 0 || t.thread >= m.SeqID || t != termsOf(m)
+	}
+	if len(m.Attributes) > 0 {
+		m.Thread = TaggedThread(m)
+	}
+}
+
+// TaggedThread returns the root that the tags of a message name, or 0.
+func TaggedThread(m *tidemark.Message) tidemark.SeqID {
+	text := m.Attributes.Value(tidemark.TagsAttribute)
+	if !strings.Contains(text, "thread/") { // spares most messages the parser
+		return 0
+	}
+	if tags, _ := tidemark.ParseTags(text); tags.Thread < m.SeqID { // an import may claim any
+		return tags.Thread
+	}
+	return 0
+}
+
+// awaitsExpiry reports whether an entry is a message whose timer has not run out, even if it was recalled.
+func awaitsExpiry(m *tidemark.Message) bool {
+	return m.ExpiresAt != 0 && m.Revises == nil && (m.Revision == nil || !m.Revision.Expired)
+}
+
+// recalledIn returns the name under which the index has the redacted replies of a thread. Pages of the thread include
+// them, and counts do not. No tag has a control character.
+func recalledIn(root tidemark.SeqID) tagName { return nameOfTag("\x00" + tidemark.ThreadTag(root)) }
+
+// placeOf returns what the index of tags has of a redacted message or a revision entry, so that pages can leave it
+// out without reading it. It returns false for one without terms, and for any other entry.
+func placeOf(m *tidemark.Message) (tagged, bool) {
+	t := termsOf(m)
+	place := tagged{seq: m.SeqID}
+	place.flags = classSilent | flagIf(t.thread != 0, classReply) | flagIf(t.expired, classExpired)
+	if t.thread != 0 && m.Revises == nil {
+		place.names = []tagName{recalledIn(t.thread)}
+	}
+	return place, t.thread != 0 || t.expired
+}
