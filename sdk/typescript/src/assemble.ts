@@ -1,3 +1,4 @@
+import { Blocks } from "./parts/blocks/blocks.js";
 import { Cursors } from "./parts/dialogs/cursors.js";
 import { Dialogs } from "./parts/dialogs/dialogs.js";
 import { Fallback } from "./parts/dialogs/fallback.js";
@@ -20,6 +21,7 @@ import { Holes } from "./parts/stream/holes.js";
 import { Resets } from "./parts/stream/resets.js";
 import { Revisions } from "./parts/stream/revisions.js";
 import { Stream } from "./parts/stream/stream.js";
+import { Threads } from "./parts/threads/threads.js";
 import { Pages } from "./parts/views/pages.js";
 import { Views } from "./parts/views/views.js";
 
@@ -30,6 +32,7 @@ export type Parts = Readonly<ReturnType<typeof assemble>>;
 export function assemble(ledger: Ledger) {
   const index = new Index(ledger);
   const link = new Link(ledger);
+  const blocks = new Blocks(ledger, link);
   const outbox = new Outbox(ledger);
   const audiences = new Audiences(ledger, link, outbox);
   const sender = new Sender(ledger, link, outbox, audiences);
@@ -45,14 +48,15 @@ export function assemble(ledger: Ledger) {
   const marks = new Marks(ledger, link, stream);
   const reports = new Reports(ledger, link, marks);
   const tagMarks = new TagMarks(ledger, index, link);
+  const threads = new Threads(ledger, index, link, outbox);
   const cursors = new Cursors(ledger, link, outbox, restore, resets, stream, marks);
   const fallback = new Fallback(ledger, link, resets, stream, marks, cursors);
   const dialogs = new Dialogs(ledger, link, resets, cursors, fallback);
   const settings = new Settings(ledger, link, outbox, dialogs);
   const pages = new Pages(ledger, index, link, stream);
-  const views = new Views(ledger, index, link, outbox);
+  const views = new Views(ledger, index, link, blocks, outbox);
   return {
     ledger, link, outbox, audiences, sender, expiry, holes, resets, stream, subscriptions, pulls, repair, marks,
-    reports, tagMarks, cursors, fallback, dialogs, settings, pages, views,
+    reports, tagMarks, cursors, fallback, dialogs, settings, pages, views, blocks, threads,
   };
 }

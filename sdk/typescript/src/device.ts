@@ -9,8 +9,10 @@ import {
   checkContent, checkInterval, checkNames, checkOptions, checkSubmission, checkUpdate, checkView,
 } from "./shapes.js";
 import { reactionIn, tagsAttribute } from "./tags.js";
+import type { Thread } from "./thread.js";
 import {
-  silentAttribute, type DialogUpdate, type Operation, type Priority, type Stats, type Timeline, type View, type Window,
+  silentAttribute, type DialogUpdate, type NotificationLevel, type Operation, type Priority, type Stats, type Timeline,
+  type View, type Window,
 } from "./timeline.js";
 import { checkSeq, checkSignal, checkTags, checkText } from "./validate.js";
 import { totalsOf, type Totals } from "./views.js";
@@ -127,9 +129,37 @@ export class Device {
     return this.#engine.run("load", timeline, wanted);
   }
 
-  /** Moves the user's read mark forward, but not beyond what is complete. */
+  /** Moves the user's read mark forward, but not beyond what is complete. It covers collapsed threads too. */
   markRead(timeline: string, seq: number): Promise<void> {
     return this.#engine.run("markRead", timeline, seq);
+  }
+
+  /** Is markRead, but leaves the replies in collapsed threads unread. markTagRead marks those. */
+  markMainRead(timeline: string, seq: number): Promise<void> {
+    return this.#engine.run("markMainRead", timeline, seq);
+  }
+
+  /** Has the later replies of a thread count and notify. It fails unless the conversation has collapsed threads. */
+  followThread(timeline: string, root: number): Promise<void> {
+    return this.#engine.run("setFollowing", timeline, root, true);
+  }
+
+  /** Takes a collapsed thread out of counts and notifications, until the user replies or is mentioned by name. */
+  leaveThread(timeline: string, root: number): Promise<void> {
+    return this.#engine.run("setFollowing", timeline, root, false);
+  }
+
+  /**
+   * Blocks a user on all devices. This one drops its signals and flags its messages at once. It fails beyond 1,000
+   * users. If the cluster does not take the block, the event "refused" follows with the timeline `settings`.
+   */
+  block(user: string): Promise<void> {
+    return this.#engine.run("setBlocked", user, true);
+  }
+
+  /** Ends a block on all devices. */
+  unblock(user: string): Promise<void> {
+    return this.#engine.run("setBlocked", user, false);
   }
 
   /** Moves the user's read mark for a tag forward on all devices. The mark of the conversation stays. */
@@ -159,6 +189,12 @@ export class Device {
   /** Mutes a conversation until a time, in milliseconds since 1970. One that has passed ends the mute. */
   muteUntil(timeline: string, millis: number): Promise<void> {
     return this.#setAll(timeline, { muted: millis !== 0, mutedUntilMillis: millis });
+  }
+
+  /** Says which messages of a conversation notify. Each level but "everything" mutes it, until a time if given. */
+  setNotificationLevel(timeline: string, level: NotificationLevel, untilMillis = 0): Promise<void> {
+    const muted = level !== "everything";
+    return this.#setAll(timeline, { muted, notificationLevel: level, mutedUntilMillis: untilMillis });
   }
 
   /** Puts a conversation before the others in the list, or ends that. */
@@ -260,6 +296,18 @@ export class Device {
    */
   timelines(observer: (timelines: Timeline[]) => void): Unsubscribe {
     return this.#engine.observe({ of: "timelines" }, observer);
+  }
+
+  /** Observes the followed threads with unread replies, the latest first. It has up to 100 of each conversation. */
+  threads(observer: (threads: Thread[]) => void): Unsubscribe {
+    return this.timelines((all) =>
+      observer(all.flatMap((t) => t.unreadThreads ?? []).sort((a, b) => b.activityMillis - a.activityMillis)));
+  }
+
+  /** Observes the blocked users in byte order, with what the cluster has yet to learn. */
+  blocks(observer: (users: string[]) => void): Unsubscribe {
+    // A tab of an older version that holds the store answers with the list of conversations.
+    return this.#engine.observe({ of: "blocks" }, (all) => observer(all.filter((user) => typeof user === "string")));
   }
 
   /** Observes the sums over the user's dialogs, with what the cluster has yet to learn. It costs no request. */

@@ -1,5 +1,6 @@
 import { toBase64 } from "./encoding.js";
-import type { Dialog, DialogUpdate, Operation } from "./timeline.js";
+import type { Dialog, DialogUpdate, NotificationLevel, Operation } from "./timeline.js";
+import type * as wire from "./wire.js";
 
 type Dropped = (key: string, value: unknown) => boolean;
 
@@ -9,11 +10,23 @@ export function pruned<T extends object>(fields?: T, dropped?: Dropped): T | und
   return kept.length > 0 ? (Object.fromEntries(kept) as T) : undefined;
 }
 
+/** The names in frames of the levels that say more than muted does. Only these are stored. */
+export const wireLevels: Partial<Record<NotificationLevel, wire.NotificationLevel>> = {
+  "named-mentions": "NOTIFICATION_LEVEL_NAMED_MENTIONS", nothing: "NOTIFICATION_LEVEL_NOTHING",
+};
+
+/** The fields that belong to a mute, without values. */
+export const noMute = { muted: undefined, mutedUntilMillis: undefined, notificationLevel: undefined };
+
+export const sameMute = (a: DialogUpdate, b: DialogUpdate): boolean =>
+  a.muted === b.muted && a.mutedUntilMillis === b.mutedUntilMillis && a.notificationLevel === b.notificationLevel;
+
 /** Returns the update that does what two others do. */
 export function combine(u: DialogUpdate | undefined, later: DialogUpdate): DialogUpdate | undefined {
   const mute = typeof later.muted === "boolean" ? later : u;
   return pruned({
     ...u, muted: mute?.muted, mutedUntilMillis: mute?.mutedUntilMillis || undefined,
+    notificationLevel: mute?.notificationLevel && wireLevels[mute.notificationLevel] && mute.notificationLevel,
     pinned: later.pinned ?? u?.pinned, markedUnread: later.markedUnread ?? u?.markedUnread,
     attributes: pruned({ ...u?.attributes, ...later.attributes }),
   });
@@ -22,9 +35,7 @@ export function combine(u: DialogUpdate | undefined, later: DialogUpdate): Dialo
 /** Returns what is left of an update after another one was sent. */
 export function unsentRest(u: DialogUpdate | undefined, sent: DialogUpdate): DialogUpdate | undefined {
   const rest = { ...u, attributes: pruned(u?.attributes, (key, value) => sent.attributes?.[key] === value) };
-  if (rest.muted === sent.muted && rest.mutedUntilMillis === sent.mutedUntilMillis) {
-    rest.muted = rest.mutedUntilMillis = undefined;
-  }
+  if (sameMute(rest, sent)) Object.assign(rest, noMute);
   if (rest.pinned === sent.pinned) rest.pinned = undefined;
   if (rest.markedUnread === sent.markedUnread) rest.markedUnread = undefined;
   return pruned(rest);

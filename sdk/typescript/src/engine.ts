@@ -43,6 +43,9 @@ export interface Commands {
   follow(timeline: string, priority: Priority): void;
   load(timeline: string, wanted: Interval): void;
   markRead(timeline: string, seq: number): void;
+  markMainRead(timeline: string, seq: number): void;
+  setFollowing(timeline: string, root: number, following: boolean): void;
+  setBlocked(user: string, blocked: boolean): void;
   markUnread(timeline: string, seq: number): void;
   markTagRead(timeline: string, tag: string, seq: number): void;
   clear(timeline: string): void;
@@ -60,7 +63,7 @@ export interface Commands {
 
 /** Query is what an observer looks at. */
 export type Query =
-  | { of: "status" | "outbox" | "timelines" }
+  | { of: "status" | "outbox" | "timelines" | "blocks" }
   | { of: "timelines"; totals: true }
   | { of: "window"; timeline: string; last: number; count: number; tag?: string; withoutReplies?: boolean };
 
@@ -70,6 +73,7 @@ export interface Results {
   outbox: Operation[];
   timelines: Timeline[];
   window: Window;
+  blocks: string[];
 }
 
 /** Engine does the work of a Device, in this tab or by way of another one. */

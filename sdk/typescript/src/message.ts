@@ -1,5 +1,5 @@
 import { reactionOf, tagsOf, threadOf, type Tagged } from "./tags.js";
-import type { Filter, Window } from "./timeline.js";
+import type { Filter, Timeline, Window } from "./timeline.js";
 import type { Message } from "./wire.js";
 
 /** Returns a copy of a message with the type, payload and attributes of another one. */
@@ -14,6 +14,9 @@ export const isOwnRevision = (m: Message): boolean => !m.source && !!m.revises;
 
 /** Reports whether an entry is a message that a window counts and a list shows. */
 export const isAloud = (m: Message): boolean => !m.revises && !m.silent;
+
+/** Reports whether a message is a reply in a collapsed thread. */
+export const isCollapsed = (t: Timeline, m: Message): boolean => !!t.threads && threadOf(m) > 0;
 
 export const sameFilter = (a: Filter, b: Filter): boolean =>
   (a.tag ?? "") === (b.tag ?? "") && !a.withoutReplies === !b.withoutReplies;

@@ -10,6 +10,8 @@ const methods = {
   set_participants: "TimelineService/SetParticipants", list_participants: "TimelineService/ListParticipants",
   sync_dialogs: "TimelineService/SyncDialogs", update_dialogs: "TimelineService/UpdateDialogs",
   list_dialogs: "TimelineService/ListDialogs", count_tags: "TimelineService/CountTags",
+  list_threads: "TimelineService/ListThreads", list_blocks: "TimelineService/ListBlocks",
+  update_blocks: "TimelineService/UpdateBlocks",
 } as const;
 
 /** Makes the call of a frame by the protocol Connect. Returns the answer as a frame, and the gateway's Date header. */

@@ -5,13 +5,15 @@ import { span, type Interval } from "./intervals.js";
 import { Ledger } from "./parts/ledger/ledger.js";
 import { broadcast, noAccess, track, want, type Tracked } from "./parts/ledger/tracked.js";
 import { recount } from "./parts/ledger/unread.js";
-import { outdateMarks } from "./parts/ledger/viewing.js";
+import { outdateMarks, unsentFollowing } from "./parts/ledger/viewing.js";
 import { markUnread } from "./parts/marks/marks.js";
 import { addSalt } from "./parts/outbox/salting.js";
 import { isFarBehind } from "./parts/stream/behind.js";
+import { setFollowing } from "./parts/threads/threads.js";
 import { request, requestWithHello } from "./requests.js";
 import { checkUpdate } from "./shapes.js";
 import { openAccount, type Store } from "./store.js";
+import { threadOf } from "./tags.js";
 import {
   newTimeline, Priority, type ConditionalDraft, type Config, type DialogUpdate, type Draft, type Operation, type Output,
   type Stats, type Timeline, type View, type Window,
@@ -42,6 +44,7 @@ export class Replica {
     const parts = assemble(new Ledger(config, store, account));
     await parts.ledger.load();
     await parts.outbox.load();
+    await parts.blocks.load();
     return new Replica(parts);
   }
 
@@ -75,6 +78,11 @@ export class Replica {
     const all = Array.from(this.#parts.ledger.timelines.values(), (t) => t.saved!);
     return all.sort((a, b) =>
       Number(!a.pinned) - Number(!b.pinned) || b.activityMillis - a.activityMillis || compareText(a.id, b.id));
+  }
+
+  /** Returns the users that the user has blocked, in byte order. */
+  blocks(): string[] {
+    return this.#parts.blocks.users();
   }
 
   /** Returns the operations in their order. */
@@ -139,7 +147,7 @@ export class Replica {
   hello(now: number): Promise<Output> {
     // Hellos that get no answer must not use up the attempts of the outbox.
     const refused = this.#parts.link.v2 && !this.#parts.link.answered;
-    const welcome = { knows_dialogs: true, knows_tags: true, knows_withheld: true };
+    const welcome = { knows_dialogs: true, knows_tags: true, knows_withheld: true, knows_terms: true };
     return this.#step(now, (p) => beginLink(p, welcome, true), (p) => {
       requestWithHello(p);
       if (!refused) p.sender.sendWithHello();
@@ -198,6 +206,27 @@ export class Replica {
   async markRead(now: number, id: string, seq: number): Promise<Output> {
     checkSeq("seq", seq);
     return this.#change(now, id, (t) => this.#parts.marks.markRead(t, seq));
+  }
+
+  /** Is markRead, but leaves the replies in collapsed threads unread. */
+  async markMainRead(now: number, id: string, seq: number): Promise<Output> {
+    checkSeq("seq", seq);
+    return this.#change(now, id, (t) => this.#parts.marks.markMainRead(t, seq));
+  }
+
+  /** Follows a collapsed thread on all devices, or leaves it. */
+  async setFollowing(now: number, id: string, root: number, following: boolean): Promise<Output> {
+    const known = this.timeline(id);
+    check(!!known?.threads && !known.left, "timeline", "must be a conversation of the user with collapsed threads");
+    checkSeq("root", root);
+    check(root > 0 && root <= known!.announced, "root", "must be the SeqId of a message");
+    return this.#change(now, id, (t) => setFollowing(t, root, following));
+  }
+
+  /** Blocks another user on all devices, or unblocks it. It fails, and changes nothing, beyond 1,000 users. */
+  async setBlocked(now: number, user: string, blocked: boolean): Promise<Output> {
+    this.#parts.blocks.check(user, blocked);
+    return this.#step(now, (p) => p.blocks.set(user, blocked));
   }
 
   /** Moves the user's read mark for a tag forward on all devices, but not beyond complete. */
@@ -264,6 +293,10 @@ export class Replica {
     return this.#step(now, async (p) => {
       if (!p.ledger.timelines.has(draft.timeline)) await p.ledger.create(draft.timeline, 0);
       p.settings.replaceMute(draft);
+      const root = draft.kind === "append" ? threadOf(draft) : 0;
+      if (unsentFollowing(p.ledger.timelines.get(draft.timeline)!, root) === false) {
+        setFollowing(p.ledger.change(draft.timeline)!, root, true); // a reply ends a leave
+      }
       const prepared = draft.kind === "edit" ? await p.outbox.prepareEdit(draft) : draft;
       p.outbox.enqueue(salted && draft.kind !== "leave" ? await addSalt(p.ledger, prepared) : prepared);
     });
@@ -341,6 +374,8 @@ async function settle(p: Parts, t: Tracked): Promise<void> {
   p.ledger.storePreview(t);
   if (t.floor !== t.saved?.floor) outdateMarks(t);
   await recount(p.ledger, t);
+  await p.threads.settleThreads(t);
+  t.newestBlocked = p.blocks.has(t.newest?.sender) || undefined;
   if (t.left) p.resets.settleLeft(t);
   t.stale &&= !p.ledger.isFeed(t.id);
   if (!t.saved && p.ledger.account.forgotten?.includes(t.id)) {
@@ -410,7 +445,7 @@ async function takeNews(p: Parts, f: GatewayFrame): Promise<void> {
     for (const receipt of f.receipts.receipts ?? []) await p.marks.takeReceipt({ receipt });
   } else if (f.dialogs_changed) {
     p.dialogs.takeDialogsChanged(f.dialogs_changed);
-  } else if (f.signal || f.presence) {
+  } else if (f.signal ? !p.blocks.has(f.signal.sender) : f.presence) {
     p.ledger.emit({ kind: "news", frame: f });
   }
 }

@@ -11,8 +11,9 @@ import { Doubt, Priority } from "./timeline.js";
 /** Keeps the frame of a hello small. */
 const maxHelloSubscribes = 32;
 
-/** A report is no request. The last four needs take turns with requests of another kind. */
-type Need = RequestKind | "report" | "hide" | "update" | "ask hidden" | "mark tags";
+/** A report is no request. The needs after it take turns with requests of another kind. */
+type Need =
+  | RequestKind | "report" | "hide" | "update" | "ask hidden" | "mark tags" | "follow" | "list threads" | "clear left";
 
 /** Returns the timelines that need each kind of request, by priority and then by id. */
 function findNeeds(p: Parts): Map<Need, Tracked[]> {
@@ -20,7 +21,7 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
   for (const t of [...p.ledger.pending].sort((a, b) => b.priority - a.priority || compareText(a.id, b.id))) {
     let needed = false;
     const add = (kind: Need, needsIt: boolean) => {
-      if (!needsIt || t.refused || t.left) return;
+      if (!needsIt || t.refused || !!t.left !== (kind === "clear left")) return;
       needed = true;
       if (!needs.has(kind)) needs.set(kind, []);
       needs.get(kind)!.push(t);
@@ -37,7 +38,8 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
     add("count", count && (!t.joinedMillis || p.link.hasWholeInbox()));
     add("pull", !frozen(t) && (t.announced > t.complete || history(t).length > 0));
     add(p.link.v2 ? "report" : "ack stored", p.marks.owesStored(t) || p.reports.carriesRead(t));
-    add("ack read", sure && hasUnsentMarks(t) && !p.reports.carriesRead(t));
+    needed ||= p.marks.holdsRead(t);
+    add("ack read", sure && hasUnsentMarks(t) && !p.reports.carriesRead(t) && !p.marks.holdsRead(t));
     add("hide", sure && !t.unackable && !!t.hiding && !t.cleared);
     needed ||= !!t.unsent;
     add("update", sure && !!t.unsent && p.settings.mayUpdate(t));
@@ -45,6 +47,10 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
     add("audience", sure && p.audiences.needsAudience(t));
     add("select", p.link.knowsTags && !frozen(t) && (t.views.pages.length > 0 || hasCounts(t.views.wished)));
     add("mark tags", p.link.knowsTags && sure && !!t.unsentTags && !t.unsettable);
+    needed ||= !!t.unsentFollows;
+    add("follow", sure && !!t.unsentFollows && p.threads.maySendFollows(t));
+    add("list threads", sure && !!t.threads?.partial);
+    add("clear left", !t.unackable && !!(t.cleared ?? t.hiding));
     if (!needed) p.ledger.pending.delete(t);
   }
   return needs;
@@ -70,14 +76,20 @@ export async function request(p: Parts): Promise<void> {
   // The inbox comes first, because the others are judged by it.
   await ifDue("verify", (all) => p.repair.verify(all.find((t) => t.id === p.ledger.inbox) ?? all[0]!));
   ifDue("pull", (all) => p.pulls.pull(all));
+  const mayWrite = p.ledger.now >= p.link.outboxPausedUntil;
+  p.blocks.request(mayWrite);
   p.sender.sendOutbox();
   ifDue("audience", ([t]) => p.audiences.askAudience(t!));
   ifDue("ack read", (all) => p.marks.ack("ack read", all));
   ifDue("ack read", (all) => p.marks.ack("hide", all), "hide");
-  const mayWrite = p.ledger.now >= p.link.outboxPausedUntil;
   if (mayWrite) ifDue("ack read", (all) => p.settings.updateDialogs(all), "update");
   if (p.link.hasTags()) {
     if (mayWrite) ifDue("ack read", ([t]) => p.tagMarks.sendTagMarks(t!), "mark tags");
+    if (mayWrite && p.link.hasTerms()) {
+      ifDue("ack read", ([t]) => p.threads.sendFollows(t!), "follow");
+      // The list tells first whether a restore has undone the removal.
+      if (p.ledger.account.token) ifDue("ack read", ([t]) => p.marks.clearLeft(t!), "clear left");
+    }
     ifDue("select", (all) => p.pages.askViews(all));
   } else if (needs.has("select") || needs.has("mark tags")) {
     p.ledger.wakeAt(p.link.tagsAt);
@@ -85,6 +97,7 @@ export async function request(p: Parts): Promise<void> {
   ifDue("count", (all) => p.fallback.askHidden(all.slice(0, maxCursors)), "ask hidden");
   ifDue("ack stored", (all) => p.marks.isAckDue() && p.marks.ack("ack stored", all));
   if (p.link.live && !p.link.busy.has("count") && p.dialogs.mayList()) p.dialogs.list();
+  if (p.link.hasTerms()) ifDue("count", ([t]) => p.threads.listThreads(t!), "list threads");
   if (p.link.v2) p.reports.report(needs.get("report"));
 }
 

@@ -97,6 +97,9 @@ export class Runtime implements Engine {
     follow: (timeline, priority) => this.#step((r, now) => r.follow(now, timeline, priority)),
     load: (timeline, wanted) => this.#step((r, now) => r.load(now, timeline, wanted)),
     markRead: (timeline, seq) => this.#step((r, now) => r.markRead(now, timeline, seq)),
+    markMainRead: (timeline, seq) => this.#step((r, now) => r.markMainRead(now, timeline, seq)),
+    setFollowing: (timeline, root, following) => this.#step((r, now) => r.setFollowing(now, timeline, root, following)),
+    setBlocked: (user, blocked) => this.#step((r, now) => r.setBlocked(now, user, blocked)),
     markUnread: (timeline, seq) => this.#step((r, now) => r.markUnread(now, timeline, seq)),
     markTagRead: (timeline, tag, seq) => this.#step((r, now) => r.markTagRead(now, timeline, tag, seq)),
     clear: (timeline) => this.#step((r, now) => r.clear(now, timeline)),
@@ -242,8 +245,8 @@ export class Runtime implements Engine {
   }
 
   /** The gateway takes the answers to these for all that the session needs to know, but the replica gets none. */
-  #called({ update_dialogs, sync_dialogs, ack }: DeviceFrame): void {
-    if (!update_dialogs && !sync_dialogs && ack?.reader !== this.options.user) return;
+  #called({ update_dialogs, sync_dialogs, update_blocks, ack }: DeviceFrame): void {
+    if (!update_dialogs && !sync_dialogs && !update_blocks && ack?.reader !== this.options.user) return;
     this.#start((r, now) => r.receive(now, { dialogs_changed: {} }));
   }
 
@@ -258,7 +261,7 @@ export class Runtime implements Engine {
     });
   }
 
-  #passOn({ frames, events, changed, wake }: Output): void {
+  #passOn({ frames, events, changed, blocksChanged, wake }: Output): void {
     clearTimeout(this.#timer);
     if (wake !== undefined) {
       const millis = Math.min(Math.max(0, wake - this.#now()), 2 ** 31 - 1);
@@ -268,6 +271,7 @@ export class Runtime implements Engine {
     if (!this.#replica.awaitsConfirmation()) this.#reported?.();
     const operated = new Set(events.flatMap((e) => ("operation" in e ? [e.timeline] : [])));
     this.#notify((query) => {
+      if (blocksChanged && (query.of === "window" || query.of === "blocks")) return true;
       if (query.of === "window") return changed.includes(query.timeline) || operated.has(query.timeline);
       return query.of === "outbox" ? operated.size > 0 : query.of === "timelines" && changed.length > 0;
     });
@@ -298,6 +302,7 @@ export class Runtime implements Engine {
   async #evaluate(query: Query): Promise<unknown> {
     const r = this.#replica;
     if (query.of === "outbox") return r.outbox().map(withoutSalt);
+    if (query.of === "blocks") return r.blocks();
     if ("totals" in query) return totalsOf(r.timelines());
     if (query.of !== "window") return r.timelines().filter((t) => !t.hidden && !r.isFeed(t.id)).map(timelineForApp);
     const [window, output] = await r.view(this.#now(), query.timeline, query);

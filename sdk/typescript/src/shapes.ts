@@ -4,7 +4,7 @@
 import type { Interval } from "./intervals.js";
 import type { Content, SharedOptions, Submission } from "./options.js";
 import { reactionIn } from "./tags.js";
-import type { DialogUpdate, View } from "./timeline.js";
+import { notificationLevels, type DialogUpdate, type View } from "./timeline.js";
 import { check, checkSeq, checkTags } from "./validate.js";
 
 /** Rule is what a value must be, in words and as a test. */
@@ -37,6 +37,7 @@ const submission: Shape<Submission> = {
 
 const update: Shape<DialogUpdate> = {
   muted: flag, mutedUntilMillis: amount, pinned: flag, markedUnread: flag, attributes: content.attributes,
+  notificationLevel: [notificationLevels.join(" or "), (value) => notificationLevels.includes(value as never)],
 };
 
 const view: Shape<View> = { tag: text, withoutReplies: flag, last: amount, count: amount };

@@ -21,6 +21,7 @@ export type Migration = (store: Store, batch: Batch) => void | Promise<void>;
 
 // A key is a letter and a name. No name has a control character.
 export const accountKey = "a";
+export const blocksKey = "b";
 export const timelineKey = (id: string): string => "t" + id;
 export const messageKey = (timeline: string, seq: number): string => `m${timeline}\x01${hex(seq)}`;
 export const summaryKey = (timeline: string, seq: number): string => `s${timeline}\x01${hex(seq)}`;
@@ -72,6 +73,8 @@ export interface Account {
   inboxMillis?: number;
   /** The last gateway knew tags. */
   mentions?: boolean;
+  /** The last gateway and its cluster knew timers, collapsed threads, levels and blocks. */
+  terms?: boolean;
   /** The cluster's clock minus the device's. */
   offsetMillis?: number;
 }

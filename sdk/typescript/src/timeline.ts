@@ -1,5 +1,6 @@
 import type { Intervals } from "./intervals.js";
 import type { Migration } from "./store.js";
+import type { CountedThreads, Following, Tally, Thread } from "./thread.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 /** Config says whose replica it is, and how patient. */
@@ -114,6 +115,8 @@ export interface Timeline {
   muted?: boolean;
   /** The end of the mute, since 1970. */
   mutedUntilMillis?: number;
+  /** What still notifies during the mute. */
+  notificationLevel?: NotificationLevel;
   pinned?: boolean;
   /** A reminder that changes no count. */
   markedUnread?: boolean;
@@ -146,6 +149,24 @@ export interface Timeline {
   /** The last entry that the device has dropped for its lifetime, and its server time. */
   expired?: number;
   expiredMillis?: number;
+  /** Replies count only in the threads that the user follows, and are no preview. */
+  collapsedThreads?: boolean;
+  /** How many of the unread messages are such replies, and up to 100 of their threads, the latest first. */
+  unreadReplies?: number;
+  unreadThreads?: Thread[];
+  /** The two shares of the counts, if threads are collapsed. */
+  threads?: CountedThreads;
+  mainLine?: Tally;
+  /** read covers only the main line. unsentRead is a mark for everything that the cluster has yet to learn. */
+  mainOnly?: boolean;
+  unsentRead?: number;
+  unsentFollows?: Following[];
+  /** The hiddenAt that a message has ended. That lasts when the message has gone. */
+  revived?: number;
+  /** The conversation is one of two users, where a block refuses messages. */
+  direct?: boolean;
+  /** The user has blocked the sender of newest. */
+  newestBlocked?: boolean;
 }
 
 /** The key of the attribute of a timeline that makes its messages disappear. Its value is a number of seconds. */
@@ -202,13 +223,21 @@ export interface Summary {
   /** How many users have given each reaction, and whether the user is one of them. */
   reactions: { key: string; count: number; own: boolean }[];
   replies: TagCount;
+  /** The user follows the message's collapsed thread. */
+  following?: boolean;
 }
+
+/** NotificationLevel says which messages notify. Each but the first mutes. "named-mentions" leaves out mentionAll. */
+export type NotificationLevel = (typeof notificationLevels)[number];
+export const notificationLevels = ["everything", "mentions", "named-mentions", "nothing"] as const;
 
 /** DialogUpdate changes the user's settings in a conversation. A field that is absent changes nothing. */
 export interface DialogUpdate {
   muted?: boolean;
   /** Goes with a muted that is true. It is the end of the mute, since 1970. */
   mutedUntilMillis?: number;
+  /** Goes with a muted that is true, and is "mentions" by default. "everything" goes with one that is false. */
+  notificationLevel?: NotificationLevel;
   pinned?: boolean;
   markedUnread?: boolean;
   /** They are set key by key. An empty value removes its key. A dialog has at most 1,024 bytes of them. */
@@ -222,6 +251,7 @@ export interface DialogUpdate {
 export interface Dialog extends DialogUpdate {
   exists?: boolean;
   hiddenBefore?: number;
+  direct?: boolean;
   /**
    * A sync has shown the end of the mute, so the cluster will tell when that has come. It does not tell of an update
    * whose time had passed.
@@ -252,6 +282,8 @@ export const optionalFields = [
   "audience", "clearedTo", "recalled", "unreached", "dropped", "leftAt", "lostAfterMillis",
   "muted", "mutedUntilMillis", "pinned", "markedUnread", "dialogAttributes", "dialog", "unsent",
   "unreadMentions", "nextMention", "unsentTags", "selections", "expired", "expiredMillis",
+  "collapsedThreads", "unreadReplies", "unreadThreads", "threads", "mainLine", "mainOnly", "unsentRead",
+  "unsentFollows", "revived", "direct", "newestBlocked", "notificationLevel",
 ] as const;
 
 /** Role is what a participant may do. */
@@ -356,7 +388,10 @@ export type Event =
   | { kind: "unread"; timeline: string; from: number; to: number }
   /** An operation has a new state, or has left the outbox. */
   | { kind: "outbox" | "removed"; timeline: string; operation: Operation }
-  /** The cluster does not serve the timeline or take a DialogUpdate, for a reason of docs/errors.md. */
+  /**
+   * The cluster does not serve the timeline or take a DialogUpdate, for a reason of docs/errors.md. A refused block
+   * names the timeline of the settings.
+   */
   | { kind: "refused"; timeline: string; reason: string }
   /** The user has become a participant, or its role or its first SeqId `to` has changed. */
   | { kind: "joined" | "changed"; timeline: string; role: Role; to: number }
@@ -397,6 +432,8 @@ export interface Window {
   tagged?: TagCount;
   /** Either may be outdated until the cluster has answered. */
   counting?: boolean;
+  /** The SeqIds of the messages whose senders the user has blocked, if there are any. */
+  blocked?: number[];
 }
 
 /** Output is the result of a step. The store has all that it tells of. */
@@ -406,6 +443,8 @@ export interface Output {
   events: Event[];
   /** The ids of the timelines whose state or messages may have changed, sorted. One may be forgotten. */
   changed: string[];
+  /** The blocked users have changed, and with them perhaps any window. */
+  blocksChanged?: boolean;
   /** When tick has something to do, if ever. */
   wake?: number;
 }

@@ -32,10 +32,15 @@ export function checkSeq(field: string, seq: number): void {
   check(Number.isSafeInteger(seq) && seq >= 0, field, "must be a whole number, and not negative");
 }
 
-/** Throws unless the user and the device are valid. */
-export function checkConfig({ user, device, maxBehind = 0 }: Config): void {
+/** Throws unless it is the name of a user. */
+export function checkUser(user: string): void {
   checkName("user", user, 255);
   check(!/#|^_|^role:/.test(user), "user", 'must not contain "#", or begin with "_" or "role:"');
+}
+
+/** Throws unless the user and the device are valid. */
+export function checkConfig({ user, device, maxBehind = 0 }: Config): void {
+  checkUser(user);
   checkName("device", device, 64);
   checkName("user#device", `${user}#${device}`, 255);
   checkSeq("maxBehind", maxBehind);

@@ -6,7 +6,8 @@ import { root } from "./support.js";
 
 /** The folders of src/parts, from the lowest up. device/DESIGN.md describes them. */
 const parts = [
-  "ledger", "index", "link", "outbox", "expiry", "stream", "fetch", "repair", "marks", "dialogs", "settings", "views",
+  "ledger", "index", "link", "blocks", "outbox", "expiry", "stream", "fetch", "repair", "marks", "threads", "dialogs",
+  "settings", "views",
 ];
 const coordinator = ["assemble.ts", "requests.ts", "replica.ts"];
 

@@ -5,6 +5,7 @@ import { Memory, Replica, seqOf, textOf } from "@tidemark/device";
 import type { Batch, DeviceFrame, Event, GatewayFrame, Output, Priority, Store, Timeline } from "@tidemark/device";
 import type { TagCount, Window } from "@tidemark/device";
 import { nanosOf } from "../dist/encoding.js";
+import { notificationLevels } from "../dist/timeline.js";
 
 export interface Script {
   name: string;
@@ -29,7 +30,8 @@ interface Input {
   last?: number;
   count?: number;
   operation?: Parameters<Replica["submit"]>[1] & { client_time?: string; expected_revision?: number };
-  update?: Parameters<Replica["updateDialog"]>[2] & { muted_until_millis?: number; marked_unread?: boolean };
+  update?: Parameters<Replica["updateDialog"]>[2] &
+    { muted_until_millis?: number; marked_unread?: boolean; notification_level?: number };
   dialogs?: boolean;
   tags?: boolean;
   tag?: string;
@@ -83,14 +85,22 @@ export class Player {
       case "mark_tag_read": return r.markTagRead(at, timeline, input.tag ?? "", last);
       case "set_clock_offset": return r.setClockOffset(at, input.offset ?? 0);
       case "update_dialog": {
-        const { muted_until_millis: mutedUntilMillis, marked_unread: markedUnread, ...others } = input.update!;
-        return r.updateDialog(at, timeline, { ...others, mutedUntilMillis, markedUnread });
+        const { muted_until_millis, marked_unread, notification_level = 0, ...others } = input.update!;
+        return r.updateDialog(at, timeline, {
+          ...others, mutedUntilMillis: muted_until_millis, markedUnread: marked_unread,
+          notificationLevel: notificationLevels[notification_level - 1],
+        });
       }
       case "disconnected": return r.disconnected(at);
       case "receive": return r.receive(at, ...(input.frames ?? []));
       case "follow": return r.follow(at, timeline, input.priority ?? 0);
       case "load": return r.load(at, timeline, { first, last });
       case "mark_read": return r.markRead(at, timeline, last);
+      case "mark_main_read": return r.markMainRead(at, timeline, last);
+      case "follow_thread": return r.setFollowing(at, timeline, last, true);
+      case "leave_thread": return r.setFollowing(at, timeline, last, false);
+      case "block": return r.setBlocked(at, id, true);
+      case "unblock": return r.setBlocked(at, id, false);
       case "mark_unread": return r.markUnread(at, timeline, last);
       case "clear": return r.clear(at, timeline);
       case "hide": return r.hide(at, timeline);
@@ -118,9 +128,10 @@ export async function firstDifference(script: Script, store: Store = new Memory(
   for (const [n, step] of script.steps.entries()) {
     let error = "";
     const got = await player.play(step).then(
-      ({ frames, events, changed, wake }): Outcome => ({
+      ({ frames, events, changed, blocksChanged, wake }): Outcome => ({
         sent: frames, events: events.map(describeEvent), wake, window: player.seen,
-        state: changed.map((id) => describeTimeline(id, player.replica.timeline(id))),
+        state: changed.map((id) => describeTimeline(id, player.replica.timeline(id)))
+          .concat(blocksChanged ? [`blocks [${player.replica.blocks().join()}]`] : []),
       }),
       (thrown): Outcome => ((error = `\n${(thrown.cause ?? thrown).stack}`), { fails: true }),
     );
@@ -167,6 +178,7 @@ function describeTimeline(id: string, t?: Timeline): string {
   if (!t) return id + " forgotten";
   const fields = ["floor", "complete", "announced", "read", "delivered", "unread", "stale", "doubt"] as const;
   const intervals = t.intervals.map((i) => `${i.first}-${i.last}`);
+  const threads = t.unreadThreads?.map((th) => `${th.root}:${th.unread}:${th.unreadMentions}`) ?? [];
   const words = [
     id, `[${intervals.join()}]`, ...fields.map((field) => `${field}=${t[field]}`),
     t.newest && `newest=${seqOf(t.newest)}:${textOf(t.newest)}`, t.attributes?.title && `title=${t.attributes.title}`,
@@ -174,7 +186,9 @@ function describeTimeline(id: string, t?: Timeline): string {
     t.muted && `muted=${t.mutedUntilMillis ?? 0}`, t.pinned && "pinned", t.markedUnread && "marked",
     ...Object.entries(t.dialogAttributes ?? {}).map(([key, value]) => `${key}:${value.slice(0, 8)}`).sort(),
     t.unreadMentions && `mentions=${t.unreadMentions}:${t.nextMention}`, t.expired && `expired=${t.expired}`,
-    (t.unsent || t.unsentTags) && "unsent",
+    t.muted && t.notificationLevel !== "mentions" && `level=${t.notificationLevel}`,
+    t.collapsedThreads && `threads=${t.unreadReplies ?? 0}[${threads.join()}]`, t.newestBlocked && "blocked",
+    (t.unsent || t.unsentTags || t.unsentFollows) && "unsent",
   ];
   return words.filter(Boolean).join(" ");
 }
@@ -185,9 +199,10 @@ const describeCount = (name: string, c?: TagCount) =>
 /** Returns the line of a window in a script. */
 export function describeWindow(w: Window): string {
   const messages = w.messages.map(seqOf).map((seq) => {
-    const { reactions = [], replies } = w.summaries?.[seq] ?? {};
+    const { reactions = [], replies, following } = w.summaries?.[seq] ?? {};
     const keys = reactions.map((c) => ` ${c.key}=${c.count}${c.own ? "*" : ""}`);
-    return seq + keys.join("") + describeCount("replies", replies);
+    const flags = (following ? " following" : "") + (w.blocked?.includes(seq) ? " blocked" : "");
+    return seq + keys.join("") + describeCount("replies", replies) + flags;
   });
   return `[${messages.join()}] loading=${w.loading} older=${w.older}${describeCount("tagged", w.tagged)}`;
 }

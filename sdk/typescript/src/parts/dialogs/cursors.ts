@@ -1,9 +1,9 @@
 import { millisOf, num } from "../../encoding.js";
 import { Doubt, firstOf, type Operation } from "../../timeline.js";
-import type { Cursor, ListCursorsRequest, ListCursorsResponse, Problem } from "../../wire.js";
+import type { Cursor, DialogThreads, ListCursorsRequest, ListCursorsResponse, Problem } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { askedOf, frozen, hasContent, mayMissRecalls, suspect, type Tracked } from "../ledger/tracked.js";
-import { countStored } from "../ledger/unread.js";
+import { countStored, setTally } from "../ledger/unread.js";
 import { outdateMarks } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Marks } from "../marks/marks.js";
@@ -13,6 +13,7 @@ import { isFarBehind } from "../stream/behind.js";
 import { joinedAfter } from "../stream/participation.js";
 import type { Resets } from "../stream/resets.js";
 import type { Stream } from "../stream/stream.js";
+import { takeThreads } from "../threads/threads.js";
 
 /** Bounds the cursors of one request. */
 export const maxCursors = 400;
@@ -96,13 +97,19 @@ export class Cursors {
     t.stale ||= t.unseen && this.link.dialogs && this.hasPreviews();
     await this.marks.takeMarks(t, read, floor);
     if (t.stale) return;
-    t.unread = num(c.unread);
-    t.unreadMentions = num(c.unread_mentions) || undefined;
-    t.nextMention = num(c.next_mention_seq_id) || undefined;
+    // A cursor does not say how many are replies. If that has changed since the last sync, another one follows.
+    const unread = Math.max(0, num(c.unread) - (t.threads?.unread ?? 0));
+    const unreadMentions = Math.max(0, num(c.unread_mentions) - (t.threads?.unreadMentions ?? 0)) || undefined;
+    const nextMention = num(c.next_mention_seq_id);
     const stored = await countStored(this.ledger, t, last);
-    if (firstOf(t) > t.floor) Object.assign(t, stored); // the cluster has yet to trim
-    // An older cluster tells of a trim below what the device has by nothing but this.
-    if (stored && stored.unread !== t.unread && !t.unackable) suspect(t);
+    t.threads &&= { ...t.threads, nextMention };
+    if (stored && (t.threads || firstOf(t) > t.floor)) {
+      setTally(t, stored); // the cluster may have yet to trim
+    } else {
+      setTally(t, { unread, unreadMentions, nextMention: unreadMentions && nextMention });
+      // An older cluster tells of a trim below what the device has by nothing but this.
+      if (stored && stored.unread !== unread && !t.unackable) suspect(t);
+    }
     t.counted = last;
     t.uncounted = false;
   }
@@ -115,7 +122,7 @@ export class Cursors {
   }
 
   /** Takes an entry of the list. */
-  async takeListed(c: Cursor): Promise<void> {
+  async takeListed(c: Cursor & { threads?: DialogThreads }): Promise<void> {
     const id = c.timeline ?? "";
     const had = this.unlisted.get(id);
     this.unlisted.delete(id);
@@ -129,6 +136,7 @@ export class Cursors {
       t.overtaken = false;
     }
     t.listed = true;
+    takeThreads(t, c.threads);
     outdateMarks(t);
     await this.#takeCursor(t, c, had);
   }

@@ -1,10 +1,10 @@
 // The list comes by sync_dialogs, which tells of each change once. So Timeline.dialog takes every answer, and a
 // timeline that cannot take its marks and its preview stays stale in the store until a count has brought them.
 
-import { pruned } from "../../dialog.js";
+import { pruned, wireLevels } from "../../dialog.js";
 import { compareText, millisOf, num, seqOf } from "../../encoding.js";
 import { dialogsRetry, lacksDialogs, mayPass } from "../../problems.js";
-import { Doubt, Priority } from "../../timeline.js";
+import { Doubt, notificationLevels, Priority } from "../../timeline.js";
 import type { DialogsChanged, SyncDialogsResponse } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { frozen } from "../ledger/tracked.js";
@@ -128,6 +128,8 @@ export class Dialogs {
     this.link.modern = true;
     this.#listing.resumes = false;
     this.resets.takeHistory(page.history);
+    this.link.learnTerms(page.blocks_version !== undefined);
+    this.link.blocksVersion = num(page.blocks_version);
     if (page.from_start && this.ledger.account.token) {
       this.ledger.setToken();
       this.ledger.endRefusals(); // the grants may be the reason
@@ -183,9 +185,14 @@ export class Dialogs {
     t.dialog = pruned({
       exists: true, muted: d.muted, mutedUntilMillis: millisOf(d.muted_until), pinned: d.pinned,
       markedUnread: d.marked_unread, attributes: d.attributes, hiddenBefore: num(d.hidden_before_seq_id),
-      timed: !!d.muted_until || undefined,
+      timed: !!d.muted_until || undefined, direct: d.direct || undefined,
+      notificationLevel: d.notification_level && notificationLevels.find((l) => wireLevels[l] === d.notification_level),
     })!;
-    if (!t.hiding && t.doubt !== Doubt.Restored) t.hiddenAt = t.dialog.hiddenBefore || undefined;
+    if (!t.hiding && t.doubt !== Doubt.Restored) {
+      t.hiddenAt = t.dialog.hiddenBefore || undefined;
+      if (!d.hidden && this.link.hasTerms()) t.revived = t.hiddenAt;
+      else if (num(d.last_seq_id) >= t.complete) t.revived = undefined;
+    }
     if (num(d.last_seq_id) >= t.complete) t.activityMillis = millisOf(d.active_at);
     if (frozen(t)) t.stale = t.unseen = true;
     else if (this.link.v2 && !t.left && t.complete === num(d.last_seq_id)) t.digest ||= lastDigest(d);
@@ -231,6 +238,7 @@ export class Dialogs {
 
   /** Goes on without dialogs for now. */
   fallBack(): void {
+    this.link.learnTerms(false);
     this.link.relist();
     this.cursors.pageToken = "";
     this.link.dialogs = this.link.changed = false;

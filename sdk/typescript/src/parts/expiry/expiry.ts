@@ -8,7 +8,7 @@ import { firstOf, lifetimeOf, type Operation } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { endOf, type Tracked } from "../ledger/tracked.js";
-import { noTally } from "../ledger/unread.js";
+import { noTally, setTally } from "../ledger/unread.js";
 import { outdateAll } from "../ledger/viewing.js";
 import type { Outbox } from "../outbox/outbox.js";
 
@@ -101,7 +101,7 @@ export class Expiry {
     if (t.newest && this.#hasExpired(t, t.newest)) {
       if (seqOf(t.newest) > seqOf(last)) last = t.newest;
       t.newest = undefined;
-      Object.assign(t, noTally); // what is unread is no newer
+      setTally(t, noTally); // what is unread is no newer
     }
     if (last) this.#dropExpired(t, seqOf(last), millisOf(last.server_time));
   }

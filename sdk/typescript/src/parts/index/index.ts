@@ -5,12 +5,12 @@ import { num, seqOf, userOf } from "../../encoding.js";
 import { back, find, only, span, union, without, type Interval } from "../../intervals.js";
 import { isAloud, isOwnRevision, matches, sameFilter } from "../../message.js";
 import { scanRecords, summaryKey } from "../../store.js";
-import { reactionOf, type Reaction } from "../../tags.js";
+import { mentions, reactionOf, rootOf, type Reaction } from "../../tags.js";
 import { firstOf, type Filter, type Selection, type Summary, type TagCount } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
-import { changeGaps, outdateAll, outdateTags, selection, unsentMark } from "../ledger/viewing.js";
+import { changeGaps, outdateAll, outdateTags, repliesRead, selection, unsentMark } from "../ledger/viewing.js";
 import type * as wire from "../../wire.js";
 
 // Beyond maxSelections, a timeline forgets those that were last fetched more than selectionLife milliseconds ago.
@@ -59,6 +59,7 @@ export class Index {
     if (this.ledger.isFeed(t.id)) return;
     const one = only(seqOf(m));
     t.views.fresh.summaries = union(t.views.fresh.summaries, one); // whatever refers to it comes later
+    if (t.threads && !mentions(m, this.ledger.config.user)) t.views.fresh.replies = union(t.views.fresh.replies, one);
     outdateTags(t, m);
     changeGaps(t, (s) => (!s.tag || matches(s, m) ? s.gaps : union(s.gaps, one)));
     const reaction = reactionOf(m);
@@ -117,7 +118,8 @@ export class Index {
     for (const given of summaries) {
       const reactions = (given.reactions ?? []).map((c) => ({ key: c.key, count: num(c.count), own: !!c.own }));
       const replies = tagCountOf(given.replies);
-      await this.changeSummary(t, seqOf(given), (s) => Object.assign(s, { at, reactions, replies }));
+      const { following } = given;
+      await this.changeSummary(t, seqOf(given), (s) => Object.assign(s, { at, reactions, replies, following }));
     }
   }
 
@@ -166,7 +168,7 @@ export class Index {
   /** Applies the unsent mark and the floor to a count of the cluster, as far as the store allows. */
   async shownCount(t: Tracked, tag: string, c?: TagCount): Promise<TagCount> {
     if (!c || c.last < firstOf(t)) return tagCountOf();
-    const marked = { ...c, read: Math.max(c.read, unsentMark(t, tag)) };
+    const marked = { ...c, read: Math.max(c.read, unsentMark(t, tag), rootOf(tag) && repliesRead(t)) };
     const first = Math.max(marked.read + 1, firstOf(t));
     if (c.unread === 0 || c.firstUnread >= first) return marked;
     const found = await this.readBack(t, { tag }, span(first, c.last), Infinity, Infinity);

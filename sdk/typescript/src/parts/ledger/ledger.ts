@@ -2,7 +2,7 @@ import type { Setting } from "../../dialog.js";
 import { follows, initialDigest } from "../../digest.js";
 import { millisOf, num, seqOf } from "../../encoding.js";
 import { find, span, union, within, without, type Interval } from "../../intervals.js";
-import { isAloud, isOwnRevision, withContent } from "../../message.js";
+import { isAloud, isCollapsed, isOwnRevision, withContent } from "../../message.js";
 import {
   accountKey, corrupt, messageKey, previewKey, scanRecords, summaryKey, timelineKey, type Account, type Batch,
   type Store,
@@ -233,7 +233,8 @@ export class Ledger {
   /** Makes a message the preview if it is newer, or a newer revision. */
   #offerPreview(t: Tracked, m: Message): void {
     const [seq, had] = [seqOf(m), seqOf(t.newest)];
-    if (!isAloud(m) || this.isFeed(t.id) || seq < had) return;
+    if (!isAloud(m) || isCollapsed(t, m) || this.isFeed(t.id) || seq < had) return;
+    if (t.hiddenAt && seq >= t.hiddenAt) t.revived = t.hiddenAt;
     if (seq === had && num(m.revision?.revision) < num(t.newest?.revision?.revision)) return;
     if (had > 0 || seq === t.complete) t.newest = m; // otherwise there may be newer ones that are not stored
   }

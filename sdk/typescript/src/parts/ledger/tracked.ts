@@ -134,4 +134,18 @@ export function endReminder(t: Tracked): void {
 
 /** Reports whether the cluster's count is not the user's yet. */
 export const hasUnsentMarks = (t: Tracked): boolean =>
-  !t.unackable && (t.read > t.readAcked || !!t.rewound || !!t.cleared);
+  !t.unackable && (t.read > t.readAcked || !!t.unsentRead || !!t.rewound || !!t.cleared);
+
+/** Has the read mark cover only the main line from now on. What is unsent of it still covers everything. */
+export function separateMarks(t: Tracked): void {
+  if (!t.mainOnly && t.read > t.readAcked) t.unsentRead = t.read;
+  t.mainOnly = true;
+}
+
+/** Keeps the replies up to a SeqId out of the counts until the cluster has counted again. */
+export function confirmThreadMark(t: Tracked, root: number, read: number): void {
+  t.threads &&= {
+    ...t.threads,
+    latest: t.threads.latest.map((th) => (th.root === root && read > (th.read ?? 0) ? { ...th, read } : th)),
+  };
+}

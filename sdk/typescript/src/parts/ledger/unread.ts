@@ -1,28 +1,36 @@
 // The device counts what is unread as docs/concepts/unread-counts.md defines it. A new message adds one. Anything else
 // has it count its store again, or ask the cluster if the store lacks some of what is unread. The inbox has no count.
+// With collapsed threads, all this is about the main line.
 
 import { seqOf, userOf } from "../../encoding.js";
 import { find, span } from "../../intervals.js";
-import { isAloud } from "../../message.js";
+import { isAloud, isCollapsed } from "../../message.js";
 import { mentions } from "../../tags.js";
+import type { Tally } from "../../thread.js";
 import { firstOf } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "./ledger.js";
 import type { Tracked } from "./tracked.js";
 import { selection } from "./viewing.js";
 
-function isUnread(ledger: Ledger, t: Tracked, m: Message): boolean {
-  const counts = isAloud(m) && !m.revision?.redacted && !m.source?.gone;
-  return counts && seqOf(m) > t.read && userOf(m.sender) !== ledger.config.user;
+/** Reports whether a message is unread until a mark passes it. */
+export function counts(ledger: Ledger, m: Message): boolean {
+  return isAloud(m) && !m.revision?.redacted && !m.source?.gone && userOf(m.sender) !== ledger.config.user;
 }
-
-/** Tally is what is unread in a timeline. */
-type Tally = Pick<Tracked, "unread" | "unreadMentions" | "nextMention">;
 
 export const noTally: Readonly<Tally> = { unread: 0, unreadMentions: undefined, nextMention: undefined };
 
+/** The share of collapsed threads without an unread reply. */
+export const noReplies = { unread: 0, unreadMentions: 0, latest: [], partial: false };
+
+/** Replaces what the device counts itself. */
+export function setTally(t: Tracked, tally: Tally): void {
+  if (t.mainLine) t.mainLine = tally;
+  else Object.assign(t, tally);
+}
+
 function add(ledger: Ledger, t: Tracked, to: Tally, m: Message): void {
-  if (!isUnread(ledger, t, m)) return;
+  if (seqOf(m) <= t.read || !counts(ledger, m) || isCollapsed(t, m)) return;
   to.unread++;
   if (!mentions(m, ledger.config.user)) return;
   to.unreadMentions = (to.unreadMentions ?? 0) + 1;
@@ -42,7 +50,8 @@ export function count(ledger: Ledger, t: Tracked, m: Message): void {
     t.uncounted = true;
     return;
   }
-  add(ledger, t, t, m);
+  t.mainLine &&= { ...t.mainLine };
+  add(ledger, t, t.mainLine ?? t, m);
   t.counted = seq;
 }
 
@@ -52,8 +61,9 @@ export async function countStored(ledger: Ledger, t: Tracked, upTo: number): Pro
   // Views leave out the reactions after the newest message.
   const last = t.selections && t.newest && upTo === t.complete ? Math.min(upTo, seqOf(t.newest)) : upTo;
   const reactions = selection(t, {}).gaps;
+  const replies = t.threads ? selection(t, { withoutReplies: true }).gaps : [];
   for (let next = first; next <= last; ) {
-    const known = find(t.intervals, next) ?? find(reactions, next);
+    const known = find(t.intervals, next) ?? find(reactions, next) ?? find(replies, next);
     if (!known) return undefined;
     next = known.last + 1;
   }
@@ -70,7 +80,11 @@ export async function recount(ledger: Ledger, t: Tracked): Promise<void> {
   if (!tally) {
     t.stale = true;
   } else {
-    Object.assign(t, tally);
+    if (t.threads?.unreadMentions && tally.nextMention !== t.mainLine?.nextMention) {
+      t.threads = { ...t.threads, nextMention: 0 };
+      t.stale = true; // only the cluster knows the mentions in replies
+    }
+    setTally(t, tally);
     t.counted = upTo;
   }
   t.uncounted = false;

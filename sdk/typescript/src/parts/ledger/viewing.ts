@@ -1,6 +1,7 @@
 import { only, without, type Interval, type Intervals } from "../../intervals.js";
 import { sameFilter } from "../../message.js";
 import { refersTo, tagsOf, type Tagged } from "../../tags.js";
+import type { Following } from "../../thread.js";
 import type { Filter, Selection, TagMark, Timeline } from "../../timeline.js";
 
 /** PageWish asks for as many messages as its interval has SeqIds, back from the last of those. */
@@ -92,4 +93,16 @@ export const unsentMark = (t: Viewed, tag: string) => t.unsentTags?.find((mark) 
 /** Keeps some of the unsent marks. */
 export function keepMarks(t: Viewed, keeps: (mark: TagMark) => boolean): void {
   t.unsentTags = t.unsentTags?.some(keeps) ? t.unsentTags.filter(keeps) : undefined;
+}
+
+/** Returns the SeqId up to which all replies are read, if threads are collapsed, or else 0. */
+export const repliesRead = (t: Viewed): number => (t.threads ? Math.max(t.threads.read, t.unsentRead ?? 0) : 0);
+
+/** Returns whether the user follows a thread, if the cluster has yet to learn that. */
+export const unsentFollowing = (t: Viewed, root: number): boolean | undefined =>
+  t.unsentFollows?.find((f) => f.root === root)?.following;
+
+/** Keeps some of the unsent follows. */
+export function keepFollows(t: Viewed, keeps: (f: Following) => boolean): void {
+  t.unsentFollows = t.unsentFollows?.some(keeps) ? t.unsentFollows.filter(keeps) : undefined;
 }

@@ -1,7 +1,7 @@
 import { num } from "../../encoding.js";
-import { defaultPause, mayPass, notAttempted } from "../../problems.js";
+import { defaultPause, dialogsRetry, lacksDialogs, mayPass, notAttempted } from "../../problems.js";
 import { historyOf } from "../../store.js";
-import type { DeviceFrame, GatewayFrame, Problem, Welcome } from "../../wire.js";
+import type { DeviceFrame, DialogUpdate, GatewayFrame, Problem, Welcome } from "../../wire.js";
 import { maxRemembered, type Ledger } from "../ledger/ledger.js";
 import { longAgo, suspect, type Tracked } from "../ledger/tracked.js";
 import { Progress, reportDelays } from "./progress.js";
@@ -9,7 +9,7 @@ import { Progress, reportDelays } from "./progress.js";
 /** One request of each kind is in flight at a time, except opens and those of the outbox. */
 export type RequestKind =
   | "subscribe" | "unsubscribe" | "count" | "verify" | "pull" | "ack stored" | "ack read" | "audience" | "outbox"
-  | "select" | "open" | "confirm";
+  | "select" | "open" | "confirm" | "blocks";
 
 type Answered = (answer: GatewayFrame) => void | Promise<void>;
 
@@ -51,6 +51,11 @@ export class Link {
   /** That of the welcome. acceptsWithheld is set by the first failure that needs it. */
   knowsWithheld = false;
   acceptsWithheld = false;
+  /** That of the welcome. toldOfTerms says that the account's terms are of this connection. */
+  private knowsTerms = false;
+  private toldOfTerms = false;
+  /** That of the last sync, until the blocks were listed. */
+  blocksVersion?: number;
 
   constructor(private readonly ledger: Ledger) {}
 
@@ -62,7 +67,30 @@ export class Link {
     this.reportWithin(reportDelays.awaited); // an earlier connection may have left marks
     this.knowsWithheld = !!welcome.knows_withheld;
     this.dialogs = !!welcome.knows_dialogs;
+    this.knowsTerms = !!welcome.knows_terms;
+    if (!this.knowsTerms) this.learnTerms(false);
     this.#learnTags(!!welcome.knows_tags);
+  }
+
+  /** Reports whether the fields and requests of timers, collapsed threads, levels and blocks may be sent. */
+  hasTerms(): boolean {
+    return this.up && !!this.ledger.account.terms;
+  }
+
+  /** Reports whether the first sync may yet allow them. */
+  awaitsTerms(): boolean {
+    return this.dialogs && !this.toldOfTerms && !this.ledger.account.terms;
+  }
+
+  /** Notes whether the cluster knows them. The dialogs that came before lack their fields. */
+  learnTerms(clusterKnows: boolean): void {
+    const { account } = this.ledger;
+    const knows = clusterKnows && this.knowsTerms;
+    this.toldOfTerms = true;
+    if (!!account.terms === knows) return;
+    account.terms = knows;
+    this.ledger.storeAccount();
+    if (knows && account.token) this.relist();
   }
 
   /** Takes the answer to a request. */
@@ -90,6 +118,28 @@ export class Link {
     const accepts = this.acceptsWithheld && (request.sync ?? request.read) && { accept_withheld: true };
     this.ledger.out.frames.push({ id: String(this.lastId), ...request, ...accepts });
     return String(this.lastId);
+  }
+
+  /**
+   * Sends an update of one dialog, and calls `answered` unless it has to be repeated. There is no reason if the cluster
+   * has applied it.
+   */
+  updateDialog(t: Tracked, update: DialogUpdate, answered: (reason?: string) => void | Promise<void>): void {
+    const { turn, id: timeline } = t;
+    const request = { user: this.ledger.config.user, partial_success: true, updates: [{ timeline, ...update }] };
+    this.ask("ack read", { update_dialogs: request }, async ({ update_dialogs: answer, problem: p }) => {
+      const reason = p?.title ?? answer?.failed?.[0]?.error?.reason;
+      if (lacksDialogs(p)) {
+        this.tagsAt = this.ledger.now + dialogsRetry;
+      } else if (!answer && mayPass(p)) {
+        this.pauseOutbox(p);
+      } else if (t.turn === turn) {
+        this.ledger.change(timeline);
+        if (reason) this.ledger.emit({ kind: "refused", timeline, reason });
+        else if (t.threads && !t.left) this.resync(); // the gateway tells a device nothing of its own updates
+        await answered(reason);
+      }
+    });
   }
 
   /**

@@ -2,7 +2,7 @@ import { num, seqOf } from "../../encoding.js";
 import { mayPass } from "../../problems.js";
 import type { AckItem, GatewayFrame, TimelineError } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
-import { endReminder, frozen, suspect, type Tracked } from "../ledger/tracked.js";
+import { endReminder, frozen, separateMarks, suspect, type Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
 import { reportDelays } from "../link/progress.js";
 import type { Stream } from "../stream/stream.js";
@@ -36,8 +36,35 @@ export class Marks {
     this.#ackAt = undefined;
   }
 
-  /** Moves the read mark forward, but not beyond complete. */
+  /** Marks everything as read up to a SeqId, but not beyond complete. */
   markRead(t: Tracked, seq: number): void {
+    const read = Math.min(seq, t.complete);
+    if (t.mainOnly && read > Math.max(t.threads?.read ?? t.readAcked, t.unsentRead ?? 0)) {
+      if (t.unreadReplies) this.link.reportWithin(reportDelays.awaited);
+      t.unsentRead = read;
+    }
+    this.#raiseRead(t, seq);
+  }
+
+  /** Is markRead, but leaves the replies in collapsed threads unread. */
+  markMainRead(t: Tracked, seq: number): void {
+    separateMarks(t);
+    this.#raiseRead(t, seq);
+  }
+
+  /** Reports whether the user's marks wait until the device knows if the cluster has one for the main line. */
+  holdsRead(t: Tracked): boolean {
+    return !!t.mainOnly && this.link.awaitsTerms();
+  }
+
+  /** Returns the read marks that the cluster lacks. */
+  readMarks(t: Tracked): AckItem {
+    const read = t.read > t.readAcked ? t.read : 0;
+    const all = Math.max(t.unsentRead ?? 0, t.mainOnly && this.link.hasTerms() ? 0 : read);
+    return { ...(all > 0 && { read_seq_id: String(all) }), ...(read > all && { main_read_seq_id: String(read) }) };
+  }
+
+  #raiseRead(t: Tracked, seq: number): void {
     if (Math.min(seq, t.complete) <= t.read) return;
     if (t.unread > 0 || t.stale) this.link.reportWithin(reportDelays.awaited);
     t.read = Math.min(seq, t.complete);
@@ -52,8 +79,9 @@ export class Marks {
 
   /** Raises the user's floor above all that the device shows. */
   async clear(t: Tracked, hide: boolean): Promise<void> {
-    const floor = Math.max(t.complete, seqOf(t.newest)) + 1;
-    if (floor > t.floor) {
+    const floor = Math.max(t.complete, seqOf(t.newest), t.unreadThreads?.[0]?.last ?? 0) + 1;
+    // Other devices may still have what this one has dropped.
+    if (floor > t.floor || t.dropped) {
       t.cleared = floor;
       t.clearedTo = floor;
       endReminder(t);
@@ -62,7 +90,20 @@ export class Marks {
     if (hide) {
       t.hiddenAt = t.floor;
       t.hiding = true;
+      t.revived = undefined;
     }
+  }
+
+  /** Tells the cluster what the user has cleared or hidden of a conversation that it has left. */
+  clearLeft(t: Tracked): void {
+    const floor = t.cleared ?? 0;
+    const hidden = t.hiding ? (t.hiddenAt ?? 0) : 0;
+    this.link.updateDialog(t, { floor_seq_id: String(floor), hide_before_seq_id: String(hidden) }, (reason) => {
+      t.unackable = reason === "PERMISSION_DENIED" && !t.leftAt; // the user may only have lost a grant for a while
+      if (t.unackable) return;
+      if (floor >= (t.cleared ?? 0)) t.cleared = undefined;
+      if (hidden >= (t.hiddenAt ?? 0)) t.hiding = undefined;
+    });
   }
 
   /** Takes the floor of the hidden reader. */
@@ -109,13 +150,20 @@ export class Marks {
     // A request moves all its marks back, or none.
     const rewind = kind === "ack read" && !!timelines[0]!.rewound;
     const asked = timelines.filter((t) => kind !== "ack read" || !!t.rewound === rewind).slice(0, maxAcks);
-    const sent = asked.map((t): SentMark => ({ t, turn: t.turn, item: ackItem(t, kind), rewind }));
+    const sent = asked.map((t): SentMark => ({ t, turn: t.turn, item: this.#ackItem(t, kind), rewind }));
     const items = sent.map(({ item }) => item);
     const request = { reader, partial_success: true, items, ...(rewind && { rewind }) };
     this.link.ask(kind === "hide" ? "ack read" : kind, { ack: request }, (f) => {
       if (!f.ack && (kind !== "hide" || mayPass(f.problem))) return this.link.pause(f.problem);
       for (const mark of sent) this.answered(kind, mark, f.ack?.failed);
     });
+  }
+
+  #ackItem(t: Tracked, kind: AckKind): AckItem {
+    if (kind === "ack stored") return { timeline: t.id, delivered_seq_id: String(t.complete) };
+    if (kind === "hide") return { timeline: t.id, floor_seq_id: String(t.hiddenAt) };
+    if (t.rewound) return { timeline: t.id, read_seq_id: String(t.read) };
+    return { timeline: t.id, ...this.readMarks(t), ...(t.cleared && { floor_seq_id: String(t.cleared) }) };
   }
 
   /** Takes the cluster's verdict on a mark. */
@@ -129,6 +177,8 @@ export class Marks {
       if (failure.error?.reason !== "PERMISSION_DENIED") suspect(t);
     } else if (!t.unackable) {
       acked(t, kind, item, rewind);
+      const passesReplies = t.threads?.unread && (item.read_seq_id ?? item.floor_seq_id);
+      if (kind === "ack read" && t.threads && (rewind || passesReplies)) this.link.resync();
     }
   }
 
@@ -156,17 +206,9 @@ export function markUnread(t: Tracked, seq: number): void {
   if (seq > t.read) return;
   t.read = seq - 1;
   t.readAcked = Math.min(t.readAcked, t.read);
+  t.unsentRead &&= Math.min(t.unsentRead, t.read) || undefined;
   t.rewound = true;
   t.uncounted = true;
-}
-
-function ackItem(t: Tracked, kind: AckKind): AckItem {
-  if (kind === "ack stored") return { timeline: t.id, delivered_seq_id: String(t.complete) };
-  if (kind === "hide") return { timeline: t.id, floor_seq_id: String(t.hiddenAt) };
-  const item: AckItem = { timeline: t.id };
-  if (t.rewound || t.read > t.readAcked) item.read_seq_id = String(t.read);
-  if (!t.rewound && t.cleared) item.floor_seq_id = String(t.cleared);
-  return item;
 }
 
 /** Takes what the cluster has confirmed. The user may have moved the marks again meanwhile. */
@@ -178,7 +220,9 @@ function acked(t: Tracked, kind: AckKind, item: AckItem, rewind: boolean): void 
   } else if (kind === "hide") {
     if (floor >= (t.hiddenAt ?? 0)) t.hiding = undefined;
   } else {
-    t.readAcked = Math.max(t.readAcked, Math.min(read, t.read));
+    t.readAcked = Math.max(t.readAcked, Math.min(Math.max(read, num(item.main_read_seq_id)), t.read));
+    if (!rewind && read >= (t.unsentRead ?? 0)) t.unsentRead = undefined;
+    if (!rewind && t.threads && read > t.threads.read) t.threads = { ...t.threads, read };
     if (rewind && read <= t.read) {
       t.rewound = undefined;
       t.movedBack = true;

@@ -42,6 +42,7 @@ export class Reports {
 
   /** Reports whether the user has marks in a timeline that a report can carry. */
   carriesRead(t: Tracked): boolean {
+    if (this.marks.holdsRead(t)) return false;
     return this.link.v2 && t.doubt === Doubt.NoDoubt && hasUnsentMarks(t) && !t.rewound && !t.cleared;
   }
 
@@ -84,7 +85,7 @@ export class Reports {
   #holdsUp(t: Tracked): boolean {
     const mayHaveDialog = this.link.dialogs && this.ledger.mayHaveDialog(t.id);
     const changesDialog = mayHaveDialog && (!t.dialog?.exists || !!t.dialog.markedUnread);
-    return this.carriesRead(t) && (t.stale || !!t.unsent || changesDialog);
+    return this.carriesRead(t) && (t.stale || !!t.unsent || changesDialog || !!(t.unsentRead && t.threads?.unread));
   }
 
   /** Returns what no report in flight has of a timeline. */
@@ -93,8 +94,11 @@ export class Reports {
     const isNew = (field: keyof AckItem, seq: number) => sent.every((mark) => num(mark.item[field]) < seq);
     const item: AckItem = {};
     if (this.marks.owesStored(t) && isNew("delivered_seq_id", t.complete)) item.delivered_seq_id = String(t.complete);
-    if (this.carriesRead(t) && isNew("read_seq_id", t.read)) item.read_seq_id = String(t.read);
-    return item.delivered_seq_id || item.read_seq_id ? { t, turn: t.turn, item } : undefined;
+    const read = this.carriesRead(t) ? this.marks.readMarks(t) : {};
+    for (const field of ["read_seq_id", "main_read_seq_id"] as const) {
+      if (read[field] && isNew(field, num(read[field]))) item[field] = read[field];
+    }
+    return Object.keys(item).length > 0 ? { t, turn: t.turn, item } : undefined;
   }
 
   /** Notes a report as in flight, and returns its frame. */
@@ -102,8 +106,8 @@ export class Reports {
     const number = ++this.#number;
     const askAt = this.ledger.now + confirmationWait;
     this.#unconfirmed.push({ number, askAt, marks: new Map(sent.map((mark) => [mark.t, mark])) });
-    const marks = sent.map(({ t, item }): Mark =>
-      ({ timeline: t.id, stored_seq_id: item.delivered_seq_id, read_seq_id: item.read_seq_id }));
+    const marks = sent.map(({ t, item: { delivered_seq_id, ...read } }): Mark =>
+      ({ timeline: t.id, stored_seq_id: delivered_seq_id, ...read }));
     return { report: { number: String(number), marks } };
   }
 
@@ -138,7 +142,7 @@ export class Reports {
       const { marks, failed } = this.#unconfirmed.shift()!;
       for (const mark of marks.values()) {
         if (mark.item.delivered_seq_id) this.marks.answered("ack stored", mark, failed?.stored);
-        if (mark.item.read_seq_id) this.marks.answered("ack read", mark, failed?.read);
+        if (mark.item.read_seq_id ?? mark.item.main_read_seq_id) this.marks.answered("ack read", mark, failed?.read);
       }
     }
   }

@@ -1,9 +1,8 @@
-import { dialogsRetry, lacksDialogs, mayPass } from "../../problems.js";
 import { maxTags, rootOf } from "../../tags.js";
 import type { TagMark } from "../../timeline.js";
 import type { Index } from "../index/index.js";
 import type { Ledger } from "../ledger/ledger.js";
-import type { Tracked } from "../ledger/tracked.js";
+import { confirmThreadMark, type Tracked } from "../ledger/tracked.js";
 import { keepMarks, outdateMarks, selection, unsentMark } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 
@@ -24,21 +23,13 @@ export class TagMarks {
 
   /** Sends the first unsent marks of a timeline. */
   sendTagMarks(t: Tracked): void {
-    const { turn } = t;
     const sent = t.unsentTags!.slice(0, maxTags);
     const read_tags = sent.map(({ tag, read }) => ({ tag, read_seq_id: String(read) }));
-    const request = { user: this.ledger.config.user, partial_success: true, updates: [{ timeline: t.id, read_tags }] };
-    this.link.ask("ack read", { update_dialogs: request }, async ({ update_dialogs: answer, problem: p }) => {
-      const reason = p?.title ?? answer?.failed?.[0]?.error?.reason;
-      if (lacksDialogs(p)) this.link.tagsAt = this.ledger.now + dialogsRetry;
-      else if (!answer && mayPass(p)) this.link.pauseOutbox(p);
-      else if (t.turn === turn) await this.#tagsMarked(this.ledger.change(t.id)!, sent, reason);
-    });
+    this.link.updateDialog(t, { read_tags }, (reason) => this.#tagsMarked(t, sent, reason));
   }
 
   /** Takes the answer to marks. It has no reason if the cluster has applied them. */
   async #tagsMarked(t: Tracked, sent: TagMark[], reason?: string): Promise<void> {
-    if (reason) this.ledger.emit({ kind: "refused", timeline: t.id, reason });
     if (reason === "PERMISSION_DENIED") {
       t.unsettable = true;
       return;
@@ -46,6 +37,7 @@ export class TagMarks {
     // The counts keep the marks until the cluster has counted again.
     for (const { tag, read } of sent) {
       t.views.sentMarks.set(tag, read);
+      if (!reason) confirmThreadMark(t, rootOf(tag), read);
       await this.index.changeSummary(t, rootOf(tag), async (s) => {
         s.replies = await this.index.shownCount(t, tag, s.replies);
       });

@@ -9,7 +9,7 @@ import { refersTo } from "../../tags.js";
 import type { Message } from "../../wire.js";
 import { except, type Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
-import { forgetViews, keepMarks } from "../ledger/viewing.js";
+import { forgetViews, keepFollows, keepMarks } from "../ledger/viewing.js";
 import { Loss, recallOf, type Lost } from "./loss.js";
 import type { Outbox } from "./outbox.js";
 
@@ -53,6 +53,7 @@ export class Restore {
       if (refersTo(op) > equal) this.outbox.end(op, diverged);
     }
     keepMarks(t, (mark) => mark.read <= equal);
+    keepFollows(t, (f) => f.root <= equal);
     t.expired = t.expiredMillis = undefined;
     forgetViews(t);
     this.ledger.dropSummaries(t, span(1));

@@ -1,6 +1,6 @@
 // A timeline shows the cluster's settings with those on top that the device has yet to send.
 
-import { applied, combine, pruned, unsentRest, type Setting } from "../../dialog.js";
+import { applied, combine, noMute, pruned, sameMute, unsentRest, wireLevels, type Setting } from "../../dialog.js";
 import { compareText } from "../../encoding.js";
 import { lacksDialogs, mayPass } from "../../problems.js";
 import { firstOf, type Dialog, type DialogUpdate } from "../../timeline.js";
@@ -49,6 +49,8 @@ export class Settings {
     const until = u.mutedUntilMillis ?? 0;
     check(!!t && !t.left && this.ledger.mayHaveDialog(id), "timeline", "must be a conversation that the user has");
     check(until === 0 || !!u.muted, "mutedUntilMillis", "goes only with muted set to true");
+    const fits = !u.notificationLevel || u.muted === (u.notificationLevel !== "everything");
+    check(fits, "notificationLevel", "goes only with muted set to true, or to false for everything");
     const storable = Number.isInteger(until) && until >= 0 && until <= maxMillis;
     check(storable, "mutedUntilMillis", "must be a whole number, and between 1970 and 2262");
     const unsent = combine(t!.unsent, u);
@@ -64,16 +66,17 @@ export class Settings {
   /** Lets a new setting replace an earlier mute that has yet to be sent. */
   replaceMute(setting: Setting): void {
     const t = this.ledger.mutedBy(setting);
-    if (t) this.ledger.change(t.id)!.unsent = pruned({ ...t.unsent, muted: undefined, mutedUntilMillis: undefined });
+    if (t) this.ledger.change(t.id)!.unsent = pruned({ ...t.unsent, ...noMute });
   }
 
   /** Returns the settings that the user sees now, without those that are zero, and notes when their mute ends. */
   #shownDialog(t: Tracked): Dialog {
     if (t.left) return {};
     const d = pruned(applied(applied(t.dialog, this.outbox.queuedMute(t)), t.unsent), (_, value) => !value) ?? {};
+    if (d.muted) d.notificationLevel ??= "mentions";
     if (!d.mutedUntilMillis || (d.timed && this.#hearsOfMutes)) return d; // the device's clock may be wrong
     if (d.mutedUntilMillis > this.ledger.now) this.#mutesDue = Math.min(this.#mutesDue, d.mutedUntilMillis);
-    else d.muted = d.mutedUntilMillis = undefined;
+    else Object.assign(d, noMute);
     return d;
   }
 
@@ -84,23 +87,27 @@ export class Settings {
     this.#hearsOfMutes = hears;
     this.#mutesDue = Infinity;
     for (const t of this.ledger.timelines.values()) {
-      const d = this.#shownDialog(t);
-      if (d.muted !== t.muted || d.mutedUntilMillis !== t.mutedUntilMillis) this.ledger.change(t.id);
+      if (!sameMute(this.#shownDialog(t), t)) this.ledger.change(t.id);
     }
   }
 
   /** Sets the fields that the app shows. */
   settleDialog(t: Tracked): void {
-    const { muted, mutedUntilMillis, pinned, markedUnread, attributes, hiddenBefore = 0 } = this.#shownDialog(t);
-    Object.assign(t, { muted, mutedUntilMillis, pinned, markedUnread });
+    const { muted, mutedUntilMillis, notificationLevel, pinned, markedUnread, attributes, direct, hiddenBefore = 0 } =
+      this.#shownDialog(t);
+    Object.assign(t, { muted, mutedUntilMillis, notificationLevel, pinned, markedUnread, direct });
     const shown = pruned(attributes);
     if (JSON.stringify(shown) !== JSON.stringify(t.dialogAttributes)) t.dialogAttributes = shown;
     t.listed ||= this.ledger.isSynced(t) && !t.left;
-    t.hidden = (Math.max(t.hiddenAt ?? 0, hiddenBefore) >= firstOf(t) && !t.newest && t.unread === 0) || undefined;
+    const hiddenAt = Math.max(t.hiddenAt ?? 0, hiddenBefore);
+    // An older cluster does not remember whether a trim has taken a message away.
+    const lasts = hiddenAt > (t.revived ?? 0) && (hiddenAt >= firstOf(t) || this.ledger.account.terms);
+    t.hidden = (lasts && !t.newest && t.unread === 0) || undefined;
   }
 
   /** Holds settings back behind what the user did earlier and would undo them: a mark ends a reminder. */
   mayUpdate(t: Tracked): boolean {
+    if (t.unsent?.notificationLevel && this.link.awaitsTerms()) return false;
     return this.link.dialogs && !t.unsettable && !hasUnsentMarks(t) && !this.outbox.queuedMute(t);
   }
 
@@ -108,15 +115,21 @@ export class Settings {
   updateDialogs(timelines: Tracked[]): void {
     const sent = timelines.slice(0, maxUpdates).map((t) => [t, t.unsent!] as const);
     const isCurrent = askedOf(timelines);
+    const terms = this.link.hasTerms();
     const request = {
-      user: this.ledger.config.user, partial_success: true, updates: sent.map(([t, u]) => updateOf(t.id, u)),
+      user: this.ledger.config.user, partial_success: true, updates: sent.map(([t, u]) => updateOf(t.id, u, terms)),
     };
     this.link.ask("ack read", { update_dialogs: request }, ({ update_dialogs: answer, problem }) => {
       if (lacksDialogs(problem)) return this.dialogs.fallBack();
       if (!answer && mayPass(problem)) return this.link.pauseOutbox(problem);
       for (const [t, u] of sent) {
         const reason = problem?.title ?? answer?.failed?.find((item) => item.timeline === t.id)?.error?.reason;
-        if (this.ledger.change(t.id) === t && (!reason || isCurrent(t.id))) this.#updated(t, u, reason);
+        if (this.ledger.change(t.id) !== t || (reason && !isCurrent(t.id))) continue;
+        this.#updated(t, u, reason);
+        if (reason || terms || !u.notificationLevel) continue;
+        // A plain mute is the nearest that this cluster has.
+        t.dialog = pruned({ ...t.dialog, notificationLevel: undefined });
+        this.ledger.emit({ kind: "refused", timeline: t.id, reason: "UNSUPPORTED" });
       }
     });
   }
@@ -135,9 +148,11 @@ export class Settings {
   }
 }
 
-function updateOf(timeline: string, u: DialogUpdate): wire.DialogUpdate {
+function updateOf(timeline: string, u: DialogUpdate, withLevel = false): wire.DialogUpdate {
+  const level = withLevel && u.notificationLevel && wireLevels[u.notificationLevel];
   return {
-    timeline, muted: u.muted, pinned: u.pinned, marked_unread: u.markedUnread,
+    ...(level ? { notification_level: level } : { muted: u.muted }),
+    timeline, pinned: u.pinned, marked_unread: u.markedUnread,
     muted_until: u.mutedUntilMillis ? new Date(u.mutedUntilMillis).toISOString() : undefined,
     set_attributes: applied({}, u).attributes,
     remove_attributes: Object.keys(u.attributes ?? {}).filter((key) => !u.attributes![key]).sort(compareText),

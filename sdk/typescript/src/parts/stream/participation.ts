@@ -24,8 +24,11 @@ export function roleOf(named?: string): Role | undefined {
   return said && said !== "unspecified" ? (said as Role) : undefined;
 }
 
+/** Returns the number in an attribute of such an entry, or 0. */
+export const numberIn = (text = ""): number => (/^\d{1,15}$/.test(text) ? num(text) : 0);
+
 /** Takes what the inbox entry of a removal says of the recalls that the inbox lacks. */
-export function takeLacks(t: Tracked, { missed_seq_id = "", recalls }: Record<string, string> = {}): void {
-  if (/^\d{1,15}$/.test(missed_seq_id)) mayMissRecalls(t, num(missed_seq_id));
+export function takeLacks(t: Tracked, { missed_seq_id, recalls }: Record<string, string> = {}): void {
+  mayMissRecalls(t, numberIn(missed_seq_id));
   if (recalls === "none") mayMissRecalls(t, t.complete + 1);
 }

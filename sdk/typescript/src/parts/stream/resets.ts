@@ -7,7 +7,7 @@ import type { History } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { dropPreview, noAccess, type Tracked } from "../ledger/tracked.js";
 import { noTally } from "../ledger/unread.js";
-import { noViews } from "../ledger/viewing.js";
+import { noViews, repliesRead } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Audiences } from "../outbox/audiences.js";
 import type { Outbox } from "../outbox/outbox.js";
@@ -40,6 +40,7 @@ export class Resets {
       t.returned = true;
       t.audience = { ...t.audience, exists: true }; // the role comes later
     }
+    if (t.left && !t.hiding && !this.link.dialogs) t.hiddenAt = t.revived = undefined; // the hidden reader tells
     if (t.dropped) t.floor = 1; // the cursor tells the floor
     t.dropped = undefined;
     t.left = undefined;
@@ -86,6 +87,8 @@ export class Resets {
         const t = this.ledger.change(id)!;
         t.doubt = Doubt.Restored;
         t.dialog &&= { ...t.dialog, hiddenBefore: 0 };
+        t.revived = undefined;
+        if (t.threads) t.unsentRead = Math.min(repliesRead(t), t.read, t.complete) || undefined;
         this.holes.unpark(t);
       }
       this.audiences.doubtAudiences();
@@ -111,7 +114,7 @@ export class Resets {
     if (t.left) await this.restore.keepUnverified(t, t.complete + 1);
     const announced = t.announced;
     for (const field of ["rewound", "hiding", "hiddenAt", "joinedMillis", "attributes"] as const) t[field] = undefined;
-    t.clearedTo = undefined;
+    t.clearedTo = t.revived = t.threads = t.mainLine = undefined;
     // It may as well have been deleted on purpose, so the user decides.
     const lost = t.doubt === Doubt.Restored && !t.left ? await this.restore.lostOperations(t, 0, 1) : [];
     await this.rewind(t, 0, 0);
@@ -147,6 +150,7 @@ export class Resets {
     t.complete = t.announced = to;
     t.digest = to === 0 ? await initialDigest(t.id) : ((await this.ledger.get(t, to))?.digest ?? "");
     for (const mark of ["read", "readAcked", "delivered", "consumed"] as const) t[mark] = Math.min(t[mark], to);
+    t.unsentRead &&= Math.min(t.unsentRead, to) || undefined;
     t.floor = Math.min(t.floor, to + 1);
     t.wanted = without(t.wanted, span(to + 1));
     this.beginAnew(t);

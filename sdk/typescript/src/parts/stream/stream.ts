@@ -2,7 +2,7 @@ import { applied, muteOf } from "../../dialog.js";
 import { follows } from "../../digest.js";
 import { millisOf, num, seqOf, userOf } from "../../encoding.js";
 import { find, span, union, without, type Intervals } from "../../intervals.js";
-import { isAloud, isOwnRevision } from "../../message.js";
+import { isAloud, isCollapsed, isOwnRevision } from "../../message.js";
 import { Doubt, type Role } from "../../timeline.js";
 import { isTimeline } from "../../validate.js";
 import type { Cursor, Message, TailMessages } from "../../wire.js";
@@ -11,14 +11,14 @@ import type { Ledger } from "../ledger/ledger.js";
 import {
   dropPreview, frozen, hasContent, mayMissRecalls, noRefusals, suspect, type Tracked,
 } from "../ledger/tracked.js";
-import { count } from "../ledger/unread.js";
+import { count, noReplies } from "../ledger/unread.js";
 import { changeGaps, forgetViews } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import { reportDelays } from "../link/progress.js";
 import type { Outbox } from "../outbox/outbox.js";
 import type { Restore } from "../outbox/restore.js";
 import type { Holes, Parked } from "./holes.js";
-import { roleOf, takeLacks } from "./participation.js";
+import { numberIn, roleOf, takeLacks } from "./participation.js";
 import type { Resets } from "./resets.js";
 import type { Revisions } from "./revisions.js";
 
@@ -113,7 +113,7 @@ export class Stream {
     const source = this.ledger.timelines.get(m.source?.timeline ?? "");
     // It has a count, but does not get its messages out of the inbox.
     if (source?.listed && !source.subscribed) this.link.resync();
-    if (!m.silent) t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
+    if (!m.silent && !isCollapsed(t, m)) t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
     this.ledger.emit({ kind: "arrived", timeline: t.id, new: m });
   }
 
@@ -206,6 +206,9 @@ export class Stream {
       await this.depart(t);
       t.leftAt = seqOf(m);
       takeLacks(t, m.attributes);
+      await this.#takeCleared(t, m);
+    } else if (event === "cleared") {
+      if (t) await this.#takeCleared(t, m);
     } else if (event === "deleted") {
       if (!t || (t.complete === 0 && !t.left)) this.ledger.emit({ kind: "deleted", timeline, from: 0 });
       if (!t) return;
@@ -214,10 +217,17 @@ export class Stream {
     }
   }
 
+  /** Takes what an entry says that a former participant has cleared and hidden. */
+  async #takeCleared(t: Tracked, { attributes = {} }: Message): Promise<void> {
+    const hidden = numberIn(attributes.hidden_before_seq_id);
+    if (hidden > (t.hiddenAt ?? 0)) t.hiddenAt = hidden;
+    await this.raiseFloor(t, Math.max(hidden, numberIn(attributes.floor_seq_id)));
+  }
+
   /** Takes an entry that says what the user is now. */
   async #takeJoin(kind: "joined" | "changed", m: Message, t?: Tracked): Promise<void> {
-    const { timeline = "", role, first_seq_id = "" } = m.attributes ?? {};
-    const first = Math.max(1, /^\d{1,15}$/.test(first_seq_id) ? num(first_seq_id) : 0); // without one the cursor tells
+    const { timeline = "", role, first_seq_id } = m.attributes ?? {};
+    const first = Math.max(1, numberIn(first_seq_id)); // without one the cursor tells
     if (!t) {
       t = await this.ledger.create(timeline, first - 1);
       t.floor = first;
@@ -249,9 +259,10 @@ export class Stream {
     t.listed = false;
     t.role = undefined;
     t.rewound = undefined;
-    t.cleared = undefined;
-    t.hiding = undefined;
-    t.clearedTo = undefined;
+    // An older cluster forgets them with the participant.
+    if (!this.link.hasTerms() && !this.link.awaitsTerms()) t.cleared = t.hiding = t.clearedTo = undefined;
+    t.threads &&= { ...t.threads, ...noReplies };
+    t.unsentFollows = undefined;
     t.unsent = undefined;
     t.audience = undefined; // the user's own removal has changed them
     if (this.ledger.account.missed || t.doubt === Doubt.Restored) mayMissRecalls(t, t.complete + 1);

@@ -6,10 +6,11 @@ import { covers, find, only, span, union, type Intervals } from "../../intervals
 import { isPendingIn, sameFilter } from "../../message.js";
 import { reactionOf, rootOf, threadTag } from "../../tags.js";
 import { firstOf, type View, type Window } from "../../timeline.js";
+import type { Blocks } from "../blocks/blocks.js";
 import { blankSummary, react, type Index, type StoredSummary } from "../index/index.js";
 import type { Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
-import { countsOf, hasCounts, selection, type Counts, type PageWish } from "../ledger/viewing.js";
+import { countsOf, hasCounts, selection, unsentFollowing, type Counts, type PageWish } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Outbox } from "../outbox/outbox.js";
 
@@ -22,6 +23,7 @@ export class Views {
     private readonly ledger: Ledger,
     private readonly index: Index,
     private readonly link: Link,
+    private readonly blocks: Blocks,
     private readonly outbox: Outbox,
   ) {}
 
@@ -52,12 +54,14 @@ export class Views {
     const more = Math.max(lacks, this.link.hasTags() ? uncounted : passed);
     const first = loading ? Math.max(floor, next + 1 - more) : next + 1;
     const pending = this.outbox.operations.filter((op) => op.timeline === t.id && isPendingIn(v, op));
+    const blocked = messages.filter((m) => this.blocks.has(m.sender)).map(seqOf);
     const window = {
       timeline: t.saved!,
       messages,
       pending: pending.map((op) => ({ ...op })),
       loading,
       older: first > floor && (!t.left || !!find(t.intervals, first - 1)),
+      ...(blocked.length > 0 && { blocked }),
     };
     const page = { ...v, first, last: next };
     const pauses = !!t.withheld.until && this.ledger.isFeed(t.id); // an inbox has a hole for each withheld entry
@@ -96,12 +100,14 @@ export class Views {
     let outdated: Intervals = [];
     w.summaries = {};
     for (const m of w.messages) {
-      const { seq, replies, reactions: given } = stored.get(seqOf(m)) ?? blankSummary(seqOf(m));
-      const isFresh = find(fresh.summaries, seq) && (replies.count === 0 || find(fresh.replies, seq));
+      const { seq, replies, reactions: given, following } = stored.get(seqOf(m)) ?? blankSummary(seqOf(m));
+      const isFresh = find(fresh.summaries, seq) && ((replies.count === 0 && !t.threads) || find(fresh.replies, seq));
       if (!isFresh) outdated = union(outdated, only(seq));
       const reactions = m.revision?.redacted ? [] : given;
-      if (reactions.length + replies.count === 0) continue;
+      const follows = t.threads && !t.left && (unsentFollowing(t, seq) ?? following);
+      if (reactions.length + replies.count === 0 && !follows) continue;
       w.summaries[seq] = { reactions, replies: await this.index.shownCount(t, threadTag(seq), replies) };
+      if (follows) w.summaries[seq].following = true;
     }
     return outdated;
   }

@@ -1,0 +1,143 @@
+import { compareText, num, userOf } from "../../encoding.js";
+import { mayPass } from "../../problems.js";
+import { blocksKey, corrupt, scanRecords } from "../../store.js";
+import { check, checkUser } from "../../validate.js";
+import type { Ledger } from "../ledger/ledger.js";
+import type { Link } from "../link/link.js";
+
+/** These bound the users that one user has blocked, and those of one request. */
+const maxBlocks = 1000;
+const maxChanges = 100;
+
+interface Change {
+  user: string;
+  blocked: boolean;
+}
+
+/** StoredBlocks is the record at blocksKey. */
+interface StoredBlocks {
+  /** What the cluster has. version and history are those of the last list. */
+  users: string[];
+  version: number;
+  history: string;
+  /** What it has yet to learn, with one change for a user. */
+  unsent: Change[];
+  /** Those of users that this device has blocked. It blocks them again if a restore has lost that. */
+  own: string[];
+}
+
+function changed(users: string[], changes: Change[]): Set<string> {
+  const all = new Set(users);
+  for (const { user, blocked } of changes) {
+    if (blocked) all.add(user);
+    else all.delete(user);
+  }
+  return all;
+}
+
+/** Blocks has the users that the user has blocked: the cluster's, with the unsent changes on top. */
+export class Blocks {
+  #stored: StoredBlocks = { users: [], version: 0, history: "", unsent: [], own: [] };
+  #shown = new Set<string>();
+  /** The cluster has refused several changes together, so each is tried alone. */
+  #singly = false;
+
+  constructor(private readonly ledger: Ledger, private readonly link: Link) {}
+
+  /** Reads the record of the store. */
+  async load(): Promise<void> {
+    const [stored = this.#stored] = await scanRecords<StoredBlocks>(this.ledger.store, blocksKey, blocksKey);
+    if (![stored.users, stored.unsent, stored.own].every(Array.isArray)) throw corrupt("the blocks lack a field");
+    this.#stored = stored;
+    this.#shown = changed(stored.users, stored.unsent);
+  }
+
+  /** Returns the users in byte order. */
+  users(): string[] {
+    return [...this.#shown].sort(compareText);
+  }
+
+  /** Reports whether a user, or the user of a device, is blocked. */
+  has(sender?: string): boolean {
+    return this.#shown.has(userOf(sender));
+  }
+
+  /** Throws unless the cluster would take a change. */
+  check(user: string, blocked: boolean): void {
+    checkUser(user);
+    check(user !== this.ledger.config.user, "user", "must be another user");
+    const fits = !blocked || this.has(user) || this.#shown.size < maxBlocks;
+    check(fits, "user", `cannot be blocked: the limit is ${maxBlocks} users`);
+  }
+
+  /** Queues a change, also if it seems to change nothing: another device may have done the opposite. */
+  set(user: string, blocked: boolean): void {
+    this.#stored.unsent = [...this.#stored.unsent.filter((c) => c.user !== user), { user, blocked }];
+    this.#save();
+  }
+
+  #save(): void {
+    const before = this.#shown;
+    this.#shown = changed(this.#stored.users, this.#stored.unsent);
+    this.ledger.batch.puts.set(blocksKey, JSON.stringify(this.#stored));
+    if (before.size === this.#shown.size && [...before].every((user) => this.#shown.has(user))) return;
+    this.ledger.out.blocksChanged = true;
+    for (const t of this.ledger.timelines.values()) {
+      if (this.has(t.newest?.sender) !== !!t.newestBlocked) this.ledger.change(t.id);
+    }
+  }
+
+  /** Lists the blocks if the cluster has others, or else sends the next changes. */
+  request(mayWrite: boolean): void {
+    const { users, version, history, unsent } = this.#stored;
+    const { blocksVersion } = this.link;
+    if (!this.link.hasTerms() || this.link.busy.has("blocks")) return;
+    const restored = users.length > 0 && history !== this.ledger.account.history;
+    if (blocksVersion !== undefined && (blocksVersion !== version || restored)) this.#list(blocksVersion);
+    else if (mayWrite && unsent.length > 0) this.#send();
+  }
+
+  #list(announced: number): void {
+    const { history } = this.ledger.account;
+    this.link.ask("blocks", { list_blocks: { user: this.ledger.config.user } }, ({ list_blocks: list, problem }) => {
+      if (!list && mayPass(problem)) return this.link.pause(problem);
+      if (history !== this.ledger.account.history) return;
+      if (this.link.blocksVersion === announced) this.link.blocksVersion = undefined;
+      if (!list) return;
+      const { users = [] } = list;
+      const { own, unsent } = this.#stored;
+      for (const user of history === this.#stored.history ? [] : own) {
+        if (!users.includes(user) && !unsent.some((c) => c.user === user)) unsent.push({ user, blocked: true });
+      }
+      this.#stored = { users, version: num(list.version), history, unsent, own: own.filter((u) => users.includes(u)) };
+      this.#save();
+    });
+  }
+
+  #send(): void {
+    const having = (changes: Change[], blocked: boolean) => changes.filter((c) => c.blocked === blocked);
+    const { unsent } = this.#stored;
+    const { history } = this.ledger.account;
+    // Unblocking comes first, because it makes room.
+    const sent = [...having(unsent, false), ...having(unsent, true)].slice(0, this.#singly ? 1 : maxChanges);
+    const [block, unblock] = [true, false].map((blocked) => having(sent, blocked).map((c) => c.user));
+    const request = { user: this.ledger.config.user, block, unblock };
+    this.link.ask("blocks", { update_blocks: request }, ({ update_blocks: done, problem }) => {
+      if (!done && mayPass(problem)) return this.link.pauseOutbox(problem);
+      const s = this.#stored;
+      if (done) {
+        if (s.users.length === 0) s.history = history;
+        s.users = [...changed(s.users, sent)];
+        s.own = [...changed(s.own, sent)];
+      } else if (sent.length > 1) {
+        this.#singly = true;
+        return;
+      } else {
+        this.ledger.emit({ kind: "refused", timeline: this.ledger.settings, reason: problem?.title ?? "" });
+      }
+      s.unsent = s.unsent.filter((c) => !sent.some(({ user, blocked }) => user === c.user && blocked === c.blocked));
+      this.#singly &&= s.unsent.length > 0;
+      this.#save();
+    });
+  }
+}
