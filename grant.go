@@ -82,7 +82,7 @@ const (
 	VerbChanges
 )
 
-// The verbs on the cluster. VerbAdmin includes all other verbs.
+// The verbs on the cluster. VerbAdmin allows what any other verb allows.
 const (
 	VerbBackup Verbs = 1 << (iota + 13)
 	VerbAudit
@@ -102,20 +102,25 @@ const (
 	VerbEraseUser
 )
 
-// ClusterVerbs are granted on the whole cluster only. AllVerbs has every verb on timelines and on the cluster.
-// UserVerbs are not among them.
+// VerbModerate is a verb on timelines. It allows to redact any message under the caller's own name, and has the audit
+// trail record each redaction of the caller there. Only a grant that names it gives it. An admin needs none: it redacts
+// any message by VerbRevise and VerbAppendAs.
+const VerbModerate Verbs = 1 << 20
+
+// ClusterVerbs are granted on the whole cluster only. AllVerbs has the verbs of an admin on timelines and on the
+// cluster. UserVerbs and VerbModerate are not among them.
 const (
 	UserVerbs    = VerbSignOut | VerbEraseUser
 	ClusterVerbs = VerbBackup | VerbAudit | VerbMember | VerbAdmin
 	AllVerbs     = VerbInspect<<1 - 1
 )
 
-const knownVerbs = AllVerbs | UserVerbs
+const knownVerbs = AllVerbs | UserVerbs | VerbModerate
 
 // verbNames has the name of the verb 1<<i at index i.
 var verbNames = [...]string{
 	"read", "tail", "append", "append-as", "ack", "ack-any", "revise", "trim", "delete", "recipients", "policy",
-	"import", "changes", "backup", "audit", "member", "admin", "inspect", "sign-out", "erase-user",
+	"import", "changes", "backup", "audit", "member", "admin", "inspect", "sign-out", "erase-user", "moderate",
 }
 
 // ParseVerbs returns the verbs with these names, or an *InvalidError that names field.

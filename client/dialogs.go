@@ -242,6 +242,9 @@ func (c *Client) GetUnread(
 	}
 	ctx = atOneNode(ctx, "") // A user comes in calls with different others.
 	reply, err := ask(ctx, c, call{name: "GetUnread"}, pb.TimelineServiceClient.GetUnread, request)
+	if isUnknownField(err) {
+		err = fmt.Errorf("GetUnread: %w: a node does not know queries with messages", tidemark.ErrUpgradeIncomplete)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -75,6 +75,8 @@ func (c *Client) Revise(
 
 // Redact removes the content of the message for good: type, payload and attributes of all its
 // revisions. The message no longer counts as unread. Apart from that, Redact is [Client.Revise].
+//
+// A caller with the verb moderate may redact any message. The audit trail then records the redaction.
 func (c *Client) Redact(
 	ctx context.Context, timeline tidemark.TimelineID, seq tidemark.SeqID, opts ...ReviseOption,
 ) (ReviseResult, error) {

@@ -7,8 +7,11 @@ import (
 	"tidemark/internal/auth/access"
 )
 
+// rule20Verbs are all verbs. Versions before feature level 20 stop at the highest one.
+const rule20Verbs = rule18Verbs | tidemark.VerbModerate
+
 // ChangeAccess changes who may do what. It never takes the last admin away. It needs LevelAccess,
-// and LevelInspect or LevelUserVerbs for those verbs. Its result is a ChangeAccessResult.
+// and LevelInspect, LevelUserVerbs or LevelModeration for those verbs. Its result is a ChangeAccessResult.
 type ChangeAccess struct {
 	tidemark.AccessChange
 	// FirstAdmin, if it is not empty, becomes an admin with this change if the cluster has none.
@@ -62,7 +65,7 @@ func (e accessEdit) on(rules *access.Rules) *access.Rules {
 
 // changeAccess applies one ChangeAccess.
 func (t *transition) changeAccess(c *ChangeAccess) (ChangeAccessResult, error) {
-	if c.Action < tidemark.GrantVerbs || c.Action > tidemark.RevokePrincipal || c.Grant.Verbs&^rule18Verbs != 0 {
+	if c.Action < tidemark.GrantVerbs || c.Action > tidemark.RevokePrincipal || c.Grant.Verbs&^rule20Verbs != 0 {
 		return ChangeAccessResult{}, fmt.Errorf("%w: change_access has the action %d and the verbs %#x",
 			tidemark.ErrNewerFormat, c.Action, uint32(c.Grant.Verbs))
 	}

@@ -24,7 +24,8 @@ type Act struct {
 	Outcome string
 	// Command is an encoded ChangeAccess, SetPolicy, Trim, DeleteTimeline, Import, EraseUser or RecordErasure, or nil.
 	// From LevelLifetimes on it may be an UpdateTimeline. From LevelExactErasures on, a RecordErasure is recorded only
-	// if it ends its job, and the job gives the Detail.
+	// if it ends its job, and the job gives the Detail. From LevelModeration on it may be a Revise, which is
+	// recorded only if it changes the message. No retry then adds a second record.
 	Command []byte
 }
 
@@ -62,6 +63,9 @@ func (t *transition) act(a *Act) (any, error) {
 	if ended, ok := result.(ErasureResult); ok && c.kind == kindRecordErasure && t.batch.Level() >= LevelExactErasures {
 		return result, t.recordErased(*a, c.recordErasure.User, &ended.Job)
 	}
+	if revised, ok := result.(ReviseResult); ok && (revised.Duplicate || revised.Err != nil) {
+		return result, nil
+	}
 	outcome, err := outcomeOf(result)
 	if err == nil {
 		_, err = t.append(a.message(outcome))
@@ -81,6 +85,8 @@ func outcomeOf(result any) (string, error) {
 	case DeleteTimelineResult:
 		refusal = r.Err
 	case UpdateTimelineResult:
+		refusal = r.Err
+	case ReviseResult:
 		refusal = r.Err
 	case ImportResult:
 		refusal = r.Err

@@ -50,7 +50,8 @@ func nameOfUnknown(number int) string { return fmt.Sprint("field ", number) }
 // isPlain reports, without reflection over the fields, that an append has no unknown field. False means
 // that it may have one.
 func isPlain(req *tidemarkv1.AppendRequest) bool {
-	return req == nil || !hasUnknown(req) && !hasUnknown(req.FanOut) && !hasUnknown(req.ClientTime)
+	return req == nil ||
+		!hasUnknown(req) && !hasUnknown(req.FanOut) && !hasUnknown(req.ClientTime) && !hasUnknown(req.ExpiresAt)
 }
 
 // hasUnknown looks only at the message itself, which may be nil.

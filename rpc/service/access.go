@@ -44,6 +44,9 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 	if c.Grant.Verbs&tidemark.UserVerbs != 0 {
 		level = fsm.LevelUserVerbs
 	}
+	if c.Grant.Verbs.Has(tidemark.VerbModerate) {
+		level = fsm.LevelModeration
+	}
 	if err := s.levels.need(ctx, level); err != nil {
 		return changed, err
 	}

@@ -76,6 +76,9 @@ func validateAppend(a *fsm.Append) error {
 	if err := a.Draft.Validate(""); err != nil {
 		return err
 	}
+	if a.OwnLine && !a.AdvanceSender {
+		return tidemark.Invalid("advance_own_line", "needs advance_sender_cursor")
+	}
 	if a.AdvanceSender {
 		if a.Draft.Sender == "" {
 			return tidemark.Invalid("sender", "must not be empty with advance_sender_cursor")

@@ -133,6 +133,9 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 	if err != nil && received.Last {
 		return a.end(err)
 	}
+	if a.service.store.Level() < fsm.LevelTerms {
+		received.Command = nil // it may have a field, even an empty one, that would stop an older member
+	}
 	if err == nil {
 		err = Within("append", validateAppend(received.Append))
 	}

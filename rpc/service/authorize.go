@@ -184,10 +184,14 @@ func (g *guard) authorizeTarget(ctx context.Context, c *fsm.Revise) error {
 		return err
 	}
 	if err := needSender(p, target.Sender, id); err != nil {
-		if c.Participant = c.Redact && p.AsParticipant(id).Has(tidemark.VerbRevise); c.Participant {
+		if !c.Redact {
+			return g.refusal(ctx, err)
+		}
+		if c.Participant = p.AsParticipant(id).Has(tidemark.VerbRevise); c.Participant {
 			return nil // it may be a moderator
 		}
-		return g.refusal(ctx, err)
+		refusal := lacks(tidemark.VerbModerate, "on the timeline for the message of another sender")
+		return g.refusal(ctx, &tidemark.TimelineError{Timeline: id, Err: refusal})
 	}
 	if c.Redact {
 		return nil

@@ -31,5 +31,5 @@ func (g *guard) authorizeAppend(ctx context.Context, a *fsm.Append) error {
 		return err
 	}
 	a.BoundCursors = a.AdvanceSender && g.boundsCursors(ctx, p, a.Draft.Timeline)
-	return g.levels.needForTags(ctx, &a.Draft)
+	return g.levels.admitAppend(ctx, a)
 }

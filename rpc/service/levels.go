@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/fsm"
 	"tidemark/internal/failstop/pause"
 )
 
@@ -50,4 +51,26 @@ func (l *levelGate) need(ctx context.Context, level uint32) error {
 			tidemark.ErrUpgradeIncomplete, level, present)
 	}
 	return nil
+}
+
+// admitAppend refuses an append that needs a higher feature level. It drops what changes nothing at the present one,
+// where no timeline has a timer or collapsed threads.
+func (l *levelGate) admitAppend(ctx context.Context, a *fsm.Append) error {
+	switch timer := a.Draft.Timer; {
+	case timer.Seconds != 0 || timer.At != 0:
+		return l.need(ctx, fsm.LevelTerms)
+	case (timer.Given || a.OwnLine) && l.store.Level() < fsm.LevelTerms:
+		a.Draft.Timer = tidemark.Timer{}
+		a.OwnLine = false
+	}
+	return l.needForTags(ctx, &a.Draft)
+}
+
+// HasLevel reports whether the cluster has a feature level. Before it says no, this node catches up with the leader.
+func (s *Service) HasLevel(ctx context.Context, level uint32) (bool, error) {
+	if s.store.Level() >= level {
+		return true, nil
+	}
+	_, err := s.gate.await(ctx, &Consistency{})
+	return s.store.Level() >= level, err
 }

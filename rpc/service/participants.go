@@ -36,7 +36,7 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 		return set, err
 	}
 	if c.Message != nil {
-		if err := s.levels.needForTags(ctx, &c.Message.Draft); err != nil {
+		if err := s.levels.admitAppend(ctx, c.Message); err != nil {
 			return set, err
 		}
 	}
@@ -56,6 +56,12 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 
 // levelOf returns the feature level that a change needs.
 func levelOf(c *tidemark.ParticipantChange) uint32 {
+	if c.Direct != nil || c.AddedBy != "" {
+		return fsm.LevelBlocks
+	}
+	if c.CollapsedThreads != nil || c.PrivateDeletions != nil || c.Messenger {
+		return fsm.LevelThreads
+	}
 	if c.ReadersReact != nil || c.ModeratorsMentionAll != nil {
 		return fsm.LevelTags
 	}
@@ -93,7 +99,8 @@ func prepareParticipants(c *fsm.SetParticipants) error {
 func leaves(p *access.Permissions, c *tidemark.ParticipantChange) bool {
 	return slices.Equal(c.Remove, []tidemark.Principal{p.Principal()}) && len(c.Add) == 0 &&
 		c.FanOut == nil && c.PrivateReadMarks == nil && c.AlwaysFanOut == nil && c.ExpectedVersion == nil &&
-		c.ReadersReact == nil && c.ModeratorsMentionAll == nil
+		c.ReadersReact == nil && c.ModeratorsMentionAll == nil &&
+		c.CollapsedThreads == nil && c.Direct == nil && c.PrivateDeletions == nil && !c.Messenger
 }
 
 // setsParticipants is the rule of SetParticipants. Anybody may leave.

@@ -68,7 +68,7 @@ func acknowledged(sight query.Sight, r *SyncRequest) ([]query.SyncPosition, erro
 			continue
 		}
 		if at.FromCursor {
-			at.After = max(delivered[at.Timeline], markOf(item.Delivered), markOf(item.Read))
+			at.After = max(delivered[at.Timeline], markOf(item.Delivered), markOf(item.Read), item.MainRead)
 			at.FromCursor = false
 		}
 		at.After = max(at.After, max(markOf(item.Floor), 1)-1)

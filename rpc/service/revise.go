@@ -2,12 +2,15 @@ package service
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/auth/access"
 )
 
-// Revise edits or redacts a message.
+// Revise edits or redacts a message. The audit trail records each redaction of a caller with the verb moderate.
 func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fsm.ReviseResult], err error) {
 	if err := command.Draft.Validate(""); err != nil {
 		return w, err
@@ -15,7 +18,14 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 	if command.SeqID == 0 {
 		return w, tidemark.Invalid("seq_id", "must not be 0")
 	}
-	if err := s.guard.authorize(ctx, revises(command)); err != nil {
+	moderated := false
+	err = s.guard.authorize(ctx, func(p *access.Permissions) error {
+		if moderated = command.Redact && p.On(command.Draft.Timeline).Has(tidemark.VerbModerate); moderated {
+			return moderates(p, &command.Draft)
+		}
+		return orModerate(command, revises(command)(p))
+	})
+	if err != nil {
 		return w, err
 	}
 	if err := s.levels.need(ctx, fsm.LevelRevisions); err != nil {
@@ -25,15 +35,42 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.ReviseResult], err error) {
-		if err := s.guard.authorizeTarget(ctx, command); err != nil {
-			return w, err
+		if moderated {
+			detail := fmt.Sprintf("SeqId %d of %s", command.SeqID, command.Draft.Timeline)
+			w, err = proposeAct[fsm.ReviseResult](ctx, s.trail, command.Encode(), "moderate", detail)
+		} else if err = s.guard.authorizeTarget(ctx, command); err == nil {
+			w, err = propose[fsm.ReviseResult](ctx, s.proposer, command.Encode())
 		}
-		if w, err = propose[fsm.ReviseResult](ctx, s.proposer, command.Encode()); err == nil {
-			err = erasureError(command.Draft.Timeline, s.guard.counted(ctx, w.Result.Err))
+		if err == nil {
+			err = erasureError(command.Draft.Timeline, s.guard.counted(ctx, orModerate(command, w.Result.Err)))
 		}
 		if err == nil && !w.Result.Duplicate {
 			s.appender.added.Add(1)
 		}
 		return w, err
 	})
+}
+
+// moderates is the rule for a redaction by the verb moderate. It makes the caller the sender of an entry without one,
+// unless the caller may write without a sender.
+func moderates(p *access.Permissions, entry *tidemark.Draft) error {
+	if err := needToErase(p, tidemark.VerbModerate, entry.Timeline); err != nil {
+		return err
+	}
+	if entry.Sender == "" && !p.On(entry.Timeline).Has(tidemark.VerbAppendAs) {
+		entry.Sender = string(p.Principal())
+	}
+	return needSender(p, entry.Sender, entry.Timeline)
+}
+
+// orModerate adds the verb moderate to the refusal of a redaction. Other errors pass unchanged.
+func orModerate(c *fsm.Revise, err error) error {
+	refused, ok := errors.AsType[*tidemark.TimelineError](err)
+	if !c.Redact || !ok || !errors.Is(err, tidemark.ErrPermissionDenied) {
+		return err
+	}
+	return &tidemark.TimelineError{
+		Timeline: refused.Timeline,
+		Err:      fmt.Errorf("%w; to redact the message of another sender it needs %v", refused.Err, tidemark.VerbModerate),
+	}
 }

@@ -187,7 +187,7 @@ func appends(a *fsm.Append) rule {
 			verbs |= tidemark.VerbAck
 		}
 		if a.Participant = onlyAsParticipant(p, verbs, d.Timeline); a.Participant {
-			return participantAppends(p, a)
+			return participantAppends(p, verbs, a)
 		}
 		if err := needToWrite(p, tidemark.VerbAppend, "timeline", d.Timeline); err != nil {
 			return err
@@ -204,22 +204,23 @@ func appends(a *fsm.Append) rule {
 	}
 }
 
-func participantAppends(p *access.Permissions, a *fsm.Append) error {
+func participantAppends(p *access.Permissions, verbs tidemark.Verbs, a *fsm.Append) error {
 	if len(a.FanOut.Inboxes) > 0 {
-		refusal := fmt.Errorf("%w: a participant lists no inboxes", tidemark.ErrPermissionDenied)
+		refusal := lacks(verbs&^p.On(a.Draft.Timeline), "on the timeline: a participant lists no inboxes")
 		return &tidemark.TimelineError{Timeline: a.Draft.Timeline, Err: refusal}
 	}
 	a.FanOut.Recipients = true
-	return needOwnSender(p, a.Draft.Sender, a.Draft.Timeline)
+	return needOwnSender(p, verbs, a.Draft.Sender, a.Draft.Timeline)
 }
 
 // needOwnSender is needSender for a participant, whom the state machine knows by the sender.
-func needOwnSender(p *access.Permissions, sender string, id tidemark.TimelineID) error {
+func needOwnSender(p *access.Permissions, verbs tidemark.Verbs, sender string, id tidemark.TimelineID) error {
 	if p.Principal().Owns(sender) {
 		return nil
 	}
+	missing := (verbs | tidemark.VerbAppendAs) &^ p.On(id)
 	return &tidemark.TimelineError{
-		Timeline: id, Err: fmt.Errorf("%w: a participant sends only as itself", tidemark.ErrPermissionDenied),
+		Timeline: id, Err: lacks(missing, "on the timeline: a participant sends only as itself"),
 	}
 }
 
@@ -228,7 +229,7 @@ func needOwnSender(p *access.Permissions, sender string, id tidemark.TimelineID)
 func revises(c *fsm.Revise) rule {
 	return func(p *access.Permissions) error {
 		if c.Participant = onlyAsParticipant(p, tidemark.VerbRevise, c.Draft.Timeline); c.Participant {
-			return needOwnSender(p, c.Draft.Sender, c.Draft.Timeline)
+			return needOwnSender(p, tidemark.VerbRevise, c.Draft.Sender, c.Draft.Timeline)
 		}
 		err := needToWrite(p, tidemark.VerbRevise, "timeline", c.Draft.Timeline)
 		if c.Redact {
@@ -334,10 +335,20 @@ func needReader(p *access.Permissions, reader tidemark.ReaderID) error {
 	return nil
 }
 
+// listsBlocks has no verb: not even an admin learns whom a user has blocked.
+func listsBlocks(user tidemark.Principal) rule {
+	return func(p *access.Permissions) error {
+		if p == access.Unrestricted || p.Principal() == user {
+			return nil
+		}
+		return fmt.Errorf("%w: only the user itself lists its blocks; no verb allows it", tidemark.ErrPermissionDenied)
+	}
+}
+
 func (s *Signal) allowed(p *access.Permissions) error {
 	for _, id := range s.Timelines {
 		if onlyAsParticipant(p, tidemark.VerbAppend, id) {
-			if err := needOwnSender(p, s.Sender, id); err != nil {
+			if err := needOwnSender(p, tidemark.VerbAppend, s.Sender, id); err != nil {
 				return err
 			}
 			continue

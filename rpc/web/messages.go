@@ -107,10 +107,7 @@ func (d *Door) servePage(x *exchange) error {
 	header.Set(lastSeqIDHeader, strconv.FormatUint(reply.GetTimeline().GetLastSeqId(), 10))
 	header.Set("ETag", etagOf(reply, body))
 	header.Add("Vary", "Authorization, Cookie")
-	header.Set("Cache-Control", "private, no-cache")
-	if isClosed(request, reply) {
-		header.Set("Cache-Control", fmt.Sprintf("private, max-age=%.0f", closedPageAge.Seconds()))
-	}
+	header.Set("Cache-Control", cacheControl(request, reply))
 	if reply.GetHasMore() {
 		header.Set("Link", fmt.Sprintf(`<%s>; rel="next"`, x.nextPage(request, reply)))
 	}
@@ -121,6 +118,20 @@ func (d *Door) servePage(x *exchange) error {
 		write(x.w, http.StatusOK, jsonType, append(body, '\n'))
 	}
 	return nil
+}
+
+func cacheControl(request *pb.ReadRequest, page *pb.ReadResponse) string {
+	switch {
+	case slices.ContainsFunc(page.GetMessages(), hasTimedText): // a cache keeps even a stale page on its disk
+		return "no-store"
+	case isClosed(request, page):
+		return fmt.Sprintf("private, max-age=%.0f", closedPageAge.Seconds())
+	}
+	return "private, no-cache"
+}
+
+func hasTimedText(m *pb.Message) bool {
+	return m.GetExpiresAt() != nil && !m.GetRevision().GetRedacted() && !m.GetRevises().GetRedacted()
 }
 
 // etagOf returns the digest of the page's last message, and a hash of the body. The digest alone would not do: it

@@ -44,7 +44,7 @@ var routes = withQueryForms([]Route{{
 	Request: &pb.AppendRequest{}, Response: &pb.AppendResponse{},
 	Query: []string{
 		"sender", "type", "client_time", "expected_last_seq_id", "fan_out.recipients", "fan_out.inboxes",
-		"advance_sender_cursor",
+		"advance_sender_cursor", "timer_seconds", "expires_at", "advance_own_line",
 	},
 	call: pb.TimelineService_Append_FullMethodName, serve: (*Door).serveAppend,
 }, {
@@ -53,7 +53,7 @@ var routes = withQueryForms([]Route{{
 	Request: &pb.ReadRequest{}, Response: &pb.MessagePage{}, Reads: true,
 	Query: []string{
 		"from_seq_id", "before_seq_id", "newest", "from_time", "direction", "limit", "max_bytes", "reader",
-		"without_content", "tags", "without_reactions", "without_replies", "with_summaries",
+		"without_content", "tags", "without_reactions", "without_replies", "with_summaries", "without_expired",
 	},
 	call: pb.TimelineService_Read_FullMethodName, serve: (*Door).servePage,
 }, {
@@ -115,6 +115,20 @@ var routes = withQueryForms([]Route{{
 	Name: "postUnread", Method: http.MethodPost, Path: "/v1/unread", Summary: "Get the unread totals of many users.",
 	Request: &pb.GetUnreadRequest{}, Response: &pb.GetUnreadResponse{},
 	call: pb.TimelineService_GetUnread_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "getThreads", Method: http.MethodGet, Path: "/v1/threads",
+	Summary: "List the followed threads of a user that have unread replies.",
+	Request: &pb.ListThreadsRequest{}, Response: &pb.ListThreadsResponse{}, Reads: true,
+	Query: []string{"user", "prefix", "timeline", "page_size", "page_token", "with_previews", "max_bytes"},
+	call:  pb.TimelineService_ListThreads_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "getBlocks", Method: http.MethodGet, Path: "/v1/blocks", Summary: "List the users that a user has blocked.",
+	Request: &pb.ListBlocksRequest{}, Response: &pb.ListBlocksResponse{}, Reads: true, Query: []string{"user"},
+	call: pb.TimelineService_ListBlocks_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "postBlocks", Method: http.MethodPost, Path: "/v1/blocks", Summary: "Block and unblock users for a user.",
+	Request: &pb.UpdateBlocksRequest{}, Response: &pb.UpdateBlocksResponse{},
+	call: pb.TimelineService_UpdateBlocks_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "postErasure", Method: http.MethodPost, Path: "/v1/erasures", Summary: "Start the job that erases a user.",
 	Request: &pb.EraseUserRequest{}, Response: &pb.EraseUserResponse{},

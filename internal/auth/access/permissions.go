@@ -67,7 +67,8 @@ func (r *Rules) Permissions(principal tidemark.Principal, further ...tidemark.Gr
 		p.add(&further[i])
 	}
 	if p.everywhere.verbs().Has(tidemark.VerbAdmin) {
-		p.everywhere.allow, p.somewhere = tidemark.AllVerbs, tidemark.AllVerbs
+		p.everywhere.allow |= tidemark.AllVerbs
+		p.somewhere |= tidemark.AllVerbs
 	}
 	return p
 }
@@ -86,6 +87,9 @@ func (p *Permissions) add(g *tidemark.Grant) {
 	}
 	if e.deny.Has(tidemark.VerbRead) {
 		e.deny |= deniedWithRead
+	}
+	if e.deny.Has(tidemark.VerbRevise) { // such a denial keeps messages as they are
+		e.deny |= tidemark.VerbModerate
 	}
 	name := strings.ReplaceAll(g.Scope, tidemark.CallerPlaceholder, string(p.principal))
 	if !g.Deny && name != g.Scope && strings.Contains(string(p.principal), "/") {
