@@ -151,7 +151,7 @@ func (s *session) welcome(who *pb.WhoAmIResponse, token string) *pb.Welcome {
 	g := s.gateway
 	welcome := &pb.Welcome{
 		User: who.GetPrincipal(), HeartbeatMillis: uint32(g.options.Heartbeat.Milliseconds()), MergesReceipts: true,
-		KnowsDialogs: true, KnowsTags: true, KnowsWithheld: true,
+		KnowsDialogs: true, KnowsTags: true, KnowsWithheld: true, KnowsTerms: true,
 	}
 	var left *time.Duration
 	if who.GetExpiresAt() != nil {

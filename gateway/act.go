@@ -20,6 +20,7 @@ func (r request) joinsAct() bool {
 		return len(asked.Sync.GetAcks()) == 0 && !r.GetAcceptWithheld()
 	case *pb.DeviceFrame_Verify, *pb.DeviceFrame_ListCursors, *pb.DeviceFrame_ListParticipants,
 		*pb.DeviceFrame_ListDialogs, *pb.DeviceFrame_SyncDialogs, *pb.DeviceFrame_CountTags,
+		*pb.DeviceFrame_ListThreads, *pb.DeviceFrame_ListBlocks,
 		*pb.DeviceFrame_Open, *pb.DeviceFrame_Subscribe, *pb.DeviceFrame_Unsubscribe, *pb.DeviceFrame_Ping:
 		return true
 	}

@@ -148,6 +148,8 @@ type question struct {
 		Payload    []byte            `json:"payload,omitempty"`
 		Attributes map[string]string `json:"attributes,omitempty"`
 		Tags       []string          `json:"tags,omitempty"`
+		Timer      *uint32           `json:"timer_seconds,omitempty"`
+		ExpiresAt  time.Time         `json:"expires_at,omitzero"`
 	} `json:"message"`
 }
 
@@ -157,6 +159,11 @@ func questionOf(user string, w *write) *question {
 	if w.edit != nil {
 		q.Type = "edit"
 		q.RevisesSeqID = w.edit.GetSeqId()
+	} else {
+		q.Message.Timer = w.append.TimerSeconds
+	}
+	if at := w.append.GetExpiresAt(); at != nil {
+		q.Message.ExpiresAt = at.AsTime()
 	}
 	q.Message.ID = string(d.ID)
 	q.Message.Sender = d.Sender

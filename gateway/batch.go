@@ -172,5 +172,5 @@ func (f *flight) end(err error) {
 	if err != nil {
 		f.Reply = nil
 	}
-	f.done(f.Reply, err)
+	f.done(f.Reply, unlessTooOld(f.Request, err))
 }

@@ -102,9 +102,7 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 			return err
 		}
 	}
-	if isAboutTags(request) {
-		defer func() { err = unlessTooOld(err) }()
-	}
+	defer func() { err = unlessTooOld(request, err) }()
 	if isAboutDialogs(request) {
 		return c.forwardDialogs(ctx, method, request.(proto.Message), reply.(proto.Message))
 	}
@@ -148,6 +146,8 @@ func boundAnswer(request any) (maxBytes *uint32) {
 	case *pb.ListDialogsRequest:
 		maxBytes = &request.MaxBytes
 	case *pb.SyncDialogsRequest:
+		maxBytes = &request.MaxBytes
+	case *pb.ListThreadsRequest:
 		maxBytes = &request.MaxBytes
 	case *pb.ListCursorsRequest:
 		request.PageSize = min(request.GetPageSize(), maxAnswerCursors)

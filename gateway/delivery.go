@@ -209,7 +209,7 @@ func (p *progress) confirm(c *confirmation, upTo tidemark.SeqID, v *version, at 
 func (s *session) confirm(acks []*pb.AckItem) {
 	for _, ack := range acks {
 		if sub := s.subscriptionTo(tidemark.TimelineID(ack.GetTimeline())); sub != nil {
-			read := tidemark.SeqID(ack.GetReadSeqId())
+			read := tidemark.SeqID(readMarkOf(ack))
 			s.mu.Lock()
 			p, v := &sub.progress, s.version.Load()
 			p.confirm(&p.delivered, max(read, tidemark.SeqID(ack.GetDeliveredSeqId())), v, stageDelivered)

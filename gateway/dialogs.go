@@ -52,7 +52,7 @@ func (c *cluster) forwardDialogs(ctx context.Context, method string, request, re
 func (g *guard) judgeUpdates(ctx context.Context, request *pb.UpdateDialogsRequest) error {
 	mutes := 0
 	for _, update := range request.GetUpdates() {
-		if update.Muted != nil {
+		if update.Muted != nil || update.GetNotificationLevel() != 0 {
 			mutes++
 		}
 	}

@@ -27,10 +27,12 @@ type echo struct {
 	answer *frame
 	until  time.Time
 	// entry is a frame of the message alone, which waits at its place in the queue. The other fields are of that entry.
-	entry  *frame
-	at     place
-	source place
-	silent bool
+	entry     *frame
+	at        place
+	source    place
+	silent    bool
+	thread    tidemark.SeqID
+	expiresAt time.Time
 }
 
 func (e *echoes) expect(request *pb.AppendRequest) *echo {
@@ -80,6 +82,8 @@ func (own *echo) hold(answer *frame) {
 func (own *echo) takeEntry(entry *frame, m *client.Message) {
 	own.entry = entry
 	own.silent = m.Silent
+	own.thread = m.Thread
+	own.expiresAt = m.ExpiresAt
 	own.at = place{m.SeqID, m.Digest}
 	own.source = own.at
 	if m.Source != nil {
@@ -96,7 +100,10 @@ func (own *echo) fits(appended *pb.AppendResponse) bool {
 // merged returns the frame that stands for an answer and the entry.
 func (own *echo) merged(answer *frame) *frame {
 	appended, page := answer.content.GetAppend(), own.entry.page
-	told := &pb.Echo{Silent: own.silent}
+	told := &pb.Echo{Silent: own.silent, ThreadSeqId: uint64(own.thread)}
+	if !own.expiresAt.IsZero() {
+		told.ExpiresAt = timestamppb.New(own.expiresAt)
+	}
 	if page.timeline != own.timeline {
 		told.InboxSeqId = uint64(own.at.seq)
 		told.InboxDigest = own.at.digest[:]

@@ -55,8 +55,8 @@ func (m *marks) expect(read []*pb.AckItem) {
 // explains reports whether a receipt of the user's cursor only repeats what the device has reported.
 func (m *marks) explains(receipt *pb.Receipt) (repeats bool) {
 	m.expected = slices.DeleteFunc(m.expected, func(item *pb.AckItem) bool {
-		reached := item.GetTimeline() == receipt.GetTimeline() && item.GetReadSeqId() <= receipt.GetReadSeqId()
-		repeats = repeats || reached && item.GetReadSeqId() == receipt.GetReadSeqId()
+		reached := item.GetTimeline() == receipt.GetTimeline() && readMarkOf(item) <= receipt.GetReadSeqId()
+		repeats = repeats || reached && readMarkOf(item) == receipt.GetReadSeqId()
 		return reached
 	})
 	return repeats
@@ -108,10 +108,10 @@ func itemsOf(report *pb.Report, outcome *pb.ReportFailed) (stored, read []*pb.Ac
 	for i, mark := range all {
 		if err := checkMark(mark, all[:i]); err != nil {
 			failed := &pb.TimelineError{Timeline: mark.GetTimeline(), Error: itemError(err)}
-			if mark.GetReadSeqId() > 0 {
+			if readMarkOf(mark) > 0 {
 				outcome.Read = append(outcome.Read, failed)
 			}
-			if mark.GetStoredSeqId() > 0 || mark.GetReadSeqId() == 0 {
+			if mark.GetStoredSeqId() > 0 || readMarkOf(mark) == 0 {
 				outcome.Stored = append(outcome.Stored, failed)
 			}
 			continue
@@ -119,17 +119,29 @@ func itemsOf(report *pb.Report, outcome *pb.ReportFailed) (stored, read []*pb.Ac
 		if mark.GetStoredSeqId() > 0 {
 			stored = append(stored, &pb.AckItem{Timeline: mark.GetTimeline(), DeliveredSeqId: &mark.StoredSeqId})
 		}
-		if mark.GetReadSeqId() > 0 { // marks.expected keeps the item, which must not keep the mark's unknown fields
-			read = append(read, &pb.AckItem{Timeline: mark.GetTimeline(), ReadSeqId: new(mark.GetReadSeqId())})
+		if readMarkOf(mark) > 0 {
+			read = append(read, readItemOf(mark))
 		}
 	}
 	return stored, read, nil
 }
 
+// readItemOf copies the numbers: marks.expected keeps the item, which must not keep the mark's unknown fields.
+func readItemOf(mark *pb.Mark) *pb.AckItem {
+	item := &pb.AckItem{Timeline: mark.GetTimeline()}
+	if mark.GetReadSeqId() > 0 {
+		item.ReadSeqId = new(mark.GetReadSeqId())
+	}
+	if mark.GetMainReadSeqId() > mark.GetReadSeqId() {
+		item.MainReadSeqId = mark.GetMainReadSeqId()
+	}
+	return item
+}
+
 func checkMark(mark *pb.Mark, earlier []*pb.Mark) error {
 	switch {
-	case mark.GetStoredSeqId() == 0 && mark.GetReadSeqId() == 0:
-		return tidemark.Invalid("mark", "must have a stored_seq_id or a read_seq_id")
+	case mark.GetStoredSeqId() == 0 && readMarkOf(mark) == 0:
+		return tidemark.Invalid("mark", "must have a stored_seq_id, a read_seq_id or a main_read_seq_id")
 	case slices.ContainsFunc(earlier, func(other *pb.Mark) bool { return other.GetTimeline() == mark.GetTimeline() }):
 		return tidemark.Invalid("timeline", "is that of an earlier mark of the report")
 	}

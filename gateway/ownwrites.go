@@ -62,7 +62,8 @@ func writesDialogs(r *pb.DeviceFrame, user string) bool {
 	}
 	ack := r.GetAck()
 	return ack.GetReader() == user && !ack.GetRewind() && slices.ContainsFunc(ack.GetItems(), func(i *pb.AckItem) bool {
-		return (i.ReadSeqId != nil || i.FloorSeqId != nil) && tidemark.TimelineID(i.GetTimeline()).HasDialogs()
+		marks := i.ReadSeqId != nil || i.FloorSeqId != nil || readsMainLine(i)
+		return marks && tidemark.TimelineID(i.GetTimeline()).HasDialogs()
 	})
 }
 

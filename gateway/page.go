@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"sync"
+	"time"
 
 	"github.com/gobwas/ws"
 	"google.golang.org/protobuf/encoding/protowire"
@@ -24,6 +25,8 @@ type page struct {
 	// appended is the server time of the first message. live says that it is no backlog.
 	appended tidemark.Time
 	live     bool
+	// expiry is when the first of its contents disappears, or zero if all last.
+	expiry time.Time
 	// compiled is a message of a WebSocket. protobuf is its payload, a GatewayFrame.
 	compiled, protobuf []byte
 
@@ -92,9 +95,25 @@ func (e *excerpt) frame() (*frame, error) {
 	first, last := &e.messages[0], &e.messages[len(e.messages)-1]
 	return &frame{size: frameOverhead + len(room), page: &page{
 		timeline: e.timeline, first: first.SeqID, last: last.SeqID, live: e.live,
-		appended: tidemark.Time(first.ServerTime.UnixNano()),
+		appended: tidemark.Time(first.ServerTime.UnixNano()), expiry: e.expiry(),
 		protobuf: room[ws.MaxHeaderSize:], compiled: withHeader(room),
 	}}, nil
+}
+
+func (e *excerpt) expiry() (first time.Time) {
+	for i := range e.messages {
+		m := &e.messages[i]
+		hasContent := len(m.Payload)+len(m.Attributes)+len(m.Type) > 0
+		if hasContent && !m.ExpiresAt.IsZero() && (first.IsZero() || m.ExpiresAt.Before(first)) {
+			first = m.ExpiresAt
+		}
+	}
+	return first
+}
+
+// hasExpired reports whether the page has content whose timer has run out. The page may be nil.
+func (p *page) hasExpired() bool {
+	return p != nil && !p.expiry.IsZero() && !time.Now().Before(p.expiry)
 }
 
 // frameOrHead is frame for messages that the SDK has decoded, so no error is expected. After one, the device can still

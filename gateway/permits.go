@@ -114,7 +114,7 @@ func allows(d *client.Decision, verb tidemark.Verbs) error {
 	case d.Allowed().Has(verb):
 		return nil
 	case d.ParticipantVerbs.Has(verb):
-		return fmt.Errorf("%w: the user is no participant", tidemark.ErrPermissionDenied)
+		return fmt.Errorf("%w: the user is no participant, so it needs %v", tidemark.ErrPermissionDenied, verb)
 	}
 	return fmt.Errorf("%w: it needs %v on the timeline", tidemark.ErrPermissionDenied, verb)
 }

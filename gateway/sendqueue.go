@@ -155,6 +155,12 @@ func (q *sendQueue) take() (frames []*frame, size, heads int) {
 		return nil, 0, 0
 	}
 	q.due = false
+	for i, f := range q.frames {
+		if f.page.hasExpired() { // the device pulls, so the cluster's clock decides what it still gets
+			q.frames[i] = headFrame(f.page.timeline, f.page.last)
+			heads++
+		}
+	}
 	// Heads follow what was queued before the gap, and precede what will be.
 	for _, sub := range q.behind {
 		if sub.head != 0 {

@@ -30,13 +30,16 @@ func isAboutTags(request any) bool {
 
 // unlessTooOld gives devices one error for an older node, which knows neither the call nor the fields. It names an
 // unknown field by its number.
-func unlessTooOld(err error) error {
+func unlessTooOld(request any, err error) error {
 	if err == nil {
 		return nil
 	}
 	path := itemError(err).GetMetadata()["field"] // a node's error is a status, and no *tidemark.InvalidError
 	field := path[strings.LastIndexByte(path, '.')+1:]
-	if strings.HasPrefix(field, "field ") || status.Code(err) == codes.Unimplemented {
+	switch unknown := strings.HasPrefix(field, "field ") || status.Code(err) == codes.Unimplemented; {
+	case unknown && isAboutTerms(request):
+		return errNoTerms
+	case unknown && isAboutTags(request):
 		return errNoTags
 	}
 	return err

@@ -53,6 +53,7 @@ func appendWrite(m *pb.AppendRequest, timeline, prefix string) *write {
 	return &write{append: m, prefix: prefix, draft: tidemark.Draft{
 		Timeline: tidemark.TimelineID(timeline), ID: tidemark.MessageID(m.GetMessageId()), Sender: m.GetSender(),
 		Type: m.GetType(), Payload: m.GetPayload(), Attributes: tidemark.AttributesFromMap(m.GetAttributes()),
+		Timer: tidemark.Timer{Given: m.TimerSeconds != nil, Seconds: m.GetTimerSeconds()},
 	}}
 }
 
@@ -60,6 +61,9 @@ func appendWrite(m *pb.AppendRequest, timeline, prefix string) *write {
 func (w *write) validate() error {
 	if n := len(w.append.GetFanOut().GetInboxes()); n > tidemark.MaxListedInboxes {
 		return tidemark.Invalid(w.prefix+"fan_out.inboxes", "has %d items; limit is %d", n, tidemark.MaxListedInboxes)
+	}
+	if at := w.append.GetExpiresAt(); at != nil && !at.IsValid() {
+		return tidemark.Invalid(w.prefix+"expires_at", "is not a valid time")
 	}
 	return w.draft.Validate(w.prefix)
 }

@@ -26,7 +26,8 @@ import (
 // settings, or are never stored.
 var storingNoContent = []string{
 	"Ack", "Get", "GetPresence", "GetTimeline", "ListCursors", "ListParticipants", "ListTimelines", "Read", "Signal",
-	"Sync", "Verify", "GetUnread", "ListDialogs", "SyncDialogs", "UpdateDialogs", "CountTags",
+	"Sync", "Verify", "GetUnread", "ListDialogs", "SyncDialogs", "UpdateDialogs", "CountTags", "ListThreads",
+	"ListBlocks", "UpdateBlocks",
 }
 
 func newMessage(d protoreflect.MessageDescriptor) protoreflect.Message {

@@ -119,7 +119,7 @@ const tagAndLength = 6
 func (s *Server) acked(ctx context.Context, a *service.Ack, acked *service.Acked) {
 	// What a device has stored is of no concern to the user's other devices.
 	ofUser := slices.ContainsFunc(a.Items, func(item service.AckItem) bool {
-		return item.Read != nil || item.Floor != nil || a.Rewind
+		return item.Read != nil || item.MainRead != 0 || item.Floor != nil || a.Rewind
 	})
 	how := switchboard.Ack{LogIndex: acked.Position.Index, OfUser: ofUser, ByReader: s.service.IsReader(ctx, a.Reader)}
 	for i := range acked.Cursors {

@@ -1,0 +1,53 @@
+package gateway
+
+import (
+	"fmt"
+	"slices"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+var errNoTerms = fmt.Errorf("%w: a node does not know timers, collapsed threads and blocks",
+	tidemark.ErrUpgradeIncomplete)
+
+// isAboutTerms reports whether a request is one that Welcome.knows_terms invites.
+func isAboutTerms(request any) bool {
+	switch r := request.(type) {
+	case *pb.ListThreadsRequest, *pb.UpdateBlocksRequest, *pb.ListBlocksRequest:
+		return true
+	case *pb.AppendRequest:
+		return hasTerms(r)
+	case *pb.AppendBatchRequest:
+		return slices.ContainsFunc(r.GetItems(), hasTerms)
+	case *pb.ReadRequest:
+		return r.GetWithoutExpired()
+	case *pb.AckRequest:
+		return slices.ContainsFunc(r.GetItems(), readsMainLine)
+	case *pb.SyncRequest:
+		return slices.ContainsFunc(r.GetAcks(), readsMainLine)
+	case *pb.UpdateDialogsRequest:
+		return slices.ContainsFunc(r.GetUpdates(), func(u *pb.DialogUpdate) bool {
+			return u.GetMainReadSeqId() > 0 || u.GetNotificationLevel() != 0 ||
+				len(u.GetFollowThreads())+len(u.GetLeaveThreads()) > 0
+		})
+	case *pb.SetParticipantsRequest:
+		return r.CollapsedThreads != nil || r.Direct != nil || r.PrivateDeletions != nil || r.GetMessenger() ||
+			r.GetAddedBy() != "" || hasTerms(r.GetMessage())
+	}
+	return false
+}
+
+func hasTerms(r *pb.AppendRequest) bool {
+	return r != nil && (r.TimerSeconds != nil || r.GetExpiresAt() != nil || r.GetAdvanceOwnLine())
+}
+
+func readsMainLine(item *pb.AckItem) bool { return item.GetMainReadSeqId() > 0 }
+
+// readMarkOf returns the read mark to which an item or a mark raises a cursor, or 0.
+func readMarkOf(m interface {
+	GetReadSeqId() uint64
+	GetMainReadSeqId() uint64
+}) uint64 {
+	return max(m.GetReadSeqId(), m.GetMainReadSeqId())
+}
