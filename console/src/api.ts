@@ -1275,6 +1275,8 @@ export interface SearchHit {
   attributes: Record<string, string>;
   snippet: SnippetPart[];
   score: number;
+  expires_at?: string;
+  thread_seq_id: string;
 }
 
 export interface Presence {

@@ -402,7 +402,10 @@ type SearchHit struct {
 	// The text around the first match, in parts. It is plain text, never HTML.
 	Snippet []*SnippetPart `protobuf:"bytes,8,rep,name=snippet,proto3" json:"snippet,omitempty"`
 	// It depends on the query and this hit alone.
-	Score         float64 `protobuf:"fixed64,9,opt,name=score,proto3" json:"score,omitempty"`
+	Score float64 `protobuf:"fixed64,9,opt,name=score,proto3" json:"score,omitempty"`
+	// These two are as in Message. An app that keeps a hit must remove it at expires_at.
+	ExpiresAt     *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	ThreadSeqId   uint64                 `protobuf:"varint,11,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -500,6 +503,20 @@ func (x *SearchHit) GetScore() float64 {
 	return 0
 }
 
+func (x *SearchHit) GetExpiresAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return nil
+}
+
+func (x *SearchHit) GetThreadSeqId() uint64 {
+	if x != nil {
+		return x.ThreadSeqId
+	}
+	return 0
+}
+
 type SnippetPart struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Text  string                 `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
@@ -590,7 +607,7 @@ const file_rpc_tidemarkv1_search_proto_rawDesc = "" +
 	"rebuilding\x12%\n" +
 	"\x0eindexed_prefix\x18\x06 \x01(\tR\rindexedPrefix\x12?\n" +
 	"\rindexed_since\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\findexedSinceB\b\n" +
-	"\x06_total\"\x97\x03\n" +
+	"\x06_total\"\xf6\x03\n" +
 	"\tSearchHit\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x1d\n" +
@@ -604,7 +621,11 @@ const file_rpc_tidemarkv1_search_proto_rawDesc = "" +
 	"attributes\x18\a \x03(\v2&.tidemark.v1.SearchHit.AttributesEntryR\n" +
 	"attributes\x122\n" +
 	"\asnippet\x18\b \x03(\v2\x18.tidemark.v1.SnippetPartR\asnippet\x12\x14\n" +
-	"\x05score\x18\t \x01(\x01R\x05score\x1a=\n" +
+	"\x05score\x18\t \x01(\x01R\x05score\x129\n" +
+	"\n" +
+	"expires_at\x18\n" +
+	" \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\"\n" +
+	"\rthread_seq_id\x18\v \x01(\x04R\vthreadSeqId\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"7\n" +
@@ -658,15 +679,16 @@ var file_rpc_tidemarkv1_search_proto_depIdxs = []int32{
 	9,  // 7: tidemark.v1.SearchHit.server_time:type_name -> google.protobuf.Timestamp
 	8,  // 8: tidemark.v1.SearchHit.attributes:type_name -> tidemark.v1.SearchHit.AttributesEntry
 	6,  // 9: tidemark.v1.SearchHit.snippet:type_name -> tidemark.v1.SnippetPart
-	3,  // 10: tidemark.v1.SearchService.Search:input_type -> tidemark.v1.SearchRequest
-	1,  // 11: tidemark.v1.SearchService.EraseIndex:input_type -> tidemark.v1.EraseIndexRequest
-	4,  // 12: tidemark.v1.SearchService.Search:output_type -> tidemark.v1.SearchResponse
-	2,  // 13: tidemark.v1.SearchService.EraseIndex:output_type -> tidemark.v1.EraseIndexResponse
-	12, // [12:14] is the sub-list for method output_type
-	10, // [10:12] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	9,  // 10: tidemark.v1.SearchHit.expires_at:type_name -> google.protobuf.Timestamp
+	3,  // 11: tidemark.v1.SearchService.Search:input_type -> tidemark.v1.SearchRequest
+	1,  // 12: tidemark.v1.SearchService.EraseIndex:input_type -> tidemark.v1.EraseIndexRequest
+	4,  // 13: tidemark.v1.SearchService.Search:output_type -> tidemark.v1.SearchResponse
+	2,  // 14: tidemark.v1.SearchService.EraseIndex:output_type -> tidemark.v1.EraseIndexResponse
+	13, // [13:15] is the sub-list for method output_type
+	11, // [11:13] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_search_proto_init() }
