@@ -36,6 +36,8 @@ type model struct {
 	grants    int
 	// untagged has it refuse tags.
 	untagged bool
+	// terms has it know timers, collapsed threads, levels and blocks.
+	terms bool
 	// digests has its dialogs carry them.
 	digests bool
 	// mutes has the end of each mute, or 0. tokens are those that it has given out.
@@ -53,8 +55,8 @@ type modelLog struct {
 	deleted bool
 	cursors map[string]modelCursor
 	title   string
-	// lifetime is the attribute. The model trims nothing for it.
-	lifetime string
+	// lifetime and timer are the attributes. The model removes nothing for them by itself.
+	lifetime, timer string
 	// role is the user's. removed says that it has lost one, and may do nothing.
 	role    string
 	removed bool
@@ -78,6 +80,7 @@ func (l *modelLog) last() uint64 { return uint64(len(l.entries)) }
 func (m *model) clone() *model {
 	c := &model{
 		epoch: m.epoch, clock: m.clock, logs: map[string]*modelLog{}, mutes: maps.Clone(m.mutes), version: m.version,
+		terms: m.terms,
 	}
 	for id, l := range m.logs {
 		copied := *l
@@ -153,7 +156,7 @@ func (m *model) append(r *pb.AppendRequest) (*pb.Message, string) {
 		if id, mutes := strings.CutPrefix(r.Type, "mute/"); mutes && r.Timeline == mySettings {
 			m.mute(id, string(r.Payload) == "true", 0)
 		}
-		return m.fanOut(entry), ""
+		return m.fixTerms(m.fanOut(entry), r), ""
 	case slices.Equal(record.ContentHash(before), record.ContentHash(entry)):
 		return before, ""
 	}
@@ -180,6 +183,12 @@ func (m *model) revise(r *pb.ReviseRequest) (*pb.Message, string) {
 		Type: content.GetType(), Payload: content.GetPayload(),
 		Attributes: content.GetAttributes(),
 	})
+	if root := uint64(tidemark.TagsOf(revised.Attributes).Thread); m.terms && content != nil && root != old.ThreadSeqId {
+		if root != 0 {
+			return nil, "INVALID_ARGUMENT"
+		}
+		revised.Attributes = record.ReferringTo(revised.Attributes, old.ThreadSeqId)
+	}
 	about := &pb.Revises{
 		SeqId: r.SeqId, Revision: old.GetRevision().GetRevision() + 1, Redacted: r.GetRedact(),
 		ContentHash: make([]byte, 32),
@@ -188,6 +197,7 @@ func (m *model) revise(r *pb.ReviseRequest) (*pb.Message, string) {
 		about.ContentHash = record.ContentHash(revised)
 	}
 	entry := m.fanOut(&pb.Message{Timeline: r.Timeline, MessageId: r.MessageId, Sender: r.Sender, Revises: about})
+	entry.ExpiresAt, entry.ThreadSeqId = old.ExpiresAt, old.ThreadSeqId
 	revised.Revision = &pb.Revision{
 		Revision: about.Revision, Time: entry.ServerTime, SeqId: entry.SeqId, Redacted: about.Redacted,
 		OriginalContentHash: record.ContentHash(old),
@@ -366,6 +376,9 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 	case *pb.DeviceFrame_Append:
 		entry, reason = m.append(r.Append)
 		appended := &pb.AppendResponse{SeqId: entry.GetSeqId()}
+		if m.terms {
+			appended.ServerTime = entry.GetServerTime()
+		}
 		if l := m.logs[r.Append.Timeline]; l != nil && l.version > 0 {
 			appended.Inboxes, appended.RecipientsVersion = uint32(len(l.others)+1), l.version
 		}

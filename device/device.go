@@ -227,12 +227,15 @@ type Content struct {
 	// itself if the device has the message.
 	Silent bool
 	// Tags are those of docs/reference/tags.md. An edit with nil keeps those of its message, if the device has it. Any
-	// other value replaces them all.
+	// other value replaces them all, but a reply stays in its thread.
 	Tags []string
+	// TimerSeconds, if not nil, takes the place of the conversation's timer for a new message. With 0 it lasts.
+	TimerSeconds *uint32
 }
 
 func (d *Device) submitContent(op Operation, c Content) (id string, err error) {
 	op.Type, op.Payload, op.Attributes = c.Type, c.Payload, c.Attributes
+	op.TimerSeconds = c.TimerSeconds
 	if c.Silent {
 		op.Attributes = record.WithSilence(op.Attributes)
 	}

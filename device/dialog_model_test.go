@@ -104,6 +104,9 @@ func (m *model) syncDialogs(r *pb.SyncDialogsRequest) *pb.SyncDialogsResponse {
 			got[id] = now[id]
 		}
 	}
+	if m.terms {
+		page.BlocksVersion = new(uint64(0))
+	}
 	page.SyncToken = fmt.Sprintf(form, len(m.tokens))
 	m.tokens = append(m.tokens, got)
 	return page
@@ -212,6 +215,8 @@ func (w *world) served(f *pb.DeviceFrame) {
 	s.calls = append(s.calls, string(frame.WhichOneof(frame.Descriptor().Oneofs().Get(0)).Name()))
 	w.require(s.dialogs || !isAboutDialogs(f), "an older gateway ends the connection after %v", f)
 	w.require(s.dialogs && w.tags || s.v2 != nil || !isAboutTags(f), "a gateway without tags ends the connection after %v", f)
+	knowsTerms := w.cluster.terms && (s.dialogs && w.terms || s.v2 != nil)
+	w.require(knowsTerms || !isAboutTerms(f), "an older gateway or cluster refuses %v", f)
 	if f.GetSyncDialogs() != nil || s.noticed != nil && (f.GetAck() != nil || f.GetUpdateDialogs() != nil) {
 		s.noticed = w.cluster.noticeable()
 	}

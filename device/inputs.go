@@ -26,7 +26,7 @@ func (r *Replica) Welcomed(now time.Time, welcome *pb.Welcome) (Output, error) {
 func (r *Replica) Hello(now time.Time) (Output, error) {
 	turnedAway := r.link.V2 && !r.link.Answered
 	return r.stepThen(now, func() {
-		r.connect(&pb.Welcome{KnowsDialogs: true, KnowsTags: true, KnowsWithheld: true})
+		r.connect(&pb.Welcome{KnowsDialogs: true, KnowsTags: true, KnowsWithheld: true, KnowsTerms: true})
 		r.link.V2 = true
 		r.link.ReportWithin(link.AwaitedDelay)
 	}, func() {
@@ -123,7 +123,7 @@ func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, erro
 }
 
 // Retry sends an operation again that has a Reason, with the same id, in one step. After REVISION_CONFLICT it expects
-// the revision that the device has now. After DIVERGED it does nothing: the target is no longer the same message.
+// the revision that the device has now. After DIVERGED it does nothing: the operation waits for its target.
 func (r *Replica) Retry(now time.Time, timeline, id string) (Output, error) {
 	return r.step(now, func() { r.outbox.Retry(timeline, id) })
 }

@@ -205,6 +205,8 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	d.newer = seed%5 >= 2
 	d.version2, d.crowded = d.newer, seed%5 == 4
 	d.tags = d.dialogs && seed%16 >= 8
+	d.terms = d.tags && seed%3 == 1
+	d.cluster.terms = d.terms
 	defer func() {
 		fault := recover()
 		if broken, _ = fault.(violation); fault != nil && broken == "" {
@@ -216,6 +218,9 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 		d.elsewhere()
 		if d.tags {
 			d.useTags()
+		}
+		if d.terms {
+			d.useTimers()
 		}
 	}
 	for range 100 + d.IntN(150) {
@@ -232,6 +237,8 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 			d.useTags()
 		case n < 50 && d.tags:
 			d.look()
+		case n < 55 && d.terms:
+			d.useTimers()
 		default:
 			d.notice()
 			d.network()

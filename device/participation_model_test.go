@@ -62,7 +62,11 @@ func (m *model) dismiss(id, event string) {
 		l.role = ""
 		l.removed = true
 		l.cursors = map[string]modelCursor{}
-		m.tell(map[string]string{"event": event, "timeline": id})
+		said := map[string]string{"event": event, "timeline": id}
+		if m.terms && l.lifetime != "" {
+			said["lifetime"] = l.lifetime
+		}
+		m.tell(said)
 	}
 }
 
@@ -75,6 +79,7 @@ func (m *model) listed(id string, r *pb.ListCursorsRequest) *pb.Cursor {
 		role := pb.ParticipantRole_value["PARTICIPANT_ROLE_"+strings.ToUpper(l.role)]
 		c.Preview = &pb.Preview{Newest: m.newest(id), Role: pb.ParticipantRole(role)}
 		attributes := map[string]string{"title": l.title, tidemark.LifetimeAttribute: l.lifetime}
+		attributes[tidemark.TimerAttribute] = l.timer
 		c.Preview.Attributes = record.Merged(attributes, nil, func(_, value string) bool { return value == "" })
 	}
 	return c
@@ -83,7 +88,7 @@ func (m *model) listed(id string, r *pb.ListCursorsRequest) *pb.Cursor {
 func (m *model) newest(id string) *pb.Message {
 	l := m.logs[id]
 	for seq := l.last(); seq >= max(l.first, l.cursors[me].floor); seq-- {
-		if e := l.entries[seq-1]; e.Revises == nil && !e.Silent {
+		if e := l.entries[seq-1]; record.IsAloud(e) && !record.IsExpired(e) {
 			return m.resolve(id, seq)
 		}
 	}

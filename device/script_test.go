@@ -54,6 +54,7 @@ type input struct {
 	Update     *DialogUpdate     `json:"update,omitempty"`
 	Dialogs    bool              `json:"dialogs,omitempty"`
 	Tags       bool              `json:"tags,omitempty"`
+	Terms      bool              `json:"terms,omitempty"`
 	Tag        string            `json:"tag,omitempty"`
 	MainLine   bool              `json:"without_replies,omitempty"`
 	Offset     int64             `json:"offset,omitempty"`
@@ -116,7 +117,9 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	case "tick":
 		return p.Tick(now)
 	case "connected":
-		return p.Welcomed(now, &pb.Welcome{KnowsDialogs: in.Dialogs, KnowsTags: in.Tags, KnowsWithheld: in.Tags})
+		return p.Welcomed(now, &pb.Welcome{
+			KnowsDialogs: in.Dialogs, KnowsTags: in.Tags, KnowsWithheld: in.Tags, KnowsTerms: in.Terms,
+		})
 	case "hello":
 		return p.Hello(now)
 	case "flush":
@@ -256,6 +259,9 @@ func describeListing(t Timeline) (text string) {
 	if t.Expired > 0 {
 		text += fmt.Sprint(" expired=", t.Expired)
 	}
+	if t.TimerSeconds != nil && *t.TimerSeconds > 0 {
+		text += fmt.Sprint(" timer=", *t.TimerSeconds)
+	}
 	if !t.Unsent.IsZero() || len(t.UnsentTags) > 0 {
 		text += " unsent"
 	}
@@ -266,6 +272,9 @@ func describeWindow(w Window) string {
 	var seqs []string
 	for _, m := range w.Messages {
 		text, s := fmt.Sprint(m.SeqId), w.Summaries[m.SeqId]
+		if record.IsExpired(m) {
+			text += " expired"
+		}
 		for _, c := range s.Reactions {
 			if text += fmt.Sprintf(" %s=%d", c.Key, c.Count); c.Own {
 				text += "*"

@@ -213,6 +213,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, withheldStories)
 	maps.Copy(all, version2Stories)
 	maps.Copy(all, cutStories)
+	maps.Copy(all, timerStories)
 	return all
 }
 

@@ -30,7 +30,7 @@ func (l *modelLog) visible() []*pb.Message { return l.entries[max(l.first, l.cur
 func (l *modelLog) countTag(tag string) *pb.TagCount {
 	c := &pb.TagCount{Tag: tag}
 	for _, e := range l.visible() {
-		if !TagsOf(e).Has(tag) {
+		if !TagsOf(e).Has(tag) || e.GetRevision().GetRedacted() {
 			continue
 		}
 		c.Count, c.LastSeqId, c.ReadSeqId = c.Count+1, e.SeqId, l.cursors[me].tags[tag]
@@ -90,7 +90,8 @@ func (m *model) read(r *pb.ReadRequest, limit uint64) (*pb.GatewayFrame_Read, st
 	for _, e := range slices.Backward(l.visible()) {
 		tags := TagsOf(e)
 		if e.SeqId >= r.GetBeforeSeqId() || r.WithoutReactions && tags.IsReaction() ||
-			r.WithoutReplies && tags.Thread != 0 || len(r.Tags) > 0 && !tags.Has(r.Tags[0]) {
+			r.WithoutExpired && l.isLeftOut(e) ||
+			r.WithoutReplies && record.ContentTags(e).Thread != 0 || len(r.Tags) > 0 && !tags.Has(r.Tags[0]) {
 			continue
 		}
 		if uint64(len(page.Messages)) == min(limit, uint64(r.Limit)) {
@@ -220,6 +221,7 @@ func (w *world) checkViews() {
 		request := &pb.ReadRequest{
 			Timeline: o.Timeline, Start: &pb.ReadRequest_BeforeSeqId{BeforeSeqId: l.last() + 1}, Limit: link.PullMessages,
 			WithoutReactions: true, WithoutReplies: o.MainLine, Tags: record.Without([]string{o.Tag}, ""),
+			WithoutExpired: true,
 		}
 		page, _ := w.cluster.read(request, link.PullMessages)
 		uncounted := func(m *pb.Message) bool { return !record.IsAloud(m) && o.Tag == "" }

@@ -96,6 +96,7 @@ func (w *world) perform2(f *pb.DeviceFrame, answers bool) *pb.GatewayFrame {
 		pushed, m := w.news[before+at].GetMessages().Messages[0], w.cluster.resolve(f.GetAppend().Timeline, appended.SeqId)
 		w.news = slices.Delete(w.news, before+at, before+at+1)
 		appended.ServerTime, appended.Digest, answer.Echo = m.ServerTime, m.Digest, &pb.Echo{Silent: m.Silent}
+		answer.Echo.ExpiresAt, answer.Echo.ThreadSeqId = m.ExpiresAt, m.ThreadSeqId
 		if pushed.Source != nil {
 			answer.Echo.InboxSeqId, answer.Echo.InboxDigest = pushed.SeqId, pushed.Digest
 		}

@@ -18,7 +18,7 @@ func (w *world) isWithheld(m *pb.Message) bool {
 	if m.GetRevises() != nil {
 		seq = m.GetRevises().GetSeqId()
 	}
-	return m != nil && seq <= w.withheld[id]
+	return m != nil && seq >= w.withheldFrom && seq <= w.withheld[id]
 }
 
 // pushed is the frame of a gateway for an entry.

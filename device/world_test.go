@@ -37,8 +37,8 @@ type world struct {
 	// dialogs says that the gateway of the next connection knows them, and session is what the present one knows.
 	dialogs bool
 	session modelSession
-	// tags says that a gateway with dialogs knows tags too.
-	tags bool
+	// tags says that a gateway with dialogs knows tags too, and terms the same of terms.
+	tags, terms bool
 	// version2 says that it also speaks that, and crowded that it calls all messages so.
 	version2, crowded bool
 	observed          []*observed
@@ -46,6 +46,8 @@ type world struct {
 	// the wakes after it.
 	withheld map[string]uint64
 	restsAt  int64
+	// withheldFrom is the first message that it withholds.
+	withheldFrom uint64
 
 	// shown is the last SeqId of each timeline that the app was told of, and events all that it was told.
 	shown  map[string]uint64
@@ -166,7 +168,8 @@ func (w *world) connect() {
 		w.hello()
 		return
 	}
-	w.do(input{Do: "connected", Dialogs: w.session.dialogs, Tags: w.session.dialogs && w.tags})
+	dialogs := w.session.dialogs
+	w.do(input{Do: "connected", Dialogs: dialogs, Tags: dialogs && w.tags, Terms: dialogs && w.terms})
 }
 
 func (w *world) disconnect() {

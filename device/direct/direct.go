@@ -163,7 +163,7 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 	case *pb.DeviceFrame_Hello:
 		welcome := &pb.Welcome{
 			User: r.Hello.GetUser(), HeartbeatMillis: uint32(heartbeat.Milliseconds()), KnowsDialogs: true,
-			KnowsTags: true, KnowsWithheld: true,
+			KnowsTags: true, KnowsWithheld: true, KnowsTerms: true,
 		}
 		answer.Content = &pb.GatewayFrame_Welcome{Welcome: welcome}
 		return nil

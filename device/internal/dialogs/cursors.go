@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tidemark"
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/link"
 	"tidemark/device/internal/record"
@@ -61,7 +62,7 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 		Unread: c.GetUnread(), Mentions: c.GetUnreadMentions(), NextMention: c.GetNextMentionSeqId(),
 	})
 	switch stored, ok := ds.ledger.CountStored(t, last); {
-	case ok && t.Expired >= t.Floor: // the cluster has yet to trim
+	case ok && (t.Expired >= t.Floor || len(t.Blanks) > 0): // the cluster has yet to trim or to redact
 		t.SetTally(stored)
 	case ok && stored.Unread != c.GetUnread() && !t.Unackable:
 		t.Doubt = record.Suspected // an older cluster tells of a trim below what the device has by nothing but this
@@ -220,11 +221,14 @@ func (ds *Dialogs) takePreview(t *ledger.Timeline, c *pb.Cursor) {
 		return
 	}
 	t.Attributes = p.GetAttributes()
+	if ds.ledger.Account.Terms || t.TimerSeconds != nil {
+		t.TimerSeconds = new(uint32(tidemark.TimerOf(t.Attributes).Seconds()))
+	}
 	if t.Unseen = t.Overtaken || c.GetLastSeqId() < t.Complete; t.Unseen {
 		return
 	}
 	t.Previewed = c.GetLastSeqId()
-	if t.Dialog.Exists && p.GetNewest() != nil {
+	if t.Dialog.Exists && p.GetNewest() != nil && !ds.ledger.Account.Terms { // with timers, a newer one may have gone
 		t.ActivityMillis = 0 // it may be that of a message which a restore has lost
 	}
 	t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(p.GetNewest().GetServerTime()))

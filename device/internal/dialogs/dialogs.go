@@ -63,6 +63,7 @@ type listing struct {
 
 // Begin decides how a new connection gets the list.
 func (ds *Dialogs) Begin() {
+	ds.learnTerms(ds.link.HasTerms())
 	dialogs := ds.link.Dialogs
 	incomplete := len(ds.ledger.Account.Forgotten) > 0
 	for _, t := range ds.ledger.Timelines {
@@ -165,6 +166,7 @@ func (ds *Dialogs) takeSync(page *pb.SyncDialogsResponse, first bool) {
 	l := ds.link
 	l.Modern, ds.resumes = true, false
 	ds.stream.TakeHistory(page.GetHistory())
+	ds.learnTerms(l.KnowsTerms && page.BlocksVersion != nil)
 	if page.GetFromStart() && ds.ledger.Account.Token != "" {
 		ds.ledger.SetToken("")
 		ds.ledger.EndRefusals() // the grants may be the reason
@@ -242,7 +244,7 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 	if !t.Hiding && t.Doubt != record.Restored {
 		t.HiddenAt = t.Dialog.HiddenBefore
 	}
-	if d.GetLastSeqId() >= t.Complete {
+	if d.GetLastSeqId() >= t.Complete || t.Doubt == record.Restored {
 		t.ActivityMillis = record.MillisOf(d.GetActiveAt())
 	}
 	if t.Frozen() {
@@ -311,6 +313,26 @@ func (ds *Dialogs) LearnTags() {
 	ds.ledger.StoreAccount()
 	if knows {
 		ds.link.Relist()
+	}
+}
+
+// learnTerms notes whether the gateway and the cluster know terms. What the device has stored before lacks them.
+func (ds *Dialogs) learnTerms(knows bool) {
+	if ds.ledger.Account.Terms == knows {
+		return
+	}
+	ds.ledger.Account.Terms = knows
+	ds.ledger.StoreAccount()
+	if !knows {
+		return
+	}
+	if ds.ledger.Account.Token != "" || ds.pageToken != "" {
+		ds.link.Relist()
+	}
+	for id, t := range ds.ledger.Timelines {
+		if len(t.Intervals) > 0 && t.TimerSeconds == nil && !ds.ledger.IsFeed(id) {
+			ds.ledger.Change(id).Termless = t.Complete
+		}
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 
 // FallBack goes on without dialogs, and tries them again later.
 func (ds *Dialogs) FallBack() {
+	ds.learnTerms(false)
 	ds.link.Relist()
 	ds.link.Dialogs, ds.link.Changed = false, false
 	ds.listing = listing{retryAt: ds.ledger.Now.Add(link.DialogsRetry)}

@@ -1,4 +1,4 @@
-// Package expiry drops the entries and operations whose lifetime has ended.
+// Package expiry drops the entries and operations whose lifetime or timer has ended.
 package expiry
 
 import (
@@ -9,15 +9,17 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tidemark/device/internal/index"
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/outbox"
 	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// Expiry knows when the next lifetime ends.
+// Expiry knows when the next lifetime or timer ends.
 type Expiry struct {
 	ledger *ledger.Ledger
+	index  *index.Index
 	outbox *outbox.Outbox
 
 	// expiryDue is when an entry or an operation may expire, by the cluster's clock.
@@ -25,8 +27,8 @@ type Expiry struct {
 }
 
 // New returns the part on top of those that it calls.
-func New(l *ledger.Ledger, o *outbox.Outbox) *Expiry {
-	return &Expiry{ledger: l, outbox: o}
+func New(l *ledger.Ledger, x *index.Index, o *outbox.Outbox) *Expiry {
+	return &Expiry{ledger: l, index: x, outbox: o}
 }
 
 // The device drops expired entries by its own clock, but leaves the floor to the cluster. If the clock was wrong or the
@@ -66,6 +68,7 @@ func (e *Expiry) Review() {
 	for _, id := range slices.Compact(due) {
 		if t := e.ledger.Timelines[id]; t != nil {
 			e.reviewLifetime(t)
+			e.reviewTimers(t)
 			e.expiryDue = min(e.expiryDue, t.ExpiryDue)
 		}
 	}
@@ -92,7 +95,7 @@ func (e *Expiry) endOfOperation(op *record.Operation) int64 {
 	case op.Kind != record.Edit || t.EndOf(0) == 0:
 		return op.ExpiresMillis
 	case op.Target <= t.Expired:
-		return t.EndOf(t.ExpiredMillis)
+		return record.Earlier(op.ExpiresMillis, t.EndOf(t.ExpiredMillis))
 	}
 	return cmp.Or(op.ExpiresMillis, t.EndOf(op.SinceMillis+e.ledger.Account.OffsetMillis))
 }

@@ -52,11 +52,14 @@ func (x *Index) Note(t *ledger.Timeline, m *pb.Message) {
 	t.Fresh.Summaries = t.Fresh.Summaries.With(one) // whatever refers to it comes later
 	outdateTags(t, tags)
 	t.ChangeGaps(func(s record.Selection) record.Intervals {
-		if s.Tag == "" || tags.Has(s.Tag) {
+		if s.Tag == "" || tags.Has(s.Tag) || record.IsBlank(m) { // a blank may get its tags back
 			return s.Gaps
 		}
 		return s.Gaps.With(one)
 	})
+	if tags.Thread != 0 && !m.GetRevision().GetRedacted() {
+		x.noteReply(t, uint64(tags.Thread), m.GetSeqId())
+	}
 	if tags.IsReaction() && x.ledger.IsUsers(m) {
 		x.keepOwnReaction(t, m.GetSeqId(), tags.Reaction)
 	}
@@ -67,18 +70,19 @@ func (x *Index) Note(t *ledger.Timeline, m *pb.Message) {
 
 // noteRevision takes an entry that may move its message into a view, or out of a count.
 func (x *Index) noteRevision(t *ledger.Timeline, entry *pb.Message) {
-	about, tags := entry.GetRevises(), tidemark.TagsOf(entry.GetAttributes())
+	about, tags := entry.GetRevises(), record.ContentTags(entry)
 	one := record.Only(about.GetSeqId())
 	t.Unrevised = t.Unrevised.Without(one)
 	t.ChangeGaps(func(s record.Selection) record.Intervals {
-		// The gaps of the zero filter are reactions, which never become messages.
-		if f := ledger.FilterOf(s); f == (ledger.Filter{}) || !f.Matches(tags) {
+		// The gaps of the zero filter are reactions and expired messages, which no revision brings back.
+		if f := ledger.FilterOf(s); f == (ledger.Filter{}) || !f.Matches(tags) || about.GetExpired() {
 			return s.Gaps
 		}
 		return s.Gaps.Without(one)
 	})
 	old := x.ledger.Get(t, about.GetSeqId())
-	if old == nil || old.GetRevision().GetRevision()+1 != about.GetRevision() { // its earlier tags are not known
+	// Its earlier tags may not be known.
+	if old == nil || record.IsBlank(old) || old.GetRevision().GetRevision()+1 != about.GetRevision() {
 		t.Fresh, t.Asking = ledger.Counts{}, ledger.Counts{}
 	}
 	outdateTags(t, record.TagsOf(old))
@@ -108,14 +112,11 @@ type Finding struct {
 // not count, so a long run of edits takes few.
 func (x *Index) ReadBack(t *ledger.Timeline, f ledger.Filter, within record.Interval, count, patience uint64) Finding {
 	found := Finding{Next: within.Last, Lacks: count}
-	gaps, reactions := t.Selection(f).Gaps, t.Selection(ledger.Filter{}).Gaps
-	read, run := map[uint64]*pb.Message{}, uint64(0)
+	skipped := []record.Intervals{t.Selection(f).Gaps, t.Selection(ledger.Filter{}).Gaps, t.Void}
+	read, summaries := map[uint64]*pb.Message{}, map[uint64]Summary{}
+	var run, void uint64
 	for found.Next >= within.First && x.ledger.Failed == nil {
-		gap, skips := gaps.Find(found.Next)
-		if !skips {
-			gap, skips = reactions.Find(found.Next)
-		}
-		if skips {
+		if gap, skips := findIn(skipped, found.Next); skips {
 			found.Next, run = gap.First-1, 0
 			continue
 		}
@@ -123,15 +124,19 @@ func (x *Index) ReadBack(t *ledger.Timeline, f ledger.Filter, within record.Inte
 			break
 		}
 		if run++; read[found.Next] == nil {
-			n := max(found.Lacks, found.Passed)
+			n := max(found.Lacks, found.Passed, void)
 			if f.Tag != "" { // the next gap may be near, and full of stored messages
 				n = run
 			}
-			for _, m := range x.ledger.Read(t, record.Span(record.Back(t.Intervals, found.Next, n), found.Next)) {
-				read[m.GetSeqId()] = m
-			}
+			x.readInto(t, record.Span(record.Back(t.Intervals, found.Next, n), found.Next), read, summaries)
 		}
 		m := read[found.Next]
+		if isVoid(m, summaries) {
+			t.Void = t.Void.With(record.Only(found.Next))
+			found.Next--
+			void++
+			continue
+		}
 		matches := f.Matches(record.TagsOf(m))
 		if !matches && found.Passed >= patience {
 			break
@@ -153,6 +158,26 @@ func (x *Index) ReadBack(t *ledger.Timeline, f ledger.Filter, within record.Inte
 	return found
 }
 
+func findIn(sets []record.Intervals, seq uint64) (record.Interval, bool) {
+	for _, set := range sets {
+		if i, found := set.Find(seq); found {
+			return i, true
+		}
+	}
+	return record.Interval{}, false
+}
+
+// readInto reads the entries of an interval, and their summaries if any of them has expired.
+func (x *Index) readInto(t *ledger.Timeline, i record.Interval, read map[uint64]*pb.Message, into map[uint64]Summary) {
+	entries := x.ledger.Read(t, i)
+	for _, m := range entries {
+		read[m.GetSeqId()] = m
+	}
+	if slices.ContainsFunc(entries, record.IsExpired) {
+		x.ReadSummaries(t, i, into)
+	}
+}
+
 // ShownCount applies the unsent mark and the floor to a count of the cluster, as far as the store allows.
 func (x *Index) ShownCount(t *ledger.Timeline, tag string, c tidemark.TagCount) tidemark.TagCount {
 	if uint64(c.Last) < t.First() {
@@ -169,7 +194,7 @@ func (x *Index) ShownCount(t *ledger.Timeline, tag string, c tidemark.TagCount) 
 	}
 	c.Unread, c.FirstUnread = 0, 0
 	for _, m := range found.Messages {
-		if record.IsAloud(m) && !x.ledger.IsUsers(m) {
+		if record.IsAloud(m) && !x.ledger.IsUsers(m) && !m.GetRevision().GetRedacted() {
 			c.Unread++
 			c.FirstUnread = cmp.Or(c.FirstUnread, tidemark.SeqID(m.GetSeqId()))
 		}

@@ -49,6 +49,7 @@ func (x *Index) ChangeSummary(t *ledger.Timeline, seq uint64, change func(*Summa
 	}
 	s.SeqID = tidemark.SeqID(seq)
 	change(&s)
+	t.Void = t.Void.Without(record.Only(seq))
 	x.ledger.Batch.Puts[key] = record.Encode(s)
 }
 

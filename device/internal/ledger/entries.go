@@ -79,13 +79,14 @@ func (l *Ledger) Walk(t *Timeline, from uint64, visit func(*pb.Message) bool) {
 	}
 }
 
-// Put stores an entry. Of a revision entry, and of an inbox entry for a conversation, it keeps no content: a redaction
-// would not reach that copy.
+// Put stores an entry. It keeps no content of one that is bare, or whose timer has run out.
 func (l *Ledger) Put(t *Timeline, m *pb.Message) {
 	if l.noteWithheld(t, m) {
 		return
 	}
-	if m.GetSource() == nil && m.GetRevises() != nil || l.RefersToConversation(m) {
+	m = l.Lapsed(m)
+	l.NoteTimer(t, m)
+	if l.isBare(m) {
 		m = record.WithContent(m, nil)
 	} else if m.GetSource() != nil {
 		l.noteCopy(m)
@@ -116,7 +117,7 @@ func (l *Ledger) noteCopy(m *pb.Message) {
 // Drop removes stored entries.
 func (l *Ledger) Drop(t *Timeline, gone record.Interval) {
 	if rest := t.Intervals.Without(gone); !slices.Equal(rest, t.Intervals) {
-		t.Intervals = rest
+		t.Intervals, t.Blanks, t.Void = rest, t.Blanks.Without(gone), t.Void.Without(gone)
 		l.DropSummaries(t, gone)
 		first, last := record.MessageKey(t.ID, gone.First), record.MessageKey(t.ID, gone.Last)
 		l.Batch.Deletes = append(l.Batch.Deletes, [2]string{first, last})

@@ -40,7 +40,7 @@ func (l *Ledger) StorePreview(t Touch) {
 func (l *Ledger) offerPreview(t *Timeline, m *pb.Message) {
 	seq, had := m.GetSeqId(), t.Newest.GetSeqId()
 	switch {
-	case !record.IsAloud(m) || l.IsFeed(t.ID) || seq < had:
+	case seq < had || seq > had && !l.MayPreview(t, m):
 	case seq == had && m.GetRevision().GetRevision() < t.Newest.GetRevision().GetRevision():
 	case had > 0 || seq == t.Complete: // otherwise there may be newer ones that are not stored
 		t.Newest = m
@@ -52,4 +52,34 @@ func (t *Timeline) DropPreview() {
 	t.Newest = nil
 	t.Unseen = true
 	t.Stale = true
+}
+
+// MayPreview reports whether a list can show an entry as the newest message.
+func (l *Ledger) MayPreview(t *Timeline, m *pb.Message) bool {
+	return record.IsAloud(m) && !record.IsExpired(m) && !l.IsFeed(t.ID)
+}
+
+// maxPreviewSearch bounds the entries that FindPreview reads.
+const maxPreviewSearch = 256
+
+// FindPreview replaces the preview from the store. If that cannot tell, it leaves none and reports false.
+func (l *Ledger) FindPreview(t *Timeline) bool {
+	seq, gaps := t.Complete, t.Selection(Filter{}).Gaps
+	if t.Newest != nil {
+		seq = t.Newest.GetSeqId() - 1
+	}
+	t.Newest = nil
+	for n := 0; n < maxPreviewSearch && seq >= t.First(); n++ {
+		if gap, skips := gaps.Find(seq); skips {
+			seq = gap.First - 1
+			continue
+		}
+		m := l.Get(t, seq)
+		if m == nil || l.MayPreview(t, m) {
+			t.Newest = m
+			return m != nil
+		}
+		seq--
+	}
+	return seq < t.First()
 }

@@ -17,6 +17,8 @@ type Timeline struct {
 	// Unseen says that the next count is asked for with a preview. Previewed is the last SeqId at the last one.
 	Unseen    bool
 	Previewed uint64
+	// PreviewAt is when the cluster will have expired a message that may have been the preview, by its clock; or 0.
+	PreviewAt int64
 	// Turn counts the changes that make the answers under way worthless.
 	Turn int
 	// Returned says that a restore may have undone the user's removal, and the app has not been told.

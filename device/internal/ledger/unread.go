@@ -54,6 +54,19 @@ func (l *Ledger) Count(t *Timeline, m *pb.Message) {
 	}
 }
 
+// Discount takes a message out of the counts. Unlike Recount, it needs none of the other unread messages.
+func (l *Ledger) Discount(t *Timeline, m *pb.Message) {
+	if m.GetSeqId() > t.Counted {
+		return
+	}
+	one := l.tallied(t, Tally{}, m)
+	c := Tally{t.Unread - min(t.Unread, one.Unread), t.UnreadMentions - min(t.UnreadMentions, one.Mentions), 0}
+	if c.Mentions > 0 {
+		c.NextMention = t.NextMention
+	}
+	t.SetTally(c)
+}
+
 // CountStored counts from the store, if that has all that may be unread up to a SeqId.
 func (l *Ledger) CountStored(t *Timeline, upTo uint64) (c Tally, ok bool) {
 	candidates := record.Span(max(t.Read+1, t.First()), upTo)

@@ -33,12 +33,17 @@ type Viewing struct {
 	Pages []PageWish
 	// Unrevised are the SeqIds of the page in flight that no revision has overtaken.
 	Unrevised record.Intervals
+	// Replied are the roots that have got a reply meanwhile. The page may leave them out as expired.
+	Replied record.Intervals
 	// Fresh are the counts that nothing has changed since the cluster gave them, and Asking is the same for the request
 	// in flight. Wished are those that views lack. They are asked for at CountAt or later.
 	Fresh, Asking, Wished Counts
 	CountAt               time.Time
-	// Reacted is the SeqId of the user's last reaction. Older counts would undo it.
+	// Reacted is the SeqId of the user's last reaction, or of a reply that keeps a timed root.
+	// Older counts would undo it.
 	Reacted uint64
+	// Void are the stored entries that views have passed over because of an expiry. They need not be read again.
+	Void record.Intervals
 	// SentMarks are the marks that the cluster has answered. It stores none that passes no message, so an app that
 	// marks after each change of a window would otherwise never come to rest.
 	SentMarks map[string]tidemark.SeqID

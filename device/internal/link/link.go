@@ -64,6 +64,8 @@ type Link struct {
 	// KnowsTags is that of the welcome. If the cluster does not know them yet, it is asked again at TagsAt.
 	KnowsTags bool
 	TagsAt    time.Time
+	// KnowsTerms is that of the welcome. Account.Terms says whether the cluster knows them too.
+	KnowsTerms bool
 	// knowsWithheld is that of the welcome. acceptsWithheld is set by the first failure that needs it.
 	knowsWithheld, acceptsWithheld bool
 	// Unfollowed are subscriptions that the device has given up, and the gateway may still have.
@@ -86,7 +88,7 @@ func (l *Link) Connect(welcome *pb.Welcome) {
 	*l = Link{
 		ledger: l.ledger, Up: true, waiting: map[uint64]func(*pb.GatewayFrame){}, Busy: map[string]bool{},
 		Previews: maxPreviews, Dialogs: welcome.GetKnowsDialogs(), KnowsTags: welcome.GetKnowsTags(),
-		knowsWithheld: welcome.GetKnowsWithheld(),
+		knowsWithheld: welcome.GetKnowsWithheld(), KnowsTerms: welcome.GetKnowsTerms(),
 	}
 }
 
@@ -122,6 +124,9 @@ func (l *Link) HasPreviews() bool { return l.Modern && l.Previews > 0 }
 func (l *Link) HasTags() bool {
 	return l.Up && l.KnowsTags && !l.ledger.Now.Before(l.TagsAt)
 }
+
+// HasTerms reports whether the requests and fields about timers, collapsed threads, levels and blocks may be sent.
+func (l *Link) HasTerms() bool { return l.Up && l.KnowsTerms && l.ledger.Account.Terms }
 
 // HasWholeInbox reports whether the inbox has caught up, and has no hole.
 func (l *Link) HasWholeInbox() bool {

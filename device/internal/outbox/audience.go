@@ -124,6 +124,9 @@ func shortHash(text string) string {
 func (o *Outbox) DoubtAudiences() {
 	for _, op := range o.ops {
 		t := o.ledger.Timelines[op.Timeline]
+		if op.Adrift && op.Reason == Diverged { // it may still be sent
+			o.revive(op)
+		}
 		if !record.Writes(op) || op.Reason != "" || !hasAudience(t) {
 			continue
 		}

@@ -20,6 +20,7 @@ func entryOf(inbox string, request *pb.AppendRequest, f *pb.GatewayFrame) *pb.Me
 		Timeline: request.GetTimeline(), MessageId: request.GetMessageId(), Sender: request.GetSender(),
 		Type: request.GetType(), Payload: request.GetPayload(), Attributes: request.GetAttributes(),
 		ClientTime: request.GetClientTime(), Silent: echo.GetSilent(),
+		ExpiresAt: echo.GetExpiresAt(), ThreadSeqId: echo.GetThreadSeqId(),
 		SeqId: answer.GetSeqId(), ServerTime: answer.GetServerTime(), Digest: answer.GetDigest(),
 	}
 	if echo.GetInboxSeqId() > 0 {

@@ -11,13 +11,17 @@ import (
 // Conflict is the Reason of an edit whose message no longer has the expected revision.
 const Conflict = "REVISION_CONFLICT"
 
-// prepareEdit keeps the silence and the tags of a message, and adds the condition unless Config.OverwritingEdits.
+// prepareEdit keeps a message's silence, tags and terms, and adds the condition unless Config.OverwritingEdits.
 func (o *Outbox) prepareEdit(op *record.Operation) {
 	m := o.ledger.Shown(o.ledger.Timelines[op.Timeline], op.Target)
 	if _, has := op.Attributes[tidemark.SilentAttribute]; m.GetSilent() && !has {
 		op.Attributes = record.WithSilence(op.Attributes)
 	}
 	o.keepTags(op, m)
+	if root := m.GetThreadSeqId(); root != 0 && record.OperationTags(op).Thread == 0 {
+		op.Attributes = record.ReferringTo(op.Attributes, root)
+	}
+	fixExpiry(op, m.GetExpiresAt())
 	if !o.ledger.Config.OverwritingEdits && op.ExpectedRevision == nil {
 		op.ExpectedRevision = o.knownRevision(op)
 	}

@@ -82,7 +82,7 @@ func (o *Outbox) Validate(op *record.Operation) error {
 		Attributes: tidemark.AttributesFromMap(op.Attributes),
 	}
 	_, timeErr := time.Parse(time.RFC3339Nano, op.ClientTime)
-	switch err := cmp.Or(draft.Validate(""), validateTags(op)); {
+	switch err := cmp.Or(draft.Validate(""), validateTags(op), validateTimer(op)); {
 	case err != nil:
 		return err
 	case op.ClientTime != "" && timeErr != nil:
@@ -112,6 +112,9 @@ func (o *Outbox) Submit(op record.Operation, salted bool) {
 	if o.ledger.Timelines[op.Timeline] == nil {
 		o.ledger.Create(op.Timeline, 0)
 	}
+	op.ExpiresAt, op.ExpiresMillis, op.TargetID, op.Reason = "", 0, "", "" // the app may pass a copy of another
+	o.nameTarget(o.ledger.Timelines[op.Timeline], &op)
+	giveTimer(o.ledger.Timelines[op.Timeline], &op)
 	if op.Kind == record.Edit {
 		o.prepareEdit(&op)
 	}
@@ -132,11 +135,16 @@ func (o *Outbox) Retry(timeline, id string) {
 		if op.Reason == Conflict {
 			op.ExpectedRevision = o.knownRevision(op)
 		}
-		op.Reason, op.Attempts, op.SinceMillis = "", 0, o.ledger.Now.UnixMilli()
-		op.Detail = ""
 		op.Restored = false
-		o.requeue(op)
+		o.revive(op)
 	}
+}
+
+// revive takes the Reason from an operation.
+func (o *Outbox) revive(op *record.Operation) {
+	op.Reason, op.Attempts, op.SinceMillis = "", 0, o.ledger.Now.UnixMilli()
+	op.Detail = ""
+	o.requeue(op)
 }
 
 // Discard removes an operation, unless it is in flight.
@@ -149,7 +157,7 @@ func (o *Outbox) Discard(timeline, id string) {
 // gaveUp is the Reason of an operation that has used up Config.MaxAttempts or MaxAge.
 const gaveUp = "GAVE_UP"
 
-// Unsupported is the Reason of a Leave or a reaction where nothing shows that the cluster knows it.
+// Unsupported is the Reason of a Leave, a reaction or a timer where nothing shows that the cluster knows it.
 const Unsupported = "UNSUPPORTED"
 
 // Operation returns the operation with an id, or nil.
@@ -168,7 +176,11 @@ func (o *Outbox) enqueue(given record.Operation) *record.Operation {
 	op := &record.Operation{
 		Kind: given.Kind, ID: given.ID, Timeline: given.Timeline, Target: given.Target, Type: given.Type,
 		Payload: given.Payload, Attributes: given.Attributes, ClientTime: given.ClientTime,
+		ExpiresAt: given.ExpiresAt, ExpiresMillis: given.ExpiresMillis, TargetID: given.TargetID,
 		Order: 1, SinceMillis: o.ledger.Now.UnixMilli(),
+	}
+	if given.TimerSeconds != nil {
+		op.TimerSeconds = new(*given.TimerSeconds)
 	}
 	if given.ExpectedRevision != nil {
 		op.ExpectedRevision = new(*given.ExpectedRevision)
@@ -189,7 +201,8 @@ func (o *Outbox) setState(op *record.Operation, state record.State) {
 	if op.State = state; state == record.Sent {
 		o.rebase(op)
 		if record.Writes(op) {
-			op.ExpiresMillis = o.ledger.Timelines[op.Timeline].EndOf(o.ledger.ClusterMillis(o.ledger.Now))
+			end := o.ledger.Timelines[op.Timeline].EndOf(o.ledger.ClusterMillis(o.ledger.Now))
+			op.ExpiresMillis = record.Earlier(end, record.MillisOf(parseTime(op.ExpiresAt)))
 		}
 	}
 	o.noteMute(op)
@@ -237,18 +250,19 @@ func (o *Outbox) Echo(t *ledger.Timeline, m *pb.Message) {
 		o.setState(op, record.Sent)
 	}
 	o.ForgetSent(t)
+	o.Anchor(t, m)
 }
 
 // saysTheSame compares by the hash of what was appended, which a later revision leaves alone.
 func saysTheSame(op *record.Operation, m *pb.Message) bool {
 	return bytes.Equal(record.ContentHash(m), record.ContentHash(&pb.Message{
 		Sender: m.GetSender(), Type: op.Type, Payload: op.Payload, Attributes: op.Attributes,
-		ClientTime: clientTime(op),
+		ClientTime: parseTime(op.ClientTime),
 	}))
 }
 
-func clientTime(op *record.Operation) *timestamppb.Timestamp {
-	if at, err := time.Parse(time.RFC3339Nano, op.ClientTime); err == nil {
+func parseTime(text string) *timestamppb.Timestamp {
+	if at, err := time.Parse(time.RFC3339Nano, text); err == nil {
 		return timestamppb.New(at)
 	}
 	return nil

@@ -49,16 +49,23 @@ func (o *Outbox) LostOperations(t *ledger.Timeline, equal, first uint64) []recor
 		}
 	}
 	for _, op := range slices.Clone(o.ops) {
-		if op.Timeline == t.ID && revises(op) && op.State != record.Sending && op.State != record.Sent {
+		if op.Timeline != t.ID || op.Adrift {
+			continue
+		}
+		o.nameTarget(t, op) // an older version may have queued it
+		if revises(op) && op.State != record.Sending && op.State != record.Sent {
 			l.adapt(op)
 		}
 	}
 	l.writes = slices.DeleteFunc(l.writes, func(op record.Operation) bool {
 		return o.ledger.HasPassed(op.ExpiresMillis)
 	})
-	for i, op := range l.writes {
-		if record.RefersTo(record.OperationTags(&op)) > equal {
-			l.writes[i].Reason = Diverged
+	for i := range l.writes {
+		op := &l.writes[i]
+		o.nameTarget(t, op)
+		op.Adrift = op.TargetID != "" && targetOf(op) > equal
+		if !op.Adrift && record.RefersTo(record.OperationTags(op)) > equal {
+			op.Reason = Diverged
 		}
 	}
 	return append(l.recalls, l.writes...)
@@ -92,6 +99,7 @@ func (l *loss) takeMessage(m *pb.Message) {
 	}
 	switch {
 	case seq <= l.equal && revision.GetSeqId() <= l.equal:
+	case revision.GetExpired(): // the cluster repeats that by itself
 	case revision.GetRedacted() && !l.ledger.IsUsers(m) && !l.ledger.IsUsers(entry): // the user had no part in it
 	case revision.GetRedacted() && seq <= l.equal:
 		l.recalls = append(l.recalls, l.recallOf(l.t, seq))
@@ -99,6 +107,7 @@ func (l *loss) takeMessage(m *pb.Message) {
 		l.recallLost(m)
 	case seq > l.equal && m.GetSender() == l.ledger.Reader():
 		op := l.writeOf(record.Append, m.GetMessageId(), m)
+		keepTimer(l.t, &op, m)
 		if m.GetClientTime() != nil {
 			op.ClientTime = m.GetClientTime().AsTime().Format(time.RFC3339Nano)
 		}
@@ -115,10 +124,12 @@ func (l *loss) takeMessage(m *pb.Message) {
 
 // writeOf returns an operation with the newest content of a message. The cluster had acknowledged it.
 func (l *loss) writeOf(kind record.Kind, id string, m *pb.Message) record.Operation {
-	return record.Operation{
+	op := record.Operation{
 		Kind: kind, ID: id, Timeline: l.t.ID, Type: m.GetType(), Payload: m.GetPayload(), Attributes: m.GetAttributes(),
 		Maybe: true, Restored: hasAudience(l.t), ExpiresMillis: l.t.EndOf(record.MillisOf(m.GetServerTime())),
 	}
+	fixExpiry(&op, m.GetExpiresAt())
+	return op
 }
 
 // recallOf returns a recall that repeats a lost redaction. Each device and history has its own id for it.
@@ -165,7 +176,7 @@ func (l *loss) adapt(op *record.Operation) {
 	}
 }
 
-// Rewind ends the operations about messages after equal, whose SeqIds are now those of others.
+// Rewind holds back the operations about messages after equal, whose SeqIds are now those of others.
 func (o *Outbox) Rewind(t *ledger.Timeline, equal uint64) {
 	for _, op := range slices.Clone(o.ops) {
 		switch {
@@ -173,7 +184,7 @@ func (o *Outbox) Rewind(t *ledger.Timeline, equal uint64) {
 		case op.State == record.Sent:
 			o.Remove(op)
 		case op.Target > equal:
-			o.end(op, Diverged)
+			o.loseTarget(op, equal)
 		}
 	}
 	o.RewindTags(t, equal)
@@ -189,8 +200,7 @@ func (o *Outbox) Repeat(t *ledger.Timeline, lost []record.Operation, reason stri
 			continue
 		}
 		op := o.enqueue(given)
-		op.Maybe, op.Restored = given.Maybe, given.Restored
-		op.ExpiresMillis = given.ExpiresMillis
+		op.Maybe, op.Restored, op.Adrift = given.Maybe, given.Restored, given.Adrift
 		if why := cmp.Or(given.Reason, reason); why != "" {
 			o.end(op, why)
 		} else {
@@ -216,8 +226,11 @@ func (o *Outbox) RecallAgain(t *ledger.Timeline, m *pb.Message) {
 	}
 }
 
-// isDone reports whether a refusal of a repeated recall says that there is nothing left to recall.
+// isDone reports whether a refusal says that a repeated operation has nothing left to do.
 func isDone(op *record.Operation, p *pb.Problem) bool {
+	if op.Kind == record.Append {
+		return op.ExpiresAt != "" && p.GetTitle() == "REDACTED"
+	}
 	return op.Restored && op.Kind == record.Recall &&
 		(p.GetTitle() == "REDACTED" || p.GetTitle() == "MESSAGE_NOT_FOUND")
 }
@@ -249,13 +262,13 @@ func (o *Outbox) RewindTags(t *ledger.Timeline, equal uint64) {
 	for _, op := range o.ops {
 		if op.Timeline == t.ID && op.State != record.Sending && op.Reason != Diverged &&
 			record.RefersTo(record.OperationTags(op)) > equal {
-			o.end(op, Diverged)
+			o.loseTarget(op, equal)
 		}
 	}
 	t.UnsentTags = slices.DeleteFunc(slices.Clone(t.UnsentTags), func(mark tidemark.TagMark) bool {
 		return uint64(mark.Read) > equal
 	})
-	t.Expired, t.ExpiredMillis = 0, 0
+	t.Expired, t.ExpiredMillis, t.Termless = 0, 0, min(t.Termless, equal)
 	t.ForgetViews()
 	o.ledger.DropSummaries(t, record.Everything)
 }

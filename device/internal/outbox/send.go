@@ -83,12 +83,15 @@ func (o *Outbox) sendReady(ready func(*ledger.Timeline, *record.Operation) bool)
 		case !o.mayFollow(op, f.last[t.ID]) || !ready(t, op):
 			blocked[t.ID] = true
 		case op.Kind == record.Leave && !o.link.Modern, // an older gateway would end each connection in JSON
+			!o.link.KnowsTerms && op.Kind == record.Append && isTimed(op),
 			!o.link.KnowsTags && record.OperationTags(op).IsReaction(): // an older cluster would never count it
 			o.end(op, Unsupported)
 		case awaitsAudience(op) && (t.Left || t.Refused || !o.link.Modern): // nobody would list the participants
 			o.end(op, ParticipantsChanged)
-		case awaitsAudience(op):
+		case awaitsAudience(op), op.Adrift && o.awaitsTarget(op):
 			blocked[t.ID] = true
+		case op.Adrift:
+			o.end(op, Diverged)
 		case !o.hasRoom(f, op):
 			return
 		default:
@@ -135,8 +138,9 @@ func (o *Outbox) requestOf(op *record.Operation) *pb.DeviceFrame {
 	if op.Kind == record.Append {
 		request := &pb.AppendRequest{
 			Timeline: op.Timeline, MessageId: op.ID, Sender: o.ledger.Reader(), Type: op.Type, Payload: op.Payload,
-			Attributes: op.Attributes, ClientTime: clientTime(op), FanOut: &pb.FanOut{Recipients: true},
+			Attributes: op.Attributes, ClientTime: parseTime(op.ClientTime), FanOut: &pb.FanOut{Recipients: true},
 		}
+		o.addTimer(request, op)
 		return &pb.DeviceFrame{Request: &pb.DeviceFrame_Append{Append: request}}
 	}
 	request := &pb.ReviseRequest{
@@ -165,13 +169,15 @@ func (o *Outbox) answered(op *record.Operation, f *pb.GatewayFrame) {
 	case seq > 0:
 		t := o.ledger.Change(op.Timeline)
 		op.SeqID, t.Announced = seq, max(t.Announced, seq)
+		fixExpiry(op, expiryIn(f, op))
 		o.setState(op, record.Sent)
 		o.ForgetSent(t)
 	case o.link.WasHeldBack(p):
 		op.Attempts--
 		o.link.Recover(p)
 		o.requeue(op)
-	case link.MayPass(p) && (!link.LacksDialogs(p) || record.OperationTags(op).None()): // an upgrade takes too long
+	// An upgrade takes too long.
+	case link.MayPass(p) && (!link.LacksDialogs(p) || record.OperationTags(op).None() && !isTimed(op)):
 		// Of the failures that name a time, only this one may have changed something.
 		op.Maybe = op.Maybe || p == nil || p.RetryAfterMillis == nil || p.GetTitle() == "OUTCOME_UNKNOWN"
 		o.link.PauseOutbox(p)

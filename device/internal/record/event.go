@@ -14,7 +14,7 @@ const (
 	Arrived EventKind = "arrived"
 	// Loaded says that the older messages From to To are stored now.
 	Loaded EventKind = "loaded"
-	// Revised has a stored message before and after an edit or a redaction, in Old and New.
+	// Revised has a stored message before and after an edit, a redaction or the end of its timer, in Old and New.
 	Revised EventKind = "revised"
 	// Trimmed says that the floor has risen From one SeqId To another, by retention or for this user.
 	Trimmed EventKind = "trimmed"

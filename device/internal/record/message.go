@@ -16,6 +16,7 @@ func WithContent(m, of *pb.Message) *pb.Message {
 		Type: of.GetType(), Payload: of.GetPayload(), Attributes: of.GetAttributes(),
 		ClientTime: m.GetClientTime(), ServerTime: m.GetServerTime(), Digest: m.GetDigest(),
 		Source: m.GetSource(), Revision: m.GetRevision(), Revises: m.GetRevises(), Silent: m.GetSilent(),
+		ExpiresAt: m.GetExpiresAt(), ThreadSeqId: m.GetThreadSeqId(),
 	}
 }
 
@@ -93,7 +94,7 @@ func TagsOf(m *pb.Message) tidemark.Tags {
 	if m.GetSource() != nil || m.GetRevises() != nil {
 		return tidemark.Tags{}
 	}
-	return tidemark.TagsOf(m.GetAttributes())
+	return ContentTags(m)
 }
 
 // RefersTo returns the SeqId that a reply or a reaction names, or 0.

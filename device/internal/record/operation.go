@@ -45,6 +45,9 @@ type Operation struct {
 	// ExpectedRevision, if not nil, has an edit or a recall rejected with REVISION_CONFLICT unless it is the revision
 	// of the message. That of a message that was never revised is 0.
 	ExpectedRevision *uint64 `json:"expected_revision,omitempty"`
+	// TimerSeconds has an append disappear so long after the cluster has taken it, or last if it is 0. If it is nil,
+	// the append gets Timeline.TimerSeconds.
+	TimerSeconds *uint32 `json:"timer_seconds,omitempty"`
 
 	// Order is its place in the outbox.
 	Order uint64 `json:"order,omitempty"`
@@ -65,6 +68,12 @@ type Operation struct {
 	Restored bool `json:"restored,omitempty"`
 	// ExpiresMillis is when content that the cluster has once taken expires and leaves the outbox, or 0.
 	ExpiresMillis int64 `json:"expires_millis,omitempty"`
+	// ExpiresAt is the end of the message's timer in RFC 3339, once the cluster has fixed it.
+	ExpiresAt string `json:"expires_at,omitempty"`
+	// TargetID is the id of the message that it revises, replies to or reacts to, if the device had that. Adrift says
+	// that a restore has lost that message. The operation gets its new SeqId when it comes back.
+	TargetID string `json:"target_id,omitempty"`
+	Adrift   bool   `json:"adrift,omitempty"`
 }
 
 // OperationTags returns the tags of an operation's content.

@@ -78,6 +78,8 @@ type Account struct {
 	// Mentions says that the last gateway knew tags. OffsetMillis is the cluster's clock minus the device's.
 	Mentions     bool  `json:"mentions,omitempty"`
 	OffsetMillis int64 `json:"offset_millis,omitempty"`
+	// Terms says that the gateway and the cluster of the last sync knew timers, collapsed threads, levels and blocks.
+	Terms bool `json:"terms,omitempty"`
 }
 
 // Migration adds to a batch what turns a store of one layout into the next.

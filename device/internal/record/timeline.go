@@ -60,8 +60,8 @@ type Timeline struct {
 	Listed  bool `json:"listed"`
 	FromNow bool `json:"from_now"`
 
-	// Newest is the newest message that is not silent, or nil. It need not be among the stored ones. Attributes are
-	// those of the timeline. Nobody may change either.
+	// Newest is the newest message that is neither silent nor expired, or nil. It need not be among the stored ones.
+	// Attributes are those of the timeline. Nobody may change either.
 	Newest     *pb.Message       `json:"-"`
 	Attributes map[string]string `json:"attributes,omitempty"`
 	// Role is "reader", "writer" or "moderator" for a participant, and else empty.
@@ -112,6 +112,16 @@ type Timeline struct {
 	// Expired is the last entry that the device has dropped for its lifetime, or 0. ExpiredMillis is its server time.
 	Expired       uint64 `json:"expired,omitempty"`
 	ExpiredMillis int64  `json:"expired_millis,omitempty"`
+
+	// TimerSeconds is the timer of new messages, or 0 if they last. It is nil until a cluster with timers has told it.
+	TimerSeconds *uint32 `json:"timer_seconds,omitempty"`
+	// Timers says when stored messages expire. Blanks are those that have expired here, and not yet in the cluster.
+	// None of them was due after BlankMillis. Nobody may change these.
+	Timers      []TimerBlock `json:"timers,omitempty"`
+	Blanks      Intervals    `json:"blanks,omitempty"`
+	BlankMillis int64        `json:"blank_millis,omitempty"`
+	// Termless is the SeqId up to which an older device or gateway may have left out the expiries of messages.
+	Termless uint64 `json:"termless,omitempty"`
 }
 
 // Audience is what a device knows of those who could read what it has written in a timeline.

@@ -20,7 +20,8 @@ type View struct {
 // Window is a part of a timeline in which no message of its View is missing.
 type Window struct {
 	Timeline Timeline
-	// Messages are in the order of their SeqIds, without revision entries and reactions.
+	// Messages are in the order of their SeqIds, without revision entries and reactions. An expired message is among
+	// them only as the root of a thread that still has replies.
 	Messages []*pb.Message
 	// Pending are the timeline's operations, without the appends that the view leaves out. None of them is in
 	// Messages too.

@@ -34,6 +34,13 @@ func (s *Stream) takeParticipation(m *pb.Message) {
 			s.Depart(t)
 			t.LeftAt = m.GetSeqId()
 			takeLacks(t, said)
+			if said["lifetime"] != "" || s.ledger.Account.Terms { // an older cluster never tells it
+				takeLifetime(t, said["lifetime"])
+			}
+		}
+	case tidemark.EventRetention:
+		if t != nil && t.Left {
+			takeLifetime(t, said["lifetime"])
 		}
 	case tidemark.EventDeleted:
 		if t == nil || t.Complete == 0 && !t.Left {
@@ -44,6 +51,14 @@ func (s *Stream) takeParticipation(m *pb.Message) {
 			s.Depart(t)
 		}
 	}
+}
+
+// takeLifetime takes the retention of a conversation whose attributes the user no longer gets.
+func takeLifetime(t *ledger.Timeline, seconds string) {
+	told := map[string]string{tidemark.LifetimeAttribute: seconds}
+	t.Attributes = record.Merged(t.Attributes, told, func(key, _ string) bool {
+		return key == tidemark.LifetimeAttribute && tidemark.LifetimeOf(told) == 0
+	})
 }
 
 // takeJoin takes an entry that says what the user is now. t is nil if the device does not know the conversation.

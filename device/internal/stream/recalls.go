@@ -49,7 +49,7 @@ func (s *Stream) redactCopies(t *ledger.Timeline, entry *pb.Message) {
 				redacted := record.WithContent(old, nil)
 				redacted.Revision = &pb.Revision{
 					Revision: about.GetRevision(), Time: entry.GetServerTime(), SeqId: source.GetSeqId(),
-					Redacted: true, OriginalContentHash: record.ContentHash(old),
+					Redacted: true, Expired: about.GetExpired(), OriginalContentHash: record.ContentHash(old),
 				}
 				s.ledger.Put(t, redacted)
 				s.ledger.Emit(record.Event{Kind: record.Revised, Timeline: t.ID, Old: old, New: redacted})

@@ -50,7 +50,7 @@ func (s *Stream) Vanished(t *ledger.Timeline, had uint64) {
 	t.Hiding = false
 	t.HiddenAt = 0
 	t.JoinedMillis = 0
-	t.Attributes = nil
+	t.Attributes, t.TimerSeconds = nil, nil
 	t.ClearedTo = 0
 	s.Rewind(t, 0, 0)
 	s.outbox.Rewind(t, 0)

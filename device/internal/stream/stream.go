@@ -3,7 +3,9 @@ package stream
 
 import (
 	"bytes"
+	"cmp"
 
+	"tidemark/device/internal/expiry"
 	"tidemark/device/internal/index"
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/link"
@@ -18,6 +20,7 @@ type Stream struct {
 	index  *index.Index
 	link   *link.Link
 	outbox *outbox.Outbox
+	expiry *expiry.Expiry
 
 	holes map[*ledger.Timeline]*hole
 	// parked counts the messages of all holes.
@@ -27,8 +30,8 @@ type Stream struct {
 }
 
 // New returns the part on top of those that it calls.
-func New(l *ledger.Ledger, x *index.Index, c *link.Link, o *outbox.Outbox) *Stream {
-	return &Stream{ledger: l, index: x, link: c, outbox: o, holes: map[*ledger.Timeline]*hole{}}
+func New(l *ledger.Ledger, x *index.Index, c *link.Link, o *outbox.Outbox, e *expiry.Expiry) *Stream {
+	return &Stream{ledger: l, index: x, link: c, outbox: o, expiry: e, holes: map[*ledger.Timeline]*hole{}}
 }
 
 // TakePushed takes the messages of a frame.
@@ -111,12 +114,16 @@ func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
 		return
 	}
 	t.Complete, t.Digest = m.GetSeqId(), m.GetDigest()
+	if !s.link.KnowsTerms && t.TimerSeconds != nil {
+		t.Termless = t.Complete
+	}
 	s.noteProgress(t, m)
 	s.ledger.Put(t, m.Message)
 	if s.ledger.IsWithheld(m.Message) {
 		s.outbox.Echo(t, m.Message)
 		return
 	}
+	m.Message = s.ledger.Lapsed(m.Message)
 	s.ledger.Count(t, m.Message)
 	s.index.Note(t, m.Message)
 	s.outbox.Echo(t, m.Message)
@@ -208,6 +215,16 @@ func (s *Stream) revise(t *ledger.Timeline, entry *pb.Message) {
 		}
 		h.revised[about.GetSeqId()] = true
 	}
+	if about.GetExpired() && about.GetSeqId() >= t.Newest.GetSeqId() {
+		t.PreviewAt = s.ledger.ClusterMillis(s.ledger.Now)
+	}
+	// A message that is due takes no edit. If a clock was wrong, it is fetched again.
+	if !about.GetRedacted() && (record.IsBlank(old) || entry.GetWithheld() != nil || s.ledger.HasRunOut(old)) {
+		if old != nil && !old.GetRevision().GetRedacted() {
+			s.expiry.Blank(t, withTerms(old, old, entry))
+		}
+		return
+	}
 	hasContent := about.GetRedacted() || !about.GetSuperseded() && !about.GetGone() && !about.GetCompacted()
 	had := old.GetRevision()
 	// A redaction that did not wait has the time of its inbox entry until its own entry comes.
@@ -216,18 +233,28 @@ func (s *Stream) revise(t *ledger.Timeline, entry *pb.Message) {
 		known && record.TimeOf(had.GetTime()) == record.TimeOf(entry.GetServerTime()) {
 		return
 	}
-	revised := record.WithContent(old, entry)
+	revised := withTerms(old, entry, entry)
 	revised.Revision = &pb.Revision{
 		Revision: about.GetRevision(), Time: entry.GetServerTime(), SeqId: entry.GetSeqId(),
-		Redacted: about.GetRedacted(), OriginalContentHash: record.ContentHash(old),
+		Redacted: about.GetRedacted(), Expired: about.GetExpired(), OriginalContentHash: record.ContentHash(old),
 	}
 	if !stored {
 		t.Newest = revised
 		return
 	}
-	if s.ledger.Put(t, revised); !known {
+	revised = s.ledger.Lapsed(revised)
+	if s.ledger.Put(t, revised); !known && !(record.IsExpired(old) && record.IsExpired(revised)) {
 		s.ledger.Emit(record.Event{Kind: record.Revised, Timeline: t.ID, Old: old, New: revised})
 	}
+}
+
+// withTerms returns a message with some content, and with the terms that a revision entry has for it. A store of an
+// older version lacks them.
+func withTerms(old, content, entry *pb.Message) *pb.Message {
+	m := record.WithContent(old, content)
+	m.ExpiresAt = cmp.Or(entry.GetExpiresAt(), old.GetExpiresAt())
+	m.ThreadSeqId = cmp.Or(entry.GetThreadSeqId(), old.GetThreadSeqId())
+	return m
 }
 
 // RaiseFloor forgets what is below a SeqId.
@@ -272,6 +299,7 @@ func (s *Stream) Fill(t *ledger.Timeline, messages []*pb.Message, previous []byt
 		if s.ledger.Put(t, m); seq == t.Complete {
 			t.Digest = m.GetDigest()
 		}
+		s.outbox.Anchor(t, m)
 		filled = filled.With(record.Only(seq))
 	}
 	for _, i := range filled {

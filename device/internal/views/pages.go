@@ -64,12 +64,12 @@ func (vs *Views) askPage(t *ledger.Timeline, p ledger.PageWish) {
 	request := &pb.ReadRequest{
 		Timeline: t.ID, Reader: vs.ledger.Config.User, Start: &pb.ReadRequest_BeforeSeqId{BeforeSeqId: p.Last + 1},
 		Limit: uint32(min(p.Last+1-p.First, link.PullMessages)), WithSummaries: true, WithPreviousDigests: true,
-		WithoutReactions: p.Tag == "", WithoutReplies: p.WithoutReplies,
+		WithoutReactions: p.Tag == "", WithoutReplies: p.WithoutReplies, WithoutExpired: vs.link.HasTerms(),
 	}
 	if p.Tag != "" {
 		request.Tags = []string{p.Tag}
 	}
-	t.Unrevised = record.Intervals{record.Span(1, p.Last)}
+	t.Unrevised, t.Replied = record.Intervals{record.Span(1, p.Last)}, nil
 	t.Asking = ledger.Counts{Summaries: t.Unrevised, Replies: t.Unrevised}
 	vs.ledger.Stats.Pulls++
 	vs.askSelected(t, &pb.DeviceFrame{Request: &pb.DeviceFrame_Read{Read: request}}, func(f *pb.GatewayFrame) {
@@ -92,6 +92,7 @@ func (vs *Views) takePage(t *ledger.Timeline, f ledger.Filter, page *pb.ReadResp
 				break
 			}
 			vs.ledger.Put(t, m)
+			vs.outbox.Anchor(t, m)
 			loaded = loaded.With(record.Only(seq))
 			if seq == t.Complete {
 				t.Digest = m.GetDigest()
@@ -108,6 +109,9 @@ func (vs *Views) takePage(t *ledger.Timeline, f ledger.Filter, page *pb.ReadResp
 	}
 	if len(t.Digest) == 0 && head.GetLastSeqId() == t.Complete {
 		t.Digest = head.GetDigest()
+	}
+	for _, i := range t.Replied {
+		gaps = gaps.Without(i)
 	}
 	if s := t.Selection(f); len(gaps) > 0 {
 		s.Gaps = record.Union(s.Gaps, gaps)

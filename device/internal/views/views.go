@@ -104,7 +104,12 @@ func (vs *Views) addCounts(t *ledger.Timeline, v record.View, w *record.Window) 
 		w.Tagged = vs.index.ShownCount(t, v.Tag, t.Selection(ledger.Filter{Tag: v.Tag}).Count)
 		w.Tagged.Tag = v.Tag
 		if v.Last == 0 && !w.Loading && !w.Older { // it has them all, which also holds offline
-			w.Tagged.Count = uint64(len(w.Messages))
+			w.Tagged.Count = 0
+			for _, m := range w.Messages {
+				if !m.GetRevision().GetRedacted() {
+					w.Tagged.Count++
+				}
+			}
 		}
 		if !slices.Contains(t.Fresh.Tags, v.Tag) {
 			lacking.Tags = []string{v.Tag}
@@ -134,7 +139,7 @@ func (vs *Views) summarize(t *ledger.Timeline, w *record.Window, scattered bool)
 	}
 	reacting := map[uint64][]*record.Operation{}
 	for _, op := range vs.outbox.Operations() {
-		if tags := record.OperationTags(op); op.Timeline == t.ID && op.Reason == "" && tags.IsReaction() {
+		if tags := record.OperationTags(op); op.Timeline == t.ID && op.Reason == "" && !op.Adrift && tags.IsReaction() {
 			reacting[record.RefersTo(tags)] = append(reacting[record.RefersTo(tags)], op)
 		}
 	}
