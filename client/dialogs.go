@@ -60,6 +60,7 @@ type dialogOptions struct {
 	prefix           string
 	previews, hidden bool
 	pageSize         int
+	allThreads       bool
 	threadsIn        tidemark.TimelineID
 }
 

@@ -46,6 +46,8 @@
 //   - For unread counts and read receipts: [Client.Ack] and [Client.Conversations].
 //   - For a user's list of conversations and its badge: [Client.Dialogs], [Client.SyncDialogs],
 //     [Client.UpdateDialogs] and [Client.GetUnread].
+//   - For disappearing messages, unread threads and blocking: [Client.SetTimer], [Client.Threads] and
+//     [Client.UpdateBlocks].
 //   - To bring a device up to date: [Client.Sync].
 //   - To search: [Client.Search]. To make a call with the token of a user: [Client.As].
 //   - To operate a cluster: [Client.Cluster].

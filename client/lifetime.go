@@ -19,7 +19,8 @@ func (c *Client) SetLifetime(
 
 // SetTimer makes each later message of a conversation disappear that long after its server time, unless its draft has
 // a Timer of its own. Earlier messages stay as they are; see docs/reference/tags.md. The timer is a whole number of
-// seconds, and 0 removes it. In all else the call is an [Client.UpdateTimeline].
+// seconds, and 0 removes it. The caller needs the verbs recipients and trim. In all else the call
+// is an [Client.UpdateTimeline].
 func (c *Client) SetTimer(ctx context.Context, timeline tidemark.TimelineID, timer time.Duration) (Timeline, error) {
 	return c.setSeconds(ctx, timeline, "timer", tidemark.TimerAttribute, timer)
 }

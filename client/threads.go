@@ -28,6 +28,12 @@ func ThreadsIn(timeline tidemark.TimelineID) DialogOption {
 	return dialogOption(func(o *dialogOptions) { o.threadsIn = timeline })
 }
 
+// AllThreads lists each thread of [ThreadsIn] that the user follows, has left or has marked, by root and without
+// counts. It is for exports. Other calls ignore it.
+func AllThreads() DialogOption {
+	return dialogOption(func(o *dialogOptions) { o.allThreads = true })
+}
+
 // Threads yields the followed threads of a user that have unread replies, the latest reply first. One that gets a reply
 // during the iteration may be missing. An error ends the sequence.
 func (c *Client) Threads(ctx context.Context, user tidemark.Principal, opts ...DialogOption) iter.Seq2[Thread, error] {
@@ -73,6 +79,7 @@ func (c *Client) listThreads(
 	request := &pb.ListThreadsRequest{
 		User: string(user), Prefix: o.prefix, Timeline: string(o.threadsIn), PageSize: uint32(o.pageSize),
 		PageToken: pageToken, Consistency: c.requestConsistency(o.consistency), WithPreviews: o.previews,
+		All: o.allThreads,
 	}
 	ctx = atOneNode(ctx, string(user))
 	reply, err := ask(ctx, c, call{name: "ListThreads"}, pb.TimelineServiceClient.ListThreads, request)
@@ -96,6 +103,7 @@ func threadOf(t *pb.Thread) tidemark.Thread {
 		Unread: t.GetUnread(), UnreadMentions: t.GetUnreadMentions(),
 		FirstUnread: tidemark.SeqID(t.GetFirstUnreadSeqId()), Last: tidemark.SeqID(t.GetLastSeqId()),
 		ActiveTime: timeOr(t.GetActiveAt(), tidemark.NoTime),
+		Read:       tidemark.SeqID(t.GetReadSeqId()), Following: t.GetFollowing(), Left: t.GetLeft(),
 	}
 }
 

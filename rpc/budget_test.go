@@ -155,6 +155,13 @@ func (c *largeCluster) requests() map[string]proto.Message {
 	for i := range tidemark.MaxParticipantChanges {
 		joins.Add = append(joins.Add, &pb.Join{User: long(fmt.Sprint(i, "-"), tidemark.MaxReaderIDBytes)})
 	}
+	blocks := &pb.UpdateBlocksRequest{User: ahead.Reader}
+	for i, join := range joins.Add[:tidemark.MaxBlocks] {
+		blocks.Block = append(blocks.Block[:i%tidemark.MaxBlockChanges], join.User)
+		if len(blocks.Block) == tidemark.MaxBlockChanges {
+			must(c.api.UpdateBlocks(c.ctx, blocks))(c.t)
+		}
+	}
 	updates, unread := &pb.UpdateDialogsRequest{User: ahead.Reader, PartialSuccess: true}, &pb.GetUnreadRequest{}
 	for _, timeline := range c.many[:tidemark.MaxDialogUpdates] {
 		updates.Updates = append(updates.Updates, &pb.DialogUpdate{Timeline: timeline, ReadSeqId: 1 << 60})
@@ -200,8 +207,11 @@ func (c *largeCluster) requests() map[string]proto.Message {
 		"ListDialogs": &pb.ListDialogsRequest{
 			User: ahead.Reader, PageSize: tidemark.MaxListItems, WithPreviews: true, MaxBytes: tidemark.MaxPageBytes,
 		},
-		"SyncDialogs": &pb.SyncDialogsRequest{User: ahead.Reader, WithPreviews: true, MaxBytes: tidemark.MaxPageBytes},
-		"GetUnread":   unread,
+		"SyncDialogs":  &pb.SyncDialogsRequest{User: ahead.Reader, WithPreviews: true, MaxBytes: tidemark.MaxPageBytes},
+		"GetUnread":    unread,
+		"UpdateBlocks": blocks,
+		"ListBlocks":   &pb.ListBlocksRequest{User: blocks.User},
+		"ListThreads":  &pb.ListThreadsRequest{User: ahead.Reader, WithPreviews: true, MaxBytes: tidemark.MaxPageBytes},
 		"CountTags": &pb.CountTagsRequest{
 			Timeline: "group", Tags: slices.Repeat([]string{long("", tidemark.MaxTagBytes)}, tidemark.MaxCountedTags),
 		},

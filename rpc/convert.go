@@ -80,6 +80,13 @@ func timelineIDs(names []string) []tidemark.TimelineID {
 	return ids
 }
 
+func principals(names []string) (users []tidemark.Principal) {
+	for _, name := range names {
+		users = append(users, tidemark.Principal(name))
+	}
+	return users
+}
+
 func seqIDs(numbers []uint64) (seqs []tidemark.SeqID) {
 	for _, n := range numbers {
 		seqs = append(seqs, tidemark.SeqID(n))

@@ -99,6 +99,10 @@ func parseImportItem(timeline tidemark.TimelineID, m *tidemarkv1.Message, item *
 	if item.Draft.ClientTime, err = parseOptionalTime("client_time", m.GetClientTime()); err != nil {
 		return err
 	}
+	if item.ExpiresAt, err = parseExpiry(m.GetExpiresAt()); err != nil {
+		return err
+	}
+	item.Thread = tidemark.SeqID(m.GetThreadSeqId())
 	return parseImportRevisions(m, item)
 }
 

@@ -36,9 +36,7 @@ func parseSetParticipants(req *tidemarkv1.SetParticipantsRequest) (*fsm.SetParti
 			First: tidemark.SeqID(join.GetFirstSeqId()), MarkRead: join.GetMarkRead(),
 		})
 	}
-	for _, user := range req.GetRemove() {
-		c.Change.Remove = append(c.Change.Remove, tidemark.Principal(user))
-	}
+	c.Change.Remove = principals(req.GetRemove())
 	if req.GetMessage() == nil {
 		return c, nil
 	}

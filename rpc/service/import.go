@@ -34,6 +34,9 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 	if len(c.Items) == 0 || revised {
 		level = fsm.LevelRevisedImports
 	}
+	if slices.ContainsFunc(c.Items, hasTerms) {
+		level = fsm.LevelTerms
+	}
 	if err := s.levels.need(ctx, level); err != nil {
 		return w, err
 	}
@@ -57,6 +60,11 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 		s.trimmer.countMessages(&w.Result.Head)
 		return w, nil
 	})
+}
+
+func hasTerms(item fsm.ImportItem) bool {
+	return item.ExpiresAt != 0 || item.Thread != 0 ||
+		item.Revision != nil && item.Revision.Expired || item.Revises != nil && item.Revises.Expired
 }
 
 func validateImport(c *fsm.Import, clock Clock) error {

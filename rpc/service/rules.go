@@ -335,16 +335,6 @@ func needReader(p *access.Permissions, reader tidemark.ReaderID) error {
 	return nil
 }
 
-// listsBlocks has no verb: not even an admin learns whom a user has blocked.
-func listsBlocks(user tidemark.Principal) rule {
-	return func(p *access.Permissions) error {
-		if p == access.Unrestricted || p.Principal() == user {
-			return nil
-		}
-		return fmt.Errorf("%w: only the user itself lists its blocks; no verb allows it", tidemark.ErrPermissionDenied)
-	}
-}
-
 func (s *Signal) allowed(p *access.Permissions) error {
 	for _, id := range s.Timelines {
 		if onlyAsParticipant(p, tidemark.VerbAppend, id) {

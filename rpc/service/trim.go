@@ -133,21 +133,21 @@ func (t *trimmer) countMessages(h *tidemark.Head) {
 	t.faults.checkCorrupt(err)
 }
 
-// UpdateTimeline changes the attributes of a timeline. Set and Remove may be in any order. A lifetime
-// destroys history, so a change of it needs what a trim needs, and is recorded as one is.
+// UpdateTimeline changes the attributes of a timeline. Set and Remove may be in any order. A lifetime or a timer
+// destroys messages, so a change of it needs what a trim needs, and is recorded as one is.
 func (s *Service) UpdateTimeline(
 	ctx context.Context, command *fsm.UpdateTimeline,
 ) (w Written[fsm.UpdateTimelineResult], err error) {
 	if err := validateUpdate(command); err != nil {
 		return w, err
 	}
-	lifetime, changesLifetime, err := command.Lifetime()
+	expiry, err := expiryChangeOf(command)
 	if err != nil {
 		return w, err
 	}
 	verbs, level := tidemark.VerbRecipients, fsm.LevelTrims
-	if changesLifetime {
-		verbs, level = verbs|tidemark.VerbTrim, fsm.LevelLifetimes
+	if expiry != nil {
+		verbs, level = verbs|tidemark.VerbTrim, expiry.level
 	}
 	if err := s.guard.authorize(ctx, writes(verbs, command.Timeline)); err != nil {
 		return w, err
@@ -157,9 +157,9 @@ func (s *Service) UpdateTimeline(
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.UpdateTimelineResult], err error) {
 		err = s.trail.recordHookRequest(ctx, command, func() (err error) {
-			if changesLifetime {
-				detail := describeLifetime(command.Timeline, lifetime)
-				w, err = proposeAct[fsm.UpdateTimelineResult](ctx, s.trail, command.Encode(), "lifetime", detail)
+			if expiry != nil {
+				w, err = proposeAct[fsm.UpdateTimelineResult](ctx, s.trail, command.Encode(),
+					expiry.action, expiry.detail)
 			} else {
 				w, err = propose[fsm.UpdateTimelineResult](ctx, s.proposer, command.Encode())
 			}
@@ -172,11 +172,37 @@ func (s *Service) UpdateTimeline(
 	})
 }
 
-func describeLifetime(id tidemark.TimelineID, lifetime time.Duration) string {
-	if lifetime == 0 {
-		return fmt.Sprintf("%s has none", id)
+// expiryChange has the feature level and the audit record of an update that sets or removes a lifetime or a timer.
+type expiryChange struct {
+	level          uint32
+	action, detail string
+}
+
+// expiryChangeOf returns nil for any other update.
+func expiryChangeOf(c *fsm.UpdateTimeline) (*expiryChange, error) {
+	lifetime, changesLifetime, err := c.Lifetime()
+	if err != nil {
+		return nil, err
 	}
-	return fmt.Sprintf("%s has %v", id, lifetime)
+	timer, changesTimer, err := c.Timer()
+	switch has := string(c.Timeline) + " has "; {
+	case err != nil:
+		return nil, err
+	case changesLifetime && changesTimer:
+		return &expiryChange{fsm.LevelTerms, "lifetime", has + orNone(lifetime) + ", timer " + orNone(timer)}, nil
+	case changesLifetime:
+		return &expiryChange{fsm.LevelLifetimes, "lifetime", has + orNone(lifetime)}, nil
+	case changesTimer:
+		return &expiryChange{fsm.LevelTerms, "timer", has + orNone(timer)}, nil
+	}
+	return nil, nil
+}
+
+func orNone(d time.Duration) string {
+	if d == 0 {
+		return "none"
+	}
+	return d.String()
 }
 
 // validateUpdate refuses what could never be. Whether all attributes together fit is known where

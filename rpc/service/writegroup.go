@@ -109,6 +109,9 @@ func (g *writeGroup) judge(w *GroupedWrite) error {
 	if w.Ack != nil {
 		return g.judgeAck(w)
 	}
+	if w.Append.Draft.Timer != (tidemark.Timer{}) && s.store.Level() < fsm.LevelTerms {
+		return errAlone
+	}
 	if err := s.appender.prepare(w.Context, w.Append); err != nil {
 		return err
 	}

@@ -119,7 +119,7 @@ var routes = withQueryForms([]Route{{
 	Name: "getThreads", Method: http.MethodGet, Path: "/v1/threads",
 	Summary: "List the followed threads of a user that have unread replies.",
 	Request: &pb.ListThreadsRequest{}, Response: &pb.ListThreadsResponse{}, Reads: true,
-	Query: []string{"user", "prefix", "timeline", "page_size", "page_token", "with_previews", "max_bytes"},
+	Query: []string{"user", "prefix", "timeline", "page_size", "page_token", "with_previews", "max_bytes", "all"},
 	call:  pb.TimelineService_ListThreads_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "getBlocks", Method: http.MethodGet, Path: "/v1/blocks", Summary: "List the users that a user has blocked.",

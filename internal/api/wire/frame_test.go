@@ -66,7 +66,9 @@ func randomAppend(rng *rand.Rand) Append {
 	a := Append{Draft: tidemark.Draft{
 		Timeline: tidemark.TimelineID(randomText(rng)), ID: tidemark.MessageID(randomText(rng)),
 		Sender: randomText(rng), Type: randomText(rng), ClientTime: times[rng.IntN(len(times))],
-	}, AdvanceSender: some()}
+	}, AdvanceSender: some(), OwnLine: some()}
+	timers := []tidemark.Timer{{}, {Given: true}, {Given: true, Seconds: rng.Uint32()}, {At: tidemark.Time(rng.Int64())}}
+	a.Draft.Timer = timers[rng.IntN(len(timers))]
 	if some() {
 		a.Draft.Payload = bytes.Repeat([]byte{7}, 1+rng.IntN(70_000))
 	}
@@ -86,7 +88,7 @@ func randomAppend(rng *rand.Rand) Append {
 }
 
 func asCommand(a Append) fsm.Append {
-	return fsm.Append{Draft: a.Draft, Expected: a.Expected, FanOut: a.FanOut, AdvanceSender: a.AdvanceSender}
+	return fsm.Append{Draft: a.Draft, Expected: a.Expected, FanOut: a.FanOut, AdvanceSender: a.AdvanceSender, OwnLine: a.OwnLine}
 }
 
 // What the SDK puts into a frame is what package fsm puts into the log, and both read the same.

@@ -26,6 +26,10 @@ func randomMessage(rng *rand.Rand) tidemark.Message {
 	m := tidemark.Message{Draft: randomAppend(rng).Draft, SeqID: tidemark.SeqID(rng.Uint64N(3) * rng.Uint64())}
 	m.ClientTime, m.ServerTime = randomTime(rng), randomTime(rng)
 	m.Silent = some()
+	m.Timer = tidemark.Timer{}
+	if some() {
+		m.ExpiresAt, m.Thread = tidemark.Time(rng.Int64N(1<<62)), tidemark.SeqID(rng.Uint64())
+	}
 	for i := range m.Digest {
 		m.Digest[i] = byte(rng.Uint32())
 	}
@@ -36,13 +40,13 @@ func randomMessage(rng *rand.Rand) tidemark.Message {
 	}
 	if rng.IntN(4) == 0 {
 		m.Revision = &tidemark.Revision{
-			Number: 2, Time: 5, SeqID: 9, Redacted: some(), Original: tidemark.ContentHash{4},
+			Number: 2, Time: 5, SeqID: 9, Redacted: some(), Original: tidemark.ContentHash{4}, Expired: some(),
 		}
 	}
 	if rng.IntN(4) == 0 {
 		m.Revises = &tidemark.Revises{
 			SeqID: 3, Number: 1, Redacted: some(), Content: tidemark.ContentHash{5}, Superseded: some(), Gone: some(),
-			Compacted: some(), Lost: some(),
+			Compacted: some(), Lost: some(), Expired: some(),
 		}
 	}
 	if rng.IntN(4) == 0 {
@@ -63,7 +67,10 @@ func generatedMessage(m *tidemark.Message) *pb.Message {
 	out := &pb.Message{
 		Timeline: string(m.Timeline), SeqId: uint64(m.SeqID), MessageId: string(m.ID), Sender: m.Sender, Type: m.Type,
 		Payload: m.Payload, Attributes: m.Attributes.Map(), ClientTime: toTimestamp(m.ClientTime),
-		ServerTime: toTimestamp(m.ServerTime), Digest: m.Digest[:], Silent: m.Silent,
+		ServerTime: toTimestamp(m.ServerTime), Digest: m.Digest[:], Silent: m.Silent, ThreadSeqId: uint64(m.Thread),
+	}
+	if m.ExpiresAt != 0 {
+		out.ExpiresAt = toTimestamp(m.ExpiresAt)
 	}
 	if s := m.Source; s != nil {
 		out.Source = &pb.Source{Timeline: string(s.Timeline), SeqId: uint64(s.SeqID), Digest: s.Digest[:], Gone: s.Gone}
@@ -71,13 +78,13 @@ func generatedMessage(m *tidemark.Message) *pb.Message {
 	if r := m.Revision; r != nil {
 		out.Revision = &pb.Revision{
 			Revision: r.Number, Time: toTimestamp(r.Time), SeqId: uint64(r.SeqID), Redacted: r.Redacted,
-			OriginalContentHash: r.Original[:],
+			OriginalContentHash: r.Original[:], Expired: r.Expired,
 		}
 	}
 	if r := m.Revises; r != nil {
 		out.Revises = &pb.Revises{
 			SeqId: uint64(r.SeqID), Revision: r.Number, Redacted: r.Redacted, ContentHash: r.Content[:],
-			Superseded: r.Superseded, Gone: r.Gone, Compacted: r.Compacted, Lost: r.Lost,
+			Superseded: r.Superseded, Gone: r.Gone, Compacted: r.Compacted, Lost: r.Lost, Expired: r.Expired,
 		}
 	}
 	if m.Withheld != nil {

@@ -1,0 +1,91 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/auth/access"
+)
+
+// UpdateBlocks blocks and unblocks users for one user. Its outcome does not say whether anything has changed, because
+// the caller may be one who must not list the blocks.
+func (s *Service) UpdateBlocks(ctx context.Context, c *fsm.UpdateBlocks) (tidemark.Position, error) {
+	if err := c.Validate(c.User); err != nil {
+		return tidemark.Position{}, err
+	}
+	if err := s.guard.authorize(ctx, updatesBlocks(c.User)); err != nil {
+		return tidemark.Position{}, err
+	}
+	if err := s.levels.need(ctx, fsm.LevelBlocks); err != nil {
+		return tidemark.Position{}, err
+	}
+	return onLeader(ctx, s.leader, func(ctx context.Context) (tidemark.Position, error) {
+		w, err := propose[fsm.AckResult](ctx, s.proposer, c.Encode())
+		if err == nil {
+			err = w.Result.Err
+		}
+		return w.Position, err
+	})
+}
+
+func updatesBlocks(user tidemark.Principal) rule {
+	return func(p *access.Permissions) error {
+		if p.Principal() == user {
+			return nil
+		}
+		return need(p, tidemark.VerbAppendAs, tidemark.TimelineID(tidemark.SettingsPrefix+user))
+	}
+}
+
+// BlocksRequest asks for the users that a user has blocked.
+type BlocksRequest struct {
+	User        tidemark.Principal
+	Consistency Consistency
+}
+
+// BlockList is the answer to a BlocksRequest.
+type BlockList struct {
+	tidemark.Blocks
+	Shown
+}
+
+// blockLister is a Store that has blocks. Store itself takes no new method, because other programs implement it.
+type blockLister interface {
+	Blocks(tidemark.Principal) (blocks tidemark.Blocks, applied uint64, err error)
+}
+
+// ListBlocks returns all users that a user has blocked.
+func (s *Service) ListBlocks(ctx context.Context, r *BlocksRequest) (list BlockList, err error) {
+	if err := r.User.ValidateUser("user"); err != nil {
+		return list, err
+	}
+	_, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, listsBlocks(r.User))
+	if err != nil {
+		return list, err
+	}
+	if err := s.levels.need(ctx, fsm.LevelBlocks); err != nil {
+		return list, err
+	}
+	store, ok := s.store.(blockLister)
+	if !ok {
+		return list, fmt.Errorf("%w: the store of this node lists no blocks", errors.ErrUnsupported)
+	}
+	blocks, applied, err := store.Blocks(r.User)
+	if err != nil {
+		return list, err
+	}
+	return BlockList{blocks, s.gate.shown(&r.Consistency, applied, age)}, nil
+}
+
+// listsBlocks has no verb: not even an admin learns whom a user has blocked.
+func listsBlocks(user tidemark.Principal) rule {
+	return func(p *access.Permissions) error {
+		if p == access.Unrestricted || p.Principal() == user {
+			return nil
+		}
+		return fmt.Errorf("%w: only the user itself lists its blocks; no verb allows it", tidemark.ErrPermissionDenied)
+	}
+}
