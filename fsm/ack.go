@@ -62,7 +62,7 @@ func (t *transition) acknowledgeable(
 		case err != nil:
 			return head, err
 		case p.Role == 0:
-			return head, businessError{refusalOf(p.Role)}
+			return head, businessError{refusalOf(p.Role, "ack")}
 		}
 	}
 	if !exists {

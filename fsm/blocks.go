@@ -16,11 +16,8 @@ const (
 	_ uint = rule20BlockChanges - tidemark.MaxBlockChanges
 )
 
-// The errors do not say that there is a block.
-var (
-	errUndeliverable = fmt.Errorf("%w: the message cannot be delivered", tidemark.ErrPermissionDenied)
-	errNotAddable    = fmt.Errorf("%w: this user cannot be added", tidemark.ErrPermissionDenied)
-)
+// ErrNotAccepted refuses what a block stops. It does not say that there is one.
+var ErrNotAccepted = fmt.Errorf("%w: this cannot be delivered", tidemark.ErrPermissionDenied)
 
 // UpdateBlocks blocks and unblocks users for one user. It needs LevelBlocks. Its result is an AckResult that has at
 // most an error.
@@ -142,7 +139,7 @@ func (t blocking) judgeInboxes(d *tidemark.Draft, inboxes ...tidemark.TimelineID
 		if closed, err := t.closes(inbox, d.Sender); err != nil {
 			return nil, err
 		} else if closed {
-			return &tidemark.TimelineError{Timeline: d.Timeline, Err: errUndeliverable}, nil
+			return &tidemark.TimelineError{Timeline: d.Timeline, Err: ErrNotAccepted}, nil
 		}
 	}
 	return nil, nil
@@ -151,7 +148,7 @@ func (t blocking) judgeInboxes(d *tidemark.Draft, inboxes ...tidemark.TimelineID
 // judgeJoins returns a businessError if a new participant has blocked who adds it, or the sender of the first message
 // that it would get in a direct conversation.
 func (t blocking) judgeJoins(c *SetParticipants, p *participantPlan) error {
-	others := []string{string(c.Change.AddedBy)}
+	others := []string{string(c.Change.AddedBy), string(c.Actor)}
 	if p.after.Direct && c.Message != nil {
 		others = append(others, c.Message.Draft.Sender)
 	}
@@ -164,7 +161,7 @@ func (t blocking) judgeJoins(c *SetParticipants, p *participantPlan) error {
 			if closed, err := t.closes(tidemark.InboxOf(user), other); err != nil {
 				return err
 			} else if closed {
-				return businessError{fmt.Errorf("%w: %q", errNotAddable, user)}
+				return businessError{fmt.Errorf("add %q: %w", user, ErrNotAccepted)}
 			}
 		}
 	}

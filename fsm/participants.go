@@ -409,16 +409,18 @@ func (t *transition) participant(head *tidemark.Head, exists bool, name string) 
 	return t.batch.Participant(head, tidemark.Principal(tidemark.UserOf(name)))
 }
 
+const toRevise = "revise for a message of its own"
+
 var errOthersMessage = fmt.Errorf(
-	"%w: a participant edits only its own messages, and only a moderator redacts those of others",
+	"%w: among participants only a moderator redacts the messages of others, and an edit needs revise,append-as",
 	tidemark.ErrPermissionDenied)
 
-// refusalOf returns the error for a user whose role does not allow a write.
-func refusalOf(role tidemark.ParticipantRole) error {
+// refusalOf returns the error for a user whose role does not allow a write. needs names the verbs of a grant that would.
+func refusalOf(role tidemark.ParticipantRole, needs string) error {
 	if role == 0 {
-		return fmt.Errorf("%w: the caller is no participant", tidemark.ErrPermissionDenied)
+		return fmt.Errorf("%w: the caller is no participant, so it needs %s", tidemark.ErrPermissionDenied, needs)
 	}
-	return fmt.Errorf("%w: the caller has the role %s", tidemark.ErrPermissionDenied, role)
+	return fmt.Errorf("%w: the caller has the role %s, so it needs %s", tidemark.ErrPermissionDenied, role, needs)
 }
 
 // checkParticipants reports the first broken rule.

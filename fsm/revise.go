@@ -16,7 +16,7 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 	}
 	head, err := t.existing(c.Draft.Timeline)
 	if head == nil && c.Participant {
-		err = &tidemark.TimelineError{Timeline: c.Draft.Timeline, Err: refusalOf(0)}
+		err = &tidemark.TimelineError{Timeline: c.Draft.Timeline, Err: refusalOf(0, toRevise)}
 	}
 	if head == nil {
 		return ReviseResult{Err: err}, nil
@@ -45,7 +45,8 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 	}
 	switch {
 	case c.Participant && reviser.Role < tidemark.Writer:
-		return ReviseResult{Err: &tidemark.TimelineError{Timeline: head.Timeline, Err: refusalOf(reviser.Role)}}, nil
+		refusal := refusalOf(reviser.Role, toRevise)
+		return ReviseResult{Err: &tidemark.TimelineError{Timeline: head.Timeline, Err: refusal}}, nil
 	case found && known.SeqID < reviser.First:
 		return ReviseResult{Err: tidemark.ErrMessageIDConflict}, nil
 	case found:

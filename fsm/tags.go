@@ -58,7 +58,7 @@ func (t *tagging) judgeRole() (refusal, err error) {
 		len(d.Attributes.Value(tidemark.TagsAttribute))
 	switch {
 	case !c.ReadersReact:
-		return t.denied(refusalOf(t.role)), err
+		return t.denied(refusalOf(t.role, "append, and ack to advance its cursor")), err
 	case len(d.Payload) > 0 || len(d.Type)+d.Attributes.Size()-needed > rule19ReaderBytes:
 		return t.denied(errReaderContent), err
 	}

@@ -100,7 +100,11 @@ func (t timing) expire(c *Expire) error {
 		return err
 	}
 	target.Timeline = head.Timeline
-	if r := target.Revision; r != nil && r.Redacted { // no revision follows a recall, and devices know the time
+	switch r := target.Revision; {
+	case r == nil || !r.Redacted:
+	case r.SeqID == 0: // an import has brought the redaction without its entry, by which the counts go
+		r.Number--
+	default: // no revision follows a recall, and devices know the time
 		r.Expired = true
 		t.batch.ReplaceMessage(head.Number, &target)
 		return t.batch.Dialogs().Touch(head.Timeline)

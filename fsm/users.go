@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// rule18Verbs are all verbs. Versions before feature level 18 stop at the highest two.
+	// rule18Verbs are the verbs of feature level 18. Earlier versions stop at the highest two.
 	rule18Verbs = 1<<20 - 1
 	// rule18SignOutRecords is the number of access records from which only an admin adds one. The rest of
 	// rule10AccessRecords stays free for admins.

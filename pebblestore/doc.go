@@ -78,10 +78,14 @@
 //	0x2e  number u64  user  tag           seq uvarint: a read mark. The tag of zeros stands for all
 //	0x2f  number u64                      lifetime of a timeline's entries; see lifetimes.go
 //	0x30  due i64  number u64             nothing: the timelines with a lifetime, by their next expiry
+//	0x31  number u64                      timer of a timeline; see timers.go
+//	0x32  number u64  due i64  seq u64    nothing: the messages that will expire
+//	0x33  due i64  number u64             nothing: the timelines with such messages, by the first one
+//	0x34  user bytes                      the users that a user has blocked
 //
 // In 0x2d and 0x2e, a tag is the first 16 bytes of the SHA-256 of its text, and a user is as a
 // sender's name in a head, filled to 16 bytes. A list has a text and a uvarint for each item. A class is a byte (bit 0:
-// silent; 1: it has @all; 2: a reply; 3: a reaction; 4: the sender's name follows).
+// silent; 1: it has @all; 2: a reply; 3: a reaction; 4: the sender's name follows; 5: it has expired).
 //
 // Server times never run backwards within a timeline, so a time is found by
 // binary search over its messages, without keys of its own.
@@ -152,6 +156,9 @@
 //	type text
 //	attributes          uvarint count, then for each: key text, value text
 //	payload text
+//	expiry uvarint  thread uvarint  expired u8
+//	                    only in the versions 3 and 4, which are otherwise 1 and 2. A revision entry
+//	                    can end so too. The thread is 0 while the message's tags have it
 //
 // A reference, which is an entry of an inbox, has the first four fields, and then the
 // message that it refers to:
@@ -285,6 +292,14 @@
 // Lifetime:
 //
 //	version u8  lifetime uvarint, in nanoseconds  due i64, or 0 while the timeline is empty
+//
+// Timer:
+//
+//	version u8  timer uvarint, in nanoseconds  due i64  time of the last import i64; each may be 0
+//
+// Blocks:
+//
+//	version u8  log index uvarint  a text that has a text for each user, in byte order
 //
 // Start of the change feed:
 //

@@ -55,7 +55,8 @@ func (s sight) Sees(timelines []tidemark.TimelineID) error {
 	return nil
 }
 
-var errNoParticipant = fmt.Errorf("%w: the caller is no participant", tidemark.ErrPermissionDenied)
+var errNoParticipant = fmt.Errorf("%w: the caller is no participant, so it needs read, or tail to follow the timeline",
+	tidemark.ErrPermissionDenied)
 
 // limited reports whether the viewer sees a timeline only as its participant.
 func (v *view) limited(id tidemark.TimelineID) bool { return v.viewer != nil && v.viewer.Limited(id) }
