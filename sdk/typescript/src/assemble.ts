@@ -3,6 +3,7 @@ import { Cursors } from "./parts/dialogs/cursors.js";
 import { Dialogs } from "./parts/dialogs/dialogs.js";
 import { Fallback } from "./parts/dialogs/fallback.js";
 import { Expiry } from "./parts/expiry/expiry.js";
+import { Timers } from "./parts/expiry/timers.js";
 import { Pulls } from "./parts/fetch/pulls.js";
 import { Subscriptions } from "./parts/fetch/subscriptions.js";
 import { Index } from "./parts/index/index.js";
@@ -37,9 +38,10 @@ export function assemble(ledger: Ledger) {
   const audiences = new Audiences(ledger, link, outbox);
   const sender = new Sender(ledger, link, outbox, audiences);
   const restore = new Restore(ledger, outbox);
-  const expiry = new Expiry(ledger, outbox);
+  const timers = new Timers(ledger, index);
+  const expiry = new Expiry(ledger, outbox, timers);
   const holes = new Holes(ledger);
-  const revisions = new Revisions(ledger, link, holes);
+  const revisions = new Revisions(ledger, link, timers, holes);
   const resets = new Resets(ledger, link, outbox, audiences, restore, holes);
   const stream = new Stream(ledger, index, link, outbox, restore, holes, revisions, resets);
   const subscriptions = new Subscriptions(ledger, link);
@@ -53,7 +55,7 @@ export function assemble(ledger: Ledger) {
   const fallback = new Fallback(ledger, link, resets, stream, marks, cursors);
   const dialogs = new Dialogs(ledger, link, resets, cursors, fallback);
   const settings = new Settings(ledger, link, outbox, dialogs);
-  const pages = new Pages(ledger, index, link, stream);
+  const pages = new Pages(ledger, index, link, outbox, stream);
   const views = new Views(ledger, index, link, blocks, outbox);
   return {
     ledger, link, outbox, audiences, sender, expiry, holes, resets, stream, subscriptions, pulls, repair, marks,

@@ -1,4 +1,8 @@
-import type { Operation } from "./timeline.js";
+import { reactionOf } from "./tags.js";
+import type { Draft, Operation } from "./timeline.js";
+
+/** Prepared is an operation that has yet to get its place in the outbox. */
+export type Prepared = Draft & Partial<Operation>;
 
 /** The reason of an edit whose message no longer has the expected revision. */
 export const conflict = "REVISION_CONFLICT";
@@ -17,3 +21,6 @@ export const writes = (op: Operation): boolean => op.kind === "append" || op.kin
 
 /** Reports whether an operation waits for the comparison of the participants. */
 export const awaitsAudience = (op: Operation): boolean => !!op.restored && writes(op) && waits(op);
+
+/** Reports whether an operation may have a timer. */
+export const takesTimer = (op: Draft): boolean => op.kind === "append" && !reactionOf(op);

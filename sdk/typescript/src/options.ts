@@ -37,9 +37,11 @@ export interface Content {
   silent?: boolean;
   /**
    * See docs/reference/tags.md. An edit without this keeps those of its message, if the device has it. An array
-   * replaces all.
+   * replaces all, but a reply stays in its thread.
    */
   tags?: string[];
+  /** Takes the place of the conversation's timer for a new message. With 0 it lasts. */
+  timerSeconds?: number;
 }
 
 /** Submission is an operation as the app gives it. */

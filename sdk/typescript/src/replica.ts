@@ -291,20 +291,18 @@ export class Replica {
       throw new DeviceError("MESSAGE_ID_CONFLICT", `the outbox has ${JSON.stringify(draft.id)} already`);
     }
     return this.#step(now, async (p) => {
-      if (!p.ledger.timelines.has(draft.timeline)) await p.ledger.create(draft.timeline, 0);
+      const t = p.ledger.timelines.get(draft.timeline) ?? (await p.ledger.create(draft.timeline, 0));
       p.settings.replaceMute(draft);
       const root = draft.kind === "append" ? threadOf(draft) : 0;
-      if (unsentFollowing(p.ledger.timelines.get(draft.timeline)!, root) === false) {
-        setFollowing(p.ledger.change(draft.timeline)!, root, true); // a reply ends a leave
-      }
-      const prepared = draft.kind === "edit" ? await p.outbox.prepareEdit(draft) : draft;
+      if (unsentFollowing(t, root) === false) setFollowing(p.ledger.change(t.id)!, root, true); // a reply ends a leave
+      const prepared = await p.outbox.prepare(t, draft);
       p.outbox.enqueue(salted && draft.kind !== "leave" ? await addSalt(p.ledger, prepared) : prepared);
     });
   }
 
   /**
    * Sends an operation again that has a reason, with the same id. After a conflict it expects the present revision.
-   * After DIVERGED it does nothing: the target is no longer the same message.
+   * After DIVERGED it does nothing: the operation waits for its target.
    */
   retry(now: number, timeline: string, id: string): Promise<Output> {
     return this.#step(now, (p) => p.outbox.retry(timeline, id));

@@ -28,6 +28,7 @@ const content: Shape<Content> = {
   payload: ["a string or a Uint8Array", (value) => isText(value) || isA("Uint8Array", value)],
   attributes: ["a plain object of strings", (value) => isA("Object", value) && Object.values(value!).every(isText)],
   silent: flag,
+  timerSeconds: amount,
   tags: ["an array of strings", (value) => Array.isArray(value) && value.every(isText)],
 };
 

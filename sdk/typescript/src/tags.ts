@@ -1,6 +1,6 @@
 // docs/reference/tags.md defines tags. They are one attribute, with a line feed between two of them.
 
-import { utf8 } from "./encoding.js";
+import { num, utf8 } from "./encoding.js";
 
 /** The key of the attribute that has a message's tags. */
 export const tagsAttribute = "tidemark.tags";
@@ -30,6 +30,7 @@ export interface Tagged {
   attributes?: Record<string, string>;
   source?: unknown;
   revises?: unknown;
+  thread_seq_id?: string;
 }
 
 const seqIn = (digits?: string) => (digits && BigInt(digits) < 1n << 63n ? Number(digits) : 0);
@@ -65,10 +66,23 @@ export function splitTags(attributes?: Record<string, string>): string[] {
   return text ? text.split("\n") : [];
 }
 
-/** Returns the tags of a message or an operation. A revision entry and a copy in an inbox have none. */
+/**
+ * Returns the tags of a message or an operation. A revision entry and a copy in an inbox have none. A reply keeps that
+ * of its thread through a recall.
+ */
 export function tagsOf(of?: Tagged): string[] {
-  const tags = splitTags(of?.attributes);
-  return tags.length === 0 || of?.source || of?.revises || brokenRule(tags) ? [] : tags;
+  if (!of || of.source || of.revises) return [];
+  const root = num(of.thread_seq_id);
+  const tags = splitTags(root ? referringTo(of.attributes, root) : of.attributes);
+  return tags.length === 0 || brokenRule(tags) ? [] : tags;
+}
+
+/** Returns a copy of attributes whose reaction, or else whose thread, is that of a message. */
+export function referringTo(attributes: Record<string, string> | undefined, seq: number): Record<string, string> {
+  const reference = /^(thread|react|unreact)\/\d+/;
+  const tags = tagsOf({ attributes }).map((tag) => tag.replace(reference, "$1/" + seq));
+  if (!tags.some((tag) => reference.test(tag))) tags.push(threadTag(seq));
+  return { ...attributes, [tagsAttribute]: tags.join("\n") };
 }
 
 /** Returns the SeqId of the message that a message or an operation replies to, or 0. */

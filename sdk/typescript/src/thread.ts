@@ -28,7 +28,7 @@ export interface CountedThreads {
   nextMention: number;
   /** Each has the mark that the cluster has confirmed since it counted, if any. */
   latest: (Thread & { read?: number })[];
-  /** The dialog had no room for all threads, and they have not been listed since. */
+  /** The threads have to be listed: the dialog had no room for all, or a wrong clock has taken replies away. */
   partial: boolean;
 }
 

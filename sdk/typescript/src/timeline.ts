@@ -94,7 +94,7 @@ export interface Timeline {
   listed: boolean;
   /** complete has yet to be learnt. */
   fromNow: boolean;
-  /** The newest message that is not silent. It need not be among the stored ones. */
+  /** The newest message that is neither silent nor expired. It need not be among the stored ones. */
   newest?: Message;
   /** Those of the timeline. */
   attributes?: Record<string, string>;
@@ -167,18 +167,32 @@ export interface Timeline {
   direct?: boolean;
   /** The user has blocked the sender of newest. */
   newestBlocked?: boolean;
+  /** The timer of new messages, or 0 if they last. It is absent until a cluster with timers has told it. */
+  timerSeconds?: number;
+  /** The earliest expiry in each block of stored messages. */
+  timers?: { first: number; dueMillis: number }[];
+  /** The messages that have expired here, and not yet in the cluster. None of them was due after blankMillis. */
+  blanks?: Intervals;
+  blankMillis?: number;
+  /** The SeqId up to which an older device or gateway may have left out the expiries of messages. */
+  termless?: number;
 }
 
 /** The key of the attribute of a timeline that makes its messages disappear. Its value is a number of seconds. */
 export const lifetimeAttribute = "tidemark.lifetime";
 
-const maxLifetimeSeconds = 100 * 365 * 86_400;
+/** Bounds a lifetime and a timer. */
+export const maxSeconds = 100 * 365 * 86_400;
+
+const secondsIn = (text = "") => (/^[1-9]\d*$/.test(text) && Number(text) <= maxSeconds ? Number(text) : 0);
 
 /** Returns after how many milliseconds the messages of a timeline disappear, or 0 if they stay. */
 export function lifetimeOf(t: Pick<Timeline, "attributes">): number {
-  const seconds = t.attributes?.[lifetimeAttribute] ?? "";
-  return /^[1-9]\d*$/.test(seconds) && Number(seconds) <= maxLifetimeSeconds ? 1000 * Number(seconds) : 0;
+  return 1000 * secondsIn(t.attributes?.[lifetimeAttribute]);
 }
+
+/** Returns the seconds of the timer in a timeline's attributes, or 0. */
+export const timerOf = (t: Timeline): number => secondsIn(t.attributes?.["tidemark.timer"]);
 
 /** Returns the first SeqId that the app may see. */
 export const firstOf = (t: Timeline): number => Math.max(t.floor, (t.expired ?? 0) + 1);
@@ -284,6 +298,7 @@ export const optionalFields = [
   "unreadMentions", "nextMention", "unsentTags", "selections", "expired", "expiredMillis",
   "collapsedThreads", "unreadReplies", "unreadThreads", "threads", "mainLine", "mainOnly", "unsentRead",
   "unsentFollows", "revived", "direct", "newestBlocked", "notificationLevel",
+  "timerSeconds", "timers", "blanks", "blankMillis", "termless",
 ] as const;
 
 /** Role is what a participant may do. */
@@ -333,6 +348,8 @@ export interface Operation {
    * that was never revised is 0.
    */
   expectedRevision?: number;
+  /** An append disappears so long after the cluster has taken it, or lasts if this is 0. */
+  timerSeconds?: number;
   /** Its place in the outbox. */
   order: number;
   state: State;
@@ -357,11 +374,17 @@ export interface Operation {
   restored?: boolean;
   /** When content that the cluster has once taken expires and leaves the outbox. */
   expiresMillis?: number;
+  /** The end of the message's timer in RFC 3339, once the cluster has fixed it. */
+  expiresAt?: string;
+  /** The id of the message that it revises, replies to or reacts to, if the device had that. */
+  targetId?: string;
+  /** A restore has lost that message. The operation gets its new SeqId when it comes back. */
+  adrift?: boolean;
 }
 
 /** Draft is the part of an operation that the app decides. */
 export type Draft = Pick<Operation, "kind" | "id" | "timeline"> &
-  Partial<Pick<Operation, "target" | "type" | "payload" | "attributes" | "clientTime">>;
+  Partial<Pick<Operation, "target" | "type" | "payload" | "attributes" | "clientTime" | "timerSeconds">>;
 
 /** ConditionalDraft is a draft that may name the revision which it expects. */
 export type ConditionalDraft = Draft & Pick<Operation, "expectedRevision">;
@@ -372,7 +395,7 @@ export type Event =
   | { kind: "arrived"; timeline: string; new: Message }
   /** These older messages are stored now. */
   | { kind: "loaded"; timeline: string; from: number; to: number }
-  /** A stored message before and after an edit or a redaction. */
+  /** A stored message before and after an edit, a redaction or the end of its timer. */
   | { kind: "revised"; timeline: string; old: Message; new: Message }
   /** The floor has risen, by retention or for this user. */
   | { kind: "trimmed"; timeline: string; from: number; to: number }
@@ -418,7 +441,7 @@ export interface View extends Filter {
 /** Window is a part of a timeline in which no message of its view is missing. */
 export interface Window {
   timeline: Timeline;
-  /** In the order of their SeqIds, without revision entries and reactions. */
+  /** In the order of their SeqIds, without revision entries, reactions, and expired ones that have no replies. */
   messages: Message[];
   /** The timeline's operations, without the appends that the view leaves out. None of them is in messages too. */
   pending: Operation[];

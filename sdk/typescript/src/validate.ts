@@ -2,8 +2,9 @@
 
 import { sizeOf, utf8 } from "./encoding.js";
 import { DeviceError } from "./errors.js";
+import { takesTimer } from "./operation.js";
 import { brokenRule, reactionOf, splitTags } from "./tags.js";
-import { silentAttribute, type Config, type ConditionalDraft } from "./timeline.js";
+import { maxSeconds, silentAttribute, type ConditionalDraft, type Config } from "./timeline.js";
 
 /** Throws unless a rule is kept. */
 export function check(kept: boolean, field: string, rule: string): void {
@@ -65,6 +66,10 @@ export function checkDraft(draft: ConditionalDraft): void {
   const revises = kind === "edit" || kind === "recall";
   const fits = revises ? target > 0 : (kind === "append" || kind === "leave") && target === 0;
   check(fits, "kind", "must be append or leave without a target, or edit or recall with one");
+  const timer = draft.timerSeconds ?? 0;
+  check(timer !== draft.timerSeconds || takesTimer(draft), "timerSeconds", "goes with an append that is no reaction");
+  checkSeq("timerSeconds", timer);
+  check(timer <= maxSeconds, "timerSeconds", "must be at most " + maxSeconds);
   if (expectedRevision === undefined) return;
   check(revises, "expectedRevision", "goes with an edit or a recall only");
   checkSeq("expectedRevision", expectedRevision);

@@ -29,11 +29,13 @@ interface Input {
   first?: number;
   last?: number;
   count?: number;
-  operation?: Parameters<Replica["submit"]>[1] & { client_time?: string; expected_revision?: number };
+  operation?: Parameters<Replica["submit"]>[1] &
+    { client_time?: string; expected_revision?: number; timer_seconds?: number };
   update?: Parameters<Replica["updateDialog"]>[2] &
     { muted_until_millis?: number; marked_unread?: boolean; notification_level?: number };
   dialogs?: boolean;
   tags?: boolean;
+  terms?: boolean;
   tag?: string;
   without_replies?: boolean;
   offset?: number;
@@ -81,7 +83,9 @@ export class Player {
       case "hello": return r.hello(at);
       case "flush": return r.flush(at, !!input.confirm);
       case "connected":
-        return r.welcomed(at, { knows_dialogs: input.dialogs, knows_tags: input.tags, knows_withheld: input.tags });
+        return r.welcomed(at, {
+          knows_dialogs: input.dialogs, knows_tags: input.tags, knows_withheld: input.tags, knows_terms: input.terms,
+        });
       case "mark_tag_read": return r.markTagRead(at, timeline, input.tag ?? "", last);
       case "set_clock_offset": return r.setClockOffset(at, input.offset ?? 0);
       case "update_dialog": {
@@ -112,8 +116,8 @@ export class Player {
         return output ?? r.tick(at);
       }
       case "submit": {
-        const { client_time: clientTime, expected_revision: expectedRevision } = operation!;
-        return r.submit(at, { ...operation!, clientTime, expectedRevision });
+        const { client_time: clientTime, expected_revision: expectedRevision, timer_seconds } = operation!;
+        return r.submit(at, { ...operation!, clientTime, expectedRevision, timerSeconds: timer_seconds });
       }
       case "retry": return r.retry(at, timeline, id);
       case "discard": return r.discard(at, timeline, id);
@@ -149,9 +153,9 @@ export async function firstDifference(script: Script, store: Store = new Memory(
 function plain(value: unknown, name = ""): unknown {
   if (Array.isArray(value)) return value.length > 0 ? value.map((item) => plain(item)) : undefined;
   if (name === "attributes") return value && Object.keys(value).length > 0 ? value : undefined;
-  if (["muted", "pinned", "marked_unread"].includes(name)) return value; // false is a change too
+  if (["muted", "pinned", "marked_unread", "timer_seconds"].includes(name)) return value; // zero counts too
   if (!value || (value === "0" && /seq_id$|^first$|^last$/.test(name))) return undefined;
-  if (name === "client_time" || name === "muted_until") return String(nanosOf(String(value)));
+  if (["client_time", "muted_until", "expires_at"].includes(name)) return String(nanosOf(String(value)));
   if (typeof value !== "object") return value;
   const fields = Object.entries(value).map(([key, field]) => [key, plain(field, key)]);
   return Object.fromEntries(fields.filter(([, field]) => field !== undefined));
@@ -186,6 +190,7 @@ function describeTimeline(id: string, t?: Timeline): string {
     t.muted && `muted=${t.mutedUntilMillis ?? 0}`, t.pinned && "pinned", t.markedUnread && "marked",
     ...Object.entries(t.dialogAttributes ?? {}).map(([key, value]) => `${key}:${value.slice(0, 8)}`).sort(),
     t.unreadMentions && `mentions=${t.unreadMentions}:${t.nextMention}`, t.expired && `expired=${t.expired}`,
+    t.timerSeconds && `timer=${t.timerSeconds}`,
     t.muted && t.notificationLevel !== "mentions" && `level=${t.notificationLevel}`,
     t.collapsedThreads && `threads=${t.unreadReplies ?? 0}[${threads.join()}]`, t.newestBlocked && "blocked",
     (t.unsent || t.unsentTags || t.unsentFollows) && "unsent",
@@ -198,11 +203,12 @@ const describeCount = (name: string, c?: TagCount) =>
 
 /** Returns the line of a window in a script. */
 export function describeWindow(w: Window): string {
-  const messages = w.messages.map(seqOf).map((seq) => {
+  const messages = w.messages.map((m) => {
+    const seq = seqOf(m);
     const { reactions = [], replies, following } = w.summaries?.[seq] ?? {};
     const keys = reactions.map((c) => ` ${c.key}=${c.count}${c.own ? "*" : ""}`);
     const flags = (following ? " following" : "") + (w.blocked?.includes(seq) ? " blocked" : "");
-    return seq + keys.join("") + describeCount("replies", replies) + flags;
+    return seq + (m.revision?.expired ? " expired" : "") + keys.join("") + describeCount("replies", replies) + flags;
   });
   return `[${messages.join()}] loading=${w.loading} older=${w.older}${describeCount("tagged", w.tagged)}`;
 }

@@ -79,6 +79,17 @@ test("a tab that is not the holder has tags and views", async (t) => {
   await assert.rejects(tab.markTagRead("room", "thread/x", 1), { reason: "INVALID_ARGUMENT" });
 });
 
+test("a block holds in all tabs before the cluster knows of it", async (t) => {
+  const { stage, events, tabs: [, b, c] } = await openTabs(t, 3);
+  await stage.take("list_cursors");
+  const shown = until(c!.blocks.bind(c), (users) => users.length > 0);
+  await b!.block("mallory");
+  assert.deepEqual(await shown, ["mallory"]);
+  for (const sender of ["mallory#phone", "carol"]) stage.say({ signal: { timelines: ["room"], sender } });
+  const [, first] = await events.find(([n, event]) => n === 2 && event.kind === "news");
+  assert.equal(first.kind === "news" && first.frame.signal?.sender, "carol");
+});
+
 test("a logout in one tab ends all of them", async (t) => {
   const { stage, tabs } = await openTabs(t, 3);
   await tabs[2]!.send("room", {});

@@ -49,7 +49,7 @@ async function devicesAgree(t: TestContext, dial: Dialer): Promise<void> {
   await shows(laptop, main, "[1 👍=2* replies=1:0:0]");
   await laptop.unreact(timeline, 1, "👍");
   await other.edit(timeline, 2, { tags: [] });
-  await shows(laptop, main, "[1 👍=1,2]");
+  await shows(laptop, main, "[1 👍=1 replies=1:0:0]");
   await until(laptop.totals.bind(laptop), (totals) => !totals.mentions);
 
   const invalid = { reason: "INVALID_ARGUMENT" };

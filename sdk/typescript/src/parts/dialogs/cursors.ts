@@ -1,5 +1,5 @@
 import { millisOf, num } from "../../encoding.js";
-import { Doubt, firstOf, type Operation } from "../../timeline.js";
+import { Doubt, firstOf, timerOf, type Operation } from "../../timeline.js";
 import type { Cursor, DialogThreads, ListCursorsRequest, ListCursorsResponse, Problem } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { askedOf, frozen, hasContent, mayMissRecalls, suspect, type Tracked } from "../ledger/tracked.js";
@@ -103,8 +103,8 @@ export class Cursors {
     const nextMention = num(c.next_mention_seq_id);
     const stored = await countStored(this.ledger, t, last);
     t.threads &&= { ...t.threads, nextMention };
-    if (stored && (t.threads || firstOf(t) > t.floor)) {
-      setTally(t, stored); // the cluster may have yet to trim
+    if (stored && (t.threads || firstOf(t) > t.floor || t.blanks?.length)) {
+      setTally(t, stored); // the cluster may have yet to trim or to redact
     } else {
       setTally(t, { unread, unreadMentions, nextMention: unreadMentions && nextMention });
       // An older cluster tells of a trim below what the device has by nothing but this.
@@ -223,10 +223,12 @@ export class Cursors {
     const newest = c.preview.newest ?? undefined;
     const attributes = Object.keys(c.preview.attributes ?? {}).length > 0 ? c.preview.attributes : undefined;
     if (!sameJSON(t.attributes, attributes)) t.attributes = attributes;
+    if (this.ledger.account.terms || t.timerSeconds !== undefined) t.timerSeconds = timerOf(t);
     t.unseen = t.overtaken || num(c.last_seq_id) < t.complete;
     if (t.unseen) return;
     t.previewed = num(c.last_seq_id);
-    if (t.dialog?.exists && newest) t.activityMillis = 0; // it may be that of a message which a restore has lost
+    // It may be that of a message which a restore has lost. With timers, a newer message may have gone instead.
+    if (t.dialog?.exists && newest && !this.ledger.account.terms) t.activityMillis = 0;
     t.activityMillis = Math.max(t.activityMillis, millisOf(newest?.server_time));
     if (!sameJSON(t.newest, newest)) t.newest = newest;
     await this.stream.takeRole(t, c);

@@ -128,7 +128,7 @@ export class Dialogs {
     this.link.modern = true;
     this.#listing.resumes = false;
     this.resets.takeHistory(page.history);
-    this.link.learnTerms(page.blocks_version !== undefined);
+    this.link.learnTerms(page.blocks_version !== undefined, !!this.cursors.pageToken);
     this.link.blocksVersion = num(page.blocks_version);
     if (page.from_start && this.ledger.account.token) {
       this.ledger.setToken();
@@ -193,7 +193,7 @@ export class Dialogs {
       if (!d.hidden && this.link.hasTerms()) t.revived = t.hiddenAt;
       else if (num(d.last_seq_id) >= t.complete) t.revived = undefined;
     }
-    if (num(d.last_seq_id) >= t.complete) t.activityMillis = millisOf(d.active_at);
+    if (num(d.last_seq_id) >= t.complete || t.doubt === Doubt.Restored) t.activityMillis = millisOf(d.active_at);
     if (frozen(t)) t.stale = t.unseen = true;
     else if (this.link.v2 && !t.left && t.complete === num(d.last_seq_id)) t.digest ||= lastDigest(d);
   }

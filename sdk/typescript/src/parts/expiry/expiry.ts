@@ -4,6 +4,7 @@
 import { compareText, millisOf, seqOf } from "../../encoding.js";
 import { span, without } from "../../intervals.js";
 import { withContent } from "../../message.js";
+import { earlier } from "../../terms.js";
 import { firstOf, lifetimeOf, type Operation } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
@@ -11,6 +12,7 @@ import { endOf, type Tracked } from "../ledger/tracked.js";
 import { noTally, setTally } from "../ledger/unread.js";
 import { outdateAll } from "../ledger/viewing.js";
 import type { Outbox } from "../outbox/outbox.js";
+import type { Timers } from "./timers.js";
 
 /** The change of the clock's offset that is not worth a transaction. */
 const clockSlack = 500;
@@ -22,7 +24,7 @@ export class Expiry {
   /** When an entry or an operation may expire. */
   #due = 0;
 
-  constructor(private readonly ledger: Ledger, private readonly outbox: Outbox) {}
+  constructor(private readonly ledger: Ledger, private readonly outbox: Outbox, private readonly timers: Timers) {}
 
   /** Reports whether something may have expired at a time of the device. */
   isDue(now: number): boolean {
@@ -60,6 +62,7 @@ export class Expiry {
     for (const t of [...due].sort((a, b) => compareText(a.id, b.id))) {
       if (!this.ledger.timelines.has(t.id)) continue;
       await this.#reviewLifetime(t);
+      await this.timers.reviewTimers(t);
       note(t.expiryDue);
     }
     for (const op of this.outbox.operations) {
@@ -78,7 +81,7 @@ export class Expiry {
   #endOfOperation(op: Operation): number | undefined {
     const t = this.ledger.timelines.get(op.timeline)!;
     if (op.kind !== "edit" || !lifetimeOf(t)) return op.expiresMillis;
-    if (op.target <= (t.expired ?? 0)) return endOf(t, t.expiredMillis);
+    if (op.target <= (t.expired ?? 0)) return earlier(op.expiresMillis, endOf(t, t.expiredMillis));
     return op.expiresMillis ?? endOf(t, this.ledger.clusterMillis(op.sinceMillis));
   }
 
@@ -141,7 +144,8 @@ export class Expiry {
       t.copiesFrom = seqOf(m);
       if (m.source?.timeline !== t.id || m.source.gone) continue;
       if (!this.#hasExpired(t, m)) return;
-      this.ledger.put(this.ledger.change(inbox.id)!, { ...withContent(m, {}), source: { ...m.source, gone: true } });
+      const emptied = { ...withContent(m, {}), source: { ...m.source, gone: true } };
+      await this.ledger.put(this.ledger.change(inbox.id)!, emptied);
     }
   }
 }

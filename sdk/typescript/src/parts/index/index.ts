@@ -5,11 +5,13 @@ import { num, seqOf, userOf } from "../../encoding.js";
 import { back, find, only, span, union, without, type Interval } from "../../intervals.js";
 import { isAloud, isOwnRevision, matches, sameFilter } from "../../message.js";
 import { scanRecords, summaryKey } from "../../store.js";
-import { mentions, reactionOf, rootOf, type Reaction } from "../../tags.js";
+import { mentions, reactionOf, rootOf, threadOf, type Reaction } from "../../tags.js";
+import { isBlank, isExpired } from "../../terms.js";
 import { firstOf, type Filter, type Selection, type Summary, type TagCount } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
+import { counts } from "../ledger/unread.js";
 import { changeGaps, outdateAll, outdateTags, repliesRead, selection, unsentMark } from "../ledger/viewing.js";
 import type * as wire from "../../wire.js";
 
@@ -61,23 +63,51 @@ export class Index {
     t.views.fresh.summaries = union(t.views.fresh.summaries, one); // whatever refers to it comes later
     if (t.threads && !mentions(m, this.ledger.config.user)) t.views.fresh.replies = union(t.views.fresh.replies, one);
     outdateTags(t, m);
-    changeGaps(t, (s) => (!s.tag || matches(s, m) ? s.gaps : union(s.gaps, one)));
+    changeGaps(t, (s) => (!s.tag || matches(s, m) || isBlank(m) ? s.gaps : union(s.gaps, one))); // tags may come back
+    if (threadOf(m) && !m.revision?.redacted) await this.#noteReply(t, threadOf(m), seqOf(m));
     const reaction = reactionOf(m);
     if (reaction && userOf(m.sender) === this.ledger.config.user) await this.#keepOwnReaction(t, seqOf(m), reaction);
     if (isOwnRevision(m)) await this.#noteRevision(t, m);
   }
 
+  /**
+   * Takes a new reply. Views leave an expired root out unless it has replies, and nobody asks for the summary of a
+   * message that is left out. So the device counts the replies to timed roots itself.
+   */
+  async #noteReply(t: Tracked, root: number, seq: number): Promise<void> {
+    const stored = await this.ledger.get(t, root);
+    if (stored && !stored.expires_at) return;
+    t.views.replied = union(t.views.replied, only(root));
+    changeGaps(t, (s) => (s.tag ? s.gaps : without(s.gaps, only(root)))); // a page may have left it out
+    await this.changeSummary(t, root, ({ at, replies }) => {
+      if (seq <= at) return;
+      if (replies.count === 0 || isExpired(stored)) t.views.reacted = seq;
+      replies.count++;
+      replies.last = seq;
+    });
+  }
+
+  /** Takes a message that has expired by the device's clock. */
+  noteBlank(t: Tracked, m: Message): Promise<void> {
+    return this.changeSummary(t, threadOf(m), ({ replies: c }) => {
+      if (c.count === 0 || seqOf(m) > c.last || m.revision?.redacted) return;
+      c.count--;
+      if (c.unread > 0 && seqOf(m) >= c.firstUnread && userOf(m.sender) !== this.ledger.config.user) c.unread--;
+    });
+  }
+
   /** Takes an entry that may move its message into a view, or out of a count. */
-  async #noteRevision(t: Tracked, { revises, attributes }: Message): Promise<void> {
+  async #noteRevision(t: Tracked, { revises, ...content }: Message): Promise<void> {
     const one = only(seqOf(revises));
     t.views.unrevised = without(t.views.unrevised, one);
-    // The gaps of the empty filter are reactions, which never become messages.
-    changeGaps(t, (s) => (sameFilter(s, {}) || !matches(s, { attributes }) ? s.gaps : without(s.gaps, one)));
+    // The gaps of the empty filter are reactions and expired messages, which no revision brings back.
+    const staysOut = (s: Selection) => sameFilter(s, {}) || !matches(s, content) || revises!.expired;
+    changeGaps(t, (s) => (staysOut(s) ? s.gaps : without(s.gaps, one)));
     const old = await this.ledger.get(t, one.first);
     // Its earlier tags are unknown.
-    if (!old || num(old.revision?.revision) + 1 !== num(revises!.revision)) outdateAll(t);
+    if (!old || isBlank(old) || num(old.revision?.revision) + 1 !== num(revises!.revision)) outdateAll(t);
     outdateTags(t, old);
-    outdateTags(t, { attributes });
+    outdateTags(t, content);
   }
 
   readSummaries(t: Tracked, { first, last }: Interval) {
@@ -94,6 +124,7 @@ export class Index {
     if (written) s = JSON.parse(written) as StoredSummary;
     else if (!deleted) s = (await this.readSummaries(t, only(seq)))[0] ?? s;
     await change(s);
+    t.views.void = without(t.views.void, only(seq));
     this.ledger.batch.puts.set(key, JSON.stringify(s));
   }
 
@@ -135,9 +166,12 @@ export class Index {
     const { gaps } = selection(t, f);
     const reactions = selection(t, {}).gaps;
     const read = new Map<number, Message>();
+    const roots = new Set<number>();
+    const voids = t.views.void;
+    let voided = 0;
     for (let run = 1; found.next >= bounds.first; run++) {
       const { next } = found;
-      const gap = find(gaps, next) ?? find(reactions, next);
+      const gap = find(gaps, next) ?? find(reactions, next) ?? find(voids, next);
       if (gap) {
         found.next = gap.first - 1;
         run = 0;
@@ -146,10 +180,20 @@ export class Index {
       if (found.lacks === 0 || !find(t.intervals, next)) break;
       if (!read.has(next)) {
         // The next gap of a tag may be near, and full of stored messages.
-        const n = f.tag ? run : Math.max(found.lacks, found.passed);
-        for (const m of await this.ledger.read(t, span(back(t.intervals, next, n), next))) read.set(seqOf(m), m);
+        const n = f.tag ? run : Math.max(found.lacks, found.passed, voided);
+        const part = span(back(t.intervals, next, n), next);
+        const entries = await this.ledger.read(t, part);
+        for (const m of entries) read.set(seqOf(m), m);
+        const summaries = entries.some(isExpired) ? await this.readSummaries(t, part) : [];
+        for (const s of summaries) if (s.replies.count > 0) roots.add(s.seq);
       }
       const m = read.get(next)!;
+      if (m.revises?.expired || (isExpired(m) && !roots.has(next))) {
+        t.views.void = union(t.views.void, only(next));
+        found.next--;
+        voided++;
+        continue;
+      }
       const matched = matches(f, m);
       if (!matched && found.passed >= patience) break;
       if (matched && this.ledger.isMessage(m)) found.messages.push(m);
@@ -172,7 +216,7 @@ export class Index {
     const first = Math.max(marked.read + 1, firstOf(t));
     if (c.unread === 0 || c.firstUnread >= first) return marked;
     const found = await this.readBack(t, { tag }, span(first, c.last), Infinity, Infinity);
-    const unread = found.messages.filter((m) => isAloud(m) && userOf(m.sender) !== this.ledger.config.user);
+    const unread = found.messages.filter((m) => counts(this.ledger, m));
     return found.next >= first ? marked : { ...marked, unread: unread.length, firstUnread: seqOf(unread[0]) };
   }
 }

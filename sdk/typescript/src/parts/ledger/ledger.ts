@@ -1,12 +1,13 @@
 import type { Setting } from "../../dialog.js";
 import { follows, initialDigest } from "../../digest.js";
 import { millisOf, num, seqOf } from "../../encoding.js";
-import { find, span, union, within, without, type Interval } from "../../intervals.js";
+import { find, only, span, union, within, without, type Interval } from "../../intervals.js";
 import { isAloud, isCollapsed, isOwnRevision, withContent } from "../../message.js";
 import {
   accountKey, corrupt, messageKey, previewKey, scanRecords, summaryKey, timelineKey, type Account, type Batch,
   type Store,
 } from "../../store.js";
+import { blankOf, expiryOf, isBlank, isExpired } from "../../terms.js";
 import {
   hasDialogs, lifetimeOf, newTimeline, optionalFields, type Config, type Event, type Output, type Stats, type Timeline,
 } from "../../timeline.js";
@@ -26,6 +27,9 @@ export const remember = (names: string[] | undefined, name: string): string[] =>
 
 /** How many entries a scan reads at a time. */
 export const copiesPage = 256;
+
+/** Messages do not expire in order, so a timeline notes the earliest expiry of each block of so many SeqIds. */
+export const timerBlock = 128;
 
 /** In milliseconds: how long the device does not ask again for what was withheld. */
 const withheldPause = 10_000;
@@ -202,19 +206,53 @@ export class Ledger {
     return (await this.get(t, seq)) ?? (seqOf(t.newest) === seq ? t.newest : undefined);
   }
 
-  /**
-   * Stores an entry. Of a revision entry, and of an inbox entry for a conversation, it keeps no content: a redaction
-   * would not reach that copy.
-   */
-  put(t: Tracked, m: Message): void {
+  /** Stores an entry. It keeps no content of one that is bare, or whose timer has run out. */
+  async put(t: Tracked, m: Message): Promise<void> {
     if (this.#noteWithheld(t, m)) return;
+    m = await this.lapsed(m);
+    this.noteTimer(t, m);
     const seq = seqOf(m);
     if (!this.#written.has(t.id)) this.#written.set(t.id, new Map());
-    const kept = isOwnRevision(m) || this.refersToConversation(m) ? withContent(m, {}) : m;
+    const kept = this.#isBare(m) ? withContent(m, {}) : m;
     this.#written.get(t.id)!.set(seq, kept);
     this.#offerPreview(t, kept);
     if (kept === m) this.#noteCopy(m);
     t.intervals = union(t.intervals, span(seq, seq));
+  }
+
+  /** Reports whether an entry is stored without content: a redaction would not reach that copy. */
+  #isBare(m: Message): boolean {
+    return isOwnRevision(m) || this.refersToConversation(m);
+  }
+
+  /** Reports whether an entry is one that a timer will take. That includes the placeholder of a recall. */
+  isTimed(m?: Message): boolean {
+    return !!m?.expires_at && !isExpired(m) && !this.#isBare(m);
+  }
+
+  /** Reports whether an entry has yet to lose its content, although the device or the cluster finds it due. */
+  hasRunOut(m?: Message): boolean {
+    return this.isTimed(m) && (!!m!.withheld || this.hasPassed(expiryOf(m!)));
+  }
+
+  /** Returns an entry as the app may see it now. */
+  async lapsed(m: Message): Promise<Message> {
+    return this.hasRunOut(m) ? blankOf(m) : m;
+  }
+
+  /** Enters a stored entry in timers or blanks. */
+  noteTimer(t: Tracked, m: Message): void {
+    const [seq, dueMillis] = [seqOf(m), expiryOf(m)];
+    const { blanks = [], timers = [] } = t;
+    if (isBlank(m)) {
+      t.blanks = union(blanks, only(seq));
+      t.blankMillis = Math.max(t.blankMillis ?? 0, dueMillis);
+      return;
+    }
+    if (find(blanks, seq)) t.blanks = without(blanks, only(seq));
+    const first = seq - ((seq - 1) % timerBlock);
+    if (!this.isTimed(m) || timers.some((block) => block.first === first && block.dueMillis <= dueMillis)) return;
+    t.timers = [...timers.filter((block) => block.first !== first), { first, dueMillis }];
   }
 
   /** Returns the cluster's clock at a time of the device. */
@@ -230,10 +268,15 @@ export class Ledger {
     if (lifetimeOf(source)) this.change(source.id);
   }
 
+  /** Reports whether a list can show an entry as the newest message. */
+  mayPreview(t: Tracked, m: Message): boolean {
+    return isAloud(m) && !isExpired(m) && !isCollapsed(t, m) && !this.isFeed(t.id);
+  }
+
   /** Makes a message the preview if it is newer, or a newer revision. */
   #offerPreview(t: Tracked, m: Message): void {
     const [seq, had] = [seqOf(m), seqOf(t.newest)];
-    if (!isAloud(m) || isCollapsed(t, m) || this.isFeed(t.id) || seq < had) return;
+    if (seq < had || (seq > had && !this.mayPreview(t, m))) return;
     if (t.hiddenAt && seq >= t.hiddenAt) t.revived = t.hiddenAt;
     if (seq === had && num(m.revision?.revision) < num(t.newest?.revision?.revision)) return;
     if (had > 0 || seq === t.complete) t.newest = m; // otherwise there may be newer ones that are not stored
@@ -254,6 +297,8 @@ export class Ledger {
   drop(t: Tracked, gone: Interval): void {
     if (within(t.intervals, gone).length === 0) return;
     t.intervals = without(t.intervals, gone);
+    t.blanks &&= without(t.blanks, gone);
+    t.views.void = without(t.views.void, gone);
     this.dropSummaries(t, gone);
     this.batch.deletes.push([messageKey(t.id, gone.first), messageKey(t.id, gone.last)]);
     const written = this.#written.get(t.id);
@@ -265,15 +310,16 @@ export class Ledger {
    * so such an entry lacks nothing.
    */
   isWithheld(m: Message): boolean {
-    return !!m.withheld && !this.refersToConversation(m);
+    return !!m.withheld && !m.expires_at && !this.refersToConversation(m);
   }
 
   /** Takes the place of storing an entry, and reports false if it is to be stored all the same. */
   #noteWithheld(t: Tracked, m: Message): boolean {
-    if (!this.isWithheld(m)) return false;
+    if (!m.withheld || this.refersToConversation(m)) return false;
     const w = t.withheld;
     t.wanted = without(t.wanted, span(seqOf(m), seqOf(m)));
     w.until = this.clusterMillis() + withheldPause;
+    if (!this.isWithheld(m)) return false;
     if (m.source) return true; // it says nothing about the entries before it, and leaves a hole
     const seq = seqOf(m.revises ?? m);
     if (seq > w.last) Object.assign(w, { last: seq, millis: millisOf(m.server_time) });

@@ -16,6 +16,8 @@ export interface Tracked extends Viewed, Access {
   /** The next count is asked for with a preview. previewed is the last SeqId at the last one. */
   unseen: boolean;
   previewed: number;
+  /** When the cluster will have expired a message that may have been the preview, by its clock. */
+  previewAt?: number;
   /** Counts the changes that make the answers under way worthless. */
   turn: number;
   /** A restore may have undone the user's removal, and the app has not been told. */
@@ -87,7 +89,7 @@ export function suspect(t: Timeline): void {
  * Withholding is what a timeline keeps in memory of withheld entries. The cluster withholds the content of an expired
  * message while its removal is late. Such an entry extends the chain of digests, and is never stored or shown. The
  * device treats it as expired whatever its own clock says, but only for a while: the content may return, and windows
- * then fetch it.
+ * then fetch it. A message with a timer says nothing about those before it, and is stored as a blank.
  */
 interface Withholding {
   /** The last message that this step has found withheld, or 0. millis is its server time, or a later one. */

@@ -5,7 +5,7 @@
 import { seqOf, userOf } from "../../encoding.js";
 import { find, span } from "../../intervals.js";
 import { isAloud, isCollapsed } from "../../message.js";
-import { mentions } from "../../tags.js";
+import { mentions, threadOf } from "../../tags.js";
 import type { Tally } from "../../thread.js";
 import { firstOf } from "../../timeline.js";
 import type { Message } from "../../wire.js";
@@ -53,6 +53,28 @@ export function count(ledger: Ledger, t: Tracked, m: Message): void {
   t.mainLine &&= { ...t.mainLine };
   add(ledger, t, t.mainLine ?? t, m);
   t.counted = seq;
+}
+
+/** Takes a message out of the counts. Unlike recount, it needs none of the other unread messages. */
+export function discount(ledger: Ledger, t: Tracked, m: Message): void {
+  if (isCollapsed(t, m)) return discountReply(ledger, t, m);
+  if (seqOf(m) > t.counted) return;
+  const [had, one] = [t.mainLine ?? t, { ...noTally }];
+  add(ledger, t, one, m);
+  const unread = Math.max(0, had.unread - one.unread);
+  const unreadMentions = Math.max(0, (had.unreadMentions ?? 0) - (one.unreadMentions ?? 0)) || undefined;
+  setTally(t, { unread, unreadMentions, nextMention: unreadMentions && had.nextMention });
+}
+
+function discountReply(ledger: Ledger, t: Tracked, m: Message): void {
+  const threads = t.threads!;
+  const th = threads.latest.find(({ root }) => root === threadOf(m));
+  if (!th?.unread || seqOf(m) < th.firstUnread || seqOf(m) > th.last || !counts(ledger, m)) return;
+  const mention = Math.min(th.unreadMentions, Number(mentions(m, ledger.config.user)));
+  const less = <T extends { unread: number; unreadMentions: number }>(c: T): T =>
+    ({ ...c, unread: Math.max(0, c.unread - 1), unreadMentions: Math.max(0, c.unreadMentions - mention) });
+  t.threads = { ...less(threads), latest: threads.latest.map((other) => (other === th ? less(th) : other)) };
+  if (threads.nextMention === seqOf(m)) t.threads.nextMention = 0;
 }
 
 /** Counts from the store, if that has all that may be unread up to a SeqId. */

@@ -24,14 +24,18 @@ export interface Viewing {
   pages: PageWish[];
   /** The SeqIds of the page in flight that no revision has overtaken. */
   unrevised: Intervals;
+  /** The roots that have got a reply meanwhile. The page may leave them out as expired. */
+  replied: Intervals;
   /** The counts that nothing has changed since the cluster gave them, and the same for the request in flight. */
   fresh: Counts;
   asking: Counts;
   /** Those that views lack. They are asked for at countAt or later. */
   wished: Counts;
   countAt: number;
-  /** The SeqId of the user's last reaction. Older counts would undo it. */
+  /** The SeqId of the user's last reaction, or of a reply that keeps a timed root. Older counts would undo it. */
   reacted: number;
+  /** The stored entries that views have passed over because of an expiry. They need not be read again. */
+  void: Intervals;
   /**
    * The marks that the cluster has answered. It stores none that passes no message, so an app that marks after each
    * change of a window would otherwise never come to rest.
@@ -46,7 +50,7 @@ export interface Viewed extends Timeline {
 
 export const noViews = (): Viewing => ({
   pages: [], unrevised: [], fresh: countsOf(), asking: countsOf(), wished: countsOf(), countAt: 0, reacted: 0,
-  sentMarks: new Map(),
+  sentMarks: new Map(), replied: [], void: [],
 });
 
 /** Follows a part of the timeline that the device will never see. */

@@ -52,7 +52,7 @@ export class Link {
   knowsWithheld = false;
   acceptsWithheld = false;
   /** That of the welcome. toldOfTerms says that the account's terms are of this connection. */
-  private knowsTerms = false;
+  knowsTerms = false;
   private toldOfTerms = false;
   /** That of the last sync, until the blocks were listed. */
   blocksVersion?: number;
@@ -82,15 +82,20 @@ export class Link {
     return this.dialogs && !this.toldOfTerms && !this.ledger.account.terms;
   }
 
-  /** Notes whether the cluster knows them. The dialogs that came before lack their fields. */
-  learnTerms(clusterKnows: boolean): void {
+  /** Notes whether the cluster knows them. What the device has stored before lacks them. */
+  learnTerms(clusterKnows: boolean, paging = false): void {
     const { account } = this.ledger;
     const knows = clusterKnows && this.knowsTerms;
     this.toldOfTerms = true;
     if (!!account.terms === knows) return;
     account.terms = knows;
     this.ledger.storeAccount();
-    if (knows && account.token) this.relist();
+    if (!knows) return;
+    if (account.token || paging) this.relist();
+    for (const t of this.ledger.timelines.values()) {
+      if (t.intervals.length === 0 || t.timerSeconds !== undefined || this.ledger.isFeed(t.id)) continue;
+      this.ledger.change(t.id)!.termless = t.complete;
+    }
   }
 
   /** Takes the answer to a request. */

@@ -4,7 +4,7 @@
 
 import { shortHash } from "../../digest.js";
 import { millisOf, num } from "../../encoding.js";
-import { awaitsAudience, participantsChanged, writes } from "../../operation.js";
+import { awaitsAudience, diverged, participantsChanged, writes } from "../../operation.js";
 import { mayPass } from "../../problems.js";
 import { Doubt, type Audience } from "../../timeline.js";
 import type { AppendResponse, ListParticipantsResponse } from "../../wire.js";
@@ -97,6 +97,7 @@ export class Audiences {
   doubtAudiences(): void {
     for (const op of this.outbox.operations) {
       const t = this.ledger.timelines.get(op.timeline)!;
+      if (op.adrift && op.reason === diverged) this.outbox.revive(op); // it may still be sent
       if (!writes(op) || op.reason || !hasAudience(t)) continue;
       const fenced = this.link.v2 && op.kind === "append";
       if (op.maybe || (op.state === "sending" && !fenced)) outdate(t); // it may have been applied after the last list

@@ -1,23 +1,22 @@
 import { shortHash } from "../../digest.js";
 import { millisOf, num, seqOf, userOf } from "../../encoding.js";
 import { find } from "../../intervals.js";
-import { diverged } from "../../operation.js";
+import { diverged, type Prepared } from "../../operation.js";
 import { reactionOf, refersTo } from "../../tags.js";
-import type { ConditionalDraft, Operation } from "../../timeline.js";
+import type { Operation } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import { remember, type Ledger } from "../ledger/ledger.js";
 import { endOf, type Tracked } from "../ledger/tracked.js";
 import { hasAudience } from "./audiences.js";
 import type { Outbox } from "./outbox.js";
+import { fixExpiry, keepTimer } from "./timers.js";
 
-/** Lost is an operation that repeats something. */
-export type Lost = ConditionalDraft & Partial<Pick<Operation, "maybe" | "restored" | "reason" | "expiresMillis">>;
 const isUsers = (ledger: Ledger, m?: Message) => userOf(m?.sender) === ledger.config.user;
 
 /** Loss is the part of a timeline that the cluster does not have. */
 export class Loss {
-  readonly recalls: Lost[] = [];
-  writes: Lost[] = [];
+  readonly recalls: Prepared[] = [];
+  writes: Prepared[] = [];
   /** The stored revision entries after equal, and the revision that each of their targets had before them. */
   readonly #entries = new Map<number, Message>();
   readonly #bases = new Map<number, number>();
@@ -50,6 +49,7 @@ export class Loss {
       this.writes = this.writes.filter((w) => refersTo(w) !== reaction.target || reactionOf(w)?.key !== reaction.key);
     }
     if (seq <= equal && seqOf(m.revision) <= equal) return;
+    if (m.revision?.expired) return; // the cluster repeats that by itself
     if (m.revision?.redacted) {
       if (!isUsers(this.ledger, m) && !isUsers(this.ledger, entry)) return; // the user had no part in it
       if (seq <= equal) this.recalls.push(await recallOf(this.ledger, t, seq));
@@ -59,9 +59,14 @@ export class Loss {
     // The cluster had acknowledged it. It gets the newest content.
     const { type, payload, attributes } = m;
     const expiresMillis = endOf(t, millisOf(m.server_time));
-    const write = { timeline: t.id, type, payload, attributes, maybe: true, restored: hasAudience(t), expiresMillis };
+    const write: Prepared = {
+      kind: "append", id: m.message_id!, timeline: t.id, type, payload, attributes, maybe: true,
+      restored: hasAudience(t), expiresMillis,
+    };
+    fixExpiry(write, m.expires_at);
     if (seq > equal && m.sender === this.ledger.reader) {
-      this.writes.push({ ...write, kind: "append", id: m.message_id!, clientTime: m.client_time });
+      keepTimer(t, write, m);
+      this.writes.push({ ...write, clientTime: m.client_time });
     } else if (seq <= equal && entry?.sender === this.ledger.reader) {
       const expectedRevision = this.ledger.config.overwritingEdits ? undefined : (this.#bases.get(seq) ?? 0);
       this.writes.push({ ...write, kind: "edit", id: entry.message_id!, target: seq, expectedRevision });
@@ -99,7 +104,7 @@ export class Loss {
 }
 
 /** Returns a recall that repeats a lost redaction. Each device and history has its own id for it. */
-export async function recallOf(ledger: Ledger, t: Tracked, seq: number): Promise<Lost> {
+export async function recallOf(ledger: Ledger, t: Tracked, seq: number): Promise<Prepared> {
   const id = await shortHash(`${ledger.reader} ${ledger.account.history} ${seq}\n`);
   return { kind: "recall", id, timeline: t.id, target: seq, restored: true };
 }

@@ -1,14 +1,17 @@
-import { applied, muteOf } from "../../dialog.js";
+import { applied, muteOf, pruned } from "../../dialog.js";
 import { contentHash } from "../../digest.js";
-import { num, seqOf } from "../../encoding.js";
+import { millisOf, num, seqOf } from "../../encoding.js";
 import { withContent } from "../../message.js";
-import { conflict, diverged, waits, writes } from "../../operation.js";
+import { conflict, diverged, waits, writes, type Prepared } from "../../operation.js";
 import { corrupt, outboxKey, scanRecords } from "../../store.js";
-import { tagsAttribute, tagsOf } from "../../tags.js";
+import { referringTo, tagsAttribute, tagsOf, threadOf } from "../../tags.js";
+import { earlier } from "../../terms.js";
 import { silentAttribute, type ConditionalDraft, type DialogUpdate, type Operation } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { endOf, type Tracked } from "../ledger/tracked.js";
+import { nameTarget, retarget } from "./targets.js";
+import { fixExpiry, giveTimer } from "./timers.js";
 
 const isConditionalLike = (op: Operation, other: ConditionalDraft) =>
   op.expectedRevision !== undefined && op.timeline === other.timeline && op.target === other.target;
@@ -48,14 +51,14 @@ export class Outbox {
   }
 
   /** Adds an operation at the end. */
-  enqueue(draft: ConditionalDraft): Operation {
+  enqueue(draft: Prepared): Operation {
     const { kind, id, timeline, target = 0, type = "", payload = "", attributes, clientTime = "" } = draft;
+    const { expectedRevision, timerSeconds, expiresAt, expiresMillis, targetId } = draft;
     const op: Operation = {
       kind, id, timeline, target, type, payload, attributes: { ...attributes }, clientTime,
       order: this.nextOrder(), state: "queued", seqId: 0, reason: "", attempts: 0, sinceMillis: this.ledger.now,
-      maybe: false,
+      maybe: false, ...pruned({ expectedRevision, timerSeconds, expiresAt, expiresMillis, targetId }),
     };
-    if (draft.expectedRevision !== undefined) op.expectedRevision = draft.expectedRevision;
     this.operations.push(op);
     this.setState(op, "queued");
     return op;
@@ -70,7 +73,8 @@ export class Outbox {
     op.state = state;
     if (state === "sent") this.#rebase(op);
     if (state === "sent" && writes(op)) {
-      op.expiresMillis = endOf(this.ledger.timelines.get(op.timeline)!, this.ledger.clusterMillis());
+      const end = endOf(this.ledger.timelines.get(op.timeline)!, this.ledger.clusterMillis());
+      op.expiresMillis = earlier(end, millisOf(op.expiresAt));
       if (!op.expiresMillis) delete op.expiresMillis;
     }
     this.#noteMute(op);
@@ -112,6 +116,18 @@ export class Outbox {
       this.setState(op, "sent");
     }
     this.forgetSent(t);
+    this.anchor(t, m);
+  }
+
+  /** Has the operations that are adrift follow their target, if that is this message of the cluster. */
+  anchor(t: Tracked, m: Message): void {
+    for (const op of this.operations) {
+      if (!op.adrift || op.timeline !== t.id || op.targetId !== m.message_id) continue;
+      delete op.adrift;
+      retarget(op, m);
+      if (op.reason === diverged) this.revive(op);
+      else this.setState(op, op.state);
+    }
   }
 
   /** Removes the operations that the timeline has come past. */
@@ -156,23 +172,41 @@ export class Outbox {
     const op = this.operation(timeline, id);
     if (!op?.reason || op.reason === diverged) return;
     if (op.reason === conflict) op.expectedRevision = await this.#knownRevision(op);
-    delete op.detail;
     delete op.restored;
+    this.revive(op);
+  }
+
+  /** Takes the reason from an operation. */
+  revive(op: Operation): void {
+    delete op.detail;
     this.requeue(Object.assign(op, { reason: "", attempts: 0, sinceMillis: this.ledger.now }));
   }
 
-  /** Returns an edit that keeps the silence and the tags of a message, with its condition unless overwritingEdits. */
-  async prepareEdit(draft: ConditionalDraft): Promise<ConditionalDraft> {
-    const edit = { ...draft };
-    const m = await this.ledger.shown(this.ledger.timelines.get(edit.timeline)!, edit.target!);
+  /** Returns what the app has submitted, with what the device knows of its target and its timer. */
+  async prepare(t: Tracked, draft: ConditionalDraft): Promise<Prepared> {
+    // The app may pass a copy of another operation, so only the fields of a draft are taken.
+    const { kind, id, timeline, target, type, payload, attributes, clientTime, expectedRevision } = draft;
+    const op: Prepared = { kind, id, timeline, target, type, payload, attributes, clientTime, expectedRevision };
+    op.timerSeconds = draft.timerSeconds ?? undefined;
+    await nameTarget(this.ledger, t, op);
+    giveTimer(t, op);
+    if (kind === "edit") await this.#prepareEdit(t, op);
+    return op;
+  }
+
+  /** Keeps a message's silence, tags and terms, and adds the condition unless overwritingEdits. */
+  async #prepareEdit(t: Tracked, edit: Prepared): Promise<void> {
+    const m = await this.ledger.shown(t, edit.target!);
     if (m?.silent) edit.attributes = { [silentAttribute]: "", ...edit.attributes };
     // An edit before it in the outbox has newer tags. An empty attribute removes them.
-    const earlier = this.operations.filter((op) =>
+    const before = this.operations.filter((op) =>
       op.kind === "edit" && op.timeline === edit.timeline && op.target === edit.target && !op.reason);
-    edit.attributes = { [tagsAttribute]: (earlier.at(-1) ?? m)?.attributes?.[tagsAttribute] ?? "", ...edit.attributes };
+    edit.attributes = { [tagsAttribute]: (before.at(-1) ?? m)?.attributes?.[tagsAttribute] ?? "", ...edit.attributes };
     if (tagsOf(edit).length === 0) delete edit.attributes[tagsAttribute];
+    const root = num(m?.thread_seq_id);
+    if (root && !threadOf(edit)) edit.attributes = referringTo(edit.attributes, root);
+    fixExpiry(edit, m?.expires_at);
     if (!this.ledger.config.overwritingEdits) edit.expectedRevision ??= await this.#knownRevision(edit);
-    return edit;
   }
 
   /** Returns the revision of a target that the device has, with its own edits that have yet to come back. */
@@ -191,7 +225,7 @@ export class Outbox {
       if (!isConditionalLike(applied, op) || op.order <= applied.order || op.state !== "queued") continue;
       if (op.expectedRevision !== applied.expectedRevision) continue;
       op.expectedRevision!++;
-      this.ledger.batch.puts.set(outboxKey(op.order), JSON.stringify(op));
+      this.storeOperation(op);
     }
   }
 

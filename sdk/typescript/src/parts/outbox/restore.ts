@@ -4,14 +4,16 @@
 import { shortHash } from "../../digest.js";
 import { millisOf, seqOf } from "../../encoding.js";
 import { span } from "../../intervals.js";
-import { diverged, participantsChanged, waits } from "../../operation.js";
+import { diverged, participantsChanged, waits, type Prepared } from "../../operation.js";
 import { refersTo } from "../../tags.js";
+import type { Operation } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import { except, type Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
 import { forgetViews, keepFollows, keepMarks } from "../ledger/viewing.js";
-import { Loss, recallOf, type Lost } from "./loss.js";
+import { Loss, recallOf } from "./loss.js";
 import type { Outbox } from "./outbox.js";
+import { nameTarget, targetOf } from "./targets.js";
 
 /** Restore puts into the outbox what a restored cluster has lost. */
 export class Restore {
@@ -21,24 +23,37 @@ export class Restore {
    * Returns the operations that repeat what the cluster has lost of a timeline, in their order. It adapts those of the
    * outbox to the loss. Call it while the store still has the lost entries.
    */
-  async lostOperations(t: Tracked, equal: number, first: number): Promise<Lost[]> {
+  async lostOperations(t: Tracked, equal: number, first: number): Promise<Prepared[]> {
     const loss = new Loss(this.ledger, this.outbox, t, equal, first);
     const stored = (await this.ledger.read(t, span(Math.max(1, first)))).filter((m) => !m.source);
     for (const m of stored) if (seqOf(m) > equal && seqOf(m.revises) > 0) await loss.takeEntry(m);
     for (const m of stored) if (!m.revises) await loss.takeMessage(m);
     for (const op of this.outbox.operations) {
-      if (op.timeline === t.id && op.target > 0 && op.state !== "sending" && op.state !== "sent") await loss.adapt(op);
+      if (op.timeline !== t.id || op.adrift) continue;
+      await nameTarget(this.ledger, t, op); // an older version may have queued it
+      if (op.target > 0 && op.state !== "sending" && op.state !== "sent") await loss.adapt(op);
     }
-    for (const op of loss.writes) if (refersTo(op) > equal) op.reason = diverged;
+    for (const op of loss.writes) {
+      await nameTarget(this.ledger, t, op);
+      op.adrift = !!op.targetId && targetOf(op) > equal;
+      if (!op.adrift && refersTo(op) > equal) op.reason = diverged;
+    }
     return [...loss.recalls, ...loss.writes.filter((op) => !this.ledger.hasPassed(op.expiresMillis))];
   }
 
-  /** Ends the operations about messages after equal, whose SeqIds are now those of others. */
+  /** Takes an operation that names a message after equal, whose SeqId may be another's now. */
+  #loseTarget(op: Operation, equal: number): void {
+    if (!op.targetId || targetOf(op) <= equal) return this.outbox.end(op, diverged);
+    op.adrift = true;
+    this.outbox.storeOperation(op);
+  }
+
+  /** Holds back the operations about messages after equal, whose SeqIds are now those of others. */
   rewindOutbox(t: Tracked, equal: number): void {
     for (const op of this.outbox.operations) {
       if (op.timeline !== t.id || op.state === "sending" || op.reason === diverged) continue;
       if (op.state === "sent") this.outbox.remove(op);
-      else if (op.target > equal) this.outbox.end(op, diverged);
+      else if (op.target > equal) this.#loseTarget(op, equal);
     }
     this.rewindTags(t, equal);
   }
@@ -50,23 +65,24 @@ export class Restore {
   rewindTags(t: Tracked, equal: number): void {
     for (const op of this.outbox.operations) {
       if (op.timeline !== t.id || op.state === "sending" || op.reason === diverged) continue;
-      if (refersTo(op) > equal) this.outbox.end(op, diverged);
+      if (refersTo(op) > equal) this.#loseTarget(op, equal);
     }
     keepMarks(t, (mark) => mark.read <= equal);
     keepFollows(t, (f) => f.root <= equal);
     t.expired = t.expiredMillis = undefined;
+    t.termless &&= Math.min(t.termless, equal);
     forgetViews(t);
     this.ledger.dropSummaries(t, span(1));
   }
 
   /** Queues lost operations before all that waits in their timeline. With a reason, they wait for retry. */
-  repeat(t: Tracked, lost: Lost[], reason = ""): void {
+  repeat(t: Tracked, lost: Prepared[], reason = ""): void {
     const later = this.outbox.operations.filter((op) => op.timeline === t.id && waits(op) && lost.length > 0);
     for (const given of lost) {
       if (this.outbox.operation(t.id, given.id)) continue;
       const op = this.outbox.enqueue(given);
       op.maybe = !!given.maybe;
-      if (given.expiresMillis) op.expiresMillis = given.expiresMillis;
+      if (given.adrift) op.adrift = true;
       if (given.restored) op.restored = true;
       if (given.reason || reason) this.outbox.end(op, given.reason || reason);
       else this.outbox.requeue(op);

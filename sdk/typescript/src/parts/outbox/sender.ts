@@ -1,8 +1,9 @@
 import { num, seqOf, sizeOf, utf8 } from "../../encoding.js";
-import { awaitsAudience, conflict, participantsChanged, waits, writes } from "../../operation.js";
+import { awaitsAudience, conflict, diverged, participantsChanged, waits, writes } from "../../operation.js";
 import { lacksDialogs, mayPass } from "../../problems.js";
 import { historyOf } from "../../store.js";
 import { reactionOf, tagsOf } from "../../tags.js";
+import { withTerms } from "../../terms.js";
 import { Doubt, type Operation } from "../../timeline.js";
 import type { AppendRequest, DeviceFrame, GatewayFrame, Message, Problem } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
@@ -10,6 +11,7 @@ import type { Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
 import type { Audiences } from "./audiences.js";
 import type { Outbox } from "./outbox.js";
+import { expiryIn, fixExpiry, isTimed, timerFields } from "./timers.js";
 
 // A gateway takes 32 requests, or 64 in version 2, and 1 MiB of them. One operation may be larger than maxSendingBytes.
 const maxSending = 8;
@@ -70,8 +72,10 @@ export class Sender {
         this.outbox.end(op, "UNSUPPORTED");
       } else if (awaitsAudience(op) && (t.left || t.refused || !this.link.modern)) {
         this.outbox.end(op, participantsChanged); // nobody would list them
-      } else if (awaitsAudience(op)) {
+      } else if (awaitsAudience(op) || (op.adrift && this.#awaitsTarget(op))) {
         blocked.add(t);
+      } else if (op.adrift) {
+        this.outbox.end(op, diverged);
       } else {
         if (!this.#hasRoom(sending, op)) return;
         sending.push(op);
@@ -85,8 +89,15 @@ export class Sender {
     return !last || (this.link.v2 && op.kind === "append" && last.kind === "append" && last.order < op.order);
   }
 
+  /** Reports whether the device itself is about to bring an operation's target back. */
+  #awaitsTarget(op: Operation): boolean {
+    const target = this.outbox.operation(op.timeline, op.targetId);
+    return !!target && !target.reason && (target.order < op.order || !waits(target));
+  }
+
   /** An older gateway would end each connection at a leave, and an older cluster would never count a reaction. */
   #isUnsupported(op: Operation): boolean {
+    if (!this.link.knowsTerms && op.kind === "append" && isTimed(op)) return true;
     return (op.kind === "leave" && !this.link.modern) || (!this.link.knowsTags && !!reactionOf(op));
   }
 
@@ -123,17 +134,19 @@ export class Sender {
     const content = { type: op.type, payload: op.payload, attributes: op.attributes };
     if (op.kind === "append") {
       const time = op.clientTime && { client_time: op.clientTime };
-      return { append: { ...about, ...content, ...time, fan_out: { recipients: true } } };
+      const timer = timerFields(op, this.link.hasTerms());
+      return { append: { ...about, ...content, ...time, ...timer, fan_out: { recipients: true } } };
     }
     const change = op.kind === "edit" ? { content } : { redact: true };
     const condition = op.expectedRevision !== undefined && { expected_revision: String(op.expectedRevision) };
     return { revise: { ...about, seq_id: String(op.target), ...change, ...condition } };
   }
 
-  #answered(op: Operation, { append, revise, set_participants, problem: p }: GatewayFrame): void {
+  #answered(op: Operation, f: GatewayFrame): void {
+    const { append, revise, set_participants, problem: p } = f;
     if (op.state !== "sending") return; // its echo came first
     const seq = seqOf(append ?? revise);
-    const needsUpgrade = lacksDialogs(p) && tagsOf(op).length > 0; // that would hold up the outbox for too long
+    const needsUpgrade = lacksDialogs(p) && (tagsOf(op).length > 0 || isTimed(op)); // that would take too long
     if (set_participants) {
       this.ledger.setQuit(op.timeline, true);
       this.outbox.setState(op, "sent");
@@ -144,6 +157,7 @@ export class Sender {
       const t = this.ledger.change(op.timeline)!;
       op.seqId = seq;
       t.announced = Math.max(t.announced, seq);
+      fixExpiry(op, expiryIn(f, op));
       this.outbox.setState(op, "sent");
       this.outbox.forgetSent(t);
     } else if (this.link.wasHeldBack(p)) {
@@ -164,15 +178,17 @@ export class Sender {
   }
 }
 
-/** Reports whether a refusal of a repeated recall says that there is nothing left to recall. */
+/** Reports whether a refusal says that a repeated operation has nothing left to do. */
 function isDone(op: Operation, p?: Problem): boolean {
+  if (op.kind === "append") return !!op.expiresAt && p?.title === "REDACTED";
   return !!op.restored && op.kind === "recall" && (p?.title === "REDACTED" || p?.title === "MESSAGE_NOT_FOUND");
 }
 
 /** Builds the entry that the gateway has left out. The stream checks its digest as that of any other. */
-function entryOf(inbox: string, { fan_out, ...content }: AppendRequest, { append, echo = {} }: GatewayFrame): Message {
+function entryOf(inbox: string, request: AppendRequest, { append, echo = {} }: GatewayFrame): Message {
+  const { fan_out, timer_seconds, expires_at, ...content } = request;
   const { seq_id, server_time, digest } = append ?? {};
-  const m = { ...content, seq_id, server_time, digest, silent: !!echo.silent };
+  const m = withTerms({ ...content, seq_id, server_time, digest, silent: !!echo.silent }, echo);
   if (num(echo.inbox_seq_id) === 0) return m;
   return {
     ...m, timeline: inbox, seq_id: echo.inbox_seq_id, digest: echo.inbox_digest,

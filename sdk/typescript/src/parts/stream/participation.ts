@@ -1,8 +1,9 @@
 // The inbox tells of joins, changes and removals, in order with the messages. Where the device has missed a part of
 // the inbox, it concludes them from the list of conversations.
 
+import { pruned } from "../../dialog.js";
 import { millisOf, num } from "../../encoding.js";
-import type { Role } from "../../timeline.js";
+import { lifetimeAttribute, lifetimeOf, type Role } from "../../timeline.js";
 import type { Cursor } from "../../wire.js";
 import { mayMissRecalls, type Tracked } from "../ledger/tracked.js";
 
@@ -31,4 +32,10 @@ export const numberIn = (text = ""): number => (/^\d{1,15}$/.test(text) ? num(te
 export function takeLacks(t: Tracked, { missed_seq_id, recalls }: Record<string, string> = {}): void {
   mayMissRecalls(t, numberIn(missed_seq_id));
   if (recalls === "none") mayMissRecalls(t, t.complete + 1);
+}
+
+/** Takes the retention of a conversation whose attributes the user no longer gets. */
+export function takeLifetime(t: Tracked, seconds = ""): void {
+  const attributes = { ...t.attributes, [lifetimeAttribute]: seconds };
+  t.attributes = pruned(attributes, (key) => key === lifetimeAttribute && !lifetimeOf({ attributes }));
 }

@@ -114,7 +114,7 @@ export class Resets {
     if (t.left) await this.restore.keepUnverified(t, t.complete + 1);
     const announced = t.announced;
     for (const field of ["rewound", "hiding", "hiddenAt", "joinedMillis", "attributes"] as const) t[field] = undefined;
-    t.clearedTo = t.revived = t.threads = t.mainLine = undefined;
+    t.clearedTo = t.revived = t.threads = t.mainLine = t.timerSeconds = undefined;
     // It may as well have been deleted on purpose, so the user decides.
     const lost = t.doubt === Doubt.Restored && !t.left ? await this.restore.lostOperations(t, 0, 1) : [];
     await this.rewind(t, 0, 0);

@@ -2,7 +2,9 @@ import { contentHash } from "../../digest.js";
 import { nanosOf, num, seqOf } from "../../encoding.js";
 import { find, span } from "../../intervals.js";
 import { withContent } from "../../message.js";
+import { isBlank, isExpired, withTerms } from "../../terms.js";
 import type { Message } from "../../wire.js";
+import type { Timers } from "../expiry/timers.js";
 import { copiesPage, type Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
@@ -12,7 +14,12 @@ const sameTime = (a?: string, b?: string) => (a && b ? nanosOf(a) === nanosOf(b)
 
 /** Revisions applies edits and redactions to what is stored. */
 export class Revisions {
-  constructor(private readonly ledger: Ledger, private readonly link: Link, private readonly holes: Holes) {}
+  constructor(
+    private readonly ledger: Ledger,
+    private readonly link: Link,
+    private readonly timers: Timers,
+    private readonly holes: Holes,
+  ) {}
 
   /** Changes the stored message, or the preview, that a revision entry is about. */
   async revise(t: Tracked, entry: Message): Promise<void> {
@@ -20,19 +27,27 @@ export class Revisions {
     const old = await this.ledger.shown(t, seqOf(about));
     const stored = find(t.intervals, seqOf(about));
     if (!stored && this.link.busy.has("pull")) this.holes.noteRevised(t, seqOf(about));
+    if (about.expired && seqOf(about) >= seqOf(t.newest)) t.previewAt = this.ledger.clusterMillis();
+    // A message that is due takes no edit. If a clock was wrong, it is fetched again.
+    if (!about.redacted && (isBlank(old) || entry.withheld || this.ledger.hasRunOut(old))) {
+      if (old && !old.revision?.redacted) await this.timers.blank(t, withTerms(old, entry));
+      return;
+    }
     const hasContent = about.redacted || !(about.superseded || about.gone || about.compacted);
     if (!old || !hasContent || num(old.revision?.revision) > num(about.revision)) return;
     // A redaction that did not wait has the time of its inbox entry until its own entry comes.
     const known = num(old.revision?.revision) === num(about.revision);
     if (known && sameTime(old.revision?.time, entry.server_time)) return;
-    const revised = withContent(old, entry);
+    let revised = withTerms(withContent(old, entry), entry); // a store of an older version lacks the terms
     revised.revision = {
       revision: about.revision, time: entry.server_time, seq_id: entry.seq_id, redacted: !!about.redacted,
-      original_content_hash: await contentHash(old),
+      original_content_hash: await contentHash(old), ...(about.expired && { expired: true }),
     };
     if (!stored) return void (t.newest = revised);
-    this.ledger.put(t, revised);
-    if (!known) this.ledger.emit({ kind: "revised", timeline: t.id, old, new: revised });
+    revised = await this.ledger.lapsed(revised);
+    await this.ledger.put(t, revised);
+    if (known || (isExpired(old) && isExpired(revised))) return;
+    this.ledger.emit({ kind: "revised", timeline: t.id, old, new: revised });
   }
 
   /**
@@ -47,14 +62,14 @@ export class Revisions {
         if (old.source?.timeline !== source?.timeline) continue;
         reached ||= seqOf(old.source) <= seqOf(about);
         if (seqOf(old.revises) === seqOf(about)) {
-          this.ledger.put(t, withContent(old, {}));
+          await this.ledger.put(t, withContent(old, {}));
         } else if (seqOf(old.source) === seqOf(about) && !old.revision?.redacted) {
           const redacted = withContent(old, {});
           redacted.revision = {
             revision: about?.revision, time: entry.server_time, seq_id: source?.seq_id, redacted: true,
-            original_content_hash: await contentHash(old),
+            original_content_hash: await contentHash(old), ...(about?.expired && { expired: true }),
           };
-          this.ledger.put(t, redacted);
+          await this.ledger.put(t, redacted);
           this.ledger.emit({ kind: "revised", timeline: t.id, old, new: redacted });
         }
       }

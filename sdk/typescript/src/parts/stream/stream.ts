@@ -18,7 +18,7 @@ import { reportDelays } from "../link/progress.js";
 import type { Outbox } from "../outbox/outbox.js";
 import type { Restore } from "../outbox/restore.js";
 import type { Holes, Parked } from "./holes.js";
-import { numberIn, roleOf, takeLacks } from "./participation.js";
+import { numberIn, roleOf, takeLacks, takeLifetime } from "./participation.js";
 import type { Resets } from "./resets.js";
 import type { Revisions } from "./revisions.js";
 
@@ -98,9 +98,11 @@ export class Stream {
     }
     if (!derived && this.ledger.acknowledges(t.id)) this.#noteProgress(m); // a derived one has counted in the inbox
     t.complete = seqOf(m);
+    if (!this.link.knowsTerms && t.timerSeconds !== undefined) t.termless = t.complete;
     t.digest = m.digest ?? "";
-    this.ledger.put(t, m);
+    await this.ledger.put(t, m);
     if (this.ledger.isWithheld(m)) return this.outbox.echo(t, m);
+    m = await this.ledger.lapsed(m);
     count(this.ledger, t, m);
     await this.index.noteTags(t, m);
     await this.outbox.echo(t, m);
@@ -184,8 +186,9 @@ export class Stream {
         this.ledger.damaged(t, seq);
         break;
       }
-      this.ledger.put(t, m);
+      await this.ledger.put(t, m);
       if (seq === t.complete) t.digest = m.digest ?? "";
+      this.outbox.anchor(t, m);
       filled = union(filled, span(seq, seq));
     }
     for (const i of filled) this.ledger.emit({ kind: "loaded", timeline: t.id, from: i.first, to: i.last });
@@ -193,7 +196,7 @@ export class Stream {
 
   /** Takes such an entry. */
   async #takeParticipation(m: Message): Promise<void> {
-    const { timeline = "", event } = m.attributes ?? {};
+    const { timeline = "", event, lifetime } = m.attributes ?? {};
     if (!isTimeline(timeline) || this.ledger.isFeed(timeline)) return;
     this.link.resync();
     const t = this.ledger.change(timeline);
@@ -206,7 +209,10 @@ export class Stream {
       await this.depart(t);
       t.leftAt = seqOf(m);
       takeLacks(t, m.attributes);
+      if (lifetime || this.ledger.account.terms) takeLifetime(t, lifetime); // an older cluster never tells it
       await this.#takeCleared(t, m);
+    } else if (event === "retention") {
+      if (t?.left) takeLifetime(t, lifetime);
     } else if (event === "cleared") {
       if (t) await this.#takeCleared(t, m);
     } else if (event === "deleted") {

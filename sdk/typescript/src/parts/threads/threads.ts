@@ -25,6 +25,9 @@ const threadsIn = (timeline: string, given: wire.Thread[] = []): Thread[] => giv
   firstUnread: num(th.first_unread_seq_id), last: num(th.last_seq_id), activityMillis: millisOf(th.active_at),
 }));
 
+type Count = "unread" | "unreadMentions";
+const sum = (all: Thread[], field: Count) => all.reduce((n, th) => n + th[field], 0);
+
 /** Takes the share of collapsed threads in a dialog, before its counts. */
 export function takeThreads(t: Tracked, given?: wire.DialogThreads): void {
   if (!given) {
@@ -77,11 +80,10 @@ export class Threads {
       const rest = await this.#unreadAfter(t, th, Math.max(read, confirmed, unsentMark(t, threadTag(th.root))));
       if (rest?.unread && unsentFollowing(t, th.root) !== false) shown.push(rest);
     }
-    const total = (field: "unread" | "unreadMentions") => {
-      const sum = (all: Thread[]) => all.reduce((n, th) => n + th[field], 0);
+    const total = (field: Count) => {
       // The threads that the device lacks are older than all that it has.
-      const others = read < (threads.latest.at(-1)?.last ?? 0) ? threads[field] - sum(threads.latest) : 0;
-      return Math.max(0, sum(shown) + others);
+      const others = read < (threads.latest.at(-1)?.last ?? 0) ? threads[field] - sum(threads.latest, field) : 0;
+      return Math.max(0, sum(shown, field) + others);
     };
     const [replies, mentioning] = [total("unread"), total("unreadMentions")];
     t.unreadReplies = replies || undefined;
@@ -118,6 +120,10 @@ export class Threads {
       if (t.turn !== turn || !t.threads) return;
       const threads = { ...t.threads, partial: false };
       if (page) threads.latest = threadsIn(t.id, page.threads);
+      if (page && !page.next_page_token) {
+        threads.unread = sum(threads.latest, "unread");
+        threads.unreadMentions = sum(threads.latest, "unreadMentions");
+      }
       this.ledger.change(t.id)!.threads = threads;
     });
   }

@@ -9,6 +9,7 @@ import type { Ledger } from "../ledger/ledger.js";
 import { frozen, suspect, want, type Tracked } from "../ledger/tracked.js";
 import { countsOf, selection, type PageWish } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
+import type { Outbox } from "../outbox/outbox.js";
 import type { Stream } from "../stream/stream.js";
 
 /** The least milliseconds between two rounds of counts in a timeline. It lets changes come together. */
@@ -22,6 +23,7 @@ export class Pages {
     private readonly ledger: Ledger,
     private readonly index: Index,
     private readonly link: Link,
+    private readonly outbox: Outbox,
     private readonly stream: Stream,
   ) {}
 
@@ -60,8 +62,10 @@ export class Pages {
       timeline: t.id, reader: this.ledger.config.user, before_seq_id: String(p.last + 1),
       limit: Math.min(p.last + 1 - p.first, pullMessages), with_summaries: true, with_previous_digests: true,
       without_reactions: !p.tag, without_replies: p.withoutReplies, tags: p.tag ? [p.tag] : [],
+      without_expired: this.link.hasTerms() || undefined,
     };
     t.views.unrevised = [span(1, p.last)];
+    t.views.replied = [];
     t.views.asking = countsOf(t.views.unrevised);
     this.ledger.stats.pulls++;
     this.#askSelected(t, { read }, (f) => {
@@ -83,7 +87,8 @@ export class Pages {
           this.ledger.damaged(t, seq);
           break;
         }
-        this.ledger.put(t, m);
+        await this.ledger.put(t, m);
+        this.outbox.anchor(t, m);
         loaded = union(loaded, only(seq));
         if (seq === t.complete) t.digest = m.digest ?? "";
       }
@@ -92,6 +97,7 @@ export class Pages {
     for (const i of loaded) this.ledger.emit({ kind: "loaded", timeline: t.id, from: i.first, to: i.last });
     if (frozen(t)) return;
     if (num(head?.last_seq_id) === t.complete) t.digest ||= head?.digest ?? "";
+    gaps = t.views.replied.reduce(without, gaps);
     const s = selection(t, f);
     if (gaps.length > 0) this.index.storeSelection(t, { ...s, gaps: gaps.reduce(union, s.gaps) });
     await this.index.takeSummaries(t, messages.map(seqOf), page.summaries ?? [], num(head?.last_seq_id));

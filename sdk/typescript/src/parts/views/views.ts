@@ -75,7 +75,8 @@ export class Views {
     const outdated = await this.#summarize(t, w, !!tag);
     if (tag) {
       w.tagged = await this.index.shownCount(t, tag, selection(t, { tag }).count);
-      if (!last && !w.loading && !w.older) w.tagged.count = w.messages.length; // it has them all, also offline
+      // It has them all, also offline.
+      if (!last && !w.loading && !w.older) w.tagged.count = w.messages.filter((m) => !m.revision?.redacted).length;
     }
     if (t.left) return countsOf();
     const tags = tag && !fresh.tags.has(tag) ? [tag] : [];
@@ -90,7 +91,7 @@ export class Views {
     const stored = new Map<number, StoredSummary>();
     for (const part of parts) for (const s of await this.index.readSummaries(t, part)) stored.set(s.seq, s);
     for (const op of this.outbox.operations) {
-      const reaction = op.timeline === t.id && !op.reason && reactionOf(op);
+      const reaction = op.timeline === t.id && !op.reason && !op.adrift && reactionOf(op);
       if (!reaction) continue;
       const s = stored.get(reaction.target) ?? blankSummary(reaction.target);
       stored.set(s.seq, s);
