@@ -177,6 +177,10 @@ var golden = []struct {
 	{"record-erasure", someRecord.Encode(), command{kind: kindRecordErasure, recordErasure: &someRecord}},
 	{"count-erased", someCounted.Encode(), command{kind: kindCountErased, countErased: &someCounted}},
 	{"acks", someAcks.Encode(), command{kind: kindAcks, acks: &someAcks}},
+	{"append_timed", someTimed.Encode(), command{kind: kindAppend, append: someTimed}},
+	{"import_terms", someTerms.Encode(), command{kind: kindImport, imp: someTerms}},
+	{"expire", someExpire.Encode(), command{kind: kindExpire, expire: &someExpire}},
+	{"update_blocks", someBlocks.Encode(), command{kind: kindUpdateBlocks, updateBlocks: &someBlocks}},
 	{"tend-users", TendUsers{ForgetBefore: 1}.Encode(), command{kind: kindTendUsers, tendUsers: &TendUsers{1}}},
 	{"set-participants-dialogs", someJoin.Encode(), command{kind: kindParticipants, participants: &someJoin}},
 	{"update-dialogs-tags", someTagMarks.Encode(), command{kind: kindUpdateDialogs, updateDialogs: &someTagMarks}},
@@ -438,6 +442,20 @@ func TestGrows(t *testing.T) {
 		}
 	}
 }
+
+var (
+	someTimed = Append{OwnLine: true, Draft: tidemark.Draft{
+		Timeline: "conv/1", ID: "m", ClientTime: tidemark.NoTime, Timer: tidemark.Timer{Given: true, At: 9},
+	}}
+	someTerms = Import{Timeline: "conv/1", First: 2, Items: []ImportItem{{
+		Draft: tidemark.Draft{ID: "m", ClientTime: tidemark.NoTime}, ExpiresAt: 9, Thread: 1,
+		Revision: &tidemark.Revision{Number: 1, Expired: true}, Revises: &tidemark.Revises{Number: 1, Expired: true},
+	}}}
+	someExpire = Expire{Timeline: "conv/1", SeqID: 2, Due: 9}
+	someBlocks = UpdateBlocks{User: "ann", BlockChange: tidemark.BlockChange{
+		Block: []tidemark.Principal{"bob", "cy"}, Unblock: []tidemark.Principal{"dee"},
+	}}
+)
 
 var someCounted = CountErased{User: "bob", Command: DeleteTimeline{Timeline: "inbox/bob"}.Encode()}
 

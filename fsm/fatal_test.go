@@ -47,8 +47,8 @@ func TestFatalEntries(t *testing.T) {
 			commandsOf(9, 4, good, good, raw("6a00"), good), tidemark.ErrNewerFormat,
 			"index 9, term 4, command 3 of 4: data has a newer format: command has the unknown kind 13;"},
 		{"unknown field",
-			commandsOf(9, 4, good, append(raw("0a0d"), append(good[2:], raw("7801")...)...)), tidemark.ErrNewerFormat,
-			"index 9, term 4, command 2 of 2: data has a newer format: append has the unknown field 15 of wire type 0;"},
+			commandsOf(9, 4, good, append(raw("0a0e"), append(good[2:], raw("f80101")...)...)), tidemark.ErrNewerFormat,
+			"index 9, term 4, command 2 of 2: data has a newer format: append has the unknown field 31 of wire type 0;"},
 		{"damaged command",
 			commandsOf(9, 4, good, raw("0a05")), tidemark.ErrCorrupt,
 			"index 9, term 4, command 2 of 2: data is corrupt: command cannot be decoded: " +

@@ -30,9 +30,10 @@ type tagWorld struct {
 }
 
 type tagEntry struct {
-	user                                        string
-	tags                                        []string
-	silent, reaction, reply, revision, redacted bool
+	user                                 string
+	tags                                 []string
+	silent, reaction, revision, redacted bool
+	root                                 tidemark.SeqID
 }
 
 type tagUser struct {
@@ -66,9 +67,15 @@ func (w *tagWorld) popular() tidemark.SeqID { return w.between(0, w.last()-1)/40
 
 func (w *tagWorld) retag(e *tagEntry, seq tidemark.SeqID) tidemark.Draft {
 	e.tags = slices.DeleteFunc(slices.Clone(plainTags), func(string) bool { return w.IntN(4) > 0 })
-	root := w.popular()
-	if e.reply = root < seq && w.IntN(3) == 0; e.reply {
-		e.tags = append(e.tags, tidemark.ThreadTag(root))
+	isEdit, others := seq <= w.last(), e.tags
+	if !isEdit && w.IntN(3) == 0 {
+		e.root = w.popular()
+	}
+	if e.root != 0 {
+		e.tags = append(e.tags, tidemark.ThreadTag(e.root))
+	}
+	if isEdit && w.IntN(2) == 0 {
+		return w.draftOf(e, others...)
 	}
 	return w.draftOf(e, e.tags...)
 }
@@ -106,12 +113,12 @@ func (w *tagWorld) revise(seq tidemark.SeqID) {
 	}
 	c := Revise{SeqID: seq, Redact: e.reaction || w.IntN(2) == 0, Draft: w.retag(e, seq)}
 	if c.Redact {
-		*e = tagEntry{redacted: true}
+		*e = tagEntry{redacted: true, root: e.root}
 		c.Draft = w.draftOf(&tagEntry{})
 	}
 	result, _ := w.thawing(c.Encode())
 	w.succeed(result.(ReviseResult).Err)
-	w.entries = append(w.entries, &tagEntry{revision: true})
+	w.entries = append(w.entries, &tagEntry{revision: true, root: e.root})
 }
 
 func (w *tagWorld) step() {
@@ -248,7 +255,7 @@ func (w *tagWorld) compare(name string) {
 	o := tidemark.TagOptions{WithoutReactions: w.IntN(2) == 0, WithoutReplies: w.IntN(2) == 0, WithSummaries: true, User: user}
 	seqs, summaries := w.pages(reads, &o)
 	w.same(o, seqs, w.where(u, 0, func(e *tagEntry) bool {
-		return !(e.reaction && o.WithoutReactions || e.reply && o.WithoutReplies)
+		return !(e.reaction && o.WithoutReactions || e.root != 0 && o.WithoutReplies)
 	}))
 	w.same("summaries of pages", normalized(summaries), slices.DeleteFunc(w.summaries(name),
 		func(s tidemark.MessageSummary) bool { return !slices.Contains(seqs, s.SeqID) }))

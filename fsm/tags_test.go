@@ -146,7 +146,7 @@ func TestALateRetryDoesNotBringAReactionBack(t *testing.T) {
 	t.Parallel()
 	b, tablet := newDialogBench(t, Level), taggedBy("bob#tablet", 3, "react/1/x").Encode()
 	b.next(channel(false), taggedBy("ann", 1).Encode(), taggedBy("bob#phone", 2, "react/1/x").Encode(), tablet)
-	b.wantTags("[] [{1 [{x 1 true}] { 0 0 0 0 0}}]", "bob")
+	b.wantTags("[] [{1 [{x 1 true}] { 0 0 0 0 0} false}]", "bob")
 	b.next(taggedBy("bob#phone", 4, "unreact/1/x").Encode(), tablet)
 	b.wantTags("[] []", "bob")
 }
@@ -159,7 +159,7 @@ func TestTagsLeaveWithRunsAndTimelines(t *testing.T) {
 		b.do(channel(false), taggedBy("ann", 1, "a").Encode(), taggedBy("bob", 2, "react/1/x").Encode(),
 			taggedBy("ann", 3).Encode())
 		b.archive(tagged)
-		b.wantTags("[{a 1 1 0 0 0}] [{1 [{x 1 false}] { 0 0 0 0 0}}]", "", "a")
+		b.wantTags("[{a 1 1 0 0 0}] [{1 [{x 1 false}] { 0 0 0 0 0} false}]", "", "a")
 		for object := range b.contents {
 			b.do(map[string]encoder{
 				"trimmed": Trim{tagged, 3}, "lost": Thaw{Object: object.String(), Lost: true},
@@ -227,7 +227,7 @@ func TestLevel19Fixture(t *testing.T) {
 	if !sameButApplied(b.dump(), today.dump()) {
 		t.Error("the stored records differ from today's")
 	}
-	b.wantTags("[{old 0 0 0 0 0}] [{1 [{x 1 false}] { 45 1024 1000 1001 24}}]", "bob", "old")
+	b.wantTags("[{old 0 0 0 0 0}] [{1 [{x 1 false}] { 45 1024 1000 1001 24} false}]", "bob", "old")
 	if due, err := b.store.Expiries(query.Expiry{}, 1<<62, 2); err != nil || len(due) != 1 {
 		t.Errorf("the queue of lifetimes is %v, %v", due, err)
 	}

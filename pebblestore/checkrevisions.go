@@ -30,6 +30,8 @@ func (c *checker) checkRevision(h *tidemark.Head, m *tidemark.Message) error {
 	if !m.Revision.Redacted {
 		want.Content = m.Hash(tidemark.HashPayload(m.Payload))
 	}
+	// A message that was recalled expires without another entry.
+	want.Expired = m.Revision.Expired && entry.Revises != nil && entry.Revises.Expired
 	if entry.Revises == nil || *entry.Revises != want || entry.ServerTime != m.Revision.Time {
 		return damaged(key, "it is not revision %d of message %d, or not of its content", m.Revision.Number, m.SeqID)
 	}

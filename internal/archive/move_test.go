@@ -77,6 +77,19 @@ func TestMessageStaysWhileItsEditIsAmongTheNewest(t *testing.T) {
 	})
 }
 
+func TestMessageStaysUntilItHasExpired(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *node) {
+		secret := draft("conv/1", 1)
+		secret.Timer = tidemark.Timer{Given: true, Seconds: uint32((2 * ripe).Seconds())}
+		n.do(fsm.Append{Draft: secret})
+		n.fill("conv/1", 2, 1500)
+		pass(ripe)
+		n.wantRuns("1001-1498")
+		pass(2 * ripe)
+		n.wantRuns("1-1000 1001-1498")
+	})
+}
+
 func TestRetentionThawsOnlyWhereItCuts(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node) {
 		n.fill("conv/1", 1, 3500)

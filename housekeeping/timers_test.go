@@ -1,0 +1,157 @@
+package housekeeping
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/query"
+	"tidemark/pebblestore/storetest"
+)
+
+func setTimer(id tidemark.TimelineID, seconds int) []byte {
+	update := fsm.UpdateTimeline{Timeline: id, Remove: []string{tidemark.TimerAttribute}}
+	if seconds != 0 {
+		update.Set, update.Remove = tidemark.Attributes{{Key: tidemark.TimerAttribute, Value: fmt.Sprint(seconds)}}, nil
+	}
+	return update.Encode()
+}
+
+func runTimers(t *testing.T, node Node, n *soleNode) {
+	t.Helper()
+	k := New(Options{Node: node, Store: n.store})
+	for k.timers.Work(t.Context()) {
+	}
+	if job := k.statusOf("timers"); job.Failures > 0 {
+		t.Fatalf("the job is %+v", job)
+	}
+}
+
+// messages returns those of a timeline that are no revision entries.
+func (n *soleNode) messages(t *testing.T, id tidemark.TimelineID) (all []tidemark.Message) {
+	t.Helper()
+	head, err := n.store.Head(id)
+	if err != nil || head.Entries() == 0 {
+		return nil
+	}
+	page, err := n.store.Read(query.Range{Timeline: id, Seq: head.First, Limit: 1000, MaxBytes: 4 << 20})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range page.Messages {
+		if m.Revises == nil && (m.Source == nil || !m.Source.Gone) {
+			all = append(all, m)
+		}
+	}
+	return all
+}
+
+func (n *soleNode) countExpired(t *testing.T, id tidemark.TimelineID) (count int) {
+	for _, m := range n.messages(t, id) {
+		if m.Revision != nil && m.Revision.Expired {
+			count++
+		}
+	}
+	return count
+}
+
+func TestEachMessageExpiresAsItsSenderWasPromised(t *testing.T) {
+	t.Parallel()
+	n, random := newSoleNode(t, storetest.Open(t, nil)), rand.New(rand.NewPCG(3, 4))
+	timers, promised := map[tidemark.TimelineID]int{}, map[tidemark.MessageID]tidemark.Time{}
+	for step := range 400 {
+		id := tidemark.TimelineID(fmt.Sprint("conv/", random.IntN(2)))
+		head, _ := n.store.Head(id)
+		recent := head.Last - min(head.Last, tidemark.SeqID(random.IntN(4)))
+		d := tidemark.Draft{Timeline: id, ID: tidemark.MessageID(fmt.Sprint(step)), Sender: "ann", ClientTime: tidemark.NoTime}
+		switch kind := random.IntN(40); {
+		case kind == 0:
+			n.apply(fsm.DeleteTimeline{Timeline: id}.Encode())
+			timers[id] = 0
+		case kind < 3:
+			n.apply(fsm.Trim{Timeline: id, First: recent}.Encode())
+		case kind < 9:
+			timers[id] = random.IntN(3) * 5
+			n.apply(setTimer(id, timers[id]))
+		case kind < 17:
+			n.apply(fsm.Revise{Draft: d, SeqID: recent, Redact: kind < 13}.Encode())
+		default:
+			seconds := timers[id]
+			if kind < 23 {
+				seconds = random.IntN(3) * 4
+				d.Timer = tidemark.Timer{Given: true, Seconds: uint32(seconds)}
+			} else if kind < 26 {
+				seconds = 3
+				d.Timer.At = timeOf(n.now.Add(3 * time.Second))
+			}
+			if seconds != 0 {
+				promised[d.ID] = timeOf(n.now.Add(time.Duration(seconds) * time.Second))
+			}
+			d.Payload = []byte("text")
+			n.apply(fsm.Append{Draft: d, FanOut: tidemark.FanOut{Inboxes: []tidemark.TimelineID{"inbox/bob"}}}.Encode())
+		}
+		n.now = n.now.Add(time.Duration(random.IntN(2)) * time.Second)
+		runTimers(t, n, n)
+		for _, m := range append(n.messages(t, id), n.messages(t, "inbox/bob")...) {
+			due := promised[m.ID] != 0 && promised[m.ID] <= timeOf(n.now)
+			if m.ExpiresAt != promised[m.ID] || due != (m.Revision != nil && m.Revision.Expired) || due && m.Payload != nil {
+				t.Fatalf("step %d: %+v with %+v was promised %d, and it is %d", step, m, m.Revision, promised[m.ID], timeOf(n.now))
+			}
+		}
+		if step%40 == 0 {
+			describe(t, n.store)
+		}
+	}
+}
+
+func TestABacklogOfTimersHoldsUpNoOtherConversation(t *testing.T) {
+	t.Parallel()
+	n := newSoleNode(t, storetest.Open(t, nil))
+	commands := [][]byte{setTimer("conv/busy", 1), setTimer("conv/quiet", 2), appendTo("conv/quiet", 1)}
+	for i := range turnEntries + 50 {
+		commands = append(commands, appendTo("conv/busy", i))
+	}
+	n.apply(commands...)
+	n.now = n.now.Add(time.Minute)
+	runTimers(t, doubtingNode{n}, n)
+	if count := n.countExpired(t, "conv/busy"); count != 0 {
+		t.Fatalf("%d messages have expired by a clock in doubt", count)
+	}
+	k := New(Options{Node: n, Store: n.store})
+	r := timerRunner{Keeper: k, job: k.timers, unfinished: map[uint64]bool{}}
+	more, err := r.step(t.Context(), timeOf(n.now))
+	if busy, quiet := n.countExpired(t, "conv/busy"), n.countExpired(t, "conv/quiet"); !more || err != nil ||
+		busy != turnEntries || quiet != 1 {
+		t.Errorf("one step has expired %d and %d messages; more: %v, %v", busy, quiet, more, err)
+	}
+}
+
+func TestAnExpiryTakesNoSeqIDAmidAnImport(t *testing.T) {
+	t.Parallel()
+	n := newSoleNode(t, storetest.Open(t, nil))
+	past := timeOf(n.now.Add(-time.Hour))
+	n.apply(setTimer("conv/1", 1))
+	for i, expiry := range []tidemark.Time{past + 1, 0, past + 1} {
+		draft := tidemark.Draft{ID: tidemark.MessageID(fmt.Sprint(i)), ClientTime: tidemark.NoTime}
+		part := fsm.Import{Timeline: "conv/1", First: tidemark.SeqID(i + 1)}
+		part.Items = []fsm.ImportItem{{Draft: draft, ServerTime: past, ExpiresAt: expiry}}
+		if i == 2 { // as an importer brings what is due
+			part.Items[0].Revision = &tidemark.Revision{Number: 1, Redacted: true, Time: past}
+		}
+		late := fsm.Expire{Timeline: "conv/1", SeqID: 1, Due: past + 1}
+		if err := n.apply(part.Encode(), late.Encode())[0].(fsm.ImportResult).Err; err != nil {
+			t.Fatal(err)
+		}
+		n.now = n.now.Add(6 * time.Second)
+		runTimers(t, n, n)
+	}
+	n.now = n.now.Add(6 * time.Second)
+	runTimers(t, n, n)
+	if count := n.countExpired(t, "conv/1"); count != 2 {
+		t.Errorf("%d messages have expired, and not the two with an expiry", count)
+	}
+	n.wantEntries(t, "conv/1", 5)
+}
