@@ -85,7 +85,9 @@ func (u *undelivered) read(ctx context.Context, queues bool) error {
 		if !ok {
 			return err
 		}
-		u.take(&batch, at, queues)
+		if err := u.take(ctx, &batch, at, queues); err != nil {
+			return err
+		}
 		at = batch.Position
 		hasChanges = hasChanges || len(batch.Changes) > 0
 		if !batch.CaughtUp {
@@ -118,7 +120,13 @@ func (s *stream) nextWithin(
 }
 
 // take adds a batch that begins at a position.
-func (u *undelivered) take(batch *client.ChangeBatch, at tidemark.ChangePosition, queues bool) {
+func (u *undelivered) take(
+	ctx context.Context, batch *client.ChangeBatch, at tidemark.ChangePosition, queues bool,
+) error {
+	authors, err := u.findAuthors(ctx, batch.Changes) // there are none unless the feed has inboxes
+	if err != nil {
+		return err
+	}
 	u.noteScope(batch.Exceptions)
 	now := time.Now()
 	for i := range batch.Changes {
@@ -131,6 +139,9 @@ func (u *undelivered) take(batch *client.ChangeBatch, at tidemark.ChangePosition
 			u.unreadDue = u.dueAt(c.Message.ServerTime)
 			u.countUnknown(c.InboxCount - len(c.Inboxes()))
 		}
+		if reactionOf(c.Message).Target != 0 && u.options.wants(TypeReacted) {
+			u.takeReaction(c, origin{at, now}, authors)
+		}
 		at = c.Position
 	}
 	if queues {
@@ -139,6 +150,7 @@ func (u *undelivered) take(batch *client.ChangeBatch, at tidemark.ChangePosition
 	if u.seen.Before(batch.Position) {
 		u.seen = batch.Position
 	}
+	return nil
 }
 
 // noteScope begins a sweep if another prefix or a grant has changed which timelines a badge counts.
@@ -167,8 +179,8 @@ func (u *undelivered) note(c *client.Change, from origin) {
 	case c.Kind == tidemark.ChangeDeleted:
 		u.deleted[c.Timeline] = c.SeqID
 	case m != nil && m.Revises != nil && m.Revises.Redacted:
-		h.recalled = m.Revises.SeqID
-		u.markRecalled(ref{c.Timeline, h.recalled})
+		h.recalled = recall{m.Revises.SeqID, m.Thread, m.Revises.Expired}
+		u.markRecalled(c.Timeline, h.recalled)
 	case m != nil && m.Revises != nil && !m.Revises.Superseded && !m.Revises.Gone:
 		// Nothing tells whom the message has mentioned before, so all its readers are compared.
 		u.markEdited(ref{c.Timeline, m.Revises.SeqID}, tidemark.TagsOf(m.Attributes))
@@ -194,13 +206,23 @@ func (u *undelivered) note(c *client.Change, from origin) {
 	}
 }
 
-func (u *undelivered) markRecalled(m ref) {
-	if w := u.queue.messages[m]; w != nil {
+// markRecalled ends the notifications of a message, and of the reactions to it.
+func (u *undelivered) markRecalled(timeline tidemark.TimelineID, m recall) {
+	if w := u.queue.messages[ref{timeline, m.seq}]; w != nil {
 		w.gone = true
 	}
-	for n := range u.journal.holders[m.timeline] {
+	for _, w := range u.queue.reactions[ref{timeline, m.seq}] {
+		w.gone = true
+	}
+	for n := range u.journal.holders[timeline] {
 		for i := range n.shown {
-			n.shown[i].recalled = n.shown[i].recalled || n.shown[i].seq == m.seq
+			if s := &n.shown[i]; s.seq == m.seq || n.reacted == m.seq {
+				s.recalled = true
+				s.expired = m.expired
+			}
+		}
+		if m.expired && len(n.shown) == maxShown && m.seq < n.shown[0].seq && len(n.displaced) < maxShown {
+			n.displaced = append(n.displaced, m)
 		}
 	}
 }

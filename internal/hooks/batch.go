@@ -23,8 +23,10 @@ type batch struct {
 	users  []*comparison
 	byUser map[string]*comparison
 	places []*duePlace
-	// cutoff is the last server time that is due.
-	cutoff       time.Time
+	// edited has the inbox entries of the shown messages that need a correction.
+	edited map[ref]*client.Message
+	// now is the cluster clock, and cutoff the last server time that is due.
+	now, cutoff  time.Time
 	items, limit int
 }
 
@@ -38,8 +40,9 @@ type comparison struct {
 	// notices are those that may be obsolete.
 	notices []*notice
 
-	query tidemark.UnreadQuery
-	state tidemark.UserUnread
+	query    tidemark.UnreadQuery
+	state    tidemark.UserUnread
+	verdicts verdicts
 	// end is the number of the batch's events up to the last one of this user.
 	end int
 }
@@ -51,17 +54,14 @@ type duePlace struct {
 	// due is the number of these entries. counted and stored are what they add to the metrics.
 	due, counted, stored int
 	// missed are the entries that need an event, and those after them that the event may show.
-	missed []entry
-	// message is that of the last missed entry, once it is read.
-	message *client.Message
+	missed []miss
+	// alerts point into missed.
+	alerts []alert
 }
 
 func (u *undelivered) nextBatch() *batch {
-	b := &batch{
-		byUser: map[string]*comparison{},
-		cutoff: u.clusterTime.Add(time.Since(u.askedAt) - u.options.UndeliveredAfter),
-		limit:  itemsAtOnce,
-	}
+	b := &batch{byUser: map[string]*comparison{}, now: u.clusterTime.Add(time.Since(u.askedAt)), limit: itemsAtOnce}
+	b.cutoff = b.now.Add(-u.options.UndeliveredAfter)
 	if u.sentAll && time.Since(u.complete) >= lateAfter {
 		b.limit = itemsWhileLate
 	}
@@ -83,7 +83,7 @@ func (b *batch) isFull() bool { return b.items >= b.limit }
 func (b *batch) user(name string) *comparison {
 	c := b.byUser[name]
 	if c == nil {
-		c = &comparison{user: name}
+		c = &comparison{user: name, verdicts: verdicts{}}
 		b.byUser[name] = c
 		b.users = append(b.users, c)
 	}
@@ -132,6 +132,9 @@ func (c *comparison) prepare() {
 	} else {
 		changed := asked
 		for _, n := range c.account.notices {
+			if c.suspect == nil && n.thread != 0 && len(n.shown) > 0 {
+				continue // a new message makes no reply obsolete, and each would need a verdict
+			}
 			if c.suspect != nil && c.suspect.everywhere || slices.Contains(changed, n.timeline) {
 				c.notices = append(c.notices, n)
 				asked = append(asked, n.timeline, n.inbox)
@@ -141,7 +144,7 @@ func (c *comparison) prepare() {
 	slices.Sort(asked)
 	c.query = tidemark.UnreadQuery{
 		User: tidemark.Principal(c.user), Timelines: slices.Compact(asked), WithoutTotals: c.account == nil,
-		WithStored: len(c.places) > 0,
+		WithStored: len(c.places) > 0, Messages: c.likelyNeeded(),
 	}
 }
 
@@ -162,23 +165,14 @@ func (c *comparison) progress(id tidemark.TimelineID) *tidemark.Progress {
 
 // ask sets the state of each user.
 func (s *Server) ask(ctx context.Context, users []*comparison) error {
-	for len(users) > 0 {
-		var queries []tidemark.UnreadQuery
-		timelines := 0
-		for _, c := range users {
-			if timelines += len(c.query.Timelines); timelines > tidemark.MaxUnreadTimelines {
-				break
-			}
-			queries = append(queries, c.query)
-		}
-		states, err := s.cluster.GetUnread(ctx, queries, client.DialogPrefix(s.options.Prefix))
-		if err != nil {
-			return err
-		}
-		for i := range states {
-			users[i].state = states[i]
-		}
-		users = users[len(queries):]
+	queries := make([]tidemark.UnreadQuery, len(users))
+	for i, c := range users {
+		queries[i] = c.query
 	}
-	return nil
+	states, err := s.unread.get(ctx, queries)
+	for i := range states {
+		users[i].state = states[i]
+		users[i].verdicts.note(&queries[i], &states[i])
+	}
+	return err
 }

@@ -1,6 +1,7 @@
 package hooks
 
 import (
+	"cmp"
 	"slices"
 
 	"tidemark"
@@ -8,18 +9,19 @@ import (
 
 // The reasons of a withdrawal. A further one is reasonTrimmed, as for a gap.
 const (
-	reasonRead     = "read"
-	reasonRecalled = "recalled"
-	reasonDeleted  = "deleted"
-	reasonLeft     = "left"
-	reasonMuted    = "muted"
-	reasonLost     = "lost"
-	reasonEdited   = "edited"
+	reasonRead       = "read"
+	reasonRecalled   = "recalled"
+	reasonDeleted    = "deleted"
+	reasonLeft       = "left"
+	reasonMuted      = "muted"
+	reasonLost       = "lost"
+	reasonEdited     = "edited"
+	reasonUnfollowed = "unfollowed"
 )
 
-// coversEarlier reports whether a withdrawal also removes the notifications before its SeqID.
+// coversEarlier reports whether a withdrawal also removes the notifications of its line before its SeqID.
 func coversEarlier(reason string) bool {
-	return reason != reasonRecalled && reason != reasonLost && reason != reasonEdited
+	return reason != reasonRecalled && reason != reasonLost && reason != reasonEdited && reason != reasonUnfollowed
 }
 
 // firstSeqs has the first SeqID of the timelines in which a trim may have made a notification obsolete.
@@ -28,47 +30,18 @@ type firstSeqs map[tidemark.TimelineID]tidemark.SeqID
 // passed returns up to which SeqID nothing is unread.
 func passed(p *tidemark.Progress) tidemark.SeqID { return max(p.Read, max(p.Visible, 1)-1) }
 
-// judge finds the missed entries. With untilRead, a message that a device has stored is missed too.
-func (d *duePlace) judge(untilRead bool) {
-	in, inbox := d.of.progress(d.timeline), d.of.progress(d.inbox)
-	*d = duePlace{pending: d.pending, of: d.of, due: d.due}
-	if in.Missing || inbox.Missing {
-		return
-	}
-	known := passed(in)
-	if n := d.of.account.find(d.place); n != nil {
-		known = max(known, n.covered)
-	}
-	for i, e := range d.entries {
-		if i >= d.due && len(d.missed) == 0 {
-			return
-		}
-		if e.gone {
-			continue
-		}
-		isStored := e.seq <= in.Stored || e.inboxSeq <= inbox.Stored
-		if i < d.due {
-			d.counted++
-		}
-		if i < d.due && isStored {
-			d.stored++
-		}
-		if (!in.Muted || e.mention) && e.seq > known && e.inboxSeq > passed(inbox) && (untilRead || !isStored) {
-			d.missed = append(d.missed, e)
-		}
-	}
-}
-
 // difference returns the events that bring the endpoint up to the state of a user, and notes them in the ledger.
 // Withdrawals come first, because a push service keeps only the last push of a conversation.
-func (u *undelivered) difference(c *comparison, firsts firstSeqs) (events []Event) {
-	events = u.forgottenTrims(c)
+func (u *undelivered) difference(b *batch, c *comparison, firsts firstSeqs) (events []Event) {
+	events = append(u.forgottenTrims(c), c.forgottenExpiries()...)
 	for _, n := range c.notices {
-		events = append(events, c.withdrawals(n, firsts[n.timeline])...)
+		withdrawals := c.withdrawals(n, firsts[n.timeline])
+		events = append(events, withdrawals...)
+		events = append(events, u.corrections(b, c, n, withdrawals)...)
 	}
 	for _, d := range c.places {
-		if d.message != nil {
-			events = append(events, u.show(d))
+		for _, a := range slices.Backward(d.alerts) {
+			events = append(events, u.show(d, a))
 		}
 	}
 	now, forgotten := totalsOf(&c.state), u.mayBeForgotten(c)
@@ -85,7 +58,7 @@ func (u *undelivered) difference(c *comparison, firsts firstSeqs) (events []Even
 	}
 	var first place
 	if len(events) > 0 {
-		first = place{events[0].Inbox, events[0].Timeline}
+		first = events[0].place()
 	}
 	u.journal.intend(a, now, u.journal.last+1, first)
 	if differs && !slices.ContainsFunc(events, func(e Event) bool { return a.isToldBy(&e) }) {
@@ -95,24 +68,38 @@ func (u *undelivered) difference(c *comparison, firsts firstSeqs) (events []Even
 		e := &events[i]
 		e.setTotals(now)
 		e.BadgeVersion = uint64(a.stamp)
-		if e.Type != TypeUndelivered {
+		if !e.alerts() {
 			e.ID = idOf(e.Type, u.history, a.stamp, e.User, e.Inbox, e.Timeline, e.SeqID, e.Reason, now.badge)
+		}
+		if e.Type == TypeCorrected { // a retry may have the text of a later edit
+			e.ID = idOf(e.ID, e.Message.Revision)
 		}
 	}
 	return events
 }
 
-// show returns the undelivered event of a place, and adds its message to the notice.
-func (u *undelivered) show(d *duePlace) Event {
-	newest, in := d.missed[len(d.missed)-1], d.of.progress(d.timeline)
+// show returns the event of an alert, and adds its message to the notice.
+func (u *undelivered) show(d *duePlace, newest alert) Event {
+	in := d.of.progress(d.timeline)
 	a := u.journal.account(d.of.user)
-	n := u.journal.notice(a, d.place)
+	n := u.journal.notice(a, d.on(newest.line))
+	e := n.event(TypeUndelivered, newest.seq, in)
+	if n.reacted != 0 {
+		e.Type = TypeReacted
+	}
+	e.ID = idOf(e.Type, d.inbox, newest.inboxSeq, newest.message.ID)
+	e.FirstSeqID = newest.first
+	e.InboxSeqID = newest.inboxSeq
+	e.setMention(newest.mention)
+	e.setMessage(newest.message, u.options.WithoutContent)
+
 	n.guest = in.Outsider
 	// The endpoint drops a repeated event, and with it the badge. ledger.intend judges the retry of an unanswered one.
 	mayRepeat := a.certainty == answered
-	mention := d.isMention(d.message)
-	if n.show(shown{seq: newest.seq, inboxSeq: newest.inboxSeq, mention: mention}) {
-		u.journal.touch(a, d.place)
+	m := e.shown()
+	m.reaction = newest.reaction
+	if n.show(m) {
+		u.journal.touch(a, n.place)
 		mayRepeat = newest.seq <= d.shown || newest.serverTime.UnixMicro() <= u.shownBefore
 	}
 	hasBadge := a.certainty == answered && a.totals == totalsOf(&d.of.state)
@@ -121,12 +108,6 @@ func (u *undelivered) show(d *duePlace) Event {
 	}
 	d.shown = max(d.shown, newest.seq)
 	u.journal.newest = max(u.journal.newest, newest.serverTime.UnixMicro())
-	e := d.event(TypeUndelivered, newest.seq, in)
-	e.Mention = mention
-	e.ID = idOf(e.Type, d.inbox, newest.inboxSeq, d.message.ID)
-	e.FirstSeqID = d.missed[0].seq
-	e.InboxSeqID = newest.inboxSeq
-	e.setMessage(d.message, u.options.WithoutContent)
 	return e
 }
 
@@ -138,30 +119,14 @@ func (p place) withdrawal(seq tidemark.SeqID, reason string, in *tidemark.Progre
 
 // withdrawals returns the events that remove the obsolete messages of a notice, in the order of their SeqIDs.
 func (c *comparison) withdrawals(n *notice, first tidemark.SeqID) (events []Event) {
-	in, inbox := c.progress(n.timeline), c.progress(n.inbox)
 	for _, m := range slices.Backward(n.shown) {
-		var reason string
-		switch {
-		case in.Missing:
-			reason = reasonDeleted
-		case in.Outsider && !n.guest:
-			reason = reasonLeft
-		case m.seq > in.Last:
-			reason = reasonLost
-		case m.seq > in.Read && m.seq < first:
-			reason = reasonTrimmed
-		case m.seq <= passed(in) || m.inboxSeq <= passed(inbox):
-			reason = reasonRead
-		case m.recalled || in.Listed && in.Unread == 0: // the feed may not have shown the recall yet
-			reason = reasonRecalled
-		case m.mention && (m.editedAway || !mayMention(in, m.seq)):
-			reason = reasonEdited
-		case in.Muted && !m.mention:
-			reason = reasonMuted
-		default:
+		reason := c.whyObsolete(n, m, first)
+		if reason == "" {
 			continue
 		}
-		events = append(events, n.withdrawal(m.seq, reason, in))
+		e := n.withdrawal(m.seq, reason, c.progress(n.timeline))
+		e.Expired = m.expired && reason == reasonRecalled
+		events = append(events, e)
 		if coversEarlier(reason) {
 			break
 		}
@@ -170,11 +135,66 @@ func (c *comparison) withdrawals(n *notice, first tidemark.SeqID) (events []Even
 	return events
 }
 
+// hidden returns the SeqID by which a trim or a floor hides an unread notification, or 0. A reaction goes with its
+// target.
+func (l line) hidden(m shown, in *tidemark.Progress) tidemark.SeqID {
+	if seq := cmp.Or(l.reacted, m.seq); seq < in.Visible && (m.seq > in.Read || l.thread != 0) {
+		return seq
+	}
+	return 0
+}
+
+// whyObsolete returns the reason to withdraw a message, or "" if it stays.
+func (c *comparison) whyObsolete(n *notice, m shown, first tidemark.SeqID) string {
+	in, inbox := c.progress(n.timeline), c.progress(n.inbox)
+	hidden, verdict := n.hidden(m, in), c.verdicts[ref{n.timeline, m.seq}]
+	switch {
+	case in.Missing:
+		return reasonDeleted
+	case in.Outsider && !n.guest:
+		return reasonLeft
+	case m.seq > in.Last:
+		return reasonLost
+	case hidden != 0 && hidden < first:
+		return reasonTrimmed
+	case hidden != 0 || m.seq <= n.passed(in) || m.inboxSeq <= passed(inbox):
+		return reasonRead
+	case m.recalled:
+		return reasonRecalled
+	case n.thread != 0 && verdict == tidemark.AttentionRead:
+		return reasonRead
+	case n.thread != 0 && verdict == tidemark.AttentionNone:
+		return reasonUnfollowed
+	case n.reacted == 0 && in.Listed && in.Unread == 0: // the feed may not have shown the recall yet
+		return reasonRecalled
+	case m.mention && (m.editedAway || !mayMention(in, m.seq)):
+		return reasonEdited
+	case !m.passes(levelOf(in)):
+		return reasonMuted
+	}
+	return ""
+}
+
+// forgottenExpiries withdraws the expired messages that later ones may have displaced from a full notice.
+func (c *comparison) forgottenExpiries() (events []Event) {
+	for _, n := range c.notices {
+		in := c.progress(n.timeline)
+		for _, m := range n.displaced {
+			if m.seq > n.passed(in) && lineOf(m.thread, in) == n.line {
+				e := n.withdrawal(m.seq, reasonRecalled, in)
+				e.Expired = true
+				events = append(events, e)
+			}
+		}
+	}
+	return events
+}
+
 // forgottenTrims withdraws trimmed messages that the endpoint may show although the ledger lacks them. Their text must
 // not stay until the rest of the conversation is read.
 func (u *undelivered) forgottenTrims(c *comparison) (events []Event) {
 	for _, h := range c.hints() {
-		in, p := c.progress(h.timeline), place{c.inbox(), h.timeline}
+		in, p := c.progress(h.timeline), mainLine(c.inbox(), h.timeline)
 		if h.trimmed <= in.Read || h.trimmed != passed(in) || in.Unread == 0 {
 			continue
 		}
@@ -211,7 +231,7 @@ func (u *undelivered) withdrawalsWithoutNotice(c *comparison, firsts firstSeqs) 
 	for _, h := range c.hints() {
 		in := c.progress(h.timeline)
 		seq, reason := passed(in), reasonRead
-		switch n := c.account.find(place{c.inbox(), h.timeline}); {
+		switch n := c.account.find(mainLine(c.inbox(), h.timeline)); {
 		case n != nil && len(n.shown) > 0:
 			continue
 		case in.Missing:
@@ -220,8 +240,14 @@ func (u *undelivered) withdrawalsWithoutNotice(c *comparison, firsts firstSeqs) 
 			seq, reason = in.Last, reasonLeft
 		case !in.Listed: // a user can mute any timeline, and must not learn its SeqIDs by that
 			continue
-		case h.recalled > seq && (in.Unread == 0 || c.account == nil):
-			seq, reason = h.recalled, reasonRecalled
+		case h.recalled.seq > lineOf(h.recalled.thread, in).passed(in) && (in.Unread == 0 || c.account == nil):
+			p := place{c.inbox(), h.timeline, lineOf(h.recalled.thread, in)}
+			e := p.withdrawal(h.recalled.seq, reasonRecalled, in)
+			e.Expired = h.recalled.expired
+			events = append(events, e)
+			continue
+		case in.Notify == tidemark.NotifyNothing && in.Unread > 0 && c.state.Totals.Badge < heard:
+			seq, reason = in.Last, reasonMuted
 		case in.Muted && in.Mentions.Unread > 0 && c.state.Totals.Badge < heard:
 			seq, reason = in.Mentions.Next-1, reasonMuted
 		case in.Mentions.Unread > 0:
@@ -234,7 +260,7 @@ func (u *undelivered) withdrawalsWithoutNotice(c *comparison, firsts firstSeqs) 
 			reason = reasonTrimmed
 		}
 		if seq > 0 {
-			events = append(events, place{c.inbox(), h.timeline}.withdrawal(seq, reason, in))
+			events = append(events, mainLine(c.inbox(), h.timeline).withdrawal(seq, reason, in))
 		}
 	}
 	return events

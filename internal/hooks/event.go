@@ -19,6 +19,8 @@ const (
 	TypeParticipants = "participants"
 	TypeUndelivered  = "undelivered"
 	TypeWithdrawn    = "withdrawn"
+	TypeCorrected    = "corrected"
+	TypeReacted      = "reacted"
 	TypeBadge        = "badge"
 	TypePresence     = "presence"
 	TypeGap          = "gap"
@@ -61,6 +63,17 @@ type Event struct {
 	Mentions       uint64 `json:"mentions,omitzero"`
 	MutedMentions  uint64 `json:"muted_mentions,omitzero"`
 
+	// Level is that of a muted conversation.
+	Level string `json:"notification_level,omitempty"`
+	// Thread and Reacted name the line of a notification: a collapsed thread, or the reactions to a message.
+	Thread   tidemark.SeqID `json:"thread_seq_id,omitzero,string"`
+	Reacted  tidemark.SeqID `json:"reacted_seq_id,omitzero,string"`
+	Reaction string         `json:"reaction,omitempty"`
+	// Newest says that a correction is about the last notification of its line.
+	Newest bool `json:"newest,omitzero"`
+	// Expired says that a timer has recalled the message of a withdrawal.
+	Expired bool `json:"expired,omitzero"`
+
 	Reason   string    `json:"reason,omitempty"`
 	Stream   string    `json:"stream,omitempty"`
 	From     string    `json:"from,omitempty"`
@@ -69,6 +82,8 @@ type Event struct {
 
 	// refusedAs is the SeqID of the event among the refused ones, if it is sent again.
 	refusedAs tidemark.SeqID
+	// ofAll says that Mention is not by name.
+	ofAll bool
 }
 
 // Message is a message in an event.
@@ -86,12 +101,42 @@ type Message struct {
 	Silent     bool              `json:"silent,omitzero"`
 	Revision   uint64            `json:"revision,omitzero"`
 	Redacted   bool              `json:"redacted,omitzero"`
+	ExpiresAt  time.Time         `json:"expires_at,omitzero"`
+	Expired    bool              `json:"expired,omitzero"`
+	Thread     tidemark.SeqID    `json:"thread_seq_id,omitzero,string"`
+}
+
+// alerts reports whether the event asks for a new notification.
+func (e *Event) alerts() bool { return e.Type == TypeUndelivered || e.Type == TypeReacted }
+
+// shows reports whether the event puts a message on a user's screen.
+func (e *Event) shows() bool { return e.alerts() || e.Type == TypeCorrected }
+
+// withdraws reports whether a withdrawal removes a message of its place.
+func (e *Event) withdraws(m shown) bool {
+	return m.seq == e.SeqID || m.seq < e.SeqID && coversEarlier(e.Reason)
+}
+
+func (e *Event) place() place { return place{e.Inbox, e.Timeline, line{e.Thread, e.Reacted}} }
+
+// shown returns the message of the event as the ledger has it.
+func (e *Event) shown() shown {
+	return shown{seq: e.SeqID, inboxSeq: e.InboxSeqID, mention: e.Mention, ofAll: e.ofAll}
+}
+
+func (e *Event) setMention(m mention) {
+	e.Mention = m != noMention
+	e.ofAll = m == mentionOfAll
 }
 
 func (e *Event) setProgress(in *tidemark.Progress) {
 	e.Unread = new(in.Unread)
 	e.UnreadMentions = in.Mentions.Unread
 	e.Muted = in.Muted
+	e.Level = ""
+	if in.Muted {
+		e.Level = levelOf(in).String()
+	}
 }
 
 func (e *Event) setTotals(t totals) {
@@ -109,10 +154,12 @@ func (e *Event) setMessage(m *client.Message, withoutContent bool) {
 	}
 	e.Message = &Message{
 		ID: m.ID, Sender: m.Sender, Type: m.Type, ClientTime: m.ClientTime, ServerTime: m.ServerTime, Silent: m.Silent,
+		ExpiresAt: m.ExpiresAt, Thread: threadOf(m),
 	}
 	if m.Revision != nil {
 		e.Message.Revision = m.Revision.Number
 		e.Message.Redacted = m.Revision.Redacted
+		e.Message.Expired = m.Revision.Expired
 	}
 	if m.Revises != nil {
 		e.Revises = m.Revises.SeqID
@@ -120,12 +167,16 @@ func (e *Event) setMessage(m *client.Message, withoutContent bool) {
 		e.Gone = m.Revises.Gone
 		e.Message.Revision = m.Revises.Number
 		e.Message.Redacted = m.Revises.Redacted
+		e.Message.Expired = m.Revises.Expired
 	}
 	if withoutContent {
 		return
 	}
 	e.Message.Attributes = m.Attributes
 	e.Message.Tags = m.Tags()
+	if e.Type == TypeReacted {
+		e.Reaction = reactionOf(m).Key
+	}
 	if utf8.Valid(m.Payload) {
 		e.Message.Body = string(m.Payload)
 	} else {
@@ -138,6 +189,7 @@ func (e Event) withoutContent() Event {
 	if m := e.Message; m != nil {
 		e.Message = &Message{ID: m.ID, Sender: m.Sender, ServerTime: m.ServerTime}
 	}
+	e.Reaction = ""
 	return e
 }
 

@@ -254,12 +254,17 @@ func summary(e *Event) string {
 	add(e.FirstSeqID > 0, "from ", e.FirstSeqID)
 	add(e.SeqID > 0, e.SeqID)
 	add(e.Revises > 0, "of ", e.Revises)
+	add(e.Thread > 0, "in ", e.Thread)
+	add(e.Reacted > 0, e.Reaction, " to ", e.Reacted)
+	add(e.Newest, "newest")
+	add(e.Expired, "expired")
 	add(e.Removed, "removed")
 	add(e.Gone, "gone")
 	if m := e.Message; m != nil {
 		add(true, m.Body)
 		add(m.Tags != nil, m.Tags)
 		add(m.Redacted, "redacted")
+		add(m.Expired, "expired")
 	}
 	if e.Unread != nil {
 		add(true, *e.Unread, "/", *e.Badge)

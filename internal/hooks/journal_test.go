@@ -14,7 +14,7 @@ func TestRecordFormat(t *testing.T) {
 	const stored = "\x07\x01\x00\x01s\x2a" + "\x03bob\x01\xac\x02\x00\x09" + "\x06conv/1\x06/phone\x01\x04\x02\x04\x0a\x01\x02"
 	h := header{base: 7, partial: true, scope: "s", newest: 42}
 	a := account{user: "bob", certainty: sending, totals: totals{badge: 300}, noticeBadge: unknownBadge, stamp: 9}
-	n := notice{place{"inbox/bob/phone", "conv/1"}, []shown{{seq: 4, inboxSeq: 10}, {seq: 5, inboxSeq: 12}}, 4, true}
+	n := notice{mainLine("inbox/bob/phone", "conv/1"), []shown{{seq: 4, inboxSeq: 10}, {seq: 5, inboxSeq: 12}}, 4, true, nil}
 	decode := func(text string) (record, bool) {
 		return decodeRecord(&client.Message{Draft: client.Draft{Type: ledgerType, Payload: []byte(text)}})
 	}
@@ -35,7 +35,7 @@ func TestRecordFormat(t *testing.T) {
 func TestRecordFormatWithMentions(t *testing.T) {
 	const stored = "\x07\x00\x00\x00\x00" + "\x03bob\x00\x01\x01\x09" + "\x06conv/1\x00\x00\x04\x02\x04\x0a\x01\x02" + "\x05\x03\x02"
 	h, a := header{base: 7}, account{user: "bob", totals: totals{1, 5, 3}, stamp: 9}
-	n := notice{place{"inbox/bob", "conv/1"}, []shown{{seq: 4, inboxSeq: 10}, {seq: 5, inboxSeq: 12, mention: true}}, 4, false}
+	n := notice{mainLine("inbox/bob", "conv/1"), []shown{{seq: 4, inboxSeq: 10}, {seq: 5, inboxSeq: 12, mention: true}}, 4, false, nil}
 	m := client.Message{Draft: client.Draft{Type: "tidemark.hooks.ledger.mentions", Payload: []byte(stored)}}
 	if r, ok := decodeRecord(&m); !ok || !reflect.DeepEqual(r, record{&h, []row{{a, n}}}) {
 		t.Errorf("it is read as %+v", r)
@@ -97,7 +97,7 @@ func TestCompactionKeepsTheLedger(t *testing.T) {
 		for seq := range tidemark.SeqID(rounds) {
 			for i := min(int(seq), 1) * users / 2; i < users; i++ { // half of them are in the first record only
 				a := j.account(fmt.Sprint("user", i))
-				n := j.notice(a, place{tidemark.TimelineID("inbox/" + a.user), "conv/1"})
+				n := j.notice(a, mainLine(tidemark.TimelineID("inbox/"+a.user), "conv/1"))
 				n.show(shown{seq: seq + 1, inboxSeq: seq + 1})
 				j.intend(a, totals{badge: uint64(seq)}, j.last+1, n.place)
 			}

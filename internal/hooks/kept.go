@@ -72,7 +72,7 @@ func (s *Server) readKept(
 }
 
 // sendKept is post for events without content. A notification is settled without a request if its user has left, or
-// has muted it.
+// no longer wants it.
 func (t *term) sendKept(ctx context.Context, size *requestSize, kept []Event) (n int, err error) {
 	events := slices.Clone(kept[:min(len(kept), keptAtOnce)])
 	if n, err = t.refreshCounts(ctx, events); err != nil {
@@ -81,6 +81,9 @@ func (t *term) sendKept(ctx context.Context, size *requestSize, kept []Event) (n
 	if err := t.restoreContent(ctx, events[:n]); err != nil {
 		size.halve(n) // one of the messages may be denied
 		return n, err
+	}
+	if err := t.expiry.strip(ctx, events[:n]); err != nil {
+		return 0, err
 	}
 	if i := slices.IndexFunc(events[:n], isSilenced); i >= 0 {
 		n = i
@@ -94,8 +97,23 @@ func (t *term) sendKept(ctx context.Context, size *requestSize, kept []Event) (n
 	return n, t.recordDoubt(ctx, events[:n])
 }
 
+// isSilenced reports whether the level forbids a kept event, or whether it has nothing left to show.
+func isSilenced(e Event) bool {
+	if !e.shows() {
+		return false
+	}
+	level, _ := tidemark.ParseNotificationLevel("", e.Level) // a conversation that is not muted has none
+	if !e.shown().passes(level) {
+		return true
+	}
+	if e.Type == TypeUndelivered {
+		return e.Message != nil && e.Message.Expired
+	}
+	return e.Message == nil || e.Message.Redacted
+}
+
 // refreshCounts gives kept events the counts of now. It returns how many come before the first notification of a user
-// who has left.
+// who has left, or for whose attention the message no longer is.
 func (s *Server) refreshCounts(ctx context.Context, events []Event) (n int, err error) {
 	var counted []*Event
 	var queries []tidemark.UnreadQuery
@@ -105,28 +123,35 @@ func (s *Server) refreshCounts(ctx context.Context, events []Event) (n int, err 
 			if e.Timeline != "" {
 				q.Timelines = []tidemark.TimelineID{e.Timeline}
 			}
+			if e.shows() {
+				q.Messages = []tidemark.MessagePlace{{Timeline: e.Timeline, SeqID: e.SeqID}}
+			}
 			counted = append(counted, e)
 			queries = append(queries, q)
 		}
 	}
-	states, err := s.cluster.GetUnread(ctx, queries, client.DialogPrefix(s.options.Prefix))
+	states, err := s.unread.get(ctx, queries)
 	if err != nil && !lacksDialogs(err) {
 		return 0, err
 	}
 	var outside []ref
+	unwanted := map[*Event]bool{}
 	for i, state := range states {
 		e := counted[i]
+		unwanted[e] = slices.Contains(state.Messages, tidemark.AttentionNone)
 		e.setTotals(totalsOf(&state))
 		for _, in := range state.Timelines {
 			e.setProgress(&in)
-			if in.Outsider && e.Type == TypeUndelivered {
+			if in.Outsider && e.shows() {
 				outside = append(outside, sourceOf(e))
 			}
 		}
 	}
 	removals, err := s.findRemovals(ctx, outside)
-	for n < len(events) && !slices.Contains(removals[sourceOf(&events[n])], events[n].Timeline) {
-		n++
+	for ; n < len(events); n++ {
+		if e := &events[n]; unwanted[e] || slices.Contains(removals[sourceOf(e)], e.Timeline) {
+			break
+		}
 	}
 	return n, err
 }
@@ -161,11 +186,13 @@ func (s *Server) restoreMessage(ctx context.Context, e *Event) error {
 	case isDamaged(err) || isLost(&m): // it is not gone, so the event goes as it was kept, without content
 	case err != nil:
 		return err
-	case e.Type != TypeUndelivered && s.options.awaitsRemoval(&m):
+	case !e.shows() && s.options.awaitsRemoval(&m):
 		return withheldError(source.timeline, source.seq)
 	default:
 		e.setMessage(&m, s.options.WithoutContent)
-		e.Mention = e.Inbox != "" && place{e.Inbox, e.Timeline}.mentions(tidemark.TagsOf(m.Attributes))
+		if e.shows() {
+			e.setMention(e.place().mentionIn(tidemark.TagsOf(m.Attributes)))
+		}
 	}
 	return nil
 }

@@ -20,8 +20,19 @@ const (
 	unknownBadge = math.MaxUint64
 )
 
-// place is a conversation in an inbox. For a message that was appended to an inbox itself, both are the same.
-type place struct{ inbox, timeline tidemark.TimelineID }
+// place is a line of a conversation in an inbox. For a message that was appended to an inbox itself, the inbox is the
+// conversation.
+type place struct {
+	inbox, timeline tidemark.TimelineID
+	line
+}
+
+func mainLine(inbox, timeline tidemark.TimelineID) place {
+	return place{inbox: inbox, timeline: timeline}
+}
+
+// on returns another line of the same conversation.
+func (p place) on(l line) place { return place{p.inbox, p.timeline, l} }
 
 func (p place) compare(q place) int {
 	return cmp.Or(cmp.Compare(p.timeline, q.timeline), cmp.Compare(p.inbox, q.inbox))
@@ -30,7 +41,10 @@ func (p place) compare(q place) int {
 // event returns what undelivered events and withdrawals have in common.
 func (p place) event(kind string, seq tidemark.SeqID, in *tidemark.Progress) Event {
 	user, device := ownerOf(p.inbox)
-	e := Event{Type: kind, Timeline: p.timeline, SeqID: seq, User: user, Device: device, Inbox: p.inbox}
+	e := Event{
+		Type: kind, Timeline: p.timeline, SeqID: seq, User: user, Device: device, Inbox: p.inbox,
+		Thread: p.thread, Reacted: p.reacted,
+	}
 	e.setProgress(in)
 	return e
 }
@@ -52,10 +66,22 @@ func isUser(name string) bool {
 // shown is a message that an undelivered event has shown.
 type shown struct {
 	seq, inboxSeq tidemark.SeqID
-	// mention says that it was shown as one.
-	mention bool
-	// These are not in the journal, because the stream's position stays before a revision until its withdrawal.
-	recalled, editedAway bool
+	reaction      reactionID
+	// mention says that it was shown as one, and ofAll that this was not by name.
+	mention, ofAll bool
+	// These are not in the journal, because the stream's position stays before a revision until its event.
+	recalled, expired, editedAway, stale bool
+}
+
+// passes reports whether a level allows the notification.
+func (m shown) passes(level tidemark.NotificationLevel) bool {
+	switch {
+	case !m.mention:
+		return noMention.passes(level)
+	case m.ofAll:
+		return mentionOfAll.passes(level)
+	}
+	return mentionByName.passes(level)
 }
 
 // notice is what the endpoint has heard of a place.
@@ -67,6 +93,8 @@ type notice struct {
 	covered tidemark.SeqID
 	// guest says that the user never took part in the conversation: the append has named its inbox.
 	guest bool
+	// displaced has expired messages that shown may once have had. It is not in the journal, as shown.recalled is not.
+	displaced []recall
 }
 
 // show adds a message, and reports whether it is new.
@@ -76,6 +104,7 @@ func (n *notice) show(m shown) bool {
 		isNew := n.shown[at].inboxSeq != m.inboxSeq // a restore has given the SeqID to another message
 		n.shown[at].inboxSeq = m.inboxSeq
 		n.shown[at].mention = m.mention || n.shown[at].mention && !isNew
+		n.shown[at].ofAll = m.ofAll
 		return isNew
 	}
 	n.shown = slices.Insert(n.shown, at, m)
@@ -188,6 +217,7 @@ func (l *ledger) notice(a *account, p place) *notice {
 	}
 	n := &notice{place: place{
 		tidemark.TimelineID(strings.Clone(string(p.inbox))), tidemark.TimelineID(strings.Clone(string(p.timeline))),
+		p.line,
 	}}
 	a.notices = append(a.notices, n)
 	if l.holders[n.timeline] == nil {
@@ -227,17 +257,20 @@ func (l *ledger) intend(a *account, now totals, stamp tidemark.SeqID, first plac
 
 // answer notes that the endpoint has answered an event. isLast says that no other one of its user follows.
 func (l *ledger) answer(e *Event, isLast bool) {
-	a, p := l.account(e.User), place{e.Inbox, e.Timeline}
+	a, p := l.account(e.User), e.place()
 	switch n := a.find(p); {
 	case n == nil:
-	case e.Type == TypeUndelivered:
+	case e.Type == TypeCorrected:
+		for i := range n.shown {
+			n.shown[i].stale = n.shown[i].stale && n.shown[i].seq != e.SeqID
+		}
+	case e.alerts():
 		n.covered = e.SeqID
 		// The event before may have withdrawn what a failed attempt had shown of this message.
-		n.show(shown{seq: e.SeqID, inboxSeq: e.InboxSeqID, mention: e.Mention})
+		n.show(e.shown())
 	default:
-		n.shown = slices.DeleteFunc(n.shown, func(m shown) bool {
-			return m.seq == e.SeqID || m.seq < e.SeqID && coversEarlier(e.Reason)
-		})
+		n.shown = slices.DeleteFunc(n.shown, e.withdraws)
+		n.displaced = slices.DeleteFunc(n.displaced, func(m recall) bool { return m.seq == e.SeqID })
 	}
 	if e.Type != TypeBadge && a.isToldBy(e) {
 		a.noticeBadge = a.badge
@@ -250,7 +283,7 @@ func (l *ledger) answer(e *Event, isLast bool) {
 
 // isToldBy reports whether the event is certain to bring its badge to all devices of the user.
 func (a *account) isToldBy(e *Event) bool {
-	return e.Device == "" && (e.Type != TypeUndelivered || a.certainty != doubted)
+	return e.Device == "" && (!e.alerts() || a.certainty != doubted)
 }
 
 // adopt adds what another server, or this one before a restore, has shown to a user. The notice may be nil.
@@ -264,7 +297,7 @@ func (l *ledger) adopt(user string, theirs *notice) {
 	n := l.notice(a, theirs.place)
 	n.guest = theirs.guest
 	for _, m := range theirs.shown {
-		n.show(shown{seq: m.seq, inboxSeq: m.inboxSeq, mention: m.mention})
+		n.show(shown{seq: m.seq, inboxSeq: m.inboxSeq, reaction: m.reaction, mention: m.mention, ofAll: m.ofAll})
 	}
 	l.touch(a, n.place)
 }

@@ -60,52 +60,73 @@ func (s *Server) readMessages(ctx context.Context, refs []ref) (map[ref]*client.
 	return found, err
 }
 
-// readMissed gives each place the newest missed message that its user may see. All users of a conversation share one
-// read, unless the message was edited: only an inbox shows whether the edit has reached its user.
+// reading is a missed message that an alert needs.
+type reading struct {
+	*miss
+	place *duePlace
+}
+
+// readMissed gives each place its alerts, with their messages. All users of a conversation share one read, unless the
+// message was edited: only an inbox shows whether the edit has reached its user.
 func (u *undelivered) readMissed(ctx context.Context, b *batch) error {
-	edited := map[ref]bool{}
-	for places := slices.Clone(b.places); ; {
-		places = slices.DeleteFunc(places, func(d *duePlace) bool {
-			d.missed = slices.DeleteFunc(d.missed, func(e entry) bool { return e.gone })
-			return d.message != nil || len(d.missed) == 0 || d.missed[0].seq > d.entries[d.due-1].seq
-		})
-		if len(places) == 0 {
-			return nil
+	for edited := map[ref]bool{}; ; {
+		readings, err := u.chooseAlerts(ctx, b)
+		if err != nil || len(readings) == 0 {
+			return err
 		}
-		refs := sourcesOf(places, edited)
+		refs := sourcesOf(readings, edited)
 		found, err := u.readMessages(ctx, refs)
 		if err != nil {
 			return err
 		}
-		for i, d := range places {
-			switch m, newest := found[refs[i]], d.missed[len(d.missed)-1]; {
-			case !notifies(m):
-				newest.gone = newest.gone || refs[i] == newest.ref
-				d.missed = d.missed[:len(d.missed)-1]
-			case d.of.progress(d.timeline).Muted && !d.isMention(m): // the feed has not shown the edit yet
-				d.missed = d.missed[:len(d.missed)-1]
-			case m.Revision != nil && refs[i].timeline != d.inbox:
-				edited[newest.ref] = true
+		for i, r := range readings {
+			switch m := found[refs[i]]; {
+			case !notifies(m) && !reacts(m) || hasExpired(m.ExpiresAt, b.now):
+				r.gone = r.gone || refs[i] == r.ref
+				r.dropped = true
+			case m.Revision != nil && refs[i].timeline != r.place.inbox:
+				edited[r.ref] = true
 			default:
-				d.message = m
+				r.message = m
+				r.mention = r.place.mentionOf(r.seq, m)
+				r.dropped = !r.mention.passes(levelOf(r.place.of.progress(r.timeline)))
 			}
 		}
 	}
 }
 
-// sourcesOf returns where to read the newest missed message of each place. Pushes to many users are different messages
-// of one timeline, so they are read through the inboxes too, which takes one call.
-func sourcesOf(places []*duePlace, edited map[ref]bool) []ref {
-	refs := make([]ref, len(places))
-	shared := map[tidemark.TimelineID]tidemark.SeqID{}
-	for i, d := range places {
-		newest := d.missed[len(d.missed)-1]
-		if shared[d.timeline] == 0 {
-			shared[d.timeline] = newest.seq
+// chooseAlerts sets the alerts of all places, and returns those whose messages are not read yet.
+func (u *undelivered) chooseAlerts(ctx context.Context, b *batch) (readings []reading, err error) {
+	for again := true; again; {
+		for _, d := range b.places {
+			d.choose()
 		}
-		refs[i] = newest.ref
-		if edited[newest.ref] || shared[d.timeline] != newest.seq {
-			refs[i] = ref{d.inbox, newest.inboxSeq}
+		if again, err = u.unread.completeVerdicts(ctx, b); err != nil {
+			return nil, err
+		}
+	}
+	for _, d := range b.places {
+		for _, a := range d.alerts {
+			if a.message == nil {
+				readings = append(readings, reading{a.miss, d})
+			}
+		}
+	}
+	return readings, nil
+}
+
+// sourcesOf returns where to read each message. Pushes to many users are different messages of one timeline, so they
+// are read through the inboxes too, which takes one call.
+func sourcesOf(readings []reading, edited map[ref]bool) []ref {
+	refs := make([]ref, len(readings))
+	shared := map[tidemark.TimelineID]tidemark.SeqID{}
+	for i, r := range readings {
+		if shared[r.timeline] == 0 {
+			shared[r.timeline] = r.seq
+		}
+		refs[i] = r.ref
+		if edited[r.ref] || shared[r.timeline] != r.seq {
+			refs[i] = ref{r.place.inbox, r.inboxSeq}
 		}
 	}
 	return refs
@@ -174,7 +195,7 @@ func (u *undelivered) findTrims(ctx context.Context, b *batch) (firstSeqs, error
 	for _, c := range b.users {
 		for _, n := range c.notices {
 			in := c.progress(n.timeline)
-			if slices.ContainsFunc(n.shown, func(m shown) bool { return m.seq > in.Read && m.seq < in.Visible }) {
+			if slices.ContainsFunc(n.shown, func(m shown) bool { return n.hidden(m, in) != 0 }) {
 				firsts[n.timeline] = 0
 			}
 		}

@@ -8,13 +8,46 @@ import (
 	"tidemark/client"
 )
 
-// mentions reports whether tags mention the owner of the inbox.
-func (p place) mentions(tags tidemark.Tags) bool {
-	if tags.None() {
-		return false
+// mention says how a message mentions a user.
+type mention uint8
+
+const (
+	noMention mention = iota
+	mentionOfAll
+	mentionByName
+)
+
+// levelOf returns the level of a dialog. An older node says only whether it is muted.
+func levelOf(in *tidemark.Progress) tidemark.NotificationLevel {
+	if !in.Muted {
+		return tidemark.NotifyEverything
 	}
-	user, _ := ownerOf(p.inbox)
-	return tags.Mention(tidemark.Principal(user))
+	return max(in.Notify, tidemark.NotifyMentions)
+}
+
+// passes reports whether such a message notifies at a level.
+func (m mention) passes(level tidemark.NotificationLevel) bool {
+	switch level {
+	case tidemark.NotifyMentions:
+		return m != noMention
+	case tidemark.NotifyNamedMentions:
+		return m == mentionByName
+	}
+	return level != tidemark.NotifyNothing
+}
+
+// mentionIn returns how tags mention the owner of the inbox.
+func (p place) mentionIn(tags tidemark.Tags) mention {
+	if tags.None() {
+		return noMention
+	}
+	switch user, _ := ownerOf(p.inbox); {
+	case tags.Has(tidemark.MentionTag(tidemark.Principal(user))):
+		return mentionByName
+	case tags.Has(tidemark.MentionAll):
+		return mentionOfAll
+	}
+	return noMention
 }
 
 // mayMention reports whether a message can be among a user's unread mentions. Only a dialog counts those.
@@ -22,14 +55,13 @@ func mayMention(in *tidemark.Progress, seq tidemark.SeqID) bool {
 	return !in.Listed || in.Mentions.Unread > 0 && seq >= in.Mentions.Next
 }
 
-// isMention reports whether the message of the last missed entry mentions the user.
-func (d *duePlace) isMention(m *client.Message) bool {
-	return d.mentions(tidemark.TagsOf(m.Attributes)) &&
-		mayMention(d.of.progress(d.timeline), d.missed[len(d.missed)-1].seq)
+// mentionOf returns how a missed message mentions the user now. The feed may not have shown an edit yet.
+func (d *duePlace) mentionOf(seq tidemark.SeqID, m *client.Message) mention {
+	if !mayMention(d.of.progress(d.timeline), seq) {
+		return noMention
+	}
+	return d.mentionIn(tidemark.TagsOf(m.Attributes))
 }
-
-// isSilenced reports whether a mute forbids an event.
-func isSilenced(e Event) bool { return e.Type == TypeUndelivered && e.Muted && !e.Mention }
 
 // markEdited notes the new tags of a message. The state of a user names only its oldest mention.
 func (u *undelivered) markEdited(m ref, tags tidemark.Tags) {
@@ -37,14 +69,17 @@ func (u *undelivered) markEdited(m ref, tags tidemark.Tags) {
 		bySeq := func(e entry, seq tidemark.SeqID) int { return cmp.Compare(e.seq, seq) }
 		for _, p := range w.places {
 			if i, found := slices.BinarySearchFunc(p.entries, m.seq, bySeq); found {
-				p.entries[i].mention = p.mentions(tags)
+				p.entries[i].mention = p.mentionIn(tags)
 			}
 		}
 	}
 	for n := range u.journal.holders[m.timeline] {
 		for i := range n.shown {
-			if n.shown[i].seq == m.seq {
-				n.shown[i].editedAway = !n.mentions(tags)
+			if s := &n.shown[i]; s.seq == m.seq {
+				now := n.mentionIn(tags)
+				s.editedAway = now == noMention
+				s.ofAll = s.ofAll && now != mentionByName
+				s.stale = u.options.wants(TypeCorrected)
 			}
 		}
 	}

@@ -56,13 +56,16 @@ func (u *undelivered) compose(ctx context.Context, b *batch) (events []Event, er
 	if err := u.readMissed(ctx, b); err != nil {
 		return nil, err
 	}
+	if err := u.readStale(ctx, b); err != nil {
+		return nil, err
+	}
 	firsts, err := u.findTrims(ctx, b)
 	if err != nil {
 		return nil, err
 	}
 	events = make([]Event, 0, len(b.users))
 	for _, c := range b.users {
-		if own := u.difference(c, firsts); len(own) > 0 {
+		if own := u.difference(b, c, firsts); len(own) > 0 {
 			events = append(events, own...)
 			c.end = len(events)
 		}
@@ -97,9 +100,13 @@ func (u *undelivered) finish(c *comparison) {
 		u.queue.settle(d.pending, d.due)
 	}
 	for _, n := range c.notices {
+		for i := range n.shown {
+			n.shown[i].stale = false
+		}
+		n.displaced = nil
 		// An empty notice stays while a message that it covers could get its event again.
 		in := c.progress(n.timeline)
-		covers := u.queue.places[n.place] != nil || in.Muted && in.Unread > 0
+		covers := u.queue.places[n.on(line{})] != nil || in.Muted && in.Unread > 0
 		if len(n.shown) == 0 && !covers && c.account.find(n.place) == n {
 			u.journal.remove(c.account, n)
 			u.journal.touch(c.account, n.place)

@@ -89,7 +89,10 @@ func DefaultOptions() Options {
 }
 
 // Selectable returns the types of events that Options.Events may have.
-func Selectable() []string {
+func Selectable() []string { return append(Basic(), TypeCorrected, TypeReacted) }
+
+// Basic returns those of Selectable that need no other type.
+func Basic() []string {
 	return []string{TypeMessage, TypeRevision, TypeDeleted, TypeParticipants, TypeUndelivered, TypePresence}
 }
 
@@ -159,6 +162,9 @@ func (o *Options) checkSelection() error {
 	for _, event := range o.Events {
 		if !slices.Contains(Selectable(), event) {
 			return fmt.Errorf("--events has %q; there are %s", event, known)
+		}
+		if !slices.Contains(Basic(), event) && !o.wants(TypeUndelivered) {
+			return fmt.Errorf("--events has %s, which needs undelivered too", event)
 		}
 	}
 	if o.NotifyUnread && !o.wants(TypeUndelivered) {

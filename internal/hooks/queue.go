@@ -36,13 +36,16 @@ type waiting struct {
 	// before is the position from which the feed has the message.
 	before     tidemark.ChangePosition
 	serverTime time.Time
+	// thread is the root of a reply, and reacted the target of a reaction.
+	thread, reacted tidemark.SeqID
+	reaction        reactionID
 	// gone says that it was recalled or trimmed, or cannot be read.
 	gone bool
 	// places lacks the first ones if they are judged.
 	places []*pending
 }
 
-// pending has the entries of a place that are not judged yet, in order.
+// pending has the entries of all lines of a conversation that are not judged yet, in order.
 type pending struct {
 	place
 	entries []entry
@@ -54,8 +57,8 @@ type pending struct {
 type entry struct {
 	*waiting
 	inboxSeq tidemark.SeqID
-	// mention says that it mentions the owner of the inbox, as far as the feed has shown.
-	mention bool
+	// mention says how it mentions the owner of the inbox, as far as the feed has shown.
+	mention mention
 }
 
 func (p *pending) has(w *waiting) bool { return len(p.entries) > 0 && p.entries[0].seq <= w.seq }
@@ -67,12 +70,16 @@ type queue struct {
 	messages map[ref]*waiting
 	places   map[place]*pending
 	entries  int
+	// reactions has the waiting ones by their target.
+	reactions map[ref][]*waiting
 	// limit bounds the messages.
 	limit int
 }
 
 func newQueue(limit int) *queue {
-	return &queue{limit: limit, messages: map[ref]*waiting{}, places: map[place]*pending{}}
+	return &queue{
+		limit: limit, messages: map[ref]*waiting{}, places: map[place]*pending{}, reactions: map[ref][]*waiting{},
+	}
 }
 
 func (q *queue) isFull() bool {
@@ -80,33 +87,58 @@ func (q *queue) isFull() bool {
 }
 
 // notifies reports whether a user should hear of a message, or of an entry of an inbox. m may be nil.
-func notifies(m *client.Message) bool {
-	return m != nil && m.Revises == nil && !m.Silent && (m.Revision == nil || !m.Revision.Redacted) &&
+func notifies(m *client.Message) bool { return hasContent(m) && !m.Silent }
+
+func hasContent(m *client.Message) bool {
+	return m != nil && m.Revises == nil && (m.Revision == nil || !m.Revision.Redacted) &&
 		(m.Source == nil || !m.Source.Gone) && m.Withheld == nil
 }
 
 // add queues the message of a change, unless it has reached no other user.
 func (q *queue) add(c *client.Change, before tidemark.ChangePosition) {
+	own := tidemark.InboxEntry{Inbox: tidemark.TimelineID(strings.Clone(string(c.Timeline))), SeqID: c.SeqID}
+	q.addFor(c, before, append(c.Inboxes(), own))
+}
+
+// addReaction queues a reaction for the author of its target.
+func (q *queue) addReaction(c *client.Change, before tidemark.ChangePosition, author string) {
+	var inboxes []tidemark.InboxEntry
+	for _, in := range c.Inboxes() {
+		if user, _ := ownerOf(in.Inbox); user == author {
+			inboxes = append(inboxes, in)
+		}
+	}
+	if w := q.addFor(c, before, inboxes); w != nil {
+		w.reacted = reactionOf(c.Message).Target
+		w.reaction = reactionIDOf(c.Message)
+		target := ref{w.timeline, w.reacted}
+		q.reactions[target] = append(q.reactions[target], w)
+	}
+}
+
+// addFor returns nil unless one of the inboxes belongs to a user other than the sender.
+func (q *queue) addFor(c *client.Change, before tidemark.ChangePosition, inboxes []tidemark.InboxEntry) *waiting {
 	timeline := tidemark.TimelineID(strings.Clone(string(c.Timeline)))
 	w := &waiting{ref: ref{timeline, c.SeqID}, before: before, serverTime: c.Message.ServerTime}
+	w.thread = threadOf(c.Message)
 	sender := tidemark.UserOf(c.Message.Sender)
 	tags := tidemark.TagsOf(c.Message.Attributes)
-	for _, in := range append(c.Inboxes(), tidemark.InboxEntry{Inbox: timeline, SeqID: c.SeqID}) {
+	for _, in := range inboxes {
 		if user, _ := ownerOf(in.Inbox); user == sender || !isUser(user) {
 			continue
 		}
-		p := q.places[place{in.Inbox, timeline}]
+		p := q.places[mainLine(in.Inbox, timeline)]
 		if p == nil {
-			p = &pending{place: place{in.Inbox, timeline}}
+			p = &pending{place: mainLine(in.Inbox, timeline)}
 			q.places[p.place] = p
 		}
-		p.entries = append(p.entries, entry{w, in.SeqID, p.mentions(tags)})
+		p.entries = append(p.entries, entry{w, in.SeqID, p.mentionIn(tags)})
 		w.places = append(w.places, p)
 	}
 	lane := largeLane
 	switch n := len(w.places); {
 	case n == 0:
-		return
+		return nil
 	case n <= maxDirectInboxes:
 		lane = directLane
 	case n <= itemsAtOnce:
@@ -115,6 +147,7 @@ func (q *queue) add(c *client.Change, before tidemark.ChangePosition) {
 	q.lanes[lane] = append(q.lanes[lane], w)
 	q.messages[w.ref] = w
 	q.entries += len(w.places)
+	return w
 }
 
 // headStart is how much later than others the messages of a lane are served. Of two that were written together, the
@@ -162,10 +195,22 @@ func (q *queue) prune() {
 			if len(w.places) > 0 {
 				break
 			}
-			delete(q.messages, w.ref)
+			q.remove(w)
 			lane[0] = nil
 			lane = lane[1:]
 		}
 		q.lanes[i] = lane
+	}
+}
+
+func (q *queue) remove(w *waiting) {
+	delete(q.messages, w.ref)
+	if w.reacted == 0 {
+		return
+	}
+	target := ref{w.timeline, w.reacted}
+	q.reactions[target] = slices.DeleteFunc(q.reactions[target], func(other *waiting) bool { return other == w })
+	if len(q.reactions[target]) == 0 {
+		delete(q.reactions, target)
 	}
 }

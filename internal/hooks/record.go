@@ -15,6 +15,8 @@ const (
 	// mentionsType is ledgerType with the mentions after each row. An older version takes such a record for a lost one,
 	// so it is written only if a row has any.
 	mentionsType = "tidemark.hooks.ledger.mentions"
+	// linesType is mentionsType with the line after each row. It too is written only if a row needs it.
+	linesType = "tidemark.hooks.ledger.lines"
 	// doubtType has a JSON list of users who have got an event out of turn.
 	doubtType = "tidemark.hooks.doubt"
 	// noticeType has one notice as JSON. Only older versions write it, and they skip the other types.
@@ -43,7 +45,7 @@ type row struct {
 
 // record is a decoded message of the journal.
 type record struct {
-	// header is nil unless the type is ledgerType or mentionsType.
+	// header is nil unless the type is ledgerType, mentionsType or linesType.
 	header *header
 	rows   []row
 }
@@ -89,13 +91,17 @@ func appendRow(b []byte, a *account, p place) []byte {
 	return b
 }
 
-// mentionsOf returns what mentionsType adds to a row: two totals, and a bit for each shown message.
+// mentionsOf returns what mentionsType adds to a row: two totals, and two bits for each shown message. An older
+// version ignores the upper ones.
 func mentionsOf(key rowKey) [3]uint64 {
 	var bits uint64
 	if n := key.account.find(key.place); n != nil {
 		for i, m := range n.shown {
 			if m.mention {
 				bits |= 1 << i
+			}
+			if m.ofAll {
+				bits |= 1 << (maxShown + i)
 			}
 		}
 	}
@@ -104,20 +110,39 @@ func mentionsOf(key rowKey) [3]uint64 {
 
 // typeFor returns the type of a record that can hold the rows.
 func typeFor(rows map[rowKey]struct{}) string {
+	kind := ledgerType
 	for key := range rows {
+		if key.place.line != (line{}) {
+			return linesType
+		}
 		if mentionsOf(key) != [3]uint64{} {
-			return mentionsType
+			kind = mentionsType
 		}
 	}
-	return ledgerType
+	return kind
 }
 
-// appendRowAs is appendRow for a record of either type.
+// appendRowAs is appendRow for a record of any of these types.
 func appendRowAs(kind string, b []byte, key rowKey) []byte {
 	b = appendRow(b, key.account, key.place)
-	if kind == mentionsType {
+	if kind != ledgerType {
 		for _, number := range mentionsOf(key) {
 			b = binary.AppendUvarint(b, number)
+		}
+	}
+	if kind == linesType {
+		b = appendLine(b, key)
+	}
+	return b
+}
+
+// appendLine adds the two SeqIDs of a line, and for reactions the id of each that is shown.
+func appendLine(b []byte, key rowKey) []byte {
+	b = binary.AppendUvarint(b, uint64(key.place.thread))
+	b = binary.AppendUvarint(b, uint64(key.place.reacted))
+	if n := key.account.find(key.place); n != nil && n.reacted != 0 {
+		for _, m := range n.shown {
+			b = binary.AppendUvarint(b, uint64(m.reaction))
 		}
 	}
 	return b
@@ -126,15 +151,18 @@ func appendRowAs(kind string, b []byte, key rowKey) []byte {
 // decodeRecord reports false for a message that was redacted, or is no record.
 func decodeRecord(m *client.Message) (r record, ok bool) {
 	switch m.Type {
-	case ledgerType, mentionsType:
+	case ledgerType, mentionsType, linesType:
 		d := decoder{rest: m.Payload}
 		r.header = &header{
 			base: d.seq(), partial: d.number() > 0, sweep: d.number() > 0, scope: d.text(), newest: int64(d.number()),
 		}
 		for len(d.rest) > 0 && !d.bad {
 			r.rows = append(r.rows, d.row())
-			if m.Type == mentionsType {
+			if m.Type != ledgerType {
 				d.mentions(&r.rows[len(r.rows)-1])
+			}
+			if m.Type == linesType {
+				d.line(&r.rows[len(r.rows)-1].notice)
 			}
 		}
 		ok = !d.bad
@@ -179,7 +207,7 @@ func decodeNotice(payload []byte) (row, bool) {
 	err := json.Unmarshal(payload, &stored)
 	user, _ := ownerOf(stored.Inbox)
 	r := doubtedRow(user)
-	r.notice.place = place{stored.Inbox, stored.Timeline}
+	r.notice.place = mainLine(stored.Inbox, stored.Timeline)
 	for _, m := range stored.Shown {
 		r.notice.show(shown{seq: m.Seq, inboxSeq: m.InboxSeq})
 	}
@@ -241,5 +269,13 @@ func (d *decoder) mentions(r *row) {
 	bits := d.number()
 	for i := range r.notice.shown {
 		r.notice.shown[i].mention = bits>>i&1 == 1
+		r.notice.shown[i].ofAll = bits>>(maxShown+i)&1 == 1
+	}
+}
+
+func (d *decoder) line(n *notice) {
+	n.line = line{d.seq(), d.seq()}
+	for i := 0; n.reacted != 0 && i < len(n.shown); i++ {
+		n.shown[i].reaction = reactionID(d.number())
 	}
 }

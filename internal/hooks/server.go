@@ -30,6 +30,8 @@ type Server struct {
 	logger   *slog.Logger
 	lines    ratelog.Lines[string]
 	cluster  *client.Client
+	unread   unreadCalls
+	expiry   expiryGuard
 	endpoint *endpoint
 	metrics  *metrics
 	// lastLedger is that of this server's last term, in lastHistory. It outlasts a restore of an older backup.
@@ -53,10 +55,14 @@ func New(o Options) (s *Server, err error) {
 	own := []client.Option{
 		client.WithLogger(o.Logger), client.WithObserver(s.observe), client.WithWithheld(),
 		client.WithDialOptions(grpc.WithStaticStreamWindowSize(readAhead)),
+		client.WithDialOptions(grpc.WithChainUnaryInterceptor(s.unread.observe)),
 	}
 	if s.cluster, err = o.Credentials.Client(o.Endpoints, append(own, o.ClientOptions...)...); err != nil {
 		return nil, err
 	}
+	s.unread.cluster = s.cluster
+	s.unread.prefix = o.Prefix
+	s.expiry.cluster = s.cluster
 	s.metrics = newMetrics(s)
 	s.endpoint = newEndpoint(s.options, s.metrics)
 	return s, nil

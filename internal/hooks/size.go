@@ -48,7 +48,11 @@ func (r *requestSize) settle(n int, took time.Duration, o *Options) {
 // post makes one request with the first events, and returns how many it had. Without an error they are settled: taken
 // by the endpoint, or refused and kept. It returns 0 if the endpoint refused several; the next request is then smaller.
 func (t *term) post(ctx context.Context, size *requestSize, events []Event) (n int, err error) {
-	body, n, err := encode(t.options.Name, events[:min(len(events), size.limit)])
+	events = events[:min(len(events), size.limit)]
+	if err := t.expiry.strip(ctx, events); err != nil {
+		return 0, err
+	}
+	body, n, err := encode(t.options.Name, events)
 	if err != nil {
 		return 0, err
 	}

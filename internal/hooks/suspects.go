@@ -35,11 +35,17 @@ func (o *origin) lower(to origin) {
 	}
 }
 
+// recall is a message that was redacted.
+type recall struct {
+	seq, thread tidemark.SeqID
+	expired     bool
+}
+
 // hint is a timeline in which something has changed. The zero hint stands for all of them.
 type hint struct {
 	timeline tidemark.TimelineID
 	// recalled is the newest message that was recalled, which the state does not show.
-	recalled tidemark.SeqID
+	recalled recall
 	// trimmed is the newest message that was trimmed.
 	trimmed tidemark.SeqID
 	// left says that the user was removed. The state is the same for one who never took part.
@@ -48,7 +54,9 @@ type hint struct {
 
 // merge adds another hint of the same timeline.
 func (h *hint) merge(other hint) {
-	h.recalled = max(h.recalled, other.recalled)
+	if other.recalled.seq > h.recalled.seq {
+		h.recalled = other.recalled
+	}
 	h.trimmed = max(h.trimmed, other.trimmed)
 	h.left = h.left || other.left
 }

@@ -245,6 +245,7 @@ hooks: {}
 #    # One server works, and the others stand by.
 #    replicas: 2
 #    # More flags of `tidemark hooks serve`. A url with http:// needs {insecure: true}.
+#    # For notifications with edits and reactions, add {events: "undelivered,corrected,reacted"}.
 #    flags: {prefix: conv/}
 #    # Also resources, terminationGracePeriodSeconds, nodeSelector, tolerations, priorityClassName, podAnnotations and
 #    # the three extras, as for gateway.

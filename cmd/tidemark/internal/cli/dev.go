@@ -31,6 +31,7 @@ type devFlags struct {
 	nodes, gateways, basePort int
 	dataDir                   string
 	hooks, beforeAppend       string
+	hooksEvents               []string
 	hooksNotifyUnread         bool
 	secure, chat, search      bool
 	archive                   bool
@@ -113,7 +114,8 @@ func devCommand(a *app) *cobra.Command {
 	flags.BoolVar(&f.chat, "chat", false, "serve a chat for the browser")
 	flags.BoolVar(&f.search, "search", false, "run a search server")
 	flags.BoolVar(&f.archive, "archive", false, "give the nodes an archive in --data-dir")
-	flags.StringVar(&f.hooks, "hooks", "", "run a hook server that posts all events to this `address`")
+	flags.StringVar(&f.hooks, "hooks", "", "run a hook server that posts events to this `address`")
+	flags.StringSliceVar(&f.hooksEvents, "hooks-events", nil, "further `types` for --hooks: corrected, reacted")
 	flags.BoolVar(&f.hooksNotifyUnread, "hooks-notify-unread", false,
 		"have --hooks notify of messages that are not read in time, even if a device has stored them")
 	flags.StringVar(&f.beforeAppend, "before-append", "", "have the gateways ask this `address` before a device writes")

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"tidemark/cmd/tidemark/internal/exit"
@@ -37,6 +38,14 @@ func checkHooks(a *app, f devFlags) error {
 	if f.hooksNotifyUnread && f.hooks == "" {
 		return exit.Usagef("--hooks-notify-unread needs --hooks")
 	}
+	for _, event := range f.hooksEvents {
+		if f.hooks == "" {
+			return exit.Usagef("--hooks-events needs --hooks")
+		}
+		if !slices.Contains(hooks.Selectable(), event) {
+			return exit.Usagef("--hooks-events has %q; there are %s", event, strings.Join(hooks.Selectable(), ", "))
+		}
+	}
 	if f.gateways == 0 && a.onCommandLine("before-append") {
 		return exit.Usagef("--before-append needs --gateways or --chat: only a gateway asks before an append")
 	}
@@ -51,7 +60,7 @@ func (f devFlags) makeHooksSecret() error {
 	return os.WriteFile(f.hooksSecretFile(), []byte(signature.NewSecret()+"\n"), 0o600)
 }
 
-// startHooks starts a hook server with all events, and waits until it can miss none. It returns nil without --hooks.
+// startHooks starts a hook server, and waits until it can miss no event. It returns nil without --hooks.
 func startHooks(
 	ctx context.Context, a *app, binary string, cluster *localcluster.Cluster, f devFlags,
 ) (*child.Process, error) {
@@ -60,7 +69,7 @@ func startHooks(
 	}
 	// A backend in a container is not on loopback, and one that restarts often should not wait for a long backoff.
 	cmd := exec.Command(binary, "hooks", "serve", "--name", "dev", "--url", f.hooks, "--insecure",
-		"--secret-file", f.hooksSecretFile(), "--events", strings.Join(hooks.Selectable(), ","),
+		"--secret-file", f.hooksSecretFile(), "--events", strings.Join(append(hooks.Basic(), f.hooksEvents...), ","),
 		"--undelivered-after", "3s", "--max-backoff", "2s", "--hooks-admin-listen", f.hooksAdmin(),
 		fmt.Sprint("--notify-unread=", f.hooksNotifyUnread), "--endpoints", strings.Join(cluster.Endpoints(), ","),
 		"--log-level", a.global.logLevel, "--log-format", a.global.logFormat)

@@ -53,6 +53,8 @@ func TestHooksRefuseWrongSettings(t *testing.T) {
 		serve + " --url http://192.0.2.1/hooks":                    "confirm with --insecure",
 		serve + " --url-ca ca.crt":                                 "--url-ca needs a --url with https",
 		serve + " --events message,typing":                         `--events has "typing"`,
+		serve + " --events message,reacted":                        "reacted, which needs undelivered",
+		"dev --data-dir=unused --hooks-events corrected":           "needs --hooks",
 		serve + " --notify-unread":                                 "needs undelivered in --events",
 		"dev --data-dir=unused --hooks-notify-unread":              "needs --hooks",
 		serve + " --events=":                                       "--events must have",

@@ -1,0 +1,48 @@
+package hooks
+
+import (
+	"context"
+	"slices"
+
+	"tidemark"
+)
+
+// readStale reads the shown messages that were edited. Only an inbox shows whether an edit has reached its user.
+func (u *undelivered) readStale(ctx context.Context, b *batch) (err error) {
+	var refs []ref
+	for _, c := range b.users {
+		for _, n := range c.notices {
+			for _, m := range n.shown {
+				if m.stale && c.verdicts[ref{n.timeline, m.seq}] == tidemark.AttentionDue {
+					refs = append(refs, ref{n.inbox, m.inboxSeq})
+				}
+			}
+		}
+	}
+	b.edited, err = u.readMessages(ctx, refs)
+	return err
+}
+
+// corrections returns an event for each edited message of a notice that outlasts the withdrawals.
+func (u *undelivered) corrections(b *batch, c *comparison, n *notice, withdrawals []Event) (events []Event) {
+	if len(b.edited) == 0 {
+		return nil
+	}
+	left := slices.Clone(n.shown)
+	for i := range withdrawals {
+		left = slices.DeleteFunc(left, withdrawals[i].withdraws)
+	}
+	for i, m := range left {
+		now := b.edited[ref{n.inbox, m.inboxSeq}]
+		if !notifies(now) || now.Revision == nil || hasExpired(now.ExpiresAt, b.now) {
+			continue
+		}
+		e := n.event(TypeCorrected, m.seq, c.progress(n.timeline))
+		e.InboxSeqID = m.inboxSeq
+		e.Newest = i == len(left)-1
+		e.setMessage(now, u.options.WithoutContent)
+		e.setMention(n.mentionIn(tidemark.TagsOf(now.Attributes)))
+		events = append(events, e)
+	}
+	return events
+}
