@@ -31,8 +31,10 @@ type MessageSummary struct {
 	Following bool
 }
 
-// Empty reports whether the message has neither reactions nor replies.
-func (s *MessageSummary) Empty() bool { return len(s.Reactions) == 0 && s.Replies.Count == 0 }
+// Empty reports whether the message has neither reactions nor replies, and is not followed.
+func (s *MessageSummary) Empty() bool {
+	return !s.Following && len(s.Reactions) == 0 && s.Replies.Count == 0
+}
 
 // Mentions counts those of a user's unread messages that mention the user.
 type Mentions struct {

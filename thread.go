@@ -6,6 +6,8 @@ const (
 	MaxThreadPage = 100
 	// MaxDialogThreads bounds DialogThreads.Latest.
 	MaxDialogThreads = 8
+	// MaxThreadFollowers bounds the followers of one thread. A reply writes to each, as it does to each recipient.
+	MaxThreadFollowers = 10_000
 )
 
 // Thread is a collapsed thread that a user follows, and that has unread replies.

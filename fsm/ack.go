@@ -34,12 +34,12 @@ func (t *transition) ack(a *Ack) (result AckResult, err error) {
 		valid, result.Heads = append(valid, item), append(result.Heads, head)
 	}
 	t.delivered += len(valid)
-	result.Cursors = make([]tidemark.Cursor, len(valid))
+	result.Cursors = make([]tidemark.Cursor, 0, len(valid))
 	for i, item := range valid {
-		if item.Read != nil || item.Floor != nil {
+		if item.Read != nil || item.Floor != nil || item.MainRead != 0 {
 			t.batch.Dialogs().Named(item.Timeline, a.Reader)
 		}
-		if result.Cursors[i], err = t.move(a, item, &result.Heads[i]); err != nil {
+		if err := result.add(t.move(a, item, &result.Heads[i])); err != nil {
 			return AckResult{}, err
 		}
 	}
@@ -83,43 +83,73 @@ func checkMarks(item *AckItem, at itemIndex, last tidemark.SeqID) error {
 	if item.Read != nil && *item.Read > last {
 		return tidemark.Invalid(at.field("read_seq_id"), "is %d, beyond the last sequence id %d", *item.Read, last)
 	}
+	if item.MainRead > last {
+		return tidemark.Invalid(at.field("main_read_seq_id"),
+			"is %d, beyond the last sequence id %d", item.MainRead, last)
+	}
 	if item.Floor != nil && *item.Floor > last+1 {
 		return tidemark.Invalid(at.field("floor_seq_id"), "is %d, beyond the next sequence id %d", *item.Floor, last+1)
 	}
 	return nil
 }
 
+// movedCursor is a cursor after an item.
+type movedCursor struct {
+	tidemark.Cursor
+	// private says that others must not see its floor, and marked that its delivered mark or read mark has moved.
+	private, marked bool
+}
+
+// add adds the outcome of move, and returns its error.
+func (r *AckResult) add(c movedCursor, err error) error {
+	if c.private {
+		if r.Private == nil {
+			r.Private = make(map[int]bool)
+		}
+		r.Private[len(r.Cursors)] = c.marked
+	}
+	r.Cursors = append(r.Cursors, c.Cursor)
+	return err
+}
+
 // move moves one cursor and returns it. If no mark moves, it writes only the time, and only once
 // per tidemark.CursorLifeInterval, to show that the reader is still active.
-func (t *transition) move(a *Ack, item *AckItem, head *tidemark.Head) (tidemark.Cursor, error) {
-	cursor, found, err := t.batch.Cursor(head.Number, a.Reader)
-	if err != nil {
-		return cursor, err
+func (t *transition) move(a *Ack, item *AckItem, head *tidemark.Head) (c movedCursor, err error) {
+	var found bool
+	if c.Cursor, found, err = t.batch.Cursor(head.Number, a.Reader); err != nil {
+		return c, err
 	}
 	if !found {
-		cursor = tidemark.Cursor{UpdatedTime: tidemark.NoTime}
+		c.Cursor = tidemark.Cursor{UpdatedTime: tidemark.NoTime}
 	}
-	cursor.Timeline, cursor.Reader = head.Timeline, a.Reader
-	delivered, read, floor := forward(&cursor, item)
+	c.Timeline, c.Reader = head.Timeline, a.Reader
+	delivered, read, floor := forward(&c.Cursor, item)
 	if a.Rewind {
-		delivered, read, floor = rewind(&cursor, item)
+		delivered, read, floor = rewind(&c.Cursor, item)
 	}
 	delivered, read = plantedCursorRegress(item, delivered, read)
-	alive := found && t.batch.Level() >= LevelIdleCursors && t.time-cursor.UpdatedTime >= rule9CursorLife
-	if delivered == cursor.Delivered && read == cursor.Read && floor == cursor.Floor && !alive {
-		return cursor, nil
+	repliesBefore, replies, err := threading{t}.repliesRead(a, item, head, read)
+	if err == nil && floor|c.Floor != 0 {
+		c.private, err = clearing{t}.isPrivate(head)
+	}
+	c.marked = delivered != c.Delivered || read != c.Read
+	alive := found && t.batch.Level() >= LevelIdleCursors && t.time-c.UpdatedTime >= rule9CursorLife
+	if err != nil || !c.marked && floor == c.Floor && replies == repliesBefore && !alive {
+		return c, err
 	}
 	if !found && item.BoundCursors {
 		if err := t.makeRoomFor(a.Reader, head); err != nil {
-			return cursor, err
+			return c, err
 		}
 	}
-	cursor.Delivered, cursor.Read, cursor.Floor = delivered, read, floor
-	// A leader whose clock is behind never takes the time of a cursor back. NoTime is the lowest
-	// Time, so this also works for a new cursor.
-	cursor.UpdatedTime = max(cursor.UpdatedTime, t.time)
-	t.batch.PutCursor(head.Number, cursor)
-	return cursor, nil
+	c.Delivered, c.Read, c.Floor = delivered, read, floor
+	if secret := c.private && !c.marked && item.Floor != nil; !secret || !found {
+		// A leader whose clock is behind never takes the time of a cursor back. NoTime is the lowest
+		// Time, so this also works for a new cursor.
+		c.UpdatedTime = max(c.UpdatedTime, t.time)
+	}
+	t.batch.Dialogs().PutMarks(head.Number, c.Cursor, replies)
+	return c, nil
 }
 
 // forward raises each mark to the item's.
@@ -130,8 +160,9 @@ func forward(c *tidemark.Cursor, item *AckItem) (delivered, read, floor tidemark
 	}
 	if item.Read != nil {
 		read = max(read, *item.Read)
-		delivered = max(delivered, read)
 	}
+	read = max(read, item.MainRead)
+	delivered = max(delivered, read)
 	if item.Floor != nil {
 		floor = max(floor, *item.Floor)
 	}

@@ -161,12 +161,15 @@ func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *ver
 	if err == nil {
 		err = t.batch.Dialogs().TakeSetting(head, &message)
 	}
+	if err == nil {
+		err = threading{t}.appended(&message)
+	}
 	if err != nil || fanOut.None() && !a.AdvanceSender {
 		return result, err
 	}
 	result.Inboxes, result.RecipientsVersion, err = t.deliver(&fanOut, &message, head.Number)
 	if err == nil && a.AdvanceSender {
-		err = t.advance(head, &message, a.BoundCursors)
+		err = t.advance(head, &message, a)
 	}
 	return result, err
 }

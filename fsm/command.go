@@ -345,4 +345,7 @@ type AckResult struct {
 	// Err is nil, or wraps tidemark.ErrInvalid, ErrTimelineNotFound or ErrPermissionDenied; then no cursor moved, and
 	// Cursors and Heads are nil.
 	Err error
+	// Private has the indexes of the cursors whose floors other participants must not see. The value says that a mark
+	// has moved which they may see.
+	Private map[int]bool
 }

@@ -97,6 +97,8 @@ type dialogPlan struct {
 	item       *DialogItem
 	head       tidemark.Head
 	attributes tidemark.Attributes
+	// former is zero unless the item is a deletion by a former participant.
+	former pebblestore.Cleared
 }
 
 // updateDialogs applies one UpdateDialogs.
@@ -121,7 +123,9 @@ func (t *transition) updateDialogs(c *UpdateDialogs) (result AckResult, err erro
 		}
 	}
 	for i := 0; i < len(plans) && err == nil; i++ {
-		if err = t.moveDialog(c.User, &plans[i], &result); err == nil {
+		if plans[i].former.End != 0 {
+			err = clearing{t}.clear(c.User, &plans[i])
+		} else if err = t.moveDialog(c.User, &plans[i], &result); err == nil {
 			err = t.setDialog(c.User, &plans[i])
 		}
 	}
@@ -149,8 +153,11 @@ func (t *transition) checkDialogs(c *UpdateDialogs) error {
 
 // planDialog returns a businessError if the item fails.
 func (t *transition) planDialog(user tidemark.Principal, item *DialogItem) (p dialogPlan, err error) {
-	p.item = item
+	if p, err = (clearing{t}).plan(user, item); err != nil || p.former.End != 0 {
+		return p, err
+	}
 	marks := AckItem{Timeline: item.Timeline, Read: &item.Read, Floor: &item.Floor, Participant: item.Participant}
+	marks.MainRead = item.MainRead
 	if p.head, err = t.acknowledgeable(tidemark.ReaderID(user), &marks, whole); err != nil {
 		return p, err
 	}
@@ -164,6 +171,8 @@ func (t *transition) planDialog(user tidemark.Principal, item *DialogItem) (p di
 		err = tidemark.Invalid("user", "has no dialog there: add it as a participant first")
 	case item.HideBefore > next:
 		err = tidemark.Invalid("hide_before_seq_id", "is %d, beyond the next sequence id %d", item.HideBefore, next)
+	case item.Notify > tidemark.NotifyNothing:
+		err = tidemark.Invalid("notification_level", "has the unknown level %d", item.Notify)
 	case size > rule16DialogAttributesBytes:
 		err = tidemark.Invalid("set_attributes", "would make %d bytes of attributes; limit is %d bytes",
 			size, rule16DialogAttributesBytes)
@@ -173,24 +182,23 @@ func (t *transition) planDialog(user tidemark.Principal, item *DialogItem) (p di
 	if err != nil {
 		return p, businessError{err}
 	}
-	return p, nil
+	return p, threading{t}.judge(user, item, &p.head)
 }
 
 // moveDialog moves the marks as the Acks of a released device would, and adds their cursors to the result.
 func (t *transition) moveDialog(user tidemark.Principal, p *dialogPlan, result *AckResult) error {
-	move := func(reader tidemark.Principal, read, floor tidemark.SeqID) error {
-		if read == 0 && floor == 0 {
+	move := func(reader tidemark.Principal, read, mainRead, floor tidemark.SeqID) error {
+		if read|mainRead|floor == 0 {
 			return nil
 		}
-		cursor, err := t.move(&Ack{Reader: tidemark.ReaderID(reader)}, &AckItem{Read: &read, Floor: &floor}, &p.head)
-		result.Cursors = append(result.Cursors, cursor)
 		result.Heads = append(result.Heads, p.head)
+		item := AckItem{Read: &read, MainRead: mainRead, Floor: &floor}
+		return result.add(t.move(&Ack{Reader: tidemark.ReaderID(reader)}, &item, &p.head))
+	}
+	if err := move(user, p.item.Read, p.item.MainRead, max(p.item.Floor, p.item.HideBefore)); err != nil {
 		return err
 	}
-	if err := move(user, p.item.Read, max(p.item.Floor, p.item.HideBefore)); err != nil {
-		return err
-	}
-	return move(user+rule15HiddenDevice, 0, p.item.HideBefore)
+	return move(user+rule15HiddenDevice, 0, 0, p.item.HideBefore)
 }
 
 func (t *transition) setDialog(user tidemark.Principal, p *dialogPlan) error {
@@ -202,6 +210,9 @@ func (t *transition) setDialog(user tidemark.Principal, p *dialogPlan) error {
 			return err
 		}
 	}
+	if err := (threading{t}).choose(user, item, &p.head); err != nil {
+		return err
+	}
 	err := t.batch.Dialogs().EditSettings(p.head.Number, user, func(s *pebblestore.DialogSettings) {
 		s.Attributes = p.attributes
 		if item.Pinned != nil {
@@ -211,13 +222,16 @@ func (t *transition) setDialog(user tidemark.Principal, p *dialogPlan) error {
 			s.MarkedUnread = *item.MarkedUnread
 		}
 	})
-	if err != nil || item.Muted == nil {
+	if err != nil || item.Level() == 0 {
 		return err
 	}
 	mute := pebblestore.Mute{User: user, Timeline: item.Timeline}
-	if *item.Muted && (item.MutedUntil == 0 || item.MutedUntil > t.time) {
+	if item.Level() > tidemark.NotifyEverything && (item.MutedUntil == 0 || item.MutedUntil > t.time) {
 		mute.Muted = true
 		mute.Until = item.MutedUntil
+		if item.Level() > tidemark.NotifyMentions {
+			mute.Level = item.Level()
+		}
 	}
 	return t.setMute(&mute)
 }

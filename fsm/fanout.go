@@ -122,9 +122,17 @@ func (t *transition) targets(
 }
 
 // advance moves the sender's own cursor to its message.
-func (t *transition) advance(head *tidemark.Head, message *tidemark.Message, boundCursors bool) error {
-	move := Ack{Reader: tidemark.ReaderID(message.Sender)}
-	_, err := t.move(&move, &AckItem{Read: &message.SeqID, BoundCursors: boundCursors}, head)
+func (t *transition) advance(head *tidemark.Head, message *tidemark.Message, a *Append) error {
+	if a.OwnLine && message.Thread != 0 {
+		if done, err := (threading{t}).advance(head, message); done || err != nil {
+			return err
+		}
+	}
+	item := AckItem{MainRead: message.SeqID, BoundCursors: a.BoundCursors}
+	if !a.OwnLine {
+		item.Read = &message.SeqID
+	}
+	_, err := t.move(&Ack{Reader: tidemark.ReaderID(message.Sender)}, &item, head)
 	return err
 }
 

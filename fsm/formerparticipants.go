@@ -86,12 +86,11 @@ func (t *transition) formerUsers(head *tidemark.Head) (users []tidemark.Particip
 
 // tellRemoval tells a user of its removal, and keeps what later redactions need to reach it. The event says which
 // redactions the inbox lacks, so that the user's devices can drop the messages instead.
-func (t *transition) tellRemoval(head *tidemark.Head, edit *participantEdit) error {
+func (t *transition) tellRemoval(head *tidemark.Head, edit *participantEdit, more []tidemark.Attribute) error {
 	lifetime, err := t.batch.Lifetime(head.Number)
 	if err != nil {
 		return err
 	}
-	var more []tidemark.Attribute
 	if lifetime != 0 && t.batch.Level() >= LevelTerms {
 		more = append(more, lifetimeNews(lifetime))
 	}

@@ -36,7 +36,9 @@ func (t importing) importHistory(c *Import) (ImportResult, error) {
 	case err != nil:
 	case len(chain.added) > 0:
 		t.delivered += len(chain.added)
-		err = t.writeImport(c, &chain, chain.added[0].ServerTime)
+		if err = t.writeImport(c, &chain, chain.added[0].ServerTime); err == nil {
+			err = threading(t).imported(c)
+		}
 	case len(c.Items) == 0 && t.batch.Level() >= LevelRevisedImports:
 		err = t.importEmptied(c, &chain)
 	}

@@ -341,10 +341,7 @@ func (t *transition) editParticipant(head *tidemark.Head, edit *participantEdit)
 	event, err := tidemark.EventChanged, error(nil)
 	switch {
 	case edit.after.Role == 0:
-		if err := t.deleteCursorsOf(head, edit.after.User); err != nil {
-			return err
-		}
-		return t.tellRemoval(head, edit)
+		return clearing{t}.remove(head, edit)
 	case edit.before.Role == 0:
 		event, err = tidemark.EventJoined, t.setFloor(head, edit)
 	case edit.after.First != edit.before.First:
@@ -388,8 +385,7 @@ func (t *transition) setFloor(head *tidemark.Head, edit *participantEdit) error 
 		}
 	}
 	cursor.UpdatedTime = max(cursor.UpdatedTime, t.time)
-	t.batch.PutCursor(head.Number, cursor)
-	return nil
+	return clearing{t}.restore(head, edit, cursor)
 }
 
 func (t *transition) deleteCursorsOf(head *tidemark.Head, user tidemark.Principal) error {

@@ -164,6 +164,7 @@ func (t *transition) execRevise(
 	if err := t.batch.Dialogs().DropSetting(head, target); err != nil {
 		return ReviseResult{}, err
 	}
+	tagsBefore, _ := target.Tags()
 	head.Bytes -= uint64(target.Size())
 	target.Type, target.Attributes, target.Payload = c.Draft.Type, c.Draft.Attributes, c.Draft.Payload
 	target.Revision = revision
@@ -196,6 +197,9 @@ func (t *transition) execRevise(
 	inboxes, err := t.deliverRevision(head, target, entry)
 	if err == nil {
 		err = t.batch.Dialogs().TakeSetting(head, target)
+	}
+	if err == nil {
+		err = threading{t}.revised(head, target, tagsBefore)
 	}
 	if err == nil && c.Redact {
 		err = t.batch.PutRedacted(head.Number, target.SeqID, pebblestore.CountedUser(target))

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"tidemark"
+	"tidemark/pebblestore"
 )
 
 // Apply parses tags with the root package, so these limits must stay exactly as they are until a new feature level.
@@ -73,7 +74,10 @@ func (t *tagging) judgeAppend() (refusal, err error) {
 	case tags.IsReaction():
 		return t.judgeReaction(tags.Reaction)
 	}
-	return t.judgeMessage(tags, tidemark.Tags{}, t.head.Last+1)
+	if refusal, err = t.judgeMessage(tags, tidemark.Tags{}, t.head.Last+1); refusal != nil || err != nil {
+		return refusal, err
+	}
+	return nil, threading{t.transition}.with(t.draft.Timeline, tags.Thread, (*pebblestore.ThreadBatch).Prepare)
 }
 
 func (t *tagging) judgeEdit(target *tidemark.Message) (refusal, err error) {

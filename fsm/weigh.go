@@ -62,7 +62,7 @@ func (s scale) weigh(c *command) (raftlog.Load, error) {
 	case kindUpdateDialogs:
 		return dialogsLoad(c.updateDialogs), nil
 	case kindImport:
-		return raftlog.Load{Weight: 1 + len(c.imp.Items), Timeline: c.imp.Timeline}, nil
+		return s.imported(&c.imp)
 	case kindTidy:
 		entries := min(c.tidy.Last-c.tidy.First, rule9TidyEntries)
 		return raftlog.Load{Weight: 2 + int(entries), Timeline: c.tidy.Timeline}, nil
@@ -98,6 +98,7 @@ func dialogsLoad(c *UpdateDialogs) raftlog.Load {
 	load := raftlog.Load{Weight: 1, Timeline: tidemark.TimelineID(c.User)}
 	for i := range c.Items {
 		load.Weight += dialogWrites * (2 + len(c.Items[i].ReadTags)) // the dialog, its mute, and marks
+		load.Weight += followerWrites * (len(c.Items[i].FollowThreads) + len(c.Items[i].LeaveThreads))
 	}
 	return load
 }
@@ -106,6 +107,9 @@ func dialogsLoad(c *UpdateDialogs) raftlog.Load {
 func (s scale) append(a *Append) (load raftlog.Load, err error) {
 	store, id := s.machine.store, a.Draft.Timeline
 	load = raftlog.Load{Weight: 1 + len(a.FanOut.Inboxes), Timeline: id, Reach: 1}
+	if err := s.addThread(&load, &a.Draft, 0); err != nil {
+		return load, err
+	}
 	toSet := a.FanOut.Recipients
 	if !toSet {
 		toSet, err = store.AlwaysFansOut(id)
@@ -119,13 +123,18 @@ func (s scale) append(a *Append) (load raftlog.Load, err error) {
 }
 
 func (s scale) batch(b *AppendBatch) (load raftlog.Load, err error) {
-	load = raftlog.Load{Weight: 1, Reach: len(b.Items)}
+	load = raftlog.Load{Weight: 1}
 	for i := range b.Items {
 		item, err := s.append(&b.Items[i])
 		if err != nil {
 			return load, err
 		}
 		load.Weight += item.Weight
+		if item.Joins > 0 { // a reply also reaches those whom the earlier items have made followers
+			load.Weight += followerWrites * min(load.Joins, tidemark.MaxThreadFollowers)
+		}
+		load.Joins += item.Joins
+		load.Reach += item.Reach
 		if i == 0 {
 			load.Timeline = item.Timeline
 		} else if item.Timeline != load.Timeline {
@@ -145,6 +154,9 @@ func (s scale) revise(c *Revise) (raftlog.Load, error) {
 	}
 	if c.SeqID > e.Last { // the message may be on its way
 		load.Undoes = 2
+	}
+	if err == nil {
+		err = s.addThread(&load, &c.Draft, c.SeqID)
 	}
 	return load, err
 }
@@ -207,7 +219,8 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 	change := &c.Change
 	e, err := s.machine.store.Extent(c.Timeline, 0, 0, 0)
 	load := raftlog.Load{Timeline: c.Timeline, Joins: len(change.Add), Reach: 4}
-	if change.FanOut != nil || change.AlwaysFanOut != nil { // later appends may reach all who are there
+	if change.FanOut != nil || change.AlwaysFanOut != nil || change.Messenger {
+		// Later appends may reach all who are there.
 		load.Joins += e.Recipients + min(e.Participants, rule3Recipients)
 		load.Reach += 2
 	}
@@ -216,7 +229,8 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 	if e.Participants-len(change.Remove) <= pebblestore.MaxJournaledParticipants {
 		load.Weight += e.Participants + len(change.Add) // their dialogs may begin or cease to be polled
 	}
-	if c.Message != nil {
+	if c.Message != nil && err == nil {
+		err = s.addThread(&load, &c.Message.Draft, 0)
 		load.Weight += 1 + e.Recipients + len(c.Message.FanOut.Inboxes)
 	}
 	return load, err

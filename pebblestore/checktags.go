@@ -50,6 +50,8 @@ func (c *tagCheck) record(key, value []byte) error {
 	switch {
 	case err != nil:
 		return err
+	case s.kind == seriesBlocks && s.name == allReplies:
+		return c.block(key, tagSeries{number: s.number}, list.add(string(noReply.append(nil)), -1))
 	case s.kind == seriesBlocks:
 		return c.block(key, tagSeries{s.number, seriesTag, s.name}, list)
 	case s.kind == seriesReactions:
@@ -122,7 +124,9 @@ func (c *tagCheck) block(key []byte, s tagSeries, counts numberList) error {
 		if tagBlockOf(seq) != start {
 			return false
 		}
-		counts = counts.add(string(class.counted().append(nil)), -1)
+		if s.kind == seriesTag || class.isAloudReply() {
+			counts = counts.add(string(class.counted().append(nil)), -1)
+		}
 		return true
 	})
 	if err == nil && len(counts) > 0 {

@@ -75,6 +75,7 @@ func decodeCursor(key, record []byte) (cursorRecord, error) {
 	}
 	if version == dialogVersion {
 		c.dialogPart = d.dialogPart()
+		d.bad = d.bad || c.threads.behind > c.Read
 	}
 	d.bad = d.bad || version == cursorVersion && c.Floor == 0 || version == stampedVersion && c.deletions == 0
 	if err := d.finish(key); err != nil {

@@ -36,7 +36,7 @@ func (b *Batch) Cursor(number uint64, reader tidemark.ReaderID) (tidemark.Cursor
 // only rise.
 func (b *Batch) PutCursor(number uint64, c tidemark.Cursor) {
 	if b.Level() >= DialogLevel && isUser(c.Reader) {
-		b.fail(b.Dialogs().setMarks(number, &c))
+		b.fail(b.Dialogs().setMarks(number, &c, nil))
 		return
 	}
 	// The view of what is hidden has only a floor. Any other mark of that reader needs a record.

@@ -84,7 +84,7 @@ func (c *userCache) find(key derivedKey) *derived {
 
 // size is about the memory of the cache, with the room that maps leave.
 func (c *userCache) size() int64 {
-	const userBytes, derivedBytes, shareBytes, placeBytes = 168, 448, 40, 88
+	const userBytes, derivedBytes, shareBytes, placeBytes = 168, 448, 52, 88
 	size := userBytes + c.devices.size()
 	for _, d := range c.derived {
 		size += derivedBytes + len(d.key.prefix) + shareBytes*len(d.tally.shares) + placeBytes*len(d.ranking.sorted)

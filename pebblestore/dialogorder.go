@@ -102,7 +102,7 @@ func (c *userCache) dialogOrder(u *userView, scope *query.DialogScope, withHidde
 		}
 		place.Pinned = s.cursor.Pinned
 		place.Number = number
-		place.Time, err = u.view.lastMessageTime(&s.head)
+		place.Time, err = u.view.lastMessageTime(&s.head, scope.User)
 		return place, true, err
 	})
 }
@@ -152,6 +152,6 @@ func (v *view) placeOfCursor(number uint64, reader tidemark.ReaderID) (place que
 		return place, false, err
 	}
 	place.Number = number
-	place.Time, err = v.lastMessageTime(&h)
+	place.Time, err = v.lastMessageTime(&h, v.viewerIn(id))
 	return place, true, err
 }

@@ -63,15 +63,6 @@ func (u *userView) mute(id tidemark.TimelineID) (muteRecord, error) {
 	return u.view.mute(u.settings, id)
 }
 
-func (u *userView) isHidden(s *standing) (bool, error) {
-	first := firstVisible(&s.head, &s.cursor.Cursor)
-	if s.cursor.HiddenBefore < first {
-		return false, nil
-	}
-	messages, err := u.view.aloudFrom(&s.head, first)
-	return messages == 0, err
-}
-
 // dialog counts what a standing does not say.
 func (u *userView) dialog(s *standing) (d tidemark.Dialog, err error) {
 	h, c := &s.head, &s.cursor
@@ -79,21 +70,23 @@ func (u *userView) dialog(s *standing) (d tidemark.Dialog, err error) {
 	if err != nil {
 		return d, err
 	}
+	n, err := u.view.unreadCounts(h, &c.Cursor)
+	if err != nil {
+		return d, err
+	}
 	d = tidemark.Dialog{
 		Timeline: h.Timeline, Role: s.role, First: h.First, Last: h.Last, Read: c.Read, Floor: c.Floor,
 		Muted: mute.muted, MutedUntil: mute.until, Pinned: c.Pinned, MarkedUnread: c.MarkedUnread,
 		HiddenBefore: c.HiddenBefore, Attributes: c.Attributes, Version: c.version,
+		Unread: n.unread, Mentions: n.mentions, Notify: mute.level(), Direct: n.conversation.Direct,
 	}
-	if d.Unread, err = u.view.unread(h, &c.Cursor); err != nil {
-		return d, err
-	}
-	if d.Mentions, err = u.view.mentions(h, &c.Cursor, d.Unread); err != nil {
+	if d.Threads, err = n.ofDialog(u.view, h.Number); err != nil {
 		return d, err
 	}
 	if d.Hidden, err = u.isHidden(s); err != nil {
 		return d, err
 	}
-	d.ActiveTime, err = u.view.lastMessageTime(h)
+	d.ActiveTime, err = u.view.lastMessageTime(h, tidemark.Principal(u.user))
 	return d, err
 }
 
@@ -114,7 +107,7 @@ func (p *dialogPager) fits(bytes int) bool {
 
 // add adds a dialog, or sets More.
 func (p *dialogPager) add(s *standing) error {
-	const settingsBytes, attributeBytes = 68, 9 // tags, lengths, numbers and the digest
+	const settingsBytes, attributeBytes = 82, 9 // tags, lengths, numbers and the digest
 	d, err := p.user.dialog(s)
 	var preview query.Preview
 	if err == nil && p.query.WithPreviews {
@@ -128,6 +121,9 @@ func (p *dialogPager) add(s *standing) error {
 		return nil
 	}
 	own := settingsBytes + d.Attributes.Size() + attributeBytes*len(d.Attributes)
+	if d.Threads != nil {
+		own += threadBytes * (1 + len(d.Threads.Latest))
+	}
 	if err != nil || !p.fits(own+previewBytes(&s.cursor.Cursor, &preview)) {
 		return err
 	}
@@ -179,11 +175,16 @@ func (s sight) Dialogs(q *query.DialogQuery, after *query.DialogPlace, withHidde
 	})
 }
 
-// SyncDialogs implements query.DialogSight. If nothing is new it needs no cache, and costs three look-ups, and two
+// SyncDialogs implements query.DialogSight. If nothing is new it needs no cache, and costs four look-ups, and two
 // more for each polled dialog.
 func (s sight) SyncDialogs(q *query.DialogQuery, has query.DialogSync) (query.DialogPage, error) {
 	return s.page(q, func(p *dialogPager, cache *userCache) error {
 		u := p.user
+		blocks, err := u.view.peekBlocks(q.User)
+		if err != nil {
+			return err
+		}
+		p.page.Blocks = blocks.version
 		paging := has.After > 0
 		listing := paging && has.Since.Index == 0
 		if !listing && !u.reaches(has.Since) || paging && !u.reaches(has.Next) {
@@ -197,7 +198,6 @@ func (s sight) SyncDialogs(q *query.DialogQuery, has query.DialogSync) (query.Di
 			p.page.Sync = has
 			return err
 		}
-		var err error
 		if p.page.Totals = has.Totals; paging || p.bytes > 0 {
 			p.page.Totals, err = cache.totals(u, &q.DialogScope)
 		}

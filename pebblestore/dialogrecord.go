@@ -33,13 +33,15 @@ type dialogPart struct {
 	// version is the log index of the last change. It is 0 in a cursor that is no dialog, or not yet.
 	version uint64
 	// polled says that the timeline can change without a trace in the user's inbox or journal.
-	polled bool
+	polled  bool
+	threads threadPart
 }
 
 const (
 	flagPinned byte = 1 << iota
 	flagMarkedUnread
 	flagPolled
+	flagThreads
 )
 
 func flagIf(set bool, flag byte) byte {
@@ -55,8 +57,15 @@ func appendCursorRecord(b []byte, c *cursorRecord) []byte {
 	}
 	b = appendVersionedCursor(b, dialogVersion, &c.Cursor, c.deletions)
 	b = binary.AppendUvarint(b, c.version)
-	b = append(b, flagIf(c.Pinned, flagPinned)|flagIf(c.MarkedUnread, flagMarkedUnread)|flagIf(c.polled, flagPolled))
+	hasThreads := c.threads != threadPart{}
+	b = append(b, flagIf(c.Pinned, flagPinned)|flagIf(c.MarkedUnread, flagMarkedUnread)|flagIf(c.polled, flagPolled)|
+		flagIf(hasThreads, flagThreads))
 	b = binary.AppendUvarint(b, uint64(c.HiddenBefore))
+	if hasThreads {
+		for _, seq := range [...]tidemark.SeqID{c.threads.behind, c.threads.front, c.threads.latest} {
+			b = binary.AppendUvarint(b, uint64(seq))
+		}
+	}
 	for _, attribute := range c.Attributes {
 		b = appendText(appendText(b, attribute.Key), attribute.Value)
 	}
@@ -71,10 +80,13 @@ func (d *decoder) dialogPart() (p dialogPart) {
 	p.MarkedUnread = flags&flagMarkedUnread != 0
 	p.polled = flags&flagPolled != 0
 	p.HiddenBefore = tidemark.SeqID(d.uvarint())
+	if flags&flagThreads != 0 {
+		p.threads = threadPart{tidemark.SeqID(d.uvarint()), tidemark.SeqID(d.uvarint()), tidemark.SeqID(d.uvarint())}
+	}
 	for len(d.rest) > 0 && !d.bad {
 		p.Attributes = append(p.Attributes, tidemark.Attribute{Key: string(d.text()), Value: string(d.text())})
 	}
-	d.bad = d.bad || p.version == 0 || flags&^(flagPinned|flagMarkedUnread|flagPolled) != 0
+	d.bad = d.bad || p.version == 0 || flags >= flagThreads<<1
 	return p
 }
 

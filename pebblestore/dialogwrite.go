@@ -94,15 +94,25 @@ func (d DialogBatch) recreate(number uint64, p *tidemark.Participant) error {
 		return err
 	}
 	c.Delivered = c.Read
-	return d.setMarks(number, &c)
+	return d.setMarks(number, &c, nil)
 }
 
-func (d DialogBatch) setMarks(number uint64, marks *tidemark.Cursor) error {
+// setMarks takes what RepliesRead will return. With nil, a new read mark covers all replies.
+func (d DialogBatch) setMarks(number uint64, marks *tidemark.Cursor, repliesRead *tidemark.SeqID) error {
 	return d.edit(number, marks.Reader, func(c *cursorRecord) bool {
 		moved := marks.Read != c.Read || marks.Floor != c.Floor
 		c.MarkedUnread = c.MarkedUnread && marks.Read <= c.Read && marks.Floor <= c.Floor
+		before := c.repliesRead()
+		if repliesRead != nil {
+			c.threads.behind = marks.Read - *repliesRead
+		} else if marks.Read != c.Read {
+			c.threads.behind = 0
+		}
 		c.Cursor = *marks
-		return moved
+		if c.repliesRead() < before && c.threads.latest != 0 {
+			c.threads.front = 1 // it may have passed replies that are unread again
+		}
+		return moved || c.repliesRead() != before
 	})
 }
 
@@ -201,6 +211,9 @@ func (d DialogBatch) removed(number uint64, c *cursorRecord) error {
 	})
 	if err == nil {
 		err = d.dropTagMarks(number, c.Reader)
+	}
+	if err == nil {
+		err = d.dropThreads(number, c.Reader)
 	}
 	if err != nil {
 		return err

@@ -169,22 +169,6 @@ func compareActivity(a, b query.Activity) int {
 	return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Number, b.Number))
 }
 
-// lastMessageTime returns the server time of the newest message of a timeline, or of its first entry if it has no
-// messages. Neither an edit of an old message nor a silent message is activity.
-func (v *view) lastMessageTime(h *tidemark.Head) (tidemark.Time, error) {
-	if h.Entries() == 0 {
-		return h.LastTime, nil
-	}
-	seq, err := v.newestAloud(h, h.First, h.Last)
-	if err != nil || seq == h.Last {
-		return h.LastTime, err
-	}
-	seq = max(seq, h.First)
-	return v.timeOf(h.Number, seq, func(run *query.Run) (tidemark.Time, bool) {
-		return run.FirstTime, seq == run.First
-	})
-}
-
 func (v *view) addReaderCursor(page *query.CursorPage, reader tidemark.ReaderID, number uint64) error {
 	c, found, err := v.cursor(number, reader)
 	if err == nil && !found {
@@ -221,19 +205,17 @@ func (v *view) addCursor(page *query.CursorPage, h *tidemark.Head, c *tidemark.C
 	if v.viewer != nil {
 		page.Hidden = append(page.Hidden, hidden)
 	}
-	unread, err := v.unread(h, c)
-	if err == nil {
-		c.Mentions, err = v.mentions(h, c, unread)
-	}
+	n, err := v.unreadCounts(h, c)
 	if err != nil {
 		return err
 	}
-	if h.LastTime, err = v.lastMessageTime(h); err != nil {
+	c.Mentions = n.mentions
+	if h.LastTime, err = v.lastMessageTime(h, v.viewerIn(h.Timeline)); err != nil {
 		return err
 	}
 	page.Cursors = append(page.Cursors, *c)
 	page.Heads = append(page.Heads, *h)
-	page.Unread = append(page.Unread, unread)
+	page.Unread = append(page.Unread, n.unread)
 	return nil
 }
 

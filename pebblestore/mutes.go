@@ -26,6 +26,8 @@ type Mute struct {
 	Muted    bool
 	// Until is 0 for a mute without an end.
 	Until tidemark.Time
+	// Level is 0 unless it is above tidemark.NotifyMentions, which needs ThreadLevel.
+	Level tidemark.NotificationLevel
 }
 
 // Draft returns the message that makes the setting, without an id.
@@ -37,9 +39,12 @@ func (m *Mute) Draft() tidemark.Draft {
 	if m.Muted {
 		d.Payload = []byte("true")
 	}
+	if m.Level != 0 {
+		d.Attributes = tidemark.Attributes{{Key: tidemark.NotifyAttribute, Value: m.Level.String()}}
+	}
 	if len(d.Type) > muteTypeBytes {
 		d.Type = tidemark.MuteTypePrefix
-		d.Attributes = tidemark.Attributes{{Key: muteTimelineKey, Value: string(m.Timeline)}}
+		d.Attributes = append(d.Attributes, tidemark.Attribute{Key: muteTimelineKey, Value: string(m.Timeline)})
 	}
 	if m.Until != 0 {
 		until := m.Until.Go().Format(time.RFC3339Nano)
@@ -61,6 +66,10 @@ func muteOf(settings tidemark.TimelineID, d *tidemark.Draft) (m Mute, ok bool) {
 		switch {
 		case attribute.Key == muteTimelineKey && id == "":
 			id = attribute.Value
+		case attribute.Key == tidemark.NotifyAttribute && m.Muted:
+			if level, _ := tidemark.ParseNotificationLevel("", attribute.Value); level > tidemark.NotifyMentions {
+				m.Level = level
+			}
 		case attribute.Key == muteUntilKey && m.Muted:
 			if t, err := time.Parse(time.RFC3339, attribute.Value); err == nil && !t.After(tidemark.MaxTime) {
 				m.Until = tidemark.Time(max(t.Sub(time.Unix(0, 0)), 1))
@@ -86,6 +95,16 @@ type muteRecord struct {
 	seq   tidemark.SeqID
 	muted bool
 	until tidemark.Time
+	// stricter is Mute.Level.
+	stricter tidemark.NotificationLevel
+}
+
+// level returns Dialog.Notify.
+func (m *muteRecord) level() tidemark.NotificationLevel {
+	if !m.muted {
+		return 0
+	}
+	return max(m.stricter, tidemark.NotifyMentions)
 }
 
 func appendMuteKey(b []byte, settings uint64, id tidemark.TimelineID) []byte {
@@ -117,6 +136,10 @@ func decodeMute(key, record []byte) (m muteRecord, err error) {
 		return m, err
 	}
 	m = muteRecord{seq: tidemark.SeqID(d.uvarint()), muted: d.boolean(), until: tidemark.Time(d.uvarint())}
+	if len(d.rest) > 0 {
+		m.stricter = tidemark.NotificationLevel(d.u8())
+		d.bad = d.bad || m.level() <= tidemark.NotifyMentions || m.stricter > tidemark.NotifyNothing
+	}
 	d.bad = d.bad || m.seq == 0 || m.until != 0 && !m.muted
 	return m, d.finish(key)
 }
@@ -154,7 +177,7 @@ func (d DialogBatch) HasMute(m *Mute) (bool, error) {
 		return false, err
 	}
 	record, err := d.batch.view.mute(settings.Number, m.Timeline)
-	return record.muted == m.Muted && record.until == m.Until && record.seq >= settings.First, err
+	return record == muteRecord{record.seq, m.Muted, m.Until, m.Level} && record.seq >= settings.First, err
 }
 
 // TakeSetting is called with each message that a timeline gets, and with the new content of a revised one.
@@ -163,7 +186,10 @@ func (d DialogBatch) TakeSetting(h *tidemark.Head, message *tidemark.Message) er
 	if !ok {
 		return nil
 	}
-	return d.putMute(h.Number, &m, message.SeqID, muteRecord{message.SeqID, m.Muted, m.Until})
+	if d.batch.Level() < ThreadLevel {
+		m.Level = 0
+	}
+	return d.putMute(h.Number, &m, message.SeqID, muteRecord{message.SeqID, m.Muted, m.Until, m.Level})
 }
 
 // DropSetting is called with the former content of a revised message.
@@ -191,7 +217,11 @@ func (d DialogBatch) putMute(settings uint64, m *Mute, seq tidemark.SeqID, after
 		b.engine.Purge(key)
 	} else {
 		record := appendBool(binary.AppendUvarint([]byte{recordVersion}, uint64(after.seq)), after.muted)
-		b.engine.Set(key, binary.AppendUvarint(record, uint64(after.until)))
+		record = binary.AppendUvarint(record, uint64(after.until))
+		if after.stricter != 0 {
+			record = append(record, byte(after.stricter))
+		}
+		b.engine.Set(key, record)
 	}
 	if before.until != 0 {
 		b.engine.Delete(appendMuteEndKey(nil, before.until, settings, m.Timeline))
@@ -200,7 +230,7 @@ func (d DialogBatch) putMute(settings uint64, m *Mute, seq tidemark.SeqID, after
 		b.enqueue(1, appendMuteEndKey(nil, after.until, settings, m.Timeline), nil)
 	}
 	b.changesUpkeep = b.changesUpkeep || before.until != after.until
-	if before.muted == after.muted && before.until == after.until {
+	if before.level() == after.level() && before.until == after.until {
 		return nil
 	}
 	return d.muteChanged(m)

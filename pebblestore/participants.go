@@ -75,7 +75,15 @@ func decodeParticipant(key, record []byte) (p participantRecord, err error) {
 	return p, d.finish(key)
 }
 
-func appendConversation(b []byte, c *tidemark.Conversation) []byte {
+// conversationRecord is a conversation as it is stored.
+type conversationRecord struct {
+	tidemark.Conversation
+	// switched is the last entry before collapsed threads were turned off, or on again. The replies up to it count for
+	// nobody: the marks by which users have read them mean something else now.
+	switched tidemark.SeqID
+}
+
+func appendConversation(b []byte, c *conversationRecord) []byte {
 	flags := flagIf(c.AlwaysFanOut, flagAlwaysFanOut) | flagIf(c.ReadersReact, flagReadersReact) |
 		flagIf(c.ModeratorsMentionAll, flagModeratorsMentionAll) | flagIf(c.CollapsedThreads, flagCollapsedThreads) |
 		flagIf(c.Direct, flagDirect) | flagIf(c.PrivateDeletions, flagPrivateDeletions)
@@ -85,10 +93,14 @@ func appendConversation(b []byte, c *tidemark.Conversation) []byte {
 	if c.PrivateReadMarks {
 		flags |= flagPrivateReadMarks
 	}
-	return binary.AppendUvarint(binary.AppendUvarint(append(b, recordVersion, flags), c.Version), c.Count)
+	b = binary.AppendUvarint(binary.AppendUvarint(append(b, recordVersion, flags), c.Version), c.Count)
+	if c.switched != 0 {
+		b = binary.AppendUvarint(b, uint64(c.switched))
+	}
+	return b
 }
 
-func decodeConversation(key, record []byte) (c tidemark.Conversation, err error) {
+func decodeConversation(key, record []byte) (c conversationRecord, err error) {
 	d := decoder{rest: record}
 	if err := d.version(key); err != nil {
 		return c, err
@@ -104,6 +116,9 @@ func decodeConversation(key, record []byte) (c tidemark.Conversation, err error)
 	c.PrivateDeletions = flags&flagPrivateDeletions != 0
 	c.Version = d.uvarint()
 	c.Count = d.uvarint()
+	if len(d.rest) > 0 {
+		c.switched = tidemark.SeqID(d.uvarint())
+	}
 	d.bad = d.bad || c.Version == 0
 	return c, d.finish(key)
 }
@@ -126,10 +141,23 @@ func (v *view) participantRecord(h *tidemark.Head, user tidemark.Principal) (p p
 }
 
 func (v *view) conversation(number uint64) (tidemark.Conversation, error) {
+	record, err := v.conversationRecord(number)
+	return record.Conversation, err
+}
+
+// conversationIn spares a timeline without participants the look-up.
+func (v *view) conversationIn(h *tidemark.Head) (conversationRecord, error) {
+	if c, err := v.counter(h); !c.summary.conversation {
+		return conversationRecord{}, err
+	}
+	return v.conversationRecord(h.Number)
+}
+
+func (v *rows) conversationRecord(number uint64) (conversationRecord, error) {
 	v.key = appendNumberPrefix(v.key[:0], tableConversation, number)
 	record, found, err := v.find(v.key)
 	if !found {
-		return tidemark.Conversation{}, err
+		return conversationRecord{}, err
 	}
 	return decodeConversation(v.key, record)
 }
@@ -198,8 +226,19 @@ func (b *Batch) Conversation(number uint64) (tidemark.Conversation, error) {
 
 // PutConversation replaces that of a timeline. The caller counts the participants.
 func (b *Batch) PutConversation(number uint64, c *tidemark.Conversation) {
-	if b.err == nil {
-		b.value = appendConversation(b.value[:0], c)
+	if b.err != nil {
+		return
+	}
+	record, err := b.view.conversationRecord(number)
+	if record.CollapsedThreads != c.CollapsedThreads && (record.CollapsedThreads || record.switched != 0) {
+		var h residentHead
+		if h, err = b.residentOf(number); err == nil {
+			record.switched = h.row.last
+		}
+	}
+	if b.fail(err); b.err == nil {
+		record.Conversation = *c
+		b.value = appendConversation(b.value[:0], &record)
 		b.engine.Set(appendNumberPrefix(b.key[:0], tableConversation, number), b.value)
 	}
 	if b.err == nil && b.Level() >= DialogLevel {

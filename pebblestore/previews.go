@@ -67,16 +67,48 @@ func (v *view) previewIn(
 	if p.Attributes, err = v.attributes(h.Number); err != nil {
 		return p, err
 	}
-	seq, err := v.newestAloud(h, firstVisible(h, c), last)
+	seq, err := v.newestLasting(h, firstVisible(h, c), last)
 	if err != nil || seq == 0 {
 		return p, err
 	}
 	newest, err := v.message(h.Timeline, h.Number, seq)
-	if newest.Withheld != nil || isRefusedAsWithheld(err) { // all older messages have expired too
+	if newest.Withheld != nil || isRefusedAsWithheld(err) {
 		return p, nil
 	}
 	p.Newest = &newest
 	return p, err
+}
+
+// A preview passes over maxPassedExpired entries, and counts a search for the next message as searchSteps of them.
+const maxPassedExpired, searchSteps = 2000, 20
+
+// newestLasting is newestInLine without the messages that have expired. It returns 0 if there are too many of those,
+// or if the message before them is archived: a list must not wait for that.
+func (v *view) newestLasting(h *tidemark.Head, first, last tidemark.SeqID) (tidemark.SeqID, error) {
+	for steps := 0; steps < maxPassedExpired; steps += searchSteps {
+		newest, err := v.newestInLine(h, first, last)
+		if err != nil || newest == 0 {
+			return 0, err
+		}
+		last = newest
+		all := tagSeries{number: h.Number}
+		err = v.walkClasses(all, newest, query.Backward, func(seq tidemark.SeqID, c tagClass) bool {
+			if seq != last || c.flags&(classExpired|classReaction) == 0 {
+				return false
+			}
+			last--
+			steps++
+			return last >= first && steps < maxPassedExpired
+		})
+		switch {
+		case err != nil || steps == 0:
+			return newest, err
+		case last == newest:
+			m, err := v.hotMessage(h, newest)
+			return m.SeqID, err
+		}
+	}
+	return 0, nil
 }
 
 // newestAloud returns the newest message from first to last that is not silent, or 0 if there is none.

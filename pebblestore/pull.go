@@ -90,12 +90,12 @@ func (p *pulling) news() ([]query.SyncTimeline, error) {
 			continue
 		}
 		if found && q.Reader != "" {
-			if pulled.Unread, err = v.unread(&head, &pulled.Cursor); err != nil {
+			n, err := v.unreadCounts(&head, &pulled.Cursor)
+			if err != nil {
 				return nil, err
 			}
-			if pulled.Cursor.Mentions, err = v.mentions(&head, &pulled.Cursor, pulled.Unread); err != nil {
-				return nil, err
-			}
+			pulled.Unread = n.unread
+			pulled.Cursor.Mentions = n.mentions
 		}
 		if err := v.countOthers(&pulled.Head); err != nil {
 			return nil, err

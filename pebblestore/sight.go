@@ -111,24 +111,19 @@ func (v *view) narrowListed(h *tidemark.Head) (hidden bool, err error) {
 	return false, err
 }
 
-// onlyReader returns the user whose cursors alone the viewer may see in a timeline, or "" if it may see all.
-func (v *view) onlyReader(h *tidemark.Head) (string, error) {
-	if !v.limited(h.Timeline) {
-		return "", nil
-	}
-	c, err := v.conversation(h.Number)
-	if err != nil || !c.PrivateReadMarks {
-		return "", err
-	}
-	return string(v.viewer.User), nil
-}
-
 // scanCursors visits the cursors of a timeline that the viewer may see, after a reader ("" for the start), until
 // visit returns false.
 func (v *view) scanCursors(h *tidemark.Head, after tidemark.ReaderID, visit func(*tidemark.Cursor) bool) error {
-	only, err := v.onlyReader(h)
-	if err != nil {
-		return err
+	var settings tidemark.Conversation
+	viewer, only := v.viewerIn(h.Timeline), ""
+	if viewer != "" {
+		var err error
+		if settings, err = v.conversation(h.Number); err != nil {
+			return err
+		}
+	}
+	if settings.PrivateReadMarks {
+		only = string(viewer)
 	}
 	prefix := tidemark.ReaderID(only)
 	from := prefix
@@ -140,6 +135,12 @@ func (v *view) scanCursors(h *tidemark.Head, after tidemark.ReaderID, visit func
 	}
 	return v.cursors(h.Number, prefix, from, func(c *tidemark.Cursor) bool {
 		c.Timeline = h.Timeline
+		if settings.PrivateDeletions && !viewer.Owns(string(c.Reader)) {
+			if _, hides := hiderOf(c.Reader); hides || c.Delivered == 0 && !isUser(c.Reader) {
+				return true // it exists only for its floor
+			}
+			c.Floor = 0
+		}
 		return only != "" && c.Reader.User() != only || visit(c)
 	})
 }

@@ -62,6 +62,9 @@ const (
 	tableTimed
 	tableTimerQueue
 	tableBlocks
+	tableThread
+	tableMainLine
+	tableCleared
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -191,6 +194,18 @@ func withNewerTables(all [tableEnd]table) [tableEnd]table {
 	}
 	all[tableTimerQueue] = table{describe: named("item %x in the queue of timers")}
 	all[tableBlocks] = table{Table: filtered, describe: named("blocks of user %q")}
+	all[tableThread] = table{
+		Table: engine.Table{Shape: engine.Series, Filter: true}, numbered: true, deleted: true,
+		describe: numberedName("record %x of the threads of"), check: (*checker).checkThreads,
+	}
+	all[tableMainLine] = table{
+		Table: filtered, numbered: true, deleted: true, describe: numbered("main line"),
+		check: checkSeqIDs(tableMainLine),
+	}
+	all[tableCleared] = table{
+		Table: filtered, numbered: true, deleted: true, describe: numberedName("deletion by inbox %x in"),
+		check: checkSeqIDs(tableCleared),
+	}
 	return all
 }
 

@@ -126,41 +126,19 @@ func (t *tagTally) blocksFrom(from tidemark.SeqID) (blocks []countedBlock, err e
 
 func (c tagClass) isUnreadTo(user userKey) bool { return c.flags&classSilent == 0 && c.sender != user }
 
-// mentions counts the unread messages that mention the user of a cursor. unread is the number of all unread ones.
-func (v *view) mentions(h *tidemark.Head, c *tidemark.Cursor, unread uint64) (m tidemark.Mentions, err error) {
-	if unread == 0 {
-		return m, nil
-	}
-	from, err := v.firstIn(tagSeries{number: h.Number}, max(c.Read+1, firstVisible(h, c)))
-	if from == 0 {
-		return m, err
-	}
-	user := keyOfUser(c.Reader.User())
-	for i, tag := range [...]string{tidemark.MentionAll, tidemark.MentionTag(tidemark.Principal(c.Reader.User()))} {
-		t, err := v.countTag(tagSeries{h.Number, seriesTag, nameOfTag(tag)}, from, func(c tagClass) bool {
-			return c.isUnreadTo(user) && (i == 0 || c.flags&classMentionsAll == 0)
-		})
-		if err != nil {
-			return m, err
-		}
-		m.Unread += t.count
-		if t.first != 0 {
-			m.Next = min(cmp.Or(m.Next, t.first), t.first)
-		}
-	}
-	return m, nil
-}
-
 // tagReader answers for one user, who may be zero, in the part of a timeline from first to last.
 type tagReader struct {
 	view        *view
 	number      uint64
 	first, last tidemark.SeqID
 	user        userKey
+	// collapsed and repliesRead are set by withThreads.
+	collapsed   bool
+	repliesRead tidemark.SeqID
 }
 
 func (v *view) tagReader(h *tidemark.Head, floor tidemark.SeqID, user tidemark.Principal) tagReader {
-	return tagReader{v, h.Number, max(h.First, floor), h.Last, keyOfUser(string(user))}
+	return tagReader{view: v, number: h.Number, first: max(h.First, floor), last: h.Last, user: keyOfUser(string(user))}
 }
 
 // count leaves the Tag of its result empty.
@@ -180,6 +158,11 @@ func (r tagReader) count(tag string) (c tidemark.TagCount, err error) {
 	if c.Read, err = r.view.tagMark(r.number, r.user, s.name, all.first); err != nil || c.Read >= c.Last {
 		return c, err
 	}
+	parsed, _ := tidemark.ParseTags(tag)
+	_, covered, err := r.threadState(parsed.Thread)
+	if c.Read = max(c.Read, covered); err != nil {
+		return c, err
+	}
 	unread, err := r.view.countTag(s, max(r.first, c.Read+1), func(c tagClass) bool { return c.isUnreadTo(r.user) })
 	c.Unread = unread.count
 	c.FirstUnread = unread.first
@@ -188,8 +171,11 @@ func (r tagReader) count(tag string) (c tidemark.TagCount, err error) {
 
 // summary is empty for a message that the reader cannot see. One who can, can see all that refers to it.
 func (r tagReader) summary(seq tidemark.SeqID) (s tidemark.MessageSummary, err error) {
-	if s.SeqID = seq; seq < r.first || seq >= r.last {
+	if s.SeqID = seq; seq < r.first || seq > r.last {
 		return s, nil
+	}
+	if s.Following, _, err = r.threadState(seq); err != nil || seq == r.last {
+		return s, err
 	}
 	if s.Replies, err = r.count(tidemark.ThreadTag(seq)); err != nil {
 		return s, err
@@ -223,6 +209,9 @@ func (s sight) CountTags(q *query.TagQuery) (answer query.TagCounts, err error) 
 		return answer, err
 	}
 	r := v.tagReader(&h, cursor.Floor, q.User)
+	if err := r.withThreads(&h, q.User); err != nil {
+		return answer, err
+	}
 	answer = query.TagCounts{Last: h.Last, Applied: v.index}
 	for _, tag := range q.Tags {
 		count, err := r.count(tag)

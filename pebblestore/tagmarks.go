@@ -74,6 +74,9 @@ func (d DialogBatch) MarkTag(h *tidemark.Head, user tidemark.Principal, mark tid
 		return err
 	}
 	d.batch.engine.Set(key, binary.AppendUvarint(nil, uint64(mark.Read)))
+	if err := d.markThread(h, user, mark); err != nil {
+		return err
+	}
 	return d.edit(h.Number, tidemark.ReaderID(user), func(*cursorRecord) bool { return true })
 }
 

@@ -26,6 +26,9 @@ func (v *view) readTagged(page *query.Page, start tidemark.SeqID, direction quer
 		tagReader: v.tagReader(&page.Head, page.Floor, r.Tags.User), TagOptions: r.Tags,
 		page: page, direction: direction, limit: r.Limit, maxBytes: r.MaxBytes,
 	}
+	if err := p.withThreads(&page.Head, r.Tags.User); err != nil {
+		return err
+	}
 	if direction == query.Forward {
 		start = max(start, p.first)
 	} else {

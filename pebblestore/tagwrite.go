@@ -19,6 +19,15 @@ const (
 	denseTag     = 32
 )
 
+// allReplies names the counts of the replies in a block of seriesTagged. They also have noReply once, so that a block
+// without replies has counts too.
+var (
+	allReplies tagName
+	noReply    = tagClass{flags: classSilent}
+)
+
+func (c tagClass) isAloudReply() bool { return c.flags&(classReply|classSilent) == classReply }
+
 func tagBlockOf(seq tidemark.SeqID) tidemark.SeqID { return seq - seq%tagBlockSeqs }
 
 // appended indexes a new message. Unless that is a reaction, it looks nothing up.
@@ -125,7 +134,7 @@ func (t TagBatch) dropped(number uint64, from, to tidemark.SeqID) error {
 func (t TagBatch) dropBlockCounts(number uint64, entries []tagged) error {
 	done := map[tagName]tidemark.SeqID{} // the end of the last block of each tag
 	for _, entry := range entries {
-		for _, name := range entry.names {
+		for _, name := range append(entry.names, allReplies) {
 			if entry.seq < done[name] {
 				continue
 			}
@@ -169,7 +178,11 @@ func (t TagBatch) erase(s tagSeries, at tidemark.SeqID) {
 // countInBlock corrects those counts of a message's block that exist.
 func (t TagBatch) countInBlock(number uint64, entry *tagged, sign int64) error {
 	block, class := tagBlockOf(entry.seq), string(entry.counted().append(nil))
-	for _, name := range entry.names {
+	names := entry.names
+	if entry.isAloudReply() {
+		names = append(slices.Clip(names), allReplies)
+	}
+	for _, name := range names {
 		s := tagSeries{number, seriesBlocks, name}
 		counts, err := t.batch.view.numberList(s, block)
 		if err != nil {
@@ -198,7 +211,15 @@ func (t TagBatch) extending(number uint64, seq tidemark.SeqID) error {
 	}
 	block, classes := seq-tagBlockSeqs, map[tagName][]tagClass{}
 	var dense []tagName
+	classes[allReplies] = []tagClass{noReply}
+	entries := 0
 	err := t.batch.view.scanTagged(number, block, seq, func(entry tagged) {
+		if entries++; entries == denseTag && t.batch.Level() >= ThreadLevel {
+			dense = append(dense, allReplies)
+		}
+		if entry.isAloudReply() {
+			classes[allReplies] = append(classes[allReplies], entry.tagClass)
+		}
 		for _, name := range entry.names {
 			if classes[name] = append(classes[name], entry.counted()); len(classes[name]) == denseTag {
 				dense = append(dense, name)

@@ -30,9 +30,16 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 		return 0, err
 	}
 	s := &of.row.summary
+	line, err := b.Dialogs().afterTrim(h, s, first)
+	if err != nil {
+		return 0, err
+	}
 	t := trimming{batch: b, head: h, summary: s, references: references, senders: make(map[string]tidemark.SeqID)}
 	if first, err = t.pass(first); err != nil {
 		return 0, err
+	}
+	if line.trimmedEnd != 0 {
+		b.Dialogs().putMainLine(h.Number, line)
 	}
 	for _, user := range slices.Sorted(maps.Keys(t.senders)) {
 		if err := b.trimSender(h, s, user, t.senders[user]); err != nil {

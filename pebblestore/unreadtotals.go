@@ -10,8 +10,13 @@ import (
 
 // share is what one dialog adds to the totals.
 type share struct {
-	unread, mentions uint64
-	muted            bool
+	unread                       uint64
+	mentions                     tidemark.Mentions
+	muted, collapsed, hasReplies bool
+}
+
+func (n *unreadCounts) share(muted bool) share {
+	return share{n.unread, n.mentions, muted, n.conversation.CollapsedThreads, n.threads.Count > 0}
 }
 
 // tally has the totals of a scope, and the shares of the dialogs that are unread or marked so.
@@ -24,9 +29,9 @@ type tally struct {
 func (t *tally) count(s share, sign int64) {
 	t.totals.Unread += uint64(sign) * s.unread
 	t.totals.UnreadDialogs += uint64(sign)
-	t.totals.Mentions += uint64(sign) * s.mentions
+	t.totals.Mentions += uint64(sign) * s.mentions.Unread
 	if s.muted {
-		t.totals.MutedMentions += uint64(sign) * s.mentions
+		t.totals.MutedMentions += uint64(sign) * s.mentions.Unread
 	} else {
 		t.totals.Badge += uint64(sign) * s.unread
 		t.totals.BadgeDialogs += uint64(sign)
@@ -43,22 +48,18 @@ func (t *tally) update(u *userView, scope *query.DialogScope, number uint64) err
 	if !shown {
 		return err
 	}
-	unread, err := u.view.unread(&s.head, &s.cursor.Cursor)
-	if err != nil || unread == 0 && !s.cursor.MarkedUnread {
+	n, err := u.view.unreadCounts(&s.head, &s.cursor.Cursor)
+	if err != nil || n.unread == 0 && !s.cursor.MarkedUnread {
 		return err
 	}
 	if hidden, err := u.isHidden(&s); hidden || err != nil {
 		return err // the user could not open it to end the mark
 	}
-	mentions, err := u.view.mentions(&s.head, &s.cursor.Cursor, unread)
-	if err != nil {
-		return err
-	}
 	mute, err := u.mute(s.head.Timeline)
 	if t.shares == nil {
 		t.shares = make(map[uint64]share)
 	}
-	t.shares[number] = share{unread, mentions.Unread, mute.muted}
+	t.shares[number] = n.share(mute.muted)
 	t.count(t.shares[number], 1)
 	return err
 }
@@ -130,6 +131,9 @@ func (v *view) unreadOf(
 		p, err = u.progress(q.Timelines[i], devices, scope, counted)
 		answer.Timelines = append(answer.Timelines, p)
 	}
+	if err == nil {
+		answer.Messages, err = u.attentions(q.Messages, scope)
+	}
 	return answer, err
 }
 
@@ -142,24 +146,41 @@ func (u *userView) progress(
 	if err != nil || h.Number == 0 || !scope.Allows(id, s.role != 0) {
 		return tidemark.Progress{Timeline: id, Missing: true}, err
 	}
+	share, err := u.shareOf(&s, counted)
+	if err != nil {
+		return p, err
+	}
 	mute, err := u.mute(id)
 	p = tidemark.Progress{
 		Timeline: id, Listed: s.listed && id.HasDialogs(), Visible: firstVisible(h, c), Last: h.Last, Read: c.Read,
-		Muted: mute.muted, Unread: counted.shares[h.Number].unread,
-	}
-	if err == nil && s.listed && p.Unread == 0 {
-		p.Unread, err = u.view.unread(h, c)
-	}
-	if err == nil {
-		p.Mentions, err = u.view.mentions(h, c, p.Unread)
+		Muted: mute.muted, Notify: mute.level(), Unread: share.unread, Mentions: share.mentions,
+		CollapsedThreads: share.collapsed,
 	}
 	if err == nil && s.role == 0 && id.HasDialogs() {
 		p.Outsider, err = u.isOutsider(h.Number)
+	}
+	if err == nil && p.Outsider {
+		var floor tidemark.SeqID
+		floor, err = u.keptFloor(h.Number)
+		p.Visible = max(p.Visible, floor)
 	}
 	if err == nil && devices != nil {
 		p.Stored, err = u.stored(h, c.Delivered, devices)
 	}
 	return p, err
+}
+
+// shareOf counts a dialog, unless counted has it.
+func (u *userView) shareOf(s *standing, counted *tally) (share, error) {
+	if known, ok := counted.shares[s.head.Number]; ok {
+		return known, nil
+	}
+	if !s.listed {
+		c, err := u.view.conversationIn(&s.head)
+		return share{collapsed: c.CollapsedThreads}, err
+	}
+	n, err := u.view.unreadCounts(&s.head, &s.cursor.Cursor)
+	return n.share(false), err
 }
 
 // isOutsider is for a user who is no participant.

@@ -223,6 +223,10 @@ func (f *fetching) SyncDialogs(q *query.DialogQuery, has query.DialogSync) (quer
 	return fetched(f, func(r query.Reads) (query.DialogPage, error) { return r.SyncDialogs(q, has) })
 }
 
+func (f *fetching) Threads(q *query.ThreadQuery) (query.ThreadPage, error) {
+	return fetched(f, func(r query.Reads) (query.ThreadPage, error) { return query.Threads(r, q) })
+}
+
 func (f *fetching) Feed(q query.ChangesQuery) (query.FeedPage, error) {
 	return fetched(f, func(r query.Reads) (query.FeedPage, error) { return r.Feed(q) })
 }

@@ -74,6 +74,8 @@ type DialogPage struct {
 	Removed   []tidemark.TimelineID
 	FromStart bool
 	Sync      DialogSync
+	// Blocks is the version of the user's blocks.
+	Blocks uint64
 }
 
 // DialogSight is the part of a Sight that is about dialogs. It goes by the query's scope, and not by a viewer. Both

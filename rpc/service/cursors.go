@@ -24,6 +24,18 @@ type Acked struct {
 	Failed []*tidemark.TimelineError
 	// Position is where a session read shows the cursors; zero if nothing was proposed.
 	Position tidemark.Position
+	// private is that of fsm.AckResult.
+	private map[int]bool
+}
+
+// Public returns one of the Cursors as other users may see it. shown is false if they must not learn that it has moved.
+func (a *Acked) Public(i int) (c tidemark.Cursor, shown bool) {
+	c = a.Cursors[i]
+	marked, private := a.private[i]
+	if private {
+		c.Floor = 0
+	}
+	return c, marked || !private
 }
 
 // Ack moves cursors.
@@ -120,7 +132,7 @@ func (k *acker) acked(
 	}
 	acked := Acked{
 		Cursors: w.Result.Cursors, Heads: w.Result.Heads, Failed: append(failed, w.Result.Failed...),
-		Position: w.Position,
+		Position: w.Position, private: w.Result.Private,
 	}
 	if k.onAck != nil {
 		k.onAck(ctx, a, &acked)

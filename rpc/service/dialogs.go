@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"time"
 
 	"tidemark"
@@ -31,6 +32,10 @@ type DialogList struct {
 	// Token is the next page token, or the next sync token.
 	Token string
 	Shown
+	// KnowsTimers says that the cluster has the feature level for them.
+	KnowsTimers bool
+	// BlocksVersion is nil unless the user itself has called SyncDialogs, and the cluster knows blocks.
+	BlocksVersion *uint64
 }
 
 // ListDialogs returns one page of a user's dialogs by activity.
@@ -58,6 +63,7 @@ func (s *Service) ListDialogs(ctx context.Context, r *DialogsRequest) (list Dial
 		end, err = binary.Append(nil, binary.BigEndian, list.End)
 		list.Token = s.gate.pageToken(name, end)
 	}
+	list.KnowsTimers = s.store.Level() >= fsm.LevelTerms
 	list.Shown = s.gate.shown(&r.Consistency, list.Applied, age)
 	return list, err
 }
@@ -78,8 +84,16 @@ func (s *Service) SyncDialogs(ctx context.Context, r *DialogsRequest) (list Dial
 	if list.DialogPage, err = s.guard.history.sight(ctx, nil).SyncDialogs(q, token.DialogSync); err != nil {
 		return list, err
 	}
+	p, err := s.guard.permissions(ctx)
+	if err != nil {
+		return list, err
+	}
+	if s.store.Level() >= fsm.LevelBlocks && listsBlocks(r.User)(p) == nil {
+		list.BlocksVersion = new(list.Blocks)
+	}
 	token.DialogSync = list.Sync
 	list.Token = token.String()
+	list.KnowsTimers = s.store.Level() >= fsm.LevelTerms
 	list.Shown = s.gate.shown(&r.Consistency, list.Applied, age)
 	return list, nil
 }
@@ -160,6 +174,8 @@ type UnreadRequest struct {
 type UnreadList struct {
 	Users []tidemark.UserUnread
 	Shown
+	// KnowsMessages says that the cluster has the feature level for UnreadQuery.Messages.
+	KnowsMessages bool
 }
 
 // GetUnread returns the unread totals of many users.
@@ -172,8 +188,14 @@ func (s *Service) GetUnread(ctx context.Context, r *UnreadRequest) (list UnreadL
 	if err != nil {
 		return list, err
 	}
+	if slices.ContainsFunc(r.Users, func(q tidemark.UnreadQuery) bool { return len(q.Messages) > 0 }) {
+		if err := s.levels.need(ctx, fsm.LevelThreads); err != nil {
+			return list, err
+		}
+	}
 	var applied uint64
 	list.Users, applied, err = s.store.Unread(ctx, r.Users, scopes.of)
+	list.KnowsMessages = s.store.Level() >= fsm.LevelThreads
 	list.Shown = s.gate.shown(&r.Consistency, applied, age)
 	return list, err
 }
@@ -185,10 +207,15 @@ func (r *UnreadRequest) validate() (users []tidemark.Principal, err error) {
 	}
 	timelines := 0
 	for i, q := range r.Users {
-		timelines += len(q.Timelines)
+		timelines += len(q.Timelines) + len(q.Messages)
 		err = tidemark.ReaderID(q.User).Validate("user")
 		for j := 0; j < len(q.Timelines) && err == nil; j++ {
 			err = q.Timelines[j].Validate("timelines")
+		}
+		for j := 0; j < len(q.Messages) && err == nil; j++ {
+			if err = q.Messages[j].Timeline.Validate("messages"); q.Messages[j].SeqID == 0 {
+				err = tidemark.Invalid("messages", "has the SeqId 0; the first message has 1")
+			}
 		}
 		if err != nil {
 			return nil, Within(fmt.Sprintf("users[%d]", i), err)
