@@ -186,6 +186,9 @@ func (d *Device) doLocked(step func(*Replica, time.Time) (Output, error)) error 
 	if awaited && !d.replica.marks.AwaitsConfirmation() {
 		d.notify(topic{reports: true})
 	}
+	if out.BlocksChanged {
+		d.notify(topic{blocks: true})
+	}
 	for _, id := range out.Changed {
 		d.notify(topic{timeline: id, timelines: true})
 	}
@@ -351,6 +354,19 @@ func (d *Device) MuteUntil(timeline string, until time.Time) error {
 	return d.UpdateDialog(timeline, DialogUpdate{Muted: new(true), MutedUntilMillis: max(1, until.UnixMilli())})
 }
 
+// SetNotificationLevel says which messages of a conversation notify. Each level but tidemark.NotifyEverything mutes it,
+// until a time unless that is zero.
+func (d *Device) SetNotificationLevel(timeline string, level tidemark.NotificationLevel, until time.Time) error {
+	if level == 0 {
+		return tidemark.Invalid("notification_level", "is required")
+	}
+	u := DialogUpdate{Muted: new(level != tidemark.NotifyEverything), NotificationLevel: level}
+	if !until.IsZero() {
+		u.MutedUntilMillis = max(1, until.UnixMilli())
+	}
+	return d.UpdateDialog(timeline, u)
+}
+
 // Pin puts a conversation before the others in the list, or ends that.
 func (d *Device) Pin(timeline string, pinned bool) error {
 	return d.UpdateDialog(timeline, DialogUpdate{Pinned: &pinned})
@@ -400,7 +416,7 @@ func (d *Device) Call(ctx context.Context, request *pb.DeviceFrame) (*pb.Gateway
 		return nil, ErrOffline
 	}
 	// The gateway takes the answers to these for all that the session needs to know, but the replica does not get them.
-	if request.GetUpdateDialogs() != nil || request.GetSyncDialogs() != nil ||
+	if request.GetUpdateDialogs() != nil || request.GetSyncDialogs() != nil || request.GetUpdateBlocks() != nil ||
 		request.GetAck().GetReader() == d.options.User {
 		defer d.resync()
 	}

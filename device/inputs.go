@@ -80,6 +80,7 @@ func (r *Replica) Load(now time.Time, id string, wanted Interval) (Output, error
 }
 
 // MarkRead moves the user's read mark forward, but not beyond Complete. The cluster gets only the newest one.
+// It covers the replies in collapsed threads too.
 func (r *Replica) MarkRead(now time.Time, id string, seq uint64) (Output, error) {
 	return r.step(now, func() { r.marks.MarkRead(id, seq) })
 }
@@ -119,7 +120,10 @@ func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, erro
 	if err := r.outbox.Validate(&op); err != nil {
 		return Output{}, err
 	}
-	return r.step(now, func() { r.outbox.Submit(op, salted) })
+	return r.step(now, func() {
+		r.outbox.Submit(op, salted)
+		r.threads.Submitted(&op)
+	})
 }
 
 // Retry sends an operation again that has a Reason, with the same id, in one step. After REVISION_CONFLICT it expects

@@ -53,6 +53,8 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 	case *pb.GatewayFrame_DialogsChanged:
 		r.dialogs.TakeChanged(news.DialogsChanged)
 	case *pb.GatewayFrame_Signal, *pb.GatewayFrame_Presence:
-		r.ledger.Emit(Event{Kind: News, Frame: f})
+		if !r.blocks.Has(f.GetSignal().GetSender()) {
+			r.ledger.Emit(Event{Kind: News, Frame: f})
+		}
 	}
 }

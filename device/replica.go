@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/device/internal/blocks"
 	"tidemark/device/internal/dialogs"
 	"tidemark/device/internal/expiry"
 	"tidemark/device/internal/fetch"
@@ -17,6 +18,7 @@ import (
 	"tidemark/device/internal/repair"
 	"tidemark/device/internal/settings"
 	"tidemark/device/internal/stream"
+	"tidemark/device/internal/threads"
 	"tidemark/device/internal/views"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -28,12 +30,14 @@ type Replica struct {
 	ledger   *ledger.Ledger
 	index    *index.Index
 	link     *link.Link
+	blocks   *blocks.Blocks
 	outbox   *outbox.Outbox
 	expiry   *expiry.Expiry
 	stream   *stream.Stream
 	fetch    *fetch.Fetcher
 	repair   *repair.Repairer
 	marks    *marks.Marks
+	threads  *threads.Threads
 	dialogs  *dialogs.Dialogs
 	settings *settings.Settings
 	views    *views.Views
@@ -63,16 +67,18 @@ func OpenReplica(store Store, c Config) (*Replica, error) {
 	r := &Replica{ledger: stored}
 	r.index = index.New(r.ledger)
 	r.link = link.New(r.ledger)
+	r.blocks = blocks.New(r.ledger, r.link)
 	r.outbox = outbox.New(r.ledger, r.link)
 	r.expiry = expiry.New(r.ledger, r.index, r.outbox)
 	r.stream = stream.New(r.ledger, r.index, r.link, r.outbox, r.expiry)
 	r.fetch = fetch.New(r.ledger, r.link, r.stream)
 	r.repair = repair.New(r.ledger, r.link, r.outbox, r.stream)
 	r.marks = marks.New(r.ledger, r.index, r.link, r.stream)
+	r.threads = threads.New(r.ledger, r.index, r.link, r.outbox)
 	r.dialogs = dialogs.New(r.ledger, r.link, r.outbox, r.stream, r.marks)
 	r.settings = settings.New(r.ledger, r.link, r.outbox, r.dialogs)
-	r.views = views.New(r.ledger, r.index, r.link, r.outbox, r.stream)
-	return r, r.outbox.Load()
+	r.views = views.New(r.ledger, r.index, r.link, r.blocks, r.outbox, r.stream)
+	return r, cmp.Or(r.outbox.Load(), r.blocks.Load())
 }
 
 // Inbox returns the id of the user's inbox.
@@ -165,6 +171,8 @@ func (r *Replica) settle(t ledger.Touch) {
 		t.OutdateMarks()
 	}
 	r.ledger.Recount(t.Timeline)
+	r.threads.Settle(t.Timeline)
+	t.NewestBlocked = r.blocks.Has(t.Newest.GetSender())
 	if t.Left {
 		r.stream.SettleLeft(t.Timeline)
 	}

@@ -15,6 +15,7 @@ import (
 type needs struct {
 	subscribe, open, unsubscribe, verify, count, pull, ackStored, ackRead []*ledger.Timeline
 	hide, update, askHidden, audience, views, markTags, report            []*ledger.Timeline
+	follows, listThreads, clearLeft                                       []*ledger.Timeline
 }
 
 func byPriority(a, b *ledger.Timeline) int {
@@ -25,7 +26,7 @@ func (r *Replica) findNeeds() (n needs) {
 	for _, t := range slices.SortedFunc(maps.Values(r.ledger.Pending), byPriority) {
 		needed := false
 		add := func(to *[]*ledger.Timeline, needs bool) {
-			if needs && !t.Refused && !t.Left {
+			if needs && !t.Refused && t.Left == (to == &n.clearLeft) {
 				*to, needed = append(*to, t), true
 			}
 		}
@@ -42,15 +43,18 @@ func (r *Replica) findNeeds() (n needs) {
 		add(&n.count, count && (t.JoinedMillis == 0 || r.link.HasWholeInbox()))
 		add(&n.pull, !t.Frozen() && (t.Announced > t.Complete || len(t.Lacking()) > 0))
 		add(&n.ackStored, r.marks.OwesStored(t))
-		add(&n.ackRead, sure && t.HasUnsentMarks() && !r.marks.ReportsRead(t))
+		add(&n.ackRead, sure && t.HasUnsentMarks() && !r.marks.ReportsRead(t) && !r.marks.HoldsRead(t))
 		add(&n.report, r.marks.OwesStored(t) || r.marks.ReportsRead(t))
 		add(&n.hide, sure && !t.Unackable && t.Hiding && t.Cleared == 0)
-		needed = needed || !t.Unsent.IsZero()
+		needed = needed || !t.Unsent.IsZero() || len(t.UnsentFollows) > 0 || r.marks.HoldsRead(t)
 		add(&n.update, sure && !t.Unsent.IsZero() && r.settings.MayUpdate(t))
 		add(&n.askHidden, !r.link.Dialogs && !t.Frozen() && !t.Stale && dialogs.MayBeHidden(t, r.link.HasPreviews()))
 		add(&n.audience, sure && r.outbox.NeedsAudience(t))
 		add(&n.views, r.link.KnowsTags && !t.Frozen() && (len(t.Pages) > 0 || !t.Wished.None()))
 		add(&n.markTags, r.link.KnowsTags && sure && len(t.UnsentTags) > 0 && !t.Unsettable)
+		add(&n.follows, sure && len(t.UnsentFollows) > 0 && r.threads.MaySend(t))
+		add(&n.listThreads, sure && t.Threads.Partial)
+		add(&n.clearLeft, !t.Unackable && (t.Cleared > 0 || t.Hiding))
 		if !needed {
 			delete(r.ledger.Pending, t.ID)
 		}
@@ -92,20 +96,16 @@ func (r *Replica) request() {
 	if r.isDue(link.Pulling, n.pull) {
 		r.fetch.Pull(n.pull)
 	}
+	r.blocks.Request()
 	r.outbox.Send()
 	if r.isDue(link.ListingAudience, n.audience) {
 		r.outbox.AskAudience(n.audience[0])
 	}
-	if r.isDue(link.AckingRead, n.ackRead) {
-		r.marks.Ack(link.AckingRead, n.ackRead)
+	r.requestMarks(n)
+	if !l.HasTags() && len(n.views)+len(n.markTags) > 0 {
+		r.ledger.WakeAt(l.TagsAt)
 	}
-	if r.isDue(link.AckingRead, n.hide) {
-		r.marks.Ack(marks.Hiding, n.hide)
-	}
-	if r.isDue(link.AckingRead, n.update) && !r.ledger.Now.Before(l.OutboxPausedUntil) {
-		r.settings.Send(n.update)
-	}
-	r.requestTags(n)
+	r.requestViews(n)
 	if r.isDue(link.Counting, n.askHidden) {
 		r.dialogs.AskHidden(n.askHidden[:min(len(n.askHidden), link.MaxCursors)])
 	}
@@ -114,6 +114,9 @@ func (r *Replica) request() {
 	}
 	if l.Live && !l.Busy[link.Counting] && r.dialogs.MayList() {
 		r.dialogs.List()
+	}
+	if l.HasTerms() && r.isDue(link.Counting, n.listThreads) {
+		r.threads.List(n.listThreads[0])
 	}
 	if l.V2 {
 		r.marks.Report(n.report)
@@ -144,16 +147,26 @@ func (r *Replica) requestWithHello() {
 	r.requestViews(n)
 }
 
-func (r *Replica) requestTags(n needs) {
-	l := r.link
-	if !r.link.HasTags() && len(n.views)+len(n.markTags) > 0 {
-		r.ledger.WakeAt(l.TagsAt)
-		return
-	}
-	if len(n.markTags) > 0 && !l.Busy[link.AckingRead] && !r.ledger.Now.Before(l.OutboxPausedUntil) {
+// requestMarks sends the first of the user's marks and settings. They take turns.
+func (r *Replica) requestMarks(n needs) {
+	switch l := r.link; {
+	case l.Busy[link.AckingRead]:
+	case len(n.ackRead) > 0:
+		r.marks.Ack(link.AckingRead, n.ackRead)
+	case len(n.hide) > 0:
+		r.marks.Ack(marks.Hiding, n.hide)
+	case !l.MayWrite():
+	case len(n.update) > 0:
+		r.settings.Send(n.update)
+	case !l.HasTags():
+	case len(n.markTags) > 0:
 		r.marks.SendTagMarks(n.markTags[0])
+	case !l.HasTerms():
+	case len(n.follows) > 0:
+		r.threads.Send(n.follows[0])
+	case len(n.clearLeft) > 0 && r.ledger.Account.Token != "": // the list tells first if a restore undid the removal
+		r.marks.ClearLeft(n.clearLeft[0])
 	}
-	r.requestViews(n)
 }
 
 func (r *Replica) requestViews(n needs) {

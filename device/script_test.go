@@ -140,6 +140,12 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 		return p.Load(now, in.Timeline, record.Span(in.First, in.Last))
 	case "mark_read":
 		return p.MarkRead(now, in.Timeline, in.Last)
+	case "mark_main_read":
+		return p.MarkMainRead(now, in.Timeline, in.Last)
+	case "follow_thread", "leave_thread":
+		return p.SetFollowing(now, in.Timeline, in.Last, in.Do == "follow_thread")
+	case "block", "unblock":
+		return p.SetBlocked(now, in.ID, in.Do == "block")
 	case "mark_unread":
 		return p.MarkUnread(now, in.Timeline, in.Last)
 	case "clear":
@@ -189,6 +195,9 @@ func (p *player) outcomeOf(out Output, err error) outcome {
 		} else {
 			o.State = append(o.State, id+" forgotten")
 		}
+	}
+	if out.BlocksChanged {
+		o.State = append(o.State, "blocks ["+strings.Join(p.Blocks(), ",")+"]")
 	}
 	return o
 }
@@ -262,10 +271,27 @@ func describeListing(t Timeline) (text string) {
 	if t.TimerSeconds != nil && *t.TimerSeconds > 0 {
 		text += fmt.Sprint(" timer=", *t.TimerSeconds)
 	}
-	if !t.Unsent.IsZero() || len(t.UnsentTags) > 0 {
+	if t.NotificationLevel > tidemark.NotifyMentions {
+		text += fmt.Sprint(" level=", t.NotificationLevel)
+	}
+	if t.CollapsedThreads {
+		text += fmt.Sprintf(" threads=%d[%s]", t.UnreadReplies, describeThreads(t.UnreadThreads))
+	}
+	if t.NewestBlocked {
+		text += " blocked"
+	}
+	if !t.Unsent.IsZero() || len(t.UnsentTags)+len(t.UnsentFollows) > 0 {
 		text += " unsent"
 	}
 	return text
+}
+
+func describeThreads(threads []Thread) string {
+	var all []string
+	for _, th := range threads {
+		all = append(all, fmt.Sprintf("%d:%d:%d", th.Root, th.Unread, th.UnreadMentions))
+	}
+	return strings.Join(all, ",")
 }
 
 func describeWindow(w Window) string {
@@ -280,7 +306,14 @@ func describeWindow(w Window) string {
 				text += "*"
 			}
 		}
-		seqs = append(seqs, text+describeCount("replies", s.Replies))
+		text += describeCount("replies", s.Replies)
+		if s.Following {
+			text += " following"
+		}
+		if slices.Contains(w.Blocked, m.SeqId) {
+			text += " blocked"
+		}
+		seqs = append(seqs, text)
 	}
 	return fmt.Sprintf("[%s] loading=%t older=%t", strings.Join(seqs, ","), w.Loading, w.Older) +
 		describeCount("tagged", w.Tagged)

@@ -55,8 +55,8 @@ type Audience = record.Audience
 // [record.Selection].
 type Selection = record.Selection
 
-// TimerBlock has the earliest expiry among some stored messages. Apps do not need it. See [record.TimerBlock].
-type TimerBlock = record.TimerBlock
+// Thread is a collapsed thread that the user follows, and that has unread replies. See [record.Thread].
+type Thread = record.Thread
 
 // Dialog is what the cluster has last said of the user's settings in a conversation. Apps show the fields of Timeline,
 // which include what the user has changed since. See [record.Dialog].

@@ -18,15 +18,16 @@ import (
 
 // topic is what an observer looks at, or what has changed.
 type topic struct {
-	timeline                           string
-	timelines, outbox, status, reports bool
+	timeline                                   string
+	timelines, outbox, status, reports, blocks bool
 }
 
 // notify is called with mu held.
 func (d *Device) notify(changed topic) {
 	for wake, t := range d.observers {
 		if t.timeline != "" && t.timeline == changed.timeline || t.timelines && changed.timelines ||
-			t.outbox && changed.outbox || t.status && changed.status || t.reports && changed.reports {
+			t.outbox && changed.outbox || t.status && changed.status || t.reports && changed.reports ||
+			t.blocks && changed.blocks {
 			wake.raise()
 		}
 	}
@@ -137,7 +138,7 @@ func (d *Device) View(ctx context.Context, timeline string, v View) (iter.Seq[Wi
 }
 
 func (d *Device) view(ctx context.Context, timeline string, v View) iter.Seq[Window] {
-	return observe(ctx, d, topic{timeline: timeline}, func() Window {
+	return observe(ctx, d, topic{timeline: timeline, blocks: true}, func() Window {
 		w, fetch := d.replica.window(timeline, v)
 		if fetch != nil {
 			_ = d.doLocked(fetch) // the status has the error

@@ -9,6 +9,7 @@ import (
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/link"
 	"tidemark/device/internal/record"
+	"tidemark/device/internal/threads"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -58,12 +59,23 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 	if ds.marks.Take(t, c.GetReadSeqId(), floor); t.Stale {
 		return
 	}
-	t.SetTally(ledger.Tally{
-		Unread: c.GetUnread(), Mentions: c.GetUnreadMentions(), NextMention: c.GetNextMentionSeqId(),
+	ds.takeCounts(t, c)
+}
+
+// takeCounts takes those of a cursor that is as new as the device's state.
+func (ds *Dialogs) takeCounts(t *ledger.Timeline, c *pb.Cursor) {
+	// A cursor does not say how many are replies. If that has changed since the last sync, another one follows.
+	t.SetTally(record.Tally{
+		Unread:   record.Minus(c.GetUnread(), t.Threads.Unread),
+		Mentions: record.Minus(c.GetUnreadMentions(), t.Threads.Mentions), NextMention: c.GetNextMentionSeqId(),
 	})
+	if t.CollapsedThreads {
+		t.Threads.NextMention = c.GetNextMentionSeqId()
+	}
+	last := c.GetLastSeqId()
 	switch stored, ok := ds.ledger.CountStored(t, last); {
-	case ok && (t.Expired >= t.Floor || len(t.Blanks) > 0): // the cluster has yet to trim or to redact
-		t.SetTally(stored)
+	case ok && (t.CollapsedThreads || t.Expired >= t.Floor || len(t.Blanks) > 0):
+		t.SetTally(stored) // the cluster may have yet to trim or to redact
 	case ok && stored.Unread != c.GetUnread() && !t.Unackable:
 		t.Doubt = record.Suspected // an older cluster tells of a trim below what the device has by nothing but this
 	}
@@ -82,7 +94,7 @@ func (ds *Dialogs) beginList() {
 	}
 }
 
-func (ds *Dialogs) takeListed(c *pb.Cursor) {
+func (ds *Dialogs) takeListed(c *pb.Cursor, replies *pb.DialogThreads) {
 	id := c.GetTimeline()
 	had, known := ds.unlisted[id]
 	delete(ds.unlisted, id)
@@ -100,6 +112,7 @@ func (ds *Dialogs) takeListed(c *pb.Cursor) {
 		t.Overtaken = false
 	}
 	t.Listed = true
+	threads.Take(t, replies)
 	t.OutdateMarks()
 	ds.takeCursor(t, c, had)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"tidemark"
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/link"
 	"tidemark/device/internal/marks"
@@ -63,7 +64,9 @@ type listing struct {
 
 // Begin decides how a new connection gets the list.
 func (ds *Dialogs) Begin() {
-	ds.learnTerms(ds.link.HasTerms())
+	if !ds.link.KnowsTerms {
+		ds.learnTerms(false)
+	}
 	dialogs := ds.link.Dialogs
 	incomplete := len(ds.ledger.Account.Forgotten) > 0
 	for _, t := range ds.ledger.Timelines {
@@ -167,6 +170,7 @@ func (ds *Dialogs) takeSync(page *pb.SyncDialogsResponse, first bool) {
 	l.Modern, ds.resumes = true, false
 	ds.stream.TakeHistory(page.GetHistory())
 	ds.learnTerms(l.KnowsTerms && page.BlocksVersion != nil)
+	l.BlocksVersion = page.BlocksVersion
 	if page.GetFromStart() && ds.ledger.Account.Token != "" {
 		ds.ledger.SetToken("")
 		ds.ledger.EndRefusals() // the grants may be the reason
@@ -230,7 +234,7 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 		FloorSeqId: d.GetFloorSeqId(), Unread: new(d.GetUnread()), LastServerTime: d.GetActiveAt(),
 		UnreadMentions: d.GetUnreadMentions(), NextMentionSeqId: d.GetNextMentionSeqId(),
 		Preview: &pb.Preview{Newest: preview.GetNewest(), Attributes: preview.GetAttributes(), Role: d.GetRole()},
-	})
+	}, d.GetThreads())
 	t := ds.ledger.Change(id)
 	ds.SetForgotten(id, t == nil)
 	if t == nil {
@@ -239,10 +243,16 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 	t.Dialog = record.Dialog{
 		Exists: true, Muted: d.GetMuted(), MutedUntilMillis: record.MillisOf(d.GetMutedUntil()), Pinned: d.GetPinned(),
 		MarkedUnread: d.GetMarkedUnread(), Attributes: d.GetAttributes(), HiddenBefore: d.GetHiddenBeforeSeqId(),
-		Timed: d.GetMutedUntil() != nil,
+		Timed: d.GetMutedUntil() != nil, Direct: d.GetDirect(),
+		NotificationLevel: record.BeyondMute(tidemark.NotificationLevel(d.GetNotificationLevel())),
 	}
 	if !t.Hiding && t.Doubt != record.Restored {
 		t.HiddenAt = t.Dialog.HiddenBefore
+		if !d.GetHidden() && ds.link.HasTerms() {
+			t.Revived = t.HiddenAt
+		} else if d.GetLastSeqId() >= t.Complete {
+			t.Revived = 0
+		}
 	}
 	if d.GetLastSeqId() >= t.Complete || t.Doubt == record.Restored {
 		t.ActivityMillis = record.MillisOf(d.GetActiveAt())
@@ -318,6 +328,7 @@ func (ds *Dialogs) LearnTags() {
 
 // learnTerms notes whether the gateway and the cluster know terms. What the device has stored before lacks them.
 func (ds *Dialogs) learnTerms(knows bool) {
+	ds.link.ToldOfTerms = true
 	if ds.ledger.Account.Terms == knows {
 		return
 	}

@@ -64,7 +64,7 @@ func (ds *Dialogs) listCursors() {
 		ds.stream.TakeHistory(page.GetHistory())
 		learnVersion(l, page)
 		for _, c := range page.GetCursors() {
-			ds.takeListed(c)
+			ds.takeListed(c, nil)
 		}
 		if ds.pageToken = page.GetNextPageToken(); ds.pageToken == "" {
 			ds.endCursors()

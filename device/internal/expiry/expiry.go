@@ -125,7 +125,7 @@ func (e *Expiry) reviewLifetime(t *ledger.Timeline) {
 			last = t.Newest
 		}
 		e.ledger.Change(t.ID).Newest = nil
-		t.SetTally(ledger.Tally{}) // what is unread is no newer
+		t.SetTally(record.Tally{}) // what is unread is no newer
 	}
 	if last != nil {
 		e.dropExpired(t, last.GetSeqId(), record.MillisOf(last.GetServerTime()))

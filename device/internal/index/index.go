@@ -50,6 +50,9 @@ func (x *Index) Note(t *ledger.Timeline, m *pb.Message) {
 	}
 	tags, one := record.TagsOf(m), record.Only(m.GetSeqId())
 	t.Fresh.Summaries = t.Fresh.Summaries.With(one) // whatever refers to it comes later
+	if t.CollapsedThreads && !x.ledger.Mentions(m) {
+		t.Fresh.Replies = t.Fresh.Replies.With(one)
+	}
 	outdateTags(t, tags)
 	t.ChangeGaps(func(s record.Selection) record.Intervals {
 		if s.Tag == "" || tags.Has(s.Tag) || record.IsBlank(m) { // a blank may get its tags back
@@ -105,6 +108,8 @@ type Finding struct {
 	// Next is the SeqId at which it has stopped, and Lacks how many messages it has not found. Passed counts the other
 	// entries that it has read, and Uncounted those of them that match the filter.
 	Next, Lacks, Passed, Uncounted uint64
+	// Void are the entries that it has passed over because of an expiry, by the committed summaries.
+	Void record.Intervals
 }
 
 // ReadBack returns the last count messages of an interval that match a filter. It stops at an entry that the device
@@ -132,7 +137,7 @@ func (x *Index) ReadBack(t *ledger.Timeline, f ledger.Filter, within record.Inte
 		}
 		m := read[found.Next]
 		if isVoid(m, summaries) {
-			t.Void = t.Void.With(record.Only(found.Next))
+			found.Void = found.Void.With(record.Only(found.Next))
 			found.Next--
 			void++
 			continue
@@ -184,6 +189,9 @@ func (x *Index) ShownCount(t *ledger.Timeline, tag string, c tidemark.TagCount) 
 		return tidemark.TagCount{}
 	}
 	c.Read = max(c.Read, t.UnsentMark(tag))
+	if record.RootOf(tag) != 0 {
+		c.Read = max(c.Read, tidemark.SeqID(t.RepliesRead()))
+	}
 	unread := record.Span(max(uint64(c.Read)+1, t.First()), uint64(c.Last))
 	if c.Unread == 0 || uint64(c.FirstUnread) >= unread.First {
 		return c
@@ -194,7 +202,7 @@ func (x *Index) ShownCount(t *ledger.Timeline, tag string, c tidemark.TagCount) 
 	}
 	c.Unread, c.FirstUnread = 0, 0
 	for _, m := range found.Messages {
-		if record.IsAloud(m) && !x.ledger.IsUsers(m) && !m.GetRevision().GetRedacted() {
+		if x.ledger.Counts(m) {
 			c.Unread++
 			c.FirstUnread = cmp.Or(c.FirstUnread, tidemark.SeqID(m.GetSeqId()))
 		}

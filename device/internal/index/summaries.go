@@ -93,6 +93,7 @@ func TagCountOf(c *pb.TagCount) tidemark.TagCount {
 // SummaryOf converts a summary of the protocol.
 func SummaryOf(given *pb.MessageSummary) tidemark.MessageSummary {
 	s := tidemark.MessageSummary{SeqID: tidemark.SeqID(given.GetSeqId()), Replies: TagCountOf(given.GetReplies())}
+	s.Following = given.GetFollowing()
 	for _, c := range given.GetReactions() {
 		s.Reactions = append(s.Reactions, tidemark.ReactionCount{Key: c.GetKey(), Count: c.GetCount(), Own: c.GetOwn()})
 	}

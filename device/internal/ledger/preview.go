@@ -39,6 +39,9 @@ func (l *Ledger) StorePreview(t Touch) {
 // offerPreview makes a message the preview if it is newer, or a newer revision.
 func (l *Ledger) offerPreview(t *Timeline, m *pb.Message) {
 	seq, had := m.GetSeqId(), t.Newest.GetSeqId()
+	if t.HiddenAt > 0 && seq >= max(had, t.HiddenAt) && record.IsAloud(m) && !t.IsCollapsed(m) {
+		t.Revived = t.HiddenAt
+	}
 	switch {
 	case seq < had || seq > had && !l.MayPreview(t, m):
 	case seq == had && m.GetRevision().GetRevision() < t.Newest.GetRevision().GetRevision():
@@ -56,7 +59,7 @@ func (t *Timeline) DropPreview() {
 
 // MayPreview reports whether a list can show an entry as the newest message.
 func (l *Ledger) MayPreview(t *Timeline, m *pb.Message) bool {
-	return record.IsAloud(m) && !record.IsExpired(m) && !l.IsFeed(t.ID)
+	return record.IsAloud(m) && !record.IsExpired(m) && !t.IsCollapsed(m) && !l.IsFeed(t.ID)
 }
 
 // maxPreviewSearch bounds the entries that FindPreview reads.
@@ -64,13 +67,13 @@ const maxPreviewSearch = 256
 
 // FindPreview replaces the preview from the store. If that cannot tell, it leaves none and reports false.
 func (l *Ledger) FindPreview(t *Timeline) bool {
-	seq, gaps := t.Complete, t.Selection(Filter{}).Gaps
+	seq := t.Complete
 	if t.Newest != nil {
 		seq = t.Newest.GetSeqId() - 1
 	}
 	t.Newest = nil
 	for n := 0; n < maxPreviewSearch && seq >= t.First(); n++ {
-		if gap, skips := gaps.Find(seq); skips {
+		if gap, skips := t.gapAt(seq); skips {
 			seq = gap.First - 1
 			continue
 		}

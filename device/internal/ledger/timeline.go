@@ -113,5 +113,5 @@ func (t *Timeline) MayMissRecalls(upTo uint64) {
 
 // HasUnsentMarks reports whether the cluster's count is not the user's yet.
 func (t *Timeline) HasUnsentMarks() bool {
-	return !t.Unackable && (t.Read > t.ReadAcked || t.Rewound || t.Cleared > 0)
+	return !t.Unackable && (t.Read > t.ReadAcked || t.UnsentRead > 0 || t.Rewound || t.Cleared > 0)
 }

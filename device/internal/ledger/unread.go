@@ -10,25 +10,43 @@ import (
 
 // The device counts what is unread as docs/concepts/unread-counts.md defines it. A new message adds one. Anything else
 // has it count its store again, or ask the cluster if the store lacks some of what is unread. The inbox has no count.
+// With collapsed threads, all this is about the main line.
 
-func (l *Ledger) isUnread(t *Timeline, m *pb.Message) bool {
-	return m.GetSeqId() > t.Read && record.IsAloud(m) && !m.GetRevision().GetRedacted() &&
-		!m.GetSource().GetGone() && tidemark.UserOf(m.GetSender()) != l.Config.User
+// Counts reports whether a message is unread until a mark passes it.
+func (l *Ledger) Counts(m *pb.Message) bool {
+	return record.IsAloud(m) && !m.GetRevision().GetRedacted() && !m.GetSource().GetGone() && !l.IsUsers(m)
 }
 
-// Tally is what is unread in a timeline.
-type Tally struct{ Unread, Mentions, NextMention uint64 }
+// Mentions reports whether a message mentions the user.
+func (l *Ledger) Mentions(m *pb.Message) bool {
+	return record.TagsOf(m).Mention(tidemark.Principal(l.Config.User))
+}
 
-// SetTally replaces the counts.
-func (t *Timeline) SetTally(c Tally) {
-	t.Unread, t.UnreadMentions, t.NextMention = c.Unread, c.Mentions, c.NextMention
+// tally returns what the device counts itself.
+func (t *Timeline) tally() record.Tally {
+	if t.CollapsedThreads {
+		return t.MainLine
+	}
+	return record.Tally{Unread: t.Unread, Mentions: t.UnreadMentions, NextMention: t.NextMention}
+}
+
+// SetTally replaces what the device counts itself.
+func (t *Timeline) SetTally(c record.Tally) {
+	if c.Mentions == 0 {
+		c.NextMention = 0
+	}
+	if t.CollapsedThreads {
+		t.MainLine = c
+	} else {
+		t.Unread, t.UnreadMentions, t.NextMention = c.Unread, c.Mentions, c.NextMention
+	}
 }
 
 // tallied returns a tally with one more entry.
-func (l *Ledger) tallied(t *Timeline, c Tally, m *pb.Message) Tally {
-	if l.isUnread(t, m) {
+func (l *Ledger) tallied(t *Timeline, c record.Tally, m *pb.Message) record.Tally {
+	if m.GetSeqId() > t.Read && l.Counts(m) && !t.IsCollapsed(m) {
 		c.Unread++
-		if record.TagsOf(m).Mention(tidemark.Principal(l.Config.User)) {
+		if l.Mentions(m) {
 			c.Mentions++
 			c.NextMention = cmp.Or(c.NextMention, m.GetSeqId())
 		}
@@ -49,7 +67,7 @@ func (l *Ledger) Count(t *Timeline, m *pb.Message) {
 	case seq != t.Counted+1 || m.GetRevises().GetRedacted() && !plantedUnreadRedacted() || l.mayChangeMentions(t, m):
 		t.Uncounted = true
 	default:
-		t.SetTally(l.tallied(t, Tally{t.Unread, t.UnreadMentions, t.NextMention}, m))
+		t.SetTally(l.tallied(t, t.tally(), m))
 		t.Counted = seq
 	}
 }
@@ -59,25 +77,21 @@ func (l *Ledger) Discount(t *Timeline, m *pb.Message) {
 	if m.GetSeqId() > t.Counted {
 		return
 	}
-	one := l.tallied(t, Tally{}, m)
-	c := Tally{t.Unread - min(t.Unread, one.Unread), t.UnreadMentions - min(t.UnreadMentions, one.Mentions), 0}
-	if c.Mentions > 0 {
-		c.NextMention = t.NextMention
-	}
+	c, one := t.tally(), l.tallied(t, record.Tally{}, m)
+	c.Unread, c.Mentions = record.Minus(c.Unread, one.Unread), record.Minus(c.Mentions, one.Mentions)
 	t.SetTally(c)
 }
 
 // CountStored counts from the store, if that has all that may be unread up to a SeqId.
-func (l *Ledger) CountStored(t *Timeline, upTo uint64) (c Tally, ok bool) {
+func (l *Ledger) CountStored(t *Timeline, upTo uint64) (c record.Tally, ok bool) {
 	candidates := record.Span(max(t.Read+1, t.First()), upTo)
 	if len(t.Selections) > 0 && t.Newest != nil && upTo == t.Complete { // views leave out the reactions after it
 		candidates.Last = min(upTo, t.Newest.GetSeqId())
 	}
-	reactions := t.Selection(Filter{}).Gaps
 	for next := candidates.First; next <= candidates.Last; {
 		known, ok := t.Intervals.Find(next)
 		if !ok {
-			known, ok = reactions.Find(next)
+			known, ok = t.gapAt(next)
 		}
 		if !ok {
 			return c, false
@@ -97,6 +111,10 @@ func (l *Ledger) Recount(t *Timeline) {
 	}
 	upTo := max(t.Complete, t.Counted)
 	if c, ok := l.CountStored(t, upTo); ok {
+		if t.Threads.Mentions > 0 && c.NextMention != t.MainLine.NextMention {
+			t.Threads.NextMention = 0
+			t.Stale = true // only the cluster knows the mentions in replies
+		}
 		t.SetTally(c)
 		t.Counted = upTo
 	} else {

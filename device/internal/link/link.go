@@ -32,6 +32,7 @@ const (
 	AckingRead    = "ack read"
 	Selecting     = "select"
 	Confirming    = "confirm"
+	Blocking      = "blocks"
 
 	ListingAudience = "audience"
 )
@@ -64,8 +65,10 @@ type Link struct {
 	// KnowsTags is that of the welcome. If the cluster does not know them yet, it is asked again at TagsAt.
 	KnowsTags bool
 	TagsAt    time.Time
-	// KnowsTerms is that of the welcome. Account.Terms says whether the cluster knows them too.
-	KnowsTerms bool
+	// KnowsTerms is that of the welcome. ToldOfTerms says that Account.Terms is of this connection.
+	KnowsTerms, ToldOfTerms bool
+	// BlocksVersion is that of the last sync until the blocks were listed, or nil.
+	BlocksVersion *uint64
 	// knowsWithheld is that of the welcome. acceptsWithheld is set by the first failure that needs it.
 	knowsWithheld, acceptsWithheld bool
 	// Unfollowed are subscriptions that the device has given up, and the gateway may still have.
@@ -127,6 +130,12 @@ func (l *Link) HasTags() bool {
 
 // HasTerms reports whether the requests and fields about timers, collapsed threads, levels and blocks may be sent.
 func (l *Link) HasTerms() bool { return l.Up && l.KnowsTerms && l.ledger.Account.Terms }
+
+// AwaitsTerms reports whether the first sync may yet allow them.
+func (l *Link) AwaitsTerms() bool { return l.Dialogs && !l.ToldOfTerms && !l.ledger.Account.Terms }
+
+// MayWrite reports whether no failure holds the user's changes back.
+func (l *Link) MayWrite() bool { return !l.ledger.Now.Before(l.OutboxPausedUntil) }
 
 // HasWholeInbox reports whether the inbox has caught up, and has no hole.
 func (l *Link) HasWholeInbox() bool {

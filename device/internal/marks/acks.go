@@ -43,7 +43,7 @@ func (m *Marks) Ack(kind string, timelines []*ledger.Timeline) {
 	}
 	asked := ledger.AskedOf(timelines[:min(len(timelines), link.MaxAcks)])
 	for _, t := range asked {
-		request.Items = append(request.Items, ackItem(t.Timeline, kind))
+		request.Items = append(request.Items, m.ackItem(t.Timeline, kind))
 	}
 	turn := kind
 	if kind == Hiding {
@@ -57,7 +57,7 @@ func (m *Marks) Ack(kind string, timelines []*ledger.Timeline) {
 		failed := link.ReasonsOf(f.GetAck().GetFailed())
 		for i, t := range asked {
 			if m.answered(kind, t, failed) {
-				acked(t.Timeline, kind, request.GetItems()[i], request.GetRewind())
+				m.acked(t.Timeline, kind, request.GetItems()[i], request.GetRewind())
 			}
 		}
 	})
@@ -95,7 +95,7 @@ func (m *Marks) marked(id string) {
 	}
 }
 
-func ackItem(t *ledger.Timeline, kind string) *pb.AckItem {
+func (m *Marks) ackItem(t *ledger.Timeline, kind string) *pb.AckItem {
 	item := &pb.AckItem{Timeline: t.ID}
 	switch kind {
 	case link.AckingStored:
@@ -103,10 +103,16 @@ func ackItem(t *ledger.Timeline, kind string) *pb.AckItem {
 	case Hiding:
 		item.FloorSeqId = new(t.HiddenAt)
 	default:
-		if t.Rewound || t.Read > t.ReadAcked {
+		if t.Rewound {
 			item.ReadSeqId = new(t.Read)
+			break
 		}
-		if !t.Rewound && t.Cleared > 0 {
+		all, main := m.readMarks(t)
+		item.MainReadSeqId = main
+		if all > 0 {
+			item.ReadSeqId = &all
+		}
+		if t.Cleared > 0 {
 			item.FloorSeqId = new(t.Cleared)
 		}
 	}
@@ -114,21 +120,36 @@ func ackItem(t *ledger.Timeline, kind string) *pb.AckItem {
 }
 
 // acked takes what the cluster has confirmed. The user may have moved the marks again meanwhile.
-func acked(t *ledger.Timeline, kind string, item *pb.AckItem, rewind bool) {
+func (m *Marks) acked(t *ledger.Timeline, kind string, item *pb.AckItem, rewind bool) {
 	switch kind {
 	case link.AckingStored:
 		t.Delivered = max(t.Delivered, min(item.GetDeliveredSeqId(), t.Complete))
 	case Hiding:
 		t.Hiding = t.Hiding && item.GetFloorSeqId() < t.HiddenAt
 	default:
-		t.ReadAcked = max(t.ReadAcked, min(item.GetReadSeqId(), t.Read))
-		if rewind && item.GetReadSeqId() <= t.Read {
-			t.Rewound = false
-			t.MovedBack = true
-			t.ReadAcked = item.GetReadSeqId()
-		}
-		if item.GetFloorSeqId() >= t.Cleared {
-			t.Cleared = 0
-		}
+		m.ackedRead(t, item, rewind)
+	}
+}
+
+func (m *Marks) ackedRead(t *ledger.Timeline, item *pb.AckItem, rewind bool) {
+	read := item.GetReadSeqId()
+	t.ReadAcked = max(t.ReadAcked, min(max(read, item.GetMainReadSeqId()), t.Read))
+	if !rewind && read >= t.UnsentRead {
+		t.UnsentRead = 0
+	}
+	if !rewind && t.CollapsedThreads {
+		t.Threads.Read = max(t.Threads.Read, read)
+	}
+	if rewind && read <= t.Read {
+		t.Rewound = false
+		t.MovedBack = true
+		t.ReadAcked = read
+	}
+	if item.GetFloorSeqId() >= t.Cleared {
+		t.Cleared = 0
+	}
+	passesReplies := t.Threads.Unread > 0 && max(read, item.GetFloorSeqId()) > 0
+	if t.CollapsedThreads && (rewind || passesReplies) {
+		m.link.Resync()
 	}
 }

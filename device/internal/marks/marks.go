@@ -32,9 +32,49 @@ func New(l *ledger.Ledger, x *index.Index, c *link.Link, s *stream.Stream) *Mark
 // Begin begins a connection.
 func (m *Marks) Begin() { m.ackAt, m.reporting = time.Time{}, reporting{} }
 
-// MarkRead moves the user's read mark forward.
+// MarkRead marks everything as read up to a SeqId.
 func (m *Marks) MarkRead(id string, seq uint64) {
-	if t := m.ledger.Change(id); t != nil && min(seq, t.Complete) > t.Read {
+	t := m.ledger.Change(id)
+	if t == nil {
+		return
+	}
+	acked := t.ReadAcked
+	if t.CollapsedThreads {
+		acked = t.Threads.Read
+	}
+	if read := min(seq, t.Complete); t.MainOnly && read > max(acked, t.UnsentRead) {
+		if t.UnreadReplies > 0 {
+			m.link.ReportWithin(link.AwaitedDelay)
+		}
+		t.UnsentRead = read
+	}
+	m.raiseRead(t, seq)
+}
+
+// MarkMainRead is MarkRead, but leaves the replies in collapsed threads unread.
+func (m *Marks) MarkMainRead(id string, seq uint64) {
+	if t := m.ledger.Change(id); t != nil {
+		t.SeparateMarks()
+		m.raiseRead(t, seq)
+	}
+}
+
+// HoldsRead reports whether the user's marks wait until the device knows if the cluster has one for the main line.
+func (m *Marks) HoldsRead(t *ledger.Timeline) bool { return t.MainOnly && m.link.AwaitsTerms() }
+
+// readMarks returns the marks that the cluster lacks for everything and for the main line, or 0.
+func (m *Marks) readMarks(t *ledger.Timeline) (all, main uint64) {
+	switch {
+	case t.Read <= max(t.ReadAcked, t.UnsentRead):
+		return t.UnsentRead, 0
+	case t.MainOnly && m.link.HasTerms():
+		return t.UnsentRead, t.Read
+	}
+	return t.Read, 0
+}
+
+func (m *Marks) raiseRead(t *ledger.Timeline, seq uint64) {
+	if min(seq, t.Complete) > t.Read {
 		if t.Unread > 0 || t.Stale {
 			m.link.ReportWithin(link.AwaitedDelay)
 		}
@@ -47,7 +87,7 @@ func (m *Marks) MarkRead(id string, seq uint64) {
 func (m *Marks) MarkUnread(id string, seq uint64) {
 	if t := m.ledger.Change(id); t != nil && seq <= t.Read {
 		t.Read = seq - 1
-		t.ReadAcked = min(t.ReadAcked, t.Read)
+		t.ReadAcked, t.UnsentRead = min(t.ReadAcked, t.Read), min(t.UnsentRead, t.Read)
 		t.Rewound = true
 		t.Uncounted = true
 	}
@@ -59,7 +99,11 @@ func (m *Marks) Clear(id string, hide bool) {
 	if t == nil {
 		return
 	}
-	if floor := max(t.Complete, t.Newest.GetSeqId()) + 1; floor > t.Floor {
+	floor := max(t.Complete, t.Newest.GetSeqId()) + 1
+	if len(t.UnreadThreads) > 0 {
+		floor = max(floor, t.UnreadThreads[0].Last+1)
+	}
+	if floor > t.Floor || t.Dropped { // other devices may still have what this one has dropped
 		t.Cleared = floor
 		t.ClearedTo = floor
 		endReminder(t)
@@ -68,7 +112,26 @@ func (m *Marks) Clear(id string, hide bool) {
 	if hide {
 		t.HiddenAt = t.Floor
 		t.Hiding = true
+		t.Revived = 0
 	}
+}
+
+// ClearLeft tells the cluster what the user has cleared or hidden of a conversation that it has left.
+func (m *Marks) ClearLeft(t *ledger.Timeline) {
+	update := &pb.DialogUpdate{FloorSeqId: t.Cleared}
+	if t.Hiding {
+		update.HideBeforeSeqId = t.HiddenAt
+	}
+	m.link.UpdateDialog(t, update, func(reason string) {
+		t.Unackable = reason == "PERMISSION_DENIED" && t.LeftAt == 0 // the user may only have lost a grant for a while
+		if t.Unackable {
+			return
+		}
+		if update.GetFloorSeqId() >= t.Cleared {
+			t.Cleared = 0
+		}
+		t.Hiding = t.Hiding && update.GetHideBeforeSeqId() < t.HiddenAt
+	})
 }
 
 // endReminder follows a rise of the read mark or the floor.

@@ -44,7 +44,8 @@ func (m *Marks) OwesStored(t *ledger.Timeline) bool {
 
 // ReportsRead reports whether the user has marks in a timeline that a report can carry.
 func (m *Marks) ReportsRead(t *ledger.Timeline) bool {
-	return m.link.V2 && t.Doubt == record.NoDoubt && t.HasUnsentMarks() && !t.Rewound && t.Cleared == 0
+	return m.link.V2 && t.Doubt == record.NoDoubt && t.HasUnsentMarks() && !t.Rewound && t.Cleared == 0 &&
+		!m.HoldsRead(t)
 }
 
 // Flush has the pending marks leave in this step. With confirm, the gateway is asked for their confirmation.
@@ -94,26 +95,16 @@ func (m *Marks) Report(timelines []*ledger.Timeline) {
 // holdsUp reports whether a count, a setting or a sync waits for the confirmation of a timeline's read mark.
 func (m *Marks) holdsUp(t *ledger.Timeline) bool {
 	changesDialog := m.link.Dialogs && m.ledger.MayHaveDialog(t.ID) && (!t.Dialog.Exists || t.Dialog.MarkedUnread)
-	return m.ReportsRead(t) && (t.Stale || !t.Unsent.IsZero() || changesDialog)
+	passesReplies := t.UnsentRead > 0 && t.Threads.Unread > 0
+	return m.ReportsRead(t) && (t.Stale || !t.Unsent.IsZero() || changesDialog || passesReplies)
 }
 
 // collect returns the marks that no report in flight has. more says that they do not all fit into one.
 func (m *Marks) collect(timelines []*ledger.Timeline) (next *report, more bool) {
 	next = &report{sentAt: m.ledger.Now, marks: map[ledger.Asked]*pb.Mark{}}
 	for _, t := range timelines {
-		var stored, read uint64
-		for _, r := range m.unconfirmed {
-			sent := r.marks[t.Asked()]
-			stored, read = max(stored, sent.GetStoredSeqId()), max(read, sent.GetReadSeqId())
-		}
-		mark := &pb.Mark{Timeline: t.ID}
-		if m.OwesStored(t) && t.Complete > stored {
-			mark.StoredSeqId = t.Complete
-		}
-		if m.ReportsRead(t) && t.Read > read {
-			mark.ReadSeqId = t.Read
-		}
-		if mark.StoredSeqId == 0 && mark.ReadSeqId == 0 {
+		mark := m.markOf(t)
+		if max(mark.StoredSeqId, mark.ReadSeqId, mark.MainReadSeqId) == 0 {
 			continue
 		}
 		if len(next.marks) == link.MaxAcks {
@@ -123,6 +114,29 @@ func (m *Marks) collect(timelines []*ledger.Timeline) (next *report, more bool) 
 		next.marks[t.Asked()] = mark
 	}
 	return next, false
+}
+
+// markOf returns what no report in flight has of a timeline.
+func (m *Marks) markOf(t *ledger.Timeline) *pb.Mark {
+	mark := &pb.Mark{Timeline: t.ID}
+	if m.OwesStored(t) {
+		mark.StoredSeqId = t.Complete
+	}
+	if m.ReportsRead(t) {
+		mark.ReadSeqId, mark.MainReadSeqId = m.readMarks(t)
+	}
+	spare := func(seq *uint64, sent uint64) {
+		if *seq <= sent {
+			*seq = 0
+		}
+	}
+	for _, r := range m.unconfirmed {
+		sent := r.marks[t.Asked()]
+		spare(&mark.StoredSeqId, sent.GetStoredSeqId())
+		spare(&mark.ReadSeqId, sent.GetReadSeqId())
+		spare(&mark.MainReadSeqId, sent.GetMainReadSeqId())
+	}
+	return mark
 }
 
 // issue notes a report as in flight, and returns its frame.
@@ -176,12 +190,14 @@ func (m *Marks) TakeConfirmation(number uint64) {
 		unstored, unread := link.ReasonsOf(r.failed.GetStored()), link.ReasonsOf(r.failed.GetRead())
 		for _, t := range r.timelines {
 			mark := r.marks[t]
-			item := &pb.AckItem{DeliveredSeqId: &mark.StoredSeqId, ReadSeqId: &mark.ReadSeqId}
-			if mark.StoredSeqId > 0 && m.answered(link.AckingStored, t, unstored) {
-				acked(t.Timeline, link.AckingStored, item, false)
+			item := &pb.AckItem{
+				DeliveredSeqId: &mark.StoredSeqId, ReadSeqId: &mark.ReadSeqId, MainReadSeqId: mark.MainReadSeqId,
 			}
-			if mark.ReadSeqId > 0 && m.answered(link.AckingRead, t, unread) {
-				acked(t.Timeline, link.AckingRead, item, false)
+			if mark.StoredSeqId > 0 && m.answered(link.AckingStored, t, unstored) {
+				m.acked(t.Timeline, link.AckingStored, item, false)
+			}
+			if max(mark.ReadSeqId, mark.MainReadSeqId) > 0 && m.answered(link.AckingRead, t, unread) {
+				m.acked(t.Timeline, link.AckingRead, item, false)
 			}
 		}
 	}

@@ -124,7 +124,7 @@ func (o *Outbox) Submit(op record.Operation, salted bool) {
 	// It replaces an earlier Mute.
 	if t := o.ledger.MutedBy(op.Timeline, op.Type); t != nil && op.Kind == record.Append {
 		o.ledger.Change(t.ID)
-		t.Unsent.Muted, t.Unsent.MutedUntilMillis = nil, 0
+		t.Unsent.Muted, t.Unsent.MutedUntilMillis, t.Unsent.NotificationLevel = nil, 0, 0
 	}
 	o.enqueue(op)
 }

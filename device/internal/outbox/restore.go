@@ -268,6 +268,7 @@ func (o *Outbox) RewindTags(t *ledger.Timeline, equal uint64) {
 	t.UnsentTags = slices.DeleteFunc(slices.Clone(t.UnsentTags), func(mark tidemark.TagMark) bool {
 		return uint64(mark.Read) > equal
 	})
+	t.DropFollows(func(f record.Following) bool { return f.Root > equal })
 	t.Expired, t.ExpiredMillis, t.Termless = 0, 0, min(t.Termless, equal)
 	t.ForgetViews()
 	o.ledger.DropSummaries(t, record.Everything)

@@ -33,6 +33,7 @@ const (
 	Outbox  EventKind = "outbox"
 	Removed EventKind = "removed"
 	// Refused says that the cluster does not serve the timeline or take a DialogUpdate, for a Reason of docs/errors.md.
+	// A refused block names the timeline of the settings.
 	Refused EventKind = "refused"
 	// News has a Frame that is never stored: a signal, a receipt or a presence.
 	News EventKind = "news"
@@ -71,6 +72,8 @@ type Output struct {
 	Changed []string
 	// Wake is when Tick has something to do, or zero.
 	Wake time.Time
+	// BlocksChanged says that the blocked users have changed, and with them perhaps any window.
+	BlocksChanged bool
 }
 
 // Stats count what a replica has done since it was opened.

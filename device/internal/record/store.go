@@ -39,6 +39,7 @@ var ErrOtherAccount = errors.New("the local store belongs to another account")
 // A key is a letter and a name. No name has a control character, and all are below LastKey.
 const (
 	AccountKey     = "a"
+	BlocksKey      = "b"
 	TimelinePrefix = "t"
 	OutboxPrefix   = "o"
 	PreviewPrefix  = "p"

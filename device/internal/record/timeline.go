@@ -122,6 +122,29 @@ type Timeline struct {
 	BlankMillis int64        `json:"blank_millis,omitempty"`
 	// Termless is the SeqId up to which an older device or gateway may have left out the expiries of messages.
 	Termless uint64 `json:"termless,omitempty"`
+
+	// CollapsedThreads says that replies count only in the threads that the user follows, and are no preview.
+	// UnreadReplies counts those of Unread. UnreadThreads has up to 100 of their threads, the latest first.
+	CollapsedThreads bool     `json:"collapsed_threads,omitempty"`
+	UnreadReplies    uint64   `json:"unread_replies,omitempty"`
+	UnreadThreads    []Thread `json:"unread_threads,omitempty"`
+	// Threads and MainLine are the two shares of the counts then. Apps do not need them.
+	Threads  CountedThreads `json:"threads,omitzero"`
+	MainLine Tally          `json:"main_line,omitzero"`
+	// MainOnly says that Read covers only the main line. The cluster has yet to learn UnsentRead, which is a mark for
+	// everything, and UnsentFollows. Nobody may change these slices.
+	MainOnly      bool        `json:"main_only,omitempty"`
+	UnsentRead    uint64      `json:"unsent_read,omitempty"`
+	UnsentFollows []Following `json:"unsent_follows,omitempty"`
+
+	// NotificationLevel says what still notifies during a mute, and is 0 without one.
+	NotificationLevel tidemark.NotificationLevel `json:"notification_level,omitempty"`
+	// Revived is the HiddenAt that a message has ended. That lasts when the message has gone.
+	Revived uint64 `json:"revived,omitempty"`
+	// Direct marks a conversation of two users, where a block refuses messages. NewestBlocked says that the user has
+	// blocked the sender of Newest.
+	Direct        bool `json:"direct,omitempty"`
+	NewestBlocked bool `json:"newest_blocked,omitempty"`
 }
 
 // Audience is what a device knows of those who could read what it has written in a timeline.
@@ -161,4 +184,7 @@ type Dialog struct {
 	// Timed says that a sync has shown the end of the mute, so the cluster will tell when that has come. It does not
 	// tell of an update whose time had passed.
 	Timed bool `json:"timed,omitempty"`
+	// NotificationLevel is 0 unless it says more than Muted does.
+	NotificationLevel tidemark.NotificationLevel `json:"notification_level,omitempty"`
+	Direct            bool                       `json:"direct,omitempty"`
 }

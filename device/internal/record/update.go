@@ -3,6 +3,8 @@ package record
 import (
 	"cmp"
 	"maps"
+
+	"tidemark"
 )
 
 // DialogUpdate changes the user's settings in a conversation. A field that is nil changes nothing.
@@ -14,6 +16,9 @@ type DialogUpdate struct {
 	MarkedUnread     *bool `json:"marked_unread,omitempty"`
 	// Attributes are set key by key. An empty value removes its key. A dialog has at most 1,024 bytes of them.
 	Attributes map[string]string `json:"attributes,omitempty"`
+	// NotificationLevel goes with a Muted that is true, and is tidemark.NotifyMentions by default.
+	// tidemark.NotifyEverything goes with one that is false.
+	NotificationLevel tidemark.NotificationLevel `json:"notification_level,omitempty"`
 }
 
 // IsZero reports whether the update changes nothing.
@@ -25,6 +30,7 @@ func (u DialogUpdate) IsZero() bool {
 func Combined(u DialogUpdate, later DialogUpdate) DialogUpdate {
 	if later.Muted != nil {
 		u.Muted, u.MutedUntilMillis = new(*later.Muted), later.MutedUntilMillis
+		u.NotificationLevel = BeyondMute(later.NotificationLevel)
 	}
 	if later.Pinned != nil {
 		u.Pinned = new(*later.Pinned)
@@ -39,8 +45,9 @@ func Combined(u DialogUpdate, later DialogUpdate) DialogUpdate {
 // Remaining returns what is left of an update after another one was sent.
 func Remaining(u DialogUpdate, sent DialogUpdate) DialogUpdate {
 	same := func(a, b *bool) bool { return a != nil && b != nil && *a == *b }
-	if same(u.Muted, sent.Muted) && u.MutedUntilMillis == sent.MutedUntilMillis {
-		u.Muted, u.MutedUntilMillis = nil, 0
+	if same(u.Muted, sent.Muted) && u.MutedUntilMillis == sent.MutedUntilMillis &&
+		u.NotificationLevel == sent.NotificationLevel {
+		u.Muted, u.MutedUntilMillis, u.NotificationLevel = nil, 0, 0
 	}
 	if same(u.Pinned, sent.Pinned) {
 		u.Pinned = nil
@@ -56,7 +63,7 @@ func Remaining(u DialogUpdate, sent DialogUpdate) DialogUpdate {
 // Updated returns a dialog after an update.
 func Updated(d Dialog, u DialogUpdate) Dialog {
 	if u.Muted != nil {
-		d.Muted, d.MutedUntilMillis = *u.Muted, u.MutedUntilMillis
+		d.Muted, d.MutedUntilMillis, d.NotificationLevel = *u.Muted, u.MutedUntilMillis, u.NotificationLevel
 		d.Timed = false
 	}
 	d.Pinned = *cmp.Or(u.Pinned, &d.Pinned)
@@ -88,3 +95,11 @@ func Merged(earlier, later map[string]string, dropped func(key, value string) bo
 
 // MuteOf returns the update that a setting's payload stands for.
 func MuteOf(payload []byte) DialogUpdate { return DialogUpdate{Muted: new(string(payload) == "true")} }
+
+// BeyondMute returns a level that says more than Muted does, or else 0. Only these are stored and sent.
+func BeyondMute(level tidemark.NotificationLevel) tidemark.NotificationLevel {
+	if level > tidemark.NotifyMentions {
+		return level
+	}
+	return 0
+}

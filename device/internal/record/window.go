@@ -34,4 +34,6 @@ type Window struct {
 	Tagged    tidemark.TagCount
 	// Counting says that either may be outdated until the cluster has answered.
 	Counting bool
+	// Blocked has the SeqIds of the messages whose senders the user has blocked.
+	Blocked []uint64
 }

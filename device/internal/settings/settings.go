@@ -48,6 +48,10 @@ func (s *Settings) Validate(id string, u record.DialogUpdate) error {
 		return tidemark.Invalid("timeline", "must be a conversation that the user has")
 	case u.MutedUntilMillis != 0 && (u.Muted == nil || !*u.Muted):
 		return tidemark.Invalid("muted_until", "goes only with muted set to true")
+	case u.NotificationLevel > tidemark.NotifyNothing:
+		return tidemark.Invalid("notification_level", "must be everything, mentions, named-mentions or nothing")
+	case u.NotificationLevel != 0 && (u.Muted == nil || *u.Muted == (u.NotificationLevel == tidemark.NotifyEverything)):
+		return tidemark.Invalid("notification_level", "goes only with muted set to true, or to false for everything")
 	case u.MutedUntilMillis < 0 || u.MutedUntilMillis > MaxMillis:
 		return tidemark.Invalid("muted_until", "must be between 1970 and 2262")
 	}
@@ -78,13 +82,16 @@ func (s *Settings) shownDialog(t *ledger.Timeline) record.Dialog {
 		return record.Dialog{}
 	}
 	d := record.Updated(record.Updated(t.Dialog, s.outbox.QueuedMute(t)), t.Unsent)
+	if d.Muted {
+		d.NotificationLevel = cmp.Or(d.NotificationLevel, tidemark.NotifyMentions)
+	}
 	if d.Timed && s.hearsOfMutes { // the device's clock may be wrong
 		return d
 	}
 	if d.MutedUntilMillis > s.ledger.Now.UnixMilli() {
 		s.mutesDue = min(s.mutesDue, d.MutedUntilMillis)
 	} else if d.MutedUntilMillis > 0 {
-		d.Muted, d.MutedUntilMillis = false, 0
+		d.Muted, d.MutedUntilMillis, d.NotificationLevel = false, 0, 0
 	}
 	return d
 }
@@ -98,7 +105,9 @@ func (s *Settings) Review() {
 	s.hearsOfMutes = hears
 	s.mutesDue = math.MaxInt64
 	for id, t := range s.ledger.Timelines {
-		if d := s.shownDialog(t); d.Muted != t.Muted || d.MutedUntilMillis != t.MutedUntilMillis {
+		d := s.shownDialog(t)
+		if d.Muted != t.Muted || d.MutedUntilMillis != t.MutedUntilMillis ||
+			d.NotificationLevel != t.NotificationLevel {
 			s.ledger.Change(id)
 		}
 	}
@@ -107,10 +116,13 @@ func (s *Settings) Review() {
 // Settle gives a timeline the settings that the user sees.
 func (s *Settings) Settle(t *ledger.Timeline) {
 	d := s.shownDialog(t)
-	t.Muted, t.MutedUntilMillis = d.Muted, d.MutedUntilMillis
-	t.Pinned, t.MarkedUnread, t.DialogAttributes = d.Pinned, d.MarkedUnread, d.Attributes
+	t.Muted, t.MutedUntilMillis, t.NotificationLevel = d.Muted, d.MutedUntilMillis, d.NotificationLevel
+	t.Pinned, t.MarkedUnread, t.DialogAttributes, t.Direct = d.Pinned, d.MarkedUnread, d.Attributes, d.Direct
 	t.Listed = t.Listed || s.ledger.IsSynced(t) && !t.Left
-	t.Hidden = max(t.HiddenAt, d.HiddenBefore) >= t.First() && t.Newest == nil && t.Unread == 0
+	hiddenAt := max(t.HiddenAt, d.HiddenBefore)
+	// An older cluster does not remember whether a trim has taken a message away.
+	lasts := hiddenAt > t.Revived && (hiddenAt >= t.First() || s.ledger.Account.Terms)
+	t.Hidden = lasts && t.Newest == nil && t.Unread == 0
 }
 
 // RequestOf converts an update of a timeline for the protocol.
@@ -118,6 +130,9 @@ func RequestOf(u record.DialogUpdate, id string) *pb.DialogUpdate {
 	request := &pb.DialogUpdate{
 		Timeline: id, Muted: u.Muted, Pinned: u.Pinned, MarkedUnread: u.MarkedUnread,
 		SetAttributes: record.Updated(record.Dialog{}, u).Attributes,
+	}
+	if u.NotificationLevel != 0 {
+		request.Muted, request.NotificationLevel = nil, pb.NotificationLevel(u.NotificationLevel)
 	}
 	if u.MutedUntilMillis > 0 {
 		request.MutedUntil = timestamppb.New(time.UnixMilli(u.MutedUntilMillis))
@@ -132,7 +147,8 @@ func RequestOf(u record.DialogUpdate, id string) *pb.DialogUpdate {
 
 // MayUpdate holds settings back behind what the user did earlier and would undo them: a mark ends a reminder.
 func (s *Settings) MayUpdate(t *ledger.Timeline) bool {
-	return s.link.Dialogs && !t.Unsettable && !t.HasUnsentMarks() && s.outbox.QueuedMute(t).IsZero()
+	return s.link.Dialogs && !t.Unsettable && !t.HasUnsentMarks() && s.outbox.QueuedMute(t).IsZero() &&
+		(t.Unsent.NotificationLevel == 0 || !s.link.AwaitsTerms())
 }
 
 // Send sends the unsent settings of some timelines.
@@ -140,9 +156,14 @@ func (s *Settings) Send(timelines []*ledger.Timeline) {
 	request := &pb.UpdateDialogsRequest{User: s.ledger.Config.User, PartialSuccess: true}
 	all := ledger.AskedOf(timelines[:min(len(timelines), tidemark.MaxDialogUpdates)])
 	var sent []record.DialogUpdate
+	terms := s.link.HasTerms()
 	for _, t := range all {
-		sent = append(sent, t.Unsent)
-		request.Updates = append(request.Updates, RequestOf(t.Unsent, t.ID))
+		u := t.Unsent
+		sent = append(sent, u)
+		if !terms { // a plain mute is the nearest that this cluster has
+			u.NotificationLevel = 0
+		}
+		request.Updates = append(request.Updates, RequestOf(u, t.ID))
 	}
 	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_UpdateDialogs{UpdateDialogs: request}}
 	s.link.Ask(link.AckingRead, frame, func(f *pb.GatewayFrame) {
@@ -154,14 +175,14 @@ func (s *Settings) Send(timelines []*ledger.Timeline) {
 		default:
 			failed := link.ReasonsOf(f.GetUpdateDialogs().GetFailed())
 			for i, t := range all {
-				s.updated(t, sent[i], cmp.Or(p.GetTitle(), failed[t.ID]))
+				s.updated(t, sent[i], terms, cmp.Or(p.GetTitle(), failed[t.ID]))
 			}
 		}
 	})
 }
 
 // updated takes the answer to an update. reason is empty if the cluster has applied it.
-func (s *Settings) updated(t ledger.Asked, sent record.DialogUpdate, reason string) {
+func (s *Settings) updated(t ledger.Asked, sent record.DialogUpdate, withLevel bool, reason string) {
 	if s.ledger.Change(t.ID) != t.Timeline || reason != "" && !t.Current() {
 		return
 	}
@@ -171,6 +192,10 @@ func (s *Settings) updated(t ledger.Asked, sent record.DialogUpdate, reason stri
 	switch {
 	case reason == "":
 		t.Dialog = record.Updated(t.Dialog, sent)
+		if sent.NotificationLevel != 0 && !withLevel {
+			t.Dialog.NotificationLevel = 0
+			s.ledger.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: outbox.Unsupported})
+		}
 		if sent.MutedUntilMillis > 0 { // the time may have passed by the cluster's clock
 			s.link.Resync()
 		}

@@ -34,9 +34,14 @@ func (s *Stream) takeParticipation(m *pb.Message) {
 			s.Depart(t)
 			t.LeftAt = m.GetSeqId()
 			takeLacks(t, said)
+			s.takeCleared(t, said)
 			if said["lifetime"] != "" || s.ledger.Account.Terms { // an older cluster never tells it
 				takeLifetime(t, said["lifetime"])
 			}
+		}
+	case tidemark.EventCleared:
+		if t != nil {
+			s.takeCleared(t, said)
 		}
 	case tidemark.EventRetention:
 		if t != nil && t.Left {
@@ -53,6 +58,22 @@ func (s *Stream) takeParticipation(m *pb.Message) {
 	}
 }
 
+// numberIn returns the number in an attribute of such an entry, or 0.
+func numberIn(text string) uint64 {
+	n, err := strconv.ParseUint(text, 10, 53)
+	if err != nil {
+		return 0
+	}
+	return n
+}
+
+// takeCleared takes what an entry says that a former participant has cleared and hidden.
+func (s *Stream) takeCleared(t *ledger.Timeline, said map[string]string) {
+	hidden := numberIn(said["hidden_before_seq_id"])
+	t.HiddenAt = max(t.HiddenAt, hidden)
+	s.RaiseFloor(t, max(hidden, numberIn(said["floor_seq_id"])))
+}
+
 // takeLifetime takes the retention of a conversation whose attributes the user no longer gets.
 func takeLifetime(t *ledger.Timeline, seconds string) {
 	told := map[string]string{tidemark.LifetimeAttribute: seconds}
@@ -64,8 +85,7 @@ func takeLifetime(t *ledger.Timeline, seconds string) {
 // takeJoin takes an entry that says what the user is now. t is nil if the device does not know the conversation.
 func (s *Stream) takeJoin(kind record.EventKind, t *ledger.Timeline, m *pb.Message) {
 	said := m.GetAttributes()
-	first, _ := strconv.ParseUint(said["first_seq_id"], 10, 53) // without one the cursor tells
-	first = max(first, 1)
+	first := max(1, numberIn(said["first_seq_id"])) // without one the cursor tells
 	if t == nil {
 		t = s.ledger.Create(said["timeline"], first-1)
 		t.Floor = first
@@ -96,6 +116,9 @@ func (s *Stream) Readmit(t *ledger.Timeline) {
 		t.Returned = true
 		t.Audience.Exists = true // the role comes later
 	}
+	if t.Left && !t.Hiding && !s.link.Dialogs { // the hidden reader tells
+		t.HiddenAt, t.Revived = 0, 0
+	}
 	if t.Dropped { // the cursor tells the floor
 		t.Floor = 1
 		t.Dropped = false
@@ -123,9 +146,11 @@ func (s *Stream) Depart(t *ledger.Timeline) {
 	t.Listed = false
 	t.Role = ""
 	t.Rewound = false
-	t.Cleared = 0
-	t.Hiding = false
-	t.ClearedTo = 0
+	if !s.link.HasTerms() && !s.link.AwaitsTerms() { // an older cluster forgets them with the participant
+		t.Cleared, t.Hiding, t.ClearedTo = 0, false, 0
+	}
+	t.Threads = record.CountedThreads{Read: t.Threads.Read}
+	t.UnsentFollows = nil
 	t.Unsent = record.DialogUpdate{}
 	t.Audience = record.Audience{} // the user's own removal has changed them
 	if s.ledger.Account.Missed || t.Doubt == record.Restored {
@@ -138,7 +163,7 @@ func (s *Stream) SettleLeft(t *ledger.Timeline) {
 	s.Unpark(t, record.Everything.Last)
 	t.Announced = t.Complete
 	t.Wanted = nil
-	t.SetTally(ledger.Tally{})
+	t.Unread, t.UnreadMentions, t.NextMention = 0, 0, 0
 	t.Stale = false
 	s.outbox.DropSent(t)
 }

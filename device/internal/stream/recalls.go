@@ -1,8 +1,6 @@
 package stream
 
 import (
-	"strconv"
-
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
@@ -13,8 +11,7 @@ import (
 
 // takeLacks takes what the inbox entry of a removal says of the recalls that the inbox lacks.
 func takeLacks(t *ledger.Timeline, said map[string]string) {
-	missed, _ := strconv.ParseUint(said["missed_seq_id"], 10, 53) // without one it lacks none
-	t.MayMissRecalls(missed)
+	t.MayMissRecalls(numberIn(said["missed_seq_id"]))
 	if said["recalls"] == "none" {
 		t.MayMissRecalls(t.Complete + 1)
 	}

@@ -19,7 +19,10 @@ func (s *Stream) TakeHistory(h *pb.History) {
 		for id := range s.ledger.Timelines {
 			t := s.ledger.Change(id)
 			t.Doubt = record.Restored
-			t.Dialog.HiddenBefore = 0
+			t.Dialog.HiddenBefore, t.Revived = 0, 0
+			if t.CollapsedThreads {
+				t.UnsentRead = min(t.RepliesRead(), t.Read, t.Complete)
+			}
 			s.Unpark(t, record.Everything.Last)
 		}
 		s.outbox.DoubtAudiences()
@@ -51,7 +54,8 @@ func (s *Stream) Vanished(t *ledger.Timeline, had uint64) {
 	t.HiddenAt = 0
 	t.JoinedMillis = 0
 	t.Attributes, t.TimerSeconds = nil, nil
-	t.ClearedTo = 0
+	t.ClearedTo, t.Revived = 0, 0
+	t.Uncollapse()
 	s.Rewind(t, 0, 0)
 	s.outbox.Rewind(t, 0)
 	s.outbox.Repeat(t, lost, "TIMELINE_NOT_FOUND")
@@ -77,7 +81,7 @@ func (s *Stream) Rewind(t *ledger.Timeline, equal, to uint64) {
 	if to == 0 {
 		t.Digest = record.InitialDigest(t.ID)
 	}
-	t.Read, t.ReadAcked = min(t.Read, to), min(t.ReadAcked, to)
+	t.Read, t.ReadAcked, t.UnsentRead = min(t.Read, to), min(t.ReadAcked, to), min(t.UnsentRead, to)
 	t.Delivered, t.Consumed, t.Floor = min(t.Delivered, to), min(t.Consumed, to), min(t.Floor, to+1)
 	t.Wanted = t.Wanted.Without(record.Span(to+1, record.Everything.Last))
 	t.Uncounted, t.Stale, t.Subscribed, t.Unackable = true, t.ID != s.ledger.Inbox(), false, false

@@ -144,7 +144,7 @@ func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
 		if source != nil && source.Listed && !source.Subscribed {
 			s.link.Resync() // it has a count, but does not get its messages out of the inbox
 		}
-		if !m.GetSilent() {
+		if !m.GetSilent() && !t.IsCollapsed(m.Message) {
 			t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(m.GetServerTime()))
 		}
 		s.ledger.Emit(record.Event{Kind: record.Arrived, Timeline: t.ID, New: m.Message})

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"tidemark"
+	"tidemark/device/internal/blocks"
 	"tidemark/device/internal/index"
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/link"
@@ -20,13 +21,14 @@ type Views struct {
 	ledger *ledger.Ledger
 	index  *index.Index
 	link   *link.Link
+	blocks *blocks.Blocks
 	outbox *outbox.Outbox
 	stream *stream.Stream
 }
 
 // New returns the part on top of those that it calls.
-func New(l *ledger.Ledger, x *index.Index, c *link.Link, o *outbox.Outbox, s *stream.Stream) *Views {
-	return &Views{ledger: l, index: x, link: c, outbox: o, stream: s}
+func New(l *ledger.Ledger, x *index.Index, c *link.Link, b *blocks.Blocks, o *outbox.Outbox, s *stream.Stream) *Views {
+	return &Views{ledger: l, index: x, link: c, blocks: b, outbox: o, stream: s}
 }
 
 // maxPassed is how many stored entries without its tag a view reads before it asks the cluster's index instead.
@@ -74,6 +76,7 @@ func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Windo
 	}
 	floor, last := max(t.First(), record.RootOf(v.Tag)+1), min(cmp.Or(v.Last, t.Complete), t.Complete)
 	found := vs.index.ReadBack(t, f, record.Span(floor, last), uint64(max(0, v.Count)), patience)
+	t.Void = record.Union(t.Void, found.Void)
 	first := found.Next + 1
 	w = record.Window{Timeline: record.TimelineForApp(t.Timeline), Loading: found.Lacks > 0 && first > floor && !t.Left}
 	if w.Loading {
@@ -87,6 +90,9 @@ func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Windo
 	w.Older = first > floor && (!t.Left || t.Intervals.Has(first-1))
 	for _, m := range found.Messages {
 		w.Messages = append(w.Messages, record.MessageForApp(m))
+		if vs.blocks.Has(m.GetSender()) {
+			w.Blocked = append(w.Blocked, m.GetSeqId())
+		}
 	}
 	w.Pending = slices.DeleteFunc(vs.outbox.ForApp(), func(op record.Operation) bool {
 		return op.Timeline != t.ID || op.Kind == record.Append && !f.Matches(record.OperationTags(&op))
@@ -151,7 +157,7 @@ func (vs *Views) summarize(t *ledger.Timeline, w *record.Window, scattered bool)
 		}
 		s := stored[seq]
 		s.SeqID = tidemark.SeqID(seq)
-		if !t.Fresh.Summaries.Has(seq) || s.Replies.Count > 0 && !t.Fresh.Replies.Has(seq) {
+		if !t.Fresh.Summaries.Has(seq) || (s.Replies.Count > 0 || t.CollapsedThreads) && !t.Fresh.Replies.Has(seq) {
 			outdated = outdated.With(record.Only(seq))
 		}
 		for _, op := range reacting[seq] {
@@ -162,7 +168,8 @@ func (vs *Views) summarize(t *ledger.Timeline, w *record.Window, scattered bool)
 		if m.GetRevision().GetRedacted() {
 			s.Reactions = nil
 		}
-		if !s.Empty() {
+		s.Following = t.CollapsedThreads && !t.Left && t.Follows(seq, s.Following)
+		if !s.Empty() || s.Following {
 			s.Replies = vs.index.ShownCount(t, tidemark.ThreadTag(s.SeqID), s.Replies)
 			w.Summaries[seq] = s.MessageSummary
 		}

@@ -1,0 +1,201 @@
+// Package blocks keeps the users that the user has blocked: the cluster's, with the unsent changes on top.
+package blocks
+
+import (
+	"slices"
+
+	"tidemark"
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Blocks owns the record at record.BlocksKey.
+type Blocks struct {
+	ledger *ledger.Ledger
+	link   *link.Link
+
+	stored stored
+	// shown is in byte order.
+	shown []string
+	// singly says that the cluster has refused several changes together, so each is tried alone.
+	singly bool
+}
+
+type stored struct {
+	// Users are what the cluster has. Version and History are those of the last list.
+	Users   []string `json:"users,omitempty"`
+	Version uint64   `json:"version,omitempty"`
+	History string   `json:"history,omitempty"`
+	// Unsent is what it has yet to learn, with one change for a user.
+	Unsent []change `json:"unsent,omitempty"`
+	// Own are those of Users that this device has blocked. It blocks them again if a restore has lost that.
+	Own []string `json:"own,omitempty"`
+}
+
+type change struct {
+	User    string `json:"user"`
+	Blocked bool   `json:"blocked"`
+}
+
+// changed returns users after some changes. Both lists of users are in byte order.
+func changed(users []string, changes []change) []string {
+	users = slices.Clone(users)
+	for _, c := range changes {
+		switch at, found := slices.BinarySearch(users, c.User); {
+		case c.Blocked && !found:
+			users = slices.Insert(users, at, c.User)
+		case !c.Blocked && found:
+			users = slices.Delete(users, at, at+1)
+		}
+	}
+	return users
+}
+
+// New returns the part on top of those that it calls.
+func New(l *ledger.Ledger, c *link.Link) *Blocks { return &Blocks{ledger: l, link: c} }
+
+// Load reads the record from the store.
+func (b *Blocks) Load() error {
+	return b.ledger.Store.Scan(record.BlocksKey, record.BlocksKey, func(_ string, value []byte) error {
+		err := record.Decode(value, &b.stored)
+		b.shown = changed(b.stored.Users, b.stored.Unsent)
+		return err
+	})
+}
+
+// Users returns the users in byte order.
+func (b *Blocks) Users() []string { return slices.Clone(b.shown) }
+
+// Has reports whether a user, or the user of a device, is blocked.
+func (b *Blocks) Has(sender string) bool {
+	_, found := slices.BinarySearch(b.shown, tidemark.UserOf(sender))
+	return found
+}
+
+// Validate fails unless the cluster would take a change.
+func (b *Blocks) Validate(user string, blocked bool) error {
+	switch err := tidemark.Principal(user).Validate("user"); {
+	case err != nil:
+		return err
+	case user == b.ledger.Config.User:
+		return tidemark.Invalid("user", "must be another user")
+	case blocked && !b.Has(user) && len(b.shown) >= tidemark.MaxBlocks:
+		return tidemark.Invalid("user", "cannot be blocked: the limit is %d users", tidemark.MaxBlocks)
+	}
+	return nil
+}
+
+// Set queues a change, also if it seems to change nothing: another device may have done the opposite.
+func (b *Blocks) Set(user string, blocked bool) {
+	others := slices.DeleteFunc(b.stored.Unsent, func(c change) bool { return c.User == user })
+	b.stored.Unsent = append(others, change{user, blocked})
+	b.save()
+}
+
+func (b *Blocks) save() {
+	before := b.shown
+	b.shown = changed(b.stored.Users, b.stored.Unsent)
+	b.ledger.Batch.Puts[record.BlocksKey] = record.Encode(b.stored)
+	if slices.Equal(before, b.shown) {
+		return
+	}
+	b.ledger.Out.BlocksChanged = true
+	for id, t := range b.ledger.Timelines {
+		if b.Has(t.Newest.GetSender()) != t.NewestBlocked {
+			b.ledger.Change(id)
+		}
+	}
+}
+
+// Request lists the blocks if the cluster has others, or else sends the next changes.
+func (b *Blocks) Request() {
+	restored := len(b.stored.Users) > 0 && b.stored.History != b.ledger.Account.History
+	switch announced := b.link.BlocksVersion; {
+	case !b.link.HasTerms() || b.link.Busy[link.Blocking]:
+	case announced != nil && (*announced != b.stored.Version || restored):
+		b.list(*announced)
+	case b.link.MayWrite() && len(b.stored.Unsent) > 0:
+		b.send()
+	}
+}
+
+func (b *Blocks) list(announced uint64) {
+	history, request := b.ledger.Account.History, &pb.ListBlocksRequest{User: b.ledger.Config.User}
+	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_ListBlocks{ListBlocks: request}}
+	b.link.Ask(link.Blocking, frame, func(f *pb.GatewayFrame) {
+		switch list := f.GetListBlocks(); {
+		case list == nil && link.MayPass(f.GetProblem()):
+			b.link.Pause(f.GetProblem())
+		case history == b.ledger.Account.History:
+			if now := b.link.BlocksVersion; now != nil && *now == announced {
+				b.link.BlocksVersion = nil
+			}
+			if list != nil {
+				b.takeList(list)
+			}
+		}
+	})
+}
+
+func (b *Blocks) takeList(list *pb.ListBlocksResponse) {
+	s := stored{
+		Users: list.GetUsers(), Version: list.GetVersion(), History: b.ledger.Account.History, Unsent: b.stored.Unsent,
+	}
+	for _, user := range b.stored.Own {
+		switch _, kept := slices.BinarySearch(s.Users, user); {
+		case kept:
+			s.Own = append(s.Own, user)
+		case s.History != b.stored.History &&
+			!slices.ContainsFunc(s.Unsent, func(c change) bool { return c.User == user }):
+			s.Unsent = append(s.Unsent, change{user, true})
+		}
+	}
+	b.stored = s
+	b.save()
+}
+
+func (b *Blocks) send() {
+	request, most := &pb.UpdateBlocksRequest{User: b.ledger.Config.User}, tidemark.MaxBlockChanges
+	if b.singly {
+		most = 1
+	}
+	var sent []change
+	take := func(blocked bool) (users []string) {
+		for _, c := range b.stored.Unsent {
+			if c.Blocked == blocked && len(sent) < most {
+				sent, users = append(sent, c), append(users, c.User)
+			}
+		}
+		return users
+	}
+	request.Unblock = take(false) // first, because it makes room
+	request.Block = take(true)
+	history := b.ledger.Account.History
+	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_UpdateBlocks{UpdateBlocks: request}}
+	b.link.Ask(link.Blocking, frame, func(f *pb.GatewayFrame) { b.answered(f, sent, history) })
+}
+
+// answered takes the answer to changes that were sent in a history.
+func (b *Blocks) answered(f *pb.GatewayFrame, sent []change, history string) {
+	s := &b.stored
+	switch p := f.GetProblem(); {
+	case f.GetUpdateBlocks() != nil:
+		if len(s.Users) == 0 {
+			s.History = history
+		}
+		s.Users, s.Own = changed(s.Users, sent), changed(s.Own, sent)
+	case link.MayPass(p):
+		b.link.PauseOutbox(p)
+		return
+	case len(sent) > 1:
+		b.singly = true
+		return
+	default:
+		b.ledger.Emit(record.Event{Kind: record.Refused, Timeline: b.ledger.Settings(), Reason: p.GetTitle()})
+	}
+	s.Unsent = slices.DeleteFunc(s.Unsent, func(c change) bool { return slices.Contains(sent, c) })
+	b.singly = b.singly && len(s.Unsent) > 0
+	b.save()
+}
