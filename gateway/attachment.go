@@ -38,7 +38,7 @@ type attachment struct {
 	lines    ratelog.Lines[struct{}]
 	// watches are for receipts and presence, and follows for signals.
 	watches, follows *interests
-	// routes says that the leader of the present stream takes signals and follows.
+	// routes says that the leader of the present stream takes signals and follows, and tells blocks.
 	routes atomic.Bool
 	// breaks counts the streams that have followed an earlier one.
 	breaks atomic.Uint64
@@ -110,6 +110,7 @@ func (a *attachment) tellSignal(from *session, signal *pb.SignalRequest) {
 func (a *attachment) Speak(ctx context.Context, send func(*pb.AttachRequest) error) {
 	a.mu.Lock()
 	a.next = &pb.AttachRequest{Gateway: a.options.Name, MaxDevices: uint32(a.options.MaxDevices), Instance: a.instance}
+	a.next.KeepsPrivacy = a.routes.Load()
 	a.next.ListsFollows = a.routes.Load()
 	a.watches.restart(true, a.deafSince)
 	a.follows.restart(a.routes.Load(), a.deafSince)
@@ -191,6 +192,7 @@ func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 		response.Signals = nil
 		response.Returned = nil
 		response.Receipts = nil
+		response.PrivateReceipts = nil
 	}
 	a.mu.Lock()
 	if first && !a.heardAt.IsZero() {
@@ -204,15 +206,21 @@ func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 		a.leaderZero = zero
 	}
 	for _, presence := range response.GetPresence() {
-		a.passPresence(presence)
+		a.passPresence(presence, response.GetBlocks())
 	}
 	for _, receipt := range response.GetReceipts() {
 		a.passReceipt(receipt)
+	}
+	for _, private := range response.GetPrivateReceipts() {
+		a.passPrivate(private)
 	}
 	a.mu.Unlock()
 	a.passNotices(response, first)
 	if first { // the notices have just put all permits in doubt
 		a.routes.Store(response.GetRoutesSignals())
+	}
+	for _, blocks := range response.GetBlocks() {
+		a.takeBlocks(blocks)
 	}
 	for _, signal := range response.GetSignals() {
 		a.deliverSignal(signal, 0)

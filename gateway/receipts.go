@@ -44,6 +44,29 @@ func (g *Gateway) passReceipt(receipt *pb.Receipt) {
 	}
 }
 
+// passPrivate is passReceipt for one that shows a deletion only to its user. The caller holds mu.
+func (g *Gateway) passPrivate(private *pb.PrivateReceipt) {
+	own, shown := private.GetOwn(), private.GetShown()
+	user, w := tidemark.UserOf(own.GetReader()), g.watched[own.GetTimeline()]
+	for _, s := range g.users[user] {
+		if s.wantsOwn(own) || w.has(s) {
+			s.sendIfRoom(receiptFrame(own))
+		}
+	}
+	if shown == nil {
+		return
+	}
+	if g.gather(shown); w == nil {
+		return
+	}
+	f := receiptFrame(shown)
+	for s := range w.sessions {
+		if s.user != user {
+			s.sendIfRoom(f)
+		}
+	}
+}
+
 func receiptFrame(receipt *pb.Receipt) *frame {
 	return newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Receipt{Receipt: receipt}})
 }

@@ -45,6 +45,7 @@ type session struct {
 	removals, dialogChanges atomic.Uint64
 
 	credentials credentials
+	signals     signalFilter
 	// These belong to the worker. choseBroadcast says that the device has subscribed or unsubscribed there itself.
 	postponement   postponement
 	permits        permits

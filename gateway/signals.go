@@ -69,7 +69,7 @@ func (g *Gateway) deliverSignal(signal *pb.SignalRequest, from uint64) {
 		news := signalFrame(tidemark.TimelineID(timeline), signal)
 		for _, sub := range followers {
 			if sub.session.id != from {
-				sub.offerSignal(news)
+				g.attachment.filterSignal(sub, news)
 			}
 		}
 	}

@@ -18,7 +18,7 @@ type watched struct {
 	// sessions get each receipt at once, and merging get those that were gathered during a tick.
 	sessions, merging map[*session]struct{}
 	// presence is the last that the leader has said, or nil.
-	presence *frame
+	presence *presence
 }
 
 // has reports whether a session watches. w may be nil.
@@ -166,7 +166,7 @@ func (g *Gateway) setWatches(s *session, timelines []string, merges bool) {
 			g.attachment.watches.add(timeline, 1)
 		}
 		if !w.has(s) && w.presence != nil {
-			s.offerPresence(w.presence)
+			w.presence.show(s, nil)
 		}
 		w.add(s, merges && !strings.HasPrefix(timeline, tidemark.PresencePrefix))
 	}
@@ -174,14 +174,15 @@ func (g *Gateway) setWatches(s *session, timelines []string, merges bool) {
 }
 
 // passPresence is called with mu held.
-func (g *Gateway) passPresence(presence *pb.Presence) {
-	w := g.watched[tidemark.PresencePrefix+presence.GetUser()]
-	if w == nil || w.presence != nil && w.presence.content.GetPresence().GetDevices() == presence.GetDevices() {
+func (g *Gateway) passPresence(told *pb.Presence, blocks []*pb.UserBlocks) {
+	w := g.watched[tidemark.PresencePrefix+told.GetUser()]
+	if w == nil {
 		return
 	}
-	w.presence = newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Presence{Presence: presence}})
+	before := w.presence
+	w.presence = presenceOf(told, blocks)
 	for s := range w.sessions {
-		s.offerPresence(w.presence)
+		w.presence.show(s, before)
 	}
 }
 

@@ -47,7 +47,11 @@ func (s *Server) GetPresence(
 		if err != nil {
 			return nil, err
 		}
-		return s.board.Presence(users), nil
+		viewer, err := s.service.PresenceViewer(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return s.board.PresenceFor(viewer, users)
 	}, (*leaderConnection).GetPresence)
 }
 
@@ -156,9 +160,12 @@ type dialogNews struct {
 	running sync.WaitGroup
 }
 
-// passDialogs gives the store's news to the switchboard until the service stops.
+// passDialogs gives the store's news and blocks to the switchboard until the service stops.
 func (s *Server) passDialogs() {
 	store := s.options.Store
+	if blocks, has := store.(switchboard.BlockStore); has {
+		s.board.SetBlocks(blocks)
+	}
 	store.WatchDialogs(s.board.DialogsChanged)
 	s.news.running.Go(func() {
 		defer store.WatchDialogs(nil)
@@ -173,7 +180,8 @@ type afterRemovals struct {
 }
 
 func (a afterRemovals) Send(response *tidemarkv1.AttachResponse) error {
-	if len(response.GetSignals())+len(response.GetReturned())+len(response.GetReceipts()) > 0 {
+	receipts := len(response.GetReceipts()) + len(response.GetPrivateReceipts())
+	if len(response.GetSignals())+len(response.GetReturned())+receipts > 0 {
 		last, err := a.service.LastRemoval()
 		if err != nil {
 			return err

@@ -86,6 +86,15 @@ func (s *Service) AdmitPresence(ctx context.Context, users []string) ([]string, 
 	}), nil
 }
 
+// PresenceViewer returns the user by whom blocks judge a question about presence, or "" without authentication.
+func (s *Service) PresenceViewer(ctx context.Context) (tidemark.Principal, error) {
+	p, err := s.guard.permissions(ctx)
+	if err != nil || p == access.Unrestricted {
+		return "", err
+	}
+	return p.Principal(), nil
+}
+
 // SessionsRequest asks for the sessions of a user, or those that follow some timelines, or any.
 type SessionsRequest struct {
 	User      tidemark.Principal
@@ -164,6 +173,10 @@ func (s *Service) AdmitGateway(ctx context.Context) error { return s.guard.autho
 func (s *Service) Attach(ctx context.Context, serve func(context.Context) error) error {
 	changed := s.node.LeaderChanged()
 	if err := s.admitOnLeader(ctx, attaches); err != nil {
+		return err
+	}
+	// The gateway goes by the blocks that it is told, so a new leader must have applied all of them.
+	if _, _, err := s.guard.awaitAllowed(ctx, &Consistency{}, attaches); err != nil {
 		return err
 	}
 	ctx, end := context.WithCancelCause(ctx)

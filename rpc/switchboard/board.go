@@ -28,6 +28,8 @@ type Board struct {
 	// began is the zero of the clock that gateways go by.
 	began time.Time
 	desk  newsDesk
+	// blocks may be nil.
+	blocks BlockStore
 
 	mu sync.Mutex // guards the fields below, and all lines
 	// leading is since when the node leads; zero if it does not.
@@ -111,6 +113,7 @@ func (b *Board) begin(user string, s session) {
 	sessions := append(b.users[user], s)
 	s.line.sessions++
 	b.notifyLate(user, s)
+	s.line.owe(s.line.firstBlocks, user)
 	slices.SortStableFunc(sessions, func(x, y session) int { return cmp.Compare(x.began, y.began) })
 	same := func(other session) bool { return other.device == s.device }
 	out, replaced := slices.IndexFunc(sessions, same), true
@@ -158,9 +161,12 @@ func (b *Board) setSessions(user string, sessions []session) {
 		delete(b.users, user)
 		b.desk.want(len(b.users) > 0)
 	}
-	if len(sessions) == before {
-		return
+	if len(sessions) != before {
+		b.presenceChanged(user)
 	}
+}
+
+func (b *Board) presenceChanged(user string) {
 	topic := tidemark.PresencePrefix + user
 	for l := range b.lines {
 		if _, watched := l.watches[topic]; watched {

@@ -69,6 +69,7 @@ func (g *gateway) heard() *pb.AttachResponse {
 		case r := <-g.responses:
 			all.Signals, all.Receipts = append(all.Signals, r.Signals...), append(all.Receipts, r.Receipts...)
 			all.Presence, all.Evictions = append(all.Presence, r.Presence...), append(all.Evictions, r.Evictions...)
+			all.Blocks = append(all.Blocks, r.Blocks...)
 			all.Returned = append(all.Returned, r.Returned...)
 		default:
 			return all

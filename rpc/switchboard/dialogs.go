@@ -34,6 +34,28 @@ type newsDesk struct {
 	news    []query.DialogNews
 	// everybody stands for all news.
 	everybody bool
+	// blockers are the users whose blocks have changed. None is ever left out.
+	blockers map[string]struct{}
+}
+
+func (d *newsDesk) addBlockers(news []query.DialogNews) {
+	for _, n := range news {
+		if n.Timeline != "" || n.User == "" {
+			continue
+		}
+		if d.blockers == nil {
+			d.blockers = map[string]struct{}{}
+		}
+		d.blockers[string(n.User)] = struct{}{}
+	}
+}
+
+func (d *newsDesk) takeBlockers() map[string]struct{} {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	blockers := d.blockers
+	d.blockers = nil
+	return blockers
 }
 
 func (d *newsDesk) want(wanted bool) (ignored int64) {
@@ -79,6 +101,7 @@ func (b *Board) DialogsChanged(news []query.DialogNews) {
 	default:
 		d.news = append(d.news, news...)
 	}
+	d.addBlockers(news)
 	select {
 	case d.wake <- struct{}{}:
 	default:
@@ -144,6 +167,7 @@ func noticesOf(news []query.DialogNews) (notices []notice) {
 func (b *Board) notify(notices []notice) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	b.noteBlockers()
 	now := b.clock()
 	for _, n := range notices {
 		*b.newsTimes.of(n.user) = now

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/protobuf/proto"
 
 	"tidemark"
 	"tidemark/internal/failstop/pause"
@@ -23,7 +22,7 @@ const (
 	maxSilence = 3 * heartbeat
 	// maxWaitingBytes bounds the signals, receipts and questions that wait for one gateway, each with itemBytes more.
 	maxWaitingBytes, itemBytes = 1 << 20, 64
-	// maxNews bounds the users, and the evictions, of one response. It then stays below the 4 MiB that a client takes.
+	// maxNews bounds the notices, and the evictions, of one response. It then stays below the 4 MiB of a client.
 	maxNews = 2048
 	// maxRecords bounds the sessions, watches and evictions of one gateway. Each takes about 150 bytes.
 	maxRecords = 2 * tidemark.MaxGatewayWatches
@@ -46,6 +45,10 @@ type line struct {
 	stale map[string]struct{}
 	// merged are the users whose notice stands for any number of changes.
 	merged map[string]struct{}
+	// keepsPrivacy is that of the first request. The gateway then lacks the blocks of these users: for a new session,
+	// or after a change.
+	keepsPrivacy               bool
+	firstBlocks, changedBlocks map[string]struct{}
 	// since is when the line began, by the board's clock.
 	since int64
 	// pace is how long the gateway takes to answer a question.
@@ -81,6 +84,7 @@ func (b *Board) Serve(ctx context.Context, stream Stream, has func(tidemark.Verb
 	l := &line{
 		watches: map[string]struct{}{}, stale: map[string]struct{}{}, next: &pb.AttachResponse{RoutesSignals: true},
 		wake: make(chan struct{}, 1), end: end, merged: map[string]struct{}{}, since: b.clock(),
+		firstBlocks: map[string]struct{}{}, changedBlocks: map[string]struct{}{},
 	}
 	b.mu.Lock()
 	b.served++
@@ -138,6 +142,7 @@ func (b *Board) introduce(l *line, first *pb.AttachRequest) error {
 		}
 	}
 	l.gateway, l.instance, l.maxDevices = first.GetGateway(), first.GetInstance(), int(first.GetMaxDevices())
+	l.keepsPrivacy = first.GetKeepsPrivacy()
 	if first.GetListsFollows() {
 		l.follows = map[string]struct{}{}
 	}
@@ -153,7 +158,7 @@ func (b *Board) take(l *line, request *pb.AttachRequest) error {
 	switch _, attached := b.lines[l]; {
 	case !attached:
 		return context.Canceled
-	case l.sessions+len(l.watches)+len(l.next.GetEvictions()) > maxRecords:
+	case l.sessions+len(l.watches)+len(l.next.GetEvictions()) > maxRecords || len(l.firstBlocks) > maxRecords:
 		return fmt.Errorf("%w: the gateway has over %d sessions and watches", tidemark.ErrOverloaded, maxRecords)
 	case l.gateway == "":
 		if err := b.introduce(l, request); err != nil {
@@ -225,11 +230,15 @@ func (b *Board) send(
 ) error {
 	for beats := time.Tick(heartbeat); ; {
 		response := b.news(l)
+		mayHaveMore := max(len(response.GetBlocks()), len(response.GetPresence())) >= maxBlockLists
 		hide(response, has)
+		if err := b.applyBlocks(l, response); err != nil {
+			return err
+		}
 		if stream.Send(response) != nil {
 			return context.Canceled
 		}
-		if len(response.GetReceipts()) >= busyReceipts {
+		if len(response.GetReceipts()) >= busyReceipts && !mayHaveMore {
 			pause.For(ctx, gatherTime)
 		}
 		select {
@@ -245,6 +254,7 @@ func (b *Board) send(
 func (b *Board) news(l *line) *pb.AttachResponse {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	b.noteBlockers()
 	response := l.next
 	l.next, l.waiting = &pb.AttachResponse{}, 0
 	if all := response.GetEvictions(); len(all) > maxNews {
@@ -254,7 +264,7 @@ func (b *Board) news(l *line) *pb.AttachResponse {
 	// A user's gateway may not have come yet, so all wait. Counts would flap otherwise.
 	if b.isSettled() {
 		for user := range l.stale {
-			if len(response.Presence) == maxNews {
+			if len(response.Presence) == maxBlockLists {
 				l.notify()
 				break
 			}
@@ -263,21 +273,17 @@ func (b *Board) news(l *line) *pb.AttachResponse {
 		}
 	}
 	l.takeMerged(response)
+	b.takeBlocks(l, response)
 	response.ClockMicros = uint64(b.clock())
 	return response
 }
 
-// hide takes out what the gateway may not hear of. Other gateways have the same signals.
+// hide takes out what the gateway may not hear of.
 func hide(response *pb.AttachResponse, has func(tidemark.Verbs, tidemark.TimelineID) bool) {
 	forbidden := func(timeline string) bool { return !has(tidemark.VerbTail, tidemark.TimelineID(timeline)) }
-	for i, signal := range response.GetSignals() {
-		if slices.ContainsFunc(signal.GetTimelines(), forbidden) {
-			signal = proto.CloneOf(signal)
-			signal.Timelines, response.Signals[i] = slices.DeleteFunc(signal.Timelines, forbidden), signal
-		}
-	}
-	response.Signals = slices.DeleteFunc(response.Signals, func(s *pb.SignalRequest) bool {
-		return len(s.GetTimelines()) == 0
+	narrowSignals(response, func(_, timeline string) bool { return forbidden(timeline) })
+	response.PrivateReceipts = slices.DeleteFunc(response.PrivateReceipts, func(r *pb.PrivateReceipt) bool {
+		return !has(tidemark.VerbRead, tidemark.TimelineID(r.GetOwn().GetTimeline()))
 	})
 	response.Receipts = slices.DeleteFunc(response.Receipts, func(r *pb.Receipt) bool {
 		return !has(tidemark.VerbRead, tidemark.TimelineID(r.GetTimeline()))

@@ -102,11 +102,15 @@ func (b *Board) replayReceipts(l *line, request *pb.AttachRequest) {
 			users[c.GetUser()] = c.GetBeganMicros()
 		}
 	}
-	type cursor struct{ timeline, reader string }
+	type cursor struct {
+		timeline, reader string
+		// shown keeps a private deletion from replacing a receipt that others get.
+		shown bool
+	}
 	newest := map[cursor]*kept[receipt]{}
 	for _, k := range b.receipts.since(min(watches.earliest(), users.earliest()), b.clock()) {
 		r := k.item
-		c := cursor{r.GetTimeline(), r.GetReader()}
+		c := cursor{r.GetTimeline(), r.GetReader(), r.shown != nil}
 		wanted := watches.cover(c.timeline, k.at) || r.ofUser && users.cover(tidemark.UserOf(c.reader), k.at)
 		if before := newest[c]; before == nil && wanted || before != nil && byLogIndex(before, k) <= 0 {
 			newest[c] = k

@@ -61,3 +61,18 @@ func conversationOf(signal *pb.SignalRequest) (id tidemark.TimelineID, valid boo
 	like := tidemark.Draft{Timeline: id, ID: "signal", Sender: signal.GetSender(), Type: signal.GetType()}
 	return id, id.HasDialogs() && like.Validate("") == nil
 }
+
+// narrowSignals takes timelines out of the signals of a response. Other gateways have the same signals.
+func narrowSignals(response *pb.AttachResponse, omits func(sender, timeline string) bool) {
+	for i, signal := range response.GetSignals() {
+		omitted := func(timeline string) bool { return omits(signal.GetSender(), timeline) }
+		if slices.ContainsFunc(signal.GetTimelines(), omitted) {
+			narrowed := proto.CloneOf(signal)
+			narrowed.Timelines = slices.DeleteFunc(narrowed.Timelines, omitted)
+			response.Signals[i] = narrowed
+		}
+	}
+	response.Signals = slices.DeleteFunc(response.Signals, func(s *pb.SignalRequest) bool {
+		return len(s.GetTimelines()) == 0
+	})
+}
