@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
@@ -31,6 +33,9 @@ type Imported struct {
 // Pass revised messages and revision entries as a read returned them. The Revision of a revised
 // message has no SeqID until its revision entry is imported too. A compacted revision entry equals
 // the original. Entries of inboxes cannot be imported.
+//
+// Messages keep their ExpiresAt and Thread, and the timeline's timer does not apply to them. A cluster below feature
+// level 20 refuses an expiry, and knows a thread only by its tag.
 //
 // If a message has a Digest, it must equal the digest that the message gets here. That proves that
 // the whole timeline up to it equals the original.
@@ -74,8 +79,23 @@ func (c *Client) ImportTrimmed(ctx context.Context, timeline tidemark.TimelineID
 
 func (c *Client) importHistory(ctx context.Context, request *pb.ImportRequest) (Imported, error) {
 	kind := call{name: "Import", write: true, repeatable: true}
-	reply, err := ask(ctx, c, kind, pb.TimelineServiceClient.Import, request)
+	reply, err := ask(ctx, c, kind, importAnywhere, request)
 	return Imported{Timeline: timelineOf(reply.GetTimeline()), Duplicates: int(reply.GetDuplicates())}, err
+}
+
+// importAnywhere leaves the threads out for a node of an older version, which knows them by their tags alone.
+func importAnywhere(
+	node pb.TimelineServiceClient, ctx context.Context, request *pb.ImportRequest, opts ...grpc.CallOption,
+) (*pb.ImportResponse, error) {
+	reply, err := node.Import(ctx, request, opts...)
+	if !isUnknownField(err) {
+		return reply, err
+	}
+	older := proto.CloneOf(request)
+	for _, item := range older.GetItems() {
+		item.ThreadSeqId = 0
+	}
+	return node.Import(ctx, older, opts...)
 }
 
 func importRequestOf(m *Message) *pb.Message {

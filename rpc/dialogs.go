@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -103,7 +104,8 @@ func parseSyncDialogs(req *tidemarkv1.SyncDialogsRequest) (r *service.DialogsReq
 func toSyncDialogsResponse(list service.DialogList) *tidemarkv1.SyncDialogsResponse {
 	reply := &tidemarkv1.SyncDialogsResponse{
 		Dialogs: toDialogs(&list), FromStart: list.FromStart, HasMore: list.More, SyncToken: list.Token,
-		Position: list.Position.Token(), AppliedIndex: list.AppliedIndex, History: toHistory(list.Position.History),
+		BlocksVersion: list.BlocksVersion,
+		Position:      list.Position.Token(), AppliedIndex: list.AppliedIndex, History: toHistory(list.Position.History),
 	}
 	for _, id := range list.Removed {
 		reply.Removed = append(reply.Removed, string(id))
@@ -133,6 +135,9 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 		}
 		if list.Previews != nil {
 			dialogs[i].Preview = toPreview(&list.Previews[i])
+			if list.KnowsTimers {
+				dialogs[i].TimerSeconds = new(uint32(tidemark.TimerOf(dialogs[i].Preview.Attributes) / time.Second))
+			}
 			if digest := &list.Previews[i].LastDigest; *digest != (tidemark.Digest{}) {
 				dialogs[i].Digest = digest[:]
 			}
@@ -156,7 +161,7 @@ func (s *Server) GetUnread(
 		func(list service.UnreadList) *tidemarkv1.GetUnreadResponse {
 			reply := &tidemarkv1.GetUnreadResponse{
 				Position: list.Position.Token(), AppliedIndex: list.AppliedIndex,
-				History: toHistory(list.Position.History),
+				History: toHistory(list.Position.History), KnowsMessages: list.KnowsMessages,
 			}
 			for i := range list.Users {
 				reply.Users = append(reply.Users, toUserUnread(&list.Users[i], req.GetUsers()[i]))

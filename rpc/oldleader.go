@@ -36,6 +36,12 @@ func dropsOf(req any) (drops []func()) {
 		return dropsOfEach(r.GetUpdates())
 	case *tidemarkv1.SetParticipantsRequest:
 		return dropsOf(r.GetMessage())
+	case *tidemarkv1.ImportRequest:
+		return dropsOfEach(r.GetItems())
+	case *tidemarkv1.Message:
+		if r.GetThreadSeqId() != 0 {
+			drops = append(drops, func() { r.ThreadSeqId = 0 })
+		}
 	case *tidemarkv1.AppendRequest:
 		if r != nil && r.TimerSeconds != nil && *r.TimerSeconds == 0 {
 			drops = append(drops, func() { r.TimerSeconds = nil })

@@ -65,9 +65,11 @@ func (g *guard) refusal(ctx context.Context, err error) error {
 	return g.auth.Doubt(g.counted(ctx, err))
 }
 
-// counted is refusal for an error of the state machine, which is certain.
+// counted is refusal for an error of the state machine, which is certain. What a block has stopped is not counted,
+// because the log and the audit trail would tell of the block.
 func (g *guard) counted(ctx context.Context, err error) error {
-	if err != nil && g.auth != nil && errors.Is(err, tidemark.ErrPermissionDenied) {
+	if err != nil && g.auth != nil && errors.Is(err, tidemark.ErrPermissionDenied) &&
+		!errors.Is(err, fsm.ErrNotAccepted) {
 		caller := authn.CallerOf(ctx)
 		g.auth.Refusals.Add(authn.Denied, caller.From, fmt.Errorf("%s: %w", caller.Who(), err))
 	}

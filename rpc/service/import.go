@@ -34,7 +34,7 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 	if len(c.Items) == 0 || revised {
 		level = fsm.LevelRevisedImports
 	}
-	if slices.ContainsFunc(c.Items, hasTerms) {
+	if slices.ContainsFunc(c.Items, hasExpiry) {
 		level = fsm.LevelTerms
 	}
 	if err := s.levels.need(ctx, level); err != nil {
@@ -44,6 +44,12 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 		if err := s.levels.needForTags(ctx, &c.Items[i].Draft); err != nil {
 			return w, err
 		}
+	}
+	if s.store.Level() < fsm.LevelTerms { // reads return the thread at every level, but here only the tag can keep it
+		for i := range c.Items {
+			c.Items[i].Thread = 0
+		}
+		encoded = c.Encode()
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.ImportResult], error) {
 		w, err := proposeAct[fsm.ImportResult](ctx, s.trail, encoded, "import",
@@ -62,8 +68,8 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 	})
 }
 
-func hasTerms(item fsm.ImportItem) bool {
-	return item.ExpiresAt != 0 || item.Thread != 0 ||
+func hasExpiry(item fsm.ImportItem) bool {
+	return item.ExpiresAt != 0 ||
 		item.Revision != nil && item.Revision.Expired || item.Revises != nil && item.Revises.Expired
 }
 
