@@ -123,7 +123,7 @@ func (t *transition) targets(
 
 // advance moves the sender's own cursor to its message.
 func (t *transition) advance(head *tidemark.Head, message *tidemark.Message, a *Append) error {
-	if a.OwnLine && message.Thread != 0 {
+	if a.OwnLine {
 		if done, err := (threading{t}).advance(head, message); done || err != nil {
 			return err
 		}

@@ -31,10 +31,11 @@ func (t threading) with(id tidemark.TimelineID, root tidemark.SeqID, change func
 
 // appended is called when the head has a new message.
 func (t threading) appended(m *tidemark.Message) error {
+	tags, _ := t.tagsOf(&m.Draft)
 	if m.Silent {
 		return nil
 	}
-	return t.with(m.Timeline, m.Thread, func(thread *pebblestore.ThreadBatch) error { return thread.Replied(m) })
+	return t.with(m.Timeline, tags.Thread, func(thread *pebblestore.ThreadBatch) error { return thread.Replied(m) })
 }
 
 // revised is called when the head has the revision entry of a message. An edit that keeps the tags changes no count.
@@ -73,6 +74,10 @@ func (i *Import) roots() (roots []tidemark.SeqID) {
 
 // advance marks the thread of a reply as read by its sender. It returns false unless that thread is collapsed.
 func (t threading) advance(head *tidemark.Head, m *tidemark.Message) (bool, error) {
+	tags, _ := t.tagsOf(&m.Draft)
+	if tags.Thread == 0 {
+		return false, nil
+	}
 	dialogs, user := t.batch.Dialogs(), tidemark.Principal(tidemark.UserOf(m.Sender))
 	if settings, err := dialogs.Conversation(head.Timeline); !settings.CollapsedThreads {
 		return false, err
@@ -80,7 +85,7 @@ func (t threading) advance(head *tidemark.Head, m *tidemark.Message) (bool, erro
 	if _, found, err := dialogs.Settings(head.Number, user); !found {
 		return true, err
 	}
-	return true, dialogs.MarkTag(head, user, tidemark.TagMark{Tag: tidemark.ThreadTag(m.Thread), Read: m.SeqID})
+	return true, dialogs.MarkTag(head, user, tidemark.TagMark{Tag: tidemark.ThreadTag(tags.Thread), Read: m.SeqID})
 }
 
 // repliesRead returns up to where all replies are read, before and after an item that leads to the read mark read.

@@ -155,12 +155,12 @@ func (r tagReader) count(tag string) (c tidemark.TagCount, err error) {
 	if err != nil || r.user == (userKey{}) {
 		return c, err
 	}
-	if c.Read, err = r.view.tagMark(r.number, r.user, s.name, all.first); err != nil || c.Read >= c.Last {
+	if c.Read, err = r.view.tagMark(r.number, r.user, s.name, all.first); err != nil {
 		return c, err
 	}
 	parsed, _ := tidemark.ParseTags(tag)
 	_, covered, err := r.threadState(parsed.Thread)
-	if c.Read = max(c.Read, covered); err != nil {
+	if c.Read = max(c.Read, covered); err != nil || c.Read >= c.Last {
 		return c, err
 	}
 	unread, err := r.view.countTag(s, max(r.first, c.Read+1), func(c tagClass) bool { return c.isUnreadTo(r.user) })
