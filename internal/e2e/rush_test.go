@@ -65,7 +65,7 @@ func runRush(t *testing.T, servers map[string]int, args ...string) {
 
 func TestBenchRushOnLocalServers(t *testing.T) {
 	dir := t.TempDir()
-	runRush(t, map[string]int{"plain": 2, "full": 4},
+	runRush(t, map[string]int{"plain": 2, "full": 4, "blocks": 2}, "--modes", "plain,full,blocks",
 		"--local", "1", "--rates", "40", "--plot", filepath.Join(dir, "rush.svg"), "--profiles", dir)
 	for _, name := range []string{"rush.svg", "measured-plain-40-node1.pprof", "measured-full-40-search1.pprof"} {
 		if file, err := os.Stat(filepath.Join(dir, name)); err != nil || file.Size() == 0 {

@@ -18,6 +18,8 @@ const (
 	Full = "full"
 	// Released is Plain with Shape.ReleasedDevices. It is compared with Plain of the baseline.
 	Released = "released"
+	// Blocks is Plain after each user has blocked 100 others. It is compared with Plain of the same servers.
+	Blocks = "blocks"
 	// Deployed has whatever a deployment runs.
 	Deployed = "deployed"
 )
@@ -131,14 +133,17 @@ func (c *Config) Validate() error {
 	for _, rate := range c.Rates {
 		err = cmp.Or(err, within("rates", rate, 1, c.MaxRate))
 	}
-	unknown := func(mode string) bool { return mode != Plain && mode != Full && mode != Released }
+	unknown := func(mode string) bool { return mode != Plain && mode != Full && mode != Released && mode != Blocks }
 	switch {
 	case err != nil:
 		return err
 	case c.Nodes == 0:
 		return c.Deployment.validate()
 	case len(c.Modes) == 0 || slices.ContainsFunc(c.Modes, unknown):
-		return tidemark.Invalid("modes", "must be %s, %s or both, or have %s; it is %q", Plain, Full, Released, c.Modes)
+		return tidemark.Invalid("modes", "must be %s, %s or both, or have %s or %s; it is %q",
+			Plain, Full, Released, Blocks, c.Modes)
+	case slices.Contains(c.Modes, Blocks) && (slices.Contains(c.Modes, Released) || c.Against != ""):
+		return tidemark.Invalid("modes", "has %s, which goes with neither %s nor --against", Blocks, Released)
 	}
 	return nil
 }

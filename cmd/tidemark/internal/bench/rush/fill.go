@@ -57,18 +57,26 @@ func (p *population) writeHistory(ctx context.Context, sdk *client.Client, texts
 	})
 }
 
-// join makes the members participants, who see the whole history.
-func (p *population) join(ctx context.Context, sdk *client.Client, progress func(int)) error {
-	all := func(pass func(int) bool) {
-		for c := 0; c < len(p.conversations) && pass(c); c++ {
-			progress(c)
+// upTo yields the numbers below n, and tells the progress.
+func upTo(n int, progress func(int)) func(func(int) bool) {
+	return func(pass func(int) bool) {
+		for i := 0; i < n && pass(i); i++ {
+			progress(i)
 		}
 	}
+}
+
+// join makes the members participants, who see the whole history.
+func (p *population) join(ctx context.Context, sdk *client.Client, progress func(int)) error {
+	all := upTo(len(p.conversations), progress)
 	return measure.InParallel(ctx, joiners, all, func(ctx context.Context, c int) error {
 		ctx, cancel := context.WithTimeout(ctx, fillTimeout)
 		defer cancel()
 		for users := range slices.Chunk(p.conversations[c].members, tidemark.MaxParticipantChanges) {
 			var change tidemark.ParticipantChange
+			if p.direct && len(p.conversations[c].members) == 2 {
+				change.Direct = new(true)
+			}
 			for _, user := range users {
 				change.Add = append(change.Add, tidemark.Join{User: tidemark.Principal(p.user(user)), First: 1})
 			}

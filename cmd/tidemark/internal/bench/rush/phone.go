@@ -37,6 +37,10 @@ type phone struct {
 	// syncToken is that of the last sync of the dialogs, or empty. It outlasts a start of the app.
 	syncToken string
 	history   *pb.History
+	// terms says that the last sync has shown servers with timers and blocks. It has named blocksVersion, and the phone
+	// has the list of blocksListed.
+	terms                       bool
+	blocksVersion, blocksListed uint64
 	// unticked has the direct messages on the screen that do not show each tick yet.
 	unticked [ticks][]*message
 	// link is nil without a connection.

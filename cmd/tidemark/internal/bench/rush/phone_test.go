@@ -39,7 +39,7 @@ type world struct {
 
 func newWorld(t *testing.T, servers string, reads float64) *world {
 	p := &population{
-		Shape:      Shape{Online: 2, History: testHistory, Reads: reads},
+		Shape:      Shape{Users: 2, Online: 2, History: testHistory, Reads: reads},
 		userPrefix: "u", timelinePrefix: "conv/",
 		of: make([][]int, 2),
 	}
@@ -102,6 +102,9 @@ const (
 func (t *tap) version2() bool { return t.servers == newServers }
 
 func (t *tap) age(f *pb.GatewayFrame) []*pb.GatewayFrame {
+	if !t.version2() && f.GetWelcome() != nil {
+		f.GetWelcome().KnowsTerms = false
+	}
 	switch {
 	case t.servers == oldGateway && f.GetWelcome() != nil:
 		f.GetWelcome().KnowsDialogs = false
@@ -351,6 +354,8 @@ func playDay(w *world, a app) []scene {
 		day = append(day, scene{name: "another device pins a conversation", play: func() {
 			pin := tidemark.DialogUpdate{Timeline: tidemark.TimelineID(w.timeline(2)), Pinned: new(true)}
 			must.Get(w.sdk.UpdateDialogs(w.ctx, "u0", pin))
+		}}, scene{name: "another device blocks strangers", play: func() {
+			must.Get(0, w.block(w.ctx, w.sdk, func(int) {}))
 		}})
 	case oldCluster:
 		day = append(day, scene{name: "the upgrade ends", play: func() {

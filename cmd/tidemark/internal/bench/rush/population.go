@@ -32,6 +32,8 @@ type population struct {
 	conversations              []conversation
 	// of has the conversations of each user who is online.
 	of [][]int
+	// direct marks the conversations of two users, so that blocks judge their messages.
+	direct bool
 }
 
 type conversation struct {

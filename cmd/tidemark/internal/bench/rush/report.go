@@ -24,6 +24,7 @@ type Report struct {
 	// Results has the baseline first, if there is one.
 	Results []*Result `json:"results"`
 	// Ratios are figures of the last result divided by those of the baseline. One that lacks a figure is left out.
+	// The baseline of Blocks is Plain.
 	Ratios map[string]float64 `json:"ratios,omitempty"`
 }
 
@@ -62,7 +63,7 @@ type Mode struct {
 
 // baseline returns the mode that another one is compared with.
 func (r *Report) baseline(name string) *Mode {
-	if name == Released {
+	if name == Released || name == Blocks {
 		name = Plain
 	}
 	return r.Results[0].mode(name)
@@ -99,6 +100,10 @@ func (r *Report) compare() {
 		if plain := result.mode(Plain).Sustained; plain > 0 {
 			result.FullOverPlain = float64(result.mode(Full).Sustained) / float64(plain)
 		}
+	}
+	with, without := r.Results[0].mode(Blocks).at(r.Pace.firstRate()), r.baseline(Blocks).at(r.Pace.firstRate())
+	if with.CPU > 0 && without.CPU > 0 {
+		r.Ratios = map[string]float64{"blocks_cpu_per_message_at_first_rate": float64(with.CPU) / float64(without.CPU)}
 	}
 	if len(r.Results) < 2 {
 		return

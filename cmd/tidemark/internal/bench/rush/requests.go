@@ -28,6 +28,7 @@ const (
 	signalling
 	opening
 	confirming
+	listingBlocks
 	kinds
 )
 
@@ -61,6 +62,7 @@ func (p *phone) request(now time.Time) {
 			p.ackStored(now)
 		}
 		p.list(now)
+		p.listBlocks()
 	} else if !l.busy[counting] {
 		p.askFirst(now)
 	}
@@ -233,6 +235,9 @@ func (p *phone) sendAppend(o *outgoing, frame *pb.DeviceFrame) {
 		Timeline: o.thread.id, MessageId: o.id, Sender: p.name + "#" + deviceName, Type: textType, Payload: o.text,
 		Attributes: map[string]string{tidemark.SaltAttribute: o.salt}, ClientTime: timestamppb.New(o.due),
 		FanOut: &pb.FanOut{Recipients: true},
+	}
+	if p.terms {
+		request.TimerSeconds = new(uint32(0))
 	}
 	frame.Request = &pb.DeviceFrame_Append{Append: request}
 	p.ask(frame, question{kind: appending, failed: func() { o.request = 0 }, answered: func(f *pb.GatewayFrame) {

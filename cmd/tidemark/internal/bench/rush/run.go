@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 
@@ -79,6 +80,7 @@ func (r *run) measure(ctx context.Context, d *Deployment, measureModes func() er
 	users := d.Issuer.PrincipalPrefix + "bench-" + r.id + "-"
 	r.fleet = newFleet(ctx, newPopulation(r.Shape, users, r.ConversationPrefix+r.Prefix+"/"), sign)
 	defer r.fleet.close()
+	r.fleet.direct = slices.Contains(r.Modes, Blocks)
 	if err := r.reachGateways(trust); err != nil {
 		return err
 	}

@@ -90,6 +90,9 @@ func (r *run) measureModes(l *local) error {
 			return err
 		}
 	}
+	if slices.Contains(r.Modes, Blocks) {
+		return r.measureBlocks()
+	}
 	if !released || r.result.Name == baseline {
 		return nil
 	}

@@ -56,6 +56,7 @@ func (p *phone) readHistory(t *thread) {
 	request := &pb.ReadRequest{
 		Timeline: t.id, Reader: p.name, Start: &pb.ReadRequest_BeforeSeqId{BeforeSeqId: t.oldest},
 		Limit: uint32(t.oldest - t.wanted), WithoutReactions: true, WithSummaries: true, WithPreviousDigests: true,
+		WithoutExpired: p.terms,
 	}
 	answered := func(f *pb.GatewayFrame) {
 		if page := f.GetRead(); page.GetLastSeqId() != t.oldest-1 {
