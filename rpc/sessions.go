@@ -127,7 +127,15 @@ func (s *Server) acked(ctx context.Context, a *service.Ack, acked *service.Acked
 	})
 	how := switchboard.Ack{LogIndex: acked.Position.Index, OfUser: ofUser, ByReader: s.service.IsReader(ctx, a.Reader)}
 	for i := range acked.Cursors {
-		s.board.Acked(&acked.Cursors[i], how)
+		own := &acked.Cursors[i]
+		switch public, shown := acked.Public(i); {
+		case !shown:
+			s.board.AckedInPrivate(own, nil, how)
+		case public != *own:
+			s.board.AckedInPrivate(own, &public, how)
+		default:
+			s.board.Acked(own, how)
+		}
 	}
 }
 
