@@ -86,7 +86,10 @@ func (c *dialogCopy) agrees(b *bench) int {
 		}
 		want.Unread += d.Unread
 		want.UnreadDialogs++
-		if !d.Muted {
+		want.Mentions += d.Mentions.Unread
+		if d.Muted {
+			want.MutedMentions += d.Mentions.Unread
+		} else {
 			want.Badge += d.Unread
 			want.BadgeDialogs++
 		}

@@ -16,7 +16,7 @@ import (
 	"tidemark/internal/testbed/depth"
 )
 
-var dialogSeeds = flag.Uint64("dialogs.seeds", 0, "how many random histories TestDialogsAgree runs; 0 follows the depth")
+var dialogSeeds = flag.Uint64("dialogs.seeds", 0, "how many random histories the models of dialogs run; 0 follows the depth")
 
 // aboutDialogs returns a command that a cluster below LevelDialogs takes too, unless level16 is set.
 func (g generator) aboutDialogs(b *bench, level16 bool) []byte {

@@ -254,3 +254,14 @@ var (
 		Timeline: "c", Change: tidemark.ParticipantChange{ReadersReact: new(true), ModeratorsMentionAll: new(false)},
 	}
 )
+
+var (
+	someFollowing = UpdateDialogs{User: "bob", Items: []DialogItem{{DialogUpdate: tidemark.DialogUpdate{
+		Timeline: "c", MainRead: 4, Notify: tidemark.NotifyNothing,
+		FollowThreads: []tidemark.SeqID{1, 2}, LeaveThreads: []tidemark.SeqID{3},
+	}}}}
+	someMainRead  = Ack{Reader: "bob", Items: []AckItem{{Timeline: "c", MainRead: 4}}}
+	someMessenger = SetParticipants{Timeline: "c", Change: tidemark.ParticipantChange{
+		CollapsedThreads: new(false), Direct: new(true), PrivateDeletions: new(true), Messenger: true, AddedBy: "ann",
+	}}
+)

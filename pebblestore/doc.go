@@ -82,6 +82,17 @@
 //	0x32  number u64  due i64  seq u64    nothing: the messages that will expire
 //	0x33  due i64  number u64             nothing: the timelines with such messages, by the first one
 //	0x34  user bytes                      the users that a user has blocked
+//	0x35  number u64  0x00  root u64  inbox u64
+//	                                      a follower of a thread. The inbox 0 has: followers, whether it has begun
+//	0x35  number u64  0x01  user  0x02  root u64
+//	                                      state (0: marked; 1: followed; 2: left), read seq, newest unread seq
+//	0x35  number u64  0x01  user  0x03  seq u64
+//	                                      root of the thread with that newest unread reply
+//	0x36  number u64                      the four fields of a mainLine; see mainline.go
+//	0x37  number u64  inbox u64           of a removed user: end, floor, hidden before, created time of the inbox
+//
+// The values of 0x35 to 0x37 are a version u8 and uvarints, without the zeros at their end. In 0x2d 0x02, the tag of
+// zeros counts all replies that are not silent.
 //
 // In 0x2d and 0x2e, a tag is the first 16 bytes of the SHA-256 of its text, and a user is as a
 // sender's name in a head, filled to 16 bytes. A list has a text and a uvarint for each item. A class is a byte (bit 0:
@@ -208,7 +219,8 @@
 // Version 4 is a dialog. It has all of these, and then:
 //
 //	log index of its last change uvarint  flags u8 (bit 0: pinned; bit 1: marked as unread; bit 2: polled)
-//	hidden before uvarint  until the end: key text, value text
+//	hidden before uvarint  with bit 3, a threadPart: behind uvarint  front uvarint  latest uvarint
+//	until the end: key text, value text
 //
 // Journal:
 //
@@ -218,7 +230,7 @@
 //
 // Mute:
 //
-//	version u8  seq of its message uvarint  muted u8  until uvarint, or 0
+//	version u8  seq of its message uvarint  muted u8  until uvarint, or 0  level u8, only if it is above mentions
 //
 // State of the dialogs:
 //
@@ -254,8 +266,9 @@
 // Conversation record:
 //
 //	version u8  flags u8 (bit 0: without fan-out; bit 1: private read marks; bit 2: always fan out;
-//	                      bit 3: readers react; bit 4: only moderators mention all)
-//	version of the participants uvarint  count uvarint
+//	                      bit 3: readers react; bit 4: only moderators mention all; bit 5: collapsed threads;
+//	                      bit 6: direct; bit 7: private deletions)
+//	version of the participants uvarint  count uvarint  seq up to which no reply counts uvarint, unless it is 0
 //
 // Retention policy:
 //
