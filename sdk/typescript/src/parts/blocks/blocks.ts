@@ -128,7 +128,7 @@ export class Blocks {
       if (done) {
         if (s.users.length === 0) s.history = history;
         s.users = [...changed(s.users, sent)];
-        s.own = [...changed(s.own, sent)];
+        s.own = [...changed(s.own, sent)].sort(compareText);
       } else if (sent.length > 1) {
         this.#singly = true;
         return;

@@ -101,14 +101,15 @@ export class Cursors {
     const unread = Math.max(0, num(c.unread) - (t.threads?.unread ?? 0));
     const unreadMentions = Math.max(0, num(c.unread_mentions) - (t.threads?.unreadMentions ?? 0)) || undefined;
     const nextMention = num(c.next_mention_seq_id);
-    const stored = await countStored(this.ledger, t, last);
+    const [stored, unsure] = await countStored(this.ledger, t, last);
     t.threads &&= { ...t.threads, nextMention };
-    if (stored && (t.threads || firstOf(t) > t.floor || t.blanks?.length)) {
+    const comparable = stored && !(unsure && stored.unread >= unread);
+    if (comparable && (t.threads || firstOf(t) > t.floor || t.blanks?.length)) {
       setTally(t, stored); // the cluster may have yet to trim or to redact
     } else {
       setTally(t, { unread, unreadMentions, nextMention: unreadMentions && nextMention });
       // An older cluster tells of a trim below what the device has by nothing but this.
-      if (stored && stored.unread !== unread && !t.unackable) suspect(t);
+      if (comparable && stored.unread !== unread && !t.unackable) suspect(t);
     }
     t.counted = last;
     t.uncounted = false;

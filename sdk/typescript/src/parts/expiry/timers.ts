@@ -10,7 +10,7 @@ import type { Index } from "../index/index.js";
 import { timerBlock, type Ledger } from "../ledger/ledger.js";
 import { dropPreview, want, type Tracked } from "../ledger/tracked.js";
 import { discount } from "../ledger/unread.js";
-import { outdateAll, selection } from "../ledger/viewing.js";
+import { gapAt, outdateAll } from "../ledger/viewing.js";
 
 /** The time that the cluster gets to expire a recalled message. No entry tells of that. */
 const recalledMillis = 10_000;
@@ -71,11 +71,10 @@ export class Timers {
 
   /** Replaces the preview from the store. If that cannot tell, it leaves none and reports false. */
   async #findPreview(t: Tracked): Promise<boolean> {
-    const { gaps } = selection(t, {});
     let seq = t.newest ? seqOf(t.newest) - 1 : t.complete;
     t.newest = undefined;
     for (let n = 0; n < maxPreviewSearch && seq >= firstOf(t); n++) {
-      const gap = find(gaps, seq);
+      const gap = gapAt(t, seq);
       if (gap) {
         seq = gap.first - 1;
         continue;

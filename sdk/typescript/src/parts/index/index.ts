@@ -2,7 +2,7 @@
 // as gaps. A SeqId that is neither stored nor in a gap has to be fetched.
 
 import { num, seqOf, userOf } from "../../encoding.js";
-import { back, find, only, span, union, without, type Interval } from "../../intervals.js";
+import { back, find, only, span, union, without, type Interval, type Intervals } from "../../intervals.js";
 import { isAloud, isOwnRevision, matches, sameFilter } from "../../message.js";
 import { scanRecords, summaryKey } from "../../store.js";
 import { mentions, reactionOf, rootOf, threadOf, type Reaction } from "../../tags.js";
@@ -41,6 +41,8 @@ interface Finding {
   /** The other entries that it has read, and those of them that match the filter. */
   passed: number;
   uncounted: number;
+  /** The entries that it has passed over because of an expiry, by the committed summaries. */
+  void: Intervals;
 }
 
 /** Index keeps the selections and the summaries of the stored messages up to date. */
@@ -162,16 +164,15 @@ export class Index {
   async readBack(
     t: Tracked, f: Filter, bounds: Interval, count: number, patience: number,
   ): Promise<Finding> {
-    const found: Finding = { messages: [], next: bounds.last, lacks: count, passed: 0, uncounted: 0 };
+    const found: Finding = { messages: [], next: bounds.last, lacks: count, passed: 0, uncounted: 0, void: [] };
     const { gaps } = selection(t, f);
     const reactions = selection(t, {}).gaps;
     const read = new Map<number, Message>();
     const roots = new Set<number>();
-    const voids = t.views.void;
     let voided = 0;
     for (let run = 1; found.next >= bounds.first; run++) {
       const { next } = found;
-      const gap = find(gaps, next) ?? find(reactions, next) ?? find(voids, next);
+      const gap = find(gaps, next) ?? find(reactions, next) ?? find(t.views.void, next);
       if (gap) {
         found.next = gap.first - 1;
         run = 0;
@@ -189,7 +190,7 @@ export class Index {
       }
       const m = read.get(next)!;
       if (m.revises?.expired || (isExpired(m) && !roots.has(next))) {
-        t.views.void = union(t.views.void, only(next));
+        found.void = union(found.void, only(next));
         found.next--;
         voided++;
         continue;

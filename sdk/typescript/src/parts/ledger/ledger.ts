@@ -276,8 +276,8 @@ export class Ledger {
   /** Makes a message the preview if it is newer, or a newer revision. */
   #offerPreview(t: Tracked, m: Message): void {
     const [seq, had] = [seqOf(m), seqOf(t.newest)];
+    if (t.hiddenAt && seq >= Math.max(had, t.hiddenAt) && isAloud(m) && !isCollapsed(t, m)) t.revived = t.hiddenAt;
     if (seq < had || (seq > had && !this.mayPreview(t, m))) return;
-    if (t.hiddenAt && seq >= t.hiddenAt) t.revived = t.hiddenAt;
     if (seq === had && num(m.revision?.revision) < num(t.newest?.revision?.revision)) return;
     if (had > 0 || seq === t.complete) t.newest = m; // otherwise there may be newer ones that are not stored
   }

@@ -11,7 +11,7 @@ import { firstOf } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "./ledger.js";
 import type { Tracked } from "./tracked.js";
-import { selection } from "./viewing.js";
+import { gapAt } from "./viewing.js";
 
 /** Reports whether a message is unread until a mark passes it. */
 export function counts(ledger: Ledger, m: Message): boolean {
@@ -77,28 +77,34 @@ function discountReply(ledger: Ledger, t: Tracked, m: Message): void {
   if (threads.nextMention === seqOf(m)) t.threads.nextMention = 0;
 }
 
-/** Counts from the store, if that has all that may be unread up to a SeqId. */
-export async function countStored(ledger: Ledger, t: Tracked, upTo: number): Promise<Tally | undefined> {
+/**
+ * Counts from the store, if that has all that may be unread up to a SeqId. unsure says that the count has replies.
+ * They count for nobody if threads were collapsed when they were written.
+ */
+export async function countStored(ledger: Ledger, t: Tracked, upTo: number): Promise<[Tally?, unsure?: boolean]> {
   const first = Math.max(t.read + 1, firstOf(t));
   // Views leave out the reactions after the newest message.
   const last = t.selections && t.newest && upTo === t.complete ? Math.min(upTo, seqOf(t.newest)) : upTo;
-  const reactions = selection(t, {}).gaps;
-  const replies = t.threads ? selection(t, { withoutReplies: true }).gaps : [];
   for (let next = first; next <= last; ) {
-    const known = find(t.intervals, next) ?? find(reactions, next) ?? find(replies, next);
-    if (!known) return undefined;
+    const known = find(t.intervals, next) ?? gapAt(t, next);
+    if (!known) return [];
     next = known.last + 1;
   }
   const tally = { ...noTally };
-  for (const m of await ledger.read(t, span(first, last))) add(ledger, t, tally, m);
-  return tally;
+  let unsure = false;
+  for (const m of await ledger.read(t, span(first, last))) {
+    const before = tally.unread;
+    add(ledger, t, tally, m);
+    unsure ||= !!ledger.account.terms && tally.unread > before && threadOf(m) > 0;
+  }
+  return [tally, unsure];
 }
 
 /** Counts again, if the step has made that necessary. */
 export async function recount(ledger: Ledger, t: Tracked): Promise<void> {
   if (!t.uncounted || ledger.isFeed(t.id)) return;
   const upTo = Math.max(t.complete, t.counted);
-  const tally = await countStored(ledger, t, upTo);
+  const [tally, unsure] = await countStored(ledger, t, upTo);
   if (!tally) {
     t.stale = true;
   } else {
@@ -107,6 +113,7 @@ export async function recount(ledger: Ledger, t: Tracked): Promise<void> {
       t.stale = true; // only the cluster knows the mentions in replies
     }
     setTally(t, tally);
+    t.stale ||= !!unsure;
     t.counted = upTo;
   }
   t.uncounted = false;

@@ -1,4 +1,4 @@
-import { only, without, type Interval, type Intervals } from "../../intervals.js";
+import { find, only, without, type Interval, type Intervals } from "../../intervals.js";
 import { sameFilter } from "../../message.js";
 import { refersTo, tagsOf, type Tagged } from "../../tags.js";
 import type { Following } from "../../thread.js";
@@ -63,6 +63,10 @@ export function selection(t: Viewed, f: Filter): Selection {
   const { tag = "", withoutReplies = false } = f;
   return t.selections?.find((s) => sameFilter(s, f)) ?? { tag, withoutReplies, gaps: [], fetchedMillis: 0 };
 }
+
+/** Returns the interval around a SeqId that views have shown to be neither unread nor the preview. */
+export const gapAt = (t: Viewed, seq: number): Interval | undefined =>
+  find(selection(t, {}).gaps, seq) ?? (t.threads && find(selection(t, { withoutReplies: true }).gaps, seq));
 
 export function changeGaps(t: Viewed, gaps: (s: Selection) => Intervals): void {
   t.selections &&= t.selections.map((s) => ({ ...s, gaps: gaps(s) }));

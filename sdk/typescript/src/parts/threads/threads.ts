@@ -2,7 +2,7 @@
 // from the dialog, and subtracts those that the user has read or left since.
 
 import { millisOf, num, seqOf } from "../../encoding.js";
-import { span } from "../../intervals.js";
+import { span, within } from "../../intervals.js";
 import { waits } from "../../operation.js";
 import { mayPass } from "../../problems.js";
 import { maxTags, mentions, threadOf, threadTag } from "../../tags.js";
@@ -99,13 +99,14 @@ export class Threads {
     if (JSON.stringify(shown) !== JSON.stringify(t.unreadThreads)) t.unreadThreads = shown;
   }
 
-  /** Returns what is unread of a thread after a mark, as far as the store tells. */
+  /** Returns what is unread of a thread after a mark and the expiries, as far as the store tells. */
   async #unreadAfter(t: Tracked, th: Thread, mark: number): Promise<Thread | undefined> {
     if (mark >= th.last) return undefined;
-    if (mark < th.firstUnread) return th;
+    const rest = span(Math.max(mark + 1, th.firstUnread), th.last);
+    if (mark < th.firstUnread && within(t.blanks ?? [], rest).length === 0) return th;
     const filter = { tag: threadTag(th.root) };
-    const found = await this.index.readBack(t, filter, span(mark + 1, th.last), Infinity, Infinity);
-    if (found.next > mark) return th;
+    const found = await this.index.readBack(t, filter, rest, Infinity, Infinity);
+    if (found.next >= rest.first) return th;
     const unread = found.messages.filter((m) => counts(this.ledger, m));
     const unreadMentions = unread.filter((m) => mentions(m, this.ledger.config.user)).length;
     return { ...th, unread: unread.length, unreadMentions, firstUnread: seqOf(unread[0]) };

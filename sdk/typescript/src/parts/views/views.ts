@@ -48,6 +48,7 @@ export class Views {
     const floor = Math.max(firstOf(t), rootOf(v.tag) + 1);
     const bounds = span(floor, Math.min(v.last || t.complete, t.complete));
     const found = await this.index.readBack(t, v, bounds, Math.max(0, v.count), selects ? maxPassed : Infinity);
+    t.views.void = found.void.reduce(union, t.views.void);
     const { messages, next, lacks, passed, uncounted } = found;
     const loading = lacks > 0 && next >= floor && !t.left;
     // The cluster leaves out most of what was passed.
