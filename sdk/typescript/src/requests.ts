@@ -13,7 +13,7 @@ const maxHelloSubscribes = 32;
 
 /** A report is no request. The needs after it take turns with requests of another kind. */
 type Need =
-  | RequestKind | "report" | "hide" | "update" | "ask hidden" | "mark tags" | "follow" | "list threads" | "clear left";
+  | RequestKind | "report" | "hide" | "update" | "ask hidden" | "mark tags" | "follow" | "list threads" | "clear";
 
 /** Returns the timelines that need each kind of request, by priority and then by id. */
 function findNeeds(p: Parts): Map<Need, Tracked[]> {
@@ -21,7 +21,7 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
   for (const t of [...p.ledger.pending].sort((a, b) => b.priority - a.priority || compareText(a.id, b.id))) {
     let needed = false;
     const add = (kind: Need, needsIt: boolean) => {
-      if (!needsIt || t.refused || !!t.left !== (kind === "clear left")) return;
+      if (!needsIt || t.refused || (t.left && kind !== "clear")) return;
       needed = true;
       if (!needs.has(kind)) needs.set(kind, []);
       needs.get(kind)!.push(t);
@@ -39,8 +39,9 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
     add("pull", !frozen(t) && (t.announced > t.complete || history(t).length > 0));
     add(p.link.v2 ? "report" : "ack stored", p.marks.owesStored(t) || p.reports.carriesRead(t));
     needed ||= p.marks.holdsRead(t);
-    add("ack read", sure && hasUnsentMarks(t) && !p.reports.carriesRead(t) && !p.marks.holdsRead(t));
-    add("hide", sure && !t.unackable && !!t.hiding && !t.cleared);
+    const clears = p.marks.clearsByUpdate(t);
+    add("ack read", sure && !clears && hasUnsentMarks(t) && !p.reports.carriesRead(t) && !p.marks.holdsRead(t));
+    add("hide", sure && !clears && !t.unackable && !!t.hiding && !t.cleared);
     needed ||= !!t.unsent;
     add("update", sure && !!t.unsent && p.settings.mayUpdate(t));
     add("ask hidden", !p.link.dialogs && !frozen(t) && !t.stale && mayBeHidden(t, p.cursors.hasPreviews()));
@@ -50,7 +51,7 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
     needed ||= !!t.unsentFollows;
     add("follow", sure && !!t.unsentFollows && p.threads.maySendFollows(t));
     add("list threads", sure && !!t.threads?.partial);
-    add("clear left", !t.unackable && !!(t.cleared ?? t.hiding));
+    add("clear", clears && !t.unackable && (sure || !!t.left));
     if (!needed) p.ledger.pending.delete(t);
   }
   return needs;
@@ -88,7 +89,7 @@ export async function request(p: Parts): Promise<void> {
     if (mayWrite && p.link.hasTerms()) {
       ifDue("ack read", ([t]) => p.threads.sendFollows(t!), "follow");
       // The list tells first whether a restore has undone the removal.
-      if (p.ledger.account.token) ifDue("ack read", ([t]) => p.marks.clearLeft(t!), "clear left");
+      if (p.ledger.account.token) ifDue("ack read", ([t]) => p.marks.sendClear(t!), "clear");
     }
     ifDue("select", (all) => p.pages.askViews(all));
   } else if (needs.has("select") || needs.has("mark tags")) {

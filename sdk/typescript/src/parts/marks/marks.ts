@@ -94,12 +94,23 @@ export class Marks {
     }
   }
 
-  /** Tells the cluster what the user has cleared or hidden of a conversation that it has left. */
-  clearLeft(t: Tracked): void {
+  /**
+   * Reports whether a clear or a hide goes as an update of the dialog, which holds before and after a removal. An ack
+   * after one is refused, or without authentication gives the user a new dialog.
+   */
+  clearsByUpdate(t: Tracked): boolean {
+    return !!(t.cleared ?? t.hiding) && (!!t.left || (!!t.role && !t.rewound && this.link.hasTerms()));
+  }
+
+  /** Sends that update. */
+  sendClear(t: Tracked): void {
     const floor = t.cleared ?? 0;
     const hidden = t.hiding ? (t.hiddenAt ?? 0) : 0;
     this.link.updateDialog(t, { floor_seq_id: String(floor), hide_before_seq_id: String(hidden) }, (reason) => {
-      t.unackable = reason === "PERMISSION_DENIED" && !t.leftAt; // the user may only have lost a grant for a while
+      if (!t.left && !reason) this.#marked(t.id);
+      if (!t.left && reason && reason !== "PERMISSION_DENIED") suspect(t);
+      // The user may only have lost a grant for a while.
+      t.unackable = t.left ? reason === "PERMISSION_DENIED" && !t.leftAt : !!reason;
       if (t.unackable) return;
       if (floor >= (t.cleared ?? 0)) t.cleared = undefined;
       if (hidden >= (t.hiddenAt ?? 0)) t.hiding = undefined;
