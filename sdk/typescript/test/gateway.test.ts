@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, describe, test, type TestContext } from "node:test";
 import { Device, events, Memory, Priority, textOf, toBase64, webSocket } from "@tidemark/device";
-import type { Dialer, Event, Window } from "@tidemark/device";
+import type { Dialer, Event, GatewayFrame, Window } from "@tidemark/device";
 import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
 import { Log, until, version1 } from "./support.js";
@@ -21,7 +21,9 @@ async function setUp(t: TestContext, dial: Dialer) {
     });
   const open = async (user: string, name = "phone", store = new Memory()) => {
     const log = new Log<Event>();
-    const device = await Device.open({ user, device: name, store, dial, onEvent: log.add });
+    const frames = new Log<GatewayFrame>();
+    const tapped: Dialer = (to) => dial({ ...to, frame: (f) => [to.frame(f), frames.add(f)] });
+    const device = await Device.open({ user, device: name, store, dial: tapped, onEvent: log.add });
     t.after(() => device.close());
     // The inbox of a new device begins at its newest entry, which it knows before a later subscription is live.
     await append("hello/" + unique, "hello");
@@ -29,7 +31,7 @@ async function setUp(t: TestContext, dial: Dialer) {
     const sees = (timeline: string, met: (w: Window) => unknown, count = 100) =>
       until<Window>((observer) => device.window(timeline, 0, count, observer), met);
     await sees("hello/" + unique, (w) => w.timeline.delivered === 1);
-    return { device, log, sees, store };
+    return { device, log, frames, sees, store };
   };
   return { alice, bob, conv, append, open };
 }
@@ -109,6 +111,8 @@ async function news(t: TestContext, dial: Dialer) {
   await a.log.find((e) => e.kind === "news" && e.frame.presence?.devices === 1);
   await b.device.follow(conv, Priority.OnScreen);
   await b.sees(conv, (w) => texts(w) === "hi" && w.timeline.delivered === 1);
+  // A pull may have brought the message before the subscription, with which signals begin.
+  await b.frames.find((f) => f.opened ?? f.caught_up?.timeline === conv);
   const answer = await a.device.call({ signal: { timelines: [conv], sender: alice, type: "typing" } });
   assert.ok(answer.signalled);
   await b.log.find((e) => e.kind === "news" && e.frame.signal?.type === "typing");
