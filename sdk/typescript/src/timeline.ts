@@ -174,6 +174,8 @@ export interface Timeline {
   /** The messages that have expired here, and not yet in the cluster. None of them was due after blankMillis. */
   blanks?: Intervals;
   blankMillis?: number;
+  /** Stored messages that may have replies although no summary says so. An expired one then stays. */
+  unsummed?: Intervals;
   /** The SeqId up to which an older device or gateway may have left out the expiries of messages. */
   termless?: number;
 }
@@ -298,7 +300,7 @@ export const optionalFields = [
   "unreadMentions", "nextMention", "unsentTags", "selections", "expired", "expiredMillis",
   "collapsedThreads", "unreadReplies", "unreadThreads", "threads", "mainLine", "mainOnly", "unsentRead",
   "unsentFollows", "revived", "direct", "newestBlocked", "notificationLevel",
-  "timerSeconds", "timers", "blanks", "blankMillis", "termless",
+  "timerSeconds", "timers", "blanks", "blankMillis", "unsummed", "termless",
 ] as const;
 
 /** Role is what a participant may do. */

@@ -10,7 +10,7 @@ import type { Index } from "../index/index.js";
 import { timerBlock, type Ledger } from "../ledger/ledger.js";
 import { dropPreview, want, type Tracked } from "../ledger/tracked.js";
 import { discount } from "../ledger/unread.js";
-import { gapAt, outdateAll } from "../ledger/viewing.js";
+import { changeGaps, gapAt, outdateAll } from "../ledger/viewing.js";
 
 /** The time that the cluster gets to expire a recalled message. No entry tells of that. */
 const recalledMillis = 10_000;
@@ -105,5 +105,8 @@ export class Timers {
     t.threads &&= { ...t.threads, partial: true };
     outdateAll(t);
     t.views.void = [];
+    // A blank has hidden its tags, and has not counted as a reply.
+    changeGaps(t, () => []);
+    t.unsummed = t.intervals;
   }
 }

@@ -65,7 +65,7 @@ export class Index {
     t.views.fresh.summaries = union(t.views.fresh.summaries, one); // whatever refers to it comes later
     if (t.threads && !mentions(m, this.ledger.config.user)) t.views.fresh.replies = union(t.views.fresh.replies, one);
     outdateTags(t, m);
-    changeGaps(t, (s) => (!s.tag || matches(s, m) || isBlank(m) ? s.gaps : union(s.gaps, one))); // tags may come back
+    changeGaps(t, (s) => (!s.tag || matches(s, m) ? s.gaps : union(s.gaps, one)));
     if (threadOf(m) && !m.revision?.redacted) await this.#noteReply(t, threadOf(m), seqOf(m));
     const reaction = reactionOf(m);
     if (reaction && userOf(m.sender) === this.ledger.config.user) await this.#keepOwnReaction(t, seqOf(m), reaction);
@@ -145,7 +145,10 @@ export class Index {
     for (const seq of seqs) {
       this.ledger.deleteKey(summaryKey(t.id, seq));
       wished.summaries = without(wished.summaries, only(seq));
-      if (find(asking.summaries, seq) && find(t.intervals, seq)) fresh.summaries = union(fresh.summaries, only(seq));
+      if (find(asking.summaries, seq) && find(t.intervals, seq)) {
+        fresh.summaries = union(fresh.summaries, only(seq));
+        t.unsummed &&= without(t.unsummed, only(seq));
+      }
       if (find(asking.replies, seq)) fresh.replies = union(fresh.replies, only(seq));
     }
     for (const given of summaries) {

@@ -240,10 +240,13 @@ export class Ledger {
     return this.hasRunOut(m) ? blankOf(m) : m;
   }
 
-  /** Enters a stored entry in timers or blanks. */
+  /** Enters a stored entry in timers, blanks and unsummed. */
   noteTimer(t: Tracked, m: Message): void {
     const [seq, dueMillis] = [seqOf(m), expiryOf(m)];
     const { blanks = [], timers = [] } = t;
+    if (dueMillis && seq < t.complete && !find(t.intervals, seq) && !m.revises && !this.isFeed(t.id)) {
+      t.unsummed = union(t.unsummed ?? [], only(seq));
+    }
     if (isBlank(m)) {
       t.blanks = union(blanks, only(seq));
       t.blankMillis = Math.max(t.blankMillis ?? 0, dueMillis);
@@ -298,6 +301,7 @@ export class Ledger {
     if (within(t.intervals, gone).length === 0) return;
     t.intervals = without(t.intervals, gone);
     t.blanks &&= without(t.blanks, gone);
+    t.unsummed &&= without(t.unsummed, gone);
     t.views.void = without(t.views.void, gone);
     this.dropSummaries(t, gone);
     this.batch.deletes.push([messageKey(t.id, gone.first), messageKey(t.id, gone.last)]);

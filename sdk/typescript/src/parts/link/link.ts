@@ -95,6 +95,8 @@ export class Link {
     for (const t of this.ledger.timelines.values()) {
       if (t.intervals.length === 0 || t.timerSeconds !== undefined || this.ledger.isFeed(t.id)) continue;
       this.ledger.change(t.id)!.termless = t.complete;
+      t.unsummed = t.intervals;
+      t.views.void = [];
     }
   }
 

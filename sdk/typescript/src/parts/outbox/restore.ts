@@ -73,6 +73,7 @@ export class Restore {
     t.termless &&= Math.min(t.termless, equal);
     forgetViews(t);
     this.ledger.dropSummaries(t, span(1));
+    t.unsummed = t.intervals;
   }
 
   /** Queues lost operations before all that waits in their timeline. With a reason, they wait for retry. */

@@ -124,6 +124,8 @@ export class Threads {
       if (page && !page.next_page_token) {
         threads.unread = sum(threads.latest, "unread");
         threads.unreadMentions = sum(threads.latest, "unreadMentions");
+        // The main line may have been found by subtraction.
+        t.stale ||= threads.unread !== t.threads.unread || threads.unreadMentions !== t.threads.unreadMentions;
       }
       this.ledger.change(t.id)!.threads = threads;
     });

@@ -2,7 +2,7 @@
 // outdated, and asks again for those that a view shows. The user's own reactions and marks are applied on top.
 
 import { seqOf } from "../../encoding.js";
-import { covers, find, only, span, union, type Intervals } from "../../intervals.js";
+import { covers, find, only, span, union, without, type Intervals } from "../../intervals.js";
 import { isPendingIn, sameFilter } from "../../message.js";
 import { reactionOf, rootOf, threadTag } from "../../tags.js";
 import { firstOf, type View, type Window } from "../../timeline.js";
@@ -44,11 +44,11 @@ export class Views {
 
   /** Returns a window without counts, and what has to be loaded for it if nobody has asked for that yet. */
   async windowOf(t: Tracked, v: View): Promise<[Window, PageWish?]> {
-    const selects = v.tag && this.link.hasTags() && !t.left && !t.refused && !this.ledger.isFeed(t.id);
+    const canAsk = this.link.hasTags() && !t.left && !t.refused && !this.ledger.isFeed(t.id);
     const floor = Math.max(firstOf(t), rootOf(v.tag) + 1);
     const bounds = span(floor, Math.min(v.last || t.complete, t.complete));
-    const found = await this.index.readBack(t, v, bounds, Math.max(0, v.count), selects ? maxPassed : Infinity);
-    t.views.void = found.void.reduce(union, t.views.void);
+    const found = await this.index.readBack(t, v, bounds, Math.max(0, v.count), v.tag && canAsk ? maxPassed : Infinity);
+    const unsure = takeVoid(t, found.void);
     const { messages, next, lacks, passed, uncounted } = found;
     const loading = lacks > 0 && next >= floor && !t.left;
     // The cluster leaves out most of what was passed.
@@ -64,9 +64,10 @@ export class Views {
       older: first > floor && (!t.left || !!find(t.intervals, first - 1)),
       ...(blocked.length > 0 && { blocked }),
     };
-    const page = { ...v, first, last: next };
+    const page = { ...v, ...(loading ? span(first, next) : span(Math.max(floor, unsure - maxPassed), unsure)) };
+    const asks = loading || (unsure > 0 && canAsk && this.link.hasTerms());
     const pauses = !!t.withheld.until && this.ledger.isFeed(t.id); // an inbox has a hole for each withheld entry
-    return loading && !pauses && !isWanted(t, page) ? [window, page] : [window];
+    return asks && !pauses && !isWanted(t, page) ? [window, page] : [window];
   }
 
   /** Gives a window its counts, and returns the outdated ones that no view has wished for yet. */
@@ -113,6 +114,16 @@ export class Views {
     }
     return outdated;
   }
+}
+
+/**
+ * Remembers the entries that a window has passed over. It returns the last of them that may have replies after all, or
+ * 0. A page then tells.
+ */
+function takeVoid(t: Tracked, passed: Intervals): number {
+  const sure = t.unsummed?.reduce(without, passed) ?? passed;
+  t.views.void = sure.reduce(union, t.views.void);
+  return sure.reduce(without, passed).at(-1)?.last ?? 0;
 }
 
 function isWanted(t: Tracked, page: PageWish): boolean {
