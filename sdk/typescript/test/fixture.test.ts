@@ -4,12 +4,16 @@ import { test } from "node:test";
 import { Memory } from "@tidemark/device";
 import { Player } from "./script.js";
 
-// The fixture is what the first version with tags has stored. Never write it again: a new format adds another.
-test("a store with tags opens whole", async () => {
-  const text = readFileSync(new URL("../test/fixtures/store-with-tags.json", import.meta.url), "utf8");
+// A fixture is what the first version with its feature has stored. Never write it again: a new format adds another.
+async function playerOf(name: string): Promise<Player> {
+  const text = readFileSync(new URL(`../test/fixtures/${name}.json`, import.meta.url), "utf8");
   const store = new Memory();
   await store.commit({ deletes: [], puts: new Map(Object.entries(JSON.parse(text) as Record<string, string>)) });
-  const player = new Player({ name: "fixture", user: "alice", device: "phone", steps: [] }, store);
+  return new Player({ name, user: "alice", device: "phone", steps: [] }, store);
+}
+
+test("a store with tags opens whole", async () => {
+  const player = await playerOf("store-with-tags");
   const shown = async (at: number, tag?: string) => {
     await player.play({ at, do: "restart" });
     await player.play({ at, do: "window", timeline: "conv/a", count: 9, tag });
@@ -20,4 +24,18 @@ test("a store with tags opens whole", async () => {
   assert.equal(player.replica.timeline("conv/a")?.nextMention, 5);
   assert.equal(await shown(120_000), "[]");
   assert.deepEqual(player.replica.outbox(), []);
+});
+
+test("a store with timers, collapsed threads and blocks opens whole", async () => {
+  const player = await playerOf("store-with-terms");
+  const shown = async (at: number) => {
+    await player.play({ at, do: "restart" });
+    await player.play({ at, do: "window", timeline: "conv/a", count: 9 });
+    return [player.seen?.replace(" loading=false older=false", ""), player.replica.timeline("conv/a")!.unread];
+  };
+  assert.deepEqual(await shown(0), ["[1 replies=1:1:2 following,2 blocked,3 following blocked]", 1]);
+  const { notificationLevel, activityMillis } = player.replica.timeline("conv/a")!;
+  assert.deepEqual([notificationLevel, ...player.replica.blocks()], ["nothing", "bob", "carol"]);
+  assert.deepEqual(player.replica.outbox().map((op) => [op.timerSeconds, op.targetId]), [[3600, "root"]]);
+  assert.deepEqual(await shown(activityMillis + 7_200_000), ["[1 following]", 0]);
 });
