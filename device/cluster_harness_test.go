@@ -132,7 +132,7 @@ func (c *cluster) join(timeline tidemark.TimelineID, users ...string) {
 	}
 }
 
-// awaitDevices waits until the leader knows a user's devices. A receipt before that is lost, as it may be.
+// awaitDevices waits until the leader knows a user's devices.
 func (c *cluster) awaitDevices(t *testing.T, user string, devices uint32) {
 	t.Helper()
 	eventually(t, "the leader knows the devices", func() bool {

@@ -37,7 +37,9 @@ type model struct {
 	// untagged has it refuse tags.
 	untagged bool
 	// terms has it know timers, collapsed threads, levels and blocks.
-	terms bool
+	terms         bool
+	blocks        []string
+	blocksVersion uint64
 	// digests has its dialogs carry them.
 	digests bool
 	// mutes has the end of each mute, or 0. tokens are those that it has given out.
@@ -65,6 +67,12 @@ type modelLog struct {
 	// others are the participants beside the user, and version is that of the recipient set.
 	others  []*pb.Participant
 	version uint64
+	// collapsed is the setting for threads. The replies up to settled count for nobody.
+	collapsed bool
+	settled   uint64
+	level     pb.NotificationLevel
+	// lastShown is the last message that ends a hide. keptFloor and keptHidden outlast a removal.
+	lastShown, keptFloor, keptHidden uint64
 }
 
 type modelCursor struct {
@@ -73,6 +81,9 @@ type modelCursor struct {
 	attributes             map[string]string
 	version                uint64
 	tags                   map[string]uint64
+	// replies is the mark for all replies. follows has the first SeqId that counts in each thread, or 0.
+	replies uint64
+	follows map[uint64]uint64
 }
 
 func (l *modelLog) last() uint64 { return uint64(len(l.entries)) }
@@ -80,7 +91,7 @@ func (l *modelLog) last() uint64 { return uint64(len(l.entries)) }
 func (m *model) clone() *model {
 	c := &model{
 		epoch: m.epoch, clock: m.clock, logs: map[string]*modelLog{}, mutes: maps.Clone(m.mutes), version: m.version,
-		terms: m.terms,
+		terms: m.terms, blocks: m.blocks, blocksVersion: m.blocksVersion,
 	}
 	for id, l := range m.logs {
 		copied := *l
@@ -242,8 +253,8 @@ func (m *model) cursor(id string) *pb.Cursor {
 	if m.old {
 		c.FirstSeqId = 0
 	}
-	for _, e := range l.entries[max(l.first-1, marks.read, max(1, marks.floor)-1):] {
-		if e.Revises == nil && !e.Silent && !e.GetRevision().GetRedacted() && tidemark.UserOf(e.Sender) != me {
+	for _, e := range l.visible() {
+		if l.isUnread(e) {
 			*c.Unread++
 			if TagsOf(e).Mention(me) {
 				c.UnreadMentions, c.NextMentionSeqId = c.UnreadMentions+1, cmp.Or(c.NextMentionSeqId, e.SeqId)
@@ -293,7 +304,7 @@ func (m *model) ack(r *pb.AckRequest) *pb.AckResponse {
 			answer.Failed = append(answer.Failed, &pb.TimelineError{Timeline: item.Timeline, Error: denied})
 			continue
 		}
-		if l == nil || max(item.GetDeliveredSeqId(), item.GetReadSeqId()) > l.last() ||
+		if l == nil || max(item.GetDeliveredSeqId(), item.GetReadSeqId(), item.MainReadSeqId) > l.last() ||
 			item.GetFloorSeqId() > l.last()+1 {
 			failed := notFound(item.Timeline)
 			if l != nil {
@@ -302,14 +313,19 @@ func (m *model) ack(r *pb.AckRequest) *pb.AckResponse {
 			answer.Failed = append(answer.Failed, failed)
 			continue
 		}
-		c := l.cursors[r.Reader]
-		c.marked = c.marked && item.GetReadSeqId() <= c.read && item.GetFloorSeqId() <= c.floor
+		c, read := l.cursors[r.Reader], max(item.GetReadSeqId(), item.MainReadSeqId)
+		c.marked = c.marked && read <= c.read && item.GetFloorSeqId() <= c.floor
 		before := c
-		if r.Rewind {
-			c.read = item.GetReadSeqId()
+		switch {
+		case r.Rewind:
+			c.read, c.replies = read, min(c.replies, read)
+		case l.collapsed:
+			c.replies = max(c.replies, item.GetReadSeqId())
+		default:
+			c.replies = max(c.replies, read)
 		}
 		c.delivered = max(c.delivered, item.GetDeliveredSeqId())
-		c.read, c.floor = max(c.read, item.GetReadSeqId()), max(c.floor, item.GetFloorSeqId())
+		c.read, c.floor = max(c.read, read), max(c.floor, item.GetFloorSeqId())
 		if c.read != before.read || c.floor != before.floor {
 			c.version = m.nextVersion()
 		}
@@ -398,6 +414,15 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 		answer.Content, reason = m.read(r.Read, cmp.Or(limit, link.PullMessages))
 	case *pb.DeviceFrame_CountTags:
 		answer.Content, reason = m.countTags(r.CountTags)
+	case *pb.DeviceFrame_ListThreads:
+		all := cmp.Or(m.log(r.ListThreads.Timeline), &modelLog{first: 1}).unreadThreads()
+		answer.Content = &pb.GatewayFrame_ListThreads{ListThreads: &pb.ListThreadsResponse{Threads: all}}
+	case *pb.DeviceFrame_ListBlocks:
+		list := &pb.ListBlocksResponse{Users: m.blocks, Version: m.blocksVersion}
+		answer.Content = &pb.GatewayFrame_ListBlocks{ListBlocks: list}
+	case *pb.DeviceFrame_UpdateBlocks:
+		reason = m.updateBlocks(r.UpdateBlocks.Block, r.UpdateBlocks.Unblock)
+		answer.Content = &pb.GatewayFrame_UpdateBlocks{UpdateBlocks: &pb.UpdateBlocksResponse{}}
 	case *pb.DeviceFrame_Ack:
 		answer.Content = &pb.GatewayFrame_Ack{Ack: m.ack(r.Ack)}
 	case *pb.DeviceFrame_Sync:

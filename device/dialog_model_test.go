@@ -11,7 +11,6 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
-	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/record"
 	"tidemark/device/internal/settings"
 	pb "tidemark/rpc/tidemarkv1"
@@ -56,11 +55,11 @@ func (m *model) dialogs() modelToken {
 		d := &pb.Dialog{
 			Timeline: id, Role: c.Preview.Role, FirstSeqId: l.first, LastSeqId: l.last(), ReadSeqId: own.read,
 			FloorSeqId: own.floor, Unread: c.GetUnread(), Muted: muted, Pinned: own.pinned, MarkedUnread: own.marked,
-			HiddenBeforeSeqId: l.cursors[me+"#"+ledger.HiddenDevice].floor, Attributes: own.attributes, Version: own.version,
+			HiddenBeforeSeqId: l.cursors[hiddenReader].floor, Attributes: own.attributes, Version: own.version,
 			Preview: c.Preview, UnreadMentions: c.UnreadMentions, NextMentionSeqId: c.NextMentionSeqId,
 		}
 		for _, e := range l.entries {
-			if record.IsAloud(e) {
+			if l.isMain(e) {
 				d.ActiveAt = e.ServerTime
 			}
 		}
@@ -69,6 +68,9 @@ func (m *model) dialogs() modelToken {
 		}
 		if until > 0 {
 			d.MutedUntil = timestamppb.New(time.UnixMilli(until))
+		}
+		if m.terms {
+			m.addTerms(d, l)
 		}
 		all[id] = d
 	}
@@ -105,7 +107,7 @@ func (m *model) syncDialogs(r *pb.SyncDialogsRequest) *pb.SyncDialogsResponse {
 		}
 	}
 	if m.terms {
-		page.BlocksVersion = new(uint64(0))
+		page.BlocksVersion = new(m.blocksVersion)
 	}
 	page.SyncToken = fmt.Sprintf(form, len(m.tokens))
 	m.tokens = append(m.tokens, got)
@@ -115,6 +117,9 @@ func (m *model) syncDialogs(r *pb.SyncDialogsRequest) *pb.SyncDialogsResponse {
 func (m *model) mute(id string, muted bool, until int64) {
 	if m.mutes[id] = until; !muted {
 		delete(m.mutes, id)
+	}
+	if l := m.logs[id]; l != nil {
+		l.level = 0
 	}
 	if m.dialogs()[id] != nil {
 		c := m.logs[id].cursors[me]
@@ -153,15 +158,26 @@ func (m *model) updateDialog(u *pb.DialogUpdate) (reason string) {
 	for _, key := range u.RemoveAttributes {
 		delete(attributes, key)
 	}
+	l := m.log(u.Timeline)
 	switch {
+	case m.terms && l != nil && !l.barred && u.FloorSeqId+u.HideBeforeSeqId > 0:
+		m.clear(l, u)
+		return ""
 	case m.refuses(u.Timeline):
 		return "PERMISSION_DENIED"
 	case d == nil || tidemark.AttributesFromMap(attributes).Size() > tidemark.MaxDialogAttributesBytes:
 		return "INVALID_ARGUMENT"
-	case u.GetMuted() && !m.hasPassed(record.MillisOf(u.MutedUntil)):
+	case (u.GetMuted() || u.NotificationLevel != 0) && !m.hasPassed(record.MillisOf(u.MutedUntil)):
 		m.mute(u.Timeline, true, record.MillisOf(u.MutedUntil))
+		l.level = u.NotificationLevel
 	case u.Muted != nil && d.Muted:
 		m.mute(u.Timeline, false, 0)
+	}
+	for _, root := range u.FollowThreads {
+		m.follow(l, root, l.last()+1)
+	}
+	for _, root := range u.LeaveThreads {
+		m.follow(l, root, 0)
 	}
 	c := m.logs[u.Timeline].cursors[me]
 	c.attributes = attributes
@@ -185,9 +201,10 @@ func (m *model) noticeable() modelToken {
 	for id, d := range all {
 		if strings.HasPrefix(id, "conv/") {
 			d.LastSeqId, d.Unread, d.ActiveAt, d.Preview.Newest = 0, 0, nil, nil
-			d.UnreadMentions, d.NextMentionSeqId, d.Digest = 0, 0, nil
+			d.UnreadMentions, d.NextMentionSeqId, d.Digest, d.Hidden = 0, 0, nil, false
 		}
 	}
+	all["blocks"] = &pb.Dialog{Version: m.blocksVersion}
 	return all
 }
 
@@ -295,6 +312,10 @@ func (w *world) checkDialogs() {
 			continue
 		}
 		hidden := d.HiddenBeforeSeqId >= max(d.FirstSeqId, d.FloorSeqId) && d.Preview.Newest == nil
+		if w.link.HasTerms() {
+			hidden = d.Hidden
+			w.checkTerms(t.Timeline, d)
+		}
 		w.require(t.Listed && t.Unsent.IsZero() && t.Muted == d.Muted && t.MutedUntilMillis == until &&
 			t.Pinned == d.Pinned && t.MarkedUnread == d.MarkedUnread && maps.Equal(t.DialogAttributes, d.Attributes) &&
 			maps.Equal(t.Attributes, d.Preview.Attributes) && t.Hidden == hidden,

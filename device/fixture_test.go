@@ -8,12 +8,18 @@ import (
 	"tidemark/internal/testbed/must"
 )
 
-// The fixture is what the first version with tags has stored. Never write it again: a new format adds another.
-func TestAStoreWithTagsOpensWhole(t *testing.T) {
+// openFixture returns a device with what an earlier version has stored. Never write such a file again: a new format
+// adds another.
+func openFixture(name string) *world {
 	var records Batch
-	must.Get(0, json.Unmarshal(must.Get(os.ReadFile("testdata/store-with-tags.json")), &records.Puts))
+	must.Get(0, json.Unmarshal(must.Get(os.ReadFile("testdata/"+name+".json")), &records.Puts))
 	w := newWorld(script{})
 	must.Get(0, w.store.Commit(&records))
+	return w
+}
+
+func TestAStoreWithTagsOpensWhole(t *testing.T) {
+	w := openFixture("store-with-tags")
 	w.now = 60_000
 	w.restart()
 	all := w.observe(group, View{Count: 9})
@@ -24,4 +30,16 @@ func TestAStoreWithTagsOpensWhole(t *testing.T) {
 	w.pass(60_000)
 	w.displays(all, "[]")
 	w.require(len(w.outbox.Operations()) == 0, "the reaction has not expired")
+}
+
+func TestAStoreWithTermsOpensWhole(t *testing.T) {
+	w := openFixture("store-with-terms")
+	w.restart()
+	main := w.observe(group, View{WithoutReplies: true, Count: 9})
+	w.displays(main, "[1 replies=2:2:2 following,4 replies=1:1:5 following,6 blocked]")
+	w.has(group, "unread=3", "timer=100", "level=nothing", "threads=2[1:2:1]", "unsent")
+	op := w.Outbox()[0]
+	w.require(*op.TimerSeconds == 100 && op.TargetID == "m4", "the outbox has %+v", op)
+	w.pass(101_000)
+	w.storesText("text-m6", false)
 }

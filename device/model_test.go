@@ -221,6 +221,7 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 		}
 		if d.terms {
 			d.useTimers()
+			d.useThreads()
 		}
 	}
 	for range 100 + d.IntN(150) {
@@ -237,8 +238,12 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 			d.useTags()
 		case n < 50 && d.tags:
 			d.look()
-		case n < 55 && d.terms:
+		case n < 54 && d.terms:
 			d.useTimers()
+		case n < 64 && d.terms:
+			d.useThreads()
+		case n < 66 && d.terms && !d.storeFails:
+			d.settleFor(300)
 		default:
 			d.notice()
 			d.network()

@@ -61,12 +61,15 @@ func (m *model) dismiss(id, event string) {
 	if l := m.logs[id]; l != nil && l.role != "" {
 		l.role = ""
 		l.removed = true
+		if m.terms && l.cursors[me].floor > l.first {
+			l.keptFloor, l.keptHidden = l.cursors[me].floor, l.cursors[hiddenReader].floor
+		}
 		l.cursors = map[string]modelCursor{}
 		said := map[string]string{"event": event, "timeline": id}
 		if m.terms && l.lifetime != "" {
 			said["lifetime"] = l.lifetime
 		}
-		m.tell(said)
+		m.tellCleared(l, said)
 	}
 }
 
@@ -88,7 +91,7 @@ func (m *model) listed(id string, r *pb.ListCursorsRequest) *pb.Cursor {
 func (m *model) newest(id string) *pb.Message {
 	l := m.logs[id]
 	for seq := l.last(); seq >= max(l.first, l.cursors[me].floor); seq-- {
-		if e := l.entries[seq-1]; record.IsAloud(e) && !record.IsExpired(e) {
+		if e := l.entries[seq-1]; l.isMain(e) && !record.IsExpired(e) {
 			return m.resolve(id, seq)
 		}
 	}
@@ -112,7 +115,10 @@ func (w *world) join(id, role string, first uint64) {
 	if c.floor <= l.first {
 		c.floor = 0
 	}
-	c.floor = max(c.floor, first)
+	c.floor = max(c.floor, first, l.keptFloor)
+	if l.keptHidden > l.cursors[hiddenReader].floor {
+		l.cursors[hiddenReader] = modelCursor{floor: l.keptHidden}
+	}
 	c.version = m.nextVersion()
 	l.cursors[me] = c
 	l.role = role

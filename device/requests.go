@@ -15,7 +15,7 @@ import (
 type needs struct {
 	subscribe, open, unsubscribe, verify, count, pull, ackStored, ackRead []*ledger.Timeline
 	hide, update, askHidden, audience, views, markTags, report            []*ledger.Timeline
-	follows, listThreads, clearLeft                                       []*ledger.Timeline
+	follows, listThreads, clear                                           []*ledger.Timeline
 }
 
 func byPriority(a, b *ledger.Timeline) int {
@@ -26,7 +26,7 @@ func (r *Replica) findNeeds() (n needs) {
 	for _, t := range slices.SortedFunc(maps.Values(r.ledger.Pending), byPriority) {
 		needed := false
 		add := func(to *[]*ledger.Timeline, needs bool) {
-			if needs && !t.Refused && t.Left == (to == &n.clearLeft) {
+			if needs && !t.Refused && (!t.Left || to == &n.clear) {
 				*to, needed = append(*to, t), true
 			}
 		}
@@ -43,9 +43,10 @@ func (r *Replica) findNeeds() (n needs) {
 		add(&n.count, count && (t.JoinedMillis == 0 || r.link.HasWholeInbox()))
 		add(&n.pull, !t.Frozen() && (t.Announced > t.Complete || len(t.Lacking()) > 0))
 		add(&n.ackStored, r.marks.OwesStored(t))
-		add(&n.ackRead, sure && t.HasUnsentMarks() && !r.marks.ReportsRead(t) && !r.marks.HoldsRead(t))
+		clears := r.marks.ClearsByUpdate(t)
+		add(&n.ackRead, sure && !clears && t.HasUnsentMarks() && !r.marks.ReportsRead(t) && !r.marks.HoldsRead(t))
 		add(&n.report, r.marks.OwesStored(t) || r.marks.ReportsRead(t))
-		add(&n.hide, sure && !t.Unackable && t.Hiding && t.Cleared == 0)
+		add(&n.hide, sure && !clears && !t.Unackable && t.Hiding && t.Cleared == 0)
 		needed = needed || !t.Unsent.IsZero() || len(t.UnsentFollows) > 0 || r.marks.HoldsRead(t)
 		add(&n.update, sure && !t.Unsent.IsZero() && r.settings.MayUpdate(t))
 		add(&n.askHidden, !r.link.Dialogs && !t.Frozen() && !t.Stale && dialogs.MayBeHidden(t, r.link.HasPreviews()))
@@ -54,7 +55,7 @@ func (r *Replica) findNeeds() (n needs) {
 		add(&n.markTags, r.link.KnowsTags && sure && len(t.UnsentTags) > 0 && !t.Unsettable)
 		add(&n.follows, sure && len(t.UnsentFollows) > 0 && r.threads.MaySend(t))
 		add(&n.listThreads, sure && t.Threads.Partial)
-		add(&n.clearLeft, !t.Unackable && (t.Cleared > 0 || t.Hiding))
+		add(&n.clear, clears && !t.Unackable && (sure || t.Left))
 		if !needed {
 			delete(r.ledger.Pending, t.ID)
 		}
@@ -164,8 +165,8 @@ func (r *Replica) requestMarks(n needs) {
 	case !l.HasTerms():
 	case len(n.follows) > 0:
 		r.threads.Send(n.follows[0])
-	case len(n.clearLeft) > 0 && r.ledger.Account.Token != "": // the list tells first if a restore undid the removal
-		r.marks.ClearLeft(n.clearLeft[0])
+	case len(n.clear) > 0 && r.ledger.Account.Token != "": // the list tells first if a restore undid the removal
+		r.marks.SendClear(n.clear[0])
 	}
 }
 

@@ -214,6 +214,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, version2Stories)
 	maps.Copy(all, cutStories)
 	maps.Copy(all, timerStories)
+	maps.Copy(all, threadStories)
 	return all
 }
 

@@ -34,6 +34,9 @@ func (l *modelLog) countTag(tag string) *pb.TagCount {
 			continue
 		}
 		c.Count, c.LastSeqId, c.ReadSeqId = c.Count+1, e.SeqId, l.cursors[me].tags[tag]
+		if record.RootOf(tag) != 0 {
+			c.ReadSeqId = max(c.ReadSeqId, l.repliesRead())
+		}
 		if e.SeqId > c.ReadSeqId && !e.Silent && tidemark.UserOf(e.Sender) != me {
 			c.Unread, c.FirstUnreadSeqId = c.Unread+1, cmp.Or(c.FirstUnreadSeqId, e.SeqId)
 		}
@@ -61,7 +64,8 @@ func (l *modelLog) summaries(seqs ...uint64) (all []*pb.MessageSummary) {
 				s.Reactions = append(s.Reactions, &pb.ReactionCount{Key: key, Count: n, Own: own})
 			}
 		}
-		if len(s.Reactions) > 0 || s.Replies.Count > 0 {
+		s.Following = l.collapsed && l.cursors[me].follows[target.SeqId] > 0
+		if len(s.Reactions) > 0 || s.Replies.Count > 0 || s.Following {
 			all = append(all, s)
 		}
 	}
@@ -162,7 +166,7 @@ func (w *world) observe(id string, v View) *observed {
 
 func (w *world) wakeObservers(in input, out Output) {
 	for _, o := range w.observed {
-		o.due = o.due || in.Do == "restart" || slices.Contains(out.Changed, o.Timeline) ||
+		o.due = o.due || in.Do == "restart" || out.BlocksChanged || slices.Contains(out.Changed, o.Timeline) ||
 			slices.ContainsFunc(out.Events, func(e Event) bool { return e.Timeline == o.Timeline })
 	}
 }
@@ -230,6 +234,11 @@ func (w *world) checkViews() {
 		want := Window{
 			Messages: all[max(0, len(all)-o.Count):], Older: got.Older || len(all) > o.Count,
 			Tagged: index.TagCountOf(l.countTag(o.Tag)), Summaries: map[uint64]tidemark.MessageSummary{},
+		}
+		for _, m := range want.Messages {
+			if slices.Contains(w.Blocks(), tidemark.UserOf(m.Sender)) {
+				want.Blocked = append(want.Blocked, m.SeqId)
+			}
 		}
 		for _, s := range page.Read.Summaries {
 			want.Summaries[s.SeqId] = index.SummaryOf(s)

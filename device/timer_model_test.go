@@ -16,7 +16,7 @@ import (
 
 func isAboutTerms(f *pb.DeviceFrame) bool {
 	r := cmp.Or(f.GetAppend(), &pb.AppendRequest{})
-	return r.TimerSeconds != nil || r.ExpiresAt != nil || f.GetRead().GetWithoutExpired()
+	return r.TimerSeconds != nil || r.ExpiresAt != nil || f.GetRead().GetWithoutExpired() || isAboutThreads(f)
 }
 
 // fixTerms gives a message that was just added its expiry and its thread.
@@ -32,6 +32,7 @@ func (m *model) fixTerms(entry *pb.Message, r *pb.AppendRequest) *pb.Message {
 	if r.ExpiresAt == nil && timer > 0 {
 		entry.ExpiresAt = timestamppb.New(entry.ServerTime.AsTime().Add(timer))
 	}
+	m.noteArrival(m.logs[r.Timeline], entry)
 	return entry
 }
 

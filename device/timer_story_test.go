@@ -8,6 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/device/internal/outbox"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 // withTerms has the user in a conversation with one lasting message, which the returned window shows.
@@ -153,6 +154,18 @@ var timerStories = map[string]func(*world){
 		w.post(group, "bob", "thread/2")
 		w.settlesAt(main, "[1,2 expired replies=1:1:6]")
 	},
+	"an-expired-root-outlasts-a-pull-and-a-restore": func(w *world) {
+		w.withSecret()
+		w.post(group, "bob", "thread/2")
+		w.expire(group, 2)
+		w.afresh()
+		w.do(input{Do: "load", Timeline: group, First: 1, Last: 4})
+		w.settle()
+		main := w.observe(group, View{WithoutReplies: true, Count: 9})
+		w.settlesAt(main, "[1,2 expired replies=1:1:3]")
+		w.restore(w.cluster.clone())
+		w.settlesAt(main, "[1,2 expired replies=1:1:3]")
+	},
 	"a-message-has-the-timer-that-its-user-saw": func(w *world) {
 		w.withTerms()
 		for i, id := range []string{"lasting", "secret"} {
@@ -241,6 +254,34 @@ var timerStories = map[string]func(*world){
 			w.pass(200_000)
 			w.displays(all, then[1])
 		}
+	},
+	"messages-from-an-older-gateway-get-their-terms": func(w *world) {
+		w.withTags()
+		w.setClock(0)
+		w.setTimer("100")
+		w.settle()
+		w.post(group, "bob", "thread/1")
+		w.settle()
+		reply := w.cluster.logs[group].entries[1]
+		w.terms, w.cluster.terms = true, true
+		w.cluster.fixTerms(reply, &pb.AppendRequest{Timeline: group})
+		w.restart()
+		w.revise(group, 2, "")
+		w.settlesAt(w.observe(group, View{WithoutReplies: true, Count: 9}), "[1]")
+		w.has(group, "timer=100")
+	},
+	"a-message-with-unknown-terms-does-not-come-back-lasting": func(w *world) {
+		w.withTags()
+		backup := w.cluster.clone()
+		w.setTimer("100")
+		w.settlesAt(w.observe(group, View{Count: 9}), "[1]")
+		w.act(Append, "secret", 0)
+		w.terms, w.cluster.terms, backup.terms = true, true, true
+		w.restart()
+		w.settle()
+		w.restore(backup)
+		w.settle()
+		w.lasts("secret", 100)
 	},
 	"a-reply-stays-in-its-thread": func(w *world) {
 		w.withTerms()

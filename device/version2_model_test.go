@@ -143,8 +143,9 @@ func ackOf(report *pb.Report, stored bool) *pb.AckRequest {
 		if stored && m.StoredSeqId > 0 {
 			ack.Reader = me + "#phone"
 			ack.Items = append(ack.Items, &pb.AckItem{Timeline: m.Timeline, DeliveredSeqId: &m.StoredSeqId})
-		} else if !stored && m.ReadSeqId > 0 {
-			ack.Items = append(ack.Items, &pb.AckItem{Timeline: m.Timeline, ReadSeqId: &m.ReadSeqId})
+		} else if !stored && m.ReadSeqId+m.MainReadSeqId > 0 {
+			item := &pb.AckItem{Timeline: m.Timeline, ReadSeqId: &m.ReadSeqId, MainReadSeqId: m.MainReadSeqId}
+			ack.Items = append(ack.Items, item)
 		}
 	}
 	return ack

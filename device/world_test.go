@@ -385,6 +385,7 @@ func (w *world) markElsewhere(id string, read, floor uint64) {
 func (w *world) remove(id string) {
 	l := w.cluster.logs[id]
 	l.first, l.deleted, l.cursors = l.last()+1, true, map[string]modelCursor{}
+	l.collapsed = false
 }
 
 // restore replaces the cluster by a backup.

@@ -74,8 +74,9 @@ func (ds *Dialogs) takeCounts(t *ledger.Timeline, c *pb.Cursor) {
 	}
 	last := c.GetLastSeqId()
 	switch stored, ok := ds.ledger.CountStored(t, last); {
+	case stored.Unsure && stored.Unread >= c.GetUnread():
 	case ok && (t.CollapsedThreads || t.Expired >= t.Floor || len(t.Blanks) > 0):
-		t.SetTally(stored) // the cluster may have yet to trim or to redact
+		t.SetTally(stored.Tally) // the cluster may have yet to trim or to redact
 	case ok && stored.Unread != c.GetUnread() && !t.Unackable:
 		t.Doubt = record.Suspected // an older cluster tells of a trim below what the device has by nothing but this
 	}

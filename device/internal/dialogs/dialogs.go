@@ -343,6 +343,7 @@ func (ds *Dialogs) learnTerms(knows bool) {
 	for id, t := range ds.ledger.Timelines {
 		if len(t.Intervals) > 0 && t.TimerSeconds == nil && !ds.ledger.IsFeed(id) {
 			ds.ledger.Change(id).Termless = t.Complete
+			t.Unsummed, t.Void = t.Intervals, nil
 		}
 	}
 }

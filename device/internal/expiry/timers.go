@@ -96,6 +96,9 @@ func (e *Expiry) heal(t *ledger.Timeline) {
 			}
 		}
 	}
-	t.Stale, t.Unseen = true, true
+	t.Stale, t.Unseen, t.Threads.Partial = true, true, t.CollapsedThreads
 	t.Fresh, t.Asking, t.Void = ledger.Counts{}, ledger.Counts{}, nil
+	// A blank has hidden its tags, and has not counted as a reply.
+	t.ChangeGaps(func(record.Selection) record.Intervals { return nil })
+	t.Unsummed = t.Intervals
 }

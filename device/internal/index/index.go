@@ -55,7 +55,7 @@ func (x *Index) Note(t *ledger.Timeline, m *pb.Message) {
 	}
 	outdateTags(t, tags)
 	t.ChangeGaps(func(s record.Selection) record.Intervals {
-		if s.Tag == "" || tags.Has(s.Tag) || record.IsBlank(m) { // a blank may get its tags back
+		if s.Tag == "" || tags.Has(s.Tag) {
 			return s.Gaps
 		}
 		return s.Gaps.With(one)

@@ -111,6 +111,7 @@ func (x *Index) TakeSummaries(t *ledger.Timeline, seqs []uint64, summaries []*pb
 		t.Wished.Summaries = t.Wished.Summaries.Without(one)
 		if t.Asking.Summaries.Has(seq) && t.Intervals.Has(seq) {
 			t.Fresh.Summaries = t.Fresh.Summaries.With(one)
+			t.Unsummed = t.Unsummed.Without(one)
 		}
 		if t.Asking.Replies.Has(seq) {
 			t.Fresh.Replies = t.Fresh.Replies.With(one)

@@ -118,6 +118,7 @@ func (l *Ledger) noteCopy(m *pb.Message) {
 func (l *Ledger) Drop(t *Timeline, gone record.Interval) {
 	if rest := t.Intervals.Without(gone); !slices.Equal(rest, t.Intervals) {
 		t.Intervals, t.Blanks, t.Void = rest, t.Blanks.Without(gone), t.Void.Without(gone)
+		t.Unsummed = t.Unsummed.Without(gone)
 		l.DropSummaries(t, gone)
 		first, last := record.MessageKey(t.ID, gone.First), record.MessageKey(t.ID, gone.Last)
 		l.Batch.Deletes = append(l.Batch.Deletes, [2]string{first, last})

@@ -43,6 +43,26 @@ func (t *Timeline) ConfirmThreadMark(root, read uint64) {
 	}
 }
 
+// discountReply takes a reply out of what the cluster has counted.
+func (l *Ledger) discountReply(t *Timeline, m *pb.Message) {
+	c, seq, root := &t.Threads, m.GetSeqId(), uint64(record.TagsOf(m).Thread)
+	at := slices.IndexFunc(c.Latest, func(th record.CountedThread) bool {
+		return th.Root == root && th.Unread > 0 && th.FirstUnread <= seq && seq <= th.Last
+	})
+	if at < 0 || !l.Counts(m) {
+		return
+	}
+	c.Latest = slices.Clone(c.Latest)
+	th := &c.Latest[at]
+	th.Unread, c.Unread = th.Unread-1, record.Minus(c.Unread, 1)
+	if th.UnreadMentions > 0 && l.Mentions(m) {
+		th.UnreadMentions, c.Mentions = th.UnreadMentions-1, record.Minus(c.Mentions, 1)
+	}
+	if c.NextMention == seq {
+		c.NextMention = 0
+	}
+}
+
 // Follows reports whether the user follows a thread. told is what the cluster has said.
 func (t *Timeline) Follows(root uint64, told bool) bool {
 	if at := slices.IndexFunc(t.UnsentFollows, func(f record.Following) bool { return f.Root == root }); at >= 0 {

@@ -38,9 +38,12 @@ func (l *Ledger) Lapsed(m *pb.Message) *pb.Message {
 	return m
 }
 
-// NoteTimer enters a stored entry in Timers or Blanks.
+// NoteTimer enters a stored entry in Timers, Blanks and Unsummed.
 func (l *Ledger) NoteTimer(t *Timeline, m *pb.Message) {
 	seq, due := m.GetSeqId(), record.ExpiryOf(m)
+	if due != 0 && seq < t.Complete && !t.Intervals.Has(seq) && m.GetRevises() == nil && !l.IsFeed(t.ID) {
+		t.Unsummed = t.Unsummed.With(record.Only(seq))
+	}
 	if record.IsBlank(m) {
 		t.Blanks, t.BlankMillis = t.Blanks.With(record.Only(seq)), max(t.BlankMillis, due)
 		return

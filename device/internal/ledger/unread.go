@@ -74,6 +74,10 @@ func (l *Ledger) Count(t *Timeline, m *pb.Message) {
 
 // Discount takes a message out of the counts. Unlike Recount, it needs none of the other unread messages.
 func (l *Ledger) Discount(t *Timeline, m *pb.Message) {
+	if t.IsCollapsed(m) {
+		l.discountReply(t, m)
+		return
+	}
 	if m.GetSeqId() > t.Counted {
 		return
 	}
@@ -82,8 +86,15 @@ func (l *Ledger) Discount(t *Timeline, m *pb.Message) {
 	t.SetTally(c)
 }
 
+// StoredTally is a count of the store.
+type StoredTally struct {
+	record.Tally
+	// Unsure says that it has replies. They count for nobody if threads were collapsed when they were written.
+	Unsure bool
+}
+
 // CountStored counts from the store, if that has all that may be unread up to a SeqId.
-func (l *Ledger) CountStored(t *Timeline, upTo uint64) (c record.Tally, ok bool) {
+func (l *Ledger) CountStored(t *Timeline, upTo uint64) (c StoredTally, ok bool) {
 	candidates := record.Span(max(t.Read+1, t.First()), upTo)
 	if len(t.Selections) > 0 && t.Newest != nil && upTo == t.Complete { // views leave out the reactions after it
 		candidates.Last = min(upTo, t.Newest.GetSeqId())
@@ -99,7 +110,9 @@ func (l *Ledger) CountStored(t *Timeline, upTo uint64) (c record.Tally, ok bool)
 		next = known.Last + 1
 	}
 	for _, m := range l.Read(t, candidates) {
-		c = l.tallied(t, c, m)
+		before := c.Unread
+		c.Tally = l.tallied(t, c.Tally, m)
+		c.Unsure = c.Unsure || l.Account.Terms && c.Unread > before && record.TagsOf(m).Thread != 0
 	}
 	return c, true
 }
@@ -115,7 +128,8 @@ func (l *Ledger) Recount(t *Timeline) {
 			t.Threads.NextMention = 0
 			t.Stale = true // only the cluster knows the mentions in replies
 		}
-		t.SetTally(c)
+		t.SetTally(c.Tally)
+		t.Stale = t.Stale || c.Unsure
 		t.Counted = upTo
 	} else {
 		t.Stale = true

@@ -116,14 +116,28 @@ func (m *Marks) Clear(id string, hide bool) {
 	}
 }
 
-// ClearLeft tells the cluster what the user has cleared or hidden of a conversation that it has left.
-func (m *Marks) ClearLeft(t *ledger.Timeline) {
+// ClearsByUpdate reports whether a clear or a hide goes as an update of the dialog, which holds before and after a
+// removal. An ack after one is refused, or without authentication gives the user a new dialog.
+func (m *Marks) ClearsByUpdate(t *ledger.Timeline) bool {
+	return (t.Cleared > 0 || t.Hiding) && (t.Left || t.Role != "" && !t.Rewound && m.link.HasTerms())
+}
+
+// SendClear sends that update.
+func (m *Marks) SendClear(t *ledger.Timeline) {
 	update := &pb.DialogUpdate{FloorSeqId: t.Cleared}
 	if t.Hiding {
 		update.HideBeforeSeqId = t.HiddenAt
 	}
 	m.link.UpdateDialog(t, update, func(reason string) {
-		t.Unackable = reason == "PERMISSION_DENIED" && t.LeftAt == 0 // the user may only have lost a grant for a while
+		t.Unackable = reason != ""
+		switch denied := reason == "PERMISSION_DENIED"; {
+		case t.Left:
+			t.Unackable = denied && t.LeftAt == 0 // the user may only have lost a grant for a while
+		case reason == "":
+			m.marked(t.ID)
+		case !denied:
+			t.Doubt = max(t.Doubt, record.Suspected)
+		}
 		if t.Unackable {
 			return
 		}

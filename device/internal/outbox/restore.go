@@ -272,6 +272,7 @@ func (o *Outbox) RewindTags(t *ledger.Timeline, equal uint64) {
 	t.Expired, t.ExpiredMillis, t.Termless = 0, 0, min(t.Termless, equal)
 	t.ForgetViews()
 	o.ledger.DropSummaries(t, record.Everything)
+	t.Unsummed = t.Intervals
 }
 
 // KeepUnverified precedes the dropping of the entries below a floor. If the cluster may have lost one of them, the

@@ -91,6 +91,14 @@ func Union(s Intervals, added Intervals) Intervals {
 	return s
 }
 
+// Difference returns the SeqIds that are only in the first.
+func Difference(s Intervals, removed Intervals) Intervals {
+	for _, i := range removed {
+		s = s.Without(i)
+	}
+	return s
+}
+
 // Back returns the first of the last n SeqIds up to last, or 1 if there are fewer.
 func Back(s Intervals, last, n uint64) uint64 {
 	for _, i := range slices.Backward(s) {

@@ -27,7 +27,7 @@ type CountedThreads struct {
 	// Read is the SeqId up to which all replies are read.
 	Read   uint64          `json:"read,omitempty"`
 	Latest []CountedThread `json:"latest,omitempty"`
-	// Partial says that the dialog had no room for all threads, and that they have not been listed since.
+	// Partial says that they have to be listed: the dialog had no room for all, or a wrong clock has taken replies.
 	Partial bool `json:"partial,omitempty"`
 }
 
@@ -45,3 +45,12 @@ type Following struct {
 
 // Minus subtracts one count from another, down to 0.
 func Minus(a, b uint64) uint64 { return a - min(a, b) }
+
+// SumOf adds up the replies of threads.
+func SumOf(threads []CountedThread) (unread, mentions uint64) {
+	for _, th := range threads {
+		unread += th.Unread
+		mentions += th.UnreadMentions
+	}
+	return unread, mentions
+}

@@ -120,6 +120,8 @@ type Timeline struct {
 	Timers      []TimerBlock `json:"timers,omitempty"`
 	Blanks      Intervals    `json:"blanks,omitempty"`
 	BlankMillis int64        `json:"blank_millis,omitempty"`
+	// Unsummed are stored messages that may have replies although no summary says so. An expired one then stays.
+	Unsummed Intervals `json:"unsummed,omitempty"`
 	// Termless is the SeqId up to which an older device or gateway may have left out the expiries of messages.
 	Termless uint64 `json:"termless,omitempty"`
 

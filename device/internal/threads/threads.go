@@ -84,10 +84,8 @@ func (ts *Threads) Settle(t *ledger.Timeline) {
 		return
 	}
 	read, first := max(t.RepliesRead(), t.First()-1), t.Announced
-	var shown, listed record.Tally
+	var shown record.Tally
 	for _, th := range t.Threads.Latest {
-		listed.Unread += th.Unread
-		listed.Mentions += th.UnreadMentions
 		rest := ts.unreadAfter(t, th.Thread, max(read, th.Read, uint64(t.UnsentMark(tagOf(th.Root)))))
 		if rest.Unread == 0 || t.IsLeaving(th.Root) {
 			continue
@@ -100,8 +98,9 @@ func (ts *Threads) Settle(t *ledger.Timeline) {
 		}
 	}
 	if read < oldestOf(t.Threads.Latest) { // the threads that the device lacks are older than all that it has
-		shown.Unread = record.Minus(shown.Unread+t.Threads.Unread, listed.Unread)
-		shown.Mentions = record.Minus(shown.Mentions+t.Threads.Mentions, listed.Mentions)
+		unread, mentions := record.SumOf(t.Threads.Latest)
+		shown.Unread = record.Minus(shown.Unread+t.Threads.Unread, unread)
+		shown.Mentions = record.Minus(shown.Mentions+t.Threads.Mentions, mentions)
 	}
 	t.UnreadReplies = shown.Unread
 	t.Unread, t.UnreadMentions = t.MainLine.Unread+shown.Unread, t.MainLine.Mentions+shown.Mentions
@@ -156,6 +155,11 @@ func (ts *Threads) List(t *ledger.Timeline) {
 			ts.ledger.Change(t.ID).Threads.Partial = false
 			if page != nil {
 				t.Threads.Latest = threadsIn(t, page.GetThreads())
+			}
+			if page != nil && page.GetNextPageToken() == "" {
+				before := t.Threads.Tally
+				t.Threads.Unread, t.Threads.Mentions = record.SumOf(t.Threads.Latest)
+				t.Stale = t.Stale || t.Threads.Tally != before // the main line may have been found by subtraction
 			}
 		}
 	})

@@ -110,9 +110,7 @@ func (vs *Views) takePage(t *ledger.Timeline, f ledger.Filter, page *pb.ReadResp
 	if len(t.Digest) == 0 && head.GetLastSeqId() == t.Complete {
 		t.Digest = head.GetDigest()
 	}
-	for _, i := range t.Replied {
-		gaps = gaps.Without(i)
-	}
+	gaps = record.Difference(gaps, t.Replied)
 	if s := t.Selection(f); len(gaps) > 0 {
 		s.Gaps = record.Union(s.Gaps, gaps)
 		vs.index.StoreSelection(t, s)

@@ -53,7 +53,7 @@ func (vs *Views) Window(id string, v record.View) (w record.Window, fetch func()
 	}
 	w, page := vs.storedWindow(t, v)
 	lacking := vs.addCounts(t, v, &w)
-	loads := w.Loading && !slices.Contains(t.Pages, page) && !isWanted(t, page.Interval) &&
+	loads := page.Last > 0 && !slices.Contains(t.Pages, page) && !isWanted(t, page.Interval) &&
 		(t.Withheld.Until == 0 || !vs.ledger.IsFeed(t.ID)) // an inbox has a hole for each withheld entry
 	if !loads && lacking.None() {
 		return w, nil
@@ -68,15 +68,18 @@ func (vs *Views) Window(id string, v record.View) (w record.Window, fetch func()
 	}
 }
 
-// storedWindow returns a window without counts, and the page to load next while it is Loading.
+// storedWindow returns a window without counts, and the page to load next, if any.
 func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Window, page ledger.PageWish) {
 	f, patience := ledger.Filter{Tag: v.Tag, WithoutReplies: v.WithoutReplies}, uint64(math.MaxInt)
-	if v.Tag != "" && vs.link.HasTags() && !t.Left && !t.Refused && !vs.ledger.IsFeed(t.ID) {
+	canAsk := vs.link.HasTags() && !t.Left && !t.Refused && !vs.ledger.IsFeed(t.ID)
+	if v.Tag != "" && canAsk {
 		patience = maxPassed
 	}
 	floor, last := max(t.First(), record.RootOf(v.Tag)+1), min(cmp.Or(v.Last, t.Complete), t.Complete)
 	found := vs.index.ReadBack(t, f, record.Span(floor, last), uint64(max(0, v.Count)), patience)
-	t.Void = record.Union(t.Void, found.Void)
+	if seq := takeVoid(t, found.Void); seq > 0 && canAsk && vs.link.HasTerms() {
+		page = ledger.PageWish{Filter: f, Interval: record.Span(max(floor, record.Minus(seq, maxPassed)), seq)}
+	}
 	first := found.Next + 1
 	w = record.Window{Timeline: record.TimelineForApp(t.Timeline), Loading: found.Lacks > 0 && first > floor && !t.Left}
 	if w.Loading {
@@ -98,6 +101,17 @@ func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Windo
 		return op.Timeline != t.ID || op.Kind == record.Append && !f.Matches(record.OperationTags(&op))
 	})
 	return w, page
+}
+
+// takeVoid remembers the entries that a window has passed over. It returns the last of them that may have replies
+// after all, or 0. A page then tells.
+func takeVoid(t *ledger.Timeline, void record.Intervals) (unsure uint64) {
+	sure := record.Difference(void, t.Unsummed)
+	t.Void = record.Union(t.Void, sure)
+	if rest := record.Difference(void, sure); len(rest) > 0 {
+		return rest[len(rest)-1].Last
+	}
+	return 0
 }
 
 // addCounts gives a window its counts, and returns the outdated ones that no view has wished for yet.
