@@ -232,6 +232,19 @@ var timerStories = map[string]func(*world){
 		w.lasts("for", 0)
 		w.require(proto.Equal(w.cluster.find(group, "for1000").ExpiresAt, before), "the expiry has moved")
 	},
+	"a-restore-puts-a-recall-where-a-message-is-missing": func(w *world) {
+		w.withTerms()
+		backup := w.cluster.clone()
+		w.setTimer("100")
+		w.write(group, "bob", 1)
+		w.settle()
+		w.restore(backup)
+		w.setClock(999_000)
+		w.setClock(0)
+		w.revise(group, 1, "")
+		w.settle()
+		w.storesText("text-m1", false)
+	},
 	"timers-and-retention-outlast-a-removal": func(w *world) {
 		all := w.withTerms()
 		w.disconnect()

@@ -151,7 +151,8 @@ func (r *Repairer) compare(t *ledger.Timeline, answer *pb.VerifyResponse, had ui
 		if newest, stored := t.Intervals.Find(t.Complete); stored {
 			begin = newest.First - 1
 		}
-		if len(t.Selections) > 0 && equal > 0 { // the gaps may now have revisions of what stays
+		keepsSome := len(t.Intervals) > 0 && t.Intervals[0].First <= equal
+		if keepsSome || len(t.Selections) > 0 && equal > 0 { // the gaps may now have revisions of what stays
 			begin = equal
 		}
 		to := min(max(equal, begin), last)
