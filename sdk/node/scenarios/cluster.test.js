@@ -2,7 +2,17 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { Client, HistoryChangedError, lifetimeOf, newMessageId, pb, RedactedError, tagsOf } from "../dist/index.js";
+import {
+  Client,
+  HistoryChangedError,
+  lifetimeOf,
+  newMessageId,
+  pb,
+  PermissionDeniedError,
+  RedactedError,
+  tagsOf,
+  timerOf,
+} from "../dist/index.js";
 import { take } from "../test/fake.js";
 
 const client = new Client({ endpoints: process.env.TIDEMARK_ENDPOINTS, timeoutMs: 60_000 });
@@ -118,4 +128,46 @@ test("mentions, threads, reactions and a lifetime", async () => {
   assert.deepEqual([dialogs[0].nextMentionSeqId, totals.mentions], [6n, 1n]);
   assert.equal(lifetimeOf(await client.setLifetime(timeline, 86_400)), 86_400);
   assert.equal(lifetimeOf(await client.setLifetime(timeline, null)), null);
+});
+
+test("timers", async () => {
+  const timeline = newName();
+  const say = (timerSeconds) => client.append({ timeline, payload: "x", timerSeconds });
+  await say();
+  assert.equal(timerOf(await client.setTimer(timeline, 3600)), 3600);
+  await say();
+  await say(0);
+  assert.equal(timerOf(await client.setTimer(timeline, null)), null);
+  for await (const entry of client.follow(timeline, { after: await say(1) })) {
+    assert.ok(entry.revises.expired);
+    break;
+  }
+  const left = await take(client.messages(timeline, { withoutExpired: true }));
+  assert.deepEqual(left.map((message) => Boolean(message.expiresAt)), [false, true, false]);
+});
+
+test("collapsed threads", async () => {
+  const timeline = newName();
+  const bob = `bob-${timeline}`;
+  await client.setParticipants(timeline, { add: [bob], messenger: true });
+  for (const root of [1, 3]) {
+    await client.append({ timeline, sender: bob, payload: "root" });
+    await client.append({ timeline, sender: "alice", payload: "reply", tags: [`thread/${root}`] });
+  }
+  await client.updateDialogs(bob, [{ timeline, mainReadSeqId: 4 }]);
+  const threads = await take(client.threads(bob, { pageSize: 1, withPreviews: true }));
+  assert.deepEqual(threads.map((thread) => thread.root.seqId), [3n, 1n]);
+});
+
+test("blocks", async () => {
+  const timeline = newName();
+  const bob = `bob-${timeline}`;
+  const draft = { timeline, sender: "eve", payload: "hello" };
+  await client.setParticipants(timeline, { add: [bob, "eve"], direct: true });
+  await client.updateBlocks(bob, { block: ["eve"] });
+  assert.deepEqual((await client.listBlocks(bob)).users, ["eve"]);
+  await assert.rejects(client.append(draft), PermissionDeniedError);
+  await assert.rejects(client.setParticipants(newName(), { add: [bob], addedBy: "eve" }), PermissionDeniedError);
+  await client.updateBlocks(bob, { unblock: ["eve"] });
+  assert.equal((await client.append(draft)).seqId, 1n);
 });

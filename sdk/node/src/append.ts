@@ -1,5 +1,6 @@
 // One append: its id, its encoding and its result.
 
+import { wholeSeconds } from "./expiry.js";
 import { invalid } from "./failure.js";
 import type * as pb from "./generated/timeline.js";
 import { clientTimeOf, newMessageId } from "./ids.js";
@@ -24,6 +25,12 @@ export interface Draft extends Tagged {
   /** Puts a reference into each of these inboxes. */
   inboxes?: readonly string[];
   advanceSenderCursor?: boolean;
+  /** With `advanceSenderCursor` and collapsed threads: marks only the message's thread, or only the main line. */
+  advanceOwnLine?: boolean;
+  /** The message disappears after this time, or lasts if it is 0. By default the timeline's timer decides. */
+  timerSeconds?: number;
+  /** In place of `timerSeconds`, for a message that is sent again after a restore. A past time is a RedactedError. */
+  expiresAt?: Date;
 }
 
 /** A message that a timeline has. */
@@ -47,6 +54,7 @@ export interface Appended {
 export function encode(draft: Loose<Draft>): pb.FramedAppend {
   const messageId = draft.messageId ?? newMessageId();
   const clientTime = draft.clientTime ?? clientTimeOf(messageId);
+  const timer = draft.timerSeconds ?? undefined;
   const append: pb.FramedAppend = {
     timeline: utf8("timeline", draft.timeline),
     messageId: utf8("messageId", messageId),
@@ -55,12 +63,16 @@ export function encode(draft: Loose<Draft>): pb.FramedAppend {
     attributes: Object.entries(attributesOf(draft))
       .map(([key, value]) => ({ key: utf8("attributes", key), value: utf8(`attributes.${key}`, value) }))
       .sort((a, b) => a.key.compare(b.key)),
-    clientTime: clientTime && nanoseconds(clientTime),
+    clientTime: clientTime && nanoseconds("clientTime", clientTime, 1970),
     expectedLastSeqId: toCount("expectedLastSeqId", draft.expectedLastSeqId),
     payload: toPayload(draft.payload),
     fanOutRecipients: draft.fanOut || undefined,
     fanOutInboxes: (draft.inboxes ?? []).map((inbox) => utf8("inboxes", inbox)),
     advanceSender: draft.advanceSenderCursor || undefined,
+    advanceOwnLine: draft.advanceOwnLine ?? false,
+    timerSeconds: timer === undefined ? undefined : BigInt(wholeSeconds("timerSeconds", timer, 0)),
+    // In a frame, the start of 1970 stands for no expiry.
+    expiresAt: draft.expiresAt ? nanoseconds("expiresAt", draft.expiresAt, 1971) : 0n,
   };
   if (append.payload.length > 256 << 10) {
     throw invalid("payload", `must be at most 262144 bytes; it has ${append.payload.length}`);
@@ -75,10 +87,10 @@ export function encode(draft: Loose<Draft>): pb.FramedAppend {
   return append;
 }
 
-function nanoseconds(time: Date): bigint {
-  // The generated code encodes an earlier time with negative nanoseconds, which nodes refuse.
+function nanoseconds(field: string, time: Date, firstYear: number): bigint {
+  // The generated code encodes a time before 1970 with negative nanoseconds, which nodes refuse.
   const year = time.getUTCFullYear();
-  if (!(year >= 1970 && year <= 2261)) throw invalid("clientTime", "must have a year from 1970 to 2261");
+  if (!(year >= firstYear && year <= 2261)) throw invalid(field, `must have a year from ${firstYear} to 2261`);
   return BigInt(time.getTime()) * 1_000_000n;
 }
 
@@ -106,5 +118,8 @@ export function toRequest(append: pb.FramedAppend): pb.AppendRequest {
     expectedLastSeqId: append.expectedLastSeqId,
     fanOut: fanOut.recipients || fanOut.inboxes.length > 0 ? fanOut : undefined,
     advanceSenderCursor: append.advanceSender ?? false,
+    advanceOwnLine: append.advanceOwnLine,
+    timerSeconds: append.timerSeconds === undefined ? undefined : Number(append.timerSeconds),
+    expiresAt: append.expiresAt ? new Date(Number(append.expiresAt / 1_000_000n)) : undefined,
   };
 }

@@ -65,6 +65,7 @@ export const messagesOptions = options<api.MessagesOptions>({
   },
   withoutReactions: is.flag,
   withoutReplies: is.flag,
+  withoutExpired: is.flag,
   reader: is.text,
 });
 export const changesOptions = options<api.ChangesOptions>({
@@ -86,6 +87,12 @@ export const updateDialogsOptions = options<api.UpdateDialogsOptions>({ ...forCa
 export const syncDialogsOptions = options<api.SyncDialogsOptions>({
   ...forUnread,
   syncToken: is.text,
+  withPreviews: is.flag,
+});
+export const threadsOptions = options<api.ThreadsOptions>({
+  ...forUnread,
+  ...forPages,
+  timeline: is.text,
   withPreviews: is.flag,
 });
 
@@ -138,6 +145,9 @@ export const draft = is.shape<Draft>(
     fanOut: is.flag,
     inboxes: names,
     advanceSenderCursor: is.flag,
+    advanceOwnLine: is.flag,
+    timerSeconds: is.number,
+    expiresAt: is.date,
   },
   ["timeline", "payload"],
 );
@@ -198,5 +208,12 @@ export const participantsChange = is.shape<api.ParticipantsChange>("a change of 
   alwaysFanOut: is.flag,
   readersReact: is.flag,
   moderatorsMentionAll: is.flag,
+  collapsedThreads: is.flag,
+  direct: is.flag,
+  privateDeletions: is.flag,
+  messenger: is.flag,
+  addedBy: is.name,
   message: is.shape<NonNullable<api.ParticipantsChange["message"]>>("a message", ofMessage, ["payload"]),
 });
+
+export const blocksChange = is.shape<api.BlocksChange>("a change of blocks", { block: names, unblock: names });

@@ -3,6 +3,7 @@ import { type Appended, type Draft, encode, toRequest } from "./append.js";
 import * as shapes from "./arguments.js";
 import * as is from "./checks.js";
 import { eraseUser } from "./erase.js";
+import { expiryChange } from "./expiry.js";
 import { invalid } from "./failure.js";
 import { type After, changes, tail, type TailEvent } from "./follow.js";
 import { newMessageId } from "./ids.js";
@@ -11,6 +12,7 @@ import type { Method, Reply, Request } from "./methods.js";
 import { Nodes } from "./nodes.js";
 import type {
   AppendOptions,
+  BlocksChange,
   CallOptions,
   ChangesOptions,
   ClientOptions,
@@ -28,6 +30,7 @@ import type {
   StreamOptions,
   SyncDialogsOptions,
   TagQuery,
+  ThreadsOptions,
   TrimTarget,
   UnreadOptions,
   UnreadQuery,
@@ -36,7 +39,7 @@ import type {
 import * as pb from "./pb.js";
 import { Pending, Pipeline } from "./pipeline.js";
 import { type Consistency, Session } from "./session.js";
-import { attributesOf, lifetimeChange, type Summarized, type Tagged } from "./tags.js";
+import { attributesOf, type Summarized, type Tagged } from "./tags.js";
 import { trim } from "./trim.js";
 import { call } from "./unary.js";
 import { type Count, type Loose, positive, toCount, toPayload } from "./values.js";
@@ -168,8 +171,9 @@ export class Client {
   ): AsyncGenerator<pb.ReadResponse, void> {
     is.text("timeline", timeline);
     shapes.messagesOptions("", options);
-    const { reverse = false, reader, tags, withoutReactions, withoutReplies } = options;
-    const request = { timeline, reader, tags: tags?.slice(), withoutReactions, withoutReplies, withSummaries };
+    const { reverse = false, reader, tags, withoutReactions, withoutReplies, withoutExpired } = options;
+    const filters = { tags: tags?.slice(), withoutReactions, withoutReplies, withoutExpired };
+    const request = { timeline, reader, ...filters, withSummaries };
     const pageSize = positive("pageSize", options.pageSize ?? 1000);
     const direction = reverse ? pb.Direction.DIRECTION_BACKWARD : pb.Direction.DIRECTION_FORWARD;
     const fromSeqId = toCount("start", options.start);
@@ -187,7 +191,7 @@ export class Client {
     }
   }
 
-  async *#pages<M extends "listTimelines" | "listCursors" | "listParticipants" | "listDialogs">(
+  async *#pages<M extends "listTimelines" | "listCursors" | "listParticipants" | "listDialogs" | "listThreads">(
     method: M,
     request: Request<M>,
     options: PageOptions = {},
@@ -276,10 +280,17 @@ export class Client {
     return this.#write("append", reactionOf("unreact", reaction), options);
   }
 
-  /** Makes each message disappear that many seconds after its server time, also an older one. null ends that. */
+  /** Makes later messages disappear after so many seconds, or with null last. Earlier ones keep their expiry. */
+  async setTimer(timeline: string, seconds: number | null, options?: CallOptions): Promise<pb.Timeline> {
+    is.text("timeline", timeline);
+    return (await this.#write("updateTimeline", expiryChange(timeline, "tidemark.timer", seconds), options)).timeline!;
+  }
+
+  /** Sets the retention: removes every message that is older than so many seconds. null ends that. */
   async setLifetime(timeline: string, seconds: number | null, options?: CallOptions): Promise<pb.Timeline> {
     is.text("timeline", timeline);
-    return (await this.#write("updateTimeline", { timeline, ...lifetimeChange(seconds) }, options)).timeline!;
+    const request = expiryChange(timeline, "tidemark.lifetime", seconds);
+    return (await this.#write("updateTimeline", request, options)).timeline!;
   }
 
   /**
@@ -326,6 +337,11 @@ export class Client {
       alwaysFanOut: change.alwaysFanOut,
       readersReact: change.readersReact,
       moderatorsMentionAll: change.moderatorsMentionAll,
+      collapsedThreads: change.collapsedThreads,
+      direct: change.direct,
+      privateDeletions: change.privateDeletions,
+      messenger: change.messenger,
+      addedBy: change.addedBy,
       message: change.message && toRequest(encode({ ...change.message, timeline: "" })),
     };
     return this.#write("setParticipants", request, options);
@@ -389,6 +405,30 @@ export class Client {
     const { prefix, ...rest } = options;
     const queries = users.map((user) => (typeof user === "string" ? { user } : user));
     return (await this.#call("getUnread", { users: queries, prefix }, rest)).users;
+  }
+
+  /** Yields the collapsed threads that the user follows and that have unread replies, the latest reply first. */
+  async *threads(user: string, options: ThreadsOptions = {}): AsyncGenerator<pb.Thread, void> {
+    is.text("user", user);
+    shapes.threadsOptions("", options);
+    const { prefix, timeline, withPreviews, pageSize, ...rest } = options;
+    const request = { user, prefix, timeline, withPreviews };
+    const pages = this.#pages("listThreads", request, { ...rest, pageSize: pageSize ?? 100 });
+    for await (const page of pages) yield* page.threads;
+  }
+
+  /** Blocks and unblocks others for one user, all or none. A user can block 1,000. */
+  async updateBlocks(user: string, change: BlocksChange, options?: CallOptions): Promise<pb.UpdateBlocksResponse> {
+    is.text("user", user);
+    shapes.blocksChange("", change);
+    const request = { user, block: change.block?.slice(), unblock: change.unblock?.slice() };
+    return this.#write("updateBlocks", request, options);
+  }
+
+  /** Returns all `users` that a user has blocked. Only that user may ask, so a backend passes its `token`. */
+  async listBlocks(user: string, options?: ReadOptions): Promise<pb.ListBlocksResponse> {
+    is.text("user", user);
+    return this.call("listBlocks", { user }, options);
   }
 
   /** Returns who the cluster takes the caller for. With a user's `token`, it checks that the token is still good. */

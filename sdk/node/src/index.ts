@@ -3,6 +3,7 @@
 export type { Appended, Draft } from "./append.js";
 export { Client } from "./client.js";
 export * from "./errors.js";
+export { lifetimeOf, timerOf } from "./expiry.js";
 export type { After, TailEvent } from "./follow.js";
 export { newMessageId } from "./ids.js";
 export type { Method, Reply, Request } from "./methods.js";
@@ -11,6 +12,6 @@ export * from "./options.js";
 export * as pb from "./pb.js";
 export { salted } from "./salt.js";
 export type { Consistency } from "./session.js";
-export { lifetimeOf, type Summarized, type Tagged, tagsOf } from "./tags.js";
+export { type Summarized, type Tagged, tagsOf } from "./tags.js";
 export type { Count, Loose } from "./values.js";
 export { type RequestHeaders, WebhookVerifier } from "./webhook.js";

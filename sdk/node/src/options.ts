@@ -60,6 +60,8 @@ export interface MessagesOptions extends PageOptions {
   tags?: readonly string[];
   withoutReactions?: boolean;
   withoutReplies?: boolean;
+  /** Leaves out the messages whose timers have run out, but for roots that still have replies. */
+  withoutExpired?: boolean;
   /** Nothing before its floor comes. Summaries have its user's reactions and read marks, or else the caller's. */
   reader?: string;
 }
@@ -115,6 +117,21 @@ export interface SyncDialogsOptions extends UnreadOptions {
   withPreviews?: boolean;
 }
 
+export interface ThreadsOptions extends UnreadOptions {
+  /** Only the threads of this conversation. */
+  timeline?: string;
+  /** Each thread comes with its `root`, unless that is archived or the user cannot see it. */
+  withPreviews?: boolean;
+  /** At most 100. */
+  pageSize?: number;
+}
+
+/** Has 1 to 100 users together. */
+export interface BlocksChange {
+  block?: readonly string[];
+  unblock?: readonly string[];
+}
+
 export interface UpdateDialogsOptions extends CallOptions {
   /** The reply's `failed` has the updates that were refused, and the others are done. */
   partialSuccess?: boolean;
@@ -161,6 +178,16 @@ export interface ParticipantsChange {
   readersReact?: boolean;
   /** Refuses the tag "@all" from participants who are no moderators. By default the setting stays. */
   moderatorsMentionAll?: boolean;
+  /** Replies count and notify only for the followers of their thread. By default the setting stays. */
+  collapsedThreads?: boolean;
+  /** Allows two participants, of whom one can block the other's messages. By default the setting stays. */
+  direct?: boolean;
+  /** Hides from the others that a user has cleared or hidden the conversation. By default the setting stays. */
+  privateDeletions?: boolean;
+  /** Turns on `collapsedThreads`, `privateDeletions`, `readersReact` and `alwaysFanOut`, unless they are given. */
+  messenger?: boolean;
+  /** The user who adds the others. The call fails if a new participant has blocked that user. */
+  addedBy?: string;
   /** Is appended in the same step, such as "Bob has left". */
   message?: Pick<Draft, "payload" | "messageId" | "sender" | "type" | "attributes" | "clientTime"> & Tagged;
 }

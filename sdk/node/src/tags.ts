@@ -1,4 +1,4 @@
-// The tags of messages, and the lifetime of a timeline. Both are attributes; see docs/reference/tags.md.
+// The tags of messages, which are an attribute; see docs/reference/tags.md.
 
 import { invalid } from "./failure.js";
 import type * as pb from "./generated/timeline.js";
@@ -6,8 +6,6 @@ import type * as pb from "./generated/timeline.js";
 type Attributes = Readonly<Record<string, string>>;
 
 const tagsKey = "tidemark.tags";
-const lifetimeKey = "tidemark.lifetime";
-const maxLifetime = 100 * 365 * 86_400;
 
 /** What may have tags. */
 export interface Tagged {
@@ -37,18 +35,4 @@ export function attributesOf({ attributes, tags }: Tagged & { attributes?: Attri
 export function tagsOf(message: { attributes?: Attributes }): string[] {
   const text = message.attributes?.[tagsKey];
   return text ? text.split("\n") : [];
-}
-
-export function lifetimeChange(seconds: number | null): Partial<pb.UpdateTimelineRequest> {
-  if (seconds === null) return { remove: [lifetimeKey] };
-  if (!Number.isInteger(seconds) || seconds < 1 || seconds > maxLifetime) {
-    throw invalid("seconds", `must be a whole number from 1 to ${maxLifetime}, or null`);
-  }
-  return { set: { [lifetimeKey]: String(seconds) } };
-}
-
-/** Returns the seconds after which the timeline's messages disappear, or null if they stay. */
-export function lifetimeOf(timeline: pb.Timeline): number | null {
-  const text = timeline.attributes[lifetimeKey] ?? "";
-  return /^[1-9]\d*$/.test(text) && Number(text) <= maxLifetime ? Number(text) : null;
 }

@@ -159,12 +159,13 @@ test("both forms have every option, and their own payload", () => {
   const attributes = { "😀": "1", "\uffee": "2", a: "3" };
   const texts = { timeline: "conv/1", messageId: "m", sender: "alice", type: "text", attributes };
   const marks = { clientTime: new Date(1709633730123), expectedLastSeqId: 0n, advanceSenderCursor: true };
+  const terms = { advanceOwnLine: true, timerSeconds: 60, expiresAt: new Date(1709633790123) };
   const payload = Buffer.from("x");
-  const append = encode({ ...texts, ...marks, payload, fanOut: true, inboxes: ["inbox/bob"] });
+  const append = encode({ ...texts, ...marks, ...terms, payload, fanOut: true, inboxes: ["inbox/bob"] });
   payload.fill(0);
   assert.deepEqual(append.attributes.map(({ key }) => String(key)), ["a", "\uffee", "😀"]);
   const fanOut = { recipients: true, inboxes: ["inbox/bob"] };
-  assert.deepEqual(toRequest(append), { ...texts, ...marks, payload: Buffer.from("x"), fanOut });
+  assert.deepEqual(toRequest(append), { ...texts, ...marks, ...terms, payload: Buffer.from("x"), fanOut });
 });
 
 test("bad input is refused before it is sent", async (t) => {

@@ -37,6 +37,7 @@ test("wrong arguments about dialogs are not sent", async (t) => {
   const { client, calls } = await start(t, [refuse("PERMISSION_DENIED")]);
   for (const call of [
     () => client.getUnread("bob"),
+    () => client.updateBlocks("bob", { block: "eve" }),
     () => client.updateDialogs("bob", unmute),
     () => client.updateDialogs("bob", [{ ...unmute, pin: true }]),
     () => client.updateDialogs("bob", [{ ...unmute, mutedUntil: Date.now() }]),

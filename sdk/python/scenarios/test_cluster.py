@@ -123,3 +123,41 @@ def test_mentions_threads_and_reactions(client, name):
     assert (page.dialogs[0].next_mention_seq_id, page.totals.mentions) == (6, 1)
     assert tidemark.lifetime_of(client.set_lifetime(name, timedelta(days=1))) == timedelta(days=1)
     assert tidemark.lifetime_of(client.set_lifetime(name, None)) is None
+
+
+def test_timers(client, name):
+    client.append(name, "older")
+    assert tidemark.timer_of(client.set_timer(name, 3600)) == timedelta(hours=1)
+    client.append(name, "timed")
+    client.append(name, "lasting", timer=0)
+    assert tidemark.timer_of(client.set_timer(name, None)) is None
+    assert [m.HasField("expires_at") for m in client.messages(name)] == [False, True, False]
+    brief = client.append(name, "brief", timer=1)
+    with client.follow(name, after=brief.seq_id) as later:
+        assert later.next(60).revises.expired
+    assert [m.seq_id for m in client.messages(name, without_expired=True)] == [1, 2, 3]
+
+
+def test_collapsed_threads(client, name):
+    bob = f"bob-{name}"
+    client.set_participants(name, add=[bob], messenger=True)
+    for root in 1, 3:
+        client.append(name, "root", sender=bob)
+        client.append(name, "reply", sender="alice", tags=[f"thread/{root}"])
+    cursor = client.ack(name, bob, main_read=4)
+    assert (cursor.read_seq_id, cursor.unread) == (4, 2)
+    threads = client.threads(bob, page_size=1, with_previews=True)
+    assert [thread.root.seq_id for thread in threads] == [3, 1]
+
+
+def test_blocks(client, name):
+    bob = f"bob-{name}"
+    client.set_participants(name, add=[bob, "eve"], direct=True)
+    client.update_blocks(bob, block=["eve"])
+    assert client.list_blocks(bob).users == ["eve"]
+    with pytest.raises(tidemark.PermissionDeniedError):
+        client.append(name, "hello", sender="eve")
+    with pytest.raises(tidemark.PermissionDeniedError):
+        client.set_participants(f"{name}-group", add=[bob], added_by="eve")
+    client.update_blocks(bob, unblock=["eve"])
+    assert client.append(name, "hello", sender="eve").seq_id == 1

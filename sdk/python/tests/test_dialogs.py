@@ -42,6 +42,7 @@ def test_later_pages_keep_the_options(fake):
 def test_wrong_arguments_are_not_sent(fake, client):
     for call in [
         lambda: client.get_unread("bob"),
+        lambda: client.update_blocks("bob", block="eve"),
         lambda: client.update_dialogs("bob", UNMUTE),
         lambda: client.dialogs("bob", hidden=True),
         lambda: client.list_dialogs("bob", with_hidden="false"),

@@ -4,6 +4,7 @@ from . import pb
 from ._append import Appended, AppendOptions
 from ._async_client import AsyncClient, Role
 from ._client import Client, Stream
+from ._expiry import lifetime_of, timer_of
 from ._follow import After, TailEvent
 from ._ids import new_message_id
 from ._messages import Summarized
@@ -12,7 +13,7 @@ from ._options import CallOptions, DialogListOptions, MessageListOptions, Reacti
 from ._salt import salted
 from ._session import Consistency
 from ._stream import AsyncStream
-from ._tags import lifetime_of, tags_of
+from ._tags import tags_of
 from ._webhook import WebhookVerifier
 from .errors import (
     ArchiveDamagedError,
@@ -92,4 +93,5 @@ __all__ = [
     "pb",
     "salted",
     "tags_of",
+    "timer_of",
 ]

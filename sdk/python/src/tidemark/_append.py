@@ -5,6 +5,7 @@ from datetime import UTC, datetime, timedelta
 from typing import NamedTuple, TypedDict
 
 from ._checks import wrong_type
+from ._expiry import whole_seconds
 from ._failure import invalid
 from ._ids import client_time_of, new_message_id
 from ._tags import tagged
@@ -29,6 +30,12 @@ class AppendOptions(TypedDict, total=False):
     fan_out: bool
     inboxes: Iterable[str]
     advance_sender_cursor: bool
+    # With `advance_sender_cursor` and collapsed threads: marks only the message's thread, or only the main line.
+    advance_own_line: bool
+    # The message disappears after so many seconds, or lasts if this is 0. By default the timeline's timer decides.
+    timer: timedelta | int | None
+    # In place of `timer`, for a message that is sent again after a restore. A past time raises RedactedError.
+    expires_at: datetime | None
 
 
 class Appended(NamedTuple):
@@ -62,6 +69,12 @@ def _utf8(field: str, text: str) -> bytes:
         raise wrong_type(field, "must be a str of valid Unicode") from None
 
 
+def _nanoseconds(field: str, time: datetime, first_year: int) -> int:
+    if time.utcoffset() is None or not first_year <= time.year <= 2261:
+        raise invalid(field, f"must have a time zone, and a year from {first_year} to 2261")
+    return (time - _EPOCH) // timedelta(microseconds=1) * 1000
+
+
 def encode(
     timeline: str,
     payload: bytes | str,
@@ -76,6 +89,9 @@ def encode(
     fan_out: bool = False,
     inboxes: Iterable[str] = (),
     advance_sender_cursor: bool = False,
+    advance_own_line: bool = False,
+    timer: timedelta | int | None = None,
+    expires_at: datetime | None = None,
 ) -> pb.FramedAppend:
     """Returns the append as every attempt sends it.
 
@@ -94,6 +110,10 @@ def encode(
         payload=payload,
         client_time=client_time_of(message_id),
         expected_last_seq_id=expected_last_seq_id,
+        advance_own_line=advance_own_line,
+        timer_seconds=None if timer is None else whole_seconds("timer", timer, 0),
+        # In a frame, the start of 1970 would stand for no expiry.
+        expires_at=None if expires_at is None else _nanoseconds("expires_at", expires_at, 1971),
     )
     if attributes := tagged(attributes, tags):
         pairs = sorted((_utf8("attributes", key), _utf8("attributes", value)) for key, value in attributes.items())
@@ -101,9 +121,7 @@ def encode(
             raise invalid("attributes", "must be at most 4096 bytes, all keys and values together")
         append.attributes.extend(pb.FramedAttribute(key=key, value=value) for key, value in pairs)
     if client_time is not None:
-        if client_time.utcoffset() is None or not 1678 <= client_time.year <= 2261:
-            raise invalid("client_time", "must have a time zone, and a year from 1678 to 2261")
-        append.client_time = (client_time - _EPOCH) // timedelta(microseconds=1) * 1000
+        append.client_time = _nanoseconds("client_time", client_time, 1678)
     if inboxes:
         append.fan_out_inboxes.extend(_utf8("inboxes", inbox) for inbox in inboxes)
         if len(append.fan_out_inboxes) > 1000:
@@ -127,7 +145,12 @@ def to_request(append: pb.FramedAppend) -> pb.AppendRequest:
         payload=append.payload,
         attributes={pair.key.decode(): pair.value.decode() for pair in append.attributes},
         advance_sender_cursor=append.advance_sender,
+        advance_own_line=append.advance_own_line,
     )
+    if append.HasField("timer_seconds"):
+        request.timer_seconds = append.timer_seconds
+    if append.expires_at:
+        request.expires_at.FromNanoseconds(append.expires_at)
     if append.HasField("client_time"):
         request.client_time.FromNanoseconds(append.client_time)
     if append.HasField("expected_last_seq_id"):

@@ -4,29 +4,30 @@ import asyncio
 import contextlib
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
 from datetime import timedelta
-from typing import Any, Literal, Self, Unpack
+from typing import Literal, Self, Unpack
 
 from . import _follow
 from ._append import Appended, AppendOptions, encode, to_bytes, to_request
 from ._checks import check_message, checked, positive
+from ._dialogs import Dialogs
+from ._expiry import expiry_request
 from ._failure import invalid
 from ._follow import After, TailEvent
 from ._ids import new_message_id
 from ._messages import Summarized, first_request, summarized, walk
 from ._nodes import Tls, Token
-from ._options import CallOptions, DialogListOptions, MessageListOptions, ReactionOptions, ReadOptions
+from ._options import CallOptions, MessageListOptions, ReactionOptions, ReadOptions
 from ._pipeline import Pending, Pipeline
-from ._services import Services
-from ._session import Consistency, at_least
+from ._session import Consistency
 from ._stream import AsyncStream
-from ._tags import lifetime_request, tagged
+from ._tags import tagged
 from ._trim import trim
 from .v1 import timeline_pb2 as pb
 
 Role = Literal["reader", "writer", "moderator"]
 
 
-class AsyncClient(Services):
+class AsyncClient(Dialogs):
     """A client of one cluster. Share it among the tasks of one event loop, and close it at the end.
 
     `endpoints` are the HOST:PORT of several nodes or of a balancer. `token` is an API key or a JSON Web Token, or a
@@ -100,15 +101,6 @@ class AsyncClient(Services):
         future: asyncio.Future[Appended] = asyncio.get_running_loop().create_future()
         self._appends.submit(Pending(encode(timeline, payload, **options), self._time(timeout), future))
         return future
-
-    async def _pages(self, request: Any, field: str, options: ReadOptions) -> AsyncGenerator[Sequence[Any], None]:
-        while True:
-            reply = await self._call(request, options)
-            yield getattr(reply, field)
-            if not reply.next_page_token:
-                return
-            request.page_token = reply.next_page_token
-            request.consistency.CopyFrom(at_least(reply.position))
 
     @checked
     async def get(self, timeline: str, message: int | str, **options: Unpack[ReadOptions]) -> pb.Message:
@@ -284,11 +276,19 @@ class AsyncClient(Services):
         return reply
 
     @checked
+    async def set_timer(
+        self, timeline: str, timer: timedelta | int | None, **options: Unpack[CallOptions]
+    ) -> pb.Timeline:
+        """Makes later messages disappear after so many seconds, or with None last. Earlier ones keep their expiry."""
+        reply: pb.UpdateTimelineResponse = await self._call(expiry_request(timeline, "timer", timer), options)
+        return reply.timeline
+
+    @checked
     async def set_lifetime(
         self, timeline: str, lifetime: timedelta | int | None, **options: Unpack[CallOptions]
     ) -> pb.Timeline:
-        """Makes each message disappear that many seconds after its server time, also an older one. None ends that."""
-        reply: pb.UpdateTimelineResponse = await self._call(lifetime_request(timeline, lifetime), options)
+        """Sets the retention: removes every message that is older than so many seconds. None ends that."""
+        reply: pb.UpdateTimelineResponse = await self._call(expiry_request(timeline, "lifetime", lifetime), options)
         return reply.timeline
 
     @checked
@@ -318,10 +318,11 @@ class AsyncClient(Services):
         *,
         delivered: int | None = None,
         read: int | None = None,
+        main_read: int | None = None,
         **options: Unpack[CallOptions],
     ) -> pb.Cursor:
-        """Moves the reader's marks forward to these SeqIds."""
-        item = pb.AckItem(timeline=timeline, delivered_seq_id=delivered, read_seq_id=read)
+        """Moves the reader's marks forward to these SeqIds. `main_read` leaves collapsed threads unread."""
+        item = pb.AckItem(timeline=timeline, delivered_seq_id=delivered, read_seq_id=read, main_read_seq_id=main_read)
         reply: pb.AckResponse = await self._call(pb.AckRequest(reader=reader, items=[item]), options)
         return reply.cursors[0]
 
@@ -350,6 +351,11 @@ class AsyncClient(Services):
         always_fan_out: bool | None = None,
         readers_react: bool | None = None,
         moderators_mention_all: bool | None = None,
+        collapsed_threads: bool | None = None,
+        direct: bool | None = None,
+        private_deletions: bool | None = None,
+        messenger: bool = False,
+        added_by: str = "",
         **options: Unpack[CallOptions],
     ) -> pb.SetParticipantsResponse:
         """Adds, changes and removes up to 1,000 users, all or none.
@@ -358,6 +364,10 @@ class AsyncClient(Services):
         writer and sees only later messages. With `mark_read`, its history is not unread. `always_fan_out` delivers
         every append to the inboxes, `readers_react` lets readers give reactions, and `moderators_mention_all` keeps
         "@all" to moderators. `message`, such as "Bob has left", is appended in the same step.
+
+        `collapsed_threads` counts replies only for their followers, `direct` allows two participants and lets one block
+        the other, and `private_deletions` hides who has cleared the conversation. `messenger` turns on the first and
+        the last, `readers_react` and `always_fan_out`. The call fails if a new participant has blocked `added_by`.
         """
         request = pb.SetParticipantsRequest(
             timeline=timeline,
@@ -367,6 +377,11 @@ class AsyncClient(Services):
             always_fan_out=always_fan_out,
             readers_react=readers_react,
             moderators_mention_all=moderators_mention_all,
+            collapsed_threads=collapsed_threads,
+            direct=direct,
+            private_deletions=private_deletions,
+            messenger=messenger,
+            added_by=added_by,
         )
         role_name = f"PARTICIPANT_ROLE_{(role or 'unspecified').upper()}"
         for user in add or ():
@@ -397,74 +412,3 @@ class AsyncClient(Services):
         """Yields the user's place in each of its conversations, in byte order of the timelines."""
         request = pb.ListParticipantsRequest(user=user, page_size=page_size)
         return AsyncStream(self._pages(request, "participants", options))
-
-    @checked
-    async def update_dialogs(
-        self,
-        user: str,
-        updates: Iterable[pb.DialogUpdate],
-        *,
-        partial_success: bool = False,
-        **options: Unpack[CallOptions],
-    ) -> pb.UpdateDialogsResponse:
-        """Mutes, pins, hides and marks up to 100 conversations for one user, all or none.
-
-        With `partial_success`, the reply's `failed` has the updates that were refused, and the others are done.
-        """
-        request = pb.UpdateDialogsRequest(user=user, updates=updates, partial_success=partial_success)
-        check_message(request)
-        reply: pb.UpdateDialogsResponse = await self._call(request, options)
-        return reply
-
-    @checked
-    def dialogs(
-        self, user: str, *, page_size: int = 100, **options: Unpack[DialogListOptions]
-    ) -> AsyncStream[pb.Dialog]:
-        """Yields the user's dialogs: the pinned ones, then the others, each by latest activity."""
-        return AsyncStream(self._pages(_dialogs_request(user, page_size, "", options), "dialogs", options))
-
-    @checked
-    async def list_dialogs(
-        self, user: str, *, page_size: int = 100, page_token: str = "", **options: Unpack[DialogListOptions]
-    ) -> pb.ListDialogsResponse:
-        """Returns one page of `dialogs`, with the user's `totals` and the `next_page_token`."""
-        reply: pb.ListDialogsResponse = await self._call(
-            _dialogs_request(user, page_size, page_token, options), options
-        )
-        return reply
-
-    @checked
-    async def sync_dialogs(
-        self,
-        user: str,
-        sync_token: str = "",
-        *,
-        prefix: str = "",
-        with_previews: bool = False,
-        **options: Unpack[ReadOptions],
-    ) -> pb.SyncDialogsResponse:
-        """Returns what has changed since the reply that had the token, or all dialogs. Repeat it while `has_more`."""
-        request = pb.SyncDialogsRequest(user=user, sync_token=sync_token, prefix=prefix, with_previews=with_previews)
-        reply: pb.SyncDialogsResponse = await self._call(request, options)
-        return reply
-
-    @checked
-    async def get_unread(
-        self, users: Iterable[str | pb.UnreadQuery], *, prefix: str = "", **options: Unpack[ReadOptions]
-    ) -> list[pb.UserUnread]:
-        """Returns the unread totals of up to 1,000 users, in their order. A query can ask about timelines too."""
-        queries = [pb.UnreadQuery(user=user) if isinstance(user, str) else user for user in users]
-        request = pb.GetUnreadRequest(users=queries, prefix=prefix)
-        check_message(request)
-        return list((await self._call(request, options)).users) if queries else []
-
-
-def _dialogs_request(user: str, page_size: int, page_token: str, options: DialogListOptions) -> pb.ListDialogsRequest:
-    return pb.ListDialogsRequest(
-        user=user,
-        page_size=page_size,
-        page_token=page_token,
-        prefix=options.get("prefix"),
-        with_previews=options.get("with_previews", False),
-        with_hidden=options.get("with_hidden", False),
-    )

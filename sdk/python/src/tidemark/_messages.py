@@ -34,6 +34,7 @@ def first_request(timeline: str, start: int | None, reverse: bool, options: Mess
         tags=options.get("tags"),
         without_reactions=options.get("without_reactions", False),
         without_replies=options.get("without_replies", False),
+        without_expired=options.get("without_expired", False),
     )
     # A node would take an empty list for no condition, and return all messages.
     if options.get("tags") is not None and not request.tags:

@@ -39,6 +39,8 @@ class MessageListOptions(ReadOptions, total=False):
     tags: Iterable[str] | None
     without_reactions: bool
     without_replies: bool
+    # Leaves out the messages whose timers have run out, but for roots that still have replies.
+    without_expired: bool
     # Nothing before its floor comes. Summaries have its user's reactions and read marks, or else the caller's.
     reader: str
 

@@ -2,7 +2,7 @@
 
 import asyncio
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
 from typing import Any, Literal, TypeVar, Unpack, cast
 
 from google.protobuf.message import Message
@@ -13,7 +13,7 @@ from ._failure import invalid, unknown
 from ._methods import method_of
 from ._nodes import Nodes, Tls, Token
 from ._options import CallOptions, ReadOptions
-from ._session import Consistency, Session
+from ._session import Consistency, Session, at_least
 from ._trim import trim
 from ._unary import Call
 
@@ -74,6 +74,15 @@ class Services:
             request.consistency.CopyFrom(self._session.consistency(self._consistency if wanted is None else wanted))
         call = Call(nodes, self._session, request, options.get("if_history_of"), caller)
         return await call.run(self._time(options.get("timeout")), self._stall_timeout)
+
+    async def _pages(self, request: Any, field: str, options: ReadOptions) -> AsyncGenerator[Sequence[Any], None]:
+        while True:
+            reply = await self._call(request, options)
+            yield getattr(reply, field)
+            if not reply.next_page_token:
+                return
+            request.page_token = reply.next_page_token
+            request.consistency.CopyFrom(at_least(reply.position))
 
     @checked
     async def who_am_i(self, **options: Unpack[CallOptions]) -> pb.WhoAmIResponse:

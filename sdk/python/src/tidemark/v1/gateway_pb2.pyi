@@ -14,7 +14,7 @@ from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class DeviceFrame(_message.Message):
-    __slots__ = ("id", "hello", "ping", "renew", "subscribe", "unsubscribe", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signal", "watch", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "open", "accept_withheld", "frames", "report", "history", "after", "accept_echo")
+    __slots__ = ("id", "hello", "ping", "renew", "subscribe", "unsubscribe", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signal", "watch", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "open", "list_threads", "update_blocks", "list_blocks", "accept_withheld", "frames", "report", "history", "after", "accept_echo")
     ID_FIELD_NUMBER: _ClassVar[int]
     HELLO_FIELD_NUMBER: _ClassVar[int]
     PING_FIELD_NUMBER: _ClassVar[int]
@@ -37,6 +37,9 @@ class DeviceFrame(_message.Message):
     SYNC_DIALOGS_FIELD_NUMBER: _ClassVar[int]
     COUNT_TAGS_FIELD_NUMBER: _ClassVar[int]
     OPEN_FIELD_NUMBER: _ClassVar[int]
+    LIST_THREADS_FIELD_NUMBER: _ClassVar[int]
+    UPDATE_BLOCKS_FIELD_NUMBER: _ClassVar[int]
+    LIST_BLOCKS_FIELD_NUMBER: _ClassVar[int]
     ACCEPT_WITHHELD_FIELD_NUMBER: _ClassVar[int]
     FRAMES_FIELD_NUMBER: _ClassVar[int]
     REPORT_FIELD_NUMBER: _ClassVar[int]
@@ -65,13 +68,16 @@ class DeviceFrame(_message.Message):
     sync_dialogs: _timeline_pb2_1.SyncDialogsRequest
     count_tags: _timeline_pb2_1.CountTagsRequest
     open: Open
+    list_threads: _timeline_pb2_1.ListThreadsRequest
+    update_blocks: _timeline_pb2_1.UpdateBlocksRequest
+    list_blocks: _timeline_pb2_1.ListBlocksRequest
     accept_withheld: bool
     frames: _containers.RepeatedCompositeFieldContainer[DeviceFrame]
     report: Report
     history: _timeline_pb2_1.History
     after: int
     accept_echo: bool
-    def __init__(self, id: _Optional[int] = ..., hello: _Optional[_Union[Hello, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., renew: _Optional[str] = ..., subscribe: _Optional[_Union[Subscribe, _Mapping]] = ..., unsubscribe: _Optional[str] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendRequest, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckRequest, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncRequest, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseRequest, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadRequest, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyRequest, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsRequest, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsRequest, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsRequest, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsRequest, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsRequest, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsRequest, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsRequest, _Mapping]] = ..., open: _Optional[_Union[Open, _Mapping]] = ..., accept_withheld: _Optional[bool] = ..., frames: _Optional[_Iterable[_Union[DeviceFrame, _Mapping]]] = ..., report: _Optional[_Union[Report, _Mapping]] = ..., history: _Optional[_Union[_timeline_pb2_1.History, _Mapping]] = ..., after: _Optional[int] = ..., accept_echo: _Optional[bool] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., hello: _Optional[_Union[Hello, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., renew: _Optional[str] = ..., subscribe: _Optional[_Union[Subscribe, _Mapping]] = ..., unsubscribe: _Optional[str] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendRequest, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckRequest, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncRequest, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseRequest, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadRequest, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyRequest, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsRequest, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsRequest, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsRequest, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsRequest, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsRequest, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsRequest, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsRequest, _Mapping]] = ..., open: _Optional[_Union[Open, _Mapping]] = ..., list_threads: _Optional[_Union[_timeline_pb2_1.ListThreadsRequest, _Mapping]] = ..., update_blocks: _Optional[_Union[_timeline_pb2_1.UpdateBlocksRequest, _Mapping]] = ..., list_blocks: _Optional[_Union[_timeline_pb2_1.ListBlocksRequest, _Mapping]] = ..., accept_withheld: _Optional[bool] = ..., frames: _Optional[_Iterable[_Union[DeviceFrame, _Mapping]]] = ..., report: _Optional[_Union[Report, _Mapping]] = ..., history: _Optional[_Union[_timeline_pb2_1.History, _Mapping]] = ..., after: _Optional[int] = ..., accept_echo: _Optional[bool] = ...) -> None: ...
 
 class Open(_message.Message):
     __slots__ = ("follow", "close")
@@ -98,14 +104,16 @@ class Report(_message.Message):
     def __init__(self, number: _Optional[int] = ..., marks: _Optional[_Iterable[_Union[Mark, _Mapping]]] = ...) -> None: ...
 
 class Mark(_message.Message):
-    __slots__ = ("timeline", "stored_seq_id", "read_seq_id")
+    __slots__ = ("timeline", "stored_seq_id", "read_seq_id", "main_read_seq_id")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     STORED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    MAIN_READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     stored_seq_id: int
     read_seq_id: int
-    def __init__(self, timeline: _Optional[str] = ..., stored_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ...) -> None: ...
+    main_read_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., stored_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., main_read_seq_id: _Optional[int] = ...) -> None: ...
 
 class ReportFailed(_message.Message):
     __slots__ = ("number", "problem", "stored", "read")
@@ -120,16 +128,20 @@ class ReportFailed(_message.Message):
     def __init__(self, number: _Optional[int] = ..., problem: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., stored: _Optional[_Iterable[_Union[_timeline_pb2_1.TimelineError, _Mapping]]] = ..., read: _Optional[_Iterable[_Union[_timeline_pb2_1.TimelineError, _Mapping]]] = ...) -> None: ...
 
 class Echo(_message.Message):
-    __slots__ = ("inbox_seq_id", "inbox_digest", "inbox_server_time", "silent")
+    __slots__ = ("inbox_seq_id", "inbox_digest", "inbox_server_time", "silent", "expires_at", "thread_seq_id")
     INBOX_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     INBOX_DIGEST_FIELD_NUMBER: _ClassVar[int]
     INBOX_SERVER_TIME_FIELD_NUMBER: _ClassVar[int]
     SILENT_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
+    THREAD_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     inbox_seq_id: int
     inbox_digest: bytes
     inbox_server_time: _timestamp_pb2.Timestamp
     silent: bool
-    def __init__(self, inbox_seq_id: _Optional[int] = ..., inbox_digest: _Optional[bytes] = ..., inbox_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., silent: _Optional[bool] = ...) -> None: ...
+    expires_at: _timestamp_pb2.Timestamp
+    thread_seq_id: int
+    def __init__(self, inbox_seq_id: _Optional[int] = ..., inbox_digest: _Optional[bytes] = ..., inbox_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., silent: _Optional[bool] = ..., expires_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., thread_seq_id: _Optional[int] = ...) -> None: ...
 
 class Hello(_message.Message):
     __slots__ = ("token", "user", "device", "subscribe", "app_version")
@@ -178,7 +190,7 @@ class Follow(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., newest: _Optional[bool] = ...) -> None: ...
 
 class GatewayFrame(_message.Message):
-    __slots__ = ("id", "welcome", "pong", "done", "problem", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signalled", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "opened", "messages", "caught_up", "head", "trimmed", "ended", "goodbye", "signal", "receipt", "presence", "receipts", "dialogs_changed", "report_failed", "confirmed", "frames", "echo")
+    __slots__ = ("id", "welcome", "pong", "done", "problem", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signalled", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "opened", "list_threads", "update_blocks", "list_blocks", "messages", "caught_up", "head", "trimmed", "ended", "goodbye", "signal", "receipt", "presence", "receipts", "dialogs_changed", "report_failed", "confirmed", "frames", "echo")
     ID_FIELD_NUMBER: _ClassVar[int]
     WELCOME_FIELD_NUMBER: _ClassVar[int]
     PONG_FIELD_NUMBER: _ClassVar[int]
@@ -199,6 +211,9 @@ class GatewayFrame(_message.Message):
     SYNC_DIALOGS_FIELD_NUMBER: _ClassVar[int]
     COUNT_TAGS_FIELD_NUMBER: _ClassVar[int]
     OPENED_FIELD_NUMBER: _ClassVar[int]
+    LIST_THREADS_FIELD_NUMBER: _ClassVar[int]
+    UPDATE_BLOCKS_FIELD_NUMBER: _ClassVar[int]
+    LIST_BLOCKS_FIELD_NUMBER: _ClassVar[int]
     MESSAGES_FIELD_NUMBER: _ClassVar[int]
     CAUGHT_UP_FIELD_NUMBER: _ClassVar[int]
     HEAD_FIELD_NUMBER: _ClassVar[int]
@@ -234,6 +249,9 @@ class GatewayFrame(_message.Message):
     sync_dialogs: _timeline_pb2_1.SyncDialogsResponse
     count_tags: _timeline_pb2_1.CountTagsResponse
     opened: Opened
+    list_threads: _timeline_pb2_1.ListThreadsResponse
+    update_blocks: _timeline_pb2_1.UpdateBlocksResponse
+    list_blocks: _timeline_pb2_1.ListBlocksResponse
     messages: _timeline_pb2_1.TailMessages
     caught_up: _http_pb2.TimelineMark
     head: _http_pb2.TimelineMark
@@ -249,7 +267,7 @@ class GatewayFrame(_message.Message):
     confirmed: int
     frames: _containers.RepeatedCompositeFieldContainer[GatewayFrame]
     echo: Echo
-    def __init__(self, id: _Optional[int] = ..., welcome: _Optional[_Union[Welcome, _Mapping]] = ..., pong: _Optional[_Union[Pong, _Mapping]] = ..., done: _Optional[_Union[Done, _Mapping]] = ..., problem: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendResponse, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckResponse, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncResponse, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseResponse, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadResponse, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyResponse, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsResponse, _Mapping]] = ..., signalled: _Optional[_Union[_sessions_pb2.SignalResponse, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsResponse, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsResponse, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsResponse, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsResponse, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsResponse, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsResponse, _Mapping]] = ..., opened: _Optional[_Union[Opened, _Mapping]] = ..., messages: _Optional[_Union[_timeline_pb2_1.TailMessages, _Mapping]] = ..., caught_up: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., head: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., trimmed: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., ended: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., goodbye: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., receipt: _Optional[_Union[_sessions_pb2.Receipt, _Mapping]] = ..., presence: _Optional[_Union[_sessions_pb2.Presence, _Mapping]] = ..., receipts: _Optional[_Union[Receipts, _Mapping]] = ..., dialogs_changed: _Optional[_Union[DialogsChanged, _Mapping]] = ..., report_failed: _Optional[_Union[ReportFailed, _Mapping]] = ..., confirmed: _Optional[int] = ..., frames: _Optional[_Iterable[_Union[GatewayFrame, _Mapping]]] = ..., echo: _Optional[_Union[Echo, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., welcome: _Optional[_Union[Welcome, _Mapping]] = ..., pong: _Optional[_Union[Pong, _Mapping]] = ..., done: _Optional[_Union[Done, _Mapping]] = ..., problem: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendResponse, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckResponse, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncResponse, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseResponse, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadResponse, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyResponse, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsResponse, _Mapping]] = ..., signalled: _Optional[_Union[_sessions_pb2.SignalResponse, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsResponse, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsResponse, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsResponse, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsResponse, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsResponse, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsResponse, _Mapping]] = ..., opened: _Optional[_Union[Opened, _Mapping]] = ..., list_threads: _Optional[_Union[_timeline_pb2_1.ListThreadsResponse, _Mapping]] = ..., update_blocks: _Optional[_Union[_timeline_pb2_1.UpdateBlocksResponse, _Mapping]] = ..., list_blocks: _Optional[_Union[_timeline_pb2_1.ListBlocksResponse, _Mapping]] = ..., messages: _Optional[_Union[_timeline_pb2_1.TailMessages, _Mapping]] = ..., caught_up: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., head: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., trimmed: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., ended: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., goodbye: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., receipt: _Optional[_Union[_sessions_pb2.Receipt, _Mapping]] = ..., presence: _Optional[_Union[_sessions_pb2.Presence, _Mapping]] = ..., receipts: _Optional[_Union[Receipts, _Mapping]] = ..., dialogs_changed: _Optional[_Union[DialogsChanged, _Mapping]] = ..., report_failed: _Optional[_Union[ReportFailed, _Mapping]] = ..., confirmed: _Optional[int] = ..., frames: _Optional[_Iterable[_Union[GatewayFrame, _Mapping]]] = ..., echo: _Optional[_Union[Echo, _Mapping]] = ...) -> None: ...
 
 class Receipts(_message.Message):
     __slots__ = ("receipts",)
@@ -258,7 +276,7 @@ class Receipts(_message.Message):
     def __init__(self, receipts: _Optional[_Iterable[_Union[_sessions_pb2.Receipt, _Mapping]]] = ...) -> None: ...
 
 class Welcome(_message.Message):
-    __slots__ = ("user", "heartbeat_millis", "expires_in_millis", "merges_receipts", "knows_dialogs", "knows_tags", "knows_withheld")
+    __slots__ = ("user", "heartbeat_millis", "expires_in_millis", "merges_receipts", "knows_dialogs", "knows_tags", "knows_withheld", "knows_terms")
     USER_FIELD_NUMBER: _ClassVar[int]
     HEARTBEAT_MILLIS_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_IN_MILLIS_FIELD_NUMBER: _ClassVar[int]
@@ -266,6 +284,7 @@ class Welcome(_message.Message):
     KNOWS_DIALOGS_FIELD_NUMBER: _ClassVar[int]
     KNOWS_TAGS_FIELD_NUMBER: _ClassVar[int]
     KNOWS_WITHHELD_FIELD_NUMBER: _ClassVar[int]
+    KNOWS_TERMS_FIELD_NUMBER: _ClassVar[int]
     user: str
     heartbeat_millis: int
     expires_in_millis: int
@@ -273,7 +292,8 @@ class Welcome(_message.Message):
     knows_dialogs: bool
     knows_tags: bool
     knows_withheld: bool
-    def __init__(self, user: _Optional[str] = ..., heartbeat_millis: _Optional[int] = ..., expires_in_millis: _Optional[int] = ..., merges_receipts: _Optional[bool] = ..., knows_dialogs: _Optional[bool] = ..., knows_tags: _Optional[bool] = ..., knows_withheld: _Optional[bool] = ...) -> None: ...
+    knows_terms: bool
+    def __init__(self, user: _Optional[str] = ..., heartbeat_millis: _Optional[int] = ..., expires_in_millis: _Optional[int] = ..., merges_receipts: _Optional[bool] = ..., knows_dialogs: _Optional[bool] = ..., knows_tags: _Optional[bool] = ..., knows_withheld: _Optional[bool] = ..., knows_terms: _Optional[bool] = ...) -> None: ...
 
 class Pong(_message.Message):
     __slots__ = ("cluster_available", "clock_millis")

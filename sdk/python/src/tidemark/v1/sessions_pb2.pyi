@@ -129,6 +129,15 @@ from tidemark.v1.timeline_pb2 import TagCount as TagCount
 from tidemark.v1.timeline_pb2 import MessageSummary as MessageSummary
 from tidemark.v1.timeline_pb2 import ReactionCount as ReactionCount
 from tidemark.v1.timeline_pb2 import TagMark as TagMark
+from tidemark.v1.timeline_pb2 import MessagePlace as MessagePlace
+from tidemark.v1.timeline_pb2 import DialogThreads as DialogThreads
+from tidemark.v1.timeline_pb2 import Thread as Thread
+from tidemark.v1.timeline_pb2 import ListThreadsRequest as ListThreadsRequest
+from tidemark.v1.timeline_pb2 import ListThreadsResponse as ListThreadsResponse
+from tidemark.v1.timeline_pb2 import UpdateBlocksRequest as UpdateBlocksRequest
+from tidemark.v1.timeline_pb2 import UpdateBlocksResponse as UpdateBlocksResponse
+from tidemark.v1.timeline_pb2 import ListBlocksRequest as ListBlocksRequest
+from tidemark.v1.timeline_pb2 import ListBlocksResponse as ListBlocksResponse
 from tidemark.v1.timeline_pb2 import Direction as Direction
 from tidemark.v1.timeline_pb2 import SyncPriority as SyncPriority
 from tidemark.v1.timeline_pb2 import TailPriority as TailPriority
@@ -136,6 +145,8 @@ from tidemark.v1.timeline_pb2 import CursorOrder as CursorOrder
 from tidemark.v1.timeline_pb2 import ParticipantRole as ParticipantRole
 from tidemark.v1.timeline_pb2 import UserErasureState as UserErasureState
 from tidemark.v1.timeline_pb2 import TimelineOrder as TimelineOrder
+from tidemark.v1.timeline_pb2 import NotificationLevel as NotificationLevel
+from tidemark.v1.timeline_pb2 import Attention as Attention
 
 DESCRIPTOR: _descriptor.FileDescriptor
 DIRECTION_UNSPECIFIED: _timeline_pb2.Direction
@@ -163,6 +174,15 @@ TIMELINE_ORDER_UNSPECIFIED: _timeline_pb2.TimelineOrder
 TIMELINE_ORDER_MESSAGES: _timeline_pb2.TimelineOrder
 TIMELINE_ORDER_BYTES: _timeline_pb2.TimelineOrder
 TIMELINE_ORDER_ACTIVITY: _timeline_pb2.TimelineOrder
+NOTIFICATION_LEVEL_UNSPECIFIED: _timeline_pb2.NotificationLevel
+NOTIFICATION_LEVEL_EVERYTHING: _timeline_pb2.NotificationLevel
+NOTIFICATION_LEVEL_MENTIONS: _timeline_pb2.NotificationLevel
+NOTIFICATION_LEVEL_NAMED_MENTIONS: _timeline_pb2.NotificationLevel
+NOTIFICATION_LEVEL_NOTHING: _timeline_pb2.NotificationLevel
+ATTENTION_UNSPECIFIED: _timeline_pb2.Attention
+ATTENTION_DUE: _timeline_pb2.Attention
+ATTENTION_READ: _timeline_pb2.Attention
+ATTENTION_NONE: _timeline_pb2.Attention
 
 class SignalRequest(_message.Message):
     __slots__ = ("timelines", "sender", "type", "payload")

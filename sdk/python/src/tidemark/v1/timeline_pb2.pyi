@@ -56,6 +56,21 @@ class TimelineOrder(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     TIMELINE_ORDER_MESSAGES: _ClassVar[TimelineOrder]
     TIMELINE_ORDER_BYTES: _ClassVar[TimelineOrder]
     TIMELINE_ORDER_ACTIVITY: _ClassVar[TimelineOrder]
+
+class NotificationLevel(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    NOTIFICATION_LEVEL_UNSPECIFIED: _ClassVar[NotificationLevel]
+    NOTIFICATION_LEVEL_EVERYTHING: _ClassVar[NotificationLevel]
+    NOTIFICATION_LEVEL_MENTIONS: _ClassVar[NotificationLevel]
+    NOTIFICATION_LEVEL_NAMED_MENTIONS: _ClassVar[NotificationLevel]
+    NOTIFICATION_LEVEL_NOTHING: _ClassVar[NotificationLevel]
+
+class Attention(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    ATTENTION_UNSPECIFIED: _ClassVar[Attention]
+    ATTENTION_DUE: _ClassVar[Attention]
+    ATTENTION_READ: _ClassVar[Attention]
+    ATTENTION_NONE: _ClassVar[Attention]
 DIRECTION_UNSPECIFIED: Direction
 DIRECTION_FORWARD: Direction
 DIRECTION_BACKWARD: Direction
@@ -81,9 +96,18 @@ TIMELINE_ORDER_UNSPECIFIED: TimelineOrder
 TIMELINE_ORDER_MESSAGES: TimelineOrder
 TIMELINE_ORDER_BYTES: TimelineOrder
 TIMELINE_ORDER_ACTIVITY: TimelineOrder
+NOTIFICATION_LEVEL_UNSPECIFIED: NotificationLevel
+NOTIFICATION_LEVEL_EVERYTHING: NotificationLevel
+NOTIFICATION_LEVEL_MENTIONS: NotificationLevel
+NOTIFICATION_LEVEL_NAMED_MENTIONS: NotificationLevel
+NOTIFICATION_LEVEL_NOTHING: NotificationLevel
+ATTENTION_UNSPECIFIED: Attention
+ATTENTION_DUE: Attention
+ATTENTION_READ: Attention
+ATTENTION_NONE: Attention
 
 class Message(_message.Message):
-    __slots__ = ("timeline", "seq_id", "message_id", "sender", "type", "payload", "attributes", "client_time", "server_time", "digest", "source", "revision", "revises", "silent", "withheld")
+    __slots__ = ("timeline", "seq_id", "message_id", "sender", "type", "payload", "attributes", "client_time", "server_time", "digest", "source", "revision", "revises", "silent", "withheld", "expires_at", "thread_seq_id")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -106,6 +130,8 @@ class Message(_message.Message):
     REVISES_FIELD_NUMBER: _ClassVar[int]
     SILENT_FIELD_NUMBER: _ClassVar[int]
     WITHHELD_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
+    THREAD_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     seq_id: int
     message_id: str
@@ -121,7 +147,9 @@ class Message(_message.Message):
     revises: Revises
     silent: bool
     withheld: Withheld
-    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., source: _Optional[_Union[Source, _Mapping]] = ..., revision: _Optional[_Union[Revision, _Mapping]] = ..., revises: _Optional[_Union[Revises, _Mapping]] = ..., silent: _Optional[bool] = ..., withheld: _Optional[_Union[Withheld, _Mapping]] = ...) -> None: ...
+    expires_at: _timestamp_pb2.Timestamp
+    thread_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., source: _Optional[_Union[Source, _Mapping]] = ..., revision: _Optional[_Union[Revision, _Mapping]] = ..., revises: _Optional[_Union[Revises, _Mapping]] = ..., silent: _Optional[bool] = ..., withheld: _Optional[_Union[Withheld, _Mapping]] = ..., expires_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., thread_seq_id: _Optional[int] = ...) -> None: ...
 
 class Withheld(_message.Message):
     __slots__ = ("content_hash",)
@@ -130,21 +158,23 @@ class Withheld(_message.Message):
     def __init__(self, content_hash: _Optional[bytes] = ...) -> None: ...
 
 class Revision(_message.Message):
-    __slots__ = ("revision", "time", "seq_id", "redacted", "original_content_hash")
+    __slots__ = ("revision", "time", "seq_id", "redacted", "original_content_hash", "expired")
     REVISION_FIELD_NUMBER: _ClassVar[int]
     TIME_FIELD_NUMBER: _ClassVar[int]
     SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     REDACTED_FIELD_NUMBER: _ClassVar[int]
     ORIGINAL_CONTENT_HASH_FIELD_NUMBER: _ClassVar[int]
+    EXPIRED_FIELD_NUMBER: _ClassVar[int]
     revision: int
     time: _timestamp_pb2.Timestamp
     seq_id: int
     redacted: bool
     original_content_hash: bytes
-    def __init__(self, revision: _Optional[int] = ..., time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., seq_id: _Optional[int] = ..., redacted: _Optional[bool] = ..., original_content_hash: _Optional[bytes] = ...) -> None: ...
+    expired: bool
+    def __init__(self, revision: _Optional[int] = ..., time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., seq_id: _Optional[int] = ..., redacted: _Optional[bool] = ..., original_content_hash: _Optional[bytes] = ..., expired: _Optional[bool] = ...) -> None: ...
 
 class Revises(_message.Message):
-    __slots__ = ("seq_id", "revision", "redacted", "content_hash", "superseded", "gone", "compacted", "lost")
+    __slots__ = ("seq_id", "revision", "redacted", "content_hash", "superseded", "gone", "compacted", "lost", "expired")
     SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     REVISION_FIELD_NUMBER: _ClassVar[int]
     REDACTED_FIELD_NUMBER: _ClassVar[int]
@@ -153,6 +183,7 @@ class Revises(_message.Message):
     GONE_FIELD_NUMBER: _ClassVar[int]
     COMPACTED_FIELD_NUMBER: _ClassVar[int]
     LOST_FIELD_NUMBER: _ClassVar[int]
+    EXPIRED_FIELD_NUMBER: _ClassVar[int]
     seq_id: int
     revision: int
     redacted: bool
@@ -161,7 +192,8 @@ class Revises(_message.Message):
     gone: bool
     compacted: bool
     lost: bool
-    def __init__(self, seq_id: _Optional[int] = ..., revision: _Optional[int] = ..., redacted: _Optional[bool] = ..., content_hash: _Optional[bytes] = ..., superseded: _Optional[bool] = ..., gone: _Optional[bool] = ..., compacted: _Optional[bool] = ..., lost: _Optional[bool] = ...) -> None: ...
+    expired: bool
+    def __init__(self, seq_id: _Optional[int] = ..., revision: _Optional[int] = ..., redacted: _Optional[bool] = ..., content_hash: _Optional[bytes] = ..., superseded: _Optional[bool] = ..., gone: _Optional[bool] = ..., compacted: _Optional[bool] = ..., lost: _Optional[bool] = ..., expired: _Optional[bool] = ...) -> None: ...
 
 class Source(_message.Message):
     __slots__ = ("timeline", "seq_id", "digest", "gone")
@@ -176,7 +208,7 @@ class Source(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., gone: _Optional[bool] = ...) -> None: ...
 
 class AppendRequest(_message.Message):
-    __slots__ = ("timeline", "message_id", "sender", "type", "payload", "attributes", "client_time", "expected_last_seq_id", "fan_out", "advance_sender_cursor")
+    __slots__ = ("timeline", "message_id", "sender", "type", "payload", "attributes", "client_time", "expected_last_seq_id", "fan_out", "advance_sender_cursor", "timer_seconds", "expires_at", "advance_own_line")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -194,6 +226,9 @@ class AppendRequest(_message.Message):
     EXPECTED_LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     FAN_OUT_FIELD_NUMBER: _ClassVar[int]
     ADVANCE_SENDER_CURSOR_FIELD_NUMBER: _ClassVar[int]
+    TIMER_SECONDS_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
+    ADVANCE_OWN_LINE_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     message_id: str
     sender: str
@@ -204,7 +239,10 @@ class AppendRequest(_message.Message):
     expected_last_seq_id: int
     fan_out: FanOut
     advance_sender_cursor: bool
-    def __init__(self, timeline: _Optional[str] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., expected_last_seq_id: _Optional[int] = ..., fan_out: _Optional[_Union[FanOut, _Mapping]] = ..., advance_sender_cursor: _Optional[bool] = ...) -> None: ...
+    timer_seconds: int
+    expires_at: _timestamp_pb2.Timestamp
+    advance_own_line: bool
+    def __init__(self, timeline: _Optional[str] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., expected_last_seq_id: _Optional[int] = ..., fan_out: _Optional[_Union[FanOut, _Mapping]] = ..., advance_sender_cursor: _Optional[bool] = ..., timer_seconds: _Optional[int] = ..., expires_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., advance_own_line: _Optional[bool] = ...) -> None: ...
 
 class FanOut(_message.Message):
     __slots__ = ("recipients", "inboxes")
@@ -300,7 +338,7 @@ class AppendFrame(_message.Message):
     def __init__(self, appends: _Optional[_Iterable[_Union[FramedAppend, _Mapping]]] = ...) -> None: ...
 
 class FramedAppend(_message.Message):
-    __slots__ = ("timeline", "message_id", "sender", "type", "attributes", "client_time", "expected_last_seq_id", "payload", "fan_out_recipients", "fan_out_inboxes", "advance_sender")
+    __slots__ = ("timeline", "message_id", "sender", "type", "attributes", "client_time", "expected_last_seq_id", "payload", "fan_out_recipients", "fan_out_inboxes", "advance_sender", "timer_seconds", "expires_at", "advance_own_line")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     SENDER_FIELD_NUMBER: _ClassVar[int]
@@ -312,6 +350,9 @@ class FramedAppend(_message.Message):
     FAN_OUT_RECIPIENTS_FIELD_NUMBER: _ClassVar[int]
     FAN_OUT_INBOXES_FIELD_NUMBER: _ClassVar[int]
     ADVANCE_SENDER_FIELD_NUMBER: _ClassVar[int]
+    TIMER_SECONDS_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
+    ADVANCE_OWN_LINE_FIELD_NUMBER: _ClassVar[int]
     timeline: bytes
     message_id: bytes
     sender: bytes
@@ -323,7 +364,10 @@ class FramedAppend(_message.Message):
     fan_out_recipients: bool
     fan_out_inboxes: _containers.RepeatedScalarFieldContainer[bytes]
     advance_sender: bool
-    def __init__(self, timeline: _Optional[bytes] = ..., message_id: _Optional[bytes] = ..., sender: _Optional[bytes] = ..., type: _Optional[bytes] = ..., attributes: _Optional[_Iterable[_Union[FramedAttribute, _Mapping]]] = ..., client_time: _Optional[int] = ..., expected_last_seq_id: _Optional[int] = ..., payload: _Optional[bytes] = ..., fan_out_recipients: _Optional[bool] = ..., fan_out_inboxes: _Optional[_Iterable[bytes]] = ..., advance_sender: _Optional[bool] = ...) -> None: ...
+    timer_seconds: int
+    expires_at: int
+    advance_own_line: bool
+    def __init__(self, timeline: _Optional[bytes] = ..., message_id: _Optional[bytes] = ..., sender: _Optional[bytes] = ..., type: _Optional[bytes] = ..., attributes: _Optional[_Iterable[_Union[FramedAttribute, _Mapping]]] = ..., client_time: _Optional[int] = ..., expected_last_seq_id: _Optional[int] = ..., payload: _Optional[bytes] = ..., fan_out_recipients: _Optional[bool] = ..., fan_out_inboxes: _Optional[_Iterable[bytes]] = ..., advance_sender: _Optional[bool] = ..., timer_seconds: _Optional[int] = ..., expires_at: _Optional[int] = ..., advance_own_line: _Optional[bool] = ...) -> None: ...
 
 class FramedAttribute(_message.Message):
     __slots__ = ("key", "value")
@@ -397,7 +441,7 @@ class Consistency(_message.Message):
     def __init__(self, linearizable: _Optional[_Union[Consistency.Linearizable, _Mapping]] = ..., session: _Optional[_Union[Consistency.Session, _Mapping]] = ..., local: _Optional[_Union[Consistency.Local, _Mapping]] = ...) -> None: ...
 
 class ReadRequest(_message.Message):
-    __slots__ = ("timeline", "from_seq_id", "before_seq_id", "newest", "from_time", "limit", "max_bytes", "direction", "consistency", "reader", "ack", "without_content", "tags", "without_reactions", "without_replies", "with_summaries", "with_previous_digests")
+    __slots__ = ("timeline", "from_seq_id", "before_seq_id", "newest", "from_time", "limit", "max_bytes", "direction", "consistency", "reader", "ack", "without_content", "tags", "without_reactions", "without_replies", "with_summaries", "with_previous_digests", "without_expired")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     FROM_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     BEFORE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
@@ -415,6 +459,7 @@ class ReadRequest(_message.Message):
     WITHOUT_REPLIES_FIELD_NUMBER: _ClassVar[int]
     WITH_SUMMARIES_FIELD_NUMBER: _ClassVar[int]
     WITH_PREVIOUS_DIGESTS_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_EXPIRED_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     from_seq_id: int
     before_seq_id: int
@@ -432,7 +477,8 @@ class ReadRequest(_message.Message):
     without_replies: bool
     with_summaries: bool
     with_previous_digests: bool
-    def __init__(self, timeline: _Optional[str] = ..., from_seq_id: _Optional[int] = ..., before_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., from_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., limit: _Optional[int] = ..., max_bytes: _Optional[int] = ..., direction: _Optional[_Union[Direction, str]] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., reader: _Optional[str] = ..., ack: _Optional[_Union[ReadAck, _Mapping]] = ..., without_content: _Optional[bool] = ..., tags: _Optional[_Iterable[str]] = ..., without_reactions: _Optional[bool] = ..., without_replies: _Optional[bool] = ..., with_summaries: _Optional[bool] = ..., with_previous_digests: _Optional[bool] = ...) -> None: ...
+    without_expired: bool
+    def __init__(self, timeline: _Optional[str] = ..., from_seq_id: _Optional[int] = ..., before_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., from_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., limit: _Optional[int] = ..., max_bytes: _Optional[int] = ..., direction: _Optional[_Union[Direction, str]] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., reader: _Optional[str] = ..., ack: _Optional[_Union[ReadAck, _Mapping]] = ..., without_content: _Optional[bool] = ..., tags: _Optional[_Iterable[str]] = ..., without_reactions: _Optional[bool] = ..., without_replies: _Optional[bool] = ..., with_summaries: _Optional[bool] = ..., with_previous_digests: _Optional[bool] = ..., without_expired: _Optional[bool] = ...) -> None: ...
 
 class ReadAck(_message.Message):
     __slots__ = ("delivered_seq_id", "read_seq_id")
@@ -827,16 +873,18 @@ class AckRequest(_message.Message):
     def __init__(self, reader: _Optional[str] = ..., items: _Optional[_Iterable[_Union[AckItem, _Mapping]]] = ..., rewind: _Optional[bool] = ..., partial_success: _Optional[bool] = ...) -> None: ...
 
 class AckItem(_message.Message):
-    __slots__ = ("timeline", "delivered_seq_id", "read_seq_id", "floor_seq_id")
+    __slots__ = ("timeline", "delivered_seq_id", "read_seq_id", "floor_seq_id", "main_read_seq_id")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     DELIVERED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     FLOOR_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    MAIN_READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     delivered_seq_id: int
     read_seq_id: int
     floor_seq_id: int
-    def __init__(self, timeline: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ...) -> None: ...
+    main_read_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., main_read_seq_id: _Optional[int] = ...) -> None: ...
 
 class AckResponse(_message.Message):
     __slots__ = ("cursors", "position", "failed")
@@ -1022,7 +1070,7 @@ class Participant(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., user: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., joined_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
 
 class Conversation(_message.Message):
-    __slots__ = ("version", "count", "fan_out", "private_read_marks", "always_fan_out", "readers_react", "moderators_mention_all")
+    __slots__ = ("version", "count", "fan_out", "private_read_marks", "always_fan_out", "readers_react", "moderators_mention_all", "collapsed_threads", "direct", "private_deletions")
     VERSION_FIELD_NUMBER: _ClassVar[int]
     COUNT_FIELD_NUMBER: _ClassVar[int]
     FAN_OUT_FIELD_NUMBER: _ClassVar[int]
@@ -1030,6 +1078,9 @@ class Conversation(_message.Message):
     ALWAYS_FAN_OUT_FIELD_NUMBER: _ClassVar[int]
     READERS_REACT_FIELD_NUMBER: _ClassVar[int]
     MODERATORS_MENTION_ALL_FIELD_NUMBER: _ClassVar[int]
+    COLLAPSED_THREADS_FIELD_NUMBER: _ClassVar[int]
+    DIRECT_FIELD_NUMBER: _ClassVar[int]
+    PRIVATE_DELETIONS_FIELD_NUMBER: _ClassVar[int]
     version: int
     count: int
     fan_out: bool
@@ -1037,7 +1088,10 @@ class Conversation(_message.Message):
     always_fan_out: bool
     readers_react: bool
     moderators_mention_all: bool
-    def __init__(self, version: _Optional[int] = ..., count: _Optional[int] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., always_fan_out: _Optional[bool] = ..., readers_react: _Optional[bool] = ..., moderators_mention_all: _Optional[bool] = ...) -> None: ...
+    collapsed_threads: bool
+    direct: bool
+    private_deletions: bool
+    def __init__(self, version: _Optional[int] = ..., count: _Optional[int] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., always_fan_out: _Optional[bool] = ..., readers_react: _Optional[bool] = ..., moderators_mention_all: _Optional[bool] = ..., collapsed_threads: _Optional[bool] = ..., direct: _Optional[bool] = ..., private_deletions: _Optional[bool] = ...) -> None: ...
 
 class Join(_message.Message):
     __slots__ = ("user", "role", "first_seq_id", "mark_read")
@@ -1052,7 +1106,7 @@ class Join(_message.Message):
     def __init__(self, user: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., mark_read: _Optional[bool] = ...) -> None: ...
 
 class SetParticipantsRequest(_message.Message):
-    __slots__ = ("timeline", "add", "remove", "fan_out", "private_read_marks", "expected_version", "message", "always_fan_out", "readers_react", "moderators_mention_all")
+    __slots__ = ("timeline", "add", "remove", "fan_out", "private_read_marks", "expected_version", "message", "always_fan_out", "readers_react", "moderators_mention_all", "collapsed_threads", "direct", "private_deletions", "messenger", "added_by")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     ADD_FIELD_NUMBER: _ClassVar[int]
     REMOVE_FIELD_NUMBER: _ClassVar[int]
@@ -1063,6 +1117,11 @@ class SetParticipantsRequest(_message.Message):
     ALWAYS_FAN_OUT_FIELD_NUMBER: _ClassVar[int]
     READERS_REACT_FIELD_NUMBER: _ClassVar[int]
     MODERATORS_MENTION_ALL_FIELD_NUMBER: _ClassVar[int]
+    COLLAPSED_THREADS_FIELD_NUMBER: _ClassVar[int]
+    DIRECT_FIELD_NUMBER: _ClassVar[int]
+    PRIVATE_DELETIONS_FIELD_NUMBER: _ClassVar[int]
+    MESSENGER_FIELD_NUMBER: _ClassVar[int]
+    ADDED_BY_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     add: _containers.RepeatedCompositeFieldContainer[Join]
     remove: _containers.RepeatedScalarFieldContainer[str]
@@ -1073,7 +1132,12 @@ class SetParticipantsRequest(_message.Message):
     always_fan_out: bool
     readers_react: bool
     moderators_mention_all: bool
-    def __init__(self, timeline: _Optional[str] = ..., add: _Optional[_Iterable[_Union[Join, _Mapping]]] = ..., remove: _Optional[_Iterable[str]] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., expected_version: _Optional[int] = ..., message: _Optional[_Union[AppendRequest, _Mapping]] = ..., always_fan_out: _Optional[bool] = ..., readers_react: _Optional[bool] = ..., moderators_mention_all: _Optional[bool] = ...) -> None: ...
+    collapsed_threads: bool
+    direct: bool
+    private_deletions: bool
+    messenger: bool
+    added_by: str
+    def __init__(self, timeline: _Optional[str] = ..., add: _Optional[_Iterable[_Union[Join, _Mapping]]] = ..., remove: _Optional[_Iterable[str]] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., expected_version: _Optional[int] = ..., message: _Optional[_Union[AppendRequest, _Mapping]] = ..., always_fan_out: _Optional[bool] = ..., readers_react: _Optional[bool] = ..., moderators_mention_all: _Optional[bool] = ..., collapsed_threads: _Optional[bool] = ..., direct: _Optional[bool] = ..., private_deletions: _Optional[bool] = ..., messenger: _Optional[bool] = ..., added_by: _Optional[str] = ...) -> None: ...
 
 class SetParticipantsResponse(_message.Message):
     __slots__ = ("conversation", "message", "position")
@@ -1595,7 +1659,7 @@ class ListTimelinesResponse(_message.Message):
     def __init__(self, count: _Optional[int] = ..., timelines: _Optional[_Iterable[_Union[Timeline, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
 
 class Dialog(_message.Message):
-    __slots__ = ("timeline", "role", "first_seq_id", "last_seq_id", "read_seq_id", "floor_seq_id", "unread", "muted", "muted_until", "pinned", "marked_unread", "hidden", "hidden_before_seq_id", "attributes", "version", "active_at", "preview", "unread_mentions", "next_mention_seq_id", "digest")
+    __slots__ = ("timeline", "role", "first_seq_id", "last_seq_id", "read_seq_id", "floor_seq_id", "unread", "muted", "muted_until", "pinned", "marked_unread", "hidden", "hidden_before_seq_id", "attributes", "version", "active_at", "preview", "unread_mentions", "next_mention_seq_id", "digest", "notification_level", "timer_seconds", "threads", "direct")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -1623,6 +1687,10 @@ class Dialog(_message.Message):
     UNREAD_MENTIONS_FIELD_NUMBER: _ClassVar[int]
     NEXT_MENTION_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     DIGEST_FIELD_NUMBER: _ClassVar[int]
+    NOTIFICATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
+    TIMER_SECONDS_FIELD_NUMBER: _ClassVar[int]
+    THREADS_FIELD_NUMBER: _ClassVar[int]
+    DIRECT_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     role: ParticipantRole
     first_seq_id: int
@@ -1643,7 +1711,11 @@ class Dialog(_message.Message):
     unread_mentions: int
     next_mention_seq_id: int
     digest: bytes
-    def __init__(self, timeline: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., hidden: _Optional[bool] = ..., hidden_before_seq_id: _Optional[int] = ..., attributes: _Optional[_Mapping[str, str]] = ..., version: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ...) -> None: ...
+    notification_level: NotificationLevel
+    timer_seconds: int
+    threads: DialogThreads
+    direct: bool
+    def __init__(self, timeline: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., hidden: _Optional[bool] = ..., hidden_before_seq_id: _Optional[int] = ..., attributes: _Optional[_Mapping[str, str]] = ..., version: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., notification_level: _Optional[_Union[NotificationLevel, str]] = ..., timer_seconds: _Optional[int] = ..., threads: _Optional[_Union[DialogThreads, _Mapping]] = ..., direct: _Optional[bool] = ...) -> None: ...
 
 class UnreadTotals(_message.Message):
     __slots__ = ("unread", "badge", "unread_dialogs", "badge_dialogs", "mentions", "muted_mentions")
@@ -1662,7 +1734,7 @@ class UnreadTotals(_message.Message):
     def __init__(self, unread: _Optional[int] = ..., badge: _Optional[int] = ..., unread_dialogs: _Optional[int] = ..., badge_dialogs: _Optional[int] = ..., mentions: _Optional[int] = ..., muted_mentions: _Optional[int] = ...) -> None: ...
 
 class DialogUpdate(_message.Message):
-    __slots__ = ("timeline", "muted", "muted_until", "pinned", "marked_unread", "read_seq_id", "floor_seq_id", "hide_before_seq_id", "set_attributes", "remove_attributes", "read_tags")
+    __slots__ = ("timeline", "muted", "muted_until", "pinned", "marked_unread", "read_seq_id", "floor_seq_id", "hide_before_seq_id", "set_attributes", "remove_attributes", "read_tags", "main_read_seq_id", "notification_level", "follow_threads", "leave_threads")
     class SetAttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -1681,6 +1753,10 @@ class DialogUpdate(_message.Message):
     SET_ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
     REMOVE_ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
     READ_TAGS_FIELD_NUMBER: _ClassVar[int]
+    MAIN_READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    NOTIFICATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
+    FOLLOW_THREADS_FIELD_NUMBER: _ClassVar[int]
+    LEAVE_THREADS_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     muted: bool
     muted_until: _timestamp_pb2.Timestamp
@@ -1692,7 +1768,11 @@ class DialogUpdate(_message.Message):
     set_attributes: _containers.ScalarMap[str, str]
     remove_attributes: _containers.RepeatedScalarFieldContainer[str]
     read_tags: _containers.RepeatedCompositeFieldContainer[TagMark]
-    def __init__(self, timeline: _Optional[str] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., hide_before_seq_id: _Optional[int] = ..., set_attributes: _Optional[_Mapping[str, str]] = ..., remove_attributes: _Optional[_Iterable[str]] = ..., read_tags: _Optional[_Iterable[_Union[TagMark, _Mapping]]] = ...) -> None: ...
+    main_read_seq_id: int
+    notification_level: NotificationLevel
+    follow_threads: _containers.RepeatedScalarFieldContainer[int]
+    leave_threads: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, timeline: _Optional[str] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., hide_before_seq_id: _Optional[int] = ..., set_attributes: _Optional[_Mapping[str, str]] = ..., remove_attributes: _Optional[_Iterable[str]] = ..., read_tags: _Optional[_Iterable[_Union[TagMark, _Mapping]]] = ..., main_read_seq_id: _Optional[int] = ..., notification_level: _Optional[_Union[NotificationLevel, str]] = ..., follow_threads: _Optional[_Iterable[int]] = ..., leave_threads: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class UpdateDialogsRequest(_message.Message):
     __slots__ = ("user", "updates", "partial_success")
@@ -1767,7 +1847,7 @@ class SyncDialogsRequest(_message.Message):
     def __init__(self, user: _Optional[str] = ..., prefix: _Optional[str] = ..., sync_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., with_previews: _Optional[bool] = ..., max_bytes: _Optional[int] = ...) -> None: ...
 
 class SyncDialogsResponse(_message.Message):
-    __slots__ = ("dialogs", "removed", "from_start", "has_more", "sync_token", "totals", "position", "applied_index", "history")
+    __slots__ = ("dialogs", "removed", "from_start", "has_more", "sync_token", "totals", "position", "applied_index", "history", "blocks_version")
     DIALOGS_FIELD_NUMBER: _ClassVar[int]
     REMOVED_FIELD_NUMBER: _ClassVar[int]
     FROM_START_FIELD_NUMBER: _ClassVar[int]
@@ -1777,6 +1857,7 @@ class SyncDialogsResponse(_message.Message):
     POSITION_FIELD_NUMBER: _ClassVar[int]
     APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
     HISTORY_FIELD_NUMBER: _ClassVar[int]
+    BLOCKS_VERSION_FIELD_NUMBER: _ClassVar[int]
     dialogs: _containers.RepeatedCompositeFieldContainer[Dialog]
     removed: _containers.RepeatedScalarFieldContainer[str]
     from_start: bool
@@ -1786,7 +1867,8 @@ class SyncDialogsResponse(_message.Message):
     position: bytes
     applied_index: int
     history: History
-    def __init__(self, dialogs: _Optional[_Iterable[_Union[Dialog, _Mapping]]] = ..., removed: _Optional[_Iterable[str]] = ..., from_start: _Optional[bool] = ..., has_more: _Optional[bool] = ..., sync_token: _Optional[str] = ..., totals: _Optional[_Union[UnreadTotals, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ...) -> None: ...
+    blocks_version: int
+    def __init__(self, dialogs: _Optional[_Iterable[_Union[Dialog, _Mapping]]] = ..., removed: _Optional[_Iterable[str]] = ..., from_start: _Optional[bool] = ..., has_more: _Optional[bool] = ..., sync_token: _Optional[str] = ..., totals: _Optional[_Union[UnreadTotals, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., blocks_version: _Optional[int] = ...) -> None: ...
 
 class GetUnreadRequest(_message.Message):
     __slots__ = ("users", "prefix", "consistency")
@@ -1799,41 +1881,47 @@ class GetUnreadRequest(_message.Message):
     def __init__(self, users: _Optional[_Iterable[_Union[UnreadQuery, _Mapping]]] = ..., prefix: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ...) -> None: ...
 
 class UnreadQuery(_message.Message):
-    __slots__ = ("user", "timelines", "without_totals", "with_stored")
+    __slots__ = ("user", "timelines", "without_totals", "with_stored", "messages")
     USER_FIELD_NUMBER: _ClassVar[int]
     TIMELINES_FIELD_NUMBER: _ClassVar[int]
     WITHOUT_TOTALS_FIELD_NUMBER: _ClassVar[int]
     WITH_STORED_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
     user: str
     timelines: _containers.RepeatedScalarFieldContainer[str]
     without_totals: bool
     with_stored: bool
-    def __init__(self, user: _Optional[str] = ..., timelines: _Optional[_Iterable[str]] = ..., without_totals: _Optional[bool] = ..., with_stored: _Optional[bool] = ...) -> None: ...
+    messages: _containers.RepeatedCompositeFieldContainer[MessagePlace]
+    def __init__(self, user: _Optional[str] = ..., timelines: _Optional[_Iterable[str]] = ..., without_totals: _Optional[bool] = ..., with_stored: _Optional[bool] = ..., messages: _Optional[_Iterable[_Union[MessagePlace, _Mapping]]] = ...) -> None: ...
 
 class GetUnreadResponse(_message.Message):
-    __slots__ = ("users", "position", "applied_index", "history")
+    __slots__ = ("users", "position", "applied_index", "history", "knows_messages")
     USERS_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
     HISTORY_FIELD_NUMBER: _ClassVar[int]
+    KNOWS_MESSAGES_FIELD_NUMBER: _ClassVar[int]
     users: _containers.RepeatedCompositeFieldContainer[UserUnread]
     position: bytes
     applied_index: int
     history: History
-    def __init__(self, users: _Optional[_Iterable[_Union[UserUnread, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ...) -> None: ...
+    knows_messages: bool
+    def __init__(self, users: _Optional[_Iterable[_Union[UserUnread, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., knows_messages: _Optional[bool] = ...) -> None: ...
 
 class UserUnread(_message.Message):
-    __slots__ = ("user", "totals", "timelines")
+    __slots__ = ("user", "totals", "timelines", "messages")
     USER_FIELD_NUMBER: _ClassVar[int]
     TOTALS_FIELD_NUMBER: _ClassVar[int]
     TIMELINES_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
     user: str
     totals: UnreadTotals
     timelines: _containers.RepeatedCompositeFieldContainer[Progress]
-    def __init__(self, user: _Optional[str] = ..., totals: _Optional[_Union[UnreadTotals, _Mapping]] = ..., timelines: _Optional[_Iterable[_Union[Progress, _Mapping]]] = ...) -> None: ...
+    messages: _containers.RepeatedScalarFieldContainer[Attention]
+    def __init__(self, user: _Optional[str] = ..., totals: _Optional[_Union[UnreadTotals, _Mapping]] = ..., timelines: _Optional[_Iterable[_Union[Progress, _Mapping]]] = ..., messages: _Optional[_Iterable[_Union[Attention, str]]] = ...) -> None: ...
 
 class Progress(_message.Message):
-    __slots__ = ("timeline", "missing", "listed", "outsider", "visible_seq_id", "last_seq_id", "read_seq_id", "unread", "muted", "stored_seq_id", "unread_mentions", "next_mention_seq_id")
+    __slots__ = ("timeline", "missing", "listed", "outsider", "visible_seq_id", "last_seq_id", "read_seq_id", "unread", "muted", "stored_seq_id", "unread_mentions", "next_mention_seq_id", "notification_level", "collapsed_threads")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     MISSING_FIELD_NUMBER: _ClassVar[int]
     LISTED_FIELD_NUMBER: _ClassVar[int]
@@ -1846,6 +1934,8 @@ class Progress(_message.Message):
     STORED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     UNREAD_MENTIONS_FIELD_NUMBER: _ClassVar[int]
     NEXT_MENTION_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    NOTIFICATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
+    COLLAPSED_THREADS_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     missing: bool
     listed: bool
@@ -1858,7 +1948,9 @@ class Progress(_message.Message):
     stored_seq_id: int
     unread_mentions: int
     next_mention_seq_id: int
-    def __init__(self, timeline: _Optional[str] = ..., missing: _Optional[bool] = ..., listed: _Optional[bool] = ..., outsider: _Optional[bool] = ..., visible_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., stored_seq_id: _Optional[int] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ...) -> None: ...
+    notification_level: NotificationLevel
+    collapsed_threads: bool
+    def __init__(self, timeline: _Optional[str] = ..., missing: _Optional[bool] = ..., listed: _Optional[bool] = ..., outsider: _Optional[bool] = ..., visible_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., stored_seq_id: _Optional[int] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ..., notification_level: _Optional[_Union[NotificationLevel, str]] = ..., collapsed_threads: _Optional[bool] = ...) -> None: ...
 
 class DialogChange(_message.Message):
     __slots__ = ("user",)
@@ -1911,14 +2003,16 @@ class TagCount(_message.Message):
     def __init__(self, tag: _Optional[str] = ..., count: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., first_unread_seq_id: _Optional[int] = ...) -> None: ...
 
 class MessageSummary(_message.Message):
-    __slots__ = ("seq_id", "reactions", "replies")
+    __slots__ = ("seq_id", "reactions", "replies", "following")
     SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     REACTIONS_FIELD_NUMBER: _ClassVar[int]
     REPLIES_FIELD_NUMBER: _ClassVar[int]
+    FOLLOWING_FIELD_NUMBER: _ClassVar[int]
     seq_id: int
     reactions: _containers.RepeatedCompositeFieldContainer[ReactionCount]
     replies: TagCount
-    def __init__(self, seq_id: _Optional[int] = ..., reactions: _Optional[_Iterable[_Union[ReactionCount, _Mapping]]] = ..., replies: _Optional[_Union[TagCount, _Mapping]] = ...) -> None: ...
+    following: bool
+    def __init__(self, seq_id: _Optional[int] = ..., reactions: _Optional[_Iterable[_Union[ReactionCount, _Mapping]]] = ..., replies: _Optional[_Union[TagCount, _Mapping]] = ..., following: _Optional[bool] = ...) -> None: ...
 
 class ReactionCount(_message.Message):
     __slots__ = ("key", "count", "own")
@@ -1937,3 +2031,115 @@ class TagMark(_message.Message):
     tag: str
     read_seq_id: int
     def __init__(self, tag: _Optional[str] = ..., read_seq_id: _Optional[int] = ...) -> None: ...
+
+class MessagePlace(_message.Message):
+    __slots__ = ("timeline", "seq_id")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ...) -> None: ...
+
+class DialogThreads(_message.Message):
+    __slots__ = ("unread", "unread_mentions", "read_seq_id", "count", "latest")
+    UNREAD_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_MENTIONS_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    LATEST_FIELD_NUMBER: _ClassVar[int]
+    unread: int
+    unread_mentions: int
+    read_seq_id: int
+    count: int
+    latest: _containers.RepeatedCompositeFieldContainer[Thread]
+    def __init__(self, unread: _Optional[int] = ..., unread_mentions: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., count: _Optional[int] = ..., latest: _Optional[_Iterable[_Union[Thread, _Mapping]]] = ...) -> None: ...
+
+class Thread(_message.Message):
+    __slots__ = ("timeline", "root_seq_id", "unread", "unread_mentions", "first_unread_seq_id", "last_seq_id", "active_at", "root")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    ROOT_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_MENTIONS_FIELD_NUMBER: _ClassVar[int]
+    FIRST_UNREAD_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    ACTIVE_AT_FIELD_NUMBER: _ClassVar[int]
+    ROOT_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    root_seq_id: int
+    unread: int
+    unread_mentions: int
+    first_unread_seq_id: int
+    last_seq_id: int
+    active_at: _timestamp_pb2.Timestamp
+    root: Message
+    def __init__(self, timeline: _Optional[str] = ..., root_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., unread_mentions: _Optional[int] = ..., first_unread_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., root: _Optional[_Union[Message, _Mapping]] = ...) -> None: ...
+
+class ListThreadsRequest(_message.Message):
+    __slots__ = ("user", "prefix", "timeline", "page_size", "page_token", "consistency", "with_previews", "max_bytes")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    WITH_PREVIEWS_FIELD_NUMBER: _ClassVar[int]
+    MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    prefix: str
+    timeline: str
+    page_size: int
+    page_token: str
+    consistency: Consistency
+    with_previews: bool
+    max_bytes: int
+    def __init__(self, user: _Optional[str] = ..., prefix: _Optional[str] = ..., timeline: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., with_previews: _Optional[bool] = ..., max_bytes: _Optional[int] = ...) -> None: ...
+
+class ListThreadsResponse(_message.Message):
+    __slots__ = ("threads", "next_page_token", "position", "applied_index")
+    THREADS_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    threads: _containers.RepeatedCompositeFieldContainer[Thread]
+    next_page_token: str
+    position: bytes
+    applied_index: int
+    def __init__(self, threads: _Optional[_Iterable[_Union[Thread, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
+
+class UpdateBlocksRequest(_message.Message):
+    __slots__ = ("user", "block", "unblock")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    BLOCK_FIELD_NUMBER: _ClassVar[int]
+    UNBLOCK_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    block: _containers.RepeatedScalarFieldContainer[str]
+    unblock: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, user: _Optional[str] = ..., block: _Optional[_Iterable[str]] = ..., unblock: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class UpdateBlocksResponse(_message.Message):
+    __slots__ = ("position", "applied_index")
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    position: bytes
+    applied_index: int
+    def __init__(self, position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
+
+class ListBlocksRequest(_message.Message):
+    __slots__ = ("user", "consistency")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    consistency: Consistency
+    def __init__(self, user: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ...) -> None: ...
+
+class ListBlocksResponse(_message.Message):
+    __slots__ = ("users", "version", "position", "applied_index")
+    USERS_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    users: _containers.RepeatedScalarFieldContainer[str]
+    version: int
+    position: bytes
+    applied_index: int
+    def __init__(self, users: _Optional[_Iterable[str]] = ..., version: _Optional[int] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...

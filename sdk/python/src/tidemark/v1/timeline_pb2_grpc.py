@@ -138,6 +138,21 @@ class TimelineServiceStub(object):
                 request_serializer=tidemark_dot_v1_dot_timeline__pb2.CountTagsRequest.SerializeToString,
                 response_deserializer=tidemark_dot_v1_dot_timeline__pb2.CountTagsResponse.FromString,
                 )
+        self.ListThreads = channel.unary_unary(
+                '/tidemark.v1.TimelineService/ListThreads',
+                request_serializer=tidemark_dot_v1_dot_timeline__pb2.ListThreadsRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.ListThreadsResponse.FromString,
+                )
+        self.UpdateBlocks = channel.unary_unary(
+                '/tidemark.v1.TimelineService/UpdateBlocks',
+                request_serializer=tidemark_dot_v1_dot_timeline__pb2.UpdateBlocksRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.UpdateBlocksResponse.FromString,
+                )
+        self.ListBlocks = channel.unary_unary(
+                '/tidemark.v1.TimelineService/ListBlocks',
+                request_serializer=tidemark_dot_v1_dot_timeline__pb2.ListBlocksRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.ListBlocksResponse.FromString,
+                )
         self.FindUser = channel.unary_unary(
                 '/tidemark.v1.TimelineService/FindUser',
                 request_serializer=tidemark_dot_v1_dot_timeline__pb2.FindUserRequest.SerializeToString,
@@ -390,6 +405,28 @@ class TimelineServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def ListThreads(self, request, context):
+        """ListThreads lists the threads that a user follows and that have unread replies, the latest reply first. It covers
+        conversations with collapsed threads; see docs/reference/threads.md. This call and the next two need feature level 20.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def UpdateBlocks(self, request, context):
+        """UpdateBlocks blocks and unblocks users for one user; see docs/build/blocking.md. It can be repeated.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListBlocks(self, request, context):
+        """ListBlocks returns all users that a user has blocked. Only that user may call it.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def FindUser(self, request, context):
         """FindUser searches all timelines for what they have of a user, one step in each call. It needs
         the verb admin.
@@ -588,6 +625,21 @@ def add_TimelineServiceServicer_to_server(servicer, server):
                     servicer.CountTags,
                     request_deserializer=tidemark_dot_v1_dot_timeline__pb2.CountTagsRequest.FromString,
                     response_serializer=tidemark_dot_v1_dot_timeline__pb2.CountTagsResponse.SerializeToString,
+            ),
+            'ListThreads': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListThreads,
+                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.ListThreadsRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.ListThreadsResponse.SerializeToString,
+            ),
+            'UpdateBlocks': grpc.unary_unary_rpc_method_handler(
+                    servicer.UpdateBlocks,
+                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.UpdateBlocksRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.UpdateBlocksResponse.SerializeToString,
+            ),
+            'ListBlocks': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListBlocks,
+                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.ListBlocksRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.ListBlocksResponse.SerializeToString,
             ),
             'FindUser': grpc.unary_unary_rpc_method_handler(
                     servicer.FindUser,
@@ -1051,6 +1103,57 @@ class TimelineService(object):
         return grpc.experimental.unary_unary(request, target, '/tidemark.v1.TimelineService/CountTags',
             tidemark_dot_v1_dot_timeline__pb2.CountTagsRequest.SerializeToString,
             tidemark_dot_v1_dot_timeline__pb2.CountTagsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ListThreads(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/tidemark.v1.TimelineService/ListThreads',
+            tidemark_dot_v1_dot_timeline__pb2.ListThreadsRequest.SerializeToString,
+            tidemark_dot_v1_dot_timeline__pb2.ListThreadsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def UpdateBlocks(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/tidemark.v1.TimelineService/UpdateBlocks',
+            tidemark_dot_v1_dot_timeline__pb2.UpdateBlocksRequest.SerializeToString,
+            tidemark_dot_v1_dot_timeline__pb2.UpdateBlocksResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ListBlocks(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/tidemark.v1.TimelineService/ListBlocks',
+            tidemark_dot_v1_dot_timeline__pb2.ListBlocksRequest.SerializeToString,
+            tidemark_dot_v1_dot_timeline__pb2.ListBlocksResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

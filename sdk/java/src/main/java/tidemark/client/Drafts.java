@@ -89,9 +89,23 @@ final class Drafts {
     if (request.getAdvanceSenderCursor()) {
       framed.setAdvanceSender(true);
     }
-    FramedAppend built = framed.build();
+    if (request.hasTimerSeconds()) {
+      framed.setTimerSeconds(Integer.toUnsignedLong(request.getTimerSeconds()));
+    }
+    if (request.hasExpiresAt()) {
+      framed.setExpiresAt(expiryOf(request.getExpiresAt()));
+    }
+    FramedAppend built = framed.setAdvanceOwnLine(request.getAdvanceOwnLine()).build();
     atMost("append", built.getSerializedSize(), MAX_REQUEST_BYTES, "bytes");
     return built;
+  }
+
+  /** In a frame, 0 would stand for no expiry. */
+  private static long expiryOf(Timestamp time) {
+    if (time.getSeconds() < 1 || time.getSeconds() >= Long.MAX_VALUE / 1_000_000_000L) {
+      throw Failures.invalid("expires_at", "must be after the start of 1970, and before 2262");
+    }
+    return nanosOf(time);
   }
 
   private static long nanosOf(Timestamp time) {

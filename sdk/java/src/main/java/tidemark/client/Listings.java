@@ -6,12 +6,26 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
+import tidemark.api.Cursor;
+import tidemark.api.Dialog;
 import tidemark.api.Direction;
+import tidemark.api.ListCursorsRequest;
+import tidemark.api.ListCursorsResponse;
+import tidemark.api.ListDialogsRequest;
+import tidemark.api.ListDialogsResponse;
+import tidemark.api.ListParticipantsRequest;
+import tidemark.api.ListParticipantsResponse;
+import tidemark.api.ListThreadsRequest;
+import tidemark.api.ListThreadsResponse;
+import tidemark.api.ListTimelinesRequest;
+import tidemark.api.ListTimelinesResponse;
+import tidemark.api.Participant;
 import tidemark.api.ReadRequest;
 import tidemark.api.ReadResponse;
+import tidemark.api.Timeline;
 import tidemark.api.TimelineServiceGrpc;
 
-/** Fetches one page of a listing, and says how to fetch the next. */
+/** Fetches listings page by page. */
 final class Listings {
   private Listings() {
   }
@@ -34,6 +48,31 @@ final class Listings {
     }
     boolean more = page.getHasMore() && (!messages.isEmpty() || page.getNextSeqId() != 0);
     return new Pages.Page<>(messages, more ? () -> read(client, next.build(), items) : null);
+  }
+
+  static Pages<Cursor> cursors(TidemarkClient client, ListCursorsRequest request) {
+    return new Pages<>(() -> list(client,
+        TimelineServiceGrpc.getListCursorsMethod(), request, ListCursorsResponse::getCursorsList));
+  }
+
+  static Pages<Timeline> timelines(TidemarkClient client, ListTimelinesRequest request) {
+    return new Pages<>(() -> list(client,
+        TimelineServiceGrpc.getListTimelinesMethod(), request, ListTimelinesResponse::getTimelinesList));
+  }
+
+  static Pages<Participant> participants(TidemarkClient client, ListParticipantsRequest request) {
+    return new Pages<>(() -> list(client,
+        TimelineServiceGrpc.getListParticipantsMethod(), request, ListParticipantsResponse::getParticipantsList));
+  }
+
+  static Pages<Dialog> dialogs(TidemarkClient client, ListDialogsRequest request) {
+    return new Pages<>(() -> list(client,
+        TimelineServiceGrpc.getListDialogsMethod(), request, ListDialogsResponse::getDialogsList));
+  }
+
+  static Pages<tidemark.api.Thread> threads(TidemarkClient client, ListThreadsRequest request) {
+    return new Pages<>(() -> list(client,
+        TimelineServiceGrpc.getListThreadsMethod(), request, ListThreadsResponse::getThreadsList));
   }
 
   /** All listings have the same fields for pages. */

@@ -35,6 +35,7 @@ final class Requests {
       checkText("attributes", value);
     });
     checkKnown("client_time.", append.getClientTime());
+    checkKnown("expires_at.", append.getExpiresAt());
     checkKnown("fan_out.", append.getFanOut());
     append.getFanOut().getInboxesList().forEach(inbox -> checkText("fan_out.inboxes", inbox));
   }

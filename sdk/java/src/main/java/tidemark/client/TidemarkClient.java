@@ -31,13 +31,11 @@ import tidemark.api.DialogUpdate;
 import tidemark.api.GetRequest;
 import tidemark.api.GetUnreadRequest;
 import tidemark.api.ListCursorsRequest;
-import tidemark.api.ListCursorsResponse;
 import tidemark.api.ListDialogsRequest;
 import tidemark.api.ListDialogsResponse;
 import tidemark.api.ListParticipantsRequest;
-import tidemark.api.ListParticipantsResponse;
+import tidemark.api.ListThreadsRequest;
 import tidemark.api.ListTimelinesRequest;
-import tidemark.api.ListTimelinesResponse;
 import tidemark.api.Message;
 import tidemark.api.Participant;
 import tidemark.api.ReadRequest;
@@ -227,7 +225,7 @@ public final class TidemarkClient implements AutoCloseable {
     return call(TimelineServiceGrpc.getCountTagsMethod(), request);
   }
 
-  /** Sets and removes attributes of a timeline, such as those of {@link Lifetimes}. */
+  /** Sets and removes attributes of a timeline, such as those of {@link Timers} and {@link Lifetimes}. */
   public Timeline updateTimeline(UpdateTimelineRequest request) {
     return call(TimelineServiceGrpc.getUpdateTimelineMethod(), request).getTimeline();
   }
@@ -247,14 +245,12 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Lists the cursors of a timeline, or the conversations of a reader with their unread counts. */
   public Pages<Cursor> cursors(ListCursorsRequest request) {
-    return new Pages<>(() -> Listings.list(
-        this, TimelineServiceGrpc.getListCursorsMethod(), request, ListCursorsResponse::getCursorsList));
+    return Listings.cursors(this, request);
   }
 
   /** Lists timelines. */
   public Pages<Timeline> timelines(ListTimelinesRequest request) {
-    return new Pages<>(() -> Listings.list(
-        this, TimelineServiceGrpc.getListTimelinesMethod(), request, ListTimelinesResponse::getTimelinesList));
+    return Listings.timelines(this, request);
   }
 
   /** Adds, changes and removes participants, all or none. The client makes an id for a message without one. */
@@ -265,8 +261,7 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Lists the participants of a timeline, or the timelines of a user. */
   public Pages<Participant> participants(ListParticipantsRequest request) {
-    return new Pages<>(() -> Listings.list(
-        this, TimelineServiceGrpc.getListParticipantsMethod(), request, ListParticipantsResponse::getParticipantsList));
+    return Listings.participants(this, request);
   }
 
   /** Mutes, pins, hides and marks up to 100 conversations for one user, all or none. */
@@ -281,8 +276,7 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Lists the dialogs of a user: the pinned ones, then the others, each by latest activity. */
   public Pages<Dialog> dialogs(ListDialogsRequest request) {
-    return new Pages<>(() -> Listings.list(
-        this, TimelineServiceGrpc.getListDialogsMethod(), request, ListDialogsResponse::getDialogsList));
+    return Listings.dialogs(this, request);
   }
 
   /** Returns one page of {@link #dialogs}, with the user's totals and the token of the next page. */
@@ -293,6 +287,16 @@ public final class TidemarkClient implements AutoCloseable {
   /** Returns what has changed since the reply that had the token, or all dialogs. Repeat it while {@code has_more}. */
   public SyncDialogsResponse syncDialogs(SyncDialogsRequest request) {
     return call(TimelineServiceGrpc.getSyncDialogsMethod(), request);
+  }
+
+  /** Lists the collapsed threads that a user follows and that have unread replies, the latest reply first. */
+  public Pages<tidemark.api.Thread> threads(ListThreadsRequest request) {
+    return Listings.threads(this, request);
+  }
+
+  /** Returns the calls that change and list whom a user has blocked. */
+  public Blocks blocks(String user) {
+    return new Blocks(this, user);
   }
 
   /** Returns the unread totals of up to 1,000 users, in their order. */

@@ -36,9 +36,9 @@ final class UnaryCall<Q extends Message, R extends Message> {
   private static final Set<String> READS = Set.of("Get", "GetTimeline", "Verify", "Explain", "FindUser", "ListCursors",
       "ListRecipients", "ListParticipants", "ListPolicies", "ListTimelines", "ListDialogs", "SyncDialogs",
       "GetUnread", "WhoAmI", "Can", "ListAccess", "Status", "GetArchiveStatus", "VerifyArchive", "GetPresence",
-      "ListSessions", "Search", "GetUserErasure", "ListUserErasures", "CountTags");
+      "ListSessions", "Search", "GetUserErasure", "ListUserErasures", "CountTags", "ListThreads", "ListBlocks");
   private static final Set<String> IDEMPOTENT_WRITES = Set.of("Append", "AppendBatch", "Revise", "DeleteCursors",
-      "UpdateTimeline", "Trim", "SetPolicy", "Import", "UpdateDialogs", "EraseUser");
+      "UpdateTimeline", "Trim", "SetPolicy", "Import", "UpdateDialogs", "UpdateBlocks", "EraseUser");
 
   /** What a second attempt may do. */
   private enum Effect {

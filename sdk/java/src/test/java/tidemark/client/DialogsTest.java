@@ -14,8 +14,11 @@ import tidemark.api.GetUnreadRequest;
 import tidemark.api.GetUnreadResponse;
 import tidemark.api.ListDialogsRequest;
 import tidemark.api.ListDialogsResponse;
+import tidemark.api.ListThreadsRequest;
 import tidemark.api.SyncDialogsRequest;
 import tidemark.api.UnreadQuery;
+import tidemark.api.UpdateBlocksRequest;
+import tidemark.api.UpdateBlocksResponse;
 import tidemark.api.UpdateDialogsRequest;
 import tidemark.api.UpdateDialogsResponse;
 import tidemark.api.UserUnread;
@@ -39,11 +42,24 @@ class DialogsTest {
   }
 
   @Test
+  void repeatsABlockAfterAnUnknownOutcome() throws InterruptedException {
+    TidemarkClient client = cluster.client();
+    var future = async(() -> client.blocks("bob").block("eve"));
+    cluster.accept().fail(Reason.OUTCOME_UNKNOWN);
+    Call second = cluster.accept();
+    assertEquals(List.of("eve"), second.next(UpdateBlocksRequest.class).getBlockList());
+    second.reply(UpdateBlocksResponse.newBuilder().setAppliedIndex(7));
+    assertEquals(7, future.join().getAppliedIndex());
+  }
+
+  @Test
   void readsHaveNoUnknownOutcome() throws InterruptedException {
     TidemarkClient client = cluster.client();
     List<Supplier<Object>> reads = List.of(
         () -> client.syncDialogs(SyncDialogsRequest.getDefaultInstance()),
         () -> client.listDialogs(ListDialogsRequest.getDefaultInstance()),
+        () -> client.threads(ListThreadsRequest.getDefaultInstance()).stream().toList(),
+        () -> client.blocks("bob").list(),
         () -> client.getUnread(List.of("bob")));
     for (Supplier<Object> read : reads) {
       var future = async(read);

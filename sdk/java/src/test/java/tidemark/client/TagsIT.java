@@ -1,6 +1,7 @@
 package tidemark.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static tidemark.client.FakeCluster.assertFails;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import tidemark.api.CountTagsRequest;
 import tidemark.api.DialogUpdate;
 import tidemark.api.GetRequest;
 import tidemark.api.Join;
+import tidemark.api.ListThreadsRequest;
 import tidemark.api.Message;
 import tidemark.api.ReactionCount;
 import tidemark.api.ReadRequest;
@@ -25,7 +27,7 @@ import tidemark.api.RevisedContent;
 import tidemark.api.SetParticipantsRequest;
 import tidemark.api.TagMark;
 
-/** Tags and lifetimes against a real node. Maven leaves it out, and check-package runs it. */
+/** Tags, timers and blocks against a real node. Maven leaves it out, and check-package runs it. */
 class TagsIT {
   private static final String THREAD = Tags.thread(1);
 
@@ -50,6 +52,25 @@ class TagsIT {
 
   private List<Long> read(ReadRequest.Builder request) {
     return client.messages(request.setTimeline("c").setLimit(1).build()).stream().map(Message::getSeqId).toList();
+  }
+
+  @Test
+  void keepsTimersCollapsedThreadsAndBlocks() {
+    client.setParticipants(SetParticipantsRequest.newBuilder().setTimeline("c").setMessenger(true).setDirect(true)
+        .addAdd(Join.newBuilder().setUser("alice")).addAdd(Join.newBuilder().setUser("bob")).build());
+    var day = Duration.ofDays(1);
+    assertEquals(Optional.of(day), Timers.of(client.updateTimeline(Timers.set("c", day))));
+    client.append(AppendRequest.newBuilder().setTimeline("c").setSender("bob").setTimerSeconds(0).build());
+    say(THREAD);
+    assertEquals(List.of(false, true), client.messages("c").stream().map(Message::hasExpiresAt).toList());
+    var threads = client.threads(ListThreadsRequest.newBuilder().setUser("bob").build());
+    assertEquals(List.of(1L), threads.stream().map(tidemark.api.Thread::getRootSeqId).toList());
+
+    client.blocks("bob").block("alice");
+    assertFails(Reason.PERMISSION_DENIED, () -> client.blocks("bob").list());
+    assertFails(Reason.PERMISSION_DENIED, () -> say());
+    client.blocks("bob").unblock("alice");
+    say();
   }
 
   @Test
