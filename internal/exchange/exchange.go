@@ -39,6 +39,11 @@ type Record struct {
 	SeqID      Uint64     `json:"seq_id,omitempty"`
 	ServerTime *time.Time `json:"server_time,omitempty"`
 	Digest     string     `json:"digest,omitempty"`
+	// ExpiresAt is when the message disappears; nil if it lasts.
+	ExpiresAt *time.Time `json:"expires_at,omitempty"`
+	// ThreadSeqID is the root of the message's thread. An export has it only if no tag names that root, because
+	// earlier versions refuse the field.
+	ThreadSeqID Uint64 `json:"thread_seq_id,omitempty"`
 	// PreviousDigest is the digest before the message. Only the first record of a trimmed timeline
 	// has it.
 	PreviousDigest string `json:"previous_digest,omitempty"`
@@ -53,9 +58,10 @@ type Record struct {
 	Revises *Revises `json:"revises,omitempty"`
 	// Withheld is set for a message whose expired content was left out. Only commands that show messages write it.
 	Withheld *Withheld `json:"withheld,omitempty"`
-	// A line with Conversation or Participant is no message. Of the fields above it has only Timeline.
+	// A line with Conversation, Participant or Dialog is no message. Of the fields above it has only Timeline.
 	Conversation *Conversation `json:"conversation,omitempty"`
 	Participant  *Participant  `json:"participant,omitempty"`
+	Dialog       *Dialog       `json:"dialog,omitempty"`
 }
 
 // Revision is the newest revision of an edited or redacted message.
@@ -66,6 +72,8 @@ type Revision struct {
 	Redacted bool      `json:"redacted,omitempty"`
 	// OriginalContentHash is hexadecimal.
 	OriginalContentHash string `json:"original_content_hash"`
+	// Expired says that the redaction is that of a timer.
+	Expired bool `json:"expired,omitempty"`
 }
 
 // Revises names the message that a revision entry revises.
@@ -81,6 +89,8 @@ type Revises struct {
 	Compacted bool `json:"compacted,omitempty"`
 	// Lost marks a compacted entry that stands for one which the archive has lost. An import does not keep the mark.
 	Lost bool `json:"lost,omitempty"`
+	// Expired says that the redaction is that of a timer.
+	Expired bool `json:"expired,omitempty"`
 }
 
 // Withheld stands for content that has expired.
@@ -110,16 +120,20 @@ func FromMessage(m *tidemark.Message) Record {
 		ClientTime: timePointer(m.ClientTime),
 		Digest:     m.Digest.String(),
 	}
+	r.ThreadSeqID = Uint64(m.Thread)
+	if m.ExpiresAt != 0 {
+		r.ExpiresAt = timePointer(m.ExpiresAt)
+	}
 	if m.Source != nil {
 		r.Source = &Source{string(m.Source.Timeline), Uint64(m.Source.SeqID), m.Source.Gone}
 	}
 	if v := m.Revision; v != nil {
 		r.Revision = &Revision{Uint64(v.Number), v.Time.Go(),
-			Uint64(v.SeqID), v.Redacted, hex.EncodeToString(v.Original[:])}
+			Uint64(v.SeqID), v.Redacted, hex.EncodeToString(v.Original[:]), v.Expired}
 	}
 	if v := m.Revises; v != nil {
 		r.Revises = &Revises{Uint64(v.SeqID), Uint64(v.Number), v.Redacted,
-			hex.EncodeToString(v.Content[:]), v.Superseded, v.Gone, v.Compacted, v.Lost}
+			hex.EncodeToString(v.Content[:]), v.Superseded, v.Gone, v.Compacted, v.Lost, v.Expired}
 	}
 	if m.Withheld != nil {
 		r.Withheld = &Withheld{hex.EncodeToString(m.Withheld.Content[:])}
@@ -181,7 +195,20 @@ func (r *Record) UncheckedDraft() (tidemark.Draft, error) {
 		}
 		draft.ClientTime = at
 	}
-	return draft, nil
+	var err error
+	draft.Timer.At, err = endOf("expires_at", r.ExpiresAt)
+	return draft, err
+}
+
+// endOf converts a time for which 0 means never, and so refuses one that would become 0.
+func endOf(field string, at *time.Time) (tidemark.Time, error) {
+	if at == nil {
+		return 0, nil
+	}
+	if at.Unix() <= 0 {
+		return 0, tidemark.Invalid(field, "must be after the start of 1970; leave it out if there is no such time")
+	}
+	return tidemark.TimeOf(field, *at)
 }
 
 // Message is the inverse of FromMessage, except that a record does not have the digest of a Source.
@@ -194,6 +221,9 @@ func (r *Record) Message() (m tidemark.Message, err error) {
 	if m.Draft, err = r.UncheckedDraft(); err != nil {
 		return m, err
 	}
+	m.ExpiresAt = m.Timer.At
+	m.Timer = tidemark.Timer{}
+	m.Thread = tidemark.SeqID(r.ThreadSeqID)
 	if compacted := r.Revises != nil && r.Revises.Compacted; !r.Trimmed && !compacted {
 		if err := m.Draft.Validate(""); err != nil {
 			return m, err
@@ -212,7 +242,7 @@ func (r *Record) Message() (m tidemark.Message, err error) {
 	}
 	if v := r.Revision; v != nil {
 		m.Revision = &tidemark.Revision{
-			Number: uint64(v.Revision), SeqID: tidemark.SeqID(v.SeqID), Redacted: v.Redacted,
+			Number: uint64(v.Revision), SeqID: tidemark.SeqID(v.SeqID), Redacted: v.Redacted, Expired: v.Expired,
 		}
 		if m.Revision.Time, err = tidemark.TimeOf("revision.time", v.Time); err != nil {
 			return m, err
@@ -225,7 +255,7 @@ func (r *Record) Message() (m tidemark.Message, err error) {
 	if v := r.Revises; v != nil {
 		m.Revises = &tidemark.Revises{
 			SeqID: tidemark.SeqID(v.SeqID), Number: uint64(v.Revision), Redacted: v.Redacted,
-			Superseded: v.Superseded, Gone: v.Gone, Compacted: v.Compacted,
+			Superseded: v.Superseded, Gone: v.Gone, Compacted: v.Compacted, Expired: v.Expired,
 		}
 		err = parseHash("revises.content_hash", v.ContentHash, m.Revises.Content[:])
 	}

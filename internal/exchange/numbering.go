@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"os"
+	"sort"
+	"time"
 
 	"tidemark"
 )
@@ -15,6 +17,8 @@ const (
 	slotBytes  = slotHeader + int(uint8(tidemark.MaxMessageIDBytes))
 	// slotsInMemory is how many slots are written to the file at once.
 	slotsInMemory = 1 << 13
+	// maxAnchors is how many messages may stand for a mark. The import may have left out the nearest ones.
+	maxAnchors = 8
 )
 
 // Numbering knows which message has which SeqID in an export. It remembers the latest run of lines with one timeline
@@ -42,7 +46,8 @@ func (n *Numbering) Take(d *tidemark.Draft, seq tidemark.SeqID) (t Tagging, err 
 			return t, fmt.Errorf("keep the ids of %s in a temporary file: %w", d.Timeline, err)
 		}
 	}
-	if seq == 0 || len(d.ID) > tidemark.MaxMessageIDBytes {
+	// No tag names a reaction, and an expired message is not imported. Neither would do as an anchor.
+	if seq == 0 || t.IsReaction() || HasExpired(d) || len(d.ID) > tidemark.MaxMessageIDBytes {
 		return t, nil
 	}
 	var slot [slotBytes]byte
@@ -67,25 +72,53 @@ func (n *Numbering) spill() (err error) {
 	return err
 }
 
-func (n *Numbering) idOf(seq tidemark.SeqID) (tidemark.MessageID, error) {
+// HasExpired reports whether the expires_at of a record's draft has passed.
+func HasExpired(d *tidemark.Draft) bool { return d.Timer.At != 0 && time.Until(d.Timer.At.Go()) <= 0 }
+
+// Anchor is a message of an export.
+type Anchor struct {
+	SeqID Uint64
+	ID    tidemark.MessageID
+}
+
+func (n *Numbering) slot(i int) Anchor {
 	var slot [slotBytes]byte
-	for low, high := 0, n.filed+len(n.slots)/slotBytes; low < high && n.failed == nil; {
-		i := (low + high) / 2
-		if i >= n.filed {
-			copy(slot[:], n.slots[(i-n.filed)*slotBytes:])
-		} else if _, err := n.file.ReadAt(slot[:], int64(i)*int64(slotBytes)); err != nil {
-			return "", err
-		}
-		switch found := tidemark.SeqID(binary.BigEndian.Uint64(slot[:])); {
-		case found < seq:
-			low = i + 1
-		case found > seq:
-			high = i
-		default:
-			return tidemark.MessageID(slot[slotHeader:][:slot[slotHeader-1]]), nil
-		}
+	if i >= n.filed {
+		copy(slot[:], n.slots[(i-n.filed)*slotBytes:])
+	} else if n.failed == nil {
+		_, n.failed = n.file.ReadAt(slot[:], int64(i)*int64(slotBytes))
+	}
+	return Anchor{Uint64(binary.BigEndian.Uint64(slot[:])), tidemark.MessageID(slot[slotHeader:][:slot[slotHeader-1]])}
+}
+
+// upTo returns the last messages up to a SeqID, the newest first.
+func (n *Numbering) upTo(seq Uint64, most int) (anchors []Anchor) {
+	end := sort.Search(n.filed+len(n.slots)/slotBytes, func(i int) bool { return n.slot(i).SeqID > seq })
+	for i := end - 1; i >= max(end-most, 0); i-- {
+		anchors = append(anchors, n.slot(i))
+	}
+	return anchors
+}
+
+func (n *Numbering) idOf(seq tidemark.SeqID) (tidemark.MessageID, error) {
+	if last := n.upTo(Uint64(seq), 1); len(last) > 0 && last[0].SeqID == Uint64(seq) {
+		return last[0].ID, n.failed
 	}
 	return "", n.failed
+}
+
+// Anchored returns the dialog of a record in a form that outlasts new SeqIDs.
+func (n *Numbering) Anchored(r *Record, line int) (*QueuedDialog, error) {
+	d := &QueuedDialog{tidemark.TimelineID(r.Timeline), line, *r.Dialog, map[Uint64][]Anchor{}}
+	if d.Timeline != n.timeline {
+		return d, nil
+	}
+	note := func(seq Uint64) Uint64 {
+		d.Anchors[seq] = n.upTo(seq, maxAnchors)
+		return seq
+	}
+	d.Dialog.Renumbered(note, note)
+	return d, n.failed
 }
 
 // Close frees the temporary file. Its content is not needed again, so no error matters.

@@ -16,12 +16,41 @@ type Conversation struct {
 	// AlwaysFanOut is false if the line has FanOut without it. An export has it only if it is true, because earlier
 	// versions refuse the field.
 	AlwaysFanOut *bool `json:"always_fan_out,omitempty"`
-	// The same holds for ReadersReact and ModeratorsMentionAll.
+	// The same holds for the next five.
 	ReadersReact         *bool `json:"readers_react,omitempty"`
 	ModeratorsMentionAll *bool `json:"moderators_mention_all,omitempty"`
+	CollapsedThreads     *bool `json:"collapsed_threads,omitempty"`
+	Direct               *bool `json:"direct,omitempty"`
+	PrivateDeletions     *bool `json:"private_deletions,omitempty"`
 	// Lifetime is tidemark.LifetimeAttribute. An export has it on a line before the messages, so that an import can
 	// tell which of them have expired.
 	Lifetime *Uint64 `json:"lifetime,omitempty"`
+	// Timer is tidemark.TimerAttribute. An export has it on a line after the participants.
+	Timer *Uint64 `json:"timer,omitempty"`
+}
+
+// ConversationOf returns the settings as an export has them.
+func ConversationOf(c tidemark.Conversation) *Conversation {
+	ifTrue := func(setting bool) *bool {
+		if setting {
+			return &setting
+		}
+		return nil
+	}
+	return &Conversation{
+		FanOut: new(!c.WithoutFanOut), PrivateReadMarks: &c.PrivateReadMarks, AlwaysFanOut: ifTrue(c.AlwaysFanOut),
+		ReadersReact: ifTrue(c.ReadersReact), ModeratorsMentionAll: ifTrue(c.ModeratorsMentionAll),
+		CollapsedThreads: ifTrue(c.CollapsedThreads), Direct: ifTrue(c.Direct),
+		PrivateDeletions: ifTrue(c.PrivateDeletions),
+	}
+}
+
+// Timer returns that of a record which Change accepts, or 0.
+func (r *Record) Timer() time.Duration {
+	if r.Conversation == nil || r.Conversation.Timer == nil {
+		return 0
+	}
+	return time.Duration(*r.Conversation.Timer) * time.Second
 }
 
 // Lifetime returns that of a record which Change accepts, or 0.
@@ -41,8 +70,10 @@ type Participant struct {
 	FirstSeqID Uint64 `json:"first_seq_id,omitempty"`
 }
 
-// OfParticipants reports whether the record has a conversation or a participant, and no message.
-func (r *Record) OfParticipants() bool { return r.Conversation != nil || r.Participant != nil }
+// OfParticipants reports whether the record has a conversation, a participant or a dialog, and no message.
+func (r *Record) OfParticipants() bool {
+	return r.Conversation != nil || r.Participant != nil || r.Dialog != nil
+}
 
 // OfInbox reports whether the record is an entry that the cluster has put into an inbox.
 func (r *Record) OfInbox() bool {
@@ -52,6 +83,9 @@ func (r *Record) OfInbox() bool {
 
 // Change returns what a record of participants asks for, or a *tidemark.InvalidError.
 func (r *Record) Change() (change tidemark.ParticipantChange, err error) {
+	if r.Dialog != nil {
+		return change, r.checkDialog()
+	}
 	if r.MessageID != "" || r.Body != nil || r.Payload != nil || r.SeqID != 0 {
 		return change, tidemark.Invalid("participant", "and conversation must not be on the line of a message")
 	}
@@ -65,6 +99,15 @@ func (r *Record) Change() (change tidemark.ParticipantChange, err error) {
 		change.AlwaysFanOut = cmp.Or(c.AlwaysFanOut, unnamed)
 		change.ReadersReact = cmp.Or(c.ReadersReact, unnamed)
 		change.ModeratorsMentionAll = cmp.Or(c.ModeratorsMentionAll, unnamed)
+		change.CollapsedThreads = cmp.Or(c.CollapsedThreads, unnamed)
+		change.Direct = cmp.Or(c.Direct, unnamed)
+		change.PrivateDeletions = cmp.Or(c.PrivateDeletions, unnamed)
+		if c.Timer != nil {
+			seconds := strconv.FormatUint(uint64(*c.Timer), 10)
+			if _, err := tidemark.ParseTimer("conversation.timer", seconds); err != nil {
+				return change, err
+			}
+		}
 		if c.Lifetime != nil {
 			seconds := strconv.FormatUint(uint64(*c.Lifetime), 10)
 			if _, err := tidemark.ParseLifetime("conversation.lifetime", seconds); err != nil {

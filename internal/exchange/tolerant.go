@@ -23,7 +23,7 @@ func decodeTolerantly(line []byte, times timetext.Parser) (Record, error) {
 	if err := json.Unmarshal(line, &members); err != nil {
 		return Record{}, explain(err, reflect.TypeOf(members))
 	}
-	for _, name := range []string{"client_time", "server_time"} {
+	for _, name := range []string{"client_time", "server_time", "expires_at"} {
 		text, ok := TextOf(members[name])
 		if ok && text == "" {
 			delete(members, name)

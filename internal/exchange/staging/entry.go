@@ -80,6 +80,12 @@ type Entry struct {
 	ReadersReact             *bool
 	ModeratorsMentionAll     *bool
 	Lifetime                 time.Duration
+	CollapsedThreads         *bool
+	Direct                   *bool
+	PrivateDeletions         *bool
+	// LaterTimer is the timer of the timeline. HasDialogs says that Stage.Dialogs has its read marks.
+	LaterTimer time.Duration
+	HasDialogs bool
 
 	// ordinal counts the entries in the order of the input. file is the index of File.
 	ordinal, file uint64
@@ -91,6 +97,8 @@ func appendEntry(b []byte, e *Entry) []byte {
 		uint64(e.Kind), e.ordinal, e.file, uint64(e.Line), uint64(e.Time), uint64(e.ClientTime),
 		fromFlag(&e.Undated), fromFlag(&e.MadeID), fromFlag(e.FanOut), fromFlag(e.PrivateReadMarks),
 		fromFlag(e.ReadersReact), fromFlag(e.ModeratorsMentionAll), uint64(e.Lifetime),
+		fromFlag(e.CollapsedThreads), fromFlag(e.Direct), fromFlag(e.PrivateDeletions),
+		uint64(e.LaterTimer), fromFlag(&e.HasDialogs), uint64(e.Timer.At),
 		fromFlag(e.AlwaysFanOut), uint64(e.Join.Role), uint64(e.Join.First), e.Parent, uint64(len(e.Attributes)),
 	} {
 		b = binary.AppendUvarint(b, n)
@@ -198,6 +206,12 @@ func (s *Stage) decode(record []byte) (e Entry) {
 	e.ReadersReact = d.flag()
 	e.ModeratorsMentionAll = d.flag()
 	e.Lifetime = time.Duration(d.number())
+	e.CollapsedThreads = d.flag()
+	e.Direct = d.flag()
+	e.PrivateDeletions = d.flag()
+	e.LaterTimer = time.Duration(d.number())
+	e.HasDialogs = d.number() == flagTrue
+	e.Timer.At = tidemark.Time(d.number())
 	e.AlwaysFanOut = d.flag()
 	e.Join.Role = tidemark.ParticipantRole(d.number())
 	e.Join.First = tidemark.SeqID(d.number())

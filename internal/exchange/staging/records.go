@@ -30,6 +30,8 @@ func (s *Stage) ReadRecords(in *Input, times timetext.Parser) error {
 		case isBroken:
 			err = s.Reject(at, broken.Err)
 		case err != nil:
+		case record.Dialog != nil:
+			err = s.addDialog(at, &record, &numbering)
 		case record.OfParticipants():
 			err = s.addParticipants(at, &record)
 		case !omitted.Omits(&record):
@@ -67,7 +69,8 @@ func (s *Stage) addParticipants(at Place, r *exchange.Record) error {
 		err = s.Add(Entry{
 			Place: at, Kind: Settings, Draft: of, FanOut: change.FanOut, PrivateReadMarks: change.PrivateReadMarks,
 			AlwaysFanOut: change.AlwaysFanOut, ReadersReact: change.ReadersReact,
-			ModeratorsMentionAll: change.ModeratorsMentionAll, Lifetime: r.Lifetime(),
+			ModeratorsMentionAll: change.ModeratorsMentionAll, Lifetime: r.Lifetime(), LaterTimer: r.Timer(),
+			CollapsedThreads: change.CollapsedThreads, Direct: change.Direct, PrivateDeletions: change.PrivateDeletions,
 		})
 	}
 	if err != nil || r.Participant == nil {
@@ -79,4 +82,27 @@ func (s *Stage) addParticipants(at Place, r *exchange.Record) error {
 		s.Remarks.Add("participants who see only what follows the import, because the SeqIds are new", 1)
 	}
 	return s.Add(Entry{Place: at, Kind: Member, Draft: of, Join: join})
+}
+
+func (s *Stage) addDialog(at Place, r *exchange.Record, numbering *exchange.Numbering) error {
+	if _, err := r.Change(); err != nil {
+		return s.Reject(at, err)
+	}
+	d, err := numbering.Anchored(r, at.Line)
+	if err != nil {
+		return err
+	}
+	user, known := s.principalOf(d.Dialog.User)
+	if !known {
+		s.LeftOut.Add("dialogs of users whose new names are invalid or another's", 1)
+		return nil
+	}
+	before := s.added
+	err = s.Add(Entry{Place: at, Kind: Settings, Draft: tidemark.Draft{Timeline: d.Timeline}, HasDialogs: true})
+	if err != nil || s.added == before {
+		return err
+	}
+	d.Timeline = tidemark.TimelineID(s.options.Prefix) + d.Timeline
+	d.Dialog.User = string(user)
+	return s.Dialogs.Add(d)
 }

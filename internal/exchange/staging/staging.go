@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/sorter"
 )
 
@@ -68,6 +69,8 @@ func (c Counts) Add(what string, n int) {
 // concurrent use.
 type Stage struct {
 	Totals
+	// Dialogs has those of exports, with the new names of their timelines and users.
+	Dialogs exchange.DialogQueue
 	// ctx ends reading and sorting. The readers of files have none of their own.
 	ctx     context.Context
 	options Options
@@ -214,7 +217,7 @@ func (s *Stage) Each(ctx context.Context, visit func(*Entry) error) error {
 }
 
 // Close frees the temporary files.
-func (s *Stage) Close() error { return s.entries.Close() }
+func (s *Stage) Close() error { return errors.Join(s.entries.Close(), s.Dialogs.Close()) }
 
 // InFile adds the name of a file to an error of its reader, unless the error has a place.
 func InFile(name string, err error) error {

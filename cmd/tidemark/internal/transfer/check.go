@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"tidemark"
 	"tidemark/internal/exchange"
@@ -47,7 +48,7 @@ func checkRecord(r, before *exchange.Record) error {
 		_, err := r.Change()
 		return err
 	}
-	switch _, _, err := messageOf(r); {
+	switch _, _, err := messageOf(r, time.Now()); {
 	case err != nil:
 		return err
 	case r.Timeline != before.Timeline || before.SeqID == 0 || r.PreviousDigest != "" || r.Trimmed:

@@ -16,16 +16,21 @@ import (
 type Export struct {
 	// Prefix selects the timelines whose ids start with it; empty for all.
 	Prefix string
+	// Dialogs adds the state of each user in each conversation.
+	Dialogs bool
 	// Total, if not nil, is called with the number of messages to export.
 	Total func(messages uint64)
 	// Read, if not nil, is called after each message that was read. Written, if not nil, is called
 	// with each chunk that is written after the last message of a timeline was read.
 	Read, Written func()
+
+	// roots has those of the current timeline's threads, if Dialogs is set.
+	roots map[tidemark.SeqID]bool
 }
 
 // Exported is the result of an export.
 type Exported struct {
-	Messages, Participants int
+	Messages, Participants, Dialogs int
 	// Trimmed are the timelines whose oldest messages were trimmed during the export. Deleted are
 	// those that were deleted.
 	Trimmed []Beginning
@@ -69,10 +74,20 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 	var lines spool
 	defer func() { err = errors.Join(err, lines.close()) }()
 	for _, head := range heads {
+		e.roots = map[tidemark.SeqID]bool{}
 		n, first, err := e.timeline(ctx, c, &lines, head)
-		participants := 0
+		participants, dialogs := 0, 0
 		if err == nil {
 			participants, err = e.participants(ctx, c, &lines, head)
+		}
+		if err == nil {
+			err = exportTimer(&lines, &head)
+		}
+		if err == nil {
+			dialogs, err = e.dialogs(ctx, c, &lines, head)
+		}
+		if err == nil {
+			summary.Dialogs += dialogs
 		}
 		switch {
 		case errors.Is(err, tidemark.ErrTimelineNotFound):
@@ -164,6 +179,13 @@ func (e *Export) messages(
 			return n, 0, err
 		}
 		record := exchange.FromMessage(words)
+		root := tidemark.TagsOf(message.Attributes).Thread
+		if e.Dialogs && root != 0 {
+			e.roots[root] = true
+		}
+		if message.Thread == root {
+			record.ThreadSeqID = 0
+		}
 		if n == 0 && head.First > 1 {
 			record.PreviousDigest = head.TrimmedDigest.String()
 		}
@@ -195,8 +217,13 @@ func Words(m *client.Message) (*tidemark.Message, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &tidemark.Message{
+	words := &tidemark.Message{
 		Draft: draft, SeqID: m.SeqID, ServerTime: serverTime, Digest: m.Digest,
 		Source: m.Source, Revision: m.Revision, Revises: m.Revises, Silent: m.Silent, Withheld: m.Withheld,
-	}, nil
+		Thread: m.Thread,
+	}
+	if !m.ExpiresAt.IsZero() {
+		words.ExpiresAt, err = tidemark.TimeOf("expires_at", m.ExpiresAt)
+	}
+	return words, err
 }

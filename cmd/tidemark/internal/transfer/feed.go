@@ -45,6 +45,8 @@ type feeder struct {
 	exported, dated bool
 	// summary has the lines that were not sent.
 	summary Summary
+	// dialogs belongs to read until run has returned.
+	dialogs exchange.DialogQueue
 }
 
 // run sends one line after the other until feeding ends. The appends themselves continue until ctx ends. It reads
@@ -89,14 +91,21 @@ func (f *feeder) read(ctx context.Context, lines *exchange.Reader, ahead chan<- 
 		}
 		return ctx.Err()
 	}
+	var numbering exchange.Numbering
+	defer numbering.Close()
 	lines.Participants = func(r *exchange.Record, line int) error {
 		if _, err := r.Change(); err != nil {
 			return &exchange.LineError{Line: line, Err: err}
 		}
-		return put(parsed{line: line, participants: new(*r)})
+		if r.Dialog == nil {
+			return put(parsed{line: line, participants: new(*r)})
+		}
+		dialog, err := numbering.Anchored(r, line)
+		if err != nil {
+			return err
+		}
+		return f.dialogs.Add(dialog)
 	}
-	var numbering exchange.Numbering
-	defer numbering.Close()
 	for {
 		draft, line, err := lines.Next()
 		p := parsed{line: line, draft: draft, seq: lines.SeqID(), written: lines.ServerTime(), err: err}
@@ -157,6 +166,10 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 		f.past.progress()
 		return err
 	}
+	draft, err := f.past.appendable(feeding, &p.draft)
+	if err != nil {
+		return err
+	}
 	select {
 	case f.slots <- struct{}{}:
 	case <-feeding.Done():
@@ -167,10 +180,10 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 	if f.Sending != nil {
 		f.Sending(p.draft)
 	}
-	if f.last, err = f.past.c.AppendAsync(ctx, clientDraft(&p.draft)); err != nil {
+	if f.last, err = f.past.c.AppendAsync(ctx, draft); err != nil {
 		return &exchange.LineError{Line: p.line, Err: err}
 	}
-	f.flight <- sent{p.line, f.last, p.tagging.IsReaction()} // never blocks: it has room for every slot
+	f.flight <- sent{p.line, f.last, p.tagging.IsReaction(), draft.Timer.At != 0} // It has room for every slot.
 	f.stretch.unsettled = append(f.stretch.unsettled, unsettled{p.draft.ID, f.last})
 	f.stretch.settle(ctx, max(len(f.stretch.unsettled)-cap(f.slots), 0)) // Those have freed their slots.
 	return nil

@@ -116,13 +116,15 @@ func isCompacted(m *client.Message) bool { return m.Revises != nil && m.Revises.
 // Run leaves out the rest of it and says so in the summary. It leaves out the entries of inboxes.
 // After an error of the file or of the cluster, the lines before the one that the error names are imported.
 func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Reader) (summary Summary, err error) {
-	begin := time.Now()
 	past := newPast(c, h.Overrule, func() { h.report(0) })
 	r := historyRun{History: h, past: past, summary: &summary, inbox: inbox{History: h, c: c, summary: &summary}}
+	r.begun = time.Now()
 	participants := roster{past: past}
+	var dialogs exchange.DialogQueue
+	defer dialogs.Close()
 	defer func() {
 		participants.addTo(&summary)
-		summary.Elapsed = time.Since(begin)
+		summary.Elapsed = time.Since(r.begun)
 	}()
 	for {
 		record, line, err := h.nextRecord(lines, &summary)
@@ -144,9 +146,15 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 		}
 		switch {
 		case errors.Is(err, io.EOF):
-			return summary, nil
+			err = importDialogs(ctx, past, &dialogs, &summary)
+			return summary, err
 		case err != nil:
 		case timeline == summary.failing:
+			h.report(0)
+		case record.Dialog != nil && timeline == r.inbox.latest:
+			past.leaveOut("dialogs in timelines with inbox entries")
+		case record.Dialog != nil:
+			err = dialogs.Add(&exchange.QueuedDialog{Timeline: timeline, Line: line, Dialog: *record.Dialog})
 			h.report(0)
 		case record.OfParticipants():
 			r.current.lifetime = cmp.Or(record.Lifetime(), r.current.lifetime)
@@ -171,6 +179,8 @@ type historyRun struct {
 	next    part
 	inbox   inbox
 	current historyTimeline
+	// begun decides what has expired, alike for a message and its edits.
+	begun time.Time
 }
 
 // historyTimeline is what the lines of a timeline have said so far.
@@ -241,7 +251,7 @@ func (r *historyRun) add(ctx context.Context, record *exchange.Record, line int)
 	if r.inbox.timeline != "" {
 		return r.inbox.add(ctx, record, line)
 	}
-	m, previous, err := messageOf(record)
+	m, previous, err := messageOf(record, r.begun)
 	if err != nil {
 		r.summary.fail(timeline, &exchange.LineError{Line: line, Err: err})
 		return nil
@@ -355,6 +365,11 @@ func (p *part) lookBack(ctx context.Context, past *past) error {
 	senders := make([]string, len(p.messages))
 	for i := range p.messages {
 		senders[i] = p.messages[i].Sender
+		if !p.messages[i].ExpiresAt.IsZero() {
+			if err := past.needTerms(ctx, p.timeline); err != nil {
+				return err
+			}
+		}
 		if p.messages[i].Attributes[tidemark.TagsAttribute] != "" {
 			if err := past.needTags(ctx, p.timeline); err != nil {
 				return err
@@ -371,14 +386,15 @@ func (h *History) report(imported int) {
 }
 
 // messageOf returns the message of a record, and the digest before it if the record has that.
-func messageOf(r *exchange.Record) (m client.Message, previous tidemark.Digest, err error) {
+func messageOf(r *exchange.Record, now time.Time) (m client.Message, previous tidemark.Digest, err error) {
 	words, err := r.Message()
 	if err != nil {
 		return m, previous, err
 	}
+	withoutExpiredText(&words, now)
 	m = client.Message{
 		Draft: clientDraft(&words.Draft), SeqID: words.SeqID, ServerTime: words.ServerTime.Go(), Digest: words.Digest,
-		Revision: words.Revision, Revises: words.Revises,
+		Revision: words.Revision, Revises: words.Revises, ExpiresAt: expiryOf(words.ExpiresAt), Thread: words.Thread,
 	}
 	previous, err = r.Previous()
 	return m, previous, err

@@ -50,6 +50,8 @@ type Summary struct {
 	// Participants have joined. Narrowed are those of them who could see a part of the history, and now see none of it,
 	// because the messages got new SeqIDs.
 	Participants, Narrowed int
+	// Dialogs counts those that were imported, for the first time or again.
+	Dialogs int
 	// Omitted counts what was not imported, or not in its original form. An import of history
 	// counts only lines of inboxes.
 	exchange.Omitted
@@ -60,8 +62,9 @@ type Summary struct {
 	Failed  []error
 	Elapsed time.Duration
 
-	// failing is the timeline of the last error in Failed.
+	// failing is the timeline of the last error in Failed, and failed has those of all.
 	failing tidemark.TimelineID
+	failed  map[tidemark.TimelineID]bool
 }
 
 // fail records why a timeline cannot be imported. A later error replaces the earlier one: lines are
@@ -70,6 +73,10 @@ func (s *Summary) fail(timeline tidemark.TimelineID, err error) {
 	if timeline == s.failing {
 		s.Failed = s.Failed[:len(s.Failed)-1]
 	}
+	if s.failed == nil {
+		s.failed = map[tidemark.TimelineID]bool{}
+	}
+	s.failed[timeline] = true
 	s.failing, s.Failed = timeline, append(s.Failed, fmt.Errorf("timeline %q: %w", timeline, err))
 }
 
@@ -81,6 +88,7 @@ func (s *Summary) Add(other Summary) {
 	s.Rejected += other.Rejected
 	s.Participants += other.Participants
 	s.Narrowed += other.Narrowed
+	s.Dialogs += other.Dialogs
 	s.InboxEntries += other.InboxEntries
 	s.RevisionEntries += other.RevisionEntries
 	s.Redacted += other.Redacted
@@ -102,8 +110,8 @@ func rate(messages int, elapsed time.Duration) float64 {
 type sent struct {
 	line    int
 	pending *client.Pending
-	// reaction says that it is one of an export.
-	reaction bool
+	// reaction says that it is one of an export, and timed that the message has an expiry.
+	reaction, timed bool
 }
 
 // Run imports all lines. Within each timeline it keeps their order. After an error it stops
@@ -131,6 +139,7 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 		timelines: map[tidemark.TimelineID]*repeats{}, stretch: stretch{locator: newLocator(past, "")},
 		lifetimes: map[tidemark.TimelineID]time.Duration{},
 	}
+	defer f.dialogs.Close()
 	go func() {
 		defer close(flight)
 		fed <- f.run(ctx, feeding, lines)
@@ -156,6 +165,9 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 			err = fmt.Errorf("%w; later lines were in flight, and %d of them are imported", err, later)
 		}
 	}
+	if err == nil {
+		err = importDialogs(ctx, past, &f.dialogs, &summary)
+	}
 	summary.Add(f.summary)
 	f.participants.addTo(&summary)
 	summary.Omitted, summary.Elapsed = lines.Omitted(), time.Since(begin)
@@ -166,6 +178,10 @@ func (i *Import) collect(s sent, summary *Summary) error {
 	result, err := s.pending.Wait(context.Background()) // ends with the context of the append
 	if s.reaction && reactionRefused(err) {
 		summary.leaveOut(refusedReactions, 1)
+		return nil
+	}
+	if s.timed && errors.Is(err, tidemark.ErrRedacted) {
+		summary.leaveOut(expiredMessages, 1)
 		return nil
 	}
 	if err != nil {
@@ -221,6 +237,7 @@ func (s Summary) String() string {
 		{s.Reactions, "reactions added"},
 		{s.Participants, "participants added"},
 		{s.Narrowed, "of them see only what follows the import, because the SeqIds are new"},
+		{s.Dialogs, "dialogs"},
 	} {
 		if omitted.count > 0 {
 			text += fmt.Sprintf("; %d %s", omitted.count, omitted.what)

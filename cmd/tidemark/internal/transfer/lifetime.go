@@ -43,16 +43,22 @@ func (p *past) needLifetime(ctx context.Context, id tidemark.TimelineID) error {
 	return nil
 }
 
-// leavesOutExpired reports whether a message has outlived the lifetime of the files or that of the timeline. A new
-// server time would bring it back.
+// leavesOutExpired reports whether a message has outlived its expiry, the lifetime of the files or that of the
+// timeline. A new server time would bring it back.
 func (l *locator) leavesOutExpired(
 	ctx context.Context, d *tidemark.Draft, written time.Time, ofFiles, ofTimeline time.Duration,
 ) (bool, error) {
 	outlived := func(lifetime time.Duration) bool { return lifetime > 0 && time.Since(written) >= lifetime }
-	if l.overrule || written.IsZero() || !outlived(ofFiles) && !outlived(ofTimeline) {
+	if d.Timer.At != 0 {
+		if err := l.needTerms(ctx, l.id); err != nil {
+			return false, err
+		}
+	}
+	retained := l.overrule || written.IsZero() || !outlived(ofFiles) && !outlived(ofTimeline)
+	if retained && !exchange.HasExpired(d) {
 		return false, nil
 	}
-	l.leaveOut("messages that have expired")
+	l.leaveOut(expiredMessages)
 	if ofFiles == 0 || l.of(l.id).last == 0 {
 		return true, nil
 	}

@@ -105,6 +105,14 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 			return nil, err
 		}
 	}
+	change.CollapsedThreads = m.setting("collapsed threads", change.CollapsedThreads, m.conversation.CollapsedThreads)
+	change.Direct = m.setting("direct", change.Direct, m.conversation.Direct)
+	change.PrivateDeletions = m.setting("private deletions", change.PrivateDeletions, m.conversation.PrivateDeletions)
+	if cmp.Or(change.CollapsedThreads, change.Direct, change.PrivateDeletions) != nil {
+		if err := m.needTerms(ctx, m.id); err != nil {
+			return nil, err
+		}
+	}
 	if len(change.Add) == 0 && !hasSettings(&change) {
 		return nil, nil
 	}
@@ -139,8 +147,8 @@ func (m *membership) send(ctx context.Context, change tidemark.ParticipantChange
 }
 
 func hasSettings(change *tidemark.ParticipantChange) bool {
-	return change.FanOut != nil || change.PrivateReadMarks != nil || change.AlwaysFanOut != nil ||
-		change.ReadersReact != nil || change.ModeratorsMentionAll != nil
+	return cmp.Or(change.FanOut, change.PrivateReadMarks, change.AlwaysFanOut, change.ReadersReact,
+		change.ModeratorsMentionAll, change.CollapsedThreads, change.Direct, change.PrivateDeletions) != nil
 }
 
 // refuseDeleted returns errDeleted if the joins would create a deleted timeline again.
@@ -208,7 +216,7 @@ func (m *membership) sift(ctx context.Context, joins []tidemark.Join) (send, joi
 // objection says why a user must not join the others, or returns "".
 func (m *membership) objection(ctx context.Context, user tidemark.Principal, others int) (string, error) {
 	switch {
-	case m.private && others >= 2:
+	case (m.private || m.conversation.Direct && !m.ours) && others >= 2:
 		return "who would be the third in a personal chat", nil
 	case m.erased(string(user)):
 		return "who were erased", nil

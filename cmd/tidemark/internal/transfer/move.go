@@ -68,6 +68,9 @@ func (m *Move) Run(ctx context.Context, c *client.Client, stage *staging.Stage) 
 	if err == nil {
 		err = run.markRead(ctx)
 	}
+	if err == nil {
+		err = importDialogs(ctx, run.past, &stage.Dialogs, &run.summary)
+	}
 	run.summary.Kept = run.past.kept
 	run.summary.Elapsed = time.Since(begin)
 	return run.summary, errors.Join(err, run.marks.Close())

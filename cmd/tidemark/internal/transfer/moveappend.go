@@ -55,7 +55,11 @@ func (t *movedTimeline) appendEntries(
 				return nil, err
 			}
 			if draft, sends := draftOf(e, to, t.past.leaveOut); sends {
-				drafts = append(drafts, clientDraft(&draft))
+				timed, err := t.past.appendable(ctx, &draft)
+				if err != nil {
+					return nil, err
+				}
+				drafts = append(drafts, timed)
 				sent = append(sent, e)
 			}
 		}
@@ -92,6 +96,8 @@ func (t *movedTimeline) takeResult(ctx context.Context, e *staging.Entry, result
 		return t.compare(ctx, e, &held)
 	case e.Tagging.IsReaction() && reactionRefused(result.Err):
 		t.past.leaveOut(refusedReactions)
+	case e.Timer.At != 0 && errors.Is(result.Err, tidemark.ErrRedacted):
+		t.past.leaveOut(expiredMessages)
 	case refused(result.Err):
 		t.rejectForeign(e, result.Err)
 	default:

@@ -221,6 +221,7 @@ func (t *movedTimeline) number(ctx context.Context, entries []*staging.Entry) (c
 		}
 		planned[e.ID] = t.last + tidemark.SeqID(len(call.messages)+1)
 		m := client.Message{Draft: clientDraft(&draft), SeqID: planned[e.ID], ServerTime: e.Time.Go()}
+		m.ExpiresAt = expiryOf(draft.Timer.At)
 		if t.last > 0 && m.ServerTime.Before(t.lastTime) {
 			if m.ClientTime.IsZero() {
 				m.ClientTime = m.ServerTime

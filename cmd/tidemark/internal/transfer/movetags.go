@@ -50,8 +50,8 @@ func draftOf(e *staging.Entry, to tidemark.SeqID, leaveOut func(string)) (d tide
 	return d, sends
 }
 
-// wanted returns an entry as the timeline should hold it, and whether held has these tags. A reply stays in its thread
-// if the root is gone, or if the files do not name one.
+// wanted returns an entry as the timeline should hold it, and whether held has these tags. A reply stays in its thread,
+// whatever the files say.
 func (t *movedTimeline) wanted(
 	ctx context.Context, e *staging.Entry, held *client.Message,
 ) (d tidemark.Draft, sameTags bool, err error) {
@@ -63,7 +63,11 @@ func (t *movedTimeline) wanted(
 	if root >= held.SeqID {
 		root = 0
 	}
-	d, _ = draftOf(e, cmp.Or(root, has.Thread), t.past.leaveOut)
+	thread := cmp.Or(held.Thread, has.Thread, root)
+	if root != 0 && root != thread {
+		t.past.leaveOut("moves of replies to other threads")
+	}
+	d, _ = draftOf(e, thread, t.past.leaveOut)
 	wants, _ := d.Tags()
 	if err == nil {
 		err = t.noteReply(wants.Thread, held.SeqID)

@@ -41,7 +41,7 @@ func newSite(t *testing.T) *site {
 	intercept := func(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
 		next grpc.UnaryInvoker, options ...grpc.CallOption) error {
 		switch request.(type) {
-		case *pb.CountTagsRequest:
+		case *pb.CountTagsRequest, *pb.ListThreadsRequest:
 			if s.old.Load() {
 				return status.Error(codes.Unimplemented, "unknown method")
 			}

@@ -46,8 +46,9 @@ type movedTimeline struct {
 
 	// extended says that this import has added messages with their times.
 	extended bool
-	// lifetime is that of the stage.
-	lifetime time.Duration
+	// lifetime and timer are those of the stage. hasDialogs says that it has the read marks.
+	lifetime, timer time.Duration
+	hasDialogs      bool
 
 	spots *locator
 	// reacted has the entries of the batch that have reactions, and that the timeline had before.
@@ -79,12 +80,11 @@ func (t *movedTimeline) run(ctx context.Context, batches <-chan []*staging.Entry
 	if err == nil {
 		return nil
 	}
-	err = fmt.Errorf("timeline %q: %w", t.id, err)
 	own := []error{errTaken, errDeleted, errOtherSource, errInUse, errOutdated, errOtherNames}
 	if !refused(err) && !slices.ContainsFunc(own, func(target error) bool { return errors.Is(err, target) }) {
-		return err
+		return fmt.Errorf("timeline %q: %w", t.id, err)
 	}
-	t.count(func() { t.summary.Failed = append(t.summary.Failed, err) })
+	t.count(func() { t.summary.fail(t.id, err) })
 	for range batches {
 		t.Progress(0)
 	}
@@ -140,6 +140,9 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 		}
 	}
 	if err := t.noteMarks(ctx); err != nil {
+		return err
+	}
+	if err := t.past.setTimer(ctx, t.id, t.timer); err != nil {
 		return err
 	}
 	return t.past.setLifetime(ctx, t.id, t.lifetime, t.spots.least)
@@ -256,6 +259,11 @@ func (t *movedTimeline) takeSettings(e *staging.Entry) {
 		t.fanOutGiven = true
 	}
 	t.lifetime = cmp.Or(e.Lifetime, t.lifetime)
+	t.timer = cmp.Or(e.LaterTimer, t.timer)
+	t.hasDialogs = t.hasDialogs || e.HasDialogs
+	t.change.CollapsedThreads = cmp.Or(e.CollapsedThreads, t.change.CollapsedThreads)
+	t.change.Direct = cmp.Or(e.Direct, t.change.Direct)
+	t.change.PrivateDeletions = cmp.Or(e.PrivateDeletions, t.change.PrivateDeletions)
 	t.change.ReadersReact = cmp.Or(e.ReadersReact, t.change.ReadersReact)
 	t.change.ModeratorsMentionAll = cmp.Or(e.ModeratorsMentionAll, t.change.ModeratorsMentionAll)
 	if e.AlwaysFanOut != nil {
@@ -330,8 +338,10 @@ func (t *movedTimeline) addMembers(ctx context.Context, batch []*staging.Entry) 
 	return nil
 }
 
-// marksRead reports whether there is a history, and none that was appended like new messages.
-func (t *movedTimeline) marksRead() bool { return t.last > 0 && (t.KeepTimes || t.ours == 0) }
+// marksRead reports whether there is a history without dialogs, and none that was appended like new messages.
+func (t *movedTimeline) marksRead() bool {
+	return !t.hasDialogs && t.last > 0 && (t.KeepTimes || t.ours == 0)
+}
 
 // noteMarks notes that each participant has read the imported history. If the stage has members, so has each one who
 // joined after the last message: the history may have come with an earlier import.

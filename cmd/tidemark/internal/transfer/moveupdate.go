@@ -91,7 +91,7 @@ func (t *movedTimeline) revise(ctx context.Context, held *client.Message, to *ti
 	if held.Revision != nil {
 		revises.Number += held.Revision.Number
 	}
-	entry := client.Message{SeqID: t.last + 1, ServerTime: t.lastTime, Revises: revises}
+	entry := client.Message{SeqID: t.last + 1, ServerTime: t.lastTime, Revises: revises, ExpiresAt: held.ExpiresAt}
 	entry.ID = tidemark.MessageID(fmt.Sprintf("%s%d", revisionPrefix, entry.SeqID))
 	what := "messages that were redacted, because the source has deleted them"
 	if to != nil {

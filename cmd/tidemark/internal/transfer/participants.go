@@ -23,16 +23,7 @@ func (e *Export) participants(
 	if err != nil {
 		return 0, err
 	}
-	line := &exchange.Conversation{FanOut: new(!settings.WithoutFanOut), PrivateReadMarks: &settings.PrivateReadMarks}
-	if settings.ReadersReact {
-		line.ReadersReact = new(true)
-	}
-	if settings.ModeratorsMentionAll {
-		line.ModeratorsMentionAll = new(true)
-	}
-	if settings.AlwaysFanOut {
-		line.AlwaysFanOut = new(true)
-	}
+	line := exchange.ConversationOf(settings)
 	if err := lines.add(&exchange.Record{Timeline: string(head.ID), Conversation: line}); err != nil {
 		return 0, err
 	}
@@ -97,6 +88,17 @@ func (r *roster) addTo(s *Summary) {
 
 // add takes a record of participants. For an invalid one it returns a *exchange.LineError.
 func (r *roster) add(ctx context.Context, record *exchange.Record, line int) error {
+	if err := r.addChange(ctx, record, line); err != nil || record.Timer() == 0 {
+		return err
+	}
+	id := tidemark.TimelineID(record.Timeline)
+	if err := r.send(ctx); err != nil || r.deleted[id] {
+		return err
+	}
+	return r.setTimer(ctx, id, record.Timer())
+}
+
+func (r *roster) addChange(ctx context.Context, record *exchange.Record, line int) error {
 	change, err := record.Change()
 	if err != nil {
 		return &exchange.LineError{Line: line, Err: err}

@@ -90,7 +90,9 @@ type past struct {
 	archived *bool
 	// tags is nil until the cluster was asked whether it indexes them.
 	tags *bool
-	kept Kept
+	// terms is nil until the cluster was asked whether it has timers.
+	terms *bool
+	kept  Kept
 }
 
 func newPast(c *client.Client, overrule bool, progress func()) *past {

@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
 )
 
@@ -107,7 +108,7 @@ func (s *survey) take(e *staging.Entry) {
 			s.members[e.Join.User] = true
 		}
 	case s.head.Last > 0:
-		hasContent := e.Kind == staging.Message || s.messages[e.ID].hasContent
+		hasContent := e.Kind == staging.Message && !exchange.HasExpired(&e.Draft) || s.messages[e.ID].hasContent
 		s.messages[e.ID] = outline{e.Time, e.Sender, hasContent, e.AllReactions}
 		for _, r := range e.Reactions {
 			s.reactions[e.ReactionID(r)] = true
@@ -167,7 +168,7 @@ func (s *survey) compareMessages(ctx context.Context) error {
 			redacted[held.ClientTime.UnixNano()] = held.ID
 		}
 		switch sent := staged.time.Go(); {
-		case held.Revises != nil && (held.Revises.Compacted || isImportedRevision(&held)):
+		case held.Revises != nil && (held.Revises.Compacted || held.Revises.Expired || isImportedRevision(&held)):
 		case has && (sourceTime(&held).Equal(sent) || held.ClientTime.Equal(sent)):
 			r.shared = true
 			listed[held.SeqID] = staged.allReactions

@@ -1,0 +1,163 @@
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/exchange"
+)
+
+// dialogs collects the lines of a timeline's dialogs, as they are now, and returns the number of their users.
+func (e *Export) dialogs(ctx context.Context, c *client.Client, lines *spool, head client.Timeline) (n int, err error) {
+	if !e.Dialogs || !head.ID.HasDialogs() {
+		return 0, nil
+	}
+	users, err := usersOf(ctx, c, head.ID)
+	if err != nil {
+		return 0, err
+	}
+	roots := slices.Sorted(maps.Keys(e.roots))
+	for _, user := range users {
+		dialog, err := FindDialog(ctx, c, user, head.ID)
+		if err == nil && dialog != nil {
+			threads := markedThreads(ctx, c, user, head.ID, roots)
+			if dialog.Threads != nil {
+				threads = c.Threads(ctx, user, client.ThreadsIn(head.ID), client.AllThreads())
+			}
+			err = exportDialog(lines, &head, dialogLine(user, dialog, head.Last), threads)
+			n++
+		}
+		if err != nil {
+			return n, fmt.Errorf("the dialog of %s: %w", user, err)
+		}
+		if e.Written != nil {
+			e.Written()
+		}
+	}
+	return n, nil
+}
+
+// usersOf returns the users who may have a dialog in a timeline, in byte order.
+func usersOf(ctx context.Context, c *client.Client, id tidemark.TimelineID) ([]tidemark.Principal, error) {
+	// Without this verb, lists leave out what is private, and do not fail.
+	if verbs, err := c.Access().Can(ctx, "", id); err != nil {
+		return nil, err
+	} else if !verbs.Has(tidemark.VerbAckAny) {
+		return nil, fmt.Errorf("%w: its dialogs need the verb %v", tidemark.ErrPermissionDenied, tidemark.VerbAckAny)
+	}
+	users := map[tidemark.Principal]bool{}
+	for p, err := range c.Participants(ctx, id, client.Session()) {
+		if err != nil {
+			return nil, err
+		}
+		users[p.User] = true
+	}
+	for cursor, err := range c.TimelineCursors(ctx, id, client.Session()) {
+		if err != nil {
+			return nil, err
+		}
+		if user := tidemark.Principal(tidemark.UserOf(string(cursor.Reader))); user.ValidateUser("user") == nil {
+			users[user] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(users)), nil
+}
+
+// FindDialog returns a user's dialog in a timeline, also a hidden one, or nil if the caller sees none.
+func FindDialog(
+	ctx context.Context, c *client.Client, user tidemark.Principal, id tidemark.TimelineID,
+) (*client.Dialog, error) {
+	for dialog, err := range c.Dialogs(ctx, user, client.DialogPrefix(string(id)), client.HiddenDialogs()) {
+		if err != nil {
+			return nil, err
+		}
+		if dialog.Timeline == id {
+			return &dialog, nil
+		}
+	}
+	return nil, nil
+}
+
+// dialogLine keeps the marks within the exported messages, which end at last. The user may have gone on since.
+func dialogLine(user tidemark.Principal, d *client.Dialog, last tidemark.SeqID) exchange.Dialog {
+	line := exchange.Dialog{
+		User: string(user), Outsider: d.Role == 0, Read: exchange.Uint64(min(d.Read, last)),
+		Floor: exchange.Uint64(min(d.Floor, last+1)), Pinned: d.Pinned, MarkedUnread: d.MarkedUnread,
+		Attributes: d.Attributes.Map(),
+	}
+	// An imported reply would not bring the dialog back as the live one has.
+	if d.Hidden {
+		line.HiddenBefore = exchange.Uint64(min(d.HiddenBefore, last+1))
+	}
+	if d.Muted {
+		line.Level = cmp.Or(d.Notify, tidemark.NotifyMentions).String()
+	}
+	if d.Threads != nil && exchange.Uint64(d.Threads.Read) < line.Read {
+		line.MainRead = line.Read
+		line.Read = exchange.Uint64(d.Threads.Read)
+	}
+	if d.MutedUntil != 0 {
+		line.MutedUntil = new(d.MutedUntil.Go())
+	}
+	return line
+}
+
+// markedThreads yields those of some threads that a user has marked. The cluster can list only collapsed ones.
+func markedThreads(
+	ctx context.Context, c *client.Client, user tidemark.Principal, id tidemark.TimelineID, roots []tidemark.SeqID,
+) iter.Seq2[client.Thread, error] {
+	return func(yield func(client.Thread, error) bool) {
+		for some := range slices.Chunk(roots, tidemark.MaxCountedTags) {
+			query := client.TagQuery{Reader: tidemark.ReaderID(user)}
+			for _, root := range some {
+				query.Tags = append(query.Tags, tidemark.ThreadTag(root))
+			}
+			counted, err := c.CountTags(ctx, id, query, client.Session())
+			if err != nil {
+				yield(client.Thread{}, err)
+				return
+			}
+			for i, count := range counted.Counts {
+				thread := tidemark.Thread{Root: some[i], Read: count.Read}
+				if count.Count > 0 && thread.Read > thread.Root && !yield(client.Thread{Thread: thread}, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// exportDialog collects a line with the user's threads, and further ones if those are many.
+func exportDialog(
+	lines *spool, head *client.Timeline, line exchange.Dialog, threads iter.Seq2[client.Thread, error],
+) error {
+	record := &exchange.Record{Timeline: string(head.ID), Dialog: &line}
+	for t, err := range threads {
+		if err != nil {
+			return err
+		}
+		if t.Root > head.Last {
+			continue
+		}
+		if t.Read <= t.Root {
+			t.Read = 0 // It covers no reply.
+		}
+		if len(line.Threads) == exchange.MaxDialogThreads {
+			if err := lines.add(record); err != nil {
+				return err
+			}
+			line = exchange.Dialog{User: line.User, Outsider: line.Outsider}
+		}
+		line.Threads = append(line.Threads, exchange.DialogThread{
+			Root: exchange.Uint64(t.Root), Read: exchange.Uint64(min(t.Read, head.Last)),
+			Following: t.Following, Left: t.Left,
+		})
+	}
+	return lines.add(record)
+}

@@ -1,0 +1,179 @@
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/exchange"
+)
+
+// dialogsAttribute of a timeline says that an import has brought its dialogs. Their users may have changed them since,
+// so later imports only raise marks.
+const dialogsAttribute = "tidemark.import.dialogs"
+
+// importDialogs must be the last step of an import. A mute is a message in settings/USER, and would take the SeqID of
+// one that the files have there.
+func importDialogs(ctx context.Context, p *past, queue *exchange.DialogQueue, summary *Summary) error {
+	var t *timelineDialogs
+	err := queue.Each(ctx, func(d *exchange.QueuedDialog) (err error) {
+		if t == nil || t.id != d.Timeline {
+			if err := t.end(ctx); err != nil {
+				return err
+			}
+			if t, err = beginDialogs(ctx, p, d.Timeline, summary); err != nil {
+				return err
+			}
+		}
+		defer p.progress()
+		if err = t.add(ctx, d); err != nil {
+			err = fmt.Errorf("the dialog of %s on line %d: %w", d.Dialog.User, d.Line, err)
+		}
+		if refused(err) {
+			// The other users still get theirs.
+			t.incomplete = true
+			summary.fail(t.id, err)
+			return nil
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return t.end(ctx)
+}
+
+// timelineDialogs imports the dialogs of one timeline.
+type timelineDialogs struct {
+	*locator
+	summary *Summary
+	// skipped says that the timeline was not imported, repeated that its dialogs were, and incomplete that one has
+	// failed.
+	skipped, repeated, incomplete bool
+	// counted is the last user in Summary.Dialogs.
+	counted tidemark.Principal
+}
+
+func beginDialogs(ctx context.Context, p *past, id tidemark.TimelineID, summary *Summary) (*timelineDialogs, error) {
+	head, err := p.c.Timeline(ctx, id, client.Linearizable())
+	if err != nil && !isAbsent(err) {
+		return nil, fmt.Errorf("look for the dialogs of %s: %w", id, err)
+	}
+	return &timelineDialogs{
+		locator: newLocator(p, id), summary: summary, skipped: err != nil || summary.failed[id],
+		repeated: head.Attributes[dialogsAttribute] != "" && !p.overrule,
+	}, p.needTerms(ctx, id)
+}
+
+// end does nothing for nil.
+func (t *timelineDialogs) end(ctx context.Context) error {
+	if t == nil || t.counted == "" || t.repeated || t.incomplete {
+		return nil
+	}
+	_, err := t.c.UpdateTimeline(ctx, t.id, map[string]string{dialogsAttribute: "true"})
+	if refused(err) {
+		t.warnf("the attributes of %s are full, so a repeated import would set its dialogs again", t.id)
+		return nil
+	}
+	return err
+}
+
+func (t *timelineDialogs) add(ctx context.Context, d *exchange.QueuedDialog) error {
+	if t.skipped {
+		t.leaveOut("dialogs in timelines that are not imported")
+		return nil
+	}
+	line, err := t.renumber(ctx, d)
+	if err != nil {
+		return err
+	}
+	u, err := line.Update(t.id)
+	if err != nil {
+		return err
+	}
+	user := tidemark.Principal(line.User)
+	has, err := FindDialog(ctx, t.c, user, t.id)
+	if err == nil && has == nil && line.Outsider && !t.repeated {
+		has, err = t.create(ctx, user, &u)
+	}
+	if err != nil {
+		return err
+	}
+	if has == nil {
+		t.leaveOut("dialogs of users who have none in the cluster, or whose dialogs the import may not see")
+		return nil
+	}
+	if t.reduce(&u, has) {
+		if _, err := t.c.UpdateDialogs(ctx, user, u); err != nil {
+			return err
+		}
+	}
+	if user != t.counted {
+		t.counted = user
+		t.summary.Dialogs++
+	}
+	return nil
+}
+
+// create gives a user who is no participant its cursor, unless it was erased.
+func (t *timelineDialogs) create(
+	ctx context.Context, user tidemark.Principal, u *tidemark.DialogUpdate,
+) (*client.Dialog, error) {
+	if err := t.lookAtUsers(ctx, []string{string(user)}); err != nil || t.erased(string(user)) {
+		return nil, err
+	}
+	if _, err := t.c.Ack(ctx, tidemark.ReaderID(user), client.AckItem{Timeline: t.id, Read: u.Read}); err != nil {
+		return nil, err
+	}
+	return FindDialog(ctx, t.c, user, t.id)
+}
+
+// reduce takes out of an update what the cluster has decided, and reports whether anything is left.
+func (t *timelineDialogs) reduce(u *tidemark.DialogUpdate, has *client.Dialog) bool {
+	if t.repeated {
+		*u = tidemark.DialogUpdate{
+			Timeline: t.id, Read: u.Read, MainRead: u.MainRead, Floor: u.Floor, HideBefore: u.HideBefore,
+			ReadTags: u.ReadTags,
+		}
+	}
+	if u.Notify == has.Notify && u.MutedUntil == has.MutedUntil {
+		u.Notify = 0
+		u.MutedUntil = 0
+	}
+	if has.Threads == nil {
+		u.FollowThreads = nil
+		u.LeaveThreads = nil
+	}
+	return u.Read|u.MainRead|u.Floor|u.HideBefore != 0 || u.Notify != 0 || u.Pinned != nil || u.MarkedUnread != nil ||
+		len(u.SetAttributes)+len(u.ReadTags)+len(u.LeaveThreads) > 0
+}
+
+// renumber returns the dialog with the SeqIDs that its messages have here.
+func (t *timelineDialogs) renumber(ctx context.Context, d *exchange.QueuedDialog) (_ exchange.Dialog, failed error) {
+	if d.Anchors == nil {
+		return d.Dialog, nil
+	}
+	first := func(anchors []exchange.Anchor) exchange.Uint64 {
+		for _, anchor := range anchors {
+			at, err := t.find(ctx, anchor.ID)
+			if failed = cmp.Or(failed, err); at.seq != 0 || failed != nil {
+				return exchange.Uint64(at.seq)
+			}
+		}
+		if len(anchors) > 0 {
+			t.leaveOut("marks of dialogs whose messages are not imported")
+		}
+		return 0
+	}
+	upTo := func(seq exchange.Uint64) exchange.Uint64 { return first(d.Anchors[seq]) }
+	exactly := func(seq exchange.Uint64) exchange.Uint64 {
+		if anchors := d.Anchors[seq]; len(anchors) > 0 && anchors[0].SeqID == seq {
+			return first(anchors[:1])
+		}
+		return 0
+	}
+	line := d.Dialog.Renumbered(upTo, exactly)
+	return line, failed
+}

@@ -1,0 +1,132 @@
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/exchange"
+)
+
+// timerAttribute is to a timer what lifetimeAttribute is to a lifetime.
+const timerAttribute = "tidemark.import.timer"
+
+const expiredMessages = "messages that have expired"
+
+func exportTimer(lines *spool, head *client.Timeline) error {
+	seconds := exchange.Uint64(head.Timer() / time.Second)
+	if seconds == 0 || !head.ID.HasDialogs() {
+		return nil
+	}
+	return lines.add(&exchange.Record{Timeline: string(head.ID), Conversation: &exchange.Conversation{Timer: &seconds}})
+}
+
+// knowsTerms reports whether the cluster has the feature level of timers and collapsed threads.
+func (p *past) knowsTerms(ctx context.Context) (bool, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.terms == nil {
+		switch _, err := p.c.ListThreads(ctx, "tidemark.import", ""); {
+		case errors.Is(err, tidemark.ErrUpgradeIncomplete), status.Code(err) == codes.Unimplemented:
+			p.terms = new(false)
+		case err == nil, errors.Is(err, tidemark.ErrPermissionDenied):
+			p.terms = new(true) // This node checks the level of each write.
+		default:
+			return false, err
+		}
+	}
+	return *p.terms, nil
+}
+
+// needTerms returns an error unless knowsTerms. An earlier release would store a timer, and never obey it.
+func (p *past) needTerms(ctx context.Context, id tidemark.TimelineID) error {
+	if knows, err := p.knowsTerms(ctx); knows || err != nil {
+		return err
+	}
+	return fmt.Errorf("%w: the timers, settings or dialogs of %s need feature level 20; "+
+		"upgrade all nodes, and repeat the import", tidemark.ErrUpgradeIncomplete, id)
+}
+
+// appendable returns a draft that keeps its expiry, or lasts whatever timer its timeline has.
+func (p *past) appendable(ctx context.Context, d *tidemark.Draft) (draft client.Draft, err error) {
+	draft = clientDraft(d)
+	draft.Timer = d.Timer
+	if d.Timer.At == 0 && d.Timeline.HasDialogs() {
+		draft.Timer.Given, err = p.knowsTerms(ctx)
+	}
+	return draft, err
+}
+
+// expiryOf returns the value for client.Message.ExpiresAt.
+func expiryOf(at tidemark.Time) time.Time {
+	if at == 0 {
+		return time.Time{}
+	}
+	return at.Go()
+}
+
+// withoutExpiredText redacts an entry of a history whose expiry has passed, so its text enters no log or backup again.
+// The cluster then adds the entry of the expiry.
+func withoutExpiredText(m *tidemark.Message, now time.Time) {
+	switch {
+	case m.ExpiresAt == 0 || m.ExpiresAt.Go().After(now), m.Revision != nil && m.Revision.Redacted:
+		return
+	case m.Revises != nil:
+		if m.Revises.Redacted || m.Revises.Gone || m.Revises.Compacted {
+			return
+		}
+		m.Revises.Superseded = true
+	case m.Revision != nil:
+		m.Revision.Number++
+		m.Revision.Redacted = true
+	default:
+		m.Revision = &tidemark.Revision{
+			Number: 1, Time: m.ServerTime, Redacted: true, Original: m.Hash(tidemark.HashPayload(m.Payload)),
+		}
+	}
+	tags, _ := m.Tags()
+	m.Thread = cmp.Or(m.Thread, tags.Thread)
+	m.Type = ""
+	m.Payload = nil
+	m.Attributes = nil
+}
+
+// setTimer must follow the participants of a timeline, who show whether it was deleted. A timer of 0 changes nothing.
+func (p *past) setTimer(ctx context.Context, id tidemark.TimelineID, timer time.Duration) error {
+	if timer == 0 {
+		return nil
+	}
+	if err := p.needTerms(ctx, id); err != nil {
+		return err
+	}
+	if err := p.lookAt(ctx, id); err != nil {
+		return err
+	}
+	head, err := p.c.Timeline(ctx, id, client.Linearizable())
+	if err != nil && !isAbsent(err) {
+		return fmt.Errorf("look for the timer of %s: %w", id, err)
+	}
+	seconds := strconv.FormatInt(int64(timer/time.Second), 10)
+	switch has := head.Attributes[tidemark.TimerAttribute]; {
+	case has == seconds:
+		return nil
+	case !p.overrule && (has != head.Attributes[timerAttribute] || err != nil && p.of(id).deleted):
+		p.leaveOut("timers of conversations")
+		p.warnf("%s does not get the timer of %s seconds, because the cluster has changed or deleted it; "+
+			"--overrule sets it", id, seconds)
+		return nil
+	}
+	attributes := map[string]string{tidemark.TimerAttribute: seconds, timerAttribute: seconds}
+	if _, err := p.c.UpdateTimeline(ctx, id, attributes); err != nil {
+		return fmt.Errorf("set the timer of %s: %w", id, err)
+	}
+	return nil
+}
