@@ -15,13 +15,19 @@ import (
 	"tidemark/internal/exchange"
 )
 
+// appendFlags are the flags of append.
+type appendFlags struct {
+	id, sender, kind, clientTime string
+	attributes                   attributeFlags
+	inboxes                      []string
+	fanOut, silent               bool
+	advance, ownLine             bool
+	expected                     int64
+	timer                        time.Duration
+}
+
 func appendCommand(a *app) *cobra.Command {
-	var draft client.Draft
-	var id, clientTime string
-	var attributes attributeFlags
-	var inboxes []string
-	var fanOut, advance, silent bool
-	var expected int64
+	var f appendFlags
 	cmd := &cobra.Command{
 		Use:        "append TIMELINE [PAYLOAD]",
 		SuggestFor: []string{"send", "write", "put", "publish"},
@@ -37,49 +43,71 @@ With --message-id it is safe to repeat the command: the message is appended only
   tidemark append conv/42 "hello" --sender alice --fan-out --advance-sender-cursor`,
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			draft.Timeline, draft.ID = tidemark.TimelineID(args[0]), tidemark.MessageID(id)
-			if err := a.fillDraft(&draft, &attributes, clientTime, args[1:]); err != nil {
+			draft := client.Draft{
+				Timeline: tidemark.TimelineID(args[0]), ID: tidemark.MessageID(f.id), Sender: f.sender, Type: f.kind,
+				Timer: tidemark.Timer{Given: cmd.Flags().Changed("timer")},
+			}
+			options, err := f.options(cmd.Flags().Changed)
+			if err != nil {
 				return err
 			}
-			if advance && draft.Sender == "" {
-				return exit.Usagef("--advance-sender-cursor needs --sender")
+			if draft.Timer.Seconds, err = wholeSeconds("--timer", f.timer); err != nil {
+				return err
 			}
-			var options []client.AppendOption
-			if cmd.Flags().Changed("expected-last-seq-id") {
-				if expected < 0 {
-					return exit.Usagef("--expected-last-seq-id must be at least 0; it is %d", expected)
-				}
-				options = append(options, client.ExpectLastSeqID(tidemark.SeqID(expected)))
+			if err := a.fillDraft(&draft, &f.attributes, f.clientTime, args[1:]); err != nil {
+				return err
 			}
-			if fanOut {
-				options = append(options, client.FanOut())
-			}
-			for _, inbox := range inboxes {
-				options = append(options, client.FanOutTo(tidemark.TimelineID(inbox)))
-			}
-			if advance {
-				options = append(options, client.AdvanceSenderCursor())
-			}
-			if silent {
+			if f.silent {
 				draft = draft.Silently()
 			}
 			return a.append(cmd.Context(), draft, options)
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&id, "message-id", "", "`id` of the message; a new UUID by default")
-	flags.StringVar(&draft.Sender, "sender", "", "who sends the message")
-	flags.StringVar(&draft.Type, "type", "text", "type of the payload, such as text or image/png")
-	flags.BoolVar(&fanOut, "fan-out", false, "also deliver to the inboxes in the timeline's recipient set")
-	flags.BoolVar(&silent, "silent", false, "a reaction or notice: it is unread to nobody, and no preview")
-	flags.StringArrayVar(&inboxes, "to", nil, "also deliver to this `inbox`; may be repeated")
-	flags.BoolVar(&advance, "advance-sender-cursor", false,
+	flags.StringVar(&f.id, "message-id", "", "`id` of the message; a new UUID by default")
+	flags.StringVar(&f.sender, "sender", "", "who sends the message")
+	flags.StringVar(&f.kind, "type", "text", "type of the payload, such as text or image/png")
+	flags.BoolVar(&f.fanOut, "fan-out", false, "also deliver to the inboxes in the timeline's recipient set")
+	flags.BoolVar(&f.silent, "silent", false, "a reaction or notice: it is unread to nobody, and no preview")
+	flags.StringArrayVar(&f.inboxes, "to", nil, "also deliver to this `inbox`; may be repeated")
+	flags.BoolVar(&f.advance, "advance-sender-cursor", false,
 		"mark the timeline as read by the sender up to this message")
-	attributes.register(cmd, "`tag` of the message, such as @USER, thread/SEQ or react/SEQ/KEY")
-	flags.StringVar(&clientTime, "client-time", "", "when the sender sent the message by its own clock, in `RFC3339`")
-	flags.Int64Var(&expected, "expected-last-seq-id", 0,
+	flags.BoolVar(&f.ownLine, "advance-own-line", false,
+		"like --advance-sender-cursor, but only in this message's collapsed thread, or only in the main line")
+	flags.DurationVar(&f.timer, "timer", 0,
+		"make the message disappear after this time, or with 0 last; the timeline's timer by default")
+	f.attributes.register(cmd, "`tag` of the message, such as @USER, thread/SEQ or react/SEQ/KEY")
+	flags.StringVar(&f.clientTime, "client-time", "", "when the sender sent the message by its own clock, in `RFC3339`")
+	flags.Int64Var(&f.expected, "expected-last-seq-id", 0,
 		"append only if the timeline's last SeqId is this; 0 for a timeline that does not exist")
 	return cmd
+}
+
+func (f *appendFlags) options(given func(string) bool) (options []client.AppendOption, _ error) {
+	switch {
+	case f.advance && f.sender == "":
+		return nil, exit.Usagef("--advance-sender-cursor needs --sender")
+	case f.ownLine && f.sender == "":
+		return nil, exit.Usagef("--advance-own-line needs --sender")
+	case f.expected < 0:
+		return nil, exit.Usagef("--expected-last-seq-id must be at least 0; it is %d", f.expected)
+	}
+	if given("expected-last-seq-id") {
+		options = append(options, client.ExpectLastSeqID(tidemark.SeqID(f.expected)))
+	}
+	if f.fanOut {
+		options = append(options, client.FanOut())
+	}
+	for _, inbox := range f.inboxes {
+		options = append(options, client.FanOutTo(tidemark.TimelineID(inbox)))
+	}
+	if f.advance {
+		options = append(options, client.AdvanceSenderCursor())
+	}
+	if f.ownLine {
+		options = append(options, client.AdvanceOwnLine())
+	}
+	return options, nil
 }
 
 // fillDraft sets the attributes, the client time and the payload, which is in args or on standard input.

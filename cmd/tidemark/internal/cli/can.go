@@ -46,6 +46,9 @@ If the answer depends on who is a participant, a second line says how.`,
 func printDecision(a *app, d *client.Decision, wanted tidemark.Verbs, who string, id tidemark.TimelineID) error {
 	verbs := d.Allowed()
 	answer, refusal := "yes", error(nil)
+	if verbs.Has(tidemark.VerbRevise | tidemark.VerbAppendAs) {
+		wanted &^= tidemark.VerbModerate // These two allow a takedown too.
+	}
 	if !verbs.Has(wanted) {
 		answer, refusal = "no", fmt.Errorf("the grants do not allow %v", wanted&^verbs)
 	}

@@ -46,7 +46,11 @@ var commandRanges = []commandRange{
 	{"cursors NAME", "read-at-least", unsigned, "", ""},
 	{"dialog NAME --user nobody", "mute-for", ends{"0s", "1ns", "100y", "100y1s"}, "no dialog", "no dialog"},
 	{"dialog NAME --user nobody --read-tag a", "up-to", seqIDs, "no dialog", "no dialog"},
+	{"dialog NAME --user nobody", "read-main", seqIDs, "no dialog", "no dialog"},
 	{"dialogs bob", "limit", counts, "", ""},
+	{"threads bob", "limit", counts, "", ""},
+	{"threads bob" + local, "max-staleness", durations, "", ""},
+	{"blocks bob" + local, "max-staleness", durations, "", ""},
 	{"dialogs bob" + local, "max-staleness", durations, "", ""},
 	{"explain NAME", "seq", seqIDs, "", "does not exist"},
 	{"get NAME 1" + local, "max-staleness", durations, "", ""},
@@ -90,6 +94,8 @@ var commandRanges = []commandRange{
 	{"trim NAME", "keep", unsigned, "", ""},
 	{"unread bob" + local, "max-staleness", durations, "", ""},
 	{"update NAME", "lifetime", ends{"-1s", "0s", "100y", "100y1s"}, "", ""},
+	{"update NAME", "timer", ends{"-1s", "0s", "100y", "100y1s"}, "", ""},
+	{"append NAME x", "timer", ends{"-1s", "0s", "100y", "100y1s"}, "", ""},
 	{"verify NAME" + local, "max-staleness", durations, "", ""},
 }
 

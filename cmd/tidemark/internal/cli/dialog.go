@@ -12,6 +12,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/cmd/tidemark/internal/transfer"
 )
 
 // longestMute keeps the end of a mute within the range of tidemark.Time.
@@ -27,6 +28,9 @@ type dialogFlags struct {
 	set, remove          []string
 	readTags             []string
 	upTo                 uint64
+	notify               string
+	readMain             uint64
+	follow, leave        []string
 }
 
 // oppositeFlags are two flags such as --pin and --unpin.
@@ -64,6 +68,7 @@ devices of the user see the change. A muted dialog keeps its unread count, but i
 		Example: `  tidemark dialog conv/42 --user alice --pin --mute-for 8h
   tidemark dialog conv/42 --user alice --unmute --set folder=work
   tidemark dialog conv/42 --user alice --read-tag thread/17
+  tidemark dialog conv/42 --user alice --notify named-mentions --follow-thread 17
   tidemark dialog conv/42 --user alice`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -93,6 +98,14 @@ devices of the user see the change. A muted dialog keeps its unread count, but i
 	flags.Uint64Var(&f.upTo, "up-to", 0, "`SeqId` to which --read-tag raises the marks; the last one by default")
 	flags.StringArrayVar(&f.set, "set", nil, "attribute of the dialog to set, `KEY=VALUE`; may be repeated")
 	flags.StringArrayVar(&f.remove, "remove", nil, "`key` of an attribute to remove; may be repeated")
+	flags.StringVar(&f.notify, "notify", "",
+		"`level` of notifications: everything, mentions, named-mentions or nothing; all but the first mute it")
+	flags.Uint64Var(&f.readMain, "read-main", 0, "mark it as read up to this `SeqId`, but not its collapsed threads")
+	flags.StringArrayVar(&f.follow, "follow-thread", nil, "follow the thread of this `SeqId`; may be repeated")
+	flags.StringArrayVar(&f.leave, "leave-thread", nil, "leave the thread of this `SeqId`; may be repeated")
+	cmd.MarkFlagsMutuallyExclusive("notify", "mute")
+	cmd.MarkFlagsMutuallyExclusive("notify", "unmute")
+	cmd.MarkFlagsMutuallyExclusive("read-main", "mark-read")
 	cmd.MarkFlagsMutuallyExclusive("mute-for", "mute-until", "unmute")
 	cmd.MarkFlagsMutuallyExclusive("mark-unread", "mark-read")
 	if err := cmd.MarkFlagRequired("user"); err != nil {
@@ -126,7 +139,11 @@ func (f *dialogFlags) change(id tidemark.TimelineID, given func(string) bool) (*
 	if update.MutedUntil, err = f.endOfMute(given); err != nil {
 		return nil, err
 	}
-	if update.MutedUntil != 0 && update.Muted == nil {
+	if given("notify") {
+		if update.Notify, err = tidemark.ParseNotificationLevel("--notify", f.notify); err != nil {
+			return nil, err
+		}
+	} else if update.MutedUntil != 0 && update.Muted == nil {
 		update.Muted = new(true)
 	}
 	if given("mark-unread") || f.markRead {
@@ -138,7 +155,27 @@ func (f *dialogFlags) change(id tidemark.TimelineID, given func(string) bool) (*
 	for _, tag := range f.readTags {
 		update.ReadTags = append(update.ReadTags, tidemark.TagMark{Tag: tag, Read: tidemark.SeqID(f.upTo)})
 	}
+	if update.MainRead = tidemark.SeqID(f.readMain); given("read-main") && f.readMain == 0 {
+		return nil, errors.New("--read-main must be at least 1")
+	}
+	if update.FollowThreads, err = parseRoots("--follow-thread", f.follow); err != nil {
+		return nil, err
+	}
+	if update.LeaveThreads, err = parseRoots("--leave-thread", f.leave); err != nil {
+		return nil, err
+	}
 	return &dialogChange{user: user, update: update, hidden: f.hide.value(given), markRead: f.markRead}, nil
+}
+
+func parseRoots(flag string, texts []string) (roots []tidemark.SeqID, _ error) {
+	for _, text := range texts {
+		root, err := parseSeqID(text)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", flag, err)
+		}
+		roots = append(roots, root)
+	}
+	return roots, nil
 }
 
 // endOfMute returns 0 if no flag gives one. It refuses a time of the past, which would end a mute.
@@ -179,6 +216,7 @@ func (d *dialogChange) apply(ctx context.Context, c *client.Client) (client.Dial
 		u.ReadTags[i].Read = cmp.Or(u.ReadTags[i].Read, dialog.Last)
 	}
 	updates := u.Muted != nil || u.Pinned != nil || u.MarkedUnread != nil || u.HideBefore != 0 ||
+		u.Notify != 0 || u.MainRead != 0 || len(u.FollowThreads)+len(u.LeaveThreads) > 0 ||
 		len(u.SetAttributes)+len(u.RemoveAttributes)+len(u.ReadTags) > 0
 	if !updates && d.hidden == nil {
 		return dialog, nil
@@ -202,10 +240,12 @@ func (d *dialogChange) apply(ctx context.Context, c *client.Client) (client.Dial
 
 func (d *dialogChange) find(ctx context.Context, c *client.Client) (client.Dialog, error) {
 	id := d.update.Timeline
-	for dialog, err := range c.Dialogs(ctx, d.user, client.DialogPrefix(string(id)), client.HiddenDialogs()) {
-		if err != nil || dialog.Timeline == id {
-			return dialog, err
-		}
+	dialog, err := transfer.FindDialog(ctx, c, d.user, id)
+	if err != nil {
+		return client.Dialog{}, err
+	}
+	if dialog != nil {
+		return *dialog, nil
 	}
 	return client.Dialog{}, fmt.Errorf(
 		`%s has no dialog in %q that you may see; "tidemark participants" adds a user to a conversation`, d.user, id)

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 	"time"
 
@@ -29,6 +30,16 @@ type dialogDocument struct {
 	ActiveAt          time.Time           `json:"active_at,omitzero"`
 	Preview           *previewDocument    `json:"preview,omitempty"`
 	mentionsDocument
+	Level   string                 `json:"notification_level,omitempty"`
+	Direct  bool                   `json:"direct,omitempty"`
+	Threads *dialogThreadsDocument `json:"threads,omitempty"`
+}
+
+type dialogThreadsDocument struct {
+	Unread         uint64         `json:"unread,string"`
+	UnreadMentions uint64         `json:"unread_mentions,string"`
+	Read           tidemark.SeqID `json:"read_seq_id,string"`
+	Count          uint64         `json:"count,string"`
 }
 
 type previewDocument struct {
@@ -65,6 +76,10 @@ func dialogDocumentOf(d *client.Dialog) (dialogDocument, error) {
 		MarkedUnread: d.MarkedUnread, Hidden: d.Hidden, HiddenBeforeSeqID: uint64(d.HiddenBefore),
 		Attributes: d.Attributes.Map(), Version: d.Version, ActiveAt: d.ActiveTime.Go(),
 		mentionsDocument: mentionsDocument{d.Mentions.Unread, d.Mentions.Next},
+		Level:            d.Notify.String(), Direct: d.Direct,
+	}
+	if t := d.Threads; t != nil {
+		document.Threads = &dialogThreadsDocument{t.Unread, t.UnreadMentions, t.Read, t.Count}
 	}
 	if d.MutedUntil != 0 {
 		document.MutedUntil = d.MutedUntil.Go()
@@ -109,6 +124,12 @@ func dialogState(d *client.Dialog) string {
 		words = append(words, "muted until "+cellText(d.MutedUntil.Go()))
 	} else if d.Muted {
 		words = append(words, "muted")
+	}
+	if d.Notify > tidemark.NotifyMentions {
+		words = append(words, "notifies of "+d.Notify.String())
+	}
+	if t := d.Threads; t != nil && t.Count > 0 {
+		words = append(words, fmt.Sprintf("%d unread in %s", t.Unread, counted(t.Count, "thread")))
 	}
 	if d.MarkedUnread {
 		words = append(words, "marked unread")

@@ -25,8 +25,8 @@ const grantHelp = `SUBJECT is a principal, or role:NAME. Every principal has the
 principal that begins with "-", and the flags before that.
 
 VERBS are separated by commas. On timelines: read, inspect, tail, append, append-as, ack, ack-any, revise,
-trim, delete, recipients, policy, import, changes. On the cluster, without a SCOPE: backup, audit, member, admin.
-On users: sign-out, erase-user.
+moderate, trim, delete, recipients, policy, import, changes. On the cluster, without a SCOPE: backup, audit,
+member, admin. On users: sign-out, erase-user.
 
 SCOPE is a prefix of timeline ids. It matches whole parts only: inbox/al matches inbox/al and inbox/al/x,
 but not inbox/alice. The part {sub} stands for the caller. With the verbs on users, SCOPE is a prefix of
@@ -310,7 +310,7 @@ func whoAmICommand(a *app) *cobra.Command {
 					return err
 				}
 				verbs := strings.Join(me.GetVerbs(), ",")
-				if len(me.GetVerbs()) == len(tidemark.AllVerbs.Names()) {
+				if held, _ := tidemark.ParseVerbs("verbs", me.GetVerbs()); held.Has(tidemark.AllVerbs) {
 					verbs = "all"
 				}
 				return printMessage(a, me, func(t *table) {

@@ -10,6 +10,10 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/health/grpc_health_v1"
 
 	"tidemark/cmd/tidemark/internal/server"
 )
@@ -22,12 +26,22 @@ func healthCommand(a *app) *cobra.Command {
 		Long: `Ask /readyz of the node on this machine. The exit status is 0 if the node is ready, and 1 if not.
 This is the health check of the container image, which has no other program. It finds the node by
 the same environment and file as "tidemark serve". It sends no credentials, and so does not verify the
-node's certificate.`,
+node's certificate.
+
+With --endpoints on the command line, ask each of those nodes by the health check of gRPC instead, unless
+--http-listen is set too. Endpoints in the environment or the file do not count.`,
 		Example: "  tidemark health --config /etc/tidemark/tidemark.yaml",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			ctx, cancel := context.WithTimeout(cmd.Context(), a.global.timeout)
 			defer cancel()
+			// A container has the endpoints of its whole cluster in its environment.
+			if a.onCommandLine("endpoints") {
+				if !cmd.Flags().Changed("http-listen") {
+					return probeEndpoints(ctx, a, live)
+				}
+				a.warnf("--endpoints has no effect, because %s names the node", a.sourceOf("http-listen"))
+			}
 			path := "/readyz"
 			if live {
 				path = "/livez"
@@ -45,6 +59,34 @@ node's certificate.`,
 	cmd.Flags().StringVar(&address, "http-listen", address, "`HOST:PORT` at which the node serves health checks")
 	cmd.Flags().BoolVar(&live, "live", false, "ask /livez: whether the process answers at all")
 	return cmd
+}
+
+// probeEndpoints fails for the first endpoint that is not well.
+func probeEndpoints(ctx context.Context, a *app, live bool) error {
+	for _, endpoint := range a.global.endpoints {
+		ready, err := probeGRPC(ctx, endpoint, credentials.NewTLS(&tls.Config{InsecureSkipVerify: true}))
+		if err != nil {
+			ready, err = probeGRPC(ctx, endpoint, insecure.NewCredentials())
+		}
+		if err != nil {
+			return fmt.Errorf("%s does not answer: %w", endpoint, err)
+		}
+		if !ready && !live {
+			return fmt.Errorf("%s is not ready; its /readyz says why", endpoint)
+		}
+	}
+	_, err := fmt.Fprintln(a.Out, "ok")
+	return err
+}
+
+func probeGRPC(ctx context.Context, endpoint string, transport credentials.TransportCredentials) (ready bool, _ error) {
+	conn, err := grpc.NewClient("passthrough:///"+endpoint, grpc.WithTransportCredentials(transport))
+	if err != nil {
+		return false, err
+	}
+	defer conn.Close()
+	reply, err := grpc_health_v1.NewHealthClient(conn).Check(ctx, &grpc_health_v1.HealthCheckRequest{})
+	return reply.GetStatus() == grpc_health_v1.HealthCheckResponse_SERVING, err
 }
 
 // maxProbeBytes is more than a node ever says about its readiness.

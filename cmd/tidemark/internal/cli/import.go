@@ -28,6 +28,7 @@ type importDocument struct {
 	// Narrowed participants see only what follows the import.
 	Participants int `json:"participants,omitempty"`
 	Narrowed     int `json:"narrowed_participants,omitempty"`
+	Dialogs      int `json:"dialogs,omitempty"`
 	// What was left out, or imported in its current form.
 	InboxEntries    int `json:"inbox_entries,omitempty"`
 	RevisionEntries int `json:"revision_entries,omitempty"`
@@ -48,7 +49,7 @@ type importDocument struct {
 func importDocumentOf(s transfer.Summary) importDocument {
 	d := importDocument{
 		Messages: s.Messages, Duplicates: s.Duplicates, Rejected: s.Rejected,
-		Participants: s.Participants, Narrowed: s.Narrowed, Reactions: s.Reactions,
+		Participants: s.Participants, Narrowed: s.Narrowed, Reactions: s.Reactions, Dialogs: s.Dialogs,
 		InboxEntries: s.InboxEntries, RevisionEntries: s.RevisionEntries,
 		Redacted: s.Redacted, Edited: s.Edited, Inboxes: s.Inboxes, LeftOut: s.LeftOut, Warnings: s.Warnings,
 		ElapsedSeconds: s.Elapsed.Seconds(), Rate: s.Rate(),
@@ -290,6 +291,7 @@ func nameInboxes(a *app, inboxes []tidemark.TimelineID) {
 type exportDocument struct {
 	Messages     int `json:"messages"`
 	Participants int `json:"participants,omitempty"`
+	Dialogs      int `json:"dialogs,omitempty"`
 	// Trimmed and Deleted are timelines that lost messages during the export.
 	Trimmed        []beginningDocument   `json:"trimmed,omitempty"`
 	Deleted        []tidemark.TimelineID `json:"deleted,omitempty"`
@@ -306,6 +308,7 @@ type beginningDocument struct {
 func exportDocumentOf(s transfer.Exported) exportDocument {
 	d := exportDocument{Messages: s.Messages, Deleted: s.Deleted, ElapsedSeconds: s.Elapsed.Seconds(), Rate: s.Rate()}
 	d.Participants = s.Participants
+	d.Dialogs = s.Dialogs
 	d.Damaged = s.Damaged
 	for _, trimmed := range s.Trimmed {
 		d.Trimmed = append(d.Trimmed, beginningDocument{trimmed.Timeline, exchange.Uint64(trimmed.First)})
@@ -326,8 +329,10 @@ trimmed since then, the command reports where the timeline begins now. It verifi
 The file appears under its name only when it is complete. The summary goes to standard error.
 A timeline that needs a damaged object of the archive is named and left out, and the command then fails.
 
-An export has participants and lifetimes, but no cursors, recipient sets, other attributes of timelines or policies.
-Of dialogs it has only the mutes, which are messages below settings/.`,
+An export has participants, timers and lifetimes, but no cursors, recipient sets, other attributes of
+timelines, policies or blocks. With --dialogs it also has what each user has read, cleared, hidden, muted,
+pinned and followed. That needs the verb ack-any. Without it, an import brings back what users have
+deleted for themselves.`,
 		Example: `  tidemark export messages.jsonl.gz
   tidemark export --prefix conv/ > conversations.jsonl`,
 		Args: cobra.MaximumNArgs(1),
@@ -340,6 +345,7 @@ Of dialogs it has only the mutes, which are messages below settings/.`,
 		},
 	}
 	cmd.Flags().StringVar(&run.Prefix, "prefix", "", prefixUsage)
+	cmd.Flags().BoolVar(&run.Dialogs, "dialogs", false, "add the marks and settings of each user in each conversation")
 	return cmd
 }
 
@@ -408,10 +414,10 @@ func runExport(ctx context.Context, a *app, run *transfer.Export, name string) e
 	if run.Prefix == "" && name != exchange.Stdin && isTimeline(ctx, c, name) {
 		a.warnf("the file %q has all timelines; to export only the timeline of that name, give --prefix %[1]s", name)
 	}
-	return errors.Join(err, printExported(a, summary))
+	return errors.Join(err, printExported(a, summary, run.Dialogs))
 }
 
-func printExported(a *app, summary transfer.Exported) error {
+func printExported(a *app, summary transfer.Exported, withDialogs bool) error {
 	// The messages may have gone to standard output, even with a file name such as /dev/stdout.
 	toErr := *a
 	toErr.Out = a.Err
@@ -421,8 +427,14 @@ func printExported(a *app, summary transfer.Exported) error {
 		if summary.Participants > 0 {
 			t.row("exported " + counted(summary.Participants, "participant"))
 		}
-		t.row("left out: cursors, recipient sets, attributes of timelines but for lifetimes, policies, " +
-			"dialogs but for their mutes")
+		leftOut := "left out: cursors, recipient sets, attributes of timelines but for timers and lifetimes, " +
+			"policies, blocks"
+		if withDialogs {
+			t.row("exported " + counted(summary.Dialogs, "dialog"))
+		} else {
+			leftOut += ", dialogs but for their mutes"
+		}
+		t.row(leftOut)
 		for _, trimmed := range summary.Trimmed {
 			t.row(fmt.Sprintf("%s was trimmed during the export: it begins with message %d",
 				trimmed.Timeline, trimmed.First))

@@ -157,6 +157,9 @@ func printDryRun(a *app, totals *staging.Totals) error {
 	if e := totals.Sample; e != nil {
 		d.Sample = new(exchange.FromMessage(&tidemark.Message{Draft: e.Draft, ServerTime: tidemark.NoTime}))
 		d.Sample.Digest = ""
+		if e.Timer.At != 0 {
+			d.Sample.ExpiresAt = new(e.Timer.At.Go())
+		}
 	}
 	err := a.printOne(d, func(t *table) {
 		line := "would import " + counted(d.Messages, "message")

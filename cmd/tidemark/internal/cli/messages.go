@@ -24,7 +24,7 @@ func bodyText(m *client.Message) string {
 	switch r := m.Revises; {
 	case m.Source != nil && m.Source.Gone:
 		return "(gone)"
-	case m.Withheld != nil:
+	case m.Withheld != nil, m.Revision != nil && m.Revision.Expired:
 		return "(expired)"
 	case m.Revision != nil && m.Revision.Redacted:
 		return "(redacted)"
@@ -38,6 +38,8 @@ func bodyText(m *client.Message) string {
 		return fmt.Sprintf("(edited %d, which is gone)", r.SeqID)
 	case r.Superseded:
 		return fmt.Sprintf("(edited %d, which has a newer revision)", r.SeqID)
+	case r.Expired:
+		return fmt.Sprintf("(%d has expired)", r.SeqID)
 	case r.Redacted:
 		return fmt.Sprintf("(redacts %d)", r.SeqID)
 	default:

@@ -22,6 +22,10 @@ type participantFlags struct {
 	alwaysFanOut, markRead     bool
 	readersReact               bool
 	moderatorsMentionAll       bool
+	messenger, direct          bool
+	collapsedThreads           bool
+	privateDeletions           bool
+	addedBy                    string
 	expected                   uint64
 }
 
@@ -37,7 +41,7 @@ a setting, change them instead, in one step of at most 1,000 users. It is safe t
 A participant has what the grants with --participants allow, from its join to its removal. A writer
 reads and writes, a reader only reads, and a moderator also redacts the messages of others. Adding a
 participant again changes only what --role and --history all say.`,
-		Example: `  tidemark participants conv/42 --add alice --add bob --always-fan-out
+		Example: `  tidemark participants conv/42 --add alice --add bob --messenger
   tidemark participants conv/42 --add carol --role moderator --history all --mark-read
   tidemark participants conv/42 --remove bob --message "bob has left"
   tidemark participants conv/42
@@ -62,6 +66,14 @@ participant again changes only what --role and --history all say.`,
 	flags.BoolVar(&f.readersReact, "readers-react", false, "let readers give reactions; =false ends this")
 	flags.BoolVar(&f.moderatorsMentionAll, "moderators-mention-all", false,
 		"let only moderators mention @all; =false lets all writers")
+	flags.BoolVar(&f.collapsedThreads, "collapsed-threads", false,
+		"count replies only for the followers of their thread; =false ends this")
+	flags.BoolVar(&f.direct, "direct", false, "allow two participants, who can block each other; =false ends this")
+	flags.BoolVar(&f.privateDeletions, "private-deletions", false,
+		"hide from the others that a user has cleared or hidden the conversation; =false ends this")
+	flags.BoolVar(&f.messenger, "messenger", false,
+		"turn on --collapsed-threads, --private-deletions, --readers-react and --always-fan-out, unless they are given")
+	flags.StringVar(&f.addedBy, "added-by", "", "the `user` who adds the others; fails if one of them has blocked it")
 	flags.Uint64Var(&f.expected, "expected-version", 0, "change them only if this is their version; 0 for none yet")
 	flags.StringVar(&f.message, "message", "", "append a silent notice with this `text` in the same step")
 	flags.StringVar(&f.sender, "sender", "", "who sends the notice")
@@ -72,8 +84,13 @@ participant again changes only what --role and --history all say.`,
 func (a *app) participants(cmd *cobra.Command, f *participantFlags, args []string) error {
 	given := cmd.Flags().Changed
 	changes := len(f.add)+len(f.remove) > 0 || given("fan-out") || given("private-read-marks") ||
-		given("always-fan-out") || given("readers-react") || given("moderators-mention-all")
+		given("always-fan-out") || given("readers-react") || given("moderators-mention-all") ||
+		given("collapsed-threads") || given("direct") || given("private-deletions") || f.messenger
 	switch {
+	case given("added-by") && (len(f.add) == 0 || f.addedBy == ""):
+		return exit.Usagef("--added-by must not be empty, and goes with --add")
+	case given("messenger") && !f.messenger:
+		return exit.Usagef("--messenger only turns settings on; turn each off by its own flag")
 	case len(f.add) == 0 && (given("role") || given("history") || given("mark-read")):
 		return exit.Usagef("--role, --history and --mark-read go with --add")
 	case !given("message") && (given("sender") || given("message-id")):
@@ -125,21 +142,22 @@ func (f *participantFlags) change(given func(string) bool) (change tidemark.Part
 	for _, user := range f.remove {
 		change.Remove = append(change.Remove, tidemark.Principal(user))
 	}
-	if given("fan-out") {
-		change.FanOut = &f.fanOut
+	setting := func(name string, value bool) *bool {
+		if given(name) {
+			return &value
+		}
+		return nil
 	}
-	if given("private-read-marks") {
-		change.PrivateReadMarks = &f.privateReadMarks
-	}
-	if given("always-fan-out") {
-		change.AlwaysFanOut = &f.alwaysFanOut
-	}
-	if given("readers-react") {
-		change.ReadersReact = &f.readersReact
-	}
-	if given("moderators-mention-all") {
-		change.ModeratorsMentionAll = &f.moderatorsMentionAll
-	}
+	change.FanOut = setting("fan-out", f.fanOut)
+	change.PrivateReadMarks = setting("private-read-marks", f.privateReadMarks)
+	change.AlwaysFanOut = setting("always-fan-out", f.alwaysFanOut)
+	change.ReadersReact = setting("readers-react", f.readersReact)
+	change.ModeratorsMentionAll = setting("moderators-mention-all", f.moderatorsMentionAll)
+	change.CollapsedThreads = setting("collapsed-threads", f.collapsedThreads)
+	change.Direct = setting("direct", f.direct)
+	change.PrivateDeletions = setting("private-deletions", f.privateDeletions)
+	change.Messenger = f.messenger
+	change.AddedBy = tidemark.Principal(f.addedBy)
 	if given("expected-version") {
 		change.ExpectedVersion = &f.expected
 	}
@@ -167,16 +185,23 @@ func setParticipants(
 			AlwaysFanOut         bool   `json:"always_fan_out"`
 			ReadersReact         bool   `json:"readers_react"`
 			ModeratorsMentionAll bool   `json:"moderators_mention_all"`
+			CollapsedThreads     bool   `json:"collapsed_threads"`
+			Direct               bool   `json:"direct"`
+			PrivateDeletions     bool   `json:"private_deletions"`
 		}{
 			string(id), set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks, set.AlwaysFanOut,
-			set.ReadersReact, set.ModeratorsMentionAll,
+			set.ReadersReact, set.ModeratorsMentionAll, set.CollapsedThreads, set.Direct, set.PrivateDeletions,
 		}
 		return a.printOne(document, func(t *table) {
-			row := t.rowsWith(2, set.ReadersReact || set.ModeratorsMentionAll)
+			optional := 5
+			if set.ReadersReact || set.ModeratorsMentionAll {
+				optional = 3
+			}
+			row := t.rowsWith(optional, set.CollapsedThreads || set.Direct || set.PrivateDeletions)
 			row("TIMELINE", "VERSION", "PARTICIPANTS", "FAN-OUT", "PRIVATE READ MARKS", "ALWAYS FAN-OUT",
-				"READERS REACT", "MODERATORS MENTION ALL")
+				"READERS REACT", "MODERATORS MENTION ALL", "COLLAPSED THREADS", "DIRECT", "PRIVATE DELETIONS")
 			row(id, set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks, set.AlwaysFanOut,
-				set.ReadersReact, set.ModeratorsMentionAll)
+				set.ReadersReact, set.ModeratorsMentionAll, set.CollapsedThreads, set.Direct, set.PrivateDeletions)
 		})
 	})
 }

@@ -78,7 +78,7 @@ the timeline, and of each inbox that the message was delivered to.`,
 	}
 	flags.register(cmd)
 	cmd.Flags().StringVar(&content.Type, "type", "text", "type of the payload, such as text or image/png")
-	attributes.register(cmd, "`tag` that the message has afterwards; it loses all others")
+	attributes.register(cmd, "`tag` that the message has afterwards; it loses all others but that of its thread")
 	return withSeqFlag(cmd)
 }
 
@@ -88,7 +88,10 @@ func redactCommand(a *app) *cobra.Command {
 		Use:   "redact TIMELINE SEQ-ID",
 		Short: "Redact a message permanently",
 		Long: `Remove the type, payload and attributes of a message for good. Its SeqId, sender, message id, times
-and digest stay. Readers learn of it as with "revise".`,
+and digest stay. Readers learn of it as with "revise".
+
+A caller with the verb moderate can take any message down. It does so under its own name, and the
+audit trail records the takedown.`,
 		Example: `  tidemark redact conv/42 7 --sender alice`,
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {

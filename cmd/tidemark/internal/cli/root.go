@@ -145,6 +145,7 @@ func (a *app) root() *cobra.Command {
 	add(groupUse, appendCommand(a), reviseCommand(a), redactCommand(a), readCommand(a), tailCommand(a),
 		changesCommand(a), syncCommand(a), getCommand(a), explainCommand(a), ackCommand(a), leaveCommand(a),
 		cursorsCommand(a), dialogsCommand(a), dialogCommand(a), unreadCommand(a), tagsCommand(a),
+		threadsCommand(a), blocksCommand(a),
 		participantsCommand(a), recipientsCommand(a), timelinesCommand(a), updateCommand(a),
 		trimCommand(a), deleteCommand(a), eraseUserCommand(a), policyCommand(a), verifyCommand(a),
 		importCommand(a), exportCommand(a), searchCommand(a))

@@ -111,7 +111,8 @@ const (
 var flagSynonyms = map[string][]string{
 	"from": {"sender"}, "author": {"sender"}, "user": {"sender", "reader"}, "id": {"message-id", "node-id"},
 	"n": {"limit"}, "count": {"limit"}, "f": {"follow"}, "y": {"yes"}, "force": {"yes"},
-	"since": {"from-time"}, "reverse": {"backward"}, "ttl": {"max-age", "lifetime"}, "expires": {"lifetime"},
+	"since": {"from-time"}, "reverse": {"backward"},
+	"ttl": {"max-age", "timer", "lifetime"}, "expires": {"timer", "lifetime"},
 	"host": {"endpoints"}, "server": {"endpoints"}, "addr": {"endpoints"}, "url": {"endpoints"},
 	"port": {"listen", "base-port", "endpoints"}, "dir": {"data-dir"}, "c": {"config"},
 }

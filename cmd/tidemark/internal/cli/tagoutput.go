@@ -29,6 +29,7 @@ type summaryDocument struct {
 	SeqID     tidemark.SeqID     `json:"seq_id,string"`
 	Reactions []reactionDocument `json:"reactions,omitempty"`
 	Replies   tagCountDocument   `json:"replies,omitzero"`
+	Following bool               `json:"following,omitempty"`
 }
 
 type reactionDocument struct {
@@ -61,7 +62,7 @@ func tagsDocumentOf(counts *client.TagCounts) tagsDocument {
 }
 
 func summaryDocumentOf(s *tidemark.MessageSummary) summaryDocument {
-	d := summaryDocument{SeqID: s.SeqID, Replies: tagCountDocument(s.Replies)}
+	d := summaryDocument{SeqID: s.SeqID, Replies: tagCountDocument(s.Replies), Following: s.Following}
 	for _, reaction := range s.Reactions {
 		d.Reactions = append(d.Reactions, reactionDocument(reaction))
 	}
@@ -76,8 +77,8 @@ func messageDocumentOf(m *client.Message) (d messageDocument, err error) {
 	return d, err
 }
 
-// contentText is bodyText with the tags in brackets and the summary in parentheses. These are no columns, because a
-// stream prints its heading before it knows whether any message has them.
+// contentText is bodyText with the tags in brackets, and the terms and the summary in parentheses. These are no
+// columns, because a stream prints its heading before it knows whether any message has them.
 func contentText(m *client.Message) string {
 	var parts []string
 	if body := bodyText(m); body != "" {
@@ -85,6 +86,12 @@ func contentText(m *client.Message) string {
 	}
 	if tags := m.Tags(); len(tags) > 0 {
 		parts = append(parts, "["+strings.Join(tags, ", ")+"]")
+	}
+	if m.Revises == nil && m.Thread != 0 && tidemark.TagsOf(m.Attributes).Thread == 0 {
+		parts = append(parts, fmt.Sprintf("(in thread %d)", m.Thread))
+	}
+	if m.Revises == nil && !m.ExpiresAt.IsZero() && (m.Revision == nil || !m.Revision.Redacted) {
+		parts = append(parts, "(expires "+cellText(m.ExpiresAt)+")")
 	}
 	if m.Summary != nil {
 		parts = append(parts, "("+summaryText(m.Summary)+")")
@@ -98,6 +105,9 @@ func summaryText(s *tidemark.MessageSummary) string {
 		parts = append(parts, fmt.Sprintf("replies: %d, %d unread", r.Count, r.Unread))
 	} else if r.Count > 0 {
 		parts = append(parts, fmt.Sprintf("replies: %d", r.Count))
+	}
+	if s.Following {
+		parts = append(parts, "following")
 	}
 	if len(s.Reactions) > 0 {
 		parts = append(parts, "reactions: "+reactionsText(s.Reactions))

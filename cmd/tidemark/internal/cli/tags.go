@@ -18,7 +18,7 @@ func tagsCommand(a *app) *cobra.Command {
 	var reader string
 	cmd := &cobra.Command{
 		Use:        "tags TIMELINE --tag TAG… | --summary SEQ-ID…",
-		SuggestFor: []string{"count", "reactions", "threads", "mentions"},
+		SuggestFor: []string{"count", "reactions", "mentions"},
 		Short:      "Count messages by tag, and the reactions and replies to messages",
 		Long: `Count the messages with each of up to 100 tags, and summarize the reactions and replies to up to 100
 messages. Unread counts and own reactions are those of --reader, or else of the caller.`,
@@ -115,6 +115,7 @@ func (f *attributeFlags) reacts() bool {
 type tagReadFlags struct {
 	tags                                        []string
 	withoutReactions, withoutReplies, summaries bool
+	withoutExpired                              bool
 }
 
 func (f *tagReadFlags) register(cmd *cobra.Command) {
@@ -122,6 +123,7 @@ func (f *tagReadFlags) register(cmd *cobra.Command) {
 	flags.StringArrayVar(&f.tags, "tag", nil, "read only the messages with this `tag`; if repeated, with any of them")
 	flags.BoolVar(&f.withoutReactions, "without-reactions", false, "leave out the messages that are reactions")
 	flags.BoolVar(&f.withoutReplies, "without-replies", false, "leave out the messages that are in a thread")
+	flags.BoolVar(&f.withoutExpired, "without-expired", false, "leave out the messages whose timers have run out")
 	flags.BoolVar(&f.summaries, "summaries", false, "show the reactions and the number of replies of each message")
 	cmd.MarkFlagsMutuallyExclusive("tag", "without-reactions")
 	cmd.MarkFlagsMutuallyExclusive("tag", "without-replies")
@@ -136,6 +138,9 @@ func (f *tagReadFlags) options() (options []client.ReadOption) {
 	}
 	if f.withoutReplies {
 		options = append(options, client.WithoutReplies())
+	}
+	if f.withoutExpired {
+		options = append(options, client.WithoutExpired())
 	}
 	if f.summaries {
 		options = append(options, client.WithSummaries())

@@ -35,7 +35,7 @@ func TestThreadsAndReactions(t *testing.T) {
 	s.quiet("dialog conv/1 --user bob --read-tag thread/17")
 	s.matches(count, `17 2 0 like 1 `)
 	s.quiet("revise conv/1 19 picture --tag media")
-	s.quiet(count+" --tag media -o jsonl", `{"tag":"thread/17","count":"1"`, `{"tag":"media","count":"1"`)
+	s.quiet(count+" --tag media -o jsonl", `{"tag":"thread/17","count":"2"`, `{"tag":"media","count":"1"`)
 }
 
 func TestMentionsAndSettingsOfConversations(t *testing.T) {

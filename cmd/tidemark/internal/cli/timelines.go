@@ -138,11 +138,17 @@ func printTimelines(a *app, timelines []client.Timeline) error {
 		documents[i] = timelineDocumentOf(timeline)
 	}
 	return printList(a, documents, documents, func(t *table) {
-		row := t.rowsWith(1, slices.ContainsFunc(timelines, func(t client.Timeline) bool { return t.Lifetime() > 0 }))
-		row("TIMELINE", "FIRST", "LAST", "COUNT", "BYTES", "LAST TIME", "DIGEST", "LIFETIME")
+		optional := 2
+		if slices.ContainsFunc(timelines, func(t client.Timeline) bool { return t.Lifetime() > 0 }) {
+			optional = 1
+		}
+		timed := slices.ContainsFunc(timelines, func(t client.Timeline) bool { return t.Timer() > 0 })
+		row := t.rowsWith(optional, timed)
+		row("TIMELINE", "FIRST", "LAST", "COUNT", "BYTES", "LAST TIME", "DIGEST", "LIFETIME", "TIMER")
 		for _, timeline := range timelines {
 			row(timeline.ID, timeline.First, timeline.Last, timeline.Count, byteText(timeline.Bytes),
-				timeline.LastTime, timeline.Digest, cmp.Or(ageText(timeline.Lifetime()), "-"))
+				timeline.LastTime, timeline.Digest, cmp.Or(ageText(timeline.Lifetime()), "-"),
+				cmp.Or(ageText(timeline.Timer()), "-"))
 		}
 	})
 }

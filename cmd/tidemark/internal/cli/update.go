@@ -15,24 +15,31 @@ import (
 
 func updateCommand(a *app) *cobra.Command {
 	var set, remove []string
-	var lifetime time.Duration
+	var timer, lifetime time.Duration
 	cmd := &cobra.Command{
-		Use:   "update TIMELINE --set KEY=VALUE… | --remove KEY… | --lifetime DURATION",
-		Short: "Change the attributes of a timeline, or the lifetime of its messages",
+		Use:   "update TIMELINE --set KEY=VALUE… | --remove KEY… | --timer DURATION | --lifetime DURATION",
+		Short: "Change the attributes of a timeline, its timer or its retention",
 		Long: `Set and remove attributes of a timeline. The others stay. A timeline that does not exist is created.
 
-With --lifetime, each message is deleted for good that long after it was appended. Messages that are
-older already are deleted at once. "tidemark timelines" shows the lifetime.`,
+With --timer, each later message disappears that long after it was appended. Earlier messages stay as
+they are, and a message keeps its expiry when the timer changes.
+
+--lifetime sets the retention: every message is deleted for good at that age. Messages that are older
+already are deleted at once. "tidemark timelines" shows both.`,
 		Example: `  tidemark update conv/42 --set topic=tides --remove owner
-  tidemark update conv/42 --lifetime 7d`,
+  tidemark update conv/42 --timer 1d
+  tidemark update conv/42 --lifetime 1y`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(set) == 0 && len(remove) == 0 && !cmd.Flags().Changed("lifetime") {
-				return exit.Usagef("--lifetime, --set or --remove must be given")
+			if len(set) == 0 && len(remove) == 0 && !cmd.Flags().Changed("timer") && !cmd.Flags().Changed("lifetime") {
+				return exit.Usagef("--timer, --lifetime, --set or --remove must be given")
 			}
 			attributes, err := parseAttributes("--set", set)
 			if err == nil && cmd.Flags().Changed("lifetime") {
-				remove, err = addLifetime(attributes, remove, lifetime)
+				remove, err = addSeconds(attributes, remove, "--lifetime", tidemark.LifetimeAttribute, lifetime)
+			}
+			if err == nil && cmd.Flags().Changed("timer") {
+				remove, err = addSeconds(attributes, remove, "--timer", tidemark.TimerAttribute, timer)
 			}
 			if err != nil {
 				return err
@@ -44,23 +51,31 @@ older already are deleted at once. "tidemark timelines" shows the lifetime.`,
 	}
 	cmd.Flags().StringArrayVar(&set, "set", nil, "attribute to set, `KEY=VALUE`; may be repeated")
 	cmd.Flags().StringArrayVar(&remove, "remove", nil, "`key` of an attribute to remove; may be repeated")
-	cmd.Flags().DurationVar(&lifetime, "lifetime", 0, "make the messages disappear after this time; 0 ends that")
+	cmd.Flags().DurationVar(&lifetime, "lifetime", 0, "retention: delete all messages at this age; 0 ends that")
+	cmd.Flags().DurationVar(&timer, "timer", 0, "make later messages disappear after this time; 0 ends that")
 	return cmd
 }
 
-// addLifetime adds the attribute to those to set, or for 0 to those to remove, which it returns.
-func addLifetime(set map[string]string, remove []string, lifetime time.Duration) ([]string, error) {
-	const key = tidemark.LifetimeAttribute
+// addSeconds adds the attribute of a flag to those to set, or for 0 to those to remove, which it returns.
+func addSeconds(set map[string]string, remove []string, flag, key string, value time.Duration) ([]string, error) {
+	seconds, err := wholeSeconds(flag, value)
 	switch _, isSet := set[key]; {
 	case isSet || slices.Contains(remove, key):
-		return nil, exit.Usagef("--lifetime excludes --set and --remove of %s", key)
-	case lifetime < 0 || lifetime > tidemark.MaxLifetime || lifetime%time.Second != 0:
-		return nil, exit.Usagef("--lifetime must be whole seconds from 0 to 100y; it is %v", lifetime)
-	case lifetime == 0:
+		return nil, exit.Usagef("%s excludes --set and --remove of %s", flag, key)
+	case err != nil:
+		return nil, err
+	case seconds == 0:
 		return append(remove, key), nil
 	}
-	set[key] = strconv.FormatInt(int64(lifetime/time.Second), 10)
+	set[key] = strconv.FormatUint(uint64(seconds), 10)
 	return remove, nil
+}
+
+func wholeSeconds(flag string, value time.Duration) (uint32, error) {
+	if value < 0 || value > tidemark.MaxLifetime || value%time.Second != 0 {
+		return 0, exit.Usagef("%s must be whole seconds from 0 to 100y; it is %v", flag, value)
+	}
+	return uint32(value / time.Second), nil
 }
 
 func deleteCommand(a *app) *cobra.Command {
