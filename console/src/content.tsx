@@ -6,7 +6,7 @@ import { call, localReads } from "./client.js";
 import { bytes, hex } from "./format.js";
 import { useLoad } from "./load.js";
 import { allows } from "./participation.js";
-import { Badge, MessageLink, Toggle } from "./ui.js";
+import { Badge, MessageLink, Time, Toggle } from "./ui.js";
 
 const mostShown = 2000;
 
@@ -42,7 +42,9 @@ export const pairs = (attributes: Record<string, string>) =>
   Object.entries(attributes).map(([key, value]) => `${key}=${value}`).join("\n");
 
 /** Says what an entry is besides a plain message, and so why it may have no content. */
-function History({ of: { timeline, source, revision, revises, silent, withheld } }: { of: Message }) {
+function History({ of }: { of: Message }) {
+  const { timeline, source, revision, revises, silent, withheld, expires_at, thread_seq_id } = of;
+  const removal = revision?.expired ? "expired" : "redacted";
   const fate = revises?.compacted ? "compacted" : revises?.superseded ? "superseded" : revises?.gone && "trimmed";
   return (
     <>
@@ -57,14 +59,18 @@ function History({ of: { timeline, source, revision, revises, silent, withheld }
       )}
       {revises && !revises.compacted && (
         <div>
-          {revises.redacted ? "Redacts " : "Edits "}
+          {revises.expired ? "Expiry of " : revises.redacted ? "Redacts " : "Edits "}
           <MessageLink timeline={source?.timeline ?? timeline} seq={revises.seq_id} />
         </div>
       )}
+      {!revises && Number(thread_seq_id) > 0 && (
+        <div>In the thread of <MessageLink timeline={source?.timeline ?? timeline} seq={thread_seq_id} /></div>
+      )}
+      {expires_at && !isEmptied(of) && <div>Expires <Time of={expires_at} /></div>}
       {silent && <Badge>silent</Badge>}
       {withheld && <Badge tone="warn">expired</Badge>}
       {fate && <Badge>{fate}</Badge>}
-      {revision && <Badge tone="warn">{revision.redacted ? "redacted" : `revision ${revision.revision}`}</Badge>}
+      {revision && <Badge tone="warn">{revision.redacted ? removal : `revision ${revision.revision}`}</Badge>}
     </>
   );
 }

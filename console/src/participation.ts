@@ -22,6 +22,8 @@ const dependsOnParticipation = (can: CanResponse, verb: string) =>
 
 /** Reports whether a decision allows a verb, by a plain grant or by participation. */
 export function allows(can: CanResponse, verb: string): boolean {
+  // These two allow a takedown too.
+  if (verb === "moderate" && can.verbs.includes("revise") && can.verbs.includes("append-as")) return true;
   if (!dependsOnParticipation(can, verb)) return can.verbs.includes(verb);
   return !!can.participant && roleAllows(can.participant.role, verb);
 }

@@ -56,6 +56,23 @@ test("a conversation shows what it delivers, a join marks its history as read, a
   await tab.shows(/dave is a writer, and sees from #1 \S+ \S+ UTC admin/);
 });
 
+test("timers, threads, levels and the settings of a messenger are shown", async (t) => {
+  const timeline = "direct/1";
+  const call = (method, request) => world.call(`TimelineService/${method}`, request);
+  await call("SetParticipants", { timeline, add: [{ user: "eve" }], messenger: true, direct: true });
+  await call("Append", { timeline, message_id: "root", sender: "eve" });
+  await call("UpdateTimeline", { timeline, set: { "tidemark.timer": "86400" } });
+  await call("Append", { timeline, message_id: "reply", sender: "ann", attributes: { "tidemark.tags": "thread/1" } });
+  const updates = [{ timeline, notification_level: "NOTIFICATION_LEVEL_NOTHING" }];
+  await call("UpdateDialogs", { user: "eve", updates });
+  const tab = await open(t);
+  await tab.go("timeline?id=direct/1", /Deletions private.* Threads collapsed.* Direct at most two/);
+  await tab.shows(/Timer new messages disappear after 1 d/);
+  await tab.shows(/In the thread of #1 Expires \S+ \S+ UTC/);
+  await tab.inspect("timers");
+  await tab.go("conversations?user=eve", /muted no notifications 1 unread thread/);
+});
+
 test("with an older node the page says that dialogs need an upgrade, and lists the participations", async (t) => {
   const tab = await open(t);
   await tab.page.route("**/ListDialogs", (route) =>

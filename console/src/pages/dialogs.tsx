@@ -24,6 +24,9 @@ const stateOf = (d: Dialog) => (
   <div class="row">
     {d.pinned && <Badge>pinned</Badge>}
     {d.muted && <span><Badge>muted</Badge>{d.muted_until && <> until <Time of={d.muted_until} /></>}</span>}
+    {d.notification_level === "NOTIFICATION_LEVEL_NAMED_MENTIONS" && <Badge>only mentions by name</Badge>}
+    {d.notification_level === "NOTIFICATION_LEVEL_NOTHING" && <Badge>no notifications</Badge>}
+    {d.threads && d.threads.count !== "0" && <Badge>{plural(d.threads.count, "unread thread")}</Badge>}
     {d.marked_unread && <Badge>marked unread</Badge>}
     {d.hidden && <Badge>hidden</Badge>}
     {d.role === "PARTICIPANT_ROLE_UNSPECIFIED" && <Badge>no participant</Badge>}

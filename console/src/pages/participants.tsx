@@ -93,6 +93,9 @@ const Settings = ({ of }: { of: Conversation }) => (
     "Fan-out": of.fan_out ? "to the inbox of each participant" : "off: participants read the timeline itself",
     Delivers: of.fan_out && (of.always_fan_out ? "every append" : "the appends that ask for fan-out"),
     "Read marks": of.private_read_marks ? "private" : "shown to all participants",
+    Deletions: of.private_deletions && "private: nobody learns that another has cleared or hidden the conversation",
+    Threads: of.collapsed_threads && "collapsed: replies count only for their followers",
+    Direct: of.direct && "at most two participants, who can block each other",
   }} />
 );
 

@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import type { ReadRequest, ReadResponse, Timeline as Head } from "../api.js";
 import { call, type Sparse } from "../client.js";
 import { Content, pairs, Reveal } from "../content.js";
-import { bytes, count, hex, plural } from "../format.js";
+import { bytes, count, duration, hex, plural } from "../format.js";
 import { useLoad } from "../load.js";
 import { go, type Params } from "../route.js";
 import {
@@ -136,6 +136,8 @@ function Retention({ timeline }: { timeline: string }) {
 /** Inboxes and the cluster's own timelines have none. */
 const mayHaveParticipants = (timeline: string) => !/^(inbox\/|_)/.test(timeline);
 
+const withSeconds = (text: string, seconds = "") => /^[1-9]\d*$/.test(seconds) && `${text} ${duration(seconds)}`;
+
 const placeOf = (head: Head) => [head.first_seq_id, head.last_seq_id, head.count].join();
 
 export function Timeline({ params }: { params: Params }) {
@@ -172,6 +174,8 @@ export function Timeline({ params }: { params: Params }) {
               Holds: `${plural(head.count, "message")}, ${bytes(head.bytes)}`,
               SeqIds: `${count(head.first_seq_id)} to ${count(head.last_seq_id)}`,
               Created: <Time of={head.created_at} />,
+              Timer: withSeconds("new messages disappear after", head.attributes["tidemark.timer"]),
+              Lifetime: withSeconds("all messages are deleted after", head.attributes["tidemark.lifetime"]),
               Digest: shown && <code>{hex(head.digest)}</code>,
               Attributes: pairs(head.attributes) && <span class="payload">{pairs(head.attributes)}</span>,
             }} />

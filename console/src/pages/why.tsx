@@ -29,6 +29,7 @@ function bears(g: Grant, principal: string, verb: string, timeline: string): boo
   const trail = timeline === "_audit/admin" || timeline === "_audit/removals";
   if (g.verbs.includes(verb) && (g.deny || !trail)) return true;
   if (verb === "inspect" && g.deny && g.verbs.includes("read")) return true;
+  if (verb === "moderate" && (g.verbs.includes("revise") || g.verbs.includes("append-as"))) return true;
   return g.verbs.includes("admin") || (trail && g.verbs.includes("audit"));
 }
 
