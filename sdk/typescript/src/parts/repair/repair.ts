@@ -119,7 +119,8 @@ export class Repair {
       // What the device never had before its newest interval is not fetched now either.
       const newest = find(t.intervals, t.complete);
       let begin = newest ? newest.first - 1 : t.complete;
-      if (t.selections && equal > 0) begin = equal; // the gaps may now have revisions of what stays
+      const keepsSome = (t.intervals[0]?.first ?? Infinity) <= equal;
+      if (keepsSome || (t.selections && equal > 0)) begin = equal; // the gaps may now have revisions of what stays
       const to = Math.min(Math.max(equal, begin), last);
       this.ledger.stats.differences++;
       this.ledger.emit({ kind: "diverged", timeline: t.id, from: t.complete, to });
