@@ -40,8 +40,6 @@ type link struct {
 	reporting
 	// mergesReceipts is that of the welcome.
 	mergesReceipts bool
-	// knowsTerms is that of the welcome.
-	knowsTerms bool
 	// tags says that the gateway knows them, and that the cluster has not said otherwise.
 	tags bool
 	// waiting has the requests without an answer, the oldest first, and busy their kinds.
@@ -142,8 +140,7 @@ func (p *phone) connect() error {
 // beginAfter begins a connection of version 1.
 func (p *phone) beginAfter(l *link, welcome *pb.Welcome, now time.Time) {
 	p.link = l
-	p.link.knowsTerms = welcome.GetKnowsTerms() && !p.released.Load()
-	p.terms = p.terms && p.link.knowsTerms
+	p.terms = false // version 1 stands for released apps
 	p.beginListing(welcome.GetKnowsDialogs())
 	p.beginScreens(welcome.GetKnowsTags())
 	l.welcomed(welcome, now)

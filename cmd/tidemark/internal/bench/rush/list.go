@@ -97,7 +97,7 @@ func (p *phone) syncDialogs(maxBytes uint32, now time.Time) {
 func (p *phone) takeSync(f *pb.GatewayFrame) {
 	l, page := p.link, f.GetSyncDialogs()
 	l.resumes = false
-	p.terms = l.knowsTerms && page.BlocksVersion != nil
+	p.terms = l.version2 && page.BlocksVersion != nil
 	p.blocksVersion = page.GetBlocksVersion()
 	if page.GetFromStart() {
 		p.syncToken = ""
