@@ -53,3 +53,17 @@ func adopt(ctx context.Context, c *client.Client, id tidemark.TimelineID, open b
 	}
 	return describe(ctx, c, id, g, a.Members)
 }
+
+// markDirect lets blocks hold in the direct conversations of earlier releases and of imports.
+func markDirect(ctx context.Context, c *client.Client) error {
+	direct := tidemark.ParticipantChange{Direct: new(true), PrivateDeletions: new(true)}
+	for head, err := range c.Timelines(ctx, conversationPrefix) {
+		if err == nil && head.Attributes["between"] != "" && head.Participants > 0 && head.Participants <= 2 {
+			_, err = c.SetParticipants(ctx, head.ID, direct)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

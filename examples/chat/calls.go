@@ -89,6 +89,8 @@ func statusOf(err error) int {
 		return http.StatusBadRequest
 	case errors.Is(err, tidemark.ErrMessageNotFound):
 		return http.StatusNotFound
+	case errors.Is(err, tidemark.ErrPermissionDenied) && strings.Contains(err.Error(), "cannot be delivered"):
+		return http.StatusForbidden // a block has no reason of its own, by which it could be told
 	}
 	return http.StatusServiceUnavailable
 }

@@ -97,6 +97,7 @@ func Open(c Config) (*Backend, error) {
 	mux.Handle("POST /api/members", b.signedIn(b.add))
 	mux.Handle("POST /api/remove", b.signedIn(b.remove))
 	mux.Handle("POST /api/rename", b.signedIn(b.rename))
+	mux.Handle("POST /api/timer", b.signedIn(b.setTimer))
 	mux.Handle("POST /api/lifetime", b.signedIn(b.setLifetime))
 	mux.Handle("POST /api/permissions", b.signedIn(b.setPermissions))
 	mux.Handle("POST /api/push-key", b.signedIn(b.pushKey))

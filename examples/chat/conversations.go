@@ -82,11 +82,14 @@ func (a about) id() tidemark.TimelineID {
 }
 
 // everybody returns the change that adds the first members with all history, and fails if there ever were others.
-func (a about) everybody(moderator tidemark.Principal) tidemark.ParticipantChange {
-	change := tidemark.ParticipantChange{ExpectedVersion: new(uint64), AlwaysFanOut: new(true)}
+func (a about) everybody(creator tidemark.Principal) tidemark.ParticipantChange {
+	change := tidemark.ParticipantChange{
+		ExpectedVersion: new(uint64), AddedBy: creator, Direct: new(a.Title == "" && len(a.Members) == 2),
+		Messenger: true, ReadersReact: new(false),
+	}
 	for _, member := range a.Members {
 		join := tidemark.Join{User: tidemark.Principal(member), First: 1}
-		if join.User == moderator && a.Title != "" {
+		if join.User == creator && a.Title != "" {
 			join.Role = tidemark.Moderator
 		}
 		change.Add = append(change.Add, join)
@@ -146,11 +149,10 @@ func (b *Backend) createDirect(ctx context.Context, caller tidemark.Principal, a
 	if err != nil {
 		return err
 	}
-	change := tidemark.ParticipantChange{
-		Add: []tidemark.Join{{User: caller, First: 1, MarkRead: true}}, AlwaysFanOut: new(true),
-	}
-	if conversation.Version == 0 {
-		change.Add = a.everybody("").Add
+	change := a.everybody(caller)
+	change.ExpectedVersion = nil // both may start it at the same moment
+	if conversation.Version != 0 {
+		change.Add = []tidemark.Join{{User: caller, First: 1, MarkRead: true}}
 	}
 	_, err = b.cluster.SetParticipants(ctx, a.id(), change)
 	return err

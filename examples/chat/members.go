@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -64,6 +65,7 @@ type decision struct {
 // notice is silent: it is unread to nobody, and no preview.
 func notice(format string, args ...any) client.ParticipantsOption {
 	draft := client.Draft{Sender: string(Service), Type: "notice", Payload: fmt.Appendf(nil, format, args...)}
+	draft.Timer.Given = true // it lasts, whatever the timer
 	return client.Announce(draft.Silently())
 }
 
@@ -79,7 +81,8 @@ func (b *Backend) change(ctx context.Context, id tidemark.TimelineID, decide fun
 		if err != nil || d.notice == nil {
 			return err
 		}
-		d.AlwaysFanOut = new(true) // a group of an earlier release lacks it
+		d.Messenger = true // a group of an earlier release lacks these settings
+		d.ReadersReact = cmp.Or(d.ReadersReact, &r.settings.ReadersReact)
 		d.ExpectedVersion = &r.settings.Version
 		_, err = b.cluster.SetParticipants(ctx, id, d.ParticipantChange, d.notice)
 		if !errors.Is(err, tidemark.ErrRecipientsConflict) {
@@ -155,6 +158,7 @@ func (b *Backend) add(ctx context.Context, caller tidemark.Principal, r request)
 		if d.Add, err = b.admit(ctx, g, caller, users...); len(d.Add) == 0 {
 			return d, err
 		}
+		d.AddedBy = caller
 		var names []string
 		for _, join := range d.Add {
 			names = append(names, nameOf(join.User))

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -10,33 +11,41 @@ import (
 	"tidemark"
 )
 
-// setLifetime makes the messages of a conversation disappear after some seconds, or with 0 lets them stay. In a group a
-// moderator decides that, and in a direct conversation either user.
+// setTimer makes the later messages of a conversation disappear after some seconds, or with 0 lets them stay.
+func (b *Backend) setTimer(ctx context.Context, caller tidemark.Principal, r request) (any, error) {
+	return b.setExpiry(ctx, caller, r, tidemark.TimerAttribute, "new messages")
+}
+
+// setLifetime is setTimer for all messages, also the older ones. The page of earlier releases calls it.
 func (b *Backend) setLifetime(ctx context.Context, caller tidemark.Principal, r request) (any, error) {
+	return b.setExpiry(ctx, caller, r, tidemark.LifetimeAttribute, "messages")
+}
+
+// setExpiry sets an attribute. In a group a moderator decides that, and in a direct conversation either user.
+func (b *Backend) setExpiry(ctx context.Context, caller tidemark.Principal, r request, key, what string) (any, error) {
 	const most = uint64(tidemark.MaxLifetime / time.Second)
 	if r.Seconds == nil || *r.Seconds > most {
 		return nil, tidemark.Invalid("seconds", "must be from 0 to %d", most)
 	}
-	lifetime := time.Duration(*r.Seconds) * time.Second
-	// The decision outlasts a second attempt, which finds the lifetime already set.
+	after, seconds := time.Duration(*r.Seconds)*time.Second, strconv.FormatUint(*r.Seconds, 10)
+	// The decision outlasts a second attempt, which finds the attribute already set.
 	var d decision
 	return r.Conversation, b.change(ctx, r.Conversation, func(g *roster) (_ decision, err error) {
 		role := tidemark.Moderator
 		if g.attributes["between"] != "" {
 			role = tidemark.Writer
 		}
-		if err := g.need(caller, role); err != nil || tidemark.LifetimeOf(g.attributes) == lifetime {
+		if err := g.need(caller, role); err != nil || cmp.Or(g.attributes[key], "0") == seconds {
 			return d, err
 		}
 		// The attribute comes first, so no notice promises what the cluster has refused.
-		if lifetime == 0 {
+		if after == 0 {
 			d.notice = notice("%s turned disappearing messages off", nameOf(caller))
-			_, err = b.cluster.UpdateTimeline(ctx, g.id, nil, tidemark.LifetimeAttribute)
+			_, err = b.cluster.UpdateTimeline(ctx, g.id, nil, key)
 			return d, err
 		}
-		d.notice = notice("%s set messages to disappear after %s", nameOf(caller), inWords(lifetime))
-		set := map[string]string{tidemark.LifetimeAttribute: strconv.FormatUint(*r.Seconds, 10)}
-		_, err = b.cluster.UpdateTimeline(ctx, g.id, set)
+		d.notice = notice("%s set %s to disappear after %s", nameOf(caller), what, inWords(after))
+		_, err = b.cluster.UpdateTimeline(ctx, g.id, map[string]string{key: seconds})
 		return d, err
 	})
 }

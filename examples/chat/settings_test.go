@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/client"
 	"tidemark/internal/testbed/must"
 )
 
@@ -63,4 +64,31 @@ func testPermissions(s site) {
 		s.Errorf("the settings are %+v", c)
 	}
 	s.wantNotices(id, "pam created the group", "pam let readers react", "pam kept @all to moderators")
+}
+
+func testBlocks(s site) {
+	const toBo = `{"conversation": %q, "members": ["bo"]}`
+	bix := s.signIn("bix")
+	direct := tidemark.TimelineID(s.ok(bix, "conversations", `{"members": ["bo"]}`))
+	must.Get(s.admin.SetParticipants(s.Context(), direct, tidemark.ParticipantChange{Direct: new(false)}))
+	must.Get(0, Setup(s.Context(), s.admin))
+	if !must.Get(s.admin.Conversation(s.Context(), direct)).Direct {
+		s.Error("an older conversation has not become direct")
+	}
+	must.Get(s.admin.UpdateBlocks(s.Context(), "user:bo", tidemark.BlockChange{Block: []tidemark.Principal{"user:bix"}}))
+	s.want(http.StatusForbidden, bix, "conversations", `{"title": "Offers", "members": ["bo"]}`)
+	id := s.ok(bix, "conversations", `{"title": "Offers", "members": ["bay"]}`)
+	s.want(http.StatusForbidden, bix, "members", toBo, id)
+	s.ok(s.signIn("bay"), "members", toBo, id)
+}
+
+func testTakeDown(s site) {
+	id := tidemark.TimelineID(s.ok(s.signIn("tom"), "conversations", `{"members": ["tia"]}`))
+	sent := must.Get(s.admin.Append(s.Context(), client.Draft{Timeline: id, Sender: "user:tom", Payload: []byte("abuse")}))
+	for range 2 {
+		must.Get(0, s.backend.TakeDown(s.Context(), id, sent.SeqID))
+	}
+	if m := must.Get(s.admin.Get(s.Context(), id, sent.SeqID)); len(m.Payload) > 0 {
+		s.Errorf("the message still says %q", m.Payload)
+	}
 }

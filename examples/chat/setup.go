@@ -16,8 +16,8 @@ const (
 	everyone   tidemark.Subject = "role:everyone"
 	followsOwn                  = tidemark.VerbRead | tidemark.VerbTail | tidemark.VerbAck
 	manages                     = tidemark.VerbRead | tidemark.VerbRecipients
-	// Notices need append, and a lifetime needs trim.
-	moderates = manages | tidemark.VerbAppend | tidemark.VerbTrim
+	// The backend's own messages need append and revise, a timer needs trim, and TakeDown needs moderate.
+	moderates = manages | tidemark.VerbAppend | tidemark.VerbRevise | tidemark.VerbTrim | tidemark.VerbModerate
 )
 
 // grants are all that the chat ever needs, however many users and groups it has.
@@ -31,7 +31,8 @@ var grants = []tidemark.Grant{
 	{Subject: tidemark.Subject(Service), Verbs: tidemark.UserVerbs, Scope: UserPrefix},
 }
 
-// Setup gives the users and the backend their grants. An admin runs it once. It changes nothing the second time.
+// Setup gives the users and the backend their grants, and marks older direct conversations as such. An admin runs it
+// at first, and after an upgrade or an import. It changes nothing the second time.
 func Setup(ctx context.Context, admin *client.Client) error {
 	return onceUpgraded(ctx, func() error {
 		for _, grant := range grants {
@@ -39,7 +40,7 @@ func Setup(ctx context.Context, admin *client.Client) error {
 				return err
 			}
 		}
-		return nil
+		return markDirect(ctx, admin)
 	})
 }
 

@@ -1,4 +1,4 @@
-import { Priority } from "@tidemark/device";
+import { Priority, seqOf } from "@tidemark/device";
 import type { Device, Event, Operation, Status, Timeline, Unsubscribe } from "@tidemark/device";
 import type { Backend } from "./backend.js";
 import { Conversation, pageSize } from "./conversation.js";
@@ -15,6 +15,8 @@ export class Account {
   readonly live: Live;
   status?: Status;
   outbox: Operation[] = [];
+  /** The principals that the user has blocked. */
+  blocks: string[] = [];
   /** The unread messages in the conversations that are not muted, and the mentions in the others. */
   badge = 0;
   /** The id of the conversation on the screen, or empty. */
@@ -44,6 +46,10 @@ export class Account {
     });
     device.outbox((outbox) => {
       this.outbox = outbox;
+      changed();
+    });
+    device.blocks((blocks) => {
+      this.blocks = blocks;
       changed();
     });
     device.timelines((timelines) => this.#list(timelines.filter((t) => t.id.startsWith("conv/"))));
@@ -93,6 +99,16 @@ export class Account {
     return this.device.forget(id);
   }
 
+  /** Deletes a conversation from all devices of the user. Only a new message brings it back. */
+  hide(id: string): Promise<void> {
+    this.open("");
+    return this.device.hide(id);
+  }
+
+  toggleBlock(principal: string): Promise<void> {
+    return this.blocks.includes(principal) ? this.device.unblock(principal) : this.device.block(principal);
+  }
+
   /** Asks for the news that the screen needs now. */
   watch(): void {
     const open = this.current?.timeline.left ? undefined : this.current;
@@ -114,9 +130,15 @@ export class Account {
   /** Takes an event of the device. */
   take(event: Event): void {
     if (event.kind === "news") this.live.take(event.frame);
-    if (event.kind === "history_changed") this.live.forgetMarks();
-    // In another history, the SeqId of the root may be that of another message.
-    if (event.kind === "history_changed") this.current?.openThread(0);
+    if (event.kind === "history_changed") {
+      this.live.forgetMarks();
+      // In another history, a SeqId may be that of another message.
+      this.current?.openThread(0);
+      this.#conversations.forEach((c) => c.removed.clear());
+    }
+    if (event.kind === "revised" && event.new.revision?.redacted) {
+      this.#conversations.get(event.timeline)?.removed.add(seqOf(event.new));
+    }
     if (event.kind !== "arrived" || event.timeline !== this.openId) return;
     this.live.stopTyping(nameOf(event.new.sender));
     // Each change of the members or their permissions comes with a notice.

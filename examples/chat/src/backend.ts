@@ -76,9 +76,14 @@ export class Backend {
     return this.#call("rename", { conversation, title });
   }
 
-  /** Makes messages disappear after some seconds, or with 0 lets them stay. */
-  setLifetime(conversation: string, seconds: number): Promise<string> {
-    return this.#call("lifetime", { conversation, seconds });
+  /** Makes later messages disappear after some seconds, or with 0 lets them stay. */
+  setTimer(conversation: string, seconds: number): Promise<string> {
+    return this.#call("timer", { conversation, seconds });
+  }
+
+  /** Ends what the page of an earlier release has set for all messages. */
+  endRetention(conversation: string): Promise<string> {
+    return this.#call("lifetime", { conversation, seconds: 0 });
   }
 
   setPermissions(conversation: string, permissions: Permissions): Promise<string> {

@@ -59,7 +59,7 @@ export class Composer {
   get #draft(): Draft {
     const draft = this.#drafts.get(this.#place) ?? { text: "" };
     const { about, text } = draft;
-    return about && this.account.current?.isGone(about.line.seq) ? { text: about.edit ? "" : text } : draft;
+    return about && this.account.current?.lacksText(about.line.seq) ? { text: about.edit ? "" : text } : draft;
   }
 
   reply(line: Line): void {

@@ -27,6 +27,8 @@ export class Conversation {
   members: Member[] = [];
   /** How many messages the window has at most. */
   count = 0;
+  /** The messages that were recalled or have expired while the page was open. */
+  readonly removed = new Set<number>();
   #stopWindows: Unsubscribe[] = [];
   #reads = 0;
 
@@ -59,7 +61,7 @@ export class Conversation {
   }
 
   get writable(): boolean {
-    return !this.timeline.left && this.timeline.role !== "reader";
+    return !this.timeline.left && this.timeline.role !== "reader" && !this.blocked;
   }
 
   /** This only decides which buttons there are. The cluster and the backend judge each request. */
@@ -75,9 +77,15 @@ export class Conversation {
     return this.moderates || !this.permissions?.moderators_mention_all;
   }
 
-  /** The seconds after which messages disappear, or 0. */
+  /** The seconds after which a new message disappears, by the timer or by retention, or 0. */
   get lifetime(): number {
-    return lifetimeOf(this.timeline) / 1000;
+    const [timer, retention] = [this.timeline.timerSeconds ?? 0, lifetimeOf(this.timeline) / 1000];
+    return Math.min(timer, retention) || timer || retention;
+  }
+
+  /** The user has blocked the other one of a direct conversation. */
+  get blocked(): boolean {
+    return this.account.blocks.includes(this.partner ?? "");
   }
 
   /** There is more above what the screen has. That may be a thread whose root the user cannot see. */
@@ -89,6 +97,11 @@ export class Conversation {
   /** Reports whether a message has expired, or is before all that the user may see. */
   isGone(seq: number): boolean {
     return seq < this.timeline.floor || seq <= (this.timeline.expired ?? 0);
+  }
+
+  /** Reports whether a copy of a message's text must go. */
+  lacksText(seq: number): boolean {
+    return this.isGone(seq) || this.removed.has(seq);
   }
 
   /** The names of the members but the user. */

@@ -28,6 +28,10 @@ export interface Line {
 }
 
 const recalled = { recalled: true, text: "Message removed", attributes: {}, tags: [] };
+/** A window has an expired message only if that is the root of a thread. */
+const expired = { ...recalled, text: "This message has disappeared" };
+/** What stands for a message in a group whose sender the user has blocked. */
+export const blocked = { ...recalled, text: "Message of a blocked user" };
 
 /** A recalled reaction has lost its tag, as after the erasure of its user, but it is still silent. */
 const isReaction = (m: Message | Operation): boolean =>
@@ -47,7 +51,7 @@ export function lineOf(m: Message): Line {
     id: m.message_id!, seq: seqOf(m), sender: nameOf(m.sender), text: textOf(m), oldReactions: new Map(),
     time: new Date(m.client_time ?? m.server_time!), attributes: m.attributes ?? {},
     edited: !!(m.revision ?? m.attributes?.edited), tags: tagsOf(m), root: threadOf(m),
-    notice: m.sender === service, ...(m.revision?.redacted && recalled),
+    notice: m.sender === service, ...(m.revision?.redacted && recalled), ...(m.revision?.expired && expired),
   };
 }
 
@@ -65,7 +69,10 @@ export function linesOf(window: Window | undefined, user: string): Line[] {
   // A device that is online keeps a replaced history until it connects again.
   const start = Number(window?.timeline.attributes?.["tidemark.import.start"]) || 0;
   const messages = (window?.messages ?? []).filter((m) => seqOf(m) >= start);
-  const lines = messages.filter(hasLine).map((m): Line => ({ ...lineOf(m), summary: window?.summaries?.[seqOf(m)] }));
+  // A direct conversation has only what was said before the block.
+  const covered = new Set(window?.timeline.direct ? [] : window?.blocked);
+  const lines = messages.filter(hasLine).map((m): Line =>
+    ({ ...lineOf(m), summary: window?.summaries?.[seqOf(m)], ...(covered.has(seqOf(m)) && blocked) }));
   const bySeq = new Map(lines.map((line) => [line.seq, line]));
   const takeReaction = (sender: string, m: Message | Operation) => {
     const target = m.type === "reaction" && bySeq.get(Number(m.attributes?.target));

@@ -11,17 +11,19 @@ export function markRead(c: Conversation, atEnd: boolean, inView: (seq: number) 
   const { device } = c.account;
   const timeline = c.window?.timeline;
   if (!timeline || timeline.left || document.hidden) return;
-  const { id, read, complete, unreadMentions, nextMention = 0 } = timeline;
+  if (atEnd) c.replies?.markRead();
+  if (c.replies && timeline.collapsedThreads) return;
+  const { id, read, complete } = timeline;
+  const { unreadMentions, nextMention = 0 } = timeline.mainLine ?? timeline;
   let seen = 0;
   if (atEnd) seen = c.replies ? seenInThread(c, read) : complete;
   if (unreadMentions) seen = inView(nextMention) ? nextMention : Math.min(seen, nextMention - 1);
   // A stale count may lack a mention, and the cluster is about to tell.
   const counting = timeline.stale && c.account.status?.phase === "online";
-  if (seen > read && !counting) void device.markRead(id, seen);
-  if (atEnd) c.replies?.markRead();
+  if (seen > read && !counting) void device.markMainRead(id, seen);
 }
 
-/** Replies are unread in the conversation too. Its mark passes them while nothing else is unread before them. */
+/** Without collapsed threads, the conversation's mark passes replies while nothing else is unread before them. */
 function seenInThread({ withReplies, replies, account }: Conversation, read: number): number {
   const first = withReplies?.messages[0];
   if (!first || withReplies.loading || (withReplies.older && seqOf(first) > read + 1)) return 0;

@@ -52,7 +52,7 @@ export function messageItems(c: Conversation, lines: Line[], focused?: string): 
           h("time", {}, line.edited && !recalled && "edited · ", clockOf(line.time)),
           line.seq > 0 && !recalled && c.mayReact && actions(c, line, line.id === focused)),
         !recalled && reactions(c, line, line.id === focused),
-        !root && threadButton(line, line.id === focused),
+        !root && threadButton(c, line, line.id === focused),
         pending ? state(pending) : own && endsRun && !line.root && !root && !c.timeline.left && receipt(c, line.seq)),
       line.seq === root && h("li", { class: "divider" }, repliesInWords(replies)),
     ];
@@ -64,8 +64,9 @@ export function messageItems(c: Conversation, lines: Line[], focused?: string): 
 const repliesInWords = (count: number): string => (count === 1 ? "1 reply" : `${count || "No"} replies`);
 
 /** Leads from a root to its thread, or from a reply that stands in the main line. */
-function threadButton({ id, root, summary }: Line, focused: boolean): Child {
-  const { count = 0, unread = 0 } = summary?.replies ?? {};
+function threadButton(c: Conversation, { id, root, summary }: Line, focused: boolean): Child {
+  const count = summary?.replies?.count ?? 0;
+  const unread = c.timeline.collapsedThreads && !summary?.following ? 0 : summary?.replies?.unread ?? 0;
   const attributes = { class: "replies", "data-do": "Thread", "data-id": id, tabindex: !focused && -1 };
   if (root) return h("button", attributes, "In a thread");
   return count > 0 &&

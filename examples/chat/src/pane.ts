@@ -1,4 +1,4 @@
-import { openShared, textOf, webSocket, type Dialer, type Event, type Phase } from "@tidemark/device";
+import { openShared, textOf, userOf, webSocket, type Dialer, type Event, type Phase } from "@tidemark/device";
 import { Account } from "./account.js";
 import { Backend, signIn } from "./backend.js";
 import { showCreate, showMembers } from "./dialogs.js";
@@ -90,7 +90,7 @@ export class Pane {
     });
     const account = new Account(principal, device, backend, this.changed);
     const thread = new Thread(this.#find(".thread"), account);
-    const sidebar = new Sidebar(this.#find(".side"), account, (id, seq) => thread.open(id, seq));
+    const sidebar = new Sidebar(this.#find(".side"), account, (...place) => thread.open(...place));
     this.#parts = { account, sidebar, thread };
     this.#find(".new").onclick = () => showCreate(account, (id) => thread.open(id, 0));
     this.#find(".members").onclick = () => showMembers(account.current!);
@@ -126,6 +126,7 @@ export class Pane {
       setText(this.#find(".trouble"), "The cluster was restored or replaced. This device now follows its history.");
     }
     if (event.kind !== "arrived" || event.timeline !== account?.openId || event.new.type !== "text") return;
+    if (account.blocks.includes(userOf(event.new.sender))) return;
     // The list of messages is no live region: a screen reader would also read older messages as they load.
     const [announcer, sender] = [this.#find(".announcer"), nameOf(event.new.sender)];
     const place = { "data-in": event.timeline, "data-at": event.new.seq_id };
@@ -148,7 +149,7 @@ export class Pane {
     this.element.classList.toggle("open", !!current);
     sessionStorage.setItem(this.seat.device, account.openId);
     for (const told of this.#find(".announcer").querySelectorAll("span")) {
-      if (told.dataset.in !== current?.id || current?.isGone(Number(told.dataset.at))) told.remove();
+      if (told.dataset.in !== current?.id || current?.lacksText(Number(told.dataset.at))) told.remove();
     }
     account.watch();
     void sidebar.render();

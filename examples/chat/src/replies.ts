@@ -19,6 +19,12 @@ export class Replies {
     });
   }
 
+  /** Undefined if the user cannot see the root, whose summary says it. */
+  get following(): boolean | undefined {
+    const { messages = [], summaries } = this.rootWindow ?? {};
+    return seqOf(messages.at(-1)) === this.root ? !!summaries?.[this.root]?.following : undefined;
+  }
+
   /** Widens the window to a number of replies. */
   show(count: number): void {
     if (count <= this.count) return;

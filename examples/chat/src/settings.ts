@@ -5,7 +5,7 @@ import { show } from "./dialogs.js";
 import { find, h, update } from "./dom.js";
 
 const units = { week: 604_800, day: 86_400, hour: 3600, minute: 60, second: 1 };
-const lifetimes = [0, 30, 5 * units.minute, units.hour, units.day, units.week, 4 * units.week];
+const timers = [0, 30, 5 * units.minute, units.hour, units.day, units.week, 4 * units.week];
 
 /** Writes whole seconds in the largest unit that divides them, as the backend's notice does. */
 export function inWords(seconds: number): string {
@@ -13,12 +13,12 @@ export function inWords(seconds: number): string {
   return `${seconds / size} ${unit}${seconds === size ? "" : "s"}`;
 }
 
-export function showLifetime({ account, id, lifetime }: Conversation): void {
-  const { form } = show("lifetime", (field) => account.backend.setLifetime(id, Number(field("seconds"))));
-  const offers = [...new Set([...lifetimes, lifetime])].sort((a, b) => a - b);
+export function showTimer({ account, id, timeline: { timerSeconds = 0 } }: Conversation): void {
+  const { form } = show("disappearing", (field) => account.backend.setTimer(id, Number(field("seconds"))));
+  const offers = [...new Set([...timers, timerSeconds])].sort((a, b) => a - b);
   update(find(form, ".timers"), offers.map((seconds) =>
     h("label", { class: "choice" },
-      h("input", { type: "radio", name: "seconds", value: seconds, checked: seconds === lifetime && "" }),
+      h("input", { type: "radio", name: "seconds", value: seconds, checked: seconds === timerSeconds && "" }),
       seconds ? inWords(seconds) : "Off")));
   find(form, ":checked").focus();
 }

@@ -3,7 +3,7 @@ import type { Account } from "./account.js";
 import { summaryOf } from "./attributes.js";
 import type { Conversation } from "./conversation.js";
 import { classes, coloured, copyOf, find, h, onButton, setText, update, type Child } from "./dom.js";
-import { awaitsUser, hasLine, lineOf, momentOf, pendingLine, type Line } from "./lines.js";
+import { awaitsUser, blocked, hasLine, lineOf, momentOf, pendingLine, type Line } from "./lines.js";
 import { ServerSearch } from "./search.js";
 
 const folders: Record<string, (c: Conversation) => boolean> = {
@@ -14,6 +14,8 @@ const folders: Record<string, (c: Conversation) => boolean> = {
 
 const maxHits = 50;
 
+type Open = (id: string, seq: number, thread: number) => void;
+
 /** Sidebar has the folders and their conversations, or what a search has found. */
 export class Sidebar {
   readonly #search: HTMLInputElement;
@@ -21,12 +23,12 @@ export class Sidebar {
   #folder = "All";
   #renders = 0;
 
-  constructor(readonly root: HTMLElement, readonly account: Account, open: (id: string, seq: number) => void) {
+  constructor(readonly root: HTMLElement, readonly account: Account, open: Open) {
     this.#search = find(root, ".search");
     this.#server = new ServerSearch(account);
     this.#search.oninput = account.changed;
-    onButton(root, ({ folder, conversation, seq }) => {
-      if (conversation) open(conversation, Number(seq ?? 0));
+    onButton(root, ({ folder, conversation, seq, thread }) => {
+      if (conversation) open(conversation, Number(seq ?? 0), Number(thread ?? 0));
       this.#folder = folder ?? this.#folder;
       account.changed();
     });
@@ -60,8 +62,9 @@ export class Sidebar {
   #last(c: Conversation): Line | undefined {
     const { outbox, user } = this.account;
     const unsent = outbox.findLast((op) => op.timeline === c.id && op.kind === "append" && hasLine(op));
-    const { newest } = c.timeline;
-    return unsent ? pendingLine(unsent, user) : newest && hasLine(newest) ? lineOf(newest) : undefined;
+    const { newest, newestBlocked } = c.timeline;
+    if (unsent) return pendingLine(unsent, user);
+    return newest && hasLine(newest) ? { ...lineOf(newest), ...(newestBlocked && c.isGroup && blocked) } : undefined;
   }
 
   #row(c: Conversation): HTMLElement {
@@ -80,7 +83,8 @@ export class Sidebar {
         h("span", { class: "last" },
           h("span", { class: "preview" }, preview),
           !!c.timeline.unreadMentions && h("span", { class: "at", role: "img", "aria-label": "mentions you" }, "@"),
-          badgeOf([c]))));
+          badgeOf([c]))),
+      ...threadRows(c));
   }
 
   #heading(c: Conversation, line?: { time: Date }): Child[] {
@@ -99,7 +103,8 @@ export class Sidebar {
   async #hits(conversations: Conversation[], query: string): Promise<HTMLElement[]> {
     const pattern = new RegExp(query.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), "iu");
     const hits = await Promise.all(conversations.map(async (c) => {
-      const lines = (await this.account.device.messages(c.id)).filter((m) => m.type === "text").map(lineOf);
+      const lines = (await this.account.device.messages(c.id))
+        .filter((m) => m.type === "text" || m.revision?.redacted).map(lineOf);
       const own = lines.filter((line) => !line.recalled && pattern.test(line.text));
       // The store knows of a recall before the server's answer does.
       const settled = new Set([...own, ...lines.filter((line) => line.recalled)].map((line) => line.seq));
@@ -114,6 +119,13 @@ export class Sidebar {
           ...this.#heading(hit.c, hit),
           h("span", { class: "preview" }, `${hit.sender}: `, ...hit.excerpt))));
   }
+}
+
+/** Returns the latest unread threads of a conversation. Further ones move up as these are read. */
+function threadRows({ id, timeline }: Conversation): HTMLElement[] {
+  return (timeline.unreadThreads ?? []).slice(0, 3).map(({ root, unread, unreadMentions }) =>
+    h("button", { class: "thread-row", "data-conversation": id, "data-thread": root },
+      `${unread} new in a thread${unreadMentions ? " that mentions you" : ""}`));
 }
 
 /** A number counts what is not muted. A dot stands for a mark as unread, or in grey for what is muted. */

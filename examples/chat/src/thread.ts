@@ -1,4 +1,4 @@
-import { seqOf, threadOf } from "@tidemark/device";
+import { seqOf, threadOf, threadTag } from "@tidemark/device";
 import type { Account } from "./account.js";
 import { Composer } from "./composer.js";
 import { pageSize, type Conversation } from "./conversation.js";
@@ -11,6 +11,7 @@ import { showOptions } from "./options.js";
 import { reactorsOf, toggleReaction } from "./reactions.js";
 import { inWords } from "./settings.js";
 import { shownLines } from "./shown.js";
+import { ThreadBar } from "./threadbar.js";
 
 /** The user sees the newest message while the list is within this many pixels of its end. */
 const nearEnd = 40;
@@ -20,6 +21,7 @@ const legible = 24;
 /** Thread shows the open conversation: its main line, or the replies to one message. */
 export class Thread {
   readonly #composer: Composer;
+  readonly #bar: ThreadBar;
   readonly #scroll: HTMLElement;
   readonly #list: HTMLElement;
   #lines: Line[] = [];
@@ -33,11 +35,13 @@ export class Thread {
     find(root, ".mute").onclick = () => account.device.mute(account.openId, !account.current?.timeline.muted);
     find(root, ".options").onclick = () => showOptions(account.current!);
     find(root, ".forget").onclick = () => account.forget(account.openId);
+    find(root, ".delete").onclick = () => account.hide(account.openId);
+    find(root, ".blocked button").onclick = () => account.toggleBlock(account.current!.partner!);
     find(root, ".older").onclick = () => {
       const shown = account.current?.replies ?? account.current;
       shown?.show(shown.count + pageSize);
     };
-    find(root, ".in-thread button").onclick = () => this.#showThread(0);
+    this.#bar = new ThreadBar(root, account, (thread) => this.#showThread(thread));
     find(root, ".jump").onclick = () => this.#jump();
     this.#list.onpointerover = ({ target }) => this.#nameReactors((target as Element).closest(".reactions button"));
     find(root, ".composer").addEventListener("submit", () => (this.#scroll.scrollTop = 0));
@@ -48,12 +52,12 @@ export class Thread {
     this.#scroll.addEventListener("focusout", account.changed);
   }
 
-  /** Opens a conversation at a message, or at its end if `seq` is 0. */
-  open(id: string, seq: number): void {
+  /** Opens a conversation at a message, or if `seq` is 0 at the end of a thread or of the main line. */
+  open(id: string, seq: number, thread = 0): void {
     this.account.open(id);
     const c = this.account.current;
     if (c?.timeline.markedUnread) void this.account.device.setMarkedUnread(id, false);
-    c?.openThread(0);
+    c?.openThread(thread);
     this.#sought = seq;
     this.#scroll.scrollTop = 0;
     this.#composer.render();
@@ -62,7 +66,7 @@ export class Thread {
   render(c: Conversation): void {
     const { account, root } = this;
     setText(find(root, "h3"), c.title);
-    const readOnly = !c.writable && !c.timeline.left && "read-only";
+    const readOnly = !c.writable && !c.timeline.left && !c.blocked && "read-only";
     setText(find(root, ".presence"), [readOnly, presenceOf(c), muteOf(c)].filter(Boolean).join(" · "));
     find(root, ".mute").ariaPressed = String(!!c.timeline.muted);
     const left = !!c.timeline.left;
@@ -73,7 +77,8 @@ export class Thread {
     find(root, ".gone").hidden = !left;
     setText(find(root, ".gone p"), left ? "You were removed from this group, or left it on another device." : "");
     find(root, ".older").hidden = !c.hasOlder;
-    find(root, ".in-thread").hidden = !c.replies;
+    find(root, ".blocked").hidden = !c.blocked || left;
+    this.#bar.render(c);
     find(root, ".lifetime").hidden = !c.lifetime;
     setText(find(root, ".lifetime span"), c.lifetime ? `Messages disappear after ${inWords(c.lifetime)}` : "");
     find(root, ".jump").hidden = !c.timeline.unreadMentions || left;
@@ -108,10 +113,10 @@ export class Thread {
 
   /** The jump itself ends the mention, so one that has no line does not block those after it. */
   #jump(): void {
-    const { id, nextMention } = this.account.current!.timeline;
+    const { id, nextMention, mainLine } = this.account.current!.timeline;
     if (!nextMention) return;
     this.open(id, nextMention);
-    void this.account.device.markRead(id, nextMention);
+    if (!mainLine || mainLine.nextMention === nextMention) void this.account.device.markMainRead(id, nextMention);
   }
 
   async #nameReactors(button: HTMLElement | null): Promise<void> {
@@ -124,7 +129,10 @@ export class Thread {
     if (this.#sought === undefined) return;
     if (this.#sought) c.reach(this.#sought);
     const sought = c.withReplies?.messages.find((m) => seqOf(m) === this.#sought);
-    if (sought && threadOf(sought) && !c.replies) return c.openThread(threadOf(sought));
+    if (sought && threadOf(sought) && !c.replies) {
+      void this.account.device.markTagRead(c.id, threadTag(threadOf(sought)), this.#sought);
+      return c.openThread(threadOf(sought));
+    }
     // On a touch screen, the composer's keyboard would cover the messages.
     const end = matchMedia("(pointer: coarse)").matches ? this.#scroll : this.#composer;
     const target = this.#sought ? this.#itemOf(this.#sought) : end;

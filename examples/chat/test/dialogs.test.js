@@ -3,15 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { eventually, Pane } from "./pane.js";
-import { checkAccessibility, group, shoot, useChat, visit } from "./visit.js";
+import { checkAccessibility, cluster, group, shoot, useChat, visit } from "./visit.js";
 
 useChat("--secure");
-
-async function choose(pane, name) {
-  await pane.button("Options").click();
-  await pane.page.getByRole("button", { name }).click();
-  await pane.page.locator("dialog[open]").waitFor({ state: "hidden" });
-}
 
 test("dialogs", async (t) => {
   const page = await visit(t);
@@ -31,8 +25,8 @@ test("dialogs", async (t) => {
   await t.test("a pin and a mark as unread wait for the network", async () => {
     await mobile.setNetwork(false);
     await mobile.open("Dual boot");
-    await choose(mobile, "Pin to the top");
-    await choose(mobile, "Mark as unread");
+    await mobile.choose("Pin to the top");
+    await mobile.choose("Mark as unread");
     await mobile.shows("li:first-child .row strong", "Dual boot");
     await mobile.setNetwork(true);
     await laptop.shows("li:first-child .row strong", "Dual boot");
@@ -41,7 +35,7 @@ test("dialogs", async (t) => {
 
   await t.test("a mute for a time leaves the tab's count", async () => {
     await mobile.open("lee");
-    await choose(mobile, "Mute for an hour");
+    await mobile.choose("Mute for an hour");
     await mobile.root.locator(".presence", { hasText: "muted until" }).waitFor();
     await mobile.button("Back to the conversations").click();
     await lee.send("Or dinner?");
@@ -70,7 +64,7 @@ test("dialogs", async (t) => {
   await t.test("a hidden conversation returns with its next message", async () => {
     await mobile.open("lee");
     await mobile.has("Lunch?", "Or dinner?");
-    await choose(mobile, "Clear and hide");
+    await mobile.choose("Clear and hide");
     await laptop.row("lee").waitFor({ state: "detached" });
     await lee.send("Hello?");
     await laptop.open("lee");
@@ -78,11 +72,53 @@ test("dialogs", async (t) => {
   });
 
   await t.test("its user can start a hidden conversation again", async () => {
-    await choose(laptop, "Clear and hide");
+    await laptop.choose("Clear and hide");
     await mobile.row("lee").waitFor({ state: "detached" });
     await laptop.create("lee");
     await laptop.send("Sorry, yes");
     await laptop.has("Sorry, yes");
     await lee.has("Lunch?", "Or dinner?", "Hello?", "Sorry, yes");
+  });
+});
+
+test("levels, blocks, and deleting after a removal", async (t) => {
+  const page = await visit(t);
+  const [laptop, mobile, ned] = await group(page, "Club", "mia", "mia", "ned");
+
+  await t.test("a level reaches the cluster", async () => {
+    await laptop.configure("Notify me of", { "Only my name": true }, async () => {
+      await shoot(page, "levels");
+      await checkAccessibility(page);
+    });
+    await eventually(async () => (await cluster.run("dialogs", "user:mia")).stdout.includes("named-mentions"), true);
+  });
+
+  await t.test("a block that was made offline stops direct messages, and covers those of a group", async () => {
+    await ned.send("Buy now");
+    await ned.button("Back to the conversations").click();
+    await ned.create("mia");
+    await ned.send("Hello");
+    await mobile.open("ned");
+    await mobile.has("Hello");
+    await mobile.setNetwork(false);
+    await mobile.choose("Block ned");
+    await mobile.setNetwork(true);
+    await laptop.has("Message of a blocked user");
+    await ned.shows(".presence", "offline");
+    await ned.send("Hello again");
+    await ned.shows(".failed .text", "Hello again");
+    await shoot(page, "blocked");
+    await checkAccessibility(page);
+    await mobile.button("Unblock").click();
+    await laptop.has("Buy now");
+    await ned.button("Retry").click();
+    await mobile.has("Hello", "Hello again");
+  });
+
+  await t.test("a group leaves both devices", async () => {
+    const id = await laptop.row("Club").getAttribute("data-conversation");
+    await cluster.run("participants", id, "--remove", "user:mia");
+    await laptop.button("Delete from all my devices").click();
+    for (const pane of [laptop, mobile]) await pane.row("Club").waitFor({ state: "detached" });
   });
 });

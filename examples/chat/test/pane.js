@@ -124,6 +124,13 @@ export class Pane {
     await button.click();
   }
 
+  /** Presses one of the conversation's options. */
+  async choose(name) {
+    await this.button("Options").click();
+    await this.page.locator("dialog[open]").getByRole("button", { name }).click();
+    await this.page.locator("dialog[open]").waitFor({ state: "hidden" });
+  }
+
   /** Changes a setting of the conversation: `boxes` says for each label whether it is checked. */
   async configure(setting, boxes, beforeSaving) {
     await this.button("Options").click();

@@ -121,9 +121,11 @@ test("threads", async (t) => {
     await dee.send("Or Porto");
     await dee.has("Where to?", "Lisbon", "Or Porto");
     await cy.shows(".replies", "2 replies 2 new");
-    await eventually(marksOf(cy, "Trip"), []);
+    await eventually(marksOf(cy, "Trip"), ["2 unread"]);
     await cy.has("Where to?");
-    await cy.root.locator(".replies").click();
+    await inspect(page, "threads-unread");
+    await cy.button("2 new in a thread").click();
+    await eventually(marksOf(cy, "Trip"), []);
     await cy.has("Where to?", "Lisbon", "Or Porto");
     await cy.button("Close the thread").click();
     await cy.shows(".replies", "2 replies");
@@ -160,6 +162,26 @@ test("threads", async (t) => {
     await cy.root.getByRole("searchbox").fill("Lisbon");
     await cy.root.locator(".found").click();
     await cy.shows(".message:focus .text", "Lisbon");
+  });
+
+  await t.test("count only while they are followed", async () => {
+    const root = await cy.message("Where to?").getAttribute("data-seq");
+    await cy.root.getByRole("searchbox").fill("");
+    const summary = ["tags", await idOf(cy, "Trip"), "--summary", root, "--reader", "user:cy", "-o", "json"];
+    const toggle = async (button, reply) => {
+      await cy.button(button).click();
+      await cy.button("Close the thread").click();
+      await eventually(async () => /"following": ?true/.test((await cluster.run(...summary)).stdout), button === "Follow");
+      await dee.send(reply);
+    };
+    await toggle("Unfollow", "one");
+    await cy.shows(".replies", "6 replies");
+    await eventually(marksOf(cy, "Trip"), []);
+    await cy.root.locator(".replies").click();
+    await toggle("Follow", "two");
+    await eventually(marksOf(cy, "Trip"), ["1 unread"]);
+    await cy.button("New replies in a thread").click();
+    await eventually(marksOf(cy, "Trip"), []);
   });
 });
 
@@ -216,7 +238,10 @@ test("messages disappear, also from a device that is offline", async (t) => {
   const [ida, jo] = await group(page, "Keys", "ida", "jo");
   const phone = await Pane.signIn(away, "jo");
   await phone.open("Keys");
+  await ida.send("Hello");
+  await jo.has("Hello");
   await ida.configure("Disappearing messages", { "1 hour": true }, () => inspect(page, "disappearing-timer"));
+  await ida.shows(".lifetime", "Messages disappear after 1 hour");
   await ida.send("The door code is 4711");
   for (const pane of [jo, phone]) {
     await pane.shows(".lifetime", "Messages disappear after 1 hour");
@@ -227,14 +252,23 @@ test("messages disappear, also from a device that is offline", async (t) => {
   await phone.setNetwork(false);
   await away.clock.fastForward("01:01:00");
   await eventually(hasCode(phone), false);
-  await jo.has("The door code is 4711");
+  await phone.has("Hello");
 
   const conversation = await idOf(ida, "Keys");
-  await (await script("ida")).api("lifetime", { conversation, seconds: 1 });
-  await eventually(async () => (await cluster.run("read", conversation)).stdout.includes("door code"), false);
-  for (const pane of [ida, jo]) await eventually(hasCode(pane), false);
+  const { api } = await script("ida");
+  const stored = (text) => async () => (await cluster.run("read", conversation)).stdout.includes(text);
+  await api("timer", { conversation, seconds: 1 });
+  await ida.shows(".lifetime", "Messages disappear after 1 second");
+  await ida.send("Gone at once");
+  await eventually(stored("expired"), true);
   await ida.configure("Disappearing messages", { Off: true });
-  await jo.shows(".lifetime", "");
+  await ida.shows(".lifetime", "");
   await ida.send("This one stays");
-  await jo.has("This one stays");
+  for (const pane of [ida, jo]) await pane.has("Hello", "The door code is 4711", "This one stays");
+
+  await api("lifetime", { conversation, seconds: 1 });
+  await eventually(stored("door code"), false);
+  for (const pane of [ida, jo]) await eventually(hasCode(pane), false);
+  await ida.choose("Stop deleting all older messages");
+  await jo.shows(".lifetime", "");
 });
