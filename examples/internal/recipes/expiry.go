@@ -8,8 +8,8 @@ import (
 	"tidemark/client"
 )
 
-// ExpireAfterAMinute makes each message of a conversation disappear a minute after it was appended.
+// ExpireAfterAMinute makes each later message of a conversation disappear a minute after it is sent.
 func ExpireAfterAMinute(ctx context.Context, c *client.Client, conversation tidemark.TimelineID) error {
-	_, err := c.SetLifetime(ctx, conversation, time.Minute)
+	_, err := c.SetTimer(ctx, conversation, time.Minute)
 	return err
 }

@@ -108,15 +108,42 @@ func TestMessagesExpire(t *testing.T) { bubble.Run(t, testMessagesExpire) }
 
 func testMessagesExpire(t *testing.T) {
 	m, ctx := startMessenger(t), t.Context()
-	sent := must.Get(m.backend.Append(ctx, client.Draft{Timeline: "conv/1", Sender: "service:chat"}))
+	draft := client.Draft{Timeline: "conv/1", Sender: "service:chat", Payload: []byte("text")}
+	must.Get(m.backend.Append(ctx, draft))
 	must.Get(0, ExpireAfterAMinute(ctx, m.backend, "conv/1"))
+	sent := must.Get(m.backend.Append(ctx, draft))
 	wait.UntilNil(t, 90*time.Second, func() error {
-		if timeline := must.Get(m.backend.Timeline(ctx, "conv/1")); timeline.First <= sent.SeqID {
+		if len(must.Get(m.backend.Get(ctx, "conv/1", sent.SeqID)).Payload) > 0 {
 			return errors.New("the message is still there")
 		}
 		return nil
 	})
 	if age := time.Since(sent.ServerTime); age < time.Minute {
 		t.Errorf("the message disappeared after only %v", age)
+	}
+	if len(must.Get(m.backend.Get(ctx, "conv/1", 1)).Payload) == 0 {
+		t.Error("the earlier message has disappeared too")
+	}
+}
+
+func TestBlockAndTakeDown(t *testing.T) { bubble.Run(t, testBlockAndTakeDown) }
+
+func testBlockAndTakeDown(t *testing.T) {
+	m, ctx := startMessenger(t), t.Context()
+	ann, bob := m.signIn("ann", "phone"), m.signIn("bob", "phone")
+	must.Get(0, StartDirect(ctx, m.backend, "conv/1", "user:bob", "user:ann"))
+	abuse := client.Draft{Timeline: "conv/1", Sender: "user:bob", Payload: []byte("abuse")}
+	must.Get(bob.Append(ctx, abuse))
+	must.Get(ann.UpdateBlocks(ctx, "user:ann", tidemark.BlockChange{Block: []tidemark.Principal{"user:bob"}}))
+	_, again := bob.Append(ctx, abuse)
+	_, listing := m.backend.ListBlocks(ctx, "user:ann")
+	for _, err := range []error{again, listing, StartDirect(ctx, m.backend, "conv/2", "user:bob", "user:ann")} {
+		if !errors.Is(err, tidemark.ErrPermissionDenied) {
+			t.Errorf("got %v, want a refusal", err)
+		}
+	}
+	must.Get(0, TakeDown(ctx, m.backend, "conv/1", 1))
+	if left := must.Get(ann.Get(ctx, "conv/1", 1)).Payload; len(left) > 0 {
+		t.Errorf("the message still says %q", left)
 	}
 }

@@ -15,12 +15,13 @@ import { startCluster } from "../build/cluster.js";
 import { Locks } from "../build/locks.js";
 import { root, until } from "../build/support.js";
 import { sendFile } from "./recipes/attachments.js";
+import { linesWithoutBlocked, setBlocked } from "./recipes/blocking.js";
 import { expiryNotice } from "./recipes/expiry.js";
 import { menuOf, showBadge, showList } from "./recipes/lists.js";
 import { choicesFor, showConversation } from "./recipes/offline.js";
 import { linesWithReactions, toggleReaction } from "./recipes/reactions.js";
 import { connect } from "./recipes/sign-in.js";
-import { mention, reply, showMainLine, showThread } from "./recipes/threads.js";
+import { mention, reply, showMainLine, showThread, showUnreadThreads } from "./recipes/threads.js";
 
 const dir = mkdtempSync(join(tmpdir(), "tidemark-recipes-"));
 after(() => rmSync(dir, { recursive: true }));
@@ -63,7 +64,7 @@ async function startConversation(t: TestContext) {
   const id = "conv/" + suffix;
   const enter = async (name: string) => {
     const user = "user:" + name;
-    await cluster.cli("participants", id, "--add", user);
+    await cluster.cli("participants", id, "--messenger", "--add", user);
     const dial = webSocket(cluster.gateway, TrustingSocket);
     const device = await Device.open({ user, device: "phone", store: new Memory(), dial, token: () => tokenOf(name) });
     t.after(() => device.close());
@@ -102,6 +103,8 @@ test("the list and the badge follow the menu", async (t) => {
   await menu["Mute for an hour"]();
   await draws<number>((draw) => showBadge(bob, draw), 0);
   await lists("Team (1): lunch?");
+  await menu["Notify only by name"]();
+  await windowOf(bob, id, (w) => w.timeline.notificationLevel === "named-mentions");
   await menu["Pin"]();
   await windowOf(bob, id, (w) => w.timeline.pinned);
   await menu["Mark as read"]();
@@ -138,12 +141,32 @@ test("a reaction is given and taken back", async (t) => {
   await shows(ann, "lunch? 👍 1");
 });
 
-test("a lifetime is announced, and empties the window", async (t) => {
+test("a timer is announced, and removes only later messages", async (t) => {
   const { id, bob, timeline } = await startConversation(t);
   assert.equal(expiryNotice(timeline), "");
-  await cluster.cli("update", id, "--lifetime", "2s");
-  await windowOf(bob, id, (w) => expiryNotice(w.timeline) === "Messages disappear after 2 seconds.");
-  await windowOf(bob, id, (w) => w.messages.length === 0);
+  await cluster.cli("update", id, "--timer", "2s");
+  await windowOf(bob, id, (w) => expiryNotice(w.timeline) === "New messages disappear after 2 seconds.");
+  await bob.send(id, { payload: "a secret" });
+  await windowOf(bob, id, (w) => w.timeline.complete === 3 && w.messages.map(textOf).join() === "lunch?");
+});
+
+test("an unread thread is listed, and reading it clears the badge", async (t) => {
+  const { id, ann, bob } = await startConversation(t);
+  await reply(bob, id, 1, "at noon");
+  await draws((draw) => showUnreadThreads(ann, draw), [`${id} #1: 1 new`]);
+  await draws<number>((draw) => showBadge(ann, draw), 1);
+  const close = showThread(ann, id, 1, () => {});
+  await draws<number>((draw) => showBadge(ann, draw), 0);
+  close();
+});
+
+test("a blocked user's message in a group is covered", async (t) => {
+  const { id, ann, bob, bobPrincipal } = await startConversation(t);
+  await setBlocked(ann, bobPrincipal, true);
+  await bob.send(id, { payload: "spam" });
+  await windowOf(ann, id, (w) => linesWithoutBlocked(w).join() === "lunch?,(blocked)");
+  await setBlocked(ann, bobPrincipal, false);
+  await windowOf(ann, id, (w) => linesWithoutBlocked(w).join() === "lunch?,spam");
 });
 
 test("messages wait while offline, and rejected ones are discarded or tried again", async (t) => {

@@ -1,6 +1,5 @@
-import { lifetimeOf, type Timeline } from "@tidemark/device";
+import type { Timeline } from "@tidemark/device";
 
-export function expiryNotice(conversation: Timeline): string {
-  const millis = lifetimeOf(conversation);
-  return millis > 0 ? `Messages disappear after ${millis / 1000} seconds.` : "";
+export function expiryNotice({ timerSeconds }: Timeline): string {
+  return timerSeconds ? `New messages disappear after ${timerSeconds} seconds.` : "";
 }

@@ -19,6 +19,7 @@ export function menuOf(device: Device, { id, complete }: Timeline) {
     "Mark as read": () => device.markRead(id, complete),
     "Pin": () => device.pin(id, true),
     "Mute for an hour": () => device.muteUntil(id, Date.now() + 3_600_000),
+    "Notify only by name": () => device.setNotificationLevel(id, "named-mentions"),
     "Delete for me": () => device.hide(id),
   };
 }

@@ -24,3 +24,7 @@ export function showMainLine(device: Device, conversation: string, draw: (lines:
 export function mention(device: Device, conversation: string, users: string[], text: string) {
   return device.send(conversation, { payload: text, tags: users.map(mentionTag) });
 }
+
+export function showUnreadThreads(device: Device, draw: (rows: string[]) => void) {
+  return device.threads((threads) => draw(threads.map((t) => `${t.timeline} #${t.root}: ${t.unread} new`)));
+}
