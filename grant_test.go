@@ -42,7 +42,7 @@ func TestBadGrants(t *testing.T) {
 	for field, grants := range map[string][]tidemark.Grant{
 		"subject": {{Subject: "admin#x", Verbs: tidemark.VerbRead}, {Subject: "role:", Verbs: tidemark.VerbRead}},
 		"verbs": {
-			{Subject: "a"}, {Subject: "a", Verbs: tidemark.AllVerbs | tidemark.UserVerbs + 1},
+			{Subject: "a"}, {Subject: "a", Verbs: tidemark.VerbModerate << 1},
 			{Subject: "role:everyone", Verbs: tidemark.VerbSignOut, Scope: "user:"},
 			{Subject: "a", Verbs: tidemark.VerbEraseUser, Scope: "user:", Participants: true},
 			{Subject: "role:everyone", Verbs: tidemark.VerbAdmin},

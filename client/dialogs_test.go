@@ -66,7 +66,7 @@ func testRealDialogs(t *testing.T) {
 	want := tidemark.Dialog{
 		Timeline: "a", Role: tidemark.Writer, First: 1, Last: 2, Read: 1, Floor: 2, Unread: 1, Muted: true,
 		MutedUntil: end, Pinned: true, MarkedUnread: true, Attributes: attributes, Version: position.Index,
-		ActiveTime: tidemark.Time(got.Preview.Newest.ServerTime.UnixNano()),
+		ActiveTime: tidemark.Time(got.Preview.Newest.ServerTime.UnixNano()), Notify: tidemark.NotifyMentions,
 	}
 	if !reflect.DeepEqual(got.Dialog, want) {
 		t.Errorf("got  %+v\nwant %+v", got.Dialog, want)

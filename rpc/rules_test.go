@@ -286,6 +286,7 @@ func testEveryCallHasItsRule(t *testing.T) {
 	principal("not-admin", tidemark.AllVerbs&^tidemark.VerbAdmin,
 		tidemark.Grant{Verbs: tidemark.AllVerbs &^ tidemark.VerbAdmin})
 	principal("nothing", 0)
+	principal("only-moderate", tidemark.VerbModerate, moderating)
 	principal("elsewhere", 0,
 		tidemark.Grant{Verbs: tidemark.AllVerbs &^ tidemark.ClusterVerbs &^ tidemark.VerbAckAny, Scope: "con"})
 

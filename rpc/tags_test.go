@@ -32,7 +32,7 @@ func TestTagsTellOnlyOfTheCallersParticipation(t *testing.T) {
 
 		q := client.TagQuery{Tags: []string{"thread/1"}, SeqIDs: []tidemark.SeqID{1, 3}}
 		counts := must(bob.CountTags(ctx, "conv/1", q))(t)
-		if got := fmt.Sprint(counts.Counts, counts.Summaries); got != "[{thread/1 1 3 0 3 1}] [{3 [{y 1 true}] { 0 0 0 0 0}}]" {
+		if got := fmt.Sprint(counts.Counts, counts.Summaries); got != "[{thread/1 1 3 0 3 1}] [{3 [{y 1 true}] { 0 0 0 0 0} false}]" {
 			t.Errorf("the counts are %s", got)
 		}
 		page := must(bob.Read(ctx, "conv/1", client.Tagged("@bob"), client.Newest(1), client.WithSummaries()))(t)

@@ -1,0 +1,63 @@
+package web
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/wait"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+func TestNoCacheStoresTimedText(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		s, page := alone(t), &pb.MessagePage{}
+		const route = "/v1/timelines/conv/1/messages?"
+		post := func(id, query string) answer {
+			return s.do("POST "+route+query, "text", asText, KeyHeader+": "+id)
+		}
+		later := "expires_at=" + time.Now().Add(time.Hour).UTC().Format(time.RFC3339)
+		for i, query := range []string{"timer_seconds=0", "timer_seconds=2", later} {
+			post(fmt.Sprint(i), query).want(http.StatusCreated, &pb.AppendResponse{})
+		}
+		for _, bad := range []string{"timer_seconds=-1", "timer_seconds=4294967296", "expires_at=1970-01-01T00:00:00Z", "timer_seconds=0&" + later} {
+			post("bad", bad).problem(http.StatusBadRequest, "INVALID_ARGUMENT")
+		}
+		caching := func(query string) string {
+			return s.do("GET "+route+query, "").want(http.StatusOK, page).Header.Get("Cache-Control")
+		}
+		const closed = "private, max-age=60"
+		for query, want := range map[string]string{"limit=1": closed, "limit=2": "no-store", "from_seq_id=3": "no-store"} {
+			if got := caching(query); got != want {
+				t.Errorf("%s: got %q, want %q", query, got, want)
+			}
+		}
+		wait.Until(t, 10*time.Second, "the page has no timed text", func() bool { return caching("limit=2") == closed })
+		if caching("without_expired=true"); len(page.GetMessages()) != 2 {
+			t.Errorf("the page is %v", page)
+		}
+	})
+}
+
+func TestBlocksAndThreadsHaveRoutes(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		s, updated, blocks, threads := alone(t), &pb.UpdateBlocksResponse{}, &pb.ListBlocksResponse{}, &pb.ListThreadsResponse{}
+		s.do("POST /v1/blocks", `{"user": "ann", "block": ["eve"]}`, asJSON).want(http.StatusOK, updated)
+		s.do("GET /v1/blocks?user=ann", "").want(http.StatusOK, blocks)
+		if fmt.Sprint(blocks.GetUsers()) != "[eve]" || blocks.GetVersion() != updated.GetAppliedIndex() {
+			t.Errorf("got %v after %v", blocks, updated)
+		}
+		s.call("SetParticipants", `{"timeline": "conv/1", "messenger": true, "add": [{"user": "ann"}]}`)
+		s.call("Append", `{"timeline": "conv/1", "message_id": "root", "sender": "ann"}`)
+		s.call("Append", `{"timeline": "conv/1", "message_id": "reply", "sender": "bob", "attributes": {"tidemark.tags": "thread/1"}}`)
+		s.do("GET /v1/threads?user=ann&with_previews=true", "").want(http.StatusOK, threads)
+		if got := threads.GetThreads(); len(got) != 1 || got[0].GetRoot().GetMessageId() != "root" {
+			t.Errorf("the threads are %v", got)
+		}
+		for _, bad := range []string{"blocks", "threads", "threads?user=ann&page_size=101"} {
+			s.do("GET /v1/"+bad, "").problem(http.StatusBadRequest, "INVALID_ARGUMENT")
+		}
+	})
+}
