@@ -38,14 +38,14 @@ type backend struct {
 	judged int
 	// badges has the last event with a badge for each user, also from before a restore.
 	badges map[user]hooks.Event
-	// shown has the notifications since the last restore that were not withdrawn, and whether each is a mention.
-	shown map[notification]bool
+	// shown has the notifications since the last restore that were not withdrawn.
+	shown map[notification]hooks.Event
 }
 
 func newBackend(w *world) *backend {
 	b := &backend{
 		notifiesUnread: !w.chance(3), seen: map[string]bool{}, before: map[roomID]int{}, badges: map[user]hooks.Event{},
-		shown: map[notification]bool{},
+		shown: map[notification]hooks.Event{},
 	}
 	b.server = bubble.StartHTTP(w.t, b, nil)
 	b.startHook(w)
@@ -67,7 +67,7 @@ func (b *backend) startHook(w *world) {
 	o.Lease = 3 * time.Second
 	o.UndeliveredAfter = 2 * round
 	o.NotifyUnread = b.notifiesUnread
-	o.Events = append(o.Events, hooks.TypeUndelivered)
+	o.Events = append(o.Events, hooks.TypeUndelivered, hooks.TypeCorrected)
 	server := must(hooks.New(o))
 	ctx, cancel := context.WithCancel(w.ctx)
 	ended := make(chan error, 1)

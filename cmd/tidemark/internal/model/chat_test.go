@@ -20,6 +20,9 @@ func newDraft(w *world, r *room, sender user) client.Draft {
 		ClientTime: time.Now(),
 	}
 	draft = must(draft.Tagged(someTags(w, r, r.last())...))
+	if w.chance(8) {
+		draft.Timer = fixedTimer(pick(w, []time.Duration{0, longTimer}))
+	}
 	if w.chance(6) {
 		return draft.Silently()
 	}
@@ -30,14 +33,18 @@ func entryOf(d *client.Draft) entry {
 	_, silent := d.Attributes[tidemark.SilentAttribute]
 	return entry{
 		id: d.ID, sender: d.Sender, text: string(d.Payload), silent: silent,
-		tags: d.Tags(), reaction: tidemark.TagsOf(d.Attributes).Reaction,
+		tags: d.Tags(), reaction: tidemark.TagsOf(d.Attributes).Reaction, thread: threadOf(d.Tags()), timer: d.Timer,
 	}
 }
 
 func appendMessage(w *world) bool {
 	s := w.someSite()
 	r := w.someRoom(s)
-	u := w.someUser(r)
+	s.appendAs(w, r, w.someUser(r))
+	return true
+}
+
+func (s *site) appendAs(w *world, r *room, u user) {
 	draft := newDraft(w, r, u)
 	e := entryOf(&draft)
 	var err error
@@ -49,9 +56,11 @@ func appendMessage(w *world) bool {
 		}
 		if !p.online {
 			p.queue(op)
-			return true
+			return
 		}
 		e.sender = p.reader()
+		e.timer = tidemark.Timer{}
+		p.awaitTimer(r)
 		err = p.submit(op)
 	} else {
 		w.log(s, "%s appends %s %s to %s", u, e.text, e.tags, r.id)
@@ -59,10 +68,9 @@ func appendMessage(w *world) bool {
 			s.lastAppend = draft
 		}
 	}
-	if succeeds(err, r.refusalOfEntry(u, &e)) {
+	if succeeds(err, s.refusalOfEntry(r, u, &e)) {
 		s.add(r, e)
 	}
-	return true
 }
 
 // appendBatch is the work of a bot. A bulk is more than one command trims, deletes or archives.
@@ -136,10 +144,10 @@ func reviseMessage(w *world, text string) bool {
 			op.Attributes = client.Draft{}.Silently().Attributes
 		}
 		if tags = target.tags; !w.chance(4) {
-			tags = someTags(w, r, seq-1)
+			tags = someTags(w, r, pick(w, []seqID{0, 0, seq - 1})) // few of them try to move the message
 		}
 		op.Attributes = must(tidemark.WithTags(op.Attributes, tags...))
-		refusal = cmp.Or(refusal, r.refusalOfEdit(u, seq, tags))
+		refusal = cmp.Or(refusal, r.refusalOfEdit(u, seq, tags), s.refusalOfBlock(r, u))
 	}
 	var err error
 	if p := w.somePhone(s, u); p != nil && p.online && target.reaction.Target == 0 {
@@ -178,7 +186,7 @@ func markRead(w *world) bool {
 	seq := pick(w, messages[max(0, len(messages)-3):])
 	defer r.markRead(u, seq)
 	p := w.somePhone(s, u)
-	if p == nil || !p.online {
+	if p == nil || !p.online || !p.knowsTerms() && seq <= m.read {
 		w.log(s, "%s reads %s up to %d", u, r.id, seq)
 		must(s.clients[u].Ack(w.ctx, tidemark.ReaderID(u), client.AckItem{Timeline: r.id, Read: seq}))
 		return true
@@ -205,9 +213,16 @@ func addParticipant(w *world) bool {
 	s := w.someSite()
 	r := w.someRoom(s)
 	join := tidemark.Join{User: pick(w, users), Role: pick(w, roles), First: seqID(w.IntN(2)), MarkRead: w.chance(3)}
-	w.log(s, "the backend adds %+v to %s", join, r.id)
-	s.join(r, join)
 	change := tidemark.ParticipantChange{Add: []tidemark.Join{join}, FanOut: new(r.id != channel)}
+	if w.chance(2) {
+		change.AddedBy = pick(w, append(s.blockedBy(join.User), pick(w, users)))
+	}
+	w.log(s, "the backend adds %+v to %s for %q", join, r.id, change.AddedBy)
+	if refusal := s.refusalOfJoin(r, join.User, change.AddedBy); refusal != nil {
+		_, err := s.admin.SetParticipants(w.ctx, r.id, change)
+		return !succeeds(err, refusal)
+	}
+	s.join(r, join)
 	admit(w, s, r, func() { changeParticipants(w, s, r, change) })
 	return true
 }
@@ -221,14 +236,18 @@ func removeParticipant(w *world) bool {
 	u := pick(w, r.users())
 	s.remove(r, u)
 	if p := w.somePhone(s, u); p != nil && p.online && w.chance(2) {
-		w.log(s, "%s leaves %s", p, r.id)
-		check(p.submit(device.Operation{Kind: device.Leave, Timeline: string(r.id)}))
-		p.leaves[r.id] = true
+		p.leave(w, r)
 		return true
 	}
 	w.log(s, "the backend removes %s from %s", u, r.id)
 	changeParticipants(w, s, r, tidemark.ParticipantChange{Remove: []user{u}})
 	return true
+}
+
+func (p *phone) leave(w *world, r *room) {
+	w.log(w.live, "%s leaves %s", p, r.id)
+	check(p.submit(device.Operation{Kind: device.Leave, Timeline: string(r.id)}))
+	p.leaves[r.id] = true
 }
 
 // changeParticipants sometimes announces the change.

@@ -24,7 +24,7 @@ func (r *room) summaryLine(s *tidemark.MessageSummary) string {
 	if s == nil || s.Empty() {
 		return ""
 	}
-	return fmt.Sprint(s.SeqID, " has ", s.Reactions, r.countLine(s.Replies))
+	return fmt.Sprint(s.SeqID, " has ", s.Reactions, r.countLine(s.Replies), s.Following)
 }
 
 // judgeCounts asks each user for all tags that a room has ever had.
@@ -82,13 +82,24 @@ func (s *site) judgeTagPages(w *world, u user, r *room) {
 	}
 	c := r.recount(r.start(r.members[u]))
 	check(s.compareSelection(w, u, c, fmt.Sprint(tags), client.Tagged(tags...), func(seq seqID) bool {
-		return slices.ContainsFunc(tags, func(tag string) bool { return slices.Contains(c.tagged[tag], seq) })
+		return slices.ContainsFunc(tags, func(tag string) bool {
+			return slices.Contains(c.tagged[tag], seq) || r.at(seq).isIn(tag)
+		})
 	}))
 	what, option, isLeftOut := "all but replies", client.WithoutReplies(), (*entry).isReply
 	if w.chance(2) {
 		what, option, isLeftOut = "all but reactions", client.WithoutReactions(), (*entry).isReaction
 	}
 	check(s.compareSelection(w, u, c, what, option, func(seq seqID) bool { return !isLeftOut(r.at(seq)) }))
+	if slices.ContainsFunc(r.entries, func(e entry) bool { return e.expired }) {
+		lasts := func(seq seqID) bool { return !r.hasVanished(seq) }
+		check(s.compareSelection(w, u, c, "all but the expired", client.WithoutExpired(), lasts))
+	}
+}
+
+// isIn reports whether a tag is that of the thread of a message, which may have been recalled.
+func (e *entry) isIn(tag string) bool {
+	return e.revises == 0 && e.isReply() && tag == tidemark.ThreadTag(e.thread)
 }
 
 // maxSelected keeps the pages of a bulk cheap.
@@ -120,9 +131,14 @@ func (s *site) compareSelection(
 	return difference(fmt.Sprintf("%s of %s in %s for %s", what, c.id, s.name, u), got, want)
 }
 
-// isRecalledReaction reports whether an entry is empty and silent, and a phone may not know that it was a reaction.
-func (r *room) isRecalledReaction(seq seqID) bool {
-	return seq <= r.last() && r.at(seq).reaction.Target != 0 && r.at(seq).recalled
+// isOptional reports whether a device may show an empty entry or not. It may not know that a recalled one was a
+// reaction, or that an expired one has replies. To a released device an expiry is a recall.
+func (r *room) isOptional(seq seqID, knowsTerms bool) bool {
+	if seq > r.last() {
+		return false
+	}
+	e := r.at(seq)
+	return e.recalled && e.reaction.Target != 0 || e.expired && (!knowsTerms || !r.hasVanished(seq))
 }
 
 // judgeViews has a phone show one tag and the main line. It does not reconnect, so it must notice outdated counts.
@@ -146,15 +162,25 @@ func (p *phone) compareView(c recount, v device.View) error {
 	if len(window.Messages) >= v.Count {
 		from = max(from, seqID(window.Messages[0].GetSeqId()))
 	}
+	// A released phone may not know the thread of a recalled reply, and knows no followers.
+	isOpen := func(seq seqID) bool {
+		return c.isOptional(seq, p.knowsTerms()) || !p.knowsTerms() && seq <= c.last() && c.at(seq).recalled && c.at(seq).isReply()
+	}
+	line := func(seq seqID, text string, s tidemark.MessageSummary) string {
+		s.Following = s.Following && p.knowsTerms()
+		return entryLine(seq, text) + c.summaryLine(&s)
+	}
 	got, want := []string{c.countLine(window.Tagged)}, []string{c.countLine(c.count(p.user, v.Tag))}
 	for _, m := range window.Messages {
-		if seq := seqID(m.GetSeqId()); !c.isRecalledReaction(seq) {
-			got = append(got, entryLine(seq, string(m.GetPayload()))+c.summaryLine(new(window.Summaries[m.GetSeqId()])))
+		if seq := seqID(m.GetSeqId()); !isOpen(seq) {
+			got = append(got, line(seq, string(m.GetPayload()), window.Summaries[m.GetSeqId()]))
 		}
 	}
 	for _, seq := range c.messages(from) {
-		if e := c.at(seq); e.reaction.Target == 0 && (slices.Contains(e.tags, v.Tag) || v.WithoutReplies && !e.isReply()) {
-			want = append(want, entryLine(seq, e.text)+c.summaryLine(new(c.beside(p.user, seq))))
+		e := c.at(seq)
+		selected := slices.Contains(e.tags, v.Tag) || e.isIn(v.Tag) || v.WithoutReplies && !e.isReply()
+		if selected && e.reaction.Target == 0 && !e.expired && !isOpen(seq) {
+			want = append(want, line(seq, e.text, c.beside(p.user, seq)))
 		}
 	}
 	if err := difference(fmt.Sprintf("%+v of %s on %s", v, c.id, p), got, want); err != nil {

@@ -3,6 +3,7 @@ package model
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"tidemark"
@@ -23,6 +24,12 @@ const (
 	pinning   action = "pin"
 	reminding action = "mark as unread"
 	filing    action = "file"
+
+	readingMain   action = "read the main line"
+	readingThread action = "read a thread"
+	following     action = "follow"
+	leaving       action = "leave a thread"
+	leveling      action = "set the level"
 )
 
 // dialogChange is an action with its arguments.
@@ -34,6 +41,12 @@ type dialogChange struct {
 	// until is the end of a mute, or 0.
 	until  tidemark.Time
 	folder string
+	root   seqID
+	level  tidemark.NotificationLevel
+}
+
+func (c dialogChange) threadMark() tidemark.TagMark {
+	return tidemark.TagMark{Tag: tidemark.ThreadTag(c.root), Read: c.seq}
 }
 
 func (r *room) changeDialog(u user, c dialogChange) {
@@ -41,15 +54,24 @@ func (r *room) changeDialog(u user, c dialogChange) {
 	m := before
 	m.floor = max(m.floor, c.floor)
 	switch c.action {
-	case reading:
-		m.read = max(m.read, c.seq)
+	case reading, readingMain:
+		if m.read = max(m.read, c.seq); c.action == reading || !r.collapsed {
+			m.repliesRead = max(m.repliesRead, c.seq)
+		}
 	case rewinding:
 		m.read = c.seq
+		m.repliesRead = min(m.repliesRead, c.seq)
+	case readingThread:
+		r.markTag(u, c.threadMark())
+	case following:
+		r.follow(u, c.root, r.last())
+	case leaving:
+		r.leave(u, c.root)
 	case hiding:
 		m.hiddenBefore = max(m.hiddenBefore, c.seq)
-	case muting:
+	case muting, leveling:
 		if delete(r.mutes, u); c.on {
-			r.mutes[u] = c.until
+			r.mutes[u] = mute{max(c.level, tidemark.NotifyMentions), c.until}
 		}
 		return // it needs no dialog
 	case pinning:
@@ -78,7 +100,7 @@ func hasPassed(until tidemark.Time) bool { return until != 0 && !until.Go().Afte
 func (ref *reference) endMutes() (some bool) {
 	for _, r := range ref.rooms {
 		before := len(r.mutes)
-		maps.DeleteFunc(r.mutes, func(_ user, until tidemark.Time) bool { return hasPassed(until) })
+		maps.DeleteFunc(r.mutes, func(_ user, m mute) bool { return hasPassed(m.until) })
 		some = some || len(r.mutes) < before
 	}
 	return some
@@ -94,6 +116,18 @@ type row struct {
 	newest, title string
 	hidden, muted bool
 	extras
+	// Only the reference sets these. outlived says that messages after the newest one have expired, and unordered that
+	// the newest one has not given the row its place.
+	outlived, unordered bool
+}
+
+// allows lets a source lack a preview from before expired messages. The cluster does not fetch it from the archive.
+func (want row) allows(got row) bool {
+	got.unordered = want.unordered
+	if got.outlived = want.outlived; want.outlived && got.newest == "" {
+		got.newest = want.newest
+	}
+	return got == want
 }
 
 // extras are the fields that only the calls for dialogs have.
@@ -101,6 +135,16 @@ type extras struct {
 	untilMillis      int64
 	pinned, reminder bool
 	folder           string
+	terms
+}
+
+// terms are those that released devices lack.
+type terms struct {
+	timer             time.Duration
+	level             tidemark.NotificationLevel
+	collapsed, direct bool
+	// replies is their share of the unread messages.
+	replies uint64
 }
 
 func (r *room) row(u user) row {
@@ -111,12 +155,60 @@ func (r *room) row(u user) row {
 	}
 	line.unread, line.newest = r.summary(u)
 	line.mentions = r.unreadMentions(u)
-	line.hidden = m.hiddenBefore >= line.visible && line.newest == ""
-	if until, muted := r.mutes[u]; muted && !hasPassed(until) {
+	for _, seq := range r.messages(line.visible) {
+		if e := r.at(seq); !e.silent && !r.isCollapsed(seq) {
+			line.outlived = e.expired
+			line.unordered = e.expired || r.isAside(seq)
+		}
+	}
+	line.terms = terms{timer: r.timer, collapsed: r.collapsed, direct: r.direct}
+	for _, t := range r.unreadThreads(u) {
+		line.replies += t.Unread
+	}
+	line.hidden = r.isHidden(m)
+	if mute, muted := r.mutes[u]; muted && !hasPassed(mute.until) {
 		line.muted = true
-		line.untilMillis = until.Go().UnixMilli()
+		line.untilMillis = mute.until.Go().UnixMilli()
+		line.level = mute.level
 	}
 	return line
+}
+
+// isHidden reports whether a member has hidden the room, and neither the main line nor a reply has brought it back.
+func (r *room) isHidden(m member) bool {
+	return m.hiddenBefore > m.lastReply && !slices.ContainsFunc(r.messages(m.hiddenBefore), func(seq seqID) bool {
+		return !r.at(seq).silent && !r.isAside(seq)
+	})
+}
+
+// releasedRow is the row of a released device that shows got. That counts and previews each reply and each expired
+// message that it has stored, until the cluster's next word. So these fields may be anywhere between the two.
+func (r *room) releasedRow(u user, got row) row {
+	want, m := r.row(u), r.members[u]
+	want.terms = got.terms
+	most, previews := want.unread, []string{want.newest}
+	for _, seq := range r.messages(r.visible(m)) {
+		e := r.at(seq)
+		if r.isAside(seq) && seq > m.read && e.isUnreadTo(u) && !r.isUnread(u, seq) {
+			most++
+		}
+		if !e.silent && (e.expired || r.isCollapsed(seq)) {
+			previews = append(previews, entryLine(seq, e.text))
+		} else if !e.silent {
+			previews = previews[:1]
+		}
+	}
+	if least := want.unread - want.replies; least < most {
+		want.unread = min(max(got.unread, least), most)
+		want.mentions = got.mentions
+	}
+	if slices.Contains(previews, got.newest) {
+		want.newest = got.newest
+	}
+	if got.hidden == (m.hiddenBefore >= want.visible && got.newest == "") { // its own rule
+		want.hidden = got.hidden
+	}
+	return want
 }
 
 // rows are a list of conversations, without its order.
@@ -169,7 +261,7 @@ func (list rows) totals() (t tidemark.UnreadTotals) {
 // compare returns an error unless a source has this list.
 func (list rows) compare(source string, got rows) error {
 	for _, id := range roomIDs {
-		if got[id] != list[id] {
+		if !list[id].allows(got[id]) {
 			return fmt.Errorf("%s:\n got %+v\nwant %+v", source, got[id], list[id])
 		}
 	}

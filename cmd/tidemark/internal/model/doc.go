@@ -8,6 +8,8 @@
 // After each step, a user's list, counts and badge must agree in the cluster, on each connected device and in the last
 // notification. Every fourth seed waits for devices and badges only now and then, so that its steps overtake them.
 // The counts and summaries of tags must equal a recount, and a notification must leave with its message.
+// Each unread count must lead to as many messages that an app can open, in the main line or in a listed thread. Now and
+// then, and at the end, users read all that a phone, a tablet or the SDK shows them, and must have a badge of zero.
 //
 //	go test ./cmd/tidemark/internal/model -model.seeds 200
 //	go test ./cmd/tidemark/internal/model -model.first 17 -model.seeds 1 -v
@@ -18,4 +20,5 @@
 // A new feature takes its state in reference_test.go, what users see of it in views_test.go, a line in the table of
 // steps in model_test.go, and a comparison in judges_test.go. The reference holds values only, so a backup clones it.
 // A step chooses by the seed and the reference, never by what the product answers.
+// Calls that released devices lack go into terms_test.go.
 package model

@@ -20,6 +20,7 @@ import (
 
 // eraseNow erases at once, as the manual says, and searches every file and object for texts that were removed.
 func eraseNow(w *world) bool {
+	w.passExpiries(shortTimer)
 	s := w.live
 	w.log(s, "erases its files, and collects all garbage")
 	w.backups = nil // they lose runs, and the log no longer reaches them

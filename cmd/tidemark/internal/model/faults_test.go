@@ -20,6 +20,7 @@ func outlastGrace(w *world) bool {
 	if w.drill == nil {
 		return false
 	}
+	w.passExpiries(shortTimer)
 	w.log(w.live, "the grace of the archive passes")
 	time.Sleep(grace + 4*round)
 	return true

@@ -134,12 +134,17 @@ func runImporter(w *world, s *site, r *room, x *export) {
 // takeThreadMarks requires that the replies after an entry are read, and that no mark has passed that of the dialog.
 func (s *site) takeThreadMarks(w *world, r *room, u user, before seqID) {
 	for tag, replies := range r.recount(r.start(r.members[u])).tagged {
-		if must(tidemark.ParseTags(tag)).Thread == 0 {
+		root := must(tidemark.ParseTags(tag)).Thread
+		if root == 0 {
 			continue
 		}
 		read := must(s.clients[u].CountTags(w.ctx, r.id, client.TagQuery{Tags: []string{tag}})).Counts[0].Read
-		if read > r.tagMark(u, tag) && read <= r.members[u].read {
-			r.tagMarks[userTag{u, tag}] = read
+		mark := read
+		if r.collapsed { // the count also has what else covers the thread
+			mark = s.storedThread(w, r, userThread{u, root}).Read
+		}
+		if mark > max(r.tagMark(u, tag), r.follows[userThread{u, root}].since) && mark <= r.members[u].read {
+			r.tagMarks[userTag{u, tag}] = mark
 		}
 		if slices.ContainsFunc(replies, func(seq seqID) bool { return seq > max(before, read) && r.at(seq).isUnreadTo(u) }) {
 			failf("the import leaves %s of %s unread to %s after %d", tag, r.id, u, read)
@@ -174,9 +179,11 @@ func (ref *reference) takeImport(r *room, x *export) int {
 func (r *room) addImported(x *exported) {
 	e := x.entry
 	if root := r.find(x.root); x.root != "" && root >= r.first {
+		e.thread = root
 		e.tags = append([]string{tidemark.ThreadTag(root)}, e.tags...)
 	}
 	r.entries = append(r.entries, e)
+	r.noteUnread(r.last())
 	target, staged := r.last(), staging.Entry{Draft: tidemark.Draft{ID: e.id}}
 	for _, given := range x.reactions {
 		reaction := tidemark.Reaction{Target: target, Key: given.Key}

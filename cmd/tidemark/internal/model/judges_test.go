@@ -34,6 +34,8 @@ func judgeSite(w *world, s *site) {
 			check(s.compareParticipants(w, r))
 			check(s.comparePage(w, s.admin, r, r.first, "the admin"))
 			s.judgeCounts(w, r)
+			s.judgeThreads(w, r)
+			s.judgeBadges(w, r)
 		}
 	}
 	for _, u := range users {
@@ -41,6 +43,7 @@ func judgeSite(w *world, s *site) {
 			check(s.compareRoom(w, u, s.rooms[id]))
 			s.judgeTagPages(w, u, s.rooms[id])
 		}
+		check(s.compareBlocks(w, u))
 		lines, _ := s.readInbox(w, u)
 		check(difference(fmt.Sprintf("the inbox of %s in %s", u, s.name), lines, s.inbox(u)))
 		await(func() error { return s.compareInboxCounts(w, u) })
@@ -84,7 +87,11 @@ func (s *site) comparePage(w *world, c *client.Client, r *room, from seqID, read
 	var lines []string
 	for m, err := range c.Messages(w.ctx, r.id) {
 		check(err)
-		lines = append(lines, entryLine(m.SeqID, string(m.Payload)))
+		e := entry{thread: m.Thread, expires: m.ExpiresAt, expired: m.Revision != nil && m.Revision.Expired}
+		if m.Revises != nil {
+			e.revises = m.Revises.SeqID
+		}
+		lines = append(lines, entryLine(m.SeqID, string(m.Payload))+e.termsLine())
 	}
 	return difference(fmt.Sprintf("%s of %s for %s", r.id, s.name, reader), lines, r.page(from))
 }

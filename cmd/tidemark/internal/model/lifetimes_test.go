@@ -14,6 +14,11 @@ const longLifetime = 24 * time.Hour
 func (s *site) setLifetime(w *world, r *room, lifetime time.Duration) {
 	w.log(s, "%s gets the lifetime %v", r.id, lifetime)
 	must(s.admin.SetLifetime(w.ctx, r.id, lifetime))
+	for _, u := range users {
+		if lifetime != r.lifetime && !r.has(u) && r.isFormer(u, s.wasTold(w)) {
+			s.notify(u, delivery{room: r.id, event: tidemark.EventRetention})
+		}
+	}
 	r.lifetime = lifetime
 }
 

@@ -71,7 +71,12 @@ func rowOfDialog(d client.Dialog) row {
 	line.mentions = d.Mentions
 	line.hidden = d.Hidden
 	line.muted = d.Muted
-	line.extras = extras{d.MutedUntil.Go().UnixMilli(), d.Pinned, d.MarkedUnread, d.Attributes.Map()["folder"]}
+	line.extras = extras{d.MutedUntil.Go().UnixMilli(), d.Pinned, d.MarkedUnread, d.Attributes.Map()["folder"], terms{
+		timer: d.Timer, level: d.Notify, collapsed: d.Threads != nil, direct: d.Direct,
+	}}
+	if d.Threads != nil {
+		line.replies = d.Threads.Unread
+	}
 	return line
 }
 
@@ -91,7 +96,10 @@ func (s *site) compareDialogs(w *world, u user, withHidden bool) error {
 	got := rows{}
 	for _, d := range all {
 		got[d.Timeline] = rowOfDialog(d)
-		if m := d.Preview.Newest; m != nil && !m.ServerTime.Equal(d.ActiveTime.Go()) {
+		if d.Threads != nil {
+			check(s.rooms[d.Timeline].compareThreads("ListDialogs", u, d.Threads.Latest, tidemark.MaxDialogThreads))
+		}
+		if m := d.Preview.Newest; m != nil && !want[d.Timeline].unordered && !m.ServerTime.Equal(d.ActiveTime.Go()) {
 			return fmt.Errorf("%s was active at %v; want %v", d.Timeline, d.ActiveTime.Go(), m.ServerTime)
 		}
 	}
@@ -134,6 +142,7 @@ func (s *site) compareCursors(w *world, u user) error {
 		got[c.Timeline] = line
 	}
 	return s.rows(u).reduced(func(line *row) {
+		line.hidden = s.rooms[line.room].members[u].hiddenBefore >= line.visible && got[line.room].newest == ""
 		line.muted = false
 		line.extras = extras{}
 	}).compare("ListCursors", got)
@@ -230,7 +239,7 @@ func rowOfTimeline(t device.Timeline) row {
 		room: roomID(t.ID), role: t.Role, visible: seqID(t.Floor), read: seqID(t.Read), unread: t.Unread,
 		title: t.Attributes["title"], hidden: t.Hidden, muted: t.Muted,
 		mentions: tidemark.Mentions{Unread: t.UnreadMentions, Next: seqID(t.NextMention)},
-		extras:   extras{t.MutedUntilMillis, t.Pinned, t.MarkedUnread, t.DialogAttributes["folder"]},
+		extras:   extras{t.MutedUntilMillis, t.Pinned, t.MarkedUnread, t.DialogAttributes["folder"], termsOf(t)},
 	}
 	if t.Newest != nil {
 		line.newest = entryLine(seqID(t.Newest.GetSeqId()), string(t.Newest.GetPayload()))
@@ -242,7 +251,10 @@ func (p *phone) compareList(ref *reference) error {
 	want, shown := ref.rows(p.user), rows{}
 	for _, id := range roomIDs {
 		t := p.timeline(ref.rooms[id])
-		if t.Listed != ref.rooms[id].has(p.user) || t.Listed && rowOfTimeline(t) != want[id] {
+		if r := ref.rooms[id]; r.has(p.user) && !p.knowsTerms() {
+			want[id] = r.releasedRow(p.user, rowOfTimeline(t))
+		}
+		if t.Listed != ref.rooms[id].has(p.user) || t.Listed && !want[id].allows(rowOfTimeline(t)) {
 			return fmt.Errorf("%s:\n got %+v\nwant %+v\nfrom %+v", p, rowOfTimeline(t), want[id], t)
 		}
 	}
@@ -252,14 +264,17 @@ func (p *phone) compareList(ref *reference) error {
 			shown[roomID(t.ID)] = rowOfTimeline(t)
 		}
 	}
-	list = slices.DeleteFunc(list, func(t device.Timeline) bool { return !t.Listed || t.Newest == nil })
+	list = slices.DeleteFunc(list, func(t device.Timeline) bool {
+		return !t.Listed || t.Newest == nil || want[roomID(t.ID)].unordered
+	})
 	millis := func(t device.Timeline) int64 { return t.Newest.GetServerTime().AsTime().UnixMilli() }
 	if !slices.IsSortedFunc(list, func(a, b device.Timeline) int {
 		return cmp.Or(pinnedFirst(a.Pinned, b.Pinned), cmp.Compare(millis(b), millis(a)))
 	}) {
 		return fmt.Errorf("the list of %s is out of order: %+v", p, list)
 	}
-	return cmp.Or(want.withoutHidden().compare(p.String(), shown), want.compareTotals(p.String(), now(p.Totals(p.ctx))))
+	return cmp.Or(want.withoutHidden().compare(p.String(), shown), p.compareTerms(ref),
+		want.compareTotals(p.String(), now(p.Totals(p.ctx))))
 }
 
 // compareBadges leaves out the users who were never notified.

@@ -67,6 +67,23 @@ var steps = []step{
 	{1, expireOlder},
 	{1, expireOffline},
 
+	{4, switchTimer},
+	{1, expireAcrossRestore},
+	{4, switchCollapsed},
+	{5, discuss},
+	{3, act(readingMain)},
+	{3, act(readingThread)},
+	{2, act(following)},
+	{3, act(leaving)},
+	{3, act(leveling)},
+	{1, notifyFollower},
+	{2, deleteAfterLeaving},
+	{1, leaveAndDelete},
+	{4, switchBlock},
+	{2, switchDirect},
+	{2, takeDown},
+	{8, readEverything},
+
 	{5, pause},
 	{1, outlastGrace},
 	{2, restartNode},
@@ -79,6 +96,7 @@ var steps = []step{
 	{2, restoreInPlace},
 	{2, restoreBeside},
 	{1, eraseNow},
+	{1, copyByExport},
 	{8, judgeAll},
 }
 
@@ -94,6 +112,9 @@ func TestWholeProduct(t *testing.T) {
 			play(w)
 			judgeAll(w)
 			eraseNow(w)
+			for _, u := range users {
+				readEverythingAs(w, u)
+			}
 			judgeAll(w)
 			w.backend.requireBadges()
 			storm(w)
@@ -117,6 +138,7 @@ func play(w *world) {
 		deck = deck[1:]
 		if next.do(w) {
 			w.afterStep()
+			w.passExpiries(longestStep)
 		} else if next.tried++; next.tried <= postponements {
 			deck = slices.Insert(deck, w.IntN(min(len(deck), 40)+1), next)
 		}

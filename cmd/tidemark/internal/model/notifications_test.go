@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"tidemark"
 	"tidemark/internal/hooks"
 )
 
@@ -20,33 +21,54 @@ func (b *backend) display(e *hooks.Event) {
 	named := notification{user(e.User), e.Timeline, e.SeqID}
 	switch {
 	case e.Type == hooks.TypeUndelivered && !e.Gone:
-		b.shown[named] = e.Mention
+		b.shown[named] = *e
+	case e.Type == hooks.TypeCorrected:
+		if shown, found := b.shown[named]; found {
+			shown.Message = e.Message
+			shown.Mention = e.Mention
+			b.shown[named] = shown
+		}
 	case e.Type != hooks.TypeWithdrawn:
-	case slices.Contains([]string{"recalled", "edited", "lost"}, e.Reason):
+	case slices.Contains([]string{"recalled", "edited", "lost", "unfollowed"}, e.Reason):
 		delete(b.shown, named)
 	default:
-		maps.DeleteFunc(b.shown, func(n notification, _ bool) bool {
-			return n.user == named.user && n.room == named.room && n.seq <= named.seq
+		maps.DeleteFunc(b.shown, func(n notification, shown hooks.Event) bool {
+			return n.user == named.user && n.room == named.room && shown.Thread == e.Thread && n.seq <= named.seq
 		})
 	}
 }
 
-func (b *backend) showsMention(n notification) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.shown[n]
+// mustNotify reports whether the next message of a room surely notifies a user who wants that.
+func (b *backend) mustNotify(w *world, r *room, u user) bool {
+	stores := slices.ContainsFunc(w.phones, func(p *phone) bool { return p.user == u })
+	return r.has(u) && r.id != channel && !b.down.Load() && (!stores || b.notifiesUnread)
 }
 
-// compareNotifications requires that each one is of an unread message, and passes a mute only as a mention.
+func (b *backend) awaitNotification(n notification, asMention bool) {
+	await(func() error {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		if e, found := b.shown[n]; !found || e.Mention != asMention {
+			return fmt.Errorf("the backend has not heard of %+v, as a mention: %v", n, asMention)
+		}
+		return nil
+	})
+}
+
+// compareNotifications requires that each one has the present text of an unread message that its user wants to hear of.
 func (b *backend) compareNotifications(ref *reference) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	for n, asMention := range b.shown {
+	for n, shown := range b.shown {
 		r := ref.rooms[n.room]
 		e, line := r.at(n.seq), r.row(n.user)
-		isUnread := r.has(n.user) && n.seq >= line.visible && n.seq > line.read && e.isUnreadTo(n.user)
-		if !isUnread || asMention && !mentions(e.tags, n.user) || !asMention && line.muted {
-			return fmt.Errorf("the notification %+v stays, as a mention: %v. It is of %+v in %+v", n, asMention, e, line)
+		isUnread := r.has(n.user) && n.seq >= line.visible && r.isUnread(n.user, n.seq)
+		passes := !line.muted || shown.Mention &&
+			(line.level == tidemark.NotifyMentions || line.level == tidemark.NotifyNamedMentions && e.names(n.user))
+		isTrue := shown.Message.Body == e.text && (!shown.Mention || mentions(e.tags, n.user))
+		if !isUnread || !passes || !isTrue || slices.Contains(e.blockers, n.user) {
+			return fmt.Errorf("the notification %+v stays with %s, as a mention: %v. It is of %+v in %+v",
+				n, shown.Message.Body, shown.Mention, e, line)
 		}
 	}
 	return nil

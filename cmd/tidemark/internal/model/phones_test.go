@@ -17,6 +17,7 @@ type phone struct {
 	*device.Device
 	ctx    context.Context
 	user   user
+	name   string
 	store  *device.Memory
 	online bool
 	// screen is the open room, or empty.
@@ -32,17 +33,24 @@ type phone struct {
 	recalls map[tidemark.MessageID]bool
 	leaves  map[roomID]bool
 	// marks has the highest read marks that the user has had in any history.
-	marks map[roomID]seqID
+	marks, replyMarks map[roomID]seqID
 	// cleared has the floor of the phone's last clear in each room.
 	cleared map[roomID]seqID
+	// timers has the one that the user saw for each queued message.
+	timers map[tidemark.MessageID]tidemark.Timer
+	// blocked has the users that the phone has blocked, and whether that was the user's last word.
+	blocked map[user]bool
 }
 
-func newPhone(w *world, u user) *phone {
+func newPhone(w *world, u user) *phone { return newPhoneCalled(w, u, "phone") }
+
+func newPhoneCalled(w *world, u user, name string) *phone {
 	p := &phone{
 		ctx: w.ctx, user: u, store: &device.Memory{}, marks: map[roomID]seqID{}, cleared: map[roomID]seqID{},
 		queued: map[tidemark.MessageID]roomID{}, lost: map[tidemark.MessageID]roomID{},
 		lostRecalls: map[tidemark.MessageID]roomID{}, unverified: map[roomID]bool{},
-		recalls: map[tidemark.MessageID]bool{}, leaves: map[roomID]bool{},
+		recalls: map[tidemark.MessageID]bool{}, leaves: map[roomID]bool{}, name: name, replyMarks: map[roomID]seqID{},
+		timers: map[tidemark.MessageID]tidemark.Timer{}, blocked: map[user]bool{},
 	}
 	p.start(w)
 	return p
@@ -53,7 +61,7 @@ func (p *phone) start(w *world) {
 	p.online = true
 	web := w.webClient(p.user == withOldPhone)
 	p.Device = must(device.Open(device.Options{
-		Config: device.Config{User: string(p.user), Device: "phone", OverwritingEdits: true, WithoutPushes: true},
+		Config: device.Config{User: string(p.user), Device: p.name, OverwritingEdits: true, WithoutPushes: true},
 		Store:  p.store,
 		Dial:   device.WebSocket(web, "http://"+w.gateway.address),
 		Token:  func(context.Context) (string, error) { return w.keys[p.user], nil },
@@ -62,7 +70,7 @@ func (p *phone) start(w *world) {
 	await(p.isIdle)
 }
 
-func (p *phone) reader() string { return string(p.user) + "#phone" }
+func (p *phone) reader() string { return string(p.user) + "#" + p.name }
 
 func (p *phone) String() string {
 	if p.online {
@@ -124,6 +132,7 @@ func errorOf(reason string) error {
 func (p *phone) queue(op device.Operation) {
 	id := tidemark.MessageID(must(p.Submit(op)))
 	p.queued[id] = roomID(op.Timeline)
+	p.timers[id] = p.seenTimer(roomID(op.Timeline))
 	p.order = append(p.order, id)
 }
 
@@ -216,17 +225,17 @@ func (p *phone) compareRole(r *room) error {
 // compareWindow ignores what the phone shows before a SeqID.
 func (p *phone) compareWindow(r *room, from seqID) error {
 	window := now(p.Window(p.ctx, string(r.id), 0, math.MaxInt))
-	if err := r.compareShown(p.String(), window.Messages, from); err != nil {
+	if err := r.compareShown(p.String(), p.knowsTerms(), window.Messages, from); err != nil {
 		return fmt.Errorf("%w: %+v", err, window.Timeline)
 	}
 	return nil
 }
 
 // compareShown compares the messages of a device, USER#DEVICE, from a SeqID on.
-func (r *room) compareShown(on string, shown []*pb.Message, from seqID) error {
+func (r *room) compareShown(on string, knowsTerms bool, shown []*pb.Message, from seqID) error {
 	var lines []string
 	for _, m := range shown {
-		if seq := seqID(m.GetSeqId()); seq >= from && !r.isRecalledReaction(seq) {
+		if seq := seqID(m.GetSeqId()); seq >= from && (len(m.GetPayload()) > 0 || !r.isOptional(seq, knowsTerms)) {
 			lines = append(lines, entryLine(seq, string(m.GetPayload())))
 		}
 	}
@@ -241,7 +250,9 @@ func (p *phone) compareRoom(r *room) error {
 	}
 	var unread uint64
 	if _, isMember := r.members[p.user]; isMember {
-		unread, _ = r.summary(p.user)
+		if unread, _ = r.summary(p.user); !p.knowsTerms() {
+			unread = r.releasedRow(p.user, rowOfTimeline(p.timeline(r))).unread
+		}
 		if err := p.compareWindow(r, 0); err != nil {
 			return err
 		}
@@ -263,13 +274,18 @@ func (p *phone) stored() findings {
 
 // compareStore searches all that the phone has stored, also of rooms that its user has left.
 func (p *phone) compareStore(w *world) error {
-	withdrawn := w.live.withdrawn()
 	for text, key := range p.stored() {
 		if !w.entitled[p.user][text] {
 			failf("%s has %s at %q, which its user was never allowed to see", p, text, key)
 		}
-		if withdrawn[text] {
-			return fmt.Errorf("%s still has %s at %q, which was recalled or deleted", p, text, key)
+	}
+	return p.lacks(w.live.withdrawn(), "was recalled or deleted")
+}
+
+func (p *phone) lacks(texts map[string]bool, why string) error {
+	for text, key := range p.stored() {
+		if texts[text] {
+			return fmt.Errorf("%s still has %s at %q, which %s", p, text, key, why)
 		}
 	}
 	return nil
@@ -287,6 +303,7 @@ func judgePhones(w *world) {
 		p.reconnect()
 		for _, id := range roomIDs {
 			await(func() error { return p.compareRoom(w.live.rooms[id]) })
+			await(func() error { return p.compareFlags(w.live.reference, w.live.rooms[id]) })
 		}
 		await(func() error { return p.compareStore(w) })
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 
 	"tidemark"
 )
@@ -23,14 +22,18 @@ func mentions(tags []string, u user) bool {
 
 func (e *entry) isReaction() bool { return e.reaction.Target != 0 && !e.recalled }
 
-func (e *entry) isReply() bool {
-	return slices.ContainsFunc(e.tags, func(tag string) bool { return strings.HasPrefix(tag, "thread/") })
+func (e *entry) isReply() bool { return e.thread != 0 }
+
+func threadOf(tags []string) (root seqID) {
+	for _, tag := range tags {
+		root = max(root, must(tidemark.ParseTags(tag)).Thread)
+	}
+	return root
 }
 
 func (r *room) unreadMentions(u user) (found tidemark.Mentions) {
-	m := r.members[u]
-	for seq := max(r.visible(m), m.read+1); seq <= r.last(); seq++ {
-		if e := r.at(seq); mentions(e.tags, u) && e.isUnreadTo(u) {
+	for seq := r.visible(r.members[u]); seq <= r.last(); seq++ {
+		if mentions(r.at(seq).tags, u) && r.isUnread(u, seq) {
 			found.Unread++
 			found.Next = cmp.Or(found.Next, seq)
 		}
@@ -86,6 +89,9 @@ func (c recount) count(u user, tag string) (n tidemark.TagCount) {
 		if c.members[u].tagsRead >= c.tagged[tag][0] { // otherwise it would tell that hidden history has tags
 			n.Read = c.tagMark(u, tag)
 		}
+		if e := c.at(seq); c.collapsed && e.isIn(tag) {
+			n.Read = max(n.Read, c.covered(u, e.thread))
+		}
 		if seq > n.Read && c.at(seq).isUnreadTo(u) {
 			n.Unread++
 			n.FirstUnread = cmp.Or(n.FirstUnread, seq)
@@ -100,6 +106,7 @@ func (c recount) beside(u user, seq seqID) tidemark.MessageSummary {
 	if seq < c.from {
 		return s
 	}
+	s.Following = c.collapsed && c.follows[userThread{u, seq}].following
 	if s.Replies = c.count(u, tidemark.ThreadTag(seq)); c.at(seq).recalled {
 		return s
 	}
@@ -154,11 +161,15 @@ func (r *room) refusalOfEdit(u user, seq seqID, tags []string) error {
 	if r.at(seq).isReaction() {
 		return tidemark.ErrInvalid
 	}
-	return r.refusalOfTags(u, r.at(seq).tags, tags)
+	refusal := r.refusalOfTags(u, r.at(seq).tags, tags)
+	if root := threadOf(tags); root != 0 && root != r.at(seq).thread {
+		return cmp.Or(refusal, tidemark.ErrInvalid)
+	}
+	return refusal
 }
 
-// refusalOfEntry returns why a user may not append a message or a reaction, or nil.
-func (r *room) refusalOfEntry(u user, e *entry) error {
+// refusalOfContent is refusalOfEntry without the blocks.
+func (r *room) refusalOfContent(u user, e *entry) error {
 	switch m, target := r.members[u], e.reaction.Target; {
 	case target == 0:
 		return cmp.Or(r.refusalOfWrite(u), r.refusalOfTags(u, nil, e.tags))

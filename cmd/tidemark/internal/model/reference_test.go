@@ -34,6 +34,7 @@ type reference struct {
 	policies map[string]tidemark.Policy
 	// erased has the users who were erased, and have got nothing since.
 	erased map[user]bool
+	blocks map[block]bool
 }
 
 // room is a conversation.
@@ -54,8 +55,8 @@ type room struct {
 	imported seqID
 	// events are those that a hook owes its backend.
 	events []string
-	// mutes has the end of each mute, or 0. They outlast a removal and a deletion.
-	mutes        map[user]tidemark.Time
+	// mutes outlast a removal and a deletion.
+	mutes        map[user]mute
 	title        string
 	alwaysFanOut bool
 
@@ -64,6 +65,22 @@ type room struct {
 	lifetime                           time.Duration
 	// expired is the last entry that a short lifetime has ended.
 	expired seqID
+
+	timer                               time.Duration
+	collapsed, direct, privateDeletions bool
+	follows                             map[userThread]follow
+	// unsure has those who follow after a SeqID, unless their replies from before the setting were archived.
+	unsure map[userThread]seqID
+	// switched is the last entry of the replies that count for nobody, since the setting has changed.
+	switched seqID
+	// kept has what those who have left had cleared and hidden.
+	kept map[user]member
+}
+
+type mute struct {
+	level tidemark.NotificationLevel
+	// until is its end, or 0.
+	until tidemark.Time
 }
 
 type member struct {
@@ -73,10 +90,14 @@ type member struct {
 	joined seqID
 	// tagsRead is the read mark that the join has given to all tags.
 	tagsRead seqID
+	// repliesRead is the mark up to which all replies are read.
+	repliesRead seqID
 	// floor is where the user has joined or cleared the room, or 0.
 	floor, hiddenBefore seqID
 	pinned, reminder    bool
 	folder              string
+	// lastReply is the newest collapsed one that has ever been unread.
+	lastReply seqID
 }
 
 // entry is a message or a revision entry.
@@ -97,6 +118,17 @@ type entry struct {
 	// recipients got it in their inboxes. A plain one has none.
 	recipients []user
 	plain      bool
+	// blockers have blocked its sender ever since it came.
+	blockers []user
+
+	// thread is the root of a reply. timer is what the sender was promised, and expires the end of that.
+	thread  seqID
+	timer   tidemark.Timer
+	expires time.Time
+	// expired marks a message whose timer has run out, and the revision entry that says so.
+	expired bool
+	// isRoot says that it has had a collapsed reply.
+	isRoot bool
 }
 
 // delivery is an entry of an inbox: a reference, or an event of a participation.
@@ -110,12 +142,13 @@ type delivery struct {
 func newReference() *reference {
 	ref := &reference{
 		rooms: map[roomID]*room{}, inboxes: map[user][]delivery{}, policies: map[string]tidemark.Policy{},
-		erased: map[user]bool{},
+		erased: map[user]bool{}, blocks: map[block]bool{},
 	}
 	for _, id := range roomIDs {
 		ref.rooms[id] = &room{
 			id: id, first: 1, members: map[user]member{}, left: map[user]seqID{}, removed: map[user]bool{},
-			mutes: map[user]tidemark.Time{}, tagMarks: map[userTag]seqID{},
+			mutes: map[user]mute{}, tagMarks: map[userTag]seqID{}, follows: map[userThread]follow{},
+			kept: map[user]member{}, unsure: map[userThread]seqID{},
 		}
 	}
 	return ref
@@ -125,6 +158,7 @@ func (ref *reference) clone() *reference {
 	c := newReference()
 	c.policies = maps.Clone(ref.policies)
 	c.erased = maps.Clone(ref.erased)
+	c.blocks = maps.Clone(ref.blocks)
 	for id, r := range ref.rooms {
 		copied := *r
 		copied.entries = slices.Clone(r.entries)
@@ -133,6 +167,9 @@ func (ref *reference) clone() *reference {
 		copied.removed = maps.Clone(r.removed)
 		copied.mutes = maps.Clone(r.mutes)
 		copied.tagMarks = maps.Clone(r.tagMarks)
+		copied.follows = maps.Clone(r.follows)
+		copied.kept = maps.Clone(r.kept)
+		copied.unsure = maps.Clone(r.unsure)
 		copied.events = slices.Clone(r.events)
 		c.rooms[id] = &copied
 	}
@@ -191,6 +228,7 @@ func (ref *reference) join(r *room, j tidemark.Join) {
 	}
 	if !isMember && j.MarkRead {
 		m.read = r.last()
+		m.repliesRead = r.last()
 		if slices.ContainsFunc(r.entries[r.first-1:], func(e entry) bool { return len(e.tags) > 0 }) {
 			m.tagsRead = r.last()
 		}
@@ -199,6 +237,11 @@ func (ref *reference) join(r *room, j tidemark.Join) {
 		if m.floor = min(m.floor, m.hiddenBefore); m.first > 1 {
 			m.floor = max(m.floor, m.first)
 		}
+	}
+	if kept, found := r.kept[j.User]; found {
+		m.floor = max(m.floor, kept.floor)
+		m.hiddenBefore = kept.hiddenBefore
+		delete(r.kept, j.User)
 	}
 	if m != before {
 		r.exists = true
@@ -212,6 +255,11 @@ func (ref *reference) remove(r *room, u user) {
 	if m, isMember := r.members[u]; isMember {
 		delete(r.members, u)
 		maps.DeleteFunc(r.tagMarks, func(mark userTag, _ seqID) bool { return mark.user == u })
+		maps.DeleteFunc(r.follows, func(t userThread, _ follow) bool { return t.user == u })
+		if m.floor <= m.first { // that is no clear
+			m.floor = m.hiddenBefore
+		}
+		r.kept[u] = m
 		r.removed[u] = true
 		if r.start(m) <= r.last() {
 			r.left[u] = r.last()
@@ -221,12 +269,17 @@ func (ref *reference) remove(r *room, u user) {
 	}
 }
 
-// delete tells the participants, and those who have left and could read some of what it deletes. It asks whether the
-// others who have left were told, since the cluster may forget them at any time.
+// isFormer reports whether a user has left, and could read some of what the room still has. It asks whether the others
+// who have left were told of an event, since the cluster may forget them at any time.
+func (r *room) isFormer(u user, wasTold func(user) bool) bool {
+	read, hasLeft := r.left[u]
+	return read >= r.first || hasLeft && wasTold(u)
+}
+
+// delete tells the present and the former participants.
 func (ref *reference) delete(r *room, wasTold func(user) bool) {
 	for _, u := range users {
-		_, isMember := r.members[u]
-		if read, hasLeft := r.left[u]; isMember || read >= r.first || hasLeft && wasTold(u) {
+		if r.has(u) || r.isFormer(u, wasTold) {
 			r.removed[u] = true
 			ref.notify(u, delivery{room: r.id, event: tidemark.EventDeleted})
 		}
@@ -237,6 +290,16 @@ func (ref *reference) delete(r *room, wasTold func(user) bool) {
 	clear(r.members)
 	clear(r.left)
 	clear(r.tagMarks)
+	clear(r.follows)
+	clear(r.kept)
+	r.timer = 0
+	r.switched = 0
+	for i := range r.entries {
+		r.entries[i].isRoot = false
+	}
+	r.collapsed = false
+	r.direct = false
+	r.privateDeletions = false
 	r.readersReact = false
 	r.moderatorsMentionAll = false
 	r.lifetime = 0
@@ -261,20 +324,31 @@ func (ref *reference) add(r *room, e entry) {
 		}
 	}
 	r.exists = true
+	if e.revises != 0 || e.isReaction() {
+		e.timer = fixedTimer(0)
+	} else if !e.timer.Given {
+		e.timer = fixedTimer(r.timer)
+	}
+	e.blockers = ref.blockers(r, e.sender)
 	r.entries = append(r.entries, e)
+	r.noteAppend(seq)
 	r.events = append(r.events, fmt.Sprint("entry ", seq))
 }
 
 // revise edits a message, or recalls it if the text is empty.
 func (ref *reference) revise(r *room, seq seqID, text string, tags ...string) {
-	ref.add(r, entry{revises: seq, recalled: text == ""})
+	ref.add(r, entry{revises: seq, recalled: text == "", thread: r.at(seq).thread})
 	target := r.at(seq)
+	if text != "" && threadOf(tags) != target.thread {
+		tags = append(slices.Clip(tags), tidemark.ThreadTag(target.thread))
+	}
 	target.former = append(slices.Clip(target.former), target.text)
 	target.formerTags = append(slices.Clip(target.formerTags), target.tags)
 	target.text = text
 	target.tags = tags
 	target.recalled = text == ""
 	target.revision = r.last()
+	r.noteEdit(seq)
 }
 
 // expiryPoint returns the first entry that has not expired.

@@ -49,11 +49,16 @@ func deleteRoom(w *world) bool {
 	}
 	w.log(s, "%s is deleted at %d", r.id, r.last())
 	must(s.admin.DeleteTimeline(w.ctx, r.id))
-	s.delete(r, func(u user) bool {
+	s.delete(r, s.wasTold(w))
+	return true
+}
+
+// wasTold asks whether an inbox has more than the reference knows.
+func (s *site) wasTold(w *world) func(user) bool {
+	return func(u user) bool {
 		lines, _ := s.readInbox(w, u)
 		return len(lines) > len(s.inboxes[u])
-	})
-	return true
+	}
 }
 
 func setPolicy(w *world) bool {
@@ -125,6 +130,10 @@ func eraseUser(w *world) bool {
 		if s.remove(r, u); r.left[u] > 0 {
 			r.left[u] = 0
 		}
+		delete(r.kept, u)
+	}
+	for _, other := range users {
+		s.setBlock(block{u, other}, false)
 	}
 	for _, c := range changes {
 		if c.Kind == tidemark.ChangeParticipant {

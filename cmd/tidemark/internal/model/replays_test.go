@@ -84,6 +84,7 @@ func catchUp(w *world, phones []*phone, work func()) {
 	s.awaitRetention(w)
 	for _, p := range phones {
 		p.takeReadMarks(w)
+		p.takeBlocks(w)
 		p.judgeOutbox(w)
 		maps.DeleteFunc(p.unverified, func(id roomID, _ bool) bool { return s.rooms[id].has(p.user) })
 	}
@@ -119,7 +120,8 @@ func takeReplay(w *world, phones []*phone, c *client.Change) {
 	default:
 		e := entryOf(&m.Draft)
 		w.log(s, "%s sends %s %s to %s by itself", p, e.text, e.tags, r.id)
-		check(r.refusalOfEntry(p.user, &e))
+		check(s.refusalOfEntry(r, p.user, &e))
+		p.promise(w, &e)
 		if p.recalls[e.id] || r.find(e.id) != 0 {
 			failf("%s sends %s again, which the cluster has had, or its user has recalled", p, e.id)
 		}
@@ -145,7 +147,9 @@ func (p *phone) judgeAudience(w *world, r *room, seq seqID, text string) {
 func (p *phone) takeReadMarks(w *world) {
 	for id := range p.unverified {
 		if r := w.live.rooms[id]; r.has(p.user) {
-			r.markRead(p.user, min(p.marks[id], w.live.readMark(w, id, p.user)))
+			read := min(p.marks[id], w.live.readMark(w, id, p.user))
+			r.changeDialog(p.user, dialogChange{action: readingMain, seq: read})
+			p.takeReplyMark(w, r)
 			p.takeClear(w, r)
 		}
 	}
@@ -155,6 +159,19 @@ func (p *phone) takeReadMarks(w *world) {
 		check(difference("the inbox of "+p.reader(), lines, w.live.inbox(p.user)))
 		for i := 0; i < len(seqs) && seqs[i] <= mark; i++ {
 			w.live.inboxes[p.user][i].read = true
+		}
+	}
+}
+
+// takeReplyMark applies the mark that covers all replies. A released phone has no other.
+func (p *phone) takeReplyMark(w *world, r *room) {
+	most := p.replyMarks[r.id]
+	if !p.knowsTerms() {
+		most = p.marks[r.id]
+	}
+	for _, d := range must(w.live.clients[p.user].ListDialogs(w.ctx, p.user, "", client.HiddenDialogs())).Dialogs {
+		if d.Timeline == r.id && d.Threads != nil {
+			r.markRead(p.user, min(most, d.Threads.Read))
 		}
 	}
 }
@@ -180,7 +197,8 @@ func (p *phone) judgeOutbox(w *world) {
 	for _, written := range []map[tidemark.MessageID]roomID{p.queued, p.lost} {
 		for id, room := range written {
 			asks := func(op device.Operation) bool { return op.ID == string(id) && op.Reason != "" }
-			if w.live.rooms[room].find(id) == 0 && !slices.ContainsFunc(outbox, asks) {
+			sent := entry{expires: w.expiries[id]}
+			if w.live.rooms[room].find(id) == 0 && !sent.isDue() && !slices.ContainsFunc(outbox, asks) {
 				failf("%s has dropped its message %s to %s in silence; its outbox is %+v", p, id, room, outbox)
 			}
 		}

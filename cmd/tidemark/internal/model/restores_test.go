@@ -57,6 +57,11 @@ func restoreInPlace(w *world) bool {
 	if chain == nil {
 		return false
 	}
+	restoreFrom(w, chain)
+	return true
+}
+
+func restoreFrom(w *world, chain []savepoint) {
 	lost := w.live
 	var writers []func()
 	for _, p := range w.phones {
@@ -86,10 +91,15 @@ func restoreInPlace(w *world) bool {
 	w.live.signIn(w)
 	takeOverArchive(w, w.live)
 	w.backend.noteRestore(lost.reference, w.live.reference)
+	w.live.takeExpiries(w)
+	for _, id := range roomIDs {
+		if r := w.live.rooms[id]; r.timer == briefTimer {
+			w.live.setTimer(w, r, 0)
+		}
+	}
 	w.backend.startHook(w)
 	online := slices.DeleteFunc(slices.Clone(w.phones), func(p *phone) bool { return !p.online })
 	catchUp(w, online, func() { w.gateway.start(w) })
-	return true
 }
 
 // takeOverArchive says that the former clusters are gone, and the drills that are silent.

@@ -35,7 +35,7 @@ func switchScreen(w *world) bool {
 // sendBurst writes several messages on a device without a network, which then comes back.
 func sendBurst(w *world) bool {
 	p, r := pick(w, w.phones), w.someRoom(w.live)
-	if r.refusalOfWrite(p.user) != nil {
+	if w.live.refusalOfEntry(r, p.user, &entry{}) != nil {
 		return false
 	}
 	switch drafts := newBurst(w); {
@@ -63,6 +63,15 @@ func appendOf(r *room, e entry) device.Operation {
 	return device.Operation{Kind: device.Append, ID: string(e.id), Timeline: string(r.id), Payload: []byte(e.text)}
 }
 
+func (p *phone) send(w *world, r *room, e entry) {
+	e.sender = p.reader()
+	w.log(w.live, "%s sends %s to %s", p, e.text, r.id)
+	p.awaitTimer(r)
+	check(p.submit(appendOf(r, e)))
+	w.live.add(r, e)
+	w.learn()
+}
+
 func (p *phone) queueBurst(w *world, r *room, burst []entry) {
 	w.log(w.live, "%s queues %d messages for %s, from %s on", p, len(burst), r.id, burst[0].text)
 	for _, e := range burst {
@@ -73,16 +82,13 @@ func (p *phone) queueBurst(w *world, r *room, burst []entry) {
 // writeIntoOutage sends the first message of a burst to a cluster that is about to be lost. The returned function
 // queues the others. They could leave with the next hello, but must follow the first one, and reach no new reader.
 func (p *phone) writeIntoOutage(w *world) (rest func()) {
-	isClosed := func(id roomID) bool { return w.live.rooms[id].refusalOfWrite(p.user) != nil }
+	isClosed := func(id roomID) bool { return w.live.refusalOfEntry(w.live.rooms[id], p.user, &entry{}) != nil }
 	rooms := slices.DeleteFunc(slices.Clone(roomIDs), isClosed)
 	if !p.online || len(rooms) == 0 {
 		return func() {}
 	}
 	r, burst := w.live.rooms[pick(w, rooms)], newBurst(w)
-	burst[0].sender = p.reader()
-	w.log(w.live, "%s sends %s to %s", p, burst[0].text, r.id)
-	check(p.submit(appendOf(r, burst[0])))
-	w.live.add(r, burst[0])
+	p.send(w, r, burst[0])
 	w.afterStep()
 	p.order = append(p.order, burst[0].id)
 	return func() {

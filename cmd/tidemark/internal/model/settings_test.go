@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -14,16 +15,18 @@ import (
 
 var (
 	releasedActions = []action{reading, rewinding, clearing, hiding, muting}
-	allActions      = append([]action{pinning, reminding, filing}, releasedActions...)
+	// These need a device that knows terms.
+	termActions = []action{readingMain, following, leaving, leveling}
+	allActions  = slices.Concat(releasedActions, termActions, []action{pinning, reminding, filing, readingThread})
 )
 
 // someChange returns false if the action is not possible. A device does not clear a room in which it shows nothing.
 func someChange(w *world, r *room, u user, a action, byDevice bool) (dialogChange, bool) {
 	m, c := r.members[u], dialogChange{action: a}
 	switch a {
-	case reading, rewinding:
+	case reading, readingMain, rewinding:
 		messages := slices.DeleteFunc(r.messages(r.visible(m)), func(seq seqID) bool {
-			return (seq <= m.read) == (a == reading)
+			return (seq <= m.read) == (a != rewinding)
 		})
 		if len(messages) == 0 {
 			return c, false
@@ -35,8 +38,23 @@ func someChange(w *world, r *room, u user, a action, byDevice bool) (dialogChang
 		if c.seq = r.last() + 1; !byDevice || c.seq > r.visible(m) {
 			c.floor = c.seq
 		}
-	case muting:
-		if c.on = !w.chance(4); c.on && w.chance(2) {
+	case readingThread, following, leaving:
+		replies := slices.DeleteFunc(r.messages(r.visible(m)), func(seq seqID) bool { return !r.isCollapsed(seq) })
+		if unread := r.unreadThreads(u); len(unread) > 0 && a != following && !w.chance(4) {
+			t := pick(w, unread)
+			replies = []seqID{t.FirstUnread, t.Last}
+		}
+		if len(replies) == 0 {
+			return c, false
+		}
+		c.seq = pick(w, replies)
+		c.root = r.at(c.seq).thread
+	case muting, leveling:
+		if c.on = !w.chance(4); a == leveling {
+			c.level = tidemark.NotifyEverything + tidemark.NotificationLevel(w.IntN(4))
+			c.on = c.level != tidemark.NotifyEverything
+		}
+		if c.on && w.chance(2) {
 			c.until = tidemark.Time(time.Now().Truncate(time.Second).Add(time.Duration(w.IntN(9)) * time.Second).UnixNano())
 		}
 	case pinning:
@@ -60,10 +78,15 @@ func act(a action) func(*world) bool {
 		}
 		released := slices.Contains(releasedActions, a) && w.chance(2)
 		p, t := w.somePhone(s, u), w.tablets[u]
-		byPhone, byTablet := !released && p != nil && p.online, released && p != nil && t != nil
+		byPhone, byTablet := !released && p != nil && p.online && p.can(a), released && p != nil && t != nil
 		c, possible := someChange(w, r, u, a, byPhone || byTablet)
 		if released {
 			c.until = 0
+		}
+		var seen []string
+		isPrivate := r.privateDeletions && (a == clearing || a == hiding)
+		if isPrivate {
+			seen = s.seenByOthers(w, r, u)
 		}
 		switch {
 		case !possible:
@@ -79,10 +102,14 @@ func act(a action) func(*world) bool {
 		default:
 			s.updateDialog(w, r, u, c)
 		}
-		r.changeDialog(u, c)
+		if r.changeDialog(u, c); isPrivate {
+			check(difference("the cursors after a private deletion", s.seenByOthers(w, r, u), seen))
+		}
 		return true
 	}
 }
+
+func (p *phone) can(a action) bool { return p.knowsTerms() || !slices.Contains(termActions, a) }
 
 func (s *site) updateDialog(w *world, r *room, u user, c dialogChange) {
 	w.log(s, "%s updates %s: %+v", u, r.id, c)
@@ -90,6 +117,16 @@ func (s *site) updateDialog(w *world, r *room, u user, c dialogChange) {
 	switch c.action {
 	case reading:
 		update.Read = c.seq
+	case readingMain:
+		update.MainRead = c.seq
+	case readingThread:
+		update.ReadTags = []tidemark.TagMark{c.threadMark()}
+	case following:
+		update.FollowThreads = []seqID{c.root}
+	case leaving:
+		update.LeaveThreads = []seqID{c.root}
+	case leveling:
+		update.Notify = c.level
 	case clearing:
 		update.Floor = c.floor
 	case hiding:
@@ -166,12 +203,14 @@ func moveMarks(d marker, id string, c dialogChange) error {
 // awaitEnd waits until the phone has the present list, and the last entry of a room.
 func (p *phone) awaitEnd(w *world, r *room) {
 	p.open(w, r)
-	await(func() error {
-		if t := p.timeline(r); seqID(t.Complete) != r.last() {
-			return fmt.Errorf("%s lacks entry %d: %+v", p, r.last(), t)
-		}
-		return p.compareList(w.live.reference)
-	})
+	await(func() error { return cmp.Or(p.compareEnd(r), p.compareList(w.live.reference)) })
+}
+
+func (p *phone) compareEnd(r *room) error {
+	if t := p.timeline(r); seqID(t.Complete) != r.last() {
+		return fmt.Errorf("%s lacks entry %d: %+v", p, r.last(), t)
+	}
+	return nil
 }
 
 func (p *phone) change(w *world, r *room, c dialogChange) {
@@ -185,6 +224,10 @@ func (p *phone) change(w *world, r *room, c dialogChange) {
 		check(p.SetMarkedUnread(id, c.on))
 	case filing:
 		check(p.SetDialogAttributes(id, map[string]string{"folder": c.folder}))
+	case readingThread:
+		check(p.MarkTagRead(id, c.threadMark().Tag, uint64(c.seq)))
+	case readingMain, following, leaving, leveling:
+		check(p.changeTerms(id, c))
 	default:
 		check(moveMarks(p, id, c))
 	}
@@ -195,7 +238,8 @@ func (p *phone) change(w *world, r *room, c dialogChange) {
 
 func (p *phone) hasSent(r *room) error {
 	t := p.timeline(r)
-	if !t.Unsent.IsZero() || len(t.UnsentTags) > 0 || t.Read > t.ReadAcked || t.Rewound || t.Cleared > 0 || t.Hiding {
+	if !t.Unsent.IsZero() || len(t.UnsentTags) > 0 || t.Read > t.ReadAcked || t.Rewound || t.Cleared > 0 || t.Hiding ||
+		owesTerms(t) {
 		return fmt.Errorf("%s has not sent its change: %+v", p, t)
 	}
 	return nil
@@ -215,7 +259,7 @@ func changeOffline(w *world) bool {
 	shown := s.clone()
 	var changes []dialogChange
 	for range 4 {
-		if c, possible := someChange(w, shown.rooms[r.id], p.user, pick(w, allActions), true); possible {
+		if c, possible := someChange(w, shown.rooms[r.id], p.user, pick(w, allActions), true); possible && p.can(c.action) {
 			p.change(w, r, c)
 			shown.rooms[r.id].changeDialog(p.user, c)
 			changes = append(changes, c)
@@ -247,7 +291,10 @@ func appendPlainly(w *world) bool {
 }
 
 func (s *site) appendAsBackend(w *world, r *room, fanOut bool) {
-	draft := newDraft(w, r, pick(w, []user{"bot", w.someUser(r)}))
+	s.appendDraft(w, r, newDraft(w, r, pick(w, []user{"bot", w.someUser(r)})), fanOut)
+}
+
+func (s *site) appendDraft(w *world, r *room, draft client.Draft, fanOut bool) (stored bool) {
 	e := entryOf(&draft)
 	e.plain = !fanOut && !r.alwaysFanOut
 	w.log(s, "the backend appends %s %s of %s to %s, with fan-out: %v", e.text, e.tags, e.sender, r.id, fanOut)
@@ -255,9 +302,12 @@ func (s *site) appendAsBackend(w *world, r *room, fanOut bool) {
 	if fanOut {
 		options = append(options, client.FanOut())
 	}
-	must(s.admin.Append(w.ctx, draft, options...))
-	s.add(r, e)
-	w.learn()
+	_, err := s.admin.Append(w.ctx, draft, options...)
+	if stored = succeeds(err, s.refusalOfBlock(r, user(e.sender))); stored {
+		s.add(r, e)
+		w.learn()
+	}
+	return stored
 }
 
 func switchAlwaysFanOut(w *world) bool {

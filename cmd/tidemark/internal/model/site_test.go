@@ -123,7 +123,7 @@ func (s *site) credentials(w *world, principal user) signin.Credentials {
 }
 
 func (s *site) signIn(w *world) {
-	for _, u := range users {
+	for _, u := range append([]user{moderator}, users...) {
 		s.clients[u] = s.connect(w, s.credentials(w, u))
 	}
 }
@@ -140,6 +140,7 @@ var grants = []struct{ subject, verbs, scope string }{
 	{"hooks", "read,changes,ack-any", "conv/"},
 	{"hooks", "read,ack-any", "inbox/"},
 	{"hooks", "read", "settings/"},
+	{string(moderator), "moderate", "conv/"},
 }
 
 func (s *site) grantAccess(w *world) {
@@ -151,7 +152,7 @@ func (s *site) grantAccess(w *world) {
 			Participants: g.subject == "role:everyone" && g.scope == "conv/",
 		}))
 	}
-	for _, principal := range append([]user{"gateway", "hooks"}, users...) {
+	for _, principal := range append([]user{"gateway", "hooks", moderator}, users...) {
 		w.keys[principal] = must(s.admin.Access().CreateKey(w.ctx, string(principal), principal, 0)).Key
 	}
 }
@@ -160,6 +161,7 @@ func (s *site) grantAccess(w *world) {
 func (s *site) awaitRetention(w *world) {
 	for _, id := range roomIDs {
 		r := s.rooms[id]
+		s.takeUnsureFollowers(w, r)
 		if first := max(s.trimPoint(r), r.expiryPoint()); first != r.first {
 			r.first = first
 			await(func() error {

@@ -68,7 +68,7 @@ func (t *tablet) judge(w *world) {
 			shown = slices.DeleteFunc(shown, func(m *pb.Message) bool { // 418f1f6 takes reactions for messages
 				return t.knowsNoTags() && tidemark.TagsOf(m.GetAttributes()).IsReaction()
 			})
-			return r.compareShown(string(t.user)+"#tablet", shown, r.visible(r.members[t.user]))
+			return r.compareShown(string(t.user)+"#tablet", t.knowsTerms(), shown, r.visible(r.members[t.user]))
 		})
 	}
 }
@@ -119,10 +119,6 @@ func (t *tablet) compareList(w *world) error {
 	for _, m := range now(t.Window(w.ctx, t.Settings(), 0, math.MaxInt)).Messages {
 		settings[m.GetType()] = string(m.GetPayload())
 	}
-	want := w.live.rows(t.user).reduced(func(line *row) {
-		line.extras = extras{}
-		line.mentions = tidemark.Mentions{}
-	})
 	for _, id := range roomIDs {
 		shown := t.timeline(w, id)
 		got := row{
@@ -132,8 +128,16 @@ func (t *tablet) compareList(w *world) error {
 		if m := shown.Newest; m != nil {
 			got.newest = entryLine(seqID(m.GetSeqId()), string(m.GetPayload()))
 		}
-		if shown.Listed != w.live.rooms[id].has(t.user) || shown.Listed && got != want[id] {
-			return fmt.Errorf("%s#tablet:\n got %+v\nwant %+v\nfrom %+v", t.user, got, want[id], shown)
+		r := w.live.rooms[id]
+		want := r.releasedRow(t.user, got)
+		if t.knowsTerms() {
+			want = r.row(t.user)
+			got.terms = termsOf(shown)
+		}
+		want.extras = extras{terms: want.terms}
+		want.mentions = tidemark.Mentions{}
+		if shown.Listed != r.has(t.user) || shown.Listed && !want.allows(got) {
+			return fmt.Errorf("%s#tablet:\n got %+v\nwant %+v\nfrom %+v", t.user, got, want, shown)
 		}
 	}
 	return nil
@@ -156,9 +160,28 @@ func (t *tablet) change(w *world, r *room, c dialogChange) {
 	}
 	await(func() error {
 		shown, outbox := t.timeline(w, r.id), now(t.Outbox(w.ctx))
-		if len(outbox) > 0 || shown.Read > shown.ReadAcked || shown.Rewound || shown.Cleared > 0 || shown.Hiding {
+		if len(outbox) > 0 || shown.Read > shown.ReadAcked || shown.Rewound || shown.Cleared > 0 || shown.Hiding ||
+			owesTerms(shown) {
 			return fmt.Errorf("%s#tablet has not sent its change: %+v, %+v", t.user, shown, outbox)
 		}
 		return nil
 	})
+}
+
+// readEverything opens each room of the list, with the replies among the other messages, and marks its last message.
+func (t *tablet) readEverything(w *world) {
+	t.judge(w)
+	for _, id := range roomIDs {
+		r := w.live.rooms[id]
+		if shown := t.timeline(w, id); !shown.Listed || shown.Hidden || r.row(t.user).unread == 0 {
+			continue
+		}
+		t.show(w, r)
+		t.judge(w)
+		mark := dialogChange{action: reading, seq: lastOf(now(t.Window(w.ctx, string(id), 0, math.MaxInt)).Messages)}
+		if mark.seq > r.members[t.user].read || mark.seq > 0 && t.knowsTerms() {
+			t.change(w, r, mark)
+			r.changeDialog(t.user, mark)
+		}
+	}
 }

@@ -1,7 +1,6 @@
 package model
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -80,7 +79,7 @@ func (s *site) react(w *world, r *room, u user, reaction tidemark.Reaction) (_ c
 	}
 	w.log(s, "%s sends %s to %s", e.sender, e.tags, r.id)
 	_, err := s.clients[u].Append(w.ctx, draft)
-	if stored = succeeds(err, r.refusalOfEntry(u, &e)); stored {
+	if stored = succeeds(err, s.refusalOfEntry(r, u, &e)); stored {
 		s.add(r, e)
 	}
 	return draft, stored
@@ -93,7 +92,7 @@ func (p *phone) react(w *world, r *room, draft *client.Draft) {
 	op := device.Operation{Kind: device.Append, ID: string(e.id), Timeline: string(r.id), Attributes: draft.Attributes}
 	if !p.online {
 		p.queue(op)
-	} else if succeeds(p.submit(op), r.refusalOfEntry(p.user, &e)) {
+	} else if succeeds(p.submit(op), w.live.refusalOfEntry(r, p.user, &e)) {
 		w.live.add(r, e)
 	}
 }
@@ -151,25 +150,17 @@ func mentionThroughMute(w *world) bool {
 	s := w.live
 	r := w.someRoom(s)
 	u := w.someUser(r)
-	stores := slices.ContainsFunc(w.phones, func(p *phone) bool { return p.user == u })
-	if !r.has(u) || r.id == channel || w.backend.down.Load() || stores && !w.backend.notifiesUnread {
+	if !w.backend.mustNotify(w, r, u) {
 		return false
 	}
-	mute := dialogChange{action: muting, on: true}
+	mute, tag := dialogChange{action: muting, on: true}, pick(w, []string{"@all", "@" + string(u)})
+	if tag != "@all" && w.chance(2) {
+		mute = dialogChange{action: leveling, on: true, level: tidemark.NotifyNamedMentions}
+	}
 	s.updateDialog(w, r, u, mute)
 	r.changeDialog(u, mute)
-	for _, tag := range []string{pick(w, []string{"@all", "@" + string(u)}), "media"} {
-		draft := newDraft(w, r, "bot")
-		draft.Attributes = map[string]string{tidemark.TagsAttribute: tag}
-		w.log(s, "a bot appends %s with %s to %s", draft.Payload, tag, r.id)
-		must(s.admin.Append(w.ctx, draft, client.FanOut()))
-		s.add(r, entryOf(&draft))
-	}
-	await(func() error {
-		if n := (notification{u, r.id, r.last() - 1}); !w.backend.showsMention(n) {
-			return fmt.Errorf("the backend has not heard of the mention %+v", n)
-		}
-		return nil
-	})
+	s.post(w, r, "bot", tag)
+	s.post(w, r, "bot", "media")
+	w.backend.awaitNotification(notification{u, r.id, r.last() - 1}, true)
 	return true
 }

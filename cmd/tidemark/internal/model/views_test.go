@@ -25,15 +25,29 @@ func (r *room) shown(seq, from seqID) string {
 // page returns all entries from a SeqID on.
 func (r *room) page(from seqID) (lines []string) {
 	for seq := from; seq <= r.last(); seq++ {
-		lines = append(lines, entryLine(seq, r.shown(seq, from)))
+		lines = append(lines, entryLine(seq, r.shown(seq, from))+r.at(seq).termsLine())
 	}
 	return lines
 }
 
-// window is page without revision entries and reactions.
+// termsLine is empty for a revision entry, whose terms go when it is compacted.
+func (e *entry) termsLine() string {
+	if e.revises != 0 {
+		return ""
+	}
+	return fmt.Sprint(" in ", e.thread, " until ", e.expires.UnixMilli(), " expired ", e.expired)
+}
+
+// hasVanished reports whether an entry has expired, and is not needed as the root of a thread.
+func (r *room) hasVanished(seq seqID) bool {
+	isReply := func(e entry) bool { return e.thread == seq && e.revises == 0 && !e.recalled }
+	return r.at(seq).expired && !slices.ContainsFunc(r.entries[seq:], isReply)
+}
+
+// window is page without revision entries, reactions and what has expired.
 func (r *room) window(from seqID) (lines []string) {
 	for _, seq := range r.messages(from) {
-		if r.at(seq).reaction.Target == 0 {
+		if r.at(seq).reaction.Target == 0 && !r.at(seq).expired {
 			lines = append(lines, entryLine(seq, r.at(seq).text))
 		}
 	}
@@ -56,15 +70,15 @@ func (ref *reference) heads() (lines []string) {
 
 func (e *entry) isUnreadTo(u user) bool { return !e.silent && !e.recalled && !e.isBy(u) }
 
-// summary returns the unread count of a member, and the newest message that is not silent.
+// summary returns the unread count of a member, and the newest message of the main line that is not silent.
 func (r *room) summary(u user) (unread uint64, newest string) {
 	m := r.members[u]
-	for _, seq := range r.messages(r.visible(m)) {
+	for _, seq := range slices.Backward(r.messages(r.visible(m))) {
 		e := r.at(seq)
-		if !e.silent {
+		if newest == "" && !e.silent && !e.expired && !r.isCollapsed(seq) {
 			newest = entryLine(seq, e.text)
 		}
-		if seq > m.read && e.isUnreadTo(u) {
+		if r.isUnread(u, seq) {
 			unread++
 		}
 	}
@@ -128,10 +142,15 @@ func (ref *reference) held() map[string]bool {
 
 // withdrawn returns all texts of the messages that were recalled or deleted. No device may keep them.
 func (ref *reference) withdrawn() map[string]bool {
+	return ref.texts(func(e *entry) bool { return e.recalled || e.deleted })
+}
+
+// texts returns all that some messages have ever had.
+func (ref *reference) texts(of func(*entry) bool) map[string]bool {
 	texts := map[string]bool{}
 	for _, r := range ref.rooms {
 		for _, e := range r.entries {
-			if e.recalled || e.deleted {
+			if of(&e) {
 				for _, text := range append(slices.Clip(e.former), e.text) {
 					texts[text] = true
 				}

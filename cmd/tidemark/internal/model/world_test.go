@@ -61,6 +61,8 @@ type world struct {
 	entitled map[user]map[string]bool
 	// undone has the messages that were recalled in such a history.
 	undone map[tidemark.MessageID]bool
+	// expiries has the end of each message with a timer, in any history.
+	expiries map[tidemark.MessageID]time.Time
 }
 
 func newWorld(t *testing.T, seed uint64) *world {
@@ -70,7 +72,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 		Rand: rand.New(rand.NewPCG(seed, 1)), t: t, ctx: ctx, began: time.Now(), bucket: buckettest.Memory(),
 		keys: map[user]string{}, exports: map[roomID]*export{}, entitled: map[user]map[string]bool{}, nodes: 1,
 		undone: map[tidemark.MessageID]bool{}, tablets: map[user]*tablet{}, eager: newMirror(), lazy: newMirror(),
-		hurried: seed%4 == 0,
+		hurried: seed%4 == 0, expiries: map[tidemark.MessageID]time.Time{},
 	}
 	// Each expensive variant has a third of the seeds.
 	switch seed % 3 {
@@ -97,6 +99,9 @@ func newWorld(t *testing.T, seed uint64) *world {
 		switchScreen(w)
 		w.afterStep()
 	}
+	for range 2 {
+		switchCollapsed(w)
+	}
 	return w
 }
 
@@ -106,7 +111,10 @@ func (w *world) afterStep() {
 	w.learn()
 	for _, s := range w.judged() {
 		s.awaitRetention(w)
+		s.learnExpiries(w)
 		s.judgeCounts(w, s.rooms[w.chosen])
+		s.judgeThreads(w, s.rooms[w.chosen])
+		s.judgeBadges(w, s.rooms[w.chosen])
 	}
 	time.Sleep(time.Duration(1+w.IntN(40)) * time.Millisecond)
 	if judgeLists(w); !w.hurried {
@@ -124,6 +132,7 @@ func (w *world) learn() {
 		}
 		for _, p := range w.phones {
 			p.marks[r.id] = max(p.marks[r.id], r.members[p.user].read)
+			p.replyMarks[r.id] = max(p.replyMarks[r.id], r.members[p.user].repliesRead)
 		}
 	}
 }
@@ -183,7 +192,7 @@ func (w *world) log(s *site, format string, args ...any) {
 // await asks until there is no error. It asks ever less often, because a comparison reads everything.
 func await(compare func() error) {
 	deadline := time.Now().Add(patience)
-	for interval := 10 * time.Millisecond; ; interval += interval / 2 {
+	for interval := 10 * time.Millisecond; ; interval = min(interval*3/2, time.Second) {
 		err := compare()
 		if err == nil {
 			return

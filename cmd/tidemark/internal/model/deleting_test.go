@@ -1,0 +1,92 @@
+package model
+
+import (
+	"fmt"
+	"slices"
+
+	"tidemark"
+)
+
+// This file has what else it takes to delete a conversation for one user: after leaving it, and unnoticed.
+
+// deleteAfterLeaving has a former member clear or hide a room.
+func deleteAfterLeaving(w *world) bool {
+	s := w.live
+	r := w.someRoom(s)
+	formers := slices.DeleteFunc(slices.Clone(users), func(u user) bool {
+		return r.has(u) || r.left[u] < max(r.first, r.kept[u].floor)
+	})
+	if len(formers) == 0 {
+		return false
+	}
+	u := pick(w, formers)
+	end := r.left[u] + 1
+	c := dialogChange{action: pick(w, []action{clearing, hiding}), seq: end, floor: end}
+	s.updateDialog(w, r, u, c)
+	s.deleteAsFormer(r, u, c)
+	for _, p := range w.phones {
+		if p.user == u && p.online && p.knowsTerms() {
+			p.awaitDeletion(r, c)
+		}
+	}
+	return true
+}
+
+// leaveAndDelete does both on a phone. A new phone must then show nothing of the room either.
+func leaveAndDelete(w *world) bool {
+	s, p := w.live, pick(w, w.phones)
+	r := w.someRoom(s)
+	if !p.online || !p.knowsTerms() || !r.has(p.user) || r.visible(r.members[p.user]) > r.last() {
+		return false
+	}
+	p.awaitEnd(w, r)
+	s.remove(r, p.user)
+	p.leave(w, r)
+	await(func() error { return p.compareRole(r) })
+	c := dialogChange{action: hiding, seq: r.last() + 1, floor: r.last() + 1}
+	p.change(w, r, c)
+	await(func() error { return p.hasSent(r) })
+	s.deleteAsFormer(r, p.user, c)
+	p.awaitDeletion(r, c)
+
+	spare := newPhoneCalled(w, p.user, "spare")
+	defer spare.Close()
+	spare.awaitDeletion(r, c)
+	return true
+}
+
+func (ref *reference) deleteAsFormer(r *room, u user, c dialogChange) {
+	kept := r.kept[u]
+	if kept.floor = max(kept.floor, c.floor); c.action == hiding {
+		kept.hiddenBefore = c.seq
+	}
+	r.kept[u] = kept
+	ref.notify(u, delivery{room: r.id, event: tidemark.EventCleared})
+}
+
+func (p *phone) awaitDeletion(r *room, c dialogChange) {
+	texts := map[string]bool{}
+	for _, e := range r.entries[:c.floor-1] {
+		texts[e.text] = true
+	}
+	await(func() error {
+		for _, t := range now(p.Timelines(p.ctx)) {
+			if roomID(t.ID) == r.id && c.action == hiding {
+				return fmt.Errorf("%s still lists %+v", p, t)
+			}
+		}
+		return p.lacks(texts, "its user has deleted")
+	})
+}
+
+// seenByOthers returns the user's own cursors as another member gets them. Those of its devices move by themselves.
+func (s *site) seenByOthers(w *world, r *room, u user) (lines []string) {
+	for _, other := range slices.DeleteFunc(r.users(), func(m user) bool { return m == u }) {
+		for c, err := range s.clients[other].TimelineCursors(w.ctx, r.id) {
+			if check(err); c.Reader == tidemark.ReaderID(u) || c.Reader == hiddenReader(u) {
+				lines = append(lines, fmt.Sprintf("%s sees %+v", other, c))
+			}
+		}
+	}
+	return lines
+}

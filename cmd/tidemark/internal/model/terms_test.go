@@ -1,0 +1,123 @@
+package model
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"tidemark"
+	"tidemark/device"
+)
+
+// Only this file may use what the device layer has gained since 82868f1. The gate TestModelWithReleasedDevices leaves
+// it with the tree's layer, while it gives a released one to the phones or to the tablets.
+
+// current returns nil for a released device.
+func current(d any) *device.Device {
+	ofTree, _ := d.(*device.Device)
+	return ofTree
+}
+
+func (p *phone) knowsTerms() bool { return current(p.Device) != nil }
+
+func (t *tablet) knowsTerms() bool { return current(t.Device) != nil && t.user != withOldestTablet }
+
+func (p *phone) seenTimer(id roomID) tidemark.Timer {
+	if d := current(p.Device); d != nil {
+		if seconds := now(d.Window(p.ctx, string(id), 0, 0)).Timeline.TimerSeconds; seconds != nil {
+			return tidemark.Timer{Given: true, Seconds: *seconds}
+		}
+	}
+	return tidemark.Timer{}
+}
+
+// termsOf takes the Timeline of any device layer.
+func termsOf(timeline any) terms {
+	t, _ := timeline.(device.Timeline)
+	shown := terms{level: t.NotificationLevel, direct: t.Direct, collapsed: t.CollapsedThreads, replies: t.UnreadReplies}
+	if t.TimerSeconds != nil {
+		shown.timer = time.Duration(*t.TimerSeconds) * time.Second
+	}
+	return shown
+}
+
+// owesTerms reports whether a Timeline has unsent changes that no release knows.
+func owesTerms(timeline any) bool {
+	t, _ := timeline.(device.Timeline)
+	return t.UnsentRead > 0 || len(t.UnsentFollows) > 0
+}
+
+func (p *phone) changeTerms(id string, c dialogChange) error {
+	switch d := current(p.Device); c.action {
+	case readingMain:
+		return d.MarkMainRead(id, uint64(c.seq))
+	case following:
+		return d.FollowThread(id, uint64(c.root))
+	case leaving:
+		return d.LeaveThread(id, uint64(c.root))
+	default:
+		var until time.Time
+		if c.until != 0 {
+			until = c.until.Go()
+		}
+		return d.SetNotificationLevel(id, c.level, until)
+	}
+}
+
+// setBlock does so without a network.
+func (p *phone) setBlock(w *world, other user, on bool) {
+	w.log(w.live, "%s blocks %s: %v", p, other, on)
+	p.SetOnline(false)
+	if on {
+		check(current(p.Device).Block(string(other)))
+		p.blocked[other] = true
+	} else {
+		check(current(p.Device).Unblock(string(other)))
+	}
+	p.SetOnline(true)
+}
+
+// threads returns the list of unread threads in a room.
+func (p *phone) threads(id roomID) (list []tidemark.Thread) {
+	for _, t := range now(current(p.Device).Threads(p.ctx)) {
+		if roomID(t.Timeline) == id {
+			list = append(list, tidemark.Thread{
+				Root: seqID(t.Root), Unread: t.Unread, UnreadMentions: t.UnreadMentions,
+				FirstUnread: seqID(t.FirstUnread), Last: seqID(t.Last),
+			})
+		}
+	}
+	return list
+}
+
+// compareTerms compares the lists of threads and of blocks.
+func (p *phone) compareTerms(ref *reference) error {
+	if !p.knowsTerms() {
+		return nil
+	}
+	for _, r := range ref.rooms {
+		if err := r.compareThreads(p.String(), p.user, p.threads(r.id), tidemark.MaxThreadPage); err != nil {
+			return err
+		}
+	}
+	if got, want := fmt.Sprint(now(current(p.Device).Blocks(p.ctx))), fmt.Sprint(ref.blockedBy(p.user)); got != want {
+		return fmt.Errorf("%s has the blocks %s; want %s", p, got, want)
+	}
+	return nil
+}
+
+// compareFlags requires that a phone flags the messages of blocked users, and no others.
+func (p *phone) compareFlags(ref *reference, r *room) error {
+	if !p.knowsTerms() {
+		return nil
+	}
+	window := now(current(p.Device).Window(p.ctx, string(r.id), 0, math.MaxInt))
+	for _, m := range window.Messages {
+		want := ref.blocks[block{p.user, user(tidemark.UserOf(m.GetSender()))}]
+		if slices.Contains(window.Blocked, m.GetSeqId()) != want {
+			return fmt.Errorf("%s flags %v of %s; the sender of %d is blocked: %v", p, window.Blocked, r.id, m.GetSeqId(), want)
+		}
+	}
+	return nil
+}
