@@ -119,7 +119,8 @@ func (t clearing) clear(user tidemark.Principal, p *dialogPlan) error {
 	if err := t.batch.Dialogs().PutCleared(p.head.Number, user, c); err != nil {
 		return err
 	}
-	return t.tell(&tidemark.Participant{Timeline: p.head.Timeline, User: user}, tidemark.EventCleared, clearedNews(c)...)
+	former := tidemark.Participant{Timeline: p.head.Timeline, User: user}
+	return t.tell(&former, tidemark.EventCleared, clearedNews(c)...)
 }
 
 // isPrivate reports whether other participants must not see the floors of a timeline.

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/pebblestore"
 )
 
 // Apply parses tags with the root package, so these limits must stay exactly as they are until a new feature level.
@@ -74,10 +73,7 @@ func (t *tagging) judgeAppend() (refusal, err error) {
 	case tags.IsReaction():
 		return t.judgeReaction(tags.Reaction)
 	}
-	if refusal, err = t.judgeMessage(tags, tidemark.Tags{}, t.head.Last+1); refusal != nil || err != nil {
-		return refusal, err
-	}
-	return nil, threading{t.transition}.with(t.draft.Timeline, tags.Thread, (*pebblestore.ThreadBatch).Prepare)
+	return t.judgeMessage(tags, tidemark.Tags{}, t.head.Last+1)
 }
 
 func (t *tagging) judgeEdit(target *tidemark.Message) (refusal, err error) {

@@ -16,7 +16,9 @@ const followerWrites = 2
 type threading struct{ *transition }
 
 // with calls change if the timeline has collapsed threads and root is not 0.
-func (t threading) with(id tidemark.TimelineID, root tidemark.SeqID, change func(*pebblestore.ThreadBatch) error) error {
+func (t threading) with(
+	id tidemark.TimelineID, root tidemark.SeqID, change func(*pebblestore.ThreadBatch) error,
+) error {
 	if root == 0 {
 		return nil
 	}
@@ -177,6 +179,9 @@ func (t threading) choose(user tidemark.Principal, item *DialogItem, head *tidem
 // lateFollowers is room for those who ask to follow meanwhile. They take their own turns, so Reach misses them.
 const lateFollowers = 8
 
+// searchedPerWrite is about how many participants a scan reads in the time of one write.
+const searchedPerWrite = 8
+
 // addThread adds what a draft costs in a collapsed thread. revised is the message that it revises, or 0.
 func (s scale) addThread(load *raftlog.Load, d *tidemark.Draft, revised tidemark.SeqID) error {
 	if revised == 0 && len(d.Attributes) == 0 {
@@ -198,6 +203,9 @@ func (s scale) addThread(load *raftlog.Load, d *tidemark.Draft, revised tidemark
 	joins := len(slices.Collect(tags.All()))
 	if revised == 0 {
 		joins += r.Founders
+	}
+	if r.Searches {
+		load.Weight += r.Most / searchedPerWrite
 	}
 	joins = min(joins, r.Most)
 	load.Weight += followerWrites * (r.Followers + joins + min(joins+lateFollowers, r.Most))

@@ -43,7 +43,7 @@ func newTeamBench(t testing.TB) teamBench {
 
 func (b teamBench) say(sender tidemark.Principal, tags ...string) tidemark.SeqID {
 	b.t.Helper()
-	result, _ := b.thawing(Append{Draft: teamDraft(sender, fmt.Sprintf("%09d", len(b.log)), tags...)}.Encode())
+	result := b.do(Append{Draft: teamDraft(sender, fmt.Sprintf("%09d", len(b.log)), tags...)}.Encode())
 	b.succeed(result.(AppendResult).Err)
 	return result.(AppendResult).SeqID
 }
@@ -108,6 +108,7 @@ func TestThreadsInTheArchive(t *testing.T) {
 	t.Parallel()
 	b := newTeamBench(t)
 	b.say("ann", "@cy")
+	b.say("bob")
 	archive := func() {
 		for range 3 {
 			b.say("cy")
@@ -128,6 +129,9 @@ func TestThreadsInTheArchive(t *testing.T) {
 		if badge := b.unreadOf(user, reply).Totals.Badge; badge != 0 {
 			t.Errorf("%s has read everything, and has the badge %d", user, badge)
 		}
+	}
+	if b.say("ann", "thread/2"); len(b.threadsOf("bob")) != 1 || len(b.threadsOf("cy")) != 0 {
+		t.Errorf("a root without tags gives its author %+v, and cy %+v", b.threadsOf("bob"), b.threadsOf("cy"))
 	}
 }
 
@@ -249,14 +253,14 @@ func TestABlockedSenderGetsNoAttention(t *testing.T) {
 	}
 }
 
-// BenchmarkBadgeWithReadThreads counts the badge of a user who has read many followed threads, and not one more.
+// BenchmarkBadgeWithReadThreads counts the badge of a user who has read many followed threads between two unread ones.
 func BenchmarkBadgeWithReadThreads(b *testing.B) {
 	for _, threads := range []int{10, 1000} {
 		bench := newTeamBench(b)
 		var last tidemark.SeqID
-		for i := range threads + 1 {
+		for i := range threads + 2 {
 			root := bench.say("bob")
-			if last = bench.say("ann", tidemark.ThreadTag(root), "@bob"); i < threads {
+			if last = bench.say("ann", tidemark.ThreadTag(root), "@bob"); i > 0 && i <= threads {
 				bench.update("bob", tidemark.DialogUpdate{MainRead: root, ReadTags: threadMark(root, last)})
 			}
 		}
@@ -265,7 +269,7 @@ func BenchmarkBadgeWithReadThreads(b *testing.B) {
 			scope.Rights = rights
 			answers, _, err := bench.store.Unread(b.Context(), []tidemark.UnreadQuery{{User: "bob"}},
 				func(tidemark.Principal) query.DialogScope { return scope })
-			if err != nil || answers[0].Totals.Badge != 1 {
+			if err != nil || answers[0].Totals.Badge != 2 {
 				b.Fatal(answers, err)
 			}
 		}

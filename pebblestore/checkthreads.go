@@ -132,9 +132,16 @@ func (c *threadCheck) listed(key []byte, user tidemark.ReaderID, root, newest ti
 	if err != nil {
 		return err
 	}
-	n, err := c.look.numbers(userThreads{c.head.Number, keyOfUser(string(user))}.key(userUnread, newest))
-	p, counts := dialog.threads, newest > dialog.repliesRead() && newest >= c.head.First
-	if err == nil && (n[0] != uint64(root) || newest > p.latest || counts && (p.front == 0 || p.front > newest)) {
+	keys, linked := userThreads{c.head.Number, keyOfUser(string(user))}, dialog.threads.top
+	err = c.look.scanNumbers(keys.key(userUnread, newest+1), func(_ tidemark.SeqID, next numbers) bool {
+		linked = tidemark.SeqID(next[1])
+		return false
+	})
+	if err != nil {
+		return err
+	}
+	link, err := c.look.unreadLink(keys, newest)
+	if err == nil && (link.root != root || linked != newest) {
 		return damaged(key, "the user's list of unread threads lacks the reply %d", newest)
 	}
 	return err

@@ -62,7 +62,7 @@ func appendCursorRecord(b []byte, c *cursorRecord) []byte {
 		flagIf(hasThreads, flagThreads))
 	b = binary.AppendUvarint(b, uint64(c.HiddenBefore))
 	if hasThreads {
-		for _, seq := range [...]tidemark.SeqID{c.threads.behind, c.threads.front, c.threads.latest} {
+		for _, seq := range [...]tidemark.SeqID{c.threads.behind, c.threads.top, c.threads.latest} {
 			b = binary.AppendUvarint(b, uint64(seq))
 		}
 	}

@@ -109,9 +109,6 @@ func (d DialogBatch) setMarks(number uint64, marks *tidemark.Cursor, repliesRead
 			c.threads.behind = 0
 		}
 		c.Cursor = *marks
-		if c.repliesRead() < before && c.threads.latest != 0 {
-			c.threads.front = 1 // it may have passed replies that are unread again
-		}
 		return moved || c.repliesRead() != before
 	})
 }

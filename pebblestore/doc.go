@@ -87,7 +87,7 @@
 //	0x35  number u64  0x01  user  0x02  root u64
 //	                                      state (0: marked; 1: followed; 2: left), read seq, newest unread seq
 //	0x35  number u64  0x01  user  0x03  seq u64
-//	                                      root of the thread with that newest unread reply
+//	                                      root of the thread with that newest unread reply, seq of the key before
 //	0x36  number u64                      the four fields of a mainLine; see mainline.go
 //	0x37  number u64  inbox u64           of a removed user: end, floor, hidden before, created time of the inbox
 //
@@ -219,7 +219,7 @@
 // Version 4 is a dialog. It has all of these, and then:
 //
 //	log index of its last change uvarint  flags u8 (bit 0: pinned; bit 1: marked as unread; bit 2: polled)
-//	hidden before uvarint  with bit 3, a threadPart: behind uvarint  front uvarint  latest uvarint
+//	hidden before uvarint  with bit 3, a threadPart: behind uvarint  top uvarint  latest uvarint
 //	until the end: key text, value text
 //
 // Journal:

@@ -96,16 +96,17 @@ func (n *unreadCounts) addThreads(v *view, h *tidemark.Head, c *tidemark.Cursor)
 	if !isUser(c.Reader) { // a device has one mark for everything
 		from = max(from, c.Read+1)
 	}
-	if err != nil || dialog.threads.front == 0 || dialog.threads.latest < from {
+	if err != nil || dialog.threads.top < from {
 		return err
 	}
 	counter := threadCounter{v, userThreads{h.Number, keyOfUser(c.Reader.User())}, mentionsOf(h.Number, c.Reader), from}
 	var listed []tidemark.Thread
-	front := counter.keys.key(userUnread, max(from, dialog.threads.front))
-	err = v.scanNumbers(front, func(newest tidemark.SeqID, root numbers) bool {
-		listed = append(listed, tidemark.Thread{Root: tidemark.SeqID(root[0]), Last: newest})
-		return newest < dialog.threads.latest
-	})
+	for at := dialog.threads.top; at >= from && err == nil; {
+		var link unreadLink
+		link, err = v.unreadLink(counter.keys, at)
+		listed = append(listed, tidemark.Thread{Root: link.root, Last: at})
+		at = link.older
+	}
 	for i := 0; i < len(listed) && err == nil; i++ {
 		var mention tidemark.SeqID
 		mention, err = counter.count(&listed[i])

@@ -32,6 +32,9 @@ func (f *follower) follow(since tidemark.SeqID) error {
 	if f.state == threadFollowed || t.followers >= maxFollowers {
 		return nil
 	}
+	if c, _, err := b.storedCursor(t.head.Number, tidemark.ReaderID(f.name)); c.version == 0 {
+		return err // older data may not be reconciled yet
+	}
 	inbox, found, err := b.AnyHead(tidemark.InboxOf(f.name)) // the join has created it
 	if !found {
 		return err
@@ -71,6 +74,13 @@ func (f *follower) settle() error {
 	if err != nil {
 		return err
 	}
+	// Another thread has that key only if an import has moved a reply. Sharing it would break the list.
+	switch taken, err := t.batch.view.has(f.keys.key(userUnread, f.newest)); {
+	case err != nil:
+		return err
+	case taken:
+		f.newest = f.stored.newest
+	}
 	return f.save()
 }
 
@@ -85,41 +95,55 @@ func (f *follower) save() error {
 	if f.tell(); f.newest == before {
 		return nil
 	}
-	if before != 0 {
-		b.engine.Delete(f.keys.key(userUnread, before))
-	}
-	if f.newest != 0 {
-		b.putNumbers(f.keys.key(userUnread, f.newest), numbers{uint64(f.thread.root)})
-	}
-	return f.moveFront(before)
+	return f.relist(before)
 }
 
-// moveFront has the dialog say where the list begins, so no reader passes the tombstones of threads that are read.
-// gone has left the list.
-func (f *follower) moveFront(gone tidemark.SeqID) error {
+// relist moves the thread from one key of the list to f.newest. Either may be 0.
+func (f *follower) relist(from tidemark.SeqID) error {
 	b := f.thread.batch
 	c, found, err := b.storedCursor(f.keys.number, tidemark.ReaderID(f.name))
-	if !found || c.version == 0 {
+	if !found {
 		return err
 	}
-	p, read := &c.threads, max(c.repliesRead(), f.thread.head.First-1)
-	switch {
-	case p.front == gone && gone == p.latest: // it was the only one
-		p.front = 0
-	case p.front != 0 && (p.front == gone || p.front <= read || p.front == 1):
-		from := f.keys.key(userUnread, max(p.front, read+1))
-		p.front = 0
-		err = b.view.scanNumbers(from, func(at tidemark.SeqID, _ numbers) bool {
-			p.front = at
-			return false
-		})
+	if from != 0 {
+		link, err := b.view.unreadLink(f.keys, from)
+		if err != nil {
+			return err
+		}
+		if _, err := f.relink(&c.threads, from, link.older); err != nil {
+			return err
+		}
+		b.engine.Delete(f.keys.key(userUnread, from))
 	}
-	if err != nil {
-		return err
+	if f.newest != 0 {
+		older, err := f.relink(&c.threads, f.newest, f.newest)
+		if err != nil {
+			return err
+		}
+		b.putNumbers(f.keys.key(userUnread, f.newest), numbers{uint64(f.thread.root), uint64(older)})
 	}
-	p.front = earliest(p.front, f.newest)
-	p.latest = max(p.latest, f.newest)
+	c.threads.latest = max(c.threads.latest, f.newest)
 	return b.writeCursor(f.keys.number, &c)
+}
+
+// relink has the item after a key lead to another one, and returns where it led before. The dialog stands after all.
+func (f *follower) relink(p *threadPart, after, to tidemark.SeqID) (before tidemark.SeqID, err error) {
+	if after >= p.top {
+		before, p.top = p.top, to
+		return before, nil
+	}
+	var at tidemark.SeqID
+	var next numbers
+	b, from := f.thread.batch, f.keys.key(userUnread, after+1)
+	err = b.view.scanNumbers(from, func(key tidemark.SeqID, n numbers) bool {
+		at, next = key, n
+		return false
+	})
+	if at == 0 {
+		return 0, cmp.Or(err, damaged(from, "the list ends before %d", p.top))
+	}
+	b.putNumbers(f.keys.key(userUnread, at), numbers{next[0], uint64(to)})
+	return tidemark.SeqID(next[1]), nil
 }
 
 // earliest returns the lower of two SeqIDs, where 0 stands for none.

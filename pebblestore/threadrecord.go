@@ -18,7 +18,7 @@ const (
 	threadFollowers byte = iota
 	// threadOfUser is followed by a user and one of the two kinds below, so that one range has all of that user.
 	threadOfUser
-	// userFollowings has a following by root. userUnread has the root by following.newest.
+	// userFollowings has a following by root. userUnread has an unreadLink by following.newest.
 	userFollowings
 	userUnread
 )
@@ -63,8 +63,8 @@ type following struct {
 type threadPart struct {
 	// behind is how far the read mark is ahead of the SeqID up to which all replies are read.
 	behind tidemark.SeqID
-	// front is where a search of userUnread begins, or 0 if that would find nothing.
-	front tidemark.SeqID
+	// top is the highest key in userUnread, or 0.
+	top tidemark.SeqID
 	// latest is the newest reply that has ever been unread.
 	latest tidemark.SeqID
 }
@@ -118,6 +118,19 @@ func followingOf(n numbers) following {
 func (v *rows) following(u userThreads, root tidemark.SeqID) (following, error) {
 	n, err := v.numbers(u.key(userFollowings, root))
 	return followingOf(n), err
+}
+
+// unreadLink is an item in a user's list of unread threads. older is the key of the one before it, or 0. A reader
+// follows these links, because a scan would pass a tombstone for each thread that the user has read.
+type unreadLink struct{ root, older tidemark.SeqID }
+
+func (v *rows) unreadLink(u userThreads, at tidemark.SeqID) (unreadLink, error) {
+	key := u.key(userUnread, at)
+	n, err := v.numbers(key)
+	if err == nil && (n[0] == 0 || n[1] >= uint64(at)) {
+		err = damaged(key, "record is malformed or missing")
+	}
+	return unreadLink{tidemark.SeqID(n[0]), tidemark.SeqID(n[1])}, err
 }
 
 // threadHead is what a thread has beside its followers.

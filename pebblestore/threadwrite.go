@@ -8,12 +8,9 @@ import (
 	"tidemark/internal/query"
 )
 
-// These decide what a command writes, so they must not change.
 const (
+	// maxFollowers decides what a command writes, so it must not change.
 	maxFollowers = 10_000
-	// maxFounders bounds the earlier replies that the first collapsed reply of a thread looks at, and the users whom
-	// those and the root make followers.
-	maxFounders = 50
 
 	_ uint = -(maxFollowers ^ tidemark.MaxThreadFollowers)
 )
@@ -48,14 +45,6 @@ func (d DialogBatch) Thread(id tidemark.TimelineID, root tidemark.SeqID) (*Threa
 
 func (t *ThreadBatch) putHead() {
 	t.batch.putNumbers(followerKey(t.head.Number, t.root, 0), numbers{t.followers, uint64(flagIf(t.begun, 1))})
-}
-
-// Prepare returns a *query.ArchivedError if Replied needs the root, and that is archived. It writes nothing.
-func (t *ThreadBatch) Prepare() (err error) {
-	if !t.begun && t.root >= t.head.First && t.root <= t.head.Last {
-		_, err = t.batch.record(t.head.Number, t.root)
-	}
-	return err
 }
 
 // Replied is called when the thread has got a reply that is not silent.
@@ -93,39 +82,6 @@ func namedIn(tags tidemark.Tags) (users []tidemark.Principal) {
 		}
 	}
 	return users
-}
-
-// begin has the users of the root follow from the first reply on, and those of replies that were imported or are older
-// than the setting. Most messages never get a reply, so their appends write nothing for that.
-func (t *ThreadBatch) begin(reply tidemark.SeqID) error {
-	if t.begun {
-		return nil
-	}
-	t.begun = true
-	t.putHead()
-	v, earlier := &t.batch.view, []tidemark.SeqID{t.root}
-	err := v.walkClasses(t.replies, reply-1, query.Backward, func(seq tidemark.SeqID, _ tagClass) bool {
-		earlier = append(earlier, seq)
-		return len(earlier) <= maxFounders
-	})
-	if err != nil {
-		return err
-	}
-	for _, seq := range earlier {
-		m, err := v.hotMessage(&t.head, seq)
-		if err != nil {
-			return err
-		}
-		for _, user := range usersOf(&m) {
-			if t.Reached == maxFounders || m.Silent && seq != t.root {
-				break
-			}
-			if err := t.involve(user, seq, reply-1, false); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
 
 // involve has a participant who sees a message follow the replies after since. again also brings back one who has left.
@@ -290,6 +246,8 @@ func (s *Store) ThreadReach(
 				r.Founders = maxFounders
 			}
 		}
-		return r, nil
+		entries, err := v.counter(&h)
+		r.Searches = r.Founders > 0 && entries.summary.archived
+		return r, err
 	})
 }

@@ -56,4 +56,6 @@ type ThreadReach struct {
 	Followers, Founders int
 	// Most is how many users can follow one thread of the conversation.
 	Most int
+	// Searches says that a first reply may read so many participants, to find the users of an archived root.
+	Searches bool
 }
