@@ -42,6 +42,9 @@ func newColdChat(t *testing.T, err error) (*world, *faults) {
 
 // unary fails for conv/cold.
 func (a *faults) unary(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+	if get, ok := r.(*pb.GetRequest); ok && get.GetTimeline() == "conv/cold" {
+		return nil, a.err
+	}
 	request, _ := r.(*pb.SyncRequest)
 	if slices.ContainsFunc(request.GetHave(), func(p *pb.SyncPosition) bool { return p.GetTimeline() == "conv/cold" }) {
 		return nil, a.err
@@ -176,4 +179,16 @@ func TestRunThatWasGivenUpIsAGap(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestReactionToAnArchivedMessageHoldsUpNoNotification(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w, _ := newColdChat(t, tidemark.ErrArchiveUnavailable)
+		w.options.Events = []string{TypeUndelivered, TypeReacted}
+		w.say("conv/cold", "bob", "old")
+		w.serve()
+		must(w.React(w.ctx, "conv/cold", "alice", tidemark.Reaction{Target: 1, Key: "+"}))
+		w.chat("conv/1", "one")
+		w.expect("undelivered bob conv/1 from 1 1 one 1/1")
+	})
 }

@@ -124,9 +124,22 @@ func (c *comparison) unjudgedShown() (asked []tidemark.MessagePlace) {
 	return asked
 }
 
+// mayHaveLeftMainLine reports whether a shown message may be a reply from before its threads were collapsed.
+func (c *comparison) mayHaveLeftMainLine(n *notice, m shown) bool {
+	in := c.progress(n.timeline)
+	return in.CollapsedThreads && c.suspect != nil && n.line == line{} && !m.noReply && m.seq > passed(in)
+}
+
 // unjudged returns the messages whose verdicts the user's events still need.
 func (c *comparison) unjudged() []tidemark.MessagePlace {
 	asked := c.unjudgedShown()
+	for _, n := range c.notices {
+		for _, m := range n.shown {
+			if r := (ref{n.timeline, m.seq}); c.mayHaveLeftMainLine(n, m) && c.verdicts[r] == 0 {
+				asked = append(asked, r.asked())
+			}
+		}
+	}
 	for _, d := range c.places {
 		if !slices.ContainsFunc(d.alerts, func(a alert) bool { return c.verdicts[a.ref] == 0 }) {
 			continue

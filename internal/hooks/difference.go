@@ -98,6 +98,7 @@ func (u *undelivered) show(d *duePlace, newest alert) Event {
 	mayRepeat := a.certainty == answered
 	m := e.shown()
 	m.reaction = newest.reaction
+	m.noReply = newest.thread == 0
 	if n.show(m) {
 		u.journal.touch(a, n.place)
 		mayRepeat = newest.seq <= d.shown || newest.serverTime.UnixMicro() <= u.shownBefore
@@ -163,7 +164,8 @@ func (c *comparison) whyObsolete(n *notice, m shown, first tidemark.SeqID) strin
 		return reasonRecalled
 	case n.thread != 0 && verdict == tidemark.AttentionRead:
 		return reasonRead
-	case n.thread != 0 && verdict == tidemark.AttentionNone:
+	case n.thread != 0 && verdict == tidemark.AttentionNone,
+		c.mayHaveLeftMainLine(n, m) && verdict != tidemark.AttentionDue:
 		return reasonUnfollowed
 	case n.reacted == 0 && in.Listed && in.Unread == 0: // the feed may not have shown the recall yet
 		return reasonRecalled

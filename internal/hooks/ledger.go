@@ -71,6 +71,8 @@ type shown struct {
 	mention, ofAll bool
 	// These are not in the journal, because the stream's position stays before a revision until its event.
 	recalled, expired, editedAway, stale bool
+	// noReply saves asking for a verdict. The journal lacks it too.
+	noReply bool
 }
 
 // passes reports whether a level allows the notification.

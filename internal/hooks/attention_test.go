@@ -1,0 +1,191 @@
+package hooks
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/testbed/bubble"
+	"tidemark/rpc"
+	"tidemark/rpc/rpctest"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+func TestLevelChoosesTheMessages(t *testing.T) {
+	for level, want := range map[tidemark.NotificationLevel][]string{
+		tidemark.NotifyMentions:      {"undelivered bob conv/1 from 1 2 two [@all] 3/0 mention @2/2/2"},
+		tidemark.NotifyNamedMentions: {"undelivered bob conv/1 from 1 1 one [@bob] 3/0 mention @2/2/2"},
+		tidemark.NotifyNothing:       nil,
+	} {
+		bubble.Subtest(t, level.String(), func(t *testing.T) {
+			w := newQuickChat(t)
+			w.update(tidemark.DialogUpdate{Notify: level})
+			w.serve()
+			w.tag("one", "@bob")
+			w.tag("two", "@all")
+			w.tag("three")
+			w.expect(want...)
+			for _, a := range w.backend.tried() {
+				if a.events[0].Level != level.String() {
+					t.Errorf("the request is %s", a.body)
+				}
+			}
+		})
+	}
+}
+
+func TestStricterLevelWithdraws(t *testing.T) {
+	withTakeovers(t, nil, func(w *world, next func()) {
+		w.mute("bob", "conv/1", "true")
+		next()
+		w.refuse(func() { w.tag("one", "@all") })
+		w.tag("two", "@bob")
+		w.expect("undelivered bob conv/1 from 2 2 two [@bob] 2/0 mention @2/2/2")
+		next()
+		w.update(tidemark.DialogUpdate{Notify: tidemark.NotifyNamedMentions})
+		w.expect("withdrawn bob conv/1 muted 1 2/0 @2/2/2")
+		must(Resend(w.ctx, w.Client, "test"))
+		w.expect("badge bob 0 @0/2/2")
+		w.update(tidemark.DialogUpdate{Notify: tidemark.NotifyNothing})
+		w.expect("withdrawn bob conv/1 muted 2 2/0 @2/2/2")
+	})
+}
+
+func TestCollapsedThreadHasItsOwnNotification(t *testing.T) {
+	withTakeovers(t, nil, func(w *world, next func()) {
+		must(w.SetParticipants(w.ctx, "conv/1", tidemark.ParticipantChange{CollapsedThreads: new(true)}))
+		for _, author := range []string{"bob", "bob", "alice"} {
+			w.say("conv/1", author, "root")
+		}
+		w.read("bob", "conv/1", 3)
+		w.options.NotifyUnread = true // a read mark also says that the replies before it are stored
+		next()
+		w.tag("a", "thread/1")
+		w.tag("b", "thread/2")
+		w.tag("main")
+		w.tag("not followed", "thread/3", "@all")
+		w.expect("undelivered bob conv/1 from 4 4 in 1 a [thread/1] 3/3",
+			"undelivered bob conv/1 from 5 5 in 2 b [thread/2] 3/3", "undelivered bob conv/1 from 6 6 main 3/3")
+		next()
+		w.update(tidemark.DialogUpdate{MainRead: 7})
+		w.expect("withdrawn bob conv/1 read 6 2/2")
+		w.update(tidemark.DialogUpdate{ReadTags: []tidemark.TagMark{{Tag: "thread/2", Read: 5}}})
+		w.expect("withdrawn bob conv/1 read 5 in 2 1/1")
+		w.update(tidemark.DialogUpdate{LeaveThreads: []tidemark.SeqID{1}})
+		w.expect("withdrawn bob conv/1 unfollowed 4 in 1 0/0")
+		w.tag("c", "thread/3", "@bob")
+		w.update(tidemark.DialogUpdate{MainRead: 8})
+		w.expect("badge bob 1 @0/1/0", "undelivered bob conv/1 from 8 8 in 3 c [thread/3 @bob] 1/1 mention @1/1/0")
+		w.read("bob", "conv/1", 8)
+		w.expect("withdrawn bob conv/1 read 8 in 3 0/0")
+	})
+}
+
+func TestSwitchOfCollapsedThreadsWithdrawsReplies(t *testing.T) {
+	withTakeovers(t, nil, func(w *world, next func()) {
+		next()
+		w.tag("root")
+		w.expect("undelivered bob conv/1 from 1 1 root 1/1")
+		w.tag("a", "thread/1")
+		w.expect("undelivered bob conv/1 from 2 2 a [thread/1] 2/2")
+		next()
+		must(w.SetParticipants(w.ctx, "conv/1", tidemark.ParticipantChange{CollapsedThreads: new(true)}))
+		w.expect("withdrawn bob conv/1 unfollowed 2 1/1")
+		w.tag("b", "thread/1", "@bob")
+		w.expect("undelivered bob conv/1 from 3 3 in 1 b [thread/1 @bob] 2/2 mention @1/1/0")
+		must(w.SetParticipants(w.ctx, "conv/1", tidemark.ParticipantChange{CollapsedThreads: new(false)}))
+		w.expect("withdrawn bob conv/1 read 3 in 1 1/1")
+	})
+}
+
+func (w *world) blockAlice() {
+	must(w.UpdateBlocks(w.ctx, "bob", tidemark.BlockChange{Block: []tidemark.Principal{"alice"}}))
+}
+
+func TestBlockedSenderNeitherNotifiesNorHidesAnother(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newQuickChat(t, TypeReacted)
+		w.say("conv/1", "bob", "mine")
+		w.mute("alice", "conv/1", "true")
+		w.blockAlice()
+		w.serve().stop()
+		w.say("conv/1", "carol", "wanted", client.FanOut())
+		for range 2 * askedPerPlace {
+			w.tag("blocked")
+		}
+		w.tag("blocked", "@bob")
+		w.react("alice", tidemark.Reaction{Target: 1, Key: "+"})
+		w.serve()
+		w.expect(fmt.Sprintf("undelivered bob conv/1 from 2 2 wanted %d/%[1]d @1/1/0", 2*askedPerPlace+2))
+	})
+}
+
+func TestBlockStopsCorrectionsAndKeptEvents(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newQuickChat(t, TypeCorrected)
+		w.notified()
+		w.refuse(func() { w.tag("three") })
+		w.blockAlice()
+		w.retag(2)
+		must(Resend(w.ctx, w.Client, "test"))
+		w.expect("badge bob 3")
+	})
+}
+
+func TestNewsForAFormerParticipantNotifiesNobody(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newChat(t)
+		w.tag("one")
+		w.leave("conv/1", "bob")
+		w.serve()
+		before := must(w.Timeline(w.ctx, "inbox/bob")).Last
+		w.update(tidemark.DialogUpdate{HideBefore: 2})
+		must(w.SetLifetime(w.ctx, "conv/1", time.Hour))
+		w.eventually("both are in the inbox", func() bool { return must(w.Timeline(w.ctx, "inbox/bob")).Last == before+2 })
+		w.expect()
+	})
+}
+
+func TestVerdictsCostNoCallAndFollowAnUpgrade(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		var upgraded atomic.Bool
+		older := func(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+			reply, err := next(ctx, r)
+			if answer, ok := reply.(*pb.GetUnreadResponse); ok && err == nil && !upgraded.Load() {
+				answer.KnowsMessages = false
+				if len(answer.GetUsers()[0].GetMessages()) > 0 {
+					t.Errorf("an older node would refuse %v", r)
+				}
+			}
+			return reply, err
+		}
+		w := newWorld(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) {
+			o.ServerOptions = append(o.ServerOptions, grpc.ChainUnaryInterceptor(older))
+		}})
+		w.options.Events = []string{TypeUndelivered}
+		w.join("conv/1", "bob")
+		count := w.countCalls()
+		w.notified()
+		costsTwoReads := func(n int) {
+			_, calls := count(func() {
+				w.say("conv/1", "carol", "text", client.FanOut())
+				w.expect(fmt.Sprintf("undelivered bob conv/1 from %d %[1]d text %[1]d/%[1]d", n))
+			})
+			if calls["GetUnread"] != 1 || calls["Sync"] != 1 || calls["Status"] > 0 {
+				t.Errorf("message %d takes %v", n, calls)
+			}
+		}
+		costsTwoReads(3)
+		upgraded.Store(true)
+		w.blockAlice()
+		w.tag("blocked")
+		w.expect("badge bob 4")
+		costsTwoReads(5)
+	})
+}
