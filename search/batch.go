@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -24,12 +25,12 @@ type batch struct {
 	bytes int
 	// since is the server time in nanoseconds before which putMessage leaves messages out; 0 for none.
 	since int64
-	// withheld has the timelines of the withheld messages that putMessage has left out. A write keeps it.
-	withheld map[tidemark.TimelineID]bool
+	// withheld has for each timeline the first withheld message that putMessage has left out. A write keeps it.
+	withheld map[tidemark.TimelineID]tidemark.SeqID
 }
 
 func (x *index) newBatch() *batch {
-	return &batch{index: x, hits: map[string]*pb.SearchHit{}, withheld: map[tidemark.TimelineID]bool{}}
+	return &batch{index: x, hits: map[string]*pb.SearchHit{}, withheld: map[tidemark.TimelineID]tidemark.SeqID{}}
 }
 
 func (b *batch) full() bool { return len(b.hits) >= batchDocuments || b.bytes >= batchBytes }
@@ -52,7 +53,7 @@ func (b *batch) putMessage(m *client.Message) {
 	case m.Source != nil || m.Revises != nil || m.Type == tidemark.ParticipationType:
 	case m.Withheld != nil:
 		b.remove(m.Timeline, m.SeqID)
-		b.withheld[m.Timeline] = true
+		b.withheld[m.Timeline] = min(m.SeqID, cmp.Or(b.withheld[m.Timeline], m.SeqID))
 	case m.Silent && tidemark.TagsOf(m.Attributes).IsReaction():
 	case m.Revision != nil && m.Revision.Redacted:
 		b.remove(m.Timeline, m.SeqID)

@@ -86,7 +86,7 @@ func (s *Server) readTimelines(
 			wanted, err = s.mayFollow(ctx, timeline.ID, exceptions)
 		}
 		if err == nil && wanted {
-			err = s.readTimeline(ctx, b, &timeline, flush)
+			err = s.readTimeline(ctx, b, &timeline, 1, flush)
 		}
 		if err != nil {
 			return err
@@ -95,12 +95,13 @@ func (s *Server) readTimelines(
 	return nil
 }
 
-// readTimeline reads a timeline from b.since on, and leaves out what is in damaged objects of the archive.
+// readTimeline reads a timeline from a SeqID and from b.since on. It leaves out what is in damaged objects.
 func (s *Server) readTimeline(
-	ctx context.Context, b *batch, timeline *client.Timeline, flush func(tidemark.TimelineID) error,
+	ctx context.Context, b *batch, timeline *client.Timeline, from tidemark.SeqID,
+	flush func(tidemark.TimelineID) error,
 ) error {
-	start := client.From(1)
-	if b.since > 0 {
+	start := client.From(from)
+	if b.since > 0 && from == 1 {
 		start = client.FromTime(time.Unix(0, b.since))
 	}
 	next := tidemark.SeqID(0) // not known before the first page

@@ -26,6 +26,8 @@ const (
 	fieldTags = "tags"
 	// fieldTime has the server time in nanoseconds, as a decimal number.
 	fieldTime = "time"
+	// fieldExpiry has the expiry of a timed message in the same form.
+	fieldExpiry = "expiry"
 	// fieldHit stores the document as a hit whose snippet is the whole text.
 	fieldHit = "hit"
 )
@@ -63,7 +65,10 @@ func idOf(hit *pb.SearchHit) string {
 func messageHit(m *client.Message) *pb.SearchHit {
 	hit := &pb.SearchHit{
 		Timeline: string(m.Timeline), SeqId: uint64(m.SeqID), MessageId: string(m.ID), Sender: m.Sender, Type: m.Type,
-		ServerTime: timestamppb.New(m.ServerTime), Attributes: m.Attributes,
+		ServerTime: timestamppb.New(m.ServerTime), Attributes: m.Attributes, ThreadSeqId: uint64(m.Thread),
+	}
+	if !m.ExpiresAt.IsZero() {
+		hit.ExpiresAt = timestamppb.New(m.ExpiresAt)
 	}
 	if utf8.Valid(m.Payload) {
 		hit.Snippet = []*pb.SnippetPart{{Text: readable(string(m.Payload))}}
@@ -71,11 +76,11 @@ func messageHit(m *client.Message) *pb.SearchHit {
 	return hit
 }
 
-// timelineHit has the values of the attributes as its text. A lifetime is no text.
+// timelineHit has the values of the attributes as its text. A lifetime or a timer is no text.
 func timelineHit(t *client.Timeline) *pb.SearchHit {
 	var values []string
 	for _, key := range slices.Sorted(maps.Keys(t.Attributes)) {
-		if key != tidemark.LifetimeAttribute {
+		if key != tidemark.LifetimeAttribute && key != tidemark.TimerAttribute {
 			values = append(values, t.Attributes[key])
 		}
 	}
@@ -118,6 +123,9 @@ func documentOf(hit *pb.SearchHit) (*document.Document, error) {
 		add(fieldTags, []byte(tag), bleveapi.IndexField)
 	}
 	add(fieldTime, strconv.AppendInt(nil, nanosOf(hit), 10), bleveapi.IndexField|bleveapi.DocValues)
+	if at := hit.GetExpiresAt(); at != nil {
+		add(fieldExpiry, strconv.AppendInt(nil, at.AsTime().UnixNano(), 10), bleveapi.IndexField)
+	}
 	add(fieldHit, stored, bleveapi.StoreField)
 	return d.AddField(document.NewTextFieldCustom(
 		fieldText, nil, []byte(textOf(hit)), bleveapi.IndexField|bleveapi.IncludeTermVectors, analyzer{})), nil
@@ -140,5 +148,8 @@ func load(reader *snapshot, id string) (*pb.SearchHit, error) {
 			err = proto.Unmarshal(field.Value(), hit)
 		}
 	})
+	if hit.GetSeqId() != 0 && hit.GetThreadSeqId() == 0 { // older versions have stored only the tag
+		hit.ThreadSeqId = uint64(tidemark.TagsOf(hit.GetAttributes()).Thread)
+	}
 	return hit, err
 }

@@ -40,8 +40,9 @@ func (s *Server) search(ctx context.Context, r *pb.SearchRequest) (answer *pb.Se
 		return nil, err
 	}
 	if known := s.lifetimes.Load(); known != nil && !r.GetTimelines() {
-		q.lifetimes, q.now = *known, s.now().UnixNano()
+		q.lifetimes = *known
 	}
+	q.now = s.now().UnixNano()
 	answer = &pb.SearchResponse{IndexedPrefix: s.options.Prefix}
 	before := s.progress.Load() // the snapshot has at least this
 	if since := max(before.Since, s.windowStart()); since > 0 && !r.GetTimelines() {

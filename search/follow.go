@@ -106,7 +106,7 @@ func (s *Server) advance(b *batch, to progress) error {
 // commit writes a batch and the progress after it in one transaction. That is what makes each change count once.
 func (s *Server) commit(b *batch, to progress) error {
 	to.Format = to.format()
-	to.Withheld = to.withWithheld(b)
+	to.addWithheld(b)
 	if err := s.write(b, &to); err != nil {
 		return err
 	}

@@ -45,6 +45,8 @@ type progress struct {
 	Since, Expired int64
 	// Withheld are the timelines of which the index lacks messages that the cluster has withheld.
 	Withheld []tidemark.TimelineID `json:",omitempty"`
+	// WithheldFrom has the first of these messages in each. An older version has stored none.
+	WithheldFrom map[tidemark.TimelineID]tidemark.SeqID `json:",omitempty"`
 }
 
 func (p *progress) format() int {

@@ -9,9 +9,9 @@ import (
 	"tidemark"
 )
 
-// The cluster's trim removes an expired message from the index. That may be late, so queries also leave out what has
-// expired by this server's clock. The index lacks the messages that the cluster has withheld, and gets them if they
-// return.
+// The cluster's trim or redaction removes an expired message from the index. That may be late, so queries also leave
+// out what has expired by this server's clock. The index lacks the messages that the cluster has withheld, and gets
+// them if they return.
 
 // lifetimes has those of the last listing, by timeline. It is never changed.
 type lifetimes map[string]time.Duration
@@ -49,18 +49,23 @@ func (s *Server) loadLifetimes(ctx context.Context) error {
 	return err
 }
 
-// withWithheld returns the timelines of p.Withheld and those that a batch has noted, in order.
-func (p *progress) withWithheld(b *batch) []tidemark.TimelineID {
+// addWithheld adds the withheld messages that a batch has noted.
+func (p *progress) addWithheld(b *batch) {
 	if len(b.withheld) == 0 {
-		return p.Withheld
+		return
 	}
-	all := slices.AppendSeq(slices.Clone(p.Withheld), maps.Keys(b.withheld))
-	slices.Sort(all)
-	return slices.Compact(all)
+	all := maps.Clone(b.withheld)
+	for _, id := range p.Withheld {
+		if noted, has := all[id]; !has || p.WithheldFrom[id] < noted {
+			all[id] = p.WithheldFrom[id]
+		}
+	}
+	p.Withheld = slices.Sorted(maps.Keys(all))
+	p.WithheldFrom = all
 }
 
-// readWithheld reads the timelines again whose oldest message is no longer withheld. It looks once in each
-// AttributesInterval.
+// readWithheld reads timelines again from their first withheld message on, once that is no longer withheld. It looks
+// once in each AttributesInterval.
 func (s *Server) readWithheld(ctx context.Context) error {
 	at := *s.progress.Load()
 	if len(at.Withheld) == 0 || time.Since(s.lookedAtWithheld) < s.options.AttributesInterval {
@@ -70,31 +75,32 @@ func (s *Server) readWithheld(ctx context.Context) error {
 	b := s.index.newBatch()
 	b.since = at.Since
 	for _, id := range at.Withheld {
-		if err := unlessGone(s.readAgain(ctx, b, id)); err != nil {
+		if err := unlessGone(s.readAgain(ctx, b, id, max(at.WithheldFrom[id], 1))); err != nil {
 			return retryIfDenied(err)
 		}
 	}
 	at.Withheld = nil
+	at.WithheldFrom = nil
 	return s.commit(b, at)
 }
 
 // readAgain puts the messages of a timeline into b, or notes there that they are still withheld.
-func (s *Server) readAgain(ctx context.Context, b *batch, id tidemark.TimelineID) error {
+func (s *Server) readAgain(ctx context.Context, b *batch, id tidemark.TimelineID, from tidemark.SeqID) error {
 	follows, err := s.mayFollow(ctx, id, s.progress.Load().Exceptions)
 	if err != nil || !follows {
 		return err
 	}
-	oldest, _, err := s.probe(ctx, id, 1)
+	oldest, _, err := s.probe(ctx, id, from)
 	if err != nil {
 		return err
 	}
 	if oldest != nil && oldest.Withheld != nil {
-		b.withheld[id] = true
+		b.withheld[id] = oldest.SeqID
 		return nil
 	}
 	timeline, err := s.cluster.own.Timeline(ctx, id)
 	if err != nil {
 		return err
 	}
-	return s.readTimeline(ctx, b, &timeline, func(tidemark.TimelineID) error { return s.write(b, nil) })
+	return s.readTimeline(ctx, b, &timeline, from, func(tidemark.TimelineID) error { return s.write(b, nil) })
 }

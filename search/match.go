@@ -73,6 +73,9 @@ func (m *matcher) matches(q *query, p *phrases, v *sight) *roaring.Bitmap {
 	if docs.IsEmpty() || !m.ok(m.loadColumns()) {
 		return roaring.New()
 	}
+	if m.expiries != nil {
+		docs = m.filter(docs, func(doc uint32) bool { return m.expiries[doc] == 0 || q.now < m.expiries[doc] })
+	}
 	if !v.all || q.prefix != "" || q.since != math.MinInt64 || q.until != math.MaxInt64 || len(q.lifetimes) > 0 {
 		docs = m.filter(docs, func(doc uint32) bool {
 			nanos, timeline := m.nanos[doc], m.timelineOf(doc)

@@ -25,7 +25,7 @@ const (
 
 // query is a valid request in the terms of the index.
 type query struct {
-	// lifetimes leave out the messages that have expired at now, in nanoseconds.
+	// lifetimes and timers leave out the messages that have expired at now, in nanoseconds.
 	lifetimes lifetimes
 	now       int64
 	phrases

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strconv"
@@ -37,6 +38,8 @@ type columns struct {
 	err  error
 	// nanos are the server times.
 	nanos []int64
+	// expiries are 0 for messages that last. The column is nil if all of them do.
+	expiries []int64
 	// timelines are indexes of names.
 	timelines []uint32
 	names     []string
@@ -69,7 +72,7 @@ func (c *columnCache) snapshotOf(engine *scorch.Scorch) (*snapshot, error) {
 
 // loadColumns must succeed before the columns are read. It cannot be cancelled, because other queries wait for it too.
 func (s segment) loadColumns() error {
-	s.once.Do(func() { s.err = errors.Join(s.loadTimes(), s.loadTimelines()) })
+	s.once.Do(func() { s.err = errors.Join(s.loadTimes(), s.loadExpiries(), s.loadTimelines()) })
 	return s.err
 }
 
@@ -83,6 +86,21 @@ func (s segment) loadTimes() (err error) {
 	for ; doc < uint64(len(s.nanos)) && err == nil && invalid == nil; doc++ {
 		state, err = values.VisitDocValues(doc, fields, parse, state)
 	}
+	return errors.Join(err, invalid)
+}
+
+func (s segment) loadExpiries() error {
+	var invalid error
+	err := s.eachTerm(context.Background(), fieldExpiry, "", func(term string, docs *roaring.Bitmap) {
+		if s.expiries == nil {
+			s.expiries = make([]int64, s.FullSize())
+		}
+		at, err := strconv.ParseInt(term, 10, 64)
+		invalid = cmp.Or(invalid, err)
+		for doc := range roaring.Values(docs) {
+			s.expiries[doc] = at
+		}
+	})
 	return errors.Join(err, invalid)
 }
 

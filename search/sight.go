@@ -2,7 +2,11 @@ package search
 
 import (
 	"context"
+	"errors"
 	"strings"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -12,8 +16,10 @@ import (
 // keeps no verdict beyond the query.
 type sight struct {
 	cluster *cluster
+	// user is the caller. It is empty in a search for timelines, which no floor hides.
+	user tidemark.Principal
 	// verdicts has for each timeline the first SeqID that the caller may read, or 0 if it may read nothing. A
-	// participant may not read what came before its join.
+	// participant may not read what came before its join, and no user finds what is before its floor.
 	verdicts map[string]tidemark.SeqID
 	// all means that the caller may read everything, and listed that it may read nothing but what verdicts has. With
 	// neither, the nodes are asked about each further timeline that has a hit.
@@ -25,6 +31,13 @@ func (s *Server) sightOf(ctx context.Context, r *pb.SearchRequest) (*sight, erro
 	v := &sight{cluster: s.cluster, verdicts: map[string]tidemark.SeqID{}, all: !s.cluster.secure}
 	if v.all {
 		return v, nil
+	}
+	if !r.GetTimelines() {
+		caller, err := s.cluster.callers.Access().WhoAmI(ctx)
+		if err != nil {
+			return nil, told(err)
+		}
+		v.user = tidemark.Principal(caller.GetPrincipal())
 	}
 	if id := r.GetTimeline(); id != "" {
 		v.listed = true
@@ -40,8 +53,13 @@ func (s *Server) sightOf(ctx context.Context, r *pb.SearchRequest) (*sight, erro
 		if err != nil {
 			return nil, told(err)
 		}
+		var ids []tidemark.TimelineID
 		for _, timeline := range page.GetTimelines() {
 			v.verdicts[timeline.GetTimeline()] = tidemark.SeqID(timeline.GetFirstSeqId())
+			ids = append(ids, tidemark.TimelineID(timeline.GetTimeline()))
+		}
+		if err := v.applyFloors(ctx, ids...); err != nil {
+			return nil, err
 		}
 		list.PageToken = page.GetNextPageToken()
 		v.listed = list.PageToken == ""
@@ -53,7 +71,32 @@ func (s *Server) sightOf(ctx context.Context, r *pb.SearchRequest) (*sight, erro
 func (v *sight) ask(ctx context.Context, timeline string) error {
 	decision, err := v.cluster.callers.Access().Decide(ctx, "", tidemark.TimelineID(timeline))
 	v.verdicts[timeline] = decision.First(tidemark.VerbRead)
-	return told(err)
+	if err != nil || v.verdicts[timeline] == 0 {
+		return told(err)
+	}
+	return v.applyFloors(ctx, tidemark.TimelineID(timeline))
+}
+
+// applyFloors raises the verdicts on some readable timelines past what the caller has deleted for itself.
+func (v *sight) applyFloors(ctx context.Context, ids ...tidemark.TimelineID) error {
+	if v.user == "" || len(ids) == 0 {
+		return nil
+	}
+	asked := []tidemark.UnreadQuery{{User: v.user, Timelines: ids, WithoutTotals: true}}
+	states, err := v.cluster.callers.GetUnread(ctx, asked)
+	if errors.Is(err, tidemark.ErrUpgradeIncomplete) || status.Code(err) == codes.Unimplemented {
+		return nil // the cluster has no dialogs
+	}
+	if err != nil {
+		return told(err)
+	}
+	for _, in := range states[0].Timelines {
+		id := string(in.Timeline)
+		if v.verdicts[id] = max(v.verdicts[id], in.Visible); in.Missing {
+			v.verdicts[id] = 0 // the caller has just lost it, so its floor is not known
+		}
+	}
+	return nil
 }
 
 // complete reports whether the verdict on every timeline is known.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc/codes"
 
@@ -20,7 +21,7 @@ import (
 
 // indexOf returns a server without a cluster. Each message is in a timeline of its own, which is named by its number.
 func indexOf(t *testing.T, messages ...client.Draft) *Server {
-	s := &Server{index: newIndex(t.TempDir()), cluster: &cluster{}, queries: newQueryPool(), timeout: patience}
+	s := &Server{now: time.Now, index: newIndex(t.TempDir()), cluster: &cluster{}, queries: newQueryPool(), timeout: patience}
 	s.progress.Store(&progress{})
 	s.metrics = newMetrics(s)
 	check(s.index.open())
