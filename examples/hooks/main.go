@@ -25,8 +25,11 @@ type event struct {
 	Reason   string `json:"reason"`
 	Badge    int    `json:"badge"`
 	Mention  bool   `json:"mention"`
+	Expired  bool   `json:"expired"`
+	Reaction string `json:"reaction"`
 	Message  struct {
-		Body string `json:"body"`
+		Sender string `json:"sender"`
+		Body   string `json:"body"`
 	} `json:"message"`
 }
 
@@ -73,7 +76,14 @@ func handle(e event) {
 			what = "the mention " + what
 		}
 		fmt.Printf("notify %s of %s, badge %d\n", e.User, what, e.Badge)
+	case "corrected":
+		fmt.Printf("correct the text for %s to %q\n", e.User, e.Message.Body)
+	case "reacted":
+		fmt.Printf("tell %s that %s reacted with %s\n", e.User, e.Message.Sender, e.Reaction)
 	case "withdrawn":
+		if e.Expired {
+			e.Reason = "expired"
+		}
 		fmt.Printf("withdraw from %s (%s), badge %d\n", e.User, e.Reason, e.Badge)
 	case "badge":
 		fmt.Printf("set the badge of %s to %d\n", e.User, e.Badge)

@@ -36,7 +36,7 @@ func background(t *testing.T, cmd *exec.Cmd) {
 	})
 }
 
-// The commands of the two pages on hooks print what they show. The cluster is secure, which theirs is not.
+// The commands of the pages on hooks print what they show. The cluster is secure, which theirs is not.
 func TestHooksPage(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("curl"); err != nil {
@@ -49,7 +49,7 @@ func TestHooksPage(t *testing.T) {
 	}
 	address := must.Get(localcluster.FreeAddresses(1))[0]
 	dev := exec.Command(program, "dev", "--secure", "--nodes", "1", "--hooks", "http://"+address,
-		"--data-dir", dir, "--base-port", fmt.Sprint(port))
+		"--hooks-events", "corrected,reacted", "--data-dir", dir, "--base-port", fmt.Sprint(port))
 	lines := bufio.NewScanner(must.Get(dev.StdoutPipe()))
 	background(t, dev)
 	exports := ""
@@ -64,7 +64,8 @@ func TestHooksPage(t *testing.T) {
 	endpoint.Stdout = printed
 	background(t, endpoint)
 
-	page := readRoot(t, "docs/build/hooks.md") + readRoot(t, "docs/reference/hooks.md")
+	page := readRoot(t, "docs/build/hooks.md") + readRoot(t, "docs/reference/hooks.md") +
+		readRoot(t, "docs/build/push.md")
 	commands := transcripts(page)
 	if len(commands) < 10 || exports == "" {
 		t.Fatalf("the page has %d commands, and dev exports %q", len(commands), exports)

@@ -1,6 +1,6 @@
 // Sends each event to each subscription of its user.
 
-import { noticeOf } from "./notice.js";
+import { hasNotice, noticeOf } from "./notice.js";
 
 /** @import { HookEvent } from "./notice.js" */
 /** @import { Records, Subscription } from "./records.js" */
@@ -50,7 +50,7 @@ export class Notifier {
     const byUser = new Map();
     for (const event of events) {
       if (event.type === "gap") console.error("the hook server has missed events:", JSON.stringify(event));
-      if (!["undelivered", "withdrawn", "badge"].includes(event.type)) continue;
+      if (!hasNotice(event)) continue;
       byUser.set(event.user, [...(byUser.get(event.user) ?? []), event]);
     }
     await forEach([...byUser.values()], async (ofOne) => {

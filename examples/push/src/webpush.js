@@ -43,12 +43,14 @@ export function webPush(vapidDetails, hosts) {
   const agent = new Agent({ keepAlive: true, maxSockets: 64 });
   return async (to, notice) => {
     if (!isPushService(to.endpoint, hosts)) return "gone";
+    const silent = notice.withdrawn || notice.corrected;
+    const secondsLeft = Math.max(0, Math.floor(((notice.expiresAt ?? Infinity) - Date.now()) / 1000));
     try {
       // The topic replaces a notice that still waits, so a browser that was off never gets a recalled text.
       await sendNotification(to, JSON.stringify(notice), {
         vapidDetails, agent, topic: notice.tag, timeout: timeoutMillis,
-        TTL: notice.withdrawn ? keepWithdrawalSeconds : keepSeconds,
-        urgency: notice.withdrawn ? "normal" : "high",
+        TTL: Math.min(silent ? keepWithdrawalSeconds : keepSeconds, secondsLeft),
+        urgency: silent ? "normal" : "high",
       });
       return "sent";
     } catch (error) {

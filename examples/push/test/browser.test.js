@@ -106,6 +106,11 @@ test("a message to a user with no open page reaches the push service, and readin
   assert.deepEqual([notice.unread, notice.badge], [2, pushes()[1].notice.badge + 1]); // the sample groups count
   assert.deepEqual(await deliver(notice), ["cy: lunch?"]);
   assert.deepEqual(await deliver(pushes()[0].notice), ["cy: lunch?"]); // an older one comes late
+  assert.deepEqual(await deliver({ ...notice, body: "dinner?", corrected: true }), ["cy: dinner?"]);
+  const reply = { ...notice, tag: "thread", body: "reply", aside: true };
+  assert.deepEqual((await deliver(reply)).sort(), ["cy: dinner?", "cy: reply"]);
+  assert.deepEqual(await deliver({ ...reply, withdrawn: true }), ["cy: dinner?"]);
+  assert.deepEqual(await deliver({ ...reply, expiresAt: 1 }), ["cy: dinner?"]);
 
   // This is the address that a click on the notification opens.
   const { device, conversation } = notice;

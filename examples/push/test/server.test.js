@@ -103,6 +103,34 @@ test("a muted conversation shows and counts only its mentions, and an expired me
   assert.deepEqual(browser.pushes.map(({ headers }) => headers.ttl / 86_400), [1, 28, 28, 28]);
 });
 
+test("a correction replaces the newest text, and threads and reactions have their own notices", async () => {
+  const browser = push.service.browser();
+  await subscribe("jo", "laptop", browser);
+  await post([
+    undelivered("jo", "tpyo"),
+    undelivered("jo", "older", { type: "corrected", seq_id: "6" }),
+    undelivered("jo", "typo", { type: "corrected", newest: true }),
+    undelivered("jo", "reply", { thread_seq_id: "2" }),
+    undelivered("jo", "", { type: "reacted", reacted_seq_id: "2", reaction: "👍" }),
+  ]);
+  assert.deepEqual(bodies(browser), ["tpyo", "typo", "reply", "Reacted 👍 to your message"]);
+  const topics = browser.pushes.map(({ headers }) => headers.topic);
+  assert.deepEqual(topics.map((topic) => topics.indexOf(topic)), [0, 0, 2, 3]);
+  assert.deepEqual(browser.pushes.map(({ notice }) => !!notice.corrected), [false, true, false, false]);
+});
+
+test("a push service keeps no text beyond its expiry", async () => {
+  const browser = push.service.browser();
+  await subscribe("kim", "laptop", browser);
+  const inAnHour = Date.now() + 3_600_000;
+  await post([inAnHour, Date.now() - 1].map((at) =>
+    undelivered("kim", "", { message: { type: "text", body: "secret", expires_at: new Date(at) } })));
+  assert.deepEqual(bodies(browser), ["secret", "3 unread messages"]);
+  const [{ notice, headers }] = browser.pushes;
+  assert.equal(notice.expiresAt, inAnHour);
+  assert.ok(headers.ttl > 3000 && headers.ttl <= 3600, headers.ttl);
+});
+
 test("a request with another secret, or an old one, sends nothing", async () => {
   const browser = push.service.browser();
   await subscribe("dee", "laptop", browser);
