@@ -77,6 +77,15 @@ var threadStories = map[string]func(*world){
 		w.at(99, "follow_thread")
 		w.failed()
 	},
+	"a-leave-waits-for-an-earlier-reply": func(w *world) {
+		w.withThreads()
+		w.sendTagged(group, "goodbye", "thread/1")
+		w.at(1, "leave_thread")
+		w.fail(false)
+		w.settle()
+		w.post(group, "bob", "thread/1")
+		w.keeps("threads=0[]")
+	},
 	"an-expired-reply-leaves-the-badge-offline": func(w *world) {
 		w.withThreads()
 		w.setTimer("100")

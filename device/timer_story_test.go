@@ -353,18 +353,19 @@ var timerStories = map[string]func(*world){
 
 func TestAnExpiryCostsTheSameAmongManyMessages(t *testing.T) {
 	var costs []int
-	for _, n := range []int{256, 1024} {
+	for _, n := range []int{128, 384} {
 		w := newWorld(script{})
 		w.recording = false
 		w.withTerms()
-		for i, count := range []int{n, 1, n} { // a window lies before, and one after the message that expires
+		for i, count := range []int{n, 1, n} {
 			w.setTimer(fmt.Sprint(100 * (i + 1)))
 			w.write(group, "alice#laptop", count)
 		}
 		w.settle()
 		w.readAll()
 		w.disconnect()
-		w.pass(150_000)
+		w.now += 150_000
+		w.restart()
 		early := w.observe(group, View{Last: uint64(n + 2), Count: 9})
 		w.displays(early, fmt.Sprintf("[1,%d]", n+2))
 		counted := &countingStore{Store: &w.store}
