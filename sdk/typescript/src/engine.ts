@@ -1,7 +1,5 @@
 import type { Interval } from "./intervals.js";
-import type {
-  ConditionalDraft, DialogUpdate, Draft, Operation, Priority, Stats, Timeline, Window,
-} from "./timeline.js";
+import type { DialogUpdate, Operation, Priority, Stats, TimedDraft, Timeline, Window } from "./timeline.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 /**
@@ -37,7 +35,7 @@ export type Handler = (entry: Message) => void | Promise<void>;
 
 /** Commands are the calls of a Device that can be passed to another tab. */
 export interface Commands {
-  submit(draft: Draft | ConditionalDraft): void;
+  submit(draft: TimedDraft): void;
   retry(timeline: string, id: string): void;
   discard(timeline: string, id: string): void;
   follow(timeline: string, priority: Priority): void;

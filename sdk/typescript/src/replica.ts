@@ -16,7 +16,7 @@ import { openAccount, type Store } from "./store.js";
 import { threadOf } from "./tags.js";
 import {
   newTimeline, Priority, type ConditionalDraft, type Config, type DialogUpdate, type Draft, type Operation, type Output,
-  type Stats, type Timeline, type View, type Window,
+  type Stats, type TimedDraft, type Timeline, type View, type Window,
 } from "./timeline.js";
 import { check, checkConfig, checkDraft, checkSeq, checkTags, checkTimeline } from "./validate.js";
 import type { GatewayFrame, Message, Welcome } from "./wire.js";
@@ -285,7 +285,7 @@ export class Replica {
    * outbox has its id already. A timeline that the device does not know is followed in the background. With `salted`,
    * an append or an edit gets a salt among its attributes, as those of a Device do.
    */
-  async submit(now: number, draft: Draft | ConditionalDraft, { salted = false } = {}): Promise<Output> {
+  async submit(now: number, draft: Draft | ConditionalDraft | TimedDraft, { salted = false } = {}): Promise<Output> {
     checkDraft(draft);
     if (this.#parts.outbox.operation(draft.timeline, draft.id)) {
       throw new DeviceError("MESSAGE_ID_CONFLICT", `the outbox has ${JSON.stringify(draft.id)} already`);

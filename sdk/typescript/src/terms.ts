@@ -16,7 +16,7 @@ export const isExpired = (m?: Message): boolean => !!m?.revision?.expired;
 
 /** Returns a message as expired, before the cluster has redacted it. Its revision has no time. */
 export async function blankOf(m: Message): Promise<Message> {
-  const { revision, seq_id } = m.revision ?? {};
+  const { revision = "0", seq_id = "0" } = m.revision ?? {};
   return {
     ...withContent(m, {}),
     revision: { revision, seq_id, redacted: true, expired: true, original_content_hash: await contentHash(m) },

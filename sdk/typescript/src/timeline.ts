@@ -386,10 +386,13 @@ export interface Operation {
 
 /** Draft is the part of an operation that the app decides. */
 export type Draft = Pick<Operation, "kind" | "id" | "timeline"> &
-  Partial<Pick<Operation, "target" | "type" | "payload" | "attributes" | "clientTime" | "timerSeconds">>;
+  Partial<Pick<Operation, "target" | "type" | "payload" | "attributes" | "clientTime">>;
 
 /** ConditionalDraft is a draft that may name the revision which it expects. */
 export type ConditionalDraft = Draft & Pick<Operation, "expectedRevision">;
+
+/** TimedDraft is one that may also have a timer of its own. */
+export type TimedDraft = ConditionalDraft & Pick<Operation, "timerSeconds">;
 
 /** Event is something that the app is told, after it was stored. */
 export type Event =

@@ -2,6 +2,7 @@
 // has it count its store again, or ask the cluster if the store lacks some of what is unread. The inbox has no count.
 // With collapsed threads, all this is about the main line.
 
+import { pruned } from "../../dialog.js";
 import { seqOf, userOf } from "../../encoding.js";
 import { find, span } from "../../intervals.js";
 import { isAloud, isCollapsed } from "../../message.js";
@@ -25,7 +26,7 @@ export const noReplies = { unread: 0, unreadMentions: 0, latest: [], partial: fa
 
 /** Replaces what the device counts itself. */
 export function setTally(t: Tracked, tally: Tally): void {
-  if (t.mainLine) t.mainLine = tally;
+  if (t.mainLine) t.mainLine = pruned(tally);
   else Object.assign(t, tally);
 }
 

@@ -6,7 +6,9 @@ import { conflict, diverged, waits, writes, type Prepared } from "../../operatio
 import { corrupt, outboxKey, scanRecords } from "../../store.js";
 import { referringTo, tagsAttribute, tagsOf, threadOf } from "../../tags.js";
 import { earlier } from "../../terms.js";
-import { silentAttribute, type ConditionalDraft, type DialogUpdate, type Operation } from "../../timeline.js";
+import {
+  silentAttribute, type ConditionalDraft, type DialogUpdate, type Operation, type TimedDraft,
+} from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { endOf, type Tracked } from "../ledger/tracked.js";
@@ -183,7 +185,7 @@ export class Outbox {
   }
 
   /** Returns what the app has submitted, with what the device knows of its target and its timer. */
-  async prepare(t: Tracked, draft: ConditionalDraft): Promise<Prepared> {
+  async prepare(t: Tracked, draft: TimedDraft): Promise<Prepared> {
     // The app may pass a copy of another operation, so only the fields of a draft are taken.
     const { kind, id, timeline, target, type, payload, attributes, clientTime, expectedRevision } = draft;
     const op: Prepared = { kind, id, timeline, target, type, payload, attributes, clientTime, expectedRevision };

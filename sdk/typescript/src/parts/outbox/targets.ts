@@ -14,7 +14,9 @@ export const targetOf = (op: Prepared): number => op.target || refersTo(op);
 
 /** Notes the id of an operation's target, if the device has that message. */
 export async function nameTarget(ledger: Ledger, t: Tracked, op: Prepared): Promise<void> {
-  if (targetOf(op) && op.reason !== diverged) op.targetId ??= (await ledger.shown(t, targetOf(op)))?.message_id;
+  if (!targetOf(op) || op.targetId || op.reason === diverged) return;
+  const target = await ledger.shown(t, targetOf(op));
+  if (target) op.targetId = target.message_id;
 }
 
 /** Gives an operation the SeqId that its target has now. */

@@ -11,7 +11,7 @@ import { firstOf } from "../../timeline.js";
 import type { Index } from "../index/index.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { confirmThreadMark, separateMarks, type Tracked } from "../ledger/tracked.js";
-import { counts, noTally } from "../ledger/unread.js";
+import { counts } from "../ledger/unread.js";
 import { keepFollows, outdateMarks, repliesRead, unsentFollowing, unsentMark } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Outbox } from "../outbox/outbox.js";
@@ -44,7 +44,7 @@ export function takeThreads(t: Tracked, given?: wire.DialogThreads): void {
     if (stays && latest.length < maxThreads && !latest.some(({ root }) => root === th.root)) latest.push(th);
   }
   t.uncounted ||= !t.mainLine;
-  t.mainLine ??= noTally;
+  t.mainLine ??= { unread: 0 };
   t.threads = {
     read: num(given.read_seq_id), unread: num(given.unread), unreadMentions: num(given.unread_mentions),
     nextMention: 0, latest, partial,
