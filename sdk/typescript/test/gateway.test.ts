@@ -25,12 +25,10 @@ async function setUp(t: TestContext, dial: Dialer) {
     const tapped: Dialer = (to) => dial({ ...to, frame: (f) => [to.frame(f), frames.add(f)] });
     const device = await Device.open({ user, device: name, store, dial: tapped, onEvent: log.add });
     t.after(() => device.close());
-    // The inbox of a new device begins at its newest entry, which it knows before a later subscription is live.
-    await append("hello/" + unique, "hello");
-    await device.follow("hello/" + unique, Priority.Followed);
+    // The inbox of a new device begins at its newest entry.
+    await frames.find((f) => f.caught_up?.timeline === device.inbox);
     const sees = (timeline: string, met: (w: Window) => unknown, count = 100) =>
       until<Window>((observer) => device.window(timeline, 0, count, observer), met);
-    await sees("hello/" + unique, (w) => w.timeline.delivered === 1);
     return { device, log, frames, sees, store };
   };
   return { alice, bob, conv, append, open };

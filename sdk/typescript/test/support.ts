@@ -17,11 +17,14 @@ export function scripts(): Script[] {
 // Tests may replace the global ones.
 const { setTimeout, clearTimeout } = globalThis;
 
+/** Far more than the 15 seconds that the confirmation of an idle device's marks may take. */
+const patience = 60_000;
+
 /** Returns the first observed value that meets a condition. It fails with the last one after a long time. */
 export function until<T>(observe: (cb: (value: T) => void) => Unsubscribe, met: (value: T) => unknown): Promise<T> {
   return new Promise((resolve, reject) => {
     let last: T;
-    const timer = setTimeout(() => reject(new Error(`never ${met}; last: ${JSON.stringify(last)}`)), 20_000);
+    const timer = setTimeout(() => reject(new Error(`never ${met}; last: ${JSON.stringify(last)}`)), patience);
     const unsubscribe = observe((value) => {
       if (!met((last = value))) return;
       clearTimeout(timer);
