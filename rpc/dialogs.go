@@ -104,8 +104,8 @@ func parseSyncDialogs(req *tidemarkv1.SyncDialogsRequest) (r *service.DialogsReq
 func toSyncDialogsResponse(list service.DialogList) *tidemarkv1.SyncDialogsResponse {
 	reply := &tidemarkv1.SyncDialogsResponse{
 		Dialogs: toDialogs(&list), FromStart: list.FromStart, HasMore: list.More, SyncToken: list.Token,
+		Position: list.Position.Token(), AppliedIndex: list.AppliedIndex, History: toHistory(list.Position.History),
 		BlocksVersion: list.BlocksVersion,
-		Position:      list.Position.Token(), AppliedIndex: list.AppliedIndex, History: toHistory(list.Position.History),
 	}
 	for _, id := range list.Removed {
 		reply.Removed = append(reply.Removed, string(id))

@@ -69,8 +69,6 @@ func orModerate(c *fsm.Revise, err error) error {
 	if !c.Redact || !ok || !errors.Is(err, tidemark.ErrPermissionDenied) {
 		return err
 	}
-	return &tidemark.TimelineError{
-		Timeline: refused.Timeline,
-		Err:      fmt.Errorf("%w; to redact the message of another sender it needs %v", refused.Err, tidemark.VerbModerate),
-	}
+	err = fmt.Errorf("%w; to redact the message of another sender it needs %v", refused.Err, tidemark.VerbModerate)
+	return &tidemark.TimelineError{Timeline: refused.Timeline, Err: err}
 }
