@@ -294,7 +294,7 @@ func (m *threadModel) facts(user tidemark.Principal) (f threadFacts) {
 	u := m.members[user]
 	for seq := m.last(); seq >= max(m.first, u.floor); seq-- {
 		s := &m.entries[seq]
-		if !s.silent && !s.expired && (s.root == 0 || !m.collapsed && seq > m.switched) {
+		if !s.silent && !s.expired && (s.root == 0 || !m.collapsed) {
 			f.Preview = max(f.Preview, seq)
 		}
 		if s.silent || s.recalled || s.sender == user || m.attention(u, seq) != tidemark.AttentionDue {

@@ -121,6 +121,13 @@ func TestThreadsInTheArchive(t *testing.T) {
 	archive()
 	reply := b.say("bob", "thread/1")
 	archive()
+	b.do(rejoinOf("dee"), UpdateBlocks{"dee", tidemark.BlockChange{Block: []tidemark.Principal{"cy"}}}.Encode())
+	got := slices.Concat(b.unreadOf("ann", reply).Messages, b.unreadOf("dee", reply).Messages,
+		b.unreadOf("dee", 2).Messages, b.unreadOf("dee", 3).Messages)
+	due, none := tidemark.AttentionDue, tidemark.AttentionNone
+	if !slices.Equal(got, []tidemark.Attention{due, none, due, none}) {
+		t.Errorf("archived messages have the attentions %v", got)
+	}
 	for _, user := range []tidemark.Principal{"ann", "cy"} {
 		if threads := b.threadsOf(user); len(threads) != 1 || threads[0].Last != reply {
 			t.Errorf("%s has the threads %+v", user, threads)

@@ -1,11 +1,13 @@
 package pebblestore
 
 import (
+	"slices"
+
 	"tidemark"
 	"tidemark/internal/query"
 )
 
-// attentions says what messages are to the user. It never asks the archive: what is there is too old to notify.
+// attentions says what messages are to the user. It never asks the archive.
 func (u *userView) attentions(places []tidemark.MessagePlace, scope *query.DialogScope) ([]tidemark.Attention, error) {
 	if len(places) == 0 {
 		return nil, nil
@@ -29,7 +31,7 @@ func (u *userView) attention(
 	c, err := v.conversationIn(&s.head)
 	var m tidemark.Message
 	if err == nil && (!blocks.empty() || c.CollapsedThreads || at.SeqID <= c.switched) {
-		m, err = v.hotMessage(&s.head, at.SeqID)
+		m, err = u.outline(&s, at.SeqID, blocks)
 	}
 	if err != nil || blocks.has(m.Sender) {
 		return tidemark.AttentionNone, err
@@ -46,4 +48,34 @@ func (u *userView) attention(
 		return tidemark.AttentionRead, nil
 	}
 	return tidemark.AttentionDue, nil
+}
+
+// outline returns a message, or what the indexes know of an archived one: a sender that is blocked, and a thread that
+// is unread. Any other reply gets a root that nobody follows.
+func (u *userView) outline(s *standing, seq tidemark.SeqID, blocks blockSet) (m tidemark.Message, err error) {
+	v, h := u.view, &s.head
+	if m, err = v.hotMessage(h, seq); err != nil || m.SeqID != 0 || seq < h.First || seq > h.Last {
+		return m, err
+	}
+	run, archived, err := v.runAt(h.Number, seq)
+	if !archived {
+		return m, err
+	}
+	entry, err := v.tagged(h.Number, seq)
+	if err != nil {
+		return m, err
+	}
+	sender, err := (&userFinder{view: v, head: h}).senderIn(&run, seq, &entry, blocks.has)
+	if m.Sender = string(sender); entry.flags&classReply == 0 {
+		return m, err
+	}
+	m.Thread = afterAll
+	for at := s.cursor.threads.top; at >= seq && m.Thread == afterAll && err == nil; {
+		var link unreadLink
+		link, err = v.unreadLink(userThreads{h.Number, keyOfUser(string(u.user))}, at)
+		if at = link.older; slices.Contains(entry.names, repliesTo(h.Number, link.root).name) {
+			m.Thread = link.root
+		}
+	}
+	return m, err
 }

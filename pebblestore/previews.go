@@ -82,11 +82,19 @@ func (v *view) previewIn(
 // A preview passes over maxPassedExpired entries, and counts a search for the next message as searchSteps of them.
 const maxPassedExpired, searchSteps = 2000, 20
 
-// newestLasting is newestInLine without the messages that have expired. It returns 0 if there are too many of those,
+// newestLasting finds the preview, past the messages that have expired. It returns 0 if there are too many of those,
 // or if the message before them is archived: a list must not wait for that.
 func (v *view) newestLasting(h *tidemark.Head, first, last tidemark.SeqID) (tidemark.SeqID, error) {
+	c, err := v.conversationIn(h)
+	if err != nil {
+		return 0, err
+	}
+	find := v.newestAloud
+	if c.CollapsedThreads {
+		find = v.newestInLine
+	}
 	for steps := 0; steps < maxPassedExpired; steps += searchSteps {
-		newest, err := v.newestInLine(h, first, last)
+		newest, err := find(h, first, last)
 		if err != nil || newest == 0 {
 			return 0, err
 		}

@@ -57,7 +57,7 @@ func (f *userFinder) usersOf(seq tidemark.SeqID) ([]tidemark.Principal, error) {
 	if err != nil {
 		return nil, err
 	}
-	sender, err := f.senderIn(&run, seq, &entry)
+	sender, err := f.senderIn(&run, seq, &entry, func(string) bool { return true })
 	if err == nil && len(entry.names) > 0 && f.named == nil {
 		err = f.nameParticipants()
 	}
@@ -69,7 +69,10 @@ func (f *userFinder) usersOf(seq tidemark.SeqID) ([]tidemark.Principal, error) {
 }
 
 // senderIn asks the indexes which user of a run has sent a message. They do not know that of a silent one without tags.
-func (f *userFinder) senderIn(run *runRecord, seq tidemark.SeqID, entry *tagged) (tidemark.Principal, error) {
+// It searches only for the users that are wanted.
+func (f *userFinder) senderIn(
+	run *runRecord, seq tidemark.SeqID, entry *tagged, wanted func(string) bool,
+) (tidemark.Principal, error) {
 	c, err := f.view.counter(f.head)
 	if err != nil {
 		return "", err
@@ -78,7 +81,7 @@ func (f *userFinder) senderIn(run *runRecord, seq tidemark.SeqID, entry *tagged)
 		if keyOfUser(user) == entry.sender {
 			return tidemark.Principal(user), nil
 		}
-		if last < seq || entry.flags&classHasSender != 0 {
+		if last < seq || entry.flags&classHasSender != 0 || !wanted(user) {
 			continue
 		}
 		if sent, err := c.listSent(user, seq, 1); err != nil || len(sent) > 0 && sent[0] == seq {
