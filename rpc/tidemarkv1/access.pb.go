@@ -85,7 +85,7 @@ type Grant struct {
 	// A principal, or "role:" and a role. Every principal has the role "everyone".
 	Subject string `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
 	// read, tail, append, append-as, ack, ack-any, revise, trim, delete, recipients, policy, import,
-	// changes, inspect; and without a scope backup, audit, member, admin.
+	// changes, inspect, moderate (from feature level 20 on); and without a scope backup, audit, member, admin.
 	// The verbs sign-out and erase-user are about users, need feature level 18, and take a grant of their own.
 	Verbs []string `protobuf:"bytes,2,rep,name=verbs,proto3" json:"verbs,omitempty"`
 	// A prefix of timeline ids; empty for the whole cluster. It matches whole parts only, which "/"

@@ -6461,7 +6461,7 @@ type SetParticipantsRequest struct {
 	// readers_react, and with fan-out always_fan_out.
 	Messenger bool `protobuf:"varint,14,opt,name=messenger,proto3" json:"messenger,omitempty"`
 	// The user for whom a backend adds participants. The call fails with PERMISSION_DENIED if a new participant has
-	// blocked that user. If empty, it is the caller.
+	// blocked that user, or the caller.
 	AddedBy       string `protobuf:"bytes,15,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -709,20 +709,21 @@ first_seq_id),a=m(t?.equal_to_seq_id),d=Math.max(a,o>=e.floor?o-1:0);await this.
 e,r):t?await this.#r(e,t,r):await this.stream.raiseFloor(e,e.complete+2),e.doubt===x.Restored&&this.restore.rewindTags(e,
 m(t?.equal_to_seq_id)),e.doubt=x.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#r(e,t,i){if(e.fromNow)
 return;let r=m(t.timeline?.first_seq_id),n=m(t.timeline?.last_seq_id),o=m(t.equal_to_seq_id);if(o===0&&await this.restore.
-keepUnverified(e,r),e.lostAfterMillis=void 0,rn(e,t)){let a=w(e.intervals,e.complete),d=a?a.first-1:e.complete;e.selections&&
-o>0&&(d=o);let l=Math.min(Math.max(o,d),n);this.ledger.stats.differences++,this.ledger.emit({kind:"diverged",timeline:e.
-id,from:e.complete,to:l});let c=await this.restore.lostOperations(e,o,r);await this.resets.rewind(e,o,l),this.restore.rewindOutbox(
-e,o),this.restore.repeat(e,c)}else e.doubt===x.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,
-r));e.complete>0&&!w(e.intervals,e.complete)&&(e.digest=""),e.doubt===x.Restored&&(this.holes.unpark(e),await this.resets.
-refetchRevised(e,e.complete),it(e),zd(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(
-e)),e.announced===i&&(this.holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),await this.stream.
-raiseFloor(e,r)}async#n(e,t){e.complete===0&&e.role&&this.ledger.emit({kind:"deleted",timeline:e.id,from:0}),await this.
-resets.vanished(e,t),e.role&&await this.stream.depart(e)}async#o(e,t,i,r){let n=O((await this.ledger.get(e,i))?.server_time)||
-+r;for(let o of this.ledger.timelines.values()){let a=o.left&&o.leftAt||1/0;o.doubt!==x.Restored||this.ledger.isFeed(o.id)||
-a<=t||(this.ledger.change(o.id).leftAt=void 0,n&&a>i&&(o.lostAfterMillis=Math.min(n,o.lostAfterMillis??n)))}this.link.relist()}};
-function rn(s,e){let t=m(e.differs_at_seq_id);return t>0&&t<=s.complete||m(e.timeline?.last_seq_id)<s.complete}function zd(s,e,t){
-s.floor=Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,s.floor=Math.max(s.floor,s.
-clearedTo),s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiddenAsked=!1,s.hiding||(s.hiddenAt=void 0)}var Jd=9223372036854,Qd=1024,Yd=100,zs=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}ledger;link;outbox;dialogs;#e=0;#t=!1;outdate(){
+keepUnverified(e,r),e.lostAfterMillis=void 0,rn(e,t)){let a=w(e.intervals,e.complete),d=a?a.first-1:e.complete;((e.intervals[0]?.
+first??1/0)<=o||e.selections&&o>0)&&(d=o);let c=Math.min(Math.max(o,d),n);this.ledger.stats.differences++,this.ledger.emit(
+{kind:"diverged",timeline:e.id,from:e.complete,to:c});let h=await this.restore.lostOperations(e,o,r);await this.resets.rewind(
+e,o,c),this.restore.rewindOutbox(e,o),this.restore.repeat(e,h)}else e.doubt===x.Restored&&this.restore.repeat(e,await this.
+restore.lostOperations(e,e.complete,r));e.complete>0&&!w(e.intervals,e.complete)&&(e.digest=""),e.doubt===x.Restored&&(this.
+holes.unpark(e),await this.resets.refetchRevised(e,e.complete),it(e),zd(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=
+e.delivered=0,this.resets.beginAnew(e)),e.announced===i&&(this.holes.unpark(e),e.announced=e.complete),e.announced=Math.
+max(e.announced,n),await this.stream.raiseFloor(e,r)}async#n(e,t){e.complete===0&&e.role&&this.ledger.emit({kind:"delete\
+d",timeline:e.id,from:0}),await this.resets.vanished(e,t),e.role&&await this.stream.depart(e)}async#o(e,t,i,r){let n=O((await this.
+ledger.get(e,i))?.server_time)||+r;for(let o of this.ledger.timelines.values()){let a=o.left&&o.leftAt||1/0;o.doubt!==x.
+Restored||this.ledger.isFeed(o.id)||a<=t||(this.ledger.change(o.id).leftAt=void 0,n&&a>i&&(o.lostAfterMillis=Math.min(n,
+o.lostAfterMillis??n)))}this.link.relist()}};function rn(s,e){let t=m(e.differs_at_seq_id);return t>0&&t<=s.complete||m(
+e.timeline?.last_seq_id)<s.complete}function zd(s,e,t){s.floor=Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=
+e+1?(s.cleared=s.clearedTo,s.floor=Math.max(s.floor,s.clearedTo),s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,
+s.hiddenAsked=!1,s.hiding||(s.hiddenAt=void 0)}var Jd=9223372036854,Qd=1024,Yd=100,zs=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}ledger;link;outbox;dialogs;#e=0;#t=!1;outdate(){
 this.#e=0}wake(){this.#e<1/0&&this.ledger.wakeAt(Math.max(this.#e,this.ledger.now))}unsentAfter(e,t){let i=this.ledger.timelines.
 get(e),r=t.mutedUntilMillis??0;T(!!i&&!i.left&&this.ledger.mayHaveDialog(e),"timeline","must be a conversation that the \
 user has"),T(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to true");let n=!t.notificationLevel||t.muted===

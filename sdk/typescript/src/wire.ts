@@ -439,7 +439,7 @@ export interface SetParticipantsRequest {
   messenger?: boolean;
   /**
    * The user for whom a backend adds participants. The call fails with PERMISSION_DENIED if a new participant has
-   * blocked that user. If empty, it is the caller.
+   * blocked that user, or the caller.
    */
   added_by?: string;
 }
