@@ -54,27 +54,27 @@ type alert struct {
 func (d *duePlace) judge(untilRead bool) {
 	in, inbox := d.of.progress(d.timeline), d.of.progress(d.inbox)
 	*d = duePlace{pending: d.pending, of: d.of, due: d.due}
-	if in.Missing || inbox.Missing {
+	if in.Missing {
 		return
 	}
 	for i, e := range d.entries {
 		if i >= d.due && len(d.missed) == 0 {
 			return
 		}
-		if e.gone {
+		if e.gone || inbox.Missing && e.inboxSeq != noInboxSeq {
 			continue
 		}
-		isStored := e.seq <= in.Stored || e.inboxSeq <= inbox.Stored
+		isStored := e.seq <= in.Stored || reaches(inbox.Stored, e.inboxSeq)
 		m := miss{entry: e, line: lineOf(e.thread, in)}
 		if e.reacted != 0 {
 			m.line = line{reacted: e.reacted}
-		} else if i < d.due {
+		} else if i < d.due && !m.isOnlyNamed() {
 			d.counted++
 			if isStored {
 				d.stored++
 			}
 		}
-		if (untilRead || !isStored) && e.inboxSeq > passed(inbox) && d.isNews(&m, in) {
+		if (untilRead || !isStored) && !reaches(passed(inbox), e.inboxSeq) && d.isNews(&m, in) {
 			d.missed = append(d.missed, m)
 		}
 	}
@@ -90,6 +90,9 @@ func (d *duePlace) isNews(m *miss, in *tidemark.Progress) bool {
 }
 
 func (d *duePlace) isRuledOut(m miss) bool {
+	if m.isOnlyNamed() && (m.mention != mentionByName || d.of.progress(d.timeline).Outsider) {
+		return true
+	}
 	verdict := d.of.verdicts[m.ref]
 	return m.gone || m.dropped || verdict != 0 && verdict != tidemark.AttentionDue
 }

@@ -189,3 +189,34 @@ func TestVerdictsCostNoCallAndFollowAnUpgrade(t *testing.T) {
 		costsTwoReads(5)
 	})
 }
+
+func TestMentionByNameNotifiesWithoutFanOut(t *testing.T) {
+	withTakeovers(t, []string{TypeCorrected}, func(w *world, next func()) {
+		must(w.SetParticipants(w.ctx, "conv/big", tidemark.ParticipantChange{
+			FanOut: new(false), Add: []tidemark.Join{{User: "bob"}, {User: "dee"}, {User: "eve"}},
+		}))
+		post := func(id tidemark.TimelineID, tags ...string) {
+			must(w.Append(w.ctx, must(client.Draft{Timeline: id, Sender: "alice"}.Tagged(tags...))))
+		}
+		w.blockAlice()
+		post("conv/open", "link")
+		w.read("eve", "conv/open", 1)
+		next()
+		post("conv/open", "@eve")
+		post("conv/big", "@dee", "@bob", "@out", "@dee/x")
+		post("conv/big", "@all")
+		w.expect("undelivered dee conv/big from 1 1 [@dee @bob @out @dee/x] 2/2 mention @2/2/0")
+		next()
+		must(w.Revise(w.ctx, "conv/big", 1, must(client.Content{Payload: []byte("new")}.Tagged("@dee"))))
+		w.expect("corrected dee conv/big 1 newest new [@dee] 2/2 mention @2/2/0")
+		w.read("dee", "conv/big", 1)
+		w.expect("withdrawn dee conv/big read 1 1/1 @1/1/0")
+		w.leave("conv/big", "dee")
+		w.expect("withdrawn dee conv/big left 3 0/0")
+		w.refuse(func() { post("conv/big", "@eve") })
+		w.leave("conv/big", "eve")
+		w.expect("withdrawn eve conv/big left 4 0/1 @0/1/0")
+		must(Resend(w.ctx, w.Client, "test"))
+		w.expect("badge eve 1 @0/1/0")
+	})
+}

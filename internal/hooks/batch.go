@@ -23,7 +23,7 @@ type batch struct {
 	users  []*comparison
 	byUser map[string]*comparison
 	places []*duePlace
-	// edited has the inbox entries of the shown messages that need a correction.
+	// edited has the shown messages that need a correction, by their source.
 	edited map[ref]*client.Message
 	// now is the cluster clock, and cutoff the last server time that is due.
 	now, cutoff  time.Time

@@ -13,8 +13,8 @@ func (u *undelivered) readStale(ctx context.Context, b *batch) (err error) {
 	for _, c := range b.users {
 		for _, n := range c.notices {
 			for _, m := range n.shown {
-				if m.stale && c.verdicts[ref{n.timeline, m.seq}] == tidemark.AttentionDue {
-					refs = append(refs, ref{n.inbox, m.inboxSeq})
+				if c.needsCorrection(n, m) {
+					refs = append(refs, n.source(m.seq, m.inboxSeq))
 				}
 			}
 		}
@@ -33,8 +33,8 @@ func (u *undelivered) corrections(b *batch, c *comparison, n *notice, withdrawal
 		left = slices.DeleteFunc(left, withdrawals[i].withdraws)
 	}
 	for i, m := range left {
-		now := b.edited[ref{n.inbox, m.inboxSeq}]
-		if !notifies(now) || now.Revision == nil || hasExpired(now.ExpiresAt, b.now) {
+		now := b.edited[n.source(m.seq, m.inboxSeq)]
+		if !c.needsCorrection(n, m) || !notifies(now) || now.Revision == nil || hasExpired(now.ExpiresAt, b.now) {
 			continue
 		}
 		e := n.event(TypeCorrected, m.seq, c.progress(n.timeline))
@@ -45,4 +45,8 @@ func (u *undelivered) corrections(b *batch, c *comparison, n *notice, withdrawal
 		events = append(events, e)
 	}
 	return events
+}
+
+func (c *comparison) needsCorrection(n *notice, m shown) bool {
+	return m.stale && c.verdicts[ref{n.timeline, m.seq}] == tidemark.AttentionDue
 }

@@ -88,6 +88,9 @@ func (u *undelivered) show(d *duePlace, newest alert) Event {
 		e.Type = TypeReacted
 	}
 	e.ID = idOf(e.Type, d.inbox, newest.inboxSeq, newest.message.ID)
+	if newest.isOnlyNamed() {
+		e.ID = idOf(e.ID, d.timeline, newest.seq)
+	}
 	e.FirstSeqID = newest.first
 	e.InboxSeqID = newest.inboxSeq
 	e.setMention(newest.mention)
@@ -158,7 +161,7 @@ func (c *comparison) whyObsolete(n *notice, m shown, first tidemark.SeqID) strin
 		return reasonLost
 	case hidden != 0 && hidden < first:
 		return reasonTrimmed
-	case hidden != 0 || m.seq <= n.passed(in) || m.inboxSeq <= passed(inbox):
+	case hidden != 0 || m.seq <= n.passed(in) || reaches(passed(inbox), m.inboxSeq):
 		return reasonRead
 	case m.recalled:
 		return reasonRecalled

@@ -142,7 +142,11 @@ func (s *Server) refreshCounts(ctx context.Context, events []Event) (n int, err 
 		e.setTotals(totalsOf(&state))
 		for _, in := range state.Timelines {
 			e.setProgress(&in)
-			if in.Outsider && e.shows() {
+			switch {
+			case !in.Outsider || !e.shows():
+			case e.InboxSeqID == noInboxSeq:
+				unwanted[e] = true
+			default:
 				outside = append(outside, sourceOf(e))
 			}
 		}
@@ -156,13 +160,8 @@ func (s *Server) refreshCounts(ctx context.Context, events []Event) (n int, err 
 	return n, err
 }
 
-// sourceOf returns where to read the message of an event. An inbox shows no edit that its user must not see.
-func sourceOf(e *Event) ref {
-	if e.Inbox != "" {
-		return ref{e.Inbox, e.InboxSeqID}
-	}
-	return ref{e.Timeline, e.SeqID}
-}
+// sourceOf returns where to read the message of an event.
+func sourceOf(e *Event) ref { return e.place().source(e.SeqID, e.InboxSeqID) }
 
 // restoreContent gives kept events their messages as those are now.
 func (s *Server) restoreContent(ctx context.Context, events []Event) error {

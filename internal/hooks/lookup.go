@@ -84,7 +84,7 @@ func (u *undelivered) readMissed(ctx context.Context, b *batch) error {
 			case !notifies(m) && !reacts(m) || hasExpired(m.ExpiresAt, b.now):
 				r.gone = r.gone || refs[i] == r.ref
 				r.dropped = true
-			case m.Revision != nil && refs[i].timeline != r.place.inbox:
+			case m.Revision != nil && refs[i] != r.place.source(r.seq, r.inboxSeq):
 				edited[r.ref] = true
 			default:
 				r.message = m
@@ -126,7 +126,7 @@ func sourcesOf(readings []reading, edited map[ref]bool) []ref {
 		}
 		refs[i] = r.ref
 		if edited[r.ref] || shared[r.timeline] != r.seq {
-			refs[i] = ref{r.place.inbox, r.inboxSeq}
+			refs[i] = r.place.source(r.seq, r.inboxSeq)
 		}
 	}
 	return refs

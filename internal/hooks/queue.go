@@ -97,7 +97,7 @@ func hasContent(m *client.Message) bool {
 // add queues the message of a change, unless it has reached no other user.
 func (q *queue) add(c *client.Change, before tidemark.ChangePosition) {
 	own := tidemark.InboxEntry{Inbox: tidemark.TimelineID(strings.Clone(string(c.Timeline))), SeqID: c.SeqID}
-	q.addFor(c, before, append(c.Inboxes(), own))
+	q.addFor(c, before, append(inboxesOf(c), own))
 }
 
 // addReaction queues a reaction for the author of its target.
