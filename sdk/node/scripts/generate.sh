@@ -4,8 +4,9 @@ set -eu
 protos=$(mktemp -d)
 trap 'rm -rf "$protos"' EXIT
 # Without the directories in their imports, the files are one flat module. Only devices use the two that are left out.
+# MessageSummary.following is absent unless it is true, so a summary keeps the JSON that released programs compare.
 for file in ../../rpc/tidemarkv1/*.proto; do
-	sed 's|"rpc/tidemarkv1/|"|' "$file" >"$protos/${file##*/}"
+	sed -e 's|"rpc/tidemarkv1/|"|' -e 's|bool following = 4;|optional &|' "$file" >"$protos/${file##*/}"
 done
 rm "$protos/gateway.proto" "$protos/http.proto"
 buf generate "$protos"

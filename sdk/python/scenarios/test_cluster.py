@@ -144,8 +144,8 @@ def test_collapsed_threads(client, name):
     for root in 1, 3:
         client.append(name, "root", sender=bob)
         client.append(name, "reply", sender="alice", tags=[f"thread/{root}"])
-    cursor = client.ack(name, bob, main_read=4)
-    assert (cursor.read_seq_id, cursor.unread) == (4, 2)
+    client.ack(name, bob, main_read=4)
+    assert [(d.read_seq_id, d.unread) for d in client.dialogs(bob)] == [(4, 2)]
     threads = client.threads(bob, page_size=1, with_previews=True)
     assert [thread.root.seq_id for thread in threads] == [3, 1]
 

@@ -82,7 +82,7 @@ class SearchResponse(_message.Message):
     def __init__(self, hits: _Optional[_Iterable[_Union[SearchHit, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., total: _Optional[int] = ..., lag: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., rebuilding: _Optional[bool] = ..., indexed_prefix: _Optional[str] = ..., indexed_since: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
 
 class SearchHit(_message.Message):
-    __slots__ = ("timeline", "seq_id", "message_id", "sender", "type", "server_time", "attributes", "snippet", "score")
+    __slots__ = ("timeline", "seq_id", "message_id", "sender", "type", "server_time", "attributes", "snippet", "score", "expires_at", "thread_seq_id")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -99,6 +99,8 @@ class SearchHit(_message.Message):
     ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
     SNIPPET_FIELD_NUMBER: _ClassVar[int]
     SCORE_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
+    THREAD_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     seq_id: int
     message_id: str
@@ -108,7 +110,9 @@ class SearchHit(_message.Message):
     attributes: _containers.ScalarMap[str, str]
     snippet: _containers.RepeatedCompositeFieldContainer[SnippetPart]
     score: float
-    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., attributes: _Optional[_Mapping[str, str]] = ..., snippet: _Optional[_Iterable[_Union[SnippetPart, _Mapping]]] = ..., score: _Optional[float] = ...) -> None: ...
+    expires_at: _timestamp_pb2.Timestamp
+    thread_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., attributes: _Optional[_Mapping[str, str]] = ..., snippet: _Optional[_Iterable[_Union[SnippetPart, _Mapping]]] = ..., score: _Optional[float] = ..., expires_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., thread_seq_id: _Optional[int] = ...) -> None: ...
 
 class SnippetPart(_message.Message):
     __slots__ = ("text", "match")

@@ -297,7 +297,7 @@ class CloseSessionResponse(_message.Message):
     def __init__(self, found: _Optional[bool] = ...) -> None: ...
 
 class AttachRequest(_message.Message):
-    __slots__ = ("gateway", "max_devices", "sessions", "watches", "answers", "instance", "lists_follows", "follows", "signals")
+    __slots__ = ("gateway", "max_devices", "sessions", "watches", "answers", "instance", "lists_follows", "follows", "signals", "keeps_privacy")
     GATEWAY_FIELD_NUMBER: _ClassVar[int]
     MAX_DEVICES_FIELD_NUMBER: _ClassVar[int]
     SESSIONS_FIELD_NUMBER: _ClassVar[int]
@@ -307,6 +307,7 @@ class AttachRequest(_message.Message):
     LISTS_FOLLOWS_FIELD_NUMBER: _ClassVar[int]
     FOLLOWS_FIELD_NUMBER: _ClassVar[int]
     SIGNALS_FIELD_NUMBER: _ClassVar[int]
+    KEEPS_PRIVACY_FIELD_NUMBER: _ClassVar[int]
     gateway: str
     max_devices: int
     sessions: _containers.RepeatedCompositeFieldContainer[SessionChange]
@@ -316,7 +317,8 @@ class AttachRequest(_message.Message):
     lists_follows: bool
     follows: _containers.RepeatedCompositeFieldContainer[WatchChange]
     signals: _containers.RepeatedCompositeFieldContainer[PassedSignal]
-    def __init__(self, gateway: _Optional[str] = ..., max_devices: _Optional[int] = ..., sessions: _Optional[_Iterable[_Union[SessionChange, _Mapping]]] = ..., watches: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ..., answers: _Optional[_Iterable[_Union[SessionsAnswer, _Mapping]]] = ..., instance: _Optional[int] = ..., lists_follows: _Optional[bool] = ..., follows: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ..., signals: _Optional[_Iterable[_Union[PassedSignal, _Mapping]]] = ...) -> None: ...
+    keeps_privacy: bool
+    def __init__(self, gateway: _Optional[str] = ..., max_devices: _Optional[int] = ..., sessions: _Optional[_Iterable[_Union[SessionChange, _Mapping]]] = ..., watches: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ..., answers: _Optional[_Iterable[_Union[SessionsAnswer, _Mapping]]] = ..., instance: _Optional[int] = ..., lists_follows: _Optional[bool] = ..., follows: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ..., signals: _Optional[_Iterable[_Union[PassedSignal, _Mapping]]] = ..., keeps_privacy: _Optional[bool] = ...) -> None: ...
 
 class PassedSignal(_message.Message):
     __slots__ = ("signal", "session")
@@ -343,15 +345,17 @@ class SessionChange(_message.Message):
     def __init__(self, id: _Optional[int] = ..., user: _Optional[str] = ..., device: _Optional[str] = ..., began_micros: _Optional[int] = ..., ended: _Optional[bool] = ..., unnamed: _Optional[bool] = ...) -> None: ...
 
 class WatchChange(_message.Message):
-    __slots__ = ("timeline", "ended")
+    __slots__ = ("timeline", "ended", "since_micros")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     ENDED_FIELD_NUMBER: _ClassVar[int]
+    SINCE_MICROS_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     ended: bool
-    def __init__(self, timeline: _Optional[str] = ..., ended: _Optional[bool] = ...) -> None: ...
+    since_micros: int
+    def __init__(self, timeline: _Optional[str] = ..., ended: _Optional[bool] = ..., since_micros: _Optional[int] = ...) -> None: ...
 
 class AttachResponse(_message.Message):
-    __slots__ = ("clock_micros", "signals", "receipts", "presence", "evictions", "questions", "removals_seq_id", "dialogs", "all_dialogs", "routes_signals", "returned")
+    __slots__ = ("clock_micros", "signals", "receipts", "presence", "evictions", "questions", "removals_seq_id", "dialogs", "all_dialogs", "routes_signals", "returned", "blocks", "private_receipts")
     CLOCK_MICROS_FIELD_NUMBER: _ClassVar[int]
     SIGNALS_FIELD_NUMBER: _ClassVar[int]
     RECEIPTS_FIELD_NUMBER: _ClassVar[int]
@@ -363,6 +367,8 @@ class AttachResponse(_message.Message):
     ALL_DIALOGS_FIELD_NUMBER: _ClassVar[int]
     ROUTES_SIGNALS_FIELD_NUMBER: _ClassVar[int]
     RETURNED_FIELD_NUMBER: _ClassVar[int]
+    BLOCKS_FIELD_NUMBER: _ClassVar[int]
+    PRIVATE_RECEIPTS_FIELD_NUMBER: _ClassVar[int]
     clock_micros: int
     signals: _containers.RepeatedCompositeFieldContainer[SignalRequest]
     receipts: _containers.RepeatedCompositeFieldContainer[Receipt]
@@ -374,7 +380,27 @@ class AttachResponse(_message.Message):
     all_dialogs: bool
     routes_signals: bool
     returned: _containers.RepeatedCompositeFieldContainer[PassedSignal]
-    def __init__(self, clock_micros: _Optional[int] = ..., signals: _Optional[_Iterable[_Union[SignalRequest, _Mapping]]] = ..., receipts: _Optional[_Iterable[_Union[Receipt, _Mapping]]] = ..., presence: _Optional[_Iterable[_Union[Presence, _Mapping]]] = ..., evictions: _Optional[_Iterable[_Union[Eviction, _Mapping]]] = ..., questions: _Optional[_Iterable[_Union[SessionsQuestion, _Mapping]]] = ..., removals_seq_id: _Optional[int] = ..., dialogs: _Optional[_Iterable[_Union[DialogNotice, _Mapping]]] = ..., all_dialogs: _Optional[bool] = ..., routes_signals: _Optional[bool] = ..., returned: _Optional[_Iterable[_Union[PassedSignal, _Mapping]]] = ...) -> None: ...
+    blocks: _containers.RepeatedCompositeFieldContainer[UserBlocks]
+    private_receipts: _containers.RepeatedCompositeFieldContainer[PrivateReceipt]
+    def __init__(self, clock_micros: _Optional[int] = ..., signals: _Optional[_Iterable[_Union[SignalRequest, _Mapping]]] = ..., receipts: _Optional[_Iterable[_Union[Receipt, _Mapping]]] = ..., presence: _Optional[_Iterable[_Union[Presence, _Mapping]]] = ..., evictions: _Optional[_Iterable[_Union[Eviction, _Mapping]]] = ..., questions: _Optional[_Iterable[_Union[SessionsQuestion, _Mapping]]] = ..., removals_seq_id: _Optional[int] = ..., dialogs: _Optional[_Iterable[_Union[DialogNotice, _Mapping]]] = ..., all_dialogs: _Optional[bool] = ..., routes_signals: _Optional[bool] = ..., returned: _Optional[_Iterable[_Union[PassedSignal, _Mapping]]] = ..., blocks: _Optional[_Iterable[_Union[UserBlocks, _Mapping]]] = ..., private_receipts: _Optional[_Iterable[_Union[PrivateReceipt, _Mapping]]] = ...) -> None: ...
+
+class UserBlocks(_message.Message):
+    __slots__ = ("user", "hashes", "sessions")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    HASHES_FIELD_NUMBER: _ClassVar[int]
+    SESSIONS_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    hashes: _containers.RepeatedScalarFieldContainer[int]
+    sessions: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, user: _Optional[str] = ..., hashes: _Optional[_Iterable[int]] = ..., sessions: _Optional[_Iterable[int]] = ...) -> None: ...
+
+class PrivateReceipt(_message.Message):
+    __slots__ = ("own", "shown")
+    OWN_FIELD_NUMBER: _ClassVar[int]
+    SHOWN_FIELD_NUMBER: _ClassVar[int]
+    own: Receipt
+    shown: Receipt
+    def __init__(self, own: _Optional[_Union[Receipt, _Mapping]] = ..., shown: _Optional[_Union[Receipt, _Mapping]] = ...) -> None: ...
 
 class Receipt(_message.Message):
     __slots__ = ("timeline", "reader", "delivered_seq_id", "read_seq_id", "floor_seq_id", "log_index", "by_reader")

@@ -2055,7 +2055,7 @@ class DialogThreads(_message.Message):
     def __init__(self, unread: _Optional[int] = ..., unread_mentions: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., count: _Optional[int] = ..., latest: _Optional[_Iterable[_Union[Thread, _Mapping]]] = ...) -> None: ...
 
 class Thread(_message.Message):
-    __slots__ = ("timeline", "root_seq_id", "unread", "unread_mentions", "first_unread_seq_id", "last_seq_id", "active_at", "root")
+    __slots__ = ("timeline", "root_seq_id", "unread", "unread_mentions", "first_unread_seq_id", "last_seq_id", "active_at", "root", "read_seq_id", "following", "left")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     ROOT_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     UNREAD_FIELD_NUMBER: _ClassVar[int]
@@ -2064,6 +2064,9 @@ class Thread(_message.Message):
     LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     ACTIVE_AT_FIELD_NUMBER: _ClassVar[int]
     ROOT_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    FOLLOWING_FIELD_NUMBER: _ClassVar[int]
+    LEFT_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     root_seq_id: int
     unread: int
@@ -2072,10 +2075,13 @@ class Thread(_message.Message):
     last_seq_id: int
     active_at: _timestamp_pb2.Timestamp
     root: Message
-    def __init__(self, timeline: _Optional[str] = ..., root_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., unread_mentions: _Optional[int] = ..., first_unread_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., root: _Optional[_Union[Message, _Mapping]] = ...) -> None: ...
+    read_seq_id: int
+    following: bool
+    left: bool
+    def __init__(self, timeline: _Optional[str] = ..., root_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., unread_mentions: _Optional[int] = ..., first_unread_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., root: _Optional[_Union[Message, _Mapping]] = ..., read_seq_id: _Optional[int] = ..., following: _Optional[bool] = ..., left: _Optional[bool] = ...) -> None: ...
 
 class ListThreadsRequest(_message.Message):
-    __slots__ = ("user", "prefix", "timeline", "page_size", "page_token", "consistency", "with_previews", "max_bytes")
+    __slots__ = ("user", "prefix", "timeline", "page_size", "page_token", "consistency", "with_previews", "max_bytes", "all")
     USER_FIELD_NUMBER: _ClassVar[int]
     PREFIX_FIELD_NUMBER: _ClassVar[int]
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
@@ -2084,6 +2090,7 @@ class ListThreadsRequest(_message.Message):
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     WITH_PREVIEWS_FIELD_NUMBER: _ClassVar[int]
     MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    ALL_FIELD_NUMBER: _ClassVar[int]
     user: str
     prefix: str
     timeline: str
@@ -2092,7 +2099,8 @@ class ListThreadsRequest(_message.Message):
     consistency: Consistency
     with_previews: bool
     max_bytes: int
-    def __init__(self, user: _Optional[str] = ..., prefix: _Optional[str] = ..., timeline: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., with_previews: _Optional[bool] = ..., max_bytes: _Optional[int] = ...) -> None: ...
+    all: bool
+    def __init__(self, user: _Optional[str] = ..., prefix: _Optional[str] = ..., timeline: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., with_previews: _Optional[bool] = ..., max_bytes: _Optional[int] = ..., all: _Optional[bool] = ...) -> None: ...
 
 class ListThreadsResponse(_message.Message):
     __slots__ = ("threads", "next_page_token", "position", "applied_index")
