@@ -194,7 +194,7 @@ func TestByteSize(t *testing.T) {
 
 // Names may contain commas. Only lists of addresses, choices and columns are split at them.
 func TestNamesAreNotDivided(t *testing.T) {
-	lists := map[string]bool{"endpoints": true, "initial-cluster": true, "join": true, "address": true,
+	lists := map[string]bool{"endpoints": true, "initial-cluster": true, "join": true, "address": true, "hooks-events": true,
 		"jwt-algorithms": true, "http": true, "http-origins": true, "origins": true, "search-url": true, "nodes": true,
 		"elsewhere": true, "oidc-scopes": true, "oidc-origins": true,
 		"events": true, "columns": true, "map": true}
