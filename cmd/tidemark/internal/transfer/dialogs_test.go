@@ -166,6 +166,25 @@ func TestManyThreadsTakeSeveralLines(t *testing.T) {
 	}
 }
 
+func TestRepliesStayReadAfterCollapsingAgain(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	collapse := func(on bool) {
+		change := tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob"}}, CollapsedThreads: &on}
+		s.must(s.c.SetParticipants(t.Context(), room, change))
+	}
+	collapse(true)
+	s.say("root")
+	s.say("reply", "thread/1", "@bob")
+	collapse(false)
+	collapse(true)
+	other := newSite(t)
+	wantTexts(t, other.load("history", s.exportDialogs(room)), "2 new", "<nil>")
+	for _, each := range []*site{s, other} {
+		each.sees("bob", "[root reply] 1 unread, 0 in threads")
+	}
+}
+
 func TestMarksOfThreadsThatAreNotCollapsed(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)

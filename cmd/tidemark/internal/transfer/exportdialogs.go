@@ -28,7 +28,7 @@ func (e *Export) dialogs(ctx context.Context, c *client.Client, lines *spool, he
 		if err == nil && dialog != nil {
 			threads := markedThreads(ctx, c, user, head.ID, roots)
 			if dialog.Threads != nil {
-				threads = c.Threads(ctx, user, client.ThreadsIn(head.ID), client.AllThreads())
+				threads = collapsedThreads(ctx, c, user, dialog)
 			}
 			err = exportDialog(lines, &head, dialogLine(user, dialog, head.Last), threads)
 			n++
@@ -106,6 +106,23 @@ func dialogLine(user tidemark.Principal, d *client.Dialog, last tidemark.SeqID) 
 		line.MutedUntil = new(d.MutedUntil.Go())
 	}
 	return line
+}
+
+// collapsedThreads yields those that a user follows, has left or has marked. A line cannot say that all replies are
+// read further than the main line, so each thread then gets that mark.
+func collapsedThreads(
+	ctx context.Context, c *client.Client, user tidemark.Principal, d *client.Dialog,
+) iter.Seq2[client.Thread, error] {
+	return func(yield func(client.Thread, error) bool) {
+		for t, err := range c.Threads(ctx, user, client.ThreadsIn(d.Timeline), client.AllThreads()) {
+			if d.Threads.Read > d.Read {
+				t.Read = max(t.Read, d.Threads.Read)
+			}
+			if !yield(t, err) {
+				return
+			}
+		}
+	}
 }
 
 // markedThreads yields those of some threads that a user has marked. The cluster can list only collapsed ones.
