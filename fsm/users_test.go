@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -19,6 +20,7 @@ import (
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/depth"
+	"tidemark/internal/testbed/wait"
 	"tidemark/pebblestore"
 )
 
@@ -126,11 +128,14 @@ func TestASearchCostsTheSameBesideManyTimelines(t *testing.T) {
 	t.Parallel()
 	cost := func(level uint32, others int) (seeks uint64, steps int) {
 		b := newDialogBench(t, level)
+		b.makeRoom() // or the number of tables depends on how far the compactions have come
 		b.next(unrelated(0, others/2)...)
 		b.next(leaveTraces("bob")...)
 		b.next(unrelated(others/2, others)...)
 		b.wantTraces("bob")
 		b.reopen()
+		// A lookup takes a seek until its filter is there.
+		wait.Until(t, time.Minute, "the filters", func() bool { return b.store.Metrics().FiltersLoading == 0 })
 		before := b.store.Metrics().TableSeeks
 		_, steps = b.traces("bob")
 		return b.store.Metrics().TableSeeks - before, steps
