@@ -257,20 +257,10 @@ func (t *transition) apply(c *command) (any, error) {
 		return boxed(importing{t}.importHistory(&c.imp))
 	case kindRevise:
 		return boxed(t.revise(&c.revise))
-	case kindExpire:
-		return NoopResult{}, timing{t}.expire(c.expire)
 	case kindUpdateBlocks:
 		return boxed(blocking{t}.update(c.updateBlocks))
-	case kindTrimChanges:
-		return boxed(t.trimChanges(&c.trimChanges))
 	case kindDeleteCursors:
 		return boxed(t.deleteCursors(&c.deleteCursors))
-	case kindTidy:
-		return boxed(t.tidy(&c.tidy))
-	case kindSettle:
-		return boxed(t.settle(&c.settle))
-	case kindCleanUp:
-		return boxed(t.cleanUp(c.cleanUp))
 	case kindChangeAccess:
 		return boxed(t.changeAccess(c.changeAccess))
 	case kindAct:
@@ -279,10 +269,28 @@ func (t *transition) apply(c *command) (any, error) {
 		return boxed(t.setParticipants(c.participants))
 	case kindUpdateDialogs:
 		return boxed(t.updateDialogs(c.updateDialogs))
-	case kindTendDialogs:
-		return boxed(t.tendDialogs(c.tendDialogs))
 	case kindEraseUser:
 		return boxed(t.eraseUser(c.eraseUser))
+	default:
+		return t.applyUpkeep(c)
+	}
+}
+
+// applyUpkeep is apply for the commands that no caller asks for: the leader proposes them by itself.
+func (t *transition) applyUpkeep(c *command) (any, error) {
+	switch c.kind {
+	case kindExpire:
+		return NoopResult{}, timing{t}.expire(c.expire)
+	case kindTrimChanges:
+		return boxed(t.trimChanges(&c.trimChanges))
+	case kindTidy:
+		return boxed(t.tidy(&c.tidy))
+	case kindSettle:
+		return boxed(t.settle(&c.settle))
+	case kindCleanUp:
+		return boxed(t.cleanUp(c.cleanUp))
+	case kindTendDialogs:
+		return boxed(t.tendDialogs(c.tendDialogs))
 	case kindRecordErasure:
 		return boxed(t.recordErasure(c.recordErasure))
 	case kindCountErased:

@@ -411,7 +411,7 @@ var errOthersMessage = fmt.Errorf(
 	"%w: among participants only a moderator redacts the messages of others, and an edit needs revise,append-as",
 	tidemark.ErrPermissionDenied)
 
-// refusalOf returns the error for a user whose role does not allow a write. needs names the verbs of a grant that would.
+// refusalOf returns the error for a user whose role does not allow a write. needs names the verbs that would.
 func refusalOf(role tidemark.ParticipantRole, needs string) error {
 	if role == 0 {
 		return fmt.Errorf("%w: the caller is no participant, so it needs %s", tidemark.ErrPermissionDenied, needs)
