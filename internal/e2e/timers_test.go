@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark"
+	tm "tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/localcluster"
 	"tidemark/internal/testbed/measure"
@@ -30,20 +30,20 @@ func BenchmarkExpiry(b *testing.B) {
 	}
 	c := must.Get(client.New(cluster.Endpoints()))
 	defer c.Close()
-	everywhere := func(do func(tidemark.TimelineID, tidemark.Principal)) {
+	everywhere := func(do func(tm.TimelineID, tm.Principal)) {
 		var running sync.WaitGroup
 		for sender := range senders {
 			running.Go(func() {
 				for i := sender; i < conversations; i += senders {
-					do(tidemark.TimelineID(fmt.Sprint("conv/", i)), tidemark.Principal(fmt.Sprint("user", i)))
+					do(tm.TimelineID(fmt.Sprint("conv/", i)), tm.Principal(fmt.Sprint("user", i)))
 				}
 			})
 		}
 		running.Wait()
 	}
-	everywhere(func(id tidemark.TimelineID, user tidemark.Principal) {
-		pair := []tidemark.Join{{User: user}, {User: user + "b"}}
-		must.Get(c.SetParticipants(ctx, id, tidemark.ParticipantChange{Add: pair, Direct: new(true), Messenger: true}))
+	everywhere(func(id tm.TimelineID, user tm.Principal) {
+		pair := []tm.Join{{User: user}, {User: user + "b"}}
+		must.Get(c.SetParticipants(ctx, id, tm.ParticipantChange{Add: pair, Direct: new(true), Messenger: true}))
 	})
 	cpu := func() (seconds float64) {
 		for _, node := range cluster.Nodes {
@@ -53,18 +53,18 @@ func BenchmarkExpiry(b *testing.B) {
 		return seconds
 	}
 	var spent [2]float64
-	var last tidemark.SeqID
+	var last tm.SeqID
 	for b.Loop() {
 		for timed := range spent {
 			spent[timed] -= cpu()
-			timer := tidemark.Timer{Given: true, Seconds: uint32(2 * timed)}
+			timer := tm.Timer{Given: true, Seconds: uint32(2 * timed)}
 			for range each {
-				everywhere(func(id tidemark.TimelineID, user tidemark.Principal) {
+				everywhere(func(id tm.TimelineID, user tm.Principal) {
 					must.Get(c.Append(ctx, client.Draft{Timeline: id, Sender: string(user), Payload: make([]byte, 100), Timer: timer}))
 				})
 			}
-			last += each * tidemark.SeqID(1+timed)
-			everywhere(func(id tidemark.TimelineID, _ tidemark.Principal) {
+			last += each * tm.SeqID(1+timed)
+			everywhere(func(id tm.TimelineID, _ tm.Principal) {
 				for polls := time.Tick(time.Second); must.Get(c.Timeline(ctx, id)).Last < last; {
 					<-polls
 				}
