@@ -194,7 +194,10 @@ func (b *backend) compareContents(ref *reference) error {
 		}
 		m := r.at(e.SeqID)
 		if e.Type == hooks.TypeUndelivered {
-			if u := user(e.User); !slices.Contains(m.recipients, u) || m.silent || m.revises != 0 || m.isBy(u) {
+			u := user(e.User)
+			// A mention by name needs no fan-out.
+			isMeant := slices.Contains(m.recipients, u) || slices.Contains(e.Message.Tags, "@"+e.User)
+			if !isMeant || m.silent || m.revises != 0 || m.isBy(u) {
 				return fmt.Errorf("%s is notified of entry %d of %s, which is %+v", u, e.SeqID, r.id, m)
 			}
 		}

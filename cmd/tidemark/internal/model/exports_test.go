@@ -24,6 +24,10 @@ func copyByExport(w *world) bool {
 	must((&transfer.History{}).Run(w.ctx, s.admin, exchange.NewReader(&file)))
 	s.reference = w.live.clone()
 	for _, r := range s.rooms {
+		r.title = ""      // of the attributes, an export has only the timer and the lifetime
+		if !r.collapsed { // no call tells the exporter which replies count for nobody
+			r.switched = 0
+		}
 		if r.first <= r.last() {
 			check(s.comparePage(w, s.admin, r, r.first, "the admin"))
 		}

@@ -109,15 +109,17 @@ func (r *room) noteAppend(seq seqID) {
 }
 
 func (r *room) beginThread(root, reply seqID) {
+	const olderReplies = 50
 	r.at(root).isRoot = true
 	older := r.recount(r.first).tagged[tidemark.ThreadTag(root)]
+	older = older[max(0, len(older)-1-olderReplies) : len(older)-1]
 	for u := range r.members {
-		involves := func(seq seqID) bool { return seq < reply && r.involves(u, seq) }
+		inAloud := func(seq seqID) bool { return !r.at(seq).silent && r.involves(u, seq) }
 		switch t := (userThread{u, root}); {
 		case r.follows[t].left || r.follows[t].following:
-		case involves(root):
+		case r.involves(u, root) && len(r.at(root).tags) > 0 || inAloud(root) || slices.ContainsFunc(older, inAloud):
 			r.follow(u, root, reply-1)
-		case slices.ContainsFunc(older, involves):
+		case r.involves(u, root):
 			r.unsure[t] = reply - 1
 		}
 	}

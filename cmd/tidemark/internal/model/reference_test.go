@@ -69,7 +69,7 @@ type room struct {
 	timer                               time.Duration
 	collapsed, direct, privateDeletions bool
 	follows                             map[userThread]follow
-	// unsure has those who follow after a SeqID, unless their replies from before the setting were archived.
+	// unsure has the authors of silent roots, who follow after a SeqID unless the root was archived.
 	unsure map[userThread]seqID
 	// switched is the last entry of the replies that count for nobody, since the setting has changed.
 	switched seqID

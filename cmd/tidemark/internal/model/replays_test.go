@@ -62,6 +62,7 @@ func admit(w *world, s *site, r *room, work func()) {
 // catchUp connects phones after some work, judges what they write, and applies that to the reference.
 func catchUp(w *world, phones []*phone, work func()) {
 	s := w.live
+	resume := s.suspendLimits(w)
 	changes := s.changesDuring(w, func() {
 		work()
 		w.learn()
@@ -81,12 +82,30 @@ func catchUp(w *world, phones []*phone, work func()) {
 			takeReplay(w, phones, &c)
 		}
 	}
+	resume()
 	s.awaitRetention(w)
 	for _, p := range phones {
 		p.takeReadMarks(w)
 		p.takeBlocks(w)
 		p.judgeOutbox(w)
 		maps.DeleteFunc(p.unverified, func(id roomID, _ bool) bool { return s.rooms[id].has(p.user) })
+	}
+}
+
+// suspendLimits keeps a policy from trimming what phones write before the reference has read it.
+func (s *site) suspendLimits(w *world) (resume func()) {
+	var limits []tidemark.Policy
+	for _, id := range roomIDs {
+		if p := s.policies[string(id)]; p.MaxMessages > 0 {
+			limits = append(limits, p)
+			p.MaxMessages = 0
+			applyPolicy(w, s, p)
+		}
+	}
+	return func() {
+		for _, p := range limits {
+			applyPolicy(w, s, p)
+		}
 	}
 }
 
