@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -142,6 +143,8 @@ func (b *backend) noteRestore(lost, restored *reference) {
 	b.judged = 0
 	b.owedGap = true
 	clear(b.shown)
+	// Neither the cluster nor the new hook server knows of a user whose inbox is younger than the backup.
+	maps.DeleteFunc(b.badges, func(u user, _ hooks.Event) bool { return len(restored.inboxes[u]) == 0 })
 	clear(b.seen)
 }
 
