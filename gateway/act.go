@@ -183,7 +183,8 @@ func (a *act) prepare(st *step) (_ readCall, needed bool) {
 	a.needPermits(st.GetSubscribe().GetTimelines())
 	s.beginCall(st.DeviceFrame)
 	call, isCall := relay.CallOf(st.DeviceFrame, st.answer)
-	return readCall{Call: call, undecoded: s.speaksProtobuf() && !st.showsHistory}, isCall
+	undecoded := s.speaksProtobuf() && !st.showsHistory && !s.protocol.changesCounts(st.DeviceFrame)
+	return readCall{Call: call, undecoded: undecoded}, isCall
 }
 
 func (a *act) needPermits(follows []*pb.Follow) {
@@ -214,6 +215,7 @@ func (a *act) finish(steps []step) {
 		if st.GetOpen() != nil {
 			err = s.open(st.GetOpen(), st.opening, &a.calls[st.call], st.answer)
 		}
+		s.protocol.clearCountsAtEnd(st.answer)
 		s.send(s.gateway.answerFrame(st.answer, err))
 		if st.showsHistory && (err != nil || !isHistory(st.answer.GetSyncDialogs().GetHistory(), st.history)) {
 			a.skip(steps[i+1:])

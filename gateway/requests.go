@@ -154,13 +154,15 @@ func (s *session) answer(r *pb.DeviceFrame) *frame {
 	if !isCall {
 		return s.gateway.answerFrame(answer, s.do(r, answer))
 	}
-	options := multiplex.Options{Reply: call.Reply, Undecoded: s.speaksProtobuf()}
+	options := multiplex.Options{Reply: call.Reply, Undecoded: s.speaksProtobuf() && !s.protocol.changesCounts(r)}
 	if s.beginCall(r) {
 		options.Undecoded = false
 		defer s.endWrite(answer)
 	}
 	ctx := multiplex.WithOptions(relay.Accepted(s.callContext(), r), options)
-	return s.gateway.answerFrame(answer, s.gateway.cluster.Invoke(ctx, call.Method, call.Request, call.Reply))
+	err := s.gateway.cluster.Invoke(ctx, call.Method, call.Request, call.Reply)
+	s.protocol.clearCountsAtEnd(answer)
+	return s.gateway.answerFrame(answer, err)
 }
 
 // answerFrame returns the frame of an answer. An error takes the place of its content.
