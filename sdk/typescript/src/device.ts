@@ -104,7 +104,8 @@ export class Device {
     const now = given.kind === "append" ? new Date(Date.now() + this.#engine.clockOffset).toISOString() : "";
     const payload = toBase64(given.payload ?? "");
     const attributes = attributesOf(given);
-    await this.#engine.run("submit", { ...given, id, payload, attributes, clientTime: given.clientTime || now });
+    const command = typeof given.timerSeconds === "number" ? "submitTimed" : "submit";
+    await this.#engine.run(command, { ...given, id, payload, attributes, clientTime: given.clientTime || now });
     return id;
   }
 

@@ -36,6 +36,8 @@ export type Handler = (entry: Message) => void | Promise<void>;
 /** Commands are the calls of a Device that can be passed to another tab. */
 export interface Commands {
   submit(draft: TimedDraft): void;
+  /** Is submit under a name that a tab of an older version does not answer. That would drop the draft's timer. */
+  submitTimed(draft: TimedDraft): void;
   retry(timeline: string, id: string): void;
   discard(timeline: string, id: string): void;
   follow(timeline: string, priority: Priority): void;

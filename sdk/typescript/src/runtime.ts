@@ -92,6 +92,7 @@ export class Runtime implements Engine {
 
   readonly #commands: Implementations = {
     submit: (draft) => this.#step((r, now) => r.submit(now, draft, { salted: true })),
+    submitTimed: (draft) => this.#commands.submit(draft),
     retry: (timeline, id) => this.#step((r, now) => r.retry(now, timeline, id)),
     discard: (timeline, id) => this.#step((r, now) => r.discard(now, timeline, id)),
     follow: (timeline, priority) => this.#step((r, now) => r.follow(now, timeline, priority)),

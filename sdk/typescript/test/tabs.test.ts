@@ -123,3 +123,25 @@ test("a tab changes settings and observes the totals by way of the holder", asyn
     () => tab.updateDialog("conv/1", { marked_unread: true } as never),
   ]) await assert.rejects(wrong, { reason: "INVALID_ARGUMENT" });
 });
+
+test("a message with a timer of its own waits for a holder that knows timers", async (t) => {
+  // This holder has only the released commands, and its submit would drop the timer.
+  const older = new BroadcastChannel(t.name);
+  t.after(() => older.close());
+  const ending = new Log<() => void>();
+  void navigator.locks.request(t.name, () => new Promise<void>(ending.add));
+  const end = await ending.find(() => true);
+  older.onmessage = ({ data: { is, from, to, id, request } }) => {
+    if (is === "who") older.postMessage({ is: "holder", from: "older" });
+    if (to !== "older" || !["stats", "submit"].includes(request?.command)) return;
+    older.postMessage({ is: "result", from: to, to: from, id });
+  };
+  const tab = (await openTabs(t, 1)).tabs[0]!;
+  const sent = tab.send("room", { payload: "secret", timerSeconds: 5 });
+  await tab.send("room", { payload: "plain" });
+  older.close();
+  end();
+  await sent;
+  const stored = await until(tab.outbox.bind(tab), () => true);
+  assert.deepEqual(stored.map((op) => [textOf(op), op.timerSeconds]), [["secret", 5]]);
+});
