@@ -4,62 +4,62 @@ the user is signed out"){super("SIGNED_OUT",e)}};function de(s,e){return s insta
 "";throw new S("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function $n(s,e,t){if(s?.byteLength===e)return new Uint8Array(
 s);throw new S("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function Gi(s){return Wi.randomBytes?
 $n(Wi.randomBytes(s),s,"randomBytes"):(le(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
-to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function St(){let s=Gi(16);return s[6]=s[6]&15|64,s[8]=s[8]&
-63|128,Array.from(s,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function _t(s){
+to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function Pt(){let s=Gi(16);return s[6]=s[6]&15|64,s[8]=s[8]&
+63|128,Array.from(s,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function St(s){
 if(Wi.sha256)return $n(await Wi.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
 hash)return e.hash("sha256",s,"buffer");let t=le(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograp\
 hy");return new Uint8Array(await t.digest("SHA-256",s))}async function Wn(){for(let s of["TextEncoder","atob","btoa"])le(
-globalThis[s],s,"add a polyfill");Gi(1),await _t(new Uint8Array(1))}var dd,Gn,ee=s=>(dd??=new(le(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function Oe(s){let e="";
+globalThis[s],s,"add a polyfill");Gi(1),await St(new Uint8Array(1))}var dd,Gn,ee=s=>(dd??=new(le(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function Oe(s){let e="";
 for(let t of typeof s=="string"?ee(s):s)e+=String.fromCharCode(t);return btoa(e)}function Ir(s=""){let e=atob(s),t=new Uint8Array(
-e.length);for(let i=0;i<t.length;i++)t[i]=e.charCodeAt(i);return t}function ut(s){return s.length/4*3-(s.endsWith("==")?
+e.length);for(let i=0;i<t.length;i++)t[i]=e.charCodeAt(i);return t}function ct(s){return s.length/4*3-(s.endsWith("==")?
 2:s.endsWith("=")?1:0)}var Vn=s=>Ir(s.payload),Ee=s=>(Gn??=new(le(globalThis.TextDecoder,"TextDecoder","add a polyfill")),
-Gn.decode(Vn(s))),m=s=>Number(s??0),u=s=>m(s?.seq_id),U=(s="")=>s.split("#",1)[0]||s;function At(s){let[e="",t=""]=/\.(\d+)/.
+Gn.decode(Vn(s))),m=s=>Number(s??0),u=s=>m(s?.seq_id),U=(s="")=>s.split("#",1)[0]||s;function _t(s){let[e="",t=""]=/\.(\d+)/.
 exec(s)??[];return BigInt(Date.parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var O=s=>s?Date.parse(
 s):0;function te(s,e){for(let t=0,i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(
 t)-e.codePointAt(t);return s.length-e.length}var je="tidemark.tags",li=16,Ke="@all",ci=s=>"@"+s,ae=s=>"thread/"+s,Kn=s=>s&&BigInt(s)<1n<<63n?Number(s):0,ve=(s="")=>Kn(
-/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function Rt(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=Kn(
+/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function At(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=Kn(
 t);return r&&ee(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function qr(s){if(s.length>li||new Set(s).size<s.length)
 return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||ee(e).length>
 128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!ve(e))return"mus\
-t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!Rt(e)||s.length>1))return"must have a reaction alone, with \
+t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!At(e)||s.length>1))return"must have a reaction alone, with \
 a SeqId and a key of 1 to 64 bytes"}return s.filter(ve).length>1?"must name at most one thread":void 0}function Fr(s){let e=s?.[je];
 return e?e.split(`
-`):[]}function Q(s){if(!s||s.source||s.revises)return[];let e=m(s.thread_seq_id),t=Fr(e?Dt(s.attributes,e):s.attributes);
-return t.length===0||qr(t)?[]:t}function Dt(s,e){let t=/^(thread|react|unreact)\/\d+/,i=Q({attributes:s}).map(r=>r.replace(
+`):[]}function Q(s){if(!s||s.source||s.revises)return[];let e=m(s.thread_seq_id),t=Fr(e?Rt(s.attributes,e):s.attributes);
+return t.length===0||qr(t)?[]:t}function Rt(s,e){let t=/^(thread|react|unreact)\/\d+/,i=Q({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ae(e)),{...s,[je]:i.join(`
-`)}}var _=s=>ve(Q(s).find(ve)),B=s=>Rt(Q(s)[0]),Ie=s=>B(s)?.target??_(s),ze=(s,e)=>Q(s).some(t=>t===Ke||t===ci(e));function fe(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
-r}var Lt=s=>!s.source&&!!s.revises,qe=s=>!s.revises&&!s.silent,Je=(s,e)=>!!s.threads&&_(e)>0,mt=(s,e)=>(s.tag??"")===(e.
-tag??"")&&!s.withoutReplies==!e.withoutReplies,ht=(s,e)=>!B(e)&&(!s.tag||Q(e).includes(s.tag))&&!(s.withoutReplies&&_(e)),
-Vi=(s,e)=>e.kind!=="append"||ht(s,e);var Ct="NOT_ATTEMPTED";function j(s){return!s||s.title===Ct?!0:s.retry_after_millis!==void 0||(s.status??0)>=500||s.status===
+`)}}var _=s=>ve(Q(s).find(ve)),B=s=>At(Q(s)[0]),Ie=s=>B(s)?.target??_(s),ze=(s,e)=>Q(s).some(t=>t===Ke||t===ci(e));function fe(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
+r}var Dt=s=>!s.source&&!!s.revises,qe=s=>!s.revises&&!s.silent,Je=(s,e)=>!!s.threads&&_(e)>0,ut=(s,e)=>(s.tag??"")===(e.
+tag??"")&&!s.withoutReplies==!e.withoutReplies,mt=(s,e)=>!B(e)&&(!s.tag||Q(e).includes(s.tag))&&!(s.withoutReplies&&_(e)),
+Vi=(s,e)=>e.kind!=="append"||mt(s,e);var Lt="NOT_ATTEMPTED";function j(s){return!s||s.title===Lt?!0:s.retry_after_millis!==void 0||(s.status??0)>=500||s.status===
 401}var Pe=s=>s?.title==="UPGRADE_INCOMPLETE"||s?.status===501;function zn(s,e){let t=[s].flat(),i=o=>/^(https|wss):/.test(o),r=Math.floor(Math.random()*t.length),n;return o=>{let a=t[r++%
 t.length].replace(/\/$/,""),d=n&&(i(n)||!i(a))?n:a;return n=void 0,e(d,{frame(l){n=l.goodbye?.metadata?.elsewhere??n,o.frame(
-l)},closed:l=>o.closed(l)})}}var Ki=new WeakMap,ft=class extends S{constructor(){super("OFFLINE","the stream has to be o\
-pened again")}};var Et=class extends S{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}problem},ld=3e4,Jn=1e4,
+l)},closed:l=>o.closed(l)})}}var Ki=new WeakMap,ht=class extends S{constructor(){super("OFFLINE","the stream has to be o\
+pened again")}};var Ct=class extends S{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}problem},ld=3e4,Jn=1e4,
 cd=25e3,ud=3e5,Ur=8,Qn=2**40,zi=class{constructor(e,t){this.options=e;this.owner=t;this.#p(ld),this.#v().catch(i=>this.end(
 i))}options;owner;#e=new Set;#t=new Map;#i=[];#s=[];#r;#n=!1;#o=Qn;#a=0;#d=0;#l=0;#c=0;#u;#m;welcome={};welcomed=!1;upgraded=!1;async#v(){
-let{user:e,device:t,appVersion:i,dial:r}=this.options,n=await this.options.token?.();if(this.#n)return;this.#r=r({frame:a=>this.#M(
+let{user:e,device:t,appVersion:i,dial:r}=this.options,n=await this.options.token?.();if(this.#n)return;this.#r=r({frame:a=>this.#w(
 a),closed:a=>this.end(a)});let o={user:e,device:t,token:n,app_version:i};Ki.set(o,async()=>{this.upgraded=!0,this.#n||await this.
 owner.upgraded()}),this.#y({hello:o},a=>{if(!a.welcome)return this.end(oe("the gateway has sent no welcome"));this.welcome=
 a.welcome,this.welcomed=!0,this.#s=[];for(let d=0;d<Ur;d++)this.#f(d);this.owner.welcomed(),this.#O(Math.min(Math.max(a.
-welcome.heartbeat_millis??0,100),cd)),this.#w(a.welcome)})}get dialled(){return!!this.#r}end(e){if(!this.#n){this.#n=!0,
-this.#e.forEach(clearTimeout),this.#r?.close();for(let t of this.#i.splice(0))t.reject(e instanceof ft?e:oe());this.owner.
+welcome.heartbeat_millis??0,100),cd)),this.#x(a.welcome)})}get dialled(){return!!this.#r}end(e){if(!this.#n){this.#n=!0,
+this.#e.forEach(clearTimeout),this.#r?.close();for(let t of this.#i.splice(0))t.reject(e instanceof ht?e:oe());this.owner.
 ended(de(e,"OFFLINE"))}}send(e){this.#n||(this.#l=Date.now(),e.append&&!this.welcomed&&this.#s.push(e),this.#r.send(e))}call(e){
 return new Promise((t,i)=>{if(this.#n)throw oe();let r=this.#i.push({request:e,resolve:t,reject:i})-1;r<Ur&&this.welcomed&&
 this.#f(r)})}#f(e){let t=this.#i[e];t&&this.#y(t.request,i=>{this.#i.splice(this.#i.indexOf(t),1),this.#f(Ur-1),t.resolve(
 i)})}watch(e){if(!this.welcomed)return;let t=this.#m;this.#m=e,t||this.#b()}#b(){let e=this.#m;this.#y({watch:{...e,merge_receipts:this.
 welcome.merges_receipts||void 0}},({problem:t})=>{t&&j(t)?this.#g(1e3,()=>this.#b()):this.#m!==e?this.#b():this.#m=void 0})}probe(){
 if(!this.welcomed)return;let e=Date.now(),t=this.#r.pongTime??Jn;this.#p(t);let i=this.#y({ping:{}},({pong:r={}})=>this.#S(
-e,r));this.#g(t,()=>this.#t.delete(i))}#M(e){if(this.#n)return;if(this.#a++,this.#d=Date.now(),((e.problem??e.report_failed?.
-problem)?.status??0)>=500&&(this.#c=0),e.goodbye){for(let{id:r}of this.#s)this.owner.frame({id:r,problem:{title:Ct}});return this.
-end(new Et(e.goodbye))}let t=m(e.id);if(t<Qn)return this.owner.frame(e);let i=this.#t.get(t);this.#t.delete(t),i?.(e)}#y(e,t){
+e,r));this.#g(t,()=>this.#t.delete(i))}#w(e){if(this.#n)return;if(this.#a++,this.#d=Date.now(),((e.problem??e.report_failed?.
+problem)?.status??0)>=500&&(this.#c=0),e.goodbye){for(let{id:r}of this.#s)this.owner.frame({id:r,problem:{title:Lt}});return this.
+end(new Ct(e.goodbye))}let t=m(e.id);if(t<Qn)return this.owner.frame(e);let i=this.#t.get(t);this.#t.delete(t),i?.(e)}#y(e,t){
 let i=++this.#o;return this.#t.set(i,t),this.send({...e,id:String(i)}),i}#g(e,t){if(this.#n)return;let i=setTimeout(()=>this.#e.
 delete(i)&&t(),Math.min(e,2**31-1));this.#e.add(i)}#p(e){let t=this.#a;this.#g(e,()=>this.#a===t&&this.end(oe("the gatew\
 ay is silent")))}#O(e){let t=Date.now(),i=t-Math.min(this.#d,this.#l),r=this.upgraded&&t-this.#c<ud&&i>=0&&i<e,n=t+e-(r?
 i:0);r||this.probe(),this.#g(n-t,()=>{Date.now()>n+e+Jn?this.end(oe("the device has slept")):this.#O(e)})}#S(e,t){let i=Math.
 abs(Date.now()-e)/2,r=this.#r.clockStep??1,n=Math.round(m(t.clock_millis)+r/2-e-i),o=Math.ceil(i+r/2)+1,a=this.#u,d=a&&Math.
 abs(n-a.clockOffset)>o+a.clockError;m(t.clock_millis)&&(!a||o<=a.clockError||d)&&(this.#u={clockOffset:n,clockError:o}),
-this.#c=t.cluster_available?Date.now():0,this.owner.pong(!!t.cluster_available,this.#u)}#w({expires_in_millis:e}){let{token:t}=this.
-options;if(e===void 0||!t)return;let i=m(e)/2,r=o=>this.#w(o?.welcome??{expires_in_millis:String(i)}),n=async()=>this.#y(
+this.#c=t.cluster_available?Date.now():0,this.owner.pong(!!t.cluster_available,this.#u)}#x({expires_in_millis:e}){let{token:t}=this.
+options;if(e===void 0||!t)return;let i=m(e)/2,r=o=>this.#x(o?.welcome??{expires_in_millis:String(i)}),n=async()=>this.#y(
 {renew:await t()},r);this.#g(Math.max(i,100),()=>n().catch(()=>r()))}};var md=1e3,Yn=3e4,Ji=class{constructor(e,t){this.options=e;this.subscriber=t;let{signal:i}=this.#o;globalThis.addEventListener?.(
 "online",()=>this.#a(!0),{signal:i}),globalThis.addEventListener?.("offline",()=>this.#a(!1),{signal:i});let r=()=>document.
 hidden?t.suspending():this.#d();globalThis.document?.addEventListener("visibilitychange",r,{signal:i});let n={signal:i,capture:!0};
@@ -67,7 +67,7 @@ globalThis.document?.addEventListener("freeze",()=>t.suspending(),n),globalThis.
 n),this.#m()}options;subscriber;status={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#e;#t;#i=0;#s;#r=!0;#n=!1;#o=new AbortController;setOnline(e){
 this.#r=e,this.#l(e?"connecting":"offline")}fail(e){this.#o.abort(),this.#l("failed",e)}watch(e){this.#s=e,this.status.phase===
 "online"&&this.#e.watch(e)}async call(e){if(this.status.phase!=="online")throw oe();return this.#e.call(e).catch(t=>t instanceof
-ft?this.call(e):Promise.reject(t))}#a(e){this.#r&&this.status.phase!=="stopped"&&this.#l(e?"connecting":"offline")}#d(){
+ht?this.call(e):Promise.reject(t))}#a(e){this.#r&&this.status.phase!=="stopped"&&this.#l(e?"connecting":"offline")}#d(){
 this.status.phase==="online"?this.#e.probe():this.status.phase==="connecting"&&!this.#e&&this.#l("connecting")}#l(e,t){this.
 status.phase!=="failed"&&(this.#e?.end(oe()),clearTimeout(this.#t),this.#i=0,this.#c(e,t),e==="connecting"&&this.#m())}#c(e,t){
 this.#u({phase:e,error:t&&{reason:t.reason,message:t.message}})}#u(e){this.status={...this.status,...e},this.subscriber.
@@ -75,9 +75,9 @@ statusChanged()}#m(){let e=Date.now(),t=async()=>{try{return await this.options.
 queueMicrotask(()=>i.end(r)),r}},i=new zi({...this.options,token:this.options.token&&t},{upgraded:()=>this.subscriber.connected(
 i),welcomed:()=>{this.#u({phase:"online",error:void 0,clusterAvailable:!0,receiptsOnScreen:i.upgraded}),i.upgraded||this.
 subscriber.connected(i),this.#s&&i.watch(this.#s)},frame:r=>this.subscriber.frame(r),pong:(r,n)=>this.#u({clusterAvailable:r,
-...n}),ended:r=>{if(this.#e=void 0,(i.welcomed||i.upgraded)&&this.subscriber.disconnected(),r instanceof ft&&i.welcomed)
-return this.#m();i.welcomed||(this.#n||=i.dialled&&!(r instanceof Et)),Date.now()-e>Yn&&(this.#i=0),this.#v(r)}});this.#e=
-i}#v(e){if(e instanceof Ge)return this.#c("stopped",e);let t=e instanceof Et?e.problem:void 0;if(t?.title==="REPLACED"&&
+...n}),ended:r=>{if(this.#e=void 0,(i.welcomed||i.upgraded)&&this.subscriber.disconnected(),r instanceof ht&&i.welcomed)
+return this.#m();i.welcomed||(this.#n||=i.dialled&&!(r instanceof Ct)),Date.now()-e>Yn&&(this.#i=0),this.#v(r)}});this.#e=
+i}#v(e){if(e instanceof Ge)return this.#c("stopped",e);let t=e instanceof Ct?e.problem:void 0;if(t?.title==="REPLACED"&&
 this.#n)this.#n=!1;else if(!j(t)||t?.status===401&&!this.options.token)return this.#c("stopped",e);let i=Math.random()*Math.
 min(md*2**this.#i++,Yn);this.#c("connecting",e),this.#t=setTimeout(()=>this.#m(),t?.retry_after_millis??i)}};var g=(s,e=Number.MAX_SAFE_INTEGER)=>({first:s,last:e}),L=s=>g(s,s);function w(s,e){for(let t=0,i=s.length;t<i;){let r=t+
 i>>>1,n=s[r];if(n.last<e)t=r+1;else if(n.first>e)i=r;else return n}}function Nr(s,e){return e.last<e.first||(w(s,e.first)?.
@@ -87,7 +87,7 @@ e.first)return s;let t=[];for(let i of s)i.first<e.first&&t.push(g(i.first,Math.
 push(g(Math.max(i.first,e.last+1),i.last));return t}function Qe(s,e){return s.map(t=>g(Math.max(t.first,e.first),Math.min(
 t.last,e.last))).filter(t=>t.first<=t.last)}function Xn(s,e,t){for(let i of[...Qe(s,g(1,e))].reverse()){if(i.last+1-i.first>=
 t)return i.last+1-t;t-=i.last+1-i.first}return 1}var Qi=class{#e=[];send(e,t,i){let r=this.#e.length>0;for(let n of t)this.#e.push([e,n]);r||(t.some(n=>n.open)?i.then(()=>this.
-flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var mi="a",Yi="b",Xi=s=>"t"+s,jt=(s,e)=>`m${s}${Hr(e)}`,Ye=(s,e)=>`s${s}${Hr(e)}`,hi=s=>"p"+s,Br=s=>"o"+Hr(s),Hr=s=>s.
+flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var mi="a",Yi="b",Xi=s=>"t"+s,Et=(s,e)=>`m${s}${Hr(e)}`,Ye=(s,e)=>`s${s}${Hr(e)}`,hi=s=>"p"+s,Br=s=>"o"+Hr(s),Hr=s=>s.
 toString(16).padStart(16,"0");async function ye(s,e,t){return(await s.scan(e,t)).map(([i,r])=>{try{let n=JSON.parse(r);if(n?.
 constructor!==Object)throw new TypeError("no object");return n}catch(n){throw Xe(`the record ${JSON.stringify(i)} cannot\
  be read`,n)}})}function Xe(s,e){return new S("CORRUPT","the local store is damaged: "+s,{cause:e})}var Zi=()=>new S("NE\
@@ -95,8 +95,8 @@ WER","the local store was written by a newer version");async function Zn(s,e,t){
 length,reader:e,history:""},n=()=>({deletes:[],puts:new Map([[mi,JSON.stringify(r)]])});if(i||await s.commit(n()),r.reader!==
 e)throw new S("OTHER_ACCOUNT","the local store belongs to another account: "+r.reader);if(!(r.layout>=0&&r.layout<=t.length))
 throw Zi();for(let o of t.slice(r.layout)){r.layout++;let a=n();await o(s,a),await s.commit(a)}return r}var es=s=>s.commit(
-{deletes:[["","\uFFFF"]],puts:new Map});function ts({history:s}){let[,e,t]=/^(.+)\/(\d+)$/s.exec(s)??[];return e?{cluster_id:e,epoch:Number(t)}:void 0}var is="REVISION_CONFLICT",Y="DIVERGED",It="PARTICIPANTS_CHANGED",Se=s=>!s.reason&&(s.state==="queued"||s.state==="unkno\
-wn"),Fe=s=>s.kind==="append"||s.kind==="edit",qt=s=>!!s.restored&&Fe(s)&&Se(s),fi=s=>s.kind==="append"&&!B(s);var I={Background:0,Followed:1,OnScreen:2},x={NoDoubt:0,Suspected:1,Restored:2},pi="tidemark.lifetime",ss=100*365*86400,
+{deletes:[["","\uFFFF"]],puts:new Map});function ts({history:s}){let[,e,t]=/^(.+)\/(\d+)$/s.exec(s)??[];return e?{cluster_id:e,epoch:Number(t)}:void 0}var is="REVISION_CONFLICT",Y="DIVERGED",jt="PARTICIPANTS_CHANGED",Se=s=>!s.reason&&(s.state==="queued"||s.state==="unkno\
+wn"),Fe=s=>s.kind==="append"||s.kind==="edit",It=s=>!!s.restored&&Fe(s)&&Se(s),fi=s=>s.kind==="append"&&!B(s);var I={Background:0,Followed:1,OnScreen:2},x={NoDoubt:0,Suspected:1,Restored:2},pi="tidemark.lifetime",ss=100*365*86400,
 eo=(s="")=>/^[1-9]\d*$/.test(s)&&Number(s)<=ss?Number(s):0;function se(s){return 1e3*eo(s.attributes?.[pi])}var rs=s=>eo(
 s.attributes?.["tidemark.timer"]),q=s=>Math.max(s.floor,(s.expired??0)+1),gi=["everything","mentions","named-mentions","\
 nothing"],ns=s=>!/^(inbox\/|settings\/|_)/.test(s),to=["newest","attributes","role","left","joinedMillis","hidden","hidd\
@@ -104,24 +104,24 @@ enAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached"
 uted","mutedUntilMillis","pinned","markedUnread","dialogAttributes","dialog","unsent","unreadMentions","nextMention","un\
 sentTags","selections","expired","expiredMillis","collapsedThreads","unreadReplies","unreadThreads","threads","mainLine",
 "mainOnly","unsentRead","unsentFollows","revived","direct","newestBlocked","notificationLevel","timerSeconds","timers","\
-blanks","blankMillis","unsummed","termless"],Ft="tidemark.silent";function pe(s,e=0){return{id:s,priority:I.Background,intervals:[],
+blanks","blankMillis","unsummed","termless"],qt="tidemark.silent";function pe(s,e=0){return{id:s,priority:I.Background,intervals:[],
 floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,counted:e,stale:!1,consumed:e,activityMillis:0,
 doubt:x.NoDoubt,listed:!1,fromNow:!1}}function T(s,e,t){if(!s)throw new S("INVALID_ARGUMENT",`${e} ${t}`)}function Ze(s,e,t){T(typeof e=="string"&&!/\p{Cs}/u.
 test(e),s,"must be valid Unicode"),T(ee(e).length<=t,s,`must have at most ${t} bytes`)}function bi(s,e,t){T(/^\P{Cc}+$/u.
 test(e),s,"must not be empty, or contain control characters"),Ze(s,e,t)}var os=s=>bi("timeline",s,320),io=s=>/^[^\p{Cc}\p{Cs}]+$/u.
-test(s)&&ee(s).length<=320;function W(s,e){T(Number.isSafeInteger(e)&&e>=0,s,"must be a whole number, and not negative")}
+test(s)&&ee(s).length<=320;function G(s,e){T(Number.isSafeInteger(e)&&e>=0,s,"must be a whole number, and not negative")}
 function $r(s){bi("user",s,255),T(!/#|^_|^role:/.test(s),"user",'must not contain "#", or begin with "_" or "role:"')}function so({
-user:s,device:e,maxBehind:t=0}){$r(s),bi("device",e,64),bi("user#device",`${s}#${e}`,255),W("maxBehind",t)}function ro(s){
+user:s,device:e,maxBehind:t=0}){$r(s),bi("device",e,64),bi("user#device",`${s}#${e}`,255),G("maxBehind",t)}function ro(s){
 let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;os(i),bi("message\
-_id",t,255),Ze("type",n??"",255),T(ut(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.entries(a??{}).
-flat();for(let G of[...c,c.join("")])Ze("attributes",G,4096);T(a?.[""]===void 0,"attributes","must not have an empty key"),
-pt("tags",Fr(a));let h=e==="append"&&a?.[Ft]!==void 0;T(h||!B(s),"tags","has a reaction, which must be a silent append"),
+_id",t,255),Ze("type",n??"",255),T(ct(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.entries(a??{}).
+flat();for(let V of[...c,c.join("")])Ze("attributes",V,4096);T(a?.[""]===void 0,"attributes","must not have an empty key"),
+ft("tags",Fr(a));let h=e==="append"&&a?.[qt]!==void 0;T(h||!B(s),"tags","has a reaction, which must be a silent append"),
 T(!d||/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(d)&&!isNaN(Date.parse(d)),"client_time","must\
- be in RFC 3339"),W("target",r);let v=e==="edit"||e==="recall",E=v?r>0:(e==="append"||e==="leave")&&r===0;T(E,"kind","mu\
+ be in RFC 3339"),G("target",r);let v=e==="edit"||e==="recall",E=v?r>0:(e==="append"||e==="leave")&&r===0;T(E,"kind","mu\
 st be append or leave without a target, or edit or recall with one");let R=s.timerSeconds??0;T(R!==s.timerSeconds||fi(s),
-"timerSeconds","goes with an append that is no reaction"),W("timerSeconds",R),T(R<=ss,"timerSeconds","must be at most "+
-ss),l!==void 0&&(T(v,"expectedRevision","goes with an edit or a recall only"),W("expectedRevision",l))}function pt(s,e){
-let t=qr(e);T(!t,s,t??"")}function no(s,e,t){os(s),Ze("type",e,255),T(ut(t)<=16384,"payload","must have at most 16 KiB")}var oo=1e3,hd=100;function as(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var ds=class{constructor(e,t){
+"timerSeconds","goes with an append that is no reaction"),G("timerSeconds",R),T(R<=ss,"timerSeconds","must be at most "+
+ss),l!==void 0&&(T(v,"expectedRevision","goes with an edit or a recall only"),G("expectedRevision",l))}function ft(s,e){
+let t=qr(e);T(!t,s,t??"")}function no(s,e,t){os(s),Ze("type",e,255),T(ct(t)<=16384,"payload","must have at most 16 KiB")}var oo=1e3,hd=100;function as(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var ds=class{constructor(e,t){
 this.ledger=e;this.link=t}ledger;link;#e={users:[],version:0,history:"",unsent:[],own:[]};#t=new Set;#i=!1;async load(){
 let[e=this.#e]=await ye(this.ledger.store,Yi,Yi);if(![e.users,e.unsent,e.own].every(Array.isArray))throw Xe("the blocks \
 lack a field");this.#e=e,this.#t=as(e.users,e.unsent)}users(){return[...this.#t].sort(te)}has(e){return this.#t.has(U(e))}check(e,t){
@@ -141,78 +141,78 @@ t,!1),...e(t,!0)].slice(0,this.#i?1:hd),[n,o]=[!0,!1].map(d=>e(r,d).map(l=>l.use
 unblock:o};this.link.ask("blocks",{update_blocks:a},({update_blocks:d,problem:l})=>{if(!d&&j(l))return this.link.pauseOutbox(
 l);let c=this.#e;if(d)c.users.length===0&&(c.history=i),c.users=[...as(c.users,r)],c.own=[...as(c.own,r)].sort(te);else if(r.
 length>1){this.#i=!0;return}else this.ledger.emit({kind:"refused",timeline:this.ledger.settings,reason:l?.title??""});c.
-unsent=c.unsent.filter(h=>!r.some(({user:b,blocked:v})=>b===h.user&&v===h.blocked)),this.#i&&=c.unsent.length>0,this.#s()})}};function J(s,e){let t=Object.entries(s??{}).filter(([i,r])=>r!==void 0&&!e?.(i,r));return t.length>0?Object.fromEntries(
+unsent=c.unsent.filter(h=>!r.some(({user:b,blocked:v})=>b===h.user&&v===h.blocked)),this.#i&&=c.unsent.length>0,this.#s()})}};function $(s,e){let t=Object.entries(s??{}).filter(([i,r])=>r!==void 0&&!e?.(i,r));return t.length>0?Object.fromEntries(
 t):void 0}var vi={"named-mentions":"NOTIFICATION_LEVEL_NAMED_MENTIONS",nothing:"NOTIFICATION_LEVEL_NOTHING"},ls={muted:void 0,
 mutedUntilMillis:void 0,notificationLevel:void 0},Wr=(s,e)=>s.muted===e.muted&&s.mutedUntilMillis===e.mutedUntilMillis&&
-s.notificationLevel===e.notificationLevel;function yi(s,e){let t=typeof e.muted=="boolean"?e:s;return J({...s,muted:t?.muted,
+s.notificationLevel===e.notificationLevel;function yi(s,e){let t=typeof e.muted=="boolean"?e:s;return $({...s,muted:t?.muted,
 mutedUntilMillis:t?.mutedUntilMillis||void 0,notificationLevel:t?.notificationLevel&&vi[t.notificationLevel]&&t.notificationLevel,
-pinned:e.pinned??s?.pinned,markedUnread:e.markedUnread??s?.markedUnread,attributes:J({...s?.attributes,...e.attributes})})}
-function ao(s,e){let t={...s,attributes:J(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return Wr(t,e)&&Object.assign(t,ls),
-t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),J(t)}function _e(s={},e){
-if(!e)return s;let t=yi(s,e),i=e.muted===void 0?s.timed:void 0;return J({...t,timed:i,attributes:J(t?.attributes,r=>e.attributes?.[r]===
-"")})??{}}var Ut=({payload:s})=>({muted:s===Oe("true")});var ge=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),cs=s=>s.summaries.length+s.tags.size>0,ki=()=>({pages:[],unrevised:[],
+pinned:e.pinned??s?.pinned,markedUnread:e.markedUnread??s?.markedUnread,attributes:$({...s?.attributes,...e.attributes})})}
+function ao(s,e){let t={...s,attributes:$(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return Wr(t,e)&&Object.assign(t,ls),
+t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),$(t)}function _e(s={},e){
+if(!e)return s;let t=yi(s,e),i=e.muted===void 0?s.timed:void 0;return $({...t,timed:i,attributes:$(t?.attributes,r=>e.attributes?.[r]===
+"")})??{}}var Ft=({payload:s})=>({muted:s===Oe("true")});var ge=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),cs=s=>s.summaries.length+s.tags.size>0,ki=()=>({pages:[],unrevised:[],
 fresh:ge(),asking:ge(),wished:ge(),countAt:0,reacted:0,sentMarks:new Map,replied:[],void:[]});function us(s){s.selections=
-void 0,s.views=ki()}function ce(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>mt(r,e))??{tag:t,withoutReplies:i,
+void 0,s.views=ki()}function ce(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>ut(r,e))??{tag:t,withoutReplies:i,
 gaps:[],fetchedMillis:0}}var ms=(s,e)=>w(ce(s,{}).gaps,e)??(s.threads&&w(ce(s,{withoutReplies:!0}).gaps,e));function et(s,e){
 s.selections&&=s.selections.map(t=>({...t,gaps:e(t)}))}function hs({views:s},e){for(let t of Q(e))for(let i of[s.fresh,s.
 asking])i.summaries=P(i.summaries,L(Ie(e))),i.tags.delete(t)}function tt({views:s}){for(let e of[s.fresh,s.asking])e.replies=
-[],e.tags.clear()}function Nt({views:s}){s.fresh=ge(),s.asking=ge()}var Bt=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
-0;function wi(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var Ht=s=>s.threads?Math.max(s.threads.
-read,s.unsentRead??0):0,gt=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function xi(s,e){s.unsentFollows=s.unsentFollows?.
-some(e)?s.unsentFollows.filter(e):void 0}var $t={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},Ti={...$t,subscribed:!1,probed:!1,hiddenAsked:!1,
-unaccounted:!1,movedBack:!1};function Wt(s){let e=new Map(s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(
-t).turn===e.get(t).t.turn}var Gt="broadcast",Ae=-1/0;function Vt(s,e){return Object.assign(pe(s.id),s,{saved:e,wanted:[],
+[],e.tags.clear()}function Ut({views:s}){s.fresh=ge(),s.asking=ge()}var Nt=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
+0;function wi(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var Bt=s=>s.threads?Math.max(s.threads.
+read,s.unsentRead??0):0,pt=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function xi(s,e){s.unsentFollows=s.unsentFollows?.
+some(e)?s.unsentFollows.filter(e):void 0}var Ht={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},Ti={...Ht,subscribed:!1,probed:!1,hiddenAsked:!1,
+unaccounted:!1,movedBack:!1};function $t(s){let e=new Map(s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(
+t).turn===e.get(t).t.turn}var Wt="broadcast",Ae=-1/0;function Gt(s,e){return Object.assign(pe(s.id),s,{saved:e,wanted:[],
 uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...Ti,expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},
-views:ki()})}var H=s=>s.doubt!==x.NoDoubt||s.fromNow||!!s.joinedMillis;function X(s){s.doubt||=x.Suspected}function Kt(s,{
+views:ki()})}var H=s=>s.doubt!==x.NoDoubt||s.fromNow||!!s.joinedMillis;function X(s){s.doubt||=x.Suspected}function Vt(s,{
 first:e,last:t}){s.wanted=A(s.wanted,g(Math.max(e,q(s)),Math.min(t,s.complete)))}function fs(s){return s.wanted.length>0&&
 (s.wanted=s.intervals.reduce(P,s.wanted)),s.wanted}var ps=s=>s.intervals.length>0||!!s.newest;function Re(s,e){e>s.complete&&
 (s.unreached=Math.max(s.unreached??0,e))}function it(s){s.newest=void 0,s.unseen=!0,s.stale=!0}var Ue=(s,e=0)=>se(s)?e+se(
-s):void 0;function Gr(s){s.markedUnread&&(s.unsent=yi(s.unsent,{markedUnread:!1}))}var bt=s=>!s.unackable&&(s.read>s.readAcked||
+s):void 0;function Gr(s){s.markedUnread&&(s.unsent=yi(s.unsent,{markedUnread:!1}))}var gt=s=>!s.unackable&&(s.read>s.readAcked||
 !!s.unsentRead||!!s.rewound||!!s.cleared);function gs(s){!s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=
-!0}function bs(s,e,t){s.threads&&={...s.threads,latest:s.threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}function zt(s,e){return qe(e)&&!e.revision?.redacted&&!e.source?.gone&&U(e.sender)!==s.config.user}var st={unread:0,unreadMentions:void 0,
-nextMention:void 0},lo={unread:0,unreadMentions:0,latest:[],partial:!1};function vt(s,e){s.mainLine?s.mainLine=e:Object.
-assign(s,e)}function Vr(s,e,t,i){u(i)<=e.read||!zt(s,i)||Je(e,i)||(t.unread++,ze(i,s.config.user)&&(t.unreadMentions=(t.
+!0}function bs(s,e,t){s.threads&&={...s.threads,latest:s.threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}function Kt(s,e){return qe(e)&&!e.revision?.redacted&&!e.source?.gone&&U(e.sender)!==s.config.user}var zt={unread:0,unreadMentions:void 0,
+nextMention:void 0},lo={unread:0,unreadMentions:0,latest:[],partial:!1};function bt(s,e){s.mainLine?s.mainLine=$(e):Object.
+assign(s,e)}function Vr(s,e,t,i){u(i)<=e.read||!Kt(s,i)||Je(e,i)||(t.unread++,ze(i,s.config.user)&&(t.unreadMentions=(t.
 unreadMentions??0)+1,t.nextMention??=u(i)))}function fd(s,e,{revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||
 ze({attributes:i},s.config.user))}function co(s,e,t){let i=u(t);if(!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||
 t.revises?.redacted||fd(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},Vr(s,e,e.mainLine??e,t),e.counted=i}}
-function uo(s,e,t){if(Je(e,t))return pd(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...st}];Vr(s,e,r,t);let n=Math.
-max(0,i.unread-r.unread),o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;vt(e,{unread:n,unreadMentions:o,
+function uo(s,e,t){if(Je(e,t))return pd(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...zt}];Vr(s,e,r,t);let n=Math.
+max(0,i.unread-r.unread),o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;bt(e,{unread:n,unreadMentions:o,
 nextMention:o&&i.nextMention})}function pd(s,e,t){let i=e.threads,r=i.latest.find(({root:a})=>a===_(t));if(!r?.unread||u(
-t)<r.firstUnread||u(t)>r.last||!zt(s,t))return;let n=Math.min(r.unreadMentions,Number(ze(t,s.config.user))),o=a=>({...a,
+t)<r.firstUnread||u(t)>r.last||!Kt(s,t))return;let n=Math.min(r.unreadMentions,Number(ze(t,s.config.user))),o=a=>({...a,
 unread:Math.max(0,a.unread-1),unreadMentions:Math.max(0,a.unreadMentions-n)});e.threads={...o(i),latest:i.latest.map(a=>a===
 r?o(r):a)},i.nextMention===u(t)&&(e.threads.nextMention=0)}async function Kr(s,e,t){let i=Math.max(e.read+1,q(e)),r=e.selections&&
 e.newest&&t===e.complete?Math.min(t,u(e.newest)):t;for(let a=i;a<=r;){let d=w(e.intervals,a)??ms(e,a);if(!d)return[];a=d.
-last+1}let n={...st},o=!1;for(let a of await s.read(e,g(i,r))){let d=n.unread;Vr(s,e,n,a),o||=!!s.account.terms&&n.unread>
+last+1}let n={...zt},o=!1;for(let a of await s.read(e,g(i,r))){let d=n.unread;Vr(s,e,n,a),o||=!!s.account.terms&&n.unread>
 d&&_(a)>0}return[n,o]}async function mo(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.max(e.complete,e.counted),
 [i,r]=await Kr(s,e,t);i?(e.threads?.unreadMentions&&i.nextMention!==e.mainLine?.nextMention&&(e.threads={...e.threads,nextMention:0},
-e.stale=!0),vt(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.uncounted=!1}var Jt=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function Mi(s,e,t){return Jt(s,e)&&!H(e)&&t-
+e.stale=!0),bt(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.uncounted=!1}var Jt=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function Mi(s,e,t){return Jt(s,e)&&!H(e)&&t-
 e.complete>s.config.maxBehind}function ho(s,e){return e.priority===I.Background||e.subscribed||e.probed||s.isFeed(e.id)?
 !1:e.complete===0||!!e.joinedMillis||Jt(s,e)}var gd=100;function fo(s,e){let t=m(e.last_seq_id);return O(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-gd)}function vs(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var Oi=(s="")=>/^\d{1,15}$/.
 test(s)?m(s):0;function po(s,{missed_seq_id:e,recalls:t}={}){Re(s,Oi(e)),t==="none"&&Re(s,s.complete+1)}function zr(s,e=""){
-let t={...s.attributes,[pi]:e};s.attributes=J(t,i=>i===pi&&!se({attributes:t}))}var go=100,bo=(s,e=[])=>e.map(t=>({timeline:s,root:m(t.root_seq_id),unread:m(t.unread),unreadMentions:m(t.unread_mentions),
+let t={...s.attributes,[pi]:e};s.attributes=$(t,i=>i===pi&&!se({attributes:t}))}var go=100,bo=(s,e=[])=>e.map(t=>({timeline:s,root:m(t.root_seq_id),unread:m(t.unread),unreadMentions:m(t.unread_mentions),
 firstUnread:m(t.first_unread_seq_id),last:m(t.last_seq_id),activityMillis:O(t.active_at)})),ys=(s,e)=>s.reduce((t,i)=>t+
 i[e],0);function vo(s,e){if(!e){s.threads=s.mainLine=void 0;return}gs(s);let t=bo(s.id,e.latest),i=m(e.count)>t.length,r=t.
 at(-1)?.last??0;for(let n of i&&s.threads?.latest||[])!n.read&&n.last<r&&n.firstUnread>m(e.read_seq_id)&&t.length<go&&!t.
-some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??=st,s.threads={read:m(e.read_seq_id),unread:m(
-e.unread),unreadMentions:m(e.unread_mentions),nextMention:0,latest:t,partial:i}}function Jr(s,e,t){xi(s,i=>i.root!==e),s.
-unsentFollows=[...s.unsentFollows??[],{root:e,following:t}]}var ks=class{constructor(e,t,i,r){this.ledger=e;this.index=t;
-this.link=i;this.outbox=r}ledger;index;link;outbox;async settleThreads(e){let{threads:t,mainLine:i}=e;if(e.collapsedThreads=
-!!t||void 0,!t||!i||e.left){e.unreadReplies=e.unreadThreads=void 0;return}let r=Math.max(Ht(e),q(e)-1),n=[];for(let{read:l=0,
-...c}of t.latest){let h=await this.#e(e,c,Math.max(r,l,Bt(e,ae(c.root))));h?.unread&&gt(e,c.root)!==!1&&n.push(h)}let o=l=>{
+some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:m(e.read_seq_id),
+unread:m(e.unread),unreadMentions:m(e.unread_mentions),nextMention:0,latest:t,partial:i}}function Jr(s,e,t){xi(s,i=>i.root!==
+e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}]}var ks=class{constructor(e,t,i,r){this.ledger=e;this.index=
+t;this.link=i;this.outbox=r}ledger;index;link;outbox;async settleThreads(e){let{threads:t,mainLine:i}=e;if(e.collapsedThreads=
+!!t||void 0,!t||!i||e.left){e.unreadReplies=e.unreadThreads=void 0;return}let r=Math.max(Bt(e),q(e)-1),n=[];for(let{read:l=0,
+...c}of t.latest){let h=await this.#e(e,c,Math.max(r,l,Nt(e,ae(c.root))));h?.unread&&pt(e,c.root)!==!1&&n.push(h)}let o=l=>{
 let c=r<(t.latest.at(-1)?.last??0)?t[l]-ys(t.latest,l):0;return Math.max(0,ys(n,l)+c)},[a,d]=[o("unread"),o("unreadMenti\
 ons")];if(e.unreadReplies=a||void 0,e.unread=i.unread+a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.
 nextMention,d>0){let l=Math.min(...n.filter(h=>h.unreadMentions).map(h=>h.firstUnread),e.announced),c=d===t.unreadMentions&&
 t.nextMention;e.nextMention=c||Math.min(l,i.nextMention??l)}JSON.stringify(n)!==JSON.stringify(e.unreadThreads)&&(e.unreadThreads=
 n)}async#e(e,t,i){if(i>=t.last)return;let r=g(Math.max(i+1,t.firstUnread),t.last);if(i<t.firstUnread&&Qe(e.blanks??[],r).
 length===0)return t;let n={tag:ae(t.root)},o=await this.index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.
-messages.filter(l=>zt(this.ledger,l)),d=a.filter(l=>ze(l,this.ledger.config.user)).length;return{...t,unread:a.length,unreadMentions:d,
+messages.filter(l=>Kt(this.ledger,l)),d=a.filter(l=>ze(l,this.ledger.config.user)).length;return{...t,unread:a.length,unreadMentions:d,
 firstUnread:u(a[0])}}listThreads(e){let{turn:t}=e,i={user:this.ledger.config.user,timeline:e.id,page_size:go};this.link.
 ask("count",{list_threads:i},({list_threads:r,problem:n})=>{if(!r&&j(n))return this.link.pause(n);if(e.turn!==t||!e.threads)
 return;let o={...e.threads,partial:!1};r&&(o.latest=bo(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=ys(o.latest,"un\
 read"),o.unreadMentions=ys(o.latest,"unreadMentions"),e.stale||=o.unread!==e.threads.unread||o.unreadMentions!==e.threads.
 unreadMentions),this.ledger.change(e.id).threads=o})}maySendFollows(e){return!e.unsettable&&!this.outbox.operations.some(
-t=>t.timeline===e.id&&(Se(t)||t.state==="sending")&&gt(e,_(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,li),i=r=>t.
+t=>t.timeline===e.id&&(Se(t)||t.state==="sending")&&pt(e,_(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,li),i=r=>t.
 filter(n=>n.following===r).map(n=>String(n.root));this.link.updateDialog(e,{follow_threads:i(!0),leave_threads:i(!1)},async r=>{
 if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}for(let{root:n,following:o}of r?[]:t)o||bs(e,n,e.announced),await this.
 index.changeSummary(e,n,a=>a.following=o);xi(e,n=>!t.some(({root:o,following:a})=>o===n.root&&a===n.following)),tt(e)})}};var Pi=400,yo=64,Si={with_previews:!0,max_bytes:262144},ko=(s,e)=>JSON.stringify(s)===JSON.stringify(e),bd=s=>s.left&&s.
@@ -229,7 +229,7 @@ min(e.floor,n));let o=r<e.read||!!e.rewound||!!e.cleared;if(e.stale=e.overtaken|
 e.unseen&&this.link.dialogs&&this.hasPreviews(),await this.marks.takeMarks(e,r,n),e.stale)return;let a=Math.max(0,m(t.unread)-
 (e.threads?.unread??0)),d=Math.max(0,m(t.unread_mentions)-(e.threads?.unreadMentions??0))||void 0,l=m(t.next_mention_seq_id),
 [c,h]=await Kr(this.ledger,e,i);e.threads&&={...e.threads,nextMention:l};let b=c&&!(h&&c.unread>=a);b&&(e.threads||q(e)>
-e.floor||e.blanks?.length)?vt(e,c):(vt(e,{unread:a,unreadMentions:d,nextMention:d&&l}),b&&c.unread!==a&&!e.unackable&&X(
+e.floor||e.blanks?.length)?bt(e,c):(bt(e,{unread:a,unreadMentions:d,nextMention:d&&l}),b&&c.unread!==a&&!e.unackable&&X(
 e)),e.counted=i,e.uncounted=!1}beginList(){this.link.listed=!0,this.pageToken="",this.unlisted=wo([...this.ledger.timelines.
 values()])}async takeListed(e){let t=e.timeline??"",i=this.unlisted.get(t);this.unlisted.delete(t);let r=this.ledger.change(
 t);if(!(!r&&i!==void 0)){if(r??=await this.ledger.create(t,m(e.last_seq_id)),r.left){if(r.overtaken)return;r.returned||=
@@ -241,7 +241,7 @@ this.outbox.operations.some(r),(e.role&&(t||i)||i&&this.ledger.isConversation(e.
 unseen=!0,e.refused=!1)}async endList(){this.link.listed&&(await this.restore.leaveAgain(),this.link.setMissed(!1))}cursorsFailed(e,t){
 if(!e.with_previews||t?.title!=="INVALID_ARGUMENT")return this.link.pause(t);this.#e=Math.floor(((e.timelines?.length??0)+
 2)/4)}askCursors(e){let t=e.slice(0,Pi),i=this.link.greeted&&this.hasPreviews(),r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===
-r)),r&&(t=t.slice(0,this.#e));let n=wo(t),o=Wt(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&Si};this.
+r)),r&&(t=t.slice(0,this.#e));let n=wo(t),o=$t(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&Si};this.
 link.ask("count",{list_cursors:a},async({list_cursors:d,problem:l})=>{if(!d)return this.cursorsFailed(a,l);this.resets.takeHistory(
 d.history),this.learnVersion(d),this.link.greeted=!0;for(let c of d.cursors??[])o(c.timeline)&&await this.#t(this.ledger.
 change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??[])o(c)&&await this.#s(this.ledger.change(c),n.get(
@@ -277,7 +277,7 @@ this.#t(t)}async#n(e){e.from_start&&(this.ledger.account.forgotten=void 0,this.l
 []){this.link.setForgotten(t,!1);let i=this.ledger.change(t);i&&(i.dialog=void 0,this.cursors.takeUnlisted(i,!0))}for(let t of e.
 dialogs??[])await this.#o(t);e.has_more?this.cursors.pageToken=e.sync_token??"":this.link.listed&&await this.#a(e.sync_token)}async#o(e){
 await this.cursors.takeListed({...e,last_server_time:e.active_at,preview:{...e.preview,role:e.role}});let t=this.ledger.
-change(e.timeline);this.link.setForgotten(e.timeline??"",!t),t&&(t.dialog=J({exists:!0,muted:e.muted,mutedUntilMillis:O(
+change(e.timeline);this.link.setForgotten(e.timeline??"",!t),t&&(t.dialog=$({exists:!0,muted:e.muted,mutedUntilMillis:O(
 e.muted_until),pinned:e.pinned,markedUnread:e.marked_unread,attributes:e.attributes,hiddenBefore:m(e.hidden_before_seq_id),
 timed:!!e.muted_until||void 0,direct:e.direct||void 0,notificationLevel:e.notification_level&&gi.find(i=>vi[i]===e.notification_level)}),
 !t.hiding&&t.doubt!==x.Restored&&(t.hiddenAt=t.dialog.hiddenBefore||void 0,!e.hidden&&this.link.hasTerms()?t.revived=t.hiddenAt:
@@ -309,18 +309,18 @@ if(!e&&s.announced>=s.floor)return!1;let t=!s.newest&&s.unread===0&&(s.floor>1||
 (s.hiddenAt??0)<s.floor&&t}var Yt=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
 let i=atob(e??"");for(let r=0;r<t;r++)this.#e.push(i.charCodeAt(r)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
 16,e>>>8,e),this}u64(e=0n){let t=BigInt(e);return this.u32(Number(BigInt.asUintN(32,t>>32n))).u32(Number(BigInt.asUintN(
-32,t)))}text(e=""){let t=ee(e);return this.u32(t.length).raw(t)}async hash(e){return Oe((await _t(new Uint8Array(this.#e))).
+32,t)))}text(e=""){let t=ee(e);return this.u32(t.length).raw(t)}async hash(e){return Oe((await St(new Uint8Array(this.#e))).
 subarray(0,e))}},Xt=s=>new Yt(`tidemark timeline 1
 `).raw(ee(s)).hash(16),Zt=s=>new Yt("").raw(ee(s)).hash(18);async function Ne(s){if(s.revision)return s.revision.original_content_hash??
 "";if(s.withheld)return s.withheld.content_hash??"";let e=Object.entries(s.attributes??{}).sort(([i],[r])=>te(i,r)),t=new Yt(
 `tidemark content 1
-`).text(s.sender).text(s.type).u32(e.length);for(let[i,r]of e)t.text(i).text(r);return s.client_time?t.raw([1]).u64(At(s.
-client_time)):t.raw([0]),t.raw(await _t(Ir(s.payload))).hash(32)}async function xd(s,e){let{source:t,revises:i}=e;if(!t&&
+`).text(s.sender).text(s.type).u32(e.length);for(let[i,r]of e)t.text(i).text(r);return s.client_time?t.raw([1]).u64(_t(s.
+client_time)):t.raw([0]),t.raw(await St(Ir(s.payload))).hash(32)}async function xd(s,e){let{source:t,revises:i}=e;if(!t&&
 i?.compacted)return e.digest??"";let r=new Yt(`tidemark ${t?"reference":i?"revision":"message"} 1
-`);return r.fixed(s,16).u64(e.seq_id).u64(e.server_time?At(e.server_time):1n<<63n).text(e.message_id),t?r.text(t.timeline).
+`);return r.fixed(s,16).u64(e.seq_id).u64(e.server_time?_t(e.server_time):1n<<63n).text(e.message_id),t?r.text(t.timeline).
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await Ne(
-e),32).raw([0]),r.hash(16)}async function _i(s,e){let t=await xd(s,e).catch(()=>"");return!!t&&t===e.digest}var rt=s=>O(s.expires_at),ei=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,ue=s=>!!s?.revision?.expired;async function Ms(s){let{
-revision:e,seq_id:t}=s.revision??{};return{...fe(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await Ne(
+e),32).raw([0]),r.hash(16)}async function _i(s,e){let t=await xd(s,e).catch(()=>"");return!!t&&t===e.digest}var st=s=>O(s.expires_at),ei=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,ue=s=>!!s?.revision?.expired;async function Ms(s){let{
+revision:e="0",seq_id:t="0"}=s.revision??{};return{...fe(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await Ne(
 s)}}}var ti=s=>ue(s)&&!s.revision.time,Ai=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...m(t)>0&&{thread_seq_id:t}});var Td=500,Md=6e4,Os=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}ledger;outbox;timers;#e=0;isDue(e){
 return this.ledger.clusterMillis(e)>=this.#e}setClockOffset(e){if(!(Math.abs(e-(this.ledger.account.offsetMillis??0))<=Td)){
 this.ledger.account.offsetMillis=e,this.ledger.storeAccount(),this.#e=0;for(let t of this.ledger.timelines.values())t.expiryDue=
@@ -333,8 +333,8 @@ n)?this.outbox.remove(r):i(n))}this.#e<1/0&&this.ledger.wakeAt(this.ledger.now+M
 ledger.timelines.get(e.timeline);return e.kind!=="edit"||!se(t)?e.expiresMillis:e.target<=(t.expired??0)?ei(e.expiresMillis,
 Ue(t,t.expiredMillis)):e.expiresMillis??Ue(t,this.ledger.clusterMillis(e.sinceMillis))}async#s(e){if(e.expiryDue=1/0,this.#r(
 e),e.expired&&!e.withheld.until&&!this.ledger.hasPassed(Ue(e,e.expiredMillis))&&(this.ledger.change(e.id),e.expired=e.expiredMillis=
-void 0,e.stale=e.unseen=!0,Nt(e)),!se(e))return;await this.#o(e);let t;for await(let i of this.ledger.walk(e,1)){if(!this.#t(
-e,i))break;t=i}e.newest&&this.#t(e,e.newest)&&(u(e.newest)>u(t)&&(t=e.newest),e.newest=void 0,vt(e,st)),t&&this.#n(e,u(t),
+void 0,e.stale=e.unseen=!0,Ut(e)),!se(e))return;await this.#o(e);let t;for await(let i of this.ledger.walk(e,1)){if(!this.#t(
+e,i))break;t=i}e.newest&&this.#t(e,e.newest)&&(u(e.newest)>u(t)&&(t=e.newest),e.newest=void 0,bt(e,zt)),t&&this.#n(e,u(t),
 O(t.server_time))}#r(e){let t=e.withheld;t.last>0&&(u(e.newest)<=t.last&&(e.newest=void 0),this.#n(e,t.last,t.millis),t.
 last=0),this.ledger.hasPassed(t.until)&&(t.until=void 0,this.ledger.change(e.id)),e.expiryDue=Math.min(e.expiryDue,t.until??
 1/0)}#n(e,t,i){let r=g(1,t);this.ledger.drop(this.ledger.change(e.id),r),e.wanted=P(e.wanted,r),!(r.last<q(e))&&(this.ledger.
@@ -347,27 +347,27 @@ e.user,this.inbox="inbox/"+e.user,this.deviceInbox=`${this.inbox}/${e.device}`}c
 strangers:0};timelines=new Map;pending=new Set;setBack=0;settings;inbox;deviceInbox;now=0;out;batch;touched=new Set;#e=new Map;async load(){
 let e=new Map((await ye(this.store,"p","q")).map(t=>[t.timeline,t]));for(let t of await ye(this.store,"t","u")){if(Po.some(
 i=>typeof t[i]!=typeof Oo[i]))throw Xe("a timeline lacks a field");e.has(t.id)&&(t.newest=e.get(t.id)),this.timelines.set(
-t.id,Vt(t,t))}}isFeed(e){return e===this.inbox||!this.config.withoutPushes&&(e===Gt||e===this.deviceInbox)}isConversation(e){
+t.id,Gt(t,t))}}isFeed(e){return e===this.inbox||!this.config.withoutPushes&&(e===Wt||e===this.deviceInbox)}isConversation(e){
 return e.startsWith(this.config.conversations||"conv/")}mayHaveDialog(e){return ns(e)&&!this.isFeed(e)}isSynced(e){return!!this.
 account.token&&!!e.dialog?.exists}get reader(){return this.account.reader}hiddenReader(){return this.config.user+"#tidem\
-ark.hidden"}acknowledges(e){return e!==Gt||!!this.config.withoutPushes}change(e=""){let t=this.timelines.get(e);return t&&
-this.touched.add(t),t}async create(e,t){let i=Vt(pe(e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=await Xt(
+ark.hidden"}acknowledges(e){return e!==Wt||!!this.config.withoutPushes}change(e=""){let t=this.timelines.get(e);return t&&
+this.touched.add(t),t}async create(e,t){let i=Gt(pe(e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=await Xt(
 e)),this.timelines.set(e,i),this.touched.add(i),i}begin(e){this.now=e,this.out={frames:[],events:[],changed:[]},this.batch=
 {deletes:[],puts:new Map}}save(e){if(Mo.every(i=>e[i]===e.saved?.[i]))return;let t=Mo.filter(i=>e[i]!==void 0);e.saved=Object.
 fromEntries(t.map(i=>[i,e[i]])),this.batch.puts.set(Xi(e.id),JSON.stringify({...e.saved,newest:void 0}))}async commit(){
-for(let[e,t]of this.#e)for(let[i,r]of t)this.batch.puts.set(jt(e,i),JSON.stringify(r));return this.touched.clear(),this.#e.
+for(let[e,t]of this.#e)for(let[i,r]of t)this.batch.puts.set(Et(e,i),JSON.stringify(r));return this.touched.clear(),this.#e.
 clear(),this.batch.puts.size+this.batch.deletes.length>0&&await this.store.commit(this.batch),this.out}storeAccount(){this.
 batch.puts.set(mi,JSON.stringify(this.account))}deleteKey(e){this.batch.puts.delete(e),this.batch.deletes.push([e,e])}emit(e){
 this.out.events.push(e)}wakeAt(e){this.out.wake=Math.min(e,this.out.wake??e)}isDue(e){return this.now<e&&this.wakeAt(e),
 this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of Qe(e.intervals,t))for(let a=o.first;a<=o.last;a++){
 let d=i?.get(a)??(n??=await this.#t(e.id,a,t.last)).get(a);if(!d)throw Xe(`message ${a} of ${e.id} is missing`);r.push(d)}
-return r}async#t(e,t,i){let r=await ye(this.store,jt(e,t),jt(e,i));return new Map(r.map(n=>[u(n),n]))}async get(e,t){return w(
+return r}async#t(e,t,i){let r=await ye(this.store,Et(e,t),Et(e,i));return new Map(r.map(n=>[u(n),n]))}async get(e,t){return w(
 e.intervals,t)&&(await this.read(e,g(t,t)))[0]}async shown(e,t){return await this.get(e,t)??(u(e.newest)===t?e.newest:void 0)}async put(e,t){
 if(this.#n(e,t))return;t=await this.lapsed(t),this.noteTimer(e,t);let i=u(t);this.#e.has(e.id)||this.#e.set(e.id,new Map);
 let r=this.#i(t)?fe(t,{}):t;this.#e.get(e.id).set(i,r),this.#r(e,r),r===t&&this.#s(t),e.intervals=A(e.intervals,g(i,i))}#i(e){
-return Lt(e)||this.refersToConversation(e)}isTimed(e){return!!e?.expires_at&&!ue(e)&&!this.#i(e)}hasRunOut(e){return this.
-isTimed(e)&&(!!e.withheld||this.hasPassed(rt(e)))}async lapsed(e){return this.hasRunOut(e)?Ms(e):e}noteTimer(e,t){let[i,
-r]=[u(t),rt(t)],{blanks:n=[],timers:o=[]}=e;if(r&&i<e.complete&&!w(e.intervals,i)&&!t.revises&&!this.isFeed(e.id)&&(e.unsummed=
+return Dt(e)||this.refersToConversation(e)}isTimed(e){return!!e?.expires_at&&!ue(e)&&!this.#i(e)}hasRunOut(e){return this.
+isTimed(e)&&(!!e.withheld||this.hasPassed(st(e)))}async lapsed(e){return this.hasRunOut(e)?Ms(e):e}noteTimer(e,t){let[i,
+r]=[u(t),st(t)],{blanks:n=[],timers:o=[]}=e;if(r&&i<e.complete&&!w(e.intervals,i)&&!t.revises&&!this.isFeed(e.id)&&(e.unsummed=
 A(e.unsummed??[],L(i))),ti(t)){e.blanks=A(n,L(i)),e.blankMillis=Math.max(e.blankMillis??0,r);return}w(n,i)&&(e.blanks=P(
 n,L(i)));let a=i-(i-1)%Xr;!this.isTimed(t)||o.some(d=>d.first===a&&d.dueMillis<=r)||(e.timers=[...o.filter(d=>d.first!==
 a),{first:a,dueMillis:r}])}clusterMillis(e=this.now){return e-this.setBack+(this.account.offsetMillis??0)}#s(e){let t=this.
@@ -378,8 +378,8 @@ revision)<m(e.newest?.revision?.revision)||(r>0||i===e.complete)&&(e.newest=t))}
 this.isConversation(e.source.timeline??"")}dropSummaries(e,t){let[i,r]=[Ye(e.id,t.first),Ye(e.id,t.last)];for(let n of this.
 batch.puts.keys())i<=n&&n<=r&&this.batch.puts.delete(n);this.batch.deletes.push([i,r]),e.views.fresh.summaries=P(e.views.
 fresh.summaries,t)}drop(e,t){if(Qe(e.intervals,t).length===0)return;e.intervals=P(e.intervals,t),e.blanks&&=P(e.blanks,t),
-e.unsummed&&=P(e.unsummed,t),e.views.void=P(e.views.void,t),this.dropSummaries(e,t),this.batch.deletes.push([jt(e.id,t.first),
-jt(e.id,t.last)]);let i=this.#e.get(e.id);i?.forEach((r,n)=>w(e.intervals,n)||i.delete(n))}isWithheld(e){return!!e.withheld&&
+e.unsummed&&=P(e.unsummed,t),e.views.void=P(e.views.void,t),this.dropSummaries(e,t),this.batch.deletes.push([Et(e.id,t.first),
+Et(e.id,t.last)]);let i=this.#e.get(e.id);i?.forEach((r,n)=>w(e.intervals,n)||i.delete(n))}isWithheld(e){return!!e.withheld&&
 !e.expires_at&&!this.refersToConversation(e)}#n(e,t){if(!t.withheld||this.refersToConversation(t))return!1;let i=e.withheld;
 if(e.wanted=P(e.wanted,g(u(t),u(t))),i.until=this.clusterMillis()+Od,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(
 t.revises??t);return r>i.last&&Object.assign(i,{last:r,millis:O(t.server_time)}),!t.revises}async*walk(e,t){let i=1;for(let r of e.
@@ -387,13 +387,13 @@ intervals)for(let n=Math.max(t,r.first);n<=r.last;n+=i,i=Math.min(2*i,_s))yield*
 i-1)))}storePreview(e){u(e.newest)<e.floor&&(e.newest=void 0),e.newest!==e.saved?.newest&&(e.newest?this.batch.puts.set(
 hi(e.id),JSON.stringify(e.newest)):this.deleteKey(hi(e.id)))}async fitsBetween(e,t,i){let r=await this.get(e,u(t)-1),n=await this.
 get(e,u(t)+1);return r&&(i=r.digest),(!i||await _i(i,t))&&(!n||_i(t.digest??"",n))}damaged(e,t){this.stats.differences++,
-this.emit({kind:"damaged",timeline:e.id,to:t}),X(e)}known(e){let t=this.change(e);return!t&&e!==Gt&&this.stats.strangers++,
+this.emit({kind:"damaged",timeline:e.id,to:t}),X(e)}known(e){let t=this.change(e);return!t&&e!==Wt&&this.stats.strangers++,
 t}isParticipation(e){return e.type==="tidemark.participation"&&e.timeline===this.inbox&&!e.source&&!e.sender}isMessage(e){
 return!e.revises&&!this.isParticipation(e)}hasPassed(e=1/0){return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,
 type:i}){if(!(e!=="append"||t!==this.settings||!i?.startsWith("mute/")))return this.timelines.get(i.slice(5))}setToken(e){
 this.account.token!==e&&(this.account.token=e,this.storeAccount())}setQuit(e,t){!t&&!this.account.quit?.includes(e)||(this.
-account.quit=(t?Yr:Ss)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys($t);for(let t of this.timelines.
-values())e.some(i=>t[i])&&Object.assign(this.change(t.id),$t),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,
+account.quit=(t?Yr:Ss)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(Ht);for(let t of this.timelines.
+values())e.some(i=>t[i])&&Object.assign(this.change(t.id),Ht),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,
 tooMany:void 0})}};var Pd=1e4,Sd=256,As=class{constructor(e,t){this.ledger=e;this.index=t}ledger;index;async reviewTimers(e){e.blankMillis&&
 !this.ledger.hasPassed(e.blankMillis)&&!e.withheld.until&&!e.left&&await this.#i(this.ledger.change(e.id));let t=e.timers?.
 filter(i=>this.ledger.hasPassed(i.dueMillis))??[];t.length>0&&(this.ledger.change(e.id).timers=e.timers.filter(i=>!t.includes(
@@ -401,20 +401,20 @@ i)));for(let{first:i}of t.sort((r,n)=>r.first-n.first))for(let r of await this.l
 r)?await this.blank(e,r):this.ledger.noteTimer(e,r);await this.#e(e);for(let i of e.timers??[])e.expiryDue=Math.min(e.expiryDue,
 i.dueMillis)}async blank(e,t){let i=await Ms(t);if(uo(this.ledger,e,t),await this.index.noteBlank(e,t),t.revision?.redacted&&
 u(t)===u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()+Pd),!w(e.intervals,u(t))){e.newest=i,e.blankMillis=Math.max(
-e.blankMillis??0,rt(t));return}e.uncounted=!0,await this.ledger.put(e,i),this.ledger.emit({kind:"revised",timeline:e.id,
+e.blankMillis??0,st(t));return}e.uncounted=!0,await this.ledger.put(e,i),this.ledger.emit({kind:"revised",timeline:e.id,
 old:t,new:i})}async#e(e){this.ledger.hasRunOut(e.newest)&&!w(e.intervals,u(e.newest))&&await this.blank(this.ledger.change(
 e.id),e.newest);let t=this.ledger.hasPassed(e.previewAt);(e.newest?ue(e.newest)||this.ledger.hasRunOut(e.newest):t)&&!await this.#t(
 this.ledger.change(e.id))&&t&&it(e),(t||e.newest)&&(e.previewAt=void 0),e.expiryDue=Math.min(e.expiryDue,e.previewAt??1/0),
-this.ledger.isTimed(e.newest)&&(e.expiryDue=Math.min(e.expiryDue,rt(e.newest)))}async#t(e){let t=e.newest?u(e.newest)-1:
+this.ledger.isTimed(e.newest)&&(e.expiryDue=Math.min(e.expiryDue,st(e.newest)))}async#t(e){let t=e.newest?u(e.newest)-1:
 e.complete;e.newest=void 0;for(let i=0;i<Sd&&t>=q(e);i++){let r=ms(e,t);if(r){t=r.first-1;continue}let n=await this.ledger.
 get(e,t--);if(!n||this.ledger.mayPreview(e,n))return e.newest=n,!!n}return t<q(e)}async#i(e){e.blankMillis=void 0;for(let t of e.
-blanks??[])for(let i of await this.ledger.read(e,t))this.ledger.hasPassed(rt(i))?e.blankMillis=Math.max(e.blankMillis??0,
-rt(i)):(this.ledger.drop(e,L(u(i))),Kt(e,L(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},Nt(e),e.views.
+blanks??[])for(let i of await this.ledger.read(e,t))this.ledger.hasPassed(st(i))?e.blankMillis=Math.max(e.blankMillis??0,
+st(i)):(this.ledger.drop(e,L(u(i))),Vt(e,L(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},Ut(e),e.views.
 void=[],et(e,()=>[]),e.unsummed=e.intervals}};var _d=256,Zr=1e3,Ad=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],Rs=class{constructor(e,t,i,r,n){this.
 ledger=e;this.link=t;this.holes=i;this.resets=r;this.stream=n}ledger;link;holes;resets;stream;pull(e){let t=e.reduce((a,d)=>Math.
 min(a,this.holes.pullAt(d)),1/0);if(this.ledger.now<t)return this.ledger.wakeAt(t);let i=e.slice(0,_d),r=i.map(a=>{let d=this.
 holes.missing(a);return this.holes.forgetRevised(a),{timeline:a.id,after_seq_id:String(d[0].first-1),priority:Ad[a.priority],
-only:d.map(l=>({first:String(l.first),last:String(l.last)}))}});this.ledger.stats.pulls++;let n=Wt(i),o={reader:this.ledger.
+only:d.map(l=>({first:String(l.first),last:String(l.last)}))}});this.ledger.stats.pulls++;let n=$t(i),o={reader:this.ledger.
 config.user,limit:Zr,have:r};this.link.ask("pull",{sync:o},async({sync:a,problem:d})=>{if(a)return this.#e(i,n,a);let l=i.
 find(({id:c})=>c===d?.metadata?.timeline);if(!l)return this.link.pause(d);n(l.id)&&(d?.title==="PERMISSION_DENIED"&&await this.
 stream.concludeRemoval(this.ledger.change(l.id))||(l.refused=this.link.failedFor(this.ledger.change(l.id),d)))})}async#e(e,t,i){
@@ -441,17 +441,17 @@ link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};function
 timeline:s.id,after_seq_id:String(e),newest:s.fromNow,digest:e?s.digest:""}}var Ld=16,Cd=6e4,Ri=s=>({count:m(s?.count),last:m(s?.last_seq_id),read:m(s?.read_seq_id),unread:m(s?.unread),firstUnread:m(
 s?.first_unread_seq_id)}),Cs=s=>({seq:s,at:0,reactions:[],replies:Ri()}),Ls=class{constructor(e){this.ledger=e}ledger;storeSelection(e,t){
 let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>Cd,n=i.slice(0,-Ld).filter(r);for(let{tag:a}of n)a!==
-t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!mt(a,t));e.selections=[...o,{...t,fetchedMillis:this.
+t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!ut(a,t));e.selections=[...o,{...t,fetchedMillis:this.
 ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=L(u(t));e.views.fresh.summaries=A(e.views.fresh.
 summaries,i),e.threads&&!ze(t,this.ledger.config.user)&&(e.views.fresh.replies=A(e.views.fresh.replies,i)),hs(e,t),et(e,
-n=>!n.tag||ht(n,t)?n.gaps:A(n.gaps,i)),_(t)&&!t.revision?.redacted&&await this.#e(e,_(t),u(t));let r=B(t);r&&U(t.sender)===
-this.ledger.config.user&&await this.#i(e,u(t),r),Lt(t)&&await this.#t(e,t)}async#e(e,t,i){let r=await this.ledger.get(e,
+n=>!n.tag||mt(n,t)?n.gaps:A(n.gaps,i)),_(t)&&!t.revision?.redacted&&await this.#e(e,_(t),u(t));let r=B(t);r&&U(t.sender)===
+this.ledger.config.user&&await this.#i(e,u(t),r),Dt(t)&&await this.#t(e,t)}async#e(e,t,i){let r=await this.ledger.get(e,
 t);r&&!r.expires_at||(e.views.replied=A(e.views.replied,L(t)),et(e,n=>n.tag?n.gaps:P(n.gaps,L(t))),await this.changeSummary(
 e,t,({at:n,replies:o})=>{i<=n||((o.count===0||ue(r))&&(e.views.reacted=i),o.count++,o.last=i)}))}noteBlank(e,t){return this.
 changeSummary(e,_(t),({replies:i})=>{i.count===0||u(t)>i.last||t.revision?.redacted||(i.count--,i.unread>0&&u(t)>=i.firstUnread&&
 U(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){let r=L(u(t));e.views.unrevised=P(e.views.
-unrevised,r);let n=a=>mt(a,{})||!ht(a,i)||t.expired;et(e,a=>n(a)?a.gaps:P(a.gaps,r));let o=await this.ledger.get(e,r.first);
-(!o||ti(o)||m(o.revision?.revision)+1!==m(t.revision))&&Nt(e),hs(e,o),hs(e,i)}readSummaries(e,{first:t,last:i}){return ye(
+unrevised,r);let n=a=>ut(a,{})||!mt(a,i)||t.expired;et(e,a=>n(a)?a.gaps:P(a.gaps,r));let o=await this.ledger.get(e,r.first);
+(!o||ti(o)||m(o.revision?.revision)+1!==m(t.revision))&&Ut(e),hs(e,o),hs(e,i)}readSummaries(e,{first:t,last:i}){return ye(
 this.ledger.store,Ye(e.id,t),Ye(e.id,i))}async changeSummary(e,t,i){if(!w(e.intervals,t))return;let r=Ye(e.id,t),n=this.
 ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=Cs(t);n?a=JSON.parse(n):o||(a=(await this.
 readSummaries(e,L(t)))[0]??a),await i(a),e.views.void=P(e.views.void,L(t)),this.ledger.batch.puts.set(r,JSON.stringify(a))}#i(e,t,i){
@@ -462,13 +462,13 @@ replies=A(n.replies,L(l)));for(let l of i){let c=(l.reactions??[]).map(v=>({key:
 l.replies),{following:b}=l;await this.changeSummary(e,u(l),v=>Object.assign(v,{at:r,reactions:c,replies:h,following:b}))}}}async readBack(e,t,i,r,n){
 let o={messages:[],next:i.last,lacks:r,passed:0,uncounted:0,void:[]},{gaps:a}=ce(e,t),d=ce(e,{}).gaps,l=new Map,c=new Set,
 h=0;for(let b=1;o.next>=i.first;b++){let{next:v}=o,E=w(a,v)??w(d,v)??w(e.views.void,v);if(E){o.next=E.first-1,b=0;continue}
-if(o.lacks===0||!w(e.intervals,v))break;if(!l.has(v)){let V=t.tag?b:Math.max(o.lacks,o.passed,h),Z=g(Xn(e.intervals,v,V),
-v),$=await this.ledger.read(e,Z);for(let K of $)l.set(u(K),K);let he=$.some(ue)?await this.readSummaries(e,Z):[];for(let K of he)
-K.replies.count>0&&c.add(K.seq)}let R=l.get(v);if(R.revises?.expired||ue(R)&&!c.has(v)){o.void=A(o.void,L(v)),o.next--,h++;
-continue}let G=ht(t,R);if(!G&&o.passed>=n)break;G&&this.ledger.isMessage(R)&&o.messages.push(R),o.next--,G&&(qe(R)||t.tag)?
-o.lacks--:(o.passed++,G&&o.uncounted++)}return o.messages.reverse(),o}async shownCount(e,t,i){if(!i||i.last<q(e))return Ri();
-let r={...i,read:Math.max(i.read,Bt(e,t),ve(t)&&Ht(e))},n=Math.max(r.read+1,q(e));if(i.unread===0||i.firstUnread>=n)return r;
-let o=await this.readBack(e,{tag:t},g(n,i.last),1/0,1/0),a=o.messages.filter(d=>zt(this.ledger,d));return o.next>=n?r:{...r,
+if(o.lacks===0||!w(e.intervals,v))break;if(!l.has(v)){let K=t.tag?b:Math.max(o.lacks,o.passed,h),Z=g(Xn(e.intervals,v,K),
+v),W=await this.ledger.read(e,Z);for(let z of W)l.set(u(z),z);let he=W.some(ue)?await this.readSummaries(e,Z):[];for(let z of he)
+z.replies.count>0&&c.add(z.seq)}let R=l.get(v);if(R.revises?.expired||ue(R)&&!c.has(v)){o.void=A(o.void,L(v)),o.next--,h++;
+continue}let V=mt(t,R);if(!V&&o.passed>=n)break;V&&this.ledger.isMessage(R)&&o.messages.push(R),o.next--,V&&(qe(R)||t.tag)?
+o.lacks--:(o.passed++,V&&o.uncounted++)}return o.messages.reverse(),o}async shownCount(e,t,i){if(!i||i.last<q(e))return Ri();
+let r={...i,read:Math.max(i.read,Nt(e,t),ve(t)&&Bt(e))},n=Math.max(r.read+1,q(e));if(i.unread===0||i.firstUnread>=n)return r;
+let o=await this.readBack(e,{tag:t},g(n,i.last),1/0,1/0),a=o.messages.filter(d=>Kt(this.ledger,d));return o.next>=n?r:{...r,
 unread:a.length,firstUnread:u(a[0])}}};function en(s,{key:e,removed:t}){s.reactions.some(i=>i.key===e)||s.reactions.push(
 {key:e,count:0,own:!1}),s.reactions=s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(
 i=>i.count>0)}var De={awaited:150,crowded:2e3,idle:5e3},ii=class{reportAt=1/0;unreported=0};var Es=class s{constructor(e){this.ledger=e}ledger;up=!1;v2=!1;answered=!1;progress=new ii;fencedBy="";lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;dialogs=!1;changed=!1;modern=!1;unfollowed=[];pausedUntil=Ae;outboxPausedUntil=Ae;grants=0;knowsTags=!1;tagsAt=Ae;knowsWithheld=!1;acceptsWithheld=!1;knowsTerms=!1;toldOfTerms=!1;blocksVersion;connect(e,t){
@@ -488,8 +488,8 @@ a?.failed?.[0]?.error?.reason;Pe(d)?this.tagsAt=this.ledger.now+6e4:!a&&j(d)?thi
 change(n),l?this.ledger.emit({kind:"refused",timeline:n,reason:l}):e.threads&&!e.left&&this.resync(),await i(l))})}fence(){
 let{account:e,out:{frames:[t]}}=this.ledger;if(!this.v2||!t||this.fencedBy===e.history)return;this.fencedBy=e.history;let i=ts(
 e);i&&(t.history=i)}reportWithin(e){this.progress.reportAt=Math.min(this.progress.reportAt,this.ledger.now+e)}wasHeldBack(e){
-return this.v2&&(e?.title===Ct||e?.title==="HISTORY_CHANGED")}recover(e){this.greeted&&=e?.title!=="HISTORY_CHANGED",this.
-pause(e)}pause(e){if(!(e?.title===Ct&&e.retry_after_millis===void 0)){if(e?.title==="WITHHELD"&&this.knowsWithheld&&!this.
+return this.v2&&(e?.title===Lt||e?.title==="HISTORY_CHANGED")}recover(e){this.greeted&&=e?.title!=="HISTORY_CHANGED",this.
+pause(e)}pause(e){if(!(e?.title===Lt&&e.retry_after_millis===void 0)){if(e?.title==="WITHHELD"&&this.knowsWithheld&&!this.
 acceptsWithheld){this.acceptsWithheld=!0;return}this.pausedUntil=Math.max(this.pausedUntil,this.ledger.now+(e?.retry_after_millis||
 1e3))}}pauseOutbox(e){if(e?.title!=="RATE_LIMITED"&&e?.title!=="CHECK_UNAVAILABLE")return this.pause(e);let t=this.ledger.
 now+(e.retry_after_millis||1e3);this.outboxPausedUntil=Math.max(this.outboxPausedUntil,t)}failedFor(e,t){if(t?.title==="\
@@ -536,7 +536,7 @@ e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(m(t.delivered_seq_id)
 0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,m(t.main_read_seq_id)),s.read)),!i&&r>=(s.unsentRead??
 0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads={...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,
 s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var Id=64,Do=32,qd=1e4,qs=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}ledger;link;marks;#e=0;#t=[];#i=!1;reset(){
-this.#e=0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===x.NoDoubt&&bt(e)&&
+this.#e=0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===x.NoDoubt&&gt(e)&&
 !e.rewound&&!e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.
 length>0&&(this.#i||this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(h=>this.#n(
 h)??[]),n=t>=(this.#t[0]?.askAt??1/0),o=this.#i||n||e.some(h=>this.#r(h));this.link.reportWithin(De.idle);let a=r.length>
@@ -557,14 +557,14 @@ e.problem)))}takeConfirmation(e){for(;this.#t[0]&&this.#t[0].number<=e;){let{mar
 values())r.item.delivered_seq_id&&this.marks.answered("ack stored",r,i?.stored),(r.item.read_seq_id??r.item.main_read_seq_id)&&
 this.marks.answered("ack read",r,i?.read)}}};var Fs=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}ledger;index;link;markTagRead(e,t,i){let r=this.ledger.
 timelines.get(e);if(!r||r.left||!this.ledger.mayHaveDialog(e))return;let n=Math.min(i,r.complete),o=Math.max(r.views.sentMarks.
-get(t)??0,ce(r,{tag:t}).count?.read??0);n<=Math.max(Bt(r,t),o)||(wi(r,a=>a.tag!==t),this.ledger.change(e).unsentTags=[...r.
+get(t)??0,ce(r,{tag:t}).count?.read??0);n<=Math.max(Nt(r,t),o)||(wi(r,a=>a.tag!==t),this.ledger.change(e).unsentTags=[...r.
 unsentTags??[],{tag:t,read:n}])}sendTagMarks(e){let t=e.unsentTags.slice(0,li),i=t.map(({tag:r,read:n})=>({tag:r,read_seq_id:String(
 n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){if(i==="PERMISSION_DENIED"){e.unsettable=
 !0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||bs(e,ve(r),n),await this.index.changeSummary(e,ve(r),
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=ce(e,{tag:r});o.count?.count&&this.index.storeSelection(
-e,{...o,count:await this.index.shownCount(e,r,o.count)})}wi(e,r=>!t.includes(r)),tt(e)}};var Di=s=>s.target||Ie(s);async function Li(s,e,t){Di(t)&&t.reason!==Y&&(t.targetId??=(await s.shown(e,Di(t)))?.message_id)}
-function Lo(s,e){if(s.target===0){s.attributes=Dt(s.attributes,u(e));return}s.target=u(e),s.expectedRevision&&=0,_(e)&&s.
-kind==="edit"&&(s.attributes=Dt(s.attributes,_(e)))}var tn=s=>!!(s.expiresAt||s.timerSeconds);function Co(s,e){fi(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds)}function Eo(s,e){
+e,{...o,count:await this.index.shownCount(e,r,o.count)})}wi(e,r=>!t.includes(r)),tt(e)}};var Di=s=>s.target||Ie(s);async function Li(s,e,t){if(!Di(t)||t.targetId||t.reason===Y)return;let i=await s.shown(e,Di(t));
+i&&(t.targetId=i.message_id)}function Lo(s,e){if(s.target===0){s.attributes=Rt(s.attributes,u(e));return}s.target=u(e),s.
+expectedRevision&&=0,_(e)&&s.kind==="edit"&&(s.attributes=Rt(s.attributes,_(e)))}var tn=s=>!!(s.expiresAt||s.timerSeconds);function Co(s,e){fi(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds)}function Eo(s,e){
 return s.expiresAt?{expires_at:s.expiresAt}:s.timerSeconds||e?{timer_seconds:s.timerSeconds}:{}}function si(s,e){e&&(s.expiresAt=
 e,s.expiresMillis=ei(s.expiresMillis,O(e)))}function jo({append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||
 !t.timerSeconds?e?.expires_at:new Date(O(i)+1e3*t.timerSeconds).toISOString().slice(0,19)+i.slice(19)}function Io(s,e,t){
@@ -575,7 +575,7 @@ e,{state:"unknown",maybe:!0})}}takeMuteChange(){let e=this.#e;return this.#e=!1,
 find(i=>i.timeline===e&&i.id===t)}nextOrder(){return(this.operations.at(-1)?.order??0)+1}enqueue(e){let{kind:t,id:i,timeline:r,
 target:n=0,type:o="",payload:a="",attributes:d,clientTime:l=""}=e,{expectedRevision:c,timerSeconds:h,expiresAt:b,expiresMillis:v,
 targetId:E}=e,R={kind:t,id:i,timeline:r,target:n,type:o,payload:a,attributes:{...d},clientTime:l,order:this.nextOrder(),
-state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,...J({expectedRevision:c,timerSeconds:h,
+state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,...$({expectedRevision:c,timerSeconds:h,
 expiresAt:b,expiresMillis:v,targetId:E})};return this.operations.push(R),this.setState(R,"queued"),R}storeOperation(e){this.
 ledger.batch.puts.set(Br(e.order),JSON.stringify(e))}setState(e,t){if(e.state=t,t==="sent"&&this.#s(e),t==="sent"&&Fe(e)){
 let i=Ue(this.ledger.timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=ei(i,O(e.expiresAt)),e.expiresMillis||
@@ -596,28 +596,28 @@ delete e.detail,this.requeue(Object.assign(e,{reason:"",attempts:0,sinceMillis:t
 kind:i,id:r,timeline:n,target:o,type:a,payload:d,attributes:l,clientTime:c,expectedRevision:h}=t,b={kind:i,id:r,timeline:n,
 target:o,type:a,payload:d,attributes:l,clientTime:c,expectedRevision:h};return b.timerSeconds=t.timerSeconds??void 0,await Li(
 this.ledger,e,b),Co(e,b),i==="edit"&&await this.#t(e,b),b}async#t(e,t){let i=await this.ledger.shown(e,t.target);i?.silent&&
-(t.attributes={[Ft]:"",...t.attributes});let r=this.operations.filter(o=>o.kind==="edit"&&o.timeline===t.timeline&&o.target===
+(t.attributes={[qt]:"",...t.attributes});let r=this.operations.filter(o=>o.kind==="edit"&&o.timeline===t.timeline&&o.target===
 t.target&&!o.reason);t.attributes={[je]:(r.at(-1)??i)?.attributes?.[je]??"",...t.attributes},Q(t).length===0&&delete t.attributes[je];
-let n=m(i?.thread_seq_id);n&&!_(t)&&(t.attributes=Dt(t.attributes,n)),si(t,i?.expires_at),this.ledger.config.overwritingEdits||
+let n=m(i?.thread_seq_id);n&&!_(t)&&(t.attributes=Rt(t.attributes,n)),si(t,i?.expires_at),this.ledger.config.overwritingEdits||
 (t.expectedRevision??=await this.#i(t))}async#i(e){let t=await this.ledger.shown(this.ledger.timelines.get(e.timeline),e.
 target),i=this.operations.filter(r=>r.state==="sent"&&qo(r,e));return t&&Math.max(m(t.revision?.revision),...i.map(r=>r.
 expectedRevision+1))}#s(e){for(let t of this.operations)!qo(e,t)||t.order<=e.order||t.state!=="queued"||t.expectedRevision===
 e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){let t=i=>!i.reason&&i.state!=="sent"&&this.
-ledger.mutedBy(i)===e;return this.operations.filter(t).map(Ut).at(-1)}#r(e){let t=this.ledger.mutedBy(e);!t||e.state==="\
+ledger.mutedBy(i)===e;return this.operations.filter(t).map(Ft).at(-1)}#r(e){let t=this.ledger.mutedBy(e);!t||e.state==="\
 sending"||(this.#e=!0,e.state==="sent"&&(!this.ledger.account.token||t.dialog?.exists&&!e.maybe)&&(this.ledger.change(t.
-id).dialog=_e(t.dialog,Ut(e))))}};async function Fd(s,e){if(s.target!==u(e.revises))return!1;let t=fe({sender:e.sender,client_time:s.
+id).dialog=_e(t.dialog,Ft(e))))}};async function Fd(s,e){if(s.target!==u(e.revises))return!1;let t=fe({sender:e.sender,client_time:s.
 clientTime},s);return s.kind!=="append"||await Ne(e)===await Ne(t)}function sn(s){s.audience?.outdated||(s.audience={...s.
 audience,outdated:!0})}var Ud=400,Ns=s=>!!(s.role||s.left||s.audience?.exists),Bs=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}ledger;link;outbox;#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){
 this.#e.clear()}wrote(e,t){this.link.v2&&this.#t===e&&(this.#t=void 0);let i=e.audience??{},r=t?.inboxes?m(t.recipients_version):
 0;if(r>0&&r!==i.version){this.ledger.change(e.id).audience={exists:!0,version:r,outdated:!0};return}let n=r===0||!i.hash;
 n!==!!i.outdated&&(this.ledger.change(e.id).audience={...i,outdated:n})}needsAudience(e){return this.link.modern?Ns(e)&&
-e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&qt(t)):!1}askAudience(e){
+e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&It(t)):!1}askAudience(e){
 let{turn:t}=e;this.#t=e;let i={timeline:e.id,page_size:Ud};this.link.ask("audience",{list_participants:i},async({list_participants:r,
 problem:n})=>{!r&&j(n)?(this.link.greeted=!1,this.link.pause(n)):e.turn===t&&e.doubt!==x.Restored&&await this.#i(this.ledger.
-change(e.id),r)})}async#i(e,t){let i=await Nd(t),r=this.outbox.operations.filter(o=>o.timeline===e.id&&qt(o)),n=e.audience?.
+change(e.id),r)})}async#i(e,t){let i=await Nd(t),r=this.outbox.operations.filter(o=>o.timeline===e.id&&It(o)),n=e.audience?.
 hash?e.audience.hash===i:!r.some(o=>o.maybe);for(let o of r)delete o.restored,n?this.outbox.storeOperation(o):this.outbox.
-end(o,It);e.audience={...e.audience,hash:i,tooMany:!i,outdated:this.#e.has(e)||this.#t!==e},m(t?.conversation?.count)>0&&
+end(o,jt);e.audience={...e.audience,hash:i,tooMany:!i,outdated:this.#e.has(e)||this.#t!==e},m(t?.conversation?.count)>0&&
 !t?.conversation?.fan_out&&(e.audience.version=0)}doubtAudiences(){for(let e of this.outbox.operations){let t=this.ledger.
 timelines.get(e.timeline);if(e.adrift&&e.reason===Y&&this.outbox.revive(e),!Fe(e)||e.reason||!Ns(t))continue;let i=this.
 link.v2&&e.kind==="append";(e.maybe||e.state==="sending"&&!i)&&sn(t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.
@@ -662,18 +662,18 @@ reader} ${this.ledger.account.history}
 `);this.outbox.operation(e,t)||this.outbox.enqueue({kind:"leave",id:t,timeline:e})}}this.ledger.account.restored&&(this.
 ledger.account.restored=void 0,this.ledger.storeAccount())}async keepUnverified(e,t){if(!e.lostAfterMillis)return;let i=(await this.
 ledger.read(e,g(1,t-1))).find(n=>O(n.server_time)>e.lostAfterMillis);if(!i)return;e.lostAfterMillis=void 0;let r=await this.
-lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),It)}};var Bd=8,Hd=16,$d=131072,Wd=8192,Vs=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}ledger;link;outbox;audiences;#e=new WeakMap;#t;sendOutbox(){
+lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),jt)}};var Bd=8,Hd=16,$d=131072,Wd=8192,Vs=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}ledger;link;outbox;audiences;#e=new WeakMap;#t;sendOutbox(){
 this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===x.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!ts(
-this.ledger.account))return;let e=Wd;this.#i((t,i)=>{let r=ut(i.payload)+ee(i.type+Object.entries(i.attributes).flat().join(
+this.ledger.account))return;let e=Wd;this.#i((t,i)=>{let r=ct(i.payload)+ee(i.type+Object.entries(i.attributes).flat().join(
 "")).length;return i.kind!=="append"||i.restored||t.doubt!==x.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
 void 0,e}#i(e){let t=this.outbox.operations.filter(r=>r.state==="sending"),i=new Set;for(let r of this.outbox.operations){
 let n=this.ledger.timelines.get(r.timeline);if(!Se(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
-r,o)||!e(n,r))i.add(n);else if(this.#n(r))this.outbox.end(r,"UNSUPPORTED");else if(qt(r)&&(n.left||n.refused||!this.link.
-modern))this.outbox.end(r,It);else if(qt(r)||r.adrift&&this.#r(r))i.add(n);else if(r.adrift)this.outbox.end(r,Y);else{if(!this.#o(
+r,o)||!e(n,r))i.add(n);else if(this.#n(r))this.outbox.end(r,"UNSUPPORTED");else if(It(r)&&(n.left||n.refused||!this.link.
+modern))this.outbox.end(r,jt);else if(It(r)||r.adrift&&this.#r(r))i.add(n);else if(r.adrift)this.outbox.end(r,Y);else{if(!this.#o(
 t,r))return;t.push(r),this.#a(n,r,o)}}}#s(e,t){return!t||this.link.v2&&e.kind==="append"&&t.kind==="append"&&t.order<e.order}#r(e){
 let t=this.outbox.operation(e.timeline,e.targetId);return!!t&&!t.reason&&(t.order<e.order||!Se(t))}#n(e){return!this.link.
 knowsTerms&&e.kind==="append"&&tn(e)?!0:e.kind==="leave"&&!this.link.modern||!this.link.knowsTags&&!!B(e)}#o(e,t){let i=e.
-reduce((r,n)=>r+ut(n.payload),ut(t.payload));return e.length>0&&i>$d?!1:e.length<(this.link.v2?Hd:Bd)}#a(e,t,i){t.attempts++,
+reduce((r,n)=>r+ct(n.payload),ct(t.payload));return e.length>0&&i>$d?!1:e.length<(this.link.v2?Hd:Bd)}#a(e,t,i){t.attempts++,
 this.outbox.setState(t,"sending"),Fe(t)&&this.audiences.countWrites(e,1);let r=this.#d(t);i&&(r.after=this.#e.get(i)),this.
 link.v2&&r.append&&(r.accept_echo=!0);let n=this.link.ask("outbox",r,o=>{o.echo&&r.accept_echo&&(this.#t=Vd(this.ledger.
 inbox,r.append,o));let a=this.ledger.timelines.get(e.id)!==e;Fe(t)&&!a&&(this.audiences.countWrites(e,-1),this.ledger.pending.
@@ -729,23 +729,23 @@ get(e),r=t.mutedUntilMillis??0;T(!!i&&!i.left&&this.ledger.mayHaveDialog(e),"tim
 user has"),T(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to true");let n=!t.notificationLevel||t.muted===
 (t.notificationLevel!=="everything");T(n,"notificationLevel","goes only with muted set to true, or to false for everythi\
 ng");let o=Number.isInteger(r)&&r>=0&&r<=Jd;T(o,"mutedUntilMillis","must be a whole number, and between 1970 and 2262");
-let a=yi(i.unsent,t);if(!J(t.attributes))return a;T(t.attributes[""]===void 0,"attributes","must not have an empty key");
+let a=yi(i.unsent,t);if(!$(t.attributes))return a;T(t.attributes[""]===void 0,"attributes","must not have an empty key");
 let d=Object.entries(_e(i.dialog,a).attributes??{}).flat();for(let l of[d,Fo(e,a).remove_attributes])for(let c of[...l,l.
 join("")])Ze("attributes",c,Qd);return a}replaceMute(e){let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=
-J({...t.unsent,...ls}))}#i(e){if(e.left)return{};let t=J(_e(_e(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
+$({...t.unsent,...ls}))}#i(e){if(e.left)return{};let t=$(_e(_e(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
 {};return t.muted&&(t.notificationLevel??="mentions"),!t.mutedUntilMillis||t.timed&&this.#t||(t.mutedUntilMillis>this.ledger.
 now?this.#e=Math.min(this.#e,t.mutedUntilMillis):Object.assign(t,ls)),t}reviewMutes(){let e=this.link.up&&this.dialogs.synced;
 if(!(this.ledger.now<this.#e&&e===this.#t)){this.#t=e,this.#e=1/0;for(let t of this.ledger.timelines.values())Wr(this.#i(
 t),t)||this.ledger.change(t.id)}}settleDialog(e){let{muted:t,mutedUntilMillis:i,notificationLevel:r,pinned:n,markedUnread:o,
 attributes:a,direct:d,hiddenBefore:l=0}=this.#i(e);Object.assign(e,{muted:t,mutedUntilMillis:i,notificationLevel:r,pinned:n,
-markedUnread:o,direct:d});let c=J(a);JSON.stringify(c)!==JSON.stringify(e.dialogAttributes)&&(e.dialogAttributes=c),e.listed||=
+markedUnread:o,direct:d});let c=$(a);JSON.stringify(c)!==JSON.stringify(e.dialogAttributes)&&(e.dialogAttributes=c),e.listed||=
 this.ledger.isSynced(e)&&!e.left;let h=Math.max(e.hiddenAt??0,l),b=h>(e.revived??0)&&(h>=q(e)||this.ledger.account.terms);
 e.hidden=b&&!e.newest&&e.unread===0||void 0}mayUpdate(e){return e.unsent?.notificationLevel&&this.link.awaitsTerms()?!1:
-this.link.dialogs&&!e.unsettable&&!bt(e)&&!this.outbox.queuedMute(e)}updateDialogs(e){let t=e.slice(0,Yd).map(o=>[o,o.unsent]),
-i=Wt(e),r=this.link.hasTerms(),n={user:this.ledger.config.user,partial_success:!0,updates:t.map(([o,a])=>Fo(o.id,a,r))};
+this.link.dialogs&&!e.unsettable&&!gt(e)&&!this.outbox.queuedMute(e)}updateDialogs(e){let t=e.slice(0,Yd).map(o=>[o,o.unsent]),
+i=$t(e),r=this.link.hasTerms(),n={user:this.ledger.config.user,partial_success:!0,updates:t.map(([o,a])=>Fo(o.id,a,r))};
 this.link.ask("ack read",{update_dialogs:n},({update_dialogs:o,problem:a})=>{if(Pe(a))return this.dialogs.fallBack();if(!o&&
 j(a))return this.link.pauseOutbox(a);for(let[d,l]of t){let c=a?.title??o?.failed?.find(h=>h.timeline===d.id)?.error?.reason;
-this.ledger.change(d.id)!==d||c&&!i(d.id)||(this.#s(d,l,c),!(c||r||!l.notificationLevel)&&(d.dialog=J({...d.dialog,notificationLevel:void 0}),
+this.ledger.change(d.id)!==d||c&&!i(d.id)||(this.#s(d,l,c),!(c||r||!l.notificationLevel)&&(d.dialog=$({...d.dialog,notificationLevel:void 0}),
 this.ledger.emit({kind:"refused",timeline:d.id,reason:"UNSUPPORTED"})))}})}#s(e,t,i){if(i?this.ledger.emit({kind:"refuse\
 d",timeline:e.id,reason:i}):e.dialog=_e(e.dialog,t),!i&&t.mutedUntilMillis&&this.link.resync(),i==="PERMISSION_DENIED"){
 e.unsettable=!0;return}e.unsent=ao(e.unsent,i&&t.attributes?{attributes:t.attributes}:t)}};function Fo(s,e,t=!1){let i=t&&
@@ -764,14 +764,14 @@ Zd:el,{lastPush:r,since:n}=this.#s(e);return e.wanted.length>0?Ae:Math.min(r+t,n
 o}ledger;link;outbox;audiences;restore;holes;beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,Ti),e.overtaken=
 !0}readmit(e){this.beginTurn(e),e.left&&e.doubt===x.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.left&&
 !e.hiding&&!this.link.dialogs&&(e.hiddenAt=e.revived=void 0),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=void 0,e.views=
-ki(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=e.complete,e.wanted=[],Object.assign(e,st),e.
+ki(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=e.complete,e.wanted=[],Object.assign(e,zt),e.
 stale=!1;for(let t of this.outbox.operations)t.timeline===e.id&&t.state==="sent"&&this.outbox.remove(t)}forget(e){for(let t of this.
 outbox.operations)t.timeline===e.id&&(t.state==="sending"&&(t.state="unknown"),this.outbox.remove(t));this.ledger.drop(e,
 g(1)),this.holes.unpark(e),this.link.unfollow(e),e.turn++,this.link.setForgotten(e.id,!!e.dialog?.exists),this.ledger.deleteKey(
 Xi(e.id)),this.ledger.deleteKey(hi(e.id)),this.ledger.timelines.delete(e.id),this.ledger.pending.delete(e)}takeHistory({
 cluster_id:e="",epoch:t=0}={}){let i=`${e}/${t}`;if(i!==this.ledger.account.history){if(this.ledger.account.history){this.
 ledger.emit({kind:"history_changed"});for(let r of this.ledger.timelines.keys()){let n=this.ledger.change(r);n.doubt=x.Restored,
-n.dialog&&={...n.dialog,hiddenBefore:0},n.revived=void 0,n.threads&&(n.unsentRead=Math.min(Ht(n),n.read,n.complete)||void 0),
+n.dialog&&={...n.dialog,hiddenBefore:0},n.revived=void 0,n.threads&&(n.unsentRead=Math.min(Bt(n),n.read,n.complete)||void 0),
 this.holes.unpark(n)}this.audiences.doubtAudiences(),this.outbox.resendSent(),this.ledger.account.restored=!!this.ledger.
 account.quit?.length||void 0,(this.ledger.account.restored||this.link.dialogs)&&this.link.relist()}this.ledger.account.history=
 i,this.ledger.storeAccount()}}beginAnew(e){e.counted=e.complete,e.uncounted=!0,e.stale=e.id!==this.ledger.inbox,e.subscribed=
@@ -785,7 +785,7 @@ u(i),u(i));this.ledger.drop(e,r),e.wanted=A(e.wanted,r)}}async rewind(e,t,i){thi
 e,t),it(e),(e.cleared??0)>i+1&&(e.cleared=void 0),(e.hiddenAt??0)>i+1&&(e.hiddenAt=void 0,e.hiding=void 0),this.holes.unpark(
 e),e.complete=e.announced=i,e.digest=i===0?await Xt(e.id):(await this.ledger.get(e,i))?.digest??"";for(let r of["read","\
 readAcked","delivered","consumed"])e[r]=Math.min(e[r],i);e.unsentRead&&=Math.min(e.unsentRead,i)||void 0,e.floor=Math.min(
-e.floor,i+1),e.wanted=P(e.wanted,g(i+1)),this.beginAnew(e)}};var il=(s,e)=>s&&e?At(s)===At(e):!s&&!e,Ys=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.timers=i;this.holes=
+e.floor,i+1),e.wanted=P(e.wanted,g(i+1)),this.beginAnew(e)}};var il=(s,e)=>s&&e?_t(s)===_t(e):!s&&!e,Ys=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.timers=i;this.holes=
 r}ledger;link;timers;holes;async revise(e,t){let i=t.revises,r=await this.ledger.shown(e,u(i)),n=w(e.intervals,u(i));if(!n&&
 this.link.busy.has("pull")&&this.holes.noteRevised(e,u(i)),i.expired&&u(i)>=u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()),
 !i.redacted&&(ti(r)||t.withheld||this.ledger.hasRunOut(r))){r&&!r.revision?.redacted&&await this.timers.blank(e,Ai(r,t));
@@ -811,7 +811,7 @@ holes.unpark(e,e.complete)}async#i(e,{message:t,derived:i}){if(!(e.digest&&await
 return this.ledger.damaged(e,u(t))}if(!i&&this.ledger.acknowledges(e.id)&&this.#t(t),e.complete=u(t),!this.link.knowsTerms&&
 e.timerSeconds!==void 0&&(e.termless=e.complete),e.digest=t.digest??"",await this.ledger.put(e,t),this.ledger.isWithheld(
 t))return this.outbox.echo(e,t);if(t=await this.ledger.lapsed(t),co(this.ledger,e,t),await this.index.noteTags(e,t),await this.
-outbox.echo(e,t),this.ledger.refersToConversation(t))return this.#s(t);if(Lt(t))return this.revisions.revise(e,t);if(this.
+outbox.echo(e,t),this.ledger.refersToConversation(t))return this.#s(t);if(Dt(t))return this.revisions.revise(e,t);if(this.
 ledger.isParticipation(t))return this.#r(t);t.revises?.redacted&&await this.revisions.redactCopies(e,t),await this.restore.
 recallAgain(e,t),this.takeMutes([t]);let r=this.ledger.timelines.get(t.source?.timeline??"");r?.listed&&!r.subscribed&&this.
 link.resync(),!t.silent&&!Je(e,t)&&(e.activityMillis=Math.max(e.activityMillis,O(t.server_time))),this.ledger.emit({kind:"\
@@ -842,7 +842,7 @@ i,a)}async placeJoined(e,t){e.joinedMillis&&(e.joinedMillis=void 0,await this.#a
 !1,e.role=void 0,e.rewound=void 0,!this.link.hasTerms()&&!this.link.awaitsTerms()&&(e.cleared=e.hiding=e.clearedTo=void 0),
 e.threads&&={...e.threads,...lo},e.unsentFollows=void 0,e.unsent=void 0,e.audience=void 0,(this.ledger.account.missed||e.
 doubt===x.Restored)&&Re(e,e.complete+1)}async takeRole(e,t){let i=vs(t.preview?.role);if(i===e.role)return;if(!i)return void await this.
-concludeRemoval(e);Object.assign(e,$t);let r=e.role?"changed":"joined";e.role=i,(this.ledger.account.missed||e.returned)&&
+concludeRemoval(e);Object.assign(e,Ht);let r=e.role?"changed":"joined";e.role=i,(this.ledger.account.missed||e.returned)&&
 this.ledger.emit({kind:r,timeline:e.id,role:i,to:m(t.first_seq_id)}),e.returned=!1}async concludeRemoval(e){if(!e.unaccounted)
 return!1;this.ledger.emit({kind:"left",timeline:e.id});let{rewound:t,cleared:i,hiding:r,unsent:n}=e;return await this.depart(
 e),Object.assign(e,{rewound:t,cleared:i,hiding:r,unsent:n}),!0}async skip(e){this.ledger.emit({kind:"skipped",timeline:e.
@@ -852,8 +852,8 @@ e.announced)}async#a(e,t){t>e.complete&&(e.complete=t,e.delivered=t,e.consumed=t
 Math.max(e.counted,t),e.digest="",this.outbox.forgetSent(e)),await this.drain(e)}async dropUnreached(e){let t=(e.unreached??
 0)>e.complete;e.left&&t&&ps(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.max(e.complete,u(e.newest))+1)),(e.left||!t)&&
 (e.unreached=void 0)}takeMutes(e){if(!this.link.dialogs)for(let[t,i]of new Map(e.map(r=>[this.ledger.mutedBy(r),r])))t&&
-Ut(i).muted!==!!t.dialog?.muted&&(this.ledger.change(t.id).dialog=_e(t.dialog,Ut(i)))}};var sl=200,nn=100,Zs=class{constructor(e,t,i,r,n){this.ledger=e;this.index=t;this.link=i;this.outbox=r;this.stream=n}ledger;index;link;outbox;stream;pullPages(e){
-if(!this.link.hasTags()||this.ledger.isFeed(e.id))for(let t of e.views.pages.splice(0))Kt(e,t)}askViews(e){for(let t of e){
+Ft(i).muted!==!!t.dialog?.muted&&(this.ledger.change(t.id).dialog=_e(t.dialog,Ft(i)))}};var sl=200,nn=100,Zs=class{constructor(e,t,i,r,n){this.ledger=e;this.index=t;this.link=i;this.outbox=r;this.stream=n}ledger;index;link;outbox;stream;pullPages(e){
+if(!this.link.hasTags()||this.ledger.isFeed(e.id))for(let t of e.views.pages.splice(0))Vt(e,t)}askViews(e){for(let t of e){
 let{pages:[i],countAt:r}=t.views;if(i)return this.#t(t,i);if(this.ledger.now>=r)return this.#s(t);this.ledger.wakeAt(r)}}#e(e,t,i){
 let{turn:r,complete:n}=e;this.link.ask("select",t,async o=>{let a=o.problem,d=m((o.read?.timeline??o.count_tags)?.last_seq_id);
 e.turn!==r||H(this.ledger.change(e.id))||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e)||(Pe(a)?this.
@@ -879,10 +879,10 @@ change(e.id).views.pages.push(r),a.summaries=n.summaries.reduce(A,a.summaries);f
 pending.add(e)}]}async windowOf(e,t){let i=this.link.hasTags()&&!e.left&&!e.refused&&!this.ledger.isFeed(e.id),r=Math.max(
 q(e),ve(t.tag)+1),n=g(r,Math.min(t.last||e.complete,e.complete)),o=await this.index.readBack(e,t,n,Math.max(0,t.count),t.
 tag&&i?Uo:1/0),a=rl(e,o.void),{messages:d,next:l,lacks:c,passed:h,uncounted:b}=o,v=c>0&&l>=r&&!e.left,E=Math.max(c,this.
-link.hasTags()?b:h),R=v?Math.max(r,l+1-E):l+1,G=this.outbox.operations.filter(ne=>ne.timeline===e.id&&Vi(t,ne)),V=d.filter(
-ne=>this.blocks.has(ne.sender)).map(u),Z={timeline:e.saved,messages:d,pending:G.map(ne=>({...ne})),loading:v,older:R>r&&
-(!e.left||!!w(e.intervals,R-1)),...V.length>0&&{blocked:V}},$={...t,...v?g(R,l):g(Math.max(r,a-Uo),a)},he=v||a>0&&i&&this.
-link.hasTerms(),K=!!e.withheld.until&&this.ledger.isFeed(e.id);return he&&!K&&!nl(e,$)?[Z,$]:[Z]}async#e(e,{tag:t,last:i},r){
+link.hasTags()?b:h),R=v?Math.max(r,l+1-E):l+1,V=this.outbox.operations.filter(ne=>ne.timeline===e.id&&Vi(t,ne)),K=d.filter(
+ne=>this.blocks.has(ne.sender)).map(u),Z={timeline:e.saved,messages:d,pending:V.map(ne=>({...ne})),loading:v,older:R>r&&
+(!e.left||!!w(e.intervals,R-1)),...K.length>0&&{blocked:K}},W={...t,...v?g(R,l):g(Math.max(r,a-Uo),a)},he=v||a>0&&i&&this.
+link.hasTerms(),z=!!e.withheld.until&&this.ledger.isFeed(e.id);return he&&!z&&!nl(e,W)?[Z,W]:[Z]}async#e(e,{tag:t,last:i},r){
 if(this.ledger.isFeed(e.id)||e.complete===0)return ge();let{fresh:n,wished:o}=e.views,a=await this.#t(e,r,!!t);if(t&&(r.
 tagged=await this.index.shownCount(e,t,ce(e,{tag:t}).count),!i&&!r.loading&&!r.older&&(r.tagged.count=r.messages.filter(
 l=>!l.revision?.redacted).length)),e.left)return ge();let d=t&&!n.tags.has(t)?[t]:[];return r.counting=a.length+d.length>
@@ -891,29 +891,29 @@ l=>!l.revision?.redacted).length)),e.left)return ge();let d=t&&!n.tags.has(t)?[t
 outbox.operations){let c=l.timeline===e.id&&!l.reason&&!l.adrift&&B(l);if(!c)continue;let h=o.get(c.target)??Cs(c.target);
 o.set(h.seq,h),(l.state!=="sent"||l.seqId>h.at)&&en(h,c)}let{fresh:a}=e.views,d=[];t.summaries={};for(let l of t.messages){
 let{seq:c,replies:h,reactions:b,following:v}=o.get(u(l))??Cs(u(l));w(a.summaries,c)&&(h.count===0&&!e.threads||w(a.replies,
-c))||(d=A(d,L(c)));let R=l.revision?.redacted?[]:b,G=e.threads&&!e.left&&(gt(e,c)??v);R.length+h.count===0&&!G||(t.summaries[c]=
-{reactions:R,replies:await this.index.shownCount(e,ae(c),h)},G&&(t.summaries[c].following=!0))}return d}};function rl(s,e){
+c))||(d=A(d,L(c)));let R=l.revision?.redacted?[]:b,V=e.threads&&!e.left&&(pt(e,c)??v);R.length+h.count===0&&!V||(t.summaries[c]=
+{reactions:R,replies:await this.index.shownCount(e,ae(c),h)},V&&(t.summaries[c].following=!0))}return d}};function rl(s,e){
 let t=s.unsummed?.reduce(P,e)??e;return s.views.void=t.reduce(A,s.views.void),t.reduce(P,e).at(-1)?.last??0}function nl(s,e){
-return s.views.pages.some(t=>mt(t,e)&&t.first===e.first&&t.last===e.last)?!0:!w(s.intervals,e.last)&&Nr(s.wanted.reduce(
+return s.views.pages.some(t=>ut(t,e)&&t.first===e.first&&t.last===e.last)?!0:!w(s.intervals,e.last)&&Nr(s.wanted.reduce(
 A,s.intervals),e)}function No(s){let e=new Ls(s),t=new Es(s),i=new ds(s,t),r=new Us(s),n=new Bs(s,t,r),o=new Vs(s,t,r,n),a=new Gs(s,r),d=new As(
 s,e),l=new Os(s,r,d),c=new Js(s),h=new Ys(s,t,d,c),b=new Qs(s,t,r,n,a,c),v=new Xs(s,e,t,r,a,c,h,b),E=new Ds(s,t),R=new Rs(
-s,t,c,b,v),G=new Ks(s,t,a,c,b,v),V=new js(s,t,v),Z=new qs(s,t,V),$=new Fs(s,e,t),he=new ks(s,e,t,r),K=new ws(s,t,r,a,b,v,
-V),ne=new Ts(s,t,b,v,V,K),Le=new xs(s,t,b,K,ne),lt=new zs(s,t,r,Le),He=new Zs(s,e,t,r,v),Tt=new er(s,e,t,i,r);return{ledger:s,
-link:t,outbox:r,audiences:n,sender:o,expiry:l,holes:c,resets:b,stream:v,subscriptions:E,pulls:R,repair:G,marks:V,reports:Z,
-tagMarks:$,cursors:K,fallback:ne,dialogs:Le,settings:lt,pages:He,views:Tt,blocks:i,threads:he}}var Ci="tidemark.salt",ol=/^[A-Za-z0-9_-]{22}$/;function ke(s){if(!ol.test(s.attributes?.[Ci]??""))return s;let e={...s.
+s,t,c,b,v),V=new Ks(s,t,a,c,b,v),K=new js(s,t,v),Z=new qs(s,t,K),W=new Fs(s,e,t),he=new ks(s,e,t,r),z=new ws(s,t,r,a,b,v,
+K),ne=new Ts(s,t,b,v,K,z),Le=new xs(s,t,b,z,ne),dt=new zs(s,t,r,Le),He=new Zs(s,e,t,r,v),xt=new er(s,e,t,i,r);return{ledger:s,
+link:t,outbox:r,audiences:n,sender:o,expiry:l,holes:c,resets:b,stream:v,subscriptions:E,pulls:R,repair:V,marks:K,reports:Z,
+tagMarks:W,cursors:z,fallback:ne,dialogs:Le,settings:dt,pages:He,views:xt,blocks:i,threads:he}}var Ci="tidemark.salt",ol=/^[A-Za-z0-9_-]{22}$/;function ke(s){if(!ol.test(s.attributes?.[Ci]??""))return s;let e={...s.
 attributes};return delete e[Ci],{...s,attributes:e}}function Bo(s){return s.kind==="arrived"?{...s,new:ke(s.new)}:s.kind===
 "revised"?{...s,old:ke(s.old),new:ke(s.new)}:"operation"in s?{...s,operation:ke(s.operation)}:s}var Ho=16,al=4096,$o=s=>Oe(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function Wo(s,e){if(e.kind===
-"recall"||e.attributes?.[Ci]!==void 0)return e;s.account.saltKey||(s.account.saltKey=$o(Gi(Ho)),s.storeAccount());let t=await _t(
+"recall"||e.attributes?.[Ci]!==void 0)return e;s.account.saltKey||(s.account.saltKey=$o(Gi(Ho)),s.storeAccount());let t=await St(
 ee(`${s.account.saltKey}
 ${e.timeline}
 ${e.id}`)),i={...e.attributes,[Ci]:$o(t.subarray(0,Ho))};return ee(Object.entries(i).flat().join("")).length>al?e:{...e,
 attributes:i}}var dl=32;function Go(s){let e=new Map;for(let t of[...s.ledger.pending].sort((i,r)=>r.priority-i.priority||te(i.id,r.id))){
 let i=!1,r=(l,c)=>{!c||t.refused||t.left&&l!=="clear"||(i=!0,e.has(l)||e.set(l,[]),e.get(l).push(t))};s.pages.pullPages(
 t);let n=t.doubt===x.NoDoubt;r("verify",!n);let o=ho(s.ledger,t);r(s.subscriptions.opens(t)?"open":"subscribe",n&&!o&&s.
-subscriptions.lacks(t)),r("unsubscribe",t.priority===I.Background&&t.subscribed);let a=n&&(o||t.stale&&!bt(t)||!!t.joinedMillis);
+subscriptions.lacks(t)),r("unsubscribe",t.priority===I.Background&&t.subscribed);let a=n&&(o||t.stale&&!gt(t)||!!t.joinedMillis);
 i||=a,r("count",a&&(!t.joinedMillis||s.link.hasWholeInbox())),r("pull",!H(t)&&(t.announced>t.complete||fs(t).length>0)),
 r(s.link.v2?"report":"ack stored",s.marks.owesStored(t)||s.reports.carriesRead(t)),i||=s.marks.holdsRead(t);let d=s.marks.
-clearsByUpdate(t);r("ack read",n&&!d&&bt(t)&&!s.reports.carriesRead(t)&&!s.marks.holdsRead(t)),r("hide",n&&!d&&!t.unackable&&
+clearsByUpdate(t);r("ack read",n&&!d&&gt(t)&&!s.reports.carriesRead(t)&&!s.marks.holdsRead(t)),r("hide",n&&!d&&!t.unackable&&
 !!t.hiding&&!t.cleared),i||=!!t.unsent,r("update",n&&!!t.unsent&&s.settings.mayUpdate(t)),r("ask hidden",!s.link.dialogs&&
 !H(t)&&!t.stale&&To(t,s.cursors.hasPreviews())),r("audience",n&&s.audiences.needsAudience(t)),r("select",s.link.knowsTags&&
 !H(t)&&(t.views.pages.length>0||cs(t.views.wished))),r("mark tags",s.link.knowsTags&&n&&!!t.unsentTags&&!t.unsettable),i||=
@@ -935,21 +935,21 @@ link.hasTerms()&&t("count",([r])=>s.threads.listThreads(r),"list threads"),s.lin
 function Ko(s){if(s.dialogs.greet(),!s.ledger.out.frames[0].sync_dialogs&&s.ledger.account.history)return;let e=Go(s),t=e.
 get("subscribe")?.filter(i=>i.fromNow||!Jt(s.ledger,i));t?.length&&s.subscriptions.subscribe(t.slice(0,dl)),s.subscriptions.
 open(e.get("open")),s.pages.askViews(e.get("select")??[])}var on=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,Ei=s=>typeof s=="string",an=s=>typeof s=="function",we=[
-"a string",Ei],yt=["true or false",s=>typeof s=="boolean"],xe=["a number, and not negative",s=>typeof s=="number"&&s>=0],
+"a string",Ei],vt=["true or false",s=>typeof s=="boolean"],xe=["a number, and not negative",s=>typeof s=="number"&&s>=0],
 tr=["a function",an],zo={type:we,payload:["a string or a Uint8Array",s=>Ei(s)||on("Uint8Array",s)],attributes:["a plain \
-object of strings",s=>on("Object",s)&&Object.values(s).every(Ei)],silent:yt,timerSeconds:xe,tags:["an array of strings",
+object of strings",s=>on("Object",s)&&Object.values(s).every(Ei)],silent:vt,timerSeconds:xe,tags:["an array of strings",
 s=>Array.isArray(s)&&s.every(Ei)]},Jo={...zo,kind:we,timeline:we,id:we,target:xe,clientTime:we,expectedRevision:xe},ll={
-muted:yt,mutedUntilMillis:xe,pinned:yt,markedUnread:yt,attributes:zo.attributes,notificationLevel:[gi.join(" or "),s=>gi.
-includes(s)]},cl={tag:we,withoutReplies:yt,last:xe,count:xe},ul={first:xe,last:xe},Qo={user:we,device:we,conversations:we,
-maxAttempts:xe,maxAgeMillis:xe,maxBehind:xe,migrations:["an array of functions",s=>Array.isArray(s)&&s.every(an)],overwritingEdits:yt,
-withoutPushes:yt,dial:tr,token:tr,appVersion:we,onEvent:tr};function kt(s,e,t,i=[]){T(on("Object",e),s,"must be an objec\
+muted:vt,mutedUntilMillis:xe,pinned:vt,markedUnread:vt,attributes:zo.attributes,notificationLevel:[gi.join(" or "),s=>gi.
+includes(s)]},cl={tag:we,withoutReplies:vt,last:xe,count:xe},ul={first:xe,last:xe},Qo={user:we,device:we,conversations:we,
+maxAttempts:xe,maxAgeMillis:xe,maxBehind:xe,migrations:["an array of functions",s=>Array.isArray(s)&&s.every(an)],overwritingEdits:vt,
+withoutPushes:vt,dial:tr,token:tr,appVersion:we,onEvent:tr};function yt(s,e,t,i=[]){T(on("Object",e),s,"must be an objec\
 t");let r=e,n=Object.keys(t);for(let o of Object.keys(r))T(n.includes(o),o,`is no field of ${s}, which has ${n.join(", ")}`);
-for(let[o,[a,d]]of Object.entries(t)){let l=r[o]===void 0||r[o]===null;T(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var ir=s=>kt(
-"the content",s,Jo);function Yo(s){kt("the submission",s,Jo,["kind","timeline"])}function ji(s,e){kt("the update",s,ll,e)}
-function Xo(s){if(kt("the view",s,cl,["count"]),W("last",s.last??0),W("count",s.count),!s.tag)return;pt("tag",[s.tag]);let e=!Rt(
-s.tag)&&!s.withoutReplies;T(e,"tag","must not be that of a reaction, or go with withoutReplies")}var dn=s=>kt("the inter\
-val",s,ul,["first","last"]);function Zo(s){kt("the options",s,{...Qo,store:["a Store",t=>["scan","commit"].every(i=>an(Object(
-t)[i]))]},["user","device","dial","store"])}function ea(s){kt("the options",s,{...Qo,name:we,store:tr},["user","device",
+for(let[o,[a,d]]of Object.entries(t)){let l=r[o]===void 0||r[o]===null;T(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var ir=s=>yt(
+"the content",s,Jo);function Yo(s){yt("the submission",s,Jo,["kind","timeline"])}function ji(s,e){yt("the update",s,ll,e)}
+function Xo(s){if(yt("the view",s,cl,["count"]),G("last",s.last??0),G("count",s.count),!s.tag)return;ft("tag",[s.tag]);let e=!At(
+s.tag)&&!s.withoutReplies;T(e,"tag","must not be that of a reaction, or go with withoutReplies")}var dn=s=>yt("the inter\
+val",s,ul,["first","last"]);function Zo(s){yt("the options",s,{...Qo,store:["a Store",t=>["scan","commit"].every(i=>an(Object(
+t)[i]))]},["user","device","dial","store"])}function ea(s){yt("the options",s,{...Qo,name:we,store:tr},["user","device",
 "dial"])}function ln(s,e){T(Array.isArray(e)&&e.every(Ei),s,"must be an array of strings")}var sr=class s{failed;#e;constructor(e){this.#e=e}static async open(e,t){so(t);let i=await Zn(e,`${t.user}#${t.device}`,
 t.migrations??[]),r=No(new Ps(t,e,i));return await r.ledger.load(),await r.outbox.load(),await r.blocks.load(),new s(r)}get inbox(){
 return this.#e.ledger.inbox}isFeed(e){return this.#e.ledger.isFeed(e)}isMessage(e){return this.#e.ledger.isMessage(e)}stats(){
@@ -957,8 +957,8 @@ return{...this.#e.ledger.stats}}timeline(e){return this.#e.ledger.timelines.get(
 this.#e.ledger.timelines.values(),t=>t.saved).sort((t,i)=>+!t.pinned-+!i.pinned||i.activityMillis-t.activityMillis||te(t.
 id,i.id))}blocks(){return this.#e.blocks.users()}outbox(){return this.#e.outbox.operations.map(e=>({...e}))}messages(e,t=g(
 1)){let i=this.#e.ledger.timelines.get(e);return this.#s(async()=>i?this.#e.ledger.read(i,t):[])}async window(e,t,i){let r=this.#e.
-ledger.timelines.get(e)??Vt(pe(e),pe(e)),[n,o]=await this.#s(()=>this.#e.views.windowOf(r,{last:t,count:i}));return o?[n,
-g(o.first,o.last)]:[n]}async view(e,t,i){let r=this.#e.ledger.timelines.get(t)??Vt(pe(t),pe(t)),[n,o]=await this.#s(()=>this.#e.
+ledger.timelines.get(e)??Gt(pe(e),pe(e)),[n,o]=await this.#s(()=>this.#e.views.windowOf(r,{last:t,count:i}));return o?[n,
+g(o.first,o.last)]:[n]}async view(e,t,i){let r=this.#e.ledger.timelines.get(t)??Gt(pe(t),pe(t)),[n,o]=await this.#s(()=>this.#e.
 views.viewOf(r,i));return[n,o&&await this.#r(e,o)]}setClockOffset(e,t){return this.#r(e,i=>i.expiry.setClockOffset(t))}clockWasSetBack(e){
 this.#e.ledger.setBack=e}mayHaveExpired(e){return this.#e.expiry.isDue(e)}tick(e){return this.#r(e,()=>{})}connected(e){
 return this.welcomed(e,{})}welcomed(e,t){return this.#r(e,i=>ta(i,t,!1))}hello(e){let t=this.#e.link.v2&&!this.#e.link.answered,
@@ -968,20 +968,20 @@ return this.#r(e,ia)}receive(e,...t){return this.#r(e,async i=>{if(i.link.up)for
 i,r))})}async follow(e,t,i){os(t);let r=Object.values(I).includes(i)&&t!==this.inbox;return T(r,"priority","must be 0 to\
  2, and not be given for the inbox"),this.#r(e,async n=>{let o=n.ledger.change(t)??await n.ledger.create(t,0);i===I.OnScreen&&
 o.priority!==i&&!n.ledger.isSynced(o)&&(o.stale=!0,o.unseen=!0),o.probed&&=o.priority>I.Background||n.ledger.isSynced(o),
-o.priority=i,o.refused=o.unfollowable=!1})}async load(e,t,{first:i,last:r}){return W("first",i),W("last",r),this.#t(e,t,
-n=>Kt(n,g(i,r)))}async markRead(e,t,i){return W("seq",i),this.#t(e,t,r=>this.#e.marks.markRead(r,i))}async markMainRead(e,t,i){
-return W("seq",i),this.#t(e,t,r=>this.#e.marks.markMainRead(r,i))}async setFollowing(e,t,i,r){let n=this.timeline(t);return T(
-!!n?.threads&&!n.left,"timeline","must be a conversation of the user with collapsed threads"),W("root",i),T(i>0&&i<=n.announced,
+o.priority=i,o.refused=o.unfollowable=!1})}async load(e,t,{first:i,last:r}){return G("first",i),G("last",r),this.#t(e,t,
+n=>Vt(n,g(i,r)))}async markRead(e,t,i){return G("seq",i),this.#t(e,t,r=>this.#e.marks.markRead(r,i))}async markMainRead(e,t,i){
+return G("seq",i),this.#t(e,t,r=>this.#e.marks.markMainRead(r,i))}async setFollowing(e,t,i,r){let n=this.timeline(t);return T(
+!!n?.threads&&!n.left,"timeline","must be a conversation of the user with collapsed threads"),G("root",i),T(i>0&&i<=n.announced,
 "root","must be the SeqId of a message"),this.#t(e,t,o=>Jr(o,i,r))}async setBlocked(e,t,i){return this.#e.blocks.check(t,
-i),this.#r(e,r=>r.blocks.set(t,i))}async markTagRead(e,t,i,r){return pt("tag",[i]),W("seq",r),this.#r(e,n=>n.tagMarks.markTagRead(
-t,i,r))}async markUnread(e,t,i){return W("seq",i),T(i>0,"seq","must be the SeqId of the first message that is unread aga\
+i),this.#r(e,r=>r.blocks.set(t,i))}async markTagRead(e,t,i,r){return ft("tag",[i]),G("seq",r),this.#r(e,n=>n.tagMarks.markTagRead(
+t,i,r))}async markUnread(e,t,i){return G("seq",i),T(i>0,"seq","must be the SeqId of the first message that is unread aga\
 in"),this.#t(e,t,r=>Ro(r,i))}async updateDialog(e,t,i){ji(i);let r=this.#e.settings.unsentAfter(t,i);return this.#t(e,t,
 n=>{n.unsent=r})}clear(e,t){return this.#i(e,t,i=>this.#e.marks.clear(i,!1))}hide(e,t){return this.#i(e,t,i=>this.#e.marks.
 clear(i,!0))}forget(e,t){return this.#i(e,t,i=>this.#e.resets.forget(i))}markConsumed(e,t,i,r){return this.#t(e,t,n=>{n.
 consumed===i&&(n.consumed=Math.min(r,n.complete))})}async submit(e,t,{salted:i=!1}={}){if(ro(t),this.#e.outbox.operation(
 t.timeline,t.id))throw new S("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(t.id)} already`);return this.#r(e,async r=>{
 let n=r.ledger.timelines.get(t.timeline)??await r.ledger.create(t.timeline,0);r.settings.replaceMute(t);let o=t.kind==="\
-append"?_(t):0;gt(n,o)===!1&&Jr(r.ledger.change(n.id),o,!0);let a=await r.outbox.prepare(n,t);r.outbox.enqueue(i&&t.kind!==
+append"?_(t):0;pt(n,o)===!1&&Jr(r.ledger.change(n.id),o,!0);let a=await r.outbox.prepare(n,t);r.outbox.enqueue(i&&t.kind!==
 "leave"?await Wo(r.ledger,a):a)})}retry(e,t,i){return this.#r(e,r=>r.outbox.retry(t,i))}discard(e,t,i){return this.#r(e,
 r=>{let n=r.outbox.operation(t,i);n&&n.state!=="sending"&&r.outbox.remove(n)})}#t(e,t,i){return this.#r(e,r=>{let n=r.ledger.
 change(t);return n&&i(n)})}async#i(e,t,i){return T(!this.isFeed(t),"timeline","must not be one that the device always fo\
@@ -998,7 +998,7 @@ threads.settleThreads(e),e.newestBlocked=s.blocks.has(e.newest?.sender)||void 0,
 s.settings.settleDialog(e);let t=e.saved?.unread??0;e.unread!==t&&s.ledger.emit({kind:"unread",timeline:e.id,from:t,to:e.
 unread}),s.holes.settle(e),s.ledger.save(e),s.ledger.pending.add(e)}async function ta(s,e,t){ia(s),s.link.connect(e,t),s.
 subscriptions.reset(),s.marks.reset(),s.reports.reset(),await cn(s,s.ledger.inbox,!0),s.ledger.config.withoutPushes||(await cn(
-s,s.ledger.deviceInbox,!1),await cn(s,Gt,!0));for(let i of s.ledger.timelines.values())Object.assign(i,Ti),s.holes.forgetRevised(
+s,s.ledger.deviceInbox,!1),await cn(s,Wt,!0));for(let i of s.ledger.timelines.values())Object.assign(i,Ti),s.holes.forgetRevised(
 i),s.ledger.pending.add(i);s.dialogs.beginListing()}function ia(s){s.link.up=!1,s.audiences.disconnect(),s.outbox.disconnect()}
 async function hl(s,e){await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}
 async function fl(s,e){let t=e.head??e.caught_up??e.trimmed;if(e.messages)await s.stream.takePushed(e.messages);else if(e.
@@ -1007,84 +1007,85 @@ let i=s.ledger.known(t.timeline);if(!i)return;e.head?s.stream.head(i,u(t)):e.cau
 stream.raiseFloor(i,u(t))}else if(e.ended){let i=s.ledger.known(e.ended.metadata?.timeline);i&&s.subscriptions.ended(i,e.
 ended)}else if(e.receipt)await s.marks.takeReceipt(e);else if(e.receipts)for(let i of e.receipts.receipts??[])await s.marks.
 takeReceipt({receipt:i});else e.dialogs_changed?s.dialogs.takeDialogsChanged(e.dialogs_changed):(e.signal?!s.blocks.has(
-e.signal.sender):e.presence)&&s.ledger.emit({kind:"news",frame:e})}var pl=s=>s.unread>0||s.markedUnread&&!s.hidden;function wt(s){let e=s.filter(n=>n.listed&&pl(n)&&ns(n.id)),t=e.filter(n=>!n.
+e.signal.sender):e.presence)&&s.ledger.emit({kind:"news",frame:e})}var pl=s=>s.unread>0||s.markedUnread&&!s.hidden;function kt(s){let e=s.filter(n=>n.listed&&pl(n)&&ns(n.id)),t=e.filter(n=>!n.
 muted),i=n=>n.reduce((o,a)=>o+a.unread,0),r={unread:i(e),badge:i(t),unreadDialogs:e.length,badgeDialogs:t.length};for(let{
 unreadMentions:n,muted:o}of e)n&&(r.mentions=(r.mentions??0)+n,o&&(r.mutedMentions=(r.mutedMentions??0)+n));return r}var gl=256,bl=256,vl=1e3,ri=class s{constructor(e,t){this.options=e;this.#e=t,this.#t=new Ji(e,{connected:i=>this.#h((r,n)=>(this.#a=
-i,i.upgraded?r.hello(n):r.welcomed(n,i.welcome))).then(()=>this.#c.flush(),nt),frame:i=>this.#j(i),disconnected:()=>{this.#d=
+i,i.upgraded?r.hello(n):r.welcomed(n,i.welcome))).then(()=>this.#c.flush(),rt),frame:i=>this.#j(i),disconnected:()=>{this.#d=
 void 0,this.#m?.(),this.#k((i,r)=>i.disconnected(r))},statusChanged:()=>this.#_(),suspending:()=>this.#k((i,r)=>i.flush(
 r,!0))}),this.#k((i,r)=>i.tick(r))}options;#e;#t;#i=new Set;#s=new Map;#r=new Set;#n=Promise.resolve();#o;#a;#d;#l;#c=new Qi;#u;#m;#v=!1;#f=0;#b=0;static async open(e){
 await Wn();let t=await sr.open(e.store,e).catch(i=>Promise.reject(de(i,"STORE")));return new s(e,t)}get clockOffset(){return this.#t.
-status.clockOffset}#M={submit:e=>this.#h((t,i)=>t.submit(i,e,{salted:!0})),retry:(e,t)=>this.#h((i,r)=>i.retry(r,e,t)),discard:(e,t)=>this.#h(
-(i,r)=>i.discard(r,e,t)),follow:(e,t)=>this.#h((i,r)=>i.follow(r,e,t)),load:(e,t)=>this.#h((i,r)=>i.load(r,e,t)),markRead:(e,t)=>this.#h(
-(i,r)=>i.markRead(r,e,t)),markMainRead:(e,t)=>this.#h((i,r)=>i.markMainRead(r,e,t)),setFollowing:(e,t,i)=>this.#h((r,n)=>r.
-setFollowing(n,e,t,i)),setBlocked:(e,t)=>this.#h((i,r)=>i.setBlocked(r,e,t)),markUnread:(e,t)=>this.#h((i,r)=>i.markUnread(
-r,e,t)),markTagRead:(e,t,i)=>this.#h((r,n)=>r.markTagRead(n,e,t,i)),clear:e=>this.#h((t,i)=>t.clear(i,e)),hide:e=>this.#h(
-(t,i)=>t.hide(i,e)),updateDialog:(e,t)=>this.#h((i,r)=>i.updateDialog(r,e,t)),forget:e=>(this.#S(),this.#h((t,i)=>t.forget(
-i,e))),watch:async(e,t)=>this.#t.watch({presence:e,receipts:t}),call:(e,t)=>t&&this.#p?this.#O(e):this.#w(e),setOnline:async e=>e?
-this.#t.setOnline(!0):this.#g(()=>this.#t.setOnline(!1)),stats:async()=>this.#e.stats(),messages:(e,t)=>this.#P(()=>this.#e.
-messages(e,t)).then(i=>i.filter(r=>this.#e.isMessage(r)).map(ke)),logout:()=>this.close().then(()=>es(this.options.store))};run(e,...t){
-return this.#u?this.#u.then(()=>this.run(e,...t)):this.#M[e](...t)}observe(e,t){let i={query:e,observer:t,due:!1};return this.#i.
-add(i),this.#L(i),()=>{this.#i.delete(i)}}consume(e,t){this.#s.set(e,t),this.#T(async()=>this.#e.timelines().forEach(i=>this.#C(
-i.id))).catch(nt)}close(e=()=>this.#y()){return this.#u?this.#u.then(()=>this.close(e)):(this.#T(async()=>this.#v=!0).catch(
-nt),this.#g(e))}abandon(){let e=this.#y();return this.#t.setOnline(!1),e}#y(){return this.#T(async()=>this.#A(Ve())).catch(
-nt)}async#g(e){if(!this.#p)return e();let t=new Promise(i=>{let r=setTimeout(i,vl);this.#k((n,o)=>(this.#m=()=>{clearTimeout(
-r),i()},n.flush(o,!0)))});return this.#u=t.then(e).finally(()=>this.#u=this.#m=void 0),this.#u}get#p(){let{phase:e,receiptsOnScreen:t}=this.#t.
-status;return e==="online"&&!!t}#O(e){return this.#T(async()=>{let t=await this.#e.flush(this.#x(),!1);return this.#a?.upgraded&&
-t.frames.push(e),this.#R(t),{}})}#S(){return this.#h((e,t)=>e.flush(t,!1)).then(()=>this.#c.flush(),nt)}async#w(e){return this.#p&&
-await this.#S(),this.#t.call(e).finally(()=>this.#E(e))}#_(){if(this.#D(i=>i.of==="status"),!this.#a)return;let{clockOffset:e,
-clockError:t}=this.#t.status;t>0&&this.#k((i,r)=>i.setClockOffset(r,e))}#P(e){return this.#T(async()=>{if(this.#v)throw Ve();
-return this.#e.mayHaveExpired(this.#x())&&this.#R(await this.#e.tick(this.#x())),e()})}#A(e){this.#o??=e,clearTimeout(this.#l),
-this.#t.fail(e)}#x(){return this.#b=Math.max(this.#b,this.#f-Date.now()),this.#e.clockWasSetBack(this.#b),this.#f=Date.now()+
-this.#b}#T(e){let t=this.#n.then(()=>this.#o?Promise.reject(this.#o):e());return this.#n=t.catch(()=>this.#e.failed&&this.#A(
-this.#e.failed)),t}#h(e){return this.#T(async()=>this.#R(await e(this.#e,this.#x())))}#k(e){this.#h(e).catch(nt)}#E({update_dialogs:e,
-sync_dialogs:t,update_blocks:i,ack:r}){!e&&!t&&!i&&r?.reader!==this.options.user||this.#k((n,o)=>n.receive(o,{dialogs_changed:{}}))}#j(e){
-if(this.#u&&!(e.confirmed??e.report_failed??e.done))return;if(this.#d&&this.#d.length<gl)return void this.#d.push(e);let t=this.#d=
-[e];this.#k((i,r)=>(this.#d===t&&(this.#d=void 0),i.receive(r,...t)))}#R({frames:e,events:t,changed:i,blocksChanged:r,wake:n}){
-if(clearTimeout(this.#l),n!==void 0){let d=Math.min(Math.max(0,n-this.#x()),2147483647);this.#l=setTimeout(()=>this.#k((l,c)=>l.
-tick(c)),d)}this.#c.send(this.#a,e,this.#n),this.#e.awaitsConfirmation()||this.#m?.();let o=new Set(t.flatMap(d=>"operat\
-ion"in d?[d.timeline]:[]));this.#D(d=>r&&(d.of==="window"||d.of==="blocks")?!0:d.of==="window"?i.includes(d.timeline)||o.
-has(d.timeline):d.of==="outbox"?o.size>0:d.of==="timelines"&&i.length>0);let{onEvent:a}=this.options;if(a)for(let d of t)
-queueMicrotask(()=>a(Bo(d)));for(let d of i)this.#C(d)}#D(e){for(let t of this.#i)e(t.query)&&this.#L(t)}#L(e){if(e.due)
-return;e.due=!0;let t=i=>queueMicrotask(()=>this.#i.has(e)&&e.observer(i()));if(e.query.of==="status")return t(()=>(e.due=
-!1,this.#t.status));this.#P(async()=>{e.due=!1;let i=this.#i.has(e)&&await this.#I(e.query);t(()=>i)}).catch(nt)}async#I(e){
-let t=this.#e;if(e.of==="outbox")return t.outbox().map(ke);if(e.of==="blocks")return t.blocks();if("totals"in e)return wt(
-t.timelines());if(e.of!=="window")return t.timelines().filter(d=>!d.hidden&&!t.isFeed(d.id)).map(sa);let[i,r]=await t.view(
-this.#x(),e.timeline,e);r&&this.#R(r);let{timeline:n,messages:o,pending:a}=i;return{...i,timeline:sa(n),messages:o.map(ke),
-pending:a.map(ke)}}#C(e){for(let[t,i]of this.#s){let r=this.#e.timeline(e);!r||!e.startsWith(t)||r.consumed>=r.complete||
-this.#r.has(e)||(this.#r.add(e),this.#q(e,i).catch(nt))}}async#q(e,t){let[i,r,n]=await this.#P(async()=>{let o=this.#e.timeline(
-e)??pe(e),a=Math.min(Math.max(o.consumed,q(o)-1)+bl,o.complete);return[o.consumed,a,await this.#e.messages(e,g(o.consumed+
-1,a))]});for(let o of n)for(;!this.#o&&!await yl(t,o);)await new Promise(a=>setTimeout(a,1e3));await this.#h((o,a)=>(this.#r.
-delete(e),o.markConsumed(a,e,i,r)))}};function sa(s){let e=s.newest&&ke(s.newest);return e===s.newest?s:{...s,newest:e}}
-function nt(){}async function yl(s,e){try{return await s(ke(e)),!0}catch{return!1}}var rr=class s{inbox;settings;#e;#t;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=
+status.clockOffset}#w={submit:e=>this.#h((t,i)=>t.submit(i,e,{salted:!0})),submitTimed:e=>this.#w.submit(e),retry:(e,t)=>this.#h(
+(i,r)=>i.retry(r,e,t)),discard:(e,t)=>this.#h((i,r)=>i.discard(r,e,t)),follow:(e,t)=>this.#h((i,r)=>i.follow(r,e,t)),load:(e,t)=>this.#h(
+(i,r)=>i.load(r,e,t)),markRead:(e,t)=>this.#h((i,r)=>i.markRead(r,e,t)),markMainRead:(e,t)=>this.#h((i,r)=>i.markMainRead(
+r,e,t)),setFollowing:(e,t,i)=>this.#h((r,n)=>r.setFollowing(n,e,t,i)),setBlocked:(e,t)=>this.#h((i,r)=>i.setBlocked(r,e,
+t)),markUnread:(e,t)=>this.#h((i,r)=>i.markUnread(r,e,t)),markTagRead:(e,t,i)=>this.#h((r,n)=>r.markTagRead(n,e,t,i)),clear:e=>this.#h(
+(t,i)=>t.clear(i,e)),hide:e=>this.#h((t,i)=>t.hide(i,e)),updateDialog:(e,t)=>this.#h((i,r)=>i.updateDialog(r,e,t)),forget:e=>(this.#S(),
+this.#h((t,i)=>t.forget(i,e))),watch:async(e,t)=>this.#t.watch({presence:e,receipts:t}),call:(e,t)=>t&&this.#p?this.#O(e):
+this.#x(e),setOnline:async e=>e?this.#t.setOnline(!0):this.#g(()=>this.#t.setOnline(!1)),stats:async()=>this.#e.stats(),
+messages:(e,t)=>this.#P(()=>this.#e.messages(e,t)).then(i=>i.filter(r=>this.#e.isMessage(r)).map(ke)),logout:()=>this.close().
+then(()=>es(this.options.store))};run(e,...t){return this.#u?this.#u.then(()=>this.run(e,...t)):this.#w[e](...t)}observe(e,t){
+let i={query:e,observer:t,due:!1};return this.#i.add(i),this.#L(i),()=>{this.#i.delete(i)}}consume(e,t){this.#s.set(e,t),
+this.#M(async()=>this.#e.timelines().forEach(i=>this.#C(i.id))).catch(rt)}close(e=()=>this.#y()){return this.#u?this.#u.
+then(()=>this.close(e)):(this.#M(async()=>this.#v=!0).catch(rt),this.#g(e))}abandon(){let e=this.#y();return this.#t.setOnline(
+!1),e}#y(){return this.#M(async()=>this.#A(Ve())).catch(rt)}async#g(e){if(!this.#p)return e();let t=new Promise(i=>{let r=setTimeout(
+i,vl);this.#k((n,o)=>(this.#m=()=>{clearTimeout(r),i()},n.flush(o,!0)))});return this.#u=t.then(e).finally(()=>this.#u=this.#m=
+void 0),this.#u}get#p(){let{phase:e,receiptsOnScreen:t}=this.#t.status;return e==="online"&&!!t}#O(e){return this.#M(async()=>{
+let t=await this.#e.flush(this.#T(),!1);return this.#a?.upgraded&&t.frames.push(e),this.#R(t),{}})}#S(){return this.#h((e,t)=>e.
+flush(t,!1)).then(()=>this.#c.flush(),rt)}async#x(e){return this.#p&&await this.#S(),this.#t.call(e).finally(()=>this.#E(
+e))}#_(){if(this.#D(i=>i.of==="status"),!this.#a)return;let{clockOffset:e,clockError:t}=this.#t.status;t>0&&this.#k((i,r)=>i.
+setClockOffset(r,e))}#P(e){return this.#M(async()=>{if(this.#v)throw Ve();return this.#e.mayHaveExpired(this.#T())&&this.#R(
+await this.#e.tick(this.#T())),e()})}#A(e){this.#o??=e,clearTimeout(this.#l),this.#t.fail(e)}#T(){return this.#b=Math.max(
+this.#b,this.#f-Date.now()),this.#e.clockWasSetBack(this.#b),this.#f=Date.now()+this.#b}#M(e){let t=this.#n.then(()=>this.#o?
+Promise.reject(this.#o):e());return this.#n=t.catch(()=>this.#e.failed&&this.#A(this.#e.failed)),t}#h(e){return this.#M(
+async()=>this.#R(await e(this.#e,this.#T())))}#k(e){this.#h(e).catch(rt)}#E({update_dialogs:e,sync_dialogs:t,update_blocks:i,
+ack:r}){!e&&!t&&!i&&r?.reader!==this.options.user||this.#k((n,o)=>n.receive(o,{dialogs_changed:{}}))}#j(e){if(this.#u&&!(e.
+confirmed??e.report_failed??e.done))return;if(this.#d&&this.#d.length<gl)return void this.#d.push(e);let t=this.#d=[e];this.#k(
+(i,r)=>(this.#d===t&&(this.#d=void 0),i.receive(r,...t)))}#R({frames:e,events:t,changed:i,blocksChanged:r,wake:n}){if(clearTimeout(
+this.#l),n!==void 0){let d=Math.min(Math.max(0,n-this.#T()),2147483647);this.#l=setTimeout(()=>this.#k((l,c)=>l.tick(c)),
+d)}this.#c.send(this.#a,e,this.#n),this.#e.awaitsConfirmation()||this.#m?.();let o=new Set(t.flatMap(d=>"operation"in d?
+[d.timeline]:[]));this.#D(d=>r&&(d.of==="window"||d.of==="blocks")?!0:d.of==="window"?i.includes(d.timeline)||o.has(d.timeline):
+d.of==="outbox"?o.size>0:d.of==="timelines"&&i.length>0);let{onEvent:a}=this.options;if(a)for(let d of t)queueMicrotask(
+()=>a(Bo(d)));for(let d of i)this.#C(d)}#D(e){for(let t of this.#i)e(t.query)&&this.#L(t)}#L(e){if(e.due)return;e.due=!0;
+let t=i=>queueMicrotask(()=>this.#i.has(e)&&e.observer(i()));if(e.query.of==="status")return t(()=>(e.due=!1,this.#t.status));
+this.#P(async()=>{e.due=!1;let i=this.#i.has(e)&&await this.#I(e.query);t(()=>i)}).catch(rt)}async#I(e){let t=this.#e;if(e.
+of==="outbox")return t.outbox().map(ke);if(e.of==="blocks")return t.blocks();if("totals"in e)return kt(t.timelines());if(e.
+of!=="window")return t.timelines().filter(d=>!d.hidden&&!t.isFeed(d.id)).map(sa);let[i,r]=await t.view(this.#T(),e.timeline,
+e);r&&this.#R(r);let{timeline:n,messages:o,pending:a}=i;return{...i,timeline:sa(n),messages:o.map(ke),pending:a.map(ke)}}#C(e){
+for(let[t,i]of this.#s){let r=this.#e.timeline(e);!r||!e.startsWith(t)||r.consumed>=r.complete||this.#r.has(e)||(this.#r.
+add(e),this.#q(e,i).catch(rt))}}async#q(e,t){let[i,r,n]=await this.#P(async()=>{let o=this.#e.timeline(e)??pe(e),a=Math.
+min(Math.max(o.consumed,q(o)-1)+bl,o.complete);return[o.consumed,a,await this.#e.messages(e,g(o.consumed+1,a))]});for(let o of n)
+for(;!this.#o&&!await yl(t,o);)await new Promise(a=>setTimeout(a,1e3));await this.#h((o,a)=>(this.#r.delete(e),o.markConsumed(
+a,e,i,r)))}};function sa(s){let e=s.newest&&ke(s.newest);return e===s.newest?s:{...s,newest:e}}function rt(){}async function yl(s,e){
+try{return await s(ke(e)),!0}catch{return!1}}var rr=class s{inbox;settings;#e;#t;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=
 t}static async open(e){return Zo(e),new s(e.user,await ri.open(e))}async send(e,t){return ir(t),this.submit({...t,kind:"\
 append",timeline:e})}async edit(e,t,i){return ir(i),this.submit({...i,kind:"edit",timeline:e,target:t})}recall(e,t){return this.
 submit({kind:"recall",timeline:e,target:t})}react(e,t,i){return this.#i("react",e,t,i)}unreact(e,t,i){return this.#i("un\
-react",e,t,i)}async#i(e,t,i,r){return W("seq",i),Ze("key",r,64),this.send(t,{type:"reaction",tags:[`${e}/${i}/${r}`]})}leave(e){
+react",e,t,i)}async#i(e,t,i,r){return G("seq",i),Ze("key",r,64),this.send(t,{type:"reaction",tags:[`${e}/${i}/${r}`]})}leave(e){
 return this.submit({kind:"leave",timeline:e})}set(e,t){return this.send(this.settings,{type:e,payload:t})}async submit(e){
-Yo(e);let t=e.id||St(),i=e.kind==="append"?new Date(Date.now()+this.#t.clockOffset).toISOString():"",r=Oe(e.payload??""),
-n=kl(e);return await this.#t.run("submit",{...e,id:t,payload:r,attributes:n,clientTime:e.clientTime||i}),t}retry(e,t){return this.#t.
-run("retry",e,t)}discard(e,t){return this.#t.run("discard",e,t)}follow(e,t){return this.#t.run("follow",e,t)}async load(e,t){
-return dn(t),this.#t.run("load",e,t)}markRead(e,t){return this.#t.run("markRead",e,t)}markMainRead(e,t){return this.#t.run(
-"markMainRead",e,t)}followThread(e,t){return this.#t.run("setFollowing",e,t,!0)}leaveThread(e,t){return this.#t.run("set\
-Following",e,t,!1)}block(e){return this.#t.run("setBlocked",e,!0)}unblock(e){return this.#t.run("setBlocked",e,!1)}markTagRead(e,t,i){
-return this.#t.run("markTagRead",e,t,i)}markUnread(e,t){return this.#t.run("markUnread",e,t)}async updateDialog(e,t){return ji(
-t),this.#t.run("updateDialog",e,{...t,attributes:{...t.attributes}})}mute(e,t){return this.#s(e,{muted:t})}muteUntil(e,t){
-return this.#s(e,{muted:t!==0,mutedUntilMillis:t})}setNotificationLevel(e,t,i=0){let r=t!=="everything";return this.#s(e,
-{muted:r,notificationLevel:t,mutedUntilMillis:i})}pin(e,t){return this.#s(e,{pinned:t})}setMarkedUnread(e,t){return this.#s(
-e,{markedUnread:t})}setDialogAttributes(e,t){return this.#s(e,{attributes:t})}async#s(e,t){return ji(t,Object.keys(t)),this.
-updateDialog(e,t)}clear(e){return this.#t.run("clear",e)}hide(e){return this.#t.run("hide",e)}forget(e){return this.#t.run(
-"forget",e)}async watch(e,t){return ln("presence",e),ln("receipts",t),this.#t.run("watch",e,t)}call(e){return this.#t.run(
-"call",e)}async signal(e,t,i=""){ir({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:Oe(i)};no(e,t,
-r.payload),await this.#t.run("call",{signal:r},!0)}setOnline(e){return this.#t.run("setOnline",e)}stats(){return this.#t.
+Yo(e);let t=e.id||Pt(),i=e.kind==="append"?new Date(Date.now()+this.#t.clockOffset).toISOString():"",r=Oe(e.payload??""),
+n=kl(e),o=typeof e.timerSeconds=="number"?"submitTimed":"submit";return await this.#t.run(o,{...e,id:t,payload:r,attributes:n,
+clientTime:e.clientTime||i}),t}retry(e,t){return this.#t.run("retry",e,t)}discard(e,t){return this.#t.run("discard",e,t)}follow(e,t){
+return this.#t.run("follow",e,t)}async load(e,t){return dn(t),this.#t.run("load",e,t)}markRead(e,t){return this.#t.run("\
+markRead",e,t)}markMainRead(e,t){return this.#t.run("markMainRead",e,t)}followThread(e,t){return this.#t.run("setFollowi\
+ng",e,t,!0)}leaveThread(e,t){return this.#t.run("setFollowing",e,t,!1)}block(e){return this.#t.run("setBlocked",e,!0)}unblock(e){
+return this.#t.run("setBlocked",e,!1)}markTagRead(e,t,i){return this.#t.run("markTagRead",e,t,i)}markUnread(e,t){return this.#t.
+run("markUnread",e,t)}async updateDialog(e,t){return ji(t),this.#t.run("updateDialog",e,{...t,attributes:{...t.attributes}})}mute(e,t){
+return this.#s(e,{muted:t})}muteUntil(e,t){return this.#s(e,{muted:t!==0,mutedUntilMillis:t})}setNotificationLevel(e,t,i=0){
+let r=t!=="everything";return this.#s(e,{muted:r,notificationLevel:t,mutedUntilMillis:i})}pin(e,t){return this.#s(e,{pinned:t})}setMarkedUnread(e,t){
+return this.#s(e,{markedUnread:t})}setDialogAttributes(e,t){return this.#s(e,{attributes:t})}async#s(e,t){return ji(t,Object.
+keys(t)),this.updateDialog(e,t)}clear(e){return this.#t.run("clear",e)}hide(e){return this.#t.run("hide",e)}forget(e){return this.#t.
+run("forget",e)}async watch(e,t){return ln("presence",e),ln("receipts",t),this.#t.run("watch",e,t)}call(e){return this.#t.
+run("call",e)}async signal(e,t,i=""){ir({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:Oe(i)};no(
+e,t,r.payload),await this.#t.run("call",{signal:r},!0)}setOnline(e){return this.#t.run("setOnline",e)}stats(){return this.#t.
 run("stats")}async messages(e,t){return t!==void 0&&dn(t),this.#t.run("messages",e,t)}status(e){return this.#t.observe({
 of:"status"},e)}outbox(e){return this.#t.observe({of:"outbox"},e)}timelines(e){return this.#t.observe({of:"timelines"},e)}threads(e){
 return this.timelines(t=>e(t.flatMap(i=>i.unreadThreads??[]).sort((i,r)=>r.activityMillis-i.activityMillis)))}blocks(e){
-return this.#t.observe({of:"blocks"},t=>e(t.filter(i=>typeof i=="string")))}totals(e){let t=i=>e(Array.isArray(i)?wt(i):
-i);return this.#t.observe({of:"timelines",totals:!0},t)}window(e,t,i,r){return W("last",t),W("count",i),this.view(e,{last:t,
+return this.#t.observe({of:"blocks"},t=>e(t.filter(i=>typeof i=="string")))}totals(e){let t=i=>e(Array.isArray(i)?kt(i):
+i);return this.#t.observe({of:"timelines",totals:!0},t)}window(e,t,i,r){return G("last",t),G("count",i),this.view(e,{last:t,
 count:i},r)}view(e,t,i){Xo(t);let r={...t,of:"window",timeline:e,last:t.last??0},n=o=>({...o,messages:o.messages.filter(
-a=>ht(r,a)),pending:o.pending.filter(a=>Vi(r,a))});return this.#t.observe(r,o=>i(o.summaries?o:n(o)))}consume(e,t){this.#t.
+a=>mt(r,a)),pending:o.pending.filter(a=>Vi(r,a))});return this.#t.observe(r,o=>i(o.summaries?o:n(o)))}consume(e,t){this.#t.
 consume(e,t)}close(){return this.#t.close()}logout(){return this.#t.run("logout")}};function kl({kind:s,attributes:e,silent:t,
-tags:i}){let r=[...new Set(i)];pt("tags",r);let n={...e};return(t||Rt(r[0]))&&(n[Ft]??=""),i&&(n[je]=r.join(`
+tags:i}){let r=[...new Set(i)];ft("tags",r);let n={...e};return(t||At(r[0]))&&(n[qt]??=""),i&&(n[je]=r.join(`
 `)),i?.length===0&&s!=="edit"&&delete n[je],n}function nr(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var or=class{constructor(e,t,i,r){this.
 name=e;this.fenced=t;this.ended=i;this.hold=r;this.#r=e+`
 fenced`,this.#n=e+`
@@ -1096,7 +1097,7 @@ shared"},e):e()}async takeOver(e){let{held:t=[]}=await navigator.locks.query(),i
 !(this.fenced&&t.some(n=>n.name===this.#r&&n.clientId===i))||this.#t||!e()||(this.#i=!0,this.#e.abort())}#o(e){e!==this.#t&&
 (this.#t=e,this.#e.abort())}async#a(){for(;!this.ended.aborted;){let e=this.#e=new AbortController,t=this.#i?{steal:!0}:
 {signal:e.signal};this.#i=!1;try{this.#t?await nr(e.signal):await navigator.locks.request(this.name,t,()=>this.#d(e))}catch(i){
-if(i.name!=="AbortError")throw i}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=St(),i=navigator.locks.
+if(i.name!=="AbortError")throw i}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=Pt(),i=navigator.locks.
 request(this.#n+t,async()=>{let{held:r=[]}=await navigator.locks.query(),o=r.filter(a=>a.name.startsWith(this.#n)).map(a=>a.
 name.slice(this.#n.length)).filter(a=>a!==t);e.signal.aborted||await this.hold({id:t,rivals:o,over:e.signal,end:()=>e.abort()})});
 this.#s=Promise.allSettled([this.#s,i]),await Promise.race([nr(e.signal),i]),this.fenced&&this.#t||await i}};var wl=5e3,ar=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){
@@ -1140,12 +1141,12 @@ e,{durability:"strict"});n.onabort=()=>r(n.error??"the transaction was aborted")
 ()=>i(o),n.commit?.()}catch(o){r(o),n.abort()}})}async function vn(s){le(globalThis.navigator?.locks,"navigator.locks","use Device.open"),le(globalThis.BroadcastChannel,
 "BroadcastChannel","use Device.open"),ea(s);let e=new bn(s);return await e.run("stats"),new rr(s.user,e)}var oa=1e3,Tl=2,
 gn=6,bn=class{constructor(e){this.options=e;this.#t=e.name??`tidemark/${e.user}#${e.device}`,this.#i=new BroadcastChannel(
-this.#t);let{signal:t}=this.#s;this.#a=new or(this.#t,!e.store,t,i=>this.#x(i)),this.#r=navigator.locks.request(`${this.#t}\
-/${this.#e}`,()=>{this.#i.onmessage=({data:r})=>this.#O(r),this.#p({is:"who",from:this.#e});let i=setInterval(()=>this.#T(),
+this.#t);let{signal:t}=this.#s;this.#a=new or(this.#t,!e.store,t,i=>this.#T(i)),this.#r=navigator.locks.request(`${this.#t}\
+/${this.#e}`,()=>{this.#i.onmessage=({data:r})=>this.#O(r),this.#p({is:"who",from:this.#e});let i=setInterval(()=>this.#M(),
 oa);return this.#a.run().finally(()=>clearInterval(i))}).catch(i=>this.#P(de(i,"STORE"))),this.observe({of:"status"},i=>this.#f=
-i)}options;#e=St();#t;#i;#s=new AbortController;#r;#n=new Map;#o=new Map;#a;#d=0;#l;#c;#u=0;#m=!1;#v=Date.now();#f={phase:"\
-connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#b;#M=!1;get clockOffset(){return this.#f.clockOffset}run(e,...t){
-return e==="logout"&&this.#s.signal.aborted?this.#y():(e==="watch"&&(this.#b=t),e==="setOnline"&&(this.#M=!t[0]),new Promise(
+i)}options;#e=Pt();#t;#i;#s=new AbortController;#r;#n=new Map;#o=new Map;#a;#d=0;#l;#c;#u=0;#m=!1;#v=Date.now();#f={phase:"\
+connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#b;#w=!1;get clockOffset(){return this.#f.clockOffset}run(e,...t){
+return e==="logout"&&this.#s.signal.aborted?this.#y():(e==="watch"&&(this.#b=t),e==="setOnline"&&(this.#w=!t[0]),new Promise(
 (i,r)=>{this.#s.signal.throwIfAborted(),this.#g({request:{command:e,args:structuredClone(t)},resolve:i,reject:r})}))}observe(e,t){
 let i=this.#g({request:{query:e},resolve:t});return this.#s.signal.aborted?this.#A(i):this.#m&&e.of==="status"&&queueMicrotask(
 ()=>this.#_(i,this.#f)),()=>{this.#n.delete(i),this.#l&&this.#p({is:"unsubscribe",from:this.#e,to:this.#l,id:i})}}consume(e,t){
@@ -1156,20 +1157,20 @@ return this.#n.set(t,e),this.#l&&this.#p({is:"request",from:this.#e,to:this.#l,i
 signal.aborted||((!e.to||e.to!==this.#e&&e.to!==this.#c?.term.id)&&this.#i.postMessage(e),queueMicrotask(()=>this.#O(e)))}#O(e){
 if(!this.#s.signal.aborted&&(this.#c?.hear(e),!(e.to&&e.to!==this.#e)))switch((e.is==="opening"||e.is==="holder"||e.is===
 "result")&&this.#h(e.from),e.is){case"holder":return this.#S(e.from);case"result":return e.from===this.#l?this.#_(e.id,e.
-result,e.error):void 0;case"online":return void(this.#M=!e.online);case"event":return this.options.onEvent?.(e.event);case"\
+result,e.error):void 0;case"online":return void(this.#w=!e.online);case"event":return this.options.onEvent?.(e.event);case"\
 failed":return this.#P(new S(e.error.reason,e.error.message))}}#S(e){if(e===this.#l)return;let t=!!this.#l;this.#l=e,this.#m=
-!1,this.#w(e,t),this.#M&&this.#g({request:{command:"setOnline",args:[!1]},resolve(){}}),this.#b&&this.#g({request:{command:"\
-watch",args:this.#b},resolve(){}})}#w(e,t=!0){let i=this.#e;for(let[r,n]of this.#n)n.repeated=t,t&&"query"in n.request&&
+!1,this.#x(e,t),this.#w&&this.#g({request:{command:"setOnline",args:[!1]},resolve(){}}),this.#b&&this.#g({request:{command:"\
+watch",args:this.#b},resolve(){}})}#x(e,t=!0){let i=this.#e;for(let[r,n]of this.#n)n.repeated=t,t&&"query"in n.request&&
 this.#p({is:"unsubscribe",from:i,to:e,id:r}),this.#p({is:"request",from:i,to:e,id:r,request:n.request})}#_(e,t,i){let r=this.#n.
 get(e);r&&"command"in r.request&&this.#n.delete(e),!i||r?.repeated&&i.reason==="MESSAGE_ID_CONFLICT"?r?.resolve(t):r?.reject?.(
 new S(i.reason,i.message))}#P(e){if(!this.#s.signal.aborted){this.#s.abort(e),this.#i.close();for(let t of this.#n.keys())
 this.#A(t)}}#A(e){let{request:t,reject:i}=this.#n.get(e),r=this.#s.signal.reason,n={...this.#f,phase:"failed",error:ni(r)};
-"query"in t&&t.query.of==="status"&&queueMicrotask(()=>this.#_(e,n)),i?.(r)}async#x(e){let{options:t}=this,i=this.#t,r=()=>t.
+"query"in t&&t.query.of==="status"&&queueMicrotask(()=>this.#_(e,n)),i?.(r)}async#T(e){let{options:t}=this,i=this.#t,r=()=>t.
 store?.(i)??pn(i,e),n={id:this.#e,name:i,options:t,consumers:this.#o,openStore:r,say:this.#p.bind(this)};this.#c=new ar(
-n,e),await this.#c.run()}#T(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#v>gn*oa;if(this.#v=Date.now(),e&&this.#l&&
-this.#l!==this.#c?.term.id&&this.#w(this.#l),++this.#u%Tl===0&&this.#p({is:"who",from:this.#e}),!(this.#u<gn)){if(!this.#m){
+n,e),await this.#c.run()}#M(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#v>gn*oa;if(this.#v=Date.now(),e&&this.#l&&
+this.#l!==this.#c?.term.id&&this.#x(this.#l),++this.#u%Tl===0&&this.#p({is:"who",from:this.#e}),!(this.#u<gn)){if(!this.#m){
 this.#m=!0;let t=ni(oe("the tab that holds the store does not answer"));this.#k({...this.#f,phase:"connecting",error:t})}
-this.#a.takeOver(()=>this.#u>=gn).catch(()=>{})}}#h(e){this.#u=0,!(e!==this.#l||!this.#m)&&(this.#m=!1,this.#w(e))}#k(e){
+this.#a.takeOver(()=>this.#u>=gn).catch(()=>{})}}#h(e){this.#u=0,!(e!==this.#l||!this.#m)&&(this.#m=!1,this.#x(e))}#k(e){
 for(let[t,{request:i}]of this.#n)"query"in i&&i.query.of==="status"&&queueMicrotask(()=>this.#_(t,e))}};function aa(s){let e=s.shift(),t=(e.hello?21e3:16e4)-JSON.stringify(e).length,i=[];for(;s.length>0&&i.length<60;){let{history:r,
 ...n}=s[0];if(t-=JSON.stringify(s[0]).length+1,t<0||n.report||r&&(!e.hello||i.length>0))break;s.shift(),r&&(e={...e,history:r}),
 e.report&&e.id===void 0?e={...e,id:"0",...n}:i.push(n)}return JSON.stringify(i.length>0?{...e,frames:i}:e)}function yn({
@@ -1210,32 +1211,32 @@ e,"selected")},INPUT:function(s,e){xn(s,e,"checked"),xn(s,e,"disabled"),s.value!
 var r=i.nodeValue;if(r==t||!t&&r==s.placeholder)return;i.nodeValue=t}},SELECT:function(s,e){if(!e.hasAttribute("multiple")){
 for(var t=-1,i=0,r=s.firstChild,n,o;r;)if(o=r.nodeName&&r.nodeName.toUpperCase(),o==="OPTGROUP")n=r,r=n.firstChild,r||(r=
 n.nextSibling,n=null);else{if(o==="OPTION"){if(r.hasAttribute("selected")){t=i;break}i++}r=r.nextSibling,!r&&n&&(r=n.nextSibling,
-n=null)}s.selectedIndex=t}}},qi=1,fa=11,pa=3,ga=8;function ot(){}function jl(s){if(s)return s.getAttribute&&s.getAttribute(
+n=null)}s.selectedIndex=t}}},qi=1,fa=11,pa=3,ga=8;function nt(){}function jl(s){if(s)return s.getAttribute&&s.getAttribute(
 "id")||s.id}function Il(s){return function(t,i,r){if(r||(r={}),typeof i=="string")if(t.nodeName==="#document"||t.nodeName===
 "HTML"){var n=i;i=re.createElement("html"),i.innerHTML=n}else if(t.nodeName==="BODY"){var o=i;i=re.createElement("html"),
 i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=Ll(i);else i.nodeType===fa&&(i=i.firstElementChild);var d=r.
-getNodeKey||jl,l=r.onBeforeNodeAdded||ot,c=r.onNodeAdded||ot,h=r.onBeforeElUpdated||ot,b=r.onElUpdated||ot,v=r.onBeforeNodeDiscarded||
-ot,E=r.onNodeDiscarded||ot,R=r.onBeforeElChildrenUpdated||ot,G=r.skipFromChildren||ot,V=r.addChild||function(y,k){return y.
-appendChild(k)},Z=r.childrenOnly===!0,$=Object.create(null),he=[];function K(y){he.push(y)}function ne(y,k){if(y.nodeType===
-qi)for(var F=y.firstChild;F;){var M=void 0;k&&(M=d(F))?K(M):(E(F),F.firstChild&&ne(F,k)),F=F.nextSibling}}function Le(y,k,F){
-v(y)!==!1&&(k&&k.removeChild(y),E(y),ne(y,F))}function lt(y){if(y.nodeType===qi||y.nodeType===fa)for(var k=y.firstChild;k;){
-var F=d(k);F&&($[F]=k),lt(k),k=k.nextSibling}}lt(t);function He(y){c(y);for(var k=y.firstChild;k;){var F=k.nextSibling,M=d(
-k);if(M){var D=$[M];D&&ur(k,D)?(k.parentNode.replaceChild(D,k),ct(D,k)):He(k)}else He(k);k=F}}function Tt(y,k,F){for(;k;){
-var M=k.nextSibling;(F=d(k))?K(F):Le(k,y,!0),k=M}}function ct(y,k,F){var M=d(k);if(M&&delete $[M],!F){var D=h(y,k);if(D===
-!1||(D instanceof HTMLElement&&(y=D,lt(y)),s(y,k),b(y),R(y,k)===!1))return}y.nodeName!=="TEXTAREA"?Bi(y,k):ha.TEXTAREA(y,
-k)}function Bi(y,k){var F=G(y,k),M=k.firstChild,D=y.firstChild,Ot,Ce,Pt,Hi,$e;e:for(;M;){for(Hi=M.nextSibling,Ot=d(M);!F&&
-D;){if(Pt=D.nextSibling,M.isSameNode&&M.isSameNode(D)){M=Hi,D=Pt;continue e}Ce=d(D);var $i=D.nodeType,We=void 0;if($i===
-M.nodeType&&($i===qi?(Ot?Ot!==Ce&&(($e=$[Ot])?Pt===$e?We=!1:(y.insertBefore($e,D),Ce?K(Ce):Le(D,y,!0),D=$e,Ce=d(D)):We=!1):
-Ce&&(We=!1),We=We!==!1&&ur(D,M),We&&ct(D,M)):($i===pa||$i==ga)&&(We=!0,D.nodeValue!==M.nodeValue&&(D.nodeValue=M.nodeValue))),
-We){M=Hi,D=Pt;continue e}Ce?K(Ce):Le(D,y,!0),D=Pt}if(Ot&&($e=$[Ot])&&ur($e,M))F||V(y,$e),ct($e,M);else{var jr=l(M);jr!==
-!1&&(jr&&(M=jr),M.actualize&&(M=M.actualize(y.ownerDocument||re)),V(y,M),He(M))}M=Hi,D=Pt}Tt(y,D,Ce);var Hn=ha[y.nodeName];
-Hn&&Hn(y,k)}var z=t,Mt=z.nodeType,Bn=i.nodeType;if(!Z){if(Mt===qi)Bn===qi?ur(t,i)||(E(t),z=El(t,Cl(i.nodeName,i.namespaceURI))):
-z=i;else if(Mt===pa||Mt===ga){if(Bn===Mt)return z.nodeValue!==i.nodeValue&&(z.nodeValue=i.nodeValue),z;z=i}}if(z===i)E(t);else{
-if(i.isSameNode&&i.isSameNode(z))return;if(ct(z,i,Z),he)for(var Cr=0,ad=he.length;Cr<ad;Cr++){var Er=$[he[Cr]];Er&&Le(Er,
-Er.parentNode,!1)}}return!Z&&z!==t&&t.parentNode&&(z.actualize&&(z=z.actualize(t.ownerDocument||re)),t.parentNode.replaceChild(
-z,t)),z}}var ql=Il(Ol),ba=ql;function p(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
-r,String(n));return i.append(...t.filter(r=>!!r)),i}var at=s=>Object.keys(s).filter(e=>s[e]).join(" "),f=(s,e)=>s.querySelector(
-e),dt=s=>document.importNode(f(document,"#"+s).content.firstElementChild,!0);function ie(s,e){ba(s,p(s.localName,{},...e),
+getNodeKey||jl,l=r.onBeforeNodeAdded||nt,c=r.onNodeAdded||nt,h=r.onBeforeElUpdated||nt,b=r.onElUpdated||nt,v=r.onBeforeNodeDiscarded||
+nt,E=r.onNodeDiscarded||nt,R=r.onBeforeElChildrenUpdated||nt,V=r.skipFromChildren||nt,K=r.addChild||function(y,k){return y.
+appendChild(k)},Z=r.childrenOnly===!0,W=Object.create(null),he=[];function z(y){he.push(y)}function ne(y,k){if(y.nodeType===
+qi)for(var F=y.firstChild;F;){var M=void 0;k&&(M=d(F))?z(M):(E(F),F.firstChild&&ne(F,k)),F=F.nextSibling}}function Le(y,k,F){
+v(y)!==!1&&(k&&k.removeChild(y),E(y),ne(y,F))}function dt(y){if(y.nodeType===qi||y.nodeType===fa)for(var k=y.firstChild;k;){
+var F=d(k);F&&(W[F]=k),dt(k),k=k.nextSibling}}dt(t);function He(y){c(y);for(var k=y.firstChild;k;){var F=k.nextSibling,M=d(
+k);if(M){var D=W[M];D&&ur(k,D)?(k.parentNode.replaceChild(D,k),lt(D,k)):He(k)}else He(k);k=F}}function xt(y,k,F){for(;k;){
+var M=k.nextSibling;(F=d(k))?z(F):Le(k,y,!0),k=M}}function lt(y,k,F){var M=d(k);if(M&&delete W[M],!F){var D=h(y,k);if(D===
+!1||(D instanceof HTMLElement&&(y=D,dt(y)),s(y,k),b(y),R(y,k)===!1))return}y.nodeName!=="TEXTAREA"?Bi(y,k):ha.TEXTAREA(y,
+k)}function Bi(y,k){var F=V(y,k),M=k.firstChild,D=y.firstChild,Mt,Ce,Ot,Hi,$e;e:for(;M;){for(Hi=M.nextSibling,Mt=d(M);!F&&
+D;){if(Ot=D.nextSibling,M.isSameNode&&M.isSameNode(D)){M=Hi,D=Ot;continue e}Ce=d(D);var $i=D.nodeType,We=void 0;if($i===
+M.nodeType&&($i===qi?(Mt?Mt!==Ce&&(($e=W[Mt])?Ot===$e?We=!1:(y.insertBefore($e,D),Ce?z(Ce):Le(D,y,!0),D=$e,Ce=d(D)):We=!1):
+Ce&&(We=!1),We=We!==!1&&ur(D,M),We&&lt(D,M)):($i===pa||$i==ga)&&(We=!0,D.nodeValue!==M.nodeValue&&(D.nodeValue=M.nodeValue))),
+We){M=Hi,D=Ot;continue e}Ce?z(Ce):Le(D,y,!0),D=Ot}if(Mt&&($e=W[Mt])&&ur($e,M))F||K(y,$e),lt($e,M);else{var jr=l(M);jr!==
+!1&&(jr&&(M=jr),M.actualize&&(M=M.actualize(y.ownerDocument||re)),K(y,M),He(M))}M=Hi,D=Ot}xt(y,D,Ce);var Hn=ha[y.nodeName];
+Hn&&Hn(y,k)}var J=t,Tt=J.nodeType,Bn=i.nodeType;if(!Z){if(Tt===qi)Bn===qi?ur(t,i)||(E(t),J=El(t,Cl(i.nodeName,i.namespaceURI))):
+J=i;else if(Tt===pa||Tt===ga){if(Bn===Tt)return J.nodeValue!==i.nodeValue&&(J.nodeValue=i.nodeValue),J;J=i}}if(J===i)E(t);else{
+if(i.isSameNode&&i.isSameNode(J))return;if(lt(J,i,Z),he)for(var Cr=0,ad=he.length;Cr<ad;Cr++){var Er=W[he[Cr]];Er&&Le(Er,
+Er.parentNode,!1)}}return!Z&&J!==t&&t.parentNode&&(J.actualize&&(J=J.actualize(t.ownerDocument||re)),t.parentNode.replaceChild(
+J,t)),J}}var ql=Il(Ol),ba=ql;function p(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
+r,String(n));return i.append(...t.filter(r=>!!r)),i}var ot=s=>Object.keys(s).filter(e=>s[e]).join(" "),f=(s,e)=>s.querySelector(
+e),at=s=>document.importNode(f(document,"#"+s).content.firstElementChild,!0);function ie(s,e){ba(s,p(s.localName,{},...e),
 {childrenOnly:!0,getNodeKey:t=>t instanceof HTMLElement?t.dataset.key:void 0,onBeforeElUpdated(t,i){return i.toggleAttribute(
 "open",t.hasAttribute("open")),t.title&&t.textContent===i.textContent&&(i.title||=t.title),!t.isEqualNode(i)}})}function N(s,e){
 s.textContent!==e&&(s.textContent=e)}function be(s,e){s.addEventListener("click",t=>{let i=t.target.closest("button");i&&
@@ -1311,7 +1312,7 @@ let n=i.oldReactions.get(r)?.has(t);if(n){let o={target:String(i.seq),on:"false"
 attributes:o,silent:!0})}i.summary?.reactions.some(o=>o.key===r&&o.own)?await s.unreact(e,i.seq,r):n||await s.react(e,i.
 seq,r)}async function xa({device:s,openId:e},t,i){let{read:r}=await s.call({read:{timeline:e,tags:[`react/${t.seq}/${i}`],
 limit:20}});return[...new Set([...t.oldReactions.get(i)??[],...(r?.messages??[]).map(o=>C(o.sender))])].join(", ")+(r?.has_more?
-" and others":"")}function Be(s,e){let t=document.body.appendChild(dt(s)),i=f(t,"form");return mr(i,r=>e(r).then(()=>t.close())),f(t,".dis\
+" and others":"")}function Be(s,e){let t=document.body.appendChild(at(s)),i=f(t,"form");return mr(i,r=>e(r).then(()=>t.close())),f(t,".dis\
 miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:r=>Fi(i,()=>r().then(()=>t.close()))}}function Ta(s){
 let{form:e,run:t}=Be("picker",async()=>{});ie(f(e,".emojis"),ya.map(i=>p("button",{type:"button","data-emoji":i},i))),be(
 e,({emoji:i})=>i&&t(()=>s(i))),f(e,"button").focus()}var Ma=s=>s.split(/[\s,]+/).filter(Boolean);async function Oa(s,e){
@@ -1327,7 +1328,7 @@ ry").hidden=l.length===0}async function Pa(s){let{account:e,id:t}=s,{form:i,run:
 r(()=>e.toggleBlock(o)));let n=()=>ie(f(i,".people"),s.members.map(o=>Ul(s,o)));n(),await s.readMembers(),n()}function Ul({
 account:s,moderates:e},{principal:t,name:i,moderator:r}){let n=i===s.user,o=n||s.live.online.get(i),a=[n&&"you",r&&"mode\
 rator",o&&!n&&"online"].filter(Boolean).join(", "),d={type:"button",class:"plain danger","data-remove":i,"aria-label":"R\
-emove "+i};return p("li",{class:at({online:o}),"data-key":i},p("span",{},i,a&&p("small",{}," "+a)),!n&&Sa(s,t),e&&!n&&p(
+emove "+i};return p("li",{class:ot({online:o}),"data-key":i},p("span",{},i,a&&p("small",{}," "+a)),!n&&Sa(s,t),e&&!n&&p(
 "button",d,"Remove"))}function Sa({blocks:s},e){let t=s.includes(e)?"Unblock":"Block",i=`${t} ${C(e)}`;return p("button",
 {type:"button",class:"plain","data-block":e,"aria-label":i},t)}var Aa="chat.devices",_a=["laptop","phone","tablet"],Ra=()=>{},Te=()=>JSON.parse(localStorage.getItem(Aa)??"[]");function Da(s){
 addEventListener("storage",Ra=s),s()}function Mn(s){localStorage.setItem(Aa,JSON.stringify(s)),Ra()}var La=()=>`${_a[Te().
@@ -1356,7 +1357,7 @@ ion"&&s.type!=="about"&&!$l(s),An=({reason:s})=>s==="PARTICIPANTS_CHANGED"||s===
 seq:u(s),sender:C(s.sender),text:Ee(s),oldReactions:new Map,time:new Date(s.client_time??s.server_time),attributes:s.attributes??
 {},edited:!!(s.revision??s.attributes?.edited),tags:Q(s),root:_(s),notice:s.sender===fr,...s.revision?.redacted&&Tr,...s.
 revision?.expired&&Hl}}function ai(s,e){return{id:s.id,seq:0,sender:e,text:Ee(s),oldReactions:new Map,time:new Date(s.clientTime||
-s.sinceMillis),attributes:s.attributes,pending:s,tags:Q(s),root:_(s)}}function xt(s,e){let t=Number(s?.timeline.attributes?.["\
+s.sinceMillis),attributes:s.attributes,pending:s,tags:Q(s),root:_(s)}}function wt(s,e){let t=Number(s?.timeline.attributes?.["\
 tidemark.import.start"])||0,i=(s?.messages??[]).filter(d=>u(d)>=t),r=new Set(s?.timeline.direct?[]:s?.blocked),n=i.filter(
 Ni).map(d=>({...Mr(d),summary:s?.summaries?.[u(d)],...r.has(u(d))&&_n})),o=new Map(n.map(d=>[d.seq,d])),a=(d,l)=>{let c=l.
 type==="reaction"&&o.get(Number(l.attributes?.target));c&&ka(c.oldReactions,d,l)};i.forEach(d=>a(C(d.sender),d));for(let d of s?.
@@ -1387,22 +1388,23 @@ timeline;return r?ai(r,i):n&&Ni(n)?{...Mr(n),...o&&e.isGroup&&_n}:void 0}#o(e){l
 user?"You: ":e.isGroup?`${t?.sender}: `:"",r=this.account.outbox.some(l=>l.timeline===e.id&&An(l)),n=e.lifetime?"No mess\
 ages":"No messages yet",o=r?"Not sent: open to decide":t?i+xr(t):n,a=e.timeline.left?"You are no longer a member":o,d=e.
 id===this.account.openId&&"true";return p("li",{"data-key":e.id},p("button",{class:"row","data-conversation":e.id,"aria-\
-current":d},...this.#a(e,t),p("span",{class:"flags"},e.lifetime>0&&dt("timed"),e.timeline.muted&&dt("muted"),e.timeline.
-pinned&&dt("pinned")),p("span",{class:"last"},p("span",{class:"preview"},a),!!e.timeline.unreadMentions&&p("span",{class:"\
+current":d},...this.#a(e,t),p("span",{class:"flags"},e.lifetime>0&&at("timed"),e.timeline.muted&&at("muted"),e.timeline.
+pinned&&at("pinned")),p("span",{class:"last"},p("span",{class:"preview"},a),!!e.timeline.unreadMentions&&p("span",{class:"\
 at",role:"img","aria-label":"mentions you"},"@"),Ha([e]))),...zl(e))}#a(e,t){let i=!e.isGroup&&this.account.live.online.
-get(e.title),r=p("span",{class:at({avatar:!0,group:e.isGroup,online:i}),"aria-hidden":"true"},[...e.title][0].toUpperCase());
+get(e.title),r=p("span",{class:ot({avatar:!0,group:e.isGroup,online:i}),"aria-hidden":"true"},[...e.title][0].toUpperCase());
 return[hr(e.title,r),p("strong",{},e.title),i&&p("span",{class:"unseen"},"online"),t&&p("time",{},Na(t.time))]}async#d(e,t){
-let i=new RegExp(t.replace(/[\\^$.*+?()[\]{}|]/g,"\\$&"),"iu");return(await Promise.all(e.map(async n=>{let o=(await this.
-account.device.messages(n.id)).filter(l=>l.type==="text"||l.revision?.redacted).map(Mr),a=o.filter(l=>!l.recalled&&i.test(
-l.text)),d=new Set([...a,...o.filter(l=>l.recalled)].map(l=>l.seq));return[...a.map(l=>({c:n,...l,excerpt:Jl(l.text,i)})),
-...this.#t.hits(n.id).filter(l=>!d.has(l.seq)).map(l=>({c:n,...l}))]}))).flat().filter(n=>!n.c.isGone(n.seq)).sort((n,o)=>+o.
-time-+n.time).map(n=>p("li",{"data-key":`${n.c.id} ${n.seq}`},p("button",{class:"row found","data-conversation":n.c.id,"\
-data-seq":n.seq},...this.#a(n.c,n),p("span",{class:"preview"},`${n.sender}: `,...n.excerpt))))}};function zl({id:s,timeline:e}){
-return(e.unreadThreads??[]).slice(0,3).map(({root:t,unread:i,unreadMentions:r})=>p("button",{class:"thread-row","data-co\
-nversation":s,"data-thread":t},`${i} new in a thread${r?" that mentions you":""}`))}function Ha(s){let{badge:e,badgeDialogs:t,
-unreadDialogs:i}=wt(s.map(n=>n.timeline)),r=e?" unread":t?"marked as unread":"unread, muted";return i>0&&p("span",{class:at(
-{badge:!0,dot:!e,quiet:!t})},e>0&&String(e),p("span",{class:"unseen"},r))}function Jl(s,e){let{index:i,0:r}=e.exec(s),n=i+
-r.length;return[i>30&&"\u2026",s.slice(Math.max(0,i-30),i),p("mark",{},r),s.slice(n,n+30),s.length>n+30&&"\u2026"]}var jn=/(?<![\p{L}\p{N}_/=@])@([\p{L}\p{N}_.|-]*)/gu,$a=s=>s.replace(/(?<![.-])[.-]+$/,"");function Wa(s,e){let t=$a(s);
+let i=new RegExp(t.replace(/[\\^$.*+?()[\]{}|]/g,"\\$&"),"iu"),r=await Promise.all(e.map(async a=>{let d=(await this.account.
+device.messages(a.id)).filter(h=>h.type==="text"||h.revision?.redacted).map(Mr),l=d.filter(h=>!h.recalled&&i.test(h.text)),
+c=new Set([...l,...d.filter(h=>h.recalled)].map(h=>h.seq));return[...l.map(h=>({c:a,...h,excerpt:Jl(h.text,i)})),...this.#t.
+hits(a.id).filter(h=>!c.has(h.seq)).map(h=>({c:a,...h}))]})),n=new Set(this.account.blocks.map(a=>C(a)));return r.flat().
+filter(({c:a,seq:d,sender:l})=>!a.isGone(d)&&!(a.isGroup&&n.has(l))).sort((a,d)=>+d.time-+a.time).map(a=>p("li",{"data-k\
+ey":`${a.c.id} ${a.seq}`},p("button",{class:"row found","data-conversation":a.c.id,"data-seq":a.seq},...this.#a(a.c,a),p(
+"span",{class:"preview"},`${a.sender}: `,...a.excerpt))))}};function zl({id:s,timeline:e}){return(e.unreadThreads??[]).slice(
+0,3).map(({root:t,unread:i,unreadMentions:r})=>p("button",{class:"thread-row","data-conversation":s,"data-thread":t},`${i}\
+ new in a thread${r?" that mentions you":""}`))}function Ha(s){let{badge:e,badgeDialogs:t,unreadDialogs:i}=kt(s.map(n=>n.
+timeline)),r=e?" unread":t?"marked as unread":"unread, muted";return i>0&&p("span",{class:ot({badge:!0,dot:!e,quiet:!t})},
+e>0&&String(e),p("span",{class:"unseen"},r))}function Jl(s,e){let{index:i,0:r}=e.exec(s),n=i+r.length;return[i>30&&"\u2026",
+s.slice(Math.max(0,i-30),i),p("mark",{},r),s.slice(n,n+30),s.length>n+30&&"\u2026"]}var jn=/(?<![\p{L}\p{N}_/=@])@([\p{L}\p{N}_.|-]*)/gu,$a=s=>s.replace(/(?<![.-])[.-]+$/,"");function Wa(s,e){let t=$a(s);
 return[s,t].find(i=>e.includes(i))??e.find(i=>i.toLowerCase()===t.toLowerCase())}function In(s,{members:e,account:t}){let i=t.
 principal.slice(0,-t.user.length),r=["all",...e.map(n=>n.name)];return[...s.matchAll(jn)].flatMap(([,n=""])=>{let o=Wa(n,
 r)??(e.length===0&&$a(n));return o?o==="all"?Ke:ci(e.find(a=>a.name===o)?.principal??i+o):[]})}function Ga(s){let e=[...s.
@@ -1448,16 +1450,16 @@ e),r=URL.canParse(i)?new URL(i):void 0;return!r||r.username||r.password?[e]:[p("
 pener noreferrer"},i),e.slice(i.length)]})}function tc(s){let e=s.split(")").length-s.split("(").length,t=s.length;for(;"\
 .,;:!?'".includes(s[t-1])||s[t-1]===")"&&e-- >0;)t--;return s.slice(0,t)}var ic={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
 ice",rejected:"Not sent"};function Ja(s,e,t){let i=l=>l.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.
-window?.tagged?.count??0,e.filter(l=>l.root).length),o=[...e,...xt(r?s.window:s.withReplies,s.account.user)],a=e.flatMap(
+window?.tagged?.count??0,e.filter(l=>l.root).length),o=[...e,...wt(r?s.window:s.withReplies,s.account.user)],a=e.flatMap(
 (l,c)=>{let[h,b]=[e[c-1],e[c+1]],v=Ln(l.time),E=!h||Ln(h.time)!==v,R=E&&p("li",{class:"day"},v);if(l.notice)return[R,p("\
-li",{class:"notice","data-key":l.id},l.text)];let G=E||h.seq===r||wr(h)!==wr(l),{pending:V,recalled:Z}=l,$=i(l),he=!b||!i(
-b)||!b.seq,K=V?.state==="queued"||V?.state==="unknown",ne=!$&&Va(l,s.account.principal),Le=at({message:!0,own:$,mentioned:ne,
-first:G,recalled:Z,waiting:K,failed:V?.reason}),lt=p("strong",{class:at({sender:!0,unseen:$||!G||!s.isGroup})},wr(l)),{reply_to:He,
-topic:Tt,forwarded_from:ct}=l.attributes,Bi=He?Fa(l,o):void 0,z=!!He&&!(r&&Bi?.seq===r);return[R,p("li",{class:Le,"data-\
-key":l.id,"data-seq":l.seq,tabindex:-1},p("div",{class:"bubble"},hr(l.sender,lt),Tt?Fn(`Topic: ${Tt}`):z&&rc(Bi),!!ct&&Fn(
-`Forwarded from ${ct}`),...Sn(l).map(Fn),p("span",{class:"text"},...qn(l.text).flatMap(Mt=>Ka(Mt,l))),p("time",{},l.edited&&
-!Z&&"edited \xB7 ",Dn(l.time)),l.seq>0&&!Z&&s.mayReact&&nc(s,l,l.id===t)),!Z&&oc(s,l,l.id===t),!r&&sc(s,l,l.id===t),V?ac(
-V):$&&he&&!l.root&&!r&&!s.timeline.left&&dc(s,l.seq)),l.seq===r&&p("li",{class:"divider"},Qa(n))]});return[!!r&&s.isGone(
+li",{class:"notice","data-key":l.id},l.text)];let V=E||h.seq===r||wr(h)!==wr(l),{pending:K,recalled:Z}=l,W=i(l),he=!b||!i(
+b)||!b.seq,z=K?.state==="queued"||K?.state==="unknown",ne=!W&&Va(l,s.account.principal),Le=ot({message:!0,own:W,mentioned:ne,
+first:V,recalled:Z,waiting:z,failed:K?.reason}),dt=p("strong",{class:ot({sender:!0,unseen:W||!V||!s.isGroup})},wr(l)),{reply_to:He,
+topic:xt,forwarded_from:lt}=l.attributes,Bi=He?Fa(l,o):void 0,J=!!He&&!(r&&Bi?.seq===r);return[R,p("li",{class:Le,"data-\
+key":l.id,"data-seq":l.seq,tabindex:-1},p("div",{class:"bubble"},hr(l.sender,dt),xt?Fn(`Topic: ${xt}`):J&&rc(Bi),!!lt&&Fn(
+`Forwarded from ${lt}`),...Sn(l).map(Fn),p("span",{class:"text"},...qn(l.text).flatMap(Tt=>Ka(Tt,l))),p("time",{},l.edited&&
+!Z&&"edited \xB7 ",Dn(l.time)),l.seq>0&&!Z&&s.mayReact&&nc(s,l,l.id===t)),!Z&&oc(s,l,l.id===t),!r&&sc(s,l,l.id===t),K?ac(
+K):W&&he&&!l.root&&!r&&!s.timeline.left&&dc(s,l.seq)),l.seq===r&&p("li",{class:"divider"},Qa(n))]});return[!!r&&s.isGone(
 r)&&p("li",{class:"divider"},"The first message is not available"),...a]}var Qa=s=>s===1?"1 reply":`${s||"No"} replies`;
 function sc(s,{id:e,root:t,summary:i},r){let n=i?.replies?.count??0,o=s.timeline.collapsedThreads&&!i?.following?0:i?.replies?.
 unread??0,a={class:"replies","data-do":"Thread","data-id":e,tabindex:!r&&-1};return t?p("button",a,"In a thread"):n>0&&p(
@@ -1493,9 +1495,9 @@ s));let{form:a,run:d}=Be("options",l=>e.backend.rename(t,l("title")));f(a,"h2").
 !s.moderates,f(a,"input").value=s.title,ie(f(a,".choices"),Object.keys(o).map(l=>p("button",{type:"button",class:"plain",
 "data-action":l},l))),be(a,({action:l})=>l&&d(o[l]))}function cc({account:s,id:e,timeline:t}){let{form:i}=Be("levels",n=>s.
 device.setNotificationLevel(e,n("level"))),r=t.notificationLevel??(t.muted?"mentions":"everything");f(i,`[value=${r}]`).
-checked=!0,f(i,":checked").focus()}function id(s){let{user:e}=s.account,t=xt(s.window,e);if(s.replies){let{root:r,rootWindow:n,window:o}=s.replies,a=[...t,
-...xt(n,e)].find(d=>d.seq===r);return[...a?[a]:[],...xt(o,e),...td(s)]}let i=r=>r.seq||Number.MAX_SAFE_INTEGER;return[...t,
-...uc(s,t),...td(s)].sort((r,n)=>i(r)-i(n))}function uc({window:s,withReplies:e,account:t},i){let r=xt(s&&e,t.user).filter(
+checked=!0,f(i,":checked").focus()}function id(s){let{user:e}=s.account,t=wt(s.window,e);if(s.replies){let{root:r,rootWindow:n,window:o}=s.replies,a=[...t,
+...wt(n,e)].find(d=>d.seq===r);return[...a?[a]:[],...wt(o,e),...td(s)]}let i=r=>r.seq||Number.MAX_SAFE_INTEGER;return[...t,
+...uc(s,t),...td(s)].sort((r,n)=>i(r)-i(n))}function uc({window:s,withReplies:e,account:t},i){let r=wt(s&&e,t.user).filter(
 l=>l.root),n=new Set(i.map(l=>l.seq)),o=new Set(i.filter(l=>!l.notice).map(l=>l.seq)),a=new Map(r.filter(l=>l.seq).map(l=>[
 l.root,l])),d=l=>a.get(l.root)===l&&!o.has(l.root);return r.filter(l=>!l.seq||(l.pending?.reason||d(l))&&!n.has(l.seq))}
 function td({id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&B(t);return i?{...ai(t,e.user),
@@ -1542,7 +1544,7 @@ t.length===0)return"";let n=e.some(d=>s.live.online.has(d)),o=e.filter(d=>s.live
  member":`${t.length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var pc={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Dr=class{constructor(e,t,i){
 this.seat=e;this.showBadge=i;let r=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=this.#r("h2").textContent=
 r;let n=this.#r(".network");n.onchange=()=>Ea(e.device,!n.checked),this.#r(".sign-out").onclick=()=>this.#l(),this.#n(wn(
-t)).catch(o=>N(this.#r(".trouble"),o.message))}seat;showBadge;element=dt("device");#e;#t;#i=!1;#s=0;followSwitch(){this.#r(
+t)).catch(o=>N(this.#r(".trouble"),o.message))}seat;showBadge;element=at("device");#e;#t;#i=!1;#s=0;followSwitch(){this.#r(
 ".notify").ariaPressed=String(!!this.#t?.on);let e=On(this.seat.device);this.#r(".network").checked=!e,!(!this.#e||e===this.#i)&&
 (this.#i=e,N(this.#r(".trouble"),""),this.#e.account.device.setOnline(!e))}get badge(){return this.#e?.account.badge??0}changed=()=>{
 this.showBadge(),this.#s||=requestAnimationFrame(()=>{this.#s=0,this.#d()})};show(e){sessionStorage.setItem(this.seat.device,

@@ -4,6 +4,7 @@ import { summaryOf } from "./attributes.js";
 import type { Conversation } from "./conversation.js";
 import { classes, coloured, copyOf, find, h, onButton, setText, update, type Child } from "./dom.js";
 import { awaitsUser, blocked, hasLine, lineOf, momentOf, pendingLine, type Line } from "./lines.js";
+import { nameOf } from "./names.js";
 import { ServerSearch } from "./search.js";
 
 const folders: Record<string, (c: Conversation) => boolean> = {
@@ -113,7 +114,9 @@ export class Sidebar {
         ...this.#server.hits(c.id).filter((hit) => !settled.has(hit.seq)).map((hit) => ({ c, ...hit })),
       ];
     }));
-    return hits.flat().filter((hit) => !hit.c.isGone(hit.seq)).sort((a, b) => +b.time - +a.time).map((hit) =>
+    const covered = new Set(this.account.blocks.map((user) => nameOf(user)));
+    const shown = hits.flat().filter(({ c, seq, sender }) => !c.isGone(seq) && !(c.isGroup && covered.has(sender)));
+    return shown.sort((a, b) => +b.time - +a.time).map((hit) =>
       h("li", { "data-key": `${hit.c.id} ${hit.seq}` },
         h("button", { class: "row found", "data-conversation": hit.c.id, "data-seq": hit.seq },
           ...this.#heading(hit.c, hit),
