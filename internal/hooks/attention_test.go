@@ -220,3 +220,12 @@ func TestMentionByNameNotifiesWithoutFanOut(t *testing.T) {
 		w.expect("badge eve 1 @0/1/0")
 	})
 }
+
+func TestAppendThatAsksForNoFanOutNotifiesNobody(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newQuickChat(t)
+		w.serve()
+		must(w.Append(w.ctx, must(client.Draft{Timeline: "conv/1", Sender: "alice"}.Tagged("@bob"))))
+		w.expect()
+	})
+}

@@ -2,6 +2,7 @@ package hooks
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -9,7 +10,7 @@ import (
 	"tidemark/client"
 )
 
-// A message without fan-out notifies the participants that it mentions by name.
+// In a conversation without fan-out, a message notifies the participants that it mentions by name.
 
 // noInboxSeq stands for the inbox entry that such a message lacks.
 const noInboxSeq tidemark.SeqID = 0
@@ -41,27 +42,22 @@ func reaches(mark, inboxSeq tidemark.SeqID) bool { return inboxSeq != noInboxSeq
 
 func (m miss) isOnlyNamed() bool { return m.inboxSeq == noInboxSeq }
 
-// dropMereReaders takes away such mentions in timelines without participants. A cursor there does not prove that its
-// user may still read.
-func (u *undelivered) dropMereReaders(ctx context.Context, places []*duePlace) error {
-	var named []*duePlace
-	// No participant has this name, so it is an outsider exactly where there are participants.
-	q := tidemark.UnreadQuery{User: "_nobody", WithoutTotals: true}
+// dropQuietAppends takes away such mentions in all other timelines. There the append has chosen to reach nobody, as
+// those of an import do. And without participants, a cursor does not prove that its user may still read.
+func (u *undelivered) dropQuietAppends(ctx context.Context, places []*duePlace) error {
+	withoutFanOut := map[tidemark.TimelineID]bool{}
 	for _, d := range places {
-		if slices.ContainsFunc(d.missed, miss.isOnlyNamed) {
-			named = append(named, d)
-			q.Timelines = append(q.Timelines, d.timeline)
+		if !slices.ContainsFunc(d.missed, miss.isOnlyNamed) {
+			continue
 		}
-	}
-	if len(named) == 0 {
-		return nil
-	}
-	states, err := u.unread.get(ctx, []tidemark.UnreadQuery{q})
-	if err != nil {
-		return err
-	}
-	for i, d := range named {
-		if !states[0].Timelines[i].Outsider {
+		if _, asked := withoutFanOut[d.timeline]; !asked {
+			settings, err := u.cluster.Conversation(ctx, d.timeline)
+			if err != nil && !isGone(err) && !errors.Is(err, tidemark.ErrPermissionDenied) {
+				return err
+			}
+			withoutFanOut[d.timeline] = err == nil && settings.Count > 0 && settings.WithoutFanOut
+		}
+		if !withoutFanOut[d.timeline] {
 			d.missed = slices.DeleteFunc(d.missed, miss.isOnlyNamed)
 		}
 	}

@@ -53,7 +53,7 @@ func (u *undelivered) compose(ctx context.Context, b *batch) (events []Event, er
 	if err := u.dropLeavers(ctx, b.places); err != nil {
 		return nil, err
 	}
-	if err := u.dropMereReaders(ctx, b.places); err != nil {
+	if err := u.dropQuietAppends(ctx, b.places); err != nil {
 		return nil, err
 	}
 	if err := u.readMissed(ctx, b); err != nil {
