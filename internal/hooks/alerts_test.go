@@ -90,6 +90,19 @@ func TestEditCorrectsANotification(t *testing.T) {
 	})
 }
 
+func TestBadgeFollowsACorrectionThatAnEndpointMaySkip(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newQuickChat(t, TypeCorrected)
+		w.serve()
+		w.tag("one")
+		w.expect("undelivered bob conv/1 from 1 1 one 1/1")
+		w.tag("two")
+		w.expect("undelivered bob conv/1 from 2 2 two 2/2")
+		w.retag(1, "@bob")
+		w.expect("corrected bob conv/1 1 new [@bob] 2/2 mention @1/1/0", "badge bob 2 @0/1/0")
+	})
+}
+
 func TestRetryOfACorrectionHasAnotherIDForAnotherText(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newQuickChat(t, TypeCorrected)

@@ -285,6 +285,9 @@ func (l *ledger) answer(e *Event, isLast bool) {
 
 // isToldBy reports whether the event is certain to bring its badge to all devices of the user.
 func (a *account) isToldBy(e *Event) bool {
+	if e.Type == TypeCorrected && !e.Newest { // an endpoint that shows only the newest message skips it
+		return false
+	}
 	return e.Device == "" && (!e.alerts() || a.certainty != doubted)
 }
 

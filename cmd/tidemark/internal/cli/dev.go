@@ -63,7 +63,7 @@ With --search, a search server answers queries at port --base-port + 7, and oper
 With --archive, policies may move old messages to the directory archive in --data-dir, and the nodes
 apply policies every second. The cluster keeps its archive from then on.
 
-With --hooks, a hook server posts all events to that address, and serves operators at port
+With --hooks, a hook server posts events to that address, and serves operators at port
 --base-port + 4. Its secret, and that of --before-append, is in the file hooks.secret of --data-dir.`
 
 func devCommand(a *app) *cobra.Command {
