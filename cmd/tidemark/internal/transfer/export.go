@@ -186,6 +186,10 @@ func (e *Export) messages(
 		if message.Thread == root {
 			record.ThreadSeqID = 0
 		}
+		// The file lacks the entry by which the counts go. Without the flag, the importing cluster adds its own.
+		if r := record.Revision; r != nil && tidemark.SeqID(r.SeqID) > head.Last {
+			r.Expired = false
+		}
 		if n == 0 && head.First > 1 {
 			record.PreviousDigest = head.TrimmedDigest.String()
 		}

@@ -15,6 +15,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
+	"tidemark/internal/api/reasons"
 	"tidemark/internal/exchange/chats"
 	"tidemark/internal/exchange/staging"
 	"tidemark/internal/exchange/staging/stagingtest"
@@ -30,6 +31,8 @@ type site struct {
 	c *client.Client
 	// old makes the node seem to know no tags. Imports then write what earlier releases have written.
 	old atomic.Bool
+	// stranger is a user whose threads the caller may not list. A node says so before it looks at the feature level.
+	stranger string
 	// writes counts down with each call that adds messages. The call that reaches 0 first runs interrupt.
 	writes    atomic.Int64
 	interrupt func() error
@@ -40,6 +43,9 @@ func newSite(t *testing.T) *site {
 	s := &site{T: t, interrupt: func() error { return status.Error(codes.PermissionDenied, "interrupted") }}
 	intercept := func(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
 		next grpc.UnaryInvoker, options ...grpc.CallOption) error {
+		if r, lists := request.(*pb.ListThreadsRequest); lists && s.stranger != "" && r.GetUser() == s.stranger {
+			return reasons.StatusOf(tidemark.ErrPermissionDenied, nil).Err()
+		}
 		switch request.(type) {
 		case *pb.CountTagsRequest, *pb.ListThreadsRequest:
 			if s.old.Load() {

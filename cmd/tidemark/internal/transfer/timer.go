@@ -34,16 +34,28 @@ func (p *past) knowsTerms(ctx context.Context) (bool, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.terms == nil {
-		switch _, err := p.c.ListThreads(ctx, "tidemark.import", ""); {
+		switch err := probeTerms(ctx, p.c); {
 		case errors.Is(err, tidemark.ErrUpgradeIncomplete), status.Code(err) == codes.Unimplemented:
 			p.terms = new(false)
-		case err == nil, errors.Is(err, tidemark.ErrPermissionDenied):
-			p.terms = new(true) // This node checks the level of each write.
+		case err == nil:
+			p.terms = new(true)
 		default:
 			return false, err
 		}
 	}
 	return *p.terms, nil
+}
+
+// probeTerms makes a call that needs that level. A refusal says nothing of it, but anybody may list its own threads.
+func probeTerms(ctx context.Context, c *client.Client) error {
+	if _, err := c.ListThreads(ctx, "tidemark.import", ""); !errors.Is(err, tidemark.ErrPermissionDenied) {
+		return err
+	}
+	caller, err := c.Access().WhoAmI(ctx)
+	if err == nil {
+		_, err = c.ListThreads(ctx, tidemark.Principal(caller.GetPrincipal()), "")
+	}
+	return err
 }
 
 // needTerms returns an error unless knowsTerms. An earlier release would store a timer, and never obey it.

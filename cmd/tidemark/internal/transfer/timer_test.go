@@ -10,8 +10,13 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
+	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
 	"tidemark/internal/exchange/timetext"
+	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
+	"tidemark/internal/testbed/wait"
+	"tidemark/rpc/rpctest"
 )
 
 func eachWay(t *testing.T, test func(s *site, way string)) {
@@ -71,10 +76,41 @@ func TestOlderNodesGetNoTimer(t *testing.T) {
 	s := newSite(t)
 	s.must(s.c.SetTimer(s.Context(), room, time.Hour))
 	s.old.Store(true)
-	wantTexts(t, s.load("plain", lineOf(1, "plain", "")), "1 new")
-	if s.message("plain").ExpiresAt.IsZero() {
-		t.Error("the append had timer_seconds, which an older node refuses")
+	for i, stranger := range []string{"", "tidemark.import"} {
+		s.stranger = stranger
+		id := fmt.Sprint("plain", i)
+		wantTexts(t, s.load("plain", lineOf(i+1, id, "")), "1 new")
+		if s.message(tidemark.MessageID(id)).ExpiresAt.IsZero() {
+			t.Errorf("append %d had timer_seconds, which an older node refuses", i)
+		}
 	}
+}
+
+func TestAMessageThatExpiresDuringItsExportDoesNotStayUnread(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		connect := func() *site {
+			cluster := rpctest.Start(t, 1, rpctest.Options{})
+			c := must.Get(client.New(cluster.Addresses(), client.WithDialOptions(bubble.DialOption(t))))
+			t.Cleanup(func() { c.Close() })
+			return &site{T: t, c: c}
+		}
+		from, to, ctx := connect(), connect(), t.Context()
+		must.Get(from.c.SetParticipants(ctx, room, tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob"}}}))
+		must.Get(from.c.Append(ctx, client.Draft{Timeline: room, Timer: tidemark.Timer{Given: true, Seconds: 5}}))
+		awaitExpiry := func(s *site) {
+			wait.Until(t, 30*time.Second, "bob has nothing unread", func() bool {
+				time.Sleep(time.Second) // The time is simulated, and each call costs real time.
+				return must.Get(transfer.FindDialog(ctx, s.c, "bob", room)).Unread == 0
+			})
+		}
+		var file strings.Builder
+		w := exchange.NewWriter(&file)
+		export := transfer.Export{Prefix: room, Dialogs: true, Total: func(uint64) { awaitExpiry(from) }}
+		must.Get(export.Run(ctx, from.c, w))
+		from.must(nil, w.Close())
+		wantTexts(t, to.load("history", file.String()), "1 new")
+		awaitExpiry(to)
+	})
 }
 
 func TestAnUpdateKeepsTheThreadAndTheExpiry(t *testing.T) {
