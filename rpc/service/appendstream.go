@@ -154,7 +154,8 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 			return a.refuseOrEnd(received, err)
 		}
 	}
-	if !received.Append.FanOut.None() || a.service.appender.reachesSet(received.Append) {
+	if !received.Append.FanOut.None() || a.service.appender.reachesSet(received.Append) ||
+		reachesFollowers(a.service.store, &received.Append.Draft) {
 		return a.takeFanOut(received)
 	}
 	command := received.command()

@@ -65,10 +65,13 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 		if err := s.appender.checkFanOuts(valid); err != nil {
 			return BatchResult{}, err
 		}
-		if b.Atomic {
-			return s.appender.appendAtomic(ctx, command)
+		if !b.Atomic {
+			return s.appender.appendEach(ctx, b.Items, errs)
 		}
-		return s.appender.appendEach(ctx, b.Items, errs)
+		if err := checkFollowers(s.store, b.Items); err != nil {
+			return BatchResult{}, err
+		}
+		return s.appender.appendAtomic(ctx, command)
 	})
 	s.appender.settleArchived(ctx, b.Items, &result)
 	return result, err

@@ -118,6 +118,9 @@ func (g *writeGroup) judge(w *GroupedWrite) error {
 	if inboxes, err := s.appender.inboxesOf(w.Append); err != nil || inboxes >= raftlog.LightWeight {
 		return errAlone
 	}
+	if reachesFollowers(s.store, &w.Append.Draft) {
+		return errAlone
+	}
 	if w.proposing = s.admission.proposals.TakeNow(clientOf(w.Context), 1); !w.proposing {
 		return errAlone
 	}
