@@ -3,7 +3,9 @@
 package fsm
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"testing"
 
 	"tidemark"
@@ -77,5 +79,27 @@ func TestBlocksAreBoundedAndErased(t *testing.T) {
 	b.next(EraseUser{User: "ann"}.Encode())
 	if blocks, _, err := b.store.Blocks("ann"); err != nil || blocks.Version != 0 {
 		t.Errorf("an erased user has %d blocks, %v", len(blocks.Users), err)
+	}
+}
+
+// A node that has installed a snapshot does not know which keys its sender has still to purge.
+func TestErasedBlocksLeaveTheFilesOfASnapshot(t *testing.T) {
+	t.Parallel()
+	const secret = "qZ7wXk2Vj9Ry4"
+	from, to := newDialogBench(t, Level), newDialogBench(t, Level)
+	if from.wantOutcome(blockOf("ann", secret), nil); !from.filesHave(secret) {
+		t.Fatal("no file has the block")
+	}
+	from.next(EraseUser{User: "ann"}.Encode())
+	snapshot, err := from.machine.OpenSnapshot()
+	from.succeed(err)
+	incoming, err := to.machine.ReceiveSnapshot()
+	to.succeed(err)
+	_, err = io.Copy(incoming, snapshot)
+	to.succeed(errors.Join(err, snapshot.Close()))
+	_, err = incoming.Finish()
+	to.succeed(err)
+	if to.succeed(to.machine.InstallSnapshot(incoming)); to.filesHave(secret) {
+		t.Error("a file has the block after a purge")
 	}
 }

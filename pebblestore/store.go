@@ -100,7 +100,7 @@ func layout() engine.Layout {
 		Migrate:   migrate,
 		Installed: installed,
 		Time:      appliedTime,
-		Purged:    []byte{tableMessage, tableCursor, tableAttributes, tableTag, tableTagMark, tableThread},
+		Purged:    []byte{tableMessage, tableCursor, tableAttributes, tableTag, tableTagMark, tableBlocks, tableThread},
 		Cuts:      []byte{tableMessage, tableDedupe, tableCursor},
 		// Nearly each request of a device looks some of these up.
 		Cached: []byte{
