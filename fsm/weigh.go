@@ -230,6 +230,8 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 		load.Weight += e.Participants + len(change.Add) // their dialogs may begin or cease to be polled
 	}
 	if c.Message != nil && err == nil {
+		tags, _ := c.Message.Draft.Tags()
+		load.Alone = tags.Thread != 0 // the change itself may collapse the thread, or bring its followers
 		err = s.addThread(&load, &c.Message.Draft, 0)
 		load.Weight += 1 + e.Recipients + len(c.Message.FanOut.Inboxes)
 	}

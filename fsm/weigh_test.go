@@ -95,3 +95,16 @@ func TestWeightsGrowWithTheConversation(t *testing.T) {
 		t.Errorf("a plain append has the load %+v", load)
 	}
 }
+
+func TestAReplyWeighsFollowersWhoAreNoneAtPresent(t *testing.T) {
+	t.Parallel()
+	b := newTeamBench(t)
+	b.say("ann", "@cy")
+	b.say("bob", "thread/1")
+	b.do(teamChange(tidemark.ParticipantChange{CollapsedThreads: new(false), AlwaysFanOut: new(false), FanOut: new(false)}))
+	reply := &Append{Draft: teamDraft("bob", "with the change", "thread/1")}
+	collapse := tidemark.ParticipantChange{CollapsedThreads: new(true)}
+	b.applyWeighed(SetParticipants{Timeline: team, Change: collapse, Message: reply}.Encode())
+	b.do(teamChange(tidemark.ParticipantChange{Remove: []tidemark.Principal{"ann", "bob", "cy"}}))
+	b.applyWeighed(Append{Draft: teamDraft("bob", "after all have left", "thread/1")}.Encode())
+}

@@ -228,7 +228,7 @@ func (s *Store) ThreadReach(
 		if !c.CollapsedThreads {
 			return r, err
 		}
-		r.Most = int(min(c.Count, maxFollowers))
+		r.Most = int(min(max(c.Count, 1), maxFollowers)) // followers stay listed after the last participant has left
 		switch m, err := v.hotMessage(&h, reply); {
 		case err != nil:
 			return r, err
