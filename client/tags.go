@@ -52,8 +52,8 @@ func WithoutReplies() ReadOption {
 	return readOption(func(o *readOptions) { o.request.WithoutReplies = true })
 }
 
-// WithoutExpired leaves out the messages whose timers have run out, and their revision entries. The root of a thread
-// that still has replies stays.
+// WithoutExpired leaves out the messages whose timers have run out, and the entries of their expiry. The root of a
+// thread that still has replies stays.
 func WithoutExpired() ReadOption {
 	return readOption(func(o *readOptions) { o.request.WithoutExpired = true })
 }
