@@ -159,6 +159,8 @@ func (r *room) row(u user) row {
 		if e := r.at(seq); !e.silent && !r.isCollapsed(seq) {
 			line.outlived = e.expired
 			line.unordered = e.expired || r.isAside(seq)
+		} else if !e.silent && seq <= r.beforeSetting {
+			line.unordered = true // the end of the main line may be archived, and then has the time of its run
 		}
 	}
 	line.terms = terms{timer: r.timer, collapsed: r.collapsed, direct: r.direct}

@@ -30,6 +30,7 @@ func (r *room) isAside(seq seqID) bool {
 
 // setCollapsed changes the setting. Once it has ended, each change makes the replies so far count for nobody.
 func (r *room) setCollapsed(on bool) {
+	r.beforeSetting = r.last()
 	if r.collapsed = on; !on || r.switched > 0 {
 		r.switched = r.last()
 	}

@@ -71,6 +71,8 @@ type room struct {
 	follows                             map[userThread]follow
 	// unsure has the authors of silent roots, who follow after a SeqID unless the root was archived.
 	unsure map[userThread]seqID
+	// beforeSetting is the last entry before the latest change of collapsed.
+	beforeSetting seqID
 	// switched is the last entry of the replies that count for nobody, since the setting has changed.
 	switched seqID
 	// kept has what those who have left had cleared and hidden.
