@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -51,6 +52,7 @@ func wantTagsToContinue(c *cluster) {
 		// The append has asked for no fan-out, and frank had hidden the conversation.
 		c.wantPrinted("read inbox/erin --all", "again-"+name)
 		c.wantPrinted("dialogs frank --prefix "+id, `"muted":true`, `"unread":"1"`)
+		wantRepliesToStay(c, id)
 		c.cli("verify %s", id)
 
 		_, erasure, err := c.Nodes[0].HTTPGet(within(c.t), "/v1/erasures?user="+erasedPrefix+name)
@@ -58,6 +60,31 @@ func wantTagsToContinue(c *cluster) {
 			c.t.Errorf("the erasure of %s is %s, %v", erasedPrefix+name, erasure, err)
 		}
 	}
+}
+
+// wantRepliesToStay edits one reply of the release without its tags, and recalls another. The release has stored the
+// thread of each as a tag alone.
+func wantRepliesToStay(c *cluster, id string) {
+	c.t.Helper()
+	c.cli("revise %s 2 corrected --tag link", id)
+	c.cli("redact %s 3", id)
+	type message struct {
+		SeqID  int `json:"seq_id,string"`
+		Thread int `json:"thread_seq_id,string"`
+		Body   string
+	}
+	for selection, want := range map[string][]message{
+		"--tag thread/1 --limit 2": {{2, 1, "corrected"}, {3, 1, ""}},
+		// The release itself has taken message 4 out of the thread, when it erased its sender.
+		"--without-replies --limit 3": {{1, 0, "root"}, {4, 0, ""}, {5, 0, "film"}},
+	} {
+		var page struct{ Messages []message }
+		check(c.t, json.Unmarshal([]byte(c.cli("read %s --from 1 %s", id, selection)), &page))
+		if !slices.Equal(page.Messages, want) {
+			c.t.Errorf("%s with %s has %+v, want %+v", id, selection, page.Messages, want)
+		}
+	}
+	c.wantPrinted("tags "+id+" --summary 1", `"replies":{"count":"2"`)
 }
 
 func wantLifetimes(c *cluster) {
