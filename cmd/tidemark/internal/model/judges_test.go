@@ -88,10 +88,11 @@ func (s *site) comparePage(w *world, c *client.Client, r *room, from seqID, read
 	for m, err := range c.Messages(w.ctx, r.id) {
 		check(err)
 		e := entry{thread: m.Thread, expires: m.ExpiresAt, expired: m.Revision != nil && m.Revision.Expired}
-		if m.Revises != nil {
-			e.revises = m.Revises.SeqID
+		line := entryLine(m.SeqID, string(m.Payload))
+		if m.Revises == nil {
+			line += e.termsLine()
 		}
-		lines = append(lines, entryLine(m.SeqID, string(m.Payload))+e.termsLine())
+		lines = append(lines, line)
 	}
 	return difference(fmt.Sprintf("%s of %s for %s", r.id, s.name, reader), lines, r.page(from))
 }

@@ -254,6 +254,10 @@ func (p *phone) compareList(ref *reference) error {
 		if r := ref.rooms[id]; r.has(p.user) && !p.knowsTerms() {
 			want[id] = r.releasedRow(p.user, rowOfTimeline(t))
 		}
+		if line := want[id]; !p.online && line.replies > 0 { // only the cluster finds the next mention among replies
+			line.mentions.Next = min(line.mentions.Next, seqID(t.NextMention))
+			want[id] = line
+		}
 		if t.Listed != ref.rooms[id].has(p.user) || t.Listed && !want[id].allows(rowOfTimeline(t)) {
 			return fmt.Errorf("%s:\n got %+v\nwant %+v\nfrom %+v", p, rowOfTimeline(t), want[id], t)
 		}

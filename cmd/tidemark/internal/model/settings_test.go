@@ -259,7 +259,10 @@ func changeOffline(w *world) bool {
 	shown := s.clone()
 	var changes []dialogChange
 	for range 4 {
-		if c, possible := someChange(w, shown.rooms[r.id], p.user, pick(w, allActions), true); possible && p.can(c.action) {
+		c, possible := someChange(w, shown.rooms[r.id], p.user, pick(w, allActions), true)
+		// Only the cluster knows which replies a rewind makes unread. Of two choices for a thread a phone sends the last.
+		isRepeated := c.root != 0 && slices.ContainsFunc(changes, func(made dialogChange) bool { return made.root == c.root })
+		if possible && p.can(c.action) && !isRepeated && !(r.collapsed && c.action == rewinding) {
 			p.change(w, r, c)
 			shown.rooms[r.id].changeDialog(p.user, c)
 			changes = append(changes, c)
