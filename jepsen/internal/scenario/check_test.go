@@ -139,7 +139,7 @@ func lunch() *TagRecord {
 	mainLine.Tags = &tidemark.TagOptions{WithoutReplies: true, WithoutReactions: true}
 	r.Pages = []TagPageSeen{
 		{Range: mentions, Last: 6, Seqs: []tidemark.SeqID{2}},
-		{Range: mainLine, Last: 8, Seqs: []tidemark.SeqID{2, 7, 8}, More: true},
+		{Range: mainLine, Last: 8, Seqs: []tidemark.SeqID{7}, More: true},
 		{Range: mentions, Last: 8, Seqs: []tidemark.SeqID{1}, Summaries: []tidemark.MessageSummary{
 			{SeqID: 1, Reactions: []tidemark.ReactionCount{{Key: "like", Count: 1}}},
 		}},
@@ -165,9 +165,10 @@ func TestTagsAgreeWithTheHistory(t *testing.T) {
 		want   string
 	}{
 		"nothing":                    {func(*TagRecord) {}, ""},
-		"a page ends early, says so": {func(r *TagRecord) { r.Pages[1].Seqs = []tidemark.SeqID{7, 8} }, ""},
+		"a page ends early, says so": {func(r *TagRecord) { r.Pages[1].Seqs = nil }, ""},
+		"a recall leaves its thread": {func(r *TagRecord) { r.Pages[1].Seqs = []tidemark.SeqID{2, 7, 8} }, TagPage},
 		"a page misses a match":      {func(r *TagRecord) { r.Pages[0].Seqs = nil }, TagPage},
-		"a page has a hole":          {func(r *TagRecord) { r.Pages[1].Seqs = []tidemark.SeqID{2, 8} }, TagPage},
+		"a page has a hole":          {func(r *TagRecord) { r.Pages[1].Seqs = []tidemark.SeqID{1} }, TagPage},
 		"a page hides the rest":      {func(r *TagRecord) { r.Pages[1].More = false }, TagPage},
 		"a recalled mention stays":   {func(r *TagRecord) { r.Pages[2].Seqs = []tidemark.SeqID{1, 2} }, TagPage},
 		"a page has no summary":      {func(r *TagRecord) { r.Pages[2].Summaries = nil }, TagCount},

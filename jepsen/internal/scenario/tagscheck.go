@@ -81,6 +81,9 @@ type tagEntry struct {
 	sender   string
 	tags     []string
 	redacted bool
+	// thread is the tag of a reply, also after its recall. revisesReply marks the revision entry of one.
+	thread       string
+	revisesReply bool
 	// overruled marks a reaction after which its user has given the same one again, or taken it back.
 	overruled bool
 }
@@ -90,13 +93,17 @@ func (m *tagModel) last() tidemark.SeqID { return tidemark.SeqID(len(m.entries))
 func (m *tagModel) apply(w *TagWrite) {
 	if w.Target == 0 {
 		m.overrule(w)
-		m.entries = append(m.entries, tagEntry{sender: w.Sender, tags: w.Tags})
+		e := tagEntry{sender: w.Sender, tags: w.Tags}
+		if i := slices.IndexFunc(w.Tags, isThread); i >= 0 {
+			e.thread = w.Tags[i]
+		}
+		m.entries = append(m.entries, e)
 		return
 	}
 	target := &m.entries[w.Target-1]
 	target.tags = w.Tags
 	target.redacted = w.Redact
-	m.entries = append(m.entries, tagEntry{})
+	m.entries = append(m.entries, tagEntry{revisesReply: target.thread != ""})
 }
 
 // overrule lets a reaction decide in place of its user's earlier ones with that target and key.
@@ -117,9 +124,9 @@ func (e *tagEntry) has(tag string) bool { return !e.overruled && slices.Contains
 
 func (e *tagEntry) matches(o *tidemark.TagOptions) bool {
 	if len(o.Tags) > 0 {
-		return slices.ContainsFunc(o.Tags, e.has)
+		return slices.ContainsFunc(o.Tags, e.has) || slices.Contains(o.Tags, e.thread)
 	}
-	return !(o.WithoutReplies && slices.ContainsFunc(e.tags, isThread)) &&
+	return !(o.WithoutReplies && (e.thread != "" || e.revisesReply)) &&
 		!(o.WithoutReactions && slices.ContainsFunc(e.tags, isReaction))
 }
 
