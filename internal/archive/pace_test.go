@@ -61,7 +61,8 @@ func TestArchivingKeepsUpWithTheAppends(t *testing.T) {
 				millis := func() uint64 { return uint64(time.Since(begun).Truncate(c.gap).Milliseconds()) }
 				ended := housekeeping.New(housekeeping.Options{
 					Node: busyNode{n}, Store: n.store, Archive: a, Share: c.share,
-					Asked: millis, Appended: func() uint64 { return millis() * c.appends / 1000 },
+					Interval: 2 * time.Minute, // the next round of retention would take the share of the measured second
+					Asked:    millis, Appended: func() uint64 { return millis() * c.appends / 1000 },
 				}).Start(t.Context())
 				t.Cleanup(func() {
 					<-ended
