@@ -146,8 +146,15 @@ func (t blocking) judgeInboxes(d *tidemark.Draft, inboxes ...tidemark.TimelineID
 }
 
 // judgeJoins returns a businessError if a new participant has blocked who adds it, or the sender of the first message
-// that it would get in a direct conversation.
+// that it would get in a direct conversation. A change for a user that adds and removes nobody counts as its message.
 func (t blocking) judgeJoins(c *SetParticipants, p *participantPlan) error {
+	if by := c.Change.AddedBy; by != "" && len(c.Change.Add)+len(c.Change.Remove) == 0 {
+		refusal, err := t.judgeText(&p.head, &tidemark.Draft{Timeline: c.Timeline, Sender: string(by)})
+		if refusal != nil {
+			return businessError{refusal}
+		}
+		return err
+	}
 	others := []string{string(c.Change.AddedBy), string(c.Actor)}
 	if p.after.Direct && c.Message != nil {
 		others = append(others, c.Message.Draft.Sender)

@@ -38,6 +38,10 @@ func (b *Backend) setExpiry(ctx context.Context, caller tidemark.Principal, r re
 		if err := g.need(caller, role); err != nil || cmp.Or(g.attributes[key], "0") == seconds {
 			return d, err
 		}
+		// This changes nothing, and fails if the other user of a direct conversation has blocked the caller.
+		if _, err := b.cluster.SetParticipants(ctx, g.id, tidemark.ParticipantChange{AddedBy: caller}); err != nil {
+			return d, err
+		}
 		// The attribute comes first, so no notice promises what the cluster has refused.
 		if after == 0 {
 			d.notice = notice("%s turned disappearing messages off", nameOf(caller))

@@ -76,6 +76,7 @@ func testBlocks(s site) {
 		s.Error("an older conversation has not become direct")
 	}
 	must.Get(s.admin.UpdateBlocks(s.Context(), "user:bo", tidemark.BlockChange{Block: []tidemark.Principal{"user:bix"}}))
+	s.want(http.StatusForbidden, bix, "timer", `{"conversation": %q, "seconds": 1}`, direct)
 	s.want(http.StatusForbidden, bix, "conversations", `{"title": "Offers", "members": ["bo"]}`)
 	id := s.ok(bix, "conversations", `{"title": "Offers", "members": ["bay"]}`)
 	s.want(http.StatusForbidden, bix, "members", toBo, id)

@@ -69,7 +69,7 @@ test("looks right, and is accessible, at two widths in both schemes", async (t) 
   await histo.root.locator(".mentioned").waitFor();
   await histo.send("Yes, @ronin, no need to unmount");
   await histo.button("Close the thread").click();
-  await sydney.shows(".replies", "2 replies 2 new");
+  await sydney.shows(".replies", "2 replies"); // sydney does not follow the thread
   await histo.root.locator("summary").click();
   await sydney.setNetwork(false);
   await sydney.send("Good to know! Trying that as soon as my train leaves this tunnel");
