@@ -49,7 +49,8 @@ func (b *backend) awaitNotification(n notification, asMention bool) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		if e, found := b.shown[n]; !found || e.Mention != asMention {
-			return fmt.Errorf("the backend has not heard of %+v, as a mention: %v", n, asMention)
+			return fmt.Errorf("the backend has not heard of %+v, as a mention: %v. Its user's last event is %+v",
+				n, asMention, b.badges[n.user])
 		}
 		return nil
 	})

@@ -69,7 +69,7 @@ type room struct {
 	timer                               time.Duration
 	collapsed, direct, privateDeletions bool
 	follows                             map[userThread]follow
-	// unsure has the authors of silent roots, who follow after a SeqID unless the root was archived.
+	// unsure has the authors of silent or recalled roots, who follow after a SeqID unless the root was archived.
 	unsure map[userThread]seqID
 	// beforeSetting is the last entry before the latest change of collapsed.
 	beforeSetting seqID

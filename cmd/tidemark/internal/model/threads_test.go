@@ -56,7 +56,8 @@ func notifyFollower(w *world) bool {
 	s := w.live
 	r := w.someRoom(s)
 	u := w.someUser(r)
-	if !r.collapsed || !w.backend.mustNotify(w, r, u) || r.row(u).muted {
+	// A read mark also says that all before it is stored.
+	if !r.collapsed || !w.backend.notifiesUnread || !w.backend.mustNotify(w, r, u) || r.row(u).muted {
 		return false
 	}
 	s.post(w, r, "bot", "@"+string(u))
