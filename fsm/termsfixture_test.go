@@ -18,7 +18,9 @@ func withAllTerms(t *testing.T) *bench {
 		u.Timeline = tagged
 		return UpdateDialogs{User: user, Items: []DialogItem{{DialogUpdate: u}}}.Encode()
 	}
-	change := func(c tidemark.ParticipantChange) []byte { return SetParticipants{Timeline: tagged, Change: c}.Encode() }
+	change := func(c tidemark.ParticipantChange) []byte {
+		return SetParticipants{Timeline: tagged, Change: c}.Encode()
+	}
 	b.next(joinOf(tagged, "ann", "bob", "cy"), change(tidemark.ParticipantChange{Messenger: true}),
 		taggedBy("ann", 1).Encode(), timedBy("bob", 2, "thread/1").Encode(), timedBy("bob", 3, "thread/1", "@ann").Encode(),
 		taggedBy("bob", 4, "thread/1").Encode(), taggedBy("bob", 5).Encode(),
