@@ -95,6 +95,28 @@ func (s *site) switchBlock(w *world, b block) {
 	must(s.clients[b.by].UpdateBlocks(w.ctx, b.by, change))
 }
 
+// mentionThroughBlock has a blocked sender mention its blocker in a group. A mention has an event of its own, which
+// would come before that of the next message.
+func mentionThroughBlock(w *world) bool {
+	s := w.live
+	r := w.someRoom(s)
+	listeners := slices.DeleteFunc(r.users(), func(u user) bool { return !w.backend.mustNotify(w, r, u) || r.row(u).muted })
+	if r.direct || len(listeners) == 0 {
+		return false
+	}
+	b := block{by: pick(w, listeners)}
+	b.of = pick(w, slices.DeleteFunc(slices.Clone(users), func(u user) bool { return u == b.by }))
+	if !s.blocks[b] {
+		s.switchBlock(w, b)
+	}
+	s.post(w, r, b.of, "@"+string(b.by))
+	s.post(w, r, "bot")
+	s.awaitRetention(w)
+	w.backend.awaitNotification(notification{b.by, r.id, r.last()}, false)
+	w.backend.judge(w)
+	return true
+}
+
 // switchDirect leaves the rooms alone into which imports bring members.
 func switchDirect(w *world) bool {
 	s := w.someSite()

@@ -79,6 +79,21 @@ func (p *phone) awaitDeletion(r *room, c dialogChange) {
 	})
 }
 
+// deleteUnnoticed has a member clear or hide a new message, while others could look at its cursors.
+func deleteUnnoticed(w *world) bool {
+	s := w.someSite()
+	r := w.someRoom(s)
+	if len(r.members) < 2 {
+		return false
+	}
+	r.privateDeletions = true
+	w.log(s, "%s has private deletions", r.id)
+	must(s.admin.SetParticipants(w.ctx, r.id, tidemark.ParticipantChange{PrivateDeletions: new(true)}))
+	s.post(w, r, "bot")
+	w.afterStep()
+	return s.act(w, r, pick(w, r.users()), pick(w, []action{clearing, hiding}))
+}
+
 // seenByOthers returns the user's own cursors as another member gets them. Those of its devices move by themselves.
 func (s *site) seenByOthers(w *world, r *room, u user) (lines []string) {
 	for _, other := range slices.DeleteFunc(r.users(), func(m user) bool { return m == u }) {

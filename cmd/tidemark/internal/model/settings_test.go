@@ -73,40 +73,41 @@ func act(a action) func(*world) bool {
 		s := w.someSite()
 		r := w.someRoom(s)
 		u := w.someUser(r)
-		if !r.has(u) {
-			return false
-		}
-		released := slices.Contains(releasedActions, a) && w.chance(2)
-		p, t := w.somePhone(s, u), w.tablets[u]
-		byPhone, byTablet := !released && p != nil && p.online && p.can(a), released && p != nil && t != nil
-		c, possible := someChange(w, r, u, a, byPhone || byTablet)
-		if released {
-			c.until = 0
-		}
-		var seen []string
-		isPrivate := r.privateDeletions && (a == clearing || a == hiding)
-		if isPrivate {
-			seen = s.seenByOthers(w, r, u)
-		}
-		switch {
-		case !possible:
-			return false
-		case byPhone:
-			p.awaitEnd(w, r)
-			p.change(w, r, c)
-			await(func() error { return p.hasSent(r) })
-		case byTablet:
-			t.change(w, r, c)
-		case released || a == rewinding:
-			s.changeByReleasedCalls(w, r, u, c)
-		default:
-			s.updateDialog(w, r, u, c)
-		}
-		if r.changeDialog(u, c); isPrivate {
-			check(difference("the cursors after a private deletion", s.seenByOthers(w, r, u), seen))
-		}
-		return true
+		return r.has(u) && s.act(w, r, u, a)
 	}
+}
+
+func (s *site) act(w *world, r *room, u user, a action) bool {
+	released := slices.Contains(releasedActions, a) && w.chance(2)
+	p, t := w.somePhone(s, u), w.tablets[u]
+	byPhone, byTablet := !released && p != nil && p.online && p.can(a), released && p != nil && t != nil
+	c, possible := someChange(w, r, u, a, byPhone || byTablet)
+	if released {
+		c.until = 0
+	}
+	var seen []string
+	isPrivate := r.privateDeletions && (a == clearing || a == hiding)
+	if isPrivate {
+		seen = s.seenByOthers(w, r, u)
+	}
+	switch {
+	case !possible:
+		return false
+	case byPhone:
+		p.awaitEnd(w, r)
+		p.change(w, r, c)
+		await(func() error { return p.hasSent(r) })
+	case byTablet:
+		t.change(w, r, c)
+	case released || a == rewinding:
+		s.changeByReleasedCalls(w, r, u, c)
+	default:
+		s.updateDialog(w, r, u, c)
+	}
+	if r.changeDialog(u, c); isPrivate {
+		check(difference("the cursors after a private deletion", s.seenByOthers(w, r, u), seen))
+	}
+	return true
 }
 
 func (p *phone) can(a action) bool { return p.knowsTerms() || !slices.Contains(termActions, a) }
