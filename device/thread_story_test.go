@@ -155,6 +155,28 @@ var threadStories = map[string]func(*world){
 		w.settle()
 		w.require(!w.ledger.Timelines[group].Hidden, "an expiry has hidden it again")
 	},
+	"the-end-of-a-hide-outlasts-a-restore": func(w *world) {
+		w.withTerms()
+		w.at(0, "hide")
+		w.settle()
+		w.write(group, "bob", 1)
+		w.settle()
+		w.cluster.logs[group].first = 3
+		w.whisper(group) // the verify can compare this one, so the device repeats its hide
+		w.settle()
+		w.restore(w.cluster)
+		w.settle()
+		w.require(!w.ledger.Timelines[group].Hidden, "the restore has hidden it again")
+	},
+	"a-trimmed-message-ends-a-late-hide": func(w *world) {
+		w.withTerms()
+		w.disconnect()
+		w.at(0, "hide")
+		w.write(group, "bob", 1)
+		w.cluster.logs[group].first = 3
+		w.settle()
+		w.require(!w.ledger.Timelines[group].Hidden, "only this device hides it")
+	},
 	"a-hide-outlasts-a-removal": func(w *world) {
 		all := w.withTerms()
 		w.disconnect()

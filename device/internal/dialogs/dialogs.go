@@ -248,11 +248,13 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 	}
 	if !t.Hiding && t.Doubt != record.Restored {
 		t.HiddenAt = t.Dialog.HiddenBefore
-		if !d.GetHidden() && ds.link.HasTerms() {
-			t.Revived = t.HiddenAt
-		} else if d.GetLastSeqId() >= t.Complete {
+		if d.GetLastSeqId() >= t.Complete {
 			t.Revived = 0
 		}
+	}
+	// A hide that the device repeats changes nothing, so no later sync would tell.
+	if !d.GetHidden() && ds.link.HasTerms() {
+		t.Revived = max(t.Revived, t.Dialog.HiddenBefore)
 	}
 	if d.GetLastSeqId() >= t.Complete || t.Doubt == record.Restored {
 		t.ActivityMillis = record.MillisOf(d.GetActiveAt())

@@ -135,6 +135,9 @@ func (m *Marks) SendClear(t *ledger.Timeline) {
 			t.Unackable = denied && t.LeftAt == 0 // the user may only have lost a grant for a while
 		case reason == "":
 			m.marked(t.ID)
+			if t.Hiding && t.Announced >= t.HiddenAt { // a message that has gone since may have ended the hide
+				m.link.Resync()
+			}
 		case !denied:
 			t.Doubt = max(t.Doubt, record.Suspected)
 		}

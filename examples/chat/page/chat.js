@@ -280,22 +280,23 @@ await this.cursors.takeListed({...e,last_server_time:e.active_at,preview:{...e.p
 change(e.timeline);this.link.setForgotten(e.timeline??"",!t),t&&(t.dialog=$({exists:!0,muted:e.muted,mutedUntilMillis:O(
 e.muted_until),pinned:e.pinned,markedUnread:e.marked_unread,attributes:e.attributes,hiddenBefore:m(e.hidden_before_seq_id),
 timed:!!e.muted_until||void 0,direct:e.direct||void 0,notificationLevel:e.notification_level&&gi.find(i=>vi[i]===e.notification_level)}),
-!t.hiding&&t.doubt!==x.Restored&&(t.hiddenAt=t.dialog.hiddenBefore||void 0,!e.hidden&&this.link.hasTerms()?t.revived=t.hiddenAt:
-m(e.last_seq_id)>=t.complete&&(t.revived=void 0)),(m(e.last_seq_id)>=t.complete||t.doubt===x.Restored)&&(t.activityMillis=
-O(e.active_at)),H(t)?t.stale=t.unseen=!0:this.link.v2&&!t.left&&t.complete===m(e.last_seq_id)&&(t.digest||=wd(e)))}async#a(e){
-let{synced:t,inboxAsked:i}=this.#e;for(let r of[...this.cursors.unlisted.keys()].sort(te)){let n=this.ledger.timelines.get(
-r);if(!n)continue;let o=r===this.ledger.settings&&n.priority>I.Background;if(this.ledger.isSynced(n)&&n.left&&!n.overtaken?
-this.resets.readmit(this.ledger.change(r)):this.ledger.isSynced(n)||o&&!n.stale&&!i?n.probed=!0:(!this.ledger.account.token||
-!t)&&(this.ledger.change(r).dialog=void 0,this.cursors.takeUnlisted(n,!t)),!this.link.listed)return}i&&(this.ledger.account.
-inboxMillis=this.ledger.now,this.ledger.storeAccount()),this.cursors.pageToken="",this.#e.synced=!0,this.#e.inboxAsked=!1,
-await this.cursors.endList(),this.ledger.setToken(e)}takeDialogsChanged({access:e}){this.link.resync(),this.#e.retryAt&&=
-this.ledger.now,e&&(this.link.grants++,this.ledger.endRefusals())}fallBack(){this.link.learnTerms(!1),this.link.relist(),
-this.cursors.pageToken="",this.link.dialogs=this.link.changed=!1,this.#e={retryAt:this.ledger.now+6e4}}#d(){let{retryAt:e}=this.#e;
-if(!this.link.listed||this.cursors.pageToken)return this.fallback.listCursors();if(e){if(this.ledger.now<e)return this.ledger.
-wakeAt(e);this.#e.retryAt=this.ledger.now+6e4,this.link.ask("count",{sync_dialogs:{user:this.ledger.config.user,max_bytes:1}},
-t=>{t.sync_dialogs&&(this.link.relist(),this.link.dialogs=!0,this.link.changed=!1,this.#e={})})}}mayList(){let e=this.ledger.
-timelines.get(this.ledger.inbox);return this.ledger.account.restored?this.link.hasWholeInbox()&&(e.doubt===x.NoDoubt||e.
-refused):!0}};function wd({digest:s,preview:e,last_seq_id:t}){return s||u(e?.newest)===m(t)&&e?.newest?.digest||""}var Ts=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.resets=i;this.stream=r;this.marks=n;this.cursors=o}ledger;link;resets;stream;marks;cursors;listCursors(){
+!t.hiding&&t.doubt!==x.Restored&&(t.hiddenAt=t.dialog.hiddenBefore||void 0,m(e.last_seq_id)>=t.complete&&(t.revived=void 0)),
+!e.hidden&&this.link.hasTerms()&&t.dialog.hiddenBefore>(t.revived??0)&&(t.revived=t.dialog.hiddenBefore),(m(e.last_seq_id)>=
+t.complete||t.doubt===x.Restored)&&(t.activityMillis=O(e.active_at)),H(t)?t.stale=t.unseen=!0:this.link.v2&&!t.left&&t.complete===
+m(e.last_seq_id)&&(t.digest||=wd(e)))}async#a(e){let{synced:t,inboxAsked:i}=this.#e;for(let r of[...this.cursors.unlisted.
+keys()].sort(te)){let n=this.ledger.timelines.get(r);if(!n)continue;let o=r===this.ledger.settings&&n.priority>I.Background;
+if(this.ledger.isSynced(n)&&n.left&&!n.overtaken?this.resets.readmit(this.ledger.change(r)):this.ledger.isSynced(n)||o&&
+!n.stale&&!i?n.probed=!0:(!this.ledger.account.token||!t)&&(this.ledger.change(r).dialog=void 0,this.cursors.takeUnlisted(
+n,!t)),!this.link.listed)return}i&&(this.ledger.account.inboxMillis=this.ledger.now,this.ledger.storeAccount()),this.cursors.
+pageToken="",this.#e.synced=!0,this.#e.inboxAsked=!1,await this.cursors.endList(),this.ledger.setToken(e)}takeDialogsChanged({
+access:e}){this.link.resync(),this.#e.retryAt&&=this.ledger.now,e&&(this.link.grants++,this.ledger.endRefusals())}fallBack(){
+this.link.learnTerms(!1),this.link.relist(),this.cursors.pageToken="",this.link.dialogs=this.link.changed=!1,this.#e={retryAt:this.
+ledger.now+6e4}}#d(){let{retryAt:e}=this.#e;if(!this.link.listed||this.cursors.pageToken)return this.fallback.listCursors();
+if(e){if(this.ledger.now<e)return this.ledger.wakeAt(e);this.#e.retryAt=this.ledger.now+6e4,this.link.ask("count",{sync_dialogs:{
+user:this.ledger.config.user,max_bytes:1}},t=>{t.sync_dialogs&&(this.link.relist(),this.link.dialogs=!0,this.link.changed=
+!1,this.#e={})})}}mayList(){let e=this.ledger.timelines.get(this.ledger.inbox);return this.ledger.account.restored?this.
+link.hasWholeInbox()&&(e.doubt===x.NoDoubt||e.refused):!0}};function wd({digest:s,preview:e,last_seq_id:t}){return s||u(
+e?.newest)===m(t)&&e?.newest?.digest||""}var Ts=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.resets=i;this.stream=r;this.marks=n;this.cursors=o}ledger;link;resets;stream;marks;cursors;listCursors(){
 this.cursors.pageToken||this.cursors.beginList();let e=this.cursors.hasPreviews()&&Si,t={reader:this.ledger.config.user,
 page_size:Pi,page_token:this.cursors.pageToken,...e};this.cursors.pageToken="",this.link.ask("count",{list_cursors:t},async({
 list_cursors:i,problem:r})=>{if(!i)return this.link.listed=!1,this.cursors.cursorsFailed(t,r);this.resets.takeHistory(i.
@@ -510,32 +511,33 @@ e.uncounted=!0,Gr(e))}owesStored(e){return!H(e)&&!e.unackable&&e.complete>e.deli
 let i=Math.max(e.complete,u(e.newest),e.unreadThreads?.[0]?.last??0)+1;(i>e.floor||e.dropped)&&(e.cleared=i,e.clearedTo=
 i,Gr(e),await this.stream.raiseFloor(e,i)),t&&(e.hiddenAt=e.floor,e.hiding=!0,e.revived=void 0)}clearsByUpdate(e){return!!(e.
 cleared??e.hiding)&&(!!e.left||!!e.role&&!e.rewound&&this.link.hasTerms())}sendClear(e){let t=e.cleared??0,i=e.hiding?e.
-hiddenAt??0:0;this.link.updateDialog(e,{floor_seq_id:String(t),hide_before_seq_id:String(i)},r=>{!e.left&&!r&&this.#s(e.
-id),!e.left&&r&&r!=="PERMISSION_DENIED"&&X(e),e.unackable=e.left?r==="PERMISSION_DENIED"&&!e.leftAt:!!r,!e.unackable&&(t>=
-(e.cleared??0)&&(e.cleared=void 0),i>=(e.hiddenAt??0)&&(e.hiding=void 0))})}takeHidden({timeline:e="",floor_seq_id:t}){let i=this.
-ledger.timelines.get(e);i&&m(t)>(i.hiddenAt??0)&&(this.ledger.change(e).hiddenAt=m(t))}async takeReceipt(e){let t=e.receipt;
-if(t.reader===this.ledger.hiddenReader())return this.takeHidden(t);if(t.reader===this.ledger.config.user){let i=this.ledger.
-change(t.timeline),r=m(t.read_seq_id);i&&(r<i.readAcked||i.movedBack&&r>i.read)&&(i.stale=!0,i.overtaken=!0),i?await this.
-takeMarks(i,r,m(t.floor_seq_id)):this.link.doubtCursors()}this.ledger.emit({kind:"news",frame:e})}async takeMarks(e,t,i){
-e.rewound||(e.readAcked=Math.max(e.readAcked,t),t>e.read&&(e.read=t,e.uncounted=!0,e.overtaken=!0)),await this.stream.raiseFloor(
-e,i)}ack(e,t){let{user:i}=this.ledger.config,r={"ack stored":this.ledger.reader,"ack read":i,hide:this.ledger.hiddenReader()}[e],
-n=e==="ack read"&&!!t[0].rewound,a=t.filter(c=>e!=="ack read"||!!c.rewound===n).slice(0,Is).map(c=>({t:c,turn:c.turn,item:this.#i(
-c,e),rewind:n})),d=a.map(({item:c})=>c),l={reader:r,partial_success:!0,items:d,...n&&{rewind:n}};this.link.ask(e==="hide"?
-"ack read":e,{ack:l},c=>{if(!c.ack&&(e!=="hide"||j(c.problem)))return this.link.pause(c.problem);for(let h of a)this.answered(
-e,h,c.ack?.failed)})}#i(e,t){return t==="ack stored"?{timeline:e.id,delivered_seq_id:String(e.complete)}:t==="hide"?{timeline:e.
-id,floor_seq_id:String(e.hiddenAt)}:e.rewound?{timeline:e.id,read_seq_id:String(e.read)}:{timeline:e.id,...this.readMarks(
-e),...e.cleared&&{floor_seq_id:String(e.cleared)}}}answered(e,{t,turn:i,item:r,rewind:n=!1},o){let a=o?.find(({timeline:d})=>d===
-t.id);if(e!=="ack stored"&&this.link.dialogs&&!a&&this.#s(t.id),t.turn===i){if(this.ledger.change(t.id),a)t.unackable||=
-a.error?.reason!=="TIMELINE_NOT_FOUND",a.error?.reason!=="PERMISSION_DENIED"&&X(t);else if(!t.unackable){jd(t,e,r,n);let d=t.
-threads?.unread&&(r.read_seq_id??r.floor_seq_id);e==="ack read"&&t.threads&&(n||d)&&this.link.resync()}}}#s(e){let t=this.
-ledger.change(e);!t||!this.ledger.mayHaveDialog(e)||(t.uncounted=!0,(!t.dialog?.exists||t.dialog.markedUnread&&t.unsent?.
-markedUnread===void 0)&&this.link.resync())}isAckDue(){return this.#e??=this.ledger.now+Ed,this.ledger.isDue(this.#e)?(this.#e=
-void 0,!0):!1}};function Ro(s,e){e>s.read||(s.read=e-1,s.readAcked=Math.min(s.readAcked,s.read),s.unsentRead&&=Math.min(
-s.unsentRead,s.read)||void 0,s.rewound=!0,s.uncounted=!0)}function jd(s,e,t,i){let r=m(t.read_seq_id),n=m(t.floor_seq_id);
-e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(m(t.delivered_seq_id),s.complete)):e==="hide"?n>=(s.hiddenAt??
-0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,m(t.main_read_seq_id)),s.read)),!i&&r>=(s.unsentRead??
-0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads={...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,
-s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var Id=64,Do=32,qd=1e4,qs=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}ledger;link;marks;#e=0;#t=[];#i=!1;reset(){
+hiddenAt??0:0;this.link.updateDialog(e,{floor_seq_id:String(t),hide_before_seq_id:String(i)},r=>{!e.left&&!r&&(this.#s(e.
+id),e.hiding&&e.announced>=e.hiddenAt&&this.link.resync()),!e.left&&r&&r!=="PERMISSION_DENIED"&&X(e),e.unackable=e.left?
+r==="PERMISSION_DENIED"&&!e.leftAt:!!r,!e.unackable&&(t>=(e.cleared??0)&&(e.cleared=void 0),i>=(e.hiddenAt??0)&&(e.hiding=
+void 0))})}takeHidden({timeline:e="",floor_seq_id:t}){let i=this.ledger.timelines.get(e);i&&m(t)>(i.hiddenAt??0)&&(this.
+ledger.change(e).hiddenAt=m(t))}async takeReceipt(e){let t=e.receipt;if(t.reader===this.ledger.hiddenReader())return this.
+takeHidden(t);if(t.reader===this.ledger.config.user){let i=this.ledger.change(t.timeline),r=m(t.read_seq_id);i&&(r<i.readAcked||
+i.movedBack&&r>i.read)&&(i.stale=!0,i.overtaken=!0),i?await this.takeMarks(i,r,m(t.floor_seq_id)):this.link.doubtCursors()}
+this.ledger.emit({kind:"news",frame:e})}async takeMarks(e,t,i){e.rewound||(e.readAcked=Math.max(e.readAcked,t),t>e.read&&
+(e.read=t,e.uncounted=!0,e.overtaken=!0)),await this.stream.raiseFloor(e,i)}ack(e,t){let{user:i}=this.ledger.config,r={"\
+ack stored":this.ledger.reader,"ack read":i,hide:this.ledger.hiddenReader()}[e],n=e==="ack read"&&!!t[0].rewound,a=t.filter(
+c=>e!=="ack read"||!!c.rewound===n).slice(0,Is).map(c=>({t:c,turn:c.turn,item:this.#i(c,e),rewind:n})),d=a.map(({item:c})=>c),
+l={reader:r,partial_success:!0,items:d,...n&&{rewind:n}};this.link.ask(e==="hide"?"ack read":e,{ack:l},c=>{if(!c.ack&&(e!==
+"hide"||j(c.problem)))return this.link.pause(c.problem);for(let h of a)this.answered(e,h,c.ack?.failed)})}#i(e,t){return t===
+"ack stored"?{timeline:e.id,delivered_seq_id:String(e.complete)}:t==="hide"?{timeline:e.id,floor_seq_id:String(e.hiddenAt)}:
+e.rewound?{timeline:e.id,read_seq_id:String(e.read)}:{timeline:e.id,...this.readMarks(e),...e.cleared&&{floor_seq_id:String(
+e.cleared)}}}answered(e,{t,turn:i,item:r,rewind:n=!1},o){let a=o?.find(({timeline:d})=>d===t.id);if(e!=="ack stored"&&this.
+link.dialogs&&!a&&this.#s(t.id),t.turn===i){if(this.ledger.change(t.id),a)t.unackable||=a.error?.reason!=="TIMELINE_NOT_\
+FOUND",a.error?.reason!=="PERMISSION_DENIED"&&X(t);else if(!t.unackable){jd(t,e,r,n);let d=t.threads?.unread&&(r.read_seq_id??
+r.floor_seq_id);e==="ack read"&&t.threads&&(n||d)&&this.link.resync()}}}#s(e){let t=this.ledger.change(e);!t||!this.ledger.
+mayHaveDialog(e)||(t.uncounted=!0,(!t.dialog?.exists||t.dialog.markedUnread&&t.unsent?.markedUnread===void 0)&&this.link.
+resync())}isAckDue(){return this.#e??=this.ledger.now+Ed,this.ledger.isDue(this.#e)?(this.#e=void 0,!0):!1}};function Ro(s,e){
+e>s.read||(s.read=e-1,s.readAcked=Math.min(s.readAcked,s.read),s.unsentRead&&=Math.min(s.unsentRead,s.read)||void 0,s.rewound=
+!0,s.uncounted=!0)}function jd(s,e,t,i){let r=m(t.read_seq_id),n=m(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(
+s.delivered,Math.min(m(t.delivered_seq_id),s.complete)):e==="hide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.
+max(s.readAcked,Math.min(Math.max(r,m(t.main_read_seq_id)),s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&
+s.threads&&r>s.threads.read&&(s.threads={...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=
+r),n>=(s.cleared??0)&&(s.cleared=void 0))}var Id=64,Do=32,qd=1e4,qs=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}ledger;link;marks;#e=0;#t=[];#i=!1;reset(){
 this.#e=0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===x.NoDoubt&&gt(e)&&
 !e.rewound&&!e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.
 length>0&&(this.#i||this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(h=>this.#n(

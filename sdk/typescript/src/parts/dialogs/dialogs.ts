@@ -190,8 +190,11 @@ export class Dialogs {
     })!;
     if (!t.hiding && t.doubt !== Doubt.Restored) {
       t.hiddenAt = t.dialog.hiddenBefore || undefined;
-      if (!d.hidden && this.link.hasTerms()) t.revived = t.hiddenAt;
-      else if (num(d.last_seq_id) >= t.complete) t.revived = undefined;
+      if (num(d.last_seq_id) >= t.complete) t.revived = undefined;
+    }
+    // A hide that the device repeats changes nothing, so no later sync would tell.
+    if (!d.hidden && this.link.hasTerms() && t.dialog.hiddenBefore! > (t.revived ?? 0)) {
+      t.revived = t.dialog.hiddenBefore;
     }
     if (num(d.last_seq_id) >= t.complete || t.doubt === Doubt.Restored) t.activityMillis = millisOf(d.active_at);
     if (frozen(t)) t.stale = t.unseen = true;

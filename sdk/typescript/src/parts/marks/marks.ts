@@ -107,7 +107,11 @@ export class Marks {
     const floor = t.cleared ?? 0;
     const hidden = t.hiding ? (t.hiddenAt ?? 0) : 0;
     this.link.updateDialog(t, { floor_seq_id: String(floor), hide_before_seq_id: String(hidden) }, (reason) => {
-      if (!t.left && !reason) this.#marked(t.id);
+      if (!t.left && !reason) {
+        this.#marked(t.id);
+        // A message that has gone since may have ended the hide.
+        if (t.hiding && t.announced >= t.hiddenAt!) this.link.resync();
+      }
       if (!t.left && reason && reason !== "PERMISSION_DENIED") suspect(t);
       // The user may only have lost a grant for a while.
       t.unackable = t.left ? reason === "PERMISSION_DENIED" && !t.leftAt : !!reason;
