@@ -87,6 +87,13 @@ func (r *room) changeDialog(u user, c dialogChange) {
 	r.members[u] = m
 }
 
+// clearByHide is for a device that hides by UpdateDialogs. That raises the floor even if the room shows nothing.
+func (r *room) clearByHide(u user, c dialogChange) {
+	if c.action == hiding && c.floor == 0 {
+		r.changeDialog(u, dialogChange{action: clearing, floor: c.seq})
+	}
+}
+
 func (r *room) markRead(u user, seq seqID) {
 	r.changeDialog(u, dialogChange{action: reading, seq: seq})
 }

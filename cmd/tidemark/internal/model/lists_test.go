@@ -258,6 +258,13 @@ func (p *phone) compareList(ref *reference) error {
 			line.mentions.Next = min(line.mentions.Next, seqID(t.NextMention))
 			want[id] = line
 		}
+		if r := *ref.rooms[id]; !p.online && t.Stale && !r.collapsed && r.has(p.user) && t.Unread > want[id].unread {
+			r.switched = 0 // only the cluster knows which replies count for nobody
+			line := want[id]
+			line.unread, _ = r.summary(p.user)
+			line.mentions = r.unreadMentions(p.user)
+			want[id] = line
+		}
 		if t.Listed != ref.rooms[id].has(p.user) || t.Listed && !want[id].allows(rowOfTimeline(t)) {
 			return fmt.Errorf("%s:\n got %+v\nwant %+v\nfrom %+v", p, rowOfTimeline(t), want[id], t)
 		}

@@ -104,6 +104,9 @@ func (s *site) act(w *world, r *room, u user, a action) bool {
 	default:
 		s.updateDialog(w, r, u, c)
 	}
+	if byPhone && p.knowsTerms() || byTablet && t.knowsTerms() {
+		r.clearByHide(u, c)
+	}
 	if r.changeDialog(u, c); isPrivate {
 		check(difference("the cursors after a private deletion", s.seenByOthers(w, r, u), seen))
 	}
@@ -281,6 +284,11 @@ func changeOffline(w *world) bool {
 	p.Close()
 	p.start(w)
 	await(func() error { return p.hasSent(r) })
+	for _, c := range changes {
+		if p.knowsTerms() { // it sends a hide before a reminder
+			r.clearByHide(p.user, c)
+		}
+	}
 	for _, c := range changes {
 		r.changeDialog(p.user, c)
 	}

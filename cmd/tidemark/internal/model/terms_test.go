@@ -25,8 +25,9 @@ func (t *tablet) knowsTerms() bool { return current(t.Device) != nil && t.user !
 
 func (p *phone) seenTimer(id roomID) tidemark.Timer {
 	if d := current(p.Device); d != nil {
-		if seconds := now(d.Window(p.ctx, string(id), 0, 0)).Timeline.TimerSeconds; seconds != nil {
-			return tidemark.Timer{Given: true, Seconds: *seconds}
+		// Without a dialog nothing keeps the timer up to date, so the phone leaves it to the room.
+		if t := now(d.Window(p.ctx, string(id), 0, 0)).Timeline; t.TimerSeconds != nil && t.Dialog.Exists {
+			return tidemark.Timer{Given: true, Seconds: *t.TimerSeconds}
 		}
 	}
 	return tidemark.Timer{}
