@@ -150,7 +150,7 @@ func reviseMessage(w *world, text string) bool {
 		refusal = cmp.Or(refusal, r.refusalOfEdit(u, seq, tags), s.refusalOfBlock(r, u))
 	}
 	var err error
-	if p := w.somePhone(s, u); p != nil && p.online && target.reaction.Target == 0 {
+	if p := w.somePhone(s, u); p != nil && p.online && target.reaction.Target == 0 && !target.expired {
 		w.log(s, "%s revises %d of %s to %q %s", p, seq, r.id, text, tags)
 		p.open(w, r) // a user revises what is on the screen
 		if text != "" && len(tags) == 0 {

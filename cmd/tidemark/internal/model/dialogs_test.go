@@ -194,6 +194,7 @@ func (r *room) isHidden(m member) bool {
 // message that it has stored, until the cluster's next word. So these fields may be anywhere between the two.
 func (r *room) releasedRow(u user, got row) row {
 	want, m := r.row(u), r.members[u]
+	least := want.unread - want.replies
 	want.terms = got.terms
 	most, previews := want.unread, []string{want.newest}
 	for _, seq := range r.messages(r.visible(m)) {
@@ -207,7 +208,7 @@ func (r *room) releasedRow(u user, got row) row {
 			previews = previews[:1]
 		}
 	}
-	if least := want.unread - want.replies; least < most {
+	if least < most {
 		want.unread = min(max(got.unread, least), most)
 		want.mentions = got.mentions
 	}
