@@ -68,11 +68,21 @@ func (b *backend) compareNotifications(ref *reference) error {
 			(line.level == tidemark.NotifyMentions || line.level == tidemark.NotifyNamedMentions && e.names(n.user))
 		isTrue := shown.Message.Body == e.text && (!shown.Mention || mentions(e.tags, n.user))
 		if !isUnread || !passes || !isTrue || slices.Contains(e.blockers, n.user) {
-			return fmt.Errorf("the notification %+v stays with %s, as a mention: %v. It is of %+v in %+v",
-				n, shown.Message.Body, shown.Mention, e, line)
+			return fmt.Errorf("the notification %+v stays with %s, as a mention: %v. It is of %+v in %+v.\n%q",
+				n, shown.Message.Body, shown.Mention, e, line, b.eventsSince(n))
 		}
 	}
 	return nil
+}
+
+// eventsSince describes what a user has heard of a room, from the message of a notification on. The caller holds mu.
+func (b *backend) eventsSince(n notification) (lines []string) {
+	for _, e := range b.heard {
+		if user(e.User) == n.user && e.Timeline == n.room && e.SeqID >= n.seq {
+			lines = append(lines, fmt.Sprintf("%s %d in thread %d %s", e.Type, e.SeqID, e.Thread, e.Reason))
+		}
+	}
+	return lines
 }
 
 // compareTags requires that an event has the tags of the version whose text it has.
