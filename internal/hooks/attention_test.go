@@ -104,6 +104,29 @@ func TestSwitchOfCollapsedThreadsWithdrawsReplies(t *testing.T) {
 	})
 }
 
+// The server may have forgotten a part of the main line, and withdraws that up to the last trimmed entry: a reply.
+func TestWithdrawalsOfTwoLinesHaveDifferentIDs(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newQuickChat(t)
+		must(w.SetParticipants(w.ctx, "conv/1", tidemark.ParticipantChange{CollapsedThreads: new(true)}))
+		w.mute("alice", "conv/1", "true")
+		w.say("conv/1", "bob", "root")
+		w.serve()
+		w.tag("a", "thread/1")
+		w.expect("undelivered bob conv/1 from 2 2 in 1 a [thread/1] 1/1")
+		for n := range maxShown {
+			w.tag("main")
+			w.expect(fmt.Sprintf("undelivered bob conv/1 from %d %[1]d main %d/%[2]d", n+3, n+2))
+		}
+		must(w.Trim(w.ctx, "conv/1", 3))
+		w.expect("withdrawn bob conv/1 trimmed 2 32/32", "withdrawn bob conv/1 trimmed 2 in 1 32/32")
+		requests := w.backend.tried()
+		if last := requests[len(requests)-1].events; last[0].ID == last[1].ID {
+			t.Error("an endpoint would drop the second withdrawal as a repeat")
+		}
+	})
+}
+
 func (w *world) blockAlice() {
 	must(w.UpdateBlocks(w.ctx, "bob", tidemark.BlockChange{Block: []tidemark.Principal{"alice"}}))
 }

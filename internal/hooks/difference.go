@@ -71,6 +71,9 @@ func (u *undelivered) difference(b *batch, c *comparison, firsts firstSeqs) (eve
 		if !e.alerts() {
 			e.ID = idOf(e.Type, u.history, a.stamp, e.User, e.Inbox, e.Timeline, e.SeqID, e.Reason, now.badge)
 		}
+		if e.Type == TypeWithdrawn && e.place().line != (line{}) { // that of the main line may name the same SeqID
+			e.ID = idOf(e.ID, e.Thread, e.Reacted)
+		}
 		if e.Type == TypeCorrected { // a retry may have the text of a later edit
 			e.ID = idOf(e.ID, e.Message.Revision)
 		}
