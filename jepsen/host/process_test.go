@@ -21,7 +21,11 @@ func TestPauseAndResume(t *testing.T) {
 	t.Parallel()
 	h := form(t, Options{Nodes: 1})
 	n := h.Node("n1")
-	before, err := n.Stats(testContext(t))
+	ctx := testContext(t)
+	before, err := n.Stats(ctx)
+	for err == nil && before.Goroutines == 0 && ctx.Err() == nil { // a busy node's metrics can come too late
+		before, err = n.Stats(ctx)
+	}
 	if err != nil || before.MemoryBytes < 1<<20 || before.FileDescriptors < 3 || before.Goroutines < 3 {
 		t.Errorf("stats of a running node: %+v, %v", before, err)
 	}
