@@ -168,10 +168,11 @@ test("threads", async (t) => {
     const root = await cy.message("Where to?").getAttribute("data-seq");
     await cy.root.getByRole("searchbox").fill("");
     const summary = ["tags", await idOf(cy, "Trip"), "--summary", root, "--reader", "user:cy", "-o", "json"];
+    const follows = async () => /"following": ?true/.test((await cluster.run(...summary)).stdout);
     const toggle = async (button, reply) => {
       await cy.button(button).click();
       await cy.button("Close the thread").click();
-      await eventually(async () => /"following": ?true/.test((await cluster.run(...summary)).stdout), button === "Follow");
+      await eventually(follows, button === "Follow");
       await dee.send(reply);
     };
     await toggle("Unfollow", "one");
