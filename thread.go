@@ -15,6 +15,8 @@ type Thread struct {
 	Timeline               TimelineID
 	Root                   SeqID
 	Unread, UnreadMentions uint64
+	// NextMention is the oldest of the unread mentions, or 0.
+	NextMention SeqID
 	// FirstUnread and Last are the oldest and the newest unread reply. ActiveTime is the server time of Last.
 	FirstUnread, Last SeqID
 	ActiveTime        Time

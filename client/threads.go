@@ -100,7 +100,7 @@ func (c *Client) listThreads(
 func threadOf(t *pb.Thread) tidemark.Thread {
 	return tidemark.Thread{
 		Timeline: tidemark.TimelineID(t.GetTimeline()), Root: tidemark.SeqID(t.GetRootSeqId()),
-		Unread: t.GetUnread(), UnreadMentions: t.GetUnreadMentions(),
+		Unread: t.GetUnread(), UnreadMentions: t.GetUnreadMentions(), NextMention: mentionsOf(t).Next,
 		FirstUnread: tidemark.SeqID(t.GetFirstUnreadSeqId()), Last: tidemark.SeqID(t.GetLastSeqId()),
 		ActiveTime: timeOr(t.GetActiveAt(), tidemark.NoTime),
 		Read:       tidemark.SeqID(t.GetReadSeqId()), Following: t.GetFollowing(), Left: t.GetLeft(),

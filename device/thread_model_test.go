@@ -82,6 +82,7 @@ func (l *modelLog) unreadThreads() (all []*pb.Thread) {
 		all[at].FirstUnreadSeqId = e.SeqId
 		if TagsOf(e).Mention(me) {
 			all[at].UnreadMentions++
+			all[at].NextMentionSeqId = e.SeqId
 		}
 	}
 	return all
@@ -185,7 +186,8 @@ func (w *world) checkTerms(t Timeline, d *pb.Dialog) {
 	for _, th := range w.cluster.logs[t.ID].unreadThreads() {
 		threads = append(threads, Thread{
 			Timeline: t.ID, Root: th.RootSeqId, Unread: th.Unread, UnreadMentions: th.UnreadMentions,
-			FirstUnread: th.FirstUnreadSeqId, Last: th.LastSeqId, ActivityMillis: record.MillisOf(th.ActiveAt),
+			NextMention: th.NextMentionSeqId, FirstUnread: th.FirstUnreadSeqId,
+			Last: th.LastSeqId, ActivityMillis: record.MillisOf(th.ActiveAt),
 		})
 	}
 	w.require(slices.Equal(t.UnreadThreads, threads) && int(t.NotificationLevel) == int(d.NotificationLevel),

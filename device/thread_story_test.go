@@ -59,6 +59,21 @@ var threadStories = map[string]func(*world){
 		w.at(4, "mark_read")
 		w.keeps("unread=0", "threads=0[]")
 	},
+	"the-next-mention-in-a-thread-is-known-at-once": func(w *world) {
+		w.withThreads()
+		w.at(4, "follow_thread")
+		w.settle()
+		w.post(group, "bob", "thread/4")
+		w.post(group, "bob", "thread/4", "@alice")
+		w.post(group, "bob", "thread/4")
+		w.post(group, "bob", "thread/4", "@alice")
+		w.settle()
+		w.disconnect()
+		w.readThread(1, 3)
+		w.has(group, "mentions=2:7")
+		w.readThread(4, 7)
+		w.keeps("mentions=1:9")
+	},
 	"threads-are-followed-and-left": func(w *world) {
 		main := w.withThreads()
 		w.disconnect()

@@ -313,6 +313,7 @@ func (m *threadModel) facts(user tidemark.Principal) (f threadFacts) {
 		if slices.Contains(s.mentions, tidemark.MentionAll) || slices.Contains(s.mentions, tidemark.MentionTag(user)) {
 			f.Mentions = tidemark.Mentions{Unread: f.Mentions.Unread + 1, Next: seq}
 			thread.UnreadMentions++
+			thread.NextMention = seq
 		}
 	}
 	return f

@@ -108,9 +108,8 @@ func (n *unreadCounts) addThreads(v *view, h *tidemark.Head, c *tidemark.Cursor)
 		at = link.older
 	}
 	for i := 0; i < len(listed) && err == nil; i++ {
-		var mention tidemark.SeqID
-		mention, err = counter.count(&listed[i])
-		n.mentions.Next = earliest(n.mentions.Next, mention)
+		err = counter.count(&listed[i])
+		n.mentions.Next = earliest(n.mentions.Next, listed[i].NextMention)
 		n.threads.Unread += listed[i].Unread
 		n.threads.UnreadMentions += listed[i].UnreadMentions
 	}
@@ -131,17 +130,17 @@ type threadCounter struct {
 	from  tidemark.SeqID
 }
 
-// count completes a thread that has its Root and an upper bound of Last. It returns the oldest unread mention.
-func (c *threadCounter) count(t *tidemark.Thread) (mention tidemark.SeqID, err error) {
+// count completes a thread that has its Root and an upper bound of Last.
+func (c *threadCounter) count(t *tidemark.Thread) error {
 	v, user, replies := c.view, c.keys.user, repliesTo(c.keys.number, t.Root)
 	f, err := v.following(c.keys, t.Root)
 	if err != nil {
-		return 0, err
+		return err
 	}
 	isUnread := func(c tagClass) bool { return c.isUnreadTo(user) }
 	unread, err := v.countTag(replies, max(c.from, f.read+1), isUnread)
 	if err != nil || unread.count == 0 {
-		return 0, err
+		return err
 	}
 	t.Unread = unread.count
 	t.FirstUnread = unread.first
@@ -150,23 +149,22 @@ func (c *threadCounter) count(t *tidemark.Thread) (mention tidemark.SeqID, err e
 		return !isUnread(c)
 	})
 	if err != nil {
-		return 0, err
+		return err
 	}
 	ofAll, err := v.countTag(replies, t.FirstUnread, func(c tagClass) bool {
 		return isUnread(c) && c.flags&classMentionsAll != 0
 	})
 	if err != nil {
-		return 0, err
+		return err
 	}
 	t.UnreadMentions = ofAll.count
-	mention = ofAll.first
-	err = v.walkBoth(c.named, replies, t.FirstUnread, func(seq tidemark.SeqID, c tagClass) {
+	t.NextMention = ofAll.first
+	return v.walkBoth(c.named, replies, t.FirstUnread, func(seq tidemark.SeqID, c tagClass) {
 		if isUnread(c) && c.flags&classMentionsAll == 0 {
 			t.UnreadMentions++
-			mention = earliest(mention, seq)
+			t.NextMention = earliest(t.NextMention, seq)
 		}
 	})
-	return mention, err
 }
 
 // walkBoth visits the messages from a SeqID on that have two tags. It seeks in each series to the next message of the

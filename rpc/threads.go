@@ -44,7 +44,7 @@ func toThread(t *tidemark.Thread) *tidemarkv1.Thread {
 	return &tidemarkv1.Thread{
 		Timeline: string(t.Timeline), RootSeqId: uint64(t.Root), Unread: t.Unread, UnreadMentions: t.UnreadMentions,
 		FirstUnreadSeqId: uint64(t.FirstUnread), LastSeqId: uint64(t.Last), ActiveAt: toTimestamp(t.ActiveTime),
-		ReadSeqId: uint64(t.Read), Following: t.Following, Left: t.Left,
+		ReadSeqId: uint64(t.Read), Following: t.Following, Left: t.Left, NextMentionSeqId: uint64(t.NextMention),
 	}
 }
 

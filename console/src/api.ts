@@ -1529,6 +1529,7 @@ export interface Thread {
   read_seq_id: string;
   following: boolean;
   left: boolean;
+  next_mention_seq_id: string;
 }
 
 export type TimelineOrder =

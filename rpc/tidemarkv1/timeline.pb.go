@@ -11677,11 +11677,13 @@ type Thread struct {
 	// Only with with_previews. It is absent if the user cannot see it, or if it is archived. The replies can still be read.
 	Root *Message `protobuf:"bytes,8,opt,name=root,proto3" json:"root,omitempty"`
 	// Only with all: the user's mark in the thread, and whether it follows the thread or has left it.
-	ReadSeqId     uint64 `protobuf:"varint,9,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	Following     bool   `protobuf:"varint,10,opt,name=following,proto3" json:"following,omitempty"`
-	Left          bool   `protobuf:"varint,11,opt,name=left,proto3" json:"left,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	ReadSeqId uint64 `protobuf:"varint,9,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	Following bool   `protobuf:"varint,10,opt,name=following,proto3" json:"following,omitempty"`
+	Left      bool   `protobuf:"varint,11,opt,name=left,proto3" json:"left,omitempty"`
+	// The oldest of the unread mentions, or 0.
+	NextMentionSeqId uint64 `protobuf:"varint,12,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Thread) Reset() {
@@ -11789,6 +11791,13 @@ func (x *Thread) GetLeft() bool {
 		return x.Left
 	}
 	return false
+}
+
+func (x *Thread) GetNextMentionSeqId() uint64 {
+	if x != nil {
+		return x.NextMentionSeqId
+	}
+	return 0
 }
 
 type ListThreadsRequest struct {
@@ -13335,7 +13344,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x0funread_mentions\x18\x02 \x01(\x04R\x0eunreadMentions\x12\x1e\n" +
 	"\vread_seq_id\x18\x03 \x01(\x04R\treadSeqId\x12\x14\n" +
 	"\x05count\x18\x04 \x01(\x04R\x05count\x12+\n" +
-	"\x06latest\x18\x05 \x03(\v2\x13.tidemark.v1.ThreadR\x06latest\"\x89\x03\n" +
+	"\x06latest\x18\x05 \x03(\v2\x13.tidemark.v1.ThreadR\x06latest\"\xb8\x03\n" +
 	"\x06Thread\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x1e\n" +
 	"\vroot_seq_id\x18\x02 \x01(\x04R\trootSeqId\x12\x16\n" +
@@ -13348,7 +13357,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vread_seq_id\x18\t \x01(\x04R\treadSeqId\x12\x1c\n" +
 	"\tfollowing\x18\n" +
 	" \x01(\bR\tfollowing\x12\x12\n" +
-	"\x04left\x18\v \x01(\bR\x04left\"\xa8\x02\n" +
+	"\x04left\x18\v \x01(\bR\x04left\x12-\n" +
+	"\x13next_mention_seq_id\x18\f \x01(\x04R\x10nextMentionSeqId\"\xa8\x02\n" +
 	"\x12ListThreadsRequest\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x1a\n" +

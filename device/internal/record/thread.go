@@ -7,6 +7,8 @@ type Thread struct {
 	Root           uint64 `json:"root"`
 	Unread         uint64 `json:"unread"`
 	UnreadMentions uint64 `json:"unread_mentions,omitempty"`
+	// NextMention is the oldest of the unread mentions, or 0.
+	NextMention uint64 `json:"next_mention,omitempty"`
 	// FirstUnread and Last are the oldest and the newest unread reply. ActivityMillis is the server time of Last.
 	FirstUnread    uint64 `json:"first_unread"`
 	Last           uint64 `json:"last"`

@@ -38,7 +38,7 @@ func threadsIn(t *ledger.Timeline, given []*pb.Thread) (all []record.CountedThre
 	for _, th := range given {
 		all = append(all, record.CountedThread{Thread: record.Thread{
 			Timeline: t.ID, Root: th.GetRootSeqId(), Unread: th.GetUnread(), UnreadMentions: th.GetUnreadMentions(),
-			FirstUnread: th.GetFirstUnreadSeqId(), Last: th.GetLastSeqId(),
+			NextMention: th.GetNextMentionSeqId(), FirstUnread: th.GetFirstUnreadSeqId(), Last: th.GetLastSeqId(),
 			ActivityMillis: record.MillisOf(th.GetActiveAt()),
 		}})
 	}
@@ -94,7 +94,7 @@ func (ts *Threads) Settle(t *ledger.Timeline) {
 		shown.Unread += rest.Unread
 		shown.Mentions += rest.UnreadMentions
 		if rest.UnreadMentions > 0 {
-			first = min(first, rest.FirstUnread)
+			first = min(first, rest.NextMention)
 		}
 	}
 	if read < oldestOf(t.Threads.Latest) { // the threads that the device lacks are older than all that it has
@@ -109,7 +109,7 @@ func (ts *Threads) Settle(t *ledger.Timeline) {
 		t.NextMention = t.MainLine.NextMention
 	case shown.Mentions == t.Threads.Mentions && t.Threads.NextMention != 0:
 		t.NextMention = t.Threads.NextMention
-	default: // until the cluster has counted again, the first unread reply stands in for the mention of its thread
+	default: // a thread that the device lacks may have an older one, which the next count tells
 		t.NextMention = min(first, cmp.Or(t.MainLine.NextMention, first))
 	}
 }
@@ -129,7 +129,7 @@ func (ts *Threads) unreadAfter(t *ledger.Timeline, th record.Thread, mark uint64
 	if found.Next >= rest.First {
 		return th
 	}
-	th.Unread, th.UnreadMentions, th.FirstUnread = 0, 0, 0
+	th.Unread, th.UnreadMentions, th.NextMention, th.FirstUnread = 0, 0, 0, 0
 	for _, m := range found.Messages {
 		if !ts.ledger.Counts(m) {
 			continue
@@ -138,6 +138,7 @@ func (ts *Threads) unreadAfter(t *ledger.Timeline, th record.Thread, mark uint64
 		th.FirstUnread = cmp.Or(th.FirstUnread, m.GetSeqId())
 		if ts.ledger.Mentions(m) {
 			th.UnreadMentions++
+			th.NextMention = cmp.Or(th.NextMention, m.GetSeqId())
 		}
 	}
 	return th

@@ -5,6 +5,8 @@ export interface Thread {
   root: number;
   unread: number;
   unreadMentions: number;
+  /** The oldest of the unread mentions, or 0. */
+  nextMention: number;
   /** The oldest and the newest unread reply, and the server time of the latter. */
   firstUnread: number;
   last: number;

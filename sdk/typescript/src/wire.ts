@@ -1387,6 +1387,8 @@ export interface Thread {
   read_seq_id?: string;
   following?: boolean;
   left?: boolean;
+  /** The oldest of the unread mentions, or 0. */
+  next_mention_seq_id?: string;
 }
 
 /**

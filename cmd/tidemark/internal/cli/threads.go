@@ -81,6 +81,7 @@ type threadDocument struct {
 	RootSeqID      tidemark.SeqID      `json:"root_seq_id,string"`
 	Unread         uint64              `json:"unread,string"`
 	UnreadMentions uint64              `json:"unread_mentions,string"`
+	NextMention    tidemark.SeqID      `json:"next_mention_seq_id,omitempty,string"`
 	FirstUnread    tidemark.SeqID      `json:"first_unread_seq_id,string"`
 	Last           tidemark.SeqID      `json:"last_seq_id,string"`
 	ActiveAt       time.Time           `json:"active_at,omitzero"`
@@ -92,7 +93,7 @@ func printThreads(a *app, threads []client.Thread, previews bool) error {
 	for i, t := range threads {
 		documents[i] = threadDocument{
 			Timeline: t.Timeline, RootSeqID: t.Root, Unread: t.Unread, UnreadMentions: t.UnreadMentions,
-			FirstUnread: t.FirstUnread, Last: t.Last, ActiveAt: t.ActiveTime.Go(),
+			NextMention: t.NextMention, FirstUnread: t.FirstUnread, Last: t.Last, ActiveAt: t.ActiveTime.Go(),
 		}
 		if t.RootMessage != nil {
 			root, err := recordOf(t.RootMessage)

@@ -68,6 +68,7 @@ func (r *room) unreadThreads(u user) (list []tidemark.Thread) {
 		list[i].FirstUnread = seq
 		if list[i].Unread++; mentions(e.tags, u) {
 			list[i].UnreadMentions++
+			list[i].NextMention = seq
 		}
 	}
 	return list

@@ -85,7 +85,7 @@ func (p *phone) threads(id roomID) (list []tidemark.Thread) {
 		if roomID(t.Timeline) == id {
 			list = append(list, tidemark.Thread{
 				Root: seqID(t.Root), Unread: t.Unread, UnreadMentions: t.UnreadMentions,
-				FirstUnread: seqID(t.FirstUnread), Last: seqID(t.Last),
+				NextMention: seqID(t.NextMention), FirstUnread: seqID(t.FirstUnread), Last: seqID(t.Last),
 			})
 		}
 	}

@@ -110,8 +110,8 @@ func (s *site) judgeThreads(w *world, r *room) {
 func (r *room) compareThreads(source string, u user, got []tidemark.Thread, most int) error {
 	lines := func(list []tidemark.Thread) (lines []string) {
 		for _, t := range list {
-			lines = append(lines, fmt.Sprintf("%d has %d unread and %d mentions from %d to %d",
-				t.Root, t.Unread, t.UnreadMentions, t.FirstUnread, t.Last))
+			lines = append(lines, fmt.Sprintf("%d has %d unread and %d mentions, first %d, from %d to %d",
+				t.Root, t.Unread, t.UnreadMentions, t.NextMention, t.FirstUnread, t.Last))
 		}
 		return lines
 	}

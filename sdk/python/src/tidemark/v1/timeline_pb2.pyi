@@ -2055,7 +2055,7 @@ class DialogThreads(_message.Message):
     def __init__(self, unread: _Optional[int] = ..., unread_mentions: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., count: _Optional[int] = ..., latest: _Optional[_Iterable[_Union[Thread, _Mapping]]] = ...) -> None: ...
 
 class Thread(_message.Message):
-    __slots__ = ("timeline", "root_seq_id", "unread", "unread_mentions", "first_unread_seq_id", "last_seq_id", "active_at", "root", "read_seq_id", "following", "left")
+    __slots__ = ("timeline", "root_seq_id", "unread", "unread_mentions", "first_unread_seq_id", "last_seq_id", "active_at", "root", "read_seq_id", "following", "left", "next_mention_seq_id")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     ROOT_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     UNREAD_FIELD_NUMBER: _ClassVar[int]
@@ -2067,6 +2067,7 @@ class Thread(_message.Message):
     READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     FOLLOWING_FIELD_NUMBER: _ClassVar[int]
     LEFT_FIELD_NUMBER: _ClassVar[int]
+    NEXT_MENTION_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     root_seq_id: int
     unread: int
@@ -2078,7 +2079,8 @@ class Thread(_message.Message):
     read_seq_id: int
     following: bool
     left: bool
-    def __init__(self, timeline: _Optional[str] = ..., root_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., unread_mentions: _Optional[int] = ..., first_unread_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., root: _Optional[_Union[Message, _Mapping]] = ..., read_seq_id: _Optional[int] = ..., following: _Optional[bool] = ..., left: _Optional[bool] = ...) -> None: ...
+    next_mention_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., root_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., unread_mentions: _Optional[int] = ..., first_unread_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., root: _Optional[_Union[Message, _Mapping]] = ..., read_seq_id: _Optional[int] = ..., following: _Optional[bool] = ..., left: _Optional[bool] = ..., next_mention_seq_id: _Optional[int] = ...) -> None: ...
 
 class ListThreadsRequest(_message.Message):
     __slots__ = ("user", "prefix", "timeline", "page_size", "page_token", "consistency", "with_previews", "max_bytes", "all")

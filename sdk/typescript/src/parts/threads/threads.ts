@@ -22,7 +22,8 @@ const maxThreads = 100;
 
 const threadsIn = (timeline: string, given: wire.Thread[] = []): Thread[] => given.map((th) => ({
   timeline, root: num(th.root_seq_id), unread: num(th.unread), unreadMentions: num(th.unread_mentions),
-  firstUnread: num(th.first_unread_seq_id), last: num(th.last_seq_id), activityMillis: millisOf(th.active_at),
+  nextMention: num(th.next_mention_seq_id), firstUnread: num(th.first_unread_seq_id),
+  last: num(th.last_seq_id), activityMillis: millisOf(th.active_at),
 }));
 
 type Count = "unread" | "unreadMentions";
@@ -91,8 +92,8 @@ export class Threads {
     t.unreadMentions = (mainLine.unreadMentions ?? 0) + mentioning || undefined;
     t.nextMention = mainLine.nextMention;
     if (mentioning > 0) {
-      // Until the cluster has counted again, the first unread reply stands in for the mention of its thread.
-      const first = Math.min(...shown.filter((th) => th.unreadMentions).map((th) => th.firstUnread), t.announced);
+      // A thread that the device lacks may have an older one, which the next count tells.
+      const first = Math.min(...shown.filter((th) => th.unreadMentions).map((th) => th.nextMention), t.announced);
       const exact = mentioning === threads.unreadMentions && threads.nextMention;
       t.nextMention = exact || Math.min(first, mainLine.nextMention ?? first);
     }
@@ -108,8 +109,11 @@ export class Threads {
     const found = await this.index.readBack(t, filter, rest, Infinity, Infinity);
     if (found.next >= rest.first) return th;
     const unread = found.messages.filter((m) => counts(this.ledger, m));
-    const unreadMentions = unread.filter((m) => mentions(m, this.ledger.config.user)).length;
-    return { ...th, unread: unread.length, unreadMentions, firstUnread: seqOf(unread[0]) };
+    const mentioning = unread.filter((m) => mentions(m, this.ledger.config.user));
+    return {
+      ...th, unread: unread.length, firstUnread: seqOf(unread[0]),
+      unreadMentions: mentioning.length, nextMention: seqOf(mentioning[0]),
+    };
   }
 
   /** Asks for the threads that a dialog had no room for. */
