@@ -57,15 +57,7 @@ func (u *userView) outline(s *standing, seq tidemark.SeqID, blocks blockSet) (m 
 	if m, err = v.hotMessage(h, seq); err != nil || m.SeqID != 0 || seq < h.First || seq > h.Last {
 		return m, err
 	}
-	run, archived, err := v.runAt(h.Number, seq)
-	if !archived {
-		return m, err
-	}
-	entry, err := v.tagged(h.Number, seq)
-	if err != nil {
-		return m, err
-	}
-	sender, err := (&userFinder{view: v, head: h}).senderIn(&run, seq, &entry, blocks.has)
+	sender, entry, err := (&userFinder{view: v, head: h}).archived(seq, blocks.has)
 	if m.Sender = string(sender); entry.flags&classReply == 0 {
 		return m, err
 	}

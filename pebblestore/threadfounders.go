@@ -1,6 +1,8 @@
 package pebblestore
 
 import (
+	"bytes"
+
 	"tidemark"
 	"tidemark/internal/query"
 )
@@ -49,15 +51,7 @@ func (f *userFinder) usersOf(seq tidemark.SeqID) ([]tidemark.Principal, error) {
 	if m, err := f.view.hotMessage(f.head, seq); err != nil || m.SeqID != 0 || seq < f.head.First {
 		return usersOf(&m), err
 	}
-	run, archived, err := f.view.runAt(f.head.Number, seq)
-	if !archived {
-		return nil, err
-	}
-	entry, err := f.view.tagged(f.head.Number, seq)
-	if err != nil {
-		return nil, err
-	}
-	sender, err := f.senderIn(&run, seq, &entry, func(string) bool { return true })
+	sender, entry, err := f.archived(seq, func(string) bool { return true })
 	if err == nil && len(entry.names) > 0 && f.named == nil {
 		err = f.nameParticipants()
 	}
@@ -66,6 +60,21 @@ func (f *userFinder) usersOf(seq tidemark.SeqID) ([]tidemark.Principal, error) {
 		users = append(users, f.named[name])
 	}
 	return users, err
+}
+
+// archived returns what the indexes know of a message, or zeros unless it is archived. wanted is that of senderIn.
+func (f *userFinder) archived(seq tidemark.SeqID, wanted func(string) bool) (tidemark.Principal, tagged, error) {
+	run, found, err := f.view.runAt(f.head.Number, seq)
+	if !found {
+		return "", tagged{}, err
+	}
+	run.users = bytes.Clone(run.users) // the lookups move the iterator
+	entry, err := f.view.tagged(f.head.Number, seq)
+	if err != nil {
+		return "", entry, err
+	}
+	sender, err := f.senderIn(&run, seq, &entry, wanted)
+	return sender, entry, err
 }
 
 // senderIn asks the indexes which user of a run has sent a message. They do not know that of a silent one without tags.
@@ -78,6 +87,9 @@ func (f *userFinder) senderIn(
 		return "", err
 	}
 	for user, last := range run.eachUser {
+		if user == revisions || user == silentUser {
+			continue
+		}
 		if keyOfUser(user) == entry.sender {
 			return tidemark.Principal(user), nil
 		}
