@@ -162,7 +162,9 @@ func (s *site) awaitRetention(w *world) {
 	for _, id := range roomIDs {
 		r := s.rooms[id]
 		s.takeUnsureFollowers(w, r)
-		if first := max(s.trimPoint(r), r.expiryPoint()); first != r.first {
+		before := r.first
+		r.first = max(r.first, r.expiryPoint()) // a policy then takes the revision entries that this leaves in front
+		if first := s.trimPoint(r); first != before {
 			r.first = first
 			await(func() error {
 				if got := must(s.admin.Timeline(w.ctx, id)).First; got != first {
