@@ -90,7 +90,9 @@ func (l *modelLog) unreadThreads() (all []*pb.Thread) {
 
 // addTerms gives a dialog what a cluster with terms adds. It has room for one thread.
 func (m *model) addTerms(d *pb.Dialog, l *modelLog) {
-	d.Hidden = d.HiddenBeforeSeqId > l.lastShown && d.Preview.Newest == nil && d.Unread == 0
+	newest := d.Preview.Newest
+	wasCollapsed := newest.GetThreadSeqId() != 0 && newest.SeqId <= l.settled
+	d.Hidden = d.HiddenBeforeSeqId > l.lastShown && (newest == nil || wasCollapsed) && d.Unread == 0
 	if d.Muted {
 		d.NotificationLevel = cmp.Or(l.level, pb.NotificationLevel_NOTIFICATION_LEVEL_MENTIONS)
 	}

@@ -170,6 +170,34 @@ var threadStories = map[string]func(*world){
 		w.settle()
 		w.require(!w.ledger.Timelines[group].Hidden, "an expiry has hidden it again")
 	},
+	"no-old-reply-ends-a-hide-when-threads-open-up": func(w *world) {
+		w.withTerms()
+		w.collapse(group, true)
+		w.at(0, "hide")
+		w.settle()
+		w.disconnect()
+		w.post(group, "bob", "thread/1")
+		w.collapse(group, false)
+		w.settle()
+		w.keeps("hidden", "newest=2:")
+		w.post(group, "bob", "thread/1")
+		w.settle()
+		w.require(!w.ledger.Timelines[group].Hidden, "a new reply has not brought it back")
+	},
+	"a-collapsed-reply-ends-no-hide-without-dialogs": func(w *world) {
+		w.withTerms()
+		w.collapse(group, true)
+		w.at(0, "hide")
+		w.settle()
+		w.terms, w.dialogs = false, false
+		w.restart()
+		w.settle()
+		w.post(group, "bob", "thread/1")
+		w.settle()
+		w.restart()
+		w.settle()
+		w.has(group, "hidden")
+	},
 	"the-end-of-a-hide-outlasts-a-restore": func(w *world) {
 		w.withTerms()
 		w.at(0, "hide")

@@ -252,6 +252,9 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 			t.Revived = 0
 		}
 	}
+	if d.GetHidden() {
+		t.HiddenTo = d.GetLastSeqId()
+	}
 	// A hide that the device repeats changes nothing, so no later sync would tell.
 	if !d.GetHidden() && ds.link.HasTerms() {
 		t.Revived = max(t.Revived, t.Dialog.HiddenBefore)

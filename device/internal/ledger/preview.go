@@ -39,7 +39,7 @@ func (l *Ledger) StorePreview(t Touch) {
 // offerPreview makes a message the preview if it is newer, or a newer revision.
 func (l *Ledger) offerPreview(t *Timeline, m *pb.Message) {
 	seq, had := m.GetSeqId(), t.Newest.GetSeqId()
-	if t.HiddenAt > 0 && seq >= max(had, t.HiddenAt) && record.IsAloud(m) && !t.IsCollapsed(m) {
+	if t.HiddenAt > 0 && seq >= max(had, t.HiddenAt, t.HiddenTo+1) && l.isSurelyMain(t, m) {
 		t.Revived = t.HiddenAt
 	}
 	switch {
@@ -48,6 +48,11 @@ func (l *Ledger) offerPreview(t *Timeline, m *pb.Message) {
 	case had > 0 || seq == t.Complete: // otherwise there may be newer ones that are not stored
 		t.Newest = m
 	}
+}
+
+// isSurelyMain reports whether an entry is known to be in the main line. Without terms, any reply may be collapsed.
+func (l *Ledger) isSurelyMain(t *Timeline, m *pb.Message) bool {
+	return record.IsAloud(m) && (record.TagsOf(m).Thread == 0 || l.Account.Terms && !t.CollapsedThreads)
 }
 
 // DropPreview follows a loss of messages that may have revised the preview.

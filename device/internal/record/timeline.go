@@ -143,6 +143,9 @@ type Timeline struct {
 	NotificationLevel tidemark.NotificationLevel `json:"notification_level,omitempty"`
 	// Revived is the HiddenAt that a message has ended. That lasts when the message has gone.
 	Revived uint64 `json:"revived,omitempty"`
+	// HiddenTo is the SeqId up to which the cluster has said that no entry ends the hide, or 0. Only the cluster knows
+	// which replies were written while threads were collapsed.
+	HiddenTo uint64 `json:"hidden_to,omitempty"`
 	// Direct marks a conversation of two users, where a block refuses messages. NewestBlocked says that the user has
 	// blocked the sender of Newest.
 	Direct        bool `json:"direct,omitempty"`

@@ -122,7 +122,7 @@ func (s *Settings) Settle(t *ledger.Timeline) {
 	hiddenAt := max(t.HiddenAt, d.HiddenBefore)
 	// An older cluster does not remember whether a trim has taken a message away.
 	lasts := hiddenAt > t.Revived && (hiddenAt >= t.First() || s.ledger.Account.Terms)
-	t.Hidden = lasts && t.Newest == nil && t.Unread == 0
+	t.Hidden = lasts && t.Newest.GetSeqId() <= t.HiddenTo && t.Unread == 0
 }
 
 // RequestOf converts an update of a timeline for the protocol.

@@ -19,7 +19,7 @@ func (s *Stream) TakeHistory(h *pb.History) {
 		for id := range s.ledger.Timelines {
 			t := s.ledger.Change(id)
 			t.Doubt = record.Restored
-			t.Dialog.HiddenBefore, t.Revived = 0, 0
+			t.Dialog.HiddenBefore, t.Revived, t.HiddenTo = 0, 0, 0
 			if t.CollapsedThreads {
 				t.UnsentRead = min(t.RepliesRead(), t.Read, t.Complete)
 			}
@@ -54,7 +54,7 @@ func (s *Stream) Vanished(t *ledger.Timeline, had uint64) {
 	t.HiddenAt = 0
 	t.JoinedMillis = 0
 	t.Attributes, t.TimerSeconds = nil, nil
-	t.ClearedTo, t.Revived = 0, 0
+	t.ClearedTo, t.Revived, t.HiddenTo = 0, 0, 0
 	t.Uncollapse()
 	s.Rewind(t, 0, 0)
 	s.outbox.Rewind(t, 0)

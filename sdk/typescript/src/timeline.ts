@@ -163,6 +163,11 @@ export interface Timeline {
   unsentFollows?: Following[];
   /** The hiddenAt that a message has ended. That lasts when the message has gone. */
   revived?: number;
+  /**
+   * The SeqId up to which the cluster has said that no entry ends the hide. Only the cluster knows which replies were
+   * written while threads were collapsed.
+   */
+  hiddenTo?: number;
   /** The conversation is one of two users, where a block refuses messages. */
   direct?: boolean;
   /** The user has blocked the sender of newest. */
@@ -299,7 +304,7 @@ export const optionalFields = [
   "muted", "mutedUntilMillis", "pinned", "markedUnread", "dialogAttributes", "dialog", "unsent",
   "unreadMentions", "nextMention", "unsentTags", "selections", "expired", "expiredMillis",
   "collapsedThreads", "unreadReplies", "unreadThreads", "threads", "mainLine", "mainOnly", "unsentRead",
-  "unsentFollows", "revived", "direct", "newestBlocked", "notificationLevel",
+  "unsentFollows", "revived", "hiddenTo", "direct", "newestBlocked", "notificationLevel",
   "timerSeconds", "timers", "blanks", "blankMillis", "unsummed", "termless",
 ] as const;
 

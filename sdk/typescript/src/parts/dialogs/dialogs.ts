@@ -192,6 +192,7 @@ export class Dialogs {
       t.hiddenAt = t.dialog.hiddenBefore || undefined;
       if (num(d.last_seq_id) >= t.complete) t.revived = undefined;
     }
+    if (d.hidden) t.hiddenTo = num(d.last_seq_id);
     // A hide that the device repeats changes nothing, so no later sync would tell.
     if (!d.hidden && this.link.hasTerms() && t.dialog.hiddenBefore! > (t.revived ?? 0)) {
       t.revived = t.dialog.hiddenBefore;

@@ -7,6 +7,7 @@ import {
   accountKey, corrupt, messageKey, previewKey, scanRecords, summaryKey, timelineKey, type Account, type Batch,
   type Store,
 } from "../../store.js";
+import { threadOf } from "../../tags.js";
 import { blankOf, expiryOf, isBlank, isExpired } from "../../terms.js";
 import {
   hasDialogs, lifetimeOf, newTimeline, optionalFields, type Config, type Event, type Output, type Stats, type Timeline,
@@ -279,7 +280,10 @@ export class Ledger {
   /** Makes a message the preview if it is newer, or a newer revision. */
   #offerPreview(t: Tracked, m: Message): void {
     const [seq, had] = [seqOf(m), seqOf(t.newest)];
-    if (t.hiddenAt && seq >= Math.max(had, t.hiddenAt) && isAloud(m) && !isCollapsed(t, m)) t.revived = t.hiddenAt;
+    if (t.hiddenAt && seq >= Math.max(had, t.hiddenAt) && seq > (t.hiddenTo ?? 0) && isAloud(m)) {
+      // Without terms, any reply may be collapsed.
+      if (!threadOf(m) || (this.account.terms && !t.threads)) t.revived = t.hiddenAt;
+    }
     if (seq < had || (seq > had && !this.mayPreview(t, m))) return;
     if (seq === had && num(m.revision?.revision) < num(t.newest?.revision?.revision)) return;
     if (had > 0 || seq === t.complete) t.newest = m; // otherwise there may be newer ones that are not stored

@@ -1,7 +1,7 @@
 // A timeline shows the cluster's settings with those on top that the device has yet to send.
 
 import { applied, combine, noMute, pruned, sameMute, unsentRest, wireLevels, type Setting } from "../../dialog.js";
-import { compareText } from "../../encoding.js";
+import { compareText, seqOf } from "../../encoding.js";
 import { lacksDialogs, mayPass } from "../../problems.js";
 import { firstOf, type Dialog, type DialogUpdate } from "../../timeline.js";
 import { check, checkText } from "../../validate.js";
@@ -102,7 +102,7 @@ export class Settings {
     const hiddenAt = Math.max(t.hiddenAt ?? 0, hiddenBefore);
     // An older cluster does not remember whether a trim has taken a message away.
     const lasts = hiddenAt > (t.revived ?? 0) && (hiddenAt >= firstOf(t) || this.ledger.account.terms);
-    t.hidden = (lasts && !t.newest && t.unread === 0) || undefined;
+    t.hidden = (lasts && seqOf(t.newest) <= (t.hiddenTo ?? 0) && t.unread === 0) || undefined;
   }
 
   /** Holds settings back behind what the user did earlier and would undo them: a mark ends a reminder. */

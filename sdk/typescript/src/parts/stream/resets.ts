@@ -87,7 +87,7 @@ export class Resets {
         const t = this.ledger.change(id)!;
         t.doubt = Doubt.Restored;
         t.dialog &&= { ...t.dialog, hiddenBefore: 0 };
-        t.revived = undefined;
+        t.revived = t.hiddenTo = undefined;
         if (t.threads) t.unsentRead = Math.min(repliesRead(t), t.read, t.complete) || undefined;
         this.holes.unpark(t);
       }
@@ -114,7 +114,7 @@ export class Resets {
     if (t.left) await this.restore.keepUnverified(t, t.complete + 1);
     const announced = t.announced;
     for (const field of ["rewound", "hiding", "hiddenAt", "joinedMillis", "attributes"] as const) t[field] = undefined;
-    t.clearedTo = t.revived = t.threads = t.mainLine = t.timerSeconds = undefined;
+    t.clearedTo = t.revived = t.hiddenTo = t.threads = t.mainLine = t.timerSeconds = undefined;
     // It may as well have been deleted on purpose, so the user decides.
     const lost = t.doubt === Doubt.Restored && !t.left ? await this.restore.lostOperations(t, 0, 1) : [];
     await this.rewind(t, 0, 0);
