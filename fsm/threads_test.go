@@ -142,6 +142,38 @@ func TestThreadsInTheArchive(t *testing.T) {
 	}
 }
 
+func TestTheAuthorOfARecalledRootInTheArchiveFollows(t *testing.T) {
+	t.Parallel()
+	b := newTeamBench(t)
+	b.wantOutcome(Revise{Draft: draft(team, "recall", ""), SeqID: b.say("ann"), Redact: true}, nil)
+	for range 3 {
+		b.say("cy")
+	}
+	b.archive(team)
+	if _, _, err := b.store.Get(team, 1); err == nil {
+		t.Fatal("the root is not archived")
+	}
+	if b.say("bob", "thread/1"); len(b.threadsOf("ann")) != 1 {
+		t.Errorf("the author has the threads %+v", b.threadsOf("ann"))
+	}
+}
+
+func TestALeftThreadKeepsOnlyItsMark(t *testing.T) {
+	t.Parallel()
+	b, root := newTeamBench(t), []tidemark.SeqID{1}
+	b.say("ann")
+	b.say("ann", "thread/1")
+	b.say("ann", "thread/1")
+	for _, u := range []tidemark.DialogUpdate{{ReadTags: threadMark(1, 2)}, {FollowThreads: root}, {LeaveThreads: root}} {
+		b.succeed(b.update("bob", u).Err)
+	}
+	page, err := b.store.Threads(&query.ThreadQuery{DialogQuery: *dialogsOf("bob", 5), Timeline: team, All: true})
+	want := []tidemark.Thread{{Timeline: team, Root: 1, Read: 2, Left: true}}
+	if b.succeed(err); !slices.Equal(page.Threads, want) {
+		t.Errorf("all threads of bob are %+v", page.Threads)
+	}
+}
+
 func TestThreadsCanBeCopied(t *testing.T) {
 	t.Parallel()
 	b := newTeamBench(t)

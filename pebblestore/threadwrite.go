@@ -190,6 +190,10 @@ func (t *ThreadBatch) Leave(user tidemark.Principal) error {
 		return err
 	}
 	f.state = threadLeft
+	// Where the following began is no mark, and an export would make one of it.
+	if f.read, err = t.batch.view.tagMark(t.head.Number, f.keys.user, t.replies.name, 0); err != nil {
+		return err
+	}
 	if err := f.settle(); err != nil {
 		return err
 	}
