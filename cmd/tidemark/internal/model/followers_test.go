@@ -116,7 +116,7 @@ func (r *room) beginThread(root, reply seqID) {
 	older := r.recount(r.first).tagged[tidemark.ThreadTag(root)]
 	older = older[max(0, len(older)-1-olderReplies) : len(older)-1]
 	for u := range r.members {
-		inAloud := func(seq seqID) bool { return !r.at(seq).silent && !r.at(seq).recalled && r.involves(u, seq) }
+		inAloud := func(seq seqID) bool { return !r.at(seq).silent && r.involves(u, seq) }
 		switch t := (userThread{u, root}); {
 		case r.follows[t].left || r.follows[t].following:
 		case r.involves(u, root) && len(r.at(root).tags) > 0 || inAloud(root) || slices.ContainsFunc(older, inAloud):

@@ -69,7 +69,7 @@ type room struct {
 	timer                               time.Duration
 	collapsed, direct, privateDeletions bool
 	follows                             map[userThread]follow
-	// unsure has the authors of silent or recalled roots, who follow after a SeqID unless the root was archived.
+	// unsure has the authors of silent roots without tags, who follow after a SeqID unless the root was archived.
 	unsure map[userThread]seqID
 	// beforeSetting is the last entry before the latest change of collapsed.
 	beforeSetting seqID
@@ -98,6 +98,8 @@ type member struct {
 	floor, hiddenBefore seqID
 	pinned, reminder    bool
 	folder              string
+	// keptFloor is what the user had cleared before this participation.
+	keptFloor seqID
 	// lastReply is the newest collapsed one that has ever been unread.
 	lastReply seqID
 }
@@ -241,10 +243,11 @@ func (ref *reference) join(r *room, j tidemark.Join) {
 		}
 	}
 	if kept, found := r.kept[j.User]; found {
-		m.floor = max(m.floor, kept.floor)
+		m.keptFloor = kept.floor
 		m.hiddenBefore = kept.hiddenBefore
 		delete(r.kept, j.User)
 	}
+	m.floor = max(m.floor, m.keptFloor)
 	if m != before {
 		r.exists = true
 		r.members[j.User] = m
@@ -259,7 +262,7 @@ func (ref *reference) remove(r *room, u user) {
 		maps.DeleteFunc(r.tagMarks, func(mark userTag, _ seqID) bool { return mark.user == u })
 		maps.DeleteFunc(r.follows, func(t userThread, _ follow) bool { return t.user == u })
 		if m.floor <= m.first { // that is no clear
-			m.floor = m.hiddenBefore
+			m.floor = max(m.keptFloor, m.hiddenBefore)
 		}
 		r.kept[u] = m
 		r.removed[u] = true

@@ -189,7 +189,7 @@ func (p *phone) takeReplyMark(w *world, r *room) {
 		most = p.marks[r.id]
 	}
 	for _, d := range must(w.live.clients[p.user].ListDialogs(w.ctx, p.user, "", client.HiddenDialogs())).Dialogs {
-		if d.Timeline == r.id && d.Threads != nil {
+		if d.Timeline == r.id && d.Threads != nil && d.Threads.Read > r.switched { // a switch of the setting is no mark
 			r.markRead(p.user, min(most, d.Threads.Read))
 		}
 	}
