@@ -113,6 +113,15 @@ var threadStories = map[string]func(*world){
 		w.settle()
 		w.has(group, "unread=5", "threads=3[4:1:1,1:2:1]")
 	},
+	"the-next-mention-leaves-a-thread-that-is-read-offline": func(w *world) {
+		w.withThreads()
+		w.disconnect()
+		w.post(group, "bob", "@alice") // the dialog tells of it before the inbox does
+		w.settle()
+		w.disconnect()
+		w.readThread(1, 3)
+		w.keeps("mentions=1:6")
+	},
 	"no-reply-becomes-unread-when-threads-open-up": func(w *world) {
 		w.withThreads()
 		w.collapse(group, false)

@@ -86,6 +86,11 @@ func (ts *Threads) Settle(t *ledger.Timeline) {
 	read, first := max(t.RepliesRead(), t.First()-1), t.Announced
 	var shown record.Tally
 	for _, th := range t.Threads.Latest {
+		// A dialog tells only the oldest of all mentions, so that of the main line has to come from the store.
+		if th.NextMention != 0 && th.NextMention == t.MainLine.NextMention {
+			stored, _ := ts.ledger.CountStored(t, t.Counted)
+			t.MainLine.NextMention = cmp.Or(stored.NextMention, th.NextMention)
+		}
 		rest := ts.unreadAfter(t, th.Thread, max(read, th.Read, uint64(t.UnsentMark(tagOf(th.Root)))))
 		if rest.Unread == 0 || t.IsLeaving(th.Root) {
 			continue

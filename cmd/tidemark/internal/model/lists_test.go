@@ -254,10 +254,6 @@ func (p *phone) compareList(ref *reference) error {
 		if r := ref.rooms[id]; r.has(p.user) && !p.knowsTerms() {
 			want[id] = r.releasedRow(p.user, rowOfTimeline(t))
 		}
-		if line := want[id]; !p.online && line.replies > 0 { // only the cluster finds the next mention among replies
-			line.mentions.Next = min(line.mentions.Next, seqID(t.NextMention))
-			want[id] = line
-		}
 		if r := *ref.rooms[id]; !p.online && t.Stale && !r.collapsed && r.has(p.user) && t.Unread > want[id].unread {
 			r.switched = 0 // only the cluster knows which replies count for nobody
 			line := want[id]

@@ -11,7 +11,7 @@ import { firstOf } from "../../timeline.js";
 import type { Index } from "../index/index.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { confirmThreadMark, separateMarks, type Tracked } from "../ledger/tracked.js";
-import { counts } from "../ledger/unread.js";
+import { counts, countStored } from "../ledger/unread.js";
 import { keepFollows, outdateMarks, repliesRead, unsentFollowing, unsentMark } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Outbox } from "../outbox/outbox.js";
@@ -69,7 +69,8 @@ export class Threads {
 
   /** Sets the fields that the app shows. */
   async settleThreads(t: Tracked): Promise<void> {
-    const { threads, mainLine } = t;
+    const { threads } = t;
+    let { mainLine } = t;
     t.collapsedThreads = !!threads || undefined;
     if (!threads || !mainLine || t.left) {
       t.unreadReplies = t.unreadThreads = undefined;
@@ -78,6 +79,11 @@ export class Threads {
     const read = Math.max(repliesRead(t), firstOf(t) - 1);
     const shown: Thread[] = [];
     for (const { read: confirmed = 0, ...th } of threads.latest) {
+      // A dialog tells only the oldest of all mentions, so that of the main line has to come from the store.
+      if (th.nextMention && th.nextMention === mainLine.nextMention) {
+        const [stored] = await countStored(this.ledger, t, t.counted);
+        t.mainLine = mainLine = { ...mainLine, nextMention: stored?.nextMention || th.nextMention };
+      }
       const rest = await this.#unreadAfter(t, th, Math.max(read, confirmed, unsentMark(t, threadTag(th.root))));
       if (rest?.unread && unsentFollowing(t, th.root) !== false) shown.push(rest);
     }
