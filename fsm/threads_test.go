@@ -174,6 +174,24 @@ func TestALeftThreadKeepsOnlyItsMark(t *testing.T) {
 	}
 }
 
+func TestAReplyThatCountsForNobodyEndsNoHide(t *testing.T) {
+	t.Parallel()
+	b := newTeamBench(t)
+	b.say("ann")
+	b.succeed(b.update("cy", tidemark.DialogUpdate{HideBefore: 2}).Err)
+	reply := b.say("bob", "thread/1")
+	for _, on := range []bool{false, true} {
+		b.do(teamChange(tidemark.ParticipantChange{CollapsedThreads: &on}))
+	}
+	b.wantOutcome(Revise{Draft: teamDraft("bob", "edit", "thread/1", "@cy"), SeqID: reply}, nil)
+	if d := b.dialog("cy"); !d.Hidden || d.Unread != 0 {
+		t.Errorf("after the edit cy has %+v", d.Dialog)
+	}
+	if b.say("bob", "thread/1"); b.dialog("cy").Hidden {
+		t.Error("a new reply leaves the dialog hidden")
+	}
+}
+
 func TestThreadsCanBeCopied(t *testing.T) {
 	t.Parallel()
 	b := newTeamBench(t)

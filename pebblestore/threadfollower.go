@@ -65,11 +65,16 @@ func (f *follower) settle() error {
 	if f.newest = 0; f.state != threadFollowed {
 		return f.save()
 	}
-	err := t.batch.view.walkClasses(t.replies, t.head.Last, query.Backward, func(seq tidemark.SeqID, c tagClass) bool {
-		if steps++; seq > f.read && (c.isUnreadTo(f.keys.user) || steps == maxSettleSteps) {
+	conversation, err := t.batch.view.conversationRecord(t.head.Number)
+	if err != nil {
+		return err
+	}
+	read := max(f.read, conversation.switched) // a reply that counts for nobody must not end a hide
+	err = t.batch.view.walkClasses(t.replies, t.head.Last, query.Backward, func(seq tidemark.SeqID, c tagClass) bool {
+		if steps++; seq > read && (c.isUnreadTo(f.keys.user) || steps == maxSettleSteps) {
 			f.newest = seq
 		}
-		return seq > f.read && f.newest == 0
+		return seq > read && f.newest == 0
 	})
 	if err != nil {
 		return err
