@@ -185,9 +185,8 @@ func (r *room) row(u user) row {
 
 // isHidden reports whether a member has hidden the room, and neither the main line nor a reply has brought it back.
 func (r *room) isHidden(m member) bool {
-	return m.hiddenBefore > m.lastReply && !slices.ContainsFunc(r.messages(m.hiddenBefore), func(seq seqID) bool {
-		return !r.at(seq).silent && !r.isAside(seq)
-	})
+	isMain := func(seq seqID) bool { return !r.at(seq).silent && !r.isAside(seq) }
+	return m.hiddenBefore > max(m.lastReply, r.trimmedMain) && !slices.ContainsFunc(r.messages(m.hiddenBefore), isMain)
 }
 
 // releasedRow is the row of a released device that shows got. That counts and previews each reply and each expired

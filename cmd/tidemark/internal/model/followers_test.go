@@ -30,6 +30,11 @@ func (r *room) isAside(seq seqID) bool {
 
 // setCollapsed changes the setting. Once it has ended, each change makes the replies so far count for nobody.
 func (r *room) setCollapsed(on bool) {
+	for _, seq := range r.messages(r.trimmedMain + 1) {
+		if seq < r.first && !r.at(seq).silent && !r.isAside(seq) {
+			r.trimmedMain = seq
+		}
+	}
 	r.beforeSetting = r.last()
 	if r.collapsed = on; !on || r.switched > 0 {
 		r.switched = r.last()
@@ -47,10 +52,17 @@ func (r *room) isUnread(u user, seq seqID) bool {
 	case e.revises != 0 || !e.isUnreadTo(u) || e.isReply() && seq <= r.switched:
 		return false
 	case r.isCollapsed(seq):
-		return r.follows[userThread{u, e.thread}].following &&
-			seq > max(r.covered(u, e.thread), r.tagMark(u, tidemark.ThreadTag(e.thread)))
+		return r.isUnreadInThread(u, seq) && seq > r.members[u].repliesRead
 	}
 	return seq > r.members[u].read
+}
+
+// isUnreadInThread reports whether a collapsed reply is unread, or a rewind would make it so.
+func (r *room) isUnreadInThread(u user, seq seqID) bool {
+	e := r.at(seq)
+	f := r.follows[userThread{u, e.thread}]
+	return f.following && e.revises == 0 && e.isUnreadTo(u) &&
+		seq > max(r.switched, f.since, r.tagMark(u, tidemark.ThreadTag(e.thread)))
 }
 
 // unreadThreads has the latest first.
@@ -147,7 +159,7 @@ func (r *room) noteEdit(seq seqID) {
 func (r *room) noteUnread(from seqID) {
 	for u, m := range r.members {
 		for seq := max(from, m.lastReply+1); seq <= r.last(); seq++ {
-			if r.isCollapsed(seq) && r.isUnread(u, seq) {
+			if r.isCollapsed(seq) && r.isUnreadInThread(u, seq) {
 				m.lastReply = seq
 			}
 		}

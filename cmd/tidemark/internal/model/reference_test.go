@@ -75,6 +75,8 @@ type room struct {
 	beforeSetting seqID
 	// switched is the last entry of the replies that count for nobody, since the setting has changed.
 	switched seqID
+	// trimmedMain is the last message that was trimmed as a part of the main line, before the setting changed.
+	trimmedMain seqID
 	// kept has what those who have left had cleared and hidden.
 	kept map[user]member
 }

@@ -131,8 +131,9 @@ func (w *world) learn() {
 			}
 		}
 		for _, p := range w.phones {
-			p.marks[r.id] = max(p.marks[r.id], r.members[p.user].read)
-			p.replyMarks[r.id] = max(p.replyMarks[r.id], r.members[p.user].repliesRead)
+			m := r.members[p.user]
+			p.marks[r.id] = max(p.marks[r.id], m.read)
+			p.replyMarks[r.id] = max(p.replyMarks[r.id], m.repliesRead, min(m.read, r.switched))
 		}
 	}
 }
