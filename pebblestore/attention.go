@@ -44,10 +44,26 @@ func (u *userView) attention(
 		}
 		read = max(f.read, s.cursor.repliesRead())
 	}
+	if m.Silent && c.CollapsedThreads && at.SeqID > read {
+		if read, err = u.markOverReaction(&s.head, &m); err != nil {
+			return tidemark.AttentionNone, err
+		}
+	}
 	if at.SeqID <= read || at.SeqID < s.cursor.Floor || m.Thread != 0 && at.SeqID <= c.switched {
 		return tidemark.AttentionRead, nil
 	}
 	return tidemark.AttentionDue, nil
+}
+
+// markOverReaction returns the user's mark of the thread that shows a reaction. It is 0 unless the message reacts to a
+// reply that is not archived.
+func (u *userView) markOverReaction(h *tidemark.Head, m *tidemark.Message) (tidemark.SeqID, error) {
+	tags, _ := m.Tags()
+	target, err := u.view.hotMessage(h, tags.Reaction.Target)
+	if err != nil || target.Thread == 0 {
+		return 0, err
+	}
+	return u.view.tagMark(h.Number, keyOfUser(string(u.user)), repliesTo(h.Number, target.Thread).name, h.First)
 }
 
 // outline returns a message, or what the indexes know of an archived one: a sender that is blocked, and a thread that

@@ -160,6 +160,31 @@ func TestReactionNotifiesTheAuthor(t *testing.T) {
 	}
 }
 
+func TestMarkOfAThreadReadsTheReactionsToItsReplies(t *testing.T) {
+	withTakeovers(t, []string{TypeReacted}, func(w *world, next func()) {
+		must(w.SetParticipants(w.ctx, "conv/1", tidemark.ParticipantChange{CollapsedThreads: new(true)}))
+		reply := func() {
+			must(w.Append(w.ctx, must(client.Draft{Timeline: "conv/1", Sender: "bob"}.Tagged("thread/1"))))
+		}
+		readThread := func(seq tidemark.SeqID) {
+			w.update(tidemark.DialogUpdate{ReadTags: []tidemark.TagMark{{Tag: "thread/1", Read: seq}}})
+		}
+		w.say("conv/1", "bob", "root")
+		reply()
+		next()
+		w.react("alice", tidemark.Reaction{Target: 1, Key: "+"})
+		w.expect("reacted bob conv/1 from 3 3 + to 1 [react/1/+] 0/0")
+		w.react("alice", tidemark.Reaction{Target: 2, Key: "+"})
+		w.expect("reacted bob conv/1 from 4 4 + to 2 [react/2/+] 0/0")
+		readThread(2)
+		w.expect()
+		next()
+		reply()
+		readThread(5)
+		w.expect("withdrawn bob conv/1 read 4 to 2 0/0")
+	})
+}
+
 func TestKeptReactionHasNoKey(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newQuickChat(t, TypeReacted)

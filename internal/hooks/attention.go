@@ -130,12 +130,19 @@ func (c *comparison) mayHaveLeftMainLine(n *notice, m shown) bool {
 	return in.CollapsedThreads && c.suspect != nil && n.line == line{} && !m.noReply && m.seq > passed(in)
 }
 
+// mayBeReadInThread reports whether the mark of a thread may have passed a shown reaction.
+func (c *comparison) mayBeReadInThread(n *notice, m shown) bool {
+	in := c.progress(n.timeline)
+	return in.CollapsedThreads && c.suspect != nil && n.reacted != 0 && m.seq > passed(in)
+}
+
 // unjudged returns the messages whose verdicts the user's events still need.
 func (c *comparison) unjudged() []tidemark.MessagePlace {
 	asked := c.unjudgedShown()
 	for _, n := range c.notices {
 		for _, m := range n.shown {
-			if r := (ref{n.timeline, m.seq}); c.mayHaveLeftMainLine(n, m) && c.verdicts[r] == 0 {
+			r := ref{n.timeline, m.seq}
+			if (c.mayHaveLeftMainLine(n, m) || c.mayBeReadInThread(n, m)) && c.verdicts[r] == 0 {
 				asked = append(asked, r.asked())
 			}
 		}

@@ -168,7 +168,7 @@ func (c *comparison) whyObsolete(n *notice, m shown, first tidemark.SeqID) strin
 		return reasonRead
 	case m.recalled:
 		return reasonRecalled
-	case n.thread != 0 && verdict == tidemark.AttentionRead:
+	case n.line != line{} && verdict == tidemark.AttentionRead:
 		return reasonRead
 	case n.thread != 0 && verdict == tidemark.AttentionNone,
 		c.mayHaveLeftMainLine(n, m) && verdict != tidemark.AttentionDue:
