@@ -41,12 +41,14 @@ type backend struct {
 	badges map[user]hooks.Event
 	// shown has the notifications since the last restore that were not withdrawn.
 	shown map[notification]hooks.Event
+	// uncorrected has the text that the message of a notification had when its user unblocked the sender.
+	uncorrected map[notification]string
 }
 
 func newBackend(w *world) *backend {
 	b := &backend{
 		notifiesUnread: !w.chance(3), seen: map[string]bool{}, before: map[roomID]int{}, badges: map[user]hooks.Event{},
-		shown: map[notification]hooks.Event{},
+		shown: map[notification]hooks.Event{}, uncorrected: map[notification]string{},
 	}
 	b.server = bubble.StartHTTP(w.t, b, nil)
 	b.startHook(w)
@@ -143,6 +145,7 @@ func (b *backend) noteRestore(lost, restored *reference) {
 	b.judged = 0
 	b.owedGap = true
 	clear(b.shown)
+	clear(b.uncorrected)
 	// Neither the cluster nor the new hook server knows of a user whose inbox is younger than the backup.
 	maps.DeleteFunc(b.badges, func(u user, _ hooks.Event) bool { return len(restored.inboxes[u]) == 0 })
 	clear(b.seen)

@@ -81,6 +81,9 @@ func (s *site) switchBlock(w *world, b block) {
 			p.blocked[b.of] = false
 		}
 	}
+	if s == w.live && !on {
+		w.backend.noteUnblock(s.reference, b)
+	}
 	s.setBlock(b, on)
 	if p := w.somePhone(s, b.by); p != nil && p.online && p.knowsTerms() {
 		p.setBlock(w, b.of, on)

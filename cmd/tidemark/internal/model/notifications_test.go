@@ -67,12 +67,27 @@ func (b *backend) compareNotifications(ref *reference) error {
 		passes := !line.muted || shown.Mention &&
 			(line.level == tidemark.NotifyMentions || line.level == tidemark.NotifyNamedMentions && e.names(n.user))
 		isTrue := shown.Message.Body == e.text && (!shown.Mention || mentions(e.tags, n.user))
+		// The edit of a blocked sender corrects nothing.
+		if ref.blocks[block{n.user, user(tidemark.UserOf(e.sender))}] || b.uncorrected[n] == e.text {
+			isTrue = isTrue || slices.Contains(e.former, shown.Message.Body)
+		}
 		if !isUnread || !passes || !isTrue || slices.Contains(e.blockers, n.user) {
 			return fmt.Errorf("the notification %+v stays with %s, as a mention: %v. It is of %+v in %+v.\n%q",
 				n, shown.Message.Body, shown.Mention, e, line, b.eventsSince(n))
 		}
 	}
 	return nil
+}
+
+// noteUnblock remembers the edits that a block may have kept from the lock screen. They are not sent afterwards.
+func (b *backend) noteUnblock(ref *reference, ended block) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for n := range b.shown {
+		if e := ref.rooms[n.room].at(n.seq); n.user == ended.by && e.isBy(ended.of) {
+			b.uncorrected[n] = e.text
+		}
+	}
 }
 
 // eventsSince describes what a user has heard of a room, from the message of a notification on. The caller holds mu.
