@@ -57,6 +57,24 @@ func TestStricterLevelWithdraws(t *testing.T) {
 	})
 }
 
+func TestEditLeavesOnlyAMentionOfAll(t *testing.T) {
+	withTakeovers(t, nil, func(w *world, next func()) {
+		w.mute("bob", "conv/1", "true")
+		next()
+		for n := 1; n <= 3; n++ {
+			w.tag("text", "@bob")
+			w.expect(fmt.Sprintf("undelivered bob conv/1 from %d %[1]d text [@bob] %[1]d/0 mention @%[1]d/%[1]d/%[1]d", n))
+		}
+		w.retag(1, "@all")
+		w.expect()
+		next()
+		w.update(tidemark.DialogUpdate{Notify: tidemark.NotifyNamedMentions})
+		w.expect("withdrawn bob conv/1 muted 1 3/0 @3/3/3")
+		w.retag(3, "@all")
+		w.expect("withdrawn bob conv/1 edited 3 3/0 @3/3/3")
+	})
+}
+
 func TestCollapsedThreadHasItsOwnNotification(t *testing.T) {
 	withTakeovers(t, nil, func(w *world, next func()) {
 		must(w.SetParticipants(w.ctx, "conv/1", tidemark.ParticipantChange{CollapsedThreads: new(true)}))

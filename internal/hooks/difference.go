@@ -175,7 +175,8 @@ func (c *comparison) whyObsolete(n *notice, m shown, first tidemark.SeqID) strin
 		return reasonUnfollowed
 	case n.reacted == 0 && in.Listed && in.Unread == 0: // the feed may not have shown the recall yet
 		return reasonRecalled
-	case m.mention && (m.editedAway || !mayMention(in, m.seq)):
+	case m.mention && (m.editedAway || !mayMention(in, m.seq)),
+		m.mention && m.editedToAll && levelOf(in) == tidemark.NotifyNamedMentions:
 		return reasonEdited
 	case !m.passes(levelOf(in)):
 		return reasonMuted

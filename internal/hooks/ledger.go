@@ -70,7 +70,7 @@ type shown struct {
 	// mention says that it was shown as one, and ofAll that this was not by name.
 	mention, ofAll bool
 	// These are not in the journal, because the stream's position stays before a revision until its event.
-	recalled, expired, editedAway, stale bool
+	recalled, expired, editedAway, editedToAll, stale bool
 	// noReply saves asking for a verdict. The journal lacks it too.
 	noReply bool
 }

@@ -73,12 +73,16 @@ func (u *undelivered) markEdited(m ref, tags tidemark.Tags) {
 			}
 		}
 	}
-	for n := range u.journal.holders[m.timeline] {
+	for n, a := range u.journal.holders[m.timeline] {
 		for i := range n.shown {
 			if s := &n.shown[i]; s.seq == m.seq {
 				now := n.mentionIn(tags)
 				s.editedAway = now == noMention
-				s.ofAll = s.ofAll && now != mentionByName
+				s.editedToAll = now == mentionOfAll
+				if s.mention && !s.editedAway && s.ofAll != s.editedToAll {
+					s.ofAll = s.editedToAll
+					u.journal.touch(a, n.place)
+				}
 				s.stale = u.options.wants(TypeCorrected)
 			}
 		}

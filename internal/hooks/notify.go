@@ -105,6 +105,7 @@ func (u *undelivered) finish(c *comparison) {
 	for _, n := range c.notices {
 		for i := range n.shown {
 			n.shown[i].stale = false
+			n.shown[i].editedToAll = false
 		}
 		n.displaced = nil
 		// An empty notice stays while a message that it covers could get its event again.
