@@ -154,6 +154,8 @@ test("collapsed threads", async () => {
     await client.append({ timeline, sender: bob, payload: "root" });
     await client.append({ timeline, sender: "alice", payload: "reply", tags: [`thread/${root}`] });
   }
+  const cursor = await client.ack({ timeline, reader: bob, mainRead: 3 });
+  assert.equal(cursor.readSeqId, 3n);
   await client.updateDialogs(bob, [{ timeline, mainReadSeqId: 4 }]);
   const threads = await take(client.threads(bob, { pageSize: 1, withPreviews: true }));
   assert.deepEqual(threads.map((thread) => thread.root.seqId), [3n, 1n]);

@@ -181,7 +181,7 @@ export const tagQuery = is.shape<api.TagQuery>("a query of tags", {
 
 export const marks = is.shape<Parameters<Client["ack"]>[0]>(
   "the marks",
-  { timeline: is.text, reader: is.text, delivered: is.count, read: is.count },
+  { timeline: is.text, reader: is.text, delivered: is.count, read: is.count, mainRead: is.count },
   ["timeline", "reader"],
 );
 

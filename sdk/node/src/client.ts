@@ -303,15 +303,16 @@ export class Client {
     return trim({ timeline, ...to }, (step) => this.#write("trim", step, options));
   }
 
-  /** Moves the reader's marks forward to these SeqIds. */
+  /** Moves the reader's marks forward to these SeqIds. `mainRead` leaves collapsed threads unread. */
   async ack(
-    marks: { timeline: string; reader: string; delivered?: Loose<Count>; read?: Loose<Count> },
+    marks: { timeline: string; reader: string; delivered?: Loose<Count>; read?: Loose<Count>; mainRead?: Loose<Count> },
     options?: CallOptions,
   ): Promise<pb.Cursor> {
     shapes.marks("", marks);
-    const { timeline, reader, delivered, read } = marks;
+    const { timeline, reader, delivered, read, mainRead } = marks;
     const item = { timeline, deliveredSeqId: toCount("delivered", delivered), readSeqId: toCount("read", read) };
-    return (await this.#write("ack", { reader, items: [item] }, options)).cursors[0]!;
+    const items = [{ ...item, mainReadSeqId: toCount("mainRead", mainRead) }];
+    return (await this.#write("ack", { reader, items }, options)).cursors[0]!;
   }
 
   /** Yields the reader's cursors with unread counts and previews, the most recently active timeline first. */
