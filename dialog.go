@@ -141,6 +141,17 @@ type DialogUpdate struct {
 	Notify NotificationLevel
 	// FollowThreads and LeaveThreads have the roots of up to MaxTags collapsed threads together.
 	FollowThreads, LeaveThreads []SeqID
+	// RemovedBefore imports a KeptDeletion, for which the user needs no dialog. It needs VerbAckAny, and goes only with
+	// Floor and HideBefore.
+	RemovedBefore SeqID
+}
+
+// KeptDeletion is what a user has deleted of a conversation that it has left. It holds when the user joins again.
+type KeptDeletion struct {
+	User                Principal
+	Floor, HiddenBefore SeqID
+	// RemovedBefore is one more than the last SeqID at the user's latest removal.
+	RemovedBefore SeqID
 }
 
 // Validate returns an *InvalidError unless the update is valid.
@@ -159,8 +170,9 @@ func (u *DialogUpdate) Validate() error {
 		return Invalid("muted_until", "goes only with muted set to true, or with a notification_level that mutes")
 	case u.MutedUntil < 0:
 		return Invalid("muted_until", "must be after 1970")
-	case u.Level() == 0 && u.Pinned == nil && u.MarkedUnread == nil && u.Read|u.MainRead|u.Floor|u.HideBefore == 0 &&
-		len(u.SetAttributes)+len(u.RemoveAttributes)+len(u.ReadTags)+len(u.FollowThreads)+len(u.LeaveThreads) == 0:
+	case u.RemovedBefore != 0 && (u.Floor|u.HideBefore == 0 || u.doesMoreThanDelete()):
+		return Invalid("removed_before_seq_id", "needs a floor or a hiding, and goes with nothing else")
+	case u.Floor|u.HideBefore == 0 && !u.doesMoreThanDelete():
 		return Invalid("timeline", "is all that the update has: give a setting, a mark or an attribute")
 	case len(u.ReadTags) > MaxTags:
 		return Invalid("read_tags", "has %d marks; limit is %d marks", len(u.ReadTags), MaxTags)
@@ -174,6 +186,11 @@ func (u *DialogUpdate) Validate() error {
 		}
 	}
 	return cmp.Or(u.validateThreads(), u.validateAttributes())
+}
+
+func (u *DialogUpdate) doesMoreThanDelete() bool {
+	return u.Level() != 0 || u.Pinned != nil || u.MarkedUnread != nil || u.Read|u.MainRead != 0 ||
+		len(u.SetAttributes)+len(u.RemoveAttributes)+len(u.ReadTags)+len(u.FollowThreads)+len(u.LeaveThreads) > 0
 }
 
 // Level returns the level of notifications that the update sets by Notify or Muted, or 0 if it sets none.

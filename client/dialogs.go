@@ -285,6 +285,7 @@ func dialogUpdateOf(u *tidemark.DialogUpdate) *pb.DialogUpdate {
 		SetAttributes: u.SetAttributes.Map(), RemoveAttributes: u.RemoveAttributes,
 		MainReadSeqId: uint64(u.MainRead), NotificationLevel: pb.NotificationLevel(u.Notify),
 		FollowThreads: numbers(u.FollowThreads), LeaveThreads: numbers(u.LeaveThreads),
+		RemovedBeforeSeqId: uint64(u.RemovedBefore),
 	}
 	for _, mark := range u.ReadTags {
 		update.ReadTags = append(update.ReadTags, &pb.TagMark{Tag: mark.Tag, ReadSeqId: uint64(mark.Read)})

@@ -35,7 +35,7 @@ type Imported struct {
 // the original. Entries of inboxes cannot be imported.
 //
 // Messages keep their ExpiresAt and Thread, and the timeline's timer does not apply to them. A cluster below feature
-// level 20 refuses an expiry, and knows a thread only by its tag.
+// level 20 refuses an expiry, and knows a thread only by its tag. From that level on, a redacted message stays Silent.
 //
 // If a message has a Digest, it must equal the digest that the message gets here. That proves that
 // the whole timeline up to it equals the original.
@@ -119,6 +119,7 @@ func importRequestOf(m *Message) *pb.Message {
 		item.ClientTime = timestamppb.New(m.ClientTime)
 	}
 	if r := m.Revision; r != nil {
+		item.Silent = m.Silent && r.Redacted
 		item.Revision = &pb.Revision{
 			Revision:            r.Number,
 			Time:                timestamppb.New(r.Time.Go()),

@@ -24,11 +24,13 @@ func withoutTerms(
 	switch r := request.(type) {
 	case *pb.ImportRequest:
 		unknown = r.Items[0].ThreadSeqId != 0 || r.Items[0].ExpiresAt != nil
+	case *pb.ListParticipantsRequest:
+		unknown = r.KeptDeletions
 	case *pb.GetUnreadRequest:
 		unknown = len(r.Users[0].Messages) > 0
 	}
 	if unknown {
-		request = &pb.Message{ThreadSeqId: 1} // neither request has a field with this number
+		request = &pb.Message{ThreadSeqId: 1} // no such request has a field with this number
 	}
 	return invoke(ctx, method, request, reply, conn, opts...)
 }
@@ -45,6 +47,9 @@ func TestAnOlderNodeImportsRepliesButNoExpiry(t *testing.T) {
 		replies[0].ExpiresAt = time.Now().Add(time.Hour)
 		if _, err := c.Import(ctx, "conv/2", tidemark.Digest{1}, replies); !errors.Is(err, tidemark.ErrInvalid) {
 			t.Errorf("a timed reply: %v", err)
+		}
+		for d, err := range c.KeptDeletions(ctx, "conv/1") {
+			t.Errorf("a kept deletion: %+v, %v", d, err)
 		}
 		query := tidemark.UnreadQuery{User: "ann", Messages: []tidemark.MessagePlace{{Timeline: "conv/1", SeqID: 2}}}
 		if _, err := c.GetUnread(ctx, []tidemark.UnreadQuery{query}); !errors.Is(err, tidemark.ErrUpgradeIncomplete) {

@@ -85,6 +85,10 @@ func (t clearing) plan(user tidemark.Principal, item *DialogItem) (p dialogPlan,
 	if p.head, exists, err = t.batch.Head(item.Timeline); !exists {
 		return p, err
 	}
+	if item.RemovedBefore != 0 {
+		p.former, err = t.imported(user, item, &p.head)
+		return p, err
+	}
 	if present, err := t.batch.Participant(&p.head, user); err != nil || present.Role != 0 {
 		return p, err
 	}
@@ -108,19 +112,42 @@ func (t clearing) plan(user tidemark.Principal, item *DialogItem) (p dialogPlan,
 	return p, err
 }
 
+// imported returns what the user has deleted so far, with the removal of which an item tells.
+func (t clearing) imported(
+	user tidemark.Principal, item *DialogItem, head *tidemark.Head,
+) (c pebblestore.Cleared, err error) {
+	if next := head.Last + 1; item.RemovedBefore > next {
+		return c, businessError{tidemark.Invalid("removed_before_seq_id",
+			"is %d, beyond the next sequence id %d", item.RemovedBefore, next)}
+	}
+	c, err = t.batch.Dialogs().Cleared(head.Number, user)
+	c.End = max(c.End, item.RemovedBefore)
+	return c, err
+}
+
 // clear applies such a plan. The rest of its item is for a dialog, and has no effect.
-func (t clearing) clear(user tidemark.Principal, p *dialogPlan) error {
+func (t clearing) clear(user tidemark.Principal, p *dialogPlan, result *AckResult) error {
 	c := p.former
 	c.HiddenBefore = max(c.HiddenBefore, min(p.item.HideBefore, c.End))
 	c.Floor = max(c.Floor, min(max(p.item.Floor, p.item.HideBefore), c.End))
 	if c == p.former {
 		return nil
 	}
-	if err := t.batch.Dialogs().PutCleared(p.head.Number, user, c); err != nil {
+	present, err := t.batch.Participant(&p.head, user)
+	if err != nil {
 		return err
 	}
-	former := tidemark.Participant{Timeline: p.head.Timeline, User: user}
-	return t.tell(&former, tidemark.EventCleared, clearedNews(c)...)
+	if present.Role == 0 { // The event also creates the inbox by which the record names its user.
+		former := tidemark.Participant{Timeline: p.head.Timeline, User: user}
+		err = t.tell(&former, tidemark.EventCleared, clearedNews(c)...)
+	} else { // The deletion is imported, and its user has joined again.
+		floor := DialogItem{DialogUpdate: tidemark.DialogUpdate{Floor: c.Floor}}
+		err = t.moveDialog(user, &dialogPlan{item: &floor, head: p.head}, result)
+	}
+	if err != nil {
+		return err
+	}
+	return t.batch.Dialogs().PutCleared(p.head.Number, user, c)
 }
 
 // isPrivate reports whether other participants must not see the floors of a timeline.

@@ -451,7 +451,7 @@ var (
 		Timeline: "conv/1", ID: "m", ClientTime: tidemark.NoTime, Timer: tidemark.Timer{Given: true, At: 9},
 	}}
 	someTerms = Import{Timeline: "conv/1", First: 2, Items: []ImportItem{{
-		Draft: tidemark.Draft{ID: "m", ClientTime: tidemark.NoTime}, ExpiresAt: 9, Thread: 1,
+		Draft: tidemark.Draft{ID: "m", ClientTime: tidemark.NoTime}, ExpiresAt: 9, Thread: 1, Silent: true,
 		Revision: &tidemark.Revision{Number: 1, Expired: true}, Revises: &tidemark.Revises{Number: 1, Expired: true},
 	}}}
 	someExpire = Expire{Timeline: "conv/1", SeqID: 2, Due: 9}

@@ -294,6 +294,8 @@ type ImportItem struct {
 	// ExpiresAt and Thread are those of tidemark.Message. They need LevelTerms, as Expired does.
 	ExpiresAt tidemark.Time
 	Thread    tidemark.SeqID
+	// Silent says that a redacted message was silent, which its attributes no longer tell. It needs LevelTerms.
+	Silent bool
 }
 
 // ImportResult is the outcome of an Import.

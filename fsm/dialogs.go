@@ -82,6 +82,7 @@ func (u *UpdateDialogs) fields(c *coder.Coder) {
 		for root := range coder.Messages(c, 16, "thread_root", &item.LeaveThreads) {
 			coder.Number(c, 1, root)
 		}
+		coder.Number(c, 17, &item.RemovedBefore)
 	}
 	coder.Flag(c, 3, &u.Partial)
 }
@@ -124,7 +125,7 @@ func (t *transition) updateDialogs(c *UpdateDialogs) (result AckResult, err erro
 	}
 	for i := 0; i < len(plans) && err == nil; i++ {
 		if plans[i].former.End != 0 {
-			err = clearing{t}.clear(c.User, &plans[i])
+			err = clearing{t}.clear(c.User, &plans[i], &result)
 		} else if err = t.moveDialog(c.User, &plans[i], &result); err == nil {
 			err = t.setDialog(c.User, &plans[i])
 		}

@@ -355,6 +355,7 @@ func (i *ImportItem) fields(c *coder.Coder) {
 	}
 	coder.Number(c, 6, &i.ExpiresAt)
 	coder.Number(c, 7, &i.Thread)
+	coder.Flag(c, 8, &i.Silent)
 }
 
 func (r *Revise) fields(c *coder.Coder) {

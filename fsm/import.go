@@ -285,7 +285,7 @@ func (t importing) writeImport(c *Import, chain *importChain, first tidemark.Tim
 			t.batch.PutRevisionEntry(head.Number, &message.Message, message.content)
 			continue
 		}
-		message.Silent = t.isSilent(&message.Draft)
+		message.Silent = t.isSilent(&message.Draft) || message.Silent && t.batch.Level() >= LevelTerms
 		t.batch.PutMessage(head.Number, &message.Message, message.content)
 		head.Bytes += uint64(message.Size())
 		if err := t.batch.Dialogs().TakeSetting(head, &message.Message); err != nil {

@@ -41,6 +41,7 @@ func (item *ImportItem) message(seq tidemark.SeqID) importedMessage {
 		r := *item.Revision
 		r.SeqID = 0
 		m.Revision, m.content = &r, r.Original
+		m.Silent = item.Silent && r.Redacted
 	default:
 		m.content = d.Hash(tidemark.HashPayload(d.Payload))
 	}

@@ -258,7 +258,7 @@ var (
 var (
 	someFollowing = UpdateDialogs{User: "bob", Items: []DialogItem{{DialogUpdate: tidemark.DialogUpdate{
 		Timeline: "c", MainRead: 4, Notify: tidemark.NotifyNothing,
-		FollowThreads: []tidemark.SeqID{1, 2}, LeaveThreads: []tidemark.SeqID{3},
+		FollowThreads: []tidemark.SeqID{1, 2}, LeaveThreads: []tidemark.SeqID{3}, RemovedBefore: 4,
 	}}}}
 	someMainRead  = Ack{Reader: "bob", Items: []AckItem{{Timeline: "c", MainRead: 4}}}
 	someMessenger = SetParticipants{Timeline: "c", Change: tidemark.ParticipantChange{

@@ -2,8 +2,10 @@ package pebblestore
 
 import (
 	"encoding/binary"
+	"strings"
 
 	"tidemark"
+	"tidemark/internal/query"
 )
 
 // Cleared is what a user has deleted of a conversation in which its participation has ended at some time. It outlasts
@@ -55,4 +57,53 @@ func (u *userView) keptFloor(number uint64) (tidemark.SeqID, error) {
 	}
 	c, err := u.view.cleared(number, &inbox)
 	return c.Floor, err
+}
+
+// KeptDeletions implements query.DeletionSight. Its pages go by the numbers of the users' inboxes.
+func (s sight) KeptDeletions(id tidemark.TimelineID, from uint64, limit int) (page query.DeletionPage, err error) {
+	if err := validateLimit(limit); err != nil {
+		return page, err
+	}
+	v, err := s.view()
+	if err != nil {
+		return page, err
+	}
+	defer v.close()
+	h, err := v.mustHead(id)
+	if err != nil {
+		return page, err
+	}
+	page.Applied = v.index
+	var inboxes []uint64
+	start := clearedKey(h.Number, &tidemark.Head{Number: from})
+	err = v.scan(start[:numberPrefixBytes], start, func(key, _ []byte) (bool, error) {
+		inboxes = append(inboxes, uint64(seqOfKey(key)))
+		return len(inboxes) <= limit, nil
+	})
+	if len(inboxes) > limit {
+		page.Next = inboxes[limit]
+		inboxes = inboxes[:limit]
+	}
+	for i := 0; i < len(inboxes) && err == nil; i++ {
+		var d tidemark.KeptDeletion
+		if d, err = v.keptDeletion(h.Number, inboxes[i]); d.Floor|d.HiddenBefore != 0 {
+			page.Deletions = append(page.Deletions, d)
+		}
+	}
+	return page, err
+}
+
+// keptDeletion has no floor if the user of the inbox has deleted nothing, or was erased.
+func (v *view) keptDeletion(number, inboxNumber uint64) (tidemark.KeptDeletion, error) {
+	id, err := v.timelineID(inboxNumber)
+	if err != nil {
+		return tidemark.KeptDeletion{}, err
+	}
+	inbox, exists, err := v.head(id)
+	if !exists || inbox.Number != inboxNumber {
+		return tidemark.KeptDeletion{}, err
+	}
+	c, err := v.cleared(number, &inbox)
+	user := tidemark.Principal(strings.TrimPrefix(string(id), tidemark.InboxPrefix))
+	return tidemark.KeptDeletion{User: user, Floor: c.Floor, HiddenBefore: c.HiddenBefore, RemovedBefore: c.End}, err
 }

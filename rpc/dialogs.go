@@ -37,6 +37,7 @@ func parseUpdateDialogs(req *tidemarkv1.UpdateDialogsRequest) (*fsm.UpdateDialog
 			SetAttributes: tidemark.AttributesFromMap(u.GetSetAttributes()), RemoveAttributes: u.GetRemoveAttributes(),
 			MainRead: tidemark.SeqID(u.GetMainReadSeqId()), Notify: tidemark.NotificationLevel(level),
 			FollowThreads: seqIDs(u.GetFollowThreads()), LeaveThreads: seqIDs(u.GetLeaveThreads()),
+			RemovedBefore: tidemark.SeqID(u.GetRemovedBeforeSeqId()),
 		}
 		for _, mark := range u.GetReadTags() {
 			read := tidemark.SeqID(mark.GetReadSeqId())

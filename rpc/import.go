@@ -103,6 +103,7 @@ func parseImportItem(timeline tidemark.TimelineID, m *tidemarkv1.Message, item *
 		return err
 	}
 	item.Thread = tidemark.SeqID(m.GetThreadSeqId())
+	item.Silent = m.GetSilent() && m.GetRevision().GetRedacted()
 	return parseImportRevisions(m, item)
 }
 

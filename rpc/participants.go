@@ -75,6 +75,9 @@ func toParticipant(p *tidemark.Participant) *tidemarkv1.Participant {
 func (s *Server) ListParticipants(
 	ctx context.Context, req *tidemarkv1.ListParticipantsRequest,
 ) (*tidemarkv1.ListParticipantsResponse, error) {
+	if req.GetKeptDeletions() {
+		return read(ctx, s, req, parseListParticipants, (*service.Service).ListKeptDeletions, toKeptDeletions)
+	}
 	return read(ctx, s, req, parseListParticipants, (*service.Service).ListParticipants,
 		func(list service.ParticipantList) *tidemarkv1.ListParticipantsResponse {
 			reply := &tidemarkv1.ListParticipantsResponse{
@@ -89,6 +92,19 @@ func (s *Server) ListParticipants(
 			}
 			return reply
 		})
+}
+
+func toKeptDeletions(list service.DeletionList) *tidemarkv1.ListParticipantsResponse {
+	reply := &tidemarkv1.ListParticipantsResponse{
+		NextPageToken: list.NextPageToken, Position: list.Position.Token(), AppliedIndex: list.AppliedIndex,
+	}
+	for _, d := range list.Deletions {
+		reply.KeptDeletions = append(reply.KeptDeletions, &tidemarkv1.KeptDeletion{
+			User: string(d.User), FloorSeqId: uint64(d.Floor), HiddenBeforeSeqId: uint64(d.HiddenBefore),
+			RemovedBeforeSeqId: uint64(d.RemovedBefore),
+		})
+	}
+	return reply
 }
 
 func parseListParticipants(req *tidemarkv1.ListParticipantsRequest) (r *service.ListParticipantsRequest, err error) {

@@ -784,6 +784,7 @@ export interface ListParticipantsRequest {
   page_size: number;
   page_token: string;
   consistency?: Consistency;
+  kept_deletions: boolean;
 }
 
 export interface ListParticipantsResponse {
@@ -793,6 +794,7 @@ export interface ListParticipantsResponse {
   position: string;
   applied_index: string;
   recipients_version: string;
+  kept_deletions: KeptDeletion[];
 }
 
 export interface ListPoliciesRequest {
@@ -1503,6 +1505,13 @@ export interface Conversation {
   private_deletions: boolean;
 }
 
+export interface KeptDeletion {
+  user: string;
+  floor_seq_id: string;
+  hidden_before_seq_id: string;
+  removed_before_seq_id: string;
+}
+
 export interface Policy {
   prefix: string;
   max_age?: string;
@@ -1597,6 +1606,7 @@ export interface DialogUpdate {
   notification_level: NotificationLevel;
   follow_threads: string[];
   leave_threads: string[];
+  removed_before_seq_id: string;
 }
 
 export interface VerifyPoint {

@@ -1918,8 +1918,10 @@ type ImportItem struct {
 	// Only of a revision entry. Its draft has the content that it gave the message.
 	Revises *ImportRevises `protobuf:"bytes,5,opt,name=revises,proto3" json:"revises,omitempty"`
 	// The terms of the message. The time is in nanoseconds since 1970.
-	ExpiresAt     uint64 `protobuf:"varint,6,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
-	ThreadSeqId   uint64 `protobuf:"varint,7,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
+	ExpiresAt   uint64 `protobuf:"varint,6,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	ThreadSeqId uint64 `protobuf:"varint,7,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
+	// The message is redacted, and was silent. It needs feature level 20.
+	Silent        bool `protobuf:"varint,8,opt,name=silent,proto3" json:"silent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2001,6 +2003,13 @@ func (x *ImportItem) GetThreadSeqId() uint64 {
 		return x.ThreadSeqId
 	}
 	return 0
+}
+
+func (x *ImportItem) GetSilent() bool {
+	if x != nil {
+		return x.Silent
+	}
+	return false
 }
 
 // ImportRevision is the present revision of a message.
@@ -3425,12 +3434,13 @@ type DialogItem struct {
 	// They need feature level 19.
 	ReadTags []*TagMark `protobuf:"bytes,12,rep,name=read_tags,json=readTags,proto3" json:"read_tags,omitempty"`
 	// The rest needs feature level 20.
-	MainReadSeqId     uint64        `protobuf:"varint,13,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
-	NotificationLevel uint64        `protobuf:"varint,14,opt,name=notification_level,json=notificationLevel,proto3" json:"notification_level,omitempty"`
-	FollowThreads     []*ThreadRoot `protobuf:"bytes,15,rep,name=follow_threads,json=followThreads,proto3" json:"follow_threads,omitempty"`
-	LeaveThreads      []*ThreadRoot `protobuf:"bytes,16,rep,name=leave_threads,json=leaveThreads,proto3" json:"leave_threads,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	MainReadSeqId      uint64        `protobuf:"varint,13,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
+	NotificationLevel  uint64        `protobuf:"varint,14,opt,name=notification_level,json=notificationLevel,proto3" json:"notification_level,omitempty"`
+	FollowThreads      []*ThreadRoot `protobuf:"bytes,15,rep,name=follow_threads,json=followThreads,proto3" json:"follow_threads,omitempty"`
+	LeaveThreads       []*ThreadRoot `protobuf:"bytes,16,rep,name=leave_threads,json=leaveThreads,proto3" json:"leave_threads,omitempty"`
+	RemovedBeforeSeqId uint64        `protobuf:"varint,17,opt,name=removed_before_seq_id,json=removedBeforeSeqId,proto3" json:"removed_before_seq_id,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *DialogItem) Reset() {
@@ -3573,6 +3583,13 @@ func (x *DialogItem) GetLeaveThreads() []*ThreadRoot {
 		return x.LeaveThreads
 	}
 	return nil
+}
+
+func (x *DialogItem) GetRemovedBeforeSeqId() uint64 {
+	if x != nil {
+		return x.RemovedBeforeSeqId
+	}
+	return 0
 }
 
 type ThreadRoot struct {
@@ -4398,7 +4415,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"firstSeqId\x12'\n" +
 	"\x0fprevious_digest\x18\x03 \x01(\fR\x0epreviousDigest\x121\n" +
 	"\x05items\x18\x04 \x03(\v2\x1b.tidemark.fsm.v1.ImportItemR\x05items\x12#\n" +
-	"\rprevious_time\x18\x05 \x01(\x10R\fpreviousTime\"\xc3\x02\n" +
+	"\rprevious_time\x18\x05 \x01(\x10R\fpreviousTime\"\xdb\x02\n" +
 	"\n" +
 	"ImportItem\x12-\n" +
 	"\x05draft\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendR\x05draft\x12$\n" +
@@ -4409,7 +4426,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\arevises\x18\x05 \x01(\v2\x1e.tidemark.fsm.v1.ImportRevisesR\arevises\x12\x1d\n" +
 	"\n" +
 	"expires_at\x18\x06 \x01(\x04R\texpiresAt\x12\"\n" +
-	"\rthread_seq_id\x18\a \x01(\x04R\vthreadSeqIdB\x0e\n" +
+	"\rthread_seq_id\x18\a \x01(\x04R\vthreadSeqId\x12\x16\n" +
+	"\x06silent\x18\b \x01(\bR\x06silentB\x0e\n" +
 	"\f_server_time\"\xca\x01\n" +
 	"\x0eImportRevision\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x04R\brevision\x12\x17\n" +
@@ -4544,7 +4562,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rUpdateDialogs\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x121\n" +
 	"\x05items\x18\x02 \x03(\v2\x1b.tidemark.fsm.v1.DialogItemR\x05items\x12\x18\n" +
-	"\apartial\x18\x03 \x01(\bR\apartial\"\xbe\x05\n" +
+	"\apartial\x18\x03 \x01(\bR\apartial\"\xf1\x05\n" +
 	"\n" +
 	"DialogItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x19\n" +
@@ -4565,7 +4583,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x10main_read_seq_id\x18\r \x01(\x04R\rmainReadSeqId\x12-\n" +
 	"\x12notification_level\x18\x0e \x01(\x04R\x11notificationLevel\x12B\n" +
 	"\x0efollow_threads\x18\x0f \x03(\v2\x1b.tidemark.fsm.v1.ThreadRootR\rfollowThreads\x12@\n" +
-	"\rleave_threads\x18\x10 \x03(\v2\x1b.tidemark.fsm.v1.ThreadRootR\fleaveThreadsB\b\n" +
+	"\rleave_threads\x18\x10 \x03(\v2\x1b.tidemark.fsm.v1.ThreadRootR\fleaveThreads\x121\n" +
+	"\x15removed_before_seq_id\x18\x11 \x01(\x04R\x12removedBeforeSeqIdB\b\n" +
 	"\x06_mutedB\t\n" +
 	"\a_pinnedB\x10\n" +
 	"\x0e_marked_unread\"#\n" +

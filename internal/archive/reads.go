@@ -227,6 +227,12 @@ func (f *fetching) Threads(q *query.ThreadQuery) (query.ThreadPage, error) {
 	return fetched(f, func(r query.Reads) (query.ThreadPage, error) { return query.Threads(r, q) })
 }
 
+func (f *fetching) KeptDeletions(id tidemark.TimelineID, from uint64, limit int) (query.DeletionPage, error) {
+	return fetched(f, func(r query.Reads) (query.DeletionPage, error) {
+		return query.KeptDeletions(r, id, from, limit)
+	})
+}
+
 func (f *fetching) Feed(q query.ChangesQuery) (query.FeedPage, error) {
 	return fetched(f, func(r query.Reads) (query.FeedPage, error) { return r.Feed(q) })
 }

@@ -17,6 +17,8 @@ type Dialog struct {
 	MainRead     Uint64 `json:"main_read_seq_id,omitempty"`
 	Floor        Uint64 `json:"floor_seq_id,omitempty"`
 	HiddenBefore Uint64 `json:"hidden_before_seq_id,omitempty"`
+	// RemovedBefore makes the line a tidemark.KeptDeletion, which has only Floor and HiddenBefore beside it.
+	RemovedBefore Uint64 `json:"removed_before_seq_id,omitempty"`
 	// Level is empty unless the dialog is muted.
 	Level        string            `json:"notification_level,omitempty"`
 	MutedUntil   *time.Time        `json:"muted_until,omitempty"`
@@ -43,7 +45,7 @@ func (d *Dialog) Update(timeline tidemark.TimelineID) (u tidemark.DialogUpdate, 
 	u = tidemark.DialogUpdate{
 		Timeline: timeline, Read: tidemark.SeqID(d.Read), MainRead: tidemark.SeqID(d.MainRead),
 		Floor: tidemark.SeqID(d.Floor), HideBefore: tidemark.SeqID(d.HiddenBefore),
-		SetAttributes: tidemark.AttributesFromMap(d.Attributes),
+		SetAttributes: tidemark.AttributesFromMap(d.Attributes), RemovedBefore: tidemark.SeqID(d.RemovedBefore),
 	}
 	if d.Pinned {
 		u.Pinned = new(true)
@@ -92,7 +94,9 @@ func (r *Record) checkDialog() error {
 	if err != nil {
 		return err
 	}
-	u.Pinned = &d.Pinned // A line may have nothing but its user, which an update may not.
+	if d.RemovedBefore == 0 {
+		u.Pinned = &d.Pinned // A line may have nothing but its user, which an update may not.
+	}
 	return u.Validate()
 }
 
@@ -101,11 +105,10 @@ func (r *Record) checkDialog() error {
 func (d Dialog) Renumbered(upTo, exactly func(Uint64) Uint64) Dialog {
 	d.Read = upTo(d.Read)
 	d.MainRead = upTo(d.MainRead)
-	if d.Floor > 0 {
-		d.Floor = upTo(d.Floor-1) + 1
-	}
-	if d.HiddenBefore > 0 {
-		d.HiddenBefore = upTo(d.HiddenBefore-1) + 1
+	for _, before := range []*Uint64{&d.Floor, &d.HiddenBefore, &d.RemovedBefore} {
+		if *before > 0 {
+			*before = upTo(*before-1) + 1
+		}
 	}
 	threads := d.Threads
 	d.Threads = nil

@@ -44,6 +44,8 @@ type Record struct {
 	// ThreadSeqID is the root of the message's thread. An export has it only if no tag names that root, because
 	// earlier versions refuse the field.
 	ThreadSeqID Uint64 `json:"thread_seq_id,omitempty"`
+	// Silent says that a redacted message was silent. FromMessage leaves it out, because earlier versions refuse it.
+	Silent bool `json:"silent,omitempty"`
 	// PreviousDigest is the digest before the message. Only the first record of a trimmed timeline
 	// has it.
 	PreviousDigest string `json:"previous_digest,omitempty"`
@@ -179,6 +181,10 @@ func (r *Record) UncheckedDraft() (tidemark.Draft, error) {
 	if r.Withheld != nil {
 		return draft, tidemark.Invalid("withheld", "must not be given: the message lacks its content")
 	}
+	if r.Silent && (r.Revision == nil || !r.Revision.Redacted) {
+		return draft, tidemark.Invalid("silent", "is only for a redacted message: give the attribute %s",
+			tidemark.SilentAttribute)
+	}
 	if r.Body != nil {
 		if r.Payload != nil {
 			return draft, tidemark.Invalid("payload", "must not be given beside body")
@@ -224,6 +230,7 @@ func (r *Record) Message() (m tidemark.Message, err error) {
 	m.ExpiresAt = m.Timer.At
 	m.Timer = tidemark.Timer{}
 	m.Thread = tidemark.SeqID(r.ThreadSeqID)
+	m.Silent = r.Silent
 	if compacted := r.Revises != nil && r.Revises.Compacted; !r.Trimmed && !compacted {
 		if err := m.Draft.Validate(""); err != nil {
 			return m, err

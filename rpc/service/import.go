@@ -45,9 +45,10 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 			return w, err
 		}
 	}
-	if s.store.Level() < fsm.LevelTerms { // reads return the thread at every level, but here only the tag can keep it
+	if s.store.Level() < fsm.LevelTerms { // reads return both at every level, but here only attributes can keep them
 		for i := range c.Items {
 			c.Items[i].Thread = 0
+			c.Items[i].Silent = false
 		}
 		encoded = c.Encode()
 	}

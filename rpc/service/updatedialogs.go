@@ -26,7 +26,7 @@ func (s *Service) UpdateDialogs(ctx context.Context, c *fsm.UpdateDialogs) (Acke
 			item.MainRead = 0
 		}
 		switch {
-		case item.Notify != 0 || len(item.FollowThreads)+len(item.LeaveThreads) > 0:
+		case item.Notify != 0 || item.RemovedBefore != 0 || len(item.FollowThreads)+len(item.LeaveThreads) > 0:
 			level = fsm.LevelThreads
 		case len(item.ReadTags) > 0:
 			level = max(level, fsm.LevelTags)
@@ -80,6 +80,8 @@ func (g *guard) admitDialogItems(
 		err := item.Validate()
 		if err != nil {
 			err = &tidemark.TimelineError{Timeline: item.Timeline, Err: Within(fmt.Sprintf("updates[%d]", i), err)}
+		} else if item.RemovedBefore != 0 {
+			err = g.refusal(ctx, need(p, tidemark.VerbAckAny, item.Timeline))
 		} else {
 			err = g.refusal(ctx, needCursor(p, tidemark.ReaderID(c.User), item.Timeline))
 		}

@@ -6674,8 +6674,10 @@ type ListParticipantsRequest struct {
 	// At most 1,000; 0 is 100.
 	PageSize uint32 `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
 	// next_page_token of the page before.
-	PageToken     string       `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	Consistency   *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	PageToken   string       `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	Consistency *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	// Only with timeline: lists its kept deletions in place of its participants. It needs the verb ack-any.
+	KeptDeletions bool `protobuf:"varint,6,opt,name=kept_deletions,json=keptDeletions,proto3" json:"kept_deletions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6756,6 +6758,13 @@ func (x *ListParticipantsRequest) GetConsistency() *Consistency {
 	return nil
 }
 
+func (x *ListParticipantsRequest) GetKeptDeletions() bool {
+	if x != nil {
+		return x.KeptDeletions
+	}
+	return false
+}
+
 type isListParticipantsRequest_By interface {
 	isListParticipantsRequest_By()
 }
@@ -6785,8 +6794,10 @@ type ListParticipantsResponse struct {
 	AppliedIndex  uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	// Only with timeline: the version of its recipient set, which an append reports too.
 	RecipientsVersion uint64 `protobuf:"varint,6,opt,name=recipients_version,json=recipientsVersion,proto3" json:"recipients_version,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// Only if the request asks for them, in no stated order. A page may be empty although more follow.
+	KeptDeletions []*KeptDeletion `protobuf:"bytes,7,rep,name=kept_deletions,json=keptDeletions,proto3" json:"kept_deletions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListParticipantsResponse) Reset() {
@@ -6861,6 +6872,83 @@ func (x *ListParticipantsResponse) GetRecipientsVersion() uint64 {
 	return 0
 }
 
+func (x *ListParticipantsResponse) GetKeptDeletions() []*KeptDeletion {
+	if x != nil {
+		return x.KeptDeletions
+	}
+	return nil
+}
+
+// KeptDeletion is what a user has deleted of a conversation that it has left. It holds when the user joins again.
+type KeptDeletion struct {
+	state             protoimpl.MessageState `protogen:"open.v1"`
+	User              string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	FloorSeqId        uint64                 `protobuf:"varint,2,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
+	HiddenBeforeSeqId uint64                 `protobuf:"varint,3,opt,name=hidden_before_seq_id,json=hiddenBeforeSeqId,proto3" json:"hidden_before_seq_id,omitempty"`
+	// One more than the last SeqId at the user's latest removal.
+	RemovedBeforeSeqId uint64 `protobuf:"varint,4,opt,name=removed_before_seq_id,json=removedBeforeSeqId,proto3" json:"removed_before_seq_id,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *KeptDeletion) Reset() {
+	*x = KeptDeletion{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeptDeletion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeptDeletion) ProtoMessage() {}
+
+func (x *KeptDeletion) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeptDeletion.ProtoReflect.Descriptor instead.
+func (*KeptDeletion) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
+}
+
+func (x *KeptDeletion) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *KeptDeletion) GetFloorSeqId() uint64 {
+	if x != nil {
+		return x.FloorSeqId
+	}
+	return 0
+}
+
+func (x *KeptDeletion) GetHiddenBeforeSeqId() uint64 {
+	if x != nil {
+		return x.HiddenBeforeSeqId
+	}
+	return 0
+}
+
+func (x *KeptDeletion) GetRemovedBeforeSeqId() uint64 {
+	if x != nil {
+		return x.RemovedBeforeSeqId
+	}
+	return 0
+}
+
 type FindUserRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -6872,7 +6960,7 @@ type FindUserRequest struct {
 
 func (x *FindUserRequest) Reset() {
 	*x = FindUserRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6884,7 +6972,7 @@ func (x *FindUserRequest) String() string {
 func (*FindUserRequest) ProtoMessage() {}
 
 func (x *FindUserRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6897,7 +6985,7 @@ func (x *FindUserRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindUserRequest.ProtoReflect.Descriptor instead.
 func (*FindUserRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *FindUserRequest) GetUser() string {
@@ -6930,7 +7018,7 @@ type FindUserResponse struct {
 
 func (x *FindUserResponse) Reset() {
 	*x = FindUserResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6942,7 +7030,7 @@ func (x *FindUserResponse) String() string {
 func (*FindUserResponse) ProtoMessage() {}
 
 func (x *FindUserResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6955,7 +7043,7 @@ func (x *FindUserResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindUserResponse.ProtoReflect.Descriptor instead.
 func (*FindUserResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *FindUserResponse) GetTraces() []*UserTrace {
@@ -7009,7 +7097,7 @@ type UserTrace struct {
 
 func (x *UserTrace) Reset() {
 	*x = UserTrace{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7021,7 +7109,7 @@ func (x *UserTrace) String() string {
 func (*UserTrace) ProtoMessage() {}
 
 func (x *UserTrace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7034,7 +7122,7 @@ func (x *UserTrace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserTrace.ProtoReflect.Descriptor instead.
 func (*UserTrace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *UserTrace) GetTimeline() string {
@@ -7074,7 +7162,7 @@ type EraseUserRequest struct {
 
 func (x *EraseUserRequest) Reset() {
 	*x = EraseUserRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7086,7 +7174,7 @@ func (x *EraseUserRequest) String() string {
 func (*EraseUserRequest) ProtoMessage() {}
 
 func (x *EraseUserRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7099,7 +7187,7 @@ func (x *EraseUserRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUserRequest.ProtoReflect.Descriptor instead.
 func (*EraseUserRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *EraseUserRequest) GetUser() string {
@@ -7119,7 +7207,7 @@ type EraseUserResponse struct {
 
 func (x *EraseUserResponse) Reset() {
 	*x = EraseUserResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7131,7 +7219,7 @@ func (x *EraseUserResponse) String() string {
 func (*EraseUserResponse) ProtoMessage() {}
 
 func (x *EraseUserResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7144,7 +7232,7 @@ func (x *EraseUserResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUserResponse.ProtoReflect.Descriptor instead.
 func (*EraseUserResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *EraseUserResponse) GetErasure() *UserErasure {
@@ -7170,7 +7258,7 @@ type GetUserErasureRequest struct {
 
 func (x *GetUserErasureRequest) Reset() {
 	*x = GetUserErasureRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7182,7 +7270,7 @@ func (x *GetUserErasureRequest) String() string {
 func (*GetUserErasureRequest) ProtoMessage() {}
 
 func (x *GetUserErasureRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7195,7 +7283,7 @@ func (x *GetUserErasureRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUserErasureRequest.ProtoReflect.Descriptor instead.
 func (*GetUserErasureRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *GetUserErasureRequest) GetUser() string {
@@ -7216,7 +7304,7 @@ type GetUserErasureResponse struct {
 
 func (x *GetUserErasureResponse) Reset() {
 	*x = GetUserErasureResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7228,7 +7316,7 @@ func (x *GetUserErasureResponse) String() string {
 func (*GetUserErasureResponse) ProtoMessage() {}
 
 func (x *GetUserErasureResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7241,7 +7329,7 @@ func (x *GetUserErasureResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUserErasureResponse.ProtoReflect.Descriptor instead.
 func (*GetUserErasureResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *GetUserErasureResponse) GetErasure() *UserErasure {
@@ -7286,7 +7374,7 @@ type UserErasure struct {
 
 func (x *UserErasure) Reset() {
 	*x = UserErasure{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7298,7 +7386,7 @@ func (x *UserErasure) String() string {
 func (*UserErasure) ProtoMessage() {}
 
 func (x *UserErasure) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7311,7 +7399,7 @@ func (x *UserErasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserErasure.ProtoReflect.Descriptor instead.
 func (*UserErasure) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *UserErasure) GetState() UserErasureState {
@@ -7425,7 +7513,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7437,7 +7525,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7450,7 +7538,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Timeline) GetTimeline() string {
@@ -7543,7 +7631,7 @@ type UpdateTimelineRequest struct {
 
 func (x *UpdateTimelineRequest) Reset() {
 	*x = UpdateTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7555,7 +7643,7 @@ func (x *UpdateTimelineRequest) String() string {
 func (*UpdateTimelineRequest) ProtoMessage() {}
 
 func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7568,7 +7656,7 @@ func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineRequest.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *UpdateTimelineRequest) GetTimeline() string {
@@ -7602,7 +7690,7 @@ type UpdateTimelineResponse struct {
 
 func (x *UpdateTimelineResponse) Reset() {
 	*x = UpdateTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7614,7 +7702,7 @@ func (x *UpdateTimelineResponse) String() string {
 func (*UpdateTimelineResponse) ProtoMessage() {}
 
 func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7627,7 +7715,7 @@ func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineResponse.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *UpdateTimelineResponse) GetTimeline() *Timeline {
@@ -7665,7 +7753,7 @@ type ExplainRequest struct {
 
 func (x *ExplainRequest) Reset() {
 	*x = ExplainRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7677,7 +7765,7 @@ func (x *ExplainRequest) String() string {
 func (*ExplainRequest) ProtoMessage() {}
 
 func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7690,7 +7778,7 @@ func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRequest.ProtoReflect.Descriptor instead.
 func (*ExplainRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ExplainRequest) GetTimeline() string {
@@ -7777,7 +7865,7 @@ type ExplainResponse struct {
 
 func (x *ExplainResponse) Reset() {
 	*x = ExplainResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7789,7 +7877,7 @@ func (x *ExplainResponse) String() string {
 func (*ExplainResponse) ProtoMessage() {}
 
 func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7802,7 +7890,7 @@ func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
 func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ExplainResponse) GetMessage() *Message {
@@ -7917,7 +8005,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7929,7 +8017,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7942,7 +8030,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Session) GetUser() string {
@@ -8021,7 +8109,7 @@ type Pushed struct {
 
 func (x *Pushed) Reset() {
 	*x = Pushed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8033,7 +8121,7 @@ func (x *Pushed) String() string {
 func (*Pushed) ProtoMessage() {}
 
 func (x *Pushed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8046,7 +8134,7 @@ func (x *Pushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pushed.ProtoReflect.Descriptor instead.
 func (*Pushed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Pushed) GetTimeline() string {
@@ -8083,7 +8171,7 @@ type InboxEntry struct {
 
 func (x *InboxEntry) Reset() {
 	*x = InboxEntry{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8095,7 +8183,7 @@ func (x *InboxEntry) String() string {
 func (*InboxEntry) ProtoMessage() {}
 
 func (x *InboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8108,7 +8196,7 @@ func (x *InboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InboxEntry.ProtoReflect.Descriptor instead.
 func (*InboxEntry) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *InboxEntry) GetInbox() string {
@@ -8149,7 +8237,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8161,7 +8249,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8174,7 +8262,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{85}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Replica) GetNodeId() string {
@@ -8237,7 +8325,7 @@ type ReviseRequest struct {
 
 func (x *ReviseRequest) Reset() {
 	*x = ReviseRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8249,7 +8337,7 @@ func (x *ReviseRequest) String() string {
 func (*ReviseRequest) ProtoMessage() {}
 
 func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8262,7 +8350,7 @@ func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseRequest.ProtoReflect.Descriptor instead.
 func (*ReviseRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{86}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ReviseRequest) GetTimeline() string {
@@ -8358,7 +8446,7 @@ type RevisedContent struct {
 
 func (x *RevisedContent) Reset() {
 	*x = RevisedContent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8370,7 +8458,7 @@ func (x *RevisedContent) String() string {
 func (*RevisedContent) ProtoMessage() {}
 
 func (x *RevisedContent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8383,7 +8471,7 @@ func (x *RevisedContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevisedContent.ProtoReflect.Descriptor instead.
 func (*RevisedContent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{87}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *RevisedContent) GetType() string {
@@ -8426,7 +8514,7 @@ type ReviseResponse struct {
 
 func (x *ReviseResponse) Reset() {
 	*x = ReviseResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8438,7 +8526,7 @@ func (x *ReviseResponse) String() string {
 func (*ReviseResponse) ProtoMessage() {}
 
 func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8451,7 +8539,7 @@ func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseResponse.ProtoReflect.Descriptor instead.
 func (*ReviseResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{88}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ReviseResponse) GetRevision() uint64 {
@@ -8518,7 +8606,7 @@ type TrimRequest struct {
 
 func (x *TrimRequest) Reset() {
 	*x = TrimRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8530,7 +8618,7 @@ func (x *TrimRequest) String() string {
 func (*TrimRequest) ProtoMessage() {}
 
 func (x *TrimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8543,7 +8631,7 @@ func (x *TrimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimRequest.ProtoReflect.Descriptor instead.
 func (*TrimRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{89}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *TrimRequest) GetTimeline() string {
@@ -8581,7 +8669,7 @@ type TrimResponse struct {
 
 func (x *TrimResponse) Reset() {
 	*x = TrimResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8593,7 +8681,7 @@ func (x *TrimResponse) String() string {
 func (*TrimResponse) ProtoMessage() {}
 
 func (x *TrimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8606,7 +8694,7 @@ func (x *TrimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimResponse.ProtoReflect.Descriptor instead.
 func (*TrimResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *TrimResponse) GetTimeline() *Timeline {
@@ -8668,7 +8756,7 @@ type Policy struct {
 
 func (x *Policy) Reset() {
 	*x = Policy{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8680,7 +8768,7 @@ func (x *Policy) String() string {
 func (*Policy) ProtoMessage() {}
 
 func (x *Policy) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8693,7 +8781,7 @@ func (x *Policy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Policy.ProtoReflect.Descriptor instead.
 func (*Policy) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Policy) GetPrefix() string {
@@ -8786,7 +8874,7 @@ type SetPolicyRequest struct {
 
 func (x *SetPolicyRequest) Reset() {
 	*x = SetPolicyRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8798,7 +8886,7 @@ func (x *SetPolicyRequest) String() string {
 func (*SetPolicyRequest) ProtoMessage() {}
 
 func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8811,7 +8899,7 @@ func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyRequest.ProtoReflect.Descriptor instead.
 func (*SetPolicyRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *SetPolicyRequest) GetPolicy() *Policy {
@@ -8845,7 +8933,7 @@ type SetPolicyResponse struct {
 
 func (x *SetPolicyResponse) Reset() {
 	*x = SetPolicyResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8857,7 +8945,7 @@ func (x *SetPolicyResponse) String() string {
 func (*SetPolicyResponse) ProtoMessage() {}
 
 func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8870,7 +8958,7 @@ func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyResponse.ProtoReflect.Descriptor instead.
 func (*SetPolicyResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *SetPolicyResponse) GetTimelinesSeen() uint64 {
@@ -8935,7 +9023,7 @@ type ImportRequest struct {
 
 func (x *ImportRequest) Reset() {
 	*x = ImportRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8947,7 +9035,7 @@ func (x *ImportRequest) String() string {
 func (*ImportRequest) ProtoMessage() {}
 
 func (x *ImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8960,7 +9048,7 @@ func (x *ImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRequest.ProtoReflect.Descriptor instead.
 func (*ImportRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *ImportRequest) GetTimeline() string {
@@ -9004,7 +9092,7 @@ type ImportResponse struct {
 
 func (x *ImportResponse) Reset() {
 	*x = ImportResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9016,7 +9104,7 @@ func (x *ImportResponse) String() string {
 func (*ImportResponse) ProtoMessage() {}
 
 func (x *ImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9029,7 +9117,7 @@ func (x *ImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportResponse.ProtoReflect.Descriptor instead.
 func (*ImportResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ImportResponse) GetTimeline() *Timeline {
@@ -9062,7 +9150,7 @@ type ListPoliciesRequest struct {
 
 func (x *ListPoliciesRequest) Reset() {
 	*x = ListPoliciesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9074,7 +9162,7 @@ func (x *ListPoliciesRequest) String() string {
 func (*ListPoliciesRequest) ProtoMessage() {}
 
 func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9087,7 +9175,7 @@ func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesRequest.ProtoReflect.Descriptor instead.
 func (*ListPoliciesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ListPoliciesRequest) GetConsistency() *Consistency {
@@ -9108,7 +9196,7 @@ type ListPoliciesResponse struct {
 
 func (x *ListPoliciesResponse) Reset() {
 	*x = ListPoliciesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9120,7 +9208,7 @@ func (x *ListPoliciesResponse) String() string {
 func (*ListPoliciesResponse) ProtoMessage() {}
 
 func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9133,7 +9221,7 @@ func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesResponse.ProtoReflect.Descriptor instead.
 func (*ListPoliciesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ListPoliciesResponse) GetPolicies() []*Policy {
@@ -9169,7 +9257,7 @@ type DeleteTimelineRequest struct {
 
 func (x *DeleteTimelineRequest) Reset() {
 	*x = DeleteTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9181,7 +9269,7 @@ func (x *DeleteTimelineRequest) String() string {
 func (*DeleteTimelineRequest) ProtoMessage() {}
 
 func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9194,7 +9282,7 @@ func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineRequest.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *DeleteTimelineRequest) GetTimeline() string {
@@ -9225,7 +9313,7 @@ type DeleteTimelineResponse struct {
 
 func (x *DeleteTimelineResponse) Reset() {
 	*x = DeleteTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9237,7 +9325,7 @@ func (x *DeleteTimelineResponse) String() string {
 func (*DeleteTimelineResponse) ProtoMessage() {}
 
 func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9250,7 +9338,7 @@ func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineResponse.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *DeleteTimelineResponse) GetTimeline() *Timeline {
@@ -9279,7 +9367,7 @@ type GetTimelineRequest struct {
 
 func (x *GetTimelineRequest) Reset() {
 	*x = GetTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9291,7 +9379,7 @@ func (x *GetTimelineRequest) String() string {
 func (*GetTimelineRequest) ProtoMessage() {}
 
 func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9304,7 +9392,7 @@ func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineRequest.ProtoReflect.Descriptor instead.
 func (*GetTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *GetTimelineRequest) GetTimeline() string {
@@ -9339,7 +9427,7 @@ type GetTimelineResponse struct {
 
 func (x *GetTimelineResponse) Reset() {
 	*x = GetTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9351,7 +9439,7 @@ func (x *GetTimelineResponse) String() string {
 func (*GetTimelineResponse) ProtoMessage() {}
 
 func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9364,7 +9452,7 @@ func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineResponse.ProtoReflect.Descriptor instead.
 func (*GetTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *GetTimelineResponse) GetTimeline() *Timeline {
@@ -9410,7 +9498,7 @@ type ListTimelinesRequest struct {
 
 func (x *ListTimelinesRequest) Reset() {
 	*x = ListTimelinesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9422,7 +9510,7 @@ func (x *ListTimelinesRequest) String() string {
 func (*ListTimelinesRequest) ProtoMessage() {}
 
 func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9435,7 +9523,7 @@ func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesRequest.ProtoReflect.Descriptor instead.
 func (*ListTimelinesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *ListTimelinesRequest) GetPrefix() string {
@@ -9502,7 +9590,7 @@ type ListTimelinesResponse struct {
 
 func (x *ListTimelinesResponse) Reset() {
 	*x = ListTimelinesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9514,7 +9602,7 @@ func (x *ListTimelinesResponse) String() string {
 func (*ListTimelinesResponse) ProtoMessage() {}
 
 func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9527,7 +9615,7 @@ func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesResponse.ProtoReflect.Descriptor instead.
 func (*ListTimelinesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ListTimelinesResponse) GetCount() uint64 {
@@ -9617,7 +9705,7 @@ type Dialog struct {
 
 func (x *Dialog) Reset() {
 	*x = Dialog{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9629,7 +9717,7 @@ func (x *Dialog) String() string {
 func (*Dialog) ProtoMessage() {}
 
 func (x *Dialog) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9642,7 +9730,7 @@ func (x *Dialog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dialog.ProtoReflect.Descriptor instead.
 func (*Dialog) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Dialog) GetTimeline() string {
@@ -9834,7 +9922,7 @@ type UnreadTotals struct {
 
 func (x *UnreadTotals) Reset() {
 	*x = UnreadTotals{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9846,7 +9934,7 @@ func (x *UnreadTotals) String() string {
 func (*UnreadTotals) ProtoMessage() {}
 
 func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9859,7 +9947,7 @@ func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadTotals.ProtoReflect.Descriptor instead.
 func (*UnreadTotals) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *UnreadTotals) GetUnread() uint64 {
@@ -9932,13 +10020,16 @@ type DialogUpdate struct {
 	// those after the thread's mark if read_tags of the same update has one.
 	FollowThreads []uint64 `protobuf:"varint,14,rep,packed,name=follow_threads,json=followThreads,proto3" json:"follow_threads,omitempty"`
 	LeaveThreads  []uint64 `protobuf:"varint,15,rep,packed,name=leave_threads,json=leaveThreads,proto3" json:"leave_threads,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// Imports a KeptDeletion, for which the user needs no dialog. It needs the verb ack-any, and goes only with
+	// floor_seq_id and hide_before_seq_id.
+	RemovedBeforeSeqId uint64 `protobuf:"varint,16,opt,name=removed_before_seq_id,json=removedBeforeSeqId,proto3" json:"removed_before_seq_id,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *DialogUpdate) Reset() {
 	*x = DialogUpdate{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9950,7 +10041,7 @@ func (x *DialogUpdate) String() string {
 func (*DialogUpdate) ProtoMessage() {}
 
 func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9963,7 +10054,7 @@ func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogUpdate.ProtoReflect.Descriptor instead.
 func (*DialogUpdate) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *DialogUpdate) GetTimeline() string {
@@ -10071,6 +10162,13 @@ func (x *DialogUpdate) GetLeaveThreads() []uint64 {
 	return nil
 }
 
+func (x *DialogUpdate) GetRemovedBeforeSeqId() uint64 {
+	if x != nil {
+		return x.RemovedBeforeSeqId
+	}
+	return 0
+}
+
 type UpdateDialogsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The caller needs what an Ack of this reader needs.
@@ -10087,7 +10185,7 @@ type UpdateDialogsRequest struct {
 
 func (x *UpdateDialogsRequest) Reset() {
 	*x = UpdateDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10099,7 +10197,7 @@ func (x *UpdateDialogsRequest) String() string {
 func (*UpdateDialogsRequest) ProtoMessage() {}
 
 func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10112,7 +10210,7 @@ func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsRequest.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *UpdateDialogsRequest) GetUser() string {
@@ -10149,7 +10247,7 @@ type UpdateDialogsResponse struct {
 
 func (x *UpdateDialogsResponse) Reset() {
 	*x = UpdateDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10161,7 +10259,7 @@ func (x *UpdateDialogsResponse) String() string {
 func (*UpdateDialogsResponse) ProtoMessage() {}
 
 func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10174,7 +10272,7 @@ func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsResponse.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *UpdateDialogsResponse) GetFailed() []*TimelineError {
@@ -10219,7 +10317,7 @@ type ListDialogsRequest struct {
 
 func (x *ListDialogsRequest) Reset() {
 	*x = ListDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10231,7 +10329,7 @@ func (x *ListDialogsRequest) String() string {
 func (*ListDialogsRequest) ProtoMessage() {}
 
 func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10244,7 +10342,7 @@ func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsRequest.ProtoReflect.Descriptor instead.
 func (*ListDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *ListDialogsRequest) GetUser() string {
@@ -10318,7 +10416,7 @@ type ListDialogsResponse struct {
 
 func (x *ListDialogsResponse) Reset() {
 	*x = ListDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10330,7 +10428,7 @@ func (x *ListDialogsResponse) String() string {
 func (*ListDialogsResponse) ProtoMessage() {}
 
 func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10343,7 +10441,7 @@ func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsResponse.ProtoReflect.Descriptor instead.
 func (*ListDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *ListDialogsResponse) GetDialogs() []*Dialog {
@@ -10405,7 +10503,7 @@ type SyncDialogsRequest struct {
 
 func (x *SyncDialogsRequest) Reset() {
 	*x = SyncDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10417,7 +10515,7 @@ func (x *SyncDialogsRequest) String() string {
 func (*SyncDialogsRequest) ProtoMessage() {}
 
 func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10430,7 +10528,7 @@ func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsRequest.ProtoReflect.Descriptor instead.
 func (*SyncDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *SyncDialogsRequest) GetUser() string {
@@ -10503,7 +10601,7 @@ type SyncDialogsResponse struct {
 
 func (x *SyncDialogsResponse) Reset() {
 	*x = SyncDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10515,7 +10613,7 @@ func (x *SyncDialogsResponse) String() string {
 func (*SyncDialogsResponse) ProtoMessage() {}
 
 func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10528,7 +10626,7 @@ func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsResponse.ProtoReflect.Descriptor instead.
 func (*SyncDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *SyncDialogsResponse) GetDialogs() []*Dialog {
@@ -10614,7 +10712,7 @@ type GetUnreadRequest struct {
 
 func (x *GetUnreadRequest) Reset() {
 	*x = GetUnreadRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10626,7 +10724,7 @@ func (x *GetUnreadRequest) String() string {
 func (*GetUnreadRequest) ProtoMessage() {}
 
 func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10639,7 +10737,7 @@ func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadRequest.ProtoReflect.Descriptor instead.
 func (*GetUnreadRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *GetUnreadRequest) GetUsers() []*UnreadQuery {
@@ -10681,7 +10779,7 @@ type UnreadQuery struct {
 
 func (x *UnreadQuery) Reset() {
 	*x = UnreadQuery{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10693,7 +10791,7 @@ func (x *UnreadQuery) String() string {
 func (*UnreadQuery) ProtoMessage() {}
 
 func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10706,7 +10804,7 @@ func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadQuery.ProtoReflect.Descriptor instead.
 func (*UnreadQuery) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *UnreadQuery) GetUser() string {
@@ -10759,7 +10857,7 @@ type GetUnreadResponse struct {
 
 func (x *GetUnreadResponse) Reset() {
 	*x = GetUnreadResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10771,7 +10869,7 @@ func (x *GetUnreadResponse) String() string {
 func (*GetUnreadResponse) ProtoMessage() {}
 
 func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10784,7 +10882,7 @@ func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadResponse.ProtoReflect.Descriptor instead.
 func (*GetUnreadResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *GetUnreadResponse) GetUsers() []*UserUnread {
@@ -10835,7 +10933,7 @@ type UserUnread struct {
 
 func (x *UserUnread) Reset() {
 	*x = UserUnread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10847,7 +10945,7 @@ func (x *UserUnread) String() string {
 func (*UserUnread) ProtoMessage() {}
 
 func (x *UserUnread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10860,7 +10958,7 @@ func (x *UserUnread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserUnread.ProtoReflect.Descriptor instead.
 func (*UserUnread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *UserUnread) GetUser() string {
@@ -10922,7 +11020,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10934,7 +11032,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10947,7 +11045,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Progress) GetTimeline() string {
@@ -11061,7 +11159,7 @@ type DialogChange struct {
 
 func (x *DialogChange) Reset() {
 	*x = DialogChange{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11073,7 +11171,7 @@ func (x *DialogChange) String() string {
 func (*DialogChange) ProtoMessage() {}
 
 func (x *DialogChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11086,7 +11184,7 @@ func (x *DialogChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogChange.ProtoReflect.Descriptor instead.
 func (*DialogChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *DialogChange) GetUser() string {
@@ -11111,7 +11209,7 @@ type CountTagsRequest struct {
 
 func (x *CountTagsRequest) Reset() {
 	*x = CountTagsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11123,7 +11221,7 @@ func (x *CountTagsRequest) String() string {
 func (*CountTagsRequest) ProtoMessage() {}
 
 func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11136,7 +11234,7 @@ func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsRequest.ProtoReflect.Descriptor instead.
 func (*CountTagsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *CountTagsRequest) GetTimeline() string {
@@ -11190,7 +11288,7 @@ type CountTagsResponse struct {
 
 func (x *CountTagsResponse) Reset() {
 	*x = CountTagsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11202,7 +11300,7 @@ func (x *CountTagsResponse) String() string {
 func (*CountTagsResponse) ProtoMessage() {}
 
 func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11215,7 +11313,7 @@ func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsResponse.ProtoReflect.Descriptor instead.
 func (*CountTagsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *CountTagsResponse) GetCounts() []*TagCount {
@@ -11272,7 +11370,7 @@ type TagCount struct {
 
 func (x *TagCount) Reset() {
 	*x = TagCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11284,7 +11382,7 @@ func (x *TagCount) String() string {
 func (*TagCount) ProtoMessage() {}
 
 func (x *TagCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11297,7 +11395,7 @@ func (x *TagCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagCount.ProtoReflect.Descriptor instead.
 func (*TagCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *TagCount) GetTag() string {
@@ -11358,7 +11456,7 @@ type MessageSummary struct {
 
 func (x *MessageSummary) Reset() {
 	*x = MessageSummary{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11370,7 +11468,7 @@ func (x *MessageSummary) String() string {
 func (*MessageSummary) ProtoMessage() {}
 
 func (x *MessageSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11383,7 +11481,7 @@ func (x *MessageSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageSummary.ProtoReflect.Descriptor instead.
 func (*MessageSummary) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *MessageSummary) GetSeqId() uint64 {
@@ -11427,7 +11525,7 @@ type ReactionCount struct {
 
 func (x *ReactionCount) Reset() {
 	*x = ReactionCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11439,7 +11537,7 @@ func (x *ReactionCount) String() string {
 func (*ReactionCount) ProtoMessage() {}
 
 func (x *ReactionCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11452,7 +11550,7 @@ func (x *ReactionCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionCount.ProtoReflect.Descriptor instead.
 func (*ReactionCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{123}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *ReactionCount) GetKey() string {
@@ -11488,7 +11586,7 @@ type TagMark struct {
 
 func (x *TagMark) Reset() {
 	*x = TagMark{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11500,7 +11598,7 @@ func (x *TagMark) String() string {
 func (*TagMark) ProtoMessage() {}
 
 func (x *TagMark) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11513,7 +11611,7 @@ func (x *TagMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
 func (*TagMark) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{124}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *TagMark) GetTag() string {
@@ -11541,7 +11639,7 @@ type MessagePlace struct {
 
 func (x *MessagePlace) Reset() {
 	*x = MessagePlace{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11553,7 +11651,7 @@ func (x *MessagePlace) String() string {
 func (*MessagePlace) ProtoMessage() {}
 
 func (x *MessagePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11566,7 +11664,7 @@ func (x *MessagePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessagePlace.ProtoReflect.Descriptor instead.
 func (*MessagePlace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{125}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *MessagePlace) GetTimeline() string {
@@ -11600,7 +11698,7 @@ type DialogThreads struct {
 
 func (x *DialogThreads) Reset() {
 	*x = DialogThreads{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11612,7 +11710,7 @@ func (x *DialogThreads) String() string {
 func (*DialogThreads) ProtoMessage() {}
 
 func (x *DialogThreads) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11625,7 +11723,7 @@ func (x *DialogThreads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogThreads.ProtoReflect.Descriptor instead.
 func (*DialogThreads) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{126}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *DialogThreads) GetUnread() uint64 {
@@ -11688,7 +11786,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11700,7 +11798,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11713,7 +11811,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{127}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Thread) GetTimeline() string {
@@ -11823,7 +11921,7 @@ type ListThreadsRequest struct {
 
 func (x *ListThreadsRequest) Reset() {
 	*x = ListThreadsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11835,7 +11933,7 @@ func (x *ListThreadsRequest) String() string {
 func (*ListThreadsRequest) ProtoMessage() {}
 
 func (x *ListThreadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11848,7 +11946,7 @@ func (x *ListThreadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreadsRequest.ProtoReflect.Descriptor instead.
 func (*ListThreadsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{128}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *ListThreadsRequest) GetUser() string {
@@ -11927,7 +12025,7 @@ type ListThreadsResponse struct {
 
 func (x *ListThreadsResponse) Reset() {
 	*x = ListThreadsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11939,7 +12037,7 @@ func (x *ListThreadsResponse) String() string {
 func (*ListThreadsResponse) ProtoMessage() {}
 
 func (x *ListThreadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11952,7 +12050,7 @@ func (x *ListThreadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreadsResponse.ProtoReflect.Descriptor instead.
 func (*ListThreadsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{129}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *ListThreadsResponse) GetThreads() []*Thread {
@@ -11996,7 +12094,7 @@ type UpdateBlocksRequest struct {
 
 func (x *UpdateBlocksRequest) Reset() {
 	*x = UpdateBlocksRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12008,7 +12106,7 @@ func (x *UpdateBlocksRequest) String() string {
 func (*UpdateBlocksRequest) ProtoMessage() {}
 
 func (x *UpdateBlocksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12021,7 +12119,7 @@ func (x *UpdateBlocksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocksRequest.ProtoReflect.Descriptor instead.
 func (*UpdateBlocksRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{130}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *UpdateBlocksRequest) GetUser() string {
@@ -12056,7 +12154,7 @@ type UpdateBlocksResponse struct {
 
 func (x *UpdateBlocksResponse) Reset() {
 	*x = UpdateBlocksResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12068,7 +12166,7 @@ func (x *UpdateBlocksResponse) String() string {
 func (*UpdateBlocksResponse) ProtoMessage() {}
 
 func (x *UpdateBlocksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12081,7 +12179,7 @@ func (x *UpdateBlocksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocksResponse.ProtoReflect.Descriptor instead.
 func (*UpdateBlocksResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{131}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *UpdateBlocksResponse) GetPosition() []byte {
@@ -12108,7 +12206,7 @@ type ListBlocksRequest struct {
 
 func (x *ListBlocksRequest) Reset() {
 	*x = ListBlocksRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12120,7 +12218,7 @@ func (x *ListBlocksRequest) String() string {
 func (*ListBlocksRequest) ProtoMessage() {}
 
 func (x *ListBlocksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12133,7 +12231,7 @@ func (x *ListBlocksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBlocksRequest.ProtoReflect.Descriptor instead.
 func (*ListBlocksRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{132}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *ListBlocksRequest) GetUser() string {
@@ -12164,7 +12262,7 @@ type ListBlocksResponse struct {
 
 func (x *ListBlocksResponse) Reset() {
 	*x = ListBlocksResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12176,7 +12274,7 @@ func (x *ListBlocksResponse) String() string {
 func (*ListBlocksResponse) ProtoMessage() {}
 
 func (x *ListBlocksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12189,7 +12287,7 @@ func (x *ListBlocksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBlocksResponse.ProtoReflect.Descriptor instead.
 func (*ListBlocksResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{133}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *ListBlocksResponse) GetUsers() []string {
@@ -12228,7 +12326,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12240,7 +12338,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12265,7 +12363,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12277,7 +12375,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12311,7 +12409,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12323,7 +12421,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12897,22 +12995,30 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x17SetParticipantsResponse\x12=\n" +
 	"\fconversation\x18\x01 \x01(\v2\x19.tidemark.v1.ConversationR\fconversation\x125\n" +
 	"\amessage\x18\x02 \x01(\v2\x1b.tidemark.v1.AppendResponseR\amessage\x12\x1a\n" +
-	"\bposition\x18\x03 \x01(\fR\bposition\"\xcb\x01\n" +
+	"\bposition\x18\x03 \x01(\fR\bposition\"\xf2\x01\n" +
 	"\x17ListParticipantsRequest\x12\x1c\n" +
 	"\btimeline\x18\x01 \x01(\tH\x00R\btimeline\x12\x14\n" +
 	"\x04user\x18\x02 \x01(\tH\x00R\x04user\x12\x1b\n" +
 	"\tpage_size\x18\x03 \x01(\rR\bpageSize\x12\x1d\n" +
 	"\n" +
 	"page_token\x18\x04 \x01(\tR\tpageToken\x12:\n" +
-	"\vconsistency\x18\x05 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistencyB\x04\n" +
-	"\x02by\"\xaf\x02\n" +
+	"\vconsistency\x18\x05 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12%\n" +
+	"\x0ekept_deletions\x18\x06 \x01(\bR\rkeptDeletionsB\x04\n" +
+	"\x02by\"\xf1\x02\n" +
 	"\x18ListParticipantsResponse\x12<\n" +
 	"\fparticipants\x18\x01 \x03(\v2\x18.tidemark.v1.ParticipantR\fparticipants\x12=\n" +
 	"\fconversation\x18\x02 \x01(\v2\x19.tidemark.v1.ConversationR\fconversation\x12&\n" +
 	"\x0fnext_page_token\x18\x03 \x01(\tR\rnextPageToken\x12\x1a\n" +
 	"\bposition\x18\x04 \x01(\fR\bposition\x12#\n" +
 	"\rapplied_index\x18\x05 \x01(\x04R\fappliedIndex\x12-\n" +
-	"\x12recipients_version\x18\x06 \x01(\x04R\x11recipientsVersion\"D\n" +
+	"\x12recipients_version\x18\x06 \x01(\x04R\x11recipientsVersion\x12@\n" +
+	"\x0ekept_deletions\x18\a \x03(\v2\x19.tidemark.v1.KeptDeletionR\rkeptDeletions\"\xa8\x01\n" +
+	"\fKeptDeletion\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12 \n" +
+	"\ffloor_seq_id\x18\x02 \x01(\x04R\n" +
+	"floorSeqId\x12/\n" +
+	"\x14hidden_before_seq_id\x18\x03 \x01(\x04R\x11hiddenBeforeSeqId\x121\n" +
+	"\x15removed_before_seq_id\x18\x04 \x01(\x04R\x12removedBeforeSeqId\"D\n" +
 	"\x0fFindUserRequest\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1d\n" +
 	"\n" +
@@ -13189,7 +13295,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x0eunread_dialogs\x18\x03 \x01(\x04R\runreadDialogs\x12#\n" +
 	"\rbadge_dialogs\x18\x04 \x01(\x04R\fbadgeDialogs\x12\x1a\n" +
 	"\bmentions\x18\x05 \x01(\x04R\bmentions\x12%\n" +
-	"\x0emuted_mentions\x18\x06 \x01(\x04R\rmutedMentions\"\x9a\x06\n" +
+	"\x0emuted_mentions\x18\x06 \x01(\x04R\rmutedMentions\"\xcd\x06\n" +
 	"\fDialogUpdate\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x19\n" +
 	"\x05muted\x18\x02 \x01(\bH\x00R\x05muted\x88\x01\x01\x12;\n" +
@@ -13208,7 +13314,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x10main_read_seq_id\x18\f \x01(\x04R\rmainReadSeqId\x12M\n" +
 	"\x12notification_level\x18\r \x01(\x0e2\x1e.tidemark.v1.NotificationLevelR\x11notificationLevel\x12%\n" +
 	"\x0efollow_threads\x18\x0e \x03(\x04R\rfollowThreads\x12#\n" +
-	"\rleave_threads\x18\x0f \x03(\x04R\fleaveThreads\x1a@\n" +
+	"\rleave_threads\x18\x0f \x03(\x04R\fleaveThreads\x121\n" +
+	"\x15removed_before_seq_id\x18\x10 \x01(\x04R\x12removedBeforeSeqId\x1a@\n" +
 	"\x12SetAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\b\n" +
@@ -13486,7 +13593,7 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 9)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 146)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 147)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
@@ -13566,106 +13673,107 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(*SetParticipantsResponse)(nil),  // 75: tidemark.v1.SetParticipantsResponse
 	(*ListParticipantsRequest)(nil),  // 76: tidemark.v1.ListParticipantsRequest
 	(*ListParticipantsResponse)(nil), // 77: tidemark.v1.ListParticipantsResponse
-	(*FindUserRequest)(nil),          // 78: tidemark.v1.FindUserRequest
-	(*FindUserResponse)(nil),         // 79: tidemark.v1.FindUserResponse
-	(*UserTrace)(nil),                // 80: tidemark.v1.UserTrace
-	(*EraseUserRequest)(nil),         // 81: tidemark.v1.EraseUserRequest
-	(*EraseUserResponse)(nil),        // 82: tidemark.v1.EraseUserResponse
-	(*GetUserErasureRequest)(nil),    // 83: tidemark.v1.GetUserErasureRequest
-	(*GetUserErasureResponse)(nil),   // 84: tidemark.v1.GetUserErasureResponse
-	(*UserErasure)(nil),              // 85: tidemark.v1.UserErasure
-	(*Timeline)(nil),                 // 86: tidemark.v1.Timeline
-	(*UpdateTimelineRequest)(nil),    // 87: tidemark.v1.UpdateTimelineRequest
-	(*UpdateTimelineResponse)(nil),   // 88: tidemark.v1.UpdateTimelineResponse
-	(*ExplainRequest)(nil),           // 89: tidemark.v1.ExplainRequest
-	(*ExplainResponse)(nil),          // 90: tidemark.v1.ExplainResponse
-	(*Session)(nil),                  // 91: tidemark.v1.Session
-	(*Pushed)(nil),                   // 92: tidemark.v1.Pushed
-	(*InboxEntry)(nil),               // 93: tidemark.v1.InboxEntry
-	(*Replica)(nil),                  // 94: tidemark.v1.Replica
-	(*ReviseRequest)(nil),            // 95: tidemark.v1.ReviseRequest
-	(*RevisedContent)(nil),           // 96: tidemark.v1.RevisedContent
-	(*ReviseResponse)(nil),           // 97: tidemark.v1.ReviseResponse
-	(*TrimRequest)(nil),              // 98: tidemark.v1.TrimRequest
-	(*TrimResponse)(nil),             // 99: tidemark.v1.TrimResponse
-	(*Policy)(nil),                   // 100: tidemark.v1.Policy
-	(*SetPolicyRequest)(nil),         // 101: tidemark.v1.SetPolicyRequest
-	(*SetPolicyResponse)(nil),        // 102: tidemark.v1.SetPolicyResponse
-	(*ImportRequest)(nil),            // 103: tidemark.v1.ImportRequest
-	(*ImportResponse)(nil),           // 104: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 105: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 106: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 107: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 108: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 109: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 110: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 111: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 112: tidemark.v1.ListTimelinesResponse
-	(*Dialog)(nil),                   // 113: tidemark.v1.Dialog
-	(*UnreadTotals)(nil),             // 114: tidemark.v1.UnreadTotals
-	(*DialogUpdate)(nil),             // 115: tidemark.v1.DialogUpdate
-	(*UpdateDialogsRequest)(nil),     // 116: tidemark.v1.UpdateDialogsRequest
-	(*UpdateDialogsResponse)(nil),    // 117: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsRequest)(nil),       // 118: tidemark.v1.ListDialogsRequest
-	(*ListDialogsResponse)(nil),      // 119: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsRequest)(nil),       // 120: tidemark.v1.SyncDialogsRequest
-	(*SyncDialogsResponse)(nil),      // 121: tidemark.v1.SyncDialogsResponse
-	(*GetUnreadRequest)(nil),         // 122: tidemark.v1.GetUnreadRequest
-	(*UnreadQuery)(nil),              // 123: tidemark.v1.UnreadQuery
-	(*GetUnreadResponse)(nil),        // 124: tidemark.v1.GetUnreadResponse
-	(*UserUnread)(nil),               // 125: tidemark.v1.UserUnread
-	(*Progress)(nil),                 // 126: tidemark.v1.Progress
-	(*DialogChange)(nil),             // 127: tidemark.v1.DialogChange
-	(*CountTagsRequest)(nil),         // 128: tidemark.v1.CountTagsRequest
-	(*CountTagsResponse)(nil),        // 129: tidemark.v1.CountTagsResponse
-	(*TagCount)(nil),                 // 130: tidemark.v1.TagCount
-	(*MessageSummary)(nil),           // 131: tidemark.v1.MessageSummary
-	(*ReactionCount)(nil),            // 132: tidemark.v1.ReactionCount
-	(*TagMark)(nil),                  // 133: tidemark.v1.TagMark
-	(*MessagePlace)(nil),             // 134: tidemark.v1.MessagePlace
-	(*DialogThreads)(nil),            // 135: tidemark.v1.DialogThreads
-	(*Thread)(nil),                   // 136: tidemark.v1.Thread
-	(*ListThreadsRequest)(nil),       // 137: tidemark.v1.ListThreadsRequest
-	(*ListThreadsResponse)(nil),      // 138: tidemark.v1.ListThreadsResponse
-	(*UpdateBlocksRequest)(nil),      // 139: tidemark.v1.UpdateBlocksRequest
-	(*UpdateBlocksResponse)(nil),     // 140: tidemark.v1.UpdateBlocksResponse
-	(*ListBlocksRequest)(nil),        // 141: tidemark.v1.ListBlocksRequest
-	(*ListBlocksResponse)(nil),       // 142: tidemark.v1.ListBlocksResponse
-	nil,                              // 143: tidemark.v1.Message.AttributesEntry
-	nil,                              // 144: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 145: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 146: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 147: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 148: tidemark.v1.Consistency.Local
-	nil,                              // 149: tidemark.v1.Preview.AttributesEntry
-	nil,                              // 150: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 151: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 152: tidemark.v1.RevisedContent.AttributesEntry
-	nil,                              // 153: tidemark.v1.Dialog.AttributesEntry
-	nil,                              // 154: tidemark.v1.DialogUpdate.SetAttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 155: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 156: google.protobuf.Duration
+	(*KeptDeletion)(nil),             // 78: tidemark.v1.KeptDeletion
+	(*FindUserRequest)(nil),          // 79: tidemark.v1.FindUserRequest
+	(*FindUserResponse)(nil),         // 80: tidemark.v1.FindUserResponse
+	(*UserTrace)(nil),                // 81: tidemark.v1.UserTrace
+	(*EraseUserRequest)(nil),         // 82: tidemark.v1.EraseUserRequest
+	(*EraseUserResponse)(nil),        // 83: tidemark.v1.EraseUserResponse
+	(*GetUserErasureRequest)(nil),    // 84: tidemark.v1.GetUserErasureRequest
+	(*GetUserErasureResponse)(nil),   // 85: tidemark.v1.GetUserErasureResponse
+	(*UserErasure)(nil),              // 86: tidemark.v1.UserErasure
+	(*Timeline)(nil),                 // 87: tidemark.v1.Timeline
+	(*UpdateTimelineRequest)(nil),    // 88: tidemark.v1.UpdateTimelineRequest
+	(*UpdateTimelineResponse)(nil),   // 89: tidemark.v1.UpdateTimelineResponse
+	(*ExplainRequest)(nil),           // 90: tidemark.v1.ExplainRequest
+	(*ExplainResponse)(nil),          // 91: tidemark.v1.ExplainResponse
+	(*Session)(nil),                  // 92: tidemark.v1.Session
+	(*Pushed)(nil),                   // 93: tidemark.v1.Pushed
+	(*InboxEntry)(nil),               // 94: tidemark.v1.InboxEntry
+	(*Replica)(nil),                  // 95: tidemark.v1.Replica
+	(*ReviseRequest)(nil),            // 96: tidemark.v1.ReviseRequest
+	(*RevisedContent)(nil),           // 97: tidemark.v1.RevisedContent
+	(*ReviseResponse)(nil),           // 98: tidemark.v1.ReviseResponse
+	(*TrimRequest)(nil),              // 99: tidemark.v1.TrimRequest
+	(*TrimResponse)(nil),             // 100: tidemark.v1.TrimResponse
+	(*Policy)(nil),                   // 101: tidemark.v1.Policy
+	(*SetPolicyRequest)(nil),         // 102: tidemark.v1.SetPolicyRequest
+	(*SetPolicyResponse)(nil),        // 103: tidemark.v1.SetPolicyResponse
+	(*ImportRequest)(nil),            // 104: tidemark.v1.ImportRequest
+	(*ImportResponse)(nil),           // 105: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 106: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 107: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 108: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 109: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 110: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 111: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 112: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 113: tidemark.v1.ListTimelinesResponse
+	(*Dialog)(nil),                   // 114: tidemark.v1.Dialog
+	(*UnreadTotals)(nil),             // 115: tidemark.v1.UnreadTotals
+	(*DialogUpdate)(nil),             // 116: tidemark.v1.DialogUpdate
+	(*UpdateDialogsRequest)(nil),     // 117: tidemark.v1.UpdateDialogsRequest
+	(*UpdateDialogsResponse)(nil),    // 118: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsRequest)(nil),       // 119: tidemark.v1.ListDialogsRequest
+	(*ListDialogsResponse)(nil),      // 120: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsRequest)(nil),       // 121: tidemark.v1.SyncDialogsRequest
+	(*SyncDialogsResponse)(nil),      // 122: tidemark.v1.SyncDialogsResponse
+	(*GetUnreadRequest)(nil),         // 123: tidemark.v1.GetUnreadRequest
+	(*UnreadQuery)(nil),              // 124: tidemark.v1.UnreadQuery
+	(*GetUnreadResponse)(nil),        // 125: tidemark.v1.GetUnreadResponse
+	(*UserUnread)(nil),               // 126: tidemark.v1.UserUnread
+	(*Progress)(nil),                 // 127: tidemark.v1.Progress
+	(*DialogChange)(nil),             // 128: tidemark.v1.DialogChange
+	(*CountTagsRequest)(nil),         // 129: tidemark.v1.CountTagsRequest
+	(*CountTagsResponse)(nil),        // 130: tidemark.v1.CountTagsResponse
+	(*TagCount)(nil),                 // 131: tidemark.v1.TagCount
+	(*MessageSummary)(nil),           // 132: tidemark.v1.MessageSummary
+	(*ReactionCount)(nil),            // 133: tidemark.v1.ReactionCount
+	(*TagMark)(nil),                  // 134: tidemark.v1.TagMark
+	(*MessagePlace)(nil),             // 135: tidemark.v1.MessagePlace
+	(*DialogThreads)(nil),            // 136: tidemark.v1.DialogThreads
+	(*Thread)(nil),                   // 137: tidemark.v1.Thread
+	(*ListThreadsRequest)(nil),       // 138: tidemark.v1.ListThreadsRequest
+	(*ListThreadsResponse)(nil),      // 139: tidemark.v1.ListThreadsResponse
+	(*UpdateBlocksRequest)(nil),      // 140: tidemark.v1.UpdateBlocksRequest
+	(*UpdateBlocksResponse)(nil),     // 141: tidemark.v1.UpdateBlocksResponse
+	(*ListBlocksRequest)(nil),        // 142: tidemark.v1.ListBlocksRequest
+	(*ListBlocksResponse)(nil),       // 143: tidemark.v1.ListBlocksResponse
+	nil,                              // 144: tidemark.v1.Message.AttributesEntry
+	nil,                              // 145: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 146: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 147: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 148: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 149: tidemark.v1.Consistency.Local
+	nil,                              // 150: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 151: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 152: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 153: tidemark.v1.RevisedContent.AttributesEntry
+	nil,                              // 154: tidemark.v1.Dialog.AttributesEntry
+	nil,                              // 155: tidemark.v1.DialogUpdate.SetAttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 156: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 157: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	143, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	155, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	155, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	144, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	156, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	156, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
 	13,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
 	11,  // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
 	12,  // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
 	10,  // 6: tidemark.v1.Message.withheld:type_name -> tidemark.v1.Withheld
-	155, // 7: tidemark.v1.Message.expires_at:type_name -> google.protobuf.Timestamp
-	155, // 8: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	144, // 9: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	155, // 10: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	156, // 7: tidemark.v1.Message.expires_at:type_name -> google.protobuf.Timestamp
+	156, // 8: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	145, // 9: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	156, // 10: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
 	15,  // 11: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	155, // 12: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
-	155, // 13: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	156, // 12: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
+	156, // 13: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
 	14,  // 14: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
 	19,  // 15: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
 	16,  // 16: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
 	20,  // 17: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	145, // 18: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	146, // 18: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
 	20,  // 19: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
 	14,  // 20: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
 	23,  // 21: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
@@ -13675,16 +13783,16 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	20,  // 25: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
 	27,  // 26: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
 	20,  // 27: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	146, // 28: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	147, // 29: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	148, // 30: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	155, // 31: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	147, // 28: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	148, // 29: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	149, // 30: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	156, // 31: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
 	0,   // 32: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
 	29,  // 33: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
 	31,  // 34: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
 	9,   // 35: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	86,  // 36: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	131, // 37: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	87,  // 36: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	132, // 37: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
 	29,  // 38: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
 	9,   // 39: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
 	36,  // 40: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
@@ -13696,13 +13804,13 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	39,  // 46: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
 	28,  // 47: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
 	21,  // 48: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	86,  // 49: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	87,  // 49: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
 	9,   // 50: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
 	61,  // 51: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
 	40,  // 52: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
 	42,  // 53: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
 	29,  // 54: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	86,  // 55: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	87,  // 55: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
 	45,  // 56: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
 	2,   // 57: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
 	42,  // 58: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
@@ -13723,17 +13831,17 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	28,  // 73: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
 	9,   // 74: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
 	71,  // 75: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	127, // 76: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	155, // 77: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
-	93,  // 78: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
+	128, // 76: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	156, // 77: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	94,  // 78: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
 	59,  // 79: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
 	61,  // 80: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
 	21,  // 81: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	155, // 82: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	155, // 83: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	156, // 82: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	156, // 83: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
 	62,  // 84: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
 	9,   // 85: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	149, // 86: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	150, // 86: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
 	4,   // 87: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
 	29,  // 88: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
 	3,   // 89: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
@@ -13742,7 +13850,7 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	21,  // 92: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
 	29,  // 93: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
 	4,   // 94: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	155, // 95: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	156, // 95: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
 	4,   // 96: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
 	73,  // 97: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
 	14,  // 98: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
@@ -13751,163 +13859,164 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	29,  // 101: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
 	71,  // 102: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
 	72,  // 103: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	80,  // 104: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
-	85,  // 105: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
-	85,  // 106: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
-	5,   // 107: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
-	155, // 108: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
-	155, // 109: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
-	155, // 110: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	155, // 111: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	150, // 112: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	151, // 113: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	86,  // 114: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	9,   // 115: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	93,  // 116: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	61,  // 117: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	94,  // 118: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	91,  // 119: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	92,  // 120: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	96,  // 121: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	152, // 122: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	155, // 123: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	86,  // 124: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	156, // 125: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	156, // 126: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	156, // 127: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	156, // 128: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
-	100, // 129: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	9,   // 130: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	9,   // 131: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	86,  // 132: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	29,  // 133: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	100, // 134: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	86,  // 135: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	29,  // 136: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	86,  // 137: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	29,  // 138: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	6,   // 139: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	86,  // 140: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 141: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	155, // 142: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	153, // 143: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	155, // 144: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	62,  // 145: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	7,   // 146: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
-	135, // 147: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
-	155, // 148: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	154, // 149: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	133, // 150: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
-	7,   // 151: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
-	115, // 152: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	21,  // 153: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	29,  // 154: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	113, // 155: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	114, // 156: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	28,  // 157: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	29,  // 158: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	113, // 159: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	114, // 160: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	28,  // 161: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	123, // 162: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	29,  // 163: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	134, // 164: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
-	125, // 165: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	28,  // 166: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	114, // 167: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	126, // 168: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	8,   // 169: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
-	7,   // 170: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
-	29,  // 171: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
-	130, // 172: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
-	131, // 173: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	132, // 174: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
-	130, // 175: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
-	136, // 176: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
-	155, // 177: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
-	9,   // 178: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
-	29,  // 179: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
-	136, // 180: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
-	29,  // 181: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
-	14,  // 182: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	17,  // 183: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	22,  // 184: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	30,  // 185: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	33,  // 186: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	35,  // 187: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	41,  // 188: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	44,  // 189: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	89,  // 190: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	95,  // 191: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	55,  // 192: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	58,  // 193: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	63,  // 194: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	65,  // 195: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	67,  // 196: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	69,  // 197: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	74,  // 198: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	76,  // 199: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	116, // 200: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	118, // 201: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	120, // 202: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	122, // 203: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	128, // 204: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
-	137, // 205: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
-	139, // 206: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
-	141, // 207: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
-	78,  // 208: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	81,  // 209: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	83,  // 210: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	87,  // 211: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	98,  // 212: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	107, // 213: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	101, // 214: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	105, // 215: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	103, // 216: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	109, // 217: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	111, // 218: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	16,  // 219: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	18,  // 220: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	26,  // 221: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	32,  // 222: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	34,  // 223: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	38,  // 224: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	43,  // 225: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	46,  // 226: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	90,  // 227: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	97,  // 228: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	56,  // 229: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	60,  // 230: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	64,  // 231: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	66,  // 232: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	68,  // 233: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	70,  // 234: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	75,  // 235: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	77,  // 236: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	117, // 237: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	119, // 238: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	121, // 239: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	124, // 240: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	129, // 241: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
-	138, // 242: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
-	140, // 243: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
-	142, // 244: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
-	79,  // 245: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	82,  // 246: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	84,  // 247: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	88,  // 248: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	99,  // 249: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	108, // 250: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	102, // 251: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	106, // 252: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	104, // 253: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	110, // 254: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	112, // 255: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	219, // [219:256] is the sub-list for method output_type
-	182, // [182:219] is the sub-list for method input_type
-	182, // [182:182] is the sub-list for extension type_name
-	182, // [182:182] is the sub-list for extension extendee
-	0,   // [0:182] is the sub-list for field type_name
+	78,  // 104: tidemark.v1.ListParticipantsResponse.kept_deletions:type_name -> tidemark.v1.KeptDeletion
+	81,  // 105: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	86,  // 106: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
+	86,  // 107: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
+	5,   // 108: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
+	156, // 109: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	156, // 110: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	156, // 111: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	156, // 112: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	151, // 113: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	152, // 114: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	87,  // 115: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	9,   // 116: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	94,  // 117: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	61,  // 118: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	95,  // 119: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	92,  // 120: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	93,  // 121: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	97,  // 122: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	153, // 123: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	156, // 124: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	87,  // 125: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	157, // 126: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	157, // 127: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	157, // 128: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	157, // 129: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	101, // 130: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	9,   // 131: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	9,   // 132: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	87,  // 133: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	29,  // 134: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	101, // 135: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	87,  // 136: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	29,  // 137: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	87,  // 138: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	29,  // 139: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	6,   // 140: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	87,  // 141: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 142: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	156, // 143: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	154, // 144: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	156, // 145: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	62,  // 146: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	7,   // 147: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
+	136, // 148: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
+	156, // 149: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	155, // 150: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	134, // 151: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	7,   // 152: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
+	116, // 153: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	21,  // 154: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	29,  // 155: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	114, // 156: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	115, // 157: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	28,  // 158: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	29,  // 159: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	114, // 160: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	115, // 161: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	28,  // 162: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	124, // 163: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	29,  // 164: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	135, // 165: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
+	126, // 166: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	28,  // 167: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	115, // 168: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	127, // 169: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	8,   // 170: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
+	7,   // 171: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
+	29,  // 172: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	131, // 173: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	132, // 174: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	133, // 175: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	131, // 176: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	137, // 177: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
+	156, // 178: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
+	9,   // 179: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
+	29,  // 180: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
+	137, // 181: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
+	29,  // 182: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
+	14,  // 183: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	17,  // 184: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	22,  // 185: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	30,  // 186: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	33,  // 187: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	35,  // 188: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	41,  // 189: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	44,  // 190: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	90,  // 191: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	96,  // 192: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	55,  // 193: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	58,  // 194: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	63,  // 195: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	65,  // 196: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	67,  // 197: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	69,  // 198: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	74,  // 199: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	76,  // 200: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	117, // 201: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	119, // 202: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	121, // 203: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	123, // 204: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	129, // 205: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	138, // 206: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
+	140, // 207: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
+	142, // 208: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
+	79,  // 209: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	82,  // 210: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	84,  // 211: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	88,  // 212: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	99,  // 213: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	108, // 214: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	102, // 215: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	106, // 216: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	104, // 217: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	110, // 218: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	112, // 219: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	16,  // 220: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	18,  // 221: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	26,  // 222: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	32,  // 223: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	34,  // 224: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	38,  // 225: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	43,  // 226: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	46,  // 227: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	91,  // 228: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	98,  // 229: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	56,  // 230: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	60,  // 231: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	64,  // 232: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	66,  // 233: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	68,  // 234: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	70,  // 235: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	75,  // 236: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	77,  // 237: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	118, // 238: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	120, // 239: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	122, // 240: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	125, // 241: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	130, // 242: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	139, // 243: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
+	141, // 244: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
+	143, // 245: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
+	80,  // 246: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	83,  // 247: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	85,  // 248: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	89,  // 249: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	100, // 250: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	109, // 251: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	103, // 252: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	107, // 253: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	105, // 254: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	111, // 255: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	113, // 256: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	220, // [220:257] is the sub-list for method output_type
+	183, // [183:220] is the sub-list for method input_type
+	183, // [183:183] is the sub-list for extension type_name
+	183, // [183:183] is the sub-list for extension extendee
+	0,   // [0:183] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -13980,23 +14089,23 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*ListParticipantsRequest_Timeline)(nil),
 		(*ListParticipantsRequest_User)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[86].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[87].OneofWrappers = []any{
 		(*ReviseRequest_Content)(nil),
 		(*ReviseRequest_Redact)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[89].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[98].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[104].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[106].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[112].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[139].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[90].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[99].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[105].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[107].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[113].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[140].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
 			NumEnums:      9,
-			NumMessages:   146,
+			NumMessages:   147,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -454,6 +454,8 @@ export interface ListParticipantsRequest {
   /** next_page_token of the page before. */
   page_token?: string;
   consistency?: Consistency;
+  /** Only with timeline: lists its kept deletions in place of its participants. It needs the verb ack-any. */
+  kept_deletions?: boolean;
 }
 
 export interface UpdateDialogsRequest {
@@ -768,6 +770,8 @@ export interface ListParticipantsResponse {
   applied_index?: string;
   /** Only with timeline: the version of its recipient set, which an append reports too. */
   recipients_version?: string;
+  /** Only if the request asks for them, in no stated order. A page may be empty although more follow. */
+  kept_deletions?: KeptDeletion[];
 }
 
 export interface UpdateDialogsResponse {
@@ -1098,6 +1102,11 @@ export interface DialogUpdate {
    */
   follow_threads?: string[];
   leave_threads?: string[];
+  /**
+   * Imports a KeptDeletion, for which the user needs no dialog. It needs the verb ack-any, and goes only with
+   * floor_seq_id and hide_before_seq_id.
+   */
+  removed_before_seq_id?: string;
 }
 
 /** Mark raises cursors. 0 leaves one as it is, and at least one must be given. */
@@ -1288,6 +1297,15 @@ export interface Participant {
   /** The first SeqId that the user may see. To the user, the timeline looks as if it was trimmed there. */
   first_seq_id?: string;
   joined_at?: string;
+}
+
+/** KeptDeletion is what a user has deleted of a conversation that it has left. It holds when the user joins again. */
+export interface KeptDeletion {
+  user?: string;
+  floor_seq_id?: string;
+  hidden_before_seq_id?: string;
+  /** One more than the last SeqId at the user's latest removal. */
+  removed_before_seq_id?: string;
 }
 
 /**

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 
+	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
@@ -24,6 +25,12 @@ func copyByExport(w *world) bool {
 	must((&transfer.History{}).Run(w.ctx, s.admin, exchange.NewReader(&file)))
 	s.reference = w.live.clone()
 	for _, r := range s.rooms {
+		for u, m := range r.members {
+			if r.isHidden(m) { // what is trimmed cannot bring it back
+				m.hiddenBefore = max(m.hiddenBefore, r.first)
+				r.members[u] = m
+			}
+		}
 		r.title = ""      // of the attributes, an export has only the timer and the lifetime
 		if !r.collapsed { // no call tells the exporter which replies count for nobody
 			r.switched = 0
@@ -32,6 +39,29 @@ func copyByExport(w *world) bool {
 			check(s.comparePage(w, s.admin, r, r.first, "the admin"))
 		}
 	}
+	s.judgeImportedLists(w)
+	for _, id := range roomIDs {
+		s.takeFormersBack(w, s.rooms[id])
+	}
+	return true
+}
+
+// takeFormersBack gives former members the whole history, which must not undo what they have deleted.
+func (s *site) takeFormersBack(w *world, r *room) {
+	for _, u := range users {
+		if r.kept[u].floor <= 1 {
+			continue
+		}
+		change := tidemark.ParticipantChange{Add: []tidemark.Join{{User: u, First: 1}}, Direct: new(false)}
+		must(s.admin.SetParticipants(w.ctx, r.id, change))
+		d := must(transfer.FindDialog(w.ctx, s.admin, u, r.id))
+		if kept := r.kept[u]; d.Floor != max(kept.floor, kept.hiddenBefore) || d.HiddenBefore != kept.hiddenBefore {
+			failf("%s comes back to the imported %s with %+v; want %+v", u, r.id, d.Dialog, kept)
+		}
+	}
+}
+
+func (s *site) judgeImportedLists(w *world) {
 	for _, u := range users {
 		s.judge(func() error {
 			got := rows{}
@@ -41,5 +71,4 @@ func copyByExport(w *world) bool {
 			return s.rows(u).compare(fmt.Sprint("the imported list of ", u), got)
 		})
 	}
-	return true
 }

@@ -198,6 +198,48 @@ func TestMarksOfThreadsThatAreNotCollapsed(t *testing.T) {
 	other.unread(1)
 }
 
+func TestARecalledNoticeStaysSilent(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.must(s.c.SetParticipants(t.Context(), room, tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob"}}}))
+	s.say("deleted")
+	s.update("bob", tidemark.DialogUpdate{HideBefore: 2})
+	s.must(s.c.Append(t.Context(), client.Draft{Timeline: room, ID: "notice", Sender: "ann"}.Silently()))
+	s.must(s.c.Redact(t.Context(), room, 2))
+	other := newSite(t)
+	wantTexts(t, other.load("history", s.exportDialogs(room)), "3 new", "<nil>")
+	d, err := transfer.FindDialog(t.Context(), other.c, "bob", room)
+	if s.must(d, err); !d.Hidden || d.Unread != 0 || !other.message("notice").Silent {
+		t.Errorf("bob has %+v after %+v", d.Dialog, other.message("notice"))
+	}
+}
+
+func TestADialogStaysHiddenBehindTrimmedNotices(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.joinFrom(1, "bob")
+	s.say("deleted")
+	s.update("bob", tidemark.DialogUpdate{HideBefore: 2})
+	s.must(s.c.Append(t.Context(), client.Draft{Timeline: room, Sender: "ann"}.Silently()))
+	s.must(s.c.Trim(t.Context(), room, 3))
+	other := newSite(t)
+	wantTexts(t, other.load("history", s.exportDialogs(room)), "0 new", "<nil>")
+	for _, each := range []*site{s, other} {
+		each.sees("bob", "[] 0 unread, 0 in threads, hidden")
+	}
+}
+
+func TestANoticeThatExpiresInItsFileStaysSilent(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	line := lineOf(1, "notice", `,"attributes":{"tidemark.silent":""},"expires_at":"2020-01-02T00:00:00Z"`)
+	wantTexts(t, s.load("history", line), "1 new", "<nil>")
+	if m := s.message("notice"); !m.Silent || len(m.Payload) > 0 {
+		t.Errorf("got %+v", m)
+	}
+	wantTexts(t, s.load("history", lineOf(2, "m", `,"silent":true`)), "0 new", "only for a redacted message")
+}
+
 func TestBadTermsAndDialogsAreRefused(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)

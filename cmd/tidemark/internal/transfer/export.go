@@ -186,6 +186,8 @@ func (e *Export) messages(
 		if message.Thread == root {
 			record.ThreadSeqID = 0
 		}
+		// Earlier versions refuse the field, so it goes only into files that they cannot read anyway.
+		record.Silent = message.Silent && isRedacted(&message) && (e.Dialogs || record.ExpiresAt != nil)
 		// The file lacks the entry by which the counts go. Without the flag, the importing cluster adds its own.
 		if r := record.Revision; r != nil && tidemark.SeqID(r.SeqID) > head.Last {
 			r.Expired = false

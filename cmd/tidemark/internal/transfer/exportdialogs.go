@@ -22,6 +22,10 @@ func (e *Export) dialogs(ctx context.Context, c *client.Client, lines *spool, he
 	if err != nil {
 		return 0, err
 	}
+	// These come first, since a floor that rises would end the marked_unread of a user who has joined again.
+	if err := exportKeptDeletions(ctx, c, lines, &head); err != nil {
+		return 0, err
+	}
 	roots := slices.Sorted(maps.Keys(e.roots))
 	for _, user := range users {
 		dialog, err := FindDialog(ctx, c, user, head.ID)
@@ -30,7 +34,7 @@ func (e *Export) dialogs(ctx context.Context, c *client.Client, lines *spool, he
 			if dialog.Threads != nil {
 				threads = collapsedThreads(ctx, c, user, dialog)
 			}
-			err = exportDialog(lines, &head, dialogLine(user, dialog, head.Last), threads)
+			err = exportDialog(lines, &head, dialogLine(user, dialog, head.First, head.Last), threads)
 			n++
 		}
 		if err != nil {
@@ -41,6 +45,24 @@ func (e *Export) dialogs(ctx context.Context, c *client.Client, lines *spool, he
 		}
 	}
 	return n, nil
+}
+
+// exportKeptDeletions collects a line for each user who has left the timeline, and has deleted some of it.
+func exportKeptDeletions(ctx context.Context, c *client.Client, lines *spool, head *client.Timeline) error {
+	within := func(seq tidemark.SeqID) exchange.Uint64 { return exchange.Uint64(min(seq, head.Last+1)) }
+	for d, err := range c.KeptDeletions(ctx, head.ID, client.Session()) {
+		if err != nil {
+			return err
+		}
+		line := exchange.Dialog{
+			User: string(d.User), Floor: within(d.Floor), HiddenBefore: within(d.HiddenBefore),
+			RemovedBefore: within(d.RemovedBefore),
+		}
+		if err := lines.add(&exchange.Record{Timeline: string(head.ID), Dialog: &line}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // usersOf returns the users who may have a dialog in a timeline, in byte order.
@@ -84,8 +106,8 @@ func FindDialog(
 	return nil, nil
 }
 
-// dialogLine keeps the marks within the exported messages, which end at last. The user may have gone on since.
-func dialogLine(user tidemark.Principal, d *client.Dialog, last tidemark.SeqID) exchange.Dialog {
+// dialogLine keeps the marks within the exported messages, from first to last. The user may have gone on since.
+func dialogLine(user tidemark.Principal, d *client.Dialog, first, last tidemark.SeqID) exchange.Dialog {
 	line := exchange.Dialog{
 		User: string(user), Outsider: d.Role == 0, Read: exchange.Uint64(min(d.Read, last)),
 		Floor: exchange.Uint64(min(d.Floor, last+1)), Pinned: d.Pinned, MarkedUnread: d.MarkedUnread,
@@ -93,7 +115,8 @@ func dialogLine(user tidemark.Principal, d *client.Dialog, last tidemark.SeqID) 
 	}
 	// An imported reply would not bring the dialog back as the live one has.
 	if d.Hidden {
-		line.HiddenBefore = exchange.Uint64(min(d.HiddenBefore, last+1))
+		// The other cluster would take any trimmed entry after the mark for a message.
+		line.HiddenBefore = exchange.Uint64(min(max(d.HiddenBefore, first), last+1))
 	}
 	if d.Muted {
 		line.Level = cmp.Or(d.Notify, tidemark.NotifyMentions).String()

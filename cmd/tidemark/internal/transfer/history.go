@@ -395,6 +395,7 @@ func messageOf(r *exchange.Record, now time.Time) (m client.Message, previous ti
 	m = client.Message{
 		Draft: clientDraft(&words.Draft), SeqID: words.SeqID, ServerTime: words.ServerTime.Go(), Digest: words.Digest,
 		Revision: words.Revision, Revises: words.Revises, ExpiresAt: expiryOf(words.ExpiresAt), Thread: words.Thread,
+		Silent: words.Silent,
 	}
 	previous, err = r.Previous()
 	return m, previous, err

@@ -94,6 +94,9 @@ func (t *timelineDialogs) add(ctx context.Context, d *exchange.QueuedDialog) err
 		return err
 	}
 	user := tidemark.Principal(line.User)
+	if u.RemovedBefore != 0 {
+		return t.keepDeletion(ctx, user, &u)
+	}
 	has, err := FindDialog(ctx, t.c, user, t.id)
 	if err == nil && has == nil && line.Outsider && !t.repeated {
 		has, err = t.create(ctx, user, &u)
@@ -115,6 +118,15 @@ func (t *timelineDialogs) add(ctx context.Context, d *exchange.QueuedDialog) err
 		t.summary.Dialogs++
 	}
 	return nil
+}
+
+// keepDeletion passes over an erased user, who would get an inbox again.
+func (t *timelineDialogs) keepDeletion(ctx context.Context, user tidemark.Principal, u *tidemark.DialogUpdate) error {
+	if err := t.lookAtUsers(ctx, []string{string(user)}); err != nil || t.erased(string(user)) {
+		return err
+	}
+	_, err := t.c.UpdateDialogs(ctx, user, *u)
+	return err
 }
 
 // create gives a user who is no participant its cursor, unless it was erased.

@@ -106,6 +106,7 @@ func withoutExpiredText(m *tidemark.Message, now time.Time) {
 	}
 	tags, _ := m.Tags()
 	m.Thread = cmp.Or(m.Thread, tags.Thread)
+	m.Silent = m.Attributes.Silent()
 	m.Type = ""
 	m.Payload = nil
 	m.Attributes = nil

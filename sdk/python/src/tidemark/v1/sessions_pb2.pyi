@@ -73,6 +73,7 @@ from tidemark.v1.timeline_pb2 import SetParticipantsRequest as SetParticipantsRe
 from tidemark.v1.timeline_pb2 import SetParticipantsResponse as SetParticipantsResponse
 from tidemark.v1.timeline_pb2 import ListParticipantsRequest as ListParticipantsRequest
 from tidemark.v1.timeline_pb2 import ListParticipantsResponse as ListParticipantsResponse
+from tidemark.v1.timeline_pb2 import KeptDeletion as KeptDeletion
 from tidemark.v1.timeline_pb2 import FindUserRequest as FindUserRequest
 from tidemark.v1.timeline_pb2 import FindUserResponse as FindUserResponse
 from tidemark.v1.timeline_pb2 import UserTrace as UserTrace

@@ -1150,34 +1150,50 @@ class SetParticipantsResponse(_message.Message):
     def __init__(self, conversation: _Optional[_Union[Conversation, _Mapping]] = ..., message: _Optional[_Union[AppendResponse, _Mapping]] = ..., position: _Optional[bytes] = ...) -> None: ...
 
 class ListParticipantsRequest(_message.Message):
-    __slots__ = ("timeline", "user", "page_size", "page_token", "consistency")
+    __slots__ = ("timeline", "user", "page_size", "page_token", "consistency", "kept_deletions")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     USER_FIELD_NUMBER: _ClassVar[int]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    KEPT_DELETIONS_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     user: str
     page_size: int
     page_token: str
     consistency: Consistency
-    def __init__(self, timeline: _Optional[str] = ..., user: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ...) -> None: ...
+    kept_deletions: bool
+    def __init__(self, timeline: _Optional[str] = ..., user: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., kept_deletions: _Optional[bool] = ...) -> None: ...
 
 class ListParticipantsResponse(_message.Message):
-    __slots__ = ("participants", "conversation", "next_page_token", "position", "applied_index", "recipients_version")
+    __slots__ = ("participants", "conversation", "next_page_token", "position", "applied_index", "recipients_version", "kept_deletions")
     PARTICIPANTS_FIELD_NUMBER: _ClassVar[int]
     CONVERSATION_FIELD_NUMBER: _ClassVar[int]
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
     RECIPIENTS_VERSION_FIELD_NUMBER: _ClassVar[int]
+    KEPT_DELETIONS_FIELD_NUMBER: _ClassVar[int]
     participants: _containers.RepeatedCompositeFieldContainer[Participant]
     conversation: Conversation
     next_page_token: str
     position: bytes
     applied_index: int
     recipients_version: int
-    def __init__(self, participants: _Optional[_Iterable[_Union[Participant, _Mapping]]] = ..., conversation: _Optional[_Union[Conversation, _Mapping]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., recipients_version: _Optional[int] = ...) -> None: ...
+    kept_deletions: _containers.RepeatedCompositeFieldContainer[KeptDeletion]
+    def __init__(self, participants: _Optional[_Iterable[_Union[Participant, _Mapping]]] = ..., conversation: _Optional[_Union[Conversation, _Mapping]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., recipients_version: _Optional[int] = ..., kept_deletions: _Optional[_Iterable[_Union[KeptDeletion, _Mapping]]] = ...) -> None: ...
+
+class KeptDeletion(_message.Message):
+    __slots__ = ("user", "floor_seq_id", "hidden_before_seq_id", "removed_before_seq_id")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    FLOOR_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    HIDDEN_BEFORE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    REMOVED_BEFORE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    floor_seq_id: int
+    hidden_before_seq_id: int
+    removed_before_seq_id: int
+    def __init__(self, user: _Optional[str] = ..., floor_seq_id: _Optional[int] = ..., hidden_before_seq_id: _Optional[int] = ..., removed_before_seq_id: _Optional[int] = ...) -> None: ...
 
 class FindUserRequest(_message.Message):
     __slots__ = ("user", "page_token")
@@ -1734,7 +1750,7 @@ class UnreadTotals(_message.Message):
     def __init__(self, unread: _Optional[int] = ..., badge: _Optional[int] = ..., unread_dialogs: _Optional[int] = ..., badge_dialogs: _Optional[int] = ..., mentions: _Optional[int] = ..., muted_mentions: _Optional[int] = ...) -> None: ...
 
 class DialogUpdate(_message.Message):
-    __slots__ = ("timeline", "muted", "muted_until", "pinned", "marked_unread", "read_seq_id", "floor_seq_id", "hide_before_seq_id", "set_attributes", "remove_attributes", "read_tags", "main_read_seq_id", "notification_level", "follow_threads", "leave_threads")
+    __slots__ = ("timeline", "muted", "muted_until", "pinned", "marked_unread", "read_seq_id", "floor_seq_id", "hide_before_seq_id", "set_attributes", "remove_attributes", "read_tags", "main_read_seq_id", "notification_level", "follow_threads", "leave_threads", "removed_before_seq_id")
     class SetAttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -1757,6 +1773,7 @@ class DialogUpdate(_message.Message):
     NOTIFICATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
     FOLLOW_THREADS_FIELD_NUMBER: _ClassVar[int]
     LEAVE_THREADS_FIELD_NUMBER: _ClassVar[int]
+    REMOVED_BEFORE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     muted: bool
     muted_until: _timestamp_pb2.Timestamp
@@ -1772,7 +1789,8 @@ class DialogUpdate(_message.Message):
     notification_level: NotificationLevel
     follow_threads: _containers.RepeatedScalarFieldContainer[int]
     leave_threads: _containers.RepeatedScalarFieldContainer[int]
-    def __init__(self, timeline: _Optional[str] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., hide_before_seq_id: _Optional[int] = ..., set_attributes: _Optional[_Mapping[str, str]] = ..., remove_attributes: _Optional[_Iterable[str]] = ..., read_tags: _Optional[_Iterable[_Union[TagMark, _Mapping]]] = ..., main_read_seq_id: _Optional[int] = ..., notification_level: _Optional[_Union[NotificationLevel, str]] = ..., follow_threads: _Optional[_Iterable[int]] = ..., leave_threads: _Optional[_Iterable[int]] = ...) -> None: ...
+    removed_before_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., hide_before_seq_id: _Optional[int] = ..., set_attributes: _Optional[_Mapping[str, str]] = ..., remove_attributes: _Optional[_Iterable[str]] = ..., read_tags: _Optional[_Iterable[_Union[TagMark, _Mapping]]] = ..., main_read_seq_id: _Optional[int] = ..., notification_level: _Optional[_Union[NotificationLevel, str]] = ..., follow_threads: _Optional[_Iterable[int]] = ..., leave_threads: _Optional[_Iterable[int]] = ..., removed_before_seq_id: _Optional[int] = ...) -> None: ...
 
 class UpdateDialogsRequest(_message.Message):
     __slots__ = ("user", "updates", "partial_success")
