@@ -299,6 +299,18 @@ var threadStories = map[string]func(*world){
 		w.settle()
 		w.hasBlocked("bob")
 	},
+	"a-restore-brings-back-the-last-listed-blocks": func(w *world) {
+		w.withTerms()
+		w.do(input{Do: "block", ID: "bob"})
+		w.settle()
+		backup := w.cluster.clone()
+		w.do(input{Do: "unblock", ID: "bob"})
+		w.serve()
+		w.answer()
+		w.restore(backup)
+		w.settle()
+		w.hasBlocked("bob")
+	},
 	"v2-cuts-around-marks-and-blocks": func(w *world) {
 		w.version2 = true
 		w.withThreads()

@@ -111,7 +111,7 @@ func (b *Blocks) save() {
 
 // Request lists the blocks if the cluster has others, or else sends the next changes.
 func (b *Blocks) Request() {
-	restored := len(b.stored.Users) > 0 && b.stored.History != b.ledger.Account.History
+	restored := (len(b.stored.Users) > 0 || b.stored.Version > 0) && b.stored.History != b.ledger.Account.History
 	switch announced := b.link.BlocksVersion; {
 	case !b.link.HasTerms() || b.link.Busy[link.Blocking]:
 	case announced != nil && (*announced != b.stored.Version || restored):

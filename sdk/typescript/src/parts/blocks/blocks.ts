@@ -92,7 +92,7 @@ export class Blocks {
     const { users, version, history, unsent } = this.#stored;
     const { blocksVersion } = this.link;
     if (!this.link.hasTerms() || this.link.busy.has("blocks")) return;
-    const restored = users.length > 0 && history !== this.ledger.account.history;
+    const restored = (users.length > 0 || version > 0) && history !== this.ledger.account.history;
     if (blocksVersion !== undefined && (blocksVersion !== version || restored)) this.#list(blocksVersion);
     else if (mayWrite && unsent.length > 0) this.#send();
   }
