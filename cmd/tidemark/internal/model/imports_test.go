@@ -196,6 +196,8 @@ func (r *room) addImported(x *exported) {
 // takeImportedMembers returns the number of joins. An import may leave out a member if it cannot tell why that one is
 // missing. It never undoes what the cluster has decided.
 func (s *site) takeImportedMembers(w *world, r *room, x *export, changes []client.Change) (joins int) {
+	// An empty room gets its members even if its lifetime leaves out all messages.
+	isOurs := r.imported > 0 || r.last() == 0 && r.lifetime > 0
 	for _, c := range changes {
 		if c.Kind != tidemark.ChangeParticipant {
 			continue
@@ -205,7 +207,7 @@ func (s *site) takeImportedMembers(w *world, r *room, x *export, changes []clien
 		switch {
 		case r.removed[u] || s.erased[u]:
 			failf("the import brings %s back into %s, who was removed or erased", u, r.id)
-		case isMember || r.imported == 0 || !slices.Contains(x.members, u):
+		case isMember || !isOurs || !slices.Contains(x.members, u):
 			failf("the import has made the change %+v in %s", c.Participant, r.id)
 		}
 		s.join(r, tidemark.Join{User: u, First: 1, MarkRead: s.readMark(w, r.id, u) == r.last()})
