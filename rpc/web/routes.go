@@ -88,7 +88,7 @@ var routes = withQueryForms([]Route{{
 	Name: "getParticipants", Method: http.MethodGet, Path: "/v1/participants",
 	Summary: "List the participants of a timeline, or the timelines of a user.",
 	Request: &pb.ListParticipantsRequest{}, Response: &pb.ListParticipantsResponse{}, Reads: true,
-	Query: []string{"timeline", "user", "page_size", "page_token"},
+	Query: []string{"timeline", "user", "page_size", "page_token", "kept_deletions"},
 	call:  pb.TimelineService_ListParticipants_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "postParticipants", Method: http.MethodPost, Path: "/v1/participants",
