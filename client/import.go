@@ -83,7 +83,7 @@ func (c *Client) importHistory(ctx context.Context, request *pb.ImportRequest) (
 	return Imported{Timeline: timelineOf(reply.GetTimeline()), Duplicates: int(reply.GetDuplicates())}, err
 }
 
-// importAnywhere leaves the threads out for a node of an older version, which knows them by their tags alone.
+// importAnywhere leaves threads and silence out for an older node, which knows them by attributes alone.
 func importAnywhere(
 	node pb.TimelineServiceClient, ctx context.Context, request *pb.ImportRequest, opts ...grpc.CallOption,
 ) (*pb.ImportResponse, error) {
@@ -94,6 +94,7 @@ func importAnywhere(
 	older := proto.CloneOf(request)
 	for _, item := range older.GetItems() {
 		item.ThreadSeqId = 0
+		item.Silent = false
 	}
 	return node.Import(ctx, older, opts...)
 }

@@ -23,7 +23,7 @@ func withoutTerms(
 	unknown := false
 	switch r := request.(type) {
 	case *pb.ImportRequest:
-		unknown = r.Items[0].ThreadSeqId != 0 || r.Items[0].ExpiresAt != nil
+		unknown = r.Items[0].ThreadSeqId != 0 || r.Items[0].ExpiresAt != nil || r.Items[0].Silent
 	case *pb.ListParticipantsRequest:
 		unknown = r.KeptDeletions
 	case *pb.GetUnreadRequest:
@@ -47,6 +47,12 @@ func TestAnOlderNodeImportsRepliesButNoExpiry(t *testing.T) {
 		replies[0].ExpiresAt = time.Now().Add(time.Hour)
 		if _, err := c.Import(ctx, "conv/2", tidemark.Digest{1}, replies); !errors.Is(err, tidemark.ErrInvalid) {
 			t.Errorf("a timed reply: %v", err)
+		}
+		notice := client.Message{Draft: client.Draft{ID: "m"}, SeqID: 1, ServerTime: time.Now(), Silent: true}
+		notice.Revision = &tidemark.Revision{Number: 1, Time: tidemark.Time(time.Now().UnixNano()), Redacted: true}
+		notice.Revision.Original[0] = 1
+		if _, err := c.Import(ctx, "conv/3", tidemark.Digest{}, []client.Message{notice}); err != nil {
+			t.Errorf("a recalled notice: %v", err)
 		}
 		for d, err := range c.KeptDeletions(ctx, "conv/1") {
 			t.Errorf("a kept deletion: %+v, %v", d, err)

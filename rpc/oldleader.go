@@ -42,6 +42,9 @@ func dropsOf(req any) (drops []func()) {
 		if r.GetThreadSeqId() != 0 {
 			drops = append(drops, func() { r.ThreadSeqId = 0 })
 		}
+		if r.GetSilent() {
+			drops = append(drops, func() { r.Silent = false })
+		}
 	case *tidemarkv1.AppendRequest:
 		if r != nil && r.TimerSeconds != nil && *r.TimerSeconds == 0 {
 			drops = append(drops, func() { r.TimerSeconds = nil })

@@ -40,7 +40,7 @@ func TestAnOlderLeaderGetsNoFieldThatItRefuses(t *testing.T) {
 			{"Append", &pb.AppendRequest{}, message, `, "advance_own_line": true`, ``, `, "advance_sender_cursor": true}`},
 			{"AppendBatch", &pb.AppendBatchRequest{}, `{"items": [` + message, `, "timer_seconds": 0`, ``, `}]}`},
 			{"SetParticipants", &pb.SetParticipantsRequest{}, `{"timeline": "t", "message": ` + message, `, "timer_seconds": 0`, ``, `}}`},
-			{"Import", &pb.ImportRequest{}, `{"timeline": "t", "items": [` + message, `, "thread_seq_id": 1`, ``, `, "seq_id": 2, "server_time": "1990-01-01T00:00:00Z"}]}`},
+			{"Import", &pb.ImportRequest{}, `{"timeline": "t", "items": [` + message, `, "thread_seq_id": 1, "silent": true`, ``, `, "seq_id": 2, "server_time": "1990-01-01T00:00:00Z"}]}`},
 			{"Ack", &pb.AckRequest{}, `{"reader": "a", "items": ` + mark, `"main_read_seq_id": 2`, `"read_seq_id": 2`, `}]}`},
 			{"UpdateDialogs", &pb.UpdateDialogsRequest{}, `{"user": "a", "updates": ` + mark, `"main_read_seq_id": 2`, `"read_seq_id": 2`, `}]}`},
 		} {
