@@ -18,6 +18,8 @@ import (
 // longestMute keeps the end of a mute within the range of tidemark.Time.
 const longestMute = 100 * 365 * 24 * time.Hour
 
+var errNoDialog = errors.New("no dialog")
+
 // dialogFlags are the flags of dialog.
 type dialogFlags struct {
 	user                 string
@@ -64,7 +66,7 @@ func dialogCommand(a *app) *cobra.Command {
 devices of the user see the change. A muted dialog keeps its unread count, but is not in the badge.
 
 --hide also clears the present messages for the user. --unhide does not bring them back;
-"tidemark ack --floor 0 --rewind" does.`,
+"tidemark ack --floor 0 --rewind" does. Given alone, --hide also works for a user who has left.`,
 		Example: `  tidemark dialog conv/42 --user alice --pin --mute-for 8h
   tidemark dialog conv/42 --user alice --unmute --set folder=work
   tidemark dialog conv/42 --user alice --read-tag thread/17
@@ -78,6 +80,9 @@ devices of the user see the change. A muted dialog keeps its unread count, but i
 			}
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				dialog, err := change.apply(ctx, c)
+				if errors.Is(err, errNoDialog) && f.hide.on && isEmptyUpdate(&change.update) {
+					return hideAfterLeaving(ctx, a, c, change.user, change.update.Timeline)
+				}
 				if err != nil {
 					return err
 				}
@@ -215,9 +220,7 @@ func (d *dialogChange) apply(ctx context.Context, c *client.Client) (client.Dial
 	for i := range u.ReadTags {
 		u.ReadTags[i].Read = cmp.Or(u.ReadTags[i].Read, dialog.Last)
 	}
-	updates := u.Muted != nil || u.Pinned != nil || u.MarkedUnread != nil || u.HideBefore != 0 ||
-		u.Notify != 0 || u.MainRead != 0 || len(u.FollowThreads)+len(u.LeaveThreads) > 0 ||
-		len(u.SetAttributes)+len(u.RemoveAttributes)+len(u.ReadTags) > 0
+	updates := !isEmptyUpdate(&u)
 	if !updates && d.hidden == nil {
 		return dialog, nil
 	}
@@ -238,6 +241,30 @@ func (d *dialogChange) apply(ctx context.Context, c *client.Client) (client.Dial
 	return dialog, nil
 }
 
+func isEmptyUpdate(u *tidemark.DialogUpdate) bool {
+	return u.Muted == nil && u.Pinned == nil && u.MarkedUnread == nil && u.HideBefore == 0 &&
+		u.Notify == 0 && u.MainRead == 0 && len(u.FollowThreads)+len(u.LeaveThreads) == 0 &&
+		len(u.SetAttributes)+len(u.RemoveAttributes)+len(u.ReadTags) == 0
+}
+
+// hideAfterLeaving deletes a conversation for a former participant, who has no dialog to print. The cluster ends the
+// deletion at the removal, and refuses a user who has never taken part.
+func hideAfterLeaving(
+	ctx context.Context, a *app, c *client.Client, user tidemark.Principal, id tidemark.TimelineID,
+) error {
+	head, err := c.Timeline(ctx, id)
+	if err != nil {
+		return err
+	}
+	update := tidemark.DialogUpdate{Timeline: id, HideBefore: head.Last + 1}
+	if _, err := c.UpdateDialogs(ctx, user, update); err != nil {
+		return withoutOthers(err)
+	}
+	return a.printOne(map[string]any{"timeline": id, "hidden": true, "left": true}, func(t *table) {
+		t.row(fmt.Sprintf("%s is deleted for %s, who has left it", id, user))
+	})
+}
+
 func (d *dialogChange) find(ctx context.Context, c *client.Client) (client.Dialog, error) {
 	id := d.update.Timeline
 	dialog, err := transfer.FindDialog(ctx, c, d.user, id)
@@ -248,7 +275,8 @@ func (d *dialogChange) find(ctx context.Context, c *client.Client) (client.Dialo
 		return *dialog, nil
 	}
 	return client.Dialog{}, fmt.Errorf(
-		`%s has no dialog in %q that you may see; "tidemark participants" adds a user to a conversation`, d.user, id)
+		`%s has %w in %q that you may see; "tidemark participants" adds a user to a conversation`,
+		d.user, errNoDialog, id)
 }
 
 func printDialog(a *app, dialog client.Dialog) error {

@@ -73,6 +73,18 @@ func TestDialogCommands(t *testing.T) {
 	s.quiet(change+"--unhide -o json", `"hidden": false`, `"floor_seq_id": "4"`)
 }
 
+func TestHideAfterLeaving(t *testing.T) {
+	t.Parallel()
+	s := shellOfDialogs(t)
+	s.quiet("participants conv/1 --remove bob")
+	s.quiet("append conv/1 later --sender alice")
+	s.want(1, "dialog conv/1 --user bob --hide --pin", "no dialog")
+	s.want(1, "dialog conv/1 --user stranger --hide", "no dialog")
+	s.quiet("dialog conv/1 --user bob --hide", "is deleted for bob")
+	s.quiet("participants conv/1 --add bob --history all")
+	s.quiet("dialog conv/1 --user bob -o json", `"floor_seq_id": "4"`)
+}
+
 func TestRefusedChangesLeaveADialogAlone(t *testing.T) {
 	t.Parallel()
 	s := shellOfDialogs(t)
