@@ -47,6 +47,7 @@ type offered struct {
 	calls   calls
 	log     replicatedLog
 	sent    sync.WaitGroup
+	served  atomic.Int64
 	refused atomic.Int64
 	// late counts the appends that were answered or refused after more than 1.5 s.
 	late atomic.Int64
@@ -61,6 +62,8 @@ func (o *offered) run(perSecond int, d time.Duration) {
 				o.log.append)
 			if err != nil {
 				o.refused.Add(1)
+			} else {
+				o.served.Add(1)
 			}
 			if time.Since(began) > maxQueueTime*3/2 {
 				o.late.Add(1)
@@ -98,13 +101,15 @@ func TestOverloadIsRefusedEarlyAtAnyDistance(t *testing.T) {
 			o.run(capacity/2, 2*time.Second)
 			o.run(2*capacity, 5*time.Second)
 			o.late.Store(0)
-			o.refused.Store(0)
+			o.served.Store(0)
 			o.run(2*capacity, 5*time.Second)
-			refused, late, limit := o.refused.Load(), o.late.Load(), o.calls.underWay.Size()
-			if refused < 4*capacity || refused > 6*capacity || late > 0 || limit > capacity/2 {
-				t.Errorf("at %v: %d of %d refused, %d late, the limit is %d", roundTrip, refused, 10*capacity, late, limit)
-			}
+			// Up to a second of calls waits at either end of the period, so its refusals do not tell what is turned away.
+			excess, limit := 10*capacity-o.served.Load(), o.calls.underWay.Size()
 			o.sent.Wait()
+			late := o.late.Load()
+			if excess < 4*capacity || excess > 6*capacity || late > 0 || limit > capacity/2 {
+				t.Errorf("at %v: %d of %d not served, %d late, the limit is %d", roundTrip, excess, 10*capacity, late, limit)
+			}
 		})
 	}
 }
