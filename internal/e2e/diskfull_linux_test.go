@@ -188,7 +188,7 @@ func TestFullDiskStepsAside(t *testing.T) {
 // status for that, waits for space when it is started again, and has lost nothing.
 func TestFullDiskWithoutReserve(t *testing.T) {
 	t.Parallel()
-	c := describe(t, 3)
+	c := describe(t, 3, "--log-segment-bytes", "4MiB")
 	victim := c.Nodes[0]
 	smallDisk(t, victim, 384)
 	reserve := victim.Args
@@ -197,7 +197,9 @@ func TestFullDiskWithoutReserve(t *testing.T) {
 	l := startLoad(c, 16)
 	l.waitFor(500)
 
-	remove := fill(t, victim, 0)
+	remove := takeAllRoom(t, victim)
+	// The log has its room in advance. On a busy machine the load alone would not use that up.
+	bulk(t, c, "bulk", 10, 640, 16<<10)
 	status, err := victim.Wait(testContext(t, patience))
 	if err != nil {
 		t.Fatal(err)
