@@ -1481,6 +1481,9 @@ export interface Dialog {
   timer_seconds?: number;
   threads?: DialogThreads;
   direct: boolean;
+  joined_at?: string;
+  settings_version: string;
+  rewinds: string;
 }
 
 export interface UnreadTotals {

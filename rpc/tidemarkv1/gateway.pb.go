@@ -58,6 +58,7 @@ type DeviceFrame struct {
 	//	*DeviceFrame_ListThreads
 	//	*DeviceFrame_UpdateBlocks
 	//	*DeviceFrame_ListBlocks
+	//	*DeviceFrame_Search
 	Request isDeviceFrame_Request `protobuf_oneof:"request"`
 	// The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
 	// after a request has failed with WITHHELD: such a request costs the gateway more.
@@ -340,6 +341,15 @@ func (x *DeviceFrame) GetListBlocks() *ListBlocksRequest {
 	return nil
 }
 
+func (x *DeviceFrame) GetSearch() *SearchRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_Search); ok {
+			return x.Search
+		}
+	}
+	return nil
+}
+
 func (x *DeviceFrame) GetAcceptWithheld() bool {
 	if x != nil {
 		return x.AcceptWithheld
@@ -490,6 +500,11 @@ type DeviceFrame_ListBlocks struct {
 	ListBlocks *ListBlocksRequest `protobuf:"bytes,42,opt,name=list_blocks,json=listBlocks,proto3,oneof"`
 }
 
+type DeviceFrame_Search struct {
+	// Send this only if the welcome has searches. Later requests do not wait for it, and may be answered first.
+	Search *SearchRequest `protobuf:"bytes,43,opt,name=search,proto3,oneof"`
+}
+
 func (*DeviceFrame_Hello) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Ping) isDeviceFrame_Request() {}
@@ -537,6 +552,8 @@ func (*DeviceFrame_ListThreads) isDeviceFrame_Request() {}
 func (*DeviceFrame_UpdateBlocks) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_ListBlocks) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_Search) isDeviceFrame_Request() {}
 
 // Open shows a conversation, and is answered by opened. It subscribes, but leaves out the messages that the session gets
 // through the user's inbox. It also brings the conversation's receipts. A session has at most 32 open conversations.
@@ -948,7 +965,10 @@ type Hello struct {
 	// As in Subscribe.
 	Subscribe []*Follow `protobuf:"bytes,4,rep,name=subscribe,proto3" json:"subscribe,omitempty"`
 	// A label of the metrics of delivery: up to 32 letters, digits and "._+/-".
-	AppVersion    string `protobuf:"bytes,5,opt,name=app_version,json=appVersion,proto3" json:"app_version,omitempty"`
+	AppVersion string `protobuf:"bytes,5,opt,name=app_version,json=appVersion,proto3" json:"app_version,omitempty"`
+	// Asks for coming_bytes before each frame of more than 8 KiB. A WebSocket shows only whole frames, so a slow link would
+	// otherwise look like a dead one. Set it only in version 2.
+	AnnounceLarge bool `protobuf:"varint,6,opt,name=announce_large,json=announceLarge,proto3" json:"announce_large,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1016,6 +1036,13 @@ func (x *Hello) GetAppVersion() string {
 		return x.AppVersion
 	}
 	return ""
+}
+
+func (x *Hello) GetAnnounceLarge() bool {
+	if x != nil {
+		return x.AnnounceLarge
+	}
+	return false
 }
 
 // Watch replaces what the session watches, and is answered by done. What the user may not read is left out.
@@ -1266,6 +1293,7 @@ type GatewayFrame struct {
 	//	*GatewayFrame_ListThreads
 	//	*GatewayFrame_UpdateBlocks
 	//	*GatewayFrame_ListBlocks
+	//	*GatewayFrame_Search
 	//	*GatewayFrame_Messages
 	//	*GatewayFrame_CaughtUp
 	//	*GatewayFrame_Head
@@ -1279,6 +1307,7 @@ type GatewayFrame struct {
 	//	*GatewayFrame_DialogsChanged
 	//	*GatewayFrame_ReportFailed
 	//	*GatewayFrame_Confirmed
+	//	*GatewayFrame_ComingBytes
 	Content isGatewayFrame_Content `protobuf_oneof:"content"`
 	// In version 2, frames that leave together come in one that has nothing else. Take them in order.
 	Frames []*GatewayFrame `protobuf:"bytes,35,rep,name=frames,proto3" json:"frames,omitempty"`
@@ -1530,6 +1559,15 @@ func (x *GatewayFrame) GetListBlocks() *ListBlocksResponse {
 	return nil
 }
 
+func (x *GatewayFrame) GetSearch() *SearchResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_Search); ok {
+			return x.Search
+		}
+	}
+	return nil
+}
+
 func (x *GatewayFrame) GetMessages() *TailMessages {
 	if x != nil {
 		if x, ok := x.Content.(*GatewayFrame_Messages); ok {
@@ -1647,6 +1685,15 @@ func (x *GatewayFrame) GetConfirmed() uint64 {
 	return 0
 }
 
+func (x *GatewayFrame) GetComingBytes() uint32 {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_ComingBytes); ok {
+			return x.ComingBytes
+		}
+	}
+	return 0
+}
+
 func (x *GatewayFrame) GetFrames() []*GatewayFrame {
 	if x != nil {
 		return x.Frames
@@ -1754,6 +1801,10 @@ type GatewayFrame_ListBlocks struct {
 	ListBlocks *ListBlocksResponse `protobuf:"bytes,42,opt,name=list_blocks,json=listBlocks,proto3,oneof"`
 }
 
+type GatewayFrame_Search struct {
+	Search *SearchResponse `protobuf:"bytes,43,opt,name=search,proto3,oneof"`
+}
+
 type GatewayFrame_Messages struct {
 	// The next messages of one timeline. They follow the start, or the last frame about it, without a gap.
 	Messages *TailMessages `protobuf:"bytes,16,opt,name=messages,proto3,oneof"`
@@ -1821,6 +1872,11 @@ type GatewayFrame_Confirmed struct {
 	Confirmed uint64 `protobuf:"varint,37,opt,name=confirmed,proto3,oneof"`
 }
 
+type GatewayFrame_ComingBytes struct {
+	// The next frame has this many bytes before compression. This one comes alone, and only with Hello.announce_large.
+	ComingBytes uint32 `protobuf:"varint,44,opt,name=coming_bytes,json=comingBytes,proto3,oneof"`
+}
+
 func (*GatewayFrame_Welcome) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Pong) isGatewayFrame_Content() {}
@@ -1865,6 +1921,8 @@ func (*GatewayFrame_UpdateBlocks) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_ListBlocks) isGatewayFrame_Content() {}
 
+func (*GatewayFrame_Search) isGatewayFrame_Content() {}
+
 func (*GatewayFrame_Messages) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_CaughtUp) isGatewayFrame_Content() {}
@@ -1890,6 +1948,8 @@ func (*GatewayFrame_DialogsChanged) isGatewayFrame_Content() {}
 func (*GatewayFrame_ReportFailed) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Confirmed) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_ComingBytes) isGatewayFrame_Content() {}
 
 // Receipts are of one watched timeline, and of different readers.
 type Receipts struct {
@@ -1954,7 +2014,9 @@ type Welcome struct {
 	KnowsWithheld bool `protobuf:"varint,7,opt,name=knows_withheld,json=knowsWithheld,proto3" json:"knows_withheld,omitempty"`
 	// The gateway knows the requests and fields of feature level 20: timers, collapsed threads, levels and blocks. The
 	// cluster has that level if its answers to sync_dialogs have blocks_version.
-	KnowsTerms    bool `protobuf:"varint,8,opt,name=knows_terms,json=knowsTerms,proto3" json:"knows_terms,omitempty"`
+	KnowsTerms bool `protobuf:"varint,8,opt,name=knows_terms,json=knowsTerms,proto3" json:"knows_terms,omitempty"`
+	// The gateway has a search server to pass searches to.
+	Searches      bool `protobuf:"varint,9,opt,name=searches,proto3" json:"searches,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2041,6 +2103,13 @@ func (x *Welcome) GetKnowsWithheld() bool {
 func (x *Welcome) GetKnowsTerms() bool {
 	if x != nil {
 		return x.KnowsTerms
+	}
+	return false
+}
+
+func (x *Welcome) GetSearches() bool {
+	if x != nil {
+		return x.Searches
 	}
 	return false
 }
@@ -2308,7 +2377,7 @@ var File_rpc_tidemarkv1_gateway_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xf1\f\n" +
+	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1brpc/tidemarkv1/search.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xa7\r\n" +
 	"\vDeviceFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12*\n" +
 	"\x05hello\x18\x02 \x01(\v2\x12.tidemark.v1.HelloH\x00R\x05hello\x12'\n" +
@@ -2337,7 +2406,8 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\flist_threads\x18( \x01(\v2\x1f.tidemark.v1.ListThreadsRequestH\x00R\vlistThreads\x12G\n" +
 	"\rupdate_blocks\x18) \x01(\v2 .tidemark.v1.UpdateBlocksRequestH\x00R\fupdateBlocks\x12A\n" +
 	"\vlist_blocks\x18* \x01(\v2\x1e.tidemark.v1.ListBlocksRequestH\x00R\n" +
-	"listBlocks\x12'\n" +
+	"listBlocks\x124\n" +
+	"\x06search\x18+ \x01(\v2\x1a.tidemark.v1.SearchRequestH\x00R\x06search\x12'\n" +
 	"\x0faccept_withheld\x18! \x01(\bR\x0eacceptWithheld\x120\n" +
 	"\x06frames\x18# \x03(\v2\x18.tidemark.v1.DeviceFrameR\x06frames\x12+\n" +
 	"\x06report\x18$ \x01(\v2\x13.tidemark.v1.ReportR\x06report\x12.\n" +
@@ -2373,14 +2443,15 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x06silent\x18\x04 \x01(\bR\x06silent\x129\n" +
 	"\n" +
 	"expires_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\"\n" +
-	"\rthread_seq_id\x18\x06 \x01(\x04R\vthreadSeqId\"\x9d\x01\n" +
+	"\rthread_seq_id\x18\x06 \x01(\x04R\vthreadSeqId\"\xc4\x01\n" +
 	"\x05Hello\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
 	"\x06device\x18\x03 \x01(\tR\x06device\x121\n" +
 	"\tsubscribe\x18\x04 \x03(\v2\x13.tidemark.v1.FollowR\tsubscribe\x12\x1f\n" +
 	"\vapp_version\x18\x05 \x01(\tR\n" +
-	"appVersion\"f\n" +
+	"appVersion\x12%\n" +
+	"\x0eannounce_large\x18\x06 \x01(\bR\rannounceLarge\"f\n" +
 	"\x05Watch\x12\x1a\n" +
 	"\bpresence\x18\x01 \x03(\tR\bpresence\x12\x1a\n" +
 	"\breceipts\x18\x02 \x03(\tR\breceipts\x12%\n" +
@@ -2393,7 +2464,7 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
 	"afterSeqId\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x16\n" +
-	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xf2\x10\n" +
+	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xce\x11\n" +
 	"\fGatewayFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\awelcome\x18\x02 \x01(\v2\x14.tidemark.v1.WelcomeH\x00R\awelcome\x12'\n" +
@@ -2420,7 +2491,8 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\flist_threads\x18( \x01(\v2 .tidemark.v1.ListThreadsResponseH\x00R\vlistThreads\x12H\n" +
 	"\rupdate_blocks\x18) \x01(\v2!.tidemark.v1.UpdateBlocksResponseH\x00R\fupdateBlocks\x12B\n" +
 	"\vlist_blocks\x18* \x01(\v2\x1f.tidemark.v1.ListBlocksResponseH\x00R\n" +
-	"listBlocks\x127\n" +
+	"listBlocks\x125\n" +
+	"\x06search\x18+ \x01(\v2\x1b.tidemark.v1.SearchResponseH\x00R\x06search\x127\n" +
 	"\bmessages\x18\x10 \x01(\v2\x19.tidemark.v1.TailMessagesH\x00R\bmessages\x128\n" +
 	"\tcaught_up\x18\x11 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\bcaughtUp\x12/\n" +
 	"\x04head\x18\x12 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\x04head\x125\n" +
@@ -2433,12 +2505,13 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\breceipts\x18\x1b \x01(\v2\x15.tidemark.v1.ReceiptsH\x00R\breceipts\x12F\n" +
 	"\x0fdialogs_changed\x18\x1f \x01(\v2\x1b.tidemark.v1.DialogsChangedH\x00R\x0edialogsChanged\x12@\n" +
 	"\rreport_failed\x18$ \x01(\v2\x19.tidemark.v1.ReportFailedH\x00R\freportFailed\x12\x1e\n" +
-	"\tconfirmed\x18% \x01(\x04H\x00R\tconfirmed\x121\n" +
+	"\tconfirmed\x18% \x01(\x04H\x00R\tconfirmed\x12#\n" +
+	"\fcoming_bytes\x18, \x01(\rH\x00R\vcomingBytes\x121\n" +
 	"\x06frames\x18# \x03(\v2\x19.tidemark.v1.GatewayFrameR\x06frames\x12%\n" +
 	"\x04echo\x18' \x01(\v2\x11.tidemark.v1.EchoR\x04echoB\t\n" +
 	"\acontent\"<\n" +
 	"\bReceipts\x120\n" +
-	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xc4\x02\n" +
+	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xe0\x02\n" +
 	"\aWelcome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12)\n" +
 	"\x10heartbeat_millis\x18\x02 \x01(\rR\x0fheartbeatMillis\x12/\n" +
@@ -2449,7 +2522,8 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"knows_tags\x18\x06 \x01(\bR\tknowsTags\x12%\n" +
 	"\x0eknows_withheld\x18\a \x01(\bR\rknowsWithheld\x12\x1f\n" +
 	"\vknows_terms\x18\b \x01(\bR\n" +
-	"knowsTermsB\x14\n" +
+	"knowsTerms\x12\x1a\n" +
+	"\bsearches\x18\t \x01(\bR\bsearchesB\x14\n" +
 	"\x12_expires_in_millis\"V\n" +
 	"\x04Pong\x12+\n" +
 	"\x11cluster_available\x18\x01 \x01(\bR\x10clusterAvailable\x12!\n" +
@@ -2527,31 +2601,33 @@ var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
 	(*ListThreadsRequest)(nil),       // 34: tidemark.v1.ListThreadsRequest
 	(*UpdateBlocksRequest)(nil),      // 35: tidemark.v1.UpdateBlocksRequest
 	(*ListBlocksRequest)(nil),        // 36: tidemark.v1.ListBlocksRequest
-	(*History)(nil),                  // 37: tidemark.v1.History
-	(*Receipt)(nil),                  // 38: tidemark.v1.Receipt
-	(*Problem)(nil),                  // 39: tidemark.v1.Problem
-	(*TimelineError)(nil),            // 40: tidemark.v1.TimelineError
-	(*timestamppb.Timestamp)(nil),    // 41: google.protobuf.Timestamp
-	(*AppendResponse)(nil),           // 42: tidemark.v1.AppendResponse
-	(*AckResponse)(nil),              // 43: tidemark.v1.AckResponse
-	(*SyncResponse)(nil),             // 44: tidemark.v1.SyncResponse
-	(*ReviseResponse)(nil),           // 45: tidemark.v1.ReviseResponse
-	(*ReadResponse)(nil),             // 46: tidemark.v1.ReadResponse
-	(*VerifyResponse)(nil),           // 47: tidemark.v1.VerifyResponse
-	(*ListCursorsResponse)(nil),      // 48: tidemark.v1.ListCursorsResponse
-	(*SignalResponse)(nil),           // 49: tidemark.v1.SignalResponse
-	(*SetParticipantsResponse)(nil),  // 50: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsResponse)(nil), // 51: tidemark.v1.ListParticipantsResponse
-	(*UpdateDialogsResponse)(nil),    // 52: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsResponse)(nil),      // 53: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsResponse)(nil),      // 54: tidemark.v1.SyncDialogsResponse
-	(*CountTagsResponse)(nil),        // 55: tidemark.v1.CountTagsResponse
-	(*ListThreadsResponse)(nil),      // 56: tidemark.v1.ListThreadsResponse
-	(*UpdateBlocksResponse)(nil),     // 57: tidemark.v1.UpdateBlocksResponse
-	(*ListBlocksResponse)(nil),       // 58: tidemark.v1.ListBlocksResponse
-	(*TailMessages)(nil),             // 59: tidemark.v1.TailMessages
-	(*TimelineMark)(nil),             // 60: tidemark.v1.TimelineMark
-	(*Presence)(nil),                 // 61: tidemark.v1.Presence
+	(*SearchRequest)(nil),            // 37: tidemark.v1.SearchRequest
+	(*History)(nil),                  // 38: tidemark.v1.History
+	(*Receipt)(nil),                  // 39: tidemark.v1.Receipt
+	(*Problem)(nil),                  // 40: tidemark.v1.Problem
+	(*TimelineError)(nil),            // 41: tidemark.v1.TimelineError
+	(*timestamppb.Timestamp)(nil),    // 42: google.protobuf.Timestamp
+	(*AppendResponse)(nil),           // 43: tidemark.v1.AppendResponse
+	(*AckResponse)(nil),              // 44: tidemark.v1.AckResponse
+	(*SyncResponse)(nil),             // 45: tidemark.v1.SyncResponse
+	(*ReviseResponse)(nil),           // 46: tidemark.v1.ReviseResponse
+	(*ReadResponse)(nil),             // 47: tidemark.v1.ReadResponse
+	(*VerifyResponse)(nil),           // 48: tidemark.v1.VerifyResponse
+	(*ListCursorsResponse)(nil),      // 49: tidemark.v1.ListCursorsResponse
+	(*SignalResponse)(nil),           // 50: tidemark.v1.SignalResponse
+	(*SetParticipantsResponse)(nil),  // 51: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsResponse)(nil), // 52: tidemark.v1.ListParticipantsResponse
+	(*UpdateDialogsResponse)(nil),    // 53: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsResponse)(nil),      // 54: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsResponse)(nil),      // 55: tidemark.v1.SyncDialogsResponse
+	(*CountTagsResponse)(nil),        // 56: tidemark.v1.CountTagsResponse
+	(*ListThreadsResponse)(nil),      // 57: tidemark.v1.ListThreadsResponse
+	(*UpdateBlocksResponse)(nil),     // 58: tidemark.v1.UpdateBlocksResponse
+	(*ListBlocksResponse)(nil),       // 59: tidemark.v1.ListBlocksResponse
+	(*SearchResponse)(nil),           // 60: tidemark.v1.SearchResponse
+	(*TailMessages)(nil),             // 61: tidemark.v1.TailMessages
+	(*TimelineMark)(nil),             // 62: tidemark.v1.TimelineMark
+	(*Presence)(nil),                 // 63: tidemark.v1.Presence
 }
 var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	7,  // 0: tidemark.v1.DeviceFrame.hello:type_name -> tidemark.v1.Hello
@@ -2576,62 +2652,64 @@ var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	34, // 19: tidemark.v1.DeviceFrame.list_threads:type_name -> tidemark.v1.ListThreadsRequest
 	35, // 20: tidemark.v1.DeviceFrame.update_blocks:type_name -> tidemark.v1.UpdateBlocksRequest
 	36, // 21: tidemark.v1.DeviceFrame.list_blocks:type_name -> tidemark.v1.ListBlocksRequest
-	0,  // 22: tidemark.v1.DeviceFrame.frames:type_name -> tidemark.v1.DeviceFrame
-	3,  // 23: tidemark.v1.DeviceFrame.report:type_name -> tidemark.v1.Report
-	37, // 24: tidemark.v1.DeviceFrame.history:type_name -> tidemark.v1.History
-	11, // 25: tidemark.v1.Open.follow:type_name -> tidemark.v1.Follow
-	38, // 26: tidemark.v1.Opened.marks:type_name -> tidemark.v1.Receipt
-	4,  // 27: tidemark.v1.Report.marks:type_name -> tidemark.v1.Mark
-	39, // 28: tidemark.v1.ReportFailed.problem:type_name -> tidemark.v1.Problem
-	40, // 29: tidemark.v1.ReportFailed.stored:type_name -> tidemark.v1.TimelineError
-	40, // 30: tidemark.v1.ReportFailed.read:type_name -> tidemark.v1.TimelineError
-	41, // 31: tidemark.v1.Echo.inbox_server_time:type_name -> google.protobuf.Timestamp
-	41, // 32: tidemark.v1.Echo.expires_at:type_name -> google.protobuf.Timestamp
-	11, // 33: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
-	11, // 34: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
-	14, // 35: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
-	15, // 36: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
-	16, // 37: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
-	39, // 38: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
-	42, // 39: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
-	43, // 40: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
-	44, // 41: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
-	45, // 42: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
-	46, // 43: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
-	47, // 44: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
-	48, // 45: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
-	49, // 46: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
-	50, // 47: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
-	51, // 48: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
-	52, // 49: tidemark.v1.GatewayFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsResponse
-	53, // 50: tidemark.v1.GatewayFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsResponse
-	54, // 51: tidemark.v1.GatewayFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsResponse
-	55, // 52: tidemark.v1.GatewayFrame.count_tags:type_name -> tidemark.v1.CountTagsResponse
-	2,  // 53: tidemark.v1.GatewayFrame.opened:type_name -> tidemark.v1.Opened
-	56, // 54: tidemark.v1.GatewayFrame.list_threads:type_name -> tidemark.v1.ListThreadsResponse
-	57, // 55: tidemark.v1.GatewayFrame.update_blocks:type_name -> tidemark.v1.UpdateBlocksResponse
-	58, // 56: tidemark.v1.GatewayFrame.list_blocks:type_name -> tidemark.v1.ListBlocksResponse
-	59, // 57: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
-	60, // 58: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
-	60, // 59: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
-	60, // 60: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
-	39, // 61: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
-	39, // 62: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
-	27, // 63: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
-	38, // 64: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
-	61, // 65: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
-	13, // 66: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
-	17, // 67: tidemark.v1.GatewayFrame.dialogs_changed:type_name -> tidemark.v1.DialogsChanged
-	5,  // 68: tidemark.v1.GatewayFrame.report_failed:type_name -> tidemark.v1.ReportFailed
-	12, // 69: tidemark.v1.GatewayFrame.frames:type_name -> tidemark.v1.GatewayFrame
-	6,  // 70: tidemark.v1.GatewayFrame.echo:type_name -> tidemark.v1.Echo
-	38, // 71: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
-	19, // 72: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
-	73, // [73:73] is the sub-list for method output_type
-	73, // [73:73] is the sub-list for method input_type
-	73, // [73:73] is the sub-list for extension type_name
-	73, // [73:73] is the sub-list for extension extendee
-	0,  // [0:73] is the sub-list for field type_name
+	37, // 22: tidemark.v1.DeviceFrame.search:type_name -> tidemark.v1.SearchRequest
+	0,  // 23: tidemark.v1.DeviceFrame.frames:type_name -> tidemark.v1.DeviceFrame
+	3,  // 24: tidemark.v1.DeviceFrame.report:type_name -> tidemark.v1.Report
+	38, // 25: tidemark.v1.DeviceFrame.history:type_name -> tidemark.v1.History
+	11, // 26: tidemark.v1.Open.follow:type_name -> tidemark.v1.Follow
+	39, // 27: tidemark.v1.Opened.marks:type_name -> tidemark.v1.Receipt
+	4,  // 28: tidemark.v1.Report.marks:type_name -> tidemark.v1.Mark
+	40, // 29: tidemark.v1.ReportFailed.problem:type_name -> tidemark.v1.Problem
+	41, // 30: tidemark.v1.ReportFailed.stored:type_name -> tidemark.v1.TimelineError
+	41, // 31: tidemark.v1.ReportFailed.read:type_name -> tidemark.v1.TimelineError
+	42, // 32: tidemark.v1.Echo.inbox_server_time:type_name -> google.protobuf.Timestamp
+	42, // 33: tidemark.v1.Echo.expires_at:type_name -> google.protobuf.Timestamp
+	11, // 34: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
+	11, // 35: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
+	14, // 36: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
+	15, // 37: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
+	16, // 38: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
+	40, // 39: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
+	43, // 40: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
+	44, // 41: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
+	45, // 42: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
+	46, // 43: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
+	47, // 44: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
+	48, // 45: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
+	49, // 46: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
+	50, // 47: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
+	51, // 48: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
+	52, // 49: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
+	53, // 50: tidemark.v1.GatewayFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsResponse
+	54, // 51: tidemark.v1.GatewayFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsResponse
+	55, // 52: tidemark.v1.GatewayFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsResponse
+	56, // 53: tidemark.v1.GatewayFrame.count_tags:type_name -> tidemark.v1.CountTagsResponse
+	2,  // 54: tidemark.v1.GatewayFrame.opened:type_name -> tidemark.v1.Opened
+	57, // 55: tidemark.v1.GatewayFrame.list_threads:type_name -> tidemark.v1.ListThreadsResponse
+	58, // 56: tidemark.v1.GatewayFrame.update_blocks:type_name -> tidemark.v1.UpdateBlocksResponse
+	59, // 57: tidemark.v1.GatewayFrame.list_blocks:type_name -> tidemark.v1.ListBlocksResponse
+	60, // 58: tidemark.v1.GatewayFrame.search:type_name -> tidemark.v1.SearchResponse
+	61, // 59: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
+	62, // 60: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
+	62, // 61: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
+	62, // 62: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
+	40, // 63: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
+	40, // 64: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
+	27, // 65: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
+	39, // 66: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
+	63, // 67: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
+	13, // 68: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
+	17, // 69: tidemark.v1.GatewayFrame.dialogs_changed:type_name -> tidemark.v1.DialogsChanged
+	5,  // 70: tidemark.v1.GatewayFrame.report_failed:type_name -> tidemark.v1.ReportFailed
+	12, // 71: tidemark.v1.GatewayFrame.frames:type_name -> tidemark.v1.GatewayFrame
+	6,  // 72: tidemark.v1.GatewayFrame.echo:type_name -> tidemark.v1.Echo
+	39, // 73: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
+	19, // 74: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
+	75, // [75:75] is the sub-list for method output_type
+	75, // [75:75] is the sub-list for method input_type
+	75, // [75:75] is the sub-list for extension type_name
+	75, // [75:75] is the sub-list for extension extendee
+	0,  // [0:75] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_gateway_proto_init() }
@@ -2640,6 +2718,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		return
 	}
 	file_rpc_tidemarkv1_http_proto_init()
+	file_rpc_tidemarkv1_search_proto_init()
 	file_rpc_tidemarkv1_sessions_proto_init()
 	file_rpc_tidemarkv1_timeline_proto_init()
 	file_rpc_tidemarkv1_gateway_proto_msgTypes[0].OneofWrappers = []any{
@@ -2667,6 +2746,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*DeviceFrame_ListThreads)(nil),
 		(*DeviceFrame_UpdateBlocks)(nil),
 		(*DeviceFrame_ListBlocks)(nil),
+		(*DeviceFrame_Search)(nil),
 	}
 	file_rpc_tidemarkv1_gateway_proto_msgTypes[12].OneofWrappers = []any{
 		(*GatewayFrame_Welcome)(nil),
@@ -2691,6 +2771,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_ListThreads)(nil),
 		(*GatewayFrame_UpdateBlocks)(nil),
 		(*GatewayFrame_ListBlocks)(nil),
+		(*GatewayFrame_Search)(nil),
 		(*GatewayFrame_Messages)(nil),
 		(*GatewayFrame_CaughtUp)(nil),
 		(*GatewayFrame_Head)(nil),
@@ -2704,6 +2785,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_DialogsChanged)(nil),
 		(*GatewayFrame_ReportFailed)(nil),
 		(*GatewayFrame_Confirmed)(nil),
+		(*GatewayFrame_ComingBytes)(nil),
 	}
 	file_rpc_tidemarkv1_gateway_proto_msgTypes[14].OneofWrappers = []any{}
 	type x struct{}

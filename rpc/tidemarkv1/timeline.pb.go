@@ -9698,7 +9698,14 @@ type Dialog struct {
 	// Present if the conversation has collapsed threads.
 	Threads *DialogThreads `protobuf:"bytes,23,opt,name=threads,proto3" json:"threads,omitempty"`
 	// As in Conversation.
-	Direct        bool `protobuf:"varint,24,opt,name=direct,proto3" json:"direct,omitempty"`
+	Direct bool `protobuf:"varint,24,opt,name=direct,proto3" json:"direct,omitempty"`
+	// When the user's participation began. By this field and the next two, a device tells whether a change that it has yet
+	// to send or to repeat is outdated. They come only with with_previews, and from feature level 20 on.
+	JoinedAt *timestamppb.Timestamp `protobuf:"bytes,25,opt,name=joined_at,json=joinedAt,proto3" json:"joined_at,omitempty"`
+	// Counts the updates that have changed the user's settings or followed threads. Messages and marks do not change it.
+	SettingsVersion uint64 `protobuf:"varint,26,opt,name=settings_version,json=settingsVersion,proto3" json:"settings_version,omitempty"`
+	// Counts how often the user's read mark was moved back.
+	Rewinds       uint64 `protobuf:"varint,27,opt,name=rewinds,proto3" json:"rewinds,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9899,6 +9906,27 @@ func (x *Dialog) GetDirect() bool {
 		return x.Direct
 	}
 	return false
+}
+
+func (x *Dialog) GetJoinedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.JoinedAt
+	}
+	return nil
+}
+
+func (x *Dialog) GetSettingsVersion() uint64 {
+	if x != nil {
+		return x.SettingsVersion
+	}
+	return 0
+}
+
+func (x *Dialog) GetRewinds() uint64 {
+	if x != nil {
+		return x.Rewinds
+	}
+	return 0
 }
 
 // UnreadTotals are sums over the dialogs of a user that the caller may see.
@@ -13253,7 +13281,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ttimelines\x18\x01 \x03(\v2\x15.tidemark.v1.TimelineR\ttimelines\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1a\n" +
 	"\bposition\x18\x03 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"\x9b\b\n" +
+	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"\x99\t\n" +
 	"\x06Dialog\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x120\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
@@ -13284,7 +13312,10 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x12notification_level\x18\x15 \x01(\x0e2\x1e.tidemark.v1.NotificationLevelR\x11notificationLevel\x12(\n" +
 	"\rtimer_seconds\x18\x16 \x01(\rH\x00R\ftimerSeconds\x88\x01\x01\x124\n" +
 	"\athreads\x18\x17 \x01(\v2\x1a.tidemark.v1.DialogThreadsR\athreads\x12\x16\n" +
-	"\x06direct\x18\x18 \x01(\bR\x06direct\x1a=\n" +
+	"\x06direct\x18\x18 \x01(\bR\x06direct\x127\n" +
+	"\tjoined_at\x18\x19 \x01(\v2\x1a.google.protobuf.TimestampR\bjoinedAt\x12)\n" +
+	"\x10settings_version\x18\x1a \x01(\x04R\x0fsettingsVersion\x12\x18\n" +
+	"\arewinds\x18\x1b \x01(\x04R\arewinds\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x10\n" +
@@ -13904,119 +13935,120 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	62,  // 146: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
 	7,   // 147: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
 	136, // 148: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
-	156, // 149: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	155, // 150: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	134, // 151: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
-	7,   // 152: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
-	116, // 153: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	21,  // 154: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	29,  // 155: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	114, // 156: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	115, // 157: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	28,  // 158: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	29,  // 159: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	114, // 160: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	115, // 161: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	28,  // 162: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	124, // 163: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	29,  // 164: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	135, // 165: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
-	126, // 166: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	28,  // 167: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	115, // 168: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	127, // 169: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	8,   // 170: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
-	7,   // 171: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
-	29,  // 172: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
-	131, // 173: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
-	132, // 174: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	133, // 175: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
-	131, // 176: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
-	137, // 177: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
-	156, // 178: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
-	9,   // 179: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
-	29,  // 180: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
-	137, // 181: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
-	29,  // 182: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
-	14,  // 183: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	17,  // 184: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	22,  // 185: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	30,  // 186: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	33,  // 187: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	35,  // 188: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	41,  // 189: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	44,  // 190: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	90,  // 191: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	96,  // 192: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	55,  // 193: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	58,  // 194: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	63,  // 195: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	65,  // 196: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	67,  // 197: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	69,  // 198: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	74,  // 199: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	76,  // 200: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	117, // 201: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	119, // 202: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	121, // 203: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	123, // 204: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	129, // 205: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
-	138, // 206: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
-	140, // 207: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
-	142, // 208: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
-	79,  // 209: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	82,  // 210: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	84,  // 211: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	88,  // 212: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	99,  // 213: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	108, // 214: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	102, // 215: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	106, // 216: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	104, // 217: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	110, // 218: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	112, // 219: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	16,  // 220: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	18,  // 221: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	26,  // 222: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	32,  // 223: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	34,  // 224: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	38,  // 225: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	43,  // 226: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	46,  // 227: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	91,  // 228: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	98,  // 229: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	56,  // 230: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	60,  // 231: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	64,  // 232: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	66,  // 233: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	68,  // 234: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	70,  // 235: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	75,  // 236: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	77,  // 237: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	118, // 238: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	120, // 239: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	122, // 240: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	125, // 241: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	130, // 242: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
-	139, // 243: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
-	141, // 244: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
-	143, // 245: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
-	80,  // 246: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	83,  // 247: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	85,  // 248: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	89,  // 249: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	100, // 250: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	109, // 251: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	103, // 252: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	107, // 253: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	105, // 254: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	111, // 255: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	113, // 256: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	220, // [220:257] is the sub-list for method output_type
-	183, // [183:220] is the sub-list for method input_type
-	183, // [183:183] is the sub-list for extension type_name
-	183, // [183:183] is the sub-list for extension extendee
-	0,   // [0:183] is the sub-list for field type_name
+	156, // 149: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
+	156, // 150: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	155, // 151: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	134, // 152: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	7,   // 153: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
+	116, // 154: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	21,  // 155: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	29,  // 156: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	114, // 157: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	115, // 158: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	28,  // 159: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	29,  // 160: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	114, // 161: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	115, // 162: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	28,  // 163: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	124, // 164: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	29,  // 165: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	135, // 166: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
+	126, // 167: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	28,  // 168: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	115, // 169: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	127, // 170: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	8,   // 171: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
+	7,   // 172: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
+	29,  // 173: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	131, // 174: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	132, // 175: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	133, // 176: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	131, // 177: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	137, // 178: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
+	156, // 179: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
+	9,   // 180: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
+	29,  // 181: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
+	137, // 182: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
+	29,  // 183: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
+	14,  // 184: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	17,  // 185: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	22,  // 186: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	30,  // 187: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	33,  // 188: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	35,  // 189: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	41,  // 190: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	44,  // 191: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	90,  // 192: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	96,  // 193: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	55,  // 194: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	58,  // 195: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	63,  // 196: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	65,  // 197: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	67,  // 198: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	69,  // 199: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	74,  // 200: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	76,  // 201: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	117, // 202: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	119, // 203: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	121, // 204: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	123, // 205: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	129, // 206: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	138, // 207: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
+	140, // 208: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
+	142, // 209: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
+	79,  // 210: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	82,  // 211: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	84,  // 212: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	88,  // 213: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	99,  // 214: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	108, // 215: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	102, // 216: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	106, // 217: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	104, // 218: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	110, // 219: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	112, // 220: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	16,  // 221: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	18,  // 222: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	26,  // 223: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	32,  // 224: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	34,  // 225: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	38,  // 226: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	43,  // 227: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	46,  // 228: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	91,  // 229: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	98,  // 230: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	56,  // 231: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	60,  // 232: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	64,  // 233: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	66,  // 234: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	68,  // 235: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	70,  // 236: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	75,  // 237: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	77,  // 238: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	118, // 239: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	120, // 240: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	122, // 241: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	125, // 242: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	130, // 243: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	139, // 244: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
+	141, // 245: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
+	143, // 246: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
+	80,  // 247: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	83,  // 248: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	85,  // 249: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	89,  // 250: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	100, // 251: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	109, // 252: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	103, // 253: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	107, // 254: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	105, // 255: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	111, // 256: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	113, // 257: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	221, // [221:258] is the sub-list for method output_type
+	184, // [184:221] is the sub-list for method input_type
+	184, // [184:184] is the sub-list for extension type_name
+	184, // [184:184] is the sub-list for extension extendee
+	0,   // [0:184] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }

@@ -46,6 +46,8 @@ export interface DeviceFrame {
   list_threads?: ListThreadsRequest;
   update_blocks?: UpdateBlocksRequest;
   list_blocks?: ListBlocksRequest;
+  /** Send this only if the welcome has searches. Later requests do not wait for it, and may be answered first. */
+  search?: SearchRequest;
   /**
    * The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
    * after a request has failed with WITHHELD: such a request costs the gateway more.
@@ -102,6 +104,7 @@ export interface GatewayFrame {
   list_threads?: ListThreadsResponse;
   update_blocks?: UpdateBlocksResponse;
   list_blocks?: ListBlocksResponse;
+  search?: SearchResponse;
   /** The next messages of one timeline. They follow the start, or the last frame about it, without a gap. */
   messages?: TailMessages;
   /** The subscription has had everything up to this SeqId, and is live from now on. */
@@ -138,6 +141,8 @@ export interface GatewayFrame {
    * another frame to leave with.
    */
   confirmed?: string;
+  /** The next frame has this many bytes before compression. This one comes alone, and only with Hello.announce_large. */
+  coming_bytes?: number;
   /** In version 2, frames that leave together come in one that has nothing else. Take them in order. */
   frames?: GatewayFrame[];
   /** Only with append, if the request had accept_echo. */
@@ -155,6 +160,11 @@ export interface Hello {
   subscribe?: Follow[];
   /** A label of the metrics of delivery: up to 32 letters, digits and "._+/-". */
   app_version?: string;
+  /**
+   * Asks for coming_bytes before each frame of more than 8 KiB. A WebSocket shows only whole frames, so a slow link would
+   * otherwise look like a dead one. Set it only in version 2.
+   */
+  announce_large?: boolean;
 }
 
 export interface Ping {
@@ -551,6 +561,31 @@ export interface ListBlocksRequest {
   consistency?: Consistency;
 }
 
+/** A hit meets all conditions of the request. An empty field is no condition. */
+export interface SearchRequest {
+  /** Words and "phrases" that must occur, and -words that must not. At most 1,024 bytes and 64 words. */
+  query?: string;
+  /** Only timelines whose ids begin with this. */
+  prefix?: string;
+  /** Only this timeline. */
+  timeline?: string;
+  /** Only this sender. A user, such as "alice", includes its devices, such as "alice#phone". */
+  sender?: string;
+  type?: string;
+  /** Attributes with exactly these values. At most 16. */
+  attributes?: Record<string, string>;
+  /** The server time is at or after since, and before until. */
+  since?: string;
+  until?: string;
+  /** Find timelines by the values of their attributes, in place of messages. */
+  timelines?: boolean;
+  order?: SearchOrder;
+  /** 20 by default, at most 100. */
+  page_size?: number;
+  /** The next_page_token of the page before. Keep the other fields as they were. */
+  page_token?: string;
+}
+
 /** Report says what a device has stored, and what its user has read. Keep each mark until its report is confirmed. */
 export interface Report {
   /** Counts the reports of a connection, from 1. */
@@ -592,6 +627,8 @@ export interface Welcome {
    * cluster has that level if its answers to sync_dialogs have blocks_version.
    */
   knows_terms?: boolean;
+  /** The gateway has a search server to pass searches to. */
+  searches?: boolean;
 }
 
 export interface Pong {
@@ -862,6 +899,25 @@ export interface ListBlocksResponse {
   applied_index?: string;
 }
 
+export interface SearchResponse {
+  hits?: SearchHit[];
+  /** Empty on the last page. */
+  next_page_token?: string;
+  /** The hits on all pages. Absent if the caller may read too many timelines to list them. */
+  total?: string;
+  /** The index has every change that was acknowledged longer ago than this. Absent while rebuilding. */
+  lag?: string;
+  /** The index is being built from scratch, and hits may be missing. */
+  rebuilding?: boolean;
+  /** The server indexes only the timelines whose ids begin with this. */
+  indexed_prefix?: string;
+  /**
+   * The server keeps a window of time, and has not searched the messages before this server time. Absent if it keeps
+   * all messages, and in a search for timelines.
+   */
+  indexed_since?: string;
+}
+
 export interface TailMessages {
   messages?: Message[];
   /** The digest before the first of messages. */
@@ -1108,6 +1164,11 @@ export interface DialogUpdate {
    */
   removed_before_seq_id?: string;
 }
+
+export type SearchOrder =
+  | "SEARCH_ORDER_UNSPECIFIED"
+  | "SEARCH_ORDER_NEWEST"
+  | "SEARCH_ORDER_SCORE";
 
 /** Mark raises cursors. 0 leaves one as it is, and at least one must be given. */
 export interface Mark {
@@ -1357,6 +1418,15 @@ export interface Dialog {
   threads?: DialogThreads;
   /** As in Conversation. */
   direct?: boolean;
+  /**
+   * When the user's participation began. By this field and the next two, a device tells whether a change that it has yet
+   * to send or to repeat is outdated. They come only with with_previews, and from feature level 20 on.
+   */
+  joined_at?: string;
+  /** Counts the updates that have changed the user's settings or followed threads. Messages and marks do not change it. */
+  settings_version?: string;
+  /** Counts how often the user's read mark was moved back. */
+  rewinds?: string;
 }
 
 /** UnreadTotals are sums over the dialogs of a user that the caller may see. */
@@ -1407,6 +1477,26 @@ export interface Thread {
   left?: boolean;
   /** The oldest of the unread mentions, or 0. */
   next_mention_seq_id?: string;
+}
+
+/** SearchHit is a message, or a timeline. */
+export interface SearchHit {
+  timeline?: string;
+  /** 0 for a timeline. */
+  seq_id?: string;
+  message_id?: string;
+  sender?: string;
+  type?: string;
+  /** For a timeline, when it was created. */
+  server_time?: string;
+  attributes?: Record<string, string>;
+  /** The text around the first match, in parts. It is plain text, never HTML. */
+  snippet?: SnippetPart[];
+  /** It depends on the query and this hit alone. */
+  score?: number;
+  /** These two are as in Message. An app that keeps a hit must remove it at expires_at. */
+  expires_at?: string;
+  thread_seq_id?: string;
 }
 
 /**
@@ -1589,4 +1679,10 @@ export interface DialogThreads {
   /** The number of threads with unread replies, and the latest 8 of them, without timeline and messages. */
   count?: string;
   latest?: Thread[];
+}
+
+export interface SnippetPart {
+  text?: string;
+  /** The part is a word of the query. */
+  match?: boolean;
 }
