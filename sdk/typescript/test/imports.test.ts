@@ -30,6 +30,8 @@ test("no files import each other in a circle", () => {
     for (const next of imports.get(file)!) visit(next, [...path, file]);
   };
   visit("index.ts", []);
+  assert.deepEqual([...visited].filter((file) => /^(react|native)\//.test(file)), [], "the core imports these");
+  for (const entry of files.filter((file) => /^(react|native)\/index.ts$/.test(file))) visit(entry, []);
   assert.deepEqual(files.filter((file) => !visited.has(file)), [], "nothing imports these");
 });
 
