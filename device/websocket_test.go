@@ -1,3 +1,5 @@
+//go:build !tidemark_nogrpc
+
 package device
 
 import (
