@@ -28,6 +28,7 @@ func withAllTerms(t *testing.T) *bench {
 	b.runOut(2)
 	b.next(update("ann", tidemark.DialogUpdate{MainRead: 5, Notify: tidemark.NotifyNamedMentions}),
 		update("bob", tidemark.DialogUpdate{LeaveThreads: []tidemark.SeqID{1}}),
+		readUpTo("bob", tagged, 2), rewindOf("bob", tagged, 0),
 		update("cy", tidemark.DialogUpdate{HideBefore: 8}),
 		change(tidemark.ParticipantChange{Remove: []tidemark.Principal{"cy"}, Direct: new(true)}),
 		UpdateTimeline{Timeline: tagged, Set: tidemark.Attributes{{Key: tidemark.TimerAttribute, Value: "60"}}}.Encode(),

@@ -10,6 +10,8 @@ type standing struct {
 	// head begins at the user's first entry. Only its Timeline is set if the timeline was deleted.
 	head tidemark.Head
 	role tidemark.ParticipantRole
+	// joined goes with a role.
+	joined tidemark.Time
 	// cursor has no marks unless listed.
 	cursor cursorRecord
 	listed bool
@@ -34,6 +36,7 @@ func (u *userView) standingIn(id tidemark.TimelineID) (s standing, err error) {
 	s.cursor.Timeline = id
 	p, err := v.participantRecord(&s.head, tidemark.Principal(u.user))
 	s.role = p.Role
+	s.joined = p.JoinedTime
 	p.narrow(&s.head)
 	if err == nil {
 		u.last = s
@@ -108,6 +111,7 @@ func (p *dialogPager) fits(bytes int) bool {
 // add adds a dialog, or sets More.
 func (p *dialogPager) add(s *standing) error {
 	const settingsBytes, attributeBytes = 82, 9 // tags, lengths, numbers and the digest
+	const joinedAndCountsBytes = 25
 	d, err := p.user.dialog(s)
 	var preview query.Preview
 	if err == nil && p.query.WithPreviews {
@@ -115,12 +119,17 @@ func (p *dialogPager) add(s *standing) error {
 		if preview.Newest == nil || preview.Newest.SeqID != s.head.Last {
 			preview.LastDigest = s.head.Digest
 		}
+		preview.Joined = s.joined
+		preview.Counts = s.cursor.counts
 	}
 	if err != nil && p.bytes > 0 && p.user.view.shortens(err) {
 		p.page.More = true
 		return nil
 	}
 	own := settingsBytes + d.Attributes.Size() + attributeBytes*len(d.Attributes)
+	if p.query.WithPreviews {
+		own += joinedAndCountsBytes
+	}
 	if d.Threads != nil {
 		own += threadBytes * (1 + len(d.Threads.Latest))
 	}

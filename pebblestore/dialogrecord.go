@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/internal/query"
 )
 
 // A dialog is the record of a user's own cursor, grown by the user's settings. DESIGN.md explains how readers find
@@ -22,8 +23,9 @@ type DialogSettings struct {
 	Attributes           tidemark.Attributes
 }
 
-func (s *DialogSettings) equal(other *DialogSettings) bool {
-	return s.Pinned == other.Pinned && s.MarkedUnread == other.MarkedUnread && s.HiddenBefore == other.HiddenBefore &&
+// sameChoices leaves out HiddenBefore, which only rises, as marks do.
+func (s *DialogSettings) sameChoices(other *DialogSettings) bool {
+	return s.Pinned == other.Pinned && s.MarkedUnread == other.MarkedUnread &&
 		slices.Equal(s.Attributes, other.Attributes)
 }
 
@@ -35,6 +37,8 @@ type dialogPart struct {
 	// polled says that the timeline can change without a trace in the user's inbox or journal.
 	polled  bool
 	threads threadPart
+	// counts is zero below ThreadLevel.
+	counts query.DialogCounts
 }
 
 const (
@@ -42,6 +46,7 @@ const (
 	flagMarkedUnread
 	flagPolled
 	flagThreads
+	flagCounts
 )
 
 func flagIf(set bool, flag byte) byte {
@@ -58,13 +63,18 @@ func appendCursorRecord(b []byte, c *cursorRecord) []byte {
 	b = appendVersionedCursor(b, dialogVersion, &c.Cursor, c.deletions)
 	b = binary.AppendUvarint(b, c.version)
 	hasThreads := c.threads != threadPart{}
+	hasCounts := c.counts != query.DialogCounts{}
 	b = append(b, flagIf(c.Pinned, flagPinned)|flagIf(c.MarkedUnread, flagMarkedUnread)|flagIf(c.polled, flagPolled)|
-		flagIf(hasThreads, flagThreads))
+		flagIf(hasThreads, flagThreads)|flagIf(hasCounts, flagCounts))
 	b = binary.AppendUvarint(b, uint64(c.HiddenBefore))
 	if hasThreads {
 		for _, seq := range [...]tidemark.SeqID{c.threads.behind, c.threads.top, c.threads.latest} {
 			b = binary.AppendUvarint(b, uint64(seq))
 		}
+	}
+	if hasCounts {
+		b = binary.AppendUvarint(b, c.counts.Settings)
+		b = binary.AppendUvarint(b, c.counts.Rewinds)
 	}
 	for _, attribute := range c.Attributes {
 		b = appendText(appendText(b, attribute.Key), attribute.Value)
@@ -83,10 +93,13 @@ func (d *decoder) dialogPart() (p dialogPart) {
 	if flags&flagThreads != 0 {
 		p.threads = threadPart{tidemark.SeqID(d.uvarint()), tidemark.SeqID(d.uvarint()), tidemark.SeqID(d.uvarint())}
 	}
+	if flags&flagCounts != 0 {
+		p.counts = query.DialogCounts{Settings: d.uvarint(), Rewinds: d.uvarint()}
+	}
 	for len(d.rest) > 0 && !d.bad {
 		p.Attributes = append(p.Attributes, tidemark.Attribute{Key: string(d.text()), Value: string(d.text())})
 	}
-	d.bad = d.bad || p.version == 0 || flags >= flagThreads<<1
+	d.bad = d.bad || p.version == 0 || flags >= flagCounts<<1
 	return p
 }
 

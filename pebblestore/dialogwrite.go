@@ -26,6 +26,13 @@ type logEntry struct {
 	journaled uint64
 	// quiet keeps changes of dialogs out of the feed and the news.
 	quiet bool
+	// counted is the dialog whose settings the command has changed last.
+	counted dialogName
+}
+
+type dialogName struct {
+	number uint64
+	user   tidemark.ReaderID
 }
 
 // BeginCommand says that the next writes are those of a command of the log entry with the index.
@@ -35,6 +42,7 @@ func (b *Batch) BeginCommand(index uint64, command int) {
 	}
 	b.entry.command = command
 	b.entry.actor = ""
+	b.entry.counted = dialogName{}
 }
 
 // SetActor names who makes the changes of participants until the next command. A name needs DialogLevel.
@@ -51,8 +59,21 @@ func (d DialogBatch) EditSettings(number uint64, user tidemark.Principal, edit f
 	return d.edit(number, tidemark.ReaderID(user), func(c *cursorRecord) bool {
 		before := c.DialogSettings
 		edit(&c.DialogSettings)
-		return !c.equal(&before)
+		if c.sameChoices(&before) {
+			return c.HiddenBefore != before.HiddenBefore
+		}
+		d.countSetting(number, c)
+		return true
 	})
+}
+
+// countSetting counts a change of settings. An update that changes several counts once.
+func (d DialogBatch) countSetting(number uint64, c *cursorRecord) {
+	name := dialogName{number, c.Reader}
+	if d.batch.Level() >= ThreadLevel && d.batch.entry.counted != name {
+		d.batch.entry.counted = name
+		c.counts.Settings++
+	}
 }
 
 // Refresh brings a user's dialog in line with its participation, and gives it a new version if changed is set. A
@@ -102,6 +123,9 @@ func (d DialogBatch) setMarks(number uint64, marks *tidemark.Cursor, repliesRead
 	return d.edit(number, marks.Reader, func(c *cursorRecord) bool {
 		moved := marks.Read != c.Read || marks.Floor != c.Floor
 		c.MarkedUnread = c.MarkedUnread && marks.Read <= c.Read && marks.Floor <= c.Floor
+		if marks.Read < c.Read && d.batch.Level() >= ThreadLevel {
+			c.counts.Rewinds++
+		}
 		before := c.repliesRead()
 		if repliesRead != nil {
 			c.threads.behind = marks.Read - *repliesRead

@@ -220,6 +220,7 @@
 //
 //	log index of its last change uvarint  flags u8 (bit 0: pinned; bit 1: marked as unread; bit 2: polled)
 //	hidden before uvarint  with bit 3, a threadPart: behind uvarint  top uvarint  latest uvarint
+//	with bit 4: changes of settings uvarint  rewinds uvarint
 //	until the end: key text, value text
 //
 // Journal:

@@ -233,10 +233,12 @@ func (d DialogBatch) putMute(settings uint64, m *Mute, seq tidemark.SeqID, after
 	if before.level() == after.level() && before.until == after.until {
 		return nil
 	}
-	return d.muteChanged(m)
+	ranOut := before.until != 0 && before.until <= b.now && !after.muted
+	return d.muteChanged(m, ranOut)
 }
 
-func (d DialogBatch) muteChanged(m *Mute) error {
+// muteChanged gives the dialog a new version. A mute that ran out is no choice of the user, and outdates none.
+func (d DialogBatch) muteChanged(m *Mute, ranOut bool) error {
 	h, exists, err := d.batch.Head(m.Timeline)
 	if !exists {
 		return err
@@ -246,7 +248,12 @@ func (d DialogBatch) muteChanged(m *Mute) error {
 	case err != nil:
 		return err
 	case found && isUser(user):
-		return d.edit(h.Number, user, func(*cursorRecord) bool { return true })
+		return d.edit(h.Number, user, func(c *cursorRecord) bool {
+			if !ranOut {
+				d.countSetting(h.Number, c)
+			}
+			return true
+		})
 	}
 	return d.announce(h.Number, user)
 }

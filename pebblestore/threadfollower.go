@@ -157,10 +157,13 @@ func earliest(a, b tidemark.SeqID) tidemark.SeqID { return min(cmp.Or(a, b), cmp
 // tell wakes the user's devices. That is enough after a new entry, by which readers find the dialog as changed.
 func (f *follower) tell() { f.thread.batch.Dialogs().tellWatcher(f.thread.head.Timeline, f.name) }
 
-// announce gives the dialog a new version.
+// announce gives the dialog a new version, after the user has chosen to follow or to leave.
 func (f *follower) announce() error {
-	return f.thread.batch.Dialogs().edit(f.keys.number, tidemark.ReaderID(f.name),
-		func(*cursorRecord) bool { return true })
+	dialogs := f.thread.batch.Dialogs()
+	return dialogs.edit(f.keys.number, tidemark.ReaderID(f.name), func(c *cursorRecord) bool {
+		dialogs.countSetting(f.keys.number, c)
+		return true
+	})
 }
 
 // dropThreads is called when a dialog has ended.

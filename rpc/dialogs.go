@@ -7,6 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/query"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -137,7 +138,7 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 		if list.Previews != nil {
 			dialogs[i].Preview = toPreview(&list.Previews[i])
 			if list.KnowsTimers {
-				dialogs[i].TimerSeconds = new(uint32(tidemark.TimerOf(dialogs[i].Preview.Attributes) / time.Second))
+				addTerms(dialogs[i], &list.Previews[i])
 			}
 			if digest := &list.Previews[i].LastDigest; *digest != (tidemark.Digest{}) {
 				dialogs[i].Digest = digest[:]
@@ -145,6 +146,16 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 		}
 	}
 	return dialogs
+}
+
+// addTerms adds what a dialog with a preview has from fsm.LevelTerms on.
+func addTerms(d *tidemarkv1.Dialog, p *query.Preview) {
+	d.TimerSeconds = new(uint32(tidemark.TimerOf(d.GetPreview().GetAttributes()) / time.Second))
+	d.SettingsVersion = p.Counts.Settings
+	d.Rewinds = p.Counts.Rewinds
+	if p.Role != 0 {
+		d.JoinedAt = toTimestamp(p.Joined)
+	}
 }
 
 func toTotals(t tidemark.UnreadTotals) *tidemarkv1.UnreadTotals {

@@ -73,6 +73,16 @@ type Preview struct {
 	Role tidemark.ParticipantRole
 	// LastDigest is the digest of the timeline's last entry, unless that is Newest. Only a dialog's preview has it.
 	LastDigest tidemark.Digest
+	// Joined is when the user's participation began, if it has a Role. Only a dialog's preview has it, and Counts.
+	Joined tidemark.Time
+	Counts DialogCounts
+}
+
+// DialogCounts tell a device whether a dialog was changed since it last saw it. They begin at 0 with the dialog.
+type DialogCounts struct {
+	// Settings counts the commands that have changed a setting or a followed thread. Rewinds counts those that have
+	// moved the read mark back.
+	Settings, Rewinds uint64
 }
 
 // Trace is what one timeline has of a user.
