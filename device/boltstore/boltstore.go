@@ -29,41 +29,89 @@ const lockTimeout = time.Second
 
 var bucketName = []byte("device")
 
+// ErrLocked says that another process, or another Store, has the file open.
+var ErrLocked = errors.New("the store is in use elsewhere")
+
 // Store is a device.Store. Each value has a checksum, because bbolt has none for its data. After an error that wraps
 // device.ErrCorrupt, it takes no commit but that of device.Wipe.
+//
+// Values that were deleted or replaced leave the file within a minute, and at Release and Close. The file shrinks
+// when a quarter of it is free.
 type Store struct {
-	path    string
-	damaged atomic.Bool
+	// target is the path without symbolic links.
+	path, target     string
+	damaged, renamed atomic.Bool
 
-	mu sync.RWMutex // is held exclusively to replace db
+	mu sync.RWMutex // is held exclusively to replace db, or to tidy its file
 	db *bbolt.DB
+	// file is that of db, or nil if that is closed. Closing a second descriptor would end the lock on Android.
+	file        *os.File
+	pageSize    int64
+	mayShrinkAt time.Time
+
+	tidying   sync.Mutex // guards the two fields below
+	tidyAt    time.Time
+	tidyTimer *time.Timer
 }
 
-// Open opens the file at a path, or creates it. One process at a time can have it open. If the error wraps
-// device.ErrCorrupt, remove the file and open it again.
+// Open opens the file at a path, or creates it. One process at a time can have it open, and the others get ErrLocked.
+// If the error wraps device.ErrCorrupt, remove the file and open it again.
 func Open(path string) (*Store, error) {
 	s := &Store{path: path}
-	if err := s.open(); err != nil {
-		return nil, fmt.Errorf("open %s: %w", path, err)
+	s.tidyTimer = time.AfterFunc(time.Hour, s.tidy)
+	s.tidyTimer.Stop()
+	if err := s.Reacquire(); err != nil {
+		return nil, err
 	}
 	return s, nil
 }
 
+func openFile(path string) (db *bbolt.DB, file *os.File, err error) {
+	options := &bbolt.Options{Timeout: lockTimeout, FreelistType: bbolt.FreelistMapType}
+	options.OpenFile = func(name string, flag int, mode fs.FileMode) (_ *os.File, err error) {
+		file, err = os.OpenFile(name, flag, mode)
+		return file, err
+	}
+	if db, err = bbolt.Open(path, 0o600, options); err != nil {
+		return nil, nil, err
+	}
+	db.AllocSize = growth
+	opened, err := file.Stat()
+	if err != nil {
+		return nil, nil, errors.Join(err, db.Close())
+	}
+	if named, _ := os.Stat(path); !os.SameFile(opened, named) { // the holder of the lock has replaced the file
+		_ = db.Close()
+		return openFile(path)
+	}
+	return db, file, nil
+}
+
+func (s *Store) use(db *bbolt.DB, file *os.File) {
+	s.db, s.file, s.pageSize = db, file, int64(db.Info().PageSize)
+}
+
 func (s *Store) open() error {
 	return s.guard(func(*bool) error {
-		db, err := bbolt.Open(s.path, 0o600, &bbolt.Options{Timeout: lockTimeout, FreelistType: bbolt.FreelistMapType})
+		db, file, err := openFile(s.path)
 		_, ofSystem := errors.AsType[syscall.Errno](err)
 		switch {
-		case ofSystem || errors.Is(err, bolterrors.ErrTimeout):
+		case errors.Is(err, bolterrors.ErrTimeout):
+			return fmt.Errorf("%w: %w", ErrLocked, err)
+		case ofSystem:
 			return err
 		case err != nil: // bbolt has no name for some kinds of damage, such as a file that is too short
 			return fmt.Errorf("%w: %w", device.ErrCorrupt, err)
 		}
-		if err := durable.SyncDir(filepath.Dir(s.path)); err != nil {
+		s.target, err = filepath.EvalSymlinks(s.path)
+		if err = errors.Join(err, durable.SyncDir(filepath.Dir(s.path))); err != nil {
 			return errors.Join(err, db.Close())
 		}
-		s.db = db
+		s.use(db, file)
 		s.damaged.Store(false)
+		// The last process may have been killed before it had tidied the file, or while it did.
+		_ = os.Remove(s.target + copySuffix)
+		s.tidyWithin(shrinkAfter)
 		return nil
 	})
 }
@@ -72,7 +120,35 @@ func (s *Store) open() error {
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.shrink()
+	return s.release()
+}
+
+// Release closes the file and ends its lock until Reacquire. Device.Suspend calls it.
+func (s *Store) Release() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.release()
+}
+
+func (s *Store) release() error {
+	_ = s.erase() // a full disk must not keep the lock, and the next opening tries again
+	s.cancelTidying()
+	s.file = nil
 	return s.db.Close()
+}
+
+// Reacquire opens the file again, unless it is open. Its errors are those of Open.
+func (s *Store) Reacquire() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.file != nil {
+		return nil
+	}
+	if err := s.open(); err != nil {
+		return fmt.Errorf("open %s: %w", s.path, err)
+	}
+	return nil
 }
 
 // guard turns a panic into device.ErrCorrupt: bbolt panics on a damaged page, and faults on a missing one. A panic
@@ -158,6 +234,9 @@ func (s *Store) Commit(b *device.Batch) error {
 		return device.ErrCorrupt
 	}
 	return s.guard(func(*bool) error {
+		if err := s.syncRename(); err != nil {
+			return err
+		}
 		// After a panic, Update would read the file again, and could panic with its lock held.
 		tx, err := s.db.Begin(true)
 		if err != nil {
@@ -167,7 +246,14 @@ func (s *Store) Commit(b *device.Batch) error {
 		if err := write(tx, b); err != nil {
 			return err
 		}
-		return tx.Commit()
+		s.tidyWithin(eraseAfter)
+		if err := tx.Commit(); err != nil {
+			return err
+		}
+		if len(b.Deletes) > 0 && s.isWasteful() {
+			s.tidyWithin(shrinkAfter)
+		}
+		return nil
 	})
 }
 
@@ -176,6 +262,8 @@ func write(tx *bbolt.Tx, b *device.Batch) error {
 	if err != nil {
 		return err
 	}
+	// Most keys come in rising order, which would leave each page half empty.
+	bucket.FillPercent = 0.9
 	var gone [][]byte // a cursor skips keys if they are deleted under it
 	for _, deleted := range b.Deletes {
 		err = errors.Join(err, each(bucket, deleted[0], deleted[1], func(key, _ []byte) error {
@@ -201,6 +289,7 @@ func isEverything(deleted [2]string) bool { return deleted[0] == "" && deleted[1
 func (s *Store) replace() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.file = nil
 	if err := s.db.Close(); err != nil {
 		return err
 	}

@@ -1,0 +1,165 @@
+package boltstore
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"go.etcd.io/bbolt"
+
+	"tidemark/device"
+	"tidemark/internal/files/durable"
+)
+
+// bbolt leaves old values in its free pages, and never gives those back. So the store tidies its file.
+const (
+	// eraseAfter is how long old values stay. shrinkAfter lets the commits that free much room come together.
+	eraseAfter, shrinkAfter = 30 * time.Second, 2 * time.Second
+	// growth is the step by which a file grows. Less than that is not worth a copy.
+	growth = 512 << 10
+	// copyBytes bounds the memory of a copy.
+	copyBytes = 2 << 20
+	// copySuffix names the copy until it is whole.
+	copySuffix = ".smaller"
+)
+
+// tidyWithin has the file tidied after a time, or earlier.
+func (s *Store) tidyWithin(wait time.Duration) {
+	s.tidying.Lock()
+	defer s.tidying.Unlock()
+	if at := time.Now().Add(wait); s.tidyAt.IsZero() || at.Before(s.tidyAt) {
+		s.tidyAt = at
+		s.tidyTimer.Reset(wait)
+	}
+}
+
+func (s *Store) cancelTidying() {
+	s.tidying.Lock()
+	defer s.tidying.Unlock()
+	s.tidyAt = time.Time{}
+	s.tidyTimer.Stop()
+}
+
+func (s *Store) tidy() {
+	s.cancelTidying()
+	if !s.mu.TryLock() { // waiting would deadlock a Scan whose visitor scans too
+		s.tidyWithin(100 * time.Millisecond)
+		return
+	}
+	defer s.mu.Unlock()
+	s.shrink()
+	if s.erase() != nil {
+		s.tidyWithin(eraseAfter)
+	}
+}
+
+// isWasteful reports whether a quarter of the file is free.
+func (s *Store) isWasteful() bool {
+	stats := s.db.Stats()
+	free := int64(stats.FreePageN+stats.PendingPageN) * s.pageSize
+	info, err := s.file.Stat()
+	return err == nil && free > growth && free > info.Size()/4 && time.Now().After(s.mayShrinkAt)
+}
+
+// shrink replaces a wasteful file by a dense copy. If that fails, as on a full disk, the file stays and reuses its
+// free pages.
+func (s *Store) shrink() {
+	if s.file == nil || s.damaged.Load() || !s.isWasteful() {
+		return
+	}
+	s.mayShrinkAt = time.Now().Add(time.Minute)
+	defer os.Remove(s.target + copySuffix)
+	db, file, err := openFile(s.target + copySuffix)
+	if err != nil {
+		return
+	}
+	err = s.guard(func(*bool) error { return bbolt.Compact(db, s.db, copyBytes) })
+	// Both files are locked, so no other process gets between them.
+	if err != nil || os.Rename(s.target+copySuffix, s.target) != nil {
+		_ = db.Close()
+		return
+	}
+	_ = s.db.Close()
+	s.use(db, file)
+	s.mayShrinkAt = time.Time{}
+	s.renamed.Store(true)
+	_ = s.syncRename() // the next commit tries again, and fails with it
+}
+
+// syncRename keeps a power failure from bringing the former file back.
+func (s *Store) syncRename() error {
+	if !s.renamed.Load() {
+		return nil
+	}
+	err := durable.SyncDir(filepath.Dir(s.target))
+	s.renamed.Store(err != nil)
+	return err
+}
+
+// erase writes zeros over all pages that the next commit might overwrite.
+func (s *Store) erase() error {
+	if s.file == nil || s.damaged.Load() {
+		return nil
+	}
+	unused, err := s.unusedPages()
+	if err != nil {
+		return err
+	}
+	page, zeros := make([]byte, s.pageSize), make([]byte, s.pageSize)
+	for _, id := range unused {
+		_, err := s.file.ReadAt(page, id*s.pageSize)
+		if err == nil && !bytes.Equal(page, zeros) {
+			_, err = s.file.WriteAt(zeros, id*s.pageSize)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return s.file.Sync()
+}
+
+// These are offsets in the pages of bbolt's format 2. Its API does not list the free pages.
+const (
+	countOffset, headerSize, freelistOffset = 10, 16, 48
+	// longList is a count that the first element replaces.
+	longList = 0xffff
+)
+
+// unusedPages returns the free pages, and those after the end, which a failed commit may have written.
+func (s *Store) unusedPages() ([]int64, error) {
+	// After a failed commit the newest meta page may not be durable, and the one before needs the pages that it frees.
+	err := s.file.Sync()
+	read := func(offset int64, into any) {
+		err = errors.Join(err, binary.Read(io.NewSectionReader(s.file, offset, 1<<40), binary.NativeEndian, into))
+	}
+	var meta struct{ Freelist, Pages int64 }
+	var count uint16
+	viewErr := s.db.View(func(tx *bbolt.Tx) error {
+		read(int64(tx.ID()%2)*s.pageSize+freelistOffset, &meta)
+		return nil
+	})
+	read(meta.Freelist*s.pageSize+countOffset, &count)
+	n, first := int64(count), meta.Freelist*s.pageSize+headerSize
+	if count == longList {
+		read(first, &n)
+		first += 8
+	}
+	info, statErr := s.file.Stat()
+	if err = errors.Join(err, viewErr, statErr); err != nil {
+		return nil, err
+	}
+	if n < 0 || n > meta.Pages {
+		return nil, fmt.Errorf("%w: the list of free pages is too long", device.ErrCorrupt)
+	}
+	unused := make([]int64, n)
+	read(first, unused)
+	for id := meta.Pages; id < info.Size()/s.pageSize; id++ {
+		unused = append(unused, id)
+	}
+	return unused, err
+}
