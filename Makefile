@@ -470,4 +470,4 @@ fix-chat: examples/chat/node_modules ## build the bundle of the chat from its so
 fix-chart: ## write the golden files of the chart
 	@for case in $(CHART_CASES); do $(RENDER) > $$case.golden.yaml || exit 1; done
 
-include internal/repo/compat/gates.mk sdk/sdk.mk deploy/systemd/systemd.mk tools/site/site.mk
+include internal/repo/compat/gates.mk $(wildcard sdk/*.mk) deploy/systemd/systemd.mk tools/site/site.mk

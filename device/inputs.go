@@ -75,6 +75,7 @@ func (r *Replica) Load(now time.Time, id string, wanted Interval) (Output, error
 	return r.step(now, func() {
 		if t := r.ledger.Change(id); t != nil {
 			t.Want(wanted)
+			r.space.KeepLoaded(t, wanted)
 		}
 	})
 }

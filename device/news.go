@@ -27,7 +27,7 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 		r.marks.TakeFailure(news.ReportFailed)
 	case *pb.GatewayFrame_Head:
 		if t := r.ledger.Known(news.Head.GetTimeline()); t != nil && !plantedHoleForgotten() {
-			t.Announced = max(t.Announced, news.Head.GetSeqId())
+			t.Announced, t.Heard = max(t.Announced, news.Head.GetSeqId()), true
 			if t.ID == r.ledger.Inbox() {
 				r.link.DoubtCursors() // receipts were left out too
 			}

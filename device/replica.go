@@ -17,6 +17,7 @@ import (
 	"tidemark/device/internal/outbox"
 	"tidemark/device/internal/repair"
 	"tidemark/device/internal/settings"
+	"tidemark/device/internal/space"
 	"tidemark/device/internal/stream"
 	"tidemark/device/internal/threads"
 	"tidemark/device/internal/views"
@@ -41,6 +42,7 @@ type Replica struct {
 	dialogs  *dialogs.Dialogs
 	settings *settings.Settings
 	views    *views.Views
+	space    *space.Space
 }
 
 // OpenReplica reads a store. Its error may wrap ErrCorrupt, ErrNewer or ErrOtherAccount.
@@ -58,6 +60,9 @@ func OpenReplica(store Store, c Config) (*Replica, error) {
 		if err := tidemark.TimelineID("inbox/" + c.User + "/" + c.Device).Validate("inbox/user/device"); err != nil {
 			return nil, err
 		}
+	}
+	if c.MaxStoreBytes < 0 {
+		return nil, tidemark.Invalid("max_store_bytes", "must not be negative")
 	}
 	c.Conversations = cmp.Or(c.Conversations, "conv/")
 	stored, err := ledger.Open(store, c)
@@ -78,6 +83,7 @@ func OpenReplica(store Store, c Config) (*Replica, error) {
 	r.dialogs = dialogs.New(r.ledger, r.link, r.outbox, r.stream, r.marks)
 	r.settings = settings.New(r.ledger, r.link, r.outbox, r.dialogs)
 	r.views = views.New(r.ledger, r.index, r.link, r.blocks, r.outbox, r.stream)
+	r.space = space.New(r.ledger, r.link)
 	return r, cmp.Or(r.outbox.Load(), r.blocks.Load())
 }
 
@@ -135,6 +141,7 @@ func (r *Replica) stepThen(now time.Time, input, request func()) (Output, error)
 	r.ledger.Begin(now)
 	input()
 	r.expiry.Review()
+	r.space.Review()
 	r.passMutes()
 	r.settings.Review()
 	r.ledger.Out.Changed = r.ledger.Touched()
@@ -204,6 +211,7 @@ func (r *Replica) Outbox() []Operation {
 // window returns what is stored of a view. fetch is nil, or the step that asks for what it lacks.
 func (r *Replica) window(id string, v View) (w Window, fetch func(*Replica, time.Time) (Output, error)) {
 	w, wish := r.views.Window(id, v)
+	r.space.KeepWindow(v, w)
 	if wish == nil {
 		return w, nil
 	}

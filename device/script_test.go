@@ -152,6 +152,8 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 		return p.Clear(now, in.Timeline)
 	case "hide":
 		return p.Hide(now, in.Timeline)
+	case "evict":
+		return p.Evict(now, in.Timeline)
 	case "forget":
 		return p.Forget(now, in.Timeline)
 	case "window":

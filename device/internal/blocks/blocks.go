@@ -56,6 +56,9 @@ func changed(users []string, changes []change) []string {
 // New returns the part on top of those that it calls.
 func New(l *ledger.Ledger, c *link.Link) *Blocks { return &Blocks{ledger: l, link: c} }
 
+// HasUnsent reports whether the cluster has yet to learn of a change.
+func (b *Blocks) HasUnsent() bool { return len(b.stored.Unsent) > 0 }
+
 // Load reads the record from the store.
 func (b *Blocks) Load() error {
 	return b.ledger.Store.Scan(record.BlocksKey, record.BlocksKey, func(_ string, value []byte) error {

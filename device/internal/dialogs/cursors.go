@@ -152,6 +152,10 @@ func (ds *Dialogs) endList() {
 	if ds.link.Listed { // otherwise the list is read again
 		ds.outbox.LeaveAgain()
 		ds.link.SetMissed(false)
+		if !ds.ledger.Account.Listed {
+			ds.ledger.Account.Listed = true
+			ds.ledger.StoreAccount()
+		}
 	}
 }
 

@@ -353,6 +353,12 @@ func (ds *Dialogs) learnTerms(knows bool) {
 	}
 }
 
+// IsCurrent reports whether the list has every change that the connection has heard of.
+func (ds *Dialogs) IsCurrent() bool {
+	l := ds.link
+	return l.Greeted && l.Listed && ds.pageToken == "" && !l.Busy[link.Counting] && !(l.Dialogs && l.Changed)
+}
+
 // HasSynced reports whether a sync has ended on the present connection.
 func (ds *Dialogs) HasSynced() bool { return ds.link.Up && ds.synced }
 

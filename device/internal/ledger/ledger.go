@@ -116,6 +116,7 @@ func (l *Ledger) Create(id string, after uint64) *Timeline {
 
 // Save stores a timeline that the step has changed, and has it looked at for requests.
 func (l *Ledger) Save(t Touch) {
+	l.reweigh(t)
 	if after := record.Encode(t.Timeline.Timeline); t.IsNew || string(after) != string(record.Encode(t.Before)) {
 		l.Batch.Puts[record.TimelinePrefix+t.ID] = after
 	}

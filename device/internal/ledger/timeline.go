@@ -34,7 +34,8 @@ type Timeline struct {
 // Access holds for one connection and one participation.
 type Access struct {
 	Refusals
-	Subscribed bool
+	// Heard says that a subscription has told where the timeline ends.
+	Subscribed, Heard bool
 	// Probed says that the user's cursor was asked for, and HiddenAsked that of HiddenDevice.
 	Probed, HiddenAsked bool
 	// Unaccounted says that a conversation has left the list, and the inbox has not said why.

@@ -25,4 +25,9 @@ type Config struct {
 	// WithoutPushes keeps the device from following its own inbox, inbox/USER/DEVICE, from the first message on, and
 	// "broadcast" from its first connection on. Otherwise their messages arrive, and they are no conversations.
 	WithoutPushes bool
+	// AdoptCopy lets the store of another device of the user go on as this one. Its operations wait for the user.
+	AdoptCopy bool
+	// MaxStoreBytes, if not 0, bounds the stored entries. Beyond it the largest timelines lose their oldest ones, which
+	// windows fetch again. What cannot be fetched again stays, and so does what the latest windows show.
+	MaxStoreBytes int64
 }

@@ -65,6 +65,8 @@ type Account struct {
 	History string `json:"history"`
 	// SaltKey is the random secret that salts are made from, or empty before the first one.
 	SaltKey string `json:"salt_key,omitempty"`
+	// Listed says that the whole list was read once.
+	Listed bool `json:"listed,omitempty"`
 	// Missed says that a part of the inbox was skipped or trimmed, and the list has not been read since.
 	Missed bool `json:"missed,omitempty"`
 	// Quit has the conversations that the user has left by this device, the newest last. Restored says that the history

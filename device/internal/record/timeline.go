@@ -35,6 +35,9 @@ type Timeline struct {
 	Priority Priority `json:"priority"`
 	// Intervals are the SeqIds that are stored. None is below Floor or above Complete.
 	Intervals Intervals `json:"intervals"`
+	// Bytes is their size, or 0 if that was not counted yet. Pruned is how far an inbox has dropped its references.
+	Bytes  int64  `json:"bytes,omitempty"`
+	Pruned uint64 `json:"pruned,omitempty"`
 	// Floor is the first SeqId that exists and that the user may see, as far as the device knows.
 	Floor uint64 `json:"floor"`
 	// Complete is where the app's stream of messages stands. It began at 0, or at the newest message when the device

@@ -15,6 +15,9 @@ type View struct {
 	// count only with a Tag.
 	Last  uint64
 	Count int
+	// Around, if not 0, takes the place of Last. Up to After messages follow it.
+	Around uint64
+	After  int
 }
 
 // Window is a part of a timeline in which no message of its View is missing.
@@ -28,6 +31,8 @@ type Window struct {
 	Pending []Operation
 	// Loading says that older messages of the window are being fetched, and Older that there are more before it.
 	Loading, Older bool
+	// Newer says that there are more messages after the window.
+	Newer bool
 	// Summaries has the reactions and replies of the messages that have some, by SeqId. Tagged counts the view's tag in
 	// the whole timeline. Both include the reactions and marks that the device has yet to send.
 	Summaries map[uint64]tidemark.MessageSummary

@@ -69,6 +69,7 @@ func (s *Stream) Rewind(t *ledger.Timeline, equal, to uint64) {
 	s.ledger.Drop(t, record.Span(equal+1, record.Everything.Last))
 	s.RefetchRevised(t, equal)
 	t.DropPreview()
+	t.Pruned = min(t.Pruned, to)
 	if t.Cleared > to+1 {
 		t.Cleared = 0
 	}

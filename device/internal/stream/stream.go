@@ -50,7 +50,7 @@ func (s *Stream) Take(t *ledger.Timeline, m *pb.Message) { s.take(t, parkedMessa
 
 // CaughtUp takes the news that a subscription has reached the end.
 func (s *Stream) CaughtUp(t *ledger.Timeline, last uint64) {
-	t.Resubscribed = false
+	t.Resubscribed, t.Heard = false, true
 	if t.FromNow {
 		t.FromNow, t.Complete, t.Delivered, t.Consumed = false, last, last, last
 		if last > 0 {

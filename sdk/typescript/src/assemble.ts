@@ -18,6 +18,7 @@ import { Restore } from "./parts/outbox/restore.js";
 import { Sender } from "./parts/outbox/sender.js";
 import { Repair } from "./parts/repair/repair.js";
 import { Settings } from "./parts/settings/settings.js";
+import { Space } from "./parts/space/space.js";
 import { Holes } from "./parts/stream/holes.js";
 import { Resets } from "./parts/stream/resets.js";
 import { Revisions } from "./parts/stream/revisions.js";
@@ -26,7 +27,7 @@ import { Threads } from "./parts/threads/threads.js";
 import { Pages } from "./parts/views/pages.js";
 import { Views } from "./parts/views/views.js";
 
-/** Parts are those of one replica. Only the coordinator has them all: replica.ts and requests.ts. */
+/** Parts are those of one replica. Only the coordinator has them all: replica.ts and its helpers. */
 export type Parts = Readonly<ReturnType<typeof assemble>>;
 
 /** Makes the parts from the lowest up. Each gets the lower ones that it calls. */
@@ -57,8 +58,9 @@ export function assemble(ledger: Ledger) {
   const settings = new Settings(ledger, link, outbox, dialogs);
   const pages = new Pages(ledger, index, link, outbox, stream);
   const views = new Views(ledger, index, link, blocks, outbox);
+  const space = new Space(ledger, link);
   return {
     ledger, link, outbox, audiences, sender, expiry, holes, resets, stream, subscriptions, pulls, repair, marks,
-    reports, tagMarks, cursors, fallback, dialogs, settings, pages, views, blocks, threads,
+    reports, tagMarks, cursors, fallback, dialogs, settings, pages, views, blocks, threads, space,
   };
 }

@@ -2,6 +2,7 @@ import { assemble, type Parts } from "./assemble.js";
 import { compareText, num, seqOf } from "./encoding.js";
 import { asDeviceError, DeviceError } from "./errors.js";
 import { span, type Interval } from "./intervals.js";
+import { reweigh } from "./parts/ledger/bytes.js";
 import { Ledger } from "./parts/ledger/ledger.js";
 import { broadcast, noAccess, track, want, type Tracked } from "./parts/ledger/tracked.js";
 import { recount } from "./parts/ledger/unread.js";
@@ -10,13 +11,14 @@ import { markUnread } from "./parts/marks/marks.js";
 import { addSalt } from "./parts/outbox/salting.js";
 import { isFarBehind } from "./parts/stream/behind.js";
 import { setFollowing } from "./parts/threads/threads.js";
+import { progressOf, type Progress } from "./progress.js";
 import { request, requestWithHello } from "./requests.js";
 import { checkUpdate } from "./shapes.js";
 import { openAccount, type Store } from "./store.js";
 import { threadOf } from "./tags.js";
 import {
   newTimeline, Priority, type ConditionalDraft, type Config, type DialogUpdate, type Draft, type Operation, type Output,
-  type Stats, type TimedDraft, type Timeline, type View, type Window,
+  type Stats, type TimedDraft, type Timeline, type Usage, type View, type Window,
 } from "./timeline.js";
 import { check, checkConfig, checkDraft, checkSeq, checkTags, checkTimeline } from "./validate.js";
 import type { GatewayFrame, Message, Welcome } from "./wire.js";
@@ -51,6 +53,11 @@ export class Replica {
   /** The id of the user's inbox. */
   get inbox(): string {
     return this.#parts.ledger.inbox;
+  }
+
+  /** The stored offset of the cluster's clock, in milliseconds. */
+  get clockOffset(): number {
+    return this.#parts.ledger.account.offsetMillis ?? 0;
   }
 
   /** Reports whether the device follows a timeline by itself: the inbox, and those of `pushes`. */
@@ -107,6 +114,7 @@ export class Replica {
   async view(now: number, id: string, view: View): Promise<[Window, Output?]> {
     const t = this.#parts.ledger.timelines.get(id) ?? track(newTimeline(id), newTimeline(id));
     const [window, wish] = await this.#guarded(() => this.#parts.views.viewOf(t, view));
+    this.#parts.space.keepWindow(view, window);
     return [window, wish && (await this.#step(now, wish))];
   }
 
@@ -199,7 +207,10 @@ export class Replica {
   async load(now: number, id: string, { first, last }: Interval): Promise<Output> {
     checkSeq("first", first);
     checkSeq("last", last);
-    return this.#change(now, id, (t) => want(t, span(first, last)));
+    return this.#change(now, id, (t) => {
+      want(t, span(first, last));
+      this.#parts.space.keepLoaded(t, span(first, last));
+    });
   }
 
   /** Moves the user's read mark forward, but not beyond complete. The cluster gets only the newest one. */
@@ -271,6 +282,29 @@ export class Replica {
    */
   forget(now: number, id: string): Promise<Output> {
     return this.#changeListed(now, id, (t) => this.#parts.resets.forget(t));
+  }
+
+  /** Removes the messages of a timeline from this device alone. It fails if the cluster may not give them again. */
+  async evict(now: number, id: string): Promise<Output> {
+    const known = this.#parts.ledger.timelines.get(id);
+    const objection = known ? this.#parts.space.objection(known) : "";
+    check(!objection, "timeline", objection);
+    return this.#change(now, id, (t) => this.#parts.space.evict(t));
+  }
+
+  /** Returns what the stored entries take. */
+  usage(): Promise<Usage> {
+    return this.#guarded(() => this.#parts.space.usage());
+  }
+
+  /** Spares the entries after `consumed` from eviction, in the timelines with a prefix. */
+  keepUnconsumed(prefix: string): void {
+    this.#parts.space.consumed.add(prefix);
+  }
+
+  /** Returns how far the replica is with the cluster. */
+  progress(): Progress {
+    return progressOf(this.#parts);
   }
 
   /** Sets consumed, unless that has moved away from where the consumer began. */
@@ -345,6 +379,7 @@ export class Replica {
       p.ledger.begin(now);
       await input(p);
       await p.expiry.reviewLifetimes();
+      await p.space.review();
       if (p.outbox.takeMuteChange()) p.settings.outdate();
       p.settings.reviewMutes();
       for (const t of [...p.ledger.touched].sort((a, b) => compareText(a.id, b.id))) await settle(p, t);
@@ -384,6 +419,7 @@ async function settle(p: Parts, t: Tracked): Promise<void> {
   const from = t.saved?.unread ?? 0;
   if (t.unread !== from) p.ledger.emit({ kind: "unread", timeline: t.id, from, to: t.unread });
   p.holes.settle(t);
+  await reweigh(p.ledger.store, t, p.ledger.writtenIn(t));
   p.ledger.save(t);
   p.ledger.pending.add(t);
 }

@@ -41,7 +41,9 @@ const update: Shape<DialogUpdate> = {
   notificationLevel: [notificationLevels.join(" or "), (value) => notificationLevels.includes(value as never)],
 };
 
-const view: Shape<View> = { tag: text, withoutReplies: flag, last: amount, count: amount };
+const view: Shape<View> = {
+  tag: text, withoutReplies: flag, last: amount, count: amount, around: amount, after: amount,
+};
 
 const interval: Shape<Interval> = { first: amount, last: amount };
 
@@ -49,6 +51,7 @@ const options: Shape<Omit<SharedOptions, "name" | "store">> = {
   user: text, device: text, conversations: text, maxAttempts: amount, maxAgeMillis: amount, maxBehind: amount,
   migrations: ["an array of functions", (value) => Array.isArray(value) && value.every(isFunction)],
   overwritingEdits: flag, withoutPushes: flag, dial: callback, token: callback, appVersion: text, onEvent: callback,
+  adoptCopy: flag, maxStoreBytes: amount,
 };
 
 /** Throws unless an object has only the fields of a shape. One that is null or undefined counts as absent. */

@@ -10,6 +10,12 @@ export interface Store {
   close?(): void;
 }
 
+/** Releasable is a Store that ends the lock of its file while the device is suspended. */
+export interface Releasable extends Store {
+  release(): void | Promise<void>;
+  reacquire(): void | Promise<void>;
+}
+
 /** Batch is one transaction. Deletes come first. */
 export interface Batch {
   deletes: [first: string, last: string][];
@@ -59,6 +65,8 @@ export interface Account {
   history: string;
   /** The random secret that salts are made from. The first salt creates it. */
   saltKey?: string;
+  /** The whole list was read once. */
+  listed?: boolean;
   /** A part of the inbox was skipped or trimmed, and the list has not been read since. */
   missed?: boolean;
   /** The conversations that the user has left by this device, the newest last. */

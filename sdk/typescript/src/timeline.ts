@@ -1,46 +1,8 @@
 import type { Intervals } from "./intervals.js";
-import type { Migration } from "./store.js";
 import type { CountedThreads, Following, Tally, Thread } from "./thread.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
-/** Config says whose replica it is, and how patient. */
-export interface Config {
-  user: string;
-  device: string;
-  /**
-   * Begins the id of each timeline whose messages are taken out of the inbox; by default "conv/". The inbox keeps only
-   * a reference to those. Its other entries arrive as its own messages.
-   */
-  conversations?: string;
-  /** These end the sending of an operation, by whichever comes first. 0 is no bound. */
-  maxAttempts?: number;
-  maxAgeMillis?: number;
-  /** Those of the app's own records, the oldest first. Their keys begin with "x". Only ever add one. */
-  migrations?: Migration[];
-  /**
-   * If not 0, the most entries that a conversation or the inbox catches up with. Beyond it the device goes on at the
-   * end, tells "skipped", and drops what it has stored of the conversation: windows fetch what they show. Consumers
-   * miss what is skipped.
-   */
-  maxBehind?: number;
-  /** Sends edits without a condition. Otherwise each gets the expectedRevision of the message as the device has it. */
-  overwritingEdits?: boolean;
-  /**
-   * Keeps the device from following its own inbox, inbox/USER/DEVICE, from the first message on, and "broadcast" from
-   * its first connection on. Otherwise their messages arrive, and they are no conversations.
-   */
-  withoutPushes?: boolean;
-}
-
-/** Stats count what a replica has done since it was opened. */
-export interface Stats {
-  /** Requests for missing messages. */
-  pulls: number;
-  /** Messages and timelines whose digests did not fit. */
-  differences: number;
-  /** Frames about timelines that the device does not know. */
-  strangers: number;
-}
+export type { Config, Stats, Usage } from "./config.js";
 
 /** Priority says how a timeline is kept up to date. */
 export const Priority = {
@@ -140,6 +102,9 @@ export interface Timeline {
   leftAt?: number;
   /** The server time after which a restore may have lost entries, until they are compared. */
   lostAfterMillis?: number;
+  /** The size of the stored entries, if it was counted. pruned is how far an inbox has dropped its references. */
+  bytes?: number;
+  pruned?: number;
   /** How many of the unread messages mention the user, and the oldest of them. Both are absent if none does. */
   unreadMentions?: number;
   nextMention?: number;
@@ -300,7 +265,7 @@ export interface Audience {
 /** The fields of a Timeline that may be absent. */
 export const optionalFields = [
   "newest", "attributes", "role", "left", "joinedMillis", "hidden", "hiddenAt", "rewound", "cleared", "hiding",
-  "audience", "clearedTo", "recalled", "unreached", "dropped", "leftAt", "lostAfterMillis",
+  "audience", "clearedTo", "recalled", "unreached", "dropped", "leftAt", "lostAfterMillis", "bytes", "pruned",
   "muted", "mutedUntilMillis", "pinned", "markedUnread", "dialogAttributes", "dialog", "unsent",
   "unreadMentions", "nextMention", "unsentTags", "selections", "expired", "expiredMillis",
   "collapsedThreads", "unreadReplies", "unreadThreads", "threads", "mainLine", "mainOnly", "unsentRead",
@@ -446,6 +411,9 @@ export interface View extends Filter {
   last?: number;
   /** The most messages. Silent ones count only with a tag. */
   count: number;
+  /** A SeqId that takes the place of `last`. Up to `after` messages follow it. */
+  around?: number;
+  after?: number;
 }
 
 /** Window is a part of a timeline in which no message of its view is missing. */
@@ -459,6 +427,8 @@ export interface Window {
   loading: boolean;
   /** There are more messages before the window. */
   older: boolean;
+  /** There are more messages after it. */
+  newer?: boolean;
   /** By SeqId, for the messages that have reactions or replies. It includes what the device has yet to send. */
   summaries?: Record<number, Summary>;
   /** Counts the view's tag in the whole timeline. */

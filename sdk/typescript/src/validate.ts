@@ -40,11 +40,12 @@ export function checkUser(user: string): void {
 }
 
 /** Throws unless the user and the device are valid. */
-export function checkConfig({ user, device, maxBehind = 0 }: Config): void {
+export function checkConfig({ user, device, maxBehind = 0, maxStoreBytes = 0 }: Config): void {
   checkUser(user);
   checkName("device", device, 64);
   checkName("user#device", `${user}#${device}`, 255);
   checkSeq("maxBehind", maxBehind);
+  checkSeq("maxStoreBytes", maxStoreBytes);
 }
 
 /** Throws unless the cluster would find an operation valid. */

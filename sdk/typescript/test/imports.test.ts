@@ -7,9 +7,9 @@ import { root } from "./support.js";
 /** The folders of src/parts, from the lowest up. device/DESIGN.md describes them. */
 const parts = [
   "ledger", "index", "link", "blocks", "outbox", "expiry", "stream", "fetch", "repair", "marks", "threads", "dialogs",
-  "settings", "views",
+  "settings", "views", "space",
 ];
-const coordinator = ["assemble.ts", "requests.ts", "replica.ts"];
+const coordinator = ["assemble.ts", "progress.ts", "requests.ts", "replica.ts"];
 
 /** Returns the files that a file imports, also for their types alone. */
 function importsOf(file: string): string[] {

@@ -108,6 +108,7 @@ export class Player {
       case "mark_unread": return r.markUnread(at, timeline, last);
       case "clear": return r.clear(at, timeline);
       case "hide": return r.hide(at, timeline);
+      case "evict": return r.evict(at, timeline);
       case "forget": return r.forget(at, timeline);
       case "window": {
         const { tag, without_replies: withoutReplies, count = 0 } = input;

@@ -52,6 +52,11 @@ export class Blocks {
     this.#shown = changed(stored.users, stored.unsent);
   }
 
+  /** Reports whether the cluster has yet to learn of a change. */
+  hasUnsent(): boolean {
+    return this.#stored.unsent.length > 0;
+  }
+
   /** Returns the users in byte order. */
   users(): string[] {
     return [...this.#shown].sort(compareText);

@@ -178,6 +178,9 @@ export class Cursors {
     if (!this.link.listed) return; // the list is read again
     await this.restore.leaveAgain();
     this.link.setMissed(false);
+    if (this.ledger.account.listed) return;
+    this.ledger.account.listed = true;
+    this.ledger.storeAccount();
   }
 
   /** Asks for fewer previews if they did not fit, and for none if a node does not know them. */

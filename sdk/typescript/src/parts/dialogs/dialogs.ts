@@ -56,6 +56,12 @@ export class Dialogs {
     return !!this.#listing.synced;
   }
 
+  /** Reports whether the list has every change that the connection has heard of. */
+  isCurrent(): boolean {
+    const { greeted, listed, busy, dialogs, changed } = this.link;
+    return greeted && listed && !this.cursors.pageToken && !busy.has("count") && !(dialogs && changed);
+  }
+
   /** Decides how a new connection gets the list. */
   beginListing(): void {
     const { dialogs } = this.link;

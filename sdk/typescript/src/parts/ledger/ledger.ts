@@ -142,6 +142,11 @@ export class Ledger {
     this.batch.puts.set(timelineKey(t.id), JSON.stringify({ ...t.saved, newest: undefined }));
   }
 
+  /** Returns the entries that the step has stored in a timeline. */
+  writtenIn(t: Tracked): Message[] {
+    return [...(this.#written.get(t.id)?.values() ?? [])];
+  }
+
   /** Ends a step with one transaction. */
   async commit(): Promise<Output> {
     for (const [id, messages] of this.#written) {

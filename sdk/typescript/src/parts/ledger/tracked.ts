@@ -45,6 +45,8 @@ interface Access {
   unaccounted: boolean;
   /** This connection has moved the read mark back. A receipt may be older than that. */
   movedBack: boolean;
+  /** A subscription has told where the timeline ends. */
+  heard: boolean;
 }
 
 /** Refusals hold until the user's grants or role change, at the longest. */
@@ -55,6 +57,7 @@ export const noRefusals = {
 /** The Access with which a connection and a participation begin. */
 export const noAccess: Readonly<Access> = {
   ...noRefusals, subscribed: false, probed: false, hiddenAsked: false, unaccounted: false, movedBack: false,
+  heard: false,
 };
 
 /** Returns what reports, for the timelines of a request, whether the answer about one still counts. */

@@ -150,6 +150,7 @@ export class Resets {
     t.complete = t.announced = to;
     t.digest = to === 0 ? await initialDigest(t.id) : ((await this.ledger.get(t, to))?.digest ?? "");
     for (const mark of ["read", "readAcked", "delivered", "consumed"] as const) t[mark] = Math.min(t[mark], to);
+    t.pruned &&= Math.min(t.pruned, to);
     t.unsentRead &&= Math.min(t.unsentRead, to) || undefined;
     t.floor = Math.min(t.floor, to + 1);
     t.wanted = without(t.wanted, span(to + 1));

@@ -39,12 +39,14 @@ export class Stream {
   ) {}
 
   head(t: Tracked, last: number): void {
+    t.heard = true;
     t.announced = Math.max(t.announced, last);
     if (t.id === this.ledger.inbox) this.link.doubtCursors(); // receipts were left out too
   }
 
   async caughtUp(t: Tracked, last: number): Promise<void> {
     t.resubscribed = false;
+    t.heard = true;
     if (t.fromNow) {
       t.fromNow = false;
       t.complete = t.delivered = t.consumed = last;

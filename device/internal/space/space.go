@@ -1,0 +1,189 @@
+// Package space keeps the store small. It drops only entries that windows can fetch again.
+package space
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"tidemark"
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/link"
+	"tidemark/device/internal/record"
+)
+
+const (
+	// page is how many entries one step evicts, so that no step takes long.
+	page = 1024
+	// maxShown is how many of the latest windows keep their messages.
+	maxShown = 64
+)
+
+// Space knows which entries the app still uses.
+type Space struct {
+	ledger *ledger.Ledger
+	link   *link.Link
+
+	// consumed has the prefixes of the consumers, and shown the latest windows, the newest last.
+	consumed []string
+	shown    []shown
+	// evicting lasts from the budget's end until a tenth of it is free. Otherwise each new message would evict one.
+	evicting bool
+}
+
+type shown struct {
+	timeline string
+	view     record.View
+	entries  record.Intervals
+}
+
+// New returns the part on top of those that it calls.
+func New(l *ledger.Ledger, c *link.Link) *Space { return &Space{ledger: l, link: c} }
+
+// KeepUnconsumed spares what a consumer of the timelines with a prefix has yet to get.
+func (s *Space) KeepUnconsumed(prefix string) {
+	if !slices.Contains(s.consumed, prefix) {
+		s.consumed = append(s.consumed, prefix)
+	}
+}
+
+// KeepWindow spares the entries of a window. Its observer would fetch them again at once.
+func (s *Space) KeepWindow(v record.View, w record.Window) {
+	var entries record.Intervals
+	switch n := len(w.Messages); {
+	case w.Loading:
+		entries = entries.With(record.Span(1, w.Timeline.Complete))
+	case v.Tag != "" || n == 0:
+		for _, m := range w.Messages {
+			entries = entries.With(record.Only(m.GetSeqId()))
+		}
+	case v.Last == 0 && !w.Newer: // the step that brings a new message comes before the next window
+		entries = entries.With(record.Span(w.Messages[0].GetSeqId(), w.Timeline.Complete+uint64(n)))
+	default:
+		entries = entries.With(record.Span(w.Messages[0].GetSeqId(), max(v.Last, w.Messages[n-1].GetSeqId())))
+	}
+	s.keep(shown{w.Timeline.ID, v, entries})
+}
+
+// KeepLoaded spares the entries that the app has last asked for in a timeline.
+func (s *Space) KeepLoaded(t *ledger.Timeline, wanted record.Interval) {
+	wanted.Last = min(wanted.Last, t.Complete)
+	s.keep(shown{timeline: t.ID, entries: record.Intervals{}.With(wanted)})
+}
+
+func (s *Space) keep(latest shown) {
+	s.shown = slices.DeleteFunc(s.shown, func(w shown) bool {
+		return w.timeline == latest.timeline && w.view == latest.view
+	})
+	s.shown = append(s.shown[max(0, len(s.shown)+1-maxShown):], latest)
+}
+
+// BytesOf returns the size of a timeline's stored entries.
+func (s *Space) BytesOf(t *ledger.Timeline) int64 {
+	if ledger.IsWeighed(&t.Timeline) {
+		return t.Bytes
+	}
+	return s.ledger.Weigh(t.ID, t.Intervals)
+}
+
+// Check fails if the entries of a timeline must stay.
+func (s *Space) Check(t *ledger.Timeline) error {
+	switch {
+	case t.Left || t.Refused:
+		return tidemark.Invalid("timeline", "cannot be fetched again; Forget removes it")
+	case t.Doubt != record.NoDoubt || t.LostAfterMillis != 0:
+		return tidemark.Invalid("timeline", "has yet to be compared with the cluster's")
+	case t.ID == s.ledger.Settings():
+		return tidemark.Invalid("timeline", "must not be that of the settings")
+	}
+	return nil
+}
+
+// lastSpare returns the SeqId after which a consumer or a restore needs the entries.
+func (s *Space) lastSpare(t *ledger.Timeline) uint64 {
+	last := t.Complete
+	if t.ID == s.ledger.Inbox() {
+		last = record.Minus(last, keptReferences)
+	}
+	if slices.ContainsFunc(s.consumed, func(prefix string) bool { return strings.HasPrefix(t.ID, prefix) }) {
+		last = min(last, t.Consumed)
+	}
+	return last
+}
+
+// spare returns the stored entries that nobody uses.
+func (s *Space) spare(t *ledger.Timeline) record.Intervals {
+	if s.Check(t) != nil {
+		return nil
+	}
+	spare := t.Intervals.Without(record.Span(s.lastSpare(t)+1, record.Everything.Last))
+	for _, w := range s.shown {
+		if w.timeline == t.ID {
+			spare = record.Difference(spare, w.entries)
+		}
+	}
+	return spare
+}
+
+// Evict drops the entries of a timeline that has passed Check.
+func (s *Space) Evict(t *ledger.Timeline) { s.drop(t, record.Span(1, s.lastSpare(t))) }
+
+func (s *Space) drop(t *ledger.Timeline, gone record.Interval) {
+	s.ledger.Drop(s.ledger.Change(t.ID), gone)
+	t.Wanted = t.Wanted.Without(gone)
+}
+
+// Review drops a page of what is spare, and asks for another step if there is more. It waits for a connection that has
+// told the history: until then the device may have the only copy of what a restore has lost.
+func (s *Space) Review() {
+	if s.link.Up && s.link.Greeted {
+		s.pruneInbox()
+		s.keepBudget()
+	}
+}
+
+func (s *Space) keepBudget() {
+	budget := s.ledger.Config.MaxStoreBytes
+	if budget == 0 {
+		return
+	}
+	var total int64
+	for id, t := range s.ledger.Timelines {
+		if !ledger.IsWeighed(&t.Timeline) && s.ledger.TouchOf(id).Timeline == nil {
+			s.ledger.Change(id).Bytes = s.BytesOf(t)
+			s.ledger.WakeAt(s.ledger.Now)
+			return
+		}
+		total += t.Bytes
+	}
+	excess := total - budget + budget/10
+	s.evicting = (total > budget || s.evicting && excess > 0) && s.evictOldest(excess)
+	if written := s.ledger.WrittenBytes(); s.evicting || written > 0 && total+written > budget {
+		s.ledger.WakeAt(s.ledger.Now)
+	}
+}
+
+// evictOldest takes from the largest timeline that has something to spare, so that a lively group does not push the
+// quiet conversations out. It takes at most half of that one, and reports whether there was any.
+func (s *Space) evictOldest(excess int64) bool {
+	larger := func(a, b *ledger.Timeline) int { return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.ID, b.ID)) }
+	for _, t := range slices.SortedFunc(maps.Values(s.ledger.Timelines), larger) {
+		spare := s.spare(t)
+		if len(spare) == 0 {
+			continue
+		}
+		gone := record.Span(spare[0].First, min(spare[0].Last, spare[0].First+page-1))
+		excess = min(excess, t.Bytes/2)
+		for _, m := range s.ledger.Read(t, gone) {
+			excess -= ledger.BytesOf(m)
+			if excess <= 0 {
+				gone.Last = m.GetSeqId()
+				break
+			}
+		}
+		s.drop(t, gone)
+		return true
+	}
+	return false
+}

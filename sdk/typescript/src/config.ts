@@ -1,0 +1,54 @@
+import type { Migration } from "./store.js";
+
+/** Config says whose replica it is, and how patient. */
+export interface Config {
+  user: string;
+  device: string;
+  /**
+   * Begins the id of each timeline whose messages are taken out of the inbox; by default "conv/". The inbox keeps only
+   * a reference to those. Its other entries arrive as its own messages.
+   */
+  conversations?: string;
+  /** These end the sending of an operation, by whichever comes first. 0 is no bound. */
+  maxAttempts?: number;
+  maxAgeMillis?: number;
+  /** Those of the app's own records, the oldest first. Their keys begin with "x". Only ever add one. */
+  migrations?: Migration[];
+  /**
+   * If not 0, the most entries that a conversation or the inbox catches up with. Beyond it the device goes on at the
+   * end, tells "skipped", and drops what it has stored of the conversation: windows fetch what they show. Consumers
+   * miss what is skipped.
+   */
+  maxBehind?: number;
+  /** Sends edits without a condition. Otherwise each gets the expectedRevision of the message as the device has it. */
+  overwritingEdits?: boolean;
+  /**
+   * Keeps the device from following its own inbox, inbox/USER/DEVICE, from the first message on, and "broadcast" from
+   * its first connection on. Otherwise their messages arrive, and they are no conversations.
+   */
+  withoutPushes?: boolean;
+  /** Lets the store of another device of the user go on as this one. Its operations wait for the user. */
+  adoptCopy?: boolean;
+  /**
+   * If not 0, it bounds the stored entries. Beyond it the largest timelines lose their oldest ones, which windows fetch
+   * again. What cannot be fetched again stays, and so does what the latest windows show.
+   */
+  maxStoreBytes?: number;
+}
+
+/** Stats count what a replica has done since it was opened. */
+export interface Stats {
+  /** Requests for missing messages. */
+  pulls: number;
+  /** Messages and timelines whose digests did not fit. */
+  differences: number;
+  /** Frames about timelines that the device does not know. */
+  strangers: number;
+}
+
+/** Usage is the size of the stored entries with their keys, which maxStoreBytes bounds. */
+export interface Usage {
+  bytes: number;
+  /** The share of each timeline that has any. */
+  timelines: Record<string, number>;
+}

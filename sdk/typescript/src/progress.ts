@@ -1,0 +1,36 @@
+import type { Parts } from "./assemble.js";
+import { hasUnsentMarks, type Tracked } from "./parts/ledger/tracked.js";
+import { Doubt, Priority } from "./timeline.js";
+
+/** Progress says how far a replica is with the cluster. */
+export interface Progress {
+  /** The store has had the whole list of conversations once. */
+  listLoaded: boolean;
+  /** The connection has brought the list, and all entries that it has told of. */
+  caughtUp: boolean;
+  /** The cluster has the user's operations, marks and settings, but for those that wait for the user. */
+  sent: boolean;
+}
+
+/** Returns what is done. */
+export function progressOf(p: Parts): Progress {
+  const all = [...p.ledger.timelines.values()].filter((t) => !t.left && !t.refused);
+  const queued = p.outbox.operations.some((op) => !op.reason && op.state !== "sent" && !op.adrift);
+  return {
+    listLoaded: !!(p.ledger.account.listed || p.ledger.account.token),
+    caughtUp: p.link.up && p.link.hasWholeInbox() && p.dialogs.isCurrent() && !all.some(isBehind),
+    sent: !queued && !p.blocks.hasUnsent() && !all.some((t) => hasUnsent(p, t)),
+  };
+}
+
+function isBehind(t: Tracked): boolean {
+  // Only its subscription tells where a timeline without a dialog ends.
+  const unheard = t.priority > Priority.Background && !t.listed && !t.unfollowable && !t.heard;
+  return unheard || t.doubt !== Doubt.NoDoubt || !!t.joinedMillis || (t.announced > t.complete && !t.fromNow);
+}
+
+function hasUnsent({ link }: Parts, t: Tracked): boolean {
+  const settings =
+    (link.dialogs && t.unsent) || (link.hasTags() && t.unsentTags) || (link.hasTerms() && t.unsentFollows);
+  return hasUnsentMarks(t) || (!!t.hiding && !t.unackable) || (!!settings && !t.unsettable);
+}
