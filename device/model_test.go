@@ -35,6 +35,7 @@ type dice struct {
 	*world
 	*rand.Rand
 	backup *model
+	evicts bool
 	// harsh allows what the device learns of only when it connects: trims, deletions, restores.
 	harsh bool
 	// mixed has gateways with and without dialogs, and a cluster that gets them late.
@@ -104,6 +105,8 @@ func (d *dice) participate() {
 func (d *dice) app() {
 	id, seq := d.somewhere()
 	switch n := d.IntN(26); {
+	case n >= 25 && d.evicts:
+		d.do(input{Do: "evict", Timeline: id})
 	case n >= 24:
 		d.do(input{Do: "window", Timeline: id, Count: d.IntN(6)})
 	case n >= 22:
@@ -200,6 +203,7 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 		MaxBehind: []uint64{0, 0, 6}[d.IntN(3)], ConditionalEdits: d.IntN(2) == 0, Pushes: d.IntN(4) == 0,
 	})
 	d.recording = recording
+	d.evicts = seed%7 < 3
 	d.dialogs, d.mixed = seed%8 >= 2, seed%8 >= 6
 	d.cluster.upgrading = d.mixed && d.IntN(2) == 0
 	d.newer = seed%5 >= 2
@@ -269,6 +273,8 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	d.disconnect()
 	d.settle()
 	d.checkEqual()
+	d.checkUsage()
+	d.require(d.Progress() == Progress{true, true, true}, "at rest the progress is %+v", d.Progress())
 	return d.world, ""
 }
 

@@ -19,10 +19,11 @@ type Progress struct {
 // Progress returns what is done.
 func (r *Replica) Progress() Progress {
 	isUnsent := func(op *Operation) bool { return op.Reason == "" && op.State != Sent && !op.Adrift }
+	blocks := r.link.HasTerms() && r.blocks.HasUnsent()
 	p := Progress{
 		ListLoaded: r.ledger.Account.Listed || r.ledger.Account.Token != "",
 		CaughtUp:   r.link.Up && r.link.HasWholeInbox() && r.dialogs.IsCurrent(),
-		Sent:       !slices.ContainsFunc(r.outbox.Operations(), isUnsent) && !r.blocks.HasUnsent(),
+		Sent:       !slices.ContainsFunc(r.outbox.Operations(), isUnsent) && !blocks,
 	}
 	for _, t := range r.ledger.Timelines {
 		if !t.Left && !t.Refused {

@@ -289,6 +289,11 @@ func isEverything(deleted [2]string) bool { return deleted[0] == "" && deleted[1
 func (s *Store) replace() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.file == nil { // another process may have it
+		if err := s.open(); errors.Is(err, ErrLocked) {
+			return err
+		}
+	}
 	s.file = nil
 	if err := s.db.Close(); err != nil {
 		return err

@@ -19,7 +19,7 @@ export function progressOf(p: Parts): Progress {
   return {
     listLoaded: !!(p.ledger.account.listed || p.ledger.account.token),
     caughtUp: p.link.up && p.link.hasWholeInbox() && p.dialogs.isCurrent() && !all.some(isBehind),
-    sent: !queued && !p.blocks.hasUnsent() && !all.some((t) => hasUnsent(p, t)),
+    sent: !queued && !(p.link.hasTerms() && p.blocks.hasUnsent()) && !all.some((t) => hasUnsent(p, t)),
   };
 }
 

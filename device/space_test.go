@@ -1,0 +1,152 @@
+package device
+
+import (
+	"testing"
+
+	"tidemark/device/internal/record"
+	"tidemark/internal/testbed/must"
+)
+
+var spaceStories = map[string]func(*world){
+	"evicted-messages-are-fetched-again": func(w *world) {
+		w.settle()
+		w.write(group, "bob", 4)
+		w.settle()
+		w.do(input{Do: "evict", Timeline: group})
+		row := w.ledger.Timelines[group]
+		w.require(len(row.Intervals) == 0 && row.Unread == 4 && row.Newest.GetSeqId() == 4, "got %v", row.Timeline)
+		w.revise(group, 2, "")
+		w.settle()
+		w.watchNewest(group, 4)
+		w.require(len(w.lastWindow.Messages) == 4 && w.lastWindow.Messages[1].Payload == nil, "it shows %s", w.seen)
+		w.checkEqual()
+	},
+}
+
+// watchNewest reads a window as its observer would, until it is whole.
+func (w *world) watchNewest(id string, count int) {
+	for range 4 {
+		w.settle()
+		w.do(input{Do: "window", Timeline: id, Count: count})
+	}
+	w.require(!w.lastWindow.Loading, "the window is still loading: %s", w.seen)
+}
+
+// checkUsage compares the count of bytes with the store.
+func (w *world) checkUsage() (stored int64) {
+	must.Get(0, w.ledger.Scan("m", func(key string, value []byte) error {
+		stored += int64(len(key) + len(value))
+		return nil
+	}))
+	w.require(w.Usage().Bytes == stored, "the usage is %v, and the store has %d", w.Usage(), stored)
+	return stored
+}
+
+func (w *world) restartWithBudget(bytes int64) {
+	w.config.MaxStoreBytes, w.connected = bytes, false
+	w.do(input{Do: "restart"})
+}
+
+// flood writes messages, and lets the device take them.
+func (w *world) flood(id string, n int) {
+	for ; n > 0; n -= 100 {
+		w.write(id, "bob", min(n, 100))
+		w.settle()
+	}
+}
+
+func (w *world) stores(id string, first, last uint64) bool {
+	return w.ledger.Timelines[id].Intervals.Covers(record.Span(first, last))
+}
+
+func TestTheBudgetTakesTheOldestOfTheLargest(t *testing.T) {
+	const budget = 20_000
+	w := newWorld(script{})
+	w.show("hall")
+	w.show("room")
+	w.flood("hall", 10)
+	w.flood("room", 400)
+	for id, old := range w.ledger.Timelines { // as a version without a budget has stored them
+		old.Bytes = 0
+		must.Get(0, w.store.Commit(&Batch{Puts: map[string][]byte{"t" + id: record.Encode(old.Timeline)}}))
+	}
+	w.restartWithBudget(budget)
+	w.require(w.checkUsage() > 2*budget, "it has evicted while it was offline")
+	w.settle()
+	for range 3 {
+		used := w.checkUsage()
+		w.require(used <= budget && used > budget*3/4, "it stores %d bytes", used)
+		w.watchNewest("room", 20)
+		w.flood("room", 100)
+	}
+	w.require(w.stores("hall", 1, 10) && w.stores("room", 650, 700), "it has evicted the wrong messages")
+	w.watchNewest("room", 500) // a window may need more than the budget
+	w.require(len(w.lastWindow.Messages) == 500, "it shows %d messages", len(w.lastWindow.Messages))
+}
+
+func TestTheBudgetSparesWhatWouldBeLost(t *testing.T) {
+	w := newWorld(script{})
+	w.settle()
+	w.join(group, "writer", 1)
+	w.flood(group, 5)
+	w.cluster.dismiss(group, "removed")
+	w.push()
+	w.show("room")
+	w.flood("room", 20)
+	w.restartWithBudget(1)
+	w.KeepUnconsumed("ro")
+	w.ledger.Timelines["room"].Consumed = 8
+	w.settle()
+	_, err := w.Evict(w.ledger.Now, group)
+	w.require(err != nil && w.stores(group, 1, 5), "a conversation that the user has left is evicted")
+	w.require(w.stores("room", 9, 20) && !w.stores("room", 8, 8), "it has %v", w.ledger.Timelines["room"].Intervals)
+}
+
+func TestTheInboxDropsOldReferences(t *testing.T) {
+	w := newWorld(script{})
+	w.settle()
+	w.flood("conv/a", 100)
+	w.join("conv/b", "writer", 1)
+	w.flood("conv/a", 100)
+	backup := w.cluster.clone()
+	w.submit(Append, "conv/a", "lost", 0)
+	w.flood("conv/a", 1400)
+	kept := must.Get(w.Messages(w.Inbox(), record.Everything))
+	w.require(len(kept) < 1300 && w.stores(w.Inbox(), 101, 101), "the inbox keeps %d entries", len(kept))
+	w.events = nil
+	w.restore(backup)
+	w.write("conv/b", "bob", 1)
+	w.settle()
+	w.require(w.cluster.newest("conv/a").GetMessageId() == "lost", "a restore from before them loses a message")
+	w.checkEqual()
+	w.checkUsage()
+}
+
+func TestProgress(t *testing.T) {
+	for _, version2 := range []bool{false, true} {
+		w := newWorld(script{Pushes: true})
+		w.dialogs, w.version2 = version2, version2
+		w.require(w.Progress() == Progress{Sent: true}, "a new device has %+v", w.Progress())
+		w.flood(group, 1)
+		w.disconnect()
+		w.write(group, "bob", 20)
+		w.submit(Append, "conv/b", "queued", 0)
+		w.require(w.Progress() == Progress{ListLoaded: true}, "offline it has %+v", w.Progress())
+		w.connect()
+		for steps := 0; w.Progress() != (Progress{true, true, true}); steps++ {
+			w.require(steps < 1000, "it stays at %+v", w.Progress())
+			w.require(!w.Progress().CaughtUp || w.stores(group, 2, 21), "it has caught up without the messages")
+			switch {
+			case len(w.answers) > 0:
+				w.answer()
+			case len(w.requests) > 0:
+				w.serve()
+			case len(w.news) > 0:
+				w.deliver(0)
+			default:
+				w.pass(100)
+			}
+		}
+		w.require(w.stores(group, 2, 21) && w.cluster.log("conv/b").last() == 1, "it is done too early")
+	}
+}
