@@ -24,6 +24,8 @@ type Ledger struct {
 
 	// Timelines may be read by any part. Call Change before changing one. Pending are those that may need a request.
 	Timelines, Pending map[string]*Timeline
+	// Resting has the priorities that the store gets for the timelines that an app shows for a while.
+	Resting map[string]record.Priority
 
 	// These belong to one step. written has the messages that the store gets, by timeline and SeqId.
 	Now     time.Time
@@ -118,6 +120,11 @@ func (l *Ledger) Create(id string, after uint64) *Timeline {
 func (l *Ledger) Save(t Touch) {
 	l.reweigh(t)
 	if after := record.Encode(t.Timeline.Timeline); t.IsNew || string(after) != string(record.Encode(t.Before)) {
+		if priority, shown := l.Resting[t.ID]; shown {
+			resting := t.Timeline.Timeline
+			resting.Priority = priority
+			after = record.Encode(resting)
+		}
 		l.Batch.Puts[record.TimelinePrefix+t.ID] = after
 	}
 	l.Pending[t.ID] = t.Timeline
