@@ -17,6 +17,8 @@ type Gateway struct {
 	*child.Process
 	// Listen serves devices, and AdminListen health and metrics without TLS.
 	Listen, AdminListen string
+	// PlainListen is the address of ServePlain, if that was called.
+	PlainListen string
 }
 
 // StartGateway starts a gateway of the binary, and waits until it is ready. Its name is that of its log in dir.

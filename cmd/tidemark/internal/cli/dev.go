@@ -10,7 +10,10 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
+	"tidemark"
+	"tidemark/cmd/tidemark/internal/devusers"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/testbed/child"
@@ -24,6 +27,9 @@ const startTimeout = 60 * time.Second
 // gatewayOffset is how far above the client port of a node the gateway with the same number serves devices.
 const gatewayOffset = 5
 
+// relayOffset is the same for the port at which pages reach a gateway that has a certificate.
+const relayOffset = 3
+
 // stopTimeout is longer than the graceful shutdown of a node takes.
 const stopTimeout = 30 * time.Second
 
@@ -36,6 +42,7 @@ type devFlags struct {
 	secure, chat, search      bool
 	archive                   bool
 	origins                   []string
+	users                     []tidemark.Principal
 	// tokens are the arguments of the nodes that say which JSON Web Tokens they accept.
 	tokens []string
 }
@@ -53,12 +60,21 @@ With --secure, the nodes get certificates, and you get an API key of an admin. T
 the JSON Web Tokens that the --jwt flags describe, as those of "tidemark serve" do.
 
 A page that another address serves, such as http://localhost:5173, may connect only if --origins has it.
+No browser trusts the certificates of --secure. So with --origins, gateway i also serves without TLS
+at port --base-port + 10·i + 3 if that is free, or at another. That address is printed, and callers
+must still sign in there.
+
+With --secure and --users, the cluster is ready for your own app. At least one gateway runs, without
+TLS at its usual port. Users have the grants of a messenger, and the named ones take part in
+conv/lobby. The nodes accept the tokens of "tidemark token", and those that you sign with
+chat-token.key in --data-dir.
 
 With --chat, at least two gateways run, and a chat for the browser is served at port --base-port + 8.
 With --secure too, the nodes accept the chat's tokens and enforce its groups. The gateways and the
 search server then serve without TLS, so that a browser needs no certificate.
 
 With --search, a search server answers queries at port --base-port + 7, and operators at + 9.
+Devices search through their gateway.
 
 With --archive, policies may move old messages to the directory archive in --data-dir, and the nodes
 apply policies every second. The cluster keeps its archive from then on.
@@ -68,38 +84,27 @@ With --hooks, a hook server posts events to that address, and serves operators a
 
 func devCommand(a *app) *cobra.Command {
 	var f devFlags
+	var names []string
 	tokens, accepted := devTokenFlags()
 	cmd := &cobra.Command{
 		Use:   "dev",
 		Short: "Run a local cluster for development",
 		Long:  devHelp,
 		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			if f.users, err = parseUsers(names); err != nil {
+				return err
+			}
+			if len(f.users) > 0 && f.gateways == 0 {
+				f.gateways = 1
+			}
 			if f.chat && f.gateways >= 0 {
 				f.gateways = max(f.gateways, chatGateways)
 			}
-			if f.secure && !f.chat {
+			if f.secure && !f.hasUsers() {
 				f.tokens = changedArgs(tokens)
 			}
-			switch {
-			case f.nodes < 1 || f.nodes > 99:
-				return exit.Usagef("--nodes must be 1 to 99; it is %d", f.nodes)
-			case f.gateways < 0 || f.gateways > 99:
-				return exit.Usagef("--gateways must be 0 to 99; it is %d", f.gateways)
-			case f.basePort < 0 || f.basePort > 65535-10*max(f.nodes, f.gateways):
-				return exit.Usagef("--base-port must be 0, or leave room for ports below 65536; it is %d", f.basePort)
-			case accepted.Leeway < 0 || accepted.Leeway > authn.MaxLeeway:
-				return exit.Usagef("--jwt-leeway must be 0 to %v; it is %v", authn.MaxLeeway, accepted.Leeway)
-			case f.dataDir == "":
-				return exit.Usagef("--data-dir must be given")
-			case f.chat && typedAny(a, tokens):
-				return exit.Usagef("the --jwt flags do not go with --chat, which issues its own tokens")
-			case !f.secure && typedAny(a, tokens):
-				return exit.Usagef("the --jwt flags need --secure: without it, nobody signs in")
-			case f.gateways == 0 && !f.search && a.onCommandLine("origins"):
-				return exit.Usagef("--origins needs --gateways or --search, which pages connect to")
-			}
-			if err := checkHooks(a, f); err != nil {
+			if err := f.check(a, tokens, accepted); err != nil {
 				return err
 			}
 			return runDev(cmd.Context(), a, f)
@@ -108,10 +113,11 @@ func devCommand(a *app) *cobra.Command {
 	flags := cmd.Flags()
 	flags.IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 99")
 	flags.IntVar(&f.gateways, "gateways", 0, "number of gateways for devices, 0 to 99")
-	flags.StringVar(&f.dataDir, "data-dir", "tidemark-dev", "`directory` for the data and logs of all nodes")
+	flags.StringVar(&f.dataDir, "data-dir", devDataDir, "`directory` for the data and logs of all nodes")
 	flags.IntVar(&f.basePort, "base-port", 7400, "client port of the first node; 0 chooses free ports")
 	flags.BoolVar(&f.secure, "secure", false, "use TLS, and require callers to sign in")
 	flags.BoolVar(&f.chat, "chat", false, "serve a chat for the browser")
+	flags.StringSliceVar(&names, "users", nil, "with --secure: set up tokens, grants and a conversation for these `names`")
 	flags.BoolVar(&f.search, "search", false, "run a search server")
 	flags.BoolVar(&f.archive, "archive", false, "give the nodes an archive in --data-dir")
 	flags.StringVar(&f.hooks, "hooks", "", "run a hook server that posts events to this `address`")
@@ -123,6 +129,33 @@ func devCommand(a *app) *cobra.Command {
 		"other sites whose pages may call the gateways and the search server, `http://HOST:PORT`,…")
 	flags.AddFlagSet(tokens)
 	return cmd
+}
+
+// check refuses values out of range, and flags that do not go together.
+func (f devFlags) check(a *app, tokens *pflag.FlagSet, accepted *authn.TokenOptions) error {
+	switch {
+	case f.nodes < 1 || f.nodes > 99:
+		return exit.Usagef("--nodes must be 1 to 99; it is %d", f.nodes)
+	case f.gateways < 0 || f.gateways > 99:
+		return exit.Usagef("--gateways must be 0 to 99; it is %d", f.gateways)
+	case f.basePort < 0 || f.basePort > 65535-10*max(f.nodes, f.gateways):
+		return exit.Usagef("--base-port must be 0, or leave room for ports below 65536; it is %d", f.basePort)
+	case accepted.Leeway < 0 || accepted.Leeway > authn.MaxLeeway:
+		return exit.Usagef("--jwt-leeway must be 0 to %v; it is %v", authn.MaxLeeway, accepted.Leeway)
+	case f.dataDir == "":
+		return exit.Usagef("--data-dir must be given")
+	case f.chat && typedAny(a, tokens):
+		return exit.Usagef("the --jwt flags do not go with --chat, which issues its own tokens")
+	case len(f.users) > 0 && !f.secure:
+		return exit.Usagef("--users needs --secure: without it, nobody signs in")
+	case len(f.users) > 0 && typedAny(a, tokens):
+		return exit.Usagef("the --jwt flags do not go with --users, which makes its own key for tokens")
+	case !f.secure && typedAny(a, tokens):
+		return exit.Usagef("the --jwt flags need --secure: without it, nobody signs in")
+	case f.gateways == 0 && !f.search && a.onCommandLine("origins"):
+		return exit.Usagef("--origins needs --gateways or --search, which pages connect to")
+	}
+	return checkHooks(a, f)
 }
 
 func runDev(ctx context.Context, a *app, f devFlags) (err error) {
@@ -160,6 +193,9 @@ func runDev(ctx context.Context, a *app, f devFlags) (err error) {
 		return err
 	}
 	if err := f.makeHooksSecret(); err != nil {
+		return err
+	}
+	if err := admitUsers(starting, cluster, f.users); err != nil {
 		return err
 	}
 	if err := startGateways(starting, a, cluster, f); err != nil {
@@ -217,12 +253,28 @@ func startGateways(ctx context.Context, a *app, cluster *localcluster.Cluster, f
 	}
 	for i := range f.gateways {
 		port := f.basePort + 10*i + gatewayOffset
-		_, err := cluster.StartGateway(ctx, fmt.Sprint("127.0.0.1:", port), fmt.Sprint("127.0.0.1:", port+1), args...)
+		g, err := cluster.StartGateway(ctx, fmt.Sprint("127.0.0.1:", port), fmt.Sprint("127.0.0.1:", port+1), args...)
 		if err != nil {
 			return err
 		}
+		if f.relays() {
+			if err := cluster.ServePlain(g, fmt.Sprint("127.0.0.1:", f.basePort+10*i+relayOffset)); err != nil {
+				return fmt.Errorf("serve the pages of --origins: %w", err)
+			}
+		}
 	}
 	return nil
+}
+
+// relays reports whether pages call gateways that have certificates. Proxies and other programs use the port with TLS.
+func (f devFlags) relays() bool { return f.secure && !f.hasUsers() && len(f.origins) > 0 }
+
+// gatewayURL returns the address of a gateway that the developer's devices can use.
+func (f devFlags) gatewayURL(g *localcluster.Gateway) string {
+	if g.PlainListen != "" {
+		return "http://" + g.PlainListen
+	}
+	return f.doorScheme() + g.Listen
 }
 
 // pageOrigins returns the values of --origins for the pages of the developer, and for the chat.
@@ -255,7 +307,7 @@ func printDev(
 			t.row(node.ID, node.Listen, scheme+node.HTTPListen, node.DataDir, node.LogPath, node.PID())
 		}
 		for _, g := range cluster.Gateways {
-			t.row(g.Name, f.doorScheme()+g.Listen, "http://"+g.AdminListen, "-", g.LogPath, g.PID())
+			t.row(g.Name, f.gatewayURL(g), "http://"+g.AdminListen, "-", g.LogPath, g.PID())
 		}
 		if s := cluster.Search; s != nil {
 			t.row(s.Name, f.searchURL(), "http://"+s.AdminListen, s.Dir, s.LogPath, s.PID())
@@ -272,6 +324,10 @@ func printDev(
 	if f.archive {
 		exports += "\n\nThe archive is in " + f.archiveDir() + ". To see it fill:\n" +
 			"tidemark policy set conv/ --archive-after 10s --keep-hot 5"
+	}
+	if len(f.users) > 0 {
+		exports += fmt.Sprintf("\n\nThe users take part in %s. The key in %s signs their tokens. To get one:\n"+
+			"tidemark token %q --data-dir %q", devusers.Lobby, signingKeyFile(f.dataDir), f.users[0], f.dataDir)
 	}
 	if f.chat {
 		exports += "\n\nThe chat is at http://" + f.chatAddress()

@@ -36,10 +36,10 @@ func (f devFlags) chatOrigins() string {
 	return fmt.Sprintf("http://%s,http://localhost:%d", f.chatAddress(), f.basePort+chatOffset)
 }
 
-// doorArgs takes the certificate from the port of a gateway or search server that the chat's page calls: a browser
+// doorArgs takes the certificate from the port of a gateway or search server that an app's page calls: a browser
 // does not know the cluster's authority. The port is on loopback, and still asks for tokens.
 func (f devFlags) doorArgs(door string) []string {
-	if !f.chat {
+	if !f.hasUsers() {
 		return nil
 	}
 	return []string{"--" + door + "-cert=", "--" + door + "-key="}
@@ -47,15 +47,15 @@ func (f devFlags) doorArgs(door string) []string {
 
 // doorScheme is that of the ports of gateways and the search server.
 func (f devFlags) doorScheme() string {
-	if f.chat {
+	if f.hasUsers() {
 		return "http://"
 	}
 	return f.scheme()
 }
 
-// chatKey returns the key that signs the chat's tokens. It stays in the data directory, so that devices stay signed in.
+// chatKey returns the key that signs the users' tokens. It stays in the data directory, so that devices stay signed in.
 func (f devFlags) chatKey() (ed25519.PrivateKey, error) {
-	path := filepath.Join(f.dataDir, "chat-token.key")
+	path := signingKeyFile(f.dataDir)
 	key, err := chat.ReadKey(path)
 	if !errors.Is(err, fs.ErrNotExist) {
 		return key, err
@@ -70,9 +70,9 @@ func (f devFlags) chatKey() (ed25519.PrivateKey, error) {
 	return key, os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: encoded}), 0o600)
 }
 
-// secureCluster gives the nodes certificates, and has them accept the tokens of the chat.
+// secureCluster gives the nodes certificates, and has them accept the tokens of --chat and --users.
 func (f devFlags) secureCluster(cluster *localcluster.Cluster) error {
-	if err := cluster.Secure(); err != nil || !f.chat {
+	if err := cluster.Secure(); err != nil || !f.hasUsers() {
 		return err
 	}
 	key, err := f.chatKey()

@@ -23,6 +23,7 @@ type devJSON struct {
 	ChatURL         string           `json:"chat_url,omitempty"`
 	CAFile          string           `json:"ca_file,omitempty"`
 	TokenFile       string           `json:"token_file,omitempty"`
+	SigningKeyFile  string           `json:"signing_key_file,omitempty"`
 	HooksSecretFile string           `json:"hooks_secret_file,omitempty"`
 	ArchiveDir      string           `json:"archive_dir,omitempty"`
 	BasePort        int              `json:"base_port"`
@@ -59,7 +60,7 @@ func printDevJSON(
 		addProcess(node.ID, node.Process)
 	}
 	for _, g := range cluster.Gateways {
-		out.GatewayURLs = append(out.GatewayURLs, f.doorScheme()+g.Listen)
+		out.GatewayURLs = append(out.GatewayURLs, f.gatewayURL(g))
 		addProcess(g.Name, g.Process)
 	}
 	if s := cluster.Search; s != nil {
@@ -74,6 +75,9 @@ func printDevJSON(
 			return err
 		}
 		out.CAFile, out.TokenFile = certificates.Files().CA, certificates.KeyFile()
+	}
+	if f.secure && f.hasUsers() {
+		out.SigningKeyFile = signingKeyFile(f.dataDir)
 	}
 	if f.signs() {
 		out.HooksSecretFile = f.hooksSecretFile()

@@ -54,7 +54,7 @@ func TestEveryNumberHasATestOfItsRange(t *testing.T) {
 	tested := map[string]bool{}
 	for command, ranges := range map[string]map[string]ends{
 		"serve": serveRanges, "gateway": gatewayRanges, "search serve": searchRanges, "dev": devRanges,
-		"console": consoleRanges, "hooks serve": hooksRanges,
+		"console": consoleRanges, "hooks serve": hooksRanges, "token": tokenRanges,
 	} {
 		for name := range ranges {
 			tested[command+" --"+name] = true

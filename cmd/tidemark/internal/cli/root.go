@@ -153,7 +153,7 @@ func (a *app) root() *cobra.Command {
 		backupCommand(a), archiveCommand(a), eraseCommand(a), auditCommand(a), healthCommand(a), diagnoseCommand(a),
 		benchCommand(a), consoleCommand(a), sessionCommand(a))
 	add(groupSecure, certCommand(a), keyCommand(a), grantCommand(a), revokeCommand(a), grantsCommand(a),
-		roleCommand(a), whoAmICommand(a), canCommand(a))
+		roleCommand(a), whoAmICommand(a), canCommand(a), tokenCommand(a))
 	add(groupOffline, checkCommand(a), logCommand(a), restoreCommand(a), recoverCommand(a), rebuildCommand(a))
 	root.AddCommand(versionCommand(a))
 	a.wrapArgs(root)
