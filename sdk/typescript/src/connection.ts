@@ -1,10 +1,11 @@
-import type { Phase, Status } from "./engine.js";
-import { offline, SignedOut, type DeviceError } from "./errors.js";
+import { firstStatus, type Phase, type Status } from "./engine.js";
+import { DeviceError, errorOf, offline, SignedOut } from "./errors.js";
+import { Patience } from "./liveness.js";
 import type { Options } from "./options.js";
 import { mayPass } from "./problems.js";
-import { Goodbye, Session } from "./session.js";
+import { Goodbye, Session, type Clock } from "./session.js";
 import { Redial } from "./transport.js";
-import type { DeviceFrame, GatewayFrame, Watch } from "./wire.js";
+import type { DeviceFrame, GatewayFrame, Problem, SearchRequest, SearchResponse, Watch } from "./wire.js";
 
 // Pauses between connections are random, up to a bound that doubles from firstBackoff to maxBackoff.
 const firstBackoff = 1000;
@@ -15,6 +16,8 @@ export interface Subscriber {
   /** Resolves when the first requests were sent. */
   connected(session: Session): Promise<void>;
   frame(frame: GatewayFrame): void;
+  watched(wish: Watch, problem?: Problem): void;
+  measured(clock: Clock): void;
   disconnected(): void;
   statusChanged(): void;
   /** The page may stand still or close at any moment. */
@@ -24,13 +27,17 @@ export interface Subscriber {
 /** Connection has one session after the other, as long as the app, the browser and the gateway allow. */
 export class Connection {
   /** It is replaced and never changed. */
-  status: Status = { phase: "connecting", clusterAvailable: false, clockOffset: 0, clockError: 0 };
+  status = firstStatus;
   #session?: Session;
   #later?: ReturnType<typeof setTimeout>;
   #failures = 0;
+  /** That of the present session. */
   #watch?: Watch;
+  readonly #patience = new Patience();
+  /** Why the device cannot take what a connection would bring. */
+  #hindrance?: DeviceError;
   /** The app has not said setOnline(false). The browser's word does not override that. */
-  #wanted = true;
+  wanted: boolean;
   /** A session has ended without an answer to its hello, which may yet replace a later one. */
   #strayHello = false;
   readonly #listening = new AbortController();
@@ -46,11 +53,17 @@ export class Connection {
     const first = { signal, capture: true };
     globalThis.document?.addEventListener("freeze", () => subscriber.suspending(), first);
     globalThis.addEventListener?.("pagehide", () => subscriber.suspending(), first);
-    this.#connect();
+    this.wanted = !options.offline;
+  }
+
+  /** Connects if that is wanted, or stays offline for as long as there is a hindrance. */
+  begin(hindrance?: DeviceError): void {
+    this.#hindrance = hindrance;
+    if (this.status.phase !== "stopped") this.setOnline(this.wanted);
   }
 
   setOnline(online: boolean): void {
-    this.#wanted = online;
+    this.wanted = online;
     this.#restart(online ? "connecting" : "offline");
   }
 
@@ -67,17 +80,31 @@ export class Connection {
 
   async call(request: DeviceFrame): Promise<GatewayFrame> {
     if (this.status.phase !== "online") throw offline();
+    if (request.search && this.#session!.welcomed && !this.#session!.welcome.searches) {
+      throw new DeviceError("UNSUPPORTED", "the gateway does not search: start it with --search");
+    }
     return this.#session!.call(request).catch((e) => (e instanceof Redial ? this.call(request) : Promise.reject(e)));
   }
 
+  async search(request: SearchRequest): Promise<SearchResponse> {
+    const { search, problem } = await this.call({ search: request });
+    if (!search) throw errorOf(problem);
+    return search;
+  }
+
+  /** Ends the pause between two attempts. */
+  hurry(): void {
+    if (this.status.phase === "connecting" && !this.#session) this.#restart("connecting");
+  }
+
   #networkChanged(online: boolean): void {
-    if (this.#wanted && this.status.phase !== "stopped") this.#restart(online ? "connecting" : "offline");
+    if (this.wanted && this.status.phase !== "stopped") this.#restart(online ? "connecting" : "offline");
   }
 
   /** The user looks at the page again, and should not wait for a pause or a dead connection. */
   #wake(): void {
     if (this.status.phase === "online") this.#session!.probe();
-    else if (this.status.phase === "connecting" && !this.#session) this.#restart("connecting");
+    else this.hurry();
   }
 
   #restart(phase: Phase, error?: DeviceError): void {
@@ -85,6 +112,7 @@ export class Connection {
     this.#session?.end(offline());
     clearTimeout(this.#later);
     this.#failures = 0;
+    if (this.#hindrance && phase !== "failed") return this.#setPhase("offline", this.#hindrance);
     this.#setPhase(phase, error);
     if (phase === "connecting") this.#connect();
   }
@@ -117,16 +145,20 @@ export class Connection {
         if (this.#watch) session.watch(this.#watch);
       },
       frame: (frame) => this.subscriber.frame(frame),
-      pong: (clusterAvailable, clock) => this.#update({ clusterAvailable, ...clock }),
+      watched: (wish, problem) => this.subscriber.watched(wish, problem),
+      pong: (clusterAvailable, clock) => {
+        this.#update({ clusterAvailable });
+        if (clock) this.subscriber.measured(clock);
+      },
       ended: (error) => {
-        this.#session = undefined;
+        this.#session = this.#watch = undefined;
         if (session.welcomed || session.upgraded) this.subscriber.disconnected();
         if (error instanceof Redial && session.welcomed) return this.#connect();
         if (!session.welcomed) this.#strayHello ||= session.dialled && !(error instanceof Goodbye);
         if (Date.now() - began > maxBackoff) this.#failures = 0;
         this.#comeAgain(error);
       },
-    });
+    }, this.#patience);
     this.#session = session;
   }
 

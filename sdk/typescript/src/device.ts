@@ -1,22 +1,27 @@
+import { checkCall } from "./calls.js";
 import { toBase64 } from "./encoding.js";
-import type { Engine, Handler, Status, Unsubscribe } from "./engine.js";
+import type { Engine, Handler, Marks, Refused, Results, Status, Unsubscribe } from "./engine.js";
+import { unlessRefused, type DeviceError } from "./errors.js";
 import type { Interval } from "./intervals.js";
+import { LifeCycle } from "./lifecycle.js";
+import { Throttle } from "./live/typing.js";
 import { isPendingIn, matches } from "./message.js";
-import type { Content, Options, Submission } from "./options.js";
+import type { Content, Options, Submission, SyncOptions } from "./options.js";
 import { randomId } from "./platform.js";
 import { Runtime } from "./runtime.js";
 import {
-  checkContent, checkInterval, checkNames, checkOptions, checkSubmission, checkUpdate, checkView,
+  checkContent, checkInterval, checkOptions, checkSubmission, checkSyncOptions, checkUpdate, checkView, checkWatch,
 } from "./shapes.js";
+import { sync } from "./sync.js";
 import { reactionIn, tagsAttribute } from "./tags.js";
 import type { Thread } from "./thread.js";
 import {
-  silentAttribute, type DialogUpdate, type NotificationLevel, type Operation, type Priority, type Stats, type Timeline,
-  type View, type Window,
+  silentAttribute, type DialogUpdate, type NotificationLevel, type Operation, Priority, type Stats, type Timeline,
+  type Usage, type View, type Window,
 } from "./timeline.js";
-import { checkSeq, checkSignal, checkTags, checkText } from "./validate.js";
+import { check, checkSeq, checkSignal, checkTags, checkText, checkTimeline } from "./validate.js";
 import { totalsOf, type Totals } from "./views.js";
-import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
+import type { DeviceFrame, GatewayFrame, Message, SearchRequest, SearchResponse } from "./wire.js";
 
 /**
  * Device keeps a replica connected. The methods that change something resolve when it is stored, and work offline.
@@ -33,6 +38,7 @@ export class Device {
   readonly settings: string;
   readonly #user: string;
   readonly #engine: Engine;
+  readonly #typing = new Throttle();
 
   /** Use `Device.open` or `openShared`. */
   constructor(user: string, engine: Engine) {
@@ -45,7 +51,8 @@ export class Device {
   /** Reads the store, and connects in the background. It may fail with CORRUPT, NEWER or OTHER_ACCOUNT. */
   static async open(options: Options): Promise<Device> {
     checkOptions(options);
-    return new Device(options.user, await Runtime.open(options));
+    const open = (offline?: boolean) => Runtime.open({ ...options, offline });
+    return new Device(options.user, new LifeCycle(await open(options.offline), open, options.store));
   }
 
   /** Appends a message to a timeline and the inboxes of its recipient set, and returns its id. */
@@ -104,6 +111,7 @@ export class Device {
     const now = given.kind === "append" ? new Date(Date.now() + this.#engine.clockOffset).toISOString() : "";
     const payload = toBase64(given.payload ?? "");
     const attributes = attributesOf(given);
+    if (given.kind === "append" && !(silentAttribute in attributes)) this.#typing.reset(given.timeline);
     const command = typeof given.timerSeconds === "number" ? "submitTimed" : "submit";
     await this.#engine.run(command, { ...given, id, payload, attributes, clientTime: given.clientTime || now });
     return id;
@@ -119,8 +127,14 @@ export class Device {
     return this.#engine.run("discard", timeline, id);
   }
 
-  /** Sets the priority of a timeline. One that the device does not know yet arrives from its first message on. */
-  follow(timeline: string, priority: Priority): Promise<void> {
+  /**
+   * Sets the priority of a timeline. One that the device does not know yet arrives from its first message on. Of
+   * several tabs, the one with the highest priority counts.
+   */
+  async follow(timeline: string, priority: Priority): Promise<void> {
+    checkTimeline(timeline);
+    const valid = Object.values(Priority).includes(priority) && timeline !== this.inbox;
+    check(valid, "priority", "must be 0 to 2, and not be given for the inbox");
     return this.#engine.run("follow", timeline, priority);
   }
 
@@ -237,19 +251,52 @@ export class Device {
     return this.#engine.run("forget", timeline);
   }
 
-  /** Replaces the users whose presence, and the timelines whose receipts, come as events of the kind "news". */
+  /** Removes the messages of a timeline from this device alone. It fails if the cluster may not give them again. */
+  async evict(timeline: string): Promise<void> {
+    checkTimeline(timeline);
+    return this.#engine.run("evict", timeline);
+  }
+
+  /** Returns the bytes that the stored messages take, in all and by timeline. */
+  usage(): Promise<Usage> {
+    return this.#engine.run("usage");
+  }
+
+  /**
+   * Replaces the users whose presence, and the timelines whose receipts, this tab wants as events of the kind "news".
+   * It fails, and changes nothing, past the limits of `presence` and `receipts`.
+   */
   async watch(presence: string[], receipts: string[]): Promise<void> {
-    checkNames("presence", presence);
-    checkNames("receipts", receipts);
-    return this.#engine.run("watch", presence, receipts);
+    checkWatch(presence, receipts);
+    return this.#engine.run("watch", [...presence], [...receipts]);
   }
 
   /**
    * Sends a request that is not stored, such as `{signal: …}` or `{list_cursors: …}`, and returns its answer, which
-   * may be a problem. It fails with OFFLINE unless there is a connection, and that lasts.
+   * may be a problem. It fails with OFFLINE unless there is a connection, and that lasts. A malformed request fails
+   * with INVALID_ARGUMENT.
    */
-  call(request: DeviceFrame): Promise<GatewayFrame> {
+  async call(request: DeviceFrame): Promise<GatewayFrame> {
+    checkCall(request);
     return this.#engine.run("call", request);
+  }
+
+  /** Searches what the user may read. It fails with OFFLINE, or with UNSUPPORTED at a gateway without --search. */
+  async search(request: SearchRequest): Promise<SearchResponse> {
+    checkCall({ search: request });
+    return this.#engine.run("search", request);
+  }
+
+  /** Says whether the user is typing. Call it at each keystroke: it sends few signals, and none offline. */
+  async setTyping(timeline: string, typing: boolean): Promise<void> {
+    checkTimeline(timeline);
+    check(typeof typing === "boolean", "typing", "must be true or false");
+    const type = this.#typing.next(timeline, typing);
+    if (!type) return;
+    await this.signal(timeline, type).catch((error: DeviceError) => {
+      this.#typing.reset(timeline);
+      if (error.reason !== "OFFLINE") throw error;
+    });
   }
 
   /**
@@ -270,7 +317,27 @@ export class Device {
     return this.#engine.run("setOnline", online);
   }
 
-  /** Returns what the replica has counted since it was opened. */
+  /**
+   * Resolves when the device has all that the cluster had at the call, and the cluster has the outbox, the marks and
+   * the settings. Operations with a reason do not count. It waits while the device connects, and fails with
+   * DEADLINE_EXCEEDED, CANCELLED, OFFLINE, SUSPENDED, or the error of a status in which the device does not connect.
+   */
+  async sync(options: SyncOptions = {}): Promise<void> {
+    checkSyncOptions(options);
+    return sync(this.#engine, options);
+  }
+
+  /** Gives up the connection, all timers and all locks. Observers stay, and calls fail with SUSPENDED. */
+  async suspend(): Promise<void> {
+    return this.#engine.suspend!();
+  }
+
+  /** Reads the store anew, and goes on. If it fails, the device stays suspended. */
+  async resume(): Promise<void> {
+    return this.#engine.resume!();
+  }
+
+  /** Returns what the replica has counted since it last read the store. */
   stats(): Promise<Stats> {
     return this.#engine.run("stats");
   }
@@ -292,8 +359,9 @@ export class Device {
   }
 
   /**
-   * Observes the list of conversations: all timelines but the inbox, those of `pushes` and the hidden ones. The pinned
-   * ones come before the others, each with the newest message first.
+   * Observes the list of conversations: those that the user has or has left, and other timelines with messages or
+   * operations. It leaves out the inbox, `pushes`, the settings and the hidden ones. The pinned ones come before the
+   * others, each with the newest message first.
    */
   timelines(observer: (timelines: Timeline[]) => void): Unsubscribe {
     return this.#engine.observe({ of: "timelines" }, observer);
@@ -338,6 +406,45 @@ export class Device {
       pending: w.pending.filter((op) => isPendingIn(query, op)),
     });
     return this.#engine.observe(query, (w) => observer(w.summaries ? w : filtered(w)));
+  }
+
+  /**
+   * Observes how many devices of each user are online. A user is absent while that is unknown. All views and tabs
+   * together observe up to 1,024 users. An error goes to `onError`, or else is thrown.
+   */
+  presence(users: string[], observer: (online: Record<string, number>) => void, onError?: Refused): Unsubscribe {
+    return unlessRefused(() => {
+      checkWatch(users, []);
+      return this.#engine.observe({ of: "presence", users: [...users] }, observer, onError);
+    }, onError);
+  }
+
+  /** Observes the other users who are typing, in byte order. It includes `show`. */
+  typing(timeline: string, observer: (users: string[]) => void, onError?: Refused): Unsubscribe {
+    return this.#onScreen("typing", timeline, observer, onError);
+  }
+
+  /** Observes the marks of each user, beginning with the present ones. It includes `show`. */
+  receipts(timeline: string, observer: (marks: Record<string, Marks>) => void, onError?: Refused): Unsubscribe {
+    return this.#onScreen("receipts", timeline, observer, onError);
+  }
+
+  /**
+   * Gives a conversation the priority OnScreen until the last view in any tab ends that. They show up to 32 together.
+   * An error goes to `onError`, or else is thrown.
+   */
+  show(timeline: string, onError?: Refused): Unsubscribe {
+    return this.#onScreen("shown", timeline, () => {}, onError);
+  }
+
+  #onScreen<K extends "typing" | "receipts" | "shown">(
+    of: K, timeline: string, observer: (result: Results[K]) => void, onError?: Refused,
+  ): Unsubscribe {
+    return unlessRefused(() => {
+      checkWatch([], [timeline]);
+      check(timeline !== this.inbox, "timeline", "must not be the inbox");
+      return this.#engine.observe({ of, timeline }, observer, onError);
+    }, onError);
   }
 
   /**

@@ -1,11 +1,15 @@
+import type { DeviceError } from "./errors.js";
 import type { Interval } from "./intervals.js";
-import type { DialogUpdate, Operation, Priority, Stats, TimedDraft, Timeline, Window } from "./timeline.js";
-import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
+import type {
+  DialogUpdate, Operation, Priority, Stats, TimedDraft, Timeline, Usage, View, Window,
+} from "./timeline.js";
+import type { DeviceFrame, GatewayFrame, Message, SearchRequest, SearchResponse } from "./wire.js";
 
 /**
  * Phase is what the connection does. "connecting" includes the pauses between attempts. "offline" follows
- * setOnline(false) or the browser's word. "stopped" follows a goodbye that says not to come again, until
- * setOnline(true). "failed" follows an error of the store, or close: the device then does nothing more.
+ * setOnline(false) or the browser's word, and holds while the device is suspended or read-only. "stopped" follows a
+ * goodbye that says not to come again, until setOnline(true). "failed" follows close, or a store that cannot be read:
+ * the device then does nothing more.
  */
 export type Phase = "connecting" | "online" | "offline" | "stopped" | "failed";
 
@@ -16,7 +20,7 @@ export interface Status {
   error?: { reason: string; message: string };
   /** What the gateway has last said. */
   clusterAvailable: boolean;
-  /** The gateway's clock minus the device's, in milliseconds. */
+  /** The gateway's clock minus the device's, in milliseconds. It is stored, and so known offline. */
   clockOffset: number;
   /** The true offset is within this many milliseconds of clockOffset. It is 0 until that was measured. */
   clockError: number;
@@ -25,7 +29,32 @@ export interface Status {
    * readers as receipts, and later receipts too, without `watch`.
    */
   receiptsOnScreen?: boolean;
+  /** The store has had the whole list of conversations once. An empty list then means that the user has none. */
+  listLoaded?: boolean;
+  /** This connection has brought what the device had missed. Live messages do not take that back. */
+  caughtUp?: boolean;
+  /** The device is between `suspend` and `resume`. */
+  suspended?: boolean;
+  /** The store takes no writes, and `error` says why. The device tries again by itself. */
+  readOnly?: boolean;
 }
+
+export const firstStatus: Status = {
+  phase: "connecting", clusterAvailable: false, clockOffset: 0, clockError: 0,
+  listLoaded: false, caughtUp: false, suspended: false, readOnly: false,
+};
+
+/** Marks are the SeqIds up to which a user has a timeline on any device, and has read it. */
+export interface Marks {
+  delivered: number;
+  read: number;
+}
+
+/** Wish is the arguments of a tab's watch. */
+export type Wish = [presence: string[], receipts: string[]];
+
+/** Refused gets the error of an observation that cannot be served. The observation has then ended. */
+export type Refused = (error: DeviceError) => void;
 
 /** Unsubscribe ends an observation. No call of the observer follows. */
 export type Unsubscribe = () => void;
@@ -40,7 +69,10 @@ export interface Commands {
   submitTimed(draft: TimedDraft): void;
   retry(timeline: string, id: string): void;
   discard(timeline: string, id: string): void;
-  follow(timeline: string, priority: Priority): void;
+  /** The holder adds `tab`, here and to the other wishes. */
+  follow(timeline: string, priority: Priority, tab?: string): void;
+  /** Is follow, unless the timeline was forgotten meanwhile. */
+  followAgain(timeline: string, priority: Priority, tab?: string): void;
   load(timeline: string, wanted: Interval): void;
   markRead(timeline: string, seq: number): void;
   markMainRead(timeline: string, seq: number): void;
@@ -52,20 +84,27 @@ export interface Commands {
   hide(timeline: string): void;
   updateDialog(timeline: string, update: DialogUpdate): void;
   forget(timeline: string): void;
-  watch(presence: string[], receipts: string[]): void;
+  watch(presence: string[], receipts: string[], tab?: string): void;
   /** A tab of an older version ignores `unanswered`, and waits for the answer. */
   call(request: DeviceFrame, unanswered?: boolean): GatewayFrame;
   setOnline(online: boolean): void;
+  search(request: SearchRequest): SearchResponse;
+  evict(timeline: string): void;
+  usage(): Usage;
   stats(): Stats;
   messages(timeline: string, within?: Interval): Message[];
   logout(): void;
 }
 
+/** LiveQuery is a Query of what is never stored. */
+export type LiveQuery = { of: "presence"; users: string[] } | { of: "typing" | "receipts" | "shown"; timeline: string };
+
 /** Query is what an observer looks at. */
 export type Query =
-  | { of: "status" | "outbox" | "timelines" | "blocks" }
+  | { of: "status" | "outbox" | "timelines" | "blocks" | "synced" }
   | { of: "timelines"; totals: true }
-  | { of: "window"; timeline: string; last: number; count: number; tag?: string; withoutReplies?: boolean };
+  | ({ of: "window"; timeline: string; last: number } & View)
+  | LiveQuery;
 
 /** Results has the type of each query's result. */
 export interface Results {
@@ -74,13 +113,22 @@ export interface Results {
   timelines: Timeline[];
   window: Window;
   blocks: string[];
+  presence: Record<string, number>;
+  typing: string[];
+  receipts: Record<string, Marks>;
+  shown: void;
+  /** It comes once. */
+  synced: void;
 }
 
 /** Engine does the work of a Device, in this tab or by way of another one. */
 export interface Engine {
   readonly clockOffset: number;
   run<C extends keyof Commands>(command: C, ...args: Parameters<Commands[C]>): Promise<ReturnType<Commands[C]>>;
-  observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void): Unsubscribe;
+  /** Without `refused`, a refusal is thrown. */
+  observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void, refused?: Refused): Unsubscribe;
   consume(prefix: string, handle: Handler): void;
   close(): Promise<void>;
+  suspend?(): Promise<void>;
+  resume?(): Promise<void>;
 }

@@ -1,7 +1,7 @@
 import { AddressFeed } from "./addressfeed.js";
-import { offline } from "./errors.js";
-import { authorization, stopStreams, type Feed, type Line } from "./feed.js";
+import { authorization, inTime, stopStreams, type Feed, type Line } from "./feed.js";
 import { FrameFeed } from "./framefeed.js";
+import { Patience } from "./liveness.js";
 import { post } from "./post.js";
 import { StreamConn } from "./streamconn.js";
 import { inTurn, type Conn, type Dialer, type Listener } from "./transport.js";
@@ -14,19 +14,18 @@ import type { DeviceFrame, GatewayFrame, Hello } from "./wire.js";
  */
 export function events(gateways: string | readonly string[]): Dialer {
   let scattered = false;
+  const patience = new Patience();
   return inTurn(gateways, (gateway, listener) => {
-    const now = () => new EventConn(gateway, listener);
-    if (!scattered) return new StreamConn(gateway, listener, { now, next: () => (scattered = true) });
+    const now = () => new EventConn(gateway, listener, patience);
+    if (!scattered) return new StreamConn(gateway, listener, patience, { now, next: () => (scattered = true) });
     scattered = false;
     return now();
   });
 }
 
 const heartbeatMillis = 25_000;
-/** A stream is opened again after so long without even a comment. */
+/** A stream is opened again after so long without even a comment, or after three heartbeats if that is longer. */
 const maxSilence = 90_000;
-/** Bounds one request. Pongs would hide that it hangs. */
-const requestTime = 30_000;
 /** A call that takes longer is taken to wait for a connection of the browser. */
 const starvedTime = 5000;
 
@@ -40,8 +39,9 @@ class EventConn implements Conn {
   #feed?: Feed;
   #queue = Promise.resolve();
   #reopenDue = false;
+  #maxSilence = maxSilence;
 
-  constructor(gateway: string, readonly listener: Listener) {
+  constructor(gateway: string, readonly listener: Listener, readonly patience: Patience) {
     this.#line = {
       gateway, closed: this.#closed.signal, hello: {}, watch: {}, following: new Map(), streams: new Set(),
       tell: (news) => listener.frame(news),
@@ -56,7 +56,7 @@ class EventConn implements Conn {
     const answer = (f: GatewayFrame) =>
       this.listener.frame(ends(f) ? { goodbye: f.problem } : { ...f, id: request.id });
     if (request.ping) this.#ping().then(answer, this.#line.fail);
-    else this.#inTurn(async () => answer(await this.#do(request)));
+    else this.#inTurn(async () => answer(await this.#do(request)), JSON.stringify(request).length);
   }
 
   close(): void {
@@ -64,12 +64,10 @@ class EventConn implements Conn {
     stopStreams(this.#line);
   }
 
-  #inTurn(work: () => Promise<unknown>): void {
+  #inTurn(work: () => Promise<unknown>, bytes = 0): void {
     this.#queue = this.#queue.then(async () => {
       if (this.#closed.signal.aborted) return;
-      const timer = setTimeout(() => this.listener.closed(offline("the gateway is silent")), requestTime);
-      await work().catch(this.#line.fail);
-      clearTimeout(timer);
+      await inTime(this.patience, bytes, work()).catch(this.#line.fail);
     });
   }
 
@@ -94,6 +92,7 @@ class EventConn implements Conn {
     const frames = new FrameFeed(this.#line);
     this.#feed = frames;
     const answer = await frames.open();
+    this.#maxSilence = Math.max(maxSilence, 3 * (answer?.welcome?.heartbeat_millis ?? 0));
     if (answer) return answer;
     this.#feed = new AddressFeed(this.#line, () => this.#callGetsThrough());
     // No stream is open yet, so this is what finds out whether the token is the user's.
@@ -120,7 +119,7 @@ class EventConn implements Conn {
   }
 
   async #ping(): Promise<GatewayFrame> {
-    if ([...this.#line.streams].some((s) => Date.now() - s.heard > maxSilence)) this.#reopenSoon();
+    if ([...this.#line.streams].some((s) => Date.now() - s.heard > this.#maxSilence)) this.#reopenSoon();
     const [{ problem }, date] = await this.#readCursor();
     if (problem?.status === 401) return { problem };
     const clock_millis = String(Date.parse(date ?? "") || 0);

@@ -2,7 +2,13 @@
 
 import { seqOf } from "./encoding.js";
 import { offline } from "./errors.js";
+import type { Patience } from "./liveness.js";
 import type { DeviceFrame, Follow, GatewayFrame, Hello, Problem, Watch } from "./wire.js";
+
+/** TLS passes on only whole records, so the next part of an event may have this many bytes. */
+const maxRecordBytes = 16_384;
+/** Bounds one small request, in milliseconds. News and pongs would hide that it hangs. */
+const requestTime = 30_000;
 
 /** Feed brings the news of one session. Its calls come one after the other. */
 export interface Feed {
@@ -18,6 +24,8 @@ export interface Feed {
 export interface Stream {
   stop: AbortController;
   heard: number;
+  /** Gets a sign of life after each part of a large event. */
+  tell(news: GatewayFrame): void;
 }
 
 /** Line is what a Feed has of its connection. */
@@ -46,6 +54,21 @@ export function postFrames(url: string, hello: Hello, body: string, init: Reques
   return fetch(url, { method: "POST", headers, body, credentials: "include", ...init });
 }
 
+/** Returns the result of a request of some bytes, or fails if that takes too long. */
+export function inTime<T>(patience: Patience, bytes: number, request: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const began = Date.now();
+    const timer = setTimeout(() => {
+      patience.ranOut();
+      reject(offline("the gateway is silent"));
+    }, patience.allows(requestTime, bytes));
+    void request.then(resolve, reject).then(() => {
+      clearTimeout(timer);
+      patience.waited(Date.now() - began);
+    });
+  });
+}
+
 /** Reports whether a response has a gateway's problem, and not the page of a proxy. */
 export const hasProblem = (response: Response): boolean =>
   !!response.headers.get("Content-Type")?.startsWith("application/problem+json");
@@ -53,7 +76,7 @@ export const hasProblem = (response: Response): boolean =>
 /** Returns a stream that ends with the connection at the latest. */
 export function newStream(line: Line): Stream {
   if (line.closed.aborted) throw offline();
-  const stream = { stop: new AbortController(), heard: Date.now() };
+  const stream = { stop: new AbortController(), heard: Date.now(), tell: line.tell };
   line.streams.add(stream);
   stream.stop.signal.addEventListener("abort", () => line.streams.delete(stream));
   return stream;
@@ -109,6 +132,7 @@ export async function readEvents(
         const [, name, data] = /(?:^|\n)event: (\w+)\ndata: ([^\n]*)/.exec(block) ?? [];
         if (name && !signal.aborted) take(name, JSON.parse(data!) as never);
       }
+      if (rest.includes("data: ") && !signal.aborted) stream.tell({ coming_bytes: maxRecordBytes });
     }
   } catch (error) {
     if (!signal.aborted) throw error;

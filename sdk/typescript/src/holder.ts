@@ -1,6 +1,6 @@
 import { abortOf } from "./election.js";
 import type { Commands, Engine, Handler, Query, Status, Unsubscribe } from "./engine.js";
-import { asDeviceError, closed } from "./errors.js";
+import { closed, failureOf } from "./errors.js";
 import type { Term } from "./indexeddb.js";
 import type { Options } from "./options.js";
 import { Runtime } from "./runtime.js";
@@ -18,7 +18,9 @@ export type Request = { command: keyof Commands; args: unknown[] } | { query: Qu
  * that they do not know.
  */
 export type Note = { from: string; to?: string } & (
-  | { is: "who" | "opening" | "holder" | "resigned" }
+  | { is: "who" | "resigned" }
+  /** `live` says that it has live queries, sync, search and evict. A tab stands in for a holder without them. */
+  | { is: "opening" | "holder"; live?: boolean; offline?: boolean }
   | { is: "request"; id: number; request: Request }
   | { is: "unsubscribe"; id: number }
   | { is: "result"; id: number; result?: unknown; error?: Failure }
@@ -27,13 +29,9 @@ export type Note = { from: string; to?: string } & (
   | { is: "failed"; error: Failure }
 );
 
-/** Wish is the arguments of a tab's watch. */
-export type Wish = [presence: string[], receipts: string[]];
-
 /** Guest is what the holder keeps for a tab, its own too. */
 interface Guest {
   observations: Map<number, Unsubscribe>;
-  watch: Wish;
 }
 
 /** Host is the tab of a holder. */
@@ -60,7 +58,7 @@ export class Holder {
 
   constructor(readonly host: Host, readonly term: Term) {}
 
-  /** Returns after the term. An error of the store ends all tabs: the next one would only meet it again. */
+  /** Returns after the term. A store that cannot be read ends all tabs: the next one would fare no better. */
   async run(): Promise<void> {
     const { id: from, over } = this.term;
     let store: Store | undefined;
@@ -120,7 +118,8 @@ export class Holder {
   }
 
   #announce(to?: string): void {
-    this.#say({ is: this.#runtime ? "holder" : "opening", from: this.term.id, to });
+    const runtime = this.#runtime;
+    this.#say({ is: runtime ? "holder" : "opening", from: this.term.id, to, live: true, offline: runtime?.offline });
   }
 
   #endAll(error: Failure): void {
@@ -134,17 +133,18 @@ export class Holder {
     const guest = this.#guest(to);
     const from = this.term.id;
     const answer = (result: unknown) => this.#say({ is: "result", from, to, id, result });
+    const refuse = (error: unknown) => this.#say({ is: "result", from, to, id, error: failureOf(error) });
     if ("query" in request) {
       const pass = (result: unknown) => this.#passStatus(result as Status, answer);
       const observer = request.query.of === "status" ? pass : answer;
-      return void guest.observations.set(id, runtime.observe(request.query, observer));
+      return void guest.observations.set(id, runtime.observe(request.query, observer, refuse));
     }
     const { command, args } = request;
-    if (command === "watch") guest.watch = args as Wish;
     if (command === "setOnline") this.#say({ is: "online", from, online: !!args[0] });
-    const done = command === "watch" ? this.#watchAll() : runtime.run(command, ...(args as []));
-    void done
-      .then(answer, (error) => this.#say({ is: "result", from, to, id, error: failureOf(error) }))
+    const isWish = command === "watch" || command === "follow" || command === "followAgain";
+    void runtime
+      .run(command, ...((isWish ? [...args, to] : args) as []))
+      .then(answer, refuse)
       .then(() => command === "logout" && this.#endAll(failureOf(closed())));
   }
 
@@ -162,12 +162,12 @@ export class Holder {
   #guest(id: string): Guest {
     const known = this.#guests.get(id);
     if (known) return known;
-    const guest: Guest = { observations: new Map(), watch: [[], []] };
+    const guest: Guest = { observations: new Map() };
     this.#guests.set(id, guest);
     const leave = () => {
       this.#guests.delete(id);
       guest.observations.forEach((unsubscribe) => unsubscribe());
-      return this.#watchAll();
+      this.#runtime!.leave(id);
     };
     // It fails only if the term ends first.
     this.#afterEndOf(id, this.term.over, leave).catch(() => {});
@@ -178,15 +178,4 @@ export class Holder {
   #afterEndOf(tab: string, signal: AbortSignal, then: () => unknown): Promise<unknown> {
     return navigator.locks.request(`${this.host.name}/${tab}`, { signal }, then);
   }
-
-  #watchAll(): Promise<void> {
-    const union = (part: 0 | 1) => [...new Set([...this.#guests.values()].flatMap((guest) => guest.watch[part]))];
-    return this.#runtime!.run("watch", union(0), union(1));
-  }
-}
-
-/** Returns what was thrown in a form that can be passed to another tab. */
-export function failureOf(thrown: unknown): Failure {
-  const { reason, message } = asDeviceError(thrown, "STORE");
-  return { reason, message };
 }

@@ -1,7 +1,7 @@
 export { Device } from "./device.js";
 export { openShared } from "./tabs.js";
-export type { Content, Options, SharedOptions, Submission } from "./options.js";
-export type { Phase, Status, Unsubscribe } from "./engine.js";
+export type { Content, Options, SharedOptions, Submission, SyncOptions } from "./options.js";
+export type { Marks, Phase, Status, Unsubscribe } from "./engine.js";
 export { DeviceError, SignedOut } from "./errors.js";
 export { setCryptography, type Cryptography } from "./platform.js";
 export { Priority, Doubt, lifetimeAttribute, lifetimeOf } from "./timeline.js";
@@ -12,12 +12,13 @@ export { mentionAll, mentionTag, reactionOf, tagsOf, threadOf, threadTag, type R
 export type { Interval } from "./intervals.js";
 export { badge, interleave, totalsOf, type Badge, type Folder, type Totals } from "./views.js";
 export { bytesOf, seqOf, textOf, toBase64, userOf } from "./encoding.js";
-export { Memory, wipe, type Batch, type Migration, type Store } from "./store.js";
+export { Memory, wipe, type Batch, type Migration, type Releasable, type Store } from "./store.js";
 export { openIndexedDB } from "./indexeddb.js";
 export type { Conn, Dialer, Listener } from "./transport.js";
 export { webSocket } from "./websocket.js";
 export { events } from "./events.js";
 export { Replica } from "./replica.js";
-export type { Output, View, Window } from "./timeline.js";
+export type { Progress } from "./progress.js";
+export type { Output, Usage, View, Window } from "./timeline.js";
 export type { Cursor, DeviceFrame, GatewayFrame, Message, Presence, Problem, Receipt } from "./wire.js";
 export type * as wire from "./wire.js";

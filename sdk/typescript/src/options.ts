@@ -14,6 +14,15 @@ export interface Options extends Config {
   appVersion?: string;
   /** Is called with each event in order, after it was stored. */
   onEvent?: (event: Event) => void;
+  /** Opens without connecting, until `setOnline(true)`. A tab that joins an open device leaves that as it is. */
+  offline?: boolean;
+}
+
+/** SyncOptions bound the wait of `Device.sync`. */
+export interface SyncOptions {
+  /** By default 30,000. */
+  timeoutMillis?: number;
+  signal?: AbortSignal;
 }
 
 /** SharedOptions are the Options of a device that many tabs may open. */

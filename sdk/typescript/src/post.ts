@@ -11,7 +11,7 @@ const methods = {
   sync_dialogs: "TimelineService/SyncDialogs", update_dialogs: "TimelineService/UpdateDialogs",
   list_dialogs: "TimelineService/ListDialogs", count_tags: "TimelineService/CountTags",
   list_threads: "TimelineService/ListThreads", list_blocks: "TimelineService/ListBlocks",
-  update_blocks: "TimelineService/UpdateBlocks",
+  update_blocks: "TimelineService/UpdateBlocks", search: "SearchService/Search",
 } as const;
 
 /** Makes the call of a frame by the protocol Connect. Returns the answer as a frame, and the gateway's Date header. */

@@ -1,23 +1,25 @@
 import { Connection } from "./connection.js";
-import type { Commands, Engine, Handler, Query, Results, Unsubscribe } from "./engine.js";
-import { asDeviceError, closed, type DeviceError } from "./errors.js";
-import { span } from "./intervals.js";
+import { Consumers } from "./consumers.js";
+import type { Commands, Handler, Query, Refused, Results, Status, Unsubscribe } from "./engine.js";
+import { asDeviceError, closed, raise, unlessRefused, type DeviceError } from "./errors.js";
+import type { Waking } from "./lifecycle.js";
+import { isLive, Live } from "./live/live.js";
+import { Screen } from "./live/screen.js";
+import { Observers } from "./observers.js";
 import type { Options } from "./options.js";
 import { Outgoing } from "./outgoing.js";
 import { checkPlatform } from "./platform.js";
-import { defaultPause } from "./problems.js";
-import { Replica } from "./replica.js";
+import type { Replica } from "./replica.js";
 import { eventForApp, withoutSalt } from "./salt.js";
-import type { Session } from "./session.js";
+import type { Clock, Session } from "./session.js";
 import { wipe } from "./store.js";
-import { firstOf, newTimeline, type Output, type Timeline } from "./timeline.js";
-import { totalsOf } from "./views.js";
-import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
+import { headsOf, Syncs, type Waiter } from "./sync.js";
+import { Priority, type Event, type Output } from "./timeline.js";
+import { Turns } from "./turns.js";
+import type { DeviceFrame, GatewayFrame } from "./wire.js";
 
 /** Bounds the frames of one transaction. */
 const maxBatchFrames = 256;
-/** Bounds the entries that a consumer has in memory. */
-const consumerBatch = 256;
 
 /** Bounds the milliseconds that a device which disconnects waits for the confirmation of its marks. */
 const reportTime = 1000;
@@ -28,23 +30,17 @@ type Implementations = {
   [C in keyof Commands]: (...args: Parameters<Commands[C]>) => Promise<ReturnType<Commands[C]>>;
 };
 
-interface Observation {
-  query: Query;
-  observer(result: never): void;
-  /** Its query waits for its turn, and will see all changes until then. */
-  due: boolean;
-}
-
-/** Runtime is the Engine that holds the replica. It runs all steps and queries one after the other. */
-export class Runtime implements Engine {
-  readonly #replica: Replica;
+/** Runtime is the Engine that holds the replica. It joins the replica, the connection and what the app observes. */
+export class Runtime implements Waking {
+  readonly #turns: Turns;
   readonly #connection: Connection;
-  readonly #observations = new Set<Observation>();
-  readonly #consumers = new Map<string, Handler>();
-  /** The timelines whose consumer runs. */
-  readonly #consuming = new Set<string>();
-  #queue: Promise<unknown> = Promise.resolve();
-  #failed?: DeviceError;
+  readonly #observers: Observers;
+  readonly #consumers: Consumers;
+  readonly #live: Live;
+  readonly #screen: Screen;
+  readonly #syncs = new Syncs();
+  /** The replica's share of the status. */
+  #standing = { listLoaded: false, caughtUp: false, readOnly: false, clockOffset: 0, clockError: 0 };
   /** The session that the replica was last told of. The connection may be further. */
   #session?: Session;
   /** Frames whose step has not begun. What comes during a transaction goes into the next one. */
@@ -62,58 +58,111 @@ export class Runtime implements Engine {
 
   static async open(options: Options): Promise<Runtime> {
     await checkPlatform();
-    const replica = await Replica.open(options.store, options).catch((e) => Promise.reject(asDeviceError(e, "STORE")));
-    return new Runtime(options, replica);
+    const turns = await Turns.open(options).catch((error) => Promise.reject(asDeviceError(error, "STORE")));
+    const runtime = new Runtime(options, turns);
+    await turns.take(() => runtime.#begin()).catch((error) => turns.fail(asDeviceError(error, "STORE")));
+    if (turns.failed) throw turns.failed;
+    return runtime;
   }
 
-  private constructor(readonly options: Options, replica: Replica) {
-    this.#replica = replica;
-    this.#connection = new Connection(options, {
-      connected: (session) =>
-        this.#step((r, now) => {
-          this.#session = session;
-          return session.upgraded ? r.hello(now) : r.welcomed(now, session.welcome);
-        }).then(() => this.#outgoing.flush(), inStatus),
-      frame: (frame) => this.#receive(frame),
-      disconnected: () => {
-        this.#inbound = undefined;
-        this.#reported?.();
-        this.#start((r, now) => r.disconnected(now));
+  private constructor(readonly options: Options, turns: Turns) {
+    this.#turns = turns;
+    turns.keeper = { reopened: () => this.#begin(), failed: (error) => this.#end(error) };
+    this.#screen = new Screen(turns.disk, (id, priority) => this.#do((r, now) => r.follow(now, id, priority)));
+    this.#consumers = new Consumers({
+      look: (query) => this.#look(query), write: (step) => this.#write(step), ended: () => !!turns.failed,
+    });
+    this.#observers = new Observers({
+      user: options.user,
+      status: () => this.status,
+      look: (query) => this.#look(query),
+      view: async (timeline, view) => {
+        const [window, output] = await this.#replica.view(this.#now(), timeline, view);
+        if (output) this.#passOn(output);
+        return window;
       },
+    });
+    this.#live = new Live(options.user, {
+      watch: (wish) => this.#connection.watch(wish),
+      call: (request) => this.#call(request),
+      shownChanged: () => this.#reviewScreen(),
+    });
+    this.#connection = new Connection(options, {
+      connected: (session) => this.#connected(session),
+      frame: (frame) => this.#receive(frame),
+      watched: (wish, problem) =>
+        problem ? this.#emit({ kind: "refused", timeline: "", reason: problem.title! }) : this.#live.watching(wish),
+      measured: (clock) => this.#setClock(clock),
+      disconnected: () => this.#disconnected(),
       statusChanged: () => this.#statusChanged(),
       suspending: () => this.#start((r, now) => r.flush(now, true)),
     });
-    this.#start((r, now) => r.tick(now));
+  }
+
+  get #replica(): Replica {
+    return this.#turns.replica;
+  }
+
+  get status(): Status {
+    const { status } = this.#connection;
+    return { ...status, ...this.#standing, caughtUp: this.#standing.caughtUp && status.phase === "online" };
   }
 
   get clockOffset(): number {
-    return this.#connection.status.clockOffset;
+    return this.#replica.clockOffset;
+  }
+
+  get offline(): boolean {
+    return !this.#connection.wanted;
   }
 
   readonly #commands: Implementations = {
-    submit: (draft) => this.#step((r, now) => r.submit(now, draft, { salted: true })),
+    submit: (draft) => this.#write((r, now) => r.submit(now, draft, { salted: true })),
     submitTimed: (draft) => this.#commands.submit(draft),
-    retry: (timeline, id) => this.#step((r, now) => r.retry(now, timeline, id)),
-    discard: (timeline, id) => this.#step((r, now) => r.discard(now, timeline, id)),
-    follow: (timeline, priority) => this.#step((r, now) => r.follow(now, timeline, priority)),
-    load: (timeline, wanted) => this.#step((r, now) => r.load(now, timeline, wanted)),
-    markRead: (timeline, seq) => this.#step((r, now) => r.markRead(now, timeline, seq)),
-    markMainRead: (timeline, seq) => this.#step((r, now) => r.markMainRead(now, timeline, seq)),
-    setFollowing: (timeline, root, following) => this.#step((r, now) => r.setFollowing(now, timeline, root, following)),
-    setBlocked: (user, blocked) => this.#step((r, now) => r.setBlocked(now, user, blocked)),
-    markUnread: (timeline, seq) => this.#step((r, now) => r.markUnread(now, timeline, seq)),
-    markTagRead: (timeline, tag, seq) => this.#step((r, now) => r.markTagRead(now, timeline, tag, seq)),
-    clear: (timeline) => this.#step((r, now) => r.clear(now, timeline)),
-    hide: (timeline) => this.#step((r, now) => r.hide(now, timeline)),
-    updateDialog: (timeline, update) => this.#step((r, now) => r.updateDialog(now, timeline, update)),
+    retry: (timeline, id) => this.#write((r, now) => r.retry(now, timeline, id)),
+    discard: (timeline, id) => this.#write((r, now) => r.discard(now, timeline, id)),
+    follow: (timeline, priority, tab = "") =>
+      this.#writing(() => this.#screen.apply([this.#screen.priorities.follow(tab, timeline, priority)])),
+    followAgain: async (timeline, priority, tab) =>
+      this.#replica.timeline(timeline) && this.#commands.follow(timeline, priority, tab),
+    load: (timeline, wanted) => this.#write((r, now) => r.load(now, timeline, wanted)),
+    markRead: (timeline, seq) => this.#write((r, now) => r.markRead(now, timeline, seq)),
+    markMainRead: (timeline, seq) => this.#write((r, now) => r.markMainRead(now, timeline, seq)),
+    setFollowing: (timeline, root, following) =>
+      this.#write((r, now) => r.setFollowing(now, timeline, root, following)),
+    setBlocked: (user, blocked) => this.#write((r, now) => r.setBlocked(now, user, blocked)),
+    markUnread: (timeline, seq) => this.#write((r, now) => r.markUnread(now, timeline, seq)),
+    markTagRead: (timeline, tag, seq) => this.#write((r, now) => r.markTagRead(now, timeline, tag, seq)),
+    clear: (timeline) => this.#write((r, now) => r.clear(now, timeline)),
+    hide: (timeline) => this.#write((r, now) => r.hide(now, timeline)),
+    updateDialog: (timeline, update) => this.#write((r, now) => r.updateDialog(now, timeline, update)),
     forget: (timeline) => {
       void this.#sendMarks();
-      return this.#step((r, now) => r.forget(now, timeline));
+      return this.#write((r, now) => {
+        this.#screen.priorities.forget(timeline);
+        return r.forget(now, timeline);
+      });
     },
-    watch: async (presence, receipts) => this.#connection.watch({ presence, receipts }),
+    evict: (timeline) =>
+      this.#turns.take(() => {
+        const evict = (r: Replica) => {
+          for (const prefix of this.#consumers.handlers.keys()) r.keepUnconsumed(prefix);
+          return r.evict(this.#now(), timeline);
+        };
+        return this.#turns.disk.readOnly ? this.#turns.force(evict) : this.#do(evict);
+      }),
+    usage: () => this.#look((r) => r.usage()),
+    watch: async (users, receipts, tab = "") => {
+      const known = this.#live.watch(tab, [users, receipts]);
+      for (const presence of known) this.#emit({ kind: "news", frame: { presence } });
+    },
+    search: (request) => this.#connection.search(request),
     call: (request, unanswered) => (unanswered && this.#upgraded ? this.#signal(request) : this.#call(request)),
-    setOnline: async (online) =>
-      online ? this.#connection.setOnline(true) : this.#afterReport(() => this.#connection.setOnline(false)),
+    setOnline: async (online) => {
+      if (!online) return this.#afterReport(() => this.#connection.setOnline(false));
+      this.#connection.setOnline(true);
+      if (this.#turns.disk.readOnly) await this.#turns.recover();
+    },
     stats: async () => this.#replica.stats(),
     messages: (timeline, within) =>
       this.#look(() => this.#replica.messages(timeline, within))
@@ -126,22 +175,30 @@ export class Runtime implements Engine {
     return this.#commands[command](...args);
   }
 
-  observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void): Unsubscribe {
-    const observation = { query, observer, due: false };
-    this.#observations.add(observation);
-    this.#refresh(observation);
-    return () => void this.#observations.delete(observation);
+  observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void, refused?: Refused): Unsubscribe {
+    if (isLive(query)) return unlessRefused(() => this.#live.observe(query, observer), refused);
+    if (query.of !== "synced") return this.#observers.add(query, observer);
+    const waiter = { resolve: observer as () => void, reject: refused ?? raise };
+    this.#sync(waiter).catch(waiter.reject);
+    return this.#syncs.add(waiter);
   }
 
   consume(prefix: string, handle: Handler): void {
-    this.#consumers.set(prefix, handle);
-    this.#inTurn(async () => this.#replica.timelines().forEach((t) => this.#wakeConsumer(t.id))).catch(inStatus);
+    this.#consumers.handlers.set(prefix, handle);
+    this.#replica.keepUnconsumed(prefix);
+    this.#later(async () => this.#wakeConsumers(this.#replica.timelines().map((t) => t.id)));
+  }
+
+  /** Drops the wishes of a tab that has ended. */
+  leave(tab: string): void {
+    this.#live.watch(tab, [[], []]);
+    this.#later(() => this.#screen.apply(this.#screen.priorities.leave(tab)));
   }
 
   /** `end` stands in for the closing itself, for a caller that calls abandon next. */
   close(end = () => this.#close()): Promise<void> {
     if (this.#leaving) return this.#leaving.then(() => this.close(end));
-    this.#inTurn(async () => (this.#closing = true)).catch(inStatus);
+    this.#later(async () => (this.#closing = true));
     return this.#afterReport(end);
   }
 
@@ -153,7 +210,7 @@ export class Runtime implements Engine {
   }
 
   #close(): Promise<void> {
-    return this.#inTurn(async () => this.#fail(closed())).catch(inStatus);
+    return this.#turns.take(async () => this.#turns.fail(closed())).catch(inStatus);
   }
 
   /**
@@ -183,7 +240,7 @@ export class Runtime implements Engine {
 
   /** Sends a signal that gets no answer. The marks that wait go with it. */
   #signal(request: DeviceFrame): Promise<GatewayFrame> {
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       const output = await this.#replica.flush(this.#now(), false);
       if (this.#session?.upgraded) output.frames.push(request);
       this.#passOn(output);
@@ -201,26 +258,99 @@ export class Runtime implements Engine {
     return this.#connection.call(request).finally(() => this.#called(request));
   }
 
-  #statusChanged(): void {
-    this.#notify((query) => query.of === "status");
-    if (!this.#session) return; // nothing was measured, and the connection may still be in its constructor
-    const { clockOffset, clockError } = this.#connection.status;
-    if (clockError > 0) this.#start((r, now) => r.setClockOffset(now, clockOffset));
+  /** Goes on with a replica that has just read the store. */
+  async #begin(): Promise<void> {
+    await this.#screen.load();
+    const { readOnly } = this.#turns.disk;
+    const { listLoaded } = this.#replica.progress();
+    this.#connection.begin(readOnly);
+    this.#stand({ listLoaded, readOnly: !!readOnly, clockOffset: this.clockOffset });
+    this.#consumers.handlers.forEach((handle, prefix) => this.consume(prefix, handle));
+    this.#observers.notify(() => true);
+    // The first step may evict, so the app can name its consumers before.
+    this.#wakeAt(0);
   }
 
-  /** Runs a query without what has expired. The timer for that may be late. */
-  #look<T>(query: () => Promise<T>): Promise<T> {
-    return this.#inTurn(async () => {
-      if (this.#closing) throw closed();
-      if (this.#replica.mayHaveExpired(this.#now())) this.#passOn(await this.#replica.tick(this.#now()));
-      return query();
+  #end(error: DeviceError): void {
+    this.#wakeAt(undefined);
+    this.#live.end();
+    this.#connection.fail(error);
+  }
+
+  #connected(session: Session): Promise<void> {
+    this.#live.connected(session.upgraded);
+    return this.#step((r, now) => {
+      this.#session = session;
+      return session.upgraded ? r.hello(now) : r.welcomed(now, session.welcome);
+    }).then(() => this.#outgoing.flush(), inStatus);
+  }
+
+  #disconnected(): void {
+    this.#inbound = undefined;
+    this.#reported?.();
+    this.#live.disconnected();
+    this.#stand({ caughtUp: false });
+    this.#start((r, now) => r.disconnected(now));
+  }
+
+  #statusChanged(): void {
+    this.#observers.notify((query) => query.of === "status");
+    this.#syncs.review(this.#connection.status, false);
+  }
+
+  #stand(change: Partial<Status>): void {
+    const before = JSON.stringify(this.#standing);
+    if (JSON.stringify(Object.assign(this.#standing, change)) !== before) this.#statusChanged();
+  }
+
+  /** The replica does not store a small change of the offset, which then adds to the error. */
+  #setClock(measured: Clock): void {
+    this.#later(async () => {
+      await this.#do((r, now) => r.setClockOffset(now, measured.clockOffset));
+      const { clockOffset } = this;
+      this.#stand({ clockOffset, clockError: measured.clockError + Math.abs(measured.clockOffset - clockOffset) });
     });
   }
 
-  #fail(error: DeviceError): void {
-    this.#failed ??= error;
-    clearTimeout(this.#timer);
-    this.#connection.fail(error);
+  /** Its requests also find out whether the connection is dead. */
+  async #sync(waiter: Waiter): Promise<void> {
+    this.#connection.hurry();
+    await this.#write((r, now) => r.receive(now, { dialogs_changed: {} }));
+    const followed = this.#replica.timelines().filter((t) => t.priority > Priority.Background && !t.fromNow && !t.left);
+    const ids = followed.map((t) => t.id);
+    const heads = await headsOf(this.options.user, ids, (request) => this.#connection.call(request));
+    await this.#write((r, now) => {
+      waiter.begun = true;
+      return r.receive(now, ...heads);
+    });
+  }
+
+  /** It runs after the queries of a step, so the app has the list when the status says so. */
+  async #reviewProgress(mayFlush: boolean): Promise<void> {
+    const { listLoaded, caughtUp, sent } = this.#replica.progress();
+    if (listLoaded && !this.#standing.listLoaded) this.#reviewScreen();
+    this.#stand({ listLoaded, caughtUp: !!this.#session?.alive && (caughtUp || this.#standing.caughtUp) });
+    this.#syncs.review(this.#connection.status, caughtUp && sent);
+    if (!mayFlush || !caughtUp || !this.#syncs.waiting || this.#replica.awaitsConfirmation()) return;
+    this.#passOn(await this.#replica.flush(this.#now(), true), false);
+  }
+
+  #reviewScreen(): void {
+    const priorityOf = (id: string) => this.#replica.timeline(id)?.priority;
+    this.#later(() =>
+      this.#screen.apply(this.#screen.priorities.review(this.#live.shown.all, priorityOf, this.#standing.listLoaded)));
+  }
+
+  /** Runs a query without what has expired. The timer for that may be late. */
+  async #look<T>(query: (replica: Replica) => Promise<T>): Promise<T> {
+    const attempt = () =>
+      this.#turns.take(async () => {
+        if (this.#closing) throw closed();
+        if (this.#replica.mayHaveExpired(this.#now())) await this.#do((r, now) => r.tick(now));
+        return query(this.#replica);
+      });
+    // The query's own step may be the first that finds the disk full.
+    return attempt().catch((error) => (this.#turns.disk.readOnly ? attempt() : Promise.reject(error)));
   }
 
   /** Returns the wall clock, but never goes back: a timer would then wait as long as the clock was set back. */
@@ -230,14 +360,27 @@ export class Runtime implements Engine {
     return (this.#lastNow = Date.now() + this.#setBack);
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#queue.then(() => (this.#failed ? Promise.reject(this.#failed) : work()));
-    this.#queue = result.catch(() => this.#replica.failed && this.#fail(this.#replica.failed));
-    return result;
+  /** Runs a step for a caller that has the turn. */
+  async #do(step: Step): Promise<void> {
+    this.#passOn(await step(this.#replica, this.#now()));
   }
 
   #step(step: Step): Promise<void> {
-    return this.#inTurn(async () => this.#passOn(await step(this.#replica, this.#now())));
+    return this.#turns.take(() => this.#do(step));
+  }
+
+  /** Runs a step that must be durable. */
+  #write(step: Step): Promise<void> {
+    return this.#writing(() => this.#do(step));
+  }
+
+  #writing(work: () => Promise<void>): Promise<void> {
+    const { disk } = this.#turns;
+    return this.#turns.take(() => (disk.readOnly ? Promise.reject(disk.readOnly) : work()));
+  }
+
+  #later(work: () => Promise<unknown>): void {
+    this.#turns.take(work).catch(inStatus);
   }
 
   /** Runs a step that nobody waits for. */
@@ -254,6 +397,7 @@ export class Runtime implements Engine {
   #receive(frame: GatewayFrame): void {
     // To the app, the connection has ended. The next one brings the rest again.
     if (this.#leaving && !(frame.confirmed ?? frame.report_failed ?? frame.done)) return;
+    this.#live.received(frame);
     if (this.#inbound && this.#inbound.length < maxBatchFrames) return void this.#inbound.push(frame);
     const batch = (this.#inbound = [frame]);
     this.#start((r, now) => {
@@ -262,98 +406,42 @@ export class Runtime implements Engine {
     });
   }
 
-  #passOn({ frames, events, changed, blocksChanged, wake }: Output): void {
-    clearTimeout(this.#timer);
-    if (wake !== undefined) {
-      const millis = Math.min(Math.max(0, wake - this.#now()), 2 ** 31 - 1);
-      this.#timer = setTimeout(() => this.#start((r, now) => r.tick(now)), millis);
-    }
-    this.#outgoing.send(this.#session!, frames, this.#queue);
+  #passOn(output: Output, mayFlush = true): void {
+    const { frames, events, changed, wake } = output;
+    this.#wakeAt(wake);
+    if (this.#session?.alive) for (const frame of frames) this.#live.sent(frame);
+    this.#outgoing.send(this.#session!, frames, this.#turns.queued);
     if (!this.#replica.awaitsConfirmation()) this.#reported?.();
-    const operated = new Set(events.flatMap((e) => ("operation" in e ? [e.timeline] : [])));
-    this.#notify((query) => {
-      if (blocksChanged && (query.of === "window" || query.of === "blocks")) return true;
-      if (query.of === "window") return changed.includes(query.timeline) || operated.has(query.timeline);
-      return query.of === "outbox" ? operated.size > 0 : query.of === "timelines" && changed.length > 0;
-    });
+    this.#observers.take(output, this.#replica);
+    for (const event of events) this.#emit(event);
+    this.#wakeConsumers(changed);
+    if (this.#live.shown.all.size + this.#screen.priorities.beneath.size > 0) this.#reviewScreen();
+    // The progress looks at all timelines, so a device that has caught up does not ask for it.
+    const catchingUp = this.#session?.alive && !this.#standing.caughtUp;
+    if (catchingUp || this.#syncs.waiting) this.#later(() => this.#reviewProgress(mayFlush));
+  }
+
+  #wakeAt(time: number | undefined): void {
+    clearTimeout(this.#timer);
+    if (time === undefined) return;
+    const millis = Math.min(Math.max(0, time - this.#now()), 2 ** 31 - 1);
+    this.#timer = setTimeout(() => this.#start((r, now) => r.tick(now)), millis);
+  }
+
+  /** A read-only device has stored nothing of its steps, and will do them again. */
+  #emit(event: Event): void {
+    if (this.#turns.disk.readOnly) return;
+    this.#live.take(event);
     // Each call of the app has a microtask of its own, so an exception is reported and harms nothing.
     const { onEvent } = this.options;
-    if (onEvent) for (const event of events) queueMicrotask(() => onEvent(eventForApp(event)));
-    for (const id of changed) this.#wakeConsumer(id);
+    if (onEvent) queueMicrotask(() => onEvent(eventForApp(event)));
   }
 
-  #notify(concerns: (query: Query) => boolean): void {
-    for (const observation of this.#observations) if (concerns(observation.query)) this.#refresh(observation);
+  #wakeConsumers(ids: string[]): void {
+    if (this.#turns.disk.readOnly) return;
+    for (const t of ids.map((id) => this.#replica.timeline(id))) if (t) this.#consumers.wake(t);
   }
-
-  #refresh(o: Observation): void {
-    if (o.due) return;
-    o.due = true;
-    const tell = (result: () => unknown) =>
-      queueMicrotask(() => this.#observations.has(o) && o.observer(result() as never));
-    // The status does not wait for the store, and is told after a failure too.
-    if (o.query.of === "status") return tell(() => ((o.due = false), this.#connection.status));
-    this.#look(async () => {
-      o.due = false;
-      const result = this.#observations.has(o) && (await this.#evaluate(o.query));
-      tell(() => result);
-    }).catch(inStatus);
-  }
-
-  async #evaluate(query: Query): Promise<unknown> {
-    const r = this.#replica;
-    if (query.of === "outbox") return r.outbox().map(withoutSalt);
-    if (query.of === "blocks") return r.blocks();
-    if ("totals" in query) return totalsOf(r.timelines());
-    if (query.of !== "window") return r.timelines().filter((t) => !t.hidden && !r.isFeed(t.id)).map(timelineForApp);
-    const [window, output] = await r.view(this.#now(), query.timeline, query);
-    if (output) this.#passOn(output);
-    const { timeline, messages, pending } = window;
-    return {
-      ...window, timeline: timelineForApp(timeline), messages: messages.map(withoutSalt),
-      pending: pending.map(withoutSalt),
-    };
-  }
-
-  #wakeConsumer(id: string): void {
-    for (const [prefix, handle] of this.#consumers) {
-      const t = this.#replica.timeline(id);
-      if (!t || !id.startsWith(prefix) || t.consumed >= t.complete || this.#consuming.has(id)) continue;
-      this.#consuming.add(id);
-      this.#consumeBatch(id, handle).catch(inStatus);
-    }
-  }
-
-  async #consumeBatch(id: string, handle: Handler): Promise<void> {
-    const [from, to, entries] = await this.#look(async () => {
-      const t = this.#replica.timeline(id) ?? newTimeline(id); // it may be forgotten
-      const to = Math.min(Math.max(t.consumed, firstOf(t) - 1) + consumerBatch, t.complete);
-      return [t.consumed, to, await this.#replica.messages(id, span(t.consumed + 1, to))] as const;
-    });
-    for (const entry of entries) {
-      while (!this.#failed && !(await succeeds(handle, entry))) await new Promise((go) => setTimeout(go, defaultPause));
-    }
-    // This step changes the timeline, which begins the next batch.
-    await this.#step((r, now) => {
-      this.#consuming.delete(id);
-      return r.markConsumed(now, id, from, to);
-    });
-  }
-}
-
-function timelineForApp(t: Timeline): Timeline {
-  const newest = t.newest && withoutSalt(t.newest);
-  return newest === t.newest ? t : { ...t, newest };
 }
 
 /** Ignores an error that the status has. */
 function inStatus(): void {}
-
-async function succeeds(handle: Handler, entry: Message): Promise<boolean> {
-  try {
-    await handle(withoutSalt(entry));
-    return true;
-  } catch {
-    return false;
-  }
-}

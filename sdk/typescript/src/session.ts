@@ -1,5 +1,6 @@
 import { num } from "./encoding.js";
 import { asDeviceError, DeviceError, offline } from "./errors.js";
+import { Liveness, pongTime, type Patience } from "./liveness.js";
 import type { Options } from "./options.js";
 import { defaultPause, mayPass, notAttempted } from "./problems.js";
 import { Redial, upgrades, type Conn } from "./transport.js";
@@ -26,19 +27,17 @@ export interface Owner {
   /** The frame is news, or answers the replica. */
   frame(frame: GatewayFrame): void;
   pong(clusterAvailable: boolean, clock?: Clock): void;
+  /** The gateway has taken a watch, or refused it for good. */
+  watched(wish: Watch, problem?: Problem): void;
   ended(error: DeviceError): void;
 }
 
-/** Bounds the wait for a welcome. A gateway in a stampede may leave a device in its queue that long. */
-const welcomeTime = 30_000;
-/** How long any frame may take to follow a ping. */
-const pongTime = 10_000;
-/** Holds against a long heartbeat. */
-const maxPingInterval = 25_000;
 /** Other frames spare the pings of version 2 for so long. Only a pong tells the clock. */
 const clockLife = 300_000;
 /** Bounds the requests of the app under way. */
 const maxCalls = 8;
+/** Bounds the pings that are remembered. A gateway leaves pongs out while much waits for the device. */
+const maxPings = 8;
 /** Begins the ids of the requests that are not the replica's. */
 const ownIds = 2 ** 40;
 
@@ -53,7 +52,9 @@ export class Session {
   #conn?: Conn;
   #over = false;
   #lastId = ownIds;
-  #heard = 0;
+  readonly #liveness: Liveness;
+  /** The ids of the latest pings. */
+  readonly #pings: number[] = [];
   /** When a frame has last come, and when one has last left. */
   #heardAt = 0;
   #sentAt = 0;
@@ -68,8 +69,12 @@ export class Session {
   /** The session speaks version 2. */
   upgraded = false;
 
-  constructor(readonly options: Options, readonly owner: Owner) {
-    this.#expectFrame(welcomeTime);
+  constructor(readonly options: Options, readonly owner: Owner, patience: Patience) {
+    this.#liveness = new Liveness(patience, {
+      probe: () => this.probe(),
+      pongTime: () => this.#conn?.pongTime,
+      silent: () => this.end(offline("the gateway is silent")),
+    });
     this.#greet().catch((error) => this.end(error));
   }
 
@@ -90,7 +95,7 @@ export class Session {
       this.#early = [];
       for (let place = 0; place < maxCalls; place++) this.#begin(place);
       this.owner.welcomed();
-      this.#ping(Math.min(Math.max(f.welcome.heartbeat_millis ?? 0, 100), maxPingInterval));
+      this.#ping(Math.max(f.welcome.heartbeat_millis ?? 0, 100));
       this.#renew(f.welcome);
     });
   }
@@ -100,11 +105,16 @@ export class Session {
     return !!this.#conn;
   }
 
+  get alive(): boolean {
+    return !this.#over;
+  }
+
   /** Ends the session, unless it has ended. */
   end(why: unknown): void {
     if (this.#over) return;
     this.#over = true;
-    this.#timers.forEach(clearTimeout);
+    this.#timers.forEach((timer) => clearTimeout(timer));
+    this.#liveness.stop();
     this.#conn?.close();
     for (const call of this.#calls.splice(0)) call.reject(why instanceof Redial ? why : offline());
     this.owner.ended(asDeviceError(why, "OFFLINE"));
@@ -115,6 +125,7 @@ export class Session {
     if (this.#over) return;
     this.#sentAt = Date.now();
     if (frame.append && !this.welcomed) this.#early.push(frame);
+    this.#liveness.sent(frame);
     this.#conn!.send(frame);
   }
 
@@ -148,8 +159,9 @@ export class Session {
   #sendWish(): void {
     const watch = this.#wish;
     this.#ask({ watch: { ...watch, merge_receipts: this.welcome.merges_receipts || undefined } }, ({ problem }) => {
-      if (problem && mayPass(problem)) this.#after(defaultPause, () => this.#sendWish());
-      else if (this.#wish !== watch) this.#sendWish();
+      if (problem && mayPass(problem)) return this.#after(defaultPause, () => this.#sendWish());
+      this.owner.watched(watch!, problem);
+      if (this.#wish !== watch) this.#sendWish();
       else this.#wish = undefined;
     });
   }
@@ -158,21 +170,20 @@ export class Session {
   probe(): void {
     if (!this.welcomed) return;
     const sent = Date.now();
-    const within = this.#conn!.pongTime ?? pongTime;
-    this.#expectFrame(within);
-    const id = this.#ask({ ping: {} }, ({ pong = {} }) => this.#measure(sent, pong));
-    this.#after(within, () => this.#waiting.delete(id)); // a gateway leaves pongs out while much waits for the device
+    this.#pings.push(this.#ask({ ping: {} }, ({ pong = {} }) => this.#measure(sent, pong)));
+    if (this.#pings.length > maxPings) this.#waiting.delete(this.#pings.shift()!);
   }
 
   #take(f: GatewayFrame): void {
     if (this.#over) return;
-    this.#heard++;
+    this.#liveness.heard(f);
     this.#heardAt = Date.now();
+    if (f.coming_bytes) return;
     if (((f.problem ?? f.report_failed?.problem)?.status ?? 0) >= 500) this.#availableAt = 0;
     if (f.goodbye) {
       // Their outcome is not unknown: a gateway attempts none before its welcome.
       for (const { id } of this.#early) this.owner.frame({ id, problem: { title: notAttempted } });
-      return this.end(new Goodbye(f.goodbye));
+      return this.#takeGoodbye(f.goodbye);
     }
     const id = num(f.id);
     if (id < ownIds) return this.owner.frame(f);
@@ -194,9 +205,11 @@ export class Session {
     this.#timers.add(timer);
   }
 
-  #expectFrame(within: number): void {
-    const heard = this.#heard;
-    this.#after(within, () => this.#heard === heard && this.end(offline("the gateway is silent")));
+  /** An older gateway cannot parse a call with a newer field. That fails the calls in flight, and not the device. */
+  #takeGoodbye(problem: Problem): void {
+    const blamed = this.welcomed && problem.title === "INVALID_ARGUMENT" ? this.#calls.splice(0, maxCalls) : [];
+    for (const call of blamed) call.reject(new Goodbye(problem));
+    this.end(new Goodbye(blamed.length > 0 ? { ...problem, retry_after_millis: 0 } : problem));
   }
 
   /** Timers stand still while a device sleeps, and its wall clock does not. The connection is then likely dead. */
@@ -218,6 +231,7 @@ export class Session {
    */
   #measure(sent: number, pong: Pong): void {
     const half = Math.abs(Date.now() - sent) / 2;
+    this.#liveness.measured(2 * half);
     const step = this.#conn!.clockStep ?? 1;
     const clockOffset = Math.round(num(pong.clock_millis) + step / 2 - sent - half);
     const clockError = Math.ceil(half + step / 2) + 1;

@@ -2,10 +2,10 @@
 // `expected_revision` would overwrite another edit, so it refuses what it does not know.
 
 import type { Interval } from "./intervals.js";
-import type { Content, SharedOptions, Submission } from "./options.js";
+import type { Content, SharedOptions, Submission, SyncOptions } from "./options.js";
 import { reactionIn } from "./tags.js";
 import { notificationLevels, type DialogUpdate, type View } from "./timeline.js";
-import { check, checkSeq, checkTags } from "./validate.js";
+import { check, checkSeq, checkTags, checkTimeline, checkUser } from "./validate.js";
 
 /** Rule is what a value must be, in words and as a test. */
 type Rule = [what: string, holds: (value: unknown) => boolean];
@@ -51,7 +51,7 @@ const options: Shape<Omit<SharedOptions, "name" | "store">> = {
   user: text, device: text, conversations: text, maxAttempts: amount, maxAgeMillis: amount, maxBehind: amount,
   migrations: ["an array of functions", (value) => Array.isArray(value) && value.every(isFunction)],
   overwritingEdits: flag, withoutPushes: flag, dial: callback, token: callback, appVersion: text, onEvent: callback,
-  adoptCopy: flag, maxStoreBytes: amount,
+  adoptCopy: flag, maxStoreBytes: amount, offline: flag,
 };
 
 /** Throws unless an object has only the fields of a shape. One that is null or undefined counts as absent. */
@@ -86,6 +86,9 @@ export function checkView(given: View): void {
   checkShape("the view", given, view, ["count"]);
   checkSeq("last", given.last ?? 0);
   checkSeq("count", given.count);
+  checkSeq("around", given.around ?? 0);
+  checkSeq("after", given.after ?? 0);
+  check(!given.around || !given.last, "around", "must not go with last");
   if (!given.tag) return;
   checkTags("tag", [given.tag]);
   const fits = !reactionIn(given.tag) && !given.withoutReplies;
@@ -106,7 +109,18 @@ export function checkSharedOptions(given: unknown): void {
   checkShape("the options", given, { ...options, name: text, store: callback }, ["user", "device", "dial"]);
 }
 
-/** Throws unless it is an array of strings. */
-export function checkNames(field: string, given: string[]): void {
-  check(Array.isArray(given) && given.every(isText), field, "must be an array of strings");
+/** Throws unless they are the options of `Device.sync`. */
+export function checkSyncOptions(given: SyncOptions): void {
+  const signal: Rule = ["an AbortSignal", (value) => isFunction(Object(value).addEventListener)];
+  checkShape("the options", given, { timeoutMillis: amount, signal });
+}
+
+/** Throws unless a gateway can watch each of these users and timelines. */
+export function checkWatch(presence: string[], receipts: string[]): void {
+  checkShape("the watch", { presence, receipts }, { presence: content.tags, receipts: content.tags }, [
+    "presence", "receipts",
+  ]);
+  presence.forEach(checkUser);
+  receipts.forEach(checkTimeline);
+  check(!receipts.some((id) => id.startsWith("presence/")), "receipts", "must not begin with presence/");
 }

@@ -1,12 +1,10 @@
 import { pack, unpack } from "./envelopes.js";
-import { offline } from "./errors.js";
-import { hasProblem, postFrames, readEvents, refusalOf } from "./feed.js";
+import { hasProblem, inTime, postFrames, readEvents, refusalOf } from "./feed.js";
+import type { Patience } from "./liveness.js";
 import { defaultPause, mayPass, notAttempted } from "./problems.js";
 import { Redial, upgrades, type Conn, type Listener } from "./transport.js";
 import type { DeviceFrame, GatewayFrame, Hello } from "./wire.js";
 
-/** Bounds one POST. News on the stream would hide that it hangs. */
-const postTime = 30_000;
 /** A browser finishes requests after their page has closed, if they have 64 KiB together. */
 const maxKeptAlive = 8192;
 
@@ -33,7 +31,9 @@ export class StreamConn implements Conn {
   #renewal?: DeviceFrame;
   #older?: Conn;
 
-  constructor(readonly gateway: string, readonly listener: Listener, readonly downgrade: Downgrade) {}
+  constructor(
+    readonly gateway: string, readonly listener: Listener, readonly patience: Patience, readonly downgrade: Downgrade,
+  ) {}
 
   get pongTime(): number | undefined {
     return this.#older?.pongTime;
@@ -74,7 +74,8 @@ export class StreamConn implements Conn {
       if (frames.some((f) => f.welcome && f.id === first.id)) taken = taken.then(upgrade);
       taken = taken.then(() => frames.forEach((f) => this.#take(f))).catch((error) => this.listener.closed(error));
     };
-    await readEvents(response, { stop: this.#stop, heard: 0 }, take).finally(() => taken);
+    const tell = (news: GatewayFrame) => take("frame", news);
+    await readEvents(response, { stop: this.#stop, heard: 0, tell }, take).finally(() => taken);
   }
 
   /** Returns nothing if the gateway or a proxy may lack the route. A browser may see only a failed preflight. */
@@ -114,8 +115,7 @@ export class StreamConn implements Conn {
     frames.length -= this.#queue.length;
     this.#renewal = frames.find((frame) => frame.renew);
     const init = { signal: this.#stop.signal, keepalive: !!frames[0]!.report && body.length <= maxKeptAlive };
-    const timer = setTimeout(() => this.listener.closed(offline("the gateway is silent")), postTime);
-    const response = await postFrames(this.#url, this.#hello, body, init).finally(() => clearTimeout(timer));
+    const response = await inTime(this.patience, body.length, postFrames(this.#url, this.#hello, body, init));
     if (response.ok) return;
     const problem = await refusalOf(response);
     // None of these has reached the session. The pause keeps the device from sending them again on this connection.

@@ -1,13 +1,17 @@
 import { Device } from "./device.js";
 import { Election } from "./election.js";
-import type { Commands, Engine, Handler, Query, Results, Status, Unsubscribe } from "./engine.js";
-import { asDeviceError, closed, DeviceError, offline } from "./errors.js";
-import { failureOf, Holder, type Failure, type Note, type Request, type Wish } from "./holder.js";
+import { firstStatus } from "./engine.js";
+import type { Commands, Handler, Query, Refused, Results, Status, Unsubscribe } from "./engine.js";
+import { asDeviceError, closed, DeviceError, failureOf, offline, raise } from "./errors.js";
+import { Holder, type Failure, type Note, type Request } from "./holder.js";
 import { openForTerm, type Term } from "./indexeddb.js";
+import { LifeCycle, type Waking } from "./lifecycle.js";
 import type { SharedOptions } from "./options.js";
 import { need, randomId } from "./platform.js";
 import { checkSharedOptions } from "./shapes.js";
+import { StandIn } from "./standin.js";
 import { wipe } from "./store.js";
+import { Wishes } from "./wishes.js";
 
 /**
  * Opens a device that any number of tabs and Workers of one origin use together. One of them, elected by Web Locks,
@@ -19,9 +23,12 @@ export async function openShared(options: SharedOptions): Promise<Device> {
   need(globalThis.navigator?.locks, "navigator.locks", "use Device.open");
   need(globalThis.BroadcastChannel, "BroadcastChannel", "use Device.open");
   checkSharedOptions(options);
-  const tab = new Tab(options);
-  await tab.run("stats");
-  return new Device(options.user, tab);
+  const open = async (offline?: boolean) => {
+    const tab = new Tab({ ...options, offline });
+    await tab.opened;
+    return tab;
+  };
+  return new Device(options.user, new LifeCycle(await open(options.offline), open));
 }
 
 // A tab asks for a sign of life after probeTicks without one, and takes the store after patienceTicks.
@@ -33,11 +40,17 @@ interface Open {
   request: Request;
   /** An earlier holder may have done it. */
   repeated?: boolean;
+  /** It is one of the stand-in, and goes to the holder as it is. */
+  plain?: boolean;
+  /** Ends a query that the stand-in serves. */
+  stop?: Unsubscribe;
   resolve(result: never): void;
   reject?(error: DeviceError): void;
 }
 
-class Tab implements Engine {
+class Tab implements Waking {
+  /** Resolves when the holder has answered, and the status has the stored clock offset. */
+  readonly opened: Promise<unknown>;
   readonly #id = randomId();
   readonly #name: string;
   readonly #channel: BroadcastChannel;
@@ -56,13 +69,15 @@ class Tab implements Engine {
   /** The status says that the holder is silent. */
   #doubted = false;
   #lastTick = Date.now();
-  #status: Status = { phase: "connecting", clusterAvailable: false, clockOffset: 0, clockError: 0 };
+  status = firstStatus;
   /** A holder keeps these only in memory, so each tab repeats them to the next one. */
-  #watch?: Wish;
-  #offline = false;
+  readonly #wishes = new Wishes();
+  offline: boolean;
+  #standIn?: StandIn;
 
   constructor(readonly options: SharedOptions) {
     this.#name = options.name ?? `tidemark/${options.user}#${options.device}`;
+    this.offline = !!options.offline;
     this.#channel = new BroadcastChannel(this.#name);
     const { signal } = this.#ended;
     this.#election = new Election(this.#name, !options.store, signal, (term) => this.#hold(term));
@@ -75,28 +90,40 @@ class Tab implements Engine {
         return this.#election.run().finally(() => clearInterval(ticks));
       })
       .catch((error) => this.#end(asDeviceError(error, "STORE")));
-    this.observe({ of: "status" }, (status) => (this.#status = status));
+    this.observe({ of: "status" }, (status) => (this.status = status));
+    this.opened = this.run("stats").then(() => this.run("stats")); // the first answer may overtake the status
   }
 
   get clockOffset(): number {
-    return this.#status.clockOffset;
+    return this.status.clockOffset;
   }
 
   run<C extends keyof Commands>(command: C, ...args: Parameters<Commands[C]>): Promise<ReturnType<Commands[C]>> {
     if (command === "logout" && this.#ended.signal.aborted) return this.#wipeAlone() as never;
-    if (command === "watch") this.#watch = args as Wish;
-    if (command === "setOnline") this.#offline = !args[0];
-    return new Promise((resolve, reject) => {
-      this.#ended.signal.throwIfAborted();
-      this.#ask({ request: { command, args: structuredClone(args) }, resolve, reject });
+    if (command === "setOnline") this.offline = !args[0];
+    return this.#run(command, args).then((result) => {
+      this.#wishes.note(command, args);
+      return result;
     });
   }
 
-  observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void): Unsubscribe {
-    const id = this.#ask({ request: { query }, resolve: observer });
+  #run(command: keyof Commands, args: unknown[], plain = false): Promise<never> {
+    return new Promise((resolve, reject) => {
+      this.#ended.signal.throwIfAborted();
+      this.#ask({ request: { command, args: structuredClone(args) }, plain, resolve, reject });
+    });
+  }
+
+  observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void, refused?: Refused): Unsubscribe {
+    return this.#observe(query, { resolve: observer, reject: refused ?? raise });
+  }
+
+  #observe(query: Query, open: Omit<Open, "request">): Unsubscribe {
+    const id = this.#ask({ ...open, request: { query } });
     if (this.#ended.signal.aborted) this.#tellEnd(id);
-    else if (this.#doubted && query.of === "status") queueMicrotask(() => this.#settle(id, this.#status));
+    else if (this.#doubted && query.of === "status") queueMicrotask(() => this.#settle(id, this.status));
     return () => {
+      this.#open.get(id)?.stop?.();
       this.#open.delete(id);
       if (this.#holder) this.#say({ is: "unsubscribe", from: this.#id, to: this.#holder, id });
     };
@@ -108,6 +135,7 @@ class Tab implements Engine {
   }
 
   async close(): Promise<void> {
+    this.#dismissStandIn();
     // The holder does what it was asked before, so the caller must learn of that. This request waits behind it.
     if (this.#holder) await this.run("markRead", "", 0).catch(() => {});
     const end = () => this.#end(closed());
@@ -129,8 +157,30 @@ class Tab implements Engine {
   #ask(open: Open): number {
     const id = ++this.#lastId;
     this.#open.set(id, open);
-    if (this.#holder) this.#say({ is: "request", from: this.#id, to: this.#holder, id, request: open.request });
+    if (this.#holder) this.#send(id, open);
     return id;
+  }
+
+  /** Gives a request to the stand-in, or else to the holder. */
+  #send(id: number, open: Open): void {
+    const { request } = open;
+    const standIn = open.plain ? undefined : this.#standIn;
+    try {
+      if ("query" in request) open.stop = standIn?.observe(request.query, (result) => this.#settle(id, result));
+      else if (standIn?.does(request.command, request.args)) return this.#settle(id, undefined);
+    } catch (error) {
+      return queueMicrotask(() => this.#settle(id, undefined, failureOf(error)));
+    }
+    if (!open.stop) this.#say({ is: "request", from: this.#id, to: this.#holder, id, request });
+  }
+
+  #dismissStandIn(): void {
+    for (const open of this.#open.values()) {
+      open.stop?.();
+      open.stop = undefined;
+    }
+    this.#standIn?.end();
+    this.#standIn = undefined;
   }
 
   #say(note: Note): void {
@@ -146,42 +196,53 @@ class Tab implements Engine {
     if (note.is === "opening" || note.is === "holder" || note.is === "result") this.#heardFrom(note.from);
     switch (note.is) {
       case "holder":
-        return this.#turnTo(note.from);
+        if (!this.#holder) this.offline = !!note.offline;
+        return this.#turnTo(note.from, !!note.live);
       case "result":
         // What a former holder has seen is out of date, and the present one was asked again.
         return note.from === this.#holder ? this.#settle(note.id, note.result, note.error) : undefined;
       case "online":
-        return void (this.#offline = !note.online);
+        return void (this.offline = !note.online);
       case "event":
+        this.#standIn?.take(note.event);
         return this.options.onEvent?.(note.event);
       case "failed":
         return this.#end(new DeviceError(note.error.reason, note.error.message));
     }
   }
 
-  #turnTo(holder: string): void {
+  #turnTo(holder: string, live: boolean): void {
     if (holder === this.#holder) return;
     const repeated = !!this.#holder;
+    this.#holder = undefined; // what is asked now goes with all the rest
+    this.#dismissStandIn();
+    if (!live) {
+      this.#standIn = new StandIn(this.options.user, {
+        run: (command, ...args) => this.#run(command, args, true),
+        observe: (query, resolve) => this.#observe(query, { resolve, plain: true }),
+      });
+    }
     this.#holder = holder;
     this.#doubted = false;
-    this.#askAgain(holder, repeated);
-    if (this.#offline) this.#ask({ request: { command: "setOnline", args: [false] }, resolve() {} });
-    if (this.#watch) this.#ask({ request: { command: "watch", args: this.#watch }, resolve() {} });
+    const open = [...this.#open];
+    this.#wishes.repeat(this); // an open request may replace one of these
+    this.#askAgain(holder, repeated, open);
+    if (this.offline) this.#ask({ request: { command: "setOnline", args: [false] }, resolve() {} });
   }
 
   /** Repeats what is open. Notes to a tab that stands still may be dropped, so the same holder may need that too. */
-  #askAgain(to: string, repeated = true): void {
-    const from = this.#id;
-    for (const [id, open] of this.#open) {
+  #askAgain(to: string, repeated = true, all = [...this.#open]): void {
+    for (const [id, open] of all) {
+      if (open.stop) continue;
       open.repeated = repeated;
-      if (repeated && "query" in open.request) this.#say({ is: "unsubscribe", from, to, id });
-      this.#say({ is: "request", from, to, id, request: open.request });
+      if (repeated && "query" in open.request) this.#say({ is: "unsubscribe", from: this.#id, to, id });
+      this.#send(id, open);
     }
   }
 
   #settle(id: number, result: unknown, error?: Failure): void {
     const open = this.#open.get(id);
-    if (open && "command" in open.request) this.#open.delete(id);
+    if (open && (error || "command" in open.request)) this.#open.delete(id);
     if (!error || (open?.repeated && error.reason === "MESSAGE_ID_CONFLICT")) open?.resolve(result as never);
     else open?.reject?.(new DeviceError(error.reason, error.message));
   }
@@ -189,6 +250,7 @@ class Tab implements Engine {
   #end(error: DeviceError): void {
     if (this.#ended.signal.aborted) return;
     this.#ended.abort(error);
+    this.#dismissStandIn();
     this.#channel.close();
     for (const id of this.#open.keys()) this.#tellEnd(id);
   }
@@ -196,13 +258,13 @@ class Tab implements Engine {
   #tellEnd(id: number): void {
     const { request, reject } = this.#open.get(id)!;
     const error = this.#ended.signal.reason;
-    const status: Status = { ...this.#status, phase: "failed", error: failureOf(error) };
+    const status: Status = { ...this.status, phase: "failed", caughtUp: false, error: failureOf(error) };
     if ("query" in request && request.query.of === "status") queueMicrotask(() => this.#settle(id, status));
-    reject?.(error);
+    if ("command" in request || request.query.of === "synced") reject?.(error);
   }
 
   async #hold(term: Term): Promise<void> {
-    const { options } = this;
+    const options = { ...this.options, offline: this.offline };
     const name = this.#name;
     const openStore = () => options.store?.(name) ?? openForTerm(name, term);
     const host = { id: this.#id, name, options, consumers: this.#consumers, openStore, say: this.#say.bind(this) };
@@ -221,7 +283,7 @@ class Tab implements Engine {
     if (!this.#doubted) {
       this.#doubted = true;
       const error = failureOf(offline("the tab that holds the store does not answer"));
-      this.#tellStatus({ ...this.#status, phase: "connecting", error });
+      this.#tellStatus({ ...this.status, phase: "connecting", caughtUp: false, error });
     }
     this.#election.takeOver(() => this.#silence >= patienceTicks).catch(() => {}); // the next tick tries again
   }

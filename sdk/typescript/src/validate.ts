@@ -28,6 +28,10 @@ export const checkTimeline = (id: string): void => checkName("timeline", id, 320
 /** Reports whether it is the id of a timeline. */
 export const isTimeline = (id: string): boolean => /^[^\p{Cc}\p{Cs}]+$/u.test(id) && utf8(id).length <= 320;
 
+/** Reports whether it is a time in RFC 3339. */
+export const isTime = (text: string): boolean =>
+  /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(text) && !isNaN(Date.parse(text));
+
 /** Throws unless it is a SeqId or 0. A fraction or a string would get into the store. */
 export function checkSeq(field: string, seq: number): void {
   check(Number.isSafeInteger(seq) && seq >= 0, field, "must be a whole number, and not negative");
@@ -61,8 +65,7 @@ export function checkDraft(draft: TimedDraft): void {
   checkTags("tags", splitTags(attributes));
   const silent = kind === "append" && attributes?.[silentAttribute] !== undefined;
   check(silent || !reactionOf(draft), "tags", "has a reaction, which must be a silent append");
-  const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/;
-  check(!clientTime || (time.test(clientTime) && !isNaN(Date.parse(clientTime))), "client_time", "must be in RFC 3339");
+  check(!clientTime || isTime(clientTime), "client_time", "must be in RFC 3339");
   checkSeq("target", target);
   const revises = kind === "edit" || kind === "recall";
   const fits = revises ? target > 0 : (kind === "append" || kind === "leave") && target === 0;

@@ -17,6 +17,12 @@ export function interleave(messages: readonly Message[]): Message[] {
   return messages.map((m) => (m.client_time ? bySender.get(m.sender)!.pop()![1] : m));
 }
 
+/** Reports whether a timeline belongs into a user's list. `pending` has the timelines with operations. */
+export function isRow(t: Timeline, user: string, pending: ReadonlySet<string>): boolean {
+  if (t.hidden || t.id === "settings/" + user) return false;
+  return !!(t.listed || t.left || t.role || t.announced > 0) || pending.has(t.id);
+}
+
 /** Leaves out the reminder of a hidden conversation: no list would show the user why it counts. */
 const isUnread = (t: Timeline) => t.unread > 0 || (t.markedUnread && !t.hidden);
 

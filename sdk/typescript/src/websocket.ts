@@ -48,7 +48,10 @@ function connOf(socket: Socket & { protocol?: unknown }, listener: Listener): Co
   const fail = (error: unknown) => listener.closed(error);
   const begin = async () => {
     if (socket.protocol === version2) upgrade = upgrades.get(queue[0]?.hello ?? {});
-    if (upgrade) await upgrade();
+    if (upgrade) {
+      queue[0] = { ...queue[0], hello: { ...queue[0]!.hello, announce_large: true } };
+      await upgrade();
+    }
     ready = true;
     flush();
   };

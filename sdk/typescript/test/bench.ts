@@ -63,7 +63,7 @@ await Promise.all(ids.slice(0, 500).map(async (timeline) => {
 }));
 const replica = await timed("open the store and sort them", async () => {
   const opened = await Replica.open(store, config);
-  assert.equal(opened.timelines().length, 10_001);
+  assert.equal(opened.timelines().length, ids.length + 3, "the inbox and the two timelines of pushes count too");
   return opened;
 });
 await replica.follow(0, ids[499]!, Priority.OnScreen);

@@ -231,6 +231,7 @@ test("frames in both directions put a ping off", async (t) => {
   const { device, stage, pass } = await withMark(t);
   const pinged = () => stage.requests.all.some((f) => f.ping);
   await stage.answer("ping", { pong: { cluster_available: true } });
+  await stage.answer("subscribe", { done: {} }); // an unanswered request would cause a ping
   pass(15_000);
   await device.signal("conv/1", "typing");
   stage.say({ confirmed: "1" });

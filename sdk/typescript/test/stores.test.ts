@@ -125,12 +125,13 @@ test("after a kill at any commit, the store opens, and has all that was told or 
   }
 });
 
-test("a full store fails the send and the device", async (t) => {
+test("a full store fails the send, and leaves the device read-only", async (t) => {
   const device = await Device.open({ ...alice, store: await kinds.IndexedDB(), dial: nowhere });
+  t.after(() => device.close());
   const cause = new DOMException("no room", "QuotaExceededError");
   t.mock.method(IDBObjectStore.prototype, "put", () => assert.fail(cause));
   await assert.rejects(device.send("room", {}), { reason: "STORE", cause });
-  await until(device.status.bind(device), (s) => s.phase === "failed" && /Quota/.test(s.error!.message));
+  await until(device.status.bind(device), (s) => s.phase === "offline" && s.readOnly && /Quota/.test(s.error!.message));
 });
 
 test("IndexedDB commits strictly, and makes way for a newer version", async (t) => {

@@ -66,6 +66,9 @@ func run(descriptors io.Reader, file string, calls bool) error {
 	for i := 0; i < len(w.declared); i++ { // it grows meanwhile
 		w.declare(w.declared[i])
 	}
+	if !calls {
+		w.requestFields(w.declared[0].(protoreflect.MessageDescriptor))
+	}
 	return os.WriteFile(file, w.Bytes(), 0o644)
 }
 
