@@ -50,6 +50,8 @@ type input struct {
 	First      uint64            `json:"first,omitempty"`
 	Last       uint64            `json:"last,omitempty"`
 	Count      int               `json:"count,omitempty"`
+	Around     uint64            `json:"around,omitempty"`
+	After      int               `json:"after,omitempty"`
 	Operation  *Operation        `json:"operation,omitempty"`
 	Update     *DialogUpdate     `json:"update,omitempty"`
 	Dialogs    bool              `json:"dialogs,omitempty"`
@@ -157,7 +159,7 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	case "forget":
 		return p.Forget(now, in.Timeline)
 	case "window":
-		w, fetch := p.window(in.Timeline, View{Tag: in.Tag, WithoutReplies: in.MainLine, Last: in.Last, Count: in.Count})
+		w, fetch := p.window(in.Timeline, in.view())
 		p.lastWindow = w
 		if p.seen = describeWindow(w); fetch != nil {
 			return fetch(p.Replica, now)
@@ -317,8 +319,11 @@ func describeWindow(w Window) string {
 		}
 		seqs = append(seqs, text)
 	}
-	return fmt.Sprintf("[%s] loading=%t older=%t", strings.Join(seqs, ","), w.Loading, w.Older) +
-		describeCount("tagged", w.Tagged)
+	text := fmt.Sprintf("[%s] loading=%t older=%t", strings.Join(seqs, ","), w.Loading, w.Older)
+	if w.Newer {
+		text += " newer"
+	}
+	return text + describeCount("tagged", w.Tagged)
 }
 
 func describeCount(name string, c tidemark.TagCount) string {

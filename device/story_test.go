@@ -211,6 +211,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, unverifiedStories)
 	maps.Copy(all, dialogStories)
 	maps.Copy(all, tagStories)
+	maps.Copy(all, aroundStories)
 	maps.Copy(all, withheldStories)
 	maps.Copy(all, version2Stories)
 	maps.Copy(all, cutStories)

@@ -91,21 +91,31 @@ func (m *model) read(r *pb.ReadRequest, limit uint64) (*pb.GatewayFrame_Read, st
 	}
 	page := &pb.ReadResponse{Timeline: m.head(r.Timeline), FloorSeqId: l.cursors[me].floor}
 	page.Timeline.Digest = m.digest(r.Timeline, l.last())
-	for _, e := range slices.Backward(l.visible()) {
+	forward, entries := r.GetFromSeqId() > 0, slices.Backward(l.visible())
+	if forward {
+		entries = slices.All(l.visible())
+	}
+	var seqs []uint64
+	for _, e := range entries {
 		tags := TagsOf(e)
-		if e.SeqId >= r.GetBeforeSeqId() || r.WithoutReactions && tags.IsReaction() ||
+		if e.SeqId < r.GetFromSeqId() || !forward && e.SeqId >= r.GetBeforeSeqId() ||
+			r.WithoutReactions && tags.IsReaction() ||
 			r.WithoutExpired && l.isLeftOut(e) ||
 			r.WithoutReplies && record.ContentTags(e).Thread != 0 || len(r.Tags) > 0 && !tags.Has(r.Tags[0]) {
 			continue
 		}
-		if uint64(len(page.Messages)) == min(limit, uint64(r.Limit)) {
+		if uint64(len(seqs)) == min(limit, uint64(r.Limit)) {
 			page.HasMore, page.NextSeqId = true, e.SeqId
 			break
 		}
-		page.Messages = slices.Insert(page.Messages, 0, m.resolve(r.Timeline, e.SeqId))
-		page.PreviousDigests = slices.Insert(page.PreviousDigests, 0, m.digest(r.Timeline, e.SeqId-1))
-		page.Summaries = append(l.summaries(e.SeqId), page.Summaries...)
+		seqs = append(seqs, e.SeqId)
 	}
+	slices.Sort(seqs)
+	for _, seq := range seqs {
+		page.Messages = append(page.Messages, m.resolve(r.Timeline, seq))
+		page.PreviousDigests = append(page.PreviousDigests, m.digest(r.Timeline, seq-1))
+	}
+	page.Summaries = l.summaries(seqs...)
 	return &pb.GatewayFrame_Read{Read: page}, ""
 }
 
@@ -159,9 +169,16 @@ type observed struct {
 
 func (w *world) observe(id string, v View) *observed {
 	in := input{Do: "window", Timeline: id, Tag: v.Tag, MainLine: v.WithoutReplies, Last: v.Last, Count: v.Count}
+	in.Around, in.After = v.Around, v.After
 	o := &observed{input: in, due: true}
 	w.observed = append(w.observed, o)
 	return o
+}
+
+func (in *input) view() View {
+	return View{
+		Tag: in.Tag, WithoutReplies: in.MainLine, Last: in.Last, Count: in.Count, Around: in.Around, After: in.After,
+	}
 }
 
 func (w *world) wakeObservers(in input, out Output) {
@@ -211,6 +228,9 @@ func (d *dice) useTags() {
 	default:
 		v := []View{{}, {WithoutReplies: true}, {Tag: tag}}[d.IntN(3)]
 		v.Count = []int{2, 100}[d.IntN(2)]
+		if n >= 22 {
+			v.Around, v.After = seq, []int{0, 2, 100}[d.ids%3]
+		}
 		d.observe(id, v)
 	}
 }
@@ -231,8 +251,10 @@ func (w *world) checkViews() {
 		uncounted := func(m *pb.Message) bool { return !record.IsAloud(m) && o.Tag == "" }
 		got, all := o.window, slices.DeleteFunc(page.Read.Messages, uncounted)
 		got.Messages = slices.DeleteFunc(slices.Clone(got.Messages), uncounted)
+		first, end := placeOf(o.view(), all)
 		want := Window{
-			Messages: all[max(0, len(all)-o.Count):], Older: got.Older || len(all) > o.Count,
+			Messages: all[first:end], Older: got.Older || first > 0,
+			Newer:  end < len(all) || got.Newer && isFull(o.view(), all),
 			Tagged: index.TagCountOf(l.countTag(o.Tag)), Summaries: map[uint64]tidemark.MessageSummary{},
 		}
 		for _, m := range want.Messages {

@@ -4,7 +4,6 @@ package index
 import (
 	"cmp"
 	"math"
-	"slices"
 	"time"
 
 	"tidemark"
@@ -99,87 +98,6 @@ func outdateTags(t *ledger.Timeline, tags tidemark.Tags) {
 			c.Summaries = c.Summaries.Without(record.Only(record.RefersTo(tags)))
 			c.Tags = record.Without(c.Tags, tag)
 		}
-	}
-}
-
-// Finding is the result of ReadBack.
-type Finding struct {
-	Messages []*pb.Message
-	// Next is the SeqId at which it has stopped, and Lacks how many messages it has not found. Passed counts the other
-	// entries that it has read, and Uncounted those of them that match the filter.
-	Next, Lacks, Passed, Uncounted uint64
-	// Void are the entries that it has passed over because of an expiry, by the committed summaries.
-	Void record.Intervals
-}
-
-// ReadBack returns the last count messages of an interval that match a filter. It stops at an entry that the device
-// knows nothing of, or when it has passed patience others. Each read goes at least as far again as the entries that did
-// not count, so a long run of edits takes few.
-func (x *Index) ReadBack(t *ledger.Timeline, f ledger.Filter, within record.Interval, count, patience uint64) Finding {
-	found := Finding{Next: within.Last, Lacks: count}
-	skipped := []record.Intervals{t.Selection(f).Gaps, t.Selection(ledger.Filter{}).Gaps, t.Void}
-	read, summaries := map[uint64]*pb.Message{}, map[uint64]Summary{}
-	var run, void uint64
-	for found.Next >= within.First && x.ledger.Failed == nil {
-		if gap, skips := findIn(skipped, found.Next); skips {
-			found.Next, run = gap.First-1, 0
-			continue
-		}
-		if found.Lacks == 0 || !t.Intervals.Has(found.Next) {
-			break
-		}
-		if run++; read[found.Next] == nil {
-			n := max(found.Lacks, found.Passed, void)
-			if f.Tag != "" { // the next gap may be near, and full of stored messages
-				n = run
-			}
-			x.readInto(t, record.Span(record.Back(t.Intervals, found.Next, n), found.Next), read, summaries)
-		}
-		m := read[found.Next]
-		if isVoid(m, summaries) {
-			found.Void = found.Void.With(record.Only(found.Next))
-			found.Next--
-			void++
-			continue
-		}
-		matches := f.Matches(record.TagsOf(m))
-		if !matches && found.Passed >= patience {
-			break
-		}
-		if matches && m.GetRevises() == nil && !x.ledger.IsParticipation(m) {
-			found.Messages = append(found.Messages, m)
-		}
-		switch found.Next--; {
-		case !matches:
-			found.Passed++
-		case record.IsAloud(m) || f.Tag != "":
-			found.Lacks--
-		default:
-			found.Passed++
-			found.Uncounted++
-		}
-	}
-	slices.Reverse(found.Messages)
-	return found
-}
-
-func findIn(sets []record.Intervals, seq uint64) (record.Interval, bool) {
-	for _, set := range sets {
-		if i, found := set.Find(seq); found {
-			return i, true
-		}
-	}
-	return record.Interval{}, false
-}
-
-// readInto reads the entries of an interval, and their summaries if any of them has expired.
-func (x *Index) readInto(t *ledger.Timeline, i record.Interval, read map[uint64]*pb.Message, into map[uint64]Summary) {
-	entries := x.ledger.Read(t, i)
-	for _, m := range entries {
-		read[m.GetSeqId()] = m
-	}
-	if slices.ContainsFunc(entries, record.IsExpired) {
-		x.ReadSummaries(t, i, into)
 	}
 }
 

@@ -22,15 +22,27 @@ func (f Filter) Matches(tags tidemark.Tags) bool {
 	return !tags.IsReaction() && (f.Tag == "" || tags.Has(f.Tag)) && (!f.WithoutReplies || tags.Thread == 0)
 }
 
-// PageWish asks for as many messages as its interval has SeqIds, back from the last of those.
+// PageWish asks for as many messages as its interval has SeqIds: back from the last, or Forward from the first.
 type PageWish struct {
 	Filter
 	record.Interval
+	Forward bool
+}
+
+// Start returns the SeqId at which the page begins.
+func (p PageWish) Start() uint64 {
+	if p.Forward {
+		return p.First
+	}
+	return p.Last
 }
 
 // Viewing is what a timeline keeps in memory for its views.
 type Viewing struct {
 	Pages []PageWish
+	// Postponed are the starts of the pages that the archive has failed to give. They wait until RetryAt.
+	Postponed record.Intervals
+	RetryAt   time.Time
 	// Unrevised are the SeqIds of the page in flight that no revision has overtaken.
 	Unrevised record.Intervals
 	// Replied are the roots that have got a reply meanwhile. The page may leave them out as expired.

@@ -15,7 +15,8 @@ type View struct {
 	// count only with a Tag.
 	Last  uint64
 	Count int
-	// Around, if not 0, takes the place of Last. Up to After messages follow it.
+	// Around, if not 0, takes the place of Last, and does not go with it. Up to After messages follow it. It may be any
+	// SeqId, also one that is no message of the view.
 	Around uint64
 	After  int
 }
@@ -29,9 +30,10 @@ type Window struct {
 	// Pending are the timeline's operations, without the appends that the view leaves out. None of them is in
 	// Messages too.
 	Pending []Operation
-	// Loading says that older messages of the window are being fetched, and Older that there are more before it.
+	// Loading says that messages of the window are being fetched, and Older that there are more before it.
 	Loading, Older bool
-	// Newer says that there are more messages after the window.
+	// Newer says that a window with Around does not reach the end, also while it is loading. Pending then has no
+	// appends.
 	Newer bool
 	// Summaries has the reactions and replies of the messages that have some, by SeqId. Tagged counts the view's tag in
 	// the whole timeline. Both include the reactions and marks that the device has yet to send.

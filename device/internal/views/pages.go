@@ -29,11 +29,20 @@ func (vs *Views) PullPages(t *ledger.Timeline) {
 // Ask sends the first request that a view waits for.
 func (vs *Views) Ask(timelines []*ledger.Timeline) {
 	for _, t := range timelines {
-		switch {
-		case len(t.Pages) > 0:
-			vs.askPage(t, t.Pages[0])
-			return
-		case !vs.ledger.Now.Before(t.CountAt):
+		if !vs.ledger.Now.Before(t.RetryAt) {
+			t.Postponed = nil
+		}
+		for _, p := range t.Pages {
+			if !t.Postponed.Has(p.Start()) {
+				vs.askPage(t, p)
+				return
+			}
+			vs.ledger.WakeAt(t.RetryAt)
+		}
+		if t.Wished.None() {
+			continue
+		}
+		if !vs.ledger.Now.Before(t.CountAt) {
 			vs.askCounts(t)
 			return
 		}
@@ -41,7 +50,16 @@ func (vs *Views) Ask(timelines []*ledger.Timeline) {
 	}
 }
 
-// askSelected sends a request for a view, and calls take unless it fails or its answer no longer counts.
+// archiveRetry is how long a page waits after the archive has failed. Other requests go on meanwhile, because the quote
+// of one old message must not hold up the device.
+const archiveRetry = 10 * time.Second
+
+func isOfArchive(p *pb.Problem) bool {
+	return p.GetTitle() == "ARCHIVE_UNAVAILABLE" || p.GetTitle() == "ARCHIVE_DAMAGED"
+}
+
+// askSelected sends a request for a view. It calls take with an answer that still counts, or with the archive's failure
+// to give a page.
 func (vs *Views) askSelected(t *ledger.Timeline, request *pb.DeviceFrame, take func(*pb.GatewayFrame)) {
 	a, complete := t.Asked(), t.Complete
 	vs.link.Ask(link.Selecting, request, func(f *pb.GatewayFrame) {
@@ -52,7 +70,7 @@ func (vs *Views) askSelected(t *ledger.Timeline, request *pb.DeviceFrame, take f
 			vs.link.TagsAt = vs.ledger.Now.Add(link.DialogsRetry)
 		case p.GetTitle() == "TIMELINE_NOT_FOUND" || p == nil && last < complete:
 			t.Doubt = record.Suspected
-		case p == nil:
+		case p == nil || request.GetRead() != nil && isOfArchive(p):
 			take(f)
 		case p.GetTitle() != "PERMISSION_DENIED" || !vs.stream.ConcludeRemoval(t):
 			t.Refused = vs.link.FailedFor(t, p)
@@ -70,18 +88,34 @@ func (vs *Views) askPage(t *ledger.Timeline, p ledger.PageWish) {
 		request.Tags = []string{p.Tag}
 	}
 	t.Unrevised, t.Replied = record.Intervals{record.Span(1, p.Last)}, nil
+	if p.Forward {
+		request.Start = &pb.ReadRequest_FromSeqId{FromSeqId: p.First}
+		t.Unrevised = record.Intervals{record.Span(p.First, t.Complete)} // later entries are the stream's
+	}
 	t.Asking = ledger.Counts{Summaries: t.Unrevised, Replies: t.Unrevised}
 	vs.ledger.Stats.Pulls++
 	vs.askSelected(t, &pb.DeviceFrame{Request: &pb.DeviceFrame_Read{Read: request}}, func(f *pb.GatewayFrame) {
 		t.Pages = nil // the page may serve other views too, and those that it does not serve wish again
-		vs.takePage(t, p.Filter, f.GetRead())
+		if f.GetProblem() != nil {
+			t.Postponed, t.RetryAt = t.Postponed.With(record.Only(p.Start())), vs.ledger.Now.Add(archiveRetry)
+			return
+		}
+		vs.takePage(t, p, f.GetRead())
 	})
 }
 
-func (vs *Views) takePage(t *ledger.Timeline, f ledger.Filter, page *pb.ReadResponse) {
+// beyond returns the SeqIds that a page has not come to. next is 0 if there are none.
+func beyond(p ledger.PageWish, next uint64) record.Interval {
+	if p.Forward && next != 0 {
+		return record.Span(next, record.Everything.Last)
+	}
+	return record.Span(1, next)
+}
+
+func (vs *Views) takePage(t *ledger.Timeline, p ledger.PageWish, page *pb.ReadResponse) {
 	head, previous := page.GetTimeline(), page.GetPreviousDigests()
 	vs.stream.RaiseFloor(t, max(head.GetFirstSeqId(), page.GetFloorSeqId()))
-	gaps := t.Unrevised.Without(record.Span(1, max(t.Floor-1, page.GetNextSeqId())))
+	gaps := t.Unrevised.Without(record.Span(1, t.Floor-1)).Without(beyond(p, page.GetNextSeqId()))
 	var loaded record.Intervals
 	var seqs []uint64
 	for i, m := range page.GetMessages() {
@@ -111,7 +145,7 @@ func (vs *Views) takePage(t *ledger.Timeline, f ledger.Filter, page *pb.ReadResp
 		t.Digest = head.GetDigest()
 	}
 	gaps = record.Difference(gaps, t.Replied)
-	if s := t.Selection(f); len(gaps) > 0 {
+	if s := t.Selection(p.Filter); len(gaps) > 0 {
 		s.Gaps = record.Union(s.Gaps, gaps)
 		vs.index.StoreSelection(t, s)
 	}

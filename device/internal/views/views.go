@@ -2,8 +2,6 @@
 package views
 
 import (
-	"cmp"
-	"math"
 	"slices"
 
 	"tidemark"
@@ -31,11 +29,11 @@ func New(l *ledger.Ledger, x *index.Index, c *link.Link, b *blocks.Blocks, o *ou
 	return &Views{ledger: l, index: x, link: c, blocks: b, outbox: o, stream: s}
 }
 
-// maxPassed is how many stored entries without its tag a view reads before it asks the cluster's index instead.
-const maxPassed = 256
-
 // Validate fails unless a view selects something that a window can show.
 func Validate(v record.View) error {
+	if v.Around != 0 && v.Last != 0 {
+		return tidemark.Invalid("around", "must not go with Last")
+	}
 	if v.Tag == "" {
 		return nil
 	}
@@ -51,67 +49,22 @@ func (vs *Views) Window(id string, v record.View) (w record.Window, fetch func()
 	if t == nil {
 		return record.Window{Timeline: record.Timeline{ID: id}}, nil
 	}
-	w, page := vs.storedWindow(t, v)
+	w, pages := vs.storedWindow(t, v)
 	lacking := vs.addCounts(t, v, &w)
-	loads := page.Last > 0 && !slices.Contains(t.Pages, page) && !isWanted(t, page.Interval) &&
+	pages = slices.DeleteFunc(pages, func(p ledger.PageWish) bool { return isWanted(t, p) })
+	loads := len(pages) > 0 &&
 		(t.Withheld.Until == 0 || !vs.ledger.IsFeed(t.ID)) // an inbox has a hole for each withheld entry
 	if !loads && lacking.None() {
 		return w, nil
 	}
 	return w, func() {
 		if loads {
-			vs.ledger.Change(id).Pages = append(t.Pages, page)
+			vs.ledger.Change(id).Pages = append(t.Pages, pages...)
 		}
 		t.Wished.Summaries = record.Union(t.Wished.Summaries, lacking.Summaries)
 		t.Wished.Tags = append(t.Wished.Tags, lacking.Tags...)
 		vs.ledger.Pending[id] = t
 	}
-}
-
-// storedWindow returns a window without counts, and the page to load next, if any.
-func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Window, page ledger.PageWish) {
-	f, patience := ledger.Filter{Tag: v.Tag, WithoutReplies: v.WithoutReplies}, uint64(math.MaxInt)
-	canAsk := vs.link.HasTags() && !t.Left && !t.Refused && !vs.ledger.IsFeed(t.ID)
-	if v.Tag != "" && canAsk {
-		patience = maxPassed
-	}
-	floor, last := max(t.First(), record.RootOf(v.Tag)+1), min(cmp.Or(v.Last, t.Complete), t.Complete)
-	found := vs.index.ReadBack(t, f, record.Span(floor, last), uint64(max(0, v.Count)), patience)
-	if seq := takeVoid(t, found.Void); seq > 0 && canAsk && vs.link.HasTerms() {
-		page = ledger.PageWish{Filter: f, Interval: record.Span(max(floor, record.Minus(seq, maxPassed)), seq)}
-	}
-	first := found.Next + 1
-	w = record.Window{Timeline: record.TimelineForApp(t.Timeline), Loading: found.Lacks > 0 && first > floor && !t.Left}
-	if w.Loading {
-		more := max(found.Lacks, found.Passed)
-		if vs.link.HasTags() { // the cluster leaves out most of what was passed
-			more = max(found.Lacks, found.Uncounted)
-		}
-		first -= min(more, first-floor)
-		page = ledger.PageWish{Filter: f, Interval: record.Span(first, found.Next)}
-	}
-	w.Older = first > floor && (!t.Left || t.Intervals.Has(first-1))
-	for _, m := range found.Messages {
-		w.Messages = append(w.Messages, record.MessageForApp(m))
-		if vs.blocks.Has(m.GetSender()) {
-			w.Blocked = append(w.Blocked, m.GetSeqId())
-		}
-	}
-	w.Pending = slices.DeleteFunc(vs.outbox.ForApp(), func(op record.Operation) bool {
-		return op.Timeline != t.ID || op.Kind == record.Append && !f.Matches(record.OperationTags(&op))
-	})
-	return w, page
-}
-
-// takeVoid remembers the entries that a window has passed over. It returns the last of them that may have replies
-// after all, or 0. A page then tells.
-func takeVoid(t *ledger.Timeline, void record.Intervals) (unsure uint64) {
-	sure := record.Difference(void, t.Unsummed)
-	t.Void = record.Union(t.Void, sure)
-	if rest := record.Difference(void, sure); len(rest) > 0 {
-		return rest[len(rest)-1].Last
-	}
-	return 0
 }
 
 // addCounts gives a window its counts, and returns the outdated ones that no view has wished for yet.
@@ -123,7 +76,7 @@ func (vs *Views) addCounts(t *ledger.Timeline, v record.View, w *record.Window) 
 	if v.Tag != "" {
 		w.Tagged = vs.index.ShownCount(t, v.Tag, t.Selection(ledger.Filter{Tag: v.Tag}).Count)
 		w.Tagged.Tag = v.Tag
-		if v.Last == 0 && !w.Loading && !w.Older { // it has them all, which also holds offline
+		if v.Last == 0 && !w.Loading && !w.Older && !w.Newer { // it has them all, which also holds offline
 			w.Tagged.Count = 0
 			for _, m := range w.Messages {
 				if !m.GetRevision().GetRedacted() {
@@ -146,9 +99,10 @@ func (vs *Views) addCounts(t *ledger.Timeline, v record.View, w *record.Window) 
 	return lacking
 }
 
-// isWanted reports whether a pull will bring what the store lacks of an interval.
-func isWanted(t *ledger.Timeline, i record.Interval) bool {
-	return !t.Intervals.Has(i.Last) && record.Union(t.Intervals, t.Wanted).Covers(i)
+// isWanted reports whether a page was wished for, or a pull will bring what the store lacks of it.
+func isWanted(t *ledger.Timeline, p ledger.PageWish) bool {
+	return slices.Contains(t.Pages, p) ||
+		!t.Intervals.Has(p.Start()) && record.Union(t.Intervals, t.Wanted).Covers(p.Interval)
 }
 
 // summarize gives a window its summaries, and returns the messages whose summaries are outdated.

@@ -423,11 +423,11 @@ export interface Window {
   messages: Message[];
   /** The timeline's operations, without the appends that the view leaves out. None of them is in messages too. */
   pending: Operation[];
-  /** Older messages of the window are being fetched. */
+  /** Messages of the window are being fetched. */
   loading: boolean;
   /** There are more messages before the window. */
   older: boolean;
-  /** There are more messages after it. */
+  /** A window with `around` does not reach the end, also while it is loading. `pending` then has no appends. */
   newer?: boolean;
   /** By SeqId, for the messages that have reactions or replies. It includes what the device has yet to send. */
   summaries?: Record<number, Summary>;

@@ -29,6 +29,8 @@ interface Input {
   first?: number;
   last?: number;
   count?: number;
+  around?: number;
+  after?: number;
   operation?: Parameters<Replica["submit"]>[1] &
     { client_time?: string; expected_revision?: number; timer_seconds?: number };
   update?: Parameters<Replica["updateDialog"]>[2] &
@@ -111,8 +113,8 @@ export class Player {
       case "evict": return r.evict(at, timeline);
       case "forget": return r.forget(at, timeline);
       case "window": {
-        const { tag, without_replies: withoutReplies, count = 0 } = input;
-        const [window, output] = await r.view(at, timeline, { tag, withoutReplies, last, count });
+        const { tag, without_replies: withoutReplies, count = 0, around, after } = input;
+        const [window, output] = await r.view(at, timeline, { tag, withoutReplies, last, count, around, after });
         this.seen = describeWindow(window);
         return output ?? r.tick(at);
       }
@@ -211,5 +213,6 @@ export function describeWindow(w: Window): string {
     const flags = (following ? " following" : "") + (w.blocked?.includes(seq) ? " blocked" : "");
     return seq + (m.revision?.expired ? " expired" : "") + keys.join("") + describeCount("replies", replies) + flags;
   });
-  return `[${messages.join()}] loading=${w.loading} older=${w.older}${describeCount("tagged", w.tagged)}`;
+  const newer = w.newer ? " newer" : "";
+  return `[${messages.join()}] loading=${w.loading} older=${w.older}${newer}${describeCount("tagged", w.tagged)}`;
 }

@@ -2,7 +2,7 @@
 // as gaps. A SeqId that is neither stored nor in a gap has to be fetched.
 
 import { num, seqOf, userOf } from "../../encoding.js";
-import { back, find, only, span, union, without, type Interval, type Intervals } from "../../intervals.js";
+import { back, find, only, span, union, within, without, type Interval, type Intervals } from "../../intervals.js";
 import { isAloud, isOwnRevision, matches, sameFilter } from "../../message.js";
 import { scanRecords, summaryKey } from "../../store.js";
 import { mentions, reactionOf, rootOf, threadOf, type Reaction } from "../../tags.js";
@@ -32,8 +32,8 @@ export const tagCountOf = (c?: wire.TagCount): TagCount => ({
 
 export const blankSummary = (seq: number): StoredSummary => ({ seq, at: 0, reactions: [], replies: tagCountOf() });
 
-/** Finding is the result of readBack. */
-interface Finding {
+/** Finding is the result of readBack and readForward. */
+export interface Finding {
   messages: Message[];
   /** The SeqId at which it has stopped, and how many messages it has not found. */
   next: number;
@@ -161,31 +161,43 @@ export class Index {
 
   /**
    * Returns the last count messages of an interval that match a filter. It stops at an entry that the device knows
-   * nothing of, or when it has passed patience others. Each read goes at least as far again as the entries that did not
-   * count, so a long run of edits takes few.
+   * nothing of, or when it has passed patience others.
    */
-  async readBack(
-    t: Tracked, f: Filter, bounds: Interval, count: number, patience: number,
-  ): Promise<Finding> {
-    const found: Finding = { messages: [], next: bounds.last, lacks: count, passed: 0, uncounted: 0, void: [] };
+  readBack(t: Tracked, f: Filter, bounds: Interval, count: number, patience: number): Promise<Finding> {
+    return this.#scan(t, f, bounds, count, patience, -1);
+  }
+
+  /**
+   * Is readBack for the first count messages. It then goes on up to the next message, so that next is past the interval
+   * if only reactions and revisions follow.
+   */
+  readForward(t: Tracked, f: Filter, bounds: Interval, count: number, patience: number): Promise<Finding> {
+    return this.#scan(t, f, bounds, count, patience, 1);
+  }
+
+  /** Each read goes at least as far again as the entries that did not count, so a long run of edits takes few. */
+  async #scan(t: Tracked, f: Filter, bounds: Interval, lacks: number, patience: number, step: 1 | -1) {
+    const forward = step > 0;
+    const start = forward ? bounds.first : bounds.last;
+    const found: Finding = { messages: [], next: start, lacks, passed: 0, uncounted: 0, void: [] };
     const { gaps } = selection(t, f);
     const reactions = selection(t, {}).gaps;
     const read = new Map<number, Message>();
     const roots = new Set<number>();
     let voided = 0;
-    for (let run = 1; found.next >= bounds.first; run++) {
+    for (let run = 1; bounds.first <= found.next && found.next <= bounds.last; run++) {
       const { next } = found;
       const gap = find(gaps, next) ?? find(reactions, next) ?? find(t.views.void, next);
       if (gap) {
-        found.next = gap.first - 1;
+        found.next = forward ? gap.last + 1 : gap.first - 1;
         run = 0;
         continue;
       }
-      if (found.lacks === 0 || !find(t.intervals, next)) break;
+      if ((found.lacks === 0 && !forward) || !find(t.intervals, next)) break;
       if (!read.has(next)) {
         // The next gap of a tag may be near, and full of stored messages.
-        const n = f.tag ? run : Math.max(found.lacks, found.passed, voided);
-        const part = span(back(t.intervals, next, n), next);
+        const n = f.tag ? run : Math.max(1, found.lacks, found.passed, voided);
+        const part = forward ? span(next, ahead(t.intervals, next, n)) : span(back(t.intervals, next, n), next);
         const entries = await this.ledger.read(t, part);
         for (const m of entries) read.set(seqOf(m), m);
         const summaries = entries.some(isExpired) ? await this.readSummaries(t, part) : [];
@@ -194,22 +206,24 @@ export class Index {
       const m = read.get(next)!;
       if (m.revises?.expired || (isExpired(m) && !roots.has(next))) {
         found.void = union(found.void, only(next));
-        found.next--;
+        found.next += step;
         voided++;
         continue;
       }
       const matched = matches(f, m);
-      if (!matched && found.passed >= patience) break;
-      if (matched && this.ledger.isMessage(m)) found.messages.push(m);
-      found.next--;
-      if (matched && (isAloud(m) || f.tag)) {
+      const shown = matched && this.ledger.isMessage(m);
+      const counted = matched && (isAloud(m) || f.tag);
+      if ((!matched && found.passed >= patience) || (found.lacks === 0 && (shown || counted))) break;
+      if (shown) found.messages.push(m);
+      found.next += step;
+      if (counted) {
         found.lacks--;
       } else {
         found.passed++;
         if (matched) found.uncounted++;
       }
     }
-    found.messages.reverse();
+    if (!forward) found.messages.reverse();
     return found;
   }
 
@@ -223,6 +237,15 @@ export class Index {
     const unread = found.messages.filter((m) => counts(this.ledger, m));
     return found.next >= first ? marked : { ...marked, unread: unread.length, firstUnread: seqOf(unread[0]) };
   }
+}
+
+/** Returns the last of the first n SeqIds from first on, unless there are fewer. */
+function ahead(s: Intervals, first: number, n: number): number | undefined {
+  for (const i of within(s, span(first))) {
+    if (i.last + 1 - i.first >= n) return i.first + n - 1;
+    n -= i.last + 1 - i.first;
+  }
+  return undefined;
 }
 
 /** Applies a reaction of the user. It changes nothing if the summary has it already. */

@@ -4,8 +4,11 @@ import { refersTo, tagsOf, type Tagged } from "../../tags.js";
 import type { Following } from "../../thread.js";
 import type { Filter, Selection, TagMark, Timeline } from "../../timeline.js";
 
-/** PageWish asks for as many messages as its interval has SeqIds, back from the last of those. */
-export type PageWish = Filter & Interval;
+/** PageWish asks for as many messages as its interval has SeqIds: back from the last, or forward from the first. */
+export type PageWish = Filter & Interval & { forward?: true };
+
+/** Returns the SeqId at which a page begins. */
+export const startOf = (p: PageWish): number => (p.forward ? p.first : p.last);
 
 /** Counts names some counts of a timeline. replies stands for the part of summaries that read marks change. */
 export interface Counts {
@@ -22,6 +25,9 @@ export const hasCounts = (c: Counts): boolean => c.summaries.length + c.tags.siz
 /** Viewing is what a timeline keeps in memory for its views. */
 export interface Viewing {
   pages: PageWish[];
+  /** The starts of the pages that the archive has failed to give. They wait until retryAt. */
+  postponed: number[];
+  retryAt: number;
   /** The SeqIds of the page in flight that no revision has overtaken. */
   unrevised: Intervals;
   /** The roots that have got a reply meanwhile. The page may leave them out as expired. */
@@ -50,7 +56,7 @@ export interface Viewed extends Timeline {
 
 export const noViews = (): Viewing => ({
   pages: [], unrevised: [], fresh: countsOf(), asking: countsOf(), wished: countsOf(), countAt: 0, reacted: 0,
-  sentMarks: new Map(), replied: [], void: [],
+  sentMarks: new Map(), replied: [], void: [], postponed: [], retryAt: 0,
 });
 
 /** Follows a part of the timeline that the device will never see. */

@@ -1,13 +1,12 @@
 import { num, seqOf } from "../../encoding.js";
 import { find, only, span, union, without, type Intervals } from "../../intervals.js";
 import { dialogsRetry, lacksDialogs } from "../../problems.js";
-import type { Filter } from "../../timeline.js";
 import type { DeviceFrame, GatewayFrame, ReadResponse } from "../../wire.js";
 import { pullMessages } from "../fetch/pulls.js";
 import { tagCountOf, type Index } from "../index/index.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { frozen, suspect, want, type Tracked } from "../ledger/tracked.js";
-import { countsOf, selection, type PageWish } from "../ledger/viewing.js";
+import { countsOf, hasCounts, selection, startOf, type PageWish } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Outbox } from "../outbox/outbox.js";
 import type { Stream } from "../stream/stream.js";
@@ -16,6 +15,13 @@ import type { Stream } from "../stream/stream.js";
 const countGap = 200;
 /** Bounds the tags of one request, and its messages. */
 const maxCounted = 100;
+/**
+ * How many milliseconds a page waits after the archive has failed. Other requests go on meanwhile, because the quote of
+ * one old message must not hold up the device.
+ */
+const archiveRetry = 10_000;
+
+const isOfArchive = (title?: string): boolean => title === "ARCHIVE_UNAVAILABLE" || title === "ARCHIVE_DAMAGED";
 
 /** Pages fetches the messages and the counts that views lack. */
 export class Pages {
@@ -35,14 +41,19 @@ export class Pages {
   /** Sends the first request that a view waits for. */
   askViews(timelines: Tracked[]): void {
     for (const t of timelines) {
-      const { pages: [page], countAt } = t.views;
-      if (page) return this.#askPage(t, page);
+      const { pages, retryAt, wished, countAt } = t.views;
+      if (this.ledger.now >= retryAt) t.views.postponed = [];
+      for (const page of pages) {
+        if (!t.views.postponed.includes(startOf(page))) return this.#askPage(t, page);
+        this.ledger.wakeAt(retryAt);
+      }
+      if (!hasCounts(wished)) continue;
       if (this.ledger.now >= countAt) return this.#askCounts(t);
       this.ledger.wakeAt(countAt);
     }
   }
 
-  /** Sends a request for a view, and calls take unless it fails or its answer no longer counts. */
+  /** Sends a request for a view. take gets an answer that still counts, or the archive's failure to give a page. */
   #askSelected(t: Tracked, frame: DeviceFrame, take: (f: GatewayFrame) => Promise<void>): void {
     const { turn, complete } = t;
     this.link.ask("select", frame, async (f) => {
@@ -52,32 +63,37 @@ export class Pages {
       if (p?.title === "PERMISSION_DENIED" && (await this.stream.concludeRemoval(t))) return;
       if (lacksDialogs(p)) this.link.tagsAt = this.ledger.now + dialogsRetry;
       else if (p ? p.title === "TIMELINE_NOT_FOUND" : last < complete) suspect(t);
-      else if (!p) await take(f);
+      else if (!p || (frame.read && isOfArchive(p.title))) await take(f);
       else t.refused = this.link.failedFor(t, p);
     });
   }
 
   #askPage(t: Tracked, p: PageWish): void {
     const read = {
-      timeline: t.id, reader: this.ledger.config.user, before_seq_id: String(p.last + 1),
+      timeline: t.id, reader: this.ledger.config.user,
+      ...(p.forward ? { from_seq_id: String(p.first) } : { before_seq_id: String(p.last + 1) }),
       limit: Math.min(p.last + 1 - p.first, pullMessages), with_summaries: true, with_previous_digests: true,
       without_reactions: !p.tag, without_replies: p.withoutReplies, tags: p.tag ? [p.tag] : [],
       without_expired: this.link.hasTerms() || undefined,
     };
-    t.views.unrevised = [span(1, p.last)];
+    t.views.unrevised = [p.forward ? span(p.first, t.complete) : span(1, p.last)]; // later entries are the stream's
     t.views.replied = [];
     t.views.asking = countsOf(t.views.unrevised);
     this.ledger.stats.pulls++;
-    this.#askSelected(t, { read }, (f) => {
+    this.#askSelected(t, { read }, async (f) => {
       t.views.pages = []; // the page may serve other views too, and those that it does not serve wish again
-      return this.#takePage(t, p, f.read ?? {});
+      if (!f.problem) return this.#takePage(t, p, f.read ?? {});
+      t.views.postponed.push(startOf(p));
+      t.views.retryAt = this.ledger.now + archiveRetry;
     });
   }
 
-  async #takePage(t: Tracked, f: Filter, page: ReadResponse): Promise<void> {
+  async #takePage(t: Tracked, p: PageWish, page: ReadResponse): Promise<void> {
     const { timeline: head, messages = [] } = page;
     await this.stream.raiseFloor(t, Math.max(num(head?.first_seq_id), num(page.floor_seq_id)));
-    let gaps = without(t.views.unrevised, span(1, Math.max(t.floor - 1, num(page.next_seq_id))));
+    const next = num(page.next_seq_id);
+    const beyond = p.forward && next ? span(next) : span(1, next);
+    let gaps = without(without(t.views.unrevised, span(1, t.floor - 1)), beyond);
     let loaded: Intervals = [];
     for (const [i, m] of messages.entries()) {
       const seq = seqOf(m);
@@ -98,7 +114,7 @@ export class Pages {
     if (frozen(t)) return;
     if (num(head?.last_seq_id) === t.complete) t.digest ||= head?.digest ?? "";
     gaps = t.views.replied.reduce(without, gaps);
-    const s = selection(t, f);
+    const s = selection(t, p);
     if (gaps.length > 0) this.index.storeSelection(t, { ...s, gaps: gaps.reduce(union, s.gaps) });
     await this.index.takeSummaries(t, messages.map(seqOf), page.summaries ?? [], num(head?.last_seq_id));
   }

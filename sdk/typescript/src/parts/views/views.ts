@@ -2,20 +2,31 @@
 // outdated, and asks again for those that a view shows. The user's own reactions and marks are applied on top.
 
 import { seqOf } from "../../encoding.js";
-import { covers, find, only, span, union, without, type Intervals } from "../../intervals.js";
+import { covers, find, only, span, union, without, type Interval, type Intervals } from "../../intervals.js";
 import { isPendingIn, sameFilter } from "../../message.js";
 import { reactionOf, rootOf, threadTag } from "../../tags.js";
 import { firstOf, type View, type Window } from "../../timeline.js";
 import type { Blocks } from "../blocks/blocks.js";
-import { blankSummary, react, type Index, type StoredSummary } from "../index/index.js";
+import { blankSummary, react, type Finding, type Index, type StoredSummary } from "../index/index.js";
 import type { Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
-import { countsOf, hasCounts, selection, unsentFollowing, type Counts, type PageWish } from "../ledger/viewing.js";
+import { countsOf, hasCounts, selection, startOf, unsentFollowing } from "../ledger/viewing.js";
+import type { Counts, PageWish } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Outbox } from "../outbox/outbox.js";
 
 /** How many stored entries without its tag a view reads before it asks the cluster's index instead. */
 const maxPassed = 256;
+
+/** Side is what the store has of a window in one direction. */
+interface Side extends Pick<Finding, "messages" | "void"> {
+  /** What to load next, or nothing. */
+  pages: PageWish[];
+  /** The window's older or newer. */
+  more: boolean;
+}
+
+const noSide: Side = { messages: [], void: [], pages: [], more: false };
 
 /** Views makes windows of what is stored, and finds what they lack. */
 export class Views {
@@ -29,12 +40,12 @@ export class Views {
 
   /** Returns what is stored of a view, and the input of a step that asks for what it lacks. */
   async viewOf(t: Tracked, v: View): Promise<[Window, (() => void)?]> {
-    const [window, page] = await this.windowOf(t, v);
+    const [window, ...pages] = await this.windowOf(t, v);
     const lacking = await this.#addCounts(t, v, window);
-    if (!page && !hasCounts(lacking)) return [window];
+    if (pages.length === 0 && !hasCounts(lacking)) return [window];
     const wish = () => {
       const { wished } = t.views;
-      if (page) this.ledger.change(t.id)!.views.pages.push(page);
+      for (const page of pages) this.ledger.change(t.id)!.views.pages.push(page);
       wished.summaries = lacking.summaries.reduce(union, wished.summaries);
       for (const tag of lacking.tags) wished.tags.add(tag);
       this.ledger.pending.add(t);
@@ -42,32 +53,69 @@ export class Views {
     return [window, wish];
   }
 
-  /** Returns a window without counts, and what has to be loaded for it if nobody has asked for that yet. */
-  async windowOf(t: Tracked, v: View): Promise<[Window, PageWish?]> {
-    const canAsk = this.link.hasTags() && !t.left && !t.refused && !this.ledger.isFeed(t.id);
+  /**
+   * Returns a window without counts, and what has to be loaded for it if nobody has asked for that yet. Both sides
+   * begin at the anchor, and end at the first entry that the device lacks. So the anchor need not be a message.
+   */
+  async windowOf(t: Tracked, v: View): Promise<[Window, ...PageWish[]]> {
+    const { around = 0 } = v;
     const floor = Math.max(firstOf(t), rootOf(v.tag) + 1);
-    const bounds = span(floor, Math.min(v.last || t.complete, t.complete));
-    const found = await this.index.readBack(t, v, bounds, Math.max(0, v.count), v.tag && canAsk ? maxPassed : Infinity);
-    const unsure = takeVoid(t, found.void);
-    const { messages, next, lacks, passed, uncounted } = found;
-    const loading = lacks > 0 && next >= floor && !t.left;
-    // The cluster leaves out most of what was passed.
-    const more = Math.max(lacks, this.link.hasTags() ? uncounted : passed);
-    const first = loading ? Math.max(floor, next + 1 - more) : next + 1;
-    const pending = this.outbox.operations.filter((op) => op.timeline === t.id && isPendingIn(v, op));
+    const anchor = Math.min(around || v.last || t.complete, t.complete);
+    const older = await this.#olderSide(t, v, span(floor, anchor));
+    const newer = around ? await this.#newerSide(t, v, span(Math.max(floor, anchor + 1), t.complete)) : noSide;
+    const pages = [...older.pages, ...newer.pages];
+    const messages = [...older.messages, ...newer.messages];
+    const awaitsAnchor = Math.min(around, t.announced) > t.complete && !t.left; // the stream brings it
+    const pending = this.outbox.operations.filter((op) =>
+      op.timeline === t.id && isPendingIn(v, op) && !(newer.more && op.kind === "append"));
     const blocked = messages.filter((m) => this.blocks.has(m.sender)).map(seqOf);
     const window = {
       timeline: t.saved!,
       messages,
       pending: pending.map((op) => ({ ...op })),
-      loading,
-      older: first > floor && (!t.left || !!find(t.intervals, first - 1)),
+      loading: pages.length > 0 || awaitsAnchor,
+      older: older.more,
+      ...(around > 0 && { newer: newer.more }),
       ...(blocked.length > 0 && { blocked }),
     };
-    const page = { ...v, ...(loading ? span(first, next) : span(Math.max(floor, unsure - maxPassed), unsure)) };
-    const asks = loading || (unsure > 0 && canAsk && this.link.hasTerms());
+    const unsure = takeVoid(t, newer.void.reduce(union, older.void));
+    if (unsure > 0 && pages.length === 0 && this.#canSelect(t) && this.link.hasTerms()) {
+      pages.push({ ...v, ...span(Math.max(floor, unsure - maxPassed), unsure) });
+    }
     const pauses = !!t.withheld.until && this.ledger.isFeed(t.id); // an inbox has a hole for each withheld entry
-    return asks && !pauses && !isWanted(t, page) ? [window, page] : [window];
+    return [window, ...pages.filter((page) => !pauses && !isWanted(t, page))];
+  }
+
+  async #olderSide(t: Tracked, v: View, bounds: Interval): Promise<Side> {
+    const found = await this.index.readBack(t, v, bounds, Math.max(0, v.count), this.#patience(t, v));
+    const { next } = found;
+    const loads = found.lacks > 0 && next >= bounds.first && !t.left;
+    const first = loads ? Math.max(bounds.first, next + 1 - this.#pageSize(found)) : next + 1;
+    const more = first > bounds.first && (!t.left || !!find(t.intervals, first - 1));
+    return { ...found, more, pages: loads ? [{ ...v, ...span(first, next) }] : [] };
+  }
+
+  async #newerSide(t: Tracked, v: View, bounds: Interval): Promise<Side> {
+    const found = await this.index.readForward(t, v, bounds, Math.max(0, v.after ?? 0), this.#patience(t, v));
+    const { next } = found;
+    const more = next <= bounds.last && (!t.left || !!find(t.intervals, next));
+    const loads = found.lacks > 0 && more && !t.left;
+    const last = Math.min(bounds.last, next - 1 + this.#pageSize(found));
+    return { ...found, more, pages: loads ? [{ ...v, ...span(next, last), forward: true }] : [] };
+  }
+
+  /** Reports whether the cluster answers with pages that leave entries out. */
+  #canSelect(t: Tracked): boolean {
+    return this.link.hasTags() && !t.left && !t.refused && !this.ledger.isFeed(t.id);
+  }
+
+  #patience(t: Tracked, v: View): number {
+    return v.tag && this.#canSelect(t) ? maxPassed : Infinity;
+  }
+
+  /** Grows with the entries that did not count. A cluster with tags leaves out most of what was passed. */
+  #pageSize({ lacks, passed, uncounted }: Finding): number {
+    return Math.max(lacks, this.link.hasTags() ? uncounted : passed);
   }
 
   /** Gives a window its counts, and returns the outdated ones that no view has wished for yet. */
@@ -77,8 +125,9 @@ export class Views {
     const outdated = await this.#summarize(t, w, !!tag);
     if (tag) {
       w.tagged = await this.index.shownCount(t, tag, selection(t, { tag }).count);
-      // It has them all, also offline.
-      if (!last && !w.loading && !w.older) w.tagged.count = w.messages.filter((m) => !m.revision?.redacted).length;
+      // This count also holds offline.
+      const hasAll = !last && !w.loading && !w.older && !w.newer;
+      if (hasAll) w.tagged.count = w.messages.filter((m) => !m.revision?.redacted).length;
     }
     if (t.left) return countsOf();
     const tags = tag && !fresh.tags.has(tag) ? [tag] : [];
@@ -127,6 +176,7 @@ function takeVoid(t: Tracked, passed: Intervals): number {
 }
 
 function isWanted(t: Tracked, page: PageWish): boolean {
-  if (t.views.pages.some((p) => sameFilter(p, page) && p.first === page.first && p.last === page.last)) return true;
-  return !find(t.intervals, page.last) && covers(t.wanted.reduce(union, t.intervals), page);
+  const sameRange = (p: PageWish) => p.first === page.first && p.last === page.last && p.forward === page.forward;
+  if (t.views.pages.some((p) => sameFilter(p, page) && sameRange(p))) return true;
+  return !find(t.intervals, startOf(page)) && covers(t.wanted.reduce(union, t.intervals), page);
 }
