@@ -30,5 +30,5 @@ func (d *Device) Unblock(user string) error {
 
 // Blocks observes Replica.Blocks.
 func (d *Device) Blocks(ctx context.Context) iter.Seq[[]string] {
-	return observe(ctx, d, topic{blocks: true}, d.replica.Blocks)
+	return observe(ctx, d, topic{blocks: true}, func() []string { return d.replica.Blocks() })
 }

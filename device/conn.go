@@ -29,6 +29,9 @@ type Conn2 interface {
 // offersVersion2 is a key of the context, which reaches a transport through the Dialers that wrap it.
 type offersVersion2 struct{}
 
+// partRead is a key of the context of Receive. A transport calls its func() when a part of a frame has come.
+type partRead struct{}
+
 // Negotiate opens a connection as a Device does, and reports whether it speaks version 2. Calling the Dialer itself
 // gives one of version 1.
 func (d Dialer) Negotiate(ctx context.Context) (conn Conn, version2 bool, err error) {

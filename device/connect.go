@@ -23,8 +23,13 @@ func (d *Device) stayConnected() {
 	for failures := 0; d.ctx.Err() == nil; failures++ {
 		ctx, hangUp := context.WithCancelCause(d.ctx)
 		d.mu.Lock()
-		connecting := d.status.Phase == Connecting
-		d.hangUp = hangUp
+		select {
+		case <-d.again: // this turn answers it
+		default:
+		}
+		connecting := d.status.Phase == Connecting && d.halted == nil
+		attempt := make(chan struct{})
+		d.hangUp, d.attempt = hangUp, attempt
 		d.mu.Unlock()
 		var later <-chan time.Time
 		if began := time.Now(); connecting {
@@ -35,6 +40,7 @@ func (d *Device) stayConnected() {
 			later = d.afterConnection(err, failures)
 		}
 		hangUp(nil)
+		close(attempt)
 		select {
 		case <-later:
 		case <-d.again:
@@ -70,13 +76,13 @@ func (d *Device) afterConnection(err error, failures int) <-chan time.Time {
 
 // connect serves one connection, and returns why it has ended.
 func (d *Device) connect(ctx context.Context, end context.CancelCauseFunc) error {
-	silence := time.AfterFunc(welcomeTime, func() { end(errSilent) })
-	defer silence.Stop()
 	s := &session{
-		ctx: ctx, wake: newSignal(), calls: make(chan struct{}, maxCalls), lastID: ownIDs,
+		wake: newSignal(), calls: make(chan struct{}, maxCalls), largeCalls: make(chan struct{}, 1), lastID: ownIDs,
 		waiting: map[uint64]chan<- *pb.GatewayFrame{},
 	}
-	defer d.finish()
+	s.watchdog = newWatchdog(d.patience, s.probe, func() { end(errSilent) })
+	s.ctx = context.WithValue(ctx, partRead{}, s.watchdog.stirred)
+	defer d.finish(s)
 	conn, first, err := d.greet(s)
 	if err != nil {
 		end(err)
@@ -85,18 +91,19 @@ func (d *Device) connect(ctx context.Context, end context.CancelCauseFunc) error
 	defer conn.Close()
 	welcome := first[0].GetWelcome()
 	s.mergesReceipts = welcome.GetMergesReceipts() || s.version2
-	interval := min(max(time.Duration(welcome.GetHeartbeatMillis())*time.Millisecond, time.Second/10), maxPingInterval)
-	silence.Reset(interval + pongTime)
+	s.searches = welcome.GetSearches()
+	interval := max(time.Duration(welcome.GetHeartbeatMillis())*time.Millisecond, time.Second/10)
 	d.begin(s, welcome)
 	frames := make(chan *pb.GatewayFrame, maxBatchFrames)
 	s.dispatch(first[1:], frames)
 	var parts sync.WaitGroup
 	parts.Go(func() { end(s.write(conn)) })
 	parts.Go(func() { d.ping(s, interval) })
+	parts.Go((&watcher{device: d, session: s, sent: &pb.Watch{}}).run)
 	parts.Go(func() { d.renew(s, welcome) })
 	parts.Go(func() {
 		defer close(frames)
-		end(s.read(conn, frames, func() { silence.Reset(interval + pongTime) }))
+		end(s.read(conn, frames))
 	})
 	for f := range frames { // what has come during a transaction goes into the next one
 		batch := []*pb.GatewayFrame{f}
@@ -110,13 +117,16 @@ func (d *Device) connect(ctx context.Context, end context.CancelCauseFunc) error
 }
 
 // finish follows a connection, or an attempt whose hello may have had requests.
-func (d *Device) finish() {
+func (d *Device) finish(s *session) {
+	d.patience = s.watchdog.stop()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.replica.link.Up {
 		_ = d.doLocked((*Replica).Disconnected)
 	}
 	d.session = nil
+	d.live.disconnect()
+	d.notify(topic{live: true})
 }
 
 // greet opens a connection. It returns the welcome, and the frames that have come with it.
@@ -133,10 +143,11 @@ func (d *Device) greet(s *session) (conn Conn, first []*pb.GatewayFrame, err err
 	}
 	frame := &pb.DeviceFrame{Id: ownIDs, Request: &pb.DeviceFrame_Hello{Hello: hello}}
 	if s.version2 {
+		hello.AnnounceLarge = true
 		err = d.fillHello(frame)
 	}
 	if err == nil {
-		first, err = sayHello(s.ctx, conn, frame)
+		first, err = s.sayHello(conn, frame)
 	}
 	if d.strayHello = d.strayHello || err != nil; err == nil && first[0].GetWelcome() == nil {
 		err = Goodbye{first[0].GetGoodbye()}
@@ -174,12 +185,13 @@ func (d *Device) takeBack(requests []*pb.DeviceFrame) {
 }
 
 // sayHello returns the frames from the welcome or a goodbye on. A receipt of another device may overtake those.
-func sayHello(ctx context.Context, conn Conn, hello *pb.DeviceFrame) ([]*pb.GatewayFrame, error) {
-	if err := conn.Send(ctx, hello); err != nil {
+func (s *session) sayHello(conn Conn, hello *pb.DeviceFrame) ([]*pb.GatewayFrame, error) {
+	s.watchdog.sending(hello)
+	if err := conn.Send(s.ctx, hello); err != nil {
 		return nil, err
 	}
 	for {
-		f, err := conn.Receive(ctx)
+		f, err := s.receive(conn)
 		if err != nil {
 			return nil, err
 		}
@@ -201,8 +213,5 @@ func (d *Device) begin(s *session, welcome *pb.Welcome) {
 	}
 	if !s.version2 {
 		_ = d.doLocked(func(r *Replica, now time.Time) (Output, error) { return r.Welcomed(now, welcome) })
-	}
-	if d.watch != nil {
-		s.watch(d.watch)
 	}
 }

@@ -1,20 +1,14 @@
 package device
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
-	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/google/uuid"
-
-	"tidemark"
 	"tidemark/device/internal/record"
-	pb "tidemark/rpc/tidemarkv1"
 )
 
 // Options are what a Device is made of. Config, Store and Dial are required.
@@ -29,6 +23,8 @@ type Options struct {
 	AppVersion string
 	// OnEvent is called with each event, in order and one at a time; may be nil. It may call the Device, but not Close.
 	OnEvent func(Event)
+	// Offline opens the device as after SetOnline(false).
+	Offline bool
 }
 
 // Phase is what the connection does.
@@ -39,11 +35,11 @@ const (
 	Connecting Phase = "connecting"
 	// Online has a gateway's welcome.
 	Online Phase = "online"
-	// Offline follows SetOnline(false).
+	// Offline follows SetOnline(false). A suspended or read-only device has it too.
 	Offline Phase = "offline"
 	// Stopped follows a goodbye that says not to come again, until SetOnline(true).
 	Stopped Phase = "stopped"
-	// Failed follows an error of the store, or Close. The Device then does nothing more.
+	// Failed follows Close, or a store that cannot be read. The Device then does nothing more.
 	Failed Phase = "failed"
 )
 
@@ -55,17 +51,30 @@ type Status struct {
 	// ClusterAvailable is what the gateway has last said.
 	ClusterAvailable bool
 	// ClockOffset is the gateway's clock minus the device's. The truth is within ClockError of it, which is 0 until
-	// it was measured.
+	// it was measured. Until then it is the stored one.
 	ClockOffset, ClockError time.Duration
 	// ReceiptsOnScreen says that the connection speaks version 2 of the protocol. A conversation that is OnScreen then
 	// brings its receipts without Watch.
 	ReceiptsOnScreen bool
+	// ListLoaded says that the device has had the whole list, so an empty one means that the user has no conversation.
+	ListLoaded bool
+	// CaughtUp says that the present connection has brought what the device had missed. Live messages do not end it.
+	CaughtUp bool
+	// Suspended lasts from Suspend to Resume, and ReadOnly while the store takes no writes.
+	Suspended, ReadOnly bool
 }
 
-// ErrClosed is returned after Close, and ErrOffline by what needs a connection now.
 var (
-	ErrClosed  = errors.New("the device is closed")
+	// ErrClosed is returned after Close.
+	ErrClosed = errors.New("the device is closed")
+	// ErrOffline is returned by what needs a connection now.
 	ErrOffline = errors.New("the device is not connected")
+	// ErrStopped is returned by Sync in the phase Stopped, together with the Goodbye.
+	ErrStopped = errors.New("the gateway has told the device not to come again")
+	// ErrSuspended is returned between Suspend and Resume.
+	ErrSuspended = errors.New("the device is suspended")
+	// ErrReadOnly is returned, together with the store's error, by a change that cannot be stored.
+	ErrReadOnly = errors.New("the device's store cannot be written")
 )
 
 // Device keeps a Replica connected. Its methods are safe for concurrent use. Those that change something return when
@@ -76,22 +85,34 @@ type Device struct {
 	ctx     context.Context
 	stop    context.CancelCauseFunc
 	running sync.WaitGroup
-	// again wakes the connection loop, and told the caller of OnEvent.
-	again, told signal
-	// strayHello says that a hello was sent and not answered. It belongs to the connection loop.
+	// again wakes the connection loop, told the caller of OnEvent, and wished the watcher.
+	again, told, wished signal
+	// strayHello says that a hello was sent and not answered. It and patience belong to the connection loop.
 	strayHello bool
+	patience   patience
 	// returns counts the calls of SetOnline(true). One overrules an earlier SetOnline(false) that still waits.
 	returns atomic.Uint64
 
+	// transition orders Suspend, Resume and Close. It is taken before mu, and guards released.
+	transition sync.Mutex
+	released   bool
+
 	mu      sync.Mutex // guards the fields below
 	replica *Replica
-	status  Status
-	timer   *time.Timer
-	// session is nil unless the phase is Online. hangUp ends the present connection or attempt.
+	// status ignores halted, so it says how to go on afterwards. halted is nil, ErrSuspended, or wraps ErrReadOnly.
+	status Status
+	halted error
+	timer  *time.Timer
+	retry  backoff
+	// session is nil unless the phase is Online. hangUp ends the present connection or attempt, which closes attempt.
 	session *session
 	hangUp  context.CancelCauseFunc
-	watch   *pb.Watch
+	attempt chan struct{}
+	live    *live
+	typed   keystrokes
 	events  []Event
+	// consumed has the prefixes of the consumers.
+	consumed []string
 	// observers are woken by a change of their topic.
 	observers map[signal]topic
 }
@@ -116,63 +137,74 @@ func Open(o Options) (*Device, error) {
 	}
 	d := &Device{
 		options: o, replica: replica, again: newSignal(), told: newSignal(), observers: map[signal]topic{},
-		status: Status{Phase: Connecting}, hangUp: func(error) {},
+		status: Status{Phase: Connecting}, hangUp: func(error) {}, attempt: make(chan struct{}),
+		wished: newSignal(), live: newLive(o.User), typed: keystrokes{},
 	}
+	close(d.attempt)
+	if o.Offline {
+		d.status.Phase = Offline
+	}
+	d.noteProgress()
 	d.ctx, d.stop = context.WithCancelCause(context.Background())
-	d.timer = time.AfterFunc(time.Hour, func() { _ = d.do((*Replica).Tick) }) // the status has the error
+	d.timer = time.AfterFunc(time.Hour, d.tick)
 	d.timer.Reset(0)
 	d.running.Go(d.stayConnected)
 	d.running.Go(d.tell)
 	return d, nil
 }
 
-// Close disconnects, and waits for consumers and OnEvent. It leaves the store open. It first waits up to a second
-// for the cluster to confirm the pending marks.
-func (d *Device) Close() {
-	d.flush()
-	d.mu.Lock()
-	d.fail(ErrClosed)
-	d.mu.Unlock()
-	d.running.Wait()
-}
-
-// Logout closes the device and wipes its store, with what the outbox has not sent.
-func (d *Device) Logout() error {
-	d.Close()
-	return Wipe(d.options.Store)
-}
-
-// fail is called with mu held.
-func (d *Device) fail(err error) {
-	if d.ctx.Err() == nil {
-		d.setPhase(Failed, err)
-		d.timer.Stop()
-		d.stop(err)
-	}
-}
-
 func (d *Device) setPhase(phase Phase, err error) {
 	if d.status.Phase != Failed {
-		d.status.Phase, d.status.Err = phase, err
+		d.status.Phase, d.status.Err, d.status.CaughtUp = phase, err, false
 		d.notify(topic{status: true})
 	}
 }
 
-// do runs one step, and passes on what follows from it.
+func (d *Device) noteProgress() {
+	s := &d.status
+	if s.ListLoaded && (s.CaughtUp || s.Phase != Online) {
+		return
+	}
+	p := d.replica.Progress()
+	loaded, caughtUp := s.ListLoaded || p.ListLoaded, s.CaughtUp || s.Phase == Online && p.CaughtUp
+	if loaded != s.ListLoaded || caughtUp != s.CaughtUp {
+		s.ListLoaded, s.CaughtUp = loaded, caughtUp
+		d.notify(topic{status: true})
+	}
+}
+
+func (d *Device) tick() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	_ = d.run((*Replica).Tick) // the status has the error
+	d.notify(topic{steps: true})
+}
+
+// do runs one step that must be stored, and passes on what follows from it.
 func (d *Device) do(step func(*Replica, time.Time) (Output, error)) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.notify(topic{steps: true})
 	return d.doLocked(step)
 }
 
 func (d *Device) doLocked(step func(*Replica, time.Time) (Output, error)) error {
-	if d.ctx.Err() != nil {
-		return context.Cause(d.ctx)
+	if err := d.refusal(); err != nil {
+		return err
+	}
+	return d.run(step)
+}
+
+// run is doLocked for a step that a read-only device takes in memory.
+func (d *Device) run(step func(*Replica, time.Time) (Output, error)) error {
+	if err := d.unreadable(); err != nil {
+		return err
 	}
 	awaited := d.replica.marks.AwaitsConfirmation()
 	out, err := step(d.replica, time.Now())
 	if d.replica.ledger.Failed != nil {
-		d.fail(d.replica.ledger.Failed)
+		d.storeFailed(d.replica.ledger.Failed)
+		return d.refusal()
 	}
 	if err != nil {
 		return err
@@ -183,12 +215,17 @@ func (d *Device) doLocked(step func(*Replica, time.Time) (Output, error)) error 
 	if len(out.Frames) > 0 {
 		d.session.send(out.Frames...)
 	}
-	if awaited && !d.replica.marks.AwaitsConfirmation() {
-		d.notify(topic{reports: true})
+	d.notify(topic{reports: awaited && !d.replica.marks.AwaitsConfirmation(), blocks: out.BlocksChanged})
+	d.publish(out)
+	if slices.ContainsFunc(out.Changed, func(id string) bool { return d.live.isDisplaced(d.replica, id) }) {
+		_ = d.run(d.live.placeRooms) // the status has the error
 	}
-	if out.BlocksChanged {
-		d.notify(topic{blocks: true})
-	}
+	return nil
+}
+
+// publish tells the observers and the app of a step.
+func (d *Device) publish(out Output) {
+	d.noteProgress()
 	for _, id := range out.Changed {
 		d.notify(topic{timeline: id, timelines: true})
 	}
@@ -196,12 +233,21 @@ func (d *Device) doLocked(step func(*Replica, time.Time) (Output, error)) error 
 		if e.Operation != nil {
 			d.notify(topic{timeline: e.Timeline, outbox: true})
 		}
+		changed, asks := d.live.take(e, d.replica.ledger.Now)
+		if d.notify(changed); asks {
+			d.wished.raise()
+		}
 	}
-	if d.options.OnEvent != nil && len(out.Events) > 0 {
-		d.events = append(d.events, out.Events...)
+	if d.halted == nil { // otherwise they come again when they can be stored
+		d.emit(out.Events...)
+	}
+}
+
+func (d *Device) emit(events ...Event) {
+	if d.options.OnEvent != nil && len(events) > 0 {
+		d.events = append(d.events, events...)
 		d.told.raise()
 	}
-	return nil
 }
 
 func (d *Device) tell() {
@@ -218,236 +264,5 @@ func (d *Device) tell() {
 		for _, e := range events {
 			d.options.OnEvent(record.EventForApp(e))
 		}
-	}
-}
-
-// Content is what a message says.
-type Content struct {
-	Type       string
-	Payload    []byte
-	Attributes map[string]string
-	// Silent adds tidemark.SilentAttribute: the message is unread to nobody, and no preview. An edit keeps it by
-	// itself if the device has the message.
-	Silent bool
-	// Tags are those of docs/reference/tags.md. An edit with nil keeps those of its message, if the device has it. Any
-	// other value replaces them all, but a reply stays in its thread.
-	Tags []string
-	// TimerSeconds, if not nil, takes the place of the conversation's timer for a new message. With 0 it lasts.
-	TimerSeconds *uint32
-}
-
-func (d *Device) submitContent(op Operation, c Content) (id string, err error) {
-	op.Type, op.Payload, op.Attributes = c.Type, c.Payload, c.Attributes
-	op.TimerSeconds = c.TimerSeconds
-	if c.Silent {
-		op.Attributes = record.WithSilence(op.Attributes)
-	}
-	if c.Tags != nil {
-		if op.Attributes, err = tidemark.WithTags(op.Attributes, c.Tags...); err != nil {
-			return "", err
-		}
-		if len(c.Tags) == 0 && op.Kind == Edit {
-			op.Attributes[tidemark.TagsAttribute] = ""
-		}
-	}
-	return d.Submit(op)
-}
-
-// Send appends a message to a timeline and the inboxes of its recipient set, and returns its id. Its client time is
-// the device's clock, corrected by the measured offset.
-func (d *Device) Send(timeline string, c Content) (id string, err error) {
-	return d.submitContent(Operation{Kind: Append, Timeline: timeline}, c)
-}
-
-// Edit replaces the content of a message. It is rejected if the message was changed meanwhile.
-func (d *Device) Edit(timeline string, seq uint64, c Content) (id string, err error) {
-	return d.submitContent(Operation{Kind: Edit, Timeline: timeline, Target: seq}, c)
-}
-
-// Recall takes the content of a message away for good.
-func (d *Device) Recall(timeline string, seq uint64) (id string, err error) {
-	return d.Submit(Operation{Kind: Recall, Timeline: timeline, Target: seq})
-}
-
-// Leave removes the user from the participants of a conversation, after the operations before it. The event Left
-// follows.
-func (d *Device) Leave(timeline string) (id string, err error) {
-	return d.Submit(Operation{Kind: Leave, Timeline: timeline})
-}
-
-// Settings returns the id of the timeline with the user's settings. The type of a message is the name of a setting,
-// and the last one counts. Follow it to get those of the other devices.
-func (d *Device) Settings() string { return "settings/" + d.options.User }
-
-// Set changes a setting.
-func (d *Device) Set(name string, value []byte) (id string, err error) {
-	return d.Send(d.Settings(), Content{Type: name, Payload: value})
-}
-
-// Submit is Replica.Submit. It makes the id and the client time unless they are given.
-//
-// It adds a salt to an append or an edit, so that nobody can confirm a guess of the content after a recall. The salt
-// needs 35 of the 4,096 bytes for attributes, and is left out if they have no room. No Device shows salts to its app.
-func (d *Device) Submit(op Operation) (id string, err error) {
-	op.Payload, op.Attributes = bytes.Clone(op.Payload), maps.Clone(op.Attributes)
-	op.ID = cmp.Or(op.ID, uuid.NewString())
-	return op.ID, d.do(func(r *Replica, now time.Time) (Output, error) {
-		if op.Kind == Append && op.ClientTime == "" {
-			op.ClientTime = now.Add(d.status.ClockOffset).UTC().Format(time.RFC3339Nano)
-		}
-		return r.submit(now, op, true)
-	})
-}
-
-// Retry is Replica.Retry.
-func (d *Device) Retry(timeline, id string) error {
-	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Retry(now, timeline, id) })
-}
-
-// Discard is Replica.Discard.
-func (d *Device) Discard(timeline, id string) error {
-	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Discard(now, timeline, id) })
-}
-
-// Follow is Replica.Follow.
-func (d *Device) Follow(timeline string, priority Priority) error {
-	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Follow(now, timeline, priority) })
-}
-
-// Load is Replica.Load.
-func (d *Device) Load(timeline string, wanted Interval) error {
-	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Load(now, timeline, wanted) })
-}
-
-// MarkRead is Replica.MarkRead.
-func (d *Device) MarkRead(timeline string, seq uint64) error {
-	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.MarkRead(now, timeline, seq) })
-}
-
-// MarkUnread is Replica.MarkUnread.
-func (d *Device) MarkUnread(timeline string, seq uint64) error {
-	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.MarkUnread(now, timeline, seq) })
-}
-
-// Clear is Replica.Clear.
-func (d *Device) Clear(timeline string) error {
-	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Clear(now, timeline) })
-}
-
-// Hide is Replica.Hide.
-func (d *Device) Hide(timeline string) error {
-	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Hide(now, timeline) })
-}
-
-// UpdateDialog is Replica.UpdateDialog.
-func (d *Device) UpdateDialog(timeline string, u DialogUpdate) error {
-	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.UpdateDialog(now, timeline, u) })
-}
-
-// Mute takes a conversation out of the badge and of notifications, or ends that.
-func (d *Device) Mute(timeline string, muted bool) error {
-	return d.UpdateDialog(timeline, DialogUpdate{Muted: &muted})
-}
-
-// MuteUntil mutes a conversation until a time. One that has passed ends the mute.
-func (d *Device) MuteUntil(timeline string, until time.Time) error {
-	return d.UpdateDialog(timeline, DialogUpdate{Muted: new(true), MutedUntilMillis: max(1, until.UnixMilli())})
-}
-
-// SetNotificationLevel says which messages of a conversation notify. Each level but tidemark.NotifyEverything mutes it,
-// until a time unless that is zero.
-func (d *Device) SetNotificationLevel(timeline string, level tidemark.NotificationLevel, until time.Time) error {
-	if level == 0 {
-		return tidemark.Invalid("notification_level", "is required")
-	}
-	u := DialogUpdate{Muted: new(level != tidemark.NotifyEverything), NotificationLevel: level}
-	if !until.IsZero() {
-		u.MutedUntilMillis = max(1, until.UnixMilli())
-	}
-	return d.UpdateDialog(timeline, u)
-}
-
-// Pin puts a conversation before the others in the list, or ends that.
-func (d *Device) Pin(timeline string, pinned bool) error {
-	return d.UpdateDialog(timeline, DialogUpdate{Pinned: &pinned})
-}
-
-// SetMarkedUnread sets or ends a reminder. Unlike MarkUnread, it moves no read mark. It ends when that rises.
-func (d *Device) SetMarkedUnread(timeline string, marked bool) error {
-	return d.UpdateDialog(timeline, DialogUpdate{MarkedUnread: &marked})
-}
-
-// SetDialogAttributes sets some of Timeline.DialogAttributes. An empty value removes its key.
-func (d *Device) SetDialogAttributes(timeline string, attributes map[string]string) error {
-	return d.UpdateDialog(timeline, DialogUpdate{Attributes: attributes})
-}
-
-// Forget is Replica.Forget.
-func (d *Device) Forget(timeline string) error {
-	// Its marks may still wait for a frame. A failure of the store fails the next step too.
-	_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.Flush(now, false) })
-	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Forget(now, timeline) })
-}
-
-// Stats is Replica.Stats.
-func (d *Device) Stats() Stats {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.replica.Stats()
-}
-
-// Watch replaces the users whose presence, and the timelines whose receipts, come as News. It holds for all
-// connections to come.
-func (d *Device) Watch(presence, receipts []string) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.watch = (&pb.Watch{Presence: presence, Receipts: receipts}); d.session != nil {
-		d.session.watch(d.watch)
-	}
-}
-
-// Call sends a request that is not stored, such as a list of cursors, and returns its answer. It sets the
-// id. It fails with ErrOffline unless there is a connection, and that lasts.
-func (d *Device) Call(ctx context.Context, request *pb.DeviceFrame) (*pb.GatewayFrame, error) {
-	d.mu.Lock()
-	s := d.session
-	d.mu.Unlock()
-	if s == nil {
-		return nil, ErrOffline
-	}
-	// The gateway takes the answers to these for all that the session needs to know, but the replica does not get them.
-	if request.GetUpdateDialogs() != nil || request.GetSyncDialogs() != nil || request.GetUpdateBlocks() != nil ||
-		request.GetAck().GetReader() == d.options.User {
-		defer d.resync()
-	}
-	d.sendWithMarks(s) // the request may depend on them
-	return s.call(ctx, request)
-}
-
-// resync has the replica ask for what has changed in the dialogs. Status tells if the store fails.
-func (d *Device) resync() {
-	changed := &pb.GatewayFrame{Content: &pb.GatewayFrame_DialogsChanged{DialogsChanged: &pb.DialogsChanged{}}}
-	_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.Receive(now, changed) })
-}
-
-// SetOnline says whether there is a network. Call it with true also when the network has changed, or the device wakes:
-// it then connects again at once, without waiting for the old connection to time out. Call it with false also
-// before the app is suspended: it then waits up to a second for the cluster to confirm the pending marks.
-func (d *Device) SetOnline(online bool) {
-	returns := d.returns.Load()
-	if !online {
-		d.flush()
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if !online && d.returns.Load() != returns {
-		return
-	}
-	if d.hangUp(ErrOffline); online {
-		d.returns.Add(1)
-		d.setPhase(Connecting, nil)
-		d.again.raise()
-	} else {
-		d.setPhase(Offline, nil)
 	}
 }

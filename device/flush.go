@@ -16,23 +16,21 @@ const flushTime = time.Second
 // Signal sends a signal such as "typing", and does not wait. It may be lost or refused without notice: Call tells the
 // outcome. The sender is the user by default. Signal fails with ErrOffline unless there is a connection.
 func (d *Device) Signal(signal *pb.SignalRequest) error {
-	d.mu.Lock()
-	s := d.session
-	d.mu.Unlock()
+	s, offline := d.connection()
 	own := &pb.SignalRequest{Sender: d.options.User}
 	proto.Merge(own, signal)
 	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_Signal{Signal: own}}
 	switch err := validateSignal(own); {
 	case err != nil:
 		return err
-	case s == nil:
-		return ErrOffline
+	case offline != nil:
+		return offline
 	case s.version2:
 		d.sendWithMarks(s, frame)
 	default:
 		select {
 		case s.calls <- struct{}{}:
-			s.start(frame)
+			s.start(frame, s.calls)
 		default: // it would come too late
 		}
 	}
@@ -73,13 +71,13 @@ func (d *Device) sendWithMarks(s *session, frames ...*pb.DeviceFrame) {
 	})
 }
 
-// flush sends the pending marks, and waits for their confirmation. The next connection repeats an unconfirmed read
-// mark, which would undo a MarkUnread that another device has made meanwhile.
+// flush sends the pending marks, and waits for their confirmation.
 func (d *Device) flush() {
 	ctx, cancel := context.WithTimeout(d.ctx, flushTime)
 	defer cancel()
 	_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.Flush(now, true) }) // the status has the error
-	for awaits := range observe(ctx, d, topic{reports: true}, d.replica.marks.AwaitsConfirmation) {
+	query := func() bool { return d.refusal() == nil && d.replica.marks.AwaitsConfirmation() }
+	for awaits := range observe(ctx, d, topic{reports: true, status: true}, query) {
 		if !awaits {
 			return
 		}

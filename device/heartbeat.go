@@ -16,6 +16,7 @@ func (d *Device) ping(s *session, interval time.Duration) {
 		d.sendWithMarks(s, request)
 		select {
 		case f := <-answer:
+			s.watchdog.measured(time.Since(sent))
 			uncertain := time.Since(sent)/2 + time.Millisecond
 			offset := time.UnixMilli(f.GetPong().GetClockMillis()).Sub(sent.Round(0).Add(time.Since(sent) / 2))
 			d.mu.Lock()
@@ -23,10 +24,15 @@ func (d *Device) ping(s *session, interval time.Duration) {
 			if first || uncertain <= now.ClockError || (offset-now.ClockOffset).Abs() > uncertain+now.ClockError {
 				now.ClockOffset, now.ClockError, first = offset, uncertain, false
 			}
-			if f.GetPong().GetClockMillis() != 0 {
+			// A pong that has waited behind a large frame must not spoil a stored offset that it does not contradict.
+			if f.GetPong().GetClockMillis() != 0 && (now.ClockOffset-d.replica.clockOffset()).Abs() > now.ClockError {
 				_ = d.doLocked(func(r *Replica, at time.Time) (Output, error) {
 					return r.SetClockOffset(at, now.ClockOffset)
 				})
+			}
+			if !now.ClusterAvailable && f.GetPong().GetClusterAvailable() {
+				d.live.doubtMarks()
+				d.wished.raise()
 			}
 			now.ClusterAvailable = f.GetPong().GetClusterAvailable()
 			d.notify(topic{status: true})
@@ -42,6 +48,11 @@ func (d *Device) ping(s *session, interval time.Duration) {
 			return
 		}
 	}
+}
+
+// clockOffset returns the stored offset, by which messages are dated and expire.
+func (r *Replica) clockOffset() time.Duration {
+	return time.Duration(r.ledger.Account.OffsetMillis) * time.Millisecond
 }
 
 // awaitPing waits until a ping is due. In version 2, frames in both directions spare it while all is well.

@@ -5,19 +5,18 @@ import (
 	"sync"
 	"time"
 
-	"tidemark/device/internal/link"
+	"google.golang.org/protobuf/proto"
+
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 const (
 	// Pauses between connections are random, up to a bound that doubles from firstBackoff to maxBackoff.
 	firstBackoff, maxBackoff = time.Second, 30 * time.Second
-	// welcomeTime bounds the wait for a welcome. A gateway in a stampede may leave a device in its queue that long.
-	welcomeTime = 30 * time.Second
-	// pongTime is how long any frame may take to follow a ping. maxPingInterval holds against a long heartbeat.
-	pongTime, maxPingInterval = 10 * time.Second, 25 * time.Second
 	// maxBatchFrames bounds the frames of one transaction, and maxCalls the requests of the app under way.
 	maxBatchFrames, maxCalls = 256, 8
+	// Of the calls above largeCall bytes only one is under way, because a gateway bounds the unanswered bytes.
+	largeCall = 20 << 10
 	// clockLife is how long a busy connection of version 2 goes without a ping.
 	clockLife = 5 * time.Minute
 	// openLinger lets the requests of a window join the open of their conversation: the app makes two calls for them.
@@ -28,23 +27,26 @@ const (
 
 // session is one connection.
 type session struct {
-	ctx   context.Context
-	wake  signal
-	calls chan struct{}
-	// mergesReceipts is that of the welcome.
-	mergesReceipts bool
-	version2       bool
+	ctx               context.Context
+	wake              signal
+	calls, largeCalls chan struct{}
+	watchdog          *watchdog
+	// These two are those of the welcome.
+	mergesReceipts, searches bool
+	version2                 bool
 
 	mu      sync.Mutex // guards the fields below
 	queue   []*pb.DeviceFrame
 	lastID  uint64
 	waiting map[uint64]chan<- *pb.GatewayFrame
-	// wish is the watch that has yet to be sent, and watching says that one is under way.
-	wish     *pb.Watch
-	watching bool
 	// These say when a frame last went each way, and whether a request has failed since the last ping.
 	sentAt, heardAt time.Time
 	troubled        bool
+}
+
+// probe sends a ping whose answer nobody waits for.
+func (s *session) probe() {
+	s.send(&pb.DeviceFrame{Id: ownIDs, Request: &pb.DeviceFrame_Ping{Ping: &pb.Ping{}}})
 }
 
 func (s *session) send(frames ...*pb.DeviceFrame) {
@@ -78,6 +80,7 @@ func (s *session) write(conn Conn) error {
 			frames = pack(frames)
 		}
 		for _, f := range frames {
+			s.watchdog.sending(f)
 			if conn.Send(s.ctx, f) != nil {
 				<-s.ctx.Done() // the reader may still get a goodbye, which says more
 				return nil
@@ -86,10 +89,24 @@ func (s *session) write(conn Conn) error {
 	}
 }
 
-func (s *session) read(conn Conn, frames chan<- *pb.GatewayFrame, heard func()) error {
+// receive returns the next frame that is more than the announcement of another.
+func (s *session) receive(conn Conn) (*pb.GatewayFrame, error) {
 	for {
+		s.watchdog.listen()
 		f, err := conn.Receive(s.ctx)
-		switch heard(); {
+		if err != nil {
+			return nil, err
+		}
+		if s.watchdog.heard(f); f.GetComingBytes() == 0 {
+			return f, nil
+		}
+	}
+}
+
+func (s *session) read(conn Conn, frames chan<- *pb.GatewayFrame) error {
+	for {
+		f, err := s.receive(conn)
+		switch {
 		case err != nil:
 			return err
 		case f.GetGoodbye() != nil:
@@ -130,14 +147,14 @@ func (s *session) expect(request *pb.DeviceFrame) <-chan *pb.GatewayFrame {
 }
 
 // start sends a request that has a place among the calls. Its answer frees the place.
-func (s *session) start(request *pb.DeviceFrame) <-chan *pb.GatewayFrame {
+func (s *session) start(request *pb.DeviceFrame, places <-chan struct{}) <-chan *pb.GatewayFrame {
 	answered := make(chan *pb.GatewayFrame, 1)
 	answer := s.expect(request)
 	s.send(request)
 	go func() {
 		select {
 		case f := <-answer:
-			<-s.calls
+			<-places
 			answered <- f
 		case <-s.ctx.Done():
 		}
@@ -148,9 +165,13 @@ func (s *session) start(request *pb.DeviceFrame) <-chan *pb.GatewayFrame {
 // call keeps its place among the calls until the gateway has answered, even if ctx ends before.
 func (s *session) call(ctx context.Context, request *pb.DeviceFrame) (*pb.GatewayFrame, error) {
 	var answered <-chan *pb.GatewayFrame
+	places := s.calls
+	if proto.Size(request) > largeCall {
+		places = s.largeCalls
+	}
 	select {
-	case s.calls <- struct{}{}:
-		answered = s.start(request)
+	case places <- struct{}{}:
+		answered = s.start(request, places)
 	case <-ctx.Done():
 	case <-s.ctx.Done():
 	}
@@ -162,33 +183,6 @@ func (s *session) call(ctx context.Context, request *pb.DeviceFrame) (*pb.Gatewa
 	case <-s.ctx.Done():
 		return nil, ErrOffline
 	}
-}
-
-// watch sends the newest wish, and again after a failure that may pass.
-func (s *session) watch(wish *pb.Watch) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.wish = wish; s.watching {
-		return
-	}
-	s.watching = true
-	go func() {
-		for sent := wish; ; {
-			watch := &pb.Watch{Presence: sent.Presence, Receipts: sent.Receipts, MergeReceipts: s.mergesReceipts}
-			f, err := s.call(s.ctx, &pb.DeviceFrame{Request: &pb.DeviceFrame_Watch{Watch: watch}})
-			again := f.GetProblem() != nil && link.MayPass(f.GetProblem())
-			if err != nil || again && !s.sleep(link.DefaultPause) {
-				return
-			}
-			s.mu.Lock()
-			s.watching = again || s.wish != sent
-			more := s.watching
-			sent = s.wish
-			if s.mu.Unlock(); !more {
-				return
-			}
-		}
-	}()
 }
 
 func (s *session) sleep(d time.Duration) (awake bool) {

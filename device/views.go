@@ -16,76 +16,41 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// topic is what an observer looks at, or what has changed.
-type topic struct {
-	timeline                                   string
-	timelines, outbox, status, reports, blocks bool
-}
-
-// notify is called with mu held.
-func (d *Device) notify(changed topic) {
-	for wake, t := range d.observers {
-		if t.timeline != "" && t.timeline == changed.timeline || t.timelines && changed.timelines ||
-			t.outbox && changed.outbox || t.status && changed.status || t.reports && changed.reports ||
-			t.blocks && changed.blocks {
-			wake.raise()
-		}
-	}
-}
-
-// observe yields a query's result at once, and again after changes, until ctx ends or the device fails. Changes
-// during a slow turn of the loop come together. The query runs with mu held.
-func observe[T any](ctx context.Context, d *Device, of topic, query func() T) iter.Seq[T] {
-	return func(yield func(T) bool) {
-		wake := newSignal()
-		defer func() {
-			d.mu.Lock()
-			defer d.mu.Unlock()
-			delete(d.observers, wake)
-		}()
-		for {
-			d.mu.Lock()
-			if d.replica.expiry.IsDue(time.Now()) { // the timer may be late
-				_ = d.doLocked((*Replica).Tick)
-			}
-			d.observers[wake] = of
-			result := query()
-			if d.replica.ledger.Failed != nil {
-				d.fail(d.replica.ledger.Failed)
-			}
-			failed := d.ctx.Err() != nil
-			d.mu.Unlock()
-			// The replica may be ahead of a store that has failed.
-			if failed && !of.status || !yield(result) || failed {
-				return
-			}
-			select {
-			case <-wake:
-			case <-d.ctx.Done():
-			case <-ctx.Done():
-				return
-			}
-		}
-	}
-}
-
 // Status observes the connection. Each observation yields at once, and after each change, until ctx ends or the
 // device fails. A slow loop gets only the newest state.
 func (d *Device) Status(ctx context.Context) iter.Seq[Status] {
-	return observe(ctx, d, topic{status: true}, func() Status { return d.status })
+	return observe(ctx, d, topic{status: true}, func() Status {
+		s := d.status
+		if s.ClockError == 0 {
+			s.ClockOffset = d.replica.clockOffset()
+		}
+		if d.halted != nil && s.Phase != Failed {
+			s.Phase, s.Suspended, s.ReadOnly = Offline, d.isSuspended(), d.isReadOnly()
+		}
+		if s.ReadOnly {
+			s.Err = d.halted
+		}
+		return s
+	})
 }
 
 // Outbox observes the operations that no timeline has yet.
 func (d *Device) Outbox(ctx context.Context) iter.Seq[[]Operation] {
-	return observe(ctx, d, topic{outbox: true}, d.replica.outbox.ForApp)
+	return observe(ctx, d, topic{outbox: true}, func() []Operation { return d.replica.outbox.ForApp() })
 }
 
-// Timelines observes the list of conversations: all timelines but the inbox, those of pushes and the hidden
-// ones. The pinned ones come before the others, each with the newest message first.
+// Timelines observes the list of conversations: the user's dialogs, those that it has left, and other timelines with
+// messages or operations. It has no hidden one, and not the inbox, the pushes or the settings. The pinned ones come
+// before the others, each with the newest message first.
 func (d *Device) Timelines(ctx context.Context) iter.Seq[[]Timeline] {
-	return observe(ctx, d, topic{timelines: true}, func() []Timeline {
+	return observe(ctx, d, topic{timelines: true, outbox: true}, func() []Timeline {
+		pending := map[string]bool{}
+		for _, op := range d.replica.outbox.Operations() {
+			pending[op.Timeline] = true
+		}
 		all := slices.DeleteFunc(d.replica.Timelines(), func(t Timeline) bool {
-			return t.Hidden || d.replica.ledger.IsFeed(t.ID)
+			belongs := t.Listed || t.Role != "" || t.Left || t.Announced > 0 || pending[t.ID]
+			return !belongs || t.Hidden || d.replica.ledger.IsFeed(t.ID) || t.ID == d.Settings()
 		})
 		for i := range all {
 			all[i] = record.TimelineForApp(all[i])
@@ -129,7 +94,8 @@ func (d *Device) Window(ctx context.Context, timeline string, last uint64, count
 	return d.view(ctx, timeline, View{Last: last, Count: count})
 }
 
-// View is Window for a thread, another tag, or the main line. Its error wraps tidemark.ErrInvalid.
+// View is Window for a thread, another tag, the main line, or the messages around one. Its error wraps
+// tidemark.ErrInvalid.
 func (d *Device) View(ctx context.Context, timeline string, v View) (iter.Seq[Window], error) {
 	if err := views.Validate(v); err != nil {
 		return nil, err
@@ -140,8 +106,8 @@ func (d *Device) View(ctx context.Context, timeline string, v View) (iter.Seq[Wi
 func (d *Device) view(ctx context.Context, timeline string, v View) iter.Seq[Window] {
 	return observe(ctx, d, topic{timeline: timeline, blocks: true}, func() Window {
 		w, fetch := d.replica.window(timeline, v)
-		if fetch != nil {
-			_ = d.doLocked(fetch) // the status has the error
+		if fetch != nil && d.replica.ledger.Failed == nil {
+			_ = d.run(fetch) // the status has the error
 		}
 		return w
 	})
@@ -152,14 +118,18 @@ const consumerBatch = 256
 
 // Consume calls handle with each entry that arrives in the timelines with a prefix, revision entries too. Each
 // timeline has one call at a time, in order, so a slow one holds up nothing else. The place is stored after each
-// batch: after a crash, up to 256 entries come again. After an error the entry comes again a second later. Prefixes
-// of consumers must not overlap. Consume returns at once, and ctx of handle ends with Close.
+// batch: after a crash or a suspension, up to 256 entries come again. After an error the entry comes again a second
+// later. Prefixes of consumers must not overlap. Consume returns at once, and ctx of handle ends with Close.
 func (d *Device) Consume(prefix string, handle func(context.Context, *pb.Message) error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.consumed = append(d.consumed, prefix)
+	d.replica.KeepUnconsumed(prefix)
 	d.running.Go(func() {
 		running := map[string]bool{} // guarded by mu
 		for range observe(d.ctx, d, topic{timelines: true}, func() (none struct{}) {
 			for id, t := range d.replica.ledger.Timelines {
-				if strings.HasPrefix(id, prefix) && t.Consumed < t.Complete && !running[id] {
+				if strings.HasPrefix(id, prefix) && t.Consumed < t.Complete && !running[id] && d.halted == nil {
 					running[id] = true
 					d.running.Go(func() { d.consume(t, handle, running) })
 				}
@@ -175,27 +145,44 @@ func (d *Device) consume(t *ledger.Timeline, handle func(context.Context, *pb.Me
 		d.mu.Lock()
 		id, from := t.ID, t.Consumed
 		to := min(max(from, t.First()-1)+consumerBatch, t.Complete)
-		if from >= to || d.ctx.Err() != nil || d.replica.ledger.Timelines[id] != t {
+		if from >= to || d.refusal() != nil || d.replica.ledger.Timelines[id] != t {
 			delete(running, id)
-			if again := d.replica.ledger.Timelines[id]; again != nil && again != t { // it was forgotten, and is back
+			if again := d.replica.ledger.Timelines[id]; again != nil && again != t { // it is back, or was read anew
 				d.notify(topic{timelines: true})
 			}
 			d.mu.Unlock()
 			return
 		}
 		entries := d.replica.ledger.Read(t, record.Span(from+1, to))
-		d.mu.Unlock()
-		for _, m := range entries {
-			for handle(d.ctx, record.MessageForApp(m)) != nil {
-				select {
-				case <-time.After(link.DefaultPause):
-				case <-d.ctx.Done():
-					return
-				}
-			}
+		if d.replica.ledger.Failed != nil { // the place must not pass what could not be read
+			d.fail(d.replica.ledger.Failed)
 		}
-		_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.MarkConsumed(now, id, from, to) })
+		d.mu.Unlock()
+		if d.handleAll(entries, handle) {
+			_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.MarkConsumed(now, id, from, to) })
+		}
 	}
+}
+
+// handleAll reports false if the device has halted or ended before the last entry was handled.
+func (d *Device) handleAll(entries []*pb.Message, handle func(context.Context, *pb.Message) error) bool {
+	for len(entries) > 0 {
+		d.mu.Lock()
+		err := d.refusal()
+		d.mu.Unlock()
+		if err != nil {
+			return false
+		}
+		if handle(d.ctx, record.MessageForApp(entries[0])) == nil {
+			entries = entries[1:]
+			continue
+		}
+		select {
+		case <-time.After(link.DefaultPause):
+		case <-d.ctx.Done():
+		}
+	}
+	return true
 }
 
 // Interleave returns messages in the order in which their senders wrote them. Senders keep the places that the

@@ -4,8 +4,12 @@ package device
 
 import (
 	"context"
+	"crypto/tls"
+	"io"
 	"math/rand/v2"
+	"net"
 	"net/http"
+	"net/http/httptrace"
 	"strings"
 	"sync/atomic"
 
@@ -34,6 +38,7 @@ func WebSocket(client *http.Client, gateways ...string) Dialer {
 		if offers, _ := ctx.Value(offersVersion2{}).(bool); offers {
 			offered = []string{subprotocol2, subprotocol1}
 		}
+		ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: endKeepAlive})
 		conn, _, err := websocket.Dial(ctx, gateway+"/v1/connect",
 			&websocket.DialOptions{HTTPClient: client, Subprotocols: offered})
 		if err != nil {
@@ -41,6 +46,17 @@ func WebSocket(client *http.Client, gateways ...string) Dialer {
 		}
 		conn.SetReadLimit(tidemark.MaxPageBytes)
 		return &socket{conn: conn, elsewhere: &elsewhere}, nil
+	}
+}
+
+// endKeepAlive leaves an idle connection to the heartbeat. TCP's own probes would wake a phone's radio more often.
+func endKeepAlive(got httptrace.GotConnInfo) {
+	conn := got.Conn
+	if encrypted, ok := conn.(*tls.Conn); ok {
+		conn = encrypted.NetConn()
+	}
+	if tcp, ok := conn.(*net.TCPConn); ok {
+		_ = tcp.SetKeepAlive(false) // the connection works either way
 	}
 }
 
@@ -83,7 +99,14 @@ func (s *socket) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
 }
 
 func (s *socket) read(ctx context.Context) (*pb.GatewayFrame, error) {
-	_, encoded, err := s.conn.Read(ctx)
+	_, reader, err := s.conn.Reader(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if stirred, ok := ctx.Value(partRead{}).(func()); ok {
+		reader = trickle{reader, stirred}
+	}
+	encoded, err := io.ReadAll(reader)
 	if err != nil {
 		return nil, err
 	}
@@ -96,3 +119,20 @@ func (s *socket) read(ctx context.Context) (*pb.GatewayFrame, error) {
 }
 
 func (s *socket) Close() { _ = s.conn.CloseNow() } // it may be closed already
+
+// trickleBytes bounds one read, because the WebSocket library returns only when the buffer is full.
+const trickleBytes = 2 << 10
+
+// trickle tells of each part of a frame, so that a slow link does not look dead.
+type trickle struct {
+	io.Reader
+	stirred func()
+}
+
+func (t trickle) Read(p []byte) (int, error) {
+	n, err := t.Reader.Read(p[:min(len(p), trickleBytes)])
+	if n == trickleBytes {
+		t.stirred()
+	}
+	return n, err
+}

@@ -23,6 +23,8 @@ import (
 const (
 	// callTimeout is longer than an election, so a device does not notice one.
 	callTimeout = 10 * time.Second
+	// probeTimeout is shorter than a device waits for a pong.
+	probeTimeout = 4 * time.Second
 	// heartbeat is how often the device asks whether the cluster is available.
 	heartbeat = 25 * time.Second
 	// defaultPollInterval is how often the device syncs its dialogs.
@@ -184,7 +186,7 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 // probe asks for a linearizable read, which only a cluster with a leader and a quorum answers. The clock is the
 // device's own, in the middle of the wait: the measured offset is therefore 0.
 func (s *session) probe() *pb.Pong {
-	ctx, cancel := context.WithTimeout(s.ctx, callTimeout/2)
+	ctx, cancel := context.WithTimeout(s.ctx, probeTimeout)
 	defer cancel()
 	began := time.Now()
 	_, err := s.client.Access().Can(ctx, "", "")

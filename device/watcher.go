@@ -1,0 +1,93 @@
+package device
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"tidemark/device/internal/link"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// watcher asks one connection for what the live observers need, one request at a time.
+type watcher struct {
+	device  *Device
+	session *session
+	// sent is the last watch that has got a final answer.
+	sent *pb.Watch
+}
+
+func (w *watcher) run() {
+	d, s := w.device, w.session
+	for s.ctx.Err() == nil {
+		d.mu.Lock()
+		wish := d.live.wish(d.replica)
+		id, room := d.live.unlisted()
+		d.mu.Unlock()
+		switch {
+		case !proto.Equal(wish, w.sent): // receipts begin before the cursors are listed, which leaves no gap
+			w.watch(wish)
+		case room != nil:
+			w.list(id, room)
+		default:
+			select {
+			case <-d.wished:
+			case <-s.ctx.Done():
+			}
+		}
+	}
+}
+
+// ask returns a final answer, or nil when it is time to try again.
+func (w *watcher) ask(timeline string, request *pb.DeviceFrame) *pb.GatewayFrame {
+	f, err := w.session.call(w.session.ctx, request)
+	if err != nil || mayPass(f) {
+		w.session.sleep(link.DefaultPause)
+		return nil
+	}
+	if p := f.GetProblem(); p != nil && p.GetTitle() != "TIMELINE_NOT_FOUND" { // its first message creates it
+		w.device.refused(timeline, p)
+	}
+	return f
+}
+
+func (w *watcher) watch(wish *pb.Watch) {
+	watch := &pb.Watch{Presence: wish.Presence, Receipts: wish.Receipts, MergeReceipts: w.session.mergesReceipts}
+	f := w.ask("", &pb.DeviceFrame{Request: &pb.DeviceFrame_Watch{Watch: watch}})
+	if f != nil {
+		w.sent = wish
+	}
+	if d := w.device; f.GetDone() != nil {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.live.watched(wish)
+	}
+}
+
+// list reads the cursors of a room page by page, until nobody shows it or it has to start over.
+func (w *watcher) list(id string, room *room) {
+	d := w.device
+	d.mu.Lock()
+	room.listed = true
+	d.mu.Unlock()
+	for token, more := "", true; more; {
+		by := &pb.ListCursorsRequest_Timeline{Timeline: id}
+		f := w.ask(id, cursorsFrame(&pb.ListCursorsRequest{By: by, PageSize: link.MaxCursors, PageToken: token}))
+		token = f.GetListCursors().GetNextPageToken()
+		d.mu.Lock()
+		if room.listed = room.listed && f != nil; room.listed {
+			for _, c := range f.GetListCursors().GetCursors() {
+				room.mark(c, 0)
+			}
+			d.notify(topic{room: id})
+		}
+		more = token != "" && room.listed && d.live.rooms[id] == room
+		d.mu.Unlock()
+	}
+}
+
+// refused tells the app of a failure that no call can return.
+func (d *Device) refused(timeline string, p *pb.Problem) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	frame := &pb.GatewayFrame{Content: &pb.GatewayFrame_Problem{Problem: p}}
+	d.emit(Event{Kind: Refused, Timeline: timeline, Reason: p.GetTitle(), Frame: frame})
+}
