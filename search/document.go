@@ -15,6 +15,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/api/searchrank"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -43,10 +44,8 @@ func tagSender(sender string) string        { return "from " + sender }
 func tagType(name string) string            { return "type " + name }
 func tagAttribute(key, value string) string { return strconv.Quote(key) + value }
 
-// documentID never changes for a message, so indexing it again replaces its document. The ids of a timeline sort by
-// SeqID with no other id between them: a timeline's id has no control character. SeqID 0 is the timeline itself.
 func documentID(timeline tidemark.TimelineID, seq tidemark.SeqID) string {
-	return fmt.Sprintf("%s\x00%016x", timeline, uint64(seq))
+	return searchrank.DocumentID(timeline, seq)
 }
 
 func timelineOf(documentID string) string {

@@ -75,17 +75,17 @@ func (q *query) answer(ctx context.Context, reader *snapshot, v *sight, to *pb.S
 	}
 	if len(page) > q.size {
 		page = page[:q.size]
-		to.NextPageToken = page[q.size-1].token()
+		to.NextPageToken = page[q.size-1].Token()
 	}
 	for _, r := range page {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		hit, err := load(reader, r.id)
+		hit, err := load(reader, r.ID)
 		if err != nil {
 			return err
 		}
-		hit.Score, hit.Snippet = r.score, snippet(textOf(hit), q.shown())
+		hit.Score, hit.Snippet = r.Score, snippet(textOf(hit), q.shown())
 		to.Hits = append(to.Hits, hit)
 	}
 	return nil
@@ -102,13 +102,13 @@ func (q *query) page(ctx context.Context, reader *snapshot, v *sight) ([]rank, u
 			return nil, 0, err
 		}
 		for _, r := range candidates {
-			timeline := timelineOf(r.id)
+			timeline := timelineOf(r.ID)
 			if _, known := v.judge(timeline); !known {
 				if err := v.ask(ctx, timeline); err != nil {
 					return nil, 0, err
 				}
 			}
-			if !v.hides(timeline, func() string { return r.id }) {
+			if !v.hides(timeline, func() string { return r.ID }) {
 				if page = append(page, r); len(page) > q.size {
 					return page, total, nil
 				}

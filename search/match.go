@@ -46,12 +46,12 @@ func (m *matcher) collect(q *query, v *sight, best *selection) uint64 {
 		terms = append(terms, m.cursor(term, false))
 	}
 	for doc := range roaring.Values(matches) {
-		r := rank{nanos: m.nanos[doc]}
-		if q.order.byScore {
-			r.score = score(terms, doc)
+		r := rank{Nanos: m.nanos[doc]}
+		if q.order.ByScore {
+			r.Score = score(terms, doc)
 		}
 		if best.mayTake(r) {
-			best.offer(rank{score(terms, doc), r.nanos, m.idOf(doc)})
+			best.offer(rank{Score: score(terms, doc), Nanos: r.Nanos, ID: m.idOf(doc)})
 		}
 		if !m.ok(m.ctx.Err()) {
 			break

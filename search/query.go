@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"unicode/utf8"
@@ -9,16 +8,16 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
+	"tidemark/internal/api/searchrank"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 // The limits of a request.
 const (
-	maxQueryBytes   = 1024
-	maxQueryTerms   = 64
-	maxAttributes   = 16
-	defaultPageSize = 20
-	maxPageSize     = 100
+	maxQueryBytes = 1024
+	maxQueryTerms = 64
+	maxAttributes = 16
+	maxPageSize   = 100
 	// maxWildcards is low because each takes time for hidden words too, and many would make that easy to measure.
 	maxWildcards = 2
 )
@@ -46,14 +45,14 @@ func parse(r *pb.SearchRequest) (q *query, err error) {
 	if err := validate(r); err != nil {
 		return nil, err
 	}
-	q = &query{prefix: r.GetPrefix(), tags: tagsOf(r), order: orderOf(r), size: pageSizeOf(r)}
+	q = &query{prefix: r.GetPrefix(), tags: tagsOf(r), order: searchrank.OrderOf(r), size: searchrank.PageSizeOf(r)}
 	if q.since, err = parseTime("since", r.GetSince(), math.MinInt64); err != nil {
 		return nil, err
 	}
 	if q.until, err = parseTime("until", r.GetUntil(), math.MaxInt64); err != nil {
 		return nil, err
 	}
-	if q.after, err = parseToken(r.GetPageToken()); err != nil {
+	if q.after, err = searchrank.ParseToken(r.GetPageToken()); err != nil {
 		return nil, err
 	}
 	if q.phrases, err = parseText(r.GetQuery()); err != nil {
@@ -89,8 +88,6 @@ func (q *query) shown() [][]string {
 	}
 	return shown
 }
-
-func pageSizeOf(r *pb.SearchRequest) int { return int(cmp.Or(r.GetPageSize(), defaultPageSize)) }
 
 func validate(r *pb.SearchRequest) error {
 	for _, f := range []struct {
