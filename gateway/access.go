@@ -64,6 +64,7 @@ func (s *session) takeHello(hello *pb.Hello) error {
 	if hello == nil {
 		return tidemark.Invalid("frame", "must be a hello first")
 	}
+	s.announces.Store(hello.GetAnnounceLarge())
 	if hello.GetToken() != "" {
 		s.credentials.setToken(hello.GetToken())
 	}
@@ -141,7 +142,8 @@ func (g *Gateway) identify(token, claimed string) (*pb.WhoAmIResponse, error) {
 
 func checkHolder(who *pb.WhoAmIResponse, claimed string) error {
 	if claimed != "" && claimed != who.GetPrincipal() {
-		return fmt.Errorf("%w: the token is that of another user", tidemark.ErrPermissionDenied)
+		return fmt.Errorf("%w: the token is that of another user: it signs in %q, and the device says %.256q",
+			tidemark.ErrPermissionDenied, who.GetPrincipal(), claimed)
 	}
 	return nil
 }
@@ -151,7 +153,7 @@ func (s *session) welcome(who *pb.WhoAmIResponse, token string) *pb.Welcome {
 	g := s.gateway
 	welcome := &pb.Welcome{
 		User: who.GetPrincipal(), HeartbeatMillis: uint32(g.options.Heartbeat.Milliseconds()), MergesReceipts: true,
-		KnowsDialogs: true, KnowsTags: true, KnowsWithheld: true, KnowsTerms: true,
+		KnowsDialogs: true, KnowsTags: true, KnowsWithheld: true, KnowsTerms: true, Searches: len(g.options.Search) > 0,
 	}
 	var left *time.Duration
 	if who.GetExpiresAt() != nil {

@@ -33,9 +33,7 @@ func isFinal(p *pb.Problem) bool {
 // to the cluster, so the outcome of each is known before the next can apply.
 func (s *session) append(r request) (inFlight bool) {
 	g, answer := s.gateway, &pb.GatewayFrame{Id: r.GetId()}
-	if after := r.GetAfter(); after != 0 && !slices.Contains(s.settled, after) {
-		s.settled.note(r.GetId(), false)
-		s.answerAppend(nil, g.answerFrame(answer, notAttempted("the append before it must be sent again first")))
+	if s.holdsBack(r) {
 		return false
 	}
 	var own *echo
@@ -58,6 +56,25 @@ func (s *session) append(r request) (inFlight bool) {
 		},
 	})
 	return true
+}
+
+// holdsBack refuses an append that would pass the one before it, and reports whether it has.
+func (s *session) holdsBack(r request) bool {
+	if after := r.GetAfter(); after == 0 || slices.Contains(s.settled, after) {
+		return false
+	}
+	s.settled.note(r.GetId(), false)
+	why := notAttempted("the append before it must be sent again first")
+	s.answerAppend(nil, s.gateway.answerFrame(&pb.GatewayFrame{Id: r.GetId()}, why))
+	return true
+}
+
+// refuse answers a request that could not be decoded. It may have been an append, which later ones name.
+func (s *session) refuse(r request) {
+	if !s.holdsBack(r) {
+		s.settled.note(r.GetId(), true)
+		s.answerAppend(nil, s.gateway.answerFrame(&pb.GatewayFrame{Id: r.GetId()}, r.fault()))
+	}
 }
 
 // answerAppend sends an answer as the echo of its message, has it wait for that message, or sends it as it is. own is

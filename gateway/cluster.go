@@ -41,6 +41,7 @@ type cluster struct {
 	calls         calls
 	conversations conversations
 	guard         *guard
+	searches      searches
 }
 
 func connect(o Options) (c *cluster, err error) {
@@ -70,6 +71,7 @@ func connect(o Options) (c *cluster, err error) {
 func (c *cluster) close() {
 	_, _ = c.own.Close(), c.devices.Close() // both always return nil
 	c.shared.Close()
+	c.searches.close()
 }
 
 type tokenKey struct{}
@@ -91,6 +93,10 @@ func tokenOf(ctx context.Context) string {
 
 // Invoke implements grpc.ClientConnInterface. It passes on a call with the token of ctx.
 func (c *cluster) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) (err error) {
+	switch request.(type) {
+	case *pb.SearchRequest, *pb.EraseIndexRequest:
+		return c.searches.invoke(ctx, request, reply)
+	}
 	boundAnswer(request)
 	began := time.Now()
 	defer func() { c.count(ctx, request.(proto.Message), err, time.Since(began)) }()

@@ -248,3 +248,21 @@ func TestAGatewayThatCannotAttachHasDevicesPoll(t *testing.T) {
 		d.wantChanges("a while", "dialogs")
 	})
 }
+
+func TestADialogShowsWhatOutdatesAQueuedChange(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newWorld(t, 1, rpctest.Options{})
+		began := time.Now()
+		must.Get(w.sdk.SetParticipants(within(t), "a", tidemark.ParticipantChange{Add: []tidemark.Join{{User: "u"}}}))
+		w.append("a", 1, 1)
+		d := w.gateway(nil).connect(`"user": "u", "device": "d"`)
+		for _, change := range []string{`"notification_level": 4, "read_seq_id": 1`, `"pinned": true`} {
+			d.ask(`"update_dialogs": {"user": "u", "updates": [{"timeline": "a", %s}]}`, change)
+		}
+		d.ask(`"ack": {"reader": "u", "rewind": true, "items": [{"timeline": "a", "read_seq_id": 0}]}`)
+		got := d.ask(`"sync_dialogs": {"user": "u", "with_previews": true}`).GetSyncDialogs().GetDialogs()[0]
+		if got.GetSettingsVersion() != 2 || got.GetRewinds() != 1 || got.GetJoinedAt().AsTime().Before(began) {
+			t.Errorf("got %v", got)
+		}
+	})
+}

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/gateway/internal/slowlink"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
 )
@@ -21,6 +22,9 @@ const (
 	// An event stream cannot hear its device. It ends after a random time between half of maxStreamAge and all of
 	// it, which bounds the life of a half-open connection. The device resumes.
 	maxStreamAge = 10 * time.Minute
+	// The end waits for a write that has advanced within maxStall. The kernel takes more bytes only when a good part
+	// of its buffer is free, which takes minutes on the slowest links.
+	maxStall = maxStreamAge / 2
 	// noRetry is the time to come again for a device that should not: an EventSource always does.
 	noRetry = time.Hour
 	// maxHeldFrames bounds what waits for a stream to begin.
@@ -61,7 +65,7 @@ func (g *Gateway) serveEvents(w http.ResponseWriter, r *http.Request, following 
 		return err
 	}
 	defer func() { <-link.done }()
-	age, err := limitAge(w)
+	age, err := s.limitAge(w)
 	if err == nil {
 		err = s.begin(r, following)
 	}
@@ -77,21 +81,36 @@ func (g *Gateway) serveEvents(w http.ResponseWriter, r *http.Request, following 
 	return nil
 }
 
-// limitAge returns how long an event stream may last, and has its writes fail soon after that.
-func limitAge(w http.ResponseWriter) (time.Duration, error) {
+// limitAge returns how long an event stream may last. Its writes have no deadline until the session is closed.
+func (s *session) limitAge(w http.ResponseWriter) (time.Duration, error) {
 	age := maxStreamAge/2 + rand.N(maxStreamAge/2)
-	return age, http.NewResponseController(w).SetWriteDeadline(time.Now().Add(age + goodbyeTime))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed { // hurry must not be undone
+		return age, nil
+	}
+	return age, http.NewResponseController(w).SetWriteDeadline(time.Time{})
 }
 
 // keepStream sends heartbeats until the link is done, or else closes the session at its age or with its request.
 func (s *session) keepStream(request context.Context, age time.Duration, done <-chan struct{}) {
 	g := s.gateway
 	heartbeat := &frame{content: &pb.GatewayFrame{}, size: frameOverhead}
-	for beats, old := time.Tick(g.options.Heartbeat), time.After(age); ; s.sendIfRoom(heartbeat) {
+	busy := false
+	for beats, old := time.Tick(g.options.Heartbeat), time.After(age); ; {
 		select {
 		case <-beats:
+			s.sendIfRoom(heartbeat)
 			continue
 		case <-old:
+			// A frame that takes longer than a stream lasts would otherwise never arrive.
+			wasBusy := busy
+			c, takesFrames := s.link.(*frameStream)
+			busy = takesFrames && c.uploads.Load() > 0 || slowlink.Answering(request, maxStall)
+			if busy || wasBusy { // one more round leaves time for the answer to an upload
+				old = time.After(callTimeout)
+				continue
+			}
 			s.close(g.renewal())
 		case <-request.Done():
 			s.close(nil)

@@ -27,9 +27,11 @@ type frame struct {
 	size int
 
 	encodings [encodings]struct {
-		once  sync.Once
-		parts [][]byte
-		err   error
+		once sync.Once
+		// inflated is the size of the payload if parts has it compressed, and otherwise 0.
+		inflated int32
+		parts    [][]byte
+		err      error
 	}
 }
 
@@ -189,6 +191,7 @@ func (f *frame) encode(as encoding) ([][]byte, error) {
 	if !as.isDeflated() || len(payload) < leastDeflated {
 		return compile(ws.NewFrame(code, true, payload))
 	}
+	f.encodings[as].inflated = int32(len(payload))
 	deflated := ws.NewFrame(code, true, deflate(payload))
 	deflated.Header.Rsv = ws.Rsv(true, false, false)
 	return compile(deflated)

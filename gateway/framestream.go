@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
+	"sync/atomic"
 
 	"tidemark"
+	"tidemark/gateway/internal/salvage"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
 )
@@ -54,7 +56,7 @@ func (f *frameStreams) serveStream(w http.ResponseWriter, r *http.Request, body 
 	f.open.Store(link.id, s)
 	defer f.open.Delete(link.id)
 	defer func() { <-link.done }()
-	age, err := limitAge(w)
+	age, err := s.limitAge(w)
 	if err != nil {
 		s.close(nil)
 		close(link.ready)
@@ -68,10 +70,30 @@ func (f *frameStreams) serveStream(w http.ResponseWriter, r *http.Request, body 
 	return nil
 }
 
-// serveFrames answers a POST to framesPath. The answers to its frames come on the stream.
-func (f *frameStreams) serveFrames(w http.ResponseWriter, r *http.Request, body []byte) error {
+// countUploads tells a stream of a POST before next has read its body.
+func (f *frameStreams) countUploads(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == framesPath {
+			if s := f.named(r); s != nil {
+				uploads := &s.link.(*frameStream).uploads
+				uploads.Add(1)
+				defer uploads.Add(-1)
+			}
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// named returns the session whose stream a request names, or nil.
+func (f *frameStreams) named(r *http.Request) *session {
 	found, _ := f.open.Load(r.URL.Query().Get("stream"))
 	s, _ := found.(*session)
+	return s
+}
+
+// serveFrames answers a POST to framesPath. The answers to its frames come on the stream.
+func (f *frameStreams) serveFrames(w http.ResponseWriter, r *http.Request, body []byte) error {
+	s := f.named(r)
 	if s == nil || !s.takesFramesOf(tokenOf(r.Context())) {
 		return tidemark.Invalid("stream", "is not open at this gateway with this token; open a new one")
 	}
@@ -103,8 +125,11 @@ func parseFrames(body []byte, spoken protocol) ([]request, error) {
 		if len(line) > maxMessageBytes {
 			return nil, tidemark.Invalid("frame", "must be at most %d bytes", maxMessageBytes)
 		}
-		r := request{DeviceFrame: &pb.DeviceFrame{}, size: len(line)}
-		if err := web.FromJSON(line, r.DeviceFrame); err != nil {
+		r, err := decodeRequest(salvage.JSON, line)
+		if err == nil && spoken == version1 { // it promises to apply nothing of a body with an invalid frame
+			err = r.fault()
+		}
+		if err != nil {
 			return nil, err
 		}
 		if err := spoken.check(r.DeviceFrame); err != nil {
@@ -134,6 +159,8 @@ type frameStream struct {
 	ready, done chan struct{}
 	// out belongs to the writer. It is nil if the handler has answered itself.
 	out *web.EventWriter
+	// uploads counts the POSTs to the stream that are in flight.
+	uploads atomic.Int32
 }
 
 func (c *frameStream) name() string { return "events" }

@@ -6,6 +6,7 @@ package gateway
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -21,6 +22,7 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark"
+	"tidemark/gateway/internal/slowlink"
 	"tidemark/internal/api/gatewayname"
 	"tidemark/internal/api/relay"
 	"tidemark/internal/auth/signin"
@@ -61,6 +63,11 @@ type Options struct {
 	// Elsewhere are other gateways, such as https://b.example.com. A drain names one of them to each device.
 	Elsewhere []string
 
+	// Search has the URLs of search servers, as http://HOST:PORT or https://HOST:PORT. They get the tokens of users.
+	Search []string
+	// SearchAuthorities returns those that verify them. If it is nil, those of Credentials do.
+	SearchAuthorities func() *x509.CertPool
+
 	// BeforeAppend is asked before an append or an edit is stored.
 	BeforeAppend BeforeAppend
 	// AppendRate is how many appends and edits a user may send in a second, or 0 for any number. AppendBurst is how
@@ -77,7 +84,7 @@ type Options struct {
 	Registerer prometheus.Registerer
 	Logger     *slog.Logger
 
-	// DialOptions are added to each connection to a node, such as another dialer or interceptors.
+	// DialOptions are added to each connection to a node or a search server, such as another dialer or interceptors.
 	DialOptions []grpc.DialOption
 }
 
@@ -104,10 +111,12 @@ const retryHorizon = time.Minute
 
 // Gateway is an http.Handler for devices and for those who push to them. Its methods are safe for concurrent use.
 type Gateway struct {
-	options     Options
-	cluster     *cluster
-	hub         *hub
-	door        *web.Door
+	options Options
+	cluster *cluster
+	hub     *hub
+	door    *web.Door
+	// handler leads to the door.
+	handler     http.Handler
 	metrics     *metrics
 	begins      *rate.Limiter
 	began       time.Time
@@ -184,17 +193,10 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	if g.cluster.guard, err = newGuard(o, g.cluster, g.metrics); err != nil {
 		return nil, err
 	}
-	streams := &frameStreams{gateway: g}
-	g.door, err = web.New(web.Options{
-		API: g.cluster, Authenticate: g.authenticate, Origins: o.Origins, LocalOnly: o.LocalOnly,
-		Retries: retryafter.New(o.SessionRate, retryHorizon), Events: g.serveEvents, Logger: o.Logger,
-		Others: map[string]func(http.ResponseWriter, *http.Request, []byte) error{
-			"GET " + connectPath: g.serveSocket, "POST /v1/push": g.servePush,
-			"POST " + streamPath: streams.serveStream, "POST " + framesPath: streams.serveFrames,
-			"POST " + streamPathV2: streams.serveStream,
-		},
-	})
-	if err != nil {
+	if g.cluster.searches, err = newSearches(o); err != nil {
+		return nil, err
+	}
+	if err := g.openDoor(); err != nil {
 		return nil, err
 	}
 	if g.trail.heard, err = g.endOfTrail(ctx); err != nil {
@@ -214,6 +216,22 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	return g, nil
 }
 
+func (g *Gateway) openDoor() (err error) {
+	o := &g.options
+	streams := &frameStreams{gateway: g}
+	g.door, err = web.New(web.Options{
+		API: g.cluster, Authenticate: g.authenticate, Origins: o.Origins, LocalOnly: o.LocalOnly,
+		Retries: retryafter.New(o.SessionRate, retryHorizon), Events: g.serveEvents, Logger: o.Logger,
+		Others: map[string]func(http.ResponseWriter, *http.Request, []byte) error{
+			"GET " + connectPath: g.serveSocket, "POST /v1/push": g.servePush,
+			"POST " + streamPath: streams.serveStream, "POST " + framesPath: streams.serveFrames,
+			"POST " + streamPathV2: streams.serveStream,
+		},
+	})
+	g.handler = slowlink.NewPacer(streams.countUploads(g.door))
+	return err
+}
+
 // ServeHTTP implements http.Handler.
 func (g *Gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if asksForSession(r) {
@@ -221,7 +239,7 @@ func (g *Gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	} else {
 		g.endHandshake(r) // it may wait for the cluster
 	}
-	g.door.ServeHTTP(w, r)
+	g.handler.ServeHTTP(w, r)
 }
 
 // drainingError is tidemark.ErrStopping in the words of a gateway.

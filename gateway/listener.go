@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"tidemark/gateway/internal/slowlink"
 	"tidemark/internal/overload"
 )
 
@@ -101,6 +102,7 @@ func (l idleListener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	slowlink.StopProbes(conn) // heartbeats and the timeouts of HTTP find the dead ones
 	return &idleConn{Conn: conn, backlog: l.Backlog}, nil
 }
 
@@ -111,7 +113,9 @@ type idleConn struct {
 	backlog *overload.Backlog
 	// ahead was read into small, which has room for a ping or an acknowledgement, and is not taken yet.
 	ahead []byte
-	small [207]byte
+	// received counts the bytes since takeReceived.
+	received uint32
+	small    [203]byte
 	// hasty has Read fail instead of waiting.
 	hasty bool
 }
@@ -130,6 +134,7 @@ func (c *idleConn) await() {
 	if len(c.ahead) == 0 {
 		n, _ := c.Conn.Read(c.small[:])
 		c.ahead = c.small[:n]
+		c.received += uint32(n)
 	}
 }
 
@@ -142,8 +147,19 @@ func (c *idleConn) Read(p []byte) (int, error) {
 	case c.hasty:
 		return 0, os.ErrDeadlineExceeded // TLS goes on after this error, and after no other
 	}
-	return c.Conn.Read(p)
+	n, err := c.Conn.Read(p)
+	c.received += uint32(n)
+	return n, err
 }
+
+func (c *idleConn) takeReceived() int {
+	n := c.received
+	c.received = 0
+	return int(n)
+}
+
+// NetConn returns the connection below.
+func (c *idleConn) NetConn() net.Conn { return c.Conn }
 
 // Close also ends a handshake that has failed, or that of a probe of the port.
 func (c *idleConn) Close() error {

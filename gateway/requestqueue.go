@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/gateway/internal/salvage"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -22,6 +23,8 @@ const (
 type request struct {
 	*pb.DeviceFrame
 	size int
+	// faults are those of the frame.
+	faults salvage.Faults
 	// arrived is since Gateway.began.
 	arrived time.Duration
 	// history is the one in which its writes apply, or zero for any.
@@ -31,6 +34,16 @@ type request struct {
 	// showsHistory says that it is a sync_dialogs on which the rest of its frame depends.
 	showsHistory bool
 }
+
+// decodeRequest returns a frame of a device.
+func decodeRequest(format salvage.Format, message []byte) (r request, err error) {
+	r.size = len(message)
+	r.DeviceFrame, r.faults, err = format.Decode(message)
+	return r, err
+}
+
+// fault returns why the request could not be decoded, or nil.
+func (r request) fault() error { return r.faults[r.DeviceFrame] }
 
 // raisesMarks reports whether the request has the same effect before and after another such, an append or a signal.
 func (r request) raisesMarks() bool {

@@ -49,6 +49,7 @@ func (s *session) queue(frame request, requests []request) (works bool, err erro
 		return false, err
 	}
 	for i, r := range requests {
+		r.faults = frame.faults
 		r.arrived = time.Since(s.gateway.began)
 		r.showsHistory = r.GetSyncDialogs() != nil && (frame.GetHello() != nil || frame.GetHistory() != nil)
 		if r.joined = i > 0; !r.joined {
@@ -100,6 +101,10 @@ func (s *session) work(mayWait bool) {
 			s.retry(due)
 		case s.user == "" || r.joinsAct():
 			s.newAct(r).do()
+		case r.fault() != nil:
+			s.refuse(r)
+		case r.GetSearch() != nil:
+			go s.search(r.DeviceFrame)
 		case r.GetReport() != nil:
 			s.report(r)
 		case r.raisesMarks():

@@ -37,6 +37,8 @@ type session struct {
 	version      atomic.Pointer[version]
 	// unnamed says that the device has not said which one it is.
 	unnamed bool
+	// announces says that the device has asked for coming_bytes.
+	announces atomic.Bool
 	// watches is sorted. Gateway.mu guards it. wish is what the device has asked to watch.
 	watches []string
 	wish    atomic.Pointer[pb.Watch]

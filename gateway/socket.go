@@ -17,8 +17,8 @@ import (
 	"github.com/gobwas/ws/wsflate"
 
 	"tidemark"
+	"tidemark/gateway/internal/salvage"
 	pb "tidemark/rpc/tidemarkv1"
-	"tidemark/rpc/web"
 )
 
 // The subprotocols of a WebSocket. The first known one in a device's offer holds. Without one, that is JSONProtocol.
@@ -52,6 +52,8 @@ const (
 type socket struct {
 	conn     net.Conn
 	encoding encoding
+	session  *session
+	life     life
 	// early was read and not taken yet. It belongs to the reader.
 	early []byte
 	// done waits for the reader.
@@ -96,6 +98,7 @@ func (g *Gateway) serveSocket(w http.ResponseWriter, r *http.Request, _ []byte) 
 	}
 	s := g.newSession(c, tokenOf(r.Context()))
 	s.protocol = spoken.protocol
+	c.session = s
 	c.done.Add(1)
 	// A browser does not show a page the status of a handshake, so a refusal is a goodbye too.
 	if err := g.admit(s, r); err != nil {
@@ -120,13 +123,14 @@ func (c *socket) listen(s *session, first bool) {
 		}
 		idle.hasty = false
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.closed { // hurry must not be undone
+	if idle != nil {
+		idle.takeReceived() // the handshake earns no time
+	}
+	c.life = life{patience: patience}
+	if !c.allow(patience) {
 		go c.drain()
 		return
 	}
-	_ = c.conn.SetReadDeadline(time.Now().Add(patience)) // fails only if the next read does
 	go func() {
 		// This is where an idle session waits. It calls little, so the smallest stack is enough.
 		if idle != nil && len(c.early) == 0 {
@@ -136,6 +140,17 @@ func (c *socket) listen(s *session, first bool) {
 		}
 		c.read(s, first)
 	}()
+}
+
+// allow gives the reader a time from now on, unless the session is closed: hurry must not be undone.
+func (c *socket) allow(patience time.Duration) bool {
+	s := c.session
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.closed {
+		_ = c.conn.SetReadDeadline(time.Now().Add(patience)) // fails only if the next read does
+	}
+	return !s.closed
 }
 
 func (c *socket) read(s *session, first bool) {
@@ -167,17 +182,20 @@ func (c *socket) drain() {
 }
 
 func (c *socket) take(s *session, text bool, message []byte, first bool) error {
-	unmarshal := web.FromProtobuf
+	format := salvage.Protobuf
 	switch {
 	case text && !utf8.Valid(message):
 		return violation{ws.StatusInvalidFramePayloadData, tidemark.Invalid("frame", "must be UTF-8")}
 	case text != c.encoding.isText():
 		return violation{ws.StatusUnsupportedData, tidemark.Invalid("frame", "must be text for JSON, and else binary")}
 	case text:
-		unmarshal = web.FromJSON
+		format = salvage.JSON
 	}
-	r := request{DeviceFrame: &pb.DeviceFrame{}, size: len(message)}
-	if err := unmarshal(message, r.DeviceFrame); err != nil {
+	r, err := decodeRequest(format, message)
+	if first {
+		err = cmp.Or(err, r.fault())
+	}
+	if err != nil {
 		return violation{ws.StatusInvalidFramePayloadData, err}
 	}
 	if first && r.GetHello() == nil {
@@ -216,10 +234,17 @@ func (g *Gateway) goodbyeOfReader(err error) *goodbye {
 	return nil
 }
 
-// Read implements io.Reader.
+// Read implements io.Reader. It goes on beyond the deadline while the connection makes progress.
 func (c *socket) Read(p []byte) (int, error) {
-	if len(c.early) == 0 {
-		return c.conn.Read(p)
+	for len(c.early) == 0 {
+		n, err := c.conn.Read(p)
+		c.life.countReceived(c.conn, n)
+		if n > 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
+			return n, err
+		}
+		if more := c.life.more(c.conn); more <= 0 || !c.allow(more) {
+			return 0, err
+		}
 	}
 	n := copy(p, c.early)
 	if c.early = c.early[n:]; len(c.early) == 0 {

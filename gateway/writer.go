@@ -118,7 +118,11 @@ func (s *session) write() {
 		}
 		if written = next.size; len(next.frames) > 0 {
 			packed := s.protocol.pack(next.frames)
-			n, err := s.link.write(packed)
+			write := link.write
+			if s.announces.Load() {
+				write = writeAnnounced
+			}
+			n, err := write(s.link, packed)
 			g.metrics.written(s.version.Load(), packed, n)
 			if err != nil {
 				s.close(nil)

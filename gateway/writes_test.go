@@ -27,7 +27,7 @@ import (
 var storingNoContent = []string{
 	"Ack", "Get", "GetPresence", "GetTimeline", "ListCursors", "ListParticipants", "ListTimelines", "Read", "Signal",
 	"Sync", "Verify", "GetUnread", "ListDialogs", "SyncDialogs", "UpdateDialogs", "CountTags", "ListThreads",
-	"ListBlocks", "UpdateBlocks",
+	"ListBlocks", "UpdateBlocks", "Search",
 }
 
 func newMessage(d protoreflect.MessageDescriptor) protoreflect.Message {

@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 	"io"
+	"strings"
 	"sync"
 
 	"google.golang.org/grpc"
@@ -87,6 +88,10 @@ func (c *inProcess) begin(ctx context.Context, method string) (_ context.Context
 func (c *inProcess) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) error {
 	if method == tidemarkv1.TimelineService_Append_FullMethodName {
 		return c.append(ctx, request.(*tidemarkv1.AppendRequest), reply.(*tidemarkv1.AppendResponse))
+	}
+	if strings.HasPrefix(method, "/tidemark.v1.SearchService/") {
+		return status.Error(codes.Unimplemented,
+			`nodes do not search; call a server of "tidemark search serve", or search at a gateway with --search`)
 	}
 	desc, ok := c.unary[method]
 	if !ok {

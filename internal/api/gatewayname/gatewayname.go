@@ -1,5 +1,5 @@
-// Package gatewayname checks what a gateway calls itself and the other gateways. A gateway that starts and a check of
-// its settings both use it.
+// Package gatewayname checks what a gateway calls itself, the other gateways and its search servers. A gateway that
+// starts and a check of its settings both use it.
 package gatewayname
 
 import (

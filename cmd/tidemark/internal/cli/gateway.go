@@ -71,6 +71,9 @@ its certificates, keys and token file again when they change, and on SIGHUP.`,
 		"gateways to which a drain sends the devices, `https://HOST`,…")
 	flags.DurationVar(&cfg.Heartbeat, "heartbeat", cfg.Heartbeat, "how often a device must send something")
 	flags.DurationVar(&cfg.DrainTime, "drain-time", cfg.DrainTime, "time over which a shutdown closes the sessions")
+	flags.StringSliceVar(&cfg.Search, "search", nil,
+		"search servers that answer the searches of devices, `https://HOST:PORT`,…")
+	flags.StringVar(&cfg.SearchCA, "search-ca", "", "`file` with the authority of their certificates; by default --ca")
 	addGuardFlags(cmd, &cfg)
 	a.addCheckConfig(cmd)
 	cmd.AddCommand(drainCommand(a))

@@ -23,8 +23,10 @@ type GatewayConfig struct {
 	StartTimeout, DrainTime time.Duration
 	// SecretFile, BackendCA and Fallback complete Options.BeforeAppend.
 	SecretFile, BackendCA, Fallback string
+	// SearchCA is the file with Options.SearchAuthorities.
+	SearchCA string
 
-	// files are SecretFile and BackendCA, once they are read.
+	// files are SecretFile, BackendCA and SearchCA, once they are read.
 	files []reload.Source
 }
 
@@ -49,6 +51,9 @@ func (c *GatewayConfig) check() (err error) {
 		return err
 	}
 	if err := c.checkGuard(); err != nil {
+		return err
+	}
+	if err := c.checkSearch(); err != nil {
 		return err
 	}
 	if c.Name == "" {

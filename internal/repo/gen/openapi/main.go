@@ -132,7 +132,8 @@ func (s *schemas) socket() object {
 func (s *schemas) procedure(method protoreflect.MethodDescriptor) object {
 	description := s.comment(method)
 	if method.Parent().Name() == "SearchService" {
-		description = "Only search servers serve this; a node answers with status 501. " + description
+		description = "Search servers serve this, and a gateway with --search forwards Search. " +
+			"A node answers with status 501. " + description
 	}
 	return object{
 		"operationId": string(method.Parent().Name() + "_" + method.Name()), "description": description,

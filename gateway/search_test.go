@@ -1,0 +1,123 @@
+package gateway
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"tidemark/internal/testbed/bubble"
+	"tidemark/rpc/rpctest"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Package search tests a gateway with a real search server.
+
+// fakeIndex finds one message in the timeline that is named as its prefix. It never answers the query "hang".
+type fakeIndex struct {
+	pb.UnimplementedSearchServiceServer
+	*grpc.Server
+	prefix, url string
+	// A server that is rebuilding answers first, and finds nothing.
+	rebuilding bool
+}
+
+func startIndex(t *testing.T, prefix string, rebuilding bool) *fakeIndex {
+	l := bubble.Listen(t)
+	x := &fakeIndex{Server: grpc.NewServer(), prefix: prefix, url: "http://" + l.Addr().String(), rebuilding: rebuilding}
+	pb.RegisterSearchServiceServer(x.Server, x)
+	go func() { _ = x.Serve(l) }()
+	t.Cleanup(x.Stop)
+	return x
+}
+
+func (x *fakeIndex) Search(ctx context.Context, r *pb.SearchRequest) (*pb.SearchResponse, error) {
+	if r.GetQuery() == "hang" {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	page := &pb.SearchResponse{IndexedPrefix: x.prefix, Rebuilding: x.rebuilding}
+	if !x.rebuilding {
+		time.Sleep(time.Second)
+		page.Hits = []*pb.SearchHit{{Timeline: x.prefix, SeqId: 1}}
+	}
+	return page, nil
+}
+
+func TestSearchMergesPrefixesAndNeverOmitsOne(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		a, twin, b := startIndex(t, "a/", false), startIndex(t, "a/", false), startIndex(t, "b/", false)
+		urls := []string{startIndex(t, "a/", true).url, a.url, twin.url, b.url}
+		s := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) { o.Search = urls })
+		d := s.dial(ProtobufProtocolV2)
+		if !d.ask(`"hello": {"user": "u", "device": "d"}`).GetWelcome().GetSearches() {
+			t.Error("the welcome offers no search")
+		}
+		want := func(fields, want string) {
+			t.Helper()
+			f := d.ask(`"search": {%s}`, fields)
+			got := f.GetProblem().GetTitle()
+			for _, hit := range f.GetSearch().GetHits() {
+				got += hit.GetTimeline()
+			}
+			if got != want || strings.Contains(f.String(), strings.TrimPrefix(b.url, "http://")) {
+				t.Errorf("got %v, want %s", f, want)
+			}
+		}
+		want("", "b/a/")
+		want(`"page_size": 1`, "b/")
+		a.Stop()
+		want("", "b/a/")
+		b.Stop()
+		want("", "SEARCH_UNAVAILABLE")
+		want(`"timeline": "a/1"`, "a/")
+		want(fmt.Sprintf(`"query": "%070000d"`, 0), "INVALID_ARGUMENT")
+	})
+}
+
+func TestSlowSearchesDelayNothingElse(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		x := startIndex(t, "", false)
+		s := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) { o.Search = []string{x.url} })
+		d, began := s.connect(`"user": "u", "device": "d"`), time.Now()
+		for i := range maxSearchesOfUser + 1 {
+			d.write(`"id": %d, "search": {"query": "hang"}`, 100+i)
+		}
+		if f := d.next(); f.GetProblem().GetTitle() != "OVERLOADED" {
+			t.Errorf("one search too many gets %v", f)
+		}
+		sent := d.ask(`"append": {"timeline": "a", "message_id": "m"}`)
+		found := s.connect(`"user": "other", "device": "d"`).ask(`"search": {}`)
+		if took := time.Since(began); sent.GetAppend() == nil || found.GetSearch() == nil || took > searchTimeout/2 {
+			t.Errorf("after %v: %v and %v", took, sent, found)
+		}
+		for range maxSearchesOfUser {
+			if p := d.next().GetProblem(); p.GetTitle() != "SEARCH_UNAVAILABLE" || p.GetRetryAfterMillis() == 0 {
+				t.Errorf("a search without an answer gets %v", p)
+			}
+		}
+		if f := d.ask(`"search": {}`); f.GetSearch() == nil {
+			t.Errorf("the next search gets %v", f)
+		}
+	})
+}
+
+func TestSearchWithoutAServerNamesTheFlag(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		s := newWorld(t, 1, rpctest.Options{}).gateway(nil)
+		d := s.dial(JSONProtocol)
+		offered := d.ask(`"hello": {"user": "u", "device": "d"}`).GetWelcome().GetSearches()
+		for _, text := range []string{
+			d.ask(`"search": {}`).GetProblem().GetDetail(),
+			s.want(http.StatusBadRequest, "POST "+pb.SearchService_Search_FullMethodName, "{}"),
+		} {
+			if offered || !strings.Contains(text, "--search") {
+				t.Errorf("offered: %t; got %q", offered, text)
+			}
+		}
+	})
+}
