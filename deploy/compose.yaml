@@ -68,7 +68,7 @@ services:
     volumes: ["n3:/var/lib/tidemark"]
   gateway:
     <<: *server
-    command: [gateway, "--device-listen=:7405", "--admin-listen=:7406"]
+    command: [gateway, "--device-listen=:7405", "--admin-listen=:7406", "--search=http://search:7407"]
     environment:
       <<: *cluster
       TIDEMARK_ORIGINS: ${ORIGINS:-}

@@ -293,6 +293,7 @@ spec:
           args:
             - "gateway"
             - "--admin-listen=:7406"
+            - "--search=http://chat-search.im.svc.cluster.local:7407"
             - --endpoints=chat.im.svc.cluster.local:7400
             - --device-listen=:7405
             - --insecure

@@ -142,6 +142,12 @@ spec:
   ingress:
     - ports: [{port: callers}]
       from: [{"podSelector":{"matchLabels":{"app":"ingress"}}}]
+    - ports: [{port: callers}]
+      from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: tidemark-gateway
+              app.kubernetes.io/instance: chat-gateway
     - ports: [{port: admin}]
       from: [{"podSelector":{}}]
 

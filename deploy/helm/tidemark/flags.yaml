@@ -165,6 +165,8 @@ gateway:
   - max-per-network
   - origins
   - output
+  - search
+  - search-ca
   - session-rate
   - signal-burst
   - signal-rate

@@ -250,6 +250,14 @@ spec:
       {{- with .values.callers }}
       from: {{ toJson . }}
       {{- end }}
+    {{- if and (eq .role "search") .values.callers ($all.gateway).enabled }}
+    {{- $gateway := dict "role" "gateway" "name" (printf "%s-gateway" (include "tidemark.name" .root)) }}
+    - ports: [{port: callers}]
+      from:
+        - podSelector:
+            matchLabels:
+              {{- include "tidemark.server.selector" $gateway | nindent 14 }}
+    {{- end }}
     {{- end }}
     {{- with $all.networkPolicy.monitors }}
     - ports: [{port: admin}]
