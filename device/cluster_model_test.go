@@ -84,6 +84,9 @@ type modelCursor struct {
 	// replies is the mark for all replies. follows has the first SeqId that counts in each thread, or 0.
 	replies uint64
 	follows map[uint64]uint64
+	// These are as in a dialog.
+	settingsVersion, rewinds uint64
+	joinedAt                 *timestamppb.Timestamp
 }
 
 func (l *modelLog) last() uint64 { return uint64(len(l.entries)) }
@@ -326,6 +329,9 @@ func (m *model) ack(r *pb.AckRequest) *pb.AckResponse {
 		}
 		c.delivered = max(c.delivered, item.GetDeliveredSeqId())
 		c.read, c.floor = max(c.read, read), max(c.floor, item.GetFloorSeqId())
+		if c.read < before.read {
+			c.rewinds++
+		}
 		if c.read != before.read || c.floor != before.floor {
 			c.version = m.nextVersion()
 		}
@@ -422,7 +428,8 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 		answer.Content = &pb.GatewayFrame_ListBlocks{ListBlocks: list}
 	case *pb.DeviceFrame_UpdateBlocks:
 		reason = m.updateBlocks(r.UpdateBlocks.Block, r.UpdateBlocks.Unblock)
-		answer.Content = &pb.GatewayFrame_UpdateBlocks{UpdateBlocks: &pb.UpdateBlocksResponse{}}
+		updated := &pb.UpdateBlocksResponse{AppliedIndex: m.version}
+		answer.Content = &pb.GatewayFrame_UpdateBlocks{UpdateBlocks: updated}
 	case *pb.DeviceFrame_Ack:
 		answer.Content = &pb.GatewayFrame_Ack{Ack: m.ack(r.Ack)}
 	case *pb.DeviceFrame_Sync:

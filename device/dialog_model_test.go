@@ -1,6 +1,7 @@
 package device
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -71,6 +72,7 @@ func (m *model) dialogs() modelToken {
 		}
 		if m.terms {
 			m.addTerms(d, l)
+			d.JoinedAt, d.SettingsVersion, d.Rewinds = own.joinedAt, own.settingsVersion, own.rewinds
 		}
 		all[id] = d
 	}
@@ -143,12 +145,24 @@ func (m *model) endMutes(now int64) {
 func (m *model) updateDialogs(updates ...*pb.DialogUpdate) *pb.UpdateDialogsResponse {
 	answer := &pb.UpdateDialogsResponse{}
 	for _, u := range updates {
+		before := m.settingsOf(u.Timeline)
 		if reason := m.updateDialog(u); reason != "" {
 			failed := &pb.TimelineError{Timeline: u.Timeline, Error: &pb.Error{Reason: reason}}
 			answer.Failed = append(answer.Failed, failed)
+		} else if m.settingsOf(u.Timeline) != before {
+			c := m.logs[u.Timeline].cursors[me]
+			c.settingsVersion++
+			m.logs[u.Timeline].cursors[me] = c
 		}
 	}
 	return answer
+}
+
+// settingsOf describes all whose changes the version of the settings counts.
+func (m *model) settingsOf(id string) string {
+	l := cmp.Or(m.logs[id], &modelLog{})
+	c := l.cursors[me]
+	return fmt.Sprint(m.mutes, l.level, c.pinned, c.marked, c.attributes, c.follows)
 }
 
 func (m *model) updateDialog(u *pb.DialogUpdate) (reason string) {

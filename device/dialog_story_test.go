@@ -93,7 +93,7 @@ var dialogStories = map[string]func(*world){
 		w.restart()
 		w.sums(tidemark.UnreadTotals{Unread: 2, Badge: 1, UnreadDialogs: 3, BadgeDialogs: 2})
 		w.require(w.Timelines()[0].ID == group, "the pinned one is not the first")
-		w.called("sync_dialogs subscribe ack update_dialogs sync_dialogs")
+		w.called("list_cursors sync_dialogs subscribe ack update_dialogs sync_dialogs")
 		w.checkDialogs()
 		w.has(group, "pinned", "marked")
 		w.has(second, "muted=100000", "folder:work")

@@ -43,3 +43,13 @@ func TestAStoreWithTermsOpensWhole(t *testing.T) {
 	w.pass(101_000)
 	w.storesText("text-m6", false)
 }
+
+func TestAStoreWithIntentionsOpensWhole(t *testing.T) {
+	w := openFixture("store-with-intentions")
+	w.restart()
+	w.endedWith("regret", "INHERITED")
+	w.hasBlocked("bob")
+	ops, c := w.Outbox(), w.ledger.Timelines[group]
+	w.require(ops[0].Sender == "alice#phone" && ops[1].JoinedMillis == 1_800_000_000_001, "the outbox has %+v", ops)
+	w.require(*c.Attempted.Settings.Pinned && c.Dialog.SettingsVersion == 3 && c.Dialog.Rewinds == 1, "it has %+v", c)
+}

@@ -31,7 +31,7 @@ func (r *Replica) Hello(now time.Time) (Output, error) {
 		r.link.ReportWithin(link.AwaitedDelay)
 	}, func() {
 		r.requestWithHello()
-		if !turnedAway { // hellos that get no answer must not use up the attempts
+		if !turnedAway && !r.copies.Unsure() { // hellos that get no answer must not use up the attempts
 			r.outbox.SendWithHello()
 		}
 	})
@@ -185,18 +185,20 @@ func (r *Replica) Forget(now time.Time, id string) (Output, error) {
 	if r.ledger.IsFeed(id) {
 		return Output{}, tidemark.Invalid("timeline", "must not be one that the device always follows")
 	}
-	return r.step(now, func() {
-		t := r.ledger.Change(id)
-		if t == nil {
-			return
-		}
-		r.outbox.Forget(id)
-		r.stream.Forget(t)
-		r.repair.Forget(t)
-		r.link.Unfollow(t)
-		r.dialogs.SetForgotten(id, t.Dialog.Exists)
-		r.ledger.Forget(t)
-	})
+	return r.step(now, func() { r.forget(id) })
+}
+
+func (r *Replica) forget(id string) {
+	t := r.ledger.Change(id)
+	if t == nil {
+		return
+	}
+	r.outbox.Forget(id)
+	r.stream.Forget(t)
+	r.repair.Forget(t)
+	r.link.Unfollow(t)
+	r.dialogs.SetForgotten(id, t.Dialog.Exists)
+	r.ledger.Forget(t)
 }
 
 // SetClockOffset stores the cluster's clock minus the device's, in one step. Messages expire by the corrected clock.

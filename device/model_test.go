@@ -236,6 +236,8 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 			d.app()
 		case n < 24:
 			d.accident()
+		case n >= 98 && seed%7 < 2:
+			d.copyStore()
 		case n < 30 && (d.dialogs || d.mixed):
 			d.changeDialog()
 		case n < 42 && d.tags:
@@ -275,6 +277,10 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	d.checkEqual()
 	d.checkUsage()
 	d.require(d.Progress() == Progress{true, true, true}, "at rest the progress is %+v", d.Progress())
+	for _, id := range modelTimelines {
+		d.undoElsewhere(id)
+	}
+	d.checkDialogs()
 	return d.world, ""
 }
 

@@ -78,6 +78,7 @@ func (m *model) listed(id string, r *pb.ListCursorsRequest) *pb.Cursor {
 	l, c := m.logs[id], m.cursor(id)
 	c.Reader = r.GetReader()
 	c.FloorSeqId = l.cursors[c.Reader].floor
+	c.DeliveredSeqId = l.cursors[c.Reader].delivered
 	if r.WithPreviews {
 		role := pb.ParticipantRole_value["PARTICIPANT_ROLE_"+strings.ToUpper(l.role)]
 		c.Preview = &pb.Preview{Newest: m.newest(id), Role: pb.ParticipantRole(role)}
@@ -120,11 +121,14 @@ func (w *world) join(id, role string, first uint64) {
 		l.cursors[hiddenReader] = modelCursor{floor: l.keptHidden}
 	}
 	c.version = m.nextVersion()
-	l.cursors[me] = c
 	l.role = role
 	l.first = first
 	l.removed = false
 	m.tell(map[string]string{"event": event, "timeline": id, "role": role, "first_seq_id": fmt.Sprint(first)})
+	if inbox := m.logs[myInbox]; event == tidemark.EventJoined {
+		c.joinedAt = inbox.entries[inbox.last()-1].ServerTime
+	}
+	l.cursors[me] = c
 	w.push()
 }
 

@@ -30,6 +30,9 @@ func (r *Replica) Progress() Progress {
 			p.CaughtUp = p.CaughtUp && !r.isBehind(t)
 			p.Sent = p.Sent && !r.hasUnsent(t)
 		}
+		if t.Left && !t.Refused && !t.Unackable && r.link.HasTerms() && r.marks.ClearsByUpdate(t) {
+			p.Sent = false
+		}
 	}
 	return p
 }

@@ -7,6 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/device/internal/blocks"
+	"tidemark/device/internal/copies"
 	"tidemark/device/internal/dialogs"
 	"tidemark/device/internal/expiry"
 	"tidemark/device/internal/fetch"
@@ -33,6 +34,7 @@ type Replica struct {
 	link     *link.Link
 	blocks   *blocks.Blocks
 	outbox   *outbox.Outbox
+	copies   *copies.Copies
 	expiry   *expiry.Expiry
 	stream   *stream.Stream
 	fetch    *fetch.Fetcher
@@ -84,7 +86,9 @@ func OpenReplica(store Store, c Config) (*Replica, error) {
 	r.settings = settings.New(r.ledger, r.link, r.outbox, r.dialogs)
 	r.views = views.New(r.ledger, r.index, r.link, r.blocks, r.outbox, r.stream)
 	r.space = space.New(r.ledger, r.link)
-	return r, cmp.Or(r.outbox.Load(), r.blocks.Load())
+	err = cmp.Or(r.outbox.Load(), r.blocks.Load())
+	r.copies = copies.New(r.ledger, r.link, r.blocks, r.outbox)
+	return r, err
 }
 
 // Inbox returns the id of the user's inbox.
@@ -139,6 +143,9 @@ func (r *Replica) stepThen(now time.Time, input, request func()) (Output, error)
 		return Output{}, r.ledger.Failed
 	}
 	r.ledger.Begin(now)
+	if pushes := r.copies.Adopt(); pushes != "" {
+		r.forget(pushes)
+	}
 	input()
 	r.expiry.Review()
 	r.space.Review()

@@ -70,10 +70,14 @@ func (r *Replica) request() {
 		r.ledger.WakeAt(l.PausedUntil)
 		return
 	}
+	r.copies.Ask()
 	if !l.Greeted || r.dialogs.MayBeFlooded() {
 		if !l.Busy[link.Counting] {
 			r.dialogs.Greet()
 		}
+		return
+	}
+	if r.copies.Unsure() {
 		return
 	}
 	n := r.findNeeds()
@@ -133,7 +137,11 @@ const maxHelloSubscribes = 32
 
 // requestWithHello asks for the history, and for what the user waits to see.
 func (r *Replica) requestWithHello() {
+	r.copies.Ask()
 	r.dialogs.Greet()
+	if r.copies.Unsure() {
+		return
+	}
 	// Only after a sync does the gateway hold back what is meant for another history.
 	if r.ledger.Out.Frames[0].GetSyncDialogs() == nil && r.ledger.Account.History != "" {
 		return

@@ -93,6 +93,7 @@ type player struct {
 	*Replica
 	config Config
 	store  failingStore
+	saved  map[string][]byte
 	// seen describes the window of the last step, if that was one.
 	seen       string
 	lastWindow Window
@@ -113,6 +114,13 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	p.store.fails = in.StoreFails
 	p.seen = ""
 	switch in.Do {
+	case "back_up":
+		p.saved = recordsOf(&p.store)
+		return p.Tick(now)
+	case "open_copy":
+		must.Get(0, p.store.Commit(&Batch{Deletes: [][2]string{{"", record.LastKey}}, Puts: p.saved}))
+		p.config.Device, p.config.AdoptCopy = in.ID, true
+		fallthrough
 	case "restart":
 		p.Replica = must.Get(OpenReplica(&p.store, p.config))
 		return p.Tick(now)

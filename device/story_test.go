@@ -207,6 +207,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, spaceStories)
 	maps.Copy(all, refusalStories)
 	maps.Copy(all, restoreStories)
+	maps.Copy(all, intentStories)
 	maps.Copy(all, recallStories)
 	maps.Copy(all, unverifiedStories)
 	maps.Copy(all, dialogStories)

@@ -137,11 +137,11 @@ func (w *world) comesByInbox(id string, seq uint64) bool {
 }
 
 // ackOf returns the stored or the read marks of a report, which may be nil.
-func ackOf(report *pb.Report, stored bool) *pb.AckRequest {
+func (w *world) ackOf(report *pb.Report, stored bool) *pb.AckRequest {
 	ack := &pb.AckRequest{Reader: me}
 	for _, m := range report.GetMarks() {
 		if stored && m.StoredSeqId > 0 {
-			ack.Reader = me + "#phone"
+			ack.Reader = w.ledger.Reader()
 			ack.Items = append(ack.Items, &pb.AckItem{Timeline: m.Timeline, DeliveredSeqId: &m.StoredSeqId})
 		} else if !stored && m.ReadSeqId+m.MainReadSeqId > 0 {
 			item := &pb.AckItem{Timeline: m.Timeline, ReadSeqId: &m.ReadSeqId, MainReadSeqId: m.MainReadSeqId}
@@ -159,7 +159,8 @@ func (w *world) takeReport(report *pb.Report, p *pb.Problem, applies bool) {
 	w.session.calls = append(w.session.calls, "report")
 	if applies {
 		w.notice()
-		failed.Stored, failed.Read = w.cluster.ack(ackOf(report, true)).Failed, w.cluster.ack(ackOf(report, false)).Failed
+		failed.Stored = w.cluster.ack(w.ackOf(report, true)).Failed
+		failed.Read = w.cluster.ack(w.ackOf(report, false)).Failed
 		if w.session.noticed != nil {
 			w.session.noticed = w.cluster.noticeable()
 		}

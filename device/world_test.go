@@ -53,6 +53,7 @@ type world struct {
 	shown  map[string]uint64
 	events []string
 	ids    int
+	copying
 }
 
 type violation string
@@ -100,6 +101,7 @@ func (w *world) do(in input, frames ...*pb.GatewayFrame) {
 		w.checkEvent(e)
 	}
 	w.checkOutbox()
+	w.checkInherited(in, out)
 	most := 20
 	if w.session.v2 != nil {
 		most = 54 // the session needs ten for itself
@@ -110,7 +112,7 @@ func (w *world) do(in input, frames ...*pb.GatewayFrame) {
 // checkFrames checks that only what is stored is acknowledged.
 func (w *world) checkFrames(frames []*pb.DeviceFrame) {
 	for _, f := range frames {
-		for _, item := range slices.Concat(f.GetAck().GetItems(), ackOf(f.Report, true).Items) {
+		for _, item := range slices.Concat(f.GetAck().GetItems(), w.ackOf(f.Report, true).Items) {
 			var stored Timeline
 			key := record.TimelinePrefix + item.Timeline
 			must.Get(0, w.store.Scan(key, key, func(_ string, v []byte) error { return json.Unmarshal(v, &stored) }))

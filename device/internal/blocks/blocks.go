@@ -21,6 +21,8 @@ type Blocks struct {
 	shown []string
 	// singly says that the cluster has refused several changes together, so each is tried alone.
 	singly bool
+	// found are the users whose unsent changes the store was opened with.
+	found []string
 }
 
 type stored struct {
@@ -32,6 +34,10 @@ type stored struct {
 	Unsent []change `json:"unsent,omitempty"`
 	// Own are those of Users that this device has blocked. It blocks them again if a restore has lost that.
 	Own []string `json:"own,omitempty"`
+	// Attempted are the users whose unsent changes the cluster may have applied. Applied is the log index of this
+	// device's last change since the list.
+	Attempted []string `json:"attempted,omitempty"`
+	Applied   uint64   `json:"applied,omitempty"`
 }
 
 type change struct {
@@ -64,8 +70,28 @@ func (b *Blocks) Load() error {
 	return b.ledger.Store.Scan(record.BlocksKey, record.BlocksKey, func(_ string, value []byte) error {
 		err := record.Decode(value, &b.stored)
 		b.shown = changed(b.stored.Users, b.stored.Unsent)
+		for _, c := range b.stored.Unsent {
+			b.found = append(b.found, c.User)
+		}
 		return err
 	})
+}
+
+// HasFound reports whether the store was opened with unsent changes.
+func (b *Blocks) HasFound() bool { return len(b.found) > 0 }
+
+// DropFound gives those up.
+func (b *Blocks) DropFound() {
+	b.withdraw(b.found...)
+	b.save()
+}
+
+// withdraw removes the unsent changes of some users.
+func (b *Blocks) withdraw(users ...string) {
+	s, among := &b.stored, func(user string) bool { return slices.Contains(users, user) }
+	s.Unsent = slices.DeleteFunc(s.Unsent, func(c change) bool { return among(c.User) })
+	s.Attempted = slices.DeleteFunc(slices.Clone(s.Attempted), among)
+	b.found = slices.DeleteFunc(slices.Clone(b.found), among)
 }
 
 // Users returns the users in byte order.
@@ -92,8 +118,8 @@ func (b *Blocks) Validate(user string, blocked bool) error {
 
 // Set queues a change, also if it seems to change nothing: another device may have done the opposite.
 func (b *Blocks) Set(user string, blocked bool) {
-	others := slices.DeleteFunc(b.stored.Unsent, func(c change) bool { return c.User == user })
-	b.stored.Unsent = append(others, change{user, blocked})
+	b.withdraw(user)
+	b.stored.Unsent = append(b.stored.Unsent, change{user, blocked})
 	b.save()
 }
 
@@ -119,7 +145,7 @@ func (b *Blocks) Request() {
 	case !b.link.HasTerms() || b.link.Busy[link.Blocking]:
 	case announced != nil && (*announced != b.stored.Version || restored):
 		b.list(*announced)
-	case b.link.MayWrite() && len(b.stored.Unsent) > 0:
+	case b.link.MayWrite() && !b.link.AwaitsSync() && len(b.stored.Unsent) > 0:
 		b.send()
 	}
 }
@@ -142,7 +168,26 @@ func (b *Blocks) list(announced uint64) {
 	})
 }
 
+// dropOutdated gives up the repeats that could undo what a list has got since they were sent.
+func (b *Blocks) dropOutdated(list *pb.ListBlocksResponse) {
+	s := &b.stored
+	if list.GetVersion() <= max(s.Version, s.Applied) {
+		return
+	}
+	for _, c := range s.Unsent {
+		switch {
+		case !slices.Contains(s.Attempted, c.User):
+		case c.Blocked == slices.Contains(list.GetUsers(), c.User):
+			s.Own = changed(s.Own, []change{c})
+		default:
+			b.ledger.Emit(record.Event{Kind: record.Refused, Timeline: b.ledger.Settings(), Reason: "OUTDATED"})
+		}
+	}
+	b.withdraw(s.Attempted...)
+}
+
 func (b *Blocks) takeList(list *pb.ListBlocksResponse) {
+	b.dropOutdated(list)
 	s := stored{
 		Users: list.GetUsers(), Version: list.GetVersion(), History: b.ledger.Account.History, Unsent: b.stored.Unsent,
 	}
@@ -175,6 +220,8 @@ func (b *Blocks) send() {
 	}
 	request.Unblock = take(false) // first, because it makes room
 	request.Block = take(true)
+	b.stored.Attempted = slices.Concat(request.Unblock, request.Block)
+	b.save()
 	history := b.ledger.Account.History
 	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_UpdateBlocks{UpdateBlocks: request}}
 	b.link.Ask(link.Blocking, frame, func(f *pb.GatewayFrame) { b.answered(f, sent, history) })
@@ -183,8 +230,14 @@ func (b *Blocks) send() {
 // answered takes the answer to changes that were sent in a history.
 func (b *Blocks) answered(f *pb.GatewayFrame, sent []change, history string) {
 	s := &b.stored
+	defer b.save()
+	b.link.DoubtOutcome(f.GetProblem())
+	if !link.MayHaveApplied(f.GetProblem()) {
+		s.Attempted = nil
+	}
 	switch p := f.GetProblem(); {
 	case f.GetUpdateBlocks() != nil:
+		s.Applied = f.GetUpdateBlocks().GetAppliedIndex()
 		if len(s.Users) == 0 {
 			s.History = history
 		}
@@ -200,5 +253,4 @@ func (b *Blocks) answered(f *pb.GatewayFrame, sent []change, history string) {
 	}
 	s.Unsent = slices.DeleteFunc(s.Unsent, func(c change) bool { return slices.Contains(sent, c) })
 	b.singly = b.singly && len(s.Unsent) > 0
-	b.save()
 }

@@ -229,6 +229,7 @@ func (ds *Dialogs) takeChanges(page *pb.SyncDialogsResponse) {
 
 func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 	id, preview := d.GetTimeline(), d.GetPreview()
+	ds.dropOutdated(d)
 	ds.takeListed(&pb.Cursor{
 		Timeline: id, FirstSeqId: d.GetFirstSeqId(), LastSeqId: d.GetLastSeqId(), ReadSeqId: d.GetReadSeqId(),
 		FloorSeqId: d.GetFloorSeqId(), Unread: new(d.GetUnread()), LastServerTime: d.GetActiveAt(),
@@ -245,6 +246,8 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 		MarkedUnread: d.GetMarkedUnread(), Attributes: d.GetAttributes(), HiddenBefore: d.GetHiddenBeforeSeqId(),
 		Timed: d.GetMutedUntil() != nil, Direct: d.GetDirect(),
 		NotificationLevel: record.BeyondMute(tidemark.NotificationLevel(d.GetNotificationLevel())),
+		JoinedMillis:      record.MillisOf(d.GetJoinedAt()),
+		SettingsVersion:   d.GetSettingsVersion(), Rewinds: d.GetRewinds(),
 	}
 	if !t.Hiding && t.Doubt != record.Restored {
 		t.HiddenAt = t.Dialog.HiddenBefore
@@ -302,6 +305,7 @@ func (ds *Dialogs) endSync(token string) {
 		ds.ledger.StoreAccount()
 	}
 	ds.pageToken, ds.synced, ds.inboxAsked = "", true, false
+	l.Compared = true
 	ds.endList()
 	ds.ledger.SetToken(token)
 }

@@ -68,6 +68,12 @@ func (l *Ledger) SetToken(token string) {
 	}
 }
 
+// ReachInbox notes that the device's cursor in the inbox may have a SeqId, so that this is no sign of a copy.
+func (l *Ledger) ReachInbox(seq uint64) {
+	l.Account.InboxReached = max(l.Account.InboxReached, seq)
+	l.StoreAccount()
+}
+
 // IsSynced reports whether the cluster tells of each change of a timeline by itself.
 func (l *Ledger) IsSynced(t *Timeline) bool { return l.Account.Token != "" && t.Dialog.Exists }
 

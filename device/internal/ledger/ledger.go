@@ -42,7 +42,7 @@ func Open(store record.Store, c record.Config) (*Ledger, error) {
 }
 
 func (l *Ledger) load() (err error) {
-	if l.Account, err = record.OpenAccount(l.Store, l.Reader(), l.Config.Migrations); err != nil {
+	if l.Account, err = record.OpenAccount(l.Store, l.Reader(), l.Config); err != nil {
 		return err
 	}
 	err = l.Scan(record.TimelinePrefix, func(key string, value []byte) error {

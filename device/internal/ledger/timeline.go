@@ -19,6 +19,10 @@ type Timeline struct {
 	Previewed uint64
 	// PreviewAt is when the cluster will have expired a message that may have been the preview, by its clock; or 0.
 	PreviewAt int64
+	// Found are the unsent changes that the store was opened with.
+	Found record.Changes
+	// FreshRead says that the user has read on since the store was opened, and since the mark was last due to be sent.
+	FreshRead bool
 	// Turn counts the changes that make the answers under way worthless.
 	Turn int
 	// Returned says that a restore may have undone the user's removal, and the app has not been told.

@@ -33,6 +33,7 @@ const (
 	Selecting     = "select"
 	Confirming    = "confirm"
 	Blocking      = "blocks"
+	Identifying   = "identify"
 
 	ListingAudience = "audience"
 )
@@ -57,6 +58,10 @@ type Link struct {
 	// Dialogs says that the list comes by sync_dialogs. Listed says that it was asked for, and Changed asks for another
 	// sync.
 	Dialogs, Listed, Changed bool
+	// Compared says that a sync has ended since the outcome of a change was last left open. attempting has the
+	// timelines whose Attempted is in flight.
+	Compared   bool
+	attempting []string
 	// Grants counts the changes of the user's grants.
 	Grants int
 	// Modern says that the cluster and the gateway know previews and participants. Previews bounds those of a count.
@@ -103,6 +108,9 @@ func (l *Link) Ask(kind string, request *pb.DeviceFrame, answered func(*pb.Gatew
 	request.AcceptWithheld = l.acceptsWithheld && (request.GetSync() != nil || request.GetRead() != nil)
 	l.waiting[l.lastID] = func(f *pb.GatewayFrame) {
 		l.Busy[kind] = false
+		if kind == AckingRead {
+			l.endAttempt(f.GetProblem())
+		}
 		answered(f)
 		if l.Grants != grants { // a refusal may be older than the change
 			l.ledger.EndRefusals()

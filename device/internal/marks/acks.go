@@ -105,9 +105,11 @@ func (m *Marks) ackItem(t *ledger.Timeline, kind string) *pb.AckItem {
 	default:
 		if t.Rewound {
 			item.ReadSeqId = new(t.Read)
+			m.link.Attempt(t, record.Changes{UnreadFrom: t.Read + 1})
 			break
 		}
 		all, main := m.readMarks(t)
+		t.FreshRead = false
 		item.MainReadSeqId = main
 		if all > 0 {
 			item.ReadSeqId = &all
@@ -139,6 +141,9 @@ func (m *Marks) ackedRead(t *ledger.Timeline, item *pb.AckItem, rewind bool) {
 	}
 	if !rewind && t.CollapsedThreads {
 		t.Threads.Read = max(t.Threads.Read, read)
+	}
+	if rewind && m.link.HasTerms() {
+		t.Dialog.Rewinds++
 	}
 	if rewind && read <= t.Read {
 		t.Rewound = false

@@ -47,6 +47,7 @@ func (m *Marks) MarkRead(id string, seq uint64) {
 			m.link.ReportWithin(link.AwaitedDelay)
 		}
 		t.UnsentRead = read
+		t.FreshRead = true
 	}
 	m.raiseRead(t, seq)
 }
@@ -59,8 +60,11 @@ func (m *Marks) MarkMainRead(id string, seq uint64) {
 	}
 }
 
-// HoldsRead reports whether the user's marks wait until the device knows if the cluster has one for the main line.
-func (m *Marks) HoldsRead(t *ledger.Timeline) bool { return t.MainOnly && m.link.AwaitsTerms() }
+// HoldsRead reports whether the user's marks wait for a sync. It tells if the cluster has one for the main line, and
+// if another device has moved them back.
+func (m *Marks) HoldsRead(t *ledger.Timeline) bool {
+	return t.MainOnly && m.link.AwaitsTerms() || t.HasUnsentMarks() && m.link.AwaitsSync()
+}
 
 // readMarks returns the marks that the cluster lacks for everything and for the main line, or 0.
 func (m *Marks) readMarks(t *ledger.Timeline) (all, main uint64) {
@@ -79,6 +83,7 @@ func (m *Marks) raiseRead(t *ledger.Timeline, seq uint64) {
 			m.link.ReportWithin(link.AwaitedDelay)
 		}
 		t.Read, t.Uncounted = min(seq, t.Complete), true
+		t.FreshRead = true
 		endReminder(t)
 	}
 }
@@ -89,6 +94,7 @@ func (m *Marks) MarkUnread(id string, seq uint64) {
 		t.Read = seq - 1
 		t.ReadAcked, t.UnsentRead = min(t.ReadAcked, t.Read), min(t.UnsentRead, t.Read)
 		t.Rewound = true
+		t.Renew(record.Changes{UnreadFrom: seq})
 		t.Uncounted = true
 	}
 }

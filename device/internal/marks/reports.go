@@ -124,6 +124,7 @@ func (m *Marks) markOf(t *ledger.Timeline) *pb.Mark {
 	}
 	if m.ReportsRead(t) {
 		mark.ReadSeqId, mark.MainReadSeqId = m.readMarks(t)
+		t.FreshRead = false
 	}
 	spare := func(seq *uint64, sent uint64) {
 		if *seq <= sent {
@@ -178,6 +179,7 @@ func (m *Marks) TakeFailure(failed *pb.ReportFailed) {
 	default:
 		m.unconfirmed = slices.Delete(m.unconfirmed, at, at+1)
 		m.link.ReportWithin(0)
+		m.link.DoubtOutcome(failed.GetProblem())
 		m.link.Recover(failed.GetProblem())
 	}
 }

@@ -24,6 +24,8 @@ type Outbox struct {
 
 	// ops is by Order.
 	ops []*record.Operation
+	// found are those that the store was opened with, until the user retries them.
+	found map[*record.Operation]bool
 	// writing counts the appends and edits whose answers have yet to come.
 	writing map[*ledger.Timeline]int
 	// requests are the unanswered ones of operations.
@@ -39,6 +41,7 @@ type Outbox struct {
 func New(l *ledger.Ledger, c *link.Link) *Outbox {
 	return &Outbox{
 		ledger: l, link: c, writing: map[*ledger.Timeline]int{}, requests: map[*record.Operation]*pb.DeviceFrame{},
+		found: map[*record.Operation]bool{},
 	}
 }
 
@@ -46,6 +49,7 @@ func New(l *ledger.Ledger, c *link.Link) *Outbox {
 func (o *Outbox) Load() error {
 	return o.ledger.Scan(record.OutboxPrefix, func(_ string, value []byte) error {
 		op := &record.Operation{}
+		o.found[op] = true
 		err := record.Decode(value, op)
 		if o.ops = append(o.ops, op); op.State == record.Sending {
 			op.State, op.Maybe = record.Unknown, true
@@ -136,6 +140,7 @@ func (o *Outbox) Retry(timeline, id string) {
 			op.ExpectedRevision = o.knownRevision(op)
 		}
 		op.Restored = false
+		delete(o.found, op)
 		o.revive(op)
 	}
 }
@@ -178,6 +183,9 @@ func (o *Outbox) enqueue(given record.Operation) *record.Operation {
 		Payload: given.Payload, Attributes: given.Attributes, ClientTime: given.ClientTime,
 		ExpiresAt: given.ExpiresAt, ExpiresMillis: given.ExpiresMillis, TargetID: given.TargetID,
 		Order: 1, SinceMillis: o.ledger.Now.UnixMilli(),
+	}
+	if op.Kind == record.Leave {
+		op.JoinedMillis = o.ledger.Timelines[op.Timeline].Dialog.JoinedMillis
 	}
 	if given.TimerSeconds != nil {
 		op.TimerSeconds = new(*given.TimerSeconds)
@@ -230,6 +238,7 @@ func (o *Outbox) end(op *record.Operation, reason string) {
 // Remove takes an operation out of the outbox.
 func (o *Outbox) Remove(op *record.Operation) {
 	o.ops = slices.DeleteFunc(o.ops, func(other *record.Operation) bool { return other == op })
+	delete(o.found, op)
 	if op.State != record.Sent {
 		o.noteMute(op)
 	}
@@ -242,7 +251,7 @@ func (o *Outbox) Remove(op *record.Operation) {
 func (o *Outbox) Echo(t *ledger.Timeline, m *pb.Message) {
 	op := o.Operation(t.ID, m.GetMessageId())
 	if op != nil && op.State != record.Sent && (op.Maybe || op.State == record.Sending) &&
-		m.GetSender() == o.ledger.Reader() && op.Target == m.GetRevises().GetSeqId() &&
+		m.GetSender() == o.senderOf(op) && op.Target == m.GetRevises().GetSeqId() &&
 		(op.Kind != record.Append || saysTheSame(op, m)) && !plantedDoubleEcho() {
 		op.SeqID, op.Reason = m.GetSeqId(), ""
 		op.Detail = ""

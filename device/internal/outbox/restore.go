@@ -149,7 +149,7 @@ func (l *loss) recallLost(m *pb.Message) {
 // adapt takes an edit or a recall of the outbox. It is newer than all that is stored of its target.
 func (l *loss) adapt(op *record.Operation) {
 	m := l.ledger.Get(l.t, op.Target)
-	if m == nil || op.Reason == Diverged {
+	if m == nil || op.Reason == Diverged || op.Reason == Inherited {
 		return
 	}
 	at := slices.IndexFunc(l.writes, func(lost record.Operation) bool {

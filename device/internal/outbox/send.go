@@ -88,7 +88,7 @@ func (o *Outbox) sendReady(ready func(*ledger.Timeline, *record.Operation) bool)
 			o.end(op, Unsupported)
 		case awaitsAudience(op) && (t.Left || t.Refused || !o.link.Modern): // nobody would list the participants
 			o.end(op, ParticipantsChanged)
-		case awaitsAudience(op), op.Adrift && o.awaitsTarget(op):
+		case awaitsAudience(op), op.Adrift && o.awaitsTarget(op), o.awaitsParticipation(op):
 			blocked[t.ID] = true
 		case op.Adrift:
 			o.end(op, Diverged)
@@ -137,14 +137,14 @@ func (o *Outbox) requestOf(op *record.Operation) *pb.DeviceFrame {
 	}
 	if op.Kind == record.Append {
 		request := &pb.AppendRequest{
-			Timeline: op.Timeline, MessageId: op.ID, Sender: o.ledger.Reader(), Type: op.Type, Payload: op.Payload,
+			Timeline: op.Timeline, MessageId: op.ID, Sender: o.senderOf(op), Type: op.Type, Payload: op.Payload,
 			Attributes: op.Attributes, ClientTime: parseTime(op.ClientTime), FanOut: &pb.FanOut{Recipients: true},
 		}
 		o.addTimer(request, op)
 		return &pb.DeviceFrame{Request: &pb.DeviceFrame_Append{Append: request}}
 	}
 	request := &pb.ReviseRequest{
-		Timeline: op.Timeline, SeqId: op.Target, MessageId: op.ID, Sender: o.ledger.Reader(),
+		Timeline: op.Timeline, SeqId: op.Target, MessageId: op.ID, Sender: o.senderOf(op),
 		Change: &pb.ReviseRequest_Redact{Redact: true}, ExpectedRevision: op.ExpectedRevision,
 	}
 	if op.Kind == record.Edit {
@@ -162,8 +162,7 @@ func (o *Outbox) answered(op *record.Operation, f *pb.GatewayFrame) {
 	switch {
 	case f.GetSetParticipants() != nil:
 		o.ledger.SetQuit(op.Timeline, true)
-		o.setState(op, record.Sent)
-		o.Remove(op)
+		o.finish(op)
 	case isDone(op, p):
 		o.Remove(op)
 	case seq > 0:
@@ -178,8 +177,10 @@ func (o *Outbox) answered(op *record.Operation, f *pb.GatewayFrame) {
 		o.requeue(op)
 	// An upgrade takes too long.
 	case link.MayPass(p) && (!link.LacksDialogs(p) || record.OperationTags(op).None() && !isTimed(op)):
-		// Of the failures that name a time, only this one may have changed something.
-		op.Maybe = op.Maybe || p == nil || p.RetryAfterMillis == nil || p.GetTitle() == "OUTCOME_UNKNOWN"
+		op.Maybe = op.Maybe || p == nil || link.MayHaveApplied(p)
+		if op.Kind == record.Leave {
+			o.link.DoubtOutcome(p)
+		}
 		o.link.PauseOutbox(p)
 		o.requeue(op)
 	default:

@@ -41,6 +41,7 @@ func (o *Outbox) awaitsTarget(op *record.Operation) bool {
 
 // Anchor has the operations that are adrift follow their target, if that is this message of the cluster.
 func (o *Outbox) Anchor(t *ledger.Timeline, m *pb.Message) {
+	o.findInherited(t, m)
 	for _, op := range o.ops {
 		if !op.Adrift || op.Timeline != t.ID || op.TargetID != m.GetMessageId() {
 			continue

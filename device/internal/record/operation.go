@@ -54,8 +54,8 @@ type Operation struct {
 	State State  `json:"state,omitempty"`
 	// SeqID is that of its entry, once it is Sent.
 	SeqID uint64 `json:"seq_id,omitempty"`
-	// Reason says why it is not sent again: one of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway, or
-	// PARTICIPANTS_CHANGED after a restore.
+	// Reason says why it is not sent again: one of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway,
+	// PARTICIPANTS_CHANGED after a restore, or INHERITED with a copied store.
 	Reason string `json:"reason,omitempty"`
 	// Detail is the text that came with the Reason. That of REFUSED is the backend's, and is meant for the user.
 	Detail string `json:"detail,omitempty"`
@@ -74,6 +74,10 @@ type Operation struct {
 	// that a restore has lost that message. The operation gets its new SeqId when it comes back.
 	TargetID string `json:"target_id,omitempty"`
 	Adrift   bool   `json:"adrift,omitempty"`
+	// Sender is the user#device that queued it before the store was copied, or empty. It is sent under that name.
+	Sender string `json:"sender,omitempty"`
+	// JoinedMillis is when the participation began that a Leave ends, or 0 if the device did not know that.
+	JoinedMillis int64 `json:"joined_millis,omitempty"`
 }
 
 // OperationTags returns the tags of an operation's content.

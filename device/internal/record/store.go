@@ -83,13 +83,16 @@ type Account struct {
 	OffsetMillis int64 `json:"offset_millis,omitempty"`
 	// Terms says that the gateway and the cluster of the last sync knew timers, collapsed threads, levels and blocks.
 	Terms bool `json:"terms,omitempty"`
+	// InboxReached is a SeqId of the inbox that the device's cursor may have although the stream stands before it.
+	InboxReached uint64 `json:"inbox_reached,omitempty"`
 }
 
 // Migration adds to a batch what turns a store of one layout into the next.
 type Migration func(Store, *Batch) error
 
 // OpenAccount reads the account, or creates it. Each migration is one transaction with its number.
-func OpenAccount(store Store, reader string, migrations []Migration) (a Account, err error) {
+func OpenAccount(store Store, reader string, c Config) (a Account, err error) {
+	migrations := c.Migrations
 	found := false
 	err = store.Scan(AccountKey, AccountKey, func(_ string, value []byte) error {
 		found = true
@@ -101,7 +104,7 @@ func OpenAccount(store Store, reader string, migrations []Migration) (a Account,
 	case !found:
 		a = Account{Layout: len(migrations), Reader: reader}
 		return a, store.Commit(&Batch{Puts: map[string][]byte{AccountKey: Encode(a)}})
-	case a.Reader != reader:
+	case a.Reader != reader && (!c.AdoptCopy || !strings.HasPrefix(a.Reader, c.User+"#")):
 		return a, fmt.Errorf("%w: %s", ErrOtherAccount, a.Reader)
 	case a.Layout > len(migrations) || a.Layout < 0:
 		return a, fmt.Errorf("%w: its layout is %d, and this one knows %d", ErrNewer, a.Layout, len(migrations))

@@ -91,6 +91,8 @@ type Timeline struct {
 	// Dialog is what the cluster has of them, and Unsent what it has yet to learn.
 	Dialog Dialog       `json:"dialog,omitzero"`
 	Unsent DialogUpdate `json:"unsent,omitzero"`
+	// Attempted is the part of the unsent changes that the cluster may have applied. Apps do not need it.
+	Attempted Changes `json:"attempted,omitzero"`
 
 	// These are for a restore. ClearedTo is the floor of this device's last Clear. Recalled has the ids of recalled
 	// messages that the cluster has lost, and that their senders may send again. Nobody may change it.
@@ -195,4 +197,9 @@ type Dialog struct {
 	// NotificationLevel is 0 unless it says more than Muted does.
 	NotificationLevel tidemark.NotificationLevel `json:"notification_level,omitempty"`
 	Direct            bool                       `json:"direct,omitempty"`
+	// JoinedMillis is when the participation began, or 0. The other two count the changes of settings and follows, and
+	// the read mark's moves back. The device adds its own, of which the gateway tells it nothing.
+	JoinedMillis    int64  `json:"joined_millis,omitempty"`
+	SettingsVersion uint64 `json:"settings_version,omitempty"`
+	Rewinds         uint64 `json:"rewinds,omitempty"`
 }

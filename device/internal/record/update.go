@@ -76,6 +76,26 @@ func Updated(d Dialog, u DialogUpdate) Dialog {
 	return d
 }
 
+// SameSettings reports whether two dialogs are equal in all that an update can change.
+func SameSettings(a, b Dialog) bool {
+	return a.Muted == b.Muted && a.MutedUntilMillis == b.MutedUntilMillis && a.Pinned == b.Pinned &&
+		a.NotificationLevel == b.NotificationLevel && a.MarkedUnread == b.MarkedUnread &&
+		maps.Equal(a.Attributes, b.Attributes)
+}
+
+// Changes are those of the user in one conversation that could undo later ones.
+type Changes struct {
+	Settings DialogUpdate `json:"settings,omitzero"`
+	Follows  []Following  `json:"follows,omitempty"`
+	// UnreadFrom is the SeqId before which the read mark is moved back, or 0.
+	UnreadFrom uint64 `json:"unread_from,omitempty"`
+}
+
+// IsZero reports whether there are none.
+func (c Changes) IsZero() bool {
+	return c.Settings.IsZero() && len(c.Follows) == 0 && c.UnreadFrom == 0
+}
+
 func hasPair(attributes map[string]string, key, value string) bool {
 	found, has := attributes[key]
 	return has && found == value

@@ -71,6 +71,7 @@ func (s *Settings) Validate(id string, u record.DialogUpdate) error {
 func (s *Settings) Update(id string, u record.DialogUpdate) {
 	t := s.ledger.Change(id)
 	t.Unsent = record.Combined(t.Unsent, u)
+	t.Renew(record.Changes{Settings: record.Combined(record.DialogUpdate{}, u)})
 }
 
 // MaxMillis is the last time that the cluster can store, in the year 2262.
@@ -148,7 +149,7 @@ func RequestOf(u record.DialogUpdate, id string) *pb.DialogUpdate {
 // MayUpdate holds settings back behind what the user did earlier and would undo them: a mark ends a reminder.
 func (s *Settings) MayUpdate(t *ledger.Timeline) bool {
 	return s.link.Dialogs && !t.Unsettable && !t.HasUnsentMarks() && s.outbox.QueuedMute(t).IsZero() &&
-		(t.Unsent.NotificationLevel == 0 || !s.link.AwaitsTerms())
+		(t.Unsent.NotificationLevel == 0 || !s.link.AwaitsTerms()) && !s.link.AwaitsSync()
 }
 
 // Send sends the unsent settings of some timelines.
@@ -160,6 +161,7 @@ func (s *Settings) Send(timelines []*ledger.Timeline) {
 	for _, t := range all {
 		u := t.Unsent
 		sent = append(sent, u)
+		s.link.Attempt(t.Timeline, record.Changes{Settings: u})
 		if !terms { // a plain mute is the nearest that this cluster has
 			u.NotificationLevel = 0
 		}
@@ -191,7 +193,11 @@ func (s *Settings) updated(t ledger.Asked, sent record.DialogUpdate, withLevel b
 	}
 	switch {
 	case reason == "":
+		before := t.Dialog
 		t.Dialog = record.Updated(t.Dialog, sent)
+		if s.link.HasTerms() && !record.SameSettings(before, t.Dialog) {
+			t.Dialog.SettingsVersion++
+		}
 		if sent.NotificationLevel != 0 && !withLevel {
 			t.Dialog.NotificationLevel = 0
 			s.ledger.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: outbox.Unsupported})

@@ -20,13 +20,20 @@ func (s *Stream) takeParticipation(m *pb.Message) {
 		return
 	}
 	s.link.Resync()
+	at := record.MillisOf(m.GetServerTime())
 	switch t := s.ledger.Change(id); said["event"] {
 	case tidemark.EventJoined:
+		if t != nil && t.Left {
+			s.outbox.EndLeaves(id, at)
+		}
 		s.ledger.SetQuit(id, false)
 		s.takeJoin(record.Joined, t, m)
+		d := &s.ledger.Timelines[id].Dialog
+		d.JoinedMillis = max(d.JoinedMillis, at)
 	case tidemark.EventChanged:
 		s.takeJoin(record.Changed, t, m)
 	case tidemark.EventRemoved:
+		s.outbox.EndLeaves(id, at)
 		if t == nil || !t.Left {
 			s.ledger.Emit(record.Event{Kind: record.Left, Timeline: id})
 		}

@@ -25,7 +25,9 @@ func (ts *Threads) Validate(id string, root uint64) error {
 func (ts *Threads) SetFollowing(id string, root uint64, following bool) {
 	t := ts.ledger.Change(id)
 	t.DropFollows(func(f record.Following) bool { return f.Root == root })
-	t.UnsentFollows = append(t.UnsentFollows, record.Following{Root: root, Following: following})
+	f := record.Following{Root: root, Following: following}
+	t.UnsentFollows = append(t.UnsentFollows, f)
+	t.Renew(record.Changes{Follows: []record.Following{f}})
 }
 
 // Submitted takes a new operation. A reply ends a leave.
@@ -39,7 +41,10 @@ func threadOf(op *record.Operation) uint64 { return uint64(record.OperationTags(
 
 // MaySend holds a leave back behind an earlier reply of the user, which would undo it.
 func (ts *Threads) MaySend(t *ledger.Timeline) bool {
-	return !t.Unsettable && !slices.ContainsFunc(ts.outbox.Operations(), func(op *record.Operation) bool {
+	if t.Unsettable || ts.link.AwaitsSync() {
+		return false
+	}
+	return !slices.ContainsFunc(ts.outbox.Operations(), func(op *record.Operation) bool {
 		return op.Timeline == t.ID && op.Reason == "" && op.State != record.Sent && t.IsLeaving(threadOf(op))
 	})
 }
@@ -54,6 +59,7 @@ func (ts *Threads) Send(t *ledger.Timeline) {
 			update.LeaveThreads = append(update.LeaveThreads, f.Root)
 		}
 	}
+	ts.link.Attempt(t, record.Changes{Follows: sent})
 	ts.link.UpdateDialog(t, update, func(reason string) {
 		switch reason {
 		case "PERMISSION_DENIED":
@@ -61,6 +67,7 @@ func (ts *Threads) Send(t *ledger.Timeline) {
 			return
 		case "":
 			ts.confirm(t, sent)
+			t.Dialog.SettingsVersion++
 		}
 		t.DropFollows(func(f record.Following) bool { return slices.Contains(sent, f) })
 		t.OutdateMarks()

@@ -1,4 +1,5 @@
 import { Blocks } from "./parts/blocks/blocks.js";
+import { Copies } from "./parts/copies/copies.js";
 import { Cursors } from "./parts/dialogs/cursors.js";
 import { Dialogs } from "./parts/dialogs/dialogs.js";
 import { Fallback } from "./parts/dialogs/fallback.js";
@@ -39,6 +40,7 @@ export function assemble(ledger: Ledger) {
   const audiences = new Audiences(ledger, link, outbox);
   const sender = new Sender(ledger, link, outbox, audiences);
   const restore = new Restore(ledger, outbox);
+  const copies = new Copies(ledger, link, blocks, outbox);
   const timers = new Timers(ledger, index);
   const expiry = new Expiry(ledger, outbox, timers);
   const holes = new Holes(ledger);
@@ -54,13 +56,13 @@ export function assemble(ledger: Ledger) {
   const threads = new Threads(ledger, index, link, outbox);
   const cursors = new Cursors(ledger, link, outbox, restore, resets, stream, marks);
   const fallback = new Fallback(ledger, link, resets, stream, marks, cursors);
-  const dialogs = new Dialogs(ledger, link, resets, cursors, fallback);
+  const dialogs = new Dialogs(ledger, link, outbox, resets, cursors, fallback);
   const settings = new Settings(ledger, link, outbox, dialogs);
   const pages = new Pages(ledger, index, link, outbox, stream);
   const views = new Views(ledger, index, link, blocks, outbox);
   const space = new Space(ledger, link);
   return {
     ledger, link, outbox, audiences, sender, expiry, holes, resets, stream, subscriptions, pulls, repair, marks,
-    reports, tagMarks, cursors, fallback, dialogs, settings, pages, views, blocks, threads, space,
+    reports, tagMarks, cursors, fallback, dialogs, settings, pages, views, blocks, threads, copies, space,
   };
 }

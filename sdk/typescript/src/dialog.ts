@@ -49,6 +49,14 @@ export function applied(d: Dialog = {}, u?: DialogUpdate): Dialog {
   return pruned({ ...both, timed, attributes: pruned(both?.attributes, (key) => u.attributes?.[key] === "") }) ?? {};
 }
 
+/** Reports whether an update changes a dialog. */
+export function alters(d: Dialog = {}, u: DialogUpdate): boolean {
+  const after = applied(d, u);
+  const fields = ["muted", "mutedUntilMillis", "notificationLevel", "pinned", "markedUnread"] as const;
+  return fields.some((field) => (d[field] || 0) !== (after[field] || 0)) ||
+    Object.keys(u.attributes ?? {}).some((key) => d.attributes?.[key] !== after.attributes?.[key]);
+}
+
 /** Setting is a message or an operation. */
 export type Setting = Partial<Pick<Operation, "kind" | "timeline" | "type" | "payload">>;
 

@@ -13,6 +13,9 @@ export const diverged = "DIVERGED";
 /** The reason of an operation that might reach other people than it was written for. */
 export const participantsChanged = "PARTICIPANTS_CHANGED";
 
+/** The reason of an operation in a copied store. The original may have sent or discarded it. */
+export const inherited = "INHERITED";
+
 /** Reports whether an operation is to be sent. */
 export const waits = (op: Operation): boolean => !op.reason && (op.state === "queued" || op.state === "unknown");
 

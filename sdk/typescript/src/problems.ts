@@ -17,3 +17,7 @@ export function mayPass(p?: Problem): boolean {
 
 /** Reports whether a request has failed because the cluster has no dialogs. */
 export const lacksDialogs = (p?: Problem): boolean => p?.title === "UPGRADE_INCOMPLETE" || p?.status === 501;
+
+/** Reports whether a failure leaves the outcome open. Of those that name a time, only one does. */
+export const mayHaveApplied = (p?: Problem): boolean =>
+  !!p && mayPass(p) && (p.retry_after_millis === undefined || p.title === "OUTCOME_UNKNOWN");

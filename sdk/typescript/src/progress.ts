@@ -16,10 +16,12 @@ export interface Progress {
 export function progressOf(p: Parts): Progress {
   const all = [...p.ledger.timelines.values()].filter((t) => !t.left && !t.refused);
   const queued = p.outbox.operations.some((op) => !op.reason && op.state !== "sent" && !op.adrift);
+  const clears = (t: Tracked): boolean => !t.refused && !t.unackable && !!t.left && p.marks.clearsByUpdate(t);
+  const clearing = [...p.ledger.timelines.values()].some(clears);
   return {
     listLoaded: !!(p.ledger.account.listed || p.ledger.account.token),
     caughtUp: p.link.up && p.link.hasWholeInbox() && p.dialogs.isCurrent() && !all.some(isBehind),
-    sent: !queued && !(p.link.hasTerms() && p.blocks.hasUnsent()) && !all.some((t) => hasUnsent(p, t)),
+    sent: !queued && !(p.link.hasTerms() && (clearing || p.blocks.hasUnsent())) && !all.some((t) => hasUnsent(p, t)),
   };
 }
 

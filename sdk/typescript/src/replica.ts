@@ -1,8 +1,10 @@
 import { assemble, type Parts } from "./assemble.js";
+import { combine } from "./dialog.js";
 import { compareText, num, seqOf } from "./encoding.js";
 import { asDeviceError, DeviceError } from "./errors.js";
 import { span, type Interval } from "./intervals.js";
 import { reweigh } from "./parts/ledger/bytes.js";
+import { renew } from "./parts/ledger/changes.js";
 import { Ledger } from "./parts/ledger/ledger.js";
 import { broadcast, noAccess, track, want, type Tracked } from "./parts/ledger/tracked.js";
 import { recount } from "./parts/ledger/unread.js";
@@ -42,11 +44,13 @@ export class Replica {
   /** Reads a store. It may fail with CORRUPT, NEWER or OTHER_ACCOUNT. */
   static async open(store: Store, config: Config): Promise<Replica> {
     checkConfig(config);
-    const account = await openAccount(store, `${config.user}#${config.device}`, config.migrations ?? []);
+    const reader = `${config.user}#${config.device}`;
+    const account = await openAccount(store, reader, config.migrations ?? [], config.adoptCopy);
     const parts = assemble(new Ledger(config, store, account));
     await parts.ledger.load();
     await parts.outbox.load();
     await parts.blocks.load();
+    parts.copies.load();
     return new Replica(parts);
   }
 
@@ -158,7 +162,7 @@ export class Replica {
     const welcome = { knows_dialogs: true, knows_tags: true, knows_withheld: true, knows_terms: true };
     return this.#step(now, (p) => beginLink(p, welcome, true), (p) => {
       requestWithHello(p);
-      if (!refused) p.sender.sendWithHello();
+      if (!refused && !p.copies.unsure) p.sender.sendWithHello();
     });
   }
 
@@ -263,6 +267,7 @@ export class Replica {
     const unsent = this.#parts.settings.unsentAfter(id, update);
     return this.#change(now, id, (t) => {
       t.unsent = unsent;
+      renew(t, { settings: combine({}, update) });
     });
   }
 
@@ -377,6 +382,8 @@ export class Replica {
     const p = this.#parts;
     return this.#guarded(async () => {
       p.ledger.begin(now);
+      const formerPushes = p.copies.adopt();
+      if (formerPushes) p.resets.forget(formerPushes);
       await input(p);
       await p.expiry.reviewLifetimes();
       await p.space.review();

@@ -60,10 +60,12 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
 /** Sends what is due. What is on the screen comes first, and the inbox last. */
 export async function request(p: Parts): Promise<void> {
   if (p.ledger.now < p.link.pausedUntil) return p.ledger.wakeAt(p.link.pausedUntil);
+  p.copies.ask();
   if (!p.link.greeted || p.dialogs.mayBeFlooded()) {
     if (!p.link.busy.has("count")) p.dialogs.greet();
     return;
   }
+  if (p.copies.unsure) return;
   const needs = findNeeds(p);
   const ifDue = <T>(kind: RequestKind, send: (timelines: Tracked[]) => T, need: Need = kind) =>
     needs.has(need) && !p.link.busy.has(kind) && send(needs.get(need)!);
@@ -104,7 +106,9 @@ export async function request(p: Parts): Promise<void> {
 
 /** Asks for the history, and for what the user waits to see. */
 export function requestWithHello(p: Parts): void {
+  p.copies.ask();
   p.dialogs.greet();
+  if (p.copies.unsure) return;
   // Only after a sync does the gateway hold back what is meant for another history.
   if (!p.ledger.out.frames[0]!.sync_dialogs && p.ledger.account.history) return;
   const needs = findNeeds(p);

@@ -1,3 +1,4 @@
+import { userOf } from "./encoding.js";
 import { DeviceError } from "./errors.js";
 import type { History } from "./wire.js";
 
@@ -85,15 +86,19 @@ export interface Account {
   terms?: boolean;
   /** The cluster's clock minus the device's. */
   offsetMillis?: number;
+  /** A SeqId of the inbox that the device's cursor may have although the stream stands before it. */
+  inboxReached?: number;
 }
 
 /** Reads the account, or creates it. Each migration is one transaction with its number. */
-export async function openAccount(store: Store, reader: string, migrations: Migration[]): Promise<Account> {
+export async function openAccount(
+  store: Store, reader: string, migrations: Migration[], adoptCopy = false,
+): Promise<Account> {
   const [found] = await scanRecords<Account>(store, accountKey, accountKey);
   const account = found ?? { layout: migrations.length, reader, history: "" };
   const saved = (): Batch => ({ deletes: [], puts: new Map([[accountKey, JSON.stringify(account)]]) });
   if (!found) await store.commit(saved());
-  if (account.reader !== reader) {
+  if (adoptCopy ? userOf(account.reader) !== userOf(reader) : account.reader !== reader) {
     throw new DeviceError("OTHER_ACCOUNT", "the local store belongs to another account: " + account.reader);
   }
   if (!(account.layout >= 0 && account.layout <= migrations.length)) throw newer();
@@ -141,6 +146,9 @@ export class Memory implements Store {
     return low;
   }
 }
+
+/** Returns a history as an account has it. */
+export const formatHistory = (h?: History): string => `${h?.cluster_id ?? ""}/${h?.epoch ?? 0}`;
 
 /** Returns the history of an account, if it names a cluster. */
 export function historyOf({ history }: Account): History | undefined {

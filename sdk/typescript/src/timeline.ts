@@ -87,6 +87,8 @@ export interface Timeline {
   /** What the cluster has of the settings, and what it has yet to learn. */
   dialog?: Dialog;
   unsent?: DialogUpdate;
+  /** The part of the unsent changes that the cluster may have applied. Apps do not need it. */
+  attempted?: Changes;
   /**
    * These are for a restore. clearedTo is the floor of this device's last clear. recalled has the ids of recalled
    * messages that the cluster has lost, and that their senders may send again.
@@ -243,6 +245,19 @@ export interface Dialog extends DialogUpdate {
    * whose time had passed.
    */
   timed?: boolean;
+  /** When the participation began. */
+  joinedMillis?: number;
+  /** These count the changes of settings and follows, and the read mark's moves back. */
+  settingsVersion?: number;
+  rewinds?: number;
+}
+
+/** Changes are those of the user in one conversation that could undo later ones. */
+export interface Changes {
+  settings?: DialogUpdate;
+  follows?: Following[];
+  /** The SeqId before which the read mark is moved back. */
+  unreadFrom?: number;
 }
 
 /** Reports whether users can have a dialog in a timeline. Inboxes, settings and the cluster's own have none. */
@@ -266,7 +281,7 @@ export interface Audience {
 export const optionalFields = [
   "newest", "attributes", "role", "left", "joinedMillis", "hidden", "hiddenAt", "rewound", "cleared", "hiding",
   "audience", "clearedTo", "recalled", "unreached", "dropped", "leftAt", "lostAfterMillis", "bytes", "pruned",
-  "muted", "mutedUntilMillis", "pinned", "markedUnread", "dialogAttributes", "dialog", "unsent",
+  "muted", "mutedUntilMillis", "pinned", "markedUnread", "dialogAttributes", "dialog", "unsent", "attempted",
   "unreadMentions", "nextMention", "unsentTags", "selections", "expired", "expiredMillis",
   "collapsedThreads", "unreadReplies", "unreadThreads", "threads", "mainLine", "mainOnly", "unsentRead",
   "unsentFollows", "revived", "hiddenTo", "direct", "newestBlocked", "notificationLevel",
@@ -328,8 +343,8 @@ export interface Operation {
   /** That of its entry once it is sent, or 0. */
   seqId: number;
   /**
-   * Why it is not sent again: a reason of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway, or
-   * PARTICIPANTS_CHANGED after a restore; or empty.
+   * Why it is not sent again: a reason of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway,
+   * PARTICIPANTS_CHANGED after a restore, or INHERITED with a copied store; or empty.
    */
   reason: string;
   /** The text that came with the reason, if any. That of REFUSED is the backend's, and is meant for the user. */
@@ -352,6 +367,10 @@ export interface Operation {
   targetId?: string;
   /** A restore has lost that message. The operation gets its new SeqId when it comes back. */
   adrift?: boolean;
+  /** The user#device that queued it before the store was copied. It is sent under that name. */
+  sender?: string;
+  /** When the participation began that a leave ends, if the device knew that. */
+  joinedMillis?: number;
 }
 
 /** Draft is the part of an operation that the app decides. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { Memory } from "@tidemark/device";
+import { Memory, Replica } from "@tidemark/device";
 import { Player } from "./script.js";
 
 // A fixture is what the first version with its feature has stored. Never write it again: a new format adds another.
@@ -38,4 +38,17 @@ test("a store with timers, collapsed threads and blocks opens whole", async () =
   assert.deepEqual([notificationLevel, ...player.replica.blocks()], ["nothing", "bob", "carol"]);
   assert.deepEqual(player.replica.outbox().map((op) => [op.timerSeconds, op.targetId]), [[3600, "root"]]);
   assert.deepEqual(await shown(activityMillis + 7_200_000), ["[1 following]", 0]);
+});
+
+test("a store with inherited and attempted intentions opens whole, and only for its user", async () => {
+  const { replica, store } = await (await playerOf("store-with-intentions")).open();
+  const [regret, leave] = replica.outbox();
+  const { attempted, dialog } = replica.timeline("conv/a")!;
+  assert.deepEqual([regret?.reason, regret?.sender], ["INHERITED", "alice#phone"]);
+  assert.equal(leave?.joinedMillis, 1_800_000_000_001);
+  assert.deepEqual([attempted?.settings?.pinned, dialog?.settingsVersion, dialog?.rewinds], [true, 3, 1]);
+  assert.deepEqual(replica.blocks(), ["bob"]);
+  for (const config of [{ user: "alice", device: "tablet" }, { user: "al", device: "phone", adoptCopy: true }]) {
+    await assert.rejects(Replica.open(store, config), { reason: "OTHER_ACCOUNT" });
+  }
 });

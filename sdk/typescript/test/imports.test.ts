@@ -6,8 +6,8 @@ import { root } from "./support.js";
 
 /** The folders of src/parts, from the lowest up. device/DESIGN.md describes them. */
 const parts = [
-  "ledger", "index", "link", "blocks", "outbox", "expiry", "stream", "fetch", "repair", "marks", "threads", "dialogs",
-  "settings", "views", "space",
+  "ledger", "index", "link", "blocks", "outbox", "copies", "expiry", "stream", "fetch", "repair", "marks", "threads",
+  "dialogs", "settings", "views", "space",
 ];
 const coordinator = ["assemble.ts", "progress.ts", "requests.ts", "replica.ts"];
 

@@ -60,6 +60,8 @@ export class Player {
   /** Describes the window of the last step, if that was one. */
   seen?: string;
   #full = false;
+  #saved: [string, string][] = [];
+  #copy?: { device: string; adoptCopy: boolean };
 
   constructor(readonly script: Script, readonly store: Store) {}
 
@@ -70,7 +72,7 @@ export class Player {
     const { max_behind: maxBehind, conditional_edits: conditional, pushes } = this.script;
     const switches = { overwritingEdits: !conditional, withoutPushes: !pushes };
     const config = { user, device, maxAttempts, maxAgeMillis, maxBehind, ...switches };
-    this.replica = await Replica.open(store, config);
+    this.replica = await Replica.open(store, { ...config, ...this.#copy });
     return this;
   }
 
@@ -80,6 +82,13 @@ export class Player {
     this.#full = !!input.store_fails;
     this.seen = undefined;
     switch (input.do) {
+      case "back_up":
+        this.#saved = await this.store.scan("", "\uffff");
+        return r.tick(at);
+      case "open_copy":
+        await this.store.commit({ deletes: [["", "\uffff"]], puts: new Map(this.#saved) });
+        this.#copy = { device: id, adoptCopy: true };
+        return (await this.open()).replica.tick(at);
       case "restart": return (await this.open()).replica.tick(at);
       case "tick": return r.tick(at);
       case "hello": return r.hello(at);

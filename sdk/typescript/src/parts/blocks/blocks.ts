@@ -1,5 +1,5 @@
 import { compareText, num, userOf } from "../../encoding.js";
-import { mayPass } from "../../problems.js";
+import { mayHaveApplied, mayPass } from "../../problems.js";
 import { blocksKey, corrupt, scanRecords } from "../../store.js";
 import { check, checkUser } from "../../validate.js";
 import type { Ledger } from "../ledger/ledger.js";
@@ -24,6 +24,10 @@ interface StoredBlocks {
   unsent: Change[];
   /** Those of users that this device has blocked. It blocks them again if a restore has lost that. */
   own: string[];
+  /** The users whose unsent changes the cluster may have applied. */
+  attempted?: string[];
+  /** The log index of this device's last change since the list. */
+  applied?: number;
 }
 
 function changed(users: string[], changes: Change[]): Set<string> {
@@ -41,6 +45,8 @@ export class Blocks {
   #shown = new Set<string>();
   /** The cluster has refused several changes together, so each is tried alone. */
   #singly = false;
+  /** The users whose unsent changes the store was opened with. */
+  #found: string[] = [];
 
   constructor(private readonly ledger: Ledger, private readonly link: Link) {}
 
@@ -50,6 +56,26 @@ export class Blocks {
     if (![stored.users, stored.unsent, stored.own].every(Array.isArray)) throw corrupt("the blocks lack a field");
     this.#stored = stored;
     this.#shown = changed(stored.users, stored.unsent);
+    this.#found = stored.unsent.map((c) => c.user);
+  }
+
+  /** Reports whether the store was opened with unsent changes. */
+  hasFound(): boolean {
+    return this.#found.length > 0;
+  }
+
+  /** Gives those up. */
+  dropFound(): void {
+    this.#withdraw(this.#found);
+    this.#save();
+  }
+
+  /** Removes the unsent changes of some users. */
+  #withdraw(users: string[]): void {
+    const stays = (user: string): boolean => !users.includes(user);
+    this.#stored.unsent = this.#stored.unsent.filter((c) => stays(c.user));
+    this.#stored.attempted &&= this.#stored.attempted.filter(stays);
+    this.#found = this.#found.filter(stays);
   }
 
   /** Reports whether the cluster has yet to learn of a change. */
@@ -77,7 +103,8 @@ export class Blocks {
 
   /** Queues a change, also if it seems to change nothing: another device may have done the opposite. */
   set(user: string, blocked: boolean): void {
-    this.#stored.unsent = [...this.#stored.unsent.filter((c) => c.user !== user), { user, blocked }];
+    this.#withdraw([user]);
+    this.#stored.unsent.push({ user, blocked });
     this.#save();
   }
 
@@ -99,7 +126,7 @@ export class Blocks {
     if (!this.link.hasTerms() || this.link.busy.has("blocks")) return;
     const restored = (users.length > 0 || version > 0) && history !== this.ledger.account.history;
     if (blocksVersion !== undefined && (blocksVersion !== version || restored)) this.#list(blocksVersion);
-    else if (mayWrite && unsent.length > 0) this.#send();
+    else if (mayWrite && !this.link.awaitsSync() && unsent.length > 0) this.#send();
   }
 
   #list(announced: number): void {
@@ -110,6 +137,7 @@ export class Blocks {
       if (this.link.blocksVersion === announced) this.link.blocksVersion = undefined;
       if (!list) return;
       const { users = [] } = list;
+      this.#dropOutdated(users, num(list.version));
       const { own, unsent } = this.#stored;
       for (const user of history === this.#stored.history ? [] : own) {
         if (!users.includes(user) && !unsent.some((c) => c.user === user)) unsent.push({ user, blocked: true });
@@ -117,6 +145,18 @@ export class Blocks {
       this.#stored = { users, version: num(list.version), history, unsent, own: own.filter((u) => users.includes(u)) };
       this.#save();
     });
+  }
+
+  /** Gives up the repeats that could undo what a list has got since they were sent. */
+  #dropOutdated(users: string[], version: number): void {
+    const s = this.#stored;
+    if (!s.attempted || version <= Math.max(s.version, s.applied ?? 0)) return;
+    for (const c of s.unsent) {
+      if (!s.attempted.includes(c.user)) continue;
+      if (c.blocked === users.includes(c.user)) s.own = [...changed(s.own, [c])].sort(compareText);
+      else this.ledger.emit({ kind: "refused", timeline: this.ledger.settings, reason: "OUTDATED" });
+    }
+    this.#withdraw(s.attempted);
   }
 
   #send(): void {
@@ -127,10 +167,16 @@ export class Blocks {
     const sent = [...having(unsent, false), ...having(unsent, true)].slice(0, this.#singly ? 1 : maxChanges);
     const [block, unblock] = [true, false].map((blocked) => having(sent, blocked).map((c) => c.user));
     const request = { user: this.ledger.config.user, block, unblock };
+    this.#stored.attempted = sent.map((c) => c.user);
+    this.#save();
     this.link.ask("blocks", { update_blocks: request }, ({ update_blocks: done, problem }) => {
+      this.link.doubtOutcome(problem);
+      if (!mayHaveApplied(problem)) this.#stored.attempted = undefined;
+      this.#save();
       if (!done && mayPass(problem)) return this.link.pauseOutbox(problem);
       const s = this.#stored;
       if (done) {
+        s.applied = num(done.applied_index);
         if (s.users.length === 0) s.history = history;
         s.users = [...changed(s.users, sent)];
         s.own = [...changed(s.own, sent)].sort(compareText);

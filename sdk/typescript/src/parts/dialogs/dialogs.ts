@@ -9,11 +9,13 @@ import type { DialogsChanged, SyncDialogsResponse } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { frozen } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
+import type { Outbox } from "../outbox/outbox.js";
 import { maySkip } from "../stream/behind.js";
 import { roleOf } from "../stream/participation.js";
 import type { Resets } from "../stream/resets.js";
 import { withPreviews, type Cursors } from "./cursors.js";
 import type { Fallback } from "./fallback.js";
+import { dropOutdated } from "./outdated.js";
 import type * as wire from "../../wire.js";
 
 /** The least milliseconds between two syncs. It lets changes come together. */
@@ -46,6 +48,7 @@ export class Dialogs {
   constructor(
     private readonly ledger: Ledger,
     private readonly link: Link,
+    private readonly outbox: Outbox,
     private readonly resets: Resets,
     private readonly cursors: Cursors,
     private readonly fallback: Fallback,
@@ -184,6 +187,8 @@ export class Dialogs {
   }
 
   async #takeDialog(d: wire.Dialog): Promise<void> {
+    this.outbox.dropLeavesBefore(d.timeline, millisOf(d.joined_at));
+    if (this.link.awaitsSync()) dropOutdated(this.ledger.change(d.timeline), d);
     await this.cursors.takeListed({ ...d, last_server_time: d.active_at, preview: { ...d.preview, role: d.role } });
     const t = this.ledger.change(d.timeline);
     this.link.setForgotten(d.timeline ?? "", !t);
@@ -193,6 +198,7 @@ export class Dialogs {
       markedUnread: d.marked_unread, attributes: d.attributes, hiddenBefore: num(d.hidden_before_seq_id),
       timed: !!d.muted_until || undefined, direct: d.direct || undefined,
       notificationLevel: d.notification_level && notificationLevels.find((l) => wireLevels[l] === d.notification_level),
+      joinedMillis: millisOf(d.joined_at), settingsVersion: num(d.settings_version), rewinds: num(d.rewinds),
     })!;
     if (!t.hiding && t.doubt !== Doubt.Restored) {
       t.hiddenAt = t.dialog.hiddenBefore || undefined;
@@ -233,6 +239,7 @@ export class Dialogs {
     this.cursors.pageToken = "";
     this.#listing.synced = true;
     this.#listing.inboxAsked = false;
+    this.link.compared = true;
     await this.cursors.endList();
     this.ledger.setToken(token);
   }

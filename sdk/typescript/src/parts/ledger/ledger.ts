@@ -405,6 +405,12 @@ export class Ledger {
     this.storeAccount();
   }
 
+  /** Notes that the device's cursor in the inbox may have a SeqId, so that this is no sign of a copy. */
+  reachInbox(seq: number): void {
+    this.account.inboxReached = Math.max(this.account.inboxReached ?? 0, seq);
+    this.storeAccount();
+  }
+
   /** Notes whether the user has left a conversation by this device. That outlasts forget. */
   setQuit(id: string, quit: boolean): void {
     if (!quit && !this.account.quit?.includes(id)) return;

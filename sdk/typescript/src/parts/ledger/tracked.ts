@@ -1,6 +1,6 @@
 import { combine } from "../../dialog.js";
 import { span, union, without, type Interval, type Intervals } from "../../intervals.js";
-import { Doubt, firstOf, lifetimeOf, newTimeline, type Timeline } from "../../timeline.js";
+import { Doubt, firstOf, lifetimeOf, newTimeline, type Changes, type Timeline } from "../../timeline.js";
 import { noViews, type Viewed } from "./viewing.js";
 
 /** Tracked is a Timeline with what is not stored. */
@@ -18,6 +18,10 @@ export interface Tracked extends Viewed, Access {
   previewed: number;
   /** When the cluster will have expired a message that may have been the preview, by its clock. */
   previewAt?: number;
+  /** The unsent changes that the store was opened with. */
+  found?: Changes;
+  /** The user has read on since the store was opened, and since the mark was last due to be sent. */
+  freshRead?: boolean;
   /** Counts the changes that make the answers under way worthless. */
   turn: number;
   /** A restore may have undone the user's removal, and the app has not been told. */

@@ -1,6 +1,7 @@
 import { num } from "../../encoding.js";
-import { defaultPause, dialogsRetry, lacksDialogs, mayPass, notAttempted } from "../../problems.js";
+import { defaultPause, dialogsRetry, lacksDialogs, mayHaveApplied, mayPass, notAttempted } from "../../problems.js";
 import { historyOf } from "../../store.js";
+import type { Changes } from "../../timeline.js";
 import type { DeviceFrame, DialogUpdate, GatewayFrame, Problem, Welcome } from "../../wire.js";
 import { maxRemembered, type Ledger } from "../ledger/ledger.js";
 import { longAgo, suspect, type Tracked } from "../ledger/tracked.js";
@@ -9,7 +10,7 @@ import { Progress, reportDelays } from "./progress.js";
 /** One request of each kind is in flight at a time, except opens and those of the outbox. */
 export type RequestKind =
   | "subscribe" | "unsubscribe" | "count" | "verify" | "pull" | "ack stored" | "ack read" | "audience" | "outbox"
-  | "select" | "open" | "confirm" | "blocks";
+  | "select" | "open" | "confirm" | "blocks" | "identify";
 
 type Answered = (answer: GatewayFrame) => void | Promise<void>;
 
@@ -35,6 +36,10 @@ export class Link {
   /** The list comes by sync_dialogs, and changed asks for another sync. */
   dialogs = false;
   changed = false;
+  /** A sync has ended since the outcome of a change was last left open. */
+  compared = false;
+  /** The timelines whose `attempted` is in flight. */
+  private attempting: string[] = [];
   /** The gateway and the cluster know previews and participants. */
   modern = false;
   /** The subscriptions that the device has given up. */
@@ -100,6 +105,37 @@ export class Link {
     }
   }
 
+  /**
+   * Reports whether marks, settings, follows, blocks and leaves wait. They have no id, so the cluster would apply a
+   * repeat anew. A sync shows whether anything has come since, if the cluster has terms.
+   */
+  awaitsSync(): boolean {
+    return this.hasTerms() && this.dialogs && !this.compared;
+  }
+
+  /** Asks for another sync if such a change may have been applied in spite of a failure. */
+  doubtOutcome(p?: Problem): void {
+    if (!mayHaveApplied(p) || !this.hasTerms()) return;
+    this.compared = false;
+    this.resync();
+  }
+
+  /** Stores what the next request of the kind "ack read" changes. The step has settled its timelines by then. */
+  attempt(t: Tracked, changes: Changes): void {
+    if (!this.hasTerms()) return;
+    t.attempted = changes;
+    this.attempting.push(t.id);
+    this.ledger.save(t);
+  }
+
+  #endAttempt(p?: Problem): void {
+    this.doubtOutcome(p);
+    for (const id of this.attempting.splice(0)) {
+      const t = this.ledger.change(id);
+      if (t && !mayHaveApplied(p)) t.attempted = undefined;
+    }
+  }
+
   /** Takes the answer to a request. */
   async takeAnswer(f: GatewayFrame): Promise<void> {
     const answered = this.waiting.get(num(f.id));
@@ -119,6 +155,7 @@ export class Link {
     this.busy.add(kind);
     this.waiting.set(++this.lastId, async (f) => {
       this.busy.delete(kind);
+      if (kind === "ack read") this.#endAttempt(f.problem);
       await answered(f);
       if (this.grants !== grants) this.ledger.endRefusals(); // a refusal may be older than the change
     });

@@ -1,8 +1,9 @@
 import { num, seqOf } from "../../encoding.js";
 import { mayPass } from "../../problems.js";
 import type { AckItem, GatewayFrame, TimelineError } from "../../wire.js";
+import { countOwn, renew } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
-import { endReminder, frozen, separateMarks, suspect, type Tracked } from "../ledger/tracked.js";
+import { endReminder, frozen, hasUnsentMarks, separateMarks, suspect, type Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
 import { reportDelays } from "../link/progress.js";
 import type { Stream } from "../stream/stream.js";
@@ -42,6 +43,7 @@ export class Marks {
     if (t.mainOnly && read > Math.max(t.threads?.read ?? t.readAcked, t.unsentRead ?? 0)) {
       if (t.unreadReplies) this.link.reportWithin(reportDelays.awaited);
       t.unsentRead = read;
+      t.freshRead = true;
     }
     this.#raiseRead(t, seq);
   }
@@ -52,13 +54,17 @@ export class Marks {
     this.#raiseRead(t, seq);
   }
 
-  /** Reports whether the user's marks wait until the device knows if the cluster has one for the main line. */
+  /**
+   * Reports whether the user's marks wait for a sync. It tells if the cluster has one for the main line, and if another
+   * device has moved them back.
+   */
   holdsRead(t: Tracked): boolean {
-    return !!t.mainOnly && this.link.awaitsTerms();
+    return (!!t.mainOnly && this.link.awaitsTerms()) || (hasUnsentMarks(t) && this.link.awaitsSync());
   }
 
-  /** Returns the read marks that the cluster lacks. */
+  /** Returns the read marks that the cluster lacks, which are now due to be sent. */
   readMarks(t: Tracked): AckItem {
+    t.freshRead = false;
     const read = t.read > t.readAcked ? t.read : 0;
     const all = Math.max(t.unsentRead ?? 0, t.mainOnly && this.link.hasTerms() ? 0 : read);
     return { ...(all > 0 && { read_seq_id: String(all) }), ...(read > all && { main_read_seq_id: String(read) }) };
@@ -68,6 +74,7 @@ export class Marks {
     if (Math.min(seq, t.complete) <= t.read) return;
     if (t.unread > 0 || t.stale) this.link.reportWithin(reportDelays.awaited);
     t.read = Math.min(seq, t.complete);
+    t.freshRead = true;
     t.uncounted = true;
     endReminder(t);
   }
@@ -166,6 +173,7 @@ export class Marks {
     const rewind = kind === "ack read" && !!timelines[0]!.rewound;
     const asked = timelines.filter((t) => kind !== "ack read" || !!t.rewound === rewind).slice(0, maxAcks);
     const sent = asked.map((t): SentMark => ({ t, turn: t.turn, item: this.#ackItem(t, kind), rewind }));
+    for (const t of rewind ? asked : []) this.link.attempt(t, { unreadFrom: t.read + 1 });
     const items = sent.map(({ item }) => item);
     const request = { reader, partial_success: true, items, ...(rewind && { rewind }) };
     this.link.ask(kind === "hide" ? "ack read" : kind, { ack: request }, (f) => {
@@ -192,6 +200,7 @@ export class Marks {
       if (failure.error?.reason !== "PERMISSION_DENIED") suspect(t);
     } else if (!t.unackable) {
       acked(t, kind, item, rewind);
+      if (rewind && this.link.hasTerms()) countOwn(t, "rewinds");
       const passesReplies = t.threads?.unread && (item.read_seq_id ?? item.floor_seq_id);
       if (kind === "ack read" && t.threads && (rewind || passesReplies)) this.link.resync();
     }
@@ -223,6 +232,7 @@ export function markUnread(t: Tracked, seq: number): void {
   t.readAcked = Math.min(t.readAcked, t.read);
   t.unsentRead &&= Math.min(t.unsentRead, t.read) || undefined;
   t.rewound = true;
+  renew(t, { unreadFrom: seq });
   t.uncounted = true;
 }
 

@@ -133,6 +133,7 @@ export class Reports {
     if (!failed.problem) return;
     this.#unconfirmed = this.#unconfirmed.filter((r) => r !== report);
     this.link.reportWithin(0);
+    this.link.doubtOutcome(failed.problem);
     this.link.recover(failed.problem);
   }
 

@@ -1,7 +1,7 @@
 import { shortHash } from "../../digest.js";
 import { millisOf, num, seqOf, userOf } from "../../encoding.js";
 import { find } from "../../intervals.js";
-import { diverged, type Prepared } from "../../operation.js";
+import { diverged, inherited, type Prepared } from "../../operation.js";
 import { reactionOf, refersTo } from "../../tags.js";
 import type { Operation } from "../../timeline.js";
 import type { Message } from "../../wire.js";
@@ -83,7 +83,7 @@ export class Loss {
   async adapt(op: Operation): Promise<void> {
     const { equal } = this;
     const m = await this.ledger.get(this.t, op.target);
-    if (!m || op.reason === diverged) return;
+    if (!m || op.reason === diverged || op.reason === inherited) return;
     if (op.target > equal && op.kind === "recall") {
       this.#recallLost(m);
       return this.outbox.remove(op);

@@ -2,7 +2,7 @@ import { applied, muteOf, pruned } from "../../dialog.js";
 import { contentHash } from "../../digest.js";
 import { millisOf, num, seqOf } from "../../encoding.js";
 import { withContent } from "../../message.js";
-import { conflict, diverged, waits, writes, type Prepared } from "../../operation.js";
+import { conflict, diverged, inherited, waits, writes, type Prepared } from "../../operation.js";
 import { corrupt, outboxKey, scanRecords } from "../../store.js";
 import { referringTo, tagsAttribute, tagsOf, threadOf } from "../../tags.js";
 import { earlier } from "../../terms.js";
@@ -22,6 +22,8 @@ const isConditionalLike = (op: Operation, other: ConditionalDraft) =>
 export class Outbox {
   /** By order. */
   operations: Operation[] = [];
+  /** Those that the store was opened with, until the user retries them. */
+  readonly found = new Set<Operation>();
   #muteChanged = false;
 
   constructor(private readonly ledger: Ledger) {}
@@ -31,6 +33,7 @@ export class Outbox {
     this.operations = await scanRecords<Operation>(this.ledger.store, "o", "p");
     for (const op of this.operations) {
       if (!this.ledger.timelines.has(op.timeline)) throw corrupt("an operation lacks its timeline");
+      this.found.add(op);
       if (op.state === "sending") Object.assign(op, { state: "unknown", maybe: true });
     }
   }
@@ -61,6 +64,7 @@ export class Outbox {
       order: this.nextOrder(), state: "queued", seqId: 0, reason: "", attempts: 0, sinceMillis: this.ledger.now,
       maybe: false, ...pruned({ expectedRevision, timerSeconds, expiresAt, expiresMillis, targetId }),
     };
+    if (kind === "leave") op.joinedMillis = this.ledger.timelines.get(timeline)!.dialog?.joinedMillis ?? 0;
     this.operations.push(op);
     this.setState(op, "queued");
     return op;
@@ -98,6 +102,7 @@ export class Outbox {
   /** Takes an operation out. It replaces the array, so a loop over the outbox may call it. */
   remove(op: Operation): void {
     this.operations = this.operations.filter((other) => other !== op);
+    this.found.delete(op);
     if (op.state !== "sent") this.#noteMute(op);
     this.ledger.deleteKey(outboxKey(op.order));
     this.ledger.emit({ kind: "removed", timeline: op.timeline, operation: { ...op } });
@@ -110,7 +115,7 @@ export class Outbox {
   async echo(t: Tracked, m: Message): Promise<void> {
     const op = this.operation(t.id, m.message_id);
     const mayBeApplied = op && op.state !== "sent" && (op.maybe || op.state === "sending");
-    if (mayBeApplied && m.sender === this.ledger.reader && (await saysTheSame(op, m))) {
+    if (mayBeApplied && m.sender === (op.sender ?? this.ledger.reader) && (await saysTheSame(op, m))) {
       op.seqId = seqOf(m);
       op.reason = "";
       delete op.detail;
@@ -123,12 +128,45 @@ export class Outbox {
 
   /** Has the operations that are adrift follow their target, if that is this message of the cluster. */
   anchor(t: Tracked, m: Message): void {
+    this.#findInherited(t, m);
     for (const op of this.operations) {
       if (!op.adrift || op.timeline !== t.id || op.targetId !== m.message_id) continue;
       delete op.adrift;
       retarget(op, m);
       if (op.reason === diverged) this.revive(op);
       else this.setState(op, op.state);
+    }
+  }
+
+  /** Removes the operation that the original of a copy has sent as an entry. The stream may have skipped that. */
+  #findInherited(t: Tracked, m: Message): void {
+    const op = this.operation(t.id, m.message_id);
+    if (op?.reason !== inherited || op.sender !== m.sender) return;
+    op.seqId = seqOf(m);
+    this.finish(op);
+  }
+
+  /** Removes an operation that has got what it was meant for. */
+  finish(op: Operation): void {
+    op.reason = "";
+    delete op.detail;
+    this.setState(op, "sent");
+    this.remove(op);
+  }
+
+  /** Follows the news that the user was no participant at a time. */
+  endLeaves(id: string, millis: number): void {
+    for (const op of this.operations) {
+      if (op.kind !== "leave" || op.timeline !== id || (op.joinedMillis ?? 0) > millis) continue;
+      if (!op.reason) this.ledger.setQuit(id, true);
+      this.finish(op);
+    }
+  }
+
+  /** Follows the news that the user's present participation began at a time. */
+  dropLeavesBefore(id: string | undefined, joinedMillis: number): void {
+    for (const op of this.operations) {
+      if (op.timeline === id && op.joinedMillis && op.joinedMillis < joinedMillis) this.finish(op);
     }
   }
 
@@ -175,6 +213,7 @@ export class Outbox {
     if (!op?.reason || op.reason === diverged) return;
     if (op.reason === conflict) op.expectedRevision = await this.#knownRevision(op);
     delete op.restored;
+    this.found.delete(op);
     this.revive(op);
   }
 

@@ -1,6 +1,6 @@
 import { num, seqOf, sizeOf, utf8 } from "../../encoding.js";
 import { awaitsAudience, conflict, diverged, participantsChanged, waits, writes } from "../../operation.js";
-import { lacksDialogs, mayPass } from "../../problems.js";
+import { lacksDialogs, mayHaveApplied, mayPass } from "../../problems.js";
 import { historyOf } from "../../store.js";
 import { reactionOf, tagsOf } from "../../tags.js";
 import { withTerms } from "../../terms.js";
@@ -72,7 +72,7 @@ export class Sender {
         this.outbox.end(op, "UNSUPPORTED");
       } else if (awaitsAudience(op) && (t.left || t.refused || !this.link.modern)) {
         this.outbox.end(op, participantsChanged); // nobody would list them
-      } else if (awaitsAudience(op) || (op.adrift && this.#awaitsTarget(op))) {
+      } else if (awaitsAudience(op) || (op.adrift && this.#awaitsTarget(op)) || this.#awaitsParticipation(op)) {
         blocked.add(t);
       } else if (op.adrift) {
         this.outbox.end(op, diverged);
@@ -93,6 +93,11 @@ export class Sender {
   #awaitsTarget(op: Operation): boolean {
     const target = this.outbox.operation(op.timeline, op.targetId);
     return !!target && !target.reason && (target.order < op.order || !waits(target));
+  }
+
+  /** A leave means one participation, and its request cannot say which. The inbox and the list tell if that lasts. */
+  #awaitsParticipation(op: Operation): boolean {
+    return op.kind === "leave" && (!this.link.hasWholeInbox() || this.link.awaitsSync());
   }
 
   /** An older gateway would end each connection at a leave, and an older cluster would never count a reaction. */
@@ -130,7 +135,7 @@ export class Sender {
 
   #requestOf(op: Operation): DeviceFrame {
     if (op.kind === "leave") return { set_participants: { timeline: op.timeline, remove: [this.ledger.config.user] } };
-    const about = { timeline: op.timeline, message_id: op.id, sender: this.ledger.reader };
+    const about = { timeline: op.timeline, message_id: op.id, sender: op.sender ?? this.ledger.reader };
     const content = { type: op.type, payload: op.payload, attributes: op.attributes };
     if (op.kind === "append") {
       const time = op.clientTime && { client_time: op.clientTime };
@@ -149,8 +154,7 @@ export class Sender {
     const needsUpgrade = lacksDialogs(p) && (tagsOf(op).length > 0 || isTimed(op)); // that would take too long
     if (set_participants) {
       this.ledger.setQuit(op.timeline, true);
-      this.outbox.setState(op, "sent");
-      this.outbox.remove(op);
+      this.outbox.finish(op);
     } else if (isDone(op, p)) {
       this.outbox.remove(op);
     } else if (seq > 0) {
@@ -165,8 +169,8 @@ export class Sender {
       this.link.recover(p);
       this.outbox.requeue(op);
     } else if (mayPass(p) && !needsUpgrade) {
-      // Of the failures that name a time, only this one may have changed something.
-      op.maybe ||= p?.retry_after_millis === undefined || p.title === "OUTCOME_UNKNOWN";
+      op.maybe ||= !p || mayHaveApplied(p);
+      if (op.kind === "leave") this.link.doubtOutcome(p);
       this.link.pauseOutbox(p);
       this.outbox.requeue(op);
     } else {

@@ -1,11 +1,14 @@
 // A timeline shows the cluster's settings with those on top that the device has yet to send.
 
-import { applied, combine, noMute, pruned, sameMute, unsentRest, wireLevels, type Setting } from "../../dialog.js";
+import {
+  alters, applied, combine, noMute, pruned, sameMute, unsentRest, wireLevels, type Setting,
+} from "../../dialog.js";
 import { compareText, seqOf } from "../../encoding.js";
 import { lacksDialogs, mayPass } from "../../problems.js";
 import { firstOf, type Dialog, type DialogUpdate } from "../../timeline.js";
 import { check, checkText } from "../../validate.js";
 import type { Dialogs } from "../dialogs/dialogs.js";
+import { countOwn } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { askedOf, hasUnsentMarks, type Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
@@ -107,13 +110,14 @@ export class Settings {
 
   /** Holds settings back behind what the user did earlier and would undo them: a mark ends a reminder. */
   mayUpdate(t: Tracked): boolean {
-    if (t.unsent?.notificationLevel && this.link.awaitsTerms()) return false;
+    if (this.link.awaitsSync() || (t.unsent?.notificationLevel && this.link.awaitsTerms())) return false;
     return this.link.dialogs && !t.unsettable && !hasUnsentMarks(t) && !this.outbox.queuedMute(t);
   }
 
   /** Sends what the user has changed. */
   updateDialogs(timelines: Tracked[]): void {
     const sent = timelines.slice(0, maxUpdates).map((t) => [t, t.unsent!] as const);
+    for (const [t, settings] of sent) this.link.attempt(t, { settings });
     const isCurrent = askedOf(timelines);
     const terms = this.link.hasTerms();
     const request = {
@@ -136,6 +140,7 @@ export class Settings {
 
   /** Takes the answer to an update. It has no reason if the cluster has applied it. */
   #updated(t: Tracked, sent: DialogUpdate, reason?: string): void {
+    if (!reason && this.link.hasTerms() && alters(t.dialog, sent)) countOwn(t, "settingsVersion");
     if (reason) this.ledger.emit({ kind: "refused", timeline: t.id, reason });
     else t.dialog = applied(t.dialog, sent);
     if (!reason && sent.mutedUntilMillis) this.link.resync(); // the time may have passed by the cluster's clock

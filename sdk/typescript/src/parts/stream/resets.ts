@@ -2,6 +2,7 @@ import { initialDigest } from "../../digest.js";
 import { seqOf } from "../../encoding.js";
 import { span, union, without } from "../../intervals.js";
 import { previewKey, timelineKey } from "../../store.js";
+import { formatHistory } from "../../store.js";
 import { Doubt } from "../../timeline.js";
 import type { History } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
@@ -78,8 +79,8 @@ export class Resets {
   }
 
   /** Compares the history of an answer with the one that the store belongs to. */
-  takeHistory({ cluster_id = "", epoch = 0 }: History = {}): void {
-    const history = `${cluster_id}/${epoch}`;
+  takeHistory(given?: History): void {
+    const history = formatHistory(given);
     if (history === this.ledger.account.history) return;
     if (this.ledger.account.history) {
       this.ledger.emit({ kind: "history_changed" });
@@ -138,6 +139,7 @@ export class Resets {
 
   /** Drops what is stored after equal, and has the stream of messages go on after to. */
   async rewind(t: Tracked, equal: number, to: number): Promise<void> {
+    if (t.id === this.ledger.inbox) this.ledger.reachInbox(t.complete);
     this.ledger.drop(t, span(equal + 1));
     await this.refetchRevised(t, equal);
     dropPreview(t);

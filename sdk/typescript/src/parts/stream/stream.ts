@@ -202,8 +202,14 @@ export class Stream {
     if (!isTimeline(timeline) || this.ledger.isFeed(timeline)) return;
     this.link.resync();
     const t = this.ledger.change(timeline);
-    if (event === "joined" || event === "changed") {
-      if (event === "joined") this.ledger.setQuit(timeline, false);
+    const at = millisOf(m.server_time);
+    if (event === "removed" || (event === "joined" && t?.left)) this.outbox.endLeaves(timeline, at);
+    if (event === "joined") {
+      this.ledger.setQuit(timeline, false);
+      await this.#takeJoin(event, m, t);
+      const joined = this.ledger.timelines.get(timeline)!;
+      joined.dialog = { ...joined.dialog, joinedMillis: Math.max(joined.dialog?.joinedMillis ?? 0, at) };
+    } else if (event === "changed") {
       await this.#takeJoin(event, m, t);
     } else if (event === "removed") {
       if (!t?.left) this.ledger.emit({ kind: "left", timeline });

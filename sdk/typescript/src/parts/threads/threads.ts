@@ -9,6 +9,7 @@ import { maxTags, mentions, threadOf, threadTag } from "../../tags.js";
 import type { Thread } from "../../thread.js";
 import { firstOf } from "../../timeline.js";
 import type { Index } from "../index/index.js";
+import { countOwn, renew } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { confirmThreadMark, separateMarks, type Tracked } from "../ledger/tracked.js";
 import { counts, countStored } from "../ledger/unread.js";
@@ -56,6 +57,7 @@ export function takeThreads(t: Tracked, given?: wire.DialogThreads): void {
 export function setFollowing(t: Tracked, root: number, following: boolean): void {
   keepFollows(t, (f) => f.root !== root);
   t.unsentFollows = [...(t.unsentFollows ?? []), { root, following }];
+  renew(t, { follows: [{ root, following }] });
 }
 
 /** Threads shows what is unread in collapsed threads, and tells the cluster which of them the user follows. */
@@ -143,7 +145,7 @@ export class Threads {
 
   /** Holds a leave back behind an earlier reply of the user, which would undo it. */
   maySendFollows(t: Tracked): boolean {
-    return !t.unsettable && !this.outbox.operations.some((op) =>
+    return !t.unsettable && !this.link.awaitsSync() && !this.outbox.operations.some((op) =>
       op.timeline === t.id && (waits(op) || op.state === "sending") && unsentFollowing(t, threadOf(op)) === false);
   }
 
@@ -151,11 +153,13 @@ export class Threads {
   sendFollows(t: Tracked): void {
     const sent = t.unsentFollows!.slice(0, maxTags);
     const roots = (following: boolean) => sent.filter((f) => f.following === following).map((f) => String(f.root));
+    this.link.attempt(t, { follows: sent });
     this.link.updateDialog(t, { follow_threads: roots(true), leave_threads: roots(false) }, async (reason) => {
       if (reason === "PERMISSION_DENIED") {
         t.unsettable = true;
         return;
       }
+      if (!reason) countOwn(t, "settingsVersion");
       for (const { root, following } of reason ? [] : sent) {
         if (!following) confirmThreadMark(t, root, t.announced);
         await this.index.changeSummary(t, root, (s) => (s.following = following));

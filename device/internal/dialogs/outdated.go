@@ -1,0 +1,39 @@
+package dialogs
+
+import (
+	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// dropOutdated gives up the repeats that could undo what has happened between the stored dialog and a new one.
+func (ds *Dialogs) dropOutdated(d *pb.Dialog) {
+	ds.outbox.DropLeavesBefore(d.GetTimeline(), record.MillisOf(d.GetJoinedAt()))
+	t := ds.ledger.Change(d.GetTimeline())
+	if t == nil || !t.Dialog.Exists || !ds.link.AwaitsSync() {
+		return
+	}
+	if d.GetSettingsVersion() > t.Dialog.SettingsVersion {
+		t.Withdraw(record.Changes{Settings: t.Attempted.Settings, Follows: t.Attempted.Follows})
+		t.Attempted = record.Changes{UnreadFrom: t.Attempted.UnreadFrom}
+		if t.Read > t.ReadAcked && !t.FreshRead { // the mark ends the reminder that it meant by itself
+			t.Withdraw(record.Changes{Settings: record.DialogUpdate{MarkedUnread: new(false)}})
+		}
+	}
+	if d.GetRewinds() > t.Dialog.Rewinds {
+		yieldToRewind(t, d.GetReadSeqId())
+	}
+}
+
+// yieldToRewind takes the cluster's read mark, unless the user has moved the device's since that was last sent.
+func yieldToRewind(t *ledger.Timeline, read uint64) {
+	switch from := t.Attempted.UnreadFrom; {
+	case t.Rewound && from == 0, !t.Rewound && t.FreshRead:
+		return
+	case !t.Rewound || t.Read < from:
+		t.Read, t.UnsentRead = read, 0
+	}
+	t.ReadAcked = min(read, t.Read)
+	t.Rewound, t.Attempted.UnreadFrom = false, 0
+	t.Uncounted = true
+}

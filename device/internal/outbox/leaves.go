@@ -1,0 +1,38 @@
+package outbox
+
+import "tidemark/device/internal/record"
+
+// A Leave means one participation, and its request cannot say which. So it waits until the inbox and the list have told
+// whether that one still lasts.
+
+func (o *Outbox) awaitsParticipation(op *record.Operation) bool {
+	return op.Kind == record.Leave && (!o.link.HasWholeInbox() || o.link.AwaitsSync())
+}
+
+// EndLeaves follows the news that the user was no participant at a time.
+func (o *Outbox) EndLeaves(id string, millis int64) {
+	for _, op := range o.Operations() {
+		if op.Kind == record.Leave && op.Timeline == id && op.JoinedMillis <= millis {
+			if op.Reason == "" {
+				o.ledger.SetQuit(id, true)
+			}
+			o.finish(op)
+		}
+	}
+}
+
+// DropLeavesBefore follows the news that the user's present participation began at a time.
+func (o *Outbox) DropLeavesBefore(id string, joinedMillis int64) {
+	for _, op := range o.Operations() {
+		if op.Timeline == id && op.JoinedMillis != 0 && op.JoinedMillis < joinedMillis {
+			o.finish(op)
+		}
+	}
+}
+
+// finish removes an operation that has got what it was meant for.
+func (o *Outbox) finish(op *record.Operation) {
+	op.Reason, op.Detail = "", ""
+	o.setState(op, record.Sent)
+	o.Remove(op)
+}
