@@ -12,8 +12,8 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// maxCallBytes is a gateway's bound on a frame, less room for the id and for a report that rides on it.
-const maxCallBytes = 432 << 10
+// maxCallBytes is a gateway's bound on a frame, less room for the id.
+const maxCallBytes = 512<<10 - 16
 
 // Refusal is the error of a request that the gateway has answered with a problem.
 type Refusal struct{ *pb.Problem }

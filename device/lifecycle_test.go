@@ -284,3 +284,14 @@ func TestTheListHasOnlyConversations(t *testing.T) {
 	}
 	failsWith(t, a.Evict(""), tidemark.ErrInvalid)
 }
+
+func TestAViewAroundAMessageOutlastsAnEviction(t *testing.T) {
+	withTablet(t, func(t *testing.T, c couple, tab tablet) {
+		c.write(chat, numbers(3, 40)...)
+		must.Get(0, errors.Join(tab.Sync(within(t)), tab.Evict(chat)))
+		view := must.Get(tab.View(within(t), chat, device.View{Around: 20, Count: 2, After: 3}))
+		until(t, "the context", view, func(w device.Window) bool {
+			return slices.Equal(textsOf(w.Messages), numbers(19, 23)) && w.Older && w.Newer
+		})
+	})
+}

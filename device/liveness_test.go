@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tidemark"
 	"tidemark/device"
 	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
@@ -114,6 +115,20 @@ func TestASendFindsADeadSocket(t *testing.T) {
 	})
 }
 
+func TestASlowLinkCarriesTheLargestMessageOnOneConnection(t *testing.T) {
+	withTablet(t, func(t *testing.T, c couple, tab tablet) {
+		large := strings.Repeat("x", tidemark.MaxPayloadBytes)
+		tab.radio.rate.Store(12_000)
+		tab.say(chat, large)
+		c.bob.reads(3)
+		c.bob.say(chat, large)
+		tab.knows(chat, "the answer", func(t device.Timeline) bool { return t.Complete == 4 })
+		if n := tab.radio.dials.Load(); n != 1 {
+			t.Errorf("it took %d connections", n)
+		}
+	})
+}
+
 func TestPatienceGrowsUntilAnUnannouncedFrameArrives(t *testing.T) {
 	withTablet(t, func(t *testing.T, c couple, tab tablet) {
 		tab.SetOnline(false)
@@ -130,7 +145,7 @@ func TestPatienceGrowsUntilAnUnannouncedFrameArrives(t *testing.T) {
 	})
 }
 
-// drowsy is a gateway with a long heartbeat, which puts all requests off for a day.
+// drowsy is a gateway with a long heartbeat, which searches, and puts other requests off for a day.
 type drowsy struct {
 	answers chan *pb.GatewayFrame
 	pings   atomic.Int32
@@ -142,7 +157,11 @@ func (g *drowsy) Send(_ context.Context, f *pb.DeviceFrame) error {
 	answer := &pb.GatewayFrame{Id: f.GetId()}
 	switch {
 	case f.GetHello() != nil:
-		answer.Content = &pb.GatewayFrame_Welcome{Welcome: &pb.Welcome{HeartbeatMillis: 600_000}}
+		answer.Content = &pb.GatewayFrame_Welcome{Welcome: &pb.Welcome{HeartbeatMillis: 600_000, Searches: true}}
+	case f.GetSearch().GetQuery() != "":
+		answer.Content = &pb.GatewayFrame_Search{Search: &pb.SearchResponse{NextPageToken: f.GetSearch().GetQuery()}}
+	case f.GetSearch() != nil:
+		answer.Content = &pb.GatewayFrame_Problem{Problem: &pb.Problem{Title: "INVALID_ARGUMENT"}}
 	case f.GetPing() != nil:
 		g.pings.Add(1)
 		answer.Content = &pb.GatewayFrame_Pong{Pong: &pb.Pong{ClockMillis: time.Now().Add(time.Hour).UnixMilli()}}

@@ -64,6 +64,8 @@ func observeUntil[T any](ctx context.Context, d *Device, of topic, query func() 
 			case <-ended:
 			case <-d.ctx.Done():
 			case <-ctx.Done():
+			}
+			if ctx.Err() != nil && d.ctx.Err() == nil { // what it has looked at may have gone with ctx
 				return
 			}
 		}

@@ -183,3 +183,14 @@ func TestBadInputFailsAlone(t *testing.T) {
 		}
 	})
 }
+
+func TestSearchReturnsTheAnswerOrTheRefusal(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, _ := openAtDrowsy(t)
+		a.reaches(device.Online)
+		if got := must.Get(a.Search(within(t), &pb.SearchRequest{Query: "tide"})); got.GetNextPageToken() != "tide" {
+			t.Errorf("the answer is %v", got)
+		}
+		failsWith(t, errorOf(a.Search(within(t), &pb.SearchRequest{})), tidemark.ErrInvalid)
+	})
+}

@@ -3,6 +3,7 @@
 package device
 
 import (
+	"context"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -47,5 +48,25 @@ func TestNextAttemptGoesElsewhere(t *testing.T) {
 	}
 	if want := []string{"first", "second", "first"}; !slices.Equal(got, want) {
 		t.Errorf("called %v, want %v", got, want)
+	}
+}
+
+func TestPartsOfAFrameCountAsLife(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if conn, err := websocket.Accept(w, r, nil); err == nil {
+			unfinished, _ := conn.Writer(t.Context(), websocket.MessageBinary)
+			_, _ = unfinished.Write(make([]byte, 16<<10))
+			conn.CloseNow()
+		}
+	}))
+	defer server.Close()
+	conn, err := WebSocket(nil, server.URL)(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	parts := 0
+	if _, err := conn.Receive(context.WithValue(t.Context(), partRead{}, func() { parts++ })); err == nil || parts == 0 {
+		t.Errorf("%d parts were told before the error %v", parts, err)
 	}
 }
