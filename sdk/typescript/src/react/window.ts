@@ -1,0 +1,62 @@
+import type { Device, Message, Operation, Unsubscribe, View, Window } from "../index.js";
+import { useObserved } from "./observed.js";
+import { useDevice } from "./provider.js";
+
+/** The messages of a view without a count, and those that `older` and `newer` add. */
+const page = 50;
+
+/** GrowingWindow is a window with the functions that extend it. They ignore arguments, so they can handle events. */
+export interface GrowingWindow {
+  /** Is absent until the store has been read. */
+  window?: Window;
+  /** Those of the window, or none. */
+  messages: Message[];
+  pending: Operation[];
+  /** Adds a page of older messages. It does nothing if there are none, or while a page is loading. */
+  older(): void;
+  /** Is `older` for the other end of a view with `around`. */
+  newer(): void;
+}
+
+const empty: GrowingWindow = { messages: [], pending: [], older() {}, newer() {} };
+
+/**
+ * Returns the newest messages of a timeline, or those of a view, and keeps the timeline on screen. Views are compared
+ * by value. Another timeline or view begins empty and at its first size.
+ */
+export function useWindow(timeline: string | undefined, view: Partial<View> = {}): GrowingWindow {
+  const device = useDevice();
+  const shown = timeline !== device.inbox && timeline; // the inbox has no priority
+  useObserved(null, (_, fail) => (shown ? device.show(shown, fail) : undefined), [device, shown]);
+  const first = { ...view, count: view.count ?? page };
+  const identity = [device, timeline, JSON.stringify(first, Object.keys(first).sort())];
+  return useObserved(empty, (observer) => (timeline ? grow(device, timeline, first, observer) : undefined), identity);
+}
+
+/** Observes a view that can be extended. The smaller window stays until the larger one is there. */
+function grow(device: Device, timeline: string, view: View, observer: (window: GrowingWindow) => void): Unsubscribe {
+  /** The window of the present view, if it is whole. A list may ask for more with each pixel that it scrolls. */
+  let settled: Window | undefined;
+  const take = (window: Window): void => {
+    settled = window.loading ? undefined : window;
+    observer({ window, messages: window.messages, pending: window.pending, older, newer });
+  };
+  const extend = (larger: Partial<View>): void => {
+    const stopSmaller = stopView;
+    settled = undefined;
+    view = { ...view, ...larger };
+    stopView = device.view(timeline, view, take);
+    stopSmaller();
+  };
+  const older = (): void => {
+    if (settled?.older) extend({ count: view.count + page });
+  };
+  const newer = (): void => {
+    if (settled?.newer && view.around) extend({ after: (view.after ?? 0) + page });
+  };
+  let stopView = device.view(timeline, view, take);
+  return () => {
+    settled = undefined;
+    stopView();
+  };
+}
