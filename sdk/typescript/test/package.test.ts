@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -14,6 +14,13 @@ test("the core of the package has at most 63 KB when it is bundled, minified and
   const size = gzipSync(outputFiles[0]!.contents).length;
   t.diagnostic(`${size} bytes`);
   assert.ok(size <= 63_000, `${size} bytes`);
+});
+
+test("the manifest for installs from git describes the same package", () => {
+  const own = JSON.parse(readFileSync(join(root, "package.json"), "utf8").replaceAll("./dist/", "./build/npm/"));
+  const forGit = JSON.parse(readFileSync(join(root, "../../package.json"), "utf8"));
+  const differing = ["description", "files", "scripts", "devDependencies"];
+  for (const key of Object.keys(own).filter((k) => !differing.includes(k))) assert.deepEqual(forGit[key], own[key], key);
 });
 
 const typed = `import { Device, events, Memory, type Message } from "@tidemark/device";
@@ -36,6 +43,12 @@ test("the tarball and the examples work", async (t) => {
   await t.test("it has no dependency", () => {
     const { packages } = JSON.parse(readFileSync(join(app, "package-lock.json"), "utf8"));
     assert.deepEqual(Object.keys(packages), ["", "node_modules/@tidemark/device"]);
+  });
+  await t.test("it has each file that its manifest names, or its README links to", () => {
+    const installed = join(app, "node_modules/@tidemark/device");
+    const named = (file: string, pattern: RegExp) => readFileSync(join(installed, file), "utf8").matchAll(pattern);
+    const paths = [...named("package.json", /"(\.\/dist\/.*)"/g), ...named("README.md", /\]\(([^):#]+)[)#]/g)];
+    assert.deepEqual(paths.map(([, path]) => path!).filter((path) => !existsSync(join(installed, path))), []);
   });
   await t.test("it has types, for a page and for a Worker", async () => {
     writeFileSync(join(app, "typed.ts"), typed);
