@@ -1,5 +1,5 @@
-// The linter of the TypeScript device layer, the console and the chat. It runs in the root of the repository. It is a
-// package of its own, because typescript-eslint needs an older TypeScript than the one that compiles those three.
+// The linter of the TypeScript device layer, the console and the apps. It runs in the root of the repository. It is a
+// package of its own, because typescript-eslint needs an older TypeScript than the one that compiles them.
 
 import { readFileSync } from "node:fs";
 import js from "@eslint/js";
@@ -12,7 +12,7 @@ const ignored = readFileSync(new URL("ignored.txt", import.meta.url), "utf8")
   .filter((line) => line !== "" && !line.startsWith("#"));
 
 export default defineConfig(
-  { ignores: ["sdk/typescript/build", "sdk/typescript/dist", ...ignored] },
+  { ignores: ["**/build", "**/dist", "**/.expo", ...ignored] },
   js.configs.recommended,
   { rules: { eqeqeq: "error", "max-len": ["error", 120], "max-lines": ["error", 500], "prefer-const": "error" } },
   {
@@ -23,6 +23,13 @@ export default defineConfig(
   },
   // A browser test runs in Node, and passes functions to the page.
   { files: ["**/test/**/*.js"], languageOptions: { globals: { ...globals.nodeBuiltin, ...globals.browser } } },
-  { files: ["internal/repo/compat/testdata/*.js"], languageOptions: { globals: globals.nodeBuiltin } },
+  {
+    files: ["internal/repo/compat/testdata/*.js", "examples/*/*.config.js", "sdk/typescript/hermes/*.{js,mjs}"],
+    languageOptions: { globals: globals.nodeBuiltin },
+  },
+  {
+    files: ["**/*.jsx"],
+    languageOptions: { globals: globals.browser, parserOptions: { ecmaFeatures: { jsx: true } } },
+  },
   { files: ["examples/chat/page/service-worker.js"], languageOptions: { globals: globals.serviceworker } },
 );

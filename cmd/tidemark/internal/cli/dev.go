@@ -117,7 +117,8 @@ func devCommand(a *app) *cobra.Command {
 	flags.IntVar(&f.basePort, "base-port", 7400, "client port of the first node; 0 chooses free ports")
 	flags.BoolVar(&f.secure, "secure", false, "use TLS, and require callers to sign in")
 	flags.BoolVar(&f.chat, "chat", false, "serve a chat for the browser")
-	flags.StringSliceVar(&names, "users", nil, "with --secure: set up tokens, grants and a conversation for these `names`")
+	flags.StringSliceVar(&names, "users", nil,
+		"with --secure: set up tokens, grants and a conversation for these `names`")
 	flags.BoolVar(&f.search, "search", false, "run a search server")
 	flags.BoolVar(&f.archive, "archive", false, "give the nodes an archive in --data-dir")
 	flags.StringVar(&f.hooks, "hooks", "", "run a hook server that posts events to this `address`")
