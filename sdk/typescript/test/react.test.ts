@@ -110,3 +110,9 @@ test("a bad argument reaches the error boundary with its cause", async (t) => {
     assert.match((await screen.errors.find(Boolean)).message, cause);
   }
 });
+
+test("the gateway of tidemark dev searches", { timeout: 60_000 }, async () => {
+  let hits: unknown[] | undefined;
+  while (!hits?.length) ({ hits } = await ann.search({ query: "word160" })); // the index follows the log
+  assert.equal(hits.length, 1);
+});

@@ -132,7 +132,7 @@ var commandLineOnly = map[string]bool{"rebuild": true, "recover": true}
 // isCommandLineOnly reports whether a flag of a command only shares its name with a setting.
 func isCommandLineOnly(cmd *cobra.Command, flag *pflag.Flag) bool {
 	if cmd.Name() == "dev" {
-		return flag.Name == "archive" // a switch here, and a location for serve
+		return flag.Name == "archive" || flag.Name == "search" // switches here, and locations for the servers
 	}
 	return commandLineOnly[cmd.Name()] && cmd.LocalNonPersistentFlags().Lookup(flag.Name) != nil
 }

@@ -246,6 +246,9 @@ func addNodeArgs(a *app, cluster *localcluster.Cluster, f *devFlags) error {
 func startGateways(ctx context.Context, a *app, cluster *localcluster.Cluster, f devFlags) error {
 	args := []string{"--log-level", a.global.logLevel, "--log-format", a.global.logFormat}
 	args = append(args, f.doorArgs("device")...)
+	if f.search {
+		args = append(args, "--search", f.searchURL())
+	}
 	if f.beforeAppend != "" {
 		args = append(args, "--before-append", f.beforeAppend, "--before-append-secret-file", f.hooksSecretFile())
 	}
