@@ -43,6 +43,7 @@ type threadMember struct {
 	first, read, allRead, floor tidemark.SeqID
 	follows, marks              map[tidemark.SeqID]tidemark.SeqID
 	left                        map[tidemark.SeqID]bool
+	counts                      query.DialogCounts
 }
 
 // threadModel keeps one conversation as a plain list, and counts by reading all of it.
@@ -189,7 +190,11 @@ func (m *threadModel) update(user tidemark.Principal) {
 	case n == 1:
 		update.Floor = m.recent(30)
 	case n == 2:
+		before := u.read
 		u.read, u.floor = m.recent(40), max(u.first, min(u.floor, m.recent(40)))
+		if u.read < before {
+			u.counts.Rewinds++
+		}
 		u.allRead = min(u.allRead, u.read)
 		item := AckItem{Timeline: team, Read: &u.read, Floor: &u.floor}
 		m.do(Ack{Reader: tidemark.ReaderID(user), Rewind: true, Items: []AckItem{item}}.Encode())
@@ -200,9 +205,13 @@ func (m *threadModel) update(user tidemark.Principal) {
 		update.FollowThreads = []tidemark.SeqID{root}
 		if _, follows := u.follows[root]; !follows {
 			u.follows[root] = m.last()
+			u.counts.Settings++
 		}
 	case n < 11:
 		update.LeaveThreads = []tidemark.SeqID{root}
+		if _, follows := u.follows[root]; follows || !u.left[root] {
+			u.counts.Settings++
+		}
 		u.left[root] = true
 		delete(u.follows, root)
 	default:
@@ -329,6 +338,9 @@ func (m *threadModel) compare(c *dialogCopy, noticed bool) {
 	got := threadFacts{d.Unread, d.Mentions, b.threadsOf(c.user), cmp.Or(d.Newest, &tidemark.Message{}).SeqID}
 	if want := m.facts(c.user); !reflect.DeepEqual(got, want) {
 		b.t.Fatalf("at %d %s has\n%+v\nwant\n%+v\nas %+v", len(m.b.log), c.user, got, want, u)
+	}
+	if d.Counts != u.counts {
+		b.t.Fatalf("%s has the counts %+v, want %+v", c.user, d.Counts, u.counts)
 	}
 	if !noticed && !reflect.DeepEqual(before, d.Threads) {
 		b.t.Fatalf("%s got no notice of the change from %+v to %+v", c.user, before, d.Threads)
