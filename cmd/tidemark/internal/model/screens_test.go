@@ -44,6 +44,7 @@ func sendBurst(w *world) bool {
 	case p.online:
 		p.SetOnline(false)
 		p.queueBurst(w, r, drafts)
+		p.tryCopy(w)
 		catchUp(w, []*phone{p}, func() {})
 	default:
 		p.queueBurst(w, r, drafts)
