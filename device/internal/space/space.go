@@ -51,17 +51,21 @@ func (s *Space) KeepUnconsumed(prefix string) {
 // KeepWindow spares the entries of a window. Its observer would fetch them again at once.
 func (s *Space) KeepWindow(v record.View, w record.Window) {
 	var entries record.Intervals
-	switch n := len(w.Messages); {
-	case w.Loading:
-		entries = entries.With(record.Span(1, w.Timeline.Complete))
-	case v.Tag != "" || n == 0:
-		for _, m := range w.Messages {
-			entries = entries.With(record.Only(m.GetSeqId()))
-		}
-	case v.Last == 0 && !w.Newer: // the step that brings a new message comes before the next window
-		entries = entries.With(record.Span(w.Messages[0].GetSeqId(), w.Timeline.Complete+uint64(n)))
-	default:
-		entries = entries.With(record.Span(w.Messages[0].GetSeqId(), max(v.Last, w.Messages[n-1].GetSeqId())))
+	for _, m := range w.Messages {
+		entries = entries.With(record.Only(m.GetSeqId()))
+	}
+	// A window reads all entries from its anchor to its messages, and on to each end that it reaches.
+	anchor := cmp.Or(v.Around, v.Last, w.Timeline.Complete)
+	read := entries.With(record.Only(anchor))
+	span := record.Span(read[0].First, read[len(read)-1].Last)
+	if w.Loading || !w.Older {
+		span.First = 1
+	}
+	if w.Loading || v.Last == 0 && !w.Newer { // the step that brings a new message comes before the next window
+		span.Last = w.Timeline.Complete + uint64(len(w.Messages))
+	}
+	if v.Tag == "" || w.Loading {
+		entries = entries.With(span)
 	}
 	s.keep(shown{w.Timeline.ID, v, entries})
 }

@@ -24,12 +24,15 @@ export class Space {
   constructor(private readonly ledger: Ledger, private readonly link: Link) {}
 
   /** Spares the entries of a window. Its observer would fetch them again at once. */
-  keepWindow(view: View, { timeline, messages, loading, newer }: Window): void {
+  keepWindow(view: View, { timeline, messages, loading, older, newer }: Window): void {
+    // A window reads all entries from its anchor to its messages, and on to each end that it reaches.
     const seqs = messages.map(seqOf);
+    const anchor = view.around || view.last || timeline.complete;
+    const first = loading || !older ? 1 : Math.min(anchor, seqs[0] ?? anchor);
     // The step that brings a new message comes before the next window.
-    const last = view.last || (newer ? seqs[seqs.length - 1] : timeline.complete + seqs.length);
-    const entries = view.tag || !seqs[0] ? seqs.map(only) : [span(seqs[0], last)];
-    this.#keep(timeline.id, JSON.stringify(view), loading ? [span(1, timeline.complete)] : entries);
+    const open = loading || !(view.last || newer);
+    const last = open ? timeline.complete + seqs.length : Math.max(anchor, ...seqs.slice(-1));
+    this.#keep(timeline.id, JSON.stringify(view), view.tag && !loading ? seqs.map(only) : [span(first, last)]);
   }
 
   /** Spares the entries that the app has last asked for in a timeline. */
