@@ -18,7 +18,8 @@ import { sendFile } from "./recipes/attachments.js";
 import { linesWithoutBlocked, setBlocked } from "./recipes/blocking.js";
 import { expiryNotice } from "./recipes/expiry.js";
 import { menuOf, showBadge, showList } from "./recipes/lists.js";
-import { choicesFor, showConversation } from "./recipes/offline.js";
+import { bannerOf, choicesFor, onWakeUp, showConversation } from "./recipes/offline.js";
+import { onInput, showOnline, showTicks, showTyping } from "./recipes/presence.js";
 import { linesWithReactions, toggleReaction } from "./recipes/reactions.js";
 import { connect } from "./recipes/sign-in.js";
 import { mention, reply, showMainLine, showThread, showUnreadThreads } from "./recipes/threads.js";
@@ -200,4 +201,30 @@ test("a message names a file only after its upload has succeeded", async (t) => 
   assert.deepEqual(store.mock.calls[1]?.arguments, ["/valid", { method: "PUT", body: file }]);
   const { messages } = await windowOf(bob, id, (w) => w.messages.length > 1);
   assert.deepEqual(messages.slice(1).map((m) => [textOf(m), m.attributes]), [["menu.txt", { attachment: "B" }]]);
+});
+
+test("Ann sees Bob online, typing and reading", async (t) => {
+  const { id, ann, bob, bobPrincipal } = await startConversation(t);
+  t.after(ann.show(id));
+  await bob.sync();
+  await draws<string>((draw) => showOnline(ann, bobPrincipal, draw), "online");
+  await draws<string>((draw) => showTicks(ann, id, bobPrincipal, 1, draw), "delivered");
+  const keys = setInterval(() => void onInput(bob, id, "y"), 50);
+  const typing = draws<string>((draw) => showTyping(ann, id, draw), "typing: " + bobPrincipal);
+  await typing.finally(() => clearInterval(keys));
+  await bob.markRead(id, 1);
+  await draws<string>((draw) => showTicks(ann, id, bobPrincipal, 1, draw), "read");
+});
+
+test("a wake-up stores the new message, and suspends again", async (t) => {
+  const { id, ann, bob } = await startConversation(t);
+  await until(bob.status.bind(bob), (status) => bannerOf(status) === "");
+  await bob.suspend();
+  await ann.send(id, { payload: "now" });
+  await ann.sync();
+  await onWakeUp(bob);
+  await until(bob.status.bind(bob), (status) => status.suspended && bannerOf(status) === "Offline");
+  await bob.setOnline(false);
+  await bob.resume();
+  assert.equal((await bob.messages(id)).map(textOf).at(-1), "now");
 });

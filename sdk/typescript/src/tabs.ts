@@ -28,7 +28,21 @@ export async function openShared(options: SharedOptions): Promise<Device> {
     await tab.opened;
     return tab;
   };
-  return new Device(options.user, new LifeCycle(await open(options.offline), open));
+  const device = new Device(options.user, new LifeCycle(await open(options.offline), open));
+  closeAtLogout(device, nameOf(options));
+  return device;
+}
+
+const nameOf = ({ name, user, device }: SharedOptions): string => name ?? `tidemark/${user}#${device}`;
+
+/** A suspended tab that missed the logout of another one would resume, and fill the wiped store again. */
+function closeAtLogout(device: Device, name: string): void {
+  let channel: BroadcastChannel | undefined;
+  device.status(({ suspended }) => {
+    channel?.close();
+    channel = suspended ? new BroadcastChannel(name) : undefined;
+    if (channel) channel.onmessage = ({ data }) => data.is === "failed" && device.close();
+  });
 }
 
 // A tab asks for a sign of life after probeTicks without one, and takes the store after patienceTicks.
@@ -76,7 +90,7 @@ class Tab implements Waking {
   #standIn?: StandIn;
 
   constructor(readonly options: SharedOptions) {
-    this.#name = options.name ?? `tidemark/${options.user}#${options.device}`;
+    this.#name = nameOf(options);
     this.offline = !!options.offline;
     this.#channel = new BroadcastChannel(this.#name);
     const { signal } = this.#ended;

@@ -1,11 +1,15 @@
-// Times the replica on the store Memory, with a gateway that answers at once.
+// Times the replica on the store Memory, with a gateway that answers at once. The argument is the number of
+// conversations, of which each twentieth gets 100 messages.
 
 import assert from "node:assert/strict";
 import { Memory, Priority, Replica, toBase64 } from "@tidemark/device";
 import type { DeviceFrame, GatewayFrame, Message, Output } from "@tidemark/device";
 import { chainDigest, initialDigest } from "../dist/digest.js";
 
-const ids = Array.from({ length: 10_000 }, (_, n) => "conv/" + String(n).padStart(5, "0"));
+const size = Number(process.argv[2] ?? 10_000);
+const active = Math.ceil(size / 20);
+const messages = 100 * active;
+const ids = Array.from({ length: size }, (_, n) => "conv/" + String(n).padStart(5, "0"));
 const logs = new Map<string, Message[]>();
 const history = { cluster_id: "c", epoch: 1 };
 const config = { user: "alice", device: "phone" };
@@ -49,8 +53,8 @@ async function timed<T>(name: string, work: () => Promise<T>): Promise<T> {
 
 const store = new Memory();
 const first = await Replica.open(store, config);
-await timed("list 10,000 conversations on an empty store", () => catchUp(first));
-await Promise.all(ids.slice(0, 500).map(async (timeline) => {
+await timed(`list ${size.toLocaleString("en")} conversations on an empty store`, () => catchUp(first));
+await Promise.all(ids.slice(0, active).map(async (timeline) => {
   const log: Message[] = [];
   for (let seq = 1, digest = await initialDigest(timeline); seq <= 100; seq++) {
     const m = {
@@ -66,7 +70,7 @@ const replica = await timed("open the store and sort them", async () => {
   assert.equal(opened.timelines().length, ids.length + 3, "the inbox and the two timelines of pushes count too");
   return opened;
 });
-await replica.follow(0, ids[499]!, Priority.OnScreen);
-await timed("verify and store 50,000 messages of 500 of them", () => catchUp(replica));
-assert.equal(replica.timelines().reduce((sum, t) => sum + t.complete, 0), 50_000);
-assert.equal(replica.timelines().reduce((sum, t) => sum + t.unread, 0), 50_000);
+await replica.follow(0, ids[active - 1]!, Priority.OnScreen);
+await timed(`verify and store ${messages.toLocaleString("en")} messages of ${active} of them`, () => catchUp(replica));
+assert.equal(replica.timelines().reduce((sum, t) => sum + t.complete, 0), messages);
+assert.equal(replica.timelines().reduce((sum, t) => sum + t.unread, 0), messages);

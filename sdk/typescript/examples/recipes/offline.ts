@@ -1,4 +1,4 @@
-import { textOf, type Device, type Operation } from "@tidemark/device";
+import { textOf, type Device, type Operation, type Status } from "@tidemark/device";
 
 function pendingLine(operation: Operation): string {
   if (!operation.reason) return `${textOf(operation)} (sending)`;
@@ -18,4 +18,19 @@ export function choicesFor(device: Device, failed: Operation) {
     "Try again": () => device.retry(failed.timeline, failed.id),
     "Discard": () => device.discard(failed.timeline, failed.id),
   };
+}
+
+export function bannerOf({ phase, caughtUp, readOnly }: Status): string {
+  if (readOnly) return "Storage is full";
+  if (phase === "online") return caughtUp ? "" : "Updating…";
+  return phase === "connecting" ? "Connecting…" : "Offline";
+}
+
+export async function onWakeUp(device: Device) {
+  await device.resume();
+  try {
+    await device.sync({ timeoutMillis: 20_000 });
+  } finally {
+    await device.suspend();
+  }
 }
