@@ -205,15 +205,17 @@ test("a message names a file only after its upload has succeeded", async (t) => 
 
 test("Ann sees Bob online, typing and reading", async (t) => {
   const { id, ann, bob, bobPrincipal } = await startConversation(t);
-  t.after(ann.show(id));
+  await bob.sync();
+  await ann.send(id, { payload: "at noon?" });
+  await ann.sync();
   await bob.sync();
   await draws<string>((draw) => showOnline(ann, bobPrincipal, draw), "online");
-  await draws<string>((draw) => showTicks(ann, id, bobPrincipal, 1, draw), "delivered");
+  await draws<string>((draw) => showTicks(ann, id, bobPrincipal, 2, draw), "delivered");
   const keys = setInterval(() => void onInput(bob, id, "y"), 50);
   const typing = draws<string>((draw) => showTyping(ann, id, draw), "typing: " + bobPrincipal);
   await typing.finally(() => clearInterval(keys));
-  await bob.markRead(id, 1);
-  await draws<string>((draw) => showTicks(ann, id, bobPrincipal, 1, draw), "read");
+  await bob.markRead(id, 2);
+  await draws<string>((draw) => showTicks(ann, id, bobPrincipal, 2, draw), "read");
 });
 
 test("a wake-up stores the new message, and suspends again", async (t) => {

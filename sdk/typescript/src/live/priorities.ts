@@ -44,7 +44,7 @@ export class Priorities {
     for (const [timeline, priority] of this.beneath) {
       if (shown.has(timeline)) continue;
       this.beneath.delete(timeline);
-      if (priorityOf(timeline) === Priority.OnScreen) yield [timeline, priority];
+      if (priority !== Priority.OnScreen && priorityOf(timeline) === Priority.OnScreen) yield [timeline, priority];
     }
     for (const timeline of shown) {
       const present = priorityOf(timeline);
