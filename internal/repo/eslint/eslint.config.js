@@ -12,7 +12,8 @@ const ignored = readFileSync(new URL("ignored.txt", import.meta.url), "utf8")
   .filter((line) => line !== "" && !line.startsWith("#"));
 
 export default defineConfig(
-  { ignores: ["**/build", "**/dist", "**/.expo", ...ignored] },
+  // examples/push has its own configuration.
+  { ignores: ["**/build", "**/dist", "**/.expo", "examples/push", ...ignored] },
   js.configs.recommended,
   { rules: { eqeqeq: "error", "max-len": ["error", 120], "max-lines": ["error", 500], "prefer-const": "error" } },
   {
@@ -27,6 +28,7 @@ export default defineConfig(
     files: ["internal/repo/compat/testdata/*.js", "examples/*/*.config.js", "sdk/typescript/hermes/*.{js,mjs}"],
     languageOptions: { globals: globals.nodeBuiltin },
   },
+  { files: ["**/*.cjs"], languageOptions: { globals: globals.node } },
   {
     files: ["**/*.jsx"],
     languageOptions: { globals: globals.browser, parserOptions: { ecmaFeatures: { jsx: true } } },

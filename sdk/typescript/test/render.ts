@@ -8,6 +8,7 @@ import { create } from "react-test-renderer";
 import { Log } from "./support.js";
 
 Object.assign(globalThis, { IS_REACT_NATIVE_TEST_ENVIRONMENT: true });
+const rootOptions = { unstable_isConcurrent: true, unstable_strictMode: true };
 
 class Boundary extends Component<{ errors: Log<Error>; children?: ReactNode }> {
   override state = { failed: false };
@@ -28,7 +29,7 @@ class Boundary extends Component<{ errors: Log<Error>; children?: ReactNode }> {
 /** Screen is a component in StrictMode that calls a hook. */
 export class Screen<Argument, Result> {
   readonly errors = new Log<Error>();
-  readonly #root = create(createElement(StrictMode), { unstable_isConcurrent: true, unstable_strictMode: true } as never);
+  readonly #root = create(createElement(StrictMode), rootOptions as never);
   readonly #probe: (props: { argument: Argument; results: Log<Result> }) => null;
 
   constructor(t: TestContext, useHook: (argument: Argument) => Result) {
