@@ -55,3 +55,5 @@ sdk-go-bug:
 	patch -o $(SDK_BUILD)/go-bug/stream.patched client/stream.go internal/e2e/sdk/godriver/new-id.patch
 	echo '{"Replace": {"client/stream.go": "$(SDK_BUILD)/go-bug/stream.patched"}}' > $(SDK_BUILD)/go-bug/overlay.json
 	go build -overlay $(SDK_BUILD)/go-bug/overlay.json -o $(SDK_BUILD)/bugs/go ./internal/e2e/sdk/godriver
+
+include sdk/c/c.mk sdk/kotlin/kotlin.mk
