@@ -154,6 +154,7 @@ func (p *phone) beginWith(l *link, hello *pb.DeviceFrame, silence *time.Timer, n
 	p.beginListing(true)
 	p.beginScreens(true)
 	l.pingedAt = now // the first ping follows the welcome
+	hello.GetHello().AnnounceLarge = true
 	p.ask(hello, question{kind: renewing, answered: func(f *pb.GatewayFrame) {
 		silence.Stop()
 		l.pingedAt = time.Time{}
