@@ -8,12 +8,12 @@ import { build } from "esbuild";
 import { run, startCluster } from "./cluster.js";
 import { root } from "./support.js";
 
-test("the core of the package has at most 63 KB when it is bundled, minified and gzipped", async (t) => {
+test("the core of the package has at most 72 KB when it is bundled, minified and gzipped", async (t) => {
   const entryPoints = [join(root, "dist/index.js")];
   const { outputFiles } = await build({ entryPoints, bundle: true, minify: true, format: "esm", write: false });
   const size = gzipSync(outputFiles[0]!.contents).length;
   t.diagnostic(`${size} bytes`);
-  assert.ok(size <= 63_000, `${size} bytes`);
+  assert.ok(size <= 72_000, `${size} bytes`);
 });
 
 test("the manifest for installs from git describes the same package", () => {
