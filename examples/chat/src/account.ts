@@ -1,7 +1,7 @@
 import { Priority, seqOf } from "@tidemark/device";
 import type { Device, Event, Operation, Status, Timeline, Unsubscribe } from "@tidemark/device";
 import type { Backend } from "./backend.js";
-import { Conversation, pageSize } from "./conversation.js";
+import { Conversation } from "./conversation.js";
 import { Live } from "./live.js";
 import { nameOf, service } from "./names.js";
 
@@ -21,6 +21,8 @@ export class Account {
   badge = 0;
   /** The id of the conversation on the screen, or empty. */
   openId = "";
+  /** The SeqId at which it opens, or 0 for its newest message. */
+  #openAt = 0;
   #conversations = new Map<string, Conversation>();
   #listed: Timeline[] = [];
   /** The open conversation while it is hidden. A user who starts it again must be able to write there. */
@@ -71,13 +73,14 @@ export class Account {
   }
 
   /** Puts a conversation on the screen, or none. It may be one whose join is still on its way. */
-  open(id: string): void {
+  open(id: string, seq = 0): void {
     const before = this.#conversations.get(this.openId);
     if (before && before.id !== id) {
       before.close();
       void this.device.follow(before.id, Priority.Background);
     }
     this.openId = id;
+    this.#openAt = seq;
     if (!before || before.id !== id) this.#findHidden(id);
     this.#list(this.#listed);
   }
@@ -159,12 +162,12 @@ export class Account {
 
   #showCurrent(): void {
     const c = this.current;
-    if (!c || c.count > 0) return;
+    if (!c || c.pager.isOpen) return;
     this.#opening = c.id;
     this.live.show(c.id);
     if (c.timeline.priority === Priority.OnScreen) void this.live.readCursors(); // another tab may have got its marks
     void this.device.follow(c.id, Priority.OnScreen);
-    c.show(pageSize);
+    c.open(this.#openAt);
     void c.readMembers();
   }
 

@@ -7,11 +7,17 @@ export const replyTo = ({ id, seq }: Line): Record<string, string> => ({ reply_t
 
 const deviceId = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
-/** Finds the message that a reply answers. The page of earlier releases wrote a SeqId into reply_to. */
-export function originalOf({ id, attributes }: Line, lines: Line[]): Line | undefined {
-  const { reply_to = "", reply_seq_id } = attributes;
-  const isSeq = !reply_seq_id && deviceId.test(id) && /^[1-9]\d*$/.test(reply_to);
-  return lines.find((line) => (isSeq ? String(line.seq) : line.id) === reply_to);
+/** Returns the SeqId that a reply names, or 0. The page of earlier releases wrote it into reply_to. */
+export function quotedSeq({ id, attributes: { reply_to, reply_seq_id } }: Line): number {
+  const text = reply_seq_id || (deviceId.test(id) && reply_to) || "";
+  return reply_to && /^[1-9]\d{0,14}$/.test(text) ? Number(text) : 0;
+}
+
+/** Finds the message that a reply answers. The id decides, because a restore may give a SeqId to another message. */
+export function originalOf(reply: Line, lines: Line[]): Line | undefined {
+  const { reply_to, reply_seq_id } = reply.attributes;
+  const seq = !reply_seq_id && quotedSeq(reply);
+  return lines.find((line) => (seq ? line.seq === seq : line.id === reply_to));
 }
 
 /** Returns the name above a message. The sender comes first, because only the sender is checked. */

@@ -26,7 +26,8 @@ export class Composer {
   readonly #completion: Completion;
   readonly #drafts = new Map<string, Draft>();
 
-  constructor(root: HTMLElement, readonly account: Account) {
+  /** `onSend` precedes each new message. */
+  constructor(root: HTMLElement, readonly account: Account, readonly onSend: () => void) {
     const form = find<HTMLFormElement>(root, ".composer");
     this.#input = find(form, "textarea");
     this.#context = find(root, ".context");
@@ -111,6 +112,7 @@ export class Composer {
     const attributes = about && (about.edit ? about.line.attributes : replyTo(about.line));
     const content = { type: "text", payload, attributes, tags };
     this.#set({ text: "" });
+    if (!edited) this.onSend();
     try {
       await (about?.edit ? device.edit(openId, about.line.seq, content) : device.send(openId, content));
     } catch (error) {

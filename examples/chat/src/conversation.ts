@@ -1,11 +1,10 @@
-import { lifetimeOf, seqOf, type Timeline, type Unsubscribe, type Window } from "@tidemark/device";
+import { lifetimeOf, seqOf, type Timeline, type Window } from "@tidemark/device";
 import type { Account } from "./account.js";
 import type { Permissions } from "./backend.js";
 import { nameOf } from "./names.js";
+import { Pager } from "./pager.js";
+import { Quotes } from "./quotes.js";
 import { Replies } from "./replies.js";
-
-/** How many messages a conversation shows at first, and adds for each step back. */
-export const pageSize = 50;
 
 export interface Member {
   principal: string;
@@ -15,24 +14,47 @@ export interface Member {
 
 /** Conversation is an entry of the list. While it is on the screen, it also has messages and members. */
 export class Conversation {
-  /** The main line. */
-  window?: Window;
-  /** The newest messages of the main line and of all threads. */
-  withReplies?: Window;
+  readonly quotes: Quotes;
   /** The thread that is on the screen in place of the main line. */
   replies?: Replies;
   /** They come with the members. */
   permissions?: Permissions;
   /** Empty until the cluster has told them. */
   members: Member[] = [];
-  /** How many messages the window has at most. */
-  count = 0;
+  /** The SeqId from which messages were unread when it was opened, or 0; and whether that place has been in view. */
+  unreadFrom = 0;
+  unreadSeen = false;
   /** The messages that were recalled or have expired while the page was open. */
   readonly removed = new Set<number>();
-  #stopWindows: Unsubscribe[] = [];
+  readonly #main: Pager;
   #reads = 0;
 
-  constructor(readonly account: Account, public timeline: Timeline) {}
+  constructor(readonly account: Account, public timeline: Timeline) {
+    // In this order, the main line finds most of its messages in the pages of the first window.
+    this.#main = new Pager(account, timeline.id, [{}, { withoutReplies: true }]);
+    this.quotes = new Quotes(account, timeline.id);
+  }
+
+  /** That of the open thread, or of the main line. */
+  get pager(): Pager {
+    return this.replies?.pager ?? this.#main;
+  }
+
+  /** The messages of the main line and of all threads. */
+  get withReplies(): Window | undefined {
+    return this.#main.windows[0];
+  }
+
+  /** The main line. */
+  get window(): Window | undefined {
+    return this.#main.windows[1];
+  }
+
+  /** The main line on the screen begins before its first unread message, or with it. */
+  get reachesUnread(): boolean {
+    const { messages: [first] = [], older, loading = true } = this.window ?? {};
+    return this.unreadFrom > 0 && ((!!first && seqOf(first) <= this.unreadFrom) || (!older && !loading));
+  }
 
   get id(): string {
     return this.timeline.id;
@@ -110,37 +132,25 @@ export class Conversation {
     return this.members.filter((m) => m.principal !== this.account.principal).map((m) => m.name);
   }
 
-  /** Widens the window to a number of messages. */
-  show(count: number): void {
-    if (count <= this.count) return;
-    this.count = count;
-    const { device, changed } = this.account;
-    const into = (field: "window" | "withReplies") => (window: Window) => {
-      this[field] = window;
-      changed();
-    };
-    this.#stopWindows.forEach((stop) => stop());
-    // In this order, the main line finds most of its messages in the page of the first window.
-    this.#stopWindows = [
-      device.window(this.id, 0, count, into("withReplies")),
-      device.view(this.id, { withoutReplies: true, count }, into("window")),
-    ];
+  /** Reports whether the windows of the screen have a message. */
+  has(seq: number): boolean {
+    return this.pager.windows.some((window) => window?.messages.some((m) => seqOf(m) === seq));
   }
 
-  /** Widens the window by one step towards a message. SeqIds overstate the distance, as reactions have them too. */
-  reach(seq: number): void {
-    const { messages = [], older } = this.withReplies ?? {};
-    const above = seqOf(messages[0]) - seq;
-    if (!older || above <= 0 || messages.length < this.count) return;
-    this.show(this.count + Math.min(this.count, above + pageSize / 2));
+  /** Puts the messages around a SeqId on the screen, or with 0 the newest ones. */
+  open(around: number): void {
+    const { unread } = this.timeline.mainLine ?? this.timeline;
+    this.unreadFrom = unread ? this.timeline.read + 1 : 0;
+    this.unreadSeen = false;
+    this.#main.open(around);
   }
 
   /** Shows the thread of a message, or with 0 the main line. */
-  openThread(root: number): void {
+  openThread(root: number, around = 0): void {
     if (root === (this.replies?.root ?? 0)) return;
     this.replies?.close();
     this.replies = root ? new Replies(this.account, this.id, root) : undefined;
-    this.replies?.show(this.count);
+    this.replies?.pager.open(around);
     this.account.changed();
   }
 
@@ -160,9 +170,7 @@ export class Conversation {
   /** Takes the messages off the screen. */
   close(): void {
     this.openThread(0);
-    this.#stopWindows.splice(0).forEach((stop) => stop());
-    this.window = undefined;
-    this.withReplies = undefined;
-    this.count = 0;
+    this.#main.close();
+    this.quotes.close();
   }
 }

@@ -29,5 +29,6 @@ function seenInThread({ withReplies, replies, account }: Conversation, read: num
   if (!first || withReplies.loading || (withReplies.older && seqOf(first) > read + 1)) return 0;
   const other = withReplies.messages.find((m) =>
     seqOf(m) > read && !m.silent && userOf(m.sender) !== account.principal && threadOf(m) !== replies?.root);
-  return other ? seqOf(other) - 1 : withReplies.timeline.complete;
+  if (other) return seqOf(other) - 1;
+  return withReplies.newer ? seqOf(withReplies.messages.at(-1)) : withReplies.timeline.complete;
 }

@@ -6,6 +6,7 @@ import { clockOf, dayOf, linesOf, type Line } from "./lines.js";
 import { linked } from "./links.js";
 import { highlighted, mentions } from "./mentions.js";
 import { emojis, reactionsOf } from "./reactions.js";
+import { firstUnread } from "./shown.js";
 
 const states: Record<State, string> = {
   queued: "Waiting to be sent",
@@ -21,7 +22,8 @@ export function messageItems(c: Conversation, lines: Line[], focused?: string): 
   const root = c.replies?.root;
   // The count needs the cluster, and the replies may come from the store.
   const replies = Math.max(c.replies?.window?.tagged?.count ?? 0, lines.filter((line) => line.root).length);
-  const quotable = [...lines, ...linesOf(root ? c.window : c.withReplies, c.account.user)];
+  const quotable = [...lines, ...linesOf(root ? c.window : c.withReplies, c.account.user), ...c.quotes.lines];
+  const unread = firstUnread(c, lines);
   const items = lines.flatMap((line, i) => {
     const [before, after] = [lines[i - 1], lines[i + 1]];
     const day = dayOf(line.time);
@@ -42,10 +44,11 @@ export function messageItems(c: Conversation, lines: Line[], focused?: string): 
     const quotes = !!reply_to && !(root && original?.seq === root);
     return [
       heading,
+      line === unread && h("li", { class: "unread-from" }, "New messages"),
       h("li", { class: style, "data-key": line.id, "data-seq": line.seq, tabindex: -1 },
         h("div", { class: "bubble" },
           coloured(line.sender, sender),
-          topic ? detail(`Topic: ${topic}`) : quotes && quote(original),
+          topic ? detail(`Topic: ${topic}`) : quotes && quote(original, line.id === focused),
           !!forwarded_from && detail(`Forwarded from ${forwarded_from}`),
           ...filesOf(line).map(detail),
           h("span", { class: "text" }, ...linked(line.text).flatMap((part) => highlighted(part, line))),
@@ -76,8 +79,9 @@ function threadButton(c: Conversation, { id, root, summary }: Line, focused: boo
 const detail = (text: string): HTMLElement => h("span", { class: "detail" }, ...linked(text));
 
 /** A reply has only the id of its original. A copy of the text would outlive a recall. */
-function quote(original?: Line): HTMLElement {
-  return h("span", { class: "quote" }, h("span", { class: "unseen" }, "In reply to "),
+function quote(original: Line | undefined, focused: boolean): HTMLElement {
+  const link = original && { "data-quoted": original.seq, tabindex: !focused && -1 };
+  return h(link ? "button" : "span", { class: "quote", ...link }, h("span", { class: "unseen" }, "In reply to "),
     original ? `${original.sender}: ${summaryOf(original)}` : "an earlier message");
 }
 

@@ -1,18 +1,17 @@
 import { seqOf, threadTag, userOf, type Unsubscribe, type Window } from "@tidemark/device";
 import type { Account } from "./account.js";
+import { Pager } from "./pager.js";
 
 /** Replies is the thread of one message while it is on the screen. */
 export class Replies {
-  window?: Window;
+  readonly pager: Pager;
   /** It ends at the root, and lacks it if the user cannot see that. */
   rootWindow?: Window;
-  /** How many replies the window has at most. */
-  count = 0;
   readonly #stopRoot: Unsubscribe;
-  #stopWindow?: Unsubscribe;
   #marked = 0;
 
   constructor(readonly account: Account, readonly id: string, readonly root: number) {
+    this.pager = new Pager(account, id, [{ tag: threadTag(root) }]);
     this.#stopRoot = account.device.window(id, root, 1, (window) => {
       this.rootWindow = window;
       account.changed();
@@ -25,15 +24,8 @@ export class Replies {
     return seqOf(messages.at(-1)) === this.root ? !!summaries?.[this.root]?.following : undefined;
   }
 
-  /** Widens the window to a number of replies. */
-  show(count: number): void {
-    if (count <= this.count) return;
-    this.count = count;
-    this.#stopWindow?.();
-    this.#stopWindow = this.account.device.view(this.id, { tag: threadTag(this.root), count }, (window) => {
-      this.window = window;
-      this.account.changed();
-    });
+  get window(): Window | undefined {
+    return this.pager.windows[0];
   }
 
   /** Marks the replies of the window as read. It does not wait for their count, which needs the cluster. */
@@ -47,6 +39,6 @@ export class Replies {
 
   close(): void {
     this.#stopRoot();
-    this.#stopWindow?.();
+    this.pager.close();
   }
 }

@@ -16,6 +16,12 @@ export function shownLines(c: Conversation): Line[] {
   return [...main, ...strayReplies(c, main), ...refusedReactions(c)].sort((a, b) => place(a) - place(b));
 }
 
+/** Returns the first line of the main line that was unread when the conversation was opened, if the screen has it. */
+export function firstUnread(c: Conversation, lines: Line[]): Line | undefined {
+  if (c.replies || !c.reachesUnread) return undefined;
+  return lines.find(({ seq, notice, sender }) => seq >= c.unreadFrom && !notice && sender !== c.account.user);
+}
+
 /**
  * A root may be far above, expired, or from before the user's join. The newest reply then stands for its thread in the
  * main line. A reply that is not yet sent, or was refused, stands there too: no count tells the user of it.

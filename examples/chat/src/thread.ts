@@ -1,35 +1,30 @@
-import { seqOf, threadOf, threadTag } from "@tidemark/device";
+import { seqOf } from "@tidemark/device";
 import type { Account } from "./account.js";
 import { Composer } from "./composer.js";
-import { pageSize, type Conversation } from "./conversation.js";
+import type { Conversation } from "./conversation.js";
 import { showPicker } from "./dialogs.js";
 import { find, onButton, setText, update } from "./dom.js";
 import type { Line } from "./lines.js";
-import { markRead } from "./marks.js";
 import { messageItems } from "./messages.js";
+import { Navigation } from "./navigation.js";
 import { showOptions } from "./options.js";
 import { reactorsOf, toggleReaction } from "./reactions.js";
 import { inWords } from "./settings.js";
 import { shownLines } from "./shown.js";
 import { ThreadBar } from "./threadbar.js";
 
-/** The user sees the newest message while the list is within this many pixels of its end. */
-const nearEnd = 40;
-/** A message is in view while this many of its pixels are. */
-const legible = 24;
-
 /** Thread shows the open conversation: its main line, or the replies to one message. */
 export class Thread {
   readonly #composer: Composer;
   readonly #bar: ThreadBar;
+  readonly #navigation: Navigation;
   readonly #scroll: HTMLElement;
   readonly #list: HTMLElement;
   #lines: Line[] = [];
-  /** The SeqId that gets the focus as soon as it is shown, or 0 for the end. */
-  #sought?: number;
 
   constructor(readonly root: HTMLElement, readonly account: Account) {
-    this.#composer = new Composer(root, account);
+    this.#composer = new Composer(root, account, () => this.#navigation.follow());
+    this.#navigation = new Navigation(root, account, () => this.#focusEnd());
     this.#scroll = find(root, ".scroll");
     this.#list = find(root, ".messages");
     find(root, ".mute").onclick = () => account.device.mute(account.openId, !account.current?.timeline.muted);
@@ -37,16 +32,11 @@ export class Thread {
     find(root, ".forget").onclick = () => account.forget(account.openId);
     find(root, ".delete").onclick = () => account.hide(account.openId);
     find(root, ".blocked button").onclick = () => account.toggleBlock(account.current!.partner!);
-    find(root, ".older").onclick = () => {
-      const shown = account.current?.replies ?? account.current;
-      shown?.show(shown.count + pageSize);
-    };
     this.#bar = new ThreadBar(root, account, (thread) => this.#showThread(thread));
     find(root, ".jump").onclick = () => this.#jump();
     this.#list.onpointerover = ({ target }) => this.#nameReactors((target as Element).closest(".reactions button"));
-    find(root, ".composer").addEventListener("submit", () => (this.#scroll.scrollTop = 0));
-    onButton(this.#list, (data) => this.#act(data.do, data.id!, data.emoji!));
-    this.#scroll.onscroll = () => this.#markRead();
+    onButton(this.#list, (data) =>
+      (data.quoted ? this.#showQuoted(Number(data.quoted)) : this.#act(data.do, data.id!, data.emoji!)));
     this.#scroll.onkeydown = (event) => this.#move(event);
     this.#scroll.addEventListener("focusin", account.changed);
     this.#scroll.addEventListener("focusout", account.changed);
@@ -54,12 +44,11 @@ export class Thread {
 
   /** Opens a conversation at a message, or if `seq` is 0 at the end of a thread or of the main line. */
   open(id: string, seq: number, thread = 0): void {
-    this.account.open(id);
+    this.account.open(id, seq);
     const c = this.account.current;
     if (c?.timeline.markedUnread) void this.account.device.setMarkedUnread(id, false);
     c?.openThread(thread);
-    this.#sought = seq;
-    this.#scroll.scrollTop = 0;
+    this.#navigation.jump(seq);
     this.#composer.render();
   }
 
@@ -76,7 +65,6 @@ export class Thread {
     find(root, ".composer").hidden = !c.writable;
     find(root, ".gone").hidden = !left;
     setText(find(root, ".gone p"), left ? "You were removed from this group, or left it on another device." : "");
-    find(root, ".older").hidden = !c.hasOlder;
     find(root, ".blocked").hidden = !c.blocked || left;
     this.#bar.render(c);
     find(root, ".lifetime").hidden = !c.lifetime;
@@ -87,18 +75,23 @@ export class Thread {
     const typists = typing.length ? `${typing.join(", ")} ${typing.length > 1 ? "are" : "is"} typing…` : "";
     setText(find(root, ".typing"), typists);
     this.#lines = shownLines(c);
-    update(this.#list, messageItems(c, this.#lines, this.#focused()?.dataset.key));
     this.#composer.render();
-    this.#seek(c);
-    this.#markRead();
+    const items = messageItems(c, this.#lines, this.#focused()?.dataset.key);
+    this.#navigation.render(c, this.#lines, () => update(this.#list, items));
   }
 
   #focused(): HTMLElement | null {
     return this.#list.querySelector(".message:focus-within");
   }
 
-  #itemOf(seq: number): HTMLElement | null {
-    return this.#list.querySelector(`[data-seq="${seq}"]`);
+  /** On a touch screen, the composer's keyboard would cover the messages. */
+  #focusEnd(): void {
+    (matchMedia("(pointer: coarse)").matches ? this.#scroll : this.#composer).focus();
+  }
+
+  #showQuoted(seq: number): void {
+    if (this.account.current?.has(seq)) this.#navigation.jump(seq);
+    else this.open(this.account.openId, seq);
   }
 
   /** Goes to the end of a thread, or with 0 back to its root in the main line. */
@@ -106,8 +99,7 @@ export class Thread {
     const c = this.account.current!;
     const left = c.window?.messages.find((m) => seqOf(m) === c.replies?.root);
     c.openThread(root);
-    this.#sought = left ? seqOf(left) : 0;
-    this.#scroll.scrollTop = 0;
+    this.#navigation.jump(seqOf(left));
     this.render(c);
   }
 
@@ -123,30 +115,6 @@ export class Thread {
     const line = this.#lines.find(({ id }) => id === button?.dataset.id);
     if (!button || !line || button.title) return;
     button.title = await reactorsOf(this.account, line, button.dataset.emoji!).catch(() => ""); // offline it has none
-  }
-
-  #seek(c: Conversation): void {
-    if (this.#sought === undefined) return;
-    if (this.#sought) c.reach(this.#sought);
-    const sought = c.withReplies?.messages.find((m) => seqOf(m) === this.#sought);
-    if (sought && threadOf(sought) && !c.replies) {
-      void this.account.device.markTagRead(c.id, threadTag(threadOf(sought)), this.#sought);
-      return c.openThread(threadOf(sought));
-    }
-    // On a touch screen, the composer's keyboard would cover the messages.
-    const end = matchMedia("(pointer: coarse)").matches ? this.#scroll : this.#composer;
-    const target = this.#sought ? this.#itemOf(this.#sought) : end;
-    target?.focus();
-    if (target) this.#sought = undefined;
-  }
-
-  #markRead(): void {
-    if (!this.account.current) return;
-    markRead(this.account.current, this.#scroll.scrollTop > -nearEnd, (seq) => {
-      const item = this.#itemOf(seq)?.getBoundingClientRect();
-      const { top, bottom } = this.#scroll.getBoundingClientRect();
-      return !!item && item.bottom > top + legible && item.top < bottom - legible;
-    });
   }
 
   /** The arrow keys go from message to message. */

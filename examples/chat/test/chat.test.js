@@ -273,7 +273,7 @@ test("scrolling back fetches older messages", async (t) => {
   const lee = await Pane.signIn(page, "lee");
   await lee.open("Long");
   await lee.has(...texts.slice(20));
-  await lee.button("Show older messages").click();
+  await lee.scrollTo("top");
   await lee.has(...texts);
 });
 

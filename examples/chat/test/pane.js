@@ -99,6 +99,11 @@ export class Pane {
     await box.fill("");
   }
 
+  /** Scrolls the messages to their "top" or "bottom". */
+  scrollTo(edge) {
+    return this.root.locator(".scroll").evaluate((list, top) => list.scrollTo({ top }), edge === "top" ? -1e7 : 0);
+  }
+
   async send(text) {
     await this.input.fill(text);
     await this.input.press("Enter");
