@@ -36,8 +36,9 @@ type Config struct {
 	// Key signs the tokens. The nodes need its public half.
 	Key ed25519.PrivateKey
 	// Gateways are URLs such as ws://127.0.0.1:7405, or paths of the page's own server. They must allow the origin of
-	// the page. So must the search server at SearchURL, which may be empty.
-	Gateways  []string
+	// the page. The page searches through them if they have a search server.
+	Gateways []string
+	// SearchURL may be empty. /api/search-server tells it to pages that ask a search server themselves.
 	SearchURL string
 	// Welcome are the groups that a user joins at its first sign-in.
 	Welcome []tidemark.TimelineID

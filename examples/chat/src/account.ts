@@ -1,12 +1,9 @@
-import { Priority, seqOf } from "@tidemark/device";
+import { seqOf } from "@tidemark/device";
 import type { Device, Event, Operation, Status, Timeline, Unsubscribe } from "@tidemark/device";
 import type { Backend } from "./backend.js";
 import { Conversation } from "./conversation.js";
 import { Live } from "./live.js";
 import { nameOf, service } from "./names.js";
-
-/** How many conversations on the screen bring their receipts. */
-const maxOpen = 32;
 
 /** Account is all that the screen of one device shows. It follows the observers of the device, and never polls. */
 export class Account {
@@ -30,19 +27,15 @@ export class Account {
   #stopHidden?: Unsubscribe;
   /** The conversations that the user is leaving on this device. */
   readonly #leaving = new Set<string>();
-  /** The conversation that this tab has put on the screen, until the list shows that. */
-  #opening = "";
 
   constructor(
     readonly principal: string, readonly device: Device, readonly backend: Backend, readonly changed: () => void,
   ) {
     this.user = nameOf(principal);
-    this.live = new Live(principal, device, changed);
+    this.live = new Live(device, changed);
     device.status((status) => {
       const connected = status.phase === "online" && this.status?.phase !== "online";
       this.status = status;
-      if (status.phase !== "online") this.live.online.clear();
-      else if (!connected || !status.receiptsOnScreen) void this.live.readCursors();
       if (connected || this.current?.members.length === 0) void this.current?.readMembers();
       changed();
     });
@@ -75,10 +68,7 @@ export class Account {
   /** Puts a conversation on the screen, or none. It may be one whose join is still on its way. */
   open(id: string, seq = 0): void {
     const before = this.#conversations.get(this.openId);
-    if (before && before.id !== id) {
-      before.close();
-      void this.device.follow(before.id, Priority.Background);
-    }
+    if (before?.id !== id) before?.close();
     this.openId = id;
     this.#openAt = seq;
     if (!before || before.id !== id) this.#findHidden(id);
@@ -112,29 +102,18 @@ export class Account {
     return this.blocks.includes(principal) ? this.device.unblock(principal) : this.device.block(principal);
   }
 
-  /** Asks for the news that the screen needs now. */
+  /** Observes the presence that the screen needs now. */
   watch(): void {
     const open = this.current?.timeline.left ? undefined : this.current;
     const members = open?.members.map((m) => m.principal) ?? [];
     const people = new Set([...members, ...this.conversations.flatMap((c) => c.partner ?? [])]);
     people.delete(this.principal);
-    this.live.show(open?.id ?? "");
-    void this.live.watch([...people].slice(0, 1024).sort(), open && !this.#bringsReceipts(open) ? open.id : "");
-  }
-
-  /** Other tabs may have put the conversation into the background, or have left too many on the screen. */
-  #bringsReceipts({ id, timeline }: Conversation): boolean {
-    const onScreen = (t: Timeline) => t.priority === Priority.OnScreen;
-    if (onScreen(timeline)) this.#opening = "";
-    else if (this.#opening !== id) return false;
-    return !!this.status?.receiptsOnScreen && this.#listed.filter(onScreen).length <= maxOpen;
+    this.live.watch([...people]);
   }
 
   /** Takes an event of the device. */
   take(event: Event): void {
-    if (event.kind === "news") this.live.take(event.frame);
     if (event.kind === "history_changed") {
-      this.live.forgetMarks();
       // In another history, a SeqId may be that of another message.
       this.current?.openThread(0);
       this.#conversations.forEach((c) => c.removed.clear());
@@ -143,7 +122,6 @@ export class Account {
       this.#conversations.get(event.timeline)?.removed.add(seqOf(event.new));
     }
     if (event.kind !== "arrived" || event.timeline !== this.openId) return;
-    this.live.stopTyping(nameOf(event.new.sender));
     // Each change of the members or their permissions comes with a notice.
     if (event.new.sender === service) void this.current?.readMembers();
   }
@@ -162,11 +140,8 @@ export class Account {
 
   #showCurrent(): void {
     const c = this.current;
+    this.live.show(c && !c.timeline.left ? c.id : "");
     if (!c || c.pager.isOpen) return;
-    this.#opening = c.id;
-    this.live.show(c.id);
-    if (c.timeline.priority === Priority.OnScreen) void this.live.readCursors(); // another tab may have got its marks
-    void this.device.follow(c.id, Priority.OnScreen);
     c.open(this.#openAt);
     void c.readMembers();
   }

@@ -41,7 +41,7 @@ export class Composer {
     this.#input.oninput = () => {
       this.#drafts.set(this.#place, { about: this.#draft.about, text: this.#input.value });
       setText(this.#refusal, "");
-      account.live.signalTyping();
+      account.device.setTyping(account.openId, !!this.#input.value).catch(() => {}); // a signal may be lost
     };
     this.#input.onkeydown = (event) => {
       if (this.#completion.take(event)) return event.preventDefault();

@@ -74,7 +74,7 @@ export async function showMembers(c: Conversation): Promise<void> {
 
 function memberRow({ account, moderates }: Conversation, { principal, name, moderator }: Member): HTMLElement {
   const you = name === account.user;
-  const online = you || account.live.online.get(name);
+  const online = you || !!account.live.online.get(name);
   const notes = [you && "you", moderator && "moderator", online && !you && "online"].filter(Boolean).join(", ");
   const remove = { type: "button", class: "plain danger", "data-remove": name, "aria-label": "Remove " + name };
   return h("li", { class: classes({ online }), "data-key": name },

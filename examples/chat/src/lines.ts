@@ -41,9 +41,9 @@ const isReaction = (m: Message | Operation): boolean =>
 export const hasLine = (m: Message | Operation): boolean =>
   m.type !== "reaction" && m.type !== "about" && !isReaction(m);
 
-/** Reports whether the device has kept an operation back after a restore. */
+/** Reports whether the device has kept an operation back after a restore of the cluster, or of its own store. */
 export const awaitsUser = ({ reason }: Operation): boolean =>
-  reason === "PARTICIPANTS_CHANGED" || reason === "DIVERGED";
+  reason === "PARTICIPANTS_CHANGED" || reason === "DIVERGED" || reason === "INHERITED";
 
 /** Returns the line of a stored message. */
 export function lineOf(m: Message): Line {

@@ -16,6 +16,13 @@ const states: Record<State, string> = {
   rejected: "Not sent",
 };
 
+/** What the user is asked about an operation that the device holds back, by its reason. */
+const questions: Record<string, string> = {
+  PARTICIPANTS_CHANGED:
+    "The server was restored, and the members may have changed. Send this to those who are here now?",
+  INHERITED: "This device was restored from a backup, in which this was not yet sent. Send it now?",
+};
+
 /** Returns the items of the list of messages. Only the buttons of the line with the focus are stops of the Tab key. */
 export function messageItems(c: Conversation, lines: Line[], focused?: string): Child[] {
   const isOwn = (line: Line) => line.sender === c.account.user;
@@ -111,10 +118,8 @@ function reactions(c: Conversation, line: Line, focused: boolean): Child {
 
 function state({ id, state, reason, detail }: Operation): HTMLElement {
   const button = (name: string, text = name) => !!reason && h("button", { "data-do": name, "data-id": id }, text);
-  if (reason === "PARTICIPANTS_CHANGED") {
-    const question = "The server was restored, and the members may have changed. Send this to those who are here now?";
-    return h("p", { class: "state" }, question, button("Retry", "Send"), button("Discard"));
-  }
+  const question = questions[reason];
+  if (question) return h("p", { class: "state" }, question, button("Retry", "Send"), button("Discard"));
   if (reason === "DIVERGED") {
     return h("p", { class: "state" }, "Not applied: the server has lost the message", button("Discard"));
   }

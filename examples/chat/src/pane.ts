@@ -81,11 +81,10 @@ export class Pane {
     }
     const { principal, session } = this.seat.credentials;
     const backend = new Backend(session);
+    this.#cut = isCut(name);
     const device = await openShared({
       user: principal, device: name, token: backend.token, appVersion: "chat",
-      maxBehind: 1000, withoutPushes: true,
-      // A device dials as soon as it opens, which is before the switch can stop it.
-      dial: (listener) => (isCut(name) ? { send() {}, close() {} } : dial(listener)),
+      maxBehind: 1000, withoutPushes: true, dial, offline: this.#cut,
       onEvent: (event) => this.#take(event),
     });
     const account = new Account(principal, device, backend, this.changed);
@@ -142,7 +141,8 @@ export class Pane {
     this.element.dataset.phase = phase;
     const waiting = phase !== "online" && outbox.length ? ` · ${outbox.length} to send` : "";
     const leaderless = phase === "online" && !status?.clusterAvailable;
-    setText(this.#find(".phase"), leaderless ? "Waiting for the cluster" : phases[phase] + waiting);
+    const state = phase === "online" && !status?.caughtUp ? "Updating…" : phases[phase] + waiting;
+    setText(this.#find(".phase"), leaderless ? "Waiting for the cluster" : state);
     if (phase === "failed" || phase === "stopped") setText(this.#find(".trouble"), status?.error?.message ?? "");
     if (phase === "failed") return;
     for (const needsBackend of [".new", ".members"]) this.#find<HTMLButtonElement>(needsBackend).disabled = this.#cut;

@@ -1,9 +1,7 @@
+import type { wire } from "@tidemark/device";
 import type { Account } from "./account.js";
-import * as backend from "./backend.js";
 import { h, type Child } from "./dom.js";
 import { nameOf } from "./names.js";
-
-const url = await backend.searchServer();
 
 /** How long the user must pause before the server is asked, in milliseconds. */
 const pause = 200;
@@ -16,19 +14,10 @@ export interface Hit {
   excerpt: Child[];
 }
 
-/** The fields of tidemark.v1.SearchHit that the chat shows. */
-interface SearchHit {
-  timeline: string;
-  seq_id: string;
-  sender?: string;
-  server_time: string;
-  snippet?: { text: string; match?: boolean }[];
-}
-
 /** ServerSearch keeps the search server's answer to the latest query. Without a server it finds nothing. */
 export class ServerSearch {
   #question = "";
-  #found?: SearchHit[];
+  #found?: wire.SearchHit[];
   #asking?: AbortController;
 
   constructor(readonly account: Account) {}
@@ -40,7 +29,7 @@ export class ServerSearch {
   /** Starts a search unless it is the present one, and has its answer rendered. "" only ends the last one. */
   ask(query: string, timelines: string[]): void {
     const question = JSON.stringify([query, [...timelines].sort()]);
-    if (!url || question === this.#question) return;
+    if (question === this.#question) return;
     this.#asking?.abort();
     [this.#question, this.#found, this.#asking] = [question, undefined, new AbortController()];
     const { signal } = this.#asking;
@@ -56,26 +45,21 @@ export class ServerSearch {
   /** Returns the hits in a timeline. */
   hits(timeline: string): Hit[] {
     return (this.#found ?? []).filter((hit) => hit.timeline === timeline).map((hit) => ({
-      seq: Number(hit.seq_id), sender: nameOf(hit.sender), time: new Date(hit.server_time),
+      seq: Number(hit.seq_id), sender: nameOf(hit.sender), time: new Date(hit.server_time!),
       excerpt: (hit.snippet ?? []).map(({ text, match }) => (match ? h("mark", {}, text) : text)),
     }));
   }
 
-  async #search(query: string, timelines: string[], signal: AbortSignal): Promise<SearchHit[]> {
-    signal.throwIfAborted();
-    const { backend, principal, user } = this.account;
-    const token = await backend.token();
-    // The server finds only what the token may read. Without certificates that is everything, so each is named.
+  async #search(query: string, timelines: string[], signal: AbortSignal): Promise<wire.SearchHit[]> {
+    const { device, principal, user } = this.account;
+    // The server finds only what the user may read. Without certificates that is everything, so each is named.
     const scopes = principal === user ? timelines.map((timeline) => ({ timeline })) : [{ prefix: "conv/" }];
-    return (await Promise.all(scopes.map((scope) => search({ query, ...scope }, token, signal)))).flat();
+    const found: wire.SearchHit[] = [];
+    for (const scope of scopes) {
+      signal.throwIfAborted();
+      const { hits = [] } = await device.search({ query, ...scope, type: "text", page_size: 50 });
+      found.push(...hits);
+    }
+    return found;
   }
-}
-
-async function search(request: object, token: string, signal: AbortSignal): Promise<SearchHit[]> {
-  const response = await fetch(url + "/tidemark.v1.SearchService/Search", {
-    method: "POST", headers: { "Content-Type": "application/json", Authorization: "Bearer " + token }, signal,
-    body: JSON.stringify({ ...request, type: "text", page_size: 50 }),
-  });
-  if (!response.ok) throw new Error(await response.text());
-  return (await response.json()).hits ?? [];
 }

@@ -51,7 +51,8 @@ export class Sidebar {
     update(find(this.root, ".list"), rows.slice(0, query ? maxHits : undefined));
     const where = this.#server.answered ? "here and on the server" : "on this device";
     const found = `${rows.length} found ${where}${rows.length > maxHits ? `, ${maxHits} shown` : ""}`;
-    setText(find(this.root, ".note"), query ? found : rows.length ? "" : "No conversations yet");
+    const none = this.account.status?.listLoaded ? "No conversations yet" : "Loading the conversations…";
+    setText(find(this.root, ".note"), query ? found : rows.length ? "" : none);
   }
 
   #folderButton(name: string): HTMLElement {
@@ -89,7 +90,7 @@ export class Sidebar {
   }
 
   #heading(c: Conversation, line?: { time: Date }): Child[] {
-    const online = !c.isGroup && this.account.live.online.get(c.title);
+    const online = !c.isGroup && !!this.account.live.online.get(c.title);
     const avatar = h("span", { class: classes({ avatar: true, group: c.isGroup, online }), "aria-hidden": "true" },
       [...c.title][0]!.toUpperCase());
     return [

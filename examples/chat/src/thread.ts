@@ -71,7 +71,7 @@ export class Thread {
     setText(find(root, ".lifetime span"), c.lifetime ? `Messages disappear after ${inWords(c.lifetime)}` : "");
     find(root, ".jump").hidden = !c.timeline.unreadMentions || left;
     setText(find(root, ".jump .badge"), String(c.timeline.unreadMentions ?? ""));
-    const typing = [...account.live.typing.keys()];
+    const { typing } = account.live;
     const typists = typing.length ? `${typing.join(", ")} ${typing.length > 1 ? "are" : "is"} typing…` : "";
     setText(find(root, ".typing"), typists);
     this.#lines = shownLines(c);

@@ -1,7 +1,8 @@
 // What the chat asks after a restore. The page is only told of one: the cluster stays as it is.
 
 import { test } from "node:test";
-import { group, useChat, visit } from "./visit.js";
+import { eventually, Pane } from "./pane.js";
+import { cluster, group, useChat, visit } from "./visit.js";
 
 useChat("--nodes", "1");
 
@@ -33,4 +34,32 @@ test("a message that may reach other members waits until its user decides", asyn
   await ann.message("offline").getByRole("button", { name: "Discard" }).click();
   await ann.message("lost").getByRole("button", { name: "Send", exact: true }).click();
   await ann.has("before", "lost");
+});
+
+test("what an old copy of the browser's profile had yet to send waits until its user decides", async (t) => {
+  const page = await visit(t);
+  const [bob] = await group(page, "Drafts", "bob");
+  await bob.setNetwork(false);
+  await bob.send("regretted");
+  await bob.send("meant");
+  await bob.shows(".phase", "Offline · 2 to send");
+  const storageState = await page.context().storageState({ indexedDB: true });
+  const [{ device }] = await page.evaluate(() => JSON.parse(localStorage["chat.devices"]));
+  const timeline = await bob.row("Drafts").getAttribute("data-conversation");
+  await page.close();
+  // The cursor is that of an original that has gone on after the backup.
+  await cluster.run("append", timeline, "later", "--sender", "bob", "--type", "text");
+  const inbox = async () => JSON.parse((await cluster.run("read", "inbox/bob", "-o", "json")).stdout).messages.at(-1);
+  await eventually(async () => (await inbox()).sender, "bob");
+  await cluster.run("ack", "inbox/bob", "--reader", `bob#${device}`, "--delivered", String((await inbox()).seq_id));
+
+  const copy = new Pane(await visit(t, { storageState }), 0);
+  await copy.shows(".phase", "Offline · 2 to send");
+  await copy.setNetwork(true);
+  await copy.row("Drafts").getByText("Not sent: open to decide").click();
+  const offer = "This device was restored from a backup, in which this was not yet sent. Send it now?SendDiscard";
+  await copy.shows(unsent, offer, offer);
+  await copy.message("regretted").getByRole("button", { name: "Discard" }).click();
+  await copy.message("meant").getByRole("button", { name: "Send", exact: true }).click();
+  await copy.has("later", "meant");
 });
