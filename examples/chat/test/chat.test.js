@@ -219,10 +219,12 @@ test("what the page still asks of a device that signs out is dropped without an 
 test("a message whose answer is lost is sent again, and arrives once", async (t) => {
   const page = await visit(t);
   const sockets = [];
-  await page.routeWebSocket(/connect/, (socket) => sockets.push(socket.connectToServer()));
+  await page.routeWebSocket(/connect/, (socket) => sockets.push([socket, socket.connectToServer()]));
   await page.reload();
   const [max, ned] = await group(page, "Void", "max", "ned");
-  sockets[0].onMessage(() => {}); // max no longer hears the gateway
+  // Max hears only pongs. Without them, its device would soon connect again by itself.
+  const [device, gateway] = sockets[0];
+  gateway.onMessage((frame) => JSON.parse(frame).pong && device.send(frame));
   await max.send("once");
   await ned.has("once");
   await max.shows(".state", "Sending…");

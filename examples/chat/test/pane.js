@@ -112,7 +112,7 @@ export class Pane {
   /** One input is not enough: a device signals at most every two seconds, and a signal may be lost. */
   typeUntilSeen(text, watcher, notice) {
     return eventually(async () => {
-      await this.input.fill("");
+      await this.input.fill(text + " ");
       await this.input.fill(text);
       return watcher.texts(".typing");
     }, [notice]);
