@@ -28,7 +28,6 @@ export default defineConfig(
     files: ["internal/repo/compat/testdata/*.js", "examples/*/*.config.js", "sdk/typescript/hermes/*.{js,mjs}"],
     languageOptions: { globals: globals.nodeBuiltin },
   },
-  { files: ["**/*.cjs"], languageOptions: { globals: globals.node } },
   {
     files: ["**/*.jsx"],
     languageOptions: { globals: globals.browser, parserOptions: { ecmaFeatures: { jsx: true } } },
