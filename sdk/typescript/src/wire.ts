@@ -1687,7 +1687,7 @@ export interface SnippetPart {
   match?: boolean;
 }
 
-/** The types of the fields of all requests, for checks at run time. "[]" ends that of a list, and "{}" that of a map. */
+/** The types of the fields of all requests, for checks at run time. "[]" marks a list, and "{}" a map. */
 export const requestFields: Record<string, Record<string, string>> = {
   DeviceFrame: {
     id: "uint64",
