@@ -13,7 +13,7 @@ const socket = webSocket(cluster.gateway, WebSocket);
 
 /** File is a store on a disk that may be full, with a lock that another process may take. */
 class File extends Memory {
-  refuses = (_: Batch) => false;
+  refuses: (batch: Batch) => boolean = () => false;
   lock: "held" | "free" | "taken" = "held";
 
   override async commit(batch: Batch): Promise<void> {

@@ -113,7 +113,7 @@ test("a WebSocket asks for announcements only in version 2", async (t) => {
 
 test("each part of a large event keeps a stream alive", async (t) => {
   const pass = stopClock(t);
-  let write = (_: string) => {};
+  let write: (text: string) => void = () => {};
   const body = new ReadableStream({ start: (to) => void (write = (text) => to.enqueue(Buffer.from(text))) });
   t.mock.method(globalThis, "fetch", async (url: string, init: { body: string }) => {
     if (!url.endsWith("/session/events")) return new Response();
