@@ -159,6 +159,9 @@ var intentStories = map[string]func(*world){
 		w.withVersions()
 		w.openCopy("phone")
 		w.connect()
+		w.serve()
+		w.answer() // it knows the history, and not yet where the inbox ends
+		w.disconnect()
 		w.queue("queued")
 		w.restart()
 		w.holds(threadTexts + " queued")
@@ -177,6 +180,11 @@ var intentStories = map[string]func(*world){
 		w.restart()
 		w.connect()
 		w.roundTrip()
+		w.restart()
+		w.connect()
+		for w.ledger.Timelines[myInbox].Doubt != NoDoubt {
+			w.roundTrip()
+		}
 		w.restart()
 		w.holds(threadTexts + " +1 queued")
 	},

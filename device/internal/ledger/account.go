@@ -70,7 +70,7 @@ func (l *Ledger) SetToken(token string) {
 
 // ReachInbox notes that the device's cursor in the inbox may have a SeqId, so that this is no sign of a copy.
 func (l *Ledger) ReachInbox(seq uint64) {
-	l.Account.InboxReached = max(l.Account.InboxReached, seq)
+	l.Account.InboxReached = seq
 	l.StoreAccount()
 }
 

@@ -137,6 +137,9 @@ func (r *Repairer) verified(t *ledger.Timeline, answer *pb.VerifyResponse, absen
 // compare takes the answer to verify. had was Announced when the device asked.
 func (r *Repairer) compare(t *ledger.Timeline, answer *pb.VerifyResponse, had uint64) {
 	first, last := answer.GetTimeline().GetFirstSeqId(), answer.GetTimeline().GetLastSeqId()
+	if t.ID == r.ledger.Inbox() { // a restored cursor may be anywhere up to the end
+		r.ledger.ReachInbox(last)
+	}
 	if t.FromNow {
 		return
 	}

@@ -66,9 +66,6 @@ func (s *Stream) Vanished(t *ledger.Timeline, had uint64) {
 
 // Rewind drops what is stored after equal, and has the stream of messages go on after to.
 func (s *Stream) Rewind(t *ledger.Timeline, equal, to uint64) {
-	if t.ID == s.ledger.Inbox() {
-		s.ledger.ReachInbox(t.Complete)
-	}
 	s.ledger.Drop(t, record.Span(equal+1, record.Everything.Last))
 	s.RefetchRevised(t, equal)
 	t.DropPreview()

@@ -407,7 +407,7 @@ export class Ledger {
 
   /** Notes that the device's cursor in the inbox may have a SeqId, so that this is no sign of a copy. */
   reachInbox(seq: number): void {
-    this.account.inboxReached = Math.max(this.account.inboxReached ?? 0, seq);
+    this.account.inboxReached = seq;
     this.storeAccount();
   }
 

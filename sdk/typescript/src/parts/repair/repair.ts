@@ -109,9 +109,10 @@ export class Repair {
 
   /** Takes the answer to verify. had was announced when the device asked. */
   async #compare(t: Tracked, answer: VerifyResponse, had: number): Promise<void> {
-    if (t.fromNow) return;
     const first = num(answer.timeline?.first_seq_id);
     const last = num(answer.timeline?.last_seq_id);
+    if (t.id === this.ledger.inbox) this.ledger.reachInbox(last); // a restored cursor may be anywhere up to the end
+    if (t.fromNow) return;
     const equal = num(answer.equal_to_seq_id);
     if (equal === 0) await this.restore.keepUnverified(t, first); // nothing vouches for what is trimmed
     t.lostAfterMillis = undefined;

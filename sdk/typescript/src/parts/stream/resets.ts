@@ -139,7 +139,6 @@ export class Resets {
 
   /** Drops what is stored after equal, and has the stream of messages go on after to. */
   async rewind(t: Tracked, equal: number, to: number): Promise<void> {
-    if (t.id === this.ledger.inbox) this.ledger.reachInbox(t.complete);
     this.ledger.drop(t, span(equal + 1));
     await this.refetchRevised(t, equal);
     dropPreview(t);
