@@ -256,6 +256,18 @@ var intentStories = map[string]func(*world){
 		w.has(group, "pinned")
 		w.hasBlocked("bob carol")
 	},
+	"a-lost-setting-outlasts-an-unrelated-one": func(w *world) {
+		w.withVersions()
+		w.update(group, DialogUpdate{Pinned: new(true)})
+		w.disconnect()
+		w.updateElsewhere(group, DialogUpdate{Attributes: map[string]string{"folder": "home"}})
+		w.settle()
+		w.update(group, DialogUpdate{Attributes: map[string]string{"folder": "old"}})
+		w.disconnect()
+		w.updateElsewhere(group, DialogUpdate{Attributes: map[string]string{"folder": "work"}})
+		w.settle()
+		w.has(group, "pinned", "folder:work")
+	},
 	"a-change-that-is-made-anew-is-no-repeat": func(w *world) {
 		w.withVersions()
 		w.eachChange(func() {

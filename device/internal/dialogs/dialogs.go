@@ -241,14 +241,7 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 	if t == nil {
 		return
 	}
-	t.Dialog = record.Dialog{
-		Exists: true, Muted: d.GetMuted(), MutedUntilMillis: record.MillisOf(d.GetMutedUntil()), Pinned: d.GetPinned(),
-		MarkedUnread: d.GetMarkedUnread(), Attributes: d.GetAttributes(), HiddenBefore: d.GetHiddenBeforeSeqId(),
-		Timed: d.GetMutedUntil() != nil, Direct: d.GetDirect(),
-		NotificationLevel: record.BeyondMute(tidemark.NotificationLevel(d.GetNotificationLevel())),
-		JoinedMillis:      record.MillisOf(d.GetJoinedAt()),
-		SettingsVersion:   d.GetSettingsVersion(), Rewinds: d.GetRewinds(),
-	}
+	t.Dialog = dialogOf(d)
 	if !t.Hiding && t.Doubt != record.Restored {
 		t.HiddenAt = t.Dialog.HiddenBefore
 		if d.GetLastSeqId() >= t.Complete {
@@ -269,6 +262,17 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 		t.Stale, t.Unseen = true, true
 	} else if ds.link.V2 && len(t.Digest) == 0 && !t.Left && t.Complete == d.GetLastSeqId() {
 		t.Digest = lastDigest(d) // the next message can then be taken from the inbox
+	}
+}
+
+func dialogOf(d *pb.Dialog) record.Dialog {
+	return record.Dialog{
+		Exists: true, Muted: d.GetMuted(), MutedUntilMillis: record.MillisOf(d.GetMutedUntil()), Pinned: d.GetPinned(),
+		MarkedUnread: d.GetMarkedUnread(), Attributes: d.GetAttributes(), HiddenBefore: d.GetHiddenBeforeSeqId(),
+		Timed: d.GetMutedUntil() != nil, Direct: d.GetDirect(),
+		NotificationLevel: record.BeyondMute(tidemark.NotificationLevel(d.GetNotificationLevel())),
+		JoinedMillis:      record.MillisOf(d.GetJoinedAt()),
+		SettingsVersion:   d.GetSettingsVersion(), Rewinds: d.GetRewinds(),
 	}
 }
 

@@ -14,7 +14,9 @@ func (ds *Dialogs) dropOutdated(d *pb.Dialog) {
 		return
 	}
 	if d.GetSettingsVersion() > t.Dialog.SettingsVersion {
-		t.Withdraw(record.Changes{Settings: t.Attempted.Settings, Follows: t.Attempted.Follows})
+		if !isUnrelated(t.Dialog, dialogOf(d), t.Attempted.Settings) {
+			t.Withdraw(record.Changes{Settings: t.Attempted.Settings, Follows: t.Attempted.Follows})
+		}
 		t.Attempted = record.Changes{UnreadFrom: t.Attempted.UnreadFrom}
 		if t.Read > t.ReadAcked && !t.FreshRead { // the mark ends the reminder that it meant by itself
 			t.Withdraw(record.Changes{Settings: record.DialogUpdate{MarkedUnread: new(false)}})
@@ -23,6 +25,20 @@ func (ds *Dialogs) dropOutdated(d *pb.Dialog) {
 	if d.GetRewinds() > t.Dialog.Rewinds {
 		yieldToRewind(t, d.GetReadSeqId())
 	}
+}
+
+// isUnrelated reports whether a dialog has had a single update, and that of other settings than u has.
+func isUnrelated(before, now record.Dialog, u record.DialogUpdate) bool {
+	for key := range u.Attributes {
+		if before.Attributes[key] != now.Attributes[key] {
+			return false
+		}
+	}
+	sameMute := before.Muted == now.Muted && before.MutedUntilMillis == now.MutedUntilMillis &&
+		before.NotificationLevel == now.NotificationLevel
+	return now.SettingsVersion == before.SettingsVersion+1 && !record.SameSettings(before, now) &&
+		(u.Muted == nil || sameMute) && (u.Pinned == nil || before.Pinned == now.Pinned) &&
+		(u.MarkedUnread == nil || before.MarkedUnread == now.MarkedUnread)
 }
 
 // yieldToRewind takes the cluster's read mark, unless the user has moved the device's since that was last sent.

@@ -4,7 +4,7 @@
 import { pruned, wireLevels } from "../../dialog.js";
 import { compareText, millisOf, num, seqOf } from "../../encoding.js";
 import { dialogsRetry, lacksDialogs, mayPass } from "../../problems.js";
-import { Doubt, notificationLevels, Priority } from "../../timeline.js";
+import { Doubt, notificationLevels, Priority, type Dialog } from "../../timeline.js";
 import type { DialogsChanged, SyncDialogsResponse } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { frozen } from "../ledger/tracked.js";
@@ -187,19 +187,14 @@ export class Dialogs {
   }
 
   async #takeDialog(d: wire.Dialog): Promise<void> {
+    const dialog = dialogOf(d);
     this.outbox.dropLeavesBefore(d.timeline, millisOf(d.joined_at));
-    if (this.link.awaitsSync()) dropOutdated(this.ledger.change(d.timeline), d);
+    if (this.link.awaitsSync()) dropOutdated(this.ledger.change(d.timeline), dialog, num(d.read_seq_id));
     await this.cursors.takeListed({ ...d, last_server_time: d.active_at, preview: { ...d.preview, role: d.role } });
     const t = this.ledger.change(d.timeline);
     this.link.setForgotten(d.timeline ?? "", !t);
     if (!t) return;
-    t.dialog = pruned({
-      exists: true, muted: d.muted, mutedUntilMillis: millisOf(d.muted_until), pinned: d.pinned,
-      markedUnread: d.marked_unread, attributes: d.attributes, hiddenBefore: num(d.hidden_before_seq_id),
-      timed: !!d.muted_until || undefined, direct: d.direct || undefined,
-      notificationLevel: d.notification_level && notificationLevels.find((l) => wireLevels[l] === d.notification_level),
-      joinedMillis: millisOf(d.joined_at), settingsVersion: num(d.settings_version), rewinds: num(d.rewinds),
-    })!;
+    t.dialog = dialog;
     if (!t.hiding && t.doubt !== Doubt.Restored) {
       t.hiddenAt = t.dialog.hiddenBefore || undefined;
       if (num(d.last_seq_id) >= t.complete) t.revived = undefined;
@@ -284,6 +279,16 @@ export class Dialogs {
     if (!this.ledger.account.restored) return true;
     return this.link.hasWholeInbox() && (inbox.doubt === Doubt.NoDoubt || inbox.refused);
   }
+}
+
+function dialogOf(d: wire.Dialog): Dialog {
+  return pruned({
+    exists: true, muted: d.muted, mutedUntilMillis: millisOf(d.muted_until), pinned: d.pinned,
+    markedUnread: d.marked_unread, attributes: d.attributes, hiddenBefore: num(d.hidden_before_seq_id),
+    timed: !!d.muted_until || undefined, direct: d.direct || undefined,
+    notificationLevel: d.notification_level && notificationLevels.find((l) => wireLevels[l] === d.notification_level),
+    joinedMillis: millisOf(d.joined_at), settingsVersion: num(d.settings_version), rewinds: num(d.rewinds),
+  })!;
 }
 
 /** Returns the digest of a dialog's last entry, or "". With it, the next message can be taken from the inbox. */

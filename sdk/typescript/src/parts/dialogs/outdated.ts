@@ -1,20 +1,33 @@
 import { pruned } from "../../dialog.js";
-import { num } from "../../encoding.js";
-import type { Dialog } from "../../wire.js";
+import type { Dialog, DialogUpdate } from "../../timeline.js";
 import { withdraw } from "../ledger/changes.js";
 import type { Tracked } from "../ledger/tracked.js";
 
 /** Gives up the repeats that could undo what has happened between the stored dialog and a new one. */
-export function dropOutdated(t: Tracked | undefined, d: Dialog): void {
+export function dropOutdated(t: Tracked | undefined, d: Dialog, read: number): void {
   if (!t?.dialog?.exists) return;
-  if (num(d.settings_version) > (t.dialog.settingsVersion ?? 0)) {
+  if (d.settingsVersion! > (t.dialog.settingsVersion ?? 0)) {
     const { unreadFrom, ...others } = t.attempted ?? {};
-    withdraw(t, others);
+    if (!isUnrelated(t.dialog, d, others.settings)) withdraw(t, others);
     t.attempted = pruned({ unreadFrom });
     // The mark ends the reminder that it meant by itself.
     if (t.read > t.readAcked && !t.freshRead) withdraw(t, { settings: { markedUnread: false } });
   }
-  if (num(d.rewinds) > (t.dialog.rewinds ?? 0)) yieldToRewind(t, num(d.read_seq_id));
+  if (d.rewinds! > (t.dialog.rewinds ?? 0)) yieldToRewind(t, read);
+}
+
+/** Reports whether a dialog has had a single update, and that of other settings than u has. */
+function isUnrelated(before: Dialog, now: Dialog, u: DialogUpdate = {}): boolean {
+  const differs = (field: keyof Dialog): boolean => (before[field] || 0) !== (now[field] || 0);
+  const keys = Object.keys({ ...before.attributes, ...now.attributes });
+  // It has what u says of each setting that has changed.
+  const said: unknown[] = keys.filter((key) => before.attributes?.[key] !== now.attributes?.[key])
+    .map((key) => u.attributes?.[key]);
+  if (differs("muted") || differs("mutedUntilMillis") || differs("notificationLevel")) said.push(u.muted);
+  if (differs("pinned")) said.push(u.pinned);
+  if (differs("markedUnread")) said.push(u.markedUnread);
+  const single = now.settingsVersion === (before.settingsVersion ?? 0) + 1;
+  return single && said.length > 0 && said.every((value) => value === undefined);
 }
 
 /** Takes the cluster's read mark, unless the user has moved the device's since that was last sent. */
