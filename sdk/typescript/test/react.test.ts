@@ -65,6 +65,41 @@ test("a window grows by one page at a time, and is never empty meanwhile", async
   assert.equal((await around.find(spans(1, 73))).window!.older, false);
 });
 
+test("offline, the stored side of a window grows although the other one is loading", async (t) => {
+  const bob = await open(t, "bob", { maxBehind: 10 });
+  const screen = new Screen(t, (view: Partial<View>) => useWindow(lobby, view));
+  await bob.sync();
+  await bob.evict(lobby);
+  await screen.render({ around: 20, count: 1, after: 80 }, bob).find(spans(20, 100));
+  await bob.setOnline(false);
+  for (const [around, side] of [[20, "newer"], [100, "older"]] as const) {
+    const results = screen.render({ around, count: 5, after: 5 }, bob);
+    const first = await results.find((r) => r.window);
+    assert.ok(first.window!.loading);
+    first[side]();
+    await results.find((r) => r.messages.length === first.messages.length + 50);
+  }
+});
+
+test("a window around a message follows the end once it is there, but a quote does not", async (t) => {
+  await cluster.cli("participants", "conv/live", "--add=user:cat", "--always-fan-out");
+  const cat = await open(t, "cat");
+  const say = () => cat.send("conv/live", { payload: "hi" });
+  await say();
+  await say();
+  await cat.sync();
+  const useView = (view: Partial<View>) => useWindow("conv/live", view);
+  const hit = new Screen(t, useView).render({ around: 1, count: 1, after: 1 }, cat);
+  const quote = new Screen(t, useView).render({ around: 2, count: 1 }, cat);
+  await quote.find(spans(2, 2));
+  for (let last = 2; last < 62; last += 20) {
+    await hit.find(spans(1, last));
+    for (let n = 0; n < 20; n++) await say();
+  }
+  await hit.find(spans(1, 62));
+  assert.equal((await quote.find((r) => r.window?.timeline.complete === 62)).messages.length, 1);
+});
+
 test("no render has the messages of a former timeline or user", async (t) => {
   const eve = await open(t, "eve");
   const screen = new Screen(t, (id: string | undefined) => useWindow(id));
@@ -113,6 +148,12 @@ test("a bad argument reaches the error boundary with its cause", async (t) => {
 
 test("the gateway of tidemark dev searches", { timeout: 60_000 }, async () => {
   let hits: unknown[] | undefined;
-  while (!hits?.length) ({ hits } = await ann.search({ query: "word160" })); // the index follows the log
+  // The index follows the log, and may not be built yet.
+  while (!hits?.length) {
+    hits = await ann.search({ query: "word160" }).then((found) => found.hits, (error) => {
+      assert.equal(error.reason, "SEARCH_UNAVAILABLE");
+      return [];
+    });
+  }
   assert.equal(hits.length, 1);
 });

@@ -1,3 +1,4 @@
+import { seqOf } from "../encoding.js";
 import type { Device, Message, Operation, Unsubscribe, View, Window } from "../index.js";
 import { useObserved } from "./observed.js";
 import { useDevice } from "./provider.js";
@@ -12,7 +13,7 @@ export interface GrowingWindow {
   /** Those of the window, or none. */
   messages: Message[];
   pending: Operation[];
-  /** Adds a page of older messages. It does nothing if there are none, or while a page is loading. */
+  /** Adds a page of older messages. It does nothing if there are none, or while such a page is loading. */
   older(): void;
   /** Is `older` for the other end of a view with `around`. */
   newer(): void;
@@ -35,28 +36,39 @@ export function useWindow(timeline: string | undefined, view: Partial<View> = {}
 
 /** Observes a view that can be extended. The smaller window stays until the larger one is there. */
 function grow(device: Device, timeline: string, view: View, observer: (window: GrowingWindow) => void): Unsubscribe {
-  /** The window of the present view, if it is whole. A list may ask for more with each pixel that it scrolls. */
-  let settled: Window | undefined;
+  const { around = 0 } = view;
+  /** The sides that are whole, and have more. A list may ask for more with each pixel that it scrolls. */
+  let ready: { older?: boolean; newer?: boolean } = {};
   const take = (window: Window): void => {
-    settled = window.loading ? undefined : window;
-    observer({ window, messages: window.messages, pending: window.pending, older, newer });
+    const { messages, pending, loading } = window;
+    const { count, after = 0 } = view;
+    const later = around ? messages.filter((m) => seqOf(m) > around).length : 0;
+    // Offline, one side may be loading for long while the store has the other.
+    ready = {
+      older: window.older && (!loading || (around > 0 && messages.length - later >= count)),
+      newer: window.newer && (!loading || later >= after),
+    };
+    // Without room at the end, the user's next message would vanish as soon as it is sent.
+    const follows = around > 0 && after > 0 && !window.newer && window.timeline.complete >= around;
+    if (follows && after - later < page / 2) extend({ after: later + page });
+    observer({ window, messages, pending, older, newer });
   };
   const extend = (larger: Partial<View>): void => {
     const stopSmaller = stopView;
-    settled = undefined;
     view = { ...view, ...larger };
     stopView = device.view(timeline, view, take);
     stopSmaller();
   };
-  const older = (): void => {
-    if (settled?.older) extend({ count: view.count + page });
+  const addPage = (side: keyof typeof ready, size: "count" | "after"): void => {
+    if (!ready[side]) return;
+    ready[side] = false;
+    extend({ [size]: (view[size] ?? 0) + page });
   };
-  const newer = (): void => {
-    if (settled?.newer && view.around) extend({ after: (view.after ?? 0) + page });
-  };
+  const older = (): void => addPage("older", "count");
+  const newer = (): void => addPage("newer", "after");
   let stopView = device.view(timeline, view, take);
   return () => {
-    settled = undefined;
+    ready = {};
     stopView();
   };
 }
