@@ -140,6 +140,12 @@ lint: verify-format verify-tidy verify-generated verify-vet verify-staticcheck #
 
 check: lint test-harnesses verify-bench verify-deploy gates ## run the linters, the tests of the harnesses, and the gates that keep programs and data of releases working
 
+.PHONY: verify-phones
+verify-phones: compile-hermes examples/expo/node_modules ## check the types of the Hermes tests and the Expo example, and lint the C library and Kotlin; needs Node, Maven and a C compiler
+	$(EXPO_NPM) check
+	CGO_ENABLED=1 go vet -tags 'tidemark_nogrpc netgo' ./sdk/c
+	$(MAVEN) --quiet -f sdk/kotlin/pom.xml -Dtidemark.target=$(KOTLIN_BUILD) ktlint:check
+
 fix-format: ## format all files
 	git ls-files '*.go' | xargs gofmt -w
 

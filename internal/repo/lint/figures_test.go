@@ -21,6 +21,8 @@ var (
 // settings lists the times and rates of the manual that nobody has measured: timeouts and limits of the code, and the
 // numbers of examples. No pattern can tell them from a measured figure.
 var settings = map[string][]string{
+	"docs/build/offline.md":           {"8 seconds", "30 seconds"},
+	"docs/build/presence.md":          {"2 seconds", "4 seconds"},
 	"docs/operate/backup.md":          {"3 seconds"},
 	"docs/operate/console.md":         {"3 seconds"},
 	"docs/operate/proxies.md":         {"300 ms"},
@@ -33,7 +35,7 @@ var settings = map[string][]string{
 	"docs/reference/gateway.md": {
 		"50 ms", "200 ms", "250 ms", "5 seconds", "5,000 changed timelines a second", "10 ms",
 		"25 ms", "80 ms", "30 ms", "6 s", "10 s", "7 seconds", "10 seconds",
-		"25 seconds", "30 seconds", "2,000 calls a second", "50 messages a second",
+		"25 seconds", "30 seconds", "2,000 calls a second", "50 messages a second", "250 bytes a second",
 	},
 	"docs/reference/hooks.md":              {"100 ms", "250 ms", "30 seconds", "5,000 events a second"},
 	"docs/reference/http.md":               {"2 seconds", "5 seconds", "10 seconds"},
@@ -41,7 +43,7 @@ var settings = map[string][]string{
 	"docs/reference/overload.md": {
 		"50 ms", "150 ms", "100 ms", "1.5 seconds", "5 seconds", "10 seconds", "250 times a second",
 	},
-	"docs/reference/search.md":   {"200 ms", "30 seconds"},
+	"docs/reference/search.md":   {"200 ms", "11 seconds", "30 seconds"},
 	"docs/reference/settings.md": {"30 seconds"},
 }
 

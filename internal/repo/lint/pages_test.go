@@ -71,7 +71,8 @@ var (
 	figure = regexp.MustCompile(`^(up to )?` + number.String() +
 		`( (s|seconds|ms|µs|bytes|KB|MiB|GiB|messages/s|a second|times))?$`)
 	// foreign matches the flags of other programs, and texts that go into hashes.
-	foreign = regexp.MustCompile(`flock --.*?/|(helm|kubectl|npm|npx|protoc|psql|mysql) .*|--set |tidemark [a-z]+ 1\\n`)
+	foreign = regexp.MustCompile(`flock --.*?/|(helm|kubectl|npm|npx|protoc|psql|mysql|clang|xcrun) .*|--set |` +
+		`tidemark [a-z]+ 1\\n`)
 )
 
 // section returns the part of a page below the heading with the anchor, up to the next heading of
