@@ -87,7 +87,12 @@ test("a commit without room names the cause, and no scan sees a part of it", asy
   disk.db.exec("PRAGMA max_page_count = 700");
   const batch: Batch = { ...messages(1000), deletes: [["a", "a"]] };
   const failed = assert.rejects(store.commit(batch), { reason: "STORE", message: /disk is full/ });
-  for (let n = 0; n < 10; n++) assert.deepEqual(await dump(store), [["a", "kept"]]);
+  const scans = [];
+  for (let n = 0; n < 20; n++) {
+    scans.push(dump(store));
+    await Promise.resolve(); // lets the commit take a step
+  }
+  for (const records of await Promise.all(scans)) assert.deepEqual(records, [["a", "kept"]]);
   await failed;
   disk.db.exec("PRAGMA max_page_count = 7000");
   await store.commit(batch);
