@@ -1,5 +1,3 @@
-/* global __dirname */
-
 const { join } = require("node:path");
 const { getDefaultConfig } = require("expo/metro-config");
 

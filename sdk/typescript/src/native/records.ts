@@ -41,7 +41,7 @@ const schema = `
   PRAGMA user_version = ${layout};
   COMMIT`;
 
-/** Creates the table in an empty file, and refuses a file with anything else. It does not write to an existing store. */
+/** Creates the table in an empty file, and refuses a file with anything else. It only reads an existing store. */
 export async function checkLayout(db: SQLiteDatabase): Promise<void> {
   const numberOf = async (sql: string) => Number(Object.values((await db.getAllAsync(sql, []))[0] as object)[0]);
   if ((await numberOf("PRAGMA application_id")) === applicationId) {
