@@ -36,7 +36,7 @@ var ErrLocked = errors.New("the store is in use elsewhere")
 // device.ErrCorrupt, it takes no commit but that of device.Wipe.
 //
 // Values that were deleted or replaced leave the file within a minute, and at Release and Close. The file shrinks
-// when a quarter of it is free.
+// when a quarter of it is free: a copy in the same folder then takes its place.
 type Store struct {
 	// target is the path without symbolic links.
 	path, target     string
@@ -45,9 +45,9 @@ type Store struct {
 	mu sync.RWMutex // is held exclusively to replace db, or to tidy its file
 	db *bbolt.DB
 	// file is that of db, or nil if that is closed. Closing a second descriptor would end the lock on Android.
-	file        *os.File
-	pageSize    int64
-	mayShrinkAt time.Time
+	file     *os.File
+	pageSize int64
+	failed   failedCopy
 
 	tidying   sync.Mutex // guards the two fields below
 	tidyAt    time.Time
@@ -57,6 +57,10 @@ type Store struct {
 // Open opens the file at a path, or creates it. One process at a time can have it open, and the others get ErrLocked.
 // If the error wraps device.ErrCorrupt, remove the file and open it again.
 func Open(path string) (*Store, error) {
+	path, err := filepath.Abs(path) // the working directory may change
+	if err != nil {
+		return nil, err
+	}
 	s := &Store{path: path}
 	s.tidyTimer = time.AfterFunc(time.Hour, s.tidy)
 	s.tidyTimer.Stop()
@@ -72,19 +76,24 @@ func openFile(path string) (db *bbolt.DB, file *os.File, err error) {
 		file, err = os.OpenFile(name, flag, mode)
 		return file, err
 	}
-	if db, err = bbolt.Open(path, 0o600, options); err != nil {
-		return nil, nil, err
+	for range 3 {
+		if db, err = bbolt.Open(path, 0o600, options); err != nil {
+			return nil, nil, err
+		}
+		if isAt(file, path) {
+			db.AllocSize = growth
+			return db, file, nil
+		}
+		_ = db.Close() // the holder of the lock has replaced the file
 	}
-	db.AllocSize = growth
-	opened, err := file.Stat()
-	if err != nil {
-		return nil, nil, errors.Join(err, db.Close())
-	}
-	if named, _ := os.Stat(path); !os.SameFile(opened, named) { // the holder of the lock has replaced the file
-		_ = db.Close()
-		return openFile(path)
-	}
-	return db, file, nil
+	return nil, nil, bolterrors.ErrTimeout
+}
+
+// isAt reports whether a path still leads to an open file.
+func isAt(file *os.File, path string) bool {
+	opened, _ := file.Stat()
+	named, _ := os.Stat(path)
+	return os.SameFile(opened, named)
 }
 
 func (s *Store) use(db *bbolt.DB, file *os.File) {
@@ -298,7 +307,7 @@ func (s *Store) replace() error {
 	if err := s.db.Close(); err != nil {
 		return err
 	}
-	if err := os.Remove(s.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Remove(s.target); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return s.open()

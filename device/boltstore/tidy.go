@@ -58,21 +58,41 @@ func (s *Store) tidy() {
 	}
 }
 
-// isWasteful reports whether a quarter of the file is free.
-func (s *Store) isWasteful() bool {
-	stats := s.db.Stats()
-	free := int64(stats.FreePageN+stats.PendingPageN) * s.pageSize
+// failedCopy holds the next copy back. Each one that finds no room fills the disk for all other apps too.
+type failedCopy struct {
+	at    time.Time
+	bytes int64
+}
+
+func (f failedCopy) allows(bytes int64) bool {
+	return bytes < f.bytes/2 || time.Since(f.at) > time.Hour
+}
+
+// sizes returns the bytes of the file's free pages, and its other bytes. Both are 0 if they are unknown.
+func (s *Store) sizes() (free, used int64) {
 	info, err := s.file.Stat()
-	return err == nil && free > growth && free > info.Size()/4 && time.Now().After(s.mayShrinkAt)
+	if err != nil {
+		return 0, 0
+	}
+	stats := s.db.Stats()
+	free = int64(stats.FreePageN+stats.PendingPageN) * s.pageSize
+	return free, info.Size() - free
+}
+
+// isWasteful reports whether a quarter of the file is free, and a copy is worth a try.
+func (s *Store) isWasteful() bool {
+	free, used := s.sizes()
+	return free > growth && free > (free+used)/4 && s.failed.allows(used)
 }
 
 // shrink replaces a wasteful file by a dense copy. If that fails, as on a full disk, the file stays and reuses its
-// free pages.
+// free pages. One that the app has removed or moved stays too, because its path may be another's by now.
 func (s *Store) shrink() {
-	if s.file == nil || s.damaged.Load() || !s.isWasteful() {
+	if s.file == nil || s.damaged.Load() || !s.isWasteful() || !isAt(s.file, s.target) {
 		return
 	}
-	s.mayShrinkAt = time.Now().Add(time.Minute)
+	_, used := s.sizes()
+	s.failed = failedCopy{time.Now(), used}
 	defer os.Remove(s.target + copySuffix)
 	db, file, err := openFile(s.target + copySuffix)
 	if err != nil {
@@ -86,7 +106,7 @@ func (s *Store) shrink() {
 	}
 	_ = s.db.Close()
 	s.use(db, file)
-	s.mayShrinkAt = time.Time{}
+	s.failed = failedCopy{}
 	s.renamed.Store(true)
 	_ = s.syncRename() // the next commit tries again, and fails with it
 }

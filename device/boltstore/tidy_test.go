@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -105,4 +106,73 @@ func TestAReleasedStoreHoldsNoLock(t *testing.T) {
 			t.Error("it lacks what the other has written")
 		}
 	})
+}
+
+func deleteAll(t *testing.T, s *Store, want model, letter string) {
+	commit(t, s, want, &device.Batch{Deletes: [][2]string{{letter, letter + "~"}}})
+}
+
+func TestAFailedCopyIsRepeatedWhenItNeedsLessRoom(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, want := open(t, newPath(t)), model{}
+		fill(t, s, want, "deleted", 5000)
+		fill(t, s, want, "evicted", 5000)
+		fill(t, s, want, "kept", 100)
+		before := must.Get(os.Stat(s.path)).Size()
+		check(t, os.MkdirAll(filepath.Join(s.path+copySuffix, "obstacle"), 0o700))
+		deleteAll(t, s, want, "d")
+		check(t, errors.Join(aMinutePasses(s), os.RemoveAll(s.path+copySuffix)))
+		if bytes.Contains(must.Get(os.ReadFile(s.path)), []byte("deleted")) {
+			t.Error("without a copy, the file keeps the text")
+		}
+		fill(t, s, want, "later", 1)
+		if check(t, aMinutePasses(s)); must.Get(os.Stat(s.path)).Size() < before {
+			t.Error("it has tried the same copy again")
+		}
+		deleteAll(t, s, want, "e")
+		if check(t, aMinutePasses(s)); must.Get(os.Stat(s.path)).Size() > before/4 || !want.isIn(t, s) {
+			t.Error("it has not made the smaller copy")
+		}
+	})
+}
+
+func TestARemovedFileDoesNotComeBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := open(t, newPath(t))
+		fill(t, s, model{}, "deleted", 5000)
+		deleteAll(t, s, model{}, "d")
+		check(t, errors.Join(os.Remove(s.path), s.Close()))
+		if _, err := os.Stat(s.path); err == nil {
+			t.Error("its copy has taken the path")
+		}
+	})
+}
+
+func TestAStoreKeepsItsFileInAnotherWorkingDirectory(t *testing.T) {
+	t.Chdir(t.TempDir())
+	s, want := open(t, "device.db"), model{}
+	fill(t, s, want, "kept", 3)
+	t.Chdir(t.TempDir())
+	if check(t, errors.Join(s.Release(), s.Reacquire())); !want.isIn(t, s) {
+		t.Error("it has opened another file")
+	}
+}
+
+func TestWipeFollowsASymbolicLink(t *testing.T) {
+	link, target := newPath(t), newPath(t)
+	check(t, os.Symlink(target, link))
+	s := open(t, link)
+	fill(t, s, model{}, "secret", 3)
+	if check(t, device.Wipe(s)); bytes.Contains(must.Get(os.ReadFile(target)), []byte("secret")) {
+		t.Error("the file keeps the text")
+	}
+}
+
+func TestWhatAFailedCommitHasWrittenLeavesTheFile(t *testing.T) {
+	s := open(t, newPath(t))
+	fill(t, s, model{}, "kept", 3)
+	must.Get(s.file.WriteAt(bytes.Repeat([]byte("lost"), int(s.pageSize)), must.Get(s.file.Stat()).Size()))
+	if check(t, s.Close()); bytes.Contains(must.Get(os.ReadFile(s.path)), []byte("lost")) {
+		t.Error("the pages after the end keep it")
+	}
 }
