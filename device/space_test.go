@@ -1,6 +1,8 @@
 package device
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"testing"
 
 	"tidemark/device/internal/record"
@@ -80,8 +82,60 @@ func TestTheBudgetTakesTheOldestOfTheLargest(t *testing.T) {
 		w.flood("room", 100)
 	}
 	w.require(w.stores("hall", 1, 10) && w.stores("room", 650, 700), "it has evicted the wrong messages")
-	w.watchNewest("room", 500) // a window may need more than the budget
-	w.require(len(w.lastWindow.Messages) == 500, "it shows %d messages", len(w.lastWindow.Messages))
+	large := w.observe("room", View{Count: 500}) // a window may need more than the budget
+	w.settle()
+	w.require(len(large.window.Messages) == 500, "it shows %d messages", len(large.window.Messages))
+}
+
+// With each kind of gateway, a window must not fetch and lose its entries in turn.
+func TestWindowsComeToRestBeyondTheBudget(t *testing.T) {
+	for seed := range max(*askedScripts, 10) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			d := &dice{Rand: rand.New(rand.NewPCG(uint64(seed), 2)), world: newWorld(script{})}
+			age := seed % 5
+			d.dialogs, d.tags, d.terms, d.newer = age >= 1, age >= 2, age >= 3, age >= 4
+			d.cluster.terms, d.version2, d.recording = d.terms, d.newer, false
+			d.restartWithBudget(1)
+			d.tellStory(t, func(*world) {
+				d.join(group, "writer", 1)
+				d.write(group, "bob", 1)
+				d.clutter(80)
+				d.settle()
+				for range 5 {
+					d.wander()
+					d.checkUsage()
+				}
+			})
+		})
+	}
+}
+
+func TestTheBudgetOutwaitsAWindowThatWasClosedWhileLoading(t *testing.T) {
+	const budget = 20_000
+	w := newWorld(script{})
+	w.show("hall")
+	w.show("room")
+	w.flood("hall", 10)
+	w.flood("room", 400)
+	w.restartWithBudget(budget)
+	w.settle()
+	slightlyTooMany := (budget-w.checkUsage())/(w.Usage().Timelines["hall"]/10) + 5
+	w.do(input{Do: "window", Timeline: "room", Last: 100, Count: int(slightlyTooMany)})
+	w.require(w.lastWindow.Loading, "the window has %s", w.seen)
+	w.settle()
+	w.require(w.checkUsage() <= budget, "it stores %v", w.Usage())
+	w.require(w.stores("hall", 1, 10), "the quiet conversation has paid for the window")
+}
+
+func TestAWindowBeyondTheEndSparesNoLaterMessages(t *testing.T) {
+	const budget = 20_000
+	w := newWorld(script{})
+	w.restartWithBudget(budget)
+	w.show("room")
+	w.flood("room", 10)
+	w.do(input{Do: "window", Timeline: "room", Last: 1 << 40, Count: 5})
+	w.flood("room", 400)
+	w.require(w.checkUsage() <= budget, "it stores %v", w.Usage())
 }
 
 func TestTheBudgetSparesWhatWouldBeLost(t *testing.T) {
@@ -148,5 +202,9 @@ func TestProgress(t *testing.T) {
 			}
 		}
 		w.require(w.stores(group, 2, 21) && w.cluster.log("conv/b").last() == 1, "it is done too early")
+		w.at(21, "mark_read")
+		w.require(!w.Progress().Sent, "a read mark counts as sent")
+		w.settle()
+		w.require(w.Progress().Sent, "the read mark stays unsent")
 	}
 }

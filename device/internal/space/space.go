@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"tidemark"
 	"tidemark/device/internal/ledger"
@@ -18,6 +19,8 @@ const (
 	page = 1024
 	// maxShown is how many of the latest windows keep their messages.
 	maxShown = 64
+	// lookTime is how long an observer may take to look at what was fetched for it. One that does not has ended.
+	lookTime = 10 * time.Second
 )
 
 // Space knows which entries the app still uses.
@@ -35,7 +38,14 @@ type Space struct {
 type shown struct {
 	timeline string
 	view     record.View
-	entries  record.Intervals
+	// read has all entries that the window comes past. One with a tag needs only its messages, if the cluster can select
+	// them: a page then notes the others as gaps.
+	read     record.Interval
+	messages []record.Interval
+	// loading spares the whole timeline, since any entry may be the next that the window needs. lookBy is zero while
+	// something is being fetched.
+	loading bool
+	lookBy  time.Time
 }
 
 // New returns the part on top of those that it calls.
@@ -50,30 +60,28 @@ func (s *Space) KeepUnconsumed(prefix string) {
 
 // KeepWindow spares the entries of a window. Its observer would fetch them again at once.
 func (s *Space) KeepWindow(v record.View, w record.Window) {
-	var entries record.Intervals
+	// A window reads all entries from its anchor to its messages, and on to each end that it reaches. The step that
+	// brings a new message comes before the next window.
+	end := w.Timeline.Complete + uint64(len(w.Messages))
+	span := record.Only(min(cmp.Or(v.Around, v.Last, w.Timeline.Complete), end))
+	var messages []record.Interval
 	for _, m := range w.Messages {
-		entries = entries.With(record.Only(m.GetSeqId()))
+		messages = append(messages, record.Only(m.GetSeqId()))
+		span = record.Span(min(span.First, m.GetSeqId()), max(span.Last, m.GetSeqId()))
 	}
-	// A window reads all entries from its anchor to its messages, and on to each end that it reaches.
-	anchor := cmp.Or(v.Around, v.Last, w.Timeline.Complete)
-	read := entries.With(record.Only(anchor))
-	span := record.Span(read[0].First, read[len(read)-1].Last)
-	if w.Loading || !w.Older {
+	if !w.Older {
 		span.First = 1
 	}
-	if w.Loading || v.Last == 0 && !w.Newer { // the step that brings a new message comes before the next window
-		span.Last = w.Timeline.Complete + uint64(len(w.Messages))
+	if v.Last == 0 && !w.Newer {
+		span.Last = end
 	}
-	if v.Tag == "" || w.Loading {
-		entries = entries.With(span)
-	}
-	s.keep(shown{w.Timeline.ID, v, entries})
+	s.keep(shown{timeline: w.Timeline.ID, view: v, read: span, messages: messages, loading: w.Loading})
 }
 
 // KeepLoaded spares the entries that the app has last asked for in a timeline.
 func (s *Space) KeepLoaded(t *ledger.Timeline, wanted record.Interval) {
 	wanted.Last = min(wanted.Last, t.Complete)
-	s.keep(shown{timeline: t.ID, entries: record.Intervals{}.With(wanted)})
+	s.keep(shown{timeline: t.ID, read: wanted})
 }
 
 func (s *Space) keep(latest shown) {
@@ -123,11 +131,33 @@ func (s *Space) spare(t *ledger.Timeline) record.Intervals {
 	}
 	spare := t.Intervals.Without(record.Span(s.lastSpare(t)+1, record.Everything.Last))
 	for _, w := range s.shown {
-		if w.timeline == t.ID {
-			spare = record.Difference(spare, w.entries)
+		switch {
+		case w.timeline != t.ID:
+		case w.view.Tag != "" && s.link.HasTags() && !s.ledger.IsFeed(t.ID):
+			spare = record.Difference(spare, w.messages)
+		default:
+			spare = spare.Without(w.read)
 		}
 	}
 	return spare
+}
+
+// isLoading reports whether a window still waits for entries of a timeline.
+func (s *Space) isLoading(t *ledger.Timeline) (loading bool) {
+	for i := range s.shown {
+		w := &s.shown[i]
+		if w.timeline != t.ID || !w.loading {
+			continue
+		}
+		if len(t.Pages) > 0 || len(t.Lacking()) > 0 {
+			w.lookBy = time.Time{}
+		} else {
+			w.lookBy = cmp.Or(w.lookBy, s.ledger.Now.Add(lookTime))
+			w.loading = !s.ledger.IsDue(w.lookBy)
+		}
+		loading = loading || w.loading
+	}
+	return loading
 }
 
 // Evict drops the entries of a timeline that has passed Check.
@@ -175,6 +205,12 @@ func (s *Space) evictOldest(excess int64) bool {
 	for _, t := range slices.SortedFunc(maps.Values(s.ledger.Timelines), larger) {
 		spare := s.spare(t)
 		if len(spare) == 0 {
+			continue
+		}
+		if s.isLoading(t) {
+			if excess <= s.ledger.Config.MaxStoreBytes/5 { // the others need not pay for so short a time
+				return false
+			}
 			continue
 		}
 		gone := record.Span(spare[0].First, min(spare[0].Last, spare[0].First+page-1))

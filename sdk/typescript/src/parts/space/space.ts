@@ -1,9 +1,9 @@
 import { compareText, seqOf } from "../../encoding.js";
-import { only, span, union, within, without, type Interval, type Intervals } from "../../intervals.js";
+import { only, span, within, without, type Interval, type Intervals } from "../../intervals.js";
 import { Doubt, type Usage, type View, type Window } from "../../timeline.js";
 import { bytesOfEntries, isWeighed, weigh } from "../ledger/bytes.js";
 import type { Ledger } from "../ledger/ledger.js";
-import type { Tracked } from "../ledger/tracked.js";
+import { history, type Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
 import { evict, keptReferences, pruneInbox } from "./inbox.js";
 
@@ -11,13 +11,28 @@ import { evict, keptReferences, pruneInbox } from "./inbox.js";
 const page = 1024;
 /** How many of the latest windows keep their messages. */
 const maxShown = 64;
+/** How long an observer may take to look at what was fetched for it. One that does not has ended. */
+const lookMillis = 10_000;
+
+interface Shown {
+  timeline: string;
+  view: string;
+  /** All entries that the window comes past. */
+  read: Interval;
+  /** One with a tag needs only its messages, if the cluster can select them: a page then notes the others as gaps. */
+  tagged?: Intervals;
+  /** Spares the whole timeline, since any entry may be the next that the window needs. */
+  loading?: boolean;
+  /** Is 0 while something is being fetched. */
+  lookBy?: number;
+}
 
 /** Space keeps the store small. It drops only entries that windows can fetch again. */
 export class Space {
   /** The prefixes of the consumers. */
   readonly consumed = new Set<string>();
   /** The latest windows, the newest last. */
-  #shown: { timeline: string; view: string; entries: Intervals }[] = [];
+  #shown: Shown[] = [];
   /** Lasts from the budget's end until a tenth of it is free. Otherwise each new message would evict one. */
   #evicting = false;
 
@@ -27,22 +42,24 @@ export class Space {
   keepWindow(view: View, { timeline, messages, loading, older, newer }: Window): void {
     // A window reads all entries from its anchor to its messages, and on to each end that it reaches.
     const seqs = messages.map(seqOf);
-    const anchor = view.around || view.last || timeline.complete;
-    const first = loading || !older ? 1 : Math.min(anchor, seqs[0] ?? anchor);
     // The step that brings a new message comes before the next window.
-    const open = loading || !(view.last || newer);
-    const last = open ? timeline.complete + seqs.length : Math.max(anchor, ...seqs.slice(-1));
-    this.#keep(timeline.id, JSON.stringify(view), view.tag && !loading ? seqs.map(only) : [span(first, last)]);
+    const end = timeline.complete + seqs.length;
+    const anchor = Math.min(view.around || view.last || timeline.complete, end);
+    const first = older ? Math.min(anchor, seqs[0] ?? anchor) : 1;
+    const last = view.last || newer ? Math.max(anchor, ...seqs.slice(-1)) : end;
+    const read = span(first, last);
+    const tagged = view.tag ? seqs.map(only) : undefined;
+    this.#keep({ timeline: timeline.id, view: JSON.stringify(view), read, tagged, loading });
   }
 
   /** Spares the entries that the app has last asked for in a timeline. */
   keepLoaded(t: Tracked, { first, last }: Interval): void {
-    this.#keep(t.id, "", union([], span(first, Math.min(last, t.complete))));
+    this.#keep({ timeline: t.id, view: "", read: span(first, Math.min(last, t.complete)) });
   }
 
-  #keep(timeline: string, view: string, entries: Intervals): void {
-    const others = this.#shown.filter((w) => w.timeline !== timeline || w.view !== view);
-    this.#shown = [...others, { timeline, view, entries }].slice(-maxShown);
+  #keep(latest: Shown): void {
+    const others = this.#shown.filter((w) => w.timeline !== latest.timeline || w.view !== latest.view);
+    this.#shown = [...others, latest].slice(-maxShown);
   }
 
   /** Returns what the stored entries take. */
@@ -70,8 +87,20 @@ export class Space {
   /** Returns the stored entries that nobody uses. */
   #spare(t: Tracked): Intervals {
     if (this.objection(t)) return [];
-    const shown = this.#shown.flatMap((w) => (w.timeline === t.id ? w.entries : []));
+    const selects = this.link.hasTags() && !this.ledger.isFeed(t.id);
+    const shown = this.#shown.filter((w) => w.timeline === t.id).flatMap((w) => (selects && w.tagged) || [w.read]);
     return shown.reduce(without, within(t.intervals, span(1, this.#lastSpare(t))));
+  }
+
+  /** Reports whether a window still waits for entries of a timeline. */
+  #isLoading(t: Tracked): boolean {
+    const windows = this.#shown.filter((w) => w.timeline === t.id && w.loading);
+    const fetching = t.views.pages.length > 0 || history(t).length > 0;
+    for (const w of windows) {
+      w.lookBy = fetching ? 0 : w.lookBy || this.ledger.now + lookMillis;
+      w.loading = fetching || !this.ledger.isDue(w.lookBy);
+    }
+    return windows.some((w) => w.loading);
   }
 
   /** Drops the entries of a timeline against which there is no objection. */
@@ -114,6 +143,11 @@ export class Space {
     for (const t of all.sort((a, b) => b.bytes! - a.bytes! || compareText(a.id, b.id))) {
       const [spare] = this.#spare(t);
       if (!spare) continue;
+      if (this.#isLoading(t)) {
+        // The others need not pay for so short a time.
+        if (excess <= this.ledger.config.maxStoreBytes! / 5) return false;
+        continue;
+      }
       let last = spare.first;
       excess = Math.min(excess, t.bytes! / 2);
       for (const m of await this.ledger.read(t, span(spare.first, Math.min(spare.last, spare.first + page - 1)))) {
