@@ -114,6 +114,27 @@ func TestReceiptsBeginWithThePresentMarks(t *testing.T) {
 	}
 }
 
+func TestPresenceDoesNotWaitForTheCursorsOfALargeGroup(t *testing.T) {
+	withTablet(t, func(t *testing.T, c couple, tab tablet) {
+		for _, reader := range numbers(1, 810) { // three pages
+			must.Get(c.sdk.Ack(within(t), tidemark.ReaderID(reader), client.AckItem{Timeline: chat, Read: 1}))
+		}
+		time.Sleep(time.Second)
+		tab.radio.rate.Store(20_000)
+		receipts := must.Get(tab.Receipts(t.Context(), chat))
+		synctest.Wait()
+		until(t, "Bob", must.Get(tab.Presence(within(t), []string{"bob"})), func(m map[string]int) bool {
+			return m["bob"] == 1
+		})
+		if n := len(first(t, receipts)); n > 810 {
+			t.Errorf("it has listed %d users first", n)
+		}
+		until(t, "all", must.Get(tab.Receipts(within(t), chat)), func(m map[string]device.Marks) bool {
+			return len(m) == 812
+		})
+	})
+}
+
 func TestShowIsCountedAndNotStored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newApp(t, nil, "alice", "phone")

@@ -31,8 +31,10 @@ type room struct {
 	marks  map[string]Marks
 	// readAt has the log index of the receipt that has brought each read mark, which may also fall.
 	readAt map[string]uint64
-	// listed says that the cursors were asked for since receipts could last be lost.
-	listed bool
+	// listed says that the cursors were asked for since receipts could last be lost. Otherwise their list goes on at
+	// nextPage.
+	listed   bool
+	nextPage string
 }
 
 func newRoom() *room {
@@ -64,7 +66,7 @@ func (r *room) mark(c cursor, logIndex uint64) bool {
 // doubtMarks has the cursors listed again, and lets them overrule the receipts so far.
 func (r *room) doubtMarks() {
 	clear(r.readAt)
-	r.listed = false
+	r.listed, r.nextPage = false, ""
 }
 
 func (r *room) forgetMarks() {

@@ -62,26 +62,28 @@ func (w *watcher) watch(wish *pb.Watch) {
 	}
 }
 
-// list reads the cursors of a room page by page, until nobody shows it or it has to start over.
+// list reads the next page of a room's cursors. A large group has many, so other requests get between them, and a
+// failure repeats only one.
 func (w *watcher) list(id string, room *room) {
 	d := w.device
 	d.mu.Lock()
 	room.listed = true
+	token := room.nextPage
 	d.mu.Unlock()
-	for token, more := "", true; more; {
-		by := &pb.ListCursorsRequest_Timeline{Timeline: id}
-		f := w.ask(id, cursorsFrame(&pb.ListCursorsRequest{By: by, PageSize: link.MaxCursors, PageToken: token}))
-		token = f.GetListCursors().GetNextPageToken()
-		d.mu.Lock()
-		if room.listed = room.listed && f != nil; room.listed {
-			for _, c := range f.GetListCursors().GetCursors() {
-				room.mark(c, 0)
-			}
-			d.notify(topic{room: id})
-		}
-		more = token != "" && room.listed && d.live.rooms[id] == room
-		d.mu.Unlock()
+	by := &pb.ListCursorsRequest_Timeline{Timeline: id}
+	f := w.ask(id, cursorsFrame(&pb.ListCursorsRequest{By: by, PageSize: link.MaxCursors, PageToken: token}))
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if f == nil || !room.listed { // the latter has to start over
+		room.listed = false
+		return
 	}
+	for _, c := range f.GetListCursors().GetCursors() {
+		room.mark(c, 0)
+	}
+	room.nextPage = f.GetListCursors().GetNextPageToken()
+	room.listed = room.nextPage == ""
+	d.notify(topic{room: id})
 }
 
 // refused tells the app of a failure that no call can return.
