@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -133,9 +132,7 @@ func (l *live) follow(r *Replica, now time.Time, id string, priority Priority) (
 	return r.step(now, func() {
 		r.fetch.Follow(id, OnScreen)
 		r.ledger.Resting[id] = priority
-		stored := r.ledger.Timelines[id].Timeline
-		stored.Priority = priority
-		r.ledger.Batch.Puts[record.TimelinePrefix+id] = record.Encode(stored)
+		r.ledger.StoreTimeline(r.ledger.Timelines[id])
 	})
 }
 

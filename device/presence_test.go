@@ -135,6 +135,20 @@ func TestPresenceDoesNotWaitForTheCursorsOfALargeGroup(t *testing.T) {
 	})
 }
 
+func TestAnUnansweredSettingDoesNotStoreShow(t *testing.T) {
+	withTablet(t, func(t *testing.T, _ couple, tab tablet) {
+		must.Get(0, errors.Join(tab.Show(t.Context(), chat), tab.Sync(within(t))))
+		time.Sleep(time.Second)
+		tab.radio.cut()
+		must.Get(0, tab.Pin(chat, true))
+		synctest.Wait()
+		row, _ := must.Get(device.OpenReplica(tab.disk, tab.options.Config)).Timeline(chat)
+		if row.Priority != device.Background {
+			t.Errorf("a killed app would leave the priority %d", row.Priority)
+		}
+	})
+}
+
 func TestShowIsCountedAndNotStored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newApp(t, nil, "alice", "phone")

@@ -120,14 +120,21 @@ func (l *Ledger) Create(id string, after uint64) *Timeline {
 func (l *Ledger) Save(t Touch) {
 	l.reweigh(t)
 	if after := record.Encode(t.Timeline.Timeline); t.IsNew || string(after) != string(record.Encode(t.Before)) {
-		if priority, shown := l.Resting[t.ID]; shown {
-			resting := t.Timeline.Timeline
-			resting.Priority = priority
-			after = record.Encode(resting)
-		}
-		l.Batch.Puts[record.TimelinePrefix+t.ID] = after
+		l.storeEncoded(t.Timeline, after)
 	}
 	l.Pending[t.ID] = t.Timeline
+}
+
+// StoreTimeline stores a timeline whose change Save does not see.
+func (l *Ledger) StoreTimeline(t *Timeline) { l.storeEncoded(t, record.Encode(t.Timeline)) }
+
+func (l *Ledger) storeEncoded(t *Timeline, encoded []byte) {
+	if priority, shown := l.Resting[t.ID]; shown {
+		resting := t.Timeline
+		resting.Priority = priority
+		encoded = record.Encode(resting)
+	}
+	l.Batch.Puts[record.TimelinePrefix+t.ID] = encoded
 }
 
 // Forget removes a timeline with all its records.

@@ -30,7 +30,7 @@ func (l *Link) Attempt(t *ledger.Timeline, c record.Changes) {
 	if l.HasTerms() {
 		t.Attempted = c
 		l.attempting = append(l.attempting, t.ID)
-		l.ledger.Batch.Puts[record.TimelinePrefix+t.ID] = record.Encode(t.Timeline)
+		l.ledger.StoreTimeline(t)
 	}
 }
 
