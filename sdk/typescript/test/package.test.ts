@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -43,6 +43,13 @@ test("the tarball and the examples work", async (t) => {
   await t.test("it has no dependency", () => {
     const { packages } = JSON.parse(readFileSync(join(app, "package-lock.json"), "utf8"));
     assert.deepEqual(Object.keys(packages), ["", "node_modules/@tidemark/device"]);
+  });
+  await t.test("it installs beside a React that is too old for the hooks", async () => {
+    const older = join(app, "older");
+    mkdirSync(join(older, "react"), { recursive: true });
+    writeFileSync(join(older, "react/package.json"), '{"name": "react", "version": "17.0.2"}');
+    writeFileSync(join(older, "package.json"), '{"dependencies": {"react": "file:react"}}');
+    await run("npm", ["install", "--offline", "--no-audit", "--no-fund", "--prefix", older, "../" + tarball], older);
   });
   await t.test("it has each file that its manifest names, or its README links to", () => {
     const installed = join(app, "node_modules/@tidemark/device");
