@@ -38,7 +38,7 @@ type Config struct {
 	// Gateways are URLs such as ws://127.0.0.1:7405, or paths of the page's own server. They must allow the origin of
 	// the page. The page searches through them if they have a search server.
 	Gateways []string
-	// SearchURL may be empty. /api/search-server tells it to pages that ask a search server themselves.
+	// SearchURL is the search server that the page asks otherwise, or empty. It must allow the origin too.
 	SearchURL string
 	// Welcome are the groups that a user joins at its first sign-in.
 	Welcome []tidemark.TimelineID

@@ -14,6 +14,9 @@ async function call<T>(path: string, body?: object, bearer?: string): Promise<T>
 export const gateways = async () =>
   (await call<string[]>("gateways")).map((url) => (url.startsWith("/") ? location.origin + url : url));
 
+/** Returns the URL of the search server, or "" if there is none. */
+export const searchServer = () => call<string>("search-server");
+
 /** Credentials are what a device keeps of its sign-in. */
 export interface Credentials {
   /** The user's name in the cluster. */
@@ -41,7 +44,7 @@ export interface Permissions {
 export class Backend {
   constructor(readonly session: string) {}
 
-  /** Returns a new token, which gateways and the backend accept for some minutes. */
+  /** Returns a new token, which gateways, the search server and the backend accept for some minutes. */
   readonly token = (): Promise<string> => call("token", {}, this.session);
 
   /** Returns the id. */

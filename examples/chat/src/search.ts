@@ -1,5 +1,6 @@
-import type { wire } from "@tidemark/device";
+import type { DeviceError, wire } from "@tidemark/device";
 import type { Account } from "./account.js";
+import { searchServer } from "./backend.js";
 import { h, type Child } from "./dom.js";
 import { nameOf } from "./names.js";
 
@@ -19,6 +20,7 @@ export class ServerSearch {
   #question = "";
   #found?: wire.SearchHit[];
   #asking?: AbortController;
+  #url?: string;
 
   constructor(readonly account: Account) {}
 
@@ -51,15 +53,33 @@ export class ServerSearch {
   }
 
   async #search(query: string, timelines: string[], signal: AbortSignal): Promise<wire.SearchHit[]> {
-    const { device, principal, user } = this.account;
+    const { principal, user } = this.account;
     // The server finds only what the user may read. Without certificates that is everything, so each is named.
     const scopes = principal === user ? timelines.map((timeline) => ({ timeline })) : [{ prefix: "conv/" }];
     const found: wire.SearchHit[] = [];
     for (const scope of scopes) {
       signal.throwIfAborted();
-      const { hits = [] } = await device.search({ query, ...scope, type: "text", page_size: 50 });
+      const { hits = [] } = await this.#send({ query, ...scope, type: "text", page_size: 50 }, signal);
       found.push(...hits);
     }
     return found;
+  }
+
+  /** Asks the gateway. If that does not search, the backend may know a search server. */
+  async #send(request: wire.SearchRequest, signal: AbortSignal): Promise<wire.SearchResponse> {
+    const { device, backend } = this.account;
+    try {
+      return await device.search(request);
+    } catch (error) {
+      if ((error as DeviceError).reason !== "UNSUPPORTED") throw error;
+      this.#url ??= await searchServer();
+      if (!this.#url) throw error;
+    }
+    const headers = { "Content-Type": "application/json", Authorization: "Bearer " + (await backend.token()) };
+    const response = await fetch(this.#url + "/tidemark.v1.SearchService/Search", {
+      method: "POST", headers, body: JSON.stringify(request), signal,
+    });
+    if (!response.ok) throw new Error(await response.text());
+    return response.json();
   }
 }
