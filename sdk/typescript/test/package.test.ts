@@ -19,8 +19,8 @@ test("the core of the package has at most 72 KB when it is bundled, minified and
 test("the manifest for installs from git describes the same package", () => {
   const own = JSON.parse(readFileSync(join(root, "package.json"), "utf8").replaceAll("./dist/", "./build/npm/"));
   const forGit = JSON.parse(readFileSync(join(root, "../../package.json"), "utf8"));
-  const differing = ["description", "files", "scripts", "devDependencies"];
-  for (const key of Object.keys(own).filter((k) => !differing.includes(k))) assert.deepEqual(forGit[key], own[key], key);
+  const unlike = ["description", "files", "scripts", "devDependencies"];
+  for (const key of Object.keys(own).filter((k) => !unlike.includes(k))) assert.deepEqual(forGit[key], own[key], key);
 });
 
 const typed = `import { Device, events, Memory, type Message } from "@tidemark/device";
