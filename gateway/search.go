@@ -100,6 +100,7 @@ func (s searches) invoke(ctx context.Context, request, reply any) error {
 
 // search answers a search. It runs beside the worker, so later requests do not wait for it.
 func (s *session) search(r *pb.DeviceFrame) {
-	page, err := s.gateway.cluster.searches.do(s.callContext(), s.user, r.GetSearch())
+	who := "user " + s.user // no token has a space, so an unverified one cannot take this share
+	page, err := s.gateway.cluster.searches.do(s.callContext(), who, r.GetSearch())
 	s.send(s.gateway.answerFrame(&pb.GatewayFrame{Id: r.GetId(), Content: &pb.GatewayFrame_Search{Search: page}}, err))
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
@@ -118,6 +119,45 @@ func TestSearchWithoutAServerNamesTheFlag(t *testing.T) {
 			if offered || !strings.Contains(text, "--search") {
 				t.Errorf("offered: %t; got %q", offered, text)
 			}
+		}
+	})
+}
+
+func TestSearchNeedsNoServerOfOtherTimelines(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		other := startIndex(t, "b/", false)
+		urls := []string{startIndex(t, "a/1", false).url, startIndex(t, "a/2", false).url, other.url}
+		s := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) { o.Search = urls })
+		d := s.connect(`"user": "u", "device": "d"`)
+		d.ask(`"search": {}`) // the gateway learns the prefixes
+		other.Stop()
+		if f := d.ask(`"search": {"prefix": "a/"}`); len(f.GetSearch().GetHits()) != 2 {
+			t.Errorf("the two servers of a prefix find %v", f)
+		}
+		const unanswered = `"prefix": "c/", "query": "hang"`
+		for _, fields := range []string{`"prefix": "b"`, `"prefix": "b/1"`, `"timeline": "b/1"`, unanswered} {
+			if f := d.ask(`"search": {%s}`, fields); f.GetProblem().GetTitle() != "SEARCH_UNAVAILABLE" {
+				t.Errorf("%s: got %v", fields, f)
+			}
+		}
+	})
+}
+
+// Only the search server verifies the token of a POST, so until then it may be any text.
+func TestATokenDoesNotShareTheSearchesOfAUserWithItsText(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w, x := secureWorld(t, 1), startIndex(t, "", false)
+		s := w.gateway(func(o *Options) { o.Search = []string{x.url} })
+		d := s.connect(fmt.Sprintf(`"device": "d", "token": %q`, w.key("a", "ann", 0)))
+		for range maxSearchesOfUser {
+			go func() {
+				_ = s.cluster.Invoke(withToken(t.Context(), "ann"), pb.SearchService_Search_FullMethodName,
+					&pb.SearchRequest{Query: "hang"}, &pb.SearchResponse{})
+			}()
+		}
+		synctest.Wait()
+		if f := d.ask(`"search": {}`); f.GetSearch() == nil {
+			t.Errorf("the user gets %v", f)
 		}
 	})
 }

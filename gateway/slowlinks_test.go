@@ -48,7 +48,7 @@ func (c *slowConn) Write(p []byte) (int, error) {
 	c.writing.Store(true)
 	defer c.writing.Store(false)
 	for packet := range slices.Chunk(p, 300) {
-		time.Sleep(999 * time.Millisecond)
+		time.Sleep(999*time.Millisecond + time.Nanosecond) // no deadline falls on the instant between two writes
 		if _, err := c.Conn.Write(packet); err != nil {
 			return 0, err
 		}

@@ -92,15 +92,18 @@ func (s *Servers) ask(ctx context.Context, one *server, r *pb.SearchRequest) (*p
 
 // complete reports whether the pages cover all timelines of a request that some server may have.
 func (s *Servers) complete(r *pb.SearchRequest, pages []*pb.SearchResponse) bool {
-	if covers(pages, cmp.Or(r.GetTimeline(), r.GetPrefix())) {
+	wanted := cmp.Or(r.GetTimeline(), r.GetPrefix())
+	if covers(pages, wanted) {
 		return true
 	}
 	for _, one := range s.all {
-		if prefix, _ := one.prefix.Load().(string); !covers(pages, prefix) {
+		prefix, _ := one.prefix.Load().(string)
+		overlaps := strings.HasPrefix(prefix, wanted) || strings.HasPrefix(wanted, prefix)
+		if overlaps && !covers(pages, prefix) {
 			return false
 		}
 	}
-	return true
+	return len(pages) > 0 // some server must have checked the token and the request
 }
 
 func covers(pages []*pb.SearchResponse, prefix string) bool {
