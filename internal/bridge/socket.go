@@ -68,8 +68,12 @@ func (d *dialer) dial(ctx context.Context) (device.Conn, error) {
 	}
 	select {
 	case <-s.ready:
-		return s, nil
 	case <-s.ctx.Done():
+	}
+	select {
+	case <-s.ready: // also if it has ended since, because it may have brought a goodbye
+		return s, nil
+	default:
 		s.Close()
 		return nil, context.Cause(s.ctx)
 	}
@@ -120,7 +124,9 @@ func (s *socket) Send(_ context.Context, f *pb.DeviceFrame) error {
 	if err != nil {
 		return err
 	}
-	return s.dialer.host.mailbox.deliver(s.ctx, message{Type: "socketSend", Socket: s.id, Data: data})
+	// This fails only if the socket has ended. Receive tells that, after any goodbye.
+	_ = s.dialer.host.mailbox.deliver(s.ctx, message{Type: "socketSend", Socket: s.id, Data: data})
+	return nil
 }
 
 func (s *socket) Receive(context.Context) (*pb.GatewayFrame, error) {

@@ -95,3 +95,23 @@ func TestAttemptsDoNotPileUp(t *testing.T) {
 		})
 	}
 }
+
+// A full gateway says goodbye and closes at once, before the app has taken the hello.
+func TestARefusalBeforeTheHelloIsObeyed(t *testing.T) {
+	withApp(t, func(t *testing.T, a *app) {
+		a.do("open", a.options(""))
+		goodbye := &pb.Problem{Title: "OVERLOADED", Status: 503, RetryAfterMillis: new(uint32(50_000))}
+		open := a.next("socketOpen")
+		for range 20 {
+			refused := time.Now()
+			a.notice("socketOpened", map[string]any{"socket": open.Socket, "protocol": subprotocol2})
+			a.push(open.Socket, &pb.GatewayFrame{Content: &pb.GatewayFrame_Goodbye{Goodbye: goodbye}})
+			a.notice("socketClosed", map[string]any{"socket": open.Socket})
+			synctest.Wait()
+			open = a.next("socketOpen")
+			if waited := time.Since(refused); waited < 50*time.Second {
+				t.Fatalf("the device comes again after %v", waited)
+			}
+		}
+	})
+}
