@@ -67,15 +67,20 @@ test("a Kotlin device and a browser show every message once", async (t) => {
     all.push(...texts);
     await Promise.all([browser.has(...all), phone.has(...all)]);
   };
+  // Subtests would go on after a failure, and each would wait in vain.
+  const step = async (name, run) => {
+    await run();
+    t.diagnostic(`${name}: both show ${all.length} messages`);
+  };
 
-  await t.test("while all is well", async () => {
+  await step("while all is well", async () => {
     await browser.send("hello 🌊");
     await bothGet("hello 🌊");
     await phone.type("你好 👋");
     await bothGet("你好 👋");
   });
 
-  await t.test("through a restart of the gateways", async () => {
+  await step("through a restart of the gateways", async () => {
     await phone.type("as the gateways die");
     const commands = await killGateways();
     await phone.type("without a gateway");
@@ -85,7 +90,7 @@ test("a Kotlin device and a browser show every message once", async (t) => {
     await bothGet("back again");
   });
 
-  await t.test("through a suspension", async () => {
+  await step("through a suspension", async () => {
     await phone.type("/suspend");
     await browser.send("while you sleep");
     await browser.has(...all, "while you sleep");
@@ -94,7 +99,7 @@ test("a Kotlin device and a browser show every message once", async (t) => {
     await bothGet("while you sleep", "awake");
   });
 
-  await t.test("through a process that is killed before its sends are answered", async () => {
+  await step("through a process that is killed before its sends are answered", async () => {
     const burst = ["one", "two", "three", "four"];
     process.kill(cluster.nodes[0].pid, "SIGSTOP");
     try {
@@ -108,7 +113,7 @@ test("a Kotlin device and a browser show every message once", async (t) => {
     await bothGet(...burst);
   });
 
-  await t.test("through a process that is killed offline, and misses a message", async () => {
+  await step("through a process that is killed offline, and misses a message", async () => {
     await phone.type("/offline", "from the outbox");
     await phone.kill();
     await browser.send("are you there?");
