@@ -121,9 +121,7 @@ func (d *Device) finish(s *session) {
 	d.patience = s.watchdog.stop()
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.replica.link.Up {
-		_ = d.doLocked((*Replica).Disconnected)
-	}
+	d.disconnect()
 	d.session = nil
 	d.live.disconnect()
 	d.notify(topic{live: true})

@@ -48,9 +48,7 @@ func (d *Device) Suspend() error {
 	defer d.transition.Unlock()
 	d.flush()
 	d.mu.Lock()
-	if d.replica.link.Up {
-		_ = d.doLocked((*Replica).Disconnected) // the next opening makes up for a failure
-	}
+	d.disconnect()
 	d.halt(ErrSuspended)
 	attempt, failure := d.attempt, context.Cause(d.ctx)
 	d.mu.Unlock()
@@ -116,7 +114,9 @@ func (d *Device) SetOnline(online bool) {
 	if !online && d.returns.Load() != returns {
 		return
 	}
-	if d.hangUp(ErrOffline); online {
+	d.hangUp(ErrOffline)
+	d.disconnect()
+	if online {
 		d.returns.Add(1)
 		d.setPhase(Connecting, nil)
 		d.tryWriting()
@@ -140,6 +140,13 @@ func (d *Device) unreadable() error {
 		return context.Cause(d.ctx)
 	}
 	return d.refusal()
+}
+
+// disconnect tells the replica that its connection is over, so that no later change counts as sent on it.
+func (d *Device) disconnect() {
+	if d.replica.link.Up {
+		_ = d.doLocked((*Replica).Disconnected) // the next opening makes up for a failure
+	}
 }
 
 func (d *Device) fail(err error) {

@@ -176,6 +176,17 @@ func TestCaughtUpDoesNotFlicker(t *testing.T) {
 	})
 }
 
+func TestAChangeAfterGoingOfflineIsNotAttempted(t *testing.T) {
+	withTablet(t, func(t *testing.T, _ couple, tab tablet) {
+		tab.SetOnline(false)
+		must.Get(0, tab.Pin(chat, true))
+		synctest.Wait()
+		if row, _ := must.Get(device.OpenReplica(tab.disk, tab.options.Config)).Timeline(chat); !row.Attempted.IsZero() {
+			t.Errorf("it has attempted %+v", row.Attempted)
+		}
+	})
+}
+
 func TestObserversOutlastASuspension(t *testing.T) {
 	withTablet(t, func(t *testing.T, c couple, tab tablet) {
 		window, status := latest(tab.Window(t.Context(), chat, 0, 10)), latest(tab.Status(t.Context()))
