@@ -42,8 +42,13 @@ func (d *Device) Receipts(ctx context.Context, timeline string) (iter.Seq[map[st
 	if err := d.hold(&interest{ctx: ctx, shown: []string{timeline}, receipts: []string{timeline}}); err != nil {
 		return nil, err
 	}
-	return distinct(observe(ctx, d, topic{live: true, room: timeline}, func() map[string]Marks {
-		return maps.Clone(cmp.Or(d.live.rooms[timeline], newRoom()).marks)
+	return distinct(observe(ctx, d, topic{live: true, room: timeline, timeline: timeline}, func() map[string]Marks {
+		marks := maps.Clone(cmp.Or(d.live.rooms[timeline], newRoom()).marks)
+		// A gateway does not tell a device of its own reports.
+		if t, user := d.replica.ledger.Timelines[timeline], d.options.User; t != nil && t.Complete > 0 {
+			marks[user] = Marks{Delivered: max(marks[user].Delivered, t.Complete, t.Read), Read: t.Read}
+		}
+		return marks
 	}), maps.Equal, maps.Clone), nil
 }
 

@@ -149,6 +149,17 @@ func TestAnUnansweredSettingDoesNotStoreShow(t *testing.T) {
 	})
 }
 
+func TestReceiptsHaveTheOwnMarks(t *testing.T) {
+	withTablet(t, func(t *testing.T, c couple, tab tablet) {
+		receipts := latest(must.Get(tab.Receipts(t.Context(), chat)))
+		c.write(chat, "3")
+		must.Get(0, errors.Join(tab.Sync(within(t)), tab.MarkRead(chat, 3)))
+		if time.Sleep(quiet); receipts()["alice"] != (device.Marks{Delivered: 3, Read: 3}) {
+			t.Errorf("the marks are %v", receipts())
+		}
+	})
+}
+
 func TestShowIsCountedAndNotStored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newApp(t, nil, "alice", "phone")
