@@ -52,4 +52,5 @@ func TestAStoreWithIntentionsOpensWhole(t *testing.T) {
 	ops, c := w.Outbox(), w.ledger.Timelines[group]
 	w.require(ops[0].Sender == "alice#phone" && ops[1].JoinedMillis == 1_800_000_000_001, "the outbox has %+v", ops)
 	w.require(*c.Attempted.Settings.Pinned && c.Dialog.SettingsVersion == 3 && c.Dialog.Rewinds == 1, "it has %+v", c)
+	w.require(len(w.ledger.Account.Former) == 1, "the account is %+v", w.ledger.Account)
 }

@@ -21,6 +21,8 @@ func (w *world) withVersions() {
 // threadTexts are the payloads of withThreads. Its replies have none.
 const threadTexts = "text-m1   text-m4 "
 
+const outdated = "refused " + group + " OUTDATED"
+
 // changeAll makes one change of each kind that has no id.
 func (w *world) changeAll() {
 	w.eachChange(func() {})
@@ -229,7 +231,7 @@ var intentStories = map[string]func(*world){
 			w.restart()
 			w.hasChanged(false)
 		})
-		w.told("refused settings/alice OUTDATED")
+		w.told(outdated, outdated, "refused settings/alice OUTDATED") // no dialog shows what became of a follow
 		w.eachChange(func() {
 			w.fail(true)
 			w.undoAll()
@@ -267,6 +269,53 @@ var intentStories = map[string]func(*world){
 		w.updateElsewhere(group, DialogUpdate{Attributes: map[string]string{"folder": "work"}})
 		w.settle()
 		w.has(group, "pinned", "folder:work")
+	},
+	"only-a-change-that-does-not-hold-is-outdated": func(w *world) {
+		w.withVersions()
+		w.eachChange(func() {
+			w.loseAnswers()
+			w.settle()
+		})
+		w.hasChanged(true)
+		for _, replaced := range []bool{true, false} {
+			w.update(group, DialogUpdate{Attributes: map[string]string{"folder": "lost"}})
+			w.disconnect()
+			w.updateElsewhere(group, DialogUpdate{Attributes: map[string]string{"folder": "work"}})
+			if replaced {
+				w.update(group, DialogUpdate{Attributes: map[string]string{"folder": "home"}})
+			}
+			w.settle()
+		}
+		w.told(outdated)
+	},
+	"a-copy-keeps-what-a-restore-has-lost": func(w *world) {
+		backup := w.withBob("hello")
+		w.act(Append, "lost", 0)
+		w.act(Edit, "edited", 1)
+		for _, name := range []string{"second", "third"} {
+			w.backUp()
+			w.openCopy(name)
+			w.settle()
+		}
+		w.restart()
+		w.restore(backup)
+		w.act(Edit, "better", 2)
+		w.holds("hello", "edited INHERITED", "lost INHERITED", "better DIVERGED")
+		w.do(input{Do: "retry", Timeline: group, ID: "edited"})
+		w.do(input{Do: "retry", Timeline: group, ID: "lost"})
+		w.holds("edited better")
+		sender := w.cluster.find(group, "lost").Sender
+		w.require(sender == "alice#phone", "the sender is %s", sender)
+	},
+	"a-copy-leaves-a-repeat-to-its-original": func(w *world) {
+		backup := w.withBob("hello")
+		w.act(Append, "lost", 0)
+		w.backUp()
+		w.restore(backup)
+		w.whisper(group)
+		w.holds("hello +1 lost")
+		w.openCopy("tablet")
+		w.holds("hello +1 lost")
 	},
 	"a-change-that-is-made-anew-is-no-repeat": func(w *world) {
 		w.withVersions()

@@ -52,6 +52,7 @@ func (cs *Copies) Adopt() (pushes string) {
 	cs.inherit()
 	cs.unsure = false
 	cs.ledger.Account.Reader = cs.ledger.Reader()
+	cs.ledger.Account.Former = record.Remember(cs.ledger.Account.Former, former)
 	cs.ledger.StoreAccount()
 	return "inbox/" + strings.Replace(former, "#", "/", 1)
 }

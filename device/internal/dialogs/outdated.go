@@ -6,24 +6,33 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// dropOutdated gives up the repeats that could undo what has happened between the stored dialog and a new one.
+// dropOutdated gives up the repeats that could undo what has happened between the stored dialog and a new one. The app
+// is told if the dialog lacks what they were meant for.
 func (ds *Dialogs) dropOutdated(d *pb.Dialog) {
 	ds.outbox.DropLeavesBefore(d.GetTimeline(), record.MillisOf(d.GetJoinedAt()))
 	t := ds.ledger.Change(d.GetTimeline())
 	if t == nil || !t.Dialog.Exists || !ds.link.AwaitsSync() {
 		return
 	}
-	if d.GetSettingsVersion() > t.Dialog.SettingsVersion {
-		if !isUnrelated(t.Dialog, dialogOf(d), t.Attempted.Settings) {
+	now, lacks := dialogOf(d), false
+	if now.SettingsVersion > t.Dialog.SettingsVersion {
+		if !isUnrelated(t.Dialog, now, t.Attempted.Settings) {
+			meant := record.Updated(now, t.Unsent)
 			t.Withdraw(record.Changes{Settings: t.Attempted.Settings, Follows: t.Attempted.Follows})
+			lacks = !record.SameSettings(meant, record.Updated(now, t.Unsent))
 		}
 		t.Attempted = record.Changes{UnreadFrom: t.Attempted.UnreadFrom}
 		if t.Read > t.ReadAcked && !t.FreshRead { // the mark ends the reminder that it meant by itself
 			t.Withdraw(record.Changes{Settings: record.DialogUpdate{MarkedUnread: new(false)}})
 		}
 	}
-	if d.GetRewinds() > t.Dialog.Rewinds {
+	if now.Rewinds > t.Dialog.Rewinds {
+		rewound, meant := t.Rewound, t.Read
 		yieldToRewind(t, d.GetReadSeqId())
+		lacks = lacks || rewound && t.Read > meant
+	}
+	if lacks {
+		ds.ledger.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: "OUTDATED"})
 	}
 }
 

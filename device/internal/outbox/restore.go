@@ -105,15 +105,15 @@ func (l *loss) takeMessage(m *pb.Message) {
 		l.recalls = append(l.recalls, l.recallOf(l.t, seq))
 	case revision.GetRedacted():
 		l.recallLost(m)
-	case seq > l.equal && m.GetSender() == l.ledger.Reader():
-		op := l.writeOf(record.Append, m.GetMessageId(), m)
+	case seq > l.equal && l.isOwn(m):
+		op := l.writeOf(record.Append, m, m)
 		keepTimer(l.t, &op, m)
 		if m.GetClientTime() != nil {
 			op.ClientTime = m.GetClientTime().AsTime().Format(time.RFC3339Nano)
 		}
 		l.writes = append(l.writes, op)
-	case seq <= l.equal && entry.GetSender() == l.ledger.Reader():
-		op := l.writeOf(record.Edit, entry.GetMessageId(), m)
+	case seq <= l.equal && l.isOwn(entry):
+		op := l.writeOf(record.Edit, entry, m)
 		op.Target = seq
 		if !l.ledger.Config.OverwritingEdits {
 			op.ExpectedRevision = new(l.bases[seq])
@@ -122,13 +122,22 @@ func (l *loss) takeMessage(m *pb.Message) {
 	}
 }
 
-// writeOf returns an operation with the newest content of a message. The cluster had acknowledged it.
-func (l *loss) writeOf(kind record.Kind, id string, m *pb.Message) record.Operation {
+// isOwn reports whether an entry has the store's present name or a former one.
+func (l *loss) isOwn(entry *pb.Message) bool {
+	return entry.GetSender() == l.ledger.Reader() || slices.Contains(l.ledger.Account.Former, entry.GetSender())
+}
+
+// writeOf returns the operation of an entry, with the newest content of its message. The cluster had acknowledged it.
+func (l *loss) writeOf(kind record.Kind, entry, m *pb.Message) record.Operation {
 	op := record.Operation{
-		Kind: kind, ID: id, Timeline: l.t.ID, Type: m.GetType(), Payload: m.GetPayload(), Attributes: m.GetAttributes(),
+		Kind: kind, ID: entry.GetMessageId(), Timeline: l.t.ID,
+		Type: m.GetType(), Payload: m.GetPayload(), Attributes: m.GetAttributes(),
 		Maybe: true, Restored: hasAudience(l.t), ExpiresMillis: l.t.EndOf(record.MillisOf(m.GetServerTime())),
 	}
 	fixExpiry(&op, m.GetExpiresAt())
+	if entry.GetSender() != l.ledger.Reader() { // the original may have recalled it, and would not do so again
+		op.Sender, op.Reason = entry.GetSender(), Inherited
+	}
 	return op
 }
 
@@ -161,7 +170,7 @@ func (l *loss) adapt(op *record.Operation) {
 		l.recallLost(m)
 		l.Remove(op)
 	case op.Reason != "":
-	case op.Target > l.equal && at >= 0:
+	case op.Target > l.equal && at >= 0 && l.writes[at].Reason != Inherited:
 		lost := &l.writes[at]
 		lost.Type, lost.Payload, lost.Attributes = op.Type, op.Payload, op.Attributes
 		l.Remove(op)
@@ -201,6 +210,7 @@ func (o *Outbox) Repeat(t *ledger.Timeline, lost []record.Operation, reason stri
 		}
 		op := o.enqueue(given)
 		op.Maybe, op.Restored, op.Adrift = given.Maybe, given.Restored, given.Adrift
+		op.Sender = given.Sender
 		if why := cmp.Or(given.Reason, reason); why != "" {
 			o.end(op, why)
 		} else {

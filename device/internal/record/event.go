@@ -33,7 +33,7 @@ const (
 	Outbox  EventKind = "outbox"
 	Removed EventKind = "removed"
 	// Refused says that the cluster does not serve the timeline or take a DialogUpdate, for a Reason of docs/errors.md.
-	// A refused block names the timeline of the settings.
+	// A refused block names the timeline of the settings. OUTDATED says that the device has given up a repeat.
 	Refused EventKind = "refused"
 	// News has a Frame that is never stored: a signal, a receipt or a presence.
 	News EventKind = "news"

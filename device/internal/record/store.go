@@ -85,6 +85,8 @@ type Account struct {
 	Terms bool `json:"terms,omitempty"`
 	// InboxReached is a SeqId of the inbox that the device's cursor may have although the stream stands before it.
 	InboxReached uint64 `json:"inbox_reached,omitempty"`
+	// Former are the readers whose store this was before it was adopted.
+	Former []string `json:"former,omitempty"`
 }
 
 // Migration adds to a batch what turns a store of one layout into the next.

@@ -88,6 +88,8 @@ export interface Account {
   offsetMillis?: number;
   /** A SeqId of the inbox that the device's cursor may have although the stream stands before it. */
   inboxReached?: number;
+  /** The readers whose store this was before it was adopted. */
+  former?: string[];
 }
 
 /** Reads the account, or creates it. Each migration is one transaction with its number. */

@@ -407,7 +407,7 @@ export type Event =
   | { kind: "outbox" | "removed"; timeline: string; operation: Operation }
   /**
    * The cluster does not serve the timeline or take a DialogUpdate, for a reason of docs/errors.md. A refused block
-   * names the timeline of the settings.
+   * names the timeline of the settings. OUTDATED says that the device has given up a repeat.
    */
   | { kind: "refused"; timeline: string; reason: string }
   /** The user has become a participant, or its role or its first SeqId `to` has changed. */

@@ -5,7 +5,7 @@ import { formatHistory } from "../../store.js";
 import { Doubt, type Operation } from "../../timeline.js";
 import type { Blocks } from "../blocks/blocks.js";
 import { unsentChanges, withdraw } from "../ledger/changes.js";
-import type { Ledger } from "../ledger/ledger.js";
+import { remember, type Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
 import type { Outbox } from "../outbox/outbox.js";
@@ -55,6 +55,7 @@ export class Copies {
     this.#inherit();
     this.unsure = false;
     account.reader = reader;
+    account.former = remember(account.former, former);
     this.ledger.storeAccount();
     return this.ledger.change("inbox/" + former.replace("#", "/"));
   }

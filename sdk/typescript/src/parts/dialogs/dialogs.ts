@@ -189,7 +189,9 @@ export class Dialogs {
   async #takeDialog(d: wire.Dialog): Promise<void> {
     const dialog = dialogOf(d);
     this.outbox.dropLeavesBefore(d.timeline, millisOf(d.joined_at));
-    if (this.link.awaitsSync()) dropOutdated(this.ledger.change(d.timeline), dialog, num(d.read_seq_id));
+    if (this.link.awaitsSync() && dropOutdated(this.ledger.change(d.timeline), dialog, num(d.read_seq_id))) {
+      this.ledger.emit({ kind: "refused", timeline: d.timeline!, reason: "OUTDATED" });
+    }
     await this.cursors.takeListed({ ...d, last_server_time: d.active_at, preview: { ...d.preview, role: d.role } });
     const t = this.ledger.change(d.timeline);
     this.link.setForgotten(d.timeline ?? "", !t);

@@ -1,19 +1,26 @@
-import { pruned } from "../../dialog.js";
+import { alters, applied, pruned } from "../../dialog.js";
 import type { Dialog, DialogUpdate } from "../../timeline.js";
 import { withdraw } from "../ledger/changes.js";
 import type { Tracked } from "../ledger/tracked.js";
 
-/** Gives up the repeats that could undo what has happened between the stored dialog and a new one. */
-export function dropOutdated(t: Tracked | undefined, d: Dialog, read: number): void {
-  if (!t?.dialog?.exists) return;
+/**
+ * Gives up the repeats that could undo what has happened between the stored dialog and a new one. It reports whether
+ * the dialog lacks what they were meant for.
+ */
+export function dropOutdated(t: Tracked | undefined, d: Dialog, read: number): boolean {
+  if (!t?.dialog?.exists) return false;
+  const { unsent = {}, rewound, read: meant } = t;
+  let lacks = false;
   if (d.settingsVersion! > (t.dialog.settingsVersion ?? 0)) {
     const { unreadFrom, ...others } = t.attempted ?? {};
     if (!isUnrelated(t.dialog, d, others.settings)) withdraw(t, others);
+    lacks = alters(applied(d, t.unsent), unsent);
     t.attempted = pruned({ unreadFrom });
     // The mark ends the reminder that it meant by itself.
     if (t.read > t.readAcked && !t.freshRead) withdraw(t, { settings: { markedUnread: false } });
   }
   if (d.rewinds! > (t.dialog.rewinds ?? 0)) yieldToRewind(t, read);
+  return lacks || (!!rewound && t.read > meant);
 }
 
 /** Reports whether a dialog has had a single update, and that of other settings than u has. */

@@ -64,12 +64,19 @@ export class Loss {
       restored: hasAudience(t), expiresMillis,
     };
     fixExpiry(write, m.expires_at);
-    if (seq > equal && m.sender === this.ledger.reader) {
+    const { sender = "", message_id: id } = (seq > equal ? m : entry) ?? {};
+    if (sender !== this.ledger.reader) {
+      if (!this.ledger.account.former?.includes(sender)) return;
+      // The original may have recalled it, and would not do so again.
+      write.sender = sender;
+      write.reason = inherited;
+    }
+    if (seq > equal) {
       keepTimer(t, write, m);
       this.writes.push({ ...write, clientTime: m.client_time });
-    } else if (seq <= equal && entry?.sender === this.ledger.reader) {
+    } else {
       const expectedRevision = this.ledger.config.overwritingEdits ? undefined : (this.#bases.get(seq) ?? 0);
-      this.writes.push({ ...write, kind: "edit", id: entry.message_id!, target: seq, expectedRevision });
+      this.writes.push({ ...write, kind: "edit", id: id!, target: seq, expectedRevision });
     }
   }
 
@@ -91,7 +98,7 @@ export class Loss {
     if (op.reason) return;
     const lost = this.writes.find((w) => w.target === op.target || (w.kind === "append" && w.id === m.message_id));
     const base = this.#bases.get(op.target);
-    if (op.target > equal && lost) {
+    if (op.target > equal && lost && lost.reason !== inherited) {
       Object.assign(lost, { type: op.type, payload: op.payload, attributes: op.attributes });
       this.outbox.remove(op);
     } else if (op.target <= equal && base !== undefined) {

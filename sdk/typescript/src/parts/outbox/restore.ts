@@ -83,6 +83,7 @@ export class Restore {
       if (this.outbox.operation(t.id, given.id)) continue;
       const op = this.outbox.enqueue(given);
       op.maybe = !!given.maybe;
+      if (given.sender) op.sender = given.sender;
       if (given.adrift) op.adrift = true;
       if (given.restored) op.restored = true;
       if (given.reason || reason) this.outbox.end(op, given.reason || reason);
