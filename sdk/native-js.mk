@@ -21,5 +21,6 @@ test-expo: build compile-device examples/expo/node_modules examples/chat/node_mo
 	$(EXPO_NPM) export
 	TIDEMARK_BINARY=$(abspath $(BIN)) $(EXPO_NPM) test
 
-bench-first-screen: compile-hermes ## time the first screen on each TypeScript store, with 1,000 and 100,000 messages; needs Node, Python and Chromium
+bench-first-screen: compile-hermes ## time the first screen on each store, with 1,000 and 100,000 messages; needs Node, Python and Chromium
 	node $(HERMES)/build/bench.js
+	go test -run '^$$' -bench FirstScreen -benchtime 200x ./device

@@ -9,7 +9,7 @@ export interface Credentials {
 }
 
 export interface Account extends Credentials {
-  /** Names this installation. It is in no backup, so a copy of the store on another phone becomes a new device. */
+  /** Is new at each sign-in. It is in no backup, so a copy of the store on another phone becomes a new device. */
   device: string;
   file: string;
 }
@@ -19,10 +19,8 @@ export async function savedAccount(): Promise<Account | null> {
 }
 
 export async function saveAccount(credentials: Credentials): Promise<Account> {
-  const device = (await readSecret("device")) ?? randomUUID();
-  await writeSecret("device", device);
   const hash = await digestStringAsync(CryptoDigestAlgorithm.SHA256, `${credentials.gateway} ${credentials.user}`);
-  const account = { ...credentials, device, file: `tidemark-${hash.slice(0, 16)}.db` };
+  const account = { ...credentials, device: randomUUID(), file: `tidemark-${hash.slice(0, 16)}.db` };
   await writeSecret("account", JSON.stringify(account));
   return account;
 }

@@ -126,8 +126,13 @@ describe("the web build", () => {
     await say(ann, "At six. Meet at the pier?");
     await sees(bob, "At six. Meet at the pier?");
     await sees(ann, /· Read$/);
-    await bob.getByLabel("Message").fill("I will");
-    await sees(ann, "Bob is typing…");
+    const typing = sees(ann, "Bob is typing…").then(() => true);
+    // A signal may be lost, so Bob types on.
+    const type = () => bob.getByLabel("Message").pressSequentially("I will ", { delay: 100 });
+    await Promise.all([typing, (async () => {
+      do await type();
+      while (!(await Promise.race([typing, false])));
+    })()]);
     await shoot(ann, "conversation");
   });
 
