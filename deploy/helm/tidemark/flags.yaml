@@ -84,6 +84,8 @@ serve:
   - s3-endpoint
   - s3-metadata
   - s3-region
+  - search
+  - search-ca
   - search-url
   - session-rate
   - shutdown-timeout

@@ -2,6 +2,7 @@ import datetime
 
 from google.protobuf import timestamp_pb2 as _timestamp_pb2
 from tidemark.v1 import http_pb2 as _http_pb2
+from tidemark.v1 import search_pb2 as _search_pb2
 from tidemark.v1 import sessions_pb2 as _sessions_pb2
 from tidemark.v1 import timeline_pb2 as _timeline_pb2
 from tidemark.v1 import timeline_pb2 as _timeline_pb2_1
@@ -14,7 +15,7 @@ from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class DeviceFrame(_message.Message):
-    __slots__ = ("id", "hello", "ping", "renew", "subscribe", "unsubscribe", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signal", "watch", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "open", "list_threads", "update_blocks", "list_blocks", "accept_withheld", "frames", "report", "history", "after", "accept_echo")
+    __slots__ = ("id", "hello", "ping", "renew", "subscribe", "unsubscribe", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signal", "watch", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "open", "list_threads", "update_blocks", "list_blocks", "search", "accept_withheld", "frames", "report", "history", "after", "accept_echo")
     ID_FIELD_NUMBER: _ClassVar[int]
     HELLO_FIELD_NUMBER: _ClassVar[int]
     PING_FIELD_NUMBER: _ClassVar[int]
@@ -40,6 +41,7 @@ class DeviceFrame(_message.Message):
     LIST_THREADS_FIELD_NUMBER: _ClassVar[int]
     UPDATE_BLOCKS_FIELD_NUMBER: _ClassVar[int]
     LIST_BLOCKS_FIELD_NUMBER: _ClassVar[int]
+    SEARCH_FIELD_NUMBER: _ClassVar[int]
     ACCEPT_WITHHELD_FIELD_NUMBER: _ClassVar[int]
     FRAMES_FIELD_NUMBER: _ClassVar[int]
     REPORT_FIELD_NUMBER: _ClassVar[int]
@@ -71,13 +73,14 @@ class DeviceFrame(_message.Message):
     list_threads: _timeline_pb2_1.ListThreadsRequest
     update_blocks: _timeline_pb2_1.UpdateBlocksRequest
     list_blocks: _timeline_pb2_1.ListBlocksRequest
+    search: _search_pb2.SearchRequest
     accept_withheld: bool
     frames: _containers.RepeatedCompositeFieldContainer[DeviceFrame]
     report: Report
     history: _timeline_pb2_1.History
     after: int
     accept_echo: bool
-    def __init__(self, id: _Optional[int] = ..., hello: _Optional[_Union[Hello, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., renew: _Optional[str] = ..., subscribe: _Optional[_Union[Subscribe, _Mapping]] = ..., unsubscribe: _Optional[str] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendRequest, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckRequest, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncRequest, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseRequest, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadRequest, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyRequest, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsRequest, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsRequest, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsRequest, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsRequest, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsRequest, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsRequest, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsRequest, _Mapping]] = ..., open: _Optional[_Union[Open, _Mapping]] = ..., list_threads: _Optional[_Union[_timeline_pb2_1.ListThreadsRequest, _Mapping]] = ..., update_blocks: _Optional[_Union[_timeline_pb2_1.UpdateBlocksRequest, _Mapping]] = ..., list_blocks: _Optional[_Union[_timeline_pb2_1.ListBlocksRequest, _Mapping]] = ..., accept_withheld: _Optional[bool] = ..., frames: _Optional[_Iterable[_Union[DeviceFrame, _Mapping]]] = ..., report: _Optional[_Union[Report, _Mapping]] = ..., history: _Optional[_Union[_timeline_pb2_1.History, _Mapping]] = ..., after: _Optional[int] = ..., accept_echo: _Optional[bool] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., hello: _Optional[_Union[Hello, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., renew: _Optional[str] = ..., subscribe: _Optional[_Union[Subscribe, _Mapping]] = ..., unsubscribe: _Optional[str] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendRequest, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckRequest, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncRequest, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseRequest, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadRequest, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyRequest, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsRequest, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsRequest, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsRequest, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsRequest, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsRequest, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsRequest, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsRequest, _Mapping]] = ..., open: _Optional[_Union[Open, _Mapping]] = ..., list_threads: _Optional[_Union[_timeline_pb2_1.ListThreadsRequest, _Mapping]] = ..., update_blocks: _Optional[_Union[_timeline_pb2_1.UpdateBlocksRequest, _Mapping]] = ..., list_blocks: _Optional[_Union[_timeline_pb2_1.ListBlocksRequest, _Mapping]] = ..., search: _Optional[_Union[_search_pb2.SearchRequest, _Mapping]] = ..., accept_withheld: _Optional[bool] = ..., frames: _Optional[_Iterable[_Union[DeviceFrame, _Mapping]]] = ..., report: _Optional[_Union[Report, _Mapping]] = ..., history: _Optional[_Union[_timeline_pb2_1.History, _Mapping]] = ..., after: _Optional[int] = ..., accept_echo: _Optional[bool] = ...) -> None: ...
 
 class Open(_message.Message):
     __slots__ = ("follow", "close")
@@ -144,18 +147,20 @@ class Echo(_message.Message):
     def __init__(self, inbox_seq_id: _Optional[int] = ..., inbox_digest: _Optional[bytes] = ..., inbox_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., silent: _Optional[bool] = ..., expires_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., thread_seq_id: _Optional[int] = ...) -> None: ...
 
 class Hello(_message.Message):
-    __slots__ = ("token", "user", "device", "subscribe", "app_version")
+    __slots__ = ("token", "user", "device", "subscribe", "app_version", "announce_large")
     TOKEN_FIELD_NUMBER: _ClassVar[int]
     USER_FIELD_NUMBER: _ClassVar[int]
     DEVICE_FIELD_NUMBER: _ClassVar[int]
     SUBSCRIBE_FIELD_NUMBER: _ClassVar[int]
     APP_VERSION_FIELD_NUMBER: _ClassVar[int]
+    ANNOUNCE_LARGE_FIELD_NUMBER: _ClassVar[int]
     token: str
     user: str
     device: str
     subscribe: _containers.RepeatedCompositeFieldContainer[Follow]
     app_version: str
-    def __init__(self, token: _Optional[str] = ..., user: _Optional[str] = ..., device: _Optional[str] = ..., subscribe: _Optional[_Iterable[_Union[Follow, _Mapping]]] = ..., app_version: _Optional[str] = ...) -> None: ...
+    announce_large: bool
+    def __init__(self, token: _Optional[str] = ..., user: _Optional[str] = ..., device: _Optional[str] = ..., subscribe: _Optional[_Iterable[_Union[Follow, _Mapping]]] = ..., app_version: _Optional[str] = ..., announce_large: _Optional[bool] = ...) -> None: ...
 
 class Watch(_message.Message):
     __slots__ = ("presence", "receipts", "merge_receipts")
@@ -190,7 +195,7 @@ class Follow(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., newest: _Optional[bool] = ...) -> None: ...
 
 class GatewayFrame(_message.Message):
-    __slots__ = ("id", "welcome", "pong", "done", "problem", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signalled", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "opened", "list_threads", "update_blocks", "list_blocks", "messages", "caught_up", "head", "trimmed", "ended", "goodbye", "signal", "receipt", "presence", "receipts", "dialogs_changed", "report_failed", "confirmed", "frames", "echo")
+    __slots__ = ("id", "welcome", "pong", "done", "problem", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signalled", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "opened", "list_threads", "update_blocks", "list_blocks", "search", "messages", "caught_up", "head", "trimmed", "ended", "goodbye", "signal", "receipt", "presence", "receipts", "dialogs_changed", "report_failed", "confirmed", "coming_bytes", "frames", "echo")
     ID_FIELD_NUMBER: _ClassVar[int]
     WELCOME_FIELD_NUMBER: _ClassVar[int]
     PONG_FIELD_NUMBER: _ClassVar[int]
@@ -214,6 +219,7 @@ class GatewayFrame(_message.Message):
     LIST_THREADS_FIELD_NUMBER: _ClassVar[int]
     UPDATE_BLOCKS_FIELD_NUMBER: _ClassVar[int]
     LIST_BLOCKS_FIELD_NUMBER: _ClassVar[int]
+    SEARCH_FIELD_NUMBER: _ClassVar[int]
     MESSAGES_FIELD_NUMBER: _ClassVar[int]
     CAUGHT_UP_FIELD_NUMBER: _ClassVar[int]
     HEAD_FIELD_NUMBER: _ClassVar[int]
@@ -227,6 +233,7 @@ class GatewayFrame(_message.Message):
     DIALOGS_CHANGED_FIELD_NUMBER: _ClassVar[int]
     REPORT_FAILED_FIELD_NUMBER: _ClassVar[int]
     CONFIRMED_FIELD_NUMBER: _ClassVar[int]
+    COMING_BYTES_FIELD_NUMBER: _ClassVar[int]
     FRAMES_FIELD_NUMBER: _ClassVar[int]
     ECHO_FIELD_NUMBER: _ClassVar[int]
     id: int
@@ -252,6 +259,7 @@ class GatewayFrame(_message.Message):
     list_threads: _timeline_pb2_1.ListThreadsResponse
     update_blocks: _timeline_pb2_1.UpdateBlocksResponse
     list_blocks: _timeline_pb2_1.ListBlocksResponse
+    search: _search_pb2.SearchResponse
     messages: _timeline_pb2_1.TailMessages
     caught_up: _http_pb2.TimelineMark
     head: _http_pb2.TimelineMark
@@ -265,9 +273,10 @@ class GatewayFrame(_message.Message):
     dialogs_changed: DialogsChanged
     report_failed: ReportFailed
     confirmed: int
+    coming_bytes: int
     frames: _containers.RepeatedCompositeFieldContainer[GatewayFrame]
     echo: Echo
-    def __init__(self, id: _Optional[int] = ..., welcome: _Optional[_Union[Welcome, _Mapping]] = ..., pong: _Optional[_Union[Pong, _Mapping]] = ..., done: _Optional[_Union[Done, _Mapping]] = ..., problem: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendResponse, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckResponse, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncResponse, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseResponse, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadResponse, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyResponse, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsResponse, _Mapping]] = ..., signalled: _Optional[_Union[_sessions_pb2.SignalResponse, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsResponse, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsResponse, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsResponse, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsResponse, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsResponse, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsResponse, _Mapping]] = ..., opened: _Optional[_Union[Opened, _Mapping]] = ..., list_threads: _Optional[_Union[_timeline_pb2_1.ListThreadsResponse, _Mapping]] = ..., update_blocks: _Optional[_Union[_timeline_pb2_1.UpdateBlocksResponse, _Mapping]] = ..., list_blocks: _Optional[_Union[_timeline_pb2_1.ListBlocksResponse, _Mapping]] = ..., messages: _Optional[_Union[_timeline_pb2_1.TailMessages, _Mapping]] = ..., caught_up: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., head: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., trimmed: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., ended: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., goodbye: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., receipt: _Optional[_Union[_sessions_pb2.Receipt, _Mapping]] = ..., presence: _Optional[_Union[_sessions_pb2.Presence, _Mapping]] = ..., receipts: _Optional[_Union[Receipts, _Mapping]] = ..., dialogs_changed: _Optional[_Union[DialogsChanged, _Mapping]] = ..., report_failed: _Optional[_Union[ReportFailed, _Mapping]] = ..., confirmed: _Optional[int] = ..., frames: _Optional[_Iterable[_Union[GatewayFrame, _Mapping]]] = ..., echo: _Optional[_Union[Echo, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., welcome: _Optional[_Union[Welcome, _Mapping]] = ..., pong: _Optional[_Union[Pong, _Mapping]] = ..., done: _Optional[_Union[Done, _Mapping]] = ..., problem: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendResponse, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckResponse, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncResponse, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseResponse, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadResponse, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyResponse, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsResponse, _Mapping]] = ..., signalled: _Optional[_Union[_sessions_pb2.SignalResponse, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsResponse, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsResponse, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsResponse, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsResponse, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsResponse, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsResponse, _Mapping]] = ..., opened: _Optional[_Union[Opened, _Mapping]] = ..., list_threads: _Optional[_Union[_timeline_pb2_1.ListThreadsResponse, _Mapping]] = ..., update_blocks: _Optional[_Union[_timeline_pb2_1.UpdateBlocksResponse, _Mapping]] = ..., list_blocks: _Optional[_Union[_timeline_pb2_1.ListBlocksResponse, _Mapping]] = ..., search: _Optional[_Union[_search_pb2.SearchResponse, _Mapping]] = ..., messages: _Optional[_Union[_timeline_pb2_1.TailMessages, _Mapping]] = ..., caught_up: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., head: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., trimmed: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., ended: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., goodbye: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., receipt: _Optional[_Union[_sessions_pb2.Receipt, _Mapping]] = ..., presence: _Optional[_Union[_sessions_pb2.Presence, _Mapping]] = ..., receipts: _Optional[_Union[Receipts, _Mapping]] = ..., dialogs_changed: _Optional[_Union[DialogsChanged, _Mapping]] = ..., report_failed: _Optional[_Union[ReportFailed, _Mapping]] = ..., confirmed: _Optional[int] = ..., coming_bytes: _Optional[int] = ..., frames: _Optional[_Iterable[_Union[GatewayFrame, _Mapping]]] = ..., echo: _Optional[_Union[Echo, _Mapping]] = ...) -> None: ...
 
 class Receipts(_message.Message):
     __slots__ = ("receipts",)
@@ -276,7 +285,7 @@ class Receipts(_message.Message):
     def __init__(self, receipts: _Optional[_Iterable[_Union[_sessions_pb2.Receipt, _Mapping]]] = ...) -> None: ...
 
 class Welcome(_message.Message):
-    __slots__ = ("user", "heartbeat_millis", "expires_in_millis", "merges_receipts", "knows_dialogs", "knows_tags", "knows_withheld", "knows_terms")
+    __slots__ = ("user", "heartbeat_millis", "expires_in_millis", "merges_receipts", "knows_dialogs", "knows_tags", "knows_withheld", "knows_terms", "searches")
     USER_FIELD_NUMBER: _ClassVar[int]
     HEARTBEAT_MILLIS_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_IN_MILLIS_FIELD_NUMBER: _ClassVar[int]
@@ -285,6 +294,7 @@ class Welcome(_message.Message):
     KNOWS_TAGS_FIELD_NUMBER: _ClassVar[int]
     KNOWS_WITHHELD_FIELD_NUMBER: _ClassVar[int]
     KNOWS_TERMS_FIELD_NUMBER: _ClassVar[int]
+    SEARCHES_FIELD_NUMBER: _ClassVar[int]
     user: str
     heartbeat_millis: int
     expires_in_millis: int
@@ -293,7 +303,8 @@ class Welcome(_message.Message):
     knows_tags: bool
     knows_withheld: bool
     knows_terms: bool
-    def __init__(self, user: _Optional[str] = ..., heartbeat_millis: _Optional[int] = ..., expires_in_millis: _Optional[int] = ..., merges_receipts: _Optional[bool] = ..., knows_dialogs: _Optional[bool] = ..., knows_tags: _Optional[bool] = ..., knows_withheld: _Optional[bool] = ..., knows_terms: _Optional[bool] = ...) -> None: ...
+    searches: bool
+    def __init__(self, user: _Optional[str] = ..., heartbeat_millis: _Optional[int] = ..., expires_in_millis: _Optional[int] = ..., merges_receipts: _Optional[bool] = ..., knows_dialogs: _Optional[bool] = ..., knows_tags: _Optional[bool] = ..., knows_withheld: _Optional[bool] = ..., knows_terms: _Optional[bool] = ..., searches: _Optional[bool] = ...) -> None: ...
 
 class Pong(_message.Message):
     __slots__ = ("cluster_available", "clock_millis")

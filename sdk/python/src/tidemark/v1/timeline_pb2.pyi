@@ -1675,7 +1675,7 @@ class ListTimelinesResponse(_message.Message):
     def __init__(self, count: _Optional[int] = ..., timelines: _Optional[_Iterable[_Union[Timeline, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
 
 class Dialog(_message.Message):
-    __slots__ = ("timeline", "role", "first_seq_id", "last_seq_id", "read_seq_id", "floor_seq_id", "unread", "muted", "muted_until", "pinned", "marked_unread", "hidden", "hidden_before_seq_id", "attributes", "version", "active_at", "preview", "unread_mentions", "next_mention_seq_id", "digest", "notification_level", "timer_seconds", "threads", "direct")
+    __slots__ = ("timeline", "role", "first_seq_id", "last_seq_id", "read_seq_id", "floor_seq_id", "unread", "muted", "muted_until", "pinned", "marked_unread", "hidden", "hidden_before_seq_id", "attributes", "version", "active_at", "preview", "unread_mentions", "next_mention_seq_id", "digest", "notification_level", "timer_seconds", "threads", "direct", "joined_at", "settings_version", "rewinds")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -1707,6 +1707,9 @@ class Dialog(_message.Message):
     TIMER_SECONDS_FIELD_NUMBER: _ClassVar[int]
     THREADS_FIELD_NUMBER: _ClassVar[int]
     DIRECT_FIELD_NUMBER: _ClassVar[int]
+    JOINED_AT_FIELD_NUMBER: _ClassVar[int]
+    SETTINGS_VERSION_FIELD_NUMBER: _ClassVar[int]
+    REWINDS_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     role: ParticipantRole
     first_seq_id: int
@@ -1731,7 +1734,10 @@ class Dialog(_message.Message):
     timer_seconds: int
     threads: DialogThreads
     direct: bool
-    def __init__(self, timeline: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., hidden: _Optional[bool] = ..., hidden_before_seq_id: _Optional[int] = ..., attributes: _Optional[_Mapping[str, str]] = ..., version: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., notification_level: _Optional[_Union[NotificationLevel, str]] = ..., timer_seconds: _Optional[int] = ..., threads: _Optional[_Union[DialogThreads, _Mapping]] = ..., direct: _Optional[bool] = ...) -> None: ...
+    joined_at: _timestamp_pb2.Timestamp
+    settings_version: int
+    rewinds: int
+    def __init__(self, timeline: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., hidden: _Optional[bool] = ..., hidden_before_seq_id: _Optional[int] = ..., attributes: _Optional[_Mapping[str, str]] = ..., version: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., notification_level: _Optional[_Union[NotificationLevel, str]] = ..., timer_seconds: _Optional[int] = ..., threads: _Optional[_Union[DialogThreads, _Mapping]] = ..., direct: _Optional[bool] = ..., joined_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., settings_version: _Optional[int] = ..., rewinds: _Optional[int] = ...) -> None: ...
 
 class UnreadTotals(_message.Message):
     __slots__ = ("unread", "badge", "unread_dialogs", "badge_dialogs", "mentions", "muted_mentions")
