@@ -224,7 +224,9 @@ test("a wake-up stores the new message, and suspends again", async (t) => {
   await bob.suspend();
   await ann.send(id, { payload: "now" });
   await ann.sync();
-  await onWakeUp(bob);
+  await onWakeUp(bob, () => false);
+  await bob.markRead(id, 1);
+  await onWakeUp(bob, () => true);
   await until(bob.status.bind(bob), (status) => status.suspended && bannerOf(status) === "Offline");
   await bob.setOnline(false);
   await bob.resume();

@@ -426,7 +426,10 @@ export class Device {
 
   /** Observes the marks of each user, beginning with the present ones. It includes `show`. */
   receipts(timeline: string, observer: (marks: Record<string, Marks>) => void, onError?: Refused): Unsubscribe {
-    return this.#onScreen("receipts", timeline, observer, onError);
+    // After a suspension or a takeover, the app keeps its marks until there are new ones.
+    let calls = 0;
+    const take = (marks?: Record<string, Marks>) => (calls++ === 0 || marks) && observer(marks ?? {});
+    return this.#onScreen("receipts", timeline, take, onError);
   }
 
   /**

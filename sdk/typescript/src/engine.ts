@@ -115,7 +115,8 @@ export interface Results {
   blocks: string[];
   presence: Record<string, number>;
   typing: string[];
-  receipts: Record<string, Marks>;
+  /** It is undefined until this engine has learnt something. */
+  receipts: Record<string, Marks> | undefined;
   shown: void;
   /** It comes once. */
   synced: void;

@@ -32,6 +32,13 @@ export class LifeCycle implements Engine {
   /** These hold while there is no engine. */
   #status = firstStatus;
   #offline = false;
+  /** What setOnline has said meanwhile. */
+  #wantsOnline?: boolean;
+  #released = false;
+  /** The app has called close or logout. The engine's status may take a second to say so. */
+  #closing = false;
+  /** Is called before the engine is closed for a suspension. */
+  suspending?: () => void;
   /** Is there while the device suspends or resumes. Calls wait behind it, and so keep their order. */
   #changing?: Promise<unknown>;
 
@@ -52,23 +59,31 @@ export class LifeCycle implements Engine {
 
   async run<C extends keyof Commands>(command: C, ...args: Parameters<Commands[C]>): Promise<ReturnType<Commands[C]>> {
     while (this.#changing) await this.#changing;
+    if (command === "logout") {
+      if (this.#released || !this.#engine) return this.#change(() => this.#logout()) as never;
+      this.#closing = true;
+    }
     if (this.#engine) {
       const result = await this.#engine.run(command, ...args);
       this.#wishes.note(command, args);
       return result;
     }
-    if (command === "logout") await this.#change(() => this.#logout());
-    else if (command === "setOnline" && this.#status.suspended) this.#offline = !args[0];
-    else throw this.#obstacle;
+    if (command !== "setOnline" || !this.#status.suspended) throw this.#obstacle;
+    this.#wantsOnline = !!args[0];
     return undefined as never;
   }
 
   observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void, refused?: Refused): Unsubscribe {
     const o: Observation = { query, observer, refused };
-    if (!this.#changing) this.#attach(o);
-    else void this.#whenSettled(() => this.#observations.has(o) && !o.detach && this.#attach(o, raise));
-    this.#observations.add(o);
+    let stopped = false;
+    const begin = (otherwise?: Refused) => {
+      this.#attach(o, otherwise);
+      this.#observations.add(o);
+    };
+    if (!this.#changing) begin();
+    else void this.#whenSettled(() => stopped || begin(raise));
     return () => {
+      stopped = true;
       this.#observations.delete(o);
       o.detach?.();
     };
@@ -88,19 +103,25 @@ export class LifeCycle implements Engine {
   }
 
   close(): Promise<void> {
-    return this.#whenSettled(() => (this.#engine ? this.#engine.close() : this.#end()));
+    return this.#whenSettled(() => {
+      this.#closing = true;
+      return this.#engine ? this.#engine.close() : this.#end();
+    });
   }
 
   suspend(): Promise<void> {
     return this.#change(async () => {
-      const engine = this.#unlessFailed();
+      await this.#refuseIfEnded(false);
+      const engine = this.#engine;
       if (!engine) return;
+      this.suspending?.();
       this.#engine = undefined; // the observers must not hear of the closing
       this.#status = engine.status;
       await engine.close();
       this.#offline = engine.offline;
+      this.#wantsOnline = undefined;
       try {
-        await this.store?.release?.();
+        await this.#hold(false);
       } finally {
         this.#rest({ phase: "offline", error: undefined, suspended: true, caughtUp: false });
       }
@@ -109,33 +130,48 @@ export class LifeCycle implements Engine {
 
   resume(): Promise<void> {
     return this.#change(async () => {
-      if (this.#unlessFailed()) return;
-      await this.store?.reacquire?.();
-      const engine = await this.open(this.#offline).catch(async (error) => {
-        await this.store?.release?.();
+      await this.#refuseIfEnded(true);
+      if (this.#engine) return;
+      await this.#hold(true);
+      const online = this.#wantsOnline;
+      const engine = await this.open(online === undefined ? this.#offline : !online).catch(async (error) => {
+        await this.#hold(false);
         throw error;
       });
       this.#engine = engine;
+      // A tab that joins an open device has left that as it was. The status has any error.
+      if (online === engine.offline) engine.run("setOnline", online).catch(() => {});
       this.#wishes.repeat(engine);
       this.#consumers.forEach((handle, prefix) => engine.consume(prefix, handle));
       for (const o of this.#observations) this.#attach(o, raise);
     });
   }
 
-  /** Returns the engine, if there is one. It throws if the device has ended. */
-  #unlessFailed(): Waking | undefined {
+  /** Throws if the device has ended. The lock of a damaged store still follows the app, which iOS would else kill. */
+  async #refuseIfEnded(hold: boolean): Promise<void> {
     const { phase, error } = this.#engine?.status ?? this.#status;
-    if (phase === "failed") throw new DeviceError(error!.reason, error!.message);
-    return this.#engine;
+    if (this.#closing) throw closed();
+    if (phase !== "failed") return;
+    await this.#hold(hold);
+    throw new DeviceError(error!.reason, error!.message);
+  }
+
+  async #hold(hold: boolean): Promise<void> {
+    if (hold !== this.#released) return;
+    this.#released = true; // also if either call fails
+    await (hold ? this.store?.reacquire?.() : this.store?.release?.());
+    this.#released = !hold;
   }
 
   async #logout(): Promise<void> {
-    await this.store?.reacquire?.();
+    await this.#hold(true);
+    if (this.#engine) return this.#engine.run("logout");
     await (this.store ? wipe(this.store) : (await this.open(true)).run("logout"));
     this.#end();
   }
 
   #end(): void {
+    this.#closing = true;
     this.#rest({ phase: "failed", error: failureOf(closed()), suspended: false });
   }
 

@@ -316,8 +316,11 @@ export class Runtime implements Waking {
   async #sync(waiter: Waiter): Promise<void> {
     this.#connection.hurry();
     await this.#write((r, now) => r.receive(now, { dialogs_changed: {} }));
+    const connecting = this.#connection.status.phase !== "online";
+    if (connecting) await new Promise<void>((resolve) => (waiter.connected = resolve));
     const followed = this.#replica.timelines().filter((t) => t.priority > Priority.Background && !t.fromNow && !t.left);
-    const ids = followed.map((t) => t.id);
+    // A new connection brings the inbox and the list by itself.
+    const ids = followed.filter((t) => !connecting || (!t.listed && t.id !== this.#replica.inbox)).map((t) => t.id);
     const heads = await headsOf(this.options.user, ids, (request) => this.#connection.call(request));
     await this.#write((r, now) => {
       waiter.begun = true;
@@ -337,8 +340,9 @@ export class Runtime implements Waking {
 
   #reviewScreen(): void {
     const priorityOf = (id: string) => this.#replica.timeline(id)?.priority;
+    const shown = () => new Set(this.#live.shown.all); // views come and go while the changes are stored
     this.#later(() =>
-      this.#screen.apply(this.#screen.priorities.review(this.#live.shown.all, priorityOf, this.#standing.listLoaded)));
+      this.#screen.apply(this.#screen.priorities.review(shown(), priorityOf, this.#standing.listLoaded)));
   }
 
   /** Runs a query without what has expired. The timer for that may be late. */

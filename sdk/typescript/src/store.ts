@@ -11,7 +11,7 @@ export interface Store {
   close?(): void;
 }
 
-/** Releasable is a Store that ends the lock of its file while the device is suspended. */
+/** Releasable is a Store that ends the lock of its file at `suspend`. Only `resume` and `logout` take it again. */
 export interface Releasable extends Store {
   release(): void | Promise<void>;
   reacquire(): void | Promise<void>;

@@ -1,10 +1,12 @@
 import type { Engine, Status, Unsubscribe } from "./engine.js";
 import { DeviceError, errorOf, offline } from "./errors.js";
 import type { SyncOptions } from "./options.js";
-import { mayPass } from "./problems.js";
-import type { DeviceFrame, GatewayFrame } from "./wire.js";
+import { defaultPause, mayPass } from "./problems.js";
+import type { Cursor, DeviceFrame, GatewayFrame } from "./wire.js";
 
 const defaultTimeout = 30_000;
+/** The reason of an attempt that is repeated. */
+const passing = "UNAVAILABLE";
 
 /** Is `Device.sync`. It observes, so that it can give up, and so that the next tab that holds the store goes on. */
 export function sync(engine: Engine, { timeoutMillis, signal }: SyncOptions): Promise<void> {
@@ -19,31 +21,42 @@ export function sync(engine: Engine, { timeoutMillis, signal }: SyncOptions): Pr
     signal?.addEventListener("abort", cancel);
     cleanUp.push(() => clearTimeout(timer), () => signal?.removeEventListener("abort", cancel));
     cleanUp.push(engine.observe({ of: "status" }, ({ error }) => (trouble = error ? ": " + error.message : "")));
-    cleanUp.push(engine.observe({ of: "synced" }, resolve, reject));
+    const attempt = () => cleanUp.push(engine.observe({ of: "synced" }, resolve, failed));
+    const failed = (error: DeviceError): void => {
+      if (error.reason !== passing) return reject(error);
+      trouble = ": " + error.message;
+      const pause = setTimeout(attempt, defaultPause);
+      cleanUp.push(() => clearTimeout(pause));
+    };
+    attempt();
   }).finally(() => cleanUp.forEach((step) => step()));
 }
 
 /**
- * Asks where followed timelines end, and returns that as news for the replica. Their last push may still be in flight.
- * If the connection ends, the next one's subscriptions tell.
+ * Asks where followed timelines end, and returns that as news for the replica. Their last push may still be in flight,
+ * and a gateway may take seconds to say that there is none. If the connection ends, the next one's subscriptions tell.
  */
 export async function headsOf(
   reader: string, timelines: string[], call: (request: DeviceFrame) => Promise<GatewayFrame>,
 ): Promise<GatewayFrame[]> {
   if (timelines.length === 0) return [];
   const answer = await call({ list_cursors: { reader, timelines } }).catch((): GatewayFrame => ({}));
-  if (answer.problem && mayPass(answer.problem)) throw errorOf(answer.problem);
+  if (answer.problem && mayPass(answer.problem)) throw new DeviceError(passing, errorOf(answer.problem).message);
   if (answer.problem && timelines.length > 1) {
     // One that is refused fails the whole request.
     const halves = [timelines.slice(0, timelines.length >> 1), timelines.slice(timelines.length >> 1)];
     return (await Promise.all(halves.map((half) => headsOf(reader, half, call)))).flat();
   }
-  return (answer.list_cursors?.cursors ?? []).map((c) => ({ head: { timeline: c.timeline, seq_id: c.last_seq_id } }));
+  const { cursors = [], failed = [] } = answer.list_cursors ?? {};
+  const empty: Cursor[] = failed.filter(({ error }) => error?.reason === "TIMELINE_NOT_FOUND");
+  return [...cursors, ...empty].map((c) => ({ head: { timeline: c.timeline, seq_id: c.last_seq_id } }));
 }
 
 /** Waiter is a call of sync. It has begun once the replica was told to ask the cluster anew. */
 export interface Waiter {
   begun?: boolean;
+  /** Ends its wait for a connection. */
+  connected?(): void;
   resolve(): void;
   reject(error: DeviceError): void;
 }
@@ -64,9 +77,9 @@ export class Syncs {
   /** Ends those that have begun if the replica is done, and all if the status leaves no hope. */
   review({ phase, error }: Status, done: boolean): void {
     const hopeless = phase !== "online" && phase !== "connecting";
-    if (!hopeless && !done) return;
     for (const waiter of this.#waiters) {
-      if (!waiter.begun && !hopeless) continue;
+      if (phase === "online") waiter.connected?.();
+      if (!hopeless && !(done && waiter.begun)) continue;
       this.#waiters.delete(waiter);
       if (hopeless) waiter.reject(error ? new DeviceError(error.reason, error.message) : offline());
       else waiter.resolve();

@@ -28,20 +28,24 @@ export async function openShared(options: SharedOptions): Promise<Device> {
     await tab.opened;
     return tab;
   };
-  const device = new Device(options.user, new LifeCycle(await open(options.offline), open));
-  closeAtLogout(device, nameOf(options));
-  return device;
+  const life = new LifeCycle(await open(options.offline), open);
+  closeAtLogout(life, nameOf(options));
+  return new Device(options.user, life);
 }
 
 const nameOf = ({ name, user, device }: SharedOptions): string => name ?? `tidemark/${user}#${device}`;
 
 /** A suspended tab that missed the logout of another one would resume, and fill the wiped store again. */
-function closeAtLogout(device: Device, name: string): void {
+function closeAtLogout(life: LifeCycle, name: string): void {
   let channel: BroadcastChannel | undefined;
-  device.status(({ suspended }) => {
+  life.suspending = () => {
+    channel ??= new BroadcastChannel(name);
+    channel.onmessage = ({ data }) => data.is === "failed" && life.close();
+  };
+  life.observe({ of: "status" }, ({ suspended }) => {
+    if (suspended) return;
     channel?.close();
-    channel = suspended ? new BroadcastChannel(name) : undefined;
-    if (channel) channel.onmessage = ({ data }) => data.is === "failed" && device.close();
+    channel = undefined;
   });
 }
 

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { Memory, Replica } from "@tidemark/device";
+import { Device, Memory, Replica } from "@tidemark/device";
 import { Player } from "./script.js";
+import { nowhere, until } from "./support.js";
 
 // A fixture is what the first version with its feature has stored. Never write it again: a new format adds another.
 async function playerOf(name: string): Promise<Player> {
@@ -51,4 +52,13 @@ test("a store with inherited and attempted intentions opens whole, and only for 
   for (const config of [{ user: "alice", device: "tablet" }, { user: "al", device: "phone", adoptCopy: true }]) {
     await assert.rejects(Replica.open(store, config), { reason: "OTHER_ACCOUNT" });
   }
+});
+
+test("the conversations that a store has as shown return to their priorities", async (t) => {
+  const { store } = await playerOf("store-with-screen");
+  const device = await Device.open({ user: "alice", device: "phone", store, dial: nowhere, offline: true });
+  t.after(() => device.close());
+  const rows = await until(device.timelines.bind(device), (all) => all.filter((row) => row.priority < 2).length === 2);
+  assert.deepEqual(rows.map(({ id, priority }) => `${id} ${priority}`), ["conv/c 2", "conv/b 1", "conv/a 0"]);
+  assert.deepEqual(rows.map((row) => row.newest?.message_id), ["c", "b", "a"]);
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, test, type TestContext } from "node:test";
-import { Device, Memory, textOf, toBase64, webSocket } from "@tidemark/device";
+import { Device, DeviceError, Memory, textOf, toBase64, webSocket } from "@tidemark/device";
 import type { Batch, Dialer, Options, Status, Window, wire } from "@tidemark/device";
 import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
@@ -208,4 +208,60 @@ test("the stored clock offset corrects what is written after a start without a n
   await device.send(conv, {});
   const [op] = await until(device.outbox.bind(device), () => true);
   assert.ok(Math.abs(Date.parse(op!.clientTime) - now()) < 60_000, op!.clientTime);
+});
+
+for (const end of ["close", "logout"] as const) {
+  test(`a suspension during ${end} does not bring the device back`, async (t) => {
+    const { store, device } = await setUp(t);
+    const calls = [device[end](), device.suspend(), device.resume()];
+    const outcomes = await Promise.all(calls.map((call) => call.then(() => "done", (error) => error.reason)));
+    assert.deepEqual(outcomes, ["done", "CLOSED", "CLOSED"]);
+    assert.equal((await store.scan("", "\uffff")).length === 0, end === "logout");
+  });
+}
+
+test("a sync waits for the resume that was called before it", async (t) => {
+  const { device } = await setUp(t);
+  await Promise.all([device.suspend(), device.resume(), device.sync()]);
+  assert.ok((await status(device)).caughtUp);
+});
+
+test("a sync outlasts a failure that may pass", async (t) => {
+  let failures = 0;
+  const frame = (f: wire.GatewayFrame) =>
+    f.list_cursors && failures-- > 0 ? { id: f.id, problem: { title: "NO_LEADER", status: 503 } } : f;
+  const { device } = await setUp(t, (to) => socket({ ...to, frame: (f) => to.frame(frame(f)) }));
+  failures = 1;
+  await device.sync();
+  assert.ok(failures < 0);
+});
+
+test("a device with a damaged store gives up its lock too", async () => {
+  const store = new File();
+  const device = await Device.open({ user: "a", device: "d", store, dial: nowhere, offline: true });
+  store.refuses = (batch) => {
+    if (batch.puts.size > 0) throw new DeviceError("CORRUPT", "torn");
+    return false;
+  };
+  await assert.rejects(device.send("room", {}), { reason: "CORRUPT" });
+  await status(device, (s) => s.phase === "failed");
+  for (const [call, lock] of [["suspend", "free"], ["resume", "held"], ["suspend", "free"]] as const) {
+    await assert.rejects(device[call](), { reason: "CORRUPT" });
+    assert.equal(store.lock, lock);
+  }
+  await device.logout();
+  assert.deepEqual(await store.scan("", "\uffff"), []);
+});
+
+test("a sync does not wait for the gateway to say that a timeline has nothing new", async (t) => {
+  let holding = false;
+  const isHeld = ({ caught_up }: wire.GatewayFrame) => holding && caught_up?.seq_id === "0";
+  const { device } = await setUp(t, (to) => socket({ ...to, frame: (f) => isHeld(f) || to.frame(f) }));
+  holding = true;
+  await device.follow(device.settings, 1);
+  await device.sync();
+  await device.suspend();
+  await device.resume();
+  await device.sync();
+  assert.ok((await status(device)).caughtUp);
 });

@@ -105,6 +105,9 @@ test("a wish past a limit names it, and changes nothing", async (t) => {
   assert.match(String(await new Promise((refused) => device.show("more", refused))), /limit is 32/);
   stop!();
   device.show("more");
+  await device.watch(["n0"], [...names(32), "n0"]);
+  await device.watch([], names(33).slice(1));
+  await assert.rejects(device.watch(["bob"], []), /would have 1025/);
 });
 
 test("a malformed call fails alone, and names its field", async (t) => {

@@ -195,3 +195,34 @@ test("the list has only conversations, and has them when the status says that it
   await list(device);
   assert.deepEqual(rows, [conv]);
 });
+
+test("receipts stay through a takeover and a suspension without a network", async (t) => {
+  const { bob, tab, screen } = await setUp(t);
+  const [a, b] = [await tab(), await tab()];
+  const { now, shows } = screen(b);
+  await shows(1);
+  await b.setOnline(false);
+  for (const change of [() => a.close(), () => b.suspend().then(() => b.resume())]) {
+    await change();
+    await list(b);
+    assert.equal(now.marks[bob]?.read, 1);
+  }
+});
+
+test("what a suspended tab says of the network holds for all when it resumes", async (t) => {
+  const { tab } = await setUp(t);
+  const [a, b] = [await tab(), await tab()];
+  for (const online of [false, true]) {
+    await Promise.all([b.suspend(), b.setOnline(online), b.resume()]);
+    await until(a.status.bind(a), (s) => s.phase === (online ? "online" : "offline"));
+  }
+});
+
+test("a tab hears of a logout while it suspends", async (t) => {
+  const { tab } = await setUp(t);
+  const [a, b] = [await tab(), await tab()];
+  await a.setOnline(false);
+  await Promise.all([b.suspend(), a.logout()]);
+  await until(b.status.bind(b), (s) => s.phase === "failed");
+  await assert.rejects(b.resume(), { reason: "CLOSED" });
+});

@@ -26,11 +26,11 @@ export function bannerOf({ phase, caughtUp, readOnly }: Status): string {
   return phase === "connecting" ? "Connecting…" : "Offline";
 }
 
-export async function onWakeUp(device: Device) {
+export async function onWakeUp(device: Device, inBackground: () => boolean) {
   await device.resume();
   try {
     await device.sync({ timeoutMillis: 20_000 });
   } finally {
-    await device.suspend();
+    if (inBackground()) await device.suspend();
   }
 }

@@ -179,7 +179,7 @@ export class Live {
       if (!this.#observations.has(o)) return;
       const result = this.#evaluate(o.query);
       const before = o.told;
-      o.told = JSON.stringify(result);
+      o.told = JSON.stringify([result]);
       if (o.told !== before) o.observer(result as never);
     });
   }

@@ -12,12 +12,14 @@ export class Receipts {
   readonly #byReader = new Map<string, Marks & { logIndex: number }>();
   /** Counts the restarts. A listing from before one is void. */
   #round = 0;
+  #learnt = false;
   #retry?: ReturnType<typeof setTimeout>;
 
   constructor(readonly timeline: string, readonly changed: () => void) {}
 
   /** A user's own cursor has the read mark. Those of its devices say what is stored. */
-  byUser(): Record<string, Marks> {
+  byUser(): Record<string, Marks> | undefined {
+    if (!this.#learnt) return undefined;
     const users = new Map<string, Marks>();
     for (const [reader, { delivered, read }] of this.#byReader) {
       const user = userOf(reader);
@@ -34,6 +36,7 @@ export class Receipts {
     const logIndex = num(log_index);
     if (reader.endsWith("#tidemark.hidden") || logIndex < (this.#byReader.get(reader)?.logIndex ?? 0)) return;
     this.#byReader.set(reader, { delivered: num(delivered_seq_id), read: num(read_seq_id), logIndex });
+    this.#learnt = true;
     this.changed();
   }
 
@@ -51,6 +54,7 @@ export class Receipts {
     this.restart(this.open);
     this.nextPage = "";
     this.#byReader.clear();
+    this.#learnt = true;
     this.changed();
   }
 
