@@ -22,6 +22,10 @@ func (s *session) sendIfRoom(f *frame) {
 	}
 }
 
+// caughtUpTime lets the subscriptions of one request say together that they have nothing new. A device waits for that
+// before it counts as caught up. Of an open conversation, its dialog tells the same.
+const caughtUpTime = 100 * time.Millisecond
+
 // caughtUp tells the device that a subscription is live after a SeqId. The caller holds the lock of its shard.
 func (s *session) caughtUp(sub *subscription, last tidemark.SeqID) {
 	f := caughtUpFrame(sub.timeline, last)
@@ -32,7 +36,11 @@ func (s *session) caughtUp(sub *subscription, last tidemark.SeqID) {
 		s.enqueue(f) // the writer's next turn starts the next subscription
 		return
 	}
-	if s.enqueueWithin(rideTime, f); len(s.out.waiting) > 0 {
+	patience := rideTime
+	if sub.screen == nil {
+		patience = caughtUpTime
+	}
+	if s.enqueueWithin(patience, f); len(s.out.waiting) > 0 {
 		s.startWriter()
 	}
 }
