@@ -108,9 +108,11 @@ test("after a kill at any commit, the store opens, and has all that was told or 
   for (const script of scripts()) {
     const store = new Memory();
     const player = await new Player(script, store).open();
+    let { device } = script;
     for (const step of script.steps) {
       const out = await player.play(step).catch(() => undefined);
-      const survivor = (await new Player(script, store).open()).replica;
+      if (step.do === "open_copy") device = step.id!;
+      const survivor = (await new Player({ ...script, device }, store).open()).replica;
       for (const t of survivor.timelines()) await survivor.messages(t.id);
       if (!out) continue;
       assert.deepEqual(survivor.timelines(), player.replica.timelines());
