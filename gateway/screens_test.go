@@ -280,12 +280,13 @@ func TestAnOpenConversationFollowsAccess(t *testing.T) {
 		ann.send(`"open": {"follow": {"timeline": "conv/1", "after_seq_id": 3}}`)
 		ann.wants("opened ann=0/0 bob=2/2; caught_up")
 		readAfter(tidemark.ParticipantChange{Remove: []tidemark.Principal{"ann"}}, 3)
-		bob.write(typingFrame, "bob")
 		w.append("conv/1", 1, 1)
 		got := strings.Split(ann.story(), "; ")
 		if slices.Sort(got); fmt.Sprint(got) != "[ended PERMISSION_DENIED messages inbox/ann:2]" {
 			t.Errorf("after the removal come %q", got)
 		}
+		bob.write(typingFrame, "bob") // an earlier signal may pass before the gateway learns of the removal
+		ann.wants("")
 		ann.send(`"open": {"follow": {"timeline": "conv/1"}}`)
 		ann.wants("ended PERMISSION_DENIED; opened")
 	})
