@@ -1,3 +1,4 @@
+/* global __dirname */
 const { join } = require("node:path");
 const { getDefaultConfig } = require("expo/metro-config");
 
