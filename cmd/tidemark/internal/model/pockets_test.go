@@ -13,7 +13,7 @@ import (
 
 // What happens to a phone in a pocket: it sleeps, wakes, runs out of room, and is replaced by a new one.
 
-// sleepAndWake requires that Sync returns only when the phone is up to date.
+// sleepAndWake requires that a suspension loses nothing, and that Sync returns.
 func (p *phone) sleepAndWake(w *world) {
 	check(p.Suspend())
 	check(p.Resume())
