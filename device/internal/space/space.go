@@ -38,8 +38,8 @@ type Space struct {
 type shown struct {
 	timeline string
 	view     record.View
-	// read has all entries that the window comes past. One with a tag needs only its messages, if the cluster can select
-	// them: a page then notes the others as gaps.
+	// read has all entries that the window comes past. One with a tag needs only its messages, if the cluster can
+	// select them: a page then notes the others as gaps.
 	read     record.Interval
 	messages []record.Interval
 	// loading spares the whole timeline, since any entry may be the next that the window needs. lookBy is zero while

@@ -214,13 +214,14 @@ func TestModelWithReleasedDevices(t *testing.T) {
 }
 
 // testModel adds the device layer of a release to the tree as another package, by an overlay. The tablets of the model
-// import that, or else the phones do. One file keeps the tree's layer, for what no release has.
+// import that, or else the phones do. Two files keep the tree's layer, for what no release has.
 func testModel(t *testing.T, release Commit, tablets bool) {
 	const model, added = "cmd/tidemark/internal/model", "internal/releaseddevice"
 	dir, replaced := t.TempDir(), map[string]string{}
 	for _, file := range must(filepath.Glob(inTree(t, model, "*_test.go")))(t) {
 		before, after, found := strings.Cut(string(must(os.ReadFile(file))(t)), `"tidemark/device"`)
-		if name := filepath.Base(file); found && name != "terms_test.go" && tablets == (name == "tablets_test.go") {
+		name := filepath.Base(file)
+		if found && name != "terms_test.go" && name != "pockets_test.go" && tablets == (name == "tablets_test.go") {
 			replaced[file] = filepath.Join(dir, name)
 			check(t, os.WriteFile(replaced[file], []byte(before+`"tidemark/`+added+`"`+after), 0o600))
 		}

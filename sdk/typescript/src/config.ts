@@ -52,3 +52,13 @@ export interface Usage {
   /** The share of each timeline that has any. */
   timelines: Record<string, number>;
 }
+
+/** Progress says how far a replica is with the cluster. */
+export interface Progress {
+  /** The store has had the whole list of conversations once. */
+  listLoaded: boolean;
+  /** The connection has brought the list, and all entries that it has told of. */
+  caughtUp: boolean;
+  /** The cluster has the user's operations, marks and settings, but for those that wait for the user. */
+  sent: boolean;
+}

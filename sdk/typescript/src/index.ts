@@ -18,7 +18,7 @@ export type { Conn, Dialer, Listener } from "./transport.js";
 export { webSocket } from "./websocket.js";
 export { events } from "./events.js";
 export { Replica } from "./replica.js";
-export type { Progress } from "./progress.js";
+export type { Progress } from "./config.js";
 export type { Output, Usage, View, Window } from "./timeline.js";
 export type { Cursor, DeviceFrame, GatewayFrame, Message, Presence, Problem, Receipt } from "./wire.js";
 export type * as wire from "./wire.js";

@@ -1,16 +1,7 @@
 import type { Parts } from "./assemble.js";
+import type { Progress } from "./config.js";
 import { hasUnsentMarks, type Tracked } from "./parts/ledger/tracked.js";
 import { Doubt, Priority } from "./timeline.js";
-
-/** Progress says how far a replica is with the cluster. */
-export interface Progress {
-  /** The store has had the whole list of conversations once. */
-  listLoaded: boolean;
-  /** The connection has brought the list, and all entries that it has told of. */
-  caughtUp: boolean;
-  /** The cluster has the user's operations, marks and settings, but for those that wait for the user. */
-  sent: boolean;
-}
 
 /** Returns what is done. */
 export function progressOf(p: Parts): Progress {

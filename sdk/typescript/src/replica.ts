@@ -1,4 +1,5 @@
 import { assemble, type Parts } from "./assemble.js";
+import type { Progress } from "./config.js";
 import { combine } from "./dialog.js";
 import { compareText, num, seqOf } from "./encoding.js";
 import { asDeviceError, DeviceError } from "./errors.js";
@@ -13,7 +14,7 @@ import { markUnread } from "./parts/marks/marks.js";
 import { addSalt } from "./parts/outbox/salting.js";
 import { isFarBehind } from "./parts/stream/behind.js";
 import { setFollowing } from "./parts/threads/threads.js";
-import { progressOf, type Progress } from "./progress.js";
+import { progressOf } from "./progress.js";
 import { request, requestWithHello } from "./requests.js";
 import { checkUpdate } from "./shapes.js";
 import { openAccount, type Store } from "./store.js";

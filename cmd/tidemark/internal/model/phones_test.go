@@ -59,19 +59,15 @@ func newPhoneCalled(w *world, u user, name string) *phone {
 // start starts the app on the phone's store.
 func (p *phone) start(w *world) {
 	p.online = true
-	p.Device = must(device.Open(p.options(w)))
-	w.t.Cleanup(p.Close)
-	await(p.isIdle)
-}
-
-func (p *phone) options(w *world) device.Options {
 	web := w.webClient(p.user == withOldPhone)
-	return device.Options{
+	p.Device = must(device.Open(device.Options{
 		Config: device.Config{User: string(p.user), Device: p.name, OverwritingEdits: true, WithoutPushes: true},
 		Store:  p.store,
 		Dial:   device.WebSocket(web, "http://"+w.gateway.address),
 		Token:  func(context.Context) (string, error) { return w.keys[p.user], nil },
-	}
+	}))
+	w.t.Cleanup(p.Close)
+	await(p.isIdle)
 }
 
 func (p *phone) reader() string { return string(p.user) + "#" + p.name }

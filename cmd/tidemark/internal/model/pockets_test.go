@@ -12,12 +12,18 @@ import (
 )
 
 // What happens to a phone in a pocket: it sleeps, wakes, runs out of room, and is replaced by a new one.
+// The gates give the phones a released device layer, which can only be copied.
 
 // sleepAndWake requires that a suspension loses nothing, and that Sync returns.
 func (p *phone) sleepAndWake(w *world) {
-	check(p.Suspend())
-	check(p.Resume())
-	p.sync()
+	d, isCurrent := any(p.Device).(*device.Device)
+	if !isCurrent {
+		p.reconnect()
+		return
+	}
+	check(d.Suspend())
+	check(d.Resume())
+	p.sync(d)
 	for _, id := range roomIDs {
 		r := w.live.rooms[id]
 		if t := p.timeline(r); r.has(p.user) && seqID(t.Complete) < r.last() {
@@ -26,28 +32,30 @@ func (p *phone) sleepAndWake(w *world) {
 	}
 }
 
-func (p *phone) sync() {
+// sync waits for the phone's device, or for a copy of it.
+func (p *phone) sync(d *device.Device) {
 	ctx, cancel := context.WithTimeout(p.ctx, time.Minute)
 	defer cancel()
-	if err := p.Sync(ctx); err != nil {
+	if err := d.Sync(ctx); err != nil {
 		failf("%s does not sync: %v", p, err)
 	}
 }
 
 // evictAndJump opens a window around the middle of a room that the phone no longer stores.
 func (p *phone) evictAndJump(w *world, r *room) {
-	if !r.has(p.user) {
+	d, isCurrent := any(p.Device).(*device.Device)
+	if !isCurrent || !r.has(p.user) {
 		return
 	}
 	all := now(p.Window(p.ctx, string(r.id), 0, int(r.last()))).Messages
 	if len(all) == 0 {
 		return
 	}
-	await(func() error { return p.Evict(string(r.id)) })
+	await(func() error { return d.Evict(string(r.id)) })
 	middle := len(all) / 2
 	view := device.View{Around: all[middle].GetSeqId(), Count: 2, After: 2}
 	await(func() error {
-		shown := now(must(p.View(p.ctx, string(r.id), view)))
+		shown := now(must(d.View(p.ctx, string(r.id), view)))
 		for _, want := range all[max(0, middle-1):min(len(all), middle+3)] {
 			same := func(m *pb.Message) bool { return m.SeqId == want.SeqId && bytes.Equal(m.Payload, want.Payload) }
 			if len(want.Payload) > 0 && !slices.ContainsFunc(shown.Messages, same) {
@@ -67,16 +75,19 @@ func (p *phone) tryCopy(w *world) {
 		return nil
 	}))
 	check(store.Commit(records))
-	options := p.options(w)
-	options.Store, options.Device, options.AdoptCopy = store, "copy", true
-	twin := &phone{Device: must(device.Open(options)), ctx: p.ctx, user: p.user, name: "copy", online: true}
+	twin := must(device.Open(device.Options{
+		Config: device.Config{User: string(p.user), Device: "copy", AdoptCopy: true, WithoutPushes: true},
+		Store:  store,
+		Dial:   device.WebSocket(w.webClient(p.user == withOldPhone), "http://"+w.gateway.address),
+		Token:  func(context.Context) (string, error) { return w.keys[p.user], nil },
+	}))
 	defer twin.Close()
-	twin.sync()
+	p.sync(twin)
 	held := now(twin.Outbox(p.ctx))
 	for id := range p.queued {
 		isHeld := func(op device.Operation) bool { return op.ID == string(id) && op.Reason == "INHERITED" }
 		if !slices.ContainsFunc(held, isHeld) {
-			failf("%s does not hold %s for its user: %+v", twin, id, held)
+			failf("the copy of %s does not hold %s for its user: %+v", p, id, held)
 		}
 	}
 }
