@@ -197,11 +197,12 @@ func TestNamesAreNotDivided(t *testing.T) {
 	lists := map[string]bool{"endpoints": true, "initial-cluster": true, "join": true, "address": true, "hooks-events": true,
 		"jwt-algorithms": true, "http": true, "http-origins": true, "origins": true, "search-url": true, "nodes": true,
 		"elsewhere": true, "oidc-scopes": true, "oidc-origins": true,
-		"events": true, "columns": true, "map": true}
+		"events": true, "columns": true, "map": true, "search": true}
 	var check func(cmd *cobra.Command)
 	check = func(cmd *cobra.Command) {
 		cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-			if flag.Value.Type() == "stringSlice" && !lists[flag.Name] {
+			madeUp := cmd.Name() == "dev" && flag.Name == "users" // these name nobody who exists already
+			if flag.Value.Type() == "stringSlice" && !lists[flag.Name] && !madeUp {
 				t.Errorf("%s --%s is divided at commas", cmd.CommandPath(), flag.Name)
 			}
 		})
