@@ -115,9 +115,9 @@ func TestBenchAppend(t *testing.T) {
 }
 
 // The benchmark of fan-out reaches every inbox and reports how much the log grows, which does not
-// depend on the number of inboxes.
+// depend on the number of inboxes. The nodes' counters are read a moment after the period begins, so the period must
+// be much longer than that moment, and no other test may prolong it.
 func TestBenchFanOut(t *testing.T) {
-	t.Parallel()
 	var report struct {
 		Sets []struct {
 			Inboxes  int     `json:"inboxes"`
@@ -126,7 +126,7 @@ func TestBenchFanOut(t *testing.T) {
 			Singles  float64 `json:"single_appends_per_second"`
 		} `json:"sets"`
 	}
-	measured := tidemark(t, "", "bench", "fanout", "--local", "3", "--sets", "5,200", "--callers", "2", "--warmup", "100ms", "--duration", "1s", "-o", "json")
+	measured := tidemark(t, "", "bench", "fanout", "--local", "3", "--sets", "5,200", "--callers", "2", "--warmup", "100ms", "--duration", "4s", "-o", "json")
 	if measured.status != 0 {
 		t.Fatalf("exit status %d\n%s", measured.status, measured.stderr)
 	}
