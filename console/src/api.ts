@@ -31,6 +31,8 @@ export interface Calls {
   "ClusterService/ListUserErasures": [ListUserErasuresRequest, ListUserErasuresResponse];
   "ClusterService/PromoteMember": [PromoteMemberRequest, PromoteMemberResponse];
   "ClusterService/RemoveMember": [RemoveMemberRequest, RemoveMemberResponse];
+  "ClusterService/ReportBackup": [ReportBackupRequest, ReportBackupResponse];
+  "ClusterService/ReportDeadlines": [ReportDeadlinesRequest, ReportDeadlinesResponse];
   "ClusterService/ResetClock": [ResetClockRequest, ResetClockResponse];
   "ClusterService/Status": [StatusRequest, StatusResponse];
   "ClusterService/TakeSnapshot": [TakeSnapshotRequest, TakeSnapshotResponse];
@@ -135,6 +137,7 @@ export interface InfoResponse {
   behind?: string;
   staleness_nanos: string;
   transfer?: Transfer;
+  standby: boolean;
 }
 
 export interface IntroduceRequest {
@@ -390,6 +393,26 @@ export interface RemoveMemberResponse {
   members: Member[];
 }
 
+export interface ReportBackupRequest {
+  event: BackupEvent;
+  schedule: string;
+  every?: string;
+  began_at?: string;
+  end?: LogPlace;
+  full: boolean;
+}
+
+export interface ReportBackupResponse {
+  cluster_time?: string;
+}
+
+export interface ReportDeadlinesRequest {
+  deadlines: Deadline[];
+}
+
+export interface ReportDeadlinesResponse {
+}
+
 export interface ResetClockRequest {
 }
 
@@ -430,6 +453,12 @@ export interface StatusResponse {
   warnings: string[];
   jobs: Job[];
   jobs_unknown_reason: string;
+  standby: boolean;
+  upgrade_held_reason: string;
+  setting_differences: SettingDifference[];
+  deadlines: Deadline[];
+  backup_schedules: BackupSchedule[];
+  restore_point?: string;
 }
 
 export interface TakeSnapshotRequest {
@@ -1231,6 +1260,9 @@ export interface Member {
   stalled: boolean;
   behind_reason: string;
   transfer?: SnapshotTransfer;
+  standby: boolean;
+  standby_address: string;
+  standby_lag?: string;
 }
 
 export interface AuditPart {
@@ -1244,10 +1276,25 @@ export interface RunningUserErasure {
   erasure?: UserErasure;
 }
 
+export type BackupEvent =
+  | "BACKUP_EVENT_UNSPECIFIED"
+  | "BACKUP_EVENT_BEGUN"
+  | "BACKUP_EVENT_STORED"
+  | "BACKUP_EVENT_FAILED"
+  | "BACKUP_EVENT_SCHEDULE_ENDED";
+
 export interface LogPlace {
   cluster_id: string;
   epoch: number;
   index: string;
+}
+
+export interface Deadline {
+  kind: string;
+  name: string;
+  holder: string;
+  issued_at?: string;
+  expires_at?: string;
 }
 
 export interface Job {
@@ -1260,6 +1307,20 @@ export interface Job {
   failing_for?: string;
   failure: string;
   held_reason: string;
+}
+
+export interface SettingDifference {
+  flag: string;
+  groups: NodeGroup[];
+  unchanged_for?: string;
+}
+
+export interface BackupSchedule {
+  name: string;
+  every?: string;
+  restore_point?: string;
+  failed_at?: string;
+  due_at?: string;
 }
 
 export type SearchOrder =
@@ -1687,6 +1748,10 @@ export interface SnapshotTransfer {
   total_bytes: string;
   started_at?: string;
   bytes_per_second: string;
+}
+
+export interface NodeGroup {
+  node_ids: string[];
 }
 
 export interface SnippetPart {

@@ -72,6 +72,63 @@ func (MemberRole) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{0}
 }
 
+type BackupEvent int32
+
+const (
+	BackupEvent_BACKUP_EVENT_UNSPECIFIED BackupEvent = 0
+	BackupEvent_BACKUP_EVENT_BEGUN       BackupEvent = 1
+	// The backup is durable, and is not stale.
+	BackupEvent_BACKUP_EVENT_STORED BackupEvent = 2
+	BackupEvent_BACKUP_EVENT_FAILED BackupEvent = 3
+	// The schedule runs no more, and is not overdue from now on.
+	BackupEvent_BACKUP_EVENT_SCHEDULE_ENDED BackupEvent = 4
+)
+
+// Enum value maps for BackupEvent.
+var (
+	BackupEvent_name = map[int32]string{
+		0: "BACKUP_EVENT_UNSPECIFIED",
+		1: "BACKUP_EVENT_BEGUN",
+		2: "BACKUP_EVENT_STORED",
+		3: "BACKUP_EVENT_FAILED",
+		4: "BACKUP_EVENT_SCHEDULE_ENDED",
+	}
+	BackupEvent_value = map[string]int32{
+		"BACKUP_EVENT_UNSPECIFIED":    0,
+		"BACKUP_EVENT_BEGUN":          1,
+		"BACKUP_EVENT_STORED":         2,
+		"BACKUP_EVENT_FAILED":         3,
+		"BACKUP_EVENT_SCHEDULE_ENDED": 4,
+	}
+)
+
+func (x BackupEvent) Enum() *BackupEvent {
+	p := new(BackupEvent)
+	*p = x
+	return p
+}
+
+func (x BackupEvent) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (BackupEvent) Descriptor() protoreflect.EnumDescriptor {
+	return file_rpc_tidemarkv1_cluster_proto_enumTypes[1].Descriptor()
+}
+
+func (BackupEvent) Type() protoreflect.EnumType {
+	return &file_rpc_tidemarkv1_cluster_proto_enumTypes[1]
+}
+
+func (x BackupEvent) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use BackupEvent.Descriptor instead.
+func (BackupEvent) EnumDescriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{1}
+}
+
 type Member struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	NodeId      string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
@@ -101,7 +158,14 @@ type Member struct {
 	// Why it does not keep up with the leader; empty if it does.
 	BehindReason string `protobuf:"bytes,16,opt,name=behind_reason,json=behindReason,proto3" json:"behind_reason,omitempty"`
 	// The snapshot that it receives; absent if there is none.
-	Transfer      *SnapshotTransfer `protobuf:"bytes,17,opt,name=transfer,proto3" json:"transfer,omitempty"`
+	Transfer *SnapshotTransfer `protobuf:"bytes,17,opt,name=transfer,proto3" json:"transfer,omitempty"`
+	// A non-voter for another site, which serves no clients. Its client_address is empty, so that no SDK uses it. It is
+	// also set while the member is unreachable.
+	Standby bool `protobuf:"varint,18,opt,name=standby,proto3" json:"standby,omitempty"`
+	// Where a standby answers the calls of operators.
+	StandbyAddress string `protobuf:"bytes,19,opt,name=standby_address,json=standbyAddress,proto3" json:"standby_address,omitempty"`
+	// How old the data of a standby may be, also while it is unreachable; absent if that is unknown.
+	StandbyLag    *durationpb.Duration `protobuf:"bytes,20,opt,name=standby_lag,json=standbyLag,proto3" json:"standby_lag,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -251,6 +315,27 @@ func (x *Member) GetBehindReason() string {
 func (x *Member) GetTransfer() *SnapshotTransfer {
 	if x != nil {
 		return x.Transfer
+	}
+	return nil
+}
+
+func (x *Member) GetStandby() bool {
+	if x != nil {
+		return x.Standby
+	}
+	return false
+}
+
+func (x *Member) GetStandbyAddress() string {
+	if x != nil {
+		return x.StandbyAddress
+	}
+	return ""
+}
+
+func (x *Member) GetStandbyLag() *durationpb.Duration {
+	if x != nil {
+		return x.StandbyLag
 	}
 	return nil
 }
@@ -526,8 +611,20 @@ type StatusResponse struct {
 	Jobs []*Job `protobuf:"bytes,26,rep,name=jobs,proto3" json:"jobs,omitempty"`
 	// Why jobs is empty, such as a leader that does not answer.
 	JobsUnknownReason string `protobuf:"bytes,27,opt,name=jobs_unknown_reason,json=jobsUnknownReason,proto3" json:"jobs_unknown_reason,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// The answering node is a standby.
+	Standby bool `protobuf:"varint,28,opt,name=standby,proto3" json:"standby,omitempty"`
+	// Which members keep the cluster below this node's feature level; empty if none does.
+	UpgradeHeldReason string `protobuf:"bytes,29,opt,name=upgrade_held_reason,json=upgradeHeldReason,proto3" json:"upgrade_held_reason,omitempty"`
+	// The settings that must be equal on all nodes, and are not.
+	SettingDifferences []*SettingDifference `protobuf:"bytes,30,rep,name=setting_differences,json=settingDifferences,proto3" json:"setting_differences,omitempty"`
+	// What expires soon or has just expired, the earliest first; at most 100. It names principals, so it is empty
+	// unless the caller has the verb backup, audit, member or admin.
+	Deadlines       []*Deadline       `protobuf:"bytes,31,rep,name=deadlines,proto3" json:"deadlines,omitempty"`
+	BackupSchedules []*BackupSchedule `protobuf:"bytes,32,rep,name=backup_schedules,json=backupSchedules,proto3" json:"backup_schedules,omitempty"`
+	// A backup that was reported as stored has every write that was acknowledged before this time. Absent if none was.
+	RestorePoint  *timestamppb.Timestamp `protobuf:"bytes,33,opt,name=restore_point,json=restorePoint,proto3" json:"restore_point,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *StatusResponse) Reset() {
@@ -749,6 +846,531 @@ func (x *StatusResponse) GetJobsUnknownReason() string {
 	return ""
 }
 
+func (x *StatusResponse) GetStandby() bool {
+	if x != nil {
+		return x.Standby
+	}
+	return false
+}
+
+func (x *StatusResponse) GetUpgradeHeldReason() string {
+	if x != nil {
+		return x.UpgradeHeldReason
+	}
+	return ""
+}
+
+func (x *StatusResponse) GetSettingDifferences() []*SettingDifference {
+	if x != nil {
+		return x.SettingDifferences
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetDeadlines() []*Deadline {
+	if x != nil {
+		return x.Deadlines
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetBackupSchedules() []*BackupSchedule {
+	if x != nil {
+		return x.BackupSchedules
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetRestorePoint() *timestamppb.Timestamp {
+	if x != nil {
+		return x.RestorePoint
+	}
+	return nil
+}
+
+// SettingDifference is a setting with several values among the nodes. It does not have the values.
+type SettingDifference struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Such as --jwt-issuer.
+	Flag string `protobuf:"bytes,1,opt,name=flag,proto3" json:"flag,omitempty"`
+	// The nodes that agree with each other, the largest group first.
+	Groups []*NodeGroup `protobuf:"bytes,2,rep,name=groups,proto3" json:"groups,omitempty"`
+	// How long no node has changed the setting. That stays short during a rolling change.
+	UnchangedFor  *durationpb.Duration `protobuf:"bytes,3,opt,name=unchanged_for,json=unchangedFor,proto3" json:"unchanged_for,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SettingDifference) Reset() {
+	*x = SettingDifference{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SettingDifference) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SettingDifference) ProtoMessage() {}
+
+func (x *SettingDifference) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SettingDifference.ProtoReflect.Descriptor instead.
+func (*SettingDifference) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *SettingDifference) GetFlag() string {
+	if x != nil {
+		return x.Flag
+	}
+	return ""
+}
+
+func (x *SettingDifference) GetGroups() []*NodeGroup {
+	if x != nil {
+		return x.Groups
+	}
+	return nil
+}
+
+func (x *SettingDifference) GetUnchangedFor() *durationpb.Duration {
+	if x != nil {
+		return x.UnchangedFor
+	}
+	return nil
+}
+
+type NodeGroup struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	NodeIds       []string               `protobuf:"bytes,1,rep,name=node_ids,json=nodeIds,proto3" json:"node_ids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NodeGroup) Reset() {
+	*x = NodeGroup{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NodeGroup) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NodeGroup) ProtoMessage() {}
+
+func (x *NodeGroup) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NodeGroup.ProtoReflect.Descriptor instead.
+func (*NodeGroup) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *NodeGroup) GetNodeIds() []string {
+	if x != nil {
+		return x.NodeIds
+	}
+	return nil
+}
+
+// Deadline is the end of a credential.
+type Deadline struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Such as api-key or authority; see docs/operate/monitoring.md.
+	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	// The name of a key, a principal, or the subject of a certificate. At most 256 bytes.
+	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	// The node or server that has it in a file; empty for the credentials of callers. At most 256 bytes.
+	Holder string `protobuf:"bytes,3,opt,name=holder,proto3" json:"holder,omitempty"`
+	// Absent if it is not known.
+	IssuedAt      *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=issued_at,json=issuedAt,proto3" json:"issued_at,omitempty"`
+	ExpiresAt     *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Deadline) Reset() {
+	*x = Deadline{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Deadline) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Deadline) ProtoMessage() {}
+
+func (x *Deadline) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Deadline.ProtoReflect.Descriptor instead.
+func (*Deadline) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Deadline) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *Deadline) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Deadline) GetHolder() string {
+	if x != nil {
+		return x.Holder
+	}
+	return ""
+}
+
+func (x *Deadline) GetIssuedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.IssuedAt
+	}
+	return nil
+}
+
+func (x *Deadline) GetExpiresAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return nil
+}
+
+type ReportDeadlinesRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// At most 16. Each needs a holder, and the kind server-certificate, authority or token.
+	Deadlines     []*Deadline `protobuf:"bytes,1,rep,name=deadlines,proto3" json:"deadlines,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportDeadlinesRequest) Reset() {
+	*x = ReportDeadlinesRequest{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportDeadlinesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportDeadlinesRequest) ProtoMessage() {}
+
+func (x *ReportDeadlinesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportDeadlinesRequest.ProtoReflect.Descriptor instead.
+func (*ReportDeadlinesRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *ReportDeadlinesRequest) GetDeadlines() []*Deadline {
+	if x != nil {
+		return x.Deadlines
+	}
+	return nil
+}
+
+type ReportDeadlinesResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportDeadlinesResponse) Reset() {
+	*x = ReportDeadlinesResponse{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportDeadlinesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportDeadlinesResponse) ProtoMessage() {}
+
+func (x *ReportDeadlinesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportDeadlinesResponse.ProtoReflect.Descriptor instead.
+func (*ReportDeadlinesResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{9}
+}
+
+// BackupSchedule is what the runs of one schedule have reported.
+type BackupSchedule struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// The time between two runs.
+	Every *durationpb.Duration `protobuf:"bytes,2,opt,name=every,proto3" json:"every,omitempty"`
+	// When its newest stored backup began; absent if it has none.
+	RestorePoint *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=restore_point,json=restorePoint,proto3" json:"restore_point,omitempty"`
+	// When its last run failed; absent if a backup was stored since.
+	FailedAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=failed_at,json=failedAt,proto3" json:"failed_at,omitempty"`
+	// It is overdue after this time, by the cluster clock.
+	DueAt         *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=due_at,json=dueAt,proto3" json:"due_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BackupSchedule) Reset() {
+	*x = BackupSchedule{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BackupSchedule) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BackupSchedule) ProtoMessage() {}
+
+func (x *BackupSchedule) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BackupSchedule.ProtoReflect.Descriptor instead.
+func (*BackupSchedule) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *BackupSchedule) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *BackupSchedule) GetEvery() *durationpb.Duration {
+	if x != nil {
+		return x.Every
+	}
+	return nil
+}
+
+func (x *BackupSchedule) GetRestorePoint() *timestamppb.Timestamp {
+	if x != nil {
+		return x.RestorePoint
+	}
+	return nil
+}
+
+func (x *BackupSchedule) GetFailedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.FailedAt
+	}
+	return nil
+}
+
+func (x *BackupSchedule) GetDueAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.DueAt
+	}
+	return nil
+}
+
+type ReportBackupRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Event BackupEvent            `protobuf:"varint,1,opt,name=event,proto3,enum=tidemark.v1.BackupEvent" json:"event,omitempty"`
+	// Up to 64 letters, digits, ".", "_" and "-"; empty for a backup outside any schedule. A cluster has at most 16.
+	Schedule string `protobuf:"bytes,2,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	// The time between two runs, at most 366 days. If it is absent, the last one stays; that is a day at first.
+	Every *durationpb.Duration `protobuf:"bytes,3,opt,name=every,proto3" json:"every,omitempty"`
+	// Only for a stored backup: cluster_time of the answer to its beginning, where it ends, and its kind.
+	BeganAt       *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=began_at,json=beganAt,proto3" json:"began_at,omitempty"`
+	End           *LogPlace              `protobuf:"bytes,5,opt,name=end,proto3" json:"end,omitempty"`
+	Full          bool                   `protobuf:"varint,6,opt,name=full,proto3" json:"full,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportBackupRequest) Reset() {
+	*x = ReportBackupRequest{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportBackupRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportBackupRequest) ProtoMessage() {}
+
+func (x *ReportBackupRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportBackupRequest.ProtoReflect.Descriptor instead.
+func (*ReportBackupRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *ReportBackupRequest) GetEvent() BackupEvent {
+	if x != nil {
+		return x.Event
+	}
+	return BackupEvent_BACKUP_EVENT_UNSPECIFIED
+}
+
+func (x *ReportBackupRequest) GetSchedule() string {
+	if x != nil {
+		return x.Schedule
+	}
+	return ""
+}
+
+func (x *ReportBackupRequest) GetEvery() *durationpb.Duration {
+	if x != nil {
+		return x.Every
+	}
+	return nil
+}
+
+func (x *ReportBackupRequest) GetBeganAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.BeganAt
+	}
+	return nil
+}
+
+func (x *ReportBackupRequest) GetEnd() *LogPlace {
+	if x != nil {
+		return x.End
+	}
+	return nil
+}
+
+func (x *ReportBackupRequest) GetFull() bool {
+	if x != nil {
+		return x.Full
+	}
+	return false
+}
+
+type ReportBackupResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Absent if the node keeps no reports.
+	ClusterTime   *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=cluster_time,json=clusterTime,proto3" json:"cluster_time,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportBackupResponse) Reset() {
+	*x = ReportBackupResponse{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportBackupResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportBackupResponse) ProtoMessage() {}
+
+func (x *ReportBackupResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportBackupResponse.ProtoReflect.Descriptor instead.
+func (*ReportBackupResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *ReportBackupResponse) GetClusterTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ClusterTime
+	}
+	return nil
+}
+
 type ListUserErasuresRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// At most 1,000; 0 for the default.
@@ -761,7 +1383,7 @@ type ListUserErasuresRequest struct {
 
 func (x *ListUserErasuresRequest) Reset() {
 	*x = ListUserErasuresRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -773,7 +1395,7 @@ func (x *ListUserErasuresRequest) String() string {
 func (*ListUserErasuresRequest) ProtoMessage() {}
 
 func (x *ListUserErasuresRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -786,7 +1408,7 @@ func (x *ListUserErasuresRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListUserErasuresRequest.ProtoReflect.Descriptor instead.
 func (*ListUserErasuresRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{5}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ListUserErasuresRequest) GetPageSize() uint32 {
@@ -815,7 +1437,7 @@ type ListUserErasuresResponse struct {
 
 func (x *ListUserErasuresResponse) Reset() {
 	*x = ListUserErasuresResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -827,7 +1449,7 @@ func (x *ListUserErasuresResponse) String() string {
 func (*ListUserErasuresResponse) ProtoMessage() {}
 
 func (x *ListUserErasuresResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -840,7 +1462,7 @@ func (x *ListUserErasuresResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListUserErasuresResponse.ProtoReflect.Descriptor instead.
 func (*ListUserErasuresResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{6}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ListUserErasuresResponse) GetErasures() []*RunningUserErasure {
@@ -877,7 +1499,7 @@ type RunningUserErasure struct {
 
 func (x *RunningUserErasure) Reset() {
 	*x = RunningUserErasure{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -889,7 +1511,7 @@ func (x *RunningUserErasure) String() string {
 func (*RunningUserErasure) ProtoMessage() {}
 
 func (x *RunningUserErasure) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -902,7 +1524,7 @@ func (x *RunningUserErasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RunningUserErasure.ProtoReflect.Descriptor instead.
 func (*RunningUserErasure) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *RunningUserErasure) GetUser() string {
@@ -939,7 +1561,7 @@ type LogPlace struct {
 
 func (x *LogPlace) Reset() {
 	*x = LogPlace{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -951,7 +1573,7 @@ func (x *LogPlace) String() string {
 func (*LogPlace) ProtoMessage() {}
 
 func (x *LogPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -964,7 +1586,7 @@ func (x *LogPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogPlace.ProtoReflect.Descriptor instead.
 func (*LogPlace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *LogPlace) GetClusterId() string {
@@ -998,7 +1620,7 @@ type AddMemberRequest struct {
 
 func (x *AddMemberRequest) Reset() {
 	*x = AddMemberRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1010,7 +1632,7 @@ func (x *AddMemberRequest) String() string {
 func (*AddMemberRequest) ProtoMessage() {}
 
 func (x *AddMemberRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1023,7 +1645,7 @@ func (x *AddMemberRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddMemberRequest.ProtoReflect.Descriptor instead.
 func (*AddMemberRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{9}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *AddMemberRequest) GetNodeId() string {
@@ -1049,7 +1671,7 @@ type AddMemberResponse struct {
 
 func (x *AddMemberResponse) Reset() {
 	*x = AddMemberResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1061,7 +1683,7 @@ func (x *AddMemberResponse) String() string {
 func (*AddMemberResponse) ProtoMessage() {}
 
 func (x *AddMemberResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1074,7 +1696,7 @@ func (x *AddMemberResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddMemberResponse.ProtoReflect.Descriptor instead.
 func (*AddMemberResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{10}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *AddMemberResponse) GetMembers() []*Member {
@@ -1093,7 +1715,7 @@ type RemoveMemberRequest struct {
 
 func (x *RemoveMemberRequest) Reset() {
 	*x = RemoveMemberRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1105,7 +1727,7 @@ func (x *RemoveMemberRequest) String() string {
 func (*RemoveMemberRequest) ProtoMessage() {}
 
 func (x *RemoveMemberRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1118,7 +1740,7 @@ func (x *RemoveMemberRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMemberRequest.ProtoReflect.Descriptor instead.
 func (*RemoveMemberRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{11}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *RemoveMemberRequest) GetNodeId() string {
@@ -1137,7 +1759,7 @@ type RemoveMemberResponse struct {
 
 func (x *RemoveMemberResponse) Reset() {
 	*x = RemoveMemberResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1149,7 +1771,7 @@ func (x *RemoveMemberResponse) String() string {
 func (*RemoveMemberResponse) ProtoMessage() {}
 
 func (x *RemoveMemberResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1162,7 +1784,7 @@ func (x *RemoveMemberResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMemberResponse.ProtoReflect.Descriptor instead.
 func (*RemoveMemberResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *RemoveMemberResponse) GetMembers() []*Member {
@@ -1181,7 +1803,7 @@ type PromoteMemberRequest struct {
 
 func (x *PromoteMemberRequest) Reset() {
 	*x = PromoteMemberRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1193,7 +1815,7 @@ func (x *PromoteMemberRequest) String() string {
 func (*PromoteMemberRequest) ProtoMessage() {}
 
 func (x *PromoteMemberRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1206,7 +1828,7 @@ func (x *PromoteMemberRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteMemberRequest.ProtoReflect.Descriptor instead.
 func (*PromoteMemberRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{13}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *PromoteMemberRequest) GetNodeId() string {
@@ -1225,7 +1847,7 @@ type PromoteMemberResponse struct {
 
 func (x *PromoteMemberResponse) Reset() {
 	*x = PromoteMemberResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1237,7 +1859,7 @@ func (x *PromoteMemberResponse) String() string {
 func (*PromoteMemberResponse) ProtoMessage() {}
 
 func (x *PromoteMemberResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1250,7 +1872,7 @@ func (x *PromoteMemberResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteMemberResponse.ProtoReflect.Descriptor instead.
 func (*PromoteMemberResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *PromoteMemberResponse) GetMembers() []*Member {
@@ -1268,7 +1890,7 @@ type ResetClockRequest struct {
 
 func (x *ResetClockRequest) Reset() {
 	*x = ResetClockRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1280,7 +1902,7 @@ func (x *ResetClockRequest) String() string {
 func (*ResetClockRequest) ProtoMessage() {}
 
 func (x *ResetClockRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1293,7 +1915,7 @@ func (x *ResetClockRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResetClockRequest.ProtoReflect.Descriptor instead.
 func (*ResetClockRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{23}
 }
 
 type ResetClockResponse struct {
@@ -1309,7 +1931,7 @@ type ResetClockResponse struct {
 
 func (x *ResetClockResponse) Reset() {
 	*x = ResetClockResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1321,7 +1943,7 @@ func (x *ResetClockResponse) String() string {
 func (*ResetClockResponse) ProtoMessage() {}
 
 func (x *ResetClockResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1334,7 +1956,7 @@ func (x *ResetClockResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResetClockResponse.ProtoReflect.Descriptor instead.
 func (*ResetClockResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ResetClockResponse) GetMoved() *durationpb.Duration {
@@ -1368,7 +1990,7 @@ type TransferLeadershipRequest struct {
 
 func (x *TransferLeadershipRequest) Reset() {
 	*x = TransferLeadershipRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1380,7 +2002,7 @@ func (x *TransferLeadershipRequest) String() string {
 func (*TransferLeadershipRequest) ProtoMessage() {}
 
 func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1393,7 +2015,7 @@ func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{17}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *TransferLeadershipRequest) GetNodeId() string {
@@ -1412,7 +2034,7 @@ type TransferLeadershipResponse struct {
 
 func (x *TransferLeadershipResponse) Reset() {
 	*x = TransferLeadershipResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1424,7 +2046,7 @@ func (x *TransferLeadershipResponse) String() string {
 func (*TransferLeadershipResponse) ProtoMessage() {}
 
 func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1437,7 +2059,7 @@ func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{18}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *TransferLeadershipResponse) GetLeaderId() string {
@@ -1459,7 +2081,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1471,7 +2093,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1484,7 +2106,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{19}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *DrainRequest) GetNodeId() string {
@@ -1511,7 +2133,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1523,7 +2145,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1536,7 +2158,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{20}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *DrainResponse) GetStreams() uint32 {
@@ -1554,7 +2176,7 @@ type TakeSnapshotRequest struct {
 
 func (x *TakeSnapshotRequest) Reset() {
 	*x = TakeSnapshotRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1566,7 +2188,7 @@ func (x *TakeSnapshotRequest) String() string {
 func (*TakeSnapshotRequest) ProtoMessage() {}
 
 func (x *TakeSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1579,7 +2201,7 @@ func (x *TakeSnapshotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeSnapshotRequest.ProtoReflect.Descriptor instead.
 func (*TakeSnapshotRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{21}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{29}
 }
 
 type TakeSnapshotResponse struct {
@@ -1592,7 +2214,7 @@ type TakeSnapshotResponse struct {
 
 func (x *TakeSnapshotResponse) Reset() {
 	*x = TakeSnapshotResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1604,7 +2226,7 @@ func (x *TakeSnapshotResponse) String() string {
 func (*TakeSnapshotResponse) ProtoMessage() {}
 
 func (x *TakeSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1617,7 +2239,7 @@ func (x *TakeSnapshotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeSnapshotResponse.ProtoReflect.Descriptor instead.
 func (*TakeSnapshotResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{22}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *TakeSnapshotResponse) GetIndex() uint64 {
@@ -1647,7 +2269,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1659,7 +2281,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1672,7 +2294,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{23}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *BackupRequest) GetAfter() *LogPlace {
@@ -1700,7 +2322,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1712,7 +2334,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1725,7 +2347,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{24}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *BackupResponse) GetChunk() []byte {
@@ -1753,7 +2375,7 @@ type AuditRequest struct {
 
 func (x *AuditRequest) Reset() {
 	*x = AuditRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[25]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1765,7 +2387,7 @@ func (x *AuditRequest) String() string {
 func (*AuditRequest) ProtoMessage() {}
 
 func (x *AuditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[25]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1778,7 +2400,7 @@ func (x *AuditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRequest.ProtoReflect.Descriptor instead.
 func (*AuditRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{25}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *AuditRequest) GetAuditId() string {
@@ -1876,7 +2498,7 @@ type AuditPart struct {
 
 func (x *AuditPart) Reset() {
 	*x = AuditPart{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[26]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1888,7 +2510,7 @@ func (x *AuditPart) String() string {
 func (*AuditPart) ProtoMessage() {}
 
 func (x *AuditPart) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[26]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1901,7 +2523,7 @@ func (x *AuditPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditPart.ProtoReflect.Descriptor instead.
 func (*AuditPart) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{26}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *AuditPart) GetAfterKey() []byte {
@@ -1937,7 +2559,7 @@ type AuditResponse struct {
 
 func (x *AuditResponse) Reset() {
 	*x = AuditResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[27]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1949,7 +2571,7 @@ func (x *AuditResponse) String() string {
 func (*AuditResponse) ProtoMessage() {}
 
 func (x *AuditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[27]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1962,7 +2584,7 @@ func (x *AuditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditResponse.ProtoReflect.Descriptor instead.
 func (*AuditResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{27}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *AuditResponse) GetRecords() uint64 {
@@ -2028,7 +2650,7 @@ type EraseRequest struct {
 
 func (x *EraseRequest) Reset() {
 	*x = EraseRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[28]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2040,7 +2662,7 @@ func (x *EraseRequest) String() string {
 func (*EraseRequest) ProtoMessage() {}
 
 func (x *EraseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[28]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2053,7 +2675,7 @@ func (x *EraseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseRequest.ProtoReflect.Descriptor instead.
 func (*EraseRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{28}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *EraseRequest) GetStep() isEraseRequest_Step {
@@ -2133,7 +2755,7 @@ type EraseResponse struct {
 
 func (x *EraseResponse) Reset() {
 	*x = EraseResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[29]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2145,7 +2767,7 @@ func (x *EraseResponse) String() string {
 func (*EraseResponse) ProtoMessage() {}
 
 func (x *EraseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[29]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2158,7 +2780,7 @@ func (x *EraseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseResponse.ProtoReflect.Descriptor instead.
 func (*EraseResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{29}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *EraseResponse) GetIndex() uint64 {
@@ -2200,7 +2822,7 @@ var File_rpc_tidemarkv1_cluster_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/cluster.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\x9c\x05\n" +
+	"\x1crpc/tidemarkv1/cluster.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\x9b\x06\n" +
 	"\x06Member\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12!\n" +
 	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\x12%\n" +
@@ -2220,7 +2842,11 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\rlast_heard_at\x18\x0e \x01(\v2\x1a.google.protobuf.TimestampR\vlastHeardAt\x12\x18\n" +
 	"\astalled\x18\x0f \x01(\bR\astalled\x12#\n" +
 	"\rbehind_reason\x18\x10 \x01(\tR\fbehindReason\x129\n" +
-	"\btransfer\x18\x11 \x01(\v2\x1d.tidemark.v1.SnapshotTransferR\btransfer\"\xb7\x01\n" +
+	"\btransfer\x18\x11 \x01(\v2\x1d.tidemark.v1.SnapshotTransferR\btransfer\x12\x18\n" +
+	"\astandby\x18\x12 \x01(\bR\astandby\x12'\n" +
+	"\x0fstandby_address\x18\x13 \x01(\tR\x0estandbyAddress\x12:\n" +
+	"\vstandby_lag\x18\x14 \x01(\v2\x19.google.protobuf.DurationR\n" +
+	"standbyLag\"\xb7\x01\n" +
 	"\x10SnapshotTransfer\x12\x1d\n" +
 	"\n" +
 	"done_bytes\x18\x01 \x01(\x04R\tdoneBytes\x12\x1f\n" +
@@ -2241,7 +2867,8 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\afailure\x18\b \x01(\tR\afailure\x12\x1f\n" +
 	"\vheld_reason\x18\t \x01(\tR\n" +
 	"heldReason\"\x0f\n" +
-	"\rStatusRequest\"\xa0\b\n" +
+	"\rStatusRequest\"\xf9\n" +
+	"\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x12\n" +
@@ -2272,7 +2899,44 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\x0esparing_reason\x18\x18 \x01(\tR\rsparingReason\x12\x1a\n" +
 	"\bwarnings\x18\x19 \x03(\tR\bwarnings\x12$\n" +
 	"\x04jobs\x18\x1a \x03(\v2\x10.tidemark.v1.JobR\x04jobs\x12.\n" +
-	"\x13jobs_unknown_reason\x18\x1b \x01(\tR\x11jobsUnknownReason\"U\n" +
+	"\x13jobs_unknown_reason\x18\x1b \x01(\tR\x11jobsUnknownReason\x12\x18\n" +
+	"\astandby\x18\x1c \x01(\bR\astandby\x12.\n" +
+	"\x13upgrade_held_reason\x18\x1d \x01(\tR\x11upgradeHeldReason\x12O\n" +
+	"\x13setting_differences\x18\x1e \x03(\v2\x1e.tidemark.v1.SettingDifferenceR\x12settingDifferences\x123\n" +
+	"\tdeadlines\x18\x1f \x03(\v2\x15.tidemark.v1.DeadlineR\tdeadlines\x12F\n" +
+	"\x10backup_schedules\x18  \x03(\v2\x1b.tidemark.v1.BackupScheduleR\x0fbackupSchedules\x12?\n" +
+	"\rrestore_point\x18! \x01(\v2\x1a.google.protobuf.TimestampR\frestorePoint\"\x97\x01\n" +
+	"\x11SettingDifference\x12\x12\n" +
+	"\x04flag\x18\x01 \x01(\tR\x04flag\x12.\n" +
+	"\x06groups\x18\x02 \x03(\v2\x16.tidemark.v1.NodeGroupR\x06groups\x12>\n" +
+	"\runchanged_for\x18\x03 \x01(\v2\x19.google.protobuf.DurationR\funchangedFor\"&\n" +
+	"\tNodeGroup\x12\x19\n" +
+	"\bnode_ids\x18\x01 \x03(\tR\anodeIds\"\xbe\x01\n" +
+	"\bDeadline\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x16\n" +
+	"\x06holder\x18\x03 \x01(\tR\x06holder\x127\n" +
+	"\tissued_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\bissuedAt\x129\n" +
+	"\n" +
+	"expires_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"M\n" +
+	"\x16ReportDeadlinesRequest\x123\n" +
+	"\tdeadlines\x18\x01 \x03(\v2\x15.tidemark.v1.DeadlineR\tdeadlines\"\x19\n" +
+	"\x17ReportDeadlinesResponse\"\x82\x02\n" +
+	"\x0eBackupSchedule\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12/\n" +
+	"\x05every\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x05every\x12?\n" +
+	"\rrestore_point\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\frestorePoint\x127\n" +
+	"\tfailed_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\bfailedAt\x121\n" +
+	"\x06due_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x05dueAt\"\x86\x02\n" +
+	"\x13ReportBackupRequest\x12.\n" +
+	"\x05event\x18\x01 \x01(\x0e2\x18.tidemark.v1.BackupEventR\x05event\x12\x1a\n" +
+	"\bschedule\x18\x02 \x01(\tR\bschedule\x12/\n" +
+	"\x05every\x18\x03 \x01(\v2\x19.google.protobuf.DurationR\x05every\x125\n" +
+	"\bbegan_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\abeganAt\x12'\n" +
+	"\x03end\x18\x05 \x01(\v2\x15.tidemark.v1.LogPlaceR\x03end\x12\x12\n" +
+	"\x04full\x18\x06 \x01(\bR\x04full\"U\n" +
+	"\x14ReportBackupResponse\x12=\n" +
+	"\fcluster_time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\vclusterTime\"U\n" +
 	"\x17ListUserErasuresRequest\x12\x1b\n" +
 	"\tpage_size\x18\x01 \x01(\rR\bpageSize\x12\x1d\n" +
 	"\n" +
@@ -2363,7 +3027,13 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"MemberRole\x12\x1b\n" +
 	"\x17MEMBER_ROLE_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11MEMBER_ROLE_VOTER\x10\x01\x12\x19\n" +
-	"\x15MEMBER_ROLE_NON_VOTER\x10\x022\xbd\a\n" +
+	"\x15MEMBER_ROLE_NON_VOTER\x10\x02*\x96\x01\n" +
+	"\vBackupEvent\x12\x1c\n" +
+	"\x18BACKUP_EVENT_UNSPECIFIED\x10\x00\x12\x16\n" +
+	"\x12BACKUP_EVENT_BEGUN\x10\x01\x12\x17\n" +
+	"\x13BACKUP_EVENT_STORED\x10\x02\x12\x17\n" +
+	"\x13BACKUP_EVENT_FAILED\x10\x03\x12\x1f\n" +
+	"\x1bBACKUP_EVENT_SCHEDULE_ENDED\x10\x042\xf0\b\n" +
 	"\x0eClusterService\x12A\n" +
 	"\x06Status\x12\x1a.tidemark.v1.StatusRequest\x1a\x1b.tidemark.v1.StatusResponse\x12J\n" +
 	"\tAddMember\x12\x1d.tidemark.v1.AddMemberRequest\x1a\x1e.tidemark.v1.AddMemberResponse\x12S\n" +
@@ -2377,7 +3047,9 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\x06Backup\x12\x1a.tidemark.v1.BackupRequest\x1a\x1b.tidemark.v1.BackupResponse0\x01\x12>\n" +
 	"\x05Audit\x12\x19.tidemark.v1.AuditRequest\x1a\x1a.tidemark.v1.AuditResponse\x12>\n" +
 	"\x05Erase\x12\x19.tidemark.v1.EraseRequest\x1a\x1a.tidemark.v1.EraseResponse\x12_\n" +
-	"\x10ListUserErasures\x12$.tidemark.v1.ListUserErasuresRequest\x1a%.tidemark.v1.ListUserErasuresResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
+	"\x10ListUserErasures\x12$.tidemark.v1.ListUserErasuresRequest\x1a%.tidemark.v1.ListUserErasuresResponse\x12S\n" +
+	"\fReportBackup\x12 .tidemark.v1.ReportBackupRequest\x1a!.tidemark.v1.ReportBackupResponse\x12\\\n" +
+	"\x0fReportDeadlines\x12#.tidemark.v1.ReportDeadlinesRequest\x1a$.tidemark.v1.ReportDeadlinesResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
 
 var (
 	file_rpc_tidemarkv1_cluster_proto_rawDescOnce sync.Once
@@ -2391,97 +3063,129 @@ func file_rpc_tidemarkv1_cluster_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_cluster_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpc_tidemarkv1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
+var file_rpc_tidemarkv1_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_rpc_tidemarkv1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 38)
 var file_rpc_tidemarkv1_cluster_proto_goTypes = []any{
 	(MemberRole)(0),                    // 0: tidemark.v1.MemberRole
-	(*Member)(nil),                     // 1: tidemark.v1.Member
-	(*SnapshotTransfer)(nil),           // 2: tidemark.v1.SnapshotTransfer
-	(*Job)(nil),                        // 3: tidemark.v1.Job
-	(*StatusRequest)(nil),              // 4: tidemark.v1.StatusRequest
-	(*StatusResponse)(nil),             // 5: tidemark.v1.StatusResponse
-	(*ListUserErasuresRequest)(nil),    // 6: tidemark.v1.ListUserErasuresRequest
-	(*ListUserErasuresResponse)(nil),   // 7: tidemark.v1.ListUserErasuresResponse
-	(*RunningUserErasure)(nil),         // 8: tidemark.v1.RunningUserErasure
-	(*LogPlace)(nil),                   // 9: tidemark.v1.LogPlace
-	(*AddMemberRequest)(nil),           // 10: tidemark.v1.AddMemberRequest
-	(*AddMemberResponse)(nil),          // 11: tidemark.v1.AddMemberResponse
-	(*RemoveMemberRequest)(nil),        // 12: tidemark.v1.RemoveMemberRequest
-	(*RemoveMemberResponse)(nil),       // 13: tidemark.v1.RemoveMemberResponse
-	(*PromoteMemberRequest)(nil),       // 14: tidemark.v1.PromoteMemberRequest
-	(*PromoteMemberResponse)(nil),      // 15: tidemark.v1.PromoteMemberResponse
-	(*ResetClockRequest)(nil),          // 16: tidemark.v1.ResetClockRequest
-	(*ResetClockResponse)(nil),         // 17: tidemark.v1.ResetClockResponse
-	(*TransferLeadershipRequest)(nil),  // 18: tidemark.v1.TransferLeadershipRequest
-	(*TransferLeadershipResponse)(nil), // 19: tidemark.v1.TransferLeadershipResponse
-	(*DrainRequest)(nil),               // 20: tidemark.v1.DrainRequest
-	(*DrainResponse)(nil),              // 21: tidemark.v1.DrainResponse
-	(*TakeSnapshotRequest)(nil),        // 22: tidemark.v1.TakeSnapshotRequest
-	(*TakeSnapshotResponse)(nil),       // 23: tidemark.v1.TakeSnapshotResponse
-	(*BackupRequest)(nil),              // 24: tidemark.v1.BackupRequest
-	(*BackupResponse)(nil),             // 25: tidemark.v1.BackupResponse
-	(*AuditRequest)(nil),               // 26: tidemark.v1.AuditRequest
-	(*AuditPart)(nil),                  // 27: tidemark.v1.AuditPart
-	(*AuditResponse)(nil),              // 28: tidemark.v1.AuditResponse
-	(*EraseRequest)(nil),               // 29: tidemark.v1.EraseRequest
-	(*EraseResponse)(nil),              // 30: tidemark.v1.EraseResponse
-	(*durationpb.Duration)(nil),        // 31: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),      // 32: google.protobuf.Timestamp
-	(*UserErasure)(nil),                // 33: tidemark.v1.UserErasure
+	(BackupEvent)(0),                   // 1: tidemark.v1.BackupEvent
+	(*Member)(nil),                     // 2: tidemark.v1.Member
+	(*SnapshotTransfer)(nil),           // 3: tidemark.v1.SnapshotTransfer
+	(*Job)(nil),                        // 4: tidemark.v1.Job
+	(*StatusRequest)(nil),              // 5: tidemark.v1.StatusRequest
+	(*StatusResponse)(nil),             // 6: tidemark.v1.StatusResponse
+	(*SettingDifference)(nil),          // 7: tidemark.v1.SettingDifference
+	(*NodeGroup)(nil),                  // 8: tidemark.v1.NodeGroup
+	(*Deadline)(nil),                   // 9: tidemark.v1.Deadline
+	(*ReportDeadlinesRequest)(nil),     // 10: tidemark.v1.ReportDeadlinesRequest
+	(*ReportDeadlinesResponse)(nil),    // 11: tidemark.v1.ReportDeadlinesResponse
+	(*BackupSchedule)(nil),             // 12: tidemark.v1.BackupSchedule
+	(*ReportBackupRequest)(nil),        // 13: tidemark.v1.ReportBackupRequest
+	(*ReportBackupResponse)(nil),       // 14: tidemark.v1.ReportBackupResponse
+	(*ListUserErasuresRequest)(nil),    // 15: tidemark.v1.ListUserErasuresRequest
+	(*ListUserErasuresResponse)(nil),   // 16: tidemark.v1.ListUserErasuresResponse
+	(*RunningUserErasure)(nil),         // 17: tidemark.v1.RunningUserErasure
+	(*LogPlace)(nil),                   // 18: tidemark.v1.LogPlace
+	(*AddMemberRequest)(nil),           // 19: tidemark.v1.AddMemberRequest
+	(*AddMemberResponse)(nil),          // 20: tidemark.v1.AddMemberResponse
+	(*RemoveMemberRequest)(nil),        // 21: tidemark.v1.RemoveMemberRequest
+	(*RemoveMemberResponse)(nil),       // 22: tidemark.v1.RemoveMemberResponse
+	(*PromoteMemberRequest)(nil),       // 23: tidemark.v1.PromoteMemberRequest
+	(*PromoteMemberResponse)(nil),      // 24: tidemark.v1.PromoteMemberResponse
+	(*ResetClockRequest)(nil),          // 25: tidemark.v1.ResetClockRequest
+	(*ResetClockResponse)(nil),         // 26: tidemark.v1.ResetClockResponse
+	(*TransferLeadershipRequest)(nil),  // 27: tidemark.v1.TransferLeadershipRequest
+	(*TransferLeadershipResponse)(nil), // 28: tidemark.v1.TransferLeadershipResponse
+	(*DrainRequest)(nil),               // 29: tidemark.v1.DrainRequest
+	(*DrainResponse)(nil),              // 30: tidemark.v1.DrainResponse
+	(*TakeSnapshotRequest)(nil),        // 31: tidemark.v1.TakeSnapshotRequest
+	(*TakeSnapshotResponse)(nil),       // 32: tidemark.v1.TakeSnapshotResponse
+	(*BackupRequest)(nil),              // 33: tidemark.v1.BackupRequest
+	(*BackupResponse)(nil),             // 34: tidemark.v1.BackupResponse
+	(*AuditRequest)(nil),               // 35: tidemark.v1.AuditRequest
+	(*AuditPart)(nil),                  // 36: tidemark.v1.AuditPart
+	(*AuditResponse)(nil),              // 37: tidemark.v1.AuditResponse
+	(*EraseRequest)(nil),               // 38: tidemark.v1.EraseRequest
+	(*EraseResponse)(nil),              // 39: tidemark.v1.EraseResponse
+	(*durationpb.Duration)(nil),        // 40: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),      // 41: google.protobuf.Timestamp
+	(*UserErasure)(nil),                // 42: tidemark.v1.UserErasure
 }
 var file_rpc_tidemarkv1_cluster_proto_depIdxs = []int32{
 	0,  // 0: tidemark.v1.Member.role:type_name -> tidemark.v1.MemberRole
-	31, // 1: tidemark.v1.Member.clock_offset:type_name -> google.protobuf.Duration
-	31, // 2: tidemark.v1.Member.clock_error:type_name -> google.protobuf.Duration
-	32, // 3: tidemark.v1.Member.last_heard_at:type_name -> google.protobuf.Timestamp
-	2,  // 4: tidemark.v1.Member.transfer:type_name -> tidemark.v1.SnapshotTransfer
-	32, // 5: tidemark.v1.SnapshotTransfer.started_at:type_name -> google.protobuf.Timestamp
-	31, // 6: tidemark.v1.Job.oldest_due_age:type_name -> google.protobuf.Duration
-	32, // 7: tidemark.v1.Job.last_success_at:type_name -> google.protobuf.Timestamp
-	31, // 8: tidemark.v1.Job.failing_for:type_name -> google.protobuf.Duration
-	1,  // 9: tidemark.v1.StatusResponse.members:type_name -> tidemark.v1.Member
-	32, // 10: tidemark.v1.StatusResponse.started_at:type_name -> google.protobuf.Timestamp
-	9,  // 11: tidemark.v1.StatusResponse.parent:type_name -> tidemark.v1.LogPlace
-	32, // 12: tidemark.v1.StatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
-	3,  // 13: tidemark.v1.StatusResponse.jobs:type_name -> tidemark.v1.Job
-	8,  // 14: tidemark.v1.ListUserErasuresResponse.erasures:type_name -> tidemark.v1.RunningUserErasure
-	33, // 15: tidemark.v1.RunningUserErasure.erasure:type_name -> tidemark.v1.UserErasure
-	1,  // 16: tidemark.v1.AddMemberResponse.members:type_name -> tidemark.v1.Member
-	1,  // 17: tidemark.v1.RemoveMemberResponse.members:type_name -> tidemark.v1.Member
-	1,  // 18: tidemark.v1.PromoteMemberResponse.members:type_name -> tidemark.v1.Member
-	31, // 19: tidemark.v1.ResetClockResponse.moved:type_name -> google.protobuf.Duration
-	32, // 20: tidemark.v1.ResetClockResponse.cluster_time:type_name -> google.protobuf.Timestamp
-	9,  // 21: tidemark.v1.BackupRequest.after:type_name -> tidemark.v1.LogPlace
-	27, // 22: tidemark.v1.AuditRequest.part:type_name -> tidemark.v1.AuditPart
-	4,  // 23: tidemark.v1.ClusterService.Status:input_type -> tidemark.v1.StatusRequest
-	10, // 24: tidemark.v1.ClusterService.AddMember:input_type -> tidemark.v1.AddMemberRequest
-	12, // 25: tidemark.v1.ClusterService.RemoveMember:input_type -> tidemark.v1.RemoveMemberRequest
-	14, // 26: tidemark.v1.ClusterService.PromoteMember:input_type -> tidemark.v1.PromoteMemberRequest
-	18, // 27: tidemark.v1.ClusterService.TransferLeadership:input_type -> tidemark.v1.TransferLeadershipRequest
-	20, // 28: tidemark.v1.ClusterService.Drain:input_type -> tidemark.v1.DrainRequest
-	16, // 29: tidemark.v1.ClusterService.ResetClock:input_type -> tidemark.v1.ResetClockRequest
-	22, // 30: tidemark.v1.ClusterService.TakeSnapshot:input_type -> tidemark.v1.TakeSnapshotRequest
-	24, // 31: tidemark.v1.ClusterService.Backup:input_type -> tidemark.v1.BackupRequest
-	26, // 32: tidemark.v1.ClusterService.Audit:input_type -> tidemark.v1.AuditRequest
-	29, // 33: tidemark.v1.ClusterService.Erase:input_type -> tidemark.v1.EraseRequest
-	6,  // 34: tidemark.v1.ClusterService.ListUserErasures:input_type -> tidemark.v1.ListUserErasuresRequest
-	5,  // 35: tidemark.v1.ClusterService.Status:output_type -> tidemark.v1.StatusResponse
-	11, // 36: tidemark.v1.ClusterService.AddMember:output_type -> tidemark.v1.AddMemberResponse
-	13, // 37: tidemark.v1.ClusterService.RemoveMember:output_type -> tidemark.v1.RemoveMemberResponse
-	15, // 38: tidemark.v1.ClusterService.PromoteMember:output_type -> tidemark.v1.PromoteMemberResponse
-	19, // 39: tidemark.v1.ClusterService.TransferLeadership:output_type -> tidemark.v1.TransferLeadershipResponse
-	21, // 40: tidemark.v1.ClusterService.Drain:output_type -> tidemark.v1.DrainResponse
-	17, // 41: tidemark.v1.ClusterService.ResetClock:output_type -> tidemark.v1.ResetClockResponse
-	23, // 42: tidemark.v1.ClusterService.TakeSnapshot:output_type -> tidemark.v1.TakeSnapshotResponse
-	25, // 43: tidemark.v1.ClusterService.Backup:output_type -> tidemark.v1.BackupResponse
-	28, // 44: tidemark.v1.ClusterService.Audit:output_type -> tidemark.v1.AuditResponse
-	30, // 45: tidemark.v1.ClusterService.Erase:output_type -> tidemark.v1.EraseResponse
-	7,  // 46: tidemark.v1.ClusterService.ListUserErasures:output_type -> tidemark.v1.ListUserErasuresResponse
-	35, // [35:47] is the sub-list for method output_type
-	23, // [23:35] is the sub-list for method input_type
-	23, // [23:23] is the sub-list for extension type_name
-	23, // [23:23] is the sub-list for extension extendee
-	0,  // [0:23] is the sub-list for field type_name
+	40, // 1: tidemark.v1.Member.clock_offset:type_name -> google.protobuf.Duration
+	40, // 2: tidemark.v1.Member.clock_error:type_name -> google.protobuf.Duration
+	41, // 3: tidemark.v1.Member.last_heard_at:type_name -> google.protobuf.Timestamp
+	3,  // 4: tidemark.v1.Member.transfer:type_name -> tidemark.v1.SnapshotTransfer
+	40, // 5: tidemark.v1.Member.standby_lag:type_name -> google.protobuf.Duration
+	41, // 6: tidemark.v1.SnapshotTransfer.started_at:type_name -> google.protobuf.Timestamp
+	40, // 7: tidemark.v1.Job.oldest_due_age:type_name -> google.protobuf.Duration
+	41, // 8: tidemark.v1.Job.last_success_at:type_name -> google.protobuf.Timestamp
+	40, // 9: tidemark.v1.Job.failing_for:type_name -> google.protobuf.Duration
+	2,  // 10: tidemark.v1.StatusResponse.members:type_name -> tidemark.v1.Member
+	41, // 11: tidemark.v1.StatusResponse.started_at:type_name -> google.protobuf.Timestamp
+	18, // 12: tidemark.v1.StatusResponse.parent:type_name -> tidemark.v1.LogPlace
+	41, // 13: tidemark.v1.StatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	4,  // 14: tidemark.v1.StatusResponse.jobs:type_name -> tidemark.v1.Job
+	7,  // 15: tidemark.v1.StatusResponse.setting_differences:type_name -> tidemark.v1.SettingDifference
+	9,  // 16: tidemark.v1.StatusResponse.deadlines:type_name -> tidemark.v1.Deadline
+	12, // 17: tidemark.v1.StatusResponse.backup_schedules:type_name -> tidemark.v1.BackupSchedule
+	41, // 18: tidemark.v1.StatusResponse.restore_point:type_name -> google.protobuf.Timestamp
+	8,  // 19: tidemark.v1.SettingDifference.groups:type_name -> tidemark.v1.NodeGroup
+	40, // 20: tidemark.v1.SettingDifference.unchanged_for:type_name -> google.protobuf.Duration
+	41, // 21: tidemark.v1.Deadline.issued_at:type_name -> google.protobuf.Timestamp
+	41, // 22: tidemark.v1.Deadline.expires_at:type_name -> google.protobuf.Timestamp
+	9,  // 23: tidemark.v1.ReportDeadlinesRequest.deadlines:type_name -> tidemark.v1.Deadline
+	40, // 24: tidemark.v1.BackupSchedule.every:type_name -> google.protobuf.Duration
+	41, // 25: tidemark.v1.BackupSchedule.restore_point:type_name -> google.protobuf.Timestamp
+	41, // 26: tidemark.v1.BackupSchedule.failed_at:type_name -> google.protobuf.Timestamp
+	41, // 27: tidemark.v1.BackupSchedule.due_at:type_name -> google.protobuf.Timestamp
+	1,  // 28: tidemark.v1.ReportBackupRequest.event:type_name -> tidemark.v1.BackupEvent
+	40, // 29: tidemark.v1.ReportBackupRequest.every:type_name -> google.protobuf.Duration
+	41, // 30: tidemark.v1.ReportBackupRequest.began_at:type_name -> google.protobuf.Timestamp
+	18, // 31: tidemark.v1.ReportBackupRequest.end:type_name -> tidemark.v1.LogPlace
+	41, // 32: tidemark.v1.ReportBackupResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	17, // 33: tidemark.v1.ListUserErasuresResponse.erasures:type_name -> tidemark.v1.RunningUserErasure
+	42, // 34: tidemark.v1.RunningUserErasure.erasure:type_name -> tidemark.v1.UserErasure
+	2,  // 35: tidemark.v1.AddMemberResponse.members:type_name -> tidemark.v1.Member
+	2,  // 36: tidemark.v1.RemoveMemberResponse.members:type_name -> tidemark.v1.Member
+	2,  // 37: tidemark.v1.PromoteMemberResponse.members:type_name -> tidemark.v1.Member
+	40, // 38: tidemark.v1.ResetClockResponse.moved:type_name -> google.protobuf.Duration
+	41, // 39: tidemark.v1.ResetClockResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	18, // 40: tidemark.v1.BackupRequest.after:type_name -> tidemark.v1.LogPlace
+	36, // 41: tidemark.v1.AuditRequest.part:type_name -> tidemark.v1.AuditPart
+	5,  // 42: tidemark.v1.ClusterService.Status:input_type -> tidemark.v1.StatusRequest
+	19, // 43: tidemark.v1.ClusterService.AddMember:input_type -> tidemark.v1.AddMemberRequest
+	21, // 44: tidemark.v1.ClusterService.RemoveMember:input_type -> tidemark.v1.RemoveMemberRequest
+	23, // 45: tidemark.v1.ClusterService.PromoteMember:input_type -> tidemark.v1.PromoteMemberRequest
+	27, // 46: tidemark.v1.ClusterService.TransferLeadership:input_type -> tidemark.v1.TransferLeadershipRequest
+	29, // 47: tidemark.v1.ClusterService.Drain:input_type -> tidemark.v1.DrainRequest
+	25, // 48: tidemark.v1.ClusterService.ResetClock:input_type -> tidemark.v1.ResetClockRequest
+	31, // 49: tidemark.v1.ClusterService.TakeSnapshot:input_type -> tidemark.v1.TakeSnapshotRequest
+	33, // 50: tidemark.v1.ClusterService.Backup:input_type -> tidemark.v1.BackupRequest
+	35, // 51: tidemark.v1.ClusterService.Audit:input_type -> tidemark.v1.AuditRequest
+	38, // 52: tidemark.v1.ClusterService.Erase:input_type -> tidemark.v1.EraseRequest
+	15, // 53: tidemark.v1.ClusterService.ListUserErasures:input_type -> tidemark.v1.ListUserErasuresRequest
+	13, // 54: tidemark.v1.ClusterService.ReportBackup:input_type -> tidemark.v1.ReportBackupRequest
+	10, // 55: tidemark.v1.ClusterService.ReportDeadlines:input_type -> tidemark.v1.ReportDeadlinesRequest
+	6,  // 56: tidemark.v1.ClusterService.Status:output_type -> tidemark.v1.StatusResponse
+	20, // 57: tidemark.v1.ClusterService.AddMember:output_type -> tidemark.v1.AddMemberResponse
+	22, // 58: tidemark.v1.ClusterService.RemoveMember:output_type -> tidemark.v1.RemoveMemberResponse
+	24, // 59: tidemark.v1.ClusterService.PromoteMember:output_type -> tidemark.v1.PromoteMemberResponse
+	28, // 60: tidemark.v1.ClusterService.TransferLeadership:output_type -> tidemark.v1.TransferLeadershipResponse
+	30, // 61: tidemark.v1.ClusterService.Drain:output_type -> tidemark.v1.DrainResponse
+	26, // 62: tidemark.v1.ClusterService.ResetClock:output_type -> tidemark.v1.ResetClockResponse
+	32, // 63: tidemark.v1.ClusterService.TakeSnapshot:output_type -> tidemark.v1.TakeSnapshotResponse
+	34, // 64: tidemark.v1.ClusterService.Backup:output_type -> tidemark.v1.BackupResponse
+	37, // 65: tidemark.v1.ClusterService.Audit:output_type -> tidemark.v1.AuditResponse
+	39, // 66: tidemark.v1.ClusterService.Erase:output_type -> tidemark.v1.EraseResponse
+	16, // 67: tidemark.v1.ClusterService.ListUserErasures:output_type -> tidemark.v1.ListUserErasuresResponse
+	14, // 68: tidemark.v1.ClusterService.ReportBackup:output_type -> tidemark.v1.ReportBackupResponse
+	11, // 69: tidemark.v1.ClusterService.ReportDeadlines:output_type -> tidemark.v1.ReportDeadlinesResponse
+	56, // [56:70] is the sub-list for method output_type
+	42, // [42:56] is the sub-list for method input_type
+	42, // [42:42] is the sub-list for extension type_name
+	42, // [42:42] is the sub-list for extension extendee
+	0,  // [0:42] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_cluster_proto_init() }
@@ -2490,13 +3194,13 @@ func file_rpc_tidemarkv1_cluster_proto_init() {
 		return
 	}
 	file_rpc_tidemarkv1_timeline_proto_init()
-	file_rpc_tidemarkv1_cluster_proto_msgTypes[25].OneofWrappers = []any{
+	file_rpc_tidemarkv1_cluster_proto_msgTypes[33].OneofWrappers = []any{
 		(*AuditRequest_Arm)(nil),
 		(*AuditRequest_Advance)(nil),
 		(*AuditRequest_Part)(nil),
 		(*AuditRequest_End)(nil),
 	}
-	file_rpc_tidemarkv1_cluster_proto_msgTypes[28].OneofWrappers = []any{
+	file_rpc_tidemarkv1_cluster_proto_msgTypes[36].OneofWrappers = []any{
 		(*EraseRequest_Begin)(nil),
 		(*EraseRequest_Advance)(nil),
 		(*EraseRequest_Before)(nil),
@@ -2506,8 +3210,8 @@ func file_rpc_tidemarkv1_cluster_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_cluster_proto_rawDesc), len(file_rpc_tidemarkv1_cluster_proto_rawDesc)),
-			NumEnums:      1,
-			NumMessages:   30,
+			NumEnums:      2,
+			NumMessages:   38,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -33,6 +33,8 @@ const (
 	ClusterService_Audit_FullMethodName              = "/tidemark.v1.ClusterService/Audit"
 	ClusterService_Erase_FullMethodName              = "/tidemark.v1.ClusterService/Erase"
 	ClusterService_ListUserErasures_FullMethodName   = "/tidemark.v1.ClusterService/ListUserErasures"
+	ClusterService_ReportBackup_FullMethodName       = "/tidemark.v1.ClusterService/ReportBackup"
+	ClusterService_ReportDeadlines_FullMethodName    = "/tidemark.v1.ClusterService/ReportDeadlines"
 )
 
 // ClusterServiceClient is the client API for ClusterService service.
@@ -79,6 +81,12 @@ type ClusterServiceClient interface {
 	// ListUserErasures lists the erasures of users that have not ended, the oldest first. It is linearizable. It names
 	// the users, as the audit trail does, and therefore needs the verb audit.
 	ListUserErasures(ctx context.Context, in *ListUserErasuresRequest, opts ...grpc.CallOption) (*ListUserErasuresResponse, error)
+	// ReportBackup tells this node what has become of a backup. The other nodes learn it within seconds. It needs the
+	// verb backup, and no leader.
+	ReportBackup(ctx context.Context, in *ReportBackupRequest, opts ...grpc.CallOption) (*ReportBackupResponse, error)
+	// ReportDeadlines tells this node when the credentials of a server expire, so that Status can warn of it. A report
+	// counts for three minutes. It needs the verb audit or changes, in any scope.
+	ReportDeadlines(ctx context.Context, in *ReportDeadlinesRequest, opts ...grpc.CallOption) (*ReportDeadlinesResponse, error)
 }
 
 type clusterServiceClient struct {
@@ -218,6 +226,26 @@ func (c *clusterServiceClient) ListUserErasures(ctx context.Context, in *ListUse
 	return out, nil
 }
 
+func (c *clusterServiceClient) ReportBackup(ctx context.Context, in *ReportBackupRequest, opts ...grpc.CallOption) (*ReportBackupResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ReportBackupResponse)
+	err := c.cc.Invoke(ctx, ClusterService_ReportBackup_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *clusterServiceClient) ReportDeadlines(ctx context.Context, in *ReportDeadlinesRequest, opts ...grpc.CallOption) (*ReportDeadlinesResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ReportDeadlinesResponse)
+	err := c.cc.Invoke(ctx, ClusterService_ReportDeadlines_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // ClusterServiceServer is the server API for ClusterService service.
 // All implementations must embed UnimplementedClusterServiceServer
 // for forward compatibility.
@@ -262,6 +290,12 @@ type ClusterServiceServer interface {
 	// ListUserErasures lists the erasures of users that have not ended, the oldest first. It is linearizable. It names
 	// the users, as the audit trail does, and therefore needs the verb audit.
 	ListUserErasures(context.Context, *ListUserErasuresRequest) (*ListUserErasuresResponse, error)
+	// ReportBackup tells this node what has become of a backup. The other nodes learn it within seconds. It needs the
+	// verb backup, and no leader.
+	ReportBackup(context.Context, *ReportBackupRequest) (*ReportBackupResponse, error)
+	// ReportDeadlines tells this node when the credentials of a server expire, so that Status can warn of it. A report
+	// counts for three minutes. It needs the verb audit or changes, in any scope.
+	ReportDeadlines(context.Context, *ReportDeadlinesRequest) (*ReportDeadlinesResponse, error)
 	mustEmbedUnimplementedClusterServiceServer()
 }
 
@@ -307,6 +341,12 @@ func (UnimplementedClusterServiceServer) Erase(context.Context, *EraseRequest) (
 }
 func (UnimplementedClusterServiceServer) ListUserErasures(context.Context, *ListUserErasuresRequest) (*ListUserErasuresResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListUserErasures not implemented")
+}
+func (UnimplementedClusterServiceServer) ReportBackup(context.Context, *ReportBackupRequest) (*ReportBackupResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ReportBackup not implemented")
+}
+func (UnimplementedClusterServiceServer) ReportDeadlines(context.Context, *ReportDeadlinesRequest) (*ReportDeadlinesResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ReportDeadlines not implemented")
 }
 func (UnimplementedClusterServiceServer) mustEmbedUnimplementedClusterServiceServer() {}
 func (UnimplementedClusterServiceServer) testEmbeddedByValue()                        {}
@@ -538,6 +578,42 @@ func _ClusterService_ListUserErasures_Handler(srv interface{}, ctx context.Conte
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ClusterService_ReportBackup_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ReportBackupRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ClusterServiceServer).ReportBackup(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ClusterService_ReportBackup_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ClusterServiceServer).ReportBackup(ctx, req.(*ReportBackupRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ClusterService_ReportDeadlines_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ReportDeadlinesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ClusterServiceServer).ReportDeadlines(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ClusterService_ReportDeadlines_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ClusterServiceServer).ReportDeadlines(ctx, req.(*ReportDeadlinesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // ClusterService_ServiceDesc is the grpc.ServiceDesc for ClusterService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -588,6 +664,14 @@ var ClusterService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListUserErasures",
 			Handler:    _ClusterService_ListUserErasures_Handler,
+		},
+		{
+			MethodName: "ReportBackup",
+			Handler:    _ClusterService_ReportBackup_Handler,
+		},
+		{
+			MethodName: "ReportDeadlines",
+			Handler:    _ClusterService_ReportDeadlines_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

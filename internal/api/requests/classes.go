@@ -11,7 +11,7 @@ var classes = map[overload.Class][]string{
 	overload.Cluster: {
 		"Status", "AddMember", "RemoveMember", "PromoteMember", "TransferLeadership", "ResetClock", "TakeSnapshot",
 		"Drain", "Erase", "ChangeAccess", "Record", "CloseSession", "GetArchiveStatus", "CollectArchive",
-		"ClaimArchive", "AdoptArchive", "GiveUpRun",
+		"ClaimArchive", "AdoptArchive", "GiveUpRun", "ReportBackup", "ReportDeadlines",
 	},
 	overload.Write: {
 		"Append", "AppendBatch", "AppendStream", "Ack", "Revise", "DeleteCursors", "SetRecipients", "UpdateTimeline",

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"time"
 
 	"tidemark"
 	"tidemark/internal/auth/access"
@@ -24,6 +25,9 @@ type Options struct {
 	FirstAdmin tidemark.Principal
 	// AllowAnonymous gives callers without credentials every permission.
 	AllowAnonymous bool
+	// InUse is told of each caller whose credential expires, about once a minute while it makes calls. It must not
+	// wait, and may be nil.
+	InUse func(*Caller)
 }
 
 // Authenticator authenticates the callers of all doors of a node. Its methods are safe for concurrent use.
@@ -127,7 +131,18 @@ func (a *Authenticator) Authenticate(c *Connection, p Proof) (*Caller, error) {
 	if !known {
 		c.remember(p, caller)
 	}
+	a.noteUse(caller)
 	return caller, nil
+}
+
+func (a *Authenticator) noteUse(caller *Caller) {
+	if a.options.InUse == nil || caller.Forwarded || caller.judged.Load().expires == 0 {
+		return
+	}
+	if minute := time.Now().Unix() / 60; caller.notedIn.Load() != minute {
+		caller.notedIn.Store(minute)
+		a.options.InUse(caller)
+	}
 }
 
 // MustVerify reports whether Authenticate would check a signature, which costs more than most calls do.

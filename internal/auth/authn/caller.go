@@ -21,6 +21,8 @@ type Caller struct {
 	// device is the one that the token names, or empty.
 	device string
 	judged atomic.Pointer[judgement]
+	// notedIn is the minute since 1970 in which Options.InUse last heard of the caller.
+	notedIn atomic.Int64
 }
 
 // judgement is what one set of rules and of the issuer's keys says of a credential.

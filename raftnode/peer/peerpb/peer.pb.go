@@ -1021,7 +1021,9 @@ type InfoResponse struct {
 	// How old its data may be; 0 if that is unknown.
 	StalenessNanos int64 `protobuf:"varint,22,opt,name=staleness_nanos,json=stalenessNanos,proto3" json:"staleness_nanos,omitempty"`
 	// The snapshot that is on its way to it; absent if there is none.
-	Transfer      *Transfer `protobuf:"bytes,23,opt,name=transfer,proto3" json:"transfer,omitempty"`
+	Transfer *Transfer `protobuf:"bytes,23,opt,name=transfer,proto3" json:"transfer,omitempty"`
+	// It is a standby: it never gets a vote, and serves no clients.
+	Standby       bool `protobuf:"varint,24,opt,name=standby,proto3" json:"standby,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1217,6 +1219,13 @@ func (x *InfoResponse) GetTransfer() *Transfer {
 	return nil
 }
 
+func (x *InfoResponse) GetStandby() bool {
+	if x != nil {
+		return x.Standby
+	}
+	return false
+}
+
 // Transfer is the progress of a snapshot.
 type Transfer struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
@@ -1342,7 +1351,7 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12!\n" +
 	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\x12\x14\n" +
 	"\x05voter\x18\x03 \x01(\bR\x05voter\x12 \n" +
-	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xbb\x06\n" +
+	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xd5\x06\n" +
 	"\fInfoResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12%\n" +
 	"\x0eclient_address\x18\x02 \x01(\tR\rclientAddress\x12!\n" +
@@ -1368,7 +1377,8 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\fsnapshot_sum\x18\x14 \x01(\rR\vsnapshotSum\x12\x1b\n" +
 	"\x06behind\x18\x15 \x01(\tH\x00R\x06behind\x88\x01\x01\x12'\n" +
 	"\x0fstaleness_nanos\x18\x16 \x01(\x03R\x0estalenessNanos\x126\n" +
-	"\btransfer\x18\x17 \x01(\v2\x1a.tidemark.peer.v1.TransferR\btransferB\t\n" +
+	"\btransfer\x18\x17 \x01(\v2\x1a.tidemark.peer.v1.TransferR\btransfer\x12\x18\n" +
+	"\astandby\x18\x18 \x01(\bR\astandbyB\t\n" +
 	"\a_behind\"o\n" +
 	"\bTransfer\x12\x1d\n" +
 	"\n" +
