@@ -74,6 +74,9 @@ type material struct {
 	own         tls.Certificate
 	authorities *x509.CertPool
 	revoked     map[serial]bool
+	// trusted and lists are what authorities and revoked were made from.
+	trusted []*x509.Certificate
+	lists   []*x509.RevocationList
 	// cluster is that of the own certificate; empty if it has no tidemark URI.
 	cluster string
 	// expires is when the own certificate, or one above it, expires.
@@ -95,12 +98,14 @@ func (f Files) parse(c contents, nodeID string) (m *material, err error) {
 		return nil, fmt.Errorf("%s: %w", f.CA, err)
 	}
 	m.authorities = poolOf(authorities)
+	m.trusted = authorities
 	if f.CRL != "" {
 		// Signatures are not checked: the file is trusted as much as that of the authorities.
 		lists, err := parseAll([]byte(c.crl), revocationsBlock, x509.ParseRevocationList)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", f.CRL, err)
 		}
+		m.lists = lists
 		for _, list := range lists {
 			for _, entry := range list.RevokedCertificateEntries {
 				m.revoked[serial{string(list.RawIssuer), entry.SerialNumber.String()}] = true
