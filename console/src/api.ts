@@ -775,6 +775,7 @@ export interface ListCursorsRequest {
   timelines: string[];
   with_previews: boolean;
   max_bytes: number;
+  counts_above?: number;
 }
 
 export interface ListCursorsResponse {
@@ -785,6 +786,7 @@ export interface ListCursorsResponse {
   applied_index: string;
   history?: History;
   failed: TimelineError[];
+  receipt_counts?: ReceiptCounts;
 }
 
 export interface ListDialogsRequest {
@@ -962,6 +964,9 @@ export interface SetParticipantsRequest {
   private_deletions?: boolean;
   messenger: boolean;
   added_by: string;
+  quiet_reactions?: boolean;
+  reaction_limits?: ReactionLimits;
+  channel_above?: number;
 }
 
 export interface SetParticipantsResponse {
@@ -1470,6 +1475,7 @@ export interface Message {
   withheld?: Withheld;
   expires_at?: string;
   thread_seq_id: string;
+  gap?: Gap;
 }
 
 export interface InboxEntry {
@@ -1517,6 +1523,13 @@ export type CursorOrder =
   | "CURSOR_ORDER_UNSPECIFIED"
   | "CURSOR_ORDER_ACTIVITY";
 
+export interface ReceiptCounts {
+  timeline: string;
+  read: ReadCount[];
+  highest: UserMarks[];
+  last_seq_id: string;
+}
+
 export interface Dialog {
   timeline: string;
   role: ParticipantRole;
@@ -1545,6 +1558,9 @@ export interface Dialog {
   joined_at?: string;
   settings_version: string;
   rewinds: string;
+  channel: boolean;
+  quiet_reactions: boolean;
+  reaction_limits?: ReactionLimits;
 }
 
 export interface UnreadTotals {
@@ -1567,6 +1583,9 @@ export interface Conversation {
   collapsed_threads: boolean;
   direct: boolean;
   private_deletions: boolean;
+  quiet_reactions: boolean;
+  reaction_limits?: ReactionLimits;
+  channel_above: number;
 }
 
 export interface KeptDeletion {
@@ -1634,6 +1653,11 @@ export interface Join {
   mark_read: boolean;
 }
 
+export interface ReactionLimits {
+  keys: string[];
+  per_user: number;
+}
+
 export interface SyncPosition {
   timeline: string;
   after_seq_id?: string;
@@ -1641,6 +1665,7 @@ export interface SyncPosition {
   priority: SyncPriority;
   digests: VerifyPoint[];
   only: SeqInterval[];
+  catch_up?: CatchUp;
 }
 
 export interface SyncTimeline {
@@ -1652,6 +1677,7 @@ export interface SyncTimeline {
   trimmed_to_seq_id: string;
   cursor?: Cursor;
   diverged?: Diverged;
+  caught_up?: CaughtUp;
 }
 
 export interface DialogUpdate {
@@ -1828,6 +1854,11 @@ export interface Withheld {
   content_hash: string;
 }
 
+export interface Gap {
+  after_seq_id: string;
+  digest: string;
+}
+
 export interface MessagePlace {
   timeline: string;
   seq_id: string;
@@ -1856,6 +1887,17 @@ export type Attention =
   | "ATTENTION_READ"
   | "ATTENTION_NONE";
 
+export interface ReadCount {
+  seq_id: string;
+  users: string;
+}
+
+export interface UserMarks {
+  user: string;
+  delivered_seq_id: string;
+  read_seq_id: string;
+}
+
 export type NotificationLevel =
   | "NOTIFICATION_LEVEL_UNSPECIFIED"
   | "NOTIFICATION_LEVEL_EVERYTHING"
@@ -1882,9 +1924,22 @@ export interface SeqInterval {
   last: string;
 }
 
+export interface CatchUp {
+  last_seq_id: string;
+  skip_above?: string;
+  newest_stored?: string;
+}
+
 export interface Diverged {
   equal_to_seq_id: string;
   differs_at_seq_id: string;
+}
+
+export interface CaughtUp {
+  seq_id: string;
+  digest: string;
+  previous_digests: string[];
+  skipped: boolean;
 }
 
 export interface TagMark {

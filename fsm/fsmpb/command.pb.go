@@ -1303,11 +1303,14 @@ type SetParticipants struct {
 	ReadersReact         *bool `protobuf:"varint,10,opt,name=readers_react,json=readersReact,proto3,oneof" json:"readers_react,omitempty"`
 	ModeratorsMentionAll *bool `protobuf:"varint,11,opt,name=moderators_mention_all,json=moderatorsMentionAll,proto3,oneof" json:"moderators_mention_all,omitempty"`
 	// The rest needs feature level 20.
-	CollapsedThreads *bool  `protobuf:"varint,12,opt,name=collapsed_threads,json=collapsedThreads,proto3,oneof" json:"collapsed_threads,omitempty"`
-	Direct           *bool  `protobuf:"varint,13,opt,name=direct,proto3,oneof" json:"direct,omitempty"`
-	PrivateDeletions *bool  `protobuf:"varint,14,opt,name=private_deletions,json=privateDeletions,proto3,oneof" json:"private_deletions,omitempty"`
-	Messenger        bool   `protobuf:"varint,15,opt,name=messenger,proto3" json:"messenger,omitempty"`
-	AddedBy          []byte `protobuf:"bytes,16,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"`
+	CollapsedThreads *bool           `protobuf:"varint,12,opt,name=collapsed_threads,json=collapsedThreads,proto3,oneof" json:"collapsed_threads,omitempty"`
+	Direct           *bool           `protobuf:"varint,13,opt,name=direct,proto3,oneof" json:"direct,omitempty"`
+	PrivateDeletions *bool           `protobuf:"varint,14,opt,name=private_deletions,json=privateDeletions,proto3,oneof" json:"private_deletions,omitempty"`
+	Messenger        bool            `protobuf:"varint,15,opt,name=messenger,proto3" json:"messenger,omitempty"`
+	AddedBy          []byte          `protobuf:"bytes,16,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"`
+	QuietReactions   *bool           `protobuf:"varint,17,opt,name=quiet_reactions,json=quietReactions,proto3,oneof" json:"quiet_reactions,omitempty"`
+	ReactionLimits   *ReactionLimits `protobuf:"bytes,18,opt,name=reaction_limits,json=reactionLimits,proto3" json:"reaction_limits,omitempty"`
+	ChannelAbove     *uint64         `protobuf:"varint,19,opt,name=channel_above,json=channelAbove,proto3,oneof" json:"channel_above,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -1454,6 +1457,80 @@ func (x *SetParticipants) GetAddedBy() []byte {
 	return nil
 }
 
+func (x *SetParticipants) GetQuietReactions() bool {
+	if x != nil && x.QuietReactions != nil {
+		return *x.QuietReactions
+	}
+	return false
+}
+
+func (x *SetParticipants) GetReactionLimits() *ReactionLimits {
+	if x != nil {
+		return x.ReactionLimits
+	}
+	return nil
+}
+
+func (x *SetParticipants) GetChannelAbove() uint64 {
+	if x != nil && x.ChannelAbove != nil {
+		return *x.ChannelAbove
+	}
+	return 0
+}
+
+type ReactionLimits struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Separated by line feeds.
+	Keys          []byte `protobuf:"bytes,1,opt,name=keys,proto3" json:"keys,omitempty"`
+	PerUser       uint64 `protobuf:"varint,2,opt,name=per_user,json=perUser,proto3" json:"per_user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReactionLimits) Reset() {
+	*x = ReactionLimits{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReactionLimits) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReactionLimits) ProtoMessage() {}
+
+func (x *ReactionLimits) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReactionLimits.ProtoReflect.Descriptor instead.
+func (*ReactionLimits) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *ReactionLimits) GetKeys() []byte {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+func (x *ReactionLimits) GetPerUser() uint64 {
+	if x != nil {
+		return x.PerUser
+	}
+	return 0
+}
+
 // Join adds a participant, or changes one.
 type Join struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1470,7 +1547,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[11]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1482,7 +1559,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[11]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1495,7 +1572,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{11}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Join) GetUser() []byte {
@@ -1537,7 +1614,7 @@ type Trim struct {
 
 func (x *Trim) Reset() {
 	*x = Trim{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[12]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1549,7 +1626,7 @@ func (x *Trim) String() string {
 func (*Trim) ProtoMessage() {}
 
 func (x *Trim) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[12]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1562,7 +1639,7 @@ func (x *Trim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trim.ProtoReflect.Descriptor instead.
 func (*Trim) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{12}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Trim) GetTimeline() []byte {
@@ -1591,7 +1668,7 @@ type DeleteTimeline struct {
 
 func (x *DeleteTimeline) Reset() {
 	*x = DeleteTimeline{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[13]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1603,7 +1680,7 @@ func (x *DeleteTimeline) String() string {
 func (*DeleteTimeline) ProtoMessage() {}
 
 func (x *DeleteTimeline) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[13]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1616,7 +1693,7 @@ func (x *DeleteTimeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimeline.ProtoReflect.Descriptor instead.
 func (*DeleteTimeline) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{13}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *DeleteTimeline) GetTimeline() []byte {
@@ -1646,7 +1723,7 @@ type UpdateTimeline struct {
 
 func (x *UpdateTimeline) Reset() {
 	*x = UpdateTimeline{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[14]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1658,7 +1735,7 @@ func (x *UpdateTimeline) String() string {
 func (*UpdateTimeline) ProtoMessage() {}
 
 func (x *UpdateTimeline) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[14]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1671,7 +1748,7 @@ func (x *UpdateTimeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimeline.ProtoReflect.Descriptor instead.
 func (*UpdateTimeline) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{14}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *UpdateTimeline) GetTimeline() []byte {
@@ -1718,7 +1795,7 @@ type SetPolicy struct {
 
 func (x *SetPolicy) Reset() {
 	*x = SetPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1730,7 +1807,7 @@ func (x *SetPolicy) String() string {
 func (*SetPolicy) ProtoMessage() {}
 
 func (x *SetPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1743,7 +1820,7 @@ func (x *SetPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicy.ProtoReflect.Descriptor instead.
 func (*SetPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{15}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SetPolicy) GetPrefix() []byte {
@@ -1842,7 +1919,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1854,7 +1931,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1867,7 +1944,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{16}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Import) GetTimeline() []byte {
@@ -1928,7 +2005,7 @@ type ImportItem struct {
 
 func (x *ImportItem) Reset() {
 	*x = ImportItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1940,7 +2017,7 @@ func (x *ImportItem) String() string {
 func (*ImportItem) ProtoMessage() {}
 
 func (x *ImportItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1953,7 +2030,7 @@ func (x *ImportItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportItem.ProtoReflect.Descriptor instead.
 func (*ImportItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{17}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ImportItem) GetDraft() *Append {
@@ -2028,7 +2105,7 @@ type ImportRevision struct {
 
 func (x *ImportRevision) Reset() {
 	*x = ImportRevision{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2040,7 +2117,7 @@ func (x *ImportRevision) String() string {
 func (*ImportRevision) ProtoMessage() {}
 
 func (x *ImportRevision) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2053,7 +2130,7 @@ func (x *ImportRevision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRevision.ProtoReflect.Descriptor instead.
 func (*ImportRevision) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{18}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ImportRevision) GetRevision() uint64 {
@@ -2111,7 +2188,7 @@ type ImportRevises struct {
 
 func (x *ImportRevises) Reset() {
 	*x = ImportRevises{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2123,7 +2200,7 @@ func (x *ImportRevises) String() string {
 func (*ImportRevises) ProtoMessage() {}
 
 func (x *ImportRevises) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2136,7 +2213,7 @@ func (x *ImportRevises) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRevises.ProtoReflect.Descriptor instead.
 func (*ImportRevises) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{19}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ImportRevises) GetSeqId() uint64 {
@@ -2207,7 +2284,7 @@ type Revise struct {
 
 func (x *Revise) Reset() {
 	*x = Revise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2219,7 +2296,7 @@ func (x *Revise) String() string {
 func (*Revise) ProtoMessage() {}
 
 func (x *Revise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2232,7 +2309,7 @@ func (x *Revise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revise.ProtoReflect.Descriptor instead.
 func (*Revise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{20}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Revise) GetDraft() *Append {
@@ -2280,7 +2357,7 @@ type TrimChanges struct {
 
 func (x *TrimChanges) Reset() {
 	*x = TrimChanges{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2292,7 +2369,7 @@ func (x *TrimChanges) String() string {
 func (*TrimChanges) ProtoMessage() {}
 
 func (x *TrimChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2305,7 +2382,7 @@ func (x *TrimChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimChanges.ProtoReflect.Descriptor instead.
 func (*TrimChanges) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{21}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *TrimChanges) GetFirstIndex() uint64 {
@@ -2326,7 +2403,7 @@ type NameCluster struct {
 
 func (x *NameCluster) Reset() {
 	*x = NameCluster{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2338,7 +2415,7 @@ func (x *NameCluster) String() string {
 func (*NameCluster) ProtoMessage() {}
 
 func (x *NameCluster) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2351,7 +2428,7 @@ func (x *NameCluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameCluster.ProtoReflect.Descriptor instead.
 func (*NameCluster) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{22}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *NameCluster) GetClusterId() []byte {
@@ -2374,7 +2451,7 @@ type DeleteCursors struct {
 
 func (x *DeleteCursors) Reset() {
 	*x = DeleteCursors{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2386,7 +2463,7 @@ func (x *DeleteCursors) String() string {
 func (*DeleteCursors) ProtoMessage() {}
 
 func (x *DeleteCursors) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2399,7 +2476,7 @@ func (x *DeleteCursors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursors.ProtoReflect.Descriptor instead.
 func (*DeleteCursors) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *DeleteCursors) GetCursors() []*CursorName {
@@ -2427,7 +2504,7 @@ type CursorName struct {
 
 func (x *CursorName) Reset() {
 	*x = CursorName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2439,7 +2516,7 @@ func (x *CursorName) String() string {
 func (*CursorName) ProtoMessage() {}
 
 func (x *CursorName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2452,7 +2529,7 @@ func (x *CursorName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorName.ProtoReflect.Descriptor instead.
 func (*CursorName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *CursorName) GetTimeline() []byte {
@@ -2483,7 +2560,7 @@ type Tidy struct {
 
 func (x *Tidy) Reset() {
 	*x = Tidy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2495,7 +2572,7 @@ func (x *Tidy) String() string {
 func (*Tidy) ProtoMessage() {}
 
 func (x *Tidy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2508,7 +2585,7 @@ func (x *Tidy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tidy.ProtoReflect.Descriptor instead.
 func (*Tidy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Tidy) GetTimeline() []byte {
@@ -2553,7 +2630,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2565,7 +2642,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2578,7 +2655,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Settle) GetIndex() uint64 {
@@ -2619,7 +2696,7 @@ type CleanUp struct {
 
 func (x *CleanUp) Reset() {
 	*x = CleanUp{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2631,7 +2708,7 @@ func (x *CleanUp) String() string {
 func (*CleanUp) ProtoMessage() {}
 
 func (x *CleanUp) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2644,7 +2721,7 @@ func (x *CleanUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CleanUp.ProtoReflect.Descriptor instead.
 func (*CleanUp) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *CleanUp) GetNumber() uint64 {
@@ -2687,7 +2764,7 @@ type Reference struct {
 
 func (x *Reference) Reset() {
 	*x = Reference{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2699,7 +2776,7 @@ func (x *Reference) String() string {
 func (*Reference) ProtoMessage() {}
 
 func (x *Reference) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2712,7 +2789,7 @@ func (x *Reference) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reference.ProtoReflect.Descriptor instead.
 func (*Reference) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Reference) GetInbox() uint64 {
@@ -2766,7 +2843,7 @@ type ChangeAccess struct {
 
 func (x *ChangeAccess) Reset() {
 	*x = ChangeAccess{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2778,7 +2855,7 @@ func (x *ChangeAccess) String() string {
 func (*ChangeAccess) ProtoMessage() {}
 
 func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2791,7 +2868,7 @@ func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeAccess.ProtoReflect.Descriptor instead.
 func (*ChangeAccess) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ChangeAccess) GetAction() uint32 {
@@ -2933,7 +3010,7 @@ type Act struct {
 
 func (x *Act) Reset() {
 	*x = Act{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2945,7 +3022,7 @@ func (x *Act) String() string {
 func (*Act) ProtoMessage() {}
 
 func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2958,7 +3035,7 @@ func (x *Act) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Act.ProtoReflect.Descriptor instead.
 func (*Act) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Act) GetMessageId() []byte {
@@ -3042,7 +3119,7 @@ type Archive struct {
 
 func (x *Archive) Reset() {
 	*x = Archive{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3054,7 +3131,7 @@ func (x *Archive) String() string {
 func (*Archive) ProtoMessage() {}
 
 func (x *Archive) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3067,7 +3144,7 @@ func (x *Archive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Archive.ProtoReflect.Descriptor instead.
 func (*Archive) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Archive) GetObject() []byte {
@@ -3118,7 +3195,7 @@ type Thaw struct {
 
 func (x *Thaw) Reset() {
 	*x = Thaw{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3130,7 +3207,7 @@ func (x *Thaw) String() string {
 func (*Thaw) ProtoMessage() {}
 
 func (x *Thaw) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3143,7 +3220,7 @@ func (x *Thaw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thaw.ProtoReflect.Descriptor instead.
 func (*Thaw) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{32}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Thaw) GetObject() []byte {
@@ -3208,7 +3285,7 @@ type TendArchive struct {
 
 func (x *TendArchive) Reset() {
 	*x = TendArchive{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3220,7 +3297,7 @@ func (x *TendArchive) String() string {
 func (*TendArchive) ProtoMessage() {}
 
 func (x *TendArchive) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3233,7 +3310,7 @@ func (x *TendArchive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendArchive.ProtoReflect.Descriptor instead.
 func (*TendArchive) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *TendArchive) GetBegin() bool {
@@ -3367,7 +3444,7 @@ type UpdateDialogs struct {
 
 func (x *UpdateDialogs) Reset() {
 	*x = UpdateDialogs{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3379,7 +3456,7 @@ func (x *UpdateDialogs) String() string {
 func (*UpdateDialogs) ProtoMessage() {}
 
 func (x *UpdateDialogs) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3392,7 +3469,7 @@ func (x *UpdateDialogs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogs.ProtoReflect.Descriptor instead.
 func (*UpdateDialogs) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *UpdateDialogs) GetUser() []byte {
@@ -3445,7 +3522,7 @@ type DialogItem struct {
 
 func (x *DialogItem) Reset() {
 	*x = DialogItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3457,7 +3534,7 @@ func (x *DialogItem) String() string {
 func (*DialogItem) ProtoMessage() {}
 
 func (x *DialogItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3470,7 +3547,7 @@ func (x *DialogItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogItem.ProtoReflect.Descriptor instead.
 func (*DialogItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *DialogItem) GetTimeline() []byte {
@@ -3601,7 +3678,7 @@ type ThreadRoot struct {
 
 func (x *ThreadRoot) Reset() {
 	*x = ThreadRoot{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3613,7 +3690,7 @@ func (x *ThreadRoot) String() string {
 func (*ThreadRoot) ProtoMessage() {}
 
 func (x *ThreadRoot) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3626,7 +3703,7 @@ func (x *ThreadRoot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadRoot.ProtoReflect.Descriptor instead.
 func (*ThreadRoot) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ThreadRoot) GetSeqId() uint64 {
@@ -3646,7 +3723,7 @@ type TagMark struct {
 
 func (x *TagMark) Reset() {
 	*x = TagMark{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3658,7 +3735,7 @@ func (x *TagMark) String() string {
 func (*TagMark) ProtoMessage() {}
 
 func (x *TagMark) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3671,7 +3748,7 @@ func (x *TagMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
 func (*TagMark) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *TagMark) GetTag() []byte {
@@ -3702,7 +3779,7 @@ type TendDialogs struct {
 
 func (x *TendDialogs) Reset() {
 	*x = TendDialogs{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3714,7 +3791,7 @@ func (x *TendDialogs) String() string {
 func (*TendDialogs) ProtoMessage() {}
 
 func (x *TendDialogs) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3727,7 +3804,7 @@ func (x *TendDialogs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendDialogs.ProtoReflect.Descriptor instead.
 func (*TendDialogs) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TendDialogs) GetEndMutes() uint64 {
@@ -3765,7 +3842,7 @@ type EraseUser struct {
 
 func (x *EraseUser) Reset() {
 	*x = EraseUser{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3777,7 +3854,7 @@ func (x *EraseUser) String() string {
 func (*EraseUser) ProtoMessage() {}
 
 func (x *EraseUser) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3790,7 +3867,7 @@ func (x *EraseUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUser.ProtoReflect.Descriptor instead.
 func (*EraseUser) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *EraseUser) GetUser() []byte {
@@ -3845,7 +3922,7 @@ type RecordErasure struct {
 
 func (x *RecordErasure) Reset() {
 	*x = RecordErasure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3857,7 +3934,7 @@ func (x *RecordErasure) String() string {
 func (*RecordErasure) ProtoMessage() {}
 
 func (x *RecordErasure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3870,7 +3947,7 @@ func (x *RecordErasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordErasure.ProtoReflect.Descriptor instead.
 func (*RecordErasure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *RecordErasure) GetUser() []byte {
@@ -3976,7 +4053,7 @@ type CountErased struct {
 
 func (x *CountErased) Reset() {
 	*x = CountErased{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3988,7 +4065,7 @@ func (x *CountErased) String() string {
 func (*CountErased) ProtoMessage() {}
 
 func (x *CountErased) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4001,7 +4078,7 @@ func (x *CountErased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountErased.ProtoReflect.Descriptor instead.
 func (*CountErased) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *CountErased) GetUser() []byte {
@@ -4029,7 +4106,7 @@ type TendUsers struct {
 
 func (x *TendUsers) Reset() {
 	*x = TendUsers{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4041,7 +4118,7 @@ func (x *TendUsers) String() string {
 func (*TendUsers) ProtoMessage() {}
 
 func (x *TendUsers) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4054,7 +4131,7 @@ func (x *TendUsers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendUsers.ProtoReflect.Descriptor instead.
 func (*TendUsers) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *TendUsers) GetForgetBefore() uint64 {
@@ -4074,7 +4151,7 @@ type Acks struct {
 
 func (x *Acks) Reset() {
 	*x = Acks{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4086,7 +4163,7 @@ func (x *Acks) String() string {
 func (*Acks) ProtoMessage() {}
 
 func (x *Acks) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4099,7 +4176,7 @@ func (x *Acks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acks.ProtoReflect.Descriptor instead.
 func (*Acks) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Acks) GetAcks() []*Ack {
@@ -4122,7 +4199,7 @@ type Expire struct {
 
 func (x *Expire) Reset() {
 	*x = Expire{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4134,7 +4211,7 @@ func (x *Expire) String() string {
 func (*Expire) ProtoMessage() {}
 
 func (x *Expire) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4147,7 +4224,7 @@ func (x *Expire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expire.ProtoReflect.Descriptor instead.
 func (*Expire) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Expire) GetTimeline() []byte {
@@ -4183,7 +4260,7 @@ type UpdateBlocks struct {
 
 func (x *UpdateBlocks) Reset() {
 	*x = UpdateBlocks{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4195,7 +4272,7 @@ func (x *UpdateBlocks) String() string {
 func (*UpdateBlocks) ProtoMessage() {}
 
 func (x *UpdateBlocks) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4208,7 +4285,7 @@ func (x *UpdateBlocks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocks.ProtoReflect.Descriptor instead.
 func (*UpdateBlocks) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *UpdateBlocks) GetUser() []byte {
@@ -4347,7 +4424,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x10expected_version\x18\x05 \x01(\x04H\x01R\x0fexpectedVersion\x88\x01\x01B\n" +
 	"\n" +
 	"\b_replaceB\x13\n" +
-	"\x11_expected_version\"\xb1\x06\n" +
+	"\x11_expected_version\"\xf9\a\n" +
 	"\x0fSetParticipants\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12'\n" +
 	"\x03add\x18\x02 \x03(\v2\x15.tidemark.fsm.v1.JoinR\x03add\x12\x16\n" +
@@ -4365,7 +4442,11 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06direct\x18\r \x01(\bH\aR\x06direct\x88\x01\x01\x120\n" +
 	"\x11private_deletions\x18\x0e \x01(\bH\bR\x10privateDeletions\x88\x01\x01\x12\x1c\n" +
 	"\tmessenger\x18\x0f \x01(\bR\tmessenger\x12\x19\n" +
-	"\badded_by\x18\x10 \x01(\fR\aaddedByB\n" +
+	"\badded_by\x18\x10 \x01(\fR\aaddedBy\x12,\n" +
+	"\x0fquiet_reactions\x18\x11 \x01(\bH\tR\x0equietReactions\x88\x01\x01\x12H\n" +
+	"\x0freaction_limits\x18\x12 \x01(\v2\x1f.tidemark.fsm.v1.ReactionLimitsR\x0ereactionLimits\x12(\n" +
+	"\rchannel_above\x18\x13 \x01(\x04H\n" +
+	"R\fchannelAbove\x88\x01\x01B\n" +
 	"\n" +
 	"\b_fan_outB\x15\n" +
 	"\x13_private_read_marksB\x13\n" +
@@ -4375,7 +4456,12 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x17_moderators_mention_allB\x14\n" +
 	"\x12_collapsed_threadsB\t\n" +
 	"\a_directB\x14\n" +
-	"\x12_private_deletions\"m\n" +
+	"\x12_private_deletionsB\x12\n" +
+	"\x10_quiet_reactionsB\x10\n" +
+	"\x0e_channel_above\"?\n" +
+	"\x0eReactionLimits\x12\x12\n" +
+	"\x04keys\x18\x01 \x01(\fR\x04keys\x12\x19\n" +
+	"\bper_user\x18\x02 \x01(\x04R\aperUser\"m\n" +
 	"\x04Join\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12 \n" +
@@ -4649,7 +4735,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 47)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
@@ -4662,41 +4748,42 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*RaiseLevel)(nil),      // 8: tidemark.fsm.v1.RaiseLevel
 	(*SetRecipients)(nil),   // 9: tidemark.fsm.v1.SetRecipients
 	(*SetParticipants)(nil), // 10: tidemark.fsm.v1.SetParticipants
-	(*Join)(nil),            // 11: tidemark.fsm.v1.Join
-	(*Trim)(nil),            // 12: tidemark.fsm.v1.Trim
-	(*DeleteTimeline)(nil),  // 13: tidemark.fsm.v1.DeleteTimeline
-	(*UpdateTimeline)(nil),  // 14: tidemark.fsm.v1.UpdateTimeline
-	(*SetPolicy)(nil),       // 15: tidemark.fsm.v1.SetPolicy
-	(*Import)(nil),          // 16: tidemark.fsm.v1.Import
-	(*ImportItem)(nil),      // 17: tidemark.fsm.v1.ImportItem
-	(*ImportRevision)(nil),  // 18: tidemark.fsm.v1.ImportRevision
-	(*ImportRevises)(nil),   // 19: tidemark.fsm.v1.ImportRevises
-	(*Revise)(nil),          // 20: tidemark.fsm.v1.Revise
-	(*TrimChanges)(nil),     // 21: tidemark.fsm.v1.TrimChanges
-	(*NameCluster)(nil),     // 22: tidemark.fsm.v1.NameCluster
-	(*DeleteCursors)(nil),   // 23: tidemark.fsm.v1.DeleteCursors
-	(*CursorName)(nil),      // 24: tidemark.fsm.v1.CursorName
-	(*Tidy)(nil),            // 25: tidemark.fsm.v1.Tidy
-	(*Settle)(nil),          // 26: tidemark.fsm.v1.Settle
-	(*CleanUp)(nil),         // 27: tidemark.fsm.v1.CleanUp
-	(*Reference)(nil),       // 28: tidemark.fsm.v1.Reference
-	(*ChangeAccess)(nil),    // 29: tidemark.fsm.v1.ChangeAccess
-	(*Act)(nil),             // 30: tidemark.fsm.v1.Act
-	(*Archive)(nil),         // 31: tidemark.fsm.v1.Archive
-	(*Thaw)(nil),            // 32: tidemark.fsm.v1.Thaw
-	(*TendArchive)(nil),     // 33: tidemark.fsm.v1.TendArchive
-	(*UpdateDialogs)(nil),   // 34: tidemark.fsm.v1.UpdateDialogs
-	(*DialogItem)(nil),      // 35: tidemark.fsm.v1.DialogItem
-	(*ThreadRoot)(nil),      // 36: tidemark.fsm.v1.ThreadRoot
-	(*TagMark)(nil),         // 37: tidemark.fsm.v1.TagMark
-	(*TendDialogs)(nil),     // 38: tidemark.fsm.v1.TendDialogs
-	(*EraseUser)(nil),       // 39: tidemark.fsm.v1.EraseUser
-	(*RecordErasure)(nil),   // 40: tidemark.fsm.v1.RecordErasure
-	(*CountErased)(nil),     // 41: tidemark.fsm.v1.CountErased
-	(*TendUsers)(nil),       // 42: tidemark.fsm.v1.TendUsers
-	(*Acks)(nil),            // 43: tidemark.fsm.v1.Acks
-	(*Expire)(nil),          // 44: tidemark.fsm.v1.Expire
-	(*UpdateBlocks)(nil),    // 45: tidemark.fsm.v1.UpdateBlocks
+	(*ReactionLimits)(nil),  // 11: tidemark.fsm.v1.ReactionLimits
+	(*Join)(nil),            // 12: tidemark.fsm.v1.Join
+	(*Trim)(nil),            // 13: tidemark.fsm.v1.Trim
+	(*DeleteTimeline)(nil),  // 14: tidemark.fsm.v1.DeleteTimeline
+	(*UpdateTimeline)(nil),  // 15: tidemark.fsm.v1.UpdateTimeline
+	(*SetPolicy)(nil),       // 16: tidemark.fsm.v1.SetPolicy
+	(*Import)(nil),          // 17: tidemark.fsm.v1.Import
+	(*ImportItem)(nil),      // 18: tidemark.fsm.v1.ImportItem
+	(*ImportRevision)(nil),  // 19: tidemark.fsm.v1.ImportRevision
+	(*ImportRevises)(nil),   // 20: tidemark.fsm.v1.ImportRevises
+	(*Revise)(nil),          // 21: tidemark.fsm.v1.Revise
+	(*TrimChanges)(nil),     // 22: tidemark.fsm.v1.TrimChanges
+	(*NameCluster)(nil),     // 23: tidemark.fsm.v1.NameCluster
+	(*DeleteCursors)(nil),   // 24: tidemark.fsm.v1.DeleteCursors
+	(*CursorName)(nil),      // 25: tidemark.fsm.v1.CursorName
+	(*Tidy)(nil),            // 26: tidemark.fsm.v1.Tidy
+	(*Settle)(nil),          // 27: tidemark.fsm.v1.Settle
+	(*CleanUp)(nil),         // 28: tidemark.fsm.v1.CleanUp
+	(*Reference)(nil),       // 29: tidemark.fsm.v1.Reference
+	(*ChangeAccess)(nil),    // 30: tidemark.fsm.v1.ChangeAccess
+	(*Act)(nil),             // 31: tidemark.fsm.v1.Act
+	(*Archive)(nil),         // 32: tidemark.fsm.v1.Archive
+	(*Thaw)(nil),            // 33: tidemark.fsm.v1.Thaw
+	(*TendArchive)(nil),     // 34: tidemark.fsm.v1.TendArchive
+	(*UpdateDialogs)(nil),   // 35: tidemark.fsm.v1.UpdateDialogs
+	(*DialogItem)(nil),      // 36: tidemark.fsm.v1.DialogItem
+	(*ThreadRoot)(nil),      // 37: tidemark.fsm.v1.ThreadRoot
+	(*TagMark)(nil),         // 38: tidemark.fsm.v1.TagMark
+	(*TendDialogs)(nil),     // 39: tidemark.fsm.v1.TendDialogs
+	(*EraseUser)(nil),       // 40: tidemark.fsm.v1.EraseUser
+	(*RecordErasure)(nil),   // 41: tidemark.fsm.v1.RecordErasure
+	(*CountErased)(nil),     // 42: tidemark.fsm.v1.CountErased
+	(*TendUsers)(nil),       // 43: tidemark.fsm.v1.TendUsers
+	(*Acks)(nil),            // 44: tidemark.fsm.v1.Acks
+	(*Expire)(nil),          // 45: tidemark.fsm.v1.Expire
+	(*UpdateBlocks)(nil),    // 46: tidemark.fsm.v1.UpdateBlocks
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -4705,57 +4792,58 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	7,  // 3: tidemark.fsm.v1.Command.noop:type_name -> tidemark.fsm.v1.Noop
 	8,  // 4: tidemark.fsm.v1.Command.raise_level:type_name -> tidemark.fsm.v1.RaiseLevel
 	9,  // 5: tidemark.fsm.v1.Command.set_recipients:type_name -> tidemark.fsm.v1.SetRecipients
-	12, // 6: tidemark.fsm.v1.Command.trim:type_name -> tidemark.fsm.v1.Trim
-	13, // 7: tidemark.fsm.v1.Command.delete_timeline:type_name -> tidemark.fsm.v1.DeleteTimeline
-	14, // 8: tidemark.fsm.v1.Command.update_timeline:type_name -> tidemark.fsm.v1.UpdateTimeline
-	15, // 9: tidemark.fsm.v1.Command.set_policy:type_name -> tidemark.fsm.v1.SetPolicy
-	16, // 10: tidemark.fsm.v1.Command.import:type_name -> tidemark.fsm.v1.Import
-	20, // 11: tidemark.fsm.v1.Command.revise:type_name -> tidemark.fsm.v1.Revise
-	21, // 12: tidemark.fsm.v1.Command.trim_changes:type_name -> tidemark.fsm.v1.TrimChanges
-	22, // 13: tidemark.fsm.v1.Command.name_cluster:type_name -> tidemark.fsm.v1.NameCluster
-	23, // 14: tidemark.fsm.v1.Command.delete_cursors:type_name -> tidemark.fsm.v1.DeleteCursors
-	25, // 15: tidemark.fsm.v1.Command.tidy:type_name -> tidemark.fsm.v1.Tidy
-	29, // 16: tidemark.fsm.v1.Command.change_access:type_name -> tidemark.fsm.v1.ChangeAccess
-	30, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
-	26, // 18: tidemark.fsm.v1.Command.settle:type_name -> tidemark.fsm.v1.Settle
+	13, // 6: tidemark.fsm.v1.Command.trim:type_name -> tidemark.fsm.v1.Trim
+	14, // 7: tidemark.fsm.v1.Command.delete_timeline:type_name -> tidemark.fsm.v1.DeleteTimeline
+	15, // 8: tidemark.fsm.v1.Command.update_timeline:type_name -> tidemark.fsm.v1.UpdateTimeline
+	16, // 9: tidemark.fsm.v1.Command.set_policy:type_name -> tidemark.fsm.v1.SetPolicy
+	17, // 10: tidemark.fsm.v1.Command.import:type_name -> tidemark.fsm.v1.Import
+	21, // 11: tidemark.fsm.v1.Command.revise:type_name -> tidemark.fsm.v1.Revise
+	22, // 12: tidemark.fsm.v1.Command.trim_changes:type_name -> tidemark.fsm.v1.TrimChanges
+	23, // 13: tidemark.fsm.v1.Command.name_cluster:type_name -> tidemark.fsm.v1.NameCluster
+	24, // 14: tidemark.fsm.v1.Command.delete_cursors:type_name -> tidemark.fsm.v1.DeleteCursors
+	26, // 15: tidemark.fsm.v1.Command.tidy:type_name -> tidemark.fsm.v1.Tidy
+	30, // 16: tidemark.fsm.v1.Command.change_access:type_name -> tidemark.fsm.v1.ChangeAccess
+	31, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
+	27, // 18: tidemark.fsm.v1.Command.settle:type_name -> tidemark.fsm.v1.Settle
 	10, // 19: tidemark.fsm.v1.Command.set_participants:type_name -> tidemark.fsm.v1.SetParticipants
-	31, // 20: tidemark.fsm.v1.Command.archive:type_name -> tidemark.fsm.v1.Archive
-	32, // 21: tidemark.fsm.v1.Command.thaw:type_name -> tidemark.fsm.v1.Thaw
-	33, // 22: tidemark.fsm.v1.Command.tend_archive:type_name -> tidemark.fsm.v1.TendArchive
-	27, // 23: tidemark.fsm.v1.Command.clean_up:type_name -> tidemark.fsm.v1.CleanUp
-	34, // 24: tidemark.fsm.v1.Command.update_dialogs:type_name -> tidemark.fsm.v1.UpdateDialogs
-	38, // 25: tidemark.fsm.v1.Command.tend_dialogs:type_name -> tidemark.fsm.v1.TendDialogs
-	39, // 26: tidemark.fsm.v1.Command.erase_user:type_name -> tidemark.fsm.v1.EraseUser
-	40, // 27: tidemark.fsm.v1.Command.record_erasure:type_name -> tidemark.fsm.v1.RecordErasure
-	42, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
-	41, // 29: tidemark.fsm.v1.Command.count_erased:type_name -> tidemark.fsm.v1.CountErased
-	43, // 30: tidemark.fsm.v1.Command.acks:type_name -> tidemark.fsm.v1.Acks
-	44, // 31: tidemark.fsm.v1.Command.expire:type_name -> tidemark.fsm.v1.Expire
-	45, // 32: tidemark.fsm.v1.Command.update_blocks:type_name -> tidemark.fsm.v1.UpdateBlocks
+	32, // 20: tidemark.fsm.v1.Command.archive:type_name -> tidemark.fsm.v1.Archive
+	33, // 21: tidemark.fsm.v1.Command.thaw:type_name -> tidemark.fsm.v1.Thaw
+	34, // 22: tidemark.fsm.v1.Command.tend_archive:type_name -> tidemark.fsm.v1.TendArchive
+	28, // 23: tidemark.fsm.v1.Command.clean_up:type_name -> tidemark.fsm.v1.CleanUp
+	35, // 24: tidemark.fsm.v1.Command.update_dialogs:type_name -> tidemark.fsm.v1.UpdateDialogs
+	39, // 25: tidemark.fsm.v1.Command.tend_dialogs:type_name -> tidemark.fsm.v1.TendDialogs
+	40, // 26: tidemark.fsm.v1.Command.erase_user:type_name -> tidemark.fsm.v1.EraseUser
+	41, // 27: tidemark.fsm.v1.Command.record_erasure:type_name -> tidemark.fsm.v1.RecordErasure
+	43, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
+	42, // 29: tidemark.fsm.v1.Command.count_erased:type_name -> tidemark.fsm.v1.CountErased
+	44, // 30: tidemark.fsm.v1.Command.acks:type_name -> tidemark.fsm.v1.Acks
+	45, // 31: tidemark.fsm.v1.Command.expire:type_name -> tidemark.fsm.v1.Expire
+	46, // 32: tidemark.fsm.v1.Command.update_blocks:type_name -> tidemark.fsm.v1.UpdateBlocks
 	3,  // 33: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
 	2,  // 34: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
 	6,  // 35: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
-	11, // 36: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
+	12, // 36: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
 	2,  // 37: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
-	3,  // 38: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
-	17, // 39: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
-	2,  // 40: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
-	18, // 41: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
-	19, // 42: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
-	2,  // 43: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	24, // 44: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	28, // 45: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
-	35, // 46: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
-	3,  // 47: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
-	37, // 48: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
-	36, // 49: tidemark.fsm.v1.DialogItem.follow_threads:type_name -> tidemark.fsm.v1.ThreadRoot
-	36, // 50: tidemark.fsm.v1.DialogItem.leave_threads:type_name -> tidemark.fsm.v1.ThreadRoot
-	5,  // 51: tidemark.fsm.v1.Acks.acks:type_name -> tidemark.fsm.v1.Ack
-	52, // [52:52] is the sub-list for method output_type
-	52, // [52:52] is the sub-list for method input_type
-	52, // [52:52] is the sub-list for extension type_name
-	52, // [52:52] is the sub-list for extension extendee
-	0,  // [0:52] is the sub-list for field type_name
+	11, // 38: tidemark.fsm.v1.SetParticipants.reaction_limits:type_name -> tidemark.fsm.v1.ReactionLimits
+	3,  // 39: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
+	18, // 40: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
+	2,  // 41: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
+	19, // 42: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
+	20, // 43: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
+	2,  // 44: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
+	25, // 45: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	29, // 46: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
+	36, // 47: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
+	3,  // 48: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
+	38, // 49: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
+	37, // 50: tidemark.fsm.v1.DialogItem.follow_threads:type_name -> tidemark.fsm.v1.ThreadRoot
+	37, // 51: tidemark.fsm.v1.DialogItem.leave_threads:type_name -> tidemark.fsm.v1.ThreadRoot
+	5,  // 52: tidemark.fsm.v1.Acks.acks:type_name -> tidemark.fsm.v1.Ack
+	53, // [53:53] is the sub-list for method output_type
+	53, // [53:53] is the sub-list for method input_type
+	53, // [53:53] is the sub-list for extension type_name
+	53, // [53:53] is the sub-list for extension extendee
+	0,  // [0:53] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -4803,21 +4891,21 @@ func file_fsm_fsmpb_command_proto_init() {
 	file_fsm_fsmpb_command_proto_msgTypes[6].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[9].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[10].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[12].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[13].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[17].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[14].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[18].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[19].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[20].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[23].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[35].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[21].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[24].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[36].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   46,
+			NumMessages:   47,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -617,6 +617,8 @@ type Opened struct {
 	Marks []*Receipt `protobuf:"bytes,1,rep,name=marks,proto3" json:"marks,omitempty"`
 	// If there are more, list_cursors continues with this token.
 	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	// In place of marks, if the conversation is large.
+	ReceiptCounts *ReceiptCounts `protobuf:"bytes,3,opt,name=receipt_counts,json=receiptCounts,proto3" json:"receipt_counts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -663,6 +665,13 @@ func (x *Opened) GetNextPageToken() string {
 		return x.NextPageToken
 	}
 	return ""
+}
+
+func (x *Opened) GetReceiptCounts() *ReceiptCounts {
+	if x != nil {
+		return x.ReceiptCounts
+	}
+	return nil
 }
 
 // Report says what a device has stored, and what its user has read. Keep each mark until its report is confirmed.
@@ -1201,7 +1210,13 @@ type Follow struct {
 	AfterSeqId uint64 `protobuf:"varint,2,opt,name=after_seq_id,json=afterSeqId,proto3" json:"after_seq_id,omitempty"`
 	Digest     []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
 	// Begins after the last message instead. caught_up says which that is.
-	Newest        bool `protobuf:"varint,4,opt,name=newest,proto3" json:"newest,omitempty"`
+	Newest bool `protobuf:"varint,4,opt,name=newest,proto3" json:"newest,omitempty"`
+	// Leaves out reactions. The next message then has a gap, and an open conversation gets frames "reacted". Set it only
+	// in version 2.
+	WithoutReactions bool `protobuf:"varint,5,opt,name=without_reactions,json=withoutReactions,proto3" json:"without_reactions,omitempty"`
+	// Nobody looks at the timeline: no signals come, and silent entries may wait for another frame. Set it only in
+	// version 2.
+	Background    bool `protobuf:"varint,6,opt,name=background,proto3" json:"background,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1264,6 +1279,92 @@ func (x *Follow) GetNewest() bool {
 	return false
 }
 
+func (x *Follow) GetWithoutReactions() bool {
+	if x != nil {
+		return x.WithoutReactions
+	}
+	return false
+}
+
+func (x *Follow) GetBackground() bool {
+	if x != nil {
+		return x.Background
+	}
+	return false
+}
+
+// Reacted has the new counts of an open conversation, a few times a second at most.
+type Reacted struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// The counts include the reactions up to this SeqId.
+	LastSeqId uint64 `protobuf:"varint,2,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// Of the messages whose reactions have changed. They have neither replies nor own.
+	Summaries []*MessageSummary `protobuf:"bytes,3,rep,name=summaries,proto3" json:"summaries,omitempty"`
+	// Other counts may have changed too: ask for those on the screen.
+	Incomplete    bool `protobuf:"varint,4,opt,name=incomplete,proto3" json:"incomplete,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Reacted) Reset() {
+	*x = Reacted{}
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reacted) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reacted) ProtoMessage() {}
+
+func (x *Reacted) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
+func (*Reacted) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Reacted) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *Reacted) GetLastSeqId() uint64 {
+	if x != nil {
+		return x.LastSeqId
+	}
+	return 0
+}
+
+func (x *Reacted) GetSummaries() []*MessageSummary {
+	if x != nil {
+		return x.Summaries
+	}
+	return nil
+}
+
+func (x *Reacted) GetIncomplete() bool {
+	if x != nil {
+		return x.Incomplete
+	}
+	return false
+}
+
 // GatewayFrame is an answer, or news.
 type GatewayFrame struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1308,6 +1409,8 @@ type GatewayFrame struct {
 	//	*GatewayFrame_ReportFailed
 	//	*GatewayFrame_Confirmed
 	//	*GatewayFrame_ComingBytes
+	//	*GatewayFrame_Reacted
+	//	*GatewayFrame_ReceiptCounts
 	Content isGatewayFrame_Content `protobuf_oneof:"content"`
 	// In version 2, frames that leave together come in one that has nothing else. Take them in order.
 	Frames []*GatewayFrame `protobuf:"bytes,35,rep,name=frames,proto3" json:"frames,omitempty"`
@@ -1319,7 +1422,7 @@ type GatewayFrame struct {
 
 func (x *GatewayFrame) Reset() {
 	*x = GatewayFrame{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1331,7 +1434,7 @@ func (x *GatewayFrame) String() string {
 func (*GatewayFrame) ProtoMessage() {}
 
 func (x *GatewayFrame) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1344,7 +1447,7 @@ func (x *GatewayFrame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatewayFrame.ProtoReflect.Descriptor instead.
 func (*GatewayFrame) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *GatewayFrame) GetId() uint64 {
@@ -1694,6 +1797,24 @@ func (x *GatewayFrame) GetComingBytes() uint32 {
 	return 0
 }
 
+func (x *GatewayFrame) GetReacted() *Reacted {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_Reacted); ok {
+			return x.Reacted
+		}
+	}
+	return nil
+}
+
+func (x *GatewayFrame) GetReceiptCounts() *ReceiptCounts {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_ReceiptCounts); ok {
+			return x.ReceiptCounts
+		}
+	}
+	return nil
+}
+
 func (x *GatewayFrame) GetFrames() []*GatewayFrame {
 	if x != nil {
 		return x.Frames
@@ -1877,6 +1998,16 @@ type GatewayFrame_ComingBytes struct {
 	ComingBytes uint32 `protobuf:"varint,44,opt,name=coming_bytes,json=comingBytes,proto3,oneof"`
 }
 
+type GatewayFrame_Reacted struct {
+	Reacted *Reacted `protobuf:"bytes,45,opt,name=reacted,proto3,oneof"`
+}
+
+type GatewayFrame_ReceiptCounts struct {
+	// A large open conversation gets these in place of other users' receipts. One that has only a timeline says that the
+	// conversation has become small, and that receipts follow.
+	ReceiptCounts *ReceiptCounts `protobuf:"bytes,46,opt,name=receipt_counts,json=receiptCounts,proto3,oneof"`
+}
+
 func (*GatewayFrame_Welcome) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Pong) isGatewayFrame_Content() {}
@@ -1951,6 +2082,10 @@ func (*GatewayFrame_Confirmed) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_ComingBytes) isGatewayFrame_Content() {}
 
+func (*GatewayFrame_Reacted) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_ReceiptCounts) isGatewayFrame_Content() {}
+
 // Receipts are of one watched timeline, and of different readers.
 type Receipts struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1961,7 +2096,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1973,7 +2108,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1986,7 +2121,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{13}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Receipts) GetReceipts() []*Receipt {
@@ -2023,7 +2158,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2035,7 +2170,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2048,7 +2183,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Welcome) GetUser() string {
@@ -2126,7 +2261,7 @@ type Pong struct {
 
 func (x *Pong) Reset() {
 	*x = Pong{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2138,7 +2273,7 @@ func (x *Pong) String() string {
 func (*Pong) ProtoMessage() {}
 
 func (x *Pong) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2151,7 +2286,7 @@ func (x *Pong) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pong.ProtoReflect.Descriptor instead.
 func (*Pong) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Pong) GetClusterAvailable() bool {
@@ -2176,7 +2311,7 @@ type Done struct {
 
 func (x *Done) Reset() {
 	*x = Done{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2188,7 +2323,7 @@ func (x *Done) String() string {
 func (*Done) ProtoMessage() {}
 
 func (x *Done) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2201,7 +2336,7 @@ func (x *Done) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Done.ProtoReflect.Descriptor instead.
 func (*Done) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{17}
 }
 
 type DialogsChanged struct {
@@ -2214,7 +2349,7 @@ type DialogsChanged struct {
 
 func (x *DialogsChanged) Reset() {
 	*x = DialogsChanged{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2226,7 +2361,7 @@ func (x *DialogsChanged) String() string {
 func (*DialogsChanged) ProtoMessage() {}
 
 func (x *DialogsChanged) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2239,7 +2374,7 @@ func (x *DialogsChanged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogsChanged.ProtoReflect.Descriptor instead.
 func (*DialogsChanged) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{17}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *DialogsChanged) GetAccess() bool {
@@ -2275,7 +2410,7 @@ type PushRequest struct {
 
 func (x *PushRequest) Reset() {
 	*x = PushRequest{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2287,7 +2422,7 @@ func (x *PushRequest) String() string {
 func (*PushRequest) ProtoMessage() {}
 
 func (x *PushRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2300,7 +2435,7 @@ func (x *PushRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushRequest.ProtoReflect.Descriptor instead.
 func (*PushRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{18}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *PushRequest) GetMessageId() string {
@@ -2418,10 +2553,11 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\arequest\"I\n" +
 	"\x04Open\x12+\n" +
 	"\x06follow\x18\x01 \x01(\v2\x13.tidemark.v1.FollowR\x06follow\x12\x14\n" +
-	"\x05close\x18\x02 \x03(\tR\x05close\"\\\n" +
+	"\x05close\x18\x02 \x03(\tR\x05close\"\x9f\x01\n" +
 	"\x06Opened\x12*\n" +
 	"\x05marks\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\x05marks\x12&\n" +
-	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\"I\n" +
+	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12A\n" +
+	"\x0ereceipt_counts\x18\x03 \x01(\v2\x1a.tidemark.v1.ReceiptCountsR\rreceiptCounts\"I\n" +
 	"\x06Report\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12'\n" +
 	"\x05marks\x18\x02 \x03(\v2\x11.tidemark.v1.MarkR\x05marks\"\x8f\x01\n" +
@@ -2458,13 +2594,24 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x0emerge_receipts\x18\x03 \x01(\bR\rmergeReceipts\"\x06\n" +
 	"\x04Ping\">\n" +
 	"\tSubscribe\x121\n" +
-	"\ttimelines\x18\x01 \x03(\v2\x13.tidemark.v1.FollowR\ttimelines\"v\n" +
+	"\ttimelines\x18\x01 \x03(\v2\x13.tidemark.v1.FollowR\ttimelines\"\xc3\x01\n" +
 	"\x06Follow\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
 	"afterSeqId\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x16\n" +
-	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xce\x11\n" +
+	"\x06newest\x18\x04 \x01(\bR\x06newest\x12+\n" +
+	"\x11without_reactions\x18\x05 \x01(\bR\x10withoutReactions\x12\x1e\n" +
+	"\n" +
+	"background\x18\x06 \x01(\bR\n" +
+	"background\"\xa0\x01\n" +
+	"\aReacted\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x1e\n" +
+	"\vlast_seq_id\x18\x02 \x01(\x04R\tlastSeqId\x129\n" +
+	"\tsummaries\x18\x03 \x03(\v2\x1b.tidemark.v1.MessageSummaryR\tsummaries\x12\x1e\n" +
+	"\n" +
+	"incomplete\x18\x04 \x01(\bR\n" +
+	"incomplete\"\xc5\x12\n" +
 	"\fGatewayFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\awelcome\x18\x02 \x01(\v2\x14.tidemark.v1.WelcomeH\x00R\awelcome\x12'\n" +
@@ -2506,7 +2653,9 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x0fdialogs_changed\x18\x1f \x01(\v2\x1b.tidemark.v1.DialogsChangedH\x00R\x0edialogsChanged\x12@\n" +
 	"\rreport_failed\x18$ \x01(\v2\x19.tidemark.v1.ReportFailedH\x00R\freportFailed\x12\x1e\n" +
 	"\tconfirmed\x18% \x01(\x04H\x00R\tconfirmed\x12#\n" +
-	"\fcoming_bytes\x18, \x01(\rH\x00R\vcomingBytes\x121\n" +
+	"\fcoming_bytes\x18, \x01(\rH\x00R\vcomingBytes\x120\n" +
+	"\areacted\x18- \x01(\v2\x14.tidemark.v1.ReactedH\x00R\areacted\x12C\n" +
+	"\x0ereceipt_counts\x18. \x01(\v2\x1a.tidemark.v1.ReceiptCountsH\x00R\rreceiptCounts\x121\n" +
 	"\x06frames\x18# \x03(\v2\x19.tidemark.v1.GatewayFrameR\x06frames\x12%\n" +
 	"\x04echo\x18' \x01(\v2\x11.tidemark.v1.EchoR\x04echoB\t\n" +
 	"\acontent\"<\n" +
@@ -2562,7 +2711,7 @@ func file_rpc_tidemarkv1_gateway_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_gateway_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_gateway_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_rpc_tidemarkv1_gateway_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
 	(*DeviceFrame)(nil),              // 0: tidemark.v1.DeviceFrame
 	(*Open)(nil),                     // 1: tidemark.v1.Open
@@ -2576,140 +2725,147 @@ var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
 	(*Ping)(nil),                     // 9: tidemark.v1.Ping
 	(*Subscribe)(nil),                // 10: tidemark.v1.Subscribe
 	(*Follow)(nil),                   // 11: tidemark.v1.Follow
-	(*GatewayFrame)(nil),             // 12: tidemark.v1.GatewayFrame
-	(*Receipts)(nil),                 // 13: tidemark.v1.Receipts
-	(*Welcome)(nil),                  // 14: tidemark.v1.Welcome
-	(*Pong)(nil),                     // 15: tidemark.v1.Pong
-	(*Done)(nil),                     // 16: tidemark.v1.Done
-	(*DialogsChanged)(nil),           // 17: tidemark.v1.DialogsChanged
-	(*PushRequest)(nil),              // 18: tidemark.v1.PushRequest
-	nil,                              // 19: tidemark.v1.PushRequest.AttributesEntry
-	(*AppendRequest)(nil),            // 20: tidemark.v1.AppendRequest
-	(*AckRequest)(nil),               // 21: tidemark.v1.AckRequest
-	(*SyncRequest)(nil),              // 22: tidemark.v1.SyncRequest
-	(*ReviseRequest)(nil),            // 23: tidemark.v1.ReviseRequest
-	(*ReadRequest)(nil),              // 24: tidemark.v1.ReadRequest
-	(*VerifyRequest)(nil),            // 25: tidemark.v1.VerifyRequest
-	(*ListCursorsRequest)(nil),       // 26: tidemark.v1.ListCursorsRequest
-	(*SignalRequest)(nil),            // 27: tidemark.v1.SignalRequest
-	(*SetParticipantsRequest)(nil),   // 28: tidemark.v1.SetParticipantsRequest
-	(*ListParticipantsRequest)(nil),  // 29: tidemark.v1.ListParticipantsRequest
-	(*UpdateDialogsRequest)(nil),     // 30: tidemark.v1.UpdateDialogsRequest
-	(*ListDialogsRequest)(nil),       // 31: tidemark.v1.ListDialogsRequest
-	(*SyncDialogsRequest)(nil),       // 32: tidemark.v1.SyncDialogsRequest
-	(*CountTagsRequest)(nil),         // 33: tidemark.v1.CountTagsRequest
-	(*ListThreadsRequest)(nil),       // 34: tidemark.v1.ListThreadsRequest
-	(*UpdateBlocksRequest)(nil),      // 35: tidemark.v1.UpdateBlocksRequest
-	(*ListBlocksRequest)(nil),        // 36: tidemark.v1.ListBlocksRequest
-	(*SearchRequest)(nil),            // 37: tidemark.v1.SearchRequest
-	(*History)(nil),                  // 38: tidemark.v1.History
-	(*Receipt)(nil),                  // 39: tidemark.v1.Receipt
-	(*Problem)(nil),                  // 40: tidemark.v1.Problem
-	(*TimelineError)(nil),            // 41: tidemark.v1.TimelineError
-	(*timestamppb.Timestamp)(nil),    // 42: google.protobuf.Timestamp
-	(*AppendResponse)(nil),           // 43: tidemark.v1.AppendResponse
-	(*AckResponse)(nil),              // 44: tidemark.v1.AckResponse
-	(*SyncResponse)(nil),             // 45: tidemark.v1.SyncResponse
-	(*ReviseResponse)(nil),           // 46: tidemark.v1.ReviseResponse
-	(*ReadResponse)(nil),             // 47: tidemark.v1.ReadResponse
-	(*VerifyResponse)(nil),           // 48: tidemark.v1.VerifyResponse
-	(*ListCursorsResponse)(nil),      // 49: tidemark.v1.ListCursorsResponse
-	(*SignalResponse)(nil),           // 50: tidemark.v1.SignalResponse
-	(*SetParticipantsResponse)(nil),  // 51: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsResponse)(nil), // 52: tidemark.v1.ListParticipantsResponse
-	(*UpdateDialogsResponse)(nil),    // 53: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsResponse)(nil),      // 54: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsResponse)(nil),      // 55: tidemark.v1.SyncDialogsResponse
-	(*CountTagsResponse)(nil),        // 56: tidemark.v1.CountTagsResponse
-	(*ListThreadsResponse)(nil),      // 57: tidemark.v1.ListThreadsResponse
-	(*UpdateBlocksResponse)(nil),     // 58: tidemark.v1.UpdateBlocksResponse
-	(*ListBlocksResponse)(nil),       // 59: tidemark.v1.ListBlocksResponse
-	(*SearchResponse)(nil),           // 60: tidemark.v1.SearchResponse
-	(*TailMessages)(nil),             // 61: tidemark.v1.TailMessages
-	(*TimelineMark)(nil),             // 62: tidemark.v1.TimelineMark
-	(*Presence)(nil),                 // 63: tidemark.v1.Presence
+	(*Reacted)(nil),                  // 12: tidemark.v1.Reacted
+	(*GatewayFrame)(nil),             // 13: tidemark.v1.GatewayFrame
+	(*Receipts)(nil),                 // 14: tidemark.v1.Receipts
+	(*Welcome)(nil),                  // 15: tidemark.v1.Welcome
+	(*Pong)(nil),                     // 16: tidemark.v1.Pong
+	(*Done)(nil),                     // 17: tidemark.v1.Done
+	(*DialogsChanged)(nil),           // 18: tidemark.v1.DialogsChanged
+	(*PushRequest)(nil),              // 19: tidemark.v1.PushRequest
+	nil,                              // 20: tidemark.v1.PushRequest.AttributesEntry
+	(*AppendRequest)(nil),            // 21: tidemark.v1.AppendRequest
+	(*AckRequest)(nil),               // 22: tidemark.v1.AckRequest
+	(*SyncRequest)(nil),              // 23: tidemark.v1.SyncRequest
+	(*ReviseRequest)(nil),            // 24: tidemark.v1.ReviseRequest
+	(*ReadRequest)(nil),              // 25: tidemark.v1.ReadRequest
+	(*VerifyRequest)(nil),            // 26: tidemark.v1.VerifyRequest
+	(*ListCursorsRequest)(nil),       // 27: tidemark.v1.ListCursorsRequest
+	(*SignalRequest)(nil),            // 28: tidemark.v1.SignalRequest
+	(*SetParticipantsRequest)(nil),   // 29: tidemark.v1.SetParticipantsRequest
+	(*ListParticipantsRequest)(nil),  // 30: tidemark.v1.ListParticipantsRequest
+	(*UpdateDialogsRequest)(nil),     // 31: tidemark.v1.UpdateDialogsRequest
+	(*ListDialogsRequest)(nil),       // 32: tidemark.v1.ListDialogsRequest
+	(*SyncDialogsRequest)(nil),       // 33: tidemark.v1.SyncDialogsRequest
+	(*CountTagsRequest)(nil),         // 34: tidemark.v1.CountTagsRequest
+	(*ListThreadsRequest)(nil),       // 35: tidemark.v1.ListThreadsRequest
+	(*UpdateBlocksRequest)(nil),      // 36: tidemark.v1.UpdateBlocksRequest
+	(*ListBlocksRequest)(nil),        // 37: tidemark.v1.ListBlocksRequest
+	(*SearchRequest)(nil),            // 38: tidemark.v1.SearchRequest
+	(*History)(nil),                  // 39: tidemark.v1.History
+	(*Receipt)(nil),                  // 40: tidemark.v1.Receipt
+	(*ReceiptCounts)(nil),            // 41: tidemark.v1.ReceiptCounts
+	(*Problem)(nil),                  // 42: tidemark.v1.Problem
+	(*TimelineError)(nil),            // 43: tidemark.v1.TimelineError
+	(*timestamppb.Timestamp)(nil),    // 44: google.protobuf.Timestamp
+	(*MessageSummary)(nil),           // 45: tidemark.v1.MessageSummary
+	(*AppendResponse)(nil),           // 46: tidemark.v1.AppendResponse
+	(*AckResponse)(nil),              // 47: tidemark.v1.AckResponse
+	(*SyncResponse)(nil),             // 48: tidemark.v1.SyncResponse
+	(*ReviseResponse)(nil),           // 49: tidemark.v1.ReviseResponse
+	(*ReadResponse)(nil),             // 50: tidemark.v1.ReadResponse
+	(*VerifyResponse)(nil),           // 51: tidemark.v1.VerifyResponse
+	(*ListCursorsResponse)(nil),      // 52: tidemark.v1.ListCursorsResponse
+	(*SignalResponse)(nil),           // 53: tidemark.v1.SignalResponse
+	(*SetParticipantsResponse)(nil),  // 54: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsResponse)(nil), // 55: tidemark.v1.ListParticipantsResponse
+	(*UpdateDialogsResponse)(nil),    // 56: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsResponse)(nil),      // 57: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsResponse)(nil),      // 58: tidemark.v1.SyncDialogsResponse
+	(*CountTagsResponse)(nil),        // 59: tidemark.v1.CountTagsResponse
+	(*ListThreadsResponse)(nil),      // 60: tidemark.v1.ListThreadsResponse
+	(*UpdateBlocksResponse)(nil),     // 61: tidemark.v1.UpdateBlocksResponse
+	(*ListBlocksResponse)(nil),       // 62: tidemark.v1.ListBlocksResponse
+	(*SearchResponse)(nil),           // 63: tidemark.v1.SearchResponse
+	(*TailMessages)(nil),             // 64: tidemark.v1.TailMessages
+	(*TimelineMark)(nil),             // 65: tidemark.v1.TimelineMark
+	(*Presence)(nil),                 // 66: tidemark.v1.Presence
 }
 var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	7,  // 0: tidemark.v1.DeviceFrame.hello:type_name -> tidemark.v1.Hello
 	9,  // 1: tidemark.v1.DeviceFrame.ping:type_name -> tidemark.v1.Ping
 	10, // 2: tidemark.v1.DeviceFrame.subscribe:type_name -> tidemark.v1.Subscribe
-	20, // 3: tidemark.v1.DeviceFrame.append:type_name -> tidemark.v1.AppendRequest
-	21, // 4: tidemark.v1.DeviceFrame.ack:type_name -> tidemark.v1.AckRequest
-	22, // 5: tidemark.v1.DeviceFrame.sync:type_name -> tidemark.v1.SyncRequest
-	23, // 6: tidemark.v1.DeviceFrame.revise:type_name -> tidemark.v1.ReviseRequest
-	24, // 7: tidemark.v1.DeviceFrame.read:type_name -> tidemark.v1.ReadRequest
-	25, // 8: tidemark.v1.DeviceFrame.verify:type_name -> tidemark.v1.VerifyRequest
-	26, // 9: tidemark.v1.DeviceFrame.list_cursors:type_name -> tidemark.v1.ListCursorsRequest
-	27, // 10: tidemark.v1.DeviceFrame.signal:type_name -> tidemark.v1.SignalRequest
+	21, // 3: tidemark.v1.DeviceFrame.append:type_name -> tidemark.v1.AppendRequest
+	22, // 4: tidemark.v1.DeviceFrame.ack:type_name -> tidemark.v1.AckRequest
+	23, // 5: tidemark.v1.DeviceFrame.sync:type_name -> tidemark.v1.SyncRequest
+	24, // 6: tidemark.v1.DeviceFrame.revise:type_name -> tidemark.v1.ReviseRequest
+	25, // 7: tidemark.v1.DeviceFrame.read:type_name -> tidemark.v1.ReadRequest
+	26, // 8: tidemark.v1.DeviceFrame.verify:type_name -> tidemark.v1.VerifyRequest
+	27, // 9: tidemark.v1.DeviceFrame.list_cursors:type_name -> tidemark.v1.ListCursorsRequest
+	28, // 10: tidemark.v1.DeviceFrame.signal:type_name -> tidemark.v1.SignalRequest
 	8,  // 11: tidemark.v1.DeviceFrame.watch:type_name -> tidemark.v1.Watch
-	28, // 12: tidemark.v1.DeviceFrame.set_participants:type_name -> tidemark.v1.SetParticipantsRequest
-	29, // 13: tidemark.v1.DeviceFrame.list_participants:type_name -> tidemark.v1.ListParticipantsRequest
-	30, // 14: tidemark.v1.DeviceFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsRequest
-	31, // 15: tidemark.v1.DeviceFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsRequest
-	32, // 16: tidemark.v1.DeviceFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsRequest
-	33, // 17: tidemark.v1.DeviceFrame.count_tags:type_name -> tidemark.v1.CountTagsRequest
+	29, // 12: tidemark.v1.DeviceFrame.set_participants:type_name -> tidemark.v1.SetParticipantsRequest
+	30, // 13: tidemark.v1.DeviceFrame.list_participants:type_name -> tidemark.v1.ListParticipantsRequest
+	31, // 14: tidemark.v1.DeviceFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsRequest
+	32, // 15: tidemark.v1.DeviceFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsRequest
+	33, // 16: tidemark.v1.DeviceFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsRequest
+	34, // 17: tidemark.v1.DeviceFrame.count_tags:type_name -> tidemark.v1.CountTagsRequest
 	1,  // 18: tidemark.v1.DeviceFrame.open:type_name -> tidemark.v1.Open
-	34, // 19: tidemark.v1.DeviceFrame.list_threads:type_name -> tidemark.v1.ListThreadsRequest
-	35, // 20: tidemark.v1.DeviceFrame.update_blocks:type_name -> tidemark.v1.UpdateBlocksRequest
-	36, // 21: tidemark.v1.DeviceFrame.list_blocks:type_name -> tidemark.v1.ListBlocksRequest
-	37, // 22: tidemark.v1.DeviceFrame.search:type_name -> tidemark.v1.SearchRequest
+	35, // 19: tidemark.v1.DeviceFrame.list_threads:type_name -> tidemark.v1.ListThreadsRequest
+	36, // 20: tidemark.v1.DeviceFrame.update_blocks:type_name -> tidemark.v1.UpdateBlocksRequest
+	37, // 21: tidemark.v1.DeviceFrame.list_blocks:type_name -> tidemark.v1.ListBlocksRequest
+	38, // 22: tidemark.v1.DeviceFrame.search:type_name -> tidemark.v1.SearchRequest
 	0,  // 23: tidemark.v1.DeviceFrame.frames:type_name -> tidemark.v1.DeviceFrame
 	3,  // 24: tidemark.v1.DeviceFrame.report:type_name -> tidemark.v1.Report
-	38, // 25: tidemark.v1.DeviceFrame.history:type_name -> tidemark.v1.History
+	39, // 25: tidemark.v1.DeviceFrame.history:type_name -> tidemark.v1.History
 	11, // 26: tidemark.v1.Open.follow:type_name -> tidemark.v1.Follow
-	39, // 27: tidemark.v1.Opened.marks:type_name -> tidemark.v1.Receipt
-	4,  // 28: tidemark.v1.Report.marks:type_name -> tidemark.v1.Mark
-	40, // 29: tidemark.v1.ReportFailed.problem:type_name -> tidemark.v1.Problem
-	41, // 30: tidemark.v1.ReportFailed.stored:type_name -> tidemark.v1.TimelineError
-	41, // 31: tidemark.v1.ReportFailed.read:type_name -> tidemark.v1.TimelineError
-	42, // 32: tidemark.v1.Echo.inbox_server_time:type_name -> google.protobuf.Timestamp
-	42, // 33: tidemark.v1.Echo.expires_at:type_name -> google.protobuf.Timestamp
-	11, // 34: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
-	11, // 35: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
-	14, // 36: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
-	15, // 37: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
-	16, // 38: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
-	40, // 39: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
-	43, // 40: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
-	44, // 41: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
-	45, // 42: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
-	46, // 43: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
-	47, // 44: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
-	48, // 45: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
-	49, // 46: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
-	50, // 47: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
-	51, // 48: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
-	52, // 49: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
-	53, // 50: tidemark.v1.GatewayFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsResponse
-	54, // 51: tidemark.v1.GatewayFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsResponse
-	55, // 52: tidemark.v1.GatewayFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsResponse
-	56, // 53: tidemark.v1.GatewayFrame.count_tags:type_name -> tidemark.v1.CountTagsResponse
-	2,  // 54: tidemark.v1.GatewayFrame.opened:type_name -> tidemark.v1.Opened
-	57, // 55: tidemark.v1.GatewayFrame.list_threads:type_name -> tidemark.v1.ListThreadsResponse
-	58, // 56: tidemark.v1.GatewayFrame.update_blocks:type_name -> tidemark.v1.UpdateBlocksResponse
-	59, // 57: tidemark.v1.GatewayFrame.list_blocks:type_name -> tidemark.v1.ListBlocksResponse
-	60, // 58: tidemark.v1.GatewayFrame.search:type_name -> tidemark.v1.SearchResponse
-	61, // 59: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
-	62, // 60: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
-	62, // 61: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
-	62, // 62: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
-	40, // 63: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
-	40, // 64: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
-	27, // 65: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
-	39, // 66: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
-	63, // 67: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
-	13, // 68: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
-	17, // 69: tidemark.v1.GatewayFrame.dialogs_changed:type_name -> tidemark.v1.DialogsChanged
-	5,  // 70: tidemark.v1.GatewayFrame.report_failed:type_name -> tidemark.v1.ReportFailed
-	12, // 71: tidemark.v1.GatewayFrame.frames:type_name -> tidemark.v1.GatewayFrame
-	6,  // 72: tidemark.v1.GatewayFrame.echo:type_name -> tidemark.v1.Echo
-	39, // 73: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
-	19, // 74: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
-	75, // [75:75] is the sub-list for method output_type
-	75, // [75:75] is the sub-list for method input_type
-	75, // [75:75] is the sub-list for extension type_name
-	75, // [75:75] is the sub-list for extension extendee
-	0,  // [0:75] is the sub-list for field type_name
+	40, // 27: tidemark.v1.Opened.marks:type_name -> tidemark.v1.Receipt
+	41, // 28: tidemark.v1.Opened.receipt_counts:type_name -> tidemark.v1.ReceiptCounts
+	4,  // 29: tidemark.v1.Report.marks:type_name -> tidemark.v1.Mark
+	42, // 30: tidemark.v1.ReportFailed.problem:type_name -> tidemark.v1.Problem
+	43, // 31: tidemark.v1.ReportFailed.stored:type_name -> tidemark.v1.TimelineError
+	43, // 32: tidemark.v1.ReportFailed.read:type_name -> tidemark.v1.TimelineError
+	44, // 33: tidemark.v1.Echo.inbox_server_time:type_name -> google.protobuf.Timestamp
+	44, // 34: tidemark.v1.Echo.expires_at:type_name -> google.protobuf.Timestamp
+	11, // 35: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
+	11, // 36: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
+	45, // 37: tidemark.v1.Reacted.summaries:type_name -> tidemark.v1.MessageSummary
+	15, // 38: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
+	16, // 39: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
+	17, // 40: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
+	42, // 41: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
+	46, // 42: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
+	47, // 43: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
+	48, // 44: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
+	49, // 45: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
+	50, // 46: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
+	51, // 47: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
+	52, // 48: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
+	53, // 49: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
+	54, // 50: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
+	55, // 51: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
+	56, // 52: tidemark.v1.GatewayFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsResponse
+	57, // 53: tidemark.v1.GatewayFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsResponse
+	58, // 54: tidemark.v1.GatewayFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsResponse
+	59, // 55: tidemark.v1.GatewayFrame.count_tags:type_name -> tidemark.v1.CountTagsResponse
+	2,  // 56: tidemark.v1.GatewayFrame.opened:type_name -> tidemark.v1.Opened
+	60, // 57: tidemark.v1.GatewayFrame.list_threads:type_name -> tidemark.v1.ListThreadsResponse
+	61, // 58: tidemark.v1.GatewayFrame.update_blocks:type_name -> tidemark.v1.UpdateBlocksResponse
+	62, // 59: tidemark.v1.GatewayFrame.list_blocks:type_name -> tidemark.v1.ListBlocksResponse
+	63, // 60: tidemark.v1.GatewayFrame.search:type_name -> tidemark.v1.SearchResponse
+	64, // 61: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
+	65, // 62: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
+	65, // 63: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
+	65, // 64: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
+	42, // 65: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
+	42, // 66: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
+	28, // 67: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
+	40, // 68: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
+	66, // 69: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
+	14, // 70: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
+	18, // 71: tidemark.v1.GatewayFrame.dialogs_changed:type_name -> tidemark.v1.DialogsChanged
+	5,  // 72: tidemark.v1.GatewayFrame.report_failed:type_name -> tidemark.v1.ReportFailed
+	12, // 73: tidemark.v1.GatewayFrame.reacted:type_name -> tidemark.v1.Reacted
+	41, // 74: tidemark.v1.GatewayFrame.receipt_counts:type_name -> tidemark.v1.ReceiptCounts
+	13, // 75: tidemark.v1.GatewayFrame.frames:type_name -> tidemark.v1.GatewayFrame
+	6,  // 76: tidemark.v1.GatewayFrame.echo:type_name -> tidemark.v1.Echo
+	40, // 77: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
+	20, // 78: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
+	79, // [79:79] is the sub-list for method output_type
+	79, // [79:79] is the sub-list for method input_type
+	79, // [79:79] is the sub-list for extension type_name
+	79, // [79:79] is the sub-list for extension extendee
+	0,  // [0:79] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_gateway_proto_init() }
@@ -2748,7 +2904,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*DeviceFrame_ListBlocks)(nil),
 		(*DeviceFrame_Search)(nil),
 	}
-	file_rpc_tidemarkv1_gateway_proto_msgTypes[12].OneofWrappers = []any{
+	file_rpc_tidemarkv1_gateway_proto_msgTypes[13].OneofWrappers = []any{
 		(*GatewayFrame_Welcome)(nil),
 		(*GatewayFrame_Pong)(nil),
 		(*GatewayFrame_Done)(nil),
@@ -2786,15 +2942,17 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_ReportFailed)(nil),
 		(*GatewayFrame_Confirmed)(nil),
 		(*GatewayFrame_ComingBytes)(nil),
+		(*GatewayFrame_Reacted)(nil),
+		(*GatewayFrame_ReceiptCounts)(nil),
 	}
-	file_rpc_tidemarkv1_gateway_proto_msgTypes[14].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_gateway_proto_msgTypes[15].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_gateway_proto_rawDesc), len(file_rpc_tidemarkv1_gateway_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   20,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

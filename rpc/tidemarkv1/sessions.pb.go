@@ -1420,7 +1420,9 @@ type DialogNotice struct {
 	// The log entry that has changed them, or 0 if the notice is merged or about all users of a timeline.
 	LogIndex uint64 `protobuf:"varint,2,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	// How many commands of that entry have changed them.
-	Commands      uint32 `protobuf:"varint,3,opt,name=commands,proto3" json:"commands,omitempty"`
+	Commands uint32 `protobuf:"varint,3,opt,name=commands,proto3" json:"commands,omitempty"`
+	// If there are any, the notice is only about new entries of these timelines. A session that gets those needs none.
+	Posted        []string `protobuf:"bytes,4,rep,name=posted,proto3" json:"posted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1474,6 +1476,13 @@ func (x *DialogNotice) GetCommands() uint32 {
 		return x.Commands
 	}
 	return 0
+}
+
+func (x *DialogNotice) GetPosted() []string {
+	if x != nil {
+		return x.Posted
+	}
+	return nil
 }
 
 type Eviction struct {
@@ -1777,11 +1786,12 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\ffloor_seq_id\x18\x05 \x01(\x04R\n" +
 	"floorSeqId\x12\x1b\n" +
 	"\tlog_index\x18\x06 \x01(\x04R\blogIndex\x12\x1b\n" +
-	"\tby_reader\x18\a \x01(\bR\bbyReader\"[\n" +
+	"\tby_reader\x18\a \x01(\bR\bbyReader\"s\n" +
 	"\fDialogNotice\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1b\n" +
 	"\tlog_index\x18\x02 \x01(\x04R\blogIndex\x12\x1a\n" +
-	"\bcommands\x18\x03 \x01(\rR\bcommands\"k\n" +
+	"\bcommands\x18\x03 \x01(\rR\bcommands\x12\x16\n" +
+	"\x06posted\x18\x04 \x03(\tR\x06posted\"k\n" +
 	"\bEviction\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x1a\n" +

@@ -553,7 +553,10 @@ type Message struct {
 	// When the message disappears; absent if it lasts.
 	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,16,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
 	// The root of the thread that the message replies to, or 0.
-	ThreadSeqId   uint64 `protobuf:"varint,17,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
+	ThreadSeqId uint64 `protobuf:"varint,17,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
+	// Only reactions lie right before the message. It may be absent although that is so. Of an entry of an inbox it is
+	// the source's.
+	Gap           *Gap `protobuf:"bytes,18,opt,name=gap,proto3" json:"gap,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -707,6 +710,68 @@ func (x *Message) GetThreadSeqId() uint64 {
 	return 0
 }
 
+func (x *Message) GetGap() *Gap {
+	if x != nil {
+		return x.Gap
+	}
+	return nil
+}
+
+// Gap stands for reactions that were not delivered, so that a reader can go on without them.
+type Gap struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The last entry before the reactions.
+	AfterSeqId uint64 `protobuf:"varint,1,opt,name=after_seq_id,json=afterSeqId,proto3" json:"after_seq_id,omitempty"`
+	// The digest of the last of them.
+	Digest        []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Gap) Reset() {
+	*x = Gap{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Gap) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Gap) ProtoMessage() {}
+
+func (x *Gap) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Gap.ProtoReflect.Descriptor instead.
+func (*Gap) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Gap) GetAfterSeqId() uint64 {
+	if x != nil {
+		return x.AfterSeqId
+	}
+	return 0
+}
+
+func (x *Gap) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
 // Withheld stands for expired content that the cluster still stores. The content returns if the clock was wrong or the
 // lifetime grows, so do not keep the message as it is.
 type Withheld struct {
@@ -720,7 +785,7 @@ type Withheld struct {
 
 func (x *Withheld) Reset() {
 	*x = Withheld{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[1]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -732,7 +797,7 @@ func (x *Withheld) String() string {
 func (*Withheld) ProtoMessage() {}
 
 func (x *Withheld) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[1]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -745,7 +810,7 @@ func (x *Withheld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Withheld.ProtoReflect.Descriptor instead.
 func (*Withheld) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{1}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Withheld) GetContentHash() []byte {
@@ -778,7 +843,7 @@ type Revision struct {
 
 func (x *Revision) Reset() {
 	*x = Revision{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -790,7 +855,7 @@ func (x *Revision) String() string {
 func (*Revision) ProtoMessage() {}
 
 func (x *Revision) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -803,7 +868,7 @@ func (x *Revision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revision.ProtoReflect.Descriptor instead.
 func (*Revision) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{2}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Revision) GetRevision() uint64 {
@@ -878,7 +943,7 @@ type Revises struct {
 
 func (x *Revises) Reset() {
 	*x = Revises{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -890,7 +955,7 @@ func (x *Revises) String() string {
 func (*Revises) ProtoMessage() {}
 
 func (x *Revises) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -903,7 +968,7 @@ func (x *Revises) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revises.ProtoReflect.Descriptor instead.
 func (*Revises) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{3}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Revises) GetSeqId() uint64 {
@@ -984,7 +1049,7 @@ type Source struct {
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -996,7 +1061,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1009,7 +1074,7 @@ func (x *Source) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Source.ProtoReflect.Descriptor instead.
 func (*Source) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{4}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Source) GetTimeline() string {
@@ -1079,7 +1144,7 @@ type AppendRequest struct {
 
 func (x *AppendRequest) Reset() {
 	*x = AppendRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1091,7 +1156,7 @@ func (x *AppendRequest) String() string {
 func (*AppendRequest) ProtoMessage() {}
 
 func (x *AppendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1104,7 +1169,7 @@ func (x *AppendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendRequest.ProtoReflect.Descriptor instead.
 func (*AppendRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *AppendRequest) GetTimeline() string {
@@ -1213,7 +1278,7 @@ type FanOut struct {
 
 func (x *FanOut) Reset() {
 	*x = FanOut{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1225,7 +1290,7 @@ func (x *FanOut) String() string {
 func (*FanOut) ProtoMessage() {}
 
 func (x *FanOut) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1238,7 +1303,7 @@ func (x *FanOut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FanOut.ProtoReflect.Descriptor instead.
 func (*FanOut) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{6}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *FanOut) GetRecipients() bool {
@@ -1274,7 +1339,7 @@ type AppendResponse struct {
 
 func (x *AppendResponse) Reset() {
 	*x = AppendResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1286,7 +1351,7 @@ func (x *AppendResponse) String() string {
 func (*AppendResponse) ProtoMessage() {}
 
 func (x *AppendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1299,7 +1364,7 @@ func (x *AppendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendResponse.ProtoReflect.Descriptor instead.
 func (*AppendResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *AppendResponse) GetSeqId() uint64 {
@@ -1363,7 +1428,7 @@ type AppendBatchRequest struct {
 
 func (x *AppendBatchRequest) Reset() {
 	*x = AppendBatchRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1375,7 +1440,7 @@ func (x *AppendBatchRequest) String() string {
 func (*AppendBatchRequest) ProtoMessage() {}
 
 func (x *AppendBatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1388,7 +1453,7 @@ func (x *AppendBatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendBatchRequest.ProtoReflect.Descriptor instead.
 func (*AppendBatchRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *AppendBatchRequest) GetItems() []*AppendRequest {
@@ -1416,7 +1481,7 @@ type AppendBatchResponse struct {
 
 func (x *AppendBatchResponse) Reset() {
 	*x = AppendBatchResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1428,7 +1493,7 @@ func (x *AppendBatchResponse) String() string {
 func (*AppendBatchResponse) ProtoMessage() {}
 
 func (x *AppendBatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1441,7 +1506,7 @@ func (x *AppendBatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendBatchResponse.ProtoReflect.Descriptor instead.
 func (*AppendBatchResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{9}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *AppendBatchResponse) GetResults() []*AppendBatchResult {
@@ -1471,7 +1536,7 @@ type AppendBatchResult struct {
 
 func (x *AppendBatchResult) Reset() {
 	*x = AppendBatchResult{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1483,7 +1548,7 @@ func (x *AppendBatchResult) String() string {
 func (*AppendBatchResult) ProtoMessage() {}
 
 func (x *AppendBatchResult) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1496,7 +1561,7 @@ func (x *AppendBatchResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendBatchResult.ProtoReflect.Descriptor instead.
 func (*AppendBatchResult) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{10}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *AppendBatchResult) GetOutcome() isAppendBatchResult_Outcome {
@@ -1556,7 +1621,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1568,7 +1633,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1581,7 +1646,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{11}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Error) GetCode() int32 {
@@ -1623,7 +1688,7 @@ type TimelineError struct {
 
 func (x *TimelineError) Reset() {
 	*x = TimelineError{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1635,7 +1700,7 @@ func (x *TimelineError) String() string {
 func (*TimelineError) ProtoMessage() {}
 
 func (x *TimelineError) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1648,7 +1713,7 @@ func (x *TimelineError) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TimelineError.ProtoReflect.Descriptor instead.
 func (*TimelineError) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *TimelineError) GetTimeline() string {
@@ -1679,7 +1744,7 @@ type AppendStreamRequest struct {
 
 func (x *AppendStreamRequest) Reset() {
 	*x = AppendStreamRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1691,7 +1756,7 @@ func (x *AppendStreamRequest) String() string {
 func (*AppendStreamRequest) ProtoMessage() {}
 
 func (x *AppendStreamRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1704,7 +1769,7 @@ func (x *AppendStreamRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendStreamRequest.ProtoReflect.Descriptor instead.
 func (*AppendStreamRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{13}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *AppendStreamRequest) GetTag() uint64 {
@@ -1739,7 +1804,7 @@ type AppendFrame struct {
 
 func (x *AppendFrame) Reset() {
 	*x = AppendFrame{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1751,7 +1816,7 @@ func (x *AppendFrame) String() string {
 func (*AppendFrame) ProtoMessage() {}
 
 func (x *AppendFrame) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1764,7 +1829,7 @@ func (x *AppendFrame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendFrame.ProtoReflect.Descriptor instead.
 func (*AppendFrame) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *AppendFrame) GetAppends() []*FramedAppend {
@@ -1804,7 +1869,7 @@ type FramedAppend struct {
 
 func (x *FramedAppend) Reset() {
 	*x = FramedAppend{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1816,7 +1881,7 @@ func (x *FramedAppend) String() string {
 func (*FramedAppend) ProtoMessage() {}
 
 func (x *FramedAppend) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1829,7 +1894,7 @@ func (x *FramedAppend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FramedAppend.ProtoReflect.Descriptor instead.
 func (*FramedAppend) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *FramedAppend) GetTimeline() []byte {
@@ -1940,7 +2005,7 @@ type FramedAttribute struct {
 
 func (x *FramedAttribute) Reset() {
 	*x = FramedAttribute{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1952,7 +2017,7 @@ func (x *FramedAttribute) String() string {
 func (*FramedAttribute) ProtoMessage() {}
 
 func (x *FramedAttribute) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1965,7 +2030,7 @@ func (x *FramedAttribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FramedAttribute.ProtoReflect.Descriptor instead.
 func (*FramedAttribute) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *FramedAttribute) GetKey() []byte {
@@ -2001,7 +2066,7 @@ type AppendStreamResponse struct {
 
 func (x *AppendStreamResponse) Reset() {
 	*x = AppendStreamResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2013,7 +2078,7 @@ func (x *AppendStreamResponse) String() string {
 func (*AppendStreamResponse) ProtoMessage() {}
 
 func (x *AppendStreamResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2026,7 +2091,7 @@ func (x *AppendStreamResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendStreamResponse.ProtoReflect.Descriptor instead.
 func (*AppendStreamResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{17}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *AppendStreamResponse) GetTag() uint64 {
@@ -2111,7 +2176,7 @@ type AppendOutcome struct {
 
 func (x *AppendOutcome) Reset() {
 	*x = AppendOutcome{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2123,7 +2188,7 @@ func (x *AppendOutcome) String() string {
 func (*AppendOutcome) ProtoMessage() {}
 
 func (x *AppendOutcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2136,7 +2201,7 @@ func (x *AppendOutcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendOutcome.ProtoReflect.Descriptor instead.
 func (*AppendOutcome) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{18}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *AppendOutcome) GetSeqId() uint64 {
@@ -2202,7 +2267,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2214,7 +2279,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2227,7 +2292,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{19}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *History) GetClusterId() string {
@@ -2259,7 +2324,7 @@ type Consistency struct {
 
 func (x *Consistency) Reset() {
 	*x = Consistency{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2271,7 +2336,7 @@ func (x *Consistency) String() string {
 func (*Consistency) ProtoMessage() {}
 
 func (x *Consistency) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2284,7 +2349,7 @@ func (x *Consistency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consistency.ProtoReflect.Descriptor instead.
 func (*Consistency) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Consistency) GetLevel() isConsistency_Level {
@@ -2394,7 +2459,7 @@ type ReadRequest struct {
 
 func (x *ReadRequest) Reset() {
 	*x = ReadRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2406,7 +2471,7 @@ func (x *ReadRequest) String() string {
 func (*ReadRequest) ProtoMessage() {}
 
 func (x *ReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2419,7 +2484,7 @@ func (x *ReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRequest.ProtoReflect.Descriptor instead.
 func (*ReadRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{21}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ReadRequest) GetTimeline() string {
@@ -2607,7 +2672,7 @@ type ReadAck struct {
 
 func (x *ReadAck) Reset() {
 	*x = ReadAck{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2619,7 +2684,7 @@ func (x *ReadAck) String() string {
 func (*ReadAck) ProtoMessage() {}
 
 func (x *ReadAck) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2632,7 +2697,7 @@ func (x *ReadAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadAck.ProtoReflect.Descriptor instead.
 func (*ReadAck) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{22}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ReadAck) GetDeliveredSeqId() uint64 {
@@ -2681,7 +2746,7 @@ type ReadResponse struct {
 
 func (x *ReadResponse) Reset() {
 	*x = ReadResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2693,7 +2758,7 @@ func (x *ReadResponse) String() string {
 func (*ReadResponse) ProtoMessage() {}
 
 func (x *ReadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2706,7 +2771,7 @@ func (x *ReadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResponse.ProtoReflect.Descriptor instead.
 func (*ReadResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{23}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ReadResponse) GetMessages() []*Message {
@@ -2817,7 +2882,7 @@ type GetRequest struct {
 
 func (x *GetRequest) Reset() {
 	*x = GetRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[24]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2829,7 +2894,7 @@ func (x *GetRequest) String() string {
 func (*GetRequest) ProtoMessage() {}
 
 func (x *GetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[24]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2842,7 +2907,7 @@ func (x *GetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRequest.ProtoReflect.Descriptor instead.
 func (*GetRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{24}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *GetRequest) GetTimeline() string {
@@ -2919,7 +2984,7 @@ type GetResponse struct {
 
 func (x *GetResponse) Reset() {
 	*x = GetResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[25]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2931,7 +2996,7 @@ func (x *GetResponse) String() string {
 func (*GetResponse) ProtoMessage() {}
 
 func (x *GetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[25]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2944,7 +3009,7 @@ func (x *GetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetResponse.ProtoReflect.Descriptor instead.
 func (*GetResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{25}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *GetResponse) GetMessage() *Message {
@@ -3003,7 +3068,7 @@ type SyncRequest struct {
 
 func (x *SyncRequest) Reset() {
 	*x = SyncRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[26]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3015,7 +3080,7 @@ func (x *SyncRequest) String() string {
 func (*SyncRequest) ProtoMessage() {}
 
 func (x *SyncRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[26]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3028,7 +3093,7 @@ func (x *SyncRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncRequest.ProtoReflect.Descriptor instead.
 func (*SyncRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{26}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *SyncRequest) GetReader() string {
@@ -3102,14 +3167,17 @@ type SyncPosition struct {
 	Digests []*VerifyPoint `protobuf:"bytes,5,rep,name=digests,proto3" json:"digests,omitempty"`
 	// Up to 64 intervals in rising order, for a client that has what lies between them. Other messages are left out of
 	// the answer, but count for its limits: begin the first one right after after_seq_id.
-	Only          []*SeqInterval `protobuf:"bytes,6,rep,name=only,proto3" json:"only,omitempty"`
+	Only []*SeqInterval `protobuf:"bytes,6,rep,name=only,proto3" json:"only,omitempty"`
+	// Leaves out what a returning reader does not need. It goes with after_seq_id, and not with only. It needs feature
+	// level 20.
+	CatchUp       *CatchUp `protobuf:"bytes,7,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SyncPosition) Reset() {
 	*x = SyncPosition{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3121,7 +3189,7 @@ func (x *SyncPosition) String() string {
 func (*SyncPosition) ProtoMessage() {}
 
 func (x *SyncPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3134,7 +3202,7 @@ func (x *SyncPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncPosition.ProtoReflect.Descriptor instead.
 func (*SyncPosition) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{27}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SyncPosition) GetTimeline() string {
@@ -3190,6 +3258,13 @@ func (x *SyncPosition) GetOnly() []*SeqInterval {
 	return nil
 }
 
+func (x *SyncPosition) GetCatchUp() *CatchUp {
+	if x != nil {
+		return x.CatchUp
+	}
+	return nil
+}
+
 type isSyncPosition_Start interface {
 	isSyncPosition_Start()
 }
@@ -3208,6 +3283,143 @@ func (*SyncPosition_AfterSeqId) isSyncPosition_Start() {}
 
 func (*SyncPosition_FromCursor) isSyncPosition_Start() {}
 
+// CatchUp asks for entries without reactions and superseded revisions. The reactions of the reader's own user stay.
+type CatchUp struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The last SeqId of the interval. 0 is the end of the timeline.
+	LastSeqId uint64 `protobuf:"varint,1,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// If the interval has more messages than this, the answer skips them: it has only revision entries and
+	// participation events. Those entries and reactions do not count as messages. 0 always skips.
+	SkipAbove *uint64 `protobuf:"varint,2,opt,name=skip_above,json=skipAbove,proto3,oneof" json:"skip_above,omitempty"`
+	// The server time of the newest message that the reader has. An answer that skips leaves out the revisions of later ones.
+	NewestStored  *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=newest_stored,json=newestStored,proto3" json:"newest_stored,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CatchUp) Reset() {
+	*x = CatchUp{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CatchUp) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CatchUp) ProtoMessage() {}
+
+func (x *CatchUp) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CatchUp.ProtoReflect.Descriptor instead.
+func (*CatchUp) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{29}
+}
+
+func (x *CatchUp) GetLastSeqId() uint64 {
+	if x != nil {
+		return x.LastSeqId
+	}
+	return 0
+}
+
+func (x *CatchUp) GetSkipAbove() uint64 {
+	if x != nil && x.SkipAbove != nil {
+		return *x.SkipAbove
+	}
+	return 0
+}
+
+func (x *CatchUp) GetNewestStored() *timestamppb.Timestamp {
+	if x != nil {
+		return x.NewestStored
+	}
+	return nil
+}
+
+// CaughtUp says how far the answer to a CatchUp reaches.
+type CaughtUp struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The last entry that was sent or left out, and its digest. Go on from there, even if no message has come.
+	SeqId  uint64 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	Digest []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
+	// For each of the messages, the digest of the entry before it. It is empty if that entry is in the answer too.
+	PreviousDigests [][]byte `protobuf:"bytes,3,rep,name=previous_digests,json=previousDigests,proto3" json:"previous_digests,omitempty"`
+	// The answer skips messages. Go on with a skip_above of 0.
+	Skipped       bool `protobuf:"varint,4,opt,name=skipped,proto3" json:"skipped,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CaughtUp) Reset() {
+	*x = CaughtUp{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CaughtUp) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CaughtUp) ProtoMessage() {}
+
+func (x *CaughtUp) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CaughtUp.ProtoReflect.Descriptor instead.
+func (*CaughtUp) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{30}
+}
+
+func (x *CaughtUp) GetSeqId() uint64 {
+	if x != nil {
+		return x.SeqId
+	}
+	return 0
+}
+
+func (x *CaughtUp) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
+func (x *CaughtUp) GetPreviousDigests() [][]byte {
+	if x != nil {
+		return x.PreviousDigests
+	}
+	return nil
+}
+
+func (x *CaughtUp) GetSkipped() bool {
+	if x != nil {
+		return x.Skipped
+	}
+	return false
+}
+
 // SeqInterval is the SeqIds from first to last, both included.
 type SeqInterval struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3219,7 +3431,7 @@ type SeqInterval struct {
 
 func (x *SeqInterval) Reset() {
 	*x = SeqInterval{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3231,7 +3443,7 @@ func (x *SeqInterval) String() string {
 func (*SeqInterval) ProtoMessage() {}
 
 func (x *SeqInterval) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3244,7 +3456,7 @@ func (x *SeqInterval) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeqInterval.ProtoReflect.Descriptor instead.
 func (*SeqInterval) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{28}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *SeqInterval) GetFirst() uint64 {
@@ -3289,7 +3501,7 @@ type SyncResponse struct {
 
 func (x *SyncResponse) Reset() {
 	*x = SyncResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3301,7 +3513,7 @@ func (x *SyncResponse) String() string {
 func (*SyncResponse) ProtoMessage() {}
 
 func (x *SyncResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3314,7 +3526,7 @@ func (x *SyncResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncResponse.ProtoReflect.Descriptor instead.
 func (*SyncResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{29}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *SyncResponse) GetTimelines() []*SyncTimeline {
@@ -3399,14 +3611,16 @@ type SyncTimeline struct {
 	// The client has what this timeline does not have, as after a restore of older data. There
 	// are no messages then: delete what the client has after the last equal message, which
 	// Verify finds, and sync from there.
-	Diverged      *Diverged `protobuf:"bytes,8,opt,name=diverged,proto3" json:"diverged,omitempty"`
+	Diverged *Diverged `protobuf:"bytes,8,opt,name=diverged,proto3" json:"diverged,omitempty"`
+	// Only with SyncPosition.catch_up.
+	CaughtUp      *CaughtUp `protobuf:"bytes,9,opt,name=caught_up,json=caughtUp,proto3" json:"caught_up,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SyncTimeline) Reset() {
 	*x = SyncTimeline{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3418,7 +3632,7 @@ func (x *SyncTimeline) String() string {
 func (*SyncTimeline) ProtoMessage() {}
 
 func (x *SyncTimeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3431,7 +3645,7 @@ func (x *SyncTimeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncTimeline.ProtoReflect.Descriptor instead.
 func (*SyncTimeline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{30}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *SyncTimeline) GetTimeline() *Timeline {
@@ -3490,6 +3704,13 @@ func (x *SyncTimeline) GetDiverged() *Diverged {
 	return nil
 }
 
+func (x *SyncTimeline) GetCaughtUp() *CaughtUp {
+	if x != nil {
+		return x.CaughtUp
+	}
+	return nil
+}
+
 // Diverged says how far a timeline is what a client has read.
 type Diverged struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3503,7 +3724,7 @@ type Diverged struct {
 
 func (x *Diverged) Reset() {
 	*x = Diverged{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3515,7 +3736,7 @@ func (x *Diverged) String() string {
 func (*Diverged) ProtoMessage() {}
 
 func (x *Diverged) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3528,7 +3749,7 @@ func (x *Diverged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Diverged.ProtoReflect.Descriptor instead.
 func (*Diverged) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{31}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Diverged) GetEqualToSeqId() uint64 {
@@ -3558,7 +3779,7 @@ type VerifyRequest struct {
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3570,7 +3791,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3583,7 +3804,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{32}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *VerifyRequest) GetTimeline() string {
@@ -3619,7 +3840,7 @@ type VerifyPoint struct {
 
 func (x *VerifyPoint) Reset() {
 	*x = VerifyPoint{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3631,7 +3852,7 @@ func (x *VerifyPoint) String() string {
 func (*VerifyPoint) ProtoMessage() {}
 
 func (x *VerifyPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3644,7 +3865,7 @@ func (x *VerifyPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyPoint.ProtoReflect.Descriptor instead.
 func (*VerifyPoint) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{33}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *VerifyPoint) GetSeqId() uint64 {
@@ -3681,7 +3902,7 @@ type VerifyResponse struct {
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3693,7 +3914,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3706,7 +3927,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{34}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *VerifyResponse) GetEqual() bool {
@@ -3775,7 +3996,7 @@ type TailRequest struct {
 
 func (x *TailRequest) Reset() {
 	*x = TailRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3787,7 +4008,7 @@ func (x *TailRequest) String() string {
 func (*TailRequest) ProtoMessage() {}
 
 func (x *TailRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3800,7 +4021,7 @@ func (x *TailRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailRequest.ProtoReflect.Descriptor instead.
 func (*TailRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{35}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *TailRequest) GetSubscribe() []*TailSubscription {
@@ -3850,7 +4071,7 @@ type TailSubscription struct {
 
 func (x *TailSubscription) Reset() {
 	*x = TailSubscription{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3862,7 +4083,7 @@ func (x *TailSubscription) String() string {
 func (*TailSubscription) ProtoMessage() {}
 
 func (x *TailSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3875,7 +4096,7 @@ func (x *TailSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailSubscription.ProtoReflect.Descriptor instead.
 func (*TailSubscription) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{36}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TailSubscription) GetTag() uint64 {
@@ -3976,7 +4197,7 @@ type TailResponse struct {
 
 func (x *TailResponse) Reset() {
 	*x = TailResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3988,7 +4209,7 @@ func (x *TailResponse) String() string {
 func (*TailResponse) ProtoMessage() {}
 
 func (x *TailResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4001,7 +4222,7 @@ func (x *TailResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailResponse.ProtoReflect.Descriptor instead.
 func (*TailResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{37}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *TailResponse) GetEvents() []*TailEvent {
@@ -4068,7 +4289,7 @@ type TailEvent struct {
 
 func (x *TailEvent) Reset() {
 	*x = TailEvent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4080,7 +4301,7 @@ func (x *TailEvent) String() string {
 func (*TailEvent) ProtoMessage() {}
 
 func (x *TailEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4093,7 +4314,7 @@ func (x *TailEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailEvent.ProtoReflect.Descriptor instead.
 func (*TailEvent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{38}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *TailEvent) GetTag() uint64 {
@@ -4232,7 +4453,7 @@ type TailEntries struct {
 
 func (x *TailEntries) Reset() {
 	*x = TailEntries{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4244,7 +4465,7 @@ func (x *TailEntries) String() string {
 func (*TailEntries) ProtoMessage() {}
 
 func (x *TailEntries) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4257,7 +4478,7 @@ func (x *TailEntries) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailEntries.ProtoReflect.Descriptor instead.
 func (*TailEntries) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{39}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *TailEntries) GetEntries() []*TailEntry {
@@ -4297,7 +4518,7 @@ type TailEntry struct {
 
 func (x *TailEntry) Reset() {
 	*x = TailEntry{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4309,7 +4530,7 @@ func (x *TailEntry) String() string {
 func (*TailEntry) ProtoMessage() {}
 
 func (x *TailEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4322,7 +4543,7 @@ func (x *TailEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailEntry.ProtoReflect.Descriptor instead.
 func (*TailEntry) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{40}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *TailEntry) GetShared() uint32 {
@@ -4367,7 +4588,7 @@ type TailMessages struct {
 
 func (x *TailMessages) Reset() {
 	*x = TailMessages{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4379,7 +4600,7 @@ func (x *TailMessages) String() string {
 func (*TailMessages) ProtoMessage() {}
 
 func (x *TailMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4392,7 +4613,7 @@ func (x *TailMessages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailMessages.ProtoReflect.Descriptor instead.
 func (*TailMessages) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{41}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *TailMessages) GetMessages() []*Message {
@@ -4425,7 +4646,7 @@ type TailNotice struct {
 
 func (x *TailNotice) Reset() {
 	*x = TailNotice{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4437,7 +4658,7 @@ func (x *TailNotice) String() string {
 func (*TailNotice) ProtoMessage() {}
 
 func (x *TailNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4450,7 +4671,7 @@ func (x *TailNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailNotice.ProtoReflect.Descriptor instead.
 func (*TailNotice) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{42}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *TailNotice) GetLastSeqId() uint64 {
@@ -4471,7 +4692,7 @@ type TailCaughtUp struct {
 
 func (x *TailCaughtUp) Reset() {
 	*x = TailCaughtUp{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4483,7 +4704,7 @@ func (x *TailCaughtUp) String() string {
 func (*TailCaughtUp) ProtoMessage() {}
 
 func (x *TailCaughtUp) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4496,7 +4717,7 @@ func (x *TailCaughtUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailCaughtUp.ProtoReflect.Descriptor instead.
 func (*TailCaughtUp) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{43}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *TailCaughtUp) GetLastSeqId() uint64 {
@@ -4515,7 +4736,7 @@ type TailTrimmed struct {
 
 func (x *TailTrimmed) Reset() {
 	*x = TailTrimmed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4527,7 +4748,7 @@ func (x *TailTrimmed) String() string {
 func (*TailTrimmed) ProtoMessage() {}
 
 func (x *TailTrimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4540,7 +4761,7 @@ func (x *TailTrimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailTrimmed.ProtoReflect.Descriptor instead.
 func (*TailTrimmed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{44}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *TailTrimmed) GetFirstSeqId() uint64 {
@@ -4558,7 +4779,7 @@ type TailUnsubscribed struct {
 
 func (x *TailUnsubscribed) Reset() {
 	*x = TailUnsubscribed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4570,7 +4791,7 @@ func (x *TailUnsubscribed) String() string {
 func (*TailUnsubscribed) ProtoMessage() {}
 
 func (x *TailUnsubscribed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4583,7 +4804,7 @@ func (x *TailUnsubscribed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailUnsubscribed.ProtoReflect.Descriptor instead.
 func (*TailUnsubscribed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{45}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{48}
 }
 
 type ChangesRequest struct {
@@ -4615,7 +4836,7 @@ type ChangesRequest struct {
 
 func (x *ChangesRequest) Reset() {
 	*x = ChangesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4627,7 +4848,7 @@ func (x *ChangesRequest) String() string {
 func (*ChangesRequest) ProtoMessage() {}
 
 func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4640,7 +4861,7 @@ func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesRequest.ProtoReflect.Descriptor instead.
 func (*ChangesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{46}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ChangesRequest) GetStart() isChangesRequest_Start {
@@ -4754,7 +4975,7 @@ type ChangesResponse struct {
 
 func (x *ChangesResponse) Reset() {
 	*x = ChangesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4766,7 +4987,7 @@ func (x *ChangesResponse) String() string {
 func (*ChangesResponse) ProtoMessage() {}
 
 func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4779,7 +5000,7 @@ func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesResponse.ProtoReflect.Descriptor instead.
 func (*ChangesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{47}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ChangesResponse) GetChanges() []*Change {
@@ -4865,7 +5086,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4877,7 +5098,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4890,7 +5111,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{48}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Change) GetPosition() []byte {
@@ -5069,7 +5290,7 @@ type AckRequest struct {
 
 func (x *AckRequest) Reset() {
 	*x = AckRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5081,7 +5302,7 @@ func (x *AckRequest) String() string {
 func (*AckRequest) ProtoMessage() {}
 
 func (x *AckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5094,7 +5315,7 @@ func (x *AckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckRequest.ProtoReflect.Descriptor instead.
 func (*AckRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{49}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *AckRequest) GetReader() string {
@@ -5145,7 +5366,7 @@ type AckItem struct {
 
 func (x *AckItem) Reset() {
 	*x = AckItem{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5157,7 +5378,7 @@ func (x *AckItem) String() string {
 func (*AckItem) ProtoMessage() {}
 
 func (x *AckItem) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5170,7 +5391,7 @@ func (x *AckItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckItem.ProtoReflect.Descriptor instead.
 func (*AckItem) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{50}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *AckItem) GetTimeline() string {
@@ -5221,7 +5442,7 @@ type AckResponse struct {
 
 func (x *AckResponse) Reset() {
 	*x = AckResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5233,7 +5454,7 @@ func (x *AckResponse) String() string {
 func (*AckResponse) ProtoMessage() {}
 
 func (x *AckResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5246,7 +5467,7 @@ func (x *AckResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckResponse.ProtoReflect.Descriptor instead.
 func (*AckResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{51}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *AckResponse) GetCursors() []*Cursor {
@@ -5304,7 +5525,7 @@ type Cursor struct {
 
 func (x *Cursor) Reset() {
 	*x = Cursor{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5316,7 +5537,7 @@ func (x *Cursor) String() string {
 func (*Cursor) ProtoMessage() {}
 
 func (x *Cursor) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5329,7 +5550,7 @@ func (x *Cursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cursor.ProtoReflect.Descriptor instead.
 func (*Cursor) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{52}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Cursor) GetTimeline() string {
@@ -5438,7 +5659,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5450,7 +5671,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5463,7 +5684,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{53}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Preview) GetNewest() *Message {
@@ -5500,7 +5721,7 @@ type DeleteCursorsRequest struct {
 
 func (x *DeleteCursorsRequest) Reset() {
 	*x = DeleteCursorsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5512,7 +5733,7 @@ func (x *DeleteCursorsRequest) String() string {
 func (*DeleteCursorsRequest) ProtoMessage() {}
 
 func (x *DeleteCursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5525,7 +5746,7 @@ func (x *DeleteCursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursorsRequest.ProtoReflect.Descriptor instead.
 func (*DeleteCursorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{54}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *DeleteCursorsRequest) GetReader() string {
@@ -5553,7 +5774,7 @@ type DeleteCursorsResponse struct {
 
 func (x *DeleteCursorsResponse) Reset() {
 	*x = DeleteCursorsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5565,7 +5786,7 @@ func (x *DeleteCursorsResponse) String() string {
 func (*DeleteCursorsResponse) ProtoMessage() {}
 
 func (x *DeleteCursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5578,7 +5799,7 @@ func (x *DeleteCursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursorsResponse.ProtoReflect.Descriptor instead.
 func (*DeleteCursorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{55}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *DeleteCursorsResponse) GetDeleted() uint32 {
@@ -5618,15 +5839,18 @@ type ListCursorsRequest struct {
 	Timelines []string `protobuf:"bytes,9,rep,name=timelines,proto3" json:"timelines,omitempty"`
 	// With reader: each cursor has a preview. A page then ends at max_bytes, which is at most 4 MiB;
 	// 0 is 2 MiB. With timelines, which has one page, the call fails there instead.
-	WithPreviews  bool   `protobuf:"varint,10,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
-	MaxBytes      uint32 `protobuf:"varint,11,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	WithPreviews bool   `protobuf:"varint,10,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
+	MaxBytes     uint32 `protobuf:"varint,11,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	// With timeline: if the conversation has more participants than this, the answer has receipt_counts in place of
+	// cursors. It needs feature level 20.
+	CountsAbove   *uint32 `protobuf:"varint,12,opt,name=counts_above,json=countsAbove,proto3,oneof" json:"counts_above,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListCursorsRequest) Reset() {
 	*x = ListCursorsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5638,7 +5862,7 @@ func (x *ListCursorsRequest) String() string {
 func (*ListCursorsRequest) ProtoMessage() {}
 
 func (x *ListCursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5651,7 +5875,7 @@ func (x *ListCursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCursorsRequest.ProtoReflect.Descriptor instead.
 func (*ListCursorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{56}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ListCursorsRequest) GetBy() isListCursorsRequest_By {
@@ -5742,6 +5966,13 @@ func (x *ListCursorsRequest) GetMaxBytes() uint32 {
 	return 0
 }
 
+func (x *ListCursorsRequest) GetCountsAbove() uint32 {
+	if x != nil && x.CountsAbove != nil {
+		return *x.CountsAbove
+	}
+	return 0
+}
+
 type isListCursorsRequest_By interface {
 	isListCursorsRequest_By()
 }
@@ -5771,13 +6002,14 @@ type ListCursorsResponse struct {
 	History       *History `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
 	// Those of timelines that do not exist.
 	Failed        []*TimelineError `protobuf:"bytes,7,rep,name=failed,proto3" json:"failed,omitempty"`
+	ReceiptCounts *ReceiptCounts   `protobuf:"bytes,8,opt,name=receipt_counts,json=receiptCounts,proto3" json:"receipt_counts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListCursorsResponse) Reset() {
 	*x = ListCursorsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5789,7 +6021,7 @@ func (x *ListCursorsResponse) String() string {
 func (*ListCursorsResponse) ProtoMessage() {}
 
 func (x *ListCursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5802,7 +6034,7 @@ func (x *ListCursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCursorsResponse.ProtoReflect.Descriptor instead.
 func (*ListCursorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{57}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ListCursorsResponse) GetCursors() []*Cursor {
@@ -5854,6 +6086,199 @@ func (x *ListCursorsResponse) GetFailed() []*TimelineError {
 	return nil
 }
 
+func (x *ListCursorsResponse) GetReceiptCounts() *ReceiptCounts {
+	if x != nil {
+		return x.ReceiptCounts
+	}
+	return nil
+}
+
+// ReceiptCounts stands for the cursors of a large conversation.
+type ReceiptCounts struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// How many users have read each of the newest 20 messages, in rising order of SeqId. A message without an item has
+	// the count of the item before it.
+	Read []*ReadCount `protobuf:"bytes,2,rep,name=read,proto3" json:"read,omitempty"`
+	// The two users who have read furthest, and the two whose devices have stored most. One of two is not the viewer.
+	Highest []*UserMarks `protobuf:"bytes,3,rep,name=highest,proto3" json:"highest,omitempty"`
+	// The last SeqId that the counts cover.
+	LastSeqId     uint64 `protobuf:"varint,4,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReceiptCounts) Reset() {
+	*x = ReceiptCounts{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReceiptCounts) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReceiptCounts) ProtoMessage() {}
+
+func (x *ReceiptCounts) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReceiptCounts.ProtoReflect.Descriptor instead.
+func (*ReceiptCounts) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{61}
+}
+
+func (x *ReceiptCounts) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *ReceiptCounts) GetRead() []*ReadCount {
+	if x != nil {
+		return x.Read
+	}
+	return nil
+}
+
+func (x *ReceiptCounts) GetHighest() []*UserMarks {
+	if x != nil {
+		return x.Highest
+	}
+	return nil
+}
+
+func (x *ReceiptCounts) GetLastSeqId() uint64 {
+	if x != nil {
+		return x.LastSeqId
+	}
+	return 0
+}
+
+type ReadCount struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	SeqId uint64                 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// The users whose read mark has reached the message, without its sender.
+	Users         uint64 `protobuf:"varint,2,opt,name=users,proto3" json:"users,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadCount) Reset() {
+	*x = ReadCount{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadCount) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadCount) ProtoMessage() {}
+
+func (x *ReadCount) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadCount.ProtoReflect.Descriptor instead.
+func (*ReadCount) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{62}
+}
+
+func (x *ReadCount) GetSeqId() uint64 {
+	if x != nil {
+		return x.SeqId
+	}
+	return 0
+}
+
+func (x *ReadCount) GetUsers() uint64 {
+	if x != nil {
+		return x.Users
+	}
+	return 0
+}
+
+type UserMarks struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	User           string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	DeliveredSeqId uint64                 `protobuf:"varint,2,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
+	ReadSeqId      uint64                 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *UserMarks) Reset() {
+	*x = UserMarks{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UserMarks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UserMarks) ProtoMessage() {}
+
+func (x *UserMarks) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UserMarks.ProtoReflect.Descriptor instead.
+func (*UserMarks) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{63}
+}
+
+func (x *UserMarks) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *UserMarks) GetDeliveredSeqId() uint64 {
+	if x != nil {
+		return x.DeliveredSeqId
+	}
+	return 0
+}
+
+func (x *UserMarks) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
 type SetRecipientsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// It is created if it does not exist.
@@ -5874,7 +6299,7 @@ type SetRecipientsRequest struct {
 
 func (x *SetRecipientsRequest) Reset() {
 	*x = SetRecipientsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5886,7 +6311,7 @@ func (x *SetRecipientsRequest) String() string {
 func (*SetRecipientsRequest) ProtoMessage() {}
 
 func (x *SetRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5899,7 +6324,7 @@ func (x *SetRecipientsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRecipientsRequest.ProtoReflect.Descriptor instead.
 func (*SetRecipientsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{58}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *SetRecipientsRequest) GetTimeline() string {
@@ -5949,7 +6374,7 @@ type SetRecipientsResponse struct {
 
 func (x *SetRecipientsResponse) Reset() {
 	*x = SetRecipientsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5961,7 +6386,7 @@ func (x *SetRecipientsResponse) String() string {
 func (*SetRecipientsResponse) ProtoMessage() {}
 
 func (x *SetRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5974,7 +6399,7 @@ func (x *SetRecipientsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRecipientsResponse.ProtoReflect.Descriptor instead.
 func (*SetRecipientsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{59}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *SetRecipientsResponse) GetVersion() uint64 {
@@ -6012,7 +6437,7 @@ type ListRecipientsRequest struct {
 
 func (x *ListRecipientsRequest) Reset() {
 	*x = ListRecipientsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6024,7 +6449,7 @@ func (x *ListRecipientsRequest) String() string {
 func (*ListRecipientsRequest) ProtoMessage() {}
 
 func (x *ListRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6037,7 +6462,7 @@ func (x *ListRecipientsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRecipientsRequest.ProtoReflect.Descriptor instead.
 func (*ListRecipientsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{60}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ListRecipientsRequest) GetTimeline() string {
@@ -6085,7 +6510,7 @@ type ListRecipientsResponse struct {
 
 func (x *ListRecipientsResponse) Reset() {
 	*x = ListRecipientsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6097,7 +6522,7 @@ func (x *ListRecipientsResponse) String() string {
 func (*ListRecipientsResponse) ProtoMessage() {}
 
 func (x *ListRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6110,7 +6535,7 @@ func (x *ListRecipientsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRecipientsResponse.ProtoReflect.Descriptor instead.
 func (*ListRecipientsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{61}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ListRecipientsResponse) GetInboxes() []string {
@@ -6170,7 +6595,7 @@ type Participant struct {
 
 func (x *Participant) Reset() {
 	*x = Participant{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6182,7 +6607,7 @@ func (x *Participant) String() string {
 func (*Participant) ProtoMessage() {}
 
 func (x *Participant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6195,7 +6620,7 @@ func (x *Participant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Participant.ProtoReflect.Descriptor instead.
 func (*Participant) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{62}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Participant) GetTimeline() string {
@@ -6247,13 +6672,17 @@ type Conversation struct {
 	CollapsedThreads     bool   `protobuf:"varint,8,opt,name=collapsed_threads,json=collapsedThreads,proto3" json:"collapsed_threads,omitempty"`
 	Direct               bool   `protobuf:"varint,9,opt,name=direct,proto3" json:"direct,omitempty"`
 	PrivateDeletions     bool   `protobuf:"varint,10,opt,name=private_deletions,json=privateDeletions,proto3" json:"private_deletions,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	QuietReactions       bool   `protobuf:"varint,11,opt,name=quiet_reactions,json=quietReactions,proto3" json:"quiet_reactions,omitempty"`
+	// Absent if there are none.
+	ReactionLimits *ReactionLimits `protobuf:"bytes,12,opt,name=reaction_limits,json=reactionLimits,proto3" json:"reaction_limits,omitempty"`
+	ChannelAbove   uint32          `protobuf:"varint,13,opt,name=channel_above,json=channelAbove,proto3" json:"channel_above,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6265,7 +6694,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6278,7 +6707,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{63}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Conversation) GetVersion() uint64 {
@@ -6351,6 +6780,82 @@ func (x *Conversation) GetPrivateDeletions() bool {
 	return false
 }
 
+func (x *Conversation) GetQuietReactions() bool {
+	if x != nil {
+		return x.QuietReactions
+	}
+	return false
+}
+
+func (x *Conversation) GetReactionLimits() *ReactionLimits {
+	if x != nil {
+		return x.ReactionLimits
+	}
+	return nil
+}
+
+func (x *Conversation) GetChannelAbove() uint32 {
+	if x != nil {
+		return x.ChannelAbove
+	}
+	return 0
+}
+
+// ReactionLimits hold for new reactions. One that was given earlier stays, and can be taken back.
+type ReactionLimits struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Up to 32 allowed keys. Without any, all keys are allowed.
+	Keys []string `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`
+	// How many reactions one user may have on one message, up to 32. 0 sets no limit.
+	PerUser       uint32 `protobuf:"varint,2,opt,name=per_user,json=perUser,proto3" json:"per_user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReactionLimits) Reset() {
+	*x = ReactionLimits{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReactionLimits) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReactionLimits) ProtoMessage() {}
+
+func (x *ReactionLimits) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReactionLimits.ProtoReflect.Descriptor instead.
+func (*ReactionLimits) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
+}
+
+func (x *ReactionLimits) GetKeys() []string {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+func (x *ReactionLimits) GetPerUser() uint32 {
+	if x != nil {
+		return x.PerUser
+	}
+	return 0
+}
+
 // Join adds a participant, or changes one.
 type Join struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -6370,7 +6875,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6382,7 +6887,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6395,7 +6900,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{64}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Join) GetUser() string {
@@ -6458,18 +6963,25 @@ type SetParticipantsRequest struct {
 	// Other participants do not learn that a user has cleared or hidden the conversation.
 	PrivateDeletions *bool `protobuf:"varint,13,opt,name=private_deletions,json=privateDeletions,proto3,oneof" json:"private_deletions,omitempty"`
 	// Turns on what a messenger should have, unless this request sets it otherwise: collapsed_threads, private_deletions,
-	// readers_react, and with fan-out always_fan_out.
+	// readers_react, quiet_reactions, and with fan-out always_fan_out. Unless they are set already, it also allows each
+	// user 8 reactions on a message, and sets channel_above to 10,000.
 	Messenger bool `protobuf:"varint,14,opt,name=messenger,proto3" json:"messenger,omitempty"`
 	// The user for whom a backend adds participants. The call fails with PERMISSION_DENIED if a new participant has
 	// blocked that user, or the caller.
-	AddedBy       string `protobuf:"bytes,15,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"`
+	AddedBy string `protobuf:"bytes,15,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"`
+	// A reaction goes only to the inboxes of its sender and of its target's author, and changes no dialog.
+	QuietReactions *bool `protobuf:"varint,16,opt,name=quiet_reactions,json=quietReactions,proto3,oneof" json:"quiet_reactions,omitempty"`
+	// Replaces the limits, if it is present.
+	ReactionLimits *ReactionLimits `protobuf:"bytes,17,opt,name=reaction_limits,json=reactionLimits,proto3" json:"reaction_limits,omitempty"`
+	// A join that brings more participants than this turns fan-out off. It is at most 10,000, and 0 means never.
+	ChannelAbove  *uint32 `protobuf:"varint,18,opt,name=channel_above,json=channelAbove,proto3,oneof" json:"channel_above,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SetParticipantsRequest) Reset() {
 	*x = SetParticipantsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6481,7 +6993,7 @@ func (x *SetParticipantsRequest) String() string {
 func (*SetParticipantsRequest) ProtoMessage() {}
 
 func (x *SetParticipantsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6494,7 +7006,7 @@ func (x *SetParticipantsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetParticipantsRequest.ProtoReflect.Descriptor instead.
 func (*SetParticipantsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{65}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *SetParticipantsRequest) GetTimeline() string {
@@ -6602,6 +7114,27 @@ func (x *SetParticipantsRequest) GetAddedBy() string {
 	return ""
 }
 
+func (x *SetParticipantsRequest) GetQuietReactions() bool {
+	if x != nil && x.QuietReactions != nil {
+		return *x.QuietReactions
+	}
+	return false
+}
+
+func (x *SetParticipantsRequest) GetReactionLimits() *ReactionLimits {
+	if x != nil {
+		return x.ReactionLimits
+	}
+	return nil
+}
+
+func (x *SetParticipantsRequest) GetChannelAbove() uint32 {
+	if x != nil && x.ChannelAbove != nil {
+		return *x.ChannelAbove
+	}
+	return 0
+}
+
 type SetParticipantsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absent for a user who removes itself.
@@ -6615,7 +7148,7 @@ type SetParticipantsResponse struct {
 
 func (x *SetParticipantsResponse) Reset() {
 	*x = SetParticipantsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6627,7 +7160,7 @@ func (x *SetParticipantsResponse) String() string {
 func (*SetParticipantsResponse) ProtoMessage() {}
 
 func (x *SetParticipantsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6640,7 +7173,7 @@ func (x *SetParticipantsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetParticipantsResponse.ProtoReflect.Descriptor instead.
 func (*SetParticipantsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{66}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *SetParticipantsResponse) GetConversation() *Conversation {
@@ -6684,7 +7217,7 @@ type ListParticipantsRequest struct {
 
 func (x *ListParticipantsRequest) Reset() {
 	*x = ListParticipantsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6696,7 +7229,7 @@ func (x *ListParticipantsRequest) String() string {
 func (*ListParticipantsRequest) ProtoMessage() {}
 
 func (x *ListParticipantsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6709,7 +7242,7 @@ func (x *ListParticipantsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParticipantsRequest.ProtoReflect.Descriptor instead.
 func (*ListParticipantsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{67}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ListParticipantsRequest) GetBy() isListParticipantsRequest_By {
@@ -6802,7 +7335,7 @@ type ListParticipantsResponse struct {
 
 func (x *ListParticipantsResponse) Reset() {
 	*x = ListParticipantsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6814,7 +7347,7 @@ func (x *ListParticipantsResponse) String() string {
 func (*ListParticipantsResponse) ProtoMessage() {}
 
 func (x *ListParticipantsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6827,7 +7360,7 @@ func (x *ListParticipantsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParticipantsResponse.ProtoReflect.Descriptor instead.
 func (*ListParticipantsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{68}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ListParticipantsResponse) GetParticipants() []*Participant {
@@ -6893,7 +7426,7 @@ type KeptDeletion struct {
 
 func (x *KeptDeletion) Reset() {
 	*x = KeptDeletion{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6905,7 +7438,7 @@ func (x *KeptDeletion) String() string {
 func (*KeptDeletion) ProtoMessage() {}
 
 func (x *KeptDeletion) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6918,7 +7451,7 @@ func (x *KeptDeletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeptDeletion.ProtoReflect.Descriptor instead.
 func (*KeptDeletion) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *KeptDeletion) GetUser() string {
@@ -6960,7 +7493,7 @@ type FindUserRequest struct {
 
 func (x *FindUserRequest) Reset() {
 	*x = FindUserRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6972,7 +7505,7 @@ func (x *FindUserRequest) String() string {
 func (*FindUserRequest) ProtoMessage() {}
 
 func (x *FindUserRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6985,7 +7518,7 @@ func (x *FindUserRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindUserRequest.ProtoReflect.Descriptor instead.
 func (*FindUserRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *FindUserRequest) GetUser() string {
@@ -7018,7 +7551,7 @@ type FindUserResponse struct {
 
 func (x *FindUserResponse) Reset() {
 	*x = FindUserResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7030,7 +7563,7 @@ func (x *FindUserResponse) String() string {
 func (*FindUserResponse) ProtoMessage() {}
 
 func (x *FindUserResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7043,7 +7576,7 @@ func (x *FindUserResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindUserResponse.ProtoReflect.Descriptor instead.
 func (*FindUserResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *FindUserResponse) GetTraces() []*UserTrace {
@@ -7097,7 +7630,7 @@ type UserTrace struct {
 
 func (x *UserTrace) Reset() {
 	*x = UserTrace{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7109,7 +7642,7 @@ func (x *UserTrace) String() string {
 func (*UserTrace) ProtoMessage() {}
 
 func (x *UserTrace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7122,7 +7655,7 @@ func (x *UserTrace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserTrace.ProtoReflect.Descriptor instead.
 func (*UserTrace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *UserTrace) GetTimeline() string {
@@ -7162,7 +7695,7 @@ type EraseUserRequest struct {
 
 func (x *EraseUserRequest) Reset() {
 	*x = EraseUserRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7174,7 +7707,7 @@ func (x *EraseUserRequest) String() string {
 func (*EraseUserRequest) ProtoMessage() {}
 
 func (x *EraseUserRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7187,7 +7720,7 @@ func (x *EraseUserRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUserRequest.ProtoReflect.Descriptor instead.
 func (*EraseUserRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *EraseUserRequest) GetUser() string {
@@ -7207,7 +7740,7 @@ type EraseUserResponse struct {
 
 func (x *EraseUserResponse) Reset() {
 	*x = EraseUserResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7219,7 +7752,7 @@ func (x *EraseUserResponse) String() string {
 func (*EraseUserResponse) ProtoMessage() {}
 
 func (x *EraseUserResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7232,7 +7765,7 @@ func (x *EraseUserResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUserResponse.ProtoReflect.Descriptor instead.
 func (*EraseUserResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *EraseUserResponse) GetErasure() *UserErasure {
@@ -7258,7 +7791,7 @@ type GetUserErasureRequest struct {
 
 func (x *GetUserErasureRequest) Reset() {
 	*x = GetUserErasureRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7270,7 +7803,7 @@ func (x *GetUserErasureRequest) String() string {
 func (*GetUserErasureRequest) ProtoMessage() {}
 
 func (x *GetUserErasureRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7283,7 +7816,7 @@ func (x *GetUserErasureRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUserErasureRequest.ProtoReflect.Descriptor instead.
 func (*GetUserErasureRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *GetUserErasureRequest) GetUser() string {
@@ -7304,7 +7837,7 @@ type GetUserErasureResponse struct {
 
 func (x *GetUserErasureResponse) Reset() {
 	*x = GetUserErasureResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7316,7 +7849,7 @@ func (x *GetUserErasureResponse) String() string {
 func (*GetUserErasureResponse) ProtoMessage() {}
 
 func (x *GetUserErasureResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7329,7 +7862,7 @@ func (x *GetUserErasureResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUserErasureResponse.ProtoReflect.Descriptor instead.
 func (*GetUserErasureResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *GetUserErasureResponse) GetErasure() *UserErasure {
@@ -7374,7 +7907,7 @@ type UserErasure struct {
 
 func (x *UserErasure) Reset() {
 	*x = UserErasure{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7386,7 +7919,7 @@ func (x *UserErasure) String() string {
 func (*UserErasure) ProtoMessage() {}
 
 func (x *UserErasure) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7399,7 +7932,7 @@ func (x *UserErasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserErasure.ProtoReflect.Descriptor instead.
 func (*UserErasure) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *UserErasure) GetState() UserErasureState {
@@ -7513,7 +8046,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7525,7 +8058,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7538,7 +8071,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Timeline) GetTimeline() string {
@@ -7631,7 +8164,7 @@ type UpdateTimelineRequest struct {
 
 func (x *UpdateTimelineRequest) Reset() {
 	*x = UpdateTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7643,7 +8176,7 @@ func (x *UpdateTimelineRequest) String() string {
 func (*UpdateTimelineRequest) ProtoMessage() {}
 
 func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7656,7 +8189,7 @@ func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineRequest.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *UpdateTimelineRequest) GetTimeline() string {
@@ -7690,7 +8223,7 @@ type UpdateTimelineResponse struct {
 
 func (x *UpdateTimelineResponse) Reset() {
 	*x = UpdateTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7702,7 +8235,7 @@ func (x *UpdateTimelineResponse) String() string {
 func (*UpdateTimelineResponse) ProtoMessage() {}
 
 func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7715,7 +8248,7 @@ func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineResponse.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *UpdateTimelineResponse) GetTimeline() *Timeline {
@@ -7753,7 +8286,7 @@ type ExplainRequest struct {
 
 func (x *ExplainRequest) Reset() {
 	*x = ExplainRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7765,7 +8298,7 @@ func (x *ExplainRequest) String() string {
 func (*ExplainRequest) ProtoMessage() {}
 
 func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7778,7 +8311,7 @@ func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRequest.ProtoReflect.Descriptor instead.
 func (*ExplainRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ExplainRequest) GetTimeline() string {
@@ -7865,7 +8398,7 @@ type ExplainResponse struct {
 
 func (x *ExplainResponse) Reset() {
 	*x = ExplainResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7877,7 +8410,7 @@ func (x *ExplainResponse) String() string {
 func (*ExplainResponse) ProtoMessage() {}
 
 func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7890,7 +8423,7 @@ func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
 func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ExplainResponse) GetMessage() *Message {
@@ -8005,7 +8538,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8017,7 +8550,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8030,7 +8563,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Session) GetUser() string {
@@ -8109,7 +8642,7 @@ type Pushed struct {
 
 func (x *Pushed) Reset() {
 	*x = Pushed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8121,7 +8654,7 @@ func (x *Pushed) String() string {
 func (*Pushed) ProtoMessage() {}
 
 func (x *Pushed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8134,7 +8667,7 @@ func (x *Pushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pushed.ProtoReflect.Descriptor instead.
 func (*Pushed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Pushed) GetTimeline() string {
@@ -8171,7 +8704,7 @@ type InboxEntry struct {
 
 func (x *InboxEntry) Reset() {
 	*x = InboxEntry{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8183,7 +8716,7 @@ func (x *InboxEntry) String() string {
 func (*InboxEntry) ProtoMessage() {}
 
 func (x *InboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8196,7 +8729,7 @@ func (x *InboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InboxEntry.ProtoReflect.Descriptor instead.
 func (*InboxEntry) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{85}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *InboxEntry) GetInbox() string {
@@ -8237,7 +8770,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8249,7 +8782,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8262,7 +8795,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{86}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Replica) GetNodeId() string {
@@ -8325,7 +8858,7 @@ type ReviseRequest struct {
 
 func (x *ReviseRequest) Reset() {
 	*x = ReviseRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8337,7 +8870,7 @@ func (x *ReviseRequest) String() string {
 func (*ReviseRequest) ProtoMessage() {}
 
 func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8350,7 +8883,7 @@ func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseRequest.ProtoReflect.Descriptor instead.
 func (*ReviseRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{87}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ReviseRequest) GetTimeline() string {
@@ -8446,7 +8979,7 @@ type RevisedContent struct {
 
 func (x *RevisedContent) Reset() {
 	*x = RevisedContent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8458,7 +8991,7 @@ func (x *RevisedContent) String() string {
 func (*RevisedContent) ProtoMessage() {}
 
 func (x *RevisedContent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8471,7 +9004,7 @@ func (x *RevisedContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevisedContent.ProtoReflect.Descriptor instead.
 func (*RevisedContent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{88}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *RevisedContent) GetType() string {
@@ -8514,7 +9047,7 @@ type ReviseResponse struct {
 
 func (x *ReviseResponse) Reset() {
 	*x = ReviseResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8526,7 +9059,7 @@ func (x *ReviseResponse) String() string {
 func (*ReviseResponse) ProtoMessage() {}
 
 func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8539,7 +9072,7 @@ func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseResponse.ProtoReflect.Descriptor instead.
 func (*ReviseResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{89}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ReviseResponse) GetRevision() uint64 {
@@ -8606,7 +9139,7 @@ type TrimRequest struct {
 
 func (x *TrimRequest) Reset() {
 	*x = TrimRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8618,7 +9151,7 @@ func (x *TrimRequest) String() string {
 func (*TrimRequest) ProtoMessage() {}
 
 func (x *TrimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8631,7 +9164,7 @@ func (x *TrimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimRequest.ProtoReflect.Descriptor instead.
 func (*TrimRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *TrimRequest) GetTimeline() string {
@@ -8669,7 +9202,7 @@ type TrimResponse struct {
 
 func (x *TrimResponse) Reset() {
 	*x = TrimResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8681,7 +9214,7 @@ func (x *TrimResponse) String() string {
 func (*TrimResponse) ProtoMessage() {}
 
 func (x *TrimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8694,7 +9227,7 @@ func (x *TrimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimResponse.ProtoReflect.Descriptor instead.
 func (*TrimResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *TrimResponse) GetTimeline() *Timeline {
@@ -8756,7 +9289,7 @@ type Policy struct {
 
 func (x *Policy) Reset() {
 	*x = Policy{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8768,7 +9301,7 @@ func (x *Policy) String() string {
 func (*Policy) ProtoMessage() {}
 
 func (x *Policy) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8781,7 +9314,7 @@ func (x *Policy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Policy.ProtoReflect.Descriptor instead.
 func (*Policy) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Policy) GetPrefix() string {
@@ -8874,7 +9407,7 @@ type SetPolicyRequest struct {
 
 func (x *SetPolicyRequest) Reset() {
 	*x = SetPolicyRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8886,7 +9419,7 @@ func (x *SetPolicyRequest) String() string {
 func (*SetPolicyRequest) ProtoMessage() {}
 
 func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8899,7 +9432,7 @@ func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyRequest.ProtoReflect.Descriptor instead.
 func (*SetPolicyRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *SetPolicyRequest) GetPolicy() *Policy {
@@ -8933,7 +9466,7 @@ type SetPolicyResponse struct {
 
 func (x *SetPolicyResponse) Reset() {
 	*x = SetPolicyResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8945,7 +9478,7 @@ func (x *SetPolicyResponse) String() string {
 func (*SetPolicyResponse) ProtoMessage() {}
 
 func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8958,7 +9491,7 @@ func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyResponse.ProtoReflect.Descriptor instead.
 func (*SetPolicyResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *SetPolicyResponse) GetTimelinesSeen() uint64 {
@@ -9023,7 +9556,7 @@ type ImportRequest struct {
 
 func (x *ImportRequest) Reset() {
 	*x = ImportRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9035,7 +9568,7 @@ func (x *ImportRequest) String() string {
 func (*ImportRequest) ProtoMessage() {}
 
 func (x *ImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9048,7 +9581,7 @@ func (x *ImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRequest.ProtoReflect.Descriptor instead.
 func (*ImportRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *ImportRequest) GetTimeline() string {
@@ -9092,7 +9625,7 @@ type ImportResponse struct {
 
 func (x *ImportResponse) Reset() {
 	*x = ImportResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9104,7 +9637,7 @@ func (x *ImportResponse) String() string {
 func (*ImportResponse) ProtoMessage() {}
 
 func (x *ImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9117,7 +9650,7 @@ func (x *ImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportResponse.ProtoReflect.Descriptor instead.
 func (*ImportResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *ImportResponse) GetTimeline() *Timeline {
@@ -9150,7 +9683,7 @@ type ListPoliciesRequest struct {
 
 func (x *ListPoliciesRequest) Reset() {
 	*x = ListPoliciesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9162,7 +9695,7 @@ func (x *ListPoliciesRequest) String() string {
 func (*ListPoliciesRequest) ProtoMessage() {}
 
 func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9175,7 +9708,7 @@ func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesRequest.ProtoReflect.Descriptor instead.
 func (*ListPoliciesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ListPoliciesRequest) GetConsistency() *Consistency {
@@ -9196,7 +9729,7 @@ type ListPoliciesResponse struct {
 
 func (x *ListPoliciesResponse) Reset() {
 	*x = ListPoliciesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9208,7 +9741,7 @@ func (x *ListPoliciesResponse) String() string {
 func (*ListPoliciesResponse) ProtoMessage() {}
 
 func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9221,7 +9754,7 @@ func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesResponse.ProtoReflect.Descriptor instead.
 func (*ListPoliciesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ListPoliciesResponse) GetPolicies() []*Policy {
@@ -9257,7 +9790,7 @@ type DeleteTimelineRequest struct {
 
 func (x *DeleteTimelineRequest) Reset() {
 	*x = DeleteTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9269,7 +9802,7 @@ func (x *DeleteTimelineRequest) String() string {
 func (*DeleteTimelineRequest) ProtoMessage() {}
 
 func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9282,7 +9815,7 @@ func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineRequest.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *DeleteTimelineRequest) GetTimeline() string {
@@ -9313,7 +9846,7 @@ type DeleteTimelineResponse struct {
 
 func (x *DeleteTimelineResponse) Reset() {
 	*x = DeleteTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9325,7 +9858,7 @@ func (x *DeleteTimelineResponse) String() string {
 func (*DeleteTimelineResponse) ProtoMessage() {}
 
 func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9338,7 +9871,7 @@ func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineResponse.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *DeleteTimelineResponse) GetTimeline() *Timeline {
@@ -9367,7 +9900,7 @@ type GetTimelineRequest struct {
 
 func (x *GetTimelineRequest) Reset() {
 	*x = GetTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9379,7 +9912,7 @@ func (x *GetTimelineRequest) String() string {
 func (*GetTimelineRequest) ProtoMessage() {}
 
 func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9392,7 +9925,7 @@ func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineRequest.ProtoReflect.Descriptor instead.
 func (*GetTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *GetTimelineRequest) GetTimeline() string {
@@ -9427,7 +9960,7 @@ type GetTimelineResponse struct {
 
 func (x *GetTimelineResponse) Reset() {
 	*x = GetTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9439,7 +9972,7 @@ func (x *GetTimelineResponse) String() string {
 func (*GetTimelineResponse) ProtoMessage() {}
 
 func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9452,7 +9985,7 @@ func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineResponse.ProtoReflect.Descriptor instead.
 func (*GetTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *GetTimelineResponse) GetTimeline() *Timeline {
@@ -9498,7 +10031,7 @@ type ListTimelinesRequest struct {
 
 func (x *ListTimelinesRequest) Reset() {
 	*x = ListTimelinesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9510,7 +10043,7 @@ func (x *ListTimelinesRequest) String() string {
 func (*ListTimelinesRequest) ProtoMessage() {}
 
 func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9523,7 +10056,7 @@ func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesRequest.ProtoReflect.Descriptor instead.
 func (*ListTimelinesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *ListTimelinesRequest) GetPrefix() string {
@@ -9590,7 +10123,7 @@ type ListTimelinesResponse struct {
 
 func (x *ListTimelinesResponse) Reset() {
 	*x = ListTimelinesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9602,7 +10135,7 @@ func (x *ListTimelinesResponse) String() string {
 func (*ListTimelinesResponse) ProtoMessage() {}
 
 func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9615,7 +10148,7 @@ func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesResponse.ProtoReflect.Descriptor instead.
 func (*ListTimelinesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *ListTimelinesResponse) GetCount() uint64 {
@@ -9705,14 +10238,19 @@ type Dialog struct {
 	// Counts the updates that have changed the user's settings or followed threads. Messages and marks do not change it.
 	SettingsVersion uint64 `protobuf:"varint,26,opt,name=settings_version,json=settingsVersion,proto3" json:"settings_version,omitempty"`
 	// Counts how often the user's read mark was moved back.
-	Rewinds       uint64 `protobuf:"varint,27,opt,name=rewinds,proto3" json:"rewinds,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Rewinds uint64 `protobuf:"varint,27,opt,name=rewinds,proto3" json:"rewinds,omitempty"`
+	// The conversation has participants and no fan-out. This field and the next two come only with with_previews.
+	Channel bool `protobuf:"varint,28,opt,name=channel,proto3" json:"channel,omitempty"`
+	// These two are as in Conversation.
+	QuietReactions bool            `protobuf:"varint,29,opt,name=quiet_reactions,json=quietReactions,proto3" json:"quiet_reactions,omitempty"`
+	ReactionLimits *ReactionLimits `protobuf:"bytes,30,opt,name=reaction_limits,json=reactionLimits,proto3" json:"reaction_limits,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Dialog) Reset() {
 	*x = Dialog{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9724,7 +10262,7 @@ func (x *Dialog) String() string {
 func (*Dialog) ProtoMessage() {}
 
 func (x *Dialog) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9737,7 +10275,7 @@ func (x *Dialog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dialog.ProtoReflect.Descriptor instead.
 func (*Dialog) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Dialog) GetTimeline() string {
@@ -9929,6 +10467,27 @@ func (x *Dialog) GetRewinds() uint64 {
 	return 0
 }
 
+func (x *Dialog) GetChannel() bool {
+	if x != nil {
+		return x.Channel
+	}
+	return false
+}
+
+func (x *Dialog) GetQuietReactions() bool {
+	if x != nil {
+		return x.QuietReactions
+	}
+	return false
+}
+
+func (x *Dialog) GetReactionLimits() *ReactionLimits {
+	if x != nil {
+		return x.ReactionLimits
+	}
+	return nil
+}
+
 // UnreadTotals are sums over the dialogs of a user that the caller may see.
 type UnreadTotals struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -9950,7 +10509,7 @@ type UnreadTotals struct {
 
 func (x *UnreadTotals) Reset() {
 	*x = UnreadTotals{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9962,7 +10521,7 @@ func (x *UnreadTotals) String() string {
 func (*UnreadTotals) ProtoMessage() {}
 
 func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9975,7 +10534,7 @@ func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadTotals.ProtoReflect.Descriptor instead.
 func (*UnreadTotals) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *UnreadTotals) GetUnread() uint64 {
@@ -10057,7 +10616,7 @@ type DialogUpdate struct {
 
 func (x *DialogUpdate) Reset() {
 	*x = DialogUpdate{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10069,7 +10628,7 @@ func (x *DialogUpdate) String() string {
 func (*DialogUpdate) ProtoMessage() {}
 
 func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10082,7 +10641,7 @@ func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogUpdate.ProtoReflect.Descriptor instead.
 func (*DialogUpdate) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *DialogUpdate) GetTimeline() string {
@@ -10213,7 +10772,7 @@ type UpdateDialogsRequest struct {
 
 func (x *UpdateDialogsRequest) Reset() {
 	*x = UpdateDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10225,7 +10784,7 @@ func (x *UpdateDialogsRequest) String() string {
 func (*UpdateDialogsRequest) ProtoMessage() {}
 
 func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10238,7 +10797,7 @@ func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsRequest.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *UpdateDialogsRequest) GetUser() string {
@@ -10275,7 +10834,7 @@ type UpdateDialogsResponse struct {
 
 func (x *UpdateDialogsResponse) Reset() {
 	*x = UpdateDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10287,7 +10846,7 @@ func (x *UpdateDialogsResponse) String() string {
 func (*UpdateDialogsResponse) ProtoMessage() {}
 
 func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10300,7 +10859,7 @@ func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsResponse.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *UpdateDialogsResponse) GetFailed() []*TimelineError {
@@ -10345,7 +10904,7 @@ type ListDialogsRequest struct {
 
 func (x *ListDialogsRequest) Reset() {
 	*x = ListDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10357,7 +10916,7 @@ func (x *ListDialogsRequest) String() string {
 func (*ListDialogsRequest) ProtoMessage() {}
 
 func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10370,7 +10929,7 @@ func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsRequest.ProtoReflect.Descriptor instead.
 func (*ListDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *ListDialogsRequest) GetUser() string {
@@ -10444,7 +11003,7 @@ type ListDialogsResponse struct {
 
 func (x *ListDialogsResponse) Reset() {
 	*x = ListDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10456,7 +11015,7 @@ func (x *ListDialogsResponse) String() string {
 func (*ListDialogsResponse) ProtoMessage() {}
 
 func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10469,7 +11028,7 @@ func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsResponse.ProtoReflect.Descriptor instead.
 func (*ListDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ListDialogsResponse) GetDialogs() []*Dialog {
@@ -10531,7 +11090,7 @@ type SyncDialogsRequest struct {
 
 func (x *SyncDialogsRequest) Reset() {
 	*x = SyncDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10543,7 +11102,7 @@ func (x *SyncDialogsRequest) String() string {
 func (*SyncDialogsRequest) ProtoMessage() {}
 
 func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10556,7 +11115,7 @@ func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsRequest.ProtoReflect.Descriptor instead.
 func (*SyncDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *SyncDialogsRequest) GetUser() string {
@@ -10629,7 +11188,7 @@ type SyncDialogsResponse struct {
 
 func (x *SyncDialogsResponse) Reset() {
 	*x = SyncDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10641,7 +11200,7 @@ func (x *SyncDialogsResponse) String() string {
 func (*SyncDialogsResponse) ProtoMessage() {}
 
 func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10654,7 +11213,7 @@ func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsResponse.ProtoReflect.Descriptor instead.
 func (*SyncDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *SyncDialogsResponse) GetDialogs() []*Dialog {
@@ -10740,7 +11299,7 @@ type GetUnreadRequest struct {
 
 func (x *GetUnreadRequest) Reset() {
 	*x = GetUnreadRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10752,7 +11311,7 @@ func (x *GetUnreadRequest) String() string {
 func (*GetUnreadRequest) ProtoMessage() {}
 
 func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10765,7 +11324,7 @@ func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadRequest.ProtoReflect.Descriptor instead.
 func (*GetUnreadRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *GetUnreadRequest) GetUsers() []*UnreadQuery {
@@ -10807,7 +11366,7 @@ type UnreadQuery struct {
 
 func (x *UnreadQuery) Reset() {
 	*x = UnreadQuery{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10819,7 +11378,7 @@ func (x *UnreadQuery) String() string {
 func (*UnreadQuery) ProtoMessage() {}
 
 func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10832,7 +11391,7 @@ func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadQuery.ProtoReflect.Descriptor instead.
 func (*UnreadQuery) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *UnreadQuery) GetUser() string {
@@ -10885,7 +11444,7 @@ type GetUnreadResponse struct {
 
 func (x *GetUnreadResponse) Reset() {
 	*x = GetUnreadResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10897,7 +11456,7 @@ func (x *GetUnreadResponse) String() string {
 func (*GetUnreadResponse) ProtoMessage() {}
 
 func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10910,7 +11469,7 @@ func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadResponse.ProtoReflect.Descriptor instead.
 func (*GetUnreadResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *GetUnreadResponse) GetUsers() []*UserUnread {
@@ -10961,7 +11520,7 @@ type UserUnread struct {
 
 func (x *UserUnread) Reset() {
 	*x = UserUnread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10973,7 +11532,7 @@ func (x *UserUnread) String() string {
 func (*UserUnread) ProtoMessage() {}
 
 func (x *UserUnread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10986,7 +11545,7 @@ func (x *UserUnread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserUnread.ProtoReflect.Descriptor instead.
 func (*UserUnread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *UserUnread) GetUser() string {
@@ -11048,7 +11607,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11060,7 +11619,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11073,7 +11632,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Progress) GetTimeline() string {
@@ -11187,7 +11746,7 @@ type DialogChange struct {
 
 func (x *DialogChange) Reset() {
 	*x = DialogChange{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11199,7 +11758,7 @@ func (x *DialogChange) String() string {
 func (*DialogChange) ProtoMessage() {}
 
 func (x *DialogChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11212,7 +11771,7 @@ func (x *DialogChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogChange.ProtoReflect.Descriptor instead.
 func (*DialogChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *DialogChange) GetUser() string {
@@ -11237,7 +11796,7 @@ type CountTagsRequest struct {
 
 func (x *CountTagsRequest) Reset() {
 	*x = CountTagsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11249,7 +11808,7 @@ func (x *CountTagsRequest) String() string {
 func (*CountTagsRequest) ProtoMessage() {}
 
 func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11262,7 +11821,7 @@ func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsRequest.ProtoReflect.Descriptor instead.
 func (*CountTagsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *CountTagsRequest) GetTimeline() string {
@@ -11316,7 +11875,7 @@ type CountTagsResponse struct {
 
 func (x *CountTagsResponse) Reset() {
 	*x = CountTagsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11328,7 +11887,7 @@ func (x *CountTagsResponse) String() string {
 func (*CountTagsResponse) ProtoMessage() {}
 
 func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11341,7 +11900,7 @@ func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsResponse.ProtoReflect.Descriptor instead.
 func (*CountTagsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *CountTagsResponse) GetCounts() []*TagCount {
@@ -11398,7 +11957,7 @@ type TagCount struct {
 
 func (x *TagCount) Reset() {
 	*x = TagCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11410,7 +11969,7 @@ func (x *TagCount) String() string {
 func (*TagCount) ProtoMessage() {}
 
 func (x *TagCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11423,7 +11982,7 @@ func (x *TagCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagCount.ProtoReflect.Descriptor instead.
 func (*TagCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *TagCount) GetTag() string {
@@ -11484,7 +12043,7 @@ type MessageSummary struct {
 
 func (x *MessageSummary) Reset() {
 	*x = MessageSummary{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11496,7 +12055,7 @@ func (x *MessageSummary) String() string {
 func (*MessageSummary) ProtoMessage() {}
 
 func (x *MessageSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11509,7 +12068,7 @@ func (x *MessageSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageSummary.ProtoReflect.Descriptor instead.
 func (*MessageSummary) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{123}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *MessageSummary) GetSeqId() uint64 {
@@ -11553,7 +12112,7 @@ type ReactionCount struct {
 
 func (x *ReactionCount) Reset() {
 	*x = ReactionCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11565,7 +12124,7 @@ func (x *ReactionCount) String() string {
 func (*ReactionCount) ProtoMessage() {}
 
 func (x *ReactionCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11578,7 +12137,7 @@ func (x *ReactionCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionCount.ProtoReflect.Descriptor instead.
 func (*ReactionCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{124}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *ReactionCount) GetKey() string {
@@ -11614,7 +12173,7 @@ type TagMark struct {
 
 func (x *TagMark) Reset() {
 	*x = TagMark{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11626,7 +12185,7 @@ func (x *TagMark) String() string {
 func (*TagMark) ProtoMessage() {}
 
 func (x *TagMark) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11639,7 +12198,7 @@ func (x *TagMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
 func (*TagMark) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{125}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *TagMark) GetTag() string {
@@ -11667,7 +12226,7 @@ type MessagePlace struct {
 
 func (x *MessagePlace) Reset() {
 	*x = MessagePlace{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11679,7 +12238,7 @@ func (x *MessagePlace) String() string {
 func (*MessagePlace) ProtoMessage() {}
 
 func (x *MessagePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11692,7 +12251,7 @@ func (x *MessagePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessagePlace.ProtoReflect.Descriptor instead.
 func (*MessagePlace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{126}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *MessagePlace) GetTimeline() string {
@@ -11726,7 +12285,7 @@ type DialogThreads struct {
 
 func (x *DialogThreads) Reset() {
 	*x = DialogThreads{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11738,7 +12297,7 @@ func (x *DialogThreads) String() string {
 func (*DialogThreads) ProtoMessage() {}
 
 func (x *DialogThreads) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11751,7 +12310,7 @@ func (x *DialogThreads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogThreads.ProtoReflect.Descriptor instead.
 func (*DialogThreads) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{127}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *DialogThreads) GetUnread() uint64 {
@@ -11814,7 +12373,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11826,7 +12385,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11839,7 +12398,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{128}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Thread) GetTimeline() string {
@@ -11949,7 +12508,7 @@ type ListThreadsRequest struct {
 
 func (x *ListThreadsRequest) Reset() {
 	*x = ListThreadsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11961,7 +12520,7 @@ func (x *ListThreadsRequest) String() string {
 func (*ListThreadsRequest) ProtoMessage() {}
 
 func (x *ListThreadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11974,7 +12533,7 @@ func (x *ListThreadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreadsRequest.ProtoReflect.Descriptor instead.
 func (*ListThreadsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{129}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *ListThreadsRequest) GetUser() string {
@@ -12053,7 +12612,7 @@ type ListThreadsResponse struct {
 
 func (x *ListThreadsResponse) Reset() {
 	*x = ListThreadsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12065,7 +12624,7 @@ func (x *ListThreadsResponse) String() string {
 func (*ListThreadsResponse) ProtoMessage() {}
 
 func (x *ListThreadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12078,7 +12637,7 @@ func (x *ListThreadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreadsResponse.ProtoReflect.Descriptor instead.
 func (*ListThreadsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{130}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *ListThreadsResponse) GetThreads() []*Thread {
@@ -12122,7 +12681,7 @@ type UpdateBlocksRequest struct {
 
 func (x *UpdateBlocksRequest) Reset() {
 	*x = UpdateBlocksRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12134,7 +12693,7 @@ func (x *UpdateBlocksRequest) String() string {
 func (*UpdateBlocksRequest) ProtoMessage() {}
 
 func (x *UpdateBlocksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12147,7 +12706,7 @@ func (x *UpdateBlocksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocksRequest.ProtoReflect.Descriptor instead.
 func (*UpdateBlocksRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{131}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *UpdateBlocksRequest) GetUser() string {
@@ -12182,7 +12741,7 @@ type UpdateBlocksResponse struct {
 
 func (x *UpdateBlocksResponse) Reset() {
 	*x = UpdateBlocksResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12194,7 +12753,7 @@ func (x *UpdateBlocksResponse) String() string {
 func (*UpdateBlocksResponse) ProtoMessage() {}
 
 func (x *UpdateBlocksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12207,7 +12766,7 @@ func (x *UpdateBlocksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocksResponse.ProtoReflect.Descriptor instead.
 func (*UpdateBlocksResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{132}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *UpdateBlocksResponse) GetPosition() []byte {
@@ -12234,7 +12793,7 @@ type ListBlocksRequest struct {
 
 func (x *ListBlocksRequest) Reset() {
 	*x = ListBlocksRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12246,7 +12805,7 @@ func (x *ListBlocksRequest) String() string {
 func (*ListBlocksRequest) ProtoMessage() {}
 
 func (x *ListBlocksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12259,7 +12818,7 @@ func (x *ListBlocksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBlocksRequest.ProtoReflect.Descriptor instead.
 func (*ListBlocksRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{133}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *ListBlocksRequest) GetUser() string {
@@ -12290,7 +12849,7 @@ type ListBlocksResponse struct {
 
 func (x *ListBlocksResponse) Reset() {
 	*x = ListBlocksResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12302,7 +12861,7 @@ func (x *ListBlocksResponse) String() string {
 func (*ListBlocksResponse) ProtoMessage() {}
 
 func (x *ListBlocksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12315,7 +12874,7 @@ func (x *ListBlocksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBlocksResponse.ProtoReflect.Descriptor instead.
 func (*ListBlocksResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{134}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *ListBlocksResponse) GetUsers() []string {
@@ -12354,7 +12913,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12366,7 +12925,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12379,7 +12938,7 @@ func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consistency_Linearizable.ProtoReflect.Descriptor instead.
 func (*Consistency_Linearizable) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20, 0}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{21, 0}
 }
 
 type Consistency_Session struct {
@@ -12391,7 +12950,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12403,7 +12962,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12416,7 +12975,7 @@ func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consistency_Session.ProtoReflect.Descriptor instead.
 func (*Consistency_Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20, 1}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{21, 1}
 }
 
 func (x *Consistency_Session) GetPosition() []byte {
@@ -12437,7 +12996,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12449,7 +13008,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12462,7 +13021,7 @@ func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consistency_Local.ProtoReflect.Descriptor instead.
 func (*Consistency_Local) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20, 2}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{21, 2}
 }
 
 func (x *Consistency_Local) GetMaxStalenessMillis() uint64 {
@@ -12476,7 +13035,7 @@ var File_rpc_tidemarkv1_timeline_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\n" +
-	"\x1drpc/tidemarkv1/timeline.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xf2\x05\n" +
+	"\x1drpc/tidemarkv1/timeline.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x96\x06\n" +
 	"\aMessage\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x1d\n" +
@@ -12501,10 +13060,15 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\bwithheld\x18\x0f \x01(\v2\x15.tidemark.v1.WithheldR\bwithheld\x129\n" +
 	"\n" +
 	"expires_at\x18\x10 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\"\n" +
-	"\rthread_seq_id\x18\x11 \x01(\x04R\vthreadSeqId\x1a=\n" +
+	"\rthread_seq_id\x18\x11 \x01(\x04R\vthreadSeqId\x12\"\n" +
+	"\x03gap\x18\x12 \x01(\v2\x10.tidemark.v1.GapR\x03gap\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"-\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"?\n" +
+	"\x03Gap\x12 \n" +
+	"\fafter_seq_id\x18\x01 \x01(\x04R\n" +
+	"afterSeqId\x12\x16\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"-\n" +
 	"\bWithheld\x12!\n" +
 	"\fcontent_hash\x18\x01 \x01(\fR\vcontentHash\"\xd7\x01\n" +
 	"\bRevision\x12\x1a\n" +
@@ -12721,7 +13285,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vconsistency\x18\x06 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12\x1d\n" +
 	"\n" +
 	"page_token\x18\a \x01(\tR\tpageToken\x12'\n" +
-	"\x0fpartial_success\x18\b \x01(\bR\x0epartialSuccess\"\x93\x02\n" +
+	"\x0fpartial_success\x18\b \x01(\bR\x0epartialSuccess\"\xc4\x02\n" +
 	"\fSyncPosition\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\"\n" +
 	"\fafter_seq_id\x18\x02 \x01(\x04H\x00R\n" +
@@ -12730,8 +13294,20 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"fromCursor\x125\n" +
 	"\bpriority\x18\x04 \x01(\x0e2\x19.tidemark.v1.SyncPriorityR\bpriority\x122\n" +
 	"\adigests\x18\x05 \x03(\v2\x18.tidemark.v1.VerifyPointR\adigests\x12,\n" +
-	"\x04only\x18\x06 \x03(\v2\x18.tidemark.v1.SeqIntervalR\x04onlyB\a\n" +
-	"\x05start\"7\n" +
+	"\x04only\x18\x06 \x03(\v2\x18.tidemark.v1.SeqIntervalR\x04only\x12/\n" +
+	"\bcatch_up\x18\a \x01(\v2\x14.tidemark.v1.CatchUpR\acatchUpB\a\n" +
+	"\x05start\"\x9d\x01\n" +
+	"\aCatchUp\x12\x1e\n" +
+	"\vlast_seq_id\x18\x01 \x01(\x04R\tlastSeqId\x12\"\n" +
+	"\n" +
+	"skip_above\x18\x02 \x01(\x04H\x00R\tskipAbove\x88\x01\x01\x12?\n" +
+	"\rnewest_stored\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\fnewestStoredB\r\n" +
+	"\v_skip_above\"~\n" +
+	"\bCaughtUp\x12\x15\n" +
+	"\x06seq_id\x18\x01 \x01(\x04R\x05seqId\x12\x16\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\x12)\n" +
+	"\x10previous_digests\x18\x03 \x03(\fR\x0fpreviousDigests\x12\x18\n" +
+	"\askipped\x18\x04 \x01(\bR\askipped\"7\n" +
 	"\vSeqInterval\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\x04R\x04last\"\x8d\x03\n" +
@@ -12745,7 +13321,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ahistory\x18\a \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12;\n" +
 	"\vfailed_acks\x18\b \x03(\v2\x1a.tidemark.v1.TimelineErrorR\n" +
 	"failedAcks\x12(\n" +
-	"\x10failed_ack_count\x18\t \x01(\rR\x0efailedAckCount\"\xe4\x02\n" +
+	"\x10failed_ack_count\x18\t \x01(\rR\x0efailedAckCount\"\x98\x03\n" +
 	"\fSyncTimeline\x121\n" +
 	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12 \n" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
@@ -12755,7 +13331,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\bhas_more\x18\x05 \x01(\bR\ahasMore\x12)\n" +
 	"\x11trimmed_to_seq_id\x18\x06 \x01(\x04R\x0etrimmedToSeqId\x12+\n" +
 	"\x06cursor\x18\a \x01(\v2\x13.tidemark.v1.CursorR\x06cursor\x121\n" +
-	"\bdiverged\x18\b \x01(\v2\x15.tidemark.v1.DivergedR\bdiverged\"\\\n" +
+	"\bdiverged\x18\b \x01(\v2\x15.tidemark.v1.DivergedR\bdiverged\x122\n" +
+	"\tcaught_up\x18\t \x01(\v2\x15.tidemark.v1.CaughtUpR\bcaughtUp\"\\\n" +
 	"\bDiverged\x12%\n" +
 	"\x0fequal_to_seq_id\x18\x01 \x01(\x04R\fequalToSeqId\x12)\n" +
 	"\x11differs_at_seq_id\x18\x02 \x01(\x04R\x0ediffersAtSeqId\"\x99\x01\n" +
@@ -12919,7 +13496,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ttimelines\x18\x02 \x03(\tR\ttimelines\"M\n" +
 	"\x15DeleteCursorsResponse\x12\x18\n" +
 	"\adeleted\x18\x01 \x01(\rR\adeleted\x12\x1a\n" +
-	"\bposition\x18\x02 \x01(\fR\bposition\"\x9d\x03\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\"\xd6\x03\n" +
 	"\x12ListCursorsRequest\x12\x1c\n" +
 	"\btimeline\x18\x01 \x01(\tH\x00R\btimeline\x12\x18\n" +
 	"\x06reader\x18\x02 \x01(\tH\x00R\x06reader\x12\"\n" +
@@ -12934,8 +13511,10 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ttimelines\x18\t \x03(\tR\ttimelines\x12#\n" +
 	"\rwith_previews\x18\n" +
 	" \x01(\bR\fwithPreviews\x12\x1b\n" +
-	"\tmax_bytes\x18\v \x01(\rR\bmaxBytesB\x04\n" +
-	"\x02by\"\xa7\x02\n" +
+	"\tmax_bytes\x18\v \x01(\rR\bmaxBytes\x12&\n" +
+	"\fcounts_above\x18\f \x01(\rH\x01R\vcountsAbove\x88\x01\x01B\x04\n" +
+	"\x02byB\x0f\n" +
+	"\r_counts_above\"\xea\x02\n" +
 	"\x13ListCursorsResponse\x12-\n" +
 	"\acursors\x18\x01 \x03(\v2\x13.tidemark.v1.CursorR\acursors\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\x04R\x05count\x12&\n" +
@@ -12943,7 +13522,20 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\bposition\x18\x04 \x01(\fR\bposition\x12#\n" +
 	"\rapplied_index\x18\x05 \x01(\x04R\fappliedIndex\x12.\n" +
 	"\ahistory\x18\x06 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x122\n" +
-	"\x06failed\x18\a \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06failed\"\xbb\x01\n" +
+	"\x06failed\x18\a \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06failed\x12A\n" +
+	"\x0ereceipt_counts\x18\b \x01(\v2\x1a.tidemark.v1.ReceiptCountsR\rreceiptCounts\"\xa9\x01\n" +
+	"\rReceiptCounts\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12*\n" +
+	"\x04read\x18\x02 \x03(\v2\x16.tidemark.v1.ReadCountR\x04read\x120\n" +
+	"\ahighest\x18\x03 \x03(\v2\x16.tidemark.v1.UserMarksR\ahighest\x12\x1e\n" +
+	"\vlast_seq_id\x18\x04 \x01(\x04R\tlastSeqId\"8\n" +
+	"\tReadCount\x12\x15\n" +
+	"\x06seq_id\x18\x01 \x01(\x04R\x05seqId\x12\x14\n" +
+	"\x05users\x18\x02 \x01(\x04R\x05users\"i\n" +
+	"\tUserMarks\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12(\n" +
+	"\x10delivered_seq_id\x18\x02 \x01(\x04R\x0edeliveredSeqId\x12\x1e\n" +
+	"\vread_seq_id\x18\x03 \x01(\x04R\treadSeqId\"\xbb\x01\n" +
 	"\x14SetRecipientsRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x18\n" +
 	"\areplace\x18\x02 \x01(\bR\areplace\x12\x10\n" +
@@ -12974,7 +13566,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x04role\x18\x03 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
 	"\ffirst_seq_id\x18\x04 \x01(\x04R\n" +
 	"firstSeqId\x127\n" +
-	"\tjoined_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bjoinedAt\"\xf8\x02\n" +
+	"\tjoined_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bjoinedAt\"\x8c\x04\n" +
 	"\fConversation\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\x04R\x05count\x12\x17\n" +
@@ -12986,13 +13578,19 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x11collapsed_threads\x18\b \x01(\bR\x10collapsedThreads\x12\x16\n" +
 	"\x06direct\x18\t \x01(\bR\x06direct\x12+\n" +
 	"\x11private_deletions\x18\n" +
-	" \x01(\bR\x10privateDeletions\"\x8b\x01\n" +
+	" \x01(\bR\x10privateDeletions\x12'\n" +
+	"\x0fquiet_reactions\x18\v \x01(\bR\x0equietReactions\x12D\n" +
+	"\x0freaction_limits\x18\f \x01(\v2\x1b.tidemark.v1.ReactionLimitsR\x0ereactionLimits\x12#\n" +
+	"\rchannel_above\x18\r \x01(\rR\fchannelAbove\"?\n" +
+	"\x0eReactionLimits\x12\x12\n" +
+	"\x04keys\x18\x01 \x03(\tR\x04keys\x12\x19\n" +
+	"\bper_user\x18\x02 \x01(\rR\aperUser\"\x8b\x01\n" +
 	"\x04Join\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x120\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
 	"\ffirst_seq_id\x18\x03 \x01(\x04R\n" +
 	"firstSeqId\x12\x1b\n" +
-	"\tmark_read\x18\x04 \x01(\bR\bmarkRead\"\xa1\x06\n" +
+	"\tmark_read\x18\x04 \x01(\bR\bmarkRead\"\xe5\a\n" +
 	"\x16SetParticipantsRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12#\n" +
 	"\x03add\x18\x02 \x03(\v2\x11.tidemark.v1.JoinR\x03add\x12\x16\n" +
@@ -13009,7 +13607,11 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x06direct\x18\f \x01(\bH\aR\x06direct\x88\x01\x01\x120\n" +
 	"\x11private_deletions\x18\r \x01(\bH\bR\x10privateDeletions\x88\x01\x01\x12\x1c\n" +
 	"\tmessenger\x18\x0e \x01(\bR\tmessenger\x12\x19\n" +
-	"\badded_by\x18\x0f \x01(\tR\aaddedByB\n" +
+	"\badded_by\x18\x0f \x01(\tR\aaddedBy\x12,\n" +
+	"\x0fquiet_reactions\x18\x10 \x01(\bH\tR\x0equietReactions\x88\x01\x01\x12D\n" +
+	"\x0freaction_limits\x18\x11 \x01(\v2\x1b.tidemark.v1.ReactionLimitsR\x0ereactionLimits\x12(\n" +
+	"\rchannel_above\x18\x12 \x01(\rH\n" +
+	"R\fchannelAbove\x88\x01\x01B\n" +
 	"\n" +
 	"\b_fan_outB\x15\n" +
 	"\x13_private_read_marksB\x13\n" +
@@ -13019,7 +13621,9 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x17_moderators_mention_allB\x14\n" +
 	"\x12_collapsed_threadsB\t\n" +
 	"\a_directB\x14\n" +
-	"\x12_private_deletions\"\xab\x01\n" +
+	"\x12_private_deletionsB\x12\n" +
+	"\x10_quiet_reactionsB\x10\n" +
+	"\x0e_channel_above\"\xab\x01\n" +
 	"\x17SetParticipantsResponse\x12=\n" +
 	"\fconversation\x18\x01 \x01(\v2\x19.tidemark.v1.ConversationR\fconversation\x125\n" +
 	"\amessage\x18\x02 \x01(\v2\x1b.tidemark.v1.AppendResponseR\amessage\x12\x1a\n" +
@@ -13281,7 +13885,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ttimelines\x18\x01 \x03(\v2\x15.tidemark.v1.TimelineR\ttimelines\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1a\n" +
 	"\bposition\x18\x03 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"\x99\t\n" +
+	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"\xa2\n" +
+	"\n" +
 	"\x06Dialog\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x120\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
@@ -13315,7 +13920,10 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x06direct\x18\x18 \x01(\bR\x06direct\x127\n" +
 	"\tjoined_at\x18\x19 \x01(\v2\x1a.google.protobuf.TimestampR\bjoinedAt\x12)\n" +
 	"\x10settings_version\x18\x1a \x01(\x04R\x0fsettingsVersion\x12\x18\n" +
-	"\arewinds\x18\x1b \x01(\x04R\arewinds\x1a=\n" +
+	"\arewinds\x18\x1b \x01(\x04R\arewinds\x12\x18\n" +
+	"\achannel\x18\x1c \x01(\bR\achannel\x12'\n" +
+	"\x0fquiet_reactions\x18\x1d \x01(\bR\x0equietReactions\x12D\n" +
+	"\x0freaction_limits\x18\x1e \x01(\v2\x1b.tidemark.v1.ReactionLimitsR\x0ereactionLimits\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x10\n" +
@@ -13624,7 +14232,7 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 9)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 147)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 154)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
@@ -13636,419 +14244,436 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(NotificationLevel)(0),           // 7: tidemark.v1.NotificationLevel
 	(Attention)(0),                   // 8: tidemark.v1.Attention
 	(*Message)(nil),                  // 9: tidemark.v1.Message
-	(*Withheld)(nil),                 // 10: tidemark.v1.Withheld
-	(*Revision)(nil),                 // 11: tidemark.v1.Revision
-	(*Revises)(nil),                  // 12: tidemark.v1.Revises
-	(*Source)(nil),                   // 13: tidemark.v1.Source
-	(*AppendRequest)(nil),            // 14: tidemark.v1.AppendRequest
-	(*FanOut)(nil),                   // 15: tidemark.v1.FanOut
-	(*AppendResponse)(nil),           // 16: tidemark.v1.AppendResponse
-	(*AppendBatchRequest)(nil),       // 17: tidemark.v1.AppendBatchRequest
-	(*AppendBatchResponse)(nil),      // 18: tidemark.v1.AppendBatchResponse
-	(*AppendBatchResult)(nil),        // 19: tidemark.v1.AppendBatchResult
-	(*Error)(nil),                    // 20: tidemark.v1.Error
-	(*TimelineError)(nil),            // 21: tidemark.v1.TimelineError
-	(*AppendStreamRequest)(nil),      // 22: tidemark.v1.AppendStreamRequest
-	(*AppendFrame)(nil),              // 23: tidemark.v1.AppendFrame
-	(*FramedAppend)(nil),             // 24: tidemark.v1.FramedAppend
-	(*FramedAttribute)(nil),          // 25: tidemark.v1.FramedAttribute
-	(*AppendStreamResponse)(nil),     // 26: tidemark.v1.AppendStreamResponse
-	(*AppendOutcome)(nil),            // 27: tidemark.v1.AppendOutcome
-	(*History)(nil),                  // 28: tidemark.v1.History
-	(*Consistency)(nil),              // 29: tidemark.v1.Consistency
-	(*ReadRequest)(nil),              // 30: tidemark.v1.ReadRequest
-	(*ReadAck)(nil),                  // 31: tidemark.v1.ReadAck
-	(*ReadResponse)(nil),             // 32: tidemark.v1.ReadResponse
-	(*GetRequest)(nil),               // 33: tidemark.v1.GetRequest
-	(*GetResponse)(nil),              // 34: tidemark.v1.GetResponse
-	(*SyncRequest)(nil),              // 35: tidemark.v1.SyncRequest
-	(*SyncPosition)(nil),             // 36: tidemark.v1.SyncPosition
-	(*SeqInterval)(nil),              // 37: tidemark.v1.SeqInterval
-	(*SyncResponse)(nil),             // 38: tidemark.v1.SyncResponse
-	(*SyncTimeline)(nil),             // 39: tidemark.v1.SyncTimeline
-	(*Diverged)(nil),                 // 40: tidemark.v1.Diverged
-	(*VerifyRequest)(nil),            // 41: tidemark.v1.VerifyRequest
-	(*VerifyPoint)(nil),              // 42: tidemark.v1.VerifyPoint
-	(*VerifyResponse)(nil),           // 43: tidemark.v1.VerifyResponse
-	(*TailRequest)(nil),              // 44: tidemark.v1.TailRequest
-	(*TailSubscription)(nil),         // 45: tidemark.v1.TailSubscription
-	(*TailResponse)(nil),             // 46: tidemark.v1.TailResponse
-	(*TailEvent)(nil),                // 47: tidemark.v1.TailEvent
-	(*TailEntries)(nil),              // 48: tidemark.v1.TailEntries
-	(*TailEntry)(nil),                // 49: tidemark.v1.TailEntry
-	(*TailMessages)(nil),             // 50: tidemark.v1.TailMessages
-	(*TailNotice)(nil),               // 51: tidemark.v1.TailNotice
-	(*TailCaughtUp)(nil),             // 52: tidemark.v1.TailCaughtUp
-	(*TailTrimmed)(nil),              // 53: tidemark.v1.TailTrimmed
-	(*TailUnsubscribed)(nil),         // 54: tidemark.v1.TailUnsubscribed
-	(*ChangesRequest)(nil),           // 55: tidemark.v1.ChangesRequest
-	(*ChangesResponse)(nil),          // 56: tidemark.v1.ChangesResponse
-	(*Change)(nil),                   // 57: tidemark.v1.Change
-	(*AckRequest)(nil),               // 58: tidemark.v1.AckRequest
-	(*AckItem)(nil),                  // 59: tidemark.v1.AckItem
-	(*AckResponse)(nil),              // 60: tidemark.v1.AckResponse
-	(*Cursor)(nil),                   // 61: tidemark.v1.Cursor
-	(*Preview)(nil),                  // 62: tidemark.v1.Preview
-	(*DeleteCursorsRequest)(nil),     // 63: tidemark.v1.DeleteCursorsRequest
-	(*DeleteCursorsResponse)(nil),    // 64: tidemark.v1.DeleteCursorsResponse
-	(*ListCursorsRequest)(nil),       // 65: tidemark.v1.ListCursorsRequest
-	(*ListCursorsResponse)(nil),      // 66: tidemark.v1.ListCursorsResponse
-	(*SetRecipientsRequest)(nil),     // 67: tidemark.v1.SetRecipientsRequest
-	(*SetRecipientsResponse)(nil),    // 68: tidemark.v1.SetRecipientsResponse
-	(*ListRecipientsRequest)(nil),    // 69: tidemark.v1.ListRecipientsRequest
-	(*ListRecipientsResponse)(nil),   // 70: tidemark.v1.ListRecipientsResponse
-	(*Participant)(nil),              // 71: tidemark.v1.Participant
-	(*Conversation)(nil),             // 72: tidemark.v1.Conversation
-	(*Join)(nil),                     // 73: tidemark.v1.Join
-	(*SetParticipantsRequest)(nil),   // 74: tidemark.v1.SetParticipantsRequest
-	(*SetParticipantsResponse)(nil),  // 75: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsRequest)(nil),  // 76: tidemark.v1.ListParticipantsRequest
-	(*ListParticipantsResponse)(nil), // 77: tidemark.v1.ListParticipantsResponse
-	(*KeptDeletion)(nil),             // 78: tidemark.v1.KeptDeletion
-	(*FindUserRequest)(nil),          // 79: tidemark.v1.FindUserRequest
-	(*FindUserResponse)(nil),         // 80: tidemark.v1.FindUserResponse
-	(*UserTrace)(nil),                // 81: tidemark.v1.UserTrace
-	(*EraseUserRequest)(nil),         // 82: tidemark.v1.EraseUserRequest
-	(*EraseUserResponse)(nil),        // 83: tidemark.v1.EraseUserResponse
-	(*GetUserErasureRequest)(nil),    // 84: tidemark.v1.GetUserErasureRequest
-	(*GetUserErasureResponse)(nil),   // 85: tidemark.v1.GetUserErasureResponse
-	(*UserErasure)(nil),              // 86: tidemark.v1.UserErasure
-	(*Timeline)(nil),                 // 87: tidemark.v1.Timeline
-	(*UpdateTimelineRequest)(nil),    // 88: tidemark.v1.UpdateTimelineRequest
-	(*UpdateTimelineResponse)(nil),   // 89: tidemark.v1.UpdateTimelineResponse
-	(*ExplainRequest)(nil),           // 90: tidemark.v1.ExplainRequest
-	(*ExplainResponse)(nil),          // 91: tidemark.v1.ExplainResponse
-	(*Session)(nil),                  // 92: tidemark.v1.Session
-	(*Pushed)(nil),                   // 93: tidemark.v1.Pushed
-	(*InboxEntry)(nil),               // 94: tidemark.v1.InboxEntry
-	(*Replica)(nil),                  // 95: tidemark.v1.Replica
-	(*ReviseRequest)(nil),            // 96: tidemark.v1.ReviseRequest
-	(*RevisedContent)(nil),           // 97: tidemark.v1.RevisedContent
-	(*ReviseResponse)(nil),           // 98: tidemark.v1.ReviseResponse
-	(*TrimRequest)(nil),              // 99: tidemark.v1.TrimRequest
-	(*TrimResponse)(nil),             // 100: tidemark.v1.TrimResponse
-	(*Policy)(nil),                   // 101: tidemark.v1.Policy
-	(*SetPolicyRequest)(nil),         // 102: tidemark.v1.SetPolicyRequest
-	(*SetPolicyResponse)(nil),        // 103: tidemark.v1.SetPolicyResponse
-	(*ImportRequest)(nil),            // 104: tidemark.v1.ImportRequest
-	(*ImportResponse)(nil),           // 105: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 106: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 107: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 108: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 109: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 110: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 111: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 112: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 113: tidemark.v1.ListTimelinesResponse
-	(*Dialog)(nil),                   // 114: tidemark.v1.Dialog
-	(*UnreadTotals)(nil),             // 115: tidemark.v1.UnreadTotals
-	(*DialogUpdate)(nil),             // 116: tidemark.v1.DialogUpdate
-	(*UpdateDialogsRequest)(nil),     // 117: tidemark.v1.UpdateDialogsRequest
-	(*UpdateDialogsResponse)(nil),    // 118: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsRequest)(nil),       // 119: tidemark.v1.ListDialogsRequest
-	(*ListDialogsResponse)(nil),      // 120: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsRequest)(nil),       // 121: tidemark.v1.SyncDialogsRequest
-	(*SyncDialogsResponse)(nil),      // 122: tidemark.v1.SyncDialogsResponse
-	(*GetUnreadRequest)(nil),         // 123: tidemark.v1.GetUnreadRequest
-	(*UnreadQuery)(nil),              // 124: tidemark.v1.UnreadQuery
-	(*GetUnreadResponse)(nil),        // 125: tidemark.v1.GetUnreadResponse
-	(*UserUnread)(nil),               // 126: tidemark.v1.UserUnread
-	(*Progress)(nil),                 // 127: tidemark.v1.Progress
-	(*DialogChange)(nil),             // 128: tidemark.v1.DialogChange
-	(*CountTagsRequest)(nil),         // 129: tidemark.v1.CountTagsRequest
-	(*CountTagsResponse)(nil),        // 130: tidemark.v1.CountTagsResponse
-	(*TagCount)(nil),                 // 131: tidemark.v1.TagCount
-	(*MessageSummary)(nil),           // 132: tidemark.v1.MessageSummary
-	(*ReactionCount)(nil),            // 133: tidemark.v1.ReactionCount
-	(*TagMark)(nil),                  // 134: tidemark.v1.TagMark
-	(*MessagePlace)(nil),             // 135: tidemark.v1.MessagePlace
-	(*DialogThreads)(nil),            // 136: tidemark.v1.DialogThreads
-	(*Thread)(nil),                   // 137: tidemark.v1.Thread
-	(*ListThreadsRequest)(nil),       // 138: tidemark.v1.ListThreadsRequest
-	(*ListThreadsResponse)(nil),      // 139: tidemark.v1.ListThreadsResponse
-	(*UpdateBlocksRequest)(nil),      // 140: tidemark.v1.UpdateBlocksRequest
-	(*UpdateBlocksResponse)(nil),     // 141: tidemark.v1.UpdateBlocksResponse
-	(*ListBlocksRequest)(nil),        // 142: tidemark.v1.ListBlocksRequest
-	(*ListBlocksResponse)(nil),       // 143: tidemark.v1.ListBlocksResponse
-	nil,                              // 144: tidemark.v1.Message.AttributesEntry
-	nil,                              // 145: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 146: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 147: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 148: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 149: tidemark.v1.Consistency.Local
-	nil,                              // 150: tidemark.v1.Preview.AttributesEntry
-	nil,                              // 151: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 152: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 153: tidemark.v1.RevisedContent.AttributesEntry
-	nil,                              // 154: tidemark.v1.Dialog.AttributesEntry
-	nil,                              // 155: tidemark.v1.DialogUpdate.SetAttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 156: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 157: google.protobuf.Duration
+	(*Gap)(nil),                      // 10: tidemark.v1.Gap
+	(*Withheld)(nil),                 // 11: tidemark.v1.Withheld
+	(*Revision)(nil),                 // 12: tidemark.v1.Revision
+	(*Revises)(nil),                  // 13: tidemark.v1.Revises
+	(*Source)(nil),                   // 14: tidemark.v1.Source
+	(*AppendRequest)(nil),            // 15: tidemark.v1.AppendRequest
+	(*FanOut)(nil),                   // 16: tidemark.v1.FanOut
+	(*AppendResponse)(nil),           // 17: tidemark.v1.AppendResponse
+	(*AppendBatchRequest)(nil),       // 18: tidemark.v1.AppendBatchRequest
+	(*AppendBatchResponse)(nil),      // 19: tidemark.v1.AppendBatchResponse
+	(*AppendBatchResult)(nil),        // 20: tidemark.v1.AppendBatchResult
+	(*Error)(nil),                    // 21: tidemark.v1.Error
+	(*TimelineError)(nil),            // 22: tidemark.v1.TimelineError
+	(*AppendStreamRequest)(nil),      // 23: tidemark.v1.AppendStreamRequest
+	(*AppendFrame)(nil),              // 24: tidemark.v1.AppendFrame
+	(*FramedAppend)(nil),             // 25: tidemark.v1.FramedAppend
+	(*FramedAttribute)(nil),          // 26: tidemark.v1.FramedAttribute
+	(*AppendStreamResponse)(nil),     // 27: tidemark.v1.AppendStreamResponse
+	(*AppendOutcome)(nil),            // 28: tidemark.v1.AppendOutcome
+	(*History)(nil),                  // 29: tidemark.v1.History
+	(*Consistency)(nil),              // 30: tidemark.v1.Consistency
+	(*ReadRequest)(nil),              // 31: tidemark.v1.ReadRequest
+	(*ReadAck)(nil),                  // 32: tidemark.v1.ReadAck
+	(*ReadResponse)(nil),             // 33: tidemark.v1.ReadResponse
+	(*GetRequest)(nil),               // 34: tidemark.v1.GetRequest
+	(*GetResponse)(nil),              // 35: tidemark.v1.GetResponse
+	(*SyncRequest)(nil),              // 36: tidemark.v1.SyncRequest
+	(*SyncPosition)(nil),             // 37: tidemark.v1.SyncPosition
+	(*CatchUp)(nil),                  // 38: tidemark.v1.CatchUp
+	(*CaughtUp)(nil),                 // 39: tidemark.v1.CaughtUp
+	(*SeqInterval)(nil),              // 40: tidemark.v1.SeqInterval
+	(*SyncResponse)(nil),             // 41: tidemark.v1.SyncResponse
+	(*SyncTimeline)(nil),             // 42: tidemark.v1.SyncTimeline
+	(*Diverged)(nil),                 // 43: tidemark.v1.Diverged
+	(*VerifyRequest)(nil),            // 44: tidemark.v1.VerifyRequest
+	(*VerifyPoint)(nil),              // 45: tidemark.v1.VerifyPoint
+	(*VerifyResponse)(nil),           // 46: tidemark.v1.VerifyResponse
+	(*TailRequest)(nil),              // 47: tidemark.v1.TailRequest
+	(*TailSubscription)(nil),         // 48: tidemark.v1.TailSubscription
+	(*TailResponse)(nil),             // 49: tidemark.v1.TailResponse
+	(*TailEvent)(nil),                // 50: tidemark.v1.TailEvent
+	(*TailEntries)(nil),              // 51: tidemark.v1.TailEntries
+	(*TailEntry)(nil),                // 52: tidemark.v1.TailEntry
+	(*TailMessages)(nil),             // 53: tidemark.v1.TailMessages
+	(*TailNotice)(nil),               // 54: tidemark.v1.TailNotice
+	(*TailCaughtUp)(nil),             // 55: tidemark.v1.TailCaughtUp
+	(*TailTrimmed)(nil),              // 56: tidemark.v1.TailTrimmed
+	(*TailUnsubscribed)(nil),         // 57: tidemark.v1.TailUnsubscribed
+	(*ChangesRequest)(nil),           // 58: tidemark.v1.ChangesRequest
+	(*ChangesResponse)(nil),          // 59: tidemark.v1.ChangesResponse
+	(*Change)(nil),                   // 60: tidemark.v1.Change
+	(*AckRequest)(nil),               // 61: tidemark.v1.AckRequest
+	(*AckItem)(nil),                  // 62: tidemark.v1.AckItem
+	(*AckResponse)(nil),              // 63: tidemark.v1.AckResponse
+	(*Cursor)(nil),                   // 64: tidemark.v1.Cursor
+	(*Preview)(nil),                  // 65: tidemark.v1.Preview
+	(*DeleteCursorsRequest)(nil),     // 66: tidemark.v1.DeleteCursorsRequest
+	(*DeleteCursorsResponse)(nil),    // 67: tidemark.v1.DeleteCursorsResponse
+	(*ListCursorsRequest)(nil),       // 68: tidemark.v1.ListCursorsRequest
+	(*ListCursorsResponse)(nil),      // 69: tidemark.v1.ListCursorsResponse
+	(*ReceiptCounts)(nil),            // 70: tidemark.v1.ReceiptCounts
+	(*ReadCount)(nil),                // 71: tidemark.v1.ReadCount
+	(*UserMarks)(nil),                // 72: tidemark.v1.UserMarks
+	(*SetRecipientsRequest)(nil),     // 73: tidemark.v1.SetRecipientsRequest
+	(*SetRecipientsResponse)(nil),    // 74: tidemark.v1.SetRecipientsResponse
+	(*ListRecipientsRequest)(nil),    // 75: tidemark.v1.ListRecipientsRequest
+	(*ListRecipientsResponse)(nil),   // 76: tidemark.v1.ListRecipientsResponse
+	(*Participant)(nil),              // 77: tidemark.v1.Participant
+	(*Conversation)(nil),             // 78: tidemark.v1.Conversation
+	(*ReactionLimits)(nil),           // 79: tidemark.v1.ReactionLimits
+	(*Join)(nil),                     // 80: tidemark.v1.Join
+	(*SetParticipantsRequest)(nil),   // 81: tidemark.v1.SetParticipantsRequest
+	(*SetParticipantsResponse)(nil),  // 82: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsRequest)(nil),  // 83: tidemark.v1.ListParticipantsRequest
+	(*ListParticipantsResponse)(nil), // 84: tidemark.v1.ListParticipantsResponse
+	(*KeptDeletion)(nil),             // 85: tidemark.v1.KeptDeletion
+	(*FindUserRequest)(nil),          // 86: tidemark.v1.FindUserRequest
+	(*FindUserResponse)(nil),         // 87: tidemark.v1.FindUserResponse
+	(*UserTrace)(nil),                // 88: tidemark.v1.UserTrace
+	(*EraseUserRequest)(nil),         // 89: tidemark.v1.EraseUserRequest
+	(*EraseUserResponse)(nil),        // 90: tidemark.v1.EraseUserResponse
+	(*GetUserErasureRequest)(nil),    // 91: tidemark.v1.GetUserErasureRequest
+	(*GetUserErasureResponse)(nil),   // 92: tidemark.v1.GetUserErasureResponse
+	(*UserErasure)(nil),              // 93: tidemark.v1.UserErasure
+	(*Timeline)(nil),                 // 94: tidemark.v1.Timeline
+	(*UpdateTimelineRequest)(nil),    // 95: tidemark.v1.UpdateTimelineRequest
+	(*UpdateTimelineResponse)(nil),   // 96: tidemark.v1.UpdateTimelineResponse
+	(*ExplainRequest)(nil),           // 97: tidemark.v1.ExplainRequest
+	(*ExplainResponse)(nil),          // 98: tidemark.v1.ExplainResponse
+	(*Session)(nil),                  // 99: tidemark.v1.Session
+	(*Pushed)(nil),                   // 100: tidemark.v1.Pushed
+	(*InboxEntry)(nil),               // 101: tidemark.v1.InboxEntry
+	(*Replica)(nil),                  // 102: tidemark.v1.Replica
+	(*ReviseRequest)(nil),            // 103: tidemark.v1.ReviseRequest
+	(*RevisedContent)(nil),           // 104: tidemark.v1.RevisedContent
+	(*ReviseResponse)(nil),           // 105: tidemark.v1.ReviseResponse
+	(*TrimRequest)(nil),              // 106: tidemark.v1.TrimRequest
+	(*TrimResponse)(nil),             // 107: tidemark.v1.TrimResponse
+	(*Policy)(nil),                   // 108: tidemark.v1.Policy
+	(*SetPolicyRequest)(nil),         // 109: tidemark.v1.SetPolicyRequest
+	(*SetPolicyResponse)(nil),        // 110: tidemark.v1.SetPolicyResponse
+	(*ImportRequest)(nil),            // 111: tidemark.v1.ImportRequest
+	(*ImportResponse)(nil),           // 112: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 113: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 114: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 115: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 116: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 117: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 118: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 119: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 120: tidemark.v1.ListTimelinesResponse
+	(*Dialog)(nil),                   // 121: tidemark.v1.Dialog
+	(*UnreadTotals)(nil),             // 122: tidemark.v1.UnreadTotals
+	(*DialogUpdate)(nil),             // 123: tidemark.v1.DialogUpdate
+	(*UpdateDialogsRequest)(nil),     // 124: tidemark.v1.UpdateDialogsRequest
+	(*UpdateDialogsResponse)(nil),    // 125: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsRequest)(nil),       // 126: tidemark.v1.ListDialogsRequest
+	(*ListDialogsResponse)(nil),      // 127: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsRequest)(nil),       // 128: tidemark.v1.SyncDialogsRequest
+	(*SyncDialogsResponse)(nil),      // 129: tidemark.v1.SyncDialogsResponse
+	(*GetUnreadRequest)(nil),         // 130: tidemark.v1.GetUnreadRequest
+	(*UnreadQuery)(nil),              // 131: tidemark.v1.UnreadQuery
+	(*GetUnreadResponse)(nil),        // 132: tidemark.v1.GetUnreadResponse
+	(*UserUnread)(nil),               // 133: tidemark.v1.UserUnread
+	(*Progress)(nil),                 // 134: tidemark.v1.Progress
+	(*DialogChange)(nil),             // 135: tidemark.v1.DialogChange
+	(*CountTagsRequest)(nil),         // 136: tidemark.v1.CountTagsRequest
+	(*CountTagsResponse)(nil),        // 137: tidemark.v1.CountTagsResponse
+	(*TagCount)(nil),                 // 138: tidemark.v1.TagCount
+	(*MessageSummary)(nil),           // 139: tidemark.v1.MessageSummary
+	(*ReactionCount)(nil),            // 140: tidemark.v1.ReactionCount
+	(*TagMark)(nil),                  // 141: tidemark.v1.TagMark
+	(*MessagePlace)(nil),             // 142: tidemark.v1.MessagePlace
+	(*DialogThreads)(nil),            // 143: tidemark.v1.DialogThreads
+	(*Thread)(nil),                   // 144: tidemark.v1.Thread
+	(*ListThreadsRequest)(nil),       // 145: tidemark.v1.ListThreadsRequest
+	(*ListThreadsResponse)(nil),      // 146: tidemark.v1.ListThreadsResponse
+	(*UpdateBlocksRequest)(nil),      // 147: tidemark.v1.UpdateBlocksRequest
+	(*UpdateBlocksResponse)(nil),     // 148: tidemark.v1.UpdateBlocksResponse
+	(*ListBlocksRequest)(nil),        // 149: tidemark.v1.ListBlocksRequest
+	(*ListBlocksResponse)(nil),       // 150: tidemark.v1.ListBlocksResponse
+	nil,                              // 151: tidemark.v1.Message.AttributesEntry
+	nil,                              // 152: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 153: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 154: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 155: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 156: tidemark.v1.Consistency.Local
+	nil,                              // 157: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 158: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 159: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 160: tidemark.v1.RevisedContent.AttributesEntry
+	nil,                              // 161: tidemark.v1.Dialog.AttributesEntry
+	nil,                              // 162: tidemark.v1.DialogUpdate.SetAttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 163: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 164: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	144, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	156, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	156, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
-	13,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
-	11,  // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
-	12,  // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
-	10,  // 6: tidemark.v1.Message.withheld:type_name -> tidemark.v1.Withheld
-	156, // 7: tidemark.v1.Message.expires_at:type_name -> google.protobuf.Timestamp
-	156, // 8: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	145, // 9: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	156, // 10: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
-	15,  // 11: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	156, // 12: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
-	156, // 13: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
-	14,  // 14: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
-	19,  // 15: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
-	16,  // 16: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
-	20,  // 17: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	146, // 18: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
-	20,  // 19: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
-	14,  // 20: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
-	23,  // 21: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
-	24,  // 22: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
-	25,  // 23: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
-	16,  // 24: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
-	20,  // 25: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
-	27,  // 26: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
-	20,  // 27: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	147, // 28: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	148, // 29: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	149, // 30: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	156, // 31: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
-	0,   // 32: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
-	29,  // 33: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
-	31,  // 34: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
-	9,   // 35: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	87,  // 36: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	132, // 37: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	29,  // 38: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
-	9,   // 39: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
-	36,  // 40: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	59,  // 41: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
-	29,  // 42: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
-	1,   // 43: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
-	42,  // 44: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
-	37,  // 45: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
-	39,  // 46: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
-	28,  // 47: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
-	21,  // 48: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	87,  // 49: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
-	9,   // 50: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	61,  // 51: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
-	40,  // 52: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
-	42,  // 53: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	29,  // 54: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	87,  // 55: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
-	45,  // 56: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
-	2,   // 57: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
-	42,  // 58: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
-	47,  // 59: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
-	28,  // 60: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	9,   // 61: tidemark.v1.TailResponse.shared:type_name -> tidemark.v1.Message
-	50,  // 62: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	51,  // 63: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	52,  // 64: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	53,  // 65: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	20,  // 66: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	54,  // 67: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	48,  // 68: tidemark.v1.TailEvent.entries:type_name -> tidemark.v1.TailEntries
-	49,  // 69: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
-	9,   // 70: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	29,  // 71: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	57,  // 72: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	28,  // 73: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	9,   // 74: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	71,  // 75: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	128, // 76: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	156, // 77: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
-	94,  // 78: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
-	59,  // 79: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	61,  // 80: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	21,  // 81: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	156, // 82: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	156, // 83: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	62,  // 84: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
-	9,   // 85: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	150, // 86: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
-	4,   // 87: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
-	29,  // 88: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
-	3,   // 89: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	61,  // 90: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	28,  // 91: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	21,  // 92: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	29,  // 93: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
-	4,   // 94: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	156, // 95: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
-	4,   // 96: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
-	73,  // 97: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
-	14,  // 98: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
-	72,  // 99: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	16,  // 100: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
-	29,  // 101: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
-	71,  // 102: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
-	72,  // 103: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	78,  // 104: tidemark.v1.ListParticipantsResponse.kept_deletions:type_name -> tidemark.v1.KeptDeletion
-	81,  // 105: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
-	86,  // 106: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
-	86,  // 107: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
-	5,   // 108: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
-	156, // 109: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
-	156, // 110: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
-	156, // 111: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	156, // 112: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	151, // 113: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	152, // 114: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	87,  // 115: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	9,   // 116: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	94,  // 117: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	61,  // 118: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	95,  // 119: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	92,  // 120: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	93,  // 121: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	97,  // 122: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	153, // 123: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	156, // 124: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	87,  // 125: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	157, // 126: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	157, // 127: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	157, // 128: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	157, // 129: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
-	101, // 130: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	9,   // 131: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	9,   // 132: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	87,  // 133: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	29,  // 134: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	101, // 135: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	87,  // 136: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	29,  // 137: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	87,  // 138: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	29,  // 139: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	6,   // 140: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	87,  // 141: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 142: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	156, // 143: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	154, // 144: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	156, // 145: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	62,  // 146: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	7,   // 147: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
-	136, // 148: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
-	156, // 149: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
-	156, // 150: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	155, // 151: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	134, // 152: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
-	7,   // 153: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
-	116, // 154: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	21,  // 155: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	29,  // 156: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	114, // 157: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	115, // 158: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	28,  // 159: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	29,  // 160: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	114, // 161: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	115, // 162: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	28,  // 163: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	124, // 164: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	29,  // 165: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	135, // 166: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
-	126, // 167: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	28,  // 168: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	115, // 169: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	127, // 170: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	8,   // 171: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
-	7,   // 172: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
-	29,  // 173: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
-	131, // 174: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
-	132, // 175: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	133, // 176: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
-	131, // 177: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
-	137, // 178: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
-	156, // 179: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
-	9,   // 180: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
-	29,  // 181: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
-	137, // 182: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
-	29,  // 183: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
-	14,  // 184: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	17,  // 185: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	22,  // 186: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	30,  // 187: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	33,  // 188: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	35,  // 189: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	41,  // 190: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	44,  // 191: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	90,  // 192: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	96,  // 193: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	55,  // 194: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	58,  // 195: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	63,  // 196: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	65,  // 197: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	67,  // 198: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	69,  // 199: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	74,  // 200: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	76,  // 201: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	117, // 202: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	119, // 203: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	121, // 204: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	123, // 205: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	129, // 206: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
-	138, // 207: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
-	140, // 208: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
-	142, // 209: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
-	79,  // 210: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	82,  // 211: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	84,  // 212: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	88,  // 213: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	99,  // 214: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	108, // 215: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	102, // 216: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	106, // 217: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	104, // 218: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	110, // 219: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	112, // 220: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	16,  // 221: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	18,  // 222: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	26,  // 223: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	32,  // 224: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	34,  // 225: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	38,  // 226: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	43,  // 227: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	46,  // 228: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	91,  // 229: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	98,  // 230: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	56,  // 231: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	60,  // 232: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	64,  // 233: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	66,  // 234: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	68,  // 235: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	70,  // 236: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	75,  // 237: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	77,  // 238: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	118, // 239: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	120, // 240: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	122, // 241: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	125, // 242: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	130, // 243: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
-	139, // 244: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
-	141, // 245: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
-	143, // 246: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
-	80,  // 247: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	83,  // 248: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	85,  // 249: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	89,  // 250: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	100, // 251: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	109, // 252: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	103, // 253: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	107, // 254: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	105, // 255: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	111, // 256: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	113, // 257: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	221, // [221:258] is the sub-list for method output_type
-	184, // [184:221] is the sub-list for method input_type
-	184, // [184:184] is the sub-list for extension type_name
-	184, // [184:184] is the sub-list for extension extendee
-	0,   // [0:184] is the sub-list for field type_name
+	151, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	163, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	163, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	14,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
+	12,  // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
+	13,  // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
+	11,  // 6: tidemark.v1.Message.withheld:type_name -> tidemark.v1.Withheld
+	163, // 7: tidemark.v1.Message.expires_at:type_name -> google.protobuf.Timestamp
+	10,  // 8: tidemark.v1.Message.gap:type_name -> tidemark.v1.Gap
+	163, // 9: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	152, // 10: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	163, // 11: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	16,  // 12: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
+	163, // 13: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
+	163, // 14: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	15,  // 15: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
+	20,  // 16: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
+	17,  // 17: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
+	21,  // 18: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
+	153, // 19: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	21,  // 20: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
+	15,  // 21: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
+	24,  // 22: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
+	25,  // 23: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
+	26,  // 24: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
+	17,  // 25: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
+	21,  // 26: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
+	28,  // 27: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
+	21,  // 28: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
+	154, // 29: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	155, // 30: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	156, // 31: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	163, // 32: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	0,   // 33: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
+	30,  // 34: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
+	32,  // 35: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
+	9,   // 36: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
+	94,  // 37: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	139, // 38: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	30,  // 39: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
+	9,   // 40: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
+	37,  // 41: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
+	62,  // 42: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	30,  // 43: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
+	1,   // 44: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
+	45,  // 45: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
+	40,  // 46: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
+	38,  // 47: tidemark.v1.SyncPosition.catch_up:type_name -> tidemark.v1.CatchUp
+	163, // 48: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
+	42,  // 49: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
+	29,  // 50: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
+	22,  // 51: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
+	94,  // 52: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	9,   // 53: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
+	64,  // 54: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	43,  // 55: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
+	39,  // 56: tidemark.v1.SyncTimeline.caught_up:type_name -> tidemark.v1.CaughtUp
+	45,  // 57: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
+	30,  // 58: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	94,  // 59: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	48,  // 60: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
+	2,   // 61: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
+	45,  // 62: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
+	50,  // 63: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
+	29,  // 64: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
+	9,   // 65: tidemark.v1.TailResponse.shared:type_name -> tidemark.v1.Message
+	53,  // 66: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	54,  // 67: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	55,  // 68: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	56,  // 69: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	21,  // 70: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	57,  // 71: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	51,  // 72: tidemark.v1.TailEvent.entries:type_name -> tidemark.v1.TailEntries
+	52,  // 73: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
+	9,   // 74: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
+	30,  // 75: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	60,  // 76: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	29,  // 77: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	9,   // 78: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	77,  // 79: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
+	135, // 80: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	163, // 81: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	101, // 82: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
+	62,  // 83: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	64,  // 84: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	22,  // 85: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	163, // 86: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	163, // 87: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	65,  // 88: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
+	9,   // 89: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
+	157, // 90: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	4,   // 91: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
+	30,  // 92: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	3,   // 93: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
+	64,  // 94: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	29,  // 95: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	22,  // 96: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	70,  // 97: tidemark.v1.ListCursorsResponse.receipt_counts:type_name -> tidemark.v1.ReceiptCounts
+	71,  // 98: tidemark.v1.ReceiptCounts.read:type_name -> tidemark.v1.ReadCount
+	72,  // 99: tidemark.v1.ReceiptCounts.highest:type_name -> tidemark.v1.UserMarks
+	30,  // 100: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	4,   // 101: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
+	163, // 102: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	79,  // 103: tidemark.v1.Conversation.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	4,   // 104: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
+	80,  // 105: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
+	15,  // 106: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
+	79,  // 107: tidemark.v1.SetParticipantsRequest.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	78,  // 108: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	17,  // 109: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	30,  // 110: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	77,  // 111: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
+	78,  // 112: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	85,  // 113: tidemark.v1.ListParticipantsResponse.kept_deletions:type_name -> tidemark.v1.KeptDeletion
+	88,  // 114: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	93,  // 115: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
+	93,  // 116: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
+	5,   // 117: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
+	163, // 118: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	163, // 119: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	163, // 120: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	163, // 121: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	158, // 122: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	159, // 123: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	94,  // 124: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	9,   // 125: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	101, // 126: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	64,  // 127: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	102, // 128: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	99,  // 129: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	100, // 130: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	104, // 131: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	160, // 132: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	163, // 133: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	94,  // 134: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	164, // 135: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	164, // 136: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	164, // 137: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	164, // 138: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	108, // 139: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	9,   // 140: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	9,   // 141: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	94,  // 142: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	30,  // 143: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	108, // 144: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	94,  // 145: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	30,  // 146: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	94,  // 147: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	30,  // 148: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	6,   // 149: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	94,  // 150: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 151: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	163, // 152: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	161, // 153: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	163, // 154: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	65,  // 155: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	7,   // 156: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
+	143, // 157: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
+	163, // 158: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
+	79,  // 159: tidemark.v1.Dialog.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	163, // 160: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	162, // 161: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	141, // 162: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	7,   // 163: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
+	123, // 164: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	22,  // 165: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	30,  // 166: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	121, // 167: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	122, // 168: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	29,  // 169: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	30,  // 170: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	121, // 171: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	122, // 172: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	29,  // 173: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	131, // 174: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	30,  // 175: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	142, // 176: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
+	133, // 177: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	29,  // 178: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	122, // 179: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	134, // 180: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	8,   // 181: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
+	7,   // 182: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
+	30,  // 183: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	138, // 184: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	139, // 185: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	140, // 186: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	138, // 187: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	144, // 188: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
+	163, // 189: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
+	9,   // 190: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
+	30,  // 191: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
+	144, // 192: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
+	30,  // 193: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
+	15,  // 194: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	18,  // 195: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	23,  // 196: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	31,  // 197: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	34,  // 198: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	36,  // 199: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	44,  // 200: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	47,  // 201: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	97,  // 202: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	103, // 203: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	58,  // 204: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	61,  // 205: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	66,  // 206: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	68,  // 207: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	73,  // 208: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	75,  // 209: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	81,  // 210: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	83,  // 211: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	124, // 212: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	126, // 213: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	128, // 214: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	130, // 215: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	136, // 216: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	145, // 217: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
+	147, // 218: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
+	149, // 219: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
+	86,  // 220: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	89,  // 221: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	91,  // 222: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	95,  // 223: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	106, // 224: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	115, // 225: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	109, // 226: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	113, // 227: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	111, // 228: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	117, // 229: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	119, // 230: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	17,  // 231: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	19,  // 232: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	27,  // 233: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	33,  // 234: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	35,  // 235: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	41,  // 236: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	46,  // 237: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	49,  // 238: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	98,  // 239: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	105, // 240: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	59,  // 241: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	63,  // 242: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	67,  // 243: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	69,  // 244: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	74,  // 245: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	76,  // 246: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	82,  // 247: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	84,  // 248: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	125, // 249: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	127, // 250: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	129, // 251: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	132, // 252: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	137, // 253: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	146, // 254: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
+	148, // 255: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
+	150, // 256: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
+	87,  // 257: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	90,  // 258: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	92,  // 259: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	96,  // 260: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	107, // 261: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	116, // 262: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	110, // 263: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	114, // 264: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	112, // 265: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	118, // 266: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	120, // 267: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	231, // [231:268] is the sub-list for method output_type
+	194, // [194:231] is the sub-list for method input_type
+	194, // [194:194] is the sub-list for extension type_name
+	194, // [194:194] is the sub-list for extension extendee
+	0,   // [0:194] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -14056,40 +14681,41 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 	if File_rpc_tidemarkv1_timeline_proto != nil {
 		return
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[5].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[10].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[6].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[11].OneofWrappers = []any{
 		(*AppendBatchResult_Response)(nil),
 		(*AppendBatchResult_Error)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[15].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[17].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[16].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[18].OneofWrappers = []any{
 		(*AppendStreamResponse_Response)(nil),
 		(*AppendStreamResponse_Error)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[20].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[21].OneofWrappers = []any{
 		(*Consistency_Linearizable_)(nil),
 		(*Consistency_Session_)(nil),
 		(*Consistency_Local_)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[21].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[22].OneofWrappers = []any{
 		(*ReadRequest_FromSeqId)(nil),
 		(*ReadRequest_BeforeSeqId)(nil),
 		(*ReadRequest_Newest)(nil),
 		(*ReadRequest_FromTime)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[24].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[25].OneofWrappers = []any{
 		(*GetRequest_SeqId)(nil),
 		(*GetRequest_MessageId)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[27].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[28].OneofWrappers = []any{
 		(*SyncPosition_AfterSeqId)(nil),
 		(*SyncPosition_FromCursor)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[36].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[29].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[39].OneofWrappers = []any{
 		(*TailSubscription_AfterSeqId)(nil),
 		(*TailSubscription_Newest)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[38].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[41].OneofWrappers = []any{
 		(*TailEvent_Messages)(nil),
 		(*TailEvent_Notice)(nil),
 		(*TailEvent_CaughtUp)(nil),
@@ -14097,11 +14723,11 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*TailEvent_Error)(nil),
 		(*TailEvent_Unsubscribed)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[46].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[49].OneofWrappers = []any{
 		(*ChangesRequest_Position)(nil),
 		(*ChangesRequest_Now)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[48].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[51].OneofWrappers = []any{
 		(*Change_Appended)(nil),
 		(*Change_GoneSeqId)(nil),
 		(*Change_TrimmedFirstSeqId)(nil),
@@ -14109,35 +14735,35 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*Change_Participant)(nil),
 		(*Change_Dialog)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[50].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[52].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[56].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[53].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[55].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[59].OneofWrappers = []any{
 		(*ListCursorsRequest_Timeline)(nil),
 		(*ListCursorsRequest_Reader)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[58].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[65].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[67].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[64].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[72].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[74].OneofWrappers = []any{
 		(*ListParticipantsRequest_Timeline)(nil),
 		(*ListParticipantsRequest_User)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[87].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[94].OneofWrappers = []any{
 		(*ReviseRequest_Content)(nil),
 		(*ReviseRequest_Redact)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[90].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[99].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[105].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[107].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[113].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[140].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[97].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[106].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[112].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[114].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[120].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[147].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
 			NumEnums:      9,
-			NumMessages:   147,
+			NumMessages:   154,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

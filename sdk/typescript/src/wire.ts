@@ -143,6 +143,12 @@ export interface GatewayFrame {
   confirmed?: string;
   /** The next frame has this many bytes before compression. This one comes alone, and only with Hello.announce_large. */
   coming_bytes?: number;
+  reacted?: Reacted;
+  /**
+   * A large open conversation gets these in place of other users' receipts. One that has only a timeline says that the
+   * conversation has become small, and that receipts follow.
+   */
+  receipt_counts?: ReceiptCounts;
   /** In version 2, frames that leave together come in one that has nothing else. Take them in order. */
   frames?: GatewayFrame[];
   /** Only with append, if the request had accept_echo. */
@@ -379,6 +385,11 @@ export interface ListCursorsRequest {
    */
   with_previews?: boolean;
   max_bytes?: number;
+  /**
+   * With timeline: if the conversation has more participants than this, the answer has receipt_counts in place of
+   * cursors. It needs feature level 20.
+   */
+  counts_above?: number;
 }
 
 export interface SignalRequest {
@@ -444,7 +455,8 @@ export interface SetParticipantsRequest {
   private_deletions?: boolean;
   /**
    * Turns on what a messenger should have, unless this request sets it otherwise: collapsed_threads, private_deletions,
-   * readers_react, and with fan-out always_fan_out.
+   * readers_react, quiet_reactions, and with fan-out always_fan_out. Unless they are set already, it also allows each
+   * user 8 reactions on a message, and sets channel_above to 10,000.
    */
   messenger?: boolean;
   /**
@@ -452,6 +464,12 @@ export interface SetParticipantsRequest {
    * blocked that user, or the caller.
    */
   added_by?: string;
+  /** A reaction goes only to the inboxes of its sender and of its target's author, and changes no dialog. */
+  quiet_reactions?: boolean;
+  /** Replaces the limits, if it is present. */
+  reaction_limits?: ReactionLimits;
+  /** A join that brings more participants than this turns fan-out off. It is at most 10,000, and 0 means never. */
+  channel_above?: number;
 }
 
 export interface ListParticipantsRequest {
@@ -782,6 +800,7 @@ export interface ListCursorsResponse {
   history?: History;
   /** Those of timelines that do not exist. */
   failed?: TimelineError[];
+  receipt_counts?: ReceiptCounts;
 }
 
 export interface SignalResponse {
@@ -874,6 +893,8 @@ export interface Opened {
   marks?: Receipt[];
   /** If there are more, list_cursors continues with this token. */
   next_page_token?: string;
+  /** In place of marks, if the conversation is large. */
+  receipt_counts?: ReceiptCounts;
 }
 
 export interface ListThreadsResponse {
@@ -975,6 +996,31 @@ export interface ReportFailed {
   read?: TimelineError[];
 }
 
+/** Reacted has the new counts of an open conversation, a few times a second at most. */
+export interface Reacted {
+  timeline?: string;
+  /** The counts include the reactions up to this SeqId. */
+  last_seq_id?: string;
+  /** Of the messages whose reactions have changed. They have neither replies nor own. */
+  summaries?: MessageSummary[];
+  /** Other counts may have changed too: ask for those on the screen. */
+  incomplete?: boolean;
+}
+
+/** ReceiptCounts stands for the cursors of a large conversation. */
+export interface ReceiptCounts {
+  timeline?: string;
+  /**
+   * How many users have read each of the newest 20 messages, in rising order of SeqId. A message without an item has
+   * the count of the item before it.
+   */
+  read?: ReadCount[];
+  /** The two users who have read furthest, and the two whose devices have stored most. One of two is not the viewer. */
+  highest?: UserMarks[];
+  /** The last SeqId that the counts cover. */
+  last_seq_id?: string;
+}
+
 /**
  * Echo makes the answer to an append stand for a frame "messages", at the same place among the frames. The message has
  * the request's content, and the answer's seq_id, server_time and digest. Such an answer has no position, and is never a
@@ -1006,6 +1052,16 @@ export interface Follow {
   digest?: string;
   /** Begins after the last message instead. caught_up says which that is. */
   newest?: boolean;
+  /**
+   * Leaves out reactions. The next message then has a gap, and an open conversation gets frames "reacted". Set it only
+   * in version 2.
+   */
+  without_reactions?: boolean;
+  /**
+   * Nobody looks at the timeline: no signals come, and silent entries may wait for another frame. Set it only in
+   * version 2.
+   */
+  background?: boolean;
 }
 
 /**
@@ -1059,6 +1115,11 @@ export interface SyncPosition {
    * the answer, but count for its limits: begin the first one right after after_seq_id.
    */
   only?: SeqInterval[];
+  /**
+   * Leaves out what a returning reader does not need. It goes with after_seq_id, and not with only. It needs feature
+   * level 20.
+   */
+  catch_up?: CatchUp;
 }
 
 /** Consistency says what a read may show. The default is linearizable. */
@@ -1125,6 +1186,14 @@ export interface Join {
    * not unread. It needs feature level 16.
    */
   mark_read?: boolean;
+}
+
+/** ReactionLimits hold for new reactions. One that was given earlier stays, and can be taken back. */
+export interface ReactionLimits {
+  /** Up to 32 allowed keys. Without any, all keys are allowed. */
+  keys?: string[];
+  /** How many reactions one user may have on one message, up to 32. 0 sets no limit. */
+  per_user?: number;
 }
 
 /** DialogUpdate changes the fields that it has. Of two updates of one field, the later one in the log wins. */
@@ -1245,6 +1314,8 @@ export interface SyncTimeline {
    * Verify finds, and sync from there.
    */
   diverged?: Diverged;
+  /** Only with SyncPosition.catch_up. */
+  caught_up?: CaughtUp;
 }
 
 /** Message is one message of a timeline. */
@@ -1296,6 +1367,11 @@ export interface Message {
   expires_at?: string;
   /** The root of the thread that the message replies to, or 0. */
   thread_seq_id?: string;
+  /**
+   * Only reactions lie right before the message. It may be absent although that is so. Of an entry of an inbox it is
+   * the source's.
+   */
+  gap?: Gap;
 }
 
 export interface Timeline {
@@ -1348,6 +1424,10 @@ export interface Conversation {
   collapsed_threads?: boolean;
   direct?: boolean;
   private_deletions?: boolean;
+  quiet_reactions?: boolean;
+  /** Absent if there are none. */
+  reaction_limits?: ReactionLimits;
+  channel_above?: number;
 }
 
 /** Participant is a user in a conversation. */
@@ -1427,6 +1507,11 @@ export interface Dialog {
   settings_version?: string;
   /** Counts how often the user's read mark was moved back. */
   rewinds?: string;
+  /** The conversation has participants and no fan-out. This field and the next two come only with with_previews. */
+  channel?: boolean;
+  /** These two are as in Conversation. */
+  quiet_reactions?: boolean;
+  reaction_limits?: ReactionLimits;
 }
 
 /** UnreadTotals are sums over the dialogs of a user that the caller may see. */
@@ -1499,6 +1584,18 @@ export interface SearchHit {
   thread_seq_id?: string;
 }
 
+export interface ReadCount {
+  seq_id?: string;
+  /** The users whose read mark has reached the message, without its sender. */
+  users?: string;
+}
+
+export interface UserMarks {
+  user?: string;
+  delivered_seq_id?: string;
+  read_seq_id?: string;
+}
+
 /**
  * SyncPriority says what is served first. Bytes that a higher priority needs are not
  * shared with a lower one: while the higher one has more than fits, the lower one waits.
@@ -1513,6 +1610,19 @@ export type SyncPriority =
 export interface SeqInterval {
   first?: string;
   last?: string;
+}
+
+/** CatchUp asks for entries without reactions and superseded revisions. The reactions of the reader's own user stay. */
+export interface CatchUp {
+  /** The last SeqId of the interval. 0 is the end of the timeline. */
+  last_seq_id?: string;
+  /**
+   * If the interval has more messages than this, the answer skips them: it has only revision entries and
+   * participation events. Those entries and reactions do not count as messages. 0 always skips.
+   */
+  skip_above?: string;
+  /** The server time of the newest message that the reader has. An answer that skips leaves out the revisions of later ones. */
+  newest_stored?: string;
 }
 
 export interface ConsistencyLinearizable {
@@ -1580,6 +1690,17 @@ export interface Diverged {
   equal_to_seq_id?: string;
   /** The first SeqId that is known to differ, or that the timeline does not reach. */
   differs_at_seq_id?: string;
+}
+
+/** CaughtUp says how far the answer to a CatchUp reaches. */
+export interface CaughtUp {
+  /** The last entry that was sent or left out, and its digest. Go on from there, even if no message has come. */
+  seq_id?: string;
+  digest?: string;
+  /** For each of the messages, the digest of the entry before it. It is empty if that entry is in the answer too. */
+  previous_digests?: string[];
+  /** The answer skips messages. Go on with a skip_above of 0. */
+  skipped?: boolean;
 }
 
 /** Source is the message that an entry of an inbox refers to. */
@@ -1659,6 +1780,14 @@ export interface Withheld {
    * an inbox it is the source's, and for a revision entry it equals revises.content_hash.
    */
   content_hash?: string;
+}
+
+/** Gap stands for reactions that were not delivered, so that a reader can go on without them. */
+export interface Gap {
+  /** The last entry before the reactions. */
+  after_seq_id?: string;
+  /** The digest of the last of them. */
+  digest?: string;
 }
 
 /** ReactionCount counts the users who have given one reaction to a message. */
@@ -1813,6 +1942,7 @@ export const requestFields: Record<string, Record<string, string>> = {
     timelines: "string[]",
     with_previews: "bool",
     max_bytes: "uint32",
+    counts_above: "uint32",
   },
   SignalRequest: {
     timelines: "string[]",
@@ -1841,6 +1971,9 @@ export const requestFields: Record<string, Record<string, string>> = {
     private_deletions: "bool",
     messenger: "bool",
     added_by: "string",
+    quiet_reactions: "bool",
+    reaction_limits: "ReactionLimits",
+    channel_above: "uint32",
   },
   ListParticipantsRequest: {
     timeline: "string",
@@ -1931,6 +2064,8 @@ export const requestFields: Record<string, Record<string, string>> = {
     after_seq_id: "uint64",
     digest: "base64",
     newest: "bool",
+    without_reactions: "bool",
+    background: "bool",
   },
   FanOut: {
     recipients: "bool",
@@ -1950,6 +2085,7 @@ export const requestFields: Record<string, Record<string, string>> = {
     priority: "SYNC_PRIORITY_UNSPECIFIED|SYNC_PRIORITY_NORMAL|SYNC_PRIORITY_HIGH|SYNC_PRIORITY_LOW",
     digests: "VerifyPoint[]",
     only: "SeqInterval[]",
+    catch_up: "CatchUp",
   },
   Consistency: {
     linearizable: "ConsistencyLinearizable",
@@ -1974,6 +2110,10 @@ export const requestFields: Record<string, Record<string, string>> = {
     role: "PARTICIPANT_ROLE_UNSPECIFIED|PARTICIPANT_ROLE_READER|PARTICIPANT_ROLE_WRITER|PARTICIPANT_ROLE_MODERATOR",
     first_seq_id: "uint64",
     mark_read: "bool",
+  },
+  ReactionLimits: {
+    keys: "string[]",
+    per_user: "uint32",
   },
   DialogUpdate: {
     timeline: "string",
@@ -2002,6 +2142,11 @@ export const requestFields: Record<string, Record<string, string>> = {
   SeqInterval: {
     first: "uint64",
     last: "uint64",
+  },
+  CatchUp: {
+    last_seq_id: "uint64",
+    skip_above: "uint64",
+    newest_stored: "Timestamp",
   },
   ConsistencyLinearizable: {
   },
