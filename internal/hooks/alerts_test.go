@@ -3,13 +3,13 @@ package hooks
 import (
 	"fmt"
 	"net/http"
-	"reflect"
 	"strings"
 	"testing"
 	"time"
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/hooks/hook"
 	"tidemark/internal/testbed/bubble"
 )
 
@@ -191,31 +191,10 @@ func TestKeptReactionHasNoKey(t *testing.T) {
 		w.say("conv/1", "bob", "mine")
 		w.serve()
 		w.refuse(func() { w.react("alice", tidemark.Reaction{Target: 1, Key: "secret"}) })
-		if kept := must(w.Get(w.ctx, refusedOf("test"), 1)).Payload; strings.Contains(string(kept), "secret") {
+		if kept := must(w.Get(w.ctx, hook.RefusedOf("test"), 1)).Payload; strings.Contains(string(kept), "secret") {
 			t.Errorf("the hook keeps %s", kept)
 		}
 		must(Resend(w.ctx, w.Client, "test"))
 		w.expect("reacted bob conv/1 from 2 2 secret to 1 [react/1/secret] 0/0", "badge bob 0")
 	})
-}
-
-func TestFormatOfLines(t *testing.T) {
-	const row = "\x01\x00\x00\x00\x00" + "\x03bob\x00\x00\x01\x00\x01c\x00\x00\x00\x01\x04\x0a" + "\x00\x00"
-	p := mainLine("inbox/bob", "c")
-	for stored, n := range map[string]notice{
-		row + "\x81\x80\x80\x80\x10\x02\x00": {
-			place: p.on(line{thread: 2}), shown: []shown{{seq: 4, inboxSeq: 10, mention: true, ofAll: true}},
-		},
-		row + "\x00\x00\x03\x07": {place: p.on(line{reacted: 3}), shown: []shown{{seq: 4, inboxSeq: 10, reaction: 7}}},
-	} {
-		m := client.Message{Draft: client.Draft{Type: "tidemark.hooks.ledger.lines", Payload: []byte(stored)}}
-		if r, ok := decodeRecord(&m); !ok || !reflect.DeepEqual(r.rows[0].notice, n) {
-			t.Errorf("%q decodes to %+v", stored, r)
-		}
-		key := rowKey{&account{user: "bob", notices: []*notice{&n}}, n.place}
-		got := appendRowAs(typeFor(map[rowKey]struct{}{key: {}}), header{base: 1}.encode(), key)
-		if string(got) != stored {
-			t.Errorf("%+v encodes to %q", n, got)
-		}
-	}
 }

@@ -11,6 +11,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/housekeeping"
+	"tidemark/internal/hooks/hook"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 )
@@ -93,7 +94,7 @@ func TestRetryReadsAgain(t *testing.T) {
 		w.say("conv/2", "alice", "old")
 		time.Sleep(20 * time.Second)
 		status := w.status()
-		if lag := status.Streams[StreamChanges].LagSeconds; status.Status != "failing" || lag < 18 || lag > 21 ||
+		if lag := status.Streams[hook.StreamChanges].LagSeconds; status.Status != "failing" || lag < 18 || lag > 21 ||
 			status.LastError != "the endpoint answered 503 Service Unavailable" {
 			t.Errorf("the status is %+v", status)
 		}
@@ -112,7 +113,7 @@ func TestRetryReadsAgain(t *testing.T) {
 			t.Errorf("the id was %s, and is %s", first, last)
 		}
 		w.expect("message conv/1 1 redacted", "message conv/2 1 gone", "revision conv/1 2 of 1 redacted")
-		if status := w.status(); status.Status != "active" || status.Streams[StreamChanges].LagSeconds > 3 {
+		if status := w.status(); status.Status != "active" || status.Streams[hook.StreamChanges].LagSeconds > 3 {
 			t.Errorf("the status is %+v", status)
 		}
 	})
@@ -182,7 +183,7 @@ func TestPositionOfAnotherHistorySendsAGap(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{})
 		w.say("conv/1", "alice", "hello")
 		state := fmt.Sprintf(`{"streams":{"changes":{"position":"%s"}}}`, tidemark.ChangePosition{Feed: 7, Index: 99})
-		must(w.UpdateTimeline(w.ctx, "hooks/test", map[string]string{stateAttribute: state}))
+		must(w.UpdateTimeline(w.ctx, "hooks/test", map[string]string{hook.StateAttribute: state}))
 		w.serve()
 		w.expect("gap history_changed", "message conv/1 1 hello")
 	})

@@ -132,7 +132,7 @@ func TestFullQueueDelaysNoWithdrawal(t *testing.T) {
 		w := newChat(t)
 		w.notified().stop()
 		w.options.UndeliveredAfter = 10 * time.Second
-		w.options.maxWaiting = 1
+		w.options.MaxWaiting = 1
 		w.serve()
 		w.chat("conv/2", "fills the queue")
 		time.Sleep(time.Second)

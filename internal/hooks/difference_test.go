@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/hooks/hook"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/depth"
 	"tidemark/internal/testbed/wait"
@@ -188,7 +189,7 @@ func (w *world) act(random *rand.Rand) {
 	id := tidemark.TimelineID(fmt.Sprint("conv/", random.IntN(3)))
 	user := fmt.Sprint("user", random.IntN(6))
 	reader := tidemark.ReaderID(user)
-	last := must(headOf(w.ctx, w.Client, id)).Last
+	last := must(hook.HeadOf(w.ctx, w.Client, id)).Last
 	switch random.IntN(16) {
 	case 0, 1, 2:
 		_, _ = w.Ack(w.ctx, reader, client.AckItem{Timeline: id, Read: last})

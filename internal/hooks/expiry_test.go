@@ -58,8 +58,8 @@ func TestExpiredTextIsNotSentLate(t *testing.T) {
 			w.backend.answerBy(nil)
 			must(Resend(w.ctx, w.Client, "test"))
 			w.eventually("the events have come", func() bool {
-				hook := w.status()
-				return hook.Held+hook.Refused == 0 && !hook.Failing &&
+				server := w.status()
+				return server.Held+server.Refused == 0 && !server.Failing &&
 					slices.Contains(w.backend.summaries(), "message conv/1 1 gone")
 			})
 			if slices.ContainsFunc(w.backend.events(), func(e Event) bool { return e.Message != nil }) {
@@ -92,9 +92,9 @@ func TestAWithheldMessageHoldsUpItsEventAndNoNotification(t *testing.T) {
 		w.join("conv/1", "alice", "bob")
 		w.join("conv/2", "alice", "bob")
 		must(w.SetLifetime(w.ctx, "conv/1", time.Hour))
-		hook := w.serve()
+		server := w.serve()
 		w.expect()
-		hook.crash()
+		server.crash()
 		w.chat("conv/1", "secret")
 		w.chat("conv/2", "lasting")
 		clock.Pass(w.cluster)

@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/hooks/hook"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 )
@@ -49,8 +50,8 @@ func (w *world) fillLevel15() (s storedHook) {
 	w.expect("gap selection_changed", "message conv/2 1 other")
 	server.stop()
 	must(Skip(w.ctx, w.Client, "test", nil))
-	s.Attributes = must(w.Timeline(w.ctx, timelineOf("test"))).Attributes
-	for head, err := range w.Timelines(w.ctx, heldPrefixOf("test")) {
+	s.Attributes = must(w.Timeline(w.ctx, hook.TimelineOf("test"))).Attributes
+	for head, err := range w.Timelines(w.ctx, hook.HeldPrefixOf("test")) {
 		for m, err := range w.Messages(w.ctx, must(head, err).ID) {
 			s.Held = append(s.Held, storedEvent{head.ID, must(m, err).ID, m.Type, string(m.Payload)})
 		}
@@ -74,18 +75,18 @@ func TestLevel15Fixture(t *testing.T) {
 			must(w.Append(w.ctx, client.Draft{Timeline: e.Timeline, ID: e.ID, Type: e.Type, Payload: []byte(e.Payload)}))
 		}
 		head := must(w.UpdateTimeline(w.ctx, "hooks/test", s.Attributes))
-		state := must(stateOf(&head))
-		if again := string(must(state.encode())); again != s.Attributes["state"] {
+		state := must(hook.StateOf(&head))
+		if again := string(must(state.Encode())); again != s.Attributes["state"] {
 			t.Errorf("the state was\n%s\nand is now\n%s", s.Attributes["state"], again)
 		}
 		if state.Held != 1 || len(state.Blocked) != 1 || state.Blocked[0].Timeline != "conv/1" ||
-			!state.Paused[StreamUndelivered].Narrowed ||
-			!slices.Equal(state.Streams[StreamChanges].Types, []string{TypeMessage}) {
+			!state.Paused[hook.StreamUndelivered].Narrowed ||
+			!slices.Equal(state.Streams[hook.StreamChanges].Types, []string{TypeMessage}) {
 			t.Errorf("the state is %+v", state)
 		}
 
 		// The positions are those of another cluster. Without them the hook begins now, so only the queue has events.
-		must(w.UpdateTimeline(w.ctx, "hooks/test", nil, stateAttribute))
+		must(w.UpdateTimeline(w.ctx, "hooks/test", nil, hook.StateAttribute))
 		w.backend.failOnBad(http.StatusInternalServerError)
 		w.serve()
 		w.say("conv/1", "alice", "new")

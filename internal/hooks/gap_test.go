@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/hooks/hook"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 )
@@ -102,7 +103,7 @@ func TestRestoreOfAnOlderStateSendsAGap(t *testing.T) {
 				feed.Close()
 			}
 			state := fmt.Sprintf(`{"term":"1","events":["message"],"streams":{"changes":{"position":"%s"}}}`, position)
-			must(w.UpdateTimeline(w.ctx, "hooks/test", map[string]string{stateAttribute: state}))
+			must(w.UpdateTimeline(w.ctx, "hooks/test", map[string]string{hook.StateAttribute: state}))
 			w.say("conv/1", "alice", "pending")
 			restore := w.backUp()
 			s := w.serve()

@@ -29,6 +29,19 @@ import (
 // patience is how long a test waits for what must happen. All times here are virtual.
 const patience = 2 * time.Minute
 
+// The tests hold the server to these limits.
+const (
+	tick            = 250 * time.Millisecond
+	itemsAtOnce     = 256
+	askedPerPlace   = 8
+	maxBlocked      = 8
+	firstBackoff    = 250 * time.Millisecond
+	maxContentAge   = time.Second
+	maxRequestBytes = 512 << 10
+	maxShown        = 32
+	maxUnproven     = 4
+)
+
 func must[T any](value T, err error) T {
 	check(err)
 	return value
@@ -114,7 +127,7 @@ func (w *world) serve() *running {
 
 // crash stops a server without its last report.
 func (r *running) crash() {
-	r.cluster.Close()
+	r.Cluster.Close()
 	r.stop()
 }
 

@@ -4,41 +4,25 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"sync/atomic"
 	"time"
 
-	"google.golang.org/grpc"
-
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/failstop/pause"
-	"tidemark/internal/overload/ratelog"
+	"tidemark/internal/hooks/delivery"
+	"tidemark/internal/hooks/hook"
+	"tidemark/internal/hooks/notify"
 )
 
-const (
-	// reportsPerLease is how often in a lease the active server reports, and the others look.
-	reportsPerLease = 10
-	// readAhead is two pages of the change feed. What a node sends ahead is dropped when the feed is opened anew.
-	readAhead = 512 << 10
-)
+// reportsPerLease is how often in a lease the active server reports, and the others look.
+const reportsPerLease = 10
 
 // Server is one server of a hook. It is active, or stands by.
 type Server struct {
-	options  *Options
-	logger   *slog.Logger
-	lines    ratelog.Lines[string]
-	cluster  *client.Client
-	unread   unreadCalls
-	expiry   expiryGuard
-	endpoint *endpoint
-	metrics  *metrics
-	// lastLedger is that of this server's last term, in lastHistory. It outlasts a restore of an older backup.
-	lastLedger  *ledger
-	lastHistory tidemark.History
-	// principal is the sender of what the server appends. Any other one would need the verb append-as.
-	principal string
+	*delivery.Link
+	notifier *notify.Notifier
 	// active is nil while the server stands by.
 	active  atomic.Pointer[term]
 	unready atomic.Pointer[error]
@@ -50,28 +34,22 @@ func New(o Options) (s *Server, err error) {
 		return nil, err
 	}
 	o.Events = slices.Compact(slices.Sorted(slices.Values(o.Events)))
-	s = &Server{options: &o, logger: o.Logger.With("hook", o.Name)}
+	s = &Server{Link: &delivery.Link{Options: &o, Logger: o.Logger.With("hook", o.Name)}}
 	s.setReady(errors.New("the server has not reached the cluster yet"))
-	own := []client.Option{
-		client.WithLogger(o.Logger), client.WithObserver(s.observe), client.WithWithheld(),
-		client.WithDialOptions(grpc.WithStaticStreamWindowSize(readAhead)),
-		client.WithDialOptions(grpc.WithChainUnaryInterceptor(s.unread.observe)),
-	}
-	if s.cluster, err = o.Credentials.Client(o.Endpoints, append(own, o.ClientOptions...)...); err != nil {
+	s.Metrics = hook.NewMetrics(&o, s.activeState)
+	notifier, option := notify.New(s.Link)
+	s.notifier = notifier
+	if err := s.Connect(notifier, option); err != nil {
 		return nil, err
 	}
-	s.unread.cluster = s.cluster
-	s.unread.prefix = o.Prefix
-	s.expiry.cluster = s.cluster
-	s.metrics = newMetrics(s)
-	s.endpoint = newEndpoint(s.options, s.metrics)
 	return s, nil
 }
 
-// Close disconnects from the cluster. Call it after Run has returned.
-func (s *Server) Close() error {
-	s.endpoint.http.CloseIdleConnections()
-	return s.cluster.Close()
+func (s *Server) activeState() *State {
+	if t := s.active.Load(); t != nil {
+		return new(t.CurrentState())
+	}
+	return nil
 }
 
 // Ready returns nil while the cluster answers and has a position of the hook: no later event can be missed. It does
@@ -84,7 +62,7 @@ func (s *Server) setReady(err error) { s.unready.Store(&err) }
 // cluster refuses the server at its first contact.
 func (s *Server) Run(ctx context.Context) error {
 	var watch standby
-	for admitted := false; ctx.Err() == nil; pause.For(ctx, s.options.Lease/reportsPerLease) {
+	for admitted := false; ctx.Err() == nil; pause.For(ctx, s.Options.Lease/reportsPerLease) {
 		var err error
 		if !admitted {
 			err = s.signIn(ctx)
@@ -98,7 +76,7 @@ func (s *Server) Run(ctx context.Context) error {
 		}
 		if err != nil && ctx.Err() == nil {
 			s.setReady(err)
-			s.lines.Warn(s.logger, "cluster", "cannot keep the state of the hook in the cluster", "error", err)
+			s.Lines.Warn(s.Logger, "cluster", "cannot keep the state of the hook in the cluster", "error", err)
 		}
 	}
 	return nil
@@ -107,27 +85,27 @@ func (s *Server) Run(ctx context.Context) error {
 // signIn learns the server's principal, and finds missing grants. The cluster would answer some calls without them, and
 // leave out inboxes or unread counts in silence.
 func (s *Server) signIn(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, s.options.Lease)
+	ctx, cancel := context.WithTimeout(ctx, s.Options.Lease)
 	defer cancel()
-	me, err := s.cluster.Access().WhoAmI(ctx)
+	me, err := s.Cluster.Access().WhoAmI(ctx)
 	if err != nil {
 		return err
 	}
-	s.principal = me.GetPrincipal()
+	s.Principal = me.GetPrincipal()
 	const read, ackAny = tidemark.VerbRead, tidemark.VerbAckAny
 	type need struct {
 		verbs tidemark.Verbs
 		// The verbs are needed on all timelines with the prefix, of which one is tried.
 		prefix string
 	}
-	o := s.options
+	o := s.Options
 	needs := []need{
-		{read | tidemark.VerbAppend | tidemark.VerbTrim | tidemark.VerbRecipients, string(timelineOf(o.Name)) + "/"},
+		{read | tidemark.VerbAppend | tidemark.VerbTrim | tidemark.VerbRecipients, hook.Prefix + o.Name + "/"},
 	}
-	if o.wantsChanges() || o.wants(TypeUndelivered) {
+	if o.WantsChanges() || o.Wants(TypeUndelivered) {
 		needs = append(needs, need{read | tidemark.VerbChanges, o.Prefix})
 	}
-	if o.wants(TypeUndelivered) {
+	if o.Wants(TypeUndelivered) {
 		needs = append(needs,
 			need{ackAny, o.Prefix}, need{read | ackAny, tidemark.InboxPrefix}, need{read, tidemark.SettingsPrefix})
 	}
@@ -141,14 +119,14 @@ func (s *Server) signIn(ctx context.Context) error {
 			return err
 		}
 	}
-	if o.wants(TypePresence) {
+	if o.Wants(TypePresence) {
 		return s.checkGrant(ctx, tidemark.VerbAudit, "", "on the cluster, for the event presence")
 	}
 	return nil
 }
 
 func (s *Server) checkGrant(ctx context.Context, verbs tidemark.Verbs, id tidemark.TimelineID, where string) error {
-	has, err := s.cluster.Access().Can(ctx, "", id)
+	has, err := s.Cluster.Access().Can(ctx, "", id)
 	if missing := verbs &^ has; err == nil && missing != 0 {
 		return fmt.Errorf("%w: the hook server needs %v %s", tidemark.ErrPermissionDenied, missing, where)
 	}
@@ -168,33 +146,33 @@ type standby struct {
 
 // isFree reports whether no other server is active.
 func (w *standby) isFree(head *client.Timeline, state *State, lease time.Duration) bool {
-	if report := head.Attributes[stateAttribute]; w.since.IsZero() || head.Last != w.term || report != w.report {
+	if report := head.Attributes[hook.StateAttribute]; w.since.IsZero() || head.Last != w.term || report != w.report {
 		w.term = head.Last
 		w.report = report
 		w.since = time.Now()
 	}
 	return head.Count == 0 || head.Last == w.own || state.Stopped && state.Term == head.Last ||
-		time.Since(w.since) >= max(lease, seconds(state.LeaseSeconds))
+		time.Since(w.since) >= max(lease, hook.Seconds(state.LeaseSeconds))
 }
 
 // leadIfFree takes over if no other server is active, and then returns when the term ends.
 func (s *Server) leadIfFree(ctx context.Context, watch *standby) error {
-	asking, cancel := context.WithTimeout(ctx, s.options.Lease)
+	asking, cancel := context.WithTimeout(ctx, s.Options.Lease)
 	defer cancel()
-	id := timelineOf(s.options.Name)
-	head, err := s.cluster.Timeline(asking, id)
+	id := hook.TimelineOf(s.Options.Name)
+	head, err := s.Cluster.Timeline(asking, id)
 	if errors.Is(err, tidemark.ErrTimelineNotFound) {
 		// This creates the timeline, and tells where its SeqIDs continue if it was deleted.
-		head, err = s.cluster.UpdateTimeline(asking, id, map[string]string{"kind": "hook"})
+		head, err = s.Cluster.UpdateTimeline(asking, id, map[string]string{"kind": "hook"})
 	}
 	if err != nil {
 		return err
 	}
-	state, err := stateOf(&head)
+	state, err := hook.StateOf(&head)
 	if err != nil {
 		return err
 	}
-	if !watch.isFree(&head, &state, s.options.Lease) {
+	if !watch.isFree(&head, &state, s.Options.Lease) {
 		if state.Term > 0 {
 			watch.state = state
 			s.setReady(nil)
@@ -208,7 +186,7 @@ func (s *Server) leadIfFree(ctx context.Context, watch *standby) error {
 	if err != nil {
 		return err
 	}
-	watch.own = t.number
-	defer func() { watch.state = t.currentState() }()
+	watch.own = t.Number
+	defer func() { watch.state = t.CurrentState() }()
 	return t.lead(ctx)
 }

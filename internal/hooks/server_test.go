@@ -13,6 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/hooks/hook"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/depth"
 	"tidemark/rpc/rpctest"
@@ -46,7 +47,7 @@ func TestSecondServerStandsBy(t *testing.T) {
 		w.expect("message conv/1 3 between")
 		third.crash()
 		time.Sleep(time.Minute)
-		if status := w.status(); status.Status != "silent" || status.Streams[StreamChanges].LagSeconds < 60 {
+		if status := w.status(); status.Status != "silent" || status.Streams[hook.StreamChanges].LagSeconds < 60 {
 			t.Errorf("the status is %+v", status)
 		}
 	})

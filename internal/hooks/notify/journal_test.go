@@ -1,0 +1,62 @@
+package notify
+
+import (
+	"fmt"
+	"reflect"
+	"testing"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/hooks/delivery"
+	"tidemark/internal/hooks/hook"
+	"tidemark/internal/testbed/bubble"
+	"tidemark/rpc/rpctest"
+)
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+// newNotifier returns one that has a cluster, and no endpoint.
+func newNotifier(t *testing.T) *Notifier {
+	o := hook.DefaultOptions()
+	o.Name = "test"
+	o.Endpoints = rpctest.Start(t, 1, rpctest.Options{}).Addresses()
+	o.ClientOptions = []client.Option{client.WithDialOptions(bubble.DialOption(t))}
+	s, option := New(&delivery.Link{Options: &o, Logger: o.Logger, Metrics: hook.NewMetrics(&o, nil)})
+	check(s.Connect(s, option))
+	t.Cleanup(func() { s.Close() })
+	return s
+}
+
+func TestCompactionKeepsTheLedger(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		s := newNotifier(t)
+		j := must(loadJournal(t.Context(), s))
+		const users, rounds = 1500, 40
+		for seq := range tidemark.SeqID(rounds) {
+			for i := min(int(seq), 1) * users / 2; i < users; i++ { // half of them are in the first record only
+				a := j.account(fmt.Sprint("user", i))
+				n := j.notice(a, mainLine(tidemark.TimelineID("inbox/"+a.user), "conv/1"))
+				n.show(shown{seq: seq + 1, inboxSeq: seq + 1})
+				j.intend(a, totals{badge: uint64(seq)}, j.last+1, n.place)
+			}
+			check(j.save(t.Context()))
+			check(j.compact(t.Context()))
+		}
+		loaded := must(loadJournal(t.Context(), s))
+		if !reflect.DeepEqual(loaded.accounts, j.accounts) || loaded.partial || loaded.rows > users*rounds/3 {
+			t.Errorf("%d accounts are loaded from %d rows, with %+v", len(loaded.accounts), loaded.rows, loaded.header)
+		}
+		if got := j.accounts["user1000"].notices[0].shown; len(got) != maxShown || got[maxShown-1].seq != rounds {
+			t.Errorf("a notice has %v", got)
+		}
+	})
+}
