@@ -56,7 +56,7 @@ func defaultOptions() options {
 }
 
 // WithLogger sets the logger. The client logs retries at debug level, and append streams that it
-// gives up at warn level. By default it logs nothing.
+// gives up and a new history of the cluster at warn level. By default it logs nothing.
 func WithLogger(logger *slog.Logger) Option {
 	return func(o *options) { o.logger = logger }
 }

@@ -68,6 +68,7 @@ func (c *Client) Observe(position tidemark.Position) {
 				next.lost.Store(&lost)
 			}
 			if c.seen.CompareAndSwap(s, next) {
+				c.logHistory(s.history, next.history)
 				return
 			}
 			continue
@@ -86,8 +87,24 @@ func (c *Client) startAgain(refused *tidemark.HistoryError) {
 	case s.history == refused.Present:
 		s.lost.Store(nil) // the caller knows now
 	case refused.Present.Follows(s.history):
-		c.seen.CompareAndSwap(s, &seen{history: refused.Present})
+		if c.seen.CompareAndSwap(s, &seen{history: refused.Present}) {
+			c.logHistory(s.history, refused.Present)
+		}
 	}
+}
+
+// logHistory names a recovery or a restore. Gateways, hook servers, search servers and backends thus all report it in
+// the same words.
+func (c *Client) logHistory(before, now tidemark.History) {
+	if before.IsZero() {
+		return
+	}
+	what := "the cluster was restored or replaced"
+	if now.Cluster == before.Cluster {
+		what = "the cluster was recovered"
+	}
+	c.options.logger.Warn(what+", and may have lost its last writes and removals; continuing in its new history",
+		"before", before.String(), "now", now.String())
 }
 
 // session returns the position for the next session read.

@@ -202,6 +202,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	if g.trail.heard, err = g.endOfTrail(ctx); err != nil {
 		return nil, err
 	}
+	g.trail.history = g.cluster.own.Position().History
 	if g.trail.removals, g.trail.followsRemovals, err = g.endOfRemovals(ctx); err != nil {
 		return nil, err
 	}

@@ -124,6 +124,8 @@ func (s *shard) run(g *Gateway) error {
 		switch {
 		case err != nil:
 			return err
+		case g.trail.outdated(g.cluster.own):
+			return ErrNewHistory
 		case event.Subscription != s.trail && event.Subscription != s.removals:
 			s.dispatch(&event)
 		case event.Err != nil:

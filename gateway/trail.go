@@ -25,12 +25,29 @@ type trailReader struct {
 	removalsHeard chan struct{}
 	// followsRemovals is set before the hub starts.
 	followsRemovals bool
+	// history is the one in which the trails were opened. It is set before the hub starts, and zero without trails.
+	history tidemark.History
 	// changed has a token while idle sessions may wait for a check.
 	changed chan struct{}
 }
 
+// ErrNewHistory is the cause with which the gateway of a cluster with certificates fails after a recovery or a restore.
+// Its sessions may rely on grants and participants that are lost. Close it, and call New again.
+var ErrNewHistory = errors.New("the cluster was recovered or restored")
+
+// outdated reports whether the cluster has left the history of the trails.
+func (t *trailReader) outdated(own *client.Client) bool {
+	return !t.history.IsZero() && own.Position().History != t.history
+}
+
 func trailError(err error) error {
-	return fmt.Errorf("cannot follow the audit trail for revocations, which needs the verb audit: %w", err)
+	switch {
+	case errors.Is(err, tidemark.ErrDiverged), errors.Is(err, tidemark.ErrHistoryChanged):
+		return fmt.Errorf("%w: %w", ErrNewHistory, err)
+	case errors.Is(err, tidemark.ErrPermissionDenied):
+		return fmt.Errorf("cannot follow the audit trail for revocations, which needs the verb audit: %w", err)
+	}
+	return fmt.Errorf("cannot follow the audit trail for revocations: %w", err)
 }
 
 // endOfTrail returns the last SeqId of the audit trail, or 0 in a cluster without certificates.

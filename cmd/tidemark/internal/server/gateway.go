@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -68,7 +69,24 @@ func (c *GatewayConfig) check() (err error) {
 }
 
 // RunGateway runs a gateway until ctx ends, and then drains it. It returns nil after a clean shutdown.
+//
+// After a recovery or a restore it begins anew, as hook servers and search servers do. Nothing that it has learned
+// about access in the old history survives that.
 func RunGateway(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) error {
+	for {
+		err := serveHistory(ctx, cfg, logger)
+		if !errors.Is(err, gateway.ErrNewHistory) {
+			return err
+		}
+		if ctx.Err() != nil {
+			return nil
+		}
+		logger.Warn("closed all sessions, so that devices sign in again", "cause", err)
+	}
+}
+
+// serveHistory is RunGateway for one history of the cluster.
+func serveHistory(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) error {
 	if err := cfg.check(); err != nil {
 		return err
 	}
