@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -91,7 +92,7 @@ func (s *Cluster) ownAddress(ctx context.Context, missed error) (string, error) 
 	if i < 0 {
 		return "", fmt.Errorf("%w: %s", tidemark.ErrMemberNotFound, id)
 	}
-	address := members[i].GetClientAddress()
+	address := cmp.Or(members[i].GetClientAddress(), members[i].GetStandbyAddress())
 	if address == "" {
 		return "", missed
 	}

@@ -27,7 +27,7 @@ func (n *Node) AddMember(ctx context.Context, id, raftAddress string) error {
 // PromoteMember makes a member a voter. It returns tidemark.ErrMemberNotReady if the member does
 // not answer, does not accept the log, has not applied the last membership change, does not keep up or
 // lags by more than Config.PromoteMaxLag entries. It returns tidemark.ErrMembershipUnsafe if the voters
-// that keep up would no longer be a majority.
+// that keep up would no longer be a majority, and tidemark.ErrInvalid for a standby.
 func (n *Node) PromoteMember(ctx context.Context, id string) error {
 	return n.changes.promote(ctx, id)
 }
@@ -123,6 +123,10 @@ func (m *memberChanges) promote(ctx context.Context, id string) error {
 				return fmt.Errorf("%w: %s is %w", tidemark.ErrMemberNotReady, id, err)
 			}
 			return fmt.Errorf("%w: %s does not answer at %s", tidemark.ErrMemberNotReady, id, server.Address)
+		}
+		if info.Standby {
+			return tidemark.Invalid("node_id", "names the standby %s, which never gets a vote in this cluster; "+
+				"if the voters are lost, see `tidemark recover --standby`", id)
 		}
 		if !m.cfg.Levels.understands(info.Level) {
 			return fmt.Errorf("%w: %s runs version %s, which does not understand feature level %d of this cluster",

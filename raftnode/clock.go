@@ -46,10 +46,10 @@ func (s peerService) Clock(context.Context) (peer.Clocks, error) { return s.node
 // lastStamp returns the server time of the last command in the log. If the log has none, as after a
 // restore, it returns the time of the state, which is 1970 if unknown, or NoTime if there is no
 // state.
-func (n *Node) lastStamp() (tidemark.Time, error) {
+func lastStamp(cfg *Config, logs Logs) (tidemark.Time, error) {
 	var entry raft.Log
-	for index := n.logs.LastIndex(); index > 0 && index >= n.logs.FirstIndex(); index-- {
-		if err := n.logs.Log().GetLog(index, &entry); err != nil {
+	for index := logs.LastIndex(); index > 0 && index >= logs.FirstIndex(); index-- {
+		if err := logs.Log().GetLog(index, &entry); err != nil {
 			return 0, fmt.Errorf("read the time of log entry %d: %w", index, err)
 		}
 		if entry.Type != raft.LogCommand {
@@ -59,10 +59,10 @@ func (n *Node) lastStamp() (tidemark.Time, error) {
 		if err != nil {
 			return 0, fmt.Errorf("read the time of log entry %d: %w", index, err)
 		}
-		return n.cfg.TimeOf(commands)
+		return cfg.TimeOf(commands)
 	}
-	if hasData(n.logs, n.machine) {
-		return n.machine.Applied().Time, nil
+	if hasData(logs, cfg.Machine) {
+		return cfg.Machine.Applied().Time, nil
 	}
 	return tidemark.NoTime, nil
 }

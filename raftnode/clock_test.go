@@ -27,10 +27,11 @@ func testLastStamp(t *testing.T) {
 	if err := c.leader().AddMember(testContext(t), "n2", joined.address); err != nil {
 		t.Fatal(err)
 	}
-	if stamp, err := c.leader().lastStamp(); err != nil || stamp < before || stamp > after {
+	stampOf := func(n *testNode) (tidemark.Time, error) { return lastStamp(&n.cfg, n.logs) }
+	if stamp, err := stampOf(c.leader()); err != nil || stamp < before || stamp > after {
 		t.Errorf("the last stamp is %v, want one from %v to %v: %v", stamp.Go(), before.Go(), after.Go(), err)
 	}
-	if stamp, err := c.join("n3").lastStamp(); err != nil || stamp != tidemark.NoTime {
+	if stamp, err := stampOf(c.join("n3")); err != nil || stamp != tidemark.NoTime {
 		t.Errorf("the last stamp of a new node is %v: %v", stamp.Go(), err)
 	}
 }

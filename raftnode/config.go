@@ -73,6 +73,9 @@ type Config struct {
 	InitialCluster map[string]string
 	// AwaitJoinOnly keeps a node that has no cluster from joining one before JoinOnly is called.
 	AwaitJoinOnly bool
+	// Standby makes a node without data a standby: a member that PromoteMember refuses. The data directory remembers
+	// that until Recover, whatever later starts say.
+	Standby bool
 	// TLS returns what secures the connections between nodes; nil means plain TCP. Its argument
 	// returns the Raft addresses of the members by their ids, for certificates that name hosts.
 	TLS func(members func() map[string]string) peer.TLS

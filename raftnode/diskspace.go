@@ -25,7 +25,7 @@ func (n *Node) CheckDiskSpace(ctx context.Context) error {
 	ctx, cancel := n.clients.Within(ctx, statusTimeout, 1)
 	defer cancel()
 	c, commit := n.members.configuration(), n.raft.CommitIndex()
-	infos := n.peers.survey(ctx, c)
+	infos := n.peers.surveyVoters(ctx, c)
 	infos[n.cfg.NodeID] = peer.Info{DiskLow: n.retention.isDiskLow(), JudgesPace: true} // it answers, so it counts
 	var short []string
 	roomy, all := 0, membership.Voters(c)

@@ -2,13 +2,17 @@ package raftnode
 
 import (
 	"context"
+	"fmt"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
 
 	"tidemark"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/proposer"
+	"tidemark/raftnode/peer"
 )
 
 // Levels describes the feature levels of the state machine. A level stands for commands that older
@@ -105,6 +109,30 @@ func (u *upgrader) commonLevel() uint32 {
 		level = min(level, max(info.Level, firstLevel))
 	}
 	return level
+}
+
+// heldBy says which members keep the cluster below the level that this program supports. It is empty if none does.
+func (l *Levels) heldBy(members []cluster.Member, infos map[string]peer.Info) string {
+	if l.InForce == nil || l.InForce() >= l.Supported {
+		return ""
+	}
+	var reasons []string
+	for _, m := range members {
+		name := m.ID
+		if m.Standby {
+			name = "the standby " + m.ID
+		}
+		if !m.Reachable {
+			reasons = append(reasons, name+" does not answer")
+		} else if max(infos[m.ID].Level, firstLevel) < l.Supported {
+			reasons = append(reasons, name+" runs version "+m.Version)
+		}
+	}
+	if len(reasons) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the cluster stays at feature level %d of %d: %s",
+		l.InForce(), l.Supported, strings.Join(reasons, ", "))
 }
 
 // understands reports whether a member that supports level may vote in this cluster.

@@ -154,6 +154,7 @@ func (m *Metrics) watch(n *Node) (stop func()) {
 	collectors := []prometheus.Collector{
 		clockCollector{n.clock, n.members},
 		reachabilityCollector{&n.reachability, n.members},
+		n.standbyWatch,
 	}
 	for _, c := range collectors {
 		m.register.MustRegister(c)

@@ -34,6 +34,7 @@ import (
 	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/internal/raftlogger"
 	"tidemark/raftnode/internal/reads"
+	"tidemark/raftnode/internal/standby"
 	"tidemark/raftnode/peer"
 )
 
@@ -65,6 +66,9 @@ type Node struct {
 	addresses *peerAddresses
 	standing  *standing
 	age       *datadir.Age
+	// standbys are the other members that are standbys. markedStandby says that this data directory is of one.
+	standbys      *standby.Roster
+	markedStandby bool
 
 	// listen
 	mux       *peer.Mux
@@ -94,6 +98,7 @@ type Node struct {
 	addressWatch *addressWatch
 	upgrader     *upgrader
 	compactor    *compactor
+	standbyWatch *standbyWatch
 
 	// start
 	server      *grpc.Server
@@ -177,12 +182,15 @@ func (n *Node) openStores() error {
 	if err := n.openCheckedLog(); err != nil {
 		return err
 	}
+	if err := n.openStandby(); err != nil {
+		return err
+	}
 	if n.clock, err = clock.Open(clock.Config{
 		NodeID:    n.cfg.NodeID,
 		Dir:       n.dir.Path(),
 		Wall:      n.cfg.Clock,
 		Elapsed:   n.cfg.Elapsed,
-		LastStamp: n.lastStamp,
+		LastStamp: func() (tidemark.Time, error) { return lastStamp(&n.cfg, n.logs) },
 	}); err != nil {
 		return err
 	}
@@ -234,7 +242,9 @@ func (n *Node) listen() error {
 		secured = n.cfg.TLS(n.members.addresses)
 	}
 	n.standing = n.newStanding()
-	refusals := &refusalHandler{environment: n.environment, members: n.members, age: n.age}
+	refusals := &refusalHandler{
+		environment: n.environment, members: n.members, age: n.age, dir: n.dir.Path(), standbys: n.standbys,
+	}
 	mux, err := peer.Listen(peer.Config{
 		NodeID:      n.cfg.NodeID,
 		Incarnation: datadir.IdentityOf(n.dir).Incarnation,
@@ -378,6 +388,10 @@ func (n *Node) start() {
 	n.tasks.Go(n.compactor.shortenLog)
 	n.tasks.Go(n.compactor.eraseOldEntries)
 	n.tasks.Go(n.tracker.learn)
+	n.tasks.Go(n.standbyWatch.run)
+	if n.IsStandby() {
+		n.tasks.Go(func() { standby.WatchContact(n.ctx, n.raft.LastContact, n.recordContact) })
+	}
 	n.tasks.Go(func() { n.standing.mark(n.reads.HasCaughtUp) })
 	n.tasks.Go(func() { n.mux.Meet(n.ctx, n.members.peers) })
 	a := n.machine.Applied()

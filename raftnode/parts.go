@@ -167,6 +167,13 @@ func (n *Node) buildWatches() {
 		commits:     n.commits,
 		arrival:     &n.arrival,
 	}
+	n.standbyWatch = &standbyWatch{
+		environment: n.environment,
+		roster:      n.standbys,
+		members:     n.members,
+		peers:       n.peers,
+		leads:       n.proposer.Accepts,
+	}
 	n.followers = &followerMonitor{
 		environment:   n.environment,
 		raft:          n.raft,

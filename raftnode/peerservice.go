@@ -69,6 +69,7 @@ func (n *Node) info() peer.Info {
 		Level:         n.cfg.Levels.Supported,
 		DiskLow:       n.retention.isDiskLow(),
 		Drained:       n.drained.Load(),
+		Standby:       n.IsStandby(),
 		Behind:        n.pace.reason(),
 		JudgesPace:    true,
 

@@ -12,6 +12,7 @@ import (
 	"tidemark"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
+	"tidemark/raftnode/internal/standby"
 )
 
 // Recover makes this node, alone or with others, the start of a new cluster after the majority of
@@ -27,19 +28,26 @@ import (
 // not name this node as a voter. A crash leaves either the old node or the recovered one, and
 // Recover can be called again.
 func Recover(cfg Config, peers []Peer) (err error) {
-	if cfg.RaftListen == "" {
-		cfg.RaftListen = "none"
-	}
-	cfg.InitialCluster = nil
-	if err := cfg.check(); err != nil {
-		return err
-	}
 	configuration, err := checkPeers(peers)
 	if err != nil {
 		return err
 	}
 	if !membership.IsVoter(configuration, cfg.NodeID) {
 		return fmt.Errorf("%w: peers does not name this node, %s, as a voter", tidemark.ErrMembershipUnsafe, cfg.NodeID)
+	}
+	return withStoppedNode(&cfg, func(dir *Directory, logs Logs) error {
+		return rewrite(&cfg, dir, logs, configuration)
+	})
+}
+
+// withStoppedNode completes cfg, and calls use with the directory and the log of a node that can be recovered.
+func withStoppedNode(cfg *Config, use func(*Directory, Logs) error) (err error) {
+	if cfg.RaftListen == "" {
+		cfg.RaftListen = "none"
+	}
+	cfg.InitialCluster = nil
+	if err := cfg.check(); err != nil {
+		return err
 	}
 	dir := cfg.Directory
 	if dir == nil {
@@ -48,13 +56,16 @@ func Recover(cfg Config, peers []Peer) (err error) {
 		}
 		defer func() { err = errors.Join(err, dir.Close()) }()
 	}
+	if err := standby.RefuseSuperseded(dir.Path()); err != nil {
+		return err
+	}
 	if cluster, err := datadir.OpenCluster(dir.Path(), cfg.Machine.Applied().History.Cluster); err != nil {
 		return err
 	} else if cluster.Restored() != "" && cluster.ID().IsZero() {
 		return fmt.Errorf("%s holds a restored backup whose cluster has not formed yet: "+
 			"to form it with other members, restore the backup again", dir.Path())
 	}
-	logs, err := openLog(&cfg, dir)
+	logs, err := openLog(cfg, dir)
 	if err != nil {
 		return err
 	}
@@ -65,12 +76,16 @@ func Recover(cfg Config, peers []Peer) (err error) {
 	if logs.LastIndex() == 0 && cfg.Machine.Applied().Index == 0 {
 		return fmt.Errorf("%s holds no state to recover: start a new cluster in its place", dir.Path())
 	}
-	return rewrite(&cfg, dir, logs, configuration)
+	return use(dir, logs)
 }
 
 // rewrite replaces the members and empties the log. The order makes it crash-safe: the record that
 // explains a missing log is durable before the log goes.
 func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configuration) error {
+	step, err := epochStep(dir)
+	if err != nil {
+		return err
+	}
 	adapter := newFSMAdapter(cfg, nil, newRetention(cfg.TrailingTime, cfg.TrailingBytes))
 	a, err := replay(adapter, logs, logs.LastIndex())
 	if err != nil {
@@ -81,7 +96,7 @@ func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configur
 	}
 	a.Membership, a.MembershipIndex, a.InstalledIndex = raft.EncodeConfiguration(configuration), a.Index, a.Index
 	if !a.History.Cluster.IsZero() {
-		a.History.Epoch++ // the new history lacks what only the lost nodes had acknowledged
+		a.History.Epoch += step // the new history lacks what only the lost nodes had acknowledged
 	}
 	if err := cfg.Machine.SetMembership(a); err != nil {
 		return fmt.Errorf("write the new membership: %w", err)
@@ -97,9 +112,21 @@ func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configur
 	if err := datadir.AcceptRolledBack(dir.Path()); err != nil {
 		return err
 	}
+	if err := standby.Forget(dir.Path()); err != nil {
+		return fmt.Errorf("forget the standbys: %w", err)
+	}
 	cfg.Logger.Warn("recovered this node after the majority was lost", "node_id", cfg.NodeID, "index", a.Index,
 		"members", len(configuration.Servers))
 	return nil
+}
+
+// epochStep returns by how much a recovery raises the epoch. Somebody at the old site may recover a voter too, unaware
+// of a promotion. A standby skips that number, so that nodes and clients can tell the two histories apart.
+func epochStep(dir *Directory) (uint32, error) {
+	if _, marked, err := standby.ReadMark(dir.Path()); err != nil || !marked {
+		return 1, err
+	}
+	return 2, nil
 }
 
 // Peer is a member of the cluster that Recover starts.

@@ -2,19 +2,24 @@ package raftnode
 
 import (
 	"fmt"
+	"sync"
 
 	"tidemark"
 	"tidemark/internal/overload/ratelog"
 	"tidemark/raftnode/internal/datadir"
+	"tidemark/raftnode/internal/standby"
 	"tidemark/raftnode/peer"
 )
 
 // refusalHandler draws the conclusions from refused connections. It ends the process if the peers refuse this node's
-// own data directory for good.
+// own data directory for good, or if a standby has replaced its cluster.
 type refusalHandler struct {
 	*environment
-	members *memberView
-	age     *datadir.Age
+	members    *memberView
+	age        *datadir.Age
+	dir        string
+	standbys   *standby.Roster
+	superseded sync.Once
 	// replacedWarnings limits how often peers can make this node log that they refuse its data
 	// directory, by whether the peer dialed.
 	replacedWarnings ratelog.Lines[bool]
@@ -30,6 +35,12 @@ func (h *refusalHandler) refused(r peer.Refusal) {
 	// The peer may have been replaced while this node was away.
 	if r.Inbound && r.Reason == peer.ReasonDialerChanged || !r.Inbound && r.Reason == peer.ReasonAcceptorChanged {
 		h.members.refresh()
+	}
+	// Only the standby at its own address counts. A recovered copy elsewhere must not stop its original.
+	if _, isStandby := h.standbys.Lags()[r.Peer]; isStandby && r.Recovered {
+		h.superseded.Do(func() {
+			go func() { h.cfg.Fatal(standby.Supersede(h.dir, r.Peer, r.Cluster)) }()
+		})
 	}
 	if r.OwnDataRolledBack() {
 		go func() { // the caller must not be blocked

@@ -98,7 +98,12 @@ func (n *Node) Status(ctx context.Context) cluster.Status {
 			m.Lag = s.CommitIndex - m.AppliedIndex
 		}
 		m.ClockOffset, m.ClockError, m.ClockKnown = n.clock.Offset(m.ID)
+		n.standbyWatch.describe(&m, infos[m.ID])
 		s.Members = append(s.Members, m)
+	}
+	s.Standby = n.IsStandby()
+	if n.reads.HasCaughtUp() { // before that, its level may be that of an old entry
+		s.UpgradeHeld = n.cfg.Levels.heldBy(s.Members, infos)
 	}
 	return s
 }

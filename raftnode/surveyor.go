@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -33,6 +34,11 @@ func (s *surveyor) askInfo(ctx context.Context, id, address string) (peer.Info, 
 func (s *surveyor) survey(ctx context.Context, c raft.Configuration) map[string]peer.Info {
 	infos, _ := s.surveyWithErrors(ctx, c)
 	return infos
+}
+
+// surveyVoters is survey for a decision that must not wait for a distant or silent non-voter.
+func (s *surveyor) surveyVoters(ctx context.Context, c raft.Configuration) map[string]peer.Info {
+	return s.survey(ctx, raft.Configuration{Servers: membership.Voters(c)})
 }
 
 // surveyWithErrors is survey, and also returns the error of each member that did not answer.

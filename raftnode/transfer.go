@@ -113,7 +113,7 @@ func (l *leadership) chooseSuccessor(ctx context.Context, id string) (raft.Serve
 // no other voter counts.
 func (l *leadership) fittest(ctx context.Context, c raft.Configuration, id string) (best raft.Server, behind string) {
 	commit := l.raft.CommitIndex()
-	infos := l.peers.survey(ctx, c)
+	infos := l.peers.surveyVoters(ctx, c)
 	var longest uint64
 	var least int // the reluctance of best
 	for _, v := range membership.Voters(c) {

@@ -72,6 +72,8 @@ func toStatusResponse(status *cluster.Status) *tidemarkv1.StatusResponse {
 		ClusterId:           status.History.Cluster.String(),
 		Epoch:               status.History.Epoch,
 		ClusterTime:         timestamppb.New(status.ClusterTime),
+		Standby:             status.Standby,
+		UpgradeHeldReason:   status.UpgradeHeld,
 	}
 	if status.ClockDoubt != nil {
 		reply.RetentionHeldReason = status.ClockDoubt.Error()
@@ -103,6 +105,15 @@ func toMembers(members []cluster.Member) []*tidemarkv1.Member {
 		}
 		if m.Voter {
 			converted[i].Role = tidemarkv1.MemberRole_MEMBER_ROLE_VOTER
+		}
+		if m.Standby {
+			// SDKs use each client address that they find here.
+			converted[i].ClientAddress = ""
+			converted[i].Standby = true
+			converted[i].StandbyAddress = m.ClientAddress
+		}
+		if m.StandbyLag > 0 {
+			converted[i].StandbyLag = durationpb.New(m.StandbyLag)
 		}
 		if m.ClockKnown {
 			converted[i].ClockOffset = durationpb.New(m.ClockOffset)

@@ -183,6 +183,7 @@ func (n *Node) commonOptions() rpc.Options {
 func (n *Node) apiOptions(p *Parts, keeper *housekeeping.Keeper) rpc.Options {
 	options := n.commonOptions()
 	options.Node = p.Raft
+	options.Standby = p.Raft.IsStandby
 	options.Full = n.refusesGrowth
 	options.Store = p.Store
 	options.Archive = p.Archive

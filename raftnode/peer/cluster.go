@@ -62,6 +62,11 @@ func (h clusterInfo) differs(other clusterInfo) bool {
 	return !a.IsZero() && !b.IsZero() && (a.Cluster != b.Cluster || a.Epoch != b.Epoch && a.Epoch > 0 && b.Epoch > 0)
 }
 
+// succeeds reports whether h is a later epoch of the same cluster.
+func (h clusterInfo) succeeds(other clusterInfo) bool {
+	return h.history.Cluster == other.history.Cluster && h.history.Epoch > other.history.Epoch
+}
+
 // otherClusterDetail says to which clusters the nodes a and b belong, and what may be wrong.
 func otherClusterDetail(a string, clusterA clusterInfo, b string, clusterB clusterInfo) string {
 	return fmt.Sprintf("node %q belongs to cluster %v, and node %q to cluster %v: one of their addresses is wrong,"+

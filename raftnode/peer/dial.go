@@ -88,7 +88,7 @@ func (m *Mux) Refused(ctx context.Context, id, address string) bool {
 // dialHandshake performs the TLS handshake and the preface as the dialer.
 func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string, steps dialTimer) (_ net.Conn, err error) {
 	var theirs clusterInfo
-	refuse := func(reason Reason, detail string) error {
+	refuse := func(reason Reason, detail string) *RefusedError {
 		r := Refusal{Peer: id, Reason: reason, Detail: detail}
 		if theirs != (clusterInfo{}) {
 			r.Cluster = theirs.String()
@@ -123,7 +123,9 @@ func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string, steps dialTimer
 	case err != nil:
 		return nil, err
 	case a.cluster.differs(own):
-		return nil, refuse(ReasonOtherCluster, otherClusterDetail(m.cfg.NodeID, own, a.id, a.cluster))
+		refused := refuse(ReasonOtherCluster, otherClusterDetail(m.cfg.NodeID, own, a.id, a.cluster))
+		refused.Recovered = a.id == id && a.cluster.succeeds(own)
+		return nil, refused
 	case a.reason == ReasonDialerRolledBack && m.life().overtaken(a.life):
 		return nil, errOvertaken
 	case a.reason != Accepted:

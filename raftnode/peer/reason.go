@@ -93,6 +93,8 @@ type Refusal struct {
 	Detail string
 	// Cluster describes the cluster of the other node; empty if it named none.
 	Cluster string
+	// Recovered says that this node dialed the other one, and found it in a later epoch of its own cluster.
+	Recovered bool
 }
 
 // OwnDataReplaced reports whether the other node knows this node's id with another data directory.

@@ -136,6 +136,8 @@ type Info struct {
 	DiskLow bool
 	// Drained says that an operator has drained it. It should not lead either.
 	Drained bool
+	// Standby says that it is a standby, which must not get a vote.
+	Standby bool
 	// Members is the node's latest configuration. A node that was down during a membership change
 	// learns from it which nodes to accept.
 	Members []Member

@@ -25,13 +25,23 @@ type drainedError struct{}
 func (drainedError) Error() string { return "this node is drained; use another one" }
 func (drainedError) Unwrap() error { return tidemark.ErrStopping }
 
-// drainage keeps clients and leadership away from a node that an operator has drained.
+// standbyError is tidemark.ErrStopping in the words of a standby. Every SDK answers that by turning to another node.
+type standbyError struct{}
+
+func (standbyError) Error() string {
+	return "this node is a standby, and serves no clients; use a voter"
+}
+func (standbyError) Unwrap() error { return tidemark.ErrStopping }
+
+// drainage keeps clients and leadership away from a node that an operator has drained, and clients from a standby.
 type drainage struct {
 	nodeID    string
 	node      Node
 	followers *followers
 	logger    *slog.Logger
 	stopping  <-chan struct{}
+	// standby is Options.Standby.
+	standby func() bool
 
 	drained atomic.Bool
 	// mu lets one step run at a time, so that none of a drain follows its undoing.
@@ -41,10 +51,13 @@ type drainage struct {
 }
 
 // Drained returns an error that wraps tidemark.ErrStopping while an operator has drained this node. A leader serves
-// even so: no other node can take its writes.
+// even so: no other node can take its writes. A standby always returns such an error.
 func (s *Service) Drained() error { return s.drainage.refuseClients() }
 
 func (d *drainage) refuseClients() error {
+	if d.standby != nil && d.standby() {
+		return standbyError{}
+	}
 	if d.drained.Load() && !d.node.IsLeader() {
 		return drainedError{}
 	}

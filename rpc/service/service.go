@@ -45,6 +45,8 @@ type Options struct {
 	// Full returns an error that wraps tidemark.ErrDiskFull while the disk is nearly full. This
 	// node, if it leads, then takes only commands that add nothing to what is stored. Nil never does.
 	Full func() error
+	// Standby reports whether the node is a standby, which answers only operators; nil for never.
+	Standby func() bool
 	// OnCorrupt is called when a call meets damaged data, before the call is answered: a node
 	// that cannot trust a file of its store must neither lead nor count for a majority with it.
 	// May be nil.
@@ -164,6 +166,7 @@ func (s *Service) makeParts() {
 	}
 	s.drainage = &drainage{
 		nodeID: s.nodeID, node: s.node, followers: &s.followers, logger: s.logger, stopping: s.stopping,
+		standby: o.Standby,
 	}
 	s.appender = &appender{
 		node: s.node, store: s.store, admission: s.admission, leader: s.leader,

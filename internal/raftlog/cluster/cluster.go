@@ -25,6 +25,10 @@ type Member struct {
 	ID, RaftAddress string
 	// Voter is false for a non-voter, which only receives the log.
 	Voter, Leader bool
+	// Standby says that it is a non-voter that serves no clients. StandbyLag is then how old its data may be, or 0 if
+	// that is unknown.
+	Standby    bool
+	StandbyLag time.Duration
 	// Reachable reports whether the member answered just now. The fields below are set only then.
 	Reachable                           bool
 	ClientAddress, HTTPAddress, Version string
@@ -86,4 +90,8 @@ type Status struct {
 	// Parent is the position in another cluster's history from which this cluster was restored;
 	// zero if it was not restored.
 	Parent tidemark.Position
+	// Standby says that this node is one.
+	Standby bool
+	// UpgradeHeld says which members keep the cluster below this node's feature level; empty if none does.
+	UpgradeHeld string
 }

@@ -12,13 +12,12 @@ import (
 	"tidemark/raftnode"
 )
 
-func recoverCommand(a *app) *cobra.Command {
-	var dataDir, peersFile string
-	var addresses []string
-	cmd := &cobra.Command{
-		Use:   "recover",
-		Short: "Recover from a lost majority, or change the members' addresses",
-		Long: `With --address, give a stopped node the new Raft addresses of members. This is for when so many
+const recoverHelp = `With --standby, promote a stopped standby to a cluster of one, after its voters are lost. The
+command refuses while another member answers. It says which writes may be lost, and asks before it
+changes anything. Start the node as usual afterwards. A node of the old site stops for good when it
+reaches the promoted standby.
+
+With --address, give a stopped node the new Raft addresses of members. This is for when so many
 members moved at once that they cannot find each other. No data is lost, and no member leaves.
 Run it on each node with the same list, then start the nodes. A single member can move without it.
 
@@ -32,16 +31,33 @@ cluster to a file, usually that node alone:
 
     [{"id": "n1", "address": "10.0.0.1:7401"}]
 
-Run recover on that node, start it as usual, and join new nodes with empty directories.`,
+Run recover on that node, start it as usual, and join new nodes with empty directories.`
+
+func recoverCommand(a *app) *cobra.Command {
+	var dataDir, peersFile string
+	var addresses []string
+	var standby bool
+	var promote promotion
+	cmd := &cobra.Command{
+		Use:   "recover",
+		Short: "Recover from a lost majority or site, or change the members' addresses",
+		Long:  recoverHelp,
 		Example: `  tidemark recover --data-dir /var/lib/tidemark/data \
       --address n1=10.1.0.1:7401,n2=10.1.0.2:7401,n3=10.1.0.3:7401
-  tidemark recover --data-dir /var/lib/tidemark/data --peers peers.json`,
+  tidemark recover --data-dir /var/lib/tidemark/data --peers peers.json
+  tidemark recover --data-dir /var/lib/tidemark/data --standby`,
 		Args: cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			if dataDir == "" || (peersFile == "") == (len(addresses) == 0) {
-				return exit.Usagef("--data-dir must be given, and either --peers or --address")
-			}
-			if len(addresses) > 0 {
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch {
+			case dataDir == "" || !standby && (peersFile == "") == (len(addresses) == 0):
+				return exit.Usagef("--data-dir must be given, and either --peers or --address, or --standby")
+			case standby && (peersFile != "" || len(addresses) > 0):
+				return exit.Usagef("--standby excludes --peers and --address")
+			case standby:
+				return promote.run(cmd.Context(), a, dataDir)
+			case promote.dryRun || promote.yes:
+				return exit.Usagef("--dry-run and --yes need --standby")
+			case len(addresses) > 0:
 				return a.relocate(dataDir, addresses)
 			}
 			peers, err := readPeers(peersFile)
@@ -64,6 +80,9 @@ Run recover on that node, start it as usual, and join new nodes with empty direc
 	cmd.Flags().StringVar(&dataDir, "data-dir", "", "`directory` of the stopped node")
 	cmd.Flags().StringVar(&peersFile, "peers", "", "JSON `file` with the members of the new cluster")
 	cmd.Flags().StringSliceVar(&addresses, "address", nil, "new Raft addresses of members, `NODE-ID=HOST:PORT`,…")
+	cmd.Flags().BoolVar(&standby, "standby", false, "promote this standby to a cluster of one")
+	cmd.Flags().BoolVar(&promote.dryRun, "dry-run", false, "with --standby, only say who answers and what may be lost")
+	cmd.Flags().BoolVar(&promote.yes, "yes", false, "with --standby, do not ask for confirmation")
 	return cmd
 }
 

@@ -20,6 +20,9 @@ Start the first members of a cluster with the same --initial-cluster, in any ord
 later members with --join: the node asks to be added, catches up as a non-voter, and then
 becomes a voter. A node that has data ignores both flags.
 
+With --join and --standby, a new node stays a non-voter and serves no clients. It keeps a copy
+at another site, which "tidemark recover --standby" promotes if the voters are lost.
+
 With certificates, all ports speak TLS and all callers must sign in. Without them, the node
 listens on loopback only, unless you confirm with --insecure.
 
@@ -77,6 +80,7 @@ func serveCommand(a *app) *cobra.Command {
 	flags.StringVar(&cfg.DataDir, "data-dir", cfg.DataDir, "`directory` for the data of this node only")
 	flags.StringSliceVar(&members, "initial-cluster", nil, initialClusterUsage)
 	flags.StringSliceVar(&cfg.Join, "join", nil, "client addresses of members that add this node, `HOST:PORT`,…")
+	flags.BoolVar(&cfg.Standby, "standby", false, "keep this new node a non-voter that serves no clients")
 	registerAddresses(flags, &cfg)
 	registerSecurity(flags, &cfg.Security)
 	registerLimits(flags, &cfg)

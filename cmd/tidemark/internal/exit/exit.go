@@ -67,7 +67,7 @@ func Status(err error) int {
 	case standstill || errors.Is(err, raftnode.ErrRestart):
 		return Restart
 	case isAny(err, tidemark.ErrCorrupt, tidemark.ErrNewerFormat, tidemark.ErrForeignData, tidemark.ErrRolledBack,
-		tidemark.ErrDataLost, logstore.ErrOtherKind, raftnode.ErrRestoring, backup.ErrDamaged):
+		tidemark.ErrDataLost, logstore.ErrOtherKind, raftnode.ErrRestoring, raftnode.ErrSuperseded, backup.ErrDamaged):
 		return Broken
 	}
 	return Failed
@@ -108,6 +108,10 @@ var nextSteps = []struct {
 		"A message has expired, and the cluster has yet to remove it; `tidemark status` says why. If it waits for " +
 			"its clock and the clocks are right, run `tidemark clock reset`. Then run the command again."},
 	{raftnode.ErrRestart, "Start the node again; nothing is wrong with its data."},
+	{raftnode.ErrSuperseded,
+		"Move the node's directory aside: it may hold the only copy of the last writes. Then let the node --join " +
+			"the new cluster. To keep the old site instead, stop the new cluster for good, and delete the file " +
+			"SUPERSEDED in each old data directory."},
 	{raftnode.ErrRestoring, "Run `tidemark restore` again; it starts over."},
 	{backup.ErrDamaged, "Use another copy of the file, or the backups before it."},
 	{tidemark.ErrDiskFull,

@@ -36,6 +36,8 @@ type Config struct {
 	InitialCluster map[string]string
 	// Join has client addresses of members that add this node to their cluster.
 	Join []string
+	// Standby keeps a new node a non-voter that serves no clients.
+	Standby bool
 	// Security decides who gets in.
 	Security Security
 	// Traces says where traces go.
@@ -230,6 +232,8 @@ func overlap(a, b string) bool {
 func (c *Config) checkNew() error {
 	address, named := c.InitialCluster[c.NodeID]
 	switch {
+	case len(c.InitialCluster) > 0 && c.Standby:
+		return exit.Usagef("--initial-cluster and --standby exclude each other: start a standby with --join")
 	case len(c.InitialCluster) > 0 && len(c.Join) > 0:
 		return exit.Usagef("--initial-cluster and --join exclude each other: " +
 			"the first members form a cluster, later ones join it")

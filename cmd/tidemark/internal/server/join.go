@@ -29,10 +29,16 @@ const (
 
 // join asks the members at cfg.Join to add this node, and to promote it when it has caught up. It
 // tries until it succeeds or ctx ends, and continues where an earlier process stopped. Without
-// cfg.Join it does nothing.
+// cfg.Join it does nothing. A standby only asks to be added.
 func (s *server) join(ctx context.Context, raft *raftnode.Node) {
 	if len(s.cfg.Join) == 0 {
 		return
+	}
+	failure := "not a voter yet"
+	if raft.IsStandby() {
+		failure = "the standby has no contact with its cluster yet"
+	} else if s.cfg.Standby {
+		return // it was promoted, and cfg.Join names the old site
 	}
 	var reports joinReports
 	ticker := time.NewTicker(joinInterval)
@@ -43,7 +49,7 @@ func (s *server) join(ctx context.Context, raft *raftnode.Node) {
 			return
 		}
 		if err != nil && ctx.Err() == nil && reports.due(err, time.Now()) {
-			s.logger.Warn("not a voter yet", "error", err)
+			s.logger.Warn(failure, "error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -119,8 +125,8 @@ func (s *server) joinStep(ctx context.Context, home *client.Cluster, raft *raftn
 	ctx, cancel := context.WithTimeout(ctx, joinCallTimeout)
 	defer cancel()
 	own := raft.Status(ctx)
-	if own.NotServing == nil &&
-		slices.ContainsFunc(own.Members, func(m cluster.Member) bool { return m.ID == s.cfg.NodeID && m.Voter }) {
+	votes := slices.ContainsFunc(own.Members, func(m cluster.Member) bool { return m.ID == s.cfg.NodeID && m.Voter })
+	if own.NotServing == nil && (votes || own.Standby) {
 		return true, nil // whatever cluster is at --join by now
 	}
 	members, err := home.Members(ctx)
@@ -149,6 +155,10 @@ func (s *server) joinStep(ctx context.Context, home *client.Cluster, raft *raftn
 					"or run `tidemark member remove %s` first", s.cfg.NodeID, s.cfg.NodeID)
 			}
 			s.logger.Info("this node is a voter")
+			return true, nil
+		}
+		if own.Standby {
+			s.logger.Info("this node is a standby")
 			return true, nil
 		}
 		if _, err := home.PromoteMember(ctx, s.cfg.NodeID); err != nil {

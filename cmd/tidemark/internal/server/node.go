@@ -52,6 +52,7 @@ func (s *server) configureRaft(cfg *raftnode.Config) {
 	cfg.Version = s.cfg.Version
 	cfg.InitialCluster = s.cfg.InitialCluster
 	cfg.AwaitJoinOnly = len(s.cfg.Join) > 0
+	cfg.Standby = s.cfg.Standby
 	cfg.TLS = s.peerTLS()
 	cfg.LogStore = logstore.Kind(s.cfg.LogStore)
 	cfg.LogSegmentBytes = int(s.cfg.LogSegmentBytes)

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"tidemark"
@@ -144,7 +145,32 @@ type Recovered struct {
 
 // Recover takes a stopped node whose cluster lost its majority for good, and makes it a member of a
 // cluster that consists of the peers.
-func Recover(dataDir string, peers []raftnode.Peer, logger *slog.Logger) (_ Recovered, err error) {
+func Recover(dataDir string, peers []raftnode.Peer, logger *slog.Logger) (Recovered, error) {
+	return recoverWith(dataDir, logger, func(cfg raftnode.Config) ([]raftnode.Peer, error) {
+		if !slices.ContainsFunc(peers, func(p raftnode.Peer) bool { return p.ID == cfg.NodeID }) {
+			return nil, fmt.Errorf("the peers do not include this node, %s", cfg.NodeID)
+		}
+		return peers, nil
+	})
+}
+
+// Promote makes a stopped standby a cluster of one. If approve returns an error, it returns that and changes nothing.
+func Promote(
+	ctx context.Context, dataDir string, logger *slog.Logger, approve func(raftnode.Promotion) error,
+) (Recovered, error) {
+	return recoverWith(dataDir, logger, func(cfg raftnode.Config) ([]raftnode.Peer, error) {
+		plan, err := raftnode.PlanPromotion(ctx, cfg)
+		if err != nil {
+			return nil, err
+		}
+		return []raftnode.Peer{plan.Self}, approve(plan)
+	})
+}
+
+// recoverWith opens a stopped node, and recovers it with the members that choose returns.
+func recoverWith(
+	dataDir string, logger *slog.Logger, choose func(raftnode.Config) ([]raftnode.Peer, error),
+) (_ Recovered, err error) {
 	directory, owner, err := claim(dataDir)
 	if err != nil {
 		return Recovered{}, err
@@ -152,22 +178,18 @@ func Recover(dataDir string, peers []raftnode.Peer, logger *slog.Logger) (_ Reco
 	defer func() { err = errors.Join(err, directory.Close()) }()
 	s := &server{cfg: DefaultConfig(), logger: logger, base: logger}
 	s.cfg.NodeID, s.cfg.DataDir, s.cfg.LogStore = owner.NodeID, dataDir, owner.LogStore
-	s.cfg.RaftListen = ""
-	for _, peer := range peers {
-		if peer.ID == owner.NodeID {
-			s.cfg.RaftListen, s.cfg.RaftAdvertise = peer.Address, peer.Address
-		}
-	}
-	if s.cfg.RaftListen == "" {
-		return Recovered{}, fmt.Errorf("the peers do not include this node, %s", owner.NodeID)
-	}
 	p := &node.Parts{Directory: directory}
 	if p.Store, err = pebblestore.Open(node.StoreDir(dataDir), offlineOptions(logger)); err != nil {
 		return Recovered{}, err
 	}
 	defer func() { err = errors.Join(err, p.Store.Close()) }()
 	p.Machine = fsm.New(p.Store, fsm.Options{Logger: logger})
-	if err := raftnode.Recover(node.New(s.nodeConfig()).RaftConfig(p), peers); err != nil {
+	cfg := node.New(s.nodeConfig()).RaftConfig(p)
+	peers, err := choose(cfg)
+	if err != nil {
+		return Recovered{}, err
+	}
+	if err := raftnode.Recover(cfg, peers); err != nil {
 		return Recovered{}, err
 	}
 	archived, err := archivedIn(p.Store)

@@ -134,7 +134,11 @@ func (s *server) readiness() (remarks []string, err error) {
 	if p == nil {
 		return nil, nil
 	}
-	return append(s.node.DiskRemarks(), p.Raft.Unreached()...), p.API.Service().Drained()
+	remarks = append(s.node.DiskRemarks(), p.Raft.Unreached()...)
+	if p.Raft.IsStandby() { // it does its job if it keeps up, and rolling restarts wait for that
+		return append(remarks, "this node is a standby, and serves no clients"), nil
+	}
+	return remarks, p.API.Service().Drained()
 }
 
 // gatherer returns a function that returns the metrics of the process and of the parts that are

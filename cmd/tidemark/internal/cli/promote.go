@@ -1,0 +1,80 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"tidemark/cmd/tidemark/internal/server"
+	"tidemark/raftnode"
+)
+
+// promotion is what `recover --standby` was asked to do.
+type promotion struct {
+	dryRun, yes bool
+}
+
+// errDryRun ends a promotion before its first change.
+var errDryRun = errors.New("dry run")
+
+const afterPromotion = `Repeat the removals that may be lost, and only then send clients to this node. It is the only copy
+of the data: let two more nodes join it, and begin a new series of backups.
+`
+
+// run promotes the stopped standby in dataDir.
+func (p promotion) run(ctx context.Context, a *app, dataDir string) error {
+	logger, err := a.logger()
+	if err != nil {
+		return err
+	}
+	report, err := server.Promote(ctx, dataDir, logger, func(plan raftnode.Promotion) error {
+		fmt.Fprint(a.Out, describePromotion(plan, time.Now()))
+		return p.approve(a, plan)
+	})
+	if errors.Is(err, errDryRun) {
+		fmt.Fprintln(a.Out, "dry run: nothing was changed; start the standby again")
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(a.Out, "promoted the standby %s at log index %d; start it as usual\n", report.NodeID, report.Index)
+	fmt.Fprint(a.Out, afterPromotion)
+	a.printInherited(report.Archived)
+	return nil
+}
+
+func (p promotion) approve(a *app, plan raftnode.Promotion) error {
+	switch {
+	case p.dryRun:
+		return errDryRun
+	case len(plan.Answering) > 0:
+		return fmt.Errorf("the old site still answers, at the address of %s, so a promotion could leave two clusters; "+
+			"nothing was changed. Start the standby again, or stop every other member first", plan.Answering[0].ID)
+	case p.yes:
+		return nil
+	}
+	return a.confirm("A site that is only cut off is silent too. Is the old site down, and will it stay down?")
+}
+
+// describePromotion says who answers, and how much may be lost.
+func describePromotion(plan raftnode.Promotion, now time.Time) string {
+	const layout = "2006-01-02T15:04:05.000Z"
+	var text strings.Builder
+	for _, m := range plan.Answering {
+		fmt.Fprintf(&text, "%s answers at %s\n", printable(m.ID), printable(m.Address))
+	}
+	for _, m := range plan.Silent {
+		fmt.Fprintf(&text, "%s does not answer at %s\n", printable(m.ID), printable(m.Address))
+	}
+	fmt.Fprintf(&text, "%s has every write that was acknowledged before %s (%s ago). Later ones may be lost.\n",
+		plan.Self.ID, plan.Complete.UTC().Format(layout), max(0, now.Sub(plan.Complete)).Round(time.Second))
+	if !plan.Heard.IsZero() {
+		fmt.Fprintf(&text, "It last heard a leader %s later. If the old site failed then, "+
+			"about that much is lost, plus the delay of the link.\n",
+			plan.Heard.Sub(plan.Complete).Round(time.Millisecond))
+	}
+	return text.String()
+}

@@ -1,0 +1,140 @@
+package raftnode
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"tidemark"
+	"tidemark/raftnode/internal/datadir"
+	"tidemark/raftnode/internal/membership"
+	"tidemark/raftnode/internal/standby"
+)
+
+// Promotion says what it would mean to make a standby a cluster of its own. Its times are of the cluster clock.
+type Promotion struct {
+	// Self is the only peer to pass to Recover.
+	Self Peer
+	// Answering and Silent are the other members. A promotion is unsafe while any of them answers: a voter may lead
+	// or have a longer log, and another standby may have been promoted.
+	Answering, Silent []Peer
+	// Index is the last entry that the standby has.
+	Index uint64
+	// Complete is a time before which the cluster has acknowledged nothing that the standby lacks.
+	Complete time.Time
+	// Heard is when the standby last heard a leader. It is not before Complete, or zero if it is unknown.
+	Heard time.Time
+}
+
+// PlanPromotion examines a stopped standby, and tries to reach the other members. It changes no data. It fails as
+// Recover does, and for a node that is no standby or has never caught up.
+func PlanPromotion(ctx context.Context, cfg Config) (p Promotion, err error) {
+	err = withStoppedNode(&cfg, func(dir *Directory, logs Logs) error {
+		if err := p.measure(&cfg, dir, logs); err != nil {
+			return err
+		}
+		members, err := lastMembers(dir, logs, cfg.Machine)
+		if err != nil {
+			return err
+		}
+		self := slices.IndexFunc(members, func(m Peer) bool { return m.ID == cfg.NodeID })
+		if self < 0 {
+			return fmt.Errorf("%w: the standby %s was removed from its cluster", tidemark.ErrMemberNotFound, cfg.NodeID)
+		}
+		p.Self = Peer{ID: cfg.NodeID, Address: members[self].Address}
+		p.probe(ctx, &cfg, slices.Delete(members, self, self+1))
+		return ctx.Err() // an interrupted probe proves no silence
+	})
+	return p, err
+}
+
+// measure sets Index and the times.
+func (p *Promotion) measure(cfg *Config, dir *Directory, logs Logs) error {
+	contact, marked, err := standby.ReadMark(dir.Path())
+	switch {
+	case err != nil:
+		return err
+	case !marked:
+		return fmt.Errorf("node %s is no standby: it was promoted already, or has joined without --standby", cfg.NodeID)
+	case !datadir.HasCaughtUp(dir):
+		return fmt.Errorf("the standby %s has never caught up with its cluster: restore a backup instead", cfg.NodeID)
+	}
+	stamp, err := lastStamp(cfg, logs)
+	if err != nil {
+		return err
+	}
+	p.Index = max(logs.LastIndex(), cfg.Machine.Applied().Index)
+	// The log says more in a busy cluster and after a crash, and the contact in an idle cluster.
+	p.Complete = slices.MaxFunc([]time.Time{stamp.Go(), contact.Complete}, time.Time.Compare)
+	// A much older contact is from an earlier outage.
+	if contact.Heard.After(p.Complete.Add(-standby.Interval)) {
+		p.Heard = slices.MaxFunc([]time.Time{contact.Heard, p.Complete}, time.Time.Compare)
+	}
+	return nil
+}
+
+// probeTimeout lets TCP repeat its first packet twice.
+const probeTimeout = 5 * time.Second
+
+// probe sorts the members by whether their Raft port accepts a connection. It attempts no handshake, so a node also
+// counts if it is frozen, or if a certificate has expired.
+func (p *Promotion) probe(ctx context.Context, cfg *Config, members []Peer) {
+	dial := cfg.DialContext
+	if dial == nil {
+		dial = new(net.Dialer).DialContext
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	answers := make([]bool, len(members))
+	var probes sync.WaitGroup
+	for i, m := range members {
+		probes.Go(func() {
+			if conn, err := dial(ctx, "tcp", m.Address); err == nil {
+				answers[i] = true
+				conn.Close()
+			}
+		})
+	}
+	probes.Wait()
+	for i, m := range members {
+		if answers[i] {
+			p.Answering = append(p.Answering, m)
+		} else {
+			p.Silent = append(p.Silent, m)
+		}
+	}
+}
+
+// lastMembers returns the members that a stopped node would start with. After a crash, only its log may have them.
+func lastMembers(dir *Directory, logs Logs, machine StateMachine) (members []Peer, err error) {
+	applied := machine.Applied()
+	encoded := applied.Membership
+	for index := logs.LastIndex(); index > applied.Index; index-- {
+		var entry raft.Log
+		if err := logs.Log().GetLog(index, &entry); err != nil {
+			return nil, fmt.Errorf("read log entry %d: %w", index, err)
+		}
+		if entry.Type == raft.LogConfiguration {
+			encoded = entry.Data
+			break
+		}
+	}
+	c, err := membership.Decode(encoded)
+	if err != nil {
+		return nil, err
+	}
+	addresses, err := openPeerAddresses(dir.Path())
+	if err != nil {
+		return nil, err
+	}
+	for _, s := range c.Servers {
+		address := addresses.locate(string(s.ID), string(s.Address))
+		members = append(members, Peer{ID: string(s.ID), Address: address, NonVoter: s.Suffrage != raft.Voter})
+	}
+	return members, nil
+}
