@@ -65,6 +65,10 @@ type Dialog struct {
 	Threads *DialogThreads
 	// Direct is that of the Conversation.
 	Direct bool
+	// Channel says that the conversation has participants and no fan-out. QuietReactions and ReactionLimits are those
+	// of the Conversation. A client gets these three only with previews.
+	Channel, QuietReactions bool
+	ReactionLimits          ReactionLimits
 }
 
 // UnreadTotals are sums over the dialogs of a user.

@@ -55,6 +55,8 @@ type Message struct {
 	// fixes both. A revision entry has those of its message, and an inbox entry those of its source.
 	ExpiresAt Time
 	Thread    SeqID
+	// Gap is set if quiet reactions lie right before the entry. For an inbox entry it is the source's.
+	Gap *Gap
 }
 
 // Withheld stands for expired content that the cluster still stores. The content returns if the clock was wrong or the
@@ -70,7 +72,7 @@ type Withheld struct {
 func (m *Message) ReplyBytes() int {
 	// The overhead of each part: tags, lengths, SeqIDs, times and digests.
 	const message, attribute, source, revision, revises, withheld = 96, 9, 40, 88, 72, 36
-	const expiry, thread = 24, 12
+	const expiry, thread, gap = 24, 12, 48
 	size := message + len(m.Timeline) + m.Size() + attribute*len(m.Attributes)
 	if m.Silent {
 		size += 2
@@ -80,6 +82,9 @@ func (m *Message) ReplyBytes() int {
 	}
 	if m.Thread != 0 {
 		size += thread
+	}
+	if m.Gap != nil {
+		size += gap
 	}
 	if m.Source != nil {
 		size += source + len(m.Source.Timeline)

@@ -92,6 +92,11 @@ type Conversation struct {
 	Direct bool
 	// PrivateDeletions hides from other participants that a user has cleared or hidden the conversation.
 	PrivateDeletions bool
+	// QuietReactions delivers a reaction only to the inboxes of its sender and of its target's author.
+	QuietReactions bool
+	ReactionLimits ReactionLimits
+	// ChannelAbove is the number of participants above which a join turns fan-out off, or 0 for never.
+	ChannelAbove uint64
 }
 
 // Join adds a participant, or changes one.
@@ -120,10 +125,16 @@ type ParticipantChange struct {
 	// CollapsedThreads, Direct and PrivateDeletions do so too.
 	CollapsedThreads, Direct, PrivateDeletions *bool
 	// Messenger turns on what a messenger should have, unless the change sets it otherwise: CollapsedThreads,
-	// PrivateDeletions, ReadersReact, and with fan-out AlwaysFanOut.
+	// PrivateDeletions, ReadersReact, QuietReactions, and with fan-out AlwaysFanOut. Unless they are set already, it
+	// also sets ReactionLimits.PerUser to 8, and ChannelAbove to MaxRecipients.
 	Messenger bool
 	// AddedBy is the user for whom a backend adds participants. The change fails if a new one has blocked that user.
 	AddedBy Principal
+	// QuietReactions, ReactionLimits and ChannelAbove replace those settings, unless they are nil. ChannelAbove is at
+	// most MaxRecipients.
+	QuietReactions *bool
+	ReactionLimits *ReactionLimits
+	ChannelAbove   *uint64
 }
 
 // Validate returns an *InvalidError unless the change is valid for the timeline.
@@ -141,6 +152,14 @@ func (c *ParticipantChange) Validate(timeline TimelineID) error {
 	}
 	if c.AddedBy != "" {
 		if err := c.AddedBy.Validate("added_by"); err != nil {
+			return err
+		}
+	}
+	if c.ChannelAbove != nil && *c.ChannelAbove > MaxRecipients {
+		return Invalid("channel_above", "is %d; limit is %d participants", *c.ChannelAbove, MaxRecipients)
+	}
+	if c.ReactionLimits != nil {
+		if err := c.ReactionLimits.Validate(); err != nil {
 			return err
 		}
 	}

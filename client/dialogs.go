@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/affinity"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -314,7 +315,8 @@ func dialogsOf(given []*pb.Dialog) ([]Dialog, error) {
 			Attributes: tidemark.AttributesFromMap(d.GetAttributes()), Version: d.GetVersion(),
 			ActiveTime: timeOr(d.GetActiveAt(), tidemark.NoTime), Mentions: mentionsOf(d),
 			Notify: tidemark.NotificationLevel(d.GetNotificationLevel()), Threads: dialogThreadsOf(d.GetThreads()),
-			Direct: d.GetDirect(),
+			Direct: d.GetDirect(), Channel: d.GetChannel(), QuietReactions: d.GetQuietReactions(),
+			ReactionLimits: wire.ReactionLimitsOf(d.GetReactionLimits()),
 		}}
 	}
 	return dialogs, nil

@@ -68,6 +68,8 @@ type Message struct {
 	// fixes both. A revision entry has those of its message, and an entry of an inbox those of its source.
 	ExpiresAt time.Time
 	Thread    tidemark.SeqID
+	// Gap is set if quiet reactions lie right before the message. For an entry of an inbox, it is that of the source.
+	Gap *tidemark.Gap
 }
 
 // AppendResult describes a message that was appended.
@@ -224,6 +226,7 @@ func messageOf(m *tidemark.Message) Message {
 		Withheld:   m.Withheld,
 		ExpiresAt:  expiryOf(m.ExpiresAt),
 		Thread:     m.Thread,
+		Gap:        m.Gap,
 	}
 }
 

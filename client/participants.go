@@ -47,7 +47,13 @@ func (c *Client) SetParticipants(
 		ExpectedVersion: change.ExpectedVersion, AlwaysFanOut: change.AlwaysFanOut,
 		ReadersReact: change.ReadersReact, ModeratorsMentionAll: change.ModeratorsMentionAll,
 		CollapsedThreads: change.CollapsedThreads, Direct: change.Direct, PrivateDeletions: change.PrivateDeletions,
-		Messenger: change.Messenger, AddedBy: string(change.AddedBy),
+		Messenger: change.Messenger, AddedBy: string(change.AddedBy), QuietReactions: change.QuietReactions,
+	}
+	if l := change.ReactionLimits; l != nil {
+		request.ReactionLimits = &pb.ReactionLimits{Keys: l.KeyList(), PerUser: l.PerUser}
+	}
+	if change.ChannelAbove != nil {
+		request.ChannelAbove = new(uint32(*change.ChannelAbove))
 	}
 	for _, join := range change.Add {
 		request.Add = append(request.Add, &pb.Join{
@@ -153,6 +159,8 @@ func conversationOf(c *pb.Conversation) tidemark.Conversation {
 		PrivateReadMarks: c.GetPrivateReadMarks(), AlwaysFanOut: c.GetAlwaysFanOut(),
 		ReadersReact: c.GetReadersReact(), ModeratorsMentionAll: c.GetModeratorsMentionAll(),
 		CollapsedThreads: c.GetCollapsedThreads(), Direct: c.GetDirect(), PrivateDeletions: c.GetPrivateDeletions(),
+		QuietReactions: c.GetQuietReactions(), ReactionLimits: wire.ReactionLimitsOf(c.GetReactionLimits()),
+		ChannelAbove: uint64(c.GetChannelAbove()),
 	}
 }
 

@@ -113,6 +113,8 @@ const (
 	LevelBlocks uint32 = 20
 	// LevelModeration adds the verb moderate, and lets a Revise be an Act's command.
 	LevelModeration uint32 = 20
+	// LevelLargeConversations adds quiet reactions, limits of reactions, and groups that become channels.
+	LevelLargeConversations uint32 = 20
 )
 
 // Level is the feature level that this version knows.

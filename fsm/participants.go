@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -60,6 +61,12 @@ func (s *SetParticipants) fields(c *coder.Coder) {
 	coder.Setting(c, 14, &s.Change.PrivateDeletions)
 	coder.Flag(c, 15, &s.Change.Messenger)
 	coder.Text(c, 16, &s.Change.AddedBy)
+	coder.Setting(c, 17, &s.Change.QuietReactions)
+	for limits := range coder.Message(c, 18, "reaction_limits", &s.Change.ReactionLimits) {
+		coder.Text(c, 1, &limits.Keys)
+		coder.Number(c, 2, &limits.PerUser)
+	}
+	coder.Optional(c, 19, &s.Change.ChannelAbove)
 }
 
 // participantPlan is what a SetParticipants will do, decided before anything is written.
@@ -86,7 +93,7 @@ func (p *participantPlan) changes() bool { return len(p.edits) > 0 || p.after !=
 
 // setParticipants applies one SetParticipants.
 func (t *transition) setParticipants(c *SetParticipants) (result SetParticipantsResult, err error) {
-	if err := checkParticipants(c, t.names()); err != nil {
+	if err := cmp.Or(checkParticipants(c, t.names()), checkSettings(&c.Change)); err != nil {
 		return SetParticipantsResult{Err: err}, nil
 	}
 	plan, err := t.planParticipants(c)
@@ -150,31 +157,6 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 		return p, businessError{errTooManyInboxes(int(p.after.Count))}
 	}
 	return p, t.planRecipients(c, &p)
-}
-
-// applySettings gives a conversation the settings that a change names.
-func applySettings(c *tidemark.Conversation, change *tidemark.ParticipantChange) {
-	if change.FanOut != nil {
-		c.WithoutFanOut = !*change.FanOut
-	}
-	if change.Messenger {
-		c.CollapsedThreads = true
-		c.PrivateDeletions = true
-		c.ReadersReact = true
-		c.AlwaysFanOut = !c.WithoutFanOut
-	}
-	set := func(setting, to *bool) {
-		if to != nil {
-			*setting = *to
-		}
-	}
-	set(&c.PrivateReadMarks, change.PrivateReadMarks)
-	set(&c.AlwaysFanOut, change.AlwaysFanOut)
-	set(&c.ReadersReact, change.ReadersReact)
-	set(&c.ModeratorsMentionAll, change.ModeratorsMentionAll)
-	set(&c.CollapsedThreads, change.CollapsedThreads)
-	set(&c.Direct, change.Direct)
-	set(&c.PrivateDeletions, change.PrivateDeletions)
 }
 
 func errTooManyInboxes(count int) error {

@@ -82,6 +82,8 @@ func (u *userView) dialog(s *standing) (d tidemark.Dialog, err error) {
 		Muted: mute.muted, MutedUntil: mute.until, Pinned: c.Pinned, MarkedUnread: c.MarkedUnread,
 		HiddenBefore: c.HiddenBefore, Attributes: c.Attributes, Version: c.version,
 		Unread: n.unread, Mentions: n.mentions, Notify: mute.level(), Direct: n.conversation.Direct,
+		Channel: n.conversation.WithoutFanOut, QuietReactions: n.conversation.QuietReactions,
+		ReactionLimits: n.conversation.ReactionLimits,
 	}
 	if d.Threads, err = n.ofDialog(u.view, h.Number); err != nil {
 		return d, err

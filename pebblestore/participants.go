@@ -94,8 +94,13 @@ func appendConversation(b []byte, c *conversationRecord) []byte {
 		flags |= flagPrivateReadMarks
 	}
 	b = binary.AppendUvarint(binary.AppendUvarint(append(b, recordVersion, flags), c.Version), c.Count)
-	if c.switched != 0 {
+	large := c.QuietReactions || c.ChannelAbove != 0 || c.ReactionLimits != tidemark.ReactionLimits{}
+	if c.switched != 0 || large {
 		b = binary.AppendUvarint(b, uint64(c.switched))
+	}
+	if large {
+		b = binary.AppendUvarint(appendBool(b, c.QuietReactions), c.ChannelAbove)
+		b = appendText(append(b, byte(c.ReactionLimits.PerUser)), c.ReactionLimits.Keys)
 	}
 	return b
 }
@@ -118,6 +123,11 @@ func decodeConversation(key, record []byte) (c conversationRecord, err error) {
 	c.Count = d.uvarint()
 	if len(d.rest) > 0 {
 		c.switched = tidemark.SeqID(d.uvarint())
+	}
+	if len(d.rest) > 0 {
+		c.QuietReactions = d.boolean()
+		c.ChannelAbove = d.uvarint()
+		c.ReactionLimits = tidemark.ReactionLimits{PerUser: uint32(d.u8()), Keys: d.ownString()}
 	}
 	d.bad = d.bad || c.Version == 0
 	return c, d.finish(key)

@@ -7,6 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/query"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
@@ -139,6 +140,9 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 			dialogs[i].Preview = toPreview(&list.Previews[i])
 			if list.KnowsTimers {
 				addTerms(dialogs[i], &list.Previews[i])
+				dialogs[i].Channel = d.Channel
+				dialogs[i].QuietReactions = d.QuietReactions
+				dialogs[i].ReactionLimits = wire.ReactionLimits(d.ReactionLimits)
 			}
 			if digest := &list.Previews[i].LastDigest; *digest != (tidemark.Digest{}) {
 				dialogs[i].Digest = digest[:]

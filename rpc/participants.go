@@ -6,6 +6,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/api/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -25,7 +26,18 @@ func parseSetParticipants(req *tidemarkv1.SetParticipantsRequest) (*fsm.SetParti
 		ReadersReact: req.ReadersReact, ModeratorsMentionAll: req.ModeratorsMentionAll,
 		CollapsedThreads: req.CollapsedThreads, Direct: req.Direct, PrivateDeletions: req.PrivateDeletions,
 		Messenger: req.GetMessenger(), AddedBy: tidemark.Principal(req.GetAddedBy()),
+		QuietReactions: req.QuietReactions,
 	}}
+	if l := req.GetReactionLimits(); l != nil {
+		limits, err := tidemark.NewReactionLimits(l.GetPerUser(), l.GetKeys()...)
+		if err != nil {
+			return nil, err
+		}
+		c.Change.ReactionLimits = &limits
+	}
+	if req.ChannelAbove != nil {
+		c.Change.ChannelAbove = new(uint64(req.GetChannelAbove()))
+	}
 	for i, join := range req.GetAdd() {
 		role := join.GetRole()
 		if role < 0 || role > tidemarkv1.ParticipantRole_PARTICIPANT_ROLE_MODERATOR {
@@ -61,6 +73,8 @@ func toConversation(c *tidemark.Conversation) *tidemarkv1.Conversation {
 		AlwaysFanOut: c.AlwaysFanOut,
 		ReadersReact: c.ReadersReact, ModeratorsMentionAll: c.ModeratorsMentionAll,
 		CollapsedThreads: c.CollapsedThreads, Direct: c.Direct, PrivateDeletions: c.PrivateDeletions,
+		QuietReactions: c.QuietReactions, ReactionLimits: wire.ReactionLimits(c.ReactionLimits),
+		ChannelAbove: uint32(c.ChannelAbove),
 	}
 }
 

@@ -56,6 +56,9 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 
 // levelOf returns the feature level that a change needs.
 func levelOf(c *tidemark.ParticipantChange) uint32 {
+	if c.QuietReactions != nil || c.ReactionLimits != nil || c.ChannelAbove != nil {
+		return fsm.LevelLargeConversations
+	}
 	if c.Direct != nil || c.AddedBy != "" {
 		return fsm.LevelBlocks
 	}
@@ -100,7 +103,8 @@ func leaves(p *access.Permissions, c *tidemark.ParticipantChange) bool {
 	return slices.Equal(c.Remove, []tidemark.Principal{p.Principal()}) && len(c.Add) == 0 &&
 		c.FanOut == nil && c.PrivateReadMarks == nil && c.AlwaysFanOut == nil && c.ExpectedVersion == nil &&
 		c.ReadersReact == nil && c.ModeratorsMentionAll == nil &&
-		c.CollapsedThreads == nil && c.Direct == nil && c.PrivateDeletions == nil && !c.Messenger
+		c.CollapsedThreads == nil && c.Direct == nil && c.PrivateDeletions == nil && !c.Messenger &&
+		c.QuietReactions == nil && c.ReactionLimits == nil && c.ChannelAbove == nil
 }
 
 // setsParticipants is the rule of SetParticipants. Anybody may leave.

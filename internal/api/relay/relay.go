@@ -28,7 +28,7 @@ func Messages(messages []client.Message, previous tidemark.Digest) (*pb.TailMess
 		words[i] = tidemark.Message{
 			Draft: draft, SeqID: m.SeqID, ServerTime: tidemark.Time(m.ServerTime.UnixNano()), Digest: m.Digest,
 			Source: m.Source, Revision: m.Revision, Revises: m.Revises, Silent: m.Silent, Withheld: m.Withheld,
-			Thread: m.Thread,
+			Thread: m.Thread, Gap: m.Gap,
 		}
 		if !m.ExpiresAt.IsZero() {
 			words[i].ExpiresAt = tidemark.Time(m.ExpiresAt.UnixNano())

@@ -56,6 +56,10 @@ func messageFields(c *coder.Coder, m *tidemark.Message) {
 	}
 	expiry(c, 16, &m.ExpiresAt)
 	coder.Number(c, 17, &m.Thread)
+	for gap := range coder.Message(c, 18, "gap", &m.Gap) {
+		coder.Number(c, 1, &gap.After)
+		fullHash(c, 2, gap.Digest[:])
+	}
 }
 
 // A call with the value AcceptWithheld in its header AcceptKey may get withheld messages. It is a header because nodes

@@ -1,0 +1,53 @@
+package fsm
+
+import (
+	"cmp"
+
+	"tidemark"
+)
+
+// rule20ReactionsPerUser is what a messenger allows each user on one message.
+const rule20ReactionsPerUser = 8
+
+// checkSettings reports the first broken rule of the settings that a change names.
+func checkSettings(change *tidemark.ParticipantChange) error {
+	if above := change.ChannelAbove; above != nil && *above > rule3Recipients {
+		return tidemark.Invalid("channel_above", "is %d; limit is %d participants", *above, rule3Recipients)
+	}
+	if change.ReactionLimits != nil {
+		return change.ReactionLimits.Validate()
+	}
+	return nil
+}
+
+// applySettings gives a conversation the settings that a change names.
+func applySettings(c *tidemark.Conversation, change *tidemark.ParticipantChange) {
+	if change.FanOut != nil {
+		c.WithoutFanOut = !*change.FanOut
+	}
+	if change.Messenger {
+		c.CollapsedThreads = true
+		c.PrivateDeletions = true
+		c.ReadersReact = true
+		c.QuietReactions = true
+		c.AlwaysFanOut = !c.WithoutFanOut
+		c.ReactionLimits.PerUser = cmp.Or(c.ReactionLimits.PerUser, rule20ReactionsPerUser)
+		c.ChannelAbove = cmp.Or(c.ChannelAbove, rule3Recipients)
+	}
+	setIfGiven(&c.PrivateReadMarks, change.PrivateReadMarks)
+	setIfGiven(&c.AlwaysFanOut, change.AlwaysFanOut)
+	setIfGiven(&c.ReadersReact, change.ReadersReact)
+	setIfGiven(&c.ModeratorsMentionAll, change.ModeratorsMentionAll)
+	setIfGiven(&c.CollapsedThreads, change.CollapsedThreads)
+	setIfGiven(&c.Direct, change.Direct)
+	setIfGiven(&c.PrivateDeletions, change.PrivateDeletions)
+	setIfGiven(&c.QuietReactions, change.QuietReactions)
+	setIfGiven(&c.ReactionLimits, change.ReactionLimits)
+	setIfGiven(&c.ChannelAbove, change.ChannelAbove)
+}
+
+func setIfGiven[T any](setting, to *T) {
+	if to != nil {
+		*setting = *to
+	}
+}
