@@ -33,6 +33,8 @@ type echo struct {
 	silent    bool
 	thread    tidemark.SeqID
 	expiresAt time.Time
+	// afterGap says that the entry has a gap, for which an echo has no field.
+	afterGap bool
 }
 
 func (e *echoes) expect(request *pb.AppendRequest) *echo {
@@ -81,6 +83,7 @@ func (own *echo) hold(answer *frame) {
 
 func (own *echo) takeEntry(entry *frame, m *client.Message) {
 	own.entry = entry
+	own.afterGap = m.Gap != nil
 	own.silent = m.Silent
 	own.thread = m.Thread
 	own.expiresAt = m.ExpiresAt
@@ -91,9 +94,9 @@ func (own *echo) takeEntry(entry *frame, m *client.Message) {
 	}
 }
 
-// fits reports whether the entry is that of an answer, and not of an older message with the same id.
+// fits reports whether an answer can stand for the entry, which may be an older message with the same id.
 func (own *echo) fits(appended *pb.AppendResponse) bool {
-	return own.entry.page != nil && uint64(own.source.seq) == appended.GetSeqId() &&
+	return own.entry.page != nil && !own.afterGap && uint64(own.source.seq) == appended.GetSeqId() &&
 		bytes.Equal(own.source.digest[:], appended.GetDigest())
 }
 

@@ -69,6 +69,8 @@ func (f *frame) followed() string {
 		return content.Signal.GetTimelines()[0]
 	case *pb.GatewayFrame_CaughtUp:
 		return content.CaughtUp.GetTimeline()
+	case *pb.GatewayFrame_Reacted:
+		return content.Reacted.GetTimeline()
 	case *pb.GatewayFrame_Head:
 		return content.Head.GetTimeline()
 	case *pb.GatewayFrame_Trimmed:

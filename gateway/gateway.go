@@ -123,6 +123,7 @@ type Gateway struct {
 	connections *overload.Pool
 	attachment  *attachment
 	screens     screens
+	reactions   *reactions
 	// A change for everybody has its own queue, so it does not delay those that name their users.
 	named, everybody *noticeQueue
 	// backlog is that of the Listener, or nil.
@@ -182,6 +183,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		return nil, err
 	}
 	g.ctx, g.stop = context.WithCancelCause(context.Background())
+	g.reactions = &reactions{ctx: g.ctx, cluster: g.cluster.own, tallies: map[tidemark.TimelineID]*tally{}}
 	defer func() {
 		if err != nil {
 			g.Close()

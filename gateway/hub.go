@@ -8,6 +8,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/api/relay"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 const (
@@ -37,12 +38,13 @@ type shard struct {
 	// removals is the same for the removal trail.
 	removals *client.Subscription
 	// load is the number of feeds.
-	load atomic.Int64
+	load      atomic.Int64
+	reactions *reactions
 
 	// mu guards the maps, the feeds, and the fields of subscriptions that say so.
 	mu     sync.Mutex
 	feeds  map[*client.Subscription]*feed
-	shared map[tidemark.TimelineID]*feed
+	shared map[feedKey]*feed
 }
 
 // place is a position in a timeline. digest is zero if it is not known.
@@ -51,11 +53,22 @@ type place struct {
 	digest tidemark.Digest
 }
 
+// isAt reports whether a device at p is known to have come as far as a feed.
+func (p place) isAt(feed place) bool { return p == feed || p == place{seq: feed.seq} }
+
+// feedKey says which subscriptions can share a feed. Those without reactions have their own, so a like costs nothing
+// for each of them.
+type feedKey struct {
+	timeline         tidemark.TimelineID
+	withoutReactions bool
+}
+
 type feed struct {
+	key      feedKey
 	upstream *client.Subscription
-	// at is what all members have been offered.
-	at      place
-	members []*subscription
+	// at is how far the feed has come, and sent what all members have been offered. Only reactions lie between them.
+	at, sent place
+	members  []*subscription
 	// live says that the feed has caught up. Before that it has one member.
 	live bool
 	// trimmed says that its last event was a trim or a deletion.
@@ -74,6 +87,8 @@ type subscription struct {
 	shard   *shard
 	isInbox bool
 	screen  *screen
+	// These are those of pb.Follow.
+	withoutReactions, background bool
 
 	// shard.mu guards these. The subscription is feed.members[index], or else waits at from, or ended.
 	feed   *feed
@@ -81,11 +96,14 @@ type subscription struct {
 	from   place
 	newest bool
 	ended  bool
+	// missedCounts says that its backlog has changed counts of reactions.
+	missedCounts bool
 
 	// session.mu guards these. Unless head is 0, messages up to it were left out, and the device has yet to be told.
 	catchingUp bool
 	head       tidemark.SeqID
 	progress   progress
+	posts      postNotices
 }
 
 // newHub starts the tails. In a cluster with certificates, each also follows the two trails after a SeqId.
@@ -98,6 +116,7 @@ func newHub(g *Gateway, trailAfter, removalsAfter tidemark.SeqID) (*hub, error) 
 		}
 		s := &h.shards[i]
 		s.init(tail)
+		s.reactions = g.reactions
 		if g.cluster.secure {
 			s.trail, err = tail.Follow(
 				tidemark.AuditTrail, client.After(trailAfter), client.Priority(client.PriorityHigh))
@@ -139,7 +158,7 @@ func (s *shard) run(g *Gateway) error {
 }
 
 func (s *shard) init(tail *client.Tail) {
-	s.tail, s.feeds, s.shared = tail, map[*client.Subscription]*feed{}, map[tidemark.TimelineID]*feed{}
+	s.tail, s.feeds, s.shared = tail, map[*client.Subscription]*feed{}, map[feedKey]*feed{}
 }
 
 // shardBeside returns the shard for another subscription of a session.
@@ -169,10 +188,11 @@ func (h *hub) start(sub *subscription) {
 		return
 	}
 	// A digest that the shared feed cannot confirm is left to the node. So is the news of a deletion.
-	if f := s.shared[sub.timeline]; f != nil && !f.trimmed &&
-		(sub.newest || sub.from == f.at || sub.from == place{seq: f.at.seq} || plantedGatewaySkip(sub, f)) {
+	key := feedKey{sub.timeline, sub.withoutReactions}
+	if f := s.shared[key]; f != nil && !f.trimmed &&
+		(sub.newest || sub.from.isAt(f.at) || sub.from.isAt(f.sent) || plantedGatewaySkip(sub, f)) {
 		f.add(sub)
-		sub.session.caughtUp(sub, f.at.seq)
+		s.goLive(sub)
 		return
 	}
 	from := client.AfterDigest(client.Digest{SeqID: sub.from.seq, Digest: sub.from.digest})
@@ -185,10 +205,28 @@ func (h *hub) start(sub *subscription) {
 		sub.session.ended(sub, tidemark.ErrOverloaded)
 		return
 	}
-	f := &feed{upstream: upstream, at: sub.from}
+	f := &feed{key: key, upstream: upstream, at: sub.from, sent: sub.from}
 	s.feeds[upstream] = f
 	s.load.Add(1)
 	f.add(sub)
+}
+
+// goLive tells a subscription that its feed has caught up.
+func (s *shard) goLive(sub *subscription) {
+	f := sub.feed
+	last := max(sub.from.seq, f.sent.seq) // a device would pull the reactions after it
+	if sub.newest || !sub.withoutReactions {
+		last = f.at.seq
+	}
+	sub.session.caughtUp(sub, last)
+	if !sub.getsCounts() {
+		return
+	}
+	s.reactions.add(sub, f.at.seq)
+	if sub.missedCounts || sub.newest || last < f.at.seq { // the device may have read its page before these entries
+		reacted := &pb.Reacted{Timeline: string(sub.timeline), LastSeqId: uint64(f.at.seq), Incomplete: true}
+		sub.session.send(reactedFrame(reacted))
+	}
 }
 
 // end ends a subscription for good. Nothing is offered to it afterwards.
@@ -204,15 +242,16 @@ func (h *hub) end(sub *subscription) {
 func (h *hub) eachLive(id tidemark.TimelineID, visit func(*subscription)) {
 	for i := range h.shards {
 		if s := &h.shards[i]; s.load.Load() > 0 {
-			s.eachLive(id, visit)
+			s.eachLive(feedKey{id, false}, visit)
+			s.eachLive(feedKey{id, true}, visit)
 		}
 	}
 }
 
-func (s *shard) eachLive(id tidemark.TimelineID, visit func(*subscription)) {
+func (s *shard) eachLive(key feedKey, visit func(*subscription)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	shared := s.shared[id]
+	shared := s.shared[key]
 	if shared == nil {
 		return
 	}
@@ -241,16 +280,15 @@ func (s *shard) detach(sub *subscription) {
 	if f.members = f.members[:last]; last > 0 {
 		return
 	}
-	id := f.upstream.Timeline
 	f.upstream.Unfollow()
 	delete(s.feeds, f.upstream)
 	s.load.Add(-1)
-	if s.shared[id] != f {
+	if s.shared[f.key] != f {
 		return
 	}
-	delete(s.shared, id)
+	delete(s.shared, f.key)
 	if others := slices.DeleteFunc(f.joining, hasEnded); len(others) > 0 {
-		s.shared[id], others[0].joining = others[0], others[1:]
+		s.shared[f.key], others[0].joining = others[0], others[1:]
 	}
 }
 
@@ -265,20 +303,22 @@ func (s *shard) dispatch(event *client.TailEvent) {
 		return
 	case len(event.Messages) > 0:
 		shown := f.excerpt(event)
-		var news *frame
-		if news, err = shown.frame(); err == nil {
+		if err = s.publishMessages(f, &shown); err == nil {
 			f.trimmed = false
-			last := &event.Messages[len(event.Messages)-1]
-			s.publish(f, news, &shown, place{last.SeqID, last.Digest})
+			s.advance(f, shown.end())
 		}
 	case event.Trimmed != 0:
 		f.trimmed = true
 		s.publish(f, trimmedFrame(id, event.Trimmed), &excerpt{}, place{seq: event.Trimmed - 1})
+		s.advance(f, f.sent)
 	case event.CaughtUp && !f.live:
-		f.live, f.at.seq = true, event.Last
-		f.members[0].session.caughtUp(f.members[0], event.Last)
-		if shared := s.shared[id]; shared == nil {
-			s.shared[id] = f
+		if f.live = true; f.at.seq != event.Last {
+			f.at.seq = event.Last
+			f.sent = f.at
+		}
+		s.goLive(f.members[0])
+		if shared := s.shared[f.key]; shared == nil {
+			s.shared[f.key] = f
 		} else if !s.merge(f, shared) {
 			shared.joining = append(shared.joining, f)
 		}
@@ -291,22 +331,52 @@ func (s *shard) dispatch(event *client.TailEvent) {
 	}
 }
 
-// publish offers a frame to the members of a feed, and moves the feed past it. shown has the frame's messages.
-func (s *shard) publish(f *feed, news *frame, shown *excerpt, after place) {
-	if !f.live {
-		// A device that catches up sets the pace. The cluster is asked again when it has read what it has.
-		if sub := f.members[0]; !(offer{sub: sub, news: news, shown: shown}).make() {
-			sub.from, sub.newest = f.at, false
-			s.detach(sub)
+// publishMessages offers the members of a feed those of its next messages that they have asked for.
+func (s *shard) publishMessages(f *feed, shown *excerpt) error {
+	switch {
+	case !f.key.withoutReactions:
+		return s.publishRun(f, shown)
+	case f.live:
+		s.reactions.hear(shown)
+	case slices.ContainsFunc(shown.messages, changesCounts):
+		f.members[0].missedCounts = true
+	}
+	for run := range shown.withoutReactions(f.sent.seq) {
+		if err := s.publishRun(f, &run); err != nil || hasEnded(f) {
+			return err
 		}
-		f.at = after
+	}
+	return nil
+}
+
+func (s *shard) publishRun(f *feed, run *excerpt) error {
+	news, err := run.frame()
+	if err == nil {
+		s.publish(f, news, run, run.end())
+	}
+	return err
+}
+
+// publish offers a frame to the members of a feed. shown has the frame's messages.
+func (s *shard) publish(f *feed, news *frame, shown *excerpt, after place) {
+	if f.live {
+		for _, sub := range f.members {
+			offer{sub: sub, news: news, shown: shown, last: after.seq, live: true}.make()
+		}
+	} else if sub := f.members[0]; !(offer{sub: sub, news: news, shown: shown}).make() {
+		// A device that catches up sets the pace. The cluster is asked again when it has read what it has.
+		sub.from, sub.newest = f.sent, false
+		s.detach(sub)
+	}
+	f.sent = after
+}
+
+// advance moves a feed past an event, and merges the live feeds that meet there.
+func (s *shard) advance(f *feed, after place) {
+	if f.at = after; !f.live {
 		return
 	}
-	for _, sub := range f.members {
-		offer{sub: sub, news: news, shown: shown, last: after.seq, live: true}.make()
-	}
-	f.at = after
-	if shared := s.shared[f.upstream.Timeline]; shared != f {
+	if shared := s.shared[f.key]; shared != f {
 		s.merge(f, shared)
 	} else {
 		f.joining = slices.DeleteFunc(f.joining, func(other *feed) bool { return hasEnded(other) || s.merge(other, f) })
@@ -319,6 +389,9 @@ func (s *shard) merge(f, shared *feed) bool {
 		return false
 	}
 	shared.trimmed = shared.trimmed || f.trimmed
+	if f.sent.seq < shared.sent.seq { // the next gap must reach back far enough for all members
+		shared.sent = f.sent
+	}
 	for len(f.members) > 0 {
 		sub := f.members[0]
 		s.detach(sub)

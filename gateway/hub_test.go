@@ -84,7 +84,7 @@ func testBacklogsTakeTurns(t *testing.T) {
 		shard := s.hub.shardBeside(nil)
 		shard.mu.Lock()
 		defer shard.mu.Unlock()
-		return shard.shared[broadcastTimeline] != nil
+		return shard.shared[feedKey{timeline: broadcastTimeline}] != nil
 	})
 	has := map[string]uint64{}
 	for caughtUp := 0; caughtUp < timelines; {

@@ -64,7 +64,7 @@ func testFeedsMergeOnlyAtTheSameSeqID(t *testing.T) {
 	for _, sub := range []*subscription{first, behind, ahead} {
 		h.end(sub)
 	}
-	if send(ofLast, 6); s.shared["a"] != ofLast {
+	if send(ofLast, 6); s.shared[feedKey{timeline: "a"}] != ofLast {
 		t.Error("the last feed has not become the shared one")
 	}
 	for sub, want := range map[*subscription]string{first: "[3 4]", behind: "[2 3 4]", ahead: "[4]", last: "[6]"} {

@@ -2,11 +2,13 @@ package gateway
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
 	"golang.org/x/time/rate"
 
+	"tidemark"
 	"tidemark/internal/failstop/pause"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -43,6 +45,9 @@ func (g *Gateway) passNotices(response *pb.AttachResponse, first bool) {
 	}
 	for _, n := range response.GetDialogs() {
 		sessions := g.sessionsOf(n.GetUser())
+		if len(n.GetPosted()) > 0 {
+			sessions = slices.DeleteFunc(sessions, func(s *session) bool { return s.getsPosts(n.GetPosted()) })
+		}
 		if n.GetLogIndex() == 0 {
 			g.named.add(sessions, false)
 			continue
@@ -50,6 +55,42 @@ func (g *Gateway) passNotices(response *pb.AttachResponse, first bool) {
 		for _, s := range sessions {
 			s.match(func(own *ownWrites) bool { return own.notice(n) })
 		}
+	}
+}
+
+// postNotices is what a subscription knows of the notices for which it stands.
+type postNotices struct {
+	// skipped says that it began at the end, so the next notice may be about an entry that it does not bring.
+	skipped bool
+	// dropped says that a notice was dropped. The entry may still be on its way when the subscription ends.
+	dropped bool
+}
+
+// getsPosts reports whether the session's subscriptions stand for a notice about new entries of some timelines.
+func (s *session) getsPosts(timelines []string) bool {
+	if s.protocol == version1 {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := true
+	for _, timeline := range timelines {
+		sub := s.subscriptions.find(tidemark.TimelineID(timeline))
+		if sub == nil {
+			return false
+		}
+		all = all && !sub.posts.skipped
+		sub.posts = postNotices{dropped: all || sub.posts.dropped}
+	}
+	return all
+}
+
+// inheritPosts has a subscription bring the entries that the one which it replaces still owes.
+func (s *session) inheritPosts(sub *subscription) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if old := s.subscriptions.find(sub.timeline); old != nil && s.subscriptions.admit(sub) == nil {
+		sub.posts, old.posts = old.posts, postNotices{}
 	}
 }
 

@@ -1,8 +1,14 @@
 package gateway
 
 import (
+	"time"
+
 	"tidemark"
 )
+
+// silentTime is how long a silent entry that nobody looks at waits for another frame. With the default heartbeat, a
+// pong takes it along before that.
+const silentTime = 30 * time.Second
 
 // offer is the next news of a feed, on its way to one subscription. It has a message reach a session once: an open
 // conversation leaves out what the inbox has brought, and an answer stands for the device's own message.
@@ -37,8 +43,29 @@ func (o offer) make() bool {
 }
 
 func (o offer) queue(f *frame) {
-	o.sub.session.out.addNews(o.sub, f, o.live)
-	o.sub.session.flush()
+	s := o.sub.session
+	if s.out.addNews(o.sub, f, o.live); f.page != nil && o.mayWait() {
+		s.flushWithin(silentTime)
+	} else {
+		s.flush()
+	}
+}
+
+// mayWait reports whether the messages change nothing that the device shows now, so they need not wake it.
+func (o offer) mayWait() bool {
+	s := o.sub.session
+	unwatched := o.sub.background || o.sub.isInbox && o.shown.crowded
+	if !unwatched || !o.live || s.protocol == version1 {
+		return false
+	}
+	for i := range o.shown.messages {
+		m := &o.shown.messages[i]
+		if !m.Silent || m.Revises != nil || tidemark.UserOf(m.Sender) == s.user ||
+			m.Source != nil && s.subscriptions.show(m.Source.Timeline) {
+			return false
+		}
+	}
+	return true
 }
 
 // queueMessages queues the shared frame, or else frames of the messages that the device lacks.
@@ -90,11 +117,6 @@ func (o offer) part(from, to int) *frame {
 	if to-from == len(o.shown.messages) {
 		return o.news
 	}
-	part := *o.shown
-	part.encoded = nil
-	part.messages = part.messages[from:to]
-	if from > 0 {
-		part.previous = o.shown.messages[from-1].Digest
-	}
+	part := o.shown.part(from, to)
 	return part.frameOrHead()
 }

@@ -81,6 +81,9 @@ func (s *session) open(asked *pb.Open, o *opening, marks *readCall, answer *pb.G
 	if len(asked.GetClose()) > maxOpen {
 		err = tidemark.Invalid("close", "has %d timelines; limit is %d", len(asked.GetClose()), maxOpen)
 	}
+	if asked.GetFollow().GetBackground() {
+		err = tidemark.Invalid("background", "does not go with open; subscribe instead")
+	}
 	if err != nil {
 		return err
 	}

@@ -14,8 +14,8 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// messagesField is the number of GatewayFrame.messages.
-const messagesField = 16
+// messagesField is the number of GatewayFrame.messages, and crowdedField that of TailMessages.crowded.
+const messagesField, crowdedField = 16, 3
 
 // page is the content of a frame of messages. It is kept as protobuf, and decoded only for devices that want JSON.
 // The garbage of deliveries sets how often a gateway collects, and each collection delays deliveries.
@@ -53,6 +53,8 @@ type excerpt struct {
 	// previous is the digest before them, or zero if it is not known.
 	previous tidemark.Digest
 	live     bool
+	// crowded is that of pb.TailMessages.
+	crowded bool
 	// oldest is the lowest SeqId whose content they may show, or 0 if there are none.
 	oldest tidemark.SeqID
 }
@@ -61,12 +63,41 @@ type excerpt struct {
 func (f *feed) excerpt(event *client.TailEvent) excerpt {
 	e := excerpt{
 		timeline: f.upstream.Timeline, messages: event.Messages,
-		previous: f.at.digest, live: f.live, oldest: oldestShown(event.Messages),
+		previous: f.at.digest, live: f.live, oldest: oldestShown(event.Messages), crowded: isCrowded(event.Encoded),
 	}
 	if e.previous != (tidemark.Digest{}) { // the node's bytes always have that digest
 		e.encoded = event.Encoded
 	}
 	return e
+}
+
+// isCrowded reads that field of an encoded TailMessages. It is absent unless it is true.
+func isCrowded(encoded []byte) bool {
+	for {
+		field, _, n := protowire.ConsumeField(encoded)
+		if n < 0 || field == crowdedField {
+			return n > 0
+		}
+		encoded = encoded[n:]
+	}
+}
+
+// end returns the place of the last message.
+func (e *excerpt) end() place {
+	last := &e.messages[len(e.messages)-1]
+	return place{last.SeqID, last.Digest}
+}
+
+// part returns the messages between two indexes.
+func (e *excerpt) part(from, to int) excerpt {
+	part := *e
+	if part.messages = e.messages[from:to]; to-from < len(e.messages) {
+		part.encoded = nil
+	}
+	if from > 0 {
+		part.previous = e.messages[from-1].Digest
+	}
+	return part
 }
 
 // frame returns the messages as the API has them. There must be some.
@@ -85,6 +116,7 @@ func (e *excerpt) frame() (*frame, error) {
 		if err != nil {
 			return nil, err
 		}
+		messages.Crowded = e.crowded
 		if encoded, err = proto.Marshal(messages); err != nil {
 			return nil, err
 		}

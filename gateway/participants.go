@@ -113,6 +113,7 @@ func (e *excerpt) narrowed(first tidemark.SeqID) (frames []*frame) {
 	own.messages = slices.Clone(own.messages)
 	for i := range own.messages {
 		m := &own.messages[i]
+		m.Gap = gapFrom(m, first)
 		if m.Source == nil && m.Revises != nil && m.Revises.SeqID != 0 && m.Revises.SeqID < first {
 			m.Type = ""
 			m.Payload = nil
@@ -126,12 +127,15 @@ func (e *excerpt) narrowed(first tidemark.SeqID) (frames []*frame) {
 	return append(frames, own.frameOrHead())
 }
 
-// oldestShown returns the lowest SeqId whose content messages may show.
+// oldestShown returns the lowest SeqId of which messages may show something.
 func oldestShown(messages []client.Message) tidemark.SeqID {
 	oldest := tidemark.SeqID(math.MaxUint64)
 	for i := range messages {
 		m := &messages[i]
 		oldest = min(oldest, m.SeqID)
+		if m.Source == nil && m.Gap != nil {
+			oldest = min(oldest, m.Gap.After+1)
+		}
 		if m.Source == nil && m.Revises != nil && !m.Revises.Compacted {
 			oldest = min(oldest, m.Revises.SeqID)
 		}

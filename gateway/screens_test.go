@@ -63,6 +63,9 @@ func describe(f *pb.GatewayFrame) string {
 	words := []string{string(m.WhichOneof(m.Descriptor().Oneofs().Get(0)).Name())}
 	for _, m := range f.GetMessages().GetMessages() {
 		words = append(words, fmt.Sprint(m.GetTimeline(), ":", m.GetSeqId()))
+		if m.GetGap() != nil {
+			words = append(words, fmt.Sprint("after ", m.GetGap().GetAfterSeqId()))
+		}
 	}
 	for _, r := range slices.Concat(f.GetReceipts().GetReceipts(), f.GetOpened().GetMarks()) {
 		words = append(words, fmt.Sprint(r.GetReader(), "=", r.GetDeliveredSeqId(), "/", r.GetReadSeqId()))
@@ -74,6 +77,7 @@ func describe(f *pb.GatewayFrame) string {
 	if n := f.GetAppend().GetSeqId() + f.GetConfirmed(); n > 0 {
 		words = append(words, fmt.Sprint(n))
 	}
+	words = append(words, describeCounts(f)...)
 	if f.GetEcho() != nil {
 		words = append(words, fmt.Sprint("echo ", f.GetEcho().GetInboxSeqId()))
 	}

@@ -109,6 +109,10 @@ func (s *session) forget(sub *subscription) bool {
 		s.subscriptions = slices.Delete(s.subscriptions, at, at+1)
 		s.out.forget(sub)
 		s.gateway.countInterest(sub, -1)
+		if sub.posts.dropped {
+			s.notices.dialogs = true
+			s.act()
+		}
 	}
 	return at >= 0
 }

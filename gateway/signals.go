@@ -59,7 +59,7 @@ func (g *Gateway) deliverSignal(signal *pb.SignalRequest, from uint64) {
 	for _, timeline := range signal.GetTimelines() {
 		followers := g.screens.of(timeline)
 		g.hub.eachLive(tidemark.TimelineID(timeline), func(sub *subscription) {
-			if sub.screen == nil || !sub.screen.watched {
+			if !sub.background && (sub.screen == nil || !sub.screen.watched) {
 				followers = append(followers, sub)
 			}
 		})

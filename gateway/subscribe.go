@@ -3,6 +3,7 @@ package gateway
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -54,13 +55,19 @@ func (s *session) subscribeTogether(subscriptions []*subscription) error {
 func (s *session) newSubscription(asked *pb.Follow) (*subscription, error) {
 	sub := &subscription{
 		session: s, timeline: tidemark.TimelineID(asked.GetTimeline()), newest: asked.GetNewest(),
-		from: place{seq: tidemark.SeqID(asked.GetAfterSeqId())},
+		from:             place{seq: tidemark.SeqID(asked.GetAfterSeqId())},
+		withoutReactions: asked.GetWithoutReactions(), background: asked.GetBackground(),
+		posts: postNotices{skipped: asked.GetNewest()},
 	}
 	switch digest := asked.GetDigest(); {
 	case len(digest) > 0 && (len(digest) != len(sub.from.digest) || sub.from.seq == 0):
 		return nil, tidemark.Invalid("digest", "must be the %d bytes of after_seq_id, or empty", len(sub.from.digest))
 	case sub.newest && sub.from.seq != 0:
 		return nil, tidemark.Invalid("newest", "must not be given with after_seq_id")
+	case s.protocol == version1 && (sub.withoutReactions || sub.background):
+		return nil, tidemark.Invalid("without_reactions", "and background need version 2 of the protocol")
+	case sub.withoutReactions && strings.HasPrefix(asked.GetTimeline(), inboxPrefix):
+		return nil, tidemark.Invalid("without_reactions", "is for conversations, and not for an inbox")
 	}
 	copy(sub.from.digest[:], asked.GetDigest())
 	return sub, sub.timeline.Validate("timeline")
@@ -72,8 +79,11 @@ var errTooManySubscriptions = fmt.Errorf("%w: a session has at most %d subscript
 // subscribe replaces any subscription to the same timeline, so a request can be repeated. It follows askPermits.
 func (s *session) subscribe(sub *subscription) error {
 	g := s.gateway
-	s.unsubscribe(sub.timeline)
 	changes, permit := s.permits.changes, s.permits.find(sub.timeline)
+	if permit.err == nil && !sub.newest {
+		s.inheritPosts(sub)
+	}
+	s.unsubscribe(sub.timeline)
 	if permit.err != nil {
 		return permit.err
 	}

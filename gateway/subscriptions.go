@@ -20,6 +20,12 @@ func (all subscriptions) find(id tidemark.TimelineID) *subscription {
 	return nil
 }
 
+// show reports whether the user may be looking at a timeline.
+func (all subscriptions) show(id tidemark.TimelineID) bool {
+	sub := all.find(id)
+	return sub != nil && !sub.background
+}
+
 // admit returns why there is no room for another one, or nil.
 func (all subscriptions) admit(another *subscription) error {
 	open := 0
@@ -53,7 +59,10 @@ func (all subscriptions) cameByInbox(source *tidemark.Source) {
 // countInterest has the gateway hear the signals and receipts that a subscription needs. delta is 1 at its beginning,
 // and -1 at its end.
 func (g *Gateway) countInterest(sub *subscription, delta int) {
-	if sub.timeline.HasDialogs() {
+	if sub.getsCounts() && delta < 0 {
+		g.reactions.remove(sub)
+	}
+	if sub.timeline.HasDialogs() && !sub.background {
 		g.attachment.follows.add(string(sub.timeline), delta)
 	}
 	if sub.screen != nil && sub.screen.watched {

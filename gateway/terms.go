@@ -8,7 +8,7 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-var errNoTerms = fmt.Errorf("%w: a node does not know timers, collapsed threads and blocks",
+var errNoTerms = fmt.Errorf("%w: a node does not know timers, collapsed threads, blocks and large conversations",
 	tidemark.ErrUpgradeIncomplete)
 
 // isAboutTerms reports whether a request is one that Welcome.knows_terms invites.
@@ -25,7 +25,9 @@ func isAboutTerms(request any) bool {
 	case *pb.AckRequest:
 		return slices.ContainsFunc(r.GetItems(), readsMainLine)
 	case *pb.SyncRequest:
-		return slices.ContainsFunc(r.GetAcks(), readsMainLine)
+		return slices.ContainsFunc(r.GetAcks(), readsMainLine) || slices.ContainsFunc(r.GetHave(), catchesUp)
+	case *pb.ListCursorsRequest:
+		return r.CountsAbove != nil
 	case *pb.UpdateDialogsRequest:
 		return slices.ContainsFunc(r.GetUpdates(), func(u *pb.DialogUpdate) bool {
 			return u.GetMainReadSeqId() > 0 || u.GetNotificationLevel() != 0 ||
@@ -33,7 +35,8 @@ func isAboutTerms(request any) bool {
 		})
 	case *pb.SetParticipantsRequest:
 		return r.CollapsedThreads != nil || r.Direct != nil || r.PrivateDeletions != nil || r.GetMessenger() ||
-			r.GetAddedBy() != "" || hasTerms(r.GetMessage())
+			r.GetAddedBy() != "" || hasTerms(r.GetMessage()) ||
+			r.QuietReactions != nil || r.GetReactionLimits() != nil || r.ChannelAbove != nil
 	}
 	return false
 }
@@ -41,6 +44,8 @@ func isAboutTerms(request any) bool {
 func hasTerms(r *pb.AppendRequest) bool {
 	return r != nil && (r.TimerSeconds != nil || r.GetExpiresAt() != nil || r.GetAdvanceOwnLine())
 }
+
+func catchesUp(p *pb.SyncPosition) bool { return p.GetCatchUp() != nil }
 
 func readsMainLine(item *pb.AckItem) bool { return item.GetMainReadSeqId() > 0 }
 
