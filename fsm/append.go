@@ -81,6 +81,9 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 	if v.err == nil && err == nil {
 		v.err, err = blocking{t}.judgeText(head, &a.Draft)
 	}
+	if v.err == nil && err == nil && before == nil { // a batch judges its reactions together
+		v.err, err = reacting{t}.judgeLimits(head.Number, &a.Draft, nil)
+	}
 	if v.err == nil {
 		v.err = timing{t}.judge(&a.Draft)
 	}
@@ -147,13 +150,25 @@ func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *ver
 	}
 	t.plantedServerTime(head, &message)
 	message.Digest = tidemark.NextDigest(head.Digest, message.SeqID, message.ServerTime, d.ID, v.content)
-	t.batch.PutMessage(head.Number, &message, v.content)
+	target, err := reacting{t}.quietTarget(d)
+	switch {
+	case err != nil:
+		return AppendResult{}, err
+	case target != 0:
+		t.batch.PutQuietReaction(head.Number, &message, v.content)
+	default:
+		t.batch.PutMessage(head.Number, &message, v.content)
+	}
 	head.Last = message.SeqID
 	head.Bytes += uint64(d.Size())
 	head.LastTime = message.ServerTime
 	head.Digest = message.Digest
 	t.batch.PutHead(*head)
 	result := AppendResult{SeqID: message.SeqID, ServerTime: message.ServerTime, Digest: message.Digest}
+	if target != 0 {
+		result.Inboxes, err = reacting{t}.deliverQuietly(a, head, &message, target)
+		return result, err
+	}
 	fanOut, err := t.fanOutOf(a)
 	if err == nil {
 		err = t.batch.Dialogs().Appended(d.Timeline, fanOut.Recipients)

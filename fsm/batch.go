@@ -24,6 +24,9 @@ type plannedTimeline struct {
 	exists    bool
 	added     added
 	reactions plannedReactions
+	held      heldReactions
+	// senders has those of the added messages.
+	senders map[tidemark.SeqID]string
 }
 
 // add plans one more message.
@@ -93,9 +96,15 @@ func (t *transition) planItem(p *plan, a *Append, item itemIndex) error {
 				return err
 			}
 		}
+		if v.err == nil && v.duplicate == 0 {
+			if v.err, err = (reacting{t}).judgeLimits(timeline.head.Number, &a.Draft, timeline.held); err != nil {
+				return err
+			}
+		}
 		v.err = item.within(v.err)
 		if v.err == nil && v.duplicate == 0 {
 			timeline.add()
+			timeline.senders[timeline.head.Last] = a.Draft.Sender
 			timeline.added[a.Draft.ID] = pebblestore.DedupeEntry{
 				SeqID: timeline.head.Last, Content: [16]byte(v.content[:]),
 			}
@@ -112,7 +121,15 @@ func (t *transition) planItem(p *plan, a *Append, item itemIndex) error {
 
 // planFanOut counts the references that the item delivers, for the expected SeqIDs of later items.
 func (t *transition) planFanOut(p *plan, a *Append, timeline *plannedTimeline) error {
-	fanOut, err := t.fanOutOf(a)
+	var fanOut tidemark.FanOut
+	target, err := reacting{t}.quietTarget(&a.Draft)
+	switch {
+	case err != nil:
+	case target != 0:
+		fanOut, err = reacting{t}.fanOut(a, &timeline.head, target, timeline.senders)
+	default:
+		fanOut, err = t.fanOutOf(a)
+	}
 	if err != nil || fanOut.None() {
 		return err
 	}
@@ -139,7 +156,10 @@ func (t *transition) planTimeline(p *plan, id tidemark.TimelineID) (*plannedTime
 	if err != nil {
 		return nil, err
 	}
-	planned := &plannedTimeline{head: head, exists: found && !head.Deleted, added: make(added)}
+	planned := &plannedTimeline{
+		head: head, exists: found && !head.Deleted, added: make(added),
+		held: make(heldReactions), senders: make(map[tidemark.SeqID]string),
+	}
 	p.timelines[id] = planned
 	return planned, nil
 }

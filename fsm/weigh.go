@@ -110,6 +110,10 @@ func (s scale) append(a *Append) (load raftlog.Load, err error) {
 	if err := s.addThread(&load, &a.Draft, 0); err != nil {
 		return load, err
 	}
+	if quiet, err := store.IsQuietReaction(&a.Draft); err != nil || quiet {
+		load.Weight += quietInboxes
+		return load, err
+	}
 	toSet := a.FanOut.Recipients
 	if !toSet {
 		toSet, err = store.AlwaysFansOut(id)
@@ -219,7 +223,7 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 	change := &c.Change
 	e, err := s.machine.store.Extent(c.Timeline, 0, 0, 0)
 	load := raftlog.Load{Timeline: c.Timeline, Joins: len(change.Add), Reach: 4}
-	if change.FanOut != nil || change.AlwaysFanOut != nil || change.Messenger {
+	if change.FanOut != nil || change.AlwaysFanOut != nil || change.QuietReactions != nil || change.Messenger {
 		// Later appends may reach all who are there.
 		load.Joins += e.Recipients + min(e.Participants, rule3Recipients)
 		load.Reach += 2

@@ -237,6 +237,7 @@ func (b *Batch) PutRevisionEntry(number uint64, m *tidemark.Message, request tid
 }
 
 func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.ContentHash) (record []byte) {
+	b.giveGap(number, m)
 	s, err := b.extend(number, m.SeqID)
 	if err == nil {
 		err = b.raiseCeiling(number, m)

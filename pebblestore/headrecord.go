@@ -8,10 +8,12 @@ import (
 
 const (
 	// trimmedVersion is the version of the head of a timeline that was trimmed or deleted, summaryVersion that of
-	// a head with a summary, and headVersion that of a timeline with lean entries.
-	trimmedVersion = 2
-	summaryVersion = 3
-	headVersion    = 4
+	// a head with a summary, leanHeadVersion that of a timeline with lean entries, and headVersion that of one that
+	// ends in quiet reactions.
+	trimmedVersion  = 2
+	summaryVersion  = 3
+	leanHeadVersion = 4
+	headVersion     = 5
 
 	flagDeleted byte = 1 << 0
 	// flagTrimmed says from summaryVersion on that the trimmed digest follows.
@@ -23,8 +25,10 @@ func appendHead(b []byte, h *tidemark.Head, s *summary) []byte {
 	trimmed := hasTrimmedDigest(h)
 	version, flags := byte(recordVersion), s.flags()
 	switch {
-	case s.leanFrom != 0:
+	case s.quiet != 0:
 		version = headVersion
+	case s.leanFrom != 0:
+		version = leanHeadVersion
 	case *s != summary{}:
 		version = summaryVersion
 	case trimmed:
@@ -77,13 +81,13 @@ func decodeSummarized(key, record []byte) (tidemark.Head, summary, error) {
 		flags := d.u8()
 		h.Deleted, h.TrimmedDigest = flags == flagDeleted, d.digest()
 		d.bad = d.bad || flags&^flagDeleted != 0
-	case summaryVersion, headVersion:
+	case summaryVersion, leanHeadVersion, headVersion:
 		flags := d.u8()
 		h.Deleted = flags&flagDeleted != 0
 		if flags&flagTrimmed != 0 {
 			h.TrimmedDigest = d.digest()
 		}
-		s = d.summary(flags, version == headVersion)
+		s = d.summary(flags, version)
 		d.bad = d.bad || flags&^(flagDeleted|flagTrimmed) != s.flags()
 		d.bad = d.bad || hasTrimmedDigest(&h) != (flags&flagTrimmed != 0)
 	}

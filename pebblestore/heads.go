@@ -104,6 +104,8 @@ func (b *Batch) PutHead(h tidemark.Head) {
 		b.fail(err)
 		return
 	}
+	// A quiet reaction changes no dialog.
+	quiet := row != nil && row.summary.quiet != 0 && h.Last == row.last+1
 	if row == nil {
 		row = b.addHead(&h)
 	} else {
@@ -115,7 +117,7 @@ func (b *Batch) PutHead(h tidemark.Head) {
 		}
 		row.set(&h)
 	}
-	if row.summary.stamp != 0 {
+	if row.summary.stamp != 0 && !quiet {
 		row.summary.stamp = b.entry.index
 	}
 	b.changeHead(residentHead{h.Timeline, row})

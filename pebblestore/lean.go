@@ -24,6 +24,7 @@ func (b *Batch) extend(number uint64, seq tidemark.SeqID) (*summary, error) {
 		return &b.unkept, err
 	}
 	s := &row.summary
+	s.quiet = 0
 	if s.leanFrom == 0 && b.Level() >= LeanLevel {
 		s.leanFrom = seq
 		if seq > row.first {

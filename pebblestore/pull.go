@@ -77,7 +77,9 @@ func (p *pulling) news() ([]query.SyncTimeline, error) {
 		if !at.FromCursor && at.After == head.Last && diverged == nil {
 			continue
 		}
-		pulled := query.SyncTimeline{Head: head, Diverged: diverged, After: at.After, Class: at.Class}
+		pulled := query.SyncTimeline{
+			Head: head, Diverged: diverged, After: at.After, Class: at.Class, CatchUp: at.CatchUp,
+		}
 		if found && q.Reader != "" {
 			if pulled.Cursor, err = v.cursorOrNone(&head, q.Reader); err != nil {
 				return nil, err
@@ -162,6 +164,9 @@ type pulling struct {
 	more, full bool
 	// archived is the first error for which a timeline was passed over or cut short.
 	archived error
+	// catching has the positions with a query.CatchUp, by their place in served. leftOut and counted are their steps.
+	catching         map[int]*catchingUp
+	leftOut, counted int
 }
 
 // passes reports whether the answer goes on without the run that an error asks for.
@@ -183,6 +188,9 @@ func (p *pulling) share(class []query.SyncTimeline) error {
 	part := max(p.left/len(class), minPullShare)
 	for i := range class {
 		head := p.pull.ReplyBytes(class[i].Head.Timeline)
+		if class[i].CatchUp != nil {
+			head += query.CaughtUpBytes
+		}
 		if p.left < head && len(p.served) > 0 {
 			p.more, p.full = true, true
 			break
@@ -249,6 +257,10 @@ func (p *pulling) extend(i, part int) error {
 	return err
 }
 
+func (p *pulling) fits(t *query.SyncTimeline, cost, part int) bool {
+	return cost <= part || len(t.Messages) == 0 && (cost <= p.left || p.messages == 0)
+}
+
 func (p *pulling) read(i, part int) (err error) {
 	v, t := p.view, &p.served[i]
 	h := &t.Head
@@ -256,6 +268,9 @@ func (p *pulling) read(i, part int) (err error) {
 		return nil // After+1 may be no SeqID
 	}
 	part = min(part, p.left)
+	if t.CatchUp != nil {
+		return p.catchUp(i, part)
+	}
 	next := max(t.After+1, h.First, t.Cursor.Floor)
 	if n := len(t.Messages); n > 0 {
 		next = t.Messages[n-1].SeqID + 1
@@ -283,12 +298,9 @@ func (p *pulling) read(i, part int) (err error) {
 		if err != nil {
 			return err
 		}
-		fits := func(cost int) bool {
-			return cost <= part || len(t.Messages) == 0 && (cost <= p.left || p.messages == 0)
-		}
 		// The size of a record is about the size of its message, so a message that is far too large is not decoded.
 		// The record of a reference does not tell the size.
-		if cost := len(record); !hasOther(record) && !fits(cost) {
+		if cost := len(record); !hasOther(record) && !p.fits(t, cost, part) {
 			p.refused[i] = cost
 			break
 		}
@@ -297,7 +309,7 @@ func (p *pulling) read(i, part int) (err error) {
 			return err
 		}
 		cost := m.ReplyBytes()
-		if !fits(cost) {
+		if !p.fits(t, cost, part) {
 			p.refused[i] = cost
 			break
 		}

@@ -79,6 +79,47 @@ func (t TagBatch) ReactionKeys(number uint64, target tidemark.SeqID) (keys []str
 	return keys, err
 }
 
+// OwnReactionKeys returns the reactions of a user to a message.
+func (t TagBatch) OwnReactionKeys(number uint64, target tidemark.SeqID, user string) (keys []string, err error) {
+	own, err := t.batch.view.numberList(reactionsBy(number, keyOfUser(user)), target)
+	for _, given := range own {
+		keys = append(keys, given.text)
+	}
+	return keys, err
+}
+
+// Author returns the user who has sent a message, or "" if that is unknown. It needs no archive.
+func (t TagBatch) Author(id tidemark.TimelineID, seq tidemark.SeqID) (string, error) {
+	h, _, err := t.batch.Head(id)
+	if err != nil {
+		return "", err
+	}
+	if m, err := t.batch.view.hotMessage(&h, seq); err != nil || m.SeqID != 0 {
+		return tidemark.UserOf(m.Sender), err
+	}
+	finder := userFinder{view: &t.batch.view, head: &h}
+	user, _, err := finder.archived(seq, func(string) bool { return true })
+	return string(user), err
+}
+
+// IsQuietReaction reports whether a draft would be one now. It reads nothing unless the draft is a reaction.
+func (s *Store) IsQuietReaction(d *tidemark.Draft) (bool, error) {
+	if !d.Attributes.Silent() {
+		return false, nil
+	}
+	if tags, _ := d.Tags(); !tags.IsReaction() {
+		return false, nil
+	}
+	return viewed(s, func(v *view) (bool, error) {
+		h, summary, _, err := v.summarizedHead(d.Timeline)
+		if err != nil || !summary.conversation {
+			return false, err
+		}
+		c, err := v.conversation(h.Number)
+		return c.QuietReactions, err
+	})
+}
+
 // Target says whether an entry is a message and no reaction, and whether it is redacted. It needs no archive.
 func (t TagBatch) Target(number uint64, seq tidemark.SeqID) (message, redacted bool, err error) {
 	v := &t.batch.view

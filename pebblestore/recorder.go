@@ -59,13 +59,15 @@ func (r *recorder) message(number uint64, m *tidemark.Message) {
 }
 
 // reference records the last entry of an inbox.
-func (r *recorder) reference(inbox *tidemark.Head, source *tidemark.Message, sourceNumber uint64) {
-	if r.records(inbox.Timeline) {
-		r.add(inbox.Number, query.LiveEntry{
-			Content: r.content(sourceNumber, source), Reference: true,
-			SeqID: inbox.Last, ServerTime: inbox.LastTime, Digest: inbox.Digest,
-		})
+func (r *recorder) reference(v *view, inbox *tidemark.Head, source *tidemark.Message, sourceNumber uint64) {
+	if !r.records(inbox.Timeline) {
+		return
 	}
+	e := query.LiveEntry{Reference: true, SeqID: inbox.Last, ServerTime: inbox.LastTime, Digest: inbox.Digest}
+	if v.sharesGap(inbox.Timeline, source, sourceNumber) {
+		e.Content = r.content(sourceNumber, source)
+	}
+	r.add(inbox.Number, e)
 }
 
 func (r *recorder) add(number uint64, e query.LiveEntry) {

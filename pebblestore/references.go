@@ -17,6 +17,8 @@ type sources struct {
 	ids map[uint64]tidemark.TimelineID
 	// origin is that of the content that was filled in last.
 	origin origin
+	// ended has the participations that were searched for gaps.
+	ended map[inboxIn][]Former
 }
 
 // openSources returns v.sources.
@@ -43,6 +45,10 @@ func (v *view) decode(timeline tidemark.TimelineID, key, record []byte) (tidemar
 func (v *view) decodeWhole(timeline tidemark.TimelineID, key, record []byte) (tidemark.Message, error) {
 	record, room := v.copyOf(record)
 	m, r, err := decodeWithRoom(timeline, key, record, room)
+	if m.Gap != nil {
+		number, _, _ := splitMessageKey(key)
+		m.Gap = gapFrom(&m, v.firstSeen[number])
+	}
 	if err != nil || r == (reference{}) && (m.Revises == nil || m.Revises.Compacted) {
 		return m, err
 	}
@@ -109,7 +115,8 @@ func (s *sources) resolve(m *tidemark.Message, inbox uint64, r reference) error 
 	m.Timeline, m.ID = own, r.id
 	m.Silent = source.Silent
 	m.ExpiresAt, m.Thread = source.ExpiresAt, source.Thread
-	return nil
+	m.Gap, err = s.gapIn(own, inboxIn{inbox, r.number}, &source)
+	return err
 }
 
 // withheld reports whether a message has the content of an edit that was not delivered to an inbox, which had left
@@ -210,7 +217,7 @@ func (b *Batch) PutReference(h *tidemark.Head, source *tidemark.Message, sourceN
 	id := spell(r.id, s.isLean(h.Last))
 	record := b.putEntry(h.Number, referenceRecordSize(r, id))
 	appendReference(record[:0], h.LastTime, h.Digest, r, id)
-	b.store.recorder.reference(h, source, sourceNumber)
+	b.store.recorder.reference(&b.view, h, source, sourceNumber)
 	if (r.user != "" || r.revision) && b.countSent(h.Number, s, r.user, h.Last) {
 		b.indexReference(h, r.user)
 	}

@@ -78,7 +78,8 @@ func (v *view) narrow(id tidemark.TimelineID, h *tidemark.Head, exists bool) (er
 	if p.Role == 0 {
 		return &tidemark.TimelineError{Timeline: id, Err: errNoParticipant}
 	}
-	if !p.narrow(h) {
+	p.narrow(h)
+	if p.First == 1 {
 		return nil
 	}
 	if v.firstSeen == nil {

@@ -30,7 +30,9 @@ type summary struct {
 	archived, shadowed bool
 	// conversation says that the timeline has that record. It is set from DialogLevel on.
 	conversation bool
-	until        tidemark.Time
+	// quiet counts the quiet reactions in which the timeline ends; see gaps.go.
+	quiet uint32
+	until tidemark.Time
 	// stamp is the log index at which the head or the attributes have changed last, or 0 if there never was a dialog.
 	stamp uint64
 	// leanFrom is the first entry that was added at LeanLevel, or 0. Only with it, nonMessages is Head.NonMessages.
@@ -176,6 +178,9 @@ func (s *summary) flags() (flags byte) {
 }
 
 func (s *summary) append(b []byte) []byte {
+	if s.quiet != 0 {
+		b = binary.BigEndian.AppendUint32(b, s.quiet)
+	}
 	if s.leanFrom != 0 {
 		b = binary.AppendUvarint(b, uint64(s.leanFrom))
 		b = binary.AppendUvarint(b, s.nonMessages)
@@ -206,7 +211,12 @@ func (s *summary) append(b []byte) []byte {
 }
 
 // summary reads the rest of the record.
-func (d *decoder) summary(flags byte, lean bool) (s summary) {
+func (d *decoder) summary(flags, version byte) (s summary) {
+	if version == headVersion {
+		s.quiet = d.u32()
+		d.bad = d.bad || s.quiet == 0
+	}
+	lean := version >= leanHeadVersion
 	if lean {
 		s.leanFrom = tidemark.SeqID(d.uvarint())
 		s.nonMessages = d.uvarint()

@@ -10,11 +10,18 @@ import (
 // termsStep is added to the version of a message record that ends with terms.
 const termsStep = 2
 
+// The flags of the terms.
+const (
+	termsExpired byte = 1 << iota
+	termsGap
+)
+
 // terms are what a record says beside the content. A reply that has its content has its thread in its tags alone.
 type terms struct {
 	expiresAt tidemark.Time
 	thread    tidemark.SeqID
 	expired   bool
+	gap       *tidemark.Gap
 }
 
 func termsOf(m *tidemark.Message) terms {
@@ -22,11 +29,11 @@ func termsOf(m *tidemark.Message) terms {
 	case m.Revises != nil && m.Revises.Compacted:
 		return terms{}
 	case m.Revises != nil:
-		return terms{m.ExpiresAt, m.Thread, m.Revises.Expired}
+		return terms{m.ExpiresAt, m.Thread, m.Revises.Expired, m.Gap}
 	case m.Revision != nil && m.Revision.Redacted:
-		return terms{m.ExpiresAt, m.Thread, m.Revision.Expired}
+		return terms{m.ExpiresAt, m.Thread, m.Revision.Expired, m.Gap}
 	}
-	return terms{expiresAt: m.ExpiresAt}
+	return terms{expiresAt: m.ExpiresAt, gap: m.Gap}
 }
 
 func (t terms) none() bool { return t == terms{} }
@@ -35,7 +42,11 @@ func (t terms) size() int {
 	if t.none() {
 		return 0
 	}
-	return uvarintSize(uint64(t.expiresAt)) + uvarintSize(uint64(t.thread)) + 1
+	size := uvarintSize(uint64(t.expiresAt)) + uvarintSize(uint64(t.thread)) + 1
+	if t.gap != nil {
+		size += uvarintSize(uint64(t.gap.After)) + digestBytes
+	}
+	return size
 }
 
 func (t terms) append(b []byte) []byte {
@@ -44,13 +55,24 @@ func (t terms) append(b []byte) []byte {
 	}
 	b = binary.AppendUvarint(b, uint64(t.expiresAt))
 	b = binary.AppendUvarint(b, uint64(t.thread))
-	return appendBool(b, t.expired)
+	b = append(b, flagIf(t.expired, termsExpired)|flagIf(t.gap != nil, termsGap))
+	if t.gap != nil {
+		b = append(binary.AppendUvarint(b, uint64(t.gap.After)), t.gap.Digest[:]...)
+	}
+	return b
 }
 
 // terms completes a message whose record has been read up to them.
 func (d *decoder) terms(version byte, m *tidemark.Message) {
 	if version > termsStep {
-		t := terms{tidemark.Time(d.uvarint()), tidemark.SeqID(d.uvarint()), d.boolean()}
+		t := terms{expiresAt: tidemark.Time(d.uvarint()), thread: tidemark.SeqID(d.uvarint())}
+		flags := d.u8()
+		t.expired = flags&termsExpired != 0
+		if flags&termsGap != 0 {
+			t.gap = &tidemark.Gap{After: tidemark.SeqID(d.uvarint()), Digest: d.digest()}
+		}
+		d.bad = d.bad || flags > termsExpired|termsGap || t.gap != nil && t.gap.After >= m.SeqID-1
+		m.Gap = t.gap
 		m.ExpiresAt, m.Thread = t.expiresAt, t.thread
 		if m.Revises != nil {
 			m.Revises.Expired = t.expired

@@ -26,8 +26,8 @@ type view struct {
 	index uint64
 	// sources resolves references, as of the same moment. It is nil until there is one.
 	sources *sources
-	// viewer is nil for a view of everything. firstSeen has the participant's first SeqID for each timeline whose
-	// head was narrowed, by number.
+	// viewer is nil for a view of everything. firstSeen has the participant's first SeqID for each timeline that
+	// it has joined late, by number.
 	viewer    *query.Viewer
 	firstSeen map[uint64]tidemark.SeqID
 	// expired is nil for a view that shows all content.

@@ -69,8 +69,41 @@ func parseSyncPosition(have *tidemarkv1.SyncPosition, at *query.SyncPosition) (e
 	if err := validateIntervals(have.GetOnly()); err != nil {
 		return err
 	}
+	if at.CatchUp, err = parseCatchUp(have); err != nil {
+		return err
+	}
 	at.Digests, err = parsePoints("digests", have.GetDigests(), tidemark.MaxKnownDigests)
 	return err
+}
+
+func parseCatchUp(have *tidemarkv1.SyncPosition) (*query.CatchUp, error) {
+	asked := have.GetCatchUp()
+	last := asked.GetLastSeqId()
+	switch {
+	case asked == nil:
+		return nil, nil
+	case have.GetFromCursor() || len(have.GetOnly()) > 0:
+		return nil, tidemark.Invalid("catch_up", "goes with after_seq_id, and not with from_cursor or only")
+	case last != 0 && last < have.GetAfterSeqId():
+		return nil, tidemark.Invalid("catch_up.last_seq_id", "is %d, before after_seq_id", last)
+	}
+	newest, err := parseOptionalTime("catch_up.newest_stored", asked.GetNewestStored())
+	return &query.CatchUp{Last: tidemark.SeqID(last), SkipAbove: asked.SkipAbove, NewestStored: newest}, err
+}
+
+func toCaughtUp(c *query.CaughtUp) *tidemarkv1.CaughtUp {
+	if c.SeqID == 0 {
+		return nil
+	}
+	previous := make([][]byte, len(c.PreviousDigests))
+	for i := range previous {
+		if digest := &c.PreviousDigests[i]; *digest != (tidemark.Digest{}) {
+			previous[i] = digest[:]
+		}
+	}
+	return &tidemarkv1.CaughtUp{
+		SeqId: uint64(c.SeqID), Digest: c.Digest[:], PreviousDigests: previous, Skipped: c.Skipped,
+	}
 }
 
 // maxSyncIntervals bounds SyncPosition.only.
@@ -141,6 +174,7 @@ func toSyncTimeline(t *query.SyncTimeline, withCursor bool) *tidemarkv1.SyncTime
 		Timeline:   toTimeline(&t.Head),
 		AfterSeqId: uint64(t.After),
 		HasMore:    t.More,
+		CaughtUp:   toCaughtUp(&t.CaughtUp),
 	}
 	setMessages(converted, wire.SyncMessages, ownRoom, t.Messages...)
 	if len(t.Messages) > 0 {

@@ -14,6 +14,31 @@ type SyncPosition struct {
 	Digests []Point
 	// Class is the priority of the timeline: lower classes are served first.
 	Class uint8
+	// CatchUp is nil for all entries.
+	CatchUp *CatchUp
+}
+
+// CatchUp asks for entries without other users' reactions, and without superseded revisions.
+type CatchUp struct {
+	// Last ends the interval, unless it is 0.
+	Last tidemark.SeqID
+	// SkipAbove, if not nil, asks for only the revision entries and participation events of an interval with more
+	// messages than this. 0 always skips.
+	SkipAbove *uint64
+	// NewestStored has an answer that skips leave out the revisions of later messages, unless it is tidemark.NoTime.
+	NewestStored tidemark.Time
+}
+
+// CaughtUpBytes bounds the encoded size of a CaughtUp without its previous digests.
+const CaughtUpBytes = 40
+
+// CaughtUp says how far the answer to a CatchUp reaches.
+type CaughtUp struct {
+	// Point is the last entry that was sent or left out. It is zero if there is none.
+	Point
+	// PreviousDigests has the digest before each message, or zero if the entry before it is in the answer too.
+	PreviousDigests []tidemark.Digest
+	Skipped         bool
 }
 
 // SyncQuery asks for the news in many timelines, read from one consistent view.
@@ -58,6 +83,9 @@ type SyncTimeline struct {
 	Cursor tidemark.Cursor
 	// Unread counts the messages that the reader has not read; see CursorPage.Unread.
 	Unread uint64
+	// CatchUp is that of the position. With it, Messages are not contiguous, and More is about its interval.
+	CatchUp  *CatchUp
+	CaughtUp CaughtUp
 }
 
 // SyncPage is the answer to a SyncQuery. It has only timelines with news, in the order in which

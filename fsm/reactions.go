@@ -1,0 +1,111 @@
+package fsm
+
+import (
+	"slices"
+
+	"tidemark"
+)
+
+// quietInboxes is how many inboxes a quiet reaction reaches, beside those that its append lists.
+const quietInboxes = 2
+
+// reacting applies a conversation's settings for reactions.
+type reacting struct{ *transition }
+
+// settingsFor returns the reaction of a draft and its conversation. Both are zero for any other draft.
+func (t reacting) settingsFor(d *tidemark.Draft) (r tidemark.Reaction, c tidemark.Conversation, err error) {
+	if !d.Attributes.Silent() || t.batch.Level() < LevelLargeConversations {
+		return r, c, nil
+	}
+	tags, _ := d.Tags()
+	if tags.IsReaction() {
+		c, err = t.batch.Dialogs().Conversation(d.Timeline)
+	}
+	return tags.Reaction, c, err
+}
+
+// quietTarget returns the target of a quiet reaction, and 0 for any other draft.
+func (t reacting) quietTarget(d *tidemark.Draft) (tidemark.SeqID, error) {
+	r, c, err := t.settingsFor(d)
+	if !c.QuietReactions {
+		return 0, err
+	}
+	return r.Target, err
+}
+
+// fanOut returns where a quiet reaction goes. planned has the senders of the messages that are not stored yet.
+func (t reacting) fanOut(
+	a *Append, head *tidemark.Head, target tidemark.SeqID, planned map[tidemark.SeqID]string,
+) (fanOut tidemark.FanOut, err error) {
+	author, known := planned[target]
+	if !known {
+		if author, err = t.batch.Tags().Author(head.Timeline, target); err != nil {
+			return fanOut, err
+		}
+	}
+	inboxes := slices.Clone(a.FanOut.Inboxes)
+	for _, sender := range [quietInboxes]string{a.Draft.Sender, author} {
+		p, err := t.participant(head, true, sender)
+		if err != nil {
+			return fanOut, err
+		}
+		if p.Role != 0 && p.First <= target {
+			inboxes = append(inboxes, tidemark.InboxOf(p.User))
+		}
+	}
+	fanOut.Inboxes, err = blocking(t).open(inboxes, a.Draft.Sender)
+	return fanOut, err
+}
+
+// deliverQuietly takes the place of all that follows the write of another message: no dialog changes, and no mark.
+func (t reacting) deliverQuietly(
+	a *Append, head *tidemark.Head, m *tidemark.Message, target tidemark.SeqID,
+) (inboxes int, err error) {
+	fanOut, err := t.fanOut(a, head, target, nil)
+	if err == nil {
+		inboxes, _, err = t.deliver(&fanOut, m, head.Number)
+	}
+	return inboxes, err
+}
+
+// heldReactions has the keys of users' reactions as the earlier items of a batch leave them.
+type heldReactions map[reactor][]string
+
+type reactor struct {
+	user   string
+	target tidemark.SeqID
+}
+
+// judgeLimits returns why the limits of a conversation refuse a draft, and an error of the store. It adds an accepted
+// reaction to held, which is nil outside a batch.
+func (t reacting) judgeLimits(number uint64, d *tidemark.Draft, held heldReactions) (refusal, err error) {
+	r, c, err := t.settingsFor(d)
+	limits := c.ReactionLimits
+	if limits == (tidemark.ReactionLimits{}) {
+		return nil, err
+	}
+	who := reactor{tidemark.UserOf(d.Sender), r.Target}
+	keys, planned := held[who]
+	if !planned {
+		if keys, err = t.batch.Tags().OwnReactionKeys(number, r.Target, who.user); err != nil {
+			return nil, err
+		}
+	}
+	switch {
+	case r.Removed:
+		keys = slices.DeleteFunc(keys, func(key string) bool { return key == r.Key })
+	case slices.Contains(keys, r.Key): // giving it again adds nothing
+	case !limits.Allows(r.Key):
+		return tidemark.Invalid("tags", "has the reaction %q; this conversation allows only %q",
+			r.Key, limits.KeyList()), nil
+	case limits.PerUser != 0 && len(keys) >= int(limits.PerUser):
+		return tidemark.Invalid("tags", "would give message %d %d reactions of one user; "+
+			"this conversation's limit is %d: take one back first", r.Target, len(keys)+1, limits.PerUser), nil
+	default:
+		keys = append(keys, r.Key)
+	}
+	if held != nil {
+		held[who] = keys
+	}
+	return nil, nil
+}

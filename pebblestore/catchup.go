@@ -1,0 +1,216 @@
+package pebblestore
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+const (
+	// maxCatchUpSteps bounds the entries that one sync looks at to leave them out, and again those that it looks at to
+	// count messages.
+	maxCatchUpSteps = 20_000
+	// listedAtOnce is how many SeqIDs are taken from an index in one scan.
+	listedAtOnce = 256
+)
+
+// catchingUp serves one position with a query.CatchUp, through all rounds of a sync.
+type catchingUp struct {
+	*pulling
+	asked *query.CatchUp
+	kinds entryKinds
+	// next is the first entry that was neither sent nor left out, and last the end of the interval.
+	next, last tidemark.SeqID
+	skips      bool
+	// listed has the next entries that an answer which skips may have.
+	listed []tidemark.SeqID
+	// passed has the entries of each source that were left out of an inbox since its last one in the answer.
+	passed map[uint64]passedEntries
+}
+
+// passedEntries are the entries after a gap's After, up to last.
+type passedEntries struct {
+	tidemark.Gap
+	last tidemark.SeqID
+}
+
+// catchUp is read for a position with a query.CatchUp.
+func (p *pulling) catchUp(i, part int) (err error) {
+	t := &p.served[i]
+	c := p.catching[i]
+	if c == nil {
+		if c, err = p.beginCatchUp(t); err != nil {
+			return err
+		}
+		if p.catching == nil {
+			p.catching = make(map[int]*catchingUp)
+		}
+		p.catching[i] = c
+	}
+	before := c.next
+	p.refused[i], err = c.fill(t, part)
+	t.More = c.next <= c.last
+	if err != nil || c.next == before || c.next-1 == t.CaughtUp.SeqID {
+		return err
+	}
+	digest := t.Head.Digest
+	if c.next <= t.Head.Last {
+		digest, err = p.view.digestBefore(&t.Head, c.next)
+	}
+	if err == nil {
+		t.CaughtUp.Point = query.Point{SeqID: c.next - 1, Digest: digest}
+	}
+	return err
+}
+
+func (p *pulling) beginCatchUp(t *query.SyncTimeline) (c *catchingUp, err error) {
+	h := &t.Head
+	c = &catchingUp{
+		pulling: p, asked: t.CatchUp, passed: make(map[uint64]passedEntries),
+		next: max(t.After+1, h.First, t.Cursor.Floor), last: min(cmp.Or(t.CatchUp.Last, h.Last), h.Last),
+	}
+	c.kinds.inbox = strings.HasPrefix(string(h.Timeline), tidemark.InboxPrefix)
+	user := p.pull.Reader.User()
+	if user == "" && p.view.viewer != nil {
+		user = string(p.view.viewer.User)
+	}
+	c.kinds.user = keyOfUser(user)
+	if c.kinds.counter, err = p.view.counter(h); err != nil {
+		return nil, err
+	}
+	if limit := c.asked.SkipAbove; limit != nil && c.next <= c.last {
+		if c.skips = *limit == 0; !c.skips {
+			c.skips, err = c.kinds.exceed(c.next, c.last, *limit, &p.counted)
+		}
+	}
+	t.CaughtUp.Skipped = c.skips
+	return c, err
+}
+
+// fill adds entries of at most part bytes. It returns the cost of the one that did not fit, if there is any.
+func (c *catchingUp) fill(t *query.SyncTimeline, part int) (refused int, err error) {
+	for ; c.next <= c.last && len(t.Messages) < c.pull.MaxMessages; c.next++ {
+		if c.leftOut >= maxCatchUpSteps {
+			return never, nil
+		}
+		if err := c.jump(); err != nil || c.next > c.last {
+			return 0, err
+		}
+		m, wanted, err := c.entry(&t.Head)
+		if err != nil {
+			return 0, err
+		}
+		if !wanted {
+			c.leftOut++
+			continue
+		}
+		cost := m.ReplyBytes() + 2 + digestBytes
+		if !c.fits(t, cost, part) {
+			return cost, nil
+		}
+		if err := c.add(t, &m); err != nil {
+			return 0, err
+		}
+		part -= cost
+		c.left -= cost
+		c.messages++
+	}
+	return 0, nil
+}
+
+// jump moves an answer that skips to the next entry that it may have, so that it reads no message.
+func (c *catchingUp) jump() (err error) {
+	if !c.skips {
+		return nil
+	}
+	done, _ := slices.BinarySearch(c.listed, c.next)
+	if c.listed = c.listed[done:]; len(c.listed) == 0 {
+		if c.listed, err = c.kinds.listUnskipped(c.next); err != nil {
+			return err
+		}
+	}
+	if c.next = c.last + 1; len(c.listed) > 0 {
+		c.next = min(c.next, c.listed[0])
+	}
+	return nil
+}
+
+// entry returns the next entry, or false if it is left out.
+func (c *catchingUp) entry(h *tidemark.Head) (m tidemark.Message, wanted bool, err error) {
+	kind, r, err := c.kinds.of(c.next)
+	switch {
+	case err != nil || c.skips && kind != revisionEntry && kind != participationEvent:
+		return m, false, err
+	case kind == othersReaction:
+		c.pass(r, nil)
+		return m, false, nil
+	}
+	if m, err = c.view.message(h.Timeline, h.Number, c.next); err != nil {
+		return m, false, err
+	}
+	if rev := m.Revises; rev != nil && rev.Superseded && !rev.Redacted && !rev.Lost {
+		c.pass(r, m.Gap)
+		return m, false, nil
+	}
+	if c.skips {
+		wanted, err = c.mayConcernStore(cmp.Or(r.number, h.Number), m.Revises)
+		return m, wanted, err
+	}
+	m.Gap = c.gapBefore(r, m.Gap)
+	return m, true, nil
+}
+
+// mayConcernStore reports false for the revision of a message that is newer than all that the reader has.
+func (c *catchingUp) mayConcernStore(number uint64, r *tidemark.Revises) (bool, error) {
+	if r == nil || r.Gone || r.SeqID == 0 || c.asked.NewestStored == tidemark.NoTime {
+		return true, nil
+	}
+	sent, err := c.view.timeOf(number, r.SeqID, func(run *query.Run) (tidemark.Time, bool) {
+		return run.FirstTime, true
+	})
+	return sent <= c.asked.NewestStored, err
+}
+
+// pass notes a reference that is left out, with the gap of its source.
+func (c *catchingUp) pass(r reference, gap *tidemark.Gap) {
+	if r.number == 0 {
+		return
+	}
+	after := r.seq - 1
+	if gap = c.gapBefore(r, gap); gap != nil {
+		after = gap.After
+	}
+	c.passed[r.number] = passedEntries{tidemark.Gap{After: after, Digest: r.digest}, r.seq}
+}
+
+// gapBefore widens the gap of a reference by what was left out before it. Otherwise the reader would ask the
+// conversation for those entries, which it cannot if it has left.
+func (c *catchingUp) gapBefore(r reference, gap *tidemark.Gap) *tidemark.Gap {
+	switch passed, some := c.passed[r.number]; {
+	case some && gap == nil && passed.last+1 == r.seq:
+		return &passed.Gap
+	case some && gap != nil && passed.last >= gap.After:
+		return &tidemark.Gap{After: min(passed.After, gap.After), Digest: gap.Digest}
+	}
+	return gap
+}
+
+func (c *catchingUp) add(t *query.SyncTimeline, m *tidemark.Message) (err error) {
+	var previous tidemark.Digest
+	n := len(t.Messages)
+	if n == 0 || t.Messages[n-1].SeqID+1 != m.SeqID {
+		if previous, err = c.view.digestBefore(&t.Head, m.SeqID); err != nil {
+			return err
+		}
+	}
+	if n == 0 {
+		t.PreviousDigest = previous
+	}
+	t.Messages = append(t.Messages, *m)
+	t.CaughtUp.PreviousDigests = append(t.CaughtUp.PreviousDigests, previous)
+	t.CaughtUp.Point = query.Point{SeqID: m.SeqID, Digest: m.Digest}
+	return nil
+}
