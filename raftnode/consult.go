@@ -16,6 +16,16 @@ func (n *Node) OtherVoters() []string {
 		func(id string) bool { return id == n.cfg.NodeID })
 }
 
+// OtherMembers returns the ids of all members but this node.
+func (n *Node) OtherMembers() (ids []string) {
+	for _, m := range n.members.peers() {
+		if m.ID != n.cfg.NodeID {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}
+
 // Consult sends a question to another member, and returns what its Config.Answer says. Only ctx bounds the wait.
 func (n *Node) Consult(ctx context.Context, id string, question []byte) ([]byte, error) {
 	for _, m := range n.members.peers() {

@@ -25,6 +25,7 @@ func (s *Server) Backup(
 		After:     after,
 		Stale:     req.GetAllowStale(),
 		WithGrace: len(metadata.ValueFromIncomingContext(stream.Context(), wire.BackupGraceKey)) > 0,
+		Reported:  len(metadata.ValueFromIncomingContext(stream.Context(), wire.BackupReportKey)) > 0,
 	}
 	return s.service.BackupWith(stream.Context(), options,
 		func(chunk []byte) error { return stream.Send(&tidemarkv1.BackupResponse{Chunk: chunk}) })

@@ -120,7 +120,7 @@ func inFlight(s *service.Service) []prometheus.Collector {
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "tidemark_rpc_backup_restore_point_timestamp_seconds",
 			Help: "The last backup that this node delivered has every write that was acknowledged before this time. " +
-				"0 if there was none since the start. Stale backups do not count.",
+				"0 if there was none since the start. Stale backups do not count, nor those that were not stored.",
 		}, func() float64 { return float64(max(0, s.RestorePoint().Unix())) }),
 	}
 }

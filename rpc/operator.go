@@ -35,6 +35,7 @@ func (s *Server) Status(ctx context.Context, req *tidemarkv1.StatusRequest) (*ti
 	if unknown != nil {
 		reply.JobsUnknownReason = unknown.Error()
 	}
+	s.addLookout(ctx, reply)
 	reply.StoreFormatVersion = s.options.StoreFormat
 	if s.options.Warnings != nil {
 		reply.Warnings = s.options.Warnings()

@@ -128,6 +128,8 @@ var callRules = []callRule{
 	{"Erase", `{"before": 1}`, "admin"},
 	{"TakeSnapshot", `{}`, "member"},
 	{"Backup", `{}`, "backup"},
+	{"ReportBackup", `{"event": "BACKUP_EVENT_BEGUN"}`, "backup"},
+	{"ReportDeadlines", `{}`, "audit|changes"},
 	{"Audit", `{"audit_id": "a", "arm": 1}`, "audit"},
 	{"Audit", `{"audit_id": "a", "advance": 1}`, "audit"},
 	{"Audit", `{"audit_id": "a", "part": {"max_records": 1}}`, "audit"},
@@ -287,8 +289,14 @@ func testEveryCallHasItsRule(t *testing.T) {
 		tidemark.Grant{Verbs: tidemark.AllVerbs &^ tidemark.VerbAdmin})
 	principal("nothing", 0)
 	principal("only-moderate", tidemark.VerbModerate, moderating)
-	principal("elsewhere", 0,
-		tidemark.Grant{Verbs: tidemark.AllVerbs &^ tidemark.ClusterVerbs &^ tidemark.VerbAckAny, Scope: "con"})
+	c.append("conv/own/elsewhere", "elsewhere")
+	elsewhere := tidemark.Grant{Verbs: tidemark.AllVerbs &^ tidemark.ClusterVerbs &^ tidemark.VerbAckAny, Scope: "con"}
+	check("elsewhere", c.signIn("elsewhere", elsewhere), func(rule callRule) string {
+		if rule.method == "ReportDeadlines" { // it is about no timeline, so any scope will do
+			return "allowed"
+		}
+		return having(0)(rule)
+	})
 
 	strangers := func(callRule) string { return "UNAUTHENTICATED" }
 	check("anonymous", c.withToken(""), strangers)

@@ -8,12 +8,12 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"tidemark"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/failstop/progress"
+	"tidemark/internal/lookout"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
 )
@@ -36,11 +36,12 @@ type backups struct {
 	faults       *faults
 	meter        Meter
 	logger       *slog.Logger
+	// lookout may be nil.
+	lookout *lookout.Lookout
 
 	// running is held while one runs.
-	running sync.Mutex
-	// restorePoint is nil before the first.
-	restorePoint atomic.Pointer[time.Time]
+	running    sync.Mutex
+	deliveries deliveries
 }
 
 // Backup sends a full backup of this node's state or, if after is not nil, the log entries after
@@ -66,6 +67,8 @@ type BackupOptions struct {
 	// WithGrace puts the archive's grace into the header of a full backup. A program below feature level 15 cannot
 	// read such a header, and so could not take the backup.
 	WithGrace bool
+	// Reported says that the caller calls ReportBackup when it has stored the backup. It does not count until then.
+	Reported bool
 }
 
 // BackupWith is Backup with options.
@@ -74,12 +77,7 @@ func (s *Service) BackupWith(ctx context.Context, o BackupOptions, send func(chu
 }
 
 // RestorePoint returns when the last Backup began that this node has delivered since its start, or the zero time.
-func (s *Service) RestorePoint() time.Time {
-	if point := s.backups.restorePoint.Load(); point != nil {
-		return *point
-	}
-	return time.Time{}
-}
+func (s *Service) RestorePoint() time.Time { return s.backups.deliveries.restorePoint() }
 
 func (b *backups) backUp(ctx context.Context, o BackupOptions, send func([]byte) error) error {
 	began := time.Now()
@@ -114,7 +112,13 @@ func (b *backups) backUp(ctx context.Context, o BackupOptions, send func([]byte)
 			return nil
 		}
 		detail += "complete as of " + began.UTC().Format(time.RFC3339)
-		b.restorePoint.Store(&began)
+		isStored := func() bool { return true }
+		if o.Reported && b.lookout != nil {
+			detail += " if stored"
+			since := b.lookout.Backups.Now().Add(-time.Since(began))
+			isStored = func() bool { return b.lookout.Backups.StoredSince(since, sent.index) }
+		}
+		b.deliveries.sent(began, isStored)
 		return nil
 	})
 }

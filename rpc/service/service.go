@@ -13,6 +13,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/archive"
 	"tidemark/internal/auth/authn"
+	"tidemark/internal/lookout"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service/internal/tail"
@@ -57,6 +58,8 @@ type Options struct {
 	Eraser Eraser
 	// Housekeeper is told what its next round has to look at; may be nil.
 	Housekeeper Housekeeper
+	// Lookout takes the reports of backups and servers; nil discards them.
+	Lookout *lookout.Lookout
 	// Limits bound what is in flight; a zero field takes its value from DefaultLimits.
 	Limits Limits
 	// Meter counts; may be nil.
@@ -163,6 +166,7 @@ func (s *Service) makeParts() {
 	s.backups = &backups{
 		nodeID: s.nodeID, node: s.node, store: s.store, openSnapshot: o.OpenSnapshot, limits: &s.limits,
 		gate: s.gate, guard: s.guard, trail: s.trail, faults: s.faults, meter: s.meter, logger: s.logger,
+		lookout: o.Lookout,
 	}
 	s.drainage = &drainage{
 		nodeID: s.nodeID, node: s.node, followers: &s.followers, logger: s.logger, stopping: s.stopping,

@@ -6,9 +6,6 @@ import (
 	"fmt"
 )
 
-// Options returns those in force, with their defaults.
-func (v *Verifier) Options() TokenOptions { return v.options }
-
 // Fingerprints identifies the public keys and the secret in force, whatever the form of their files. Fetched keys are
 // identified by their address, because each node fetches them at another time.
 func (v *Verifier) Fingerprints() (keys []string, secret string) {

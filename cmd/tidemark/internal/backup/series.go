@@ -83,6 +83,21 @@ func (s *Series) FullIsDue(now time.Time, every time.Duration) bool {
 	return last < 0 || now.Sub(s.backups[last].began) >= every
 }
 
+// Interval returns the usual time between the last runs, at least a minute, or 0 if there were too few. The median
+// is not misled by an outage, or by some runs by hand.
+func (s *Series) Interval() time.Duration {
+	const fewest, most = 5, 15
+	var gaps []time.Duration
+	for i := max(1, len(s.backups)-most); i < len(s.backups); i++ {
+		gaps = append(gaps, s.backups[i].began.Sub(s.backups[i-1].began))
+	}
+	if len(gaps) < fewest {
+		return 0
+	}
+	slices.Sort(gaps)
+	return max(time.Minute, gaps[len(gaps)/2].Round(time.Minute))
+}
+
 // Prune deletes the backups that no restore of a moment from oldest on needs: those before the last full backup that
 // had begun by then. It deletes nothing unless that one is an intact backup of the history. A file that is no backup of
 // the history stays, and is an error. Prune returns the number of deleted backups, also with an error.

@@ -86,6 +86,7 @@ type backupFlags struct {
 	orFull, allowStale bool
 	s3                 bucket.Options
 	schedule           backupSchedule
+	reporter           *backupReporter
 }
 
 const backupHelp = `Write the state of the cluster at one log index to a file. One node sends it. With --after,
@@ -105,10 +106,14 @@ the backups in that folder.
 
 With --full-every, the command is one run of a schedule, and FILE is a folder of this cluster alone.
 It writes an increment, or a full backup if one is due or the log no longer reaches back. --keep-for
-then deletes the expired backups of the schedule, and no other file. Never run two at once.`
+then deletes the expired backups of the schedule, and no other file. Never run two at once.
+
+The command tells the cluster when the backup is stored. With --every or --full-every, "tidemark
+status" and an alert then say when the next one is overdue, until --end-schedule.`
 
 func backupCommand(a *app) *cobra.Command {
 	var flags backupFlags
+	var ended string
 	partSize := byteSize(bucket.DefaultPartBytes)
 	cmd := &cobra.Command{
 		Use:   "backup FILE",
@@ -119,8 +124,19 @@ func backupCommand(a *app) *cobra.Command {
   tidemark backup monday-2.tmb --after monday-1.tmb
   tidemark backup - | age -R recipients.txt > monday.tmb.age
   tidemark backup s3://chat/backups/ --full-every 24h --keep-for 14d`,
-		Args: cobra.ExactArgs(1),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("end-schedule") && len(args) == 0 {
+				return nil
+			}
+			return cobra.ExactArgs(1)(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return a.endSchedule(cmd.Context(), ended)
+			}
+			if cmd.Flags().Changed("end-schedule") {
+				return exit.Usagef("--end-schedule takes no backup; leave out FILE")
+			}
 			if flags.orFull && flags.after == "" {
 				return exit.Usagef("--or-full needs --after")
 			}
@@ -134,6 +150,9 @@ func backupCommand(a *app) *cobra.Command {
 				return err
 			}
 			if err := flags.schedule.check(cmd.Flags(), place); err != nil {
+				return err
+			}
+			if flags.reporter, err = flags.schedule.reporter(a, cmd.Flags(), args[0]); err != nil {
 				return err
 			}
 			if err := a.backup(cmd.Context(), args[0], place, flags); err != nil {
@@ -150,6 +169,8 @@ func backupCommand(a *app) *cobra.Command {
 		"if no node can confirm that it is up to date, back up what one of them holds")
 	cmd.Flags().Var(&partSize, "part-size",
 		"size of the parts of an upload to S3, 5MiB to 5GiB; a backup has at most 10,000 parts")
+	cmd.Flags().StringVar(&ended, "end-schedule", "",
+		"take no backup, and tell the cluster to expect no more of the schedule with this `name`")
 	flags.schedule.register(cmd.Flags())
 	s3Flags(cmd.Flags(), &flags.s3)
 	cmd.AddCommand(backupVerifyCommand(a))
@@ -157,6 +178,8 @@ func backupCommand(a *app) *cobra.Command {
 }
 
 func (a *app) backup(ctx context.Context, name string, place *backup.Place, flags backupFlags) error {
+	flags.reporter.begin(ctx)
+	defer flags.reporter.end(ctx)
 	if flags.schedule.fullEvery > 0 {
 		return a.backupOnSchedule(ctx, place, flags)
 	}
@@ -186,9 +209,17 @@ func (a *app) backupAfter(
 	if err != nil {
 		return made, err
 	}
+	// Only the program at the end of a pipe knows whether it has stored the backup.
+	_, piped := target.(streamWriter)
+	if !piped {
+		ctx = flags.reporter.promise(ctx)
+	}
 	made, stale, err := writeBackup(ctx, a, target, after, flags)
 	if err != nil {
 		return made, err
+	}
+	if !piped && !stale {
+		flags.reporter.stored(ctx, made)
 	}
 	made.Name = name
 	document := madeBackupDocument{toBackupDocument(&made), stale, time.Since(begin).Seconds()}

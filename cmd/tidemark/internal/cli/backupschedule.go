@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,17 +13,44 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/internal/exchange"
+	"tidemark/internal/lookout"
 	"tidemark/rpc/tidemarkv1"
 )
 
 // backupSchedule makes the command backup one run of a schedule. A duration is 0 if its flag is not given.
-type backupSchedule struct{ fullEvery, keepFor time.Duration }
+type backupSchedule struct {
+	fullEvery, keepFor, every time.Duration
+	name                      string
+}
 
 func (s *backupSchedule) register(flags *pflag.FlagSet) {
 	flags.DurationVar(&s.fullEvery, "full-every", 0,
 		"continue the backups in the folder FILE, with a full one if the newest full one is this old")
 	flags.DurationVar(&s.keepFor, "keep-for", 0,
 		"with --full-every, delete the backups that no restore of a moment within this time needs")
+	flags.DurationVar(&s.every, "every", 0,
+		"time between two runs, by which the next backup is overdue; with --full-every, by default the usual one")
+	flags.StringVar(&s.name, "schedule", "default", "`name` of the schedule in the status, if the cluster has several")
+}
+
+// reporter checks the flags that say when the next backup is due.
+func (s *backupSchedule) reporter(a *app, flags *pflag.FlagSet, file string) (*backupReporter, error) {
+	scheduled := s.every > 0 || s.fullEvery > 0
+	switch {
+	case flags.Changed("every") && (s.every < time.Second || s.every > lookout.MaxEvery):
+		return nil, exit.Usagef("--every must be 1s to 366d; it is %v", s.every)
+	case flags.Changed("schedule") && !scheduled:
+		return nil, exit.Usagef("--schedule needs --every or --full-every")
+	case !scheduled:
+		return &backupReporter{app: a}, nil
+	case file == exchange.Stdin:
+		return nil, exit.Usagef("--every needs a file or a location: the command cannot know what a pipe has stored")
+	}
+	if err := lookout.ValidateSchedule("--schedule", s.name); err != nil {
+		return nil, &exit.UsageError{Err: err}
+	}
+	return &backupReporter{app: a, schedule: s.name, every: s.every}, nil
 }
 
 // check is given the target of the backup, which is nil for a plain file.
@@ -60,6 +88,8 @@ func (a *app) backupOnSchedule(ctx context.Context, folder *backup.Place, flags 
 	if err != nil {
 		return err
 	}
+	usual := cmp.Or(series.Interval(), max(time.Minute, flags.schedule.fullEvery))
+	flags.reporter.every = cmp.Or(flags.schedule.every, min(usual, lookout.MaxEvery))
 	made, err := a.continueSeries(ctx, folder, series, status, flags)
 	if err != nil || flags.schedule.keepFor == 0 {
 		return err

@@ -44,7 +44,8 @@ func statusCommand(a *app) *cobra.Command {
 		Short: "Show the status of each node",
 		Long: `Ask each of the --endpoints for its status. The command fails if a node does not answer or cannot
 serve, or if the nodes belong to different clusters. A balancer leads to any one node: name those
-that you mean in --member. It also shows the members, snapshots on their way, and the leader's jobs.`,
+that you mean in --member. It also shows the members, snapshots on their way, the leader's jobs,
+the schedules of backups, settings that differ among the nodes, and credentials that expire soon.`,
 		Example: `  tidemark status --endpoints 10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400
   tidemark status --endpoints chat.internal:7400 --member n1 --member n2`,
 		Args: cobra.NoArgs,
@@ -93,7 +94,7 @@ func (a *app) status(ctx context.Context, nodes []*client.Cluster) error {
 	for i, node := range nodes {
 		group.Go(func() {
 			answers[i], failed[i] = node.Status(ctx)
-			if reason := answers[i].GetNotServingReason(); reason != "" {
+			if reason := answers[i].GetNotServingReason(); reason != "" && !standsBy(answers[i]) {
 				failed[i] = fmt.Errorf("node %s cannot serve: %s", answers[i].GetNodeId(), reason)
 			} else if reason := answers[i].GetSparingReason(); reason != "" {
 				failed[i] = fmt.Errorf("node %s takes no appends if it leads: %s", answers[i].GetNodeId(), reason)
@@ -159,7 +160,8 @@ func statusRows(t *table, replies []*tidemarkv1.StatusResponse) {
 		}
 	}
 	memberRows(t, best.GetMembers())
-	alarms := slices.Concat(catchUpNotes(best.GetMembers()), jobRows(t, best), clockAlarms(best))
+	alarms := slices.Concat(catchUpNotes(best.GetMembers()), jobRows(t, best), clockAlarms(best),
+		lookoutRows(t, best, replies))
 	for _, r := range replies {
 		for _, warning := range r.GetWarnings() {
 			alarms = append(alarms, r.GetNodeId()+": "+warning)
@@ -226,8 +228,13 @@ func memberRows(t *table, members []*tidemarkv1.Member) {
 		} else if m.GetReachable() && m.GetBehindReason() != "" {
 			reachable = "behind"
 		}
-		t.row(m.GetNodeId(), m.GetRole() == tidemarkv1.MemberRole_MEMBER_ROLE_VOTER, m.GetLeader(), m.GetRaftAddress(),
-			m.GetClientAddress(), reachable, m.GetAppliedIndex(), m.GetLag(), m.GetVersion(), clockText(m))
+		var voter any = m.GetRole() == tidemarkv1.MemberRole_MEMBER_ROLE_VOTER
+		if m.GetStandby() {
+			voter = "standby"
+		}
+		address := cmp.Or(m.GetClientAddress(), m.GetStandbyAddress())
+		t.row(m.GetNodeId(), voter, m.GetLeader(), m.GetRaftAddress(),
+			address, reachable, m.GetAppliedIndex(), m.GetLag(), m.GetVersion(), clockText(m))
 	}
 }
 

@@ -35,6 +35,7 @@ var commandRanges = []commandRange{
 	{"ack NAME --reader r", "read", seqIDs, "", "beyond the last"},
 	{"append NAME x", "expected-last-seq-id", counts, "the last sequence id is 1", "the last sequence id is 1"},
 	{"backup DIR/backup", "part-size", ends{"5242879", "5MiB", "5GiB", "5368709121"}, "", ""},
+	{"backup DIR/backup", "every", ends{"999ms", "1s", "366d", "366d1s"}, "", ""},
 	{"backup file://DIR/backups/", "full-every", positiveDurations, "", ""},
 	{"backup file://DIR/backups/ --full-every 1h", "keep-for", positiveDurations, "", ""},
 	{"archive collect --yes", "grace", ends{"-1ns", "0s", longestDuration, beyondDurations}, "", ""},

@@ -104,6 +104,7 @@ func serveHistory(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) e
 		return ports.Explain(err)
 	}
 	defer g.Close()
+	defer ports.WatchDeadlines("gateway", cfg.Endpoints)()
 	go collectAhead(g.Failed())
 	ports.Callers = g.Listener(ports.Callers)
 	disconnect := ports.Serve(g, gatewayAdmin(g, ports))

@@ -74,7 +74,7 @@ func (s *server) openGuard() (err error) {
 	}
 	g.auth = authn.New(authn.Options{
 		Rules: g.rules, Current: g.current, Tokens: g.tokens, FirstAdmin: tidemark.Principal(cfg.FirstAdmin),
-		AllowAnonymous: cfg.AllowAnonymous || cfg.Rollout != "",
+		AllowAnonymous: cfg.AllowAnonymous || cfg.Rollout != "", InUse: s.noteCaller,
 	})
 	return nil
 }

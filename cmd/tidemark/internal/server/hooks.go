@@ -103,6 +103,7 @@ func RunHooks(ctx context.Context, cfg HooksConfig) (err error) {
 	defer func() { err = errors.Join(err, s.Close()) }()
 	disconnect := ports.ServeAdmin(ports.AdminMux(s.Ready))
 	defer disconnect()
+	defer ports.WatchDeadlines("hooks", cfg.Endpoints)()
 	cfg.Logger.Info("serving", "hook", cfg.Name, "admin", cfg.AdminListen, "events", cfg.Events, "prefix", cfg.Prefix)
 	running, stop := context.WithCancel(ctx)
 	defer stop()

@@ -84,7 +84,8 @@ func (s *server) claim() (*raftnode.Directory, error) {
 	return raftnode.Claim(s.cfg.DataDir, s.cfg.NodeID, logstore.Kind(s.cfg.LogStore))
 }
 
-func (s *server) beforeRaft(p *node.Parts, _ *raftnode.Config) error {
+func (s *server) beforeRaft(p *node.Parts, cfg *raftnode.Config) error {
+	s.answerLookouts(cfg)
 	if p.Directory.IsNew() && p.Machine.Applied().Index == 0 {
 		return s.cfg.checkNew()
 	}
@@ -109,6 +110,7 @@ func (s *server) newAPI(p *node.Parts, o rpc.Options) (node.API, error) {
 		u := &upkeep{cfg: &s.cfg, parts: p, shortages: &shortages{cfg: &s.cfg, logger: s.logger}}
 		s.upkeep = u
 		node.Guarded(p.Metrics).MustRegister(&storeCollector{p.Store}, u, archiveCollector{p.Archive})
+		o.Lookout = s.openLookout(p)
 		o.Tracer = s.tracer
 		o.Limits.Shares = s.cfg.Shares
 		o.Warnings = func() []string { return append(s.warnings(), u.warnings()...) }
@@ -131,10 +133,11 @@ func (s *server) started(p *node.Parts) {
 	s.supervisor.Started()
 }
 
-// work joins the cluster, and watches the caches of the store until ctx ends.
+// work joins the cluster, and runs the lookout and watches the caches of the store until ctx ends.
 func (s *server) work(ctx context.Context, p *node.Parts) {
-	var joining sync.WaitGroup
-	joining.Go(func() { s.join(ctx, p.Raft) })
+	var working sync.WaitGroup
+	working.Go(func() { s.join(ctx, p.Raft) })
+	working.Go(func() { s.lookout.Load().Run(ctx) })
 	s.upkeep.shortages.watch(ctx, p.Store)
-	joining.Wait()
+	working.Wait()
 }

@@ -69,6 +69,7 @@ func RunSearch(ctx context.Context, cfg SearchConfig) (err error) {
 	ports.Callers = startup.LimitConnections(ports.Callers, connections, overload.Shares{}, cfg.Logger)
 	disconnect := ports.Serve(s, ports.AdminMux(s.Ready))
 	defer disconnect()
+	defer ports.WatchDeadlines("search", cfg.Endpoints)()
 	cfg.Logger.Info("serving", "queries", cfg.Listen, "admin", cfg.AdminListen, "index", cfg.Dir, "prefix", cfg.Prefix,
 		"window", cfg.Window)
 	running, stop := context.WithCancel(ctx)

@@ -23,6 +23,7 @@ import (
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/internal/archive"
 	"tidemark/internal/failstop/ending"
+	"tidemark/internal/lookout"
 	"tidemark/internal/node"
 	"tidemark/internal/overload/retryafter"
 	"tidemark/raftnode"
@@ -49,6 +50,8 @@ type server struct {
 	retries *retryafter.Scheduler
 	// upkeep is that of the parts that were opened last. Only the hooks of the node use it.
 	upkeep *upkeep
+	// lookout is that of the parts that were opened last, or nil.
+	lookout atomic.Pointer[lookout.Lookout]
 }
 
 // prepare checks the settings, and reads the files that they name. It starts nothing.
