@@ -1,8 +1,8 @@
 // The alerts of deploy/prometheus/rules.yaml, judged by what this page has seen. A test compares the names, the
 // severities, the summaries and the thresholds. An alert shows at once here: Prometheus waits some minutes first.
 
-import type { Member } from "./api.js";
-import { bestStatus, spanOf, type Node, type Sample } from "./cluster.js";
+import type { Member, StatusResponse } from "./api.js";
+import { bestStatus, isOverdue, spanOf, type Node, type Sample } from "./cluster.js";
 import type { Hook } from "./hooks.js";
 import { increase, p99, value, values, type Span } from "./metrics.js";
 
@@ -29,6 +29,12 @@ const unreachable: Check = (history) => now(history)
 
 const members = (test: (member: Member) => boolean): Check => (history) =>
   (bestStatus(now(history))?.members ?? []).filter(test).map((member) => member.node_id);
+
+/** A node of an older version lacks some fields. */
+const inStatus = (about: (status: StatusResponse) => string[] | undefined): Check => (history) => {
+  const status = bestStatus(now(history));
+  return (status && about(status)) ?? [];
+};
 
 const jobs = (test: (metric: (name: string) => number) => boolean): Check => (history) =>
   now(history).flatMap(({ metrics }) => (metrics?.get("job_held") ?? []).map((series) => series.labels.name!)
@@ -92,6 +98,15 @@ const rules: Rule<Check>[] = [
       metric("archive_comparison_age_seconds") > metric("archive_comparison_interval_seconds") + 21600)],
   ["TidemarkArchiveUnclaimed", "warning", "A restored or recovered cluster only reads the archive.",
     nodes((metric) => metric("archive_unclaimed") > 0)],
+  ["TidemarkSettingsDiffer", "critical", "A setting that must be equal differs among the nodes.",
+    inStatus((s) => s.setting_differences?.filter((d) => parseFloat(d.unchanged_for ?? "") > 900).map((d) => d.flag))],
+  ["TidemarkCredentialExpires", "warning", "A key, token, certificate or revocation list expires soon.",
+    (history) => now(history).flatMap((node) => node.metrics?.get("credentials_expiring") ?? [])
+      .filter((s) => s.value > 0 && s.labels.kind !== "node-certificate").map((s) => s.labels.kind!)],
+  ["TidemarkStandbyBehind", "warning", "A standby is more than a minute behind.",
+    members((m) => parseFloat(m.standby_lag ?? "") > 60)],
+  ["TidemarkBackupOverdue", "warning", "A schedule has not stored its backup in time.",
+    inStatus((s) => s.backup_schedules?.filter((schedule) => isOverdue(schedule, s)).map(({ name }) => name))],
   ["TidemarkBackupTooOld", "warning", "No node has delivered a backup for 26 hours.",
     (_, backupAgeSeconds) => (backupAgeSeconds > 26 * 3600 ? ["cluster"] : [])],
 ];

@@ -1,6 +1,6 @@
 // What the nodes say about themselves, and the last minutes of it.
 
-import type { Member, StatusResponse } from "./api.js";
+import type { BackupSchedule, Member, StatusResponse } from "./api.js";
 import { call, prefer, send, settings } from "./client.js";
 import { parse, type Metrics, type Span } from "./metrics.js";
 
@@ -19,6 +19,9 @@ export interface Sample {
 }
 
 export const votes = (m: Member) => m.role === "MEMBER_ROLE_VOTER";
+
+export const isOverdue = (schedule: BackupSchedule, status: StatusResponse): boolean =>
+  Date.parse(status.cluster_time ?? "") > Date.parse(schedule.due_at ?? "");
 
 export const historyMillis = 5 * 60_000;
 

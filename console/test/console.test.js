@@ -195,6 +195,27 @@ test("the trail tells whether a backup is overdue", async (t) => {
   await tab.shows(/TidemarkBackupTooOld No node has delivered .* Restore point: \S+ \S+ UTC, 1\.1\d d ago/);
 });
 
+test("the overview tells of settings, deadlines, schedules and the standby", async (t) => {
+  const tab = await open(t);
+  const past = new Date(Date.now() - 60_000).toISOString();
+  const groups = [{ node_ids: ["n1", "n2"] }, { node_ids: ["n3"] }];
+  await tab.page.route("**/Status", async (route) => {
+    const status = await world.call("ClusterService/Status");
+    const standby = { node_id: "far", leader: false, role: "MEMBER_ROLE_NON_VOTER", standby: true, standby_lag: "90s" };
+    return route.fulfill({ json: {
+      ...status, members: [...status.members, { ...status.members[0], ...standby }], upgrade_held_reason: "far is old",
+      setting_differences: [
+        { flag: "--jwt-issuer", groups, unchanged_for: "901s" }, { flag: "--tls-ca", groups, unchanged_for: "5s" },
+      ],
+      deadlines: [{ kind: "api-key", name: "gateway", holder: "", expires_at: past }],
+      backup_schedules: [{ name: "nightly", every: "86400s", due_at: past }],
+    } });
+  });
+  await tab.page.reload();
+  await tab.shows(/among the nodes\. --jwt-issuer .*a minute behind\. far .*its backup in time\. nightly/);
+  await tab.shows(/--tls-ca \(n1, n2\) and \(n3\).*api-key gateway .* expired.*far standby.*far is old.*nightly overdue/);
+});
+
 test("a cluster without certificates asks nobody to sign in", async (t) => {
   const port = world.port + 40;
   await world.spawn(["dev", "--nodes=1", `--data-dir=${join(world.dir, "open")}`, `--base-port=${port}`], /^Ctrl-C/);

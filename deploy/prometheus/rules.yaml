@@ -275,6 +275,42 @@ groups:
           summary: The work of archiving has not shrunk for three hours.
           runbook: docs/runbooks.md#tidemarkarchivebacklog
 
+      # Each step of a rolling change sets the time back to 0.
+      - alert: TidemarkSettingsDiffer
+        expr: max by (namespace, job, flag) (tidemark_setting_differs_seconds) > 900
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A setting that must be equal differs among the nodes.
+          runbook: docs/runbooks.md#tidemarksettingsdiffer
+
+      # A node's own certificate has TidemarkCertificateExpires.
+      - alert: TidemarkCredentialExpires
+        expr: max by (namespace, job, kind) (tidemark_credentials_expiring{kind!="node-certificate"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A key, token, certificate or revocation list expires soon.
+          runbook: docs/runbooks.md#tidemarkcredentialexpires
+
+      # The lag keeps growing while the standby is down.
+      - alert: TidemarkStandbyBehind
+        expr: max by (namespace, job, node_id) (tidemark_raft_standby_lag_seconds) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A standby is more than a minute behind.
+          runbook: docs/runbooks.md#tidemarkstandbybehind
+
+      # The smallest value counts, because a node that is cut off misses the reports.
+      - alert: TidemarkBackupOverdue
+        expr: min by (namespace, job, schedule) (tidemark_backup_overdue_seconds) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A schedule has not stored its backup in time.
+          runbook: docs/runbooks.md#tidemarkbackupoverdue
+
       # The value is the restore point, or 0 if none is known. A node forgets it when it restarts, so the rule looks
       # back a week. The part after "or" is for nodes that have not exported it for 26 hours yet.
       - alert: TidemarkBackupTooOld

@@ -662,6 +662,86 @@ tests:
         values: '500x130 0 500x110'
     alert_rule_test: [{alertname: TidemarkArchiveBacklog, eval_time: 230m, exp_alerts: []}]
 
+  - name: TidemarkSettingsDiffer fires
+    interval: 1m
+    input_series:
+      - series: 'tidemark_setting_differs_seconds{job="tidemark", instance="n1", flag="--jwt-issuer"}'
+        values: '0+60x30'
+    alert_rule_test:
+      - alertname: TidemarkSettingsDiffer
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: tidemark, flag: "--jwt-issuer", severity: critical}
+            exp_annotations:
+              summary: A setting that must be equal differs among the nodes.
+              runbook: docs/runbooks.md#tidemarksettingsdiffer
+  - name: TidemarkSettingsDiffer is quiet during a rolling change
+    interval: 1m
+    input_series:
+      - series: 'tidemark_setting_differs_seconds{job="tidemark", instance="n1", flag="--jwt-issuer"}'
+        values: '0+60x10 0+60x10 0+60x10'
+    alert_rule_test: [{alertname: TidemarkSettingsDiffer, eval_time: 24m, exp_alerts: []}]
+
+  - name: TidemarkCredentialExpires fires
+    interval: 1m
+    input_series:
+      - series: 'tidemark_credentials_expiring{job="tidemark", instance="n1", kind="api-key"}'
+        values: '1x30'
+    alert_rule_test:
+      - alertname: TidemarkCredentialExpires
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: tidemark, kind: "api-key", severity: warning}
+            exp_annotations:
+              summary: A key, token, certificate or revocation list expires soon.
+              runbook: docs/runbooks.md#tidemarkcredentialexpires
+  - name: TidemarkCredentialExpires is quiet after a renewal
+    interval: 1m
+    input_series:
+      - series: 'tidemark_credentials_expiring{job="tidemark", instance="n1", kind="api-key"}'
+        values: '1x15 0x15'
+    alert_rule_test: [{alertname: TidemarkCredentialExpires, eval_time: 24m, exp_alerts: []}]
+
+  - name: TidemarkStandbyBehind fires
+    interval: 1m
+    input_series:
+      - series: 'tidemark_raft_standby_lag_seconds{job="tidemark", instance="n1", node_id="far1"}'
+        values: '0+60x30'
+    alert_rule_test:
+      - alertname: TidemarkStandbyBehind
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: tidemark, node_id: "far1", severity: warning}
+            exp_annotations:
+              summary: A standby is more than a minute behind.
+              runbook: docs/runbooks.md#tidemarkstandbybehind
+  - name: TidemarkStandbyBehind is quiet during a short outage
+    interval: 1m
+    input_series:
+      - series: 'tidemark_raft_standby_lag_seconds{job="tidemark", instance="n1", node_id="far1"}'
+        values: '1x22 90x2 1x5'
+    alert_rule_test: [{alertname: TidemarkStandbyBehind, eval_time: 24m, exp_alerts: []}]
+
+  - name: TidemarkBackupOverdue fires
+    interval: 1m
+    input_series:
+      - series: 'tidemark_backup_overdue_seconds{job="tidemark", instance="n1", schedule="default"}'
+        values: '0+60x30'
+    alert_rule_test:
+      - alertname: TidemarkBackupOverdue
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: tidemark, schedule: "default", severity: warning}
+            exp_annotations:
+              summary: A schedule has not stored its backup in time.
+              runbook: docs/runbooks.md#tidemarkbackupoverdue
+  - name: TidemarkBackupOverdue is quiet if a run is a little late
+    interval: 1m
+    input_series:
+      - series: 'tidemark_backup_overdue_seconds{job="tidemark", instance="n1", schedule="default"}'
+        values: '0x22 60 120 0x6'
+    alert_rule_test: [{alertname: TidemarkBackupOverdue, eval_time: 24m, exp_alerts: []}]
+
   - name: TidemarkBackupTooOld fires
     interval: 1m
     input_series:

@@ -48,7 +48,7 @@ func TestMonitoringNamesRealMetrics(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	exported += string(ofSearch) + c.metricsOfGateway() + c.metricsOfHooks()
+	exported += string(ofSearch) + c.metricsOfGateway() + c.metricsOfHooks() + metricsOfStandbyAndSchedule(t)
 	used := readRoot(t, "deploy/prometheus/rules.yaml") + readRoot(t, "deploy/grafana/dashboard.json") +
 		readRoot(t, "docs/runbooks.md")
 	names := regexp.MustCompile(`[^:\w]((?:tidemark|process|go)_\w+)`).FindAllStringSubmatch(used, -1)
@@ -79,6 +79,18 @@ func (c *testCluster) metricsWith(admin, name string) (page string) {
 		return nil
 	})
 	return page
+}
+
+// metricsOfStandbyAndSchedule returns those of a leader that has both.
+func metricsOfStandbyAndSchedule(t *testing.T) string {
+	c := start(t, 1)
+	c.cli("", "backup", filepath.Join(t.TempDir(), "full.tmb"), "--every=1h")
+	standby := must.Get(c.Join())
+	standby.Args = append(standby.Args, "--standby")
+	c.startAll()
+	c.waitStatusSays(`(?s)n2 +standby .*The standby n2 is up to \S+ behind`)
+	c.cli("", "status") // a standby serves no clients, and that is no failure
+	return c.metricsWith(c.Nodes[0].HTTPListen, "tidemark_raft_standby_lag_seconds")
 }
 
 // metricsOfGateway returns those of a gateway that has had a session.

@@ -5,6 +5,7 @@ import { bytes, count, duration } from "../format.js";
 import { useLoad } from "../load.js";
 import { values } from "../metrics.js";
 import { Badge, Note, Section, Show, Table, Time, usePages } from "../ui.js";
+import { Schedules } from "./lookout.js";
 import { actColumns, detailOf, noTrail, readTrail } from "./trail.js";
 
 /** The trail has no index by act, so a page is what this many entries say about backups. */
@@ -18,9 +19,9 @@ export const restorePointMetric = "rpc_backup_restore_point_timestamp_seconds";
 
 /** Returns what a record says about a backup. Only one that is done has more than the kind, and not in old versions. */
 function factsOf(m: Message) {
-  const [, kind, index, size, complete] =
-    /^(.*?)(?:, up to index (\d+), (\d+) bytes, (?:complete as of (\S+)|may be stale))?$/s.exec(detailOf(m))!;
-  return { kind, index, size, complete, stale: !!index && !complete };
+  const [, kind, index, size, complete, ifStored] =
+    /^(.*?)(?:, up to index (\d+), (\d+) bytes, (?:complete as of (\S+)( if stored)?|may be stale))?$/s.exec(detailOf(m))!;
+  return { kind, index, size, complete, ifStored, stale: !!index && !complete };
 }
 
 /** Coverage is what is known about the newest backup. Times are in milliseconds. */
@@ -31,13 +32,13 @@ export interface Coverage {
   noneSince?: number;
 }
 
-/** Reads the trail back to the newest backup that is not stale. */
+/** Reads the trail back to the newest backup that is not stale. The status has those that count only if stored. */
 export async function coverageOfTrail(signal: AbortSignal): Promise<Coverage> {
   let noneSince: number | undefined;
   for (let [before, read] = ["", 0]; read < scanned; read += 100) {
     const page = await readTrail(before, 100, signal);
     for (const m of page?.messages.toReversed() ?? []) {
-      if (m.type === "backup" && m.attributes.outcome === "done" && !factsOf(m).stale) {
+      if (m.type === "backup" && m.attributes.outcome === "done" && !factsOf(m).stale && !factsOf(m).ifStored) {
         const { complete } = factsOf(m);
         return complete ? { point: Date.parse(complete) } : { noneSince: Date.parse(m.server_time!) };
       }
@@ -49,10 +50,11 @@ export async function coverageOfTrail(signal: AbortSignal): Promise<Coverage> {
   return { noneSince };
 }
 
-/** Adds what the nodes remember since their start. That needs no leader, and no audit trail. */
+/** Adds what the nodes know. That needs no leader, and no audit trail. */
 export function coverageOf(nodes: Node[], trail: Coverage = {}): Coverage {
   const points = nodes.flatMap((node) => values(node.metrics, restorePointMetric));
-  const point = Math.max(trail.point ?? 0, ...points.map((seconds) => 1000 * seconds));
+  const stored = nodes.map(({ status }) => Date.parse(status?.restore_point ?? "") || 0);
+  const point = Math.max(trail.point ?? 0, ...stored, ...points.map((seconds) => 1000 * seconds));
   if (point) return { point };
   const seesAll = points.length > 0 && points.length === bestStatus(nodes)?.members.length;
   const started = seesAll ? Math.max(...nodes.map(({ status }) => Date.parse(status?.started_at ?? ""))) : NaN;
@@ -79,11 +81,14 @@ function Summary() {
       {(nodes) => {
         const coverage = coverageOf(nodes, trail.data);
         return (
-          <Note tone={coverage.point ? "" : "warn"}>
-            <strong>Restore point: <RestorePoint of={coverage} nodes={nodes} />.</strong> A restore brings back every
-            write that was acknowledged before that moment, if the files were kept: the cluster knows only that it has
-            sent them.
-          </Note>
+          <>
+            <Note tone={coverage.point ? "" : "warn"}>
+              <strong>Restore point: <RestorePoint of={coverage} nodes={nodes} />.</strong> A restore brings back every
+              write that was acknowledged before that moment, if the files were kept. The audit trail says only what the
+              nodes have sent.
+            </Note>
+            <Schedules of={bestStatus(nodes)} />
+          </>
         );
       }}
     </Show>

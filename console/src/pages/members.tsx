@@ -12,13 +12,13 @@ import { RunbookLink } from "./runbook.js";
 /** The columns of every table of members. The values of a member that does not answer are not known. */
 export const memberColumns = {
   Member: (m: Member) => <strong>{m.node_id}</strong>,
-  Role: (m: Member) => (m.leader ? "leader" : votes(m) ? "voter" : "non-voter"),
+  Role: (m: Member) => (m.leader ? "leader" : votes(m) ? "voter" : m.standby ? "standby" : "non-voter"),
   State: (m: Member) => !m.reachable ? <Badge tone="bad">unreachable</Badge>
     : m.stalled ? <Badge tone="bad">stalled</Badge>
     : m.drained ? <Badge tone="warn">drained</Badge>
     : m.behind_reason || m.transfer ? <Badge tone="warn">behind</Badge> : <Badge tone="good">reachable</Badge>,
   Applied: (m: Member) => m.reachable && count(m.applied_index),
-  Lag: (m: Member) => m.reachable && count(m.lag),
+  Lag: (m: Member) => (m.standby_lag ? duration(m.standby_lag) : m.reachable && count(m.lag)),
   Clock: (m: Member) => m.reachable && m.clock_error && `${duration(m.clock_offset)} ± ${duration(m.clock_error)}`,
 };
 
@@ -82,7 +82,7 @@ function Actions({ member: m, members, node }: { member: Member; members: Member
   const beyond = node ? "" : " This page does not reach it.";
   return (
     <div class="row">
-      {!votes(m) && <Act
+      {!votes(m) && !m.standby && <Act
         label="Promote" title={`Promote ${id}`} effect="It gets a vote. It must have caught up."
         command={() => command("member", "promote", id)}
         run={(signal) => call("ClusterService/PromoteMember", { node_id: id }, signal).then(() => `${id} votes now.`)}

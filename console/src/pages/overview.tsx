@@ -12,6 +12,7 @@ import { href } from "../route.js";
 import { Badge, Facts, Note, Section, Show, Table, Time } from "../ui.js";
 import { ageOf, coverageOf, coverageOfTrail, RestorePoint, restorePointMetric } from "./backups.js";
 import { Jobs } from "./jobs.js";
+import { Deadlines, Differences, Schedules } from "./lookout.js";
 import { CatchingUp, memberColumns, Unreachable } from "./members.js";
 import { RunbookLink } from "./runbook.js";
 
@@ -19,7 +20,7 @@ const wanted = new RegExp(`^(${[
   "insecure", "disk_.*", "tls_.*", "auth_token_keys_broken", "rpc_(messages_appended|calls_refused)_total",
   "raft_(commit|log_append)_seconds_bucket", "raft_(staleness|standstill)_seconds", "raft_(is_leader|clock_agreed)",
   "raft_(leader_changes|snapshots_installed)_total", "erasure_.*", "store_memory_short", restorePointMetric,
-  "archive_(failing|garbage_age|grace)_seconds", "archive_damaged_reads_total",
+  "archive_(failing|garbage_age|grace)_seconds", "archive_damaged_reads_total", "credentials_expiring",
   "job_(oldest_due_seconds|interval_seconds|failing_seconds|held)", "raft_installs_since_caught_up",
 ].join("|")})$`);
 
@@ -96,8 +97,11 @@ function Alerts({ alerts, backups }: { alerts: ReturnType<typeof firing>; backup
 
 function troubleOf({ status, error }: Node): string[] {
   if (!status) return [error!];
-  return [status.not_serving_reason, status.sparing_reason, status.retention_held_reason, ...status.warnings]
-    .filter(Boolean);
+  const standsBy = status.not_serving_reason.startsWith("this node is a standby");
+  return [
+    standsBy ? "" : status.not_serving_reason, status.sparing_reason, status.retention_held_reason, ...status.warnings,
+    status.upgrade_held_reason && `the upgrade is not complete: ${status.upgrade_held_reason}`,
+  ].filter(Boolean);
 }
 
 const twoLines = (first: ComponentChildren, second: ComponentChildren) =>
@@ -153,6 +157,7 @@ export function Overview() {
               {alerts.length > 0 && ` ${plural(alerts.length, "alert")} would fire.`}
             </Note>
             <Alerts alerts={alerts} backups={restorePoint} />
+            {status && <><Differences of={status} /><Deadlines of={status} /></>}
             <Charts history={history} />
             {status && status.members.length > settings.nodes.length && (
               <p class="soft">
@@ -162,6 +167,7 @@ export function Overview() {
             )}
             <Members nodes={nodes} />
             {status && <Jobs of={status} />}
+            <Schedules of={status} />
             {status && (
               <Section title="Cluster">
                 <Facts of={{

@@ -209,8 +209,8 @@ func (a *app) backupAfter(
 	if err != nil {
 		return made, err
 	}
-	// Only the program at the end of a pipe knows whether it has stored the backup.
 	_, piped := target.(streamWriter)
+	piped = piped || storesNothing(name)
 	if !piped {
 		ctx = flags.reporter.promise(ctx)
 	}

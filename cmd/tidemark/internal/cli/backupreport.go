@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -16,6 +18,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/auth/signin"
+	"tidemark/internal/exchange"
 	"tidemark/internal/lookout"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -70,6 +73,13 @@ func (r *backupReporter) end(ctx context.Context) {
 		// Without this report the schedule becomes overdue all the same.
 		_, _ = r.app.reportBackup(ctx, r.request(tidemarkv1.BackupEvent_BACKUP_EVENT_FAILED))
 	}
+}
+
+// storesNothing reports whether a name is that of a pipe or a device. Only the program at its other end knows whether
+// a backup is stored.
+func storesNothing(name string) bool {
+	info, err := os.Stat(name)
+	return name == exchange.Stdin || err == nil && info.Mode()&(fs.ModeNamedPipe|fs.ModeDevice|fs.ModeSocket) != 0
 }
 
 func (a *app) endSchedule(ctx context.Context, name string) error {

@@ -13,7 +13,6 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/exchange"
 	"tidemark/internal/lookout"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -44,7 +43,7 @@ func (s *backupSchedule) reporter(a *app, flags *pflag.FlagSet, file string) (*b
 		return nil, exit.Usagef("--schedule needs --every or --full-every")
 	case !scheduled:
 		return &backupReporter{app: a}, nil
-	case file == exchange.Stdin:
+	case storesNothing(file):
 		return nil, exit.Usagef("--every needs a file or a location: the command cannot know what a pipe has stored")
 	}
 	if err := lookout.ValidateSchedule("--schedule", s.name); err != nil {
