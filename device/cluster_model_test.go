@@ -73,6 +73,11 @@ type modelLog struct {
 	level     pb.NotificationLevel
 	// lastShown is the last message that ends a hide. keptFloor and keptHidden outlast a removal.
 	lastShown, keptFloor, keptHidden uint64
+	// quiet and channel are the settings. lastLoud is the last entry that was no quiet reaction.
+	quiet, everQuiet, channel bool
+	lastLoud                  uint64
+	// undelivered is the last entry of a channel that the inbox lacks.
+	undelivered uint64
 }
 
 type modelCursor struct {
@@ -135,8 +140,8 @@ func (m *model) add(entry *pb.Message) *pb.Message {
 // fanOut adds an entry, and a reference to it. Every seventh one has another server time.
 func (m *model) fanOut(entry *pb.Message) *pb.Message {
 	m.clock += 1_000_003
-	if m.add(entry); strings.HasPrefix(entry.Timeline, "conv/") &&
-		(!m.logs[entry.Timeline].removed || entry.GetRevises().GetRedacted()) {
+	m.noteGap(m.add(entry))
+	if m.reachesInbox(entry) {
 		if entry.SeqId%7 == 0 {
 			m.clock++
 		}
@@ -216,6 +221,7 @@ func (m *model) revise(r *pb.ReviseRequest) (*pb.Message, string) {
 		Revision: about.Revision, Time: entry.ServerTime, SeqId: entry.SeqId, Redacted: about.Redacted,
 		OriginalContentHash: record.ContentHash(old),
 	}
+	revised.Gap = old.Gap
 	l.entries[r.SeqId-1] = revised
 	return entry, ""
 }
@@ -237,7 +243,7 @@ func (m *model) resolve(id string, seq uint64) *pb.Message {
 		target := l.entries[about.SeqId-1]
 		about.Gone, about.Superseded = about.SeqId < l.first, target.GetRevision().GetRevision() > about.Revision
 		if !about.Gone && !about.Superseded {
-			return record.WithContent(entry, target)
+			entry.Type, entry.Payload, entry.Attributes = target.Type, target.Payload, target.Attributes
 		}
 	}
 	return entry
@@ -350,6 +356,9 @@ func (m *model) sync(r *pb.SyncRequest, limit uint64) *pb.SyncResponse {
 		}
 		from := max(have.GetAfterSeqId()+1, l.first, l.cursors[me].floor)
 		part := &pb.SyncTimeline{Timeline: m.head(id), Cursor: m.cursor(id), HasMore: from+limit <= l.last()}
+		if have.CatchUp != nil {
+			m.catchUp(part, have.CatchUp, from, limit)
+		}
 		for seq := from; seq <= l.last() && seq < from+limit; seq++ {
 			if slices.ContainsFunc(have.Only, func(i *pb.SeqInterval) bool { return i.First <= seq && seq <= i.Last }) {
 				if part.Messages = append(part.Messages, m.resolve(id, seq)); len(part.Messages) == 1 {

@@ -33,6 +33,9 @@ type modelSession struct {
 	forgot bool
 	// v2 is nil in version 1.
 	v2 *modelSession2
+	// follows has the kind of each subscription, and where its backlog ends. posted is how far channels were noticed.
+	follows map[string]*pb.Follow
+	posted  map[string]uint64
 }
 
 func isAboutDialogs(f *pb.DeviceFrame) bool {
@@ -72,6 +75,7 @@ func (m *model) dialogs() modelToken {
 		}
 		if m.terms {
 			m.addTerms(d, l)
+			addScale(d, l)
 			d.JoinedAt, d.SettingsVersion, d.Rewinds = own.joinedAt, own.settingsVersion, own.rewinds
 		}
 		all[id] = d
@@ -97,7 +101,7 @@ func (m *model) syncDialogs(r *pb.SyncDialogsRequest) *pb.SyncDialogsResponse {
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.logs)) {
 		switch {
-		case proto.Equal(got[id], now[id]):
+		case proto.Equal(m.withoutQuiet(got[id]), m.withoutQuiet(now[id])):
 		case now[id] == nil:
 			page.Removed = append(page.Removed, id)
 			delete(got, id)
@@ -238,6 +242,7 @@ func (w *world) notice() {
 		w.news = append(w.news, dialogsChanged(false))
 	}
 	w.session.noticed = now
+	w.noticePosts()
 }
 
 // served keeps the session's own marks and settings from being noticed.
@@ -248,6 +253,7 @@ func (w *world) served(f *pb.DeviceFrame) {
 	w.require(s.dialogs && w.tags || s.v2 != nil || !isAboutTags(f), "a gateway without tags ends the connection after %v", f)
 	knowsTerms := w.cluster.terms && (s.dialogs && w.terms || s.v2 != nil)
 	w.require(knowsTerms || !isAboutTerms(f), "an older gateway or cluster refuses %v", f)
+	w.require(knowsTerms && s.v2 != nil || !isAboutGaps(f), "an older gateway or cluster refuses %v", f)
 	if f.GetSyncDialogs() != nil || s.noticed != nil && (f.GetAck() != nil || f.GetUpdateDialogs() != nil) {
 		s.noticed = w.cluster.noticeable()
 	}

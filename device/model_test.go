@@ -210,6 +210,10 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	d.version2, d.crowded = d.newer, seed%5 == 4
 	d.tags = d.dialogs && seed%16 >= 8
 	d.terms = d.tags && seed%3 == 1
+	large := seed%11 == 3 || seed >= firstLargeSeed
+	if large {
+		d.enlarge()
+	}
 	d.cluster.terms = d.terms
 	defer func() {
 		fault := recover()
@@ -248,6 +252,8 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 			d.useTimers()
 		case n < 64 && d.terms:
 			d.useThreads()
+		case n >= 90 && large:
+			d.useScale()
 		case n < 66 && d.terms && !d.storeFails:
 			d.settleFor(300)
 		default:
@@ -271,6 +277,9 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 				d.checkUnread(id)
 			}
 		}
+	}
+	if large && !d.harsh {
+		d.checkLiveCounts()
 	}
 	d.disconnect()
 	d.settle()

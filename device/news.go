@@ -50,6 +50,12 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 		for _, receipt := range news.Receipts.GetReceipts() {
 			r.marks.TakeReceipt(&pb.GatewayFrame{Content: &pb.GatewayFrame_Receipt{Receipt: receipt}})
 		}
+	case *pb.GatewayFrame_ReceiptCounts:
+		r.ledger.Emit(Event{Kind: News, Frame: f})
+	case *pb.GatewayFrame_Reacted:
+		if t := r.ledger.Known(news.Reacted.GetTimeline()); t != nil {
+			r.views.TakeReacted(t, news.Reacted)
+		}
 	case *pb.GatewayFrame_DialogsChanged:
 		r.dialogs.TakeChanged(news.DialogsChanged)
 	case *pb.GatewayFrame_Signal, *pb.GatewayFrame_Presence:

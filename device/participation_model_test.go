@@ -69,6 +69,9 @@ func (m *model) dismiss(id, event string) {
 		if m.terms && l.lifetime != "" {
 			said["lifetime"] = l.lifetime
 		}
+		if l.undelivered > 0 {
+			said["missed_seq_id"] = fmt.Sprint(l.undelivered)
+		}
 		m.tellCleared(l, said)
 	}
 }
@@ -161,7 +164,7 @@ func (w *world) markUnreadElsewhere(id string, seq uint64) {
 
 // checkListing checks what a list shows of a timeline, and that the cluster has the user's marks.
 func (w *world) checkListing(t Timeline) {
-	l, newest := w.cluster.logs[t.ID], w.cluster.newest(t.ID)
+	l, newest := w.cluster.logs[t.ID], record.WithoutGap(w.cluster.newest(t.ID))
 	w.require(!t.Left && t.Read == l.cursors[me].read, "%s, and the cluster has %+v", describeTimeline(t), l.cursors)
 	if _, listed := l.cursors[me]; listed && !w.cluster.old {
 		w.require(t.Role == l.role && proto.Equal(t.Newest, newest), "%s, and the cluster has the role %q and %v",

@@ -173,9 +173,7 @@ func (r *Replica) stepThen(now time.Time, input, request func()) (Output, error)
 
 // settle draws the conclusions from what a step has done to a timeline, and stores it.
 func (r *Replica) settle(t ledger.Touch) {
-	if !t.Left && r.stream.IsFarBehind(t.Timeline, t.Announced) {
-		r.stream.Skip(t.Timeline)
-	}
+	r.stream.SkipBlindly(t.Timeline)
 	r.stream.DropUnreached(t.Timeline)
 	if t.Newest.GetSeqId() < t.Floor {
 		t.Newest = nil

@@ -23,8 +23,12 @@ func byPriority(a, b *ledger.Timeline) int {
 }
 
 func (r *Replica) findNeeds() (n needs) {
-	for _, t := range slices.SortedFunc(maps.Values(r.ledger.Pending), byPriority) {
-		needed := false
+	pending := slices.SortedFunc(maps.Values(r.ledger.Pending), byPriority)
+	r.fetch.Allot(pending)
+	r.fetch.ChooseChannels(pending)
+	for _, t := range pending {
+		chosen, waits := r.fetch.IsChosen(t), t.Announced > t.Complete && r.fetch.AwaitsList(t)
+		needed := waits || chosen && !t.Subscribed
 		add := func(to *[]*ledger.Timeline, needs bool) {
 			if needs && !t.Refused && (!t.Left || to == &n.clear) {
 				*to, needed = append(*to, t), true
@@ -36,12 +40,12 @@ func (r *Replica) findNeeds() (n needs) {
 		follow := sure && !probe && r.fetch.LacksSubscription(t)
 		add(&n.subscribe, follow && !r.fetch.Opens(t))
 		add(&n.open, follow && r.fetch.Opens(t))
-		add(&n.unsubscribe, t.Priority == Background && t.Subscribed)
+		add(&n.unsubscribe, t.Priority == Background && t.Subscribed && !chosen)
 		// The rest of the inbox may tell where the stream of a joined conversation begins.
 		count := sure && (probe || t.Stale && !t.HasUnsentMarks() || t.JoinedMillis != 0)
 		needed = needed || count
 		add(&n.count, count && (t.JoinedMillis == 0 || r.link.HasWholeInbox()))
-		add(&n.pull, !t.Frozen() && (t.Announced > t.Complete || len(t.Lacking()) > 0))
+		add(&n.pull, !waits && !t.Frozen() && (t.Announced > t.Complete || len(t.Lacking()) > 0))
 		add(&n.ackStored, r.marks.OwesStored(t))
 		clears := r.marks.ClearsByUpdate(t)
 		add(&n.ackRead, sure && !clears && t.HasUnsentMarks() && !r.marks.ReportsRead(t) && !r.marks.HoldsRead(t))

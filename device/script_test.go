@@ -289,6 +289,12 @@ func describeListing(t Timeline) (text string) {
 	if t.CollapsedThreads {
 		text += fmt.Sprintf(" threads=%d[%s]", t.UnreadReplies, describeThreads(t.UnreadThreads))
 	}
+	if t.Channel {
+		text += " channel"
+	}
+	if t.QuietReactions {
+		text += fmt.Sprintf(" quiet=%d[%s]", t.ReactionsPerUser, strings.Join(t.ReactionKeys, ","))
+	}
 	if t.NewestBlocked {
 		text += " blocked"
 	}

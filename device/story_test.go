@@ -218,6 +218,9 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, cutStories)
 	maps.Copy(all, timerStories)
 	maps.Copy(all, threadStories)
+	maps.Copy(all, gapStories)
+	maps.Copy(all, catchUpStories)
+	maps.Copy(all, channelStories)
 	return all
 }
 

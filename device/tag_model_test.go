@@ -265,6 +265,9 @@ func (w *world) checkViews() {
 		for _, s := range page.Read.Summaries {
 			want.Summaries[s.SeqId] = index.SummaryOf(s)
 		}
+		if t := w.ledger.Timelines[o.Timeline]; l.everQuiet && t.Priority != OnScreen {
+			want.Summaries = got.Summaries // only the screen hears of quiet reactions
+		}
 		w.require(!got.Counting && describeWindow(got) == describeWindow(want), "%s shows %s, counting=%t, want %s",
 			record.Encode(o.input), describeWindow(got), got.Counting, describeWindow(want))
 	}

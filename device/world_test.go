@@ -131,7 +131,7 @@ func (w *world) checkEvent(e Event) {
 		w.require(seq > last, "double or disorder: %s after %d", describeEvent(e), last)
 		if l := w.cluster.logs[e.Timeline]; known && w.cluster.epoch == 1 {
 			for _, skipped := range l.entries[last : seq-1] {
-				w.require(skipped.Revises != nil, "gap: %s after %d", describeEvent(e), last)
+				w.require(skipped.Revises != nil || w.mayCross(l, skipped), "gap: %s after %d", describeEvent(e), last)
 			}
 		}
 		w.shown[e.Timeline] = seq
@@ -140,7 +140,8 @@ func (w *world) checkEvent(e Event) {
 			w.shown[e.Timeline] = max(last, e.To-1)
 		}
 	case Skipped:
-		w.require(w.config.MaxBehind > 0 && e.To-e.From >= w.config.MaxBehind, "needless: %s", describeEvent(e))
+		far := e.To-e.From >= w.config.MaxBehind || w.link.CatchesUp() // that skips by shares, and in pages
+		w.require(w.config.MaxBehind > 0 && far, "needless: %s", describeEvent(e))
 		w.shown[e.Timeline] = e.To
 	case Diverged, Deleted:
 		w.require(e.Kind == Deleted || w.cluster.epoch > 1, "false alarm: %s", describeEvent(e))
@@ -166,6 +167,7 @@ const reusedID = "reused"
 func (w *world) connect() {
 	w.requests, w.answers, w.news, w.tails, w.connected = nil, nil, nil, map[string]uint64{}, true
 	w.session = modelSession{dialogs: w.dialogs && !w.cluster.old}
+	w.session.follows, w.session.posted = map[string]*pb.Follow{}, map[string]uint64{}
 	if w.session.dialogs && w.version2 {
 		w.hello()
 		return
@@ -225,8 +227,11 @@ func (w *world) subscribe(f *pb.Follow) {
 		delete(w.tails, id)
 		return
 	}
-	w.tails[id] = after
+	w.tails[id], w.session.follows[id] = after, &pb.Follow{WithoutReactions: f.WithoutReactions, AfterSeqId: last}
 	w.push()
+	for f.WithoutReactions && last > after && TagsOf(l.entries[last-1]).IsReaction() {
+		last--
+	}
 	w.news = append(w.news, &pb.GatewayFrame{Content: &pb.GatewayFrame_CaughtUp{CaughtUp: mark(id, last)}})
 }
 
@@ -251,7 +256,7 @@ func (w *world) push() {
 			w.news = append(w.news, &pb.GatewayFrame{Content: &pb.GatewayFrame_Trimmed{Trimmed: mark(id, l.first)}})
 		}
 		for w.tails[id] = max(w.tails[id], l.first-1); w.tails[id] < l.last(); w.tails[id]++ {
-			if !w.comesByInbox(id, w.tails[id]+1) {
+			if !w.countsInstead(id, w.tails[id]+1) && !w.comesByInbox(id, w.tails[id]+1) {
 				w.news = append(w.news, w.pushed(w.cluster.resolve(id, w.tails[id]+1)))
 			}
 		}
@@ -415,7 +420,7 @@ func (w *world) checkComplete() {
 		l := w.cluster.log(id)
 		if l != nil && !l.removed &&
 			(t.Priority > Background || w.ledger.IsConversation(id) && l.first == 1 && w.cluster.epoch == 1) {
-			w.require(t.Complete >= l.last(), "hole forgotten: %s, of %d", describeTimeline(t.Timeline), l.last())
+			w.require(t.Complete >= l.lastDelivered(), "hole forgotten: %s, of %d", describeTimeline(t.Timeline), l.last())
 		}
 	}
 }
@@ -446,15 +451,17 @@ func (w *world) checkEqual() {
 		}
 		if l.removed {
 			w.checkLeft(t.Timeline)
+			w.checkRecalls(id)
 			continue
 		}
-		w.require(t.Complete == l.last(), "%s, of %d", describeTimeline(t.Timeline), l.last())
+		w.require(t.Complete >= l.lastDelivered() && t.Complete <= l.last(),
+			"%s, of %d", describeTimeline(t.Timeline), l.last())
 		if !w.ledger.IsFeed(id) {
 			w.checkUnread(id)
 			w.checkListing(t.Timeline)
 		}
 		for _, m := range must.Get(reopened.Messages(id, record.Span(l.first, l.last()))) {
-			want := w.cluster.resolve(id, m.SeqId)
+			want := record.WithoutGap(w.cluster.resolve(id, m.SeqId))
 			hasContent := m.Source == nil && m.Revises == nil
 			w.require(bytes.Equal(m.Digest, want.Digest) && (!hasContent || proto.Equal(m, want)),
 				"the device has %v, and the cluster %v", m, want)

@@ -39,7 +39,7 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 		return
 	}
 	t.Announced = max(t.Announced, last)
-	if t.ActivityMillis == 0 || ds.stream.IsFarBehind(t, last) {
+	if t.ActivityMillis == 0 || ds.stream.IsFarBehind(t, last) && !ds.link.CatchesUp() {
 		t.ActivityMillis = record.MillisOf(c.GetLastServerTime())
 	}
 	if ds.takePreview(t, c); t.Left {
@@ -88,17 +88,12 @@ func (ds *Dialogs) takeCounts(t *ledger.Timeline, c *pb.Cursor) {
 func (ds *Dialogs) beginList() {
 	l := ds.link
 	l.Listed, ds.pageToken = true, ""
-	ds.unlisted = map[string]uint64{}
-	for id, t := range ds.ledger.Timelines {
-		ds.unlisted[id] = t.Announced
-		t.Overtaken = false
-	}
+	ds.roll.begin(ds.ledger)
 }
 
 func (ds *Dialogs) takeListed(c *pb.Cursor, replies *pb.DialogThreads) {
 	id := c.GetTimeline()
-	had, known := ds.unlisted[id]
-	delete(ds.unlisted, id)
+	had, known := ds.roll.show(id)
 	t := ds.ledger.Change(id)
 	switch {
 	case t == nil && known: // it was forgotten meanwhile
@@ -250,8 +245,8 @@ func (ds *Dialogs) takePreview(t *ledger.Timeline, c *pb.Cursor) {
 		t.ActivityMillis = 0 // it may be that of a message which a restore has lost
 	}
 	t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(p.GetNewest().GetServerTime()))
-	if !proto.Equal(t.Newest, p.GetNewest()) {
-		t.Newest = p.GetNewest()
+	if newest := record.WithoutGap(p.GetNewest()); !proto.Equal(t.Newest, newest) {
+		t.Newest = newest
 	}
 	ds.stream.TakeRole(t, c)
 }

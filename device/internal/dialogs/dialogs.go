@@ -2,7 +2,6 @@
 package dialogs
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -48,10 +47,9 @@ const (
 // listing is what a connection knows of the list.
 type listing struct {
 	// retryAt is when a connection without sync_dialogs tries that again, or zero.
-	retryAt time.Time
-	// unlisted has the Announced of what the list has not shown yet.
+	retryAt   time.Time
 	pageToken string
-	unlisted  map[string]uint64
+	roll      roll
 	// The next sync begins at syncAt or later. synced says that one has ended.
 	synced bool
 	syncAt time.Time
@@ -242,6 +240,8 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 		return
 	}
 	t.Dialog = dialogOf(d)
+	t.Channel, t.QuietReactions = d.GetChannel(), d.GetQuietReactions()
+	t.ReactionKeys, t.ReactionsPerUser = d.GetReactionLimits().GetKeys(), d.GetReactionLimits().GetPerUser()
 	if !t.Hiding && t.Doubt != record.Restored {
 		t.HiddenAt = t.Dialog.HiddenBefore
 		if d.GetLastSeqId() >= t.Complete {
@@ -287,7 +287,7 @@ func lastDigest(d *pb.Dialog) []byte {
 // endSync draws the conclusions about the timelines that no page has shown.
 func (ds *Dialogs) endSync(token string) {
 	l, whole := ds.link, ds.ledger.Account.Token == ""
-	for _, id := range slices.Sorted(maps.Keys(ds.unlisted)) {
+	for _, id := range ds.roll.end(ds.ledger, whole || !ds.synced) {
 		switch t := ds.ledger.Timelines[id]; {
 		case t == nil:
 		case ds.ledger.IsSynced(t) && t.Left && !t.Overtaken: // it has got a new dialog since the removal

@@ -1,9 +1,6 @@
 package dialogs
 
 import (
-	"maps"
-	"slices"
-
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/link"
 	"tidemark/device/internal/record"
@@ -73,7 +70,7 @@ func (ds *Dialogs) listCursors() {
 }
 
 func (ds *Dialogs) endCursors() {
-	for _, id := range slices.Sorted(maps.Keys(ds.unlisted)) {
+	for _, id := range ds.roll.end(ds.ledger, true) {
 		if t := ds.ledger.Change(id); t != nil {
 			ds.takeUnlisted(t, true)
 		}

@@ -23,6 +23,8 @@ type Fetcher struct {
 	opening int
 	// closeAt is when needless subscriptions stop waiting for an open, or zero.
 	closeAt time.Time
+	// channels are those that are followed in the background.
+	channels []*ledger.Timeline
 }
 
 // New returns the part on top of those that it calls.
@@ -31,7 +33,9 @@ func New(l *ledger.Ledger, c *link.Link, s *stream.Stream) *Fetcher {
 }
 
 // Begin begins a connection.
-func (x *Fetcher) Begin() { x.open, x.opening, x.closeAt = map[string]bool{}, 0, time.Time{} }
+func (x *Fetcher) Begin() {
+	x.open, x.opening, x.closeAt, x.channels = map[string]bool{}, 0, time.Time{}, nil
+}
 
 // Follow sets the priority of a timeline, and adds one that the device does not know.
 func (x *Fetcher) Follow(id string, priority record.Priority) {
@@ -61,7 +65,7 @@ func (x *Fetcher) Subscribe(timelines []*ledger.Timeline) {
 	for _, t := range timelines {
 		t.Subscribed = true
 		delete(x.open, t.ID)
-		request.Timelines = append(request.Timelines, followOf(t))
+		request.Timelines = append(request.Timelines, x.follow(t))
 	}
 	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_Subscribe{Subscribe: request}}
 	x.link.Ask(link.Subscribing, frame, func(f *pb.GatewayFrame) {
@@ -71,8 +75,22 @@ func (x *Fetcher) Subscribe(timelines []*ledger.Timeline) {
 	})
 }
 
-func followOf(t *ledger.Timeline) *pb.Follow {
-	follow := &pb.Follow{Timeline: t.ID, Newest: t.FromNow}
+// leavesOutReactions reports whether a subscription does. On the screen that needs the counts of an open one.
+func (x *Fetcher) leavesOutReactions(t *ledger.Timeline) bool {
+	return t.QuietReactions && x.link.CatchesUp() && (t.Priority != record.OnScreen || x.Opens(t))
+}
+
+// follow notes the kind of a new subscription, and returns its request.
+func (x *Fetcher) follow(t *ledger.Timeline) *pb.Follow {
+	if t.OwedTo > t.ToldTo { // the last one has ended before it told them
+		t.OutdateSummaries(record.Everything)
+	}
+	t.OwedTo = 0
+	quiet := x.leavesOutReactions(t)
+	t.Subscription = ledger.Subscription{
+		WithoutReactions: quiet, Unwatched: t.Priority == record.Background, GetsCounts: quiet && x.open[t.ID],
+	}
+	follow := &pb.Follow{Timeline: t.ID, Newest: t.FromNow, WithoutReactions: quiet, Background: t.Unwatched}
 	if t.Complete > 0 && !t.FromNow { // a trim moves Complete before it is learnt
 		follow.AfterSeqId = t.Complete
 		follow.Digest = t.Digest
@@ -118,6 +136,9 @@ func (x *Fetcher) Unsubscribe(needless []*ledger.Timeline) {
 func (x *Fetcher) Ended(t *ledger.Timeline, p *pb.Problem) {
 	t.Subscribed = false
 	delete(x.open, t.ID)
+	if t.Channel { // the gateway may have left out the notice of a post that the subscription was to bring
+		x.link.Resync()
+	}
 	switch {
 	case t.Left:
 	case t.Role != "" && !t.Resubscribed && p.GetTitle() == "PERMISSION_DENIED":

@@ -27,9 +27,17 @@ func (x *Fetcher) Opens(t *ledger.Timeline) bool {
 		(x.open[t.ID] || len(x.open) < maxOpen)
 }
 
-// LacksSubscription reports whether a timeline needs one, or one of the other kind.
+// LacksSubscription reports whether a timeline needs one, or one of another kind.
 func (x *Fetcher) LacksSubscription(t *ledger.Timeline) bool {
-	return t.Priority > record.Background && !t.Unfollowable && (!t.Subscribed || x.open[t.ID] != x.Opens(t))
+	unwatched := t.Priority == record.Background
+	switch {
+	case t.Unfollowable || t.Allowance != nil || unwatched && !x.IsChosen(t):
+		return false
+	case t.Subscribed:
+		return x.open[t.ID] != x.Opens(t) || t.Unwatched != unwatched || t.WithoutReactions != x.leavesOutReactions(t)
+	}
+	// A pull brings what a channel has missed, within the budget.
+	return !unwatched || !x.link.AwaitsSync() && !t.Frozen() && behind(t) == 0
 }
 
 // Open opens conversations, and closes the needless ones with them. It reports whether it has sent anything.
@@ -59,10 +67,13 @@ func (x *Fetcher) askOpen(t *ledger.Timeline) {
 	x.open[t.ID] = true
 	x.opening++
 	x.closeAt = time.Time{}
-	request := &pb.Open{Follow: followOf(t), Close: closed}
+	request := &pb.Open{Follow: x.follow(t), Close: closed}
 	x.link.Ask("", &pb.DeviceFrame{Request: &pb.DeviceFrame_Open{Open: request}}, func(f *pb.GatewayFrame) {
 		x.opening--
 		if f.GetOpened() != nil {
+			if t.GetsCounts {
+				x.ledger.Change(t.ID) // windows ask for the counts that are outdated
+			}
 			x.showMarks(t.ID, f.GetOpened())
 			return
 		}
@@ -81,6 +92,11 @@ func (x *Fetcher) showMarks(id string, opened *pb.Opened) {
 			receipt.Timeline = id
 			tell(&pb.GatewayFrame{Content: &pb.GatewayFrame_Receipt{Receipt: receipt}})
 		}
+	}
+	if opened.GetReceiptCounts() != nil {
+		counts := proto.CloneOf(opened.GetReceiptCounts())
+		counts.Timeline = id
+		tell(&pb.GatewayFrame{Content: &pb.GatewayFrame_ReceiptCounts{ReceiptCounts: counts}})
 	}
 	if token := opened.GetNextPageToken(); token != "" {
 		tell(&pb.GatewayFrame{Content: &pb.GatewayFrame_Opened{Opened: &pb.Opened{NextPageToken: token}}})

@@ -14,6 +14,12 @@ var syncPriorities = [...]pb.SyncPriority{
 	record.OnScreen: pb.SyncPriority_SYNC_PRIORITY_HIGH,
 }
 
+// pulled is a timeline in a pull, which begins after a SeqId.
+type pulled struct {
+	ledger.Asked
+	after, lastStored uint64
+}
+
 // Pull asks for what all timelines miss, as soon as one of them has waited long enough.
 func (x *Fetcher) Pull(timelines []*ledger.Timeline) {
 	sooner := func(a, b *ledger.Timeline) int { return x.stream.PullAt(a).Compare(x.stream.PullAt(b)) }
@@ -24,23 +30,17 @@ func (x *Fetcher) Pull(timelines []*ledger.Timeline) {
 	}
 	timelines = timelines[:min(len(timelines), link.MaxPulled)]
 	request := &pb.SyncRequest{Reader: x.ledger.Config.User, Limit: link.PullMessages}
+	var all []pulled
 	for _, t := range timelines {
-		missing := x.stream.Missing(t)
-		have := &pb.SyncPosition{
-			Timeline: t.ID, Start: &pb.SyncPosition_AfterSeqId{AfterSeqId: missing[0].First - 1},
-			Priority: syncPriorities[t.Priority],
-		}
-		for _, i := range missing {
-			have.Only = append(have.Only, &pb.SeqInterval{First: i.First, Last: i.Last})
-		}
+		have := x.positionOf(t)
+		all = append(all, pulled{t.Asked(), have.GetAfterSeqId(), t.LastStored()})
 		request.Have = append(request.Have, have)
 		x.stream.BeginPull(t)
 	}
 	x.ledger.Stats.Pulls++
-	all := ledger.AskedOf(timelines)
 	x.link.Ask(link.Pulling, &pb.DeviceFrame{Request: &pb.DeviceFrame_Sync{Sync: request}}, func(f *pb.GatewayFrame) {
 		p := f.GetProblem()
-		switch at := slices.IndexFunc(all, func(t ledger.Asked) bool { return t.ID == p.GetMetadata()["timeline"] }); {
+		switch at := slices.IndexFunc(all, func(t pulled) bool { return t.ID == p.GetMetadata()["timeline"] }); {
 		case f.GetSync() != nil:
 			x.merge(all, f.GetSync())
 		case at < 0:
@@ -53,8 +53,24 @@ func (x *Fetcher) Pull(timelines []*ledger.Timeline) {
 	})
 }
 
+func (x *Fetcher) positionOf(t *ledger.Timeline) *pb.SyncPosition {
+	missing := x.stream.Missing(t)
+	start := &pb.SyncPosition_AfterSeqId{AfterSeqId: missing[0].First - 1}
+	have := &pb.SyncPosition{Timeline: t.ID, Start: start, Priority: syncPriorities[t.Priority]}
+	if x.catchesUp(t) { // one position cannot ask for both, and the app waits for the history
+		missing = missing.Without(record.Span(t.Complete+1, record.Everything.Last))
+	}
+	if len(missing) == 0 {
+		start.AfterSeqId, have.CatchUp = t.Complete, x.catchUpOf(t)
+	}
+	for _, i := range missing {
+		have.Only = append(have.Only, &pb.SeqInterval{First: i.First, Last: i.Last})
+	}
+	return have
+}
+
 // merge takes the answer to a pull.
-func (x *Fetcher) merge(all []ledger.Asked, answer *pb.SyncResponse) {
+func (x *Fetcher) merge(all []pulled, answer *pb.SyncResponse) {
 	x.stream.TakeHistory(answer.GetHistory())
 	parts := map[string]*pb.SyncTimeline{}
 	for _, part := range answer.GetTimelines() {
@@ -70,6 +86,10 @@ func (x *Fetcher) merge(all []ledger.Asked, answer *pb.SyncResponse) {
 			continue
 		}
 		x.stream.RaiseFloor(t, max(part.GetTimeline().GetFirstSeqId(), part.GetCursor().GetFloorSeqId()))
+		if part.GetCaughtUp().GetSeqId() > a.after {
+			x.takeCatchUp(a, part)
+			continue
+		}
 		messages := part.GetMessages()
 		x.stream.Fill(t, messages, part.GetPreviousDigest())
 		for _, m := range messages {

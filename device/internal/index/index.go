@@ -48,7 +48,13 @@ func (x *Index) Note(t *ledger.Timeline, m *pb.Message) {
 		return
 	}
 	tags, one := record.TagsOf(m), record.Only(m.GetSeqId())
-	t.Fresh.Summaries = t.Fresh.Summaries.With(one) // whatever refers to it comes later
+	if !t.Untold.Has(m.GetSeqId()) { // whatever refers to it comes later
+		t.Fresh.Summaries = t.Fresh.Summaries.With(one)
+	}
+	t.Untold = t.Untold.Without(record.Span(1, m.GetSeqId()))
+	if tags.IsReaction() {
+		t.NoteQuiet(one)
+	}
 	if t.CollapsedThreads && !x.ledger.Mentions(m) {
 		t.Fresh.Replies = t.Fresh.Replies.With(one)
 	}
@@ -68,6 +74,28 @@ func (x *Index) Note(t *ledger.Timeline, m *pb.Message) {
 	if m.GetSource() == nil && m.GetRevises() != nil {
 		x.noteRevision(t, m)
 	}
+}
+
+// NoteCrossed takes reactions and superseded revisions that the stream passes without having them.
+func (x *Index) NoteCrossed(t *ledger.Timeline, crossed record.Interval) {
+	if x.ledger.IsFeed(t.ID) {
+		return
+	}
+	if t.Subscribed && t.GetsCounts {
+		t.OwedTo = crossed.Last
+	} else {
+		t.OutdateSummaries(record.Everything)
+	}
+	t.NoteQuiet(crossed)
+	// Nothing refers to them. With them, the fresh counts and the gaps of tags stay few intervals.
+	t.Fresh.Summaries, t.Fresh.Replies = t.Fresh.Summaries.With(crossed), t.Fresh.Replies.With(crossed)
+	x.StoreSelection(t, t.Selection(ledger.Filter{}))
+	t.ChangeGaps(func(s record.Selection) record.Intervals {
+		if s.WithoutReplies {
+			return s.Gaps
+		}
+		return s.Gaps.With(crossed)
+	})
 }
 
 // noteRevision takes an entry that may move its message into a view, or out of a count.

@@ -16,6 +16,8 @@ import (
 type Summary struct {
 	tidemark.MessageSummary
 	At uint64
+	// ToldAt is the SeqId up to which the gateway has counted the reactions since, or 0.
+	ToldAt uint64 `json:",omitempty"`
 }
 
 // ReadSummaries adds the committed summaries of an interval to a map.
@@ -76,7 +78,7 @@ func (s *Summary) React(reaction tidemark.Reaction) {
 func (x *Index) keepOwnReaction(t *ledger.Timeline, seq uint64, reaction tidemark.Reaction) {
 	t.Reacted = seq
 	x.ChangeSummary(t, uint64(reaction.Target), func(s *Summary) {
-		if seq > s.At {
+		if seq > max(s.At, s.ToldAt) {
 			s.React(reaction)
 		}
 	})
@@ -118,6 +120,23 @@ func (x *Index) TakeSummaries(t *ledger.Timeline, seqs []uint64, summaries []*pb
 		}
 	}
 	for _, given := range summaries {
-		x.ChangeSummary(t, given.GetSeqId(), func(s *Summary) { *s = Summary{SummaryOf(given), last} })
+		x.ChangeSummary(t, given.GetSeqId(), func(s *Summary) {
+			*s = Summary{MessageSummary: SummaryOf(given), At: last}
+		})
 	}
+}
+
+// TakeReactions takes counts up to the SeqId last that do not say which reactions are the user's.
+func (x *Index) TakeReactions(t *ledger.Timeline, given *pb.MessageSummary, last uint64) {
+	x.ChangeSummary(t, given.GetSeqId(), func(s *Summary) {
+		if last <= s.At {
+			return
+		}
+		counts := SummaryOf(given).Reactions
+		for i, c := range counts {
+			isOwn := func(old tidemark.ReactionCount) bool { return old.Own && old.Key == c.Key }
+			counts[i].Own = slices.ContainsFunc(s.Reactions, isOwn)
+		}
+		s.Reactions, s.ToldAt = counts, last
+	})
 }

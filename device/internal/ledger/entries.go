@@ -84,7 +84,7 @@ func (l *Ledger) Put(t *Timeline, m *pb.Message) {
 	if l.noteWithheld(t, m) {
 		return
 	}
-	m = l.Lapsed(m)
+	m = l.Lapsed(record.WithoutGap(m))
 	l.NoteTimer(t, m)
 	if l.isBare(m) {
 		m = record.WithContent(m, nil)

@@ -24,6 +24,8 @@ type Ledger struct {
 
 	// Timelines may be read by any part. Call Change before changing one. Pending are those that may need a request.
 	Timelines, Pending map[string]*Timeline
+	// ChangedSinceList has the ids of those that may have changed since the list was last asked for.
+	ChangedSinceList map[string]bool
 	// Resting has the priorities that the store gets for the timelines that an app shows for a while.
 	Resting map[string]record.Priority
 
@@ -38,6 +40,7 @@ type Ledger struct {
 // Open reads a store.
 func Open(store record.Store, c record.Config) (*Ledger, error) {
 	l := &Ledger{Config: c, Store: store, Timelines: map[string]*Timeline{}, Pending: map[string]*Timeline{}}
+	l.ChangedSinceList = map[string]bool{}
 	return l, l.load()
 }
 
@@ -92,6 +95,7 @@ func (l *Ledger) Change(id string) *Timeline {
 	t := l.Timelines[id]
 	if _, touched := l.touched[id]; t != nil && !touched {
 		l.touched[id] = Touch{Timeline: t, Before: t.Timeline}
+		l.ChangedSinceList[id] = true
 	}
 	return t
 }
@@ -113,6 +117,7 @@ func (l *Ledger) Create(id string, after uint64) *Timeline {
 		t.Digest = record.InitialDigest(id)
 	}
 	l.Timelines[id], l.touched[id] = t, Touch{t, t.Timeline, true}
+	l.ChangedSinceList[id] = true
 	return t
 }
 

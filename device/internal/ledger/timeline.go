@@ -31,6 +31,10 @@ type Timeline struct {
 	ExpiryDue  int64
 	CopiesFrom uint64
 	Withheld   Withholding
+	// Brought counts the entries of the hole that the inbox has had. They have counted against its allowance already.
+	Brought uint64
+	// Untold are entries above Complete whose counts of reactions have come too early.
+	Untold record.Intervals
 	Viewing
 	Access
 }
@@ -46,6 +50,24 @@ type Access struct {
 	Unaccounted bool
 	// MovedBack says that this connection has moved the read mark back. A receipt may be older than that.
 	MovedBack bool
+	Subscription
+	// Allowance is nil unless the timeline is too far behind.
+	Allowance *Allowance
+}
+
+// Subscription describes the last one that the device has asked for.
+type Subscription struct {
+	// Unwatched marks that of a channel in the background. GetsCounts marks an open one without reactions.
+	WithoutReactions, Unwatched, GetsCounts bool
+}
+
+// Allowance says how many Messages up to the SeqId Last a timeline takes. If there are more, it skips them.
+type Allowance struct {
+	Last, Messages uint64
+	// Streamed says that a subscription may still bring some of them.
+	Streamed bool
+	// NewestMillis is the server time of the newest message whose revisions the device needs.
+	NewestMillis int64
 }
 
 // Refusals hold until the user's grants or role change, at the longest.
@@ -119,4 +141,27 @@ func (t *Timeline) MayMissRecalls(upTo uint64) {
 // HasUnsentMarks reports whether the cluster's count is not the user's yet.
 func (t *Timeline) HasUnsentMarks() bool {
 	return !t.Unackable && (t.Read > t.ReadAcked || t.UnsentRead > 0 || t.Rewound || t.Cleared > 0)
+}
+
+// LastStored returns the SeqId of the last stored entry, or 0.
+func (t *Timeline) LastStored() uint64 {
+	if len(t.Intervals) == 0 {
+		return 0
+	}
+	return t.Intervals[len(t.Intervals)-1].Last
+}
+
+// NoteQuiet takes reactions that the stream passes.
+func (t *Timeline) NoteQuiet(run record.Interval) {
+	if t.QuietRun.Last > 0 && t.QuietRun.Last+1 == run.First {
+		run.First = t.QuietRun.First
+	}
+	if t.QuietReactions {
+		t.QuietRun = run
+	}
+}
+
+// PassesOnlyReactions reports whether a mark would rise, and pass nothing but quiet reactions.
+func (t *Timeline) PassesOnlyReactions(from, to uint64) bool {
+	return from < to && t.QuietRun.First <= from+1 && to <= t.QuietRun.Last
 }

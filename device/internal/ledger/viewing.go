@@ -54,6 +54,9 @@ type Viewing struct {
 	// Reacted is the SeqId of the user's last reaction, or of a reply that keeps a timed root.
 	// Older counts would undo it.
 	Reacted uint64
+	// ToldTo is how far the counts of an open conversation have come. OwedTo is the last reaction that the stream has
+	// crossed in reliance on them.
+	ToldTo, OwedTo uint64
 	// Void are the stored entries that views have passed over because of an expiry. They need not be read again.
 	Void record.Intervals
 	// SentMarks are the marks that the cluster has answered. It stores none that passes no message, so an app that
@@ -72,6 +75,22 @@ func (c Counts) None() bool { return len(c.Summaries)+len(c.Tags) == 0 }
 
 // ForgetViews follows a part of the timeline that the device will never see.
 func (t *Timeline) ForgetViews() { t.Selections, t.Viewing = nil, Viewing{} }
+
+// ForgetViewsAfter is ForgetViews, but keeps the gaps that quiet reactions have left up to a SeqId: windows need them
+// to get from one stored message to the next. With a timer, a gap may also be an expired root that has replies by now.
+func (t *Timeline) ForgetViewsAfter(last uint64) {
+	kept := t.Selection(Filter{})
+	kept.Gaps = kept.Gaps.Without(record.Span(last+1, record.Everything.Last))
+	t.ForgetViews()
+	if t.QuietReactions && tidemark.TimerOf(t.Attributes) == 0 && len(kept.Gaps) > 0 {
+		t.Selections = []record.Selection{kept}
+	}
+}
+
+// OutdateSummaries follows reactions or replies to some messages.
+func (t *Timeline) OutdateSummaries(of record.Interval) {
+	t.Fresh.Summaries, t.Asking.Summaries = t.Fresh.Summaries.Without(of), t.Asking.Summaries.Without(of)
+}
 
 // Selection returns that of a filter, which may be empty.
 func (t *Timeline) Selection(f Filter) record.Selection {

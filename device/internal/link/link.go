@@ -139,6 +139,9 @@ func (l *Link) HasTags() bool {
 // HasTerms reports whether the requests and fields about timers, collapsed threads, levels and blocks may be sent.
 func (l *Link) HasTerms() bool { return l.Up && l.KnowsTerms && l.ledger.Account.Terms }
 
+// CatchesUp reports whether the device may do without the entries that it does not need.
+func (l *Link) CatchesUp() bool { return l.V2 && l.HasTerms() }
+
 // AwaitsTerms reports whether the first sync may yet allow them.
 func (l *Link) AwaitsTerms() bool { return l.Dialogs && !l.ToldOfTerms && !l.ledger.Account.Terms }
 

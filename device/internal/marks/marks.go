@@ -32,9 +32,19 @@ func New(l *ledger.Ledger, x *index.Index, c *link.Link, s *stream.Stream) *Mark
 // Begin begins a connection.
 func (m *Marks) Begin() { m.ackAt, m.reporting = time.Time{}, reporting{} }
 
+// toMark returns the timeline for a read mark, or nil if the mark would tell nothing. That must not count as a change:
+// an app that marks after each one would never come to rest.
+func (m *Marks) toMark(id string, seq uint64) *ledger.Timeline {
+	t := m.ledger.Timelines[id]
+	if t == nil || t.Unread == 0 && !t.MarkedUnread && t.PassesOnlyReactions(t.Read, min(seq, t.Complete)) {
+		return nil
+	}
+	return m.ledger.Change(id)
+}
+
 // MarkRead marks everything as read up to a SeqId.
 func (m *Marks) MarkRead(id string, seq uint64) {
-	t := m.ledger.Change(id)
+	t := m.toMark(id, seq)
 	if t == nil {
 		return
 	}
@@ -54,7 +64,7 @@ func (m *Marks) MarkRead(id string, seq uint64) {
 
 // MarkMainRead is MarkRead, but leaves the replies in collapsed threads unread.
 func (m *Marks) MarkMainRead(id string, seq uint64) {
-	if t := m.ledger.Change(id); t != nil {
+	if t := m.toMark(id, seq); t != nil {
 		t.SeparateMarks()
 		m.raiseRead(t, seq)
 	}

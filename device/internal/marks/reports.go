@@ -39,7 +39,8 @@ type report struct {
 
 // OwesStored reports whether the cluster has yet to confirm what the device has stored of a timeline.
 func (m *Marks) OwesStored(t *ledger.Timeline) bool {
-	return !t.Frozen() && !t.Unackable && t.Complete > t.Delivered && m.ledger.Acknowledges(t.ID)
+	return !t.Frozen() && !t.Unackable && t.Complete > t.Delivered && m.ledger.Acknowledges(t.ID) &&
+		!t.PassesOnlyReactions(t.Delivered, t.Complete)
 }
 
 // ReportsRead reports whether the user has marks in a timeline that a report can carry.

@@ -280,7 +280,8 @@ func (o *Outbox) RewindTags(t *ledger.Timeline, equal uint64) {
 	})
 	t.DropFollows(func(f record.Following) bool { return f.Root > equal })
 	t.Expired, t.ExpiredMillis, t.Termless = 0, 0, min(t.Termless, equal)
-	t.ForgetViews()
+	t.ForgetViewsAfter(equal)
+	t.QuietRun = record.Interval{}
 	o.ledger.DropSummaries(t, record.Everything)
 	t.Unsummed = t.Intervals
 }

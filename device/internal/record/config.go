@@ -15,9 +15,10 @@ type Config struct {
 	MaxAge      time.Duration
 	// Migrations are those of the app's own records, the oldest first. Their keys begin with "x". Only ever add one.
 	Migrations []Migration
-	// MaxBehind, if not 0, is the most entries that a conversation or the inbox catches up with. Beyond it the device
-	// goes on at the end, tells Skipped, and drops what it has stored of the conversation: windows fetch what they
-	// show. Consumers miss what is skipped.
+	// MaxBehind, if not 0, is the most messages that the inbox or a followed conversation catches up with. The
+	// conversations in the background share that many. Beyond it the device goes on at the end and tells Skipped: windows
+	// fetch what they show, and consumers miss what is skipped. With an older gateway or cluster every entry counts, and
+	// a skip drops what is stored of the conversation.
 	MaxBehind uint64
 	// OverwritingEdits sends edits without a condition. Otherwise each gets the ExpectedRevision of the message as the
 	// device has it.

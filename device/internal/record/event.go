@@ -35,7 +35,7 @@ const (
 	// Refused says that the cluster does not serve the timeline or take a DialogUpdate, for a Reason of docs/errors.md.
 	// A refused block names the timeline of the settings. OUTDATED says that the device has given up a repeat.
 	Refused EventKind = "refused"
-	// News has a Frame that is never stored: a signal, a receipt or a presence.
+	// News has a Frame that is never stored: a signal, a receipt, counts of receipts or a presence.
 	News EventKind = "news"
 	// Joined says that the user has become a participant, with a Role and the first SeqId To. Changed has both after
 	// a change of either.

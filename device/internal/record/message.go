@@ -20,6 +20,16 @@ func WithContent(m, of *pb.Message) *pb.Message {
 	}
 }
 
+// WithoutGap returns a message as it is stored. A gap depends on the way by which the message has come.
+func WithoutGap(m *pb.Message) *pb.Message {
+	if m.GetGap() == nil {
+		return m
+	}
+	plain := WithContent(m, m)
+	plain.Withheld = m.GetWithheld()
+	return plain
+}
+
 // MillisOf returns milliseconds since 1970, or 0 for nil.
 func MillisOf(t *timestamppb.Timestamp) int64 { return t.GetSeconds()*1000 + int64(t.GetNanos())/1e6 }
 

@@ -9,7 +9,7 @@ import (
 type Priority uint8
 
 const (
-	// Background timelines have no subscription. Their messages come by way of the inbox.
+	// Background timelines get their messages by way of the inbox. Only the most active channels have a subscription.
 	Background Priority = iota
 	// Followed timelines have one.
 	Followed
@@ -155,6 +155,16 @@ type Timeline struct {
 	// blocked the sender of Newest.
 	Direct        bool `json:"direct,omitempty"`
 	NewestBlocked bool `json:"newest_blocked,omitempty"`
+
+	// Channel marks a conversation without fan-out. With QuietReactions, most reactions come only as counts.
+	Channel        bool `json:"channel,omitempty"`
+	QuietReactions bool `json:"quiet_reactions,omitempty"`
+	// ReactionKeys are the allowed reactions, or empty if all are; nobody may change them. ReactionsPerUser is how many
+	// one user may give to a message, or 0 without a limit.
+	ReactionKeys     []string `json:"reaction_keys,omitempty"`
+	ReactionsPerUser uint32   `json:"reactions_per_user,omitempty"`
+	// QuietRun is the newest run of quiet reactions. No mark is sent for them alone. Apps do not need it.
+	QuietRun Interval `json:"quiet_run,omitzero"`
 }
 
 // Audience is what a device knows of those who could read what it has written in a timeline.

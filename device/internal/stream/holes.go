@@ -64,11 +64,25 @@ func (s *Stream) Unpark(t *ledger.Timeline, upTo uint64) {
 	s.parked += len(h.parked)
 }
 
+// nextParked returns the first parked message that the stream can go on with.
+func (s *Stream) nextParked(t *ledger.Timeline) (next parkedMessage, found bool) {
+	parked := s.holeOf(t).parked
+	if next, found = parked[t.Complete+1]; found {
+		return next, true
+	}
+	for seq, m := range parked {
+		if (!found || seq < next.GetSeqId()) && s.isNext(t, m.Message) {
+			next, found = m, true
+		}
+	}
+	return next, found
+}
+
 // SettleHole notes when a hole opens or closes.
 func (s *Stream) SettleHole(t *ledger.Timeline) {
 	h := s.holeOf(t)
 	if t.Announced <= t.Complete {
-		h.holeSince = time.Time{}
+		h.holeSince, t.Brought = time.Time{}, 0
 	} else if h.holeSince.IsZero() {
 		h.holeSince, h.lastPush = s.ledger.Now, s.ledger.Now
 	}
@@ -94,7 +108,7 @@ func (s *Stream) PullAt(t *ledger.Timeline) time.Time {
 	if t.Priority == record.OnScreen {
 		quiet, age = quietOnScreen, ageOnScreen
 	}
-	if len(t.Wanted) > 0 {
+	if len(t.Wanted) > 0 || t.Allowance != nil {
 		return time.Time{}
 	}
 	return slices.MinFunc([]time.Time{h.lastPush.Add(quiet), h.holeSince.Add(age)}, time.Time.Compare)

@@ -110,7 +110,7 @@ func (s *Stream) takeJoin(kind record.EventKind, t *ledger.Timeline, m *pb.Messa
 func (s *Stream) PlaceJoined(t *ledger.Timeline, after uint64) {
 	if t.JoinedMillis != 0 {
 		t.JoinedMillis = 0
-		s.jump(t, after)
+		s.jump(t, after, nil)
 	}
 }
 

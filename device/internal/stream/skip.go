@@ -15,34 +15,42 @@ func (s *Stream) MaySkip(t *ledger.Timeline) bool {
 	return s.ledger.Config.MaxBehind > 0 && (s.ledger.IsConversation(t.ID) || t.ID == s.ledger.Inbox())
 }
 
-// Skip has the stream of messages go on at the end of the timeline.
-func (s *Stream) Skip(t *ledger.Timeline) {
+// SkipBlindly has a timeline that is far behind go on at its end, unless the cluster can tell what that would miss.
+func (s *Stream) SkipBlindly(t *ledger.Timeline) {
+	if t.Left || !s.link.Up || s.link.CatchesUp() || !s.IsFarBehind(t, t.Announced) {
+		return
+	}
 	s.ledger.Emit(record.Event{Kind: record.Skipped, Timeline: t.ID, From: t.Complete + 1, To: t.Announced})
 	if t.ID == s.ledger.Inbox() {
 		s.link.SetMissed(true)
 	} else {
 		s.ledger.Drop(t, record.Everything) // what is skipped may have edited or recalled any of it
 		t.ForgetViews()
-		t.Stale = t.Stale || t.Counted < t.Announced
-		if t.Previewed < t.Announced {
-			t.DropPreview()
-		}
+		outdateListing(t, t.Announced)
 	}
 	t.Turn++
 	t.Wanted = nil
 	s.link.Unfollow(t)
-	s.jump(t, t.Announced)
+	s.jump(t, t.Announced, nil)
 }
 
-// jump moves Complete forward without the messages.
-func (s *Stream) jump(t *ledger.Timeline, to uint64) {
+// outdateListing follows a skip up to a SeqId, which the counts and the preview may not cover.
+func outdateListing(t *ledger.Timeline, to uint64) {
+	t.Stale = t.Stale || t.Counted < to
+	if t.Previewed < to {
+		t.DropPreview()
+	}
+}
+
+// jump moves Complete forward without the messages. The digest there may be unknown.
+func (s *Stream) jump(t *ledger.Timeline, to uint64, digest []byte) {
 	if to > t.Complete {
 		t.Complete = to
 		t.Delivered = to
 		t.Consumed = to
 		t.Announced = max(t.Announced, to)
 		t.Counted = max(t.Counted, to)
-		t.Digest = nil
+		t.Digest = digest
 		s.outbox.ForgetSent(t)
 	}
 	s.Drain(t)

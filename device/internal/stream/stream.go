@@ -2,7 +2,6 @@
 package stream
 
 import (
-	"bytes"
 	"cmp"
 
 	"tidemark/device/internal/expiry"
@@ -70,7 +69,7 @@ func (s *Stream) take(t *ledger.Timeline, m parkedMessage) {
 		return
 	}
 	t.Announced = max(t.Announced, seq)
-	if seq == t.Complete+1 && !t.Frozen() {
+	if s.isNext(t, m.Message) && !t.Frozen() {
 		s.apply(t, m)
 		s.Drain(t)
 		return
@@ -93,26 +92,31 @@ func (s *Stream) take(t *ledger.Timeline, m parkedMessage) {
 func (s *Stream) Drain(t *ledger.Timeline) {
 	h := s.holeOf(t)
 	for !t.Frozen() {
-		m, next := h.parked[t.Complete+1]
+		m, next := s.nextParked(t)
 		if !next {
 			break
 		}
-		delete(h.parked, t.Complete+1)
+		delete(h.parked, m.GetSeqId())
 		s.parked--
 		s.apply(t, m)
 	}
 	s.Unpark(t, t.Complete)
 }
 
-// apply applies the message after Complete, unless its digest does not fit. It then stays missing.
+// apply applies the next message, unless its digest does not fit. It then stays missing.
 func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
-	switch fits := len(t.Digest) > 0 && bytes.Equal(record.ChainDigest(t.Digest, m.Message), m.GetDigest()); {
+	previous := t.Digest
+	if m.GetSeqId() > t.Complete+1 {
+		previous = m.GetGap().GetDigest()
+	}
+	switch fits := follows(previous, m.Message); {
 	case !fits && m.derived:
 		return
-	case !fits && len(t.Digest) > 0:
+	case !fits && len(previous) > 0:
 		s.ledger.Damaged(t, m.GetSeqId())
 		return
 	}
+	s.cross(t, m.GetSeqId()-1, previous)
 	t.Complete, t.Digest = m.GetSeqId(), m.GetDigest()
 	if !s.link.KnowsTerms && t.TimerSeconds != nil {
 		t.Termless = t.Complete
@@ -127,28 +131,37 @@ func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
 	s.ledger.Count(t, m.Message)
 	s.index.Note(t, m.Message)
 	s.outbox.Echo(t, m.Message)
+	if !s.takeEffect(t, m.Message) {
+		return
+	}
+	s.outbox.RecallAgain(t, m.Message)
+	s.TakeMutes(m.Message)
+	source := s.ledger.Timelines[m.GetSource().GetTimeline()]
+	if source != nil && source.Listed && !source.Subscribed {
+		s.link.Resync() // it has a count, but does not get its messages out of the inbox
+	}
+	if !m.GetSilent() && !t.IsCollapsed(m.Message) {
+		t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(m.GetServerTime()))
+	}
+	s.ledger.Emit(record.Event{Kind: record.Arrived, Timeline: t.ID, New: record.WithoutGap(m.Message)})
+}
+
+// takeEffect changes what an entry is about, and reports whether the app gets the entry as a message.
+func (s *Stream) takeEffect(t *ledger.Timeline, m *pb.Message) bool {
 	switch {
-	case s.ledger.RefersToConversation(m.Message):
-		s.derive(m.Message)
+	case s.ledger.RefersToConversation(m):
+		s.derive(m)
 	case m.GetSource() == nil && m.GetRevises() != nil:
-		s.revise(t, m.Message)
-	case s.ledger.IsParticipation(m.Message):
-		s.takeParticipation(m.Message)
+		s.revise(t, m)
+	case s.ledger.IsParticipation(m):
+		s.takeParticipation(m)
 	default:
 		if m.GetRevises().GetRedacted() {
-			s.redactCopies(t, m.Message)
+			s.redactCopies(t, m)
 		}
-		s.outbox.RecallAgain(t, m.Message)
-		s.TakeMutes(m.Message)
-		source := s.ledger.Timelines[m.GetSource().GetTimeline()]
-		if source != nil && source.Listed && !source.Subscribed {
-			s.link.Resync() // it has a count, but does not get its messages out of the inbox
-		}
-		if !m.GetSilent() && !t.IsCollapsed(m.Message) {
-			t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(m.GetServerTime()))
-		}
-		s.ledger.Emit(record.Event{Kind: record.Arrived, Timeline: t.ID, New: m.Message})
+		return true
 	}
+	return false
 }
 
 // noteProgress decides how soon the cluster learns of a stored entry. A derived one has counted as its inbox entry.
@@ -159,7 +172,7 @@ func (s *Stream) noteProgress(t *ledger.Timeline, m parkedMessage) {
 	s.link.Unreported++
 	switch {
 	case !record.IsAloud(m.Message) || s.ledger.IsUsers(m.Message):
-	case s.crowded:
+	case s.crowded || t.Channel && t.Priority == record.Background:
 		s.link.ReportWithin(link.CrowdedDelay)
 	default:
 		s.link.ReportWithin(link.AwaitedDelay)
@@ -192,8 +205,12 @@ func (s *Stream) derive(entry *pb.Message) {
 	s.PlaceJoined(t, max(1, source.GetSeqId())-1)
 	m := record.WithContent(entry, entry)
 	m.Timeline, m.SeqId, m.Digest, m.Source = t.ID, source.GetSeqId(), source.GetDigest(), nil
-	m.Withheld = entry.GetWithheld()
+	m.Withheld, m.Gap = entry.GetWithheld(), entry.GetGap()
 	s.take(t, parkedMessage{m, true})
+	s.keepOvertaken(t, m)
+	if m.GetSeqId() > t.Complete && m.GetRevises() == nil {
+		t.Brought++
+	}
 	switch {
 	case !redacts:
 	case t.Doubt == record.Restored && !t.Left: // the SeqId may be another message's; a verify and a pull tell

@@ -5,6 +5,8 @@ import { Dialogs } from "./parts/dialogs/dialogs.js";
 import { Fallback } from "./parts/dialogs/fallback.js";
 import { Expiry } from "./parts/expiry/expiry.js";
 import { Timers } from "./parts/expiry/timers.js";
+import { Allowances } from "./parts/fetch/allowances.js";
+import { Channels } from "./parts/fetch/channels.js";
 import { Pulls } from "./parts/fetch/pulls.js";
 import { Subscriptions } from "./parts/fetch/subscriptions.js";
 import { Index } from "./parts/index/index.js";
@@ -20,6 +22,8 @@ import { Sender } from "./parts/outbox/sender.js";
 import { Repair } from "./parts/repair/repair.js";
 import { Settings } from "./parts/settings/settings.js";
 import { Space } from "./parts/space/space.js";
+import { CatchUps } from "./parts/stream/catchups.js";
+import { Gaps } from "./parts/stream/gaps.js";
 import { Holes } from "./parts/stream/holes.js";
 import { Resets } from "./parts/stream/resets.js";
 import { Revisions } from "./parts/stream/revisions.js";
@@ -46,9 +50,13 @@ export function assemble(ledger: Ledger) {
   const holes = new Holes(ledger);
   const revisions = new Revisions(ledger, link, timers, holes);
   const resets = new Resets(ledger, link, outbox, audiences, restore, holes);
-  const stream = new Stream(ledger, index, link, outbox, restore, holes, revisions, resets);
-  const subscriptions = new Subscriptions(ledger, link);
-  const pulls = new Pulls(ledger, link, holes, resets, stream);
+  const gaps = new Gaps(ledger, index, link);
+  const stream = new Stream(ledger, index, link, outbox, restore, holes, gaps, revisions, resets);
+  const catchUps = new CatchUps(ledger, link, outbox, gaps, stream);
+  const channels = new Channels(ledger, link);
+  const allowances = new Allowances(ledger, link);
+  const subscriptions = new Subscriptions(ledger, link, channels);
+  const pulls = new Pulls(ledger, link, holes, resets, stream, catchUps, allowances);
   const repair = new Repair(ledger, link, restore, holes, resets, stream);
   const marks = new Marks(ledger, link, stream);
   const reports = new Reports(ledger, link, marks);
@@ -64,5 +72,6 @@ export function assemble(ledger: Ledger) {
   return {
     ledger, link, outbox, audiences, sender, expiry, holes, resets, stream, subscriptions, pulls, repair, marks,
     reports, tagMarks, cursors, fallback, dialogs, settings, pages, views, blocks, threads, copies, space,
+    catchUps, channels, allowances,
   };
 }

@@ -15,9 +15,10 @@ export interface Config {
   /** Those of the app's own records, the oldest first. Their keys begin with "x". Only ever add one. */
   migrations?: Migration[];
   /**
-   * If not 0, the most entries that a conversation or the inbox catches up with. Beyond it the device goes on at the
-   * end, tells "skipped", and drops what it has stored of the conversation: windows fetch what they show. Consumers
-   * miss what is skipped.
+   * The most messages that the inbox or a followed conversation catches up with. The conversations in the background
+   * share that many. Beyond it the device goes on at the end and tells "skipped": windows fetch what they show, and
+   * consumers miss what is skipped. With an older gateway or cluster every entry counts, and a skip drops what is
+   * stored of the conversation.
    */
   maxBehind?: number;
   /** Sends edits without a condition. Otherwise each gets the expectedRevision of the message as the device has it. */

@@ -9,6 +9,14 @@ export function withContent(m: Message, { type = "", payload = "", attributes = 
   return copy;
 }
 
+/** Returns a message as it is stored. A gap depends on the way by which the message has come. */
+export function withoutGap(m: Message): Message {
+  if (!m.gap) return m;
+  const copy = { ...m };
+  delete copy.gap;
+  return copy;
+}
+
 /** Reports whether an entry only tells of an edit or a redaction in its own timeline. */
 export const isOwnRevision = (m: Message): boolean => !m.source && !!m.revises;
 

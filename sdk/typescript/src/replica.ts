@@ -12,7 +12,6 @@ import { recount } from "./parts/ledger/unread.js";
 import { outdateMarks, unsentFollowing } from "./parts/ledger/viewing.js";
 import { markUnread } from "./parts/marks/marks.js";
 import { addSalt } from "./parts/outbox/salting.js";
-import { isFarBehind } from "./parts/stream/behind.js";
 import { setFollowing } from "./parts/threads/threads.js";
 import { progressOf } from "./progress.js";
 import { request, requestWithHello } from "./requests.js";
@@ -221,13 +220,13 @@ export class Replica {
   /** Moves the user's read mark forward, but not beyond complete. The cluster gets only the newest one. */
   async markRead(now: number, id: string, seq: number): Promise<Output> {
     checkSeq("seq", seq);
-    return this.#change(now, id, (t) => this.#parts.marks.markRead(t, seq));
+    return this.#step(now, (p) => p.marks.markRead(id, seq));
   }
 
   /** Is markRead, but leaves the replies in collapsed threads unread. */
   async markMainRead(now: number, id: string, seq: number): Promise<Output> {
     checkSeq("seq", seq);
-    return this.#change(now, id, (t) => this.#parts.marks.markMainRead(t, seq));
+    return this.#step(now, (p) => p.marks.markMainRead(id, seq));
   }
 
   /** Follows a collapsed thread on all devices, or leaves it. */
@@ -410,7 +409,7 @@ async function addFeed(p: Parts, id: string, fromNow: boolean): Promise<void> {
 async function settle(p: Parts, t: Tracked): Promise<void> {
   p.ledger.out.changed.push(t.id);
   if (!p.ledger.timelines.has(t.id)) return; // it was forgotten
-  if (!t.left && isFarBehind(p.ledger, t, t.announced)) await p.stream.skip(t);
+  await p.catchUps.skipBlindly(t);
   await p.stream.dropUnreached(t);
   p.ledger.storePreview(t);
   if (t.floor !== t.saved?.floor) outdateMarks(t);
@@ -436,6 +435,7 @@ async function beginLink(p: Parts, welcome: Welcome, v2: boolean): Promise<void>
   endLink(p);
   p.link.connect(welcome, v2);
   p.subscriptions.reset();
+  p.channels.reset();
   p.marks.reset();
   p.reports.reset();
   await addFeed(p, p.ledger.inbox, true);
@@ -485,9 +485,11 @@ async function takeNews(p: Parts, f: GatewayFrame): Promise<void> {
     await p.marks.takeReceipt(f);
   } else if (f.receipts) {
     for (const receipt of f.receipts.receipts ?? []) await p.marks.takeReceipt({ receipt });
+  } else if (f.reacted) {
+    await p.pages.takeReacted(f.reacted);
   } else if (f.dialogs_changed) {
     p.dialogs.takeDialogsChanged(f.dialogs_changed);
-  } else if (f.signal ? !p.blocks.has(f.signal.sender) : f.presence) {
+  } else if (f.signal ? !p.blocks.has(f.signal.sender) : (f.presence ?? f.receipt_counts)) {
     p.ledger.emit({ kind: "news", frame: f });
   }
 }

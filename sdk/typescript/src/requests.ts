@@ -18,8 +18,13 @@ type Need =
 /** Returns the timelines that need each kind of request, by priority and then by id. */
 function findNeeds(p: Parts): Map<Need, Tracked[]> {
   const needs = new Map<Need, Tracked[]>();
-  for (const t of [...p.ledger.pending].sort((a, b) => b.priority - a.priority || compareText(a.id, b.id))) {
-    let needed = false;
+  const pending = [...p.ledger.pending].sort((a, b) => b.priority - a.priority || compareText(a.id, b.id));
+  p.allowances.allot(pending);
+  p.channels.choose(pending);
+  for (const t of pending) {
+    const chosen = p.channels.has(t);
+    const waits = t.announced > t.complete && p.allowances.awaitsList(t);
+    let needed = waits || (chosen && !t.subscribed);
     const add = (kind: Need, needsIt: boolean) => {
       if (!needsIt || t.refused || (t.left && kind !== "clear")) return;
       needed = true;
@@ -31,12 +36,12 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
     add("verify", !sure);
     const probe = mustProbe(p.ledger, t);
     add(p.subscriptions.opens(t) ? "open" : "subscribe", sure && !probe && p.subscriptions.lacks(t));
-    add("unsubscribe", t.priority === Priority.Background && t.subscribed);
+    add("unsubscribe", t.priority === Priority.Background && t.subscribed && !chosen);
     // The rest of the inbox may tell where the stream of a joined conversation begins.
     const count = sure && (probe || (t.stale && !hasUnsentMarks(t)) || !!t.joinedMillis);
     needed ||= count;
     add("count", count && (!t.joinedMillis || p.link.hasWholeInbox()));
-    add("pull", !frozen(t) && (t.announced > t.complete || history(t).length > 0));
+    add("pull", !waits && !frozen(t) && (t.announced > t.complete || history(t).length > 0));
     add(p.link.v2 ? "report" : "ack stored", p.marks.owesStored(t) || p.reports.carriesRead(t));
     needed ||= p.marks.holdsRead(t);
     const clears = p.marks.clearsByUpdate(t);
@@ -78,7 +83,7 @@ export async function request(p: Parts): Promise<void> {
   ifDue("count", (all) => p.cursors.askCursors(all));
   // The inbox comes first, because the others are judged by it.
   await ifDue("verify", (all) => p.repair.verify(all.find((t) => t.id === p.ledger.inbox) ?? all[0]!));
-  ifDue("pull", (all) => p.pulls.pull(all));
+  await ifDue("pull", (all) => p.pulls.pull(all));
   const mayWrite = p.ledger.now >= p.link.outboxPausedUntil;
   p.blocks.request(mayWrite);
   p.sender.sendOutbox();

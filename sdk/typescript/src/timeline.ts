@@ -1,4 +1,4 @@
-import type { Intervals } from "./intervals.js";
+import type { Interval, Intervals } from "./intervals.js";
 import type { CountedThreads, Following, Tally, Thread } from "./thread.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
@@ -6,7 +6,7 @@ export type { Config, Stats, Usage } from "./config.js";
 
 /** Priority says how a timeline is kept up to date. */
 export const Priority = {
-  /** It has no subscription. Its messages come by way of the inbox. */
+  /** Its messages come by way of the inbox. Only the most active channels have a subscription. */
   Background: 0,
   /** It has a subscription. */
   Followed: 1,
@@ -150,6 +150,15 @@ export interface Timeline {
   unsummed?: Intervals;
   /** The SeqId up to which an older device or gateway may have left out the expiries of messages. */
   termless?: number;
+  /** The conversation has no fan-out. */
+  channel?: boolean;
+  /** Most reactions come only as counts. */
+  quietReactions?: boolean;
+  /** The allowed reactions, and how many one user may give to a message. Each is absent without a limit. */
+  reactionKeys?: string[];
+  reactionsPerUser?: number;
+  /** The newest run of quiet reactions. No mark is sent for them alone. Apps do not need it. */
+  quietRun?: Interval;
 }
 
 /** The key of the attribute of a timeline that makes its messages disappear. Its value is a number of seconds. */
@@ -286,6 +295,7 @@ export const optionalFields = [
   "collapsedThreads", "unreadReplies", "unreadThreads", "threads", "mainLine", "mainOnly", "unsentRead",
   "unsentFollows", "revived", "hiddenTo", "direct", "newestBlocked", "notificationLevel",
   "timerSeconds", "timers", "blanks", "blankMillis", "unsummed", "termless",
+  "channel", "quietReactions", "reactionKeys", "reactionsPerUser", "quietRun",
 ] as const;
 
 /** Role is what a participant may do. */
@@ -418,7 +428,7 @@ export type Event =
   | { kind: "skipped"; timeline: string; from: number; to: number }
   /** The lifetime of these entries has ended by the device's clock, and they are dropped. */
   | { kind: "expired"; timeline: string; from: number; to: number }
-  /** A frame that is never stored: a signal, a receipt or a presence. */
+  /** A frame that is never stored: a signal, a receipt, counts of receipts or a presence. */
   | { kind: "news"; frame: GatewayFrame };
 
 /** EventKind is what an event is about. */

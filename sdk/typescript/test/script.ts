@@ -204,7 +204,9 @@ function describeTimeline(id: string, t?: Timeline): string {
     t.unreadMentions && `mentions=${t.unreadMentions}:${t.nextMention}`, t.expired && `expired=${t.expired}`,
     t.timerSeconds && `timer=${t.timerSeconds}`,
     t.muted && t.notificationLevel !== "mentions" && `level=${t.notificationLevel}`,
-    t.collapsedThreads && `threads=${t.unreadReplies ?? 0}[${threads.join()}]`, t.newestBlocked && "blocked",
+    t.collapsedThreads && `threads=${t.unreadReplies ?? 0}[${threads.join()}]`, t.channel && "channel",
+    t.quietReactions && `quiet=${t.reactionsPerUser ?? 0}[${t.reactionKeys?.join() ?? ""}]`,
+    t.newestBlocked && "blocked",
     (t.unsent || t.unsentTags || t.unsentFollows) && "unsent",
   ];
   return words.filter(Boolean).join(" ");

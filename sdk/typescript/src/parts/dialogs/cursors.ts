@@ -1,4 +1,5 @@
 import { millisOf, num } from "../../encoding.js";
+import { withoutGap } from "../../message.js";
 import { Doubt, firstOf, timerOf, type Operation } from "../../timeline.js";
 import type { Cursor, DialogThreads, ListCursorsRequest, ListCursorsResponse, Problem } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
@@ -14,6 +15,7 @@ import { joinedAfter } from "../stream/participation.js";
 import type { Resets } from "../stream/resets.js";
 import type { Stream } from "../stream/stream.js";
 import { takeThreads } from "../threads/threads.js";
+import { Roll } from "./roll.js";
 
 /** Bounds the cursors of one request. */
 export const maxCursors = 400;
@@ -39,8 +41,7 @@ const mayBeUnknown = (t: Tracked) => t.left && t.doubt === Doubt.Restored && !t.
 export class Cursors {
   /** That of the next page of the list. */
   pageToken = "";
-  /** Has the announced of what the list has not shown yet. */
-  unlisted = new Map<string, number>();
+  roll = new Roll();
   /** Bounds the previews of a count. */
   #previews = maxPreviews;
 
@@ -57,7 +58,7 @@ export class Cursors {
   /** Begins a connection. */
   reset(): void {
     this.pageToken = "";
-    this.unlisted = new Map();
+    this.roll = new Roll();
     this.#previews = maxPreviews;
   }
 
@@ -78,7 +79,8 @@ export class Cursors {
       return;
     }
     t.announced = Math.max(t.announced, last);
-    if (t.activityMillis === 0 || isFarBehind(this.ledger, t, last)) t.activityMillis = millisOf(c.last_server_time);
+    const skips = isFarBehind(this.ledger, t, last) && !this.link.catchesUp();
+    if (t.activityMillis === 0 || skips) t.activityMillis = millisOf(c.last_server_time);
     await this.#takePreview(t, c);
     if (!t.left) await this.#takeCount(t, c);
   }
@@ -119,14 +121,13 @@ export class Cursors {
   beginList(): void {
     this.link.listed = true;
     this.pageToken = "";
-    this.unlisted = asking([...this.ledger.timelines.values()]);
+    this.roll.begin(this.ledger);
   }
 
   /** Takes an entry of the list. */
   async takeListed(c: Cursor & { threads?: DialogThreads }): Promise<void> {
     const id = c.timeline ?? "";
-    const had = this.unlisted.get(id);
-    this.unlisted.delete(id);
+    const had = this.roll.show(id);
     let t = this.ledger.change(id);
     if (!t && had !== undefined) return; // it was forgotten meanwhile
     t ??= await this.ledger.create(id, num(c.last_seq_id));
@@ -224,7 +225,7 @@ export class Cursors {
   /** Takes the preview of a cursor, unless the device knows of something later. */
   async #takePreview(t: Tracked, c: Cursor): Promise<void> {
     if (!c.preview) return;
-    const newest = c.preview.newest ?? undefined;
+    const newest = c.preview.newest ? withoutGap(c.preview.newest) : undefined;
     const attributes = Object.keys(c.preview.attributes ?? {}).length > 0 ? c.preview.attributes : undefined;
     if (!sameJSON(t.attributes, attributes)) t.attributes = attributes;
     if (this.ledger.account.terms || t.timerSeconds !== undefined) t.timerSeconds = timerOf(t);

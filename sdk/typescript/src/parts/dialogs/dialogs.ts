@@ -2,7 +2,7 @@
 // timeline that cannot take its marks and its preview stays stale in the store until a count has brought them.
 
 import { pruned, wireLevels } from "../../dialog.js";
-import { compareText, millisOf, num, seqOf } from "../../encoding.js";
+import { millisOf, num, seqOf } from "../../encoding.js";
 import { dialogsRetry, lacksDialogs, mayPass } from "../../problems.js";
 import { Doubt, notificationLevels, Priority, type Dialog } from "../../timeline.js";
 import type { DialogsChanged, SyncDialogsResponse } from "../../wire.js";
@@ -197,6 +197,10 @@ export class Dialogs {
     this.link.setForgotten(d.timeline ?? "", !t);
     if (!t) return;
     t.dialog = dialog;
+    t.channel = d.channel || undefined;
+    t.quietReactions = d.quiet_reactions || undefined;
+    t.reactionKeys = d.reaction_limits?.keys?.length ? d.reaction_limits.keys : undefined;
+    t.reactionsPerUser = d.reaction_limits?.per_user || undefined;
     if (!t.hiding && t.doubt !== Doubt.Restored) {
       t.hiddenAt = t.dialog.hiddenBefore || undefined;
       if (num(d.last_seq_id) >= t.complete) t.revived = undefined;
@@ -214,7 +218,7 @@ export class Dialogs {
   /** Draws the conclusions about the timelines that no page has shown. */
   async #endSync(token?: string): Promise<void> {
     const { synced, inboxAsked } = this.#listing;
-    for (const id of [...this.cursors.unlisted.keys()].sort(compareText)) {
+    for (const id of this.cursors.roll.end(this.ledger, !this.ledger.account.token || !synced)) {
       const t = this.ledger.timelines.get(id);
       if (!t) continue;
       const followsSettings = id === this.ledger.settings && t.priority > Priority.Background;

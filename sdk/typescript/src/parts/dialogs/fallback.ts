@@ -44,7 +44,7 @@ export class Fallback {
   }
 
   async #endCursors(): Promise<void> {
-    for (const id of this.cursors.unlisted.keys()) {
+    for (const id of this.cursors.roll.end(this.ledger, true)) {
       const t = this.ledger.change(id);
       if (t) this.cursors.takeUnlisted(t, true);
     }

@@ -1,8 +1,10 @@
 import { Priority } from "../../timeline.js";
 import type { Follow, GatewayFrame, Opened, Problem } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
-import type { Tracked } from "../ledger/tracked.js";
+import { frozen, type Tracked } from "../ledger/tracked.js";
+import { outdateSummaries } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
+import type { Channels } from "./channels.js";
 
 /** Bounds the items of one request. */
 const maxSubscribes = 256;
@@ -21,7 +23,7 @@ export class Subscriptions {
   /** When needless subscriptions stop waiting for an open. */
   #closeAt?: number;
 
-  constructor(private readonly ledger: Ledger, private readonly link: Link) {}
+  constructor(private readonly ledger: Ledger, private readonly link: Link, private readonly channels: Channels) {}
 
   /** Begins a connection. */
   reset(): void {
@@ -39,10 +41,33 @@ export class Subscriptions {
     return this.link.v2 && suits && (this.#open.has(id) || this.#open.size < maxOpen);
   }
 
-  /** Reports whether a timeline needs a subscription, or one of the other kind. */
+  /** Reports whether a timeline needs a subscription, or one of another kind. */
   lacks(t: Tracked): boolean {
-    if (t.priority === Priority.Background || t.unfollowable) return false;
-    return !t.subscribed || this.#open.has(t.id) !== this.opens(t);
+    const unwatched = t.priority === Priority.Background;
+    if (t.unfollowable || t.allowance || (unwatched && !this.channels.has(t))) return false;
+    // A pull brings what a channel has missed, within the budget.
+    if (!t.subscribed) return !unwatched || (!this.link.awaitsSync() && !frozen(t) && t.announced <= t.complete);
+    return this.#open.has(t.id) !== this.opens(t) || t.unwatched !== unwatched ||
+      t.withoutReactions !== this.#leavesOutReactions(t);
+  }
+
+  /** Reports whether a subscription does. On the screen that needs the counts of an open one. */
+  #leavesOutReactions(t: Tracked): boolean {
+    return !!t.quietReactions && this.link.catchesUp() && (t.priority !== Priority.OnScreen || this.opens(t));
+  }
+
+  /** Notes the kind of a new subscription, and returns its request. */
+  #follow(t: Tracked): Follow {
+    if (t.views.owedTo > t.views.toldTo) outdateSummaries(t); // the last one has ended before it told them
+    t.views.owedTo = 0;
+    t.withoutReactions = this.#leavesOutReactions(t);
+    t.unwatched = t.priority === Priority.Background;
+    t.getsCounts = t.withoutReactions && this.#open.has(t.id);
+    const after = t.fromNow ? 0 : t.complete; // a trim moves complete before it is learnt
+    return {
+      timeline: t.id, after_seq_id: String(after), newest: t.fromNow, digest: after ? t.digest : "",
+      ...(t.withoutReactions && { without_reactions: true }), ...(t.unwatched && { background: true }),
+    };
   }
 
   subscribe(all: Tracked[]): void {
@@ -51,7 +76,7 @@ export class Subscriptions {
       t.subscribed = true;
       this.#open.delete(t.id);
     }
-    this.link.ask("subscribe", { subscribe: { timelines: asked.map(followOf) } }, (f) => {
+    this.link.ask("subscribe", { subscribe: { timelines: asked.map((t) => this.#follow(t)) } }, (f) => {
       if (!f.done) this.#failed(asked, f.problem);
     });
   }
@@ -72,8 +97,9 @@ export class Subscriptions {
     this.#open.add(t.id);
     this.#opening++;
     this.#closeAt = undefined;
-    this.link.ask("open", { open: { follow: followOf(t), close } }, ({ opened, problem }) => {
+    this.link.ask("open", { open: { follow: this.#follow(t), close } }, ({ opened, problem }) => {
       this.#opening--;
+      if (opened && t.getsCounts) this.ledger.change(t.id); // windows ask for the counts that are outdated
       if (opened) return this.#showMarks(t.id, opened);
       this.#open.delete(t.id);
       this.link.unfollowed.push(...close);
@@ -82,9 +108,10 @@ export class Subscriptions {
   }
 
   /** Gives the app the cursors of an opened conversation as receipts. */
-  #showMarks(timeline: string, { marks = [], next_page_token }: Opened): void {
+  #showMarks(timeline: string, { marks = [], next_page_token, receipt_counts }: Opened): void {
     const tell = (frame: GatewayFrame) => this.ledger.emit({ kind: "news", frame });
     for (const mark of marks) if (mark.reader !== this.ledger.hiddenReader()) tell({ receipt: { ...mark, timeline } });
+    if (receipt_counts) tell({ receipt_counts: { ...receipt_counts, timeline } });
     if (next_page_token) tell({ opened: { next_page_token } });
   }
 
@@ -107,6 +134,8 @@ export class Subscriptions {
   ended(t: Tracked, p: Problem): void {
     t.subscribed = false;
     this.#open.delete(t.id);
+    // The gateway may have left out the notice of a post that the subscription was to bring.
+    if (t.channel) this.link.resync();
     if (t.left) return;
     if (t.role && !t.resubscribed && p.title === "PERMISSION_DENIED") {
       // A change of the participation ends a subscription too, and its inbox entry may have come first.
@@ -130,9 +159,4 @@ export class Subscriptions {
       this.ledger.change(t.id);
     }
   }
-}
-
-function followOf(t: Tracked): Follow {
-  const after = t.fromNow ? 0 : t.complete; // a trim moves complete before it is learnt
-  return { timeline: t.id, after_seq_id: String(after), newest: t.fromNow, digest: after ? t.digest : "" };
 }

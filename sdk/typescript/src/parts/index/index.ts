@@ -10,9 +10,11 @@ import { isBlank, isExpired } from "../../terms.js";
 import { firstOf, type Filter, type Selection, type Summary, type TagCount } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
-import type { Tracked } from "../ledger/tracked.js";
+import { noteQuiet, type Tracked } from "../ledger/tracked.js";
 import { counts } from "../ledger/unread.js";
-import { changeGaps, outdateAll, outdateTags, repliesRead, selection, unsentMark } from "../ledger/viewing.js";
+import {
+  changeGaps, outdateAll, outdateSummaries, outdateTags, repliesRead, selection, unsentMark,
+} from "../ledger/viewing.js";
 import type * as wire from "../../wire.js";
 
 // Beyond maxSelections, a timeline forgets those that were last fetched more than selectionLife milliseconds ago.
@@ -23,6 +25,8 @@ const selectionLife = 60_000;
 export interface StoredSummary extends Summary {
   seq: number;
   at: number;
+  /** The SeqId up to which the gateway has counted the reactions since. */
+  toldAt?: number;
 }
 
 export const tagCountOf = (c?: wire.TagCount): TagCount => ({
@@ -62,12 +66,15 @@ export class Index {
   async noteTags(t: Tracked, m: Message): Promise<void> {
     if (this.ledger.isFeed(t.id)) return;
     const one = only(seqOf(m));
-    t.views.fresh.summaries = union(t.views.fresh.summaries, one); // whatever refers to it comes later
+    // Whatever refers to it comes later.
+    if (!find(t.untold, one.first)) t.views.fresh.summaries = union(t.views.fresh.summaries, one);
+    t.untold = without(t.untold, span(1, one.last));
     if (t.threads && !mentions(m, this.ledger.config.user)) t.views.fresh.replies = union(t.views.fresh.replies, one);
     outdateTags(t, m);
     changeGaps(t, (s) => (!s.tag || matches(s, m) ? s.gaps : union(s.gaps, one)));
     if (threadOf(m) && !m.revision?.redacted) await this.#noteReply(t, threadOf(m), seqOf(m));
     const reaction = reactionOf(m);
+    if (reaction) noteQuiet(t, one);
     if (reaction && userOf(m.sender) === this.ledger.config.user) await this.#keepOwnReaction(t, seqOf(m), reaction);
     if (isOwnRevision(m)) await this.#noteRevision(t, m);
   }
@@ -86,6 +93,30 @@ export class Index {
       if (replies.count === 0 || isExpired(stored)) t.views.reacted = seq;
       replies.count++;
       replies.last = seq;
+    });
+  }
+
+  /** Takes reactions and superseded revisions that the stream passes without having them. */
+  noteCrossed(t: Tracked, crossed: Interval): void {
+    if (this.ledger.isFeed(t.id)) return;
+    if (t.subscribed && t.getsCounts) t.views.owedTo = crossed.last;
+    else outdateSummaries(t);
+    noteQuiet(t, crossed);
+    // Nothing refers to them. With them, the fresh counts and the gaps of tags stay few intervals.
+    const { fresh } = t.views;
+    fresh.summaries = union(fresh.summaries, crossed);
+    fresh.replies = union(fresh.replies, crossed);
+    this.storeSelection(t, selection(t, {}));
+    changeGaps(t, (s) => (s.withoutReplies ? s.gaps : union(s.gaps, crossed)));
+  }
+
+  /** Takes counts up to the SeqId last that do not say which reactions are the user's. */
+  takeReactions(t: Tracked, given: wire.MessageSummary, last: number): Promise<void> {
+    return this.changeSummary(t, seqOf(given), (s) => {
+      if (last <= s.at) return;
+      s.reactions = (given.reactions ?? []).map(({ key = "", count }) =>
+        ({ key, count: num(count), own: s.reactions.some((old) => old.own && old.key === key) }));
+      s.toldAt = last;
     });
   }
 
@@ -133,7 +164,7 @@ export class Index {
   /** Keeps a reaction on the screen between its echo and the next count. */
   #keepOwnReaction(t: Tracked, seq: number, reaction: Reaction): Promise<void> {
     t.views.reacted = seq;
-    return this.changeSummary(t, reaction.target, (s) => seq > s.at && react(s, reaction));
+    return this.changeSummary(t, reaction.target, (s) => seq > Math.max(s.at, s.toldAt ?? 0) && react(s, reaction));
   }
 
   /** Takes what the cluster has counted up to the SeqId at, for the messages seqs. */

@@ -2,7 +2,7 @@ import type { Setting } from "../../dialog.js";
 import { follows, initialDigest } from "../../digest.js";
 import { millisOf, num, seqOf } from "../../encoding.js";
 import { find, only, span, union, within, without, type Interval } from "../../intervals.js";
-import { isAloud, isCollapsed, isOwnRevision, withContent } from "../../message.js";
+import { isAloud, isCollapsed, isOwnRevision, withContent, withoutGap } from "../../message.js";
 import {
   accountKey, corrupt, messageKey, previewKey, scanRecords, summaryKey, timelineKey, type Account, type Batch,
   type Store,
@@ -41,6 +41,8 @@ export class Ledger {
   readonly timelines = new Map<string, Tracked>();
   /** The timelines that may need a request. */
   readonly pending = new Set<Tracked>();
+  /** The ids of those that may have changed since the list was last asked for. */
+  readonly changedSinceList = new Set<string>();
   /** How far the time of a step is ahead of the device's clock. */
   setBack = 0;
   readonly settings: string;
@@ -112,7 +114,9 @@ export class Ledger {
   /** Returns a timeline that the step may change, if the device knows it. */
   change(id = ""): Tracked | undefined {
     const t = this.timelines.get(id);
-    if (t) this.touched.add(t);
+    if (!t) return undefined;
+    this.touched.add(t);
+    this.changedSinceList.add(id);
     return t;
   }
 
@@ -124,6 +128,7 @@ export class Ledger {
     if (after === 0) t.digest = await initialDigest(id);
     this.timelines.set(id, t);
     this.touched.add(t);
+    this.changedSinceList.add(id);
     return t;
   }
 
@@ -215,7 +220,7 @@ export class Ledger {
   /** Stores an entry. It keeps no content of one that is bare, or whose timer has run out. */
   async put(t: Tracked, m: Message): Promise<void> {
     if (this.#noteWithheld(t, m)) return;
-    m = await this.lapsed(m);
+    m = await this.lapsed(withoutGap(m));
     this.noteTimer(t, m);
     const seq = seqOf(m);
     if (!this.#written.has(t.id)) this.#written.set(t.id, new Map());

@@ -30,6 +30,10 @@ export interface Tracked extends Viewed, Access {
   expiryDue: number;
   copiesFrom: number;
   withheld: Withholding;
+  /** Counts the entries of the hole that the inbox has had. They have counted against its allowance already. */
+  brought: number;
+  /** Entries above complete whose counts of reactions have come too early. */
+  untold: Intervals;
 }
 
 /** Access holds for one connection and one participation. */
@@ -51,6 +55,22 @@ interface Access {
   movedBack: boolean;
   /** A subscription has told where the timeline ends. */
   heard: boolean;
+  /** These describe the last subscription. An unwatched one is in the background, and only an open one gets counts. */
+  withoutReactions: boolean;
+  unwatched: boolean;
+  getsCounts: boolean;
+  /** It is absent unless the timeline is too far behind. */
+  allowance?: Allowance;
+}
+
+/** Allowance says how many messages up to the SeqId last a timeline takes. If there are more, it skips them. */
+interface Allowance {
+  last: number;
+  messages: number;
+  /** A subscription may still bring some of them. */
+  streamed: boolean;
+  /** The server time of the newest message whose revisions the device needs. */
+  newestMillis: number;
 }
 
 /** Refusals hold until the user's grants or role change, at the longest. */
@@ -61,7 +81,7 @@ export const noRefusals = {
 /** The Access with which a connection and a participation begin. */
 export const noAccess: Readonly<Access> = {
   ...noRefusals, subscribed: false, probed: false, hiddenAsked: false, unaccounted: false, movedBack: false,
-  heard: false,
+  heard: false, withoutReactions: false, unwatched: false, getsCounts: false, allowance: undefined,
 };
 
 /** Returns what reports, for the timelines of a request, whether the answer about one still counts. */
@@ -81,6 +101,7 @@ export function track(t: Timeline, saved?: Timeline): Tracked {
   return Object.assign(newTimeline(t.id), t, {
     saved, wanted: [], uncounted: false, overtaken: false, unseen: false, previewed: 0, turn: 0, returned: false,
     ...noAccess, expiryDue: 0, copiesFrom: 0, withheld: { last: 0, millis: 0 }, views: noViews(),
+    brought: 0, untold: [],
   });
 }
 
@@ -158,3 +179,15 @@ export function confirmThreadMark(t: Tracked, root: number, read: number): void 
     latest: t.threads.latest.map((th) => (th.root === root && read > (th.read ?? 0) ? { ...th, read } : th)),
   };
 }
+
+/** Returns the SeqId of the last stored entry, or 0. */
+export const lastStored = (t: Timeline): number => t.intervals.at(-1)?.last ?? 0;
+
+/** Takes reactions that the stream passes. */
+export function noteQuiet(t: Timeline, run: Interval): void {
+  if (t.quietReactions) t.quietRun = t.quietRun?.last === run.first - 1 ? span(t.quietRun.first, run.last) : run;
+}
+
+/** Reports whether a mark would rise, and pass nothing but quiet reactions. */
+export const passesOnlyReactions = ({ quietRun }: Timeline, from: number, to: number): boolean =>
+  !!quietRun && from < to && quietRun.first <= from + 1 && to <= quietRun.last;

@@ -1,8 +1,8 @@
-import { find, only, without, type Interval, type Intervals } from "../../intervals.js";
+import { find, only, span, without, type Interval, type Intervals } from "../../intervals.js";
 import { sameFilter } from "../../message.js";
 import { refersTo, tagsOf, type Tagged } from "../../tags.js";
 import type { Following } from "../../thread.js";
-import type { Filter, Selection, TagMark, Timeline } from "../../timeline.js";
+import { timerOf, type Filter, type Selection, type TagMark, type Timeline } from "../../timeline.js";
 
 /** PageWish asks for as many messages as its interval has SeqIds: back from the last, or forward from the first. */
 export type PageWish = Filter & Interval & { forward?: true };
@@ -40,6 +40,9 @@ export interface Viewing {
   countAt: number;
   /** The SeqId of the user's last reaction, or of a reply that keeps a timed root. Older counts would undo it. */
   reacted: number;
+  /** How far the counts of an open conversation have come, and the last reaction crossed in reliance on them. */
+  toldTo: number;
+  owedTo: number;
   /** The stored entries that views have passed over because of an expiry. They need not be read again. */
   void: Intervals;
   /**
@@ -56,13 +59,24 @@ export interface Viewed extends Timeline {
 
 export const noViews = (): Viewing => ({
   pages: [], unrevised: [], fresh: countsOf(), asking: countsOf(), wished: countsOf(), countAt: 0, reacted: 0,
-  sentMarks: new Map(), replied: [], void: [], postponed: [], retryAt: 0,
+  sentMarks: new Map(), replied: [], void: [], postponed: [], retryAt: 0, toldTo: 0, owedTo: 0,
 });
 
-/** Follows a part of the timeline that the device will never see. */
-export function forgetViews(t: Viewed): void {
-  t.selections = undefined;
+/**
+ * Follows a part of the timeline that the device will never see. It keeps the gaps that quiet reactions have left up to
+ * a SeqId: windows need them to get from one stored message to the next. With a timer, a gap may also be an expired
+ * root that has replies by now.
+ */
+export function forgetViews(t: Viewed, keptTo = 0): void {
+  const kept = selection(t, {});
+  const gaps = without(kept.gaps, span(keptTo + 1));
+  t.selections = t.quietReactions && !timerOf(t) && gaps.length > 0 ? [{ ...kept, gaps }] : undefined;
   t.views = noViews();
+}
+
+/** Follows reactions or replies to some messages. */
+export function outdateSummaries({ views }: Viewed, of = span(1)): void {
+  for (const c of [views.fresh, views.asking]) c.summaries = without(c.summaries, of);
 }
 
 export function selection(t: Viewed, f: Filter): Selection {

@@ -82,6 +82,11 @@ export class Link {
     return this.up && !!this.ledger.account.terms;
   }
 
+  /** Reports whether the device may do without the entries that it does not need. */
+  catchesUp(): boolean {
+    return this.v2 && this.hasTerms();
+  }
+
   /** Reports whether the first sync may yet allow them. */
   awaitsTerms(): boolean {
     return this.dialogs && !this.toldOfTerms && !this.ledger.account.terms;

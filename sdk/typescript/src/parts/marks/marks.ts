@@ -3,7 +3,9 @@ import { mayPass } from "../../problems.js";
 import type { AckItem, GatewayFrame, TimelineError } from "../../wire.js";
 import { countOwn, renew } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
-import { endReminder, frozen, hasUnsentMarks, separateMarks, suspect, type Tracked } from "../ledger/tracked.js";
+import {
+  endReminder, frozen, hasUnsentMarks, passesOnlyReactions, separateMarks, suspect, type Tracked,
+} from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
 import { reportDelays } from "../link/progress.js";
 import type { Stream } from "../stream/stream.js";
@@ -37,8 +39,20 @@ export class Marks {
     this.#ackAt = undefined;
   }
 
+  /**
+   * Returns the timeline for a read mark, unless the mark would tell nothing. That must not count as a change: an app
+   * that marks after each one would never come to rest.
+   */
+  #toMark(id: string, seq: number): Tracked | undefined {
+    const t = this.ledger.timelines.get(id);
+    const needless = t?.unread === 0 && !t.markedUnread && passesOnlyReactions(t, t.read, Math.min(seq, t.complete));
+    return needless ? undefined : this.ledger.change(id);
+  }
+
   /** Marks everything as read up to a SeqId, but not beyond complete. */
-  markRead(t: Tracked, seq: number): void {
+  markRead(id: string, seq: number): void {
+    const t = this.#toMark(id, seq);
+    if (!t) return;
     const read = Math.min(seq, t.complete);
     if (t.mainOnly && read > Math.max(t.threads?.read ?? t.readAcked, t.unsentRead ?? 0)) {
       if (t.unreadReplies) this.link.reportWithin(reportDelays.awaited);
@@ -49,7 +63,9 @@ export class Marks {
   }
 
   /** Is markRead, but leaves the replies in collapsed threads unread. */
-  markMainRead(t: Tracked, seq: number): void {
+  markMainRead(id: string, seq: number): void {
+    const t = this.#toMark(id, seq);
+    if (!t) return;
     separateMarks(t);
     this.#raiseRead(t, seq);
   }
@@ -81,6 +97,7 @@ export class Marks {
 
   /** Reports whether the cluster has yet to confirm what the device has stored of a timeline. */
   owesStored(t: Tracked): boolean {
+    if (passesOnlyReactions(t, t.delivered, t.complete)) return false;
     return !frozen(t) && !t.unackable && t.complete > t.delivered && this.ledger.acknowledges(t.id);
   }
 

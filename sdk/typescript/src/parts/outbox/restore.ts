@@ -71,7 +71,8 @@ export class Restore {
     keepFollows(t, (f) => f.root <= equal);
     t.expired = t.expiredMillis = undefined;
     t.termless &&= Math.min(t.termless, equal);
-    forgetViews(t);
+    forgetViews(t, equal);
+    t.quietRun = undefined;
     this.ledger.dropSummaries(t, span(1));
     t.unsummed = t.intervals;
   }

@@ -52,16 +52,20 @@ export class Holes {
     if (!before) this.#parked++;
   }
 
-  /** Removes and returns the message after complete, if it is parked. */
-  takeNext(t: Tracked): Parked | undefined {
+  /** Removes and returns the first parked message that the stream can go on with. */
+  takeNext(t: Tracked, isNext: (m: Message) => boolean): Parked | undefined {
     const parked = this.#holes.get(t)?.parked;
-    const m = parked?.get(t.complete + 1);
-    if (parked?.delete(t.complete + 1)) this.#parked--;
+    if (!parked) return undefined;
+    let seq = t.complete + 1;
+    if (!parked.has(seq)) seq = Math.min(...[...parked.keys()].filter((key) => isNext(parked.get(key)!.message)));
+    const m = parked.get(seq);
+    if (parked.delete(seq)) this.#parked--;
     return m;
   }
 
   /** Notes whether a step has opened or closed a hole. */
   settle(t: Tracked): void {
+    if (t.announced <= t.complete) t.brought = 0;
     if (t.announced <= t.complete && !this.#holes.has(t)) return;
     const hole = this.#of(t);
     if (t.announced <= t.complete) hole.since = longAgo;
@@ -104,6 +108,6 @@ export class Holes {
   pullAt(t: Tracked): number {
     const { quiet, age } = t.priority === Priority.OnScreen ? onScreen : inBackground;
     const { lastPush, since } = this.#of(t);
-    return t.wanted.length > 0 ? longAgo : Math.min(lastPush + quiet, since + age);
+    return t.wanted.length > 0 || t.allowance ? longAgo : Math.min(lastPush + quiet, since + age);
   }
 }

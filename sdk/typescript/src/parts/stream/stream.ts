@@ -2,21 +2,20 @@ import { applied, muteOf } from "../../dialog.js";
 import { follows } from "../../digest.js";
 import { millisOf, num, seqOf, userOf } from "../../encoding.js";
 import { find, span, union, without, type Intervals } from "../../intervals.js";
-import { isAloud, isCollapsed, isOwnRevision } from "../../message.js";
-import { Doubt, type Role } from "../../timeline.js";
+import { isAloud, isCollapsed, isOwnRevision, withoutGap } from "../../message.js";
+import { Doubt, Priority, type Role } from "../../timeline.js";
 import { isTimeline } from "../../validate.js";
 import type { Cursor, Message, TailMessages } from "../../wire.js";
 import type { Index } from "../index/index.js";
 import type { Ledger } from "../ledger/ledger.js";
-import {
-  dropPreview, frozen, hasContent, mayMissRecalls, noRefusals, suspect, type Tracked,
-} from "../ledger/tracked.js";
+import { frozen, hasContent, mayMissRecalls, noRefusals, suspect, type Tracked } from "../ledger/tracked.js";
 import { count, noReplies } from "../ledger/unread.js";
-import { changeGaps, forgetViews } from "../ledger/viewing.js";
+import { changeGaps } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import { reportDelays } from "../link/progress.js";
 import type { Outbox } from "../outbox/outbox.js";
 import type { Restore } from "../outbox/restore.js";
+import type { Gaps } from "./gaps.js";
 import type { Holes, Parked } from "./holes.js";
 import { numberIn, roleOf, takeLacks, takeLifetime } from "./participation.js";
 import type { Resets } from "./resets.js";
@@ -34,6 +33,7 @@ export class Stream {
     private readonly outbox: Outbox,
     private readonly restore: Restore,
     private readonly holes: Holes,
+    private readonly gaps: Gaps,
     private readonly revisions: Revisions,
     private readonly resets: Resets,
   ) {}
@@ -68,10 +68,11 @@ export class Stream {
   }
 
   /** Decides how soon the cluster learns of a stored entry. */
-  #noteProgress(m: Message): void {
+  #noteProgress(t: Tracked, m: Message): void {
     this.link.progress.unreported++;
     if (!isAloud(m) || userOf(m.sender) === this.ledger.config.user) return;
-    this.link.reportWithin(this.#crowded ? reportDelays.crowded : reportDelays.awaited);
+    const crowded = this.#crowded || (t.channel && t.priority === Priority.Background);
+    this.link.reportWithin(crowded ? reportDelays.crowded : reportDelays.awaited);
   }
 
   /** Takes a message in whatever order it comes. */
@@ -79,7 +80,7 @@ export class Stream {
     const seq = seqOf(m.message);
     if (seq <= t.complete) return;
     t.announced = Math.max(t.announced, seq);
-    if (seq === t.complete + 1 && !frozen(t)) {
+    if (this.gaps.isNext(t, m.message) && !frozen(t)) {
       await this.#apply(t, m);
       return this.drain(t);
     }
@@ -88,17 +89,20 @@ export class Stream {
 
   /** Applies what is parked and next, and forgets what is parked and past. */
   async drain(t: Tracked): Promise<void> {
-    for (let m; !frozen(t) && (m = this.holes.takeNext(t)); ) await this.#apply(t, m);
+    const isNext = (m: Message): boolean => this.gaps.isNext(t, m);
+    for (let m; !frozen(t) && (m = this.holes.takeNext(t, isNext)); ) await this.#apply(t, m);
     this.holes.unpark(t, t.complete);
   }
 
-  /** Applies the message after complete, unless its digest does not fit. It then stays missing. */
+  /** Applies the next message, unless its digest does not fit. It then stays missing. */
   async #apply(t: Tracked, { message: m, derived }: Parked): Promise<void> {
-    if (!(t.digest && (await follows(t.digest, m)))) {
+    const previous = seqOf(m) > t.complete + 1 ? m.gap?.digest : t.digest;
+    if (!(previous && (await follows(previous, m)))) {
       if (derived) return;
-      if (t.digest) return this.ledger.damaged(t, seqOf(m));
+      if (previous) return this.ledger.damaged(t, seqOf(m));
     }
-    if (!derived && this.ledger.acknowledges(t.id)) this.#noteProgress(m); // a derived one has counted in the inbox
+    this.gaps.cross(t, seqOf(m) - 1, previous);
+    if (!derived && this.ledger.acknowledges(t.id)) this.#noteProgress(t, m); // a derived one has counted in the inbox
     t.complete = seqOf(m);
     if (!this.link.knowsTerms && t.timerSeconds !== undefined) t.termless = t.complete;
     t.digest = m.digest ?? "";
@@ -108,17 +112,29 @@ export class Stream {
     count(this.ledger, t, m);
     await this.index.noteTags(t, m);
     await this.outbox.echo(t, m);
-    if (this.ledger.refersToConversation(m)) return this.#derive(m);
-    if (isOwnRevision(m)) return this.revisions.revise(t, m);
-    if (this.ledger.isParticipation(m)) return this.#takeParticipation(m);
-    if (m.revises?.redacted) await this.revisions.redactCopies(t, m);
+    if (!(await this.takeEffect(t, m))) return;
     await this.restore.recallAgain(t, m);
     this.takeMutes([m]);
     const source = this.ledger.timelines.get(m.source?.timeline ?? "");
     // It has a count, but does not get its messages out of the inbox.
     if (source?.listed && !source.subscribed) this.link.resync();
     if (!m.silent && !isCollapsed(t, m)) t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
-    this.ledger.emit({ kind: "arrived", timeline: t.id, new: m });
+    this.ledger.emit({ kind: "arrived", timeline: t.id, new: withoutGap(m) });
+  }
+
+  /** Changes what an entry is about, and reports whether the app gets the entry as a message. */
+  async takeEffect(t: Tracked, m: Message): Promise<boolean> {
+    if (this.ledger.refersToConversation(m)) {
+      await this.#derive(m);
+    } else if (isOwnRevision(m)) {
+      await this.revisions.revise(t, m);
+    } else if (this.ledger.isParticipation(m)) {
+      await this.#takeParticipation(m);
+    } else {
+      if (m.revises?.redacted) await this.revisions.redactCopies(t, m);
+      return true;
+    }
+    return false;
   }
 
   /**
@@ -142,6 +158,8 @@ export class Stream {
     await this.placeJoined(t, before);
     const message = { ...entry, timeline: t.id, seq_id: source.seq_id, digest: source.digest };
     await this.take(t, { message, derived: true });
+    this.gaps.keepOvertaken(t, message);
+    if (seqOf(message) > t.complete && !message.revises) t.brought++;
     if (!redacts) return;
     const restored = t.doubt === Doubt.Restored;
     // The SeqId may be another message's. A verify and a pull tell.
@@ -259,7 +277,7 @@ export class Stream {
   async placeJoined(t: Tracked, after: number): Promise<void> {
     if (!t.joinedMillis) return;
     t.joinedMillis = undefined;
-    await this.#jump(t, after);
+    await this.jump(t, after);
   }
 
   /** Ends all requests about a conversation. Its messages stay, as far as dropUnreached leaves them. */
@@ -309,32 +327,15 @@ export class Stream {
     return true;
   }
 
-  /** Has the stream of messages go on at the end of the timeline. */
-  async skip(t: Tracked): Promise<void> {
-    this.ledger.emit({ kind: "skipped", timeline: t.id, from: t.complete + 1, to: t.announced });
-    if (t.id === this.ledger.inbox) {
-      this.link.setMissed(true);
-    } else {
-      this.ledger.drop(t, span(1)); // what is skipped may have edited or recalled any of it
-      forgetViews(t);
-      t.stale ||= t.counted < t.announced;
-      if (t.previewed < t.announced) dropPreview(t);
-    }
-    t.turn++;
-    t.wanted = [];
-    this.link.unfollow(t);
-    await this.#jump(t, t.announced);
-  }
-
-  /** Moves complete forward without the messages. */
-  async #jump(t: Tracked, to: number): Promise<void> {
+  /** Moves complete forward without the messages. The digest there may be unknown. */
+  async jump(t: Tracked, to: number, digest = ""): Promise<void> {
     if (to > t.complete) {
       t.complete = to;
       t.delivered = to;
       t.consumed = to;
       t.announced = Math.max(t.announced, to);
       t.counted = Math.max(t.counted, to);
-      t.digest = "";
+      t.digest = digest;
       this.outbox.forgetSent(t);
     }
     await this.drain(t);

@@ -1,12 +1,13 @@
 import { num, seqOf } from "../../encoding.js";
 import { find, only, span, union, without, type Intervals } from "../../intervals.js";
 import { dialogsRetry, lacksDialogs } from "../../problems.js";
-import type { DeviceFrame, GatewayFrame, ReadResponse } from "../../wire.js";
+import { reactionOf } from "../../tags.js";
+import type { DeviceFrame, GatewayFrame, Reacted, ReadResponse } from "../../wire.js";
 import { pullMessages } from "../fetch/pulls.js";
 import { tagCountOf, type Index } from "../index/index.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { frozen, suspect, want, type Tracked } from "../ledger/tracked.js";
-import { countsOf, hasCounts, selection, startOf, type PageWish } from "../ledger/viewing.js";
+import { countsOf, hasCounts, outdateSummaries, selection, startOf, type PageWish } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Outbox } from "../outbox/outbox.js";
 import type { Stream } from "../stream/stream.js";
@@ -117,6 +118,33 @@ export class Pages {
     const s = selection(t, p);
     if (gaps.length > 0) this.index.storeSelection(t, { ...s, gaps: gaps.reduce(union, s.gaps) });
     await this.index.takeSummaries(t, messages.map(seqOf), page.summaries ?? [], num(head?.last_seq_id));
+  }
+
+  /** Takes the new counts of an open conversation. Where they may not fit what the device has, windows ask. */
+  async takeReacted({ timeline, last_seq_id, summaries = [], incomplete }: Reacted): Promise<void> {
+    const t = this.ledger.known(timeline);
+    if (!t) return;
+    const last = num(last_seq_id);
+    const { asking, reacted, toldTo } = t.views;
+    const doubtful = frozen(t) || last < Math.max(reacted, toldTo);
+    t.views.toldTo = Math.max(toldTo, last);
+    if (incomplete) {
+      outdateSummaries(t);
+      t.untold = union(t.untold, span(t.complete + 1, last));
+    }
+    // Nothing tells if a shared count includes a reaction of the outbox.
+    const pending = this.outbox.operations.filter((op) => op.timeline === t.id && !op.reason);
+    for (const given of summaries) {
+      const seq = seqOf(given);
+      if (seq > t.complete) {
+        t.untold = union(t.untold, only(seq));
+      } else if (doubtful || pending.some((op) => reactionOf(op)?.target === seq)) {
+        outdateSummaries(t, only(seq));
+      } else {
+        asking.summaries = without(asking.summaries, only(seq)); // the answer in flight may be older
+        await this.index.takeReactions(t, given, last);
+      }
+    }
   }
 
   /** Asks for counts that views lack. */
