@@ -36,6 +36,8 @@ type Have struct {
 	// of SeqID. With them the node detects that the timeline is no longer the one that the device
 	// has read; see SyncedTimeline.Diverged. The digest at After is enough for that.
 	Digests []Digest
+	// CatchUp, if not nil, leaves out what a returning reader does not need. It does not go with FromCursor.
+	CatchUp *CatchUp
 }
 
 // SyncRequest asks for new messages in many timelines.
@@ -105,6 +107,9 @@ type SyncedTimeline struct {
 	// Cursor is the cursor of the reader with its unread count, if there is one. Messages do not
 	// start before its Floor.
 	Cursor Cursor
+	// CaughtUp is set if Have.CatchUp has sent or left out an entry. Messages are not contiguous then, and More is about
+	// the interval.
+	CaughtUp *CaughtUp
 }
 
 // Sync returns what is new in many timelines, in one call with one budget of bytes. Pass at most
@@ -179,6 +184,7 @@ func (r *SyncRequest) request() *pb.SyncRequest {
 			position.Start = &pb.SyncPosition_FromCursor{FromCursor: true}
 		}
 		position.Digests = verifyPoints(have.Digests)
+		position.CatchUp = have.CatchUp.request()
 		request.Have[i] = position
 	}
 	return request
@@ -192,6 +198,7 @@ func (t *syncReplyTimeline) synced() SyncedTimeline {
 		PreviousDigest: digestOf(t.GetPreviousDigest()),
 		More:           t.GetHasMore(),
 		Trimmed:        tidemark.SeqID(t.GetTrimmedToSeqId()),
+		CaughtUp:       caughtUpOf(t.GetCaughtUp(), t.messages),
 	}
 	if d := t.GetDiverged(); d != nil {
 		synced.Diverged = &tidemark.DivergedError{
@@ -260,7 +267,7 @@ func (a *syncAll) run(ctx context.Context, yield func(SyncedTimeline, error) boo
 		for i := range synced.Timelines {
 			t := &synced.Timelines[i]
 			news := len(t.Messages) > 0 || t.Diverged != nil || t.Timeline.Last < t.After || t.Trimmed > t.Timeline.Last
-			if news && !yield(*t, nil) {
+			if (news || t.CaughtUp != nil) && !yield(*t, nil) {
 				return nil
 			}
 		}
@@ -304,6 +311,8 @@ func advance(have []Have, synced *Synced, mayBeBehind bool) {
 			continue
 		}
 		switch {
+		case t.CaughtUp != nil && position.CatchUp != nil:
+			t.CaughtUp.advance(position)
 		case n > 0:
 			last := &t.Messages[n-1]
 			position.After, position.FromCursor, position.Digests = last.SeqID, false, nil

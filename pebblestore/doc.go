@@ -148,6 +148,8 @@
 //	first lean seq uvarint  entries that are no messages uvarint      before until
 //	last seq uvarint of the open span, or 0  earlier uvarint, unless that is 0      after each ordinal
 //
+// Version 5 is of a timeline that ends in quiet reactions (gaps.go). It has their number u32 before the first lean seq.
+//
 // Message record; the timeline id and the SeqID are known from the key:
 //
 //	version u8
@@ -167,9 +169,11 @@
 //	type text
 //	attributes          uvarint count, then for each: key text, value text
 //	payload text
-//	expiry uvarint  thread uvarint  expired u8
+//	expiry uvarint  thread uvarint  flags u8 (bit 0: it has expired)
 //	                    only in the versions 3 and 4, which are otherwise 1 and 2. A revision entry
 //	                    can end so too. The thread is 0 while the message's tags have it
+//	after seq uvarint  digest 16 bytes
+//	                    its gap, only with bit 1 of those flags
 //
 // A reference, which is an entry of an inbox, has the first four fields, and then the
 // message that it refers to:
@@ -270,6 +274,8 @@
 //	                      bit 3: readers react; bit 4: only moderators mention all; bit 5: collapsed threads;
 //	                      bit 6: direct; bit 7: private deletions)
 //	version of the participants uvarint  count uvarint  seq up to which no reply counts uvarint, unless it is 0
+//	quiet reactions u8  channel above uvarint  reactions per user u8  allowed keys text
+//	                      unless all four are zero. The seq before them may then be 0
 //
 // Retention policy:
 //

@@ -74,7 +74,7 @@ func (p *pulling) news() ([]query.SyncTimeline, error) {
 		if head.Deleted {
 			head, found = emptyHead(at.Timeline), false
 		}
-		if !at.FromCursor && at.After == head.Last && diverged == nil {
+		if lacksNothing(at, &head) && diverged == nil {
 			continue
 		}
 		pulled := query.SyncTimeline{
@@ -108,6 +108,14 @@ func (p *pulling) news() ([]query.SyncTimeline, error) {
 		news = append(news, pulled)
 	}
 	return news, nil
+}
+
+// lacksNothing reports whether a position is at the end of its timeline, or of the interval that it asks for.
+func lacksNothing(at *query.SyncPosition, h *tidemark.Head) bool {
+	if c := at.CatchUp; c != nil && c.Last != 0 && at.After < h.Last {
+		return c.Last <= at.After
+	}
+	return !at.FromCursor && at.After == h.Last
 }
 
 // emptyHead is the head of a timeline that does not exist.

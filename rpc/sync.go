@@ -78,17 +78,16 @@ func parseSyncPosition(have *tidemarkv1.SyncPosition, at *query.SyncPosition) (e
 
 func parseCatchUp(have *tidemarkv1.SyncPosition) (*query.CatchUp, error) {
 	asked := have.GetCatchUp()
-	last := asked.GetLastSeqId()
 	switch {
 	case asked == nil:
 		return nil, nil
 	case have.GetFromCursor() || len(have.GetOnly()) > 0:
 		return nil, tidemark.Invalid("catch_up", "goes with after_seq_id, and not with from_cursor or only")
-	case last != 0 && last < have.GetAfterSeqId():
-		return nil, tidemark.Invalid("catch_up.last_seq_id", "is %d, before after_seq_id", last)
 	}
 	newest, err := parseOptionalTime("catch_up.newest_stored", asked.GetNewestStored())
-	return &query.CatchUp{Last: tidemark.SeqID(last), SkipAbove: asked.SkipAbove, NewestStored: newest}, err
+	return &query.CatchUp{
+		Last: tidemark.SeqID(asked.GetLastSeqId()), SkipAbove: asked.SkipAbove, NewestStored: newest,
+	}, err
 }
 
 func toCaughtUp(c *query.CaughtUp) *tidemarkv1.CaughtUp {

@@ -16,17 +16,34 @@ type Conversation struct {
 	// AlwaysFanOut is false if the line has FanOut without it. An export has it only if it is true, because earlier
 	// versions refuse the field.
 	AlwaysFanOut *bool `json:"always_fan_out,omitempty"`
-	// The same holds for the next five.
-	ReadersReact         *bool `json:"readers_react,omitempty"`
-	ModeratorsMentionAll *bool `json:"moderators_mention_all,omitempty"`
-	CollapsedThreads     *bool `json:"collapsed_threads,omitempty"`
-	Direct               *bool `json:"direct,omitempty"`
-	PrivateDeletions     *bool `json:"private_deletions,omitempty"`
+	// The same holds for the next eight.
+	ReadersReact         *bool           `json:"readers_react,omitempty"`
+	ModeratorsMentionAll *bool           `json:"moderators_mention_all,omitempty"`
+	CollapsedThreads     *bool           `json:"collapsed_threads,omitempty"`
+	Direct               *bool           `json:"direct,omitempty"`
+	PrivateDeletions     *bool           `json:"private_deletions,omitempty"`
+	QuietReactions       *bool           `json:"quiet_reactions,omitempty"`
+	ReactionLimits       *ReactionLimits `json:"reaction_limits,omitempty"`
+	ChannelAbove         *Uint64         `json:"channel_above,omitempty"`
 	// Lifetime is tidemark.LifetimeAttribute. An export has it on a line before the messages, so that an import can
 	// tell which of them have expired.
 	Lifetime *Uint64 `json:"lifetime,omitempty"`
 	// Timer is tidemark.TimerAttribute. An export has it on a line after the participants.
 	Timer *Uint64 `json:"timer,omitempty"`
+}
+
+// ReactionLimits is tidemark.ReactionLimits.
+type ReactionLimits struct {
+	Keys    []string `json:"keys,omitempty"`
+	PerUser uint32   `json:"per_user,omitempty"`
+}
+
+// ReactionLimitsOf returns nil if there are none.
+func ReactionLimitsOf(l tidemark.ReactionLimits) *ReactionLimits {
+	if l == (tidemark.ReactionLimits{}) {
+		return nil
+	}
+	return &ReactionLimits{l.KeyList(), l.PerUser}
 }
 
 // ConversationOf returns the settings as an export has them.
@@ -37,12 +54,42 @@ func ConversationOf(c tidemark.Conversation) *Conversation {
 		}
 		return nil
 	}
-	return &Conversation{
+	settings := &Conversation{
 		FanOut: new(!c.WithoutFanOut), PrivateReadMarks: &c.PrivateReadMarks, AlwaysFanOut: ifTrue(c.AlwaysFanOut),
 		ReadersReact: ifTrue(c.ReadersReact), ModeratorsMentionAll: ifTrue(c.ModeratorsMentionAll),
 		CollapsedThreads: ifTrue(c.CollapsedThreads), Direct: ifTrue(c.Direct),
-		PrivateDeletions: ifTrue(c.PrivateDeletions),
+		PrivateDeletions: ifTrue(c.PrivateDeletions), QuietReactions: ifTrue(c.QuietReactions),
+		ReactionLimits: ReactionLimitsOf(c.ReactionLimits),
 	}
+	if c.ChannelAbove != 0 {
+		settings.ChannelAbove = new(Uint64(c.ChannelAbove))
+	}
+	return settings
+}
+
+// change returns the settings of the participants that the line asks for.
+func (c *Conversation) change() (change tidemark.ParticipantChange, err error) {
+	change.FanOut = c.FanOut
+	change.PrivateReadMarks = c.PrivateReadMarks
+	var unnamed *bool
+	if c.FanOut != nil {
+		unnamed = new(false)
+		change.ReactionLimits = new(tidemark.ReactionLimits)
+		change.ChannelAbove = new(uint64)
+	}
+	change.AlwaysFanOut = cmp.Or(c.AlwaysFanOut, unnamed)
+	change.ReadersReact = cmp.Or(c.ReadersReact, unnamed)
+	change.ModeratorsMentionAll = cmp.Or(c.ModeratorsMentionAll, unnamed)
+	change.CollapsedThreads = cmp.Or(c.CollapsedThreads, unnamed)
+	change.Direct = cmp.Or(c.Direct, unnamed)
+	change.PrivateDeletions = cmp.Or(c.PrivateDeletions, unnamed)
+	change.QuietReactions = cmp.Or(c.QuietReactions, unnamed)
+	change.ChannelAbove = cmp.Or((*uint64)(c.ChannelAbove), change.ChannelAbove)
+	if l := c.ReactionLimits; l != nil {
+		change.ReactionLimits = new(tidemark.ReactionLimits)
+		*change.ReactionLimits, err = tidemark.NewReactionLimits(l.PerUser, l.Keys...)
+	}
+	return change, err
 }
 
 // Timer returns that of a record which Change accepts, or 0.
@@ -90,18 +137,9 @@ func (r *Record) Change() (change tidemark.ParticipantChange, err error) {
 		return change, tidemark.Invalid("participant", "and conversation must not be on the line of a message")
 	}
 	if c := r.Conversation; c != nil {
-		change.FanOut = c.FanOut
-		change.PrivateReadMarks = c.PrivateReadMarks
-		var unnamed *bool
-		if c.FanOut != nil {
-			unnamed = new(false)
+		if change, err = c.change(); err != nil {
+			return change, err
 		}
-		change.AlwaysFanOut = cmp.Or(c.AlwaysFanOut, unnamed)
-		change.ReadersReact = cmp.Or(c.ReadersReact, unnamed)
-		change.ModeratorsMentionAll = cmp.Or(c.ModeratorsMentionAll, unnamed)
-		change.CollapsedThreads = cmp.Or(c.CollapsedThreads, unnamed)
-		change.Direct = cmp.Or(c.Direct, unnamed)
-		change.PrivateDeletions = cmp.Or(c.PrivateDeletions, unnamed)
 		if c.Timer != nil {
 			seconds := strconv.FormatUint(uint64(*c.Timer), 10)
 			if _, err := tidemark.ParseTimer("conversation.timer", seconds); err != nil {

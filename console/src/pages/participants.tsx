@@ -96,6 +96,10 @@ const Settings = ({ of }: { of: Conversation }) => (
     Deletions: of.private_deletions && "private: nobody learns that another has cleared or hidden the conversation",
     Threads: of.collapsed_threads && "collapsed: replies count only for their followers",
     Direct: of.direct && "at most two participants, who can block each other",
+    Reactions: of.quiet_reactions && "quiet: only their sender and the author get them in the inbox",
+    "Allowed reactions": !!of.reaction_limits?.keys.length && of.reaction_limits.keys.join(" "),
+    "Reactions of a user": !!of.reaction_limits?.per_user && `at most ${of.reaction_limits.per_user} on one message`,
+    "Becomes a channel": of.fan_out && !!of.channel_above && `above ${plural(of.channel_above, "participant")}`,
   }} />
 );
 

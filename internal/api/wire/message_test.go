@@ -29,6 +29,7 @@ func randomMessage(rng *rand.Rand) tidemark.Message {
 	m.Timer = tidemark.Timer{}
 	if some() {
 		m.ExpiresAt, m.Thread = tidemark.Time(rng.Int64N(1<<62)), tidemark.SeqID(rng.Uint64())
+		m.Gap = &tidemark.Gap{After: tidemark.SeqID(rng.Uint64()), Digest: m.Digest}
 	}
 	for i := range m.Digest {
 		m.Digest[i] = byte(rng.Uint32())
@@ -68,6 +69,9 @@ func generatedMessage(m *tidemark.Message) *pb.Message {
 		Timeline: string(m.Timeline), SeqId: uint64(m.SeqID), MessageId: string(m.ID), Sender: m.Sender, Type: m.Type,
 		Payload: m.Payload, Attributes: m.Attributes.Map(), ClientTime: toTimestamp(m.ClientTime),
 		ServerTime: toTimestamp(m.ServerTime), Digest: m.Digest[:], Silent: m.Silent, ThreadSeqId: uint64(m.Thread),
+	}
+	if m.Gap != nil {
+		out.Gap = &pb.Gap{AfterSeqId: uint64(m.Gap.After), Digest: m.Gap.Digest[:]}
 	}
 	if m.ExpiresAt != 0 {
 		out.ExpiresAt = toTimestamp(m.ExpiresAt)

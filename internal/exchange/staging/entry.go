@@ -83,6 +83,9 @@ type Entry struct {
 	CollapsedThreads         *bool
 	Direct                   *bool
 	PrivateDeletions         *bool
+	QuietReactions           *bool
+	ReactionLimits           *tidemark.ReactionLimits
+	ChannelAbove             *uint64
 	// LaterTimer is the timer of the timeline. HasDialogs says that Stage.Dialogs has its read marks.
 	LaterTimer time.Duration
 	HasDialogs bool
@@ -97,7 +100,7 @@ func appendEntry(b []byte, e *Entry) []byte {
 		uint64(e.Kind), e.ordinal, e.file, uint64(e.Line), uint64(e.Time), uint64(e.ClientTime),
 		fromFlag(&e.Undated), fromFlag(&e.MadeID), fromFlag(e.FanOut), fromFlag(e.PrivateReadMarks),
 		fromFlag(e.ReadersReact), fromFlag(e.ModeratorsMentionAll), uint64(e.Lifetime),
-		fromFlag(e.CollapsedThreads), fromFlag(e.Direct), fromFlag(e.PrivateDeletions),
+		fromFlag(e.CollapsedThreads), fromFlag(e.Direct), fromFlag(e.PrivateDeletions), fromFlag(e.QuietReactions),
 		uint64(e.LaterTimer), fromFlag(&e.HasDialogs), uint64(e.Timer.At),
 		fromFlag(e.AlwaysFanOut), uint64(e.Join.Role), uint64(e.Join.First), e.Parent, uint64(len(e.Attributes)),
 	} {
@@ -111,7 +114,7 @@ func appendEntry(b []byte, e *Entry) []byte {
 	for _, attribute := range e.Attributes {
 		b = appendText(appendText(b, attribute.Key), attribute.Value)
 	}
-	return append(appendTags(b, e), e.Payload...)
+	return append(appendLimits(appendTags(b, e), e), e.Payload...)
 }
 
 func appendTags(b []byte, e *Entry) []byte {
@@ -130,6 +133,19 @@ func appendTags(b []byte, e *Entry) []byte {
 		b = appendText(appendText(appendText(b, r.User), r.Key), r.Origin)
 	}
 	return b
+}
+
+// appendLimits writes each number as one more than it is, and 0 for none.
+func appendLimits(b []byte, e *Entry) []byte {
+	var above uint64
+	if e.ChannelAbove != nil {
+		above = *e.ChannelAbove + 1
+	}
+	b = binary.AppendUvarint(b, above)
+	if l := e.ReactionLimits; l != nil {
+		return appendText(binary.AppendUvarint(b, uint64(l.PerUser)+1), l.Keys)
+	}
+	return append(b, 0)
 }
 
 func appendText(b []byte, text string) []byte {
@@ -190,6 +206,15 @@ func (d *decoder) tags(e *Entry) {
 	}
 }
 
+func (d *decoder) limits(e *Entry) {
+	if n := d.number(); n != 0 {
+		e.ChannelAbove = new(n - 1)
+	}
+	if n := d.number(); n != 0 {
+		e.ReactionLimits = &tidemark.ReactionLimits{PerUser: uint32(n - 1), Keys: d.text()}
+	}
+}
+
 // decode returns an entry that shares no memory with the record.
 func (s *Stage) decode(record []byte) (e Entry) {
 	d := decoder(record)
@@ -209,6 +234,7 @@ func (s *Stage) decode(record []byte) (e Entry) {
 	e.CollapsedThreads = d.flag()
 	e.Direct = d.flag()
 	e.PrivateDeletions = d.flag()
+	e.QuietReactions = d.flag()
 	e.LaterTimer = time.Duration(d.number())
 	e.HasDialogs = d.number() == flagTrue
 	e.Timer.At = tidemark.Time(d.number())
@@ -229,6 +255,7 @@ func (s *Stage) decode(record []byte) (e Entry) {
 		e.Attributes = append(e.Attributes, tidemark.Attribute{Key: d.text(), Value: d.text()})
 	}
 	d.tags(&e)
+	d.limits(&e)
 	e.Payload = append(e.Payload, d...)
 	return e
 }

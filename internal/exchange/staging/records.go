@@ -71,6 +71,8 @@ func (s *Stage) addParticipants(at Place, r *exchange.Record) error {
 			AlwaysFanOut: change.AlwaysFanOut, ReadersReact: change.ReadersReact,
 			ModeratorsMentionAll: change.ModeratorsMentionAll, Lifetime: r.Lifetime(), LaterTimer: r.Timer(),
 			CollapsedThreads: change.CollapsedThreads, Direct: change.Direct, PrivateDeletions: change.PrivateDeletions,
+			QuietReactions: change.QuietReactions, ReactionLimits: change.ReactionLimits,
+			ChannelAbove: change.ChannelAbove,
 		})
 	}
 	if err != nil || r.Participant == nil {

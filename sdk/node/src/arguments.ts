@@ -211,6 +211,13 @@ export const participantsChange = is.shape<api.ParticipantsChange>("a change of 
   collapsedThreads: is.flag,
   direct: is.flag,
   privateDeletions: is.flag,
+  quietReactions: is.flag,
+  reactionLimits: is.shape<NonNullable<api.ParticipantsChange["reactionLimits"]>>("limits of reactions", {
+    keys: names,
+    perUser: is.number,
+  }),
+  channelAbove: is.number,
+  fanOut: is.flag,
   messenger: is.flag,
   addedBy: is.name,
   message: is.shape<NonNullable<api.ParticipantsChange["message"]>>("a message", ofMessage, ["payload"]),

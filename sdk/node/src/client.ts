@@ -330,6 +330,7 @@ export class Client {
   ): Promise<pb.SetParticipantsResponse> {
     is.text("timeline", timeline);
     shapes.participantsChange("", change);
+    const limits = change.reactionLimits;
     const request = {
       timeline,
       add: (change.add ?? []).map((join) => joinOf(typeof join === "string" ? { user: join } : join)),
@@ -341,6 +342,10 @@ export class Client {
       collapsedThreads: change.collapsedThreads,
       direct: change.direct,
       privateDeletions: change.privateDeletions,
+      quietReactions: change.quietReactions,
+      reactionLimits: limits && { keys: [...(limits.keys ?? [])], perUser: limits.perUser },
+      channelAbove: change.channelAbove,
+      fanOut: change.fanOut,
       messenger: change.messenger,
       addedBy: change.addedBy,
       message: change.message && toRequest(encode({ ...change.message, timeline: "" })),

@@ -184,7 +184,15 @@ export interface ParticipantsChange {
   direct?: boolean;
   /** Hides from the others that a user has cleared or hidden the conversation. By default the setting stays. */
   privateDeletions?: boolean;
-  /** Turns on `collapsedThreads`, `privateDeletions`, `readersReact` and `alwaysFanOut`, unless they are given. */
+  /** Delivers a reaction only to its sender and to the author of its message. By default the setting stays. */
+  quietReactions?: boolean;
+  /** Replaces the allowed keys, and how many reactions a user may have on one message. `{}` ends both limits. */
+  reactionLimits?: { keys?: readonly string[]; perUser?: number };
+  /** A join that brings more participants than this turns fan-out off. 0 means never. By default the setting stays. */
+  channelAbove?: number;
+  /** A conversation without fan-out is a channel. By default the setting stays. */
+  fanOut?: boolean;
+  /** Gives all settings that a messenger should have, unless the change sets them otherwise. */
   messenger?: boolean;
   /** The user who adds the others. The call fails if a new participant has blocked that user. */
   addedBy?: string;

@@ -44,9 +44,20 @@ test("wrong arguments about dialogs are not sent", async (t) => {
     () => client.syncDialogs("bob", "token"),
     () => client.dialogs("bob", { hidden: true }).next(),
     () => client.setParticipants("conv/1", { alwaysFanOut: "false" }),
+    () => client.setParticipants("conv/1", { reactionLimits: { keys: "up" } }),
+    () => client.setParticipants("conv/1", { reactionLimits: { perUser: 1.5 } }),
+    () => client.setParticipants("conv/1", { channelAbove: -1 }),
   ]) {
     await assert.rejects(call, InvalidArgumentError);
   }
   assert.deepEqual(await client.getUnread([]), []);
   assert.equal(calls.length, 0);
+});
+
+test("the settings of large conversations are sent, also those that turn something off", async (t) => {
+  const { client, calls } = await start(t, [answer(pb.SetParticipantsResponse, {})]);
+  const reactionLimits = { keys: ["up"], perUser: 1 };
+  const change = { quietReactions: false, reactionLimits, channelAbove: 0, fanOut: true };
+  await client.setParticipants("conv/1", change);
+  for (const [name, value] of Object.entries(change)) assert.deepEqual(calls[0].request[name], value);
 });

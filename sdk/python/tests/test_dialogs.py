@@ -52,3 +52,11 @@ def test_wrong_arguments_are_not_sent(fake, client):
             call()
     assert client.get_unread([]) == []
     assert fake.requests == []
+
+
+def test_settings_of_large_conversations_are_sent(fake, client):
+    fake.script(answer(pb.SetParticipantsResponse()))
+    limits = pb.ReactionLimits(keys=["up"], per_user=1)
+    settings = {"quiet_reactions": False, "reaction_limits": limits, "channel_above": 0, "fan_out": True}
+    client.set_participants("conv/1", **settings)
+    assert fake.requests == [pb.SetParticipantsRequest(timeline="conv/1", **settings)]

@@ -25,6 +25,10 @@ type participantFlags struct {
 	messenger, direct          bool
 	collapsedThreads           bool
 	privateDeletions           bool
+	quietReactions             bool
+	reactionKeys               []string
+	reactionsPerUser           uint32
+	channelAbove               uint64
 	addedBy                    string
 	expected                   uint64
 }
@@ -71,8 +75,17 @@ participant again changes only what --role and --history all say.`,
 	flags.BoolVar(&f.direct, "direct", false, "allow two participants, who can block each other; =false ends this")
 	flags.BoolVar(&f.privateDeletions, "private-deletions", false,
 		"hide from the others that a user has cleared or hidden the conversation; =false ends this")
+	flags.BoolVar(&f.quietReactions, "quiet-reactions", false,
+		"deliver a reaction only to its sender and to the author of its message; =false ends this")
+	flags.StringArrayVar(&f.reactionKeys, "reaction-key", nil,
+		"allow only reactions with this `key`; may be repeated. It replaces both limits of reactions")
+	flags.Uint32Var(&f.reactionsPerUser, "reactions-per-user", 0,
+		"how many reactions a user may have on one message; 0 for any. It replaces both limits of reactions")
+	flags.Uint64Var(&f.channelAbove, "channel-above", 0,
+		"turn fan-out off when a join brings more participants than this; 0 for never")
 	flags.BoolVar(&f.messenger, "messenger", false,
-		"turn on --collapsed-threads, --private-deletions, --readers-react and --always-fan-out, unless they are given")
+		"turn on --collapsed-threads, --private-deletions, --readers-react, --quiet-reactions and --always-fan-out, "+
+			"unless they are given; set --reactions-per-user 8 and --channel-above 10000, unless they are set")
 	flags.StringVar(&f.addedBy, "added-by", "", "the `user` who adds the others; fails if one of them has blocked it")
 	flags.Uint64Var(&f.expected, "expected-version", 0, "change them only if this is their version; 0 for none yet")
 	flags.StringVar(&f.message, "message", "", "append a silent notice with this `text` in the same step")
@@ -85,7 +98,8 @@ func (a *app) participants(cmd *cobra.Command, f *participantFlags, args []strin
 	given := cmd.Flags().Changed
 	changes := len(f.add)+len(f.remove) > 0 || given("fan-out") || given("private-read-marks") ||
 		given("always-fan-out") || given("readers-react") || given("moderators-mention-all") ||
-		given("collapsed-threads") || given("direct") || given("private-deletions") || f.messenger
+		given("collapsed-threads") || given("direct") || given("private-deletions") || f.messenger ||
+		given("quiet-reactions") || given("reaction-key") || given("reactions-per-user") || given("channel-above")
 	switch {
 	case given("added-by") && (len(f.add) == 0 || f.addedBy == ""):
 		return exit.Usagef("--added-by must not be empty, and goes with --add")
@@ -156,6 +170,17 @@ func (f *participantFlags) change(given func(string) bool) (change tidemark.Part
 	change.CollapsedThreads = setting("collapsed-threads", f.collapsedThreads)
 	change.Direct = setting("direct", f.direct)
 	change.PrivateDeletions = setting("private-deletions", f.privateDeletions)
+	change.QuietReactions = setting("quiet-reactions", f.quietReactions)
+	if given("reaction-key") || given("reactions-per-user") {
+		limits, err := tidemark.NewReactionLimits(f.reactionsPerUser, f.reactionKeys...)
+		if err != nil {
+			return change, err
+		}
+		change.ReactionLimits = &limits
+	}
+	if given("channel-above") {
+		change.ChannelAbove = &f.channelAbove
+	}
 	change.Messenger = f.messenger
 	change.AddedBy = tidemark.Principal(f.addedBy)
 	if given("expected-version") {
@@ -176,33 +201,7 @@ func setParticipants(
 		if set.Version == 0 { // the caller has removed itself, or the timeline has never had participants
 			return a.printOne(map[string]any{"timeline": id}, func(t *table) { t.row("not in " + string(id)) })
 		}
-		document := struct {
-			Timeline             string `json:"timeline"`
-			Version              uint64 `json:"version,string"`
-			Count                uint64 `json:"count,string"`
-			FanOut               bool   `json:"fan_out"`
-			PrivateReadMarks     bool   `json:"private_read_marks"`
-			AlwaysFanOut         bool   `json:"always_fan_out"`
-			ReadersReact         bool   `json:"readers_react"`
-			ModeratorsMentionAll bool   `json:"moderators_mention_all"`
-			CollapsedThreads     bool   `json:"collapsed_threads"`
-			Direct               bool   `json:"direct"`
-			PrivateDeletions     bool   `json:"private_deletions"`
-		}{
-			string(id), set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks, set.AlwaysFanOut,
-			set.ReadersReact, set.ModeratorsMentionAll, set.CollapsedThreads, set.Direct, set.PrivateDeletions,
-		}
-		return a.printOne(document, func(t *table) {
-			optional := 5
-			if set.ReadersReact || set.ModeratorsMentionAll {
-				optional = 3
-			}
-			row := t.rowsWith(optional, set.CollapsedThreads || set.Direct || set.PrivateDeletions)
-			row("TIMELINE", "VERSION", "PARTICIPANTS", "FAN-OUT", "PRIVATE READ MARKS", "ALWAYS FAN-OUT",
-				"READERS REACT", "MODERATORS MENTION ALL", "COLLAPSED THREADS", "DIRECT", "PRIVATE DELETIONS")
-			row(id, set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks, set.AlwaysFanOut,
-				set.ReadersReact, set.ModeratorsMentionAll, set.CollapsedThreads, set.Direct, set.PrivateDeletions)
-		})
+		return printConversation(a, id, &set.Conversation)
 	})
 }
 

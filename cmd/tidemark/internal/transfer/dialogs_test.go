@@ -257,3 +257,25 @@ func TestBadTermsAndDialogsAreRefused(t *testing.T) {
 		t.Error(file)
 	}
 }
+
+// The reaction is older than the limits, which would refuse it.
+func TestSettingsOfReactionsAreImported(t *testing.T) {
+	eachWay(t, func(s *site, way string) {
+		from := newSite(s.T)
+		from.must(from.c.SetParticipants(s.Context(), room, tidemark.ParticipantChange{
+			Add: []tidemark.Join{{User: "bob"}}, Messenger: true,
+		}))
+		from.say("post")
+		from.say("like", "react/1/old")
+		from.say("next")
+		set, err := from.c.SetParticipants(s.Context(), room, tidemark.ParticipantChange{
+			ReactionLimits: &tidemark.ReactionLimits{Keys: "up\ndown", PerUser: 1}, ChannelAbove: new(uint64(7)),
+		})
+		s.must(set, err)
+		wantTexts(s.T, s.load(way, from.exportDialogs(room)), "", "0 rejected, <nil>")
+		got, err := s.c.Conversation(s.Context(), room)
+		if got.Version = set.Version; got != set.Conversation {
+			s.Errorf("got %+v, %v, want %+v", got, err, set.Conversation)
+		}
+	})
+}

@@ -95,20 +95,23 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 	if change.Add, joined, err = m.sift(ctx, change.Add); err != nil {
 		return nil, err
 	}
-	change.FanOut = m.setting("fan-out", change.FanOut, !m.conversation.WithoutFanOut)
-	change.PrivateReadMarks = m.setting("private read marks", change.PrivateReadMarks, m.conversation.PrivateReadMarks)
-	change.AlwaysFanOut = m.setting("fan-out of every append", change.AlwaysFanOut, m.conversation.AlwaysFanOut)
-	change.ReadersReact = m.setting("reactions of readers", change.ReadersReact, m.conversation.ReadersReact)
-	change.ModeratorsMentionAll = m.setting("@all", change.ModeratorsMentionAll, m.conversation.ModeratorsMentionAll)
+	change.FanOut = setting(m, "fan-out", change.FanOut, !m.conversation.WithoutFanOut)
+	change.PrivateReadMarks = setting(m, "private read marks", change.PrivateReadMarks, m.conversation.PrivateReadMarks)
+	change.AlwaysFanOut = setting(m, "fan-out of every append", change.AlwaysFanOut, m.conversation.AlwaysFanOut)
+	change.ReadersReact = setting(m, "reactions of readers", change.ReadersReact, m.conversation.ReadersReact)
+	change.ModeratorsMentionAll = setting(m, "@all", change.ModeratorsMentionAll, m.conversation.ModeratorsMentionAll)
 	if change.ReadersReact != nil || change.ModeratorsMentionAll != nil {
 		if err := m.needTags(ctx, m.id); err != nil {
 			return nil, err
 		}
 	}
-	change.CollapsedThreads = m.setting("collapsed threads", change.CollapsedThreads, m.conversation.CollapsedThreads)
-	change.Direct = m.setting("direct", change.Direct, m.conversation.Direct)
-	change.PrivateDeletions = m.setting("private deletions", change.PrivateDeletions, m.conversation.PrivateDeletions)
-	if cmp.Or(change.CollapsedThreads, change.Direct, change.PrivateDeletions) != nil {
+	change.CollapsedThreads = setting(m, "collapsed threads", change.CollapsedThreads, m.conversation.CollapsedThreads)
+	change.Direct = setting(m, "direct", change.Direct, m.conversation.Direct)
+	change.PrivateDeletions = setting(m, "private deletions", change.PrivateDeletions, m.conversation.PrivateDeletions)
+	change.QuietReactions = setting(m, "quiet reactions", change.QuietReactions, m.conversation.QuietReactions)
+	change.ReactionLimits = setting(m, "limits of reactions", change.ReactionLimits, m.conversation.ReactionLimits)
+	change.ChannelAbove = setting(m, "channel_above", change.ChannelAbove, m.conversation.ChannelAbove)
+	if hasTermsSettings(&change) {
 		if err := m.needTerms(ctx, m.id); err != nil {
 			return nil, err
 		}
@@ -148,7 +151,13 @@ func (m *membership) send(ctx context.Context, change tidemark.ParticipantChange
 
 func hasSettings(change *tidemark.ParticipantChange) bool {
 	return cmp.Or(change.FanOut, change.PrivateReadMarks, change.AlwaysFanOut, change.ReadersReact,
-		change.ModeratorsMentionAll, change.CollapsedThreads, change.Direct, change.PrivateDeletions) != nil
+		change.ModeratorsMentionAll) != nil || hasTermsSettings(change)
+}
+
+// hasTermsSettings reports whether a change has settings that came with the terms of messages.
+func hasTermsSettings(change *tidemark.ParticipantChange) bool {
+	return cmp.Or(change.CollapsedThreads, change.Direct, change.PrivateDeletions, change.QuietReactions) != nil ||
+		change.ReactionLimits != nil || change.ChannelAbove != nil
 }
 
 // refuseDeleted returns errDeleted if the joins would create a deleted timeline again.
@@ -236,7 +245,7 @@ func (m *membership) objection(ctx context.Context, user tidemark.Principal, oth
 }
 
 // setting returns the wanted value of a setting if it is to be sent, and otherwise nil.
-func (m *membership) setting(name string, wanted *bool, is bool) *bool {
+func setting[T comparable](m *membership, name string, wanted *T, is T) *T {
 	switch {
 	case wanted == nil || *wanted == is:
 		return nil

@@ -264,6 +264,9 @@ func (t *movedTimeline) takeSettings(e *staging.Entry) {
 	t.change.CollapsedThreads = cmp.Or(e.CollapsedThreads, t.change.CollapsedThreads)
 	t.change.Direct = cmp.Or(e.Direct, t.change.Direct)
 	t.change.PrivateDeletions = cmp.Or(e.PrivateDeletions, t.change.PrivateDeletions)
+	t.change.QuietReactions = cmp.Or(e.QuietReactions, t.change.QuietReactions)
+	t.change.ReactionLimits = cmp.Or(e.ReactionLimits, t.change.ReactionLimits)
+	t.change.ChannelAbove = cmp.Or(e.ChannelAbove, t.change.ChannelAbove)
 	t.change.ReadersReact = cmp.Or(e.ReadersReact, t.change.ReadersReact)
 	t.change.ModeratorsMentionAll = cmp.Or(e.ModeratorsMentionAll, t.change.ModeratorsMentionAll)
 	if e.AlwaysFanOut != nil {

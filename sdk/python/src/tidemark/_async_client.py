@@ -354,6 +354,10 @@ class AsyncClient(Dialogs):
         collapsed_threads: bool | None = None,
         direct: bool | None = None,
         private_deletions: bool | None = None,
+        quiet_reactions: bool | None = None,
+        reaction_limits: pb.ReactionLimits | None = None,
+        channel_above: int | None = None,
+        fan_out: bool | None = None,
         messenger: bool = False,
         added_by: str = "",
         **options: Unpack[CallOptions],
@@ -366,8 +370,13 @@ class AsyncClient(Dialogs):
         "@all" to moderators. `message`, such as "Bob has left", is appended in the same step.
 
         `collapsed_threads` counts replies only for their followers, `direct` allows two participants and lets one block
-        the other, and `private_deletions` hides who has cleared the conversation. `messenger` turns on the first and
-        the last, `readers_react` and `always_fan_out`. The call fails if a new participant has blocked `added_by`.
+        the other, and `private_deletions` hides who has cleared the conversation. The call fails if a new participant
+        has blocked `added_by`.
+
+        `quiet_reactions` delivers a reaction only to its sender and the author, and `reaction_limits` replaces the
+        limits of reactions. A conversation without `fan_out` is a channel. A join that brings more participants than
+        `channel_above` makes it one. `messenger` gives all settings that a messenger should have, unless the call sets
+        them otherwise.
         """
         request = pb.SetParticipantsRequest(
             timeline=timeline,
@@ -380,6 +389,10 @@ class AsyncClient(Dialogs):
             collapsed_threads=collapsed_threads,
             direct=direct,
             private_deletions=private_deletions,
+            quiet_reactions=quiet_reactions,
+            reaction_limits=reaction_limits,
+            channel_above=channel_above,
+            fan_out=fan_out,
             messenger=messenger,
             added_by=added_by,
         )

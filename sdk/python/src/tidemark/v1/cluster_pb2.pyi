@@ -17,12 +17,25 @@ class MemberRole(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     MEMBER_ROLE_UNSPECIFIED: _ClassVar[MemberRole]
     MEMBER_ROLE_VOTER: _ClassVar[MemberRole]
     MEMBER_ROLE_NON_VOTER: _ClassVar[MemberRole]
+
+class BackupEvent(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    BACKUP_EVENT_UNSPECIFIED: _ClassVar[BackupEvent]
+    BACKUP_EVENT_BEGUN: _ClassVar[BackupEvent]
+    BACKUP_EVENT_STORED: _ClassVar[BackupEvent]
+    BACKUP_EVENT_FAILED: _ClassVar[BackupEvent]
+    BACKUP_EVENT_SCHEDULE_ENDED: _ClassVar[BackupEvent]
 MEMBER_ROLE_UNSPECIFIED: MemberRole
 MEMBER_ROLE_VOTER: MemberRole
 MEMBER_ROLE_NON_VOTER: MemberRole
+BACKUP_EVENT_UNSPECIFIED: BackupEvent
+BACKUP_EVENT_BEGUN: BackupEvent
+BACKUP_EVENT_STORED: BackupEvent
+BACKUP_EVENT_FAILED: BackupEvent
+BACKUP_EVENT_SCHEDULE_ENDED: BackupEvent
 
 class Member(_message.Message):
-    __slots__ = ("node_id", "raft_address", "client_address", "role", "leader", "reachable", "applied_index", "version", "lag", "clock_offset", "clock_error", "drained", "unreachable_reason", "last_heard_at", "stalled", "behind_reason", "transfer")
+    __slots__ = ("node_id", "raft_address", "client_address", "role", "leader", "reachable", "applied_index", "version", "lag", "clock_offset", "clock_error", "drained", "unreachable_reason", "last_heard_at", "stalled", "behind_reason", "transfer", "standby", "standby_address", "standby_lag")
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     RAFT_ADDRESS_FIELD_NUMBER: _ClassVar[int]
     CLIENT_ADDRESS_FIELD_NUMBER: _ClassVar[int]
@@ -40,6 +53,9 @@ class Member(_message.Message):
     STALLED_FIELD_NUMBER: _ClassVar[int]
     BEHIND_REASON_FIELD_NUMBER: _ClassVar[int]
     TRANSFER_FIELD_NUMBER: _ClassVar[int]
+    STANDBY_FIELD_NUMBER: _ClassVar[int]
+    STANDBY_ADDRESS_FIELD_NUMBER: _ClassVar[int]
+    STANDBY_LAG_FIELD_NUMBER: _ClassVar[int]
     node_id: str
     raft_address: str
     client_address: str
@@ -57,7 +73,10 @@ class Member(_message.Message):
     stalled: bool
     behind_reason: str
     transfer: SnapshotTransfer
-    def __init__(self, node_id: _Optional[str] = ..., raft_address: _Optional[str] = ..., client_address: _Optional[str] = ..., role: _Optional[_Union[MemberRole, str]] = ..., leader: _Optional[bool] = ..., reachable: _Optional[bool] = ..., applied_index: _Optional[int] = ..., version: _Optional[str] = ..., lag: _Optional[int] = ..., clock_offset: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., clock_error: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., drained: _Optional[bool] = ..., unreachable_reason: _Optional[str] = ..., last_heard_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., stalled: _Optional[bool] = ..., behind_reason: _Optional[str] = ..., transfer: _Optional[_Union[SnapshotTransfer, _Mapping]] = ...) -> None: ...
+    standby: bool
+    standby_address: str
+    standby_lag: _duration_pb2.Duration
+    def __init__(self, node_id: _Optional[str] = ..., raft_address: _Optional[str] = ..., client_address: _Optional[str] = ..., role: _Optional[_Union[MemberRole, str]] = ..., leader: _Optional[bool] = ..., reachable: _Optional[bool] = ..., applied_index: _Optional[int] = ..., version: _Optional[str] = ..., lag: _Optional[int] = ..., clock_offset: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., clock_error: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., drained: _Optional[bool] = ..., unreachable_reason: _Optional[str] = ..., last_heard_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., stalled: _Optional[bool] = ..., behind_reason: _Optional[str] = ..., transfer: _Optional[_Union[SnapshotTransfer, _Mapping]] = ..., standby: _Optional[bool] = ..., standby_address: _Optional[str] = ..., standby_lag: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ...) -> None: ...
 
 class SnapshotTransfer(_message.Message):
     __slots__ = ("done_bytes", "total_bytes", "started_at", "bytes_per_second")
@@ -98,7 +117,7 @@ class StatusRequest(_message.Message):
     def __init__(self) -> None: ...
 
 class StatusResponse(_message.Message):
-    __slots__ = ("node_id", "version", "role", "leader_id", "leader_client_address", "term", "commit_index", "applied_index", "first_log_index", "last_log_index", "snapshot_index", "members", "disk_used_bytes", "disk_free_bytes", "started_at", "not_serving_reason", "log_store", "store_format_version", "cluster_id", "epoch", "parent", "cluster_time", "retention_held_reason", "sparing_reason", "warnings", "jobs", "jobs_unknown_reason")
+    __slots__ = ("node_id", "version", "role", "leader_id", "leader_client_address", "term", "commit_index", "applied_index", "first_log_index", "last_log_index", "snapshot_index", "members", "disk_used_bytes", "disk_free_bytes", "started_at", "not_serving_reason", "log_store", "store_format_version", "cluster_id", "epoch", "parent", "cluster_time", "retention_held_reason", "sparing_reason", "warnings", "jobs", "jobs_unknown_reason", "standby", "upgrade_held_reason", "setting_differences", "deadlines", "backup_schedules", "restore_point")
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     ROLE_FIELD_NUMBER: _ClassVar[int]
@@ -126,6 +145,12 @@ class StatusResponse(_message.Message):
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
     JOBS_FIELD_NUMBER: _ClassVar[int]
     JOBS_UNKNOWN_REASON_FIELD_NUMBER: _ClassVar[int]
+    STANDBY_FIELD_NUMBER: _ClassVar[int]
+    UPGRADE_HELD_REASON_FIELD_NUMBER: _ClassVar[int]
+    SETTING_DIFFERENCES_FIELD_NUMBER: _ClassVar[int]
+    DEADLINES_FIELD_NUMBER: _ClassVar[int]
+    BACKUP_SCHEDULES_FIELD_NUMBER: _ClassVar[int]
+    RESTORE_POINT_FIELD_NUMBER: _ClassVar[int]
     node_id: str
     version: str
     role: str
@@ -153,7 +178,89 @@ class StatusResponse(_message.Message):
     warnings: _containers.RepeatedScalarFieldContainer[str]
     jobs: _containers.RepeatedCompositeFieldContainer[Job]
     jobs_unknown_reason: str
-    def __init__(self, node_id: _Optional[str] = ..., version: _Optional[str] = ..., role: _Optional[str] = ..., leader_id: _Optional[str] = ..., leader_client_address: _Optional[str] = ..., term: _Optional[int] = ..., commit_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., first_log_index: _Optional[int] = ..., last_log_index: _Optional[int] = ..., snapshot_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., disk_used_bytes: _Optional[int] = ..., disk_free_bytes: _Optional[int] = ..., started_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., not_serving_reason: _Optional[str] = ..., log_store: _Optional[str] = ..., store_format_version: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., parent: _Optional[_Union[LogPlace, _Mapping]] = ..., cluster_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., retention_held_reason: _Optional[str] = ..., sparing_reason: _Optional[str] = ..., warnings: _Optional[_Iterable[str]] = ..., jobs: _Optional[_Iterable[_Union[Job, _Mapping]]] = ..., jobs_unknown_reason: _Optional[str] = ...) -> None: ...
+    standby: bool
+    upgrade_held_reason: str
+    setting_differences: _containers.RepeatedCompositeFieldContainer[SettingDifference]
+    deadlines: _containers.RepeatedCompositeFieldContainer[Deadline]
+    backup_schedules: _containers.RepeatedCompositeFieldContainer[BackupSchedule]
+    restore_point: _timestamp_pb2.Timestamp
+    def __init__(self, node_id: _Optional[str] = ..., version: _Optional[str] = ..., role: _Optional[str] = ..., leader_id: _Optional[str] = ..., leader_client_address: _Optional[str] = ..., term: _Optional[int] = ..., commit_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., first_log_index: _Optional[int] = ..., last_log_index: _Optional[int] = ..., snapshot_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., disk_used_bytes: _Optional[int] = ..., disk_free_bytes: _Optional[int] = ..., started_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., not_serving_reason: _Optional[str] = ..., log_store: _Optional[str] = ..., store_format_version: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., parent: _Optional[_Union[LogPlace, _Mapping]] = ..., cluster_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., retention_held_reason: _Optional[str] = ..., sparing_reason: _Optional[str] = ..., warnings: _Optional[_Iterable[str]] = ..., jobs: _Optional[_Iterable[_Union[Job, _Mapping]]] = ..., jobs_unknown_reason: _Optional[str] = ..., standby: _Optional[bool] = ..., upgrade_held_reason: _Optional[str] = ..., setting_differences: _Optional[_Iterable[_Union[SettingDifference, _Mapping]]] = ..., deadlines: _Optional[_Iterable[_Union[Deadline, _Mapping]]] = ..., backup_schedules: _Optional[_Iterable[_Union[BackupSchedule, _Mapping]]] = ..., restore_point: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
+
+class SettingDifference(_message.Message):
+    __slots__ = ("flag", "groups", "unchanged_for")
+    FLAG_FIELD_NUMBER: _ClassVar[int]
+    GROUPS_FIELD_NUMBER: _ClassVar[int]
+    UNCHANGED_FOR_FIELD_NUMBER: _ClassVar[int]
+    flag: str
+    groups: _containers.RepeatedCompositeFieldContainer[NodeGroup]
+    unchanged_for: _duration_pb2.Duration
+    def __init__(self, flag: _Optional[str] = ..., groups: _Optional[_Iterable[_Union[NodeGroup, _Mapping]]] = ..., unchanged_for: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ...) -> None: ...
+
+class NodeGroup(_message.Message):
+    __slots__ = ("node_ids",)
+    NODE_IDS_FIELD_NUMBER: _ClassVar[int]
+    node_ids: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, node_ids: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class Deadline(_message.Message):
+    __slots__ = ("kind", "name", "holder", "issued_at", "expires_at")
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    HOLDER_FIELD_NUMBER: _ClassVar[int]
+    ISSUED_AT_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
+    kind: str
+    name: str
+    holder: str
+    issued_at: _timestamp_pb2.Timestamp
+    expires_at: _timestamp_pb2.Timestamp
+    def __init__(self, kind: _Optional[str] = ..., name: _Optional[str] = ..., holder: _Optional[str] = ..., issued_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., expires_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
+
+class ReportDeadlinesRequest(_message.Message):
+    __slots__ = ("deadlines",)
+    DEADLINES_FIELD_NUMBER: _ClassVar[int]
+    deadlines: _containers.RepeatedCompositeFieldContainer[Deadline]
+    def __init__(self, deadlines: _Optional[_Iterable[_Union[Deadline, _Mapping]]] = ...) -> None: ...
+
+class ReportDeadlinesResponse(_message.Message):
+    __slots__ = ()
+    def __init__(self) -> None: ...
+
+class BackupSchedule(_message.Message):
+    __slots__ = ("name", "every", "restore_point", "failed_at", "due_at")
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    EVERY_FIELD_NUMBER: _ClassVar[int]
+    RESTORE_POINT_FIELD_NUMBER: _ClassVar[int]
+    FAILED_AT_FIELD_NUMBER: _ClassVar[int]
+    DUE_AT_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    every: _duration_pb2.Duration
+    restore_point: _timestamp_pb2.Timestamp
+    failed_at: _timestamp_pb2.Timestamp
+    due_at: _timestamp_pb2.Timestamp
+    def __init__(self, name: _Optional[str] = ..., every: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., restore_point: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., failed_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., due_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
+
+class ReportBackupRequest(_message.Message):
+    __slots__ = ("event", "schedule", "every", "began_at", "end", "full")
+    EVENT_FIELD_NUMBER: _ClassVar[int]
+    SCHEDULE_FIELD_NUMBER: _ClassVar[int]
+    EVERY_FIELD_NUMBER: _ClassVar[int]
+    BEGAN_AT_FIELD_NUMBER: _ClassVar[int]
+    END_FIELD_NUMBER: _ClassVar[int]
+    FULL_FIELD_NUMBER: _ClassVar[int]
+    event: BackupEvent
+    schedule: str
+    every: _duration_pb2.Duration
+    began_at: _timestamp_pb2.Timestamp
+    end: LogPlace
+    full: bool
+    def __init__(self, event: _Optional[_Union[BackupEvent, str]] = ..., schedule: _Optional[str] = ..., every: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., began_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., end: _Optional[_Union[LogPlace, _Mapping]] = ..., full: _Optional[bool] = ...) -> None: ...
+
+class ReportBackupResponse(_message.Message):
+    __slots__ = ("cluster_time",)
+    CLUSTER_TIME_FIELD_NUMBER: _ClassVar[int]
+    cluster_time: _timestamp_pb2.Timestamp
+    def __init__(self, cluster_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
 
 class ListUserErasuresRequest(_message.Message):
     __slots__ = ("page_size", "page_token")

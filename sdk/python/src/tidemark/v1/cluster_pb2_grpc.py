@@ -76,6 +76,16 @@ class ClusterServiceStub(object):
                 request_serializer=tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresRequest.SerializeToString,
                 response_deserializer=tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresResponse.FromString,
                 )
+        self.ReportBackup = channel.unary_unary(
+                '/tidemark.v1.ClusterService/ReportBackup',
+                request_serializer=tidemark_dot_v1_dot_cluster__pb2.ReportBackupRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_cluster__pb2.ReportBackupResponse.FromString,
+                )
+        self.ReportDeadlines = channel.unary_unary(
+                '/tidemark.v1.ClusterService/ReportDeadlines',
+                request_serializer=tidemark_dot_v1_dot_cluster__pb2.ReportDeadlinesRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_cluster__pb2.ReportDeadlinesResponse.FromString,
+                )
 
 
 class ClusterServiceServicer(object):
@@ -180,6 +190,22 @@ class ClusterServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def ReportBackup(self, request, context):
+        """ReportBackup tells this node what has become of a backup. The other nodes learn it within seconds. It needs the
+        verb backup, and no leader.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ReportDeadlines(self, request, context):
+        """ReportDeadlines tells this node when the credentials of a server expire, so that Status can warn of it. A report
+        counts for three minutes. It needs the verb audit or changes, in any scope.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_ClusterServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -242,6 +268,16 @@ def add_ClusterServiceServicer_to_server(servicer, server):
                     servicer.ListUserErasures,
                     request_deserializer=tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresRequest.FromString,
                     response_serializer=tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresResponse.SerializeToString,
+            ),
+            'ReportBackup': grpc.unary_unary_rpc_method_handler(
+                    servicer.ReportBackup,
+                    request_deserializer=tidemark_dot_v1_dot_cluster__pb2.ReportBackupRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_cluster__pb2.ReportBackupResponse.SerializeToString,
+            ),
+            'ReportDeadlines': grpc.unary_unary_rpc_method_handler(
+                    servicer.ReportDeadlines,
+                    request_deserializer=tidemark_dot_v1_dot_cluster__pb2.ReportDeadlinesRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_cluster__pb2.ReportDeadlinesResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -456,5 +492,39 @@ class ClusterService(object):
         return grpc.experimental.unary_unary(request, target, '/tidemark.v1.ClusterService/ListUserErasures',
             tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresRequest.SerializeToString,
             tidemark_dot_v1_dot_cluster__pb2.ListUserErasuresResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ReportBackup(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/tidemark.v1.ClusterService/ReportBackup',
+            tidemark_dot_v1_dot_cluster__pb2.ReportBackupRequest.SerializeToString,
+            tidemark_dot_v1_dot_cluster__pb2.ReportBackupResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ReportDeadlines(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/tidemark.v1.ClusterService/ReportDeadlines',
+            tidemark_dot_v1_dot_cluster__pb2.ReportDeadlinesRequest.SerializeToString,
+            tidemark_dot_v1_dot_cluster__pb2.ReportDeadlinesResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

@@ -91,12 +91,14 @@ class Open(_message.Message):
     def __init__(self, follow: _Optional[_Union[Follow, _Mapping]] = ..., close: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class Opened(_message.Message):
-    __slots__ = ("marks", "next_page_token")
+    __slots__ = ("marks", "next_page_token", "receipt_counts")
     MARKS_FIELD_NUMBER: _ClassVar[int]
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    RECEIPT_COUNTS_FIELD_NUMBER: _ClassVar[int]
     marks: _containers.RepeatedCompositeFieldContainer[_sessions_pb2.Receipt]
     next_page_token: str
-    def __init__(self, marks: _Optional[_Iterable[_Union[_sessions_pb2.Receipt, _Mapping]]] = ..., next_page_token: _Optional[str] = ...) -> None: ...
+    receipt_counts: _timeline_pb2_1.ReceiptCounts
+    def __init__(self, marks: _Optional[_Iterable[_Union[_sessions_pb2.Receipt, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., receipt_counts: _Optional[_Union[_timeline_pb2_1.ReceiptCounts, _Mapping]] = ...) -> None: ...
 
 class Report(_message.Message):
     __slots__ = ("number", "marks")
@@ -183,19 +185,35 @@ class Subscribe(_message.Message):
     def __init__(self, timelines: _Optional[_Iterable[_Union[Follow, _Mapping]]] = ...) -> None: ...
 
 class Follow(_message.Message):
-    __slots__ = ("timeline", "after_seq_id", "digest", "newest")
+    __slots__ = ("timeline", "after_seq_id", "digest", "newest", "without_reactions", "background")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     DIGEST_FIELD_NUMBER: _ClassVar[int]
     NEWEST_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_REACTIONS_FIELD_NUMBER: _ClassVar[int]
+    BACKGROUND_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     after_seq_id: int
     digest: bytes
     newest: bool
-    def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., newest: _Optional[bool] = ...) -> None: ...
+    without_reactions: bool
+    background: bool
+    def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., newest: _Optional[bool] = ..., without_reactions: _Optional[bool] = ..., background: _Optional[bool] = ...) -> None: ...
+
+class Reacted(_message.Message):
+    __slots__ = ("timeline", "last_seq_id", "summaries", "incomplete")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    SUMMARIES_FIELD_NUMBER: _ClassVar[int]
+    INCOMPLETE_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    last_seq_id: int
+    summaries: _containers.RepeatedCompositeFieldContainer[_timeline_pb2_1.MessageSummary]
+    incomplete: bool
+    def __init__(self, timeline: _Optional[str] = ..., last_seq_id: _Optional[int] = ..., summaries: _Optional[_Iterable[_Union[_timeline_pb2_1.MessageSummary, _Mapping]]] = ..., incomplete: _Optional[bool] = ...) -> None: ...
 
 class GatewayFrame(_message.Message):
-    __slots__ = ("id", "welcome", "pong", "done", "problem", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signalled", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "opened", "list_threads", "update_blocks", "list_blocks", "search", "messages", "caught_up", "head", "trimmed", "ended", "goodbye", "signal", "receipt", "presence", "receipts", "dialogs_changed", "report_failed", "confirmed", "coming_bytes", "frames", "echo")
+    __slots__ = ("id", "welcome", "pong", "done", "problem", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signalled", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "count_tags", "opened", "list_threads", "update_blocks", "list_blocks", "search", "messages", "caught_up", "head", "trimmed", "ended", "goodbye", "signal", "receipt", "presence", "receipts", "dialogs_changed", "report_failed", "confirmed", "coming_bytes", "reacted", "receipt_counts", "frames", "echo")
     ID_FIELD_NUMBER: _ClassVar[int]
     WELCOME_FIELD_NUMBER: _ClassVar[int]
     PONG_FIELD_NUMBER: _ClassVar[int]
@@ -234,6 +252,8 @@ class GatewayFrame(_message.Message):
     REPORT_FAILED_FIELD_NUMBER: _ClassVar[int]
     CONFIRMED_FIELD_NUMBER: _ClassVar[int]
     COMING_BYTES_FIELD_NUMBER: _ClassVar[int]
+    REACTED_FIELD_NUMBER: _ClassVar[int]
+    RECEIPT_COUNTS_FIELD_NUMBER: _ClassVar[int]
     FRAMES_FIELD_NUMBER: _ClassVar[int]
     ECHO_FIELD_NUMBER: _ClassVar[int]
     id: int
@@ -274,9 +294,11 @@ class GatewayFrame(_message.Message):
     report_failed: ReportFailed
     confirmed: int
     coming_bytes: int
+    reacted: Reacted
+    receipt_counts: _timeline_pb2_1.ReceiptCounts
     frames: _containers.RepeatedCompositeFieldContainer[GatewayFrame]
     echo: Echo
-    def __init__(self, id: _Optional[int] = ..., welcome: _Optional[_Union[Welcome, _Mapping]] = ..., pong: _Optional[_Union[Pong, _Mapping]] = ..., done: _Optional[_Union[Done, _Mapping]] = ..., problem: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendResponse, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckResponse, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncResponse, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseResponse, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadResponse, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyResponse, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsResponse, _Mapping]] = ..., signalled: _Optional[_Union[_sessions_pb2.SignalResponse, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsResponse, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsResponse, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsResponse, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsResponse, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsResponse, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsResponse, _Mapping]] = ..., opened: _Optional[_Union[Opened, _Mapping]] = ..., list_threads: _Optional[_Union[_timeline_pb2_1.ListThreadsResponse, _Mapping]] = ..., update_blocks: _Optional[_Union[_timeline_pb2_1.UpdateBlocksResponse, _Mapping]] = ..., list_blocks: _Optional[_Union[_timeline_pb2_1.ListBlocksResponse, _Mapping]] = ..., search: _Optional[_Union[_search_pb2.SearchResponse, _Mapping]] = ..., messages: _Optional[_Union[_timeline_pb2_1.TailMessages, _Mapping]] = ..., caught_up: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., head: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., trimmed: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., ended: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., goodbye: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., receipt: _Optional[_Union[_sessions_pb2.Receipt, _Mapping]] = ..., presence: _Optional[_Union[_sessions_pb2.Presence, _Mapping]] = ..., receipts: _Optional[_Union[Receipts, _Mapping]] = ..., dialogs_changed: _Optional[_Union[DialogsChanged, _Mapping]] = ..., report_failed: _Optional[_Union[ReportFailed, _Mapping]] = ..., confirmed: _Optional[int] = ..., coming_bytes: _Optional[int] = ..., frames: _Optional[_Iterable[_Union[GatewayFrame, _Mapping]]] = ..., echo: _Optional[_Union[Echo, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., welcome: _Optional[_Union[Welcome, _Mapping]] = ..., pong: _Optional[_Union[Pong, _Mapping]] = ..., done: _Optional[_Union[Done, _Mapping]] = ..., problem: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendResponse, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckResponse, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncResponse, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseResponse, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadResponse, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyResponse, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsResponse, _Mapping]] = ..., signalled: _Optional[_Union[_sessions_pb2.SignalResponse, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsResponse, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsResponse, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsResponse, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsResponse, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsResponse, _Mapping]] = ..., count_tags: _Optional[_Union[_timeline_pb2_1.CountTagsResponse, _Mapping]] = ..., opened: _Optional[_Union[Opened, _Mapping]] = ..., list_threads: _Optional[_Union[_timeline_pb2_1.ListThreadsResponse, _Mapping]] = ..., update_blocks: _Optional[_Union[_timeline_pb2_1.UpdateBlocksResponse, _Mapping]] = ..., list_blocks: _Optional[_Union[_timeline_pb2_1.ListBlocksResponse, _Mapping]] = ..., search: _Optional[_Union[_search_pb2.SearchResponse, _Mapping]] = ..., messages: _Optional[_Union[_timeline_pb2_1.TailMessages, _Mapping]] = ..., caught_up: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., head: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., trimmed: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., ended: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., goodbye: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., receipt: _Optional[_Union[_sessions_pb2.Receipt, _Mapping]] = ..., presence: _Optional[_Union[_sessions_pb2.Presence, _Mapping]] = ..., receipts: _Optional[_Union[Receipts, _Mapping]] = ..., dialogs_changed: _Optional[_Union[DialogsChanged, _Mapping]] = ..., report_failed: _Optional[_Union[ReportFailed, _Mapping]] = ..., confirmed: _Optional[int] = ..., coming_bytes: _Optional[int] = ..., reacted: _Optional[_Union[Reacted, _Mapping]] = ..., receipt_counts: _Optional[_Union[_timeline_pb2_1.ReceiptCounts, _Mapping]] = ..., frames: _Optional[_Iterable[_Union[GatewayFrame, _Mapping]]] = ..., echo: _Optional[_Union[Echo, _Mapping]] = ...) -> None: ...
 
 class Receipts(_message.Message):
     __slots__ = ("receipts",)

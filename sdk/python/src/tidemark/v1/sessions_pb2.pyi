@@ -5,6 +5,7 @@ from google.protobuf import message as _message
 from collections.abc import Iterable as _Iterable, Mapping as _Mapping
 from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 from tidemark.v1.timeline_pb2 import Message as Message
+from tidemark.v1.timeline_pb2 import Gap as Gap
 from tidemark.v1.timeline_pb2 import Withheld as Withheld
 from tidemark.v1.timeline_pb2 import Revision as Revision
 from tidemark.v1.timeline_pb2 import Revises as Revises
@@ -32,6 +33,8 @@ from tidemark.v1.timeline_pb2 import GetRequest as GetRequest
 from tidemark.v1.timeline_pb2 import GetResponse as GetResponse
 from tidemark.v1.timeline_pb2 import SyncRequest as SyncRequest
 from tidemark.v1.timeline_pb2 import SyncPosition as SyncPosition
+from tidemark.v1.timeline_pb2 import CatchUp as CatchUp
+from tidemark.v1.timeline_pb2 import CaughtUp as CaughtUp
 from tidemark.v1.timeline_pb2 import SeqInterval as SeqInterval
 from tidemark.v1.timeline_pb2 import SyncResponse as SyncResponse
 from tidemark.v1.timeline_pb2 import SyncTimeline as SyncTimeline
@@ -62,12 +65,16 @@ from tidemark.v1.timeline_pb2 import DeleteCursorsRequest as DeleteCursorsReques
 from tidemark.v1.timeline_pb2 import DeleteCursorsResponse as DeleteCursorsResponse
 from tidemark.v1.timeline_pb2 import ListCursorsRequest as ListCursorsRequest
 from tidemark.v1.timeline_pb2 import ListCursorsResponse as ListCursorsResponse
+from tidemark.v1.timeline_pb2 import ReceiptCounts as ReceiptCounts
+from tidemark.v1.timeline_pb2 import ReadCount as ReadCount
+from tidemark.v1.timeline_pb2 import UserMarks as UserMarks
 from tidemark.v1.timeline_pb2 import SetRecipientsRequest as SetRecipientsRequest
 from tidemark.v1.timeline_pb2 import SetRecipientsResponse as SetRecipientsResponse
 from tidemark.v1.timeline_pb2 import ListRecipientsRequest as ListRecipientsRequest
 from tidemark.v1.timeline_pb2 import ListRecipientsResponse as ListRecipientsResponse
 from tidemark.v1.timeline_pb2 import Participant as Participant
 from tidemark.v1.timeline_pb2 import Conversation as Conversation
+from tidemark.v1.timeline_pb2 import ReactionLimits as ReactionLimits
 from tidemark.v1.timeline_pb2 import Join as Join
 from tidemark.v1.timeline_pb2 import SetParticipantsRequest as SetParticipantsRequest
 from tidemark.v1.timeline_pb2 import SetParticipantsResponse as SetParticipantsResponse
@@ -422,14 +429,16 @@ class Receipt(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., log_index: _Optional[int] = ..., by_reader: _Optional[bool] = ...) -> None: ...
 
 class DialogNotice(_message.Message):
-    __slots__ = ("user", "log_index", "commands")
+    __slots__ = ("user", "log_index", "commands", "posted")
     USER_FIELD_NUMBER: _ClassVar[int]
     LOG_INDEX_FIELD_NUMBER: _ClassVar[int]
     COMMANDS_FIELD_NUMBER: _ClassVar[int]
+    POSTED_FIELD_NUMBER: _ClassVar[int]
     user: str
     log_index: int
     commands: int
-    def __init__(self, user: _Optional[str] = ..., log_index: _Optional[int] = ..., commands: _Optional[int] = ...) -> None: ...
+    posted: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, user: _Optional[str] = ..., log_index: _Optional[int] = ..., commands: _Optional[int] = ..., posted: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class Eviction(_message.Message):
     __slots__ = ("id", "user", "replaced", "by_operator")

@@ -107,7 +107,7 @@ ATTENTION_READ: Attention
 ATTENTION_NONE: Attention
 
 class Message(_message.Message):
-    __slots__ = ("timeline", "seq_id", "message_id", "sender", "type", "payload", "attributes", "client_time", "server_time", "digest", "source", "revision", "revises", "silent", "withheld", "expires_at", "thread_seq_id")
+    __slots__ = ("timeline", "seq_id", "message_id", "sender", "type", "payload", "attributes", "client_time", "server_time", "digest", "source", "revision", "revises", "silent", "withheld", "expires_at", "thread_seq_id", "gap")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -132,6 +132,7 @@ class Message(_message.Message):
     WITHHELD_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
     THREAD_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    GAP_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     seq_id: int
     message_id: str
@@ -149,7 +150,16 @@ class Message(_message.Message):
     withheld: Withheld
     expires_at: _timestamp_pb2.Timestamp
     thread_seq_id: int
-    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., source: _Optional[_Union[Source, _Mapping]] = ..., revision: _Optional[_Union[Revision, _Mapping]] = ..., revises: _Optional[_Union[Revises, _Mapping]] = ..., silent: _Optional[bool] = ..., withheld: _Optional[_Union[Withheld, _Mapping]] = ..., expires_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., thread_seq_id: _Optional[int] = ...) -> None: ...
+    gap: Gap
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., source: _Optional[_Union[Source, _Mapping]] = ..., revision: _Optional[_Union[Revision, _Mapping]] = ..., revises: _Optional[_Union[Revises, _Mapping]] = ..., silent: _Optional[bool] = ..., withheld: _Optional[_Union[Withheld, _Mapping]] = ..., expires_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., thread_seq_id: _Optional[int] = ..., gap: _Optional[_Union[Gap, _Mapping]] = ...) -> None: ...
+
+class Gap(_message.Message):
+    __slots__ = ("after_seq_id", "digest")
+    AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    after_seq_id: int
+    digest: bytes
+    def __init__(self, after_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ...) -> None: ...
 
 class Withheld(_message.Message):
     __slots__ = ("content_hash",)
@@ -565,20 +575,44 @@ class SyncRequest(_message.Message):
     def __init__(self, reader: _Optional[str] = ..., have: _Optional[_Iterable[_Union[SyncPosition, _Mapping]]] = ..., acks: _Optional[_Iterable[_Union[AckItem, _Mapping]]] = ..., max_bytes: _Optional[int] = ..., limit: _Optional[int] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., page_token: _Optional[str] = ..., partial_success: _Optional[bool] = ...) -> None: ...
 
 class SyncPosition(_message.Message):
-    __slots__ = ("timeline", "after_seq_id", "from_cursor", "priority", "digests", "only")
+    __slots__ = ("timeline", "after_seq_id", "from_cursor", "priority", "digests", "only", "catch_up")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     FROM_CURSOR_FIELD_NUMBER: _ClassVar[int]
     PRIORITY_FIELD_NUMBER: _ClassVar[int]
     DIGESTS_FIELD_NUMBER: _ClassVar[int]
     ONLY_FIELD_NUMBER: _ClassVar[int]
+    CATCH_UP_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     after_seq_id: int
     from_cursor: bool
     priority: SyncPriority
     digests: _containers.RepeatedCompositeFieldContainer[VerifyPoint]
     only: _containers.RepeatedCompositeFieldContainer[SeqInterval]
-    def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., from_cursor: _Optional[bool] = ..., priority: _Optional[_Union[SyncPriority, str]] = ..., digests: _Optional[_Iterable[_Union[VerifyPoint, _Mapping]]] = ..., only: _Optional[_Iterable[_Union[SeqInterval, _Mapping]]] = ...) -> None: ...
+    catch_up: CatchUp
+    def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., from_cursor: _Optional[bool] = ..., priority: _Optional[_Union[SyncPriority, str]] = ..., digests: _Optional[_Iterable[_Union[VerifyPoint, _Mapping]]] = ..., only: _Optional[_Iterable[_Union[SeqInterval, _Mapping]]] = ..., catch_up: _Optional[_Union[CatchUp, _Mapping]] = ...) -> None: ...
+
+class CatchUp(_message.Message):
+    __slots__ = ("last_seq_id", "skip_above", "newest_stored")
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    SKIP_ABOVE_FIELD_NUMBER: _ClassVar[int]
+    NEWEST_STORED_FIELD_NUMBER: _ClassVar[int]
+    last_seq_id: int
+    skip_above: int
+    newest_stored: _timestamp_pb2.Timestamp
+    def __init__(self, last_seq_id: _Optional[int] = ..., skip_above: _Optional[int] = ..., newest_stored: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
+
+class CaughtUp(_message.Message):
+    __slots__ = ("seq_id", "digest", "previous_digests", "skipped")
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    PREVIOUS_DIGESTS_FIELD_NUMBER: _ClassVar[int]
+    SKIPPED_FIELD_NUMBER: _ClassVar[int]
+    seq_id: int
+    digest: bytes
+    previous_digests: _containers.RepeatedScalarFieldContainer[bytes]
+    skipped: bool
+    def __init__(self, seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., previous_digests: _Optional[_Iterable[bytes]] = ..., skipped: _Optional[bool] = ...) -> None: ...
 
 class SeqInterval(_message.Message):
     __slots__ = ("first", "last")
@@ -611,7 +645,7 @@ class SyncResponse(_message.Message):
     def __init__(self, timelines: _Optional[_Iterable[_Union[SyncTimeline, _Mapping]]] = ..., has_more: _Optional[bool] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., failed_acks: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ..., failed_ack_count: _Optional[int] = ...) -> None: ...
 
 class SyncTimeline(_message.Message):
-    __slots__ = ("timeline", "after_seq_id", "messages", "previous_digest", "has_more", "trimmed_to_seq_id", "cursor", "diverged")
+    __slots__ = ("timeline", "after_seq_id", "messages", "previous_digest", "has_more", "trimmed_to_seq_id", "cursor", "diverged", "caught_up")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     MESSAGES_FIELD_NUMBER: _ClassVar[int]
@@ -620,6 +654,7 @@ class SyncTimeline(_message.Message):
     TRIMMED_TO_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     CURSOR_FIELD_NUMBER: _ClassVar[int]
     DIVERGED_FIELD_NUMBER: _ClassVar[int]
+    CAUGHT_UP_FIELD_NUMBER: _ClassVar[int]
     timeline: Timeline
     after_seq_id: int
     messages: _containers.RepeatedCompositeFieldContainer[Message]
@@ -628,7 +663,8 @@ class SyncTimeline(_message.Message):
     trimmed_to_seq_id: int
     cursor: Cursor
     diverged: Diverged
-    def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., after_seq_id: _Optional[int] = ..., messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ..., has_more: _Optional[bool] = ..., trimmed_to_seq_id: _Optional[int] = ..., cursor: _Optional[_Union[Cursor, _Mapping]] = ..., diverged: _Optional[_Union[Diverged, _Mapping]] = ...) -> None: ...
+    caught_up: CaughtUp
+    def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., after_seq_id: _Optional[int] = ..., messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ..., has_more: _Optional[bool] = ..., trimmed_to_seq_id: _Optional[int] = ..., cursor: _Optional[_Union[Cursor, _Mapping]] = ..., diverged: _Optional[_Union[Diverged, _Mapping]] = ..., caught_up: _Optional[_Union[CaughtUp, _Mapping]] = ...) -> None: ...
 
 class Diverged(_message.Message):
     __slots__ = ("equal_to_seq_id", "differs_at_seq_id")
@@ -960,7 +996,7 @@ class DeleteCursorsResponse(_message.Message):
     def __init__(self, deleted: _Optional[int] = ..., position: _Optional[bytes] = ...) -> None: ...
 
 class ListCursorsRequest(_message.Message):
-    __slots__ = ("timeline", "reader", "read_at_least", "count_only", "page_size", "page_token", "consistency", "order", "timelines", "with_previews", "max_bytes")
+    __slots__ = ("timeline", "reader", "read_at_least", "count_only", "page_size", "page_token", "consistency", "order", "timelines", "with_previews", "max_bytes", "counts_above")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     READER_FIELD_NUMBER: _ClassVar[int]
     READ_AT_LEAST_FIELD_NUMBER: _ClassVar[int]
@@ -972,6 +1008,7 @@ class ListCursorsRequest(_message.Message):
     TIMELINES_FIELD_NUMBER: _ClassVar[int]
     WITH_PREVIEWS_FIELD_NUMBER: _ClassVar[int]
     MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    COUNTS_ABOVE_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     reader: str
     read_at_least: int
@@ -983,10 +1020,11 @@ class ListCursorsRequest(_message.Message):
     timelines: _containers.RepeatedScalarFieldContainer[str]
     with_previews: bool
     max_bytes: int
-    def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., read_at_least: _Optional[int] = ..., count_only: _Optional[bool] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., order: _Optional[_Union[CursorOrder, str]] = ..., timelines: _Optional[_Iterable[str]] = ..., with_previews: _Optional[bool] = ..., max_bytes: _Optional[int] = ...) -> None: ...
+    counts_above: int
+    def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., read_at_least: _Optional[int] = ..., count_only: _Optional[bool] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., order: _Optional[_Union[CursorOrder, str]] = ..., timelines: _Optional[_Iterable[str]] = ..., with_previews: _Optional[bool] = ..., max_bytes: _Optional[int] = ..., counts_above: _Optional[int] = ...) -> None: ...
 
 class ListCursorsResponse(_message.Message):
-    __slots__ = ("cursors", "count", "next_page_token", "position", "applied_index", "history", "failed")
+    __slots__ = ("cursors", "count", "next_page_token", "position", "applied_index", "history", "failed", "receipt_counts")
     CURSORS_FIELD_NUMBER: _ClassVar[int]
     COUNT_FIELD_NUMBER: _ClassVar[int]
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
@@ -994,6 +1032,7 @@ class ListCursorsResponse(_message.Message):
     APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
     HISTORY_FIELD_NUMBER: _ClassVar[int]
     FAILED_FIELD_NUMBER: _ClassVar[int]
+    RECEIPT_COUNTS_FIELD_NUMBER: _ClassVar[int]
     cursors: _containers.RepeatedCompositeFieldContainer[Cursor]
     count: int
     next_page_token: str
@@ -1001,7 +1040,38 @@ class ListCursorsResponse(_message.Message):
     applied_index: int
     history: History
     failed: _containers.RepeatedCompositeFieldContainer[TimelineError]
-    def __init__(self, cursors: _Optional[_Iterable[_Union[Cursor, _Mapping]]] = ..., count: _Optional[int] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., failed: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ...) -> None: ...
+    receipt_counts: ReceiptCounts
+    def __init__(self, cursors: _Optional[_Iterable[_Union[Cursor, _Mapping]]] = ..., count: _Optional[int] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., failed: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ..., receipt_counts: _Optional[_Union[ReceiptCounts, _Mapping]] = ...) -> None: ...
+
+class ReceiptCounts(_message.Message):
+    __slots__ = ("timeline", "read", "highest", "last_seq_id")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    READ_FIELD_NUMBER: _ClassVar[int]
+    HIGHEST_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    read: _containers.RepeatedCompositeFieldContainer[ReadCount]
+    highest: _containers.RepeatedCompositeFieldContainer[UserMarks]
+    last_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., read: _Optional[_Iterable[_Union[ReadCount, _Mapping]]] = ..., highest: _Optional[_Iterable[_Union[UserMarks, _Mapping]]] = ..., last_seq_id: _Optional[int] = ...) -> None: ...
+
+class ReadCount(_message.Message):
+    __slots__ = ("seq_id", "users")
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    USERS_FIELD_NUMBER: _ClassVar[int]
+    seq_id: int
+    users: int
+    def __init__(self, seq_id: _Optional[int] = ..., users: _Optional[int] = ...) -> None: ...
+
+class UserMarks(_message.Message):
+    __slots__ = ("user", "delivered_seq_id", "read_seq_id")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    DELIVERED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    delivered_seq_id: int
+    read_seq_id: int
+    def __init__(self, user: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ...) -> None: ...
 
 class SetRecipientsRequest(_message.Message):
     __slots__ = ("timeline", "replace", "add", "remove", "expected_version")
@@ -1070,7 +1140,7 @@ class Participant(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., user: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., joined_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
 
 class Conversation(_message.Message):
-    __slots__ = ("version", "count", "fan_out", "private_read_marks", "always_fan_out", "readers_react", "moderators_mention_all", "collapsed_threads", "direct", "private_deletions")
+    __slots__ = ("version", "count", "fan_out", "private_read_marks", "always_fan_out", "readers_react", "moderators_mention_all", "collapsed_threads", "direct", "private_deletions", "quiet_reactions", "reaction_limits", "channel_above")
     VERSION_FIELD_NUMBER: _ClassVar[int]
     COUNT_FIELD_NUMBER: _ClassVar[int]
     FAN_OUT_FIELD_NUMBER: _ClassVar[int]
@@ -1081,6 +1151,9 @@ class Conversation(_message.Message):
     COLLAPSED_THREADS_FIELD_NUMBER: _ClassVar[int]
     DIRECT_FIELD_NUMBER: _ClassVar[int]
     PRIVATE_DELETIONS_FIELD_NUMBER: _ClassVar[int]
+    QUIET_REACTIONS_FIELD_NUMBER: _ClassVar[int]
+    REACTION_LIMITS_FIELD_NUMBER: _ClassVar[int]
+    CHANNEL_ABOVE_FIELD_NUMBER: _ClassVar[int]
     version: int
     count: int
     fan_out: bool
@@ -1091,7 +1164,18 @@ class Conversation(_message.Message):
     collapsed_threads: bool
     direct: bool
     private_deletions: bool
-    def __init__(self, version: _Optional[int] = ..., count: _Optional[int] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., always_fan_out: _Optional[bool] = ..., readers_react: _Optional[bool] = ..., moderators_mention_all: _Optional[bool] = ..., collapsed_threads: _Optional[bool] = ..., direct: _Optional[bool] = ..., private_deletions: _Optional[bool] = ...) -> None: ...
+    quiet_reactions: bool
+    reaction_limits: ReactionLimits
+    channel_above: int
+    def __init__(self, version: _Optional[int] = ..., count: _Optional[int] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., always_fan_out: _Optional[bool] = ..., readers_react: _Optional[bool] = ..., moderators_mention_all: _Optional[bool] = ..., collapsed_threads: _Optional[bool] = ..., direct: _Optional[bool] = ..., private_deletions: _Optional[bool] = ..., quiet_reactions: _Optional[bool] = ..., reaction_limits: _Optional[_Union[ReactionLimits, _Mapping]] = ..., channel_above: _Optional[int] = ...) -> None: ...
+
+class ReactionLimits(_message.Message):
+    __slots__ = ("keys", "per_user")
+    KEYS_FIELD_NUMBER: _ClassVar[int]
+    PER_USER_FIELD_NUMBER: _ClassVar[int]
+    keys: _containers.RepeatedScalarFieldContainer[str]
+    per_user: int
+    def __init__(self, keys: _Optional[_Iterable[str]] = ..., per_user: _Optional[int] = ...) -> None: ...
 
 class Join(_message.Message):
     __slots__ = ("user", "role", "first_seq_id", "mark_read")
@@ -1106,7 +1190,7 @@ class Join(_message.Message):
     def __init__(self, user: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., mark_read: _Optional[bool] = ...) -> None: ...
 
 class SetParticipantsRequest(_message.Message):
-    __slots__ = ("timeline", "add", "remove", "fan_out", "private_read_marks", "expected_version", "message", "always_fan_out", "readers_react", "moderators_mention_all", "collapsed_threads", "direct", "private_deletions", "messenger", "added_by")
+    __slots__ = ("timeline", "add", "remove", "fan_out", "private_read_marks", "expected_version", "message", "always_fan_out", "readers_react", "moderators_mention_all", "collapsed_threads", "direct", "private_deletions", "messenger", "added_by", "quiet_reactions", "reaction_limits", "channel_above")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     ADD_FIELD_NUMBER: _ClassVar[int]
     REMOVE_FIELD_NUMBER: _ClassVar[int]
@@ -1122,6 +1206,9 @@ class SetParticipantsRequest(_message.Message):
     PRIVATE_DELETIONS_FIELD_NUMBER: _ClassVar[int]
     MESSENGER_FIELD_NUMBER: _ClassVar[int]
     ADDED_BY_FIELD_NUMBER: _ClassVar[int]
+    QUIET_REACTIONS_FIELD_NUMBER: _ClassVar[int]
+    REACTION_LIMITS_FIELD_NUMBER: _ClassVar[int]
+    CHANNEL_ABOVE_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     add: _containers.RepeatedCompositeFieldContainer[Join]
     remove: _containers.RepeatedScalarFieldContainer[str]
@@ -1137,7 +1224,10 @@ class SetParticipantsRequest(_message.Message):
     private_deletions: bool
     messenger: bool
     added_by: str
-    def __init__(self, timeline: _Optional[str] = ..., add: _Optional[_Iterable[_Union[Join, _Mapping]]] = ..., remove: _Optional[_Iterable[str]] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., expected_version: _Optional[int] = ..., message: _Optional[_Union[AppendRequest, _Mapping]] = ..., always_fan_out: _Optional[bool] = ..., readers_react: _Optional[bool] = ..., moderators_mention_all: _Optional[bool] = ..., collapsed_threads: _Optional[bool] = ..., direct: _Optional[bool] = ..., private_deletions: _Optional[bool] = ..., messenger: _Optional[bool] = ..., added_by: _Optional[str] = ...) -> None: ...
+    quiet_reactions: bool
+    reaction_limits: ReactionLimits
+    channel_above: int
+    def __init__(self, timeline: _Optional[str] = ..., add: _Optional[_Iterable[_Union[Join, _Mapping]]] = ..., remove: _Optional[_Iterable[str]] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., expected_version: _Optional[int] = ..., message: _Optional[_Union[AppendRequest, _Mapping]] = ..., always_fan_out: _Optional[bool] = ..., readers_react: _Optional[bool] = ..., moderators_mention_all: _Optional[bool] = ..., collapsed_threads: _Optional[bool] = ..., direct: _Optional[bool] = ..., private_deletions: _Optional[bool] = ..., messenger: _Optional[bool] = ..., added_by: _Optional[str] = ..., quiet_reactions: _Optional[bool] = ..., reaction_limits: _Optional[_Union[ReactionLimits, _Mapping]] = ..., channel_above: _Optional[int] = ...) -> None: ...
 
 class SetParticipantsResponse(_message.Message):
     __slots__ = ("conversation", "message", "position")
@@ -1675,7 +1765,7 @@ class ListTimelinesResponse(_message.Message):
     def __init__(self, count: _Optional[int] = ..., timelines: _Optional[_Iterable[_Union[Timeline, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
 
 class Dialog(_message.Message):
-    __slots__ = ("timeline", "role", "first_seq_id", "last_seq_id", "read_seq_id", "floor_seq_id", "unread", "muted", "muted_until", "pinned", "marked_unread", "hidden", "hidden_before_seq_id", "attributes", "version", "active_at", "preview", "unread_mentions", "next_mention_seq_id", "digest", "notification_level", "timer_seconds", "threads", "direct", "joined_at", "settings_version", "rewinds")
+    __slots__ = ("timeline", "role", "first_seq_id", "last_seq_id", "read_seq_id", "floor_seq_id", "unread", "muted", "muted_until", "pinned", "marked_unread", "hidden", "hidden_before_seq_id", "attributes", "version", "active_at", "preview", "unread_mentions", "next_mention_seq_id", "digest", "notification_level", "timer_seconds", "threads", "direct", "joined_at", "settings_version", "rewinds", "channel", "quiet_reactions", "reaction_limits")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -1710,6 +1800,9 @@ class Dialog(_message.Message):
     JOINED_AT_FIELD_NUMBER: _ClassVar[int]
     SETTINGS_VERSION_FIELD_NUMBER: _ClassVar[int]
     REWINDS_FIELD_NUMBER: _ClassVar[int]
+    CHANNEL_FIELD_NUMBER: _ClassVar[int]
+    QUIET_REACTIONS_FIELD_NUMBER: _ClassVar[int]
+    REACTION_LIMITS_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     role: ParticipantRole
     first_seq_id: int
@@ -1737,7 +1830,10 @@ class Dialog(_message.Message):
     joined_at: _timestamp_pb2.Timestamp
     settings_version: int
     rewinds: int
-    def __init__(self, timeline: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., hidden: _Optional[bool] = ..., hidden_before_seq_id: _Optional[int] = ..., attributes: _Optional[_Mapping[str, str]] = ..., version: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., notification_level: _Optional[_Union[NotificationLevel, str]] = ..., timer_seconds: _Optional[int] = ..., threads: _Optional[_Union[DialogThreads, _Mapping]] = ..., direct: _Optional[bool] = ..., joined_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., settings_version: _Optional[int] = ..., rewinds: _Optional[int] = ...) -> None: ...
+    channel: bool
+    quiet_reactions: bool
+    reaction_limits: ReactionLimits
+    def __init__(self, timeline: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., hidden: _Optional[bool] = ..., hidden_before_seq_id: _Optional[int] = ..., attributes: _Optional[_Mapping[str, str]] = ..., version: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., notification_level: _Optional[_Union[NotificationLevel, str]] = ..., timer_seconds: _Optional[int] = ..., threads: _Optional[_Union[DialogThreads, _Mapping]] = ..., direct: _Optional[bool] = ..., joined_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., settings_version: _Optional[int] = ..., rewinds: _Optional[int] = ..., channel: _Optional[bool] = ..., quiet_reactions: _Optional[bool] = ..., reaction_limits: _Optional[_Union[ReactionLimits, _Mapping]] = ...) -> None: ...
 
 class UnreadTotals(_message.Message):
     __slots__ = ("unread", "badge", "unread_dialogs", "badge_dialogs", "mentions", "muted_mentions")
