@@ -171,7 +171,7 @@ func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *ver
 	}
 	fanOut, err := t.fanOutOf(a)
 	if err == nil {
-		err = t.batch.Dialogs().Appended(d.Timeline, fanOut.Recipients)
+		err = t.tellDialogs(&message, fanOut.Recipients)
 	}
 	if err == nil {
 		err = t.batch.Dialogs().TakeSetting(head, &message)
@@ -179,7 +179,7 @@ func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *ver
 	if err == nil {
 		err = threading{t}.appended(&message)
 	}
-	if err != nil || fanOut.None() && !a.AdvanceSender {
+	if err != nil || fanOut.None() && !a.AdvanceSender && mostMentions(d) == 0 {
 		return result, err
 	}
 	result.Inboxes, result.RecipientsVersion, err = t.deliver(&fanOut, &message, head.Number)

@@ -130,7 +130,7 @@ func (t *transition) planFanOut(p *plan, a *Append, timeline *plannedTimeline) e
 	default:
 		fanOut, err = t.fanOutOf(a)
 	}
-	if err != nil || fanOut.None() {
+	if err != nil {
 		return err
 	}
 	fanOut.Recipients = fanOut.Recipients && timeline.exists // a new timeline has no recipient set
@@ -138,7 +138,11 @@ func (t *transition) planFanOut(p *plan, a *Append, timeline *plannedTimeline) e
 	if err != nil {
 		return err
 	}
-	for _, inbox := range targets {
+	mentioned, err := channeling{t}.mentioned(&a.Draft, timeline.head.Last)
+	if err != nil {
+		return err
+	}
+	for _, inbox := range union(targets, mentioned) {
 		planned, err := t.planTimeline(p, inbox)
 		if err != nil {
 			return err

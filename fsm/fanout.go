@@ -18,8 +18,17 @@ func (t *transition) fanOutOf(a *Append) (fanOut tidemark.FanOut, err error) {
 	return fanOut, err
 }
 
-// deliver adds a reference to a newly appended message to each inbox of the fan-out. It returns the
-// number of inboxes and the version of the recipient set.
+// tellDialogs is called when a message or its revision has been appended. toSet says that the whole recipient set
+// gets the entry. Nobody is woken for a silent message, but its recall must reach all who may have stored it.
+func (t *transition) tellDialogs(m *tidemark.Message, toSet bool) error {
+	if m.Silent && (m.Revision == nil || !m.Revision.Redacted) && t.batch.Level() >= LevelLargeConversations {
+		return t.batch.Dialogs().AppendedSilently(m.Timeline, toSet)
+	}
+	return t.batch.Dialogs().Appended(m.Timeline, toSet)
+}
+
+// deliver adds a reference to a newly appended message to each inbox of the fan-out, and to those that it mentions in
+// a channel. It returns the number of inboxes and the version of the recipient set.
 func (t *transition) deliver(fanOut *tidemark.FanOut, message *tidemark.Message, source uint64) (int, uint64, error) {
 	targets, version, err := t.targets(fanOut, source)
 	if err != nil {
@@ -30,6 +39,14 @@ func (t *transition) deliver(fanOut *tidemark.FanOut, message *tidemark.Message,
 	if err != nil {
 		return 0, 0, err
 	}
+	mentioned, err := channeling{t}.mentioned(&message.Draft, message.SeqID)
+	if err != nil {
+		return 0, 0, err
+	}
+	if len(mentioned) > 0 {
+		route = route.orMentioned(targets)
+		targets = union(targets, mentioned)
+	}
 	return len(targets), version, t.deliverTo(targets, message, source, route)
 }
 
@@ -38,6 +55,16 @@ type router func(tidemark.TimelineID) pebblestore.Route
 
 func unrecorded(tidemark.TimelineID) pebblestore.Route { return pebblestore.Unrecorded }
 func allBySet(tidemark.TimelineID) pebblestore.Route   { return pebblestore.BySet }
+
+// orMentioned extends the router of some targets, which are ordered by name, to the inboxes of mentioned users.
+func (r router) orMentioned(targets []tidemark.TimelineID) router {
+	return func(inbox tidemark.TimelineID) pebblestore.Route {
+		if _, found := slices.BinarySearch(targets, inbox); found {
+			return r(inbox)
+		}
+		return pebblestore.Mentioned
+	}
+}
 
 // routes returns the router for the targets of a fan-out.
 func (t *transition) routes(fanOut *tidemark.FanOut, number uint64) (router, error) {
@@ -113,12 +140,17 @@ func (t *transition) targets(
 		}
 		targets, version = set.Inboxes, set.Version
 	}
-	if len(fanOut.Inboxes) > 0 {
-		targets = slices.Concat(targets, fanOut.Inboxes)
-		slices.Sort(targets)
-		targets = slices.Compact(targets)
+	return union(targets, fanOut.Inboxes), version, nil
+}
+
+// union adds inboxes to some that are distinct and ordered by name, and keeps them so. It modifies neither list.
+func union(ordered, more []tidemark.TimelineID) []tidemark.TimelineID {
+	if len(more) == 0 {
+		return ordered
 	}
-	return targets, version, nil
+	all := slices.Concat(ordered, more)
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // advance moves the sender's own cursor to its message.

@@ -71,7 +71,8 @@ func (t *transition) removesStray(c *SetParticipants, p *participantPlan, user t
 // refreshDialogs is called after a change of the participants, which may have started or ended their journals.
 func (t *transition) refreshDialogs(p *participantPlan) error {
 	shown := p.before.CollapsedThreads != p.after.CollapsedThreads || p.before.Direct != p.after.Direct ||
-		p.before.QuietReactions != p.after.QuietReactions || p.before.ReactionLimits != p.after.ReactionLimits
+		p.before.QuietReactions != p.after.QuietReactions || p.before.ReactionLimits != p.after.ReactionLimits ||
+		p.before.WithoutFanOut != p.after.WithoutFanOut && t.batch.Level() >= LevelLargeConversations
 	// When read marks become public, gateways try the refused watches again.
 	if shown || p.before.PrivateReadMarks && !p.after.PrivateReadMarks {
 		if err := t.batch.Dialogs().Touch(p.head.Timeline); err != nil {

@@ -77,9 +77,8 @@ type participantPlan struct {
 	before, after tidemark.Conversation
 	edits         []participantEdit
 	// strays are users to remove who are no participants, but may have an inbox in the set, or cursors.
-	strays []tidemark.Principal
-	// recipients is the new recipient set, or nil if it stays.
-	recipients *pebblestore.RecipientSet
+	strays     []tidemark.Principal
+	recipients pebblestore.RecipientEdit
 	message    verdict
 }
 
@@ -144,8 +143,11 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 	if err := (blocking{t}).judgeJoins(c, &p); err != nil {
 		return p, err
 	}
+	if err := p.outgrow(); err != nil {
+		return p, err
+	}
 	switch {
-	case p.after.AlwaysFanOut && p.after.WithoutFanOut:
+	case p.after.AlwaysFanOut && p.after.WithoutFanOut && p.after.ChannelAbove == 0:
 		return p, businessError{tidemark.Invalid("always_fan_out", "needs fan_out: turn both off, or fan_out on")}
 	case p.after.Direct && p.after.Count > 2:
 		return p, businessError{tidemark.Invalid("direct",
@@ -222,14 +224,8 @@ func (t *transition) planEdits(c *SetParticipants, p *participantPlan) error {
 // planRecipients keeps the inboxes of all participants in the recipient set of a conversation with fan-out, and out
 // of it otherwise. Other inboxes stay. That of a user who is removed leaves the set in both cases.
 func (t *transition) planRecipients(c *SetParticipants, p *participantPlan) (err error) {
-	set := &pebblestore.RecipientSet{}
 	var affected []tidemark.Participant
 	reconciles := t.batch.Level() >= LevelDialogs
-	if p.exists && (reconciles || p.changes()) {
-		if set, err = t.batch.Recipients(p.head.Number); err != nil {
-			return err
-		}
-	}
 	if p.exists && p.after.WithoutFanOut != p.before.WithoutFanOut {
 		// With fan-out on either side, only this command's removals can exceed the limit of a set.
 		if affected, err = t.batch.Participants(&p.head, rule3Recipients+rule13ParticipantChanges); err != nil {
@@ -255,19 +251,20 @@ func (t *transition) planRecipients(c *SetParticipants, p *participantPlan) (err
 			inboxes = append(inboxes, tidemark.InboxOf(join.User))
 		}
 	}
-	change := tidemark.RecipientChange{Add: inboxes}
 	if p.after.WithoutFanOut {
-		change = tidemark.RecipientChange{Remove: inboxes}
+		removed = append(removed, inboxes...)
+		inboxes = nil
 	}
-	next := changed(changed(set.Inboxes, &change), &tidemark.RecipientChange{Remove: removed})
-	t.delivered += len(set.Inboxes) + len(next)
-	if len(next) > rule3Recipients {
-		return businessError{errTooManyInboxes(len(next))}
+	t.delivered += len(inboxes) + len(removed)
+	p.recipients, err = t.batch.PlanRecipients(p.head.Number, inboxes, removed)
+	switch {
+	case err != nil || p.recipients.Count <= rule3Recipients:
+		return err
+	case p.after.ChannelAbove != 0 && !p.after.WithoutFanOut && p.hasJoins(): // other inboxes have filled the set
+		p.after.WithoutFanOut = true
+		return t.planRecipients(c, p)
 	}
-	if !slices.Equal(next, set.Inboxes) {
-		p.recipients = &pebblestore.RecipientSet{Version: set.Version + 1, Inboxes: next}
-	}
-	return nil
+	return businessError{errTooManyInboxes(p.recipients.Count)}
 }
 
 // changeRecipients writes the part of a plan that needs no new version of the conversation.
@@ -281,10 +278,10 @@ func (t *transition) changeRecipients(id tidemark.TimelineID, p *participantPlan
 			return err
 		}
 	}
-	if p.recipients == nil {
+	if p.recipients.None() {
 		return nil
 	}
-	return t.batch.SetRecipients(p.head.Number, p.recipients)
+	return t.batch.EditRecipients(p.head.Number, &p.recipients)
 }
 
 // changeParticipants writes the rest of what the plan has decided.

@@ -35,8 +35,12 @@ func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemar
 			targets = append(targets, holders[i].inbox)
 		}
 	}
-	if err == nil {
-		err = t.tellDialogsOfRevision(head, targets)
+	if err != nil {
+		return 0, err
+	}
+	concerned, err := channeling{t}.concerned(target, holders)
+	if targets = union(targets, concerned); err == nil {
+		err = t.tellDialogsOfRevision(head, target, targets)
 	}
 	if err == nil {
 		err = t.deliverTo(targets, entry, head.Number, unrecorded)
@@ -50,7 +54,7 @@ func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemar
 }
 
 // tellDialogsOfRevision takes the inboxes that get the revision entry, ordered by name.
-func (t *transition) tellDialogsOfRevision(head *tidemark.Head, targets []tidemark.TimelineID) error {
+func (t *transition) tellDialogsOfRevision(head *tidemark.Head, m *tidemark.Message, targets []tidemark.TimelineID) error {
 	set, err := t.batch.Recipients(head.Number)
 	if err != nil {
 		return err
@@ -59,7 +63,7 @@ func (t *transition) tellDialogsOfRevision(head *tidemark.Head, targets []tidema
 		_, reached := slices.BinarySearch(targets, inbox)
 		return !reached
 	})
-	return t.batch.Dialogs().Appended(head.Timeline, len(set.Inboxes) > 0 && !missed)
+	return t.tellDialogs(m, len(set.Inboxes) > 0 && !missed)
 }
 
 // markRevised marks an inbox's reference to a message that was just revised. targets are the inboxes that have got

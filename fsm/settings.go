@@ -30,7 +30,7 @@ func applySettings(c *tidemark.Conversation, change *tidemark.ParticipantChange)
 		c.PrivateDeletions = true
 		c.ReadersReact = true
 		c.QuietReactions = true
-		c.AlwaysFanOut = !c.WithoutFanOut
+		c.AlwaysFanOut = c.AlwaysFanOut || !c.WithoutFanOut
 		c.ReactionLimits.PerUser = cmp.Or(c.ReactionLimits.PerUser, rule20ReactionsPerUser)
 		c.ChannelAbove = cmp.Or(c.ChannelAbove, rule3Recipients)
 	}

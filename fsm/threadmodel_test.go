@@ -391,7 +391,9 @@ func (b *bench) notices() map[tidemark.Principal]bool {
 	users := map[tidemark.Principal]bool{}
 	b.store.WatchDialogs(func(news []query.DialogNews) {
 		for _, n := range news {
-			users[n.User] = true
+			if n.Kind == query.NewsChanged {
+				users[n.User] = true
+			}
 		}
 	})
 	return users

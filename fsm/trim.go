@@ -34,7 +34,7 @@ func (t *transition) trim(c *Trim) (TrimResult, error) {
 		}
 		t.delivered += references
 		t.batch.PutHead(*head)
-		if err := t.batch.Dialogs().Touch(head.Timeline); err != nil {
+		if err := t.batch.Dialogs().Trimmed(head.Timeline, head.First >= c.First); err != nil {
 			return TrimResult{}, err
 		}
 	}

@@ -106,7 +106,7 @@ func dialogsLoad(c *UpdateDialogs) raftlog.Load {
 // append reads nothing for a plain append, unless some conversation always fans out.
 func (s scale) append(a *Append) (load raftlog.Load, err error) {
 	store, id := s.machine.store, a.Draft.Timeline
-	load = raftlog.Load{Weight: 1 + len(a.FanOut.Inboxes), Timeline: id, Reach: 1}
+	load = raftlog.Load{Weight: 1 + len(a.FanOut.Inboxes) + mostMentions(&a.Draft), Timeline: id, Reach: 1}
 	if err := s.addThread(&load, &a.Draft, 0); err != nil {
 		return load, err
 	}
@@ -152,7 +152,7 @@ func (s scale) batch(b *AppendBatch) (load raftlog.Load, err error) {
 func (s scale) revise(c *Revise) (raftlog.Load, error) {
 	load := raftlog.Load{Timeline: c.Draft.Timeline, Reach: 2}
 	e, err := s.machine.store.Extent(c.Draft.Timeline, c.SeqID, c.SeqID+1, 0)
-	load.Weight = 1 + 2*e.References + e.Recipients
+	load.Weight = 1 + 2*e.References + e.Recipients + mostMentions(&c.Draft)
 	if c.Redact {
 		load.Weight += min(e.Participants, rule3Recipients) + e.Formers
 	}
@@ -216,20 +216,28 @@ func (s scale) recipients(c *SetRecipients) (raftlog.Load, error) {
 func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 	const (
 		// A participant gets its records, an entry in its inbox, a place in the set, and perhaps the message.
-		joinWrites = 5
+		joinWrites = 6
 		// One who leaves gets a record as a former participant, and loses the cursors of its devices.
-		removalWrites = 4 + rule15DeviceCursors
+		removalWrites = 5 + rule15DeviceCursors
 	)
 	change := &c.Change
 	e, err := s.machine.store.Extent(c.Timeline, 0, 0, 0)
 	load := raftlog.Load{Timeline: c.Timeline, Joins: len(change.Add), Reach: 4}
-	if change.FanOut != nil || change.AlwaysFanOut != nil || change.QuietReactions != nil || change.Messenger {
+	if change.FanOut != nil || change.AlwaysFanOut != nil || change.QuietReactions != nil || change.Messenger ||
+		change.ChannelAbove != nil {
 		// Later appends may reach all who are there.
 		load.Joins += e.Recipients + min(e.Participants, rule3Recipients)
 		load.Reach += 2
 	}
-	load.Weight = 1 + 2*e.Recipients + 2*(load.Joins-len(change.Add)) +
+	load.Weight = 1 + 2*(load.Joins-len(change.Add)) +
 		joinWrites*len(change.Add) + removalWrites*len(change.Remove)
+	// The join that makes a channel takes all participants out of the set.
+	if len(change.Add) > e.Room {
+		load.Weight += e.Recipients
+	} else if len(change.Add) > 0 {
+		load.Room = e.Room - len(change.Add)
+		load.Overflow = e.Recipients
+	}
 	if e.Participants-len(change.Remove) <= pebblestore.MaxJournaledParticipants {
 		load.Weight += e.Participants + len(change.Add) // their dialogs may begin or cease to be polled
 	}
@@ -237,7 +245,7 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 		tags, _ := c.Message.Draft.Tags()
 		load.Alone = tags.Thread != 0 // the change itself may collapse the thread, or bring its followers
 		err = s.addThread(&load, &c.Message.Draft, 0)
-		load.Weight += 1 + e.Recipients + len(c.Message.FanOut.Inboxes)
+		load.Weight += 1 + e.Recipients + len(c.Message.FanOut.Inboxes) + mostMentions(&c.Message.Draft)
 	}
 	return load, err
 }

@@ -35,7 +35,7 @@ func TestAWeightBoundsTheWrites(t *testing.T) {
 			}
 			joins, written := map[tidemark.TimelineID]int{}, map[tidemark.TimelineID]int{}
 			for i, load := range loads {
-				most := load.Weight + load.Reach*joins[load.Timeline]
+				most := load.After(joins[load.Timeline])
 				undone := load.Undoes * written[load.Timeline]
 				written[load.Timeline] += most
 				if writes := b.writesOf(commands[i]); writes > most+undone && !load.Alone {

@@ -74,6 +74,7 @@ type writer struct {
 	sent        resident[sentRow]
 	sentEpochs  map[uint64]uint32
 	recipients  recipientSets
+	spills      journalSpills
 	batch       stage // the last one, for its memory
 	prefetching prefetching
 	warming     warming
@@ -107,6 +108,7 @@ func (w *writer) forget() {
 	w.sent.clear()
 	clear(w.sentEpochs)
 	w.recipients.clear()
+	w.spills.clear()
 	w.warming = warming{paid: w.lookups()}
 }
 

@@ -3,6 +3,7 @@ package pebblestore
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"tidemark"
 	"tidemark/pebblestore/engine"
@@ -20,10 +21,12 @@ const (
 	BySet
 	// Listed says that only the append named it.
 	Listed
+	// Mentioned says that the message names its user, who takes part in a conversation without fan-out.
+	Mentioned
 )
 
-// routedVersion is the version of a delivery list with routes.
-const routedVersion = 2
+// A delivery list with routes has one bit for each, and two if one is Mentioned.
+const routedVersion, mentionedVersion = 2, 3
 
 // Delivery is one entry that a fan-out put into an inbox.
 type Delivery struct {
@@ -39,15 +42,16 @@ func appendDeliveryKey(b []byte, number uint64, seq tidemark.SeqID) []byte {
 }
 
 func appendDeliveries(b []byte, list []Delivery) []byte {
-	routed := len(list) > 0 && list[0].Route != Unrecorded
-	if routed {
-		b = append(b, routedVersion)
-	} else {
-		b = append(b, recordVersion)
+	version := byte(recordVersion)
+	if slices.ContainsFunc(list, func(d Delivery) bool { return d.Route == Mentioned }) {
+		version = mentionedVersion
+	} else if len(list) > 0 && list[0].Route != Unrecorded {
+		version = routedVersion
 	}
+	b = append(b, version)
 	for _, d := range list {
-		if routed {
-			d.Inbox = d.Inbox<<1 | uint64(d.Route-BySet)
+		if bits := version - recordVersion; bits > 0 {
+			d.Inbox = d.Inbox<<bits | uint64(d.Route-BySet)
 		}
 		b = binary.AppendUvarint(b, d.Inbox)
 		b = binary.AppendUvarint(b, uint64(d.SeqID))
@@ -57,18 +61,18 @@ func appendDeliveries(b []byte, list []Delivery) []byte {
 
 func decodeDeliveries(key, record []byte) (list []Delivery, err error) {
 	d := decoder{rest: record}
-	version, err := d.versionUpTo(routedVersion, key)
+	version, err := d.versionUpTo(mentionedVersion, key)
 	if err != nil {
 		return nil, err
 	}
 	d.bad = d.bad || len(d.rest) == 0
 	for len(d.rest) > 0 && !d.bad {
 		delivery := Delivery{Inbox: d.uvarint(), SeqID: tidemark.SeqID(d.uvarint())}
-		if version == routedVersion {
-			delivery.Route = BySet + Route(delivery.Inbox&1)
-			delivery.Inbox >>= 1
+		if bits := version - recordVersion; bits > 0 {
+			delivery.Route = BySet + Route(delivery.Inbox&(1<<bits-1))
+			delivery.Inbox >>= bits
 		}
-		d.bad = d.bad || delivery.Inbox == 0 || delivery.SeqID == 0
+		d.bad = d.bad || delivery.Inbox == 0 || delivery.SeqID == 0 || delivery.Route > Mentioned
 		list = append(list, delivery)
 	}
 	return list, d.finish(key)

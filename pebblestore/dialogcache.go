@@ -21,6 +21,8 @@ type userCache struct {
 	mu      sync.Mutex
 	derived []*derived
 	devices knownDevices
+	// spills are those of the store.
+	spills *journalSpills
 	// bytes is its part of dialogCache.bytes, under that lock.
 	bytes int64
 }
@@ -151,6 +153,7 @@ func (r *cacheReader) with(user tidemark.Principal, read func(*view, *userCache)
 		cache.mu.Lock()
 	}
 	defer all.release(user, cache)
+	cache.spills = &r.sight.store.writer.spills
 	if r.view == nil || r.view.index != r.sight.store.Applied().Index {
 		r.close()
 		if r.view, err = r.sight.view(); err != nil {
@@ -172,7 +175,7 @@ func (s sight) withUser(user tidemark.Principal, read func(*userView, *userCache
 	reader := cacheReader{sight: s}
 	defer reader.close()
 	return reader.with(user, func(v *view, cache *userCache) error {
-		u, err := v.openUser(user)
+		u, err := v.openUser(user, cache.spills)
 		if err != nil {
 			return err
 		}

@@ -14,6 +14,7 @@ type userView struct {
 	view    *view
 	user    tidemark.ReaderID
 	journal journal
+	spills  *journalSpills
 	inbox   tidemark.Head
 	// unjournaled is that of dialogState.
 	unjournaled uint64
@@ -25,12 +26,12 @@ type userView struct {
 }
 
 // openUser returns tidemark.ErrUpgradeIncomplete until all dialogs are reconciled.
-func (v *view) openUser(user tidemark.Principal) (*userView, error) {
+func (v *view) openUser(user tidemark.Principal, spills *journalSpills) (*userView, error) {
 	state, err := v.readyDialogState()
 	if err != nil {
 		return nil, err
 	}
-	u := &userView{view: v, user: tidemark.ReaderID(user), unjournaled: state.unjournaled}
+	u := &userView{view: v, user: tidemark.ReaderID(user), spills: spills, unjournaled: state.unjournaled}
 	if u.journal, err = v.journal(u.user); err != nil {
 		return nil, err
 	}
@@ -66,7 +67,7 @@ func (u *userView) changedSince(p query.DialogPoint, after uint64, limit int) ([
 	complete, err := u.addReferenced(found, p)
 	switch {
 	case err != nil:
-	case !complete || p.Index < max(u.journal.changed.forgotten, u.unjournaled):
+	case !complete || p.Index < u.unjournaled || !u.addSpilled(found, p.Index):
 		err = u.addStamped(found, appendReaderKey(nil, u.user, after+1), p.Index, limit)
 	case u.journal.polled > 0:
 		err = u.addStamped(found, appendPolledKey(nil, u.user, after+1), p.Index, limit)
@@ -76,6 +77,21 @@ func (u *userView) changedSince(p query.DialogPoint, after uint64, limit int) ([
 	}
 	numbers := slices.DeleteFunc(slices.Sorted(maps.Keys(found)), func(number uint64) bool { return number <= after })
 	return numbers[:min(len(numbers), limit)], found, err
+}
+
+// addSpilled adds the changes after a log index that the journal has dropped. It returns false if some are unknown.
+func (u *userView) addSpilled(found candidates, index uint64) (complete bool) {
+	forgotten := u.journal.changed.forgotten
+	if index >= forgotten {
+		return true
+	}
+	entries, complete := u.spills.since(u.user, index)
+	for _, e := range entries {
+		if e.index <= forgotten { // the writer may be ahead of the view
+			found[e.number] = true
+		}
+	}
+	return complete
 }
 
 // addReferenced adds the timelines of the inbox's entries after a point. It returns false if some of those are gone,

@@ -116,7 +116,7 @@ func (v *view) cursorOrder(reader tidemark.ReaderID, cache *userCache) (*ranking
 	}
 	// The joins of another viewer change what it sees, and are not in the reader's journal.
 	if isUser(reader) && (v.viewer == nil || key.rights != "" && string(v.viewer.User) == string(reader)) {
-		u, err := v.openUser(tidemark.Principal(reader))
+		u, err := v.openUser(tidemark.Principal(reader), cache.spills)
 		if err == nil && u.journal.dialogs <= tidemark.MaxConversations {
 			return cache.ranking(u, key, placeOf)
 		}

@@ -120,13 +120,22 @@ func (d DialogBatch) Appended(id tidemark.TimelineID, toSet bool) error {
 			return err
 		}
 	}
-	return d.Touch(id)
+	return d.touch(id, query.NewsPosted)
+}
+
+// AppendedSilently is Appended for an entry that changes no count or preview. Where dialogs are polled, the stamp of
+// the head shows it to the next sync, and nobody is woken.
+func (d DialogBatch) AppendedSilently(id tidemark.TimelineID, toSet bool) error {
+	if c, err := d.Conversation(id); err != nil || !IsJournaled(&c) {
+		return err
+	}
+	return d.Appended(id, toSet)
 }
 
 // touchMarked is called when a reference in the timeline with a number has stopped or begun to count. Nearly all such
 // timelines are inboxes, whose heads it does not read.
 func (b *Batch) touchMarked(number uint64) error {
-	if b.Level() < DialogLevel || b.entry.touched[number] {
+	if b.Level() < DialogLevel {
 		return nil
 	}
 	id, err := b.view.timelineID(number)
@@ -137,16 +146,33 @@ func (b *Batch) touchMarked(number uint64) error {
 }
 
 // Touch says that a timeline has changed in a way that no inbox shows.
-func (d DialogBatch) Touch(id tidemark.TimelineID) error {
+func (d DialogBatch) Touch(id tidemark.TimelineID) error { return d.touch(id, query.NewsChanged) }
+
+// Trimmed is Touch for a step of a trim. Gateways can wait for the last one.
+func (d DialogBatch) Trimmed(id tidemark.TimelineID, last bool) error {
+	if last {
+		return d.Touch(id)
+	}
+	return d.touch(id, query.NewsTrimming)
+}
+
+func (d DialogBatch) touch(id tidemark.TimelineID, kind query.NewsKind) error {
 	b := d.batch
 	row, err := b.headRow(id)
-	if row == nil || row.summary.stamp == 0 || !id.HasDialogs() || b.entry.touched[row.number] {
+	if row == nil || row.summary.stamp == 0 || !id.HasDialogs() {
 		return err
 	}
-	if b.entry.touched == nil {
-		b.entry.touched = make(map[uint64]bool)
+	told := b.entry.touched[row.number]
+	if told&(1<<kind) == 0 && !b.entry.quiet && !id.Reserved() {
+		d.addNews(query.DialogNews{Timeline: id, Number: row.number, Kind: kind})
 	}
-	b.entry.touched[row.number] = true
+	if b.entry.touched == nil {
+		b.entry.touched = make(map[uint64]uint8)
+	}
+	b.entry.touched[row.number] |= 1 << kind
+	if told != 0 {
+		return nil
+	}
 	h := row.head(id)
 	b.PutHead(h)
 	if err := d.announce(h.Number, ""); err != nil {
@@ -160,9 +186,9 @@ func (d DialogBatch) Touch(id tidemark.TimelineID) error {
 		return d.editState(func(s *dialogState) { s.unjournaled = b.entry.index })
 	}
 	participants, err := b.view.participants(&h, "", MaxJournaledParticipants)
-	note := func(j *journal) { j.changed.add(h.Number, b.entry.index) }
 	for i := 0; i < len(participants) && err == nil; i++ {
-		err = b.editJournal(tidemark.ReaderID(participants[i].User), note)
+		user := tidemark.ReaderID(participants[i].User)
+		err = b.editJournal(user, func(j *journal) { b.noteChange(user, j, h.Number) })
 	}
 	return err
 }
@@ -183,14 +209,19 @@ func (s *Store) WatchDialogs(watch func([]query.DialogNews)) {
 // Named tells the watcher that a command is about a reader's dialog, even if it changes nothing. A gateway counts the
 // commands of a log entry to learn whether all changes are those of one session.
 func (d DialogBatch) Named(id tidemark.TimelineID, reader tidemark.ReaderID) {
-	if isUser(reader) && id.HasDialogs() && d.batch.Level() >= DialogLevel {
+	if reader != "" && isUser(reader) && id.HasDialogs() && d.batch.Level() >= DialogLevel {
 		d.tellWatcher(id, tidemark.Principal(reader))
 	}
 }
 
 func (d DialogBatch) tellWatcher(id tidemark.TimelineID, user tidemark.Principal) {
+	d.addNews(query.DialogNews{Timeline: id, User: user})
+}
+
+func (d DialogBatch) addNews(news query.DialogNews) {
 	b := d.batch
-	news := query.DialogNews{Index: b.entry.index, Command: b.entry.command, Timeline: id, User: user}
+	news.Index = b.entry.index
+	news.Command = b.entry.command
 	if n := len(b.news); n == 0 || b.news[n-1] != news {
 		b.news = append(b.news, news)
 	}
@@ -224,5 +255,36 @@ func (s *Store) DialogUsers(id tidemark.TimelineID, after tidemark.Principal, li
 			return len(users) < limit
 		})
 		return users, err
+	})
+}
+
+// JournaledUsers is DialogUsers for those who learn of the timeline's changes by their journals. They are at most
+// MaxJournaledParticipants. All others have the timeline among their PolledTimelines.
+func (s *Store) JournaledUsers(
+	id tidemark.TimelineID, after tidemark.Principal, limit int,
+) ([]tidemark.Principal, error) {
+	return viewed(s, func(v *view) (users []tidemark.Principal, err error) {
+		h, found, err := v.head(id)
+		if !found {
+			return nil, err
+		}
+		if c, err := v.conversation(h.Number); err != nil || c.Count == 0 || !IsJournaled(&c) {
+			return nil, err
+		}
+		participants, err := v.participants(&h, after, limit)
+		for i := range participants {
+			users = append(users, participants[i].User)
+		}
+		return users, err
+	})
+}
+
+// PolledTimelines returns the numbers of the timelines that a user polls. The watcher of dialogs hears of each change.
+func (s *Store) PolledTimelines(user tidemark.Principal) ([]uint64, error) {
+	return viewed(s, func(v *view) ([]uint64, error) {
+		if j, err := v.journal(tidemark.ReaderID(user)); err != nil || j.polled == 0 {
+			return nil, err
+		}
+		return v.indexed(appendPolledKey(nil, tidemark.ReaderID(user), 1), unlimited)
 	})
 }

@@ -21,8 +21,9 @@ type logEntry struct {
 	command int
 	// actor is who has sent the command, if that is known.
 	actor tidemark.Principal
-	// touched has the timelines of Touch, and journaled counts the journals that it has written.
-	touched   map[uint64]bool
+	// touched has the timelines of Touch, with a bit for each query.NewsKind. journaled counts the journals that it
+	// has written.
+	touched   map[uint64]uint8
 	journaled uint64
 	// quiet keeps changes of dialogs out of the feed and the news.
 	quiet bool
@@ -183,7 +184,7 @@ func (d DialogBatch) edit(number uint64, user tidemark.ReaderID, change func(*cu
 		if c.polled != before.polled {
 			d.setPolled(j, number, user, c.polled)
 		}
-		j.changed.add(number, c.version)
+		b.noteChange(user, j, number)
 	})
 	if err != nil {
 		return err
@@ -244,16 +245,19 @@ func (d DialogBatch) removed(number uint64, c *cursorRecord) error {
 
 func (d DialogBatch) setPolled(j *journal, number uint64, user tidemark.ReaderID, polled bool) {
 	key := appendPolledKey(nil, user, number)
+	news := query.DialogNews{User: tidemark.Principal(user), Number: number, Kind: query.NewsUnpolled}
 	if polled {
+		news.Kind = query.NewsPolled
 		j.polled++
 		d.batch.engine.Set(key, nil)
 	} else {
 		j.polled--
 		d.batch.engine.Delete(key)
 	}
+	d.addNews(news)
 }
 
-// announce tells the change feed and the watcher of a change. An empty user stands for all of the timeline.
+// announce tells the change feed of a change, and the watcher of that of one user. An empty user stands for all.
 func (d DialogBatch) announce(number uint64, user tidemark.ReaderID) error {
 	b := d.batch
 	h, err := b.residentOf(number)

@@ -208,6 +208,7 @@
 //	until the end: number of the inbox uvarint  seq of the entry there uvarint
 //
 // In version 2 the number is doubled, and has 1 added if the inbox was not in the recipient set.
+// In version 3 it is multiplied by 4, and has 1 added for a listed inbox, or 2 for a mentioned one.
 //
 // Dedupe entry, kept as long as the store has its message; a reference has none:
 //

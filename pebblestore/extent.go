@@ -38,6 +38,9 @@ func (s *Store) Extent(id tidemark.TimelineID, first, end tidemark.SeqID, limit 
 			return e, err
 		}
 		e.Recipients, e.Participants = int(recipients), int(c.Count)
+		if e.Room = tidemark.MaxRecipients - e.Recipients; c.ChannelAbove != 0 && !c.WithoutFanOut {
+			e.Room = max(0, min(e.Room, int(c.ChannelAbove)-e.Participants))
+		}
 		if c.Version == 0 {
 			return e, nil
 		}

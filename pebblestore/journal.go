@@ -27,13 +27,21 @@ type recentTimelines struct {
 
 type journalEntry struct{ number, index uint64 }
 
-func (r *recentTimelines) add(number, index uint64) {
+// add returns the entry that it has dropped for want of room, or the zero one.
+func (r *recentTimelines) add(number, index uint64) (dropped journalEntry) {
 	r.entries = slices.DeleteFunc(r.entries, func(e journalEntry) bool { return e.number == number })
 	if len(r.entries) == journalEntries {
-		r.forgotten = r.entries[0].index
-		r.entries = r.entries[1:]
+		dropped = r.dropOldest()
 	}
 	r.entries = append(r.entries, journalEntry{number, index})
+	return dropped
+}
+
+func (r *recentTimelines) dropOldest() journalEntry {
+	oldest := r.entries[0]
+	r.forgotten = oldest.index
+	r.entries = r.entries[1:]
+	return oldest
 }
 
 // since returns the entries after a log index.

@@ -2,6 +2,8 @@ package pebblestore
 
 import (
 	"hash/maphash"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"unsafe"
 
@@ -24,9 +26,10 @@ func newRecipientSets(limit int64) recipientSets {
 	}
 }
 
+const entryBytes, setBytes, nameBytes = 32, 32, 24
+
 // memoryOf counts the entry of the map, the set, and each name with its header.
 func memoryOf(set *RecipientSet) int64 {
-	const entryBytes, setBytes, nameBytes = 32, 32, 24
 	if set == &noRecipients {
 		return entryBytes
 	}
@@ -37,17 +40,21 @@ func memoryOf(set *RecipientSet) int64 {
 	return int64(size)
 }
 
-// put adds a set that is not known. It makes room by dropping random ones, so a limit that is a little too small
-// costs a few reads.
+// put adds a set that is not known.
 func (r *recipientSets) put(number uint64, set *RecipientSet) {
 	r.bytes += memoryOf(set)
-	for other := range r.sets {
+	r.makeRoom()
+	r.sets[number] = set
+}
+
+// makeRoom drops random sets, so a limit that is a little too small costs a few reads.
+func (r *recipientSets) makeRoom() {
+	for number := range r.sets {
 		if r.bytes <= r.limit {
 			break
 		}
-		r.forget(other)
+		r.forget(number)
 	}
-	r.sets[number] = set
 }
 
 func (r *recipientSets) forget(number uint64) {
@@ -55,6 +62,31 @@ func (r *recipientSets) forget(number uint64) {
 		r.bytes -= memoryOf(set)
 		delete(r.sets, number)
 	}
+}
+
+// maxKnownEdits is the size of an edit above which reading the set again costs less than moving its names.
+const maxKnownEdits = 64
+
+// edited keeps a known set current, so that a post after a join does not read it again.
+func (r *recipientSets) edited(id tidemark.TimelineID, number uint64, e *RecipientEdit) {
+	set := r.sets[number]
+	if set == nil || set == &noRecipients || len(e.added)+len(e.removed) > maxKnownEdits {
+		r.changed(id, number)
+		return
+	}
+	for _, inbox := range e.removed {
+		at, _ := slices.BinarySearch(set.Inboxes, inbox)
+		set.Inboxes = slices.Delete(set.Inboxes, at, at+1)
+		r.bytes -= int64(nameBytes + len(inbox))
+	}
+	for _, inbox := range e.added { // the name belongs to the caller
+		at, _ := slices.BinarySearch(set.Inboxes, inbox)
+		set.Inboxes = slices.Insert(set.Inboxes, at, tidemark.TimelineID(strings.Clone(string(inbox))))
+		r.bytes += int64(nameBytes + len(inbox))
+	}
+	set.Version = e.Version
+	r.sizes.put(id, e.Count)
+	r.makeRoom()
 }
 
 // changed is called when the set of a timeline is replaced or deleted.

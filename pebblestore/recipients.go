@@ -64,7 +64,8 @@ func (v *view) recipients(
 	return inboxes, err
 }
 
-// Recipients returns the set of a timeline as this batch leaves it. It must not be changed.
+// Recipients returns the set of a timeline as this batch leaves it. The caller must not change it, or use it after
+// the next edit.
 func (b *Batch) Recipients(number uint64) (*RecipientSet, error) {
 	if b.err != nil {
 		return nil, b.err
@@ -112,23 +113,84 @@ func (b *Batch) SetRecipients(number uint64, set *RecipientSet) error {
 	if err != nil {
 		return err
 	}
-	for _, inbox := range before.Inboxes {
-		if _, stays := slices.BinarySearch(set.Inboxes, inbox); !stays {
-			b.engine.Delete(appendRecipientKey(b.key[:0], number, inbox))
-			b.indexRecipient(number, inbox, false)
+	return b.EditRecipients(number, &RecipientEdit{
+		Version: set.Version, Count: len(set.Inboxes),
+		added: without(set.Inboxes, before.Inboxes), removed: without(before.Inboxes, set.Inboxes),
+	})
+}
+
+// without returns the inboxes that are not among the others, which are in byte order.
+func without(inboxes, others []tidemark.TimelineID) (left []tidemark.TimelineID) {
+	for _, inbox := range inboxes {
+		if _, found := slices.BinarySearch(others, inbox); !found {
+			left = append(left, inbox)
 		}
 	}
-	for _, inbox := range set.Inboxes {
-		if _, exists := slices.BinarySearch(before.Inboxes, inbox); !exists {
-			b.engine.Set(appendRecipientKey(b.key[:0], number, inbox), nil)
-			b.indexRecipient(number, inbox, true)
+	return left
+}
+
+// RecipientEdit is the difference between a recipient set and its next version.
+type RecipientEdit struct {
+	// Version and Count are those after the edit.
+	Version        uint64
+	Count          int
+	added, removed []tidemark.TimelineID
+}
+
+// None reports whether the set keeps its inboxes.
+func (e *RecipientEdit) None() bool { return len(e.added)+len(e.removed) == 0 }
+
+// PlanRecipients returns what it takes to add some inboxes to a set, and then to remove some. It reads only those. The
+// number is 0 for a timeline that does not exist.
+func (b *Batch) PlanRecipients(number uint64, add, remove []tidemark.TimelineID) (e RecipientEdit, err error) {
+	if b.err != nil {
+		return e, b.err
+	}
+	version, count, err := b.view.recipientSet(number)
+	if err != nil {
+		return e, err
+	}
+	remove = slices.Sorted(slices.Values(remove))
+	named := slices.Concat(add, remove)
+	slices.Sort(named)
+	for _, inbox := range slices.Compact(named) {
+		var has bool
+		if count > 0 {
+			b.key = appendRecipientKey(b.key[:0], number, inbox)
+			has, err = b.view.has(b.key)
+		}
+		switch _, leaves := slices.BinarySearch(remove, inbox); {
+		case err != nil:
+			return e, err
+		case has && leaves:
+			e.removed = append(e.removed, inbox)
+		case !has && !leaves:
+			e.added = append(e.added, inbox)
 		}
 	}
-	b.value = appendRecipientSet(b.value[:0], set.Version, uint64(len(set.Inboxes)))
-	b.engine.Set(appendRecipientSetKey(b.key[:0], number), b.value)
+	e.Version = version + 1
+	e.Count = int(count) + len(e.added) - len(e.removed)
+	return e, nil
+}
+
+// EditRecipients writes what PlanRecipients has returned.
+func (b *Batch) EditRecipients(number uint64, e *RecipientEdit) error {
 	id, err := b.TimelineID(number)
-	b.store.writer.recipients.changed(id, number) // the names belong to the caller
-	return err
+	if err != nil {
+		return err
+	}
+	for _, inbox := range e.removed {
+		b.engine.Delete(appendRecipientKey(b.key[:0], number, inbox))
+		b.indexRecipient(number, inbox, false)
+	}
+	for _, inbox := range e.added {
+		b.engine.Set(appendRecipientKey(b.key[:0], number, inbox), nil)
+		b.indexRecipient(number, inbox, true)
+	}
+	b.value = appendRecipientSet(b.value[:0], e.Version, uint64(e.Count))
+	b.engine.Set(appendRecipientSetKey(b.key[:0], number), b.value)
+	b.store.writer.recipients.edited(id, number, e)
+	return nil
 }
 
 // Recipients pages the recipient set of a timeline, after one of its inboxes ("" for the

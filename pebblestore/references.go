@@ -107,7 +107,7 @@ func (s *sources) resolve(m *tidemark.Message, inbox uint64, r reference) error 
 			return err
 		}
 	}
-	if m.Source.Gone, err = s.withheld(&source, r.number, inbox); err != nil || m.Source.Gone {
+	if m.Source.Gone, err = s.withheldAt(&source, r.number, inbox, m.SeqID); err != nil || m.Source.Gone {
 		return err
 	}
 	own := m.Timeline
@@ -119,10 +119,31 @@ func (s *sources) resolve(m *tidemark.Message, inbox uint64, r reference) error 
 	return err
 }
 
+// withheldAt is withheld for the entry of the inbox at seq, without a list of all inboxes. A lean edit is recent enough
+// to have marked each entry that it did not reach.
+func (s *sources) withheldAt(m *tidemark.Message, number, inbox uint64, seq tidemark.SeqID) (bool, error) {
+	if !isEdited(m) {
+		return false, nil
+	}
+	_, summary, _, err := s.view.summarizedHead(m.Timeline)
+	switch {
+	case err != nil:
+		return false, err
+	case summary.isLean(m.Revision.SeqID):
+		return s.view.isMarked(tableGone, inbox, seq)
+	}
+	return s.withheld(m, number, inbox)
+}
+
+// isEdited reports whether a message has the content of a revision entry.
+func isEdited(m *tidemark.Message) bool {
+	return m.Revision != nil && !m.Revision.Redacted && m.Revision.SeqID != 0
+}
+
 // withheld reports whether a message has the content of an edit that was not delivered to an inbox, which had left
 // the recipients by then. The content that the inbox did get is stored nowhere, so to the inbox the message is gone.
 func (s *sources) withheld(m *tidemark.Message, number, inbox uint64) (bool, error) {
-	if m.Revision == nil || m.Revision.Redacted || m.Revision.SeqID == 0 {
+	if !isEdited(m) {
 		return false, nil
 	}
 	list, err := s.view.deliveries(number, m.Revision.SeqID)

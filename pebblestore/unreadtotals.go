@@ -118,7 +118,7 @@ func (v *view) unreadOf(
 	u, counted := &userView{view: v, user: tidemark.ReaderID(q.User)}, &tally{}
 	if q.WithoutTotals {
 		_, err = v.readyDialogState()
-	} else if u, err = v.openUser(q.User); err == nil {
+	} else if u, err = v.openUser(q.User, cache.spills); err == nil {
 		counted, err = cache.tally(u, scope)
 	}
 	var devices *knownDevices

@@ -6,8 +6,8 @@ import (
 	"tidemark"
 )
 
-// An edit that does not reach an inbox makes the inbox's entry gone: see sources.withheld, which decides that for
-// reads. Counts and previews go by the marks of gone entries, so each revision brings the marks in line with it.
+// An edit that does not reach an inbox makes the inbox's entry gone: see sources.withheld, which decides that by the
+// delivery lists. Reads, counts and previews go by the marks of gone entries, so each revision brings them in line.
 
 // isWithheld reports whether a reference to a retained message is shown as gone. It is false if only the archive
 // could tell.

@@ -174,10 +174,15 @@ func (s *Server) passDialogs() {
 	if blocks, has := store.(switchboard.BlockStore); has {
 		s.board.SetBlocks(blocks)
 	}
+	users := store.DialogUsers
+	if polls, has := store.(switchboard.PollStore); has {
+		s.board.SetPolls(polls)
+		users = polls.JournaledUsers
+	}
 	store.WatchDialogs(s.board.DialogsChanged)
 	s.news.running.Go(func() {
 		defer store.WatchDialogs(nil)
-		s.board.PassDialogs(s.service.Stopping(), store.DialogUsers)
+		s.board.PassDialogs(s.service.Stopping(), users)
 	})
 }
 

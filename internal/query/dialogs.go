@@ -10,7 +10,25 @@ type DialogNews struct {
 	Timeline tidemark.TimelineID
 	// User is empty for all users who have a dialog in the timeline.
 	User tidemark.Principal
+	Kind NewsKind
+	// Number is that of the timeline. News of one user's dialog has none.
+	Number uint64
 }
+
+// NewsKind says what DialogNews is about.
+type NewsKind uint8
+
+const (
+	// NewsChanged is any change.
+	NewsChanged NewsKind = iota
+	// NewsPosted is only about a new entry of the timeline.
+	NewsPosted
+	// NewsTrimming is a step of a trim that has not reached its end.
+	NewsTrimming
+	// NewsPolled and NewsUnpolled are no changes: they say that User has begun or ceased to poll the timeline Number.
+	NewsPolled
+	NewsUnpolled
+)
 
 // DialogScope selects the dialogs of a user that a call is about.
 type DialogScope struct {

@@ -10,6 +10,8 @@ type Extent struct {
 	Archived bool
 	// Recipients is the size of its recipient set. Formers counts the ended participations that redactions reach.
 	Recipients, Participants, Formers int
+	// Room is how many participants can join before the conversation may become a channel.
+	Room int
 	// Cursors and Remains are zero unless they were asked for. Remains says that an earlier deletion has left work.
 	Cursors int
 	Remains bool

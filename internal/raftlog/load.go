@@ -28,9 +28,20 @@ type Load struct {
 	// Reach is how many more records the command writes for each inbox that joins before it is applied.
 	// Without a Timeline, the joins of all timelines count.
 	Joins, Reach int
+	// Overflow is how many more records the command writes if more than Room inboxes join before it.
+	Room, Overflow int
 	// Undoes is how many more records the command writes for each that is written before it, by commands of Timeline
 	// or of no single one.
 	Undoes int
+}
+
+// After returns the weight of the command after so many inboxes have joined.
+func (l *Load) After(joins int) int {
+	weight := l.Weight + l.Reach*joins
+	if joins > l.Room {
+		weight += l.Overflow
+	}
+	return weight
 }
 
 // ErrTooMuchWork refuses a heavy command because too many others wait, in its conversation or in all of them.

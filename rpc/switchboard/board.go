@@ -28,8 +28,9 @@ type Board struct {
 	// began is the zero of the clock that gateways go by.
 	began time.Time
 	desk  newsDesk
-	// blocks may be nil.
+	// blocks and polls may be nil.
 	blocks BlockStore
+	polls  PollStore
 
 	mu sync.Mutex // guards the fields below, and all lines
 	// leading is since when the node leads; zero if it does not.
@@ -42,6 +43,9 @@ type Board struct {
 	// users has the sessions of each user, the oldest first.
 	users     map[string][]session
 	newsTimes newsTimes
+	// moved are the users who have come or gone since PassDialogs looked. toldEverybody is by the board's clock.
+	moved         map[string]struct{}
+	toldEverybody int64
 	// asked counts the questions, and answers has those that are open.
 	asked   uint64
 	answers map[uint64]chan<- answer
@@ -58,7 +62,7 @@ type session struct {
 // New returns a board. It calls nobody offline during the first settleTime of a leadership; 0 is DefaultSettleTime.
 func New(settleTime time.Duration) *Board {
 	return &Board{
-		settleTime: cmp.Or(settleTime, DefaultSettleTime), began: time.Now(),
+		settleTime: cmp.Or(settleTime, DefaultSettleTime), began: time.Now(), moved: map[string]struct{}{},
 		lines: map[*line]struct{}{}, users: map[string][]session{}, answers: map[uint64]chan<- answer{},
 		desk: newsDesk{wake: make(chan struct{}, 1)}, newsTimes: newsTimes{seed: maphash.MakeSeed()},
 		receipts: recent[receipt]{life: receiptLife}, signals: recent[*pb.SignalRequest]{life: signalLife},
@@ -160,6 +164,9 @@ func (b *Board) setSessions(user string, sessions []session) {
 	if b.users[user] = sessions; len(sessions) == 0 {
 		delete(b.users, user)
 		b.desk.want(len(b.users) > 0)
+	}
+	if (before == 0) != (len(sessions) == 0) {
+		b.noteMove(user)
 	}
 	if len(sessions) != before {
 		b.presenceChanged(user)

@@ -18,6 +18,10 @@ const (
 	// is cheaper. That happens at most once in everybodyPause.
 	maxGathered    = 1 << 14
 	everybodyPause = 5 * time.Second
+	// tickMoves bounds the users who are looked up in one tick, because they have come online.
+	tickMoves = 1000
+	// maxPosted bounds the timelines that a notice names. Beyond it, the notice is about any change.
+	maxPosted = 16
 )
 
 // DialogUsers lists the users who have a dialog in a timeline. Fewer than limit are the last ones.
@@ -40,7 +44,7 @@ type newsDesk struct {
 
 func (d *newsDesk) addBlockers(news []query.DialogNews) {
 	for _, n := range news {
-		if n.Timeline != "" || n.User == "" {
+		if n.Timeline != "" || n.User == "" || n.Kind != query.NewsChanged {
 			continue
 		}
 		if d.blockers == nil {
@@ -102,6 +106,10 @@ func (b *Board) DialogsChanged(news []query.DialogNews) {
 		d.news = append(d.news, news...)
 	}
 	d.addBlockers(news)
+	d.ring()
+}
+
+func (d *newsDesk) ring() {
 	select {
 	case d.wake <- struct{}{}:
 	default:
@@ -110,7 +118,12 @@ func (b *Board) DialogsChanged(news []query.DialogNews) {
 
 // PassDialogs turns news into notices for the gateways, until stop is closed. It is called once.
 func (b *Board) PassDialogs(stop <-chan struct{}, users DialogUsers) {
-	scans := timelineScans{users: users, open: map[tidemark.TimelineID]*scan{}}
+	audiences := new(audiences)
+	audiences.reset()
+	scans := timelineScans{
+		users: users, audiences: audiences,
+		open: map[tidemark.TimelineID]*scan{}, trims: map[tidemark.TimelineID]heldTrim{},
+	}
 	for {
 		if scans.idle() {
 			select {
@@ -124,13 +137,17 @@ func (b *Board) PassDialogs(stop <-chan struct{}, users DialogUsers) {
 		case <-stop:
 			return
 		}
+		// The users come first, so that the news of this tick finds them.
+		b.notify(audiences.move(b.takeMoves(), b.polls))
 		news, everybody := b.desk.take()
+		audiences.take(news, b.clock())
 		scans.add(news)
 		if online := b.notify(noticesOf(news)); everybody || !online && !scans.idle() {
 			scans.giveUp()
 		}
 		b.notify(scans.step())
 		if scans.takeEverybody() {
+			audiences.reset() // the news of joins may have been dropped
 			b.notifyEverybody()
 		}
 	}
@@ -141,6 +158,8 @@ type notice struct {
 	user     string
 	index    uint64
 	commands uint32
+	// posted is set if the notice is only about new entries of that timeline.
+	posted string
 }
 
 // noticesOf returns a notice for each user and log entry. The news is in the order of the log.
@@ -150,11 +169,11 @@ func noticesOf(news []query.DialogNews) (notices []notice) {
 	for _, n := range news {
 		last, found := byUser[n.User]
 		switch {
-		case n.User == "":
+		case n.User == "" || n.Kind != query.NewsChanged:
 			continue
 		case !found || notices[last.at].index != n.Index:
 			last.at = len(notices)
-			notices = append(notices, notice{string(n.User), n.Index, 1})
+			notices = append(notices, notice{user: string(n.User), index: n.Index, commands: 1})
 		case last.command != n.Command:
 			notices[last.at].commands++
 		}
@@ -184,6 +203,10 @@ func (b *Board) notify(notices []notice) bool {
 func (b *Board) notifyEverybody() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	b.toldEverybody = b.clock() + 1
+	for user := range b.users {
+		b.noteMove(user)
+	}
 	for l := range b.lines {
 		l.next.AllDialogs = true
 		l.notify()
@@ -204,22 +227,33 @@ func (l *line) addNotice(n notice) {
 	case n.index != 0 && len(l.next.Dialogs) < maxNews:
 		l.next.Dialogs = append(l.next.Dialogs, &pb.DialogNotice{User: n.user, LogIndex: n.index, Commands: n.commands})
 	case len(l.merged) < l.sessions+maxNews:
-		l.merged[n.user] = struct{}{}
+		l.merge(n)
 	default:
 		l.next.AllDialogs = true
 	}
 	l.notify()
 }
 
-// takeMerged adds up to maxNews merged notices to a response.
+func (l *line) merge(n notice) {
+	switch posted, waits := l.merged[n.user]; {
+	case slices.Contains(posted, n.posted):
+	case n.posted == "" || waits && posted == nil || len(posted) == maxPosted:
+		l.merged[n.user] = nil
+	default:
+		l.merged[n.user] = append(posted, n.posted)
+	}
+}
+
+// takeMerged adds merged notices to a response, up to about maxNews names of users and timelines.
 func (l *line) takeMerged(response *pb.AttachResponse) {
-	full := len(response.Dialogs) + maxNews
-	for user := range l.merged {
-		if len(response.Dialogs) == full {
+	room := maxNews
+	for user, posted := range l.merged {
+		if room <= 0 {
 			l.notify()
 			return
 		}
-		response.Dialogs = append(response.Dialogs, &pb.DialogNotice{User: user})
+		room -= 1 + len(posted)
+		response.Dialogs = append(response.Dialogs, &pb.DialogNotice{User: user, Posted: posted})
 		delete(l.merged, user)
 	}
 }

@@ -49,13 +49,16 @@ func (r *newsroom) usersOf(
 
 func (r *newsroom) tell(news ...query.DialogNews) { r.DialogsChanged(news) }
 
-// noticed reads for a time, and returns USER@INDEX*COMMANDS for each notice, or "all".
+// noticed reads for a time, and returns USER@INDEX*COMMANDS+POSTED for each notice, or "all".
 func (g *gateway) noticed(d time.Duration) (got []string) {
 	for over := time.After(d); ; g.requests <- new(pb.AttachRequest) {
 		select {
 		case r := <-g.responses:
 			for _, n := range r.Dialogs {
 				got = append(got, fmt.Sprintf("%s@%d*%d", n.User, n.LogIndex, n.Commands))
+				for _, timeline := range n.Posted {
+					got[len(got)-1] += "+" + timeline
+				}
 			}
 			if r.AllDialogs {
 				got = append(got, "all")

@@ -43,8 +43,8 @@ type line struct {
 	follows map[string]struct{}
 	// stale are the watched users whose presence the gateway has yet to be told.
 	stale map[string]struct{}
-	// merged are the users whose notice stands for any number of changes.
-	merged map[string]struct{}
+	// merged are the users whose notice stands for any number of changes, each with its DialogNotice.Posted.
+	merged map[string][]string
 	// keepsPrivacy is that of the first request. The gateway then lacks the blocks of these users: for a new session,
 	// or after a change.
 	keepsPrivacy               bool
@@ -83,7 +83,7 @@ func (b *Board) Serve(ctx context.Context, stream Stream, has func(tidemark.Verb
 	defer end(nil)
 	l := &line{
 		watches: map[string]struct{}{}, stale: map[string]struct{}{}, next: &pb.AttachResponse{RoutesSignals: true},
-		wake: make(chan struct{}, 1), end: end, merged: map[string]struct{}{}, since: b.clock(),
+		wake: make(chan struct{}, 1), end: end, merged: map[string][]string{}, since: b.clock(),
 		firstBlocks: map[string]struct{}{}, changedBlocks: map[string]struct{}{},
 	}
 	b.mu.Lock()
@@ -291,6 +291,11 @@ func hide(response *pb.AttachResponse, has func(tidemark.Verbs, tidemark.Timelin
 	response.Dialogs = slices.DeleteFunc(response.Dialogs, func(n *pb.DialogNotice) bool {
 		return forbidden(tidemark.InboxPrefix + n.GetUser())
 	})
+	for _, n := range response.Dialogs {
+		if slices.ContainsFunc(n.Posted, forbidden) {
+			n.Posted = nil
+		}
+	}
 	response.Presence = slices.DeleteFunc(response.Presence, func(p *pb.Presence) bool {
 		return !has(tidemark.VerbRead, tidemark.TimelineID(tidemark.PresencePrefix+p.GetUser()))
 	})

@@ -22,6 +22,9 @@ func weighFake(command []byte) raftlog.Load {
 	if strings.HasSuffix(numbers, "undo") {
 		load.Undoes = 1
 	}
+	if strings.HasSuffix(numbers, "last") {
+		load.Overflow = 9000
+	}
 	if name == "marks" {
 		load.Parts = 100
 	}
@@ -131,6 +134,10 @@ func TestWaitingWorkTakesTurns(t *testing.T) {
 		"it also undoes a batch over several conversations": {
 			[]string{":1500", "g:1501undo"},
 			[]string{":1500", "g:1501undo"},
+		},
+		"a join that may make a channel shares no entry": {
+			[]string{"g:1+1last", "g:2+1last"},
+			[]string{"g:1+1last", "g:2+1last"},
 		},
 		"joins make later commands heavier": {
 			[]string{"g:1+3000", "g:1", "g:2", "g:3"},

@@ -73,7 +73,7 @@ func (s *scale) now(w *weighed) int {
 }
 
 func (s *scale) withJoins(w *weighed) int {
-	return w.Weight + w.Reach*(s.taken[w.counter].joins-w.seen.joins)
+	return w.After(s.taken[w.counter].joins - w.seen.joins)
 }
 
 // take notes that a command has gone into an entry.
