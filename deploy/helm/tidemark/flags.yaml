@@ -92,6 +92,7 @@ serve:
   - signal-burst
   - signal-rate
   - snapshot-interval
+  - standby
   - standstill-limit
   - store-buffer
   - store-cache
@@ -117,7 +118,9 @@ backup:
   - cert
   - cert-key
   - config
+  - end-schedule
   - endpoints
+  - every
   - full-every
   - keep-for
   - log-format
@@ -132,6 +135,7 @@ backup:
   - s3-endpoint
   - s3-metadata
   - s3-region
+  - schedule
   - timeout
   - tls
   - token-file
