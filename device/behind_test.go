@@ -29,6 +29,8 @@ func (m metered) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
 	return f, err
 }
 
+func (m metered) UseVersion2() bool { return m.Conn.(device.Conn2).UseVersion2() }
+
 func copyOf(store device.Store) device.Store {
 	copied, batch := &device.Memory{}, &device.Batch{Puts: map[string][]byte{}}
 	must.Get(0, store.Scan("", "\xff", func(key string, value []byte) error {

@@ -54,3 +54,11 @@ func TestAStoreWithIntentionsOpensWhole(t *testing.T) {
 	w.require(*c.Attempted.Settings.Pinned && c.Dialog.SettingsVersion == 3 && c.Dialog.Rewinds == 1, "it has %+v", c)
 	w.require(len(w.ledger.Account.Former) == 1, "the account is %+v", w.ledger.Account)
 }
+
+func TestAStoreWithShelvesOpensWhole(t *testing.T) {
+	w := openFixture("store-with-shelves")
+	w.restart()
+	w.has(hall, "channel", "quiet=2[k0,k1]")
+	all, _ := w.window(hall, View{Count: 200})
+	w.require(len(all.Messages) == 166 && !all.Loading, "the window is %s", describeWindow(all))
+}

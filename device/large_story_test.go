@@ -50,6 +50,18 @@ func (w *world) hasText(id string, seq uint64, text string) {
 	w.require(m != nil && string(m.Payload) == text, "message %d of %s is %v, want %q", seq, id, m, text)
 }
 
+// withManyGaps has a channel with seven likes before each further post.
+func (w *world) withManyGaps(posts int) {
+	w.joinLarge(0, true, hall)
+	w.cluster.logs[hall].channel = true
+	w.rest()
+	for range posts {
+		w.like(hall, 1, 7)
+		w.post(hall, "bob")
+	}
+	w.roundTrip()
+}
+
 var gapStories = map[string]func(*world){
 	"a-gap-is-crossed-without-a-pull": func(w *world) {
 		w.joinLarge(2, true, group)
@@ -133,6 +145,15 @@ var gapStories = map[string]func(*world){
 		w.comesTo(o, "[1 k0=2*,4]")
 		w.restore(backup)
 		w.comesTo(o, "[1 k0=1*]")
+	},
+	"many-gaps-outlast-a-restart": func(w *world) {
+		w.withManyGaps(165)
+		w.restart()
+		w.do(input{Do: "window", Timeline: hall, Last: 1033, Count: 4})
+		w.require(w.seen == "[1009,1017,1025,1033] loading=false older=true", "the window is %s", w.seen)
+		w.do(input{Do: "evict", Timeline: hall})
+		w.restart()
+		w.has(hall, "[]")
 	},
 	"counts-of-receipts-are-news": func(w *world) {
 		w.joinLarge(0, true, group)

@@ -3,6 +3,7 @@
 package ledger
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -48,11 +49,20 @@ func (l *Ledger) load() (err error) {
 	if l.Account, err = record.OpenAccount(l.Store, l.Reader(), l.Config); err != nil {
 		return err
 	}
+	var shelved []*Timeline
 	err = l.Scan(record.TimelinePrefix, func(key string, value []byte) error {
-		t := &Timeline{}
+		var stored timelineRecord
+		err := record.Decode(value, &stored)
+		t := &Timeline{Timeline: stored.Timeline}
 		l.Timelines[key[len(record.TimelinePrefix):]] = t
-		return record.Decode(value, &t.Timeline)
+		if stored.Shelved {
+			shelved = append(shelved, t)
+		}
+		return err
 	})
+	for _, t := range shelved {
+		err = cmp.Or(err, l.readShelves(t))
+	}
 	if err != nil {
 		return err
 	}
@@ -124,20 +134,27 @@ func (l *Ledger) Create(id string, after uint64) *Timeline {
 // Save stores a timeline that the step has changed, and has it looked at for requests.
 func (l *Ledger) Save(t Touch) {
 	l.reweigh(t)
-	if after := record.Encode(t.Timeline.Timeline); t.IsNew || string(after) != string(record.Encode(t.Before)) {
-		l.storeEncoded(t.Timeline, after)
+	after, shelves := split(t.Timeline.Timeline)
+	before, _ := split(t.Before)
+	encoded := record.Encode(after)
+	if t.IsNew || string(encoded) != string(record.Encode(before)) || !maps.EqualFunc(shelves, t.shelves, sameShelf) {
+		l.storeShelves(t.Timeline, shelves)
+		l.storeEncoded(after, encoded)
 	}
 	l.Pending[t.ID] = t.Timeline
 }
 
 // StoreTimeline stores a timeline whose change Save does not see.
-func (l *Ledger) StoreTimeline(t *Timeline) { l.storeEncoded(t, record.Encode(t.Timeline)) }
+func (l *Ledger) StoreTimeline(t *Timeline) {
+	stored, shelves := split(t.Timeline)
+	l.storeShelves(t, shelves)
+	l.storeEncoded(stored, record.Encode(stored))
+}
 
-func (l *Ledger) storeEncoded(t *Timeline, encoded []byte) {
+func (l *Ledger) storeEncoded(t timelineRecord, encoded []byte) {
 	if priority, shown := l.Resting[t.ID]; shown {
-		resting := t.Timeline
-		resting.Priority = priority
-		encoded = record.Encode(resting)
+		t.Priority = priority
+		encoded = record.Encode(t)
 	}
 	l.Batch.Puts[record.TimelinePrefix+t.ID] = encoded
 }
@@ -145,6 +162,7 @@ func (l *Ledger) storeEncoded(t *Timeline, encoded []byte) {
 // Forget removes a timeline with all its records.
 func (l *Ledger) Forget(t *Timeline) {
 	l.Drop(t, record.Everything)
+	l.storeShelves(t, nil)
 	t.Turn++
 	l.DeleteKey(record.TimelinePrefix + t.ID)
 	l.DeleteKey(record.PreviewPrefix + t.ID)

@@ -37,6 +37,8 @@ type Timeline struct {
 	Untold record.Intervals
 	Viewing
 	Access
+	// shelves are those that the store has, by their keys.
+	shelves map[string]shelf
 }
 
 // Access holds for one connection and one participation.
@@ -122,9 +124,7 @@ func (t *Timeline) Want(i record.Interval) {
 
 // Lacking returns what the app has asked for, and the store lacks.
 func (t *Timeline) Lacking() record.Intervals {
-	for _, i := range t.Intervals {
-		t.Wanted = t.Wanted.Without(i)
-	}
+	t.Wanted = record.Difference(t.Wanted, t.Intervals)
 	return t.Wanted
 }
 

@@ -54,6 +54,7 @@ func (s Intervals) With(added Interval) (union Intervals) {
 	if added.Last < added.First {
 		return s
 	}
+	union = make(Intervals, 0, len(s)+1)
 	for at, i := range s {
 		switch {
 		case i.Last+1 < added.First:
@@ -92,11 +93,23 @@ func Union(s Intervals, added Intervals) Intervals {
 }
 
 // Difference returns the SeqIds that are only in the first.
-func Difference(s Intervals, removed Intervals) Intervals {
-	for _, i := range removed {
-		s = s.Without(i)
+func Difference(s Intervals, removed Intervals) (rest Intervals) {
+	for _, i := range s {
+		for len(removed) > 0 && removed[0].First <= i.Last {
+			if removed[0].First > i.First {
+				rest = append(rest, Interval{i.First, removed[0].First - 1})
+			}
+			i.First = max(i.First, removed[0].Last+1)
+			if i.First > i.Last { // it may reach into the next one
+				break
+			}
+			removed = removed[1:]
+		}
+		if i.First <= i.Last {
+			rest = append(rest, i)
+		}
 	}
-	return s
+	return rest
 }
 
 // Back returns the first of the last n SeqIds up to last, or 1 if there are fewer.

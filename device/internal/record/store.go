@@ -43,6 +43,7 @@ const (
 	TimelinePrefix = "t"
 	OutboxPrefix   = "o"
 	PreviewPrefix  = "p"
+	ShelfPrefix    = "i"
 	LastKey        = "\xff"
 )
 

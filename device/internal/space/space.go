@@ -166,6 +166,10 @@ func (s *Space) Evict(t *ledger.Timeline) { s.drop(t, record.Span(1, s.lastSpare
 func (s *Space) drop(t *ledger.Timeline, gone record.Interval) {
 	s.ledger.Drop(s.ledger.Change(t.ID), gone)
 	t.Wanted = t.Wanted.Without(gone)
+	// The gaps before all that is stored would otherwise grow without a bound.
+	if t.QuietReactions && (len(t.Intervals) == 0 || t.Intervals[0].First > gone.Last) {
+		t.ChangeGaps(func(s record.Selection) record.Intervals { return s.Gaps.Without(record.Span(1, gone.Last)) })
+	}
 }
 
 // Review drops a page of what is spare, and asks for another step if there is more. It waits for a connection that has
@@ -213,12 +217,12 @@ func (s *Space) evictOldest(excess int64) bool {
 			}
 			continue
 		}
-		gone := record.Span(spare[0].First, min(spare[0].Last, spare[0].First+page-1))
+		gone := firstRun(t, spare)
 		excess = min(excess, t.Bytes/2)
 		for _, m := range s.ledger.Read(t, gone) {
 			excess -= ledger.BytesOf(m)
+			gone.Last = m.GetSeqId()
 			if excess <= 0 {
-				gone.Last = m.GetSeqId()
 				break
 			}
 		}
@@ -226,4 +230,13 @@ func (s *Space) evictOldest(excess int64) bool {
 		return true
 	}
 	return false
+}
+
+// firstRun returns up to a page of SeqIds from the first spare entry on. It ends before an entry that must stay.
+func firstRun(t *ledger.Timeline, spare record.Intervals) record.Interval {
+	run := record.Span(spare[0].First, spare[0].First+page-1)
+	if kept := record.Difference(t.Intervals, spare).Without(record.Span(1, run.First)); len(kept) > 0 {
+		run.Last = min(run.Last, kept[0].First-1)
+	}
+	return run
 }

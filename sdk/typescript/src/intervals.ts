@@ -54,6 +54,22 @@ export function without(s: Intervals, removed: Interval): Intervals {
   return rest;
 }
 
+/** Returns the SeqIds that are only in the first. */
+export function difference(s: Intervals, removed: Intervals): Intervals {
+  const rest: Interval[] = [];
+  let at = 0;
+  for (const i of s) {
+    let { first } = i;
+    for (let gone; (gone = removed[at]) && gone.first <= i.last; at++) {
+      if (gone.first > first) rest.push(span(first, gone.first - 1));
+      first = Math.max(first, gone.last + 1);
+      if (first > i.last) break; // it may reach into the next one
+    }
+    if (first <= i.last) rest.push(span(first, i.last));
+  }
+  return rest;
+}
+
 /** Returns the intersection. */
 export function within(s: Intervals, bounds: Interval): Intervals {
   return s

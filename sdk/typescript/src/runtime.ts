@@ -330,6 +330,8 @@ export class Runtime implements Waking {
 
   /** It runs after the queries of a step, so the app has the list when the status says so. */
   async #reviewProgress(mayFlush: boolean): Promise<void> {
+    // The progress costs a look at every timeline.
+    if (this.#standing.listLoaded && this.#standing.caughtUp && this.#session?.alive && !this.#syncs.waiting) return;
     const { listLoaded, caughtUp, sent } = this.#replica.progress();
     if (listLoaded && !this.#standing.listLoaded) this.#reviewScreen();
     this.#stand({ listLoaded, caughtUp: !!this.#session?.alive && (caughtUp || this.#standing.caughtUp) });

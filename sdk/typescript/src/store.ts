@@ -32,6 +32,7 @@ export const blocksKey = "b";
 export const timelineKey = (id: string): string => "t" + id;
 export const messageKey = (timeline: string, seq: number): string => `m${timeline}\x01${hex(seq)}`;
 export const summaryKey = (timeline: string, seq: number): string => `s${timeline}\x01${hex(seq)}`;
+export const shelfKey = (timeline: string, number: number): string => `i${timeline}\x01${hex(number)}`;
 export const previewKey = (id: string): string => "p" + id;
 export const outboxKey = (order: number): string => "o" + hex(order);
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 import { Device, Memory, Replica } from "@tidemark/device";
 import { Player } from "./script.js";
 import { nowhere, until } from "./support.js";
@@ -61,4 +61,17 @@ test("the conversations that a store has as shown return to their priorities", a
   const rows = await until(device.timelines.bind(device), (all) => all.filter((row) => row.priority < 2).length === 2);
   assert.deepEqual(rows.map(({ id, priority }) => `${id} ${priority}`), ["conv/c 2", "conv/b 1", "conv/a 0"]);
   assert.deepEqual(rows.map((row) => row.newest?.message_id), ["c", "b", "a"]);
+});
+
+test("a store with shelves opens whole, and a mark does not write them again", async () => {
+  const player = await playerOf("store-with-shelves");
+  await player.play({ at: 0, do: "restart" });
+  const [{ messages, loading, timeline }] = await player.replica.window("conv/hall", 0, 200);
+  assert.deepEqual([messages.length, loading, timeline.channel], [166, false, true]);
+  const commit = mock.method(Memory.prototype, "commit");
+  await player.replica.markRead(0, "conv/hall", 9);
+  const { puts } = commit.mock.calls[0]!.arguments[0];
+  commit.mock.restore();
+  assert.deepEqual([...puts.keys()], ["tconv/hall"]);
+  assert.ok(puts.get("tconv/hall")!.length < JSON.stringify(timeline).length / 2);
 });

@@ -1,5 +1,5 @@
 import { seqOf } from "../../encoding.js";
-import { find, only, union, without, type Intervals } from "../../intervals.js";
+import { difference, find, only, union, type Intervals } from "../../intervals.js";
 import { messageKey, type Store } from "../../store.js";
 import type { Timeline } from "../../timeline.js";
 import type { Message } from "../../wire.js";
@@ -34,7 +34,7 @@ export async function reweigh(store: Store, t: Tracked, written: Message[]): Pro
     t.bytes = undefined;
   } else if (t.bytes || before.length === 0) {
     const replaced = written.map(seqOf).filter((seq) => find(before, seq));
-    const gone = replaced.map(only).reduce(union, t.intervals.reduce(without, before));
+    const gone = replaced.map(only).reduce(union, difference(before, t.intervals));
     t.bytes = (t.bytes ?? 0) + bytesOfEntries(written) - (await weigh(store, t.id, gone));
   }
 }

@@ -13,6 +13,7 @@ import {
   hasDialogs, lifetimeOf, newTimeline, optionalFields, type Config, type Event, type Output, type Stats, type Timeline,
 } from "../../timeline.js";
 import type { Message } from "../../wire.js";
+import { Shelves, type TimelineRecord } from "./shelves.js";
 import { broadcast, noRefusals, suspect, track, type Tracked } from "./tracked.js";
 
 const blank = newTimeline("");
@@ -43,6 +44,7 @@ export class Ledger {
   readonly pending = new Set<Tracked>();
   /** The ids of those that may have changed since the list was last asked for. */
   readonly changedSinceList = new Set<string>();
+  readonly shelves = new Shelves();
   /** How far the time of a step is ahead of the device's clock. */
   setBack = 0;
   readonly settings: string;
@@ -65,8 +67,9 @@ export class Ledger {
   /** Reads the timelines of the store. */
   async load(): Promise<void> {
     const previews = new Map((await scanRecords<Message>(this.store, "p", "q")).map((m) => [m.timeline, m]));
-    for (const t of await scanRecords<Timeline>(this.store, "t", "u")) {
+    for (const t of await scanRecords<TimelineRecord>(this.store, "t", "u")) {
       if (requiredFields.some((f) => typeof t[f] !== typeof blank[f])) throw corrupt("a timeline lacks a field");
+      if (t.shelved) await this.shelves.read(this.store, t);
       if (previews.has(t.id)) t.newest = previews.get(t.id);
       this.timelines.set(t.id, track(t, t));
     }
@@ -144,7 +147,7 @@ export class Ledger {
     if (storedFields.every((field) => t[field] === t.saved?.[field])) return;
     const present = storedFields.filter((field) => t[field] !== undefined);
     t.saved = Object.fromEntries(present.map((field) => [field, t[field]])) as unknown as Timeline;
-    this.batch.puts.set(timelineKey(t.id), JSON.stringify({ ...t.saved, newest: undefined }));
+    this.batch.puts.set(timelineKey(t.id), JSON.stringify(this.shelves.write(this.batch, t.saved)));
   }
 
   /** Returns the entries that the step has stored in a timeline. */

@@ -5,6 +5,7 @@ import { seqOf } from "../../encoding.js";
 import { find, only, span, union, without, type Interval, type Intervals } from "../../intervals.js";
 import type { Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
+import { changeGaps } from "../ledger/viewing.js";
 
 export const keptReferences = 1024;
 const landmarkEvery = 4096;
@@ -18,6 +19,10 @@ const maxHoles = 128;
 export function evict(ledger: Ledger, t: Tracked, gone: Interval): void {
   ledger.drop(ledger.change(t.id)!, gone);
   t.wanted = without(t.wanted, gone);
+  // The gaps before all that is stored would otherwise grow without a bound.
+  if (t.quietReactions && (t.intervals[0]?.first ?? Infinity) > gone.last) {
+    changeGaps(t, (s) => without(s.gaps, span(1, gone.last)));
+  }
 }
 
 /** Drops the spare references of the next page, if that ends by lastSpare. */

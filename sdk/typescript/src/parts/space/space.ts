@@ -1,5 +1,5 @@
 import { compareText, seqOf } from "../../encoding.js";
-import { only, span, within, without, type Interval, type Intervals } from "../../intervals.js";
+import { difference, only, span, within, without, type Interval, type Intervals } from "../../intervals.js";
 import { Doubt, type Usage, type View, type Window } from "../../timeline.js";
 import { bytesOfEntries, isWeighed, weigh } from "../ledger/bytes.js";
 import type { Ledger } from "../ledger/ledger.js";
@@ -141,7 +141,8 @@ export class Space {
   async #evictOldest(excess: number): Promise<boolean> {
     const all = [...this.ledger.timelines.values()].filter((t) => t.bytes);
     for (const t of all.sort((a, b) => b.bytes! - a.bytes! || compareText(a.id, b.id))) {
-      const [spare] = this.#spare(t);
+      const unused = this.#spare(t);
+      const [spare] = unused;
       if (!spare) continue;
       if (this.#isLoading(t)) {
         // The others need not pay for so short a time.
@@ -150,7 +151,8 @@ export class Space {
       }
       let last = spare.first;
       excess = Math.min(excess, t.bytes! / 2);
-      for (const m of await this.ledger.read(t, span(spare.first, Math.min(spare.last, spare.first + page - 1)))) {
+      const kept = difference(t.intervals, unused).find((i) => i.first > spare.first)?.first ?? Infinity;
+      for (const m of await this.ledger.read(t, span(spare.first, Math.min(kept, spare.first + page) - 1))) {
         last = seqOf(m);
         excess -= bytesOfEntries([m]);
         if (excess <= 0) break;

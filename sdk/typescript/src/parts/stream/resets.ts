@@ -74,6 +74,7 @@ export class Resets {
     this.link.setForgotten(t.id, !!t.dialog?.exists);
     this.ledger.deleteKey(timelineKey(t.id));
     this.ledger.deleteKey(previewKey(t.id));
+    this.ledger.shelves.forget(this.ledger.batch, t.id);
     this.ledger.timelines.delete(t.id);
     this.ledger.pending.delete(t);
   }
