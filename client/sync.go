@@ -107,8 +107,8 @@ type SyncedTimeline struct {
 	// Cursor is the cursor of the reader with its unread count, if there is one. Messages do not
 	// start before its Floor.
 	Cursor Cursor
-	// CaughtUp is set if Have.CatchUp has sent or left out an entry. Messages are not contiguous then, and More is about
-	// the interval.
+	// CaughtUp is set if Have.CatchUp has sent or left out an entry. Messages are not contiguous then, and More
+	// is about the interval.
 	CaughtUp *CaughtUp
 }
 

@@ -188,6 +188,7 @@ var golden = []struct {
 	{"update-dialogs-threads", someFollowing.Encode(), command{kind: kindUpdateDialogs, updateDialogs: &someFollowing}},
 	{"ack-main-line", someMainRead.Encode(), command{kind: kindAck, ack: someMainRead}},
 	{"set-participants-messenger", someMessenger.Encode(), command{kind: kindParticipants, participants: &someMessenger}},
+	{"set-participants-large", someLarge.Encode(), command{kind: kindParticipants, participants: &someLarge}},
 	{"tidy", someTidy.Encode(), command{kind: kindTidy, tidy: someTidy}},
 	{"change-access-grant", someGrant.Encode(), command{kind: kindChangeAccess, changeAccess: &someGrant}},
 	{"change-access-key", someKey.Encode(), command{kind: kindChangeAccess, changeAccess: &someKey}},

@@ -264,4 +264,8 @@ var (
 	someMessenger = SetParticipants{Timeline: "c", Change: tidemark.ParticipantChange{
 		CollapsedThreads: new(false), Direct: new(true), PrivateDeletions: new(true), Messenger: true, AddedBy: "ann",
 	}}
+	someLarge = SetParticipants{Timeline: "c", Change: tidemark.ParticipantChange{
+		QuietReactions: new(true), ReactionLimits: &tidemark.ReactionLimits{Keys: "a\nb", PerUser: 1},
+		ChannelAbove: new(uint64(0)),
+	}}
 )
