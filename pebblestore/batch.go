@@ -35,6 +35,8 @@ type Batch struct {
 	// entry is the log entry that is being applied, and news is what the watcher of dialogs gets at the commit.
 	entry logEntry
 	news  []query.DialogNews
+	// moves is what Store.receipts gets at the commit.
+	moves []cursorMove
 	// now is the time of the garbage that the batch makes.
 	now tidemark.Time
 	// unkept takes the changes of summaries below SummaryLevel.
@@ -321,10 +323,12 @@ func (b *Batch) Commit() error {
 	if b.changesUpkeep {
 		defer b.store.upkeep.change()()
 	}
+	b.store.receipts.committing(b.moves)
 	// The rules come first: whoever sees what followed a revocation must see the revocation.
 	rules := b.store.access.Swap(b.Access())
 	if err := b.engine.Commit(b.applied.Index, record); err != nil {
 		b.store.access.Store(rules)
+		b.store.receipts.clear()
 		return err
 	}
 	b.store.fronts.committed(b.view.queues.added)

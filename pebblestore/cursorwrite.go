@@ -63,7 +63,7 @@ func (b *Batch) deleteStoredCursor(number uint64, reader tidemark.ReaderID) {
 }
 
 func (b *Batch) writeCursor(number uint64, c *cursorRecord) error {
-	_, found, err := b.storedCursor(number, c.Reader)
+	before, found, err := b.storedCursor(number, c.Reader)
 	if err != nil {
 		return err
 	}
@@ -71,6 +71,7 @@ func (b *Batch) writeCursor(number uint64, c *cursorRecord) error {
 	if err != nil {
 		return err
 	}
+	b.noteMove(number, &before.Cursor, &c.Cursor)
 	c.Timeline = ""
 	c.deletions = left.stamp(c.Reader)
 	b.value = appendCursorRecord(b.value[:0], c)
@@ -84,8 +85,14 @@ func (b *Batch) writeCursor(number uint64, c *cursorRecord) error {
 	return nil
 }
 
-// eraseCursor deletes a record that exists, also among the remains of a deletion.
+// eraseCursor deletes a cursor that exists.
 func (b *Batch) eraseCursor(number uint64, c *cursorRecord) error {
+	b.noteMove(number, &c.Cursor, &tidemark.Cursor{})
+	return b.eraseCursorRecord(number, c)
+}
+
+// eraseCursorRecord also deletes one among the remains of a deletion.
+func (b *Batch) eraseCursorRecord(number uint64, c *cursorRecord) error {
 	b.key = appendCursorKey(b.key[:0], number, c.Reader)
 	b.engine.Delete(b.key)
 	if len(c.Attributes) > 0 {

@@ -202,7 +202,7 @@ func (d DialogBatch) eraseRemains(number uint64, user tidemark.ReaderID) error {
 	if !found {
 		return err
 	}
-	return d.batch.eraseCursor(number, &c)
+	return d.batch.eraseCursorRecord(number, &c)
 }
 
 // adopt prepares a cursor to become a dialog. It takes in what the user has hidden before that.

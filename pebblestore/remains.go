@@ -118,6 +118,7 @@ func (b *Batch) leaveRemains(h *tidemark.Head) (writes int, left bool, err error
 		return 0, false, err
 	}
 	b.engine.Delete(appendNumberPrefix(b.key[:0], tableArchived, h.Number))
+	b.moves = append(b.moves, cursorMove{number: h.Number, after: b.engine.Index()})
 	c := cleanup{
 		batch: b, number: h.Number, stored: before.first != 0,
 		remains: remains{first: h.Last + 1, deletions: before.deletions + 1},
@@ -180,7 +181,7 @@ func (c *cleanup) deleteCursors() error {
 		if !c.hides(cursor) {
 			cursor.deletions = 0
 			b.engine.Set(appendCursorKey(b.key[:0], c.number, cursor.Reader), appendCursorRecord(b.value[:0], cursor))
-		} else if err := b.eraseCursor(c.number, cursor); err != nil {
+		} else if err := b.eraseCursorRecord(c.number, cursor); err != nil {
 			return err
 		}
 	}

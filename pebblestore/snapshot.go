@@ -102,6 +102,7 @@ func (s *Store) Install(in *Incoming) error {
 	s.writer.forget()
 	s.touched.replaced()
 	s.dialogs.clear()
+	s.receipts.clear()
 	defer s.recorder.replaced()
 	if err := s.loadLevel(); err != nil && !errors.Is(err, tidemark.ErrStopping) {
 		return fmt.Errorf("install snapshot: %w", err)

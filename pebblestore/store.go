@@ -39,6 +39,7 @@ type Store struct {
 	dialogs dialogCache
 	// newDevices says which lists of devices in that cache still hold.
 	newDevices newDevices
+	receipts   receiptCache
 	// dialogWatcher is that of WatchDialogs.
 	dialogWatcher atomic.Pointer[func([]query.DialogNews)]
 	// someAlwaysFanOut is that of dialogState, or is set a little earlier.

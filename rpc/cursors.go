@@ -110,7 +110,7 @@ func parseListCursors(req *tidemarkv1.ListCursorsRequest) (r *service.ListCursor
 		ReadAtLeast: tidemark.SeqID(req.GetReadAtLeast()), CountOnly: req.GetCountOnly(),
 		Timelines:    timelineIDs(req.GetTimelines()),
 		ByActivity:   req.GetOrder() == tidemarkv1.CursorOrder_CURSOR_ORDER_ACTIVITY,
-		WithPreviews: req.GetWithPreviews(), MaxBytes: int(req.GetMaxBytes()),
+		WithPreviews: req.GetWithPreviews(), MaxBytes: int(req.GetMaxBytes()), CountsAbove: req.CountsAbove,
 	}
 	switch by := req.GetBy().(type) {
 	case *tidemarkv1.ListCursorsRequest_Timeline:
@@ -136,6 +136,9 @@ func toListCursorsResponse(list service.CursorList) *tidemarkv1.ListCursorsRespo
 		Cursors: toCursors(list.Cursors, list.Heads, list.Unread), Count: list.Count, NextPageToken: list.NextPageToken,
 		AppliedIndex: list.AppliedIndex, Position: list.Position.Token(), History: toHistory(list.Position.History),
 	}
+	if list.ReceiptCounts != nil {
+		reply.ReceiptCounts = toReceiptCounts(list.ReceiptCounts)
+	}
 	for i := range list.Previews {
 		reply.Cursors[i].Preview = toPreview(&list.Previews[i])
 	}
@@ -143,6 +146,25 @@ func toListCursorsResponse(list service.CursorList) *tidemarkv1.ListCursorsRespo
 		reply.Failed = append(reply.Failed, toTimelineError(id, tidemark.ErrTimelineNotFound))
 	}
 	return reply
+}
+
+func toReceiptCounts(c *query.ReceiptCounts) *tidemarkv1.ReceiptCounts {
+	counts := &tidemarkv1.ReceiptCounts{Timeline: string(c.Timeline)}
+	for i, read := range c.Read {
+		counts.LastSeqId = uint64(read.SeqID)
+		if i == 0 || read.Users != c.Read[i-1].Users {
+			counts.Read = append(counts.Read, &tidemarkv1.ReadCount{SeqId: uint64(read.SeqID), Users: read.Users})
+		}
+	}
+	if len(c.Read) == 0 { // to a device, counts with only a timeline say that the conversation is small
+		counts.Read = []*tidemarkv1.ReadCount{{}}
+	}
+	for _, marks := range c.Highest {
+		counts.Highest = append(counts.Highest, &tidemarkv1.UserMarks{
+			User: marks.User, DeliveredSeqId: uint64(marks.Delivered), ReadSeqId: uint64(marks.Read),
+		})
+	}
+	return counts
 }
 
 func toPreview(p *query.Preview) *tidemarkv1.Preview {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"tidemark"
+	"tidemark/fsm"
 	"tidemark/internal/archive"
 	"tidemark/internal/query"
 )
@@ -16,6 +17,8 @@ type ListCursorsRequest struct {
 	// ReadAtLeast leaves out readers who have read less.
 	ReadAtLeast tidemark.SeqID
 	CountOnly   bool
+	// CountsAbove, if set, asks for ReceiptCounts in place of cursors if there are more participants than this.
+	CountsAbove *uint32
 
 	Reader tidemark.ReaderID
 	// ByActivity lists the timelines with the newest messages first.
@@ -37,6 +40,8 @@ type CursorList struct {
 	Previews []query.Preview
 	// Count is the answer to CountOnly.
 	Count uint64
+	// ReceiptCounts is nil unless it stands for the cursors.
+	ReceiptCounts *query.ReceiptCounts
 	// Missing are the asked-for Timelines that do not exist, or that the caller may not read.
 	Missing       []tidemark.TimelineID
 	NextPageToken string
@@ -58,7 +63,18 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 		viewer.Rights = p.Fingerprint(tidemark.VerbRead, "")
 	}
 	page, sight := &list.CursorPage, s.guard.history.sight(ctx, viewer)
+	if r.CountsAbove != nil {
+		if err := s.levels.need(ctx, fsm.LevelLargeConversations); err != nil {
+			return list, err
+		}
+		if stored, counts := s.guard.history.stored(viewer).(query.ReceiptSight); counts {
+			list.ReceiptCounts, err = stored.ReceiptCounts(r.Timeline, uint64(*r.CountsAbove))
+		}
+	}
 	switch {
+	case err != nil:
+	case list.ReceiptCounts != nil:
+		page.Applied = list.ReceiptCounts.Applied
 	case r.CountOnly:
 		list.Count, page.Applied, err = sight.CountCursors(r.Timeline, r.ReadAtLeast)
 	case r.Timelines != nil:
@@ -194,6 +210,9 @@ func (r *ListCursorsRequest) validate() (after cursorEnd, err error) {
 	case len(r.Timelines) > tidemark.MaxListItems:
 		return after, tidemark.Invalid("timelines", "has %d items; limit is %d items", len(r.Timelines),
 			tidemark.MaxListItems)
+	case r.CountsAbove != nil && (r.Reader != "" || r.CountOnly || r.ReadAtLeast != 0 || r.PageToken != ""):
+		return after, tidemark.Invalid("counts_above",
+			"goes with timeline only, and without count_only, read_at_least and page_token")
 	case r.CountOnly && r.PageToken != "":
 		return after, tidemark.Invalid("page_token", "must be empty with count_only, which has one page")
 	}

@@ -1,0 +1,33 @@
+package query
+
+import "tidemark"
+
+// ReceiptSight counts readers. Each Sight of a pebblestore.Store is one. It is no part of Sight, since other stores
+// implement that.
+type ReceiptSight interface {
+	// ReceiptCounts returns nil unless the conversation has more participants than above, and the viewer may see
+	// their marks.
+	ReceiptCounts(timeline tidemark.TimelineID, above uint64) (*ReceiptCounts, error)
+}
+
+// ReceiptCounts stands for the cursors of a large conversation.
+type ReceiptCounts struct {
+	Timeline tidemark.TimelineID
+	// Read has the newest messages that are not silent, in rising order.
+	Read []ReadCount
+	// Highest has the two users who have read furthest, and the two whose devices have stored most, each once.
+	Highest []UserMarks
+	Applied uint64
+}
+
+// ReadCount counts the users whose read mark has reached a message, without its sender.
+type ReadCount struct {
+	SeqID tidemark.SeqID
+	Users uint64
+}
+
+// UserMarks has a user's read mark, and the highest delivered mark of the user and its devices.
+type UserMarks struct {
+	User            string
+	Delivered, Read tidemark.SeqID
+}
