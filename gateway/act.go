@@ -178,7 +178,7 @@ func (a *act) prepare(st *step) (_ readCall, needed bool) {
 		timeline := st.GetOpen().GetFollow().GetTimeline()
 		a.needPermit(timeline)
 		st.opening = s.gateway.beginOpening(timeline)
-		return readCall{Call: marksCall(timeline)}, true
+		return readCall{Call: marksCall(timeline, s.gateway.audiences.threshold())}, true
 	}
 	a.needPermits(st.GetSubscribe().GetTimelines())
 	s.beginCall(st.DeviceFrame)

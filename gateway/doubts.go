@@ -192,7 +192,7 @@ func (s *session) mayGoOn(ctx context.Context, token string, id tidemark.Timelin
 		sub.screen.receipts = receipts
 	}
 	if !receipts {
-		s.out.remove(func(f *frame) bool { return f.content.GetReceipts() != nil && f.watched() == string(id) })
+		s.out.remove(func(f *frame) bool { return f.content.GetReceipt() == nil && f.watched() == string(id) })
 	}
 	if err == nil && max(d.First(tidemark.VerbTail), 1) != max(first, 1) {
 		return otherHistory{}
@@ -229,13 +229,18 @@ func (s *session) deny(timeline tidemark.TimelineID, why error) {
 		s.gateway.hub.end(sub)
 	}
 	s.mu.Lock()
+	defer s.mu.Unlock()
+	if sub != nil {
+		sub.supplyDeferred()
+	}
 	s.out.remove(func(f *frame) bool { return f.followed() == string(timeline) })
 	if timeline == tidemark.InboxOf(tidemark.Principal(s.user)) {
+		s.out.remove(func(f *frame) bool { return f.gap != nil })
+		s.supplies.last = nil
 		s.retellOpen()
 	}
-	s.mu.Unlock()
-	if sub != nil {
-		s.ended(sub, why)
+	if sub != nil && s.forget(sub) {
+		s.enqueue(s.endedFrame(string(timeline), why))
 	}
 }
 

@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"bytes"
+	"cmp"
 	"sync"
 
 	"github.com/gobwas/ws"
@@ -23,6 +24,8 @@ type frame struct {
 	// echoed is the page that an answer stands for, or nil. plain is then the answer without its echo.
 	echoed *page
 	plain  *frame
+	// gap is set in place of all these if the frame stands for reactions that the writer has yet to read.
+	gap *gap
 	// size is about the memory that the frame holds.
 	size int
 
@@ -87,11 +90,11 @@ func (f *frame) watched() string {
 	if merged := f.content.GetReceipts().GetReceipts(); len(merged) > 0 {
 		return merged[0].GetTimeline()
 	}
-	return f.content.GetReceipt().GetTimeline()
+	return cmp.Or(f.content.GetReceipt().GetTimeline(), f.content.GetReceiptCounts().GetTimeline())
 }
 
 // isNews reports whether the gateway sends the frame on its own authority, and not as an answer of the cluster.
-func (f *frame) isNews() bool { return f.followed() != "" || f.watched() != "" }
+func (f *frame) isNews() bool { return f.gap != nil || f.followed() != "" || f.watched() != "" }
 
 // isOfTransport reports whether the frame is a control frame of a WebSocket, or the heartbeat of an event stream.
 func (f *frame) isOfTransport() bool {

@@ -62,6 +62,9 @@ type Options struct {
 	TailLeader bool
 	// Elsewhere are other gateways, such as https://b.example.com. A drain names one of them to each device.
 	Elsewhere []string
+	// ReceiptCountsAbove is the number of participants above which an open conversation gets counts of readers in
+	// place of receipts, up to MaxReceiptCountsAbove. 0 means never.
+	ReceiptCountsAbove int
 
 	// Search has the URLs of search servers, as http://HOST:PORT or https://HOST:PORT. They get the tokens of users.
 	Search []string
@@ -94,6 +97,8 @@ func DefaultOptions() Options {
 		Name:           "gateway",
 		MaxConnections: 100_000,
 		MaxDevices:     16,
+		// Receipts grow with the square of the readers.
+		ReceiptCountsAbove: 32,
 		// A session takes about a millisecond of processor time to begin, in the gateway and the cluster.
 		SessionRate: 750,
 		// Proxies and mobile networks commonly drop a connection that is idle for 30 seconds or more.
@@ -104,6 +109,19 @@ func DefaultOptions() Options {
 		SignalRate:  5,
 		SignalBurst: 100,
 	}
+}
+
+func (o *Options) check() error {
+	if o.MaxConnections < 1 || o.MaxPerAddress < 0 || o.MaxDevices < 1 || o.SessionRate < 1 || o.Heartbeat <= 0 {
+		return tidemark.Invalid("limits", "of connections, devices, sessions and the heartbeat must be positive")
+	}
+	if o.MaxDevices > tidemark.MaxUserSessions {
+		return tidemark.Invalid("max_devices", "must be at most %d", tidemark.MaxUserSessions)
+	}
+	if o.ReceiptCountsAbove < 0 || o.ReceiptCountsAbove > MaxReceiptCountsAbove {
+		return tidemark.Invalid("receipt_counts_above", "must be 0 to %d", MaxReceiptCountsAbove)
+	}
+	return gatewayname.Check(o.Name, o.Elsewhere)
 }
 
 // retryHorizon is the longest that a refused device waits for its slot.
@@ -124,6 +142,8 @@ type Gateway struct {
 	attachment  *attachment
 	screens     screens
 	reactions   *reactions
+	audiences   *audiences
+	gaps        gapReads
 	// A change for everybody has its own queue, so it does not delay those that name their users.
 	named, everybody *noticeQueue
 	// backlog is that of the Listener, or nil.
@@ -158,13 +178,7 @@ type Gateway struct {
 // New connects to the cluster. It fails if it cannot follow the audit trail of a cluster with certificates before
 // ctx ends: it would not hear of revocations.
 func New(ctx context.Context, o Options) (_ *Gateway, err error) {
-	if o.MaxConnections < 1 || o.MaxPerAddress < 0 || o.MaxDevices < 1 || o.SessionRate < 1 || o.Heartbeat <= 0 {
-		return nil, tidemark.Invalid("limits", "of connections, devices, sessions and the heartbeat must be positive")
-	}
-	if o.MaxDevices > tidemark.MaxUserSessions {
-		return nil, tidemark.Invalid("max_devices", "must be at most %d", tidemark.MaxUserSessions)
-	}
-	if err := gatewayname.Check(o.Name, o.Elsewhere); err != nil {
+	if err := o.check(); err != nil {
 		return nil, err
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
@@ -179,6 +193,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		connections: overload.NewPool(int64(o.MaxConnections), overload.Caps{Network: int64(o.MaxPerAddress)}),
 	}
 	g.attachment = newAttachment(g)
+	g.audiences = &audiences{gateway: g, byTimeline: map[string]*audience{}}
 	if g.cluster, err = connect(o); err != nil {
 		return nil, err
 	}

@@ -156,6 +156,8 @@ type device struct {
 	// parts are the rest of an envelope. frames counts the messages of the WebSocket that were read.
 	parts  []*pb.GatewayFrame
 	frames int
+	// bytes is the size of those messages.
+	bytes int
 }
 
 func (s *site) dial(protocol string, headers ...string) *device {
@@ -225,6 +227,7 @@ func (d *device) readMessage() *pb.GatewayFrame {
 	if err != nil {
 		d.t.Fatal(err)
 	}
+	d.bytes += len(encoded)
 	f, unmarshal := &pb.GatewayFrame{}, proto.Unmarshal
 	if kind == websocket.MessageText {
 		unmarshal = protojson.Unmarshal

@@ -104,6 +104,8 @@ type subscription struct {
 	head       tidemark.SeqID
 	progress   progress
 	posts      postNotices
+	// deferred are the last gaps of the inbox that were left to this subscription.
+	deferred []span
 }
 
 // newHub starts the tails. In a cluster with certificates, each also follows the two trails after a SeqId.

@@ -76,6 +76,13 @@ func (o offer) queueMessages() {
 		if o.sub.isInbox && m.Source != nil && !m.Source.Gone {
 			s.subscriptions.cameByInbox(m.Source)
 		}
+		if reactions := o.sub.supplyBefore(m); reactions != nil {
+			if from < i {
+				o.queue(o.part(from, i))
+			}
+			from = i
+			o.queue(reactions)
+		}
 		known, own := o.sub.screen.pass(m.SeqID), s.echoes.find(o.sub, m)
 		if !known && own == nil {
 			continue

@@ -32,6 +32,10 @@ type screen struct {
 	breaks uint64
 	// receipts says that the user may see the marks of others.
 	receipts bool
+	// counts are the last that the device has got, or nil while it gets receipts. lacksMarks says that it has gone back
+	// to those, and answered that the answer to the open is queued.
+	counts               *pb.ReceiptCounts
+	lacksMarks, answered bool
 	// signals says that the user may send some, for as long as session.doubted returns judgedAt.
 	signals  bool
 	judgedAt uint64
@@ -65,11 +69,13 @@ func (g *Gateway) showsReceipts(d *client.Decision) bool {
 	return g.serves(d, tidemark.VerbRead) == nil && (d.Verbs.Has(tidemark.VerbRead) || !d.PrivateReadMarks)
 }
 
-func marksCall(timeline string) relay.Call {
+// marksCall asks for the cursors of a conversation. countsAbove may be nil.
+func marksCall(timeline string, countsAbove *uint32) relay.Call {
 	return relay.Call{
 		Method: pb.TimelineService_ListCursors_FullMethodName, Reply: &pb.ListCursorsResponse{},
 		Request: &pb.ListCursorsRequest{
 			By: &pb.ListCursorsRequest_Timeline{Timeline: timeline}, PageSize: maxAnswerCursors,
+			CountsAbove: countsAbove,
 		},
 	}
 }
@@ -90,6 +96,10 @@ func (s *session) open(asked *pb.Open, o *opening, marks *readCall, answer *pb.G
 	for _, timeline := range asked.GetClose() {
 		s.unsubscribe(tidemark.TimelineID(timeline))
 	}
+	if g.audiences.isUnknown(marks.err) {
+		marks.Call = marksCall(string(sub.timeline), nil)
+		marks.err = g.cluster.Invoke(s.callContext(), marks.Method, marks.Request, marks.Reply)
+	}
 	// A conversation opens without marks if it does not exist yet, or if the user may only follow it.
 	if marks.err != nil && !isFinal(g.door.Problem(marks.err)) {
 		return marks.err
@@ -108,6 +118,7 @@ func (s *session) open(asked *pb.Open, o *opening, marks *readCall, answer *pb.G
 	if page.GetNextPageToken() == "" {
 		sub.screen.shown = page.GetAppliedIndex()
 	}
+	sub.screen.counts = page.GetReceiptCounts()
 	opened := &pb.Opened{}
 	answer.Content = &pb.GatewayFrame_Opened{Opened: opened}
 	if err = s.subscribe(sub); isRefusal(err) {
@@ -116,6 +127,10 @@ func (s *session) open(asked *pb.Open, o *opening, marks *readCall, answer *pb.G
 	}
 	opened.NextPageToken = page.GetNextPageToken()
 	opened.Marks = marksOf(page)
+	opened.ReceiptCounts = page.GetReceiptCounts()
+	if g.showsReceipts(&permit.Decision) {
+		g.audiences.opened(string(sub.timeline), page)
+	}
 	if o != nil && o.breaks != g.attachment.breaks.Load() { // the notice of the break may have missed the screen
 		g.named.add([]*session{s}, false)
 	}

@@ -45,6 +45,10 @@ func (g *Gateway) endOpening(o *opening, s *session) {
 	}
 	g.attachment.watches.add(o.timeline, -1)
 	if sub := s.subscriptionTo(tidemark.TimelineID(o.timeline)); sub != nil && sub.screen != nil {
+		s.mu.Lock()
+		sub.screen.answered = true
+		s.mu.Unlock()
+		g.audiences.hear(o.timeline, o.byReader)
 		for receipts := range slices.Chunk(slices.Collect(maps.Values(o.byReader)), frameReceipts) {
 			sub.offerReceipts(receiptsFrame(receipts))
 		}
@@ -58,21 +62,31 @@ func keepNewer(byReader map[string]*pb.Receipt, receipt *pb.Receipt) {
 	}
 }
 
-// staleScreens returns the open conversations whose marks were read before a stream to the leader broke. That leader
-// may have taken its last receipts along. The caller holds mu.
+// staleScreens returns the open conversations that lack marks, or have read them before a stream to the leader broke.
+// That leader may have taken its last receipts along. The caller holds mu.
 func (s *session) staleScreens() (stale []*subscription) {
 	for _, sub := range s.subscriptions {
-		if c := sub.screen; c != nil && c.watched && c.receipts && c.breaks != s.gateway.attachment.breaks.Load() {
+		c := sub.screen
+		if c != nil && c.watched && c.receipts && (c.lacksMarks || c.breaks != s.gateway.attachment.breaks.Load()) {
 			stale = append(stale, sub)
 		}
 	}
 	return stale
 }
 
-// refreshScreens sends the marks of the stale screens as receipts. Only the worker calls it.
+// refreshScreens sends the marks of the stale screens as receipts, or has them counted. Only the worker calls it.
 func (s *session) refreshScreens() error {
 	s.mu.Lock()
-	stale := s.staleScreens()
+	var stale []*subscription
+	for _, sub := range s.staleScreens() {
+		if sub.screen.counts == nil {
+			stale = append(stale, sub)
+			continue
+		}
+		sub.screen.breaks = s.gateway.attachment.breaks.Load()
+		sub.screen.lacksMarks = false
+		s.gateway.audiences.doubt(string(sub.timeline))
+	}
 	s.mu.Unlock()
 	for _, sub := range stale {
 		if err := s.refresh(sub); err != nil {
@@ -83,7 +97,7 @@ func (s *session) refreshScreens() error {
 }
 
 func (s *session) refresh(sub *subscription) error {
-	g, call := s.gateway, marksCall(string(sub.timeline))
+	g, call := s.gateway, marksCall(string(sub.timeline), nil)
 	o := g.beginOpening(string(sub.timeline))
 	if o == nil {
 		return tidemark.ErrOverloaded
@@ -106,5 +120,6 @@ func (s *session) refresh(sub *subscription) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sub.screen.breaks = o.breaks
+	sub.screen.lacksMarks = false
 	return nil
 }

@@ -65,6 +65,7 @@ func (g *Gateway) applyRemoval(removal *client.Message) {
 	switch removal.Type {
 	case tidemark.RemovalOfUsers:
 		g.removals.Add(1)
+		g.audiences.doubt(timeline)
 		users := strings.Split(strings.TrimSuffix(string(removal.Payload), "\n"), "\n")
 		for _, s := range g.sessionsOfAll(plantedRemovalUnheard(users)) {
 			s.doubtParticipation(tidemark.TimelineID(timeline))
@@ -95,6 +96,22 @@ func (g *Gateway) awaitRemovals(last tidemark.SeqID) bool {
 			return false
 		}
 	}
+}
+
+// catchUpWithRemovals returns nil when the gateway has acted on all removals so far. What it has read before the call
+// then reaches nobody who was removed before that read.
+func (g *Gateway) catchUpWithRemovals(ctx context.Context) error {
+	if !g.trail.followsRemovals {
+		return nil
+	}
+	trail, err := g.cluster.own.Timeline(ctx, tidemark.RemovalTrail)
+	switch {
+	case errors.Is(err, tidemark.ErrTimelineNotFound):
+		return nil
+	case err == nil && !g.awaitRemovals(trail.Last):
+		return tidemark.ErrStale
+	}
+	return err
 }
 
 // narrowed returns the frames that a participant gets for the messages. To the participant the timeline is trimmed

@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -34,6 +35,9 @@ func describeCounts(f *pb.GatewayFrame) (words []string) {
 	}
 	if f.GetReacted().GetIncomplete() {
 		words = append(words, fmt.Sprint("incomplete at ", f.GetReacted().GetLastSeqId()))
+	}
+	for _, r := range cmp.Or(f.GetReceiptCounts(), f.GetOpened().GetReceiptCounts()).GetRead() {
+		words = append(words, fmt.Sprint(r.GetSeqId(), " by ", r.GetUsers()))
 	}
 	return words
 }

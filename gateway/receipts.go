@@ -106,6 +106,7 @@ func (g *Gateway) sendGathered() {
 				keepNewer(o.byReader, receipt)
 			}
 		}
+		g.audiences.hear(timeline, byReader)
 		w, open := g.watched[timeline], g.screens.of(timeline)
 		for receipts := range slices.Chunk(slices.Collect(maps.Values(byReader)), frameReceipts) {
 			f := receiptsFrame(receipts)
@@ -142,7 +143,8 @@ func (sub *subscription) offerReceipts(f *frame) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if sub.screen.receipts && s.subscriptions.find(sub.timeline) == sub && s.out.hasSpareRoom() {
+	wanted := sub.screen.receipts && sub.screen.counts == nil
+	if wanted && s.subscriptions.find(sub.timeline) == sub && s.out.hasSpareRoom() {
 		s.enqueue(f)
 	}
 }

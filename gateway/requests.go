@@ -160,13 +160,19 @@ func (s *session) answer(r *pb.DeviceFrame) *frame {
 		return s.gateway.answerFrame(answer, s.do(r, answer))
 	}
 	options := multiplex.Options{Reply: call.Reply, Undecoded: s.speaksProtobuf() && !s.protocol.changesCounts(r)}
+	s.noteGreeting(r)
 	if s.beginCall(r) {
 		options.Undecoded = false
 		defer s.endWrite(answer)
 	}
+	pullsInbox := s.pullsInbox(r)
+	options.Undecoded = options.Undecoded && !pullsInbox
 	ctx := multiplex.WithOptions(relay.Accepted(s.callContext(), r), options)
 	err := s.gateway.cluster.Invoke(ctx, call.Method, call.Request, call.Reply)
 	s.protocol.clearCountsAtEnd(answer)
+	if pullsInbox && err == nil {
+		s.supplyPulled(answer.GetSync())
+	}
 	return s.gateway.answerFrame(answer, err)
 }
 

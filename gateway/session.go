@@ -64,6 +64,7 @@ type session struct {
 	doubts        doubts
 	notices       notices
 	retries       retries
+	supplies      supplies
 	// writing, working and checking say that the role is taken.
 	writing, working, checking bool
 	// closed never turns false again. goodbye is set with it.

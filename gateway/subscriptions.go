@@ -67,6 +67,7 @@ func (g *Gateway) countInterest(sub *subscription, delta int) {
 	}
 	if sub.screen != nil && sub.screen.watched {
 		g.attachment.watches.add(string(sub.timeline), delta)
+		g.audiences.add(string(sub.timeline), delta)
 		g.screens.set(sub, delta > 0)
 	}
 }

@@ -118,21 +118,15 @@ func (s *session) startWriter() {
 
 // write sends what waits until nothing does. After close it finishes the session, and no writer follows.
 func (s *session) write() {
-	g, written := s.gateway, 0
+	g, written, failed := s.gateway, 0, false
 	for {
 		next := s.takeTurn(written)
 		for _, sub := range next.start {
 			g.hub.start(sub)
 		}
 		if written = next.size; len(next.frames) > 0 {
-			packed := s.protocol.pack(next.frames)
-			write := link.write
-			if s.announces.Load() {
-				write = writeAnnounced
-			}
-			n, err := write(s.link, packed)
-			g.metrics.written(s.version.Load(), packed, n)
-			if err != nil {
+			// After a failure nothing may follow, because the device would take it for the next.
+			if failed = failed || s.writeAll(next.frames) != nil; failed {
 				s.close(nil)
 			}
 			continue
@@ -143,6 +137,37 @@ func (s *session) write() {
 		}
 		return
 	}
+}
+
+// writeAll sends frames, and the reactions for which those with a gap stand.
+func (s *session) writeAll(frames []*frame) error {
+	from := 0
+	for i, f := range frames {
+		if f.gap == nil {
+			continue
+		}
+		if err := s.writeFrames(frames[from:i]); err != nil {
+			return err
+		}
+		if err := s.writeGap(*f.gap); err != nil {
+			return err
+		}
+		from = i + 1
+	}
+	return s.writeFrames(frames[from:])
+}
+
+func (s *session) writeFrames(frames []*frame) error {
+	if len(frames) == 0 {
+		return nil
+	}
+	packed, write := s.protocol.pack(frames), link.write
+	if s.announces.Load() {
+		write = writeAnnounced
+	}
+	n, err := write(s.link, packed)
+	s.gateway.metrics.written(s.version.Load(), packed, n)
+	return err
 }
 
 // turn is what the writer does next. Without frames it ends.

@@ -158,6 +158,7 @@ var gatewayRanges = map[string]ends{
 	"max-per-network": counts,
 	"session-rate":    positiveCounts,
 
+	"receipt-counts-above":  {"-1", "0", "1000", "1001"},
 	"append-burst":          {"0", "1", "10000", "10001"},
 	"signal-burst":          {"0", "1", "10000", "10001"},
 	"signal-rate":           {"0.009", "0.01", "1000000", "1000001"},

@@ -63,6 +63,8 @@ its certificates, keys and token file again when they change, and on SIGHUP.`,
 		"most connections, as far as the limit of open files allows")
 	flags.IntVar(&cfg.MaxPerAddress, "max-per-network", 0, "most connections from one /24 or /48; 0 for no limit")
 	flags.IntVar(&cfg.MaxDevices, "max-devices", cfg.MaxDevices, "most sessions of one user; the oldest is closed")
+	flags.IntVar(&cfg.ReceiptCountsAbove, "receipt-counts-above", cfg.ReceiptCountsAbove,
+		"participants above which an open conversation gets counts in place of receipts; 0 for never")
 	flags.IntVar(&cfg.SessionRate, "session-rate", cfg.SessionRate, "most sessions that begin in a second")
 	flags.BoolVar(&cfg.Compress, "compress", false, "accept permessage-deflate from devices that offer it")
 	flags.BoolVar(&cfg.TailLeader, "tail-leader", false,

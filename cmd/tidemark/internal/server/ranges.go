@@ -7,6 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/gateway"
 	"tidemark/internal/auth/authn"
 )
 
@@ -69,6 +70,9 @@ func (c *GatewayConfig) checkRanges() error {
 		return exit.Usagef("--max-per-network must not be negative; it is %d", c.MaxPerAddress)
 	case c.MaxDevices < 1 || c.MaxDevices > tidemark.MaxUserSessions:
 		return exit.Usagef("--max-devices must be 1 to %d; it is %d", tidemark.MaxUserSessions, c.MaxDevices)
+	case c.ReceiptCountsAbove < 0 || c.ReceiptCountsAbove > gateway.MaxReceiptCountsAbove:
+		return exit.Usagef("--receipt-counts-above must be 0 to %d; it is %d", gateway.MaxReceiptCountsAbove,
+			c.ReceiptCountsAbove)
 	case c.SessionRate < 1:
 		return exit.Usagef("--session-rate must be positive; it is %d", c.SessionRate)
 	case c.Heartbeat < time.Millisecond:

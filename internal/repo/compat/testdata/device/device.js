@@ -97,6 +97,7 @@ async function obey(device) {
     read: (id, seq) => device.markRead(id, seq),
     unread: (id, seq) => device.markUnread(id, seq),
     open: (id) => device.follow(id, Priority.OnScreen),
+    online: (_, on) => device.setOnline(on === 1),
     burst: async (id, count) => {
       await device.setOnline(false);
       for (let i = 0; i < count; i++) await device.send(id, { payload: String(i) });
@@ -109,6 +110,10 @@ async function obey(device) {
   };
   for await (const line of createInterface({ input: process.stdin })) {
     const [id, command, number] = line.split(" ");
+    if (command === "texts") {
+      console.log((await windowOf(device, id, Number(number))).messages.map(textOf).join(""));
+      continue;
+    }
     await verbs[command]?.(id, Number(number));
     const t = (await windowOf(device, id, 0)).timeline;
     let muted = Boolean(t?.muted);

@@ -118,6 +118,14 @@ func obey(d *device.Device) {
 			check(marks.MarkUnread(id, number))
 		case "open":
 			check(d.Follow(id, device.OnScreen))
+		case "online":
+			d.SetOnline(number == 1)
+		case "texts":
+			for _, m := range first(d.Window(context.Background(), id, 0, int(number))).Messages {
+				fmt.Printf("%s", m.GetPayload())
+			}
+			fmt.Println()
+			continue
 		case "burst":
 			d.SetOnline(false)
 			for i := range number {

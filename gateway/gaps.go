@@ -1,0 +1,202 @@
+package gateway
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"golang.org/x/sync/singleflight"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/api/relay"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// A released device layer stores a post from its inbox only if it has every earlier entry of the conversation. It would
+// pull the quiet reactions before the post, but cannot once its user is removed. The gateway therefore sends them ahead
+// of the inbox entry. A frame with a gap holds their place in the queue, and the writer reads them when it gets there.
+
+const (
+	// maxSupplied bounds the conversations whose last gap a session remembers. Beyond it reactions come twice.
+	maxSupplied = 256
+	// maxDeferred bounds the gaps that a subscription remembers.
+	maxDeferred = 64
+	// gapMessages bounds one read of a gap.
+	gapMessages = 500
+)
+
+// gap is reactions of a conversation.
+type gap struct {
+	timeline tidemark.TimelineID
+	span
+}
+
+func (g gap) empty() bool { return g.first > g.last }
+
+func (g gap) frame() *frame { return &frame{gap: &g, size: frameOverhead} }
+
+// supplies is what a session knows of the gaps that it has supplied. session.mu guards it.
+type supplies struct {
+	// wanted says that the device has begun as released device layers do. Other clients get only what they ask for.
+	wanted bool
+	// last has the last gap of each conversation, with the entry after it. The author of a post gets each reaction by
+	// the inbox, and all of those name the same beginning.
+	last map[tidemark.TimelineID]span
+}
+
+// lacking returns the part of a gap that the device has not got.
+func (p *supplies) lacking(g gap) gap {
+	if had := p.last[g.timeline]; had.first == g.first && had.last <= g.last {
+		g.first = had.last + 1
+	}
+	return g
+}
+
+func (p *supplies) note(g gap) {
+	if p.last == nil || len(p.last) >= maxSupplied {
+		p.last = map[tidemark.TimelineID]span{}
+	}
+	p.last[g.timeline] = span{g.first, g.last + 1}
+}
+
+// noteGreeting recognizes a released device layer. Before it subscribes to its inbox, it syncs its dialogs or asks for
+// its cursor in there.
+func (s *session) noteGreeting(r *pb.DeviceFrame) {
+	if s.protocol != version1 {
+		return
+	}
+	inbox := inboxPrefix + s.user
+	if r.GetSyncDialogs() != nil || slices.Equal(r.GetListCursors().GetTimelines(), []string{inbox}) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.supplies.wanted = s.supplies.wanted || s.subscriptions.find(tidemark.TimelineID(inbox)) == nil
+	}
+}
+
+// supply returns the frame that must precede the inbox entry after a gap, or nil. The caller holds mu.
+func (s *session) supply(whole gap) *frame {
+	g := s.supplies.lacking(whole)
+	s.supplies.note(whole)
+	sub := s.subscriptions.find(g.timeline)
+	switch {
+	case g.empty():
+	case sub == nil:
+		return g.frame()
+	default: // the subscription brings each entry once
+		sub.deferred = append(sub.deferred[max(0, len(sub.deferred)+1-maxDeferred):], g.span)
+	}
+	return nil
+}
+
+// supplyBefore is supply for a message of a subscription.
+func (sub *subscription) supplyBefore(m *client.Message) *frame {
+	if m.Gap == nil || !sub.isInbox || !sub.session.supplies.wanted || m.Source == nil || m.Source.Gone {
+		return nil
+	}
+	return sub.session.supply(gap{m.Source.Timeline, span{m.Gap.After + 1, m.Source.SeqID - 1}})
+}
+
+// supplyDeferred queues the gaps that a subscription has not brought, before it loses its frames. They must precede the
+// news of a removal in the inbox. The caller holds mu.
+func (sub *subscription) supplyDeferred() {
+	out, unsent := &sub.session.out, sub.progress.last+1
+	for _, f := range out.frames {
+		if f.page != nil && f.page.timeline == sub.timeline {
+			unsent = min(unsent, f.page.first)
+		}
+	}
+	for _, deferred := range slices.Backward(sub.deferred) {
+		if g := (gap{sub.timeline, span{max(deferred.first, unsent), deferred.last}}); !g.empty() {
+			out.addFirst(g.frame())
+		}
+	}
+	sub.deferred = nil
+}
+
+// pullsInbox reports whether supplyPulled needs the answer to a request.
+func (s *session) pullsInbox(r *pb.DeviceFrame) bool {
+	isInbox := func(p *pb.SyncPosition) bool { return p.GetTimeline() == inboxPrefix+s.user && len(p.GetOnly()) > 0 }
+	if !slices.ContainsFunc(r.GetSync().GetHave(), isInbox) {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.supplies.wanted
+}
+
+// supplyPulled queues the gaps of the inbox entries in an answer. The device can only use a gap if it has what precedes
+// it, so the answer ends before an entry whose gap follows another entry of the answer.
+func (s *session) supplyPulled(answer *pb.SyncResponse) {
+	isInbox := func(t *pb.SyncTimeline) bool { return t.GetTimeline().GetTimeline() == inboxPrefix+s.user }
+	at := slices.IndexFunc(answer.GetTimelines(), isInbox)
+	if at < 0 {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	inbox, earlier := answer.GetTimelines()[at], map[string]bool{} // "" stands for events, which may be joins
+	for i, m := range inbox.GetMessages() {
+		source := m.GetSource()
+		if m.GetGap() != nil && source != nil && !source.GetGone() {
+			reactions := span{tidemark.SeqID(m.GetGap().GetAfterSeqId() + 1), tidemark.SeqID(source.GetSeqId() - 1)}
+			g := gap{tidemark.TimelineID(source.GetTimeline()), reactions}
+			if (earlier[source.GetTimeline()] || earlier[""]) && !s.supplies.lacking(g).empty() {
+				inbox.Messages = inbox.Messages[:i]
+				inbox.HasMore = true
+				answer.HasMore = true
+				return
+			}
+			if f := s.supply(g); f != nil {
+				s.enqueue(f)
+			}
+		}
+		earlier[source.GetTimeline()] = true
+	}
+}
+
+// writeGap sends the reactions of a gap, as fast as the device reads. Only the writer calls it. If the cluster does not
+// answer, the session ends, and the device gets the inbox entry on its next connection.
+func (s *session) writeGap(rest gap) error {
+	g := s.gateway
+	for !rest.empty() {
+		read, err := g.gaps.read(g.ctx, g.cluster.own, rest)
+		switch {
+		case err != nil && isFinal(g.door.Problem(err)),
+			errors.Is(err, tidemark.ErrArchiveUnavailable), errors.Is(err, tidemark.ErrArchiveDamaged):
+			return nil // the device's own pull finds out, and holds up no other conversation
+		case err != nil:
+			s.close(g.goodbyeOf(err))
+			return err
+		case read == nil:
+			return nil
+		}
+		if err := s.writeFrames([]*frame{read}); err != nil || read.page == nil {
+			return err
+		}
+		rest.first = read.page.last + 1
+	}
+	return nil
+}
+
+// gapReads lets the sessions that get a post at the same time share the reads of its gap. It keeps nothing, because a
+// reaction can be redacted. It is safe for concurrent use.
+type gapReads struct{ inFlight singleflight.Group }
+
+// read returns a frame with the beginning of a gap, or nil if that is trimmed.
+func (r *gapReads) read(ctx context.Context, cluster *client.Client, g gap) (*frame, error) {
+	shared, err, _ := r.inFlight.Do(fmt.Sprint(g), func() (any, error) {
+		ctx, cancel := context.WithTimeout(ctx, callTimeout)
+		defer cancel()
+		page, err := cluster.Read(ctx, g.timeline, client.From(g.first),
+			client.Limit(int(min(g.last-g.first+1, gapMessages))), client.MaxBytes(maxBacklogBytes))
+		if err != nil || len(page.Messages) == 0 || page.Messages[0].SeqID != g.first {
+			return nil, relay.Told(err)
+		}
+		e := excerpt{timeline: g.timeline, messages: page.Messages, previous: page.PreviousDigest}
+		return e.frame()
+	})
+	f, _ := shared.(*frame)
+	return f, err
+}
