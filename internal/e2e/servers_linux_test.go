@@ -155,7 +155,7 @@ func (spec podSpec) mount(t *testing.T, name, dir string, secrets map[string]map
 
 // secretsOfTheManual makes the keys, grants and secrets that docs/operate/servers.md describes.
 func secretsOfTheManual(p *pods) map[string]map[string][]byte {
-	devices := must.Get(p.Certificates.IssueNode("devices", []string{"chat.example.com"}, time.Hour))
+	devices := must.Get(p.Certificates.IssueServer("devices", []string{"chat.example.com"}, time.Hour))
 	secrets := map[string]map[string][]byte{
 		"chat-tls":          {"ca.crt": must.Get(os.ReadFile(devices.CA))},
 		"chat-devices":      {"tls.crt": must.Get(os.ReadFile(devices.Cert)), "tls.key": must.Get(os.ReadFile(devices.Key))},

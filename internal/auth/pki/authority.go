@@ -37,10 +37,18 @@ const backdate = 5 * time.Minute
 
 var clusterName = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$`)
 
+// CheckClusterName returns an error unless certificates can have the name.
+func CheckClusterName(cluster string) error {
+	if !clusterName.MatchString(cluster) {
+		return tidemark.Invalid("cluster", "must be 1 to 63 lower-case letters, digits and inner hyphens")
+	}
+	return nil
+}
+
 // NewAuthority creates an authority for a cluster in dir. It fails if dir has one.
 func NewAuthority(dir, cluster string, lifetime time.Duration) (*Authority, error) {
-	if !clusterName.MatchString(cluster) {
-		return nil, tidemark.Invalid("cluster", "must be 1 to 63 lower-case letters, digits and inner hyphens")
+	if err := CheckClusterName(cluster); err != nil {
+		return nil, err
 	}
 	a := &Authority{dir: dir}
 	if _, err := os.Lstat(a.files("ca").Key); !errors.Is(err, fs.ErrNotExist) {
@@ -97,7 +105,23 @@ func (a *Authority) IssueNode(id string, hosts []string, lifetime time.Duration)
 	if err := tidemark.ReaderID(id).Validate("node"); err != nil {
 		return Files{}, err
 	}
-	c := a.leaf(claim{name: id, node: true}, lifetime)
+	return a.issueForHosts("node-"+url.PathEscape(id), a.leaf(claim{name: id, node: true}, lifetime), hosts)
+}
+
+// IssueServer writes server-NAME.crt and server-NAME.key, in place of older ones. The certificate is for the port of a
+// gateway or a search server. It is neither a node nor a principal, even with the host of a member.
+func (a *Authority) IssueServer(name string, hosts []string, lifetime time.Duration) (Files, error) {
+	if err := tidemark.ReaderID(name).Validate("name"); err != nil {
+		return Files{}, err
+	}
+	c := a.leaf(claim{name: name}, lifetime)
+	c.URIs[0].Path = serverPath + name
+	c.ExtKeyUsage = nil
+	return a.issueForHosts("server-"+url.PathEscape(name), c, hosts)
+}
+
+// issueForHosts is issue for a certificate that accepts connections.
+func (a *Authority) issueForHosts(base string, c *x509.Certificate, hosts []string) (Files, error) {
 	c.NotBefore = c.NotBefore.Add(-backdate)
 	c.ExtKeyUsage = append(c.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
 	for _, host := range hosts {
@@ -110,7 +134,7 @@ func (a *Authority) IssueNode(id string, hosts []string, lifetime time.Duration)
 				host)
 		}
 	}
-	return a.issue("node-"+url.PathEscape(id), c)
+	return a.issue(base, c)
 }
 
 var hostName = regexp.MustCompile(`^(\*\.)?[\w-]+(\.[\w-]+)*$`)
@@ -162,6 +186,31 @@ func (a *Authority) issue(base string, c *x509.Certificate) (Files, error) {
 		return files, err
 	}
 	return files, durable.WriteFile(files.Cert, encodeBlock(certificateBlock, signed), 0o644)
+}
+
+// Expires returns the end of the authority's own certificate.
+func (a *Authority) Expires() time.Time { return a.certificate.NotAfter }
+
+// Verify returns when a certificate expires. It fails unless the certificate is of this authority, matches its key, is
+// not revoked, and is valid now for all the hosts.
+func (a *Authority) Verify(files Files, hosts []string) (time.Time, error) {
+	pair, err := OpenKeyPair(files.Cert, files.Key)
+	if err != nil {
+		return time.Time{}, err
+	}
+	c := pair.Current().Leaf
+	lists, err := readAll(a.Files().CRL, revocationsBlock, x509.ParseRevocationList)
+	for _, list := range lists {
+		for _, revoked := range list.RevokedCertificateEntries {
+			if revoked.SerialNumber.Cmp(c.SerialNumber) == 0 {
+				return c.NotAfter, errRevoked
+			}
+		}
+	}
+	for _, host := range hosts {
+		err = errors.Join(err, c.VerifyHostname(host))
+	}
+	return c.NotAfter, errors.Join(err, c.CheckSignatureFrom(a.certificate), CheckDates(c))
 }
 
 // Revoke adds a certificate of this authority to its revocation list.

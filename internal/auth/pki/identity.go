@@ -5,6 +5,7 @@
 //
 //	tidemark://CLUSTER/node/NODE    a node
 //	tidemark://CLUSTER/client/NAME  the principal NAME
+//	tidemark://CLUSTER/server/NAME  nobody: it only serves the callers of a gateway or a search server
 //	any other URI                   the principal with that URI as its name
 //	a DNS name                      the member with that host in its Raft address, or else the
 //	                                principal with that name
@@ -27,6 +28,7 @@ const (
 	scheme     = "tidemark"
 	nodePath   = "/node/"
 	clientPath = "/client/"
+	serverPath = "/server/"
 )
 
 // Identity is the holder of a certificate.
@@ -52,6 +54,9 @@ func claimOf(c *x509.Certificate) (found claim, err error) {
 		}
 		if found != (claim{}) {
 			return found, errors.New("the certificate has several tidemark URIs")
+		}
+		if strings.HasPrefix(uri.Path, serverPath) {
+			return found, fmt.Errorf("the certificate is that of the server %q, which is no node and no principal", uri)
 		}
 		found.cluster = uri.Host
 		if name, ok := strings.CutPrefix(uri.Path, nodePath); ok {

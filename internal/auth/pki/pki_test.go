@@ -325,3 +325,25 @@ func TestHangingUpIsNoRefusal(t *testing.T) {
 		}
 	}
 }
+
+// A server may share its machine with a member, whose host would otherwise identify it.
+func TestAServersCertificateIsNobody(t *testing.T) {
+	a := newAuthority(t, "chat")
+	files := must.Get(a.IssueServer("n2", []string{"n2.example"}, time.Hour))
+	if _, err := a.Verify(files, []string{"n2.example"}); err != nil {
+		t.Error(err)
+	}
+	if _, err := open(files, "n2"); err == nil {
+		t.Error("a node starts with it")
+	}
+	for _, port := range []Port{{}, {OnlyNodes: true}} {
+		port.Refused = func(net.Addr, error) {}
+		if _, id, err := show(t, node(a, "n1").Acceptor(port), files); err == nil {
+			t.Errorf("a port takes it for %v", id)
+		}
+	}
+	c := must.Get(ReadCertificates(files.Cert))[0]
+	if id, err := identify(c, "chat", func() map[string]string { return members }); err == nil {
+		t.Errorf("a node that dials it takes it for %v", id)
+	}
+}

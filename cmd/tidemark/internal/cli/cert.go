@@ -17,7 +17,7 @@ func certCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cert",
 		Short: "Make certificates for a cluster",
-		Long: `Make an authority, and certificates for nodes and clients, if you have no other source of them.
+		Long: `Make an authority, and certificates for nodes, servers and clients, if you have no other source.
 These commands work on files, and need no cluster. Keep ca.key away from the nodes: with it, anybody
 can become a node or an admin.`,
 		Example: `  tidemark cert ca --cluster chat
@@ -28,7 +28,7 @@ can become a node or an admin.`,
 	}
 	cmd.PersistentFlags().StringVar(&dir, "dir", "certs", "`directory` of the authority, and of what it issues")
 	cmd.AddCommand(certCACommand(a, &dir), certNodeCommand(a, &dir), certClientCommand(a, &dir),
-		certRevokeCommand(a, &dir))
+		certServerCommand(a, &dir), certRevokeCommand(a, &dir))
 	return cmd
 }
 
@@ -67,6 +67,22 @@ func certNodeCommand(a *app, dir *string) *cobra.Command {
 	cmd.Long = "Write node-NODE-ID.crt and .key, in place of older ones. A running node reads them by itself."
 	cmd.Flags().StringArrayVar(&hosts, "host", nil,
 		"DNS `name` or IP address by which clients reach the node; may be repeated")
+	return cmd
+}
+
+func certServerCommand(a *app, dir *string) *cobra.Command {
+	var hosts []string
+	cmd := issueCommand(a, dir, func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error) {
+		if len(hosts) == 0 {
+			return pki.Files{}, exit.Usagef("--host must be given: a name or address by which callers reach the server")
+		}
+		return ca.IssueServer(name, hosts, lifetime)
+	})
+	cmd.Use, cmd.Short = "server NAME", "Issue the certificate of a gateway or a search server"
+	cmd.Long = `Write server-NAME.crt and .key, in place of older ones, for --device-cert or --search-cert. Its holder
+can neither join the cluster nor sign in to it.`
+	cmd.Flags().StringArrayVar(&hosts, "host", nil,
+		"DNS `name` or IP address by which callers reach the server; may be repeated")
 	return cmd
 }
 

@@ -42,6 +42,7 @@ var commandRanges = []commandRange{
 	{"cert ca --cluster test --dir DIR/new", "lifetime", lifetimes, "", ""},
 	{"cert client NAME --dir DIR", "lifetime", lifetimes, "", ""},
 	{"cert node NAME --host example.com --dir DIR", "lifetime", lifetimes, "", ""},
+	{"cert server NAME --host example.com --dir DIR", "lifetime", lifetimes, "", ""},
 	{"changes", "limit", counts, "", ""},
 	{"cursors NAME" + local, "max-staleness", durations, "", ""},
 	{"cursors NAME", "read-at-least", unsigned, "", ""},
