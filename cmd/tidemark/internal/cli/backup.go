@@ -155,6 +155,10 @@ func backupCommand(a *app) *cobra.Command {
 			if flags.reporter, err = flags.schedule.reporter(a, cmd.Flags(), args[0]); err != nil {
 				return err
 			}
+			if onlyChecks(cmd) {
+				_, err := a.global.credentials.read()
+				return err
+			}
 			if err := a.backup(cmd.Context(), args[0], place, flags); err != nil {
 				return fmt.Errorf("backup to %s: %w", args[0], err)
 			}
@@ -173,6 +177,7 @@ func backupCommand(a *app) *cobra.Command {
 		"take no backup, and tell the cluster to expect no more of the schedule with this `name`")
 	flags.schedule.register(cmd.Flags())
 	s3Flags(cmd.Flags(), &flags.s3)
+	a.addCheckConfig(cmd)
 	cmd.AddCommand(backupVerifyCommand(a))
 	return cmd
 }

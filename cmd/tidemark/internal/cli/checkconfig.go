@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/cmd/tidemark/internal/server"
 )
 
 // checkConfigFlag makes a server check its settings in place of running. It is no setting itself: a server that found
@@ -25,8 +26,17 @@ func (a *app) addCheckConfig(cmd *cobra.Command) {
 		}
 		verdict := struct {
 			Valid bool `json:"valid"`
-		}{true}
-		return a.printOne(verdict, func(t *table) { t.row("The settings are valid.") })
+			// New is true for a node without data.
+			New bool `json:"new,omitempty"`
+		}{Valid: true}
+		dir := cmd.Flag("data-dir")
+		verdict.New = dir != nil && server.HasNoData(dir.Value.String())
+		return a.printOne(verdict, func(t *table) {
+			t.row("The settings are valid.")
+			if verdict.New {
+				t.row(dir.Value.String() + " has no data, so the node would start as a new one.")
+			}
+		})
 	}
 }
 

@@ -30,19 +30,21 @@ func TestCheckConfig(t *testing.T) {
 	node, _ := tlsFlags(t)
 	secure := strings.Join(node, " ")
 	for line, mistakes := range map[string]map[string]string{
-		"serve --node-id n1 --data-dir " + dir + "/data --initial-cluster n1=127.0.0.1:7401 --http-listen " + port: {
+		"serve --node-id n1 --data-dir " + dir + "/data --initial-cluster n1=127.0.0.1:7401 --http-listen " + port +
+			" --listen 127.0.0.1:0 --advertise 127.0.0.1:7400": {
 			"--config " + s.file("log-levle: debug"):     "did you mean log-level",
 			"--config " + s.file("trailing-time: 3 hrs"): "trailing-time in",
 			"--config " + s.file("check-config: true"):   "unknown key",
-			"--node-id n2":                    "must name this node",
-			"--listen 0.0.0.0:7400":           "--advertise must be",
-			"--listen 127.0.0.1:74000":        "must have a port",
-			"--http-origins chat.example":     "--http-origins",
-			"--oidc-token refresh":            "need --oidc-issuer",
-			"--trace-ratio 2":                 "--trace-ratio",
-			"--archive /mnt/archive":          "--archive",
-			secure + " --tls-key " + missing:  missing,
-			secure + " --jwt-issuer no-https": "jwt-audience",
+			"--node-id n2":                         "must name this node",
+			secure + " --advertise 127.0.0.2:7400": "issue it with --host 127.0.0.2",
+			"--listen 0.0.0.0:7400 --advertise=":   "--advertise must be",
+			"--listen 127.0.0.1:74000":             "must have a port",
+			"--http-origins chat.example":          "--http-origins",
+			"--oidc-token refresh":                 "need --oidc-issuer",
+			"--trace-ratio 2":                      "--trace-ratio",
+			"--archive /mnt/archive":               "--archive",
+			secure + " --tls-key " + missing:       missing,
+			secure + " --jwt-issuer no-https":      "jwt-audience",
 		},
 		"gateway --device-listen " + port + " --admin-listen " + admin: {
 			"--config " + s.file("origin: https://a.example"): "did you mean origins",
@@ -88,4 +90,13 @@ func TestCheckConfigBesideItsNode(t *testing.T) {
 	s.quiet(line+" --initial-cluster former=127.0.0.1:1 -o json", `"valid"`)
 	s.want(2, line+" --node-id n2", "belongs to node n1")
 	s.want(2, line+" --log-store boltdb", "keeps its log in wal")
+}
+
+func TestCheckConfigFindsAMistypedDataDirectory(t *testing.T) {
+	t.Parallel()
+	s := &shell{t: t, endpoint: takenPort(t)}
+	line := "serve --check-config --node-id n1 --data-dir " + t.TempDir() + "/dtaa --listen " + takenPort(t) +
+		" --raft-listen " + takenPort(t) + " --http-listen "
+	s.want(2, line+takenPort(t), "dtaa has no data, and a node with another directory runs")
+	s.quiet(line+"127.0.0.1:0", "dtaa has no data, so the node would start as a new one")
 }

@@ -23,7 +23,7 @@ func environmentName(flag string) string {
 func (a *app) configure(cmd *cobra.Command, args []string) error {
 	a.typed = make(map[string]bool)
 	cmd.Flags().Visit(func(flag *pflag.Flag) { a.typed[flag.Name] = true })
-	known := settings(cmd.Root())
+	known := settings(cmd)
 	if err := a.applySettings(cmd, known); err != nil {
 		return err
 	}
@@ -137,23 +137,36 @@ func isCommandLineOnly(cmd *cobra.Command, flag *pflag.Flag) bool {
 	return commandLineOnly[cmd.Name()] && cmd.LocalNonPersistentFlags().Lookup(flag.Name) != nil
 }
 
-// settings returns the flags that the environment and the file may set: those of serve, of gateway, and
-// the global ones. All other flags say what one call does, such as which messages it reads or that a
-// deletion is meant. They work on the command line only.
-func settings(root *cobra.Command) map[string]bool {
+// settings returns the flags that the environment and the file may set for a command: those of serve, of gateway, and
+// the global ones. Search and hook servers add their own, which elsewhere say what one call does, as --prefix does. All
+// such flags work on the command line only.
+func settings(cmd *cobra.Command) map[string]bool {
 	names := map[string]bool{}
-	add := func(flag *pflag.Flag) { names[flag.Name] = true }
-	root.PersistentFlags().VisitAll(add)
-	for _, cmd := range root.Commands() {
-		if cmd.Name() == "serve" || cmd.Name() == "gateway" {
-			cmd.Flags().VisitAll(add)
+	addSettings(names, cmd.Root().PersistentFlags())
+	servers := cmd.Root().Commands()
+	if slices.Contains(readServerSettings, cmd.CommandPath()) {
+		servers = slices.Concat(servers, cmd.Parent().Commands())
+	}
+	for _, other := range servers {
+		if other.Name() == "serve" || other.Name() == "gateway" {
+			addSettings(names, other.Flags())
 		}
 	}
-	// Cobra's own flags, the one that names the file, and the one that checks it.
-	for _, name := range []string{"help", "version", "config", checkConfigFlag} {
-		delete(names, name)
-	}
 	return names
+}
+
+// readServerSettings are the commands that take the settings of a search or hook server.
+var readServerSettings = []string{
+	"tidemark search serve", "tidemark search rebuild", "tidemark hooks serve", "tidemark hooks status",
+}
+
+// addSettings leaves out cobra's own flags, the one that names the file, and the one that checks it.
+func addSettings(names map[string]bool, flags *pflag.FlagSet) {
+	flags.VisitAll(func(flag *pflag.Flag) {
+		if !slices.Contains([]string{"help", "version", "config", checkConfigFlag}, flag.Name) {
+			names[flag.Name] = true
+		}
+	})
 }
 
 func (a *app) checkGlobal() error {

@@ -67,25 +67,43 @@ func (f *grantFlags) parse(args []string) (g tidemark.Grant, err error) {
 }
 
 func grantCommand(a *app) *cobra.Command {
-	var flags grantFlags
+	var flags rightsFlags
 	cmd := &cobra.Command{
 		Use: "grant SUBJECT VERBS [SCOPE]", Short: "Allow or deny verbs to a principal or a role",
 		Long: "Add verbs to a grant. Everything is denied unless a grant allows it. A denial of read also\n" +
-			"denies tail, changes and inspect.\n\n" + grantHelp,
+			"denies tail, changes and inspect. With --rights, leave out VERBS: the subject gets the least that a\n" +
+			"user, a backend or a server needs for the conversations in SCOPE.\n\n" + grantHelp,
 		Example: `  tidemark grant role:everyone read,tail,ack 'inbox/{sub}'
   tidemark grant role:everyone read,tail,append,revise,ack conv/ --participants
   tidemark grant alice read,append conv/
   tidemark grant alice read conv/board --deny
   tidemark grant backend sign-out,erase-user user:
-  tidemark grant carol admin`,
-		Args: cobra.RangeArgs(2, 3),
+  tidemark grant carol admin
+  tidemark grant search --rights search conv/`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if flags.set.Name != "" {
+				return cobra.RangeArgs(1, 3)(cmd, args)
+			}
+			return cobra.RangeArgs(2, 3)(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := flags.parse(args)
+			grants, err := flags.parse(args)
 			if err != nil {
 				return err
 			}
-			return changeAccess(a, cmd, "granted: "+g.String(),
-				func(ctx context.Context, c *client.Access) (client.AccessChanged, error) { return c.Grant(ctx, g) })
+			var done []string
+			for _, g := range grants {
+				done = append(done, g.String())
+			}
+			return changeAccess(a, cmd, "granted: "+strings.Join(done, "; "),
+				func(ctx context.Context, c *client.Access) (changed client.AccessChanged, err error) {
+					for _, g := range grants {
+						if changed, err = c.Grant(ctx, g); err != nil {
+							break
+						}
+					}
+					return changed, err
+				})
 		},
 	}
 	flags.register(cmd)
@@ -155,16 +173,20 @@ func changeAccess(
 		if err != nil && changed.Key == "" {
 			return explainPlaintext(a, err)
 		}
-		if len(changed.Unconfirmed) > 0 {
-			fmt.Fprintf(a.Err, "not confirmed by %s: a node goes by its old rules until it has caught up\n",
-				strings.Join(changed.Unconfirmed, ", "))
-		}
+		warnUnconfirmed(a, changed.Unconfirmed)
 		document := struct {
 			Key         string   `json:"key,omitempty"`
 			Unconfirmed []string `json:"unconfirmed_members,omitempty"`
 		}{changed.Key, changed.Unconfirmed}
 		return cmp.Or(err, a.printOne(document, func(t *table) { t.row(cmp.Or(changed.Key, done)) }))
 	})
+}
+
+func warnUnconfirmed(a *app, members []string) {
+	if len(members) > 0 {
+		fmt.Fprintf(a.Err, "not confirmed by %s: a node goes by its old rules until it has caught up\n",
+			strings.Join(members, ", "))
+	}
 }
 
 // explainPlaintext replaces the refusal of a call that was made without TLS. Its usual advice, to sign in, cannot work

@@ -52,15 +52,8 @@ time, or within an hour of the message: any other retry appends the message agai
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p.Prefix, p.AckedBy = args[0], nil
-			for _, reader := range readers {
-				p.AckedBy = append(p.AckedBy, tidemark.ReaderID(reader))
-			}
-			if p.KeepHot > 0 && p.ArchiveAfter == 0 {
-				return exit.Usagef("--keep-hot needs --archive-after")
-			}
-			if p.Empty() {
-				return exit.Usagef("one of these must be given: --max-age, --max-messages, --max-bytes, " +
-					"--acked-by-all, --acked-by, --cursor-max-idle, --compact-revisions-after or --archive-after")
+			if err := completePolicy(&p, readers); err != nil {
+				return err
 			}
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				if err := refuseWildcard(ctx, a, c, p.Prefix); err != nil {
@@ -76,6 +69,21 @@ time, or within an hour of the message: any other retry appends the message agai
 	registerConditions(cmd.Flags(), &p, &readers)
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what the policy would trim now, and change nothing")
 	return cmd
+}
+
+// completePolicy adds the readers of --acked-by, and refuses a policy that would do nothing.
+func completePolicy(p *tidemark.Policy, readers []string) error {
+	for _, reader := range readers {
+		p.AckedBy = append(p.AckedBy, tidemark.ReaderID(reader))
+	}
+	if p.KeepHot > 0 && p.ArchiveAfter == 0 {
+		return exit.Usagef("--keep-hot needs --archive-after")
+	}
+	if p.Empty() {
+		return exit.Usagef("one of these must be given: --max-age, --max-messages, --max-bytes, " +
+			"--acked-by-all, --acked-by, --cursor-max-idle, --compact-revisions-after or --archive-after")
+	}
+	return nil
 }
 
 func registerConditions(flags *pflag.FlagSet, p *tidemark.Policy, readers *[]string) {

@@ -103,7 +103,7 @@ Examples:
     tidemark read conv/42
     tidemark tail conv/42                           # follow new messages
 
-You can also set the flags below, and those of "tidemark serve", in the environment
+You can also set the flags below, and those of each server, in the environment
 (TIDEMARK_LOG_LEVEL for --log-level) or in the YAML file that --config names (log-level: debug).
 The command line overrides the environment, and the environment overrides the file. Flags
 that say what one call does, such as --prefix and --yes, work on the command line only.
@@ -141,7 +141,7 @@ func (a *app) root() *cobra.Command {
 			root.AddCommand(command)
 		}
 	}
-	add(groupRun, serveCommand(a), gatewayCommand(a), hooksCommand(a), devCommand(a))
+	add(groupRun, serveCommand(a), gatewayCommand(a), hooksCommand(a), devCommand(a), deployCommand(a))
 	add(groupUse, appendCommand(a), reviseCommand(a), redactCommand(a), readCommand(a), tailCommand(a),
 		changesCommand(a), syncCommand(a), getCommand(a), explainCommand(a), ackCommand(a), leaveCommand(a),
 		cursorsCommand(a), dialogsCommand(a), dialogCommand(a), unreadCommand(a), tagsCommand(a),

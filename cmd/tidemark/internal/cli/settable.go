@@ -10,5 +10,5 @@ func Settable(cmd *cobra.Command, flag *pflag.Flag) bool {
 	if isCommandLineOnly(cmd, flag) {
 		return false
 	}
-	return settings(cmd.Root())[flag.Name]
+	return settings(cmd)[flag.Name]
 }

@@ -14,22 +14,12 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/rights"
 	"tidemark/examples/chat"
 )
 
 // Lobby is the conversation that Admit puts users in.
 const Lobby tidemark.TimelineID = "conv/lobby"
-
-const follows = tidemark.VerbRead | tidemark.VerbTail
-
-// grants are those of users in docs/start/messenger.md.
-var grants = []tidemark.Grant{
-	{Verbs: tidemark.ParticipantVerbs, Scope: "conv/", Participants: true},
-	{Verbs: follows | tidemark.VerbAck, Scope: "inbox/{sub}"},
-	{Verbs: follows | tidemark.VerbAck | tidemark.VerbAppend, Scope: "settings/{sub}"},
-	{Verbs: tidemark.VerbRead, Scope: "presence/"},
-	{Verbs: follows, Scope: "broadcast", Exact: true},
-}
 
 // Parse returns the principal of a name, which may have the prefix already.
 func Parse(name string) (tidemark.Principal, error) {
@@ -43,8 +33,11 @@ func Parse(name string) (tidemark.Principal, error) {
 
 // Admit gives all users their grants, and adds some to the Lobby. It changes nothing the second time.
 func Admit(ctx context.Context, admin *client.Client, users []tidemark.Principal) error {
+	grants, err := rights.Set{Name: rights.User, Scope: "conv/"}.For(tidemark.Everyone.Subject())
+	if err != nil {
+		return err
+	}
 	for _, grant := range grants {
-		grant.Subject = tidemark.Everyone.Subject()
 		if _, err := admin.Access().Grant(ctx, grant); err != nil {
 			return err
 		}

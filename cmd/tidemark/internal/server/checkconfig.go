@@ -1,20 +1,24 @@
 package server
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"net"
+	"syscall"
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/internal/api/gatewayname"
+	"tidemark/internal/auth/pki"
 	"tidemark/raftnode"
 	"tidemark/rpc/web"
 )
 
 // The functions of this file return the error with which a server would refuse its settings. They read the files that
-// the settings name. They write nothing, open no port and make no call, so they work beside a running server.
+// the settings name. They write nothing, serve no port and make no call, so they work beside a running server.
 
 // CheckNode checks the settings of Run.
 func CheckNode(cfg Config, logger *slog.Logger) error {
@@ -25,14 +29,57 @@ func CheckNode(cfg Config, logger *slog.Logger) error {
 	if _, err := s.httpHandler(); err != nil {
 		return err
 	}
+	if err := s.cfg.checkCertifiedHost(); err != nil {
+		return err
+	}
 	return s.cfg.checkOwner()
+}
+
+// checkCertifiedHost finds a certificate with which the node would start, but which its clients would refuse.
+func (c *Config) checkCertifiedHost() error {
+	if !c.Security.hasTLS() {
+		return nil
+	}
+	chain, err := pki.ReadCertificates(c.Security.TLS.Cert)
+	if err != nil {
+		return err
+	}
+	host, _, _ := net.SplitHostPort(c.Advertise)
+	if err := chain[0].VerifyHostname(host); err != nil {
+		return exit.Usagef("clients would refuse --tls-cert at %s: %v; issue it with --host %s, or set --advertise",
+			c.Advertise, err, host)
+	}
+	return nil
+}
+
+// ErrRunsElsewhere is returned when the settings are those of a running node, except for the data directory.
+var ErrRunsElsewhere = errors.New("a node with another directory runs at these addresses")
+
+// checkNotRunning tells a mistyped data directory from that of a new node, whose ports are free.
+func (c *Config) checkNotRunning() error {
+	for _, port := range c.ports() {
+		listener, err := net.Listen("tcp", port[1])
+		if err == nil {
+			return listener.Close()
+		}
+		if !errors.Is(err, syscall.EADDRINUSE) {
+			return nil
+		}
+	}
+	return fmt.Errorf("--data-dir %s has no data, and %w; after a restart it would be empty", c.DataDir, ErrRunsElsewhere)
+}
+
+// HasNoData reports whether no node has used a data directory.
+func HasNoData(dir string) bool {
+	_, _, err := raftnode.Owner(dir)
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // checkOwner compares the settings with the data directory, which it does not lock.
 func (c *Config) checkOwner() error {
 	switch nodeID, logStore, err := raftnode.Owner(c.DataDir); {
 	case errors.Is(err, fs.ErrNotExist):
-		return c.checkNew()
+		return cmp.Or(c.checkNew(), c.checkNotRunning())
 	case err != nil:
 		return fmt.Errorf("--data-dir: %w", err)
 	case nodeID != c.NodeID:

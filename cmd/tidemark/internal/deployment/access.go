@@ -1,0 +1,149 @@
+package deployment
+
+import (
+	"cmp"
+	"encoding/csv"
+	"slices"
+	"strings"
+
+	"tidemark"
+	"tidemark/cmd/tidemark/internal/rights"
+)
+
+// admin is the principal of the operator's certificate.
+const admin = "admin"
+
+const usersFlag = "jwt-principal-prefix"
+
+func (d *Deployment) readKeys(e entry) error {
+	principals, err := names(e)
+	for _, p := range principals {
+		if err := tidemark.Principal(p.Key).Validate("keys"); err != nil {
+			return &Mistake{p.Line, err}
+		}
+		switch {
+		case !validName.MatchString(strings.ReplaceAll(p.Key, ":", "-")):
+			return checkName(p)
+		case slices.Contains(d.principals(), p.Key):
+			return mistakef(p.Line, "the principal %s has credentials already; choose another name", p.Key)
+		}
+		d.services = append(d.services, p.Key)
+	}
+	return err
+}
+
+func (d *Deployment) readGrants(e entry) error {
+	items, ok := e.Items()
+	if !ok {
+		return mistakef(e.Line, `grants must be a list of lines such as "- alice read conv/"; `+
+			`put a line in quotes if a word in it ends with a colon`)
+	}
+	for _, item := range items {
+		args, err := words(item.Value)
+		if err != nil {
+			return mistakef(item.Line, "a grant must be one line of words, each bare or wholly in quotes")
+		}
+		grants, err := d.commands.Grants(args, d.servers[0].settings.text(usersFlag))
+		if err != nil {
+			return &Mistake{item.Line, err}
+		}
+		d.grants = append(d.grants, grants...)
+	}
+	return nil
+}
+
+// words splits a line that may be copied from a shell, with the quotes that it needs there.
+func words(line string) ([]string, error) {
+	if !strings.Contains(line, `"`) {
+		line = strings.ReplaceAll(line, "'", `"`)
+	}
+	reader := csv.NewReader(strings.NewReader(strings.Join(strings.Fields(line), " ")))
+	reader.Comma = ' '
+	return reader.Read()
+}
+
+func (d *Deployment) readPolicies(e entry) error {
+	prefixes, err := children(e)
+	for _, prefix := range prefixes {
+		entries, err := keywords(prefix)
+		if err != nil {
+			return err
+		}
+		conditions, err := d.readSettings(entries, "policy set", nil)
+		if err != nil {
+			return err
+		}
+		policy, err := d.commands.Policy(prefix.Key, conditions.flags())
+		if err != nil {
+			return &Mistake{conditions.lineOf(err, prefix.Line), err}
+		}
+		if policy.ArchiveAfter > 0 && d.servers[0].settings.text("archive") == "" {
+			return mistakef(conditions["archive-after"].line, "archive-after needs archive among the settings of nodes")
+		}
+		d.policies = append(d.policies, policy)
+	}
+	return err
+}
+
+// admitServers adds the grants of the admin and of each server.
+func (d *Deployment) admitServers() error {
+	d.grants = append(d.grants, tidemark.Grant{Subject: admin, Verbs: tidemark.VerbAdmin})
+	for _, s := range d.servers {
+		if s.kind == node {
+			if err := d.checkUsers(s.settings); err != nil {
+				return err
+			}
+			continue
+		}
+		set := rights.Set{Name: s.kind.name, Scope: s.settings.text("prefix"), Hook: s.hook}
+		if events := s.settings.text("events"); events != "" {
+			set.Events = strings.Split(events, ",")
+		}
+		grants, err := set.For(tidemark.Subject(s.principal()))
+		if err != nil {
+			return &Mistake{s.settings.lineOf(err, cmp.Or(s.settings["prefix"].line, s.line)), err}
+		}
+		d.grants = append(d.grants, grants...)
+	}
+	return nil
+}
+
+// checkUsers refuses settings with which a user's token could sign in as the admin or as a server.
+func (d *Deployment) checkUsers(ofNode settings) error {
+	line := cmp.Or(ofNode[usersFlag].line, ofNode["jwt-issuer"].line)
+	for _, principal := range d.principals() {
+		if line > 0 && strings.HasPrefix(principal, ofNode.text(usersFlag)) {
+			return mistakef(line, `a user's token could sign in as %s; give users a prefix of their own, as in %s: "user:"`,
+				principal, usersFlag)
+		}
+	}
+	return nil
+}
+
+// holder has one API key. Each machine has its own, so that losing one costs no other its key.
+type holder struct {
+	id, principal string
+	// renewedAs is the name by which an operator asks for a new key.
+	renewedAs string
+}
+
+func (d *Deployment) holders() (all []holder) {
+	for _, s := range d.servers {
+		if s.kind != node {
+			all = append(all, holder{s.id(), s.principal(), s.machine.name})
+		}
+	}
+	for _, name := range d.services {
+		all = append(all, holder{name, name, name})
+	}
+	return all
+}
+
+// principals returns all that get credentials.
+func (d *Deployment) principals() []string {
+	all := []string{admin}
+	for _, h := range d.holders() {
+		all = append(all, h.principal)
+	}
+	return all
+}

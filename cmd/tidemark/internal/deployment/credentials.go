@@ -1,0 +1,168 @@
+package deployment
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"slices"
+	"time"
+
+	"tidemark"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/files/durable"
+	"tidemark/internal/files/textfile"
+	"tidemark/internal/hooks/signature"
+)
+
+const authorityLifetime = 10 * 365 * 24 * time.Hour
+
+// renewAll is the name that renews everything.
+const renewAll = "all"
+
+// issuer makes the credentials that a directory lacks, and renews those that are due or asked for.
+type issuer struct {
+	*Deployment
+	dir       *Directory
+	renew     []string
+	authority *pki.Authority
+}
+
+func (i *issuer) asked(name string) bool {
+	return slices.Contains(i.renew, name) || slices.Contains(i.renew, renewAll)
+}
+
+// due reports whether the last third of a lifetime has begun.
+func due(expires time.Time, lifetime time.Duration) bool {
+	return !expires.IsZero() && time.Until(expires) < lifetime/3
+}
+
+func (i *issuer) openAuthority() (err error) {
+	certs := i.dir.in("certs")
+	if !exists(certs) {
+		if err := i.createAuthority(certs); err != nil {
+			return err
+		}
+	}
+	if i.authority, err = pki.OpenAuthority(certs); err != nil {
+		return err
+	}
+	if err := i.checkOwns(i.dir); err != nil {
+		return err
+	}
+	return errors.Join(i.writeTrust("ca.crt"), i.writeTrust("ca.crl"))
+}
+
+// createAuthority leaves a whole authority or none.
+func (i *issuer) createAuthority(certs string) error {
+	if exists(i.dir.in("machines")) || exists(i.dir.in(ledgerFile)) {
+		return fmt.Errorf("%s is missing; restore it, because the machines would not trust a new authority", certs)
+	}
+	unfinished := certs + ".unfinished"
+	if err := errors.Join(os.RemoveAll(unfinished), os.Mkdir(unfinished, 0o700)); err != nil {
+		return err
+	}
+	if _, err := pki.NewAuthority(unfinished, i.cluster, authorityLifetime); err != nil {
+		return err
+	}
+	return errors.Join(os.Rename(unfinished, certs), durable.SyncDir(i.dir.path))
+}
+
+// writeTrust joins a file of the authority with that of a second one, which exists while the authority changes.
+func (i *issuer) writeTrust(name string) error {
+	own, err := textfile.Read(i.dir.in("certs", name))
+	if err != nil {
+		return err
+	}
+	other, err := textfile.Read(i.dir.in("also-trusted", name))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	_, err = put(i.dir.in(name), append(own, other...))
+	return err
+}
+
+// keeps reports whether a certificate needs no renewal.
+func (i *issuer) keeps(files pki.Files, renewedAs string, hosts ...string) bool {
+	expires, err := i.authority.Verify(files, hosts)
+	// No certificate outlives its authority.
+	lifetime := min(i.certificateLifetime, time.Until(i.authority.Expires()))
+	return err == nil && !due(expires, lifetime) && !i.asked(renewedAs)
+}
+
+func (i *issuer) adminCertificate() (err error) {
+	if !i.keeps(i.dir.Admin(), admin) {
+		_, err = i.authority.IssueClient(admin, i.certificateLifetime)
+	}
+	return err
+}
+
+func (i *issuer) certificate(s *server) (pki.Files, error) {
+	hosts := []string{s.machine.host}
+	prefix, name, issue := "server-", s.id(), i.authority.IssueServer
+	if s.kind == node {
+		prefix, name, issue = "node-", s.machine.name, i.authority.IssueNode
+		if host, _, _ := net.SplitHostPort(s.settings.text("advertise")); host != "" && host != s.machine.host {
+			hosts = append(hosts, host)
+		}
+	}
+	base := i.dir.in("certs", prefix+name)
+	if files := (pki.Files{Cert: base + ".crt", Key: base + ".key"}); i.keeps(files, s.machine.name, hosts...) {
+		return files, nil
+	}
+	return issue(name, hosts, i.certificateLifetime)
+}
+
+// key makes sure that a holder has a key, and reports whether the cluster has had it.
+func (i *issuer) key(h holder) (applied bool, err error) {
+	key, err := i.dir.readKey(h.id)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return false, err
+	}
+	expires, applied := i.dir.ledger.Keys[key.name]
+	if err == nil && !due(expires, cmp.Or(i.keyLifetime, tidemark.MaxKeyLifetime)) && !i.asked(h.renewedAs) {
+		return applied, nil
+	}
+	_, err = put(i.dir.keyFile(h.id), []byte(tidemark.NewAPIKey()+"\n"))
+	return false, err
+}
+
+// signingSecret returns the file of a secret that the backend has too. It is never renewed here for that reason.
+func (i *issuer) signingSecret(name string) (path string, err error) {
+	if path = i.dir.in("secrets", name+".secret"); !exists(path) {
+		_, err = put(path, []byte(signature.NewSecret()+"\n"))
+	}
+	return path, err
+}
+
+// credentials returns the files that a server needs, by their flags.
+func (i *issuer) credentials(s *server) (map[string]string, error) {
+	files := map[string]string{"ca": i.dir.in("ca.crt"), "token-file": i.dir.keyFile(s.id())}
+	var port string
+	var err error
+	switch s.kind {
+	case node:
+		port = "tls"
+		files = map[string]string{"tls-ca": i.dir.in("ca.crt"), "tls-crl": i.dir.in("ca.crl")}
+	case gateway:
+		port = "device"
+		if s.settings.text("before-append") != "" && s.settings.text("before-append-secret-file") == "" {
+			files["before-append-secret-file"], err = i.signingSecret("before-append")
+		}
+	case search:
+		port = "search"
+	case hook:
+		if s.settings.text("secret-file") == "" {
+			files["secret-file"], err = i.signingSecret(s.principal())
+		}
+	}
+	if err != nil || port == "" || s.settings[port+"-cert"].line+s.settings[port+"-key"].line > 0 {
+		return files, err
+	}
+	pair, err := i.certificate(s)
+	files[port+"-cert"] = pair.Cert
+	files[port+"-key"] = pair.Key
+	return files, err
+}

@@ -1,0 +1,277 @@
+package deployment
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"tidemark"
+	"tidemark/client"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Action is the kind of a Change.
+type Action string
+
+// The actions.
+const (
+	Add     Action = "add"
+	Replace Action = "replace"
+	Remove  Action = "remove"
+)
+
+// Change is one difference between a cluster and the file.
+type Change struct {
+	Action Action `json:"action"`
+	// Kind is grant, key or policy.
+	Kind string `json:"kind"`
+	What string `json:"what"`
+	// Make makes the change.
+	Make func(context.Context) (client.AccessChanged, error) `json:"-"`
+}
+
+// Plan has the changes that bring a cluster to what the file says. Their order makes it safe to stop after any one.
+type Plan struct {
+	Changes []Change
+	// Notes are differences that no change repairs.
+	Notes []string
+	// Unusable names the keys of the directory that the cluster will not accept.
+	Unusable []string
+
+	file    *Deployment
+	dir     *Directory
+	cluster *client.Client
+}
+
+// Compare reads the cluster, and changes nothing.
+func (d *Deployment) Compare(ctx context.Context, dir *Directory, cluster *client.Client) (*Plan, error) {
+	if err := d.checkOwns(dir); err != nil {
+		return nil, err
+	}
+	p := &Plan{file: d, dir: dir, cluster: cluster}
+	for _, compare := range []func(context.Context) error{p.grants, p.keys, p.policies, p.members} {
+		if err := compare(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return p, nil
+}
+
+// Begin records in the directory what Compare has seen. Call it before the first change.
+func (p *Plan) Begin() error { return p.dir.saveLedger() }
+
+// grantSet has the verbs of each grant. The keys have none.
+type grantSet map[tidemark.Grant]tidemark.Verbs
+
+func (s grantSet) add(g tidemark.Grant) {
+	verbs := g.Verbs
+	g.Verbs = 0
+	s[g] |= verbs
+}
+
+// without returns the grants with an effect that the other set lacks.
+func (s grantSet) without(other grantSet, deny bool) (rest []tidemark.Grant) {
+	for g, verbs := range s {
+		verbs &^= other[g]
+		// One change must not mix verbs on users with others.
+		for _, part := range []tidemark.Verbs{verbs & tidemark.UserVerbs, verbs &^ tidemark.UserVerbs} {
+			if g.Verbs = part; part != 0 && g.Deny == deny {
+				rest = append(rest, g)
+			}
+		}
+	}
+	slices.SortFunc(rest, func(a, b tidemark.Grant) int {
+		return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.String(), b.String()))
+	})
+	return rest
+}
+
+func (p *Plan) grants(ctx context.Context) error {
+	access := p.cluster.Access()
+	have, want := make(grantSet), make(grantSet)
+	for _, g := range p.file.grants {
+		want.add(g)
+	}
+	for record, err := range access.Records(ctx, pb.AccessKind_ACCESS_KIND_GRANTS, "") {
+		if err != nil {
+			return err
+		}
+		g := record.GetGrant()
+		verbs, err := tidemark.ParseVerbs("a grant of the cluster", g.GetVerbs())
+		if err != nil {
+			return err
+		}
+		have.add(tidemark.Grant{
+			Subject: tidemark.Subject(g.GetSubject()), Verbs: verbs, Scope: g.GetScope(),
+			Exact: g.GetExact(), Deny: g.GetDeny(), Participants: g.GetParticipants(),
+		})
+	}
+	// Denials come first and go last, so nobody gets more in between than before or after.
+	for _, g := range slices.Concat(want.without(have, true), want.without(have, false)) {
+		p.Changes = append(p.Changes, Change{Add, "grant", g.String(),
+			func(ctx context.Context) (client.AccessChanged, error) { return access.Grant(ctx, g) }})
+	}
+	for _, g := range slices.Concat(have.without(want, false), have.without(want, true)) {
+		p.Changes = append(p.Changes, Change{Remove, "grant", g.String(),
+			func(ctx context.Context) (client.AccessChanged, error) { return access.Revoke(ctx, g) }})
+	}
+	return nil
+}
+
+func (p *Plan) keys(ctx context.Context) error {
+	access := p.cluster.Access()
+	have := make(map[string]*pb.ApiKey)
+	for record, err := range access.Records(ctx, pb.AccessKind_ACCESS_KIND_KEYS, "") {
+		if err != nil {
+			return err
+		}
+		have[record.GetKey().GetName()] = record.GetKey()
+	}
+	for _, h := range p.file.holders() {
+		key, err := p.dir.readKey(h.id)
+		if err != nil {
+			return fmt.Errorf("%w; run `tidemark deploy write` first", err)
+		}
+		if err := p.key(ctx, h, key, have[key.name]); err != nil {
+			return err
+		}
+		delete(have, key.name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(have)) {
+		p.Changes = append(p.Changes, Change{Remove, "key", name + " of " + have[name].GetPrincipal(),
+			func(ctx context.Context) (client.AccessChanged, error) { return access.RevokeKey(ctx, name) }})
+	}
+	return nil
+}
+
+// key compares a key with the cluster's record of it, which may be nil.
+func (p *Plan) key(ctx context.Context, h holder, key apiKey, record *pb.ApiKey) error {
+	unusable := func(why string) {
+		p.Unusable = append(p.Unusable,
+			fmt.Sprintf("the key %s %s; make a new one with `tidemark deploy write --renew %s`", key.name, why, h.renewedAs))
+	}
+	if record == nil {
+		if _, had := p.dir.ledger.Keys[key.name]; had {
+			unusable("was revoked, or lost in a restore")
+		} else {
+			p.Changes = append(p.Changes, Change{Add, "key", key.name + " of " + h.principal,
+				func(ctx context.Context) (client.AccessChanged, error) { return p.addKey(ctx, h, key) }})
+		}
+		return nil
+	}
+	var expires time.Time
+	if record.GetExpiresAt() != nil {
+		expires = record.GetExpiresAt().AsTime()
+	}
+	p.dir.ledger.Keys[key.name] = expires
+	if due(expires, 0) {
+		unusable("has expired")
+	}
+	if expires.IsZero() && p.file.keyLifetime > 0 {
+		p.Notes = append(p.Notes, "The key "+key.name+" never expires. It gets key-lifetime when you renew it.")
+	}
+	for revoked, err := range p.cluster.Access().Records(ctx, pb.AccessKind_ACCESS_KIND_REVOCATIONS, h.principal) {
+		if err != nil {
+			return err
+		}
+		r := revoked.GetRevocation()
+		if r.GetPrincipal() == h.principal && !record.GetIssuedAt().AsTime().After(r.GetNotBefore().AsTime()) {
+			unusable("was revoked with all credentials of " + h.principal)
+		}
+	}
+	return nil
+}
+
+func (p *Plan) addKey(ctx context.Context, h holder, key apiKey) (client.AccessChanged, error) {
+	lifetime := p.file.keyLifetime
+	changed, err := p.cluster.Access().AddKey(ctx, key.name, tidemark.Principal(h.principal), key.hash, lifetime)
+	if err != nil {
+		return changed, err
+	}
+	var expires time.Time
+	if lifetime > 0 {
+		expires = time.Now().Add(lifetime).UTC()
+	}
+	p.dir.ledger.Keys[key.name] = expires
+	return changed, p.dir.saveLedger()
+}
+
+func (p *Plan) policies(ctx context.Context) error {
+	have, err := p.cluster.Policies(ctx)
+	if err != nil {
+		return err
+	}
+	set := func(action Action, what string, policy tidemark.Policy) {
+		p.Changes = append(p.Changes, Change{action, "policy", fmt.Sprintf("%q: %s", policy.Prefix, what),
+			func(ctx context.Context) (client.AccessChanged, error) {
+				return client.AccessChanged{}, p.cluster.SetPolicy(ctx, policy)
+			}})
+	}
+	// The policy of a longer prefix shields its timelines from that of a shorter one. It comes first, and goes last.
+	byPrefix := func(a, b tidemark.Policy) int { return cmp.Compare(a.Prefix, b.Prefix) }
+	for _, want := range slices.Backward(slices.SortedFunc(slices.Values(p.file.policies), byPrefix)) {
+		i := slices.IndexFunc(have, func(old tidemark.Policy) bool { return old.Prefix == want.Prefix })
+		if i < 0 {
+			set(Add, conditions(want), want)
+			continue
+		}
+		if old := conditions(have[i]); old != conditions(want) {
+			set(Replace, conditions(want)+" (now "+old+")", want)
+		}
+		have = slices.Delete(have, i, i+1)
+	}
+	for _, old := range slices.SortedFunc(slices.Values(have), byPrefix) {
+		set(Remove, conditions(old), tidemark.Policy{Prefix: old.Prefix})
+	}
+	return nil
+}
+
+// conditions returns the same text for policies that do the same.
+func conditions(p tidemark.Policy) string {
+	var parts []string
+	for name, value := range map[string]any{
+		"max-age": p.MaxAge, "max-messages": p.MaxMessages, "max-bytes": p.MaxBytes, "acked-by-all": p.AckedByAll,
+		"acked-by": fmt.Sprintf("%q", slices.Sorted(slices.Values(p.AckedBy))), "keep-at-least": p.KeepAtLeast,
+		"cursor-max-idle": p.CursorMaxIdle, "compact-revisions-after": p.CompactRevisionsAfter,
+		"archive-after": p.ArchiveAfter, "keep-hot": p.KeepHot,
+	} {
+		if text := fmt.Sprint(value); !slices.Contains([]string{"0", "0s", "false", "[]"}, text) {
+			parts = append(parts, name+" "+strings.Replace(text, "h0m0s", "h", 1))
+		}
+	}
+	slices.Sort(parts)
+	return strings.Join(parts, ", ")
+}
+
+// members only reports: a node joins by itself, and removing one needs an operator's judgement.
+func (p *Plan) members(ctx context.Context) error {
+	members, err := p.cluster.Cluster().Members(ctx)
+	if err != nil {
+		return err
+	}
+	var voters []string
+	missing := p.file.all(node)
+	for _, m := range members {
+		id := m.GetNodeId()
+		if m.GetRole() == pb.MemberRole_MEMBER_ROLE_VOTER {
+			voters = append(voters, id+"="+m.GetRaftAddress())
+		}
+		if i := slices.IndexFunc(missing, func(s *server) bool { return s.machine.name == id }); i >= 0 {
+			missing = slices.Delete(missing, i, i+1)
+		} else {
+			p.Notes = append(p.Notes,
+				fmt.Sprintf("The member %s is not in the file. `tidemark member remove %[1]s` removes it.", id))
+		}
+	}
+	for _, s := range missing {
+		p.Notes = append(p.Notes, fmt.Sprintf("The node %s is no member yet.", s.machine.name))
+	}
+	if p.dir.ledger.Founders == nil {
+		p.dir.ledger.Founders = voters
+	}
+	return nil
+}
