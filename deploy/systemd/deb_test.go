@@ -13,8 +13,8 @@ import (
 var servers = []struct{ unit, settings, mistake, says string }{
 	{"tidemark", "/etc/tidemark/tidemark.yaml", "log-levle: debug", "did you mean log-level"},
 	{"tidemark-gateway", "/etc/tidemark-gateway/gateway.yaml", "origins: chat.example.com", "--origins"},
-	{"tidemark-search", "/etc/tidemark-search/search.env", `ARGS="--prefx conv/"`, "unknown flag"},
-	{"tidemark-hooks@backend", "/etc/tidemark-hooks/backend.env", `ARGS="$ARGS --events mesage"`, "mesage"},
+	{"tidemark-search", "/etc/tidemark-search/search.yaml", "prefx: conv/", "did you mean prefix"},
+	{"tidemark-hooks@backend", "/etc/tidemark-hooks/backend.yaml", "batch: 0", "--batch must be"},
 }
 
 const (
@@ -23,9 +23,10 @@ const (
 	backups = "/var/backups/tidemark/current"
 	// unattended makes sudoedit leave its file as it is.
 	unattended = "export SUDO_EDITOR=true DEBIAN_FRONTEND=noninteractive"
-	asAdmin    = unattended + " TIDEMARK_TIMEOUT=2m TIDEMARK_CA=/root/certs/ca.crt" +
-		" TIDEMARK_CERT=/root/certs/client-admin.crt TIDEMARK_CERT_KEY=/root/certs/client-admin.key"
-	asAlice = `curl -sS --fail-with-body -H "Authorization: Bearer $(cat alice.token)" `
+	asAdmin    = unattended + " TIDEMARK_TIMEOUT=2m TIDEMARK_CONFIG=/root/deployment/admin.yaml"
+	asAlice    = `curl -sS --fail-with-body --cacert deployment/ca.crt ` +
+		`-H "Authorization: Bearer $(cat deployment/secrets/alice.token)" `
+	installFiles = "sh deployment/machines/n1/install.sh"
 )
 
 // machine is a guest with the package.
@@ -44,7 +45,7 @@ func TestDeb(t *testing.T) {
 	}
 	m := &machine{guest: newGuest(t, image, map[string]string{
 		"tidemark_new_amd64.deb": os.Getenv("TIDEMARK_DEB"), "older.deb": os.Getenv("TIDEMARK_OLDER_DEB"),
-		"backend.pl": "testdata/backend.pl", "secure.sh": "testdata/secure.sh",
+		"backend.pl": "testdata/backend.pl", "secure.sh": "testdata/secure.sh", "older.sh": "testdata/older.sh",
 	})}
 	m.environment = unattended
 	t.Log(m.run(`systemctl --version | sed -n 1p; uname -r`))
@@ -68,13 +69,13 @@ func TestDeb(t *testing.T) {
 func (m *machine) appendMessage(word string) {
 	m.t.Helper()
 	m.await(asAlice + "-H 'Content-Type: text/plain' -H 'Idempotency-Key: " + word + "' -d " + word +
-		" '127.0.0.1:7405/v1/timelines/conv/1/messages?sender=alice&type=text'")
+		" 'https://127.0.0.1:7405/v1/timelines/conv/1/messages?sender=alice&type=text'")
 	m.messages = append(m.messages, word)
 }
 
 func searchFor(word string) string {
 	return asAlice + `-H 'Content-Type: application/json' -d '{"query": "` + word + `"}' ` +
-		"127.0.0.1:7407/tidemark.v1.SearchService/Search"
+		"https://127.0.0.1:7407/tidemark.v1.SearchService/Search"
 }
 
 // checkData appends a word. The node must then have exactly the messages, search must find each, and the hook must have
@@ -119,32 +120,31 @@ func (m *machine) install() {
 }
 
 func (m *machine) purge() {
-	m.run("apt-get purge --yes tidemark")
+	m.run("cp /usr/bin/tidemark newer; apt-get purge --yes tidemark")
 	m.run("systemctl list-units --no-legend --state active 'tidemark*'; find /etc/systemd -name 'tidemark*'", "^$")
 	m.run("ls -d /var/lib/tidemark/data "+backups+"/*", "-full.tmb")
-	m.run("rm -r /var/lib/tidemark* /var/backups/tidemark /etc/tidemark* certs")
+	m.run("rm -r /var/lib/tidemark* /var/backups/tidemark /etc/tidemark*")
 	m.messages = nil
 }
 
 func (m *machine) installOlder() {
 	m.run("apt-get install --yes ./older.deb")
-	m.secure()
+	m.run(": > posted; . ./older.sh; systemctl start tidemark")
+	m.await(healthy)
+	m.run("./newer deploy apply chat.yaml --yes; systemctl start " + units)
+	m.checkData("older")
 }
 
-// secure gives the node certificates, and each server a key.
+// secure installs the files of a deployment. Each server can read only its own.
 func (m *machine) secure() {
 	m.run("systemctl stop " + units + "; : > posted; . ./secure.sh")
-	m.run("systemctl enable tidemark tidemark-gateway tidemark-search backend; systemctl start tidemark backend")
+	m.run(m.manual("operate/production.md", "deploy write"))
+	m.t.Log(m.run(installFiles + "; systemctl enable backend; systemctl start tidemark backend"))
 	m.environment = asAdmin
 	m.await(healthy)
-	m.run(m.manual("operate/servers.md", "tidemark grant gateway audit"))
-	m.run(`tidemark key create alice --principal alice > alice.token; tidemark grant alice read,append conv/
-		for name in gateway search; do
-			install -m 640 -g tidemark-$name certs/ca.crt /etc/tidemark-$name/
-			install -m 640 -g tidemark-$name $name.token /etc/tidemark-$name/token
-		done
-		systemctl start tidemark-gateway tidemark-search`)
-	m.run(m.manual("operate/servers.md", "enable --now tidemark-hooks@backend"))
+	m.run(strings.TrimSpace(m.manual("operate/production.md", "deploy apply")) + " --yes; systemctl start " + units)
+	m.run("stat -c '%a %U %G' /etc/tidemark-gateway/* | sort -u", "^640 root tidemark-gateway$")
+	m.refuse("sudo -u tidemark-gateway cat /etc/tidemark/tidemark.tls-key", "Permission denied")
 	m.checkData("secured")
 }
 
@@ -174,12 +174,12 @@ func (m *machine) restartOf(unit string) string {
 	return m.manual(page, "systemctl restart "+unit+"\n")
 }
 
-// reload renews the certificate of the node.
+// reload renews the certificates and keys of the machine.
 func (m *machine) reload() {
 	const served = "openssl s_client -connect 127.0.0.1:7402 2>/dev/null | openssl x509 -noout -serial"
 	before := m.pids()
-	renewed := m.run(`rm certs/node-n1.*; tidemark cert node n1 --host 127.0.0.1 >/dev/null
-		install -m 640 -g tidemark certs/node-n1.* /etc/tidemark/; openssl x509 -in certs/node-n1.crt -noout -serial`)
+	m.run("tidemark deploy write chat.yaml --renew n1; tidemark deploy apply chat.yaml --yes; " + installFiles)
+	renewed := m.run("openssl x509 -in deployment/certs/node-n1.crt -noout -serial")
 	m.run(m.manual("operate/maintenance.md", "systemctl reload"))
 	m.await("set +o pipefail; " + served + " | grep " + renewed)
 	m.checkData("reloaded")
@@ -202,15 +202,16 @@ func (m *machine) mistype() {
 		m.refuse(m.restartOf(server.unit), server.says)
 		m.run("sed -i '$d' " + server.settings)
 	}
+	m.run("sed -i s,tidemark/data,tidemark/dtaa, deployment/machines/n1/etc/tidemark/tidemark.yaml")
+	m.refuse(installFiles, "dtaa has no data", "Nothing was installed")
+	m.refuse("grep -r dtaa /etc/tidemark")
+	m.run("tidemark deploy write chat.yaml")
 	m.wantPids(before)
 	m.checkData("mistyped")
 }
 
-// schedule gives the timer a key and an empty folder.
+// schedule gives the timer an empty folder.
 func (m *machine) schedule() {
-	m.run(m.manual("operate/backup.md", "tidemark grant backup"))
-	m.run(`echo 'ARGS="file://` + backups + `/ --full-every 24h --keep-for 14d
-		--ca /etc/tidemark/ca.crt --token-file /etc/tidemark/backup.token"' >> /etc/tidemark/backup.env`)
 	m.run("systemctl stop tidemark-backup; rm -rf " + backups)
 }
 
