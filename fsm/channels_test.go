@@ -232,3 +232,37 @@ func TestNewsTellsWhoPolls(t *testing.T) {
 		}
 	}
 }
+
+// withChannelRecords returns a cluster with the delivery of a mention, and lone marks.
+func withChannelRecords(t *testing.T) *bench {
+	b := newTeamBench(t)
+	b.say("ann")
+	b.say("bob")
+	b.do(teamChange(tidemark.ParticipantChange{ChannelAbove: new(uint64(3))}), joinOf(team, "dan"))
+	b.say("cy", "@bob")
+	b.say("ann", "@bob")
+	b.do(Trim{team, 3}.Encode())
+	return b.bench
+}
+
+func TestLevel20FixtureOfChannels(t *testing.T) {
+	t.Parallel()
+	today := withChannelRecords(t)
+	b := storedIn(t, "testdata/level-20-channels.snapshot", *writeLevel20, today)
+	if !sameButApplied(b.dump(), today.dump()) {
+		t.Error("the stored records differ from today's")
+	}
+	for reader, want := range map[tidemark.Principal]uint64{"bob": 2, "ann": 1, "backend": 2} {
+		b.next(readUpTo(string(reader), "inbox/bob", 1))
+		page, err := b.store.CursorsByReader(tidemark.ReaderID(reader), 0, 10)
+		at := slices.IndexFunc(page.Heads, func(h tidemark.Head) bool { return h.Timeline == "inbox/bob" })
+		if b.succeed(err); page.Unread[at] != want {
+			t.Errorf("%s has %d unread entries in the inbox of bob, want %d", reader, page.Unread[at], want)
+		}
+	}
+	b.next(teamEdit(3, "5"), removalOf(team, "bob"), teamEdit(4, "6"))
+	b.wantInbox("bob", "[-1 -2 3 -4 5]")
+	b.check()
+	b.next(Trim{"inbox/bob", 3}.Encode())
+	b.check()
+}

@@ -86,13 +86,6 @@ func BenchmarkOneMember(b *testing.B) {
 	}
 }
 
-func BenchmarkPostAndTrim(b *testing.B) {
-	group := newGroupBench(b, tidemark.MaxRecipients)
-	for b.Loop() {
-		group.do(Trim{team, group.say("ann") + 1}.Encode())
-	}
-}
-
 func TestAFullSetMakesAChannel(t *testing.T) {
 	t.Parallel()
 	b := newTeamBench(t)

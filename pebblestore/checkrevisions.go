@@ -188,7 +188,7 @@ func (c *checker) checkMarks(h *tidemark.Head, table byte) error {
 		}
 		got.messages++
 		got.inBlock[at>>markBlockBits]++
-		if user == everyone {
+		if user == everyone && !isLone(value) {
 			want[string(value)]++
 		}
 		if err := c.checkMark(h, key, user, tidemark.SeqID(at), value); unlessArchived(err) != nil {
@@ -238,6 +238,8 @@ func (c *checker) checkMark(h *tidemark.Head, key []byte, user string, seq tidem
 		marked = marked || m.Revision != nil && m.Revision.Redacted
 	} else if string(value) == redactedUser {
 		sender = redactedUser
+	} else if isLone(value) && isOthersInbox(h.Timeline, sender) {
+		sender = lonePrefix + sender
 	}
 	if !marked || m.Revises != nil || string(value) != sender {
 		return damaged(key, "message %d is not to be marked, or was not sent by %q", seq, value)

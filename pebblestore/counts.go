@@ -104,8 +104,12 @@ func (v *view) unread(h *tidemark.Head, c *tidemark.Cursor) (uint64, error) {
 		}
 		not += own
 	}
+	twice, err := entries.loneFrom(h.Timeline, user, from) // as gone, and as the user's own
+	if err != nil {
+		return 0, err
+	}
 	all := uint64(h.Last-from) + 1
-	if not > all {
+	if not -= twice; not > all {
 		return 0, damaged(appendSenderPrefix(nil, h.Number, c.Reader.User()), "%d entries for %d messages", not, all)
 	}
 	return all - not, nil

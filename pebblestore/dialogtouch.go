@@ -138,6 +138,9 @@ func (b *Batch) touchMarked(number uint64) error {
 	if b.Level() < DialogLevel {
 		return nil
 	}
+	if row := b.found.row; row != nil && row.number == number {
+		return b.Dialogs().Touch(b.found.timeline)
+	}
 	id, err := b.view.timelineID(number)
 	if err != nil || !id.HasDialogs() {
 		return err

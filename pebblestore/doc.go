@@ -37,7 +37,8 @@
 //	                                       redacted message; see marks.go
 //	0x12  number u64  length u8  user  0x01  block u64
 //	                                      count uvarint of redacted messages in the block
-//	0x13  …                               the same of references whose message is gone
+//	0x13  …                               the same of references whose message is gone. With 0xf8 before it, the
+//	                                       user has no entry under its name; see lonemarks.go
 //	0x14  name, see access.NameOf         access record, see access.go
 //	0x15                                  log index u64, if references are unsettled; see settled.go. Then, if
 //	                                      the search has begun: next seq uvarint  timeline id text

@@ -15,7 +15,7 @@ import (
 // one, without reading messages. There are two. One marks redacted messages, and the entries of inboxes
 // that refer to them. The other one marks entries of inboxes whose message is gone. Each index has an
 // entry for each mark, and the number of marks in each block of 1,024 SeqIDs. Both exist once for
-// everyone, and once for the user who sent the message, if it has one.
+// everyone, and once for the user who sent the message, if it has one; but see lonemarks.go.
 //
 // A count from a SeqID on consists of the entries of its own block from there on, and the counts of the
 // blocks after it. The count of a block is therefore only used as a whole, and need not be right any more
@@ -85,7 +85,8 @@ func (b *Batch) mark(table byte, number uint64, seq tidemark.SeqID, user string)
 		b.fail(b.countGone(number, 1))
 	}
 	// The mark for everyone names the user whose entries a trim deletes with it.
-	if err := b.markFor(everyone, table, number, seq, []byte(user)); err != nil || user == "" {
+	value := []byte(user)
+	if err := b.markFor(everyone, table, number, seq, value); err != nil || user == "" || isLone(value) {
 		return err
 	}
 	return b.markFor(user, table, number, seq, nil)
@@ -178,13 +179,14 @@ func (b *stage) trimMarks(table byte, number uint64, from, to tidemark.SeqID) er
 		if bytes.Compare(key, end) >= 0 {
 			return false, nil
 		}
-		users[string(value)] = true
+		if users[everyone] = true; !isLone(value) {
+			users[string(value)] = true
+		}
 		return true, nil
 	})
 	if err != nil || len(users) == 0 {
 		return err
 	}
-	users[everyone] = true
 	for _, user := range slices.Sorted(maps.Keys(users)) {
 		for kind, upTo := range []uint64{markEntries: uint64(to), markBlocks: uint64(to) >> markBlockBits} {
 			b.engine.DeleteRange(engine.Range{

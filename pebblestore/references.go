@@ -120,7 +120,7 @@ func (s *sources) resolve(m *tidemark.Message, inbox uint64, r reference) error 
 }
 
 // withheldAt is withheld for the entry of the inbox at seq, without a list of all inboxes. A lean edit is recent enough
-// to have marked each entry that it did not reach.
+// to have marked each entry that it did not reach. A check confirms each mark by the list.
 func (s *sources) withheldAt(m *tidemark.Message, number, inbox uint64, seq tidemark.SeqID) (bool, error) {
 	if !isEdited(m) {
 		return false, nil
@@ -130,7 +130,9 @@ func (s *sources) withheldAt(m *tidemark.Message, number, inbox uint64, seq tide
 	case err != nil:
 		return false, err
 	case summary.isLean(m.Revision.SeqID):
-		return s.view.isMarked(tableGone, inbox, seq)
+		if marked, err := s.view.isMarked(tableGone, inbox, seq); !marked || !s.view.checking {
+			return marked, err
+		}
 	}
 	return s.withheld(m, number, inbox)
 }

@@ -184,7 +184,7 @@ func (b *Batch) markGone(number uint64, m *tidemark.Message) (delivered int, err
 		if m.Revision != nil && !m.Revision.Redacted { // an edit that was withheld has marked it already
 			err = b.SetWithheld(delivery, user, true)
 		} else {
-			err = b.mark(tableGone, delivery.Inbox, delivery.SeqID, user)
+			err = b.markGoneForGood(id, delivery, user)
 		}
 		if err != nil {
 			return 0, err
