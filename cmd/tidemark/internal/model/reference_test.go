@@ -318,14 +318,26 @@ func (ref *reference) delete(r *room, wasTold func(user) bool) {
 	r.events = append(r.events, fmt.Sprint("deleted at ", r.last()))
 }
 
-// add appends an entry. It goes to the inboxes of those who see the message that it is about.
-func (ref *reference) add(r *room, e entry) {
-	seq, about := r.last()+1, e.revises
-	if about == 0 {
-		about = seq
+// reaches reports whether a new entry goes to the inbox of a member. An edit comes after its message has changed.
+func (ref *reference) reaches(r *room, e *entry, u user) bool {
+	message := e
+	if e.revises != 0 {
+		message = r.at(e.revises)
 	}
+	switch {
+	case e.recalled || e.revises != 0 && e.revises < r.members[u].first:
+		return false
+	case r.id == channel:
+		return slices.Contains(message.recipients, u) || message.names(u) && message.isUnreadTo(u)
+	}
+	return !e.plain
+}
+
+// add appends an entry.
+func (ref *reference) add(r *room, e entry) {
+	seq := r.last() + 1
 	for _, u := range r.users() {
-		if r.id != channel && r.members[u].first <= about && !e.recalled && !e.plain {
+		if ref.reaches(r, &e, u) {
 			e.recipients = append(e.recipients, u)
 			ref.notify(u, delivery{room: r.id, seq: seq})
 		}
@@ -344,7 +356,6 @@ func (ref *reference) add(r *room, e entry) {
 
 // revise edits a message, or recalls it if the text is empty.
 func (ref *reference) revise(r *room, seq seqID, text string, tags ...string) {
-	ref.add(r, entry{revises: seq, recalled: text == "", thread: r.at(seq).thread})
 	target := r.at(seq)
 	if text != "" && threadOf(tags) != target.thread {
 		tags = append(slices.Clip(tags), tidemark.ThreadTag(target.thread))
@@ -354,7 +365,8 @@ func (ref *reference) revise(r *room, seq seqID, text string, tags ...string) {
 	target.text = text
 	target.tags = tags
 	target.recalled = text == ""
-	target.revision = r.last()
+	target.revision = r.last() + 1
+	ref.add(r, entry{revises: seq, recalled: text == "", thread: target.thread})
 	r.noteEdit(seq)
 }
 
