@@ -110,6 +110,7 @@ func rushServerFlags(set *pflag.FlagSet, c *rush.Config) {
 	set.StringVar(&c.Against, "against", "", "`file` of another version, whose servers are measured first")
 	set.StringSliceVar(&c.Modes, "modes", []string{rush.Plain, rush.Full},
 		"what --local runs: some of plain, full, released and blocks")
+	set.BoolVar(&c.Large, "large", false, "also measure beside a busy group of 10,000 and a channel of 100,000")
 	set.StringSliceVar(&d.HTTP, "http", nil, httpUsage)
 	set.StringSliceVar(&d.Gateways, "gateway-urls", nil, "gateways to which the devices connect, `https://HOST`,…")
 	set.StringVar(&d.GatewayCA, "gateway-ca", "", "`file` with the gateways' authorities; by default the system's")

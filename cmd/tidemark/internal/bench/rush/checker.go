@@ -57,14 +57,16 @@ const (
 type tally struct {
 	limit     time.Duration
 	latencies load.Histogram
-	ticks     [ticks]load.Histogram
+	// direct has those of the latencies that are of conversations of two.
+	direct load.Histogram
+	ticks  [ticks]load.Histogram
 	// inboxes and deliveries are those that the messages are to have. late counts the deliveries beyond limit.
 	messages, inboxes, deliveries, late int64
 }
 
 func newTally(limit time.Duration) tally {
 	return tally{
-		limit: limit, latencies: load.NewHistogram(),
+		limit: limit, latencies: load.NewHistogram(), direct: load.NewHistogram(),
 		ticks: [ticks]load.Histogram{load.NewHistogram(), load.NewHistogram()},
 	}
 }
@@ -108,6 +110,9 @@ func (c *checker) shown(a arrival, now time.Time) error {
 	}
 	m.read = a.read
 	took := now.Sub(m.due)
+	if len(c.conversations[a.conversation].members) == 2 {
+		m.tally.direct.Record(took)
+	}
 	if m.tally.latencies.Record(took); took > m.tally.limit {
 		m.tally.late++
 	}

@@ -22,6 +22,8 @@ const (
 	Blocks = "blocks"
 	// Deployed has whatever a deployment runs.
 	Deployed = "deployed"
+	// With Shape.Large, these follow Plain or Deployed. Only in the second do the large conversations get anything.
+	largeIdle, largeBusy = "large-idle", "large-busy"
 )
 
 // Shape says who the users are, and what they do.
@@ -43,6 +45,8 @@ type Shape struct {
 	Seed  uint64  `json:"seed"`
 	// ReleasedDevices speak version 1 of the protocol to any gateway.
 	ReleasedDevices bool `json:"released_devices,omitempty"`
+	// Large adds a group and a channel, each with posts and likes.
+	Large bool `json:"large,omitempty"`
 }
 
 // Pace says at which rates the users write, in messages a second, and for how long.
@@ -142,6 +146,8 @@ func (c *Config) Validate() error {
 	case len(c.Modes) == 0 || slices.ContainsFunc(c.Modes, unknown):
 		return tidemark.Invalid("modes", "must be %s, %s or both, or have %s or %s; it is %q",
 			Plain, Full, Released, Blocks, c.Modes)
+	case c.Large && !slices.Contains(c.Modes, Plain):
+		return tidemark.Invalid("large", "needs the mode %s", Plain)
 	case slices.Contains(c.Modes, Blocks) && (slices.Contains(c.Modes, Released) || c.Against != ""):
 		return tidemark.Invalid("modes", "has %s, which goes with neither %s nor --against", Blocks, Released)
 	}

@@ -49,6 +49,8 @@ type Result struct {
 	Modes    []*Mode `json:"modes"`
 	// FullOverPlain divides the sustained rates of the two modes. It is 0 unless both have one.
 	FullOverPlain float64 `json:"full_over_plain_rate,omitempty"`
+	// LargePost is the median time of a post to the large group, while the cluster does nothing else.
+	LargePost time.Duration `json:"large_post_ns,omitempty"`
 }
 
 // Mode has the steps of one mode, by their rates.
@@ -167,6 +169,13 @@ func (r *Report) Tables() []bench.Table {
 		})
 	}
 	tables := []bench.Table{steps, costs, frames, byKind, others, modes}
+	if last := r.Results[len(r.Results)-1]; last.LargePost > 0 {
+		p99 := func(mode string) string { return measure.Rounded(last.mode(mode).busiest().Direct.P99) }
+		tables = append(tables, bench.Table{
+			Head: head("P99 OF DIRECT MESSAGES,BESIDE BUSY LARGE CONVERSATIONS,ONE POST TO THE GROUP"),
+			Rows: [][]string{{p99(largeIdle), p99(largeBusy), measure.Rounded(last.LargePost)}},
+		})
+	}
 	if len(r.Ratios) > 0 {
 		ratios := bench.Table{Head: head("FIGURE,MEASURED/BASELINE")}
 		for _, name := range slices.Sorted(maps.Keys(r.Ratios)) {

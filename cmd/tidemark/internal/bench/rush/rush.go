@@ -40,7 +40,7 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	}
 	if c.Nodes == 0 {
 		r := newRun(measured, "")
-		return report, r.measure(ctx, &c.Deployment, func() error { return r.measureMode(Deployed) })
+		return report, r.measure(ctx, &c.Deployment, func() error { return r.measureWithLarge(Deployed) })
 	}
 	for _, servers := range [][2]string{{baseline, c.Against}, {measured, c.Binary}} {
 		if name, binary := servers[0], servers[1]; binary != "" {
@@ -86,7 +86,7 @@ func (r *run) measureModes(l *local) error {
 	}
 	released := slices.Contains(r.Modes, Released)
 	if slices.Contains(r.Modes, Plain) || released && r.result.Name == baseline {
-		if err := r.measureMode(Plain); err != nil {
+		if err := r.measureWithLarge(Plain); err != nil {
 			return err
 		}
 	}

@@ -28,6 +28,8 @@ type Step struct {
 	// had its list of conversations.
 	Latency load.Latency `json:"latency"`
 	Starts  load.Latency `json:"app_starts"`
+	// Direct is Latency for the conversations of two users.
+	Direct load.Latency `json:"direct_latency"`
 	// Delivered and Read are from when a direct message was due until its sender saw that on the open screen.
 	Delivered load.Latency `json:"seen_delivered"`
 	Read      load.Latency `json:"seen_read"`
@@ -86,7 +88,7 @@ func (s *step) summary(gaveUp bool) Step {
 	m := Step{
 		Rate: s.rate, Lasted: last.at.Sub(first.at), Messages: s.tally.messages,
 		Inboxes: float64(s.tally.inboxes) / written, Deliveries: float64(s.tally.deliveries) / written,
-		Latency: s.tally.latencies.Latency(), Starts: s.fleet.takeStarts(),
+		Latency: s.tally.latencies.Latency(), Direct: s.tally.direct.Latency(), Starts: s.fleet.takeStarts(),
 		CPU: seconds(cpu.sum()), CPUByServer: durations(cpu), LoadCPU: seconds((last.loadCPU - first.loadCPU) / n),
 		Calls: last.calls.since(first.calls, n), Requests: last.requests.since(first.requests, n),
 		Frames: last.frames.since(first.frames, n), Bytes: last.bytes.since(first.bytes, n),
