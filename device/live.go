@@ -1,6 +1,7 @@
 package device
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -39,8 +40,9 @@ type live struct {
 	watch                     *interest
 	presence, receipts, shown tally
 	// online has the devices of the users whom the gateway watches.
-	online map[string]int
-	rooms  map[string]*room
+	online  map[string]int
+	rooms   map[string]*room
+	streams streams
 }
 
 func newLive(user string) *live {
@@ -192,6 +194,12 @@ func (l *live) take(e Event, now time.Time) (changed topic, asks bool) {
 		l.online[p.GetUser()] = int(p.GetDevices())
 		return topic{presence: true}, false
 	}
+	if id := l.streams.take(e); id != "" {
+		return topic{timeline: id}, false
+	}
+	if id := l.takeCounts(e.Frame); id != "" {
+		return topic{room: id, timeline: id}, true
+	}
 	if e.Kind == HistoryChanged {
 		for _, room := range l.rooms {
 			room.forgetMarks()
@@ -215,4 +223,22 @@ func (l *live) take(e Event, now time.Time) (changed topic, asks bool) {
 		return topic{room: id}, true
 	}
 	return topic{}, false
+}
+
+// takeCounts returns the timeline whose counts of receipts a frame has changed or ended, or "".
+func (l *live) takeCounts(f *pb.GatewayFrame) string {
+	counts, receipt := f.GetReceiptCounts(), f.GetReceipt()
+	id := cmp.Or(counts.GetTimeline(), receipt.GetTimeline())
+	switch room := l.rooms[id]; {
+	case room == nil || slices.Contains(l.watch.receipts, id) || tidemark.UserOf(receipt.GetReader()) == l.user:
+		return ""
+	case counts.GetLastSeqId() > 0:
+		room.count(counts)
+	case counts != nil || room.counts != nil:
+		room.count(nil)
+	default:
+		room.named = true
+		return ""
+	}
+	return id
 }

@@ -37,7 +37,8 @@ func (d *Device) Presence(ctx context.Context, users []string) (iter.Seq[map[str
 	}), maps.Equal, maps.Clone), nil
 }
 
-// Receipts observes the marks of each user in a timeline, from the present ones on. It includes Show.
+// Receipts observes the marks of each user in a timeline, from the present ones on. Of a large conversation it has only
+// the highest marks, and Window.ReadBy has counts. It includes Show.
 func (d *Device) Receipts(ctx context.Context, timeline string) (iter.Seq[map[string]Marks], error) {
 	if err := d.hold(&interest{ctx: ctx, shown: []string{timeline}, receipts: []string{timeline}}); err != nil {
 		return nil, err

@@ -35,6 +35,10 @@ type room struct {
 	// nextPage.
 	listed   bool
 	nextPage string
+	// counts is nil unless the conversation is large. marks then has only the highest ones.
+	counts *pb.ReceiptCounts
+	// named says that the gateway sends the receipts of others, so counts would not be kept current.
+	named bool
 }
 
 func newRoom() *room {
@@ -63,14 +67,28 @@ func (r *room) mark(c cursor, logIndex uint64) bool {
 	return true
 }
 
+// count takes the counts that stand for the cursors, or nil if there are none any more.
+func (r *room) count(counts *pb.ReceiptCounts) {
+	r.forgetMarks()
+	if r.named = counts == nil; r.named {
+		return
+	}
+	r.counts = counts
+	r.listed = true
+	for _, m := range counts.GetHighest() {
+		r.marks[m.GetUser()] = Marks{Delivered: max(m.GetDeliveredSeqId(), m.GetReadSeqId()), Read: m.GetReadSeqId()}
+	}
+}
+
 // doubtMarks has the cursors listed again, and lets them overrule the receipts so far.
 func (r *room) doubtMarks() {
 	clear(r.readAt)
-	r.listed, r.nextPage = false, ""
+	r.listed, r.named, r.nextPage = false, false, ""
 }
 
 func (r *room) forgetMarks() {
 	clear(r.marks)
+	r.counts = nil
 	r.doubtMarks()
 }
 

@@ -109,6 +109,10 @@ func (d *Device) view(ctx context.Context, timeline string, v View) iter.Seq[Win
 		if fetch != nil && d.replica.ledger.Failed == nil {
 			_ = d.run(fetch) // the status has the error
 		}
+		w.Streamed = d.live.streams.over(&w)
+		if room := d.live.rooms[timeline]; room != nil {
+			w.ReadBy = readBy(room.counts, &w)
+		}
 		return w
 	})
 }

@@ -1,11 +1,16 @@
 package device
 
 import (
+	"slices"
+
 	"google.golang.org/protobuf/proto"
 
 	"tidemark/device/internal/link"
 	pb "tidemark/rpc/tidemarkv1"
 )
+
+// namedReaders is the size up to which a gateway sends the receipts of an open conversation, by default.
+const namedReaders = 32
 
 // watcher asks one connection for what the live observers need, one request at a time.
 type watcher struct {
@@ -68,15 +73,24 @@ func (w *watcher) list(id string, room *room) {
 	d := w.device
 	d.mu.Lock()
 	room.listed = true
-	token := room.nextPage
+	request := &pb.ListCursorsRequest{
+		By: &pb.ListCursorsRequest_Timeline{Timeline: id}, PageSize: link.MaxCursors, PageToken: room.nextPage,
+	}
+	if !room.named && room.nextPage == "" && d.replica.link.HasTerms() && !slices.Contains(w.sent.GetReceipts(), id) {
+		request.CountsAbove = new(uint32(namedReaders))
+	}
 	d.mu.Unlock()
-	by := &pb.ListCursorsRequest_Timeline{Timeline: id}
-	f := w.ask(id, cursorsFrame(&pb.ListCursorsRequest{By: by, PageSize: link.MaxCursors, PageToken: token}))
+	f := w.ask(id, cursorsFrame(request))
+	counts := f.GetListCursors().GetReceiptCounts()
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if f == nil || !room.listed { // the latter has to start over
+	if f == nil || !room.listed || counts != nil && room.named { // the latter two have to start over
 		room.listed = false
 		return
+	}
+	if counts != nil && room.counts == nil { // otherwise the open conversation has brought them, and keeps them current
+		room.count(counts)
+		d.notify(topic{timeline: id})
 	}
 	for _, c := range f.GetListCursors().GetCursors() {
 		room.mark(c, 0)

@@ -8,6 +8,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/api/relay"
+	"tidemark/internal/api/textstream"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -106,6 +107,8 @@ type subscription struct {
 	posts      postNotices
 	// deferred are the last gaps of the inbox that were left to this subscription.
 	deferred []span
+	// streamed has the lengths of the streamed texts that the device has got.
+	streamed textstream.Recent[int]
 }
 
 // newHub starts the tails. In a cluster with certificates, each also follows the two trails after a SeqId.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"tidemark"
+	"tidemark/internal/api/textstream"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -79,7 +80,30 @@ func (sub *subscription) offerSignal(f *frame) {
 	s := sub.session
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if slices.Contains(s.subscriptions, sub) && s.out.hasRoom() {
+	if !slices.Contains(s.subscriptions, sub) || !s.out.hasRoom() {
+		return
+	}
+	if f = sub.newPartOf(f); f != nil {
 		s.enqueue(f)
 	}
+}
+
+// newPartOf cuts a signal with streamed text down to what the device lacks, because writers repeat their whole text. It
+// returns nil if the device cannot use any of it, or may not see its message. The caller holds session.mu, and sends
+// the result.
+func (sub *subscription) newPartOf(f *frame) *frame {
+	signal := f.content.GetSignal()
+	piece, streamed := textstream.Parse(signal)
+	if !streamed {
+		return f
+	}
+	seq, has := tidemark.SeqID(piece.SeqID), sub.streamed.Get(piece.Key)
+	if seq < sub.first || !piece.Extends(has) {
+		return nil
+	}
+	if sub.streamed.Put(piece.Key, piece.End()); piece.Offset == has {
+		return f
+	}
+	rest := textstream.Payload(seq, has, piece.Text[has-piece.Offset:])
+	return signalFrame(sub.timeline, &pb.SignalRequest{Sender: signal.Sender, Type: signal.Type, Payload: rest})
 }

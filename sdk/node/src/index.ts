@@ -12,6 +12,7 @@ export * from "./options.js";
 export * as pb from "./pb.js";
 export { salted } from "./salt.js";
 export type { Consistency } from "./session.js";
+export { streamText } from "./streaming.js";
 export { type Summarized, type Tagged, tagsOf } from "./tags.js";
 export type { Count, Loose } from "./values.js";
 export { type RequestHeaders, WebhookVerifier } from "./webhook.js";

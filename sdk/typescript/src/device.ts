@@ -424,7 +424,10 @@ export class Device {
     return this.#onScreen("typing", timeline, observer, onError);
   }
 
-  /** Observes the marks of each user, beginning with the present ones. It includes `show`. */
+  /**
+   * Observes the marks of each user, beginning with the present ones. Of a large conversation it has only the highest
+   * marks, and `readBy` of a window has counts. It includes `show`.
+   */
   receipts(timeline: string, observer: (marks: Record<string, Marks>) => void, onError?: Refused): Unsubscribe {
     // After a suspension or a takeover, the app keeps its marks until there are new ones.
     let calls = 0;

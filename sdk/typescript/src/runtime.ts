@@ -79,13 +79,14 @@ export class Runtime implements Waking {
       view: async (timeline, view) => {
         const [window, output] = await this.#replica.view(this.#now(), timeline, view);
         if (output) this.#passOn(output);
-        return window;
+        return this.#live.overlaid(window);
       },
     });
     this.#live = new Live(options.user, {
       watch: (wish) => this.#connection.watch(wish),
       call: (request) => this.#call(request),
       shownChanged: () => this.#reviewScreen(),
+      overlayChanged: (id) => this.#observers.notify((query) => query.of === "window" && query.timeline === id),
     });
     this.#connection = new Connection(options, {
       connected: (session) => this.#connected(session),

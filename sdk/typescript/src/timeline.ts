@@ -466,6 +466,10 @@ export interface Window {
   counting?: boolean;
   /** The SeqIds of the messages whose senders the user has blocked, if there are any. */
   blocked?: number[];
+  /** The text so far of the messages that are being streamed, by SeqId. Show it in place of the payload. */
+  streamed?: Record<number, string>;
+  /** Only in a large conversation on the screen: how many users have read each of the newest messages, by SeqId. */
+  readBy?: Record<number, number>;
 }
 
 /** Output is the result of a step. The store has all that it tells of. */

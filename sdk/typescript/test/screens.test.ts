@@ -4,7 +4,7 @@ import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
 import { after, test, type TestContext } from "node:test";
 import { Device, events, Memory, openShared, Priority, webSocket } from "@tidemark/device";
-import type { DeviceFrame, Dialer, Event, Marks, Options } from "@tidemark/device";
+import type { DeviceFrame, Dialer, Event, Marks, Options, Window } from "@tidemark/device";
 import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
 import { Locks } from "./locks.js";
@@ -225,4 +225,22 @@ test("a tab hears of a logout while it suspends", async (t) => {
   await Promise.all([b.suspend(), a.logout()]);
   await until(b.status.bind(b), (s) => s.phase === "failed");
   await assert.rejects(b.resume(), { reason: "CLOSED" });
+});
+
+test("a window has the streamed text of a message's own sender, until its recall", async (t) => {
+  const { conv, open, other } = await setUp(t);
+  const [device, forger] = [await open(), await open({ user: "mallory" })];
+  device.show(conv);
+  const window = (holds: (w: Window) => unknown) => until<Window>((o) => device.window(conv, 0, 9, o), (w) => !!holds(w));
+  let payload: string | Uint8Array = new TextEncoder().encode("1 0 café").slice(0, -1);
+  const repeating = setInterval(() => {
+    forger.signal(conv, "tidemark.stream", "1 0 a longer, forged text").catch(() => {});
+    other.signal(conv, "tidemark.stream", payload).catch(() => {});
+  }, 200);
+  t.after(() => clearInterval(repeating));
+  assert.deepEqual((await window((w) => w.streamed)).streamed, { 1: "caf" });
+  payload = "1 2 fé noir";
+  await window((w) => w.streamed?.[1] === "café noir");
+  await other.recall(conv, 1);
+  assert.equal((await window((w) => w.messages[0]?.revision)).streamed, undefined);
 });

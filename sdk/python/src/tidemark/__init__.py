@@ -13,6 +13,7 @@ from ._options import CallOptions, DialogListOptions, MessageListOptions, Reacti
 from ._salt import salted
 from ._session import Consistency
 from ._stream import AsyncStream
+from ._streaming import stream_text, stream_text_async
 from ._tags import tags_of
 from ._webhook import WebhookVerifier
 from .errors import (
@@ -92,6 +93,8 @@ __all__ = [
     "new_message_id",
     "pb",
     "salted",
+    "stream_text",
+    "stream_text_async",
     "tags_of",
     "timer_of",
 ]

@@ -1,9 +1,10 @@
 import { userOf } from "../encoding.js";
 import type { LiveQuery, Query, Unsubscribe, Wish } from "../engine.js";
-import type { Event } from "../timeline.js";
-import type { DeviceFrame, GatewayFrame, Presence, Watch } from "../wire.js";
+import type { Event, Window } from "../timeline.js";
+import type { DeviceFrame, GatewayFrame, Presence, Receipt, ReceiptCounts, Watch } from "../wire.js";
 import { Claims } from "./claims.js";
 import { Readers } from "./readers.js";
+import { Streams } from "./streams.js";
 import { stopSignal, typingSignal, Typists } from "./typing.js";
 
 // These are the gateway's limits for one session.
@@ -16,6 +17,7 @@ export interface Source {
   watch(wish: Watch): void;
   call(request: DeviceFrame): Promise<GatewayFrame>;
   shownChanged(): void;
+  overlayChanged?(timeline: string): void;
 }
 
 interface Observation {
@@ -42,6 +44,7 @@ export class Live {
   readonly #presence = new Map<string, number>();
   readonly #typists = new Typists((id) => this.#notify((q) => q.of === "typing" && q.timeline === id));
   readonly #readers = new Readers((id) => this.#notify((q) => q.of === "receipts" && q.timeline === id));
+  readonly #streams = new Streams((id) => this.source.overlayChanged?.(id));
   /** While there is a connection: the JSON of its last watch, and the timelines of its last confirmed one. */
   #link?: { wish: string; watched: string[] };
   #reviewDue = false;
@@ -108,14 +111,16 @@ export class Live {
 
   /** Takes an event of the replica, which has dropped the signals of blocked users. */
   take(event: Event): void {
+    this.#streams.take(event);
     if (event.kind === "arrived" && !event.new.silent) this.#typists.stop(event.timeline, userOf(event.new.sender));
     if (event.kind === "history_changed" || event.kind === "diverged" || event.kind === "deleted") {
       this.#readers.clear("timeline" in event ? event.timeline : undefined);
       this.#reviewSoon();
     }
     if (event.kind !== "news" || !this.#link) return;
-    const { receipt, signal } = event.frame;
-    if (receipt) this.#readers.find(receipt.timeline)?.take(receipt);
+    const { receipt, signal, receipt_counts: counts } = event.frame;
+    if (counts && !this.#link.watched.includes(counts.timeline!)) this.#count(counts);
+    if (receipt) this.#takeReceipt(receipt);
     const sender = userOf(signal?.sender);
     if (!signal || !sender || sender === this.user) return;
     for (const timeline of signal.timelines ?? []) {
@@ -124,10 +129,30 @@ export class Live {
     }
   }
 
+  /** Adds what is never stored to a window. */
+  overlaid(window: Window): Window {
+    const streamed = this.#streams.over(window);
+    const readBy = this.#readers.find(window.timeline.id)?.readBy(window.messages);
+    return { ...window, ...(streamed && { streamed }), ...(readBy && { readBy }) };
+  }
+
   /** Ends all observations. */
   end(): void {
     this.#observations.clear();
     this.disconnected();
+  }
+
+  /** Another user's receipt shows that the gateway no longer counts, as when a group has shrunk meanwhile. */
+  #takeReceipt(receipt: Receipt): void {
+    const marks = this.#readers.find(receipt.timeline);
+    if (marks?.counts && userOf(receipt.reader) !== this.user) this.#count({ timeline: receipt.timeline });
+    marks?.take(receipt);
+  }
+
+  #count(counts: ReceiptCounts): void {
+    this.#readers.find(counts.timeline)?.count(counts);
+    this.source.overlayChanged?.(counts.timeline!);
+    this.#reviewSoon();
   }
 
   #claim(owner: unknown, users: string[], receipts: string[], shown: string[]): void {

@@ -1,7 +1,7 @@
-import { num, userOf } from "../encoding.js";
+import { num, seqOf, userOf } from "../encoding.js";
 import type { Marks } from "../engine.js";
 import { defaultPause, mayPass } from "../problems.js";
-import type { DeviceFrame, GatewayFrame, Receipt } from "../wire.js";
+import type { DeviceFrame, GatewayFrame, Message, Receipt, ReceiptCounts } from "../wire.js";
 
 /** Receipts has the cursors of one timeline. Live receipts keep them current once they were listed. */
 export class Receipts {
@@ -13,6 +13,8 @@ export class Receipts {
   /** Counts the restarts. A listing from before one is void. */
   #round = 0;
   #learnt = false;
+  /** Only if the conversation is large. The cursors are then only the highest ones. */
+  counts?: ReceiptCounts;
   #retry?: ReturnType<typeof setTimeout>;
 
   constructor(readonly timeline: string, readonly changed: () => void) {}
@@ -40,6 +42,26 @@ export class Receipts {
     this.changed();
   }
 
+  /** Takes the counts that stand for the cursors, or the news that the conversation has become small. */
+  count(counts: ReceiptCounts): void {
+    this.clear();
+    if (!num(counts.last_seq_id)) return;
+    this.counts = counts;
+    this.nextPage = undefined;
+    for (const marks of counts.highest ?? []) this.take({ ...marks, reader: marks.user });
+  }
+
+  /** Returns `Window.readBy`. */
+  readBy(messages: Message[]): Record<number, number> | undefined {
+    if (!this.counts) return undefined;
+    const users: Record<number, number> = {};
+    for (const seq of messages.map(seqOf)) {
+      for (const count of this.counts.read ?? []) if (seqOf(count) <= seq) users[seq] = num(count.users);
+      if (seq > num(this.counts.last_seq_id)) users[seq] = 0;
+    }
+    return users;
+  }
+
   /** Notes that receipts may have been missed. The marks stay until an open or a listing replaces them. */
   restart(open: boolean): void {
     this.open = open;
@@ -54,6 +76,7 @@ export class Receipts {
     this.restart(this.open);
     this.nextPage = "";
     this.#byReader.clear();
+    this.counts = undefined;
     this.#learnt = true;
     this.changed();
   }
