@@ -22,7 +22,7 @@ func TestBackend(t *testing.T) {
 		"tokens": testTokens, "revocation": testRevocation, "roles": testRoles, "direct": testDirect,
 		"open groups": testOpenGroups, "stale decision": testStaleDecision, "attachments": testAttachments,
 		"bad input": testBadInput, "subscriptions": testSubscriptions, "dialogs": testDialogs,
-		"sign out": testSignOut, "delete account": testDeleteAccount, "lifetime": testLifetime,
+		"sign out": testSignOut, "delete account": testDeleteAccount, "lifetime": testLifetime, "bot": testBot,
 		"permissions": testPermissions, "blocks": testBlocks, "take down": testTakeDown,
 	} {
 		t.Run(name, func(t *testing.T) { test(site{t, s.backend, s.admin}) })

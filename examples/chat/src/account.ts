@@ -18,6 +18,8 @@ export class Account {
   badge = 0;
   /** The id of the conversation on the screen, or empty. */
   openId = "";
+  /** The ids of the messages that the bot is to answer when they have arrived. */
+  readonly questions = new Set<string>();
   /** The SeqId at which it opens, or 0 for its newest message. */
   #openAt = 0;
   #conversations = new Map<string, Conversation>();
@@ -120,6 +122,9 @@ export class Account {
     }
     if (event.kind === "revised" && event.new.revision?.redacted) {
       this.#conversations.get(event.timeline)?.removed.add(seqOf(event.new));
+    }
+    if (event.kind === "arrived" && this.questions.delete(event.new.message_id!)) {
+      this.backend.ask(event.timeline, seqOf(event.new)).catch(console.warn);
     }
     if (event.kind !== "arrived" || event.timeline !== this.openId) return;
     // Each change of the members or their permissions comes with a notice.

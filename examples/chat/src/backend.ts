@@ -90,6 +90,11 @@ export class Backend {
     return this.#call("permissions", { conversation, ...permissions });
   }
 
+  /** Has the bot answer a message of the user. */
+  ask(conversation: string, seq_id: number): Promise<string> {
+    return this.#call("ask", { conversation, seq_id });
+  }
+
   /** Returns the key of the push server, or "" if there is none. */
   pushKey(): Promise<string> {
     return this.#call("push-key", {});

@@ -114,7 +114,8 @@ export class Composer {
     this.#set({ text: "" });
     if (!edited) this.onSend();
     try {
-      await (about?.edit ? device.edit(openId, about.line.seq, content) : device.send(openId, content));
+      const id = await (edited ? device.edit(openId, edited.seq, content) : device.send(openId, content));
+      if (!edited && payload.startsWith("/bot ")) this.account.questions.add(id);
     } catch (error) {
       this.#drafts.set(place, { ...draft, refusal: (error as Error).message });
       this.render();

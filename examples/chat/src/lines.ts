@@ -1,6 +1,6 @@
 import { reactionOf, seqOf, tagsOf, textOf, threadOf } from "@tidemark/device";
 import type { Message, Operation, Summary, Window } from "@tidemark/device";
-import { nameOf, service } from "./names.js";
+import { bot, nameOf, service } from "./names.js";
 import { takeOldReaction, type OldReactions } from "./reactions.js";
 
 /** Line is a message as the user sees it, with what the outbox is about to do to it. */
@@ -50,7 +50,7 @@ export function lineOf(m: Message): Line {
   return {
     id: m.message_id!, seq: seqOf(m), sender: nameOf(m.sender), text: textOf(m), oldReactions: new Map(),
     time: new Date(m.client_time ?? m.server_time!), attributes: m.attributes ?? {},
-    edited: !!(m.revision ?? m.attributes?.edited), tags: tagsOf(m), root: threadOf(m),
+    edited: m.sender !== bot && !!(m.revision ?? m.attributes?.edited), tags: tagsOf(m), root: threadOf(m),
     notice: m.sender === service, ...(m.revision?.redacted && recalled), ...(m.revision?.expired && expired),
   };
 }
@@ -71,8 +71,13 @@ export function linesOf(window: Window | undefined, user: string): Line[] {
   const messages = (window?.messages ?? []).filter((m) => seqOf(m) >= start);
   // A direct conversation has only what was said before the block.
   const covered = new Set(window?.timeline.direct ? [] : window?.blocked);
-  const lines = messages.filter(hasLine).map((m): Line =>
-    ({ ...lineOf(m), summary: window?.summaries?.[seqOf(m)], ...(covered.has(seqOf(m)) && blocked) }));
+  const lines = messages.filter(hasLine).map((m): Line => {
+    const line = lineOf(m);
+    return {
+      ...line, text: window?.streamed?.[line.seq] ?? line.text, summary: window?.summaries?.[line.seq],
+      ...(covered.has(line.seq) && blocked),
+    };
+  });
   const bySeq = new Map(lines.map((line) => [line.seq, line]));
   const takeReaction = (sender: string, m: Message | Operation) => {
     const target = m.type === "reaction" && bySeq.get(Number(m.attributes?.target));

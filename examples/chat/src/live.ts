@@ -13,6 +13,8 @@ export class Live {
   online = new Map<string, number>();
   /** The names of those who are typing. */
   typing: string[] = [];
+  /** Who has read a message of a large group, by SeqId, once the user has asked. */
+  readonly readers = new Map<number, string>();
   #marks = new Map<string, Marks>();
   #conversation = "";
   #stopConversation: Unsubscribe[] = [];
@@ -28,6 +30,7 @@ export class Live {
     this.#stopConversation.splice(0).forEach((stop) => stop());
     this.typing = [];
     this.#marks.clear();
+    this.readers.clear();
     if (!conversation) return;
     this.#stopConversation = [
       this.device.typing(conversation, (users) => {
@@ -55,6 +58,18 @@ export class Live {
       this.changed();
     }, console.warn);
     if (overlap) stop?.();
+  }
+
+  /** Asks for the first users who have read a message of the user. */
+  async nameReaders(seq: number, user: string): Promise<void> {
+    const timeline = this.#conversation;
+    const request = { timeline, read_at_least: String(seq), page_size: 50 };
+    const { list_cursors: page } = await this.device.call({ list_cursors: request });
+    if (!page || timeline !== this.#conversation) return;
+    const names = new Set((page.cursors ?? []).map((cursor) => nameOf(cursor.reader)));
+    names.delete(user);
+    this.readers.set(seq, [...names].join(", ") + (page.next_page_token ? " and others" : ""));
+    this.changed();
   }
 
   /** Returns those of the users who have read a message, or who have stored it on a device. */

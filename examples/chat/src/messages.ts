@@ -131,8 +131,14 @@ function state({ id, state, reason, detail }: Operation): HTMLElement {
 function receipt(c: Conversation, seq: number): HTMLElement {
   const read = c.account.live.reached(c.others, "read", seq);
   const delivered = c.account.live.reached(c.others, "delivered", seq);
-  if (!c.isGroup || !read.length) {
+  // Of a large group, the device has only the highest marks, and counts for the newest messages.
+  const counts = c.window?.readBy;
+  if (!c.isGroup || !read.length || (counts && !counts[seq])) {
     return h("p", { class: "state" }, read.length ? "Read" : delivered.length ? "Delivered" : "Sent");
+  }
+  if (counts) {
+    return h("details", { class: "receipt" }, h("summary", { "data-readers": seq }, `Read by ${counts[seq]}`),
+      c.account.live.readers.get(seq) ?? "…");
   }
   const summary = h("summary", {}, `Read by ${read.length} of ${c.others.length}`);
   return h("details", { class: "receipt" }, summary, read.join(", "));

@@ -37,6 +37,10 @@ export class Thread {
     this.#list.onpointerover = ({ target }) => this.#nameReactors((target as Element).closest(".reactions button"));
     onButton(this.#list, (data) =>
       (data.quoted ? this.#showQuoted(Number(data.quoted)) : this.#act(data.do, data.id!, data.emoji!)));
+    this.#list.addEventListener("click", ({ target }) => {
+      const seq = Number((target as HTMLElement).dataset.readers);
+      if (seq) account.live.nameReaders(seq, account.user).catch(() => {}); // offline it has none
+    });
     this.#scroll.onkeydown = (event) => this.#move(event);
     this.#scroll.addEventListener("focusin", account.changed);
     this.#scroll.addEventListener("focusout", account.changed);
