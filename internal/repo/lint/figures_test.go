@@ -25,6 +25,7 @@ var settings = map[string][]string{
 	"docs/build/presence.md":          {"2 seconds", "4 seconds"},
 	"docs/operate/backup.md":          {"3 seconds"},
 	"docs/operate/console.md":         {"3 seconds"},
+	"docs/operate/monitoring.md":      {"30 seconds"},
 	"docs/operate/proxies.md":         {"300 ms"},
 	"docs/operate/servers.md":         {"30 seconds"},
 	"docs/operate/troubleshooting.md": {"3 seconds", "30 seconds"},
