@@ -127,14 +127,14 @@ func (a *app) expandPaths(cmd *cobra.Command) error {
 
 // commandLineOnly are the commands that end a node's part in its cluster. They take the node from
 // the command line only, never from the settings for "tidemark serve".
-var commandLineOnly = map[string]bool{"rebuild": true, "recover": true}
+var commandLineOnly = map[string]bool{"tidemark rebuild": true, "tidemark recover": true}
 
 // isCommandLineOnly reports whether a flag of a command only shares its name with a setting.
 func isCommandLineOnly(cmd *cobra.Command, flag *pflag.Flag) bool {
 	if cmd.Name() == "dev" {
 		return flag.Name == "archive" || flag.Name == "search" // switches here, and locations for the servers
 	}
-	return commandLineOnly[cmd.Name()] && cmd.LocalNonPersistentFlags().Lookup(flag.Name) != nil
+	return commandLineOnly[cmd.CommandPath()] && cmd.LocalNonPersistentFlags().Lookup(flag.Name) != nil
 }
 
 // settings returns the flags that the environment and the file may set for a command: those of serve, of gateway, and

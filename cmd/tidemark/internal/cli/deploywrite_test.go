@@ -104,6 +104,9 @@ func TestDeployNamesTheLineOfAMistakeAndWritesNothing(t *testing.T) {
 	s := site{t, t.TempDir()}
 	for _, c := range [][3]string{
 		{"cluster: chat", "cluster: My Chat", "line 1: "},
+		{"cluster: chat", "cluster: chat: x", "line 1: yaml"},
+		{"cluster: chat", "cluster:\u00a0chat", "line 1 has a no-break space"},
+		{"cluster: chat", "```yaml\ncluster: chat", "fence in line 1"},
 		{"127.0.9.2", "127.0.9.256", "line 4: n2 must have the IP address"},
 		{"127.0.9.2", "127.0.9.1", "line 4: http-listen of node@n1 and"},
 		{"  n2:", "  n1:", "line 4: n1 is given twice"},

@@ -19,10 +19,12 @@ type rightsFlags struct {
 func (f *rightsFlags) register(cmd *cobra.Command) {
 	f.verbs.register(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.set.Name, "rights", "", "grant a named `set` in place of VERBS: "+strings.Join(rights.Names(), ", "))
+	flags.StringVar(&f.set.Name, "rights", "",
+		"grant a named `set` in place of VERBS: "+strings.Join(rights.Names(), ", "))
 	flags.StringVar(&f.set.Users, "users", "", "with --rights backend, the `prefix` of the users to sign out and erase")
 	flags.StringVar(&f.set.Hook, "hook", "", "with --rights hook, the `name` of the hook")
-	flags.StringSliceVar(&f.set.Events, "events", nil, "with --rights hook, its `types` of events, if not the default ones")
+	flags.StringSliceVar(&f.set.Events, "events", nil,
+		"with --rights hook, its `types` of events, if not the default ones")
 }
 
 // parse returns the grants of SUBJECT VERBS [SCOPE], or with --rights those of SUBJECT [SCOPE].

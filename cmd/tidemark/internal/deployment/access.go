@@ -113,7 +113,8 @@ func (d *Deployment) checkUsers(ofNode settings) error {
 	line := cmp.Or(ofNode[usersFlag].line, ofNode["jwt-issuer"].line)
 	for _, principal := range d.principals() {
 		if line > 0 && strings.HasPrefix(principal, ofNode.text(usersFlag)) {
-			return mistakef(line, `a user's token could sign in as %s; give users a prefix of their own, as in %s: "user:"`,
+			return mistakef(line,
+				`a user's token could sign in as %s; give users a prefix of their own, as in %s: "user:"`,
 				principal, usersFlag)
 		}
 	}

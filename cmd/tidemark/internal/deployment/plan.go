@@ -142,7 +142,11 @@ func (p *Plan) keys(ctx context.Context) error {
 		delete(have, key.name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(have)) {
-		p.Changes = append(p.Changes, Change{Remove, "key", name + " of " + have[name].GetPrincipal(),
+		what := name + " of " + have[name].GetPrincipal()
+		if slices.ContainsFunc(p.file.holders(), func(h holder) bool { return strings.HasPrefix(name, h.id+".") }) {
+			what += ", which is in use until its successor is installed"
+		}
+		p.Changes = append(p.Changes, Change{Remove, "key", what,
 			func(ctx context.Context) (client.AccessChanged, error) { return access.RevokeKey(ctx, name) }})
 	}
 	return nil
@@ -152,7 +156,8 @@ func (p *Plan) keys(ctx context.Context) error {
 func (p *Plan) key(ctx context.Context, h holder, key apiKey, record *pb.ApiKey) error {
 	unusable := func(why string) {
 		p.Unusable = append(p.Unusable,
-			fmt.Sprintf("the key %s %s; make a new one with `tidemark deploy write --renew %s`", key.name, why, h.renewedAs))
+			fmt.Sprintf("the key %s %s; make a new one with `tidemark deploy write --renew %s`",
+				key.name, why, h.renewedAs))
 	}
 	if record == nil {
 		if _, had := p.dir.ledger.Keys[key.name]; had {

@@ -36,7 +36,8 @@ var (
 		ports: map[string]int{"device-listen": 7405, "admin-listen": 7406},
 	}
 	search = &kind{
-		name: rights.Search, command: "search serve", unit: "tidemark-search", user: "tidemark-search", config: "search",
+		name: rights.Search, command: "search serve", unit: "tidemark-search",
+		user: "tidemark-search", config: "search",
 		ports: map[string]int{"search-listen": 7407, "search-admin-listen": 7409}, derived: []string{"index-dir"},
 	}
 	hook = &kind{

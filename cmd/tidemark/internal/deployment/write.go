@@ -181,7 +181,8 @@ func (w *writer) noteLeftovers() error {
 	machines, err := os.ReadDir(w.dir.in("machines"))
 	for _, m := range machines {
 		if m.IsDir() && !slices.ContainsFunc(w.Machines, func(o Outcome) bool { return o.Machine == m.Name() }) {
-			w.notef("The file no longer uses %s. Stop its servers, and delete %s.", m.Name(), w.dir.in("machines", m.Name()))
+			w.notef("The file no longer uses %s. Stop its servers, and delete %s.",
+				m.Name(), w.dir.in("machines", m.Name()))
 		}
 	}
 	certificates, unlisted := fs.Glob(os.DirFS(w.dir.in("certs")), "node-*.crt")

@@ -54,7 +54,7 @@ func (s Set) For(subject tidemark.Subject) ([]tidemark.Grant, error) {
 	}
 	// A server's --prefix conv also selects convoy/1, which a grant on conv does not cover.
 	if s.Scope != "" && !strings.HasSuffix(s.Scope, "/") {
-		return nil, fmt.Errorf("the prefix %q must end with a slash, because grants match whole parts of an id", s.Scope)
+		return nil, fmt.Errorf("the prefix %q must end with a slash: grants match whole parts of an id", s.Scope)
 	}
 	for i := range grants {
 		grants[i].Subject = subject

@@ -66,7 +66,8 @@ func (c *Config) checkNotRunning() error {
 			return nil
 		}
 	}
-	return fmt.Errorf("--data-dir %s has no data, and %w; after a restart it would be empty", c.DataDir, ErrRunsElsewhere)
+	return fmt.Errorf("--data-dir %s has no data, and %w; after a restart it would be empty",
+		c.DataDir, ErrRunsElsewhere)
 }
 
 // HasNoData reports whether no node has used a data directory.

@@ -39,13 +39,22 @@ func Read(path string) (*yaml.Node, error) {
 	}
 }
 
-// explain adds the cause of a syntax error if an editor does not show it.
+// explain adds the cause of a syntax error that comes from copying the text.
 func explain(err error, text []byte) error {
 	for i, line := range bytes.Split(text, []byte("\n")) {
-		line = bytes.TrimLeft(line, " ")
-		if bytes.HasPrefix(line, []byte("\t")) || bytes.HasPrefix(line, []byte("\u00a0")) {
-			return fmt.Errorf("%w; line %d is indented with a tab or a no-break space, and YAML needs spaces", err, i+1)
+		switch line = bytes.TrimLeft(line, " "); {
+		case bytes.HasPrefix(line, []byte("\t")):
+			return fmt.Errorf("%w; line %d is indented with a tab, and YAML needs spaces", err, i+1)
+		case bytes.Contains(line, []byte("\u00a0")):
+			return fmt.Errorf("%w; line %d has a no-break space, and YAML needs ordinary ones", err, i+1)
+		case bytes.HasPrefix(line, []byte("```")):
+			return fmt.Errorf("%w; remove the Markdown fence in line %d", err, i+1)
 		}
+	}
+	// The parser leaves out the number of the first line.
+	first, _, _ := bytes.Cut(text, []byte("\n"))
+	if alone := yaml.Unmarshal(first, new(yaml.Node)); alone != nil && alone.Error() == err.Error() {
+		return fmt.Errorf("line 1: %w", err)
 	}
 	return err
 }
