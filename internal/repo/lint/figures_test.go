@@ -25,6 +25,7 @@ var settings = map[string][]string{
 	"docs/build/presence.md":          {"2 seconds", "4 seconds"},
 	"docs/operate/backup.md":          {"3 seconds"},
 	"docs/operate/console.md":         {"3 seconds"},
+	"docs/operate/measuring.md":       {"20 likes a second"},
 	"docs/operate/monitoring.md":      {"30 seconds"},
 	"docs/operate/proxies.md":         {"300 ms"},
 	"docs/operate/servers.md":         {"30 seconds"},
@@ -32,7 +33,7 @@ var settings = map[string][]string{
 	"docs/reference/calls.md":         {"30 seconds"},
 	"docs/reference/clients.md":       {"1 s", "5 s", "2 seconds", "5 seconds", "7 seconds"},
 	"docs/reference/device.md":        {"100 ms", "150 ms", "500 ms", "10 seconds", "30 seconds"},
-	"docs/reference/frames.md":        {"8 seconds", "100 ms"},
+	"docs/reference/frames.md":        {"8 seconds", "30 seconds", "100 ms"},
 	"docs/reference/gateway.md": {
 		"50 ms", "200 ms", "250 ms", "5 seconds", "5,000 changed timelines a second", "10 ms",
 		"25 ms", "80 ms", "30 ms", "6 s", "10 s", "7 seconds", "10 seconds",
