@@ -420,7 +420,8 @@ func (w *world) checkComplete() {
 		l := w.cluster.log(id)
 		if l != nil && !l.removed &&
 			(t.Priority > Background || w.ledger.IsConversation(id) && l.first == 1 && w.cluster.epoch == 1) {
-			w.require(t.Complete >= l.lastDelivered(), "hole forgotten: %s, of %d", describeTimeline(t.Timeline), l.last())
+			w.require(t.Complete >= l.lastDelivered(), "hole forgotten: %s, of %d",
+				describeTimeline(t.Timeline), l.last())
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 // post in another one costs a sync of the dialogs and a pull.
 const (
 	maxChannels = 16
-	// channelLead is how much newer a post must be to take over a subscription, so that busy channels do not take turns.
+	// channelLead is how much newer a post must be to take over a subscription. Busy channels must not take turns.
 	channelLead = 10 * time.Minute
 )
 

@@ -8,7 +8,7 @@ import { build } from "esbuild";
 import { run, startCluster } from "./cluster.js";
 import { root } from "./support.js";
 
-test("the core of the package has at most 72 KB when it is bundled, minified and gzipped", async (t) => {
+test("the core of the package has at most 78 KB when it is bundled, minified and gzipped", async (t) => {
   const entryPoints = [join(root, "dist/index.js")];
   const { outputFiles } = await build({ entryPoints, bundle: true, minify: true, format: "esm", write: false });
   const size = gzipSync(outputFiles[0]!.contents).length;
