@@ -77,6 +77,17 @@ func (c *Client) ImportTrimmed(ctx context.Context, timeline tidemark.TimelineID
 	}})
 }
 
+// ImportMarks marks a timeline as read up to a SeqID, with all its threads and mentions, for 1 to 1,000 users. It
+// passes over those who are no participants, and lowers no mark. It needs the verb ack-any and feature level 20. It is
+// idempotent, and a call that fails may have raised some of the marks.
+func (c *Client) ImportMarks(
+	ctx context.Context, timeline tidemark.TimelineID, read tidemark.SeqID, users ...tidemark.Principal,
+) error {
+	marks := &pb.ImportedMarks{Users: names(users), ReadSeqId: uint64(read)}
+	_, err := c.importHistory(ctx, &pb.ImportRequest{Timeline: string(timeline), Marks: marks})
+	return err
+}
+
 func (c *Client) importHistory(ctx context.Context, request *pb.ImportRequest) (Imported, error) {
 	kind := call{name: "Import", write: true, repeatable: true}
 	reply, err := ask(ctx, c, kind, importAnywhere, request)

@@ -7,7 +7,11 @@ import (
 
 // Acks applies the Acks of many readers in order, each as if it were a command of its own. It needs LevelAcks. Its
 // result is an AcksResult.
-type Acks struct{ Acks []Ack }
+type Acks struct {
+	Acks []Ack
+	// AllTags makes the Read of each item with Participant hold for all tags too. An Ack with a failed item marks none.
+	AllTags bool
+}
 
 // AcksResult is the outcome of an Acks, with one element for each Ack.
 type AcksResult struct{ Results []AckResult }
@@ -19,12 +23,16 @@ func (a *Acks) fields(c *coder.Coder) {
 	for ack := range coder.Messages(c, 1, "ack", &a.Acks) {
 		ack.fields(c)
 	}
+	coder.Flag(c, 2, &a.AllTags)
 }
 
 func (a *Acks) load() raftlog.Load {
 	load := raftlog.Load{Weight: 1, Parts: len(a.Acks)}
 	for i := range a.Acks {
 		load.Weight += len(a.Acks[i].Items)
+		if a.AllTags {
+			load.Weight += dialogWrites * len(a.Acks[i].Items)
+		}
 	}
 	return load
 }
@@ -33,7 +41,10 @@ func (t *transition) acks(c *Acks) (result AcksResult, err error) {
 	result.Results = make([]AckResult, len(c.Acks))
 	for i := range c.Acks {
 		t.beginCommand() // a gateway compares the commands in the news of dialogs with the Acks of a session
-		if result.Results[i], err = t.ack(&c.Acks[i]); err != nil {
+		if result.Results[i], err = t.ack(&c.Acks[i]); err == nil && c.AllTags {
+			err = importing{t}.markTags(&c.Acks[i], result.Results[i].Heads)
+		}
+		if err != nil {
 			return AcksResult{}, err
 		}
 	}

@@ -177,6 +177,7 @@ var golden = []struct {
 	{"record-erasure", someRecord.Encode(), command{kind: kindRecordErasure, recordErasure: &someRecord}},
 	{"count-erased", someCounted.Encode(), command{kind: kindCountErased, countErased: &someCounted}},
 	{"acks", someAcks.Encode(), command{kind: kindAcks, acks: &someAcks}},
+	{"acks_all_tags", importedMarks.Encode(), command{kind: kindAcks, acks: &importedMarks}},
 	{"append_timed", someTimed.Encode(), command{kind: kindAppend, append: someTimed}},
 	{"import_terms", someTerms.Encode(), command{kind: kindImport, imp: someTerms}},
 	{"expire", someExpire.Encode(), command{kind: kindExpire, expire: &someExpire}},
@@ -462,5 +463,7 @@ var (
 )
 
 var someCounted = CountErased{User: "bob", Command: DeleteTimeline{Timeline: "inbox/bob"}.Encode()}
+
+var importedMarks = Acks{Acks: []Ack{someAck}, AllTags: true}
 
 var someAcks = Acks{Acks: []Ack{someAck, {Reader: "ann", Partial: true}}}

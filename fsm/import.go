@@ -323,6 +323,23 @@ func (t importing) reviseSetting(head *tidemark.Head, revised *tidemark.Message)
 	return t.batch.Dialogs().TakeSetting(head, revised)
 }
 
+// markTags follows an Ack of Acks.AllTags. heads are those of its items that have succeeded.
+func (t importing) markTags(a *Ack, heads []tidemark.Head) error {
+	if len(heads) != len(a.Items) || a.Reader.User() != string(a.Reader) {
+		return nil
+	}
+	for i, item := range a.Items {
+		if item.Read == nil || !item.Participant {
+			continue
+		}
+		t.delivered += dialogWrites
+		if err := t.batch.Dialogs().RaiseAllTags(&heads[i], tidemark.Principal(a.Reader), *item.Read); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // businessError refuses a command. It is the same on every replica, so it is a result, and does not
 // stop the machine.
 type businessError struct{ error }

@@ -53,6 +53,25 @@ func (d DialogBatch) MarkAllTags(h *tidemark.Head, user tidemark.Principal) erro
 	return err
 }
 
+// RaiseAllTags makes the messages up to a SeqID read under each tag. The user's cursor must have passed them with
+// their replies, which settles collapsed threads. It writes nothing unless the mark passes a tagged message.
+func (d DialogBatch) RaiseAllTags(h *tidemark.Head, user tidemark.Principal, read tidemark.SeqID) error {
+	if _, found, err := d.Settings(h.Number, user); !found || err != nil {
+		return err
+	}
+	v, reader := &d.batch.view, keyOfUser(string(user))
+	before, err := v.tagMark(h.Number, reader, tagName{}, 0)
+	if err != nil {
+		return err
+	}
+	next, err := v.firstIn(tagSeries{number: h.Number}, max(h.First, before+1))
+	if err != nil || next == 0 || next > read {
+		return err
+	}
+	d.batch.engine.Set(tagMarkKey(h.Number, reader, tagName{}), binary.AppendUvarint(nil, uint64(read)))
+	return d.edit(h.Number, tidemark.ReaderID(user), func(*cursorRecord) bool { return true })
+}
+
 // MarkTag raises a read mark of a user who has a dialog. It stores only a mark that passes a message which the user can
 // see, so made-up tags take no space and tell nothing of hidden history.
 func (d DialogBatch) MarkTag(h *tidemark.Head, user tidemark.Principal, mark tidemark.TagMark) error {

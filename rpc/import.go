@@ -15,7 +15,28 @@ import (
 
 // Import implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Import(ctx context.Context, req *tidemarkv1.ImportRequest) (*tidemarkv1.ImportResponse, error) {
+	if req.GetMarks() != nil {
+		return write(ctx, s, req, parseImportedMarks, (*service.Service).ImportMarks, toMarksResponse,
+			(*leaderConnection).Import)
+	}
 	return write(ctx, s, req, parseImport, (*service.Service).Import, toImportResponse, (*leaderConnection).Import)
+}
+
+func parseImportedMarks(req *tidemarkv1.ImportRequest) (*service.ImportedMarks, error) {
+	if len(req.GetItems()) > 0 || len(req.GetPreviousDigest()) > 0 || req.GetTrimmed() != nil {
+		return nil, tidemark.Invalid("marks", "must not be given beside items, previous_digest or trimmed")
+	}
+	marks := &service.ImportedMarks{
+		Timeline: tidemark.TimelineID(req.GetTimeline()), Read: tidemark.SeqID(req.GetMarks().GetReadSeqId()),
+	}
+	for _, user := range req.GetMarks().GetUsers() {
+		marks.Users = append(marks.Users, tidemark.Principal(user))
+	}
+	return marks, nil
+}
+
+func toMarksResponse(at tidemark.Position) *tidemarkv1.ImportResponse {
+	return &tidemarkv1.ImportResponse{Position: at.Token()}
 }
 
 func toImportResponse(w service.Written[fsm.ImportResult]) *tidemarkv1.ImportResponse {

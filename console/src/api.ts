@@ -743,6 +743,7 @@ export interface ImportRequest {
   items: Message[];
   previous_digest: string;
   trimmed?: Message;
+  marks?: ImportedMarks;
 }
 
 export interface ImportResponse {
@@ -1517,6 +1518,11 @@ export interface UserUnread {
 export interface History {
   cluster_id: string;
   epoch: number;
+}
+
+export interface ImportedMarks {
+  users: string[];
+  read_seq_id: string;
 }
 
 export type CursorOrder =

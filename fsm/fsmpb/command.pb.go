@@ -4143,8 +4143,10 @@ func (x *TendUsers) GetForgetBefore() uint64 {
 
 // Acks applies each Ack as if it were a command of its own. It needs feature level 20.
 type Acks struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Acks          []*Ack                 `protobuf:"bytes,1,rep,name=acks,proto3" json:"acks,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Acks  []*Ack                 `protobuf:"bytes,1,rep,name=acks,proto3" json:"acks,omitempty"`
+	// The read mark of each item of a participant also holds for all tags.
+	AllTags       bool `protobuf:"varint,2,opt,name=all_tags,json=allTags,proto3" json:"all_tags,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4184,6 +4186,13 @@ func (x *Acks) GetAcks() []*Ack {
 		return x.Acks
 	}
 	return nil
+}
+
+func (x *Acks) GetAllTags() bool {
+	if x != nil {
+		return x.AllTags
+	}
+	return false
 }
 
 // Expire redacts a message whose timer has run out.
@@ -4711,9 +4720,10 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x12\x18\n" +
 	"\acommand\x18\x02 \x01(\fR\acommand\"0\n" +
 	"\tTendUsers\x12#\n" +
-	"\rforget_before\x18\x01 \x01(\x04R\fforgetBefore\"0\n" +
+	"\rforget_before\x18\x01 \x01(\x04R\fforgetBefore\"K\n" +
 	"\x04Acks\x12(\n" +
-	"\x04acks\x18\x01 \x03(\v2\x14.tidemark.fsm.v1.AckR\x04acks\"M\n" +
+	"\x04acks\x18\x01 \x03(\v2\x14.tidemark.fsm.v1.AckR\x04acks\x12\x19\n" +
+	"\ball_tags\x18\x02 \x01(\bR\aallTags\"M\n" +
 	"\x06Expire\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x10\n" +

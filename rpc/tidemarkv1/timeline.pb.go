@@ -9549,7 +9549,10 @@ type ImportRequest struct {
 	PreviousDigest []byte `protobuf:"bytes,3,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
 	// In place of items, for a timeline of which all messages were trimmed: the last one, of
 	// which only seq_id, server_time and digest are given. What is appended next follows it.
-	Trimmed       *Message `protobuf:"bytes,4,opt,name=trimmed,proto3" json:"trimmed,omitempty"`
+	Trimmed *Message `protobuf:"bytes,4,opt,name=trimmed,proto3" json:"trimmed,omitempty"`
+	// In place of items: marks the history as read. It needs the verb ack-any in place of import, and feature
+	// level 20. The response has only a position. A call that fails may have marked it for some of the users.
+	Marks         *ImportedMarks `protobuf:"bytes,5,opt,name=marks,proto3" json:"marks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9612,6 +9615,68 @@ func (x *ImportRequest) GetTrimmed() *Message {
 	return nil
 }
 
+func (x *ImportRequest) GetMarks() *ImportedMarks {
+	if x != nil {
+		return x.Marks
+	}
+	return nil
+}
+
+// ImportedMarks says that some participants have read a history, with all its threads and mentions.
+type ImportedMarks struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// 1 to 1,000. A user who is no participant is passed over.
+	Users []string `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
+	// Their read marks rise to this SeqId, and so do those of all tags.
+	ReadSeqId     uint64 `protobuf:"varint,2,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ImportedMarks) Reset() {
+	*x = ImportedMarks{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportedMarks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportedMarks) ProtoMessage() {}
+
+func (x *ImportedMarks) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ImportedMarks.ProtoReflect.Descriptor instead.
+func (*ImportedMarks) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
+}
+
+func (x *ImportedMarks) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *ImportedMarks) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
 type ImportResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The timeline after it.
@@ -9625,7 +9690,7 @@ type ImportResponse struct {
 
 func (x *ImportResponse) Reset() {
 	*x = ImportResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9637,7 +9702,7 @@ func (x *ImportResponse) String() string {
 func (*ImportResponse) ProtoMessage() {}
 
 func (x *ImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9650,7 +9715,7 @@ func (x *ImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportResponse.ProtoReflect.Descriptor instead.
 func (*ImportResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ImportResponse) GetTimeline() *Timeline {
@@ -9683,7 +9748,7 @@ type ListPoliciesRequest struct {
 
 func (x *ListPoliciesRequest) Reset() {
 	*x = ListPoliciesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9695,7 +9760,7 @@ func (x *ListPoliciesRequest) String() string {
 func (*ListPoliciesRequest) ProtoMessage() {}
 
 func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9708,7 +9773,7 @@ func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesRequest.ProtoReflect.Descriptor instead.
 func (*ListPoliciesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ListPoliciesRequest) GetConsistency() *Consistency {
@@ -9729,7 +9794,7 @@ type ListPoliciesResponse struct {
 
 func (x *ListPoliciesResponse) Reset() {
 	*x = ListPoliciesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9741,7 +9806,7 @@ func (x *ListPoliciesResponse) String() string {
 func (*ListPoliciesResponse) ProtoMessage() {}
 
 func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9754,7 +9819,7 @@ func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesResponse.ProtoReflect.Descriptor instead.
 func (*ListPoliciesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ListPoliciesResponse) GetPolicies() []*Policy {
@@ -9790,7 +9855,7 @@ type DeleteTimelineRequest struct {
 
 func (x *DeleteTimelineRequest) Reset() {
 	*x = DeleteTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9802,7 +9867,7 @@ func (x *DeleteTimelineRequest) String() string {
 func (*DeleteTimelineRequest) ProtoMessage() {}
 
 func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9815,7 +9880,7 @@ func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineRequest.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *DeleteTimelineRequest) GetTimeline() string {
@@ -9846,7 +9911,7 @@ type DeleteTimelineResponse struct {
 
 func (x *DeleteTimelineResponse) Reset() {
 	*x = DeleteTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9858,7 +9923,7 @@ func (x *DeleteTimelineResponse) String() string {
 func (*DeleteTimelineResponse) ProtoMessage() {}
 
 func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9871,7 +9936,7 @@ func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineResponse.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *DeleteTimelineResponse) GetTimeline() *Timeline {
@@ -9900,7 +9965,7 @@ type GetTimelineRequest struct {
 
 func (x *GetTimelineRequest) Reset() {
 	*x = GetTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9912,7 +9977,7 @@ func (x *GetTimelineRequest) String() string {
 func (*GetTimelineRequest) ProtoMessage() {}
 
 func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9925,7 +9990,7 @@ func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineRequest.ProtoReflect.Descriptor instead.
 func (*GetTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *GetTimelineRequest) GetTimeline() string {
@@ -9960,7 +10025,7 @@ type GetTimelineResponse struct {
 
 func (x *GetTimelineResponse) Reset() {
 	*x = GetTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9972,7 +10037,7 @@ func (x *GetTimelineResponse) String() string {
 func (*GetTimelineResponse) ProtoMessage() {}
 
 func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9985,7 +10050,7 @@ func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineResponse.ProtoReflect.Descriptor instead.
 func (*GetTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *GetTimelineResponse) GetTimeline() *Timeline {
@@ -10031,7 +10096,7 @@ type ListTimelinesRequest struct {
 
 func (x *ListTimelinesRequest) Reset() {
 	*x = ListTimelinesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10043,7 +10108,7 @@ func (x *ListTimelinesRequest) String() string {
 func (*ListTimelinesRequest) ProtoMessage() {}
 
 func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10056,7 +10121,7 @@ func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesRequest.ProtoReflect.Descriptor instead.
 func (*ListTimelinesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *ListTimelinesRequest) GetPrefix() string {
@@ -10123,7 +10188,7 @@ type ListTimelinesResponse struct {
 
 func (x *ListTimelinesResponse) Reset() {
 	*x = ListTimelinesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10135,7 +10200,7 @@ func (x *ListTimelinesResponse) String() string {
 func (*ListTimelinesResponse) ProtoMessage() {}
 
 func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10148,7 +10213,7 @@ func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesResponse.ProtoReflect.Descriptor instead.
 func (*ListTimelinesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ListTimelinesResponse) GetCount() uint64 {
@@ -10250,7 +10315,7 @@ type Dialog struct {
 
 func (x *Dialog) Reset() {
 	*x = Dialog{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10262,7 +10327,7 @@ func (x *Dialog) String() string {
 func (*Dialog) ProtoMessage() {}
 
 func (x *Dialog) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10275,7 +10340,7 @@ func (x *Dialog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dialog.ProtoReflect.Descriptor instead.
 func (*Dialog) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Dialog) GetTimeline() string {
@@ -10509,7 +10574,7 @@ type UnreadTotals struct {
 
 func (x *UnreadTotals) Reset() {
 	*x = UnreadTotals{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10521,7 +10586,7 @@ func (x *UnreadTotals) String() string {
 func (*UnreadTotals) ProtoMessage() {}
 
 func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10534,7 +10599,7 @@ func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadTotals.ProtoReflect.Descriptor instead.
 func (*UnreadTotals) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *UnreadTotals) GetUnread() uint64 {
@@ -10616,7 +10681,7 @@ type DialogUpdate struct {
 
 func (x *DialogUpdate) Reset() {
 	*x = DialogUpdate{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10628,7 +10693,7 @@ func (x *DialogUpdate) String() string {
 func (*DialogUpdate) ProtoMessage() {}
 
 func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10641,7 +10706,7 @@ func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogUpdate.ProtoReflect.Descriptor instead.
 func (*DialogUpdate) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *DialogUpdate) GetTimeline() string {
@@ -10772,7 +10837,7 @@ type UpdateDialogsRequest struct {
 
 func (x *UpdateDialogsRequest) Reset() {
 	*x = UpdateDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10784,7 +10849,7 @@ func (x *UpdateDialogsRequest) String() string {
 func (*UpdateDialogsRequest) ProtoMessage() {}
 
 func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10797,7 +10862,7 @@ func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsRequest.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *UpdateDialogsRequest) GetUser() string {
@@ -10834,7 +10899,7 @@ type UpdateDialogsResponse struct {
 
 func (x *UpdateDialogsResponse) Reset() {
 	*x = UpdateDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10846,7 +10911,7 @@ func (x *UpdateDialogsResponse) String() string {
 func (*UpdateDialogsResponse) ProtoMessage() {}
 
 func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10859,7 +10924,7 @@ func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsResponse.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *UpdateDialogsResponse) GetFailed() []*TimelineError {
@@ -10904,7 +10969,7 @@ type ListDialogsRequest struct {
 
 func (x *ListDialogsRequest) Reset() {
 	*x = ListDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10916,7 +10981,7 @@ func (x *ListDialogsRequest) String() string {
 func (*ListDialogsRequest) ProtoMessage() {}
 
 func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10929,7 +10994,7 @@ func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsRequest.ProtoReflect.Descriptor instead.
 func (*ListDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ListDialogsRequest) GetUser() string {
@@ -11003,7 +11068,7 @@ type ListDialogsResponse struct {
 
 func (x *ListDialogsResponse) Reset() {
 	*x = ListDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11015,7 +11080,7 @@ func (x *ListDialogsResponse) String() string {
 func (*ListDialogsResponse) ProtoMessage() {}
 
 func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11028,7 +11093,7 @@ func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsResponse.ProtoReflect.Descriptor instead.
 func (*ListDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ListDialogsResponse) GetDialogs() []*Dialog {
@@ -11090,7 +11155,7 @@ type SyncDialogsRequest struct {
 
 func (x *SyncDialogsRequest) Reset() {
 	*x = SyncDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11102,7 +11167,7 @@ func (x *SyncDialogsRequest) String() string {
 func (*SyncDialogsRequest) ProtoMessage() {}
 
 func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11115,7 +11180,7 @@ func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsRequest.ProtoReflect.Descriptor instead.
 func (*SyncDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *SyncDialogsRequest) GetUser() string {
@@ -11188,7 +11253,7 @@ type SyncDialogsResponse struct {
 
 func (x *SyncDialogsResponse) Reset() {
 	*x = SyncDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11200,7 +11265,7 @@ func (x *SyncDialogsResponse) String() string {
 func (*SyncDialogsResponse) ProtoMessage() {}
 
 func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11213,7 +11278,7 @@ func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsResponse.ProtoReflect.Descriptor instead.
 func (*SyncDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *SyncDialogsResponse) GetDialogs() []*Dialog {
@@ -11299,7 +11364,7 @@ type GetUnreadRequest struct {
 
 func (x *GetUnreadRequest) Reset() {
 	*x = GetUnreadRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11311,7 +11376,7 @@ func (x *GetUnreadRequest) String() string {
 func (*GetUnreadRequest) ProtoMessage() {}
 
 func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11324,7 +11389,7 @@ func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadRequest.ProtoReflect.Descriptor instead.
 func (*GetUnreadRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *GetUnreadRequest) GetUsers() []*UnreadQuery {
@@ -11366,7 +11431,7 @@ type UnreadQuery struct {
 
 func (x *UnreadQuery) Reset() {
 	*x = UnreadQuery{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11378,7 +11443,7 @@ func (x *UnreadQuery) String() string {
 func (*UnreadQuery) ProtoMessage() {}
 
 func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11391,7 +11456,7 @@ func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadQuery.ProtoReflect.Descriptor instead.
 func (*UnreadQuery) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *UnreadQuery) GetUser() string {
@@ -11444,7 +11509,7 @@ type GetUnreadResponse struct {
 
 func (x *GetUnreadResponse) Reset() {
 	*x = GetUnreadResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11456,7 +11521,7 @@ func (x *GetUnreadResponse) String() string {
 func (*GetUnreadResponse) ProtoMessage() {}
 
 func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11469,7 +11534,7 @@ func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadResponse.ProtoReflect.Descriptor instead.
 func (*GetUnreadResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{123}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *GetUnreadResponse) GetUsers() []*UserUnread {
@@ -11520,7 +11585,7 @@ type UserUnread struct {
 
 func (x *UserUnread) Reset() {
 	*x = UserUnread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11532,7 +11597,7 @@ func (x *UserUnread) String() string {
 func (*UserUnread) ProtoMessage() {}
 
 func (x *UserUnread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11545,7 +11610,7 @@ func (x *UserUnread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserUnread.ProtoReflect.Descriptor instead.
 func (*UserUnread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{124}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *UserUnread) GetUser() string {
@@ -11607,7 +11672,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11619,7 +11684,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11632,7 +11697,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{125}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Progress) GetTimeline() string {
@@ -11746,7 +11811,7 @@ type DialogChange struct {
 
 func (x *DialogChange) Reset() {
 	*x = DialogChange{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11758,7 +11823,7 @@ func (x *DialogChange) String() string {
 func (*DialogChange) ProtoMessage() {}
 
 func (x *DialogChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11771,7 +11836,7 @@ func (x *DialogChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogChange.ProtoReflect.Descriptor instead.
 func (*DialogChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{126}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *DialogChange) GetUser() string {
@@ -11796,7 +11861,7 @@ type CountTagsRequest struct {
 
 func (x *CountTagsRequest) Reset() {
 	*x = CountTagsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11808,7 +11873,7 @@ func (x *CountTagsRequest) String() string {
 func (*CountTagsRequest) ProtoMessage() {}
 
 func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11821,7 +11886,7 @@ func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsRequest.ProtoReflect.Descriptor instead.
 func (*CountTagsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{127}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *CountTagsRequest) GetTimeline() string {
@@ -11875,7 +11940,7 @@ type CountTagsResponse struct {
 
 func (x *CountTagsResponse) Reset() {
 	*x = CountTagsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11887,7 +11952,7 @@ func (x *CountTagsResponse) String() string {
 func (*CountTagsResponse) ProtoMessage() {}
 
 func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11900,7 +11965,7 @@ func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsResponse.ProtoReflect.Descriptor instead.
 func (*CountTagsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{128}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *CountTagsResponse) GetCounts() []*TagCount {
@@ -11957,7 +12022,7 @@ type TagCount struct {
 
 func (x *TagCount) Reset() {
 	*x = TagCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11969,7 +12034,7 @@ func (x *TagCount) String() string {
 func (*TagCount) ProtoMessage() {}
 
 func (x *TagCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11982,7 +12047,7 @@ func (x *TagCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagCount.ProtoReflect.Descriptor instead.
 func (*TagCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{129}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *TagCount) GetTag() string {
@@ -12043,7 +12108,7 @@ type MessageSummary struct {
 
 func (x *MessageSummary) Reset() {
 	*x = MessageSummary{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12055,7 +12120,7 @@ func (x *MessageSummary) String() string {
 func (*MessageSummary) ProtoMessage() {}
 
 func (x *MessageSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12068,7 +12133,7 @@ func (x *MessageSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageSummary.ProtoReflect.Descriptor instead.
 func (*MessageSummary) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{130}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *MessageSummary) GetSeqId() uint64 {
@@ -12112,7 +12177,7 @@ type ReactionCount struct {
 
 func (x *ReactionCount) Reset() {
 	*x = ReactionCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12124,7 +12189,7 @@ func (x *ReactionCount) String() string {
 func (*ReactionCount) ProtoMessage() {}
 
 func (x *ReactionCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12137,7 +12202,7 @@ func (x *ReactionCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionCount.ProtoReflect.Descriptor instead.
 func (*ReactionCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{131}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *ReactionCount) GetKey() string {
@@ -12173,7 +12238,7 @@ type TagMark struct {
 
 func (x *TagMark) Reset() {
 	*x = TagMark{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12185,7 +12250,7 @@ func (x *TagMark) String() string {
 func (*TagMark) ProtoMessage() {}
 
 func (x *TagMark) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12198,7 +12263,7 @@ func (x *TagMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
 func (*TagMark) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{132}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *TagMark) GetTag() string {
@@ -12226,7 +12291,7 @@ type MessagePlace struct {
 
 func (x *MessagePlace) Reset() {
 	*x = MessagePlace{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12238,7 +12303,7 @@ func (x *MessagePlace) String() string {
 func (*MessagePlace) ProtoMessage() {}
 
 func (x *MessagePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12251,7 +12316,7 @@ func (x *MessagePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessagePlace.ProtoReflect.Descriptor instead.
 func (*MessagePlace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{133}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *MessagePlace) GetTimeline() string {
@@ -12285,7 +12350,7 @@ type DialogThreads struct {
 
 func (x *DialogThreads) Reset() {
 	*x = DialogThreads{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12297,7 +12362,7 @@ func (x *DialogThreads) String() string {
 func (*DialogThreads) ProtoMessage() {}
 
 func (x *DialogThreads) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12310,7 +12375,7 @@ func (x *DialogThreads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogThreads.ProtoReflect.Descriptor instead.
 func (*DialogThreads) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{134}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *DialogThreads) GetUnread() uint64 {
@@ -12373,7 +12438,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12385,7 +12450,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12398,7 +12463,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{135}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Thread) GetTimeline() string {
@@ -12508,7 +12573,7 @@ type ListThreadsRequest struct {
 
 func (x *ListThreadsRequest) Reset() {
 	*x = ListThreadsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12520,7 +12585,7 @@ func (x *ListThreadsRequest) String() string {
 func (*ListThreadsRequest) ProtoMessage() {}
 
 func (x *ListThreadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12533,7 +12598,7 @@ func (x *ListThreadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreadsRequest.ProtoReflect.Descriptor instead.
 func (*ListThreadsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{136}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *ListThreadsRequest) GetUser() string {
@@ -12612,7 +12677,7 @@ type ListThreadsResponse struct {
 
 func (x *ListThreadsResponse) Reset() {
 	*x = ListThreadsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12624,7 +12689,7 @@ func (x *ListThreadsResponse) String() string {
 func (*ListThreadsResponse) ProtoMessage() {}
 
 func (x *ListThreadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12637,7 +12702,7 @@ func (x *ListThreadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreadsResponse.ProtoReflect.Descriptor instead.
 func (*ListThreadsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{137}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *ListThreadsResponse) GetThreads() []*Thread {
@@ -12681,7 +12746,7 @@ type UpdateBlocksRequest struct {
 
 func (x *UpdateBlocksRequest) Reset() {
 	*x = UpdateBlocksRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12693,7 +12758,7 @@ func (x *UpdateBlocksRequest) String() string {
 func (*UpdateBlocksRequest) ProtoMessage() {}
 
 func (x *UpdateBlocksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12706,7 +12771,7 @@ func (x *UpdateBlocksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocksRequest.ProtoReflect.Descriptor instead.
 func (*UpdateBlocksRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{138}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *UpdateBlocksRequest) GetUser() string {
@@ -12741,7 +12806,7 @@ type UpdateBlocksResponse struct {
 
 func (x *UpdateBlocksResponse) Reset() {
 	*x = UpdateBlocksResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12753,7 +12818,7 @@ func (x *UpdateBlocksResponse) String() string {
 func (*UpdateBlocksResponse) ProtoMessage() {}
 
 func (x *UpdateBlocksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12766,7 +12831,7 @@ func (x *UpdateBlocksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocksResponse.ProtoReflect.Descriptor instead.
 func (*UpdateBlocksResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{139}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *UpdateBlocksResponse) GetPosition() []byte {
@@ -12793,7 +12858,7 @@ type ListBlocksRequest struct {
 
 func (x *ListBlocksRequest) Reset() {
 	*x = ListBlocksRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12805,7 +12870,7 @@ func (x *ListBlocksRequest) String() string {
 func (*ListBlocksRequest) ProtoMessage() {}
 
 func (x *ListBlocksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12818,7 +12883,7 @@ func (x *ListBlocksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBlocksRequest.ProtoReflect.Descriptor instead.
 func (*ListBlocksRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{140}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *ListBlocksRequest) GetUser() string {
@@ -12849,7 +12914,7 @@ type ListBlocksResponse struct {
 
 func (x *ListBlocksResponse) Reset() {
 	*x = ListBlocksResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12861,7 +12926,7 @@ func (x *ListBlocksResponse) String() string {
 func (*ListBlocksResponse) ProtoMessage() {}
 
 func (x *ListBlocksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12874,7 +12939,7 @@ func (x *ListBlocksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBlocksResponse.ProtoReflect.Descriptor instead.
 func (*ListBlocksResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{141}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *ListBlocksResponse) GetUsers() []string {
@@ -12913,7 +12978,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[145]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12925,7 +12990,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[145]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12950,7 +13015,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12962,7 +13027,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12996,7 +13061,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13008,7 +13073,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13837,12 +13902,16 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x11timelines_trimmed\x18\x02 \x01(\x04R\x10timelinesTrimmed\x12)\n" +
 	"\x10messages_trimmed\x18\x03 \x01(\x04R\x0fmessagesTrimmed\x12\x1a\n" +
 	"\bposition\x18\x04 \x01(\fR\bposition\x12\x1c\n" +
-	"\ttruncated\x18\x05 \x01(\bR\ttruncated\"\xb0\x01\n" +
+	"\ttruncated\x18\x05 \x01(\bR\ttruncated\"\xe2\x01\n" +
 	"\rImportRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12*\n" +
 	"\x05items\x18\x02 \x03(\v2\x14.tidemark.v1.MessageR\x05items\x12'\n" +
 	"\x0fprevious_digest\x18\x03 \x01(\fR\x0epreviousDigest\x12.\n" +
-	"\atrimmed\x18\x04 \x01(\v2\x14.tidemark.v1.MessageR\atrimmed\"\x7f\n" +
+	"\atrimmed\x18\x04 \x01(\v2\x14.tidemark.v1.MessageR\atrimmed\x120\n" +
+	"\x05marks\x18\x05 \x01(\v2\x1a.tidemark.v1.ImportedMarksR\x05marks\"E\n" +
+	"\rImportedMarks\x12\x14\n" +
+	"\x05users\x18\x01 \x03(\tR\x05users\x12\x1e\n" +
+	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId\"\x7f\n" +
 	"\x0eImportResponse\x121\n" +
 	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12\x1e\n" +
 	"\n" +
@@ -14232,7 +14301,7 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 9)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 154)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 155)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
@@ -14346,81 +14415,82 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(*SetPolicyRequest)(nil),         // 109: tidemark.v1.SetPolicyRequest
 	(*SetPolicyResponse)(nil),        // 110: tidemark.v1.SetPolicyResponse
 	(*ImportRequest)(nil),            // 111: tidemark.v1.ImportRequest
-	(*ImportResponse)(nil),           // 112: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 113: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 114: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 115: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 116: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 117: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 118: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 119: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 120: tidemark.v1.ListTimelinesResponse
-	(*Dialog)(nil),                   // 121: tidemark.v1.Dialog
-	(*UnreadTotals)(nil),             // 122: tidemark.v1.UnreadTotals
-	(*DialogUpdate)(nil),             // 123: tidemark.v1.DialogUpdate
-	(*UpdateDialogsRequest)(nil),     // 124: tidemark.v1.UpdateDialogsRequest
-	(*UpdateDialogsResponse)(nil),    // 125: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsRequest)(nil),       // 126: tidemark.v1.ListDialogsRequest
-	(*ListDialogsResponse)(nil),      // 127: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsRequest)(nil),       // 128: tidemark.v1.SyncDialogsRequest
-	(*SyncDialogsResponse)(nil),      // 129: tidemark.v1.SyncDialogsResponse
-	(*GetUnreadRequest)(nil),         // 130: tidemark.v1.GetUnreadRequest
-	(*UnreadQuery)(nil),              // 131: tidemark.v1.UnreadQuery
-	(*GetUnreadResponse)(nil),        // 132: tidemark.v1.GetUnreadResponse
-	(*UserUnread)(nil),               // 133: tidemark.v1.UserUnread
-	(*Progress)(nil),                 // 134: tidemark.v1.Progress
-	(*DialogChange)(nil),             // 135: tidemark.v1.DialogChange
-	(*CountTagsRequest)(nil),         // 136: tidemark.v1.CountTagsRequest
-	(*CountTagsResponse)(nil),        // 137: tidemark.v1.CountTagsResponse
-	(*TagCount)(nil),                 // 138: tidemark.v1.TagCount
-	(*MessageSummary)(nil),           // 139: tidemark.v1.MessageSummary
-	(*ReactionCount)(nil),            // 140: tidemark.v1.ReactionCount
-	(*TagMark)(nil),                  // 141: tidemark.v1.TagMark
-	(*MessagePlace)(nil),             // 142: tidemark.v1.MessagePlace
-	(*DialogThreads)(nil),            // 143: tidemark.v1.DialogThreads
-	(*Thread)(nil),                   // 144: tidemark.v1.Thread
-	(*ListThreadsRequest)(nil),       // 145: tidemark.v1.ListThreadsRequest
-	(*ListThreadsResponse)(nil),      // 146: tidemark.v1.ListThreadsResponse
-	(*UpdateBlocksRequest)(nil),      // 147: tidemark.v1.UpdateBlocksRequest
-	(*UpdateBlocksResponse)(nil),     // 148: tidemark.v1.UpdateBlocksResponse
-	(*ListBlocksRequest)(nil),        // 149: tidemark.v1.ListBlocksRequest
-	(*ListBlocksResponse)(nil),       // 150: tidemark.v1.ListBlocksResponse
-	nil,                              // 151: tidemark.v1.Message.AttributesEntry
-	nil,                              // 152: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 153: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 154: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 155: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 156: tidemark.v1.Consistency.Local
-	nil,                              // 157: tidemark.v1.Preview.AttributesEntry
-	nil,                              // 158: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 159: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 160: tidemark.v1.RevisedContent.AttributesEntry
-	nil,                              // 161: tidemark.v1.Dialog.AttributesEntry
-	nil,                              // 162: tidemark.v1.DialogUpdate.SetAttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 163: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 164: google.protobuf.Duration
+	(*ImportedMarks)(nil),            // 112: tidemark.v1.ImportedMarks
+	(*ImportResponse)(nil),           // 113: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 114: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 115: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 116: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 117: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 118: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 119: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 120: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 121: tidemark.v1.ListTimelinesResponse
+	(*Dialog)(nil),                   // 122: tidemark.v1.Dialog
+	(*UnreadTotals)(nil),             // 123: tidemark.v1.UnreadTotals
+	(*DialogUpdate)(nil),             // 124: tidemark.v1.DialogUpdate
+	(*UpdateDialogsRequest)(nil),     // 125: tidemark.v1.UpdateDialogsRequest
+	(*UpdateDialogsResponse)(nil),    // 126: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsRequest)(nil),       // 127: tidemark.v1.ListDialogsRequest
+	(*ListDialogsResponse)(nil),      // 128: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsRequest)(nil),       // 129: tidemark.v1.SyncDialogsRequest
+	(*SyncDialogsResponse)(nil),      // 130: tidemark.v1.SyncDialogsResponse
+	(*GetUnreadRequest)(nil),         // 131: tidemark.v1.GetUnreadRequest
+	(*UnreadQuery)(nil),              // 132: tidemark.v1.UnreadQuery
+	(*GetUnreadResponse)(nil),        // 133: tidemark.v1.GetUnreadResponse
+	(*UserUnread)(nil),               // 134: tidemark.v1.UserUnread
+	(*Progress)(nil),                 // 135: tidemark.v1.Progress
+	(*DialogChange)(nil),             // 136: tidemark.v1.DialogChange
+	(*CountTagsRequest)(nil),         // 137: tidemark.v1.CountTagsRequest
+	(*CountTagsResponse)(nil),        // 138: tidemark.v1.CountTagsResponse
+	(*TagCount)(nil),                 // 139: tidemark.v1.TagCount
+	(*MessageSummary)(nil),           // 140: tidemark.v1.MessageSummary
+	(*ReactionCount)(nil),            // 141: tidemark.v1.ReactionCount
+	(*TagMark)(nil),                  // 142: tidemark.v1.TagMark
+	(*MessagePlace)(nil),             // 143: tidemark.v1.MessagePlace
+	(*DialogThreads)(nil),            // 144: tidemark.v1.DialogThreads
+	(*Thread)(nil),                   // 145: tidemark.v1.Thread
+	(*ListThreadsRequest)(nil),       // 146: tidemark.v1.ListThreadsRequest
+	(*ListThreadsResponse)(nil),      // 147: tidemark.v1.ListThreadsResponse
+	(*UpdateBlocksRequest)(nil),      // 148: tidemark.v1.UpdateBlocksRequest
+	(*UpdateBlocksResponse)(nil),     // 149: tidemark.v1.UpdateBlocksResponse
+	(*ListBlocksRequest)(nil),        // 150: tidemark.v1.ListBlocksRequest
+	(*ListBlocksResponse)(nil),       // 151: tidemark.v1.ListBlocksResponse
+	nil,                              // 152: tidemark.v1.Message.AttributesEntry
+	nil,                              // 153: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 154: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 155: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 156: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 157: tidemark.v1.Consistency.Local
+	nil,                              // 158: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 159: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 160: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 161: tidemark.v1.RevisedContent.AttributesEntry
+	nil,                              // 162: tidemark.v1.Dialog.AttributesEntry
+	nil,                              // 163: tidemark.v1.DialogUpdate.SetAttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 164: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 165: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	151, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	163, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	163, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	152, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	164, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	164, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
 	14,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
 	12,  // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
 	13,  // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
 	11,  // 6: tidemark.v1.Message.withheld:type_name -> tidemark.v1.Withheld
-	163, // 7: tidemark.v1.Message.expires_at:type_name -> google.protobuf.Timestamp
+	164, // 7: tidemark.v1.Message.expires_at:type_name -> google.protobuf.Timestamp
 	10,  // 8: tidemark.v1.Message.gap:type_name -> tidemark.v1.Gap
-	163, // 9: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	152, // 10: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	163, // 11: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	164, // 9: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	153, // 10: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	164, // 11: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
 	16,  // 12: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	163, // 13: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
-	163, // 14: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	164, // 13: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
+	164, // 14: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
 	15,  // 15: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
 	20,  // 16: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
 	17,  // 17: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
 	21,  // 18: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	153, // 19: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	154, // 19: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
 	21,  // 20: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
 	15,  // 21: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
 	24,  // 22: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
@@ -14430,16 +14500,16 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	21,  // 26: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
 	28,  // 27: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
 	21,  // 28: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	154, // 29: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	155, // 30: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	156, // 31: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	163, // 32: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	155, // 29: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	156, // 30: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	157, // 31: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	164, // 32: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
 	0,   // 33: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
 	30,  // 34: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
 	32,  // 35: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
 	9,   // 36: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
 	94,  // 37: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	139, // 38: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	140, // 38: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
 	30,  // 39: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
 	9,   // 40: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
 	37,  // 41: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
@@ -14449,7 +14519,7 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	45,  // 45: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
 	40,  // 46: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
 	38,  // 47: tidemark.v1.SyncPosition.catch_up:type_name -> tidemark.v1.CatchUp
-	163, // 48: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
+	164, // 48: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
 	42,  // 49: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
 	29,  // 50: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
 	22,  // 51: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
@@ -14481,17 +14551,17 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	29,  // 77: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
 	9,   // 78: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
 	77,  // 79: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	135, // 80: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	163, // 81: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	136, // 80: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	164, // 81: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
 	101, // 82: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
 	62,  // 83: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
 	64,  // 84: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
 	22,  // 85: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	163, // 86: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	163, // 87: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	164, // 86: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	164, // 87: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
 	65,  // 88: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
 	9,   // 89: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	157, // 90: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	158, // 90: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
 	4,   // 91: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
 	30,  // 92: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
 	3,   // 93: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
@@ -14503,7 +14573,7 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	72,  // 99: tidemark.v1.ReceiptCounts.highest:type_name -> tidemark.v1.UserMarks
 	30,  // 100: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
 	4,   // 101: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	163, // 102: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	164, // 102: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
 	79,  // 103: tidemark.v1.Conversation.reaction_limits:type_name -> tidemark.v1.ReactionLimits
 	4,   // 104: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
 	80,  // 105: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
@@ -14519,12 +14589,12 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	93,  // 115: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
 	93,  // 116: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
 	5,   // 117: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
-	163, // 118: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
-	163, // 119: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
-	163, // 120: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	163, // 121: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	158, // 122: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	159, // 123: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	164, // 118: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	164, // 119: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	164, // 120: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	164, // 121: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	159, // 122: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	160, // 123: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
 	94,  // 124: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
 	9,   // 125: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
 	101, // 126: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
@@ -14533,147 +14603,148 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	99,  // 129: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
 	100, // 130: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
 	104, // 131: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	160, // 132: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	163, // 133: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	161, // 132: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	164, // 133: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
 	94,  // 134: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	164, // 135: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	164, // 136: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	164, // 137: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	164, // 138: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	165, // 135: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	165, // 136: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	165, // 137: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	165, // 138: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
 	108, // 139: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
 	9,   // 140: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
 	9,   // 141: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	94,  // 142: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	30,  // 143: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	108, // 144: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	94,  // 145: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	30,  // 146: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	94,  // 147: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	30,  // 148: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	6,   // 149: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	94,  // 150: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 151: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	163, // 152: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	161, // 153: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	163, // 154: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	65,  // 155: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	7,   // 156: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
-	143, // 157: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
-	163, // 158: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
-	79,  // 159: tidemark.v1.Dialog.reaction_limits:type_name -> tidemark.v1.ReactionLimits
-	163, // 160: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	162, // 161: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	141, // 162: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
-	7,   // 163: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
-	123, // 164: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	22,  // 165: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	30,  // 166: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	121, // 167: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	122, // 168: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	29,  // 169: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	30,  // 170: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	121, // 171: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	122, // 172: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	29,  // 173: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	131, // 174: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	30,  // 175: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	142, // 176: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
-	133, // 177: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	29,  // 178: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	122, // 179: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	134, // 180: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	8,   // 181: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
-	7,   // 182: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
-	30,  // 183: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
-	138, // 184: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
-	139, // 185: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	140, // 186: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
-	138, // 187: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
-	144, // 188: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
-	163, // 189: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
-	9,   // 190: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
-	30,  // 191: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
-	144, // 192: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
-	30,  // 193: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
-	15,  // 194: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	18,  // 195: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	23,  // 196: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	31,  // 197: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	34,  // 198: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	36,  // 199: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	44,  // 200: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	47,  // 201: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	97,  // 202: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	103, // 203: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	58,  // 204: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	61,  // 205: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	66,  // 206: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	68,  // 207: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	73,  // 208: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	75,  // 209: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	81,  // 210: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	83,  // 211: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	124, // 212: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	126, // 213: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	128, // 214: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	130, // 215: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	136, // 216: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
-	145, // 217: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
-	147, // 218: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
-	149, // 219: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
-	86,  // 220: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	89,  // 221: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	91,  // 222: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	95,  // 223: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	106, // 224: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	115, // 225: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	109, // 226: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	113, // 227: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	111, // 228: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	117, // 229: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	119, // 230: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	17,  // 231: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	19,  // 232: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	27,  // 233: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	33,  // 234: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	35,  // 235: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	41,  // 236: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	46,  // 237: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	49,  // 238: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	98,  // 239: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	105, // 240: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	59,  // 241: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	63,  // 242: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	67,  // 243: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	69,  // 244: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	74,  // 245: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	76,  // 246: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	82,  // 247: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	84,  // 248: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	125, // 249: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	127, // 250: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	129, // 251: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	132, // 252: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	137, // 253: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
-	146, // 254: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
-	148, // 255: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
-	150, // 256: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
-	87,  // 257: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	90,  // 258: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	92,  // 259: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	96,  // 260: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	107, // 261: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	116, // 262: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	110, // 263: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	114, // 264: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	112, // 265: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	118, // 266: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	120, // 267: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	231, // [231:268] is the sub-list for method output_type
-	194, // [194:231] is the sub-list for method input_type
-	194, // [194:194] is the sub-list for extension type_name
-	194, // [194:194] is the sub-list for extension extendee
-	0,   // [0:194] is the sub-list for field type_name
+	112, // 142: tidemark.v1.ImportRequest.marks:type_name -> tidemark.v1.ImportedMarks
+	94,  // 143: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	30,  // 144: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	108, // 145: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	94,  // 146: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	30,  // 147: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	94,  // 148: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	30,  // 149: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	6,   // 150: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	94,  // 151: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 152: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	164, // 153: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	162, // 154: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	164, // 155: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	65,  // 156: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	7,   // 157: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
+	144, // 158: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
+	164, // 159: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
+	79,  // 160: tidemark.v1.Dialog.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	164, // 161: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	163, // 162: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	142, // 163: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	7,   // 164: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
+	124, // 165: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	22,  // 166: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	30,  // 167: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	122, // 168: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	123, // 169: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	29,  // 170: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	30,  // 171: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	122, // 172: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	123, // 173: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	29,  // 174: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	132, // 175: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	30,  // 176: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	143, // 177: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
+	134, // 178: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	29,  // 179: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	123, // 180: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	135, // 181: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	8,   // 182: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
+	7,   // 183: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
+	30,  // 184: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	139, // 185: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	140, // 186: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	141, // 187: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	139, // 188: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	145, // 189: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
+	164, // 190: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
+	9,   // 191: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
+	30,  // 192: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
+	145, // 193: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
+	30,  // 194: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
+	15,  // 195: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	18,  // 196: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	23,  // 197: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	31,  // 198: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	34,  // 199: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	36,  // 200: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	44,  // 201: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	47,  // 202: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	97,  // 203: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	103, // 204: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	58,  // 205: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	61,  // 206: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	66,  // 207: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	68,  // 208: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	73,  // 209: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	75,  // 210: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	81,  // 211: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	83,  // 212: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	125, // 213: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	127, // 214: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	129, // 215: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	131, // 216: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	137, // 217: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	146, // 218: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
+	148, // 219: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
+	150, // 220: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
+	86,  // 221: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	89,  // 222: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	91,  // 223: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	95,  // 224: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	106, // 225: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	116, // 226: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	109, // 227: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	114, // 228: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	111, // 229: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	118, // 230: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	120, // 231: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	17,  // 232: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	19,  // 233: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	27,  // 234: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	33,  // 235: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	35,  // 236: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	41,  // 237: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	46,  // 238: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	49,  // 239: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	98,  // 240: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	105, // 241: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	59,  // 242: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	63,  // 243: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	67,  // 244: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	69,  // 245: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	74,  // 246: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	76,  // 247: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	82,  // 248: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	84,  // 249: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	126, // 250: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	128, // 251: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	130, // 252: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	133, // 253: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	138, // 254: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	147, // 255: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
+	149, // 256: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
+	151, // 257: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
+	87,  // 258: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	90,  // 259: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	92,  // 260: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	96,  // 261: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	107, // 262: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	117, // 263: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	110, // 264: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	115, // 265: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	113, // 266: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	119, // 267: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	121, // 268: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	232, // [232:269] is the sub-list for method output_type
+	195, // [195:232] is the sub-list for method input_type
+	195, // [195:195] is the sub-list for extension type_name
+	195, // [195:195] is the sub-list for extension extendee
+	0,   // [0:195] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -14752,18 +14823,18 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*ReviseRequest_Redact)(nil),
 	}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[97].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[106].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[112].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[114].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[120].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[147].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[107].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[113].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[115].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[121].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[148].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
 			NumEnums:      9,
-			NumMessages:   154,
+			NumMessages:   155,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
