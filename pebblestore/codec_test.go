@@ -220,3 +220,15 @@ func TestResident(t *testing.T) {
 		t.Error("there is a row after clear")
 	}
 }
+
+func TestConversationOutlivesItsRecord(t *testing.T) {
+	var want conversationRecord
+	want.Version = 1
+	want.ReactionLimits.Keys = "like\nlove"
+	record := appendConversation(nil, &want)
+	got, err := decodeConversation(nil, record)
+	clear(record) // Pebble uses its buffer again
+	if err != nil || got != want {
+		t.Errorf("got %+v, %v; want %+v", got, err, want)
+	}
+}

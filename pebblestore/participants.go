@@ -127,7 +127,7 @@ func decodeConversation(key, record []byte) (c conversationRecord, err error) {
 	if len(d.rest) > 0 {
 		c.QuietReactions = d.boolean()
 		c.ChannelAbove = d.uvarint()
-		c.ReactionLimits = tidemark.ReactionLimits{PerUser: uint32(d.u8()), Keys: d.ownString()}
+		c.ReactionLimits = tidemark.ReactionLimits{PerUser: uint32(d.u8()), Keys: string(d.text())}
 	}
 	d.bad = d.bad || c.Version == 0
 	return c, d.finish(key)
