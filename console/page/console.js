@@ -1,24 +1,24 @@
 /* Built by make fix-console. Contains Preact (MIT). */
-var E,Co,Ms,fe,Mt,dt,Ro,it,Po,It,Ot,$o,Ue=Symbol.for("pv"),ut={},mt=[],Os=/^m(i|n|o|s|text|space)$/,Eo=Array.isArray,Mo=mt.
+var M,Co,Ms,fe,Mt,dt,Ro,it,Po,It,Ot,$o,Ue=Symbol.for("pv"),ut={},mt=[],Os=/^m(i|n|o|s|text|space)$/,Eo=Array.isArray,Mo=mt.
 slice,Ne=Object.assign;function Ae(e){e&&e.parentNode&&e.remove()}function at(e,t,o,s,r){var i={type:e,props:t,key:o,ref:s,__k:null,__:null,__b:0,__e:null,__c:null,constructor:Ue,__v:r||
-++Co,__i:-1,__u:0};return!r&&E.vnode&&E.vnode(i),i}function p(e){return e.children}function ct(e,t){this.props=e,this.context=t,this.__g=0}function Ce(e,t){if(t!=null){for(var o;t<
+++Co,__i:-1,__u:0};return!r&&M.vnode&&M.vnode(i),i}function p(e){return e.children}function ct(e,t){this.props=e,this.context=t,this.__g=0}function Ce(e,t){if(t!=null){for(var o;t<
 e.__k.length;t++)if((o=e.__k[t])&&o.__e)return o.__e;if(typeof e.type!="function"||e.props.__P)return null}return e.__&&
-Ce(e.__,e.__i+1)}function Lt(e){(8&e.__g||(e.__g|=8,fe.push(e),dt++))&&Mt==E.debounceRendering||((Mt=E.debounceRendering)||
-queueMicrotask)(Oo)}function Oo(){try{for(var e,t,o,s,r,i,a,c=1;fe.length;)if(E.__k&&E.__k(),fe.length>c&&fe.sort(Ro),e=
-fe.shift(),c=fe.length,e&&8&e.__g&&(r=e.__P)&&(s=(t=e.__v).__e,i=[],a=[],(o=Ne({constructor:Ue},t)).__v=t.__v+1,E.vnode&&
-E.vnode(o),qt(r,o,t,e.__n,r.namespaceURI,32&t.__u?[s]:null,i,s||Ce(t),32&t.__u,a),o.__v=t.__v,o.__.__k[o.__i]=o,Bo(i,o,a),
+Ce(e.__,e.__i+1)}function Lt(e){(8&e.__g||(e.__g|=8,fe.push(e),dt++))&&Mt==M.debounceRendering||((Mt=M.debounceRendering)||
+queueMicrotask)(Oo)}function Oo(){try{for(var e,t,o,s,r,i,a,c=1;fe.length;)if(M.__k&&M.__k(),fe.length>c&&fe.sort(Ro),e=
+fe.shift(),c=fe.length,e&&8&e.__g&&(r=e.__P)&&(s=(t=e.__v).__e,i=[],a=[],(o=Ne({constructor:Ue},t)).__v=t.__v+1,M.vnode&&
+M.vnode(o),qt(r,o,t,e.__n,r.namespaceURI,32&t.__u?[s]:null,i,s||Ce(t),32&t.__u,a),o.__v=t.__v,o.__.__k[o.__i]=o,Bo(i,o,a),
 t.__=t.__e=null,o.__e!=s))for(;(o=o.__)&&o.__c&&!o.props.__P;)o.__e=null,o.__k.some(function(l){return l&&(o.__e=l.__e)})}finally{
-(dt=fe.length)&&(Mt||queueMicrotask)(Oo)}}function Lo(e,t,o,s,r,i,a,c,l,m,u){var h,f,d,y,I,P,L,$=s.__k||mt;for(Eo(t)||(t=
-[t]),l=Ls(o,t,$,l,P=t.length),h=0;h<P;h++)(d=o.__k[h])!=null&&(f=~d.__i&&$[d.__i]||ut,d.__i=h,L=qt(e,d,f,r,i,a,c,l,m,u),
+(dt=fe.length)&&(Mt||queueMicrotask)(Oo)}}function Lo(e,t,o,s,r,i,a,c,l,m,u){var h,f,d,y,I,$,L,E=s.__k||mt;for(Eo(t)||(t=
+[t]),l=Ls(o,t,E,l,$=t.length),h=0;h<$;h++)(d=o.__k[h])!=null&&(f=~d.__i&&E[d.__i]||ut,d.__i=h,L=qt(e,d,f,r,i,a,c,l,m,u),
 y=d.__e,(f.ref!=d.ref||8&f.__u)&&(f.ref&&Bt(f.ref,null,d,f),d.ref&&u.push(d.ref,d.__c||y,d)),I=I||y,!(4&d.__u)||d.__v&&l&&
 l==f.__e&&typeof d.type=="function"?typeof d.type=="function"&&L!==void 0?l=L:y&&(l=y.nextSibling):l=Io(d,l,e,!f.__v),f.
-__&&(f.__=f.__e=null),d.__u&=-21);return o.__e=I,l}function Ls(e,t,o,s,r){var i,a,c,l,m,u,h,f,d,y=o.length,I=y,P=0,L=0,$=e.
+__&&(f.__=f.__e=null),d.__u&=-21);return o.__e=I,l}function Ls(e,t,o,s,r){var i,a,c,l,m,u,h,f,d,y=o.length,I=y,$=0,L=0,E=e.
 __k=Array(r);for(i=0;i<r;i++)(a=t[i])!=null&&typeof a!="boolean"&&typeof a!="function"?(typeof a!="object"||a.constructor===
-String?a=$[i]=at(null,a):Eo(a)?a=$[i]=at(p,{children:a}):a.constructor===Ue&&a.__b?a=$[i]=at(a.type,a.props,a.key,a.ref,
-a.__v):$[i]=a,l=i+P,a.__=e,a.__b=e.__b+1,c=null,~(m=a.__i=Is(a,o,l,I))&&(I--,(c=o[m])&&(c.__u|=2)),c&&c.__v?(a.__u|=16,m==
-l-1?P--:m==l+1?P++:m!=l&&(m>l?P--:P++,L=1)):(~m||(r>y?P--:r<y&&P++),typeof a.type!="function"&&(a.__u|=4))):$[i]=null;if(L){
-for(u=[],h=[],i=0;i<r;i++)if((a=$[i])&&16&a.__u){for(P=0,f=u.length;P<f;)u[d=P+f>>1]<a.__i?P=d+1:f=d;u[P]=a.__i,h[i]=P+1}
-for(P=u.length;i--;)h[i]&&(h[i]==P?P--:$[i].__u|=4)}if(I)for(i=0;i<y;i++)!(c=o[i])||2&c.__u||(c.__e==s&&(s=Ce(c)),Dt(c,c));
+String?a=E[i]=at(null,a):Eo(a)?a=E[i]=at(p,{children:a}):a.constructor===Ue&&a.__b?a=E[i]=at(a.type,a.props,a.key,a.ref,
+a.__v):E[i]=a,l=i+$,a.__=e,a.__b=e.__b+1,c=null,~(m=a.__i=Is(a,o,l,I))&&(I--,(c=o[m])&&(c.__u|=2)),c&&c.__v?(a.__u|=16,m==
+l-1?$--:m==l+1?$++:m!=l&&(m>l?$--:$++,L=1)):(~m||(r>y?$--:r<y&&$++),typeof a.type!="function"&&(a.__u|=4))):E[i]=null;if(L){
+for(u=[],h=[],i=0;i<r;i++)if((a=E[i])&&16&a.__u){for($=0,f=u.length;$<f;)u[d=$+f>>1]<a.__i?$=d+1:f=d;u[$]=a.__i,h[i]=$+1}
+for($=u.length;i--;)h[i]&&(h[i]==$?$--:E[i].__u|=4)}if(I)for(i=0;i<y;i++)!(c=o[i])||2&c.__u||(c.__e==s&&(s=Ce(c)),Dt(c,c));
 return s}function Io(e,t,o,s){var r,i,a,c,l;if(typeof e.type=="function"){if(e.props.__P)return t;if(r=e.__k)for(i=0;i<r.
 length;i++)(a=r[i])&&(a.__=e,t=Io(a,t,o,!1));return t}for(t&&!t.parentNode&&(t=Ce(e))&&!t.parentNode&&(t=null),c=e.__e,l=
 t;l&&l.nodeType==8;)l=l.nextSibling;for(c!=l&&(!s&&o.moveBefore&&c.parentNode?o.moveBefore(c,t):o.insertBefore(c,t||null)),
@@ -33,21 +33,21 @@ t,a,i));else{if(r=="http://www.w3.org/2000/svg")t=t.replace(/xlink(H|:h)/,"h").r
 t!="height"&&t!="href"&&t!="list"&&t!="form"&&t!="tabIndex"&&t!="download"&&t!="rowSpan"&&t!="colSpan"&&t!="role"&&t!="p\
 opover"&&t in e)try{return void(e[t]=o??"")}catch{}if(typeof o=="function")return;o==null||o===!1&&t[4]!="-"?e.removeAttribute(
 t):e.setAttribute(t,t=="popover"&&o==1?"":o)}}function qs(e){return function(t){var o=this.__e;if(o){if(o=o[e],t[it]==null)
-t[it]=It++;else if(t[it]<this.__a[e])return;return o(E.event?E.event(t):t)}}}function qt(e,t,o,s,r,i,a,c,l,m){var u,h,f,
-d,y,I,P,L,$,K,F,Et,So,To,Te,xo,pe,xe,de=t.type;if(t.constructor!==Ue)return null;128&o.__u&&(l=32&o.__u,u=o.__c.__z)&&(t.
-__u|=l,h=i=[],u.nodeType==8?c=lt(u,i):i.push(u),c=i[0]||c),(u=E.__b)&&u(t);e:if(typeof de=="function"){f=a.length;try{if(L=
-t.props,$=(u=de.prototype)&&u.render,K=(u=de.contextType)&&s[u.__c],F=u?K?K.props.value:u.__:s,(d=o.__c)?(t.__c=d,2&d.__g&&
-(d.__g|=1)):($?t.__c=d=new de(L,F):(t.__c=d=new ct(L,F),d.constructor=de,d.render=Ds),K&&K.sub(d),d.state||(d.state={}),
-d.__n=s,d.__g|=8,d.__h=[],d.__k=[]),$&&(d.__s||(d.__s=d.state),de.getDerivedStateFromProps&&(d.__s==d.state&&(d.__s=Ne({},
-d.__s)),Ne(d.__s,de.getDerivedStateFromProps(L,d.__s)))),y=d.props,I=d.state,d.__v=t,o.__c){if(L!==y&&$&&!de.getDerivedStateFromProps&&
+t[it]=It++;else if(t[it]<this.__a[e])return;return o(M.event?M.event(t):t)}}}function qt(e,t,o,s,r,i,a,c,l,m){var u,h,f,
+d,y,I,$,L,E,K,F,Et,So,To,Te,xo,pe,xe,de=t.type;if(t.constructor!==Ue)return null;128&o.__u&&(l=32&o.__u,u=o.__c.__z)&&(t.
+__u|=l,h=i=[],u.nodeType==8?c=lt(u,i):i.push(u),c=i[0]||c),(u=M.__b)&&u(t);e:if(typeof de=="function"){f=a.length;try{if(L=
+t.props,E=(u=de.prototype)&&u.render,K=(u=de.contextType)&&s[u.__c],F=u?K?K.props.value:u.__:s,(d=o.__c)?(t.__c=d,2&d.__g&&
+(d.__g|=1)):(E?t.__c=d=new de(L,F):(t.__c=d=new ct(L,F),d.constructor=de,d.render=Ds),K&&K.sub(d),d.state||(d.state={}),
+d.__n=s,d.__g|=8,d.__h=[],d.__k=[]),E&&(d.__s||(d.__s=d.state),de.getDerivedStateFromProps&&(d.__s==d.state&&(d.__s=Ne({},
+d.__s)),Ne(d.__s,de.getDerivedStateFromProps(L,d.__s)))),y=d.props,I=d.state,d.__v=t,o.__c){if(L!==y&&E&&!de.getDerivedStateFromProps&&
 d.componentWillReceiveProps&&d.componentWillReceiveProps(L,F),t.__v==o.__v&&!(8&d.__g)||!(4&d.__g)&&d.shouldComponentUpdate&&
 d.shouldComponentUpdate(L,d.__s,F)===!1){t.__v!=o.__v&&(d.props=L,d.state=d.__s,d.__g&=-9),t.__e=o.__e,t.__k=o.__k,t.__k.
 some(function(ne){ne&&(ne.__=t)}),mt.push.apply(d.__h,d.__k),d.__k=[],d.__h.length&&a.push(d),c=Ce(o);break e}d.componentWillUpdate&&
-d.componentWillUpdate(L,d.__s,F),$&&d.componentDidUpdate&&d.__h.push(function(){d.componentDidUpdate(y,I,P)})}else $&&!de.
-getDerivedStateFromProps&&d.componentWillMount&&d.componentWillMount(),$&&d.componentDidMount&&d.__h.push(d.componentDidMount);
-d.context=F,d.props=L,d.__P=e,d.__g&=-5,Et=E.__r,So=$?1:25;do d.__g&=-9,Et&&Et(t),u=d.render(d.props,d.state=d.__s,d.context);while(8&
-d.__g&&--So);$&&(mt.push.apply(d.__h,d.__k),d.__k=[]),d.state=d.__s,d.getChildContext&&(s=Ne({},s,d.getChildContext())),
-$&&o.__c&&d.getSnapshotBeforeUpdate&&(P=d.getSnapshotBeforeUpdate(y,I)),To=u&&u.type===p&&u.key==null?u.props.children:u,
+d.componentWillUpdate(L,d.__s,F),E&&d.componentDidUpdate&&d.__h.push(function(){d.componentDidUpdate(y,I,$)})}else E&&!de.
+getDerivedStateFromProps&&d.componentWillMount&&d.componentWillMount(),E&&d.componentDidMount&&d.__h.push(d.componentDidMount);
+d.context=F,d.props=L,d.__P=e,d.__g&=-5,Et=M.__r,So=E?1:25;do d.__g&=-9,Et&&Et(t),u=d.render(d.props,d.state=d.__s,d.context);while(8&
+d.__g&&--So);E&&(mt.push.apply(d.__h,d.__k),d.__k=[]),d.state=d.__s,d.getChildContext&&(s=Ne({},s,d.getChildContext())),
+E&&o.__c&&d.getSnapshotBeforeUpdate&&($=d.getSnapshotBeforeUpdate(y,I)),To=u&&u.type===p&&u.key==null?u.props.children:u,
 L.__P&&(u=c,r=(e=L.__P).namespaceURI,l=i=null,o.props&&o.props.__P!=e&&(o.__k.some(function(ne){ne&&Dt(ne,ne)}),o.__k=null),
 c=o.__k&&Ce(o,0)),c=Lo(e,To,t,o,s,r,i,a,c,l,m),L.__P&&(t.__e=null,c=u),t.__u&=-161,h&&h.some(Ae),d.__h.length&&a.push(d),
 1&d.__g&&(d.__g&=-4)}catch(ne){if(a.length=f,t.__v=null,l||i)if(ne&&ne.then){if(t.__u|=128|l,i){for(~(pe=i.indexOf(c||void 0))||
@@ -55,39 +55,39 @@ c=o.__k&&Ce(o,0)),c=Lo(e,To,t,o,s,r,i,a,c,l,m),L.__P&&(t.__e=null,c=u),t.__u&=-1
 if(xe.nodeType!=8)break;xe.data.startsWith("$s")&&(xo=lt(Te=xe))}}if(!Te){for(;c&&c.nodeType==8&&c.nextSibling;)c=c.nextSibling;
 Te=c}(u=lt(Te=t.__c.__z||(t.__c.__z=Te)))?(t.__e=Te,c=u):t.__e=c,c=c&&c.nextSibling}else i&&i.some(Ae);else t.__e=o.__e;
 t.__k||(t.__k=o.__k||[]),t.__k.some(function(Ao){Ao&&(Ao.__=t)}),ne&&ne.then||qo(t),(u=o.__c)&&u.__v!=t&&((t.__c=u).__v=
-t),E.__e(ne,t,o)}}else c=t.__e=Bs(o.__e,t,o,s,r,i,a,l,m,e);return(u=E.diffed)&&u(t),c}function lt(e,t){if(e&&e.nodeType==
+t),M.__e(ne,t,o)}}else c=t.__e=Bs(o.__e,t,o,s,r,i,a,l,m,e);return(u=M.diffed)&&u(t),c}function lt(e,t){if(e&&e.nodeType==
 8&&e.data.startsWith("$s"))for(var o=1;e=e.nextSibling;){if(e.nodeType==8){if(e.data.startsWith("$s"))o++;else if(e.data.
 startsWith("/$s")&&!--o)return e}t&&t.push(e)}}function qo(e){e&&(e.__c&&(e.__c.__g|=4),e.__k&&e.__k.some(qo))}function Bo(e,t,o){
-for(var s=0;s<o.length;)Bt(o[s++],o[s++],o[s++]);E.__c&&E.__c(t,e),e.some(function(r){try{e=r.__h,r.__h=[],e.some(function(i){
-i.call(r)})}catch(i){E.__e(i,r.__v)}})}function Bs(e,t,o,s,r,i,a,c,l,m){var u,h,f,d,y,I,P,L,$=o.props||ut,K=t.props,F=t.
+for(var s=0;s<o.length;)Bt(o[s++],o[s++],o[s++]);M.__c&&M.__c(t,e),e.some(function(r){try{e=r.__h,r.__h=[],e.some(function(i){
+i.call(r)})}catch(i){M.__e(i,r.__v)}})}function Bs(e,t,o,s,r,i,a,c,l,m){var u,h,f,d,y,I,$,L,E=o.props||ut,K=t.props,F=t.
 type;if(F=="svg"?r="http://www.w3.org/2000/svg":F=="math"?r="http://www.w3.org/1998/Math/MathML":r||(r="http://www.w3.or\
 g/1999/xhtml"),i){for(u=0;u<i.length;u++)if((y=i[u])&&(F?y.localName==F:y.nodeType==3)){e=y,i[u]=null;break}}if(!e){if(L=
-m.ownerDocument||document,!F)return L.createTextNode(K);e=L.createElementNS(r,F,K.is?K:m),c&&(E.__m&&E.__m(t,i),c=!1),i=
-null}if(F){if(m=F=="template"&&e.content||e,i=F=="textarea"&&K.defaultValue!=null?null:i&&Mo.call(m.childNodes),!c&&i)for($=
-{},u=0;u<e.attributes.length;u++)$[(y=e.attributes[u]).name]=y.value;for(u in $)y=$[u],u=="dangerouslySetInnerHTML"?f=y:
+m.ownerDocument||document,!F)return L.createTextNode(K);e=L.createElementNS(r,F,K.is?K:m),c&&(M.__m&&M.__m(t,i),c=!1),i=
+null}if(F){if(m=F=="template"&&e.content||e,i=F=="textarea"&&K.defaultValue!=null?null:i&&Mo.call(m.childNodes),!c&&i)for(E=
+{},u=0;u<e.attributes.length;u++)E[(y=e.attributes[u]).name]=y.value;for(u in E)y=E[u],u=="dangerouslySetInnerHTML"?f=y:
 u=="children"||u in K||u=="value"&&"defaultValue"in K||u=="checked"&&"defaultChecked"in K||rt(e,u,null,y,r);for(u in K)y=
-K[u],u=="children"?d=y:u=="dangerouslySetInnerHTML"?h=y:u=="value"?I=y:u=="checked"?P=y:c&&typeof y!="function"||$[u]===
-y||rt(e,u,y,$[u],r);h?(c||f&&(h.__html==f.__html||h.__html==e.innerHTML)||(e.innerHTML=h.__html),t.__k=[]):(f&&(e.textContent=
+K[u],u=="children"?d=y:u=="dangerouslySetInnerHTML"?h=y:u=="value"?I=y:u=="checked"?$=y:c&&typeof y!="function"||E[u]===
+y||rt(e,u,y,E[u],r);h?(c||f&&(h.__html==f.__html||h.__html==e.innerHTML)||(e.innerHTML=h.__html),t.__k=[]):(f&&(e.textContent=
 ""),(F=="foreignObject"||r=="http://www.w3.org/1998/Math/MathML"&&Os.test(F))&&(r="http://www.w3.org/1999/xhtml"),Lo(m,d,
 t,o,s,r,i,a,i?i[0]:o.__k&&Ce(o,0),c,l),i&&i.some(Ae)),c&&F!="textarea"||(u="value",F=="progress"&&I==null?e.removeAttribute(
-u):I==null||I===e[u]&&(F!="progress"||I)||rt(e,u,I,$[u],r),u="checked",P!=null&&P!=e[u]&&rt(e,u,P,$[u],r))}else $===K||c&&
+u):I==null||I===e[u]&&(F!="progress"||I)||rt(e,u,I,E[u],r),u="checked",$!=null&&$!=e[u]&&rt(e,u,$,E[u],r))}else E===K||c&&
 e.data==K||(e.data=K);return e}function Bt(e,t,o,s){try{typeof e=="function"?t?t.__x=e(t)||1:s&&(s=s.__c||s.__e)&&(t=s.__x)&&
-(s.__x=null,typeof t=="function"?t():e(null)):e.current=t}catch(r){E.__e(r,o)}}function Dt(e,t,o){var s,r,i,a;if(E.unmount&&
-E.unmount(e),!(s=e.ref)||s.current&&s.current!=e.__e||Bt(s,null,t,e),s=e.__c){if(s.componentWillUnmount)try{s.componentWillUnmount()}catch(c){
-E.__e(c,t)}s.__P=s.__n=null}if(s=e.__k)for(a=0;a<s.length;a++)s[a]&&Dt(s[a],t,typeof e.type!="function"||o&&!e.props.__P);
+(s.__x=null,typeof t=="function"?t():e(null)):e.current=t}catch(r){M.__e(r,o)}}function Dt(e,t,o){var s,r,i,a;if(M.unmount&&
+M.unmount(e),!(s=e.ref)||s.current&&s.current!=e.__e||Bt(s,null,t,e),s=e.__c){if(s.componentWillUnmount)try{s.componentWillUnmount()}catch(c){
+M.__e(c,t)}s.__P=s.__n=null}if(s=e.__k)for(a=0;a<s.length;a++)s[a]&&Dt(s[a],t,typeof e.type!="function"||o&&!e.props.__P);
 o||((s=e.__c)&&(s=s.__z)&&(r=lt(s,i=[]))&&(s==e.__e&&i.some(Ae),Ae(r),Ae(s)),Ae(e.__e)),e.__e=e.__c=e.__=null}function Ds(e,t,o){
-return this.constructor(e,o)}function Do(e,t){var o,s,r,i;E.__&&E.__(e,t),t.nodeType==9&&(t=t.documentElement),s=(o=e&&32&
+return this.constructor(e,o)}function Do(e,t){var o,s,r,i;M.__&&M.__(e,t),t.nodeType==9&&(t=t.documentElement),s=(o=e&&32&
 e.__u)?null:t.__k,t.__k=at(p,{children:[e]}),r=[],i=[],qt(t,t.__k,s||ut,ut,t.namespaceURI,s?null:t.firstChild?Mo.call(t.
 childNodes):null,r,s?s.__e:t.firstChild,o,i),Bo(r,t.__k,i),t.__k.props.children=null}function jo(e){function t(o){var s,r;return this.getChildContext||(s=new Set,(r={})[t.__c]=this,this.getChildContext=function(){
 return r},this.shouldComponentUpdate=function(i){this.props.value!=i.value&&s.forEach(function(a){a.__g|=4,Lt(a)})},this.
 sub=function(i){s.add(i);var a=i.componentWillUnmount;i.componentWillUnmount=function(){s.delete(i),a&&a.call(i)}}),o.children}
-return t.__c="__cC"+$o++,t.__=e,t.Provider=(t.Consumer=function(o,s){return o.children(s)}).contextType=t,t}E={__e:function(e,t,o,s){for(var r,i,a;t=t.__;)if((r=t.__c)&&(t=r.__v)&&!(1&r.__g)){r.__g|=4;try{if((a=(i=r.constructor)&&
+return t.__c="__cC"+$o++,t.__=e,t.Provider=(t.Consumer=function(o,s){return o.children(s)}).contextType=t,t}M={__e:function(e,t,o,s){for(var r,i,a;t=t.__;)if((r=t.__c)&&(t=r.__v)&&!(1&r.__g)){r.__g|=4;try{if((a=(i=r.constructor)&&
 i.getDerivedStateFromError)&&r.setState(i.getDerivedStateFromError(e)),r.componentDidCatch&&(r.componentDidCatch(e,s||{}),
 a=1),a&&8&r.__g)return void(r.__g|=2)}catch(c){e=c}}throw dt=0,e}},Co=0,Ms=function(e){return e!=null&&e.constructor===Ue},
 ct.prototype.setState=function(e,t){var o=this.__s;o&&o!=this.state||(o=this.__s=Ne({},this.state)),typeof e=="function"&&
 (e=e(Ne({},o),this.props)),e&&(Ne(o,e),this.__v&&(t&&this.__k.push(t),Lt(this)))},ct.prototype.forceUpdate=function(e){this.
 __v&&(this.__g|=4,e&&this.__h.push(e),Lt(this))},ct.prototype.render=p,fe=[],dt=0,Ro=function(e,t){return e.__v.__b-t.__v.
-__b},it=Symbol(),Po=/(PointerCapture)$|Capture$/i,It=0,Ot={},$o=0;var Ko,Y,Fo,jt=Object.is,pt=0,Jo=[],ft=[],J=E,Uo=J.__r,Ho=J.diffed,Go=J.__c,Wo=J.unmount;function Ge(e){var t=Ko++;J.__h&&
+__b},it=Symbol(),Po=/(PointerCapture)$|Capture$/i,It=0,Ot={},$o=0;var Ko,Y,Fo,jt=Object.is,pt=0,Jo=[],ft=[],J=M,Uo=J.__r,Ho=J.diffed,Go=J.__c,Wo=J.unmount;function Ge(e){var t=Ko++;J.__h&&
 J.__h(Y,t,pt||e),pt=0;var o=Y.__H||(Y.__H={__:[],__h:[]});return o.__[t]||(o.__[t]={})}function A(e){return pt=1,js(Xo,e)}
 function js(e,t,o){var s,r=Ge(2);return r.t=e,r.__c||(r.__=[o?o(t):Xo(void 0,t),function(i){var a=(r.__N||r.__)[0],c=r.t(
 a,i);jt(a,c)||(r.__N=[c,r.__[1]],r.__c.setState({}))}],r.__c=Y,Y.__f||(Y.__f=!0,Y.shouldComponentUpdate=(s=Y.shouldComponentUpdate,
@@ -127,7 +127,7 @@ location.hash=H(e,t)};function tn(){let[e,t]=A(location.hash);se(()=>{let r=()=>
 "hashchange",r),()=>removeEventListener("hashchange",r)},[]);let[,o,s]=/^#\/([^?]*)\??(.*)/.exec(e)??[];return{page:o||"\
 overview",params:Object.fromEntries(new URLSearchParams(s))}}var Ks=Symbol.for("pv"),Js=0;function n(e,t,o,s,r,i){t||(t={});var a,c,l=t;if("ref"in l&&typeof e!="function")for(c in l={},t)c=="ref"?a=t[c]:l[c]=t[c];
 var m={type:e,props:l,key:o,ref:a,__k:null,__:null,__b:0,__e:null,__c:null,constructor:Ks,__v:--Js,__i:-1,__u:0};return(r||
-i)&&(m.__source=r,m.__self=i),E.vnode&&E.vnode(m),m}var q=50,w=e=>n("span",{class:`badge ${e.tone??""}`,children:e.children}),k=e=>n("p",{class:`note ${e.tone??""}`,role:e.
+i)&&(m.__source=r,m.__self=i),M.vnode&&M.vnode(m),m}var q=50,w=e=>n("span",{class:`badge ${e.tone??""}`,children:e.children}),k=e=>n("p",{class:`note ${e.tone??""}`,role:e.
 tone==="bad"?"alert":"status",children:e.children}),S=({of:e})=>e?n("time",{dateTime:e,title:e,children:[e.slice(0,19).replace(
 "T"," ")," UTC"]}):n(p,{children:"\u2013"}),z=({id:e})=>n("a",{href:H("timeline",{id:e}),children:e}),oe=e=>n("a",{href:H(
 "message",{timeline:e.timeline,seq:e.seq}),children:e.children??`#${e.seq}`}),b=e=>n("section",{"aria-label":e.title,children:[
@@ -151,7 +151,7 @@ entries(e).map(([s,{label:r,hint:i,options:a,...c}])=>n("label",{children:[r,a?n
 map(l=>n("option",{selected:l===t[s],children:l}))}):n("input",{name:s,defaultValue:t[s],placeholder:i,required:c.required,
 readOnly:o,type:c.type,autocomplete:"off",autocapitalize:"off",spellcheck:!1})]},s+t[s]))}),V=e=>n("form",{class:"row",onSubmit:t=>(t.
 preventDefault(),e.send(Wt(t.currentTarget))),children:[n(zt,{fields:e.fields,values:e.values}),n("button",{class:"prima\
-ry",children:e.button})]});var ae=jo(null),te=e=>ue(ae).caller.verbs.includes(e);function M({verb:e,label:t,...o}){let{caller:s,ask:r}=ue(ae);if(e&&
+ry",children:e.button})]});var ae=jo(null),te=e=>ue(ae).caller.verbs.includes(e);function O({verb:e,label:t,...o}){let{caller:s,ask:r}=ue(ae);if(e&&
 !s.verbs.includes(e))return null;let i=t&&`${t}: ${o.title}`,a=o.final?"final":void 0;return n("button",{class:a,"aria-l\
 abel":i,onClick:()=>r(o),children:t??o.title})}function Zs(e){return e instanceof U&&e.transient&&e.reason!=="ARCHIVE_UN\
 AVAILABLE"?`The outcome is unknown: ${e.message}. Look before you repeat it.`:`Failed: ${e.message}.`}function on({action:e,
@@ -232,7 +232,7 @@ n",{onClick:t,children:["Read what ",s.node_id," has"]})]})}function gn({quiet:e
 let a=()=>o(!0);return addEventListener("failed",a),()=>removeEventListener("failed",a)},[]);function i(a){Me.on=a,r(a),
 dispatchEvent(new Event("acted"))}return e?null:s?n(k,{tone:"warn",children:["Reads are local: they show what one node h\
 as, and may lack acknowledged writes."," ",n("button",{onClick:()=>i(!1),children:"Read up to date"})]}):t?n(tr,{ended:()=>o(
-!1),readLocally:()=>i(!0)}):null}var or=new Intl.NumberFormat("en",{maximumSignificantDigits:3}),g=e=>BigInt(e).toLocaleString("en"),O=(e,t)=>`${g(e)} ${t}${Number(
+!1),readLocally:()=>i(!0)}):null}var or=new Intl.NumberFormat("en",{maximumSignificantDigits:3}),g=e=>BigInt(e).toLocaleString("en"),P=(e,t)=>`${g(e)} ${t}${Number(
 e)===1?"":"s"}`,we=e=>Number.isFinite(e)?or.format(e):"\u2013";function B(e){let[t,o]=[Number(e),0];for(;t>=1e3&&o<5;o++)
 t/=1024;return Number.isFinite(t)?`${we(t)} ${["B","KiB","MiB","GiB","TiB","PiB"][o]}`:"\u2013"}function N(e){let t=typeof e==
 "number"?e:parseFloat(e??"");if(!Number.isFinite(t))return"\u2013";let s=[[86400,"d"],[3600,"h"],[60,"min"],[1,"s"]].find(
@@ -271,14 +271,14 @@ t is in force, but not yet on ${o.join(", ")}.`:"It is in force on all members."
 s=v(r=>_("AccessService/ListAccess",{kind:e.kind,page_size:q,page_token:t},r),[t]);return n(b,{title:e.title,tools:e.tools,
 children:[n(T,{of:s,children:({records:r})=>n(x,{name:e.title,rows:r.map(i=>i[e.field]),columns:e.columns})}),o(s.data?.
 next_page_token)]})}var xn=e=>(e.verbs??"").split(/[\s,]+/).filter(Boolean),Nn="only for participants",An=e=>e.holds===Nn||
-void 0,ir=n(M,{title:"Grant verbs",effect:"The subject is a principal, or role:NAME. For the whole cluster use the comma\
+void 0,ir=n(O,{title:"Grant verbs",effect:"The subject is a principal, or role:NAME. For the whole cluster use the comma\
 nd line.",fields:{subject:{label:"Subject",required:!0},verbs:{label:"Verbs",hint:"read,tail",required:!0},scope:{label:"\
 Scope",hint:"conv/",required:!0},holds:{label:"Holds",options:["in the whole scope",Nn]}},command:e=>C("grant",e.subject||
 "SUBJECT",xn(e).join()||"VERBS",e.scope||"SCOPE",An(e)&&"--participants"),run:(e,t)=>St({grant:{subject:t.subject,verbs:xn(
-t),scope:t.scope,participants:An(t)}},e)}),ar=e=>n(M,{label:"Revoke",title:`Revoke ${e.verbs.join(", ")} of ${e.subject}`,
+t),scope:t.scope,participants:An(t)}},e)}),ar=e=>n(O,{label:"Revoke",title:`Revoke ${e.verbs.join(", ")} of ${e.subject}`,
 effect:e.deny?"What other grants allow is then allowed again.":"Streams that depend on it end.",command:()=>C("revoke",e.
 subject,e.verbs.join(),e.scope||"--everywhere",e.exact&&"--exact",e.deny&&"--deny",e.participants&&"--participants"),run:t=>St(
-{revoke:e},t)}),cr=n(M,{title:"Create a key",effect:"This page makes the key, and shows it once. The cluster gets only i\
+{revoke:e},t)}),cr=n(O,{title:"Create a key",effect:"This page makes the key, and shows it once. The cluster gets only i\
 ts hash.",fields:{name:{label:"Name",required:!0},principal:{label:"Principal",required:!0},hours:{label:"Lifetime in ho\
 urs",hint:"2160, or 90d",required:!0}},command:e=>C("key","create",e.name||"NAME",`--principal=${e.principal||"PRINCIPAL"}`,
 `--lifetime=${Ie(e.hours||"DURATION")}`),run:async(e,{name:t,principal:o,hours:s})=>{if(!isSecureContext)throw new Error(
@@ -286,7 +286,7 @@ urs",hint:"2160, or 90d",required:!0}},command:e=>C("key","create",e.name||"NAME
 hash:be(await Jt(r))};return`${await St({create_key:a},e)} The key is ${r}`}}),lr=({params:e})=>n(p,{children:[n(Tn,{params:e}),
 te("admin")?n(p,{children:[n(kt,{title:"Grants",kind:"ACCESS_KIND_GRANTS",field:"grant",tools:ir,columns:{...Xt,Actions:ar}}),
 n(kt,{title:"Keys",kind:"ACCESS_KIND_KEYS",field:"key",tools:cr,columns:{Name:t=>t.name,Principal:t=>t.principal,Issued:t=>n(
-S,{of:t.issued_at}),Expires:t=>t.expires_at?n(S,{of:t.expires_at}):"never",Actions:({name:t})=>n(M,{label:"Revoke",title:`\
+S,{of:t.issued_at}),Expires:t=>t.expires_at?n(S,{of:t.expires_at}):"never",Actions:({name:t})=>n(O,{label:"Revoke",title:`\
 Revoke the key ${t}`,effect:"It stops working, and its streams end.",command:()=>C("key","revoke",t),run:o=>St({revoke_key:t},
 o)})}}),n("div",{class:"columns",children:[n(kt,{title:"Roles",kind:"ACCESS_KIND_ROLE_ASSIGNMENTS",field:"role_assignmen\
 t",columns:{Principal:t=>t.principal,Role:t=>t.role}}),n(kt,{title:"Revoked credentials",kind:"ACCESS_KIND_REVOCATIONS",
@@ -301,20 +301,20 @@ d for an archive",501);if(!i)throw r[0];return{status:i,nodes:s.flatMap(({node:a
 var Rn=e=>e.runs!=="0"||e.garbage_objects!=="0"||e.policies>0;function Pn({garbage_since:e},t){return(Date.parse(t.cluster_time??
 "")-Date.parse(e??""))/1e3>parseFloat(t.node?.grace??"")+3600}function ur({status:e,nodes:t}){let o=[];for(let{node_id:s,
 configured:r,failing_since:i,failure:a,damaged_reads:c}of t)if(!r&&Rn(e)?o.push([`${s} was started without --archive.`,"\
-TidemarkArchiveFails"]):i&&o.push([`The archive fails for ${s}${a&&": "+a}.`,"TidemarkArchiveFails"]),c!=="0"){let l=O(c,
+TidemarkArchiveFails"]):i&&o.push([`The archive fails for ${s}${a&&": "+a}.`,"TidemarkArchiveFails"]),c!=="0"){let l=P(c,
 "read");o.push([`Since its start, ${s} has met a lost or damaged object in ${l}.`,"TidemarkArchiveDamaged"])}return e.owners.
 some(s=>Pn(s,e))&&o.push(["Garbage is overdue. It may hold text that was removed.","TidemarkArchiveGarbageOverdue"]),o}function mr({
 status:e,nodes:t,errors:o}){let s=ur({status:e,nodes:t,errors:o}),r=new Set(t.map(i=>i.location).filter(Boolean));return n(
 p,{children:[s.map(([i,a])=>n(k,{tone:"bad",children:[i," ",n(Q,{alert:a})]})),r.size>1&&n(k,{tone:"warn",children:"The \
 nodes have different locations. They must lead to one place."}),o.map(i=>n(k,{tone:"warn",children:["A node is missing h\
 ere: ",i,"."]})),n(b,{title:"Contents",children:n(X,{of:{Location:r.size>0&&n("code",{children:[...r].join(", ")}),Entries:g(
-e.entries),Objects:`${g(e.runs)}, with ${B(e.stored_bytes)}`,Garbage:O(e.garbage_objects,"object"),"Policies that archiv\
+e.entries),Objects:`${g(e.runs)}, with ${B(e.stored_bytes)}`,Garbage:P(e.garbage_objects,"object"),"Policies that archiv\
 e":n("a",{href:H("policies"),children:e.policies||"none"}),"Timelines that wait":e.node?.leader&&g(e.node.waiting_timelines)}})})]})}
 var pr={Node:e=>n(p,{children:[e.node_id," ",e.leader&&n(w,{children:"leader"})]}),Archive:e=>e.configured?e.failing_since?
 n(p,{children:[n(w,{tone:"bad",children:"fails"})," since ",n(S,{of:e.failing_since})]}):n(w,{tone:"good",children:"no f\
 ailure"}):n(w,{tone:"warn",children:"none"}),Grace:e=>e.configured&&N(e.grace),Cache:e=>B(e.cache_bytes),"Runs archived":e=>g(
 e.archived_runs),"Runs thawed":e=>g(e.thawed_runs),Requests:e=>`${g(e.requests)}, ${g(e.failed_requests)} failed`},fr=({
-id:e})=>n(M,{final:!0,verb:"admin",label:"Adopt",title:`Adopt ${e}`,effect:`This says that the cluster is gone for good.\
+id:e})=>n(O,{final:!0,verb:"admin",label:"Adopt",title:`Adopt ${e}`,effect:`This says that the cluster is gone for good.\
  This one then deletes those of its objects that it does not
       need itself. Never do it on a copy beside the live cluster.`,command:()=>C("archive","adopt",e),run:t=>_("ArchiveS\
 ervice/AdoptArchive",{owner:e},t).then(()=>"It is adopted.")}),hr=({status:e})=>n(b,{title:"Owners of objects",children:[
@@ -416,11 +416,11 @@ Backups and restores",children:[n(T,{of:o,children:s=>s?n(p,{children:[n("p",{cl
 s.messages)})]}):eo}),t(o.data?.has_more?o.data.first_seq_id:void 0)]}),n(b,{title:"Take one",children:[n("p",{children:[
 "A backup has every message, so only the command line takes one. See ",n("code",{children:"tidemark backup --help"}),"."]}),
 n("pre",{children:Sr})]})]})}function Nr(e){if(e instanceof U&&(e.status===501||e.reason==="UPGRADE_INCOMPLETE"))return null;throw e}var Cr=({of:e})=>n(
-X,{of:{Unread:`${O(e.unread,"message")} in ${O(e.unread_dialogs,"dialog")}`,Badge:`${O(e.badge,"message")} in ${O(e.badge_dialogs,
+X,{of:{Unread:`${P(e.unread,"message")} in ${P(e.unread_dialogs,"dialog")}`,Badge:`${P(e.badge,"message")} in ${P(e.badge_dialogs,
 "dialog")}, without the muted ones`}}),Rr=e=>n("div",{class:"row",children:[e.pinned&&n(w,{children:"pinned"}),e.muted&&
 n("span",{children:[n(w,{children:"muted"}),e.muted_until&&n(p,{children:[" until ",n(S,{of:e.muted_until})]})]}),e.notification_level===
 "NOTIFICATION_LEVEL_NAMED_MENTIONS"&&n(w,{children:"only mentions by name"}),e.notification_level==="NOTIFICATION_LEVEL_\
-NOTHING"&&n(w,{children:"no notifications"}),e.threads&&e.threads.count!=="0"&&n(w,{children:O(e.threads.count,"unread t\
+NOTHING"&&n(w,{children:"no notifications"}),e.threads&&e.threads.count!=="0"&&n(w,{children:P(e.threads.count,"unread t\
 hread")}),e.marked_unread&&n(w,{children:"marked unread"}),e.hidden&&n(w,{children:"hidden"}),e.role==="PARTICIPANT_ROLE\
 _UNSPECIFIED"&&n(w,{children:"no participant"})]});function Fn({user:e}){let[t,o]=A(!1),{token:s,buttons:r}=G(e,t),i={user:e,
 with_hidden:t,page_size:q,page_token:s},a=v(c=>_("TimelineService/ListDialogs",i,c).catch(Nr),[i]);return n(b,{title:`Di\
@@ -432,23 +432,26 @@ data?.next_page_token),n("pre",{children:C("dialogs",t&&"--hidden",e.startsWith(
 try{let i={...e,page_size:q,page_token:t};return await _("TimelineService/ListParticipants",i,r).catch(Oe(404))??{participants:[],
 next_page_token:""}}catch(i){if(Qe(i))return null;throw i}},[e,t]);return{page:s,buttons:o(s.data?.next_page_token)}}var Hn={
 Role:e=>qe(e.role),"Sees from":e=>`#${g(e.first_seq_id)}`,Joined:e=>n(S,{of:e.joined_at})};async function Gn(e,t){let{conversation:o}=await _(
-"TimelineService/SetParticipants",e,t).catch(wt);return o?`It is done. ${e.timeline} has ${O(o.count,"participant")}.`:"\
+"TimelineService/SetParticipants",e,t).catch(wt);return o?`It is done. ${e.timeline} has ${P(o.count,"participant")}.`:"\
 It is done."}var io="all messages";function Wn(e,t,o,s){return{fields:{...t,role:{label:"Role",options:bn},sees:{label:"\
 Sees",options:[o,io]},...!s.user&&{earlier:{label:"Earlier messages are",options:["unread","read"]}}},values:s,command:({
 user:r=s.user,role:i,sees:a,earlier:c})=>C("participants",e,`--add=${r||"USER"}`,`--role=${i}`,a===io&&"--history=all",c===
 "read"&&"--mark-read"),run(r,{user:i=s.user,role:a,sees:c,earlier:l}){let m=c===io?"1":"0",u=l==="read"||void 0;return Gn(
-{timeline:e,add:[{user:i,role:vn(a),first_seq_id:m,mark_read:u}]},r)}}}var Pr=({timeline:e})=>n(M,{title:"Add a particip\
+{timeline:e,add:[{user:i,role:vn(a),first_seq_id:m,mark_read:u}]},r)}}}var Pr=({timeline:e})=>n(O,{title:"Add a particip\
 ant",effect:"The user gets what the grants for participants allow. History that it is given stays until it is removed.",
 ...Wn(e,{user:{label:"User",required:!0}},"new messages",{role:"writer"})}),$r=({timeline:e,user:t,role:o})=>n("div",{class:"\
-row",children:[n(M,{label:"Change",title:`Change the participant ${t}`,effect:"A participant keeps the history that it h\
-as. If the user has left meanwhile, this adds it again.",...Wn(e,{},"the same messages",{user:t,role:qe(o)})}),n(M,{label:"\
+row",children:[n(O,{label:"Change",title:`Change the participant ${t}`,effect:"A participant keeps the history that it h\
+as. If the user has left meanwhile, this adds it again.",...Wn(e,{},"the same messages",{user:t,role:qe(o)})}),n(O,{label:"\
 Remove",title:`Remove the participant ${t}`,final:!0,effect:"Its subscriptions end, its read marks are deleted, and noth\
 ing that is written afterwards reaches it.",command:()=>C("participants",e,`--remove=${t}`),run:s=>Gn({timeline:e,remove:[
-t]},s)})]}),Er=({of:e})=>n(X,{of:{Count:`${O(e.count,"participant")}, in version ${e.version}`,"Fan-out":e.fan_out?"to t\
+t]},s)})]}),Er=({of:e})=>n(X,{of:{Count:`${P(e.count,"participant")}, in version ${e.version}`,"Fan-out":e.fan_out?"to t\
 he inbox of each participant":"off: participants read the timeline itself",Delivers:e.fan_out&&(e.always_fan_out?"every \
 append":"the appends that ask for fan-out"),"Read marks":e.private_read_marks?"private":"shown to all participants",Deletions:e.
 private_deletions&&"private: nobody learns that another has cleared or hidden the conversation",Threads:e.collapsed_threads&&
-"collapsed: replies count only for their followers",Direct:e.direct&&"at most two participants, who can block each other"}});
+"collapsed: replies count only for their followers",Direct:e.direct&&"at most two participants, who can block each other",
+Reactions:e.quiet_reactions&&"quiet: only their sender and the author get them in the inbox","Allowed reactions":!!e.reaction_limits?.
+keys.length&&e.reaction_limits.keys.join(" "),"Reactions of a user":!!e.reaction_limits?.per_user&&`at most ${e.reaction_limits.
+per_user} on one message`,"Becomes a channel":e.fan_out&&!!e.channel_above&&`above ${P(e.channel_above,"participant")}`}});
 function zn({timeline:e}){let{page:t,buttons:o}=Un({timeline:e}),s=v(i=>_("AccessService/Can",{timeline:e},i),[e]).data,
 r=!!t.data&&!!s?.verbs.includes("recipients");return n(b,{title:"Participants",tools:r&&n(Pr,{timeline:e}),children:[n(T,
 {of:t,children:i=>i?n(p,{children:[i.conversation&&i.conversation.version!=="0"&&n(Er,{of:i.conversation}),n(x,{name:"Pa\
@@ -491,7 +494,7 @@ let a=await _("TimelineService/GetTimeline",{timeline:i.timeline,without_content
 timeline.last_seq_id}}))},[Rt(e)]);return n(b,{title:`Position of ${Rt(e)}`,children:n(T,{of:t,children:o=>n(x,{name:"Po\
 sitions",rows:o,empty:"It follows no timeline.",columns:{Timeline:s=>n(z,{id:s.timeline}),"Pushed up to":s=>g(s.last_seq_id),
 Head:s=>s.head?g(s.head):"empty, or not yours to see",Behind:s=>s.head&&g(BigInt(s.head)-BigInt(s.last_seq_id))}})})})}var Fr=({
-of:{user:e,device:t}})=>n(M,{verb:"admin",label:"Close",title:`Close the session of ${e}#${t}`,effect:"The device loses \
+of:{user:e,device:t}})=>n(O,{verb:"admin",label:"Close",title:`Close the session of ${e}#${t}`,effect:"The device loses \
 nothing, and may connect again. To keep it out, revoke its credentials.",command:()=>C("session","close",e,t),run:async o=>(await _(
 "SessionService/CloseSession",{user:e,device:t},o)).found?"Its gateway was told to close it.":"The leader knows no such \
 session."});function Yn({params:e}){let{user:t,timeline:o}=e,[[s,r],[i,a]]=[A(!1),A()],{token:c,buttons:l}=G(t,o,s),m={user:t,
@@ -573,7 +576,7 @@ s={resend:(await _("TimelineService/GetTimeline",o,t)).timeline.last_seq_id};ret
 ine",{timeline:Ee+e.name,set:s},t),`The server of ${e.name} is asked to send them.`}});function Zr({hook:e}){let[t,o]=A(
 !1),[s,r]=[Ee+e.name,rs(e)],i=v(u=>_("AccessService/Can",{timeline:s},u)).data,a={timeline:r,newest:!0,limit:q,without_content:!t},
 c=v(u=>_("TimelineService/Read",a,u),[t],j),l=n("span",{class:"soft",children:"masked"}),m=n(p,{children:[n(Se,{verb:"re\
-ad",timeline:r,on:t,set:o}),i&&Be(i,"recipients")&&n(M,{...Yr(e)})]});return n(b,{title:"Refused events",tools:m,children:[
+ad",timeline:r,on:t,set:o}),i&&Be(i,"recipients")&&n(O,{...Yr(e)})]});return n(b,{title:"Refused events",tools:m,children:[
 n(T,{of:c,children:({messages:u})=>n(x,{name:"Refused events",rows:u.toReversed(),id:h=>h.seq_id,columns:{Refused:h=>n(S,
 {of:h.server_time}),Type:h=>h.type,Answer:h=>t?n("div",{class:"payload",children:h.attributes.answer}):l,Event:h=>t?n("c\
 ode",{class:"payload",children:tt(h.payload)}):l}})}),e.refused>q&&n("p",{class:"soft",children:["The older ones are in ",
@@ -586,7 +589,7 @@ ing with ${e.prefix}`:"all",Server:e.server,"Last report":n(S,{of:e.reportedAt})
 ", the last at ",n(S,{of:e.lastGapAt})]})}})]}),e.refused>0&&n(Zr,{hook:e})]})}function Qr({hooks:e}){return n(x,{name:"\
 Hooks",rows:e,id:t=>t.name,empty:"No hook that you may see has run.",columns:{Hook:t=>n("a",{href:H("hooks",{name:t.name}),
 children:t.name}),State:t=>n(w,{tone:Jr[t.status],children:t.status}),Lag:t=>N(t.lag),Refused:t=>t.refused?n(w,{tone:"wa\
-rn",children:O(t.refused,"event")}):"none","Last error":t=>t.lastError?n(p,{children:[n("div",{class:"payload",children:t.
+rn",children:P(t.refused,"event")}):"none","Last error":t=>t.lastError?n(p,{children:[n("div",{class:"payload",children:t.
 lastError}),n("small",{class:"soft",children:n(S,{of:t.lastErrorAt})})]}):"none"}})}function is({params:{name:e}}){return n(
 T,{of:v($t,[],j),children:({hooks:t,more:o})=>{let s=e?t.find(r=>r.name===e):t[0];return n(p,{children:[n(b,{title:"All \
 hooks",children:[n(Qr,{hooks:t}),o&&n(k,{tone:"warn",children:["There may be more: see ",n("code",{children:C("hooks","s\
@@ -597,7 +600,7 @@ s.name),e&&!s&&n(k,{tone:"warn",children:["There is no hook ",e," that you may s
 let u=await s({part:{after_key:a,max_records:c}}),h=u[0];if(u.every(f=>f.digest===h.digest&&f.records===h.records&&f.more===
 h.more)){if([a,l,m]=[h.last_key,l+Number(h.records),m+Number(h.bytes)],!h.more)break}else if(c>1)c/=2;else{let f=u.map((d,y)=>`${e[y].
 name} has ${d.last_is||"nothing"}`);throw new Error(`the nodes differ: ${f.join("; ")}. See the runbook TidemarkNodesDif\
-fer`)}}return`No difference: ${O(e.length,"node")} with the same ${O(l,"record")} (${B(m)}) at log index ${g(i)}.`}try{for(let i=256;;i*=
+fer`)}}return`No difference: ${P(e.length,"node")} with the same ${P(l,"record")} (${B(m)}) at log index ${g(i)}.`}try{for(let i=256;;i*=
 4){let a=(await s({end:!0})).map(c=>Number(c.applied_index));try{return await r(String(Math.max(...a)+i))}catch(c){if(!(c instanceof
 U)||![400,409].includes(c.status)||i>=ti)throw c}}}finally{await s({end:!0},e,new AbortController().signal).catch(()=>{})}}var oi={id:{label:"Id of the new node",required:!0},dir:{label:"Its empty data directory",required:!0},client:{label:"Cl\
 ient address",required:!0},raft:{label:"Raft address",required:!0},http:{label:"HTTP address",required:!0}},cs=e=>e.replace(
@@ -612,7 +615,7 @@ l).replace(/[[\]]/g,"")}`)),c=[`--tls-cert=certs/node-${r}.crt`,`--tls-key=certs
 ve(r))return`${e} has joined, has caught up, and votes. The members are ${s.map(i=>i.node_id).join(", ")}.`;o(s.length?r?
 r.reachable?`${e} has joined, and catches up. Its lag is ${g(r.lag)}.`:`${e} has joined, but the members do not reach it\
  at ${r.raft_address}.`:`Start ${e} now. Waiting for it to join.`:"No node answers.")}}function ls({member:e,members:t}){
-let[o,s]=[e.node_id,ue(ae).caller.method!=="anonymous"];return n(M,{final:!0,label:"Replace",title:`Replace ${o}`,fields:oi,
+let[o,s]=[e.node_id,ue(ae).caller.method!=="anonymous"];return n(O,{final:!0,label:"Replace",title:`Replace ${o}`,fields:oi,
 values:ni(e,t),effect:`This removes ${o} for good: its data directory can never come back. If it is only stopped, start \
 it
         instead. You then start the new node, and this dialog watches it until it votes.`,command:r=>si(e,t,s,r),run:async(r,{
@@ -633,25 +636,25 @@ t=>t.transfer||t.reachable&&t.behind_reason).map(t=>n(k,{tone:"warn",children:[t
 shot: ${ii(t.transfer)}`:`does not keep up: ${t.behind_reason}`,"."]}))}),ai=async(e,t)=>`${(await _("ClusterService/Tra\
 nsferLeadership",{node_id:e},t)).leader_id} leads now.`;async function ci(e,t){let{members:o}=await _("ClusterService/Re\
 moveMember",{node_id:e},t);return`${e} is removed. The members are ${o.map(s=>s.node_id).join(", ")}.`}async function li(e,t,o){
-let{streams:s}=await _("ClusterService/Drain",{node_id:e},o,t.path);return`${e} is drained, and has sent ${O(s,"stream")}\
+let{streams:s}=await _("ClusterService/Drain",{node_id:e},o,t.path);return`${e} is drained, and has sent ${P(s,"stream")}\
  to other nodes. You can stop it now.`}function di({member:e,members:t,node:o}){let s=e.node_id,r=o?"":" This page does \
-not reach it.";return n("div",{class:"row",children:[!ve(e)&&!e.standby&&n(M,{label:"Promote",title:`Promote ${s}`,effect:"\
+not reach it.";return n("div",{class:"row",children:[!ve(e)&&!e.standby&&n(O,{label:"Promote",title:`Promote ${s}`,effect:"\
 It gets a vote. It must have caught up.",command:()=>C("member","promote",s),run:i=>_("ClusterService/PromoteMember",{node_id:s},
-i).then(()=>`${s} votes now.`)}),ve(e)&&e.reachable&&!e.leader&&!e.drained&&n(M,{label:"Hand over",title:`Make ${s} the \
+i).then(()=>`${s} votes now.`)}),ve(e)&&e.reachable&&!e.leader&&!e.drained&&n(O,{label:"Hand over",title:`Make ${s} the \
 leader`,effect:"Writes pause for a moment.",command:()=>C("leader","transfer",s),run:i=>ai(s,i)}),e.reachable&&!e.drained&&
-n(M,{label:"Drain",title:`Prepare ${s} for a stop`,command:()=>C("member","drain",s),effect:"It gives up leadership, is \
-not ready, and sends its clients away. It keeps its vote."+r,run:o&&(i=>li(s,o,i))}),e.drained&&n(M,{label:"Resume",title:`\
+n(O,{label:"Drain",title:`Prepare ${s} for a stop`,command:()=>C("member","drain",s),effect:"It gives up leadership, is \
+not ready, and sends its clients away. It keeps its vote."+r,run:o&&(i=>li(s,o,i))}),e.drained&&n(O,{label:"Resume",title:`\
 Let ${s} serve again`,command:()=>C("member","resume",s),effect:"It is ready again, and takes clients."+r,run:o&&(i=>_("\
-ClusterService/Drain",{node_id:s,resume:!0},i,o.path).then(()=>`${s} serves again.`))}),e.reachable&&n(M,{label:"Snapsho\
+ClusterService/Drain",{node_id:s,resume:!0},i,o.path).then(()=>`${s} serves again.`))}),e.reachable&&n(O,{label:"Snapsho\
 t",title:`Take a snapshot of ${s}`,effect:"It makes its state durable, and shortens its log."+r,command:()=>C("snapshot",
 "--endpoints",e.client_address),run:o&&(async i=>{let{index:a}=await _("ClusterService/TakeSnapshot",{},i,o.path);return`${s}\
- has a snapshot at log index ${g(a)}.`})}),!e.reachable&&ve(e)&&n(ls,{member:e,members:t}),n(M,{final:!0,label:"Remove",
+ has a snapshot at log index ${g(a)}.`})}),!e.reachable&&ve(e)&&n(ls,{member:e,members:t}),n(O,{final:!0,label:"Remove",
 title:`Remove ${s} for good`,effect:"Its data directory can never come back.",command:()=>C("member","remove",s),run:i=>ci(
-s,i)})]})}var ui=()=>n(M,{verb:"member",title:"Add a member",effect:"It gets no vote yet. A node that is started with --\
+s,i)})]})}var ui=()=>n(O,{verb:"member",title:"Add a member",effect:"It gets no vote yet. A node that is started with --\
 join needs none of this.",fields:{id:{label:"Node id",required:!0},raft:{label:"Raft address",required:!0}},command:e=>C(
 "member","add",e.id||"NODE-ID",e.raft||"HOST:PORT"),run:(e,t)=>_("ClusterService/AddMember",{node_id:t.id,raft_address:t.
 raft},e).then(()=>`${t.id} is a member without a vote. Promote it when it has caught up.`)});function mi({members:e,nodes:t}){
-let o=e.filter((s,r)=>!t[r]).map(s=>s.node_id).join(", ");return n(M,{verb:"audit",title:"Compare all members",command:()=>C(
+let o=e.filter((s,r)=>!t[r]).map(s=>s.node_id).join(", ");return n(O,{verb:"audit",title:"Compare all members",command:()=>C(
 "audit","--state"),effect:o?`This page does not reach ${o}. Use the command, or tidemark console with all nodes.`:"Each \
 member reads all its data at one log index. Clients can write meanwhile.",run:o?void 0:s=>as(t,s)})}function ds(){let e=te(
 "member");return n(T,{of:v(t=>ce(t),[],j),children:t=>{let o=W(t);if(!o)return n(k,{tone:"bad",children:["No node answer\
@@ -736,7 +739,7 @@ e.flatMap(s=>Ci(s).map(r=>n(k,{tone:"warn",children:[s.name,": ",r]})))]})}funct
 oo(s):{},[],Ye).data,o=v($t,[],5*j).data?.hooks??[];return n(T,{of:v(wi,[],j),children:s=>{let{nodes:r}=s.at(-1),i=no(r,
 t),[a,c]=[W(r),os(o,s,so(i,r))],l=n(ro,{of:i,nodes:r});return n(p,{children:[n(k,{tone:a?.leader_id?c.length?"warn":"goo\
 d":"bad",children:[a?a.leader_id?`${a.leader_id} leads, in term ${a.term}.`:"The cluster has no leader.":"No node answer\
-s.",c.length>0&&` ${O(c.length,"alert")} would fire.`]}),n(Ni,{alerts:c,backups:l}),a&&n(p,{children:[n(En,{of:a}),n(Mn,
+s.",c.length>0&&` ${P(c.length,"alert")} would fire.`]}),n(Ni,{alerts:c,backups:l}),a&&n(p,{children:[n(En,{of:a}),n(Mn,
 {of:a})]}),n(Ai,{history:s}),a&&a.members.length>R.nodes.length&&n("p",{class:"soft",children:["Charts, disks and certif\
 icates are those of ",r.map(m=>m.name).join(", ")," only, and only a leader measures commits. ",n("code",{children:"tide\
 mark console"})," shows all nodes."]}),n(Ri,{nodes:r}),a&&n(ms,{of:a}),n(Tt,{of:a}),a&&n(b,{title:"Cluster",children:n(X,
@@ -748,7 +751,7 @@ mark console"})," shows all nodes."]}),n(Ri,{nodes:r}),a&&n(ms,{of:a}),n(Tt,{of:
 ursors that are idle for ${N(e.cursor_max_idle)}.`,e.compact_revisions_after&&`Compacts revisions after ${N(e.compact_revisions_after)}\
 .`,e.archive_after&&`Archives what is older than ${N(e.archive_after)}, but for the newest ${g(st(e.keep_hot)||hs)}.`].filter(
 Boolean).join(" ")}async function yo(e,t){let o=await _("TimelineService/SetPolicy",{policy:e,dry_run:!0},t);return`It w\
-ould trim ${o.truncated?"at least ":""}${O(o.messages_trimmed,"message")} in ${g(o.timelines_trimmed)} of ${O(o.timelines_seen,
+ould trim ${o.truncated?"at least ":""}${P(o.messages_trimmed,"message")} in ${g(o.timelines_trimmed)} of ${P(o.timelines_seen,
 "timeline")}.`}var _s={hours:{label:"Trim what is older than, in hours",hint:"720, or 30d"},messages:{label:"and beyond \
 the newest so many messages"},keep:{label:"Always keep so many"},archive:{label:"Archive what is older than, in hours",hint:"\
 720, or 30d"},hot:{label:"but for the newest so many messages",hint:hs}},fs={prefix:{label:"Prefix",hint:"conv/",required:!0},
@@ -762,14 +765,14 @@ icy","set",t?.prefix??(e.prefix||"PREFIX"),...s,t?.acked_by_all&&"--acked-by-all
 max_age:o,max_messages:s,max_bytes:r,cursor_max_idle:i,compact_revisions_after:a,archive_after:c}=e;if(![o,s,r,i,a,c].some(
 m=>parseFloat(m??""))&&!e.acked_by_all&&!e.acked_by?.length)throw new Error("give an age or a number of messages");return await _(
 "TimelineService/SetPolicy",{policy:e},t),"The policy is set."}var bs="A retry of an archived message may be recognised \
-only by its client time.",$i=n(p,{children:[n(M,{verb:"policy",title:"Try a policy",effect:"This changes nothing.",fields:fs,
-command:e=>go(e,void 0,"--dry-run"),run:async(e,t)=>yo(_o(t),e)}),n(M,{verb:"policy",title:"Set a policy",fields:fs,command:e=>go(
+only by its client time.",$i=n(p,{children:[n(O,{verb:"policy",title:"Try a policy",effect:"This changes nothing.",fields:fs,
+command:e=>go(e,void 0,"--dry-run"),run:async(e,t)=>yo(_o(t),e)}),n(O,{verb:"policy",title:"Set a policy",fields:fs,command:e=>go(
 e),effect:`It replaces the whole policy of the prefix. What it trims is gone for good, so try it first.
         ${bs}`,run:async(e,t)=>{let{policies:o}=await _("TimelineService/ListPolicies",{},e);if(!t.archive&&o.some(s=>s.
 prefix===t.prefix&&s.archive_after))throw new Error("the present policy archives, and this one would end that: use Edit \
-in its row");return gs(_o(t),e)}})]}),Ei=({of:e})=>n(M,{label:"Edit",title:`Edit the policy of ${e.prefix||"all timeline\
+in its row");return gs(_o(t),e)}})]}),Ei=({of:e})=>n(O,{label:"Edit",title:`Edit the policy of ${e.prefix||"all timeline\
 s"}`,fields:_s,values:Pi(e),command:t=>go(t,e),effect:`Conditions without a field here stay. What the policy trims is go\
-ne for good. ${bs}`,run:async(t,o)=>gs(_o(o,e),t)}),Mi=({prefix:e})=>n(M,{label:"Remove",title:`Remove the policy of ${e||
+ne for good. ${bs}`,run:async(t,o)=>gs(_o(o,e),t)}),Mi=({prefix:e})=>n(O,{label:"Remove",title:`Remove the policy of ${e||
 "all timelines"}`,effect:"A policy with a shorter prefix then applies, and may trim more. What is archived stays there.",
 command:()=>C("policy","remove",e),run:t=>_("TimelineService/SetPolicy",{policy:{prefix:e}},t).then(()=>"It is removed.")}),
 ys=()=>n(b,{title:"Retention",tools:$i,children:[n("p",{class:"soft",children:"The policy with the longest prefix holds,\
@@ -783,16 +786,16 @@ t?Oi:vs),r=s.slice(0,o),i=s.length>o||e.some(u=>u.next_page_token),a=e.some(u=>u
 map(u=>u.indexed_prefix)],m=e.flatMap(u=>u.indexed_since??[]);return{hits:r,rebuilding:a,next_page_token:i&&r.length?Li(
 r.at(-1)):"",total:c.includes(void 0)?void 0:String(c.reduce((u,h)=>u+BigInt(h),0n)),lag:a?void 0:`${Math.max(...e.map(u=>parseFloat(
 u.lag??"0")))}s`,indexed_prefix:l.includes("")?"":l.join(" or "),indexed_since:m.sort((u,h)=>Number(Re(h)-Re(u)))[0]}}var[Ss,ks]=[R.search_urls??[],20],Ii=({found:e,shown:t})=>n(p,{children:[n(k,{tone:e.rebuilding?"warn":"",children:[e.total!==
-void 0&&`${O(e.total,"hit")}. `,e.rebuilding?"The index is being built, and hits may be missing.":`The index is at most ${N(
+void 0&&`${P(e.total,"hit")}. `,e.rebuilding?"The index is being built, and hits may be missing.":`The index is at most ${N(
 e.lag)} behind.`,e.indexed_prefix&&` It has only timelines that begin with ${e.indexed_prefix}.`,e.indexed_since&&n(p,{children:[
 " It has only messages since ",n(S,{of:e.indexed_since}),"."]})]}),n(x,{name:"Hits",rows:e.hits,empty:"Nothing that you \
 may read matches.",columns:{Timeline:o=>n(z,{id:o.timeline}),SeqId:o=>o.seq_id!=="0"&&n(oe,{timeline:o.timeline,seq:o.seq_id}),
 Time:o=>n(S,{of:o.server_time}),Sender:o=>o.sender,Text:o=>t||o.seq_id==="0"?n("span",{class:"payload",children:o.snippet.
 map(({text:s,match:r})=>r?n("mark",{children:s}):s)}):n("span",{class:"soft",children:"masked"})}})]});function qi({params:e}){
 let[t,o]=A(!1),{token:s,buttons:r}=G(e),{query:i,prefix:a,sender:c,type:l,timelines:m,best:u}=e,h={query:i,prefix:a,sender:c,
-type:l,timelines:!!m,page_size:ks,page_token:s,order:u?"SEARCH_ORDER_SCORE":"SEARCH_ORDER_NEWEST"},f=v(async I=>{let P=async L=>JSON.
-parse(await _e(L.replace(/\/$/,"")+"/tidemark.v1.SearchService/Search",h,I));return ws(await Promise.all(Ss.map(P)),!!u,
-ks)},[h]),d=(I,P)=>n(Z,{on:!!e[I],set:L=>D("search",{...e,[I]:L?"1":""}),children:P}),y=n(p,{children:[d("best","Best fi\
+type:l,timelines:!!m,page_size:ks,page_token:s,order:u?"SEARCH_ORDER_SCORE":"SEARCH_ORDER_NEWEST"},f=v(async I=>{let $=async L=>JSON.
+parse(await _e(L.replace(/\/$/,"")+"/tidemark.v1.SearchService/Search",h,I));return ws(await Promise.all(Ss.map($)),!!u,
+ks)},[h]),d=(I,$)=>n(Z,{on:!!e[I],set:L=>D("search",{...e,[I]:L?"1":""}),children:$}),y=n(p,{children:[d("best","Best fi\
 rst"),d("timelines","Find timelines"),n(Z,{on:t,set:o,children:"Show payloads"})]});return n(b,{title:"Hits",tools:y,children:[
 n(T,{of:f,children:I=>n(Ii,{found:I,shown:t})}),r(f.data?.next_page_token)]})}function Ts({params:e}){return Ss.length?n(
 p,{children:[n(V,{fields:{query:{label:"Words",hint:'word "a phrase" -not'},prefix:{label:"Prefix"},sender:{label:"Sende\
@@ -817,7 +820,7 @@ page_token:s},a),[t,s]);return n(b,{title:"Cursors",children:[n(V,{fields:{n:{la
 Ask",send:a=>o(a.n||void 0)}),n(T,{of:i,children:({cursors:a})=>n(x,{name:"Cursors",rows:a,empty:"Nobody.",columns:{Reader:c=>c.
 reader,Delivered:c=>g(c.delivered_seq_id),Read:c=>g(c.read_seq_id),Updated:c=>n(S,{of:c.updated_at})}})}),r(i.data?.next_page_token)]})}
 function Hi({timeline:e}){let{token:t,buttons:o}=G(),s=v(r=>_("TimelineService/ListRecipients",{timeline:e,page_size:q,page_token:t},
-r),[t]);return n(b,{title:"Recipients",children:[n(T,{of:s,children:r=>n(p,{children:[n("p",{children:[O(r.count,"recipi\
+r),[t]);return n(b,{title:"Recipients",children:[n(T,{of:s,children:r=>n(p,{children:[n("p",{children:[P(r.count,"recipi\
 ent"),", in version ",r.version," of the set."]}),n("div",{class:"row",children:r.inboxes.map(i=>n(z,{id:i}))})]})}),o(s.
 data?.next_page_token)]})}function Gi({timeline:e}){let[t,o]=A(!1),s=v(async r=>{let{policies:i}=await _("TimelineServic\
 e/ListPolicies",{},r),a=i.findLast(({prefix:c})=>e.startsWith(c)&&(c||e[0]!=="_"));return{policy:a,effect:a&&t?await yo(
@@ -832,14 +835,14 @@ p,{children:[n(b,{title:"Messages",tools:n(p,{children:[n(Z,{on:a&&!o&&!s,set:f=
 ive"}),n(Se,{verb:"read",timeline:t,on:r,set:i})]}),children:[n(V,{fields:{from:{label:"From SeqId, time or message id",
 hint:"2026-12-24 18:00"}},values:{from:o},button:"Go",send:f=>D("timeline",{id:t,...f})}),n(T,{of:l,children:f=>n(Fi,{params:e,
 shown:r,...f})})]}),Wi(t)&&n(zn,{timeline:t}),n("div",{class:"columns",children:[m&&n(b,{title:"Head",children:n(X,{of:{
-Holds:`${O(m.count,"message")}, ${B(m.bytes)}`,SeqIds:`${g(m.first_seq_id)} to ${g(m.last_seq_id)}`,Created:n(S,{of:m.created_at}),
+Holds:`${P(m.count,"message")}, ${B(m.bytes)}`,SeqIds:`${g(m.first_seq_id)} to ${g(m.last_seq_id)}`,Created:n(S,{of:m.created_at}),
 Timer:xs("new messages disappear after",m.attributes["tidemark.timer"]),Lifetime:xs("all messages are deleted after",m.attributes["\
 tidemark.lifetime"]),Digest:r&&n("code",{children:ke(m.digest)}),Attributes:xt(m.attributes)&&n("span",{class:"payload",
 children:xt(m.attributes)})}})}),n(Gi,{timeline:t}),n(Ui,{timeline:t}),n(Hi,{timeline:t})]})]})}var Cs=new Map([["id","TIMELINE_ORDER_UNSPECIFIED"],["messages","TIMELINE_ORDER_MESSAGES"],["size","TIMELINE_ORDER_BYTES"],
 ["activity","TIMELINE_ORDER_ACTIVITY"]]);async function Rs(e,t,o){try{return await _("TimelineService/ListTimelines",{...e,
 without_content:!0},o)}catch(s){let r=s instanceof U&&s.transient;throw t&&r?new Error(`${s.message}. Ask again, or give\
  a longer prefix`):s}}function zi({prefix:e}){let t=v(o=>Rs({prefix:e,count_only:!0},!0,o));return n(T,{of:t,children:o=>n(
-"span",{role:"status",children:O(o.count,"timeline")})})}function Ps({params:{prefix:e,by:t="id"}}){let[[o,s],[r,i]]=[A(),
+"span",{role:"status",children:P(o.count,"timeline")})})}function Ps({params:{prefix:e,by:t="id"}}){let[[o,s],[r,i]]=[A(),
 A(0)],{token:a,buttons:c}=G(e,t),l={prefix:e,order:Cs.get(t),page_size:q,page_token:a},m=v(f=>Rs(l,t!=="id",f),[l,r]),u=o&&
 o.prefix===e?n(zi,{prefix:e},e):n("button",{onClick:()=>s({prefix:e}),children:"Count them"}),h=f=>f===t?i(r+1):D("timel\
 ines",{prefix:e,by:f});return n(p,{children:[n(V,{fields:{prefix:{label:"Prefix",hint:"conv/"}},values:{prefix:e},button:"\

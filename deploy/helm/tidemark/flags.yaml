@@ -75,6 +75,7 @@ serve:
   - principal-share
   - raft-advertise
   - raft-listen
+  - receipt-counts-above
   - retention-interval
   - retention-share
   - s3-addressing
@@ -117,6 +118,7 @@ backup:
   - ca
   - cert
   - cert-key
+  - check-config
   - config
   - end-schedule
   - endpoints
@@ -171,6 +173,7 @@ gateway:
   - max-per-network
   - origins
   - output
+  - receipt-counts-above
   - search
   - search-ca
   - session-rate
