@@ -115,6 +115,8 @@ networkPolicy:
     - podSelector: {}
   monitors:
     - podSelector: {}
+  # Standbys at another site reach the Raft and the gRPC port, such as [{ipBlock: {cidr: 10.1.0.1/32}}].
+  standbys: []
 
 serviceMonitor:
   # Needs the Prometheus operator.

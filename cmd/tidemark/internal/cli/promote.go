@@ -19,8 +19,8 @@ type promotion struct {
 // errDryRun ends a promotion before its first change.
 var errDryRun = errors.New("dry run")
 
-const afterPromotion = `Repeat the removals that may be lost, and only then send clients to this node. It is the only copy
-of the data: let two more nodes join it, and begin a new series of backups.
+const afterPromotion = `Repeat the removals that may be lost, and only then send clients to this node.
+It is the only copy of the data: let two more nodes join it, and begin a new series of backups.
 `
 
 // run promotes the stopped standby in dataDir.

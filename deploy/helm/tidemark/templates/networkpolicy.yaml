@@ -17,6 +17,10 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "tidemark.selector" . | nindent 14 }}
+    {{- with .Values.networkPolicy.standbys }}
+    - ports: [{port: raft}, {port: grpc}]
+      from: {{ toJson . }}
+    {{- end }}
     {{- with .Values.networkPolicy.clients }}
     - ports: [{port: grpc}, {port: http}]
       from: {{ toJson . }}
