@@ -19,14 +19,14 @@ type commands struct {
 	devices, messages int
 }
 
-// Commands measures security and HTTP, a gateway and a search server.
+// Commands measures security and HTTP, a standby, a gateway and a search server.
 func Commands(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 	c := &commands{}
 	set.DurationVar(&c.duration, "load", 10*time.Second, "how long each load of \"tidemark bench\" lasts")
 	set.IntVar(&c.devices, "devices", 18_000, "devices of the gateway")
 	set.IntVar(&c.messages, "search-messages", 1_000_000, "messages in the index of the search server")
 	return func() ([]suite.Experiment, error) {
-		return []suite.Experiment{c.security(), c.gateway(), c.search()}, cmp.Or(
+		return []suite.Experiment{c.security(), c.standby(), c.gateway(), c.search()}, cmp.Or(
 			suite.Within("load", c.duration, time.Second, time.Hour),
 			suite.Within("devices", c.devices, 10, most),
 			suite.Within("search-messages", c.messages, 1000, most))
