@@ -203,6 +203,7 @@ func (t *Tail) takeEvents(node *endpoint, response *tailReply) error {
 	if err != nil {
 		return err
 	}
+	t.c.Observe(tidemark.Position{History: history}) // a stream that has shown nothing has no position
 	for i := range response.events {
 		reply := &response.events[i]
 		t.mu.Lock()
