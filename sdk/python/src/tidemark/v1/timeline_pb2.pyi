@@ -1659,16 +1659,26 @@ class SetPolicyResponse(_message.Message):
     def __init__(self, timelines_seen: _Optional[int] = ..., timelines_trimmed: _Optional[int] = ..., messages_trimmed: _Optional[int] = ..., position: _Optional[bytes] = ..., truncated: _Optional[bool] = ...) -> None: ...
 
 class ImportRequest(_message.Message):
-    __slots__ = ("timeline", "items", "previous_digest", "trimmed")
+    __slots__ = ("timeline", "items", "previous_digest", "trimmed", "marks")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     ITEMS_FIELD_NUMBER: _ClassVar[int]
     PREVIOUS_DIGEST_FIELD_NUMBER: _ClassVar[int]
     TRIMMED_FIELD_NUMBER: _ClassVar[int]
+    MARKS_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     items: _containers.RepeatedCompositeFieldContainer[Message]
     previous_digest: bytes
     trimmed: Message
-    def __init__(self, timeline: _Optional[str] = ..., items: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ..., trimmed: _Optional[_Union[Message, _Mapping]] = ...) -> None: ...
+    marks: ImportedMarks
+    def __init__(self, timeline: _Optional[str] = ..., items: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ..., trimmed: _Optional[_Union[Message, _Mapping]] = ..., marks: _Optional[_Union[ImportedMarks, _Mapping]] = ...) -> None: ...
+
+class ImportedMarks(_message.Message):
+    __slots__ = ("users", "read_seq_id")
+    USERS_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    users: _containers.RepeatedScalarFieldContainer[str]
+    read_seq_id: int
+    def __init__(self, users: _Optional[_Iterable[str]] = ..., read_seq_id: _Optional[int] = ...) -> None: ...
 
 class ImportResponse(_message.Message):
     __slots__ = ("timeline", "duplicates", "position")
