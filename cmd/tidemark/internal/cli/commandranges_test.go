@@ -70,6 +70,8 @@ var commandRanges = []commandRange{
 	{"read NAME --reader r", "ack-delivered", seqIDs, "", "beyond the last"},
 	{"read NAME --reader r", "ack-read", seqIDs, "", "beyond the last"},
 	{"participants NAME --add bob", "expected-version", unsigned, "", "the version is 0"},
+	{"participants NAME --add bob", "channel-above", ends{"-1", "0", "10000", "10001"}, "", ""},
+	{"participants NAME --add bob", "reactions-per-user", ends{"-1", "0", "32", "33"}, "", ""},
 	{"participants NAME" + local, "max-staleness", durations, "", ""},
 	{"read NAME", "after", unsigned, "", ""},
 	{"read NAME", "before", seqIDs, "", ""},

@@ -101,6 +101,8 @@ func (a *app) participants(cmd *cobra.Command, f *participantFlags, args []strin
 		given("collapsed-threads") || given("direct") || given("private-deletions") || f.messenger ||
 		given("quiet-reactions") || given("reaction-key") || given("reactions-per-user") || given("channel-above")
 	switch {
+	case f.reactionsPerUser > tidemark.MaxReactionKeys:
+		return exit.Usagef("--reactions-per-user is %d; limit is %d", f.reactionsPerUser, tidemark.MaxReactionKeys)
 	case given("added-by") && (len(f.add) == 0 || f.addedBy == ""):
 		return exit.Usagef("--added-by must not be empty, and goes with --add")
 	case given("messenger") && !f.messenger:
