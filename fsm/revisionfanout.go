@@ -54,7 +54,9 @@ func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemar
 }
 
 // tellDialogsOfRevision takes the inboxes that get the revision entry, ordered by name.
-func (t *transition) tellDialogsOfRevision(head *tidemark.Head, m *tidemark.Message, targets []tidemark.TimelineID) error {
+func (t *transition) tellDialogsOfRevision(
+	head *tidemark.Head, m *tidemark.Message, targets []tidemark.TimelineID,
+) error {
 	set, err := t.batch.Recipients(head.Number)
 	if err != nil {
 		return err
