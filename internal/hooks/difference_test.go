@@ -234,13 +234,14 @@ func (b *backend) lastBadges() map[string]uint64 {
 }
 
 func TestLastBadgeBecomesTrue(t *testing.T) {
-	for seed := range depth.Pick[uint64](2, 4) {
+	for seed := range depth.Pick[uint64](3, 6) {
 		bubble.Subtest(t, fmt.Sprint(seed), func(t *testing.T) {
 			w := newWorld(t, 1, rpctest.Options{})
 			w.options.Events = []string{TypeUndelivered}
 			w.options.UndeliveredAfter = time.Second
 			w.options.Lease = 2 * time.Second
 			w.options.MaxNotices = []int{100, 5}[seed%2]
+			w.options.Workers = []int{0, 0, 3}[seed%3]
 			for _, id := range []tidemark.TimelineID{"conv/0", "conv/1", "conv/2"} {
 				w.join(id, "user0", "user1", "user2", "user3", "user4", "user5")
 			}

@@ -9,8 +9,8 @@
 // Several servers may have one name. A lease lets one of them work, but safety does not rest on it: every position
 // that any of them stores is behind events that the endpoint has answered. Two active servers only repeat events.
 //
-// This package has the lease and the operator's commands. Packages webhook and notify make the events, package delivery
-// sends them, and package hook has the words that they share.
+// This package has the lease, the division of users over servers, and the operator's commands. Packages webhook and
+// notify make the events, package delivery sends them, and package hook has the words that they share.
 package hooks
 
 import "tidemark/internal/hooks/hook"
@@ -35,6 +35,8 @@ const (
 	TypeCorrected    = hook.TypeCorrected
 	TypeReacted      = hook.TypeReacted
 	TypeBadge        = hook.TypeBadge
+	TypePosted       = hook.TypePosted
+	TypeRetracted    = hook.TypeRetracted
 	TypePresence     = hook.TypePresence
 	TypeGap          = hook.TypeGap
 )
@@ -44,6 +46,7 @@ var (
 	ParseURL       = hook.ParseURL
 	CheckName      = hook.CheckName
 	Selectable     = hook.Selectable
+	ChannelModes   = hook.ChannelModes
 	Basic          = hook.Basic
 	DefaultOptions = hook.DefaultOptions
 )

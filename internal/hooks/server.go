@@ -19,10 +19,12 @@ import (
 // reportsPerLease is how often in a lease the active server reports, and the others look.
 const reportsPerLease = 10
 
-// Server is one server of a hook. It is active, or stands by.
+// Server is one server of a hook. It is active, or stands by. Its workers may notify in both cases.
 type Server struct {
 	*delivery.Link
-	notifier *notify.Notifier
+	notifier  *notify.Notifier
+	roster    *roster
+	assistant assistant
 	// active is nil while the server stands by.
 	active  atomic.Pointer[term]
 	unready atomic.Pointer[error]
@@ -39,6 +41,8 @@ func New(o Options) (s *Server, err error) {
 	s.Metrics = hook.NewMetrics(&o, s.activeState)
 	notifier, option := notify.New(s.Link)
 	s.notifier = notifier
+	s.roster = newRoster(s.Link)
+	s.assistant.server = s
 	if err := s.Connect(notifier, option); err != nil {
 		return nil, err
 	}
@@ -75,10 +79,15 @@ func (s *Server) Run(ctx context.Context) error {
 			err = s.leadIfFree(ctx, &watch)
 		}
 		if err != nil && ctx.Err() == nil {
+			s.assistant.stop()
 			s.setReady(err)
 			s.Lines.Warn(s.Logger, "cluster", "cannot keep the state of the hook in the cluster", "error", err)
 		}
 	}
+	s.assistant.stop()
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastReportTimeout)
+	defer cancel()
+	s.roster.leave(last)
 	return nil
 }
 
@@ -177,8 +186,12 @@ func (s *Server) leadIfFree(ctx context.Context, watch *standby) error {
 			watch.state = state
 			s.setReady(nil)
 		}
-		return nil
+		if s.Options.Workers == 0 {
+			return nil
+		}
+		return s.assistant.follow(ctx, &head, &state)
 	}
+	s.assistant.stop()
 	t, err := s.beginTerm(asking, &head, state, watch.state)
 	if errors.Is(err, tidemark.ErrSequenceConflict) { // another server was faster
 		return nil

@@ -25,10 +25,17 @@ const (
 
 var errReplaced = errors.New("another server has taken over")
 
-// term is the time for which this server is active.
+// term is the time for which one server is active, as this server takes part in it.
 type term struct {
 	*delivery.Term
 	server *Server
+	// seats is nil until the users are divided.
+	seats []hook.Seat
+
+	// The streams run until ctx ends.
+	ctx     context.Context
+	end     context.CancelCauseFunc
+	running sync.WaitGroup
 }
 
 // beginTerm takes over from the server that has reported the state. remembered is the last state that this server has
@@ -55,43 +62,96 @@ func (s *Server) beginTerm(ctx context.Context, head *client.Timeline, former, r
 	return t, nil
 }
 
-// lead runs the streams until ctx ends, another server takes over, the cluster takes no report for a lease, or its
-// history changes.
-func (t *term) lead(ctx context.Context) error {
-	// After a restore, the next term goes on from the restored positions, queues and notices. These fit together.
-	if !t.History.IsZero() {
-		ctx = client.IfHistoryOf(ctx, tidemark.Position{History: t.History})
+// inHistory binds calls to the term's history. After a restore, the next term goes on from the restored positions,
+// queues and notices. These fit together.
+func (t *term) inHistory(ctx context.Context) context.Context {
+	if t.History.IsZero() {
+		return ctx
 	}
-	leading, end := context.WithCancelCause(ctx)
-	defer end(nil)
-	if err := t.report(leading, false); err != nil {
+	return client.IfHistoryOf(ctx, tidemark.Position{History: t.History})
+}
+
+func (t *term) open(ctx context.Context) { t.ctx, t.end = context.WithCancelCause(t.inHistory(ctx)) }
+
+func (t *term) start(s *delivery.Stream, round delivery.Round) {
+	t.running.Go(func() { t.end(s.Run(t.ctx, round)) })
+}
+
+// startWorkers gives this server's workers the shares from first on.
+func (t *term) startWorkers(first, shares int) {
+	for i, round := range t.server.notifier.Rounds(t.Term, first, shares) {
+		t.start(t.Workers[i], round)
+	}
+	t.Metrics.Workers.Set(float64(len(t.Workers)))
+}
+
+// close ends the streams, and waits for them.
+func (t *term) close() {
+	t.end(nil)
+	t.running.Wait()
+	t.Metrics.Notices.Set(0)
+	t.Metrics.Posts.Set(0)
+	t.Metrics.Workers.Set(0)
+}
+
+// lead runs the streams until ctx ends, another server takes over, the cluster takes no report for a lease, its
+// history changes, or the users must be divided anew.
+func (t *term) lead(ctx context.Context) error {
+	t.open(ctx)
+	if err := t.renew(); err != nil {
+		t.close()
 		return unlessReplaced(err)
 	}
 	t.Logger.Info("this server is active", "term", t.Number)
 	t.server.active.Store(t)
 	defer t.server.active.Store(nil)
 	t.server.setReady(nil)
-	var running sync.WaitGroup
 	for _, s := range t.Streams {
-		running.Go(func() { end(s.Run(leading, t.server.roundOf(s))) })
+		t.start(s, roundOf(s))
 	}
-	for pause.For(leading, t.Options.Lease/reportsPerLease) {
-		if err := t.report(leading, false); err != nil {
-			end(err)
+	if t.Options.Workers == 0 {
+		t.startWorkers(0, 1)
+	}
+	for pause.For(t.ctx, t.Options.Lease/reportsPerLease) {
+		if err := t.renew(); err != nil {
+			t.end(err)
 		}
 	}
-	running.Wait()
-	t.Metrics.Notices.Set(0)
-	if ctx.Err() == nil {
-		t.Logger.Warn("this server stands by", "cause", context.Cause(leading))
-		return unlessReplaced(context.Cause(leading))
+	t.close()
+	if cause := context.Cause(t.ctx); ctx.Err() == nil && !errors.Is(cause, errRegrouped) {
+		t.Logger.Warn("this server stands by", "cause", cause)
+		return unlessReplaced(cause)
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastReportTimeout)
+	t.handOver(ctx.Err() != nil)
+	return nil
+}
+
+// renew keeps the lease.
+func (t *term) renew() error {
+	// With the pause before it, a report ends before the lease does.
+	ctx, cancel := context.WithTimeout(t.ctx, t.Options.Lease*(reportsPerLease-2)/reportsPerLease)
 	defer cancel()
-	if err := t.report(last, true); unlessReplaced(err) != nil {
+	if t.Options.Workers > 0 {
+		if err := t.coordinate(ctx); err != nil {
+			return err
+		}
+	}
+	return t.report(ctx, t.CurrentState())
+}
+
+// handOver makes the last report, which stops the workers of the other servers.
+func (t *term) handOver(stopped bool) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.ctx), min(lastReportTimeout, t.Options.Lease))
+	defer cancel()
+	if stopped {
+		t.server.roster.leave(ctx)
+	}
+	state := t.CurrentState()
+	state.Stopped = stopped
+	state.Division = nil
+	if err := t.report(ctx, state); unlessReplaced(err) != nil {
 		t.Logger.Warn("cannot store the last position; the next server repeats some events", "error", err)
 	}
-	return nil
 }
 
 func unlessReplaced(err error) error {
@@ -102,14 +162,12 @@ func unlessReplaced(err error) error {
 }
 
 // roundOf returns what a stream repeats.
-func (s *Server) roundOf(stream *delivery.Stream) delivery.Round {
+func roundOf(stream *delivery.Stream) delivery.Round {
 	switch stream.Name {
 	case hook.StreamChanges:
 		return webhook.Changes(stream)
 	case hook.StreamPresence:
 		return webhook.Presence(stream)
-	case hook.StreamUndelivered:
-		return s.notifier.Round(stream)
 	case hook.StreamHeld:
 		return stream.RetryHeld
 	}
@@ -117,12 +175,7 @@ func (s *Server) roundOf(stream *delivery.Stream) delivery.Round {
 }
 
 // report stores the state. The reply tells whether this server is still the active one.
-func (t *term) report(ctx context.Context, stopped bool) error {
-	// With the pause before it, a report ends before the lease does.
-	ctx, cancel := context.WithTimeout(ctx, t.Options.Lease*(reportsPerLease-2)/reportsPerLease)
-	defer cancel()
-	state := t.CurrentState()
-	state.Stopped = stopped
+func (t *term) report(ctx context.Context, state State) error {
 	text, err := state.Encode()
 	if err != nil {
 		return err

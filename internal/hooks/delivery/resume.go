@@ -49,6 +49,9 @@ func (s *Stream) resume(p hook.Progress) (err error) {
 	if s.position, err = tidemark.ParseChangePositionText("position of the stream "+s.Name, p.Position); err != nil {
 		return err
 	}
+	if s.ahead, err = tidemark.ParseChangePositionText("position of the stream "+s.Name, p.Ahead); err != nil {
+		return err
+	}
 	if s.feed = s.position.Feed; s.position.IsZero() {
 		s.feed = p.Feed
 	}
@@ -73,6 +76,7 @@ func (s *Stream) begin(ctx context.Context, former, remembered *hook.State) erro
 		}
 	}
 	s.position, s.feed, s.narrowed = now, now.Feed, false
+	s.ahead = tidemark.ChangePosition{}
 	if s.Options.FromStart && former.Term == 0 {
 		s.position = tidemark.ChangePosition{}
 	}
@@ -92,7 +96,6 @@ func (t *Term) openStreams(ctx context.Context, former, remembered *hook.State) 
 			continue
 		}
 		s := newStream(t, name)
-		t.Streams = append(t.Streams, s)
 		var err error
 		if p, known := stored[name]; known {
 			s.complete = former.ReportedAt.Add(-hook.Seconds(p.LagSeconds))
@@ -103,6 +106,11 @@ func (t *Term) openStreams(ctx context.Context, former, remembered *hook.State) 
 		}
 		if err != nil {
 			return err
+		}
+		if name == hook.StreamUndelivered {
+			t.addWorkers(s)
+		} else {
+			t.Streams = append(t.Streams, s)
 		}
 	}
 	t.state.Paused = stored

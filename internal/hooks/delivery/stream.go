@@ -42,6 +42,8 @@ type Stream struct {
 
 	mu       sync.Mutex
 	position tidemark.ChangePosition
+	// ahead is that of hook.Progress, or zero.
+	ahead tidemark.ChangePosition
 	// feed is the one that the endpoint has heard of, also if the position is zero. It is 0 if that is not known.
 	feed uint64
 	// narrowed says that the endpoint has not yet heard that the stream selects fewer events than before.
@@ -112,10 +114,14 @@ func (s *Stream) Succeeded() {
 }
 
 // Advance records that the endpoint has answered all events before a position.
-func (s *Stream) Advance(to tidemark.ChangePosition) {
+func (s *Stream) Advance(to tidemark.ChangePosition) { s.AdvanceApart(to, to) }
+
+// AdvanceApart also records that only posts in channels are pending between the position and a later one.
+func (s *Stream) AdvanceApart(to, ahead tidemark.ChangePosition) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.position = to
+	s.ahead = ahead
 }
 
 func (s *Stream) SetComplete(at time.Time) {
@@ -140,7 +146,10 @@ func (s *Stream) addTo(state *hook.State) {
 	if s.position.IsZero() {
 		p.Feed = s.feed
 	}
-	state.Streams[s.Name] = p
+	if s.position.Before(s.ahead) {
+		p.Ahead = s.ahead.String()
+	}
+	s.addProgress(state, s.Name, p)
 }
 
 // ChangeFeed is an open change feed.
@@ -219,6 +228,9 @@ func (s *Stream) RaiseComplete(to time.Time) {
 
 // Position returns up to where the endpoint has answered. Only the stream's own goroutine may call it.
 func (s *Stream) Position() tidemark.ChangePosition { return s.position }
+
+// Ahead returns the later position of AdvanceApart. Only the stream's own goroutine may call it.
+func (s *Stream) Ahead() tidemark.ChangePosition { return s.ahead }
 
 // Complete returns the time of the last SetComplete. Only the stream's own goroutine may call it.
 func (s *Stream) Complete() time.Time { return s.complete }

@@ -24,8 +24,11 @@ type Term struct {
 	// Number and History must be set before a stream runs.
 	Number  tidemark.SeqID
 	History tidemark.History
-	Streams []*Stream
-	held    *heldQueues
+	// Workers has this server's streams of notifications, and Streams all others.
+	Streams, Workers []*Stream
+	// firstFeed is the change feed in which the workers have begun.
+	firstFeed uint64
+	held      *heldQueues
 	// resendThrough and skipped are the ResendAttribute and the SkipAttribute as of the last report.
 	resendThrough atomic.Uint64
 	skipped       atomic.Pointer[[]string]
@@ -33,6 +36,8 @@ type Term struct {
 	stateMu sync.Mutex
 	// state lacks what the streams know.
 	state hook.State
+	// assistants has the last report of each other server of the division.
+	assistants []hook.State
 	// lastGaps has the reason and start of each stream's last gap, which is counted once however often it is sent.
 	lastGaps map[string]string
 }
@@ -41,6 +46,8 @@ type Term struct {
 // has seen before.
 func (s *Link) NewTerm(ctx context.Context, former, remembered hook.State) (t *Term, err error) {
 	t = &Term{Link: s, lastGaps: map[string]string{}, state: former}
+	t.state.Stopped = false
+	t.state.Division = nil
 	if err := t.openStreams(ctx, &former, &remembered); err != nil {
 		return nil, err
 	}
@@ -56,10 +63,12 @@ func (t *Term) Obey(head *client.Timeline) {
 	t.skipped.Store(new(strings.Fields(head.Attributes[hook.SkipAttribute])))
 }
 
+// CurrentState returns what the server would report now.
 func (t *Term) CurrentState() hook.State {
 	o := t.Options
 	t.stateMu.Lock()
 	state := t.state
+	assistants := slices.Clone(t.assistants)
 	t.stateMu.Unlock()
 	address, _ := hook.ParseURL(o.URL) // Check has parsed it
 	state.Server = o.Instance
@@ -73,8 +82,11 @@ func (t *Term) CurrentState() hook.State {
 	state.Held = t.held.count()
 	state.Failing = false
 	state.Blocked = nil
-	for _, s := range t.Streams {
+	for _, s := range slices.Concat(t.Streams, t.Workers) {
 		s.addTo(&state)
+	}
+	for i := range assistants {
+		t.addAssistant(&state, &assistants[i])
 	}
 	slices.SortFunc(state.Blocked, func(a, b hook.Blocked) int { return a.Since.Compare(b.Since) })
 	return state

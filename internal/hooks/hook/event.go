@@ -22,6 +22,8 @@ const (
 	TypeCorrected    = "corrected"
 	TypeReacted      = "reacted"
 	TypeBadge        = "badge"
+	TypePosted       = "posted"
+	TypeRetracted    = "retracted"
 	TypePresence     = "presence"
 	TypeGap          = "gap"
 )

@@ -5,6 +5,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
+const prefix = "tidemark_hooks_"
+
 // The outcomes of a request.
 const (
 	OutcomeTaken   = "taken"
@@ -23,39 +25,20 @@ type Metrics struct {
 	Events, Requests, ArchiveErrors                *prometheus.CounterVec
 	RequestSeconds                                 prometheus.Histogram
 	Refused, Gaps, Due, Stored, Unknown, Forgotten prometheus.Counter
-	Notices                                        prometheus.Gauge
+	Notices, Workers, Posts                        prometheus.Gauge
 }
 
 // NewMetrics registers the metrics.
 func NewMetrics(o *Options, active StateSource) *Metrics {
-	const prefix = "tidemark_hooks_"
 	ofHook := prometheus.Labels{"hook": o.Name}
 	with := promauto.With(prometheus.WrapRegistererWith(ofHook, o.Registerer))
 	counter := func(name, help string) prometheus.Counter {
 		return with.NewCounter(prometheus.CounterOpts{Name: prefix + name, Help: help})
 	}
-	gauge := func(name, help string, value func(State) float64) {
-		with.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + name, Help: help}, active.gauge(value))
+	gauge := func(name, help string) prometheus.Gauge {
+		return with.NewGauge(prometheus.GaugeOpts{Name: prefix + name, Help: help})
 	}
-	gauge("active", "1 while this server sends the events, and 0 while it stands by.", func(State) float64 { return 1 })
-	gauge("failing", "1 while the last attempt of a stream has failed.", func(state State) float64 {
-		if state.Failing {
-			return 1
-		}
-		return 0
-	})
-	gauge("refused_events", "Events that the endpoint has refused, and that are kept now.",
-		func(state State) float64 { return float64(state.Refused) })
-	gauge("blocked_events", "Events on which the endpoint keeps failing.",
-		func(state State) float64 { return float64(len(state.Blocked)) })
-	gauge("held_timelines", "Timelines whose events wait behind a bad one, while the others go on.",
-		func(state State) float64 { return float64(state.Held) })
-	for _, stream := range []string{StreamChanges, StreamUndelivered} {
-		with.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: prefix + "lag_seconds", Help: "How long the oldest event that is not sent yet may have been due.",
-			ConstLabels: prometheus.Labels{"stream": stream},
-		}, active.gauge(func(state State) float64 { return state.Streams[stream].LagSeconds }))
-	}
+	active.register(with)
 	m := &Metrics{
 		Events: with.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "events_total", Help: "Events that the endpoint has taken, with repeats.",
@@ -70,9 +53,9 @@ func NewMetrics(o *Options, active StateSource) *Metrics {
 			Name: prefix + "request_seconds", Help: "Duration of requests to the endpoint.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 2, 15),
 		}),
-		Notices: with.NewGauge(prometheus.GaugeOpts{
-			Name: prefix + "notices", Help: "Conversations of users with an undelivered event that can be withdrawn.",
-		}),
+		Notices: gauge("notices", "Conversations of users with an undelivered event that can be withdrawn."),
+		Workers: gauge("workers", "Workers of this server that have a share of the users to notify."),
+		Posts:   gauge("channel_posts", "Posts that have not reached all members, summed over the workers."),
 		Refused: counter("refused_total", "Events that the endpoint has refused for good."),
 		Gaps:    counter("gaps_total", "Times that the change feed could not continue from the position."),
 		Due:     counter("inbox_due_total", "Inbox entries that a device should have stored by --undelivered-after."),
@@ -81,7 +64,7 @@ func NewMetrics(o *Options, active StateSource) *Metrics {
 		Forgotten: counter("notices_forgotten_total",
 			"Notices that newer ones have displaced; see --max-notices."),
 	}
-	for _, kind := range append(Selectable(), TypeWithdrawn, TypeBadge, TypeGap) {
+	for _, kind := range append(Selectable(), TypeWithdrawn, TypeBadge, TypePosted, TypeRetracted, TypeGap) {
 		m.Events.WithLabelValues(kind)
 	}
 	for _, outcome := range []string{OutcomeTaken, OutcomeRefused, OutcomeFailed} {
@@ -105,6 +88,31 @@ func (m *Metrics) CountTaken(events []Event) {
 
 // StateSource returns the state of a server, or nil while it stands by.
 type StateSource func() *State
+
+func (source StateSource) register(with promauto.Factory) {
+	gauge := func(name, help string, value func(State) float64) {
+		with.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + name, Help: help}, source.gauge(value))
+	}
+	gauge("active", "1 while this server sends the events, and 0 while it stands by.", func(State) float64 { return 1 })
+	gauge("failing", "1 while the last attempt of a stream has failed.", func(state State) float64 {
+		if state.Failing {
+			return 1
+		}
+		return 0
+	})
+	gauge("refused_events", "Events that the endpoint has refused, and that are kept now.",
+		func(state State) float64 { return float64(state.Refused) })
+	gauge("blocked_events", "Events on which the endpoint keeps failing.",
+		func(state State) float64 { return float64(len(state.Blocked)) })
+	gauge("held_timelines", "Timelines whose events wait behind a bad one, while the others go on.",
+		func(state State) float64 { return float64(state.Held) })
+	for _, stream := range []string{StreamChanges, StreamUndelivered} {
+		with.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: prefix + "lag_seconds", Help: "How long the oldest event that is not sent yet may have been due.",
+			ConstLabels: prometheus.Labels{"stream": stream},
+		}, source.gauge(func(state State) float64 { return state.Streams[stream].LagSeconds }))
+	}
+}
 
 // gauge is 0 while the server stands by.
 func (source StateSource) gauge(value func(State) float64) func() float64 {

@@ -47,6 +47,12 @@ type Options struct {
 	MaxNotices int
 	// MaxWaiting bounds the messages that are read from the feed before they are judged.
 	MaxWaiting int
+	// Workers is how many shares of the users this server notifies at once, beside the other servers that have workers.
+	// With 0 it notifies all users in one stream while it is active, and none otherwise.
+	Workers int
+	// ChannelPosts is one of ChannelModes. ChannelRate is how many members of channels all workers compare in a second.
+	ChannelPosts string
+	ChannelRate  int
 
 	// Batch bounds the events of a request, RequestTimeout its time, and MaxBackoff the pause after a failure.
 	Batch                      int
@@ -71,6 +77,8 @@ func DefaultOptions() Options {
 		UndeliveredAfter: 10 * time.Second,
 		MaxNotices:       500_000,
 		MaxWaiting:       50_000,
+		ChannelPosts:     ChannelsNamed,
+		ChannelRate:      1000,
 		Batch:            500,
 		RequestTimeout:   15 * time.Second,
 		MaxBackoff:       time.Minute,
@@ -86,6 +94,21 @@ func Selectable() []string { return append(Basic(), TypeCorrected, TypeReacted) 
 func Basic() []string {
 	return []string{TypeMessage, TypeRevision, TypeDeleted, TypeParticipants, TypeUndelivered, TypePresence}
 }
+
+// The values of Options.ChannelPosts say whom a post in a channel notifies, beside those that it names.
+const (
+	ChannelsNamed   = "named"
+	ChannelsTopic   = "topic"
+	ChannelsMembers = "members"
+)
+
+// ChannelModes returns the values of Options.ChannelPosts.
+func ChannelModes() []string { return []string{ChannelsNamed, ChannelsTopic, ChannelsMembers} }
+
+// MaxWorkers bounds the workers of a server, because each reads the whole change feed.
+const MaxWorkers = 16
+
+const maxChannelRate = 1_000_000
 
 // maxBatch is about a page of the change feed, which a request never exceeds.
 const maxBatch = 1000
@@ -124,6 +147,9 @@ func (o *Options) Check() error {
 		return fmt.Errorf("--url %w", err)
 	}
 	if err := o.checkSelection(); err != nil {
+		return err
+	}
+	if err := o.checkNotifications(); err != nil {
 		return err
 	}
 	if o.Batch < 1 || o.Batch > maxBatch {
@@ -173,6 +199,23 @@ func (o *Options) checkSelection() error {
 	return tidemark.TimelineID(o.Prefix).Validate("--prefix")
 }
 
+func (o *Options) checkNotifications() error {
+	switch {
+	case o.Workers < 0 || o.Workers > MaxWorkers:
+		return fmt.Errorf("--workers must be 0 to %d; it is %d", MaxWorkers, o.Workers)
+	case !slices.Contains(ChannelModes(), o.ChannelPosts):
+		return fmt.Errorf("--channel-posts is %q; there are %s", o.ChannelPosts, strings.Join(ChannelModes(), ", "))
+	case o.ChannelRate < 1 || o.ChannelRate > maxChannelRate:
+		return fmt.Errorf("--channel-rate must be 1 to %d; it is %d", maxChannelRate, o.ChannelRate)
+	case o.Workers > 0 && !o.Wants(TypeUndelivered):
+		return errors.New("--workers needs undelivered in --events")
+	case o.ChannelPosts != ChannelsNamed && !o.Wants(TypeUndelivered):
+		return errors.New("--channel-posts needs undelivered in --events")
+	}
+	return nil
+}
+
+// Wants reports whether the hook has selected one of the types.
 func (o *Options) Wants(events ...string) bool {
 	return slices.ContainsFunc(events, func(event string) bool { return slices.Contains(o.Events, event) })
 }

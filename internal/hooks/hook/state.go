@@ -18,6 +18,8 @@ import (
 //	hooks/NAME/refused  the events that the endpoint has refused
 //	hooks/NAME/notices  the badges that were sent, and the notifications that can be withdrawn
 //	hooks/NAME/held/…   for each stream and timeline, the events that wait behind a bad one
+//	hooks/NAME/servers  an attribute for each server that has workers
+//	hooks/NAME/seats/N  the attribute "report" of the server that has this place in the Division
 const Prefix = "hooks/"
 
 const (
@@ -65,6 +67,30 @@ type State struct {
 	Refused   int       `json:"refused"`
 	Gaps      int       `json:"gaps"`
 	LastGapAt time.Time `json:"last_gap_at,omitzero"`
+	// Division is nil unless workers share the users.
+	Division *Division `json:"division,omitempty"`
+}
+
+// Division says which servers notify in a term. Their workers have equal shares of the users, in this order.
+type Division struct {
+	// History is the token of a position in the term's history.
+	History []byte `json:"history"`
+	// Seats begins with the active server.
+	Seats []Seat `json:"seats"`
+}
+
+// Seat is a server in a Division. Its ID is new at each start.
+type Seat struct {
+	ID      string `json:"id"`
+	Workers int    `json:"workers"`
+}
+
+// WorkersOf counts the workers of some seats.
+func WorkersOf(seats []Seat) (n int) {
+	for _, seat := range seats {
+		n += seat.Workers
+	}
+	return n
 }
 
 // Progress is how far a stream is.
@@ -72,6 +98,8 @@ type Progress struct {
 	// Position is in the change feed. It is empty for the oldest retained change.
 	Position   string  `json:"position"`
 	LagSeconds float64 `json:"lag_seconds"`
+	// Ahead is a later position, if only posts in channels are pending before it.
+	Ahead string `json:"ahead,omitempty"`
 	// Feed is the id of the change feed if Position is empty. A position contains it.
 	Feed uint64 `json:"feed,omitzero,string"`
 	// Types are those that the stream has selected. Narrowed says that a gap must still tell of a smaller selection.

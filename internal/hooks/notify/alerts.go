@@ -62,7 +62,7 @@ func (d *duePlace) judge(untilRead bool) {
 		m := miss{entry: e, line: lineOf(e.thread, in)}
 		if e.reacted != 0 {
 			m.line = line{reacted: e.reacted}
-		} else if i < d.due && !m.isOnlyNamed() {
+		} else if i < d.due && !m.lacksInbox() {
 			d.counted++
 			if isStored {
 				d.stored++
@@ -84,7 +84,7 @@ func (d *duePlace) isNews(m *miss, in *tidemark.Progress) bool {
 }
 
 func (d *duePlace) isRuledOut(m miss) bool {
-	if m.isOnlyNamed() && (m.mention != mentionByName || d.of.progress(d.timeline).Outsider) {
+	if m.lacksInbox() && (m.mention != mentionByName && !m.isPost || d.of.progress(d.timeline).Outsider) {
 		return true
 	}
 	verdict := d.of.verdicts[m.ref]

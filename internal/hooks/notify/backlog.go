@@ -13,10 +13,14 @@ import (
 // maxFeedWait bounds how long the feed holds up other work.
 const maxFeedWait = 2 * time.Second
 
-// backlog is what StreamUndelivered has read from the feed, and not finished.
+// backlog is what a worker has read from the feed, and not finished.
 type backlog struct {
-	queue    *queue
-	suspects *suspects
+	queue      *queue
+	suspects   *suspects
+	broadcasts *broadcasts
+	topics     []*topicEvent
+	// Before settled, a former worker has left only broadcasts. Judging the rest again would delay new messages.
+	settled tidemark.ChangePosition
 	// The queue has the messages before queued, and the suspects cover the changes before seen. seen runs ahead only
 	// while the queue is full, so a long Options.UndeliveredAfter delays no withdrawal.
 	queued, seen tidemark.ChangePosition
@@ -32,6 +36,14 @@ type backlog struct {
 	deleted map[tidemark.TimelineID]tidemark.SeqID
 }
 
+func (b *backlog) isEmpty() bool {
+	return len(b.queue.messages)+b.suspects.count()+b.broadcasts.posts+len(b.topics) == 0
+}
+
+func (b *backlog) isFull() bool {
+	return b.queue.isFull() || max(b.broadcasts.posts, len(b.topics)) >= b.queue.limit
+}
+
 // readFeed adds the changes up to now. If there is nothing to do then, it waits for the next one.
 //
 // Each call opens the feed anew. A feed that stays open would cost its node a response for each log entry.
@@ -40,12 +52,12 @@ func (u *worker) readFeed(ctx context.Context) (err error) {
 	if u.suspects.count() == 0 || len(u.deleted) > maxSuspects {
 		clear(u.deleted)
 	}
-	if u.broken == nil && !u.queue.isFull() {
+	if u.broken == nil && !u.isFull() {
 		if err = u.read(ctx, true); isGap(err) {
 			u.broken = err
 		}
 	}
-	if err == nil && u.broken == nil && u.queue.isFull() {
+	if err == nil && u.broken == nil && u.isFull() {
 		err = u.read(ctx, false)
 	}
 	if isGap(err) {
@@ -57,7 +69,7 @@ func (u *worker) readFeed(ctx context.Context) (err error) {
 func isGap(err error) bool { return hook.IsDamaged(err) || errors.Is(err, tidemark.ErrChangesTrimmed) }
 
 func (u *worker) read(ctx context.Context, queues bool) error {
-	hasRoom := func() bool { return u.suspects.count() < maxSuspects && !(queues && u.queue.isFull()) }
+	hasRoom := func() bool { return u.suspects.count() < maxSuspects && !(queues && u.isFull()) }
 	if !hasRoom() {
 		return nil
 	}
@@ -78,7 +90,7 @@ func (u *worker) read(ctx context.Context, queues bool) error {
 	defer feed.Close()
 	// Without other work, a slow archive gets all the time that it needs.
 	patience := clockInterval
-	if len(u.queue.messages)+u.suspects.count() > 0 {
+	if !u.isEmpty() {
 		patience = maxFeedWait
 	}
 	for hasChanges := false; hasRoom(); {
@@ -115,22 +127,38 @@ func (u *worker) take(
 	if err != nil {
 		return err
 	}
+	var news channelNews
+	if queues {
+		if news, err = u.findChannelNews(ctx, batch.Changes); err != nil {
+			return err
+		}
+	}
 	u.noteScope(batch.Exceptions)
 	now := time.Now()
 	for i := range batch.Changes {
 		c := &batch.Changes[i]
-		if !hook.IsOwn(c.Timeline) && u.seen.Before(c.Position) {
-			u.note(c, origin{at, now})
+		from := origin{at, now}
+		at = c.Position
+		if news.posts[c] {
+			u.broadcasts.add(c, from.before)
 		}
-		if !hook.IsOwn(c.Timeline) && queues && notifies(c.Message) && !c.Imported {
-			u.queue.add(c, at)
+		if hook.IsOwn(c.Timeline) || !u.settled.Before(c.Position) {
+			continue
+		}
+		if news.posts[c] || news.recalls[c] {
+			u.addTopicEvent(c, from)
+		}
+		if u.seen.Before(c.Position) && !news.covers(c) {
+			u.note(c, from)
+		}
+		if queues && notifies(c.Message) && !c.Imported {
+			u.queue.add(c, from.before)
 			u.unreadDue = u.dueAt(c.Message.ServerTime)
 			u.countUnknown(c.InboxCount - len(c.Inboxes()))
 		}
 		if hook.ReactionOf(c.Message).Target != 0 && u.Options.Wants(hook.TypeReacted) {
-			u.takeReaction(c, origin{at, now}, authors)
+			u.takeReaction(c, from, authors)
 		}
-		at = c.Position
 	}
 	if queues {
 		u.queued = batch.Position
@@ -153,7 +181,7 @@ func (u *worker) noteScope(exceptions []byte) {
 }
 
 func (u *worker) countUnknown(entries int) {
-	if entries > 0 {
+	if entries > 0 && u.share.first == 0 { // all workers see the same
 		u.Metrics.Unknown.Add(float64(entries))
 		u.Lines.Warn(u.Logger, "unknown", "some inboxes are denied to this server, and get no undelivered events",
 			"entries", entries)

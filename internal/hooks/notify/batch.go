@@ -23,6 +23,7 @@ type batch struct {
 	users  []*comparison
 	byUser map[string]*comparison
 	places []*duePlace
+	topics []*topicEvent
 	// edited has the shown messages that need a correction, by their source.
 	edited map[ref]*client.Message
 	// now is the cluster clock, and cutoff the last server time that is due.
@@ -37,6 +38,7 @@ type comparison struct {
 	account *account
 	suspect *suspect
 	places  []*duePlace
+	visits  []*visit
 	// notices are those that may be obsolete.
 	notices []*notice
 
@@ -60,7 +62,7 @@ type duePlace struct {
 }
 
 func (u *worker) nextBatch() *batch {
-	b := &batch{byUser: map[string]*comparison{}, now: u.clusterTime.Add(time.Since(u.askedAt)), limit: itemsAtOnce}
+	b := &batch{byUser: map[string]*comparison{}, now: u.now(), limit: itemsAtOnce}
 	b.cutoff = b.now.Add(-u.Options.UndeliveredAfter)
 	if u.sentAll && time.Since(u.Complete()) >= lateAfter {
 		b.limit = itemsWhileLate
@@ -69,7 +71,9 @@ func (u *worker) nextBatch() *batch {
 	u.queue.fill(b, groupLane)
 	b.addSuspects(u.suspects.urgent)
 	u.queue.fill(b, largeLane)
+	u.broadcasts.fill(b)
 	b.addSuspects(u.suspects.bulk)
+	b.topics = u.topics[:min(len(u.topics), topicsAtOnce)]
 	for _, c := range b.users {
 		c.account = u.journal.accounts[c.user]
 		c.suspect = u.suspects.byUser[c.user]

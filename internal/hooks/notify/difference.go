@@ -61,7 +61,7 @@ func (u *worker) difference(b *batch, c *comparison, firsts firstSeqs) (events [
 	if len(events) > 0 {
 		first = placeOf(&events[0])
 	}
-	u.journal.intend(a, now, u.journal.last+1, first)
+	u.journal.intend(a, now, u.journal.nextStamp(), first)
 	if differs && !slices.ContainsFunc(events, func(e hook.Event) bool { return a.isToldBy(&e) }) {
 		events = append(events, hook.Event{Type: hook.TypeBadge, User: c.user})
 	}
@@ -92,7 +92,7 @@ func (u *worker) show(d *duePlace, newest alert) hook.Event {
 		e.Type = hook.TypeReacted
 	}
 	e.ID = hook.IDOf(e.Type, d.inbox, newest.inboxSeq, newest.message.ID)
-	if newest.isOnlyNamed() {
+	if newest.lacksInbox() {
 		e.ID = hook.IDOf(e.ID, d.timeline, newest.seq)
 	}
 	e.FirstSeqID = newest.first

@@ -12,7 +12,7 @@ import (
 
 // IsSilenced reports whether the level forbids a kept event, or whether it has nothing left to show.
 func (*Notifier) IsSilenced(e hook.Event) bool {
-	if !e.Shows() {
+	if !e.Shows() && e.Type != hook.TypePosted {
 		return false
 	}
 	level, _ := tidemark.ParseNotificationLevel("", e.Level) // a conversation that is not muted has none
@@ -97,7 +97,7 @@ func (s *Notifier) RecordDoubt(ctx context.Context, events []hook.Event) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.appendRecord(ctx, doubtType, payload)
-	s.hasDoubts.Store(true)
+	_, err = s.appendRecord(ctx, client.Draft{Type: doubtType, Payload: payload})
+	s.doubts.Add(1)
 	return err
 }

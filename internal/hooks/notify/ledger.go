@@ -169,6 +169,7 @@ func (a *account) doubt() {
 // ledger has an account for each user who was ever notified, up to a limit.
 type ledger struct {
 	header
+	share    share
 	metrics  *hook.Metrics
 	accounts map[string]*account
 	// holders finds the notices of a timeline.
@@ -184,9 +185,10 @@ type rowKey struct {
 	place   place
 }
 
-func newLedger(s *Notifier) *ledger {
+func newLedger(s *Notifier, own share) *ledger {
 	return &ledger{
-		metrics: s.Metrics, limit: s.Options.MaxNotices, accounts: map[string]*account{},
+		share: own, limit: max(1, s.Options.MaxNotices/max(1, s.Options.Workers)),
+		metrics: s.Metrics, accounts: map[string]*account{},
 		holders: map[tidemark.TimelineID]map[*notice]*account{}, unsaved: map[rowKey]struct{}{},
 	}
 }
@@ -195,7 +197,12 @@ func (l *ledger) size() int { return len(l.accounts) + l.notices }
 
 // follows reports whether the endpoint may have a badge of the user.
 func (l *ledger) follows(user string) bool {
-	return l.accounts[user] != nil || l.partial && isUser(user) && tidemark.UserOf(user) == user
+	return l.accounts[user] != nil || l.partial && l.owns(user)
+}
+
+// owns reports whether a reader is a user of this ledger's share, and no device.
+func (l *ledger) owns(reader string) bool {
+	return isUser(reader) && tidemark.UserOf(reader) == reader && l.share.has(reader)
 }
 
 // account returns that of a user, which it adds if necessary.

@@ -2,13 +2,11 @@ package notify
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/hooks/hook"
 )
 
 // In a conversation without fan-out, a message notifies the participants that it mentions by name.
@@ -41,7 +39,8 @@ func (p place) source(seq, inboxSeq tidemark.SeqID) ref {
 // reaches reports whether a mark in an inbox covers an entry.
 func reaches(mark, inboxSeq tidemark.SeqID) bool { return inboxSeq != noInboxSeq && inboxSeq <= mark }
 
-func (m miss) isOnlyNamed() bool { return m.inboxSeq == noInboxSeq }
+func (m miss) lacksInbox() bool  { return m.inboxSeq == noInboxSeq }
+func (m miss) isOnlyNamed() bool { return m.lacksInbox() && !m.isPost }
 
 // dropQuietAppends takes away such mentions in all other timelines. There the append has chosen to reach nobody, as
 // those of an import do. And without participants, a cursor does not prove that its user may still read.
@@ -52,11 +51,11 @@ func (u *worker) dropQuietAppends(ctx context.Context, places []*duePlace) error
 			continue
 		}
 		if _, asked := withoutFanOut[d.timeline]; !asked {
-			settings, err := u.Cluster.Conversation(ctx, d.timeline)
-			if err != nil && !hook.IsGone(err) && !errors.Is(err, tidemark.ErrPermissionDenied) {
+			kind, err := u.kindOf(ctx, d.timeline)
+			if err != nil {
 				return err
 			}
-			withoutFanOut[d.timeline] = err == nil && settings.Count > 0 && settings.WithoutFanOut
+			withoutFanOut[d.timeline] = kind.isChannel
 		}
 		if !withoutFanOut[d.timeline] {
 			d.missed = slices.DeleteFunc(d.missed, miss.isOnlyNamed)

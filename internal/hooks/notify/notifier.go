@@ -2,11 +2,11 @@
 package notify
 
 import (
+	"maps"
 	"sync/atomic"
 
 	"google.golang.org/grpc"
 
-	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/hooks/delivery"
 )
@@ -15,11 +15,10 @@ import (
 type Notifier struct {
 	*delivery.Link
 	unread unreadCalls
-	// lastLedger is that of this server's last term, in lastHistory. It outlasts a restore of an older backup.
-	lastLedger  *ledger
-	lastHistory tidemark.History
-	// hasDoubts says that somebody else may have written to the journal.
-	hasDoubts atomic.Bool
+	// workers are those of this server's last term. Their ledgers outlast a restore of an older backup.
+	workers []*worker
+	// doubts counts the calls of RecordDoubt, after which the workers read the journal.
+	doubts atomic.Uint64
 }
 
 // New returns a notifier, and an option with which the link must connect.
@@ -28,9 +27,22 @@ func New(link *delivery.Link) (*Notifier, client.Option) {
 	return s, client.WithDialOptions(grpc.WithChainUnaryInterceptor(s.unread.observe))
 }
 
-// Round returns what the stream of notifications repeats.
-func (s *Notifier) Round(out *delivery.Stream) delivery.Round {
-	u := &worker{Notifier: s, Stream: out}
-	out.BeforeGap = u.oweSweep
-	return u.follow
+// Rounds returns what each worker of a term repeats. They get the shares from first on. Those of the term before must
+// have ended.
+func (s *Notifier) Rounds(t *delivery.Term, first, shares int) (rounds []delivery.Round) {
+	lost := map[*ledger]bool{}
+	for _, u := range s.workers {
+		maps.Copy(lost, u.lost)
+		if u.journal != nil && u.History != t.History {
+			lost[u.journal.ledger] = true
+		}
+	}
+	s.workers = nil
+	for i, out := range t.Workers {
+		u := &worker{Notifier: s, Stream: out, share: shareOf(first+i, shares), lost: lost}
+		out.BeforeGap = u.oweSweep
+		s.workers = append(s.workers, u)
+		rounds = append(rounds, u.follow)
+	}
+	return rounds
 }

@@ -25,12 +25,19 @@ func (u *worker) notify(ctx context.Context, b *batch) (done bool, err error) {
 		for range n {
 			e := &events[sent]
 			sent++
-			u.journal.answer(e, sent == b.byUser[e.User].end)
+			if c := b.byUser[e.User]; c != nil {
+				u.journal.answer(e, sent == c.end)
+			}
 		}
 	}
 	for _, c := range b.users {
 		if c.end <= sent {
 			u.finish(c)
+		}
+	}
+	for _, t := range b.topics {
+		if t.end <= sent {
+			u.topics = u.topics[1:]
 		}
 	}
 	return sent == len(events), err
@@ -68,7 +75,10 @@ func (u *worker) compose(ctx context.Context, b *batch) (events []hook.Event, er
 	if err != nil {
 		return nil, err
 	}
-	events = make([]hook.Event, 0, len(b.users))
+	if events, err = u.topicEvents(ctx, b); err != nil {
+		return nil, err
+	}
+	events = slices.Grow(events, len(b.users))
 	for _, c := range b.users {
 		if own := u.difference(b, c, firsts); len(own) > 0 {
 			events = append(events, own...)
@@ -102,7 +112,12 @@ func (u *worker) finish(c *comparison) {
 	for _, d := range c.places {
 		u.Metrics.Due.Add(float64(d.counted))
 		u.Metrics.Stored.Add(float64(d.stored))
-		u.queue.settle(d.pending, d.due)
+		if !d.entries[0].isPost {
+			u.queue.settle(d.pending, d.due)
+		}
+	}
+	for _, v := range c.visits {
+		v.done = true
 	}
 	for _, n := range c.notices {
 		for i := range n.shown {
@@ -112,7 +127,8 @@ func (u *worker) finish(c *comparison) {
 		n.displaced = nil
 		// An empty notice stays while a message that it covers could get its event again.
 		in := c.progress(n.timeline)
-		covers := u.queue.places[n.on(line{})] != nil || in.Muted && in.Unread > 0
+		covers := u.queue.places[n.on(line{})] != nil ||
+			in.Unread > 0 && (in.Muted || u.broadcasts.byTimeline[n.timeline] != nil)
 		if len(n.shown) == 0 && !covers && c.account.find(n.place) == n {
 			u.journal.remove(c.account, n)
 			u.journal.touch(c.account, n.place)

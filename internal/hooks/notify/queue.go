@@ -42,6 +42,8 @@ type waiting struct {
 	reaction        reactionID
 	// gone says that it was recalled or trimmed, or cannot be read.
 	gone bool
+	// isPost says that it is for all members of a channel.
+	isPost bool
 	// places lacks the first ones if they are judged.
 	places []*pending
 }
@@ -75,11 +77,13 @@ type queue struct {
 	reactions map[ref][]*waiting
 	// limit bounds the messages.
 	limit int
+	share share
 }
 
-func newQueue(limit int) *queue {
+func newQueue(limit int, own share) *queue {
 	return &queue{
-		limit: limit, messages: map[ref]*waiting{}, places: map[place]*pending{}, reactions: map[ref][]*waiting{},
+		limit: limit, share: own,
+		messages: map[ref]*waiting{}, places: map[place]*pending{}, reactions: map[ref][]*waiting{},
 	}
 }
 
@@ -117,15 +121,20 @@ func (q *queue) addReaction(c *client.Change, before tidemark.ChangePosition, au
 	}
 }
 
-// addFor returns nil unless one of the inboxes belongs to a user other than the sender.
+// addFor returns nil unless one of the inboxes belongs to a user of the share other than the sender.
 func (q *queue) addFor(c *client.Change, before tidemark.ChangePosition, inboxes []tidemark.InboxEntry) *waiting {
 	timeline := tidemark.TimelineID(strings.Clone(string(c.Timeline)))
 	w := &waiting{ref: ref{timeline, c.SeqID}, before: before, serverTime: c.Message.ServerTime}
 	w.thread = hook.ThreadOf(c.Message)
 	sender := tidemark.UserOf(c.Message.Sender)
 	tags := tidemark.TagsOf(c.Message.Attributes)
+	audience := 0
 	for _, in := range inboxes {
-		if user, _ := ownerOf(in.Inbox); user == sender || !isUser(user) {
+		user, _ := ownerOf(in.Inbox)
+		if user == sender || !isUser(user) {
+			continue
+		}
+		if audience++; !q.share.has(user) {
 			continue
 		}
 		p := q.places[mainLine(in.Inbox, timeline)]
@@ -137,12 +146,12 @@ func (q *queue) addFor(c *client.Change, before tidemark.ChangePosition, inboxes
 		w.places = append(w.places, p)
 	}
 	lane := largeLane
-	switch n := len(w.places); {
-	case n == 0:
+	switch {
+	case len(w.places) == 0:
 		return nil
-	case n <= maxDirectInboxes:
+	case audience <= maxDirectInboxes:
 		lane = directLane
-	case n <= itemsAtOnce:
+	case audience <= itemsAtOnce:
 		lane = groupLane
 	}
 	q.lanes[lane] = append(q.lanes[lane], w)

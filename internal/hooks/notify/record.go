@@ -23,10 +23,10 @@ const (
 	noticeType = "tidemark.hooks.notice"
 )
 
-// header is the state of a whole ledger. That of the last record counts.
+// header is the state of a whole ledger. For each user, that of its owner's last record counts.
 type header struct {
-	// base is the first record that the ledger needs.
-	base tidemark.SeqID
+	// base is the first record that any worker needs, and copied the first that this ledger needs.
+	base, copied tidemark.SeqID
 	// partial says that users without an account may have been notified too.
 	partial bool
 	// sweep says that all users must be compared, because the feed has not shown every change.

@@ -16,8 +16,9 @@ const (
 	maxSuspects = 20_000
 	// maxHints bounds the hints of a user. Beyond it, all its notices are compared.
 	maxHints = 16
-	// pagesAtOnce bounds the calls with which one step finds users.
-	pagesAtOnce = 32
+	// pagesAtOnce bounds the calls with which one step finds users, and namesAtOnce what they list. A direct message
+	// waits for them.
+	pagesAtOnce, namesAtOnce = 32, 2 * tidemark.MaxListItems
 )
 
 // origin is the change that has caused some work. The stream's position stays before it until the work is done.
@@ -164,7 +165,7 @@ func (all *suspects) oldest(o *origin) (sweeping bool) {
 
 // findSuspects continues the walks until there are users for a batch.
 func (u *worker) findSuspects(ctx context.Context) error {
-	all := u.suspects
+	all, names := u.suspects, 0
 	for pages := 0; pages < pagesAtOnce && len(all.walks) > 0 && len(all.bulk) < itemsAtOnce; pages++ {
 		w := all.walks[0]
 		users, err := u.nextUsers(ctx, w)
@@ -186,6 +187,9 @@ func (u *worker) findSuspects(ctx context.Context) error {
 			all.byTimeline[w.timeline] = w.again
 		default:
 			delete(all.byTimeline, w.timeline)
+		}
+		if names += len(users); names >= namesAtOnce {
+			break
 		}
 	}
 	return nil

@@ -29,13 +29,21 @@ const (
 	upgradeBackoff = 2 * time.Second
 )
 
-// worker is StreamUndelivered. Its ledger knows what the endpoint has heard of each user, and the change feed says
+// worker notifies a share of the users. Its ledger knows what the endpoint has heard of each, and the change feed says
 // whose state may have changed. It asks the cluster for the state of these users, and sends the difference.
 //
 // A comparison can be repeated, so the position before the oldest unfinished work is all that it must keep of the feed.
 type worker struct {
 	*Notifier
 	*delivery.Stream
+	share share
+	// lost has this server's ledgers from before a restore, until the journal has adopted them.
+	lost map[*ledger]bool
+	// hasDoubts says that somebody else may have written to the journal. knownDoubts follows Notifier.doubts.
+	hasDoubts   bool
+	knownDoubts uint64
+	// counted is what the worker has added to the server's gauges.
+	counted struct{ notices, posts int }
 	// journal is nil until it is loaded.
 	journal *journal
 	// backlog is nil at first, and after a gap.
@@ -70,7 +78,7 @@ func (u *worker) follow(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if u.broken != nil && len(u.queue.messages)+u.suspects.count() == 0 {
+		if u.broken != nil && u.isEmpty() {
 			cause := u.broken
 			u.backlog = nil
 			return cause
@@ -107,9 +115,12 @@ func (u *worker) start(ctx context.Context) error {
 		return err
 	}
 	u.backlog = &backlog{
-		queue: newQueue(u.Options.MaxWaiting), suspects: newSuspects(), shownBefore: u.journal.newest,
+		queue: newQueue(u.Options.MaxWaiting, u.share), suspects: newSuspects(), shownBefore: u.journal.newest,
 		queued: u.Position(), seen: u.Position(), unreadDue: u.Complete(),
-		deleted: map[tidemark.TimelineID]tidemark.SeqID{},
+		deleted: map[tidemark.TimelineID]tidemark.SeqID{}, broadcasts: newBroadcasts(u.Notifier, u.journal.ledger),
+	}
+	if u.Options.ChannelPosts != hook.ChannelsNamed {
+		u.settled = u.Ahead()
 	}
 	if u.journal.sweep {
 		u.beginSweep()
@@ -131,14 +142,17 @@ func (u *worker) load(ctx context.Context) error {
 	if u.journal != nil {
 		return nil
 	}
-	j, err := loadJournal(ctx, u.Notifier)
+	j, err := loadJournal(ctx, u.Notifier, u.share)
 	if err != nil {
 		return err
 	}
 	// The restored journal lacks what the endpoint has heard since the backup.
-	if u.lastLedger != nil && u.lastHistory != u.History {
-		j.newest = max(j.newest, u.lastLedger.newest)
-		for user, a := range u.lastLedger.accounts {
+	for l := range u.lost {
+		j.newest = max(j.newest, l.newest)
+		for user, a := range l.accounts {
+			if !u.share.has(user) {
+				continue
+			}
 			j.adopt(user, nil)
 			for _, n := range a.notices {
 				j.adopt(user, n)
@@ -146,8 +160,7 @@ func (u *worker) load(ctx context.Context) error {
 		}
 	}
 	u.journal = j
-	u.lastLedger = j.ledger
-	u.lastHistory = u.History
+	u.lost = nil
 	return nil
 }
 
@@ -188,11 +201,16 @@ func (u *worker) suspectEverywhere(user string) {
 // step compares one batch of users, and reports whether more work is due.
 func (u *worker) step(ctx context.Context) (more bool, err error) {
 	j := u.journal
-	if u.hasDoubts.Swap(false) || j.last < j.end {
+	if doubts := u.doubts.Load(); u.hasDoubts || doubts != u.knownDoubts || j.isBehind() {
 		if err := j.catchUp(ctx, u.suspectEverywhere); err != nil {
-			u.hasDoubts.Store(true)
 			return false, err
 		}
+		u.hasDoubts = false
+		u.knownDoubts = doubts
+	}
+	hasMembers, err := u.broadcasts.admit(ctx, u.now().Add(-u.Options.UndeliveredAfter))
+	if err != nil {
+		return false, err
 	}
 	if err := u.findSuspects(ctx); err != nil {
 		return false, err
@@ -202,6 +220,7 @@ func (u *worker) step(ctx context.Context) (more bool, err error) {
 	u.sentAll = done && b.isFull()
 	u.queue.prune()
 	u.suspects.prune()
+	u.broadcasts.prune()
 	if err != nil {
 		return false, err
 	}
@@ -218,7 +237,8 @@ func (u *worker) step(ctx context.Context) (more bool, err error) {
 		u.Metrics.Forgotten.Add(float64(j.shrink()))
 		u.Lines.Warn(u.Logger, "forgotten", "the server has reached --max-notices, and now sends badges to all users")
 	}
-	return !done || b.isFull() || u.suspects.count() > 0, j.compact(ctx)
+	more = !done || b.isFull() || u.suspects.count() > 0 || hasMembers || len(b.topics) == topicsAtOnce
+	return more, j.compact(ctx)
 }
 
 // publish moves the position and the lag up to the oldest work that remains.
@@ -232,14 +252,26 @@ func (u *worker) publish() {
 	if sweeping := u.suspects.oldest(&oldest); !sweeping {
 		u.journal.sweep = false
 	}
-	u.Advance(oldest.before)
+	if len(u.topics) > 0 {
+		oldest.lower(u.topics[0].origin)
+	}
+	if oldest.before.Before(u.settled) {
+		oldest.before = u.settled
+	}
+	// Posts wait for their pace on purpose, so they hold back the position and do not count as lag.
+	at := oldest
+	at.lower(origin{u.broadcasts.oldest(u.queued), at.due})
+	u.AdvanceApart(at.before, oldest.before)
 	u.SetComplete(oldest.due)
-	u.Metrics.Notices.Set(float64(u.journal.notices))
+	u.Metrics.Notices.Add(float64(u.journal.notices - u.counted.notices))
+	u.Metrics.Posts.Add(float64(u.broadcasts.posts - u.counted.posts))
+	u.counted.notices = u.journal.notices
+	u.counted.posts = u.broadcasts.posts
 }
 
 // idleTime returns how long the stream has nothing to do, up to maxFeedWait.
 func (u *worker) idleTime() time.Duration {
-	if u.suspects.count() > 0 || u.journal.nextBase > 0 {
+	if u.suspects.count() > 0 || u.journal.nextBase > 0 || len(u.topics) > 0 {
 		return 0
 	}
 	idle := maxFeedWait
@@ -247,6 +279,9 @@ func (u *worker) idleTime() time.Duration {
 		if len(lane) > 0 {
 			idle = min(idle, time.Until(u.dueAt(lane[0].serverTime))+headStart(i))
 		}
+	}
+	for _, c := range u.broadcasts.turns {
+		idle = min(idle, time.Until(u.dueAt(c.posts[0].serverTime))+headStart(largeLane))
 	}
 	return idle
 }
@@ -261,7 +296,7 @@ func (u *worker) readClock(ctx context.Context) error {
 	}
 	u.clusterTime = node.GetClusterTime().AsTime()
 	if !u.askedAt.IsZero() {
-		u.hasDoubts.Store(true) // a server that was replaced may have sent one more batch
+		u.hasDoubts = true // a server that was replaced may have sent one more batch
 	}
 	u.askedAt = time.Now()
 	return nil
@@ -271,3 +306,6 @@ func (u *worker) readClock(ctx context.Context) error {
 func (u *worker) dueAt(serverTime time.Time) time.Time {
 	return u.askedAt.Add(serverTime.Sub(u.clusterTime) + u.Options.UndeliveredAfter)
 }
+
+// now returns the cluster clock.
+func (u *worker) now() time.Time { return u.clusterTime.Add(time.Since(u.askedAt)) }

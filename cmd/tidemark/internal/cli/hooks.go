@@ -13,6 +13,7 @@ import (
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/internal/hooks"
+	"tidemark/internal/hooks/hook"
 )
 
 func hooksCommand(a *app) *cobra.Command {
@@ -29,7 +30,8 @@ func hooksServeCommand(a *app) *cobra.Command {
 		Short: "Run a hook server",
 		Long: `Post the events of the cluster at --endpoints to --url until Ctrl-C or SIGTERM: each at least once,
 in the order of its timeline, and signed as Standard Webhooks. The cluster keeps the position under
---name. Of several servers with one name, one is active and the others stand by.
+--name. Of several servers with one name, one is active and the others stand by. Those with
+--workers divide the users to notify among them.
 
 The endpoint takes a request with a status of 2xx. With 422 it refuses an event for good, which is
 then kept for "tidemark hooks resend". Everything else is retried, in smaller requests if it fails
@@ -69,12 +71,7 @@ credentials again when they change, and on SIGHUP.`,
 	flags.BoolVar(&cfg.WithoutContent, "without-content", false, "leave out payloads and attributes")
 	flags.BoolVar(&cfg.Imported, "imported", false, "also send the messages that were imported as history")
 	flags.BoolVar(&cfg.FromStart, "from-start", false, "begin a new hook at the oldest change that is kept, not now")
-	flags.DurationVar(&cfg.UndeliveredAfter, "undelivered-after", cfg.UndeliveredAfter,
-		"time in which a device must store a message, up to 24h")
-	flags.BoolVar(&cfg.NotifyUnread, "notify-unread", false,
-		"send undelivered unless the user has read the message in time, even if a device has stored it")
-	flags.IntVar(&cfg.MaxNotices, "max-notices", cfg.MaxNotices,
-		"most users and notified conversations to remember, together")
+	addNotificationFlags(cmd, &cfg.Options)
 	flags.IntVar(&cfg.Batch, "batch", cfg.Batch, "most events in one request, 1 to 1000")
 	flags.DurationVar(&cfg.RequestTimeout, "request-timeout", cfg.RequestTimeout, "time limit of one request")
 	flags.DurationVar(&cfg.MaxBackoff, "max-backoff", cfg.MaxBackoff,
@@ -86,6 +83,23 @@ credentials again when they change, and on SIGHUP.`,
 	flags.BoolVar(&cfg.Insecure, "insecure", false, "confirm that --url may be beyond loopback without TLS")
 	a.addCheckConfig(cmd)
 	return cmd
+}
+
+func addNotificationFlags(cmd *cobra.Command, cfg *hooks.Options) {
+	flags := cmd.Flags()
+	flags.DurationVar(&cfg.UndeliveredAfter, "undelivered-after", cfg.UndeliveredAfter,
+		"time in which a device must store a message, up to 24h")
+	flags.BoolVar(&cfg.NotifyUnread, "notify-unread", false,
+		"send undelivered unless the user has read the message in time, even if a device has stored it")
+	flags.IntVar(&cfg.MaxNotices, "max-notices", cfg.MaxNotices,
+		"most users and notified conversations to remember, together")
+	flags.IntVar(&cfg.Workers, "workers", 0,
+		"notify this many shares of the users at once, up to 16, beside the other servers with this flag")
+	flags.StringVar(&cfg.ChannelPosts, "channel-posts", cfg.ChannelPosts,
+		"`whom` a post in a channel notifies: only the named, also a push topic, or all unmuted members")
+	complete(cmd, "channel-posts", hooks.ChannelModes()...)
+	flags.IntVar(&cfg.ChannelRate, "channel-rate", cfg.ChannelRate,
+		"most members of channels to check in a second, with --channel-posts topic or members")
 }
 
 func checkHookName(name string) error {
@@ -137,6 +151,10 @@ func hookRows(t *table, all []hooks.Hook) {
 		t.row(h.Name, h.Status, fmt.Sprintf("%.1fs", lag), h.Refused, h.Gaps, h.Server, cmp.Or(lastError, "-"))
 	}
 	for _, h := range all {
+		if d := h.Division; d != nil {
+			t.row(fmt.Sprintf("%s divides its users; workers: %d, servers: %d",
+				h.Name, hook.WorkersOf(d.Seats), len(d.Seats)))
+		}
 		for _, b := range h.Blocked {
 			waits := "its stream waits"
 			if b.Held {

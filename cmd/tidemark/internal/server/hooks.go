@@ -68,7 +68,7 @@ func (c *HooksConfig) complete() (err error) {
 	c.files = append(c.files, c.Signer)
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.MaxResponseHeaderBytes = maxHookHeaderBytes
-	transport.MaxIdleConnsPerHost = hookConnections
+	transport.MaxIdleConnsPerHost = hookConnections + c.Workers
 	c.Transport = transport
 	if c.URLAuthorities != "" {
 		authorities, err := pki.OpenAuthorities(c.URLAuthorities)

@@ -1,0 +1,109 @@
+package hooks
+
+import (
+	"slices"
+	"testing"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/hooks/hook"
+	"tidemark/internal/testbed/bubble"
+)
+
+// newChannel is newQuickChat with the channel conv/news.
+func newChannel(t *testing.T, mode string, members ...tidemark.Principal) *world {
+	w := newQuickChat(t)
+	w.options.ChannelPosts = mode
+	change := tidemark.ParticipantChange{FanOut: new(false), Add: []tidemark.Join{{User: "alice"}}}
+	must(w.SetParticipants(w.ctx, "conv/news", change))
+	w.join("conv/news", members...)
+	return w
+}
+
+func (w *world) post(text string, tags ...string) {
+	must(w.Append(w.ctx, must(client.Draft{Timeline: "conv/news", Sender: "alice", Payload: []byte(text)}.Tagged(tags...))))
+}
+
+func TestPostNotifiesTheUnmuted(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newChannel(t, hook.ChannelsMembers, "bob", "dee")
+		w.mute("dee", "conv/news", "true")
+		w.serve()
+		w.post("one")
+		w.expect("undelivered bob conv/news from 1 1 one 1/1")
+		w.post("two", "@dee")
+		w.expect("undelivered dee conv/news from 2 2 two [@dee] 2/0 mention @1/1/1",
+			"undelivered bob conv/news from 2 2 two [@dee] 2/2")
+		w.read("bob", "conv/news", 2)
+		w.expect("withdrawn bob conv/news read 2 0/0")
+		w.say("conv/1", "alice", "no fan-out in a group")
+		w.expect("badge bob 1")
+	})
+}
+
+func TestPostHasOneEventForATopic(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newChannel(t, hook.ChannelsTopic, "bob", "dee")
+		w.options.Workers = 3
+		w.serve()
+		w.post("one")
+		w.expect("posted conv/news 1 one")
+		must(w.Redact(w.ctx, "conv/news", 1))
+		w.expect("retracted conv/news 1")
+		w.chat("conv/1", "direct")
+		w.expect("undelivered bob conv/1 from 1 1 direct 1/1")
+		w.post("two")
+		w.expect("posted conv/news 3 two", "badge bob 2")
+	})
+}
+
+func TestPostIsPacedAndSurvivesACrash(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		const members, rate = 100, 10
+		w := newChannel(t, hook.ChannelsMembers, someUsers(members)...)
+		w.options.ChannelRate = rate
+		w.options.Workers = 2
+		s := w.serve()
+		w.post("news")
+		w.awaitEvents(rate)
+		w.chat("conv/1", "direct")
+		w.awaitTold("direct", 1)
+		w.awaitEvents(members / 2)
+		if at := slices.IndexFunc(w.backend.events(), func(e Event) bool { return e.User == "bob" }); at > 3*rate {
+			t.Errorf("the direct message came after %d events", at)
+		}
+		s.crash()
+		if n := len(w.told("news")); n > members/2+2*rate {
+			t.Fatalf("%d members were notified at once", n)
+		}
+		s = w.serve()
+		w.awaitTold("news", members)
+		if n, again := len(w.backend.events()), s.metric("inbox_due_total"); n > members+2*rate || again > 0 {
+			t.Errorf("there are %d events, and %v direct messages were judged again", n, again)
+		}
+		w.eventually("the post is done", func() bool { return s.metric("channel_posts") == 0 })
+	})
+}
+
+func TestWhatChangesNoCountListsNoMembers(t *testing.T) {
+	for _, mode := range ChannelModes() {
+		bubble.Subtest(t, mode, func(t *testing.T) {
+			w := newChannel(t, mode, "bob", "dee")
+			w.post("one")
+			count := w.countCalls()
+			w.serve()
+			w.chat("conv/1", "direct")
+			w.expect("undelivered bob conv/1 from 1 1 direct 1/2")
+			_, calls := count(func() {
+				must(w.React(w.ctx, "conv/news", "dee", tidemark.Reaction{Target: 1, Key: "like"}))
+				must(w.React(w.ctx, "conv/news", "dee", tidemark.Reaction{Target: 1, Key: "like", Removed: true}))
+				must(w.Append(w.ctx, client.Draft{Timeline: "conv/news", Sender: "alice"}.Silently()))
+				w.join("conv/news", "eve")
+				w.expect()
+			})
+			if calls["ListCursors"]+calls["GetUnread"] > 0 {
+				t.Errorf("the calls are %v", calls)
+			}
+		})
+	}
+}
