@@ -189,6 +189,8 @@ hooks serve:
   - ca
   - cert
   - cert-key
+  - channel-posts
+  - channel-rate
   - check-config
   - config
   - endpoints
@@ -215,6 +217,7 @@ hooks serve:
   - url
   - url-ca
   - without-content
+  - workers
 restore:
   - archive
   - ca
