@@ -254,7 +254,7 @@ func (r *run) countReceipts() error {
 	}
 	r.result.Watchers = len(members)
 	frames := after.frames.since(before.frames, crowdMessages)
-	r.result.Receipts = frames["receipt"] + frames["receipts"]
+	r.result.Receipts = frames["receipt"] + frames["receipts"] + frames["receipt_counts"]
 	return nil
 }
 
