@@ -46,12 +46,9 @@ const (
 
 // ReadCSV adds the rows of a file to the stage.
 func ReadCSV(stage *staging.Stage, in *staging.Input, o *Options) error {
-	s := &scanner{text: exchange.Text(in), line: 1}
-	if err := s.fill(); err != nil {
+	s, err := newScanner(in)
+	if err != nil {
 		return err
-	}
-	if len(bytes.TrimSpace(s.window)) == 0 {
-		return errors.New("the file is empty")
 	}
 	header, err := s.begin(o)
 	if err != nil {
@@ -97,8 +94,15 @@ func isHeading(f field, name string) bool {
 	return strings.EqualFold(strings.Trim(f.text, "\ufeff\" "), name)
 }
 
-// begin finds the dialect and the names of the columns, and reads up to the first row.
-func (s *scanner) begin(o *Options) (header []string, err error) {
+// newScanner finds the encoding of a file, and how its lines end.
+func newScanner(file io.Reader) (*scanner, error) {
+	s := &scanner{text: exchange.Text(file), line: 1}
+	if err := s.fill(); err != nil {
+		return nil, err
+	}
+	if len(bytes.TrimSpace(s.window)) == 0 {
+		return nil, errEmpty
+	}
 	s.quote = '"'
 	s.end = '\n'
 	i := bytes.IndexAny(s.window, "\r\n")
@@ -108,6 +112,13 @@ func (s *scanner) begin(o *Options) (header []string, err error) {
 	} else if i < 0 && !s.atEOF {
 		return nil, fmt.Errorf("line 1: is longer than %d bytes, and cannot hold a message", len(s.buffer))
 	}
+	return s, nil
+}
+
+var errEmpty = errors.New("the file is empty")
+
+// begin finds the dialect and the names of the columns, and reads up to the first row.
+func (s *scanner) begin(o *Options) (header []string, err error) {
 	if header = o.Columns; header != nil {
 		s.separator = s.separatorOf(len(header))
 	} else if header = s.findHeader(o); header == nil {

@@ -2,17 +2,13 @@ package staging
 
 import (
 	"cmp"
-	"encoding/csv"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
 	"tidemark"
-	"tidemark/internal/exchange"
 )
 
 // Users turns the users of a source into those of the cluster. The zero value changes none.
@@ -23,35 +19,12 @@ type Users struct {
 	Names map[string]string
 }
 
-// ReadNames reads lines OLD,NEW into Names. Prefix must be set before.
-func (u *Users) ReadNames(file io.Reader) error {
-	lines := csv.NewReader(exchange.Text(file))
-	lines.FieldsPerRecord = -1
-	lines.TrimLeadingSpace = true
-	u.Names = map[string]string{}
-	for {
-		pair, err := lines.Read()
-		switch {
-		case errors.Is(err, io.EOF) && len(u.Names) == 0:
-			return errors.New("the file is empty")
-		case errors.Is(err, io.EOF):
-			return nil
-		case err != nil:
-			return err
-		}
-		if err := u.addName(pair); err != nil {
-			line, _ := lines.FieldPos(0)
-			return fmt.Errorf("line %d: %w", line, err)
-		}
+// AddName gives a user of the source a new name. Prefix must be set before.
+func (u *Users) AddName(old, name string) error {
+	if u.Names == nil {
+		u.Names = map[string]string{}
 	}
-}
-
-func (u *Users) addName(pair []string) error {
-	old := strings.TrimSpace(pair[0])
-	name := strings.TrimSpace(pair[len(pair)-1])
 	switch before := u.Names[old]; {
-	case len(pair) != 2 || old == "" || name == "":
-		return errors.New("must be OLD,NEW: a user of the source, a comma, and its name here")
 	case before != "" && before != name:
 		return fmt.Errorf("%q has the name %q already", old, before)
 	case u.Prefix != "" && strings.HasPrefix(name, u.Prefix):

@@ -132,7 +132,7 @@ func (f *importFlags) completeUsers() error {
 		return fmt.Errorf("--user-map: %w", err)
 	}
 	defer file.Close()
-	return staging.InFile("--user-map "+f.userMap, f.users.ReadNames(file))
+	return staging.InFile("--user-map "+f.userMap, rows.ReadUsers(&f.users, file))
 }
 
 // move returns the settings of a staged import.
