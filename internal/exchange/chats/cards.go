@@ -67,6 +67,8 @@ type body struct {
 	plain func(string) string
 	lines []string
 	size  int
+	// markup has the lines as the source has them.
+	markup []string
 	// words has those of the first indexed lines.
 	words   map[string]bool
 	indexed int
@@ -76,12 +78,15 @@ func newBody(stage *staging.Stage, text string, plain func(string) string) *body
 	b := &body{stage: stage, plain: plain}
 	if text != "" {
 		b.lines = []string{plain(text)}
+		b.markup = []string{text}
 		b.size = len(b.lines[0])
 	}
 	return b
 }
 
 func (b *body) String() string { return strings.Join(b.lines, "\n") }
+
+func (b *body) source() string { return strings.Join(b.markup, "\n") }
 
 func (b *body) addLine(markup string) {
 	switch line := b.plain(markup); {
@@ -90,6 +95,7 @@ func (b *body) addLine(markup string) {
 		b.stage.LeftOut.Add("lines of cards that do not fit into the message", 1)
 	default:
 		b.lines = append(b.lines, line)
+		b.markup = append(b.markup, markup)
 		b.size += 1 + len(line)
 	}
 }

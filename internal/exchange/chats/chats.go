@@ -36,8 +36,10 @@ type message struct {
 	time       tidemark.Time
 	// text is the body, and words the main text: see staging.Entry.Words.
 	text, words string
-	parent      uint64
-	edited      bool
+	// markup is what staging.SourceMarkup hashes. That is stored, so it must not change.
+	markup string
+	parent uint64
+	edited bool
 	// mentions has users of the source.
 	mentions  []string
 	everybody bool
@@ -66,6 +68,9 @@ func (m *message) complete(stage *staging.Stage) {
 	if m.text != m.words {
 		m.attributes[staging.SourceWords] = staging.WordsOf(m.words)
 	}
+	if m.text != m.words || m.text != m.markup {
+		m.attributes[staging.SourceMarkup] = staging.WordsOf(m.markup)
+	}
 	tidy(stage, m.attributes)
 	slices.Sort(m.mentions)
 	if m.mentions = slices.Compact(m.mentions); len(m.mentions) > 0 {
@@ -91,6 +96,8 @@ func (m *message) complete(stage *staging.Stage) {
 	}
 	for i, file := range m.attachments {
 		switch {
+		case file.Missing != "":
+			stage.LeftOut.Add("files that Slack has deleted or hidden", 1)
 		case file.Path == "" && file.URL == "":
 			stage.LeftOut.Add("files that were not exported", 1)
 		case i < n:
@@ -115,6 +122,15 @@ func (m *message) addTo(stage *staging.Stage, at staging.Place) error {
 			Payload: []byte(m.text), Attributes: tidemark.AttributesFromMap(m.attributes), ClientTime: m.time,
 		},
 	})
+}
+
+// addPlaceholder adds a notice that begins a thread, and would be left out otherwise. It mentions nobody.
+func (m *message) addPlaceholder(stage *staging.Stage, at staging.Place, text string) error {
+	notice := message{
+		timeline: m.timeline, id: string(staging.PlaceholderID(tidemark.MessageID(m.id))), sender: m.sender,
+		time: m.time, text: text, words: m.id, attributes: map[string]string{},
+	}
+	return notice.addTo(stage, at)
 }
 
 // listOf returns a JSON array of the first n attachments, as many as fit into room bytes.

@@ -77,7 +77,8 @@ C01 1709633730.000200 2024-03-05T10:15:30.0002Z U01 \
 "@here Q&A in #general: 1 < 2, notes (https://example.org/?a=1&b=2), example.org" sender_name=Alice [@all] U01:👋 U02:👋
 C01 1709633800.000300 2024-03-05T10:16:40.0003Z B01 "build 7 passed" sender_name=ci
 C01 1709720000.000100 2024-03-06T10:13:20.0001Z U02 "here you are, @Alice" attachments=[{"name":"plan.pdf",\
-"type":"application/pdf","size":1200,"url":"https://files.example.org/F01/plan.pdf"}] \
+"type":"application/pdf","size":1200,"url":"https://files.example.org/F01/plan.pdf"},\
+{"title":"This file was deleted.","missing":"deleted"}] \
 mentions=U01 reply_to=1709633730.000200 sender_name=bob in 1709633730.000200 [@U01]
 C01 has U01
 C01 has U02

@@ -22,6 +22,15 @@ func TestWhatSlackShowsArrives(t *testing.T) {
 		{`"text":"a","comment":{"user":"U1","comment":"a"}`, `U1 "a"`},
 		{`"files":[{"is_external":true,"url_private":"u?id=1&t=xoxe-1"}]`, `"url":"u?id=1"`},
 		{`"novel":1,"empty":[],"blocks":[{"novel":"x"}]`, "field \"blocks.novel\"\n1 values of the field \"novel\""},
+		{`"text":"hi:wave::+1::skin-tone-3: :ours: :v::skin-tone-6:"`, `"hi👋👍🏼 :ours: ✌🏿"`},
+		{`"text":"1:100:5 std::thread::id <http://a/:x:/>"`, `"1:100:5 std::thread::id http://a/:x:/"`},
+		{"\"text\":\"`:x:` :x:\"", "\"`:x:` ❌\""},
+		{`"files":[{"mode":"hidden_by_limit"}]`, `[{"title":"Slack has hidden this file.","missing":"hidden"}]`},
+		{`"files":[{"mode":"tombstone"}]`, `"missing":"deleted"`},
+		{`"text":"see","attachments":[{"text":"<@U1> <!here>"}]`, `"see\n@ann @here"` + "\n"},
+		{`"attachments":[{"is_share":true,"text":"<@U1>"}]`, `"@ann"` + "\n"},
+		{`"attachments":[{"text":"<@U1>"}]`, `"@ann" mentions=U1 [@U1]`},
+		{`"subtype":"channel_join","thread_ts":1709633730,"user":"U1","text":"<@U1> came"`, `U1 "@ann came"` + "\n"},
 		{`"text":""`, "C1 has U1 reader\n1 memberships of deactivated users"},
 	} {
 		says(t, stagingtest.File(t, zipOf(t, map[string]string{
@@ -64,6 +73,8 @@ func TestWhatMattermostShowsArrives(t *testing.T) {
 		{post(`,"props":{"attachments":[{"text":"hi @gone."}]},"edit_at":1`), `"hi @gone." edited=true mentions=gone [@gone]`},
 		{post(",\"message\":\"a@gone `@gone`\""), "`\"\n"},
 		{post("") + post(`,"replies":[{"create_at":1709633740000}]`), "reply_to=1709633730000-ann-2"},
+		{post(`,"message":":wave_dark_skin_tone:"`), `"👋🏿"`},
+		{post(`,"type":"system_join","message":"joined","replies":[{"create_at":1709633740000}]`), `ann "joined"`},
 		{post(`,"replies":[{},{},{}]`), "2 further bad replies"},
 		{`{"type":"direct_post","direct_post":{"channel_members":[]}}`, "channel_members is empty"},
 	} {

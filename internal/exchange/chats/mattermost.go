@@ -168,7 +168,7 @@ func (r *mattermostReader) addLine(at staging.Place, l *mattermostLine) error {
 		countFields(stage, "channel.", c.Others)
 		return r.describe(at, &conversation{
 			timeline: channelOf(c.Team, c.Name), source: "mattermost", name: cmp.Or(c.DisplayName, c.Name),
-			description: c.Purpose, topic: c.Header,
+			description: c.Purpose, topic: withEmoji(c.Header),
 		})
 	case l.Type == "user" && l.User != nil:
 		return r.addUser(at, l.User)
@@ -191,7 +191,7 @@ func (r *mattermostReader) addLine(at staging.Place, l *mattermostLine) error {
 			stage.LeftOut.Add("direct channels without members", 1)
 			return nil
 		}
-		r.direct(at, members).topic = l.DirectChannel.Header
+		r.direct(at, members).topic = withEmoji(l.DirectChannel.Header)
 		countFields(stage, "direct_channel.", l.DirectChannel.Others)
 		return nil
 	case l.Type == "":
@@ -311,8 +311,14 @@ func (r *mattermostReader) addPost(at staging.Place, p *mattermostPost, in threa
 		root: in.root, rootOrdinal: in.rootOrdinal,
 	}
 	below := thread{timeline: in.timeline, id: m.id, depth: in.depth + 1, root: in.root, rootOrdinal: in.rootOrdinal}
+	isNotice := strings.HasPrefix(p.Type, "system_")
+	if isNotice && in.depth == 0 && len(p.Replies) > 0 && p.Message != "" {
+		if err := m.addPlaceholder(r.stage, at, p.Message); err != nil {
+			return err
+		}
+	}
 	before := r.stage.Added()
-	if strings.HasPrefix(p.Type, "system_") {
+	if isNotice {
 		r.stage.LeftOut.Add(notices, 1)
 	} else if err := r.addContent(at, &m, p); err != nil {
 		return err
@@ -343,7 +349,8 @@ func (r *mattermostReader) addContent(at staging.Place, m *message, p *mattermos
 	text.add("", "props.attachments", p.Props["attachments"])
 	delete(p.Props, "attachments")
 	text.addLine(take(p.Props, "card"))
-	m.text = text.String()
+	m.text = withEmoji(text.String())
+	m.markup = text.source()
 	m.words = p.Message
 	m.edited = !isEmpty(p.EditAt)
 	m.attributes[staging.SenderName] = cmp.Or(take(p.Props, "override_username"), r.names[p.User])

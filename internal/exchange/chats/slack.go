@@ -169,7 +169,7 @@ func (r *slackReader) addConversation(at staging.Place, dir, list string, c *sla
 	plain := r.resolving(&message{})
 	return r.describe(at, &conversation{
 		timeline: timeline, source: "slack", name: c.Name, members: c.Members,
-		description: plain(inner(c.Purpose, "value")), topic: plain(inner(c.Topic, "value")),
+		description: withEmoji(plain(inner(c.Purpose, "value"))), topic: withEmoji(plain(inner(c.Topic, "value"))),
 		direct: list == "dms.json" || list == "mpims.json",
 	})
 }
@@ -209,6 +209,9 @@ func slackLeftOut(subtype string) string {
 func (r *slackReader) add(at staging.Place, timeline tidemark.TimelineID, s *slackMessage) error {
 	if what := slackLeftOut(s.Subtype); what != "" {
 		r.stage.LeftOut.Add(what, 1)
+		if err := r.addPlaceholder(at, timeline, s); err != nil {
+			return err
+		}
 		if id := s.deletes(); id != "" {
 			gone := tidemark.Draft{Timeline: timeline, ID: tidemark.MessageID(id), ClientTime: tidemark.NoTime}
 			return r.stage.Add(staging.Entry{Place: at, Kind: staging.Deletion, Draft: gone})
@@ -230,9 +233,16 @@ func (r *slackReader) add(at staging.Place, timeline tidemark.TimelineID, s *sla
 		text.addLine(comment)
 	}
 	text.add("", "blocks", s.Blocks)
+	// What a message quotes or previews mentions nobody. A bot's card does if it is all of the message.
+	own, quoted := text.plain, r.resolving(&message{})
 	for _, card := range s.Attachments {
+		if text.plain = quoted; s.Text == "" && !isQuote(card) {
+			text.plain = own
+		}
 		text.add("", "attachments", card)
 	}
+	text.plain = quoted
+	m.markup = lastingMarkup(text.source())
 	if s.ThreadTS != s.TS {
 		m.attributes[staging.ReplyTo] = string(s.ThreadTS)
 		m.root = string(s.ThreadTS)
@@ -243,7 +253,7 @@ func (r *slackReader) add(at staging.Place, timeline tidemark.TimelineID, s *sla
 	for _, file := range s.Files {
 		url := file.address()
 		if url == "" {
-			r.stage.LeftOut.Add("files that Slack has deleted or hidden", 1)
+			m.attachments = append(m.attachments, file.placeholder())
 			continue
 		}
 		attachment := staging.Attachment{Name: file.Name, Type: file.Mimetype, Size: file.Size, URL: url}
@@ -254,11 +264,56 @@ func (r *slackReader) add(at staging.Place, timeline tidemark.TimelineID, s *sla
 		text.addLine(toSlackEscapes.Replace(take(file.Others, "preview")))
 		r.stage.LeftOut.Add("further fields of files", len(file.Others))
 	}
-	m.text = text.String()
+	m.text = withEmoji(text.String())
 	countFields(r.stage, "", s.Others)
 	m.addReactions(r.stage, s.Reactions)
 	r.stage.LeftOut.Add(staging.UnknownMentions, strings.Count(s.Text, "<!subteam^"))
 	return m.addTo(r.stage, at)
+}
+
+// addPlaceholder keeps a notice or a tombstone that begins a thread.
+func (r *slackReader) addPlaceholder(at staging.Place, timeline tidemark.TimelineID, s *slackMessage) error {
+	if s.ThreadTS == "" || s.ThreadTS != s.TS || strings.HasPrefix(s.Subtype, "message_") {
+		return nil
+	}
+	sent, err := timeOf("ts", s.TS, timetext.Parser{})
+	if err != nil {
+		return r.stage.Reject(at, err)
+	}
+	m := message{timeline: timeline, id: string(s.TS), time: sent}
+	switch {
+	case s.Subtype == "tombstone":
+		return m.addPlaceholder(r.stage, at, "This message was deleted.")
+	case s.Subtype == "huddle_thread":
+		return m.addPlaceholder(r.stage, at, "A huddle happened.")
+	case s.Text == "":
+		return nil
+	}
+	m.sender = s.User // The text names it, so its erasure must find the notice.
+	return m.addPlaceholder(r.stage, at, withEmoji(r.resolving(&m)(s.Text)))
+}
+
+// isQuote reports whether a card is a forwarded message or the preview of a link.
+func isQuote(card fields) bool {
+	return card["is_share"] == true || card["is_msg_unfurl"] == true || !isEmpty(card["from_url"])
+}
+
+var slackLabel = regexp.MustCompile(`(<(?:[@#]|!subteam\^)[^<>|]+)\|[^<>]*>`)
+
+// lastingMarkup removes what differs between two exports of one text: tokens, and the names beside ids.
+func lastingMarkup(text string) string {
+	if strings.Contains(text, "=xox") {
+		text = slackToken.ReplaceAllString(text, "")
+	}
+	return slackLabel.ReplaceAllString(text, "$1>")
+}
+
+// placeholder stands for a file without an address.
+func (f *slackFile) placeholder() staging.Attachment {
+	if f.Others["mode"] == "tombstone" {
+		return staging.Attachment{Title: "This file was deleted.", Missing: staging.FileDeleted}
+	}
+	return staging.Attachment{Name: f.Name, Title: "Slack has hidden this file.", Missing: staging.FileHidden}
 }
 
 // deletes returns the id of the message whose deletion this one records, or "".

@@ -342,4 +342,5 @@ func (r *telegramReader) setText(m *message, t *telegramMessage) {
 		text.addObject("", t.Others)
 	}
 	m.text = text.String()
+	m.markup = text.source()
 }

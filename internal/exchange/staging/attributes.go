@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"maps"
+	"slices"
 
 	"tidemark"
 )
@@ -27,6 +28,8 @@ const (
 	SourceTime = "tidemark.import.time"
 	// SourceWords has Entry.Words if the body is more or other than the main text.
 	SourceWords = "tidemark.import.words"
+	// SourceMarkup has a hash of the text and the cards before their names and emoji were resolved.
+	SourceMarkup = "tidemark.import.markup"
 )
 
 // Attachment is an element of the attribute Attachments.
@@ -41,7 +44,15 @@ type Attachment struct {
 	Path string `json:"path,omitempty"`
 	// Export names the export, if the path means another file in the next one.
 	Export string `json:"export,omitempty"`
+	// Missing is FileDeleted or FileHidden if the source has only a placeholder.
+	Missing string `json:"missing,omitempty"`
 }
+
+// Values of Attachment.Missing.
+const (
+	FileDeleted = "deleted"
+	FileHidden  = "hidden"
+)
 
 // WordsOf returns the value of Entry.Words for a text. It is stored, so it must not change.
 func WordsOf(text string) string {
@@ -49,11 +60,11 @@ func WordsOf(text string) string {
 	return hex.EncodeToString(hash[:8])
 }
 
-// Content returns a hash of what a message says. It leaves out the times, the tags and SenderName.
+// Content returns a hash of what a message says. It leaves out the times, the tags, SourceMarkup and SenderName.
 func Content(d tidemark.Draft) tidemark.ContentHash {
 	var kept tidemark.Attributes
 	for _, attribute := range d.Attributes {
-		if attribute.Key != SenderName && attribute.Key != SourceTime && attribute.Key != tidemark.TagsAttribute {
+		if !slices.Contains([]string{SenderName, SourceTime, SourceMarkup, tidemark.TagsAttribute}, attribute.Key) {
 			kept = append(kept, attribute)
 		}
 	}
@@ -77,7 +88,7 @@ func (e *Entry) lasting(attributes map[string]string) map[string]string {
 	if e.Words == "" {
 		return attributes
 	}
-	for _, key := range []string{ForwardedFrom, Mentions, Edited, Topic} {
+	for _, key := range []string{ForwardedFrom, Mentions, Edited, Topic, SourceMarkup} {
 		delete(attributes, key)
 	}
 	var files []Attachment

@@ -130,10 +130,60 @@ func TestImportOverThatOfAnEarlierRelease(t *testing.T) {
 		`{"ts":T2,"bot_id":"B1","attachments":[{"fallback":"1 commit","text":"fix it"}]}`)
 	for _, flags := range []string{"", " --keep-times=false --prefix appended/"} {
 		s.want(exit.OK, old+flags)
-		s.want(exit.OK, line+flags, "2 messages, 2 of them", "which --update applies: 2")
+		s.want(exit.OK, line+flags, "2 messages, 2 of them")
 	}
 	s.quiet(line+" --update", "2 messages, 2 of them")
-	s.quiet("read conv/C1", "@bob", "fix it")
+	s.lacks("read conv/C1", "fix it")
+	s.quiet("get conv/C1 1 -o jsonl", "@bob", `"@U2"`) // It has got its tag.
+}
+
+func TestImportUpdateEditsOnlyWhatSlackHasEdited(t *testing.T) {
+	t.Parallel()
+	s := shellOfNode(t)
+	export := func(name, file, card string) string {
+		return importOfSlack(s, `"U1"`, `{"ts":T1,"text":"<@U9|`+name+`> in <#C9|`+name+`> :x:"}`,
+			`{"ts":T2,"files":[{`+file+`}]}`, `{"ts":T3,"text":"job","attachments":[{"text":"`+card+`"}]}`)
+	}
+	s.quiet(export("old", `"name":"a.txt","url_private":"u","preview":"secret"`, ":x:"))
+	// Later releases must make this hash again.
+	s.quiet("get conv/C1 1 -o jsonl", `"tidemark.import.markup":"a3202cf23cdb06a5"`)
+	renamed := export("new", `"mode":"hidden_by_limit"`, ":x:")
+	s.quiet(renamed, "3 of them there before")
+	s.lacks(renamed+" --update", "edited")
+	s.quiet("read conv/C1", "@old in #old", "secret")
+	s.quiet(export("new", `"mode":"tombstone"`, ":ok:")+" --update", "source has changed them: 2")
+	s.lacks("read conv/C1 -o jsonl", "secret", "a.txt", "@new")
+}
+
+func TestImportKeepsThreadsWithoutRootsWhole(t *testing.T) {
+	t.Parallel()
+	s := shellOfNode(t)
+	const tombstone, reply = `{"ts":T1,"thread_ts":T1,"subtype":"tombstone"}`, `{"ts":T3,"thread_ts":T1,"text":"a"}`
+	day := []string{tombstone, `{"ts":T2,"text":"other"}`, reply, `{"ts":T4,"thread_ts":T0,"text":"b"}`}
+	more := append(day, `{"ts":T5,"thread_ts":T0,"text":"c"}`, `{"ts":T6,"thread_ts":T1,"text":"d"}`)
+	for prefix, flags := range map[string]string{"kept/": " --update --prune", "appended/": " --keep-times=false"} {
+		flags += " --prefix " + prefix
+		s.want(exit.OK, importOfSlack(s, `"U1"`, day...)+flags, "missing roots of threads: 2")
+		s.lacks(importOfSlack(s, `"U1"`, more...)+flags, "missing roots", "redacted")
+		for i, want := range []string{
+			"was deleted", "other", "thread/1", "is not available", "thread/4", "thread/4", "thread/1",
+		} {
+			s.quiet(fmt.Sprintf("get %sC1 %d -o jsonl", prefix, i+1), want)
+		}
+	}
+	// Later releases must make this id again.
+	s.quiet("get kept/C1 1 -o jsonl", "tidemark.import.root-b642ab2006392ff8")
+	s.quiet(importOfSlack(s, `"U1"`, more...)+" --prefix kept/ --anew", "missing roots of threads: 2")
+
+	// A root that was imported before its deletion keeps its thread.
+	s.quiet(importOfSlack(s, `"U1"`, `{"ts":T1,"text":"regretted"}`))
+	s.quiet(importOfSlack(s, `"U1"`, tombstone, reply)+" --update", "source has deleted them: 1")
+	s.quiet("get conv/C1 2 -o jsonl", "thread/1")
+
+	table := s.file("id,room,text,ts,gone,root\n1,a,regretted,1709633701,t,\n2,a,reply,1709633702,,1\n")
+	s.quiet("import --from csv --keep-times --map deleted=gone,thread=root " + table)
+	s.quiet("get a 2 -o jsonl", "thread/1")
+	s.lacks("read a", "regretted")
 }
 
 func TestImportRecognizesASecondExport(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/exchange"
+	"tidemark/internal/exchange/staging"
 )
 
 // What an import counts as left out.
@@ -97,12 +98,20 @@ func isAbsent(err error) bool {
 	return errors.Is(err, tidemark.ErrMessageNotFound) || errors.Is(err, tidemark.ErrTimelineNotFound)
 }
 
+// trusts reports whether an id means the same message in the files and in the timeline.
+func (l *locator) trusts(id tidemark.MessageID) bool {
+	return id.Validate("message_id") == nil && !l.foreign[id] && len(l.foreign) < maxSpots
+}
+
 // target returns the SeqID that the tags are to name, or 0.
 func (l *locator) target(ctx context.Context, t *exchange.Tagging) (tidemark.SeqID, error) {
-	if !t.Links() || t.To.Validate("message_id") != nil || l.foreign[t.To] || len(l.foreign) == maxSpots {
+	if !t.Links() || !l.trusts(t.To) {
 		return 0, nil
 	}
 	at, err := l.find(ctx, t.To)
+	if err == nil && at.seq == 0 && t.Reply {
+		at, err = l.find(ctx, staging.PlaceholderID(t.To))
+	}
 	if at.redacted && t.IsReaction() {
 		return 0, err
 	}

@@ -186,9 +186,11 @@ func (m *membership) refuseDeleted(ctx context.Context, joins []tidemark.Join) e
 
 // sift returns the joins to send, and those of them whose users are no participants yet.
 func (m *membership) sift(ctx context.Context, joins []tidemark.Join) (send, joining []tidemark.Join, err error) {
-	users := make([]string, len(joins))
-	for i, join := range joins {
-		users[i] = string(join.User)
+	var users []string
+	for _, join := range joins {
+		if _, present := m.present[join.User]; !present {
+			users = append(users, string(join.User))
+		}
 	}
 	if err := m.lookAtUsers(ctx, users); err != nil {
 		return nil, nil, err

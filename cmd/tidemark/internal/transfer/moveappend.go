@@ -25,6 +25,10 @@ func (t *movedTimeline) appendAll(ctx context.Context, batch []*staging.Entry) e
 			fresh = append(fresh, e)
 		}
 	}
+	fresh, err := t.withRoots(ctx, fresh)
+	if err != nil {
+		return err
+	}
 	reactions, err := t.appendEntries(ctx, fresh)
 	if err != nil {
 		return err
@@ -46,7 +50,9 @@ func (t *movedTimeline) appendEntries(
 		var sent []*staging.Entry
 		for ; len(entries) > 0 && len(sent) < historyMessages; entries = entries[1:] {
 			e := entries[0]
-			named := func(other *staging.Entry) bool { return other.ID == e.Tagging.To }
+			named := func(other *staging.Entry) bool {
+				return other.ID == e.Tagging.To || staging.IsPlaceholder(other.ID)
+			}
 			if e.Tagging.Links() && slices.ContainsFunc(sent, named) {
 				break
 			}

@@ -159,6 +159,10 @@ func sameContent(held *client.Message, d *tidemark.Draft) bool {
 
 // importNew puts the entries at the end of the timeline, each with its reactions after it.
 func (t *movedTimeline) importNew(ctx context.Context, entries []*staging.Entry) error {
+	entries, err := t.withRoots(ctx, entries)
+	if err != nil {
+		return err
+	}
 	var all []*staging.Entry
 	for _, e := range entries {
 		all = append(append(all, e), t.reactionsOf(e)...)
@@ -210,6 +214,9 @@ func (t *movedTimeline) number(ctx context.Context, entries []*staging.Entry) (c
 	planned := make(map[tidemark.MessageID]tidemark.SeqID, len(entries))
 	for _, e := range entries {
 		to := planned[e.Tagging.To]
+		if to == 0 && e.Tagging.Reply {
+			to = planned[staging.PlaceholderID(e.Tagging.To)]
+		}
 		if to == 0 {
 			if to, err = t.spots.target(ctx, &e.Tagging); err != nil {
 				return call, err

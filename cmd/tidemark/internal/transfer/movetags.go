@@ -3,9 +3,7 @@ package transfer
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -72,66 +70,9 @@ func (t *movedTimeline) wanted(
 	if err == nil {
 		err = t.noteReply(wants.Thread, held.SeqID)
 	}
+	if e.Words != "" { // A tag that a reader no longer makes of the same text is no reason for an edit.
+		lacks := func(tag string) bool { return !has.Has(tag) }
+		return d, !slices.ContainsFunc(slices.Collect(wants.All()), lacks), err
+	}
 	return d, slices.Equal(slices.Sorted(has.All()), slices.Sorted(wants.All())), err
-}
-
-// noteReply remembers a message for markThreads, unless its root is 0.
-func (t *movedTimeline) noteReply(root, reply tidemark.SeqID) error {
-	if root == 0 || !t.KeepTimes {
-		return nil
-	}
-	// The newest reply of each thread comes first.
-	key := binary.BigEndian.AppendUint64(nil, uint64(root))
-	return t.replies.Add(binary.BigEndian.AppendUint64(key, ^uint64(reply)), nil)
-}
-
-// markThreads marks the imported replies up to a SeqID as read. Only a join can do that for all threads at once.
-func (t *movedTimeline) markThreads(ctx context.Context, user tidemark.Principal, read tidemark.SeqID) error {
-	var marks []tidemark.TagMark
-	var previous tidemark.SeqID
-	err := t.replies.Each(ctx, func(key, _ []byte) (err error) {
-		root, reply := tidemark.SeqID(binary.BigEndian.Uint64(key)), tidemark.SeqID(^binary.BigEndian.Uint64(key[8:]))
-		if root == previous || reply > read {
-			return nil
-		}
-		previous = root
-		marks = append(marks, tidemark.TagMark{Tag: tidemark.ThreadTag(root), Read: reply})
-		if len(marks) == tidemark.MaxCountedTags {
-			err = t.raiseMarks(ctx, user, marks)
-			marks = nil
-		}
-		return err
-	})
-	if err == nil && len(marks) > 0 {
-		err = t.raiseMarks(ctx, user, marks)
-	}
-	if err != nil {
-		return fmt.Errorf("mark the threads as read by %s: %w", user, err)
-	}
-	return nil
-}
-
-// raiseMarks writes only those that pass an unread message, so a repeated import writes none.
-func (t *movedTimeline) raiseMarks(ctx context.Context, user tidemark.Principal, marks []tidemark.TagMark) error {
-	query := client.TagQuery{Reader: tidemark.ReaderID(user)}
-	for _, mark := range marks {
-		query.Tags = append(query.Tags, mark.Tag)
-	}
-	counted, err := t.c.CountTags(ctx, t.id, query)
-	if err != nil {
-		return err
-	}
-	t.Progress(0)
-	var due []tidemark.TagMark
-	for i, count := range counted.Counts {
-		if count.Unread > 0 && count.FirstUnread <= marks[i].Read {
-			due = append(due, marks[i])
-		}
-	}
-	for some := range slices.Chunk(due, tidemark.MaxTags) {
-		if _, err := t.c.UpdateDialogs(ctx, user, tidemark.DialogUpdate{Timeline: t.id, ReadTags: some}); err != nil {
-			return err
-		}
-	}
-	return nil
 }

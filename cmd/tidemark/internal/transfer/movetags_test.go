@@ -37,12 +37,19 @@ type site struct {
 	writes    atomic.Int64
 	interrupt func() error
 	users     staging.Users
+	calls     atomic.Int64
+	// withoutTerms makes the node seem to have feature level 19.
+	withoutTerms bool
 }
 
 func newSite(t *testing.T) *site {
 	s := &site{T: t, interrupt: func() error { return status.Error(codes.PermissionDenied, "interrupted") }}
 	intercept := func(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
 		next grpc.UnaryInvoker, options ...grpc.CallOption) error {
+		s.calls.Add(1)
+		if _, lists := request.(*pb.ListThreadsRequest); lists && s.withoutTerms {
+			return status.Error(codes.Unimplemented, "unknown method")
+		}
 		if r, lists := request.(*pb.ListThreadsRequest); lists && s.stranger != "" && r.GetUser() == s.stranger {
 			return reasons.StatusOf(tidemark.ErrPermissionDenied, nil).Err()
 		}

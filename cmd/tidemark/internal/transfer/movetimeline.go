@@ -183,7 +183,7 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 	}
 	t.hasMessages = true
 	defer t.Progress(len(batch))
-	batch, err := t.withoutExpired(ctx, batch)
+	batch, err := t.withoutExpired(ctx, t.withoutOldPlaceholders(batch))
 	if err != nil {
 		return err
 	}
@@ -286,6 +286,9 @@ func (t *movedTimeline) accept(e *staging.Entry, at spot, duplicate bool) {
 	}
 	t.ours = max(t.ours, at.seq)
 	t.spots.own(e.ID, at)
+	if staging.IsPlaceholder(e.ID) && !duplicate {
+		t.remark("placeholders for the missing roots of threads", 1)
+	}
 	if duplicate && len(e.Reactions) > 0 {
 		t.reacted = append(t.reacted, e)
 	}
@@ -338,48 +341,5 @@ func (t *movedTimeline) addMembers(ctx context.Context, batch []*staging.Entry) 
 	}
 	t.count(func() { t.summary.Participants += len(joined) })
 	t.Progress(0)
-	return nil
-}
-
-// marksRead reports whether there is a history without dialogs, and none that was appended like new messages.
-func (t *movedTimeline) marksRead() bool {
-	return !t.hasDialogs && t.last > 0 && (t.KeepTimes || t.ours == 0)
-}
-
-// noteMarks notes that each participant has read the imported history. If the stage has members, so has each one who
-// joined after the last message: the history may have come with an earlier import.
-func (t *movedTimeline) noteMarks(ctx context.Context) error {
-	if !t.marksRead() || t.members == 0 && t.found.Participants == 0 {
-		return nil
-	}
-	if err := t.replies.Sort(ctx); err != nil {
-		return err
-	}
-	for p, err := range t.c.Participants(ctx, t.id) {
-		if err != nil {
-			return err
-		}
-		read := t.ours
-		// A late message may follow live ones, which must stay unread. Only a survey finds those.
-		if t.was.live > 0 && t.Update {
-			read = min(read, t.was.live-1)
-		} else if t.firstLate > 0 && !t.Update && !t.extended {
-			read = min(read, t.firstLate-1)
-		}
-		if t.members > 0 && p.JoinedTime.Go().After(t.lastTime) {
-			read = t.last
-		}
-		if !t.caughtUp[p.User] {
-			if err := t.markThreads(ctx, p.User, read); err != nil {
-				return err
-			}
-		}
-		if read >= max(p.First, 1) {
-			if err := t.noteRead(p.User, t.id, read); err != nil {
-				return err
-			}
-		}
-		t.Progress(0)
-	}
 	return nil
 }

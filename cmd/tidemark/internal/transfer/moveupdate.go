@@ -44,15 +44,19 @@ func (t *movedTimeline) compare(ctx context.Context, e *staging.Entry, held *cli
 	if !e.Undated && held.ServerTime.After(sent) && (t.firstLate == 0 || held.SeqID < t.firstLate) {
 		t.firstLate = held.SeqID
 	}
-	revised, err := t.revisedHere(ctx, held)
-	if err != nil {
-		return err
-	}
 	wanted, sameTags, err := t.wanted(ctx, e, held)
 	if err != nil {
 		return err
 	}
-	says := e.Says(held.Type, held.Payload, held.Attributes)
+	says := e.Unedited(held.Type, held.Payload, held.Attributes)
+	if says && sameTags && held.Sender == e.Sender {
+		t.accept(e, spotOf(held), true)
+		return nil
+	}
+	revised, err := t.revisedHere(ctx, held)
+	if err != nil {
+		return err
+	}
 	sameWords := e.HasWordsOf(held.Payload, held.Attributes)
 	switch {
 	case revised:
@@ -71,7 +75,7 @@ func (t *movedTimeline) compare(ctx context.Context, e *staging.Entry, held *cli
 	case says:
 		t.remark("messages that keep their former tags, or none; --keep-times --update changes those", 1)
 	case sameWords:
-		t.remark("messages with other cards, files or names than before, which --update applies", 1)
+		t.remark("messages with other cards or files than before, which --update applies", 1)
 	default:
 		if !t.KeepTimes && e.Words == "" {
 			t.spots.disown(e.ID)
@@ -133,6 +137,9 @@ func withSourceTime(attributes tidemark.Attributes, sent string) map[string]stri
 // applyDeletions takes the source's records of deletions.
 func (t *movedTimeline) applyDeletions(ctx context.Context, batch []*staging.Entry) error {
 	for _, e := range batch {
+		if t.was.settled[e.ID] {
+			continue
+		}
 		if err := t.redact(ctx, e.ID); err != nil {
 			return err
 		}

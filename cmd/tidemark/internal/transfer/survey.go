@@ -24,6 +24,8 @@ type comparison struct {
 	otherNames bool
 	// gone has the imported messages that the stage lacks, from the earliest time of the stage on.
 	gone []tidemark.MessageID
+	// settled has the messages that the stage deletes, and that the timeline lacks or has redacted.
+	settled map[tidemark.MessageID]bool
 	// outside is an imported message from before or after all of the stage. revived is a redacted one that it has.
 	outside, revived tidemark.MessageID
 	// strangers are the participants whom the stage lacks, if it has any.
@@ -89,7 +91,7 @@ func (s *survey) turnTo(ctx context.Context, id tidemark.TimelineID) error {
 	}
 	s.head = head
 	s.head.ID = id
-	s.result = comparison{last: head.Last}
+	s.result = comparison{last: head.Last, settled: map[tidemark.MessageID]bool{}}
 	s.messages = map[tidemark.MessageID]outline{}
 	s.reactions = map[tidemark.MessageID]bool{}
 	s.members = map[tidemark.Principal]bool{}
@@ -110,6 +112,9 @@ func (s *survey) take(e *staging.Entry) {
 	case s.head.Last > 0:
 		hasContent := e.Kind == staging.Message && !exchange.HasExpired(&e.Draft) || s.messages[e.ID].hasContent
 		s.messages[e.ID] = outline{e.Time, e.Sender, hasContent, e.AllReactions}
+		if e.Kind == staging.Deletion && !hasContent {
+			s.result.settled[e.ID] = true
+		}
 		for _, r := range e.Reactions {
 			s.reactions[e.ReactionID(r)] = true
 		}
@@ -155,6 +160,12 @@ func (s *survey) compareMessages(ctx context.Context) error {
 		s.Progress(0)
 		staged, has := s.messages[held.ID]
 		delete(s.messages, held.ID)
+		if !isRedacted(&held) {
+			delete(r.settled, held.ID)
+			if staging.IsPlaceholder(held.ID) {
+				continue
+			}
+		}
 		if !has && isImportedReaction(&held) {
 			s.compareReaction(&held, listed)
 			continue

@@ -71,7 +71,7 @@ func lineOf(e *staging.Entry) string {
 	}
 	line := fmt.Sprintf("%s %s %s %q", e.ID, e.Time.Go().Format(time.RFC3339Nano), e.Sender, e.Payload)
 	for _, attribute := range e.Attributes {
-		if attribute.Key != staging.SourceWords {
+		if attribute.Key != staging.SourceWords && attribute.Key != staging.SourceMarkup {
 			line += " " + attribute.Key + "=" + attribute.Value
 		}
 	}
