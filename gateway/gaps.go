@@ -21,8 +21,8 @@ import (
 const (
 	// maxSupplied bounds the conversations whose last gap a session remembers. Beyond it reactions come twice.
 	maxSupplied = 256
-	// maxDeferred bounds the gaps that a subscription remembers.
-	maxDeferred = 64
+	// maxDeferred bounds the entries for which a device waits on its subscription. It keeps 1,024 that come early.
+	maxDeferred = 512
 	// gapMessages bounds one read of a gap.
 	gapMessages = 500
 )
@@ -75,23 +75,59 @@ func (s *session) noteGreeting(r *pb.DeviceFrame) {
 	}
 }
 
-// supply returns the frame that must precede the inbox entry after a gap, or nil. The caller holds mu.
-func (s *session) supply(whole gap) *frame {
+// supply returns the frames that must precede the inbox entry after a gap. The caller holds mu.
+func (s *session) supply(whole gap) []*frame {
 	g := s.supplies.lacking(whole)
 	s.supplies.note(whole)
-	sub := s.subscriptions.find(g.timeline)
-	switch {
-	case g.empty():
-	case sub == nil:
-		return g.frame()
-	default: // the subscription brings each entry once
-		sub.deferred = append(sub.deferred[max(0, len(sub.deferred)+1-maxDeferred):], g.span)
+	if g.empty() {
+		return nil
 	}
-	return nil
+	if sub := s.subscriptions.find(g.timeline); sub != nil {
+		return sub.deferGap(g.span)
+	}
+	return []*frame{g.frame()}
+}
+
+// deferGap leaves a gap to the subscription, so that each entry comes once. If that has skipped some of it, or is far
+// behind the inbox, it returns all the gaps that wait.
+func (sub *subscription) deferGap(reactions span) []*frame {
+	sub.deferred = append(sub.deferred, reactions)
+	if sub.pruneDeferred(); len(sub.deferred) == 0 {
+		return nil
+	}
+	oldest := sub.deferred[0].first
+	if oldest > sub.skipped && reactions.last < oldest+maxDeferred && len(sub.deferred) < maxDeferred {
+		return nil
+	}
+	return sub.takeDeferred()
+}
+
+// pruneDeferred forgets the reactions that the writer has taken from the subscription.
+func (sub *subscription) pruneDeferred() {
+	unsent := sub.progress.last + 1
+	for _, f := range sub.session.out.frames {
+		if f.page != nil && f.page.timeline == sub.timeline {
+			unsent = min(unsent, f.page.first)
+		}
+	}
+	for i, deferred := range sub.deferred {
+		if deferred.first > sub.skipped {
+			sub.deferred[i].first = max(deferred.first, unsent)
+		}
+	}
+	sub.deferred = slices.DeleteFunc(sub.deferred, func(s span) bool { return s.first > s.last })
+}
+
+func (sub *subscription) takeDeferred() (frames []*frame) {
+	for _, deferred := range sub.deferred {
+		frames = append(frames, gap{sub.timeline, deferred}.frame())
+	}
+	sub.deferred = nil
+	return frames
 }
 
 // supplyBefore is supply for a message of a subscription.
-func (sub *subscription) supplyBefore(m *client.Message) *frame {
+func (sub *subscription) supplyBefore(m *client.Message) []*frame {
 	if m.Gap == nil || !sub.isInbox || !sub.session.supplies.wanted || m.Source == nil || m.Source.Gone {
 		return nil
 	}
@@ -101,18 +137,10 @@ func (sub *subscription) supplyBefore(m *client.Message) *frame {
 // supplyDeferred queues the gaps that a subscription has not brought, before it loses its frames. They must precede the
 // news of a removal in the inbox. The caller holds mu.
 func (sub *subscription) supplyDeferred() {
-	out, unsent := &sub.session.out, sub.progress.last+1
-	for _, f := range out.frames {
-		if f.page != nil && f.page.timeline == sub.timeline {
-			unsent = min(unsent, f.page.first)
-		}
+	sub.pruneDeferred()
+	for _, f := range slices.Backward(sub.takeDeferred()) {
+		sub.session.out.addFirst(f)
 	}
-	for _, deferred := range slices.Backward(sub.deferred) {
-		if g := (gap{sub.timeline, span{max(deferred.first, unsent), deferred.last}}); !g.empty() {
-			out.addFirst(g.frame())
-		}
-	}
-	sub.deferred = nil
 }
 
 // pullsInbox reports whether supplyPulled needs the answer to a request.
@@ -148,7 +176,7 @@ func (s *session) supplyPulled(answer *pb.SyncResponse) {
 				answer.HasMore = true
 				return
 			}
-			if f := s.supply(g); f != nil {
+			for _, f := range s.supply(g) {
 				s.enqueue(f)
 			}
 		}

@@ -14,6 +14,8 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
+const followAll = `"subscribe": {"timelines": [{"timeline": "conv/1"}]}`
+
 // quietGroup returns a world in which conv/1 has quiet reactions and a post of ann. That is entry 2 of each inbox.
 func quietGroup(t *testing.T, members int) *tokenWorld {
 	w := crowd(t, members)
@@ -109,7 +111,7 @@ func TestGapsAreSuppliedUpToARemoval(t *testing.T) {
 func TestASubscriptionBringsAGapUnlessARemovalEndsIt(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := quietGroup(t, 2)
-		bob := w.released("bob", fmt.Sprintf(followInbox, "bob"), `"subscribe": {"timelines": [{"timeline": "conv/1"}]}`)
+		bob := w.released("bob", fmt.Sprintf(followInbox, "bob"), followAll)
 		w.like(1)
 		bob.wants("messages conv/1:2")
 		w.post("ann")
@@ -127,6 +129,39 @@ func TestASubscriptionBringsAGapUnlessARemovalEndsIt(t *testing.T) {
 			t.Errorf("got %s", got)
 		}
 	})
+}
+
+func TestAGapIsSuppliedIfTheSubscriptionHasSkippedIt(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := quietGroup(t, 2)
+		bob := w.released("bob", fmt.Sprintf(followInbox, "bob"), followAll)
+		relieve := w.site.congest("bob")
+		w.like(1)
+		time.Sleep(time.Second) // of virtual time
+		relieve()
+		bob.wants("head")
+		w.post("ann")
+		bob.wants("messages conv/1:2; messages inbox/bob:3 after 1; messages conv/1:3 after 1")
+		w.like(1)
+		bob.wants("messages conv/1:4")
+		w.post("ann")
+		bob.wants("messages inbox/bob:4 after 3; messages conv/1:5 after 3")
+	})
+}
+
+func TestNoGapIsLostHoweverManyWaitForASubscription(t *testing.T) {
+	s := &session{}
+	sub := &subscription{session: s, timeline: "conv/1"}
+	s.subscriptions = subscriptions{sub}
+	const gaps = 2000
+	var sent []*frame
+	for i := range tidemark.SeqID(gaps) {
+		sent = append(sent, s.supply(gap{"conv/1", span{2*i + 1, 2*i + 1}})...)
+	}
+	sub.supplyDeferred()
+	if late := len(s.out.frames); len(sent)+late != gaps || 2*late > maxDeferred {
+		t.Errorf("of %d gaps, %d came before the removal, and %d with it", gaps, len(sent), late)
+	}
 }
 
 func TestNoInboxEntryPassesAGapThatCannotBeRead(t *testing.T) {

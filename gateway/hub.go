@@ -105,8 +105,9 @@ type subscription struct {
 	head       tidemark.SeqID
 	progress   progress
 	posts      postNotices
-	// deferred are the last gaps of the inbox that were left to this subscription.
+	// deferred are the gaps of the inbox that were left to this subscription. skipped is the last head so far.
 	deferred []span
+	skipped  tidemark.SeqID
 	// streamed has the lengths of the streamed texts that the device has got.
 	streamed textstream.Recent[int]
 }

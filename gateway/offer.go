@@ -76,7 +76,7 @@ func (o offer) queueMessages() {
 		if o.sub.isInbox && m.Source != nil && !m.Source.Gone {
 			s.subscriptions.cameByInbox(m.Source)
 		}
-		if reactions := o.sub.supplyBefore(m); reactions != nil {
+		for _, reactions := range o.sub.supplyBefore(m) {
 			if from < i {
 				o.queue(o.part(from, i))
 			}

@@ -69,6 +69,7 @@ func (q *sendQueue) admit(sub *subscription, live bool, last tidemark.SeqID) boo
 		q.behind = append(q.behind, sub)
 	}
 	sub.head = last
+	sub.skipped = last
 	return false
 }
 
