@@ -16,11 +16,15 @@ import (
 // lost a signal. Gateways pass it only to them.
 const streamTick, streamRepeat = 100 * time.Millisecond, time.Second
 
+// streamStoreTime bounds the edit that ends a stream.
+const streamStoreTime = 30 * time.Second
+
 // StreamText appends a draft as a placeholder, and calls write. Open screens show what that writes as it grows, and
 // one edit then stores it as the payload. A write beyond [tidemark.MaxPayloadBytes] fails.
 //
-// If write fails, the text so far is stored, and its error is returned. If the message was edited or recalled
-// meanwhile, that stays, and the error is that of [Client.Revise]. The result is nil only if the append has failed.
+// If write fails, the text so far is stored, and its error is returned. The edit has 30 seconds, even if ctx has ended.
+// If the message was edited or recalled meanwhile, that stays, and the error is that of [Client.Revise]. The result is
+// nil only if the append has failed.
 func (c *Client) StreamText(
 	ctx context.Context, draft Draft, write func(io.Writer) error, opts ...AppendOption,
 ) (*AppendResult, error) {
@@ -33,6 +37,9 @@ func (c *Client) StreamText(
 	if failure != nil && len(s.written()) == 0 {
 		return placed, failure
 	}
+	// The end of ctx is the usual way to stop a model, and must not take back what users have read.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), streamStoreTime)
+	defer cancel()
 	content := Content{Type: draft.Type, Payload: s.written(), Attributes: draft.Attributes}
 	_, err = c.Revise(ctx, draft.Timeline, placed.SeqID, content, RevisedBy(draft.Sender), ExpectRevision(0))
 	return placed, errors.Join(failure, err)
