@@ -232,7 +232,7 @@ func (l *live) takeCounts(f *pb.GatewayFrame) string {
 	switch room := l.rooms[id]; {
 	case room == nil || slices.Contains(l.watch.receipts, id) || tidemark.UserOf(receipt.GetReader()) == l.user:
 		return ""
-	case counts.GetLastSeqId() > 0:
+	case len(counts.GetRead()) > 0:
 		room.count(counts)
 	case counts != nil || room.counts != nil:
 		room.count(nil)

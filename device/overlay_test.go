@@ -1,6 +1,7 @@
 package device_test
 
 import (
+	"context"
 	"errors"
 	"io"
 	"strings"
@@ -97,6 +98,48 @@ func TestARecallEndsAStream(t *testing.T) {
 		})
 		if !errors.Is(err, tidemark.ErrRedacted) || c.alice.streamed() != "" {
 			t.Errorf("got %v, and Alice sees %d bytes", err, len(c.alice.streamed()))
+		}
+	})
+}
+
+func TestACancelledStreamKeepsItsText(t *testing.T) {
+	withCouple(t, unchanged, func(t *testing.T, c couple) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		_, err := c.sdk.StreamText(ctx, placeholder, func(w io.Writer) error {
+			must.Get(io.WriteString(w, "so far"))
+			cancel()
+			return ctx.Err()
+		})
+		stored := must.Get(c.sdk.Get(within(t), chat, 3)).Payload
+		if !errors.Is(err, context.Canceled) || string(stored) != "so far" {
+			t.Errorf("stored %q with %v", stored, err)
+		}
+	})
+}
+
+func TestALargeGroupIsCountedWhileEmptyAndNamedWhileWatched(t *testing.T) {
+	withCouple(t, unchanged, func(t *testing.T, c couple) {
+		const hall = "conv/hall"
+		var join tidemark.ParticipantChange
+		for _, user := range append(numbers(1, 40), "alice") {
+			join.Add = append(join.Add, tidemark.Join{User: tidemark.Principal(user)})
+		}
+		must.Get(c.sdk.SetParticipants(within(t), hall, join))
+		time.Sleep(quiet)
+		marks := latest(must.Get(c.alice.Receipts(t.Context(), hall)))
+		window := latest(c.alice.Window(t.Context(), hall, 0, 9))
+		if time.Sleep(quiet); window().ReadBy == nil {
+			t.Error("a group without messages is taken for a small one")
+		}
+		must.Get(c.sdk.Append(within(t), client.Draft{Timeline: hall, Sender: "bot"}))
+		for _, user := range numbers(1, 40) {
+			must.Get(c.sdk.Ack(within(t), tidemark.ReaderID(user), client.AckItem{Timeline: hall, Read: 1}))
+		}
+		time.Sleep(quiet)
+		must.Get(0, c.alice.SetWatch(nil, []string{hall}))
+		if time.Sleep(quiet); window().ReadBy != nil || len(marks()) != 41 {
+			t.Errorf("with a watch: %v, and the marks %v", window().ReadBy, marks())
 		}
 	})
 }

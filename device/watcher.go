@@ -64,6 +64,12 @@ func (w *watcher) watch(wish *pb.Watch) {
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		d.live.watched(wish)
+		for _, id := range wish.GetReceipts() { // a watch brings the receipts of all, and the counts would go stale
+			if room := d.live.rooms[id]; room != nil && room.counts != nil {
+				room.forgetMarks()
+				d.notify(topic{room: id, timeline: id})
+			}
+		}
 	}
 }
 

@@ -72,6 +72,11 @@ export class Live {
     this.changed();
   }
 
+  /** The names of those whose marks are known. */
+  get marked(): string[] {
+    return [...this.#marks.keys()];
+  }
+
   /** Returns those of the users who have read a message, or who have stored it on a device. */
   reached(users: string[], mark: keyof Marks, seq: number): string[] {
     return users.filter((user) => (this.#marks.get(user)?.[mark] ?? 0) >= seq);

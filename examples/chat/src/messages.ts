@@ -129,10 +129,12 @@ function state({ id, state, reason, detail }: Operation): HTMLElement {
 }
 
 function receipt(c: Conversation, seq: number): HTMLElement {
-  const read = c.account.live.reached(c.others, "read", seq);
-  const delivered = c.account.live.reached(c.others, "delivered", seq);
-  // Of a large group, the device has only the highest marks, and counts for the newest messages.
+  // Of a large group, the device has only the highest marks, and counts for the newest messages. The page may not have
+  // listed the members with those marks.
   const counts = c.window?.readBy;
+  const others = counts ? c.account.live.marked.filter((name) => name !== c.account.user) : c.others;
+  const read = c.account.live.reached(others, "read", seq);
+  const delivered = c.account.live.reached(others, "delivered", seq);
   if (!c.isGroup || !read.length || (counts && !counts[seq])) {
     return h("p", { class: "state" }, read.length ? "Read" : delivered.length ? "Delivered" : "Sent");
   }

@@ -92,6 +92,7 @@ export class Live {
     const kept = new Set(presence ?? this.#presence.keys());
     for (const user of this.#presence.keys()) if (!kept.has(user)) this.#presence.delete(user);
     if (this.#link) this.#link.watched = receipts;
+    for (const timeline of receipts) if (this.#readers.find(timeline)?.counts) this.#count({ timeline });
     this.#reviewSoon();
   }
 
@@ -103,6 +104,9 @@ export class Live {
   /** Takes a frame as it arrives, which keeps it in order with `watching`. */
   received(frame: GatewayFrame): void {
     if (this.#readers.received(frame)) this.#reviewSoon();
+    // A watch wants the marks of all, and the open of a large conversation has none.
+    const large = frame.opened?.receipt_counts?.timeline;
+    if (large && this.#link?.watched.includes(large)) this.#readers.of(large).nextPage = "";
     if (!frame.presence) return;
     const { user = "", devices = 0 } = frame.presence;
     this.#presence.set(user, devices);

@@ -45,7 +45,7 @@ export class Receipts {
   /** Takes the counts that stand for the cursors, or the news that the conversation has become small. */
   count(counts: ReceiptCounts): void {
     this.clear();
-    if (!num(counts.last_seq_id)) return;
+    if (!counts.read?.length) return;
     this.counts = counts;
     this.nextPage = undefined;
     for (const marks of counts.highest ?? []) this.take({ ...marks, reader: marks.user });
