@@ -231,7 +231,8 @@ test("a window has the streamed text of a message's own sender, until its recall
   const { conv, open, other } = await setUp(t);
   const [device, forger] = [await open(), await open({ user: "mallory" })];
   device.show(conv);
-  const window = (holds: (w: Window) => unknown) => until<Window>((o) => device.window(conv, 0, 9, o), (w) => !!holds(w));
+  const window = (holds: (w: Window) => unknown) =>
+    until<Window>((o) => device.window(conv, 0, 9, o), (w) => !!holds(w));
   let payload: string | Uint8Array = new TextEncoder().encode("1 0 café").slice(0, -1);
   const repeating = setInterval(() => {
     forger.signal(conv, "tidemark.stream", "1 0 a longer, forged text").catch(() => {});
