@@ -258,7 +258,7 @@ get(e)??[]}};var Zs=class{constructor(e,t){this.timeline=e;this.changed=t}timeli
 if(!this.#i)return;let e=new Map;for(let[t,{delivered:i,read:r}]of this.#e){let n=L(t),o=e.get(n)??{delivered:0,read:0};
 t===n&&(o.read=r),o.delivered=Math.max(o.delivered,i,o.read),e.set(n,o)}return Object.fromEntries(e)}take({reader:e="",delivered_seq_id:t,
 read_seq_id:i,log_index:r}){let n=h(r);e.endsWith("#tidemark.hidden")||n<(this.#e.get(e)?.logIndex??0)||(this.#e.set(e,{
-delivered:h(t),read:h(i),logIndex:n}),this.#i=!0,this.changed())}count(e){if(this.clear(),!!h(e.last_seq_id)){this.counts=
+delivered:h(t),read:h(i),logIndex:n}),this.#i=!0,this.changed())}count(e){if(this.clear(),!!e.read?.length){this.counts=
 e,this.nextPage=void 0;for(let t of e.highest??[])this.take({...t,reader:t.user})}}readBy(e){if(!this.counts)return;let t={};
 for(let i of e.map(u)){for(let r of this.counts.read??[])u(r)<=i&&(t[i]=h(r.users));i>h(this.counts.last_seq_id)&&(t[i]=
 0)}return t}restart(e){this.open=e,this.nextPage=e?void 0:"",this.#t++,clearTimeout(this.#s);for(let t of this.#e.values())
@@ -295,26 +295,27 @@ r:[],r),this.#s.add(i),this.#u(i),()=>{this.#s.delete(i)&&this.#c(i,[],[],[])}}w
 return this.#c(e,t,i,[]),i.length>0?this.#i.add(e):this.#i.delete(e),this.#g(t.filter(n=>!r.has(n))).map(([n,o])=>({user:n,
 devices:o}))}connected(e){this.#d={wish:yc,watched:[]},this.#o.reset(e),this.#f()}disconnected(){this.#d=void 0,this.#o.
 reset(!1),this.#n.clear(),this.#r.clear(),this.#p(e=>e.of==="presence")}watching({presence:e,receipts:t=[]}){let i=new Set(
-e??this.#r.keys());for(let r of this.#r.keys())i.has(r)||this.#r.delete(r);this.#d&&(this.#d.watched=t),this.#f()}sent(e){
-this.#d&&this.#o.sent(e)&&this.#f()}received(e){if(this.#o.received(e)&&this.#f(),!e.presence)return;let{user:t="",devices:i=0}=e.
-presence;this.#r.set(t,i),this.#p(r=>r.of==="presence"&&r.users.includes(t))}take(e){if(this.#a.take(e),e.kind==="arrive\
-d"&&!e.new.silent&&this.#n.stop(e.timeline,L(e.new.sender)),(e.kind==="history_changed"||e.kind==="diverged"||e.kind==="\
-deleted")&&(this.#o.clear("timeline"in e?e.timeline:void 0),this.#f()),e.kind!=="news"||!this.#d)return;let{receipt:t,signal:i,
-receipt_counts:r}=e.frame;r&&!this.#d.watched.includes(r.timeline)&&this.#m(r),t&&this.#h(t);let n=L(i?.sender);if(!(!i||
-!n||n===this.user))for(let o of i.timelines??[])i.type===oo&&this.#n.start(o,n),i.type===ao&&this.#n.stop(o,n)}overlaid(e){
-let t=this.#a.over(e),i=this.#o.find(e.timeline.id)?.readBy(e.messages);return{...e,...t&&{streamed:t},...i&&{readBy:i}}}end(){
-this.#s.clear(),this.disconnected()}#h(e){let t=this.#o.find(e.timeline);t?.counts&&L(e.reader)!==this.user&&this.#m({timeline:e.
-timeline}),t?.take(e)}#m(e){this.#o.find(e.timeline)?.count(e),this.source.overlayChanged?.(e.timeline),this.#f()}#c(e,t,i,r){
-let n=[[this.#e,t],[this.#t,i],[this.shown,r]],o=this.shown.all.size;for(let[a,d]of n)a.check(e,d);for(let[a,d]of n)a.set(
-e,d);this.shown.all.size!==o&&this.source.shownChanged(),this.#f()}#f(){this.#l||queueMicrotask(()=>this.#y()),this.#l=!0}#y(){
-this.#l=!1;let e=[...this.#s].flatMap(o=>this.#t.of(o));this.#o.keep(e);let t=this.#d;if(!t)return;let i=[...this.#i].flatMap(
-o=>this.#t.of(o)),r=[...this.#t.all].filter(o=>i.includes(o)||this.#o.needsWatch(o)),n={presence:[...this.#e.all].sort(),
-receipts:r.sort()};t.wish!==JSON.stringify(n)&&this.source.watch(n),t.wish=JSON.stringify(n),t.watched=t.watched.filter(
-o=>r.includes(o));for(let o of e){let a=this.#o.of(o);(a.open||t.watched.includes(o))&&a.list(this.source.call)}}#g(e){return e.
-filter(t=>this.#r.has(t)).map(t=>[t,this.#r.get(t)])}#p(e){for(let t of this.#s)!t.due&&e(t.query)&&this.#u(t)}#u(e){e.due=
-!0,queueMicrotask(()=>{if(e.due=!1,!this.#s.has(e))return;let t=this.#b(e.query),i=e.told;e.told=JSON.stringify([t]),e.told!==
-i&&e.observer(t)})}#b(e){return e.of==="presence"?Object.fromEntries(this.#g(e.users)):e.of==="typing"?this.#n.of(e.timeline):
-e.of==="receipts"?this.#o.of(e.timeline).byUser():void 0}};var di=class{beneath=new Map;#e=new Map;follow(e,t,i){let r=this.#e.get(t)??new Map;i===k.Background?r.delete(e):r.set(e,
+e??this.#r.keys());for(let r of this.#r.keys())i.has(r)||this.#r.delete(r);this.#d&&(this.#d.watched=t);for(let r of t)this.#o.
+find(r)?.counts&&this.#m({timeline:r});this.#f()}sent(e){this.#d&&this.#o.sent(e)&&this.#f()}received(e){this.#o.received(
+e)&&this.#f();let t=e.opened?.receipt_counts?.timeline;if(t&&this.#d?.watched.includes(t)&&(this.#o.of(t).nextPage=""),!e.
+presence)return;let{user:i="",devices:r=0}=e.presence;this.#r.set(i,r),this.#p(n=>n.of==="presence"&&n.users.includes(i))}take(e){
+if(this.#a.take(e),e.kind==="arrived"&&!e.new.silent&&this.#n.stop(e.timeline,L(e.new.sender)),(e.kind==="history_change\
+d"||e.kind==="diverged"||e.kind==="deleted")&&(this.#o.clear("timeline"in e?e.timeline:void 0),this.#f()),e.kind!=="news"||
+!this.#d)return;let{receipt:t,signal:i,receipt_counts:r}=e.frame;r&&!this.#d.watched.includes(r.timeline)&&this.#m(r),t&&
+this.#h(t);let n=L(i?.sender);if(!(!i||!n||n===this.user))for(let o of i.timelines??[])i.type===oo&&this.#n.start(o,n),i.
+type===ao&&this.#n.stop(o,n)}overlaid(e){let t=this.#a.over(e),i=this.#o.find(e.timeline.id)?.readBy(e.messages);return{
+...e,...t&&{streamed:t},...i&&{readBy:i}}}end(){this.#s.clear(),this.disconnected()}#h(e){let t=this.#o.find(e.timeline);
+t?.counts&&L(e.reader)!==this.user&&this.#m({timeline:e.timeline}),t?.take(e)}#m(e){this.#o.find(e.timeline)?.count(e),this.
+source.overlayChanged?.(e.timeline),this.#f()}#c(e,t,i,r){let n=[[this.#e,t],[this.#t,i],[this.shown,r]],o=this.shown.all.
+size;for(let[a,d]of n)a.check(e,d);for(let[a,d]of n)a.set(e,d);this.shown.all.size!==o&&this.source.shownChanged(),this.#f()}#f(){
+this.#l||queueMicrotask(()=>this.#y()),this.#l=!0}#y(){this.#l=!1;let e=[...this.#s].flatMap(o=>this.#t.of(o));this.#o.keep(
+e);let t=this.#d;if(!t)return;let i=[...this.#i].flatMap(o=>this.#t.of(o)),r=[...this.#t.all].filter(o=>i.includes(o)||this.#o.
+needsWatch(o)),n={presence:[...this.#e.all].sort(),receipts:r.sort()};t.wish!==JSON.stringify(n)&&this.source.watch(n),t.
+wish=JSON.stringify(n),t.watched=t.watched.filter(o=>r.includes(o));for(let o of e){let a=this.#o.of(o);(a.open||t.watched.
+includes(o))&&a.list(this.source.call)}}#g(e){return e.filter(t=>this.#r.has(t)).map(t=>[t,this.#r.get(t)])}#p(e){for(let t of this.#s)
+!t.due&&e(t.query)&&this.#u(t)}#u(e){e.due=!0,queueMicrotask(()=>{if(e.due=!1,!this.#s.has(e))return;let t=this.#b(e.query),
+i=e.told;e.told=JSON.stringify([t]),e.told!==i&&e.observer(t)})}#b(e){return e.of==="presence"?Object.fromEntries(this.#g(
+e.users)):e.of==="typing"?this.#n.of(e.timeline):e.of==="receipts"?this.#o.of(e.timeline).byUser():void 0}};var di=class{beneath=new Map;#e=new Map;follow(e,t,i){let r=this.#e.get(t)??new Map;i===k.Background?r.delete(e):r.set(e,
 i),r.size>0?this.#e.set(t,r):this.#e.delete(t);let n=Math.max(k.Background,...r.values());return this.beneath.has(t)?(this.
 beneath.set(t,n),[t,k.OnScreen]):[t,n]}leave(e){let t=[...this.#e].filter(([,i])=>i.has(e));for(let[i,r]of t)r.size===1&&
 this.forget(i);return t.filter(([i])=>this.#e.has(i)).map(([i])=>this.follow(e,i,k.Background))}forget(e){this.#e.delete(
@@ -1798,7 +1799,8 @@ warn)]))}watch(e){let t=e.slice(0,gl).sort();if(t.join(" ")===this.#s.join(" "))
 length<=gl;r||i?.(),this.#s=t,this.#r=this.device.presence(t,n=>{this.online=bl(n),this.changed()},console.warn),r&&i?.()}async nameReaders(e,t){
 let i=this.#t,r={timeline:i,read_at_least:String(e),page_size:50},{list_cursors:n}=await this.device.call({list_cursors:r});
 if(!n||i!==this.#t)return;let o=new Set((n.cursors??[]).map(a=>N(a.reader)));o.delete(t),this.readers.set(e,[...o].join(
-", ")+(n.next_page_token?" and others":"")),this.changed()}reached(e,t,i){return e.filter(r=>(this.#e.get(r)?.[t]??0)>=i)}};var qn=class{constructor(e,t,i,r){this.principal=e;this.device=t;this.backend=i;this.changed=r;this.user=N(e),this.live=
+", ")+(n.next_page_token?" and others":"")),this.changed()}get marked(){return[...this.#e.keys()]}reached(e,t,i){return e.
+filter(r=>(this.#e.get(r)?.[t]??0)>=i)}};var qn=class{constructor(e,t,i,r){this.principal=e;this.device=t;this.backend=i;this.changed=r;this.user=N(e),this.live=
 new En(t,r),t.status(n=>{let o=n.phase==="online"&&this.status?.phase!=="online";this.status=n,(o||this.current?.members.
 length===0)&&this.current?.readMembers(),r()}),t.outbox(n=>{this.outbox=n,r()}),t.blocks(n=>{this.blocks=n,r()}),t.timelines(
 n=>this.#d(n.filter(o=>o.id.startsWith("conv/")))),t.totals(({badge:n,mutedMentions:o=0})=>{this.badge=n+o,r()})}principal;device;backend;changed;user;live;status;outbox=[];blocks=[];badge=0;openId="";questions=new Set;#e=0;#t=new Map;#i=[];#s;#r;#n=new Set;get conversations(){
@@ -1974,11 +1976,12 @@ map(({key:r,count:n,own:o})=>g("button",{"data-do":"React","data-id":e.id,"data-
 -1,disabled:!s.mayReact&&""},g("bdi",{},r),` ${n}`)))}function Ih({id:s,state:e,reason:t,detail:i}){let r=(a,d=a)=>!!t&&
 g("button",{"data-do":a,"data-id":s},d),n=Ah[t];if(n)return g("p",{class:"state"},n,r("Retry","Send"),r("Discard"));if(t===
 "DIVERGED")return g("p",{class:"state"},"Not applied: the server has lost the message",r("Discard"));let o=t==="REFUSED"&&
-i?`: ${i}`:t&&` (${t})`;return g("p",{class:"state"},Ch[e],o,r("Retry"),r("Discard"))}function jh(s,e){let t=s.account.live.
-reached(s.others,"read",e),i=s.account.live.reached(s.others,"delivered",e),r=s.window?.readBy;if(!s.isGroup||!t.length||
-r&&!r[e])return g("p",{class:"state"},t.length?"Read":i.length?"Delivered":"Sent");if(r)return g("details",{class:"recei\
-pt"},g("summary",{"data-readers":e},`Read by ${r[e]}`),s.account.live.readers.get(e)??"\u2026");let n=g("summary",{},`Re\
-ad by ${t.length} of ${s.others.length}`);return g("details",{class:"receipt"},n,t.join(", "))}function $l(s,e,t){let{device:i}=s.account,r=s.window?.timeline;if(!r||r.left||document.hidden||(e&&s.replies?.markRead(),
+i?`: ${i}`:t&&` (${t})`;return g("p",{class:"state"},Ch[e],o,r("Retry"),r("Discard"))}function jh(s,e){let t=s.window?.readBy,
+i=t?s.account.live.marked.filter(a=>a!==s.account.user):s.others,r=s.account.live.reached(i,"read",e),n=s.account.live.reached(
+i,"delivered",e);if(!s.isGroup||!r.length||t&&!t[e])return g("p",{class:"state"},r.length?"Read":n.length?"Delivered":"S\
+ent");if(t)return g("details",{class:"receipt"},g("summary",{"data-readers":e},`Read by ${t[e]}`),s.account.live.readers.
+get(e)??"\u2026");let o=g("summary",{},`Read by ${r.length} of ${s.others.length}`);return g("details",{class:"receipt"},
+o,r.join(", "))}function $l(s,e,t){let{device:i}=s.account,r=s.window?.timeline;if(!r||r.left||document.hidden||(e&&s.replies?.markRead(),
 s.replies&&r.collapsedThreads))return;let{id:n,read:o,complete:a}=r,{unreadMentions:d,nextMention:l=0}=r.mainLine??r,c=0;
 e&&(c=s.replies?Uh(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let m=r.stale&&s.account.status?.phase==="online";c>o&&!m&&i.markMainRead(
 n,c)}function Uh({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;

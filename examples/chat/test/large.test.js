@@ -9,7 +9,7 @@ useChat("--secure", "--nodes", "1");
 test("the bot answers once", async (t) => {
   const [ann, bob] = await group(await visit(t), "Help", "ann", "bob");
   await ann.send("/bot when is high tide");
-  await bob.message("the cluster stores it once.").waitFor();
+  await bob.message(/^Hello ann! .* stores it once\.$/).waitFor();
   await bob.shows(".message .sender", "ann", "Chat bot");
 });
 
