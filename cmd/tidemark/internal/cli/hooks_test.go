@@ -23,6 +23,8 @@ var hooksRanges = map[string]ends{
 	"request-timeout":   {"999us", "1ms", "10m", "10m1ns"},
 	"max-notices":       {"0", "1", "100000000", "100000001"},
 	"undelivered-after": {"-1ns", "0s", "24h", "24h1ns"},
+	"workers":           {"-1", "0", "16", "17"},
+	"channel-rate":      {"0", "1", "1000000", "1000001"},
 }
 
 func TestHooksServeAtBothEndsOfEachRange(t *testing.T) {
@@ -57,6 +59,9 @@ func TestHooksRefuseWrongSettings(t *testing.T) {
 		"dev --data-dir=unused --hooks-events corrected":           "needs --hooks",
 		serve + " --notify-unread":                                 "needs undelivered in --events",
 		"dev --data-dir=unused --hooks-notify-unread":              "needs --hooks",
+		serve + " --workers 2":                                     "--workers needs undelivered",
+		serve + " --channel-posts topic":                           "--channel-posts needs undelivered",
+		serve + " --channel-posts all":                             "there are named, topic, members",
 		serve + " --events=":                                       "--events must have",
 		serve + " --prefix hooks/h":                                "--prefix must not begin",
 		serve + " --secret-file=":                                  "--secret-file must be given",
