@@ -3,11 +3,13 @@ package hooks
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/hooks/hook"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/wait"
 )
 
 // newChannel is newQuickChat with the channel conv/news.
@@ -21,7 +23,8 @@ func newChannel(t *testing.T, mode string, members ...tidemark.Principal) *world
 }
 
 func (w *world) post(text string, tags ...string) {
-	must(w.Append(w.ctx, must(client.Draft{Timeline: "conv/news", Sender: "alice", Payload: []byte(text)}.Tagged(tags...))))
+	draft := client.Draft{Timeline: "conv/news", Sender: "alice", Payload: []byte(text)}
+	must(w.Append(w.ctx, must(draft.Tagged(tags...))))
 }
 
 func TestPostNotifiesTheUnmuted(t *testing.T) {
@@ -106,4 +109,98 @@ func TestWhatChangesNoCountListsNoMembers(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestReplyInAChannelNotifiesItsFollowers(t *testing.T) {
+	for _, mode := range []string{hook.ChannelsTopic, hook.ChannelsMembers} {
+		bubble.Subtest(t, mode, func(t *testing.T) {
+			w := newChannel(t, mode, "bob", "dee")
+			must(w.SetParticipants(w.ctx, "conv/news", tidemark.ParticipantChange{CollapsedThreads: new(true)}))
+			w.say("conv/news", "bob", "root")
+			w.post("another root")
+			w.read("bob", "conv/news", 2)
+			w.serve()
+			w.post("reply", "thread/1")
+			for range 20 {
+				w.post("a busy thread displaces no other", "thread/2")
+			}
+			w.expect("undelivered bob conv/news from 3 3 in 1 reply [thread/1] 1/1")
+			must(w.UpdateDialogs(w.ctx, "bob", tidemark.DialogUpdate{
+				Timeline: "conv/news", ReadTags: []tidemark.TagMark{{Tag: "thread/1", Read: 3}},
+			}))
+			w.expect("withdrawn bob conv/news read 3 in 1 0/0")
+		})
+	}
+}
+
+func (w *world) editPost(seq tidemark.SeqID, tags ...string) {
+	must(w.Revise(w.ctx, "conv/news", seq, must(client.Content{Payload: []byte("new")}.Tagged(tags...))))
+}
+
+func TestEditDecidesBeforeAPostIsDue(t *testing.T) {
+	for _, tag := range []string{"@all", "@dee"} {
+		bubble.Subtest(t, tag, func(t *testing.T) {
+			w := newChannel(t, hook.ChannelsMembers, "dee")
+			w.mute("dee", "conv/news", "true")
+			w.options.UndeliveredAfter = 10 * time.Second
+			w.serve()
+			w.post("one")
+			time.Sleep(w.options.UndeliveredAfter / 2)
+			w.editPost(1, tag)
+			w.expect("undelivered dee conv/news from 1 1 new [" + tag + "] 1/0 mention @1/1/1")
+		})
+	}
+}
+
+func TestEditCorrectsAPost(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newChannel(t, hook.ChannelsMembers, "dee")
+		w.options.Events = append(w.options.Events, TypeCorrected)
+		w.serve()
+		w.post("one")
+		w.expect("undelivered dee conv/news from 1 1 one 1/1")
+		w.editPost(1)
+		w.expect("corrected dee conv/news 1 newest new 1/1")
+	})
+}
+
+func TestRevisionKeepsThePaceUnlessItEndsANotification(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		const members, rate = 30, 3
+		w := newChannel(t, hook.ChannelsMembers, someUsers(members)...)
+		w.options.ChannelRate = rate
+		w.serve()
+		w.post("news")
+		w.awaitEvents(members)
+		began := time.Now()
+		w.editPost(1, "@all")
+		w.awaitEvents(2 * members)
+		if took := time.Since(began); took < members/rate*time.Second/2 {
+			t.Errorf("all badges have followed an edit within %v", took)
+		}
+		began = time.Now()
+		must(w.Redact(w.ctx, "conv/news", 1))
+		w.eventually("the text is withdrawn", func() bool {
+			isOther := func(e Event) bool { return e.Reason != "recalled" }
+			return len(slices.DeleteFunc(w.backend.events(), isOther)) == members
+		})
+		if took := time.Since(began); took > members/rate*time.Second/2 {
+			t.Errorf("the withdrawals have taken %v", took)
+		}
+		wait.UntilNil(t, patience, w.compareBadges)
+	})
+}
+
+// The feed has the tags of the edit, and the inboxes of the append.
+func TestPostThatWasEditedBeforeTheServerReadsIt(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newChannel(t, hook.ChannelsMembers, "bob", "dee", "eve")
+		w.serve().stop()
+		w.post("one", "@bob")
+		w.editPost(1, "@dee")
+		w.serve()
+		w.expect("undelivered bob conv/news from 1 1 new [@dee] 1/1",
+			"undelivered dee conv/news from 1 1 new [@dee] 1/1 mention @1/1/0",
+			"undelivered eve conv/news from 1 1 new [@dee] 1/1")
+	})
 }

@@ -127,7 +127,8 @@ func TestWorkersWithdrawWhatARestoreHasLost(t *testing.T) {
 func TestFourWorkersNotifyThreeTimesAsFast(t *testing.T) {
 	const users = 600
 	slow := func(
-		ctx context.Context, method string, in, out any, c *grpc.ClientConn, next grpc.UnaryInvoker, o ...grpc.CallOption,
+		ctx context.Context, method string, in, out any, c *grpc.ClientConn, next grpc.UnaryInvoker,
+		o ...grpc.CallOption,
 	) error {
 		request, _ := in.(*pb.GetUnreadRequest)
 		time.Sleep(time.Duration(1+len(request.GetUsers())) * 5 * time.Millisecond)
@@ -138,7 +139,8 @@ func TestFourWorkersNotifyThreeTimesAsFast(t *testing.T) {
 			w := newQuickChat(t)
 			w.options.Workers = workers
 			w.options.UndeliveredAfter = 0
-			w.options.ClientOptions = append(w.options.ClientOptions, client.WithDialOptions(grpc.WithChainUnaryInterceptor(slow)))
+			w.options.ClientOptions = append(w.options.ClientOptions,
+				client.WithDialOptions(grpc.WithChainUnaryInterceptor(slow)))
 			w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []Event) int {
 				time.Sleep(time.Duration(len(events)) * 10 * time.Millisecond)
 				return http.StatusNoContent

@@ -244,7 +244,7 @@ hooks: {}
 #    secretName: chat-hook-backend
 #    # Required unless insecure: a secret whose key `token` is the API key of the hook's servers.
 #    tokenSecretName: chat-hooks
-#    # One server works, and the others stand by.
+#    # One server works, and the others stand by. With {workers: 2} in flags, they divide the users to notify.
 #    replicas: 2
 #    # More flags of `tidemark hooks serve`. A url with http:// needs {insecure: true}.
 #    # For notifications with edits and reactions, add {events: "undelivered,corrected,reacted"}.

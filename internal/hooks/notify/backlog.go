@@ -139,17 +139,18 @@ func (u *worker) take(
 		c := &batch.Changes[i]
 		from := origin{at, now}
 		at = c.Position
-		if news.posts[c] {
-			u.broadcasts.add(c, from.before)
+		s, hasPass := news.passes[c]
+		if hasPass {
+			u.broadcasts.add(s, c, from.before)
 		}
 		if hook.IsOwn(c.Timeline) || !u.settled.Before(c.Position) {
 			continue
 		}
-		if news.posts[c] || news.recalls[c] {
+		if news.ofTopic[c] {
 			u.addTopicEvent(c, from)
 		}
 		if u.seen.Before(c.Position) && !news.covers(c) {
-			u.note(c, from)
+			u.note(c, from, hasPass)
 		}
 		if queues && notifies(c.Message) && !c.Imported {
 			u.queue.add(c, from.before)
@@ -188,8 +189,9 @@ func (u *worker) countUnknown(entries int) {
 	}
 }
 
-// note adds the suspects of a change. The recipients of a new message are compared when it is due.
-func (u *worker) note(c *client.Change, from origin) {
+// note adds the suspects of a change. The recipients of a new message are compared when it is due. hasPass says that a
+// broadcast compares the badges.
+func (u *worker) note(c *client.Change, from origin, hasPass bool) {
 	h, user := hint{timeline: c.Timeline}, string(c.User)
 	switch m := c.Message; {
 	case c.Kind == tidemark.ChangeDeleted:
@@ -212,6 +214,13 @@ func (u *worker) note(c *client.Change, from origin) {
 	if user != "" {
 		if j.follows(user) {
 			u.suspects.add(user, h, from, true)
+		}
+		return
+	}
+	// A recalled text must not wait for the pace, and anybody whom the ledger has forgotten may show it.
+	if hasPass && !(j.partial && recalls(c.Message)) {
+		if j.showsRevised(ref{c.Timeline, c.Message.Revises.SeqID}) {
+			u.suspects.addWalk(h, from)
 		}
 		return
 	}

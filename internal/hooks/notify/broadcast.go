@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -16,21 +17,35 @@ const (
 	// keptPosts bounds the due posts of a channel, and again those that mention all. A member hears of the newest. The
 	// others stand in if that one is recalled, or its sender blocked.
 	keptPosts = 16
+	// keptReplies is the same for each collapsed thread.
+	keptReplies = 4
+	// replyCost is what a member costs of the pace for each reply that the nodes must judge.
+	replyCost = 0.1
 	// skipCost is what a member costs of the pace if it is only listed.
 	skipCost = 0.1
 )
 
-// post is a message for all members of a channel.
+// post is a message for all members of a channel. That of a revision entry is gone from the start, so its pass only
+// compares badges.
 type post struct {
 	waiting
 	sender string
 	tags   tidemark.Tags
+	// queued are the inboxes that have the message. The queue notifies their users.
+	queued []tidemark.TimelineID
+}
+
+// strand is the main line of a channel, or all its collapsed threads. Each has its own passes, so that many replies do
+// not hold up a post. Only the nodes know who follows a thread, so a reply too is offered to all members.
+type strand struct {
+	timeline  tidemark.TimelineID
+	ofThreads bool
 }
 
 // broadcast passes through the members of a channel. Each gets all posts that are due at its turn, so posts that come
 // faster than a pass share the next one.
 type broadcast struct {
-	timeline tidemark.TimelineID
+	strand
 	// posts is never empty. The first due of them are due.
 	posts []*post
 	due   int
@@ -55,9 +70,9 @@ type visit struct {
 
 // broadcasts brings the posts of channels to a worker's users, at its share of Options.ChannelRate.
 type broadcasts struct {
-	notifier   *Notifier
-	ledger     *ledger
-	byTimeline map[tidemark.TimelineID]*broadcast
+	notifier *Notifier
+	ledger   *ledger
+	byStrand map[strand]*broadcast
 	// turns has the channel first that has waited longest, so a large one holds up no other.
 	turns  []*broadcast
 	posts  int
@@ -68,25 +83,55 @@ type broadcasts struct {
 }
 
 func newBroadcasts(s *Notifier, l *ledger) *broadcasts {
-	return &broadcasts{notifier: s, ledger: l, byTimeline: map[tidemark.TimelineID]*broadcast{}, pacedAt: time.Now()}
+	return &broadcasts{notifier: s, ledger: l, byStrand: map[strand]*broadcast{}, pacedAt: time.Now()}
 }
 
-func (all *broadcasts) add(change *client.Change, before tidemark.ChangePosition) {
-	c, m := all.byTimeline[change.Timeline], change.Message
+func (all *broadcasts) add(s strand, change *client.Change, before tidemark.ChangePosition) {
+	c, m := all.byStrand[s], change.Message
+	// A text from the feed may share its memory with a whole page.
 	if c == nil {
-		c = &broadcast{timeline: tidemark.TimelineID(strings.Clone(string(change.Timeline)))}
-		all.byTimeline[c.timeline] = c
+		s.timeline = tidemark.TimelineID(strings.Clone(string(s.timeline)))
+		c = &broadcast{strand: s}
+		all.byStrand[s] = c
 		all.turns = append(all.turns, c)
 	}
-	// A text from the feed may share its memory with a whole page.
-	tags := map[string]string{tidemark.TagsAttribute: strings.Clone(m.Attributes[tidemark.TagsAttribute])}
-	p := &post{sender: strings.Clone(tidemark.UserOf(m.Sender)), tags: tidemark.TagsOf(tags)}
+	tags := cloneTags(m)
+	p := &post{sender: strings.Clone(tidemark.UserOf(m.Sender)), tags: tags}
 	p.waiting = waiting{
 		ref: ref{c.timeline, change.SeqID}, before: before, serverTime: m.ServerTime, thread: hook.ThreadOf(m),
-		isPost: true,
+		isPost: true, gone: m.Revises != nil,
 	}
 	c.posts = append(c.posts, p)
 	all.posts++
+	switch r := m.Revises; {
+	case r == nil:
+		for _, in := range change.Inboxes() {
+			p.queued = append(p.queued, tidemark.TimelineID(strings.Clone(string(in.Inbox))))
+		}
+	case !r.Superseded:
+		all.revise(ref{c.timeline, r.SeqID}, r.Redacted, tags)
+	}
+}
+
+func cloneTags(m *client.Message) tidemark.Tags {
+	text := strings.Clone(m.Attributes[tidemark.TagsAttribute])
+	return tidemark.TagsOf(map[string]string{tidemark.TagsAttribute: text})
+}
+
+// revise lets a revision decide for the members whose turn has not come.
+func (all *broadcasts) revise(m ref, recalled bool, tags tidemark.Tags) {
+	bySeq := func(p *post, seq tidemark.SeqID) int { return cmp.Compare(p.seq, seq) }
+	for _, ofThreads := range []bool{false, true} {
+		c := all.byStrand[strand{m.timeline, ofThreads}]
+		if c == nil {
+			continue
+		}
+		if i, found := slices.BinarySearchFunc(c.posts, m.seq, bySeq); found {
+			p := c.posts[i]
+			p.gone = p.gone || recalled
+			p.tags = tags
+		}
+	}
 }
 
 // admit gives members their turn. It reports whether the pace would have allowed more of them.
@@ -128,10 +173,18 @@ func (c *broadcast) ripen(cutoff time.Time) (displaced int) {
 		c.through = c.posts[c.due-1].seq
 		c.lists = true
 	}
-	newer := map[bool]int{}
+	type kind struct {
+		thread      tidemark.SeqID
+		toAll, gone bool
+	}
+	newer := map[kind]int{}
 	for i, p := range slices.Backward(c.posts[:c.due]) {
-		toAll := p.tags.Has(tidemark.MentionAll)
-		if newer[toAll]++; newer[toAll] > keptPosts {
+		k, kept := kind{toAll: p.tags.Has(tidemark.MentionAll), gone: p.gone}, keptPosts
+		if c.ofThreads {
+			k.thread = p.thread
+			kept = keptReplies
+		}
+		if newer[k]++; newer[k] > kept {
 			c.posts[i] = nil
 			displaced++
 		}
@@ -160,21 +213,24 @@ func (all *broadcasts) consider(c *broadcast, member string) {
 	}
 	v := &visit{of: c}
 	v.place = mainLine(tidemark.InboxOf(tidemark.Principal(member)), c.timeline)
-	notifiesMembers := all.notifier.Options.ChannelPosts == hook.ChannelsMembers
+	notifiesMembers := c.ofThreads || all.notifier.Options.ChannelPosts == hook.ChannelsMembers
 	for _, p := range c.posts[:c.due] {
-		// The queue has the posts that name the member.
-		if mention := v.mentionIn(p.tags); notifiesMembers && p.sender != member && mention != mentionByName {
-			v.entries = append(v.entries, entry{&p.waiting, noInboxSeq, mention})
+		if notifiesMembers && !p.gone && p.sender != member && !slices.Contains(p.queued, v.inbox) {
+			v.entries = append(v.entries, entry{&p.waiting, noInboxSeq, v.mentionIn(p.tags)})
 		}
 	}
 	n := all.ledger.accounts[member].find(v.place)
-	if n != nil && n.covered >= c.posts[c.due-1].seq || len(v.entries) == 0 && !all.ledger.follows(member) {
+	isCovered := !c.ofThreads && n != nil && n.covered >= c.posts[c.due-1].seq
+	if isCovered || len(v.entries) == 0 && !all.ledger.follows(member) {
 		all.allowance -= skipCost
 		return
 	}
 	// The pass before may have shown these posts to a user whom the ledger has forgotten since.
 	v.shown = c.offered
 	all.allowance--
+	if c.ofThreads {
+		all.allowance -= replyCost * float64(len(v.entries))
+	}
 	all.visits = append(all.visits, v)
 	c.visiting++
 }
@@ -217,7 +273,7 @@ func (all *broadcasts) prune() {
 			all.posts--
 		}
 		if c.through = 0; len(c.posts) == 0 {
-			delete(all.byTimeline, c.timeline)
+			delete(all.byStrand, c.strand)
 		}
 	}
 	all.turns = slices.DeleteFunc(all.turns, func(c *broadcast) bool { return len(c.posts) == 0 })

@@ -27,8 +27,10 @@ func (s *Notifier) kindOf(ctx context.Context, id tidemark.TimelineID) (conversa
 
 // channelNews says which changes of a page concern all members of a channel.
 type channelNews struct {
-	posts, recalls map[*client.Change]bool
-	moments        map[moment]bool
+	// passes has the posts, replies and revisions. ofTopic has those of them that a topic hears of.
+	passes  map[*client.Change]strand
+	ofTopic map[*client.Change]bool
+	moments map[moment]bool
 }
 
 // moment stands for the log entry of a post.
@@ -54,7 +56,7 @@ func (u *worker) findChannelNews(ctx context.Context, changes []client.Change) (
 		if !c.Timeline.HasDialogs() || hook.IsOwn(c.Timeline) || c.Imported {
 			continue
 		}
-		if mayBePost(c) || recalls(c.Message) && u.sendsTopicOf(c.Timeline) {
+		if mayBePost(c) || c.Message != nil && c.Message.Revises != nil {
 			candidates = append(candidates, c)
 			kinds[c.Timeline] = &conversationKind{}
 		}
@@ -68,16 +70,16 @@ func (u *worker) findChannelNews(ctx context.Context, changes []client.Change) (
 		})
 	}
 	err := calls.Wait()
-	news := channelNews{map[*client.Change]bool{}, map[*client.Change]bool{}, map[moment]bool{}}
+	news := channelNews{map[*client.Change]strand{}, map[*client.Change]bool{}, map[moment]bool{}}
 	for _, c := range candidates {
-		switch kind := kinds[c.Timeline]; {
-		case !kind.isChannel:
-		case recalls(c.Message):
-			news.recalls[c] = true
-		case !kind.collapsesThreads || hook.ThreadOf(c.Message) == 0:
-			news.posts[c] = true
-			news.moments[moment{c.Timeline, c.Message.ServerTime.UnixMicro()}] = true
+		kind, m := kinds[c.Timeline], c.Message
+		if !kind.isChannel {
+			continue
 		}
+		isReply := m.Revises == nil && kind.collapsesThreads && hook.ThreadOf(m) != 0
+		news.passes[c] = strand{c.Timeline, isReply}
+		news.ofTopic[c] = m.Revises == nil && !isReply || recalls(m)
+		news.moments[moment{c.Timeline, m.ServerTime.UnixMicro()}] = true
 	}
 	return news, err
 }
@@ -86,6 +88,9 @@ func (u *worker) findChannelNews(ctx context.Context, changes []client.Change) (
 func mayBePost(c *client.Change) bool {
 	if !notifies(c.Message) {
 		return false
+	}
+	if c.Message.Revision != nil { // nothing tells whom it has named before the edit
+		return c.InboxCount <= tidemark.MaxTags+1
 	}
 	tags := tidemark.TagsOf(c.Message.Attributes)
 	return !slices.ContainsFunc(c.Inboxes(), func(in tidemark.InboxEntry) bool {

@@ -205,6 +205,17 @@ func (l *ledger) owns(reader string) bool {
 	return isUser(reader) && tidemark.UserOf(reader) == reader && l.share.has(reader)
 }
 
+// showsRevised reports whether a revision of a message, once it is marked, may change a notification.
+func (l *ledger) showsRevised(m ref) bool {
+	changes := func(s shown) bool { return s.recalled || s.seq == m.seq && (s.stale || s.mention) }
+	for n := range l.holders[m.timeline] {
+		if len(n.displaced) > 0 || slices.ContainsFunc(n.shown, changes) {
+			return true
+		}
+	}
+	return false
+}
+
 // account returns that of a user, which it adds if necessary.
 func (l *ledger) account(user string) *account {
 	a := l.accounts[user]

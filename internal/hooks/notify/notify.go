@@ -128,7 +128,7 @@ func (u *worker) finish(c *comparison) {
 		// An empty notice stays while a message that it covers could get its event again.
 		in := c.progress(n.timeline)
 		covers := u.queue.places[n.on(line{})] != nil ||
-			in.Unread > 0 && (in.Muted || u.broadcasts.byTimeline[n.timeline] != nil)
+			in.Unread > 0 && (in.Muted || u.broadcasts.byStrand[strand{timeline: n.timeline}] != nil)
 		if len(n.shown) == 0 && !covers && c.account.find(n.place) == n {
 			u.journal.remove(c.account, n)
 			u.journal.touch(c.account, n.place)
