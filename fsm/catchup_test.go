@@ -3,6 +3,7 @@
 package fsm
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/pebblestore"
 )
 
 // catchUp goes through an interval as cy's phone, in pages of a size, and checks the digests of each.
@@ -167,5 +169,110 @@ func TestCatchUpBoundsTheWorkOfACall(t *testing.T) {
 	got, skipped, calls := b.catchUp(tagged, 1, query.CatchUp{SkipAbove: new(uint64(1))}, 100, 1<<20)
 	if len(got) > 0 || skipped || calls != 2 {
 		t.Errorf("%d calls have %d messages, and skipped is %v", calls, len(got), skipped)
+	}
+}
+
+// An author's inbox has only some of the reactions between an edit and the next post.
+func TestCatchUpJoinsTheGapsAroundAReaction(t *testing.T) {
+	t.Parallel()
+	b := quietGroup(t)
+	edit := func(id int) []byte { return Revise{SeqID: 1, Draft: taggedDraft("ann", id, false)}.Encode() }
+	b.next(taggedBy("cy", 2).Encode(), edit(3), taggedBy("bob", 4, "react/1/x").Encode(),
+		taggedBy("bob", 5, "react/2/x").Encode(), taggedBy("ann", 6).Encode(), edit(7), removalOf(tagged, "cy"))
+	got, _, _ := b.catchUp("inbox/cy", 0, query.CatchUp{}, 100, 1<<20)
+	if want := "joined 1 2 2~6 7 removed"; b.withGaps(got) != want {
+		t.Errorf("got %q, want %q", b.withGaps(got), want)
+	}
+}
+
+func catchUpQuery(id tidemark.TimelineID, after tidemark.SeqID, asked query.CatchUp) query.SyncQuery {
+	return query.SyncQuery{
+		MaxMessages: 100, MaxBytes: 1 << 20,
+		Positions: []query.SyncPosition{{Timeline: id, After: after, CatchUp: &asked}},
+	}
+}
+
+// firstRun is the query.Held of a call that has fetched one run, and should end before the next.
+type firstRun struct{ *archiveBench }
+
+func (firstRun) Short() bool { return true }
+
+func (b firstRun) Content(run *query.Run) *query.RunContent {
+	if run.First > 1 {
+		return nil
+	}
+	content, err := pebblestore.ParseRun(run, b.contents[run.Object])
+	b.succeed(err)
+	return content
+}
+
+// Otherwise a skip over a long archive needs all of its runs in one call.
+func TestCatchUpEndsBeforeARunWithoutAMessage(t *testing.T) {
+	t.Parallel()
+	b := quietGroup(t)
+	skip := query.CatchUp{SkipAbove: new(uint64(0)), NewestStored: b.lastOf(tagged).ServerTime - 1}
+	for _, post := range []int{2, 5} {
+		edit := Revise{SeqID: tidemark.SeqID(post), Draft: taggedDraft("ann", post+1, false)}
+		b.next(taggedBy("ann", post).Encode(), edit.Encode(), taggedBy("ann", post+2).Encode())
+		b.archive(tagged)
+	}
+	reads := b.store.Archive().Reads(nil, firstRun{b})
+	for id, edit := range map[tidemark.TimelineID]tidemark.SeqID{tagged: 3, "inbox/cy": 4} {
+		m, _, err := reads.Get(id, edit)
+		b.succeed(err)
+		page, err := reads.ReadSync(catchUpQuery(id, 1, skip))
+		b.succeed(err)
+		got := page.Timelines[0]
+		if len(got.Messages) > 0 || !got.More || got.CaughtUp.Point != (query.Point{SeqID: edit, Digest: m.Digest}) {
+			t.Errorf("got %+v", got)
+		}
+		if _, err := reads.ReadSync(catchUpQuery(id, edit, skip)); !errors.Is(err, tidemark.ErrArchiveUnavailable) {
+			t.Errorf("%s: a call without progress has %v", id, err)
+		}
+	}
+}
+
+func TestCatchUpKeepsALostRecall(t *testing.T) {
+	t.Parallel()
+	b := quietGroup(t)
+	b.next(Revise{SeqID: 1, Redact: true, Draft: taggedDraft("ann", 2, false)}.Encode(), taggedBy("ann", 3).Encode())
+	b.archive(tagged)
+	for object := range b.contents {
+		b.do(Thaw{Object: object.String(), Lost: true}.Encode())
+	}
+	for want, asked := range map[string]query.CatchUp{"2 3": {}, "2": {SkipAbove: new(uint64(0))}} {
+		if got, _, _ := b.catchUp(tagged, 1, asked, 9, 1<<20); b.withGaps(got) != want || !got[0].Revises.Lost {
+			t.Errorf("the conversation has %+v, want %s", got, want)
+		}
+		if got, _, _ := b.catchUp("inbox/cy", 2, asked, 9, 1<<20); b.withGaps(got) != want || !got[0].Source.Gone {
+			t.Errorf("the inbox has %+v, want %s", got, want)
+		}
+	}
+}
+
+func TestCatchUpWithholdsExpiredContent(t *testing.T) {
+	t.Parallel()
+	b := quietGroup(t)
+	post, edit := taggedBy("ann", 2), Revise{SeqID: 2, Draft: taggedDraft("ann", 3, false)}
+	post.Draft.Timer = tidemark.Timer{Seconds: 1, Given: true}
+	edit.Draft.Payload = []byte("secret")
+	b.next(post.Encode(), edit.Encode())
+	shown := func(m tidemark.Message) bool { return m.Withheld == nil || len(m.Payload) > 0 }
+	for id, after := range map[tidemark.TimelineID]tidemark.SeqID{tagged: 1, "inbox/cy": 2} {
+		for want, above := range map[string]uint64{"2 3": 9, "3": 0} {
+			read := func(accepted bool) (query.SyncPage, error) {
+				late := query.Viewer{Withholding: &query.Withholding{Now: 1 << 62, Accepted: accepted}}
+				asked := query.CatchUp{SkipAbove: &above, NewestStored: tidemark.NoTime}
+				return b.store.SeenBy(late).ReadSync(catchUpQuery(id, after, asked))
+			}
+			if _, err := read(false); !errors.Is(err, tidemark.ErrWithheld) {
+				t.Errorf("%s: a reader that takes no withheld entries gets %v", id, err)
+			}
+			page, err := read(true)
+			b.succeed(err)
+			if got := page.Timelines[0].Messages; b.withGaps(got) != want || slices.ContainsFunc(got, shown) {
+				t.Errorf("%s has %+v, want %s without content", id, got, want)
+			}
+		}
 	}
 }

@@ -105,6 +105,9 @@ func (c *catchingUp) fill(t *query.SyncTimeline, part int) (refused int, err err
 		}
 		if !wanted {
 			c.leftOut++
+			if c.kinds.decoded.SeqID == c.next { // the answer ends here if the next run is not at hand
+				t.CaughtUp.Point = c.kinds.decoded
+			}
 			continue
 		}
 		cost := m.ReplyBytes() + 2 + digestBytes
@@ -145,8 +148,7 @@ func (c *catchingUp) entry(h *tidemark.Head) (m tidemark.Message, wanted bool, e
 	case err != nil || c.skips && kind != revisionEntry && kind != participationEvent:
 		return m, false, err
 	case kind == othersReaction:
-		c.pass(r, nil)
-		return m, false, nil
+		return m, false, c.passReaction(h, r)
 	}
 	if m, err = c.view.message(h.Timeline, h.Number, c.next); err != nil {
 		return m, false, err
@@ -172,6 +174,19 @@ func (c *catchingUp) mayConcernStore(number uint64, r *tidemark.Revises) (bool, 
 		return run.FirstTime, true
 	})
 	return sent <= c.asked.NewestStored, err
+}
+
+// passReaction reads a reaction only for its gap, if the inbox lacks the entry before it. That is not worth a fetch.
+func (c *catchingUp) passReaction(h *tidemark.Head, r reference) (err error) {
+	var m tidemark.Message
+	if r.number != 0 && c.passed[r.number].last+1 != r.seq {
+		m, err = c.view.message(h.Timeline, h.Number, c.next)
+	}
+	c.pass(r, m.Gap)
+	if isRefusedAsWithheld(err) {
+		return nil
+	}
+	return unlessArchived(err)
 }
 
 // pass notes a reference that is left out, with the gap of its source.

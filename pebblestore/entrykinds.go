@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"tidemark"
+	"tidemark/internal/query"
 )
 
 // entryKind says what an entry is to a reader that catches up.
@@ -24,6 +25,8 @@ type entryKinds struct {
 	inbox bool
 	// user is that of the reader.
 	user userKey
+	// decoded is the last entry that only its record could tell.
+	decoded query.Point
 }
 
 // of returns the kind of an entry, and its source if it is a reference. It reads neither a reaction nor a source.
@@ -39,6 +42,7 @@ func (k *entryKinds) of(seq tidemark.SeqID) (kind entryKind, r reference, err er
 		return plainMessage, r, nil
 	}
 	m, r, err := decodeRecord("", k.view.key, record)
+	k.decoded = query.Point{SeqID: seq, Digest: m.Digest}
 	switch {
 	case err != nil:
 	case r.revision || m.Revises != nil:

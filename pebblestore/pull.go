@@ -38,7 +38,7 @@ func (s sight) ReadSync(p query.SyncQuery) (page query.SyncPage, err error) {
 			return page, err
 		}
 	}
-	if serving.archived != nil && serving.messages == 0 {
+	if serving.archived != nil && !serving.advances() {
 		return page, serving.archived // or the reader would ask again at once, for ever
 	}
 	page.Timelines, page.More = serving.served, serving.more || serving.archived != nil
@@ -175,6 +175,12 @@ type pulling struct {
 	// catching has the positions with a query.CatchUp, by their place in served. leftOut and counted are their steps.
 	catching         map[int]*catchingUp
 	leftOut, counted int
+}
+
+// advances reports whether the answer takes the reader further in some timeline.
+func (p *pulling) advances() bool {
+	return p.messages > 0 ||
+		slices.ContainsFunc(p.served, func(t query.SyncTimeline) bool { return t.CaughtUp.SeqID != 0 })
 }
 
 // passes reports whether the answer goes on without the run that an error asks for.
