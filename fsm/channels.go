@@ -46,10 +46,16 @@ func (t channeling) mentioned(d *tidemark.Draft, seq tidemark.SeqID) (inboxes []
 }
 
 // concerned returns the inboxes that get an edit: those of the participants whom it names, or who have the message by
-// a mention or from the time of the group.
-func (t channeling) concerned(edited *tidemark.Message, holders []holder) ([]tidemark.TimelineID, error) {
+// a mention or from the time of the group. A redaction goes to those whom the former text names, since their inboxes
+// may have only an edit.
+func (t channeling) concerned(
+	former *tidemark.Draft, edited *tidemark.Message, holders []holder,
+) ([]tidemark.TimelineID, error) {
+	if edited.Revision.Redacted {
+		return t.mentioned(former, edited.SeqID)
+	}
 	head, is, err := t.channel(edited.Timeline)
-	if !is || edited.Revision.Redacted {
+	if !is {
 		return nil, err
 	}
 	inboxes := make([]tidemark.TimelineID, len(holders))

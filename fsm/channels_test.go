@@ -69,6 +69,20 @@ func TestAMentionInAChannelGoesToItsInbox(t *testing.T) {
 	b.wantInbox("bob", "[1 2 4]")
 }
 
+// Such a channel tells only those of a recall whose inbox has the text.
+func TestARecallInAHugeChannelReachesWhomAnEditHasMentioned(t *testing.T) {
+	t.Parallel()
+	b := newChannelBench(t, Level)
+	for users := range slices.Chunk(manyUsers(rule3Recipients), rule13ParticipantChanges) {
+		b.do(joinOf(team, users...))
+	}
+	b.say("ann", "@bob")
+	b.do(teamEdit(1, "2", "@cy"), recallOf(1))
+	b.wantInbox("ann", "[]")
+	b.wantInbox("bob", "[1 2 3]")
+	b.wantInbox("cy", "[2 3]")
+}
+
 func TestABatchExpectsTheEntryOfAMention(t *testing.T) {
 	t.Parallel()
 	b := newChannelBench(t, Level)

@@ -99,8 +99,8 @@ func (t reacting) judgeLimits(number uint64, d *tidemark.Draft, held heldReactio
 		return tidemark.Invalid("tags", "has the reaction %q; this conversation allows only %q",
 			r.Key, limits.KeyList()), nil
 	case limits.PerUser != 0 && len(keys) >= int(limits.PerUser):
-		return tidemark.Invalid("tags", "would give message %d %d reactions of one user; "+
-			"this conversation's limit is %d: take one back first", r.Target, len(keys)+1, limits.PerUser), nil
+		return tidemark.Invalid("tags", "would give one user %d reactions on message %d; "+
+			"this conversation's limit is %d: take one back first", len(keys)+1, r.Target, limits.PerUser), nil
 	default:
 		keys = append(keys, r.Key)
 	}

@@ -146,6 +146,22 @@ func TestRedactionOfQuietReactionReachesItsReaders(t *testing.T) {
 	b.wantGaps("cy", "inbox/cy", "joined 1 removed 3")
 }
 
+func TestOnlyAWriterRedactsAReactionAndThatIsHeavy(t *testing.T) {
+	t.Parallel()
+	b := quietGroup(t)
+	role := func(role tidemark.ParticipantRole) []byte {
+		return taggedSettings(tidemark.ParticipantChange{Add: []tidemark.Join{{User: "cy", Role: role}}}).Encode()
+	}
+	b.next(joinOf(tagged, manyUsers(300)...), role(tidemark.Reader), taggedBy("cy", 2, "react/1/x").Encode())
+	recall := Revise{SeqID: 2, Redact: true, Draft: taggedDraft("cy", 3, false), Participant: true}
+	b.wantOutcome(recall, tidemark.ErrPermissionDenied)
+	b.next(role(tidemark.Writer))
+	weight := b.machine.Weigh(recall.Encode()).Weight
+	if writes := b.writesOf(recall.Encode()); writes < 300 || writes > weight {
+		t.Errorf("it weighs %d, and writes %d records", weight, writes)
+	}
+}
+
 func TestReactionLimits(t *testing.T) {
 	t.Parallel()
 	b := quietGroup(t)

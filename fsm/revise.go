@@ -164,6 +164,7 @@ func (t *transition) execRevise(
 	if err := t.batch.Dialogs().DropSetting(head, target); err != nil {
 		return ReviseResult{}, err
 	}
+	former := target.Draft
 	tagsBefore, _ := target.Tags()
 	head.Bytes -= uint64(target.Size())
 	target.Type, target.Attributes, target.Payload = c.Draft.Type, c.Draft.Attributes, c.Draft.Payload
@@ -194,7 +195,7 @@ func (t *transition) execRevise(
 	head.Last, head.LastTime, head.Digest = entry.SeqID, entry.ServerTime, entry.Digest
 	t.batch.PutHead(*head)
 
-	inboxes, err := t.deliverRevision(head, target, entry)
+	inboxes, err := t.deliverRevision(head, &former, target, entry)
 	if err == nil {
 		err = t.batch.Dialogs().TakeSetting(head, target)
 	}

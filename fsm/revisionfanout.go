@@ -16,8 +16,10 @@ type holder struct {
 }
 
 // deliverRevision adds a reference to a revision entry to the inboxes that must learn of it, and returns their
-// number. It marks the references to the message as they are shown afterwards.
-func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemark.Message) (int, error) {
+// number. It marks the references to the message as they are shown afterwards. former is what the target was.
+func (t *transition) deliverRevision(
+	head *tidemark.Head, former *tidemark.Draft, target, entry *tidemark.Message,
+) (int, error) {
 	list, err := t.batch.Deliveries(head.Number, target.SeqID)
 	if err != nil {
 		return 0, err
@@ -38,7 +40,7 @@ func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemar
 	if err != nil {
 		return 0, err
 	}
-	concerned, err := channeling{t}.concerned(target, holders)
+	concerned, err := channeling{t}.concerned(former, target, holders)
 	if targets = union(targets, concerned); err == nil {
 		err = t.tellDialogsOfRevision(head, target, targets)
 	}
