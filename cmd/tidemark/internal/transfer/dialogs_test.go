@@ -279,3 +279,17 @@ func TestSettingsOfReactionsAreImported(t *testing.T) {
 		}
 	})
 }
+
+func TestAnImportThatMakesAChannelCanBeRepeated(t *testing.T) {
+	eachWay(t, func(s *site, way string) {
+		from := newSite(s.T)
+		from.must(from.c.SetParticipants(s.Context(), room, tidemark.ParticipantChange{
+			Add: []tidemark.Join{{User: "ann"}, {User: "bob"}},
+		}))
+		from.say("post")
+		from.must(from.c.SetParticipants(s.Context(), room, tidemark.ParticipantChange{ChannelAbove: new(uint64(1))}))
+		for range 2 {
+			wantTexts(s.T, s.load(way, from.exportDialogs(room)), "", "0 rejected, <nil>")
+		}
+	})
+}

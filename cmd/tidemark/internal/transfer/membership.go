@@ -95,6 +95,10 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 	if change.Add, joined, err = m.sift(ctx, change.Add); err != nil {
 		return nil, err
 	}
+	above := *cmp.Or(change.ChannelAbove, &m.conversation.ChannelAbove)
+	if m.conversation.WithoutFanOut && above != 0 && m.conversation.Count > above {
+		change.FanOut = nil // The group has become a channel, perhaps by an earlier import, and cannot turn back.
+	}
 	change.FanOut = setting(m, "fan-out", change.FanOut, !m.conversation.WithoutFanOut)
 	change.PrivateReadMarks = setting(m, "private read marks", change.PrivateReadMarks, m.conversation.PrivateReadMarks)
 	change.AlwaysFanOut = setting(m, "fan-out of every append", change.AlwaysFanOut, m.conversation.AlwaysFanOut)
