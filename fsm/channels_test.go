@@ -212,6 +212,22 @@ func TestOnlyTheJoinThatMakesAChannelIsHeavy(t *testing.T) {
 	}
 }
 
+func TestAJoinThatRepeatsTheSettingsIsLight(t *testing.T) {
+	t.Parallel()
+	b := newTeamBench(t)
+	b.do(joinOf(team, manyUsers(300)...))
+	join := teamChange(tidemark.ParticipantChange{
+		Add: []tidemark.Join{{User: "dan"}}, Messenger: true, FanOut: new(true),
+	})
+	off := teamChange(tidemark.ParticipantChange{FanOut: new(false)})
+	load, before := b.machine.Weigh(join), b.machine.Weigh(off)
+	b.do(off)
+	writes := b.writesOf(join)
+	if load.Weight > 10 || load.Joins != 1 || writes < 300 || writes > load.After(before.Joins) {
+		t.Errorf("%d writes for the load %+v after %+v", writes, load, before)
+	}
+}
+
 // The gateways find each user of a timeline among its journaled users, or by following who polls it.
 func TestNewsTellsWhoPolls(t *testing.T) {
 	t.Parallel()

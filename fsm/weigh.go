@@ -225,16 +225,17 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 	load := raftlog.Load{Timeline: c.Timeline, Joins: len(change.Add), Reach: 4}
 	if change.FanOut != nil || change.AlwaysFanOut != nil || change.QuietReactions != nil || change.Messenger ||
 		change.ChannelAbove != nil {
-		// Later appends may reach all who are there.
-		load.Joins += e.Recipients + min(e.Participants, rule3Recipients)
 		load.Reach += 2
+		if !s.repeatsSettings(c) { // later appends may reach all who are there
+			load.Joins += e.Recipients + min(e.Participants, rule3Recipients)
+		}
 	}
 	load.Weight = 1 + 2*(load.Joins-len(change.Add)) +
 		joinWrites*len(change.Add) + removalWrites*len(change.Remove)
 	// The join that makes a channel takes all participants out of the set.
 	if len(change.Add) > e.Room {
 		load.Weight += e.Recipients
-	} else if len(change.Add) > 0 {
+	} else if len(change.Add) > 0 || change.FanOut != nil { // the latter may undo such a join
 		load.Room = e.Room - len(change.Add)
 		load.Overflow = e.Recipients
 	}
@@ -248,6 +249,15 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 		load.Weight += 1 + e.Recipients + len(c.Message.FanOut.Inboxes) + mostMentions(&c.Message.Draft)
 	}
 	return load, err
+}
+
+// repeatsSettings reports whether a change leaves the settings as they are, as when each join names messenger. A
+// waiting command that does change them counts all participants as joins, which makes this one heavy again.
+func (s scale) repeatsSettings(c *SetParticipants) bool {
+	before, err := s.machine.store.SettingsOf(c.Timeline)
+	after := before
+	applySettings(&after, &c.Change)
+	return err == nil && before.Version != 0 && after == before
 }
 
 func (s scale) act(a *Act) raftlog.Load {

@@ -77,3 +77,15 @@ func (v *view) countReferences(number uint64, first, end tidemark.SeqID, limit i
 	})
 	return count, err
 }
+
+// SettingsOf returns the conversation of a timeline, to weigh a command. It is zero if the head does not say that there
+// is one.
+func (s *Store) SettingsOf(id tidemark.TimelineID) (tidemark.Conversation, error) {
+	return viewed(s, func(v *view) (tidemark.Conversation, error) {
+		h, summary, _, err := v.summarizedHead(id)
+		if err != nil || !summary.conversation {
+			return tidemark.Conversation{}, err
+		}
+		return v.conversation(h.Number)
+	})
+}

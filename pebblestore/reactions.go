@@ -110,14 +110,8 @@ func (s *Store) IsQuietReaction(d *tidemark.Draft) (bool, error) {
 	if tags, _ := d.Tags(); !tags.IsReaction() {
 		return false, nil
 	}
-	return viewed(s, func(v *view) (bool, error) {
-		h, summary, _, err := v.summarizedHead(d.Timeline)
-		if err != nil || !summary.conversation {
-			return false, err
-		}
-		c, err := v.conversation(h.Number)
-		return c.QuietReactions, err
-	})
+	c, err := s.SettingsOf(d.Timeline)
+	return c.QuietReactions, err
 }
 
 // Target says whether an entry is a message and no reaction, and whether it is redacted. It needs no archive.
