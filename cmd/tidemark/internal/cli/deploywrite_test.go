@@ -114,6 +114,14 @@ func TestDeployNamesTheLineOfAMistakeAndWritesNothing(t *testing.T) {
 		{"  edge:", "  ../edge:", "line 5: the name"},
 		{"[n1, n2]", "[n1, n3]", `line 7: "n3" is not one of the machines`},
 		{"store-cache", "store-cach", `line 8: unknown key "store-cach"; did you mean store-cache`},
+		{"[n1, n2]", "[n1, n2", "line 7: yaml"},
+		{"  store-cache", "   store-cache", "line 8: yaml"},
+		{"    prefix", "   prefix", "line 16: yaml"},
+		{"store-cache: 64MiB", "jwt-principal-prefix: user:", "may need quotes"},
+		{"inbox/:", "“inbox/”:", `line 24: "“inbox/”" has curly quotes`},
+		{"inbox/:", "inbox/\u00a0:", "an invisible space"},
+		{"backend conv/", "backend 'conv/", "line 22: a grant has a quote that does not end"},
+		{"chat-server --rights", "chat-server: --rights", "line 22: grants must be a list"},
 		{"64MiB", "lots", "line 8: --store-cache"},
 		{"store-cache: 64MiB", "retention-share: 200", "line 8: node@n1: --retention-share must be"},
 		{"store-cache: 64MiB", "standby: n1", "line 8: n1 is given twice"},
@@ -146,6 +154,27 @@ func TestDeployReadsTheFileAsPeopleSaveIt(t *testing.T) {
 	s.changes("", "", "\n", " \r\n", "cluster:", "\ufeff---\r\nCluster:", "[n1, n2]", "n2, n1", "[edge]", "{edge: }")
 	s.changes("", "", "nodes:", "x-big: &big {store-cache: 64MiB}\nnodes:", "store-cache: 64MiB", "<<: *big",
 		"backend conv/", "backend   'conv/'")
+	for _, rest := range []string{"conv/ --users user:", "--users user: conv/", "conv/ --users='user:'"} {
+		s.changes("", "", "backend conv/", "backend "+rest)
+	}
+}
+
+func TestDeployChecksTheBackupOnItsMachine(t *testing.T) {
+	script := string(must.Get(os.ReadFile(writtenSite(t).in("machines/n2/install.sh"))))
+	if !strings.Contains(script, "check tidemark /etc/tidemark/backup.yaml backup 'file:///var/backups/") {
+		t.Errorf("the script is\n%s", script)
+	}
+}
+
+func TestDeployKeepsTheScheduleAndItsTimerTogether(t *testing.T) {
+	s := writtenSite(t)
+	if env := s.files()["n2/backup.env"]; !strings.Contains(env, "--every=5m") {
+		t.Errorf("the timer runs with %s", env)
+	}
+	out := s.changes("n2/backup.env", "", "backups:", "backups:\n  every: 1m")
+	if !strings.Contains(out, "on n2 with `systemctl edit tidemark-backup.timer`") {
+		t.Errorf("the output does not name the timer:\n%s", out)
+	}
 }
 
 func TestDeployGivesEachSecretToOneServer(t *testing.T) {

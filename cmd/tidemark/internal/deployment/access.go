@@ -2,12 +2,15 @@ package deployment
 
 import (
 	"cmp"
-	"encoding/csv"
+	"regexp"
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/rights"
+	"tidemark/cmd/tidemark/internal/yamlfile"
 )
 
 // admin is the principal of the operator's certificate.
@@ -33,15 +36,18 @@ func (d *Deployment) readKeys(e entry) error {
 }
 
 func (d *Deployment) readGrants(e entry) error {
-	items, ok := e.Items()
-	if !ok {
-		return mistakef(e.Line, `grants must be a list of lines such as "- alice read conv/"; `+
-			`put a line in quotes if a word in it ends with a colon`)
+	items := []*yaml.Node{e.Value}
+	if e.Value.Kind == yaml.SequenceNode {
+		items = e.Value.Content
 	}
 	for _, item := range items {
-		args, err := words(item.Value)
-		if err != nil {
-			return mistakef(item.Line, "a grant must be one line of words, each bare or wholly in quotes")
+		line, ok := grantLine(yamlfile.Resolved(item))
+		if !ok {
+			return mistakef(item.Line, `grants must be a list of lines such as "- alice read conv/"`)
+		}
+		args, ok := words(line)
+		if !ok {
+			return mistakef(item.Line, "a grant has a quote that does not end")
 		}
 		grants, err := d.commands.Grants(args, d.servers[0].settings.text(usersFlag))
 		if err != nil {
@@ -52,14 +58,28 @@ func (d *Deployment) readGrants(e entry) error {
 	return nil
 }
 
-// words splits a line that may be copied from a shell, with the quotes that it needs there.
-func words(line string) ([]string, error) {
-	if !strings.Contains(line, `"`) {
-		line = strings.ReplaceAll(line, "'", `"`)
+// grantLine returns the text of a grant. YAML takes one with a word such as user: for a key and its value.
+func grantLine(n *yaml.Node) (string, bool) {
+	if n.Kind == yaml.MappingNode && len(n.Content) == 2 {
+		key, rest := n.Content[0], n.Content[1]
+		isLine := strings.Contains(key.Value, " ") && rest.Kind == yaml.ScalarNode && key.Style|rest.Style == 0
+		return key.Value + ": " + rest.Value, isLine
 	}
-	reader := csv.NewReader(strings.NewReader(strings.Join(strings.Fields(line), " ")))
-	reader.Comma = ' '
-	return reader.Read()
+	return n.Value, n.Kind == yaml.ScalarNode
+}
+
+var (
+	quotedPart = regexp.MustCompile(`"([^"]*)"|'([^']*)'`)
+	shellWord  = regexp.MustCompile(`(` + quotedPart.String() + `|[^\s"'])+`)
+)
+
+// words splits a line that may be copied from a shell, with the quotes that it needs there. It reports whether each
+// quote ends.
+func words(line string) (all []string, ok bool) {
+	for _, word := range shellWord.FindAllString(line, -1) {
+		all = append(all, quotedPart.ReplaceAllString(word, "$1$2"))
+	}
+	return all, strings.TrimSpace(shellWord.ReplaceAllString(line, "")) == ""
 }
 
 func (d *Deployment) readPolicies(e entry) error {

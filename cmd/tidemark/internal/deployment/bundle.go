@@ -59,16 +59,19 @@ func settingsText(flags map[string][]string) ([]byte, error) {
 	return append([]byte(header), text...), err
 }
 
-// addInstaller adds the script that installs all other files. No name in it needs quotes.
+// addInstaller adds the script that installs all other files. No name in it needs quotes, and Check has made
+// sure that the folder of backups has none.
 func (b bundle) addInstaller(servers []*server) {
 	script := fmt.Appendf(nil, "%s\nplace \\\n\t%s\n", installFunctions,
 		strings.Join(slices.Sorted(maps.Keys(b)), " \\\n\t"))
 	var units []string
 	for _, s := range servers {
 		units = append(units, s.unit+s.hook)
-		if s.kind != backup {
-			script = fmt.Appendf(script, "check %s %s %s\n", s.user, s.path("yaml"), s.command)
+		command := s.command
+		if s.kind == backup { // A run that refuses its settings tells the cluster nothing, so it is never overdue.
+			command += " '" + s.target.Value.Value + "'"
 		}
+		script = fmt.Appendf(script, "check %s %s %s\n", s.user, s.path("yaml"), command)
 	}
 	b["/install.sh"] = fmt.Appendf(script, "finish %s\n", strings.Join(units, " "))
 }

@@ -57,6 +57,9 @@ func Read(path string, commands Commands) (*Deployment, error) {
 	if top == nil {
 		return nil, errors.New("the file is empty; it needs cluster, machines and nodes")
 	}
+	if err := checkTypography(top); err != nil {
+		return nil, err
+	}
 	entries, err := keywords(entry{Key: "the file", Line: top.Line, Value: top})
 	if err != nil {
 		return nil, err
@@ -86,6 +89,25 @@ func Read(path string, commands Commands) (*Deployment, error) {
 		return nil, err
 	}
 	return d, d.admitServers()
+}
+
+// typography matches a curly quote at the start of a word, and invisible spaces.
+var typography = regexp.MustCompile(`(^|[ =])[“”„‘’]|[\x{a0}\x{200b}]`)
+
+// checkTypography refuses what an editor has put in place of quotes and spaces. YAML would make it part of a value,
+// such as the prefix of every user's name.
+func checkTypography(n *yaml.Node) error {
+	quoted := n.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0
+	if !quoted && typography.MatchString(n.Value) {
+		return mistakef(n.Line, "%q has curly quotes or an invisible space; type plain ones, "+
+			"or put it in plain quotes if it is meant", n.Value)
+	}
+	for _, child := range n.Content {
+		if err := checkTypography(child); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // children returns the entries below a key.

@@ -145,6 +145,9 @@ func (d *Deployment) placeServers() error {
 	return nil
 }
 
+// timerInterval is that of the package's timer for backups.
+const timerInterval = "5m"
+
 // settingsOf returns the settings of a server, except for its credentials. founders is that of the ledger.
 func (d *Deployment) settingsOf(s *server, founders []string) settings {
 	all := maps.Clone(s.settings)
@@ -174,7 +177,7 @@ func (d *Deployment) settingsOf(s *server, founders []string) settings {
 	case hook:
 		all.fill("name", s.hook)
 	case backup:
-		for flag, value := range map[string]string{"full-every": "24h", "every": "5m"} { // as the timer runs
+		for flag, value := range map[string]string{"full-every": "24h", "every": timerInterval} {
 			if all.text(flag) == "" {
 				all[flag] = setting{values: []string{value}}
 			}

@@ -54,6 +54,12 @@ func (d *Deployment) Write(path string, renew []string) (Written, error) {
 			return w.Written, fmt.Errorf("%w; run the command again to complete the files", err)
 		}
 	}
+	for _, s := range d.all(backup) {
+		if every := s.settings.text("every"); every != "" && every != timerInterval {
+			w.notef("The cluster expects a backup every %s, and the package's timer runs every %s. "+
+				"Match it on %s with `systemctl edit %s`.", every, timerInterval, s.machine.name, s.unit)
+		}
+	}
 	err = w.noteLeftovers()
 	return w.Written, err
 }

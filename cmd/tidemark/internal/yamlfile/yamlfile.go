@@ -8,7 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
+	"sort"
 
 	"go.yaml.in/yaml/v3"
 
@@ -21,27 +23,49 @@ func Read(path string) (*yaml.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	var top *yaml.Node
+	documents, err := parse(text)
+	switch {
+	case len(documents) > 1:
+		return nil, fmt.Errorf("line %d: a second YAML document begins here; remove the line --- before it",
+			documents[1].Line)
+	case err != nil:
+		return nil, explain(err, text)
+	case len(documents) == 0:
+		return nil, nil
+	}
+	return documents[0], nil
+}
+
+// parse returns the contents of the documents that have any, up to the first error.
+func parse(text []byte) (documents []*yaml.Node, err error) {
 	for decoder := yaml.NewDecoder(bytes.NewReader(text)); ; {
 		var document yaml.Node
 		switch err := decoder.Decode(&document); {
 		case errors.Is(err, io.EOF):
-			return top, nil
+			return documents, nil
 		case err != nil:
-			return nil, explain(err, text)
-		case len(document.Content) == 0 || IsNull(document.Content[0]):
-		case top != nil:
-			return nil, fmt.Errorf("line %d: a second YAML document begins here; remove the line --- before it",
-				document.Content[0].Line)
-		default:
-			top = document.Content[0]
+			return documents, err
+		case len(document.Content) > 0 && !IsNull(document.Content[0]):
+			documents = append(documents, document.Content[0])
 		}
 	}
 }
 
-// explain adds the cause of a syntax error that comes from copying the text.
-func explain(err error, text []byte) error {
-	for i, line := range bytes.Split(text, []byte("\n")) {
+var (
+	parsersLine = regexp.MustCompile(`line \d+: `)
+	needsQuotes = regexp.MustCompile(`^[^#]*?: +([*@%]|[^"'#]*:(\s|$))`)
+)
+
+// explain gives a syntax error its line, and its cause if that is a common one.
+func explain(cause error, text []byte) error {
+	lines := bytes.SplitAfter(text, []byte("\n"))
+	// The parser often names the line before the enclosing block. The mistake is where the text first fails that way.
+	at := sort.Search(len(lines)-1, func(i int) bool {
+		_, err := parse(bytes.Join(lines[:i+1], nil))
+		return err != nil && err.Error() == cause.Error()
+	})
+	err := fmt.Errorf("line %d: %s", at+1, parsersLine.ReplaceAllString(cause.Error(), ""))
+	for i, line := range lines[:at+1] {
 		switch line = bytes.TrimLeft(line, " "); {
 		case bytes.HasPrefix(line, []byte("\t")):
 			return fmt.Errorf("%w; line %d is indented with a tab, and YAML needs spaces", err, i+1)
@@ -51,10 +75,8 @@ func explain(err error, text []byte) error {
 			return fmt.Errorf("%w; remove the Markdown fence in line %d", err, i+1)
 		}
 	}
-	// The parser leaves out the number of the first line.
-	first, _, _ := bytes.Cut(text, []byte("\n"))
-	if alone := yaml.Unmarshal(first, new(yaml.Node)); alone != nil && alone.Error() == err.Error() {
-		return fmt.Errorf("line 1: %w", err)
+	if needsQuotes.Match(lines[at]) {
+		return fmt.Errorf("%w; the value may need quotes", err)
 	}
 	return err
 }
