@@ -35,16 +35,15 @@ func TestCheckConfig(t *testing.T) {
 			"--config " + s.file("log-levle: debug"):     "did you mean log-level",
 			"--config " + s.file("trailing-time: 3 hrs"): "trailing-time in",
 			"--config " + s.file("check-config: true"):   "unknown key",
-			"--node-id n2":                         "must name this node",
-			secure + " --advertise 127.0.0.2:7400": "issue it with --host 127.0.0.2",
-			"--listen 0.0.0.0:7400 --advertise=":   "--advertise must be",
-			"--listen 127.0.0.1:74000":             "must have a port",
-			"--http-origins chat.example":          "--http-origins",
-			"--oidc-token refresh":                 "need --oidc-issuer",
-			"--trace-ratio 2":                      "--trace-ratio",
-			"--archive /mnt/archive":               "--archive",
-			secure + " --tls-key " + missing:       missing,
-			secure + " --jwt-issuer no-https":      "jwt-audience",
+			"--node-id n2":                       "must name this node",
+			"--listen 0.0.0.0:7400 --advertise=": "--advertise must be",
+			"--listen 127.0.0.1:74000":           "must have a port",
+			"--http-origins chat.example":        "--http-origins",
+			"--oidc-token refresh":               "need --oidc-issuer",
+			"--trace-ratio 2":                    "--trace-ratio",
+			"--archive /mnt/archive":             "--archive",
+			secure + " --tls-key " + missing:     missing,
+			secure + " --jwt-issuer no-https":    "jwt-audience",
 		},
 		"gateway --device-listen " + port + " --admin-listen " + admin: {
 			"--config " + s.file("origin: https://a.example"): "did you mean origins",
@@ -99,4 +98,13 @@ func TestCheckConfigFindsAMistypedDataDirectory(t *testing.T) {
 		" --raft-listen " + takenPort(t) + " --http-listen "
 	s.want(2, line+takenPort(t), "dtaa has no data, and a node with another directory runs")
 	s.quiet(line+"127.0.0.1:0", "dtaa has no data, so the node would start as a new one")
+}
+
+// Such a node works behind a balancer, so a script that checks before a restart must go on.
+func TestCheckConfigWarnsOfACertificateForAnotherHost(t *testing.T) {
+	t.Parallel()
+	s := &shell{t: t, endpoint: takenPort(t)}
+	node, _ := tlsFlags(t)
+	s.want(0, "serve --check-config --node-id n1 --listen 127.0.0.1:0 --advertise 127.0.0.2:7400 --data-dir "+
+		t.TempDir()+"/data "+strings.Join(node, " "), "issue it with --host 127.0.0.2", "The settings are valid")
 }

@@ -29,14 +29,15 @@ func CheckNode(cfg Config, logger *slog.Logger) error {
 	if _, err := s.httpHandler(); err != nil {
 		return err
 	}
-	if err := s.cfg.checkCertifiedHost(); err != nil {
+	if err := s.cfg.checkCertifiedHost(logger); err != nil {
 		return err
 	}
 	return s.cfg.checkOwner()
 }
 
-// checkCertifiedHost finds a certificate with which the node would start, but which its clients would refuse.
-func (c *Config) checkCertifiedHost() error {
+// checkCertifiedHost warns of a certificate that clients would refuse at the node's own address. That is no error: it
+// serves clients that come through a balancer, or by another name.
+func (c *Config) checkCertifiedHost(logger *slog.Logger) error {
 	if !c.Security.hasTLS() {
 		return nil
 	}
@@ -46,8 +47,8 @@ func (c *Config) checkCertifiedHost() error {
 	}
 	host, _, _ := net.SplitHostPort(c.Advertise)
 	if err := chain[0].VerifyHostname(host); err != nil {
-		return exit.Usagef("clients would refuse --tls-cert at %s: %v; issue it with --host %s, or set --advertise",
-			c.Advertise, err, host)
+		logger.Warn("clients would refuse --tls-cert at the advertised address; issue it with --host "+host+
+			", or set --advertise", "error", err)
 	}
 	return nil
 }
