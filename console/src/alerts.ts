@@ -24,11 +24,18 @@ const leads = (history: Sample[]) => now(history).some(({ status }) => status?.l
 
 const used = (metric: (name: string) => number) => 1 - metric("disk_free_bytes") / metric("disk_size_bytes");
 
+// A standby that is down or cut off is only behind.
 const unreachable: Check = (history) => now(history)
-  .flatMap((node) => node.status?.members ?? []).filter((member) => !member.reachable).map((member) => member.node_id);
+  .flatMap(({ status }) => (status?.standby ? [] : status?.members ?? []))
+  .filter((member) => !member.reachable && !member.standby).map((member) => member.node_id);
 
 const members = (test: (member: Member) => boolean): Check => (history) =>
   (bestStatus(now(history))?.members ?? []).filter(test).map((member) => member.node_id);
+
+const down: Check = (history) => {
+  const lostStandbys = bestStatus(now(history))?.members.filter((m) => m.standby && !m.reachable) ?? [];
+  return nodes((_, node) => !node.status && !lostStandbys.some((m) => m.node_id === node.name))(history);
+};
 
 /** A node of an older version lacks some fields. */
 const inStatus = (about: (status: StatusResponse) => string[] | undefined): Check => (history) => {
@@ -43,7 +50,7 @@ const jobs = (test: (metric: (name: string) => number) => boolean): Check => (hi
 type Rule<Test> = [name: string, severity: "critical" | "warning", summary: string, Test];
 
 const rules: Rule<Check>[] = [
-  ["TidemarkNodeDown", "critical", "A node does not answer.", nodes((_, node) => !node.status)],
+  ["TidemarkNodeDown", "critical", "A node does not answer.", down],
   ["TidemarkMemberUnreachable", "critical", "A member is not reached by another one.", unreachable],
   ["TidemarkNoLeader", "critical", "The cluster has no leader, and takes no writes.",
     (history) => (bestStatus(now(history)) && !leads(history) ? ["cluster"] : [])],
@@ -104,7 +111,7 @@ const rules: Rule<Check>[] = [
     (history) => now(history).flatMap((node) => node.metrics?.get("credentials_expiring") ?? [])
       .filter((s) => s.value > 0 && s.labels.kind !== "node-certificate").map((s) => s.labels.kind!)],
   ["TidemarkStandbyBehind", "warning", "A standby is more than a minute behind.",
-    members((m) => parseFloat(m.standby_lag ?? "") > 60)],
+    members((m) => parseFloat(m.standby_lag ?? "") > 60 || (m.standby && !m.reachable))],
   ["TidemarkBackupOverdue", "warning", "A schedule has not stored its backup in time.",
     inStatus((s) => s.backup_schedules?.filter((schedule) => isOverdue(schedule, s)).map(({ name }) => name))],
   ["TidemarkBackupTooOld", "warning", "No node has delivered a backup for 26 hours.",

@@ -23,8 +23,14 @@ groups:
           summary: Prometheus has no metrics of any node, so no other alert can fire.
           runbook: docs/runbooks.md#tidemarknotscraped
 
+      # A standby that its leader does not reach has TidemarkStandbyBehind in place of the next two.
       - alert: TidemarkNodeDown
-        expr: up == 0 and on (namespace, job) count by (namespace, job) (last_over_time(tidemark_insecure[1d]))
+        expr: |-
+          up == 0 and on (namespace, job) count by (namespace, job) (last_over_time(tidemark_insecure[1d]))
+          unless on (namespace, job, instance) (
+            last_over_time(tidemark_standby[7d]) == 1
+            and on (namespace, job) (tidemark_raft_standby_lag_seconds and tidemark_raft_unreachable_member == 1)
+          )
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -32,7 +38,11 @@ groups:
           runbook: docs/runbooks.md#tidemarknodedown
 
       - alert: TidemarkMemberUnreachable
-        expr: max by (namespace, job, node_id) (tidemark_raft_unreachable_member) == 1
+        expr: |-
+          max by (namespace, job, node_id) (
+            tidemark_raft_unreachable_member unless on (namespace, job, instance) tidemark_standby == 1
+          ) == 1
+          unless on (namespace, job, node_id) tidemark_raft_standby_lag_seconds
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -702,6 +702,34 @@ tests:
         values: '1x15 0x15'
     alert_rule_test: [{alertname: TidemarkCredentialExpires, eval_time: 24m, exp_alerts: []}]
 
+  - name: A standby that is cut off or down is not critical, and a voter beside it is
+    interval: 1m
+    input_series:
+      - series: 'tidemark_insecure{job="tidemark", instance="n1"}'
+        values: '0x30'
+      - series: 'tidemark_standby{job="tidemark", instance="far1"}'
+        values: '1x10'
+      - series: 'tidemark_standby{job="tidemark", instance="n2"}'
+        values: '0x10'
+      - series: 'up{job="tidemark", instance="far1"}'
+        values: '1x10 0x20'
+      - series: 'up{job="tidemark", instance="n2"}'
+        values: '1x10 0x20'
+      - series: 'tidemark_raft_standby_lag_seconds{job="tidemark", instance="n1", node_id="far1"}'
+        values: '0+60x30'
+      - series: 'tidemark_raft_unreachable_member{job="tidemark", instance="n1", node_id="far1"}'
+        values: '1x30'
+      - series: 'tidemark_raft_unreachable_member{job="tidemark", instance="far1", node_id="n1"}'
+        values: '1x10'
+    alert_rule_test:
+      - {alertname: TidemarkMemberUnreachable, eval_time: 9m, exp_alerts: []}
+      - alertname: TidemarkNodeDown
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: tidemark, instance: n2, severity: critical}
+            exp_annotations:
+              summary: A node does not answer.
+              runbook: docs/runbooks.md#tidemarknodedown
   - name: TidemarkStandbyBehind fires
     interval: 1m
     input_series:

@@ -4,6 +4,8 @@ import (
 	"context"
 	"path/filepath"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"tidemark"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
@@ -37,9 +39,20 @@ func (s *server) openLookout(p *node.Parts) *lookout.Lookout {
 		BackupsFile: filepath.Join(s.cfg.DataDir, backupsName),
 		Logger:      s.logger,
 	})
-	node.Guarded(p.Metrics).MustRegister(l)
+	node.Guarded(p.Metrics).MustRegister(l, standbyGauge(p.Raft))
 	s.lookout.Store(l)
 	return l
+}
+
+// standbyGauge lets alerts tell the loss of a standby from that of a voter.
+func standbyGauge(n *raftnode.Node) prometheus.Collector {
+	opts := prometheus.GaugeOpts{Name: "tidemark_standby", Help: "1 if the node is a standby."}
+	return prometheus.NewGaugeFunc(opts, func() float64 {
+		if n.IsStandby() {
+			return 1
+		}
+		return 0
+	})
 }
 
 // answerLookouts makes the node answer those of the other members, once its own is open.
