@@ -98,6 +98,18 @@ func TestProductionPage(t *testing.T) {
 	}
 	p.shows(p.try("status").stdout, "n4", "far1")
 	p.changesNothingUnasked()
+	p.continuesAnApply()
+}
+
+// The nodes refuse the second of three changes, because they do not have the archive that the file names.
+func (p *production) continuesAnApply() {
+	p.edit("  jwt-issuer:", "  archive: file://"+p.t.TempDir()+"\n  jwt-issuer:", "grants:\n", "grants:\n  - bo audit\n",
+		"policies:\n", "policies:\n  old/: {archive-after: 30d}\n  logs/: {max-age: 7d}\n")
+	got := p.try("deploy apply", "--yes")
+	p.shows(got.stderr, `made 1 of 3 changes.*add policy "old/"`)
+	p.edit("archive-after: 30d", "max-age: 1y")
+	p.shows(p.apply(), "Made 2 changes")
+	p.shows(p.apply(), "^The cluster has the grants")
 }
 
 func (p *production) changesNothingUnasked() {
