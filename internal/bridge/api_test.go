@@ -94,6 +94,8 @@ func TestEncoding(t *testing.T) {
 		Summaries: map[uint64]tidemark.MessageSummary{7: {SeqID: 7}},
 	})), `{"messages":[{"seqId":"7","type":"\u0000"}],"summaries":{"7":{"seqId":7}},`+
 		`"timeline":{"id":"conv/a","notificationLevel":"nothing","priority":"onScreen","timerSeconds":0}}`)
+	large := device.Timeline{Channel: true, QuietReactions: true, ReactionKeys: []string{"x"}, ReactionsPerUser: 1}
+	want(t, string(encode(large)), `{"channel":true,"quietReactions":true,"reactionKeys":["x"],"reactionsPerUser":1}`)
 	goodbye := device.Goodbye{Problem: &pb.Problem{Title: "REPLACED", Detail: "twice"}}
 	want(t, string(encode(device.Status{Err: goodbye, ClockOffset: -time.Second})),
 		`{"clockOffsetMillis":-1000,"error":{"reason":"REPLACED","message":"REPLACED: twice"}}`)

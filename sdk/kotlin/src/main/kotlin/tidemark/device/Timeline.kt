@@ -42,6 +42,14 @@ data class Timeline(
     /** The last SeqId that has arrived. More are coming while [announced] is higher. */
     val complete: Long = 0,
     val announced: Long = 0,
+    /** The conversation has no fan-out. */
+    val channel: Boolean = false,
+    /** Most reactions come only as counts. */
+    val quietReactions: Boolean = false,
+    /** The allowed reactions, or none if all are. */
+    val reactionKeys: List<String> = emptyList(),
+    /** How many reactions one user may give to a message, or 0 without a limit. */
+    val reactionsPerUser: Long = 0,
 )
 
 /** SeqIds, with both ends included. */
