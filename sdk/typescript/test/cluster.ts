@@ -1,7 +1,7 @@
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
+import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
@@ -16,16 +16,29 @@ export async function run(program: string, args: string[], cwd = root, env = {})
   return (await promisify(execFile)(program, args, options).catch(failed)).stdout;
 }
 
-/** Owns a block of 100 ports by listening on its first one, as internal/testbed/localcluster does. */
+/** Listens at a port, unless that is in use. */
+async function listen(port: number): Promise<Server | undefined> {
+  const server = createServer().listen(port, "127.0.0.1").unref();
+  try {
+    await once(server, "listening");
+    return server;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
+    return undefined;
+  }
+}
+
+/**
+ * Owns a block of 100 ports by listening on its first one, as internal/testbed/localcluster does. The others must be
+ * free too: a program may not know the blocks, and servers may outlive the block's last owner.
+ */
 async function ownPorts(): Promise<number> {
   for (;;) {
     const first = 20000 + 100 * Math.floor(Math.random() * 120);
-    try {
-      await once(createServer().listen(first, "127.0.0.1").unref(), "listening");
-      return first + 10;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
-    }
+    if (!(await listen(first))) continue;
+    const others = await Promise.all(Array.from({ length: 99 }, (_, i) => listen(first + 1 + i)));
+    for (const server of others) server?.close();
+    if (others.every(Boolean)) return first + 10;
   }
 }
 
