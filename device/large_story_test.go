@@ -210,6 +210,56 @@ var catchUpStories = map[string]func(*world){
 		w.hasText(hall, 2, "")
 		w.comesTo(w.observe(group, View{Count: 10}), "[1,2,3,4,5,6,7,8]")
 	},
+	"a-window-shows-the-store-after-a-skip": func(w *world) {
+		w.joinLarge(3, false, group, hall)
+		w.write(group, "bob", 2)
+		w.rest()
+		w.disconnect()
+		w.write(group, "bob", 5)
+		w.write(hall, "bob", 5)
+		w.settle()
+		w.cluster.dismiss(hall, "removed")
+		w.settle()
+		w.comesTo(w.observe(hall, View{Count: 2}), "[1]")
+		w.disconnect()
+		o := w.observe(group, View{Count: 2})
+		w.displays(o, "[2,3]")
+		w.require(o.window.Loading && o.window.Older, "the window is %s", describeWindow(o.window))
+		w.settlesAt(o, "[7,8]")
+	},
+	"the-first-return-after-an-upgrade-keeps-the-store": func(w *world) {
+		w.dialogs, w.tags = true, true
+		w.configure(func(s *script) { s.MaxBehind = 3 })
+		w.settle()
+		w.join(hall, "writer", 1)
+		w.write(hall, "bob", 2)
+		w.settle()
+		w.cluster.dismiss(hall, "removed")
+		w.join(group, "writer", 1)
+		w.settle()
+		w.disconnect()
+		w.write(group, "bob", 5)
+		w.revise(hall, 2, "")
+		w.now += 48 * time.Hour.Milliseconds()
+		w.terms, w.version2, w.cluster.terms = true, true, true
+		w.settle()
+		w.hasText(hall, 1, "text-m1")
+		w.hasText(hall, 2, "")
+	},
+	"a-recall-within-a-skip-outlasts-a-restore": func(w *world) {
+		w.joinLarge(3, false, group)
+		backup := w.cluster.clone()
+		w.write(group, "bob", 1)
+		w.submit(Recall, group, "recall", 1)
+		w.serve()
+		w.disconnect()
+		w.write(group, "bob", 5)
+		w.settle()
+		w.hasText(group, 1, "")
+		w.restore(backup)
+		w.settle()
+		w.hasText(group, 1, "")
+	},
 	"the-background-shares-one-budget": func(w *world) {
 		w.joinLarge(6, false, group, hall, "conv/small", "conv/shown")
 		w.show("conv/shown")

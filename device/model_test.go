@@ -347,9 +347,10 @@ func TestModel(t *testing.T) {
 	}
 }
 
-// These seeds have a removal before the inbox's first subscription, and a receipt that is older than a MarkUnread.
+// These seeds have a removal before the inbox's first subscription, a receipt that is older than a MarkUnread, and a
+// conversation with collapsed threads that is deleted and created again.
 func TestRareScripts(t *testing.T) {
-	for _, seed := range []int{1740, 3071} {
+	for _, seed := range []int{1740, 3071, 1000273} {
 		if _, broken := randomScript(seed, false); broken != "" {
 			t.Errorf("seed %d: %s", seed, broken)
 		}

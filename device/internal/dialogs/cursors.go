@@ -131,6 +131,9 @@ func (ds *Dialogs) takeUnlisted(t *ledger.Timeline, mayBeRemoved bool) {
 		return
 	}
 	t.Listed = false
+	if t.Role == "" { // only a dialog tells of threads, and nothing tells this user of a deletion
+		t.Uncollapse()
+	}
 	// What was missed or lost may have told of a join too.
 	unsure := ds.ledger.Account.Missed || t.Doubt == record.Restored
 	// A removal before the inbox's first subscription leaves no role, and an echo would be awaited for ever.

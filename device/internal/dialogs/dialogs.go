@@ -102,8 +102,28 @@ func (ds *Dialogs) Greet() {
 		ds.syncDialogs(greetingBytes)
 		return
 	}
+	if l.MayYetCatchUp() && ds.ledger.Config.MaxBehind > 0 && ds.ledger.Account.History != "" {
+		ds.askTerms()
+		return
+	}
 	l.Greeted, ds.resumes, ds.inboxAsked = false, false, true
 	ds.AskCursors([]*ledger.Timeline{ds.ledger.Timelines[ds.ledger.Inbox()]})
+}
+
+// askTerms learns whether a skip can keep the store, before the inbox's cursor causes one.
+func (ds *Dialogs) askTerms() {
+	probe := syncFrame(&pb.SyncDialogsRequest{User: ds.ledger.Config.User, MaxBytes: 1})
+	ds.link.Ask(link.Counting, probe, func(f *pb.GatewayFrame) {
+		switch page, p := f.GetSyncDialogs(), f.GetProblem(); {
+		case page != nil:
+			ds.stream.TakeHistory(page.GetHistory())
+			ds.learnTerms(ds.link.KnowsTerms && page.BlocksVersion != nil)
+		case link.LacksDialogs(p) || !link.MayPass(p):
+			ds.FallBack()
+		default:
+			ds.link.Pause(p)
+		}
+	})
 }
 
 // isMany reports whether the device asks where the inbox ends before it catches up with so many entries.

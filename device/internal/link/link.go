@@ -145,6 +145,9 @@ func (l *Link) CatchesUp() bool { return l.V2 && l.HasTerms() }
 // AwaitsTerms reports whether the first sync may yet allow them.
 func (l *Link) AwaitsTerms() bool { return l.Dialogs && !l.ToldOfTerms && !l.ledger.Account.Terms }
 
+// MayYetCatchUp reports whether the greeting may still turn CatchesUp true.
+func (l *Link) MayYetCatchUp() bool { return l.V2 && !l.Greeted && l.AwaitsTerms() }
+
 // MayWrite reports whether no failure holds the user's changes back.
 func (l *Link) MayWrite() bool { return !l.ledger.Now.Before(l.OutboxPausedUntil) }
 

@@ -60,6 +60,9 @@ func (s *Stream) skipKeeping(t *ledger.Timeline, entries []*pb.Message, end *pb.
 		case m.GetSeqId() < from:
 		case s.ledger.IsWithheld(m):
 			s.ledger.Put(t, m)
+		case m.GetSource() == nil && m.GetRevises().GetRedacted() && s.ledger.IsUsers(m):
+			s.ledger.Put(t, m) // after a restore, only the entry tells who has recalled another user's message
+			s.takeEffect(t, m)
 		default:
 			s.takeEffect(t, m)
 		}

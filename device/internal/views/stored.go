@@ -56,6 +56,26 @@ func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Windo
 	return w, pages
 }
 
+// maxEarlier bounds the stored intervals in which showEarlier looks for a message.
+const maxEarlier = 16
+
+// showEarlier gives an empty window at the end the newest stored messages, and reports whether it did. After a skip,
+// the missing ones may not come for long, and never to a user who has left.
+func (vs *Views) showEarlier(t *ledger.Timeline, v record.View, w *record.Window) bool {
+	atEnd := v.Last == 0 && v.Around == 0 && v.Tag == ""
+	if !atEnd || len(w.Messages) > 0 || !w.Loading && !t.Left || vs.ledger.IsFeed(t.ID) {
+		return false
+	}
+	for _, i := range slices.Backward(t.Intervals[max(0, len(t.Intervals)-maxEarlier):]) {
+		v.Last = i.Last
+		if earlier, _ := vs.storedWindow(t, v); len(earlier.Messages) > 0 {
+			w.Messages, w.Blocked, w.Older = earlier.Messages, earlier.Blocked, earlier.Older
+			return true
+		}
+	}
+	return false
+}
+
 func (vs *Views) olderSide(t *ledger.Timeline, f ledger.Filter, within record.Interval, count int) side {
 	s := side{Finding: vs.index.ReadBack(t, f, within, uint64(max(0, count)), vs.patience(t, f))}
 	first := s.Next + 1

@@ -50,7 +50,11 @@ func (vs *Views) Window(id string, v record.View) (w record.Window, fetch func()
 		return record.Window{Timeline: record.Timeline{ID: id}}, nil
 	}
 	w, pages := vs.storedWindow(t, v)
+	earlier := vs.showEarlier(t, v, &w)
 	lacking := vs.addCounts(t, v, &w)
+	if earlier { // the page replaces these messages
+		lacking = ledger.Counts{}
+	}
 	pages = slices.DeleteFunc(pages, func(p ledger.PageWish) bool { return isWanted(t, p) })
 	loads := len(pages) > 0 &&
 		(t.Withheld.Until == 0 || !vs.ledger.IsFeed(t.ID)) // an inbox has a hole for each withheld entry

@@ -45,7 +45,7 @@ function grow(device: Device, timeline: string, view: View, observer: (window: G
     const later = around ? messages.filter((m) => seqOf(m) > around).length : 0;
     // Offline, one side may be loading for long while the store has the other.
     ready = {
-      older: window.older && (!loading || (around > 0 && messages.length - later >= count)),
+      older: window.older && (!loading || messages.length - later >= count),
       newer: window.newer && (!loading || later >= after),
     };
     // Without room at the end, the user's next message would vanish as soon as it is sent.

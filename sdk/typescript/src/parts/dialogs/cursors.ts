@@ -162,6 +162,7 @@ export class Cursors {
       return;
     }
     t.listed = false;
+    if (!t.role) takeThreads(t); // only a dialog tells of threads, and nothing tells this user of a deletion
     // What was missed or lost may have told of a join too.
     let unsure = this.ledger.account.missed || t.doubt === Doubt.Restored;
     // A removal before the inbox's first subscription leaves no role, and an echo would be awaited for ever.

@@ -83,9 +83,21 @@ export class Dialogs {
   /** Sends the request whose answer tells the history. */
   greet(): void {
     if (this.#listing.resumes && this.ledger.account.token) return this.#syncDialogs(greetingBytes);
+    const { config, account } = this.ledger;
+    if (this.link.mayYetCatchUp() && config.maxBehind && account.history) return this.#askTerms();
     this.link.greeted = this.#listing.resumes = false;
     this.#listing.inboxAsked = true;
     this.cursors.askCursors([this.ledger.timelines.get(this.ledger.inbox)!]);
+  }
+
+  /** Learns whether a skip can keep the store, before the inbox's cursor causes one. */
+  #askTerms(): void {
+    const probe = { user: this.ledger.config.user, max_bytes: 1 };
+    this.link.ask("count", { sync_dialogs: probe }, ({ sync_dialogs: page, problem }) => {
+      if (!page) return lacksDialogs(problem) || !mayPass(problem) ? this.fallBack() : this.link.pause(problem);
+      this.resets.takeHistory(page.history);
+      this.link.learnTerms(page.blocks_version !== undefined);
+    });
   }
 
   /** Reports whether the device asks where the inbox ends before it catches up with so many entries. */

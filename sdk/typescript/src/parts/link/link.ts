@@ -92,6 +92,11 @@ export class Link {
     return this.dialogs && !this.toldOfTerms && !this.ledger.account.terms;
   }
 
+  /** Reports whether the greeting may still turn catchesUp true. */
+  mayYetCatchUp(): boolean {
+    return this.v2 && !this.greeted && this.awaitsTerms();
+  }
+
   /** Notes whether the cluster knows them. What the device has stored before lacks them. */
   learnTerms(clusterKnows: boolean, paging = false): void {
     const { account } = this.ledger;

@@ -1,5 +1,5 @@
 import { follows } from "../../digest.js";
-import { seqOf } from "../../encoding.js";
+import { seqOf, userOf } from "../../encoding.js";
 import { span } from "../../intervals.js";
 import type { CaughtUp, Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
@@ -53,7 +53,12 @@ export class CatchUps {
     if (to < from) return;
     this.ledger.emit({ kind: "skipped", timeline: t.id, from, to });
     for (const m of entries) {
-      if (seqOf(m) >= from) await (this.ledger.isWithheld(m) ? this.ledger.put(t, m) : this.stream.takeEffect(t, m));
+      if (seqOf(m) < from) continue;
+      const withheld = this.ledger.isWithheld(m);
+      // After a restore, only the entry tells who has recalled another user's message.
+      const ownRecall = !m.source && m.revises?.redacted && userOf(m.sender) === this.ledger.config.user;
+      if (withheld || ownRecall) await this.ledger.put(t, m);
+      if (!withheld) await this.stream.takeEffect(t, m);
     }
     if (t.id !== this.ledger.inbox) {
       forgetViews(t, t.complete);
@@ -66,7 +71,8 @@ export class CatchUps {
 
   /** Has a timeline that is far behind go on at its end, unless the cluster can tell what that would miss. */
   async skipBlindly(t: Tracked): Promise<void> {
-    if (t.left || !this.link.up || this.link.catchesUp() || !isFarBehind(this.ledger, t, t.announced)) return;
+    if (t.left || !this.link.up || this.link.catchesUp() || this.link.mayYetCatchUp()) return;
+    if (!isFarBehind(this.ledger, t, t.announced)) return;
     this.ledger.emit({ kind: "skipped", timeline: t.id, from: t.complete + 1, to: t.announced });
     if (t.id === this.ledger.inbox) {
       this.link.setMissed(true);

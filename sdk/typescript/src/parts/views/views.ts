@@ -17,6 +17,8 @@ import type { Outbox } from "../outbox/outbox.js";
 
 /** How many stored entries without its tag a view reads before it asks the cluster's index instead. */
 const maxPassed = 256;
+/** Bounds the stored intervals in which showEarlier looks for a message. */
+const maxEarlier = 16;
 
 /** Side is what the store has of a window in one direction. */
 interface Side extends Pick<Finding, "messages" | "void"> {
@@ -41,7 +43,9 @@ export class Views {
   /** Returns what is stored of a view, and the input of a step that asks for what it lacks. */
   async viewOf(t: Tracked, v: View): Promise<[Window, (() => void)?]> {
     const [window, ...pages] = await this.windowOf(t, v);
-    const lacking = await this.#addCounts(t, v, window);
+    const earlier = await this.#showEarlier(t, v, window);
+    const outdated = await this.#addCounts(t, v, window);
+    const lacking = earlier ? countsOf() : outdated; // the page replaces the earlier messages
     if (pages.length === 0 && !hasCounts(lacking)) return [window];
     const wish = () => {
       const { wished } = t.views;
@@ -84,6 +88,22 @@ export class Views {
     }
     const pauses = !!t.withheld.until && this.ledger.isFeed(t.id); // an inbox has a hole for each withheld entry
     return [window, ...pages.filter((page) => !pauses && !isWanted(t, page))];
+  }
+
+  /**
+   * Gives an empty window at the end the newest stored messages, and reports whether it did. After a skip, the missing
+   * ones may not come for long, and never to a user who has left.
+   */
+  async #showEarlier(t: Tracked, v: View, w: Window): Promise<boolean> {
+    const atEnd = !v.last && !v.around && !v.tag;
+    if (!atEnd || w.messages.length > 0 || !(w.loading || t.left) || this.ledger.isFeed(t.id)) return false;
+    for (const { last } of t.intervals.slice(-maxEarlier).reverse()) {
+      const [earlier] = await this.windowOf(t, { ...v, last });
+      if (earlier.messages.length === 0) continue;
+      Object.assign(w, earlier, { loading: w.loading });
+      return true;
+    }
+    return false;
   }
 
   async #olderSide(t: Tracked, v: View, bounds: Interval): Promise<Side> {
