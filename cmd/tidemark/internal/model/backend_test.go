@@ -202,7 +202,7 @@ func (b *backend) compareContents(ref *reference) error {
 		if e.Type == hooks.TypeUndelivered {
 			u := user(e.User)
 			// A mention by name needs no fan-out.
-			isMeant := slices.Contains(m.recipients, u) || r.id == channel && slices.Contains(e.Message.Tags, "@"+e.User)
+			isMeant := slices.Contains(m.recipients, u) || m.posted && slices.Contains(e.Message.Tags, "@"+e.User)
 			if !isMeant || m.silent || m.revises != 0 || m.isBy(u) || slices.Contains(m.blockers, u) {
 				return fmt.Errorf("%s is notified of entry %d of %s, which is %+v", u, e.SeqID, r.id, m)
 			}

@@ -46,7 +46,10 @@ func (ref *reference) refusalOfBlock(r *room, sender user) error {
 
 // refusalOfEntry returns why a user may not append a message or a reaction, or nil.
 func (ref *reference) refusalOfEntry(r *room, u user, e *entry) error {
-	return cmp.Or(r.refusalOfContent(u, e), ref.refusalOfBlock(r, u))
+	if refusal := cmp.Or(r.refusalOfContent(u, e), ref.refusalOfBlock(r, u)); refusal != nil {
+		return refusal
+	}
+	return r.refusalOfLimits(u, e)
 }
 
 func (ref *reference) refusalOfJoin(r *room, u, addedBy user) error {

@@ -186,7 +186,7 @@ func markRead(w *world) bool {
 	seq := pick(w, messages[max(0, len(messages)-3):])
 	defer r.markRead(u, seq)
 	p := w.somePhone(s, u)
-	if p == nil || !p.online || !p.knowsTerms() && seq <= m.read {
+	if p == nil || !p.online || !p.knowsTerms() && seq <= m.read || r.isUnmarkable(seq) {
 		w.log(s, "%s reads %s up to %d", u, r.id, seq)
 		must(s.clients[u].Ack(w.ctx, tidemark.ReaderID(u), client.AckItem{Timeline: r.id, Read: seq}))
 		return true
@@ -213,7 +213,7 @@ func addParticipant(w *world) bool {
 	s := w.someSite()
 	r := w.someRoom(s)
 	join := tidemark.Join{User: pick(w, users), Role: pick(w, roles), First: seqID(w.IntN(2)), MarkRead: w.chance(3)}
-	change := tidemark.ParticipantChange{Add: []tidemark.Join{join}, FanOut: new(r.id != channel)}
+	change := r.joining(join)
 	if w.chance(2) {
 		change.AddedBy = pick(w, append(s.blockedBy(join.User), pick(w, users)))
 	}
@@ -234,13 +234,12 @@ func removeParticipant(w *world) bool {
 		return false
 	}
 	u := pick(w, r.users())
-	s.remove(r, u)
 	if p := w.somePhone(s, u); p != nil && p.online && w.chance(2) {
+		s.remove(r, u)
 		p.leave(w, r)
-		return true
+	} else {
+		s.dismiss(w, r, u)
 	}
-	w.log(s, "the backend removes %s from %s", u, r.id)
-	changeParticipants(w, s, r, tidemark.ParticipantChange{Remove: []user{u}})
 	return true
 }
 

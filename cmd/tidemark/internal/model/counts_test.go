@@ -150,6 +150,11 @@ func (p *phone) judgeViews(w *world, r *room) {
 	tags = slices.DeleteFunc(tags, func(tag string) bool { return must(tidemark.ParseTags(tag)).IsReaction() })
 	tag, c := pick(w, tags), r.recount(r.visible(r.members[p.user]))
 	p.follow(r)
+	if r.end() < r.last() { // only the screen has these counts before the next message
+		await(func() error { return p.compareRole(r) })
+		check(p.Follow(string(r.id), device.OnScreen))
+		defer p.rest(r)
+	}
 	await(func() error {
 		return errors.Join(
 			p.compareView(c, device.View{Tag: tag, Count: maxSelected}),

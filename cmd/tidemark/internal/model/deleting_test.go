@@ -36,7 +36,7 @@ func deleteAfterLeaving(w *world) bool {
 func leaveAndDelete(w *world) bool {
 	s, p := w.live, pick(w, w.phones)
 	r := w.someRoom(s)
-	if !p.online || !p.knowsTerms() || !r.has(p.user) || r.visible(r.members[p.user]) > r.last() {
+	if !p.online || !p.knowsTerms() || !r.has(p.user) || r.visible(r.members[p.user]) > r.end() {
 		return false
 	}
 	p.awaitEnd(w, r)
@@ -44,7 +44,7 @@ func leaveAndDelete(w *world) bool {
 	p.leave(w, r)
 	await(func() error { return p.compareRole(r) })
 	c := dialogChange{action: hiding, seq: r.last() + 1, floor: r.last() + 1}
-	p.change(w, r, c)
+	c = p.change(w, r, c)
 	await(func() error { return p.hasSent(r) })
 	s.deleteAsFormer(r, p.user, c)
 	p.awaitDeletion(r, c)

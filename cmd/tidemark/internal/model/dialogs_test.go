@@ -152,6 +152,9 @@ type terms struct {
 	collapsed, direct bool
 	// replies is their share of the unread messages.
 	replies uint64
+
+	channel, quiet bool
+	limits         tidemark.ReactionLimits
 }
 
 func (r *room) row(u user) row {
@@ -170,7 +173,10 @@ func (r *room) row(u user) row {
 			line.unordered = true // the end of the main line may be archived, and then has the time of its run
 		}
 	}
-	line.terms = terms{timer: r.timer, collapsed: r.collapsed, direct: r.direct}
+	line.terms = terms{
+		timer: r.timer, collapsed: r.collapsed, direct: r.direct,
+		channel: r.isChannel(), quiet: r.quiet, limits: r.limits,
+	}
 	for _, t := range r.unreadThreads(u) {
 		line.replies += t.Unread
 	}

@@ -47,6 +47,7 @@ func (g *gatewayServer) start(w *world) {
 	o.Endpoints = w.live.cluster.Addresses()
 	o.Credentials = w.live.credentials(w, "gateway")
 	o.DialOptions = append(o.DialOptions, bubble.DialOption(w.t))
+	o.ReceiptCountsAbove = smallRoom
 	handler := must(gateway.New(w.ctx, o))
 	listener := must(bubble.ListenAt(w.t, g.address))
 	g.address = listener.Addr().String()

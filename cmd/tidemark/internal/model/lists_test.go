@@ -73,6 +73,7 @@ func rowOfDialog(d client.Dialog) row {
 	line.muted = d.Muted
 	line.extras = extras{d.MutedUntil.Go().UnixMilli(), d.Pinned, d.MarkedUnread, d.Attributes.Map()["folder"], terms{
 		timer: d.Timer, level: d.Notify, collapsed: d.Threads != nil, direct: d.Direct,
+		channel: d.Channel, quiet: d.QuietReactions, limits: d.ReactionLimits,
 	}}
 	if d.Threads != nil {
 		line.replies = d.Threads.Unread

@@ -86,6 +86,17 @@ var steps = []step{
 	{2, takeDown},
 	{8, readEverything},
 
+	{3, switchQuiet(true)},
+	{1, switchQuiet(false)},
+	{1, reactToLimit},
+	{1, resize(true)},
+	{1, resize(false)},
+	{2, streamAnswer},
+	{1, absence{posts: maxBehind}.step},
+	{1, absence{posts: maxBehind + 1}.step},
+	{1, absence{posts: maxBehind + 1, removed: true}.step},
+	{1, absence{posts: 1, removed: true, anyPhone: true}.step},
+
 	{5, pause},
 	{1, outlastGrace},
 	{2, restartNode},
@@ -119,6 +130,7 @@ func TestWholeProduct(t *testing.T) {
 			}
 			judgeAll(w)
 			w.backend.requireBadges()
+			w.requireCrossings()
 			storm(w)
 		})
 	}

@@ -41,7 +41,7 @@ func (b *backend) display(e *hooks.Event) {
 // mustNotify reports whether the next message of a room surely notifies a user who wants that.
 func (b *backend) mustNotify(w *world, r *room, u user) bool {
 	stores := slices.ContainsFunc(w.phones, func(p *phone) bool { return p.user == u })
-	return r.has(u) && r.id != channel && !b.down.Load() && (!stores || b.notifiesUnread)
+	return r.has(u) && !r.isChannel() && !b.down.Load() && (!stores || b.notifiesUnread)
 }
 
 func (b *backend) awaitNotification(n notification, asMention bool) {

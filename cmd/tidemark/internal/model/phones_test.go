@@ -6,6 +6,7 @@ import (
 	"iter"
 	"math"
 	"slices"
+	"sync"
 
 	"tidemark"
 	"tidemark/device"
@@ -40,6 +41,8 @@ type phone struct {
 	timers map[tidemark.MessageID]tidemark.Timer
 	// blocked has the users that the phone has blocked, and whether that was the user's last word.
 	blocked map[user]bool
+	// skipped has the ids of the timelines with such an event.
+	skipped sync.Map
 }
 
 func newPhone(w *world, u user) *phone { return newPhoneCalled(w, u, "phone") }
@@ -60,11 +63,20 @@ func newPhoneCalled(w *world, u user, name string) *phone {
 func (p *phone) start(w *world) {
 	p.online = true
 	web := w.webClient(p.user == withOldPhone)
+	config := device.Config{User: string(p.user), Device: p.name, OverwritingEdits: true, WithoutPushes: true}
+	if p.user == withSkippingPhone {
+		config.MaxBehind = maxBehind
+	}
 	p.Device = must(device.Open(device.Options{
-		Config: device.Config{User: string(p.user), Device: p.name, OverwritingEdits: true, WithoutPushes: true},
+		Config: config,
 		Store:  p.store,
 		Dial:   device.WebSocket(web, "http://"+w.gateway.address),
 		Token:  func(context.Context) (string, error) { return w.keys[p.user], nil },
+		OnEvent: func(e device.Event) {
+			if e.Kind == device.Skipped {
+				p.skipped.Store(roomID(e.Timeline), true)
+			}
+		},
 	}))
 	w.t.Cleanup(p.Close)
 	await(p.isIdle)
@@ -167,16 +179,26 @@ func switchPhone(w *world) bool {
 		p = w.phones[i]
 	}
 	if p.online {
-		w.log(w.live, "%s goes offline", p)
 		p.openAll(w)
-		p.online = false
-		p.SetOnline(false)
+		p.goOffline(w)
 	} else {
+		p.comeBack(w)
+	}
+	return true
+}
+
+func (p *phone) goOffline(w *world) {
+	w.log(w.live, "%s goes offline", p)
+	p.online = false
+	p.SetOnline(false)
+}
+
+func (p *phone) comeBack(w *world) {
+	if !p.online {
 		w.log(w.live, "%s comes back", p)
 		p.online = true
 		catchUp(w, []*phone{p}, func() {})
 	}
-	return true
 }
 
 // open waits until the phone shows all messages of a room, if its user is a participant. The phone may still show
@@ -191,13 +213,20 @@ func (p *phone) open(w *world, r *room) {
 }
 
 func (p *phone) follow(r *room) {
-	if r.id == channel { // no inbox has its messages
+	if r.isChannel() { // nothing else tells of its silent messages
 		await(func() error { return p.compareRole(r) })
 		priority := device.Followed
 		if p.screen == r.id {
 			priority = device.OnScreen
 		}
 		check(p.Follow(string(r.id), priority))
+	}
+}
+
+// rest puts a room into the background, unless it is on the screen.
+func (p *phone) rest(r *room) {
+	if p.screen != r.id && r.has(p.user) {
+		check(p.Follow(string(r.id), device.Background))
 	}
 }
 
@@ -307,5 +336,8 @@ func judgePhones(w *world) {
 		}
 		await(func() error { return p.compareStore(w) })
 		p.evictAndJump(w, w.live.rooms[roomIDs[w.texts%len(roomIDs)]])
+		for _, id := range roomIDs {
+			p.rest(w.live.rooms[id])
+		}
 	}
 }

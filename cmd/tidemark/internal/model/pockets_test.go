@@ -26,7 +26,7 @@ func (p *phone) sleepAndWake(w *world) {
 	p.sync(d)
 	for _, id := range roomIDs {
 		r := w.live.rooms[id]
-		if t := p.timeline(r); r.has(p.user) && seqID(t.Complete) < r.last() {
+		if t := p.timeline(r); r.has(p.user) && seqID(t.Complete) < r.end() {
 			failf("%s has synced, and lacks some of the %d entries of %s: %+v", p, r.last(), id, t)
 		}
 	}

@@ -79,6 +79,10 @@ type room struct {
 	trimmedMain seqID
 	// kept has what those who have left had cleared and hidden.
 	kept map[user]member
+
+	scale
+	// everQuiet says that it has had quiet reactions at some time.
+	everQuiet bool
 }
 
 type mute struct {
@@ -135,6 +139,8 @@ type entry struct {
 	expired bool
 	// isRoot says that it has had a collapsed reply.
 	isRoot bool
+	// quiet marks a quiet reaction, and posted an entry that has come while its room was a channel.
+	quiet, posted bool
 }
 
 // delivery is an entry of an inbox: a reference, or an event of a participation.
@@ -143,6 +149,8 @@ type delivery struct {
 	seq   seqID
 	event string
 	read  bool
+	// unsure marks a quiet reaction until the cluster has told whether it has found the author.
+	unsure bool
 }
 
 func newReference() *reference {
@@ -253,6 +261,7 @@ func (ref *reference) join(r *room, j tidemark.Join) {
 	if m != before {
 		r.exists = true
 		r.members[j.User] = m
+		r.outgrown = r.outgrown || r.mayOutgrow && !isMember && len(r.members) > smallRoom
 		r.events = append(r.events, fmt.Sprint(j.User, " is ", m.role, " from ", m.first))
 		ref.notify(j.User, delivery{room: r.id, event: event})
 	}
@@ -299,6 +308,7 @@ func (ref *reference) delete(r *room, wasTold func(user) bool) {
 	clear(r.tagMarks)
 	clear(r.follows)
 	clear(r.kept)
+	r.scale = scale{}
 	r.timer = 0
 	r.switched = 0
 	for i := range r.entries {
@@ -318,28 +328,17 @@ func (ref *reference) delete(r *room, wasTold func(user) bool) {
 	r.events = append(r.events, fmt.Sprint("deleted at ", r.last()))
 }
 
-// reaches reports whether a new entry goes to the inbox of a member. An edit comes after its message has changed.
-func (ref *reference) reaches(r *room, e *entry, u user) bool {
-	message := e
-	if e.revises != 0 {
-		message = r.at(e.revises)
-	}
-	switch {
-	case e.recalled || e.revises != 0 && e.revises < r.members[u].first:
-		return false
-	case r.id == channel:
-		return slices.Contains(message.recipients, u) || message.names(u) && message.isUnreadTo(u)
-	}
-	return !e.plain
-}
-
 // add appends an entry.
 func (ref *reference) add(r *room, e entry) {
 	seq := r.last() + 1
+	e.blockers = ref.blockers(r, e.sender)
+	e.quiet = r.quiet && e.isReaction()
+	e.posted = r.isChannel()
 	for _, u := range r.users() {
-		if ref.reaches(r, &e, u) {
+		if r.reaches(&e, u) {
 			e.recipients = append(e.recipients, u)
-			ref.notify(u, delivery{room: r.id, seq: seq})
+			unsure := e.quiet && !e.isBy(u) && r.at(e.reaction.Target).hasUnsureAuthor()
+			ref.notify(u, delivery{room: r.id, seq: seq, unsure: unsure})
 		}
 	}
 	r.exists = true
@@ -348,7 +347,6 @@ func (ref *reference) add(r *room, e entry) {
 	} else if !e.timer.Given {
 		e.timer = fixedTimer(r.timer)
 	}
-	e.blockers = ref.blockers(r, e.sender)
 	r.entries = append(r.entries, e)
 	r.noteAppend(seq)
 	r.events = append(r.events, fmt.Sprint("entry ", seq))

@@ -26,7 +26,7 @@ func someChange(w *world, r *room, u user, a action, byDevice bool) (dialogChang
 	switch a {
 	case reading, readingMain, rewinding:
 		messages := slices.DeleteFunc(r.messages(r.visible(m)), func(seq seqID) bool {
-			return (seq <= m.read) == (a != rewinding)
+			return (seq <= m.read) == (a != rewinding) || byDevice && r.isUnmarkable(seq)
 		})
 		if len(messages) == 0 {
 			return c, false
@@ -95,10 +95,10 @@ func (s *site) act(w *world, r *room, u user, a action) bool {
 		return false
 	case byPhone:
 		p.awaitEnd(w, r)
-		p.change(w, r, c)
+		c = p.change(w, r, c)
 		await(func() error { return p.hasSent(r) })
 	case byTablet:
-		t.change(w, r, c)
+		c = t.change(w, r, c)
 	case released || a == rewinding:
 		s.changeByReleasedCalls(w, r, u, c)
 	default:
@@ -211,13 +211,14 @@ func (p *phone) awaitEnd(w *world, r *room) {
 }
 
 func (p *phone) compareEnd(r *room) error {
-	if t := p.timeline(r); seqID(t.Complete) != r.last() {
+	if t := p.timeline(r); seqID(t.Complete) < r.end() || seqID(t.Complete) > r.last() {
 		return fmt.Errorf("%s lacks entry %d: %+v", p, r.last(), t)
 	}
 	return nil
 }
 
-func (p *phone) change(w *world, r *room, c dialogChange) {
+// change returns the change as the phone has made it.
+func (p *phone) change(w *world, r *room, c dialogChange) dialogChange {
 	w.log(w.live, "%s changes %s: %+v", p, r.id, c)
 	switch id := string(r.id); c.action {
 	case muting:
@@ -235,9 +236,10 @@ func (p *phone) change(w *world, r *room, c dialogChange) {
 	default:
 		check(moveMarks(p, id, c))
 	}
-	if c.floor > 0 {
+	if c = r.endingAt(seqID(p.timeline(r).Floor), p.user, c); c.floor > 0 {
 		p.cleared[r.id] = c.floor
 	}
+	return c
 }
 
 func (p *phone) hasSent(r *room) error {
@@ -267,7 +269,7 @@ func changeOffline(w *world) bool {
 		// Only the cluster knows which replies a rewind makes unread. Of two choices for a thread a phone sends the last.
 		isRepeated := c.root != 0 && slices.ContainsFunc(changes, func(made dialogChange) bool { return made.root == c.root })
 		if possible && p.can(c.action) && !isRepeated && !(r.collapsed && c.action == rewinding) {
-			p.change(w, r, c)
+			c = p.change(w, shown.rooms[r.id], c)
 			shown.rooms[r.id].changeDialog(p.user, c)
 			changes = append(changes, c)
 			await(func() error { return p.compareList(shown) })
@@ -351,7 +353,7 @@ func splitParticipant(w *world) bool {
 	s := w.someSite()
 	r := w.someRoom(s)
 	u := w.someUser(r)
-	if !r.has(u) || r.id == channel {
+	if !r.has(u) || r.isChannel() {
 		return false
 	}
 	w.log(s, "the backend tries to remove the cursor and the inbox of %s from %s", u, r.id)

@@ -159,6 +159,7 @@ func (s *site) grantAccess(w *world) {
 
 // awaitRetention applies policies and lifetimes to the reference, and waits until the cluster has done so too.
 func (s *site) awaitRetention(w *world) {
+	s.takeUnsureDeliveries(w)
 	for _, id := range roomIDs {
 		r := s.rooms[id]
 		s.takeUnsureFollowers(w, r)

@@ -143,12 +143,12 @@ func (t *tablet) compareList(w *world) error {
 	return nil
 }
 
-// change returns when the cluster has it.
-func (t *tablet) change(w *world, r *room, c dialogChange) {
+// change returns the change as the tablet has made it, when the cluster has it.
+func (t *tablet) change(w *world, r *room, c dialogChange) dialogChange {
 	w.log(w.live, "%s#tablet changes %s: %+v", t.user, r.id, c)
 	t.SetOnline(true)
 	await(func() error {
-		if shown := t.timeline(w, r.id); seqID(shown.Complete) != r.last() {
+		if shown := t.timeline(w, r.id); seqID(shown.Complete) < r.end() || seqID(shown.Complete) > r.last() {
 			return fmt.Errorf("%s#tablet lacks entry %d: %+v", t.user, r.last(), shown)
 		}
 		return t.compareList(w)
@@ -166,6 +166,7 @@ func (t *tablet) change(w *world, r *room, c dialogChange) {
 		}
 		return nil
 	})
+	return r.endingAt(seqID(t.timeline(w, r.id).Floor), t.user, c)
 }
 
 // readEverything opens each room of the list, with the replies among the other messages, and marks its last message.

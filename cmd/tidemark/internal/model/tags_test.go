@@ -67,22 +67,30 @@ func react(w *world) bool {
 	return true
 }
 
-func (s *site) react(w *world, r *room, u user, reaction tidemark.Reaction) (_ client.Draft, stored bool) {
+func newReaction(w *world, r *room, u user, reaction tidemark.Reaction) client.Draft {
 	w.texts++
-	draft := must(client.Draft{
+	return must(client.Draft{
 		Timeline: r.id, ID: idOfText(w.texts), Sender: string(u) + pick(w, []string{"", "#web"}), ClientTime: time.Now(),
 	}.Tagged(reaction.Tag()))
-	e := entryOf(&draft)
+}
+
+func (s *site) react(w *world, r *room, u user, reaction tidemark.Reaction) (_ client.Draft, stored bool) {
+	draft := newReaction(w, r, u, reaction)
 	if p := w.somePhone(s, u); p != nil && w.chance(2) && reaction.Target <= r.last() {
 		p.react(w, r, &draft)
 		return draft, false
 	}
+	return draft, s.reactBySDK(w, r, u, draft)
+}
+
+func (s *site) reactBySDK(w *world, r *room, u user, draft client.Draft) (stored bool) {
+	e := entryOf(&draft)
 	w.log(s, "%s sends %s to %s", e.sender, e.tags, r.id)
 	_, err := s.clients[u].Append(w.ctx, draft)
 	if stored = succeeds(err, s.refusalOfEntry(r, u, &e)); stored {
 		s.add(r, e)
 	}
-	return draft, stored
+	return stored
 }
 
 func (p *phone) react(w *world, r *room, draft *client.Draft) {
@@ -105,8 +113,7 @@ func markTags(w *world) bool {
 	if !r.has(u) || len(tagged) == 0 {
 		return false
 	}
-	if p := w.somePhone(s, u); p != nil && p.online && w.chance(2) {
-		seq := pick(w, tagged)
+	if p, seq := w.somePhone(s, u), pick(w, tagged); p != nil && p.online && !r.isUnmarkable(seq) && w.chance(2) {
 		p.markTag(w, r, tidemark.TagMark{Tag: pick(w, r.at(seq).tags), Read: seq})
 		return true
 	}

@@ -2,6 +2,7 @@ package model
 
 import (
 	"fmt"
+	"iter"
 	"math"
 	"slices"
 	"time"
@@ -17,6 +18,15 @@ import (
 func current(d any) *device.Device {
 	ofTree, _ := d.(*device.Device)
 	return ofTree
+}
+
+// viewer is a phone or a tablet while its user looks at a room.
+type viewer struct {
+	*device.Device
+	user     user
+	receipts iter.Seq[map[string]device.Marks]
+	// shown is toNames or toCounts, once the receipts were judged.
+	shown crossing
 }
 
 func (p *phone) knowsTerms() bool { return current(p.Device) != nil }
@@ -37,6 +47,8 @@ func (p *phone) seenTimer(id roomID) tidemark.Timer {
 func termsOf(timeline any) terms {
 	t, _ := timeline.(device.Timeline)
 	shown := terms{level: t.NotificationLevel, direct: t.Direct, collapsed: t.CollapsedThreads, replies: t.UnreadReplies}
+	shown.channel, shown.quiet = t.Channel, t.QuietReactions
+	shown.limits = must(tidemark.NewReactionLimits(t.ReactionsPerUser, t.ReactionKeys...))
 	if t.TimerSeconds != nil {
 		shown.timer = time.Duration(*t.TimerSeconds) * time.Second
 	}

@@ -63,6 +63,7 @@ type world struct {
 	undone map[tidemark.MessageID]bool
 	// expiries has the end of each message with a timer, in any history.
 	expiries map[tidemark.MessageID]time.Time
+	crossed  map[crossing]bool
 }
 
 func newWorld(t *testing.T, seed uint64) *world {
@@ -72,7 +73,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 		Rand: rand.New(rand.NewPCG(seed, 1)), t: t, ctx: ctx, began: time.Now(), bucket: buckettest.Memory(),
 		keys: map[user]string{}, exports: map[roomID]*export{}, entitled: map[user]map[string]bool{}, nodes: 1,
 		undone: map[tidemark.MessageID]bool{}, tablets: map[user]*tablet{}, eager: newMirror(), lazy: newMirror(),
-		hurried: seed%4 == 0, expiries: map[tidemark.MessageID]time.Time{},
+		hurried: seed%4 == 0, expiries: map[tidemark.MessageID]time.Time{}, crossed: map[crossing]bool{},
 	}
 	// Each expensive variant has a third of the seeds.
 	switch seed % 3 {
@@ -120,6 +121,12 @@ func (w *world) afterStep() {
 	if judgeLists(w); !w.hurried {
 		judgeScreens(w)
 	}
+}
+
+// settle comes between the writes of one step.
+func (w *world) settle() {
+	w.learn()
+	w.live.awaitRetention(w)
 }
 
 // learn notes what each user may see now, and has read.
