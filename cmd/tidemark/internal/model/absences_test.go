@@ -18,7 +18,7 @@ type absence struct {
 }
 
 func (a absence) step(w *world) bool {
-	s, p, fan := w.live, w.phones[slices.Index(users, withSkippingPhone)], users[3]
+	s, p, fan := w.live, w.phones[slices.Index(users, withSkippingPhone)], withoutDevices
 	if a.anyPhone {
 		p = pick(w, w.phones)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"tidemark/client"
 	"tidemark/internal/hooks"
+	"tidemark/internal/hooks/hook"
 	"tidemark/internal/hooks/signature"
 	"tidemark/internal/testbed/bubble"
 )
@@ -25,7 +26,12 @@ type backend struct {
 	down   atomic.Bool
 	// notifiesUnread also notifies the users whose devices have stored a message.
 	notifiesUnread bool
-	stopHook       func()
+	// channelPosts and workers are options of the hook server.
+	channelPosts string
+	workers      int
+	stopHook     func()
+	// entitled is that of the world.
+	entitled map[user]map[string]bool
 
 	mu sync.Mutex
 	// heard has the first arrival of each event since the last restore, and seen their ids.
@@ -45,10 +51,16 @@ type backend struct {
 	uncorrected map[notification]string
 }
 
-func newBackend(w *world) *backend {
+// channelModes gives each of the first seeds another one.
+var channelModes = []string{
+	hook.ChannelsMembers, hook.ChannelsNamed, hook.ChannelsTopic, hook.ChannelsMembers, hook.ChannelsMembers,
+}
+
+func newBackend(w *world, seed uint64) *backend {
 	b := &backend{
 		notifiesUnread: !w.chance(3), seen: map[string]bool{}, before: map[roomID]int{}, badges: map[user]hooks.Event{},
 		shown: map[notification]hooks.Event{}, uncorrected: map[notification]string{},
+		channelPosts: channelModes[seed%uint64(len(channelModes))], workers: pick(w, []int{0, 2}), entitled: w.entitled,
 	}
 	b.server = bubble.StartHTTP(w.t, b, nil)
 	b.startHook(w)
@@ -70,6 +82,8 @@ func (b *backend) startHook(w *world) {
 	o.Lease = 3 * time.Second
 	o.UndeliveredAfter = 2 * round
 	o.NotifyUnread = b.notifiesUnread
+	o.ChannelPosts = b.channelPosts
+	o.Workers = b.workers
 	o.Events = append(o.Events, hooks.TypeUndelivered, hooks.TypeCorrected)
 	server := must(hooks.New(o))
 	ctx, cancel := context.WithCancel(w.ctx)
@@ -201,11 +215,14 @@ func (b *backend) compareContents(ref *reference) error {
 		m := r.at(e.SeqID)
 		if e.Type == hooks.TypeUndelivered {
 			u := user(e.User)
-			// A mention by name needs no fan-out.
-			isMeant := slices.Contains(m.recipients, u) || m.posted && slices.Contains(e.Message.Tags, "@"+e.User)
+			isMeant := slices.Contains(m.recipients, u) || m.posted && b.entitled[u][e.Message.Body] &&
+				(b.channelPosts == hook.ChannelsMembers || slices.Contains(e.Message.Tags, "@"+e.User))
 			if !isMeant || m.silent || m.revises != 0 || m.isBy(u) || slices.Contains(m.blockers, u) {
 				return fmt.Errorf("%s is notified of entry %d of %s, which is %+v", u, e.SeqID, r.id, m)
 			}
+		}
+		if e.Type == hooks.TypePosted && (b.channelPosts != hook.ChannelsTopic || !m.posted || m.silent) {
+			return fmt.Errorf("the topic of %s gets entry %d, which is %+v", r.id, e.SeqID, m)
 		}
 		if m.revises != 0 {
 			m = r.at(m.revises)

@@ -1,12 +1,15 @@
 package model
 
 import (
+	"fmt"
 	"slices"
 
 	"tidemark"
+	"tidemark/internal/hooks"
+	"tidemark/internal/hooks/hook"
 )
 
-// These steps take a room across smallRoom, while a user has it open.
+// These steps take a room across smallRoom, while a user has it open, and post to channels.
 
 // someGroup returns a live room that can take any user. It is a channel only if it has outgrown fan-out.
 func (w *world) someGroup() *room {
@@ -96,4 +99,45 @@ func shrink(w *world, r *room, staying user) {
 	must(s.admin.SetParticipants(w.ctx, r.id, change))
 	w.crossed[toGroup] = w.crossed[toGroup] || r.outgrown
 	r.mayOutgrow, r.outgrown = true, false
+}
+
+// postToChannel requires the notifications of a mention and of a post, which is then recalled.
+func postToChannel(w *world) bool {
+	s, b, r, u := w.live, w.backend, w.someGroup(), withoutDevices
+	if other := s.rooms[channel]; !r.outgrown && !other.direct {
+		r = other
+	}
+	if !r.isChannel() || b.down.Load() {
+		return false
+	}
+	w.chosen = r.id
+	w.enrol(r, u)
+	unmute := dialogChange{action: muting}
+	s.updateDialog(w, r, u, unmute)
+	r.changeDialog(u, unmute)
+	s.post(w, r, "bot", "@"+string(u))
+	s.post(w, r, "bot")
+	w.settle()
+	post := r.last()
+	b.awaitNotification(notification{u, r.id, post - 1}, true)
+	if b.channelPosts == hook.ChannelsMembers {
+		b.awaitNotification(notification{u, r.id, post}, false)
+	}
+	b.awaitTopic(hooks.TypePosted, r, post)
+	s.reviseAsBot(w, r, post, "")
+	b.awaitTopic(hooks.TypeRetracted, r, post)
+	return true
+}
+
+// awaitTopic returns at once if the hook has no topics.
+func (b *backend) awaitTopic(event string, r *room, seq seqID) {
+	isIt := func(e hooks.Event) bool { return e.Type == event && e.Timeline == r.id && e.SeqID == seq }
+	await(func() error {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		if b.channelPosts == hook.ChannelsTopic && !slices.ContainsFunc(b.heard, isIt) {
+			return fmt.Errorf("the backend has not heard that %d of %s was %s", seq, r.id, event)
+		}
+		return nil
+	})
 }

@@ -49,7 +49,8 @@ func restartGateway(w *world) bool {
 }
 
 func restartHook(w *world) bool {
-	w.log(w.live, "the hook server restarts")
+	w.backend.workers = map[int]int{0: 2, 2: 3, 3: 0}[w.backend.workers]
+	w.log(w.live, "the hook server restarts with %d workers", w.backend.workers)
 	w.backend.stopHook()
 	w.backend.startHook(w)
 	return true

@@ -15,7 +15,7 @@ const (
 	maxBehind = 4
 )
 
-var withSkippingPhone = users[1]
+var withSkippingPhone, withoutDevices = users[1], users[3]
 
 // scale has the settings of a room for many members.
 type scale struct {
@@ -26,6 +26,18 @@ type scale struct {
 }
 
 func (r *room) isChannel() bool { return r.id == channel || r.outgrown }
+
+// outgrow follows a join. A hook that is behind may take the last messages that have reached nobody for posts.
+func (r *room) outgrow() {
+	if !r.mayOutgrow || len(r.members) <= smallRoom {
+		return
+	}
+	r.outgrown = true
+	for i := range r.entries {
+		e := &r.entries[i]
+		e.posted = e.posted || !slices.ContainsFunc(e.recipients, func(u user) bool { return !e.isBy(u) && !e.names(u) })
+	}
+}
 
 // end returns the last entry that each device must reach. Only quiet reactions follow it.
 func (r *room) end() seqID {

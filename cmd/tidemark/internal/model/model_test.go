@@ -91,6 +91,7 @@ var steps = []step{
 	{1, reactToLimit},
 	{1, resize(true)},
 	{1, resize(false)},
+	{1, postToChannel},
 	{2, streamAnswer},
 	{1, absence{posts: maxBehind}.step},
 	{1, absence{posts: maxBehind + 1}.step},
@@ -101,7 +102,7 @@ var steps = []step{
 	{1, outlastGrace},
 	{2, restartNode},
 	{1, restartGateway},
-	{1, restartHook},
+	{2, restartHook},
 	{2, switchBackend},
 	{1, failBucket},
 

@@ -7,6 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/hooks"
+	"tidemark/internal/hooks/hook"
 )
 
 // notification is a message on a user's lock screen.
@@ -41,7 +42,8 @@ func (b *backend) display(e *hooks.Event) {
 // mustNotify reports whether the next message of a room surely notifies a user who wants that.
 func (b *backend) mustNotify(w *world, r *room, u user) bool {
 	stores := slices.ContainsFunc(w.phones, func(p *phone) bool { return p.user == u })
-	return r.has(u) && !r.isChannel() && !b.down.Load() && (!stores || b.notifiesUnread)
+	reaches := !r.isChannel() || b.channelPosts == hook.ChannelsMembers
+	return r.has(u) && reaches && !b.down.Load() && (!stores || b.notifiesUnread)
 }
 
 func (b *backend) awaitNotification(n notification, asMention bool) {

@@ -139,7 +139,7 @@ type entry struct {
 	expired bool
 	// isRoot says that it has had a collapsed reply.
 	isRoot bool
-	// quiet marks a quiet reaction, and posted an entry that has come while its room was a channel.
+	// quiet marks a quiet reaction, and posted an entry that a hook may take for a post of a channel.
 	quiet, posted bool
 }
 
@@ -261,7 +261,9 @@ func (ref *reference) join(r *room, j tidemark.Join) {
 	if m != before {
 		r.exists = true
 		r.members[j.User] = m
-		r.outgrown = r.outgrown || r.mayOutgrow && !isMember && len(r.members) > smallRoom
+		if !isMember {
+			r.outgrow()
+		}
 		r.events = append(r.events, fmt.Sprint(j.User, " is ", m.role, " from ", m.first))
 		ref.notify(j.User, delivery{room: r.id, event: event})
 	}

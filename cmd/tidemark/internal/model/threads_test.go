@@ -57,7 +57,8 @@ func notifyFollower(w *world) bool {
 	r := w.someRoom(s)
 	u := w.someUser(r)
 	// A read mark also says that all before it is stored.
-	if !r.collapsed || !w.backend.notifiesUnread || !w.backend.mustNotify(w, r, u) || r.row(u).muted {
+	if !r.collapsed || r.isChannel() || !w.backend.notifiesUnread ||
+		!w.backend.mustNotify(w, r, u) || r.row(u).muted {
 		return false
 	}
 	s.post(w, r, "bot", "@"+string(u))

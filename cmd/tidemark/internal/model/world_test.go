@@ -89,7 +89,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 	w.live.grantAccess(w)
 	w.live.signIn(w)
 	w.gateway = newGateway(w)
-	w.backend = newBackend(w)
+	w.backend = newBackend(w, seed)
 	for _, u := range users[:3] {
 		w.phones = append(w.phones, newPhone(w, u))
 		w.tablets[u] = newTablet(w, u)
