@@ -141,7 +141,7 @@ func (r *room) isOptional(seq seqID, knowsTerms bool) bool {
 	return e.recalled && e.reaction.Target != 0 || e.expired && (!knowsTerms || !r.hasVanished(seq))
 }
 
-// judgeViews has a phone show one tag and the main line. It does not reconnect, so it must notice outdated counts.
+// judgeViews has a phone show one tag and the main line. It must notice outdated counts by itself.
 func (p *phone) judgeViews(w *world, r *room) {
 	if !r.has(p.user) {
 		return
@@ -149,6 +149,11 @@ func (p *phone) judgeViews(w *world, r *room) {
 	tags, _ := r.everTagged()
 	tags = slices.DeleteFunc(tags, func(tag string) bool { return must(tidemark.ParseTags(tag)).IsReaction() })
 	tag, c := pick(w, tags), r.recount(r.visible(r.members[p.user]))
+	// A released phone does not know that its own mark reads collapsed threads. Its next sync has them counted again.
+	if mark := r.members[p.user].repliesRead; !p.knowsTerms() && r.collapsed && p.viewedMarks[r.id] != mark {
+		p.viewedMarks[r.id] = mark
+		p.reconnect()
+	}
 	p.follow(r)
 	if r.end() < r.last() { // only the screen has these counts before the next message
 		await(func() error { return p.compareRole(r) })

@@ -35,6 +35,8 @@ type phone struct {
 	leaves  map[roomID]bool
 	// marks has the highest read marks that the user has had in any history.
 	marks, replyMarks map[roomID]seqID
+	// viewedMarks has the mark of all replies when a released phone last showed each room.
+	viewedMarks map[roomID]seqID
 	// cleared has the floor of the phone's last clear in each room.
 	cleared map[roomID]seqID
 	// timers has the one that the user saw for each queued message.
@@ -53,7 +55,7 @@ func newPhoneCalled(w *world, u user, name string) *phone {
 		queued: map[tidemark.MessageID]roomID{}, lost: map[tidemark.MessageID]roomID{},
 		lostRecalls: map[tidemark.MessageID]roomID{}, unverified: map[roomID]bool{},
 		recalls: map[tidemark.MessageID]bool{}, leaves: map[roomID]bool{}, name: name, replyMarks: map[roomID]seqID{},
-		timers: map[tidemark.MessageID]tidemark.Timer{}, blocked: map[user]bool{},
+		timers: map[tidemark.MessageID]tidemark.Timer{}, blocked: map[user]bool{}, viewedMarks: map[roomID]seqID{},
 	}
 	p.start(w)
 	return p
