@@ -215,8 +215,9 @@ func (b *backend) compareContents(ref *reference) error {
 		m := r.at(e.SeqID)
 		if e.Type == hooks.TypeUndelivered {
 			u := user(e.User)
+			needsNoName := b.channelPosts == hook.ChannelsMembers || b.channelPosts == hook.ChannelsTopic && m.isReply()
 			isMeant := slices.Contains(m.recipients, u) || m.posted && b.entitled[u][e.Message.Body] &&
-				(b.channelPosts == hook.ChannelsMembers || slices.Contains(e.Message.Tags, "@"+e.User))
+				(needsNoName || slices.Contains(e.Message.Tags, "@"+e.User))
 			if !isMeant || m.silent || m.revises != 0 || m.isBy(u) || slices.Contains(m.blockers, u) {
 				return fmt.Errorf("%s is notified of entry %d of %s, which is %+v", u, e.SeqID, r.id, m)
 			}
