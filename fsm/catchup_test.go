@@ -134,6 +134,11 @@ func TestCatchUpOfAnInboxServesOneWhoHasLeft(t *testing.T) {
 		}
 	}
 	want(query.CatchUp{}, "joined 1 1~5 removed 6")
+	for _, after := range []tidemark.SeqID{3, 4} { // an earlier answer has left out the edit, and then the reaction
+		if got, _, _ := b.catchUp("inbox/cy", after, query.CatchUp{}, 1, 1<<20); b.withGaps(got) != "1~5 removed 6" {
+			t.Errorf("after %d it has %q", after, b.withGaps(got))
+		}
+	}
 	b.next(Trim{Timeline: tagged, First: 7}.Encode())
 	want(query.CatchUp{SkipAbove: new(uint64(0))}, "joined 3 removed 6") // what is gone may have been a recall
 }

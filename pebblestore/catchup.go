@@ -29,6 +29,8 @@ type catchingUp struct {
 	listed []tidemark.SeqID
 	// passed has the entries of each source that were left out of an inbox since its last one in the answer.
 	passed map[uint64]passedEntries
+	// begun has the sources of which the answer has an entry.
+	begun map[tidemark.TimelineID]bool
 }
 
 // passedEntries are the entries after a gap's After, up to last.
@@ -69,7 +71,8 @@ func (p *pulling) catchUp(i, part int) (err error) {
 func (p *pulling) beginCatchUp(t *query.SyncTimeline) (c *catchingUp, err error) {
 	h := &t.Head
 	c = &catchingUp{
-		pulling: p, asked: t.CatchUp, passed: make(map[uint64]passedEntries),
+		pulling: p, asked: t.CatchUp,
+		passed: make(map[uint64]passedEntries), begun: make(map[tidemark.TimelineID]bool),
 		next: max(t.After+1, h.First, t.Cursor.Floor), last: min(cmp.Or(t.CatchUp.Last, h.Last), h.Last),
 	}
 	c.kinds.inbox = strings.HasPrefix(string(h.Timeline), tidemark.InboxPrefix)
@@ -153,7 +156,7 @@ func (c *catchingUp) entry(h *tidemark.Head) (m tidemark.Message, wanted bool, e
 	if m, err = c.view.message(h.Timeline, h.Number, c.next); err != nil {
 		return m, false, err
 	}
-	if rev := m.Revises; rev != nil && rev.Superseded && !rev.Redacted && !rev.Lost {
+	if isSuperseded(m.Revises) {
 		c.pass(r, m.Gap)
 		return m, false, nil
 	}
@@ -162,7 +165,10 @@ func (c *catchingUp) entry(h *tidemark.Head) (m tidemark.Message, wanted bool, e
 		return m, wanted, err
 	}
 	m.Gap = c.gapBefore(r, m.Gap)
-	return m, true, nil
+	if m.Source != nil && !m.Source.Gone && !c.begun[m.Source.Timeline] {
+		err = c.reachBack(h, r, &m)
+	}
+	return m, true, err
 }
 
 // mayConcernStore reports false for the revision of a message that is newer than all that the reader has.
@@ -213,6 +219,54 @@ func (c *catchingUp) gapBefore(r reference, gap *tidemark.Gap) *tidemark.Gap {
 	return gap
 }
 
+// reachBack widens the gap of a source's first entry by what earlier answers may have left out. Only a user who has
+// left needs that, since a participant can ask the conversation.
+func (c *catchingUp) reachBack(inbox *tidemark.Head, r reference, m *tidemark.Message) error {
+	if p, err := c.view.participantOfInbox(r.number, inbox.Timeline); err != nil || p.Role != 0 {
+		return err
+	}
+	source, _, found, err := c.view.summarizedHead(m.Source.Timeline)
+	if err != nil || !found || source.Number != r.number {
+		return err
+	}
+	whole := tidemark.Message{SeqID: r.seq, Gap: &tidemark.Gap{After: source.First - 1}}
+	widest, err := c.view.openSources().gapIn(inbox.Timeline, inboxIn{inbox.Number, r.number}, &whole)
+	if err != nil || widest == nil {
+		return err
+	}
+	gap := *cmp.Or(m.Gap, &tidemark.Gap{After: r.seq - 1})
+	if gap.After, err = c.lastSent(&source, widest.After, gap.After); err != nil || gap.After == r.seq-1 {
+		return err
+	}
+	gap.Digest, err = c.view.digestBefore(&source, r.seq)
+	m.Gap = &gap
+	return err
+}
+
+// lastSent goes back in a source from a SeqID, over the entries that are left out, and at most to lowest.
+func (c *catchingUp) lastSent(source *tidemark.Head, lowest, seq tidemark.SeqID) (tidemark.SeqID, error) {
+	kinds := entryKinds{counter: counter{view: c.view, number: source.Number}, user: c.kinds.user}
+	for end := max(lowest, seq-min(seq, maxCatchUpSteps)); seq > end; seq-- {
+		var m tidemark.Message
+		kind, _, err := kinds.of(seq)
+		if err == nil && kind == revisionEntry {
+			m, err = c.view.message(source.Timeline, source.Number, seq)
+		}
+		if unlessArchived(err) != nil && !isRefusedAsWithheld(err) { // a hint is not worth a fetch
+			return 0, err
+		}
+		if err != nil || kind != othersReaction && !isSuperseded(m.Revises) {
+			break
+		}
+		c.leftOut++
+	}
+	return seq, nil
+}
+
+func isSuperseded(r *tidemark.Revises) bool {
+	return r != nil && r.Superseded && !r.Redacted && !r.Lost
+}
+
 func (c *catchingUp) add(t *query.SyncTimeline, m *tidemark.Message) (err error) {
 	var previous tidemark.Digest
 	n := len(t.Messages)
@@ -223,6 +277,9 @@ func (c *catchingUp) add(t *query.SyncTimeline, m *tidemark.Message) (err error)
 	}
 	if n == 0 {
 		t.PreviousDigest = previous
+	}
+	if m.Source != nil {
+		c.begun[m.Source.Timeline] = true
 	}
 	t.Messages = append(t.Messages, *m)
 	t.CaughtUp.PreviousDigests = append(t.CaughtUp.PreviousDigests, previous)
