@@ -1,25 +1,25 @@
 var x=class extends Error{constructor(t,i,r){super(i,r);this.reason=t}reason;name="DeviceError"},ct=class extends x{constructor(e="\
-the user is signed out"){super("SIGNED_OUT",e)}};function K(s,e){return s instanceof x?s:new x(e,String(s),{cause:s})}var ve=()=>new x(
-"CLOSED","the device is closed"),ie=(s="the device is not connected")=>new x("OFFLINE",s);function Ne(s){let{reason:e,message:t}=K(
+the user is signed out"){super("SIGNED_OUT",e)}};function K(s,e){return s instanceof x?s:new x(e,String(s),{cause:s})}var ye=()=>new x(
+"CLOSED","the device is closed"),ie=(s="the device is not connected")=>new x("OFFLINE",s);function Be(s){let{reason:e,message:t}=K(
 s,"STORE");return{reason:e,message:t}}var Os=(s={})=>new x(s.title??"",`${s.title}: ${s.detail}`,{cause:s});function ut(s){
 throw s}function Ui(s,e=ut){try{return s()}catch(t){return e(K(t,"INVALID_ARGUMENT")),()=>{}}}var Ss={};function ue(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
-"";throw new x("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function ha(s,e,t){if(s?.byteLength===e)return new Uint8Array(
+"";throw new x("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function ma(s,e,t){if(s?.byteLength===e)return new Uint8Array(
 s);throw new x("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function Rs(s){return Ss.randomBytes?
-ha(Ss.randomBytes(s),s,"randomBytes"):(ue(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
+ma(Ss.randomBytes(s),s,"randomBytes"):(ue(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
 to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function Gt(){let s=Rs(16);return s[6]=s[6]&15|64,s[8]=s[8]&
 63|128,Array.from(s,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function Vt(s){
-if(Ss.sha256)return ha(await Ss.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
+if(Ss.sha256)return ma(await Ss.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
 hash)return e.hash("sha256",s,"buffer");let t=ue(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograp\
-hy");return new Uint8Array(await t.digest("SHA-256",s))}async function ma(){for(let s of["TextEncoder","atob","btoa"])ue(
-globalThis[s],s,"add a polyfill");Rs(1),await Vt(new Uint8Array(1))}var Zl,fa,X=s=>(Zl??=new(ue(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function ye(s){let e="";for(let t of typeof s==
+hy");return new Uint8Array(await t.digest("SHA-256",s))}async function fa(){for(let s of["TextEncoder","atob","btoa"])ue(
+globalThis[s],s,"add a polyfill");Rs(1),await Vt(new Uint8Array(1))}var Zl,pa,X=s=>(Zl??=new(ue(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function we(s){let e="";for(let t of typeof s==
 "string"?X(s):s)e+=String.fromCharCode(t);return btoa(e)}function Xn(s=""){let e=atob(s),t=new Uint8Array(e.length);for(let i=0;i<
 t.length;i++)t[i]=e.charCodeAt(i);return t}function Ot(s){return s.length/4*3-(s.endsWith("==")?2:s.endsWith("=")?1:0)}var Ps=s=>Xn(
-s.payload),Re=s=>(fa??=new(ue(globalThis.TextDecoder,"TextDecoder","add a polyfill")),fa.decode(Ps(s))),h=s=>Number(s??0),
-u=s=>h(s?.seq_id),L=(s="")=>s.split("#",1)[0]||s;function zt(s){let[e="",t=""]=/\.(\d+)/.exec(s)??[];return BigInt(Date.
+s.payload),Re=s=>(pa??=new(ue(globalThis.TextDecoder,"TextDecoder","add a polyfill")),pa.decode(Ps(s))),h=s=>Number(s??0),
+u=s=>h(s?.seq_id),A=(s="")=>s.split("#",1)[0]||s;function zt(s){let[e="",t=""]=/\.(\d+)/.exec(s)??[];return BigInt(Date.
 parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var R=s=>s?Date.parse(s):0;function z(s,e){for(let t=0,
 i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(t)-e.codePointAt(t);return s.
-length-e.length}var Je="tidemark.tags",Fi=16,ht="@all",Ni=s=>"@"+s,ce=s=>"thread/"+s,pa=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Pe=(s="")=>pa(
-/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function Kt(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=pa(
+length-e.length}var Je="tidemark.tags",Fi=16,ht="@all",Ni=s=>"@"+s,ce=s=>"thread/"+s,ga=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Pe=(s="")=>ga(
+/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function Kt(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=ga(
 t);return r&&X(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function Zn(s){if(s.length>Fi||new Set(s).size<s.length)
 return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||X(e).length>
 128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!Pe(e))return"mus\
@@ -29,36 +29,36 @@ return e?e.split(`
 `):[]}function Z(s){if(!s||s.source||s.revises)return[];let e=h(s.thread_seq_id),t=eo(e?Jt(s.attributes,e):s.attributes);
 return t.length===0||Zn(t)?[]:t}function Jt(s,e){let t=/^(thread|react|unreact)\/\d+/,i=Z({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ce(e)),{...s,[Je]:i.join(`
-`)}}var E=s=>Pe(Z(s).find(Pe)),B=s=>Kt(Z(s)[0]),Qe=s=>B(s)?.target??E(s),mt=(s,e)=>Z(s).some(t=>t===ht||t===Ni(e));var Cs="REVISION_CONFLICT",Q="DIVERGED",Qt="PARTICIPANTS_CHANGED",ft="INHERITED",we=s=>!s.reason&&(s.state==="queued"||s.
-state==="unknown"),Ye=s=>s.kind==="append"||s.kind==="edit",Yt=s=>!!s.restored&&Ye(s)&&we(s),Bi=s=>s.kind==="append"&&!B(
+`)}}var E=s=>Pe(Z(s).find(Pe)),B=s=>Kt(Z(s)[0]),Qe=s=>B(s)?.target??E(s),mt=(s,e)=>Z(s).some(t=>t===ht||t===Ni(e));var Cs="REVISION_CONFLICT",Q="DIVERGED",Qt="PARTICIPANTS_CHANGED",ft="INHERITED",ke=s=>!s.reason&&(s.state==="queued"||s.
+state==="unknown"),Ye=s=>s.kind==="append"||s.kind==="edit",Yt=s=>!!s.restored&&Ye(s)&&ke(s),Bi=s=>s.kind==="append"&&!B(
 s);var k={Background:0,Followed:1,OnScreen:2},M={NoDoubt:0,Suspected:1,Restored:2},Hi="tidemark.lifetime",As=100*365*86400,
-ga=(s="")=>/^[1-9]\d*$/.test(s)&&Number(s)<=As?Number(s):0;function re(s){return 1e3*ga(s.attributes?.[Hi])}var Xt=s=>ga(
+ba=(s="")=>/^[1-9]\d*$/.test(s)&&Number(s)<=As?Number(s):0;function re(s){return 1e3*ba(s.attributes?.[Hi])}var Xt=s=>ba(
 s.attributes?.["tidemark.timer"]),W=s=>Math.max(s.floor,(s.expired??0)+1),Wi=["everything","mentions","named-mentions","\
-nothing"],Ds=s=>!/^(inbox\/|settings\/|_)/.test(s),ba=["newest","attributes","role","left","joinedMillis","hidden","hidd\
+nothing"],Ds=s=>!/^(inbox\/|settings\/|_)/.test(s),va=["newest","attributes","role","left","joinedMillis","hidden","hidd\
 enAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt","lostAfterMillis","b\
 ytes","pruned","muted","mutedUntilMillis","pinned","markedUnread","dialogAttributes","dialog","unsent","attempted","unre\
 adMentions","nextMention","unsentTags","selections","expired","expiredMillis","collapsedThreads","unreadReplies","unread\
 Threads","threads","mainLine","mainOnly","unsentRead","unsentFollows","revived","hiddenTo","direct","newestBlocked","not\
 ificationLevel","timerSeconds","timers","blanks","blankMillis","unsummed","termless","channel","quietReactions","reactio\
-nKeys","reactionsPerUser","quietRun"],St="tidemark.silent";function ke(s,e=0){return{id:s,priority:k.Background,intervals:[],
+nKeys","reactionsPerUser","quietRun"],St="tidemark.silent";function xe(s,e=0){return{id:s,priority:k.Background,intervals:[],
 floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,counted:e,stale:!1,consumed:e,activityMillis:0,
 doubt:M.NoDoubt,listed:!1,fromNow:!1}}function y(s,e,t){if(!s)throw new x("INVALID_ARGUMENT",`${e} ${t}`)}function Ce(s,e,t){y(typeof e=="string"&&!/\p{Cs}/u.
 test(e),s,"must be valid Unicode"),y(X(e).length<=t,s,`must have at most ${t} bytes`)}function $i(s,e,t){y(/^\P{Cc}+$/u.
-test(e),s,"must not be empty, or contain control characters"),Ce(s,e,t)}var Be=s=>$i("timeline",s,320),va=s=>/^[^\p{Cc}\p{Cs}]+$/u.
+test(e),s,"must not be empty, or contain control characters"),Ce(s,e,t)}var He=s=>$i("timeline",s,320),ya=s=>/^[^\p{Cc}\p{Cs}]+$/u.
 test(s)&&X(s).length<=320,to=s=>/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(s)&&!isNaN(Date.parse(
 s));function G(s,e){y(Number.isSafeInteger(e)&&e>=0,s,"must be a whole number, and not negative")}function Gi(s){$i("use\
-r",s,255),y(!/#|^_|^role:/.test(s),"user",'must not contain "#", or begin with "_" or "role:"')}function ya({user:s,device:e,
+r",s,255),y(!/#|^_|^role:/.test(s),"user",'must not contain "#", or begin with "_" or "role:"')}function wa({user:s,device:e,
 maxBehind:t=0,maxStoreBytes:i=0}){Gi(s),$i("device",e,64),$i("user#device",`${s}#${e}`,255),G("maxBehind",t),G("maxStore\
-Bytes",i)}function wa(s){let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;
-Be(i),$i("message_id",t,255),Ce("type",n??"",255),y(Ot(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
+Bytes",i)}function ka(s){let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;
+He(i),$i("message_id",t,255),Ce("type",n??"",255),y(Ot(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
 entries(a??{}).flat();for(let j of[...c,c.join("")])Ce("attributes",j,4096);y(a?.[""]===void 0,"attributes","must not ha\
 ve an empty key"),Rt("tags",eo(a));let m=e==="append"&&a?.[St]!==void 0;y(m||!B(s),"tags","has a reaction, which must be\
  a silent append"),y(!d||to(d),"client_time","must be in RFC 3339"),G("target",r);let b=e==="edit"||e==="recall",v=b?r>0:
 (e==="append"||e==="leave")&&r===0;y(v,"kind","must be append or leave without a target, or edit or recall with one");let _=s.
 timerSeconds??0;y(_!==s.timerSeconds||Bi(s),"timerSeconds","goes with an append that is no reaction"),G("timerSeconds",_),
 y(_<=As,"timerSeconds","must be at most "+As),l!==void 0&&(y(b,"expectedRevision","goes with an edit or a recall only"),
-G("expectedRevision",l))}function Rt(s,e){let t=Zn(e);y(!t,s,t??"")}function ka(s,e,t){Be(s),Ce("type",e,255),y(Ot(t)<=16384,
-"payload","must have at most 16 KiB")}var xa={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
+G("expectedRevision",l))}function Rt(s,e){let t=Zn(e);y(!t,s,t??"")}function xa(s,e,t){He(s),Ce("type",e,255),y(Ot(t)<=16384,
+"payload","must have at most 16 KiB")}var Ta={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
 AppendRequest",ack:"AckRequest",sync:"SyncRequest",revise:"ReviseRequest",read:"ReadRequest",verify:"VerifyRequest",list_cursors:"\
 ListCursorsRequest",signal:"SignalRequest",watch:"Watch",set_participants:"SetParticipantsRequest",list_participants:"Li\
 stParticipantsRequest",update_dialogs:"UpdateDialogsRequest",list_dialogs:"ListDialogsRequest",sync_dialogs:"SyncDialogs\
@@ -110,24 +110,24 @@ uint64"},Mark:{timeline:"string",stored_seq_id:"uint64",read_seq_id:"uint64",mai
 uint64",last:"uint64"},CatchUp:{last_seq_id:"uint64",skip_above:"uint64",newest_stored:"Timestamp"},ConsistencyLinearizable:{},
 ConsistencySession:{position:"base64"},ConsistencyLocal:{max_staleness_millis:"uint64"},TagMark:{tag:"string",read_seq_id:"\
 uint64"}};var io=524256,Ls=(s,e)=>t=>typeof t!="object"&&(s?/^-?(0|[1-9]\d*)$/:/^(0|[1-9]\d*)$/).test(String(t))&&Math.abs(Number(
-t))<=2**e-1,Ta=s=>e=>typeof e=="string"&&s.test(e);function ec(s){if(!Ta(/^([A-Za-z\d+/]*|[\w-]*)={0,2}$/)(s))return!1;let e=s.
+t))<=2**e-1,_a=s=>e=>typeof e=="string"&&s.test(e);function ec(s){if(!_a(/^([A-Za-z\d+/]*|[\w-]*)={0,2}$/)(s))return!1;let e=s.
 length%4;return s.endsWith("=")?e===0:e!==1}var tc={string:s=>typeof s=="string",bool:s=>typeof s=="boolean",base64:ec,uint32:Ls(
-!1,32),uint64:Ls(!1,64),int32:Ls(!0,31),int64:Ls(!0,63),Timestamp:s=>typeof s=="string"&&to(s),Duration:Ta(/^-?\d+(\.\d{1,9})?s$/)};
+!1,32),uint64:Ls(!1,64),int32:Ls(!0,31),int64:Ls(!0,63),Timestamp:s=>typeof s=="string"&&to(s),Duration:_a(/^-?\d+(\.\d{1,9})?s$/)};
 function so(s,e){return y(Object.prototype.toString.call(e)==="[object Object]",s,"must be an object"),Object.entries(e).
-filter(([,t])=>t!==void 0)}function Es(s,e,t){let i=t instanceof Date?t.toJSON():t,r=xa[e];if(e.endsWith("[]")){y(Array.
+filter(([,t])=>t!==void 0)}function Es(s,e,t){let i=t instanceof Date?t.toJSON():t,r=Ta[e];if(e.endsWith("[]")){y(Array.
 isArray(i),s,"must be an array");for(let n of i)Es(s,e.slice(0,-2),n)}else if(e.endsWith("{}"))for(let[n,o]of so(s,i))Ce(
 s,n,io),Es(`${s}.${n}`,e.slice(0,-2),o);else if(r)for(let[n,o]of so(s,i)){let a=r[n.replace(/[A-Z]/g,d=>"_"+d.toLowerCase())];
 y(typeof a=="string",n,`is no field of ${s}`),o!==null&&Es(`${s}.${n}`,a,o)}else{let n=tc[e]?.(i)??(typeof i=="number"||
 e.split("|").includes(i));y(n&&typeof i!="bigint",s,"must be of the type "+e),typeof i=="string"&&Ce(s,i,io)}}function ro(s){
 let e=so("request",s).filter(([,t])=>t!==null).map(([t])=>t);for(let t of e)y(!/^(hello|frames|report|history|after)$/.test(
 t),t,"is the device's to send");Es("request","DeviceFrame",s),y(e.filter(t=>!/^(id$|accept)/.test(t)).length===1,"reques\
-t","must have exactly one call"),y(X(JSON.stringify(s)).length<=io,"request","must have less than 512 KiB of JSON")}var Zt={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Ae="a",qs="b",Is=s=>"t"+s,He=(s,e)=>`m${s}${Us(e)}`,pt=(s,e)=>`s${s}${Us(e)}`,js=(s,e)=>`i${s}${Us(e)}`,zi=s=>"p"+
+t","must have exactly one call"),y(X(JSON.stringify(s)).length<=io,"request","must have less than 512 KiB of JSON")}var Zt={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Ae="a",qs="b",Is=s=>"t"+s,We=(s,e)=>`m${s}${Us(e)}`,pt=(s,e)=>`s${s}${Us(e)}`,js=(s,e)=>`i${s}${Us(e)}`,zi=s=>"p"+
 s,no=s=>"o"+Us(s),Us=s=>s.toString(16).padStart(16,"0");async function ne(s,e,t){return(await s.scan(e,t)).map(([i,r])=>{
 try{let n=JSON.parse(r);if(n?.constructor!==Object)throw new TypeError("no object");return n}catch(n){throw gt(`the reco\
 rd ${JSON.stringify(i)} cannot be read`,n)}})}function gt(s,e){return new x("CORRUPT","the local store is damaged: "+s,{
-cause:e})}var Fs=()=>new x("NEWER","the local store was written by a newer version");async function _a(s,e,t,i=!1){let[r]=await ne(
+cause:e})}var Fs=()=>new x("NEWER","the local store was written by a newer version");async function Ma(s,e,t,i=!1){let[r]=await ne(
 s,Ae,Ae),n=r??{layout:t.length,reader:e,history:""},o=()=>({deletes:[],puts:new Map([[Ae,JSON.stringify(n)]])});if(r||await s.
-commit(o()),i?L(n.reader)!==L(e):n.reader!==e)throw new x("OTHER_ACCOUNT","the local store belongs to another account: "+
+commit(o()),i?A(n.reader)!==A(e):n.reader!==e)throw new x("OTHER_ACCOUNT","the local store belongs to another account: "+
 n.reader);if(!(n.layout>=0&&n.layout<=t.length))throw Fs();for(let a of t.slice(n.layout)){n.layout++;let d=o();await a(
 s,d),await s.commit(d)}return n}var ei=s=>s.commit({deletes:[["","\uFFFF"]],puts:new Map}),Vi=class{#e=new Map;#t=[];async scan(e,t){
 return this.#t.slice(this.#i(e),this.#i(t+"\0")).map(i=>[i,this.#e.get(i)])}async commit(e){for(let[t,i]of e.deletes){let r=this.#i(
@@ -137,7 +137,7 @@ Ns=s=>`${s?.cluster_id??""}/${s?.epoch??0}`;function Bs({history:s}){let[,e,t]=/
 epoch:Number(t)}:void 0}var ti=class{#e;#t=new Map;note(e,t){if(e==="watch"&&(this.#e=t),e!=="follow"&&e!=="followAgain"&&e!=="forget")return;let[
 i,r=k.Background]=t;r===k.Background?this.#t.delete(i):this.#t.set(i,r)}repeat(e){let t=[...this.#t].map(i=>e.run("follo\
 wAgain",...i));this.#e&&t.push(e.run("watch",...this.#e));for(let i of t)i.catch(()=>{})}};var ic=()=>new x("SUSPENDED","the device is suspended"),ii=class{constructor(e,t,i){this.open=t;this.store=i;this.#s=e}open;store;#e=new Set;#t=new Map;#i=new ti;#s;#r=Zt;#n=!1;#o;#a=!1;#d=!1;suspending;#l;get clockOffset(){
-return(this.#s??this.#r).clockOffset}get#h(){return this.#r.suspended?ic():ve()}async run(e,...t){for(;this.#l;)await this.#l;
+return(this.#s??this.#r).clockOffset}get#h(){return this.#r.suspended?ic():ye()}async run(e,...t){for(;this.#l;)await this.#l;
 if(e==="logout"){if(this.#a||!this.#s)return this.#b(()=>this.#f());this.#d=!0}if(this.#s){let i=await this.#s.run(e,...t);
 return this.#i.note(e,t),i}if(e!=="setOnline"||!this.#r.suspended)throw this.#h;this.#o=!!t[0]}observe(e,t,i){let r={query:e,
 observer:t,refused:i},n=!1,o=a=>{this.#p(r,a),this.#e.add(r)};return this.#l?this.#u(()=>n||o(ut)):o(),()=>{n=!0,this.#e.
@@ -149,20 +149,20 @@ try{await this.#c(!1)}finally{this.#g({phase:"offline",error:void 0,suspended:!0
 async()=>{if(await this.#m(!0),this.#s)return;await this.#c(!0);let e=this.#o,t=await this.open(e===void 0?this.#n:!e).catch(
 async i=>{throw await this.#c(!1),i});this.#s=t,e===t.offline&&t.run("setOnline",e).catch(()=>{}),this.#i.repeat(t),this.#t.
 forEach((i,r)=>t.consume(r,i));for(let i of this.#e)this.#p(i,ut)})}async#m(e){let{phase:t,error:i}=this.#s?.status??this.#r;
-if(this.#d)throw ve();if(t==="failed")throw await this.#c(e),new x(i.reason,i.message)}async#c(e){e===this.#a&&(this.#a=
+if(this.#d)throw ye();if(t==="failed")throw await this.#c(e),new x(i.reason,i.message)}async#c(e){e===this.#a&&(this.#a=
 !0,await(e?this.store?.reacquire?.():this.store?.release?.()),this.#a=!e)}async#f(){if(await this.#c(!0),this.#s)return this.#s.
 run("logout");await(this.store?ei(this.store):(await this.open(!0)).run("logout")),this.#y()}#y(){this.#d=!0,this.#g({phase:"\
-failed",error:Ne(ve()),suspended:!1})}#g(e){this.#r={...this.#r,...e};for(let t of this.#e)this.#p(t)}#p(e,t){let i=this.#s,
+failed",error:Be(ye()),suspended:!1})}#g(e){this.#r={...this.#r,...e};for(let t of this.#e)this.#p(t)}#p(e,t){let i=this.#s,
 {query:r,refused:n=t}=e,o=d=>{this.#s===i&&this.#e.has(e)&&e.observer(d)},a=d=>{this.#s===i&&queueMicrotask(()=>this.#e.
 delete(e)&&n(d))};if(e.detach=i?.observe(r,o,n&&a),!i){if(r.of==="synced")return a(this.#h);r.of==="status"&&queueMicrotask(
 ()=>o(this.#r)),this.#r.suspended&&(r.of==="presence"&&queueMicrotask(()=>o({})),r.of==="typing"&&queueMicrotask(()=>o([])))}}async#u(e){
 for(;this.#l;)await this.#l;return e()}#b(e){return this.#u(()=>{let t=e().catch(r=>Promise.reject(K(r,"STORE"))),i=()=>this.#l=
-void 0;return this.#l=t.then(i,i),t})}};var oo="typing",ao="typing.stop",Ma=2e3,Oa=2*Ma,Hs=class{constructor(e){this.changed=e}changed;#e=new Map;of(e){return[...this.#e.
+void 0;return this.#l=t.then(i,i),t})}};var oo="typing",ao="typing.stop",Oa=2e3,Sa=2*Oa,Hs=class{constructor(e){this.changed=e}changed;#e=new Map;of(e){return[...this.#e.
 get(e)?.keys()??[]].sort(z)}start(e,t){let i=this.#e.get(e)??new Map;i.has(t)||this.changed(e),clearTimeout(i.get(t)),i.
-set(t,setTimeout(()=>this.stop(e,t),Oa)),this.#e.set(e,i)}stop(e,t){let i=this.#e.get(e);i?.has(t)&&(clearTimeout(i.get(
+set(t,setTimeout(()=>this.stop(e,t),Sa)),this.#e.set(e,i)}stop(e,t){let i=this.#e.get(e);i?.has(t)&&(clearTimeout(i.get(
 t)),i.delete(t),i.size===0&&this.#e.delete(e),this.changed(e))}clear(){for(let[e,t]of this.#e)for(let i of t.keys())this.
-stop(e,i)}},Ws=class{#e=new Map;next(e,t){let i=Date.now();for(let[r,n]of this.#e)(i<n||i>=n+Oa)&&this.reset(r);if(!t)return this.#e.
-delete(e)?ao:void 0;if(!(i<(this.#e.get(e)??-1/0)+Ma))return this.#e.set(e,i),oo}reset(e){this.#e.delete(e)}};function xe(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
+stop(e,i)}},Ws=class{#e=new Map;next(e,t){let i=Date.now();for(let[r,n]of this.#e)(i<n||i>=n+Sa)&&this.reset(r);if(!t)return this.#e.
+delete(e)?ao:void 0;if(!(i<(this.#e.get(e)??-1/0)+Oa))return this.#e.set(e,i),oo}reset(e){this.#e.delete(e)}};function Te(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
 r}function si(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var ri=s=>!s.source&&!!s.revises,De=s=>!s.revises&&
 !s.silent,Pt=(s,e)=>!!s.threads&&E(e)>0,Ct=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,At=(s,e)=>!B(
 e)&&(!s.tag||Z(e).includes(s.tag))&&!(s.withoutReplies&&E(e)),$s=(s,e)=>e.kind!=="append"||At(s,e);var lo=3e3,sc=5e3,co=1e4,rc=3e4,nc=4,oc=8192,ac=32,dc=4,lc=6e4,Gs=class{factor=1;#e=0;allows(e,t=0){return this.factor*(e+
@@ -178,13 +178,13 @@ if(this.#n==="pinged")return;this.#n==="idle"&&(this.#o=Date.now());let e=this.#
 "pinged",this.#m(this.watched.pongTime()??e)}#m(e){let t=[...this.#e.values()].reduce((o,a)=>o+a,this.#t+this.#i),i=this.
 patience.allows(e,t),r=Date.now()+i,n=()=>{this.patience.ranOut(),this.watched.silent()};if(i===0)return n();this.#c(i,()=>Date.
 now()>r+1e3?this.#c(1e3,n):n())}#c(e,t){clearTimeout(this.#a),this.#a=setTimeout(t,e)}};var ni="NOT_ATTEMPTED";function q(s){return!s||s.title===ni?!0:s.retry_after_millis!==void 0||(s.status??0)>=500||s.status===
-401}var We=s=>s?.title==="UPGRADE_INCOMPLETE"||s?.status===501,Dt=s=>!!s&&q(s)&&(s.retry_after_millis===void 0||s.title===
-"OUTCOME_UNKNOWN");function Sa(s,e){let t=[s].flat(),i=o=>/^(https|wss):/.test(o),r=Math.floor(Math.random()*t.length),n;return o=>{let a=t[r++%
+401}var Le=s=>s?.title==="UPGRADE_INCOMPLETE"||s?.status===501,Dt=s=>!!s&&q(s)&&(s.retry_after_millis===void 0||s.title===
+"OUTCOME_UNKNOWN");function Ra(s,e){let t=[s].flat(),i=o=>/^(https|wss):/.test(o),r=Math.floor(Math.random()*t.length),n;return o=>{let a=t[r++%
 t.length].replace(/\/$/,""),d=n&&(i(n)||!i(a))?n:a;return n=void 0,e(d,{frame(l){n=l.goodbye?.metadata?.elsewhere??n,o.frame(
 l)},closed:l=>o.closed(l)})}}var zs=new WeakMap,Lt=class extends x{constructor(){super("OFFLINE","the stream has to be o\
 pened again")}};var Et=class extends x{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}problem},cc=3e5,Ks=8,uc=8,
-Ra=2**40,Js=class{constructor(e,t,i){this.options=e;this.owner=t;this.#a=new Vs(i,{probe:()=>this.probe(),pongTime:()=>this.#r?.
-pongTime,silent:()=>this.end(ie("the gateway is silent"))}),this.#y().catch(r=>this.end(r))}options;owner;#e=new Set;#t=new Map;#i=[];#s=[];#r;#n=!1;#o=Ra;#a;#d=[];#l=0;#h=0;#m=0;#c;#f;welcome={};welcomed=!1;upgraded=!1;async#y(){
+Pa=2**40,Js=class{constructor(e,t,i){this.options=e;this.owner=t;this.#a=new Vs(i,{probe:()=>this.probe(),pongTime:()=>this.#r?.
+pongTime,silent:()=>this.end(ie("the gateway is silent"))}),this.#y().catch(r=>this.end(r))}options;owner;#e=new Set;#t=new Map;#i=[];#s=[];#r;#n=!1;#o=Pa;#a;#d=[];#l=0;#h=0;#m=0;#c;#f;welcome={};welcomed=!1;upgraded=!1;async#y(){
 let{user:e,device:t,appVersion:i,dial:r}=this.options,n=await this.options.token?.();if(this.#n)return;this.#r=r({frame:a=>this.#u(
 a),closed:a=>this.end(a)});let o={user:e,device:t,token:n,app_version:i};zs.set(o,async()=>{this.upgraded=!0,this.#n||await this.
 owner.upgraded()}),this.#b({hello:o},a=>{if(!a.welcome)return this.end(ie("the gateway has sent no welcome"));this.welcome=
@@ -200,7 +200,7 @@ this.#b({watch:{...e,merge_receipts:this.welcome.merges_receipts||void 0}},({pro
 now();this.#d.push(this.#b({ping:{}},({pong:t={}})=>this.#x(e,t))),this.#d.length>uc&&this.#t.delete(this.#d.shift())}#u(e){
 if(this.#n||(this.#a.heard(e),this.#l=Date.now(),e.coming_bytes))return;if(((e.problem??e.report_failed?.problem)?.status??
 0)>=500&&(this.#m=0),e.goodbye){for(let{id:r}of this.#s)this.owner.frame({id:r,problem:{title:ni}});return this.#M(e.goodbye)}
-let t=h(e.id);if(t<Ra)return this.owner.frame(e);let i=this.#t.get(t);this.#t.delete(t),i?.(e)}#b(e,t){let i=++this.#o;return this.#t.
+let t=h(e.id);if(t<Pa)return this.owner.frame(e);let i=this.#t.get(t);this.#t.delete(t),i?.(e)}#b(e,t){let i=++this.#o;return this.#t.
 set(i,t),this.send({...e,id:String(i)}),i}#w(e,t){if(this.#n)return;let i=setTimeout(()=>this.#e.delete(i)&&t(),Math.min(
 e,2**31-1));this.#e.add(i)}#M(e){let t=this.welcomed&&e.title==="INVALID_ARGUMENT"?this.#i.splice(0,Ks):[];for(let i of t)
 i.reject(new Et(e));this.end(new Et(t.length>0?{...e,retry_after_millis:0}:e))}#k(e){let t=Date.now(),i=t-Math.min(this.#l,
@@ -210,7 +210,7 @@ clockStep??1,n=Math.round(h(t.clock_millis)+r/2-e-i),o=Math.ceil(i+r/2)+1,a=this
 h(t.clock_millis)&&(!a||o<=a.clockError||d)&&(this.#c={clockOffset:n,clockError:o}),this.#m=t.cluster_available?Date.now():
 0,this.owner.pong(!!t.cluster_available,this.#c)}#_({expires_in_millis:e}){let{token:t}=this.options;if(e===void 0||!t)return;
 let i=h(e)/2,r=o=>this.#_(o?.welcome??{expires_in_millis:String(i)}),n=async()=>this.#b({renew:await t()},r);this.#w(Math.
-max(i,100),()=>n().catch(()=>r()))}};var hc=1e3,Pa=3e4,Qs=class{constructor(e,t){this.options=e;this.subscriber=t;let{signal:i}=this.#a;globalThis.addEventListener?.(
+max(i,100),()=>n().catch(()=>r()))}};var hc=1e3,Ca=3e4,Qs=class{constructor(e,t){this.options=e;this.subscriber=t;let{signal:i}=this.#a;globalThis.addEventListener?.(
 "online",()=>this.#d(!0),{signal:i}),globalThis.addEventListener?.("offline",()=>this.#d(!1),{signal:i});let r=()=>document.
 hidden?t.suspending():this.#l();globalThis.document?.addEventListener("visibilitychange",r,{signal:i});let n={signal:i,capture:!0};
 globalThis.document?.addEventListener("freeze",()=>t.suspending(),n),globalThis.addEventListener?.("pagehide",()=>t.suspending(),
@@ -230,23 +230,23 @@ token&&t},{upgraded:()=>this.subscriber.connected(i),welcomed:()=>{this.#c({phas
 receiptsOnScreen:i.upgraded}),i.upgraded||this.subscriber.connected(i),this.#s&&i.watch(this.#s)},frame:r=>this.subscriber.
 frame(r),watched:(r,n)=>this.subscriber.watched(r,n),pong:(r,n)=>{this.#c({clusterAvailable:r}),n&&this.subscriber.measured(
 n)},ended:r=>{if(this.#e=this.#s=void 0,(i.welcomed||i.upgraded)&&this.subscriber.disconnected(),r instanceof Lt&&i.welcomed)
-return this.#f();i.welcomed||(this.#o||=i.dialled&&!(r instanceof Et)),Date.now()-e>Pa&&(this.#i=0),this.#y(r)}},this.#r);
+return this.#f();i.welcomed||(this.#o||=i.dialled&&!(r instanceof Et)),Date.now()-e>Ca&&(this.#i=0),this.#y(r)}},this.#r);
 this.#e=i}#y(e){if(e instanceof ct)return this.#m("stopped",e);let t=e instanceof Et?e.problem:void 0;if(t?.title==="REP\
 LACED"&&this.#o)this.#o=!1;else if(!q(t)||t?.status===401&&!this.options.token)return this.#m("stopped",e);let i=Math.random()*
-Math.min(hc*2**this.#i++,Pa);this.#m("connecting",e),this.#t=setTimeout(()=>this.#f(),t?.retry_after_millis??i)}};var p=(s,e=Number.MAX_SAFE_INTEGER)=>({first:s,last:e}),P=s=>p(s,s);function w(s,e){for(let t=0,i=s.length;t<i;){let r=t+
+Math.min(hc*2**this.#i++,Ca);this.#m("connecting",e),this.#t=setTimeout(()=>this.#f(),t?.retry_after_millis??i)}};var p=(s,e=Number.MAX_SAFE_INTEGER)=>({first:s,last:e}),P=s=>p(s,s);function w(s,e){for(let t=0,i=s.length;t<i;){let r=t+
 i>>>1,n=s[r];if(n.last<e)t=r+1;else if(n.first>e)i=r;else return n}}function uo(s,e){return e.last<e.first||(w(s,e.first)?.
 last??-1)>=e.last}function C(s,e){if(e.last<e.first)return s;let t=[],i=[];for(let r of s)r.last+1<e.first?t.push(r):r.first>
 e.last+1?i.push(r):e=p(Math.min(r.first,e.first),Math.max(r.last,e.last));return[...t,e,...i]}function T(s,e){if(e.last<
 e.first)return s;let t=[];for(let i of s)i.first<e.first&&t.push(p(i.first,Math.min(i.last,e.first-1))),i.last>e.last&&t.
 push(p(Math.max(i.first,e.last+1),i.last));return t}function Ys(s,e){let t=[],i=0;for(let r of s){let{first:n}=r;for(let o;(o=
 e[i])&&o.first<=r.last&&(o.first>n&&t.push(p(n,o.first-1)),n=Math.max(n,o.last+1),!(n>r.last));i++);n<=r.last&&t.push(p(
-n,r.last))}return t}function Te(s,e){return s.map(t=>p(Math.max(t.first,e.first),Math.min(t.last,e.last))).filter(t=>t.first<=
-t.last)}function Ca(s,e,t){for(let i of[...Te(s,p(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
+n,r.last))}return t}function _e(s,e){return s.map(t=>p(Math.max(t.first,e.first),Math.min(t.last,e.last))).filter(t=>t.first<=
+t.last)}function Aa(s,e,t){for(let i of[..._e(s,p(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
 i.first}return 1}var Ki="tidemark.salt",mc=/^[A-Za-z0-9_-]{22}$/;function he(s){if(!mc.test(s.attributes?.[Ki]??""))return s;let e={...s.
-attributes};return delete e[Ki],{...s,attributes:e}}function Aa(s){return s.kind==="arrived"?{...s,new:he(s.new)}:s.kind===
+attributes};return delete e[Ki],{...s,attributes:e}}function Da(s){return s.kind==="arrived"?{...s,new:he(s.new)}:s.kind===
 "revised"?{...s,old:he(s.old),new:he(s.new)}:"operation"in s?{...s,operation:he(s.operation)}:s}var fc=256,Xs=class{constructor(e){this.access=e}access;handlers=new Map;#e=new Set;wake({id:e,consumed:t,complete:i}){for(let[
 r,n]of this.handlers)!e.startsWith(r)||t>=i||this.#e.has(e)||(this.#e.add(e),this.#t(e,n).catch(()=>this.#e.delete(e)))}async#t(e,t){
-let[i,r,n]=await this.access.look(async o=>{let a=o.timeline(e)??ke(e),d=Math.min(Math.max(a.consumed,W(a)-1)+fc,a.complete);
+let[i,r,n]=await this.access.look(async o=>{let a=o.timeline(e)??xe(e),d=Math.min(Math.max(a.consumed,W(a)-1)+fc,a.complete);
 return[a.consumed,d,await o.messages(e,p(a.consumed+1,d))]});for(let o of n)for(;!this.access.ended()&&!await pc(t,o);)await new Promise(
 a=>setTimeout(a,1e3));await this.access.write((o,a)=>(this.#e.delete(e),o.markConsumed(a,e,i,r)))}};async function pc(s,e){
 try{return await s(he(e)),!0}catch{return!1}}var oi=class{constructor(e,t,i){this.field=e;this.limit=t;this.unit=i}field;limit;unit;#e=new Map;#t=new Map;all=new Set;check(e,t){
@@ -255,7 +255,7 @@ i.size+r.size;y(n<=this.limit,this.field,`would have ${n} ${this.unit} on this d
 this.#i(e,-1),t.length>0?this.#e.set(e,[...new Set(t)]):this.#e.delete(e),this.#i(e,1)}#i(e,t){for(let i of this.of(e)){
 let r=(this.#t.get(i)??0)+t;this.#t.set(i,r),this.all.add(i),!(r>0)&&(this.#t.delete(i),this.all.delete(i))}}of(e){return this.#e.
 get(e)??[]}};var Zs=class{constructor(e,t){this.timeline=e;this.changed=t}timeline;changed;open=!1;nextPage="";#e=new Map;#t=0;#i=!1;counts;#s;byUser(){
-if(!this.#i)return;let e=new Map;for(let[t,{delivered:i,read:r}]of this.#e){let n=L(t),o=e.get(n)??{delivered:0,read:0};
+if(!this.#i)return;let e=new Map;for(let[t,{delivered:i,read:r}]of this.#e){let n=A(t),o=e.get(n)??{delivered:0,read:0};
 t===n&&(o.read=r),o.delivered=Math.max(o.delivered,i,o.read),e.set(n,o)}return Object.fromEntries(e)}take({reader:e="",delivered_seq_id:t,
 read_seq_id:i,log_index:r}){let n=h(r);e.endsWith("#tidemark.hidden")||n<(this.#e.get(e)?.logIndex??0)||(this.#e.set(e,{
 delivered:h(t),read:h(i),logIndex:n}),this.#i=!0,this.changed())}count(e){if(this.clear(),!!e.read?.length){this.counts=
@@ -274,21 +274,21 @@ t))}sent({id:e,open:t,subscribe:i,unsubscribe:r}){for(let n of t?.close??[])this
 timelines??[])this.#r(n),this.#i.add(n);if(t){let n=t.follow.timeline;this.#i.delete(n),this.#t.set(e,n),this.of(n).restart(
 !0)}return!!(t??i??r)}received({id:e,opened:t,ended:i}){let r=this.#t.get(e)??i?.metadata?.timeline;return r?(this.#t.delete(
 e),t?t.next_page_token&&this.find(r)?.open&&(this.of(r).nextPage=t.next_page_token):this.#r(r),!0):!1}#r(e){this.#i.delete(
-e),this.find(e)?.open&&this.of(e).restart(!1)}};var gc=64,bc=262144,Da=(s,e,t)=>`${s}
+e),this.find(e)?.open&&this.of(e).restart(!1)}};var gc=64,bc=262144,La=(s,e,t)=>`${s}
 ${e}
-${L(t)}`,tr=class{constructor(e){this.changed=e}changed;#e=new Map;take(e){switch(e.kind){case"history_changed":return this.#e.
+${A(t)}`,tr=class{constructor(e){this.changed=e}changed;#e=new Map;take(e){switch(e.kind){case"history_changed":return this.#e.
 clear();case"diverged":case"deleted":case"left":return this.#t(`${e.timeline}
 `);case"revised":return this.#t(`${e.timeline}
 ${u(e.new)}
 `);case"news":e.frame.signal?.type==="tidemark.stream"&&this.#i(e.frame.signal)}}over({timeline:e,messages:t,blocked:i}){
-let r;for(let n of t){let o=this.#e.get(Da(e.id,u(n),n.sender));!o||n.revision||i?.includes(u(n))||(r??={},r[u(n)]=Re({payload:ye(
+let r;for(let n of t){let o=this.#e.get(La(e.id,u(n),n.sender));!o||n.revision||i?.includes(u(n))||(r??={},r[u(n)]=Re({payload:we(
 o)}).replace(/\uFFFD$/,""))}return r}#t(e){for(let t of this.#e.keys())t.startsWith(e)&&this.#e.delete(t)}#i(e){let t=Ps(
-e),i=/^(\d+) (\d+) /.exec(String.fromCharCode(...t.subarray(0,32))),r=e.timelines?.[0];if(!i||!r)return;let n=Da(r,Number(
+e),i=/^(\d+) (\d+) /.exec(String.fromCharCode(...t.subarray(0,32))),r=e.timelines?.[0];if(!i||!r)return;let n=La(r,Number(
 i[1]),e.sender),o=this.#e.get(n)??new Uint8Array,a=t.subarray(i[0].length),d=Number(i[2]),l=d+a.length;if(d>o.length||l<=
 o.length||l>bc)return;let c=new Uint8Array(l);c.set(a,d),c.set(o),this.#e.delete(n),this.#e.set(n,c),this.#e.size>gc&&this.#e.
-delete(this.#e.keys().next().value),this.changed(r)}};var vc=1024,La=32,ir=s=>/^(presence|typing|receipts|shown)$/.test(s.of),yc=JSON.stringify({presence:[],receipts:[]}),ai=class{constructor(e,t){
-this.user=e;this.source=t}user;source;shown=new oi("the screen",La,"conversations");#e=new oi("presence",vc,"users");#t=new oi(
-"receipts",La,"timelines");#i=new Set;#s=new Set;#r=new Map;#n=new Hs(e=>this.#p(t=>t.of==="typing"&&t.timeline===e));#o=new er(
+delete(this.#e.keys().next().value),this.changed(r)}};var vc=1024,Ea=32,ir=s=>/^(presence|typing|receipts|shown)$/.test(s.of),yc=JSON.stringify({presence:[],receipts:[]}),ai=class{constructor(e,t){
+this.user=e;this.source=t}user;source;shown=new oi("the screen",Ea,"conversations");#e=new oi("presence",vc,"users");#t=new oi(
+"receipts",Ea,"timelines");#i=new Set;#s=new Set;#r=new Map;#n=new Hs(e=>this.#p(t=>t.of==="typing"&&t.timeline===e));#o=new er(
 e=>this.#p(t=>t.of==="receipts"&&t.timeline===e));#a=new tr(e=>this.source.overlayChanged?.(e));#d;#l=!1;observe(e,t){let i={
 query:e,observer:t},r=e.of==="presence"?[]:[e.timeline];return this.#c(i,e.of==="presence"?e.users:[],e.of==="receipts"?
 r:[],r),this.#s.add(i),this.#u(i),()=>{this.#s.delete(i)&&this.#c(i,[],[],[])}}watch(e,[t,i]){let r=new Set(this.#e.of(e));
@@ -299,13 +299,13 @@ e??this.#r.keys());for(let r of this.#r.keys())i.has(r)||this.#r.delete(r);this.
 find(r)?.counts&&this.#m({timeline:r});this.#f()}sent(e){this.#d&&this.#o.sent(e)&&this.#f()}received(e){this.#o.received(
 e)&&this.#f();let t=e.opened?.receipt_counts?.timeline;if(t&&this.#d?.watched.includes(t)&&(this.#o.of(t).nextPage=""),!e.
 presence)return;let{user:i="",devices:r=0}=e.presence;this.#r.set(i,r),this.#p(n=>n.of==="presence"&&n.users.includes(i))}take(e){
-if(this.#a.take(e),e.kind==="arrived"&&!e.new.silent&&this.#n.stop(e.timeline,L(e.new.sender)),(e.kind==="history_change\
+if(this.#a.take(e),e.kind==="arrived"&&!e.new.silent&&this.#n.stop(e.timeline,A(e.new.sender)),(e.kind==="history_change\
 d"||e.kind==="diverged"||e.kind==="deleted")&&(this.#o.clear("timeline"in e?e.timeline:void 0),this.#f()),e.kind!=="news"||
 !this.#d)return;let{receipt:t,signal:i,receipt_counts:r}=e.frame;r&&!this.#d.watched.includes(r.timeline)&&this.#m(r),t&&
-this.#h(t);let n=L(i?.sender);if(!(!i||!n||n===this.user))for(let o of i.timelines??[])i.type===oo&&this.#n.start(o,n),i.
+this.#h(t);let n=A(i?.sender);if(!(!i||!n||n===this.user))for(let o of i.timelines??[])i.type===oo&&this.#n.start(o,n),i.
 type===ao&&this.#n.stop(o,n)}overlaid(e){let t=this.#a.over(e),i=this.#o.find(e.timeline.id)?.readBy(e.messages);return{
 ...e,...t&&{streamed:t},...i&&{readBy:i}}}end(){this.#s.clear(),this.disconnected()}#h(e){let t=this.#o.find(e.timeline);
-t?.counts&&L(e.reader)!==this.user&&this.#m({timeline:e.timeline}),t?.take(e)}#m(e){this.#o.find(e.timeline)?.count(e),this.
+t?.counts&&A(e.reader)!==this.user&&this.#m({timeline:e.timeline}),t?.take(e)}#m(e){this.#o.find(e.timeline)?.count(e),this.
 source.overlayChanged?.(e.timeline),this.#f()}#c(e,t,i,r){let n=[[this.#e,t],[this.#t,i],[this.shown,r]],o=this.shown.all.
 size;for(let[a,d]of n)a.check(e,d);for(let[a,d]of n)a.set(e,d);this.shown.all.size!==o&&this.source.shownChanged(),this.#f()}#f(){
 this.#l||queueMicrotask(()=>this.#y()),this.#l=!0}#y(){this.#l=!1;let e=[...this.#s].flatMap(o=>this.#t.of(o));this.#o.keep(
@@ -335,35 +335,35 @@ e(t.query)&&this.#t(t)}#t(e){if(e.due)return;e.due=!0;let t=i=>queueMicrotask(()
 query.of==="status")return t(()=>(e.due=!1,this.subject.status()));this.subject.look(async i=>{e.due=!1;let r=this.#e.has(
 e)&&await this.#i(i,e.query);t(()=>r)}).catch(()=>e.due=!1)}async#i(e,t){if(t.of==="outbox")return e.outbox().map(he);if(t.
 of==="blocks")return e.blocks();if("totals"in t)return qt(e.timelines());if(t.of!=="window"){let a=new Set(e.outbox().map(
-d=>d.timeline));return e.timelines().filter(d=>!e.isFeed(d.id)&&rr(d,this.subject.user,a)).map(Ea)}let{timeline:i,messages:r,
-pending:n,...o}=await this.subject.view(t.timeline,t);return{...o,timeline:Ea(i),messages:r.map(he),pending:n.map(he)}}};
-function Ea(s){let e=s.newest&&he(s.newest);return e===s.newest?s:{...s,newest:e}}var or=class{#e=[];send(e,t,i){let r=this.#e.length>0;for(let n of t)this.#e.push([e,n]);r||(t.some(n=>n.open)?i.then(()=>this.
-flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var kc=3e4,qa="UNAVAILABLE";function Ia(s,{timeoutMillis:e,signal:t}){let i=e??kc,r=[];return new Promise((n,o)=>{let a=()=>o(
+d=>d.timeline));return e.timelines().filter(d=>!e.isFeed(d.id)&&rr(d,this.subject.user,a)).map(qa)}let{timeline:i,messages:r,
+pending:n,...o}=await this.subject.view(t.timeline,t);return{...o,timeline:qa(i),messages:r.map(he),pending:n.map(he)}}};
+function qa(s){let e=s.newest&&he(s.newest);return e===s.newest?s:{...s,newest:e}}var or=class{#e=[];send(e,t,i){let r=this.#e.length>0;for(let n of t)this.#e.push([e,n]);r||(t.some(n=>n.open)?i.then(()=>this.
+flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var kc=3e4,Ia="UNAVAILABLE";function ja(s,{timeoutMillis:e,signal:t}){let i=e??kc,r=[];return new Promise((n,o)=>{let a=()=>o(
 new x("CANCELLED","the sync was aborted"));if(t?.aborted)return a();let d="",c=setTimeout(()=>o(new x("DEADLINE_EXCEEDED",
 `the sync took over ${i} ms${d}`)),Math.min(i,2**31-1));t?.addEventListener("abort",a),r.push(()=>clearTimeout(c),()=>t?.
 removeEventListener("abort",a)),r.push(s.observe({of:"status"},({error:v})=>d=v?": "+v.message:""));let m=()=>r.push(s.observe(
-{of:"synced"},n,b)),b=v=>{if(v.reason!==qa)return o(v);d=": "+v.message;let _=setTimeout(m,1e3);r.push(()=>clearTimeout(
+{of:"synced"},n,b)),b=v=>{if(v.reason!==Ia)return o(v);d=": "+v.message;let _=setTimeout(m,1e3);r.push(()=>clearTimeout(
 _))};m()}).finally(()=>r.forEach(n=>n()))}async function mo(s,e,t){if(e.length===0)return[];let i=await t({list_cursors:{
-reader:s,timelines:e}}).catch(()=>({}));if(i.problem&&q(i.problem))throw new x(qa,Os(i.problem).message);if(i.problem&&e.
+reader:s,timelines:e}}).catch(()=>({}));if(i.problem&&q(i.problem))throw new x(Ia,Os(i.problem).message);if(i.problem&&e.
 length>1){let a=[e.slice(0,e.length>>1),e.slice(e.length>>1)];return(await Promise.all(a.map(d=>mo(s,d,t)))).flat()}let{
 cursors:r=[],failed:n=[]}=i.list_cursors??{},o=n.filter(({error:a})=>a?.reason==="TIMELINE_NOT_FOUND");return[...r,...o].
 map(a=>({head:{timeline:a.timeline,seq_id:a.last_seq_id}}))}var ar=class{#e=new Set;add(e){return this.#e.add(e),()=>{this.#e.
 delete(e)}}get waiting(){return this.#e.size>0}review({phase:e,error:t},i){let r=e!=="online"&&e!=="connecting";for(let n of this.#e)
-e==="online"&&n.connected?.(),!(!r&&!(i&&n.begun))&&(this.#e.delete(n),r?n.reject(t?new x(t.reason,t.message):ie()):n.resolve())}};var xc=1e3,ja=3e4,dr=class{constructor(e){this.store=e}store;readOnly;riders=new Map;#e=new Vi;#t=[];#i=0;#s=0;get pause(){
+e==="online"&&n.connected?.(),!(!r&&!(i&&n.begun))&&(this.#e.delete(n),r?n.reject(t?new x(t.reason,t.message):ie()):n.resolve())}};var xc=1e3,Ua=3e4,dr=class{constructor(e){this.store=e}store;readOnly;riders=new Map;#e=new Vi;#t=[];#i=0;#s=0;get pause(){
 return this.#i}async scan(e,t){let i=await this.store.scan(e,t);if(!this.readOnly)return i;let r=i.filter(([n])=>!this.#t.
 some(([o,a])=>o<=n&&n<=a));return[...new Map([...r,...await this.#e.scan(e,t)])].sort(([n],[o])=>n<o?-1:1)}async commit(e){
 return this.riders.forEach((t,i)=>e.puts.set(i,t)),this.riders.clear(),this.readOnly?(this.#t=this.#t.concat(e.deletes),
 this.#e.commit(e)):this.#r(e)}async probe(){return this.#r({deletes:[],puts:new Map(await this.store.scan(Ae,Ae))})}retry(){
 this.readOnly=void 0,this.#e=new Vi,this.#t=[]}async#r(e){try{await this.store.commit(e)}catch(t){let i=K(t,"STORE");throw i.
 reason!=="STORE"||(this.readOnly=new x("READ_ONLY","the local store cannot be written: "+i.message,{cause:t}),this.#i=Date.
-now()-this.#s>2*ja?xc:Math.min(2*this.#i,ja),this.#s=Date.now()),i}}};var Ua=1e3,Tc=100;function Ji(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var lr=class{constructor(e,t){
+now()-this.#s>2*Ua?xc:Math.min(2*this.#i,Ua),this.#s=Date.now()),i}}};var Fa=1e3,Tc=100;function Ji(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var lr=class{constructor(e,t){
 this.ledger=e;this.link=t}ledger;link;#e={users:[],version:0,history:"",unsent:[],own:[]};#t=new Set;#i=!1;#s=[];async load(){
 let[e=this.#e]=await ne(this.ledger.store,qs,qs);if(![e.users,e.unsent,e.own].every(Array.isArray))throw gt("the blocks \
 lack a field");this.#e=e,this.#t=Ji(e.users,e.unsent),this.#s=e.unsent.map(t=>t.user)}hasFound(){return this.#s.length>0}dropFound(){
 this.#r(this.#s),this.#n()}#r(e){let t=i=>!e.includes(i);this.#e.unsent=this.#e.unsent.filter(i=>t(i.user)),this.#e.attempted&&=
 this.#e.attempted.filter(t),this.#s=this.#s.filter(t)}hasUnsent(){return this.#e.unsent.length>0}users(){return[...this.#t].
-sort(z)}has(e){return this.#t.has(L(e))}check(e,t){Gi(e),y(e!==this.ledger.config.user,"user","must be another user");let i=!t||
-this.has(e)||this.#t.size<Ua;y(i,"user",`cannot be blocked: the limit is ${Ua} users`)}set(e,t){this.#r([e]),this.#e.unsent.
+sort(z)}has(e){return this.#t.has(A(e))}check(e,t){Gi(e),y(e!==this.ledger.config.user,"user","must be another user");let i=!t||
+this.has(e)||this.#t.size<Fa;y(i,"user",`cannot be blocked: the limit is ${Fa} users`)}set(e,t){this.#r([e]),this.#e.unsent.
 push({user:e,blocked:t}),this.#n()}#n(){let e=this.#t;if(this.#t=Ji(this.#e.users,this.#e.unsent),this.ledger.batch.puts.
 set(qs,JSON.stringify(this.#e)),!(e.size===this.#t.size&&[...e].every(t=>this.#t.has(t)))){this.ledger.out.blocksChanged=
 !0;for(let t of this.ledger.timelines.values())this.has(t.newest?.sender)!==!!t.newestBlocked&&this.ledger.change(t.id)}}request(e){
@@ -394,25 +394,25 @@ t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.marke
 if(!e)return s;let t=It(s,e),i=e.muted===void 0?s.timed:void 0;return F({...t,timed:i,attributes:F(t?.attributes,r=>e.attributes?.[r]===
 "")})??{}}function ur(s={},e){let t=me(s,e);return["muted","mutedUntilMillis","notificationLevel","pinned","markedUnread"].
 some(r=>(s[r]||0)!==(t[r]||0))||Object.keys(e.attributes??{}).some(r=>s.attributes?.[r]!==t.attributes?.[r])}var li=({payload:s})=>({
-muted:s===ye("true")});var Xi=s=>s.forward?s.first:s.last,_e=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),ci=s=>s.summaries.length+s.tags.
-size>0,Zi=()=>({pages:[],unrevised:[],fresh:_e(),asking:_e(),wished:_e(),countAt:0,reacted:0,sentMarks:new Map,replied:[],
+muted:s===we("true")});var Xi=s=>s.forward?s.first:s.last,fe=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),ci=s=>s.summaries.length+s.tags.
+size>0,Zi=()=>({pages:[],unrevised:[],fresh:fe(),asking:fe(),wished:fe(),countAt:0,reacted:0,sentMarks:new Map,replied:[],
 void:[],postponed:[],retryAt:0,toldTo:0,owedTo:0});function es(s,e=0){let t=ee(s,{}),i=T(t.gaps,p(e+1));s.selections=s.quietReactions&&
 !Xt(s)&&i.length>0?[{...t,gaps:i}]:void 0,s.views=Zi()}function Ze({views:s},e=p(1)){for(let t of[s.fresh,s.asking])t.summaries=
 T(t.summaries,e)}function ee(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>Ct(r,e))??{tag:t,withoutReplies:i,
-gaps:[],fetchedMillis:0}}var hr=(s,e)=>w(ee(s,{}).gaps,e)??(s.threads&&w(ee(s,{withoutReplies:!0}).gaps,e));function Le(s,e){
+gaps:[],fetchedMillis:0}}var hr=(s,e)=>w(ee(s,{}).gaps,e)??(s.threads&&w(ee(s,{withoutReplies:!0}).gaps,e));function Ee(s,e){
 s.selections&&=s.selections.map(t=>({...t,gaps:e(t)}))}function mr({views:s},e){for(let t of Z(e))for(let i of[s.fresh,s.
 asking])i.summaries=T(i.summaries,P(Qe(e))),i.tags.delete(t)}function bt({views:s}){for(let e of[s.fresh,s.asking])e.replies=
-[],e.tags.clear()}function ui({views:s}){s.fresh=_e(),s.asking=_e()}var hi=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
+[],e.tags.clear()}function ui({views:s}){s.fresh=fe(),s.asking=fe()}var hi=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
 0;function ts(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var mi=s=>s.threads?Math.max(s.threads.
 read,s.unsentRead??0):0,jt=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function Ut(s,e){s.unsentFollows=s.unsentFollows?.
-some(e)?s.unsentFollows.filter(e):void 0}var Fa=({follows:s})=>e=>!s?.some(({root:t,following:i})=>t===e.root&&i===e.following),Na=s=>F({settings:s.unsent,follows:s.
+some(e)?s.unsentFollows.filter(e):void 0}var Na=({follows:s})=>e=>!s?.some(({root:t,following:i})=>t===e.root&&i===e.following),Ba=s=>F({settings:s.unsent,follows:s.
 unsentFollows,unreadFrom:s.rewound?s.read+1:void 0});function fi(s,e){for(let t of["attempted","found"]){let{settings:i,
-follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(Fa(e));s[t]=F({settings:Yi(i,e.settings??{}),follows:o.length>0?o:void 0,
-unreadFrom:e.unreadFrom?void 0:n})}}function is(s,e){s.unsent=Yi(s.unsent,e.settings??{}),Ut(s,Fa(e)),!(!e.unreadFrom||!s.
+follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(Na(e));s[t]=F({settings:Yi(i,e.settings??{}),follows:o.length>0?o:void 0,
+unreadFrom:e.unreadFrom?void 0:n})}}function is(s,e){s.unsent=Yi(s.unsent,e.settings??{}),Ut(s,Na(e)),!(!e.unreadFrom||!s.
 rewound)&&(s.rewound=void 0,s.stale=!0)}function pi(s,e){s.dialog={...s.dialog,[e]:(s.dialog?.[e]??0)+1}}var gi=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
 let i=atob(e??"");for(let r=0;r<t;r++)this.#e.push(i.charCodeAt(r)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
 16,e>>>8,e),this}u64(e=0n){let t=BigInt(e);return this.u32(Number(BigInt.asUintN(32,t>>32n))).u32(Number(BigInt.asUintN(
-32,t)))}text(e=""){let t=X(e);return this.u32(t.length).raw(t)}async hash(e){return ye((await Vt(new Uint8Array(this.#e))).
+32,t)))}text(e=""){let t=X(e);return this.u32(t.length).raw(t)}async hash(e){return we((await Vt(new Uint8Array(this.#e))).
 subarray(0,e))}},bi=s=>new gi(`tidemark timeline 1
 `).raw(X(s)).hash(16),vi=s=>new gi("").raw(X(s)).hash(18);async function et(s){if(s.revision)return s.revision.original_content_hash??
 "";if(s.withheld)return s.withheld.content_hash??"";let e=Object.entries(s.attributes??{}).sort(([i],[r])=>z(i,r)),t=new gi(
@@ -422,70 +422,70 @@ client_time)):t.raw([0]),t.raw(await Vt(Xn(s.payload))).hash(32)}async function 
 i?.compacted)return e.digest??"";let r=new gi(`tidemark ${t?"reference":i?"revision":"message"} 1
 `);return r.fixed(s,16).u64(e.seq_id).u64(e.server_time?zt(e.server_time):1n<<63n).text(e.message_id),t?r.text(t.timeline).
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await et(
-e),32).raw([0]),r.hash(16)}async function Ft(s,e){let t=await _c(s,e).catch(()=>"");return!!t&&t===e.digest}var vt=s=>R(s.expires_at),yi=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,fe=s=>!!s?.revision?.expired;async function fr(s){let{
-revision:e="0",seq_id:t="0"}=s.revision??{};return{...xe(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await et(
-s)}}}var wi=s=>fe(s)&&!s.revision.time,ss=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...h(t)>0&&{thread_seq_id:t}});var Mc=160,Oc=1024,go=(s,e)=>Math.floor(s[e].first/Oc),Ba=(s,e)=>js(s,go(e.intervals,0))+e.list,po=s=>[js(s,0),js(s,Number.
-MAX_SAFE_INTEGER)],Sc=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function Ha(s,e){
+e),32).raw([0]),r.hash(16)}async function Ft(s,e){let t=await _c(s,e).catch(()=>"");return!!t&&t===e.digest}var vt=s=>R(s.expires_at),yi=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,pe=s=>!!s?.revision?.expired;async function fr(s){let{
+revision:e="0",seq_id:t="0"}=s.revision??{};return{...Te(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await et(
+s)}}}var wi=s=>pe(s)&&!s.revision.time,ss=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...h(t)>0&&{thread_seq_id:t}});var Mc=160,Oc=1024,go=(s,e)=>Math.floor(s[e].first/Oc),Ha=(s,e)=>js(s,go(e.intervals,0))+e.list,po=s=>[js(s,0),js(s,Number.
+MAX_SAFE_INTEGER)],Sc=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function Wa(s,e){
 s.intervals=e("stored",s.intervals),s.unsummed&&=e("unsummed",s.unsummed),s.selections&&=s.selections.map(t=>t.tag?t:{...t,
 gaps:e(t.withoutReplies?"main":"gaps",t.gaps)})}var pr=class{#e=new Map;async read(e,t){let i=await ne(e,...po(t.id));this.#e.
-set(t.id,new Map(i.map(r=>[Ba(t.id,r),r]))),Ha(t,(r,n)=>i.flatMap(o=>o.list===r?o.intervals:[]).concat(n)),delete t.shelved}write(e,t){
-let i={...t,newest:void 0},r=new Map;Ha(i,(o,a)=>{let d=0;for(let l=1;l<a.length&&a.length>Mc;l++){if(go(a,l)===go(a,d))
-continue;let c={list:o,intervals:a.slice(d,l)};r.set(Ba(t.id,c),c),d=l}return a.slice(d)});let n=this.#e.get(t.id);for(let o of n?.
+set(t.id,new Map(i.map(r=>[Ha(t.id,r),r]))),Wa(t,(r,n)=>i.flatMap(o=>o.list===r?o.intervals:[]).concat(n)),delete t.shelved}write(e,t){
+let i={...t,newest:void 0},r=new Map;Wa(i,(o,a)=>{let d=0;for(let l=1;l<a.length&&a.length>Mc;l++){if(go(a,l)===go(a,d))
+continue;let c={list:o,intervals:a.slice(d,l)};r.set(Ha(t.id,c),c),d=l}return a.slice(d)});let n=this.#e.get(t.id);for(let o of n?.
 keys()??[])r.has(o)||e.deletes.push([o,o]);if(this.#e.delete(t.id),r.size===0)return i;n||e.deletes.push(po(t.id));for(let[
 o,a]of r)Sc(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));return this.#e.set(t.id,r),{...i,shelved:!0}}forget(e,t){
 this.#e.delete(t)&&e.deletes.push(po(t))}};var ki={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},rs={...ki,subscribed:!1,probed:!1,hiddenAsked:!1,
 unaccounted:!1,movedBack:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function xi(s){let e=new Map(
 s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var Ti="broadcast",$e=-1/0;function _i(s,e){
-return Object.assign(ke(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...rs,
+return Object.assign(xe(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...rs,
 expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:Zi(),brought:0,untold:[]})}var I=s=>s.doubt!==M.NoDoubt||s.fromNow||
 !!s.joinedMillis;function te(s){s.doubt||=M.Suspected}function yt(s,{first:e,last:t}){s.wanted=C(s.wanted,p(Math.max(e,W(
 s)),Math.min(t,s.complete)))}function wt(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(T,s.wanted)),s.wanted}
 var gr=s=>s.intervals.length>0||!!s.newest;function Ge(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function kt(s){
 s.newest=void 0,s.unseen=!0,s.stale=!0}var tt=(s,e=0)=>re(s)?e+re(s):void 0;function bo(s){s.markedUnread&&(s.unsent=It(
-s.unsent,{markedUnread:!1}))}var Ee=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.rewound||!!s.cleared);function br(s){
+s.unsent,{markedUnread:!1}))}var qe=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.rewound||!!s.cleared);function br(s){
 !s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function vr(s,e,t){s.threads&&={...s.threads,latest:s.
 threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Mi=s=>s.intervals.at(-1)?.last??0;function vo(s,e){
 s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-1?p(s.quietRun.first,e.last):e)}var yo=({quietRun:s},e,t)=>!!s&&
-e<t&&s.first<=e+1&&t<=s.last;var $a=ke(""),Ga=Object.keys($a),Wa=[...Ga,...ba],wo=256,wr=(s=[],e)=>s.filter(t=>t!==e),ns=(s,e)=>[...wr(s,e),e].slice(
+e<t&&s.first<=e+1&&t<=s.last;var Ga=xe(""),Va=Object.keys(Ga),$a=[...Va,...va],wo=256,wr=(s=[],e)=>s.filter(t=>t!==e),ns=(s,e)=>[...wr(s,e),e].slice(
 -wo),kr=256,ko=128,Rc=1e4,yr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.settings="settings/"+
 e.user,this.inbox="inbox/"+e.user,this.deviceInbox=`${this.inbox}/${e.device}`}config;store;account;stats={pulls:0,differences:0,
 strangers:0};timelines=new Map;pending=new Set;changedSinceList=new Set;shelves=new pr;setBack=0;settings;inbox;deviceInbox;now=0;out;batch;touched=new Set;#e=new Map;async load(){
-let e=new Map((await ne(this.store,"p","q")).map(t=>[t.timeline,t]));for(let t of await ne(this.store,"t","u")){if(Ga.some(
-i=>typeof t[i]!=typeof $a[i]))throw gt("a timeline lacks a field");t.shelved&&await this.shelves.read(this.store,t),e.has(
+let e=new Map((await ne(this.store,"p","q")).map(t=>[t.timeline,t]));for(let t of await ne(this.store,"t","u")){if(Va.some(
+i=>typeof t[i]!=typeof Ga[i]))throw gt("a timeline lacks a field");t.shelved&&await this.shelves.read(this.store,t),e.has(
 t.id)&&(t.newest=e.get(t.id)),this.timelines.set(t.id,_i(t,t))}}isFeed(e){return e===this.inbox||!this.config.withoutPushes&&
 (e===Ti||e===this.deviceInbox)}isConversation(e){return e.startsWith(this.config.conversations||"conv/")}mayHaveDialog(e){
 return Ds(e)&&!this.isFeed(e)}isSynced(e){return!!this.account.token&&!!e.dialog?.exists}get reader(){return this.account.
 reader}hiddenReader(){return this.config.user+"#tidemark.hidden"}acknowledges(e){return e!==Ti||!!this.config.withoutPushes}change(e=""){
-let t=this.timelines.get(e);if(t)return this.touched.add(t),this.changedSinceList.add(e),t}async create(e,t){let i=_i(ke(
+let t=this.timelines.get(e);if(t)return this.touched.add(t),this.changedSinceList.add(e),t}async create(e,t){let i=_i(xe(
 e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=await bi(e)),this.timelines.set(e,i),this.touched.add(i),
 this.changedSinceList.add(e),i}begin(e){this.now=e,this.out={frames:[],events:[],changed:[]},this.batch={deletes:[],puts:new Map}}save(e){
-if(Wa.every(i=>e[i]===e.saved?.[i]))return;let t=Wa.filter(i=>e[i]!==void 0);e.saved=Object.fromEntries(t.map(i=>[i,e[i]])),
+if($a.every(i=>e[i]===e.saved?.[i]))return;let t=$a.filter(i=>e[i]!==void 0);e.saved=Object.fromEntries(t.map(i=>[i,e[i]])),
 this.batch.puts.set(Is(e.id),JSON.stringify(this.shelves.write(this.batch,e.saved)))}writtenIn(e){return[...this.#e.get(
-e.id)?.values()??[]]}async commit(){for(let[e,t]of this.#e)for(let[i,r]of t)this.batch.puts.set(He(e,i),JSON.stringify(r));
+e.id)?.values()??[]]}async commit(){for(let[e,t]of this.#e)for(let[i,r]of t)this.batch.puts.set(We(e,i),JSON.stringify(r));
 return this.touched.clear(),this.#e.clear(),this.batch.puts.size+this.batch.deletes.length>0&&await this.store.commit(this.
 batch),this.out}storeAccount(){this.batch.puts.set(Ae,JSON.stringify(this.account))}deleteKey(e){this.batch.puts.delete(
 e),this.batch.deletes.push([e,e])}emit(e){this.out.events.push(e)}wakeAt(e){this.out.wake=Math.min(e,this.out.wake??e)}isDue(e){
-return this.now<e&&this.wakeAt(e),this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of Te(e.intervals,
+return this.now<e&&this.wakeAt(e),this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of _e(e.intervals,
 t))for(let a=o.first;a<=o.last;a++){let d=i?.get(a)??(n??=await this.#t(e.id,a,t.last)).get(a);if(!d)throw gt(`message ${a}\
- of ${e.id} is missing`);r.push(d)}return r}async#t(e,t,i){let r=await ne(this.store,He(e,t),He(e,i));return new Map(r.map(
+ of ${e.id} is missing`);r.push(d)}return r}async#t(e,t,i){let r=await ne(this.store,We(e,t),We(e,i));return new Map(r.map(
 n=>[u(n),n]))}async get(e,t){return w(e.intervals,t)&&(await this.read(e,p(t,t)))[0]}async shown(e,t){return await this.
 get(e,t)??(u(e.newest)===t?e.newest:void 0)}async put(e,t){if(this.#n(e,t))return;t=await this.lapsed(si(t)),this.noteTimer(
-e,t);let i=u(t);this.#e.has(e.id)||this.#e.set(e.id,new Map);let r=this.#i(t)?xe(t,{}):t;this.#e.get(e.id).set(i,r),this.#r(
+e,t);let i=u(t);this.#e.has(e.id)||this.#e.set(e.id,new Map);let r=this.#i(t)?Te(t,{}):t;this.#e.get(e.id).set(i,r),this.#r(
 e,r),r===t&&this.#s(t),e.intervals=C(e.intervals,p(i,i))}#i(e){return ri(e)||this.refersToConversation(e)}isTimed(e){return!!e?.
-expires_at&&!fe(e)&&!this.#i(e)}hasRunOut(e){return this.isTimed(e)&&(!!e.withheld||this.hasPassed(vt(e)))}async lapsed(e){
+expires_at&&!pe(e)&&!this.#i(e)}hasRunOut(e){return this.isTimed(e)&&(!!e.withheld||this.hasPassed(vt(e)))}async lapsed(e){
 return this.hasRunOut(e)?fr(e):e}noteTimer(e,t){let[i,r]=[u(t),vt(t)],{blanks:n=[],timers:o=[]}=e;if(r&&i<e.complete&&!w(
 e.intervals,i)&&!t.revises&&!this.isFeed(e.id)&&(e.unsummed=C(e.unsummed??[],P(i))),wi(t)){e.blanks=C(n,P(i)),e.blankMillis=
 Math.max(e.blankMillis??0,r);return}w(n,i)&&(e.blanks=T(n,P(i)));let a=i-(i-1)%ko;!this.isTimed(t)||o.some(d=>d.first===
 a&&d.dueMillis<=r)||(e.timers=[...o.filter(d=>d.first!==a),{first:a,dueMillis:r}])}clusterMillis(e=this.now){return e-this.
 setBack+(this.account.offsetMillis??0)}#s(e){let t=this.timelines.get(e.source?.timeline??"");!t||e.source?.gone||(t.copiesFrom=
-Math.min(t.copiesFrom,u(e)),re(t)&&this.change(t.id))}mayPreview(e,t){return De(t)&&!fe(t)&&!Pt(e,t)&&!this.isFeed(e.id)}#r(e,t){
+Math.min(t.copiesFrom,u(e)),re(t)&&this.change(t.id))}mayPreview(e,t){return De(t)&&!pe(t)&&!Pt(e,t)&&!this.isFeed(e.id)}#r(e,t){
 let[i,r]=[u(t),u(e.newest)];e.hiddenAt&&i>=Math.max(r,e.hiddenAt)&&i>(e.hiddenTo??0)&&De(t)&&(!E(t)||this.account.terms&&
 !e.threads)&&(e.revived=e.hiddenAt),!(i<r||i>r&&!this.mayPreview(e,t))&&(i===r&&h(t.revision?.revision)<h(e.newest?.revision?.
 revision)||(r>0||i===e.complete)&&(e.newest=t))}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??
 "")}dropSummaries(e,t){let[i,r]=[pt(e.id,t.first),pt(e.id,t.last)];for(let n of this.batch.puts.keys())i<=n&&n<=r&&this.
-batch.puts.delete(n);this.batch.deletes.push([i,r]),e.views.fresh.summaries=T(e.views.fresh.summaries,t)}drop(e,t){if(Te(
+batch.puts.delete(n);this.batch.deletes.push([i,r]),e.views.fresh.summaries=T(e.views.fresh.summaries,t)}drop(e,t){if(_e(
 e.intervals,t).length===0)return;e.intervals=T(e.intervals,t),e.blanks&&=T(e.blanks,t),e.unsummed&&=T(e.unsummed,t),e.views.
-void=T(e.views.void,t),this.dropSummaries(e,t),this.batch.deletes.push([He(e.id,t.first),He(e.id,t.last)]);let i=this.#e.
+void=T(e.views.void,t),this.dropSummaries(e,t),this.batch.deletes.push([We(e.id,t.first),We(e.id,t.last)]);let i=this.#e.
 get(e.id);i?.forEach((r,n)=>w(e.intervals,n)||i.delete(n))}isWithheld(e){return!!e.withheld&&!e.expires_at&&!this.refersToConversation(
 e)}#n(e,t){if(!t.withheld||this.refersToConversation(t))return!1;let i=e.withheld;if(e.wanted=T(e.wanted,p(u(t),u(t))),i.
 until=this.clusterMillis()+Rc,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(t.revises??t);return r>i.last&&Object.
@@ -501,9 +501,9 @@ settings||!i?.startsWith("mute/")))return this.timelines.get(i.slice(5))}setToke
 token=e,this.storeAccount())}reachInbox(e){this.account.inboxReached=e,this.storeAccount()}setQuit(e,t){!t&&!this.account.
 quit?.includes(e)||(this.account.quit=(t?ns:wr)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(
 ki);for(let t of this.timelines.values())e.some(i=>t[i])&&Object.assign(this.change(t.id),ki),t.audience?.tooMany&&(this.
-change(t.id).audience={...t.audience,tooMany:void 0})}};var Va=s=>we(s)||!!s.adrift&&s.reason===Q,xr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
+change(t.id).audience={...t.audience,tooMany:void 0})}};var za=s=>ke(s)||!!s.adrift&&s.reason===Q,xr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r}ledger;link;blocks;outbox;unsure=!1;#e=0;#t="";load(){let{account:e,timelines:t}=this.ledger,i=this.blocks.hasFound()||
-this.outbox.operations.some(Va);for(let n of t.values())n.found=Na(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.
+this.outbox.operations.some(za);for(let n of t.values())n.found=Ba(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.
 fromNow||r.doubt===M.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){
 let{account:e,config:t,reader:i}=this.ledger,r=`${t.user}#${t.device}`;if(i!==r)return this.#i(),this.unsure=!1,e.reader=
 r,e.former=ns(e.former,i),this.ledger.storeAccount(),this.ledger.change("inbox/"+i.replace("#","/"))}ask(){if(!this.unsure||
@@ -511,14 +511,14 @@ this.link.busy.has("identify"))return;let e={reader:this.ledger.reader,timelines
 ntify",{list_cursors:e},({list_cursors:t,problem:i})=>{if(!t&&q(i))return this.link.pause(i);this.unsure=!1;let r=h(t?.cursors?.[0]?.
 delivered_seq_id);r<=this.#e||Ns(t?.history)!==this.#t||(this.#i(),this.ledger.reachInbox(r))})}#i(){for(let e of this.outbox.
 operations.filter(t=>this.outbox.found.has(t))){if(e.sender??=this.ledger.reader,e.state==="sent"){this.outbox.storeOperation(
-e);continue}e.maybe=!0,this.outbox.end(e,Va(e)?ft:e.reason)}this.blocks.dropFound();for(let e of this.ledger.timelines.values())
-e.found&&is(this.ledger.change(e.id),e.found)}};function Oi(s,e){return De(e)&&!e.revision?.redacted&&!e.source?.gone&&L(e.sender)!==s.config.user}var Si={unread:0,unreadMentions:void 0,
-nextMention:void 0},za={unread:0,unreadMentions:0,latest:[],partial:!1};function Nt(s,e){s.mainLine?s.mainLine=F(e):Object.
+e);continue}e.maybe=!0,this.outbox.end(e,za(e)?ft:e.reason)}this.blocks.dropFound();for(let e of this.ledger.timelines.values())
+e.found&&is(this.ledger.change(e.id),e.found)}};function Oi(s,e){return De(e)&&!e.revision?.redacted&&!e.source?.gone&&A(e.sender)!==s.config.user}var Si={unread:0,unreadMentions:void 0,
+nextMention:void 0},Ka={unread:0,unreadMentions:0,latest:[],partial:!1};function Nt(s,e){s.mainLine?s.mainLine=F(e):Object.
 assign(s,e)}function xo(s,e,t,i){u(i)<=e.read||!Oi(s,i)||Pt(e,i)||(t.unread++,mt(i,s.config.user)&&(t.unreadMentions=(t.
 unreadMentions??0)+1,t.nextMention??=u(i)))}function Pc(s,e,{revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||
-mt({attributes:i},s.config.user))}function Ka(s,e,t){let i=u(t);if(!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||
+mt({attributes:i},s.config.user))}function Ja(s,e,t){let i=u(t);if(!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||
 t.revises?.redacted||Pc(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},xo(s,e,e.mainLine??e,t),e.counted=i}}
-function Ja(s,e,t){if(Pt(e,t))return Cc(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...Si}];xo(s,e,r,t);let n=Math.
+function Qa(s,e,t){if(Pt(e,t))return Cc(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...Si}];xo(s,e,r,t);let n=Math.
 max(0,i.unread-r.unread),o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;Nt(e,{unread:n,unreadMentions:o,
 nextMention:o&&i.nextMention})}function Cc(s,e,t){let i=e.threads,r=i.latest.find(({root:a})=>a===E(t));if(!r?.unread||u(
 t)<r.firstUnread||u(t)>r.last||!Oi(s,t))return;let n=Math.min(r.unreadMentions,Number(mt(t,s.config.user))),o=a=>({...a,
@@ -526,19 +526,19 @@ unread:Math.max(0,a.unread-1),unreadMentions:Math.max(0,a.unreadMentions-n)});e.
 r?o(r):a)},i.nextMention===u(t)&&(e.threads.nextMention=0)}async function os(s,e,t){let i=Math.max(e.read+1,W(e)),r=e.selections&&
 e.newest&&t===e.complete?Math.min(t,u(e.newest)):t;for(let a=i;a<=r;){let d=w(e.intervals,a)??hr(e,a);if(!d)return[];a=d.
 last+1}let n={...Si},o=!1;for(let a of await s.read(e,p(i,r))){let d=n.unread;xo(s,e,n,a),o||=!!s.account.terms&&n.unread>
-d&&E(a)>0}return[n,o]}async function Qa(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.max(e.complete,e.counted),
+d&&E(a)>0}return[n,o]}async function Ya(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.max(e.complete,e.counted),
 [i,r]=await os(s,e,t);i?(e.threads?.unreadMentions&&i.nextMention!==e.mainLine?.nextMention&&(e.threads={...e.threads,nextMention:0},
 e.stale=!0),Nt(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.uncounted=!1}var it=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function as(s,e,t){return it(s,e)&&!I(e)&&t-
-e.complete>s.config.maxBehind}function Ya(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
-!1:e.complete===0||!!e.joinedMillis||it(s,e)}var Ac=100;function Xa(s,e){let t=h(e.last_seq_id);return R(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Ac)}function Tr(s){
+e.complete>s.config.maxBehind}function Xa(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
+!1:e.complete===0||!!e.joinedMillis||it(s,e)}var Ac=100;function Za(s,e){let t=h(e.last_seq_id);return R(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Ac)}function Tr(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var ds=(s="")=>/^\d{1,15}$/.
-test(s)?h(s):0;function Za(s,{missed_seq_id:e,recalls:t}={}){Ge(s,ds(e)),t==="none"&&Ge(s,s.complete+1)}function To(s,e=""){
-let t={...s.attributes,[Hi]:e};s.attributes=F(t,i=>i===Hi&&!re({attributes:t}))}var ed=100,td=(s,e=[])=>e.map(t=>({timeline:s,root:h(t.root_seq_id),unread:h(t.unread),unreadMentions:h(t.unread_mentions),
+test(s)?h(s):0;function ed(s,{missed_seq_id:e,recalls:t}={}){Ge(s,ds(e)),t==="none"&&Ge(s,s.complete+1)}function To(s,e=""){
+let t={...s.attributes,[Hi]:e};s.attributes=F(t,i=>i===Hi&&!re({attributes:t}))}var td=100,id=(s,e=[])=>e.map(t=>({timeline:s,root:h(t.root_seq_id),unread:h(t.unread),unreadMentions:h(t.unread_mentions),
 nextMention:h(t.next_mention_seq_id),firstUnread:h(t.first_unread_seq_id),last:h(t.last_seq_id),activityMillis:R(t.active_at)})),
-_r=(s,e)=>s.reduce((t,i)=>t+i[e],0);function id(s,e){if(!e){s.threads=s.mainLine=void 0;return}br(s);let t=td(s.id,e.latest),
+_r=(s,e)=>s.reduce((t,i)=>t+i[e],0);function _o(s,e){if(!e){s.threads=s.mainLine=void 0;return}br(s);let t=id(s.id,e.latest),
 i=h(e.count)>t.length,r=t.at(-1)?.last??0;for(let n of i&&s.threads?.latest||[])!n.read&&n.last<r&&n.firstUnread>h(e.read_seq_id)&&
-t.length<ed&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:h(
-e.read_seq_id),unread:h(e.unread),unreadMentions:h(e.unread_mentions),nextMention:0,latest:t,partial:i}}function _o(s,e,t){
+t.length<td&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:h(
+e.read_seq_id),unread:h(e.unread),unreadMentions:h(e.unread_mentions),nextMention:0,latest:t,partial:i}}function Mo(s,e,t){
 Ut(s,i=>i.root!==e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}],fi(s,{follows:[{root:e,following:t}]})}
 var Mr=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.outbox=r}ledger;index;link;outbox;async settleThreads(e){
 let{threads:t}=e,{mainLine:i}=e;if(e.collapsedThreads=!!t||void 0,!t||!i||e.left){e.unreadReplies=e.unreadThreads=void 0;
@@ -549,15 +549,15 @@ t[l]-_r(t.latest,l):0;return Math.max(0,_r(n,l)+c)},[a,d]=[o("unread"),o("unread
 e.unread=i.unread+a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.
 filter(m=>m.unreadMentions).map(m=>m.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.
 min(l,i.nextMention??l)}JSON.stringify(n)!==JSON.stringify(e.unreadThreads)&&(e.unreadThreads=n)}async#e(e,t,i){if(i>=t.
-last)return;let r=p(Math.max(i+1,t.firstUnread),t.last);if(i<t.firstUnread&&Te(e.blanks??[],r).length===0)return t;let n={
+last)return;let r=p(Math.max(i+1,t.firstUnread),t.last);if(i<t.firstUnread&&_e(e.blanks??[],r).length===0)return t;let n={
 tag:ce(t.root)},o=await this.index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.messages.filter(l=>Oi(this.
 ledger,l)),d=a.filter(l=>mt(l,this.ledger.config.user));return{...t,unread:a.length,firstUnread:u(a[0]),unreadMentions:d.
-length,nextMention:u(d[0])}}listThreads(e){let{turn:t}=e,i={user:this.ledger.config.user,timeline:e.id,page_size:ed};this.
+length,nextMention:u(d[0])}}listThreads(e){let{turn:t}=e,i={user:this.ledger.config.user,timeline:e.id,page_size:td};this.
 link.ask("count",{list_threads:i},({list_threads:r,problem:n})=>{if(!r&&q(n))return this.link.pause(n);if(e.turn!==t||!e.
-threads)return;let o={...e.threads,partial:!1};r&&(o.latest=td(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=_r(o.latest,
+threads)return;let o={...e.threads,partial:!1};r&&(o.latest=id(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=_r(o.latest,
 "unread"),o.unreadMentions=_r(o.latest,"unreadMentions"),e.stale||=o.unread!==e.threads.unread||o.unreadMentions!==e.threads.
 unreadMentions),this.ledger.change(e.id).threads=o})}maySendFollows(e){return!e.unsettable&&!this.link.awaitsSync()&&!this.
-outbox.operations.some(t=>t.timeline===e.id&&(we(t)||t.state==="sending")&&jt(e,E(t))===!1)}sendFollows(e){let t=e.unsentFollows.
+outbox.operations.some(t=>t.timeline===e.id&&(ke(t)||t.state==="sending")&&jt(e,E(t))===!1)}sendFollows(e){let t=e.unsentFollows.
 slice(0,Fi),i=r=>t.filter(n=>n.following===r).map(n=>String(n.root));this.link.attempt(e,{follows:t}),this.link.updateDialog(
 e,{follow_threads:i(!0),leave_threads:i(!1)},async r=>{if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}r||pi(e,"setti\
 ngsVersion");for(let{root:n,following:o}of r?[]:t)o||vr(e,n,e.announced),await this.index.changeSummary(e,n,a=>a.following=
@@ -569,7 +569,7 @@ doubt===M.Restored&&!s.leftAt,Or=class{constructor(e,t,i,r,n,o,a){this.ledger=e;
 this.resets=n;this.stream=o;this.marks=a}ledger;link;outbox;restore;resets;stream;marks;pageToken="";roll=new ls;#e=sd;reset(){
 this.pageToken="",this.roll=new ls,this.#e=sd}async#t(e,t,i=0){let r=h(t.last_seq_id);if(e.left||(e.probed=!0,r<i&&te(e),
 this.ledger.account.missed&&gr(e)&&!this.ledger.isFeed(e.id)&&Ge(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.
-stream.placeJoined(e,Xa(e,t)),I(e)))return;if(this.ledger.isFeed(e.id)){await this.stream.raiseFloor(e,h(t.first_seq_id)),
+stream.placeJoined(e,Za(e,t)),I(e)))return;if(this.ledger.isFeed(e.id)){await this.stream.raiseFloor(e,h(t.first_seq_id)),
 (as(this.ledger,e,r)||this.link.dialogs&&this.link.live)&&(e.announced=Math.max(e.announced,r));return}e.announced=Math.
 max(e.announced,r);let n=as(this.ledger,e,r)&&!this.link.catchesUp();(e.activityMillis===0||n)&&(e.activityMillis=R(t.last_server_time)),
 await this.#r(e,t),e.left||await this.#i(e,t)}async#i(e,t){let i=h(t.last_seq_id),r=h(t.read_seq_id),n=Math.max(h(t.first_seq_id),
@@ -582,11 +582,11 @@ a);b&&(e.threads||W(e)>e.floor||e.blanks?.length)?Nt(e,c):(Nt(e,{unread:a,unread
 a&&!e.unackable&&te(e)),e.counted=i,e.uncounted=!1}beginList(){this.link.listed=!0,this.pageToken="",this.roll.begin(this.
 ledger)}async takeListed(e){let t=e.timeline??"",i=this.roll.show(t),r=this.ledger.change(t);if(!(!r&&i!==void 0)){if(r??=
 await this.ledger.create(t,h(e.last_seq_id)),r.left){if(r.overtaken)return;r.returned||=!r.leftAt,this.resets.readmit(r),
-r.overtaken=!1}r.listed=!0,id(r,e.threads),bt(r),await this.#t(r,e,i)}}takeUnlisted(e,t){if((Dc(e)||this.ledger.account.
+r.overtaken=!1}r.listed=!0,_o(r,e.threads),bt(r),await this.#t(r,e,i)}}takeUnlisted(e,t){if((Dc(e)||this.ledger.account.
 missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&Ge(e,e.complete+1),e.left||this.ledger.isFeed(e.id)){e.listed=
-!1;return}if(e.stale=!0,e.role&&e.overtaken){this.link.dialogs&&this.link.relist();return}e.listed=!1;let i=this.ledger.
-account.missed||e.doubt===M.Restored,r=n=>n.timeline===e.id&&n.state==="sent";i||=t&&e.refused&&this.outbox.operations.some(
-r),(e.role&&(t||i)||i&&this.ledger.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.unseen=!0,e.refused=!1)}async endList(){
+!1;return}if(e.stale=!0,e.role&&e.overtaken){this.link.dialogs&&this.link.relist();return}e.listed=!1,e.role||_o(e);let i=this.
+ledger.account.missed||e.doubt===M.Restored,r=n=>n.timeline===e.id&&n.state==="sent";i||=t&&e.refused&&this.outbox.operations.
+some(r),(e.role&&(t||i)||i&&this.ledger.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.unseen=!0,e.refused=!1)}async endList(){
 this.link.listed&&(await this.restore.leaveAgain(),this.link.setMissed(!1),!this.ledger.account.listed&&(this.ledger.account.
 listed=!0,this.ledger.storeAccount()))}cursorsFailed(e,t){if(!e.with_previews||t?.title!=="INVALID_ARGUMENT")return this.
 link.pause(t);this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){let t=e.slice(0,cs),i=this.link.greeted&&
@@ -615,26 +615,29 @@ let{greeted:e,listed:t,busy:i,dialogs:r,changed:n}=this.link;return e&&t&&!this.
 n)}beginListing(){let{dialogs:e}=this.link;this.cursors.reset();let t=!!this.ledger.account.forgotten?.length;for(let o of this.
 ledger.timelines.values())t||=o.listed&&!o.dialog?.exists,o.unseen||=o.stale&&e;(t||!e)&&this.link.relist();let{token:i,
 inboxMillis:r=0}=this.ledger.account,n=!!i&&Math.abs(this.ledger.now-r)<Uc;this.#e={resumes:n,inboxFrom:this.ledger.timelines.
-get(this.ledger.inbox).complete}}greet(){if(this.#e.resumes&&this.ledger.account.token)return this.#i(jc);this.link.greeted=
-this.#e.resumes=!1,this.#e.inboxAsked=!0,this.cursors.askCursors([this.ledger.timelines.get(this.ledger.inbox)])}#t(e){return e>
-Math.min(od,this.ledger.config.maxBehind||od)}mayBeFlooded(){let{inboxFrom:e=0}=this.#e,t=this.ledger.timelines.get(this.
-ledger.inbox);return!this.link.dialogs||this.link.live||t.probed?!1:it(this.ledger,t)&&this.#t(t.complete-e)}list(){let{
-dialogs:e,changed:t}=this.link,{inboxAsked:i,syncAt:r=0}=this.#e,n=this.link.listed&&!this.cursors.pageToken;if(!e)return this.#d();
+get(this.ledger.inbox).complete}}greet(){if(this.#e.resumes&&this.ledger.account.token)return this.#s(jc);let{config:e,account:t}=this.
+ledger;if(this.link.mayYetCatchUp()&&e.maxBehind&&t.history)return this.#t();this.link.greeted=this.#e.resumes=!1,this.#e.
+inboxAsked=!0,this.cursors.askCursors([this.ledger.timelines.get(this.ledger.inbox)])}#t(){let e={user:this.ledger.config.
+user,max_bytes:1};this.link.ask("count",{sync_dialogs:e},({sync_dialogs:t,problem:i})=>{if(!t)return Le(i)||!q(i)?this.fallBack():
+this.link.pause(i);this.resets.takeHistory(t.history),this.link.learnTerms(t.blocks_version!==void 0)})}#i(e){return e>Math.
+min(od,this.ledger.config.maxBehind||od)}mayBeFlooded(){let{inboxFrom:e=0}=this.#e,t=this.ledger.timelines.get(this.ledger.
+inbox);return!this.link.dialogs||this.link.live||t.probed?!1:it(this.ledger,t)&&this.#i(t.complete-e)}list(){let{dialogs:e,
+changed:t}=this.link,{inboxAsked:i,syncAt:r=0}=this.#e,n=this.link.listed&&!this.cursors.pageToken;if(!e)return this.#l();
 n&&!t||!this.link.hasWholeInbox()||(!this.ledger.account.token&&!i?this.greet():n&&this.ledger.now<r?this.ledger.wakeAt(
-r):this.#i(us.max_bytes))}#i(e){let t=!this.link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.
+r):this.#s(us.max_bytes))}#s(e){let t=!this.link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.
 changed=!1,this.#e.syncAt=this.ledger.now+Ic);let i={user:this.ledger.config.user,sync_token:this.cursors.pageToken||this.
 ledger.account.token,with_previews:!0,max_bytes:e};this.link.ask("count",{sync_dialogs:i},({sync_dialogs:r,problem:n})=>{
-if(this.link.dialogs)return r?this.#s(r,t):We(n)||!q(n)?this.fallBack():(this.link.listed&&=!t,this.link.pause(n))})}async#s(e,t){
+if(this.link.dialogs)return r?this.#r(r,t):Le(n)||!q(n)?this.fallBack():(this.link.listed&&=!t,this.link.pause(n))})}async#r(e,t){
 if(this.link.modern=!0,this.#e.resumes=!1,this.resets.takeHistory(e.history),this.link.learnTerms(e.blocks_version!==void 0,
 !!this.cursors.pageToken),this.link.blocksVersion=h(e.blocks_version),e.from_start&&this.ledger.account.token&&(this.ledger.
 setToken(),this.ledger.endRefusals()),!!this.link.listed){if(e.from_start&&!t)return this.link.relist();if(!this.#e.inboxAsked&&
-this.#r(e)){this.link.greeted=this.link.listed=!1;return}this.link.greeted=!0,await this.#n(e)}}#r(e){let t=0;for(let r of e.
+this.#n(e)){this.link.greeted=this.link.listed=!1;return}this.link.greeted=!0,await this.#o(e)}}#n(e){let t=0;for(let r of e.
 dialogs??[]){let n=this.ledger.timelines.get(r.timeline??"");if(!n||n.left||n.role!==Tr(r.role))return!0;t+=Math.max(0,h(
 r.last_seq_id)-n.complete)}let i=r=>this.ledger.timelines.has(r)&&!this.ledger.timelines.get(r).left;return e.from_start||
-e.has_more||e.removed?.some(i)||!this.link.live&&this.#t(t)}async#n(e){e.from_start&&(this.ledger.account.forgotten=void 0,
+e.has_more||e.removed?.some(i)||!this.link.live&&this.#i(t)}async#o(e){e.from_start&&(this.ledger.account.forgotten=void 0,
 this.ledger.storeAccount());for(let t of e.removed??[]){this.link.setForgotten(t,!1);let i=this.ledger.change(t);i&&(i.dialog=
-void 0,this.cursors.takeUnlisted(i,!0))}for(let t of e.dialogs??[])await this.#o(t);e.has_more?this.cursors.pageToken=e.
-sync_token??"":this.link.listed&&await this.#a(e.sync_token)}async#o(e){let t=Fc(e);this.outbox.dropLeavesBefore(e.timeline,
+void 0,this.cursors.takeUnlisted(i,!0))}for(let t of e.dialogs??[])await this.#a(t);e.has_more?this.cursors.pageToken=e.
+sync_token??"":this.link.listed&&await this.#d(e.sync_token)}async#a(e){let t=Fc(e);this.outbox.dropLeavesBefore(e.timeline,
 R(e.joined_at)),this.link.awaitsSync()&&nd(this.ledger.change(e.timeline),t,h(e.read_seq_id))&&this.ledger.emit({kind:"r\
 efused",timeline:e.timeline,reason:"OUTDATED"}),await this.cursors.takeListed({...e,last_server_time:e.active_at,preview:{
 ...e.preview,role:e.role}});let i=this.ledger.change(e.timeline);this.link.setForgotten(e.timeline??"",!i),i&&(i.dialog=
@@ -643,7 +646,7 @@ e.reaction_limits.keys:void 0,i.reactionsPerUser=e.reaction_limits?.per_user||vo
 hiddenAt=i.dialog.hiddenBefore||void 0,h(e.last_seq_id)>=i.complete&&(i.revived=void 0)),e.hidden&&(i.hiddenTo=h(e.last_seq_id)),
 !e.hidden&&this.link.hasTerms()&&i.dialog.hiddenBefore>(i.revived??0)&&(i.revived=i.dialog.hiddenBefore),(h(e.last_seq_id)>=
 i.complete||i.doubt===M.Restored)&&(i.activityMillis=R(e.active_at)),I(i)?i.stale=i.unseen=!0:this.link.v2&&!i.left&&i.complete===
-h(e.last_seq_id)&&(i.digest||=Nc(e)))}async#a(e){let{synced:t,inboxAsked:i}=this.#e;for(let r of this.cursors.roll.end(this.
+h(e.last_seq_id)&&(i.digest||=Nc(e)))}async#d(e){let{synced:t,inboxAsked:i}=this.#e;for(let r of this.cursors.roll.end(this.
 ledger,!this.ledger.account.token||!t)){let n=this.ledger.timelines.get(r);if(!n)continue;let o=r===this.ledger.settings&&
 n.priority>k.Background;if(this.ledger.isSynced(n)&&n.left&&!n.overtaken?this.resets.readmit(this.ledger.change(r)):this.
 ledger.isSynced(n)||o&&!n.stale&&!i?n.probed=!0:(!this.ledger.account.token||!t)&&(this.ledger.change(r).dialog=void 0,this.
@@ -651,7 +654,7 @@ cursors.takeUnlisted(n,!t)),!this.link.listed)return}i&&(this.ledger.account.inb
 this.cursors.pageToken="",this.#e.synced=!0,this.#e.inboxAsked=!1,this.link.compared=!0,await this.cursors.endList(),this.
 ledger.setToken(e)}takeDialogsChanged({access:e}){this.link.resync(),this.#e.retryAt&&=this.ledger.now,e&&(this.link.grants++,
 this.ledger.endRefusals())}fallBack(){this.link.learnTerms(!1),this.link.relist(),this.cursors.pageToken="",this.link.dialogs=
-this.link.changed=!1,this.#e={retryAt:this.ledger.now+6e4}}#d(){let{retryAt:e}=this.#e;if(!this.link.listed||this.cursors.
+this.link.changed=!1,this.#e={retryAt:this.ledger.now+6e4}}#l(){let{retryAt:e}=this.#e;if(!this.link.listed||this.cursors.
 pageToken)return this.fallback.listCursors();if(e){if(this.ledger.now<e)return this.ledger.wakeAt(e);this.#e.retryAt=this.
 ledger.now+6e4,this.link.ask("count",{sync_dialogs:{user:this.ledger.config.user,max_bytes:1}},t=>{t.sync_dialogs&&(this.
 link.relist(),this.link.dialogs=!0,this.link.changed=!1,this.#e={})})}}mayList(){let e=this.ledger.timelines.get(this.ledger.
@@ -690,24 +693,24 @@ last=0),this.ledger.hasPassed(t.until)&&(t.until=void 0,this.ledger.change(e.id)
 1/0)}#n(e,t,i){let r=p(1,t);this.ledger.drop(this.ledger.change(e.id),r),e.wanted=T(e.wanted,r),!(r.last<W(e))&&(this.ledger.
 emit({kind:"expired",timeline:e.id,from:W(e),to:r.last}),e.expired=r.last,e.expiredMillis=i,e.uncounted=!0)}async#o(e){let t=this.
 ledger.timelines.get(this.ledger.inbox);if(!(!t||this.ledger.isConversation(e.id)))for await(let i of this.ledger.walk(t,
-e.copiesFrom)){if(e.copiesFrom=u(i),i.source?.timeline!==e.id||i.source.gone)continue;if(!this.#t(e,i))return;let r={...xe(
+e.copiesFrom)){if(e.copiesFrom=u(i),i.source?.timeline!==e.id||i.source.gone)continue;if(!this.#t(e,i))return;let r={...Te(
 i,{}),source:{...i.source,gone:!0}};await this.ledger.put(this.ledger.change(t.id),r)}}};var Wc=1e4,$c=256,Cr=class{constructor(e,t){this.ledger=e;this.index=t}ledger;index;async reviewTimers(e){e.blankMillis&&
 !this.ledger.hasPassed(e.blankMillis)&&!e.withheld.until&&!e.left&&await this.#i(this.ledger.change(e.id));let t=e.timers?.
 filter(i=>this.ledger.hasPassed(i.dueMillis))??[];t.length>0&&(this.ledger.change(e.id).timers=e.timers.filter(i=>!t.includes(
 i)));for(let{first:i}of t.sort((r,n)=>r.first-n.first))for(let r of await this.ledger.read(e,p(i,i+ko-1)))this.ledger.hasRunOut(
 r)?await this.blank(e,r):this.ledger.noteTimer(e,r);await this.#e(e);for(let i of e.timers??[])e.expiryDue=Math.min(e.expiryDue,
-i.dueMillis)}async blank(e,t){let i=await fr(t);if(Ja(this.ledger,e,t),await this.index.noteBlank(e,t),t.revision?.redacted&&
+i.dueMillis)}async blank(e,t){let i=await fr(t);if(Qa(this.ledger,e,t),await this.index.noteBlank(e,t),t.revision?.redacted&&
 u(t)===u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()+Wc),!w(e.intervals,u(t))){e.newest=i,e.blankMillis=Math.max(
 e.blankMillis??0,vt(t));return}e.uncounted=!0,await this.ledger.put(e,i),this.ledger.emit({kind:"revised",timeline:e.id,
 old:t,new:i})}async#e(e){this.ledger.hasRunOut(e.newest)&&!w(e.intervals,u(e.newest))&&await this.blank(this.ledger.change(
-e.id),e.newest);let t=this.ledger.hasPassed(e.previewAt);(e.newest?fe(e.newest)||this.ledger.hasRunOut(e.newest):t)&&!await this.#t(
+e.id),e.newest);let t=this.ledger.hasPassed(e.previewAt);(e.newest?pe(e.newest)||this.ledger.hasRunOut(e.newest):t)&&!await this.#t(
 this.ledger.change(e.id))&&t&&kt(e),(t||e.newest)&&(e.previewAt=void 0),e.expiryDue=Math.min(e.expiryDue,e.previewAt??1/0),
 this.ledger.isTimed(e.newest)&&(e.expiryDue=Math.min(e.expiryDue,vt(e.newest)))}async#t(e){let t=e.newest?u(e.newest)-1:
 e.complete;e.newest=void 0;for(let i=0;i<$c&&t>=W(e);i++){let r=hr(e,t);if(r){t=r.first-1;continue}let n=await this.ledger.
 get(e,t--);if(!n||this.ledger.mayPreview(e,n))return e.newest=n,!!n}return t<W(e)}async#i(e){e.blankMillis=void 0;for(let t of e.
 blanks??[])for(let i of await this.ledger.read(e,t))this.ledger.hasPassed(vt(i))?e.blankMillis=Math.max(e.blankMillis??0,
 vt(i)):(this.ledger.drop(e,P(u(i))),yt(e,P(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},ui(e),e.views.
-void=[],Le(e,()=>[]),e.unsummed=e.intervals}};var Bt=s=>s.announced-s.complete,Ar=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;awaitsList(e){return e.
+void=[],Ee(e,()=>[]),e.unsummed=e.intervals}};var Bt=s=>s.announced-s.complete,Ar=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;awaitsList(e){return e.
 priority===k.Background&&this.link.catchesUp()&&it(this.ledger,e)&&this.link.awaitsSync()&&wt(e).length===0}allot(e){let{
 maxBehind:t=0}=this.ledger.config,i=[];for(let n of e){let o=this.link.catchesUp()&&it(this.ledger,n)&&!I(n)&&!n.refused&&
 Bt(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&(n.allowance=void 0),!(!o||n.allowance||this.awaitsList(n))&&(n.
@@ -722,11 +725,11 @@ toISOString()}}async#t(e){return R((await this.ledger.get(e,Mi(e)))?.server_time
 this.#e=[]}has(e){return this.#e.includes(e)}choose(e){this.#e=this.#e.filter(t=>this.#t(t));for(let t of e){if(!this.#t(
 t)||this.has(t)||(this.#e.push(t),this.#e.length<=Gc))continue;let i=this.#e.sort((r,n)=>dd(n)-dd(r)).pop();i.unwatched&&
 this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Background&&!e.refused&&!e.unfollowable&&this.link.
-catchesUp()&&this.ledger.timelines.get(e.id)===e}};var zc=256,Mo=1e3,Kc=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],Lr=class{constructor(e,t,i,r,n,o,a){
+catchesUp()&&this.ledger.timelines.get(e.id)===e}};var zc=256,Oo=1e3,Kc=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],Lr=class{constructor(e,t,i,r,n,o,a){
 this.ledger=e;this.link=t;this.holes=i;this.resets=r;this.stream=n;this.catchUps=o;this.allowances=a}ledger;link;holes;resets;stream;catchUps;allowances;async pull(e){
 let t=e.reduce((d,l)=>Math.min(d,this.holes.pullAt(l)),1/0);if(this.ledger.now<t)return this.ledger.wakeAt(t);let i=e.slice(
 0,zc),r=[];for(let d of i)r.push(await this.#e(d));let n=i.map((d,l)=>({t:d,after:h(r[l].after_seq_id),stored:Mi(d)}));this.
-ledger.stats.pulls++;let o=xi(i),a={reader:this.ledger.config.user,limit:Mo,have:r};this.link.ask("pull",{sync:a},async({
+ledger.stats.pulls++;let o=xi(i),a={reader:this.ledger.config.user,limit:Oo,have:r};this.link.ask("pull",{sync:a},async({
 sync:d,problem:l})=>{if(d)return this.#i(n,o,d);let c=i.find(({id:m})=>m===l?.metadata?.timeline);if(!c)return this.link.
 pause(l);o(c.id)&&(l?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(this.ledger.change(c.id))||(c.refused=
 this.link.failedFor(this.ledger.change(c.id),l)))})}async#e(e){let t=this.holes.missing(e);this.holes.forgetRevised(e),(e.
@@ -767,79 +770,79 @@ let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>Xc,n=i.slice(
 t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!Ct(a,t));e.selections=[...o,{...t,fetchedMillis:this.
 ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=P(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
 C(e.views.fresh.summaries,i)),e.untold=T(e.untold,p(1,i.last)),e.threads&&!mt(t,this.ledger.config.user)&&(e.views.fresh.
-replies=C(e.views.fresh.replies,i)),mr(e,t),Le(e,n=>!n.tag||At(n,t)?n.gaps:C(n.gaps,i)),E(t)&&!t.revision?.redacted&&await this.#e(
-e,E(t),u(t));let r=B(t);r&&vo(e,i),r&&L(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),ri(t)&&await this.#t(
-e,t)}async#e(e,t,i){let r=await this.ledger.get(e,t);r&&!r.expires_at||(e.views.replied=C(e.views.replied,P(t)),Le(e,n=>n.
-tag?n.gaps:T(n.gaps,P(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=n||((o.count===0||fe(r))&&(e.views.reacted=
+replies=C(e.views.fresh.replies,i)),mr(e,t),Ee(e,n=>!n.tag||At(n,t)?n.gaps:C(n.gaps,i)),E(t)&&!t.revision?.redacted&&await this.#e(
+e,E(t),u(t));let r=B(t);r&&vo(e,i),r&&A(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),ri(t)&&await this.#t(
+e,t)}async#e(e,t,i){let r=await this.ledger.get(e,t);r&&!r.expires_at||(e.views.replied=C(e.views.replied,P(t)),Ee(e,n=>n.
+tag?n.gaps:T(n.gaps,P(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=n||((o.count===0||pe(r))&&(e.views.reacted=
 i),o.count++,o.last=i)}))}noteCrossed(e,t){if(this.ledger.isFeed(e.id))return;e.subscribed&&e.getsCounts?e.views.owedTo=
 t.last:Ze(e),vo(e,t);let{fresh:i}=e.views;i.summaries=C(i.summaries,t),i.replies=C(i.replies,t),this.storeSelection(e,ee(
-e,{})),Le(e,r=>r.withoutReplies?r.gaps:C(r.gaps,t))}takeReactions(e,t,i){return this.changeSummary(e,u(t),r=>{i<=r.at||(r.
+e,{})),Ee(e,r=>r.withoutReplies?r.gaps:C(r.gaps,t))}takeReactions(e,t,i){return this.changeSummary(e,u(t),r=>{i<=r.at||(r.
 reactions=(t.reactions??[]).map(({key:n="",count:o})=>({key:n,count:h(o),own:r.reactions.some(a=>a.own&&a.key===n)})),r.
 toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,E(t),({replies:i})=>{i.count===0||u(t)>i.last||t.revision?.redacted||
-(i.count--,i.unread>0&&u(t)>=i.firstUnread&&L(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){
-let r=P(u(t));e.views.unrevised=T(e.views.unrevised,r);let n=a=>Ct(a,{})||!At(a,i)||t.expired;Le(e,a=>n(a)?a.gaps:T(a.gaps,
+(i.count--,i.unread>0&&u(t)>=i.firstUnread&&A(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){
+let r=P(u(t));e.views.unrevised=T(e.views.unrevised,r);let n=a=>Ct(a,{})||!At(a,i)||t.expired;Ee(e,a=>n(a)?a.gaps:T(a.gaps,
 r));let o=await this.ledger.get(e,r.first);(!o||wi(o)||h(o.revision?.revision)+1!==h(t.revision))&&ui(e),mr(e,o),mr(e,i)}readSummaries(e,{
 first:t,last:i}){return ne(this.ledger.store,pt(e.id,t),pt(e.id,i))}async changeSummary(e,t,i){if(!w(e.intervals,t))return;
 let r=pt(e.id,t),n=this.ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=Ir(t);n?a=JSON.
 parse(n):o||(a=(await this.readSummaries(e,P(t)))[0]??a),await i(a),e.views.void=T(e.views.void,P(t)),this.ledger.batch.
 puts.set(r,JSON.stringify(a))}#i(e,t,i){return e.views.reacted=t,this.changeSummary(e,i.target,r=>t>Math.max(r.at,r.toldAt??
-0)&&Oo(r,i))}async takeSummaries(e,t,i,r){let{fresh:n,asking:o,wished:a,reacted:d}=e.views;if(!(r<d)){for(let l of t)this.
+0)&&So(r,i))}async takeSummaries(e,t,i,r){let{fresh:n,asking:o,wished:a,reacted:d}=e.views;if(!(r<d)){for(let l of t)this.
 ledger.deleteKey(pt(e.id,l)),a.summaries=T(a.summaries,P(l)),w(o.summaries,l)&&w(e.intervals,l)&&(n.summaries=C(n.summaries,
 P(l)),e.unsummed&&=T(e.unsummed,P(l))),w(o.replies,l)&&(n.replies=C(n.replies,P(l)));for(let l of i){let c=(l.reactions??
 []).map(v=>({key:v.key,count:h(v.count),own:!!v.own})),m=hs(l.replies),{following:b}=l;await this.changeSummary(e,u(l),v=>Object.
 assign(v,{at:r,reactions:c,replies:m,following:b}))}}}readBack(e,t,i,r,n){return this.#s(e,t,i,r,n,-1)}readForward(e,t,i,r,n){
 return this.#s(e,t,i,r,n,1)}async#s(e,t,i,r,n,o){let a=o>0,d=a?i.first:i.last,l={messages:[],next:d,lacks:r,passed:0,uncounted:0,
-void:[]},{gaps:c}=ee(e,t),m=ee(e,{}).gaps,b=new Map,v=new Set,_=0;for(let j=1;i.first<=l.next&&l.next<=i.last;j++){let{next:A}=l,
-ge=w(c,A)??w(m,A)??w(e.views.void,A);if(ge){l.next=a?ge.last+1:ge.first-1,j=0;continue}if(l.lacks===0&&!a||!w(e.intervals,
-A))break;if(!b.has(A)){let be=t.tag?j:Math.max(1,l.lacks,l.passed,_),Se=a?p(A,Zc(e.intervals,A,be)):p(Ca(e.intervals,A,be),
-A),Ue=await this.ledger.read(e,Se);for(let le of Ue)b.set(u(le),le);let ze=Ue.some(fe)?await this.readSummaries(e,Se):[];
-for(let le of ze)le.replies.count>0&&v.add(le.seq)}let J=b.get(A);if(J.revises?.expired||fe(J)&&!v.has(A)){l.void=C(l.void,
-P(A)),l.next+=o,_++;continue}let Y=At(t,J),de=Y&&this.ledger.isMessage(J),Oe=Y&&(De(J)||t.tag);if(!Y&&l.passed>=n||l.lacks===
+void:[]},{gaps:c}=ee(e,t),m=ee(e,{}).gaps,b=new Map,v=new Set,_=0;for(let j=1;i.first<=l.next&&l.next<=i.last;j++){let{next:D}=l,
+be=w(c,D)??w(m,D)??w(e.views.void,D);if(be){l.next=a?be.last+1:be.first-1,j=0;continue}if(l.lacks===0&&!a||!w(e.intervals,
+D))break;if(!b.has(D)){let ve=t.tag?j:Math.max(1,l.lacks,l.passed,_),Se=a?p(D,Zc(e.intervals,D,ve)):p(Aa(e.intervals,D,ve),
+D),Fe=await this.ledger.read(e,Se);for(let le of Fe)b.set(u(le),le);let ze=Fe.some(pe)?await this.readSummaries(e,Se):[];
+for(let le of ze)le.replies.count>0&&v.add(le.seq)}let J=b.get(D);if(J.revises?.expired||pe(J)&&!v.has(D)){l.void=C(l.void,
+P(D)),l.next+=o,_++;continue}let Y=At(t,J),de=Y&&this.ledger.isMessage(J),Oe=Y&&(De(J)||t.tag);if(!Y&&l.passed>=n||l.lacks===
 0&&(de||Oe))break;de&&l.messages.push(J),l.next+=o,Oe?l.lacks--:(l.passed++,Y&&l.uncounted++)}return a||l.messages.reverse(),
 l}async shownCount(e,t,i){if(!i||i.last<W(e))return hs();let r={...i,read:Math.max(i.read,hi(e,t),Pe(t)&&mi(e))},n=Math.
 max(r.read+1,W(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.readBack(e,{tag:t},p(n,i.last),1/0,1/0),a=o.
 messages.filter(d=>Oi(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,firstUnread:u(a[0])}}};function Zc(s,e,t){
-for(let i of Te(s,p(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-i.first}}function Oo(s,{key:e,removed:t}){
+for(let i of _e(s,p(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-i.first}}function So(s,{key:e,removed:t}){
 s.reactions.some(i=>i.key===e)||s.reactions.push({key:e,count:0,own:!1}),s.reactions=s.reactions.map(i=>i.key===e?{key:e,
 count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var Ve={awaited:150,crowded:2e3,idle:5e3},Pi=class{reportAt=1/0;unreported=0};var jr=class s{constructor(e){this.ledger=e}ledger;up=!1;v2=!1;answered=!1;progress=new Pi;fencedBy="";lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;dialogs=!1;changed=!1;compared=!1;attempting=[];modern=!1;unfollowed=[];pausedUntil=$e;outboxPausedUntil=$e;grants=0;knowsTags=!1;tagsAt=$e;knowsWithheld=!1;acceptsWithheld=!1;knowsTerms=!1;toldOfTerms=!1;blocksVersion;connect(e,t){
 Object.assign(this,new s(this.ledger)),this.up=!0,this.v2=t,this.reportWithin(Ve.awaited),this.knowsWithheld=!!e.knows_withheld,
 this.dialogs=!!e.knows_dialogs,this.knowsTerms=!!e.knows_terms,this.knowsTerms||this.learnTerms(!1),this.#t(!!e.knows_tags)}hasTerms(){
 return this.up&&!!this.ledger.account.terms}catchesUp(){return this.v2&&this.hasTerms()}awaitsTerms(){return this.dialogs&&
-!this.toldOfTerms&&!this.ledger.account.terms}learnTerms(e,t=!1){let{account:i}=this.ledger,r=e&&this.knowsTerms;if(this.
-toldOfTerms=!0,!!i.terms!==r&&(i.terms=r,this.ledger.storeAccount(),!!r)){(i.token||t)&&this.relist();for(let n of this.
-ledger.timelines.values())n.intervals.length===0||n.timerSeconds!==void 0||this.ledger.isFeed(n.id)||(this.ledger.change(
-n.id).termless=n.complete,n.unsummed=n.intervals,n.views.void=[])}}awaitsSync(){return this.hasTerms()&&this.dialogs&&!this.
-compared}doubtOutcome(e){!Dt(e)||!this.hasTerms()||(this.compared=!1,this.resync())}attempt(e,t){this.hasTerms()&&(e.attempted=
-t,this.attempting.push(e.id),this.ledger.save(e))}#e(e){this.doubtOutcome(e);for(let t of this.attempting.splice(0)){let i=this.
-ledger.change(t);i&&!Dt(e)&&(i.attempted=void 0)}}async takeAnswer(e){let t=this.waiting.get(h(e.id));this.waiting.delete(
-h(e.id)),this.answered||=!!t,await t?.(e)}hasWholeInbox(){let e=this.ledger.timelines.get(this.ledger.inbox);return this.
-live&&(e.announced<=e.complete||e.refused)}ask(e,t,i){let{grants:r}=this;this.busy.add(e),this.waiting.set(++this.lastId,
-async o=>{this.busy.delete(e),e==="ack read"&&this.#e(o.problem),await i(o),this.grants!==r&&this.ledger.endRefusals()});
-let n=this.acceptsWithheld&&(t.sync??t.read)&&{accept_withheld:!0};return this.ledger.out.frames.push({id:String(this.lastId),
-...t,...n}),String(this.lastId)}updateDialog(e,t,i){let{turn:r,id:n}=e,o={user:this.ledger.config.user,partial_success:!0,
-updates:[{timeline:n,...t}]};this.ask("ack read",{update_dialogs:o},async({update_dialogs:a,problem:d})=>{let l=d?.title??
-a?.failed?.[0]?.error?.reason;We(d)?this.tagsAt=this.ledger.now+6e4:!a&&q(d)?this.pauseOutbox(d):e.turn===r&&(this.ledger.
-change(n),l?this.ledger.emit({kind:"refused",timeline:n,reason:l}):e.threads&&!e.left&&this.resync(),await i(l))})}fence(){
-let{account:e,out:{frames:[t]}}=this.ledger;if(!this.v2||!t||this.fencedBy===e.history)return;this.fencedBy=e.history;let i=Bs(
-e);i&&(t.history=i)}reportWithin(e){this.progress.reportAt=Math.min(this.progress.reportAt,this.ledger.now+e)}wasHeldBack(e){
-return this.v2&&(e?.title===ni||e?.title==="HISTORY_CHANGED")}recover(e){this.greeted&&=e?.title!=="HISTORY_CHANGED",this.
-pause(e)}pause(e){if(!(e?.title===ni&&e.retry_after_millis===void 0)){if(e?.title==="WITHHELD"&&this.knowsWithheld&&!this.
-acceptsWithheld){this.acceptsWithheld=!0;return}this.pausedUntil=Math.max(this.pausedUntil,this.ledger.now+(e?.retry_after_millis||
-1e3))}}pauseOutbox(e){if(e?.title!=="RATE_LIMITED"&&e?.title!=="CHECK_UNAVAILABLE")return this.pause(e);let t=this.ledger.
-now+(e.retry_after_millis||1e3);this.outboxPausedUntil=Math.max(this.outboxPausedUntil,t)}failedFor(e,t){if(t?.title==="\
-DIVERGED")te(e);else if(t?.title==="HISTORY_CHANGED"||q(t))this.recover(t);else return this.ledger.emit({kind:"refused",
-timeline:e.id,reason:t?.title??""}),!0;return!1}relist(){this.ledger.setToken(),this.listed=!1}resync(){this.changed=!0}setMissed(e){
-e&&this.relist(),!!this.ledger.account.missed!==e&&(this.ledger.account.missed=e,this.ledger.storeAccount())}setForgotten(e,t){
-let i=this.ledger.account.forgotten??[];t!==i.includes(e)&&(t?i.length<wo?this.ledger.account.forgotten=[...i,e]:this.relist():
-this.ledger.account.forgotten=i.filter(r=>r!==e),this.ledger.storeAccount())}doubtCursors(){this.listed&&=this.dialogs}unfollow(e){
-e.subscribed&&this.up&&this.unfollowed.push(e.id),e.subscribed=!1}hasTags(){return this.up&&this.knowsTags&&this.ledger.
-now>=this.tagsAt}#t(e){this.knowsTags=e,!!this.ledger.account.mentions!==e&&(this.ledger.account.mentions=e,this.ledger.
-storeAccount(),e&&this.relist())}};var eu=200,Fr=256,Ur=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}ledger;link;stream;#e;reset(){this.#e=
+!this.toldOfTerms&&!this.ledger.account.terms}mayYetCatchUp(){return this.v2&&!this.greeted&&this.awaitsTerms()}learnTerms(e,t=!1){
+let{account:i}=this.ledger,r=e&&this.knowsTerms;if(this.toldOfTerms=!0,!!i.terms!==r&&(i.terms=r,this.ledger.storeAccount(),
+!!r)){(i.token||t)&&this.relist();for(let n of this.ledger.timelines.values())n.intervals.length===0||n.timerSeconds!==void 0||
+this.ledger.isFeed(n.id)||(this.ledger.change(n.id).termless=n.complete,n.unsummed=n.intervals,n.views.void=[])}}awaitsSync(){
+return this.hasTerms()&&this.dialogs&&!this.compared}doubtOutcome(e){!Dt(e)||!this.hasTerms()||(this.compared=!1,this.resync())}attempt(e,t){
+this.hasTerms()&&(e.attempted=t,this.attempting.push(e.id),this.ledger.save(e))}#e(e){this.doubtOutcome(e);for(let t of this.
+attempting.splice(0)){let i=this.ledger.change(t);i&&!Dt(e)&&(i.attempted=void 0)}}async takeAnswer(e){let t=this.waiting.
+get(h(e.id));this.waiting.delete(h(e.id)),this.answered||=!!t,await t?.(e)}hasWholeInbox(){let e=this.ledger.timelines.get(
+this.ledger.inbox);return this.live&&(e.announced<=e.complete||e.refused)}ask(e,t,i){let{grants:r}=this;this.busy.add(e),
+this.waiting.set(++this.lastId,async o=>{this.busy.delete(e),e==="ack read"&&this.#e(o.problem),await i(o),this.grants!==
+r&&this.ledger.endRefusals()});let n=this.acceptsWithheld&&(t.sync??t.read)&&{accept_withheld:!0};return this.ledger.out.
+frames.push({id:String(this.lastId),...t,...n}),String(this.lastId)}updateDialog(e,t,i){let{turn:r,id:n}=e,o={user:this.
+ledger.config.user,partial_success:!0,updates:[{timeline:n,...t}]};this.ask("ack read",{update_dialogs:o},async({update_dialogs:a,
+problem:d})=>{let l=d?.title??a?.failed?.[0]?.error?.reason;Le(d)?this.tagsAt=this.ledger.now+6e4:!a&&q(d)?this.pauseOutbox(
+d):e.turn===r&&(this.ledger.change(n),l?this.ledger.emit({kind:"refused",timeline:n,reason:l}):e.threads&&!e.left&&this.
+resync(),await i(l))})}fence(){let{account:e,out:{frames:[t]}}=this.ledger;if(!this.v2||!t||this.fencedBy===e.history)return;
+this.fencedBy=e.history;let i=Bs(e);i&&(t.history=i)}reportWithin(e){this.progress.reportAt=Math.min(this.progress.reportAt,
+this.ledger.now+e)}wasHeldBack(e){return this.v2&&(e?.title===ni||e?.title==="HISTORY_CHANGED")}recover(e){this.greeted&&=
+e?.title!=="HISTORY_CHANGED",this.pause(e)}pause(e){if(!(e?.title===ni&&e.retry_after_millis===void 0)){if(e?.title==="W\
+ITHHELD"&&this.knowsWithheld&&!this.acceptsWithheld){this.acceptsWithheld=!0;return}this.pausedUntil=Math.max(this.pausedUntil,
+this.ledger.now+(e?.retry_after_millis||1e3))}}pauseOutbox(e){if(e?.title!=="RATE_LIMITED"&&e?.title!=="CHECK_UNAVAILABL\
+E")return this.pause(e);let t=this.ledger.now+(e.retry_after_millis||1e3);this.outboxPausedUntil=Math.max(this.outboxPausedUntil,
+t)}failedFor(e,t){if(t?.title==="DIVERGED")te(e);else if(t?.title==="HISTORY_CHANGED"||q(t))this.recover(t);else return this.
+ledger.emit({kind:"refused",timeline:e.id,reason:t?.title??""}),!0;return!1}relist(){this.ledger.setToken(),this.listed=
+!1}resync(){this.changed=!0}setMissed(e){e&&this.relist(),!!this.ledger.account.missed!==e&&(this.ledger.account.missed=
+e,this.ledger.storeAccount())}setForgotten(e,t){let i=this.ledger.account.forgotten??[];t!==i.includes(e)&&(t?i.length<wo?
+this.ledger.account.forgotten=[...i,e]:this.relist():this.ledger.account.forgotten=i.filter(r=>r!==e),this.ledger.storeAccount())}doubtCursors(){
+this.listed&&=this.dialogs}unfollow(e){e.subscribed&&this.up&&this.unfollowed.push(e.id),e.subscribed=!1}hasTags(){return this.
+up&&this.knowsTags&&this.ledger.now>=this.tagsAt}#t(e){this.knowsTags=e,!!this.ledger.account.mentions!==e&&(this.ledger.
+account.mentions=e,this.ledger.storeAccount(),e&&this.relist())}};var eu=200,Fr=256,Ur=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}ledger;link;stream;#e;reset(){this.#e=
 void 0}#t(e,t){let i=this.ledger.timelines.get(e);return i?.unread===0&&!i.markedUnread&&yo(i,i.read,Math.min(t,i.complete))?
 void 0:this.ledger.change(e)}markRead(e,t){let i=this.#t(e,t);if(!i)return;let r=Math.min(t,i.complete);i.mainOnly&&r>Math.
 max(i.threads?.read??i.readAcked,i.unsentRead??0)&&(i.unreadReplies&&this.link.reportWithin(Ve.awaited),i.unsentRead=r,i.
 freshRead=!0),this.#i(i,t)}markMainRead(e,t){let i=this.#t(e,t);i&&(br(i),this.#i(i,t))}holdsRead(e){return!!e.mainOnly&&
-this.link.awaitsTerms()||Ee(e)&&this.link.awaitsSync()}readMarks(e){e.freshRead=!1;let t=e.read>e.readAcked?e.read:0,i=Math.
+this.link.awaitsTerms()||qe(e)&&this.link.awaitsSync()}readMarks(e){e.freshRead=!1;let t=e.read>e.readAcked?e.read:0,i=Math.
 max(e.unsentRead??0,e.mainOnly&&this.link.hasTerms()?0:t);return{...i>0&&{read_seq_id:String(i)},...t>i&&{main_read_seq_id:String(
 t)}}}#i(e,t){Math.min(t,e.complete)<=e.read||((e.unread>0||e.stale)&&this.link.reportWithin(Ve.awaited),e.read=Math.min(
 t,e.complete),e.freshRead=!0,e.uncounted=!0,bo(e))}owesStored(e){return yo(e,e.delivered,e.complete)?!1:!I(e)&&!e.unackable&&
@@ -874,7 +877,7 @@ n=h(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(h
 ide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,h(t.main_read_seq_id)),
 s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads={...s.threads,read:r}),
 i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var iu=64,hd=32,su=1e4,Nr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}ledger;link;marks;#e=0;#t=[];#i=!1;reset(){
-this.#e=0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===M.NoDoubt&&Ee(e)&&
+this.#e=0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===M.NoDoubt&&qe(e)&&
 !e.rewound&&!e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.
 length>0&&(this.#i||this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(m=>this.#n(
 m)??[]),n=t>=(this.#t[0]?.askAt??1/0),o=this.#i||n||e.some(m=>this.#r(m));this.link.reportWithin(Ve.idle);let a=r.length>
@@ -902,7 +905,7 @@ n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){i
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=ee(e,{tag:r});o.count?.count&&this.index.storeSelection(
 e,{...o,count:await this.index.shownCount(e,r,o.count)})}ts(e,r=>!t.includes(r)),bt(e)}};var ms=s=>s.target||Qe(s);async function fs(s,e,t){if(!ms(t)||t.targetId||t.reason===Q)return;let i=await s.shown(e,ms(t));
 i&&(t.targetId=i.message_id)}function md(s,e){if(s.target===0){s.attributes=Jt(s.attributes,u(e));return}s.target=u(e),s.
-expectedRevision&&=0,E(e)&&s.kind==="edit"&&(s.attributes=Jt(s.attributes,E(e)))}var So=s=>!!(s.expiresAt||s.timerSeconds);function fd(s,e){Bi(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds)}function pd(s,e){
+expectedRevision&&=0,E(e)&&s.kind==="edit"&&(s.attributes=Jt(s.attributes,E(e)))}var Ro=s=>!!(s.expiresAt||s.timerSeconds);function fd(s,e){Bi(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds)}function pd(s,e){
 return s.expiresAt?{expires_at:s.expiresAt}:s.timerSeconds||e?{timer_seconds:s.timerSeconds}:{}}function Ci(s,e){e&&(s.expiresAt=
 e,s.expiresMillis=yi(s.expiresMillis,R(e)))}function gd({append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||
 !t.timerSeconds?e?.expires_at:new Date(R(i)+1e3*t.timerSeconds).toISOString().slice(0,19)+i.slice(19)}function bd(s,e,t){
@@ -923,7 +926,7 @@ setState(e,e.maybe?"unknown":"queued")}end(e,t){e.reason=t,this.setState(e,e.may
 operations=this.operations.filter(t=>t!==e),this.found.delete(e),e.state!=="sent"&&this.#n(e),this.ledger.deleteKey(no(e.
 order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}async echo(e,t){let i=this.operation(e.id,
 t.message_id);i&&i.state!=="sent"&&(i.maybe||i.state==="sending")&&t.sender===(i.sender??this.ledger.reader)&&await ru(i,
-t)&&(i.seqId=u(t),i.reason="",delete i.detail,Ye(i)&&Ro(e),this.setState(i,"sent")),this.forgetSent(e),this.anchor(e,t)}anchor(e,t){
+t)&&(i.seqId=u(t),i.reason="",delete i.detail,Ye(i)&&Po(e),this.setState(i,"sent")),this.forgetSent(e),this.anchor(e,t)}anchor(e,t){
 this.#t(e,t);for(let i of this.operations)!i.adrift||i.timeline!==e.id||i.targetId!==t.message_id||(delete i.adrift,md(i,
 t),i.reason===Q?this.revive(i):this.setState(i,i.state))}#t(e,t){let i=this.operation(e.id,t.message_id);i?.reason!==ft||
 i.sender!==t.sender||(i.seqId=u(t),this.finish(i))}finish(e){e.reason="",delete e.detail,this.setState(e,"sent"),this.remove(
@@ -932,7 +935,7 @@ ledger.setQuit(e,!0),this.finish(i))}dropLeavesBefore(e,t){for(let i of this.ope
 i.joinedMillis<t&&this.finish(i)}forgetSent(e){for(let t of this.operations)t.timeline===e.id&&t.state==="sent"&&t.seqId<=
 e.complete&&this.remove(t)}resendSent(){for(let e of this.operations)e.state==="sent"&&(e.seqId=0,e.maybe=!0,this.requeue(
 e))}disconnect(){for(let e of this.operations)e.state==="sending"&&(e.maybe=!0,this.requeue(e))}expire(){let{maxAttempts:e=0,
-maxAgeMillis:t=0}=this.ledger.config;for(let i of this.operations.filter(we)){let r=i.sinceMillis+t;e>0&&i.attempts>=e||
+maxAgeMillis:t=0}=this.ledger.config;for(let i of this.operations.filter(ke)){let r=i.sinceMillis+t;e>0&&i.attempts>=e||
 t>0&&this.ledger.now>=r?this.end(i,"GAVE_UP"):t>0&&this.ledger.wakeAt(r)}}async retry(e,t){let i=this.operation(e,t);!i?.
 reason||i.reason===Q||(i.reason===Cs&&(i.expectedRevision=await this.#s(i)),delete i.restored,this.found.delete(i),this.
 revive(i))}revive(e){delete e.detail,this.requeue(Object.assign(e,{reason:"",attempts:0,sinceMillis:this.ledger.now}))}async prepare(e,t){
@@ -948,8 +951,8 @@ expectedRevision+1))}#r(e){for(let t of this.operations)!vd(e,t)||t.order<=e.ord
 e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){let t=i=>!i.reason&&i.state!=="sent"&&this.
 ledger.mutedBy(i)===e;return this.operations.filter(t).map(li).at(-1)}#n(e){let t=this.ledger.mutedBy(e);!t||e.state==="\
 sending"||(this.#e=!0,e.state==="sent"&&(!this.ledger.account.token||t.dialog?.exists&&!e.maybe)&&(this.ledger.change(t.
-id).dialog=me(t.dialog,li(e))))}};async function ru(s,e){if(s.target!==u(e.revises))return!1;let t=xe({sender:e.sender,client_time:s.
-clientTime},s);return s.kind!=="append"||await et(e)===await et(t)}function Ro(s){s.audience?.outdated||(s.audience={...s.
+id).dialog=me(t.dialog,li(e))))}};async function ru(s,e){if(s.target!==u(e.revises))return!1;let t=Te({sender:e.sender,client_time:s.
+clientTime},s);return s.kind!=="append"||await et(e)===await et(t)}function Po(s){s.audience?.outdated||(s.audience={...s.
 audience,outdated:!0})}var nu=400,Wr=s=>!!(s.role||s.left||s.audience?.exists),$r=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}ledger;link;outbox;#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){
 this.#e.clear()}wrote(e,t){this.link.v2&&this.#t===e&&(this.#t=void 0);let i=e.audience??{},r=t?.inboxes?h(t.recipients_version):
@@ -963,10 +966,10 @@ hash?e.audience.hash===i:!r.some(o=>o.maybe);for(let o of r)delete o.restored,n?
 end(o,Qt);e.audience={...e.audience,hash:i,tooMany:!i,outdated:this.#e.has(e)||this.#t!==e},h(t?.conversation?.count)>0&&
 !t?.conversation?.fan_out&&(e.audience.version=0)}doubtAudiences(){for(let e of this.outbox.operations){let t=this.ledger.
 timelines.get(e.timeline);if(e.adrift&&e.reason===Q&&this.outbox.revive(e),!Ye(e)||e.reason||!Wr(t))continue;let i=this.
-link.v2&&e.kind==="append";(e.maybe||e.state==="sending"&&!i)&&Ro(t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.
+link.v2&&e.kind==="append";(e.maybe||e.state==="sending"&&!i)&&Po(t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.
 ledger.timelines.values())e.audience&&={exists:!!e.audience.exists,hash:!e.audience.outdated&&e.audience.hash||""}}};async function ou(s){
 if(!s||s.next_page_token)return"";let e=(s.participants??[]).map(t=>`${t.user} ${h(t.first_seq_id)} ${R(t.joined_at)}
-`);return vi(e.join("")||String(h(s.recipients_version)))}var Gr=(s,e)=>L(e?.sender)===s.config.user,Vr=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
+`);return vi(e.join("")||String(h(s.recipients_version)))}var Gr=(s,e)=>A(e?.sender)===s.config.user,Vr=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
 r;this.first=n}ledger;outbox;t;equal;first;recalls=[];writes=[];#e=new Map;#t=new Map;async takeEntry(e){let{t}=this,i=u(
 e.revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,h(e.revises.revision)-1),!(!e.revises.redacted||!Gr(this.ledger,
 e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await zr(this.ledger,t,i),reason:i>this.equal?Q:""})}async takeMessage(e){
@@ -996,7 +999,7 @@ e.adrift=!0,this.outbox.storeOperation(e)}rewindOutbox(e,t){for(let i of this.ou
 for(let i of this.outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===Q||Qe(i)>t&&this.#e(i,t);ts(e,i=>i.
 read<=t),Ut(e,i=>i.root<=t),e.expired=e.expiredMillis=void 0,e.termless&&=Math.min(e.termless,t),es(e,t),e.quietRun=void 0,
 this.ledger.dropSummaries(e,p(1)),e.unsummed=e.intervals}repeat(e,t,i=""){let r=this.outbox.operations.filter(n=>n.timeline===
-e.id&&we(n)&&t.length>0);for(let n of t){if(this.outbox.operation(e.id,n.id))continue;let o=this.outbox.enqueue(n);o.maybe=
+e.id&&ke(n)&&t.length>0);for(let n of t){if(this.outbox.operation(e.id,n.id))continue;let o=this.outbox.enqueue(n);o.maybe=
 !!n.maybe,n.sender&&(o.sender=n.sender),n.adrift&&(o.adrift=!0),n.restored&&(o.restored=!0),n.reason||i?this.outbox.end(
 o,n.reason||i):this.outbox.requeue(o)}for(let n of r){let o=this.outbox.nextOrder();this.outbox.remove(n),n.order=o,this.
 outbox.operations.push(n),this.outbox.requeue(n)}}async recallAgain(e,t){e.recalled?.includes(t.message_id)&&(e.recalled=
@@ -1011,13 +1014,13 @@ this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===M.NoDoubt||
 this.ledger.account))return;let e=cu;this.#i((t,i)=>{let r=Ot(i.payload)+X(i.type+Object.entries(i.attributes).flat().join(
 "")).length;return i.kind!=="append"||i.restored||t.doubt!==M.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
 void 0,e}#i(e){let t=this.outbox.operations.filter(r=>r.state==="sending"),i=new Set;for(let r of this.outbox.operations){
-let n=this.ledger.timelines.get(r.timeline);if(!we(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
+let n=this.ledger.timelines.get(r.timeline);if(!ke(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
 r,o)||!e(n,r))i.add(n);else if(this.#o(r))this.outbox.end(r,"UNSUPPORTED");else if(Yt(r)&&(n.left||n.refused||!this.link.
 modern))this.outbox.end(r,Qt);else if(Yt(r)||r.adrift&&this.#r(r)||this.#n(r))i.add(n);else if(r.adrift)this.outbox.end(
 r,Q);else{if(!this.#a(t,r))return;t.push(r),this.#d(n,r,o)}}}#s(e,t){return!t||this.link.v2&&e.kind==="append"&&t.kind===
 "append"&&t.order<e.order}#r(e){let t=this.outbox.operation(e.timeline,e.targetId);return!!t&&!t.reason&&(t.order<e.order||
-!we(t))}#n(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e){return!this.link.knowsTerms&&
-e.kind==="append"&&So(e)?!0:e.kind==="leave"&&!this.link.modern||!this.link.knowsTags&&!!B(e)}#a(e,t){let i=e.reduce((r,n)=>r+
+!ke(t))}#n(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e){return!this.link.knowsTerms&&
+e.kind==="append"&&Ro(e)?!0:e.kind==="leave"&&!this.link.modern||!this.link.knowsTags&&!!B(e)}#a(e,t){let i=e.reduce((r,n)=>r+
 Ot(n.payload),Ot(t.payload));return e.length>0&&i>lu?!1:e.length<(this.link.v2?du:au)}#d(e,t,i){t.attempts++,this.outbox.
 setState(t,"sending"),Ye(t)&&this.audiences.countWrites(e,1);let r=this.#l(t);i&&(r.after=this.#e.get(i)),this.link.v2&&
 r.append&&(r.accept_echo=!0);let n=this.link.ask("outbox",r,o=>{o.echo&&r.accept_echo&&(this.#t=hu(this.ledger.inbox,r.append,
@@ -1028,7 +1031,7 @@ ledger.reader},i={type:e.type,payload:e.payload,attributes:e.attributes};if(e.ki
 clientTime},a=pd(e,this.link.hasTerms());return{append:{...t,...i,...o,...a,fan_out:{recipients:!0}}}}let r=e.kind==="ed\
 it"?{content:i}:{redact:!0},n=e.expectedRevision!==void 0&&{expected_revision:String(e.expectedRevision)};return{revise:{
 ...t,seq_id:String(e.target),...r,...n}}}#h(e,t){let{append:i,revise:r,set_participants:n,problem:o}=t;if(e.state!=="sen\
-ding")return;let a=u(i??r),d=We(o)&&(Z(e).length>0||So(e));if(n)this.ledger.setQuit(e.timeline,!0),this.outbox.finish(e);else if(uu(
+ding")return;let a=u(i??r),d=Le(o)&&(Z(e).length>0||Ro(e));if(n)this.ledger.setQuit(e.timeline,!0),this.outbox.finish(e);else if(uu(
 e,o))this.outbox.remove(e);else if(a>0){let l=this.ledger.change(e.timeline);e.seqId=a,l.announced=Math.max(l.announced,
 a),Ci(e,gd(t,e)),this.outbox.setState(e,"sent"),this.outbox.forgetSent(l)}else this.link.wasHeldBack(o)?(e.attempts--,this.
 link.recover(o),this.outbox.requeue(e)):q(o)&&!d?(e.maybe||=!o||Dt(o),e.kind==="leave"&&this.link.doubtOutcome(o),this.link.
@@ -1044,17 +1047,17 @@ intervals[0]?.first??1/0;for(let d=0,l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Mat
 get(e,l);c&&t.set(l,c.digest)}let n=this.#e.get(e),o=n?await this.ledger.read(e,n):[],a=Math.floor(o.length/mu)+1;for(let[
 d,l]of o.entries())(d%a===0||d===o.length-1)&&t.set(u(l),l.digest);return[...t].sort(([d],[l])=>d-l).map(([d,l])=>({seq_id:String(
 d),digest:l}))}#i(e,t){let i=h(t.equal_to_seq_id),r=Math.max(1,h(t.timeline?.first_seq_id)),n={first:Math.max(i,r),last:h(
-t.differs_at_seq_id)},o=this.#e.get(e),a=n.first!==o?.first||n.last!==o.last,d=Te(e.intervals,{first:Math.max(i+1,r),last:n.
-last-1}),l=Po(e,t)&&a&&d.length>0;return this.#e.set(e,l?n:void 0),l}async verify(e){let t=await this.#t(e),{announced:i,
+t.differs_at_seq_id)},o=this.#e.get(e),a=n.first!==o?.first||n.last!==o.last,d=_e(e.intervals,{first:Math.max(i+1,r),last:n.
+last-1}),l=Co(e,t)&&a&&d.length>0;return this.#e.set(e,l?n:void 0),l}async verify(e){let t=await this.#t(e),{announced:i,
 complete:r,turn:n}=e;this.link.ask("verify",{verify:{timeline:e.id,points:t}},async({verify:o,problem:a})=>{if(e.turn!==
 n||this.ledger.change(e.id).complete!==r||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e))return;let d=a?.
 title==="TIMELINE_NOT_FOUND";!o&&!d&&a?.title!=="MESSAGE_NOT_FOUND"?e.refused=this.link.failedFor(e,a):(!o||!this.#i(e,o))&&
-await this.#s(e,o,d,i)})}async#s(e,t,i,r){if(e.id===this.ledger.inbox&&e.doubt===M.Restored){let n=t?Po(e,t):i,o=h(t?.timeline?.
+await this.#s(e,o,d,i)})}async#s(e,t,i,r){if(e.id===this.ledger.inbox&&e.doubt===M.Restored){let n=t?Co(e,t):i,o=h(t?.timeline?.
 first_seq_id),a=h(t?.equal_to_seq_id),d=Math.max(a,o>=e.floor?o-1:0);await this.#o(e,a,n?d:e.complete,n)}i?await this.#n(
 e,r):t?await this.#r(e,t,r):await this.stream.raiseFloor(e,e.complete+2),e.doubt===M.Restored&&this.restore.rewindTags(e,
 h(t?.equal_to_seq_id)),e.doubt=M.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#r(e,t,i){let r=h(t.timeline?.
 first_seq_id),n=h(t.timeline?.last_seq_id);if(e.id===this.ledger.inbox&&this.ledger.reachInbox(n),e.fromNow)return;let o=h(
-t.equal_to_seq_id);if(o===0&&await this.restore.keepUnverified(e,r),e.lostAfterMillis=void 0,Po(e,t)){let a=w(e.intervals,
+t.equal_to_seq_id);if(o===0&&await this.restore.keepUnverified(e,r),e.lostAfterMillis=void 0,Co(e,t)){let a=w(e.intervals,
 e.complete),d=a?a.first-1:e.complete;((e.intervals[0]?.first??1/0)<=o||e.selections&&o>0)&&(d=o);let c=Math.min(Math.max(
 o,d),n);this.ledger.stats.differences++,this.ledger.emit({kind:"diverged",timeline:e.id,from:e.complete,to:c});let m=await this.
 restore.lostOperations(e,o,r);await this.resets.rewind(e,o,c),this.restore.rewindOutbox(e,o),this.restore.repeat(e,m)}else
@@ -1065,7 +1068,7 @@ holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),awai
 e.complete===0&&e.role&&this.ledger.emit({kind:"deleted",timeline:e.id,from:0}),await this.resets.vanished(e,t),e.role&&
 await this.stream.depart(e)}async#o(e,t,i,r){let n=R((await this.ledger.get(e,i))?.server_time)||+r;for(let o of this.ledger.
 timelines.values()){let a=o.left&&o.leftAt||1/0;o.doubt!==M.Restored||this.ledger.isFeed(o.id)||a<=t||(this.ledger.change(
-o.id).leftAt=void 0,n&&a>i&&(o.lostAfterMillis=Math.min(n,o.lostAfterMillis??n)))}this.link.relist()}};function Po(s,e){
+o.id).leftAt=void 0,n&&a>i&&(o.lostAfterMillis=Math.min(n,o.lostAfterMillis??n)))}this.link.relist()}};function Co(s,e){
 let t=h(e.differs_at_seq_id);return t>0&&t<=s.complete||h(e.timeline?.last_seq_id)<s.complete}function fu(s,e,t){s.floor=
 Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,s.floor=Math.max(s.floor,s.clearedTo),
 s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiddenAsked=!1,s.hiding||(s.hiddenAt=void 0)}var pu=9223372036854,gu=1024,bu=100,Yr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}ledger;link;outbox;dialogs;#e=0;#t=!1;outdate(){
@@ -1086,10 +1089,10 @@ attributes:a,direct:d,hiddenBefore:l=0}=this.#i(e);Object.assign(e,{muted:t,mute
 markedUnread:o,direct:d});let c=F(a);JSON.stringify(c)!==JSON.stringify(e.dialogAttributes)&&(e.dialogAttributes=c),e.listed||=
 this.ledger.isSynced(e)&&!e.left;let m=Math.max(e.hiddenAt??0,l),b=m>(e.revived??0)&&(m>=W(e)||this.ledger.account.terms);
 e.hidden=b&&u(e.newest)<=(e.hiddenTo??0)&&e.unread===0||void 0}mayUpdate(e){return this.link.awaitsSync()||e.unsent?.notificationLevel&&
-this.link.awaitsTerms()?!1:this.link.dialogs&&!e.unsettable&&!Ee(e)&&!this.outbox.queuedMute(e)}updateDialogs(e){let t=e.
+this.link.awaitsTerms()?!1:this.link.dialogs&&!e.unsettable&&!qe(e)&&!this.outbox.queuedMute(e)}updateDialogs(e){let t=e.
 slice(0,bu).map(o=>[o,o.unsent]);for(let[o,a]of t)this.link.attempt(o,{settings:a});let i=xi(e),r=this.link.hasTerms(),n={
 user:this.ledger.config.user,partial_success:!0,updates:t.map(([o,a])=>yd(o.id,a,r))};this.link.ask("ack read",{update_dialogs:n},
-({update_dialogs:o,problem:a})=>{if(We(a))return this.dialogs.fallBack();if(!o&&q(a))return this.link.pauseOutbox(a);for(let[
+({update_dialogs:o,problem:a})=>{if(Le(a))return this.dialogs.fallBack();if(!o&&q(a))return this.link.pauseOutbox(a);for(let[
 d,l]of t){let c=a?.title??o?.failed?.find(m=>m.timeline===d.id)?.error?.reason;this.ledger.change(d.id)!==d||c&&!i(d.id)||
 (this.#s(d,l,c),!(c||r||!l.notificationLevel)&&(d.dialog=F({...d.dialog,notificationLevel:void 0}),this.ledger.emit({kind:"\
 refused",timeline:d.id,reason:"UNSUPPORTED"})))}})}#s(e,t,i){if(!i&&this.link.hasTerms()&&ur(e.dialog,t)&&pi(e,"settings\
@@ -1098,12 +1101,12 @@ link.resync(),i==="PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=Yi(e.unse
 t)}};function yd(s,e,t=!1){let i=t&&e.notificationLevel&&Qi[e.notificationLevel];return{...i?{notification_level:i}:{muted:e.
 muted},timeline:s,pinned:e.pinned,marked_unread:e.markedUnread,muted_until:e.mutedUntilMillis?new Date(e.mutedUntilMillis).
 toISOString():void 0,set_attributes:me({},e).attributes,remove_attributes:Object.keys(e.attributes??{}).filter(r=>!e.attributes[r]).
-sort(z)}}var wd=1024,kd=s=>!!s.bytes||s.intervals.length===0,Xr=s=>s.reduce((e,t)=>e+He(t.timeline??"",0).length+JSON.stringify(t).
-length,0);async function Zr(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=wd){let o=await s.scan(He(e,n),
-He(e,Math.min(r.last,n+wd-1)));for(let[a,d]of o)i+=a.length+d.length}return i}async function xd(s,e,t){let i=e.saved?.intervals??
+sort(z)}}var wd=1024,kd=s=>!!s.bytes||s.intervals.length===0,Xr=s=>s.reduce((e,t)=>e+We(t.timeline??"",0).length+JSON.stringify(t).
+length,0);async function Zr(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=wd){let o=await s.scan(We(e,n),
+We(e,Math.min(r.last,n+wd-1)));for(let[a,d]of o)i+=a.length+d.length}return i}async function xd(s,e,t){let i=e.saved?.intervals??
 [];if(e.intervals.length===0)e.bytes=void 0;else if(e.bytes||i.length===0){let n=t.map(u).filter(o=>w(i,o)).map(P).reduce(
 C,Ys(i,e.intervals));e.bytes=(e.bytes??0)+Xr(t)-await Zr(s,e.id,n)}}var _d=1024,vu=4096,yu=256,Md=16,Td=128;function ps(s,e,t){s.drop(s.change(e.id),t),e.wanted=T(e.wanted,t),e.quietReactions&&
-(e.intervals[0]?.first??1/0)>t.last&&Le(e,i=>T(i.gaps,p(1,t.last)))}async function Od(s,e,t,i){let r=Math.max(e.pruned??
+(e.intervals[0]?.first??1/0)>t.last&&Ee(e,i=>T(i.gaps,p(1,t.last)))}async function Od(s,e,t,i){let r=Math.max(e.pruned??
 0,e.intervals[0]?.first??1/0)+1,n=r+yu-1;if(n>t)return;let o=[];for(let a of await s.read(e,p(r,n))){let d=u(a);s.refersToConversation(
 a)&&d%vu>0&&w(i,d)&&(o=C(o,P(d)))}for(let a of o){let d=a.last-a.first+1>=Md;(!w(e.intervals,a.first-1)||d&&await wu(s,e))&&
 ps(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function wu(s,e){if(e.intervals.length<=Td)return!0;for(let t of e.
@@ -1119,7 +1122,7 @@ return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==
  be compared with the cluster's":e.id===this.ledger.settings?"must not be that of the settings":""}#s(e){let t=e.id===this.
 ledger.inbox?e.complete-_d:e.complete;return[...this.consumed].some(i=>e.id.startsWith(i))?Math.min(t,e.consumed):t}#r(e){
 if(this.objection(e))return[];let t=this.link.hasTags()&&!this.ledger.isFeed(e.id);return this.#e.filter(r=>r.timeline===
-e.id).flatMap(r=>t&&r.tagged||[r.read]).reduce(T,Te(e.intervals,p(1,this.#s(e))))}#n(e){let t=this.#e.filter(r=>r.timeline===
+e.id).flatMap(r=>t&&r.tagged||[r.read]).reduce(T,_e(e.intervals,p(1,this.#s(e))))}#n(e){let t=this.#e.filter(r=>r.timeline===
 e.id&&r.loading),i=e.views.pages.length>0||wt(e).length>0;for(let r of t)r.lookBy=i?0:r.lookBy||this.ledger.now+Tu,r.loading=
 i||!this.ledger.isDue(r.lookBy);return t.some(r=>r.loading)}evict(e){ps(this.ledger,e,p(1,this.#s(e)))}async review(){if(!this.
 link.up||!this.link.greeted)return;let e=this.ledger.timelines.get(this.ledger.inbox);this.objection(e)||await Od(this.ledger,
@@ -1137,16 +1140,17 @@ ledger.damaged(e,u(o));if(e.id===this.ledger.inbox&&this.#e(),i.skipped)return t
 if(this.gaps.cross(e,u(o)-1,r[n]),await this.stream.take(e,{message:o}),I(e))return;this.gaps.cross(e,u(i),i.digest),this.
 outbox.forgetSent(e),await this.stream.drain(e)}#e(){this.link.resync();for(let[e,t]of this.ledger.timelines)!t.dialog?.
 exists&&!t.left&&this.ledger.isConversation(e)&&(this.ledger.change(e).stale=!0)}async#t(e,t,i){let[r,n]=[e.complete+1,u(
-i)];if(!(n<r)){this.ledger.emit({kind:"skipped",timeline:e.id,from:r,to:n});for(let o of t)u(o)>=r&&await(this.ledger.isWithheld(
-o)?this.ledger.put(e,o):this.stream.takeEffect(e,o));e.id!==this.ledger.inbox&&(es(e,e.complete),e.intervals[0]&&(e.unsummed=
-[p(e.intervals[0].first,Mi(e))]),Sd(e,n)),e.turn++,await this.stream.jump(e,n,i.digest)}}async skipBlindly(e){e.left||!this.
-link.up||this.link.catchesUp()||!as(this.ledger,e,e.announced)||(this.ledger.emit({kind:"skipped",timeline:e.id,from:e.complete+
-1,to:e.announced}),e.id===this.ledger.inbox?this.link.setMissed(!0):(this.ledger.drop(e,p(1)),es(e),Sd(e,e.announced)),e.
-turn++,e.wanted=[],this.link.unfollow(e),await this.stream.jump(e,e.announced))}};function Sd(s,e){s.stale||=s.counted<e,
-s.previewed<e&&kt(s)}var sn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}ledger;index;link;isNext(e,t){return u(t)<=e.complete+
+i)];if(!(n<r)){this.ledger.emit({kind:"skipped",timeline:e.id,from:r,to:n});for(let o of t){if(u(o)<r)continue;let a=this.
+ledger.isWithheld(o),d=!o.source&&o.revises?.redacted&&A(o.sender)===this.ledger.config.user;(a||d)&&await this.ledger.put(
+e,o),a||await this.stream.takeEffect(e,o)}e.id!==this.ledger.inbox&&(es(e,e.complete),e.intervals[0]&&(e.unsummed=[p(e.intervals[0].
+first,Mi(e))]),Sd(e,n)),e.turn++,await this.stream.jump(e,n,i.digest)}}async skipBlindly(e){e.left||!this.link.up||this.
+link.catchesUp()||this.link.mayYetCatchUp()||as(this.ledger,e,e.announced)&&(this.ledger.emit({kind:"skipped",timeline:e.
+id,from:e.complete+1,to:e.announced}),e.id===this.ledger.inbox?this.link.setMissed(!0):(this.ledger.drop(e,p(1)),es(e),Sd(
+e,e.announced)),e.turn++,e.wanted=[],this.link.unfollow(e),await this.stream.jump(e,e.announced))}};function Sd(s,e){s.stale||=
+s.counted<e,s.previewed<e&&kt(s)}var sn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}ledger;index;link;isNext(e,t){return u(t)<=e.complete+
 1?u(t)===e.complete+1:this.link.catchesUp()&&!t.source&&!!t.gap?.digest&&h(t.gap.after_seq_id)<=e.complete}cross(e,t,i=""){
 t<=e.complete||(this.index.noteCrossed(e,p(e.complete+1,t)),e.counted>=e.complete&&(e.counted=Math.max(e.counted,t)),e.consumed===
-e.complete&&(e.consumed=t),e.complete=t,e.announced=Math.max(e.announced,t),e.digest=i)}keepOvertaken(e,t){let i=L(t.sender)===
+e.complete&&(e.consumed=t),e.complete=t,e.announced=Math.max(e.announced,t),e.digest=i)}keepOvertaken(e,t){let i=A(t.sender)===
 this.ledger.config.user&&B(t);!i||!this.link.catchesUp()||w(e.intervals,u(t))||(Ze(e,P(i.target)),!I(e)&&w(ee(e,{}).gaps,
 u(t))&&yt(e,P(u(t))))}};var _u=1024,Mu={quiet:100,age:1e3},Ou={quiet:500,age:5e3},Su=64,rn=class{constructor(e){this.ledger=e}ledger;#e=new WeakMap;#t=0;#i=new WeakMap;#s(e){
 return this.#e.has(e)||this.#e.set(e,{parked:new Map,since:$e,lastPush:$e}),this.#e.get(e)}park(e,t){let i=this.#s(e),r=i.
@@ -1189,13 +1193,13 @@ r}ledger;link;timers;holes;async revise(e,t){let i=t.revises,r=await this.ledger
 this.link.busy.has("pull")&&this.holes.noteRevised(e,u(i)),i.expired&&u(i)>=u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()),
 !i.redacted&&(wi(r)||t.withheld||this.ledger.hasRunOut(r))){r&&!r.revision?.redacted&&await this.timers.blank(e,ss(r,t));
 return}let o=i.redacted||!(i.superseded||i.gone||i.compacted);if(!r||!o||h(r.revision?.revision)>h(i.revision))return;let a=h(
-r.revision?.revision)===h(i.revision);if(a&&Ru(r.revision?.time,t.server_time))return;let d=ss(xe(r,t),t);if(d.revision=
+r.revision?.revision)===h(i.revision);if(a&&Ru(r.revision?.time,t.server_time))return;let d=ss(Te(r,t),t);if(d.revision=
 {revision:i.revision,time:t.server_time,seq_id:t.seq_id,redacted:!!i.redacted,original_content_hash:await et(r),...i.expired&&
-{expired:!0}},!n)return void(e.newest=d);d=await this.ledger.lapsed(d),await this.ledger.put(e,d),!(a||fe(r)&&fe(d))&&this.
+{expired:!0}},!n)return void(e.newest=d);d=await this.ledger.lapsed(d),await this.ledger.put(e,d),!(a||pe(r)&&pe(d))&&this.
 ledger.emit({kind:"revised",timeline:e.id,old:r,new:d})}async redactCopies(e,t){let{source:i,revises:r}=t,n=!1;for(let o=u(
 t)-1;!n&&o>=(e.intervals[0]?.first??1/0);o-=kr)for(let a of await this.ledger.read(e,p(Math.max(1,o-kr+1),o)))if(a.source?.
-timeline===i?.timeline){if(n||=u(a.source)<=u(r),u(a.revises)===u(r))await this.ledger.put(e,xe(a,{}));else if(u(a.source)===
-u(r)&&!a.revision?.redacted){let d=xe(a,{});d.revision={revision:r?.revision,time:t.server_time,seq_id:i?.seq_id,redacted:!0,
+timeline===i?.timeline){if(n||=u(a.source)<=u(r),u(a.revises)===u(r))await this.ledger.put(e,Te(a,{}));else if(u(a.source)===
+u(r)&&!a.revision?.redacted){let d=Te(a,{});d.revision={revision:r?.revision,time:t.server_time,seq_id:i?.seq_id,redacted:!0,
 original_content_hash:await et(a),...r?.expired&&{expired:!0}},await this.ledger.put(e,d),this.ledger.emit({kind:"revise\
 d",timeline:e.id,old:a,new:d})}}}};var an=class{constructor(e,t,i,r,n,o,a,d,l){this.ledger=e;this.index=t;this.link=i;this.outbox=r;this.restore=n;this.holes=
 o;this.gaps=a;this.revisions=d;this.resets=l}ledger;index;link;outbox;restore;holes;gaps;revisions;resets;#e=!1;head(e,t){
@@ -1203,14 +1207,14 @@ e.heard=!0,e.announced=Math.max(e.announced,t),e.id===this.ledger.inbox&&this.li
 resubscribed=!1,e.heard=!0,e.fromNow&&(e.fromNow=!1,e.complete=e.delivered=e.consumed=t,t>0&&(e.digest=""),await this.drain(
 e)),e.announced=Math.max(e.announced,t),e.id===this.ledger.inbox&&(this.link.live=!0)}async takePushed({messages:e=[],crowded:t=!1}){
 this.#e=t;for(let i of e){let r=this.ledger.known(i.timeline);r&&await this.take(r,{message:i})}this.#e=!1}#t(e,t){if(this.
-link.progress.unreported++,!De(t)||L(t.sender)===this.ledger.config.user)return;let i=this.#e||e.channel&&e.priority===k.
+link.progress.unreported++,!De(t)||A(t.sender)===this.ledger.config.user)return;let i=this.#e||e.channel&&e.priority===k.
 Background;this.link.reportWithin(i?Ve.crowded:Ve.awaited)}async take(e,t){let i=u(t.message);if(!(i<=e.complete)){if(e.
 announced=Math.max(e.announced,i),this.gaps.isNext(e,t.message)&&!I(e))return await this.#i(e,t),this.drain(e);this.holes.
 park(e,t)}}async drain(e){let t=i=>this.gaps.isNext(e,i);for(let i;!I(e)&&(i=this.holes.takeNext(e,t));)await this.#i(e,
 i);this.holes.unpark(e,e.complete)}async#i(e,{message:t,derived:i}){let r=u(t)>e.complete+1?t.gap?.digest:e.digest;if(!(r&&
 await Ft(r,t))){if(i)return;if(r)return this.ledger.damaged(e,u(t))}if(this.gaps.cross(e,u(t)-1,r),!i&&this.ledger.acknowledges(
 e.id)&&this.#t(e,t),e.complete=u(t),!this.link.knowsTerms&&e.timerSeconds!==void 0&&(e.termless=e.complete),e.digest=t.digest??
-"",await this.ledger.put(e,t),this.ledger.isWithheld(t))return this.outbox.echo(e,t);if(t=await this.ledger.lapsed(t),Ka(
+"",await this.ledger.put(e,t),this.ledger.isWithheld(t))return this.outbox.echo(e,t);if(t=await this.ledger.lapsed(t),Ja(
 this.ledger,e,t),await this.index.noteTags(e,t),await this.outbox.echo(e,t),!await this.takeEffect(e,t))return;await this.
 restore.recallAgain(e,t),this.takeMutes([t]);let n=this.ledger.timelines.get(t.source?.timeline??"");n?.listed&&!n.subscribed&&
 this.link.resync(),!t.silent&&!Pt(e,t)&&(e.activityMillis=Math.max(e.activityMillis,R(t.server_time))),this.ledger.emit(
@@ -1223,18 +1227,18 @@ i??=await this.ledger.create(e.timeline,n),i.left&&!r&&this.resets.readmit(i),i.
 i,o),u(o)>i.complete&&!o.revises&&i.brought++,!r)return;let a=i.doubt===M.Restored;if(a&&!i.left)return Ge(i,i.complete+
 1);i.complete>=u(o)&&!a||(await this.ledger.shown(i,u(t.revises)))?.revision?.redacted||await this.revisions.revise(i,o)}async raiseFloor(e,t){
 if(t<=e.floor)return;await this.restore.keepUnverified(e,t),this.ledger.emit({kind:"trimmed",timeline:e.id,from:e.floor,
-to:t});let i=p(1,t-1);this.ledger.drop(e,i),Le(e,r=>T(r.gaps,i)),e.floor=t,e.wanted=T(e.wanted,i),e.uncounted=e.overtaken=
+to:t});let i=p(1,t-1);this.ledger.drop(e,i),Ee(e,r=>T(r.gaps,i)),e.floor=t,e.wanted=T(e.wanted,i),e.uncounted=e.overtaken=
 !0,e.complete<i.last&&(e.id===this.ledger.inbox&&!e.fromNow&&this.link.setMissed(!0),e.complete=i.last,e.announced=Math.
 max(e.announced,i.last),e.digest="",this.outbox.forgetSent(e),await this.drain(e))}async fill(e,t,i){let r=[];for(let[n,
 o]of t.entries()){let a=u(o);if(n>0&&(i=u(t[n-1])===a-1?t[n-1].digest:""),!(I(e)||!w(e.wanted,a)||w(e.intervals,a)||this.
 holes.wasRevised(e,a))){if(!await this.ledger.fitsBetween(e,o,i)){this.ledger.damaged(e,a);break}await this.ledger.put(e,
 o),a===e.complete&&(e.digest=o.digest??""),this.outbox.anchor(e,o),r=C(r,p(a,a))}}for(let n of r)this.ledger.emit({kind:"\
-loaded",timeline:e.id,from:n.first,to:n.last})}async#r(e){let{timeline:t="",event:i,lifetime:r}=e.attributes??{};if(!va(
+loaded",timeline:e.id,from:n.first,to:n.last})}async#r(e){let{timeline:t="",event:i,lifetime:r}=e.attributes??{};if(!ya(
 t)||this.ledger.isFeed(t))return;this.link.resync();let n=this.ledger.change(t),o=R(e.server_time);if((i==="removed"||i===
 "joined"&&n?.left)&&this.outbox.endLeaves(t,o),i==="joined"){this.ledger.setQuit(t,!1),await this.#o(i,e,n);let a=this.ledger.
 timelines.get(t);a.dialog={...a.dialog,joinedMillis:Math.max(a.dialog?.joinedMillis??0,o)}}else if(i==="changed")await this.#o(
 i,e,n);else if(i==="removed"){if(n?.left||this.ledger.emit({kind:"left",timeline:t}),!n)return;await this.depart(n),n.leftAt=
-u(e),Za(n,e.attributes),(r||this.ledger.account.terms)&&To(n,r),await this.#n(n,e)}else if(i==="retention")n?.left&&To(n,
+u(e),ed(n,e.attributes),(r||this.ledger.account.terms)&&To(n,r),await this.#n(n,e)}else if(i==="retention")n?.left&&To(n,
 r);else if(i==="cleared")n&&await this.#n(n,e);else if(i==="deleted"){if((!n||n.complete===0&&!n.left)&&this.ledger.emit(
 {kind:"deleted",timeline:t,from:0}),!n)return;await this.resets.vanished(n,n.announced),await this.depart(n)}}async#n(e,{
 attributes:t={}}){let i=ds(t.hidden_before_seq_id);i>(e.hiddenAt??0)&&(e.hiddenAt=i),await this.raiseFloor(e,Math.max(i,
@@ -1243,7 +1247,7 @@ await this.ledger.create(r,a-1),i.floor=a,i.joinedMillis=R(t.server_time)),this.
 returned=!1,this.ledger.emit({kind:e,timeline:r,role:i.role,to:a}),await this.raiseFloor(i,a)}async placeJoined(e,t){e.joinedMillis&&
 (e.joinedMillis=void 0,await this.jump(e,t))}async depart(e){e.doubt===M.Suspected&&(e.doubt=M.NoDoubt),e.joinedMillis=void 0,
 await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,e.listed=!1,e.role=void 0,e.rewound=void 0,!this.
-link.hasTerms()&&!this.link.awaitsTerms()&&(e.cleared=e.hiding=e.clearedTo=void 0),e.threads&&={...e.threads,...za},e.unsentFollows=
+link.hasTerms()&&!this.link.awaitsTerms()&&(e.cleared=e.hiding=e.clearedTo=void 0),e.threads&&={...e.threads,...Ka},e.unsentFollows=
 void 0,e.unsent=void 0,e.audience=void 0,(this.ledger.account.missed||e.doubt===M.Restored)&&Ge(e,e.complete+1)}async takeRole(e,t){
 let i=Tr(t.preview?.role);if(i===e.role)return;if(!i)return void await this.concludeRemoval(e);Object.assign(e,ki);let r=e.
 role?"changed":"joined";e.role=i,(this.ledger.account.missed||e.returned)&&this.ledger.emit({kind:r,timeline:e.id,role:i,
@@ -1253,18 +1257,18 @@ unsent:n}),!0}async jump(e,t,i=""){t>e.complete&&(e.complete=t,e.delivered=t,e.c
 t),e.counted=Math.max(e.counted,t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(e)}async dropUnreached(e){let t=(e.
 unreached??0)>e.complete;e.left&&t&&gr(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.max(e.complete,u(e.newest))+1)),(e.
 left||!t)&&(e.unreached=void 0)}takeMutes(e){if(!this.link.dialogs)for(let[t,i]of new Map(e.map(r=>[this.ledger.mutedBy(
-r),r])))t&&li(i).muted!==!!t.dialog?.muted&&(this.ledger.change(t.id).dialog=me(t.dialog,li(i)))}};var Pu=200,Co=100,Cu=1e4,Au=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",dn=class{constructor(e,t,i,r,n){this.ledger=
+r),r])))t&&li(i).muted!==!!t.dialog?.muted&&(this.ledger.change(t.id).dialog=me(t.dialog,li(i)))}};var Pu=200,Ao=100,Cu=1e4,Au=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",dn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.outbox=r;this.stream=n}ledger;index;link;outbox;stream;pullPages(e){if(!this.link.hasTags()||
 this.ledger.isFeed(e.id))for(let t of e.views.pages.splice(0))yt(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,
 wished:n,countAt:o}=t.views;this.ledger.now>=r&&(t.views.postponed=[]);for(let a of i){if(!t.views.postponed.includes(Xi(
 a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(ci(n)){if(this.ledger.now>=o)return this.#s(t);this.ledger.wakeAt(o)}}}#e(e,t,i){
 let{turn:r,complete:n}=e;this.link.ask("select",t,async o=>{let a=o.problem,d=h((o.read?.timeline??o.count_tags)?.last_seq_id);
-e.turn!==r||I(this.ledger.change(e.id))||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e)||(We(a)?this.
+e.turn!==r||I(this.ledger.change(e.id))||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e)||(Le(a)?this.
 link.tagsAt=this.ledger.now+6e4:(a?a.title==="TIMELINE_NOT_FOUND":d<n)?te(e):!a||t.read&&Au(a.title)?await i(o):e.refused=
 this.link.failedFor(e,a))})}#t(e,t){let i={timeline:e.id,reader:this.ledger.config.user,...t.forward?{from_seq_id:String(
-t.first)}:{before_seq_id:String(t.last+1)},limit:Math.min(t.last+1-t.first,Mo),with_summaries:!0,with_previous_digests:!0,
+t.first)}:{before_seq_id:String(t.last+1)},limit:Math.min(t.last+1-t.first,Oo),with_summaries:!0,with_previous_digests:!0,
 without_reactions:!t.tag,without_replies:t.withoutReplies,tags:t.tag?[t.tag]:[],without_expired:this.link.hasTerms()||void 0};
-e.views.unrevised=[t.forward?p(t.first,e.complete):p(1,t.last)],e.views.replied=[],e.views.asking=_e(e.views.unrevised),
+e.views.unrevised=[t.forward?p(t.first,e.complete):p(1,t.last)],e.views.replied=[],e.views.asking=fe(e.views.unrevised),
 this.ledger.stats.pulls++,this.#e(e,{read:i},async r=>{if(e.views.pages=[],!r.problem)return this.#i(e,t,r.read??{});e.views.
 postponed.push(Xi(t)),e.views.retryAt=this.ledger.now+Cu})}async#i(e,t,i){let{timeline:r,messages:n=[]}=i;await this.stream.
 raiseFloor(e,Math.max(h(r?.first_seq_id),h(i.floor_seq_id)));let o=h(i.next_seq_id),a=t.forward&&o?p(o):p(1,o),d=T(T(e.views.
@@ -1278,63 +1282,66 @@ incomplete:r}){let n=this.ledger.known(e);if(!n)return;let o=h(t),{asking:a,reac
 d,l);n.views.toldTo=Math.max(l,o),r&&(Ze(n),n.untold=C(n.untold,p(n.complete+1,o)));let m=this.outbox.operations.filter(
 b=>b.timeline===n.id&&!b.reason);for(let b of i){let v=u(b);v>n.complete?n.untold=C(n.untold,P(v)):c||m.some(_=>B(_)?.target===
 v)?Ze(n,P(v)):(a.summaries=T(a.summaries,P(v)),await this.index.takeReactions(n,b,o))}}#s(e){let{wished:t}=e.views,i=[...t.
-tags].slice(0,Co),r=[];for(let o of t.summaries)for(let a=o.first;a<=o.last&&r.length<Co;a++)r.push(a);r.length<Co&&(e.views.
-countAt=this.ledger.now+Pu),e.views.asking=_e(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,
+tags].slice(0,Ao),r=[];for(let o of t.summaries)for(let a=o.first;a<=o.last&&r.length<Ao;a++)r.push(a);r.length<Ao&&(e.views.
+countAt=this.ledger.now+Pu),e.views.asking=fe(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,
 seq_ids:r.map(String)};this.#e(e,{count_tags:n},async({count_tags:o={}})=>{await this.index.takeSummaries(e,r,o.summaries??
 [],h(o.last_seq_id));for(let a of o.counts??[])this.index.storeSelection(e,{...ee(e,a),count:hs(a)}),e.views.wished.tags.
-delete(a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var Rd=256,Du={messages:[],void:[],pages:[],more:!1},ln=class{constructor(e,t,i,r,n){this.ledger=e;this.index=t;this.link=
-i;this.blocks=r;this.outbox=n}ledger;index;link;blocks;outbox;async viewOf(e,t){let[i,...r]=await this.windowOf(e,t),n=await this.#n(
-e,t,i);return r.length===0&&!ci(n)?[i]:[i,()=>{let{wished:a}=e.views;for(let d of r)this.ledger.change(e.id).views.pages.
-push(d);a.summaries=n.summaries.reduce(C,a.summaries);for(let d of n.tags)a.tags.add(d);this.ledger.pending.add(e)}]}async windowOf(e,t){
-let{around:i=0}=t,r=Math.max(W(e),Pe(t.tag)+1),n=Math.min(i||t.last||e.complete,e.complete),o=await this.#e(e,t,p(r,n)),
-a=i?await this.#t(e,t,p(Math.max(r,n+1),e.complete)):Du,d=[...o.pages,...a.pages],l=[...o.messages,...a.messages],c=Math.
-min(i,e.announced)>e.complete&&!e.left,m=this.outbox.operations.filter(A=>A.timeline===e.id&&$s(t,A)&&!(a.more&&A.kind===
-"append")),b=l.filter(A=>this.blocks.has(A.sender)).map(u),v={timeline:e.saved,messages:l,pending:m.map(A=>({...A})),loading:d.
-length>0||c,older:o.more,...i>0&&{newer:a.more},...b.length>0&&{blocked:b}},_=Lu(e,a.void.reduce(C,o.void));_>0&&d.length===
-0&&this.#i(e)&&this.link.hasTerms()&&d.push({...t,...p(Math.max(r,_-Rd),_)});let j=!!e.withheld.until&&this.ledger.isFeed(
-e.id);return[v,...d.filter(A=>!j&&!Eu(e,A))]}async#e(e,t,i){let r=await this.index.readBack(e,t,i,Math.max(0,t.count),this.#s(
-e,t)),{next:n}=r,o=r.lacks>0&&n>=i.first&&!e.left,a=o?Math.max(i.first,n+1-this.#r(r)):n+1,d=a>i.first&&(!e.left||!!w(e.
-intervals,a-1));return{...r,more:d,pages:o?[{...t,...p(a,n)}]:[]}}async#t(e,t,i){let r=await this.index.readForward(e,t,
-i,Math.max(0,t.after??0),this.#s(e,t)),{next:n}=r,o=n<=i.last&&(!e.left||!!w(e.intervals,n)),a=r.lacks>0&&o&&!e.left,d=Math.
-min(i.last,n-1+this.#r(r));return{...r,more:o,pages:a?[{...t,...p(n,d),forward:!0}]:[]}}#i(e){return this.link.hasTags()&&
-!e.left&&!e.refused&&!this.ledger.isFeed(e.id)}#s(e,t){return t.tag&&this.#i(e)?Rd:1/0}#r({lacks:e,passed:t,uncounted:i}){
-return Math.max(e,this.link.hasTags()?i:t)}async#n(e,{tag:t,last:i},r){if(this.ledger.isFeed(e.id)||e.complete===0)return _e();
-let{fresh:n,wished:o}=e.views,a=await this.#o(e,r,!!t);if(t&&(r.tagged=await this.index.shownCount(e,t,ee(e,{tag:t}).count),
-!i&&!r.loading&&!r.older&&!r.newer&&(r.tagged.count=r.messages.filter(c=>!c.revision?.redacted).length)),e.left)return _e();
-let d=t&&!n.tags.has(t)?[t]:[];return r.counting=a.length+d.length>0,_e(a.filter(l=>!uo(o.summaries,l)),d.filter(l=>!o.tags.
-has(l)))}async#o(e,t,i){let r=t.messages.map(u),n=i||r.length===0?r.map(P):[p(r[0],r.at(-1))],o=new Map;for(let l of n)for(let c of await this.
-index.readSummaries(e,l))o.set(c.seq,c);for(let l of this.outbox.operations){let c=l.timeline===e.id&&!l.reason&&!l.adrift&&
-B(l);if(!c)continue;let m=o.get(c.target)??Ir(c.target);o.set(m.seq,m),(l.state!=="sent"||l.seqId>m.at)&&Oo(m,c)}let{fresh:a}=e.
+delete(a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var Rd=256,Du=16,Lu={messages:[],void:[],pages:[],more:!1},ln=class{constructor(e,t,i,r,n){this.ledger=e;this.index=t;this.
+link=i;this.blocks=r;this.outbox=n}ledger;index;link;blocks;outbox;async viewOf(e,t){let[i,...r]=await this.windowOf(e,t),
+n=await this.#e(e,t,i),o=await this.#o(e,t,i),a=n?fe():o;return r.length===0&&!ci(a)?[i]:[i,()=>{let{wished:l}=e.views;for(let c of r)
+this.ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(C,l.summaries);for(let c of a.tags)l.tags.add(
+c);this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max(W(e),Pe(t.tag)+1),n=Math.min(i||t.last||
+e.complete,e.complete),o=await this.#t(e,t,p(r,n)),a=i?await this.#i(e,t,p(Math.max(r,n+1),e.complete)):Lu,d=[...o.pages,
+...a.pages],l=[...o.messages,...a.messages],c=Math.min(i,e.announced)>e.complete&&!e.left,m=this.outbox.operations.filter(
+D=>D.timeline===e.id&&$s(t,D)&&!(a.more&&D.kind==="append")),b=l.filter(D=>this.blocks.has(D.sender)).map(u),v={timeline:e.
+saved,messages:l,pending:m.map(D=>({...D})),loading:d.length>0||c,older:o.more,...i>0&&{newer:a.more},...b.length>0&&{blocked:b}},
+_=Eu(e,a.void.reduce(C,o.void));_>0&&d.length===0&&this.#s(e)&&this.link.hasTerms()&&d.push({...t,...p(Math.max(r,_-Rd),
+_)});let j=!!e.withheld.until&&this.ledger.isFeed(e.id);return[v,...d.filter(D=>!j&&!qu(e,D))]}async#e(e,t,i){if(!(!t.last&&
+!t.around&&!t.tag)||i.messages.length>0||!(i.loading||e.left)||this.ledger.isFeed(e.id))return!1;for(let{last:n}of e.intervals.
+slice(-Du).reverse()){let[o]=await this.windowOf(e,{...t,last:n});if(o.messages.length!==0)return Object.assign(i,o,{loading:i.
+loading}),!0}return!1}async#t(e,t,i){let r=await this.index.readBack(e,t,i,Math.max(0,t.count),this.#r(e,t)),{next:n}=r,
+o=r.lacks>0&&n>=i.first&&!e.left,a=o?Math.max(i.first,n+1-this.#n(r)):n+1,d=a>i.first&&(!e.left||!!w(e.intervals,a-1));return{
+...r,more:d,pages:o?[{...t,...p(a,n)}]:[]}}async#i(e,t,i){let r=await this.index.readForward(e,t,i,Math.max(0,t.after??0),
+this.#r(e,t)),{next:n}=r,o=n<=i.last&&(!e.left||!!w(e.intervals,n)),a=r.lacks>0&&o&&!e.left,d=Math.min(i.last,n-1+this.#n(
+r));return{...r,more:o,pages:a?[{...t,...p(n,d),forward:!0}]:[]}}#s(e){return this.link.hasTags()&&!e.left&&!e.refused&&
+!this.ledger.isFeed(e.id)}#r(e,t){return t.tag&&this.#s(e)?Rd:1/0}#n({lacks:e,passed:t,uncounted:i}){return Math.max(e,this.
+link.hasTags()?i:t)}async#o(e,{tag:t,last:i},r){if(this.ledger.isFeed(e.id)||e.complete===0)return fe();let{fresh:n,wished:o}=e.
+views,a=await this.#a(e,r,!!t);if(t&&(r.tagged=await this.index.shownCount(e,t,ee(e,{tag:t}).count),!i&&!r.loading&&!r.older&&
+!r.newer&&(r.tagged.count=r.messages.filter(c=>!c.revision?.redacted).length)),e.left)return fe();let d=t&&!n.tags.has(t)?
+[t]:[];return r.counting=a.length+d.length>0,fe(a.filter(l=>!uo(o.summaries,l)),d.filter(l=>!o.tags.has(l)))}async#a(e,t,i){
+let r=t.messages.map(u),n=i||r.length===0?r.map(P):[p(r[0],r.at(-1))],o=new Map;for(let l of n)for(let c of await this.index.
+readSummaries(e,l))o.set(c.seq,c);for(let l of this.outbox.operations){let c=l.timeline===e.id&&!l.reason&&!l.adrift&&B(
+l);if(!c)continue;let m=o.get(c.target)??Ir(c.target);o.set(m.seq,m),(l.state!=="sent"||l.seqId>m.at)&&So(m,c)}let{fresh:a}=e.
 views,d=[];t.summaries={};for(let l of t.messages){let{seq:c,replies:m,reactions:b,following:v}=o.get(u(l))??Ir(u(l));w(
-a.summaries,c)&&(m.count===0&&!e.threads||w(a.replies,c))||(d=C(d,P(c)));let j=l.revision?.redacted?[]:b,A=e.threads&&!e.
-left&&(jt(e,c)??v);j.length+m.count===0&&!A||(t.summaries[c]={reactions:j,replies:await this.index.shownCount(e,ce(c),m)},
-A&&(t.summaries[c].following=!0))}return d}};function Lu(s,e){let t=s.unsummed?.reduce(T,e)??e;return s.views.void=t.reduce(
-C,s.views.void),t.reduce(T,e).at(-1)?.last??0}function Eu(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
+a.summaries,c)&&(m.count===0&&!e.threads||w(a.replies,c))||(d=C(d,P(c)));let j=l.revision?.redacted?[]:b,D=e.threads&&!e.
+left&&(jt(e,c)??v);j.length+m.count===0&&!D||(t.summaries[c]={reactions:j,replies:await this.index.shownCount(e,ce(c),m)},
+D&&(t.summaries[c].following=!0))}return d}};function Eu(s,e){let t=s.unsummed?.reduce(T,e)??e;return s.views.void=t.reduce(
+C,s.views.void),t.reduce(T,e).at(-1)?.last??0}function qu(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
 e.forward;return s.views.pages.some(i=>Ct(i,e)&&t(i))?!0:!w(s.intervals,Xi(e))&&uo(s.wanted.reduce(C,s.intervals),e)}function Pd(s){let e=new qr(s),t=new jr(s),i=new lr(s,t),r=new Hr(s),n=new $r(s,t,r),o=new Jr(s,t,r,n),a=new Kr(s,r),d=new xr(
 s,t,i,r),l=new Cr(s,e),c=new Pr(s,r,l),m=new rn(s),b=new on(s,t,l,m),v=new nn(s,t,r,n,a,m),_=new sn(s,e,t),j=new an(s,e,
-t,r,a,m,_,b,v),A=new tn(s,t,r,_,j),ge=new Dr(s,t),J=new Ar(s,t),Y=new Er(s,t,ge),de=new Lr(s,t,m,v,j,A,J),Oe=new Qr(s,t,
-a,m,v,j),be=new Ur(s,t,j),Se=new Nr(s,t,be),Ue=new Br(s,e,t),ze=new Mr(s,e,t,r),le=new Or(s,t,r,a,v,j,be),Fe=new Rr(s,t,
-v,j,be,le),Mt=new Sr(s,t,r,v,le,Fe),V=new Yr(s,t,r,Mt),at=new dn(s,e,t,r,j),Ht=new ln(s,e,t,i,r),ji=new en(s,t);return{ledger:s,
-link:t,outbox:r,audiences:n,sender:o,expiry:c,holes:m,resets:v,stream:j,subscriptions:Y,pulls:de,repair:Oe,marks:be,reports:Se,
-tagMarks:Ue,cursors:le,fallback:Fe,dialogs:Mt,settings:V,pages:at,views:Ht,blocks:i,threads:ze,copies:d,space:ji,catchUps:A,
-channels:ge,allowances:J}}var Cd=16,qu=4096,Ad=s=>ye(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function Dd(s,e){if(e.kind===
+t,r,a,m,_,b,v),D=new tn(s,t,r,_,j),be=new Dr(s,t),J=new Ar(s,t),Y=new Er(s,t,be),de=new Lr(s,t,m,v,j,D,J),Oe=new Qr(s,t,
+a,m,v,j),ve=new Ur(s,t,j),Se=new Nr(s,t,ve),Fe=new Br(s,e,t),ze=new Mr(s,e,t,r),le=new Or(s,t,r,a,v,j,ve),Ne=new Rr(s,t,
+v,j,ve,le),Mt=new Sr(s,t,r,v,le,Ne),V=new Yr(s,t,r,Mt),at=new dn(s,e,t,r,j),Ht=new ln(s,e,t,i,r),ji=new en(s,t);return{ledger:s,
+link:t,outbox:r,audiences:n,sender:o,expiry:c,holes:m,resets:v,stream:j,subscriptions:Y,pulls:de,repair:Oe,marks:ve,reports:Se,
+tagMarks:Fe,cursors:le,fallback:Ne,dialogs:Mt,settings:V,pages:at,views:Ht,blocks:i,threads:ze,copies:d,space:ji,catchUps:D,
+channels:be,allowances:J}}var Cd=16,Iu=4096,Ad=s=>we(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function Dd(s,e){if(e.kind===
 "recall"||e.attributes?.[Ki]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Ad(Rs(Cd)),s.storeAccount());let t=await Vt(
 X(`${s.account.saltKey}
 ${e.timeline}
-${e.id}`)),i={...e.attributes,[Ki]:Ad(t.subarray(0,Cd))};return X(Object.entries(i).flat().join("")).length>qu?e:{...e,attributes:i}}function Ld(s){let e=[...s.ledger.timelines.values()].filter(n=>!n.left&&!n.refused),t=s.outbox.operations.some(n=>!n.reason&&
+${e.id}`)),i={...e.attributes,[Ki]:Ad(t.subarray(0,Cd))};return X(Object.entries(i).flat().join("")).length>Iu?e:{...e,attributes:i}}function Ld(s){let e=[...s.ledger.timelines.values()].filter(n=>!n.left&&!n.refused),t=s.outbox.operations.some(n=>!n.reason&&
 n.state!=="sent"&&!n.adrift),i=n=>!n.refused&&!n.unackable&&!!n.left&&s.marks.clearsByUpdate(n),r=[...s.ledger.timelines.
 values()].some(i);return{listLoaded:!!(s.ledger.account.listed||s.ledger.account.token),caughtUp:s.link.up&&s.link.hasWholeInbox()&&
-s.dialogs.isCurrent()&&!e.some(Iu),sent:!t&&!(s.link.hasTerms()&&(r||s.blocks.hasUnsent()))&&!e.some(n=>ju(s,n))}}function Iu(s){
+s.dialogs.isCurrent()&&!e.some(ju),sent:!t&&!(s.link.hasTerms()&&(r||s.blocks.hasUnsent()))&&!e.some(n=>Uu(s,n))}}function ju(s){
 return s.priority>k.Background&&!s.listed&&!s.unfollowable&&!s.heard||s.doubt!==M.NoDoubt||!!s.joinedMillis||s.announced>
-s.complete&&!s.fromNow}function ju({link:s},e){let t=s.dialogs&&e.unsent||s.hasTags()&&e.unsentTags||s.hasTerms()&&e.unsentFollows;
-return Ee(e)||!!e.hiding&&!e.unackable||!!t&&!e.unsettable}var Uu=32;function Ed(s){let e=new Map,t=[...s.ledger.pending].sort((i,r)=>r.priority-i.priority||z(i.id,r.id));s.allowances.
+s.complete&&!s.fromNow}function Uu({link:s},e){let t=s.dialogs&&e.unsent||s.hasTags()&&e.unsentTags||s.hasTerms()&&e.unsentFollows;
+return qe(e)||!!e.hiding&&!e.unackable||!!t&&!e.unsettable}var Fu=32;function Ed(s){let e=new Map,t=[...s.ledger.pending].sort((i,r)=>r.priority-i.priority||z(i.id,r.id));s.allowances.
 allot(t),s.channels.choose(t);for(let i of t){let r=s.channels.has(i),n=i.announced>i.complete&&s.allowances.awaitsList(
 i),o=n||r&&!i.subscribed,a=(b,v)=>{!v||i.refused||i.left&&b!=="clear"||(o=!0,e.has(b)||e.set(b,[]),e.get(b).push(i))};s.
-pages.pullPages(i);let d=i.doubt===M.NoDoubt;a("verify",!d);let l=Ya(s.ledger,i);a(s.subscriptions.opens(i)?"open":"subs\
+pages.pullPages(i);let d=i.doubt===M.NoDoubt;a("verify",!d);let l=Xa(s.ledger,i);a(s.subscriptions.opens(i)?"open":"subs\
 cribe",d&&!l&&s.subscriptions.lacks(i)),a("unsubscribe",i.priority===k.Background&&i.subscribed&&!r);let c=d&&(l||i.stale&&
-!Ee(i)||!!i.joinedMillis);o||=c,a("count",c&&(!i.joinedMillis||s.link.hasWholeInbox())),a("pull",!n&&!I(i)&&(i.announced>
+!qe(i)||!!i.joinedMillis);o||=c,a("count",c&&(!i.joinedMillis||s.link.hasWholeInbox())),a("pull",!n&&!I(i)&&(i.announced>
 i.complete||wt(i).length>0)),a(s.link.v2?"report":"ack stored",s.marks.owesStored(i)||s.reports.carriesRead(i)),o||=s.marks.
-holdsRead(i);let m=s.marks.clearsByUpdate(i);a("ack read",d&&!m&&Ee(i)&&!s.reports.carriesRead(i)&&!s.marks.holdsRead(i)),
+holdsRead(i);let m=s.marks.clearsByUpdate(i);a("ack read",d&&!m&&qe(i)&&!s.reports.carriesRead(i)&&!s.marks.holdsRead(i)),
 a("hide",d&&!m&&!i.unackable&&!!i.hiding&&!i.cleared),o||=!!i.unsent,a("update",d&&!!i.unsent&&s.settings.mayUpdate(i)),
 a("ask hidden",!s.link.dialogs&&!I(i)&&!i.stale&&ad(i,s.cursors.hasPreviews())),a("audience",d&&s.audiences.needsAudience(
 i)),a("select",s.link.knowsTags&&!I(i)&&(i.views.pages.length>0||ci(i.views.wished))),a("mark tags",s.link.knowsTags&&d&&
@@ -1355,28 +1362,28 @@ t",r=>s.fallback.askHidden(r.slice(0,cs)),"ask hidden"),t("ack stored",r=>s.mark
 s.link.live&&!s.link.busy.has("count")&&s.dialogs.mayList()&&s.dialogs.list(),s.link.hasTerms()&&t("count",([r])=>s.threads.
 listThreads(r),"list threads"),s.link.v2&&s.reports.report(e.get("report"))}function Id(s){if(s.copies.ask(),s.dialogs.greet(),
 s.copies.unsure||!s.ledger.out.frames[0].sync_dialogs&&s.ledger.account.history)return;let e=Ed(s),t=e.get("subscribe")?.
-filter(i=>i.fromNow||!it(s.ledger,i));t?.length&&s.subscriptions.subscribe(t.slice(0,Uu)),s.subscriptions.open(e.get("op\
-en")),s.pages.askViews(e.get("select")??[])}var Ao=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,cn=s=>typeof s=="string",mn=s=>typeof s=="function",qe=[
+filter(i=>i.fromNow||!it(s.ledger,i));t?.length&&s.subscriptions.subscribe(t.slice(0,Fu)),s.subscriptions.open(e.get("op\
+en")),s.pages.askViews(e.get("select")??[])}var Do=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,cn=s=>typeof s=="string",mn=s=>typeof s=="function",Ie=[
 "a string",cn],st=["true or false",s=>typeof s=="boolean"],oe=["a number, and not negative",s=>typeof s=="number"&&s>=0],
-un=["a function",mn],hn={type:qe,payload:["a string or a Uint8Array",s=>cn(s)||Ao("Uint8Array",s)],attributes:["a plain \
-object of strings",s=>Ao("Object",s)&&Object.values(s).every(cn)],silent:st,timerSeconds:oe,tags:["an array of strings",
-s=>Array.isArray(s)&&s.every(cn)]},jd={...hn,kind:qe,timeline:qe,id:qe,target:oe,clientTime:qe,expectedRevision:oe},Fu={
+un=["a function",mn],hn={type:Ie,payload:["a string or a Uint8Array",s=>cn(s)||Do("Uint8Array",s)],attributes:["a plain \
+object of strings",s=>Do("Object",s)&&Object.values(s).every(cn)],silent:st,timerSeconds:oe,tags:["an array of strings",
+s=>Array.isArray(s)&&s.every(cn)]},jd={...hn,kind:Ie,timeline:Ie,id:Ie,target:oe,clientTime:Ie,expectedRevision:oe},Nu={
 muted:st,mutedUntilMillis:oe,pinned:st,markedUnread:st,attributes:hn.attributes,notificationLevel:[Wi.join(" or "),s=>Wi.
-includes(s)]},Nu={tag:qe,withoutReplies:st,last:oe,count:oe,around:oe,after:oe},Bu={first:oe,last:oe},Ud={user:qe,device:qe,
-conversations:qe,maxAttempts:oe,maxAgeMillis:oe,maxBehind:oe,migrations:["an array of functions",s=>Array.isArray(s)&&s.
-every(mn)],overwritingEdits:st,withoutPushes:st,dial:un,token:un,appVersion:qe,onEvent:un,adoptCopy:st,maxStoreBytes:oe,
-offline:st};function rt(s,e,t,i=[]){y(Ao("Object",e),s,"must be an object");let r=e,n=Object.keys(t);for(let o of Object.
+includes(s)]},Bu={tag:Ie,withoutReplies:st,last:oe,count:oe,around:oe,after:oe},Hu={first:oe,last:oe},Ud={user:Ie,device:Ie,
+conversations:Ie,maxAttempts:oe,maxAgeMillis:oe,maxBehind:oe,migrations:["an array of functions",s=>Array.isArray(s)&&s.
+every(mn)],overwritingEdits:st,withoutPushes:st,dial:un,token:un,appVersion:Ie,onEvent:un,adoptCopy:st,maxStoreBytes:oe,
+offline:st};function rt(s,e,t,i=[]){y(Do("Object",e),s,"must be an object");let r=e,n=Object.keys(t);for(let o of Object.
 keys(r))y(n.includes(o),o,`is no field of ${s}, which has ${n.join(", ")}`);for(let[o,[a,d]]of Object.entries(t)){let l=r[o]===
 void 0||r[o]===null;y(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var fn=s=>rt("the content",s,jd);function Fd(s){rt("the \
-submission",s,jd,["kind","timeline"])}function gs(s,e){rt("the update",s,Fu,e)}function Nd(s){if(rt("the view",s,Nu,["co\
+submission",s,jd,["kind","timeline"])}function gs(s,e){rt("the update",s,Nu,e)}function Nd(s){if(rt("the view",s,Bu,["co\
 unt"]),G("last",s.last??0),G("count",s.count),G("around",s.around??0),G("after",s.after??0),y(!s.around||!s.last,"around",
 "must not go with last"),!s.tag)return;Rt("tag",[s.tag]);let e=!Kt(s.tag)&&!s.withoutReplies;y(e,"tag","must not be that\
- of a reaction, or go with withoutReplies")}var Do=s=>rt("the interval",s,Bu,["first","last"]);function Bd(s){rt("the op\
+ of a reaction, or go with withoutReplies")}var Lo=s=>rt("the interval",s,Hu,["first","last"]);function Bd(s){rt("the op\
 tions",s,{...Ud,store:["a Store",t=>["scan","commit"].every(i=>mn(Object(t)[i]))]},["user","device","dial","store"])}function Hd(s){
-rt("the options",s,{...Ud,name:qe,store:un},["user","device","dial"])}function Wd(s){rt("the options",s,{timeoutMillis:oe,
+rt("the options",s,{...Ud,name:Ie,store:un},["user","device","dial"])}function Wd(s){rt("the options",s,{timeoutMillis:oe,
 signal:["an AbortSignal",t=>mn(Object(t).addEventListener)]})}function pn(s,e){rt("the watch",{presence:s,receipts:e},{presence:hn.
-tags,receipts:hn.tags},["presence","receipts"]),s.forEach(Gi),e.forEach(Be),y(!e.some(t=>t.startsWith("presence/")),"rec\
-eipts","must not begin with presence/")}var Ai=class s{failed;#e;constructor(e){this.#e=e}static async open(e,t){ya(t);let i=`${t.user}#${t.device}`,r=await _a(
+tags,receipts:hn.tags},["presence","receipts"]),s.forEach(Gi),e.forEach(He),y(!e.some(t=>t.startsWith("presence/")),"rec\
+eipts","must not begin with presence/")}var Ai=class s{failed;#e;constructor(e){this.#e=e}static async open(e,t){wa(t);let i=`${t.user}#${t.device}`,r=await Ma(
 e,i,t.migrations??[],t.adoptCopy),n=Pd(new yr(t,e,r));return await n.ledger.load(),await n.outbox.load(),await n.blocks.
 load(),n.copies.load(),new s(n)}get inbox(){return this.#e.ledger.inbox}get clockOffset(){return this.#e.ledger.account.
 offsetMillis??0}isFeed(e){return this.#e.ledger.isFeed(e)}isMessage(e){return this.#e.ledger.isMessage(e)}stats(){return{
@@ -1384,15 +1391,15 @@ offsetMillis??0}isFeed(e){return this.#e.ledger.isFeed(e)}isMessage(e){return th
 ledger.timelines.values(),t=>t.saved).sort((t,i)=>+!t.pinned-+!i.pinned||i.activityMillis-t.activityMillis||z(t.id,i.id))}blocks(){
 return this.#e.blocks.users()}outbox(){return this.#e.outbox.operations.map(e=>({...e}))}messages(e,t=p(1)){let i=this.#e.
 ledger.timelines.get(e);return this.#s(async()=>i?this.#e.ledger.read(i,t):[])}async window(e,t,i){let r=this.#e.ledger.
-timelines.get(e)??_i(ke(e),ke(e)),[n,o]=await this.#s(()=>this.#e.views.windowOf(r,{last:t,count:i}));return o?[n,p(o.first,
-o.last)]:[n]}async view(e,t,i){let r=this.#e.ledger.timelines.get(t)??_i(ke(t),ke(t)),[n,o]=await this.#s(()=>this.#e.views.
+timelines.get(e)??_i(xe(e),xe(e)),[n,o]=await this.#s(()=>this.#e.views.windowOf(r,{last:t,count:i}));return o?[n,p(o.first,
+o.last)]:[n]}async view(e,t,i){let r=this.#e.ledger.timelines.get(t)??_i(xe(t),xe(t)),[n,o]=await this.#s(()=>this.#e.views.
 viewOf(r,i));return this.#e.space.keepWindow(i,n),[n,o&&await this.#r(e,o)]}setClockOffset(e,t){return this.#r(e,i=>i.expiry.
 setClockOffset(t))}clockWasSetBack(e){this.#e.ledger.setBack=e}mayHaveExpired(e){return this.#e.expiry.isDue(e)}tick(e){
 return this.#r(e,()=>{})}connected(e){return this.welcomed(e,{})}welcomed(e,t){return this.#r(e,i=>$d(i,t,!1))}hello(e){
 let t=this.#e.link.v2&&!this.#e.link.answered,i={knows_dialogs:!0,knows_tags:!0,knows_withheld:!0,knows_terms:!0};return this.#r(
 e,r=>$d(r,i,!0),r=>{Id(r),!t&&!r.copies.unsure&&r.sender.sendWithHello()})}flush(e,t){return this.#r(e,i=>i.reports.flush(
 t))}awaitsConfirmation(){return this.#e.reports.awaitsConfirmation()}disconnected(e){return this.#r(e,Gd)}receive(e,...t){
-return this.#r(e,async i=>{if(i.link.up)for(let r of t)await(h(r.id)===0?$u(i,r):Wu(i,r))})}async follow(e,t,i){Be(t);let r=Object.
+return this.#r(e,async i=>{if(i.link.up)for(let r of t)await(h(r.id)===0?Gu(i,r):$u(i,r))})}async follow(e,t,i){He(t);let r=Object.
 values(k).includes(i)&&t!==this.inbox;return y(r,"priority","must be 0 to 2, and not be given for the inbox"),this.#r(e,
 async n=>{let o=n.ledger.change(t)??await n.ledger.create(t,0);i===k.OnScreen&&o.priority!==i&&!n.ledger.isSynced(o)&&(o.
 stale=!0,o.unseen=!0),o.probed&&=o.priority>k.Background||n.ledger.isSynced(o),o.priority=i,o.refused=o.unfollowable=!1})}async load(e,t,{
@@ -1400,7 +1407,7 @@ first:i,last:r}){return G("first",i),G("last",r),this.#t(e,t,n=>{yt(n,p(i,r)),th
 return G("seq",i),this.#r(e,r=>r.marks.markRead(t,i))}async markMainRead(e,t,i){return G("seq",i),this.#r(e,r=>r.marks.markMainRead(
 t,i))}async setFollowing(e,t,i,r){let n=this.timeline(t);return y(!!n?.threads&&!n.left,"timeline","must be a conversati\
 on of the user with collapsed threads"),G("root",i),y(i>0&&i<=n.announced,"root","must be the SeqId of a message"),this.#t(
-e,t,o=>_o(o,i,r))}async setBlocked(e,t,i){return this.#e.blocks.check(t,i),this.#r(e,r=>r.blocks.set(t,i))}async markTagRead(e,t,i,r){
+e,t,o=>Mo(o,i,r))}async setBlocked(e,t,i){return this.#e.blocks.check(t,i),this.#r(e,r=>r.blocks.set(t,i))}async markTagRead(e,t,i,r){
 return Rt("tag",[i]),G("seq",r),this.#r(e,n=>n.tagMarks.markTagRead(t,i,r))}async markUnread(e,t,i){return G("seq",i),y(
 i>0,"seq","must be the SeqId of the first message that is unread again"),this.#t(e,t,r=>ud(r,i))}async updateDialog(e,t,i){
 gs(i);let r=this.#e.settings.unsentAfter(t,i);return this.#t(e,t,n=>{n.unsent=r,fi(n,{settings:It({},i)})})}clear(e,t){return this.#i(
@@ -1408,30 +1415,30 @@ e,t,i=>this.#e.marks.clear(i,!1))}hide(e,t){return this.#i(e,t,i=>this.#e.marks.
 e,t,i=>this.#e.resets.forget(i))}async evict(e,t){let i=this.#e.ledger.timelines.get(t),r=i?this.#e.space.objection(i):"";
 return y(!r,"timeline",r),this.#t(e,t,n=>this.#e.space.evict(n))}usage(){return this.#s(()=>this.#e.space.usage())}keepUnconsumed(e){
 this.#e.space.consumed.add(e)}progress(){return Ld(this.#e)}markConsumed(e,t,i,r){return this.#t(e,t,n=>{n.consumed===i&&
-(n.consumed=Math.min(r,n.complete))})}async submit(e,t,{salted:i=!1}={}){if(wa(t),this.#e.outbox.operation(t.timeline,t.
+(n.consumed=Math.min(r,n.complete))})}async submit(e,t,{salted:i=!1}={}){if(ka(t),this.#e.outbox.operation(t.timeline,t.
 id))throw new x("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(t.id)} already`);return this.#r(e,async r=>{let n=r.
 ledger.timelines.get(t.timeline)??await r.ledger.create(t.timeline,0);r.settings.replaceMute(t);let o=t.kind==="append"?
-E(t):0;jt(n,o)===!1&&_o(r.ledger.change(n.id),o,!0);let a=await r.outbox.prepare(n,t);r.outbox.enqueue(i&&t.kind!=="leav\
+E(t):0;jt(n,o)===!1&&Mo(r.ledger.change(n.id),o,!0);let a=await r.outbox.prepare(n,t);r.outbox.enqueue(i&&t.kind!=="leav\
 e"?await Dd(r.ledger,a):a)})}retry(e,t,i){return this.#r(e,r=>r.outbox.retry(t,i))}discard(e,t,i){return this.#r(e,r=>{let n=r.
 outbox.operation(t,i);n&&n.state!=="sending"&&r.outbox.remove(n)})}#t(e,t,i){return this.#r(e,r=>{let n=r.ledger.change(
 t);return n&&i(n)})}async#i(e,t,i){return y(!this.isFeed(t),"timeline","must not be one that the device always follows"),
 this.#t(e,t,i)}async#s(e){if(this.failed)throw this.failed;try{return await e()}catch(t){throw this.failed=K(t,"STORE")}}#r(e,t,i=qd){
 let r=this.#e;return this.#s(async()=>{r.ledger.begin(e);let n=r.copies.adopt();n&&r.resets.forget(n),await t(r),await r.
 expiry.reviewLifetimes(),await r.space.review(),r.outbox.takeMuteChange()&&r.settings.outdate(),r.settings.reviewMutes();
-for(let o of[...r.ledger.touched].sort((a,d)=>z(a.id,d.id)))await Hu(r,o);return r.outbox.expire(),r.outbox.takeMuteChange()&&
-r.settings.outdate(),r.settings.wake(),r.link.up&&await i(r),r.link.fence(),r.ledger.commit()})}};async function Lo(s,e,t){
+for(let o of[...r.ledger.touched].sort((a,d)=>z(a.id,d.id)))await Wu(r,o);return r.outbox.expire(),r.outbox.takeMuteChange()&&
+r.settings.outdate(),r.settings.wake(),r.link.up&&await i(r),r.link.fence(),r.ledger.commit()})}};async function Eo(s,e,t){
 s.ledger.timelines.has(e)||((await s.ledger.create(e,0)).fromNow=t),s.ledger.timelines.get(e).priority===k.Background&&(s.
-ledger.change(e).priority=k.Followed)}async function Hu(s,e){if(s.ledger.out.changed.push(e.id),!s.ledger.timelines.has(
+ledger.change(e).priority=k.Followed)}async function Wu(s,e){if(s.ledger.out.changed.push(e.id),!s.ledger.timelines.has(
 e.id))return;await s.catchUps.skipBlindly(e),await s.stream.dropUnreached(e),s.ledger.storePreview(e),e.floor!==e.saved?.
-floor&&bt(e),await Qa(s.ledger,e),await s.threads.settleThreads(e),e.newestBlocked=s.blocks.has(e.newest?.sender)||void 0,
+floor&&bt(e),await Ya(s.ledger,e),await s.threads.settleThreads(e),e.newestBlocked=s.blocks.has(e.newest?.sender)||void 0,
 e.left&&s.resets.settleLeft(e),e.stale&&=!s.ledger.isFeed(e.id),!e.saved&&s.ledger.account.forgotten?.includes(e.id)&&(s.
 link.setForgotten(e.id,!1),s.link.relist()),s.settings.settleDialog(e);let t=e.saved?.unread??0;e.unread!==t&&s.ledger.emit(
 {kind:"unread",timeline:e.id,from:t,to:e.unread}),s.holes.settle(e),await xd(s.ledger.store,e,s.ledger.writtenIn(e)),s.ledger.
 save(e),s.ledger.pending.add(e)}async function $d(s,e,t){Gd(s),s.link.connect(e,t),s.subscriptions.reset(),s.channels.reset(),
-s.marks.reset(),s.reports.reset(),await Lo(s,s.ledger.inbox,!0),s.ledger.config.withoutPushes||(await Lo(s,s.ledger.deviceInbox,
-!1),await Lo(s,Ti,!0));for(let i of s.ledger.timelines.values())Object.assign(i,rs),s.holes.forgetRevised(i),s.ledger.pending.
-add(i);s.dialogs.beginListing()}function Gd(s){s.link.up=!1,s.audiences.disconnect(),s.outbox.disconnect()}async function Wu(s,e){
-await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}async function $u(s,e){
+s.marks.reset(),s.reports.reset(),await Eo(s,s.ledger.inbox,!0),s.ledger.config.withoutPushes||(await Eo(s,s.ledger.deviceInbox,
+!1),await Eo(s,Ti,!0));for(let i of s.ledger.timelines.values())Object.assign(i,rs),s.holes.forgetRevised(i),s.ledger.pending.
+add(i);s.dialogs.beginListing()}function Gd(s){s.link.up=!1,s.audiences.disconnect(),s.outbox.disconnect()}async function $u(s,e){
+await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}async function Gu(s,e){
 let t=e.head??e.caught_up??e.trimmed;if(e.messages)await s.stream.takePushed(e.messages);else if(e.confirmed)s.reports.takeConfirmation(
 h(e.confirmed));else if(e.report_failed)s.reports.takeFailure(e.report_failed);else if(t){let i=s.ledger.known(t.timeline);
 if(!i)return;e.head?s.stream.head(i,u(t)):e.caught_up?await s.stream.caughtUp(i,u(t)):await s.stream.raiseFloor(i,u(t))}else if(e.
@@ -1448,7 +1455,7 @@ this.failed||(this.disk.readOnly&&!this.#e?await this.#s():this.replica.failed&&
 try{this.replica=await Vd(this.disk,this.options),this.#e=!!this.disk.readOnly,this.#r(),await this.keeper?.reopened()}catch(e){
 this.fail(K(e,"STORE"))}}#r(){clearTimeout(this.#t),this.disk.readOnly&&!this.failed&&(this.#t=setTimeout(()=>{this.recover()},
 this.disk.pause))}};async function Vd(s,e){try{return await Ai.open(s,e)}catch(t){if(!s.readOnly||(await s.store.scan(Ae,
-Ae)).length===0)throw t;return Ai.open(s,e)}}var Gu=256,Vu=1e3,Di=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#S(),failed:i=>this.#T(
+Ae)).length===0)throw t;return Ai.open(s,e)}}var Vu=256,zu=1e3,Di=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#S(),failed:i=>this.#T(
 i)},this.#n=new sr(t.disk,(i,r)=>this.#P((n,o)=>n.follow(o,i,r))),this.#s=new Xs({look:i=>this.#I(i),write:i=>this.#v(i),
 ended:()=>!!t.failed}),this.#i=new nr({user:e.user,status:()=>this.status,look:i=>this.#I(i),view:async(i,r)=>{let[n,o]=await this.#u.
 view(this.#O(),i,r);return o&&this.#j(o),this.#r.overlaid(n)}}),this.#r=new ai(e.user,{watch:i=>this.#t.watch(i),call:i=>this.#L(
@@ -1456,7 +1463,7 @@ i),shownChanged:()=>this.#N(),overlayChanged:i=>this.#i.notify(r=>r.of==="window
 i),frame:i=>this.#K(i),watched:(i,r)=>r?this.#W({kind:"refused",timeline:"",reason:r.title}):this.#r.watching(i),measured:i=>this.#U(
 i),disconnected:()=>this.#E(),statusChanged:()=>this.#q(),suspending:()=>this.#A((i,r)=>i.flush(r,!0))})}options;#e;#t;#i;#s;#r;#n;#o=new ar;#a={
 listLoaded:!1,caughtUp:!1,readOnly:!1,clockOffset:0,clockError:0};#d;#l;#h;#m=new or;#c;#f;#y=!1;#g=0;#p=0;static async open(e){
-await ma();let t=await gn.open(e).catch(r=>Promise.reject(K(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#S()).catch(
+await fa();let t=await gn.open(e).catch(r=>Promise.reject(K(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#S()).catch(
 r=>t.fail(K(r,"STORE"))),t.failed)throw t.failed;return i}get#u(){return this.#e.replica}get status(){let{status:e}=this.#t;
 return{...e,...this.#a,caughtUp:this.#a.caughtUp&&e.phase==="online"}}get clockOffset(){return this.#u.clockOffset}get offline(){
 return!this.#t.wanted}#b={submit:e=>this.#v((t,i)=>t.submit(i,e,{salted:!0})),submitTimed:e=>this.#b.submit(e),retry:(e,t)=>this.#v(
@@ -1477,8 +1484,8 @@ if(ir(e))return Ui(()=>this.#r.observe(e,t),i);if(e.of!=="synced")return this.#i
 return this.#F(r).catch(r.reject),this.#o.add(r)}consume(e,t){this.#s.handlers.set(e,t),this.#u.keepUnconsumed(e),this.#C(
 async()=>this.#G(this.#u.timelines().map(i=>i.id)))}leave(e){this.#r.watch(e,[[],[]]),this.#C(()=>this.#n.apply(this.#n.
 priorities.leave(e)))}close(e=()=>this.#w()){return this.#c?this.#c.then(()=>this.close(e)):(this.#C(async()=>this.#y=!0),
-this.#M(e))}abandon(){let e=this.#w();return this.#t.setOnline(!1),e}#w(){return this.#e.take(async()=>this.#e.fail(ve())).
-catch(bs)}async#M(e){if(!this.#k)return e();let t=new Promise(i=>{let r=setTimeout(i,Vu);this.#A((n,o)=>(this.#f=()=>{clearTimeout(
+this.#M(e))}abandon(){let e=this.#w();return this.#t.setOnline(!1),e}#w(){return this.#e.take(async()=>this.#e.fail(ye())).
+catch(bs)}async#M(e){if(!this.#k)return e();let t=new Promise(i=>{let r=setTimeout(i,zu);this.#A((n,o)=>(this.#f=()=>{clearTimeout(
 r),i()},n.flush(o,!0)))});return this.#c=t.then(e).finally(()=>this.#c=this.#f=void 0),this.#c}get#k(){let{phase:e,receiptsOnScreen:t}=this.#t.
 status;return e==="online"&&!!t}#x(e){return this.#e.take(async()=>{let t=await this.#u.flush(this.#O(),!1);return this.#d?.
 upgraded&&t.frames.push(e),this.#j(t),{}})}#_(){return this.#B((e,t)=>e.flush(t,!1)).then(()=>this.#m.flush(),bs)}async#L(e){
@@ -1498,31 +1505,31 @@ await this.#v((o,a)=>(e.begun=!0,o.receive(a,...n)))}async#V(e){if(this.#a.listL
 {listLoaded:t,caughtUp:!!this.#d?.alive&&(i||this.#a.caughtUp)}),this.#o.review(this.#t.status,i&&r),!(!e||!i||!this.#o.
 waiting||this.#u.awaitsConfirmation())&&this.#j(await this.#u.flush(this.#O(),!0),!1)}#N(){let e=i=>this.#u.timeline(i)?.
 priority,t=()=>new Set(this.#r.shown.all);this.#C(()=>this.#n.apply(this.#n.priorities.review(t(),e,this.#a.listLoaded)))}async#I(e){
-let t=()=>this.#e.take(async()=>{if(this.#y)throw ve();return this.#u.mayHaveExpired(this.#O())&&await this.#P((i,r)=>i.
+let t=()=>this.#e.take(async()=>{if(this.#y)throw ye();return this.#u.mayHaveExpired(this.#O())&&await this.#P((i,r)=>i.
 tick(r)),e(this.#u)});return t().catch(i=>this.#e.disk.readOnly?t():Promise.reject(i))}#O(){return this.#p=Math.max(this.#p,
 this.#g-Date.now()),this.#u.clockWasSetBack(this.#p),this.#g=Date.now()+this.#p}async#P(e){this.#j(await e(this.#u,this.#O()))}#B(e){
 return this.#e.take(()=>this.#P(e))}#v(e){return this.#$(()=>this.#P(e))}#$(e){let{disk:t}=this.#e;return this.#e.take(()=>t.
 readOnly?Promise.reject(t.readOnly):e())}#C(e){this.#e.take(e).catch(bs)}#A(e){this.#B(e).catch(bs)}#z({update_dialogs:e,
 sync_dialogs:t,update_blocks:i,ack:r}){!e&&!t&&!i&&r?.reader!==this.options.user||this.#A((n,o)=>n.receive(o,{dialogs_changed:{}}))}#K(e){
-if(this.#c&&!(e.confirmed??e.report_failed??e.done))return;if(this.#r.received(e),this.#l&&this.#l.length<Gu)return void this.#l.
+if(this.#c&&!(e.confirmed??e.report_failed??e.done))return;if(this.#r.received(e),this.#l&&this.#l.length<Vu)return void this.#l.
 push(e);let t=this.#l=[e];this.#A((i,r)=>(this.#l===t&&(this.#l=void 0),i.receive(r,...t)))}#j(e,t=!0){let{frames:i,events:r,
 changed:n,wake:o}=e;if(this.#H(o),this.#d?.alive)for(let d of i)this.#r.sent(d);this.#m.send(this.#d,i,this.#e.queued),this.#u.
 awaitsConfirmation()||this.#f?.(),this.#i.take(e,this.#u);for(let d of r)this.#W(d);this.#G(n),this.#r.shown.all.size+this.#n.
 priorities.beneath.size>0&&this.#N(),(this.#d?.alive&&!this.#a.caughtUp||this.#o.waiting)&&this.#C(()=>this.#V(t))}#H(e){
 if(clearTimeout(this.#h),e===void 0)return;let t=Math.min(Math.max(0,e-this.#O()),2**31-1);this.#h=setTimeout(()=>this.#A(
 (i,r)=>i.tick(r)),t)}#W(e){if(this.#e.disk.readOnly)return;this.#r.take(e);let{onEvent:t}=this.options;t&&queueMicrotask(
-()=>t(Aa(e)))}#G(e){if(!this.#e.disk.readOnly)for(let t of e.map(i=>this.#u.timeline(i)))t&&this.#s.wake(t)}};function bs(){}var bn=class s{inbox;settings;#e;#t;#i=new Ws;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=
+()=>t(Da(e)))}#G(e){if(!this.#e.disk.readOnly)for(let t of e.map(i=>this.#u.timeline(i)))t&&this.#s.wake(t)}};function bs(){}var bn=class s{inbox;settings;#e;#t;#i=new Ws;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=
 e,this.#t=t}static async open(e){Bd(e);let t=i=>Di.open({...e,offline:i});return new s(e.user,new ii(await t(e.offline),
 t,e.store))}async send(e,t){return fn(t),this.submit({...t,kind:"append",timeline:e})}async edit(e,t,i){return fn(i),this.
 submit({...i,kind:"edit",timeline:e,target:t})}recall(e,t){return this.submit({kind:"recall",timeline:e,target:t})}react(e,t,i){
 return this.#s("react",e,t,i)}unreact(e,t,i){return this.#s("unreact",e,t,i)}async#s(e,t,i,r){return G("seq",i),Ce("key",
 r,64),this.send(t,{type:"reaction",tags:[`${e}/${i}/${r}`]})}leave(e){return this.submit({kind:"leave",timeline:e})}set(e,t){
 return this.send(this.settings,{type:e,payload:t})}async submit(e){Fd(e);let t=e.id||Gt(),i=e.kind==="append"?new Date(Date.
-now()+this.#t.clockOffset).toISOString():"",r=ye(e.payload??""),n=zu(e);e.kind==="append"&&!(St in n)&&this.#i.reset(e.timeline);
+now()+this.#t.clockOffset).toISOString():"",r=we(e.payload??""),n=Ku(e);e.kind==="append"&&!(St in n)&&this.#i.reset(e.timeline);
 let o=typeof e.timerSeconds=="number"?"submitTimed":"submit";return await this.#t.run(o,{...e,id:t,payload:r,attributes:n,
 clientTime:e.clientTime||i}),t}retry(e,t){return this.#t.run("retry",e,t)}discard(e,t){return this.#t.run("discard",e,t)}async follow(e,t){
-Be(e);let i=Object.values(k).includes(t)&&e!==this.inbox;return y(i,"priority","must be 0 to 2, and not be given for the\
- inbox"),this.#t.run("follow",e,t)}async load(e,t){return Do(t),this.#t.run("load",e,t)}markRead(e,t){return this.#t.run(
+He(e);let i=Object.values(k).includes(t)&&e!==this.inbox;return y(i,"priority","must be 0 to 2, and not be given for the\
+ inbox"),this.#t.run("follow",e,t)}async load(e,t){return Lo(t),this.#t.run("load",e,t)}markRead(e,t){return this.#t.run(
 "markRead",e,t)}markMainRead(e,t){return this.#t.run("markMainRead",e,t)}followThread(e,t){return this.#t.run("setFollow\
 ing",e,t,!0)}leaveThread(e,t){return this.#t.run("setFollowing",e,t,!1)}block(e){return this.#t.run("setBlocked",e,!0)}unblock(e){
 return this.#t.run("setBlocked",e,!1)}markTagRead(e,t,i){return this.#t.run("markTagRead",e,t,i)}markUnread(e,t){return this.#t.
@@ -1531,14 +1538,14 @@ return this.#r(e,{muted:t})}muteUntil(e,t){return this.#r(e,{muted:t!==0,mutedUn
 let r=t!=="everything";return this.#r(e,{muted:r,notificationLevel:t,mutedUntilMillis:i})}pin(e,t){return this.#r(e,{pinned:t})}setMarkedUnread(e,t){
 return this.#r(e,{markedUnread:t})}setDialogAttributes(e,t){return this.#r(e,{attributes:t})}async#r(e,t){return gs(t,Object.
 keys(t)),this.updateDialog(e,t)}clear(e){return this.#t.run("clear",e)}hide(e){return this.#t.run("hide",e)}forget(e){return this.#t.
-run("forget",e)}async evict(e){return Be(e),this.#t.run("evict",e)}usage(){return this.#t.run("usage")}async watch(e,t){
+run("forget",e)}async evict(e){return He(e),this.#t.run("evict",e)}usage(){return this.#t.run("usage")}async watch(e,t){
 return pn(e,t),this.#t.run("watch",[...e],[...t])}async call(e){return ro(e),this.#t.run("call",e)}async search(e){return ro(
-{search:e}),this.#t.run("search",e)}async setTyping(e,t){Be(e),y(typeof t=="boolean","typing","must be true or false");let i=this.#i.
+{search:e}),this.#t.run("search",e)}async setTyping(e,t){He(e),y(typeof t=="boolean","typing","must be true or false");let i=this.#i.
 next(e,t);i&&await this.signal(e,i).catch(r=>{if(this.#i.reset(e),r.reason!=="OFFLINE")throw r})}async signal(e,t,i=""){
-fn({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:ye(i)};ka(e,t,r.payload),await this.#t.run("ca\
-ll",{signal:r},!0)}setOnline(e){return this.#t.run("setOnline",e)}async sync(e={}){return Wd(e),Ia(this.#t,e)}async suspend(){
+fn({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:we(i)};xa(e,t,r.payload),await this.#t.run("ca\
+ll",{signal:r},!0)}setOnline(e){return this.#t.run("setOnline",e)}async sync(e={}){return Wd(e),ja(this.#t,e)}async suspend(){
 return this.#t.suspend()}async resume(){return this.#t.resume()}stats(){return this.#t.run("stats")}async messages(e,t){
-return t!==void 0&&Do(t),this.#t.run("messages",e,t)}status(e){return this.#t.observe({of:"status"},e)}outbox(e){return this.#t.
+return t!==void 0&&Lo(t),this.#t.run("messages",e,t)}status(e){return this.#t.observe({of:"status"},e)}outbox(e){return this.#t.
 observe({of:"outbox"},e)}timelines(e){return this.#t.observe({of:"timelines"},e)}threads(e){return this.timelines(t=>e(t.
 flatMap(i=>i.unreadThreads??[]).sort((i,r)=>r.activityMillis-i.activityMillis)))}blocks(e){return this.#t.observe({of:"b\
 locks"},t=>e(t.filter(i=>typeof i=="string")))}totals(e){let t=i=>e(Array.isArray(i)?qt(i):i);return this.#t.observe({of:"\
@@ -1548,7 +1555,7 @@ filter(a=>$s(r,a))});return this.#t.observe(r,o=>i(o.summaries?o:n(o)))}presence
 observe({of:"presence",users:[...e]},t,i)),i)}typing(e,t,i){return this.#n("typing",e,t,i)}receipts(e,t,i){let r=0,n=o=>(r++===
 0||o)&&t(o??{});return this.#n("receipts",e,n,i)}show(e,t){return this.#n("shown",e,()=>{},t)}#n(e,t,i,r){return Ui(()=>(pn(
 [],[t]),y(t!==this.inbox,"timeline","must not be the inbox"),this.#t.observe({of:e,timeline:t},i,r)),r)}consume(e,t){this.#t.
-consume(e,t)}close(){return this.#t.close()}logout(){return this.#t.run("logout")}};function zu({kind:s,attributes:e,silent:t,
+consume(e,t)}close(){return this.#t.close()}logout(){return this.#t.run("logout")}};function Ku({kind:s,attributes:e,silent:t,
 tags:i}){let r=[...new Set(i)];Rt("tags",r);let n={...e};return(t||Kt(r[0]))&&(n[St]??=""),i&&(n[Je]=r.join(`
 `)),i?.length===0&&s!=="edit"&&delete n[Je],n}function vn(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var yn=class{constructor(e,t,i,r){this.
 name=e;this.fenced=t;this.ended=i;this.hold=r;this.#r=e+`
@@ -1564,43 +1571,43 @@ shared"},e):e()}async takeOver(e){let{held:t=[]}=await navigator.locks.query(),i
 if(i.name!=="AbortError")throw i}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=Gt(),i=navigator.locks.
 request(this.#n+t,async()=>{let{held:r=[]}=await navigator.locks.query(),o=r.filter(a=>a.name.startsWith(this.#n)).map(a=>a.
 name.slice(this.#n.length)).filter(a=>a!==t);e.signal.aborted||await this.hold({id:t,rivals:o,over:e.signal,end:()=>e.abort()})});
-this.#s=Promise.allSettled([this.#s,i]),await Promise.race([vn(e.signal),i]),this.fenced&&this.#t||await i}};var Ku=5e3,wn=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){
+this.#s=Promise.allSettled([this.#s,i]),await Promise.race([vn(e.signal),i]),this.fenced&&this.#t||await i}};var Ju=5e3,wn=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){
 let{id:e,over:t}=this.term,i;this.#n();try{i=await this.host.openStore();let o=d=>this.#r({is:"event",from:e,event:d}),a=this.#i=
 await Di.open({...this.host.options,store:i,onEvent:o});a.observe({of:"status"},({phase:d,error:l})=>{d==="failed"&&l.reason!==
-"CLOSED"&&this.#o(l)}),this.host.consumers.forEach((d,l)=>a.consume(l,d)),this.#n()}catch(o){this.#o(Ne(o))}await vn(t),
+"CLOSED"&&this.#o(l)}),this.host.consumers.forEach((d,l)=>a.consume(l,d)),this.#n()}catch(o){this.#o(Be(o))}await vn(t),
 this.host.say({is:"resigned",from:e}),await this.#i?.abandon(),i?.close?.();let r=new AbortController,n=setTimeout(()=>r.
-abort(),Ku);await Promise.allSettled(this.#t.map(o=>this.#h(o,r.signal,()=>{}))),clearTimeout(n)}async close(e){this.#i?
+abort(),Ju);await Promise.allSettled(this.#t.map(o=>this.#h(o,r.signal,()=>{}))),clearTimeout(n)}async close(e){this.#i?
 await this.#i.close(async()=>e()):e()}consume(e,t){this.#i?.consume(e,t)}hear(e){if(!(this.term.over.aborted||e.to&&e.to!==
 this.term.id))switch(e.is){case"who":return this.#n(e.from);case"resigned":return this.#n();case"request":return this.#a(
 e.from,e.id,e.request);case"unsubscribe":return this.#e.get(e.from)?.observations.get(e.id)?.(),void this.#e.get(e.from)?.
 observations.delete(e.id)}}#r(e){this.term.over.aborted||this.host.say(e)}#n(e){let t=this.#i;this.#r({is:t?"holder":"op\
 ening",from:this.term.id,to:e,live:!0,offline:t?.offline})}#o(e){this.term.over.aborted||(this.#t=[...this.#e.keys()].filter(
 t=>t!==this.host.id),this.#r({is:"failed",from:this.term.id,error:e}))}#a(e,t,i){let r=this.#i,n=this.#l(e),o=this.term.
-id,a=b=>this.#r({is:"result",from:o,to:e,id:t,result:b}),d=b=>this.#r({is:"result",from:o,to:e,id:t,error:Ne(b)});if("qu\
+id,a=b=>this.#r({is:"result",from:o,to:e,id:t,result:b}),d=b=>this.#r({is:"result",from:o,to:e,id:t,error:Be(b)});if("qu\
 ery"in i){let b=_=>this.#d(_,a),v=i.query.of==="status"?b:a;return void n.observations.set(t,r.observe(i.query,v,d))}let{
 command:l,args:c}=i;l==="setOnline"&&this.#r({is:"online",from:o,online:!!c[0]});let m=l==="watch"||l==="follow"||l==="f\
-ollowAgain";r.run(l,...m?[...c,e]:c).then(a,d).then(()=>l==="logout"&&this.#o(Ne(ve())))}#d(e,t){let i=async()=>{e.phase===
+ollowAgain";r.run(l,...m?[...c,e]:c).then(a,d).then(()=>l==="logout"&&this.#o(Be(ye())))}#d(e,t){let i=async()=>{e.phase===
 "stopped"&&await this.#i.options.store.scan("","").catch(()=>{})};this.#s=this.#s.then(i).then(()=>t(e))}#l(e){let t=this.#e.
 get(e);if(t)return t;let i={observations:new Map};this.#e.set(e,i);let r=()=>{this.#e.delete(e),i.observations.forEach(n=>n()),
 this.#i.leave(e)};return this.#h(e,this.term.over,r).catch(()=>{}),i}#h(e,t,i){return navigator.locks.request(`${this.host.
-name}/${e}`,{signal:t},i)}};var Io="records",zd=0,Kd=s=>[s];async function Uo(s,e){let t=new jo(s,e);return await t.open(),{async scan(i,r){if(r<i)return[];let n=IDBKeyRange.bound(
+name}/${e}`,{signal:t},i)}};var jo="records",zd=0,Kd=s=>[s];async function Fo(s,e){let t=new Uo(s,e);return await t.open(),{async scan(i,r){if(r<i)return[];let n=IDBKeyRange.bound(
 i,r),[o,a]=await t.transact("readonly",l=>[l.getAllKeys(n),l.getAll(n)]),d=a.result;return o.result.map((l,c)=>[l,d[c]])},
 commit:i=>t.transact("readwrite",r=>{for(let[n,o]of i.deletes)n<=o&&r.delete(IDBKeyRange.bound(n,o));for(let[n,o]of i.puts)
-r.put(o,n)}),close:()=>t.end()}}var Eo=()=>new x("STORE","the browser has cleared the local store"),Ju=["InvalidStateErr\
-or","AbortError","UnknownError"],jo=class{constructor(e,t){this.name=e;this.term=t}name;term;#e;#t;#i;#s;async open(){try{
+r.put(o,n)}),close:()=>t.end()}}var qo=()=>new x("STORE","the browser has cleared the local store"),Qu=["InvalidStateErr\
+or","AbortError","UnknownError"],Uo=class{constructor(e,t){this.name=e;this.term=t}name;term;#e;#t;#i;#s;async open(){try{
 if(this.#t=await this.#n(),!this.term)return;let{rivals:e}=this.term;await this.#o("readwrite",t=>{t.delete(IDBKeyRange.
 lowerBound([]));for(let i of e)t.put("",Kd(i))})}catch(e){throw this.end(K(e,"STORE"))}}end(e=new x("STORE","the local s\
-tore is closed")){return this.#e?.close(),this.#s??=e}transact(e,t){return this.#o(e,t).catch(async i=>{if(this.#s||!Ju.
+tore is closed")){return this.#e?.close(),this.#s??=e}transact(e,t){return this.#o(e,t).catch(async i=>{if(this.#s||!Qu.
 includes(i?.name))throw i;return await(this.#i??=this.#r().finally(()=>this.#i=void 0)),this.#o(e,t)}).catch(i=>Promise.
-reject(this.#s??K(i,"STORE")))}async#r(){this.#e.close(),await this.#n()!==this.#t&&this.end(Eo())}async#n(){let e=ue(globalThis.
+reject(this.#s??K(i,"STORE")))}async#r(){this.#e.close(),await this.#n()!==this.#t&&this.end(qo())}async#n(){let e=ue(globalThis.
 indexedDB,"IndexedDB","pass a store of your own").open(this.name,1),t=await new Promise((i,r)=>{e.onupgradeneeded=()=>{if(!this.#e)
-return void e.result.createObjectStore(Io).put(Math.random(),zd);this.end(Eo()),e.transaction.abort()},e.onsuccess=()=>i(
+return void e.result.createObjectStore(jo).put(Math.random(),zd);this.end(qo()),e.transaction.abort()},e.onsuccess=()=>i(
 e.result),e.onerror=()=>r(e.error?.name==="VersionError"?this.end(Fs()):e.error)});t.onversionchange=({newVersion:i})=>this.
-end(i===null?Eo():Fs());try{return(await qo(t,"readonly",i=>i.get(zd))).result}finally{this.#e=t,this.#s&&t.close()}}async#o(e,t){
-let{term:i}=this;if(this.#s||i?.over.aborted)throw this.end();if(!i)return qo(this.#e,e,t);let r=Kd(i.id),n;try{let o=await qo(
+end(i===null?qo():Fs());try{return(await Io(t,"readonly",i=>i.get(zd))).result}finally{this.#e=t,this.#s&&t.close()}}async#o(e,t){
+let{term:i}=this;if(this.#s||i?.over.aborted)throw this.end();if(!i)return Io(this.#e,e,t);let r=Kd(i.id),n;try{let o=await Io(
 this.#e,e,a=>(e==="readonly"?n=a.count(r):(a.add("",r),a.delete(r)),t(a)));if(!n?.result)return o}catch(o){if(o.name!=="\
-ConstraintError")throw o}throw i.end(),this.end()}};function qo(s,e,t){return new Promise((i,r)=>{let n=s.transaction(Io,
-e,{durability:"strict"});n.onabort=()=>r(n.error??"the transaction was aborted");try{let o=t(n.objectStore(Io));n.oncomplete=
+ConstraintError")throw o}throw i.end(),this.end()}};function Io(s,e,t){return new Promise((i,r)=>{let n=s.transaction(jo,
+e,{durability:"strict"});n.onabort=()=>r(n.error??"the transaction was aborted");try{let o=t(n.objectStore(jo));n.oncomplete=
 ()=>i(o),n.commit?.()}catch(o){r(o),n.abort()}})}var Jd=s=>new x("UNSUPPORTED",`${s} needs a newer version in the tab that holds the store: reload that tab`);function Qd(){}
 var kn=class{constructor(e,t){this.user=e;this.holder=t;this.#e=new ai(e,{watch:({presence:i=[],receipts:r=[]})=>{t.run(
 "watch",i,r).then(()=>this.#e.watching({receipts:r}),Qd)},call:i=>t.run("call",i),shownChanged:()=>this.#a()}),this.#i=[
@@ -1608,18 +1615,18 @@ t.observe({of:"status"},({phase:i})=>this.#o(i==="online")),t.observe({of:"timel
 r.priority])),this.#a()})]}user;holder;#e;#t=new di;#i;#s;#r=!1;does(e,t){if(["search","evict","usage"].includes(e))throw Jd(
 e);return e==="watch"&&this.#e.watch("",t),e!=="follow"?e==="watch"||e==="followAgain":(this.#t.follow("",...t),this.#t.
 beneath.has(t[0]))}observe(e,t){if(e.of==="synced")throw Jd("sync");if(ir(e))return this.#e.observe(e,t);if(e.of==="stat\
-us")return this.holder.observe({of:"status"},n=>t(Qu(n)));if(e.of==="timelines"&&!("totals"in e))return this.#n(t);if(e.
+us")return this.holder.observe({of:"status"},n=>t(Yu(n)));if(e.of==="timelines"&&!("totals"in e))return this.#n(t);if(e.
 of!=="window"||!e.around)return;let i=e.around+(e.after??0),r={...e,last:i,count:e.count+(e.after??0)};return this.holder.
 observe(r,n=>t({...n,newer:i<n.timeline.complete}))}take(e){e.kind==="news"&&this.#e.received(e.frame),this.#e.take(e)}end(){
 this.#e.end(),this.#a(new Set),this.#s=void 0;for(let e of this.#i)e()}#n(e){let t=new Set,i,r=()=>i&&e(i.filter(o=>rr(o,
 this.user,t))),n=[this.holder.observe({of:"outbox"},o=>{t=new Set(o.map(a=>a.timeline)),r()}),this.holder.observe({of:"t\
 imelines"},o=>{i=o,r()})];return()=>n.forEach(o=>o())}#o(e){e!==this.#r&&(this.#r=e,e?this.#e.connected(!1):this.#e.disconnected())}#a(e=this.#e.
 shown.all){let t=this.#s;if(t)for(let i of this.#t.review(e,r=>t.get(r),!0))t.set(...i),this.holder.run("follow",...i).catch(
-Qd)}},Qu=s=>({...s,listLoaded:!0,caughtUp:s.phase==="online"});async function Bo(s){ue(globalThis.navigator?.locks,"navigator.locks","use Device.open"),ue(globalThis.BroadcastChannel,
-"BroadcastChannel","use Device.open"),Hd(s);let e=async i=>{let r=new No({...s,offline:i});return await r.opened,r},t=new ii(
-await e(s.offline),e);return Yu(t,Xd(s)),new bn(s.user,t)}var Xd=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function Yu(s,e){
+Qd)}},Yu=s=>({...s,listLoaded:!0,caughtUp:s.phase==="online"});async function Ho(s){ue(globalThis.navigator?.locks,"navigator.locks","use Device.open"),ue(globalThis.BroadcastChannel,
+"BroadcastChannel","use Device.open"),Hd(s);let e=async i=>{let r=new Bo({...s,offline:i});return await r.opened,r},t=new ii(
+await e(s.offline),e);return Xu(t,Xd(s)),new bn(s.user,t)}var Xd=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function Xu(s,e){
 let t;s.suspending=()=>{t??=new BroadcastChannel(e),t.onmessage=({data:i})=>i.is==="failed"&&s.close()},s.observe({of:"s\
-tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var Yd=1e3,Xu=2,Fo=6,No=class{constructor(e){this.options=e;this.#t=
+tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var Yd=1e3,Zu=2,No=6,Bo=class{constructor(e){this.options=e;this.#t=
 Xd(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;this.#a=new yn(this.#t,!e.store,
 t,i=>this.#q(i)),this.#r=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=({data:r})=>this.#_(r),this.#x(
 {is:"who",from:this.#e});let i=setInterval(()=>this.#R(),Yd);return this.#a.run().finally(()=>clearInterval(i))}).catch(
@@ -1631,11 +1638,11 @@ this.#w({request:{command:e,args:structuredClone(t)},plain:i,resolve:r,reject:n}
 reject:i??ut})}#u(e,t){let i=this.#w({...t,request:{query:e}});return this.#s.signal.aborted?this.#E(i):this.#c&&e.of===
 "status"&&queueMicrotask(()=>this.#T(i,this.status)),()=>{this.#n.get(i)?.stop?.(),this.#n.delete(i),this.#l&&this.#x({is:"\
 unsubscribe",from:this.#e,to:this.#l,id:i})}}consume(e,t){this.#o.set(e,t),this.#h?.consume(e,t)}async close(){this.#k(),
-this.#l&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#D(ve());this.#h?await this.#h.close(e):e(),await this.#r}async#b(){
-await this.#r,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw ve();let t=await(this.options.
-store??Uo)(this.#t);await ei(t).finally(()=>t.close?.())})}#w(e){let t=++this.#d;return this.#n.set(t,e),this.#l&&this.#M(
+this.#l&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#D(ye());this.#h?await this.#h.close(e):e(),await this.#r}async#b(){
+await this.#r,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw ye();let t=await(this.options.
+store??Fo)(this.#t);await ei(t).finally(()=>t.close?.())})}#w(e){let t=++this.#d;return this.#n.set(t,e),this.#l&&this.#M(
 t,e),t}#M(e,t){let{request:i}=t,r=t.plain?void 0:this.#g;try{if("query"in i)t.stop=r?.observe(i.query,n=>this.#T(e,n));else if(r?.
-does(i.command,i.args))return this.#T(e,void 0)}catch(n){return queueMicrotask(()=>this.#T(e,void 0,Ne(n)))}t.stop||this.#x(
+does(i.command,i.args))return this.#T(e,void 0)}catch(n){return queueMicrotask(()=>this.#T(e,void 0,Be(n)))}t.stop||this.#x(
 {is:"request",from:this.#e,to:this.#l,id:e,request:i})}#k(){for(let e of this.#n.values())e.stop?.(),e.stop=void 0;this.#g?.
 end(),this.#g=void 0}#x(e){this.#s.signal.aborted||((!e.to||e.to!==this.#e&&e.to!==this.#h?.term.id)&&this.#i.postMessage(
 e),queueMicrotask(()=>this.#_(e)))}#_(e){if(!this.#s.signal.aborted&&(this.#h?.hear(e),!(e.to&&e.to!==this.#e)))switch((e.
@@ -1649,23 +1656,23 @@ args:[!1]},resolve(){}})}#S(e,t=!0,i=[...this.#n]){for(let[r,n]of i)n.stop||(n.r
 {is:"unsubscribe",from:this.#e,to:e,id:r}),this.#M(r,n))}#T(e,t,i){let r=this.#n.get(e);r&&(i||"command"in r.request)&&this.#n.
 delete(e),!i||r?.repeated&&i.reason==="MESSAGE_ID_CONFLICT"?r?.resolve(t):r?.reject?.(new x(i.reason,i.message))}#D(e){if(!this.#s.
 signal.aborted){this.#s.abort(e),this.#k(),this.#i.close();for(let t of this.#n.keys())this.#E(t)}}#E(e){let{request:t,reject:i}=this.#n.
-get(e),r=this.#s.signal.reason,n={...this.status,phase:"failed",caughtUp:!1,error:Ne(r)};"query"in t&&t.query.of==="stat\
+get(e),r=this.#s.signal.reason,n={...this.status,phase:"failed",caughtUp:!1,error:Be(r)};"query"in t&&t.query.of==="stat\
 us"&&queueMicrotask(()=>this.#T(e,n)),("command"in t||t.query.of==="synced")&&i?.(r)}async#q(e){let t={...this.options,offline:this.
-offline},i=this.#t,r=()=>t.store?.(i)??Uo(i,e),n={id:this.#e,name:i,options:t,consumers:this.#o,openStore:r,say:this.#x.
-bind(this)};this.#h=new wn(n,e),await this.#h.run()}#R(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#f>Fo*Yd;
-if(this.#f=Date.now(),e&&this.#l&&this.#l!==this.#h?.term.id&&this.#S(this.#l),++this.#m%Xu===0&&this.#x({is:"who",from:this.#e}),
-!(this.#m<Fo)){if(!this.#c){this.#c=!0;let t=Ne(ie("the tab that holds the store does not answer"));this.#F({...this.status,
-phase:"connecting",caughtUp:!1,error:t})}this.#a.takeOver(()=>this.#m>=Fo).catch(()=>{})}}#U(e){this.#m=0,!(e!==this.#l||
+offline},i=this.#t,r=()=>t.store?.(i)??Fo(i,e),n={id:this.#e,name:i,options:t,consumers:this.#o,openStore:r,say:this.#x.
+bind(this)};this.#h=new wn(n,e),await this.#h.run()}#R(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#f>No*Yd;
+if(this.#f=Date.now(),e&&this.#l&&this.#l!==this.#h?.term.id&&this.#S(this.#l),++this.#m%Zu===0&&this.#x({is:"who",from:this.#e}),
+!(this.#m<No)){if(!this.#c){this.#c=!0;let t=Be(ie("the tab that holds the store does not answer"));this.#F({...this.status,
+phase:"connecting",caughtUp:!1,error:t})}this.#a.takeOver(()=>this.#m>=No).catch(()=>{})}}#U(e){this.#m=0,!(e!==this.#l||
 !this.#c)&&(this.#c=!1,this.#S(e))}#F(e){for(let[t,{request:i}]of this.#n)"query"in i&&i.query.of==="status"&&queueMicrotask(
 ()=>this.#T(t,e))}};function Zd(s){let e=s.shift(),t=(e.hello?21e3:16e4)-JSON.stringify(e).length,i=[];for(;s.length>0&&i.length<60;){let{history:r,
 ...n}=s[0];if(t-=JSON.stringify(s[0]).length+1,t<0||n.report||r&&(!e.hello||i.length>0))break;s.shift(),r&&(e={...e,history:r}),
-e.report&&e.id===void 0?e={...e,id:"0",...n}:i.push(n)}return JSON.stringify(i.length>0?{...e,frames:i}:e)}function Ho({
-frames:s,...e}){return s?.length?s.flatMap(Ho):[e]}var Wo="tidemark.v1.json",el="tidemark.v2.json";function $o(s,e=ue(globalThis.WebSocket,"WebSocket","pass one")){let t=e===
-globalThis.WebSocket||"protocol"in Object(e.prototype),i=t?[el,Wo]:Wo,r=n=>{try{return new e(n,i)}catch(o){if(!t)throw o;
-return new e(n,Wo)}};return Sa(s,(n,o)=>Zu(r(n.replace(/^http/,"ws")+"/v1/connect"),o))}function Zu(s,e){let t=[],i=!1,r,
+e.report&&e.id===void 0?e={...e,id:"0",...n}:i.push(n)}return JSON.stringify(i.length>0?{...e,frames:i}:e)}function Wo({
+frames:s,...e}){return s?.length?s.flatMap(Wo):[e]}var $o="tidemark.v1.json",el="tidemark.v2.json";function Go(s,e=ue(globalThis.WebSocket,"WebSocket","pass one")){let t=e===
+globalThis.WebSocket||"protocol"in Object(e.prototype),i=t?[el,$o]:$o,r=n=>{try{return new e(n,i)}catch(o){if(!t)throw o;
+return new e(n,$o)}};return Ra(s,(n,o)=>eh(r(n.replace(/^http/,"ws")+"/v1/connect"),o))}function eh(s,e){let t=[],i=!1,r,
 n=()=>{for(;t.length>0;)s.send(r?Zd(t):JSON.stringify(t.shift()))},o=d=>e.closed(d),a=async()=>{s.protocol===el&&(r=zs.get(
 t[0]?.hello??{})),r&&(t[0]={...t[0],hello:{...t[0].hello,announce_large:!0}},await r()),i=!0,n()};return s.addEventListener(
-"open",()=>{a().catch(o)}),s.addEventListener("message",({data:d})=>{try{for(let l of Ho(JSON.parse(String(d))))e.frame(
+"open",()=>{a().catch(o)}),s.addEventListener("message",({data:d})=>{try{for(let l of Wo(JSON.parse(String(d))))e.frame(
 l)}catch(l){o(l)}}),s.addEventListener("error",()=>o(ie("the WebSocket has failed"))),s.addEventListener("close",()=>o(ie(
 "the WebSocket was closed"))),{send(d){t.push(d),i&&(r?t.length===1&&Promise.resolve().then(n).catch(o):n())},close:()=>s.
 close()}}async function vs(s,e,t){let i=t?{Authorization:"Bearer "+t}:void 0,r=await fetch("api/"+s,e&&{method:"POST",headers:i,body:JSON.
@@ -1678,50 +1685,50 @@ rs",{conversation:e,members:t})}remove(e,t){return this.#e("remove",{conversatio
 "rename",{conversation:e,title:t})}setTimer(e,t){return this.#e("timer",{conversation:e,seconds:t})}endRetention(e){return this.#e(
 "lifetime",{conversation:e,seconds:0})}setPermissions(e,t){return this.#e("permissions",{conversation:e,...t})}ask(e,t){
 return this.#e("ask",{conversation:e,seq_id:t})}pushKey(){return this.#e("push-key",{})}subscribe(e){return this.#e("sub\
-scription",{subscription:e})}async#e(e,t){return vs(e,t,await this.token())}};var sl=11;function th(s,e){var t=e.attributes,i,r,n,o,a;if(!(e.nodeType===sl||s.nodeType===sl)){for(var d=t.length-1;d>=
+scription",{subscription:e})}async#e(e,t){return vs(e,t,await this.token())}};var sl=11;function ih(s,e){var t=e.attributes,i,r,n,o,a;if(!(e.nodeType===sl||s.nodeType===sl)){for(var d=t.length-1;d>=
 0;d--)i=t[d],r=i.name,n=i.namespaceURI,o=i.value,n?(r=i.localName||r,a=s.getAttributeNS(n,r),a!==o&&(i.prefix==="xmlns"&&
 (r=i.name),s.setAttributeNS(n,r,o))):(a=s.getAttribute(r),a!==o&&s.setAttribute(r,o));for(var l=s.attributes,c=l.length-
 1;c>=0;c--)i=l[c],r=i.name,n=i.namespaceURI,n?(r=i.localName||r,e.hasAttributeNS(n,r)||s.removeAttributeNS(n,r)):e.hasAttribute(
-r)||s.removeAttribute(r)}}var _n,ih="http://www.w3.org/1999/xhtml",ae=typeof document>"u"?void 0:document,sh=!!ae&&"cont\
-ent"in ae.createElement("template"),rh=!!ae&&ae.createRange&&"createContextualFragment"in ae.createRange();function nh(s){
-var e=ae.createElement("template");return e.innerHTML=s,e.content.childNodes[0]}function oh(s){_n||(_n=ae.createRange(),
-_n.selectNode(ae.body));var e=_n.createContextualFragment(s);return e.childNodes[0]}function ah(s){var e=ae.createElement(
-"body");return e.innerHTML=s,e.childNodes[0]}function dh(s){return s=s.trim(),sh?nh(s):rh?oh(s):ah(s)}function Mn(s,e){var t=s.
+r)||s.removeAttribute(r)}}var _n,sh="http://www.w3.org/1999/xhtml",ae=typeof document>"u"?void 0:document,rh=!!ae&&"cont\
+ent"in ae.createElement("template"),nh=!!ae&&ae.createRange&&"createContextualFragment"in ae.createRange();function oh(s){
+var e=ae.createElement("template");return e.innerHTML=s,e.content.childNodes[0]}function ah(s){_n||(_n=ae.createRange(),
+_n.selectNode(ae.body));var e=_n.createContextualFragment(s);return e.childNodes[0]}function dh(s){var e=ae.createElement(
+"body");return e.innerHTML=s,e.childNodes[0]}function lh(s){return s=s.trim(),rh?oh(s):nh?ah(s):dh(s)}function Mn(s,e){var t=s.
 nodeName,i=e.nodeName,r,n;return t===i?!0:(r=t.charCodeAt(0),n=i.charCodeAt(0),r<=90&&n>=97?t===i.toUpperCase():n<=90&&r>=
-97?i===t.toUpperCase():!1)}function lh(s,e){return!e||e===ih?ae.createElement(s):ae.createElementNS(e,s)}function ch(s,e){
-for(var t=s.firstChild;t;){var i=t.nextSibling;e.appendChild(t),t=i}return e}function Go(s,e,t){s[t]!==e[t]&&(s[t]=e[t],
+97?i===t.toUpperCase():!1)}function ch(s,e){return!e||e===sh?ae.createElement(s):ae.createElementNS(e,s)}function uh(s,e){
+for(var t=s.firstChild;t;){var i=t.nextSibling;e.appendChild(t),t=i}return e}function Vo(s,e,t){s[t]!==e[t]&&(s[t]=e[t],
 s[t]?s.setAttribute(t,""):s.removeAttribute(t))}var rl={OPTION:function(s,e){var t=s.parentNode;if(t){var i=t.nodeName.toUpperCase();
 i==="OPTGROUP"&&(t=t.parentNode,i=t&&t.nodeName.toUpperCase()),i==="SELECT"&&!t.hasAttribute("multiple")&&(s.hasAttribute(
-"selected")&&!e.selected&&(s.setAttribute("selected","selected"),s.removeAttribute("selected")),t.selectedIndex=-1)}Go(s,
-e,"selected")},INPUT:function(s,e){Go(s,e,"checked"),Go(s,e,"disabled"),s.value!==e.value&&(s.value=e.value),e.hasAttribute(
+"selected")&&!e.selected&&(s.setAttribute("selected","selected"),s.removeAttribute("selected")),t.selectedIndex=-1)}Vo(s,
+e,"selected")},INPUT:function(s,e){Vo(s,e,"checked"),Vo(s,e,"disabled"),s.value!==e.value&&(s.value=e.value),e.hasAttribute(
 "value")||s.removeAttribute("value")},TEXTAREA:function(s,e){var t=e.value;s.value!==t&&(s.value=t);var i=s.firstChild;if(i){
 var r=i.nodeValue;if(r==t||!t&&r==s.placeholder)return;i.nodeValue=t}},SELECT:function(s,e){if(!e.hasAttribute("multiple")){
 for(var t=-1,i=0,r=s.firstChild,n,o;r;)if(o=r.nodeName&&r.nodeName.toUpperCase(),o==="OPTGROUP")n=r,r=n.firstChild,r||(r=
 n.nextSibling,n=null);else{if(o==="OPTION"){if(r.hasAttribute("selected")){t=i;break}i++}r=r.nextSibling,!r&&n&&(r=n.nextSibling,
-n=null)}s.selectedIndex=t}}},ys=1,nl=11,ol=3,al=8;function xt(){}function uh(s){if(s)return s.getAttribute&&s.getAttribute(
-"id")||s.id}function hh(s){return function(t,i,r){if(r||(r={}),typeof i=="string")if(t.nodeName==="#document"||t.nodeName===
+n=null)}s.selectedIndex=t}}},ys=1,nl=11,ol=3,al=8;function xt(){}function hh(s){if(s)return s.getAttribute&&s.getAttribute(
+"id")||s.id}function mh(s){return function(t,i,r){if(r||(r={}),typeof i=="string")if(t.nodeName==="#document"||t.nodeName===
 "HTML"){var n=i;i=ae.createElement("html"),i.innerHTML=n}else if(t.nodeName==="BODY"){var o=i;i=ae.createElement("html"),
-i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=dh(i);else i.nodeType===nl&&(i=i.firstElementChild);var d=r.
-getNodeKey||uh,l=r.onBeforeNodeAdded||xt,c=r.onNodeAdded||xt,m=r.onBeforeElUpdated||xt,b=r.onElUpdated||xt,v=r.onBeforeNodeDiscarded||
-xt,_=r.onNodeDiscarded||xt,j=r.onBeforeElChildrenUpdated||xt,A=r.skipFromChildren||xt,ge=r.addChild||function(O,S){return O.
-appendChild(S)},J=r.childrenOnly===!0,Y=Object.create(null),de=[];function Oe(O){de.push(O)}function be(O,S){if(O.nodeType===
-ys)for(var $=O.firstChild;$;){var D=void 0;S&&(D=d($))?Oe(D):(_($),$.firstChild&&be($,S)),$=$.nextSibling}}function Se(O,S,$){
-v(O)!==!1&&(S&&S.removeChild(O),_(O),be(O,$))}function Ue(O){if(O.nodeType===ys||O.nodeType===nl)for(var S=O.firstChild;S;){
-var $=d(S);$&&(Y[$]=S),Ue(S),S=S.nextSibling}}Ue(t);function ze(O){c(O);for(var S=O.firstChild;S;){var $=S.nextSibling,D=d(
-S);if(D){var U=Y[D];U&&Mn(S,U)?(S.parentNode.replaceChild(U,S),Fe(U,S)):ze(S)}else ze(S);S=$}}function le(O,S,$){for(;S;){
-var D=S.nextSibling;($=d(S))?Oe($):Se(S,O,!0),S=D}}function Fe(O,S,$){var D=d(S);if(D&&delete Y[D],!$){var U=m(O,S);if(U===
-!1||(U instanceof HTMLElement&&(O=U,Ue(O)),s(O,S),b(O),j(O,S)===!1))return}O.nodeName!=="TEXTAREA"?Mt(O,S):rl.TEXTAREA(O,
-S)}function Mt(O,S){var $=A(O,S),D=S.firstChild,U=O.firstChild,Wt,Ke,$t,_s,dt;e:for(;D;){for(_s=D.nextSibling,Wt=d(D);!$&&
-U;){if($t=U.nextSibling,D.isSameNode&&D.isSameNode(U)){D=_s,U=$t;continue e}Ke=d(U);var Ms=U.nodeType,lt=void 0;if(Ms===
-D.nodeType&&(Ms===ys?(Wt?Wt!==Ke&&((dt=Y[Wt])?$t===dt?lt=!1:(O.insertBefore(dt,U),Ke?Oe(Ke):Se(U,O,!0),U=dt,Ke=d(U)):lt=
-!1):Ke&&(lt=!1),lt=lt!==!1&&Mn(U,D),lt&&Fe(U,D)):(Ms===ol||Ms==al)&&(lt=!0,U.nodeValue!==D.nodeValue&&(U.nodeValue=D.nodeValue))),
-lt){D=_s,U=$t;continue e}Ke?Oe(Ke):Se(U,O,!0),U=$t}if(Wt&&(dt=Y[Wt])&&Mn(dt,D))$||ge(O,dt),Fe(dt,D);else{var Yn=l(D);Yn!==
-!1&&(Yn&&(D=Yn),D.actualize&&(D=D.actualize(O.ownerDocument||ae)),ge(O,D),ze(D))}D=_s,U=$t}le(O,U,Ke);var ua=rl[O.nodeName];
-ua&&ua(O,S)}var V=t,at=V.nodeType,Ht=i.nodeType;if(!J){if(at===ys)Ht===ys?Mn(t,i)||(_(t),V=ch(t,lh(i.nodeName,i.namespaceURI))):
+i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=lh(i);else i.nodeType===nl&&(i=i.firstElementChild);var d=r.
+getNodeKey||hh,l=r.onBeforeNodeAdded||xt,c=r.onNodeAdded||xt,m=r.onBeforeElUpdated||xt,b=r.onElUpdated||xt,v=r.onBeforeNodeDiscarded||
+xt,_=r.onNodeDiscarded||xt,j=r.onBeforeElChildrenUpdated||xt,D=r.skipFromChildren||xt,be=r.addChild||function(O,S){return O.
+appendChild(S)},J=r.childrenOnly===!0,Y=Object.create(null),de=[];function Oe(O){de.push(O)}function ve(O,S){if(O.nodeType===
+ys)for(var $=O.firstChild;$;){var L=void 0;S&&(L=d($))?Oe(L):(_($),$.firstChild&&ve($,S)),$=$.nextSibling}}function Se(O,S,$){
+v(O)!==!1&&(S&&S.removeChild(O),_(O),ve(O,$))}function Fe(O){if(O.nodeType===ys||O.nodeType===nl)for(var S=O.firstChild;S;){
+var $=d(S);$&&(Y[$]=S),Fe(S),S=S.nextSibling}}Fe(t);function ze(O){c(O);for(var S=O.firstChild;S;){var $=S.nextSibling,L=d(
+S);if(L){var U=Y[L];U&&Mn(S,U)?(S.parentNode.replaceChild(U,S),Ne(U,S)):ze(S)}else ze(S);S=$}}function le(O,S,$){for(;S;){
+var L=S.nextSibling;($=d(S))?Oe($):Se(S,O,!0),S=L}}function Ne(O,S,$){var L=d(S);if(L&&delete Y[L],!$){var U=m(O,S);if(U===
+!1||(U instanceof HTMLElement&&(O=U,Fe(O)),s(O,S),b(O),j(O,S)===!1))return}O.nodeName!=="TEXTAREA"?Mt(O,S):rl.TEXTAREA(O,
+S)}function Mt(O,S){var $=D(O,S),L=S.firstChild,U=O.firstChild,Wt,Ke,$t,_s,dt;e:for(;L;){for(_s=L.nextSibling,Wt=d(L);!$&&
+U;){if($t=U.nextSibling,L.isSameNode&&L.isSameNode(U)){L=_s,U=$t;continue e}Ke=d(U);var Ms=U.nodeType,lt=void 0;if(Ms===
+L.nodeType&&(Ms===ys?(Wt?Wt!==Ke&&((dt=Y[Wt])?$t===dt?lt=!1:(O.insertBefore(dt,U),Ke?Oe(Ke):Se(U,O,!0),U=dt,Ke=d(U)):lt=
+!1):Ke&&(lt=!1),lt=lt!==!1&&Mn(U,L),lt&&Ne(U,L)):(Ms===ol||Ms==al)&&(lt=!0,U.nodeValue!==L.nodeValue&&(U.nodeValue=L.nodeValue))),
+lt){L=_s,U=$t;continue e}Ke?Oe(Ke):Se(U,O,!0),U=$t}if(Wt&&(dt=Y[Wt])&&Mn(dt,L))$||be(O,dt),Ne(dt,L);else{var Yn=l(L);Yn!==
+!1&&(Yn&&(L=Yn),L.actualize&&(L=L.actualize(O.ownerDocument||ae)),be(O,L),ze(L))}L=_s,U=$t}le(O,U,Ke);var ha=rl[O.nodeName];
+ha&&ha(O,S)}var V=t,at=V.nodeType,Ht=i.nodeType;if(!J){if(at===ys)Ht===ys?Mn(t,i)||(_(t),V=uh(t,ch(i.nodeName,i.namespaceURI))):
 V=i;else if(at===ol||at===al){if(Ht===at)return V.nodeValue!==i.nodeValue&&(V.nodeValue=i.nodeValue),V;V=i}}if(V===i)_(t);else{
-if(i.isSameNode&&i.isSameNode(V))return;if(Fe(V,i,J),de)for(var ji=0,Xl=de.length;ji<Xl;ji++){var Qn=Y[de[ji]];Qn&&Se(Qn,
+if(i.isSameNode&&i.isSameNode(V))return;if(Ne(V,i,J),de)for(var ji=0,Xl=de.length;ji<Xl;ji++){var Qn=Y[de[ji]];Qn&&Se(Qn,
 Qn.parentNode,!1)}}return!J&&V!==t&&t.parentNode&&(V.actualize&&(V=V.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
-V,t)),V}}var mh=hh(th),dl=mh;function g(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
+V,t)),V}}var fh=mh(ih),dl=fh;function g(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
 r,String(n));return i.append(...t.filter(r=>!!r)),i}var Tt=s=>Object.keys(s).filter(e=>s[e]).join(" "),f=(s,e)=>s.querySelector(
 e),_t=s=>document.importNode(f(document,"#"+s).content.firstElementChild,!0);function se(s,e){dl(s,g(s.localName,{},...e),
 {childrenOnly:!0,getNodeKey:t=>t instanceof HTMLElement?t.dataset.key:void 0,onBeforeElUpdated(t,i){return i.toggleAttribute(
@@ -1730,7 +1737,7 @@ s.textContent!==e&&(s.textContent=e)}function Me(s,e){s.addEventListener("click"
 e(i.dataset)})}async function ws(s,e){let t=s.querySelectorAll("button");t.forEach(i=>i.disabled=!0);try{await e(),f(s,"\
 .error").textContent=""}catch(i){f(s,".error").textContent=i.message}t.forEach(i=>i.disabled=!1)}function On(s,e){s.onsubmit=
 t=>{t.preventDefault(),ws(s,()=>e(i=>String(new FormData(s).get(i)??"").trim()))}}function Sn(s,e){return e.dataset.colour=
-String([...s].reduce((t,i)=>(t*31+i.codePointAt(0))%1009,0)%6),e}var ks="service:chat",Vo=ks+"#bot",N=s=>s===Vo?"Chat bot":L(s).replace(/^user:/,"");var Li=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
+String([...s].reduce((t,i)=>(t*31+i.codePointAt(0))%1009,0)%6),e}var ks="service:chat",zo=ks+"#bot",N=s=>s===zo?"Chat bot":A(s).replace(/^user:/,"");var Li=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
 after:0};#t=new Set;#i=[];get isOpen(){return this.#i.length>0}get anchored(){return this.#e.around>0}get loading(){return this.#t.
 size>0}get hasNewer(){return!!this.windows.at(-1)?.newer}open(e){if(this.isOpen&&e===this.#e.around)return;let t=e?50/2:
 0;this.windows=this.filters.map(()=>{}),this.#s({around:e,count:50-t,after:t})}older(){this.#s({count:this.#e.count+50})}newer(){
@@ -1742,33 +1749,33 @@ map((r,n)=>t.view(this.id,{...r,...this.#e},o=>{this.windows[n]=o,o.loading?this
 function cl(s,e,t){let i=Re(t);if(!Rn.has(i))return;let r=s.get(i)??new Set;t.attributes?.on==="true"?r.add(e):r.delete(
 e),r.size>0?s.set(i,r):s.delete(i)}function ul({summary:s,oldReactions:e},t){let i=new Map([...e].map(([r,n])=>[r,{key:r,
 count:n.size,own:n.has(t)}]));for(let{key:r,count:n,own:o}of s?.reactions??[]){let a=i.get(r)??{count:0,own:!1};i.set(r,
-{key:r,count:n+a.count-Number(o&&a.own),own:o||a.own})}return[...i.values()]}async function zo({device:s,openId:e,user:t},i,r){
+{key:r,count:n+a.count-Number(o&&a.own),own:o||a.own})}return[...i.values()]}async function Ko({device:s,openId:e,user:t},i,r){
 let n=i.oldReactions.get(r)?.has(t);if(n){let o={target:String(i.seq),on:"false"};await s.send(e,{type:"reaction",payload:r,
 attributes:o,silent:!0})}i.summary?.reactions.some(o=>o.key===r&&o.own)?await s.unreact(e,i.seq,r):n||await s.react(e,i.
 seq,r)}async function hl({device:s,openId:e},t,i){let{read:r}=await s.call({read:{timeline:e,tags:[`react/${t.seq}/${i}`],
 limit:20}});return[...new Set([...t.oldReactions.get(i)??[],...(r?.messages??[]).map(o=>N(o.sender))])].join(", ")+(r?.has_more?
-" and others":"")}var Pn={recalled:!0,text:"Message removed",attributes:{},tags:[]},fh={...Pn,text:"This message has disappeared"},Ko={...Pn,
-text:"Message of a blocked user"},ph=s=>!!B(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,xs=s=>s.type!=="react\
-ion"&&s.type!=="about"&&!ph(s),Jo=({reason:s})=>s==="PARTICIPANTS_CHANGED"||s==="DIVERGED"||s==="INHERITED";function Cn(s){
+" and others":"")}var Pn={recalled:!0,text:"Message removed",attributes:{},tags:[]},ph={...Pn,text:"This message has disappeared"},Jo={...Pn,
+text:"Message of a blocked user"},gh=s=>!!B(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,xs=s=>s.type!=="react\
+ion"&&s.type!=="about"&&!gh(s),Qo=({reason:s})=>s==="PARTICIPANTS_CHANGED"||s==="DIVERGED"||s==="INHERITED";function Cn(s){
 return{id:s.message_id,seq:u(s),sender:N(s.sender),text:Re(s),oldReactions:new Map,time:new Date(s.client_time??s.server_time),
-attributes:s.attributes??{},edited:s.sender!==Vo&&!!(s.revision??s.attributes?.edited),tags:Z(s),root:E(s),notice:s.sender===
-ks,...s.revision?.redacted&&Pn,...s.revision?.expired&&fh}}function Ei(s,e){return{id:s.id,seq:0,sender:e,text:Re(s),oldReactions:new Map,
+attributes:s.attributes??{},edited:s.sender!==zo&&!!(s.revision??s.attributes?.edited),tags:Z(s),root:E(s),notice:s.sender===
+ks,...s.revision?.redacted&&Pn,...s.revision?.expired&&ph}}function Ei(s,e){return{id:s.id,seq:0,sender:e,text:Re(s),oldReactions:new Map,
 time:new Date(s.clientTime||s.sinceMillis),attributes:s.attributes,pending:s,tags:Z(s),root:E(s)}}function nt(s,e){let t=Number(
 s?.timeline.attributes?.["tidemark.import.start"])||0,i=(s?.messages??[]).filter(d=>u(d)>=t),r=new Set(s?.timeline.direct?
 []:s?.blocked),n=i.filter(xs).map(d=>{let l=Cn(d);return{...l,text:s?.streamed?.[l.seq]??l.text,summary:s?.summaries?.[l.
-seq],...r.has(l.seq)&&Ko}}),o=new Map(n.map(d=>[d.seq,d])),a=(d,l)=>{let c=l.type==="reaction"&&o.get(Number(l.attributes?.
+seq],...r.has(l.seq)&&Jo}}),o=new Map(n.map(d=>[d.seq,d])),a=(d,l)=>{let c=l.type==="reaction"&&o.get(Number(l.attributes?.
 target));c&&cl(c.oldReactions,d,l)};i.forEach(d=>a(N(d.sender),d));for(let d of s?.pending??[]){if(d.kind==="append"){xs(
 d)?n.push(Ei(d,e)):d.reason?Object.assign(o.get(Number(d.attributes.target))??{},{pending:d}):a(e,d);continue}let l=d.kind===
-"recall"?Pn:{text:Re(d),tags:Z(d),edited:!0},c=o.get(d.target);Jo(d)?n.push({...Ei(d,e),...l}):c&&Object.assign(c,{pending:d},
-!d.reason&&l)}return n}var Qo=s=>new Intl.DateTimeFormat(void 0,s).format,ml=s=>s.toDateString()===new Date().toDateString(),
-gh=Qo({dateStyle:"long"}),bh=Qo({dateStyle:"medium"}),Yo=Qo({timeStyle:"short"}),Xo=s=>ml(s)?"Today":gh(s),fl=s=>ml(s)?Yo(
-s):bh(s);var pl=32,An=class{constructor(e,t){this.account=e;this.id=t}account;id;#e=new Map;get lines(){return[...this.#e.values()].
+"recall"?Pn:{text:Re(d),tags:Z(d),edited:!0},c=o.get(d.target);Qo(d)?n.push({...Ei(d,e),...l}):c&&Object.assign(c,{pending:d},
+!d.reason&&l)}return n}var Yo=s=>new Intl.DateTimeFormat(void 0,s).format,ml=s=>s.toDateString()===new Date().toDateString(),
+bh=Yo({dateStyle:"long"}),vh=Yo({dateStyle:"medium"}),Xo=Yo({timeStyle:"short"}),Zo=s=>ml(s)?"Today":bh(s),fl=s=>ml(s)?Xo(
+s):vh(s);var pl=32,An=class{constructor(e,t){this.account=e;this.id=t}account;id;#e=new Map;get lines(){return[...this.#e.values()].
 flatMap(({window:e})=>nt(e,this.account.user))}show(e){for(let t of e.slice(0,pl)){let i=this.#e.get(t)??{};this.#e.delete(
 t),this.#e.set(t,i),i.stop??=this.account.device.view(this.id,{around:t,count:1},r=>{i.window=r,this.account.changed()})}
 this.#t(pl)}close(){this.#t(0)}#t(e){for(let[t,{stop:i}]of this.#e){if(this.#e.size<=e)return;i?.(),this.#e.delete(t)}}};var Dn=class{constructor(e,t,i){this.account=e;this.id=t;this.root=i;this.pager=new Li(e,t,[{tag:ce(i)}]),this.#e=e.device.
 window(t,i,1,r=>{this.rootWindow=r,e.changed()})}account;id;root;pager;rootWindow;#e;#t=0;get following(){let{messages:e=[],
 summaries:t}=this.rootWindow??{};return u(e.at(-1))===this.root?!!t?.[this.root]?.following:void 0}get window(){return this.
-pager.windows[0]}markRead(){let{device:e,principal:t}=this.account,i=u(this.window?.messages.findLast(r=>L(r.sender)!==t));
+pager.windows[0]}markRead(){let{device:e,principal:t}=this.account,i=u(this.window?.messages.findLast(r=>A(r.sender)!==t));
 i<=Math.max(this.#t,this.window?.tagged?.read??0)||(this.#t=i,e.markTagRead(this.id,ce(this.root),i))}close(){this.#e(),
 this.pager.close()}};var Ln=class{constructor(e,t){this.account=e;this.timeline=t;this.#e=new Li(e,t.id,[{},{withoutReplies:!0}]),this.quotes=
 new An(e,t.id)}account;timeline;quotes;replies;permissions;members=[];unreadFrom=0;unreadSeen=!1;removed=new Set;#e;#t=0;get pager(){
@@ -1831,94 +1838,94 @@ id)),l=(await t.openGroups().catch(()=>[])).filter(({id:c})=>!a.has(c)).map(({id
 "button",{type:"button",class:"plain","data-join":c,"aria-label":"Join "+m},"Join")));se(f(n,".people"),l),f(n,".directo\
 ry").hidden=l.length===0}async function kl(s){let{account:e,id:t}=s,{form:i,run:r}=ot("members",o=>e.backend.add(t,yl(o(
 "members"))));f(i,".leave").onclick=()=>r(()=>e.leave(t)),Me(i,({remove:o})=>o&&r(()=>e.backend.remove(t,o))),Me(i,({block:o})=>o&&
-r(()=>e.toggleBlock(o)));let n=()=>se(f(i,".people"),s.members.map(o=>vh(s,o)));n(),await s.readMembers(),n()}function vh({
+r(()=>e.toggleBlock(o)));let n=()=>se(f(i,".people"),s.members.map(o=>yh(s,o)));n(),await s.readMembers(),n()}function yh({
 account:s,moderates:e},{principal:t,name:i,moderator:r}){let n=i===s.user,o=n||!!s.live.online.get(i),a=[n&&"you",r&&"mo\
 derator",o&&!n&&"online"].filter(Boolean).join(", "),d={type:"button",class:"plain danger","data-remove":i,"aria-label":"\
 Remove "+i};return g("li",{class:Tt({online:o}),"data-key":i},g("span",{},i,a&&g("small",{}," "+a)),!n&&xl(s,t),e&&!n&&g(
 "button",d,"Remove"))}function xl({blocks:s},e){let t=s.includes(e)?"Unblock":"Block",i=`${t} ${N(e)}`;return g("button",
-{type:"button",class:"plain","data-block":e,"aria-label":i},t)}var _l="chat.devices",Tl=["laptop","phone","tablet"],Ml=()=>{},Ie=()=>JSON.parse(localStorage.getItem(_l)??"[]");function Ol(s){
-addEventListener("storage",Ml=s),s()}function Zo(s){localStorage.setItem(_l,JSON.stringify(s)),Ml()}var Sl=()=>`${Tl[Ie().
-length%Tl.length]}-${crypto.randomUUID().slice(0,8)}`;function qi(s){let e=Ie(),t=e.findIndex(i=>i.device===s.device);Zo(
-t<0?[...e,s]:e.with(t,s))}var Rl=s=>Zo(Ie().filter(e=>e.device!==s)),Pl=(s,e)=>Zo(Ie().map(t=>t.device===s?{...t,cut:e}:
-t)),ea=s=>Ie().some(e=>e.device===s&&e.cut);var ta="service-worker.js",yh=globalThis.trustedTypes?.createPolicy("service-worker",{createScriptURL:()=>ta});async function Cl(s){
-await navigator.serviceWorker.register(yh?.createScriptURL(ta)??ta);let{pushManager:e}=await navigator.serviceWorker.ready,
+{type:"button",class:"plain","data-block":e,"aria-label":i},t)}var _l="chat.devices",Tl=["laptop","phone","tablet"],Ml=()=>{},je=()=>JSON.parse(localStorage.getItem(_l)??"[]");function Ol(s){
+addEventListener("storage",Ml=s),s()}function ea(s){localStorage.setItem(_l,JSON.stringify(s)),Ml()}var Sl=()=>`${Tl[je().
+length%Tl.length]}-${crypto.randomUUID().slice(0,8)}`;function qi(s){let e=je(),t=e.findIndex(i=>i.device===s.device);ea(
+t<0?[...e,s]:e.with(t,s))}var Rl=s=>ea(je().filter(e=>e.device!==s)),Pl=(s,e)=>ea(je().map(t=>t.device===s?{...t,cut:e}:
+t)),ta=s=>je().some(e=>e.device===s&&e.cut);var ia="service-worker.js",wh=globalThis.trustedTypes?.createPolicy("service-worker",{createScriptURL:()=>ia});async function Cl(s){
+await navigator.serviceWorker.register(wh?.createScriptURL(ia)??ia);let{pushManager:e}=await navigator.serviceWorker.ready,
 t={userVisibleOnly:!0,applicationServerKey:s};try{return await e.subscribe(t)}catch(i){if(i.name!=="InvalidStateError")throw i;
 return await(await e.getSubscription())?.unsubscribe(),e.subscribe(t)}}var In=class{constructor(e,t){this.device=e;this.
-backend=t}device;backend;#e="";get on(){return Ie().some(e=>e.device===this.device&&e.push)}async arePossible(){return"P\
+backend=t}device;backend;#e="";get on(){return je().some(e=>e.device===this.device&&e.push)}async arePossible(){return"P\
 ushManager"in globalThis&&(this.#e=await this.backend.pushKey()),!!this.#e}async renew(){this.on&&Notification.permission===
 "granted"?await this.backend.subscribe(await Cl(this.#e)):this.on&&await this.turnOff()}async turnOn(){if(await Notification.
 requestPermission()!=="granted")throw new Error("The browser blocks the notifications of this site.");await this.backend.
-subscribe(await Cl(this.#e)),this.#t(!0)}async turnOff(){!Ie().some(t=>t.push&&t.device!==this.device)&&(await(await(await navigator.
+subscribe(await Cl(this.#e)),this.#t(!0)}async turnOff(){!je().some(t=>t.push&&t.device!==this.device)&&(await(await(await navigator.
 serviceWorker.getRegistration())?.pushManager.getSubscription())?.unsubscribe(),this.#t(!1)),await this.backend.subscribe(),
-this.#t(!1)}#t(e){let t=Ie().find(i=>i.device===this.device);t&&qi({...t,push:e})}};function Al(s){let e=()=>{let t=new URLSearchParams(
+this.#t(!1)}#t(e){let t=je().find(i=>i.device===this.device);t&&qi({...t,push:e})}};function Al(s){let e=()=>{let t=new URLSearchParams(
 location.hash.slice(1)),[i,r]=[t.get("device"),t.get("conversation")];!i||!r||(history.replaceState(null,"",location.pathname+
-location.search),s(i,r))};addEventListener("hashchange",e),e()}var Dl=({id:s,seq:e})=>({reply_to:s,reply_seq_id:String(e)}),wh=/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;function jn({
-id:s,attributes:{reply_to:e,reply_seq_id:t}}){let i=t||wh.test(s)&&e||"";return e&&/^[1-9]\d{0,14}$/.test(i)?Number(i):0}
+location.search),s(i,r))};addEventListener("hashchange",e),e()}var Dl=({id:s,seq:e})=>({reply_to:s,reply_seq_id:String(e)}),kh=/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;function jn({
+id:s,attributes:{reply_to:e,reply_seq_id:t}}){let i=t||kh.test(s)&&e||"";return e&&/^[1-9]\d{0,14}$/.test(i)?Number(i):0}
 function Ll(s,e){let{reply_to:t,reply_seq_id:i}=s.attributes,r=!i&&jn(s);return e.find(n=>r?n.seq===r:n.id===t)}function Un({
-sender:s,attributes:{sender_name:e}}){return e&&e.toLowerCase()!==s.toLowerCase()?`${s} (${e})`:s}function ia({attributes:s}){
+sender:s,attributes:{sender_name:e}}){return e&&e.toLowerCase()!==s.toLowerCase()?`${s} (${e})`:s}function sa({attributes:s}){
 let e=t=>typeof t=="string"?t:"";try{return JSON.parse(s.attachments??"[]").map(({title:i,name:r,url:n,path:o})=>{let a=e(
 i)||e(r)||e(o).split("/").at(-1)||"unnamed",d=[n,o].map(e).find(l=>/^https?:/.test(l));return d?`File: ${a} ${d}`:`File:\
- ${a}`})}catch{return[]}}var Fn=s=>s.text||(ia(s)[0]??"");var kh=200,Nn=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
+ ${a}`})}catch{return[]}}var Fn=s=>s.text||(sa(s)[0]??"");var xh=200,Nn=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
 stringify([e,[...t].sort()]);if(i===this.#e)return;this.#i?.abort(),[this.#e,this.#t,this.#i]=[i,void 0,new AbortController];
 let{signal:r}=this.#i;e&&setTimeout(async()=>{let n=await this.#r(e,t,r).catch(()=>{});!n||r.aborted||(this.#t=n,this.account.
-changed())},kh)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),sender:N(t.sender),time:new Date(
+changed())},xh)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),sender:N(t.sender),time:new Date(
 t.server_time),excerpt:(t.snippet??[]).map(({text:i,match:r})=>r?g("mark",{},i):i)}))}async#r(e,t,i){let{principal:r,user:n}=this.
 account,o=r===n?t.map(d=>({timeline:d})):[{prefix:"conv/"}],a=[];for(let d of o){i.throwIfAborted();let{hits:l=[]}=await this.#n(
 {query:e,...d,type:"text",page_size:50},i);a.push(...l)}return a}async#n(e,t){let{device:i,backend:r}=this.account;try{return await i.
 search(e)}catch(a){if(a.reason!=="UNSUPPORTED"||(this.#s??=await il(),!this.#s))throw a}let n={"Content-Type":"applicati\
 on/json",Authorization:"Bearer "+await r.token()},o=await fetch(this.#s+"/tidemark.v1.SearchService/Search",{method:"POS\
-T",headers:n,body:JSON.stringify(e),signal:t});if(!o.ok)throw new Error(await o.text());return o.json()}};var sa={All:()=>!0,Groups:s=>s.isGroup,People:s=>!s.isGroup},ra=50,Bn=class{constructor(e,t,i){this.root=e;this.account=
+T",headers:n,body:JSON.stringify(e),signal:t});if(!o.ok)throw new Error(await o.text());return o.json()}};var ra={All:()=>!0,Groups:s=>s.isGroup,People:s=>!s.isGroup},na=50,Bn=class{constructor(e,t,i){this.root=e;this.account=
 t;this.#e=f(e,".search"),this.#t=new Nn(t),this.#e.oninput=t.changed,Me(e,({folder:r,conversation:n,seq:o,thread:a})=>{n&&
 i(n,Number(o??0),Number(a??0)),this.#i=r??this.#i,t.changed()})}root;account;#e;#t;#i="All";#s=0;focus(e){(this.root.querySelector(
 `[data-conversation="${CSS.escape(e)}"]`)??this.#e).focus()}async render(){let e=++this.#s;se(f(this.root,".folders"),Object.
-keys(sa).map(d=>this.#r(d)));let t=this.#e.value.trim(),i=this.account.conversations.filter(sa[this.#i]);this.#t.ask(this.
+keys(ra).map(d=>this.#r(d)));let t=this.#e.value.trim(),i=this.account.conversations.filter(ra[this.#i]);this.#t.ask(this.
 account.status?.phase==="online"?t:"",i.map(d=>d.id));let r=t?await this.#d(i,t):i.map(d=>this.#o(d));if(e!==this.#s)return;
-se(f(this.root,".list"),r.slice(0,t?ra:void 0));let n=this.#t.answered?"here and on the server":"on this device",o=`${r.
-length} found ${n}${r.length>ra?`, ${ra} shown`:""}`,a=this.account.status?.listLoaded?"No conversations yet":"Loading t\
+se(f(this.root,".list"),r.slice(0,t?na:void 0));let n=this.#t.answered?"here and on the server":"on this device",o=`${r.
+length} found ${n}${r.length>na?`, ${na} shown`:""}`,a=this.account.status?.listLoaded?"No conversations yet":"Loading t\
 he conversations\u2026";H(f(this.root,".note"),t?o:r.length?"":a)}#r(e){let t={"data-folder":e,"aria-pressed":String(e===
-this.#i)};return g("button",t,e,El(this.account.conversations.filter(sa[e])))}#n(e){let{outbox:t,user:i}=this.account,r=t.
+this.#i)};return g("button",t,e,El(this.account.conversations.filter(ra[e])))}#n(e){let{outbox:t,user:i}=this.account,r=t.
 findLast(a=>a.timeline===e.id&&a.kind==="append"&&xs(a)),{newest:n,newestBlocked:o}=e.timeline;return r?Ei(r,i):n&&xs(n)?
-{...Cn(n),...o&&e.isGroup&&Ko}:void 0}#o(e){let t=this.#n(e),i=t?.sender===this.account.user?"You: ":e.isGroup?`${t?.sender}\
-: `:"",r=this.account.outbox.some(l=>l.timeline===e.id&&Jo(l)),n=e.lifetime?"No messages":"No messages yet",o=r?"Not sen\
+{...Cn(n),...o&&e.isGroup&&Jo}:void 0}#o(e){let t=this.#n(e),i=t?.sender===this.account.user?"You: ":e.isGroup?`${t?.sender}\
+: `:"",r=this.account.outbox.some(l=>l.timeline===e.id&&Qo(l)),n=e.lifetime?"No messages":"No messages yet",o=r?"Not sen\
 t: open to decide":t?i+Fn(t):n,a=e.timeline.left?"You are no longer a member":o,d=e.id===this.account.openId&&"true";return g(
 "li",{"data-key":e.id},g("button",{class:"row","data-conversation":e.id,"aria-current":d},...this.#a(e,t),g("span",{class:"\
 flags"},e.lifetime>0&&_t("timed"),e.timeline.muted&&_t("muted"),e.timeline.pinned&&_t("pinned")),g("span",{class:"last"},
 g("span",{class:"preview"},a),!!e.timeline.unreadMentions&&g("span",{class:"at",role:"img","aria-label":"mentions you"},
-"@"),El([e]))),...xh(e))}#a(e,t){let i=!e.isGroup&&!!this.account.live.online.get(e.title),r=g("span",{class:Tt({avatar:!0,
+"@"),El([e]))),...Th(e))}#a(e,t){let i=!e.isGroup&&!!this.account.live.online.get(e.title),r=g("span",{class:Tt({avatar:!0,
 group:e.isGroup,online:i}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[Sn(e.title,r),g("strong",{},e.title),
 i&&g("span",{class:"unseen"},"online"),t&&g("time",{},fl(t.time))]}async#d(e,t){let i=new RegExp(t.replace(/[\\^$.*+?()[\]{}|]/g,
 "\\$&"),"iu"),r=await Promise.all(e.map(async a=>{let d=(await this.account.device.messages(a.id)).filter(m=>m.type==="t\
 ext"||m.revision?.redacted).map(Cn),l=d.filter(m=>!m.recalled&&i.test(m.text)),c=new Set([...l,...d.filter(m=>m.recalled)].
-map(m=>m.seq));return[...l.map(m=>({c:a,...m,excerpt:Th(m.text,i)})),...this.#t.hits(a.id).filter(m=>!c.has(m.seq)).map(
+map(m=>m.seq));return[...l.map(m=>({c:a,...m,excerpt:_h(m.text,i)})),...this.#t.hits(a.id).filter(m=>!c.has(m.seq)).map(
 m=>({c:a,...m}))]})),n=new Set(this.account.blocks.map(a=>N(a)));return r.flat().filter(({c:a,seq:d,sender:l})=>!a.isGone(
 d)&&!(a.isGroup&&n.has(l))).sort((a,d)=>+d.time-+a.time).map(a=>g("li",{"data-key":`${a.c.id} ${a.seq}`},g("button",{class:"\
 row found","data-conversation":a.c.id,"data-seq":a.seq},...this.#a(a.c,a),g("span",{class:"preview"},`${a.sender}: `,...a.
-excerpt))))}};function xh({id:s,timeline:e}){return(e.unreadThreads??[]).slice(0,3).map(({root:t,unread:i,unreadMentions:r})=>g(
+excerpt))))}};function Th({id:s,timeline:e}){return(e.unreadThreads??[]).slice(0,3).map(({root:t,unread:i,unreadMentions:r})=>g(
 "button",{class:"thread-row","data-conversation":s,"data-thread":t},`${i} new in a thread${r?" that mentions you":""}`))}
 function El(s){let{badge:e,badgeDialogs:t,unreadDialogs:i}=qt(s.map(n=>n.timeline)),r=e?" unread":t?"marked as unread":"\
 unread, muted";return i>0&&g("span",{class:Tt({badge:!0,dot:!e,quiet:!t})},e>0&&String(e),g("span",{class:"unseen"},r))}
-function Th(s,e){let{index:i,0:r}=e.exec(s),n=i+r.length;return[i>30&&"\u2026",s.slice(Math.max(0,i-30),i),g("mark",{},r),
-s.slice(n,n+30),s.length>n+30&&"\u2026"]}var na=/(?<![\p{L}\p{N}_/=@])@([\p{L}\p{N}_.|-]*)/gu,ql=s=>s.replace(/(?<![.-])[.-]+$/,"");function Il(s,e){let t=ql(s);
-return[s,t].find(i=>e.includes(i))??e.find(i=>i.toLowerCase()===t.toLowerCase())}function oa(s,{members:e,account:t}){let i=t.
-principal.slice(0,-t.user.length),r=["all",...e.map(n=>n.name)];return[...s.matchAll(na)].flatMap(([,n=""])=>{let o=Il(n,
+function _h(s,e){let{index:i,0:r}=e.exec(s),n=i+r.length;return[i>30&&"\u2026",s.slice(Math.max(0,i-30),i),g("mark",{},r),
+s.slice(n,n+30),s.length>n+30&&"\u2026"]}var oa=/(?<![\p{L}\p{N}_/=@])@([\p{L}\p{N}_.|-]*)/gu,ql=s=>s.replace(/(?<![.-])[.-]+$/,"");function Il(s,e){let t=ql(s);
+return[s,t].find(i=>e.includes(i))??e.find(i=>i.toLowerCase()===t.toLowerCase())}function aa(s,{members:e,account:t}){let i=t.
+principal.slice(0,-t.user.length),r=["all",...e.map(n=>n.name)];return[...s.matchAll(oa)].flatMap(([,n=""])=>{let o=Il(n,
 r)??(e.length===0&&ql(n));return o?o==="all"?ht:Ni(e.find(a=>a.name===o)?.principal??i+o):[]})}function jl(s){let e=[...s.
-matchAll(na)].at(-1);return e&&e.index+e[0].length===s.length?e[1]:void 0}var Ul=({tags:s},e)=>s.includes(ht)||s.includes(
+matchAll(oa)].at(-1);return e&&e.index+e[0].length===s.length?e[1]:void 0}var Ul=({tags:s},e)=>s.includes(ht)||s.includes(
 Ni(e));function Fl(s,{tags:e}){if(typeof s!="string"||e.length===0)return[s];let t=e.filter(i=>i.startsWith("@")).map(i=>N(
-i.slice(1)));return s.split(na).flatMap((i,r)=>{if(r%2===0)return[i];let n=Il(i,t)?.length;return n?[g("span",{class:"me\
-ntion"},"@"+i.slice(0,n)),i.slice(n)]:["@"+i]})}var _h=6,Hn=class{constructor(e,t,i){this.list=e;this.input=t;this.account=i;e.id="offers-"+crypto.randomUUID(),t.setAttribute(
+i.slice(1)));return s.split(oa).flatMap((i,r)=>{if(r%2===0)return[i];let n=Il(i,t)?.length;return n?[g("span",{class:"me\
+ntion"},"@"+i.slice(0,n)),i.slice(n)]:["@"+i]})}var Mh=6,Hn=class{constructor(e,t,i){this.list=e;this.input=t;this.account=i;e.id="offers-"+crypto.randomUUID(),t.setAttribute(
 "aria-controls",e.id),t.addEventListener("input",()=>{this.#t=0,this.#i=!1});for(let r of["input","keyup","click","blur"])
 t.addEventListener(r,()=>this.render());e.onmousedown=r=>r.preventDefault(),e.onclick=({target:r})=>this.#n(r.closest("l\
 i")?.dataset.key)}list;input;account;#e=[];#t=0;#i=!1;get#s(){return jl(this.input.value.slice(0,this.input.selectionStart))}take({
 key:e,shiftKey:t,isComposing:i}){let r=this.#e[this.#t];if(!r||t||i)return!1;let n={ArrowUp:this.#e.length-1,ArrowDown:1}[e];
 if(n!==void 0)this.#t=(this.#t+n)%this.#e.length;else if(e==="Escape")this.#i=!0;else if(e==="Tab"||e==="Enter"&&r!==this.#s)
-this.#n(r);else return!1;return this.render(),!0}render(){let{list:e,input:t}=this;this.#e=this.#r().slice(0,_h),this.#t>=
+this.#n(r);else return!1;return this.render(),!0}render(){let{list:e,input:t}=this;this.#e=this.#r().slice(0,Mh),this.#t>=
 this.#e.length&&(this.#t=0),e.hidden=this.#e.length===0,se(e,this.#e.map((i,r)=>g("li",{id:`${e.id}-${r}`,role:"option",
 "data-key":i,"aria-selected":String(r===this.#t)},"@"+i,i==="all"&&g("small",{}," everybody here")))),e.hidden?t.removeAttribute(
 "aria-activedescendant"):t.setAttribute("aria-activedescendant",`${e.id}-${this.#t}`)}#r(){let e=this.account.current,t=this.#s?.
 toLowerCase();if(!e||t===void 0||this.#i||document.activeElement!==this.input)return[];let i=new Set(e.isGroup&&e.mayMentionAll?
 [...e.others,"all"]:e.others),r=n=>+(n.length===t.length);return[...i].filter(n=>n.toLowerCase().startsWith(t)).sort((n,o)=>r(
 o)-r(n))}#n(e){let t=this.#s;if(!e||t===void 0)return;let i=this.input.selectionStart;this.input.setRangeText(e+" ",i-t.
-length,i,"end"),this.input.dispatchEvent(new Event("input"))}};var Mh=16,Wn=class{constructor(e,t,i){this.account=t;this.onSend=i;let r=f(e,".composer");this.#e=f(r,"textarea"),this.#t=
+length,i,"end"),this.input.dispatchEvent(new Event("input"))}};var Oh=16,Wn=class{constructor(e,t,i){this.account=t;this.onSend=i;let r=f(e,".composer");this.#e=f(r,"textarea"),this.#t=
 f(e,".context"),this.#i=f(e,".refusal"),this.#s=new Hn(f(r,".offers"),this.#e,t),f(this.#t,"button").onclick=()=>this.#d(),
 r.onsubmit=n=>{n.preventDefault(),this.#l()},this.#e.oninput=()=>{this.#r.set(this.#n,{about:this.#o.about,text:this.#e.
 value}),H(this.#i,""),t.device.setTyping(t.openId,!!this.#e.value).catch(()=>{})},this.#e.onkeydown=n=>{if(this.#s.take(
@@ -1931,61 +1938,61 @@ this.#e.value!==e&&(this.#e.value=e),this.#e.placeholder=this.account.current?.r
 ssage",this.#s.render(),H(this.#i,i),this.#t.hidden=!t,f(this.#t,"p").textContent=t?`${t.edit?"Editing":"Replying to "+t.
 line.sender}: ${t.line.text}`:""}#a(e){this.#r.set(this.#n,e),this.render(),this.focus()}#d(){this.#a({text:this.#o.about?.
 edit?"":this.#o.text})}async#l(){let{device:e,openId:t,current:i}=this.account,r=this.#n,n=this.#o,{about:o}=n,a=n.text.
-trim();if(!a||!i)return;let d=o?.edit?o.line:void 0,l=Oh(a,i,d);if(l.length>Mh)return this.#a({...n,refusal:"That is too\
+trim();if(!a||!i)return;let d=o?.edit?o.line:void 0,l=Sh(a,i,d);if(l.length>Oh)return this.#a({...n,refusal:"That is too\
  many mentions for one message."});if(l.includes(ht)&&!i.mayMentionAll&&!d?.tags.includes(ht))return this.#a({...n,refusal:"\
 Only moderators can mention @all here."});let c=o&&(o.edit?o.line.attributes:Dl(o.line)),m={type:"text",payload:a,attributes:c,
 tags:l};this.#a({text:""}),d||this.onSend();try{let b=await(d?e.edit(t,d.seq,m):e.send(t,m));!d&&a.startsWith("/bot ")&&
-this.account.questions.add(b)}catch(b){this.#r.set(r,{...n,refusal:b.message}),this.render()}}};function Oh(s,e,t){let i=oa(
-t?.text??"",e),r=t?.tags.filter(n=>!i.includes(n))??(e.replies?[ce(e.replies.root)]:[]);return[...new Set([...r,...oa(s,
-e)])]}var Sh=/\b(https?:\/\/[^\s<>"\p{C}]+)/iu;function aa(s){return s.split(Sh).flatMap((e,t)=>{if(t%2===0)return[e];let i=Rh(
+this.account.questions.add(b)}catch(b){this.#r.set(r,{...n,refusal:b.message}),this.render()}}};function Sh(s,e,t){let i=aa(
+t?.text??"",e),r=t?.tags.filter(n=>!i.includes(n))??(e.replies?[ce(e.replies.root)]:[]);return[...new Set([...r,...aa(s,
+e)])]}var Rh=/\b(https?:\/\/[^\s<>"\p{C}]+)/iu;function da(s){return s.split(Rh).flatMap((e,t)=>{if(t%2===0)return[e];let i=Ph(
 e),r=URL.canParse(i)?new URL(i):void 0;return!r||r.username||r.password?[e]:[g("a",{href:r.href,target:"_blank",rel:"noo\
-pener noreferrer"},i),e.slice(i.length)]})}function Rh(s){let e=s.split(")").length-s.split("(").length,t=s.length;for(;"\
+pener noreferrer"},i),e.slice(i.length)]})}function Ph(s){let e=s.split(")").length-s.split("(").length,t=s.length;for(;"\
 .,;:!?'".includes(s[t-1])||s[t-1]===")"&&e-- >0;)t--;return s.slice(0,t)}function Bl(s){let{user:e}=s.account,t=nt(s.window,e);if(s.replies){let{root:r,rootWindow:n,window:o}=s.replies,a=[...t,
 ...nt(n,e)].find(d=>d.seq===r);return[...a?[a]:[],...nt(o,e),...Nl(s)]}let i=r=>r.seq||Number.MAX_SAFE_INTEGER;return[...t,
-...Ph(s,t),...Nl(s)].sort((r,n)=>i(r)-i(n))}function Ts(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
-sender:r})=>t>=s.unreadFrom&&!i&&r!==s.account.user)}function Ph({window:s,withReplies:e,account:t},i){let r=nt(s&&e,t.user).
+...Ch(s,t),...Nl(s)].sort((r,n)=>i(r)-i(n))}function Ts(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
+sender:r})=>t>=s.unreadFrom&&!i&&r!==s.account.user)}function Ch({window:s,withReplies:e,account:t},i){let r=nt(s&&e,t.user).
 filter(l=>l.root),n=new Set(i.map(l=>l.seq)),o=new Set(i.filter(l=>!l.notice).map(l=>l.seq)),a=new Map(r.filter(l=>l.seq).
 map(l=>[l.root,l])),d=l=>a.get(l.root)===l&&!o.has(l.root);return r.filter(l=>!l.seq||(l.pending?.reason||d(l))&&!n.has(
 l.seq))}function Nl({id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&B(t);return i?{...Ei(t,
-e.user),text:`${i.removed?"Take back":"React"} ${i.key}`}:[]})}var Ch={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
-ice",rejected:"Not sent"},Ah={PARTICIPANTS_CHANGED:"The server was restored, and the members may have changed. Send this\
+e.user),text:`${i.removed?"Take back":"React"} ${i.key}`}:[]})}var Ah={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
+ice",rejected:"Not sent"},Dh={PARTICIPANTS_CHANGED:"The server was restored, and the members may have changed. Send this\
  to those who are here now?",INHERITED:"This device was restored from a backup, in which this was not yet sent. Send it \
 now?"};function Hl(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.window?.tagged?.count??
 0,e.filter(c=>c.root).length),o=[...e,...nt(r?s.window:s.withReplies,s.account.user),...s.quotes.lines],a=Ts(s,e),d=e.flatMap(
-(c,m)=>{let[b,v]=[e[m-1],e[m+1]],_=Xo(c.time),j=!b||Xo(b.time)!==_,A=j&&g("li",{class:"day"},_);if(c.notice)return[A,g("\
-li",{class:"notice","data-key":c.id},c.text)];let ge=j||b.seq===r||Un(b)!==Un(c),{pending:J,recalled:Y}=c,de=i(c),Oe=!v||
-!i(v)||!v.seq,be=J?.state==="queued"||J?.state==="unknown",Se=!de&&Ul(c,s.account.principal),Ue=Tt({message:!0,own:de,mentioned:Se,
-first:ge,recalled:Y,waiting:be,failed:J?.reason}),ze=g("strong",{class:Tt({sender:!0,unseen:de||!ge||!s.isGroup})},Un(c)),
-{reply_to:le,topic:Fe,forwarded_from:Mt}=c.attributes,V=le?Ll(c,o):void 0,at=!!le&&!(r&&V?.seq===r);return[A,c===a&&g("l\
-i",{class:"unread-from"},"New messages"),g("li",{class:Ue,"data-key":c.id,"data-seq":c.seq,tabindex:-1},g("div",{class:"\
-bubble"},Sn(c.sender,ze),Fe?da(`Topic: ${Fe}`):at&&Lh(V,c.id===t),!!Mt&&da(`Forwarded from ${Mt}`),...ia(c).map(da),g("s\
-pan",{class:"text"},...aa(c.text).flatMap(Ht=>Fl(Ht,c))),g("time",{},c.edited&&!Y&&"edited \xB7 ",Yo(c.time)),c.seq>0&&!Y&&
-s.mayReact&&Eh(s,c,c.id===t)),!Y&&qh(s,c,c.id===t),!r&&Dh(s,c,c.id===t),J?Ih(J):de&&Oe&&!c.root&&!r&&!s.timeline.left&&jh(
+(c,m)=>{let[b,v]=[e[m-1],e[m+1]],_=Zo(c.time),j=!b||Zo(b.time)!==_,D=j&&g("li",{class:"day"},_);if(c.notice)return[D,g("\
+li",{class:"notice","data-key":c.id},c.text)];let be=j||b.seq===r||Un(b)!==Un(c),{pending:J,recalled:Y}=c,de=i(c),Oe=!v||
+!i(v)||!v.seq,ve=J?.state==="queued"||J?.state==="unknown",Se=!de&&Ul(c,s.account.principal),Fe=Tt({message:!0,own:de,mentioned:Se,
+first:be,recalled:Y,waiting:ve,failed:J?.reason}),ze=g("strong",{class:Tt({sender:!0,unseen:de||!be||!s.isGroup})},Un(c)),
+{reply_to:le,topic:Ne,forwarded_from:Mt}=c.attributes,V=le?Ll(c,o):void 0,at=!!le&&!(r&&V?.seq===r);return[D,c===a&&g("l\
+i",{class:"unread-from"},"New messages"),g("li",{class:Fe,"data-key":c.id,"data-seq":c.seq,tabindex:-1},g("div",{class:"\
+bubble"},Sn(c.sender,ze),Ne?la(`Topic: ${Ne}`):at&&Eh(V,c.id===t),!!Mt&&la(`Forwarded from ${Mt}`),...sa(c).map(la),g("s\
+pan",{class:"text"},...da(c.text).flatMap(Ht=>Fl(Ht,c))),g("time",{},c.edited&&!Y&&"edited \xB7 ",Xo(c.time)),c.seq>0&&!Y&&
+s.mayReact&&qh(s,c,c.id===t)),!Y&&Ih(s,c,c.id===t),!r&&Lh(s,c,c.id===t),J?jh(J):de&&Oe&&!c.root&&!r&&!s.timeline.left&&Uh(
 s,c.seq)),c.seq===r&&g("li",{class:"divider"},Wl(n))]});return[!!r&&s.isGone(r)&&g("li",{class:"divider"},"The first mes\
-sage is not available"),...d]}var Wl=s=>s===1?"1 reply":`${s||"No"} replies`;function Dh(s,{id:e,root:t,summary:i},r){let n=i?.
+sage is not available"),...d]}var Wl=s=>s===1?"1 reply":`${s||"No"} replies`;function Lh(s,{id:e,root:t,summary:i},r){let n=i?.
 replies?.count??0,o=s.timeline.collapsedThreads&&!i?.following?0:i?.replies?.unread??0,a={class:"replies","data-do":"Thr\
 ead","data-id":e,tabindex:!r&&-1};return t?g("button",a,"In a thread"):n>0&&g("button",a,Wl(n),o>0&&g("span",{class:"bad\
-ge"},` ${o} new`))}var da=s=>g("span",{class:"detail"},...aa(s));function Lh(s,e){let t=s&&{"data-quoted":s.seq,tabindex:!e&&
+ge"},` ${o} new`))}var la=s=>g("span",{class:"detail"},...da(s));function Eh(s,e){let t=s&&{"data-quoted":s.seq,tabindex:!e&&
 -1};return g(t?"button":"span",{class:"quote",...t},g("span",{class:"unseen"},"In reply to "),s?`${s.sender}: ${Fn(s)}`:
-"an earlier message")}function Eh(s,e,t){let i=e.sender===s.account.user,r={"data-id":e.id,tabindex:!t&&-1},n=c=>g("butt\
+"an earlier message")}function qh(s,e,t){let i=e.sender===s.account.user,r={"data-id":e.id,tabindex:!t&&-1},n=c=>g("butt\
 on",{...r,"data-do":c},c),o=[...Rn].map(([c,m])=>g("button",{...r,class:"emoji","data-do":"React","data-emoji":c,"aria-l\
 abel":m},c)),a=g("button",{...r,class:"emoji","data-do":"Pick","aria-label":"More reactions"},"+"),d=!s.replies&&!e.root,
 l=[n("Reply"),d&&n("Thread"),i&&n("Edit"),i?n("Recall"):s.moderates&&n("Remove")];return g("div",{class:"actions"},...s.
-writable?l:[],...o,a)}function qh(s,e,t){let i=ul(e,s.account.user);return i.length>0&&g("div",{class:"reactions"},...i.
+writable?l:[],...o,a)}function Ih(s,e,t){let i=ul(e,s.account.user);return i.length>0&&g("div",{class:"reactions"},...i.
 map(({key:r,count:n,own:o})=>g("button",{"data-do":"React","data-id":e.id,"data-emoji":r,"aria-pressed":String(o),tabindex:!t&&
--1,disabled:!s.mayReact&&""},g("bdi",{},r),` ${n}`)))}function Ih({id:s,state:e,reason:t,detail:i}){let r=(a,d=a)=>!!t&&
-g("button",{"data-do":a,"data-id":s},d),n=Ah[t];if(n)return g("p",{class:"state"},n,r("Retry","Send"),r("Discard"));if(t===
+-1,disabled:!s.mayReact&&""},g("bdi",{},r),` ${n}`)))}function jh({id:s,state:e,reason:t,detail:i}){let r=(a,d=a)=>!!t&&
+g("button",{"data-do":a,"data-id":s},d),n=Dh[t];if(n)return g("p",{class:"state"},n,r("Retry","Send"),r("Discard"));if(t===
 "DIVERGED")return g("p",{class:"state"},"Not applied: the server has lost the message",r("Discard"));let o=t==="REFUSED"&&
-i?`: ${i}`:t&&` (${t})`;return g("p",{class:"state"},Ch[e],o,r("Retry"),r("Discard"))}function jh(s,e){let t=s.window?.readBy,
+i?`: ${i}`:t&&` (${t})`;return g("p",{class:"state"},Ah[e],o,r("Retry"),r("Discard"))}function Uh(s,e){let t=s.window?.readBy,
 i=t?s.account.live.marked.filter(a=>a!==s.account.user):s.others,r=s.account.live.reached(i,"read",e),n=s.account.live.reached(
 i,"delivered",e);if(!s.isGroup||!r.length||t&&!t[e])return g("p",{class:"state"},r.length?"Read":n.length?"Delivered":"S\
 ent");if(t)return g("details",{class:"receipt"},g("summary",{"data-readers":e},`Read by ${t[e]}`),s.account.live.readers.
 get(e)??"\u2026");let o=g("summary",{},`Read by ${r.length} of ${s.others.length}`);return g("details",{class:"receipt"},
 o,r.join(", "))}function $l(s,e,t){let{device:i}=s.account,r=s.window?.timeline;if(!r||r.left||document.hidden||(e&&s.replies?.markRead(),
 s.replies&&r.collapsedThreads))return;let{id:n,read:o,complete:a}=r,{unreadMentions:d,nextMention:l=0}=r.mainLine??r,c=0;
-e&&(c=s.replies?Uh(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let m=r.stale&&s.account.status?.phase==="online";c>o&&!m&&i.markMainRead(
-n,c)}function Uh({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;
-let n=s.messages.find(o=>u(o)>i&&!o.silent&&L(o.sender)!==t.principal&&E(o)!==e?.root);return n?u(n)-1:s.newer?u(s.messages.
+e&&(c=s.replies?Fh(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let m=r.stale&&s.account.status?.phase==="online";c>o&&!m&&i.markMainRead(
+n,c)}function Fh({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;
+let n=s.messages.find(o=>u(o)>i&&!o.silent&&A(o.sender)!==t.principal&&E(o)!==e?.root);return n?u(n)-1:s.newer?u(s.messages.
 at(-1)):s.timeline.complete}var $n=class{constructor(e){this.element=e}element;#e=0;#t=!1;get atEnd(){return this.element.scrollTop>-40}get scrolled(){
 return this.#t||this.element.scrollTop!==this.#e}get nearTop(){let{scrollHeight:e,scrollTop:t,clientHeight:i}=this.element;
 return e+t-i<200}get nearBottom(){return this.element.scrollTop>-200}itemOf(e){return this.element.querySelector(`[data-\
@@ -2011,22 +2018,22 @@ seq),this.#r=!0,e.openThread(E(i),t.seq);let r=t.unread?Ts(e,this.#t):this.#t.fi
 this.#e.rest(),i&&r&&t?e.older():i&&n&&e.hasNewer?e.newer():o&&e.joinEnd()}#d(e){let t=this.#e,i=o=>t.shows(t.itemOf(o));
 $l(e,t.atEnd&&this.#i,i),f(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=Ts(e,this.#t);e.unreadSeen||=
 r?i(r.seq):!e.replies&&e.reachesUnread&&this.#i,f(this.root,".to-unread").hidden=!e.unreadFrom||e.unreadSeen||!!e.replies||
-e.pager.loading;let n=this.#t.filter(o=>jn(o)&&i(o.seq)).map(jn);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Ii={week:604800,day:86400,hour:3600,minute:60,second:1},Fh=[0,30,5*Ii.minute,Ii.hour,Ii.day,Ii.week,4*Ii.week];function la(s){
+e.pager.loading;let n=this.#t.filter(o=>jn(o)&&i(o.seq)).map(jn);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Ii={week:604800,day:86400,hour:3600,minute:60,second:1},Nh=[0,30,5*Ii.minute,Ii.hour,Ii.day,Ii.week,4*Ii.week];function ca(s){
 let[e,t]=Object.entries(Ii).find(([,i])=>s%i===0);return`${s/t} ${e}${s===t?"":"s"}`}function Gl({account:s,id:e,timeline:{
-timerSeconds:t=0}}){let{form:i}=ot("disappearing",n=>s.backend.setTimer(e,Number(n("seconds")))),r=[...new Set([...Fh,t])].
+timerSeconds:t=0}}){let{form:i}=ot("disappearing",n=>s.backend.setTimer(e,Number(n("seconds")))),r=[...new Set([...Nh,t])].
 sort((n,o)=>n-o);se(f(i,".timers"),r.map(n=>g("label",{class:"choice"},g("input",{type:"radio",name:"seconds",value:n,checked:n===
-t&&""}),n?la(n):"Off"))),f(i,":checked").focus()}async function Vl(s){if(await s.readMembers(),!s.permissions)throw new Error(
+t&&""}),n?ca(n):"Off"))),f(i,":checked").focus()}async function Vl(s){if(await s.readMembers(),!s.permissions)throw new Error(
 "The permissions are unknown while the device is offline.");let{form:e}=ot("permissions",t=>s.account.backend.setPermissions(
 s.id,{readers_react:!!t("react"),moderators_mention_all:!!t("all")}));f(e,"[name=react]").checked=!!s.permissions.readers_react,
 f(e,"[name=all]").checked=!!s.permissions.moderators_mention_all}var zl=36e5;function Kl(s){let{account:e,id:t,timeline:i,partner:r}=s,{device:n}=e,o={[i.pinned?"Unpin":"Pin to the top"]:()=>n.
-pin(t,!i.pinned),"Notify me of\u2026":async()=>Nh(s),"Mute for an hour":()=>n.muteUntil(t,Date.now()+zl),"Mute for a day":()=>n.
+pin(t,!i.pinned),"Notify me of\u2026":async()=>Bh(s),"Mute for an hour":()=>n.muteUntil(t,Date.now()+zl),"Mute for a day":()=>n.
 muteUntil(t,Date.now()+24*zl),"Mark as unread":()=>(e.open(""),n.setMarkedUnread(t,!0)),"Clear and hide until the next m\
 essage":()=>e.hide(t)};i.unread>0&&(o["Mark all as read"]=()=>n.markRead(t,i.complete)),(s.isGroup?s.moderates:s.writable)&&
 (o["Disappearing messages\u2026"]=async()=>Gl(s),re(i)&&(o["Stop deleting all older messages"]=()=>e.backend.endRetention(
 t))),r&&(o[`${s.blocked?"Unblock":"Block"} ${s.title}`]=()=>e.toggleBlock(r)),s.moderates&&(o["Permissions\u2026"]=()=>Vl(
 s));let{form:a,run:d}=ot("options",l=>e.backend.rename(t,l("title")));f(a,"h2").textContent=s.title,f(a,".rename").hidden=
 !s.moderates,f(a,"input").value=s.title,se(f(a,".choices"),Object.keys(o).map(l=>g("button",{type:"button",class:"plain",
-"data-action":l},l))),Me(a,({action:l})=>l&&d(o[l]))}function Nh({account:s,id:e,timeline:t}){let{form:i}=ot("levels",n=>s.
+"data-action":l},l))),Me(a,({action:l})=>l&&d(o[l]))}function Bh({account:s,id:e,timeline:t}){let{form:i}=ot("levels",n=>s.
 device.setNotificationLevel(e,n("level"))),r=t.notificationLevel??(t.muted?"mentions":"everything");f(i,`[value=${r}]`).
 checked=!0,f(i,":checked").focus()}var Vn=class{constructor(e,t,i){this.root=e;let{device:r}=t,n=()=>t.current.replies.root;f(e,".in-thread .icon").onclick=
 ()=>i(0),f(e,".follow").onclick=()=>r.followThread(t.openId,n()),f(e,".unfollow").onclick=()=>r.leaveThread(t.openId,n()),
@@ -2043,11 +2050,11 @@ readers);r&&t.live.nameReaders(r,t.user).catch(()=>{})}),this.#s.onkeydown=i=>th
 in",t.changed),this.#s.addEventListener("focusout",t.changed)}root;account;#e;#t;#i;#s;#r;#n=[];open(e,t,i=0){this.account.
 open(e,t);let r=this.account.current;r?.timeline.markedUnread&&this.account.device.setMarkedUnread(e,!1),r?.openThread(i),
 this.#i.jump(t),this.#e.render()}render(e){let{account:t,root:i}=this;H(f(i,"h3"),e.title);let r=!e.writable&&!e.timeline.
-left&&!e.blocked&&"read-only";H(f(i,".presence"),[r,Hh(e),Bh(e)].filter(Boolean).join(" \xB7 ")),f(i,".mute").ariaPressed=
+left&&!e.blocked&&"read-only";H(f(i,".presence"),[r,Wh(e),Hh(e)].filter(Boolean).join(" \xB7 ")),f(i,".mute").ariaPressed=
 String(!!e.timeline.muted);let n=!!e.timeline.left;f(i,".members").hidden=!e.isGroup||n,f(i,".mute").hidden=n,f(i,".opti\
 ons").hidden=n,f(i,".composer").hidden=!e.writable,f(i,".gone").hidden=!n,H(f(i,".gone p"),n?"You were removed from this\
  group, or left it on another device.":""),f(i,".blocked").hidden=!e.blocked||n,this.#t.render(e),f(i,".lifetime").hidden=
-!e.lifetime,H(f(i,".lifetime span"),e.lifetime?`Messages disappear after ${la(e.lifetime)}`:""),f(i,".jump").hidden=!e.timeline.
+!e.lifetime,H(f(i,".lifetime span"),e.lifetime?`Messages disappear after ${ca(e.lifetime)}`:""),f(i,".jump").hidden=!e.timeline.
 unreadMentions||n,H(f(i,".jump .badge"),String(e.timeline.unreadMentions??""));let{typing:o}=t.live,a=o.length?`${o.join(
 ", ")} ${o.length>1?"are":"is"} typing\u2026`:"";H(f(i,".typing"),a),this.#n=Bl(e),this.#e.render();let d=Hl(e,this.#n,this.#o()?.
 dataset.key);this.#i.render(e,this.#n,()=>se(this.#r,d))}#o(){return this.#r.querySelector(".message:focus-within")}#a(){
@@ -2059,22 +2066,22 @@ id);!e||!t||e.title||(e.title=await hl(this.account,t,e.dataset.emoji).catch(()=
 key];if(!t)return;e.preventDefault();let i=[...this.#r.querySelectorAll(".message")],r=this.#o();(r?i[i.indexOf(r)+t]:i.
 at(-1))?.focus()}#f(e,t,i){let{device:r,openId:n}=this.account,o=this.#n.find(a=>a.id===t);switch(this.#e.focus(),e){case"\
 Reply":return o.root&&!this.account.current?.replies&&this.#l(o.root),this.#e.reply(o);case"Thread":return this.#l(o.root||
-o.seq);case"Edit":return this.#e.edit(o);case"Recall":case"Remove":return r.recall(n,o.seq);case"React":return zo(this.account,
-o,i);case"Pick":return vl(a=>zo(this.account,o,a));case"Retry":return r.retry(n,t);case"Discard":return r.discard(n,t)}}};
-function Bh({timeline:{muted:s,mutedUntilMillis:e}}){return!s||!e?"":"muted until "+new Date(e).toLocaleString([],{weekday:"\
-short",hour:"numeric",minute:"2-digit"})}function Hh({account:s,others:e,members:t,isGroup:i,timeline:r}){if(r.left||i&&
+o.seq);case"Edit":return this.#e.edit(o);case"Recall":case"Remove":return r.recall(n,o.seq);case"React":return Ko(this.account,
+o,i);case"Pick":return vl(a=>Ko(this.account,o,a));case"Retry":return r.retry(n,t);case"Discard":return r.discard(n,t)}}};
+function Hh({timeline:{muted:s,mutedUntilMillis:e}}){return!s||!e?"":"muted until "+new Date(e).toLocaleString([],{weekday:"\
+short",hour:"numeric",minute:"2-digit"})}function Wh({account:s,others:e,members:t,isGroup:i,timeline:r}){if(r.left||i&&
 t.length===0)return"";let n=e.some(d=>s.live.online.has(d)),o=e.filter(d=>s.live.online.get(d)).length,a=t.length===1?"1\
- member":`${t.length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var Wh={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Kn=class{constructor(e,t,i){
+ member":`${t.length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var $h={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Kn=class{constructor(e,t,i){
 this.seat=e;this.showBadge=i;let r=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=this.#r("h2").textContent=
-r;let n=this.#r(".network");n.onchange=()=>Pl(e.device,!n.checked),this.#r(".sign-out").onclick=()=>this.#l(),this.#n($o(
+r;let n=this.#r(".network");n.onchange=()=>Pl(e.device,!n.checked),this.#r(".sign-out").onclick=()=>this.#l(),this.#n(Go(
 t)).catch(o=>H(this.#r(".trouble"),o.message))}seat;showBadge;element=_t("device");#e;#t;#i=!1;#s=0;followSwitch(){this.#r(
-".notify").ariaPressed=String(!!this.#t?.on);let e=ea(this.seat.device);this.#r(".network").checked=!e,!(!this.#e||e===this.#i)&&
+".notify").ariaPressed=String(!!this.#t?.on);let e=ta(this.seat.device);this.#r(".network").checked=!e,!(!this.#e||e===this.#i)&&
 (this.#i=e,H(this.#r(".trouble"),""),this.#e.account.device.setOnline(!e))}get badge(){return this.#e?.account.badge??0}changed=()=>{
 this.showBadge(),this.#s||=requestAnimationFrame(()=>{this.#s=0,this.#d()})};show(e){sessionStorage.setItem(this.seat.device,
 e),this.#e?.thread.open(e,0),this.element.scrollIntoView()}close(){this.element.remove(),sessionStorage.removeItem(this.
 seat.device),this.#e?.account.device.close()}#r(e){return f(this.element,e)}async#n(e){let{user:t,device:i}=this.seat;this.
 seat.credentials||(this.seat.credentials=await Tn(t,i),qi(this.seat));let{principal:r,session:n}=this.seat.credentials,o=new xn(
-n);this.#i=ea(i);let a=await Bo({user:r,device:i,token:o.token,appVersion:"chat",maxBehind:1e3,withoutPushes:!0,dial:e,offline:this.#i,
+n);this.#i=ta(i);let a=await Ho({user:r,device:i,token:o.token,appVersion:"chat",maxBehind:1e3,withoutPushes:!0,dial:e,offline:this.#i,
 onEvent:m=>this.#a(m)}),d=new qn(r,a,o,this.changed),l=new zn(this.#r(".thread"),d),c=new Bn(this.#r(".side"),d,(...m)=>l.
 open(...m));this.#e={account:d,sidebar:c,thread:l},this.#r(".new").onclick=()=>wl(d,m=>l.open(m,0)),this.#r(".members").
 onclick=()=>kl(d.current),this.#r(".back").onclick=()=>{let m=d.openId;d.open(""),this.#d(),c.focus(m)},d.open(sessionStorage.
@@ -2082,26 +2089,26 @@ getItem(i)??""),this.#o(new In(i,o)),this.followSwitch()}async#o(e){if(this.#t=e
 let[t,i]=[this.#r(".notify"),this.#r(".trouble")],r=n=>H(i,n.message);t.hidden=!1,t.onclick=()=>{H(i,""),(e.on?e.turnOff():
 e.turnOn()).catch(r)},await e.renew().catch(r)}#a(e){let t=this.#e?.account;if(t?.take(e),e.kind==="history_changed"&&H(
 this.#r(".trouble"),"The cluster was restored or replaced. This device now follows its history."),e.kind!=="arrived"||e.
-timeline!==t?.openId||e.new.type!=="text"||t.blocks.includes(L(e.new.sender)))return;let[i,r]=[this.#r(".announcer"),N(e.
+timeline!==t?.openId||e.new.type!=="text"||t.blocks.includes(A(e.new.sender)))return;let[i,r]=[this.#r(".announcer"),N(e.
 new.sender)],n={"data-in":e.timeline,"data-at":e.new.seq_id};r!==t.user&&i.append(g("span",n,`${r}: ${Re(e.new)} `)),i.childElementCount>
 10&&i.firstElementChild.remove()}#d(){if(!this.#e||!this.element.isConnected)return;let{account:e,sidebar:t,thread:i}=this.#e,
 {status:r,outbox:n,current:o}=e,a=r?.phase??"connecting";this.element.dataset.phase=a;let d=a!=="online"&&n.length?` \xB7 ${n.
-length} to send`:"",l=a==="online"&&!r?.clusterAvailable,c=a==="online"&&!r?.caughtUp?"Updating\u2026":Wh[a]+d;if(H(this.#r(
+length} to send`:"",l=a==="online"&&!r?.clusterAvailable,c=a==="online"&&!r?.caughtUp?"Updating\u2026":$h[a]+d;if(H(this.#r(
 ".phase"),l?"Waiting for the cluster":c),(a==="failed"||a==="stopped")&&H(this.#r(".trouble"),r?.error?.message??""),a!==
 "failed"){for(let m of[".new",".members"])this.#r(m).disabled=this.#i;this.element.classList.toggle("open",!!o),sessionStorage.
 setItem(this.seat.device,e.openId);for(let m of this.#r(".announcer").querySelectorAll("span"))(m.dataset.in!==o?.id||o?.
 lacksText(Number(m.dataset.at)))&&m.remove();e.watch(),t.render(),o&&i.render(o)}}async#l(){let e=this.#e?.account,t=e?.
 outbox.length;if(t&&!confirm(`Sign out, and lose what this device has not sent (${t})?`))return;let{user:i,device:r,credentials:n}=this.
 seat;this.#t?.on&&await this.#t.turnOff().catch(console.warn),await e?.device.logout().catch(()=>{}),indexedDB.deleteDatabase(
-`tidemark/${n?.principal??i}#${r}`),Rl(r)}};var $h=await tl(),je=new Map,pe=f(document,"#sign-in"),ca=f(document,"#add"),Jl=document.title;function Ql(){let e=[...new Map(
-[...je.values()].reverse().map(i=>[i.seat.user,i.badge])).values()].reduce((i,r)=>i+r,0),t=e?`(${e}) ${Jl}`:Jl;document.
-title!==t&&(document.title=t)}function Jn(s){pe.hidden=!s&&je.size>0,ca.hidden=!pe.hidden,f(pe,"#three").hidden=je.size>
-0,f(pe,"#cancel").hidden=je.size===0,pe.hidden||f(pe,"input").focus()}async function Yl(...s){for(let e of s){let t=Sl();
-qi({user:e,device:t,credentials:await Tn(e,t)})}pe.reset(),Jn(!1)}ca.onclick=()=>Jn(!0);f(pe,"#cancel").onclick=()=>{Jn(
-!1),ca.focus()};f(pe,"#three").onclick=()=>ws(pe,()=>Yl("histo","ronin","sydney"));On(pe,async s=>{await Yl(s("user")),f(
-pe.previousElementSibling,".network").focus()});Ol(()=>{let s=Ie();for(let[e,t]of je)s.some(i=>i.device===e)||(t.close(),
-je.delete(e));for(let e of s){if(!je.has(e.device)){let t=new Kn(e,$h,Ql);je.set(e.device,t),pe.before(t.element)}je.get(
-e.device).followSwitch()}Ql(),Jn(!1)});Al((s,e)=>je.get(s)?.show(e));document.addEventListener("visibilitychange",()=>je.
+`tidemark/${n?.principal??i}#${r}`),Rl(r)}};var Gh=await tl(),Ue=new Map,ge=f(document,"#sign-in"),ua=f(document,"#add"),Jl=document.title;function Ql(){let e=[...new Map(
+[...Ue.values()].reverse().map(i=>[i.seat.user,i.badge])).values()].reduce((i,r)=>i+r,0),t=e?`(${e}) ${Jl}`:Jl;document.
+title!==t&&(document.title=t)}function Jn(s){ge.hidden=!s&&Ue.size>0,ua.hidden=!ge.hidden,f(ge,"#three").hidden=Ue.size>
+0,f(ge,"#cancel").hidden=Ue.size===0,ge.hidden||f(ge,"input").focus()}async function Yl(...s){for(let e of s){let t=Sl();
+qi({user:e,device:t,credentials:await Tn(e,t)})}ge.reset(),Jn(!1)}ua.onclick=()=>Jn(!0);f(ge,"#cancel").onclick=()=>{Jn(
+!1),ua.focus()};f(ge,"#three").onclick=()=>ws(ge,()=>Yl("histo","ronin","sydney"));On(ge,async s=>{await Yl(s("user")),f(
+ge.previousElementSibling,".network").focus()});Ol(()=>{let s=je();for(let[e,t]of Ue)s.some(i=>i.device===e)||(t.close(),
+Ue.delete(e));for(let e of s){if(!Ue.has(e.device)){let t=new Kn(e,Gh,Ql);Ue.set(e.device,t),ge.before(t.element)}Ue.get(
+e.device).followSwitch()}Ql(),Jn(!1)});Al((s,e)=>Ue.get(s)?.show(e));document.addEventListener("visibilitychange",()=>Ue.
 forEach(s=>s.changed()));addEventListener("unhandledrejection",s=>{s.reason instanceof x&&s.reason.reason==="CLOSED"&&s.
 preventDefault()});
 /*! The bundle includes morphdom: Copyright (c) Patrick Steele-Idem, MIT license. */
