@@ -179,6 +179,26 @@ func testGatewayNeedsTheTrail(t *testing.T) {
 	}
 }
 
+// A program that embeds a gateway may never look at Failed.
+func TestANewHistoryWithWholeTrailsEndsOnlyAGatewayThatAsks(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := secureWorld(t, 1)
+		for subject, asks := range map[tidemark.Subject]bool{"ann": false, "bob": true} {
+			s := w.gateway(func(o *Options) { o.FailOnNewHistory = asks })
+			recovered, heard := s.cluster.own.Position(), s.accessChanges.Load()
+			recovered.History.Epoch++
+			s.cluster.own.Observe(recovered)
+			w.grant(tidemark.Grant{Subject: subject, Verbs: tidemark.VerbRead})
+			eventually(t, "the gateway fails, or hears of the grant", func() bool {
+				return s.Failed().Err() != nil || s.accessChanges.Load() > heard
+			})
+			if cause := context.Cause(s.Failed()); asks && !errors.Is(cause, ErrNewHistory) || !asks && cause != nil {
+				t.Errorf("with FailOnNewHistory %t, the cause is %v", asks, cause)
+			}
+		}
+	})
+}
+
 // CORS does not guard a WebSocket, and a browser sends the cookie with it.
 func TestSocketsOfOtherSites(t *testing.T) { bubble.Run(t, testSocketsOfOtherSites) }
 func testSocketsOfOtherSites(t *testing.T) {

@@ -65,6 +65,9 @@ type Options struct {
 	// ReceiptCountsAbove is the number of participants above which an open conversation gets counts of readers in
 	// place of receipts, up to MaxReceiptCountsAbove. 0 means never.
 	ReceiptCountsAbove int
+	// FailOnNewHistory makes the gateway of a cluster with certificates fail with ErrNewHistory after each recovery or
+	// restore. Without it, the gateway keeps its sessions if it can verify its places in the audit and removal trails.
+	FailOnNewHistory bool
 
 	// Search has the URLs of search servers, as http://HOST:PORT or https://HOST:PORT. They get the tokens of users.
 	Search []string
@@ -219,7 +222,9 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	if g.trail.heard, err = g.endOfTrail(ctx); err != nil {
 		return nil, err
 	}
-	g.trail.history = g.cluster.own.Position().History
+	if o.FailOnNewHistory {
+		g.trail.history = g.cluster.own.Position().History
+	}
 	if g.trail.removals, g.trail.followsRemovals, err = g.endOfRemovals(ctx); err != nil {
 		return nil, err
 	}

@@ -73,6 +73,7 @@ func (c *GatewayConfig) check() (err error) {
 // After a recovery or a restore it begins anew, as hook servers and search servers do. Nothing that it has learned
 // about access in the old history survives that.
 func RunGateway(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) error {
+	cfg.FailOnNewHistory = true
 	for {
 		err := serveHistory(ctx, cfg, logger)
 		if !errors.Is(err, gateway.ErrNewHistory) {
