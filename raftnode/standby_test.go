@@ -127,7 +127,9 @@ func TestStatusNamesAStandbyThatHoldsUpAnUpgrade(t *testing.T) {
 		}
 		says := func(want string) {
 			t.Helper()
-			eventually(t, "the status says: "+want, func() bool { return c.leader().Status(testContext(t)).UpgradeHeld == want })
+			eventually(t, "the status says: "+want, func() bool {
+				return c.leader().Status(testContext(t)).UpgradeHeld == want
+			})
 		}
 		for _, id := range siteVoters {
 			c.stop(id)

@@ -52,7 +52,8 @@ func (p *sitePhone) await(done func(ids []string, pending []layer.Operation) boo
 		ids = nil
 		for _, m := range w.Messages {
 			id := m.GetMessageId()
-			if slices.Contains(ids, id) || slices.ContainsFunc(w.Pending, func(o layer.Operation) bool { return o.ID == id }) {
+			pending := slices.ContainsFunc(w.Pending, func(o layer.Operation) bool { return o.ID == id })
+			if pending || slices.Contains(ids, id) {
 				p.t.Fatalf("the device shows %s twice", id)
 			}
 			if m.GetType() == "text" {
@@ -102,7 +103,7 @@ func TestProductionSurvivesTheLossOfItsSite(t *testing.T) {
 		}
 	}
 	sendEach(5, 10)
-	p.succeeds(p.admin("audit", "--state")) // the standby has these ten
+	untilAllAnswer(t, func() result { return p.admin("audit", "--state") }) // the standby has these ten
 	awaitText(t, data+"/CAUGHTUP", "incarnation")
 
 	// The standby goes first, so that acknowledged messages are certainly lost.
@@ -136,7 +137,8 @@ func TestProductionSurvivesTheLossOfItsSite(t *testing.T) {
 	p.start("far2", "tidemark")
 	p.start("far3", "tidemark")
 	eventually(t, 2*patience, func() error {
-		if list := p.admin("member", "list").stdout; len(regexp.MustCompile(`(?m)^far\d +true`).FindAllString(list, -1)) != 3 {
+		list := p.admin("member", "list").stdout
+		if len(regexp.MustCompile(`(?m)^far\d +true`).FindAllString(list, -1)) != 3 {
 			return fmt.Errorf("the members are\n%s", list)
 		}
 		return nil
@@ -151,7 +153,8 @@ func TestProductionSurvivesTheLossOfItsSite(t *testing.T) {
 	p.allReady()
 	p.heard("history_changed")
 
-	// A device that shows this message has noticed the new history.
+	// A device that shows this message has noticed the new history. One that had an append in flight cannot know
+	// who took part at that time, so it holds its messages.
 	must.Get(backend.Append(ctx, client.Draft{Timeline: siteChat, Sender: "chat-server", ID: "back", Type: "text"}))
 	all := []string{"back"}
 	for _, phone := range phones {

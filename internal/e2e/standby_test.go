@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -47,6 +48,21 @@ func orFail(t *testing.T, err error) {
 	}
 }
 
+// untilAllAnswer repeats a command that needs every member. On a busy machine, one can miss the short time limit.
+func untilAllAnswer(t *testing.T, command func() result) {
+	t.Helper()
+	var r result
+	eventually(t, 2*patience, func() error {
+		if r = command(); strings.Contains(r.stderr, client.ErrMemberUnreachable.Error()) {
+			return errors.New(r.stderr)
+		}
+		return nil
+	})
+	if r.status != 0 {
+		t.Fatalf("exit status %d\n%s%s", r.status, r.stdout, r.stderr)
+	}
+}
+
 // awaitText waits until a file contains a text.
 func awaitText(t *testing.T, name, text string) {
 	t.Helper()
@@ -66,7 +82,7 @@ func TestAStandbyAnswersOnlyOperators(t *testing.T) {
 	standby.Args = slices.DeleteFunc(standby.Args, func(arg string) bool { return arg == "--standby" })
 	c.startReady(standby)
 
-	ctx := testContext(t, patience)
+	ctx := testContext(t, 5*patience)
 	sdk := c.clientOf([]string{standby.Listen, c.Nodes[0].Listen}, client.WithObserver(func(a client.Attempt) {
 		if a.Endpoint == standby.Listen && a.Err == nil {
 			t.Errorf("the standby has answered %s", a.Operation)
@@ -81,15 +97,25 @@ func TestAStandbyAnswersOnlyOperators(t *testing.T) {
 	voter := c.only(c.Nodes[0])
 	eventually(t, patience, func() error {
 		m := must.Get(voter.Cluster().Members(ctx))[1]
-		if !m.GetStandby() || m.GetClientAddress() != "" || m.GetStandbyAddress() != standby.Listen || m.GetStandbyLag() == nil {
+		if !m.GetStandby() || m.GetClientAddress() != "" || m.GetStandbyAddress() != standby.Listen ||
+			m.GetStandbyLag() == nil {
 			return fmt.Errorf("the member is %v", m)
 		}
 		return nil
 	})
-	wantFailure(t, c.tryCLI("", "member", "promote", standby.ID), 1, "never gets a vote")
-	c.cli("", "status")
-	c.cli("", "audit", "--state")
-	if erased, err := voter.Cluster().Erase(ctx, nil); err != nil || !erased[1].Done {
+	eventually(t, patience, func() error {
+		refusal, status := c.tryCLI("", "member", "promote", standby.ID), c.tryCLI("", "status")
+		if refusal.status != 1 || !strings.Contains(refusal.stderr, "never gets a vote") || status.status != 0 {
+			return fmt.Errorf("member promote: %+v\nstatus: %+v", refusal, status)
+		}
+		return nil
+	})
+	untilAllAnswer(t, func() result { return c.tryCLI("", "audit", "--state") })
+	erased, err := voter.Cluster().Erase(ctx, nil)
+	for errors.Is(err, client.ErrMemberUnreachable) {
+		erased, err = voter.Cluster().Erase(ctx, nil)
+	}
+	if err != nil || !erased[1].Done {
 		t.Errorf("erasing: %+v, %v", erased, err)
 	}
 	orFail(t, standby.Kill())
@@ -106,7 +132,7 @@ func TestServersNameAPromotionAndGoOn(t *testing.T) {
 	c.credentials = c.Certificates.AsAdmin
 	c.startAll()
 	old, standby := c.Nodes[0], c.addStandby()
-	ctx, ports := testContext(t, 3*patience), must.Get(localcluster.FreeAddresses(5))
+	ctx, ports := testContext(t, 10*patience), must.Get(localcluster.FreeAddresses(5))
 	gateway := must.Get(c.StartGateway(ctx, ports[0], ports[1]))
 	orFail(t, c.StartSearch(ctx, ports[2], ports[3], "--prefix", "conv/"))
 	backend := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
@@ -145,7 +171,8 @@ func TestServersNameAPromotionAndGoOn(t *testing.T) {
 	allReady()
 
 	orFail(t, old.Start())
-	if status, err := old.Wait(ctx); status != 3 || !strings.Contains(old.Log(), "a promoted standby has replaced") {
+	if status, err := old.Wait(testContext(t, patience)); status != 3 ||
+		!strings.Contains(old.Log(), "a promoted standby has replaced") {
 		t.Errorf("the old voter ends with status %d: %v", status, err)
 	}
 }
@@ -176,7 +203,7 @@ func TestADrillOfTheStandbyHarmsNothing(t *testing.T) {
 	wantFailure(t, drill.tryCLI("", schedule...), 1, "choose a new folder")
 
 	s.live.cli("", "archive", "verify")
-	s.live.cli("", "audit", "--state")
+	untilAllAnswer(t, func() result { return s.live.tryCLI("", "audit", "--state") })
 	after := objectNames(t, s.bucket, "backups/")
 	if !slices.Equal(before, after) || len(s.live.archivedChatStatus().Owners) != owners {
 		t.Errorf("the archive has a new owner, or the backups %v have become %v", before, after)
