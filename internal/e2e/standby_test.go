@@ -124,6 +124,30 @@ func TestAStandbyAnswersOnlyOperators(t *testing.T) {
 	}
 }
 
+func TestAPromotionNoticesASiteThatReturnsDuringItsQuestion(t *testing.T) {
+	t.Parallel()
+	c := start(t, 1)
+	old, standby := c.Nodes[0], c.addStandby()
+	orFail(t, standby.Kill())
+	orFail(t, old.Kill())
+	output := must.Get(os.Create(filepath.Join(c.dir, "recover.log")))
+	defer output.Close()
+	ctx := testContext(t, 3*patience)
+	promote := exec.CommandContext(ctx, program, "recover", "--standby", "--data-dir", standby.DataDir)
+	promote.Stdout, promote.Stderr = output, output
+	answer := must.Get(promote.StdinPipe())
+	orFail(t, promote.Start())
+	awaitText(t, output.Name(), "will it stay down?")
+	c.startReady(old)
+	must.Get(fmt.Fprintln(answer, "y"))
+	if promote.Wait() == nil {
+		t.Fatal("the standby was promoted beside its voter")
+	}
+	awaitText(t, output.Name(), "the old site still answers")
+	c.startReady(standby)
+	untilAllAnswer(t, func() result { return c.tryCLI("", "audit", "--state") })
+}
+
 // The servers keep running here, and have the standby among their endpoints.
 func TestServersNameAPromotionAndGoOn(t *testing.T) {
 	t.Parallel()

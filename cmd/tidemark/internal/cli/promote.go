@@ -47,14 +47,11 @@ func (p promotion) run(ctx context.Context, a *app, dataDir string) error {
 }
 
 func (p promotion) approve(a *app, plan raftnode.Promotion) error {
-	switch {
-	case p.dryRun:
+	if p.dryRun {
 		return errDryRun
-	case len(plan.Answering) > 0:
-		return fmt.Errorf("the old site still answers, at the address of %s, so a promotion could leave two clusters; "+
-			"nothing was changed. Start the standby again, or stop every other member first", plan.Answering[0].ID)
-	case p.yes:
-		return nil
+	}
+	if err := server.RefuseAnswering(plan); err != nil || p.yes {
+		return err
 	}
 	return a.confirm("A site that is only cut off is silent too. Is the old site down, and will it stay down?")
 }

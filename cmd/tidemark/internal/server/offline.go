@@ -163,8 +163,24 @@ func Promote(
 		if err != nil {
 			return nil, err
 		}
-		return []raftnode.Peer{plan.Self}, approve(plan)
+		if err := approve(plan); err != nil {
+			return nil, err
+		}
+		// An operator may take minutes to approve, and the old site may return meanwhile.
+		if plan, err = raftnode.PlanPromotion(ctx, cfg); err != nil {
+			return nil, err
+		}
+		return []raftnode.Peer{plan.Self}, RefuseAnswering(plan)
 	})
+}
+
+// RefuseAnswering returns an error if another member answers.
+func RefuseAnswering(plan raftnode.Promotion) error {
+	if len(plan.Answering) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the old site still answers, at the address of %s, so a promotion could leave two clusters; "+
+		"nothing was changed. Start the standby again, or stop every other member first", plan.Answering[0].ID)
 }
 
 // recoverWith opens a stopped node, and recovers it with the members that choose returns.
