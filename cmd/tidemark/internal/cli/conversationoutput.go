@@ -23,13 +23,13 @@ func printConversation(a *app, id tidemark.TimelineID, c *tidemark.Conversation)
 		Direct               bool   `json:"direct"`
 		PrivateDeletions     bool   `json:"private_deletions"`
 		QuietReactions       bool   `json:"quiet_reactions"`
-		ChannelAbove         uint64 `json:"channel_above"`
+		ChannelAbove         uint32 `json:"channel_above"`
 
 		ReactionLimits *exchange.ReactionLimits `json:"reaction_limits,omitempty"`
 	}{
 		string(id), c.Version, c.Count, !c.WithoutFanOut, c.PrivateReadMarks, c.AlwaysFanOut,
 		c.ReadersReact, c.ModeratorsMentionAll, c.CollapsedThreads, c.Direct, c.PrivateDeletions,
-		c.QuietReactions, c.ChannelAbove, exchange.ReactionLimitsOf(c.ReactionLimits),
+		c.QuietReactions, uint32(c.ChannelAbove), exchange.ReactionLimitsOf(c.ReactionLimits),
 	}
 	unused := 9
 	switch {

@@ -72,8 +72,8 @@ safe, and off the machines: it has the authority, with which anybody can become 
 			return a.printOne(written, func(t *table) { writtenRows(t, written, dir) })
 		},
 	}
-	cmd.Flags().StringSliceVar(&renew, "renew", nil,
-		"make new certificates and keys now for these `names`: machines, entries of keys, admin, or all")
+	cmd.Flags().StringArrayVar(&renew, "renew", nil,
+		"make new certificates and keys now for this `name`: a machine, an entry of keys, admin, or all; repeatable")
 	return cmd
 }
 
