@@ -97,7 +97,7 @@ func runImporter(w *world, s *site, r *room, x *export) {
 	var summary transfer.Summary
 	changes := s.changesDuring(w, func() { summary = must(move.Run(w.ctx, s.admin, stage)) })
 	isNew := r.last() == 0 && !r.exists && len(r.removed) == 0
-	first, before := r.first, r.last()
+	first := r.first
 	if got, want := summary.Messages-summary.Duplicates+summary.Reactions, s.takeImport(r, x); got != want {
 		failf("the import reports %d new messages; want %d: %+v", got, want, summary)
 	}
@@ -117,39 +117,42 @@ func runImporter(w *world, s *site, r *room, x *export) {
 		newest--
 	}
 	for u, m := range r.members {
+		marks, read := []seqID{0}, s.readMark(w, r.id, u)
 		if max(first, m.first) <= newest {
-			r.markRead(u, newest)
+			marks[0] = newest
 		}
-		if s.readMark(w, r.id, u) == r.imported { // the reactions at the end are unread to nobody
-			r.markRead(u, r.imported)
+		if read >= r.imported { // the reactions at the end are unread to nobody
+			marks = append(marks, r.imported)
 		}
 		// The importer cannot tell those who have joined since the last message from the members of an earlier run.
-		if m.joined == r.last() && s.readMark(w, r.id, u) == r.last() {
-			r.markRead(u, r.last())
+		if m.joined == r.last() && read == r.last() {
+			marks = append(marks, r.last())
 		}
-		s.takeThreadMarks(w, r, u, before)
+		if r.markRead(u, marks[0]); slices.Contains(marks, read) {
+			r.markRead(u, read)
+		}
+		s.takeTagsMark(w, r, u, first, marks)
 	}
 }
 
-// takeThreadMarks requires that the replies after an entry are read, and that no mark has passed that of the dialog.
-func (s *site) takeThreadMarks(w *world, r *room, u user, before seqID) {
-	for tag, replies := range r.recount(r.start(r.members[u])).tagged {
-		root := must(tidemark.ParseTags(tag)).Thread
-		if root == 0 {
-			continue
+// takeTagsMark requires that an import has made one of some marks hold for all tags. A mark that passes no tagged entry
+// from first on is not stored.
+func (s *site) takeTagsMark(w *world, r *room, u user, first seqID, marks []seqID) {
+	before := r.members[u]
+	tags, _ := r.everTagged()
+	var err error
+	for _, mark := range slices.Backward(marks) {
+		m := before
+		passed := r.entries[min(mark, max(first-1, m.tagsRead)):mark]
+		if mark >= m.first && slices.ContainsFunc(passed, func(e entry) bool { return len(e.tags) > 0 }) {
+			m.tagsRead = mark
 		}
-		read := must(s.clients[u].CountTags(w.ctx, r.id, client.TagQuery{Tags: []string{tag}})).Counts[0].Read
-		mark := read
-		if r.collapsed { // the count also has what else covers the thread
-			mark = s.storedThread(w, r, userThread{u, root}).Read
-		}
-		if mark > max(r.tagMark(u, tag), r.follows[userThread{u, root}].since) && mark <= r.members[u].read {
-			r.tagMarks[userTag{u, tag}] = mark
-		}
-		if slices.ContainsFunc(replies, func(seq seqID) bool { return seq > max(before, read) && r.at(seq).isUnreadTo(u) }) {
-			failf("the import leaves %s of %s unread to %s after %d", tag, r.id, u, read)
+		r.members[u] = m
+		if err = s.compareCounts(w, u, r.recount(r.start(m)), client.TagQuery{Tags: tags}); err == nil {
+			return
 		}
 	}
+	failf("the import has given %s none of the marks %v: %w", u, marks, err)
 }
 
 // takeImport returns the number of new entries. History never goes behind a live entry, or into a room that was deleted

@@ -96,7 +96,7 @@ type member struct {
 	first, read seqID
 	// joined is the last SeqID at the time of the join.
 	joined seqID
-	// tagsRead is the read mark that the join has given to all tags.
+	// tagsRead is the read mark that the join or an import has given to all tags.
 	tagsRead seqID
 	// repliesRead is the mark up to which all replies are read.
 	repliesRead seqID
