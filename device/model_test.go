@@ -347,10 +347,10 @@ func TestModel(t *testing.T) {
 	}
 }
 
-// These seeds have a removal before the inbox's first subscription, a receipt that is older than a MarkUnread, and a
-// conversation with collapsed threads that is deleted and created again.
+// These seeds have a removal before the inbox's first subscription, a receipt that is older than a MarkUnread, a
+// conversation with collapsed threads that is deleted and created again, and a rejoin that the inbox skips.
 func TestRareScripts(t *testing.T) {
-	for _, seed := range []int{1740, 3071, 1000273} {
+	for _, seed := range []int{1740, 3071, 1000273, 174} {
 		if _, broken := randomScript(seed, false); broken != "" {
 			t.Errorf("seed %d: %s", seed, broken)
 		}

@@ -107,6 +107,9 @@ func (ds *Dialogs) takeListed(c *pb.Cursor, replies *pb.DialogThreads) {
 		ds.stream.Readmit(t)
 		t.Overtaken = false
 	}
+	if ds.ledger.Account.Missed { // the user may have been removed, and let in again
+		t.Refusals = ledger.Refusals{}
+	}
 	t.Listed = true
 	threads.Take(t, replies)
 	t.OutdateMarks()

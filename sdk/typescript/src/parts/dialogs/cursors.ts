@@ -3,7 +3,7 @@ import { withoutGap } from "../../message.js";
 import { Doubt, firstOf, timerOf, type Operation } from "../../timeline.js";
 import type { Cursor, DialogThreads, ListCursorsRequest, ListCursorsResponse, Problem } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
-import { askedOf, frozen, hasContent, mayMissRecalls, suspect, type Tracked } from "../ledger/tracked.js";
+import { askedOf, frozen, hasContent, mayMissRecalls, noRefusals, suspect, type Tracked } from "../ledger/tracked.js";
 import { countStored, setTally } from "../ledger/unread.js";
 import { outdateMarks } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
@@ -137,6 +137,7 @@ export class Cursors {
       this.resets.readmit(t);
       t.overtaken = false;
     }
+    if (this.ledger.account.missed) Object.assign(t, noRefusals); // the user may have been removed, and let in again
     t.listed = true;
     takeThreads(t, c.threads);
     outdateMarks(t);
