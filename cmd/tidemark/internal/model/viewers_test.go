@@ -50,6 +50,7 @@ func (v *viewer) judgeReceipts(w *world, r *room) {
 	reader, mark := pick(w, r.users()), dialogChange{action: reading, seq: r.last()}
 	w.live.updateDialog(w, r, reader, mark)
 	r.changeDialog(reader, mark)
+	w.learn()
 
 	compare, shown := v.compareNames, toNames
 	if len(r.members) > smallRoom {
