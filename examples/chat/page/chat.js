@@ -6,33 +6,33 @@ throw s}function Ui(s,e=ut){try{return s()}catch(t){return e(K(t,"INVALID_ARGUME
 "";throw new x("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function ma(s,e,t){if(s?.byteLength===e)return new Uint8Array(
 s);throw new x("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function Rs(s){return Ss.randomBytes?
 ma(Ss.randomBytes(s),s,"randomBytes"):(ue(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
-to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function Gt(){let s=Rs(16);return s[6]=s[6]&15|64,s[8]=s[8]&
-63|128,Array.from(s,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function Vt(s){
+to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function Vt(){let s=Rs(16);return s[6]=s[6]&15|64,s[8]=s[8]&
+63|128,Array.from(s,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function zt(s){
 if(Ss.sha256)return ma(await Ss.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
 hash)return e.hash("sha256",s,"buffer");let t=ue(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograp\
 hy");return new Uint8Array(await t.digest("SHA-256",s))}async function fa(){for(let s of["TextEncoder","atob","btoa"])ue(
-globalThis[s],s,"add a polyfill");Rs(1),await Vt(new Uint8Array(1))}var Zl,pa,X=s=>(Zl??=new(ue(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function we(s){let e="";for(let t of typeof s==
+globalThis[s],s,"add a polyfill");Rs(1),await zt(new Uint8Array(1))}var Zl,pa,X=s=>(Zl??=new(ue(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function we(s){let e="";for(let t of typeof s==
 "string"?X(s):s)e+=String.fromCharCode(t);return btoa(e)}function Xn(s=""){let e=atob(s),t=new Uint8Array(e.length);for(let i=0;i<
-t.length;i++)t[i]=e.charCodeAt(i);return t}function Ot(s){return s.length/4*3-(s.endsWith("==")?2:s.endsWith("=")?1:0)}var Ps=s=>Xn(
+t.length;i++)t[i]=e.charCodeAt(i);return t}function St(s){return s.length/4*3-(s.endsWith("==")?2:s.endsWith("=")?1:0)}var Ps=s=>Xn(
 s.payload),Re=s=>(pa??=new(ue(globalThis.TextDecoder,"TextDecoder","add a polyfill")),pa.decode(Ps(s))),h=s=>Number(s??0),
-u=s=>h(s?.seq_id),A=(s="")=>s.split("#",1)[0]||s;function zt(s){let[e="",t=""]=/\.(\d+)/.exec(s)??[];return BigInt(Date.
+u=s=>h(s?.seq_id),A=(s="")=>s.split("#",1)[0]||s;function Kt(s){let[e="",t=""]=/\.(\d+)/.exec(s)??[];return BigInt(Date.
 parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var R=s=>s?Date.parse(s):0;function z(s,e){for(let t=0,
 i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(t)-e.codePointAt(t);return s.
 length-e.length}var Je="tidemark.tags",Fi=16,ht="@all",Ni=s=>"@"+s,ce=s=>"thread/"+s,ga=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Pe=(s="")=>ga(
-/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function Kt(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=ga(
+/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function Jt(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=ga(
 t);return r&&X(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function Zn(s){if(s.length>Fi||new Set(s).size<s.length)
 return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||X(e).length>
 128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!Pe(e))return"mus\
-t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!Kt(e)||s.length>1))return"must have a reaction alone, with \
+t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!Jt(e)||s.length>1))return"must have a reaction alone, with \
 a SeqId and a key of 1 to 64 bytes"}return s.filter(Pe).length>1?"must name at most one thread":void 0}function eo(s){let e=s?.[Je];
 return e?e.split(`
-`):[]}function Z(s){if(!s||s.source||s.revises)return[];let e=h(s.thread_seq_id),t=eo(e?Jt(s.attributes,e):s.attributes);
-return t.length===0||Zn(t)?[]:t}function Jt(s,e){let t=/^(thread|react|unreact)\/\d+/,i=Z({attributes:s}).map(r=>r.replace(
+`):[]}function Z(s){if(!s||s.source||s.revises)return[];let e=h(s.thread_seq_id),t=eo(e?Qt(s.attributes,e):s.attributes);
+return t.length===0||Zn(t)?[]:t}function Qt(s,e){let t=/^(thread|react|unreact)\/\d+/,i=Z({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ce(e)),{...s,[Je]:i.join(`
-`)}}var E=s=>Pe(Z(s).find(Pe)),B=s=>Kt(Z(s)[0]),Qe=s=>B(s)?.target??E(s),mt=(s,e)=>Z(s).some(t=>t===ht||t===Ni(e));var Cs="REVISION_CONFLICT",Q="DIVERGED",Qt="PARTICIPANTS_CHANGED",ft="INHERITED",ke=s=>!s.reason&&(s.state==="queued"||s.
-state==="unknown"),Ye=s=>s.kind==="append"||s.kind==="edit",Yt=s=>!!s.restored&&Ye(s)&&ke(s),Bi=s=>s.kind==="append"&&!B(
+`)}}var E=s=>Pe(Z(s).find(Pe)),B=s=>Jt(Z(s)[0]),Qe=s=>B(s)?.target??E(s),mt=(s,e)=>Z(s).some(t=>t===ht||t===Ni(e));var Cs="REVISION_CONFLICT",Q="DIVERGED",Yt="PARTICIPANTS_CHANGED",ft="INHERITED",ke=s=>!s.reason&&(s.state==="queued"||s.
+state==="unknown"),Ye=s=>s.kind==="append"||s.kind==="edit",Xt=s=>!!s.restored&&Ye(s)&&ke(s),Bi=s=>s.kind==="append"&&!B(
 s);var k={Background:0,Followed:1,OnScreen:2},M={NoDoubt:0,Suspected:1,Restored:2},Hi="tidemark.lifetime",As=100*365*86400,
-ba=(s="")=>/^[1-9]\d*$/.test(s)&&Number(s)<=As?Number(s):0;function re(s){return 1e3*ba(s.attributes?.[Hi])}var Xt=s=>ba(
+ba=(s="")=>/^[1-9]\d*$/.test(s)&&Number(s)<=As?Number(s):0;function re(s){return 1e3*ba(s.attributes?.[Hi])}var Zt=s=>ba(
 s.attributes?.["tidemark.timer"]),W=s=>Math.max(s.floor,(s.expired??0)+1),Wi=["everything","mentions","named-mentions","\
 nothing"],Ds=s=>!/^(inbox\/|settings\/|_)/.test(s),va=["newest","attributes","role","left","joinedMillis","hidden","hidd\
 enAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt","lostAfterMillis","b\
@@ -40,7 +40,7 @@ ytes","pruned","muted","mutedUntilMillis","pinned","markedUnread","dialogAttribu
 adMentions","nextMention","unsentTags","selections","expired","expiredMillis","collapsedThreads","unreadReplies","unread\
 Threads","threads","mainLine","mainOnly","unsentRead","unsentFollows","revived","hiddenTo","direct","newestBlocked","not\
 ificationLevel","timerSeconds","timers","blanks","blankMillis","unsummed","termless","channel","quietReactions","reactio\
-nKeys","reactionsPerUser","quietRun"],St="tidemark.silent";function xe(s,e=0){return{id:s,priority:k.Background,intervals:[],
+nKeys","reactionsPerUser","quietRun"],Rt="tidemark.silent";function xe(s,e=0){return{id:s,priority:k.Background,intervals:[],
 floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,counted:e,stale:!1,consumed:e,activityMillis:0,
 doubt:M.NoDoubt,listed:!1,fromNow:!1}}function y(s,e,t){if(!s)throw new x("INVALID_ARGUMENT",`${e} ${t}`)}function Ce(s,e,t){y(typeof e=="string"&&!/\p{Cs}/u.
 test(e),s,"must be valid Unicode"),y(X(e).length<=t,s,`must have at most ${t} bytes`)}function $i(s,e,t){y(/^\P{Cc}+$/u.
@@ -50,14 +50,14 @@ s));function G(s,e){y(Number.isSafeInteger(e)&&e>=0,s,"must be a whole number, a
 r",s,255),y(!/#|^_|^role:/.test(s),"user",'must not contain "#", or begin with "_" or "role:"')}function wa({user:s,device:e,
 maxBehind:t=0,maxStoreBytes:i=0}){Gi(s),$i("device",e,64),$i("user#device",`${s}#${e}`,255),G("maxBehind",t),G("maxStore\
 Bytes",i)}function ka(s){let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;
-He(i),$i("message_id",t,255),Ce("type",n??"",255),y(Ot(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
+He(i),$i("message_id",t,255),Ce("type",n??"",255),y(St(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
 entries(a??{}).flat();for(let j of[...c,c.join("")])Ce("attributes",j,4096);y(a?.[""]===void 0,"attributes","must not ha\
-ve an empty key"),Rt("tags",eo(a));let m=e==="append"&&a?.[St]!==void 0;y(m||!B(s),"tags","has a reaction, which must be\
+ve an empty key"),Pt("tags",eo(a));let m=e==="append"&&a?.[Rt]!==void 0;y(m||!B(s),"tags","has a reaction, which must be\
  a silent append"),y(!d||to(d),"client_time","must be in RFC 3339"),G("target",r);let b=e==="edit"||e==="recall",v=b?r>0:
 (e==="append"||e==="leave")&&r===0;y(v,"kind","must be append or leave without a target, or edit or recall with one");let _=s.
 timerSeconds??0;y(_!==s.timerSeconds||Bi(s),"timerSeconds","goes with an append that is no reaction"),G("timerSeconds",_),
 y(_<=As,"timerSeconds","must be at most "+As),l!==void 0&&(y(b,"expectedRevision","goes with an edit or a recall only"),
-G("expectedRevision",l))}function Rt(s,e){let t=Zn(e);y(!t,s,t??"")}function xa(s,e,t){He(s),Ce("type",e,255),y(Ot(t)<=16384,
+G("expectedRevision",l))}function Pt(s,e){let t=Zn(e);y(!t,s,t??"")}function xa(s,e,t){He(s),Ce("type",e,255),y(St(t)<=16384,
 "payload","must have at most 16 KiB")}var Ta={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
 AppendRequest",ack:"AckRequest",sync:"SyncRequest",revise:"ReviseRequest",read:"ReadRequest",verify:"VerifyRequest",list_cursors:"\
 ListCursorsRequest",signal:"SignalRequest",watch:"Watch",set_participants:"SetParticipantsRequest",list_participants:"Li\
@@ -121,7 +121,7 @@ y(typeof a=="string",n,`is no field of ${s}`),o!==null&&Es(`${s}.${n}`,a,o)}else
 e.split("|").includes(i));y(n&&typeof i!="bigint",s,"must be of the type "+e),typeof i=="string"&&Ce(s,i,io)}}function ro(s){
 let e=so("request",s).filter(([,t])=>t!==null).map(([t])=>t);for(let t of e)y(!/^(hello|frames|report|history|after)$/.test(
 t),t,"is the device's to send");Es("request","DeviceFrame",s),y(e.filter(t=>!/^(id$|accept)/.test(t)).length===1,"reques\
-t","must have exactly one call"),y(X(JSON.stringify(s)).length<=io,"request","must have less than 512 KiB of JSON")}var Zt={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Ae="a",qs="b",Is=s=>"t"+s,We=(s,e)=>`m${s}${Us(e)}`,pt=(s,e)=>`s${s}${Us(e)}`,js=(s,e)=>`i${s}${Us(e)}`,zi=s=>"p"+
+t","must have exactly one call"),y(X(JSON.stringify(s)).length<=io,"request","must have less than 512 KiB of JSON")}var ei={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Ae="a",qs="b",Is=s=>"t"+s,We=(s,e)=>`m${s}${Us(e)}`,pt=(s,e)=>`s${s}${Us(e)}`,js=(s,e)=>`i${s}${Us(e)}`,zi=s=>"p"+
 s,no=s=>"o"+Us(s),Us=s=>s.toString(16).padStart(16,"0");async function ne(s,e,t){return(await s.scan(e,t)).map(([i,r])=>{
 try{let n=JSON.parse(r);if(n?.constructor!==Object)throw new TypeError("no object");return n}catch(n){throw gt(`the reco\
 rd ${JSON.stringify(i)} cannot be read`,n)}})}function gt(s,e){return new x("CORRUPT","the local store is damaged: "+s,{
@@ -129,14 +129,14 @@ cause:e})}var Fs=()=>new x("NEWER","the local store was written by a newer versi
 s,Ae,Ae),n=r??{layout:t.length,reader:e,history:""},o=()=>({deletes:[],puts:new Map([[Ae,JSON.stringify(n)]])});if(r||await s.
 commit(o()),i?A(n.reader)!==A(e):n.reader!==e)throw new x("OTHER_ACCOUNT","the local store belongs to another account: "+
 n.reader);if(!(n.layout>=0&&n.layout<=t.length))throw Fs();for(let a of t.slice(n.layout)){n.layout++;let d=o();await a(
-s,d),await s.commit(d)}return n}var ei=s=>s.commit({deletes:[["","\uFFFF"]],puts:new Map}),Vi=class{#e=new Map;#t=[];async scan(e,t){
+s,d),await s.commit(d)}return n}var ti=s=>s.commit({deletes:[["","\uFFFF"]],puts:new Map}),Vi=class{#e=new Map;#t=[];async scan(e,t){
 return this.#t.slice(this.#i(e),this.#i(t+"\0")).map(i=>[i,this.#e.get(i)])}async commit(e){for(let[t,i]of e.deletes){let r=this.#i(
 t);for(let n of this.#t.splice(r,this.#i(i+"\0")-r))this.#e.delete(n)}for(let[t,i]of e.puts)this.#e.has(t)||this.#t.splice(
 this.#i(t),0,t),this.#e.set(t,i)}#i(e){let t=0;for(let i=this.#t.length;t<i;){let r=t+i>>>1;this.#t[r]<e?t=r+1:i=r}return t}},
 Ns=s=>`${s?.cluster_id??""}/${s?.epoch??0}`;function Bs({history:s}){let[,e,t]=/^(.+)\/(\d+)$/s.exec(s)??[];return e?{cluster_id:e,
-epoch:Number(t)}:void 0}var ti=class{#e;#t=new Map;note(e,t){if(e==="watch"&&(this.#e=t),e!=="follow"&&e!=="followAgain"&&e!=="forget")return;let[
+epoch:Number(t)}:void 0}var ii=class{#e;#t=new Map;note(e,t){if(e==="watch"&&(this.#e=t),e!=="follow"&&e!=="followAgain"&&e!=="forget")return;let[
 i,r=k.Background]=t;r===k.Background?this.#t.delete(i):this.#t.set(i,r)}repeat(e){let t=[...this.#t].map(i=>e.run("follo\
-wAgain",...i));this.#e&&t.push(e.run("watch",...this.#e));for(let i of t)i.catch(()=>{})}};var ic=()=>new x("SUSPENDED","the device is suspended"),ii=class{constructor(e,t,i){this.open=t;this.store=i;this.#s=e}open;store;#e=new Set;#t=new Map;#i=new ti;#s;#r=Zt;#n=!1;#o;#a=!1;#d=!1;suspending;#l;get clockOffset(){
+wAgain",...i));this.#e&&t.push(e.run("watch",...this.#e));for(let i of t)i.catch(()=>{})}};var ic=()=>new x("SUSPENDED","the device is suspended"),si=class{constructor(e,t,i){this.open=t;this.store=i;this.#s=e}open;store;#e=new Set;#t=new Map;#i=new ii;#s;#r=ei;#n=!1;#o;#a=!1;#d=!1;suspending;#l;get clockOffset(){
 return(this.#s??this.#r).clockOffset}get#h(){return this.#r.suspended?ic():ye()}async run(e,...t){for(;this.#l;)await this.#l;
 if(e==="logout"){if(this.#a||!this.#s)return this.#b(()=>this.#f());this.#d=!0}if(this.#s){let i=await this.#s.run(e,...t);
 return this.#i.note(e,t),i}if(e!=="setOnline"||!this.#r.suspended)throw this.#h;this.#o=!!t[0]}observe(e,t,i){let r={query:e,
@@ -151,7 +151,7 @@ async i=>{throw await this.#c(!1),i});this.#s=t,e===t.offline&&t.run("setOnline"
 forEach((i,r)=>t.consume(r,i));for(let i of this.#e)this.#p(i,ut)})}async#m(e){let{phase:t,error:i}=this.#s?.status??this.#r;
 if(this.#d)throw ye();if(t==="failed")throw await this.#c(e),new x(i.reason,i.message)}async#c(e){e===this.#a&&(this.#a=
 !0,await(e?this.store?.reacquire?.():this.store?.release?.()),this.#a=!e)}async#f(){if(await this.#c(!0),this.#s)return this.#s.
-run("logout");await(this.store?ei(this.store):(await this.open(!0)).run("logout")),this.#y()}#y(){this.#d=!0,this.#g({phase:"\
+run("logout");await(this.store?ti(this.store):(await this.open(!0)).run("logout")),this.#y()}#y(){this.#d=!0,this.#g({phase:"\
 failed",error:Be(ye()),suspended:!1})}#g(e){this.#r={...this.#r,...e};for(let t of this.#e)this.#p(t)}#p(e,t){let i=this.#s,
 {query:r,refused:n=t}=e,o=d=>{this.#s===i&&this.#e.has(e)&&e.observer(d)},a=d=>{this.#s===i&&queueMicrotask(()=>this.#e.
 delete(e)&&n(d))};if(e.detach=i?.observe(r,o,n&&a),!i){if(r.of==="synced")return a(this.#h);r.of==="status"&&queueMicrotask(
@@ -163,9 +163,9 @@ set(t,setTimeout(()=>this.stop(e,t),Sa)),this.#e.set(e,i)}stop(e,t){let i=this.#
 t)),i.delete(t),i.size===0&&this.#e.delete(e),this.changed(e))}clear(){for(let[e,t]of this.#e)for(let i of t.keys())this.
 stop(e,i)}},Ws=class{#e=new Map;next(e,t){let i=Date.now();for(let[r,n]of this.#e)(i<n||i>=n+Sa)&&this.reset(r);if(!t)return this.#e.
 delete(e)?ao:void 0;if(!(i<(this.#e.get(e)??-1/0)+Oa))return this.#e.set(e,i),oo}reset(e){this.#e.delete(e)}};function Te(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
-r}function si(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var ri=s=>!s.source&&!!s.revises,De=s=>!s.revises&&
-!s.silent,Pt=(s,e)=>!!s.threads&&E(e)>0,Ct=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,At=(s,e)=>!B(
-e)&&(!s.tag||Z(e).includes(s.tag))&&!(s.withoutReplies&&E(e)),$s=(s,e)=>e.kind!=="append"||At(s,e);var lo=3e3,sc=5e3,co=1e4,rc=3e4,nc=4,oc=8192,ac=32,dc=4,lc=6e4,Gs=class{factor=1;#e=0;allows(e,t=0){return this.factor*(e+
+r}function ri(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var ni=s=>!s.source&&!!s.revises,De=s=>!s.revises&&
+!s.silent,Ct=(s,e)=>!!s.threads&&E(e)>0,At=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,Dt=(s,e)=>!B(
+e)&&(!s.tag||Z(e).includes(s.tag))&&!(s.withoutReplies&&E(e)),$s=(s,e)=>e.kind!=="append"||Dt(s,e);var lo=3e3,sc=5e3,co=1e4,rc=3e4,nc=4,oc=8192,ac=32,dc=4,lc=6e4,Gs=class{factor=1;#e=0;allows(e,t=0){return this.factor*(e+
 (t>oc?t/nc:0))}ranOut(){this.factor=Math.min(2*this.factor,ac),this.#e=Date.now()}waited(e){let t=e<lo;t&&Math.abs(Date.
 now()-this.#e)<lc||(t&&(this.factor=Math.max(this.factor/2,1)),this.#e=Date.now())}},Vs=class{constructor(e,t){this.patience=
 e;this.watched=t;this.#d()}patience;watched;#e=new Map;#t=0;#i=0;#s;#r=!1;#n="waiting";#o=Date.now();#a;sent(e){if(e.ping)
@@ -177,12 +177,12 @@ this.#n="idle",clearTimeout(this.#a)}#d(){if(this.#n="waiting",this.#o=Date.now(
 if(this.#n==="pinged")return;this.#n==="idle"&&(this.#o=Date.now());let e=this.#n==="suspicious"?sc+2*(this.#s??0):co;this.#n=
 "pinged",this.#m(this.watched.pongTime()??e)}#m(e){let t=[...this.#e.values()].reduce((o,a)=>o+a,this.#t+this.#i),i=this.
 patience.allows(e,t),r=Date.now()+i,n=()=>{this.patience.ranOut(),this.watched.silent()};if(i===0)return n();this.#c(i,()=>Date.
-now()>r+1e3?this.#c(1e3,n):n())}#c(e,t){clearTimeout(this.#a),this.#a=setTimeout(t,e)}};var ni="NOT_ATTEMPTED";function q(s){return!s||s.title===ni?!0:s.retry_after_millis!==void 0||(s.status??0)>=500||s.status===
-401}var Le=s=>s?.title==="UPGRADE_INCOMPLETE"||s?.status===501,Dt=s=>!!s&&q(s)&&(s.retry_after_millis===void 0||s.title===
+now()>r+1e3?this.#c(1e3,n):n())}#c(e,t){clearTimeout(this.#a),this.#a=setTimeout(t,e)}};var oi="NOT_ATTEMPTED";function q(s){return!s||s.title===oi?!0:s.retry_after_millis!==void 0||(s.status??0)>=500||s.status===
+401}var Le=s=>s?.title==="UPGRADE_INCOMPLETE"||s?.status===501,Lt=s=>!!s&&q(s)&&(s.retry_after_millis===void 0||s.title===
 "OUTCOME_UNKNOWN");function Ra(s,e){let t=[s].flat(),i=o=>/^(https|wss):/.test(o),r=Math.floor(Math.random()*t.length),n;return o=>{let a=t[r++%
 t.length].replace(/\/$/,""),d=n&&(i(n)||!i(a))?n:a;return n=void 0,e(d,{frame(l){n=l.goodbye?.metadata?.elsewhere??n,o.frame(
-l)},closed:l=>o.closed(l)})}}var zs=new WeakMap,Lt=class extends x{constructor(){super("OFFLINE","the stream has to be o\
-pened again")}};var Et=class extends x{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}problem},cc=3e5,Ks=8,uc=8,
+l)},closed:l=>o.closed(l)})}}var zs=new WeakMap,Et=class extends x{constructor(){super("OFFLINE","the stream has to be o\
+pened again")}};var qt=class extends x{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}problem},cc=3e5,Ks=8,uc=8,
 Pa=2**40,Js=class{constructor(e,t,i){this.options=e;this.owner=t;this.#a=new Vs(i,{probe:()=>this.probe(),pongTime:()=>this.#r?.
 pongTime,silent:()=>this.end(ie("the gateway is silent"))}),this.#y().catch(r=>this.end(r))}options;owner;#e=new Set;#t=new Map;#i=[];#s=[];#r;#n=!1;#o=Pa;#a;#d=[];#l=0;#h=0;#m=0;#c;#f;welcome={};welcomed=!1;upgraded=!1;async#y(){
 let{user:e,device:t,appVersion:i,dial:r}=this.options,n=await this.options.token?.();if(this.#n)return;this.#r=r({frame:a=>this.#u(
@@ -190,7 +190,7 @@ a),closed:a=>this.end(a)});let o={user:e,device:t,token:n,app_version:i};zs.set(
 owner.upgraded()}),this.#b({hello:o},a=>{if(!a.welcome)return this.end(ie("the gateway has sent no welcome"));this.welcome=
 a.welcome,this.welcomed=!0,this.#s=[];for(let d=0;d<Ks;d++)this.#g(d);this.owner.welcomed(),this.#k(Math.max(a.welcome.heartbeat_millis??
 0,100)),this.#_(a.welcome)})}get dialled(){return!!this.#r}get alive(){return!this.#n}end(e){if(!this.#n){this.#n=!0,this.#e.
-forEach(t=>clearTimeout(t)),this.#a.stop(),this.#r?.close();for(let t of this.#i.splice(0))t.reject(e instanceof Lt?e:ie());
+forEach(t=>clearTimeout(t)),this.#a.stop(),this.#r?.close();for(let t of this.#i.splice(0))t.reject(e instanceof Et?e:ie());
 this.owner.ended(K(e,"OFFLINE"))}}send(e){this.#n||(this.#h=Date.now(),e.append&&!this.welcomed&&this.#s.push(e),this.#a.
 sent(e),this.#r.send(e))}call(e){return new Promise((t,i)=>{if(this.#n)throw ie();let r=this.#i.push({request:e,resolve:t,
 reject:i})-1;r<Ks&&this.welcomed&&this.#g(r)})}#g(e){let t=this.#i[e];t&&this.#b(t.request,i=>{this.#i.splice(this.#i.indexOf(
@@ -199,11 +199,11 @@ this.#b({watch:{...e,merge_receipts:this.welcome.merges_receipts||void 0}},({pro
 ()=>this.#p());this.owner.watched(e,t),this.#f!==e?this.#p():this.#f=void 0})}probe(){if(!this.welcomed)return;let e=Date.
 now();this.#d.push(this.#b({ping:{}},({pong:t={}})=>this.#x(e,t))),this.#d.length>uc&&this.#t.delete(this.#d.shift())}#u(e){
 if(this.#n||(this.#a.heard(e),this.#l=Date.now(),e.coming_bytes))return;if(((e.problem??e.report_failed?.problem)?.status??
-0)>=500&&(this.#m=0),e.goodbye){for(let{id:r}of this.#s)this.owner.frame({id:r,problem:{title:ni}});return this.#M(e.goodbye)}
+0)>=500&&(this.#m=0),e.goodbye){for(let{id:r}of this.#s)this.owner.frame({id:r,problem:{title:oi}});return this.#M(e.goodbye)}
 let t=h(e.id);if(t<Pa)return this.owner.frame(e);let i=this.#t.get(t);this.#t.delete(t),i?.(e)}#b(e,t){let i=++this.#o;return this.#t.
 set(i,t),this.send({...e,id:String(i)}),i}#w(e,t){if(this.#n)return;let i=setTimeout(()=>this.#e.delete(i)&&t(),Math.min(
 e,2**31-1));this.#e.add(i)}#M(e){let t=this.welcomed&&e.title==="INVALID_ARGUMENT"?this.#i.splice(0,Ks):[];for(let i of t)
-i.reject(new Et(e));this.end(new Et(t.length>0?{...e,retry_after_millis:0}:e))}#k(e){let t=Date.now(),i=t-Math.min(this.#l,
+i.reject(new qt(e));this.end(new qt(t.length>0?{...e,retry_after_millis:0}:e))}#k(e){let t=Date.now(),i=t-Math.min(this.#l,
 this.#h),r=this.upgraded&&t-this.#m<cc&&i>=0&&i<e,n=t+e-(r?i:0);r||this.probe(),this.#w(n-t,()=>{Date.now()>n+e+co?this.
 end(ie("the device has slept")):this.#k(e)})}#x(e,t){let i=Math.abs(Date.now()-e)/2;this.#a.measured(2*i);let r=this.#r.
 clockStep??1,n=Math.round(h(t.clock_millis)+r/2-e-i),o=Math.ceil(i+r/2)+1,a=this.#c,d=a&&Math.abs(n-a.clockOffset)>o+a.clockError;
@@ -214,11 +214,11 @@ max(i,100),()=>n().catch(()=>r()))}};var hc=1e3,Ca=3e4,Qs=class{constructor(e,t)
 "online",()=>this.#d(!0),{signal:i}),globalThis.addEventListener?.("offline",()=>this.#d(!1),{signal:i});let r=()=>document.
 hidden?t.suspending():this.#l();globalThis.document?.addEventListener("visibilitychange",r,{signal:i});let n={signal:i,capture:!0};
 globalThis.document?.addEventListener("freeze",()=>t.suspending(),n),globalThis.addEventListener?.("pagehide",()=>t.suspending(),
-n),this.wanted=!e.offline}options;subscriber;status=Zt;#e;#t;#i=0;#s;#r=new Gs;#n;wanted;#o=!1;#a=new AbortController;begin(e){
+n),this.wanted=!e.offline}options;subscriber;status=ei;#e;#t;#i=0;#s;#r=new Gs;#n;wanted;#o=!1;#a=new AbortController;begin(e){
 this.#n=e,this.status.phase!=="stopped"&&this.setOnline(this.wanted)}setOnline(e){this.wanted=e,this.#h(e?"connecting":"\
 offline")}fail(e){this.#a.abort(),this.#h("failed",e)}watch(e){this.#s=e,this.status.phase==="online"&&this.#e.watch(e)}async call(e){
 if(this.status.phase!=="online")throw ie();if(e.search&&this.#e.welcomed&&!this.#e.welcome.searches)throw new x("UNSUPPO\
-RTED","the gateway does not search: start it with --search");return this.#e.call(e).catch(t=>t instanceof Lt?this.call(e):
+RTED","the gateway does not search: start it with --search");return this.#e.call(e).catch(t=>t instanceof Et?this.call(e):
 Promise.reject(t))}async search(e){let{search:t,problem:i}=await this.call({search:e});if(!t)throw Os(i);return t}hurry(){
 this.status.phase==="connecting"&&!this.#e&&this.#h("connecting")}#d(e){this.wanted&&this.status.phase!=="stopped"&&this.#h(
 e?"connecting":"offline")}#l(){this.status.phase==="online"?this.#e.probe():this.hurry()}#h(e,t){if(this.status.phase!==
@@ -229,9 +229,9 @@ options.token()}catch(r){throw r instanceof ct&&queueMicrotask(()=>i.end(r)),r}}
 token&&t},{upgraded:()=>this.subscriber.connected(i),welcomed:()=>{this.#c({phase:"online",error:void 0,clusterAvailable:!0,
 receiptsOnScreen:i.upgraded}),i.upgraded||this.subscriber.connected(i),this.#s&&i.watch(this.#s)},frame:r=>this.subscriber.
 frame(r),watched:(r,n)=>this.subscriber.watched(r,n),pong:(r,n)=>{this.#c({clusterAvailable:r}),n&&this.subscriber.measured(
-n)},ended:r=>{if(this.#e=this.#s=void 0,(i.welcomed||i.upgraded)&&this.subscriber.disconnected(),r instanceof Lt&&i.welcomed)
-return this.#f();i.welcomed||(this.#o||=i.dialled&&!(r instanceof Et)),Date.now()-e>Ca&&(this.#i=0),this.#y(r)}},this.#r);
-this.#e=i}#y(e){if(e instanceof ct)return this.#m("stopped",e);let t=e instanceof Et?e.problem:void 0;if(t?.title==="REP\
+n)},ended:r=>{if(this.#e=this.#s=void 0,(i.welcomed||i.upgraded)&&this.subscriber.disconnected(),r instanceof Et&&i.welcomed)
+return this.#f();i.welcomed||(this.#o||=i.dialled&&!(r instanceof qt)),Date.now()-e>Ca&&(this.#i=0),this.#y(r)}},this.#r);
+this.#e=i}#y(e){if(e instanceof ct)return this.#m("stopped",e);let t=e instanceof qt?e.problem:void 0;if(t?.title==="REP\
 LACED"&&this.#o)this.#o=!1;else if(!q(t)||t?.status===401&&!this.options.token)return this.#m("stopped",e);let i=Math.random()*
 Math.min(hc*2**this.#i++,Ca);this.#m("connecting",e),this.#t=setTimeout(()=>this.#f(),t?.retry_after_millis??i)}};var p=(s,e=Number.MAX_SAFE_INTEGER)=>({first:s,last:e}),P=s=>p(s,s);function w(s,e){for(let t=0,i=s.length;t<i;){let r=t+
 i>>>1,n=s[r];if(n.last<e)t=r+1;else if(n.first>e)i=r;else return n}}function uo(s,e){return e.last<e.first||(w(s,e.first)?.
@@ -249,7 +249,7 @@ r,n]of this.handlers)!e.startsWith(r)||t>=i||this.#e.has(e)||(this.#e.add(e),thi
 let[i,r,n]=await this.access.look(async o=>{let a=o.timeline(e)??xe(e),d=Math.min(Math.max(a.consumed,W(a)-1)+fc,a.complete);
 return[a.consumed,d,await o.messages(e,p(a.consumed+1,d))]});for(let o of n)for(;!this.access.ended()&&!await pc(t,o);)await new Promise(
 a=>setTimeout(a,1e3));await this.access.write((o,a)=>(this.#e.delete(e),o.markConsumed(a,e,i,r)))}};async function pc(s,e){
-try{return await s(he(e)),!0}catch{return!1}}var oi=class{constructor(e,t,i){this.field=e;this.limit=t;this.unit=i}field;limit;unit;#e=new Map;#t=new Map;all=new Set;check(e,t){
+try{return await s(he(e)),!0}catch{return!1}}var ai=class{constructor(e,t,i){this.field=e;this.limit=t;this.unit=i}field;limit;unit;#e=new Map;#t=new Map;all=new Set;check(e,t){
 let i=new Set(this.of(e).filter(o=>this.#t.get(o)===1)),r=new Set(t.filter(o=>i.has(o)||!this.all.has(o))),n=this.all.size-
 i.size+r.size;y(n<=this.limit,this.field,`would have ${n} ${this.unit} on this device; limit is ${this.limit}`)}set(e,t){
 this.#i(e,-1),t.length>0?this.#e.set(e,[...new Set(t)]):this.#e.delete(e),this.#i(e,1)}#i(e,t){for(let i of this.of(e)){
@@ -286,8 +286,8 @@ o)}).replace(/\uFFFD$/,""))}return r}#t(e){for(let t of this.#e.keys())t.startsW
 e),i=/^(\d+) (\d+) /.exec(String.fromCharCode(...t.subarray(0,32))),r=e.timelines?.[0];if(!i||!r)return;let n=La(r,Number(
 i[1]),e.sender),o=this.#e.get(n)??new Uint8Array,a=t.subarray(i[0].length),d=Number(i[2]),l=d+a.length;if(d>o.length||l<=
 o.length||l>bc)return;let c=new Uint8Array(l);c.set(a,d),c.set(o),this.#e.delete(n),this.#e.set(n,c),this.#e.size>gc&&this.#e.
-delete(this.#e.keys().next().value),this.changed(r)}};var vc=1024,Ea=32,ir=s=>/^(presence|typing|receipts|shown)$/.test(s.of),yc=JSON.stringify({presence:[],receipts:[]}),ai=class{constructor(e,t){
-this.user=e;this.source=t}user;source;shown=new oi("the screen",Ea,"conversations");#e=new oi("presence",vc,"users");#t=new oi(
+delete(this.#e.keys().next().value),this.changed(r)}};var vc=1024,Ea=32,ir=s=>/^(presence|typing|receipts|shown)$/.test(s.of),yc=JSON.stringify({presence:[],receipts:[]}),di=class{constructor(e,t){
+this.user=e;this.source=t}user;source;shown=new ai("the screen",Ea,"conversations");#e=new ai("presence",vc,"users");#t=new ai(
 "receipts",Ea,"timelines");#i=new Set;#s=new Set;#r=new Map;#n=new Hs(e=>this.#p(t=>t.of==="typing"&&t.timeline===e));#o=new er(
 e=>this.#p(t=>t.of==="receipts"&&t.timeline===e));#a=new tr(e=>this.source.overlayChanged?.(e));#d;#l=!1;observe(e,t){let i={
 query:e,observer:t},r=e.of==="presence"?[]:[e.timeline];return this.#c(i,e.of==="presence"?e.users:[],e.of==="receipts"?
@@ -315,17 +315,17 @@ wish=JSON.stringify(n),t.watched=t.watched.filter(o=>r.includes(o));for(let o of
 includes(o))&&a.list(this.source.call)}}#g(e){return e.filter(t=>this.#r.has(t)).map(t=>[t,this.#r.get(t)])}#p(e){for(let t of this.#s)
 !t.due&&e(t.query)&&this.#u(t)}#u(e){e.due=!0,queueMicrotask(()=>{if(e.due=!1,!this.#s.has(e))return;let t=this.#b(e.query),
 i=e.told;e.told=JSON.stringify([t]),e.told!==i&&e.observer(t)})}#b(e){return e.of==="presence"?Object.fromEntries(this.#g(
-e.users)):e.of==="typing"?this.#n.of(e.timeline):e.of==="receipts"?this.#o.of(e.timeline).byUser():void 0}};var di=class{beneath=new Map;#e=new Map;follow(e,t,i){let r=this.#e.get(t)??new Map;i===k.Background?r.delete(e):r.set(e,
+e.users)):e.of==="typing"?this.#n.of(e.timeline):e.of==="receipts"?this.#o.of(e.timeline).byUser():void 0}};var li=class{beneath=new Map;#e=new Map;follow(e,t,i){let r=this.#e.get(t)??new Map;i===k.Background?r.delete(e):r.set(e,
 i),r.size>0?this.#e.set(t,r):this.#e.delete(t);let n=Math.max(k.Background,...r.values());return this.beneath.has(t)?(this.
 beneath.set(t,n),[t,k.OnScreen]):[t,n]}leave(e){let t=[...this.#e].filter(([,i])=>i.has(e));for(let[i,r]of t)r.size===1&&
 this.forget(i);return t.filter(([i])=>this.#e.has(i)).map(([i])=>this.follow(e,i,k.Background))}forget(e){this.#e.delete(
 e)}*review(e,t,i){for(let[r,n]of this.beneath)e.has(r)||(this.beneath.delete(r),n!==k.OnScreen&&t(r)===k.OnScreen&&(yield[
 r,n]));for(let r of e){let n=t(r),o=this.beneath.has(r);(n===void 0?o||!i:o&&n===k.OnScreen)||(this.beneath.set(r,n??k.Background),
-yield[r,k.OnScreen])}}};var ho="v",sr=class{constructor(e,t){this.disk=e;this.follow=t}disk;follow;priorities=new di;#e="{}";async load(){let[e={}]=await ne(
+yield[r,k.OnScreen])}}};var ho="v",sr=class{constructor(e,t){this.disk=e;this.follow=t}disk;follow;priorities=new li;#e="{}";async load(){let[e={}]=await ne(
 this.disk,ho,ho);this.#e=JSON.stringify(e),this.priorities.beneath=new Map(Object.entries(e))}async apply(e){for(let t of e)
 this.#t(),await this.follow(...t);this.#t(),this.disk.riders.size>0&&await this.disk.commit({deletes:[],puts:new Map})}#t(){
 let e=JSON.stringify(Object.fromEntries(this.priorities.beneath));e!==this.#e&&this.disk.riders.set(ho,e),this.#e=e}};function rr(s,e,t){return s.hidden||s.id==="settings/"+e?!1:!!(s.listed||s.left||s.role||s.announced>0)||t.has(s.id)}var wc=s=>s.
-unread>0||s.markedUnread&&!s.hidden;function qt(s){let e=s.filter(n=>n.listed&&wc(n)&&Ds(n.id)),t=e.filter(n=>!n.muted),
+unread>0||s.markedUnread&&!s.hidden;function It(s){let e=s.filter(n=>n.listed&&wc(n)&&Ds(n.id)),t=e.filter(n=>!n.muted),
 i=n=>n.reduce((o,a)=>o+a.unread,0),r={unread:i(e),badge:i(t),unreadDialogs:e.length,badgeDialogs:t.length};for(let{unreadMentions:n,
 muted:o}of e)n&&(r.mentions=(r.mentions??0)+n,o&&(r.mutedMentions=(r.mutedMentions??0)+n));return r}var nr=class{constructor(e){this.subject=e}subject;#e=new Set;add(e,t){let i={query:e,observer:t,due:!1};return this.#e.
 add(i),this.#t(i),()=>{this.#e.delete(i)}}take({events:e,changed:t,blocksChanged:i},r){let n=e.flatMap(o=>"operation"in o?
@@ -334,7 +334,7 @@ o.timeline):o.of==="timelines"?t.length>0||n.some(a=>!r.timeline(a)?.listed):o.o
 e(t.query)&&this.#t(t)}#t(e){if(e.due)return;e.due=!0;let t=i=>queueMicrotask(()=>this.#e.has(e)&&e.observer(i()));if(e.
 query.of==="status")return t(()=>(e.due=!1,this.subject.status()));this.subject.look(async i=>{e.due=!1;let r=this.#e.has(
 e)&&await this.#i(i,e.query);t(()=>r)}).catch(()=>e.due=!1)}async#i(e,t){if(t.of==="outbox")return e.outbox().map(he);if(t.
-of==="blocks")return e.blocks();if("totals"in t)return qt(e.timelines());if(t.of!=="window"){let a=new Set(e.outbox().map(
+of==="blocks")return e.blocks();if("totals"in t)return It(e.timelines());if(t.of!=="window"){let a=new Set(e.outbox().map(
 d=>d.timeline));return e.timelines().filter(d=>!e.isFeed(d.id)&&rr(d,this.subject.user,a)).map(qa)}let{timeline:i,messages:r,
 pending:n,...o}=await this.subject.view(t.timeline,t);return{...o,timeline:qa(i),messages:r.map(he),pending:n.map(he)}}};
 function qa(s){let e=s.newest&&he(s.newest);return e===s.newest?s:{...s,newest:e}}var or=class{#e=[];send(e,t,i){let r=this.#e.length>0;for(let n of t)this.#e.push([e,n]);r||(t.some(n=>n.open)?i.then(()=>this.
@@ -379,52 +379,52 @@ e.includes(r.user)?i.own=[...Ji(i.own,[r])].sort(z):this.ledger.emit({kind:"refu
 OUTDATED"}));this.#r(i.attempted)}}#d(){let e=(d,l)=>d.filter(c=>c.blocked===l),{unsent:t}=this.#e,{history:i}=this.ledger.
 account,r=[...e(t,!1),...e(t,!0)].slice(0,this.#i?1:Tc),[n,o]=[!0,!1].map(d=>e(r,d).map(l=>l.user)),a={user:this.ledger.
 config.user,block:n,unblock:o};this.#e.attempted=r.map(d=>d.user),this.#n(),this.link.ask("blocks",{update_blocks:a},({update_blocks:d,
-problem:l})=>{if(this.link.doubtOutcome(l),Dt(l)||(this.#e.attempted=void 0),this.#n(),!d&&q(l))return this.link.pauseOutbox(
+problem:l})=>{if(this.link.doubtOutcome(l),Lt(l)||(this.#e.attempted=void 0),this.#n(),!d&&q(l))return this.link.pauseOutbox(
 l);let c=this.#e;if(d)c.applied=h(d.applied_index),c.users.length===0&&(c.history=i),c.users=[...Ji(c.users,r)],c.own=[...Ji(
 c.own,r)].sort(z);else if(r.length>1){this.#i=!0;return}else this.ledger.emit({kind:"refused",timeline:this.ledger.settings,
 reason:l?.title??""});c.unsent=c.unsent.filter(m=>!r.some(({user:b,blocked:v})=>b===m.user&&v===m.blocked)),this.#i&&=c.
 unsent.length>0,this.#n()})}};function F(s,e){let t=Object.entries(s??{}).filter(([i,r])=>r!==void 0&&!e?.(i,r));return t.length>0?Object.fromEntries(
 t):void 0}var Qi={"named-mentions":"NOTIFICATION_LEVEL_NAMED_MENTIONS",nothing:"NOTIFICATION_LEVEL_NOTHING"},cr={muted:void 0,
 mutedUntilMillis:void 0,notificationLevel:void 0},fo=(s,e)=>s.muted===e.muted&&s.mutedUntilMillis===e.mutedUntilMillis&&
-s.notificationLevel===e.notificationLevel;function It(s,e){let t=typeof e.muted=="boolean"?e:s;return F({...s,muted:t?.muted,
+s.notificationLevel===e.notificationLevel;function jt(s,e){let t=typeof e.muted=="boolean"?e:s;return F({...s,muted:t?.muted,
 mutedUntilMillis:t?.mutedUntilMillis||void 0,notificationLevel:t?.notificationLevel&&Qi[t.notificationLevel]&&t.notificationLevel,
 pinned:e.pinned??s?.pinned,markedUnread:e.markedUnread??s?.markedUnread,attributes:F({...s?.attributes,...e.attributes})})}
 function Yi(s,e){let t={...s,attributes:F(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return fo(t,e)&&Object.assign(t,cr),
 t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),F(t)}function me(s={},e){
-if(!e)return s;let t=It(s,e),i=e.muted===void 0?s.timed:void 0;return F({...t,timed:i,attributes:F(t?.attributes,r=>e.attributes?.[r]===
+if(!e)return s;let t=jt(s,e),i=e.muted===void 0?s.timed:void 0;return F({...t,timed:i,attributes:F(t?.attributes,r=>e.attributes?.[r]===
 "")})??{}}function ur(s={},e){let t=me(s,e);return["muted","mutedUntilMillis","notificationLevel","pinned","markedUnread"].
-some(r=>(s[r]||0)!==(t[r]||0))||Object.keys(e.attributes??{}).some(r=>s.attributes?.[r]!==t.attributes?.[r])}var li=({payload:s})=>({
-muted:s===we("true")});var Xi=s=>s.forward?s.first:s.last,fe=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),ci=s=>s.summaries.length+s.tags.
+some(r=>(s[r]||0)!==(t[r]||0))||Object.keys(e.attributes??{}).some(r=>s.attributes?.[r]!==t.attributes?.[r])}var ci=({payload:s})=>({
+muted:s===we("true")});var Xi=s=>s.forward?s.first:s.last,fe=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),ui=s=>s.summaries.length+s.tags.
 size>0,Zi=()=>({pages:[],unrevised:[],fresh:fe(),asking:fe(),wished:fe(),countAt:0,reacted:0,sentMarks:new Map,replied:[],
 void:[],postponed:[],retryAt:0,toldTo:0,owedTo:0});function es(s,e=0){let t=ee(s,{}),i=T(t.gaps,p(e+1));s.selections=s.quietReactions&&
-!Xt(s)&&i.length>0?[{...t,gaps:i}]:void 0,s.views=Zi()}function Ze({views:s},e=p(1)){for(let t of[s.fresh,s.asking])t.summaries=
-T(t.summaries,e)}function ee(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>Ct(r,e))??{tag:t,withoutReplies:i,
+!Zt(s)&&i.length>0?[{...t,gaps:i}]:void 0,s.views=Zi()}function Ze({views:s},e=p(1)){for(let t of[s.fresh,s.asking])t.summaries=
+T(t.summaries,e)}function ee(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>At(r,e))??{tag:t,withoutReplies:i,
 gaps:[],fetchedMillis:0}}var hr=(s,e)=>w(ee(s,{}).gaps,e)??(s.threads&&w(ee(s,{withoutReplies:!0}).gaps,e));function Ee(s,e){
 s.selections&&=s.selections.map(t=>({...t,gaps:e(t)}))}function mr({views:s},e){for(let t of Z(e))for(let i of[s.fresh,s.
 asking])i.summaries=T(i.summaries,P(Qe(e))),i.tags.delete(t)}function bt({views:s}){for(let e of[s.fresh,s.asking])e.replies=
-[],e.tags.clear()}function ui({views:s}){s.fresh=fe(),s.asking=fe()}var hi=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
-0;function ts(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var mi=s=>s.threads?Math.max(s.threads.
-read,s.unsentRead??0):0,jt=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function Ut(s,e){s.unsentFollows=s.unsentFollows?.
+[],e.tags.clear()}function hi({views:s}){s.fresh=fe(),s.asking=fe()}var mi=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
+0;function ts(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var fi=s=>s.threads?Math.max(s.threads.
+read,s.unsentRead??0):0,Ut=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function Ft(s,e){s.unsentFollows=s.unsentFollows?.
 some(e)?s.unsentFollows.filter(e):void 0}var Na=({follows:s})=>e=>!s?.some(({root:t,following:i})=>t===e.root&&i===e.following),Ba=s=>F({settings:s.unsent,follows:s.
-unsentFollows,unreadFrom:s.rewound?s.read+1:void 0});function fi(s,e){for(let t of["attempted","found"]){let{settings:i,
+unsentFollows,unreadFrom:s.rewound?s.read+1:void 0});function pi(s,e){for(let t of["attempted","found"]){let{settings:i,
 follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(Na(e));s[t]=F({settings:Yi(i,e.settings??{}),follows:o.length>0?o:void 0,
-unreadFrom:e.unreadFrom?void 0:n})}}function is(s,e){s.unsent=Yi(s.unsent,e.settings??{}),Ut(s,Na(e)),!(!e.unreadFrom||!s.
-rewound)&&(s.rewound=void 0,s.stale=!0)}function pi(s,e){s.dialog={...s.dialog,[e]:(s.dialog?.[e]??0)+1}}var gi=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
+unreadFrom:e.unreadFrom?void 0:n})}}function is(s,e){s.unsent=Yi(s.unsent,e.settings??{}),Ft(s,Na(e)),!(!e.unreadFrom||!s.
+rewound)&&(s.rewound=void 0,s.stale=!0)}function gi(s,e){s.dialog={...s.dialog,[e]:(s.dialog?.[e]??0)+1}}var bi=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
 let i=atob(e??"");for(let r=0;r<t;r++)this.#e.push(i.charCodeAt(r)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
 16,e>>>8,e),this}u64(e=0n){let t=BigInt(e);return this.u32(Number(BigInt.asUintN(32,t>>32n))).u32(Number(BigInt.asUintN(
-32,t)))}text(e=""){let t=X(e);return this.u32(t.length).raw(t)}async hash(e){return we((await Vt(new Uint8Array(this.#e))).
-subarray(0,e))}},bi=s=>new gi(`tidemark timeline 1
-`).raw(X(s)).hash(16),vi=s=>new gi("").raw(X(s)).hash(18);async function et(s){if(s.revision)return s.revision.original_content_hash??
-"";if(s.withheld)return s.withheld.content_hash??"";let e=Object.entries(s.attributes??{}).sort(([i],[r])=>z(i,r)),t=new gi(
+32,t)))}text(e=""){let t=X(e);return this.u32(t.length).raw(t)}async hash(e){return we((await zt(new Uint8Array(this.#e))).
+subarray(0,e))}},vi=s=>new bi(`tidemark timeline 1
+`).raw(X(s)).hash(16),yi=s=>new bi("").raw(X(s)).hash(18);async function et(s){if(s.revision)return s.revision.original_content_hash??
+"";if(s.withheld)return s.withheld.content_hash??"";let e=Object.entries(s.attributes??{}).sort(([i],[r])=>z(i,r)),t=new bi(
 `tidemark content 1
-`).text(s.sender).text(s.type).u32(e.length);for(let[i,r]of e)t.text(i).text(r);return s.client_time?t.raw([1]).u64(zt(s.
-client_time)):t.raw([0]),t.raw(await Vt(Xn(s.payload))).hash(32)}async function _c(s,e){let{source:t,revises:i}=e;if(!t&&
-i?.compacted)return e.digest??"";let r=new gi(`tidemark ${t?"reference":i?"revision":"message"} 1
-`);return r.fixed(s,16).u64(e.seq_id).u64(e.server_time?zt(e.server_time):1n<<63n).text(e.message_id),t?r.text(t.timeline).
+`).text(s.sender).text(s.type).u32(e.length);for(let[i,r]of e)t.text(i).text(r);return s.client_time?t.raw([1]).u64(Kt(s.
+client_time)):t.raw([0]),t.raw(await zt(Xn(s.payload))).hash(32)}async function _c(s,e){let{source:t,revises:i}=e;if(!t&&
+i?.compacted)return e.digest??"";let r=new bi(`tidemark ${t?"reference":i?"revision":"message"} 1
+`);return r.fixed(s,16).u64(e.seq_id).u64(e.server_time?Kt(e.server_time):1n<<63n).text(e.message_id),t?r.text(t.timeline).
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await et(
-e),32).raw([0]),r.hash(16)}async function Ft(s,e){let t=await _c(s,e).catch(()=>"");return!!t&&t===e.digest}var vt=s=>R(s.expires_at),yi=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,pe=s=>!!s?.revision?.expired;async function fr(s){let{
+e),32).raw([0]),r.hash(16)}async function Nt(s,e){let t=await _c(s,e).catch(()=>"");return!!t&&t===e.digest}var vt=s=>R(s.expires_at),wi=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,pe=s=>!!s?.revision?.expired;async function fr(s){let{
 revision:e="0",seq_id:t="0"}=s.revision??{};return{...Te(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await et(
-s)}}}var wi=s=>pe(s)&&!s.revision.time,ss=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...h(t)>0&&{thread_seq_id:t}});var Mc=160,Oc=1024,go=(s,e)=>Math.floor(s[e].first/Oc),Ha=(s,e)=>js(s,go(e.intervals,0))+e.list,po=s=>[js(s,0),js(s,Number.
+s)}}}var ki=s=>pe(s)&&!s.revision.time,ss=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...h(t)>0&&{thread_seq_id:t}});var Mc=160,Oc=1024,go=(s,e)=>Math.floor(s[e].first/Oc),Ha=(s,e)=>js(s,go(e.intervals,0))+e.list,po=s=>[js(s,0),js(s,Number.
 MAX_SAFE_INTEGER)],Sc=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function Wa(s,e){
 s.intervals=e("stored",s.intervals),s.unsummed&&=e("unsummed",s.unsummed),s.selections&&=s.selections.map(t=>t.tag?t:{...t,
 gaps:e(t.withoutReplies?"main":"gaps",t.gaps)})}var pr=class{#e=new Map;async read(e,t){let i=await ne(e,...po(t.id));this.#e.
@@ -433,15 +433,15 @@ let i={...t,newest:void 0},r=new Map;Wa(i,(o,a)=>{let d=0;for(let l=1;l<a.length
 continue;let c={list:o,intervals:a.slice(d,l)};r.set(Ha(t.id,c),c),d=l}return a.slice(d)});let n=this.#e.get(t.id);for(let o of n?.
 keys()??[])r.has(o)||e.deletes.push([o,o]);if(this.#e.delete(t.id),r.size===0)return i;n||e.deletes.push(po(t.id));for(let[
 o,a]of r)Sc(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));return this.#e.set(t.id,r),{...i,shelved:!0}}forget(e,t){
-this.#e.delete(t)&&e.deletes.push(po(t))}};var ki={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},rs={...ki,subscribed:!1,probed:!1,hiddenAsked:!1,
+this.#e.delete(t)&&e.deletes.push(po(t))}};var yt={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},rs={...yt,subscribed:!1,probed:!1,hiddenAsked:!1,
 unaccounted:!1,movedBack:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function xi(s){let e=new Map(
 s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var Ti="broadcast",$e=-1/0;function _i(s,e){
 return Object.assign(xe(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...rs,
 expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:Zi(),brought:0,untold:[]})}var I=s=>s.doubt!==M.NoDoubt||s.fromNow||
-!!s.joinedMillis;function te(s){s.doubt||=M.Suspected}function yt(s,{first:e,last:t}){s.wanted=C(s.wanted,p(Math.max(e,W(
-s)),Math.min(t,s.complete)))}function wt(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(T,s.wanted)),s.wanted}
-var gr=s=>s.intervals.length>0||!!s.newest;function Ge(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function kt(s){
-s.newest=void 0,s.unseen=!0,s.stale=!0}var tt=(s,e=0)=>re(s)?e+re(s):void 0;function bo(s){s.markedUnread&&(s.unsent=It(
+!!s.joinedMillis;function te(s){s.doubt||=M.Suspected}function wt(s,{first:e,last:t}){s.wanted=C(s.wanted,p(Math.max(e,W(
+s)),Math.min(t,s.complete)))}function kt(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(T,s.wanted)),s.wanted}
+var gr=s=>s.intervals.length>0||!!s.newest;function Ge(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function xt(s){
+s.newest=void 0,s.unseen=!0,s.stale=!0}var tt=(s,e=0)=>re(s)?e+re(s):void 0;function bo(s){s.markedUnread&&(s.unsent=jt(
 s.unsent,{markedUnread:!1}))}var qe=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.rewound||!!s.cleared);function br(s){
 !s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function vr(s,e,t){s.threads&&={...s.threads,latest:s.
 threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Mi=s=>s.intervals.at(-1)?.last??0;function vo(s,e){
@@ -457,7 +457,7 @@ t.id)&&(t.newest=e.get(t.id)),this.timelines.set(t.id,_i(t,t))}}isFeed(e){return
 return Ds(e)&&!this.isFeed(e)}isSynced(e){return!!this.account.token&&!!e.dialog?.exists}get reader(){return this.account.
 reader}hiddenReader(){return this.config.user+"#tidemark.hidden"}acknowledges(e){return e!==Ti||!!this.config.withoutPushes}change(e=""){
 let t=this.timelines.get(e);if(t)return this.touched.add(t),this.changedSinceList.add(e),t}async create(e,t){let i=_i(xe(
-e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=await bi(e)),this.timelines.set(e,i),this.touched.add(i),
+e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=await vi(e)),this.timelines.set(e,i),this.touched.add(i),
 this.changedSinceList.add(e),i}begin(e){this.now=e,this.out={frames:[],events:[],changed:[]},this.batch={deletes:[],puts:new Map}}save(e){
 if($a.every(i=>e[i]===e.saved?.[i]))return;let t=$a.filter(i=>e[i]!==void 0);e.saved=Object.fromEntries(t.map(i=>[i,e[i]])),
 this.batch.puts.set(Is(e.id),JSON.stringify(this.shelves.write(this.batch,e.saved)))}writtenIn(e){return[...this.#e.get(
@@ -469,16 +469,16 @@ return this.now<e&&this.wakeAt(e),this.now>=e}async read(e,t){let i=this.#e.get(
 t))for(let a=o.first;a<=o.last;a++){let d=i?.get(a)??(n??=await this.#t(e.id,a,t.last)).get(a);if(!d)throw gt(`message ${a}\
  of ${e.id} is missing`);r.push(d)}return r}async#t(e,t,i){let r=await ne(this.store,We(e,t),We(e,i));return new Map(r.map(
 n=>[u(n),n]))}async get(e,t){return w(e.intervals,t)&&(await this.read(e,p(t,t)))[0]}async shown(e,t){return await this.
-get(e,t)??(u(e.newest)===t?e.newest:void 0)}async put(e,t){if(this.#n(e,t))return;t=await this.lapsed(si(t)),this.noteTimer(
+get(e,t)??(u(e.newest)===t?e.newest:void 0)}async put(e,t){if(this.#n(e,t))return;t=await this.lapsed(ri(t)),this.noteTimer(
 e,t);let i=u(t);this.#e.has(e.id)||this.#e.set(e.id,new Map);let r=this.#i(t)?Te(t,{}):t;this.#e.get(e.id).set(i,r),this.#r(
-e,r),r===t&&this.#s(t),e.intervals=C(e.intervals,p(i,i))}#i(e){return ri(e)||this.refersToConversation(e)}isTimed(e){return!!e?.
+e,r),r===t&&this.#s(t),e.intervals=C(e.intervals,p(i,i))}#i(e){return ni(e)||this.refersToConversation(e)}isTimed(e){return!!e?.
 expires_at&&!pe(e)&&!this.#i(e)}hasRunOut(e){return this.isTimed(e)&&(!!e.withheld||this.hasPassed(vt(e)))}async lapsed(e){
 return this.hasRunOut(e)?fr(e):e}noteTimer(e,t){let[i,r]=[u(t),vt(t)],{blanks:n=[],timers:o=[]}=e;if(r&&i<e.complete&&!w(
-e.intervals,i)&&!t.revises&&!this.isFeed(e.id)&&(e.unsummed=C(e.unsummed??[],P(i))),wi(t)){e.blanks=C(n,P(i)),e.blankMillis=
+e.intervals,i)&&!t.revises&&!this.isFeed(e.id)&&(e.unsummed=C(e.unsummed??[],P(i))),ki(t)){e.blanks=C(n,P(i)),e.blankMillis=
 Math.max(e.blankMillis??0,r);return}w(n,i)&&(e.blanks=T(n,P(i)));let a=i-(i-1)%ko;!this.isTimed(t)||o.some(d=>d.first===
 a&&d.dueMillis<=r)||(e.timers=[...o.filter(d=>d.first!==a),{first:a,dueMillis:r}])}clusterMillis(e=this.now){return e-this.
 setBack+(this.account.offsetMillis??0)}#s(e){let t=this.timelines.get(e.source?.timeline??"");!t||e.source?.gone||(t.copiesFrom=
-Math.min(t.copiesFrom,u(e)),re(t)&&this.change(t.id))}mayPreview(e,t){return De(t)&&!pe(t)&&!Pt(e,t)&&!this.isFeed(e.id)}#r(e,t){
+Math.min(t.copiesFrom,u(e)),re(t)&&this.change(t.id))}mayPreview(e,t){return De(t)&&!pe(t)&&!Ct(e,t)&&!this.isFeed(e.id)}#r(e,t){
 let[i,r]=[u(t),u(e.newest)];e.hiddenAt&&i>=Math.max(r,e.hiddenAt)&&i>(e.hiddenTo??0)&&De(t)&&(!E(t)||this.account.terms&&
 !e.threads)&&(e.revived=e.hiddenAt),!(i<r||i>r&&!this.mayPreview(e,t))&&(i===r&&h(t.revision?.revision)<h(e.newest?.revision?.
 revision)||(r>0||i===e.complete)&&(e.newest=t))}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??
@@ -493,14 +493,14 @@ assign(i,{last:r,millis:R(t.server_time)}),!t.revises}async*walk(e,t){let i=1;fo
 t,r.first);n<=r.last;n+=i,i=Math.min(2*i,kr))yield*await this.read(e,p(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<
 e.floor&&(e.newest=void 0),e.newest!==e.saved?.newest&&(e.newest?this.batch.puts.set(zi(e.id),JSON.stringify(e.newest)):
 this.deleteKey(zi(e.id)))}async fitsBetween(e,t,i){let r=await this.get(e,u(t)-1),n=await this.get(e,u(t)+1);return r&&(i=
-r.digest),(!i||await Ft(i,t))&&(!n||Ft(t.digest??"",n))}damaged(e,t){this.stats.differences++,this.emit({kind:"damaged",
+r.digest),(!i||await Nt(i,t))&&(!n||Nt(t.digest??"",n))}damaged(e,t){this.stats.differences++,this.emit({kind:"damaged",
 timeline:e.id,to:t}),te(e)}known(e){let t=this.change(e);return!t&&e!==Ti&&this.stats.strangers++,t}isParticipation(e){return e.
 type==="tidemark.participation"&&e.timeline===this.inbox&&!e.source&&!e.sender}isMessage(e){return!e.revises&&!this.isParticipation(
 e)}hasPassed(e=1/0){return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,type:i}){if(!(e!=="append"||t!==this.
 settings||!i?.startsWith("mute/")))return this.timelines.get(i.slice(5))}setToken(e){this.account.token!==e&&(this.account.
 token=e,this.storeAccount())}reachInbox(e){this.account.inboxReached=e,this.storeAccount()}setQuit(e,t){!t&&!this.account.
 quit?.includes(e)||(this.account.quit=(t?ns:wr)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(
-ki);for(let t of this.timelines.values())e.some(i=>t[i])&&Object.assign(this.change(t.id),ki),t.audience?.tooMany&&(this.
+yt);for(let t of this.timelines.values())e.some(i=>t[i])&&Object.assign(this.change(t.id),yt),t.audience?.tooMany&&(this.
 change(t.id).audience={...t.audience,tooMany:void 0})}};var za=s=>ke(s)||!!s.adrift&&s.reason===Q,xr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r}ledger;link;blocks;outbox;unsure=!1;#e=0;#t="";load(){let{account:e,timelines:t}=this.ledger,i=this.blocks.hasFound()||
 this.outbox.operations.some(za);for(let n of t.values())n.found=Ba(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.
@@ -513,13 +513,13 @@ delivered_seq_id);r<=this.#e||Ns(t?.history)!==this.#t||(this.#i(),this.ledger.r
 operations.filter(t=>this.outbox.found.has(t))){if(e.sender??=this.ledger.reader,e.state==="sent"){this.outbox.storeOperation(
 e);continue}e.maybe=!0,this.outbox.end(e,za(e)?ft:e.reason)}this.blocks.dropFound();for(let e of this.ledger.timelines.values())
 e.found&&is(this.ledger.change(e.id),e.found)}};function Oi(s,e){return De(e)&&!e.revision?.redacted&&!e.source?.gone&&A(e.sender)!==s.config.user}var Si={unread:0,unreadMentions:void 0,
-nextMention:void 0},Ka={unread:0,unreadMentions:0,latest:[],partial:!1};function Nt(s,e){s.mainLine?s.mainLine=F(e):Object.
-assign(s,e)}function xo(s,e,t,i){u(i)<=e.read||!Oi(s,i)||Pt(e,i)||(t.unread++,mt(i,s.config.user)&&(t.unreadMentions=(t.
+nextMention:void 0},Ka={unread:0,unreadMentions:0,latest:[],partial:!1};function Bt(s,e){s.mainLine?s.mainLine=F(e):Object.
+assign(s,e)}function xo(s,e,t,i){u(i)<=e.read||!Oi(s,i)||Ct(e,i)||(t.unread++,mt(i,s.config.user)&&(t.unreadMentions=(t.
 unreadMentions??0)+1,t.nextMention??=u(i)))}function Pc(s,e,{revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||
 mt({attributes:i},s.config.user))}function Ja(s,e,t){let i=u(t);if(!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||
 t.revises?.redacted||Pc(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},xo(s,e,e.mainLine??e,t),e.counted=i}}
-function Qa(s,e,t){if(Pt(e,t))return Cc(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...Si}];xo(s,e,r,t);let n=Math.
-max(0,i.unread-r.unread),o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;Nt(e,{unread:n,unreadMentions:o,
+function Qa(s,e,t){if(Ct(e,t))return Cc(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...Si}];xo(s,e,r,t);let n=Math.
+max(0,i.unread-r.unread),o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;Bt(e,{unread:n,unreadMentions:o,
 nextMention:o&&i.nextMention})}function Cc(s,e,t){let i=e.threads,r=i.latest.find(({root:a})=>a===E(t));if(!r?.unread||u(
 t)<r.firstUnread||u(t)>r.last||!Oi(s,t))return;let n=Math.min(r.unreadMentions,Number(mt(t,s.config.user))),o=a=>({...a,
 unread:Math.max(0,a.unread-1),unreadMentions:Math.max(0,a.unreadMentions-n)});e.threads={...o(i),latest:i.latest.map(a=>a===
@@ -528,7 +528,7 @@ e.newest&&t===e.complete?Math.min(t,u(e.newest)):t;for(let a=i;a<=r;){let d=w(e.
 last+1}let n={...Si},o=!1;for(let a of await s.read(e,p(i,r))){let d=n.unread;xo(s,e,n,a),o||=!!s.account.terms&&n.unread>
 d&&E(a)>0}return[n,o]}async function Ya(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.max(e.complete,e.counted),
 [i,r]=await os(s,e,t);i?(e.threads?.unreadMentions&&i.nextMention!==e.mainLine?.nextMention&&(e.threads={...e.threads,nextMention:0},
-e.stale=!0),Nt(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.uncounted=!1}var it=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function as(s,e,t){return it(s,e)&&!I(e)&&t-
+e.stale=!0),Bt(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.uncounted=!1}var it=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function as(s,e,t){return it(s,e)&&!I(e)&&t-
 e.complete>s.config.maxBehind}function Xa(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
 !1:e.complete===0||!!e.joinedMillis||it(s,e)}var Ac=100;function Za(s,e){let t=h(e.last_seq_id);return R(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Ac)}function Tr(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var ds=(s="")=>/^\d{1,15}$/.
@@ -539,12 +539,12 @@ _r=(s,e)=>s.reduce((t,i)=>t+i[e],0);function _o(s,e){if(!e){s.threads=s.mainLine
 i=h(e.count)>t.length,r=t.at(-1)?.last??0;for(let n of i&&s.threads?.latest||[])!n.read&&n.last<r&&n.firstUnread>h(e.read_seq_id)&&
 t.length<td&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:h(
 e.read_seq_id),unread:h(e.unread),unreadMentions:h(e.unread_mentions),nextMention:0,latest:t,partial:i}}function Mo(s,e,t){
-Ut(s,i=>i.root!==e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}],fi(s,{follows:[{root:e,following:t}]})}
+Ft(s,i=>i.root!==e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}],pi(s,{follows:[{root:e,following:t}]})}
 var Mr=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.outbox=r}ledger;index;link;outbox;async settleThreads(e){
 let{threads:t}=e,{mainLine:i}=e;if(e.collapsedThreads=!!t||void 0,!t||!i||e.left){e.unreadReplies=e.unreadThreads=void 0;
-return}let r=Math.max(mi(e),W(e)-1),n=[];for(let{read:l=0,...c}of t.latest){if(c.nextMention&&c.nextMention===i.nextMention){
+return}let r=Math.max(fi(e),W(e)-1),n=[];for(let{read:l=0,...c}of t.latest){if(c.nextMention&&c.nextMention===i.nextMention){
 let[b]=await os(this.ledger,e,e.counted);e.mainLine=i={...i,nextMention:b?.nextMention||c.nextMention}}let m=await this.#e(
-e,c,Math.max(r,l,hi(e,ce(c.root))));m?.unread&&jt(e,c.root)!==!1&&n.push(m)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?
+e,c,Math.max(r,l,mi(e,ce(c.root))));m?.unread&&Ut(e,c.root)!==!1&&n.push(m)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?
 t[l]-_r(t.latest,l):0;return Math.max(0,_r(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.unreadReplies=a||void 0,
 e.unread=i.unread+a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.
 filter(m=>m.unreadMentions).map(m=>m.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.
@@ -557,11 +557,11 @@ link.ask("count",{list_threads:i},({list_threads:r,problem:n})=>{if(!r&&q(n))ret
 threads)return;let o={...e.threads,partial:!1};r&&(o.latest=id(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=_r(o.latest,
 "unread"),o.unreadMentions=_r(o.latest,"unreadMentions"),e.stale||=o.unread!==e.threads.unread||o.unreadMentions!==e.threads.
 unreadMentions),this.ledger.change(e.id).threads=o})}maySendFollows(e){return!e.unsettable&&!this.link.awaitsSync()&&!this.
-outbox.operations.some(t=>t.timeline===e.id&&(ke(t)||t.state==="sending")&&jt(e,E(t))===!1)}sendFollows(e){let t=e.unsentFollows.
+outbox.operations.some(t=>t.timeline===e.id&&(ke(t)||t.state==="sending")&&Ut(e,E(t))===!1)}sendFollows(e){let t=e.unsentFollows.
 slice(0,Fi),i=r=>t.filter(n=>n.following===r).map(n=>String(n.root));this.link.attempt(e,{follows:t}),this.link.updateDialog(
-e,{follow_threads:i(!0),leave_threads:i(!1)},async r=>{if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}r||pi(e,"setti\
+e,{follow_threads:i(!0),leave_threads:i(!1)},async r=>{if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}r||gi(e,"setti\
 ngsVersion");for(let{root:n,following:o}of r?[]:t)o||vr(e,n,e.announced),await this.index.changeSummary(e,n,a=>a.following=
-o);Ut(e,n=>!t.some(({root:o,following:a})=>o===n.root&&a===n.following)),bt(e)})}};var ls=class{#e=new Map;#t=new Set;#i=new Set;begin({timelines:e,changedSinceList:t}){for(let i of this.#e.size>0?t:e.keys()){
+o);Ft(e,n=>!t.some(({root:o,following:a})=>o===n.root&&a===n.following)),bt(e)})}};var ls=class{#e=new Map;#t=new Set;#i=new Set;begin({timelines:e,changedSinceList:t}){for(let i of this.#e.size>0?t:e.keys()){
 let r=e.get(i);this.#e.delete(i),r&&(this.#e.set(i,r.announced),this.#i.add(i),r.overtaken=!1)}this.#t.clear(),t.clear()}show(e){
 if(!this.#t.has(e))return this.#t.add(e),this.#e.get(e)}end({changedSinceList:e},t){let i=t?this.#e.keys():new Set([...this.#i,
 ...e]);return this.#i.clear(),[...i].filter(r=>this.#e.has(r)&&!this.#t.has(r)).sort(z)}};var cs=400,sd=64,us={with_previews:!0,max_bytes:262144},rd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),Dc=s=>s.left&&s.
@@ -578,30 +578,31 @@ n>0&&(e.floor=Math.min(e.floor,n));let o=r<e.read||!!e.rewound||!!e.cleared;if(e
 unackable,e.stale||=e.unseen&&this.link.dialogs&&this.hasPreviews(),await this.marks.takeMarks(e,r,n),e.stale)return;let a=Math.
 max(0,h(t.unread)-(e.threads?.unread??0)),d=Math.max(0,h(t.unread_mentions)-(e.threads?.unreadMentions??0))||void 0,l=h(
 t.next_mention_seq_id),[c,m]=await os(this.ledger,e,i);e.threads&&={...e.threads,nextMention:l};let b=c&&!(m&&c.unread>=
-a);b&&(e.threads||W(e)>e.floor||e.blanks?.length)?Nt(e,c):(Nt(e,{unread:a,unreadMentions:d,nextMention:d&&l}),b&&c.unread!==
+a);b&&(e.threads||W(e)>e.floor||e.blanks?.length)?Bt(e,c):(Bt(e,{unread:a,unreadMentions:d,nextMention:d&&l}),b&&c.unread!==
 a&&!e.unackable&&te(e)),e.counted=i,e.uncounted=!1}beginList(){this.link.listed=!0,this.pageToken="",this.roll.begin(this.
 ledger)}async takeListed(e){let t=e.timeline??"",i=this.roll.show(t),r=this.ledger.change(t);if(!(!r&&i!==void 0)){if(r??=
 await this.ledger.create(t,h(e.last_seq_id)),r.left){if(r.overtaken)return;r.returned||=!r.leftAt,this.resets.readmit(r),
-r.overtaken=!1}r.listed=!0,_o(r,e.threads),bt(r),await this.#t(r,e,i)}}takeUnlisted(e,t){if((Dc(e)||this.ledger.account.
-missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&Ge(e,e.complete+1),e.left||this.ledger.isFeed(e.id)){e.listed=
-!1;return}if(e.stale=!0,e.role&&e.overtaken){this.link.dialogs&&this.link.relist();return}e.listed=!1,e.role||_o(e);let i=this.
-ledger.account.missed||e.doubt===M.Restored,r=n=>n.timeline===e.id&&n.state==="sent";i||=t&&e.refused&&this.outbox.operations.
-some(r),(e.role&&(t||i)||i&&this.ledger.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.unseen=!0,e.refused=!1)}async endList(){
-this.link.listed&&(await this.restore.leaveAgain(),this.link.setMissed(!1),!this.ledger.account.listed&&(this.ledger.account.
-listed=!0,this.ledger.storeAccount()))}cursorsFailed(e,t){if(!e.with_previews||t?.title!=="INVALID_ARGUMENT")return this.
-link.pause(t);this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){let t=e.slice(0,cs),i=this.link.greeted&&
-this.hasPreviews(),r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(0,this.#e));let n=Lc(t),o=xi(t),a={reader:this.
-ledger.config.user,timelines:[...n.keys()],...r&&us};this.link.ask("count",{list_cursors:a},async({list_cursors:d,problem:l})=>{
-if(!d)return this.cursorsFailed(a,l);this.resets.takeHistory(d.history),this.learnVersion(d),this.link.greeted=!0;for(let c of d.
-cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??
-[])o(c)&&await this.#s(this.ledger.change(c),n.get(c))})}async#s(e,t){e.probed=!0,await this.stream.placeJoined(e,0),t>0||
-e.unaccounted?te(e):e.stale=!1}async#r(e,t){if(!t.preview)return;let i=t.preview.newest?si(t.preview.newest):void 0,r=Object.
-keys(t.preview.attributes??{}).length>0?t.preview.attributes:void 0;rd(e.attributes,r)||(e.attributes=r),(this.ledger.account.
-terms||e.timerSeconds!==void 0)&&(e.timerSeconds=Xt(e)),e.unseen=e.overtaken||h(t.last_seq_id)<e.complete,!e.unseen&&(e.
-previewed=h(t.last_seq_id),e.dialog?.exists&&i&&!this.ledger.account.terms&&(e.activityMillis=0),e.activityMillis=Math.max(
-e.activityMillis,R(i?.server_time)),rd(e.newest,i)||(e.newest=i),await this.stream.takeRole(e,t))}hasPreviews(){return this.
-link.modern&&this.#e>0}learnVersion(e){this.link.modern||h(e.cursors?.[0]?.first_seq_id)===0||(this.link.modern=!0,this.
-link.listed=!1)}};function Lc(s){for(let e of s)e.overtaken=!1;return new Map(s.map(e=>[e.id,e.announced]))}function nd(s,e,t){if(!s?.dialog?.exists)return!1;let{unsent:i={},rewound:r,read:n}=s,o=!1;if(e.settingsVersion>(s.dialog.
+r.overtaken=!1}this.ledger.account.missed&&Object.assign(r,yt),r.listed=!0,_o(r,e.threads),bt(r),await this.#t(r,e,i)}}takeUnlisted(e,t){
+if((Dc(e)||this.ledger.account.missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&Ge(e,e.complete+1),e.left||this.
+ledger.isFeed(e.id)){e.listed=!1;return}if(e.stale=!0,e.role&&e.overtaken){this.link.dialogs&&this.link.relist();return}
+e.listed=!1,e.role||_o(e);let i=this.ledger.account.missed||e.doubt===M.Restored,r=n=>n.timeline===e.id&&n.state==="sent";
+i||=t&&e.refused&&this.outbox.operations.some(r),(e.role&&(t||i)||i&&this.ledger.isConversation(e.id)&&e.announced>0)&&(e.
+unaccounted=!0,e.unseen=!0,e.refused=!1)}async endList(){this.link.listed&&(await this.restore.leaveAgain(),this.link.setMissed(
+!1),!this.ledger.account.listed&&(this.ledger.account.listed=!0,this.ledger.storeAccount()))}cursorsFailed(e,t){if(!e.with_previews||
+t?.title!=="INVALID_ARGUMENT")return this.link.pause(t);this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){
+let t=e.slice(0,cs),i=this.link.greeted&&this.hasPreviews(),r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(
+0,this.#e));let n=Lc(t),o=xi(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&us};this.link.ask("count",
+{list_cursors:a},async({list_cursors:d,problem:l})=>{if(!d)return this.cursorsFailed(a,l);this.resets.takeHistory(d.history),
+this.learnVersion(d),this.link.greeted=!0;for(let c of d.cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),
+c,n.get(c.timeline));for(let{timeline:c}of d.failed??[])o(c)&&await this.#s(this.ledger.change(c),n.get(c))})}async#s(e,t){
+e.probed=!0,await this.stream.placeJoined(e,0),t>0||e.unaccounted?te(e):e.stale=!1}async#r(e,t){if(!t.preview)return;let i=t.
+preview.newest?ri(t.preview.newest):void 0,r=Object.keys(t.preview.attributes??{}).length>0?t.preview.attributes:void 0;
+rd(e.attributes,r)||(e.attributes=r),(this.ledger.account.terms||e.timerSeconds!==void 0)&&(e.timerSeconds=Zt(e)),e.unseen=
+e.overtaken||h(t.last_seq_id)<e.complete,!e.unseen&&(e.previewed=h(t.last_seq_id),e.dialog?.exists&&i&&!this.ledger.account.
+terms&&(e.activityMillis=0),e.activityMillis=Math.max(e.activityMillis,R(i?.server_time)),rd(e.newest,i)||(e.newest=i),await this.
+stream.takeRole(e,t))}hasPreviews(){return this.link.modern&&this.#e>0}learnVersion(e){this.link.modern||h(e.cursors?.[0]?.
+first_seq_id)===0||(this.link.modern=!0,this.link.listed=!1)}};function Lc(s){for(let e of s)e.overtaken=!1;return new Map(
+s.map(e=>[e.id,e.announced]))}function nd(s,e,t){if(!s?.dialog?.exists)return!1;let{unsent:i={},rewound:r,read:n}=s,o=!1;if(e.settingsVersion>(s.dialog.
 settingsVersion??0)){let{unreadFrom:a,...d}=s.attempted??{};Ec(s.dialog,e,d.settings)||is(s,d),o=ur(me(e,s.unsent),i),s.
 attempted=F({unreadFrom:a}),s.read>s.readAcked&&!s.freshRead&&is(s,{settings:{markedUnread:!1}})}return e.rewinds>(s.dialog.
 rewinds??0)&&qc(s,t),o||!!r&&s.read>n}function Ec(s,e,t={}){let i=a=>(s[a]||0)!==(e[a]||0),n=Object.keys({...s.attributes,
@@ -683,11 +684,11 @@ min(this.#e,r);if(e>=this.#e){this.#e=1/0;for(let r of this.ledger.timelines.val
 for(let r of[...t].sort((n,o)=>z(n.id,o.id)))this.ledger.timelines.has(r.id)&&(await this.#s(r),await this.timers.reviewTimers(
 r),i(r.expiryDue));for(let r of this.outbox.operations){let n=this.#i(r);!n||r.state==="sending"||(this.ledger.hasPassed(
 n)?this.outbox.remove(r):i(n))}this.#e<1/0&&this.ledger.wakeAt(this.ledger.now+Math.min(this.#e-e,Hc))}#i(e){let t=this.
-ledger.timelines.get(e.timeline);return e.kind!=="edit"||!re(t)?e.expiresMillis:e.target<=(t.expired??0)?yi(e.expiresMillis,
+ledger.timelines.get(e.timeline);return e.kind!=="edit"||!re(t)?e.expiresMillis:e.target<=(t.expired??0)?wi(e.expiresMillis,
 tt(t,t.expiredMillis)):e.expiresMillis??tt(t,this.ledger.clusterMillis(e.sinceMillis))}async#s(e){if(e.expiryDue=1/0,this.#r(
 e),e.expired&&!e.withheld.until&&!this.ledger.hasPassed(tt(e,e.expiredMillis))&&(this.ledger.change(e.id),e.expired=e.expiredMillis=
-void 0,e.stale=e.unseen=!0,ui(e)),!re(e))return;await this.#o(e);let t;for await(let i of this.ledger.walk(e,1)){if(!this.#t(
-e,i))break;t=i}e.newest&&this.#t(e,e.newest)&&(u(e.newest)>u(t)&&(t=e.newest),e.newest=void 0,Nt(e,Si)),t&&this.#n(e,u(t),
+void 0,e.stale=e.unseen=!0,hi(e)),!re(e))return;await this.#o(e);let t;for await(let i of this.ledger.walk(e,1)){if(!this.#t(
+e,i))break;t=i}e.newest&&this.#t(e,e.newest)&&(u(e.newest)>u(t)&&(t=e.newest),e.newest=void 0,Bt(e,Si)),t&&this.#n(e,u(t),
 R(t.server_time))}#r(e){let t=e.withheld;t.last>0&&(u(e.newest)<=t.last&&(e.newest=void 0),this.#n(e,t.last,t.millis),t.
 last=0),this.ledger.hasPassed(t.until)&&(t.until=void 0,this.ledger.change(e.id)),e.expiryDue=Math.min(e.expiryDue,t.until??
 1/0)}#n(e,t,i){let r=p(1,t);this.ledger.drop(this.ledger.change(e.id),r),e.wanted=T(e.wanted,r),!(r.last<W(e))&&(this.ledger.
@@ -704,20 +705,20 @@ u(t)===u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()+Wc),!w(e.intervals,
 e.blankMillis??0,vt(t));return}e.uncounted=!0,await this.ledger.put(e,i),this.ledger.emit({kind:"revised",timeline:e.id,
 old:t,new:i})}async#e(e){this.ledger.hasRunOut(e.newest)&&!w(e.intervals,u(e.newest))&&await this.blank(this.ledger.change(
 e.id),e.newest);let t=this.ledger.hasPassed(e.previewAt);(e.newest?pe(e.newest)||this.ledger.hasRunOut(e.newest):t)&&!await this.#t(
-this.ledger.change(e.id))&&t&&kt(e),(t||e.newest)&&(e.previewAt=void 0),e.expiryDue=Math.min(e.expiryDue,e.previewAt??1/0),
+this.ledger.change(e.id))&&t&&xt(e),(t||e.newest)&&(e.previewAt=void 0),e.expiryDue=Math.min(e.expiryDue,e.previewAt??1/0),
 this.ledger.isTimed(e.newest)&&(e.expiryDue=Math.min(e.expiryDue,vt(e.newest)))}async#t(e){let t=e.newest?u(e.newest)-1:
 e.complete;e.newest=void 0;for(let i=0;i<$c&&t>=W(e);i++){let r=hr(e,t);if(r){t=r.first-1;continue}let n=await this.ledger.
 get(e,t--);if(!n||this.ledger.mayPreview(e,n))return e.newest=n,!!n}return t<W(e)}async#i(e){e.blankMillis=void 0;for(let t of e.
 blanks??[])for(let i of await this.ledger.read(e,t))this.ledger.hasPassed(vt(i))?e.blankMillis=Math.max(e.blankMillis??0,
-vt(i)):(this.ledger.drop(e,P(u(i))),yt(e,P(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},ui(e),e.views.
-void=[],Ee(e,()=>[]),e.unsummed=e.intervals}};var Bt=s=>s.announced-s.complete,Ar=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;awaitsList(e){return e.
-priority===k.Background&&this.link.catchesUp()&&it(this.ledger,e)&&this.link.awaitsSync()&&wt(e).length===0}allot(e){let{
+vt(i)):(this.ledger.drop(e,P(u(i))),wt(e,P(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},hi(e),e.views.
+void=[],Ee(e,()=>[]),e.unsummed=e.intervals}};var Ht=s=>s.announced-s.complete,Ar=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;awaitsList(e){return e.
+priority===k.Background&&this.link.catchesUp()&&it(this.ledger,e)&&this.link.awaitsSync()&&kt(e).length===0}allot(e){let{
 maxBehind:t=0}=this.ledger.config,i=[];for(let n of e){let o=this.link.catchesUp()&&it(this.ledger,n)&&!I(n)&&!n.refused&&
-Bt(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&(n.allowance=void 0),!(!o||n.allowance||this.awaitsList(n))&&(n.
-priority===k.Background?i.push(n):Bt(n)>t&&this.#e(n,t))}if(i.reduce((n,o)=>n+Bt(o),0)<=t)return;let r=t;for(let[n,o]of i.
-sort((a,d)=>Bt(a)-Bt(d)).entries()){let a=Math.min(Bt(o),Math.floor(r/(i.length-n)));r-=a,this.#e(o,Math.min(Math.max(1,
+Ht(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&(n.allowance=void 0),!(!o||n.allowance||this.awaitsList(n))&&(n.
+priority===k.Background?i.push(n):Ht(n)>t&&this.#e(n,t))}if(i.reduce((n,o)=>n+Ht(o),0)<=t)return;let r=t;for(let[n,o]of i.
+sort((a,d)=>Ht(a)-Ht(d)).entries()){let a=Math.min(Ht(o),Math.floor(r/(i.length-n)));r-=a,this.#e(o,Math.min(Math.max(1,
 a+o.brought),t))}}#e(e,t){e.allowance={last:e.announced,messages:t,streamed:e.subscribed||this.link.live,newestMillis:0},
-!e.withoutReactions&&Bt(e)>t&&this.link.unfollow(e)}async catchUpOf(e){let t=e.allowance;if(!t)return{last_seq_id:String(
+!e.withoutReactions&&Ht(e)>t&&this.link.unfollow(e)}async catchUpOf(e){let t=e.allowance;if(!t)return{last_seq_id:String(
 e.announced)};let i={last_seq_id:String(t.last),skip_above:String(t.messages)};if(e.id!==this.ledger.inbox)t.newestMillis=
 await this.#t(e);else{if(t.streamed)return i;if(t.newestMillis===0)for(let r of this.ledger.timelines.values())t.newestMillis=
 Math.max(t.newestMillis,await this.#t(r),R(r.newest?.server_time))}return{...i,newest_stored:new Date(t.newestMillis+1).
@@ -767,11 +768,11 @@ this.ledger.inbox}}#a(){this.link.unfollowed=this.link.unfollowed.filter(e=>!thi
 this.link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};var Yc=16,Xc=6e4,hs=s=>({count:h(s?.count),last:h(s?.last_seq_id),read:h(s?.read_seq_id),unread:h(s?.unread),firstUnread:h(
 s?.first_unread_seq_id)}),Ir=s=>({seq:s,at:0,reactions:[],replies:hs()}),qr=class{constructor(e){this.ledger=e}ledger;storeSelection(e,t){
 let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>Xc,n=i.slice(0,-Yc).filter(r);for(let{tag:a}of n)a!==
-t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!Ct(a,t));e.selections=[...o,{...t,fetchedMillis:this.
+t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!At(a,t));e.selections=[...o,{...t,fetchedMillis:this.
 ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=P(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
 C(e.views.fresh.summaries,i)),e.untold=T(e.untold,p(1,i.last)),e.threads&&!mt(t,this.ledger.config.user)&&(e.views.fresh.
-replies=C(e.views.fresh.replies,i)),mr(e,t),Ee(e,n=>!n.tag||At(n,t)?n.gaps:C(n.gaps,i)),E(t)&&!t.revision?.redacted&&await this.#e(
-e,E(t),u(t));let r=B(t);r&&vo(e,i),r&&A(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),ri(t)&&await this.#t(
+replies=C(e.views.fresh.replies,i)),mr(e,t),Ee(e,n=>!n.tag||Dt(n,t)?n.gaps:C(n.gaps,i)),E(t)&&!t.revision?.redacted&&await this.#e(
+e,E(t),u(t));let r=B(t);r&&vo(e,i),r&&A(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),ni(t)&&await this.#t(
 e,t)}async#e(e,t,i){let r=await this.ledger.get(e,t);r&&!r.expires_at||(e.views.replied=C(e.views.replied,P(t)),Ee(e,n=>n.
 tag?n.gaps:T(n.gaps,P(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=n||((o.count===0||pe(r))&&(e.views.reacted=
 i),o.count++,o.last=i)}))}noteCrossed(e,t){if(this.ledger.isFeed(e.id))return;e.subscribed&&e.getsCounts?e.views.owedTo=
@@ -780,8 +781,8 @@ e,{})),Ee(e,r=>r.withoutReplies?r.gaps:C(r.gaps,t))}takeReactions(e,t,i){return 
 reactions=(t.reactions??[]).map(({key:n="",count:o})=>({key:n,count:h(o),own:r.reactions.some(a=>a.own&&a.key===n)})),r.
 toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,E(t),({replies:i})=>{i.count===0||u(t)>i.last||t.revision?.redacted||
 (i.count--,i.unread>0&&u(t)>=i.firstUnread&&A(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){
-let r=P(u(t));e.views.unrevised=T(e.views.unrevised,r);let n=a=>Ct(a,{})||!At(a,i)||t.expired;Ee(e,a=>n(a)?a.gaps:T(a.gaps,
-r));let o=await this.ledger.get(e,r.first);(!o||wi(o)||h(o.revision?.revision)+1!==h(t.revision))&&ui(e),mr(e,o),mr(e,i)}readSummaries(e,{
+let r=P(u(t));e.views.unrevised=T(e.views.unrevised,r);let n=a=>At(a,{})||!Dt(a,i)||t.expired;Ee(e,a=>n(a)?a.gaps:T(a.gaps,
+r));let o=await this.ledger.get(e,r.first);(!o||ki(o)||h(o.revision?.revision)+1!==h(t.revision))&&hi(e),mr(e,o),mr(e,i)}readSummaries(e,{
 first:t,last:i}){return ne(this.ledger.store,pt(e.id,t),pt(e.id,i))}async changeSummary(e,t,i){if(!w(e.intervals,t))return;
 let r=pt(e.id,t),n=this.ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=Ir(t);n?a=JSON.
 parse(n):o||(a=(await this.readSummaries(e,P(t)))[0]??a),await i(a),e.views.void=T(e.views.void,P(t)),this.ledger.batch.
@@ -797,9 +798,9 @@ be=w(c,D)??w(m,D)??w(e.views.void,D);if(be){l.next=a?be.last+1:be.first-1,j=0;co
 D))break;if(!b.has(D)){let ve=t.tag?j:Math.max(1,l.lacks,l.passed,_),Se=a?p(D,Zc(e.intervals,D,ve)):p(Aa(e.intervals,D,ve),
 D),Fe=await this.ledger.read(e,Se);for(let le of Fe)b.set(u(le),le);let ze=Fe.some(pe)?await this.readSummaries(e,Se):[];
 for(let le of ze)le.replies.count>0&&v.add(le.seq)}let J=b.get(D);if(J.revises?.expired||pe(J)&&!v.has(D)){l.void=C(l.void,
-P(D)),l.next+=o,_++;continue}let Y=At(t,J),de=Y&&this.ledger.isMessage(J),Oe=Y&&(De(J)||t.tag);if(!Y&&l.passed>=n||l.lacks===
+P(D)),l.next+=o,_++;continue}let Y=Dt(t,J),de=Y&&this.ledger.isMessage(J),Oe=Y&&(De(J)||t.tag);if(!Y&&l.passed>=n||l.lacks===
 0&&(de||Oe))break;de&&l.messages.push(J),l.next+=o,Oe?l.lacks--:(l.passed++,Y&&l.uncounted++)}return a||l.messages.reverse(),
-l}async shownCount(e,t,i){if(!i||i.last<W(e))return hs();let r={...i,read:Math.max(i.read,hi(e,t),Pe(t)&&mi(e))},n=Math.
+l}async shownCount(e,t,i){if(!i||i.last<W(e))return hs();let r={...i,read:Math.max(i.read,mi(e,t),Pe(t)&&fi(e))},n=Math.
 max(r.read+1,W(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.readBack(e,{tag:t},p(n,i.last),1/0,1/0),a=o.
 messages.filter(d=>Oi(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,firstUnread:u(a[0])}}};function Zc(s,e,t){
 for(let i of _e(s,p(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-i.first}}function So(s,{key:e,removed:t}){
@@ -812,9 +813,9 @@ return this.up&&!!this.ledger.account.terms}catchesUp(){return this.v2&&this.has
 let{account:i}=this.ledger,r=e&&this.knowsTerms;if(this.toldOfTerms=!0,!!i.terms!==r&&(i.terms=r,this.ledger.storeAccount(),
 !!r)){(i.token||t)&&this.relist();for(let n of this.ledger.timelines.values())n.intervals.length===0||n.timerSeconds!==void 0||
 this.ledger.isFeed(n.id)||(this.ledger.change(n.id).termless=n.complete,n.unsummed=n.intervals,n.views.void=[])}}awaitsSync(){
-return this.hasTerms()&&this.dialogs&&!this.compared}doubtOutcome(e){!Dt(e)||!this.hasTerms()||(this.compared=!1,this.resync())}attempt(e,t){
+return this.hasTerms()&&this.dialogs&&!this.compared}doubtOutcome(e){!Lt(e)||!this.hasTerms()||(this.compared=!1,this.resync())}attempt(e,t){
 this.hasTerms()&&(e.attempted=t,this.attempting.push(e.id),this.ledger.save(e))}#e(e){this.doubtOutcome(e);for(let t of this.
-attempting.splice(0)){let i=this.ledger.change(t);i&&!Dt(e)&&(i.attempted=void 0)}}async takeAnswer(e){let t=this.waiting.
+attempting.splice(0)){let i=this.ledger.change(t);i&&!Lt(e)&&(i.attempted=void 0)}}async takeAnswer(e){let t=this.waiting.
 get(h(e.id));this.waiting.delete(h(e.id)),this.answered||=!!t,await t?.(e)}hasWholeInbox(){let e=this.ledger.timelines.get(
 this.ledger.inbox);return this.live&&(e.announced<=e.complete||e.refused)}ask(e,t,i){let{grants:r}=this;this.busy.add(e),
 this.waiting.set(++this.lastId,async o=>{this.busy.delete(e),e==="ack read"&&this.#e(o.problem),await i(o),this.grants!==
@@ -825,8 +826,8 @@ problem:d})=>{let l=d?.title??a?.failed?.[0]?.error?.reason;Le(d)?this.tagsAt=th
 d):e.turn===r&&(this.ledger.change(n),l?this.ledger.emit({kind:"refused",timeline:n,reason:l}):e.threads&&!e.left&&this.
 resync(),await i(l))})}fence(){let{account:e,out:{frames:[t]}}=this.ledger;if(!this.v2||!t||this.fencedBy===e.history)return;
 this.fencedBy=e.history;let i=Bs(e);i&&(t.history=i)}reportWithin(e){this.progress.reportAt=Math.min(this.progress.reportAt,
-this.ledger.now+e)}wasHeldBack(e){return this.v2&&(e?.title===ni||e?.title==="HISTORY_CHANGED")}recover(e){this.greeted&&=
-e?.title!=="HISTORY_CHANGED",this.pause(e)}pause(e){if(!(e?.title===ni&&e.retry_after_millis===void 0)){if(e?.title==="W\
+this.ledger.now+e)}wasHeldBack(e){return this.v2&&(e?.title===oi||e?.title==="HISTORY_CHANGED")}recover(e){this.greeted&&=
+e?.title!=="HISTORY_CHANGED",this.pause(e)}pause(e){if(!(e?.title===oi&&e.retry_after_millis===void 0)){if(e?.title==="W\
 ITHHELD"&&this.knowsWithheld&&!this.acceptsWithheld){this.acceptsWithheld=!0;return}this.pausedUntil=Math.max(this.pausedUntil,
 this.ledger.now+(e?.retry_after_millis||1e3))}}pauseOutbox(e){if(e?.title!=="RATE_LIMITED"&&e?.title!=="CHECK_UNAVAILABL\
 E")return this.pause(e);let t=this.ledger.now+(e.retry_after_millis||1e3);this.outboxPausedUntil=Math.max(this.outboxPausedUntil,
@@ -867,12 +868,12 @@ l={reader:r,partial_success:!0,items:d,...n&&{rewind:n}};this.link.ask(e==="hide
 e.rewound?{timeline:e.id,read_seq_id:String(e.read)}:{timeline:e.id,...this.readMarks(e),...e.cleared&&{floor_seq_id:String(
 e.cleared)}}}answered(e,{t,turn:i,item:r,rewind:n=!1},o){let a=o?.find(({timeline:d})=>d===t.id);if(e!=="ack stored"&&this.
 link.dialogs&&!a&&this.#r(t.id),t.turn===i){if(this.ledger.change(t.id),a)t.unackable||=a.error?.reason!=="TIMELINE_NOT_\
-FOUND",a.error?.reason!=="PERMISSION_DENIED"&&te(t);else if(!t.unackable){tu(t,e,r,n),n&&this.link.hasTerms()&&pi(t,"rew\
+FOUND",a.error?.reason!=="PERMISSION_DENIED"&&te(t);else if(!t.unackable){tu(t,e,r,n),n&&this.link.hasTerms()&&gi(t,"rew\
 inds");let d=t.threads?.unread&&(r.read_seq_id??r.floor_seq_id);e==="ack read"&&t.threads&&(n||d)&&this.link.resync()}}}#r(e){
 let t=this.ledger.change(e);!t||!this.ledger.mayHaveDialog(e)||(t.uncounted=!0,(!t.dialog?.exists||t.dialog.markedUnread&&
 t.unsent?.markedUnread===void 0)&&this.link.resync())}isAckDue(){return this.#e??=this.ledger.now+eu,this.ledger.isDue(this.#e)?
 (this.#e=void 0,!0):!1}};function ud(s,e){e>s.read||(s.read=e-1,s.readAcked=Math.min(s.readAcked,s.read),s.unsentRead&&=
-Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,fi(s,{unreadFrom:e}),s.uncounted=!0)}function tu(s,e,t,i){let r=h(t.read_seq_id),
+Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,pi(s,{unreadFrom:e}),s.uncounted=!0)}function tu(s,e,t,i){let r=h(t.read_seq_id),
 n=h(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(h(t.delivered_seq_id),s.complete)):e==="h\
 ide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,h(t.main_read_seq_id)),
 s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads={...s.threads,read:r}),
@@ -898,18 +899,18 @@ e.problem),this.link.recover(e.problem)))}takeConfirmation(e){for(;this.#t[0]&&t
 shift();for(let r of t.values())r.item.delivered_seq_id&&this.marks.answered("ack stored",r,i?.stored),(r.item.read_seq_id??
 r.item.main_read_seq_id)&&this.marks.answered("ack read",r,i?.read)}}};var Br=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}ledger;index;link;markTagRead(e,t,i){let r=this.ledger.
 timelines.get(e);if(!r||r.left||!this.ledger.mayHaveDialog(e))return;let n=Math.min(i,r.complete),o=Math.max(r.views.sentMarks.
-get(t)??0,ee(r,{tag:t}).count?.read??0);n<=Math.max(hi(r,t),o)||(ts(r,a=>a.tag!==t),this.ledger.change(e).unsentTags=[...r.
+get(t)??0,ee(r,{tag:t}).count?.read??0);n<=Math.max(mi(r,t),o)||(ts(r,a=>a.tag!==t),this.ledger.change(e).unsentTags=[...r.
 unsentTags??[],{tag:t,read:n}])}sendTagMarks(e){let t=e.unsentTags.slice(0,Fi),i=t.map(({tag:r,read:n})=>({tag:r,read_seq_id:String(
 n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){if(i==="PERMISSION_DENIED"){e.unsettable=
 !0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||vr(e,Pe(r),n),await this.index.changeSummary(e,Pe(r),
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=ee(e,{tag:r});o.count?.count&&this.index.storeSelection(
 e,{...o,count:await this.index.shownCount(e,r,o.count)})}ts(e,r=>!t.includes(r)),bt(e)}};var ms=s=>s.target||Qe(s);async function fs(s,e,t){if(!ms(t)||t.targetId||t.reason===Q)return;let i=await s.shown(e,ms(t));
-i&&(t.targetId=i.message_id)}function md(s,e){if(s.target===0){s.attributes=Jt(s.attributes,u(e));return}s.target=u(e),s.
-expectedRevision&&=0,E(e)&&s.kind==="edit"&&(s.attributes=Jt(s.attributes,E(e)))}var Ro=s=>!!(s.expiresAt||s.timerSeconds);function fd(s,e){Bi(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds)}function pd(s,e){
+i&&(t.targetId=i.message_id)}function md(s,e){if(s.target===0){s.attributes=Qt(s.attributes,u(e));return}s.target=u(e),s.
+expectedRevision&&=0,E(e)&&s.kind==="edit"&&(s.attributes=Qt(s.attributes,E(e)))}var Ro=s=>!!(s.expiresAt||s.timerSeconds);function fd(s,e){Bi(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds)}function pd(s,e){
 return s.expiresAt?{expires_at:s.expiresAt}:s.timerSeconds||e?{timer_seconds:s.timerSeconds}:{}}function Ci(s,e){e&&(s.expiresAt=
-e,s.expiresMillis=yi(s.expiresMillis,R(e)))}function gd({append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||
+e,s.expiresMillis=wi(s.expiresMillis,R(e)))}function gd({append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||
 !t.timerSeconds?e?.expires_at:new Date(R(i)+1e3*t.timerSeconds).toISOString().slice(0,19)+i.slice(19)}function bd(s,e,t){
-!Bi(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?e.timerSeconds=0:e.timerSeconds=Xt(s)||void 0)}var vd=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,Hr=class{constructor(e){this.ledger=
+!Bi(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?e.timerSeconds=0:e.timerSeconds=Zt(s)||void 0)}var vd=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,Hr=class{constructor(e){this.ledger=
 e}ledger;operations=[];found=new Set;#e=!1;async load(){this.operations=await ne(this.ledger.store,"o","p");for(let e of this.
 operations){if(!this.ledger.timelines.has(e.timeline))throw gt("an operation lacks its timeline");this.found.add(e),e.state===
 "sending"&&Object.assign(e,{state:"unknown",maybe:!0})}}takeMuteChange(){let e=this.#e;return this.#e=!1,e}operation(e,t){
@@ -920,7 +921,7 @@ order:this.nextOrder(),state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:t
 timerSeconds:m,expiresAt:b,expiresMillis:v,targetId:_})};return t==="leave"&&(j.joinedMillis=this.ledger.timelines.get(r).
 dialog?.joinedMillis??0),this.operations.push(j),this.setState(j,"queued"),j}storeOperation(e){this.ledger.batch.puts.set(
 no(e.order),JSON.stringify(e))}setState(e,t){if(e.state=t,t==="sent"&&this.#r(e),t==="sent"&&Ye(e)){let i=tt(this.ledger.
-timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=yi(i,R(e.expiresAt)),e.expiresMillis||delete e.expiresMillis}
+timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=wi(i,R(e.expiresAt)),e.expiresMillis||delete e.expiresMillis}
 this.#n(e),this.storeOperation(e),this.ledger.emit({kind:"outbox",timeline:e.timeline,operation:{...e}})}requeue(e){return this.
 setState(e,e.maybe?"unknown":"queued")}end(e,t){e.reason=t,this.setState(e,e.maybe?"unknown":"rejected")}remove(e){this.
 operations=this.operations.filter(t=>t!==e),this.found.delete(e),e.state!=="sent"&&this.#n(e),this.ledger.deleteKey(no(e.
@@ -942,34 +943,34 @@ revive(i))}revive(e){delete e.detail,this.requeue(Object.assign(e,{reason:"",att
 let{kind:i,id:r,timeline:n,target:o,type:a,payload:d,attributes:l,clientTime:c,expectedRevision:m}=t,b={kind:i,id:r,timeline:n,
 target:o,type:a,payload:d,attributes:l,clientTime:c,expectedRevision:m};return b.timerSeconds=t.timerSeconds??void 0,await fs(
 this.ledger,e,b),fd(e,b),i==="edit"&&await this.#i(e,b),b}async#i(e,t){let i=await this.ledger.shown(e,t.target);i?.silent&&
-(t.attributes={[St]:"",...t.attributes});let r=this.operations.filter(o=>o.kind==="edit"&&o.timeline===t.timeline&&o.target===
+(t.attributes={[Rt]:"",...t.attributes});let r=this.operations.filter(o=>o.kind==="edit"&&o.timeline===t.timeline&&o.target===
 t.target&&!o.reason);t.attributes={[Je]:(r.at(-1)??i)?.attributes?.[Je]??"",...t.attributes},Z(t).length===0&&delete t.attributes[Je];
-let n=h(i?.thread_seq_id);n&&!E(t)&&(t.attributes=Jt(t.attributes,n)),Ci(t,i?.expires_at),this.ledger.config.overwritingEdits||
+let n=h(i?.thread_seq_id);n&&!E(t)&&(t.attributes=Qt(t.attributes,n)),Ci(t,i?.expires_at),this.ledger.config.overwritingEdits||
 (t.expectedRevision??=await this.#s(t))}async#s(e){let t=await this.ledger.shown(this.ledger.timelines.get(e.timeline),e.
 target),i=this.operations.filter(r=>r.state==="sent"&&vd(r,e));return t&&Math.max(h(t.revision?.revision),...i.map(r=>r.
 expectedRevision+1))}#r(e){for(let t of this.operations)!vd(e,t)||t.order<=e.order||t.state!=="queued"||t.expectedRevision===
 e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){let t=i=>!i.reason&&i.state!=="sent"&&this.
-ledger.mutedBy(i)===e;return this.operations.filter(t).map(li).at(-1)}#n(e){let t=this.ledger.mutedBy(e);!t||e.state==="\
+ledger.mutedBy(i)===e;return this.operations.filter(t).map(ci).at(-1)}#n(e){let t=this.ledger.mutedBy(e);!t||e.state==="\
 sending"||(this.#e=!0,e.state==="sent"&&(!this.ledger.account.token||t.dialog?.exists&&!e.maybe)&&(this.ledger.change(t.
-id).dialog=me(t.dialog,li(e))))}};async function ru(s,e){if(s.target!==u(e.revises))return!1;let t=Te({sender:e.sender,client_time:s.
+id).dialog=me(t.dialog,ci(e))))}};async function ru(s,e){if(s.target!==u(e.revises))return!1;let t=Te({sender:e.sender,client_time:s.
 clientTime},s);return s.kind!=="append"||await et(e)===await et(t)}function Po(s){s.audience?.outdated||(s.audience={...s.
 audience,outdated:!0})}var nu=400,Wr=s=>!!(s.role||s.left||s.audience?.exists),$r=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}ledger;link;outbox;#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){
 this.#e.clear()}wrote(e,t){this.link.v2&&this.#t===e&&(this.#t=void 0);let i=e.audience??{},r=t?.inboxes?h(t.recipients_version):
 0;if(r>0&&r!==i.version){this.ledger.change(e.id).audience={exists:!0,version:r,outdated:!0};return}let n=r===0||!i.hash;
 n!==!!i.outdated&&(this.ledger.change(e.id).audience={...i,outdated:n})}needsAudience(e){return this.link.modern?Wr(e)&&
-e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&Yt(t)):!1}askAudience(e){
+e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&Xt(t)):!1}askAudience(e){
 let{turn:t}=e;this.#t=e;let i={timeline:e.id,page_size:nu};this.link.ask("audience",{list_participants:i},async({list_participants:r,
 problem:n})=>{!r&&q(n)?(this.link.greeted=!1,this.link.pause(n)):e.turn===t&&e.doubt!==M.Restored&&await this.#i(this.ledger.
-change(e.id),r)})}async#i(e,t){let i=await ou(t),r=this.outbox.operations.filter(o=>o.timeline===e.id&&Yt(o)),n=e.audience?.
+change(e.id),r)})}async#i(e,t){let i=await ou(t),r=this.outbox.operations.filter(o=>o.timeline===e.id&&Xt(o)),n=e.audience?.
 hash?e.audience.hash===i:!r.some(o=>o.maybe);for(let o of r)delete o.restored,n?this.outbox.storeOperation(o):this.outbox.
-end(o,Qt);e.audience={...e.audience,hash:i,tooMany:!i,outdated:this.#e.has(e)||this.#t!==e},h(t?.conversation?.count)>0&&
+end(o,Yt);e.audience={...e.audience,hash:i,tooMany:!i,outdated:this.#e.has(e)||this.#t!==e},h(t?.conversation?.count)>0&&
 !t?.conversation?.fan_out&&(e.audience.version=0)}doubtAudiences(){for(let e of this.outbox.operations){let t=this.ledger.
 timelines.get(e.timeline);if(e.adrift&&e.reason===Q&&this.outbox.revive(e),!Ye(e)||e.reason||!Wr(t))continue;let i=this.
 link.v2&&e.kind==="append";(e.maybe||e.state==="sending"&&!i)&&Po(t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.
 ledger.timelines.values())e.audience&&={exists:!!e.audience.exists,hash:!e.audience.outdated&&e.audience.hash||""}}};async function ou(s){
 if(!s||s.next_page_token)return"";let e=(s.participants??[]).map(t=>`${t.user} ${h(t.first_seq_id)} ${R(t.joined_at)}
-`);return vi(e.join("")||String(h(s.recipients_version)))}var Gr=(s,e)=>A(e?.sender)===s.config.user,Vr=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
+`);return yi(e.join("")||String(h(s.recipients_version)))}var Gr=(s,e)=>A(e?.sender)===s.config.user,Vr=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
 r;this.first=n}ledger;outbox;t;equal;first;recalls=[];writes=[];#e=new Map;#t=new Map;async takeEntry(e){let{t}=this,i=u(
 e.revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,h(e.revises.revision)-1),!(!e.revises.redacted||!Gr(this.ledger,
 e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await zr(this.ledger,t,i),reason:i>this.equal?Q:""})}async takeMessage(e){
@@ -987,7 +988,7 @@ remove(e);if(e.reason)return;let r=this.writes.find(o=>o.target===e.target||o.ki
 get(e.target);if(e.target>t&&r&&r.reason!==ft)Object.assign(r,{type:e.type,payload:e.payload,attributes:e.attributes}),this.
 outbox.remove(e);else if(e.target<=t&&n!==void 0){if(this.writes=this.writes.filter(o=>o!==r),e.expectedRevision===void 0)
 return;e.expectedRevision=n+Math.max(0,e.expectedRevision-h(i.revision?.revision)),this.outbox.storeOperation(e)}}};async function zr(s,e,t){
-return{kind:"recall",id:await vi(`${s.reader} ${s.account.history} ${t}
+return{kind:"recall",id:await yi(`${s.reader} ${s.account.history} ${t}
 `),timeline:e.id,target:t,restored:!0}}var Kr=class{constructor(e,t){this.ledger=e;this.outbox=t}ledger;outbox;async lostOperations(e,t,i){let r=new Vr(this.ledger,
 this.outbox,e,t,i),n=(await this.ledger.read(e,p(Math.max(1,i)))).filter(o=>!o.source);for(let o of n)u(o)>t&&u(o.revises)>
 0&&await r.takeEntry(o);for(let o of n)o.revises||await r.takeMessage(o);for(let o of this.outbox.operations)o.timeline!==
@@ -997,7 +998,7 @@ writes.filter(o=>!this.ledger.hasPassed(o.expiresMillis))]}#e(e,t){if(!e.targetI
 e.adrift=!0,this.outbox.storeOperation(e)}rewindOutbox(e,t){for(let i of this.outbox.operations)i.timeline!==e.id||i.state===
 "sending"||i.reason===Q||(i.state==="sent"?this.outbox.remove(i):i.target>t&&this.#e(i,t));this.rewindTags(e,t)}rewindTags(e,t){
 for(let i of this.outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===Q||Qe(i)>t&&this.#e(i,t);ts(e,i=>i.
-read<=t),Ut(e,i=>i.root<=t),e.expired=e.expiredMillis=void 0,e.termless&&=Math.min(e.termless,t),es(e,t),e.quietRun=void 0,
+read<=t),Ft(e,i=>i.root<=t),e.expired=e.expiredMillis=void 0,e.termless&&=Math.min(e.termless,t),es(e,t),e.quietRun=void 0,
 this.ledger.dropSummaries(e,p(1)),e.unsummed=e.intervals}repeat(e,t,i=""){let r=this.outbox.operations.filter(n=>n.timeline===
 e.id&&ke(n)&&t.length>0);for(let n of t){if(this.outbox.operation(e.id,n.id))continue;let o=this.outbox.enqueue(n);o.maybe=
 !!n.maybe,n.sender&&(o.sender=n.sender),n.adrift&&(o.adrift=!0),n.restored&&(o.restored=!0),n.reason||i?this.outbox.end(
@@ -1005,23 +1006,23 @@ o,n.reason||i):this.outbox.requeue(o)}for(let n of r){let o=this.outbox.nextOrde
 outbox.operations.push(n),this.outbox.requeue(n)}}async recallAgain(e,t){e.recalled?.includes(t.message_id)&&(e.recalled=
 wr(e.recalled,t.message_id),t.revision?.redacted||this.repeat(e,[await zr(this.ledger,e,u(t))]))}async leaveAgain(){for(let e of this.
 ledger.account.quit??[])if(this.ledger.timelines.get(e)?.listed){if(this.ledger.account.missed)this.ledger.setQuit(e,!1);else if(this.
-ledger.account.restored){let t=await vi(`${this.ledger.reader} ${this.ledger.account.history}
+ledger.account.restored){let t=await yi(`${this.ledger.reader} ${this.ledger.account.history}
 `);this.outbox.operation(e,t)||this.outbox.enqueue({kind:"leave",id:t,timeline:e})}}this.ledger.account.restored&&(this.
 ledger.account.restored=void 0,this.ledger.storeAccount())}async keepUnverified(e,t){if(!e.lostAfterMillis)return;let i=(await this.
 ledger.read(e,p(1,t-1))).find(n=>R(n.server_time)>e.lostAfterMillis);if(!i)return;e.lostAfterMillis=void 0;let r=await this.
-lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),Qt)}};var au=8,du=16,lu=131072,cu=8192,Jr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}ledger;link;outbox;audiences;#e=new WeakMap;#t;sendOutbox(){
+lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),Yt)}};var au=8,du=16,lu=131072,cu=8192,Jr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}ledger;link;outbox;audiences;#e=new WeakMap;#t;sendOutbox(){
 this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===M.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!Bs(
-this.ledger.account))return;let e=cu;this.#i((t,i)=>{let r=Ot(i.payload)+X(i.type+Object.entries(i.attributes).flat().join(
+this.ledger.account))return;let e=cu;this.#i((t,i)=>{let r=St(i.payload)+X(i.type+Object.entries(i.attributes).flat().join(
 "")).length;return i.kind!=="append"||i.restored||t.doubt!==M.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
 void 0,e}#i(e){let t=this.outbox.operations.filter(r=>r.state==="sending"),i=new Set;for(let r of this.outbox.operations){
 let n=this.ledger.timelines.get(r.timeline);if(!ke(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
-r,o)||!e(n,r))i.add(n);else if(this.#o(r))this.outbox.end(r,"UNSUPPORTED");else if(Yt(r)&&(n.left||n.refused||!this.link.
-modern))this.outbox.end(r,Qt);else if(Yt(r)||r.adrift&&this.#r(r)||this.#n(r))i.add(n);else if(r.adrift)this.outbox.end(
+r,o)||!e(n,r))i.add(n);else if(this.#o(r))this.outbox.end(r,"UNSUPPORTED");else if(Xt(r)&&(n.left||n.refused||!this.link.
+modern))this.outbox.end(r,Yt);else if(Xt(r)||r.adrift&&this.#r(r)||this.#n(r))i.add(n);else if(r.adrift)this.outbox.end(
 r,Q);else{if(!this.#a(t,r))return;t.push(r),this.#d(n,r,o)}}}#s(e,t){return!t||this.link.v2&&e.kind==="append"&&t.kind===
 "append"&&t.order<e.order}#r(e){let t=this.outbox.operation(e.timeline,e.targetId);return!!t&&!t.reason&&(t.order<e.order||
 !ke(t))}#n(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e){return!this.link.knowsTerms&&
 e.kind==="append"&&Ro(e)?!0:e.kind==="leave"&&!this.link.modern||!this.link.knowsTags&&!!B(e)}#a(e,t){let i=e.reduce((r,n)=>r+
-Ot(n.payload),Ot(t.payload));return e.length>0&&i>lu?!1:e.length<(this.link.v2?du:au)}#d(e,t,i){t.attempts++,this.outbox.
+St(n.payload),St(t.payload));return e.length>0&&i>lu?!1:e.length<(this.link.v2?du:au)}#d(e,t,i){t.attempts++,this.outbox.
 setState(t,"sending"),Ye(t)&&this.audiences.countWrites(e,1);let r=this.#l(t);i&&(r.after=this.#e.get(i)),this.link.v2&&
 r.append&&(r.accept_echo=!0);let n=this.link.ask("outbox",r,o=>{o.echo&&r.accept_echo&&(this.#t=hu(this.ledger.inbox,r.append,
 o));let a=this.ledger.timelines.get(e.id)!==e;Ye(t)&&!a&&(this.audiences.countWrites(e,-1),this.ledger.pending.add(e),o.
@@ -1034,14 +1035,14 @@ it"?{content:i}:{redact:!0},n=e.expectedRevision!==void 0&&{expected_revision:St
 ding")return;let a=u(i??r),d=Le(o)&&(Z(e).length>0||Ro(e));if(n)this.ledger.setQuit(e.timeline,!0),this.outbox.finish(e);else if(uu(
 e,o))this.outbox.remove(e);else if(a>0){let l=this.ledger.change(e.timeline);e.seqId=a,l.announced=Math.max(l.announced,
 a),Ci(e,gd(t,e)),this.outbox.setState(e,"sent"),this.outbox.forgetSent(l)}else this.link.wasHeldBack(o)?(e.attempts--,this.
-link.recover(o),this.outbox.requeue(e)):q(o)&&!d?(e.maybe||=!o||Dt(o),e.kind==="leave"&&this.link.doubtOutcome(o),this.link.
+link.recover(o),this.outbox.requeue(e)):q(o)&&!d?(e.maybe||=!o||Lt(o),e.kind==="leave"&&this.link.doubtOutcome(o),this.link.
 pauseOutbox(o),this.outbox.requeue(e)):(e.maybe&&=o?.title!=="MESSAGE_ID_CONFLICT"&&o?.title!==Cs,o?.detail&&(e.detail=o.
 detail),this.outbox.end(e,o?.title??""))}};function uu(s,e){return s.kind==="append"?!!s.expiresAt&&e?.title==="REDACTED":
 !!s.restored&&s.kind==="recall"&&(e?.title==="REDACTED"||e?.title==="MESSAGE_NOT_FOUND")}function hu(s,e,{append:t,echo:i={}}){
 let{fan_out:r,timer_seconds:n,expires_at:o,...a}=e,{seq_id:d,server_time:l,digest:c}=t??{},m=ss({...a,seq_id:d,server_time:l,
 digest:c,silent:!!i.silent},i);return h(i.inbox_seq_id)===0?m:{...m,timeline:s,seq_id:i.inbox_seq_id,digest:i.inbox_digest,
 server_time:i.inbox_server_time??l,source:{timeline:m.timeline,seq_id:d,digest:c,gone:!1}}}var mu=900,Qr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.restore=i;this.holes=r;this.resets=n;this.stream=
-o}ledger;link;restore;holes;resets;stream;#e=new WeakMap;async#t(e){let t=new Map([[e.complete+1,await bi(e.id)]]);e.complete>
+o}ledger;link;restore;holes;resets;stream;#e=new WeakMap;async#t(e){let t=new Map([[e.complete+1,await vi(e.id)]]);e.complete>
 0&&e.digest&&t.set(e.complete,e.digest);let i=e.intervals.at(-1)?.last;i&&t.set(i,(await this.ledger.get(e,i)).digest);let r=e.
 intervals[0]?.first??1/0;for(let d=0,l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Math.max(e.complete-d,r);let c=await this.ledger.
 get(e,l);c&&t.set(l,c.digest)}let n=this.#e.get(e),o=n?await this.ledger.read(e,n):[],a=Math.floor(o.length/mu)+1;for(let[
@@ -1062,7 +1063,7 @@ e.complete),d=a?a.first-1:e.complete;((e.intervals[0]?.first??1/0)<=o||e.selecti
 o,d),n);this.ledger.stats.differences++,this.ledger.emit({kind:"diverged",timeline:e.id,from:e.complete,to:c});let m=await this.
 restore.lostOperations(e,o,r);await this.resets.rewind(e,o,c),this.restore.rewindOutbox(e,o),this.restore.repeat(e,m)}else
 e.doubt===M.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));e.complete>0&&!w(e.intervals,
-e.complete)&&(e.digest=""),e.doubt===M.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(e,e.complete),kt(
+e.complete)&&(e.digest=""),e.doubt===M.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(e,e.complete),xt(
 e),fu(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===i&&(this.
 holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),await this.stream.raiseFloor(e,r)}async#n(e,t){
 e.complete===0&&e.role&&this.ledger.emit({kind:"deleted",timeline:e.id,from:0}),await this.resets.vanished(e,t),e.role&&
@@ -1077,7 +1078,7 @@ get(e),r=t.mutedUntilMillis??0;y(!!i&&!i.left&&this.ledger.mayHaveDialog(e),"tim
 user has"),y(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to true");let n=!t.notificationLevel||t.muted===
 (t.notificationLevel!=="everything");y(n,"notificationLevel","goes only with muted set to true, or to false for everythi\
 ng");let o=Number.isInteger(r)&&r>=0&&r<=pu;y(o,"mutedUntilMillis","must be a whole number, and between 1970 and 2262");
-let a=It(i.unsent,t);if(!F(t.attributes))return a;y(t.attributes[""]===void 0,"attributes","must not have an empty key");
+let a=jt(i.unsent,t);if(!F(t.attributes))return a;y(t.attributes[""]===void 0,"attributes","must not have an empty key");
 let d=Object.entries(me(i.dialog,a).attributes??{}).flat();for(let l of[d,yd(e,a).remove_attributes])for(let c of[...l,l.
 join("")])Ce("attributes",c,gu);return a}replaceMute(e){let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=
 F({...t.unsent,...cr}))}#i(e){if(e.left)return{};let t=F(me(me(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
@@ -1095,7 +1096,7 @@ user:this.ledger.config.user,partial_success:!0,updates:t.map(([o,a])=>yd(o.id,a
 ({update_dialogs:o,problem:a})=>{if(Le(a))return this.dialogs.fallBack();if(!o&&q(a))return this.link.pauseOutbox(a);for(let[
 d,l]of t){let c=a?.title??o?.failed?.find(m=>m.timeline===d.id)?.error?.reason;this.ledger.change(d.id)!==d||c&&!i(d.id)||
 (this.#s(d,l,c),!(c||r||!l.notificationLevel)&&(d.dialog=F({...d.dialog,notificationLevel:void 0}),this.ledger.emit({kind:"\
-refused",timeline:d.id,reason:"UNSUPPORTED"})))}})}#s(e,t,i){if(!i&&this.link.hasTerms()&&ur(e.dialog,t)&&pi(e,"settings\
+refused",timeline:d.id,reason:"UNSUPPORTED"})))}})}#s(e,t,i){if(!i&&this.link.hasTerms()&&ur(e.dialog,t)&&gi(e,"settings\
 Version"),i?this.ledger.emit({kind:"refused",timeline:e.id,reason:i}):e.dialog=me(e.dialog,t),!i&&t.mutedUntilMillis&&this.
 link.resync(),i==="PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=Yi(e.unsent,i&&t.attributes?{attributes:t.attributes}:
 t)}};function yd(s,e,t=!1){let i=t&&e.notificationLevel&&Qi[e.notificationLevel];return{...i?{notification_level:i}:{muted:e.
@@ -1123,7 +1124,7 @@ return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==
 ledger.inbox?e.complete-_d:e.complete;return[...this.consumed].some(i=>e.id.startsWith(i))?Math.min(t,e.consumed):t}#r(e){
 if(this.objection(e))return[];let t=this.link.hasTags()&&!this.ledger.isFeed(e.id);return this.#e.filter(r=>r.timeline===
 e.id).flatMap(r=>t&&r.tagged||[r.read]).reduce(T,_e(e.intervals,p(1,this.#s(e))))}#n(e){let t=this.#e.filter(r=>r.timeline===
-e.id&&r.loading),i=e.views.pages.length>0||wt(e).length>0;for(let r of t)r.lookBy=i?0:r.lookBy||this.ledger.now+Tu,r.loading=
+e.id&&r.loading),i=e.views.pages.length>0||kt(e).length>0;for(let r of t)r.lookBy=i?0:r.lookBy||this.ledger.now+Tu,r.loading=
 i||!this.ledger.isDue(r.lookBy);return t.some(r=>r.loading)}evict(e){ps(this.ledger,e,p(1,this.#s(e)))}async review(){if(!this.
 link.up||!this.link.greeted)return;let e=this.ledger.timelines.get(this.ledger.inbox);this.objection(e)||await Od(this.ledger,
 e,this.#s(e),this.#r(e)),this.ledger.config.maxStoreBytes&&await this.#o(this.ledger.config.maxStoreBytes)}async#o(e){let t=0;
@@ -1135,7 +1136,7 @@ sort((r,n)=>n.bytes-r.bytes||z(r.id,n.id))){let r=this.#r(i),[n]=r;if(!n)continu
 maxStoreBytes/5)return!1;continue}let o=n.first;e=Math.min(e,i.bytes/2);let a=Ys(i.intervals,r).find(d=>d.first>n.first)?.
 first??1/0;for(let d of await this.ledger.read(i,p(n.first,Math.min(a,n.first+ku)-1)))if(o=u(d),e-=Xr([d]),e<=0)break;return ps(
 this.ledger,i,p(n.first,o)),!0}return!1}};var tn=class{constructor(e,t,i,r,n){this.ledger=e;this.link=t;this.outbox=i;this.gaps=r;this.stream=n}ledger;link;outbox;gaps;stream;async take(e,t,i){
-let r=t.map((n,o)=>i.previous_digests?.[o]||t[o-1]?.digest);for(let[n,o]of t.entries())if(r[n]&&!await Ft(r[n],o))return this.
+let r=t.map((n,o)=>i.previous_digests?.[o]||t[o-1]?.digest);for(let[n,o]of t.entries())if(r[n]&&!await Nt(r[n],o))return this.
 ledger.damaged(e,u(o));if(e.id===this.ledger.inbox&&this.#e(),i.skipped)return this.#t(e,t,i);for(let[n,o]of t.entries())
 if(this.gaps.cross(e,u(o)-1,r[n]),await this.stream.take(e,{message:o}),I(e))return;this.gaps.cross(e,u(i),i.digest),this.
 outbox.forgetSent(e),await this.stream.drain(e)}#e(){this.link.resync();for(let[e,t]of this.ledger.timelines)!t.dialog?.
@@ -1147,12 +1148,12 @@ first,Mi(e))]),Sd(e,n)),e.turn++,await this.stream.jump(e,n,i.digest)}}async ski
 link.catchesUp()||this.link.mayYetCatchUp()||as(this.ledger,e,e.announced)&&(this.ledger.emit({kind:"skipped",timeline:e.
 id,from:e.complete+1,to:e.announced}),e.id===this.ledger.inbox?this.link.setMissed(!0):(this.ledger.drop(e,p(1)),es(e),Sd(
 e,e.announced)),e.turn++,e.wanted=[],this.link.unfollow(e),await this.stream.jump(e,e.announced))}};function Sd(s,e){s.stale||=
-s.counted<e,s.previewed<e&&kt(s)}var sn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}ledger;index;link;isNext(e,t){return u(t)<=e.complete+
+s.counted<e,s.previewed<e&&xt(s)}var sn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}ledger;index;link;isNext(e,t){return u(t)<=e.complete+
 1?u(t)===e.complete+1:this.link.catchesUp()&&!t.source&&!!t.gap?.digest&&h(t.gap.after_seq_id)<=e.complete}cross(e,t,i=""){
 t<=e.complete||(this.index.noteCrossed(e,p(e.complete+1,t)),e.counted>=e.complete&&(e.counted=Math.max(e.counted,t)),e.consumed===
 e.complete&&(e.consumed=t),e.complete=t,e.announced=Math.max(e.announced,t),e.digest=i)}keepOvertaken(e,t){let i=A(t.sender)===
 this.ledger.config.user&&B(t);!i||!this.link.catchesUp()||w(e.intervals,u(t))||(Ze(e,P(i.target)),!I(e)&&w(ee(e,{}).gaps,
-u(t))&&yt(e,P(u(t))))}};var _u=1024,Mu={quiet:100,age:1e3},Ou={quiet:500,age:5e3},Su=64,rn=class{constructor(e){this.ledger=e}ledger;#e=new WeakMap;#t=0;#i=new WeakMap;#s(e){
+u(t))&&wt(e,P(u(t))))}};var _u=1024,Mu={quiet:100,age:1e3},Ou={quiet:500,age:5e3},Su=64,rn=class{constructor(e){this.ledger=e}ledger;#e=new WeakMap;#t=0;#i=new WeakMap;#s(e){
 return this.#e.has(e)||this.#e.set(e,{parked:new Map,since:$e,lastPush:$e}),this.#e.get(e)}park(e,t){let i=this.#s(e),r=i.
 parked.get(u(t.message));i.lastPush=this.ledger.now,!(r?!r.derived:this.#t>=_u)&&(i.parked.set(u(t.message),t),r||this.#t++)}takeNext(e,t){
 let i=this.#e.get(e)?.parked;if(!i)return;let r=e.complete+1;i.has(r)||(r=Math.min(...[...i.keys()].filter(o=>t(i.get(o).
@@ -1160,7 +1161,7 @@ message))));let n=i.get(r);return i.delete(r)&&this.#t--,n}settle(e){if(e.announ
 e.complete&&!this.#e.has(e))return;let t=this.#s(e);e.announced<=e.complete?t.since=$e:t.since===$e&&(t.since=t.lastPush=
 this.ledger.now)}noteRevised(e,t){this.#i.set(e,(this.#i.get(e)??new Set).add(t))}wasRevised(e,t){return!!this.#i.get(e)?.
 has(t)}forgetRevised(e){this.#i.delete(e)}unpark(e,t=1/0){let i=this.#e.get(e)?.parked;for(let r of i?.keys()??[])r<=t&&
-i.delete(r)&&this.#t--}missing(e){let t=wt(e),i=e.complete+1;for(let[r,{derived:n}]of[...this.#s(e).parked].sort(([o],[a])=>o-
+i.delete(r)&&this.#t--}missing(e){let t=kt(e),i=e.complete+1;for(let[r,{derived:n}]of[...this.#s(e).parked].sort(([o],[a])=>o-
 a))n||(t=C(t,p(i,r-1)),i=r+1);return C(t,p(i,e.announced)).slice(0,Su)}pullAt(e){let{quiet:t,age:i}=e.priority===k.OnScreen?
 Mu:Ou,{lastPush:r,since:n}=this.#s(e);return e.wanted.length>0||e.allowance?$e:Math.min(r+t,n+i)}};var nn=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
 o}ledger;link;outbox;audiences;restore;holes;beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,rs),e.overtaken=
@@ -1174,7 +1175,7 @@ Is(e.id)),this.ledger.deleteKey(zi(e.id)),this.ledger.shelves.forget(this.ledger
 e.id),this.ledger.pending.delete(e)}takeHistory(e){let t=Ns(e);if(t!==this.ledger.account.history){if(this.ledger.account.
 history){this.ledger.emit({kind:"history_changed"});for(let i of this.ledger.timelines.keys()){let r=this.ledger.change(
 i);r.doubt=M.Restored,r.dialog&&={...r.dialog,hiddenBefore:0},r.revived=r.hiddenTo=void 0,r.threads&&(r.unsentRead=Math.
-min(mi(r),r.read,r.complete)||void 0),this.holes.unpark(r)}this.audiences.doubtAudiences(),this.outbox.resendSent(),this.
+min(fi(r),r.read,r.complete)||void 0),this.holes.unpark(r)}this.audiences.doubtAudiences(),this.outbox.resendSent(),this.
 ledger.account.restored=!!this.ledger.account.quit?.length||void 0,(this.ledger.account.restored||this.link.dialogs)&&this.
 link.relist()}this.ledger.account.history=t,this.ledger.storeAccount()}}beginAnew(e){e.counted=e.complete,e.uncounted=!0,
 e.stale=e.id!==this.ledger.inbox,e.subscribed=e.unackable=!1}async vanished(e,t){e.complete>0&&this.ledger.emit({kind:"d\
@@ -1184,14 +1185,14 @@ e.timerSeconds=void 0;let r=e.doubt===M.Restored&&!e.left?await this.restore.los
 e,0,0),this.restore.rewindOutbox(e,0),this.restore.repeat(e,r.filter(n=>n.kind==="append"),"TIMELINE_NOT_FOUND"),e.floor=
 1,e.stale=e.listed=!1,i!==t&&(e.announced=i)}async refetchRevised(e,t){if(e.id!==this.ledger.inbox)for(let i of await this.
 ledger.read(e,p(1))){if(i.source||u(i.revision)<=t)continue;let r=p(u(i),u(i));this.ledger.drop(e,r),e.wanted=C(e.wanted,
-r)}}async rewind(e,t,i){this.ledger.drop(e,p(t+1)),await this.refetchRevised(e,t),kt(e),(e.cleared??0)>i+1&&(e.cleared=void 0),
-(e.hiddenAt??0)>i+1&&(e.hiddenAt=void 0,e.hiding=void 0),this.holes.unpark(e),e.complete=e.announced=i,e.digest=i===0?await bi(
+r)}}async rewind(e,t,i){this.ledger.drop(e,p(t+1)),await this.refetchRevised(e,t),xt(e),(e.cleared??0)>i+1&&(e.cleared=void 0),
+(e.hiddenAt??0)>i+1&&(e.hiddenAt=void 0,e.hiding=void 0),this.holes.unpark(e),e.complete=e.announced=i,e.digest=i===0?await vi(
 e.id):(await this.ledger.get(e,i))?.digest??"";for(let r of["read","readAcked","delivered","consumed"])e[r]=Math.min(e[r],
 i);e.pruned&&=Math.min(e.pruned,i),e.unsentRead&&=Math.min(e.unsentRead,i)||void 0,e.floor=Math.min(e.floor,i+1),e.wanted=
-T(e.wanted,p(i+1)),this.beginAnew(e)}};var Ru=(s,e)=>s&&e?zt(s)===zt(e):!s&&!e,on=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.timers=i;this.holes=
+T(e.wanted,p(i+1)),this.beginAnew(e)}};var Ru=(s,e)=>s&&e?Kt(s)===Kt(e):!s&&!e,on=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.timers=i;this.holes=
 r}ledger;link;timers;holes;async revise(e,t){let i=t.revises,r=await this.ledger.shown(e,u(i)),n=w(e.intervals,u(i));if(!n&&
 this.link.busy.has("pull")&&this.holes.noteRevised(e,u(i)),i.expired&&u(i)>=u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()),
-!i.redacted&&(wi(r)||t.withheld||this.ledger.hasRunOut(r))){r&&!r.revision?.redacted&&await this.timers.blank(e,ss(r,t));
+!i.redacted&&(ki(r)||t.withheld||this.ledger.hasRunOut(r))){r&&!r.revision?.redacted&&await this.timers.blank(e,ss(r,t));
 return}let o=i.redacted||!(i.superseded||i.gone||i.compacted);if(!r||!o||h(r.revision?.revision)>h(i.revision))return;let a=h(
 r.revision?.revision)===h(i.revision);if(a&&Ru(r.revision?.time,t.server_time))return;let d=ss(Te(r,t),t);if(d.revision=
 {revision:i.revision,time:t.server_time,seq_id:t.seq_id,redacted:!!i.redacted,original_content_hash:await et(r),...i.expired&&
@@ -1212,13 +1213,13 @@ Background;this.link.reportWithin(i?Ve.crowded:Ve.awaited)}async take(e,t){let i
 announced=Math.max(e.announced,i),this.gaps.isNext(e,t.message)&&!I(e))return await this.#i(e,t),this.drain(e);this.holes.
 park(e,t)}}async drain(e){let t=i=>this.gaps.isNext(e,i);for(let i;!I(e)&&(i=this.holes.takeNext(e,t));)await this.#i(e,
 i);this.holes.unpark(e,e.complete)}async#i(e,{message:t,derived:i}){let r=u(t)>e.complete+1?t.gap?.digest:e.digest;if(!(r&&
-await Ft(r,t))){if(i)return;if(r)return this.ledger.damaged(e,u(t))}if(this.gaps.cross(e,u(t)-1,r),!i&&this.ledger.acknowledges(
+await Nt(r,t))){if(i)return;if(r)return this.ledger.damaged(e,u(t))}if(this.gaps.cross(e,u(t)-1,r),!i&&this.ledger.acknowledges(
 e.id)&&this.#t(e,t),e.complete=u(t),!this.link.knowsTerms&&e.timerSeconds!==void 0&&(e.termless=e.complete),e.digest=t.digest??
 "",await this.ledger.put(e,t),this.ledger.isWithheld(t))return this.outbox.echo(e,t);if(t=await this.ledger.lapsed(t),Ja(
 this.ledger,e,t),await this.index.noteTags(e,t),await this.outbox.echo(e,t),!await this.takeEffect(e,t))return;await this.
 restore.recallAgain(e,t),this.takeMutes([t]);let n=this.ledger.timelines.get(t.source?.timeline??"");n?.listed&&!n.subscribed&&
-this.link.resync(),!t.silent&&!Pt(e,t)&&(e.activityMillis=Math.max(e.activityMillis,R(t.server_time))),this.ledger.emit(
-{kind:"arrived",timeline:e.id,new:si(t)})}async takeEffect(e,t){if(this.ledger.refersToConversation(t))await this.#s(t);else if(ri(
+this.link.resync(),!t.silent&&!Ct(e,t)&&(e.activityMillis=Math.max(e.activityMillis,R(t.server_time))),this.ledger.emit(
+{kind:"arrived",timeline:e.id,new:ri(t)})}async takeEffect(e,t){if(this.ledger.refersToConversation(t))await this.#s(t);else if(ni(
 t))await this.revisions.revise(e,t);else if(this.ledger.isParticipation(t))await this.#r(t);else return t.revises?.redacted&&
 await this.revisions.redactCopies(e,t),!0;return!1}async#s({source:e={},...t}){let i=this.ledger.change(e.timeline),r=!!t.
 revises?.redacted,n=Math.max(1,u(e))-1;if(e.gone){if(!i||u(e)<i.floor)return;Ge(i,u(e)),i.left||te(i);return}if(!i&&r)return;
@@ -1249,7 +1250,7 @@ returned=!1,this.ledger.emit({kind:e,timeline:r,role:i.role,to:a}),await this.ra
 await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,e.listed=!1,e.role=void 0,e.rewound=void 0,!this.
 link.hasTerms()&&!this.link.awaitsTerms()&&(e.cleared=e.hiding=e.clearedTo=void 0),e.threads&&={...e.threads,...Ka},e.unsentFollows=
 void 0,e.unsent=void 0,e.audience=void 0,(this.ledger.account.missed||e.doubt===M.Restored)&&Ge(e,e.complete+1)}async takeRole(e,t){
-let i=Tr(t.preview?.role);if(i===e.role)return;if(!i)return void await this.concludeRemoval(e);Object.assign(e,ki);let r=e.
+let i=Tr(t.preview?.role);if(i===e.role)return;if(!i)return void await this.concludeRemoval(e);Object.assign(e,yt);let r=e.
 role?"changed":"joined";e.role=i,(this.ledger.account.missed||e.returned)&&this.ledger.emit({kind:r,timeline:e.id,role:i,
 to:h(t.first_seq_id)}),e.returned=!1}async concludeRemoval(e){if(!e.unaccounted)return!1;this.ledger.emit({kind:"left",timeline:e.
 id});let{rewound:t,cleared:i,hiding:r,unsent:n}=e;return await this.depart(e),Object.assign(e,{rewound:t,cleared:i,hiding:r,
@@ -1257,11 +1258,11 @@ unsent:n}),!0}async jump(e,t,i=""){t>e.complete&&(e.complete=t,e.delivered=t,e.c
 t),e.counted=Math.max(e.counted,t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(e)}async dropUnreached(e){let t=(e.
 unreached??0)>e.complete;e.left&&t&&gr(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.max(e.complete,u(e.newest))+1)),(e.
 left||!t)&&(e.unreached=void 0)}takeMutes(e){if(!this.link.dialogs)for(let[t,i]of new Map(e.map(r=>[this.ledger.mutedBy(
-r),r])))t&&li(i).muted!==!!t.dialog?.muted&&(this.ledger.change(t.id).dialog=me(t.dialog,li(i)))}};var Pu=200,Ao=100,Cu=1e4,Au=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",dn=class{constructor(e,t,i,r,n){this.ledger=
+r),r])))t&&ci(i).muted!==!!t.dialog?.muted&&(this.ledger.change(t.id).dialog=me(t.dialog,ci(i)))}};var Pu=200,Ao=100,Cu=1e4,Au=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",dn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.outbox=r;this.stream=n}ledger;index;link;outbox;stream;pullPages(e){if(!this.link.hasTags()||
-this.ledger.isFeed(e.id))for(let t of e.views.pages.splice(0))yt(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,
+this.ledger.isFeed(e.id))for(let t of e.views.pages.splice(0))wt(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,
 wished:n,countAt:o}=t.views;this.ledger.now>=r&&(t.views.postponed=[]);for(let a of i){if(!t.views.postponed.includes(Xi(
-a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(ci(n)){if(this.ledger.now>=o)return this.#s(t);this.ledger.wakeAt(o)}}}#e(e,t,i){
+a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(ui(n)){if(this.ledger.now>=o)return this.#s(t);this.ledger.wakeAt(o)}}}#e(e,t,i){
 let{turn:r,complete:n}=e;this.link.ask("select",t,async o=>{let a=o.problem,d=h((o.read?.timeline??o.count_tags)?.last_seq_id);
 e.turn!==r||I(this.ledger.change(e.id))||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e)||(Le(a)?this.
 link.tagsAt=this.ledger.now+6e4:(a?a.title==="TIMELINE_NOT_FOUND":d<n)?te(e):!a||t.read&&Au(a.title)?await i(o):e.refused=
@@ -1288,7 +1289,7 @@ seq_ids:r.map(String)};this.#e(e,{count_tags:n},async({count_tags:o={}})=>{await
 [],h(o.last_seq_id));for(let a of o.counts??[])this.index.storeSelection(e,{...ee(e,a),count:hs(a)}),e.views.wished.tags.
 delete(a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var Rd=256,Du=16,Lu={messages:[],void:[],pages:[],more:!1},ln=class{constructor(e,t,i,r,n){this.ledger=e;this.index=t;this.
 link=i;this.blocks=r;this.outbox=n}ledger;index;link;blocks;outbox;async viewOf(e,t){let[i,...r]=await this.windowOf(e,t),
-n=await this.#e(e,t,i),o=await this.#o(e,t,i),a=n?fe():o;return r.length===0&&!ci(a)?[i]:[i,()=>{let{wished:l}=e.views;for(let c of r)
+n=await this.#e(e,t,i),o=await this.#o(e,t,i),a=n?fe():o;return r.length===0&&!ui(a)?[i]:[i,()=>{let{wished:l}=e.views;for(let c of r)
 this.ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(C,l.summaries);for(let c of a.tags)l.tags.add(
 c);this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max(W(e),Pe(t.tag)+1),n=Math.min(i||t.last||
 e.complete,e.complete),o=await this.#t(e,t,p(r,n)),a=i?await this.#i(e,t,p(Math.max(r,n+1),e.complete)):Lu,d=[...o.pages,
@@ -1314,18 +1315,18 @@ readSummaries(e,l))o.set(c.seq,c);for(let l of this.outbox.operations){let c=l.t
 l);if(!c)continue;let m=o.get(c.target)??Ir(c.target);o.set(m.seq,m),(l.state!=="sent"||l.seqId>m.at)&&So(m,c)}let{fresh:a}=e.
 views,d=[];t.summaries={};for(let l of t.messages){let{seq:c,replies:m,reactions:b,following:v}=o.get(u(l))??Ir(u(l));w(
 a.summaries,c)&&(m.count===0&&!e.threads||w(a.replies,c))||(d=C(d,P(c)));let j=l.revision?.redacted?[]:b,D=e.threads&&!e.
-left&&(jt(e,c)??v);j.length+m.count===0&&!D||(t.summaries[c]={reactions:j,replies:await this.index.shownCount(e,ce(c),m)},
+left&&(Ut(e,c)??v);j.length+m.count===0&&!D||(t.summaries[c]={reactions:j,replies:await this.index.shownCount(e,ce(c),m)},
 D&&(t.summaries[c].following=!0))}return d}};function Eu(s,e){let t=s.unsummed?.reduce(T,e)??e;return s.views.void=t.reduce(
 C,s.views.void),t.reduce(T,e).at(-1)?.last??0}function qu(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
-e.forward;return s.views.pages.some(i=>Ct(i,e)&&t(i))?!0:!w(s.intervals,Xi(e))&&uo(s.wanted.reduce(C,s.intervals),e)}function Pd(s){let e=new qr(s),t=new jr(s),i=new lr(s,t),r=new Hr(s),n=new $r(s,t,r),o=new Jr(s,t,r,n),a=new Kr(s,r),d=new xr(
+e.forward;return s.views.pages.some(i=>At(i,e)&&t(i))?!0:!w(s.intervals,Xi(e))&&uo(s.wanted.reduce(C,s.intervals),e)}function Pd(s){let e=new qr(s),t=new jr(s),i=new lr(s,t),r=new Hr(s),n=new $r(s,t,r),o=new Jr(s,t,r,n),a=new Kr(s,r),d=new xr(
 s,t,i,r),l=new Cr(s,e),c=new Pr(s,r,l),m=new rn(s),b=new on(s,t,l,m),v=new nn(s,t,r,n,a,m),_=new sn(s,e,t),j=new an(s,e,
 t,r,a,m,_,b,v),D=new tn(s,t,r,_,j),be=new Dr(s,t),J=new Ar(s,t),Y=new Er(s,t,be),de=new Lr(s,t,m,v,j,D,J),Oe=new Qr(s,t,
 a,m,v,j),ve=new Ur(s,t,j),Se=new Nr(s,t,ve),Fe=new Br(s,e,t),ze=new Mr(s,e,t,r),le=new Or(s,t,r,a,v,j,ve),Ne=new Rr(s,t,
-v,j,ve,le),Mt=new Sr(s,t,r,v,le,Ne),V=new Yr(s,t,r,Mt),at=new dn(s,e,t,r,j),Ht=new ln(s,e,t,i,r),ji=new en(s,t);return{ledger:s,
+v,j,ve,le),Ot=new Sr(s,t,r,v,le,Ne),V=new Yr(s,t,r,Ot),at=new dn(s,e,t,r,j),Wt=new ln(s,e,t,i,r),ji=new en(s,t);return{ledger:s,
 link:t,outbox:r,audiences:n,sender:o,expiry:c,holes:m,resets:v,stream:j,subscriptions:Y,pulls:de,repair:Oe,marks:ve,reports:Se,
-tagMarks:Fe,cursors:le,fallback:Ne,dialogs:Mt,settings:V,pages:at,views:Ht,blocks:i,threads:ze,copies:d,space:ji,catchUps:D,
+tagMarks:Fe,cursors:le,fallback:Ne,dialogs:Ot,settings:V,pages:at,views:Wt,blocks:i,threads:ze,copies:d,space:ji,catchUps:D,
 channels:be,allowances:J}}var Cd=16,Iu=4096,Ad=s=>we(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function Dd(s,e){if(e.kind===
-"recall"||e.attributes?.[Ki]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Ad(Rs(Cd)),s.storeAccount());let t=await Vt(
+"recall"||e.attributes?.[Ki]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Ad(Rs(Cd)),s.storeAccount());let t=await zt(
 X(`${s.account.saltKey}
 ${e.timeline}
 ${e.id}`)),i={...e.attributes,[Ki]:Ad(t.subarray(0,Cd))};return X(Object.entries(i).flat().join("")).length>Iu?e:{...e,attributes:i}}function Ld(s){let e=[...s.ledger.timelines.values()].filter(n=>!n.left&&!n.refused),t=s.outbox.operations.some(n=>!n.reason&&
@@ -1340,11 +1341,11 @@ i),o=n||r&&!i.subscribed,a=(b,v)=>{!v||i.refused||i.left&&b!=="clear"||(o=!0,e.h
 pages.pullPages(i);let d=i.doubt===M.NoDoubt;a("verify",!d);let l=Xa(s.ledger,i);a(s.subscriptions.opens(i)?"open":"subs\
 cribe",d&&!l&&s.subscriptions.lacks(i)),a("unsubscribe",i.priority===k.Background&&i.subscribed&&!r);let c=d&&(l||i.stale&&
 !qe(i)||!!i.joinedMillis);o||=c,a("count",c&&(!i.joinedMillis||s.link.hasWholeInbox())),a("pull",!n&&!I(i)&&(i.announced>
-i.complete||wt(i).length>0)),a(s.link.v2?"report":"ack stored",s.marks.owesStored(i)||s.reports.carriesRead(i)),o||=s.marks.
+i.complete||kt(i).length>0)),a(s.link.v2?"report":"ack stored",s.marks.owesStored(i)||s.reports.carriesRead(i)),o||=s.marks.
 holdsRead(i);let m=s.marks.clearsByUpdate(i);a("ack read",d&&!m&&qe(i)&&!s.reports.carriesRead(i)&&!s.marks.holdsRead(i)),
 a("hide",d&&!m&&!i.unackable&&!!i.hiding&&!i.cleared),o||=!!i.unsent,a("update",d&&!!i.unsent&&s.settings.mayUpdate(i)),
 a("ask hidden",!s.link.dialogs&&!I(i)&&!i.stale&&ad(i,s.cursors.hasPreviews())),a("audience",d&&s.audiences.needsAudience(
-i)),a("select",s.link.knowsTags&&!I(i)&&(i.views.pages.length>0||ci(i.views.wished))),a("mark tags",s.link.knowsTags&&d&&
+i)),a("select",s.link.knowsTags&&!I(i)&&(i.views.pages.length>0||ui(i.views.wished))),a("mark tags",s.link.knowsTags&&d&&
 !!i.unsentTags&&!i.unsettable),o||=!!i.unsentFollows,a("follow",d&&!!i.unsentFollows&&s.threads.maySendFollows(i)),a("li\
 st threads",d&&!!i.threads?.partial),a("clear",m&&!i.unackable&&(d||!!i.left)),o||s.ledger.pending.delete(i)}return e}async function qd(s){
 if(s.ledger.now<s.link.pausedUntil)return s.ledger.wakeAt(s.link.pausedUntil);if(s.copies.ask(),!s.link.greeted||s.dialogs.
@@ -1377,7 +1378,7 @@ keys(r))y(n.includes(o),o,`is no field of ${s}, which has ${n.join(", ")}`);for(
 void 0||r[o]===null;y(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var fn=s=>rt("the content",s,jd);function Fd(s){rt("the \
 submission",s,jd,["kind","timeline"])}function gs(s,e){rt("the update",s,Nu,e)}function Nd(s){if(rt("the view",s,Bu,["co\
 unt"]),G("last",s.last??0),G("count",s.count),G("around",s.around??0),G("after",s.after??0),y(!s.around||!s.last,"around",
-"must not go with last"),!s.tag)return;Rt("tag",[s.tag]);let e=!Kt(s.tag)&&!s.withoutReplies;y(e,"tag","must not be that\
+"must not go with last"),!s.tag)return;Pt("tag",[s.tag]);let e=!Jt(s.tag)&&!s.withoutReplies;y(e,"tag","must not be that\
  of a reaction, or go with withoutReplies")}var Lo=s=>rt("the interval",s,Hu,["first","last"]);function Bd(s){rt("the op\
 tions",s,{...Ud,store:["a Store",t=>["scan","commit"].every(i=>mn(Object(t)[i]))]},["user","device","dial","store"])}function Hd(s){
 rt("the options",s,{...Ud,name:Ie,store:un},["user","device","dial"])}function Wd(s){rt("the options",s,{timeoutMillis:oe,
@@ -1403,14 +1404,14 @@ return this.#r(e,async i=>{if(i.link.up)for(let r of t)await(h(r.id)===0?Gu(i,r)
 values(k).includes(i)&&t!==this.inbox;return y(r,"priority","must be 0 to 2, and not be given for the inbox"),this.#r(e,
 async n=>{let o=n.ledger.change(t)??await n.ledger.create(t,0);i===k.OnScreen&&o.priority!==i&&!n.ledger.isSynced(o)&&(o.
 stale=!0,o.unseen=!0),o.probed&&=o.priority>k.Background||n.ledger.isSynced(o),o.priority=i,o.refused=o.unfollowable=!1})}async load(e,t,{
-first:i,last:r}){return G("first",i),G("last",r),this.#t(e,t,n=>{yt(n,p(i,r)),this.#e.space.keepLoaded(n,p(i,r))})}async markRead(e,t,i){
+first:i,last:r}){return G("first",i),G("last",r),this.#t(e,t,n=>{wt(n,p(i,r)),this.#e.space.keepLoaded(n,p(i,r))})}async markRead(e,t,i){
 return G("seq",i),this.#r(e,r=>r.marks.markRead(t,i))}async markMainRead(e,t,i){return G("seq",i),this.#r(e,r=>r.marks.markMainRead(
 t,i))}async setFollowing(e,t,i,r){let n=this.timeline(t);return y(!!n?.threads&&!n.left,"timeline","must be a conversati\
 on of the user with collapsed threads"),G("root",i),y(i>0&&i<=n.announced,"root","must be the SeqId of a message"),this.#t(
 e,t,o=>Mo(o,i,r))}async setBlocked(e,t,i){return this.#e.blocks.check(t,i),this.#r(e,r=>r.blocks.set(t,i))}async markTagRead(e,t,i,r){
-return Rt("tag",[i]),G("seq",r),this.#r(e,n=>n.tagMarks.markTagRead(t,i,r))}async markUnread(e,t,i){return G("seq",i),y(
+return Pt("tag",[i]),G("seq",r),this.#r(e,n=>n.tagMarks.markTagRead(t,i,r))}async markUnread(e,t,i){return G("seq",i),y(
 i>0,"seq","must be the SeqId of the first message that is unread again"),this.#t(e,t,r=>ud(r,i))}async updateDialog(e,t,i){
-gs(i);let r=this.#e.settings.unsentAfter(t,i);return this.#t(e,t,n=>{n.unsent=r,fi(n,{settings:It({},i)})})}clear(e,t){return this.#i(
+gs(i);let r=this.#e.settings.unsentAfter(t,i);return this.#t(e,t,n=>{n.unsent=r,pi(n,{settings:jt({},i)})})}clear(e,t){return this.#i(
 e,t,i=>this.#e.marks.clear(i,!1))}hide(e,t){return this.#i(e,t,i=>this.#e.marks.clear(i,!0))}forget(e,t){return this.#i(
 e,t,i=>this.#e.resets.forget(i))}async evict(e,t){let i=this.#e.ledger.timelines.get(t),r=i?this.#e.space.objection(i):"";
 return y(!r,"timeline",r),this.#t(e,t,n=>this.#e.space.evict(n))}usage(){return this.#s(()=>this.#e.space.usage())}keepUnconsumed(e){
@@ -1418,7 +1419,7 @@ this.#e.space.consumed.add(e)}progress(){return Ld(this.#e)}markConsumed(e,t,i,r
 (n.consumed=Math.min(r,n.complete))})}async submit(e,t,{salted:i=!1}={}){if(ka(t),this.#e.outbox.operation(t.timeline,t.
 id))throw new x("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(t.id)} already`);return this.#r(e,async r=>{let n=r.
 ledger.timelines.get(t.timeline)??await r.ledger.create(t.timeline,0);r.settings.replaceMute(t);let o=t.kind==="append"?
-E(t):0;jt(n,o)===!1&&Mo(r.ledger.change(n.id),o,!0);let a=await r.outbox.prepare(n,t);r.outbox.enqueue(i&&t.kind!=="leav\
+E(t):0;Ut(n,o)===!1&&Mo(r.ledger.change(n.id),o,!0);let a=await r.outbox.prepare(n,t);r.outbox.enqueue(i&&t.kind!=="leav\
 e"?await Dd(r.ledger,a):a)})}retry(e,t,i){return this.#r(e,r=>r.outbox.retry(t,i))}discard(e,t,i){return this.#r(e,r=>{let n=r.
 outbox.operation(t,i);n&&n.state!=="sending"&&r.outbox.remove(n)})}#t(e,t,i){return this.#r(e,r=>{let n=r.ledger.change(
 t);return n&&i(n)})}async#i(e,t,i){return y(!this.isFeed(t),"timeline","must not be one that the device always follows"),
@@ -1458,7 +1459,7 @@ this.disk.pause))}};async function Vd(s,e){try{return await Ai.open(s,e)}catch(t
 Ae)).length===0)throw t;return Ai.open(s,e)}}var Vu=256,zu=1e3,Di=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#S(),failed:i=>this.#T(
 i)},this.#n=new sr(t.disk,(i,r)=>this.#P((n,o)=>n.follow(o,i,r))),this.#s=new Xs({look:i=>this.#I(i),write:i=>this.#v(i),
 ended:()=>!!t.failed}),this.#i=new nr({user:e.user,status:()=>this.status,look:i=>this.#I(i),view:async(i,r)=>{let[n,o]=await this.#u.
-view(this.#O(),i,r);return o&&this.#j(o),this.#r.overlaid(n)}}),this.#r=new ai(e.user,{watch:i=>this.#t.watch(i),call:i=>this.#L(
+view(this.#O(),i,r);return o&&this.#j(o),this.#r.overlaid(n)}}),this.#r=new di(e.user,{watch:i=>this.#t.watch(i),call:i=>this.#L(
 i),shownChanged:()=>this.#N(),overlayChanged:i=>this.#i.notify(r=>r.of==="window"&&r.timeline===i)}),this.#t=new Qs(e,{connected:i=>this.#D(
 i),frame:i=>this.#K(i),watched:(i,r)=>r?this.#W({kind:"refused",timeline:"",reason:r.title}):this.#r.watching(i),measured:i=>this.#U(
 i),disconnected:()=>this.#E(),statusChanged:()=>this.#q(),suspending:()=>this.#A((i,r)=>i.flush(r,!0))})}options;#e;#t;#i;#s;#r;#n;#o=new ar;#a={
@@ -1479,7 +1480,7 @@ usage:()=>this.#I(e=>e.usage()),watch:async(e,t,i="")=>{let r=this.#r.watch(i,[e
 frame:{presence:n}})},search:e=>this.#t.search(e),call:(e,t)=>t&&this.#k?this.#x(e):this.#L(e),setOnline:async e=>{if(!e)
 return this.#M(()=>this.#t.setOnline(!1));this.#t.setOnline(!0),this.#e.disk.readOnly&&await this.#e.recover()},stats:async()=>this.#u.
 stats(),messages:(e,t)=>this.#I(()=>this.#u.messages(e,t)).then(i=>i.filter(r=>this.#u.isMessage(r)).map(he)),logout:()=>this.
-close().then(()=>ei(this.options.store))};run(e,...t){return this.#c?this.#c.then(()=>this.run(e,...t)):this.#b[e](...t)}observe(e,t,i){
+close().then(()=>ti(this.options.store))};run(e,...t){return this.#c?this.#c.then(()=>this.run(e,...t)):this.#b[e](...t)}observe(e,t,i){
 if(ir(e))return Ui(()=>this.#r.observe(e,t),i);if(e.of!=="synced")return this.#i.add(e,t);let r={resolve:t,reject:i??ut};
 return this.#F(r).catch(r.reject),this.#o.add(r)}consume(e,t){this.#s.handlers.set(e,t),this.#u.keepUnconsumed(e),this.#C(
 async()=>this.#G(this.#u.timelines().map(i=>i.id)))}leave(e){this.#r.watch(e,[[],[]]),this.#C(()=>this.#n.apply(this.#n.
@@ -1519,13 +1520,13 @@ priorities.beneath.size>0&&this.#N(),(this.#d?.alive&&!this.#a.caughtUp||this.#o
 if(clearTimeout(this.#h),e===void 0)return;let t=Math.min(Math.max(0,e-this.#O()),2**31-1);this.#h=setTimeout(()=>this.#A(
 (i,r)=>i.tick(r)),t)}#W(e){if(this.#e.disk.readOnly)return;this.#r.take(e);let{onEvent:t}=this.options;t&&queueMicrotask(
 ()=>t(Da(e)))}#G(e){if(!this.#e.disk.readOnly)for(let t of e.map(i=>this.#u.timeline(i)))t&&this.#s.wake(t)}};function bs(){}var bn=class s{inbox;settings;#e;#t;#i=new Ws;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=
-e,this.#t=t}static async open(e){Bd(e);let t=i=>Di.open({...e,offline:i});return new s(e.user,new ii(await t(e.offline),
+e,this.#t=t}static async open(e){Bd(e);let t=i=>Di.open({...e,offline:i});return new s(e.user,new si(await t(e.offline),
 t,e.store))}async send(e,t){return fn(t),this.submit({...t,kind:"append",timeline:e})}async edit(e,t,i){return fn(i),this.
 submit({...i,kind:"edit",timeline:e,target:t})}recall(e,t){return this.submit({kind:"recall",timeline:e,target:t})}react(e,t,i){
 return this.#s("react",e,t,i)}unreact(e,t,i){return this.#s("unreact",e,t,i)}async#s(e,t,i,r){return G("seq",i),Ce("key",
 r,64),this.send(t,{type:"reaction",tags:[`${e}/${i}/${r}`]})}leave(e){return this.submit({kind:"leave",timeline:e})}set(e,t){
-return this.send(this.settings,{type:e,payload:t})}async submit(e){Fd(e);let t=e.id||Gt(),i=e.kind==="append"?new Date(Date.
-now()+this.#t.clockOffset).toISOString():"",r=we(e.payload??""),n=Ku(e);e.kind==="append"&&!(St in n)&&this.#i.reset(e.timeline);
+return this.send(this.settings,{type:e,payload:t})}async submit(e){Fd(e);let t=e.id||Vt(),i=e.kind==="append"?new Date(Date.
+now()+this.#t.clockOffset).toISOString():"",r=we(e.payload??""),n=Ku(e);e.kind==="append"&&!(Rt in n)&&this.#i.reset(e.timeline);
 let o=typeof e.timerSeconds=="number"?"submitTimed":"submit";return await this.#t.run(o,{...e,id:t,payload:r,attributes:n,
 clientTime:e.clientTime||i}),t}retry(e,t){return this.#t.run("retry",e,t)}discard(e,t){return this.#t.run("discard",e,t)}async follow(e,t){
 He(e);let i=Object.values(k).includes(t)&&e!==this.inbox;return y(i,"priority","must be 0 to 2, and not be given for the\
@@ -1548,15 +1549,15 @@ return this.#t.suspend()}async resume(){return this.#t.resume()}stats(){return t
 return t!==void 0&&Lo(t),this.#t.run("messages",e,t)}status(e){return this.#t.observe({of:"status"},e)}outbox(e){return this.#t.
 observe({of:"outbox"},e)}timelines(e){return this.#t.observe({of:"timelines"},e)}threads(e){return this.timelines(t=>e(t.
 flatMap(i=>i.unreadThreads??[]).sort((i,r)=>r.activityMillis-i.activityMillis)))}blocks(e){return this.#t.observe({of:"b\
-locks"},t=>e(t.filter(i=>typeof i=="string")))}totals(e){let t=i=>e(Array.isArray(i)?qt(i):i);return this.#t.observe({of:"\
+locks"},t=>e(t.filter(i=>typeof i=="string")))}totals(e){let t=i=>e(Array.isArray(i)?It(i):i);return this.#t.observe({of:"\
 timelines",totals:!0},t)}window(e,t,i,r){return G("last",t),G("count",i),this.view(e,{last:t,count:i},r)}view(e,t,i){Nd(
-t);let r={...t,of:"window",timeline:e,last:t.last??0},n=o=>({...o,messages:o.messages.filter(a=>At(r,a)),pending:o.pending.
+t);let r={...t,of:"window",timeline:e,last:t.last??0},n=o=>({...o,messages:o.messages.filter(a=>Dt(r,a)),pending:o.pending.
 filter(a=>$s(r,a))});return this.#t.observe(r,o=>i(o.summaries?o:n(o)))}presence(e,t,i){return Ui(()=>(pn(e,[]),this.#t.
 observe({of:"presence",users:[...e]},t,i)),i)}typing(e,t,i){return this.#n("typing",e,t,i)}receipts(e,t,i){let r=0,n=o=>(r++===
 0||o)&&t(o??{});return this.#n("receipts",e,n,i)}show(e,t){return this.#n("shown",e,()=>{},t)}#n(e,t,i,r){return Ui(()=>(pn(
 [],[t]),y(t!==this.inbox,"timeline","must not be the inbox"),this.#t.observe({of:e,timeline:t},i,r)),r)}consume(e,t){this.#t.
 consume(e,t)}close(){return this.#t.close()}logout(){return this.#t.run("logout")}};function Ku({kind:s,attributes:e,silent:t,
-tags:i}){let r=[...new Set(i)];Rt("tags",r);let n={...e};return(t||Kt(r[0]))&&(n[St]??=""),i&&(n[Je]=r.join(`
+tags:i}){let r=[...new Set(i)];Pt("tags",r);let n={...e};return(t||Jt(r[0]))&&(n[Rt]??=""),i&&(n[Je]=r.join(`
 `)),i?.length===0&&s!=="edit"&&delete n[Je],n}function vn(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var yn=class{constructor(e,t,i,r){this.
 name=e;this.fenced=t;this.ended=i;this.hold=r;this.#r=e+`
 fenced`,this.#n=e+`
@@ -1568,7 +1569,7 @@ shared"},e):e()}async takeOver(e){let{held:t=[]}=await navigator.locks.query(),i
 !(this.fenced&&t.some(n=>n.name===this.#r&&n.clientId===i))||this.#t||!e()||(this.#i=!0,this.#e.abort())}#o(e){e!==this.#t&&
 (this.#t=e,this.#e.abort())}async#a(){for(;!this.ended.aborted;){let e=this.#e=new AbortController,t=this.#i?{steal:!0}:
 {signal:e.signal};this.#i=!1;try{this.#t?await vn(e.signal):await navigator.locks.request(this.name,t,()=>this.#d(e))}catch(i){
-if(i.name!=="AbortError")throw i}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=Gt(),i=navigator.locks.
+if(i.name!=="AbortError")throw i}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=Vt(),i=navigator.locks.
 request(this.#n+t,async()=>{let{held:r=[]}=await navigator.locks.query(),o=r.filter(a=>a.name.startsWith(this.#n)).map(a=>a.
 name.slice(this.#n.length)).filter(a=>a!==t);e.signal.aborted||await this.hold({id:t,rivals:o,over:e.signal,end:()=>e.abort()})});
 this.#s=Promise.allSettled([this.#s,i]),await Promise.race([vn(e.signal),i]),this.fenced&&this.#t||await i}};var Ju=5e3,wn=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){
@@ -1609,10 +1610,10 @@ this.#e,e,a=>(e==="readonly"?n=a.count(r):(a.add("",r),a.delete(r)),t(a)));if(!n
 ConstraintError")throw o}throw i.end(),this.end()}};function Io(s,e,t){return new Promise((i,r)=>{let n=s.transaction(jo,
 e,{durability:"strict"});n.onabort=()=>r(n.error??"the transaction was aborted");try{let o=t(n.objectStore(jo));n.oncomplete=
 ()=>i(o),n.commit?.()}catch(o){r(o),n.abort()}})}var Jd=s=>new x("UNSUPPORTED",`${s} needs a newer version in the tab that holds the store: reload that tab`);function Qd(){}
-var kn=class{constructor(e,t){this.user=e;this.holder=t;this.#e=new ai(e,{watch:({presence:i=[],receipts:r=[]})=>{t.run(
+var kn=class{constructor(e,t){this.user=e;this.holder=t;this.#e=new di(e,{watch:({presence:i=[],receipts:r=[]})=>{t.run(
 "watch",i,r).then(()=>this.#e.watching({receipts:r}),Qd)},call:i=>t.run("call",i),shownChanged:()=>this.#a()}),this.#i=[
 t.observe({of:"status"},({phase:i})=>this.#o(i==="online")),t.observe({of:"timelines"},i=>{this.#s=new Map(i.map(r=>[r.id,
-r.priority])),this.#a()})]}user;holder;#e;#t=new di;#i;#s;#r=!1;does(e,t){if(["search","evict","usage"].includes(e))throw Jd(
+r.priority])),this.#a()})]}user;holder;#e;#t=new li;#i;#s;#r=!1;does(e,t){if(["search","evict","usage"].includes(e))throw Jd(
 e);return e==="watch"&&this.#e.watch("",t),e!=="follow"?e==="watch"||e==="followAgain":(this.#t.follow("",...t),this.#t.
 beneath.has(t[0]))}observe(e,t){if(e.of==="synced")throw Jd("sync");if(ir(e))return this.#e.observe(e,t);if(e.of==="stat\
 us")return this.holder.observe({of:"status"},n=>t(Yu(n)));if(e.of==="timelines"&&!("totals"in e))return this.#n(t);if(e.
@@ -1623,7 +1624,7 @@ this.user,t))),n=[this.holder.observe({of:"outbox"},o=>{t=new Set(o.map(a=>a.tim
 imelines"},o=>{i=o,r()})];return()=>n.forEach(o=>o())}#o(e){e!==this.#r&&(this.#r=e,e?this.#e.connected(!1):this.#e.disconnected())}#a(e=this.#e.
 shown.all){let t=this.#s;if(t)for(let i of this.#t.review(e,r=>t.get(r),!0))t.set(...i),this.holder.run("follow",...i).catch(
 Qd)}},Yu=s=>({...s,listLoaded:!0,caughtUp:s.phase==="online"});async function Ho(s){ue(globalThis.navigator?.locks,"navigator.locks","use Device.open"),ue(globalThis.BroadcastChannel,
-"BroadcastChannel","use Device.open"),Hd(s);let e=async i=>{let r=new Bo({...s,offline:i});return await r.opened,r},t=new ii(
+"BroadcastChannel","use Device.open"),Hd(s);let e=async i=>{let r=new Bo({...s,offline:i});return await r.opened,r},t=new si(
 await e(s.offline),e);return Xu(t,Xd(s)),new bn(s.user,t)}var Xd=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function Xu(s,e){
 let t;s.suspending=()=>{t??=new BroadcastChannel(e),t.onmessage=({data:i})=>i.is==="failed"&&s.close()},s.observe({of:"s\
 tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var Yd=1e3,Zu=2,No=6,Bo=class{constructor(e){this.options=e;this.#t=
@@ -1631,7 +1632,7 @@ Xd(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:
 t,i=>this.#q(i)),this.#r=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=({data:r})=>this.#_(r),this.#x(
 {is:"who",from:this.#e});let i=setInterval(()=>this.#R(),Yd);return this.#a.run().finally(()=>clearInterval(i))}).catch(
 i=>this.#D(K(i,"STORE"))),this.observe({of:"status"},i=>this.status=i),this.opened=this.run("stats").then(()=>this.run("\
-stats"))}options;opened;#e=Gt();#t;#i;#s=new AbortController;#r;#n=new Map;#o=new Map;#a;#d=0;#l;#h;#m=0;#c=!1;#f=Date.now();status=Zt;#y=new ti;offline;#g;get clockOffset(){
+stats"))}options;opened;#e=Vt();#t;#i;#s=new AbortController;#r;#n=new Map;#o=new Map;#a;#d=0;#l;#h;#m=0;#c=!1;#f=Date.now();status=ei;#y=new ii;offline;#g;get clockOffset(){
 return this.status.clockOffset}run(e,...t){return e==="logout"&&this.#s.signal.aborted?this.#b():(e==="setOnline"&&(this.
 offline=!t[0]),this.#p(e,t).then(i=>(this.#y.note(e,t),i)))}#p(e,t,i=!1){return new Promise((r,n)=>{this.#s.signal.throwIfAborted(),
 this.#w({request:{command:e,args:structuredClone(t)},plain:i,resolve:r,reject:n})})}observe(e,t,i){return this.#u(e,{resolve:t,
@@ -1640,7 +1641,7 @@ reject:i??ut})}#u(e,t){let i=this.#w({...t,request:{query:e}});return this.#s.si
 unsubscribe",from:this.#e,to:this.#l,id:i})}}consume(e,t){this.#o.set(e,t),this.#h?.consume(e,t)}async close(){this.#k(),
 this.#l&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#D(ye());this.#h?await this.#h.close(e):e(),await this.#r}async#b(){
 await this.#r,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw ye();let t=await(this.options.
-store??Fo)(this.#t);await ei(t).finally(()=>t.close?.())})}#w(e){let t=++this.#d;return this.#n.set(t,e),this.#l&&this.#M(
+store??Fo)(this.#t);await ti(t).finally(()=>t.close?.())})}#w(e){let t=++this.#d;return this.#n.set(t,e),this.#l&&this.#M(
 t,e),t}#M(e,t){let{request:i}=t,r=t.plain?void 0:this.#g;try{if("query"in i)t.stop=r?.observe(i.query,n=>this.#T(e,n));else if(r?.
 does(i.command,i.args))return this.#T(e,void 0)}catch(n){return queueMicrotask(()=>this.#T(e,void 0,Be(n)))}t.stop||this.#x(
 {is:"request",from:this.#e,to:this.#l,id:e,request:i})}#k(){for(let e of this.#n.values())e.stop?.(),e.stop=void 0;this.#g?.
@@ -1705,32 +1706,32 @@ e,"selected")},INPUT:function(s,e){Vo(s,e,"checked"),Vo(s,e,"disabled"),s.value!
 var r=i.nodeValue;if(r==t||!t&&r==s.placeholder)return;i.nodeValue=t}},SELECT:function(s,e){if(!e.hasAttribute("multiple")){
 for(var t=-1,i=0,r=s.firstChild,n,o;r;)if(o=r.nodeName&&r.nodeName.toUpperCase(),o==="OPTGROUP")n=r,r=n.firstChild,r||(r=
 n.nextSibling,n=null);else{if(o==="OPTION"){if(r.hasAttribute("selected")){t=i;break}i++}r=r.nextSibling,!r&&n&&(r=n.nextSibling,
-n=null)}s.selectedIndex=t}}},ys=1,nl=11,ol=3,al=8;function xt(){}function hh(s){if(s)return s.getAttribute&&s.getAttribute(
+n=null)}s.selectedIndex=t}}},ys=1,nl=11,ol=3,al=8;function Tt(){}function hh(s){if(s)return s.getAttribute&&s.getAttribute(
 "id")||s.id}function mh(s){return function(t,i,r){if(r||(r={}),typeof i=="string")if(t.nodeName==="#document"||t.nodeName===
 "HTML"){var n=i;i=ae.createElement("html"),i.innerHTML=n}else if(t.nodeName==="BODY"){var o=i;i=ae.createElement("html"),
 i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=lh(i);else i.nodeType===nl&&(i=i.firstElementChild);var d=r.
-getNodeKey||hh,l=r.onBeforeNodeAdded||xt,c=r.onNodeAdded||xt,m=r.onBeforeElUpdated||xt,b=r.onElUpdated||xt,v=r.onBeforeNodeDiscarded||
-xt,_=r.onNodeDiscarded||xt,j=r.onBeforeElChildrenUpdated||xt,D=r.skipFromChildren||xt,be=r.addChild||function(O,S){return O.
+getNodeKey||hh,l=r.onBeforeNodeAdded||Tt,c=r.onNodeAdded||Tt,m=r.onBeforeElUpdated||Tt,b=r.onElUpdated||Tt,v=r.onBeforeNodeDiscarded||
+Tt,_=r.onNodeDiscarded||Tt,j=r.onBeforeElChildrenUpdated||Tt,D=r.skipFromChildren||Tt,be=r.addChild||function(O,S){return O.
 appendChild(S)},J=r.childrenOnly===!0,Y=Object.create(null),de=[];function Oe(O){de.push(O)}function ve(O,S){if(O.nodeType===
 ys)for(var $=O.firstChild;$;){var L=void 0;S&&(L=d($))?Oe(L):(_($),$.firstChild&&ve($,S)),$=$.nextSibling}}function Se(O,S,$){
 v(O)!==!1&&(S&&S.removeChild(O),_(O),ve(O,$))}function Fe(O){if(O.nodeType===ys||O.nodeType===nl)for(var S=O.firstChild;S;){
 var $=d(S);$&&(Y[$]=S),Fe(S),S=S.nextSibling}}Fe(t);function ze(O){c(O);for(var S=O.firstChild;S;){var $=S.nextSibling,L=d(
 S);if(L){var U=Y[L];U&&Mn(S,U)?(S.parentNode.replaceChild(U,S),Ne(U,S)):ze(S)}else ze(S);S=$}}function le(O,S,$){for(;S;){
 var L=S.nextSibling;($=d(S))?Oe($):Se(S,O,!0),S=L}}function Ne(O,S,$){var L=d(S);if(L&&delete Y[L],!$){var U=m(O,S);if(U===
-!1||(U instanceof HTMLElement&&(O=U,Fe(O)),s(O,S),b(O),j(O,S)===!1))return}O.nodeName!=="TEXTAREA"?Mt(O,S):rl.TEXTAREA(O,
-S)}function Mt(O,S){var $=D(O,S),L=S.firstChild,U=O.firstChild,Wt,Ke,$t,_s,dt;e:for(;L;){for(_s=L.nextSibling,Wt=d(L);!$&&
-U;){if($t=U.nextSibling,L.isSameNode&&L.isSameNode(U)){L=_s,U=$t;continue e}Ke=d(U);var Ms=U.nodeType,lt=void 0;if(Ms===
-L.nodeType&&(Ms===ys?(Wt?Wt!==Ke&&((dt=Y[Wt])?$t===dt?lt=!1:(O.insertBefore(dt,U),Ke?Oe(Ke):Se(U,O,!0),U=dt,Ke=d(U)):lt=
+!1||(U instanceof HTMLElement&&(O=U,Fe(O)),s(O,S),b(O),j(O,S)===!1))return}O.nodeName!=="TEXTAREA"?Ot(O,S):rl.TEXTAREA(O,
+S)}function Ot(O,S){var $=D(O,S),L=S.firstChild,U=O.firstChild,$t,Ke,Gt,_s,dt;e:for(;L;){for(_s=L.nextSibling,$t=d(L);!$&&
+U;){if(Gt=U.nextSibling,L.isSameNode&&L.isSameNode(U)){L=_s,U=Gt;continue e}Ke=d(U);var Ms=U.nodeType,lt=void 0;if(Ms===
+L.nodeType&&(Ms===ys?($t?$t!==Ke&&((dt=Y[$t])?Gt===dt?lt=!1:(O.insertBefore(dt,U),Ke?Oe(Ke):Se(U,O,!0),U=dt,Ke=d(U)):lt=
 !1):Ke&&(lt=!1),lt=lt!==!1&&Mn(U,L),lt&&Ne(U,L)):(Ms===ol||Ms==al)&&(lt=!0,U.nodeValue!==L.nodeValue&&(U.nodeValue=L.nodeValue))),
-lt){L=_s,U=$t;continue e}Ke?Oe(Ke):Se(U,O,!0),U=$t}if(Wt&&(dt=Y[Wt])&&Mn(dt,L))$||be(O,dt),Ne(dt,L);else{var Yn=l(L);Yn!==
-!1&&(Yn&&(L=Yn),L.actualize&&(L=L.actualize(O.ownerDocument||ae)),be(O,L),ze(L))}L=_s,U=$t}le(O,U,Ke);var ha=rl[O.nodeName];
-ha&&ha(O,S)}var V=t,at=V.nodeType,Ht=i.nodeType;if(!J){if(at===ys)Ht===ys?Mn(t,i)||(_(t),V=uh(t,ch(i.nodeName,i.namespaceURI))):
-V=i;else if(at===ol||at===al){if(Ht===at)return V.nodeValue!==i.nodeValue&&(V.nodeValue=i.nodeValue),V;V=i}}if(V===i)_(t);else{
+lt){L=_s,U=Gt;continue e}Ke?Oe(Ke):Se(U,O,!0),U=Gt}if($t&&(dt=Y[$t])&&Mn(dt,L))$||be(O,dt),Ne(dt,L);else{var Yn=l(L);Yn!==
+!1&&(Yn&&(L=Yn),L.actualize&&(L=L.actualize(O.ownerDocument||ae)),be(O,L),ze(L))}L=_s,U=Gt}le(O,U,Ke);var ha=rl[O.nodeName];
+ha&&ha(O,S)}var V=t,at=V.nodeType,Wt=i.nodeType;if(!J){if(at===ys)Wt===ys?Mn(t,i)||(_(t),V=uh(t,ch(i.nodeName,i.namespaceURI))):
+V=i;else if(at===ol||at===al){if(Wt===at)return V.nodeValue!==i.nodeValue&&(V.nodeValue=i.nodeValue),V;V=i}}if(V===i)_(t);else{
 if(i.isSameNode&&i.isSameNode(V))return;if(Ne(V,i,J),de)for(var ji=0,Xl=de.length;ji<Xl;ji++){var Qn=Y[de[ji]];Qn&&Se(Qn,
 Qn.parentNode,!1)}}return!J&&V!==t&&t.parentNode&&(V.actualize&&(V=V.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
 V,t)),V}}var fh=mh(ih),dl=fh;function g(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
-r,String(n));return i.append(...t.filter(r=>!!r)),i}var Tt=s=>Object.keys(s).filter(e=>s[e]).join(" "),f=(s,e)=>s.querySelector(
-e),_t=s=>document.importNode(f(document,"#"+s).content.firstElementChild,!0);function se(s,e){dl(s,g(s.localName,{},...e),
+r,String(n));return i.append(...t.filter(r=>!!r)),i}var _t=s=>Object.keys(s).filter(e=>s[e]).join(" "),f=(s,e)=>s.querySelector(
+e),Mt=s=>document.importNode(f(document,"#"+s).content.firstElementChild,!0);function se(s,e){dl(s,g(s.localName,{},...e),
 {childrenOnly:!0,getNodeKey:t=>t instanceof HTMLElement?t.dataset.key:void 0,onBeforeElUpdated(t,i){return i.toggleAttribute(
 "open",t.hasAttribute("open")),t.title&&t.textContent===i.textContent&&(i.title||=t.title),!t.isEqualNode(i)}})}function H(s,e){
 s.textContent!==e&&(s.textContent=e)}function Me(s,e){s.addEventListener("click",t=>{let i=t.target.closest("button");i&&
@@ -1825,7 +1826,7 @@ this.#r?.(),this.#s=void 0,this.#r=void 0,!(!e||this.#t.has(e))&&(this.#r=this.d
 (this.#s=t,this.#d(this.#i))}))}#a(){let e=this.current;this.live.show(e&&!e.timeline.left?e.id:""),!(!e||e.pager.isOpen)&&
 (e.open(this.#e),e.readMembers())}#d(e){this.#i=e,e.some(i=>i.id===this.#s?.id)&&(this.#s=void 0);let t=this.#t;this.#t=
 new Map;for(let i of this.#s?[this.#s,...e]:e){if(i.left&&this.#n.delete(i.id)){this.forget(i.id);continue}let r=t.get(i.
-id)??new Ln(this,i);r.timeline=i,this.#t.set(i.id,r),t.delete(i.id)}t.forEach(i=>i.close()),this.#a(),this.changed()}};function ot(s,e){let t=document.body.appendChild(_t(s)),i=f(t,"form");return On(i,r=>e(r).then(()=>t.close())),f(t,".dis\
+id)??new Ln(this,i);r.timeline=i,this.#t.set(i.id,r),t.delete(i.id)}t.forEach(i=>i.close()),this.#a(),this.changed()}};function ot(s,e){let t=document.body.appendChild(Mt(s)),i=f(t,"form");return On(i,r=>e(r).then(()=>t.close())),f(t,".dis\
 miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:r=>ws(i,()=>r().then(()=>t.close()))}}function vl(s){
 let{form:e,run:t}=ot("picker",async()=>{});se(f(e,".emojis"),ll.map(i=>g("button",{type:"button","data-emoji":i},i))),Me(
 e,({emoji:i})=>i&&t(()=>s(i))),f(e,"button").focus()}var yl=s=>s.split(/[\s,]+/).filter(Boolean);async function wl(s,e){
@@ -1841,7 +1842,7 @@ ry").hidden=l.length===0}async function kl(s){let{account:e,id:t}=s,{form:i,run:
 r(()=>e.toggleBlock(o)));let n=()=>se(f(i,".people"),s.members.map(o=>yh(s,o)));n(),await s.readMembers(),n()}function yh({
 account:s,moderates:e},{principal:t,name:i,moderator:r}){let n=i===s.user,o=n||!!s.live.online.get(i),a=[n&&"you",r&&"mo\
 derator",o&&!n&&"online"].filter(Boolean).join(", "),d={type:"button",class:"plain danger","data-remove":i,"aria-label":"\
-Remove "+i};return g("li",{class:Tt({online:o}),"data-key":i},g("span",{},i,a&&g("small",{}," "+a)),!n&&xl(s,t),e&&!n&&g(
+Remove "+i};return g("li",{class:_t({online:o}),"data-key":i},g("span",{},i,a&&g("small",{}," "+a)),!n&&xl(s,t),e&&!n&&g(
 "button",d,"Remove"))}function xl({blocks:s},e){let t=s.includes(e)?"Unblock":"Block",i=`${t} ${N(e)}`;return g("button",
 {type:"button",class:"plain","data-block":e,"aria-label":i},t)}var _l="chat.devices",Tl=["laptop","phone","tablet"],Ml=()=>{},je=()=>JSON.parse(localStorage.getItem(_l)??"[]");function Ol(s){
 addEventListener("storage",Ml=s),s()}function ea(s){localStorage.setItem(_l,JSON.stringify(s)),Ml()}var Sl=()=>`${Tl[je().
@@ -1889,9 +1890,9 @@ findLast(a=>a.timeline===e.id&&a.kind==="append"&&xs(a)),{newest:n,newestBlocked
 : `:"",r=this.account.outbox.some(l=>l.timeline===e.id&&Qo(l)),n=e.lifetime?"No messages":"No messages yet",o=r?"Not sen\
 t: open to decide":t?i+Fn(t):n,a=e.timeline.left?"You are no longer a member":o,d=e.id===this.account.openId&&"true";return g(
 "li",{"data-key":e.id},g("button",{class:"row","data-conversation":e.id,"aria-current":d},...this.#a(e,t),g("span",{class:"\
-flags"},e.lifetime>0&&_t("timed"),e.timeline.muted&&_t("muted"),e.timeline.pinned&&_t("pinned")),g("span",{class:"last"},
+flags"},e.lifetime>0&&Mt("timed"),e.timeline.muted&&Mt("muted"),e.timeline.pinned&&Mt("pinned")),g("span",{class:"last"},
 g("span",{class:"preview"},a),!!e.timeline.unreadMentions&&g("span",{class:"at",role:"img","aria-label":"mentions you"},
-"@"),El([e]))),...Th(e))}#a(e,t){let i=!e.isGroup&&!!this.account.live.online.get(e.title),r=g("span",{class:Tt({avatar:!0,
+"@"),El([e]))),...Th(e))}#a(e,t){let i=!e.isGroup&&!!this.account.live.online.get(e.title),r=g("span",{class:_t({avatar:!0,
 group:e.isGroup,online:i}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[Sn(e.title,r),g("strong",{},e.title),
 i&&g("span",{class:"unseen"},"online"),t&&g("time",{},fl(t.time))]}async#d(e,t){let i=new RegExp(t.replace(/[\\^$.*+?()[\]{}|]/g,
 "\\$&"),"iu"),r=await Promise.all(e.map(async a=>{let d=(await this.account.device.messages(a.id)).filter(m=>m.type==="t\
@@ -1902,8 +1903,8 @@ d)&&!(a.isGroup&&n.has(l))).sort((a,d)=>+d.time-+a.time).map(a=>g("li",{"data-ke
 row found","data-conversation":a.c.id,"data-seq":a.seq},...this.#a(a.c,a),g("span",{class:"preview"},`${a.sender}: `,...a.
 excerpt))))}};function Th({id:s,timeline:e}){return(e.unreadThreads??[]).slice(0,3).map(({root:t,unread:i,unreadMentions:r})=>g(
 "button",{class:"thread-row","data-conversation":s,"data-thread":t},`${i} new in a thread${r?" that mentions you":""}`))}
-function El(s){let{badge:e,badgeDialogs:t,unreadDialogs:i}=qt(s.map(n=>n.timeline)),r=e?" unread":t?"marked as unread":"\
-unread, muted";return i>0&&g("span",{class:Tt({badge:!0,dot:!e,quiet:!t})},e>0&&String(e),g("span",{class:"unseen"},r))}
+function El(s){let{badge:e,badgeDialogs:t,unreadDialogs:i}=It(s.map(n=>n.timeline)),r=e?" unread":t?"marked as unread":"\
+unread, muted";return i>0&&g("span",{class:_t({badge:!0,dot:!e,quiet:!t})},e>0&&String(e),g("span",{class:"unseen"},r))}
 function _h(s,e){let{index:i,0:r}=e.exec(s),n=i+r.length;return[i>30&&"\u2026",s.slice(Math.max(0,i-30),i),g("mark",{},r),
 s.slice(n,n+30),s.length>n+30&&"\u2026"]}var oa=/(?<![\p{L}\p{N}_/=@])@([\p{L}\p{N}_.|-]*)/gu,ql=s=>s.replace(/(?<![.-])[.-]+$/,"");function Il(s,e){let t=ql(s);
 return[s,t].find(i=>e.includes(i))??e.find(i=>i.toLowerCase()===t.toLowerCase())}function aa(s,{members:e,account:t}){let i=t.
@@ -1961,12 +1962,12 @@ now?"};function Hl(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n
 0,e.filter(c=>c.root).length),o=[...e,...nt(r?s.window:s.withReplies,s.account.user),...s.quotes.lines],a=Ts(s,e),d=e.flatMap(
 (c,m)=>{let[b,v]=[e[m-1],e[m+1]],_=Zo(c.time),j=!b||Zo(b.time)!==_,D=j&&g("li",{class:"day"},_);if(c.notice)return[D,g("\
 li",{class:"notice","data-key":c.id},c.text)];let be=j||b.seq===r||Un(b)!==Un(c),{pending:J,recalled:Y}=c,de=i(c),Oe=!v||
-!i(v)||!v.seq,ve=J?.state==="queued"||J?.state==="unknown",Se=!de&&Ul(c,s.account.principal),Fe=Tt({message:!0,own:de,mentioned:Se,
-first:be,recalled:Y,waiting:ve,failed:J?.reason}),ze=g("strong",{class:Tt({sender:!0,unseen:de||!be||!s.isGroup})},Un(c)),
-{reply_to:le,topic:Ne,forwarded_from:Mt}=c.attributes,V=le?Ll(c,o):void 0,at=!!le&&!(r&&V?.seq===r);return[D,c===a&&g("l\
+!i(v)||!v.seq,ve=J?.state==="queued"||J?.state==="unknown",Se=!de&&Ul(c,s.account.principal),Fe=_t({message:!0,own:de,mentioned:Se,
+first:be,recalled:Y,waiting:ve,failed:J?.reason}),ze=g("strong",{class:_t({sender:!0,unseen:de||!be||!s.isGroup})},Un(c)),
+{reply_to:le,topic:Ne,forwarded_from:Ot}=c.attributes,V=le?Ll(c,o):void 0,at=!!le&&!(r&&V?.seq===r);return[D,c===a&&g("l\
 i",{class:"unread-from"},"New messages"),g("li",{class:Fe,"data-key":c.id,"data-seq":c.seq,tabindex:-1},g("div",{class:"\
-bubble"},Sn(c.sender,ze),Ne?la(`Topic: ${Ne}`):at&&Eh(V,c.id===t),!!Mt&&la(`Forwarded from ${Mt}`),...sa(c).map(la),g("s\
-pan",{class:"text"},...da(c.text).flatMap(Ht=>Fl(Ht,c))),g("time",{},c.edited&&!Y&&"edited \xB7 ",Xo(c.time)),c.seq>0&&!Y&&
+bubble"},Sn(c.sender,ze),Ne?la(`Topic: ${Ne}`):at&&Eh(V,c.id===t),!!Ot&&la(`Forwarded from ${Ot}`),...sa(c).map(la),g("s\
+pan",{class:"text"},...da(c.text).flatMap(Wt=>Fl(Wt,c))),g("time",{},c.edited&&!Y&&"edited \xB7 ",Xo(c.time)),c.seq>0&&!Y&&
 s.mayReact&&qh(s,c,c.id===t)),!Y&&Ih(s,c,c.id===t),!r&&Lh(s,c,c.id===t),J?jh(J):de&&Oe&&!c.root&&!r&&!s.timeline.left&&Uh(
 s,c.seq)),c.seq===r&&g("li",{class:"divider"},Wl(n))]});return[!!r&&s.isGone(r)&&g("li",{class:"divider"},"The first mes\
 sage is not available"),...d]}var Wl=s=>s===1?"1 reply":`${s||"No"} replies`;function Lh(s,{id:e,root:t,summary:i},r){let n=i?.
@@ -2074,7 +2075,7 @@ t.length===0)return"";let n=e.some(d=>s.live.online.has(d)),o=e.filter(d=>s.live
  member":`${t.length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var $h={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Kn=class{constructor(e,t,i){
 this.seat=e;this.showBadge=i;let r=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=this.#r("h2").textContent=
 r;let n=this.#r(".network");n.onchange=()=>Pl(e.device,!n.checked),this.#r(".sign-out").onclick=()=>this.#l(),this.#n(Go(
-t)).catch(o=>H(this.#r(".trouble"),o.message))}seat;showBadge;element=_t("device");#e;#t;#i=!1;#s=0;followSwitch(){this.#r(
+t)).catch(o=>H(this.#r(".trouble"),o.message))}seat;showBadge;element=Mt("device");#e;#t;#i=!1;#s=0;followSwitch(){this.#r(
 ".notify").ariaPressed=String(!!this.#t?.on);let e=ta(this.seat.device);this.#r(".network").checked=!e,!(!this.#e||e===this.#i)&&
 (this.#i=e,H(this.#r(".trouble"),""),this.#e.account.device.setOnline(!e))}get badge(){return this.#e?.account.badge??0}changed=()=>{
 this.showBadge(),this.#s||=requestAnimationFrame(()=>{this.#s=0,this.#d()})};show(e){sessionStorage.setItem(this.seat.device,
