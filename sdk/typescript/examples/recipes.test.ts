@@ -134,6 +134,7 @@ test("a mention is counted for the mentioned user", async (t) => {
 
 test("a reaction is given and taken back", async (t) => {
   const { id, ann, bob } = await startConversation(t);
+  for (const device of [ann, bob]) device.show(id);
   const shows = (device: Device, line: string) => windowOf(device, id, (w) => linesWithReactions(w).join() === line);
   await toggleReaction(ann, await shows(ann, "lunch?"), 1, "👍");
   await toggleReaction(bob, await shows(bob, "lunch? 👍 1"), 1, "👍");
