@@ -203,6 +203,10 @@ func (c *chat) revise(id string, seq uint64, text string) {
 	var holders []string
 	if text == "" {
 		holders = r.readers(seq)
+	} else if r.unsent { // in a channel, an edit reaches the members who have the message from the time of the group
+		holders = slices.DeleteFunc(slices.Clone(r.entries[seq-1].delivered), func(user string) bool {
+			return r.members[user] == nil || r.members[user].first > seq
+		})
 	}
 	c.add(id, roomEntry{revises: seq}, seq, holders)
 	target := &r.entries[seq-1]

@@ -363,8 +363,8 @@ func TestAnOpenGroupOfTenThousand(t *testing.T) {
 		}
 		bob.wants("")
 		opened := bob.ask(`"open": {"follow": {"timeline": "conv/1", "after_seq_id": 1}}`).GetOpened()
-		if len(opened.GetMarks()) != maxAnswerCursors || opened.GetNextPageToken() == "" {
-			t.Errorf("got %d marks, and the token %q", len(opened.GetMarks()), opened.GetNextPageToken())
+		if opened.GetReceiptCounts().GetLastSeqId() != 1 || len(opened.GetMarks()) > 0 || opened.GetNextPageToken() != "" {
+			t.Errorf("got %v, want counts in place of marks", opened)
 		}
 	})
 }
