@@ -155,11 +155,15 @@ func TestAReplyInAChannelChangesTheDialogOfItsFollower(t *testing.T) {
 func TestAChannelKeepsItsRulesBelowTheLevel(t *testing.T) {
 	t.Parallel()
 	b := newChannelBench(t, LevelLargeConversations-1)
+	bob := b.copyOf("bob")
 	b.say("ann", "@bob")
 	b.do(teamEdit(1, "2", "@bob"))
 	b.wantInbox("bob", "[]")
 	if got := b.announced(silentOf("3").Encode()); len(got) != 1 {
 		t.Errorf("a silent message announces %v", got)
+	}
+	if bob.sync(b.bench); bob.dialogs[team].Dialog.Channel {
+		t.Error("the dialog shows a channel, although no sync would tell of its end")
 	}
 	if got := b.announced(teamChange(tidemark.ParticipantChange{FanOut: new(true)})); len(got) != 0 {
 		t.Errorf("the switch announces %v", got)

@@ -82,8 +82,9 @@ func (u *userView) dialog(s *standing) (d tidemark.Dialog, err error) {
 		Muted: mute.muted, MutedUntil: mute.until, Pinned: c.Pinned, MarkedUnread: c.MarkedUnread,
 		HiddenBefore: c.HiddenBefore, Attributes: c.Attributes, Version: c.version,
 		Unread: n.unread, Mentions: n.mentions, Notify: mute.level(), Direct: n.conversation.Direct,
-		Channel: n.conversation.WithoutFanOut, QuietReactions: n.conversation.QuietReactions,
-		ReactionLimits: n.conversation.ReactionLimits,
+		QuietReactions: n.conversation.QuietReactions, ReactionLimits: n.conversation.ReactionLimits,
+		// Below that level a switch of fan-out leaves no trace, so a synced copy would keep the old value.
+		Channel: n.conversation.WithoutFanOut && u.view.store.Level() >= channelLevel,
 	}
 	if d.Threads, err = n.ofDialog(u.view, h.Number); err != nil {
 		return d, err
@@ -94,6 +95,9 @@ func (u *userView) dialog(s *standing) (d tidemark.Dialog, err error) {
 	d.ActiveTime, err = u.view.lastMessageTime(h, tidemark.Principal(u.user))
 	return d, err
 }
+
+// channelLevel is the feature level from which a dialog says that it is of a channel.
+const channelLevel uint32 = 20
 
 // dialogPager fills a page within its limits.
 type dialogPager struct {
