@@ -30,8 +30,8 @@ type candidacy struct {
 // candidate ignores TimeoutNow, and if its log is the longest, no other node can win. When a
 // majority returns, the cluster would be without a leader for up to two timeouts.
 //
-// It also ends the pre-votes of a node that supports another candidate. At a distance, the library's timer fires
-// before that candidate's request for a vote arrives, and the two would split the votes.
+// It also ends the pre-votes of a node that supports another candidate, or asks for support itself. At a distance, the
+// library's timer fires before the canvass has led to an election, and two candidates would split the votes.
 func (e *Elections) watchCandidate() {
 	term := e.Raft.CurrentTerm() // before the state: a later term belongs to a later candidacy
 	last := e.candidacy.Load()
@@ -42,7 +42,7 @@ func (e *Elections) watchCandidate() {
 		}
 	case last.since.IsZero() || last.term != term:
 		e.candidacy.Store(&candidacy{term: term, since: time.Now(), elects: last.elects || last.term != term})
-	case !last.elects && e.Canvass.defers(),
+	case !last.elects && (e.Canvass.defers() || e.Canvass.undecided()),
 		last.stuckInPreVote(e.electionTimeout(), e.patience(preVoteTimeout, voteRoundTrips)):
 		ctx, cancel := context.WithTimeout(e.Context, campaignTimeout)
 		defer cancel()

@@ -81,6 +81,13 @@ func (c *Canvass) defers() bool {
 	return c.supported.ID != c.self && time.Now().Before(c.until.Add(headStart))
 }
 
+// undecided reports whether this node has asked the others for their support, and waits for a majority.
+func (c *Canvass) undecided() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.supported.ID == c.self && !c.decided && time.Now().Before(c.until)
+}
+
 // supportsOtherThan needs mu.
 func (c *Canvass) supportsOtherThan(candidate string) bool {
 	return time.Now().Before(c.until) && c.supported.ID != candidate

@@ -21,10 +21,15 @@ const (
 	campaignTimeout = 150 * time.Millisecond
 )
 
-// mayStand reports whether Raft would start an election on a TimeoutNow. A candidate ignores it, and
-// a main loop that waits for the disk does not see it. Another candidate's vote request comes first.
+// mayStand reports whether this node may begin a canvass. A candidate has an election of its own.
 func (e *Elections) mayStand() bool {
-	if e.Raft.State() != raft.Follower || e.Log.Busy() >= campaignTimeout || e.Transport.VotePending() {
+	return e.Raft.State() == raft.Follower && e.mayCampaign()
+}
+
+// mayCampaign reports whether Raft can start an election now. A main loop that waits for the disk does not see a
+// TimeoutNow. Another candidate's vote request comes first.
+func (e *Elections) mayCampaign() bool {
+	if e.Raft.State() == raft.Leader || e.Log.Busy() >= campaignTimeout || e.Transport.VotePending() {
 		return false
 	}
 	return membership.IsVoter(e.Members(), e.cfg.NodeID) && e.TakesPart()
@@ -58,7 +63,7 @@ func (e *Elections) stand(cause string) {
 	e.refused.begin(term + 1)
 	supported, _ := e.ask(self, timeout)
 	e.cfg.Metrics.Canvasses.WithLabelValues(strconv.FormatBool(supported)).Inc()
-	if supported && e.stillLeaderless(term) && e.mayStand() && e.Canvass.Decide() {
+	if supported && e.stillLeaderless(term) && e.mayCampaign() && e.Canvass.Decide() {
 		e.campaign(self, term, timeout)
 	}
 }
@@ -82,6 +87,10 @@ func (e *Elections) campaign(self peer.Candidate, term uint64, timeout time.Dura
 	e.Go(func() { e.ask(self, timeout) }) // extends their support for the length of the election
 	ctx, cancel := context.WithTimeout(e.Context, campaignTimeout)
 	defer cancel()
+	if e.Raft.State() == raft.Candidate {
+		// The library's timer has begun pre-votes during the canvass, and a candidate ignores TimeoutNow.
+		e.Transport.StepDown(ctx, term)
+	}
 	if err := e.Transport.Campaign(ctx); err != nil {
 		e.cfg.Logger.Warn("cannot start an election: raft's main loop is busy", "error", err)
 	}

@@ -25,9 +25,10 @@ type follower struct {
 	Leadership
 	leader    atomic.Value
 	campaigns atomic.Int32
+	// preVotes says that the library's timer has fired.
+	preVotes atomic.Bool
 }
 
-func (*follower) State() raft.RaftState             { return raft.Follower }
 func (*follower) CurrentTerm() uint64               { return 1 }
 func (*follower) LastIndex() uint64                 { return 1 }
 func (*follower) Term(uint64) (uint64, bool, error) { return 1, true, nil }
@@ -41,8 +42,19 @@ func (f *follower) LeaderWithID() (raft.ServerAddress, raft.ServerID) {
 	return "", id
 }
 
+func (f *follower) State() raft.RaftState {
+	if f.preVotes.Load() {
+		return raft.Candidate
+	}
+	return raft.Follower
+}
+
+func (f *follower) StepDown(context.Context, uint64) { f.preVotes.Store(false) }
+
 func (f *follower) Campaign(context.Context) error {
-	f.campaigns.Add(1)
+	if f.State() == raft.Follower {
+		f.campaigns.Add(1)
+	}
 	return nil
 }
 
@@ -52,9 +64,15 @@ type scriptedVoter struct {
 	silent  bool
 	willing atomic.Bool
 	asked   atomic.Int32
+	// held, unless nil, gets a value at a request for support. The answer waits until the test sends one back.
+	held chan struct{}
 }
 
-func (v *scriptedVoter) Canvass(ctx context.Context, _ peer.Candidate) (bool, string, error) {
+func (v *scriptedVoter) Canvass(ctx context.Context, c peer.Candidate) (bool, string, error) {
+	if v.held != nil && !c.Poll && !c.Stands {
+		v.held <- struct{}{}
+		<-v.held
+	}
 	willing := v.willing.Load()
 	v.asked.Add(1)
 	if v.silent {
@@ -166,4 +184,22 @@ func TestSupporterGivesItsCandidateAHeadStart(t *testing.T) {
 			t.Errorf("the node asked for itself %s after it gave its support", took)
 		}
 	})
+}
+
+// Pre-votes would take further round trips, in which the supporter becomes a candidate too.
+func TestTheLibrarysTimerDoesNotEndACanvass(t *testing.T) {
+	for name, answerLater := range map[string]bool{"during the canvass": true, "with the answer": false} {
+		bubble.Subtest(t, name, func(t *testing.T) {
+			supporter := &scriptedVoter{held: make(chan struct{})}
+			supporter.willing.Store(true)
+			_, node := runAmong(t, supporter, &scriptedVoter{silent: true})
+			<-supporter.held
+			node.preVotes.Store(true)
+			if answerLater {
+				wait.Until(t, canvassTimeout/2, "the pre-votes end", func() bool { return !node.preVotes.Load() })
+			}
+			supporter.held <- struct{}{}
+			wait.Until(t, canvassTimeout/2, "the node stands", func() bool { return node.campaigns.Load() > 0 })
+		})
+	}
 }
