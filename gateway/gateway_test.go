@@ -24,13 +24,14 @@ import (
 func TestRequestsInBothEncodings(t *testing.T) { bubble.Run(t, testRequestsInBothEncodings) }
 func testRequestsInBothEncodings(t *testing.T) {
 	s := newWorld(t, 1, rpctest.Options{}).gateway(nil)
-	for _, protocol := range []string{ProtobufProtocol, JSONProtocol} {
+	// A second device of the same user could get the first one's receipt among its answers.
+	for user, protocol := range map[string]string{"alice": ProtobufProtocol, "bob": JSONProtocol} {
 		d := s.dial(protocol)
-		d.send(`"hello": {"user": "alice", "device": %q}`, protocol)
+		d.send(`"hello": {"user": %q, "device": %q}`, user, protocol)
 		for i := range 10 { // unanswered requests keep their order
 			d.send(`"append": {"timeline": %q, "message_id": "m%d"}`, protocol, i)
 		}
-		if f := d.next(); f.GetWelcome().GetUser() != "alice" || f.GetWelcome().GetHeartbeatMillis() != 3_600_000 {
+		if f := d.next(); f.GetWelcome().GetUser() != user || f.GetWelcome().GetHeartbeatMillis() != 3_600_000 {
 			t.Errorf("got %v", f)
 		}
 		for seq := range uint64(10) {
@@ -42,9 +43,9 @@ func testRequestsInBothEncodings(t *testing.T) {
 		if conflict.GetTitle() != "MESSAGE_ID_CONFLICT" || strings.Contains(conflict.String(), "127.0.0.1") {
 			t.Errorf("got %v", conflict)
 		}
-		d.ask(`"ack": {"reader": "alice", "items": [{"timeline": %q, "read_seq_id": 9}]}`, protocol)
+		d.ask(`"ack": {"reader": %q, "items": [{"timeline": %q, "read_seq_id": 9}]}`, user, protocol)
 		d.ask(`"revise": {"timeline": %q, "seq_id": 10, "message_id": "r", "redact": true}`, protocol)
-		synced := d.ask(`"sync": {"reader": "alice", "have": [{"timeline": %q, "from_cursor": true}]}`, protocol)
+		synced := d.ask(`"sync": {"reader": %q, "have": [{"timeline": %q, "from_cursor": true}]}`, user, protocol)
 		if news := synced.GetSync().GetTimelines(); len(news) != 1 || !news[0].Messages[0].Revision.GetRedacted() {
 			t.Errorf("got %v", synced)
 		}
