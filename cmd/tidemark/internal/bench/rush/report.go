@@ -154,9 +154,10 @@ func (r *Report) Tables() []bench.Table {
 				costs.Rows = append(costs.Rows, s.costRow(name))
 				frames.Rows = append(frames.Rows, s.frameRow(name))
 			}
-			first := m.at(r.Pace.firstRate())
-			byKind.Rows = append(byKind.Rows, kindRow(name, "parts up", first.Requests),
-				kindRow(name, "parts down", first.Frames), kindRow(name, "calls", first.Calls))
+			if first := m.at(r.Pace.firstRate()); first.Rate > 0 {
+				byKind.Rows = append(byKind.Rows, kindRow(name, "parts up", first.Requests),
+					kindRow(name, "parts down", first.Frames), kindRow(name, "calls", first.Calls))
+			}
 			modes.Rows = append(modes.Rows, r.modeRow(result, m))
 		}
 		memory := "-"
