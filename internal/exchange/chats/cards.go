@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"tidemark"
 	"tidemark/internal/exchange/staging"
@@ -123,13 +122,15 @@ func (b *body) addObject(path string, object fields) {
 	if object["type"] == "rich_text" {
 		// Slack repeats the text of most messages in such a block.
 		if len(b.lines) == 0 || !b.hasWordsOf(object) {
-			var text strings.Builder
-			b.writeRichText(&text, path, object)
-			b.addLine(strings.TrimSpace(text.String()))
+			b.addLine(b.richText(path, object))
 		}
 		return
 	}
 	before := len(b.lines)
+	if rows, ok := object["rows"].([]any); ok && object["type"] == "table" {
+		delete(object, "rows")
+		b.addTable(path, rows)
+	}
 	b.addLine(takePair(object))
 	for _, name := range slices.Concat(shownFields, slices.Sorted(maps.Keys(object))) {
 		if value, ok := object[name]; ok && name != "fallback" {
@@ -164,55 +165,4 @@ func takePair(object fields) string {
 		return strings.TrimPrefix(take(object, "title")+": "+take(object, "value"), ": ")
 	}
 	return strings.TrimSpace(take(object, "first_name") + " " + take(object, "last_name"))
-}
-
-func wordsIn(text string) []string {
-	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-}
-
-// hasWordsOf reports whether the body has each word of an element of rich text.
-func (b *body) hasWordsOf(element any) bool {
-	if b.words == nil {
-		b.words = map[string]bool{}
-	}
-	for ; b.indexed < len(b.lines); b.indexed++ {
-		for _, word := range wordsIn(b.lines[b.indexed]) {
-			b.words[word] = true
-		}
-	}
-	object, _ := element.(fields)
-	inner, _ := object["elements"].([]any)
-	return !slices.ContainsFunc(wordsIn(stringOf(object["text"])), func(word string) bool { return !b.words[word] }) &&
-		!slices.ContainsFunc(inner, func(element any) bool { return !b.hasWordsOf(element) })
-}
-
-var toSlackEscapes = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
-
-// writeRichText writes an element of Slack's rich text in the markup of its other texts.
-func (b *body) writeRichText(out *strings.Builder, path string, element any) {
-	object, _ := element.(fields)
-	text := toSlackEscapes.Replace(take(object, "text"))
-	switch take(object, "type") {
-	case "user":
-		text = "<@" + take(object, "user_id") + ">"
-	case "channel":
-		text = "<#" + take(object, "channel_id") + ">"
-	case "broadcast":
-		text = "<!" + take(object, "range") + ">"
-	case "emoji":
-		text = ":" + take(object, "name") + ":"
-	case "link":
-		text = "<" + take(object, "url") + "|" + text + ">"
-	}
-	out.WriteString(text)
-	if inner, ok := object["elements"].([]any); ok {
-		delete(object, "elements")
-		for _, element := range inner {
-			b.writeRichText(out, path, element)
-		}
-		if !strings.HasSuffix(out.String(), "\n") {
-			out.WriteByte('\n')
-		}
-	}
-	countFields(b.stage, path, object)
 }

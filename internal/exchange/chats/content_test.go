@@ -12,7 +12,21 @@ import (
 func TestWhatSlackShowsArrives(t *testing.T) {
 	const rich = `"blocks":[{"type":"rich_text","elements":[{"elements":` +
 		`[{"text":"a < "},{"type":"user","user_id":"U1"}]}]}]`
+	richText := func(elements string) string { return `{"type":"rich_text","elements":[` + elements + `]}` }
+	block := func(elements string) string { return `"blocks":[` + richText(elements) + `]` }
+	yes := richText(`{"elements":[{"text":"yes"}]}`)
 	for _, c := range [][2]string{
+		{`"text":"<@U1>さん *a*",` + block(`{"type":"user","user_id":"U1"},{"text":"さん a"}`), `"@annさん *a*"`},
+		{`"blocks":[{"type":"table","rows":[[{"text":"a"},` + yes + `],[null,` + yes + `]]}]`, `"a | yes\n | yes"`},
+		{block(`{"type":"rich_text_list","style":"ordered","offset":1,"elements":[` + yes + `]}`), `"2. yes"`},
+		{block(`{"type":"rich_text_list","style":"bullet","elements":[` + yes + `]}`), `"• yes"`},
+		{block(`{"type":"rich_text_quote","elements":[{"type":"color","value":"#fff"}]}`), `"> #fff"`},
+		{block(`{"type":"rich_text_preformatted","elements":[{"text":":x:"}]}`), "```:x:```"},
+		{block(`{"type":"usergroup","usergroup_id":"S1"},{"type":"emoji","name":"+1","skin_tone":3}`), `"@S1👍🏼"`},
+		{block(`{"type":"date","timestamp":1709633730}`), `"2024-03-05 10:15 UTC"`},
+		{`"text":"<!subteam^S1> <!subteam^S2|@ops> <!date^1709633730^{date}|Tuesday>"`, `"@S1 @ops Tuesday"`},
+		{`"subtype":"sh_room_created"`, `"A call happened."`},
+		{`"subtype":"novel"`, `no text for this message (novel)`},
 		{`"attachments":[{"fallback":"f","text":"b","title":"a","fields":[{"title":"k","value":"v"}]}]`, `"a\nb\nk: v"`},
 		{`"text":"look","attachments":[{"author_name":"bob","text":"words"}]`, `"look\nbob\nwords"`},
 		{`"text":"a","blocks":[{"text":{"text":"a"}},{"text":{"text":"b"},"value":"hidden"}]`, `"a\nb"`},
@@ -74,6 +88,7 @@ func TestWhatMattermostShowsArrives(t *testing.T) {
 		{post(",\"message\":\"a@gone `@gone`\""), "`\"\n"},
 		{post("") + post(`,"replies":[{"create_at":1709633740000}]`), "reply_to=1709633730000-ann-2"},
 		{post(`,"message":":wave_dark_skin_tone:"`), `"👋🏿"`},
+		{post(`,"message":"~~~\n:x:\n~~~\n:x:"`), `"~~~\n:x:\n~~~\n❌"`},
 		{post(`,"type":"system_join","message":"joined","replies":[{"create_at":1709633740000}]`), `ann "joined"`},
 		{post(`,"replies":[{},{},{}]`), "2 further bad replies"},
 		{`{"type":"direct_post","direct_post":{"channel_members":[]}}`, "channel_members is empty"},

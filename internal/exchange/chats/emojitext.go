@@ -11,7 +11,7 @@ import (
 
 var (
 	// emojiRun matches adjacent names of emoji. It also matches code and addresses, in which they stay names.
-	emojiRun  = regexp.MustCompile("(?s)```.*?```|`[^`\n]*`|" + `://[^\s)]*|(?::[a-z\d_+-]+:)+`)
+	emojiRun  = regexp.MustCompile("(?s)```.*?```|(?m:^~~~.*?^~~~)|`[^`\n]*`|" + `://[^\s)]*|(?::[a-z\d_+-]+:)+`)
 	emojiName = regexp.MustCompile(`:[^:]+(?:::skin-tone-[\d-]+)?:`)
 	// joining matches the characters around a name in 1:100:5 or std::thread::spawn.
 	joining = regexp.MustCompile(`^[a-zA-Z\d:]{2}$`)
@@ -27,7 +27,7 @@ func withEmoji(text string) string {
 	for _, at := range emojiRun.FindAllStringIndex(text, -1) {
 		run := text[at[0]:at[1]]
 		around := text[max(at[0]-1, 0):at[0]] + text[at[1]:min(at[1]+1, len(text))]
-		if run[0] == '`' || run[1] == '/' || joining.MatchString(around) {
+		if run[0] != ':' || run[1] == '/' || joining.MatchString(around) {
 			continue
 		}
 		out.WriteString(text[done:at[0]])

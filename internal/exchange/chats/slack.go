@@ -265,6 +265,9 @@ func (r *slackReader) add(at staging.Place, timeline tidemark.TimelineID, s *sla
 		r.stage.LeftOut.Add("further fields of files", len(file.Others))
 	}
 	m.text = withEmoji(text.String())
+	if m.text == "" && len(m.attachments) == 0 && s.Subtype != "" {
+		m.text = withoutContent(s.Subtype)
+	}
 	countFields(r.stage, "", s.Others)
 	m.addReactions(r.stage, s.Reactions)
 	r.stage.LeftOut.Add(staging.UnknownMentions, strings.Count(s.Text, "<!subteam^"))
@@ -291,6 +294,14 @@ func (r *slackReader) addPlaceholder(at staging.Place, timeline tidemark.Timelin
 	}
 	m.sender = s.User // The text names it, so its erasure must find the notice.
 	return m.addPlaceholder(r.stage, at, withEmoji(r.resolving(&m)(s.Text)))
+}
+
+// withoutContent is the text of a message that Slack draws from other data than it exports.
+func withoutContent(subtype string) string {
+	if strings.HasPrefix(subtype, "sh_room_") {
+		return "A call happened."
+	}
+	return fmt.Sprintf("Slack has exported no text for this message (%.60s).", subtype)
 }
 
 // isQuote reports whether a card is a forwarded message or the preview of a link.
@@ -378,6 +389,17 @@ var (
 	slackEscapes = strings.NewReplacer("&amp;", "&", "&lt;", "<", "&gt;", ">")
 )
 
+// unlabelled returns the text for a command such as here, subteam^S1 or date^1709633730^{date}.
+func unlabelled(command string) string {
+	if rest, ok := strings.CutPrefix(command, "date^"); ok {
+		seconds, _, _ := strings.Cut(rest, "^")
+		if at, err := timeOf("date", scalar(seconds), timetext.Parser{}); err == nil {
+			return at.Go().UTC().Format("2006-01-02 15:04 MST")
+		}
+	}
+	return "@" + strings.TrimPrefix(command, "subteam^")
+}
+
 // plainText resolves the markup. name resolves users and channels. If it is nil, they keep their ids.
 func plainText(text string, name func(target, label string) string) string {
 	return slackEscapes.Replace(slackMarkup.ReplaceAllStringFunc(text, func(markup string) string {
@@ -385,6 +407,8 @@ func plainText(text string, name func(target, label string) string) string {
 		switch {
 		case name != nil && len(target) > 1 && (target[0] == '@' || target[0] == '#'):
 			return name(target, label)
+		case name != nil && label == "" && strings.HasPrefix(target, "!"):
+			return unlabelled(target[1:])
 		case strings.HasPrefix(target, "!"):
 			return cmp.Or(label, "@"+target[1:])
 		case strings.HasPrefix(target, "@"), label == "":
