@@ -25,21 +25,21 @@ func (e *Entry) Unedited(kind string, payload []byte, attributes map[string]stri
 	was, is := string(payload), string(e.Payload)
 	edited := e.Attributes.Value(Edited) != ""
 	switch {
-	case was == is:
+	case was == is, markup == WordsOf(was):
 		return true
 	case !e.HasWordsOf(payload, attributes): // The words have the labels of channels, which a rename changes.
 		return !edited && markup != "" && strings.Contains(is, "#") && equalWithout(resolved, was, is)
 	case edited && attributes[Edited] == "":
 		return false
 	}
-	// A body without SourceWords has no cards to compare, and a hidden file has lost its preview.
-	return attributes[SourceWords] == "" || hidden || equalWithout(resolvedOrNamed, was, is)
+	// A hidden file has lost its preview.
+	return hidden || equalWithout(resolvedOrNamed, was, is)
 }
 
 var (
 	// resolved matches channels, and emoji in both forms.
 	resolved = regexp.MustCompile(`#[^\s\d]\S*|:[a-z\d_+-]*[a-z+-][a-z\d_+-]*:|:(?:100|1234):|` +
-		`.\x{fe0f}|[\p{So}\p{Sk}\p{Cf}\p{Me}\x{1f000}-\x{1faff}]`)
+		`.\x{fe0f}|[\p{So}\p{Sk}\p{Cf}\p{Me}\x{25fd}\x{25fe}\x{1f000}-\x{1faff}]`)
 	// resolvedOrNamed also matches from a mention to the end of its line, because a name may have any number of words.
 	resolvedOrNamed = regexp.MustCompile(`@.*|#\d+[\pL_-]\S*|` + resolved.String())
 )

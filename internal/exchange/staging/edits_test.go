@@ -20,6 +20,7 @@ func TestUneditedWithoutAStoredHash(t *testing.T) {
 		{"run #1 :x:", "run #1 :x:", "run #2 :x:", "run #2 ❌", "", false},
 		{"job", "job\nby @ann\n:x: failed", "job", "job\nby @Ann Lee\n❌ failed", "", true},
 		{"job", "job\nrunning", "job", "job\nfailed", "", false},
+		{"job", "job", "job", "job\nfailed", "", false},
 		{"@U1 typo", "@ann typo", "@U1 fixed", "@ann fixed", "", false},
 	} {
 		stored := map[string]string{}

@@ -130,10 +130,10 @@ func TestImportOverThatOfAnEarlierRelease(t *testing.T) {
 		`{"ts":T2,"bot_id":"B1","attachments":[{"fallback":"1 commit","text":"fix it"}]}`)
 	for _, flags := range []string{"", " --keep-times=false --prefix appended/"} {
 		s.want(exit.OK, old+flags)
-		s.want(exit.OK, line+flags, "2 messages, 2 of them")
+		s.want(exit.OK, line+flags, "2 messages, 2 of them", "which --update applies: 1")
 	}
 	s.quiet(line+" --update", "2 messages, 2 of them")
-	s.lacks("read conv/C1", "fix it")
+	s.quiet("read conv/C1", "fix it")
 	s.quiet("get conv/C1 1 -o jsonl", "@bob", `"@U2"`) // It has got its tag.
 }
 
