@@ -80,6 +80,15 @@ func (e *Entry) Says(kind string, payload []byte, attributes map[string]string) 
 		maps.Equal(e.lasting(maps.Clone(attributes)), e.lasting(e.Attributes.Map()))
 }
 
+// AppendCompared appends all of a message that an update compares with a stored one.
+func (e *Entry) AppendCompared(b []byte) []byte {
+	compared := Entry{
+		Draft: e.Draft, Time: e.Time, Tagging: e.Tagging, Reactions: e.Reactions, AllReactions: e.AllReactions,
+	}
+	compared.Attributes = tidemark.AttributesFromMap(e.lasting(e.Attributes.Map()))
+	return appendEntry(b, &compared)
+}
+
 // lasting removes the attributes that Says ignores.
 func (e *Entry) lasting(attributes map[string]string) map[string]string {
 	delete(attributes, SenderName)
@@ -92,7 +101,7 @@ func (e *Entry) lasting(attributes map[string]string) map[string]string {
 		delete(attributes, key)
 	}
 	var files []Attachment
-	if json.Unmarshal([]byte(attributes[Attachments]), &files) == nil {
+	if list := attributes[Attachments]; list != "" && json.Unmarshal([]byte(list), &files) == nil {
 		for i := range files {
 			files[i].Path = ""
 			files[i].Export = ""

@@ -186,6 +186,19 @@ func TestImportKeepsThreadsWithoutRootsWhole(t *testing.T) {
 	s.lacks("read a", "regretted")
 }
 
+func TestImportKeepsAThreadWholeWhenItsRootComesLate(t *testing.T) {
+	t.Parallel()
+	s := shellOfNode(t)
+	day := []string{`{"ts":T2,"thread_ts":T1,"text":"a"}`}
+	s.quiet(importOfSlack(s, `"U1"`, day...))
+	day = append(day, `{"ts":T1,"text":"root"}`)
+	for seq := 4; seq <= 5; seq++ {
+		day = append(day, fmt.Sprintf(`{"ts":T%d,"thread_ts":T1,"text":"b"}`, seq))
+		s.lacks(importOfSlack(s, `"U1"`, day...)+" --update", "other threads")
+		s.quiet(fmt.Sprintf("get conv/C1 %d -o jsonl", seq), "thread/1")
+	}
+}
+
 func TestImportRecognizesASecondExport(t *testing.T) {
 	t.Parallel()
 	s := shellOfNode(t)

@@ -40,6 +40,8 @@ type locator struct {
 	recent, older map[tidemark.MessageID]spot
 	// foreign has the ids that mean another message in the timeline than in the files. Once it is full, any id may.
 	foreign map[tidemark.MessageID]bool
+	// placeholders has those that a survey has found.
+	placeholders map[tidemark.MessageID]tidemark.SeqID
 	// least is the lowest SeqID of a message of the files, or 0.
 	least tidemark.SeqID
 	// oldest has the first message of the timeline, and is nil until that is needed.
@@ -103,6 +105,14 @@ func (l *locator) trusts(id tidemark.MessageID) bool {
 	return id.Validate("message_id") == nil && !l.foreign[id] && len(l.foreign) < maxSpots
 }
 
+// placeholderOf returns the SeqID of a root's placeholder, or 0. It keeps its thread when the root comes after all.
+func (l *locator) placeholderOf(root tidemark.MessageID) tidemark.SeqID {
+	if len(l.placeholders) == 0 {
+		return 0
+	}
+	return l.placeholders[staging.PlaceholderID(root)]
+}
+
 // target returns the SeqID that the tags are to name, or 0.
 func (l *locator) target(ctx context.Context, t *exchange.Tagging) (tidemark.SeqID, error) {
 	if !t.Links() || !l.trusts(t.To) {
@@ -111,6 +121,9 @@ func (l *locator) target(ctx context.Context, t *exchange.Tagging) (tidemark.Seq
 	at, err := l.find(ctx, t.To)
 	if err == nil && at.seq == 0 && t.Reply {
 		at, err = l.find(ctx, staging.PlaceholderID(t.To))
+	}
+	if earlier := l.placeholderOf(t.To); t.Reply && earlier != 0 {
+		return min(earlier, at.seq), err
 	}
 	if at.redacted && t.IsReaction() {
 		return 0, err

@@ -33,6 +33,8 @@ type membership struct {
 	private bool
 	// doubtful says that the timeline may be another conversation than that of the file.
 	doubtful bool
+	// declined says that a join of the file was left out.
+	declined bool
 
 	// The rest is set by load.
 	loaded       bool
@@ -207,6 +209,7 @@ func (m *membership) sift(ctx context.Context, joins []tidemark.Join) (send, joi
 		case present && (m.ours || m.overrule):
 			send = append(send, join)
 		case present:
+			m.declined = true
 			m.leaveOut("roles and histories of participants, which the cluster has changed")
 			m.warnf("%s stays a %s of %s with its history, because the cluster has changed the participants",
 				join.User, p.Role, m.id)
@@ -216,6 +219,7 @@ func (m *membership) sift(ctx context.Context, joins []tidemark.Join) (send, joi
 				return nil, nil, err
 			}
 			if why != "" {
+				m.declined = true
 				m.leaveOut("participants " + why)
 				m.warnf("%s is not added to %s, as one of the participants %s; tidemark participants adds it",
 					join.User, m.id, why)

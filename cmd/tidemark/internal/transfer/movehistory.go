@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -100,8 +101,17 @@ func (t *movedTimeline) missing(ctx context.Context, entries []*staging.Entry) (
 
 // withoutTrimmed leaves out what is older than the first message of a trimmed timeline. Its ids are forgotten.
 func (t *movedTimeline) withoutTrimmed(ctx context.Context, entries []*staging.Entry) ([]*staging.Entry, error) {
-	if !wasTrimmed(&t.found) || t.found.First > t.found.Last {
+	if !wasTrimmed(&t.found) {
 		return entries, nil
+	}
+	if t.found.First > t.found.Last {
+		// Only its source tells a timeline that retention has emptied from another one with the id of a deleted one.
+		n := 0
+		for sourceOf(&t.found) != "" && n < len(entries) && !entries[n].Time.Go().After(t.found.LastTime) {
+			n++
+		}
+		t.count(func() { t.stage.LeftOut.Add(beforeTheStart, n) })
+		return entries[n:], nil
 	}
 	page, err := t.c.Read(ctx, t.id, client.Limit(1))
 	if err != nil || len(page.Messages) == 0 {
@@ -216,6 +226,8 @@ func (t *movedTimeline) number(ctx context.Context, entries []*staging.Entry) (c
 		to := planned[e.Tagging.To]
 		if to == 0 && e.Tagging.Reply {
 			to = planned[staging.PlaceholderID(e.Tagging.To)]
+		} else if e.Tagging.Reply {
+			to = cmp.Or(t.spots.placeholderOf(e.Tagging.To), to)
 		}
 		if to == 0 {
 			if to, err = t.spots.target(ctx, &e.Tagging); err != nil {

@@ -18,7 +18,7 @@ func (t *movedTimeline) marksRead() bool {
 // noteMarks notes that each participant has read the imported history. If the stage has members, so has each one who
 // joined after the last message: the history may have come with an earlier import.
 func (t *movedTimeline) noteMarks(ctx context.Context) error {
-	if !t.marksRead() || t.members == 0 && t.found.Participants == 0 {
+	if !t.marksRead() || t.unchanged() || t.members == 0 && t.found.Participants == 0 {
 		return nil
 	}
 	readers := map[tidemark.SeqID][]tidemark.Principal{}
@@ -56,8 +56,8 @@ func (t *movedTimeline) readBy(p *tidemark.Participant) tidemark.SeqID {
 	switch {
 	case t.members > 0 && p.JoinedTime.Go().After(t.lastTime):
 		return t.last
-	case t.was.live > 0 && t.Update:
-		return min(t.ours, t.was.live-1)
+	case t.was.liveMessage > 0 && t.Update:
+		return min(t.ours, t.was.liveMessage-1)
 	case t.firstLate > 0 && !t.Update && !t.extended:
 		return min(t.ours, t.firstLate-1)
 	}

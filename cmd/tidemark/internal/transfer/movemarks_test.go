@@ -35,6 +35,15 @@ func TestUpdateMakesNoCallsForEachMember(t *testing.T) {
 	s.unread(1)
 }
 
+func TestUpdateMarksPastARedaction(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.imports(keeping, posts(), 3, 0)
+	s.must(s.c.Redact(t.Context(), room, 2))
+	s.imports(updating, withOneMoreReply(posts()), 1, 0)
+	s.unread(0)
+}
+
 func TestUpdateMarksThreadsBelowLevel20(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)

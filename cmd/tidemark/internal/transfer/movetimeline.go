@@ -59,6 +59,12 @@ type movedTimeline struct {
 	replies  sorter.Sorter
 	caughtUp map[tidemark.Principal]bool
 
+	// tally has the entries so far, and outstanding counts their messages that the timeline has not got.
+	tally       tally
+	outstanding int
+	// hasLateRoot says that one of them has come after its placeholder.
+	hasLateRoot bool
+
 	repeats    repeats
 	membership membership
 	// members counts those of the stage, and fanOutGiven says that the stage has that setting.
@@ -107,6 +113,7 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	t.replies.Memory = replyMemory
 	t.caughtUp = map[tidemark.Principal]bool{}
 	t.was = t.compared[t.id]
+	t.spots.placeholders = t.was.placeholders
 	t.labels = map[string]string{}
 	t.last = t.found.Last
 	t.lastTime = t.found.LastTime
@@ -145,7 +152,10 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	if err := t.past.setTimer(ctx, t.id, t.timer); err != nil {
 		return err
 	}
-	return t.past.setLifetime(ctx, t.id, t.lifetime, t.spots.least)
+	if err := t.past.setLifetime(ctx, t.id, t.lifetime, t.spots.least); err != nil {
+		return err
+	}
+	return t.writeReceipt(ctx)
 }
 
 // taken reports that the timeline seems to be another conversation. The participants of the stage must not see it.
@@ -167,6 +177,9 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 	}
 	if err := t.begin(ctx, batch); err != nil {
 		return err
+	}
+	if batch = t.withoutKnown(batch); len(batch) == 0 {
+		return nil
 	}
 	if batch[0].Kind == staging.Member {
 		if t.taken() {
@@ -291,6 +304,13 @@ func (t *movedTimeline) accept(e *staging.Entry, at spot, duplicate bool) {
 	}
 	if duplicate && len(e.Reactions) > 0 {
 		t.reacted = append(t.reacted, e)
+	}
+	t.countMessage(e, duplicate)
+}
+
+func (t *movedTimeline) countMessage(e *staging.Entry, duplicate bool) {
+	if !staging.IsPlaceholder(e.ID) {
+		t.outstanding--
 	}
 	t.count(func() {
 		t.summary.Messages++

@@ -18,6 +18,8 @@ import (
 type comparison struct {
 	// last is the timeline's last SeqID. live is its first entry that no import seems to have written, or 0.
 	last, live tidemark.SeqID
+	// liveMessage is the first such entry that is no revision, and may therefore be unread.
+	liveMessage tidemark.SeqID
 	// hasMessages says that the stage has some, and shared that the timeline has one of them.
 	hasMessages, shared bool
 	// otherNames says that it has one from another sender.
@@ -30,6 +32,14 @@ type comparison struct {
 	outside, revived tidemark.MessageID
 	// strangers are the participants whom the stage lacks, if it has any.
 	strangers []tidemark.Principal
+	// placeholders has those of the timeline, for an update.
+	placeholders map[tidemark.MessageID]tidemark.SeqID
+
+	// known counts the first messages of the stage that a receipt vouches for, and ours is that receipt's.
+	known int
+	ours  tidemark.SeqID
+	// members is the receipt's seal of them, if that holds.
+	members string
 }
 
 // survey compares the stage with the cluster, one timeline at a time. It only reads.
@@ -45,6 +55,9 @@ type survey struct {
 	messages  map[tidemark.MessageID]outline
 	members   map[tidemark.Principal]bool
 	reactions map[tidemark.MessageID]bool
+	// tally has the members, and as many messages as the receipt counts.
+	receipt receipt
+	tally   tally
 }
 
 // outline is what a survey keeps of a message of the stage.
@@ -92,6 +105,12 @@ func (s *survey) turnTo(ctx context.Context, id tidemark.TimelineID) error {
 	s.head = head
 	s.head.ID = id
 	s.result = comparison{last: head.Last, settled: map[tidemark.MessageID]bool{}}
+	s.result.placeholders = map[tidemark.MessageID]tidemark.SeqID{}
+	s.receipt = receipt{}
+	s.tally = tally{}
+	if s.Update && !s.Overrule && !wasTrimmed(&head) && head.First <= head.Last {
+		s.receipt = receiptOf(&head)
+	}
 	s.messages = map[tidemark.MessageID]outline{}
 	s.reactions = map[tidemark.MessageID]bool{}
 	s.members = map[tidemark.Principal]bool{}
@@ -103,6 +122,9 @@ func (s *survey) turnTo(ctx context.Context, id tidemark.TimelineID) error {
 
 func (s *survey) take(e *staging.Entry) {
 	s.Progress(0)
+	if e.Kind == staging.Member || s.tally.count < s.receipt.count {
+		s.tally.add(e)
+	}
 	switch {
 	case e.Kind == staging.Settings:
 	case e.Kind == staging.Member:
@@ -125,13 +147,16 @@ func (s *survey) take(e *staging.Entry) {
 }
 
 func (s *survey) endTimeline(ctx context.Context) error {
+	if err := s.checkReceipt(ctx); err != nil {
+		return fmt.Errorf("timeline %q: %w", s.head.ID, err)
+	}
 	// A table of members says nothing about messages.
-	if s.head.Last > 0 && s.stage.Messages+len(s.messages) > 0 {
+	if s.head.Last > 0 && s.stage.Messages+len(s.messages) > 0 && s.result.known == 0 {
 		if err := s.compareMessages(ctx); err != nil {
 			return fmt.Errorf("timeline %q: %w", s.head.ID, err)
 		}
 	}
-	if len(s.members) > 0 && (s.Update || s.Anew) {
+	if len(s.members) > 0 && (s.Update || s.Anew) && s.result.members == "" {
 		for p, err := range s.c.Participants(ctx, s.head.ID) {
 			if err != nil {
 				return fmt.Errorf("timeline %q: %w", s.head.ID, err)
@@ -160,6 +185,9 @@ func (s *survey) compareMessages(ctx context.Context) error {
 		s.Progress(0)
 		staged, has := s.messages[held.ID]
 		delete(s.messages, held.ID)
+		if s.Update && staging.IsPlaceholder(held.ID) {
+			r.placeholders[held.ID] = held.SeqID
+		}
 		if !isRedacted(&held) {
 			delete(r.settled, held.ID)
 			if staging.IsPlaceholder(held.ID) {
@@ -186,6 +214,9 @@ func (s *survey) compareMessages(ctx context.Context) error {
 			r.otherNames = r.otherNames || held.Sender != staged.sender && held.Sender != ""
 		case !isImported(&held):
 			r.live = cmp.Or(r.live, held.SeqID)
+			if held.Revises == nil {
+				r.liveMessage = cmp.Or(r.liveMessage, held.SeqID)
+			}
 		case !has && !isRedacted(&held) && s.stage.Messages > 0:
 			if err := s.noteLacking(&held); err != nil {
 				return err
