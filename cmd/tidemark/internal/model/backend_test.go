@@ -1,7 +1,6 @@
 package model
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,25 +10,24 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
-	"tidemark/client"
 	"tidemark/internal/hooks"
 	"tidemark/internal/hooks/hook"
-	"tidemark/internal/hooks/signature"
 	"tidemark/internal/testbed/bubble"
 )
 
-// backend is the endpoint of a hook, and runs the hook's server.
+// backend is the endpoint of a hook, and runs the hook's servers.
 type backend struct {
 	server *httptest.Server
 	down   atomic.Bool
 	// notifiesUnread also notifies the users whose devices have stored a message.
 	notifiesUnread bool
-	// channelPosts and workers are options of the hook server.
+	// channelPosts and workers are options of the next hook server.
 	channelPosts string
 	workers      int
-	stopHook     func()
+	// hookServers has those that run, the oldest first. firstServers is how many the hook starts with.
+	hookServers  []hookServer
+	firstServers int
 	// entitled is that of the world.
 	entitled map[user]map[string]bool
 
@@ -59,43 +57,13 @@ var channelModes = []string{
 func newBackend(w *world, seed uint64) *backend {
 	b := &backend{
 		notifiesUnread: !w.chance(3), seen: map[string]bool{}, before: map[roomID]int{}, badges: map[user]hooks.Event{},
-		shown: map[notification]hooks.Event{}, uncorrected: map[notification]string{},
+		shown: map[notification]hooks.Event{}, uncorrected: map[notification]string{}, firstServers: 2 - int(seed%2),
 		channelPosts: channelModes[seed%uint64(len(channelModes))], workers: pick(w, []int{0, 2}), entitled: w.entitled,
 	}
 	b.server = bubble.StartHTTP(w.t, b, nil)
 	b.startHook(w)
-	w.t.Cleanup(func() { b.stopHook() })
+	w.t.Cleanup(b.stopHook)
 	return b
-}
-
-func (b *backend) startHook(w *world) {
-	o := hooks.DefaultOptions()
-	o.Name = "backend"
-	o.Prefix = "conv/"
-	o.URL = b.server.URL
-	o.Transport = b.server.Client().Transport
-	o.Signer = must(signature.New(signature.NewSecret()))
-	o.Endpoints = w.live.cluster.Addresses()
-	o.Credentials = w.live.credentials(w, "hooks")
-	o.ClientOptions = []client.Option{network(w)}
-	o.MaxBackoff = 2 * round
-	o.Lease = 3 * time.Second
-	o.UndeliveredAfter = 2 * round
-	o.NotifyUnread = b.notifiesUnread
-	o.ChannelPosts = b.channelPosts
-	o.Workers = b.workers
-	o.Events = append(o.Events, hooks.TypeUndelivered, hooks.TypeCorrected)
-	server := must(hooks.New(o))
-	ctx, cancel := context.WithCancel(w.ctx)
-	ended := make(chan error, 1)
-	go func() { ended <- server.Run(ctx) }()
-	b.stopHook = sync.OnceFunc(func() {
-		cancel()
-		if err := errors.Join(<-ended, server.Close()); err != nil {
-			w.t.Errorf("the hook server: %v", err)
-		}
-	})
-	await(server.Ready)
 }
 
 func (b *backend) ServeHTTP(w http.ResponseWriter, r *http.Request) {

@@ -11,6 +11,8 @@
 // Each unread count must lead to as many messages that an app can open, in the main line or in a listed thread. Now and
 // then, and at the end, users read all that a phone, a tablet or the SDK shows them, and must have a badge of zero.
 //
+// Hook servers with workers join and crash while a message waits. None of its notifications may be lost.
+//
 // Rooms are large from three members on, and one phone skips from five missed messages on. Each seed must cross these
 // thresholds in both directions, and also the limits of reactions and the setting that makes them quiet.
 //

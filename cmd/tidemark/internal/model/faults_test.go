@@ -48,14 +48,6 @@ func restartGateway(w *world) bool {
 	return true
 }
 
-func restartHook(w *world) bool {
-	w.backend.workers = map[int]int{0: 2, 2: 3, 3: 0}[w.backend.workers]
-	w.log(w.live, "the hook server restarts with %d workers", w.backend.workers)
-	w.backend.stopHook()
-	w.backend.startHook(w)
-	return true
-}
-
 // switchBackend begins or ends an outage of the backend. The next judge ends it too.
 func switchBackend(w *world) bool {
 	down := !w.backend.down.Load()

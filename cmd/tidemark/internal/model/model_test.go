@@ -103,6 +103,9 @@ var steps = []step{
 	{2, restartNode},
 	{1, restartGateway},
 	{2, restartHook},
+	{1, joinHook},
+	{1, crashHook(true)},
+	{1, crashHook(false)},
 	{2, switchBackend},
 	{1, failBucket},
 
