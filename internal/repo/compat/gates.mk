@@ -16,7 +16,7 @@ gates: build sdk/typescript/node_modules ## fail if the tree breaks a program of
 gates-deep: ## also build each earlier release, compare its Go API, and run it beside the tree
 	$(DEEP) $(MAKE) --no-print-directory gates
 
-test-upgrade: build ## upgrade a messenger of 418f1f6 during rush hour, and kill the leader while it makes dialogs
+test-upgrade: build ## upgrade messengers of 418f1f6 and of the latest release during rush hour, and kill their leaders
 	TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -tags gates,long -count=1 -v -timeout 30m -run TestRollingUpgrade ./internal/repo/compat
 
 fix-fixtures: sdk/typescript/node_modules ## have the releases write the fixtures of the gates that are missing or stale

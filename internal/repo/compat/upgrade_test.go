@@ -60,10 +60,7 @@ func TestRollingUpgradeToDialogs(t *testing.T) {
 	check(t, h.Stop(within(t)))
 	c.notify(sdk, "waiter")
 	h = c.startNotifier(installed)
-	took := time.Since(began)
-	if t.Logf("the upgrade took %v", took); took > rushTime*3/4 {
-		t.Errorf("the load of %v may have ended before the upgrade", rushTime)
-	}
+	wantWithinRush(t, began)
 	awaitRush()
 	appendUUIDs(t, sdk, 4) // the timeline now has ids in both forms
 	appendUUIDs(t, sdk, 4)
@@ -75,6 +72,19 @@ func TestRollingUpgradeToDialogs(t *testing.T) {
 	t.Log(c.cli("audit --state --output jsonl"))
 	h.awaitLast("leaver", "withdrawn, badge 0")
 	check(t, h.Stop(within(t)))
+	c.stopAndCheck()
+}
+
+func wantWithinRush(t *testing.T, began time.Time) {
+	took := time.Since(began)
+	if t.Logf("the upgrade took %v", took); took > rushTime*3/4 {
+		t.Errorf("the load of %v may have ended before the upgrade", rushTime)
+	}
+}
+
+// stopAndCheck stops the cluster, and checks the data directory of each node.
+func (c *cluster) stopAndCheck() {
+	t := c.t
 	check(t, c.Stop(within(t)))
 	for _, node := range c.Nodes {
 		t.Log(c.cli("check --data-dir %s --output jsonl", node.DataDir))
@@ -142,9 +152,10 @@ func (c *cluster) killReconcilingLeader(sdk *client.Client) {
 	check(t, c.WaitReady(within(t)))
 }
 
-func (c *cluster) startNotifier(binary string) *hook {
-	return c.startHook(binary, func([]byte) bool { return true }, "--endpoints", strings.Join(c.Endpoints()[1:], ","),
+func (c *cluster) startNotifier(binary string, flags ...string) *hook {
+	flags = append(flags, "--endpoints", strings.Join(c.Endpoints()[1:], ","),
 		"--prefix", livePrefix, "--events", "undelivered", "--undelivered-after", "1s")
+	return c.startHook(binary, func([]byte) bool { return true }, flags...)
 }
 
 // notify writes to a new user, in a conversation of its name.
