@@ -24,7 +24,7 @@ const streamStoreTime = 30 * time.Second
 //
 // If write fails, the text so far is stored, and its error is returned. The edit has 30 seconds, even if ctx has ended.
 // If the message was edited or recalled meanwhile, that stays, and the error is that of [Client.Revise]. The result is
-// nil only if the append has failed.
+// nil only if the append has failed. Without any text, the placeholder stays.
 func (c *Client) StreamText(
 	ctx context.Context, draft Draft, write func(io.Writer) error, opts ...AppendOption,
 ) (*AppendResult, error) {
@@ -34,7 +34,7 @@ func (c *Client) StreamText(
 	}
 	s := &textStream{sessions: c.Sessions(), draft: draft, seq: placed.SeqID}
 	failure := s.showWhile(ctx, write)
-	if failure != nil && len(s.written()) == 0 {
+	if len(s.written()) == 0 {
 		return placed, failure
 	}
 	// The end of ctx is the usual way to stop a model, and must not take back what users have read.

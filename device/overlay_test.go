@@ -118,6 +118,15 @@ func TestACancelledStreamKeepsItsText(t *testing.T) {
 	})
 }
 
+func TestAStreamWithoutTextKeepsItsPlaceholder(t *testing.T) {
+	withCouple(t, unchanged, func(t *testing.T, c couple) {
+		must.Get(c.sdk.StreamText(t.Context(), placeholder, func(io.Writer) error { return nil }))
+		if stored := must.Get(c.sdk.Get(within(t), chat, 3)).Payload; string(stored) != string(placeholder.Payload) {
+			t.Errorf("stored %q", stored)
+		}
+	})
+}
+
 func TestALargeGroupIsCountedWhileEmptyAndNamedWhileWatched(t *testing.T) {
 	withCouple(t, unchanged, func(t *testing.T, c couple) {
 		const hall = "conv/hall"

@@ -21,7 +21,6 @@ export async function streamText(
   const placed = await client.append(draft);
   const { timeline, sender, type, attributes, tags } = draft;
   let text = "";
-  let complete = false;
   const end = new AbortController();
   const showing = show(client, draft, placed, () => text, end.signal);
   try {
@@ -30,12 +29,11 @@ export async function streamText(
       if (Buffer.byteLength(text + piece) > maxBytes) throw invalid("pieces", `must have at most ${maxBytes} bytes`);
       text += piece;
     }
-    complete = true;
   } finally {
     end.abort();
     await showing;
     const content = { type, attributes, tags, payload: Buffer.from(text) };
-    if (complete || text) await client.edit({ timeline, sender, seqId: placed.seqId, expectedRevision: 0, ...content });
+    if (text) await client.edit({ timeline, sender, seqId: placed.seqId, expectedRevision: 0, ...content });
   }
   return placed;
 }

@@ -37,3 +37,9 @@ test("a bad piece ends the stream with the text so far", async (t) => {
   }
   assert.deepEqual(edits.map((e) => String(e.content.payload)), ["a", "b"]);
 });
+
+test("a stream without text keeps its placeholder", async (t) => {
+  const { client, edits } = await setUp(t);
+  await streamText(client, draft, []);
+  assert.deepEqual(edits, []);
+});

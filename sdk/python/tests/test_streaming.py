@@ -60,3 +60,10 @@ def test_too_much_ends_the_stream_with_the_text_so_far(fake, hear):
     with pytest.raises(tidemark.InvalidArgumentError):
         asyncio.run(stream())
     assert edits(fake) == [(7, "", "café")]
+
+
+@pytest.mark.usefixtures("hear")
+def test_a_stream_without_text_keeps_its_placeholder(fake, client):
+    with patch.object(client, "append", return_value=PLACED):
+        tidemark.stream_text(client, "c", "…", [])
+    assert edits(fake) == []

@@ -30,7 +30,6 @@ class _Text:
             options["tags"] = list(tags)
         self.edit: dict[str, Any] = {k: v for k, v in options.items() if k in ("sender", "type", "attributes", "tags")}
         self.written = b""
-        self.complete = False
         self._timeline = timeline
         self._sender = options.get("sender", "")
         self._sent = 0
@@ -79,10 +78,9 @@ def stream_text(
     try:
         for piece in pieces:
             text.write(piece)
-        text.complete = True
     finally:
         ended.set()
-        if text.complete or text.written:
+        if text.written:
             client.edit(timeline, placed.seq_id, text.written, expected_revision=0, **text.edit)
     return placed
 
@@ -105,9 +103,8 @@ async def stream_text_async(
     try:
         async for piece in pieces:
             text.write(piece)
-        text.complete = True
     finally:
         showing.cancel()
-        if text.complete or text.written:
+        if text.written:
             await client.edit(timeline, placed.seq_id, text.written, expected_revision=0, **text.edit)
     return placed
