@@ -64,6 +64,37 @@ func (ref *reference) deleteAsFormer(r *room, u user, c dialogChange) {
 	ref.notify(u, delivery{room: r.id, event: tidemark.EventCleared})
 }
 
+// takeFormerDeletions applies the deletions that a restore has lost, and that the phone has repeated after leaving.
+// The change feed lacks them, so only the inbox shows their place among the other replays.
+func (p *phone) takeFormerDeletions(w *world) {
+	s, u := w.live, p.user
+	lost := map[string]*room{}
+	for id, c := range p.cleared {
+		if r := s.rooms[id]; p.unverified[id] && !r.has(u) && c.floor > r.kept[u].floor {
+			lost[deliveryLine(id, tidemark.EventCleared)] = r
+		}
+	}
+	if len(lost) == 0 {
+		return
+	}
+	lines, _ := s.readInbox(w, u)
+	for i, line := range lines {
+		r, known := lost[line], s.inbox(u)
+		if r == nil || i > len(known) || i < len(known) && known[i] == line {
+			continue
+		}
+		later := slices.Clone(s.inboxes[u][i:])
+		s.inboxes[u] = s.inboxes[u][:i]
+		c := p.cleared[r.id]
+		c.floor = min(c.floor, r.left[u]+1)
+		c.seq = min(c.seq, c.floor)
+		w.log(s, "%s deletes %s again", p, r.id)
+		s.deleteAsFormer(r, u, c)
+		s.inboxes[u] = append(s.inboxes[u], later...)
+		delete(lost, line)
+	}
+}
+
 func (p *phone) awaitDeletion(r *room, c dialogChange) {
 	texts := map[string]bool{}
 	for _, e := range r.entries[:c.floor-1] {

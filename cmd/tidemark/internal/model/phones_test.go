@@ -37,8 +37,8 @@ type phone struct {
 	marks, replyMarks map[roomID]seqID
 	// viewedMarks has the mark of all replies when a released phone last showed each room.
 	viewedMarks map[roomID]seqID
-	// cleared has the floor of the phone's last clear in each room.
-	cleared map[roomID]seqID
+	// cleared has the phone's last clear or hide in each room.
+	cleared map[roomID]dialogChange
 	// timers has the one that the user saw for each queued message.
 	timers map[tidemark.MessageID]tidemark.Timer
 	// blocked has the users that the phone has blocked, and whether that was the user's last word.
@@ -51,7 +51,7 @@ func newPhone(w *world, u user) *phone { return newPhoneCalled(w, u, "phone") }
 
 func newPhoneCalled(w *world, u user, name string) *phone {
 	p := &phone{
-		ctx: w.ctx, user: u, store: &device.Memory{}, marks: map[roomID]seqID{}, cleared: map[roomID]seqID{},
+		ctx: w.ctx, user: u, store: &device.Memory{}, marks: map[roomID]seqID{}, cleared: map[roomID]dialogChange{},
 		queued: map[tidemark.MessageID]roomID{}, lost: map[tidemark.MessageID]roomID{},
 		lostRecalls: map[tidemark.MessageID]roomID{}, unverified: map[roomID]bool{},
 		recalls: map[tidemark.MessageID]bool{}, leaves: map[roomID]bool{}, name: name, replyMarks: map[roomID]seqID{},

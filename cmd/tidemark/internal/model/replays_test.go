@@ -85,6 +85,7 @@ func catchUp(w *world, phones []*phone, work func()) {
 	resume()
 	s.awaitRetention(w)
 	for _, p := range phones {
+		p.takeFormerDeletions(w)
 		p.takeReadMarks(w)
 		p.takeBlocks(w)
 		p.judgeOutbox(w)
@@ -197,7 +198,7 @@ func (p *phone) takeReplyMark(w *world, r *room) {
 
 // takeClear applies the phone's last clear or hide, if it has repeated that.
 func (p *phone) takeClear(w *world, r *room) {
-	floor := p.cleared[r.id]
+	floor := p.cleared[r.id].floor
 	isRepeated := func(reader tidemark.ReaderID) bool {
 		return must(w.live.admin.CursorsIn(w.ctx, reader, []roomID{r.id}))[0].Floor == floor
 	}

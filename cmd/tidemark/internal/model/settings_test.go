@@ -237,7 +237,7 @@ func (p *phone) change(w *world, r *room, c dialogChange) dialogChange {
 		check(moveMarks(p, id, c))
 	}
 	if c = r.endingAt(seqID(p.timeline(r).Floor), p.user, c); c.floor > 0 {
-		p.cleared[r.id] = c.floor
+		p.cleared[r.id] = c
 	}
 	return c
 }
