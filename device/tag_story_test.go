@@ -1,6 +1,7 @@
 package device
 
 import (
+	"fmt"
 	"bytes"
 	"strings"
 	"testing"
@@ -352,6 +353,34 @@ func TestAThreadCostsTheSameAmongManyStoredMessages(t *testing.T) {
 		counted := &countingStore{Store: &w.store}
 		w.Replica.ledger.Store = counted
 		w.settlesAt(w.observe("room", View{Tag: "thread/1", Count: 20}), "[2] tagged=1:1:2")
+		costs = append(costs, counted.read)
+	}
+	if costs[0] != costs[1] {
+		t.Errorf("%v records were read", costs)
+	}
+}
+
+// The author of a post gets each reaction to it, and is likely to have it on the screen.
+func TestALikeCostsTheSameAfterManyStoredOnes(t *testing.T) {
+	var costs []int
+	for _, earlier := range []int{50, 200} {
+		w := newWorld(script{})
+		w.recording = false
+		w.withTags()
+		w.show("room")
+		w.post("room", "bob")
+		w.settle()
+		view := w.observe("room", View{Count: 20})
+		like := func(n int) {
+			w.post("room", fmt.Sprint("fan", n), "react/1/like")
+			w.settlesAt(view, fmt.Sprintf("[1 like=%d]", n))
+		}
+		for n := range earlier {
+			like(n + 1)
+		}
+		counted := &countingStore{Store: &w.store}
+		w.Replica.ledger.Store = counted
+		like(earlier + 1)
 		costs = append(costs, counted.read)
 	}
 	if costs[0] != costs[1] {

@@ -16,6 +16,8 @@ type Finding struct {
 	Next, Lacks, Passed, Uncounted uint64
 	// Void are the entries that it has passed over because of an expiry, by the committed summaries.
 	Void record.Intervals
+	// Reactions are those among the passed entries.
+	Reactions record.Intervals
 }
 
 // ReadBack returns the last count messages of an interval that match a filter. It stops at an entry that the device
@@ -90,7 +92,8 @@ func (s *scan) take(m *pb.Message, patience uint64) bool {
 		s.voided++
 		return true
 	}
-	matches := s.filter.Matches(record.TagsOf(m))
+	tags := record.TagsOf(m)
+	matches := s.filter.Matches(tags)
 	shown := matches && m.GetRevises() == nil && !s.index.ledger.IsParticipation(m)
 	counts := matches && (record.IsAloud(m) || s.filter.Tag != "")
 	if !matches && s.Passed >= patience || s.Lacks == 0 && (shown || counts) {
@@ -98,6 +101,9 @@ func (s *scan) take(m *pb.Message, patience uint64) bool {
 	}
 	if shown {
 		s.Messages = append(s.Messages, m)
+	}
+	if tags.IsReaction() {
+		s.Reactions = s.Reactions.With(record.Only(s.Next))
 	}
 	switch {
 	case counts:

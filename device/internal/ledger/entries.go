@@ -96,6 +96,9 @@ func (l *Ledger) Put(t *Timeline, m *pb.Message) {
 	}
 	l.written[t.ID][m.GetSeqId()] = m
 	l.offerPreview(t, m)
+	if t.Void.Has(m.GetSeqId()) { // a redacted reaction is no reaction
+		t.Void = t.Void.Without(record.Only(m.GetSeqId()))
+	}
 	t.Intervals = t.Intervals.With(record.Only(m.GetSeqId()))
 }
 

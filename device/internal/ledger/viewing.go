@@ -57,7 +57,8 @@ type Viewing struct {
 	// ToldTo is how far the counts of an open conversation have come. OwedTo is the last reaction that the stream has
 	// crossed in reliance on them.
 	ToldTo, OwedTo uint64
-	// Void are the stored entries that views have passed over because of an expiry. They need not be read again.
+	// Void are the stored entries that views have passed over as reactions, or because of an expiry. They need not be
+	// read again.
 	Void record.Intervals
 	// SentMarks are the marks that the cluster has answered. It stores none that passes no message, so an app that
 	// marks after each change of a window would otherwise never come to rest.

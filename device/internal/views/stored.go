@@ -39,6 +39,9 @@ func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Windo
 		Timeline: record.TimelineForApp(t.Timeline),
 		Loading:  len(pages) > 0 || awaitsAnchor, Older: older.more, Newer: newer.more,
 	}
+	if vs.link.HasTags() { // otherwise pageSize needs their number
+		t.Void = record.Union(t.Void, record.Union(older.Reactions, newer.Reactions))
+	}
 	unsure := takeVoid(t, record.Union(older.Void, newer.Void))
 	if unsure > 0 && len(pages) == 0 && vs.canSelect(t) && vs.link.HasTerms() {
 		first := max(floor, record.Minus(unsure, maxPassed))

@@ -1,8 +1,8 @@
 var x=class extends Error{constructor(t,i,r){super(i,r);this.reason=t}reason;name="DeviceError"},ct=class extends x{constructor(e="\
-the user is signed out"){super("SIGNED_OUT",e)}};function K(s,e){return s instanceof x?s:new x(e,String(s),{cause:s})}var ye=()=>new x(
-"CLOSED","the device is closed"),ie=(s="the device is not connected")=>new x("OFFLINE",s);function Be(s){let{reason:e,message:t}=K(
+the user is signed out"){super("SIGNED_OUT",e)}};function J(s,e){return s instanceof x?s:new x(e,String(s),{cause:s})}var ye=()=>new x(
+"CLOSED","the device is closed"),ie=(s="the device is not connected")=>new x("OFFLINE",s);function Be(s){let{reason:e,message:t}=J(
 s,"STORE");return{reason:e,message:t}}var Os=(s={})=>new x(s.title??"",`${s.title}: ${s.detail}`,{cause:s});function ut(s){
-throw s}function Ui(s,e=ut){try{return s()}catch(t){return e(K(t,"INVALID_ARGUMENT")),()=>{}}}var Ss={};function ue(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
+throw s}function Ui(s,e=ut){try{return s()}catch(t){return e(J(t,"INVALID_ARGUMENT")),()=>{}}}var Ss={};function ue(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
 "";throw new x("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function ma(s,e,t){if(s?.byteLength===e)return new Uint8Array(
 s);throw new x("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function Rs(s){return Ss.randomBytes?
 ma(Ss.randomBytes(s),s,"randomBytes"):(ue(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
@@ -16,7 +16,7 @@ globalThis[s],s,"add a polyfill");Rs(1),await zt(new Uint8Array(1))}var Zl,pa,X=
 t.length;i++)t[i]=e.charCodeAt(i);return t}function St(s){return s.length/4*3-(s.endsWith("==")?2:s.endsWith("=")?1:0)}var Ps=s=>Xn(
 s.payload),Re=s=>(pa??=new(ue(globalThis.TextDecoder,"TextDecoder","add a polyfill")),pa.decode(Ps(s))),h=s=>Number(s??0),
 u=s=>h(s?.seq_id),A=(s="")=>s.split("#",1)[0]||s;function Kt(s){let[e="",t=""]=/\.(\d+)/.exec(s)??[];return BigInt(Date.
-parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var R=s=>s?Date.parse(s):0;function z(s,e){for(let t=0,
+parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var C=s=>s?Date.parse(s):0;function z(s,e){for(let t=0,
 i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(t)-e.codePointAt(t);return s.
 length-e.length}var Je="tidemark.tags",Fi=16,ht="@all",Ni=s=>"@"+s,ce=s=>"thread/"+s,ga=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Pe=(s="")=>ga(
 /^thread\/([1-9]\d*)$/.exec(s)?.[1]);function Jt(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=ga(
@@ -29,8 +29,8 @@ return e?e.split(`
 `):[]}function Z(s){if(!s||s.source||s.revises)return[];let e=h(s.thread_seq_id),t=eo(e?Qt(s.attributes,e):s.attributes);
 return t.length===0||Zn(t)?[]:t}function Qt(s,e){let t=/^(thread|react|unreact)\/\d+/,i=Z({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ce(e)),{...s,[Je]:i.join(`
-`)}}var E=s=>Pe(Z(s).find(Pe)),B=s=>Jt(Z(s)[0]),Qe=s=>B(s)?.target??E(s),mt=(s,e)=>Z(s).some(t=>t===ht||t===Ni(e));var Cs="REVISION_CONFLICT",Q="DIVERGED",Yt="PARTICIPANTS_CHANGED",ft="INHERITED",ke=s=>!s.reason&&(s.state==="queued"||s.
-state==="unknown"),Ye=s=>s.kind==="append"||s.kind==="edit",Xt=s=>!!s.restored&&Ye(s)&&ke(s),Bi=s=>s.kind==="append"&&!B(
+`)}}var E=s=>Pe(Z(s).find(Pe)),F=s=>Jt(Z(s)[0]),Qe=s=>F(s)?.target??E(s),mt=(s,e)=>Z(s).some(t=>t===ht||t===Ni(e));var Cs="REVISION_CONFLICT",Y="DIVERGED",Yt="PARTICIPANTS_CHANGED",ft="INHERITED",ke=s=>!s.reason&&(s.state==="queued"||s.
+state==="unknown"),Ye=s=>s.kind==="append"||s.kind==="edit",Xt=s=>!!s.restored&&Ye(s)&&ke(s),Bi=s=>s.kind==="append"&&!F(
 s);var k={Background:0,Followed:1,OnScreen:2},M={NoDoubt:0,Suspected:1,Restored:2},Hi="tidemark.lifetime",As=100*365*86400,
 ba=(s="")=>/^[1-9]\d*$/.test(s)&&Number(s)<=As?Number(s):0;function re(s){return 1e3*ba(s.attributes?.[Hi])}var Zt=s=>ba(
 s.attributes?.["tidemark.timer"]),W=s=>Math.max(s.floor,(s.expired??0)+1),Wi=["everything","mentions","named-mentions","\
@@ -52,7 +52,7 @@ maxBehind:t=0,maxStoreBytes:i=0}){Gi(s),$i("device",e,64),$i("user#device",`${s}
 Bytes",i)}function ka(s){let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;
 He(i),$i("message_id",t,255),Ce("type",n??"",255),y(St(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
 entries(a??{}).flat();for(let j of[...c,c.join("")])Ce("attributes",j,4096);y(a?.[""]===void 0,"attributes","must not ha\
-ve an empty key"),Pt("tags",eo(a));let m=e==="append"&&a?.[Rt]!==void 0;y(m||!B(s),"tags","has a reaction, which must be\
+ve an empty key"),Pt("tags",eo(a));let m=e==="append"&&a?.[Rt]!==void 0;y(m||!F(s),"tags","has a reaction, which must be\
  a silent append"),y(!d||to(d),"client_time","must be in RFC 3339"),G("target",r);let b=e==="edit"||e==="recall",v=b?r>0:
 (e==="append"||e==="leave")&&r===0;y(v,"kind","must be append or leave without a target, or edit or recall with one");let _=s.
 timerSeconds??0;y(_!==s.timerSeconds||Bi(s),"timerSeconds","goes with an append that is no reaction"),G("timerSeconds",_),
@@ -156,7 +156,7 @@ failed",error:Be(ye()),suspended:!1})}#g(e){this.#r={...this.#r,...e};for(let t 
 {query:r,refused:n=t}=e,o=d=>{this.#s===i&&this.#e.has(e)&&e.observer(d)},a=d=>{this.#s===i&&queueMicrotask(()=>this.#e.
 delete(e)&&n(d))};if(e.detach=i?.observe(r,o,n&&a),!i){if(r.of==="synced")return a(this.#h);r.of==="status"&&queueMicrotask(
 ()=>o(this.#r)),this.#r.suspended&&(r.of==="presence"&&queueMicrotask(()=>o({})),r.of==="typing"&&queueMicrotask(()=>o([])))}}async#u(e){
-for(;this.#l;)await this.#l;return e()}#b(e){return this.#u(()=>{let t=e().catch(r=>Promise.reject(K(r,"STORE"))),i=()=>this.#l=
+for(;this.#l;)await this.#l;return e()}#b(e){return this.#u(()=>{let t=e().catch(r=>Promise.reject(J(r,"STORE"))),i=()=>this.#l=
 void 0;return this.#l=t.then(i,i),t})}};var oo="typing",ao="typing.stop",Oa=2e3,Sa=2*Oa,Hs=class{constructor(e){this.changed=e}changed;#e=new Map;of(e){return[...this.#e.
 get(e)?.keys()??[]].sort(z)}start(e,t){let i=this.#e.get(e)??new Map;i.has(t)||this.changed(e),clearTimeout(i.get(t)),i.
 set(t,setTimeout(()=>this.stop(e,t),Sa)),this.#e.set(e,i)}stop(e,t){let i=this.#e.get(e);i?.has(t)&&(clearTimeout(i.get(
@@ -164,7 +164,7 @@ t)),i.delete(t),i.size===0&&this.#e.delete(e),this.changed(e))}clear(){for(let[e
 stop(e,i)}},Ws=class{#e=new Map;next(e,t){let i=Date.now();for(let[r,n]of this.#e)(i<n||i>=n+Sa)&&this.reset(r);if(!t)return this.#e.
 delete(e)?ao:void 0;if(!(i<(this.#e.get(e)??-1/0)+Oa))return this.#e.set(e,i),oo}reset(e){this.#e.delete(e)}};function Te(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
 r}function ri(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var ni=s=>!s.source&&!!s.revises,De=s=>!s.revises&&
-!s.silent,Ct=(s,e)=>!!s.threads&&E(e)>0,At=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,Dt=(s,e)=>!B(
+!s.silent,Ct=(s,e)=>!!s.threads&&E(e)>0,At=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,Dt=(s,e)=>!F(
 e)&&(!s.tag||Z(e).includes(s.tag))&&!(s.withoutReplies&&E(e)),$s=(s,e)=>e.kind!=="append"||Dt(s,e);var lo=3e3,sc=5e3,co=1e4,rc=3e4,nc=4,oc=8192,ac=32,dc=4,lc=6e4,Gs=class{factor=1;#e=0;allows(e,t=0){return this.factor*(e+
 (t>oc?t/nc:0))}ranOut(){this.factor=Math.min(2*this.factor,ac),this.#e=Date.now()}waited(e){let t=e<lo;t&&Math.abs(Date.
 now()-this.#e)<lc||(t&&(this.factor=Math.max(this.factor/2,1)),this.#e=Date.now())}},Vs=class{constructor(e,t){this.patience=
@@ -191,7 +191,7 @@ owner.upgraded()}),this.#b({hello:o},a=>{if(!a.welcome)return this.end(ie("the g
 a.welcome,this.welcomed=!0,this.#s=[];for(let d=0;d<Ks;d++)this.#g(d);this.owner.welcomed(),this.#k(Math.max(a.welcome.heartbeat_millis??
 0,100)),this.#_(a.welcome)})}get dialled(){return!!this.#r}get alive(){return!this.#n}end(e){if(!this.#n){this.#n=!0,this.#e.
 forEach(t=>clearTimeout(t)),this.#a.stop(),this.#r?.close();for(let t of this.#i.splice(0))t.reject(e instanceof Et?e:ie());
-this.owner.ended(K(e,"OFFLINE"))}}send(e){this.#n||(this.#h=Date.now(),e.append&&!this.welcomed&&this.#s.push(e),this.#a.
+this.owner.ended(J(e,"OFFLINE"))}}send(e){this.#n||(this.#h=Date.now(),e.append&&!this.welcomed&&this.#s.push(e),this.#a.
 sent(e),this.#r.send(e))}call(e){return new Promise((t,i)=>{if(this.#n)throw ie();let r=this.#i.push({request:e,resolve:t,
 reject:i})-1;r<Ks&&this.welcomed&&this.#g(r)})}#g(e){let t=this.#i[e];t&&this.#b(t.request,i=>{this.#i.splice(this.#i.indexOf(
 t),1),this.#g(Ks-1),t.resolve(i)})}watch(e){if(!this.welcomed)return;let t=this.#f;this.#f=e,t||this.#p()}#p(){let e=this.#f;
@@ -233,9 +233,9 @@ n)},ended:r=>{if(this.#e=this.#s=void 0,(i.welcomed||i.upgraded)&&this.subscribe
 return this.#f();i.welcomed||(this.#o||=i.dialled&&!(r instanceof qt)),Date.now()-e>Ca&&(this.#i=0),this.#y(r)}},this.#r);
 this.#e=i}#y(e){if(e instanceof ct)return this.#m("stopped",e);let t=e instanceof qt?e.problem:void 0;if(t?.title==="REP\
 LACED"&&this.#o)this.#o=!1;else if(!q(t)||t?.status===401&&!this.options.token)return this.#m("stopped",e);let i=Math.random()*
-Math.min(hc*2**this.#i++,Ca);this.#m("connecting",e),this.#t=setTimeout(()=>this.#f(),t?.retry_after_millis??i)}};var p=(s,e=Number.MAX_SAFE_INTEGER)=>({first:s,last:e}),P=s=>p(s,s);function w(s,e){for(let t=0,i=s.length;t<i;){let r=t+
+Math.min(hc*2**this.#i++,Ca);this.#m("connecting",e),this.#t=setTimeout(()=>this.#f(),t?.retry_after_millis??i)}};var p=(s,e=Number.MAX_SAFE_INTEGER)=>({first:s,last:e}),R=s=>p(s,s);function w(s,e){for(let t=0,i=s.length;t<i;){let r=t+
 i>>>1,n=s[r];if(n.last<e)t=r+1;else if(n.first>e)i=r;else return n}}function uo(s,e){return e.last<e.first||(w(s,e.first)?.
-last??-1)>=e.last}function C(s,e){if(e.last<e.first)return s;let t=[],i=[];for(let r of s)r.last+1<e.first?t.push(r):r.first>
+last??-1)>=e.last}function P(s,e){if(e.last<e.first)return s;let t=[],i=[];for(let r of s)r.last+1<e.first?t.push(r):r.first>
 e.last+1?i.push(r):e=p(Math.min(r.first,e.first),Math.max(r.last,e.last));return[...t,e,...i]}function T(s,e){if(e.last<
 e.first)return s;let t=[];for(let i of s)i.first<e.first&&t.push(p(i.first,Math.min(i.last,e.first-1))),i.last>e.last&&t.
 push(p(Math.max(i.first,e.last+1),i.last));return t}function Ys(s,e){let t=[],i=0;for(let r of s){let{first:n}=r;for(let o;(o=
@@ -354,7 +354,7 @@ return this.#i}async scan(e,t){let i=await this.store.scan(e,t);if(!this.readOnl
 some(([o,a])=>o<=n&&n<=a));return[...new Map([...r,...await this.#e.scan(e,t)])].sort(([n],[o])=>n<o?-1:1)}async commit(e){
 return this.riders.forEach((t,i)=>e.puts.set(i,t)),this.riders.clear(),this.readOnly?(this.#t=this.#t.concat(e.deletes),
 this.#e.commit(e)):this.#r(e)}async probe(){return this.#r({deletes:[],puts:new Map(await this.store.scan(Ae,Ae))})}retry(){
-this.readOnly=void 0,this.#e=new Vi,this.#t=[]}async#r(e){try{await this.store.commit(e)}catch(t){let i=K(t,"STORE");throw i.
+this.readOnly=void 0,this.#e=new Vi,this.#t=[]}async#r(e){try{await this.store.commit(e)}catch(t){let i=J(t,"STORE");throw i.
 reason!=="STORE"||(this.readOnly=new x("READ_ONLY","the local store cannot be written: "+i.message,{cause:t}),this.#i=Date.
 now()-this.#s>2*Ua?xc:Math.min(2*this.#i,Ua),this.#s=Date.now()),i}}};var Fa=1e3,Tc=100;function Ji(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var lr=class{constructor(e,t){
 this.ledger=e;this.link=t}ledger;link;#e={users:[],version:0,history:"",unsent:[],own:[]};#t=new Set;#i=!1;#s=[];async load(){
@@ -383,15 +383,15 @@ problem:l})=>{if(this.link.doubtOutcome(l),Lt(l)||(this.#e.attempted=void 0),thi
 l);let c=this.#e;if(d)c.applied=h(d.applied_index),c.users.length===0&&(c.history=i),c.users=[...Ji(c.users,r)],c.own=[...Ji(
 c.own,r)].sort(z);else if(r.length>1){this.#i=!0;return}else this.ledger.emit({kind:"refused",timeline:this.ledger.settings,
 reason:l?.title??""});c.unsent=c.unsent.filter(m=>!r.some(({user:b,blocked:v})=>b===m.user&&v===m.blocked)),this.#i&&=c.
-unsent.length>0,this.#n()})}};function F(s,e){let t=Object.entries(s??{}).filter(([i,r])=>r!==void 0&&!e?.(i,r));return t.length>0?Object.fromEntries(
+unsent.length>0,this.#n()})}};function N(s,e){let t=Object.entries(s??{}).filter(([i,r])=>r!==void 0&&!e?.(i,r));return t.length>0?Object.fromEntries(
 t):void 0}var Qi={"named-mentions":"NOTIFICATION_LEVEL_NAMED_MENTIONS",nothing:"NOTIFICATION_LEVEL_NOTHING"},cr={muted:void 0,
 mutedUntilMillis:void 0,notificationLevel:void 0},fo=(s,e)=>s.muted===e.muted&&s.mutedUntilMillis===e.mutedUntilMillis&&
-s.notificationLevel===e.notificationLevel;function jt(s,e){let t=typeof e.muted=="boolean"?e:s;return F({...s,muted:t?.muted,
+s.notificationLevel===e.notificationLevel;function jt(s,e){let t=typeof e.muted=="boolean"?e:s;return N({...s,muted:t?.muted,
 mutedUntilMillis:t?.mutedUntilMillis||void 0,notificationLevel:t?.notificationLevel&&Qi[t.notificationLevel]&&t.notificationLevel,
-pinned:e.pinned??s?.pinned,markedUnread:e.markedUnread??s?.markedUnread,attributes:F({...s?.attributes,...e.attributes})})}
-function Yi(s,e){let t={...s,attributes:F(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return fo(t,e)&&Object.assign(t,cr),
-t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),F(t)}function me(s={},e){
-if(!e)return s;let t=jt(s,e),i=e.muted===void 0?s.timed:void 0;return F({...t,timed:i,attributes:F(t?.attributes,r=>e.attributes?.[r]===
+pinned:e.pinned??s?.pinned,markedUnread:e.markedUnread??s?.markedUnread,attributes:N({...s?.attributes,...e.attributes})})}
+function Yi(s,e){let t={...s,attributes:N(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return fo(t,e)&&Object.assign(t,cr),
+t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),N(t)}function me(s={},e){
+if(!e)return s;let t=jt(s,e),i=e.muted===void 0?s.timed:void 0;return N({...t,timed:i,attributes:N(t?.attributes,r=>e.attributes?.[r]===
 "")})??{}}function ur(s={},e){let t=me(s,e);return["muted","mutedUntilMillis","notificationLevel","pinned","markedUnread"].
 some(r=>(s[r]||0)!==(t[r]||0))||Object.keys(e.attributes??{}).some(r=>s.attributes?.[r]!==t.attributes?.[r])}var ci=({payload:s})=>({
 muted:s===we("true")});var Xi=s=>s.forward?s.first:s.last,fe=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),ui=s=>s.summaries.length+s.tags.
@@ -401,13 +401,13 @@ void:[],postponed:[],retryAt:0,toldTo:0,owedTo:0});function es(s,e=0){let t=ee(s
 T(t.summaries,e)}function ee(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>At(r,e))??{tag:t,withoutReplies:i,
 gaps:[],fetchedMillis:0}}var hr=(s,e)=>w(ee(s,{}).gaps,e)??(s.threads&&w(ee(s,{withoutReplies:!0}).gaps,e));function Ee(s,e){
 s.selections&&=s.selections.map(t=>({...t,gaps:e(t)}))}function mr({views:s},e){for(let t of Z(e))for(let i of[s.fresh,s.
-asking])i.summaries=T(i.summaries,P(Qe(e))),i.tags.delete(t)}function bt({views:s}){for(let e of[s.fresh,s.asking])e.replies=
+asking])i.summaries=T(i.summaries,R(Qe(e))),i.tags.delete(t)}function bt({views:s}){for(let e of[s.fresh,s.asking])e.replies=
 [],e.tags.clear()}function hi({views:s}){s.fresh=fe(),s.asking=fe()}var mi=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
 0;function ts(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var fi=s=>s.threads?Math.max(s.threads.
 read,s.unsentRead??0):0,Ut=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function Ft(s,e){s.unsentFollows=s.unsentFollows?.
-some(e)?s.unsentFollows.filter(e):void 0}var Na=({follows:s})=>e=>!s?.some(({root:t,following:i})=>t===e.root&&i===e.following),Ba=s=>F({settings:s.unsent,follows:s.
+some(e)?s.unsentFollows.filter(e):void 0}var Na=({follows:s})=>e=>!s?.some(({root:t,following:i})=>t===e.root&&i===e.following),Ba=s=>N({settings:s.unsent,follows:s.
 unsentFollows,unreadFrom:s.rewound?s.read+1:void 0});function pi(s,e){for(let t of["attempted","found"]){let{settings:i,
-follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(Na(e));s[t]=F({settings:Yi(i,e.settings??{}),follows:o.length>0?o:void 0,
+follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(Na(e));s[t]=N({settings:Yi(i,e.settings??{}),follows:o.length>0?o:void 0,
 unreadFrom:e.unreadFrom?void 0:n})}}function is(s,e){s.unsent=Yi(s.unsent,e.settings??{}),Ft(s,Na(e)),!(!e.unreadFrom||!s.
 rewound)&&(s.rewound=void 0,s.stale=!0)}function gi(s,e){s.dialog={...s.dialog,[e]:(s.dialog?.[e]??0)+1}}var bi=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
 let i=atob(e??"");for(let r=0;r<t;r++)this.#e.push(i.charCodeAt(r)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
@@ -422,7 +422,7 @@ client_time)):t.raw([0]),t.raw(await zt(Xn(s.payload))).hash(32)}async function 
 i?.compacted)return e.digest??"";let r=new bi(`tidemark ${t?"reference":i?"revision":"message"} 1
 `);return r.fixed(s,16).u64(e.seq_id).u64(e.server_time?Kt(e.server_time):1n<<63n).text(e.message_id),t?r.text(t.timeline).
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await et(
-e),32).raw([0]),r.hash(16)}async function Nt(s,e){let t=await _c(s,e).catch(()=>"");return!!t&&t===e.digest}var vt=s=>R(s.expires_at),wi=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,pe=s=>!!s?.revision?.expired;async function fr(s){let{
+e),32).raw([0]),r.hash(16)}async function Nt(s,e){let t=await _c(s,e).catch(()=>"");return!!t&&t===e.digest}var vt=s=>C(s.expires_at),wi=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,pe=s=>!!s?.revision?.expired;async function fr(s){let{
 revision:e="0",seq_id:t="0"}=s.revision??{};return{...Te(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await et(
 s)}}}var ki=s=>pe(s)&&!s.revision.time,ss=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...h(t)>0&&{thread_seq_id:t}});var Mc=160,Oc=1024,go=(s,e)=>Math.floor(s[e].first/Oc),Ha=(s,e)=>js(s,go(e.intervals,0))+e.list,po=s=>[js(s,0),js(s,Number.
 MAX_SAFE_INTEGER)],Sc=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function Wa(s,e){
@@ -438,7 +438,7 @@ unaccounted:!1,movedBack:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts
 s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var Ti="broadcast",$e=-1/0;function _i(s,e){
 return Object.assign(xe(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...rs,
 expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:Zi(),brought:0,untold:[]})}var I=s=>s.doubt!==M.NoDoubt||s.fromNow||
-!!s.joinedMillis;function te(s){s.doubt||=M.Suspected}function wt(s,{first:e,last:t}){s.wanted=C(s.wanted,p(Math.max(e,W(
+!!s.joinedMillis;function te(s){s.doubt||=M.Suspected}function wt(s,{first:e,last:t}){s.wanted=P(s.wanted,p(Math.max(e,W(
 s)),Math.min(t,s.complete)))}function kt(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(T,s.wanted)),s.wanted}
 var gr=s=>s.intervals.length>0||!!s.newest;function Ge(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function xt(s){
 s.newest=void 0,s.unseen=!0,s.stale=!0}var tt=(s,e=0)=>re(s)?e+re(s):void 0;function bo(s){s.markedUnread&&(s.unsent=jt(
@@ -471,37 +471,37 @@ t))for(let a=o.first;a<=o.last;a++){let d=i?.get(a)??(n??=await this.#t(e.id,a,t
 n=>[u(n),n]))}async get(e,t){return w(e.intervals,t)&&(await this.read(e,p(t,t)))[0]}async shown(e,t){return await this.
 get(e,t)??(u(e.newest)===t?e.newest:void 0)}async put(e,t){if(this.#n(e,t))return;t=await this.lapsed(ri(t)),this.noteTimer(
 e,t);let i=u(t);this.#e.has(e.id)||this.#e.set(e.id,new Map);let r=this.#i(t)?Te(t,{}):t;this.#e.get(e.id).set(i,r),this.#r(
-e,r),r===t&&this.#s(t),e.intervals=C(e.intervals,p(i,i))}#i(e){return ni(e)||this.refersToConversation(e)}isTimed(e){return!!e?.
-expires_at&&!pe(e)&&!this.#i(e)}hasRunOut(e){return this.isTimed(e)&&(!!e.withheld||this.hasPassed(vt(e)))}async lapsed(e){
-return this.hasRunOut(e)?fr(e):e}noteTimer(e,t){let[i,r]=[u(t),vt(t)],{blanks:n=[],timers:o=[]}=e;if(r&&i<e.complete&&!w(
-e.intervals,i)&&!t.revises&&!this.isFeed(e.id)&&(e.unsummed=C(e.unsummed??[],P(i))),ki(t)){e.blanks=C(n,P(i)),e.blankMillis=
-Math.max(e.blankMillis??0,r);return}w(n,i)&&(e.blanks=T(n,P(i)));let a=i-(i-1)%ko;!this.isTimed(t)||o.some(d=>d.first===
-a&&d.dueMillis<=r)||(e.timers=[...o.filter(d=>d.first!==a),{first:a,dueMillis:r}])}clusterMillis(e=this.now){return e-this.
-setBack+(this.account.offsetMillis??0)}#s(e){let t=this.timelines.get(e.source?.timeline??"");!t||e.source?.gone||(t.copiesFrom=
-Math.min(t.copiesFrom,u(e)),re(t)&&this.change(t.id))}mayPreview(e,t){return De(t)&&!pe(t)&&!Ct(e,t)&&!this.isFeed(e.id)}#r(e,t){
-let[i,r]=[u(t),u(e.newest)];e.hiddenAt&&i>=Math.max(r,e.hiddenAt)&&i>(e.hiddenTo??0)&&De(t)&&(!E(t)||this.account.terms&&
-!e.threads)&&(e.revived=e.hiddenAt),!(i<r||i>r&&!this.mayPreview(e,t))&&(i===r&&h(t.revision?.revision)<h(e.newest?.revision?.
-revision)||(r>0||i===e.complete)&&(e.newest=t))}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??
-"")}dropSummaries(e,t){let[i,r]=[pt(e.id,t.first),pt(e.id,t.last)];for(let n of this.batch.puts.keys())i<=n&&n<=r&&this.
-batch.puts.delete(n);this.batch.deletes.push([i,r]),e.views.fresh.summaries=T(e.views.fresh.summaries,t)}drop(e,t){if(_e(
-e.intervals,t).length===0)return;e.intervals=T(e.intervals,t),e.blanks&&=T(e.blanks,t),e.unsummed&&=T(e.unsummed,t),e.views.
-void=T(e.views.void,t),this.dropSummaries(e,t),this.batch.deletes.push([We(e.id,t.first),We(e.id,t.last)]);let i=this.#e.
-get(e.id);i?.forEach((r,n)=>w(e.intervals,n)||i.delete(n))}isWithheld(e){return!!e.withheld&&!e.expires_at&&!this.refersToConversation(
-e)}#n(e,t){if(!t.withheld||this.refersToConversation(t))return!1;let i=e.withheld;if(e.wanted=T(e.wanted,p(u(t),u(t))),i.
-until=this.clusterMillis()+Rc,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(t.revises??t);return r>i.last&&Object.
-assign(i,{last:r,millis:R(t.server_time)}),!t.revises}async*walk(e,t){let i=1;for(let r of e.intervals)for(let n=Math.max(
-t,r.first);n<=r.last;n+=i,i=Math.min(2*i,kr))yield*await this.read(e,p(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<
-e.floor&&(e.newest=void 0),e.newest!==e.saved?.newest&&(e.newest?this.batch.puts.set(zi(e.id),JSON.stringify(e.newest)):
-this.deleteKey(zi(e.id)))}async fitsBetween(e,t,i){let r=await this.get(e,u(t)-1),n=await this.get(e,u(t)+1);return r&&(i=
-r.digest),(!i||await Nt(i,t))&&(!n||Nt(t.digest??"",n))}damaged(e,t){this.stats.differences++,this.emit({kind:"damaged",
-timeline:e.id,to:t}),te(e)}known(e){let t=this.change(e);return!t&&e!==Ti&&this.stats.strangers++,t}isParticipation(e){return e.
-type==="tidemark.participation"&&e.timeline===this.inbox&&!e.source&&!e.sender}isMessage(e){return!e.revises&&!this.isParticipation(
-e)}hasPassed(e=1/0){return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,type:i}){if(!(e!=="append"||t!==this.
-settings||!i?.startsWith("mute/")))return this.timelines.get(i.slice(5))}setToken(e){this.account.token!==e&&(this.account.
-token=e,this.storeAccount())}reachInbox(e){this.account.inboxReached=e,this.storeAccount()}setQuit(e,t){!t&&!this.account.
-quit?.includes(e)||(this.account.quit=(t?ns:wr)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(
-yt);for(let t of this.timelines.values())e.some(i=>t[i])&&Object.assign(this.change(t.id),yt),t.audience?.tooMany&&(this.
-change(t.id).audience={...t.audience,tooMany:void 0})}};var za=s=>ke(s)||!!s.adrift&&s.reason===Q,xr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
+e,r),r===t&&this.#s(t),w(e.views.void,i)&&(e.views.void=T(e.views.void,R(i))),e.intervals=P(e.intervals,p(i,i))}#i(e){return ni(
+e)||this.refersToConversation(e)}isTimed(e){return!!e?.expires_at&&!pe(e)&&!this.#i(e)}hasRunOut(e){return this.isTimed(
+e)&&(!!e.withheld||this.hasPassed(vt(e)))}async lapsed(e){return this.hasRunOut(e)?fr(e):e}noteTimer(e,t){let[i,r]=[u(t),
+vt(t)],{blanks:n=[],timers:o=[]}=e;if(r&&i<e.complete&&!w(e.intervals,i)&&!t.revises&&!this.isFeed(e.id)&&(e.unsummed=P(
+e.unsummed??[],R(i))),ki(t)){e.blanks=P(n,R(i)),e.blankMillis=Math.max(e.blankMillis??0,r);return}w(n,i)&&(e.blanks=T(n,
+R(i)));let a=i-(i-1)%ko;!this.isTimed(t)||o.some(d=>d.first===a&&d.dueMillis<=r)||(e.timers=[...o.filter(d=>d.first!==a),
+{first:a,dueMillis:r}])}clusterMillis(e=this.now){return e-this.setBack+(this.account.offsetMillis??0)}#s(e){let t=this.
+timelines.get(e.source?.timeline??"");!t||e.source?.gone||(t.copiesFrom=Math.min(t.copiesFrom,u(e)),re(t)&&this.change(t.
+id))}mayPreview(e,t){return De(t)&&!pe(t)&&!Ct(e,t)&&!this.isFeed(e.id)}#r(e,t){let[i,r]=[u(t),u(e.newest)];e.hiddenAt&&
+i>=Math.max(r,e.hiddenAt)&&i>(e.hiddenTo??0)&&De(t)&&(!E(t)||this.account.terms&&!e.threads)&&(e.revived=e.hiddenAt),!(i<
+r||i>r&&!this.mayPreview(e,t))&&(i===r&&h(t.revision?.revision)<h(e.newest?.revision?.revision)||(r>0||i===e.complete)&&
+(e.newest=t))}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}dropSummaries(e,t){let[
+i,r]=[pt(e.id,t.first),pt(e.id,t.last)];for(let n of this.batch.puts.keys())i<=n&&n<=r&&this.batch.puts.delete(n);this.batch.
+deletes.push([i,r]),e.views.fresh.summaries=T(e.views.fresh.summaries,t)}drop(e,t){if(_e(e.intervals,t).length===0)return;
+e.intervals=T(e.intervals,t),e.blanks&&=T(e.blanks,t),e.unsummed&&=T(e.unsummed,t),e.views.void=T(e.views.void,t),this.dropSummaries(
+e,t),this.batch.deletes.push([We(e.id,t.first),We(e.id,t.last)]);let i=this.#e.get(e.id);i?.forEach((r,n)=>w(e.intervals,
+n)||i.delete(n))}isWithheld(e){return!!e.withheld&&!e.expires_at&&!this.refersToConversation(e)}#n(e,t){if(!t.withheld||
+this.refersToConversation(t))return!1;let i=e.withheld;if(e.wanted=T(e.wanted,p(u(t),u(t))),i.until=this.clusterMillis()+
+Rc,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(t.revises??t);return r>i.last&&Object.assign(i,{last:r,millis:C(
+t.server_time)}),!t.revises}async*walk(e,t){let i=1;for(let r of e.intervals)for(let n=Math.max(t,r.first);n<=r.last;n+=
+i,i=Math.min(2*i,kr))yield*await this.read(e,p(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<e.floor&&(e.newest=
+void 0),e.newest!==e.saved?.newest&&(e.newest?this.batch.puts.set(zi(e.id),JSON.stringify(e.newest)):this.deleteKey(zi(e.
+id)))}async fitsBetween(e,t,i){let r=await this.get(e,u(t)-1),n=await this.get(e,u(t)+1);return r&&(i=r.digest),(!i||await Nt(
+i,t))&&(!n||Nt(t.digest??"",n))}damaged(e,t){this.stats.differences++,this.emit({kind:"damaged",timeline:e.id,to:t}),te(
+e)}known(e){let t=this.change(e);return!t&&e!==Ti&&this.stats.strangers++,t}isParticipation(e){return e.type==="tidemark\
+.participation"&&e.timeline===this.inbox&&!e.source&&!e.sender}isMessage(e){return!e.revises&&!this.isParticipation(e)}hasPassed(e=1/0){
+return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,type:i}){if(!(e!=="append"||t!==this.settings||!i?.startsWith(
+"mute/")))return this.timelines.get(i.slice(5))}setToken(e){this.account.token!==e&&(this.account.token=e,this.storeAccount())}reachInbox(e){
+this.account.inboxReached=e,this.storeAccount()}setQuit(e,t){!t&&!this.account.quit?.includes(e)||(this.account.quit=(t?
+ns:wr)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(yt);for(let t of this.timelines.values())
+e.some(i=>t[i])&&Object.assign(this.change(t.id),yt),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var za=s=>ke(s)||!!s.adrift&&s.reason===Y,xr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r}ledger;link;blocks;outbox;unsure=!1;#e=0;#t="";load(){let{account:e,timelines:t}=this.ledger,i=this.blocks.hasFound()||
 this.outbox.operations.some(za);for(let n of t.values())n.found=Ba(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.
 fromNow||r.doubt===M.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){
@@ -513,7 +513,7 @@ delivered_seq_id);r<=this.#e||Ns(t?.history)!==this.#t||(this.#i(),this.ledger.r
 operations.filter(t=>this.outbox.found.has(t))){if(e.sender??=this.ledger.reader,e.state==="sent"){this.outbox.storeOperation(
 e);continue}e.maybe=!0,this.outbox.end(e,za(e)?ft:e.reason)}this.blocks.dropFound();for(let e of this.ledger.timelines.values())
 e.found&&is(this.ledger.change(e.id),e.found)}};function Oi(s,e){return De(e)&&!e.revision?.redacted&&!e.source?.gone&&A(e.sender)!==s.config.user}var Si={unread:0,unreadMentions:void 0,
-nextMention:void 0},Ka={unread:0,unreadMentions:0,latest:[],partial:!1};function Bt(s,e){s.mainLine?s.mainLine=F(e):Object.
+nextMention:void 0},Ka={unread:0,unreadMentions:0,latest:[],partial:!1};function Bt(s,e){s.mainLine?s.mainLine=N(e):Object.
 assign(s,e)}function xo(s,e,t,i){u(i)<=e.read||!Oi(s,i)||Ct(e,i)||(t.unread++,mt(i,s.config.user)&&(t.unreadMentions=(t.
 unreadMentions??0)+1,t.nextMention??=u(i)))}function Pc(s,e,{revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||
 mt({attributes:i},s.config.user))}function Ja(s,e,t){let i=u(t);if(!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||
@@ -530,11 +530,11 @@ d&&E(a)>0}return[n,o]}async function Ya(s,e){if(!e.uncounted||s.isFeed(e.id))ret
 [i,r]=await os(s,e,t);i?(e.threads?.unreadMentions&&i.nextMention!==e.mainLine?.nextMention&&(e.threads={...e.threads,nextMention:0},
 e.stale=!0),Bt(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.uncounted=!1}var it=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function as(s,e,t){return it(s,e)&&!I(e)&&t-
 e.complete>s.config.maxBehind}function Xa(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
-!1:e.complete===0||!!e.joinedMillis||it(s,e)}var Ac=100;function Za(s,e){let t=h(e.last_seq_id);return R(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Ac)}function Tr(s){
+!1:e.complete===0||!!e.joinedMillis||it(s,e)}var Ac=100;function Za(s,e){let t=h(e.last_seq_id);return C(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Ac)}function Tr(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var ds=(s="")=>/^\d{1,15}$/.
 test(s)?h(s):0;function ed(s,{missed_seq_id:e,recalls:t}={}){Ge(s,ds(e)),t==="none"&&Ge(s,s.complete+1)}function To(s,e=""){
-let t={...s.attributes,[Hi]:e};s.attributes=F(t,i=>i===Hi&&!re({attributes:t}))}var td=100,id=(s,e=[])=>e.map(t=>({timeline:s,root:h(t.root_seq_id),unread:h(t.unread),unreadMentions:h(t.unread_mentions),
-nextMention:h(t.next_mention_seq_id),firstUnread:h(t.first_unread_seq_id),last:h(t.last_seq_id),activityMillis:R(t.active_at)})),
+let t={...s.attributes,[Hi]:e};s.attributes=N(t,i=>i===Hi&&!re({attributes:t}))}var td=100,id=(s,e=[])=>e.map(t=>({timeline:s,root:h(t.root_seq_id),unread:h(t.unread),unreadMentions:h(t.unread_mentions),
+nextMention:h(t.next_mention_seq_id),firstUnread:h(t.first_unread_seq_id),last:h(t.last_seq_id),activityMillis:C(t.active_at)})),
 _r=(s,e)=>s.reduce((t,i)=>t+i[e],0);function _o(s,e){if(!e){s.threads=s.mainLine=void 0;return}br(s);let t=id(s.id,e.latest),
 i=h(e.count)>t.length,r=t.at(-1)?.last??0;for(let n of i&&s.threads?.latest||[])!n.read&&n.last<r&&n.firstUnread>h(e.read_seq_id)&&
 t.length<td&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:h(
@@ -571,7 +571,7 @@ this.pageToken="",this.roll=new ls,this.#e=sd}async#t(e,t,i=0){let r=h(t.last_se
 this.ledger.account.missed&&gr(e)&&!this.ledger.isFeed(e.id)&&Ge(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.
 stream.placeJoined(e,Za(e,t)),I(e)))return;if(this.ledger.isFeed(e.id)){await this.stream.raiseFloor(e,h(t.first_seq_id)),
 (as(this.ledger,e,r)||this.link.dialogs&&this.link.live)&&(e.announced=Math.max(e.announced,r));return}e.announced=Math.
-max(e.announced,r);let n=as(this.ledger,e,r)&&!this.link.catchesUp();(e.activityMillis===0||n)&&(e.activityMillis=R(t.last_server_time)),
+max(e.announced,r);let n=as(this.ledger,e,r)&&!this.link.catchesUp();(e.activityMillis===0||n)&&(e.activityMillis=C(t.last_server_time)),
 await this.#r(e,t),e.left||await this.#i(e,t)}async#i(e,t){let i=h(t.last_seq_id),r=h(t.read_seq_id),n=Math.max(h(t.first_seq_id),
 h(t.floor_seq_id));!e.overtaken&&e.readAcked>=e.read&&r<e.read&&(e.read=e.readAcked=r),!e.overtaken&&e.role&&!e.cleared&&
 n>0&&(e.floor=Math.min(e.floor,n));let o=r<e.read||!!e.rewound||!!e.cleared;if(e.stale=e.overtaken||i<e.complete||o&&!e.
@@ -599,18 +599,18 @@ e.probed=!0,await this.stream.placeJoined(e,0),t>0||e.unaccounted?te(e):e.stale=
 preview.newest?ri(t.preview.newest):void 0,r=Object.keys(t.preview.attributes??{}).length>0?t.preview.attributes:void 0;
 rd(e.attributes,r)||(e.attributes=r),(this.ledger.account.terms||e.timerSeconds!==void 0)&&(e.timerSeconds=Zt(e)),e.unseen=
 e.overtaken||h(t.last_seq_id)<e.complete,!e.unseen&&(e.previewed=h(t.last_seq_id),e.dialog?.exists&&i&&!this.ledger.account.
-terms&&(e.activityMillis=0),e.activityMillis=Math.max(e.activityMillis,R(i?.server_time)),rd(e.newest,i)||(e.newest=i),await this.
+terms&&(e.activityMillis=0),e.activityMillis=Math.max(e.activityMillis,C(i?.server_time)),rd(e.newest,i)||(e.newest=i),await this.
 stream.takeRole(e,t))}hasPreviews(){return this.link.modern&&this.#e>0}learnVersion(e){this.link.modern||h(e.cursors?.[0]?.
 first_seq_id)===0||(this.link.modern=!0,this.link.listed=!1)}};function Lc(s){for(let e of s)e.overtaken=!1;return new Map(
 s.map(e=>[e.id,e.announced]))}function nd(s,e,t){if(!s?.dialog?.exists)return!1;let{unsent:i={},rewound:r,read:n}=s,o=!1;if(e.settingsVersion>(s.dialog.
 settingsVersion??0)){let{unreadFrom:a,...d}=s.attempted??{};Ec(s.dialog,e,d.settings)||is(s,d),o=ur(me(e,s.unsent),i),s.
-attempted=F({unreadFrom:a}),s.read>s.readAcked&&!s.freshRead&&is(s,{settings:{markedUnread:!1}})}return e.rewinds>(s.dialog.
+attempted=N({unreadFrom:a}),s.read>s.readAcked&&!s.freshRead&&is(s,{settings:{markedUnread:!1}})}return e.rewinds>(s.dialog.
 rewinds??0)&&qc(s,t),o||!!r&&s.read>n}function Ec(s,e,t={}){let i=a=>(s[a]||0)!==(e[a]||0),n=Object.keys({...s.attributes,
 ...e.attributes}).filter(a=>s.attributes?.[a]!==e.attributes?.[a]).map(a=>t.attributes?.[a]);return(i("muted")||i("muted\
 UntilMillis")||i("notificationLevel"))&&n.push(t.muted),i("pinned")&&n.push(t.pinned),i("markedUnread")&&n.push(t.markedUnread),
 e.settingsVersion===(s.settingsVersion??0)+1&&n.length>0&&n.every(a=>a===void 0)}function qc(s,e){let{unreadFrom:t=0,...i}=s.
 attempted??{};(s.rewound?t===0:s.freshRead)||((!s.rewound||s.read<t)&&(s.read=e,s.unsentRead=void 0),s.readAcked=Math.min(
-e,s.read),s.rewound=void 0,s.attempted=F(i),s.uncounted=!0)}var Ic=200,jc=32768,od=64,Uc=24*36e5,Sr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.resets=
+e,s.read),s.rewound=void 0,s.attempted=N(i),s.uncounted=!0)}var Ic=200,jc=32768,od=64,Uc=24*36e5,Sr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.resets=
 r;this.cursors=n;this.fallback=o}ledger;link;outbox;resets;cursors;fallback;#e={};get synced(){return!!this.#e.synced}isCurrent(){
 let{greeted:e,listed:t,busy:i,dialogs:r,changed:n}=this.link;return e&&t&&!this.cursors.pageToken&&!i.has("count")&&!(r&&
 n)}beginListing(){let{dialogs:e}=this.link;this.cursors.reset();let t=!!this.ledger.account.forgotten?.length;for(let o of this.
@@ -639,14 +639,14 @@ e.has_more||e.removed?.some(i)||!this.link.live&&this.#i(t)}async#o(e){e.from_st
 this.ledger.storeAccount());for(let t of e.removed??[]){this.link.setForgotten(t,!1);let i=this.ledger.change(t);i&&(i.dialog=
 void 0,this.cursors.takeUnlisted(i,!0))}for(let t of e.dialogs??[])await this.#a(t);e.has_more?this.cursors.pageToken=e.
 sync_token??"":this.link.listed&&await this.#d(e.sync_token)}async#a(e){let t=Fc(e);this.outbox.dropLeavesBefore(e.timeline,
-R(e.joined_at)),this.link.awaitsSync()&&nd(this.ledger.change(e.timeline),t,h(e.read_seq_id))&&this.ledger.emit({kind:"r\
+C(e.joined_at)),this.link.awaitsSync()&&nd(this.ledger.change(e.timeline),t,h(e.read_seq_id))&&this.ledger.emit({kind:"r\
 efused",timeline:e.timeline,reason:"OUTDATED"}),await this.cursors.takeListed({...e,last_server_time:e.active_at,preview:{
 ...e.preview,role:e.role}});let i=this.ledger.change(e.timeline);this.link.setForgotten(e.timeline??"",!i),i&&(i.dialog=
 t,i.channel=e.channel||void 0,i.quietReactions=e.quiet_reactions||void 0,i.reactionKeys=e.reaction_limits?.keys?.length?
 e.reaction_limits.keys:void 0,i.reactionsPerUser=e.reaction_limits?.per_user||void 0,!i.hiding&&i.doubt!==M.Restored&&(i.
 hiddenAt=i.dialog.hiddenBefore||void 0,h(e.last_seq_id)>=i.complete&&(i.revived=void 0)),e.hidden&&(i.hiddenTo=h(e.last_seq_id)),
 !e.hidden&&this.link.hasTerms()&&i.dialog.hiddenBefore>(i.revived??0)&&(i.revived=i.dialog.hiddenBefore),(h(e.last_seq_id)>=
-i.complete||i.doubt===M.Restored)&&(i.activityMillis=R(e.active_at)),I(i)?i.stale=i.unseen=!0:this.link.v2&&!i.left&&i.complete===
+i.complete||i.doubt===M.Restored)&&(i.activityMillis=C(e.active_at)),I(i)?i.stale=i.unseen=!0:this.link.v2&&!i.left&&i.complete===
 h(e.last_seq_id)&&(i.digest||=Nc(e)))}async#d(e){let{synced:t,inboxAsked:i}=this.#e;for(let r of this.cursors.roll.end(this.
 ledger,!this.ledger.account.token||!t)){let n=this.ledger.timelines.get(r);if(!n)continue;let o=r===this.ledger.settings&&
 n.priority>k.Background;if(this.ledger.isSynced(n)&&n.left&&!n.overtaken?this.resets.readmit(this.ledger.change(r)):this.
@@ -660,9 +660,9 @@ pageToken)return this.fallback.listCursors();if(e){if(this.ledger.now<e)return t
 ledger.now+6e4,this.link.ask("count",{sync_dialogs:{user:this.ledger.config.user,max_bytes:1}},t=>{t.sync_dialogs&&(this.
 link.relist(),this.link.dialogs=!0,this.link.changed=!1,this.#e={})})}}mayList(){let e=this.ledger.timelines.get(this.ledger.
 inbox);return this.ledger.account.restored?this.link.hasWholeInbox()&&(e.doubt===M.NoDoubt||e.refused):!0}};function Fc(s){
-return F({exists:!0,muted:s.muted,mutedUntilMillis:R(s.muted_until),pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.
+return N({exists:!0,muted:s.muted,mutedUntilMillis:C(s.muted_until),pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.
 attributes,hiddenBefore:h(s.hidden_before_seq_id),timed:!!s.muted_until||void 0,direct:s.direct||void 0,notificationLevel:s.
-notification_level&&Wi.find(e=>Qi[e]===s.notification_level),joinedMillis:R(s.joined_at),settingsVersion:h(s.settings_version),
+notification_level&&Wi.find(e=>Qi[e]===s.notification_level),joinedMillis:C(s.joined_at),settingsVersion:h(s.settings_version),
 rewinds:h(s.rewinds)})}function Nc({digest:s,preview:e,last_seq_id:t}){return s||u(e?.newest)===h(t)&&e?.newest?.digest||
 ""}var Rr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.resets=i;this.stream=r;this.marks=n;this.cursors=o}ledger;link;resets;stream;marks;cursors;listCursors(){
 this.cursors.pageToken||this.cursors.beginList();let e=this.cursors.hasPreviews()&&us,t={reader:this.ledger.config.user,
@@ -678,7 +678,7 @@ function ad(s,e){if(!e&&s.announced>=s.floor)return!1;let t=!s.newest&&s.unread=
 listed&&!s.hiddenAsked&&(s.hiddenAt??0)<s.floor&&t}var Bc=500,Hc=6e4,Pr=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}ledger;outbox;timers;#e=0;isDue(e){
 return this.ledger.clusterMillis(e)>=this.#e}setClockOffset(e){if(!(Math.abs(e-(this.ledger.account.offsetMillis??0))<=Bc)){
 this.ledger.account.offsetMillis=e,this.ledger.storeAccount(),this.#e=0;for(let t of this.ledger.timelines.values())t.expiryDue=
-0}}#t(e,t){let i=tt(e,R(t.server_time));return this.ledger.hasPassed(i)||(e.expiryDue=Math.min(e.expiryDue,i)),this.ledger.
+0}}#t(e,t){let i=tt(e,C(t.server_time));return this.ledger.hasPassed(i)||(e.expiryDue=Math.min(e.expiryDue,i)),this.ledger.
 hasPassed(i)}async reviewLifetimes(){let e=this.ledger.clusterMillis(),t=new Set(this.ledger.touched),i=r=>this.#e=Math.
 min(this.#e,r);if(e>=this.#e){this.#e=1/0;for(let r of this.ledger.timelines.values())e>=r.expiryDue?t.add(r):i(r.expiryDue)}
 for(let r of[...t].sort((n,o)=>z(n.id,o.id)))this.ledger.timelines.has(r.id)&&(await this.#s(r),await this.timers.reviewTimers(
@@ -689,7 +689,7 @@ tt(t,t.expiredMillis)):e.expiresMillis??tt(t,this.ledger.clusterMillis(e.sinceMi
 e),e.expired&&!e.withheld.until&&!this.ledger.hasPassed(tt(e,e.expiredMillis))&&(this.ledger.change(e.id),e.expired=e.expiredMillis=
 void 0,e.stale=e.unseen=!0,hi(e)),!re(e))return;await this.#o(e);let t;for await(let i of this.ledger.walk(e,1)){if(!this.#t(
 e,i))break;t=i}e.newest&&this.#t(e,e.newest)&&(u(e.newest)>u(t)&&(t=e.newest),e.newest=void 0,Bt(e,Si)),t&&this.#n(e,u(t),
-R(t.server_time))}#r(e){let t=e.withheld;t.last>0&&(u(e.newest)<=t.last&&(e.newest=void 0),this.#n(e,t.last,t.millis),t.
+C(t.server_time))}#r(e){let t=e.withheld;t.last>0&&(u(e.newest)<=t.last&&(e.newest=void 0),this.#n(e,t.last,t.millis),t.
 last=0),this.ledger.hasPassed(t.until)&&(t.until=void 0,this.ledger.change(e.id)),e.expiryDue=Math.min(e.expiryDue,t.until??
 1/0)}#n(e,t,i){let r=p(1,t);this.ledger.drop(this.ledger.change(e.id),r),e.wanted=T(e.wanted,r),!(r.last<W(e))&&(this.ledger.
 emit({kind:"expired",timeline:e.id,from:W(e),to:r.last}),e.expired=r.last,e.expiredMillis=i,e.uncounted=!0)}async#o(e){let t=this.
@@ -710,7 +710,7 @@ this.ledger.isTimed(e.newest)&&(e.expiryDue=Math.min(e.expiryDue,vt(e.newest)))}
 e.complete;e.newest=void 0;for(let i=0;i<$c&&t>=W(e);i++){let r=hr(e,t);if(r){t=r.first-1;continue}let n=await this.ledger.
 get(e,t--);if(!n||this.ledger.mayPreview(e,n))return e.newest=n,!!n}return t<W(e)}async#i(e){e.blankMillis=void 0;for(let t of e.
 blanks??[])for(let i of await this.ledger.read(e,t))this.ledger.hasPassed(vt(i))?e.blankMillis=Math.max(e.blankMillis??0,
-vt(i)):(this.ledger.drop(e,P(u(i))),wt(e,P(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},hi(e),e.views.
+vt(i)):(this.ledger.drop(e,R(u(i))),wt(e,R(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},hi(e),e.views.
 void=[],Ee(e,()=>[]),e.unsummed=e.intervals}};var Ht=s=>s.announced-s.complete,Ar=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;awaitsList(e){return e.
 priority===k.Background&&this.link.catchesUp()&&it(this.ledger,e)&&this.link.awaitsSync()&&kt(e).length===0}allot(e){let{
 maxBehind:t=0}=this.ledger.config,i=[];for(let n of e){let o=this.link.catchesUp()&&it(this.ledger,n)&&!I(n)&&!n.refused&&
@@ -721,8 +721,8 @@ a+o.brought),t))}}#e(e,t){e.allowance={last:e.announced,messages:t,streamed:e.su
 !e.withoutReactions&&Ht(e)>t&&this.link.unfollow(e)}async catchUpOf(e){let t=e.allowance;if(!t)return{last_seq_id:String(
 e.announced)};let i={last_seq_id:String(t.last),skip_above:String(t.messages)};if(e.id!==this.ledger.inbox)t.newestMillis=
 await this.#t(e);else{if(t.streamed)return i;if(t.newestMillis===0)for(let r of this.ledger.timelines.values())t.newestMillis=
-Math.max(t.newestMillis,await this.#t(r),R(r.newest?.server_time))}return{...i,newest_stored:new Date(t.newestMillis+1).
-toISOString()}}async#t(e){return R((await this.ledger.get(e,Mi(e)))?.server_time)}};var Gc=16,Vc=6e5,dd=s=>s.activityMillis+(s.subscribed?Vc:0),Dr=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;#e=[];reset(){
+Math.max(t.newestMillis,await this.#t(r),C(r.newest?.server_time))}return{...i,newest_stored:new Date(t.newestMillis+1).
+toISOString()}}async#t(e){return C((await this.ledger.get(e,Mi(e)))?.server_time)}};var Gc=16,Vc=6e5,dd=s=>s.activityMillis+(s.subscribed?Vc:0),Dr=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;#e=[];reset(){
 this.#e=[]}has(e){return this.#e.includes(e)}choose(e){this.#e=this.#e.filter(t=>this.#t(t));for(let t of e){if(!this.#t(
 t)||this.has(t)||(this.#e.push(t),this.#e.length<=Gc))continue;let i=this.#e.sort((r,n)=>dd(n)-dd(r)).pop();i.unwatched&&
 this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Background&&!e.refused&&!e.unfollowable&&this.link.
@@ -769,43 +769,43 @@ this.link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};var
 s?.first_unread_seq_id)}),Ir=s=>({seq:s,at:0,reactions:[],replies:hs()}),qr=class{constructor(e){this.ledger=e}ledger;storeSelection(e,t){
 let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>Xc,n=i.slice(0,-Yc).filter(r);for(let{tag:a}of n)a!==
 t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!At(a,t));e.selections=[...o,{...t,fetchedMillis:this.
-ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=P(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
-C(e.views.fresh.summaries,i)),e.untold=T(e.untold,p(1,i.last)),e.threads&&!mt(t,this.ledger.config.user)&&(e.views.fresh.
-replies=C(e.views.fresh.replies,i)),mr(e,t),Ee(e,n=>!n.tag||Dt(n,t)?n.gaps:C(n.gaps,i)),E(t)&&!t.revision?.redacted&&await this.#e(
-e,E(t),u(t));let r=B(t);r&&vo(e,i),r&&A(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),ni(t)&&await this.#t(
-e,t)}async#e(e,t,i){let r=await this.ledger.get(e,t);r&&!r.expires_at||(e.views.replied=C(e.views.replied,P(t)),Ee(e,n=>n.
-tag?n.gaps:T(n.gaps,P(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=n||((o.count===0||pe(r))&&(e.views.reacted=
+ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=R(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
+P(e.views.fresh.summaries,i)),e.untold=T(e.untold,p(1,i.last)),e.threads&&!mt(t,this.ledger.config.user)&&(e.views.fresh.
+replies=P(e.views.fresh.replies,i)),mr(e,t),Ee(e,n=>!n.tag||Dt(n,t)?n.gaps:P(n.gaps,i)),E(t)&&!t.revision?.redacted&&await this.#e(
+e,E(t),u(t));let r=F(t);r&&vo(e,i),r&&A(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),ni(t)&&await this.#t(
+e,t)}async#e(e,t,i){let r=await this.ledger.get(e,t);r&&!r.expires_at||(e.views.replied=P(e.views.replied,R(t)),Ee(e,n=>n.
+tag?n.gaps:T(n.gaps,R(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=n||((o.count===0||pe(r))&&(e.views.reacted=
 i),o.count++,o.last=i)}))}noteCrossed(e,t){if(this.ledger.isFeed(e.id))return;e.subscribed&&e.getsCounts?e.views.owedTo=
-t.last:Ze(e),vo(e,t);let{fresh:i}=e.views;i.summaries=C(i.summaries,t),i.replies=C(i.replies,t),this.storeSelection(e,ee(
-e,{})),Ee(e,r=>r.withoutReplies?r.gaps:C(r.gaps,t))}takeReactions(e,t,i){return this.changeSummary(e,u(t),r=>{i<=r.at||(r.
+t.last:Ze(e),vo(e,t);let{fresh:i}=e.views;i.summaries=P(i.summaries,t),i.replies=P(i.replies,t),this.storeSelection(e,ee(
+e,{})),Ee(e,r=>r.withoutReplies?r.gaps:P(r.gaps,t))}takeReactions(e,t,i){return this.changeSummary(e,u(t),r=>{i<=r.at||(r.
 reactions=(t.reactions??[]).map(({key:n="",count:o})=>({key:n,count:h(o),own:r.reactions.some(a=>a.own&&a.key===n)})),r.
 toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,E(t),({replies:i})=>{i.count===0||u(t)>i.last||t.revision?.redacted||
 (i.count--,i.unread>0&&u(t)>=i.firstUnread&&A(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){
-let r=P(u(t));e.views.unrevised=T(e.views.unrevised,r);let n=a=>At(a,{})||!Dt(a,i)||t.expired;Ee(e,a=>n(a)?a.gaps:T(a.gaps,
+let r=R(u(t));e.views.unrevised=T(e.views.unrevised,r);let n=a=>At(a,{})||!Dt(a,i)||t.expired;Ee(e,a=>n(a)?a.gaps:T(a.gaps,
 r));let o=await this.ledger.get(e,r.first);(!o||ki(o)||h(o.revision?.revision)+1!==h(t.revision))&&hi(e),mr(e,o),mr(e,i)}readSummaries(e,{
 first:t,last:i}){return ne(this.ledger.store,pt(e.id,t),pt(e.id,i))}async changeSummary(e,t,i){if(!w(e.intervals,t))return;
 let r=pt(e.id,t),n=this.ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=Ir(t);n?a=JSON.
-parse(n):o||(a=(await this.readSummaries(e,P(t)))[0]??a),await i(a),e.views.void=T(e.views.void,P(t)),this.ledger.batch.
+parse(n):o||(a=(await this.readSummaries(e,R(t)))[0]??a),await i(a),e.views.void=T(e.views.void,R(t)),this.ledger.batch.
 puts.set(r,JSON.stringify(a))}#i(e,t,i){return e.views.reacted=t,this.changeSummary(e,i.target,r=>t>Math.max(r.at,r.toldAt??
 0)&&So(r,i))}async takeSummaries(e,t,i,r){let{fresh:n,asking:o,wished:a,reacted:d}=e.views;if(!(r<d)){for(let l of t)this.
-ledger.deleteKey(pt(e.id,l)),a.summaries=T(a.summaries,P(l)),w(o.summaries,l)&&w(e.intervals,l)&&(n.summaries=C(n.summaries,
-P(l)),e.unsummed&&=T(e.unsummed,P(l))),w(o.replies,l)&&(n.replies=C(n.replies,P(l)));for(let l of i){let c=(l.reactions??
+ledger.deleteKey(pt(e.id,l)),a.summaries=T(a.summaries,R(l)),w(o.summaries,l)&&w(e.intervals,l)&&(n.summaries=P(n.summaries,
+R(l)),e.unsummed&&=T(e.unsummed,R(l))),w(o.replies,l)&&(n.replies=P(n.replies,R(l)));for(let l of i){let c=(l.reactions??
 []).map(v=>({key:v.key,count:h(v.count),own:!!v.own})),m=hs(l.replies),{following:b}=l;await this.changeSummary(e,u(l),v=>Object.
 assign(v,{at:r,reactions:c,replies:m,following:b}))}}}readBack(e,t,i,r,n){return this.#s(e,t,i,r,n,-1)}readForward(e,t,i,r,n){
 return this.#s(e,t,i,r,n,1)}async#s(e,t,i,r,n,o){let a=o>0,d=a?i.first:i.last,l={messages:[],next:d,lacks:r,passed:0,uncounted:0,
-void:[]},{gaps:c}=ee(e,t),m=ee(e,{}).gaps,b=new Map,v=new Set,_=0;for(let j=1;i.first<=l.next&&l.next<=i.last;j++){let{next:D}=l,
-be=w(c,D)??w(m,D)??w(e.views.void,D);if(be){l.next=a?be.last+1:be.first-1,j=0;continue}if(l.lacks===0&&!a||!w(e.intervals,
-D))break;if(!b.has(D)){let ve=t.tag?j:Math.max(1,l.lacks,l.passed,_),Se=a?p(D,Zc(e.intervals,D,ve)):p(Aa(e.intervals,D,ve),
-D),Fe=await this.ledger.read(e,Se);for(let le of Fe)b.set(u(le),le);let ze=Fe.some(pe)?await this.readSummaries(e,Se):[];
-for(let le of ze)le.replies.count>0&&v.add(le.seq)}let J=b.get(D);if(J.revises?.expired||pe(J)&&!v.has(D)){l.void=C(l.void,
-P(D)),l.next+=o,_++;continue}let Y=Dt(t,J),de=Y&&this.ledger.isMessage(J),Oe=Y&&(De(J)||t.tag);if(!Y&&l.passed>=n||l.lacks===
-0&&(de||Oe))break;de&&l.messages.push(J),l.next+=o,Oe?l.lacks--:(l.passed++,Y&&l.uncounted++)}return a||l.messages.reverse(),
-l}async shownCount(e,t,i){if(!i||i.last<W(e))return hs();let r={...i,read:Math.max(i.read,mi(e,t),Pe(t)&&fi(e))},n=Math.
-max(r.read+1,W(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.readBack(e,{tag:t},p(n,i.last),1/0,1/0),a=o.
-messages.filter(d=>Oi(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,firstUnread:u(a[0])}}};function Zc(s,e,t){
-for(let i of _e(s,p(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-i.first}}function So(s,{key:e,removed:t}){
-s.reactions.some(i=>i.key===e)||s.reactions.push({key:e,count:0,own:!1}),s.reactions=s.reactions.map(i=>i.key===e?{key:e,
-count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var Ve={awaited:150,crowded:2e3,idle:5e3},Pi=class{reportAt=1/0;unreported=0};var jr=class s{constructor(e){this.ledger=e}ledger;up=!1;v2=!1;answered=!1;progress=new Pi;fencedBy="";lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;dialogs=!1;changed=!1;compared=!1;attempting=[];modern=!1;unfollowed=[];pausedUntil=$e;outboxPausedUntil=$e;grants=0;knowsTags=!1;tagsAt=$e;knowsWithheld=!1;acceptsWithheld=!1;knowsTerms=!1;toldOfTerms=!1;blocksVersion;connect(e,t){
+void:[],reactions:[]},{gaps:c}=ee(e,t),m=ee(e,{}).gaps,b=new Map,v=new Set,_=0;for(let j=1;i.first<=l.next&&l.next<=i.last;j++){
+let{next:D}=l,be=w(c,D)??w(m,D)??w(e.views.void,D);if(be){l.next=a?be.last+1:be.first-1,j=0;continue}if(l.lacks===0&&!a||
+!w(e.intervals,D))break;if(!b.has(D)){let ve=t.tag?j:Math.max(1,l.lacks,l.passed,_),Se=a?p(D,Zc(e.intervals,D,ve)):p(Aa(
+e.intervals,D,ve),D),Fe=await this.ledger.read(e,Se);for(let le of Fe)b.set(u(le),le);let ze=Fe.some(pe)?await this.readSummaries(
+e,Se):[];for(let le of ze)le.replies.count>0&&v.add(le.seq)}let K=b.get(D);if(K.revises?.expired||pe(K)&&!v.has(D)){l.void=
+P(l.void,R(D)),l.next+=o,_++;continue}let Q=Dt(t,K),de=Q&&this.ledger.isMessage(K),Oe=Q&&(De(K)||t.tag);if(!Q&&l.passed>=
+n||l.lacks===0&&(de||Oe))break;de&&l.messages.push(K),!Q&&F(K)&&(l.reactions=P(l.reactions,R(D))),l.next+=o,Oe?l.lacks--:
+(l.passed++,Q&&l.uncounted++)}return a||l.messages.reverse(),l}async shownCount(e,t,i){if(!i||i.last<W(e))return hs();let r={
+...i,read:Math.max(i.read,mi(e,t),Pe(t)&&fi(e))},n=Math.max(r.read+1,W(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.
+readBack(e,{tag:t},p(n,i.last),1/0,1/0),a=o.messages.filter(d=>Oi(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,
+firstUnread:u(a[0])}}};function Zc(s,e,t){for(let i of _e(s,p(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
+i.first}}function So(s,{key:e,removed:t}){s.reactions.some(i=>i.key===e)||s.reactions.push({key:e,count:0,own:!1}),s.reactions=
+s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var Ve={awaited:150,crowded:2e3,idle:5e3},Pi=class{reportAt=1/0;unreported=0};var jr=class s{constructor(e){this.ledger=e}ledger;up=!1;v2=!1;answered=!1;progress=new Pi;fencedBy="";lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;dialogs=!1;changed=!1;compared=!1;attempting=[];modern=!1;unfollowed=[];pausedUntil=$e;outboxPausedUntil=$e;grants=0;knowsTags=!1;tagsAt=$e;knowsWithheld=!1;acceptsWithheld=!1;knowsTerms=!1;toldOfTerms=!1;blocksVersion;connect(e,t){
 Object.assign(this,new s(this.ledger)),this.up=!0,this.v2=t,this.reportWithin(Ve.awaited),this.knowsWithheld=!!e.knows_withheld,
 this.dialogs=!!e.knows_dialogs,this.knowsTerms=!!e.knows_terms,this.knowsTerms||this.learnTerms(!1),this.#t(!!e.knows_tags)}hasTerms(){
 return this.up&&!!this.ledger.account.terms}catchesUp(){return this.v2&&this.hasTerms()}awaitsTerms(){return this.dialogs&&
@@ -904,12 +904,12 @@ unsentTags??[],{tag:t,read:n}])}sendTagMarks(e){let t=e.unsentTags.slice(0,Fi),i
 n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){if(i==="PERMISSION_DENIED"){e.unsettable=
 !0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||vr(e,Pe(r),n),await this.index.changeSummary(e,Pe(r),
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=ee(e,{tag:r});o.count?.count&&this.index.storeSelection(
-e,{...o,count:await this.index.shownCount(e,r,o.count)})}ts(e,r=>!t.includes(r)),bt(e)}};var ms=s=>s.target||Qe(s);async function fs(s,e,t){if(!ms(t)||t.targetId||t.reason===Q)return;let i=await s.shown(e,ms(t));
+e,{...o,count:await this.index.shownCount(e,r,o.count)})}ts(e,r=>!t.includes(r)),bt(e)}};var ms=s=>s.target||Qe(s);async function fs(s,e,t){if(!ms(t)||t.targetId||t.reason===Y)return;let i=await s.shown(e,ms(t));
 i&&(t.targetId=i.message_id)}function md(s,e){if(s.target===0){s.attributes=Qt(s.attributes,u(e));return}s.target=u(e),s.
 expectedRevision&&=0,E(e)&&s.kind==="edit"&&(s.attributes=Qt(s.attributes,E(e)))}var Ro=s=>!!(s.expiresAt||s.timerSeconds);function fd(s,e){Bi(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds)}function pd(s,e){
 return s.expiresAt?{expires_at:s.expiresAt}:s.timerSeconds||e?{timer_seconds:s.timerSeconds}:{}}function Ci(s,e){e&&(s.expiresAt=
-e,s.expiresMillis=wi(s.expiresMillis,R(e)))}function gd({append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||
-!t.timerSeconds?e?.expires_at:new Date(R(i)+1e3*t.timerSeconds).toISOString().slice(0,19)+i.slice(19)}function bd(s,e,t){
+e,s.expiresMillis=wi(s.expiresMillis,C(e)))}function gd({append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||
+!t.timerSeconds?e?.expires_at:new Date(C(i)+1e3*t.timerSeconds).toISOString().slice(0,19)+i.slice(19)}function bd(s,e,t){
 !Bi(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?e.timerSeconds=0:e.timerSeconds=Zt(s)||void 0)}var vd=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,Hr=class{constructor(e){this.ledger=
 e}ledger;operations=[];found=new Set;#e=!1;async load(){this.operations=await ne(this.ledger.store,"o","p");for(let e of this.
 operations){if(!this.ledger.timelines.has(e.timeline))throw gt("an operation lacks its timeline");this.found.add(e),e.state===
@@ -917,11 +917,11 @@ operations){if(!this.ledger.timelines.has(e.timeline))throw gt("an operation lac
 return this.operations.find(i=>i.timeline===e&&i.id===t)}nextOrder(){return(this.operations.at(-1)?.order??0)+1}enqueue(e){
 let{kind:t,id:i,timeline:r,target:n=0,type:o="",payload:a="",attributes:d,clientTime:l=""}=e,{expectedRevision:c,timerSeconds:m,
 expiresAt:b,expiresMillis:v,targetId:_}=e,j={kind:t,id:i,timeline:r,target:n,type:o,payload:a,attributes:{...d},clientTime:l,
-order:this.nextOrder(),state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,...F({expectedRevision:c,
+order:this.nextOrder(),state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,...N({expectedRevision:c,
 timerSeconds:m,expiresAt:b,expiresMillis:v,targetId:_})};return t==="leave"&&(j.joinedMillis=this.ledger.timelines.get(r).
 dialog?.joinedMillis??0),this.operations.push(j),this.setState(j,"queued"),j}storeOperation(e){this.ledger.batch.puts.set(
 no(e.order),JSON.stringify(e))}setState(e,t){if(e.state=t,t==="sent"&&this.#r(e),t==="sent"&&Ye(e)){let i=tt(this.ledger.
-timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=wi(i,R(e.expiresAt)),e.expiresMillis||delete e.expiresMillis}
+timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=wi(i,C(e.expiresAt)),e.expiresMillis||delete e.expiresMillis}
 this.#n(e),this.storeOperation(e),this.ledger.emit({kind:"outbox",timeline:e.timeline,operation:{...e}})}requeue(e){return this.
 setState(e,e.maybe?"unknown":"queued")}end(e,t){e.reason=t,this.setState(e,e.maybe?"unknown":"rejected")}remove(e){this.
 operations=this.operations.filter(t=>t!==e),this.found.delete(e),e.state!=="sent"&&this.#n(e),this.ledger.deleteKey(no(e.
@@ -929,7 +929,7 @@ order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}
 t.message_id);i&&i.state!=="sent"&&(i.maybe||i.state==="sending")&&t.sender===(i.sender??this.ledger.reader)&&await ru(i,
 t)&&(i.seqId=u(t),i.reason="",delete i.detail,Ye(i)&&Po(e),this.setState(i,"sent")),this.forgetSent(e),this.anchor(e,t)}anchor(e,t){
 this.#t(e,t);for(let i of this.operations)!i.adrift||i.timeline!==e.id||i.targetId!==t.message_id||(delete i.adrift,md(i,
-t),i.reason===Q?this.revive(i):this.setState(i,i.state))}#t(e,t){let i=this.operation(e.id,t.message_id);i?.reason!==ft||
+t),i.reason===Y?this.revive(i):this.setState(i,i.state))}#t(e,t){let i=this.operation(e.id,t.message_id);i?.reason!==ft||
 i.sender!==t.sender||(i.seqId=u(t),this.finish(i))}finish(e){e.reason="",delete e.detail,this.setState(e,"sent"),this.remove(
 e)}endLeaves(e,t){for(let i of this.operations)i.kind!=="leave"||i.timeline!==e||(i.joinedMillis??0)>t||(i.reason||this.
 ledger.setQuit(e,!0),this.finish(i))}dropLeavesBefore(e,t){for(let i of this.operations)i.timeline===e&&i.joinedMillis&&
@@ -938,7 +938,7 @@ e.complete&&this.remove(t)}resendSent(){for(let e of this.operations)e.state==="
 e))}disconnect(){for(let e of this.operations)e.state==="sending"&&(e.maybe=!0,this.requeue(e))}expire(){let{maxAttempts:e=0,
 maxAgeMillis:t=0}=this.ledger.config;for(let i of this.operations.filter(ke)){let r=i.sinceMillis+t;e>0&&i.attempts>=e||
 t>0&&this.ledger.now>=r?this.end(i,"GAVE_UP"):t>0&&this.ledger.wakeAt(r)}}async retry(e,t){let i=this.operation(e,t);!i?.
-reason||i.reason===Q||(i.reason===Cs&&(i.expectedRevision=await this.#s(i)),delete i.restored,this.found.delete(i),this.
+reason||i.reason===Y||(i.reason===Cs&&(i.expectedRevision=await this.#s(i)),delete i.restored,this.found.delete(i),this.
 revive(i))}revive(e){delete e.detail,this.requeue(Object.assign(e,{reason:"",attempts:0,sinceMillis:this.ledger.now}))}async prepare(e,t){
 let{kind:i,id:r,timeline:n,target:o,type:a,payload:d,attributes:l,clientTime:c,expectedRevision:m}=t,b={kind:i,id:r,timeline:n,
 target:o,type:a,payload:d,attributes:l,clientTime:c,expectedRevision:m};return b.timerSeconds=t.timerSeconds??void 0,await fs(
@@ -966,24 +966,24 @@ change(e.id),r)})}async#i(e,t){let i=await ou(t),r=this.outbox.operations.filter
 hash?e.audience.hash===i:!r.some(o=>o.maybe);for(let o of r)delete o.restored,n?this.outbox.storeOperation(o):this.outbox.
 end(o,Yt);e.audience={...e.audience,hash:i,tooMany:!i,outdated:this.#e.has(e)||this.#t!==e},h(t?.conversation?.count)>0&&
 !t?.conversation?.fan_out&&(e.audience.version=0)}doubtAudiences(){for(let e of this.outbox.operations){let t=this.ledger.
-timelines.get(e.timeline);if(e.adrift&&e.reason===Q&&this.outbox.revive(e),!Ye(e)||e.reason||!Wr(t))continue;let i=this.
+timelines.get(e.timeline);if(e.adrift&&e.reason===Y&&this.outbox.revive(e),!Ye(e)||e.reason||!Wr(t))continue;let i=this.
 link.v2&&e.kind==="append";(e.maybe||e.state==="sending"&&!i)&&Po(t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.
 ledger.timelines.values())e.audience&&={exists:!!e.audience.exists,hash:!e.audience.outdated&&e.audience.hash||""}}};async function ou(s){
-if(!s||s.next_page_token)return"";let e=(s.participants??[]).map(t=>`${t.user} ${h(t.first_seq_id)} ${R(t.joined_at)}
+if(!s||s.next_page_token)return"";let e=(s.participants??[]).map(t=>`${t.user} ${h(t.first_seq_id)} ${C(t.joined_at)}
 `);return yi(e.join("")||String(h(s.recipients_version)))}var Gr=(s,e)=>A(e?.sender)===s.config.user,Vr=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
 r;this.first=n}ledger;outbox;t;equal;first;recalls=[];writes=[];#e=new Map;#t=new Map;async takeEntry(e){let{t}=this,i=u(
 e.revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,h(e.revises.revision)-1),!(!e.revises.redacted||!Gr(this.ledger,
-e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await zr(this.ledger,t,i),reason:i>this.equal?Q:""})}async takeMessage(e){
-let{t,equal:i}=this,r=u(e),n=this.#e.get(u(e.revision)),o=Gr(this.ledger,e)&&B(e);if(o&&(this.writes=this.writes.filter(
-_=>Qe(_)!==o.target||B(_)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!Gr(
+e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await zr(this.ledger,t,i),reason:i>this.equal?Y:""})}async takeMessage(e){
+let{t,equal:i}=this,r=u(e),n=this.#e.get(u(e.revision)),o=Gr(this.ledger,e)&&F(e);if(o&&(this.writes=this.writes.filter(
+_=>Qe(_)!==o.target||F(_)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!Gr(
 this.ledger,e)&&!Gr(this.ledger,n))return;r<=i?this.recalls.push(await zr(this.ledger,t,r)):this.#i(e);return}let{type:a,
-payload:d,attributes:l}=e,c=tt(t,R(e.server_time)),m={kind:"append",id:e.message_id,timeline:t.id,type:a,payload:d,attributes:l,
+payload:d,attributes:l}=e,c=tt(t,C(e.server_time)),m={kind:"append",id:e.message_id,timeline:t.id,type:a,payload:d,attributes:l,
 maybe:!0,restored:Wr(t),expiresMillis:c};Ci(m,e.expires_at);let{sender:b="",message_id:v}=(r>i?e:n)??{};if(b!==this.ledger.
 reader){if(!this.ledger.account.former?.includes(b))return;m.sender=b,m.reason=ft}if(r>i)bd(t,m,e),this.writes.push({...m,
 clientTime:e.client_time});else{let _=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...m,
 kind:"edit",id:v,target:r,expectedRevision:_})}}#i(e){this.writes=this.writes.filter(t=>t.id!==e.message_id),e.sender!==
 this.ledger.reader&&(this.t.recalled=ns(this.t.recalled,e.message_id))}async adapt(e){let{equal:t}=this,i=await this.ledger.
-get(this.t,e.target);if(!i||e.reason===Q||e.reason===ft)return;if(e.target>t&&e.kind==="recall")return this.#i(i),this.outbox.
+get(this.t,e.target);if(!i||e.reason===Y||e.reason===ft)return;if(e.target>t&&e.kind==="recall")return this.#i(i),this.outbox.
 remove(e);if(e.reason)return;let r=this.writes.find(o=>o.target===e.target||o.kind==="append"&&o.id===i.message_id),n=this.#t.
 get(e.target);if(e.target>t&&r&&r.reason!==ft)Object.assign(r,{type:e.type,payload:e.payload,attributes:e.attributes}),this.
 outbox.remove(e);else if(e.target<=t&&n!==void 0){if(this.writes=this.writes.filter(o=>o!==r),e.expectedRevision===void 0)
@@ -993,11 +993,11 @@ return{kind:"recall",id:await yi(`${s.reader} ${s.account.history} ${t}
 this.outbox,e,t,i),n=(await this.ledger.read(e,p(Math.max(1,i)))).filter(o=>!o.source);for(let o of n)u(o)>t&&u(o.revises)>
 0&&await r.takeEntry(o);for(let o of n)o.revises||await r.takeMessage(o);for(let o of this.outbox.operations)o.timeline!==
 e.id||o.adrift||(await fs(this.ledger,e,o),o.target>0&&o.state!=="sending"&&o.state!=="sent"&&await r.adapt(o));for(let o of r.
-writes)await fs(this.ledger,e,o),o.adrift=!!o.targetId&&ms(o)>t,!o.adrift&&Qe(o)>t&&(o.reason=Q);return[...r.recalls,...r.
-writes.filter(o=>!this.ledger.hasPassed(o.expiresMillis))]}#e(e,t){if(!e.targetId||ms(e)<=t)return this.outbox.end(e,Q);
+writes)await fs(this.ledger,e,o),o.adrift=!!o.targetId&&ms(o)>t,!o.adrift&&Qe(o)>t&&(o.reason=Y);return[...r.recalls,...r.
+writes.filter(o=>!this.ledger.hasPassed(o.expiresMillis))]}#e(e,t){if(!e.targetId||ms(e)<=t)return this.outbox.end(e,Y);
 e.adrift=!0,this.outbox.storeOperation(e)}rewindOutbox(e,t){for(let i of this.outbox.operations)i.timeline!==e.id||i.state===
-"sending"||i.reason===Q||(i.state==="sent"?this.outbox.remove(i):i.target>t&&this.#e(i,t));this.rewindTags(e,t)}rewindTags(e,t){
-for(let i of this.outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===Q||Qe(i)>t&&this.#e(i,t);ts(e,i=>i.
+"sending"||i.reason===Y||(i.state==="sent"?this.outbox.remove(i):i.target>t&&this.#e(i,t));this.rewindTags(e,t)}rewindTags(e,t){
+for(let i of this.outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===Y||Qe(i)>t&&this.#e(i,t);ts(e,i=>i.
 read<=t),Ft(e,i=>i.root<=t),e.expired=e.expiredMillis=void 0,e.termless&&=Math.min(e.termless,t),es(e,t),e.quietRun=void 0,
 this.ledger.dropSummaries(e,p(1)),e.unsummed=e.intervals}repeat(e,t,i=""){let r=this.outbox.operations.filter(n=>n.timeline===
 e.id&&ke(n)&&t.length>0);for(let n of t){if(this.outbox.operation(e.id,n.id))continue;let o=this.outbox.enqueue(n);o.maybe=
@@ -1009,7 +1009,7 @@ ledger.account.quit??[])if(this.ledger.timelines.get(e)?.listed){if(this.ledger.
 ledger.account.restored){let t=await yi(`${this.ledger.reader} ${this.ledger.account.history}
 `);this.outbox.operation(e,t)||this.outbox.enqueue({kind:"leave",id:t,timeline:e})}}this.ledger.account.restored&&(this.
 ledger.account.restored=void 0,this.ledger.storeAccount())}async keepUnverified(e,t){if(!e.lostAfterMillis)return;let i=(await this.
-ledger.read(e,p(1,t-1))).find(n=>R(n.server_time)>e.lostAfterMillis);if(!i)return;e.lostAfterMillis=void 0;let r=await this.
+ledger.read(e,p(1,t-1))).find(n=>C(n.server_time)>e.lostAfterMillis);if(!i)return;e.lostAfterMillis=void 0;let r=await this.
 lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),Yt)}};var au=8,du=16,lu=131072,cu=8192,Jr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}ledger;link;outbox;audiences;#e=new WeakMap;#t;sendOutbox(){
 this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===M.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!Bs(
 this.ledger.account))return;let e=cu;this.#i((t,i)=>{let r=St(i.payload)+X(i.type+Object.entries(i.attributes).flat().join(
@@ -1018,10 +1018,10 @@ void 0,e}#i(e){let t=this.outbox.operations.filter(r=>r.state==="sending"),i=new
 let n=this.ledger.timelines.get(r.timeline);if(!ke(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
 r,o)||!e(n,r))i.add(n);else if(this.#o(r))this.outbox.end(r,"UNSUPPORTED");else if(Xt(r)&&(n.left||n.refused||!this.link.
 modern))this.outbox.end(r,Yt);else if(Xt(r)||r.adrift&&this.#r(r)||this.#n(r))i.add(n);else if(r.adrift)this.outbox.end(
-r,Q);else{if(!this.#a(t,r))return;t.push(r),this.#d(n,r,o)}}}#s(e,t){return!t||this.link.v2&&e.kind==="append"&&t.kind===
+r,Y);else{if(!this.#a(t,r))return;t.push(r),this.#d(n,r,o)}}}#s(e,t){return!t||this.link.v2&&e.kind==="append"&&t.kind===
 "append"&&t.order<e.order}#r(e){let t=this.outbox.operation(e.timeline,e.targetId);return!!t&&!t.reason&&(t.order<e.order||
 !ke(t))}#n(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e){return!this.link.knowsTerms&&
-e.kind==="append"&&Ro(e)?!0:e.kind==="leave"&&!this.link.modern||!this.link.knowsTags&&!!B(e)}#a(e,t){let i=e.reduce((r,n)=>r+
+e.kind==="append"&&Ro(e)?!0:e.kind==="leave"&&!this.link.modern||!this.link.knowsTags&&!!F(e)}#a(e,t){let i=e.reduce((r,n)=>r+
 St(n.payload),St(t.payload));return e.length>0&&i>lu?!1:e.length<(this.link.v2?du:au)}#d(e,t,i){t.attempts++,this.outbox.
 setState(t,"sending"),Ye(t)&&this.audiences.countWrites(e,1);let r=this.#l(t);i&&(r.after=this.#e.get(i)),this.link.v2&&
 r.append&&(r.accept_echo=!0);let n=this.link.ask("outbox",r,o=>{o.echo&&r.accept_echo&&(this.#t=hu(this.ledger.inbox,r.append,
@@ -1067,7 +1067,7 @@ e.complete)&&(e.digest=""),e.doubt===M.Restored&&(this.holes.unpark(e),await thi
 e),fu(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===i&&(this.
 holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),await this.stream.raiseFloor(e,r)}async#n(e,t){
 e.complete===0&&e.role&&this.ledger.emit({kind:"deleted",timeline:e.id,from:0}),await this.resets.vanished(e,t),e.role&&
-await this.stream.depart(e)}async#o(e,t,i,r){let n=R((await this.ledger.get(e,i))?.server_time)||+r;for(let o of this.ledger.
+await this.stream.depart(e)}async#o(e,t,i,r){let n=C((await this.ledger.get(e,i))?.server_time)||+r;for(let o of this.ledger.
 timelines.values()){let a=o.left&&o.leftAt||1/0;o.doubt!==M.Restored||this.ledger.isFeed(o.id)||a<=t||(this.ledger.change(
 o.id).leftAt=void 0,n&&a>i&&(o.lostAfterMillis=Math.min(n,o.lostAfterMillis??n)))}this.link.relist()}};function Co(s,e){
 let t=h(e.differs_at_seq_id);return t>0&&t<=s.complete||h(e.timeline?.last_seq_id)<s.complete}function fu(s,e,t){s.floor=
@@ -1078,16 +1078,16 @@ get(e),r=t.mutedUntilMillis??0;y(!!i&&!i.left&&this.ledger.mayHaveDialog(e),"tim
 user has"),y(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to true");let n=!t.notificationLevel||t.muted===
 (t.notificationLevel!=="everything");y(n,"notificationLevel","goes only with muted set to true, or to false for everythi\
 ng");let o=Number.isInteger(r)&&r>=0&&r<=pu;y(o,"mutedUntilMillis","must be a whole number, and between 1970 and 2262");
-let a=jt(i.unsent,t);if(!F(t.attributes))return a;y(t.attributes[""]===void 0,"attributes","must not have an empty key");
+let a=jt(i.unsent,t);if(!N(t.attributes))return a;y(t.attributes[""]===void 0,"attributes","must not have an empty key");
 let d=Object.entries(me(i.dialog,a).attributes??{}).flat();for(let l of[d,yd(e,a).remove_attributes])for(let c of[...l,l.
 join("")])Ce("attributes",c,gu);return a}replaceMute(e){let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=
-F({...t.unsent,...cr}))}#i(e){if(e.left)return{};let t=F(me(me(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
+N({...t.unsent,...cr}))}#i(e){if(e.left)return{};let t=N(me(me(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
 {};return t.muted&&(t.notificationLevel??="mentions"),!t.mutedUntilMillis||t.timed&&this.#t||(t.mutedUntilMillis>this.ledger.
 now?this.#e=Math.min(this.#e,t.mutedUntilMillis):Object.assign(t,cr)),t}reviewMutes(){let e=this.link.up&&this.dialogs.synced;
 if(!(this.ledger.now<this.#e&&e===this.#t)){this.#t=e,this.#e=1/0;for(let t of this.ledger.timelines.values())fo(this.#i(
 t),t)||this.ledger.change(t.id)}}settleDialog(e){let{muted:t,mutedUntilMillis:i,notificationLevel:r,pinned:n,markedUnread:o,
 attributes:a,direct:d,hiddenBefore:l=0}=this.#i(e);Object.assign(e,{muted:t,mutedUntilMillis:i,notificationLevel:r,pinned:n,
-markedUnread:o,direct:d});let c=F(a);JSON.stringify(c)!==JSON.stringify(e.dialogAttributes)&&(e.dialogAttributes=c),e.listed||=
+markedUnread:o,direct:d});let c=N(a);JSON.stringify(c)!==JSON.stringify(e.dialogAttributes)&&(e.dialogAttributes=c),e.listed||=
 this.ledger.isSynced(e)&&!e.left;let m=Math.max(e.hiddenAt??0,l),b=m>(e.revived??0)&&(m>=W(e)||this.ledger.account.terms);
 e.hidden=b&&u(e.newest)<=(e.hiddenTo??0)&&e.unread===0||void 0}mayUpdate(e){return this.link.awaitsSync()||e.unsent?.notificationLevel&&
 this.link.awaitsTerms()?!1:this.link.dialogs&&!e.unsettable&&!qe(e)&&!this.outbox.queuedMute(e)}updateDialogs(e){let t=e.
@@ -1095,7 +1095,7 @@ slice(0,bu).map(o=>[o,o.unsent]);for(let[o,a]of t)this.link.attempt(o,{settings:
 user:this.ledger.config.user,partial_success:!0,updates:t.map(([o,a])=>yd(o.id,a,r))};this.link.ask("ack read",{update_dialogs:n},
 ({update_dialogs:o,problem:a})=>{if(Le(a))return this.dialogs.fallBack();if(!o&&q(a))return this.link.pauseOutbox(a);for(let[
 d,l]of t){let c=a?.title??o?.failed?.find(m=>m.timeline===d.id)?.error?.reason;this.ledger.change(d.id)!==d||c&&!i(d.id)||
-(this.#s(d,l,c),!(c||r||!l.notificationLevel)&&(d.dialog=F({...d.dialog,notificationLevel:void 0}),this.ledger.emit({kind:"\
+(this.#s(d,l,c),!(c||r||!l.notificationLevel)&&(d.dialog=N({...d.dialog,notificationLevel:void 0}),this.ledger.emit({kind:"\
 refused",timeline:d.id,reason:"UNSUPPORTED"})))}})}#s(e,t,i){if(!i&&this.link.hasTerms()&&ur(e.dialog,t)&&gi(e,"settings\
 Version"),i?this.ledger.emit({kind:"refused",timeline:e.id,reason:i}):e.dialog=me(e.dialog,t),!i&&t.mutedUntilMillis&&this.
 link.resync(),i==="PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=Yi(e.unsent,i&&t.attributes?{attributes:t.attributes}:
@@ -1105,16 +1105,16 @@ toISOString():void 0,set_attributes:me({},e).attributes,remove_attributes:Object
 sort(z)}}var wd=1024,kd=s=>!!s.bytes||s.intervals.length===0,Xr=s=>s.reduce((e,t)=>e+We(t.timeline??"",0).length+JSON.stringify(t).
 length,0);async function Zr(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=wd){let o=await s.scan(We(e,n),
 We(e,Math.min(r.last,n+wd-1)));for(let[a,d]of o)i+=a.length+d.length}return i}async function xd(s,e,t){let i=e.saved?.intervals??
-[];if(e.intervals.length===0)e.bytes=void 0;else if(e.bytes||i.length===0){let n=t.map(u).filter(o=>w(i,o)).map(P).reduce(
-C,Ys(i,e.intervals));e.bytes=(e.bytes??0)+Xr(t)-await Zr(s,e.id,n)}}var _d=1024,vu=4096,yu=256,Md=16,Td=128;function ps(s,e,t){s.drop(s.change(e.id),t),e.wanted=T(e.wanted,t),e.quietReactions&&
+[];if(e.intervals.length===0)e.bytes=void 0;else if(e.bytes||i.length===0){let n=t.map(u).filter(o=>w(i,o)).map(R).reduce(
+P,Ys(i,e.intervals));e.bytes=(e.bytes??0)+Xr(t)-await Zr(s,e.id,n)}}var _d=1024,vu=4096,yu=256,Md=16,Td=128;function ps(s,e,t){s.drop(s.change(e.id),t),e.wanted=T(e.wanted,t),e.quietReactions&&
 (e.intervals[0]?.first??1/0)>t.last&&Ee(e,i=>T(i.gaps,p(1,t.last)))}async function Od(s,e,t,i){let r=Math.max(e.pruned??
 0,e.intervals[0]?.first??1/0)+1,n=r+yu-1;if(n>t)return;let o=[];for(let a of await s.read(e,p(r,n))){let d=u(a);s.refersToConversation(
-a)&&d%vu>0&&w(i,d)&&(o=C(o,P(d)))}for(let a of o){let d=a.last-a.first+1>=Md;(!w(e.intervals,a.first-1)||d&&await wu(s,e))&&
+a)&&d%vu>0&&w(i,d)&&(o=P(o,R(d)))}for(let a of o){let d=a.last-a.first+1>=Md;(!w(e.intervals,a.first-1)||d&&await wu(s,e))&&
 ps(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function wu(s,e){if(e.intervals.length<=Td)return!0;for(let t of e.
 intervals.slice(1,Td/2))if(!(t.last>(e.pruned??0)||t.last-t.first>=Md)&&(await s.read(e,t)).every(i=>s.refersToConversation(
 i)||s.isParticipation(i)))return ps(s,e,t),!0;return!1}var ku=1024,xu=64,Tu=1e4,en=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;consumed=new Set;#e=[];#t=!1;keepWindow(e,{
 timeline:t,messages:i,loading:r,older:n,newer:o}){let a=i.map(u),d=t.complete+a.length,l=Math.min(e.around||e.last||t.complete,
-d),c=n?Math.min(l,a[0]??l):1,m=e.last||o?Math.max(l,...a.slice(-1)):d,b=p(c,m),v=e.tag?a.map(P):void 0;this.#i({timeline:t.
+d),c=n?Math.min(l,a[0]??l):1,m=e.last||o?Math.max(l,...a.slice(-1)):d,b=p(c,m),v=e.tag?a.map(R):void 0;this.#i({timeline:t.
 id,view:JSON.stringify(e),read:b,tagged:v,loading:r})}keepLoaded(e,{first:t,last:i}){this.#i({timeline:e.id,view:"",read:p(
 t,Math.min(i,e.complete))})}#i(e){let t=this.#e.filter(i=>i.timeline!==e.timeline||i.view!==e.view);this.#e=[...t,e].slice(
 -xu)}async usage(){let e=[];for(let t of this.ledger.timelines.values())t.intervals.length>0&&e.push([t.id,t.bytes??await Zr(
@@ -1152,8 +1152,8 @@ s.counted<e,s.previewed<e&&xt(s)}var sn=class{constructor(e,t,i){this.ledger=e;t
 1?u(t)===e.complete+1:this.link.catchesUp()&&!t.source&&!!t.gap?.digest&&h(t.gap.after_seq_id)<=e.complete}cross(e,t,i=""){
 t<=e.complete||(this.index.noteCrossed(e,p(e.complete+1,t)),e.counted>=e.complete&&(e.counted=Math.max(e.counted,t)),e.consumed===
 e.complete&&(e.consumed=t),e.complete=t,e.announced=Math.max(e.announced,t),e.digest=i)}keepOvertaken(e,t){let i=A(t.sender)===
-this.ledger.config.user&&B(t);!i||!this.link.catchesUp()||w(e.intervals,u(t))||(Ze(e,P(i.target)),!I(e)&&w(ee(e,{}).gaps,
-u(t))&&wt(e,P(u(t))))}};var _u=1024,Mu={quiet:100,age:1e3},Ou={quiet:500,age:5e3},Su=64,rn=class{constructor(e){this.ledger=e}ledger;#e=new WeakMap;#t=0;#i=new WeakMap;#s(e){
+this.ledger.config.user&&F(t);!i||!this.link.catchesUp()||w(e.intervals,u(t))||(Ze(e,R(i.target)),!I(e)&&w(ee(e,{}).gaps,
+u(t))&&wt(e,R(u(t))))}};var _u=1024,Mu={quiet:100,age:1e3},Ou={quiet:500,age:5e3},Su=64,rn=class{constructor(e){this.ledger=e}ledger;#e=new WeakMap;#t=0;#i=new WeakMap;#s(e){
 return this.#e.has(e)||this.#e.set(e,{parked:new Map,since:$e,lastPush:$e}),this.#e.get(e)}park(e,t){let i=this.#s(e),r=i.
 parked.get(u(t.message));i.lastPush=this.ledger.now,!(r?!r.derived:this.#t>=_u)&&(i.parked.set(u(t.message),t),r||this.#t++)}takeNext(e,t){
 let i=this.#e.get(e)?.parked;if(!i)return;let r=e.complete+1;i.has(r)||(r=Math.min(...[...i.keys()].filter(o=>t(i.get(o).
@@ -1162,7 +1162,7 @@ e.complete&&!this.#e.has(e))return;let t=this.#s(e);e.announced<=e.complete?t.si
 this.ledger.now)}noteRevised(e,t){this.#i.set(e,(this.#i.get(e)??new Set).add(t))}wasRevised(e,t){return!!this.#i.get(e)?.
 has(t)}forgetRevised(e){this.#i.delete(e)}unpark(e,t=1/0){let i=this.#e.get(e)?.parked;for(let r of i?.keys()??[])r<=t&&
 i.delete(r)&&this.#t--}missing(e){let t=kt(e),i=e.complete+1;for(let[r,{derived:n}]of[...this.#s(e).parked].sort(([o],[a])=>o-
-a))n||(t=C(t,p(i,r-1)),i=r+1);return C(t,p(i,e.announced)).slice(0,Su)}pullAt(e){let{quiet:t,age:i}=e.priority===k.OnScreen?
+a))n||(t=P(t,p(i,r-1)),i=r+1);return P(t,p(i,e.announced)).slice(0,Su)}pullAt(e){let{quiet:t,age:i}=e.priority===k.OnScreen?
 Mu:Ou,{lastPush:r,since:n}=this.#s(e);return e.wanted.length>0||e.allowance?$e:Math.min(r+t,n+i)}};var nn=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
 o}ledger;link;outbox;audiences;restore;holes;beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,rs),e.overtaken=
 !0}readmit(e){this.beginTurn(e),e.left&&e.doubt===M.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.left&&
@@ -1184,7 +1184,7 @@ eleted",timeline:e.id,from:e.complete}),e.left&&await this.restore.keepUnverifie
 e.timerSeconds=void 0;let r=e.doubt===M.Restored&&!e.left?await this.restore.lostOperations(e,0,1):[];await this.rewind(
 e,0,0),this.restore.rewindOutbox(e,0),this.restore.repeat(e,r.filter(n=>n.kind==="append"),"TIMELINE_NOT_FOUND"),e.floor=
 1,e.stale=e.listed=!1,i!==t&&(e.announced=i)}async refetchRevised(e,t){if(e.id!==this.ledger.inbox)for(let i of await this.
-ledger.read(e,p(1))){if(i.source||u(i.revision)<=t)continue;let r=p(u(i),u(i));this.ledger.drop(e,r),e.wanted=C(e.wanted,
+ledger.read(e,p(1))){if(i.source||u(i.revision)<=t)continue;let r=p(u(i),u(i));this.ledger.drop(e,r),e.wanted=P(e.wanted,
 r)}}async rewind(e,t,i){this.ledger.drop(e,p(t+1)),await this.refetchRevised(e,t),xt(e),(e.cleared??0)>i+1&&(e.cleared=void 0),
 (e.hiddenAt??0)>i+1&&(e.hiddenAt=void 0,e.hiding=void 0),this.holes.unpark(e),e.complete=e.announced=i,e.digest=i===0?await vi(
 e.id):(await this.ledger.get(e,i))?.digest??"";for(let r of["read","readAcked","delivered","consumed"])e[r]=Math.min(e[r],
@@ -1218,7 +1218,7 @@ e.id)&&this.#t(e,t),e.complete=u(t),!this.link.knowsTerms&&e.timerSeconds!==void
 "",await this.ledger.put(e,t),this.ledger.isWithheld(t))return this.outbox.echo(e,t);if(t=await this.ledger.lapsed(t),Ja(
 this.ledger,e,t),await this.index.noteTags(e,t),await this.outbox.echo(e,t),!await this.takeEffect(e,t))return;await this.
 restore.recallAgain(e,t),this.takeMutes([t]);let n=this.ledger.timelines.get(t.source?.timeline??"");n?.listed&&!n.subscribed&&
-this.link.resync(),!t.silent&&!Ct(e,t)&&(e.activityMillis=Math.max(e.activityMillis,R(t.server_time))),this.ledger.emit(
+this.link.resync(),!t.silent&&!Ct(e,t)&&(e.activityMillis=Math.max(e.activityMillis,C(t.server_time))),this.ledger.emit(
 {kind:"arrived",timeline:e.id,new:ri(t)})}async takeEffect(e,t){if(this.ledger.refersToConversation(t))await this.#s(t);else if(ni(
 t))await this.revisions.revise(e,t);else if(this.ledger.isParticipation(t))await this.#r(t);else return t.revises?.redacted&&
 await this.revisions.redactCopies(e,t),!0;return!1}async#s({source:e={},...t}){let i=this.ledger.change(e.timeline),r=!!t.
@@ -1233,9 +1233,9 @@ to:t});let i=p(1,t-1);this.ledger.drop(e,i),Ee(e,r=>T(r.gaps,i)),e.floor=t,e.wan
 max(e.announced,i.last),e.digest="",this.outbox.forgetSent(e),await this.drain(e))}async fill(e,t,i){let r=[];for(let[n,
 o]of t.entries()){let a=u(o);if(n>0&&(i=u(t[n-1])===a-1?t[n-1].digest:""),!(I(e)||!w(e.wanted,a)||w(e.intervals,a)||this.
 holes.wasRevised(e,a))){if(!await this.ledger.fitsBetween(e,o,i)){this.ledger.damaged(e,a);break}await this.ledger.put(e,
-o),a===e.complete&&(e.digest=o.digest??""),this.outbox.anchor(e,o),r=C(r,p(a,a))}}for(let n of r)this.ledger.emit({kind:"\
+o),a===e.complete&&(e.digest=o.digest??""),this.outbox.anchor(e,o),r=P(r,p(a,a))}}for(let n of r)this.ledger.emit({kind:"\
 loaded",timeline:e.id,from:n.first,to:n.last})}async#r(e){let{timeline:t="",event:i,lifetime:r}=e.attributes??{};if(!ya(
-t)||this.ledger.isFeed(t))return;this.link.resync();let n=this.ledger.change(t),o=R(e.server_time);if((i==="removed"||i===
+t)||this.ledger.isFeed(t))return;this.link.resync();let n=this.ledger.change(t),o=C(e.server_time);if((i==="removed"||i===
 "joined"&&n?.left)&&this.outbox.endLeaves(t,o),i==="joined"){this.ledger.setQuit(t,!1),await this.#o(i,e,n);let a=this.ledger.
 timelines.get(t);a.dialog={...a.dialog,joinedMillis:Math.max(a.dialog?.joinedMillis??0,o)}}else if(i==="changed")await this.#o(
 i,e,n);else if(i==="removed"){if(n?.left||this.ledger.emit({kind:"left",timeline:t}),!n)return;await this.depart(n),n.leftAt=
@@ -1244,7 +1244,7 @@ r);else if(i==="cleared")n&&await this.#n(n,e);else if(i==="deleted"){if((!n||n.
 {kind:"deleted",timeline:t,from:0}),!n)return;await this.resets.vanished(n,n.announced),await this.depart(n)}}async#n(e,{
 attributes:t={}}){let i=ds(t.hidden_before_seq_id);i>(e.hiddenAt??0)&&(e.hiddenAt=i),await this.raiseFloor(e,Math.max(i,
 ds(t.floor_seq_id)))}async#o(e,t,i){let{timeline:r="",role:n,first_seq_id:o}=t.attributes??{},a=Math.max(1,ds(o));i||(i=
-await this.ledger.create(r,a-1),i.floor=a,i.joinedMillis=R(t.server_time)),this.resets.readmit(i),i.role=n,i.listed=!0,i.
+await this.ledger.create(r,a-1),i.floor=a,i.joinedMillis=C(t.server_time)),this.resets.readmit(i),i.role=n,i.listed=!0,i.
 returned=!1,this.ledger.emit({kind:e,timeline:r,role:i.role,to:a}),await this.raiseFloor(i,a)}async placeJoined(e,t){e.joinedMillis&&
 (e.joinedMillis=void 0,await this.jump(e,t))}async depart(e){e.doubt===M.Suspected&&(e.doubt=M.NoDoubt),e.joinedMillis=void 0,
 await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,e.listed=!1,e.role=void 0,e.rewound=void 0,!this.
@@ -1275,57 +1275,58 @@ postponed.push(Xi(t)),e.views.retryAt=this.ledger.now+Cu})}async#i(e,t,i){let{ti
 raiseFloor(e,Math.max(h(r?.first_seq_id),h(i.floor_seq_id)));let o=h(i.next_seq_id),a=t.forward&&o?p(o):p(1,o),d=T(T(e.views.
 unrevised,p(1,e.floor-1)),a),l=[];for(let[m,b]of n.entries()){let v=u(b),_=i.previous_digests?.[m];if(w(d,v)&&!w(e.intervals,
 v)){if(!_||!await this.ledger.fitsBetween(e,b,_)){this.ledger.damaged(e,v);break}await this.ledger.put(e,b),this.outbox.
-anchor(e,b),l=C(l,P(v)),v===e.complete&&(e.digest=b.digest??"")}d=T(d,P(v))}for(let m of l)this.ledger.emit({kind:"loade\
+anchor(e,b),l=P(l,R(v)),v===e.complete&&(e.digest=b.digest??"")}d=T(d,R(v))}for(let m of l)this.ledger.emit({kind:"loade\
 d",timeline:e.id,from:m.first,to:m.last});if(I(e))return;h(r?.last_seq_id)===e.complete&&(e.digest||=r?.digest??""),d=e.
-views.replied.reduce(T,d);let c=ee(e,t);d.length>0&&this.index.storeSelection(e,{...c,gaps:d.reduce(C,c.gaps)}),await this.
+views.replied.reduce(T,d);let c=ee(e,t);d.length>0&&this.index.storeSelection(e,{...c,gaps:d.reduce(P,c.gaps)}),await this.
 index.takeSummaries(e,n.map(u),i.summaries??[],h(r?.last_seq_id))}async takeReacted({timeline:e,last_seq_id:t,summaries:i=[],
 incomplete:r}){let n=this.ledger.known(e);if(!n)return;let o=h(t),{asking:a,reacted:d,toldTo:l}=n.views,c=I(n)||o<Math.max(
-d,l);n.views.toldTo=Math.max(l,o),r&&(Ze(n),n.untold=C(n.untold,p(n.complete+1,o)));let m=this.outbox.operations.filter(
-b=>b.timeline===n.id&&!b.reason);for(let b of i){let v=u(b);v>n.complete?n.untold=C(n.untold,P(v)):c||m.some(_=>B(_)?.target===
-v)?Ze(n,P(v)):(a.summaries=T(a.summaries,P(v)),await this.index.takeReactions(n,b,o))}}#s(e){let{wished:t}=e.views,i=[...t.
+d,l);n.views.toldTo=Math.max(l,o),r&&(Ze(n),n.untold=P(n.untold,p(n.complete+1,o)));let m=this.outbox.operations.filter(
+b=>b.timeline===n.id&&!b.reason);for(let b of i){let v=u(b);v>n.complete?n.untold=P(n.untold,R(v)):c||m.some(_=>F(_)?.target===
+v)?Ze(n,R(v)):(a.summaries=T(a.summaries,R(v)),await this.index.takeReactions(n,b,o))}}#s(e){let{wished:t}=e.views,i=[...t.
 tags].slice(0,Ao),r=[];for(let o of t.summaries)for(let a=o.first;a<=o.last&&r.length<Ao;a++)r.push(a);r.length<Ao&&(e.views.
 countAt=this.ledger.now+Pu),e.views.asking=fe(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,
 seq_ids:r.map(String)};this.#e(e,{count_tags:n},async({count_tags:o={}})=>{await this.index.takeSummaries(e,r,o.summaries??
 [],h(o.last_seq_id));for(let a of o.counts??[])this.index.storeSelection(e,{...ee(e,a),count:hs(a)}),e.views.wished.tags.
-delete(a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var Rd=256,Du=16,Lu={messages:[],void:[],pages:[],more:!1},ln=class{constructor(e,t,i,r,n){this.ledger=e;this.index=t;this.
-link=i;this.blocks=r;this.outbox=n}ledger;index;link;blocks;outbox;async viewOf(e,t){let[i,...r]=await this.windowOf(e,t),
-n=await this.#e(e,t,i),o=await this.#o(e,t,i),a=n?fe():o;return r.length===0&&!ui(a)?[i]:[i,()=>{let{wished:l}=e.views;for(let c of r)
-this.ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(C,l.summaries);for(let c of a.tags)l.tags.add(
-c);this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max(W(e),Pe(t.tag)+1),n=Math.min(i||t.last||
-e.complete,e.complete),o=await this.#t(e,t,p(r,n)),a=i?await this.#i(e,t,p(Math.max(r,n+1),e.complete)):Lu,d=[...o.pages,
-...a.pages],l=[...o.messages,...a.messages],c=Math.min(i,e.announced)>e.complete&&!e.left,m=this.outbox.operations.filter(
-D=>D.timeline===e.id&&$s(t,D)&&!(a.more&&D.kind==="append")),b=l.filter(D=>this.blocks.has(D.sender)).map(u),v={timeline:e.
-saved,messages:l,pending:m.map(D=>({...D})),loading:d.length>0||c,older:o.more,...i>0&&{newer:a.more},...b.length>0&&{blocked:b}},
-_=Eu(e,a.void.reduce(C,o.void));_>0&&d.length===0&&this.#s(e)&&this.link.hasTerms()&&d.push({...t,...p(Math.max(r,_-Rd),
-_)});let j=!!e.withheld.until&&this.ledger.isFeed(e.id);return[v,...d.filter(D=>!j&&!qu(e,D))]}async#e(e,t,i){if(!(!t.last&&
-!t.around&&!t.tag)||i.messages.length>0||!(i.loading||e.left)||this.ledger.isFeed(e.id))return!1;for(let{last:n}of e.intervals.
-slice(-Du).reverse()){let[o]=await this.windowOf(e,{...t,last:n});if(o.messages.length!==0)return Object.assign(i,o,{loading:i.
-loading}),!0}return!1}async#t(e,t,i){let r=await this.index.readBack(e,t,i,Math.max(0,t.count),this.#r(e,t)),{next:n}=r,
-o=r.lacks>0&&n>=i.first&&!e.left,a=o?Math.max(i.first,n+1-this.#n(r)):n+1,d=a>i.first&&(!e.left||!!w(e.intervals,a-1));return{
-...r,more:d,pages:o?[{...t,...p(a,n)}]:[]}}async#i(e,t,i){let r=await this.index.readForward(e,t,i,Math.max(0,t.after??0),
-this.#r(e,t)),{next:n}=r,o=n<=i.last&&(!e.left||!!w(e.intervals,n)),a=r.lacks>0&&o&&!e.left,d=Math.min(i.last,n-1+this.#n(
-r));return{...r,more:o,pages:a?[{...t,...p(n,d),forward:!0}]:[]}}#s(e){return this.link.hasTags()&&!e.left&&!e.refused&&
-!this.ledger.isFeed(e.id)}#r(e,t){return t.tag&&this.#s(e)?Rd:1/0}#n({lacks:e,passed:t,uncounted:i}){return Math.max(e,this.
-link.hasTags()?i:t)}async#o(e,{tag:t,last:i},r){if(this.ledger.isFeed(e.id)||e.complete===0)return fe();let{fresh:n,wished:o}=e.
-views,a=await this.#a(e,r,!!t);if(t&&(r.tagged=await this.index.shownCount(e,t,ee(e,{tag:t}).count),!i&&!r.loading&&!r.older&&
-!r.newer&&(r.tagged.count=r.messages.filter(c=>!c.revision?.redacted).length)),e.left)return fe();let d=t&&!n.tags.has(t)?
-[t]:[];return r.counting=a.length+d.length>0,fe(a.filter(l=>!uo(o.summaries,l)),d.filter(l=>!o.tags.has(l)))}async#a(e,t,i){
-let r=t.messages.map(u),n=i||r.length===0?r.map(P):[p(r[0],r.at(-1))],o=new Map;for(let l of n)for(let c of await this.index.
-readSummaries(e,l))o.set(c.seq,c);for(let l of this.outbox.operations){let c=l.timeline===e.id&&!l.reason&&!l.adrift&&B(
-l);if(!c)continue;let m=o.get(c.target)??Ir(c.target);o.set(m.seq,m),(l.state!=="sent"||l.seqId>m.at)&&So(m,c)}let{fresh:a}=e.
-views,d=[];t.summaries={};for(let l of t.messages){let{seq:c,replies:m,reactions:b,following:v}=o.get(u(l))??Ir(u(l));w(
-a.summaries,c)&&(m.count===0&&!e.threads||w(a.replies,c))||(d=C(d,P(c)));let j=l.revision?.redacted?[]:b,D=e.threads&&!e.
-left&&(Ut(e,c)??v);j.length+m.count===0&&!D||(t.summaries[c]={reactions:j,replies:await this.index.shownCount(e,ce(c),m)},
-D&&(t.summaries[c].following=!0))}return d}};function Eu(s,e){let t=s.unsummed?.reduce(T,e)??e;return s.views.void=t.reduce(
-C,s.views.void),t.reduce(T,e).at(-1)?.last??0}function qu(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
-e.forward;return s.views.pages.some(i=>At(i,e)&&t(i))?!0:!w(s.intervals,Xi(e))&&uo(s.wanted.reduce(C,s.intervals),e)}function Pd(s){let e=new qr(s),t=new jr(s),i=new lr(s,t),r=new Hr(s),n=new $r(s,t,r),o=new Jr(s,t,r,n),a=new Kr(s,r),d=new xr(
+delete(a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var Rd=256,Du=16,Lu={messages:[],void:[],reactions:[],pages:[],more:!1},ln=class{constructor(e,t,i,r,n){this.ledger=e;this.
+index=t;this.link=i;this.blocks=r;this.outbox=n}ledger;index;link;blocks;outbox;async viewOf(e,t){let[i,...r]=await this.
+windowOf(e,t),n=await this.#e(e,t,i),o=await this.#o(e,t,i),a=n?fe():o;return r.length===0&&!ui(a)?[i]:[i,()=>{let{wished:l}=e.
+views;for(let c of r)this.ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(P,l.summaries);for(let c of a.
+tags)l.tags.add(c);this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max(W(e),Pe(t.tag)+1),n=Math.
+min(i||t.last||e.complete,e.complete),o=await this.#t(e,t,p(r,n)),a=i?await this.#i(e,t,p(Math.max(r,n+1),e.complete)):Lu,
+d=[...o.pages,...a.pages],l=[...o.messages,...a.messages],c=Math.min(i,e.announced)>e.complete&&!e.left,m=this.outbox.operations.
+filter(D=>D.timeline===e.id&&$s(t,D)&&!(a.more&&D.kind==="append")),b=l.filter(D=>this.blocks.has(D.sender)).map(u),v={timeline:e.
+saved,messages:l,pending:m.map(D=>({...D})),loading:d.length>0||c,older:o.more,...i>0&&{newer:a.more},...b.length>0&&{blocked:b}};
+this.link.hasTags()&&(e.views.void=[...o.reactions,...a.reactions].reduce(P,e.views.void));let _=Eu(e,a.void.reduce(P,o.
+void));_>0&&d.length===0&&this.#s(e)&&this.link.hasTerms()&&d.push({...t,...p(Math.max(r,_-Rd),_)});let j=!!e.withheld.until&&
+this.ledger.isFeed(e.id);return[v,...d.filter(D=>!j&&!qu(e,D))]}async#e(e,t,i){if(!(!t.last&&!t.around&&!t.tag)||i.messages.
+length>0||!(i.loading||e.left)||this.ledger.isFeed(e.id))return!1;for(let{last:n}of e.intervals.slice(-Du).reverse()){let[
+o]=await this.windowOf(e,{...t,last:n});if(o.messages.length!==0)return Object.assign(i,o,{loading:i.loading}),!0}return!1}async#t(e,t,i){
+let r=await this.index.readBack(e,t,i,Math.max(0,t.count),this.#r(e,t)),{next:n}=r,o=r.lacks>0&&n>=i.first&&!e.left,a=o?
+Math.max(i.first,n+1-this.#n(r)):n+1,d=a>i.first&&(!e.left||!!w(e.intervals,a-1));return{...r,more:d,pages:o?[{...t,...p(
+a,n)}]:[]}}async#i(e,t,i){let r=await this.index.readForward(e,t,i,Math.max(0,t.after??0),this.#r(e,t)),{next:n}=r,o=n<=
+i.last&&(!e.left||!!w(e.intervals,n)),a=r.lacks>0&&o&&!e.left,d=Math.min(i.last,n-1+this.#n(r));return{...r,more:o,pages:a?
+[{...t,...p(n,d),forward:!0}]:[]}}#s(e){return this.link.hasTags()&&!e.left&&!e.refused&&!this.ledger.isFeed(e.id)}#r(e,t){
+return t.tag&&this.#s(e)?Rd:1/0}#n({lacks:e,passed:t,uncounted:i}){return Math.max(e,this.link.hasTags()?i:t)}async#o(e,{
+tag:t,last:i},r){if(this.ledger.isFeed(e.id)||e.complete===0)return fe();let{fresh:n,wished:o}=e.views,a=await this.#a(e,
+r,!!t);if(t&&(r.tagged=await this.index.shownCount(e,t,ee(e,{tag:t}).count),!i&&!r.loading&&!r.older&&!r.newer&&(r.tagged.
+count=r.messages.filter(c=>!c.revision?.redacted).length)),e.left)return fe();let d=t&&!n.tags.has(t)?[t]:[];return r.counting=
+a.length+d.length>0,fe(a.filter(l=>!uo(o.summaries,l)),d.filter(l=>!o.tags.has(l)))}async#a(e,t,i){let r=t.messages.map(
+u),n=i||r.length===0?r.map(R):[p(r[0],r.at(-1))],o=new Map;for(let l of n)for(let c of await this.index.readSummaries(e,
+l))o.set(c.seq,c);for(let l of this.outbox.operations){let c=l.timeline===e.id&&!l.reason&&!l.adrift&&F(l);if(!c)continue;
+let m=o.get(c.target)??Ir(c.target);o.set(m.seq,m),(l.state!=="sent"||l.seqId>m.at)&&So(m,c)}let{fresh:a}=e.views,d=[];t.
+summaries={};for(let l of t.messages){let{seq:c,replies:m,reactions:b,following:v}=o.get(u(l))??Ir(u(l));w(a.summaries,c)&&
+(m.count===0&&!e.threads||w(a.replies,c))||(d=P(d,R(c)));let j=l.revision?.redacted?[]:b,D=e.threads&&!e.left&&(Ut(e,c)??
+v);j.length+m.count===0&&!D||(t.summaries[c]={reactions:j,replies:await this.index.shownCount(e,ce(c),m)},D&&(t.summaries[c].
+following=!0))}return d}};function Eu(s,e){let t=s.unsummed?.reduce(T,e)??e;return s.views.void=t.reduce(P,s.views.void),
+t.reduce(T,e).at(-1)?.last??0}function qu(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===e.forward;return s.
+views.pages.some(i=>At(i,e)&&t(i))?!0:!w(s.intervals,Xi(e))&&uo(s.wanted.reduce(P,s.intervals),e)}function Pd(s){let e=new qr(s),t=new jr(s),i=new lr(s,t),r=new Hr(s),n=new $r(s,t,r),o=new Jr(s,t,r,n),a=new Kr(s,r),d=new xr(
 s,t,i,r),l=new Cr(s,e),c=new Pr(s,r,l),m=new rn(s),b=new on(s,t,l,m),v=new nn(s,t,r,n,a,m),_=new sn(s,e,t),j=new an(s,e,
-t,r,a,m,_,b,v),D=new tn(s,t,r,_,j),be=new Dr(s,t),J=new Ar(s,t),Y=new Er(s,t,be),de=new Lr(s,t,m,v,j,D,J),Oe=new Qr(s,t,
+t,r,a,m,_,b,v),D=new tn(s,t,r,_,j),be=new Dr(s,t),K=new Ar(s,t),Q=new Er(s,t,be),de=new Lr(s,t,m,v,j,D,K),Oe=new Qr(s,t,
 a,m,v,j),ve=new Ur(s,t,j),Se=new Nr(s,t,ve),Fe=new Br(s,e,t),ze=new Mr(s,e,t,r),le=new Or(s,t,r,a,v,j,ve),Ne=new Rr(s,t,
 v,j,ve,le),Ot=new Sr(s,t,r,v,le,Ne),V=new Yr(s,t,r,Ot),at=new dn(s,e,t,r,j),Wt=new ln(s,e,t,i,r),ji=new en(s,t);return{ledger:s,
-link:t,outbox:r,audiences:n,sender:o,expiry:c,holes:m,resets:v,stream:j,subscriptions:Y,pulls:de,repair:Oe,marks:ve,reports:Se,
+link:t,outbox:r,audiences:n,sender:o,expiry:c,holes:m,resets:v,stream:j,subscriptions:Q,pulls:de,repair:Oe,marks:ve,reports:Se,
 tagMarks:Fe,cursors:le,fallback:Ne,dialogs:Ot,settings:V,pages:at,views:Wt,blocks:i,threads:ze,copies:d,space:ji,catchUps:D,
-channels:be,allowances:J}}var Cd=16,Iu=4096,Ad=s=>we(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function Dd(s,e){if(e.kind===
+channels:be,allowances:K}}var Cd=16,Iu=4096,Ad=s=>we(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function Dd(s,e){if(e.kind===
 "recall"||e.attributes?.[Ki]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Ad(Rs(Cd)),s.storeAccount());let t=await zt(
 X(`${s.account.saltKey}
 ${e.timeline}
@@ -1423,7 +1424,7 @@ E(t):0;Ut(n,o)===!1&&Mo(r.ledger.change(n.id),o,!0);let a=await r.outbox.prepare
 e"?await Dd(r.ledger,a):a)})}retry(e,t,i){return this.#r(e,r=>r.outbox.retry(t,i))}discard(e,t,i){return this.#r(e,r=>{let n=r.
 outbox.operation(t,i);n&&n.state!=="sending"&&r.outbox.remove(n)})}#t(e,t,i){return this.#r(e,r=>{let n=r.ledger.change(
 t);return n&&i(n)})}async#i(e,t,i){return y(!this.isFeed(t),"timeline","must not be one that the device always follows"),
-this.#t(e,t,i)}async#s(e){if(this.failed)throw this.failed;try{return await e()}catch(t){throw this.failed=K(t,"STORE")}}#r(e,t,i=qd){
+this.#t(e,t,i)}async#s(e){if(this.failed)throw this.failed;try{return await e()}catch(t){throw this.failed=J(t,"STORE")}}#r(e,t,i=qd){
 let r=this.#e;return this.#s(async()=>{r.ledger.begin(e);let n=r.copies.adopt();n&&r.resets.forget(n),await t(r),await r.
 expiry.reviewLifetimes(),await r.space.review(),r.outbox.takeMuteChange()&&r.settings.outdate(),r.settings.reviewMutes();
 for(let o of[...r.ledger.touched].sort((a,d)=>z(a.id,d.id)))await Wu(r,o);return r.outbox.expire(),r.outbox.takeMuteChange()&&
@@ -1454,7 +1455,7 @@ this.disk.retry(),await this.#s())};return this.take(e).catch(()=>this.#r())}asy
 disk.retry();try{await e(await Ai.open(this.disk,this.options))}catch(i){throw this.disk.readOnly??=t,i}finally{await this.#s()}}async#i(){
 this.failed||(this.disk.readOnly&&!this.#e?await this.#s():this.replica.failed&&this.fail(this.replica.failed))}async#s(){
 try{this.replica=await Vd(this.disk,this.options),this.#e=!!this.disk.readOnly,this.#r(),await this.keeper?.reopened()}catch(e){
-this.fail(K(e,"STORE"))}}#r(){clearTimeout(this.#t),this.disk.readOnly&&!this.failed&&(this.#t=setTimeout(()=>{this.recover()},
+this.fail(J(e,"STORE"))}}#r(){clearTimeout(this.#t),this.disk.readOnly&&!this.failed&&(this.#t=setTimeout(()=>{this.recover()},
 this.disk.pause))}};async function Vd(s,e){try{return await Ai.open(s,e)}catch(t){if(!s.readOnly||(await s.store.scan(Ae,
 Ae)).length===0)throw t;return Ai.open(s,e)}}var Vu=256,zu=1e3,Di=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#S(),failed:i=>this.#T(
 i)},this.#n=new sr(t.disk,(i,r)=>this.#P((n,o)=>n.follow(o,i,r))),this.#s=new Xs({look:i=>this.#I(i),write:i=>this.#v(i),
@@ -1464,8 +1465,8 @@ i),shownChanged:()=>this.#N(),overlayChanged:i=>this.#i.notify(r=>r.of==="window
 i),frame:i=>this.#K(i),watched:(i,r)=>r?this.#W({kind:"refused",timeline:"",reason:r.title}):this.#r.watching(i),measured:i=>this.#U(
 i),disconnected:()=>this.#E(),statusChanged:()=>this.#q(),suspending:()=>this.#A((i,r)=>i.flush(r,!0))})}options;#e;#t;#i;#s;#r;#n;#o=new ar;#a={
 listLoaded:!1,caughtUp:!1,readOnly:!1,clockOffset:0,clockError:0};#d;#l;#h;#m=new or;#c;#f;#y=!1;#g=0;#p=0;static async open(e){
-await fa();let t=await gn.open(e).catch(r=>Promise.reject(K(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#S()).catch(
-r=>t.fail(K(r,"STORE"))),t.failed)throw t.failed;return i}get#u(){return this.#e.replica}get status(){let{status:e}=this.#t;
+await fa();let t=await gn.open(e).catch(r=>Promise.reject(J(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#S()).catch(
+r=>t.fail(J(r,"STORE"))),t.failed)throw t.failed;return i}get#u(){return this.#e.replica}get status(){let{status:e}=this.#t;
 return{...e,...this.#a,caughtUp:this.#a.caughtUp&&e.phase==="online"}}get clockOffset(){return this.#u.clockOffset}get offline(){
 return!this.#t.wanted}#b={submit:e=>this.#v((t,i)=>t.submit(i,e,{salted:!0})),submitTimed:e=>this.#b.submit(e),retry:(e,t)=>this.#v(
 (i,r)=>i.retry(r,e,t)),discard:(e,t)=>this.#v((i,r)=>i.discard(r,e,t)),follow:(e,t,i="")=>this.#$(()=>this.#n.apply([this.#n.
@@ -1597,10 +1598,10 @@ commit:i=>t.transact("readwrite",r=>{for(let[n,o]of i.deletes)n<=o&&r.delete(IDB
 r.put(o,n)}),close:()=>t.end()}}var qo=()=>new x("STORE","the browser has cleared the local store"),Qu=["InvalidStateErr\
 or","AbortError","UnknownError"],Uo=class{constructor(e,t){this.name=e;this.term=t}name;term;#e;#t;#i;#s;async open(){try{
 if(this.#t=await this.#n(),!this.term)return;let{rivals:e}=this.term;await this.#o("readwrite",t=>{t.delete(IDBKeyRange.
-lowerBound([]));for(let i of e)t.put("",Kd(i))})}catch(e){throw this.end(K(e,"STORE"))}}end(e=new x("STORE","the local s\
+lowerBound([]));for(let i of e)t.put("",Kd(i))})}catch(e){throw this.end(J(e,"STORE"))}}end(e=new x("STORE","the local s\
 tore is closed")){return this.#e?.close(),this.#s??=e}transact(e,t){return this.#o(e,t).catch(async i=>{if(this.#s||!Qu.
 includes(i?.name))throw i;return await(this.#i??=this.#r().finally(()=>this.#i=void 0)),this.#o(e,t)}).catch(i=>Promise.
-reject(this.#s??K(i,"STORE")))}async#r(){this.#e.close(),await this.#n()!==this.#t&&this.end(qo())}async#n(){let e=ue(globalThis.
+reject(this.#s??J(i,"STORE")))}async#r(){this.#e.close(),await this.#n()!==this.#t&&this.end(qo())}async#n(){let e=ue(globalThis.
 indexedDB,"IndexedDB","pass a store of your own").open(this.name,1),t=await new Promise((i,r)=>{e.onupgradeneeded=()=>{if(!this.#e)
 return void e.result.createObjectStore(jo).put(Math.random(),zd);this.end(qo()),e.transaction.abort()},e.onsuccess=()=>i(
 e.result),e.onerror=()=>r(e.error?.name==="VersionError"?this.end(Fs()):e.error)});t.onversionchange=({newVersion:i})=>this.
@@ -1631,7 +1632,7 @@ tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var Yd=1e3,Zu=2,No=6,Bo=cla
 Xd(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;this.#a=new yn(this.#t,!e.store,
 t,i=>this.#q(i)),this.#r=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=({data:r})=>this.#_(r),this.#x(
 {is:"who",from:this.#e});let i=setInterval(()=>this.#R(),Yd);return this.#a.run().finally(()=>clearInterval(i))}).catch(
-i=>this.#D(K(i,"STORE"))),this.observe({of:"status"},i=>this.status=i),this.opened=this.run("stats").then(()=>this.run("\
+i=>this.#D(J(i,"STORE"))),this.observe({of:"status"},i=>this.status=i),this.opened=this.run("stats").then(()=>this.run("\
 stats"))}options;opened;#e=Vt();#t;#i;#s=new AbortController;#r;#n=new Map;#o=new Map;#a;#d=0;#l;#h;#m=0;#c=!1;#f=Date.now();status=ei;#y=new ii;offline;#g;get clockOffset(){
 return this.status.clockOffset}run(e,...t){return e==="logout"&&this.#s.signal.aborted?this.#b():(e==="setOnline"&&(this.
 offline=!t[0]),this.#p(e,t).then(i=>(this.#y.note(e,t),i)))}#p(e,t,i=!1){return new Promise((r,n)=>{this.#s.signal.throwIfAborted(),
@@ -1712,23 +1713,23 @@ n=null)}s.selectedIndex=t}}},ys=1,nl=11,ol=3,al=8;function Tt(){}function hh(s){
 i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=lh(i);else i.nodeType===nl&&(i=i.firstElementChild);var d=r.
 getNodeKey||hh,l=r.onBeforeNodeAdded||Tt,c=r.onNodeAdded||Tt,m=r.onBeforeElUpdated||Tt,b=r.onElUpdated||Tt,v=r.onBeforeNodeDiscarded||
 Tt,_=r.onNodeDiscarded||Tt,j=r.onBeforeElChildrenUpdated||Tt,D=r.skipFromChildren||Tt,be=r.addChild||function(O,S){return O.
-appendChild(S)},J=r.childrenOnly===!0,Y=Object.create(null),de=[];function Oe(O){de.push(O)}function ve(O,S){if(O.nodeType===
+appendChild(S)},K=r.childrenOnly===!0,Q=Object.create(null),de=[];function Oe(O){de.push(O)}function ve(O,S){if(O.nodeType===
 ys)for(var $=O.firstChild;$;){var L=void 0;S&&(L=d($))?Oe(L):(_($),$.firstChild&&ve($,S)),$=$.nextSibling}}function Se(O,S,$){
 v(O)!==!1&&(S&&S.removeChild(O),_(O),ve(O,$))}function Fe(O){if(O.nodeType===ys||O.nodeType===nl)for(var S=O.firstChild;S;){
-var $=d(S);$&&(Y[$]=S),Fe(S),S=S.nextSibling}}Fe(t);function ze(O){c(O);for(var S=O.firstChild;S;){var $=S.nextSibling,L=d(
-S);if(L){var U=Y[L];U&&Mn(S,U)?(S.parentNode.replaceChild(U,S),Ne(U,S)):ze(S)}else ze(S);S=$}}function le(O,S,$){for(;S;){
-var L=S.nextSibling;($=d(S))?Oe($):Se(S,O,!0),S=L}}function Ne(O,S,$){var L=d(S);if(L&&delete Y[L],!$){var U=m(O,S);if(U===
+var $=d(S);$&&(Q[$]=S),Fe(S),S=S.nextSibling}}Fe(t);function ze(O){c(O);for(var S=O.firstChild;S;){var $=S.nextSibling,L=d(
+S);if(L){var U=Q[L];U&&Mn(S,U)?(S.parentNode.replaceChild(U,S),Ne(U,S)):ze(S)}else ze(S);S=$}}function le(O,S,$){for(;S;){
+var L=S.nextSibling;($=d(S))?Oe($):Se(S,O,!0),S=L}}function Ne(O,S,$){var L=d(S);if(L&&delete Q[L],!$){var U=m(O,S);if(U===
 !1||(U instanceof HTMLElement&&(O=U,Fe(O)),s(O,S),b(O),j(O,S)===!1))return}O.nodeName!=="TEXTAREA"?Ot(O,S):rl.TEXTAREA(O,
 S)}function Ot(O,S){var $=D(O,S),L=S.firstChild,U=O.firstChild,$t,Ke,Gt,_s,dt;e:for(;L;){for(_s=L.nextSibling,$t=d(L);!$&&
 U;){if(Gt=U.nextSibling,L.isSameNode&&L.isSameNode(U)){L=_s,U=Gt;continue e}Ke=d(U);var Ms=U.nodeType,lt=void 0;if(Ms===
-L.nodeType&&(Ms===ys?($t?$t!==Ke&&((dt=Y[$t])?Gt===dt?lt=!1:(O.insertBefore(dt,U),Ke?Oe(Ke):Se(U,O,!0),U=dt,Ke=d(U)):lt=
+L.nodeType&&(Ms===ys?($t?$t!==Ke&&((dt=Q[$t])?Gt===dt?lt=!1:(O.insertBefore(dt,U),Ke?Oe(Ke):Se(U,O,!0),U=dt,Ke=d(U)):lt=
 !1):Ke&&(lt=!1),lt=lt!==!1&&Mn(U,L),lt&&Ne(U,L)):(Ms===ol||Ms==al)&&(lt=!0,U.nodeValue!==L.nodeValue&&(U.nodeValue=L.nodeValue))),
-lt){L=_s,U=Gt;continue e}Ke?Oe(Ke):Se(U,O,!0),U=Gt}if($t&&(dt=Y[$t])&&Mn(dt,L))$||be(O,dt),Ne(dt,L);else{var Yn=l(L);Yn!==
+lt){L=_s,U=Gt;continue e}Ke?Oe(Ke):Se(U,O,!0),U=Gt}if($t&&(dt=Q[$t])&&Mn(dt,L))$||be(O,dt),Ne(dt,L);else{var Yn=l(L);Yn!==
 !1&&(Yn&&(L=Yn),L.actualize&&(L=L.actualize(O.ownerDocument||ae)),be(O,L),ze(L))}L=_s,U=Gt}le(O,U,Ke);var ha=rl[O.nodeName];
-ha&&ha(O,S)}var V=t,at=V.nodeType,Wt=i.nodeType;if(!J){if(at===ys)Wt===ys?Mn(t,i)||(_(t),V=uh(t,ch(i.nodeName,i.namespaceURI))):
+ha&&ha(O,S)}var V=t,at=V.nodeType,Wt=i.nodeType;if(!K){if(at===ys)Wt===ys?Mn(t,i)||(_(t),V=uh(t,ch(i.nodeName,i.namespaceURI))):
 V=i;else if(at===ol||at===al){if(Wt===at)return V.nodeValue!==i.nodeValue&&(V.nodeValue=i.nodeValue),V;V=i}}if(V===i)_(t);else{
-if(i.isSameNode&&i.isSameNode(V))return;if(Ne(V,i,J),de)for(var ji=0,Xl=de.length;ji<Xl;ji++){var Qn=Y[de[ji]];Qn&&Se(Qn,
-Qn.parentNode,!1)}}return!J&&V!==t&&t.parentNode&&(V.actualize&&(V=V.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
+if(i.isSameNode&&i.isSameNode(V))return;if(Ne(V,i,K),de)for(var ji=0,Xl=de.length;ji<Xl;ji++){var Qn=Q[de[ji]];Qn&&Se(Qn,
+Qn.parentNode,!1)}}return!K&&V!==t&&t.parentNode&&(V.actualize&&(V=V.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
 V,t)),V}}var fh=mh(ih),dl=fh;function g(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
 r,String(n));return i.append(...t.filter(r=>!!r)),i}var _t=s=>Object.keys(s).filter(e=>s[e]).join(" "),f=(s,e)=>s.querySelector(
 e),Mt=s=>document.importNode(f(document,"#"+s).content.firstElementChild,!0);function se(s,e){dl(s,g(s.localName,{},...e),
@@ -1738,7 +1739,7 @@ s.textContent!==e&&(s.textContent=e)}function Me(s,e){s.addEventListener("click"
 e(i.dataset)})}async function ws(s,e){let t=s.querySelectorAll("button");t.forEach(i=>i.disabled=!0);try{await e(),f(s,"\
 .error").textContent=""}catch(i){f(s,".error").textContent=i.message}t.forEach(i=>i.disabled=!1)}function On(s,e){s.onsubmit=
 t=>{t.preventDefault(),ws(s,()=>e(i=>String(new FormData(s).get(i)??"").trim()))}}function Sn(s,e){return e.dataset.colour=
-String([...s].reduce((t,i)=>(t*31+i.codePointAt(0))%1009,0)%6),e}var ks="service:chat",zo=ks+"#bot",N=s=>s===zo?"Chat bot":A(s).replace(/^user:/,"");var Li=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
+String([...s].reduce((t,i)=>(t*31+i.codePointAt(0))%1009,0)%6),e}var ks="service:chat",zo=ks+"#bot",B=s=>s===zo?"Chat bot":A(s).replace(/^user:/,"");var Li=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
 after:0};#t=new Set;#i=[];get isOpen(){return this.#i.length>0}get anchored(){return this.#e.around>0}get loading(){return this.#t.
 size>0}get hasNewer(){return!!this.windows.at(-1)?.newer}open(e){if(this.isOpen&&e===this.#e.around)return;let t=e?50/2:
 0;this.windows=this.filters.map(()=>{}),this.#s({around:e,count:50-t,after:t})}older(){this.#s({count:this.#e.count+50})}newer(){
@@ -1754,18 +1755,18 @@ count:n.size,own:n.has(t)}]));for(let{key:r,count:n,own:o}of s?.reactions??[]){l
 let n=i.oldReactions.get(r)?.has(t);if(n){let o={target:String(i.seq),on:"false"};await s.send(e,{type:"reaction",payload:r,
 attributes:o,silent:!0})}i.summary?.reactions.some(o=>o.key===r&&o.own)?await s.unreact(e,i.seq,r):n||await s.react(e,i.
 seq,r)}async function hl({device:s,openId:e},t,i){let{read:r}=await s.call({read:{timeline:e,tags:[`react/${t.seq}/${i}`],
-limit:20}});return[...new Set([...t.oldReactions.get(i)??[],...(r?.messages??[]).map(o=>N(o.sender))])].join(", ")+(r?.has_more?
+limit:20}});return[...new Set([...t.oldReactions.get(i)??[],...(r?.messages??[]).map(o=>B(o.sender))])].join(", ")+(r?.has_more?
 " and others":"")}var Pn={recalled:!0,text:"Message removed",attributes:{},tags:[]},ph={...Pn,text:"This message has disappeared"},Jo={...Pn,
-text:"Message of a blocked user"},gh=s=>!!B(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,xs=s=>s.type!=="react\
+text:"Message of a blocked user"},gh=s=>!!F(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,xs=s=>s.type!=="react\
 ion"&&s.type!=="about"&&!gh(s),Qo=({reason:s})=>s==="PARTICIPANTS_CHANGED"||s==="DIVERGED"||s==="INHERITED";function Cn(s){
-return{id:s.message_id,seq:u(s),sender:N(s.sender),text:Re(s),oldReactions:new Map,time:new Date(s.client_time??s.server_time),
+return{id:s.message_id,seq:u(s),sender:B(s.sender),text:Re(s),oldReactions:new Map,time:new Date(s.client_time??s.server_time),
 attributes:s.attributes??{},edited:s.sender!==zo&&!!(s.revision??s.attributes?.edited),tags:Z(s),root:E(s),notice:s.sender===
 ks,...s.revision?.redacted&&Pn,...s.revision?.expired&&ph}}function Ei(s,e){return{id:s.id,seq:0,sender:e,text:Re(s),oldReactions:new Map,
 time:new Date(s.clientTime||s.sinceMillis),attributes:s.attributes,pending:s,tags:Z(s),root:E(s)}}function nt(s,e){let t=Number(
 s?.timeline.attributes?.["tidemark.import.start"])||0,i=(s?.messages??[]).filter(d=>u(d)>=t),r=new Set(s?.timeline.direct?
 []:s?.blocked),n=i.filter(xs).map(d=>{let l=Cn(d);return{...l,text:s?.streamed?.[l.seq]??l.text,summary:s?.summaries?.[l.
 seq],...r.has(l.seq)&&Jo}}),o=new Map(n.map(d=>[d.seq,d])),a=(d,l)=>{let c=l.type==="reaction"&&o.get(Number(l.attributes?.
-target));c&&cl(c.oldReactions,d,l)};i.forEach(d=>a(N(d.sender),d));for(let d of s?.pending??[]){if(d.kind==="append"){xs(
+target));c&&cl(c.oldReactions,d,l)};i.forEach(d=>a(B(d.sender),d));for(let d of s?.pending??[]){if(d.kind==="append"){xs(
 d)?n.push(Ei(d,e)):d.reason?Object.assign(o.get(Number(d.attributes.target))??{},{pending:d}):a(e,d);continue}let l=d.kind===
 "recall"?Pn:{text:Re(d),tags:Z(d),edited:!0},c=o.get(d.target);Qo(d)?n.push({...Ei(d,e),...l}):c&&Object.assign(c,{pending:d},
 !d.reason&&l)}return n}var Yo=s=>new Intl.DateTimeFormat(void 0,s).format,ml=s=>s.toDateString()===new Date().toDateString(),
@@ -1784,31 +1785,31 @@ return this.replies?.pager??this.#e}get withReplies(){return this.#e.windows[0]}
 let{messages:[e]=[],older:t,loading:i=!0}=this.window??{};return this.unreadFrom>0&&(!!e&&u(e)<=this.unreadFrom||!t&&!i)}get id(){
 return this.timeline.id}get isGroup(){return!this.partner}get partner(){return this.timeline.attributes?.between?.split(
 " ").find(e=>e!==this.account.principal)}get title(){let{attributes:e,newest:t,role:i}=this.timeline,r=i&&(e??t)?this.id.
-replace(/^conv\//,""):"";return N(this.partner)||e?.title||e?.name||r}get dormant(){let{attributes:e,announced:t,pinned:i}=this.
+replace(/^conv\//,""):"";return B(this.partner)||e?.title||e?.name||r}get dormant(){let{attributes:e,announced:t,pinned:i}=this.
 timeline;return t===0&&!i&&!!(e?.["tidemark.import.version"]??e?.name)}get writable(){return!this.timeline.left&&this.timeline.
 role!=="reader"&&!this.blocked}get moderates(){return this.timeline.role==="moderator"}get mayReact(){return this.writable||
 !this.timeline.left&&!!this.permissions?.readers_react}get mayMentionAll(){return this.moderates||!this.permissions?.moderators_mention_all}get lifetime(){
 let[e,t]=[this.timeline.timerSeconds??0,re(this.timeline)/1e3];return Math.min(e,t)||e||t}get blocked(){return this.account.
 blocks.includes(this.partner??"")}get hasOlder(){return this.replies?!!this.replies.window?.older:!!this.window?.older||
 this.isGone(1)&&!!this.withReplies?.older}isGone(e){return e<this.timeline.floor||e<=(this.timeline.expired??0)}lacksText(e){
-return this.isGone(e)||this.removed.has(e)}get others(){return this.partner?[N(this.partner)]:this.members.filter(e=>e.principal!==
+return this.isGone(e)||this.removed.has(e)}get others(){return this.partner?[B(this.partner)]:this.members.filter(e=>e.principal!==
 this.account.principal).map(e=>e.name)}has(e){return this.pager.windows.some(t=>t?.messages.some(i=>u(i)===e))}open(e){let{
 unread:t}=this.timeline.mainLine??this.timeline;this.unreadFrom=t?this.timeline.read+1:0,this.unreadSeen=!1,this.#e.open(
 e)}openThread(e,t=0){e!==(this.replies?.root??0)&&(this.replies?.close(),this.replies=e?new Dn(this.account,this.id,e):void 0,
 this.replies?.pager.open(t),this.account.changed())}async readMembers(){let e=++this.#t,t={list_participants:{timeline:this.
 id,page_size:1e3}},i=await this.account.device.call(t).catch(()=>{});!i?.list_participants||e!==this.#t||(this.permissions=
 i.list_participants.conversation??{},this.members=(i.list_participants.participants??[]).map(({user:r,role:n})=>({principal:r,
-name:N(r),moderator:n==="PARTICIPANT_ROLE_MODERATOR"})),this.account.changed())}close(){this.openThread(0),this.#e.close(),
-this.quotes.close()}};var gl=1024,bl=s=>new Map(Object.entries(s).map(([e,t])=>[N(e),t])),En=class{constructor(e,t){this.device=e;this.changed=
+name:B(r),moderator:n==="PARTICIPANT_ROLE_MODERATOR"})),this.account.changed())}close(){this.openThread(0),this.#e.close(),
+this.quotes.close()}};var gl=1024,bl=s=>new Map(Object.entries(s).map(([e,t])=>[B(e),t])),En=class{constructor(e,t){this.device=e;this.changed=
 t}device;changed;online=new Map;typing=[];readers=new Map;#e=new Map;#t="";#i=[];#s=[];#r;show(e){e!==this.#t&&(this.#t=
 e,this.#i.splice(0).forEach(t=>t()),this.typing=[],this.#e.clear(),this.readers.clear(),e&&(this.#i=[this.device.typing(
-e,t=>{this.typing=t.map(N),this.changed()},console.warn),this.device.receipts(e,t=>{this.#e=bl(t),this.changed()},console.
+e,t=>{this.typing=t.map(B),this.changed()},console.warn),this.device.receipts(e,t=>{this.#e=bl(t),this.changed()},console.
 warn)]))}watch(e){let t=e.slice(0,gl).sort();if(t.join(" ")===this.#s.join(" "))return;let i=this.#r,r=t.length+this.#s.
 length<=gl;r||i?.(),this.#s=t,this.#r=this.device.presence(t,n=>{this.online=bl(n),this.changed()},console.warn),r&&i?.()}async nameReaders(e,t){
 let i=this.#t,r={timeline:i,read_at_least:String(e),page_size:50},{list_cursors:n}=await this.device.call({list_cursors:r});
-if(!n||i!==this.#t)return;let o=new Set((n.cursors??[]).map(a=>N(a.reader)));o.delete(t),this.readers.set(e,[...o].join(
+if(!n||i!==this.#t)return;let o=new Set((n.cursors??[]).map(a=>B(a.reader)));o.delete(t),this.readers.set(e,[...o].join(
 ", ")+(n.next_page_token?" and others":"")),this.changed()}get marked(){return[...this.#e.keys()]}reached(e,t,i){return e.
-filter(r=>(this.#e.get(r)?.[t]??0)>=i)}};var qn=class{constructor(e,t,i,r){this.principal=e;this.device=t;this.backend=i;this.changed=r;this.user=N(e),this.live=
+filter(r=>(this.#e.get(r)?.[t]??0)>=i)}};var qn=class{constructor(e,t,i,r){this.principal=e;this.device=t;this.backend=i;this.changed=r;this.user=B(e),this.live=
 new En(t,r),t.status(n=>{let o=n.phase==="online"&&this.status?.phase!=="online";this.status=n,(o||this.current?.members.
 length===0)&&this.current?.readMembers(),r()}),t.outbox(n=>{this.outbox=n,r()}),t.blocks(n=>{this.blocks=n,r()}),t.timelines(
 n=>this.#d(n.filter(o=>o.id.startsWith("conv/")))),t.totals(({badge:n,mutedMentions:o=0})=>{this.badge=n+o,r()})}principal;device;backend;changed;user;live;status;outbox=[];blocks=[];badge=0;openId="";questions=new Set;#e=0;#t=new Map;#i=[];#s;#r;#n=new Set;get conversations(){
@@ -1834,7 +1835,7 @@ let{backend:t,conversations:i,blocks:r}=s,{form:n,run:o}=ot("create",async c=>{l
 bers")),open:!!c("open"),hide_history:!!c("hide")},b=i.find(_=>_.timeline.attributes?.["tidemark.import.source"]&&!_.isGroup&&
 _.writable&&_.title===m.members.join(" ")),v=!m.title&&!m.open&&!m.hide_history;e(v&&b?b.id:await t.create(m))});Me(n,({
 join:c})=>c&&o(()=>t.join(c).then(e))),Me(n,({block:c})=>c&&o(()=>s.toggleBlock(c))),f(n,".blocks").hidden=r.length===0,
-se(f(n,".blocks ul"),r.map(c=>g("li",{},g("span",{},N(c)),xl(s,c))));let a=new Set(i.filter(c=>!c.timeline.left).map(c=>c.
+se(f(n,".blocks ul"),r.map(c=>g("li",{},g("span",{},B(c)),xl(s,c))));let a=new Set(i.filter(c=>!c.timeline.left).map(c=>c.
 id)),l=(await t.openGroups().catch(()=>[])).filter(({id:c})=>!a.has(c)).map(({id:c,title:m})=>g("li",{},g("span",{},m),g(
 "button",{type:"button",class:"plain","data-join":c,"aria-label":"Join "+m},"Join")));se(f(n,".people"),l),f(n,".directo\
 ry").hidden=l.length===0}async function kl(s){let{account:e,id:t}=s,{form:i,run:r}=ot("members",o=>e.backend.add(t,yl(o(
@@ -1843,7 +1844,7 @@ r(()=>e.toggleBlock(o)));let n=()=>se(f(i,".people"),s.members.map(o=>yh(s,o)));
 account:s,moderates:e},{principal:t,name:i,moderator:r}){let n=i===s.user,o=n||!!s.live.online.get(i),a=[n&&"you",r&&"mo\
 derator",o&&!n&&"online"].filter(Boolean).join(", "),d={type:"button",class:"plain danger","data-remove":i,"aria-label":"\
 Remove "+i};return g("li",{class:_t({online:o}),"data-key":i},g("span",{},i,a&&g("small",{}," "+a)),!n&&xl(s,t),e&&!n&&g(
-"button",d,"Remove"))}function xl({blocks:s},e){let t=s.includes(e)?"Unblock":"Block",i=`${t} ${N(e)}`;return g("button",
+"button",d,"Remove"))}function xl({blocks:s},e){let t=s.includes(e)?"Unblock":"Block",i=`${t} ${B(e)}`;return g("button",
 {type:"button",class:"plain","data-block":e,"aria-label":i},t)}var _l="chat.devices",Tl=["laptop","phone","tablet"],Ml=()=>{},je=()=>JSON.parse(localStorage.getItem(_l)??"[]");function Ol(s){
 addEventListener("storage",Ml=s),s()}function ea(s){localStorage.setItem(_l,JSON.stringify(s)),Ml()}var Sl=()=>`${Tl[je().
 length%Tl.length]}-${crypto.randomUUID().slice(0,8)}`;function qi(s){let e=je(),t=e.findIndex(i=>i.device===s.device);ea(
@@ -1869,7 +1870,7 @@ i)||e(r)||e(o).split("/").at(-1)||"unnamed",d=[n,o].map(e).find(l=>/^https?:/.te
  ${a}`})}catch{return[]}}var Fn=s=>s.text||(sa(s)[0]??"");var xh=200,Nn=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
 stringify([e,[...t].sort()]);if(i===this.#e)return;this.#i?.abort(),[this.#e,this.#t,this.#i]=[i,void 0,new AbortController];
 let{signal:r}=this.#i;e&&setTimeout(async()=>{let n=await this.#r(e,t,r).catch(()=>{});!n||r.aborted||(this.#t=n,this.account.
-changed())},xh)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),sender:N(t.sender),time:new Date(
+changed())},xh)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),sender:B(t.sender),time:new Date(
 t.server_time),excerpt:(t.snippet??[]).map(({text:i,match:r})=>r?g("mark",{},i):i)}))}async#r(e,t,i){let{principal:r,user:n}=this.
 account,o=r===n?t.map(d=>({timeline:d})):[{prefix:"conv/"}],a=[];for(let d of o){i.throwIfAborted();let{hits:l=[]}=await this.#n(
 {query:e,...d,type:"text",page_size:50},i);a.push(...l)}return a}async#n(e,t){let{device:i,backend:r}=this.account;try{return await i.
@@ -1898,7 +1899,7 @@ i&&g("span",{class:"unseen"},"online"),t&&g("time",{},fl(t.time))]}async#d(e,t){
 "\\$&"),"iu"),r=await Promise.all(e.map(async a=>{let d=(await this.account.device.messages(a.id)).filter(m=>m.type==="t\
 ext"||m.revision?.redacted).map(Cn),l=d.filter(m=>!m.recalled&&i.test(m.text)),c=new Set([...l,...d.filter(m=>m.recalled)].
 map(m=>m.seq));return[...l.map(m=>({c:a,...m,excerpt:_h(m.text,i)})),...this.#t.hits(a.id).filter(m=>!c.has(m.seq)).map(
-m=>({c:a,...m}))]})),n=new Set(this.account.blocks.map(a=>N(a)));return r.flat().filter(({c:a,seq:d,sender:l})=>!a.isGone(
+m=>({c:a,...m}))]})),n=new Set(this.account.blocks.map(a=>B(a)));return r.flat().filter(({c:a,seq:d,sender:l})=>!a.isGone(
 d)&&!(a.isGroup&&n.has(l))).sort((a,d)=>+d.time-+a.time).map(a=>g("li",{"data-key":`${a.c.id} ${a.seq}`},g("button",{class:"\
 row found","data-conversation":a.c.id,"data-seq":a.seq},...this.#a(a.c,a),g("span",{class:"preview"},`${a.sender}: `,...a.
 excerpt))))}};function Th({id:s,timeline:e}){return(e.unreadThreads??[]).slice(0,3).map(({root:t,unread:i,unreadMentions:r})=>g(
@@ -1911,7 +1912,7 @@ return[s,t].find(i=>e.includes(i))??e.find(i=>i.toLowerCase()===t.toLowerCase())
 principal.slice(0,-t.user.length),r=["all",...e.map(n=>n.name)];return[...s.matchAll(oa)].flatMap(([,n=""])=>{let o=Il(n,
 r)??(e.length===0&&ql(n));return o?o==="all"?ht:Ni(e.find(a=>a.name===o)?.principal??i+o):[]})}function jl(s){let e=[...s.
 matchAll(oa)].at(-1);return e&&e.index+e[0].length===s.length?e[1]:void 0}var Ul=({tags:s},e)=>s.includes(ht)||s.includes(
-Ni(e));function Fl(s,{tags:e}){if(typeof s!="string"||e.length===0)return[s];let t=e.filter(i=>i.startsWith("@")).map(i=>N(
+Ni(e));function Fl(s,{tags:e}){if(typeof s!="string"||e.length===0)return[s];let t=e.filter(i=>i.startsWith("@")).map(i=>B(
 i.slice(1)));return s.split(oa).flatMap((i,r)=>{if(r%2===0)return[i];let n=Il(i,t)?.length;return n?[g("span",{class:"me\
 ntion"},"@"+i.slice(0,n)),i.slice(n)]:["@"+i]})}var Mh=6,Hn=class{constructor(e,t,i){this.list=e;this.input=t;this.account=i;e.id="offers-"+crypto.randomUUID(),t.setAttribute(
 "aria-controls",e.id),t.addEventListener("input",()=>{this.#t=0,this.#i=!1});for(let r of["input","keyup","click","blur"])
@@ -1954,21 +1955,21 @@ pener noreferrer"},i),e.slice(i.length)]})}function Ph(s){let e=s.split(")").len
 sender:r})=>t>=s.unreadFrom&&!i&&r!==s.account.user)}function Ch({window:s,withReplies:e,account:t},i){let r=nt(s&&e,t.user).
 filter(l=>l.root),n=new Set(i.map(l=>l.seq)),o=new Set(i.filter(l=>!l.notice).map(l=>l.seq)),a=new Map(r.filter(l=>l.seq).
 map(l=>[l.root,l])),d=l=>a.get(l.root)===l&&!o.has(l.root);return r.filter(l=>!l.seq||(l.pending?.reason||d(l))&&!n.has(
-l.seq))}function Nl({id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&B(t);return i?{...Ei(t,
+l.seq))}function Nl({id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&F(t);return i?{...Ei(t,
 e.user),text:`${i.removed?"Take back":"React"} ${i.key}`}:[]})}var Ah={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
 ice",rejected:"Not sent"},Dh={PARTICIPANTS_CHANGED:"The server was restored, and the members may have changed. Send this\
  to those who are here now?",INHERITED:"This device was restored from a backup, in which this was not yet sent. Send it \
 now?"};function Hl(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.window?.tagged?.count??
 0,e.filter(c=>c.root).length),o=[...e,...nt(r?s.window:s.withReplies,s.account.user),...s.quotes.lines],a=Ts(s,e),d=e.flatMap(
 (c,m)=>{let[b,v]=[e[m-1],e[m+1]],_=Zo(c.time),j=!b||Zo(b.time)!==_,D=j&&g("li",{class:"day"},_);if(c.notice)return[D,g("\
-li",{class:"notice","data-key":c.id},c.text)];let be=j||b.seq===r||Un(b)!==Un(c),{pending:J,recalled:Y}=c,de=i(c),Oe=!v||
-!i(v)||!v.seq,ve=J?.state==="queued"||J?.state==="unknown",Se=!de&&Ul(c,s.account.principal),Fe=_t({message:!0,own:de,mentioned:Se,
-first:be,recalled:Y,waiting:ve,failed:J?.reason}),ze=g("strong",{class:_t({sender:!0,unseen:de||!be||!s.isGroup})},Un(c)),
+li",{class:"notice","data-key":c.id},c.text)];let be=j||b.seq===r||Un(b)!==Un(c),{pending:K,recalled:Q}=c,de=i(c),Oe=!v||
+!i(v)||!v.seq,ve=K?.state==="queued"||K?.state==="unknown",Se=!de&&Ul(c,s.account.principal),Fe=_t({message:!0,own:de,mentioned:Se,
+first:be,recalled:Q,waiting:ve,failed:K?.reason}),ze=g("strong",{class:_t({sender:!0,unseen:de||!be||!s.isGroup})},Un(c)),
 {reply_to:le,topic:Ne,forwarded_from:Ot}=c.attributes,V=le?Ll(c,o):void 0,at=!!le&&!(r&&V?.seq===r);return[D,c===a&&g("l\
 i",{class:"unread-from"},"New messages"),g("li",{class:Fe,"data-key":c.id,"data-seq":c.seq,tabindex:-1},g("div",{class:"\
 bubble"},Sn(c.sender,ze),Ne?la(`Topic: ${Ne}`):at&&Eh(V,c.id===t),!!Ot&&la(`Forwarded from ${Ot}`),...sa(c).map(la),g("s\
-pan",{class:"text"},...da(c.text).flatMap(Wt=>Fl(Wt,c))),g("time",{},c.edited&&!Y&&"edited \xB7 ",Xo(c.time)),c.seq>0&&!Y&&
-s.mayReact&&qh(s,c,c.id===t)),!Y&&Ih(s,c,c.id===t),!r&&Lh(s,c,c.id===t),J?jh(J):de&&Oe&&!c.root&&!r&&!s.timeline.left&&Uh(
+pan",{class:"text"},...da(c.text).flatMap(Wt=>Fl(Wt,c))),g("time",{},c.edited&&!Q&&"edited \xB7 ",Xo(c.time)),c.seq>0&&!Q&&
+s.mayReact&&qh(s,c,c.id===t)),!Q&&Ih(s,c,c.id===t),!r&&Lh(s,c,c.id===t),K?jh(K):de&&Oe&&!c.root&&!r&&!s.timeline.left&&Uh(
 s,c.seq)),c.seq===r&&g("li",{class:"divider"},Wl(n))]});return[!!r&&s.isGone(r)&&g("li",{class:"divider"},"The first mes\
 sage is not available"),...d]}var Wl=s=>s===1?"1 reply":`${s||"No"} replies`;function Lh(s,{id:e,root:t,summary:i},r){let n=i?.
 replies?.count??0,o=s.timeline.collapsedThreads&&!i?.following?0:i?.replies?.unread??0,a={class:"replies","data-do":"Thr\
@@ -2090,7 +2091,7 @@ getItem(i)??""),this.#o(new In(i,o)),this.followSwitch()}async#o(e){if(this.#t=e
 let[t,i]=[this.#r(".notify"),this.#r(".trouble")],r=n=>H(i,n.message);t.hidden=!1,t.onclick=()=>{H(i,""),(e.on?e.turnOff():
 e.turnOn()).catch(r)},await e.renew().catch(r)}#a(e){let t=this.#e?.account;if(t?.take(e),e.kind==="history_changed"&&H(
 this.#r(".trouble"),"The cluster was restored or replaced. This device now follows its history."),e.kind!=="arrived"||e.
-timeline!==t?.openId||e.new.type!=="text"||t.blocks.includes(A(e.new.sender)))return;let[i,r]=[this.#r(".announcer"),N(e.
+timeline!==t?.openId||e.new.type!=="text"||t.blocks.includes(A(e.new.sender)))return;let[i,r]=[this.#r(".announcer"),B(e.
 new.sender)],n={"data-in":e.timeline,"data-at":e.new.seq_id};r!==t.user&&i.append(g("span",n,`${r}: ${Re(e.new)} `)),i.childElementCount>
 10&&i.firstElementChild.remove()}#d(){if(!this.#e||!this.element.isConnected)return;let{account:e,sidebar:t,thread:i}=this.#e,
 {status:r,outbox:n,current:o}=e,a=r?.phase??"connecting";this.element.dataset.phase=a;let d=a!=="online"&&n.length?` \xB7 ${n.

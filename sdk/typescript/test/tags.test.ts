@@ -80,3 +80,24 @@ test("a device with a wrong clock shows a message until it expires, and not afte
     hoursAhead += 2;
   }
 });
+
+test("a like costs an open window no more after many stored ones", async (t) => {
+  const { user, timeline, open, shows } = await conversation(t);
+  const store = new Memory();
+  const scans = t.mock.method(store, "scan");
+  const phone = await open(user, "phone", webSocket(cluster.gateway, WebSocket), store);
+  const like = async (from: number, to: number) => {
+    const attributes = { "tidemark.silent": "", "tidemark.tags": "react/1/like" };
+    const items = [];
+    for (let n = from; n <= to; n++) items.push({ timeline, message_id: "like" + n, sender: "fan" + n, attributes });
+    await cluster.call("AppendBatch", { items: items.map((item) => ({ ...item, fan_out: { recipients: true } })) });
+    await shows(phone, { count: 9 }, `[1 like=${to}]`);
+  };
+  await shows(phone, { count: 9 }, "[1]");
+  t.after(phone.view(timeline, { count: 9 }, () => {}));
+  await like(1, 300);
+  scans.mock.resetCalls();
+  await like(301, 301);
+  const records = await Promise.all(scans.mock.calls.map((call) => call.result));
+  assert.ok(records.flat().length < 100, `${records.flat().length} records were read`);
+});

@@ -47,6 +47,8 @@ export interface Finding {
   uncounted: number;
   /** The entries that it has passed over because of an expiry, by the committed summaries. */
   void: Intervals;
+  /** The reactions among the passed entries. */
+  reactions: Intervals;
 }
 
 /** Index keeps the selections and the summaries of the stored messages up to date. */
@@ -210,7 +212,7 @@ export class Index {
   async #scan(t: Tracked, f: Filter, bounds: Interval, lacks: number, patience: number, step: 1 | -1) {
     const forward = step > 0;
     const start = forward ? bounds.first : bounds.last;
-    const found: Finding = { messages: [], next: start, lacks, passed: 0, uncounted: 0, void: [] };
+    const found: Finding = { messages: [], next: start, lacks, passed: 0, uncounted: 0, void: [], reactions: [] };
     const { gaps } = selection(t, f);
     const reactions = selection(t, {}).gaps;
     const read = new Map<number, Message>();
@@ -246,6 +248,7 @@ export class Index {
       const counted = matched && (isAloud(m) || f.tag);
       if ((!matched && found.passed >= patience) || (found.lacks === 0 && (shown || counted))) break;
       if (shown) found.messages.push(m);
+      if (!matched && reactionOf(m)) found.reactions = union(found.reactions, only(next));
       found.next += step;
       if (counted) {
         found.lacks--;

@@ -231,6 +231,7 @@ export class Ledger {
     this.#written.get(t.id)!.set(seq, kept);
     this.#offerPreview(t, kept);
     if (kept === m) this.#noteCopy(m);
+    if (find(t.views.void, seq)) t.views.void = without(t.views.void, only(seq)); // a redacted reaction is no reaction
     t.intervals = union(t.intervals, span(seq, seq));
   }
 

@@ -43,7 +43,7 @@ export interface Viewing {
   /** How far the counts of an open conversation have come, and the last reaction crossed in reliance on them. */
   toldTo: number;
   owedTo: number;
-  /** The stored entries that views have passed over because of an expiry. They need not be read again. */
+  /** The stored entries that views have passed over as reactions, or as expired. They need not be read again. */
   void: Intervals;
   /**
    * The marks that the cluster has answered. It stores none that passes no message, so an app that marks after each

@@ -21,14 +21,14 @@ const maxPassed = 256;
 const maxEarlier = 16;
 
 /** Side is what the store has of a window in one direction. */
-interface Side extends Pick<Finding, "messages" | "void"> {
+interface Side extends Pick<Finding, "messages" | "void" | "reactions"> {
   /** What to load next, or nothing. */
   pages: PageWish[];
   /** The window's older or newer. */
   more: boolean;
 }
 
-const noSide: Side = { messages: [], void: [], pages: [], more: false };
+const noSide: Side = { messages: [], void: [], reactions: [], pages: [], more: false };
 
 /** Views makes windows of what is stored, and finds what they lack. */
 export class Views {
@@ -82,6 +82,8 @@ export class Views {
       ...(around > 0 && { newer: newer.more }),
       ...(blocked.length > 0 && { blocked }),
     };
+    // Without tags, pageSize needs their number.
+    if (this.link.hasTags()) t.views.void = [...older.reactions, ...newer.reactions].reduce(union, t.views.void);
     const unsure = takeVoid(t, newer.void.reduce(union, older.void));
     if (unsure > 0 && pages.length === 0 && this.#canSelect(t) && this.link.hasTerms()) {
       pages.push({ ...v, ...span(Math.max(floor, unsure - maxPassed), unsure) });
