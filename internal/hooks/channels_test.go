@@ -1,6 +1,7 @@
 package hooks
 
 import (
+	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -202,5 +203,27 @@ func TestPostThatWasEditedBeforeTheServerReadsIt(t *testing.T) {
 		w.expect("undelivered bob conv/news from 1 1 new [@dee] 1/1",
 			"undelivered dee conv/news from 1 1 new [@dee] 1/1 mention @1/1/0",
 			"undelivered eve conv/news from 1 1 new [@dee] 1/1")
+	})
+}
+
+func TestWithdrawalDoesNotWaitForAPassAtASlowEndpoint(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		const members = 600
+		w := newChannel(t, hook.ChannelsMembers, someUsers(members)...)
+		w.options.Batch = 50
+		w.serve()
+		w.chat("conv/1", "secret")
+		w.expect("undelivered bob conv/1 from 1 1 secret 1/1")
+		w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []Event) int {
+			time.Sleep(time.Duration(len(events)) * 10 * time.Millisecond)
+			return http.StatusNoContent
+		})
+		w.post("news")
+		w.awaitEvents(1)
+		must(w.Redact(w.ctx, "conv/1", 1))
+		w.awaitEvents(members + 1)
+		if at := slices.IndexFunc(w.backend.events(), func(e Event) bool { return e.User == "bob" }); at > members/2 {
+			t.Errorf("the withdrawal came after %d events", at)
+		}
 	})
 }

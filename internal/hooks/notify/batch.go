@@ -71,6 +71,10 @@ func (u *worker) nextBatch() *batch {
 	u.queue.fill(b, groupLane)
 	b.addSuspects(u.suspects.urgent)
 	u.queue.fill(b, largeLane)
+	// Either kind of work can fill every batch for as long as it keeps coming, so they take turns.
+	if u.bulkFirst = !u.bulkFirst; u.bulkFirst {
+		b.addSuspects(u.suspects.bulk)
+	}
 	u.broadcasts.fill(b)
 	b.addSuspects(u.suspects.bulk)
 	b.topics = u.topics[:min(len(u.topics), topicsAtOnce)]

@@ -52,6 +52,8 @@ type worker struct {
 	clusterTime, askedAt time.Time
 	// sentAll says that the last batch was full, and that the endpoint has taken all its events in time.
 	sentAll bool
+	// bulkFirst says that the last batch had the bulk suspects before the members of channels.
+	bulkFirst bool
 }
 
 // follow is a round of the stream. It returns only after a failure.
