@@ -158,3 +158,20 @@ func TestFourWorkersNotifyThreeTimesAsFast(t *testing.T) {
 		}
 	})
 }
+
+// Each start has its own offer, and a server that is killed within a lease removes none.
+func TestOffersOfDeadServersDoNotLockOutALiveOne(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newQuickChat(t)
+		w.options.Workers = 1
+		for i := 0; ; i++ {
+			offer := map[string]string{fmt.Sprintf("%016x", i): "1 1 0 settings"}
+			if _, err := w.UpdateTimeline(w.ctx, "hooks/test/servers", offer); err != nil {
+				break
+			}
+		}
+		w.serve()
+		w.chat("conv/1", "hello")
+		w.awaitTold("hello", 1)
+	})
+}

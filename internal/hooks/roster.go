@@ -2,6 +2,7 @@ package hooks
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -62,6 +63,10 @@ func (r *roster) renew(ctx context.Context, assists tidemark.SeqID) error {
 	r.beats++
 	own := fmt.Sprintf(offerFormat, r.beats, r.link.Options.Workers, uint64(assists), r.settings)
 	head, err := r.link.Cluster.UpdateTimeline(ctx, r.timeline(), map[string]string{r.id: own}, silent...)
+	if errors.Is(err, tidemark.ErrInvalid) {
+		// The timeline is full of offers. This server must learn them to remove those that are silent.
+		head, _ = r.link.Cluster.Timeline(ctx, r.timeline()) // err already reports a failure
+	}
 	before := r.others
 	r.others = map[string]offer{} // after a failure, the silence was this server's own
 	for id, text := range head.Attributes {
