@@ -91,11 +91,11 @@ func (t channeling) ofReaders(
 
 // outgrow makes a channel of a group that a join takes above its size. It returns a businessError for a change that
 // turns a channel of that size back.
-func (p *participantPlan) outgrow() error {
+func (p *participantPlan) outgrow(change *tidemark.ParticipantChange) error {
 	c := &p.after
 	switch {
 	case c.WithoutFanOut || c.ChannelAbove == 0 || c.Count <= c.ChannelAbove:
-	case p.hasJoins():
+	case p.mayOutgrow(change):
 		c.WithoutFanOut = true
 	case p.before.WithoutFanOut:
 		return businessError{tidemark.Invalid("fan_out", "would reach %d participants; channel_above is %d",
@@ -104,6 +104,8 @@ func (p *participantPlan) outgrow() error {
 	return nil
 }
 
-func (p *participantPlan) hasJoins() bool {
-	return slices.ContainsFunc(p.edits, func(e participantEdit) bool { return e.before.Role == 0 })
+// mayOutgrow reports whether a change has a join. In a channel it may also be the retry of one, which adds nobody.
+func (p *participantPlan) mayOutgrow(change *tidemark.ParticipantChange) bool {
+	return p.before.WithoutFanOut && len(change.Add) > 0 ||
+		slices.ContainsFunc(p.edits, func(e participantEdit) bool { return e.before.Role == 0 })
 }

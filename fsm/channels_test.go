@@ -203,6 +203,18 @@ func TestAGroupBecomesAChannelAndAGroupAgain(t *testing.T) {
 	}
 }
 
+func TestTheJoinThatMakesAChannelCanBeRepeated(t *testing.T) {
+	t.Parallel()
+	b := newTeamBench(t)
+	b.do(teamChange(tidemark.ParticipantChange{ChannelAbove: new(uint64(3))}))
+	join := teamChange(tidemark.ParticipantChange{Add: []tidemark.Join{{User: "dan"}}, FanOut: new(true)})
+	first := b.do(join).(SetParticipantsResult)
+	if again := b.do(join).(SetParticipantsResult); again.Err != nil || again.Conversation != first.Conversation ||
+		!first.Conversation.WithoutFanOut {
+		t.Errorf("got %+v, and then %+v", first, again)
+	}
+}
+
 func TestOnlyTheJoinThatMakesAChannelIsHeavy(t *testing.T) {
 	t.Parallel()
 	b := newTeamBench(t)

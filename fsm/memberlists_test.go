@@ -99,6 +99,10 @@ func TestAFullSetMakesAChannel(t *testing.T) {
 	if got := b.do(joinOf(team, "dan")).(SetParticipantsResult); got.Err != nil || !got.Conversation.WithoutFanOut {
 		t.Errorf("got %+v", got)
 	}
+	retry := teamChange(tidemark.ParticipantChange{Add: []tidemark.Join{{User: "dan"}}, FanOut: new(true)})
+	if got := b.do(retry).(SetParticipantsResult); got.Err != nil || !got.Conversation.WithoutFanOut {
+		t.Errorf("got %+v for a retry", got)
+	}
 }
 
 func TestManyMarksCostTheSameAmongAnyDialogs(t *testing.T) {

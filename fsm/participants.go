@@ -143,7 +143,7 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 	if err := (blocking{t}).judgeJoins(c, &p); err != nil {
 		return p, err
 	}
-	if err := p.outgrow(); err != nil {
+	if err := p.outgrow(change); err != nil {
 		return p, err
 	}
 	switch {
@@ -260,7 +260,7 @@ func (t *transition) planRecipients(c *SetParticipants, p *participantPlan) (err
 	switch {
 	case err != nil || p.recipients.Count <= rule3Recipients:
 		return err
-	case p.after.ChannelAbove != 0 && !p.after.WithoutFanOut && p.hasJoins(): // other inboxes have filled the set
+	case p.after.ChannelAbove != 0 && !p.after.WithoutFanOut && p.mayOutgrow(&c.Change): // other inboxes fill the set
 		p.after.WithoutFanOut = true
 		return t.planRecipients(c, p)
 	}
