@@ -1,6 +1,7 @@
 package tidemark.client;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -61,17 +62,33 @@ public final class TextStream implements AutoCloseable {
     text = longer;
   }
 
-  /** Stores the text, if there is any. It fails if the message was edited or recalled meanwhile. */
+  /**
+   * Stores the text, if there is any, even after an interrupt or the end of the thread's gRPC context. It fails if the
+   * message was edited or recalled meanwhile.
+   */
   @Override
   public synchronized void close() {
     boolean due = !showing.isShutdown() && !text.isEmpty();
     showing.shutdown();
-    if (due) {
-      var content = RevisedContent.newBuilder().setType(placeholder.getType())
-          .putAllAttributes(placeholder.getAttributesMap()).setPayload(ByteString.copyFromUtf8(text));
-      client.revise(ReviseRequest.newBuilder().setTimeline(placeholder.getTimeline()).setSeqId(placed.seqId())
-          .setSender(placeholder.getSender()).setExpectedRevision(0).setContent(content).build());
+    if (!due) {
+      return;
     }
+    // A cancellation is the usual way to stop a model, and must not take back what users have read.
+    boolean interrupted = Thread.interrupted();
+    try {
+      Context.current().fork().run(this::store);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private void store() {
+    var content = RevisedContent.newBuilder().setType(placeholder.getType())
+        .putAllAttributes(placeholder.getAttributesMap()).setPayload(ByteString.copyFromUtf8(text));
+    client.revise(ReviseRequest.newBuilder().setTimeline(placeholder.getTimeline()).setSeqId(placed.seqId())
+        .setSender(placeholder.getSender()).setExpectedRevision(0).setContent(content).build());
   }
 
   private void signal() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static tidemark.client.FakeCluster.assertFails;
 import static tidemark.client.FakeCluster.async;
 
+import io.grpc.Context;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tidemark.api.AppendOutcome;
@@ -33,14 +34,18 @@ class TextStreamTest {
     throw new AssertionError("no signal has " + payload);
   }
 
-  @Test
-  void repeatsTheTextAndStoresItOnce() throws InterruptedException {
+  private TextStream open() throws InterruptedException {
     TidemarkClient client = cluster.client();
     var opening = async(() -> TextStream.open(client, AppendRequest.newBuilder().setTimeline("c").build()));
     Call appends = cluster.accept();
     appends.next(AppendStreamRequest.class);
     appends.send(AppendStreamResponse.newBuilder().setTag(1).addOutcomes(AppendOutcome.newBuilder().setSeqId(7)));
-    TextStream stream = opening.join();
+    return opening.join();
+  }
+
+  @Test
+  void repeatsTheTextAndStoresItOnce() throws InterruptedException {
+    TextStream stream = open();
     stream.write("hi 👍".substring(0, 4));
     hear("7 0 hi ").reply(SignalResponse.newBuilder());
     stream.write("hi 👍".substring(4));
@@ -58,5 +63,23 @@ class TextStreamTest {
     call.reply(ReviseResponse.newBuilder());
     closing.join();
     assertFails(Reason.INVALID_ARGUMENT, () -> stream.write("late"));
+  }
+
+  @Test
+  void storesTheTextAfterACancellation() throws InterruptedException {
+    TextStream stream = open();
+    stream.write("so far");
+    hear("7 0 so far");
+    var staysInterrupted = async(() -> {
+      var cancelled = Context.current().withCancellation();
+      cancelled.cancel(null);
+      Thread.currentThread().interrupt();
+      cancelled.run(stream::close);
+      return Thread.interrupted();
+    });
+    Call call = cluster.accept();
+    assertEquals("so far", call.next(ReviseRequest.class).getContent().getPayload().toStringUtf8());
+    call.reply(ReviseResponse.newBuilder());
+    assertTrue(staysInterrupted.join());
   }
 }
