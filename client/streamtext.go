@@ -6,6 +6,7 @@ import (
 	"io"
 	"sync"
 	"time"
+	"unicode/utf8"
 
 	"tidemark"
 	"tidemark/internal/api/textstream"
@@ -34,15 +35,29 @@ func (c *Client) StreamText(
 	}
 	s := &textStream{sessions: c.Sessions(), draft: draft, seq: placed.SeqID}
 	failure := s.showWhile(ctx, write)
-	if len(s.written()) == 0 {
+	text := s.written()
+	if failure != nil {
+		text = withoutPartialRune(text)
+	}
+	if len(text) == 0 {
 		return placed, failure
 	}
 	// The end of ctx is the usual way to stop a model, and must not take back what users have read.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), streamStoreTime)
 	defer cancel()
-	content := Content{Type: draft.Type, Payload: s.written(), Attributes: draft.Attributes}
+	content := Content{Type: draft.Type, Payload: text, Attributes: draft.Attributes}
 	_, err = c.Revise(ctx, draft.Timeline, placed.SeqID, content, RevisedBy(draft.Sender), ExpectRevision(0))
 	return placed, errors.Join(failure, err)
+}
+
+// withoutPartialRune drops the character within which a text was cut off.
+func withoutPartialRune(text []byte) []byte {
+	for at := max(0, len(text)-utf8.UTFMax+1); at < len(text); at++ {
+		if !utf8.FullRune(text[at:]) {
+			return text[:at]
+		}
+	}
+	return text
 }
 
 // textStream signals a growing text. Its writer never waits for the cluster.
