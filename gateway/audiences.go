@@ -225,6 +225,18 @@ func (sub *subscription) offerCounts(f *frame, index uint64) bool {
 	return true
 }
 
+// repeatCounts sends the counts again to the screens that are no longer watched. A device ignores them during a watch.
+// The caller holds mu.
+func (s *session) repeatCounts(watchedBefore, watched []string) {
+	for _, sub := range s.subscriptions {
+		c, id := sub.screen, string(sub.timeline)
+		if c != nil && c.counts != nil && slices.Contains(watchedBefore, id) && !slices.Contains(watched, id) {
+			c.counts = &pb.ReceiptCounts{}
+			s.gateway.audiences.doubt(id)
+		}
+	}
+}
+
 // countsFrom returns the frame for a participant who sees the messages from first on.
 func countsFrom(shared *frame, first uint64) *frame {
 	all := shared.content.GetReceiptCounts()

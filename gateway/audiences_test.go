@@ -93,6 +93,20 @@ func TestCountsReachASlowScreenLaterAndKeepReadMarksPrivate(t *testing.T) {
 	})
 }
 
+func TestCountsComeAgainAfterAWatch(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := countedAboveThree(t, 4)
+		w.readBy(1, "bob")
+		ann := w.settled("ann", openQuietly, 1)
+		ann.send(`"watch": {"receipts": ["conv/1"]}`)
+		ann.story()
+		ann.send(`"watch": {}`)
+		ann.story()
+		w.readBy(0)
+		ann.wants("receipt_counts 1 by 1")
+	})
+}
+
 func TestNodesWithoutCountsStillGiveReceipts(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := quietGroup(t, 33)

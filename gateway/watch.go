@@ -56,11 +56,13 @@ func (s *session) watch(wish *pb.Watch) error {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	before := s.watches
 	if err := g.replaceWatches(s, allowed, wish.GetMergeReceipts()); err != nil {
 		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.repeatCounts(before, allowed)
 	if s.wish.Store(wish); s.missedChange(changes) {
 		s.doubts.watches = true
 		s.startChecker()
