@@ -47,3 +47,13 @@ test("a watched conversation is listed, whether the watch or the open comes firs
   await open("1");
   assert.deepEqual([calls.length, readBy()], [2, undefined]);
 });
+
+test("a channel that comes on the screen from the background is not watched", async () => {
+  const wishes: unknown[] = [];
+  const live = new Live("ann", { watch: (wish) => wishes.push(wish), shownChanged() {}, call: async () => ({}) });
+  live.connected(true);
+  live.sent({ id: "1", subscribe: { timelines: [{ timeline, background: true }] } });
+  live.observe({ of: "receipts", timeline }, () => {});
+  await settle();
+  assert.deepEqual(wishes, []);
+});

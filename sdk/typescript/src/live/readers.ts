@@ -55,9 +55,9 @@ export class Readers {
   sent({ id, open, subscribe, unsubscribe }: DeviceFrame): boolean {
     for (const timeline of open?.close ?? []) this.#close(timeline);
     if (unsubscribe) this.#close(unsubscribe);
-    for (const { timeline = "" } of subscribe?.timelines ?? []) {
+    for (const { timeline = "", background } of subscribe?.timelines ?? []) {
       this.#close(timeline);
-      this.#subscribed.add(timeline);
+      if (!background) this.#subscribed.add(timeline); // the screen replaces one in the background
     }
     if (open) {
       const timeline = open.follow!.timeline!;
