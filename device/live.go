@@ -184,6 +184,7 @@ func (l *live) disconnect() {
 	clear(l.online)
 	for _, room := range l.rooms {
 		clear(room.typing)
+		room.oldCounts = room.counts != nil
 	}
 	l.doubtMarks()
 }

@@ -181,3 +181,29 @@ func TestALargeGroupHasCountsInPlaceOfMarks(t *testing.T) {
 		}
 	})
 }
+
+func TestCountsEndWithAnOpenThatHasNone(t *testing.T) {
+	withCouple(t, unchanged, func(t *testing.T, c couple) {
+		const hall = "conv/hall"
+		join, leave := tidemark.ParticipantChange{Add: []tidemark.Join{{User: "alice"}}}, tidemark.ParticipantChange{}
+		for _, user := range numbers(1, 40) {
+			join.Add = append(join.Add, tidemark.Join{User: tidemark.Principal(user)})
+			leave.Remove = append(leave.Remove, tidemark.Principal(user))
+		}
+		must.Get(c.sdk.SetParticipants(within(t), hall, join))
+		time.Sleep(quiet)
+		latest(must.Get(c.alice.Receipts(t.Context(), hall)))
+		window := latest(c.alice.Window(t.Context(), hall, 0, 9))
+		for _, change := range []*tidemark.ParticipantChange{nil, &leave} {
+			time.Sleep(quiet)
+			c.alice.SetOnline(false)
+			if time.Sleep(quiet); change != nil {
+				must.Get(c.sdk.SetParticipants(within(t), hall, *change))
+			}
+			c.alice.SetOnline(true)
+			if time.Sleep(quiet); (window().ReadBy == nil) != (change != nil) {
+				t.Errorf("after the change %v: %v", change, window().ReadBy)
+			}
+		}
+	})
+}

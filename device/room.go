@@ -37,6 +37,8 @@ type room struct {
 	nextPage string
 	// counts is nil unless the conversation is large. marks then has only the highest ones.
 	counts *pb.ReceiptCounts
+	// oldCounts says that they are of an earlier connection.
+	oldCounts bool
 	// named says that the gateway sends the receipts of others, so counts would not be kept current.
 	named bool
 }
@@ -88,7 +90,7 @@ func (r *room) doubtMarks() {
 
 func (r *room) forgetMarks() {
 	clear(r.marks)
-	r.counts = nil
+	r.counts, r.oldCounts = nil, false
 	r.doubtMarks()
 }
 

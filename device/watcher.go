@@ -94,7 +94,8 @@ func (w *watcher) list(id string, room *room) {
 		room.listed = false
 		return
 	}
-	if counts != nil && room.counts == nil { // otherwise the open conversation has brought them, and keeps them current
+	// Otherwise the open conversation has brought the counts, and keeps them current.
+	if counts != nil && room.counts == nil || room.oldCounts {
 		room.count(counts)
 		d.notify(topic{timeline: id})
 	}

@@ -57,3 +57,14 @@ test("a channel that comes on the screen from the background is not watched", as
   await settle();
   assert.deepEqual(wishes, []);
 });
+
+test("counts end with an open that has none", async () => {
+  const { live, open, readBy } = setUp();
+  await open("1");
+  live.disconnected();
+  live.connected(true);
+  live.sent({ id: "1", open: { follow: { timeline } } });
+  assert.deepEqual(readBy(), {});
+  live.received({ id: "1", opened: {} });
+  assert.equal(readBy(), undefined);
+});

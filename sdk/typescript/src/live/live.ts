@@ -103,6 +103,9 @@ export class Live {
 
   /** Takes a frame as it arrives, which keeps it in order with `watching`. */
   received(frame: GatewayFrame): void {
+    // The group has shrunk since the last open, or its read marks have become private.
+    const uncounted = frame.opened && !frame.opened.receipt_counts ? this.#readers.opening(frame.id) : undefined;
+    if (uncounted?.counts) this.#count({ timeline: uncounted.timeline });
     if (this.#readers.received(frame)) this.#reviewSoon();
     // A watch wants the marks of all, and the open of a large conversation has none.
     const large = frame.opened?.receipt_counts?.timeline;

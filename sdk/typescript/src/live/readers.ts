@@ -25,6 +25,11 @@ export class Readers {
     return this.#all.get(timeline)!;
   }
 
+  /** Returns those of the conversation that an unanswered request opens. */
+  opening(id?: string): Receipts | undefined {
+    return this.find(this.#opening.get(id));
+  }
+
   needsWatch(timeline: string): boolean {
     return !this.#opens || this.#subscribed.has(timeline);
   }
