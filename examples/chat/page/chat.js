@@ -267,14 +267,14 @@ let t=this.#t,i=this.nextPage;if(i===void 0)return;this.nextPage=void 0;let r={l
 page_token:i}},{list_cursors:n,problem:o}=await e(r).catch(()=>({}));if(t!==this.#t)return;let a=d=>{this.nextPage=d,this.
 list(e)};for(let d of n?.cursors??[])this.take(d);n?a(n.next_page_token||void 0):q(o)&&(this.#s=setTimeout(a,o?.retry_after_millis??
 1e3,i))}};var er=class{constructor(e){this.changed=e}changed;#e=new Map;#t=new Map;#i=new Set;#s=!1;find(e=""){return this.#e.get(
-e)}of(e){return this.#e.has(e)||this.#e.set(e,new Zs(e,()=>this.changed(e))),this.#e.get(e)}needsWatch(e){return!this.#s||
-this.#i.has(e)}reset(e){this.#s=e,this.#t.clear(),this.#i.clear();for(let t of this.#e.values())t.restart(!1)}clear(e){for(let[
-t,i]of this.#e)(!e||t===e)&&i.clear()}keep(e){for(let[t,i]of this.#e)i.open||e.includes(t)||(i.restart(!1),this.#e.delete(
-t))}sent({id:e,open:t,subscribe:i,unsubscribe:r}){for(let n of t?.close??[])this.#r(n);r&&this.#r(r);for(let{timeline:n=""}of i?.
-timelines??[])this.#r(n),this.#i.add(n);if(t){let n=t.follow.timeline;this.#i.delete(n),this.#t.set(e,n),this.of(n).restart(
-!0)}return!!(t??i??r)}received({id:e,opened:t,ended:i}){let r=this.#t.get(e)??i?.metadata?.timeline;return r?(this.#t.delete(
-e),t?t.next_page_token&&this.find(r)?.open&&(this.of(r).nextPage=t.next_page_token):this.#r(r),!0):!1}#r(e){this.#i.delete(
-e),this.find(e)?.open&&this.of(e).restart(!1)}};var gc=64,bc=262144,La=(s,e,t)=>`${s}
+e)}of(e){return this.#e.has(e)||this.#e.set(e,new Zs(e,()=>this.changed(e))),this.#e.get(e)}opening(e){return this.find(
+this.#t.get(e))}needsWatch(e){return!this.#s||this.#i.has(e)}reset(e){this.#s=e,this.#t.clear(),this.#i.clear();for(let t of this.#e.
+values())t.restart(!1)}clear(e){for(let[t,i]of this.#e)(!e||t===e)&&i.clear()}keep(e){for(let[t,i]of this.#e)i.open||e.includes(
+t)||(i.restart(!1),this.#e.delete(t))}sent({id:e,open:t,subscribe:i,unsubscribe:r}){for(let n of t?.close??[])this.#r(n);
+r&&this.#r(r);for(let{timeline:n="",background:o}of i?.timelines??[])this.#r(n),o||this.#i.add(n);if(t){let n=t.follow.timeline;
+this.#i.delete(n),this.#t.set(e,n),this.of(n).restart(!0)}return!!(t??i??r)}received({id:e,opened:t,ended:i}){let r=this.#t.
+get(e)??i?.metadata?.timeline;return r?(this.#t.delete(e),t?t.next_page_token&&this.find(r)?.open&&(this.of(r).nextPage=
+t.next_page_token):this.#r(r),!0):!1}#r(e){this.#i.delete(e),this.find(e)?.open&&this.of(e).restart(!1)}};var gc=64,bc=262144,La=(s,e,t)=>`${s}
 ${e}
 ${A(t)}`,tr=class{constructor(e){this.changed=e}changed;#e=new Map;take(e){switch(e.kind){case"history_changed":return this.#e.
 clear();case"diverged":case"deleted":case"left":return this.#t(`${e.timeline}
@@ -296,26 +296,27 @@ return this.#c(e,t,i,[]),i.length>0?this.#i.add(e):this.#i.delete(e),this.#g(t.f
 devices:o}))}connected(e){this.#d={wish:yc,watched:[]},this.#o.reset(e),this.#f()}disconnected(){this.#d=void 0,this.#o.
 reset(!1),this.#n.clear(),this.#r.clear(),this.#p(e=>e.of==="presence")}watching({presence:e,receipts:t=[]}){let i=new Set(
 e??this.#r.keys());for(let r of this.#r.keys())i.has(r)||this.#r.delete(r);this.#d&&(this.#d.watched=t);for(let r of t)this.#o.
-find(r)?.counts&&this.#m({timeline:r});this.#f()}sent(e){this.#d&&this.#o.sent(e)&&this.#f()}received(e){this.#o.received(
-e)&&this.#f();let t=e.opened?.receipt_counts?.timeline;if(t&&this.#d?.watched.includes(t)&&(this.#o.of(t).nextPage=""),!e.
-presence)return;let{user:i="",devices:r=0}=e.presence;this.#r.set(i,r),this.#p(n=>n.of==="presence"&&n.users.includes(i))}take(e){
-if(this.#a.take(e),e.kind==="arrived"&&!e.new.silent&&this.#n.stop(e.timeline,A(e.new.sender)),(e.kind==="history_change\
-d"||e.kind==="diverged"||e.kind==="deleted")&&(this.#o.clear("timeline"in e?e.timeline:void 0),this.#f()),e.kind!=="news"||
-!this.#d)return;let{receipt:t,signal:i,receipt_counts:r}=e.frame;r&&!this.#d.watched.includes(r.timeline)&&this.#m(r),t&&
-this.#h(t);let n=A(i?.sender);if(!(!i||!n||n===this.user))for(let o of i.timelines??[])i.type===oo&&this.#n.start(o,n),i.
-type===ao&&this.#n.stop(o,n)}overlaid(e){let t=this.#a.over(e),i=this.#o.find(e.timeline.id)?.readBy(e.messages);return{
-...e,...t&&{streamed:t},...i&&{readBy:i}}}end(){this.#s.clear(),this.disconnected()}#h(e){let t=this.#o.find(e.timeline);
-t?.counts&&A(e.reader)!==this.user&&this.#m({timeline:e.timeline}),t?.take(e)}#m(e){this.#o.find(e.timeline)?.count(e),this.
-source.overlayChanged?.(e.timeline),this.#f()}#c(e,t,i,r){let n=[[this.#e,t],[this.#t,i],[this.shown,r]],o=this.shown.all.
-size;for(let[a,d]of n)a.check(e,d);for(let[a,d]of n)a.set(e,d);this.shown.all.size!==o&&this.source.shownChanged(),this.#f()}#f(){
-this.#l||queueMicrotask(()=>this.#y()),this.#l=!0}#y(){this.#l=!1;let e=[...this.#s].flatMap(o=>this.#t.of(o));this.#o.keep(
-e);let t=this.#d;if(!t)return;let i=[...this.#i].flatMap(o=>this.#t.of(o)),r=[...this.#t.all].filter(o=>i.includes(o)||this.#o.
-needsWatch(o)),n={presence:[...this.#e.all].sort(),receipts:r.sort()};t.wish!==JSON.stringify(n)&&this.source.watch(n),t.
-wish=JSON.stringify(n),t.watched=t.watched.filter(o=>r.includes(o));for(let o of e){let a=this.#o.of(o);(a.open||t.watched.
-includes(o))&&a.list(this.source.call)}}#g(e){return e.filter(t=>this.#r.has(t)).map(t=>[t,this.#r.get(t)])}#p(e){for(let t of this.#s)
-!t.due&&e(t.query)&&this.#u(t)}#u(e){e.due=!0,queueMicrotask(()=>{if(e.due=!1,!this.#s.has(e))return;let t=this.#b(e.query),
-i=e.told;e.told=JSON.stringify([t]),e.told!==i&&e.observer(t)})}#b(e){return e.of==="presence"?Object.fromEntries(this.#g(
-e.users)):e.of==="typing"?this.#n.of(e.timeline):e.of==="receipts"?this.#o.of(e.timeline).byUser():void 0}};var li=class{beneath=new Map;#e=new Map;follow(e,t,i){let r=this.#e.get(t)??new Map;i===k.Background?r.delete(e):r.set(e,
+find(r)?.counts&&this.#m({timeline:r});this.#f()}sent(e){this.#d&&this.#o.sent(e)&&this.#f()}received(e){let t=e.opened&&
+!e.opened.receipt_counts?this.#o.opening(e.id):void 0;t?.counts&&this.#m({timeline:t.timeline}),this.#o.received(e)&&this.#f();
+let i=e.opened?.receipt_counts?.timeline;if(i&&this.#d?.watched.includes(i)&&(this.#o.of(i).nextPage=""),!e.presence)return;
+let{user:r="",devices:n=0}=e.presence;this.#r.set(r,n),this.#p(o=>o.of==="presence"&&o.users.includes(r))}take(e){if(this.#a.
+take(e),e.kind==="arrived"&&!e.new.silent&&this.#n.stop(e.timeline,A(e.new.sender)),(e.kind==="history_changed"||e.kind===
+"diverged"||e.kind==="deleted")&&(this.#o.clear("timeline"in e?e.timeline:void 0),this.#f()),e.kind!=="news"||!this.#d)return;
+let{receipt:t,signal:i,receipt_counts:r}=e.frame;r&&!this.#d.watched.includes(r.timeline)&&this.#m(r),t&&this.#h(t);let n=A(
+i?.sender);if(!(!i||!n||n===this.user))for(let o of i.timelines??[])i.type===oo&&this.#n.start(o,n),i.type===ao&&this.#n.
+stop(o,n)}overlaid(e){let t=this.#a.over(e),i=this.#o.find(e.timeline.id)?.readBy(e.messages);return{...e,...t&&{streamed:t},
+...i&&{readBy:i}}}end(){this.#s.clear(),this.disconnected()}#h(e){let t=this.#o.find(e.timeline);t?.counts&&A(e.reader)!==
+this.user&&this.#m({timeline:e.timeline}),t?.take(e)}#m(e){this.#o.find(e.timeline)?.count(e),this.source.overlayChanged?.(
+e.timeline),this.#f()}#c(e,t,i,r){let n=[[this.#e,t],[this.#t,i],[this.shown,r]],o=this.shown.all.size;for(let[a,d]of n)
+a.check(e,d);for(let[a,d]of n)a.set(e,d);this.shown.all.size!==o&&this.source.shownChanged(),this.#f()}#f(){this.#l||queueMicrotask(
+()=>this.#y()),this.#l=!0}#y(){this.#l=!1;let e=[...this.#s].flatMap(o=>this.#t.of(o));this.#o.keep(e);let t=this.#d;if(!t)
+return;let i=[...this.#i].flatMap(o=>this.#t.of(o)),r=[...this.#t.all].filter(o=>i.includes(o)||this.#o.needsWatch(o)),n={
+presence:[...this.#e.all].sort(),receipts:r.sort()};t.wish!==JSON.stringify(n)&&this.source.watch(n),t.wish=JSON.stringify(
+n),t.watched=t.watched.filter(o=>r.includes(o));for(let o of e){let a=this.#o.of(o);(a.open||t.watched.includes(o))&&a.list(
+this.source.call)}}#g(e){return e.filter(t=>this.#r.has(t)).map(t=>[t,this.#r.get(t)])}#p(e){for(let t of this.#s)!t.due&&
+e(t.query)&&this.#u(t)}#u(e){e.due=!0,queueMicrotask(()=>{if(e.due=!1,!this.#s.has(e))return;let t=this.#b(e.query),i=e.
+told;e.told=JSON.stringify([t]),e.told!==i&&e.observer(t)})}#b(e){return e.of==="presence"?Object.fromEntries(this.#g(e.
+users)):e.of==="typing"?this.#n.of(e.timeline):e.of==="receipts"?this.#o.of(e.timeline).byUser():void 0}};var li=class{beneath=new Map;#e=new Map;follow(e,t,i){let r=this.#e.get(t)??new Map;i===k.Background?r.delete(e):r.set(e,
 i),r.size>0?this.#e.set(t,r):this.#e.delete(t);let n=Math.max(k.Background,...r.values());return this.beneath.has(t)?(this.
 beneath.set(t,n),[t,k.OnScreen]):[t,n]}leave(e){let t=[...this.#e].filter(([,i])=>i.has(e));for(let[i,r]of t)r.size===1&&
 this.forget(i);return t.filter(([i])=>this.#e.has(i)).map(([i])=>this.follow(e,i,k.Background))}forget(e){this.#e.delete(
