@@ -82,7 +82,7 @@ func withStoppedNode(cfg *Config, use func(*Directory, Logs) error) (err error) 
 // rewrite replaces the members and empties the log. The order makes it crash-safe: the record that
 // explains a missing log is durable before the log goes.
 func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configuration) error {
-	step, err := epochStep(dir)
+	step, err := epochStep(cfg, dir, logs)
 	if err != nil {
 		return err
 	}
@@ -122,11 +122,22 @@ func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configur
 
 // epochStep returns by how much a recovery raises the epoch. Somebody at the old site may recover a voter too, unaware
 // of a promotion. A standby skips that number, so that nodes and clients can tell the two histories apart.
-func epochStep(dir *Directory) (uint32, error) {
+// It also skips one for each non-voter that joined before it, because that may be a standby which is promoted too.
+func epochStep(cfg *Config, dir *Directory, logs Logs) (uint32, error) {
 	if _, marked, err := standby.ReadMark(dir.Path()); err != nil || !marked {
 		return 1, err
 	}
-	return 2, nil
+	members, err := lastMembers(dir, logs, cfg.Machine)
+	step := uint32(2)
+	for _, m := range members {
+		if m.ID == cfg.NodeID {
+			break
+		}
+		if m.NonVoter {
+			step++
+		}
+	}
+	return step, err
 }
 
 // Peer is a member of the cluster that Recover starts.

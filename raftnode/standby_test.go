@@ -14,6 +14,7 @@ import (
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/must"
+	"tidemark/raftnode/internal/standby"
 	"tidemark/raftnode/logstore"
 )
 
@@ -241,6 +242,54 @@ func TestAPromotedCopyOfAStandbyLeavesItsOriginalAlone(t *testing.T) {
 		c.propose("b")
 		if got := c.agree(); len(c.nodes["n1"].fatals) > 0 || !slices.Contains(got, "b") {
 			t.Errorf("n1 has ended, or the original lacks a write: %v", got)
+		}
+	})
+}
+
+// A standby that is stopped, or cut off, cannot keep the other one from being promoted too.
+func TestTwoPromotedStandbysGetDifferentHistories(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c, far := withStandby(t)
+		c.tune = func(cfg *Config) { cfg.Standby = true }
+		farther := c.join("farther")
+		if err := c.leader().AddMember(testContext(t), farther.id, farther.address); err != nil {
+			t.Fatal(err)
+		}
+		c.propose("b")
+		c.agree()
+		for _, id := range append([]string{"far", "farther"}, siteVoters...) {
+			c.stop(id)
+		}
+		owners := map[tidemark.History]string{}
+		for _, node := range []*testNode{far, farther, c.nodes["n1"]} {
+			c.recoverAlone(node)
+			history := node.machine.Applied().History
+			if other, taken := owners[history]; taken {
+				t.Errorf("%s and %s both have the history %v", other, node.id, history)
+			}
+			owners[history] = node.id
+		}
+	})
+}
+
+func TestAnInterruptedPromotionCanBeRepeated(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c, far := withStandby(t)
+		for _, id := range append([]string{"far"}, siteVoters...) {
+			c.stop(id)
+		}
+		c.recoverAlone(far)
+		if err := standby.Mark(far.dir, standby.Contact{}); err != nil { // its removal is the last step
+			t.Fatal(err)
+		}
+		if plan := c.planPromotion(far); plan.Self != (Peer{ID: "far", Address: far.address}) {
+			t.Errorf("the second plan is %+v", plan)
+		}
+		c.recoverAlone(far)
+		c.restart("far")
+		c.propose("b")
+		if got := c.agree(); far.IsStandby() || !slices.Contains(got, "a") || !slices.Contains(got, "b") {
+			t.Errorf("the promoted standby has %v", got)
 		}
 	})
 }
