@@ -179,8 +179,14 @@ func RefuseAnswering(plan raftnode.Promotion) error {
 	if len(plan.Answering) == 0 {
 		return nil
 	}
+	voter := slices.IndexFunc(plan.Answering, func(m raftnode.Peer) bool { return !m.NonVoter })
+	if voter < 0 {
+		return fmt.Errorf("%s answers, and may be another standby; nothing was changed. "+
+			"If it was promoted already, leave it running, and let this machine join it with a new directory. "+
+			"Otherwise stop it, and promote only one of the two", plan.Answering[0].ID)
+	}
 	return fmt.Errorf("the old site still answers, at the address of %s, so a promotion could leave two clusters; "+
-		"nothing was changed. Start the standby again, or stop every other member first", plan.Answering[0].ID)
+		"nothing was changed. Start the standby again, or stop every other member first", plan.Answering[voter].ID)
 }
 
 // recoverWith opens a stopped node, and recovers it with the members that choose returns.
