@@ -111,7 +111,8 @@ var nextSteps = []struct {
 	{raftnode.ErrSuperseded,
 		"Move the node's directory aside: it may hold the only copy of the last writes. Then let the node --join " +
 			"the new cluster. To keep the old site instead, stop the new cluster for good, and delete the file " +
-			"SUPERSEDED in each old data directory."},
+			"SUPERSEDED in each old data directory. If clients have used the new cluster, then back up the old one " +
+			"and restore it: they refuse its earlier epoch."},
 	{raftnode.ErrRestoring, "Run `tidemark restore` again; it starts over."},
 	{backup.ErrDamaged, "Use another copy of the file, or the backups before it."},
 	{tidemark.ErrDiskFull,
