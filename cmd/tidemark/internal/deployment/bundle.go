@@ -59,6 +59,16 @@ func settingsText(flags map[string][]string) ([]byte, error) {
 	return append([]byte(header), text...), err
 }
 
+// readOnce returns the files whose change needs a restart of a server. It reads all others again by itself.
+func (b bundle) readOnce(s *server) (paths []string) {
+	for _, extension := range []string{"yaml", "s3-ca-file"} {
+		if _, found := b[s.path(extension)]; found && s.kind != backup {
+			paths = append(paths, s.path(extension))
+		}
+	}
+	return paths
+}
+
 // addInstaller adds the script that installs all other files. No name in it needs quotes, and Check has made
 // sure that the folder of backups has none.
 func (b bundle) addInstaller(servers []*server) {
@@ -72,6 +82,9 @@ func (b bundle) addInstaller(servers []*server) {
 			command += " '" + s.target.Value.Value + "'"
 		}
 		script = fmt.Appendf(script, "check %s %s %s\n", s.user, s.path("yaml"), command)
+		if files := b.readOnce(s); len(files) > 0 {
+			script = fmt.Appendf(script, "compare %s %s\n", s.unit+s.hook, strings.Join(files, " "))
+		}
 	}
 	b["/install.sh"] = fmt.Appendf(script, "finish %s\n", strings.Join(units, " "))
 }

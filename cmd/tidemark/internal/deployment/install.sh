@@ -6,6 +6,7 @@ umask 077
 from=$(cd "$(dirname "$0")" && pwd)
 cd /
 placed=
+stale=
 
 undo() {
 	for file in $placed; do
@@ -35,10 +36,23 @@ check() {
 	runuser -u "$user" -- env -i /usr/bin/tidemark "$@" --config "$settings" --check-config
 }
 
+# Notes a running unit if one of the files that it reads only at its start has changed.
+compare() {
+	unit=$1
+	shift
+	for file; do
+		if [ ! -e "$file.earlier" ] || [ "$(cksum <"$file")" != "$(cksum <"$file.earlier")" ]; then
+			if systemctl is-active --quiet "$unit"; then stale="$stale $unit"; fi
+			return
+		fi
+	done
+}
+
 finish() {
 	systemctl enable --quiet "$@"
 	trap - EXIT
 	for file in $placed; do rm -f "$file.earlier"; done
 	sync $placed
 	echo "Installed and enabled: $*"
+	[ -z "$stale" ] || echo "Restart for the new settings:$stale"
 }
