@@ -127,6 +127,9 @@ func TestDeployNamesTheLineOfAMistakeAndWritesNothing(t *testing.T) {
 		{"store-cache: 64MiB", "standby: n1", "line 8: n1 is given twice"},
 		{"store-cache: 64MiB", "jwt-issuer: chat", "line 8: a user's token could sign in as admin"},
 		{"store-cache: 64MiB", "tls-key: own.key", "line 8: tls-key cannot be set"},
+		{"store-cache: 64MiB", "raft-listen: 127.0.9.1:7401", "line 8: n2 would listen at 127.0.9.1:7401"},
+		{"store-cache: 64MiB", "listen: 127.0.0.1:7400", "line 8: n1 would listen at 127.0.0.1:7400"},
+		{"gateways:", "search: {machines: n1, search-listen: 127.0.0.1:7407}\ngateways:", "line 9: n1 would listen"},
 		{"gateways:", "gateway:", `line 9: unknown key "gateway"`},
 		{"https://chat.", "chat.", "line 11: gateway@edge: --origins"},
 		{"origins: https://", "device-cert: ", "line 11: device-cert: open"},
@@ -147,6 +150,20 @@ func TestDeployNamesTheLineOfAMistakeAndWritesNothing(t *testing.T) {
 	if left := must.Get(os.ReadDir(s.dir)); len(left) != 1 {
 		t.Errorf("the directory has %v", left)
 	}
+}
+
+func TestDeployTakesNoBucketKeysFromTheEnvironment(t *testing.T) {
+	t.Setenv("AWS_ACCESS_KEY_ID", "operator")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
+	const bucket = "s3://chat/x/\n  s3-endpoint: http://127.0.0.1:1"
+	s := site{t, t.TempDir()}
+	s.refuses("line 8: a bucket needs s3-credentials-file", "", "store-cache: 64MiB", "archive: "+bucket)
+	s.refuses("line 19: a bucket needs s3-credentials-file", "", "file:///var/backups/tidemark/current/", bucket)
+}
+
+func TestDeployAcceptsAListenerElsewhereIfTheFileSaysHowToReachIt(t *testing.T) {
+	writtenSite(t).changes("n1/tidemark.yaml n2/tidemark.yaml", "", "[n1, n2]",
+		"{n1: {raft-listen: 127.0.8.1:7401, raft-advertise: 127.0.8.1:7401}, n2: {listen: 0.0.0.0:7400}}")
 }
 
 func TestDeployReadsTheFileAsPeopleSaveIt(t *testing.T) {

@@ -1,9 +1,13 @@
 package deployment
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -24,7 +28,7 @@ func (d *Deployment) Check() error {
 		if err != nil {
 			return err
 		}
-		flags := d.settingsOf(s, nil).flags()
+		flags := d.settingsOf(s, ledger{}).flags()
 		for flag, source := range sources {
 			flags[flag] = []string{source}
 		}
@@ -34,6 +38,45 @@ func (d *Deployment) Check() error {
 		if err := d.checkServer(s, flags); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// checkReach refuses a listener at one IP address that the others would call at another. That may be a second network
+// or a translated address, and only the file can say which.
+func (d *Deployment) checkReach(s *server) error {
+	remedies := make(map[string]string)
+	for _, flags := range [][2]string{{"listen", "advertise"}, {"raft-listen", "raft-advertise"}} {
+		if s.kind == node && s.settings[flags[1]].line == 0 {
+			remedies[flags[0]] = "give this machine its " + flags[1]
+		}
+	}
+	findsSearch := func(g *server) bool { return g.settings["search"].line == 0 }
+	if s.kind == search && slices.ContainsFunc(d.all(gateway), findsSearch) {
+		remedies["search-listen"] = "give the gateways their search"
+	}
+	for _, flag := range slices.Sorted(maps.Keys(remedies)) {
+		host, _, _ := net.SplitHostPort(s.settings.text(flag)) // placeServers has checked it
+		own, called := net.ParseIP(host), net.ParseIP(s.machine.host)
+		if own != nil && called != nil && !own.IsUnspecified() && !own.Equal(called) {
+			return mistakef(s.settings[flag].line,
+				`%s would listen at %s, and be called at %s; write %s as ":PORT", or %s`,
+				s.machine.name, s.settings.text(flag), s.address(flag), flag, remedies[flag])
+		}
+	}
+	return nil
+}
+
+// checkBucket is needed because a server's own check would find the keys in the operator's environment.
+func (s *server) checkBucket() error {
+	location, line := s.settings.text("archive"), s.settings["archive"].line
+	if s.kind == backup {
+		location, line = s.target.Value.Value, s.target.Line
+	}
+	hasKeys := s.settings.text("s3-credentials-file")+s.settings.text("s3-metadata") != ""
+	if strings.HasPrefix(strings.ToLower(location), "s3://") && !hasKeys {
+		return mistakef(line,
+			"a bucket needs s3-credentials-file or s3-metadata; the servers do not get your environment")
 	}
 	return nil
 }
@@ -50,6 +93,9 @@ func (d *Deployment) checkServer(s *server, flags map[string][]string) error {
 		if strings.ContainsAny(args[0], " \t\r\n\"'`$\\") { // systemd would interpret them
 			return mistakef(line, "to must have no spaces, quotes, backslashes or dollar signs")
 		}
+	}
+	if err := cmp.Or(d.checkReach(s), s.checkBucket()); err != nil {
+		return err
 	}
 	err := d.commands.Check(s.command, flags, args...)
 	if err == nil {

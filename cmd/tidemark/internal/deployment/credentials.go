@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"tidemark"
@@ -93,10 +94,52 @@ func (i *issuer) keeps(files pki.Files, renewedAs string, hosts ...string) bool 
 }
 
 func (i *issuer) adminCertificate() (err error) {
-	if !i.keeps(i.dir.Admin(), admin) {
-		_, err = i.authority.IssueClient(admin, i.certificateLifetime)
+	if i.keeps(i.dir.Admin(), admin) {
+		return nil
 	}
+	if err := i.setAside("client-" + admin); err != nil {
+		return err
+	}
+	_, err = i.authority.IssueClient(admin, i.certificateLifetime)
 	return err
+}
+
+// pairAt returns the certificate and the key whose paths differ in their extension.
+func pairAt(stem string) pki.Files { return pki.Files{Cert: stem + ".crt", Key: stem + ".key"} }
+
+// setAside keeps a certificate that is about to be replaced, because only its file can be revoked.
+func (i *issuer) setAside(name string) error {
+	old := pairAt(i.dir.in("certs", name))
+	if _, invalid := i.authority.Verify(old, nil); invalid != nil {
+		return nil
+	}
+	certificates, err := pki.ReadCertificates(old.Cert)
+	if err != nil {
+		return err
+	}
+	kept := pairAt(i.dir.in("certs", "replaced", name, certificates[0].SerialNumber.Text(16)))
+	for _, move := range [][2]string{{old.Key, kept.Key}, {old.Cert, kept.Cert}} {
+		content, err := os.ReadFile(move[0])
+		if err == nil {
+			_, err = put(move[1], content)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// validAmong returns the certificates that nodes still accept, of those that a pattern matches below certs.
+func (i *issuer) validAmong(pattern string) (paths []string) {
+	names, _ := fs.Glob(os.DirFS(i.dir.in("certs")), pattern) // it fails only for a malformed pattern
+	for _, name := range names {
+		files := pairAt(i.dir.in("certs", strings.TrimSuffix(name, ".crt")))
+		if _, invalid := i.authority.Verify(files, nil); invalid == nil {
+			paths = append(paths, files.Cert)
+		}
+	}
+	return paths
 }
 
 func (i *issuer) certificate(s *server) (pki.Files, error) {
@@ -108,9 +151,13 @@ func (i *issuer) certificate(s *server) (pki.Files, error) {
 			hosts = append(hosts, host)
 		}
 	}
-	base := i.dir.in("certs", prefix+name)
-	if files := (pki.Files{Cert: base + ".crt", Key: base + ".key"}); i.keeps(files, s.machine.name, hosts...) {
+	if files := pairAt(i.dir.in("certs", prefix+name)); i.keeps(files, s.machine.name, hosts...) {
 		return files, nil
+	}
+	if s.kind == node { // Only nodes read the revocation list, and they accept no other server's certificate.
+		if err := i.setAside(prefix + name); err != nil {
+			return pki.Files{}, err
+		}
 	}
 	return issue(name, hosts, i.certificateLifetime)
 }
@@ -124,6 +171,16 @@ func (i *issuer) key(h holder) (applied bool, err error) {
 	expires, applied := i.dir.ledger.Keys[key.name]
 	if err == nil && !due(expires, cmp.Or(i.keyLifetime, tidemark.MaxKeyLifetime)) && !i.asked(h.renewedAs) {
 		return applied, nil
+	}
+	if i.asked(h.renewedAs) {
+		delete(i.dir.ledger.Aged, h.id)
+	} else if applied {
+		i.dir.ledger.Aged[h.id] = key.name
+	}
+	if i.dir.ledger.Founders != nil { // Before the first apply there is no ledger.
+		if err := i.dir.saveLedger(); err != nil {
+			return false, err
+		}
 	}
 	_, err = put(i.dir.keyFile(h.id), []byte(tidemark.NewAPIKey()+"\n"))
 	return false, err

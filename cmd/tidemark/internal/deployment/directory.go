@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,9 +31,23 @@ type Directory struct {
 type ledger struct {
 	// Founders are the voters that the first apply has found, as ID=ADDRESS.
 	Founders []string `json:"founders,omitempty"`
+	// FounderLeft stays set if the founders return. Their disks are empty then, so they would form a second cluster.
+	FounderLeft bool `json:"founder_left,omitempty"`
+	// Aged has, for each holder, the key that was replaced only because of its age. Nobody has asked to end it.
+	Aged map[string]string `json:"aged,omitempty"`
 	// Keys has the names of the keys that the cluster has ever had, and when they expire. One that the cluster lacks
 	// may have leaked, so it is never added again.
 	Keys map[string]time.Time `json:"keys,omitempty"`
+}
+
+// sees notes who the voters are, as ID=ADDRESS. It reports whether a founder is missing for the first time.
+func (l *ledger) sees(voters []string) bool {
+	if l.FounderLeft {
+		return false
+	}
+	hasLeft := func(founder string) bool { return !slices.Contains(voters, founder) }
+	l.FounderLeft = slices.ContainsFunc(l.Founders, hasLeft)
+	return l.FounderLeft
 }
 
 const ledgerFile = "applied.json"
@@ -47,7 +62,8 @@ func Open(path string) (*Directory, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w; run `tidemark deploy write` first", err)
 	}
-	dir := &Directory{path: path, lock: lock, ledger: ledger{Keys: make(map[string]time.Time)}}
+	dir := &Directory{path: path, lock: lock}
+	dir.ledger = ledger{Aged: make(map[string]string), Keys: make(map[string]time.Time)}
 	if err := unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
 		lock.Close()
 		return nil, fmt.Errorf("another `tidemark deploy` is using %s: %w", path, err)

@@ -139,6 +139,12 @@ func (p *Plan) keys(ctx context.Context) error {
 		if err := p.key(ctx, h, key, have[key.name]); err != nil {
 			return err
 		}
+		// The manual installs after it applies, so a --prune for something else would lock the holder out.
+		if aged := p.dir.ledger.Aged[h.id]; have[key.name] == nil && have[aged] != nil {
+			p.Notes = append(p.Notes,
+				"The key "+aged+" stays in use. Install its successor, and then apply with --prune.")
+			delete(have, aged)
+		}
 		delete(have, key.name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(have)) {
@@ -266,6 +272,7 @@ func (p *Plan) members(ctx context.Context) error {
 			voters = append(voters, id+"="+m.GetRaftAddress())
 		}
 		if i := slices.IndexFunc(missing, func(s *server) bool { return s.machine.name == id }); i >= 0 {
+			p.noteRole(missing[i], m)
 			missing = slices.Delete(missing, i, i+1)
 		} else {
 			p.Notes = append(p.Notes,
@@ -278,5 +285,22 @@ func (p *Plan) members(ctx context.Context) error {
 	if p.dir.ledger.Founders == nil {
 		p.dir.ledger.Founders = voters
 	}
+	if p.dir.ledger.sees(voters) {
+		p.Notes = append(p.Notes, "One of the first voters has left the cluster. After this apply, run "+
+			"`tidemark deploy write` again before you install: the present files could form a second cluster.")
+	}
 	return nil
+}
+
+// noteRole is needed because a node takes --standby only while it has no data.
+func (p *Plan) noteRole(s *server, m *pb.Member) {
+	if s.standby == m.GetStandby() {
+		return
+	}
+	where := "the file, but not in the cluster"
+	if m.GetStandby() {
+		where = "the cluster, but not in the file"
+	}
+	p.Notes = append(p.Notes, fmt.Sprintf("The node %s is a standby in %s. "+
+		"To change that, remove the member, and let it join with an empty data directory.", s.machine.name, where))
 }

@@ -148,8 +148,8 @@ func (d *Deployment) placeServers() error {
 // timerInterval is that of the package's timer for backups.
 const timerInterval = "5m"
 
-// settingsOf returns the settings of a server, except for its credentials. founders is that of the ledger.
-func (d *Deployment) settingsOf(s *server, founders []string) settings {
+// settingsOf returns the settings of a server, except for its credentials.
+func (d *Deployment) settingsOf(s *server, known ledger) settings {
 	all := maps.Clone(s.settings)
 	if s.kind != node {
 		all.fill("endpoints", d.Endpoints()...)
@@ -158,7 +158,7 @@ func (d *Deployment) settingsOf(s *server, founders []string) settings {
 	case node:
 		all.fill("node-id", s.machine.name)
 		all.fill("data-dir", "/var/lib/tidemark/data")
-		d.fillMembership(s, all, founders)
+		d.fillMembership(s, all, known)
 		for _, schedule := range d.all(backup) {
 			all.fill("trailing-time", "3h") // an increment needs the log since the last backup
 			if all.text("archive") != "" {
@@ -187,20 +187,18 @@ func (d *Deployment) settingsOf(s *server, founders []string) settings {
 }
 
 // fillMembership lets the first nodes form the cluster, and all later ones join it.
-func (d *Deployment) fillMembership(s *server, all settings, founders []string) {
-	var members, others []string
+func (d *Deployment) fillMembership(s *server, all settings, known ledger) {
+	var others []string
 	for _, voter := range d.voters() {
-		members = append(members, voter.member())
 		if voter != s {
 			others = append(others, voter.settings.text("advertise"))
 		}
 	}
+	founders := known.Founders
 	if founders == nil {
-		founders = members
+		founders = d.members()
 	}
-	// Once a founder has left, the list can form no cluster again.
-	intact := !slices.ContainsFunc(founders, func(member string) bool { return !slices.Contains(members, member) })
-	if intact && slices.Contains(founders, s.member()) && all.text("join") == "" {
+	if !known.FounderLeft && slices.Contains(founders, s.member()) && all.text("join") == "" {
 		all.fill("initial-cluster", slices.Sorted(slices.Values(founders))...)
 	} else {
 		all.fill("join", others...)
@@ -208,6 +206,14 @@ func (d *Deployment) fillMembership(s *server, all settings, founders []string) 
 	if s.standby {
 		all.fill("standby", "true")
 	}
+}
+
+// members returns the voters as --initial-cluster names them.
+func (d *Deployment) members() (all []string) {
+	for _, voter := range d.voters() {
+		all = append(all, voter.member())
+	}
+	return all
 }
 
 // member returns a node as --initial-cluster names it.

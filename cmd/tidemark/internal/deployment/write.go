@@ -1,16 +1,12 @@
 package deployment
 
 import (
-	"cmp"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"tidemark/internal/auth/pki"
 )
 
 // Written says what Write has done.
@@ -60,6 +56,7 @@ func (d *Deployment) Write(path string, renew []string) (Written, error) {
 				"Match it on %s with `systemctl edit %s`.", every, timerInterval, s.machine.name, s.unit)
 		}
 	}
+	w.noteRevocable()
 	err = w.noteLeftovers()
 	return w.Written, err
 }
@@ -92,6 +89,11 @@ func (w *writer) writeShared() error {
 	if err := w.openAuthority(); err != nil {
 		return err
 	}
+	if w.dir.ledger.sees(w.members()) {
+		if err := w.dir.saveLedger(); err != nil {
+			return err
+		}
+	}
 	if err := w.adminCertificate(); err != nil {
 		return err
 	}
@@ -103,6 +105,10 @@ func (w *writer) writeShared() error {
 		}
 		if !applied {
 			fresh = append(fresh, h.id)
+		}
+		if !applied && w.dir.ledger.Founders != nil && slices.Contains(w.services, h.id) {
+			w.notef("Give %s to %s after the next apply, and before you prune an earlier key.",
+				w.dir.keyFile(h.id), h.id)
 		}
 	}
 	if len(fresh) > 0 && w.dir.ledger.Founders != nil {
@@ -131,7 +137,7 @@ func (w *writer) writeMachine(m *machine) error {
 		if err != nil {
 			return err
 		}
-		if err := files.add(s, w.settingsOf(s, w.dir.ledger.Founders), sources); err != nil {
+		if err := files.add(s, w.settingsOf(s, w.dir.ledger), sources); err != nil {
 			return err
 		}
 	}
@@ -145,9 +151,10 @@ func (w *writer) writeMachine(m *machine) error {
 	} else if len(changed) > 0 {
 		outcome.Files = "changed"
 	}
+	hasChanged := func(path string) bool { return slices.Contains(changed, path) }
 	for _, s := range servers {
 		outcome.Units = append(outcome.Units, s.unit+s.hook)
-		if !isNew && s.kind != backup && slices.Contains(changed, s.path("yaml")) {
+		if !isNew && slices.ContainsFunc(files.readOnce(s), hasChanged) {
 			outcome.Restart = append(outcome.Restart, s.unit+s.hook)
 		}
 	}
@@ -191,15 +198,30 @@ func (w *writer) noteLeftovers() error {
 				m.Name(), w.dir.in("machines", m.Name()))
 		}
 	}
-	certificates, unlisted := fs.Glob(os.DirFS(w.dir.in("certs")), "node-*.crt")
-	for _, name := range certificates {
-		base := w.dir.in("certs", strings.TrimSuffix(name, ".crt"))
-		used := slices.ContainsFunc(w.all(node), func(s *server) bool { return name == "node-"+s.machine.name+".crt" })
-		_, invalid := w.authority.Verify(pki.Files{Cert: base + ".crt", Key: base + ".key"}, nil)
-		if !used && invalid == nil {
-			w.notef("A former node could still join. Run `tidemark cert revoke --dir %s %s.crt`, and write again.",
-				w.dir.in("certs"), base)
+	return err
+}
+
+// noteRevocable names the certificates that stay valid although their holder has left, or has got a new one on request.
+func (w *writer) noteRevocable() {
+	revoke := func(why string, paths []string) {
+		for _, path := range paths {
+			w.notef("%s `tidemark cert revoke --dir %s %s`, and write again.", why, w.dir.in("certs"), path)
 		}
 	}
-	return cmp.Or(err, unlisted)
+	const leaked = "An earlier certificate stays valid. If it has leaked, run"
+	if w.asked(admin) {
+		revoke(leaked, w.validAmong("replaced/client-"+admin+"/*.crt"))
+	}
+	former := slices.Concat(w.validAmong("node-*.crt"), w.validAmong("replaced/node-*/*.crt"))
+	for _, s := range w.all(node) {
+		name := "node-" + s.machine.name
+		earlier := w.validAmong("replaced/" + name + "/*.crt")
+		if w.asked(s.machine.name) {
+			revoke(leaked, earlier)
+		}
+		former = slices.DeleteFunc(former, func(path string) bool {
+			return path == w.dir.in("certs", name+".crt") || slices.Contains(earlier, path)
+		})
+	}
+	revoke("A former node could still join. Run", former)
 }
