@@ -293,3 +293,25 @@ func TestAnImportThatMakesAChannelCanBeRepeated(t *testing.T) {
 		}
 	})
 }
+
+func TestAnImportLooksUpManyDialogsAtOnce(t *testing.T) {
+	t.Parallel()
+	const users = 1100
+	file := lineOf(1, "first", "") + lineOf(2, "second", "")
+	var dialogs string
+	for i := range users {
+		file += fmt.Sprintf(`{"timeline":"t/c","participant":{"user":"u%d","first_seq_id":"1"}}`+"\n", i)
+		dialogs += fmt.Sprintf(`{"timeline":"t/c","dialog":{"user":"u%d","read_seq_id":"1"}}`+"\n", i)
+	}
+	s := newSite(t)
+	wantTexts(t, s.load("history", file+dialogs), "2 new", "<nil> map[] []")
+	if n := s.calls.Load(); n > users+50 {
+		t.Errorf("%d dialogs took %d calls", users, n)
+	}
+	for _, user := range []tidemark.Principal{"u0", "u999", "u1099"} {
+		d, err := transfer.FindDialog(t.Context(), s.c, user, room)
+		if s.must(d, err); d.Read != 1 {
+			t.Errorf("%s has %+v", user, d)
+		}
+	}
+}

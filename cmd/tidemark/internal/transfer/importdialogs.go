@@ -28,16 +28,7 @@ func importDialogs(ctx context.Context, p *past, queue *exchange.DialogQueue, su
 			}
 		}
 		defer p.progress()
-		if err = t.add(ctx, d); err != nil {
-			err = fmt.Errorf("the dialog of %s on line %d: %w", d.Dialog.User, d.Line, err)
-		}
-		if refused(err) {
-			// The other users still get theirs.
-			t.incomplete = true
-			summary.fail(t.id, err)
-			return nil
-		}
-		return err
+		return t.add(ctx, d)
 	})
 	if err != nil {
 		return err
@@ -54,6 +45,7 @@ type timelineDialogs struct {
 	skipped, repeated, incomplete bool
 	// counted is the last user in Summary.Dialogs.
 	counted tidemark.Principal
+	pending []*pendingDialog
 }
 
 func beginDialogs(ctx context.Context, p *past, id tidemark.TimelineID, summary *Summary) (*timelineDialogs, error) {
@@ -69,8 +61,11 @@ func beginDialogs(ctx context.Context, p *past, id tidemark.TimelineID, summary 
 
 // end does nothing for nil.
 func (t *timelineDialogs) end(ctx context.Context) error {
-	if t == nil || t.counted == "" || t.repeated || t.incomplete {
+	if t == nil {
 		return nil
+	}
+	if err := t.flush(ctx); err != nil || t.counted == "" || t.repeated || t.incomplete {
+		return err
 	}
 	_, err := t.c.UpdateTimeline(ctx, t.id, map[string]string{dialogsAttribute: "true"})
 	if refused(err) {
@@ -85,21 +80,37 @@ func (t *timelineDialogs) add(ctx context.Context, d *exchange.QueuedDialog) err
 		t.leaveOut("dialogs in timelines that are not imported")
 		return nil
 	}
+	pending := &pendingDialog{line: d.Line, user: tidemark.Principal(d.Dialog.User), outsider: d.Dialog.Outsider}
 	line, err := t.renumber(ctx, d)
-	if err != nil {
-		return err
+	if err == nil {
+		pending.update, err = line.Update(t.id)
 	}
-	u, err := line.Update(t.id)
-	if err != nil {
-		return err
+	if refused(err) {
+		pending.refusal = pending.wrap(err)
+		t.account(pending)
+		return nil
 	}
-	user := tidemark.Principal(line.User)
+	if err != nil {
+		return pending.wrap(err)
+	}
+	if t.pending = append(t.pending, pending); len(t.pending) < tidemark.MaxUnreadUsers {
+		return nil
+	}
+	return t.flush(ctx)
+}
+
+// apply is safe for concurrent use with different users. has is what listed has returned for this one.
+func (t *timelineDialogs) apply(ctx context.Context, d *pendingDialog, has *client.Dialog) (err error) {
+	u := &d.update
 	if u.RemovedBefore != 0 {
-		return t.keepDeletion(ctx, user, &u)
+		return t.keepDeletion(ctx, d.user, u)
 	}
-	has, err := FindDialog(ctx, t.c, user, t.id)
-	if err == nil && has == nil && line.Outsider && !t.repeated {
-		has, err = t.create(ctx, user, &u)
+	// Only the whole dialog tells when its mute ends.
+	if has == nil || u.Notify != 0 {
+		has, err = FindDialog(ctx, t.c, d.user, t.id)
+	}
+	if err == nil && has == nil && d.outsider && !t.repeated {
+		has, err = t.create(ctx, d.user, u)
 	}
 	if err != nil {
 		return err
@@ -108,16 +119,11 @@ func (t *timelineDialogs) add(ctx context.Context, d *exchange.QueuedDialog) err
 		t.leaveOut("dialogs of users who have none in the cluster, or whose dialogs the import may not see")
 		return nil
 	}
-	if t.reduce(&u, has) {
-		if _, err := t.c.UpdateDialogs(ctx, user, u); err != nil {
-			return err
-		}
+	if t.reduce(u, has) {
+		_, err = t.c.UpdateDialogs(ctx, d.user, *u)
 	}
-	if user != t.counted {
-		t.counted = user
-		t.summary.Dialogs++
-	}
-	return nil
+	d.applied = err == nil
+	return err
 }
 
 // keepDeletion passes over an erased user, who would get an inbox again.
