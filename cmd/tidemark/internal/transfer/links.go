@@ -42,6 +42,8 @@ type locator struct {
 	foreign map[tidemark.MessageID]bool
 	// placeholders has those that a survey has found.
 	placeholders map[tidemark.MessageID]tidemark.SeqID
+	// trimmedRoots has the SeqIDs of the roots that the timeline has lost, and to which it still has replies.
+	trimmedRoots map[tidemark.MessageID]tidemark.SeqID
 	// least is the lowest SeqID of a message of the files, or 0.
 	least tidemark.SeqID
 	// oldest has the first message of the timeline, and is nil until that is needed.
@@ -49,7 +51,10 @@ type locator struct {
 }
 
 func newLocator(p *past, id tidemark.TimelineID) *locator {
-	return &locator{past: p, id: id, recent: map[tidemark.MessageID]spot{}, foreign: map[tidemark.MessageID]bool{}}
+	return &locator{
+		past: p, id: id, recent: map[tidemark.MessageID]spot{}, foreign: map[tidemark.MessageID]bool{},
+		trimmedRoots: map[tidemark.MessageID]tidemark.SeqID{},
+	}
 }
 
 func (l *locator) remember(id tidemark.MessageID, at spot) {
@@ -117,6 +122,9 @@ func (l *locator) placeholderOf(root tidemark.MessageID) tidemark.SeqID {
 func (l *locator) target(ctx context.Context, t *exchange.Tagging) (tidemark.SeqID, error) {
 	if !t.Links() || !l.trusts(t.To) {
 		return 0, nil
+	}
+	if root := l.trimmedRoots[t.To]; t.Reply && root != 0 {
+		return root, nil
 	}
 	at, err := l.find(ctx, t.To)
 	if err == nil && at.seq == 0 && t.Reply {

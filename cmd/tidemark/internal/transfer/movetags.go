@@ -58,6 +58,10 @@ func (t *movedTimeline) wanted(
 		return e.Draft, true, nil
 	}
 	root, err := t.spots.target(ctx, &e.Tagging)
+	// The id of a trimmed root is forgotten, so only its replies can lead a new one into the thread.
+	if in := cmp.Or(held.Thread, has.Thread); root == 0 && e.Tagging.Reply && in != 0 && in < t.found.First {
+		t.spots.trimmedRoots[e.Tagging.To] = in
+	}
 	if root >= held.SeqID {
 		root = 0
 	}
