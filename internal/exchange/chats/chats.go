@@ -109,6 +109,10 @@ func (m *message) complete(stage *staging.Stage) {
 }
 
 func (m *message) addTo(stage *staging.Stage, at staging.Place) error {
+	// Its readers saw something that the export lacks, such as a photo that destroys itself.
+	if m.text == "" && len(m.attachments) == 0 {
+		m.text = "The export has no content for this message."
+	}
 	m.complete(stage)
 	return stage.Add(staging.Entry{
 		Place: at, Kind: staging.Message, Time: m.time, MadeID: m.madeID,

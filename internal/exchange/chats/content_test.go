@@ -9,6 +9,8 @@ import (
 	"tidemark/internal/exchange/timetext"
 )
 
+const noContent = `"The export has no content for this message."`
+
 func TestWhatSlackShowsArrives(t *testing.T) {
 	const rich = `"blocks":[{"type":"rich_text","elements":[{"elements":` +
 		`[{"text":"a < "},{"type":"user","user_id":"U1"}]}]}]`
@@ -26,6 +28,7 @@ func TestWhatSlackShowsArrives(t *testing.T) {
 		{block(`{"type":"date","timestamp":1709633730}`), `"2024-03-05 10:15 UTC"`},
 		{`"text":"<!subteam^S1> <!subteam^S2|@ops> <!date^1709633730^{date}|Tuesday>"`, `"@S1 @ops Tuesday"`},
 		{`"subtype":"sh_room_created"`, `"A call happened."`},
+		{`"blocks":[{"type":"file","external_id":"F1"}]`, noContent},
 		{`"subtype":"novel"`, `no text for this message (novel)`},
 		{`"attachments":[{"fallback":"f","text":"b","title":"a","fields":[{"title":"k","value":"v"}]}]`, `"a\nb\nk: v"`},
 		{`"text":"look","attachments":[{"author_name":"bob","text":"words"}]`, `"look\nbob\nwords"`},
@@ -57,12 +60,13 @@ func TestWhatSlackShowsArrives(t *testing.T) {
 
 func TestWhatTelegramShowsArrives(t *testing.T) {
 	for _, c := range [][2]string{
+		{`"self_destruct_period_seconds":5`, noContent},
 		{`"poll":{"question":"q","answers":[{"text":"a","voters":2},{"text":"b","voters":0}]}`, `"q\na: 2\nb: 0"`},
 		{`"contact_information":{"first_name":"A","last_name":"B","phone_number":"1"}`, `"A B\n1"`},
 		{`"todo_list":{"title":"t","answers":[{"text":["a"]}]}`, `"t\na"`},
 		{`"inline_bot_buttons":[[{"text":"A","data":"\x01"}]]`, `"A"`},
 		{`"reply_to_message_id":1`, "topic=Plans"},
-		{`"edited":"1970-01-01T03:00:00"`, "\"\"\n"},
+		{`"edited":"1970-01-01T03:00:00"`, noContent + "\n"},
 		{`"text":[{"text":"Bob","user_id":2}],"edited":"2024-03-05T11:15:30"`, `"Bob" edited=true mentions=user2 [@user2]`},
 		{`"text":"` + strings.Repeat(`\x01\\x\"`, 3000) + `"`, `"` + strings.Repeat(`\x01\\x\"`, 3000) + `"`},
 		{"\"text\":[{\"text\":\"a\",\"document_id\": stickers/a (1).webp\r\n}]", `"a"`},

@@ -14,11 +14,14 @@ func bulkUser(name string) string {
 	return `{"type":"user","user":{"username":"` + name + `","teams":[{"name":"t","channels":[{"name":"c"}]}]}}` + "\n"
 }
 
+const onlyAFile = `"attachments":[{"path":"a.png"}],`
+
+// emptyPosts have no text, so shows leaves them out.
 func emptyPosts(n int) string {
 	var old strings.Builder
 	for i := range n {
-		fmt.Fprintf(&old, `{"type":"post","post":{"team":"t","channel":"c","user":"ann","create_at":%d}}`+"\n",
-			1709000000000+int64(i))
+		fmt.Fprintf(&old, `{"type":"post","post":{"team":"t","channel":"c",%s"user":"ann","create_at":%d}}`+"\n",
+			onlyAFile, 1709000000000+int64(i))
 	}
 	return old.String()
 }
@@ -104,4 +107,14 @@ func TestUpdateAfterRetentionHasEmptiedATimeline(t *testing.T) {
 	s.imports(updating, posts(), 0, 0)
 	s.imports(updating, withOneMoreReply(posts()), 2, 0)
 	s.shows("The; new in:The")
+}
+
+// Without its flag --attachments, Mattermost exports nothing of a post that has only a file.
+func TestAnEmptyPostSaysSoUntilItsFileComes(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.imports(keeping, strings.Replace(emptyPosts(1), onlyAFile, "", 1), 1, 0)
+	s.shows("The")
+	s.imports(updating, emptyPosts(1), 0, 0, "source has changed them:1")
+	s.shows("")
 }
