@@ -68,8 +68,8 @@ func (r *row) isDivided() bool { return r.err == nil && width(r.fields, 0) >= 2 
 
 // These match the folded names of columns: of the users in the source, of their names here, and of either.
 var (
-	oldHeading  = regexp.MustCompile(`^(old|from|source|slack|telegram|mattermost)(user|member|login|name|id)*$`)
-	newHeading  = regexp.MustCompile(`^(new|to|target|tidemark)(user|member|login|name|id)*$`)
+	oldHeading  = regexp.MustCompile(`^(old|from|source|slack|telegram|mattermost)(user|member|login|email|name|id)*$`)
+	newHeading  = regexp.MustCompile(`^(new|to|target|tidemark)(user|member|login|email|name|id)*$`)
 	userHeading = regexp.MustCompile(`^(user|member|login|email|name|id)+$`)
 )
 
@@ -110,19 +110,34 @@ func (s *scanner) skipUserHeader() userColumns {
 		s.skip(len(hint))
 	}
 	var r row
+	// pairs says that some of the lines so far could be users as well, and wide that one has further fields.
+	pairs, wide := false, false
 	for n, size := 0, 0; n < maxTitleLines && s.scan(s.window[size:], s.atEOF, &r); n++ {
 		if size += r.size; !r.isDivided() {
 			continue
 		}
 		columns, ok := userColumnsOf(&r)
-		if !ok {
+		// Two lists were joined, or the title is a harmless pair. Either way the columns are the usual ones.
+		if ok && pairs && !wide && len(columns.header) == 2 && columns.old == 0 {
 			break
 		}
-		s.skip(size)
-		return columns
+		if ok {
+			s.skip(size)
+			return columns
+		}
+		switch {
+		case width(r.fields, 0) > 2:
+			wide = true
+		case slices.ContainsFunc(r.fields, hasSeveralWords):
+			pairs = true
+		default:
+			return userColumns{old: 0, name: 1}
+		}
 	}
 	return userColumns{old: 0, name: 1}
 }
+
+func hasSeveralWords(f field) bool { return len(strings.Fields(f.text)) > 1 }
 
 var errNoPair = errors.New("must be OLD,NEW: a user of the source, a separator, and its name here; " +
 	"a table with further columns needs a header with old and new")
