@@ -23,6 +23,9 @@ type Promotion struct {
 	// Answering and Silent are the other members. A promotion is unsafe while any of them answers: a voter may lead
 	// or have a longer log, and another standby may have been promoted.
 	Answering, Silent []Peer
+	// Causes has the error of each silent member, by its id. It may be a fault of this machine, such as a name that it
+	// cannot resolve.
+	Causes map[string]error
 	// Index is the last entry that the standby has.
 	Index uint64
 	// Complete is a time before which the cluster has acknowledged nothing that the standby lacks.
@@ -90,22 +93,24 @@ func (p *Promotion) probe(ctx context.Context, cfg *Config, members []Peer) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	answers := make([]bool, len(members))
+	errs := make([]error, len(members))
 	var probes sync.WaitGroup
 	for i, m := range members {
 		probes.Go(func() {
-			if conn, err := dial(ctx, "tcp", m.Address); err == nil {
-				answers[i] = true
+			var conn net.Conn
+			if conn, errs[i] = dial(ctx, "tcp", m.Address); errs[i] == nil {
 				conn.Close()
 			}
 		})
 	}
 	probes.Wait()
+	p.Causes = map[string]error{}
 	for i, m := range members {
-		if answers[i] {
+		if errs[i] == nil {
 			p.Answering = append(p.Answering, m)
 		} else {
 			p.Silent = append(p.Silent, m)
+			p.Causes[m.ID] = errs[i]
 		}
 	}
 }

@@ -156,7 +156,7 @@ func TestAPromotionSaysWhoAnswersAndWhatMayBeLost(t *testing.T) {
 		far.machine.crash() // only the log has the members now
 		c.stop("n2")
 		plan := c.planPromotion(far)
-		if len(plan.Answering) != 2 || len(plan.Silent) != 1 || plan.Silent[0].ID != "n2" ||
+		if len(plan.Answering) != 2 || len(plan.Silent) != 1 || plan.Silent[0].ID != "n2" || plan.Causes["n2"] == nil ||
 			plan.Self != (Peer{ID: "far", Address: far.address}) {
 			t.Errorf("with n1 and n3 up: %+v", plan)
 		}

@@ -64,7 +64,7 @@ func describePromotion(plan raftnode.Promotion, now time.Time) string {
 		fmt.Fprintf(&text, "%s answers at %s\n", printable(m.ID), printable(m.Address))
 	}
 	for _, m := range plan.Silent {
-		fmt.Fprintf(&text, "%s does not answer at %s\n", printable(m.ID), printable(m.Address))
+		fmt.Fprintln(&text, printable(fmt.Sprintf("%s does not answer at %s: %v", m.ID, m.Address, plan.Causes[m.ID])))
 	}
 	fmt.Fprintf(&text, "%s has every write that was acknowledged before %s (%s ago). Later ones may be lost.\n",
 		plan.Self.ID, plan.Complete.UTC().Format(layout), max(0, now.Sub(plan.Complete)).Round(time.Second))
