@@ -59,12 +59,14 @@ type rushResult struct {
 	BareAppend    time.Duration `json:"bare_append_cpu_ns"`
 	Idle          time.Duration `json:"idle_cpu_per_second_ns"`
 	DeviceMemory  float64       `json:"gateway_bytes_per_idle_device"`
+	LargePost     time.Duration `json:"large_post_ns"`
 	Modes         []struct {
 		Name      string
 		Sustained int `json:"sustained_rate"`
 		Steps     []struct {
 			Rate      int
 			Latency   load.Latency
+			Direct    load.Latency  `json:"direct_latency"`
 			CPU       time.Duration `json:"cpu_per_message_ns"`
 			LagGrowth time.Duration `json:"lag_growth_ns"`
 			Inboxes   float64       `json:"inboxes_per_message"`
@@ -74,6 +76,10 @@ type rushResult struct {
 
 func (r *rushResult) record(t *suite.Turn) {
 	for _, m := range r.Modes {
+		if state, large := strings.CutPrefix(m.Name, "large-"); large {
+			t.RecordTime("p99 of direct messages beside "+state+" large conversations", m.Steps[0].Direct.P99)
+			continue
+		}
 		t.Record(m.Name+": sustained messages/s", suite.Number, float64(m.Sustained))
 		for _, step := range m.Steps {
 			if step.Rate == m.Sustained {
@@ -84,6 +90,9 @@ func (r *rushResult) record(t *suite.Turn) {
 				t.RecordTime(m.Name+": most that any lag grew", step.LagGrowth)
 			}
 		}
+	}
+	if r.LargePost > 0 {
+		t.RecordTime("a post to the large group, with no other load", r.LargePost)
 	}
 	if r.FullOverPlain > 0 {
 		t.Record(fullOverPlain, suite.Number, r.FullOverPlain)
