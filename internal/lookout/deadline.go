@@ -59,14 +59,17 @@ func FitName(text string) string {
 	return strings.Join(strings.FieldsFunc(text, unicode.IsControl), " ")
 }
 
-// IsNear reports whether it is time to warn. Programs renew short-lived credentials when a fifth or more of their
-// life is left, so only the last sixth counts for those kinds.
-func (d Deadline) IsNear(now time.Time) bool {
+// IsNear reports whether it is time to warn.
+func (d Deadline) IsNear(now time.Time) bool { return now.After(d.nearFrom()) }
+
+// nearFrom returns when the warning begins. Programs renew short-lived credentials when a fifth or more of their life
+// is left, so only the last sixth counts for those kinds.
+func (d Deadline) nearFrom() time.Time {
 	lead := pki.ExpiryWarning
 	if d.Kind == ClientCertificate || d.Kind == Token || d.Kind == RevocationList {
 		lead = min(lead, d.Expires.Sub(d.Issued)/6)
 	}
-	return d.Expires.Sub(now) < lead
+	return d.Expires.Add(-lead)
 }
 
 // Warn writes the deadline to a log.

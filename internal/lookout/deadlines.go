@@ -1,6 +1,7 @@
 package lookout
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sync"
@@ -26,8 +27,11 @@ const (
 type sighting struct {
 	Deadline
 	Seen time.Time `json:"seen"`
-	// Replaced says that the caller was also seen with a credential that lasts longer.
+	// Replaced says that the caller's key was rotated, or that it was also seen with a credential that lasts longer.
 	Replaced bool `json:"replaced,omitempty"`
+	// Pause is the longest time, up to a day, after which a replaced credential was used again. A job that still has it
+	// is thereby shown between its runs.
+	Pause time.Duration `json:"pause_nanos,omitempty"`
 }
 
 type sightingKey struct {
@@ -47,10 +51,15 @@ func (s *sighting) key() sightingKey {
 
 func (s *sighting) counts(now time.Time) bool {
 	age := now.Sub(s.Seen).Abs()
-	if s.Holder != "" || s.Replaced || s.Kind == RotatedKey {
+	switch {
+	case s.Holder != "":
 		return age < fleeting
+	case now.Sub(s.Expires) >= aftermath:
+		return false
+	case s.Replaced:
+		return age < max(fleeting, s.Pause*3/2)
 	}
-	return age < lasting && now.Sub(s.Expires) < aftermath
+	return age < lasting
 }
 
 // Deadlines knows when the credentials of the nodes, the servers and the callers expire.
@@ -77,9 +86,12 @@ func (d *Deadlines) Hold(all []Deadline) {
 }
 
 // See notes a credential that a caller uses. One that lives for a day or less is made for one task, and its end is no
-// trouble.
+// trouble. Without Issued, its life counts from its first use.
 func (d *Deadlines) See(used Deadline) {
+	now := d.options.Cluster.Now()
+	seen := sighting{Deadline: used, Seen: now, Replaced: used.Kind == RotatedKey}
 	d.mu.Lock()
+	before := d.sightings[seen.key()]
 	for key, s := range d.sightings {
 		if s.Holder == "" && s.Kind == used.Kind && s.Name == used.Name && s.Expires.Before(used.Expires) {
 			s.Replaced = true
@@ -87,8 +99,12 @@ func (d *Deadlines) See(used Deadline) {
 		}
 	}
 	d.mu.Unlock()
-	if used.Kind == RotatedKey || used.Expires.Sub(used.Issued) > day {
-		d.merge(sighting{Deadline: used, Seen: d.options.Cluster.Now()})
+	seen.Issued = cmp.Or(used.Issued, before.Issued, now)
+	if before.Replaced && seen.IsNear(now) { // until then, its caller may be about to renew it in good time
+		seen.Pause = min(now.Sub(before.Seen), day)
+	}
+	if used.Kind == RotatedKey || seen.Expires.Sub(seen.Issued) > day {
+		d.merge(seen)
 	}
 }
 
@@ -99,10 +115,12 @@ func (d *Deadlines) merge(sightings ...sighting) {
 	for _, s := range sightings {
 		old, known := d.sightings[s.key()]
 		replaced := s.Replaced || old.Replaced
+		pause := max(s.Pause, old.Pause)
 		if known && isNewer(old.Seen, s.Seen, now) {
 			s = old
 		}
 		s.Replaced = replaced
+		s.Pause = pause
 		// Each refresh makes room again.
 		if known || s.counts(now) && len(d.sightings) < 2*maxSightings {
 			d.sightings[s.key()] = s
@@ -111,7 +129,7 @@ func (d *Deadlines) merge(sightings ...sighting) {
 }
 
 // shared returns the sightings for the other nodes, and forgets the rest. Those that count go first, and among them
-// the earliest. A replaced one stays until its end, or a node that has not heard of that would bring it back.
+// the first to warn. A replaced one stays until its end, or a node that has not heard of that would bring it back.
 func (d *Deadlines) shared() []sighting {
 	now := d.options.Cluster.Now()
 	d.mu.Lock()
@@ -124,7 +142,9 @@ func (d *Deadlines) shared() []sighting {
 			replaced = append(replaced, s)
 		}
 	}
-	slices.SortFunc(kept, func(a, b sighting) int { return earliestFirst(a.Deadline, b.Deadline) })
+	slices.SortFunc(kept, func(a, b sighting) int {
+		return cmp.Or(a.nearFrom().Compare(b.nearFrom()), earliestFirst(a.Deadline, b.Deadline))
+	})
 	kept = append(kept, replaced...)
 	kept = kept[:min(len(kept), maxSightings)]
 	clear(d.sightings)

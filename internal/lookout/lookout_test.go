@@ -144,6 +144,64 @@ func TestCallersAreWatchedUntilAllHaveRenewed(t *testing.T) {
 	})
 }
 
+func TestAJobThatKeepsAnOldCredentialIsShownBetweenItsRuns(t *testing.T) {
+	for _, kind := range []Kind{RotatedKey, ClientCertificate} {
+		for _, every := range []time.Duration{5 * time.Minute, day} {
+			inWorld(t, func(w *world) {
+				old := lives(kind, "job", 300*day, 10*day)
+				for run := range 4 {
+					for range 2 { // a run makes several calls
+						w.nodes[ids[run%len(ids)]].Deadlines.See(old)
+					}
+					if kind == ClientCertificate { // another caller has the same principal
+						w.nodes["n2"].Deadlines.See(lives(kind, "job", 0, 300*day))
+					}
+					w.pass(every)
+				}
+				w.want("[job]", near)
+				w.pass(every)
+				w.want("[]", near)
+			})
+		}
+	}
+}
+
+func TestAJobThatRenewsInGoodTimeRaisesNoWarning(t *testing.T) {
+	inWorld(t, func(w *world) {
+		old := lives(Token, "job", 0, 5*day)
+		for range 5 {
+			w.nodes["n1"].Deadlines.See(old)
+			w.nodes["n1"].Deadlines.See(lives(Token, "job", 0, 5*day))
+			w.pass(day)
+		}
+		w.want("[]", near)
+	})
+}
+
+func TestATokenWithoutADateOfIssueCountsFromItsFirstUse(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.nodes["n1"].Deadlines.See(Deadline{Kind: Token, Name: "one task", Expires: time.Now().Add(time.Hour)})
+		token := Deadline{Kind: Token, Name: "backend", Expires: time.Now().Add(12 * day)}
+		for i := range 11 {
+			w.want("[]", near)
+			w.nodes[ids[i%len(ids)]].Deadlines.See(token)
+			w.pass(day)
+		}
+		w.want("[backend]", near)
+	})
+}
+
+func TestManyHealthyCredentialsHideNoWarning(t *testing.T) {
+	inWorld(t, func(w *world) {
+		for i := range maxSightings {
+			w.nodes["n1"].Deadlines.See(lives(ClientCertificate, fmt.Sprint("worker", i), 0, 2*day))
+		}
+		w.nodes["n1"].Deadlines.See(lives(ClientCertificate, "backend", 300*day, 5*day))
+		w.pass(0)
+		w.want("[backend]", near)
+	})
+}
+
 func TestAServerIsWatchedWhileItReports(t *testing.T) {
 	inWorld(t, func(w *world) {
 		for _, step := range []struct {
@@ -210,5 +268,16 @@ func TestAClockThatWasAheadHidesNoBackup(t *testing.T) {
 		w.ahead = 0
 		w.report(Stored, 0)
 		w.want("[true 10m0s]", due)
+	})
+}
+
+func TestAScheduleFromAClockThatWasAheadBecomesOverdue(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.ahead = 100 * day
+		w.report(Stored, 0)
+		w.ahead = 0
+		w.report(Begun, 0)
+		w.report(Failed, 0)
+		w.want("[false -1s]", due)
 	})
 }

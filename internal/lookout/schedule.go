@@ -129,6 +129,9 @@ func (r record) merged(other record, now time.Time) record {
 }
 
 func (r record) after(report *BackupReport, now time.Time) record {
+	if isAhead(r.Plan.Since, now) { // nothing would be due until then
+		r.Plan.Since = now
+	}
 	r.Plan = plan{At: now, Since: cmp.Or(r.Plan.Since, now), Every: cmp.Or(report.Every, r.Plan.Every, day)}
 	if report.Event == ScheduleEnded || report.Schedule == "" {
 		r.Plan = plan{At: now}

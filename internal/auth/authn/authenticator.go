@@ -224,6 +224,7 @@ func (a *Authenticator) verify(c *Connection, p Proof) (caller *Caller, reason R
 	case c.Certificate != nil:
 		caller.Method, caller.Name = Certificate, c.Certificate.Name
 		caller.Issued, caller.Expires = timeOf(c.Certificate.NotBefore), timeOf(c.Certificate.NotAfter)
+		caller.ChainExpires = c.Certificate.ChainExpires
 		if c.Certificate.Node {
 			caller.Method = Joiner
 		}

@@ -15,6 +15,8 @@ type Caller struct {
 	authenticator *Authenticator
 	// Forwarded says that a member has verified the credential, and forwards the call.
 	Forwarded bool
+	// ChainExpires is that of pki.Identity, if the caller has shown its certificate to this node.
+	ChainExpires time.Time
 	// token is the caller's JSON Web Token, and keys are those with which this node has verified it.
 	token string
 	keys  *keySet

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -204,6 +205,7 @@ func (c *Conn) config(usage x509.ExtKeyUsage, accept func(*Identity) error) *tls
 			if err != nil {
 				return err
 			}
+			peer.ChainExpires = slices.MinFunc(chain, byExpiry).NotAfter
 			c.peer = &peer
 			return errors.Join(accept(&peer), c.keeper.track(c, chain))
 		},

@@ -38,6 +38,8 @@ type Identity struct {
 	Node bool
 	// NotBefore and NotAfter bound the validity of the certificate.
 	NotBefore, NotAfter time.Time
+	// ChainExpires is when the certificate, or one above it, expires. No handshake with it succeeds after that.
+	ChainExpires time.Time
 }
 
 // claim is what the tidemark URI of a certificate says.

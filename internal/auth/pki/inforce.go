@@ -28,5 +28,7 @@ func LastAuthority(file string) *x509.Certificate {
 	if err != nil || len(all) == 0 {
 		return nil
 	}
-	return slices.MaxFunc(all, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
+	return slices.MaxFunc(all, byExpiry)
 }
+
+func byExpiry(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }

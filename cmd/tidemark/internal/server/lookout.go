@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"path/filepath"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -31,11 +32,8 @@ func (s *server) openLookout(p *node.Parts) *lookout.Lookout {
 		Files: func() []lookout.Deadline {
 			return append(tlsDeadlines(s.cfg.NodeID, s.guard.certificates), ofStore...)
 		},
-		Keys: func() []lookout.Deadline { return keyDeadlines(p.Store.Access()) },
-		Withdrawn: func(d lookout.Deadline) bool {
-			issued := tidemark.Time(d.Issued.UnixNano())
-			return d.Holder == "" && p.Store.Access().Revoked(tidemark.Principal(d.Name), issued)
-		},
+		Keys:        func() []lookout.Deadline { return keyDeadlines(p.Store.Access()) },
+		Withdrawn:   func(d lookout.Deadline) bool { return isWithdrawn(p.Store.Access(), d) },
 		BackupsFile: filepath.Join(s.cfg.DataDir, backupsName),
 		Logger:      s.logger,
 	})
@@ -99,6 +97,16 @@ func keyDeadlines(rules *access.Rules) (all []lookout.Deadline) {
 	return all
 }
 
+// isWithdrawn reports whether the credential of a caller was revoked. The name of a key is not that of its principal.
+func isWithdrawn(rules *access.Rules, d lookout.Deadline) bool {
+	issued := tidemark.Time(d.Issued.UnixNano())
+	if d.Kind != lookout.RotatedKey {
+		return d.Holder == "" && rules.Revoked(tidemark.Principal(d.Name), issued)
+	}
+	record, found := rules.Get(tidemark.AccessRecord{Key: &tidemark.Key{Name: d.Name}})
+	return !found || record.Key.Previous.Issued != issued || rules.Revoked(record.Key.Principal, issued)
+}
+
 // noteCaller watches the credentials that a node knows only by their use. End users renew their own tokens.
 func (s *server) noteCaller(c *authn.Caller) {
 	l := s.lookout.Load()
@@ -110,8 +118,12 @@ func (s *server) noteCaller(c *authn.Caller) {
 	switch {
 	case c.Method == authn.Certificate:
 		used.Kind = lookout.ClientCertificate
-	case c.Method == authn.Token && c.Issued > 0 && p.Somewhere()&access.BackendVerbs != 0:
+		used.Expires = c.ChainExpires
+	case c.Method == authn.Token && p.Somewhere()&access.BackendVerbs != 0:
 		used.Kind = lookout.Token
+		if c.Issued <= 0 { // the claim iat is optional
+			used.Issued = time.Time{}
+		}
 	case c.Method == authn.Key:
 		key, version := s.guard.auth.Rules().Key(c.Hash)
 		if key == nil || version == key.Current {
