@@ -3,14 +3,27 @@
 package e2e
 
 import (
+	"bytes"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"tidemark/internal/testbed/must"
 )
 
 func (c *testCluster) waitStatusSays(pattern string) {
@@ -52,6 +65,61 @@ func TestStatusNamesSettingsAndDeadlines(t *testing.T) {
 	c.cli("", "whoami")
 	c.flags = admin
 	c.waitStatusSays(`The rotated-key "short" expires in`)
+	c.cli("", "key", "revoke", "short")
+	eventually(t, patience, func() error {
+		if said := c.cli("", "status"); strings.Contains(said, `"short"`) {
+			return fmt.Errorf("the status names a revoked key:\n%s", said)
+		}
+		return nil
+	})
+}
+
+// writeChain writes a certificate with a year left, below an intermediate authority with one day left.
+func writeChain(t *testing.T, name, certFile, keyFile string) (root []byte) {
+	var parent *x509.Certificate
+	var signer ed25519.PrivateKey
+	var chain [][]byte
+	for i, days := range []int{365, 1, 365} {
+		key := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{byte(i)}, ed25519.SeedSize))
+		c := &x509.Certificate{
+			Subject: pkix.Name{CommonName: fmt.Sprint("level ", i)}, DNSNames: []string{name},
+			IsCA: i < 2, BasicConstraintsValid: true,
+			NotBefore: time.Now().AddDate(-1, 0, 0), NotAfter: time.Now().AddDate(0, 0, days),
+		}
+		if parent == nil {
+			parent, signer = c, key
+		}
+		signed := must.Get(x509.CreateCertificate(rand.Reader, c, parent, key.Public(), signer))
+		chain = append(chain, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed}))
+		parent, signer = c, key
+	}
+	writeFile(t, certFile, slices.Concat(chain[2], chain[1]))
+	secret := must.Get(x509.MarshalPKCS8PrivateKey(signer))
+	writeFile(t, keyFile, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}))
+	return chain[0]
+}
+
+func TestDeadlinesThatACallerDoesNotShowAtFirstSight(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	secret := []byte(strings.Repeat("s", 32))
+	writeFile(t, dir+"/secret", secret)
+	c := startSecure(t, 1,
+		"--jwt-issuer", "i", "--jwt-audience", "a", "--jwt-algorithms", "HS256", "--jwt-secret-file", dir+"/secret")
+	admin, ca := c.flags, c.Certificates.Files().CA
+	c.cli("", "grant", "job", "backup")
+	writeFile(t, ca, append(must.Get(os.ReadFile(ca)), writeChain(t, "backend", dir+"/crt", dir+"/key")...))
+	c.restart(c.Nodes[0])
+	c.flags = []string{"--ca", ca, "--cert", dir + "/crt", "--cert-key", dir + "/key"}
+	c.cli("", "whoami")
+	withoutIssue := jwt.MapClaims{"iss": "i", "aud": "a", "sub": "job", "exp": time.Now().AddDate(1, 0, 0).Unix()}
+	token := must.Get(jwt.NewWithClaims(jwt.SigningMethodHS256, withoutIssue).SignedString(secret))
+	writeFile(t, dir+"/jwt", []byte(token))
+	c.flags = []string{"--ca", ca, "--token-file", dir + "/jwt"}
+	c.cli("", "whoami")
+	c.flags = admin
+	c.waitStatusSays(`The client-certificate "backend" expires in 23h`)
+	waitPage(t, c.Nodes[0], "/metrics", `tidemark_credential_expiry_timestamp_seconds{kind="token"}`)
 }
 
 func TestABackupCountsWhenItIsStored(t *testing.T) {
@@ -71,8 +139,10 @@ func TestABackupCountsWhenItIsStored(t *testing.T) {
 	defer bucket.Close()
 	writeFile(t, dir+"/s3", []byte("[default]\naws_access_key_id = mock\naws_secret_access_key = mock\n"))
 	c.cli("", "append", "conv/1", "hello")
-	wantFailure(t, c.tryCLI("", "backup", "s3://chat/b/", "--full-every=24h",
-		"--s3-endpoint", bucket.URL, "--s3-credentials-file", dir+"/s3"), 1)
+	refused := []string{
+		"backup", "s3://chat/b/", "--full-every=24h", "--s3-endpoint", bucket.URL, "--s3-credentials-file", dir + "/s3",
+	}
+	wantFailure(t, c.tryCLI("", refused...), 1)
 	const delivered = "\ntidemark_rpc_backup_restore_point_timestamp_seconds "
 	waitPage(t, c.Nodes[0], "/metrics", `tidemark_rpc_calls_total{code="OK",method="Backup"} 1`)
 	waitPage(t, c.Nodes[0], "/metrics", delivered+"0")
@@ -84,6 +154,11 @@ func TestABackupCountsWhenItIsStored(t *testing.T) {
 	if _, page, err := c.Nodes[0].HTTPGet(t.Context(), "/metrics"); err != nil || strings.Contains(page, delivered+"0") {
 		t.Errorf("a stored backup does not count: %v", err)
 	}
+	wantFailure(t, c.tryCLI("", refused...), 1)
+	if said := c.cli("", "status"); !regexp.MustCompile(`default +1m`).MatchString(said) {
+		t.Errorf("a move to an empty folder has changed the interval:\n%s", said)
+	}
+	c.cli("", "backup", "file://"+dir+"/b/", "--full-every=24h")
 	c.cli("", "backup", dir+"/one.tmb", "--every=1s", "--schedule=quick")
 	c.restart(c.Nodes[0])
 	c.waitStatusSays(`default +1m\S* .* ago +on time\nquick +1s .* ago +overdue by`)

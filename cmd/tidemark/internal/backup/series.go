@@ -83,19 +83,19 @@ func (s *Series) FullIsDue(now time.Time, every time.Duration) bool {
 	return last < 0 || now.Sub(s.backups[last].began) >= every
 }
 
-// Interval returns the usual time between the last runs, at least a minute, or 0 if there were too few. The median
-// is not misled by an outage, or by some runs by hand.
-func (s *Series) Interval() time.Duration {
+// Interval returns the usual time between the last runs, at least a minute, and whether there were enough to be sure.
+// The median is not misled by an outage, or by some runs by hand.
+func (s *Series) Interval() (usual time.Duration, sure bool) {
 	const fewest, most = 5, 15
 	var gaps []time.Duration
 	for i := max(1, len(s.backups)-most); i < len(s.backups); i++ {
 		gaps = append(gaps, s.backups[i].began.Sub(s.backups[i-1].began))
 	}
-	if len(gaps) < fewest {
-		return 0
+	if len(gaps) == 0 {
+		return time.Minute, false
 	}
 	slices.Sort(gaps)
-	return max(time.Minute, gaps[len(gaps)/2].Round(time.Minute))
+	return max(time.Minute, gaps[len(gaps)/2].Round(time.Minute)), len(gaps) >= fewest
 }
 
 // Prune deletes the backups that no restore of a moment from oldest on needs: those before the last full backup that

@@ -52,6 +52,22 @@ func (s *backupSchedule) reporter(a *app, flags *pflag.FlagSet, file string) (*b
 	return &backupReporter{app: a, schedule: s.name, every: s.every}, nil
 }
 
+// usualInterval stands in for --every. While the folder has few backups, the interval that the cluster knows stays:
+// a new folder that refuses every upload would otherwise be overdue only after --full-every.
+func (s *backupSchedule) usualInterval(series *backup.Series, status *tidemarkv1.StatusResponse) time.Duration {
+	usual, sure := series.Interval()
+	if !sure {
+		known := s.fullEvery
+		for _, schedule := range status.GetBackupSchedules() {
+			if schedule.GetName() == s.name {
+				known = schedule.GetEvery().AsDuration()
+			}
+		}
+		usual = max(time.Minute, min(s.fullEvery, max(known, usual)))
+	}
+	return min(usual, lookout.MaxEvery)
+}
+
 // check is given the target of the backup, which is nil for a plain file.
 func (s *backupSchedule) check(flags *pflag.FlagSet, target *backup.Place) error {
 	switch {
@@ -87,8 +103,7 @@ func (a *app) backupOnSchedule(ctx context.Context, folder *backup.Place, flags 
 	if err != nil {
 		return err
 	}
-	usual := cmp.Or(series.Interval(), max(time.Minute, flags.schedule.fullEvery))
-	flags.reporter.every = cmp.Or(flags.schedule.every, min(usual, lookout.MaxEvery))
+	flags.reporter.every = cmp.Or(flags.schedule.every, flags.schedule.usualInterval(series, status))
 	made, err := a.continueSeries(ctx, folder, series, status, flags)
 	if err != nil || flags.schedule.keepFor == 0 {
 		return err
