@@ -42,20 +42,20 @@ d.__n=s,d.__g|=8,d.__h=[],d.__k=[]),E&&(d.__s||(d.__s=d.state),de.getDerivedStat
 d.__s)),Ne(d.__s,de.getDerivedStateFromProps(L,d.__s)))),y=d.props,I=d.state,d.__v=t,o.__c){if(L!==y&&E&&!de.getDerivedStateFromProps&&
 d.componentWillReceiveProps&&d.componentWillReceiveProps(L,F),t.__v==o.__v&&!(8&d.__g)||!(4&d.__g)&&d.shouldComponentUpdate&&
 d.shouldComponentUpdate(L,d.__s,F)===!1){t.__v!=o.__v&&(d.props=L,d.state=d.__s,d.__g&=-9),t.__e=o.__e,t.__k=o.__k,t.__k.
-some(function(ne){ne&&(ne.__=t)}),mt.push.apply(d.__h,d.__k),d.__k=[],d.__h.length&&a.push(d),c=Ce(o);break e}d.componentWillUpdate&&
+some(function(se){se&&(se.__=t)}),mt.push.apply(d.__h,d.__k),d.__k=[],d.__h.length&&a.push(d),c=Ce(o);break e}d.componentWillUpdate&&
 d.componentWillUpdate(L,d.__s,F),E&&d.componentDidUpdate&&d.__h.push(function(){d.componentDidUpdate(y,I,$)})}else E&&!de.
 getDerivedStateFromProps&&d.componentWillMount&&d.componentWillMount(),E&&d.componentDidMount&&d.__h.push(d.componentDidMount);
 d.context=F,d.props=L,d.__P=e,d.__g&=-5,Et=M.__r,So=E?1:25;do d.__g&=-9,Et&&Et(t),u=d.render(d.props,d.state=d.__s,d.context);while(8&
 d.__g&&--So);E&&(mt.push.apply(d.__h,d.__k),d.__k=[]),d.state=d.__s,d.getChildContext&&(s=Ne({},s,d.getChildContext())),
 E&&o.__c&&d.getSnapshotBeforeUpdate&&($=d.getSnapshotBeforeUpdate(y,I)),To=u&&u.type===p&&u.key==null?u.props.children:u,
-L.__P&&(u=c,r=(e=L.__P).namespaceURI,l=i=null,o.props&&o.props.__P!=e&&(o.__k.some(function(ne){ne&&Dt(ne,ne)}),o.__k=null),
+L.__P&&(u=c,r=(e=L.__P).namespaceURI,l=i=null,o.props&&o.props.__P!=e&&(o.__k.some(function(se){se&&Dt(se,se)}),o.__k=null),
 c=o.__k&&Ce(o,0)),c=Lo(e,To,t,o,s,r,i,a,c,l,m),L.__P&&(t.__e=null,c=u),t.__u&=-161,h&&h.some(Ae),d.__h.length&&a.push(d),
-1&d.__g&&(d.__g&=-4)}catch(ne){if(a.length=f,t.__v=null,l||i)if(ne&&ne.then){if(t.__u|=128|l,i){for(~(pe=i.indexOf(c||void 0))||
+1&d.__g&&(d.__g&=-4)}catch(se){if(a.length=f,t.__v=null,l||i)if(se&&se.then){if(t.__u|=128|l,i){for(~(pe=i.indexOf(c||void 0))||
 (pe=i.length);(xe=i[pe-1])&&xe.nodeType==8;)pe--;for(;pe<i.length;pe++)if(xe=i[pe])if(i[pe]=null,Te){if(xe==xo)break}else{
 if(xe.nodeType!=8)break;xe.data.startsWith("$s")&&(xo=lt(Te=xe))}}if(!Te){for(;c&&c.nodeType==8&&c.nextSibling;)c=c.nextSibling;
 Te=c}(u=lt(Te=t.__c.__z||(t.__c.__z=Te)))?(t.__e=Te,c=u):t.__e=c,c=c&&c.nextSibling}else i&&i.some(Ae);else t.__e=o.__e;
-t.__k||(t.__k=o.__k||[]),t.__k.some(function(Ao){Ao&&(Ao.__=t)}),ne&&ne.then||qo(t),(u=o.__c)&&u.__v!=t&&((t.__c=u).__v=
-t),M.__e(ne,t,o)}}else c=t.__e=Bs(o.__e,t,o,s,r,i,a,l,m,e);return(u=M.diffed)&&u(t),c}function lt(e,t){if(e&&e.nodeType==
+t.__k||(t.__k=o.__k||[]),t.__k.some(function(Ao){Ao&&(Ao.__=t)}),se&&se.then||qo(t),(u=o.__c)&&u.__v!=t&&((t.__c=u).__v=
+t),M.__e(se,t,o)}}else c=t.__e=Bs(o.__e,t,o,s,r,i,a,l,m,e);return(u=M.diffed)&&u(t),c}function lt(e,t){if(e&&e.nodeType==
 8&&e.data.startsWith("$s"))for(var o=1;e=e.nextSibling;){if(e.nodeType==8){if(e.data.startsWith("$s"))o++;else if(e.data.
 startsWith("/$s")&&!--o)return e}t&&t.push(e)}}function qo(e){e&&(e.__c&&(e.__c.__g|=4),e.__k&&e.__k.some(qo))}function Bo(e,t,o){
 for(var s=0;s<o.length;)Bt(o[s++],o[s++],o[s++]);M.__c&&M.__c(t,e),e.some(function(r){try{e=r.__h,r.__h=[],e.some(function(i){
@@ -92,7 +92,7 @@ J.__h(Y,t,pt||e),pt=0;var o=Y.__H||(Y.__H={__:[],__h:[]});return o.__[t]||(o.__[
 function js(e,t,o){var s,r=Ge(2);return r.t=e,r.__c||(r.__=[o?o(t):Xo(void 0,t),function(i){var a=(r.__N||r.__)[0],c=r.t(
 a,i);jt(a,c)||(r.__N=[c,r.__[1]],r.__c.setState({}))}],r.__c=Y,Y.__f||(Y.__f=!0,Y.shouldComponentUpdate=(s=Y.shouldComponentUpdate,
 function(i,a,c){var l=this.__H;if(!l)return!0;var m=!1,u=this.props!=i;if(l.__.some(function(f){f.__N&&(m=!0,jt(f.__[0],
-f.__N[0])||(u=!0))}),s){var h=s.call(this,i,a,c);return m?h||u:h}return!m||u}))),r.__}function se(e,t){var o=Ge(3);!J.__s&&
+f.__N[0])||(u=!0))}),s){var h=s.call(this,i,a,c);return m?h||u:h}return!m||u}))),r.__}function re(e,t){var o=Ge(3);!J.__s&&
 Ut(o.__H,t)&&(o.__P=!0,o.__=e,o.u=t,Y.__H.__h.push(o))}function Yo(e,t){var o=Ge(4);!J.__s&&Ut(o.__H,t)&&(o.__P=!1,o.__=
 e,o.u=t,Y.__h.push(o))}function he(e){return pt=5,Fs(function(){return{current:e}},[])}function Fs(e,t){var o=Ge(7);return Ut(o.__H,t)&&(o.__=e(),o.__H=t),o.__}function ue(e){var t=Y.context[e.__c],o=Ge(9);return o.c=e,t?(o.__==null&&(o.__=!0,t.sub(Y)),t.props.value):e.__}function Zo(e){for(var t,o=[],s=function(){try{He(t)}catch(r){e?J.__e(r,{__:(t=t.__P)&&t.__v}):(t.__c=function(){throw r},
 o.push(t))}};t=ft.shift();)s();ft=o}function Us(){var e;do for(Zo(1);e=Jo.shift();){var t=e.__H;if(e.__P&&t)try{t.__h.some(
@@ -123,7 +123,7 @@ let s=Ht;try{return JSON.parse(await _e(R.nodes[s]+e,t,o))}catch(r){throw r inst
 s),dispatchEvent(new Event("failed"))),r}}async function _(e,t,o,s){let r="/tidemark.v1."+e;return Me.on&&Gs.test(e)&&(t=
 {...t,consistency:{local:{}}}),s===void 0?Gt(r,t,o):JSON.parse(await _e(s+r,t,o))}var Oe=(...e)=>t=>{if(!(t instanceof U&&
 e.includes(t.status)))throw t};function H(e,t={}){let o=new URLSearchParams(Object.entries(t).filter(s=>!!s[1]));return`#/${e}${o.size?"?"+o:""}`}var D=(e,t)=>{
-location.hash=H(e,t)};function tn(){let[e,t]=A(location.hash);se(()=>{let r=()=>t(location.hash);return r(),addEventListener(
+location.hash=H(e,t)};function tn(){let[e,t]=A(location.hash);re(()=>{let r=()=>t(location.hash);return r(),addEventListener(
 "hashchange",r),()=>removeEventListener("hashchange",r)},[]);let[,o,s]=/^#\/([^?]*)\??(.*)/.exec(e)??[];return{page:o||"\
 overview",params:Object.fromEntries(new URLSearchParams(s))}}var Ks=Symbol.for("pv"),Js=0;function n(e,t,o,s,r,i){t||(t={});var a,c,l=t;if("ref"in l&&typeof e!="function")for(c in l={},t)c=="ref"?a=t[c]:l[c]=t[c];
 var m={type:e,props:l,key:o,ref:a,__k:null,__:null,__b:0,__e:null,__c:null,constructor:Ks,__v:--Js,__i:-1,__u:0};return(r||
@@ -156,7 +156,7 @@ ry",children:e.button})]});var ae=jo(null),te=e=>ue(ae).caller.verbs.includes(e)
 abel":i,onClick:()=>r(o),children:t??o.title})}function Zs(e){return e instanceof U&&e.transient&&e.reason!=="ARCHIVE_UN\
 AVAILABLE"?`The outcome is unknown: ${e.message}. Look before you repeat it.`:`Failed: ${e.message}.`}function on({action:e,
 closed:t}){let o=he(null),[s]=A(()=>new AbortController),[r,i]=A(e.values??{}),[a,c]=A(),[l,m]=[a?.tone==="",a?.tone==="\
-good"];Yo(()=>o.current.showModal(),[]),se(()=>()=>s.abort(),[]);async function u(h){if(h.preventDefault(),l||m)return;let f=d=>c(
+good"];Yo(()=>o.current.showModal(),[]),re(()=>()=>s.abort(),[]);async function u(h){if(h.preventDefault(),l||m)return;let f=d=>c(
 {tone:"",text:`${d} Closing this does not undo what was sent.`});f("Waiting for the cluster.");try{c({tone:"good",text:await e.
 run(s.signal,r,f)})}catch(d){c({tone:"bad",text:Zs(d)})}dispatchEvent(new Event("acted"))}return n("dialog",{ref:o,"aria\
 -labelledby":"action","aria-describedby":"effect",onClose:t,children:n("form",{onSubmit:u,onInput:h=>i(Wt(h.currentTarget)),
@@ -166,7 +166,7 @@ olite",children:a&&n(k,{tone:a.tone,children:a.text})}),n("div",{class:"row",chi
 current.close(),children:a?"Close":"Cancel"}),e.run&&n("button",{class:e.final?"primary final":"primary","aria-disabled":l||
 m,children:"Confirm"})]})]})})}var j=3e3;async function We(e,t){for(e&&await new Promise(o=>setTimeout(o,e));document.hidden;)await new Promise(o=>document.
 addEventListener("visibilitychange",o,{once:!0,signal:t}));t.aborted&&await new Promise(()=>{})}function v(e,t=[],o=0){let s=JSON.
-stringify(t),[r,i]=A({}),[a,c]=A(0);return se(()=>{let l=new AbortController,{signal:m}=l;addEventListener("acted",()=>c(
+stringify(t),[r,i]=A({}),[a,c]=A(0);return re(()=>{let l=new AbortController,{signal:m}=l;addEventListener("acted",()=>c(
 a+1),{signal:m});let u=r.key===s?r.data:void 0;return(async()=>{for(let h=0;;){await We(h,m);let f;if(await e(m,u).then(
 d=>u=d,d=>f=d),m.aborted||(i({key:s,data:u,error:f}),h=f?f instanceof U&&f.transient?j:0:o,!h))return}})(),()=>l.abort()},
 [s,o,a]),r.key===s?r:{}}var ze=class extends Error{constructor(o,s,r){super(s,r);this.reason=o}reason;name="DeviceError"};var nn={};function Vt(e,t,o){if(e)return e;let s=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
@@ -224,11 +224,11 @@ n("p",{children:n(vt,{of:o})}),s.length>0&&n("ol",{class:"steps",children:s.map(
 function _n({params:{alert:e=""}}){return n(T,{of:v(t=>_e("runbooks.md",void 0,t)),children:t=>{let[o,...s]=t.replace(/^# .*/,
 "").split(/^## /m),r=s.map(a=>/(.*)\n([^]*)/.exec(a)),i=r.filter(([,a])=>a.toLowerCase()===e.toLowerCase());return n(p,{
 children:[(i.length?i:r).map(([,a,c])=>n(b,{title:a,children:n(hn,{of:c})})),n(b,{title:"For every alert",tools:n("a",{href:H(
-"runbook"),children:"All runbooks"}),children:n(hn,{of:o})})]})}})}function tr({ended:e,readLocally:t}){let o=v(i=>ce(i),[],j).data,s=o&&W(o);if(se(()=>{s?.leader_id&&e()},[s]),!o||s?.leader_id)
+"runbook"),children:"All runbooks"}),children:n(hn,{of:o})})]})}})}function tr({ended:e,readLocally:t}){let o=v(i=>ce(i),[],j).data,s=o&&W(o);if(re(()=>{s?.leader_id&&e()},[s]),!o||s?.leader_id)
 return null;if(!s)return n(k,{tone:"bad",children:["No node answers. ",n(Q,{alert:"TidemarkNodeDown"})]});let r=s.members.
 filter(i=>!i.reachable).map(i=>i.node_id).join(", ");return n(k,{tone:"bad",children:["The cluster has no leader, so wri\
 tes and up-to-date reads fail."," ",r&&`${s.node_id} does not reach ${r}. `,n(Q,{alert:"TidemarkNoLeader"})," ",n("butto\
-n",{onClick:t,children:["Read what ",s.node_id," has"]})]})}function gn({quiet:e}){let[t,o]=A(!1),[s,r]=A(Me.on);se(()=>{
+n",{onClick:t,children:["Read what ",s.node_id," has"]})]})}function gn({quiet:e}){let[t,o]=A(!1),[s,r]=A(Me.on);re(()=>{
 let a=()=>o(!0);return addEventListener("failed",a),()=>removeEventListener("failed",a)},[]);function i(a){Me.on=a,r(a),
 dispatchEvent(new Event("acted"))}return e?null:s?n(k,{tone:"warn",children:["Reads are local: they show what one node h\
 as, and may lack acknowledged writes."," ",n("button",{onClick:()=>i(!1),children:"Read up to date"})]}):t?n(tr,{ended:()=>o(
@@ -506,122 +506,123 @@ s",d)}),n(T,{of:u,children:({sessions:d})=>n(x,{name:"Sessions",rows:d,id:Rt,col
 Gateway:y=>`${y.gateway}, by ${y.transport}`,App:y=>y.app_version,Age:y=>N(Number(y.age_millis)/1e3),Unsent:y=>n(p,{children:[
 B(y.unsent_bytes)," ",y.slow&&n(w,{tone:"warn",children:"slow"})]}),Actions:y=>n("div",{class:"row",children:[n("button",
 {"aria-label":`Position of ${Rt(y)}`,onClick:()=>a(y),children:"Position"}),n(Fr,{of:y})]})}})}),l(h&&JSON.stringify({after_user:h.
-user,after_device:h.device}))]})]})}var re=e=>e.at(-1).nodes,ee=e=>t=>re(t).filter(o=>e(s=>Ke(o.metrics,s),o)).map(o=>o.name),nt=e=>t=>re(t).filter((o,s)=>yt(
-t,s).some(e)).map(o=>o.name),Zn=e=>t=>re(t).filter((o,s)=>e(t.map(r=>r.nodes[s]))).map(o=>o.name),Xn=e=>re(e).some(({status:t})=>t?.
-leader_id),lo=e=>1-e("disk_free_bytes")/e("disk_size_bytes"),Ur=e=>re(e).flatMap(({status:t})=>t?.standby?[]:t?.members??
-[]).filter(t=>!t.reachable&&!t.standby).map(t=>t.node_id),Qn=e=>t=>(W(re(t))?.members??[]).filter(e).map(o=>o.node_id),Hr=e=>{
-let t=W(re(e))?.members.filter(o=>o.standby&&!o.reachable)??[];return ee((o,s)=>!s.status&&!t.some(r=>r.node_id===s.name))(
-e)},es=e=>t=>{let o=W(re(t));return(o&&e(o))??[]},Gr=e=>t=>re(t).flatMap(({metrics:o})=>(o?.get("job_held")??[]).map(s=>s.
-labels.name).filter(s=>e(r=>o.get(r)?.find(i=>i.labels.name===s)?.value??NaN))),Wr=[["TidemarkNodeDown","critical","A no\
-de does not answer.",Hr],["TidemarkMemberUnreachable","critical","A member is not reached by another one.",Ur],["Tidemar\
-kNoLeader","critical","The cluster has no leader, and takes no writes.",e=>W(re(e))&&!Xn(e)?["cluster"]:[]],["TidemarkSt\
-andstill","critical","A node has work, and makes no progress.",Zn(e=>e.some(t=>ye(t.metrics,"raft_standstill_seconds").some(
-o=>o>5)))],["TidemarkDiskAlmostFull","critical","A disk is more than 90 % full, or close to the reserve of its node.",ee(
-e=>lo(e)>.9||e("disk_free_bytes")<4*e("disk_reserve_bytes"))],["TidemarkNodeRestarts","warning","A node ends and starts \
-again and again.",Zn(e=>new Set(e.flatMap(t=>t.status?.started_at??[])).size-1>2)],["TidemarkLeaderChanges","warning","T\
-he leader changes again and again.",nt(e=>Pe(e,"raft_leader_changes_total")>12)],["TidemarkFollowerLags","warning","A no\
-de is more than ten seconds behind the leader.",e=>Xn(e)?ee(t=>t("raft_staleness_seconds")>10)(e):[]],["TidemarkFsyncSlo\
-w","warning","One in a hundred syncs of the log takes more than 100 ms.",nt(e=>Je([e],"raft_log_append_seconds")>.1)],["\
-TidemarkDiskFilling","warning","A disk is more than 80 % full.",ee(e=>lo(e)>.8&&lo(e)<=.9)],["TidemarkCertificateExpires",
-"warning","The certificate of a node expires within 14 days.",ee(e=>e("tls_expiry_timestamp_seconds")-Date.now()/1e3<14*
-86400)],["TidemarkKeysUnusable","warning","A node cannot use its new TLS files, or read the keys for tokens.",ee(e=>e("t\
-ls_files_broken")===1||e("auth_token_keys_broken")===1)],["TidemarkInsecure","warning","Anybody who reaches a node can r\
-ead and delete everything.",ee(e=>e("insecure")===1)],["TidemarkCallsRefused","warning","A node refuses calls because to\
-o much is in flight.",nt(e=>Pe(e,"rpc_calls_refused_total")/e.seconds>.1)],["TidemarkClocksApart","warning","The clock o\
-f a member is more than 500 ms off.",Qn(e=>Math.abs(parseFloat(e.clock_offset??""))-parseFloat(e.clock_error??"")>.5)],[
-"TidemarkRetentionHeldBack","warning","Nothing is deleted by age, because the clocks disagree.",ee(e=>e("raft_clock_agre\
-ed")===0&&e("raft_is_leader")===1)],["TidemarkSnapshotInstallsRepeat","warning","A node needs one snapshot after the oth\
-er.",e=>nt(t=>Pe(t,"raft_snapshots_installed_total")>2.5)(e,0).concat(ee(t=>t("raft_installs_since_caught_up")>1)(e))],[
-"TidemarkJobBehind","warning","A job of the leader keeps failing, or is more than an hour behind.",Gr(e=>e("job_failing_\
-seconds")>900||e("job_oldest_due_seconds")>e("job_interval_seconds")+3600&&e("job_held")===0)],["TidemarkErasureOverdue",
-"warning","Removed text is not erased from a server's files in time.",ee(e=>e("erasure_pending_seconds")>e("erasure_dead\
-line_seconds"))],["TidemarkCacheTooSmall","warning","A cache of the store is too small.",e=>re(e).flatMap(t=>(t.metrics?.
-get("store_memory_short")??[]).filter(o=>o.value>.5).map(o=>`${t.name} (${o.labels.flag})`))],["TidemarkArchiveFails","w\
-arning","A node cannot use the archive.",ee(e=>e("archive_failing_seconds")>0)],["TidemarkArchiveDamaged","critical","An\
- object of the archive is lost or damaged.",nt(e=>Pe(e,"archive_damaged_reads_total")>0)],["TidemarkArchiveGarbageOverdu\
-e","warning","Removed text is not deleted from the archive in time.",ee((e,{metrics:t})=>ye(t,"archive_garbage_age_secon\
-ds").some(o=>o>e("archive_grace_seconds")+3600))],["TidemarkArchiveIncomplete","critical","The object store lacks object\
-s of the archive.",ee(e=>e("archive_missing_objects")>0)],["TidemarkArchiveComparisonOverdue","warning","The archive was\
- not compared with its index in time.",ee(e=>e("archive_comparison_age_seconds")>e("archive_comparison_interval_seconds")+
-21600)],["TidemarkArchiveUnclaimed","warning","A restored or recovered cluster only reads the archive.",ee(e=>e("archive\
-_unclaimed")>0)],["TidemarkSettingsDiffer","critical","A setting that must be equal differs among the nodes.",es(e=>e.setting_differences?.
-filter(t=>parseFloat(t.unchanged_for??"")>900).map(t=>t.flag))],["TidemarkCredentialExpires","warning","A key, token, ce\
-rtificate or revocation list expires soon.",e=>re(e).flatMap(t=>t.metrics?.get("credentials_expiring")??[]).filter(t=>t.
-value>0&&t.labels.kind!=="node-certificate").map(t=>t.labels.kind)],["TidemarkStandbyBehind","warning","A standby is mor\
-e than a minute behind.",Qn(e=>parseFloat(e.standby_lag??"")>60||e.standby&&!e.reachable)],["TidemarkBackupOverdue","war\
-ning","A schedule has not stored its backup in time.",es(e=>e.backup_schedules?.filter(t=>bt(t,e)).map(({name:t})=>t))],
-["TidemarkBackupTooOld","warning","No node has delivered a backup for 26 hours.",(e,t)=>t>26*3600?["cluster"]:[]]],zr=3600,
-Vr=[["TidemarkHookStopped","critical","No server works for a hook.",e=>e.status==="stopped"||e.status==="silent"],["Tide\
-markHookLags","critical","A hook is more than five minutes behind.",e=>e.lag>300],["TidemarkHookGap","critical","A hook \
-has missed changes, and its backend must catch up by itself.",e=>e.gapAge<zr],["TidemarkHookFails","warning","A hook can\
-not deliver its events.",e=>e.status==="failing"],["TidemarkHookRefused","warning","The endpoint of a hook has refused e\
-vents for good.",e=>e.refused>0]],ts=["TidemarkNotScraped","TidemarkNodesDiffer","TidemarkComparisonTooOld","TidemarkSer\
-verDown","TidemarkNoGateway","TidemarkGatewayDetached","TidemarkGatewayRefuses","TidemarkBeforeAppendFails","TidemarkArr\
-ivalDrops","TidemarkArchiveBacklog"],uo=(...e)=>Vr.map(([t,o,s,r])=>({name:t,severity:o,summary:s,about:e.filter(r).map(
-i=>i.name)})).filter(t=>t.about.length),os=(e,...t)=>Wr.map(([o,s,r,i])=>({name:o,severity:s,summary:r,about:[...new Set(
-i(...t))]})).filter(o=>o.about.length).concat(uo(...e)).sort((o,s)=>o.severity.localeCompare(s.severity));var Ee="hooks/",ie=e=>typeof e=="string"?e:"",ns=e=>Number.isSafeInteger(e)?Number(e):0,Pt=e=>Object(e);function ss({attributes:e}){
-try{return Pt(JSON.parse(e.state??""))}catch{return{}}}function Kr(e,t){let o=ss(e),s=c=>(t-Date.parse(ie(c)))/1e3,r=s(o.
+user,after_device:h.device}))]})]})}var ne=e=>e.at(-1).nodes,ee=e=>t=>ne(t).filter(o=>e(s=>Ke(o.metrics,s),o)).map(o=>o.name),nt=e=>t=>ne(t).filter((o,s)=>yt(
+t,s).some(e)).map(o=>o.name),Zn=e=>t=>ne(t).filter((o,s)=>e(t.map(r=>r.nodes[s]))).map(o=>o.name),Xn=e=>ne(e).some(({status:t})=>t?.
+leader_id),Ur=e=>ne(e).some(({status:t})=>t?.backup_schedules?.length),lo=e=>1-e("disk_free_bytes")/e("disk_size_bytes"),
+Hr=e=>ne(e).flatMap(({status:t})=>t?.standby?[]:t?.members??[]).filter(t=>!t.reachable&&!t.standby).map(t=>t.node_id),Qn=e=>t=>(W(
+ne(t))?.members??[]).filter(e).map(o=>o.node_id),Gr=e=>{let t=W(ne(e))?.members.filter(o=>o.standby&&!o.reachable)??[];return ee(
+(o,s)=>!s.status&&!t.some(r=>r.node_id===s.name))(e)},es=e=>t=>{let o=W(ne(t));return(o&&e(o))??[]},Wr=e=>t=>ne(t).flatMap(
+({metrics:o})=>(o?.get("job_held")??[]).map(s=>s.labels.name).filter(s=>e(r=>o.get(r)?.find(i=>i.labels.name===s)?.value??
+NaN))),zr=[["TidemarkNodeDown","critical","A node does not answer.",Gr],["TidemarkMemberUnreachable","critical","A membe\
+r is not reached by another one.",Hr],["TidemarkNoLeader","critical","The cluster has no leader, and takes no writes.",e=>W(
+ne(e))&&!Xn(e)?["cluster"]:[]],["TidemarkStandstill","critical","A node has work, and makes no progress.",Zn(e=>e.some(t=>ye(
+t.metrics,"raft_standstill_seconds").some(o=>o>5)))],["TidemarkDiskAlmostFull","critical","A disk is more than 90 % full\
+, or close to the reserve of its node.",ee(e=>lo(e)>.9||e("disk_free_bytes")<4*e("disk_reserve_bytes"))],["TidemarkNodeR\
+estarts","warning","A node ends and starts again and again.",Zn(e=>new Set(e.flatMap(t=>t.status?.started_at??[])).size-
+1>2)],["TidemarkLeaderChanges","warning","The leader changes again and again.",nt(e=>Pe(e,"raft_leader_changes_total")>12)],
+["TidemarkFollowerLags","warning","A node is more than ten seconds behind the leader.",e=>Xn(e)?ee(t=>t("raft_staleness_\
+seconds")>10)(e):[]],["TidemarkFsyncSlow","warning","One in a hundred syncs of the log takes more than 100 ms.",nt(e=>Je(
+[e],"raft_log_append_seconds")>.1)],["TidemarkDiskFilling","warning","A disk is more than 80 % full.",ee(e=>lo(e)>.8&&lo(
+e)<=.9)],["TidemarkCertificateExpires","warning","The certificate of a node expires within 14 days.",ee(e=>e("tls_expiry\
+_timestamp_seconds")-Date.now()/1e3<14*86400)],["TidemarkKeysUnusable","warning","A node cannot use its new TLS files, o\
+r read the keys for tokens.",ee(e=>e("tls_files_broken")===1||e("auth_token_keys_broken")===1)],["TidemarkInsecure","war\
+ning","Anybody who reaches a node can read and delete everything.",ee(e=>e("insecure")===1)],["TidemarkCallsRefused","wa\
+rning","A node refuses calls because too much is in flight.",nt(e=>Pe(e,"rpc_calls_refused_total")/e.seconds>.1)],["Tide\
+markClocksApart","warning","The clock of a member is more than 500 ms off.",Qn(e=>Math.abs(parseFloat(e.clock_offset??""))-
+parseFloat(e.clock_error??"")>.5)],["TidemarkRetentionHeldBack","warning","Nothing is deleted by age, because the clocks\
+ disagree.",ee(e=>e("raft_clock_agreed")===0&&e("raft_is_leader")===1)],["TidemarkSnapshotInstallsRepeat","warning","A n\
+ode needs one snapshot after the other.",e=>nt(t=>Pe(t,"raft_snapshots_installed_total")>2.5)(e,0).concat(ee(t=>t("raft_\
+installs_since_caught_up")>1)(e))],["TidemarkJobBehind","warning","A job of the leader keeps failing, or is more than an\
+ hour behind.",Wr(e=>e("job_failing_seconds")>900||e("job_oldest_due_seconds")>e("job_interval_seconds")+3600&&e("job_he\
+ld")===0)],["TidemarkErasureOverdue","warning","Removed text is not erased from a server's files in time.",ee(e=>e("eras\
+ure_pending_seconds")>e("erasure_deadline_seconds"))],["TidemarkCacheTooSmall","warning","A cache of the store is too sm\
+all.",e=>ne(e).flatMap(t=>(t.metrics?.get("store_memory_short")??[]).filter(o=>o.value>.5).map(o=>`${t.name} (${o.labels.
+flag})`))],["TidemarkArchiveFails","warning","A node cannot use the archive.",ee(e=>e("archive_failing_seconds")>0)],["T\
+idemarkArchiveDamaged","critical","An object of the archive is lost or damaged.",nt(e=>Pe(e,"archive_damaged_reads_total")>
+0)],["TidemarkArchiveGarbageOverdue","warning","Removed text is not deleted from the archive in time.",ee((e,{metrics:t})=>ye(
+t,"archive_garbage_age_seconds").some(o=>o>e("archive_grace_seconds")+3600))],["TidemarkArchiveIncomplete","critical","T\
+he object store lacks objects of the archive.",ee(e=>e("archive_missing_objects")>0)],["TidemarkArchiveComparisonOverdue",
+"warning","The archive was not compared with its index in time.",ee(e=>e("archive_comparison_age_seconds")>e("archive_co\
+mparison_interval_seconds")+21600)],["TidemarkArchiveUnclaimed","warning","A restored or recovered cluster only reads th\
+e archive.",ee(e=>e("archive_unclaimed")>0)],["TidemarkSettingsDiffer","critical","A setting that must be equal differs \
+among the nodes.",es(e=>e.setting_differences?.filter(t=>parseFloat(t.unchanged_for??"")>900).map(t=>t.flag))],["Tidemar\
+kCredentialExpires","warning","A key, token, certificate or revocation list expires soon.",e=>ne(e).flatMap(t=>t.metrics?.
+get("credentials_expiring")??[]).filter(t=>t.value>0&&t.labels.kind!=="node-certificate").map(t=>t.labels.kind)],["Tidem\
+arkStandbyBehind","warning","A standby is more than a minute behind.",Qn(e=>parseFloat(e.standby_lag??"")>60||e.standby&&
+!e.reachable)],["TidemarkBackupOverdue","warning","A schedule has not stored its backup in time.",es(e=>e.backup_schedules?.
+filter(t=>bt(t,e)).map(({name:t})=>t))],["TidemarkBackupTooOld","warning","No node has delivered a backup for 26 hours.",
+(e,t)=>t>26*3600&&!Ur(e)?["cluster"]:[]]],Vr=3600,Kr=[["TidemarkHookStopped","critical","No server works for a hook.",e=>e.
+status==="stopped"||e.status==="silent"],["TidemarkHookLags","critical","A hook is more than five minutes behind.",e=>e.
+lag>300],["TidemarkHookGap","critical","A hook has missed changes, and its backend must catch up by itself.",e=>e.gapAge<
+Vr],["TidemarkHookFails","warning","A hook cannot deliver its events.",e=>e.status==="failing"],["TidemarkHookRefused","\
+warning","The endpoint of a hook has refused events for good.",e=>e.refused>0]],ts=["TidemarkNotScraped","TidemarkNodesD\
+iffer","TidemarkComparisonTooOld","TidemarkServerDown","TidemarkNoGateway","TidemarkGatewayDetached","TidemarkGatewayRef\
+uses","TidemarkBeforeAppendFails","TidemarkArrivalDrops","TidemarkArchiveBacklog"],uo=(...e)=>Kr.map(([t,o,s,r])=>({name:t,
+severity:o,summary:s,about:e.filter(r).map(i=>i.name)})).filter(t=>t.about.length),os=(e,...t)=>zr.map(([o,s,r,i])=>({name:o,
+severity:s,summary:r,about:[...new Set(i(...t))]})).filter(o=>o.about.length).concat(uo(...e)).sort((o,s)=>o.severity.localeCompare(
+s.severity));var Ee="hooks/",ie=e=>typeof e=="string"?e:"",ns=e=>Number.isSafeInteger(e)?Number(e):0,Pt=e=>Object(e);function ss({attributes:e}){
+try{return Pt(JSON.parse(e.state??""))}catch{return{}}}function Jr(e,t){let o=ss(e),s=c=>(t-Date.parse(ie(c)))/1e3,r=s(o.
 reported_at),i=!(r<=Number(o.lease_seconds)),a=Math.max(0,...Object.values(Pt(o.streams)).map(c=>Number(Pt(c).lag_seconds)||
 0));return{name:e.timeline.slice(Ee.length),status:o.stopped?"stopped":i?"silent":o.failing?"failing":"active",server:ie(
 o.server),endpoint:ie(o.endpoint),prefix:ie(o.prefix),events:Array.isArray(o.events)?o.events.map(ie):[],reportedAt:ie(o.
 reported_at),lag:o.stopped||i?a+Math.max(0,r):a,lastError:ie(o.last_error),lastErrorAt:ie(o.last_error_at),blocked:(Array.
 isArray(o.blocked)?o.blocked:[]).map(Pt).map(c=>({id:ie(c.id),type:ie(c.type),timeline:ie(c.timeline),held:c.held===!0})),
-refused:ns(o.refused),gaps:ns(o.gaps),lastGapAt:ie(o.last_gap_at),gapAge:s(o.last_gap_at)}}var Jr=e=>!e.timeline.includes(
+refused:ns(o.refused),gaps:ns(o.gaps),lastGapAt:ie(o.last_gap_at),gapAge:s(o.last_gap_at)}}var Yr=e=>!e.timeline.includes(
 "/",Ee.length)&&"reported_at"in ss(e);async function $t(e){let t={prefix:Ee,page_size:1e3,without_content:!0},{timelines:o,
-next_page_token:s}=await _("TimelineService/ListTimelines",t,e),[r,i]=[o.filter(Jr),!!s];if(!r.length)return{hooks:[],more:i};
+next_page_token:s}=await _("TimelineService/ListTimelines",t,e),[r,i]=[o.filter(Yr),!!s];if(!r.length)return{hooks:[],more:i};
 let a=performance.now(),{cluster_time:c}=await _("ClusterService/Status",{},e),l=(Date.parse(c??"")||Date.now())-(performance.
-now()-a);return{hooks:r.map(m=>Kr(m,l)),more:i}}var Yr={active:"good",failing:"bad",stopped:"warn",silent:"bad"},rs=e=>`${Ee}${e.name}/refused`,Zr=e=>({title:"Send them\
+now()-a);return{hooks:r.map(m=>Jr(m,l)),more:i}}var Zr={active:"good",failing:"bad",stopped:"warn",silent:"bad"},rs=e=>`${Ee}${e.name}/refused`,Xr=e=>({title:"Send them\
  again",effect:"The hook's server posts the refused events again, after newer ones of their timelines. Those that the en\
 dpoint still refuses are kept.",command:()=>C("hooks","resend",e.name),async run(t){let o={timeline:rs(e),without_content:!0},
 s={resend:(await _("TimelineService/GetTimeline",o,t)).timeline.last_seq_id};return await _("TimelineService/UpdateTimel\
-ine",{timeline:Ee+e.name,set:s},t),`The server of ${e.name} is asked to send them.`}});function Xr({hook:e}){let[t,o]=A(
+ine",{timeline:Ee+e.name,set:s},t),`The server of ${e.name} is asked to send them.`}});function Qr({hook:e}){let[t,o]=A(
 !1),[s,r]=[Ee+e.name,rs(e)],i=v(u=>_("AccessService/Can",{timeline:s},u)).data,a={timeline:r,newest:!0,limit:q,without_content:!t},
 c=v(u=>_("TimelineService/Read",a,u),[t],j),l=n("span",{class:"soft",children:"masked"}),m=n(p,{children:[n(Se,{verb:"re\
-ad",timeline:r,on:t,set:o}),i&&Be(i,"recipients")&&n(O,{...Zr(e)})]});return n(b,{title:"Refused events",tools:m,children:[
+ad",timeline:r,on:t,set:o}),i&&Be(i,"recipients")&&n(O,{...Xr(e)})]});return n(b,{title:"Refused events",tools:m,children:[
 n(T,{of:c,children:({messages:u})=>n(x,{name:"Refused events",rows:u.toReversed(),id:h=>h.seq_id,columns:{Refused:h=>n(S,
 {of:h.server_time}),Type:h=>h.type,Answer:h=>t?n("div",{class:"payload",children:h.attributes.answer}):l,Event:h=>t?n("c\
 ode",{class:"payload",children:tt(h.payload)}):l}})}),e.refused>q&&n("p",{class:"soft",children:["The older ones are in ",
-n(z,{id:r}),"."]})]})}function Qr({hook:e}){return n(p,{children:[n(b,{title:`The hook ${e.name}`,children:[uo(e).map(t=>n(
+n(z,{id:r}),"."]})]})}function ei({hook:e}){return n(p,{children:[n(b,{title:`The hook ${e.name}`,children:[uo(e).map(t=>n(
 k,{tone:t.severity==="critical"?"bad":"warn",children:[t.summary," ",n(Q,{alert:t.name})]})),e.blocked.map(t=>n(k,{tone:"\
 warn",children:["The endpoint keeps failing on an event of the type ",t.type,t.timeline&&n(p,{children:[" in ",n(z,{id:t.
 timeline})]}),".",t.held?" Only its timeline waits.":" Its whole stream waits."," To give it up, run ",n("code",{children:C(
 "hooks","skip",e.name,t.id)}),"."]})),n(X,{of:{Endpoint:e.endpoint,Events:e.events.join(", "),Timelines:e.prefix?`beginn\
 ing with ${e.prefix}`:"all",Server:e.server,"Last report":n(S,{of:e.reportedAt}),Gaps:e.gaps>0&&n(p,{children:[g(e.gaps),
-", the last at ",n(S,{of:e.lastGapAt})]})}})]}),e.refused>0&&n(Xr,{hook:e})]})}function ei({hooks:e}){return n(x,{name:"\
+", the last at ",n(S,{of:e.lastGapAt})]})}})]}),e.refused>0&&n(Qr,{hook:e})]})}function ti({hooks:e}){return n(x,{name:"\
 Hooks",rows:e,id:t=>t.name,empty:"No hook that you may see has run.",columns:{Hook:t=>n("a",{href:H("hooks",{name:t.name}),
-children:t.name}),State:t=>n(w,{tone:Yr[t.status],children:t.status}),Lag:t=>N(t.lag),Refused:t=>t.refused?n(w,{tone:"wa\
+children:t.name}),State:t=>n(w,{tone:Zr[t.status],children:t.status}),Lag:t=>N(t.lag),Refused:t=>t.refused?n(w,{tone:"wa\
 rn",children:P(t.refused,"event")}):"none","Last error":t=>t.lastError?n(p,{children:[n("div",{class:"payload",children:t.
 lastError}),n("small",{class:"soft",children:n(S,{of:t.lastErrorAt})})]}):"none"}})}function is({params:{name:e}}){return n(
 T,{of:v($t,[],j),children:({hooks:t,more:o})=>{let s=e?t.find(r=>r.name===e):t[0];return n(p,{children:[n(b,{title:"All \
-hooks",children:[n(ei,{hooks:t}),o&&n(k,{tone:"warn",children:["There may be more: see ",n("code",{children:C("hooks","s\
+hooks",children:[n(ti,{hooks:t}),o&&n(k,{tone:"warn",children:["There may be more: see ",n("code",{children:C("hooks","s\
 tatus")}),"."]}),n("small",{class:"soft",children:"The lag is the age of the oldest change that the endpoint may lack. T\
-he last error stays after a recovery. A hook is silent if no server has reported within its lease."})]}),s&&n(Qr,{hook:s},
-s.name),e&&!s&&n(k,{tone:"warn",children:["There is no hook ",e," that you may see."]})]})}})}var ti=65536,oi=16384;async function as(e,t){let o=Le(),s=(i,a=e,c=t)=>Promise.all(a.map(l=>_("ClusterService/Audit",{audit_id:o,
-...i},c,l.path)));async function r(i){await s({arm:i}),await s({advance:i},e.slice(0,1));let[a,c,l,m]=["",ti,0,0];for(;;){
+he last error stays after a recovery. A hook is silent if no server has reported within its lease."})]}),s&&n(ei,{hook:s},
+s.name),e&&!s&&n(k,{tone:"warn",children:["There is no hook ",e," that you may see."]})]})}})}var oi=65536,ni=16384;async function as(e,t){let o=Le(),s=(i,a=e,c=t)=>Promise.all(a.map(l=>_("ClusterService/Audit",{audit_id:o,
+...i},c,l.path)));async function r(i){await s({arm:i}),await s({advance:i},e.slice(0,1));let[a,c,l,m]=["",oi,0,0];for(;;){
 let u=await s({part:{after_key:a,max_records:c}}),h=u[0];if(u.every(f=>f.digest===h.digest&&f.records===h.records&&f.more===
 h.more)){if([a,l,m]=[h.last_key,l+Number(h.records),m+Number(h.bytes)],!h.more)break}else if(c>1)c/=2;else{let f=u.map((d,y)=>`${e[y].
 name} has ${d.last_is||"nothing"}`);throw new Error(`the nodes differ: ${f.join("; ")}. See the runbook TidemarkNodesDif\
 fer`)}}return`No difference: ${P(e.length,"node")} with the same ${P(l,"record")} (${B(m)}) at log index ${g(i)}.`}try{for(let i=256;;i*=
 4){let a=(await s({end:!0})).map(c=>Number(c.applied_index));try{return await r(String(Math.max(...a)+i))}catch(c){if(!(c instanceof
-U)||![400,409].includes(c.status)||i>=oi)throw c}}}finally{await s({end:!0},e,new AbortController().signal).catch(()=>{})}}var ni={id:{label:"Id of the new node",required:!0},dir:{label:"Its empty data directory",required:!0},client:{label:"Cl\
+U)||![400,409].includes(c.status)||i>=ni)throw c}}}finally{await s({end:!0},e,new AbortController().signal).catch(()=>{})}}var si={id:{label:"Id of the new node",required:!0},dir:{label:"Its empty data directory",required:!0},client:{label:"Cl\
 ient address",required:!0},raft:{label:"Raft address",required:!0},http:{label:"HTTP address",required:!0}},cs=e=>e.replace(
-/:\d*$/,"");function si({raft_address:e},t){let o=r=>`${cs(e)}:${Number(e.split(":").at(-1))+r}`,s=t.length+1;for(;t.some(
-r=>r.node_id===`n${s}`);)s++;return{id:`n${s}`,dir:"/var/lib/tidemark/data",client:o(-1),raft:e,http:o(1)}}function ri(e,t,o,s){
+/:\d*$/,"");function ri({raft_address:e},t){let o=r=>`${cs(e)}:${Number(e.split(":").at(-1))+r}`,s=t.length+1;for(;t.some(
+r=>r.node_id===`n${s}`);)s++;return{id:`n${s}`,dir:"/var/lib/tidemark/data",client:o(-1),raft:e,http:o(1)}}function ii(e,t,o,s){
 let[r,i]=[s.id??"",t.filter(l=>l.reachable).map(l=>l.client_address)],a=new Set([s.client,s.http].map((l="")=>`--host=${cs(
 l).replace(/[[\]]/g,"")}`)),c=[`--tls-cert=certs/node-${r}.crt`,`--tls-key=certs/node-${r}.key`,"--tls-ca=certs/ca.crt",
 "--tls-crl=certs/ca.crl"];return[C("member","remove",e.node_id),"# Then you run, with the other settings of your nodes:",
 ...o?[C("cert","node",r,...a)]:[],C("serve",`--node-id=${r}`,`--data-dir=${s.dir}`,`--listen=${s.client}`,`--raft-listen\
 =${s.raft}`,`--http-listen=${s.http}`,...o?c:[],`--join=${i}`)].join(`
-`)}async function ii(e,t,o){for(;;await We(j,t)){let s=W(await ce(t))?.members??[],r=s.find(i=>i.node_id===e);if(r?.reachable&&
+`)}async function ai(e,t,o){for(;;await We(j,t)){let s=W(await ce(t))?.members??[],r=s.find(i=>i.node_id===e);if(r?.reachable&&
 ve(r))return`${e} has joined, has caught up, and votes. The members are ${s.map(i=>i.node_id).join(", ")}.`;o(s.length?r?
 r.reachable?`${e} has joined, and catches up. Its lag is ${g(r.lag)}.`:`${e} has joined, but the members do not reach it\
  at ${r.raft_address}.`:`Start ${e} now. Waiting for it to join.`:"No node answers.")}}function ls({member:e,members:t}){
-let[o,s]=[e.node_id,ue(ae).caller.method!=="anonymous"];return n(O,{final:!0,label:"Replace",title:`Replace ${o}`,fields:ni,
-values:si(e,t),effect:`This removes ${o} for good: its data directory can never come back. If it is only stopped, start \
+let[o,s]=[e.node_id,ue(ae).caller.method!=="anonymous"];return n(O,{final:!0,label:"Replace",title:`Replace ${o}`,fields:si,
+values:ri(e,t),effect:`This removes ${o} for good: its data directory can never come back. If it is only stopped, start \
 it
-        instead. You then start the new node, and this dialog watches it until it votes.`,command:r=>ri(e,t,s,r),run:async(r,{
+        instead. You then start the new node, and this dialog watches it until it votes.`,command:r=>ii(e,t,s,r),run:async(r,{
 id:i},a)=>{if(t.some(c=>c.node_id===i&&c!==e))throw new Error(`${i} is a member already`);return await _("ClusterService\
-/RemoveMember",{node_id:o},r),`${o} is removed. ${await ii(i,r,c=>a(`${o} is removed. ${c}`))}`}})}var mo={Member:e=>n("strong",{children:e.node_id}),Role:e=>e.leader?"leader":ve(e)?"voter":e.standby?"standby":"non-vote\
+/RemoveMember",{node_id:o},r),`${o} is removed. ${await ai(i,r,c=>a(`${o} is removed. ${c}`))}`}})}var mo={Member:e=>n("strong",{children:e.node_id}),Role:e=>e.leader?"leader":ve(e)?"voter":e.standby?"standby":"non-vote\
 r",State:e=>e.reachable?e.stalled?n(w,{tone:"bad",children:"stalled"}):e.drained?n(w,{tone:"warn",children:"drained"}):e.
 behind_reason||e.transfer?n(w,{tone:"warn",children:"behind"}):n(w,{tone:"good",children:"reachable"}):n(w,{tone:"bad",children:"\
 unreachable"}),Applied:e=>e.reachable&&g(e.applied_index),Lag:e=>e.standby_lag?N(e.standby_lag):e.reachable&&g(e.lag),Clock:e=>e.
@@ -630,31 +631,31 @@ reachable).map(t=>{let o=(Date.parse(e.cluster_time??"")-Date.parse(t.last_heard
 t.last_heard_at?n(p,{children:[t.node_id," was last heard at ",n(S,{of:t.last_heard_at}),", ",N(Math.round(o))," ago."]}):
 `${e.node_id} does not know when ${t.node_id} was last up.`,t.unreachable_reason&&` ${e.node_id} reports: ${t.unreachable_reason}\
 .`," ","If it is only stopped or rebooting, start it: it catches up by itself. Replace it only if its disk is lost. ",n(
-Q,{alert:"TidemarkMemberUnreachable"})]})})});function ai(e){let[t,o,s]=[Number(e.done_bytes),Number(e.total_bytes),Number(
+Q,{alert:"TidemarkMemberUnreachable"})]})})});function ci(e){let[t,o,s]=[Number(e.done_bytes),Number(e.total_bytes),Number(
 e.bytes_per_second)];return[o?`${Math.min(100,Math.floor(100*t/o))}%, ${B(t)} of ${B(Math.max(t,o))}`:B(t),s&&`${B(s)}/s`,
 s&&t<o&&`about ${N(Math.ceil((o-t)/s))} left`].filter(Boolean).join(", ")}var fo=({of:e})=>n(p,{children:e.members.filter(
 t=>t.transfer||t.reachable&&t.behind_reason).map(t=>n(k,{tone:"warn",children:[t.node_id," ",t.transfer?`receives a snap\
-shot: ${ai(t.transfer)}`:`does not keep up: ${t.behind_reason}`,"."]}))}),ci=async(e,t)=>`${(await _("ClusterService/Tra\
-nsferLeadership",{node_id:e},t)).leader_id} leads now.`;async function li(e,t){let{members:o}=await _("ClusterService/Re\
-moveMember",{node_id:e},t);return`${e} is removed. The members are ${o.map(s=>s.node_id).join(", ")}.`}async function di(e,t,o){
+shot: ${ci(t.transfer)}`:`does not keep up: ${t.behind_reason}`,"."]}))}),li=async(e,t)=>`${(await _("ClusterService/Tra\
+nsferLeadership",{node_id:e},t)).leader_id} leads now.`;async function di(e,t){let{members:o}=await _("ClusterService/Re\
+moveMember",{node_id:e},t);return`${e} is removed. The members are ${o.map(s=>s.node_id).join(", ")}.`}async function ui(e,t,o){
 let{streams:s}=await _("ClusterService/Drain",{node_id:e},o,t.path);return`${e} is drained, and has sent ${P(s,"stream")}\
- to other nodes. You can stop it now.`}function ui({member:e,members:t,node:o}){let s=e.node_id,r=o?"":" This page does \
+ to other nodes. You can stop it now.`}function mi({member:e,members:t,node:o}){let s=e.node_id,r=o?"":" This page does \
 not reach it.";return n("div",{class:"row",children:[!ve(e)&&!e.standby&&n(O,{label:"Promote",title:`Promote ${s}`,effect:"\
 It gets a vote. It must have caught up.",command:()=>C("member","promote",s),run:i=>_("ClusterService/PromoteMember",{node_id:s},
 i).then(()=>`${s} votes now.`)}),ve(e)&&e.reachable&&!e.leader&&!e.drained&&n(O,{label:"Hand over",title:`Make ${s} the \
-leader`,effect:"Writes pause for a moment.",command:()=>C("leader","transfer",s),run:i=>ci(s,i)}),e.reachable&&!e.drained&&
+leader`,effect:"Writes pause for a moment.",command:()=>C("leader","transfer",s),run:i=>li(s,i)}),e.reachable&&!e.drained&&
 n(O,{label:"Drain",title:`Prepare ${s} for a stop`,command:()=>C("member","drain",s),effect:"It gives up leadership, is \
-not ready, and sends its clients away. It keeps its vote."+r,run:o&&(i=>di(s,o,i))}),e.drained&&n(O,{label:"Resume",title:`\
+not ready, and sends its clients away. It keeps its vote."+r,run:o&&(i=>ui(s,o,i))}),e.drained&&n(O,{label:"Resume",title:`\
 Let ${s} serve again`,command:()=>C("member","resume",s),effect:"It is ready again, and takes clients."+r,run:o&&(i=>_("\
 ClusterService/Drain",{node_id:s,resume:!0},i,o.path).then(()=>`${s} serves again.`))}),e.reachable&&n(O,{label:"Snapsho\
 t",title:`Take a snapshot of ${s}`,effect:"It makes its state durable, and shortens its log."+r,command:()=>C("snapshot",
 "--endpoints",e.client_address),run:o&&(async i=>{let{index:a}=await _("ClusterService/TakeSnapshot",{},i,o.path);return`${s}\
  has a snapshot at log index ${g(a)}.`})}),!e.reachable&&ve(e)&&n(ls,{member:e,members:t}),n(O,{final:!0,label:"Remove",
-title:`Remove ${s} for good`,effect:"Its data directory can never come back.",command:()=>C("member","remove",s),run:i=>li(
-s,i)})]})}var mi=()=>n(O,{verb:"member",title:"Add a member",effect:"It gets no vote yet. A node that is started with --\
+title:`Remove ${s} for good`,effect:"Its data directory can never come back.",command:()=>C("member","remove",s),run:i=>di(
+s,i)})]})}var pi=()=>n(O,{verb:"member",title:"Add a member",effect:"It gets no vote yet. A node that is started with --\
 join needs none of this.",fields:{id:{label:"Node id",required:!0},raft:{label:"Raft address",required:!0}},command:e=>C(
 "member","add",e.id||"NODE-ID",e.raft||"HOST:PORT"),run:(e,t)=>_("ClusterService/AddMember",{node_id:t.id,raft_address:t.
-raft},e).then(()=>`${t.id} is a member without a vote. Promote it when it has caught up.`)});function pi({members:e,nodes:t}){
+raft},e).then(()=>`${t.id} is a member without a vote. Promote it when it has caught up.`)});function fi({members:e,nodes:t}){
 let o=e.filter((s,r)=>!t[r]).map(s=>s.node_id).join(", ");return n(O,{verb:"audit",title:"Compare all members",command:()=>C(
 "audit","--state"),effect:o?`This page does not reach ${o}. Use the command, or tidemark console with all nodes.`:"Each \
 member reads all its data at one log index. Clients can write meanwhile.",run:o?void 0:s=>as(t,s)})}function ds(){let e=te(
@@ -663,11 +664,11 @@ s: ",t[0].error,". Trying again."]});let{members:s}=o,r=c=>t.find(l=>l.status?.n
 c=>c.reachable&&!c.behind_reason).length-(Math.floor(i.length/2)+1);return n(p,{children:[n(k,{tone:a>0?"good":a?"bad":"\
 warn",children:a>0?`The cluster survives the loss of ${a} of its ${i.length} voters.`:a?"A majority of the voters is not\
  reachable, or does not keep up.":"The next loss of a voter stops all writes."}),n(b,{title:"Configuration",tools:n(p,{children:[
-n(mi,{}),n(pi,{members:s,nodes:s.map(r)})]}),children:[n(x,{name:"Members",rows:s,id:c=>c.node_id,columns:{...mo,Raft:c=>c.
-raft_address,...e&&{Actions:c=>n(ui,{member:c,members:s,node:r(c)})}}}),n(po,{of:o}),n(fo,{of:o}),!e&&n("p",{class:"soft",
+n(pi,{}),n(fi,{members:s,nodes:s.map(r)})]}),children:[n(x,{name:"Members",rows:s,id:c=>c.node_id,columns:{...mo,Raft:c=>c.
+raft_address,...e&&{Actions:c=>n(mi,{member:c,members:s,node:r(c)})}}}),n(po,{of:o}),n(fo,{of:o}),!e&&n("p",{class:"soft",
 children:"Changing members needs the verb member."})]})]})}})}function Fe(e){let t=Number(e.has)?Number(e.has)<Number(e.of??0)?"partly":"reached":"";return n("li",{class:t,children:[
 n("h3",{children:e.name}),n("strong",{children:e.figure??g(e.has)+(e.of===void 0?"":` of ${g(e.of)}`)}),n("ul",{children:e.
-children})]})}function fi({of:e}){let[t,o]=[e.message,te("audit")],s=r=>e.cursors.filter(i=>!r||BigInt(i.read_seq_id)>=BigInt(
+children})]})}function hi({of:e}){let[t,o]=[e.message,te("audit")],s=r=>e.cursors.filter(i=>!r||BigInt(i.read_seq_id)>=BigInt(
 t.seq_id)).map(i=>n("li",{children:i.reader}));return n("ol",{class:"way",children:[n(Fe,{name:"Log entry",has:1,figure:e.
 log_index==="0"?"not known":g(e.log_index),children:n("li",{children:"committed"})}),n(Fe,{name:"Replicas",has:e.replicas.
 filter(r=>r.has_message).length,of:e.replicas.length,children:e.replicas.map(r=>n("li",{children:[r.node_id," ",n(w,{tone:r.
@@ -677,26 +678,26 @@ ed`:n(oe,{timeline:r,seq:i,children:[r," #",i]})}))}),n(Fe,{name:"Pushed to",has
  known",children:[e.pushed_to.map(r=>n("li",{children:[r.user,"#",r.device," ",n("span",{class:"soft",children:["at ",r.
 gateway]})]})),n("li",{class:"soft",children:o?"of the sessions that are open":"needs the verb audit"})]}),n(Fe,{name:"S\
 tored by",has:e.delivered_count,of:e.cursor_count,children:s(!1)}),n(Fe,{name:"Read by",has:e.read_count,of:e.cursor_count,
-children:s(!0)})]})}function hi({of:{timeline:e,seq_id:t}}){return n(T,{of:v(o=>_("TimelineService/Get",{timeline:e,seq_id:t},
+children:s(!0)})]})}function _i({of:{timeline:e,seq_id:t}}){return n(T,{of:v(o=>_("TimelineService/Get",{timeline:e,seq_id:t},
 o)),children:({message:o})=>n(p,{children:[n($e,{of:o,shown:!0}),n("small",{children:["Digest ",n("code",{children:ke(o.
-digest)})]})]})})}function _i({of:{log_index:e,message:t}}){let[o,s]=[Date.parse(t.server_time),n("code",{children:["tid\
+digest)})]})]})})}function gi({of:{log_index:e,message:t}}){let[o,s]=[Date.parse(t.server_time),n("code",{children:["tid\
 emark.log_index=",e]})],r=R.trace_url.replaceAll("{log_index}",e).replaceAll("{from}",String(o-6e4)).replaceAll("{to}",String(
-o+6e4));return n(p,{children:["If it was traced: ",r?n("a",{href:r,target:"_blank",rel:"noreferrer",children:s}):s]})}function gi({
+o+6e4));return n(p,{children:["If it was traced: ",r?n("a",{href:r,target:"_blank",rel:"noreferrer",children:s}):s]})}function bi({
 timeline:e,seq:t,id:o}){let[[s,r],[i,a]]=[A(!1),A(0)],c=v(l=>_("TimelineService/Explain",{timeline:e,seq_id:t,message_id:o,
 max_items:q,without_content:!0},l),[i]);return n(T,{of:c,children:l=>{let m=l.message,u=m.revision&&m.revision.seq_id!==
 "0"?m.revision:void 0;return n(p,{children:[n(b,{title:"Its way",tools:n("button",{onClick:()=>a(i+1),children:"Ask agai\
-n"}),children:[n(fi,{of:l}),l.truncated&&n(k,{children:["All are counted, but at most ",q," inboxes and readers are name\
+n"}),children:[n(hi,{of:l}),l.truncated&&n(k,{children:["All are counted, but at most ",q," inboxes and readers are name\
 d."]}),n("small",{class:"soft",children:"Stored and read go by the cursors of this timeline. An inbox has its own."})]}),
 n(b,{title:"The message",tools:n(Se,{verb:"read",timeline:e,on:s,set:r}),children:n(X,{of:{Timeline:n(z,{id:m.timeline}),
-SeqId:m.seq_id,"Message id":m.message_id,Sender:m.sender,Type:m.type,Content:s?n(hi,{of:m}):n($e,{of:m,shown:!1}),"Clien\
+SeqId:m.seq_id,"Message id":m.message_id,Sender:m.sender,Type:m.type,Content:s?n(_i,{of:m}):n($e,{of:m,shown:!1}),"Clien\
 t time":m.client_time&&n(S,{of:m.client_time}),"Server time":n(S,{of:m.server_time}),"Last revision":u&&n(p,{children:[n(
-oe,{timeline:m.source?.timeline??m.timeline,seq:u.seq_id}),", ",n(S,{of:u.time})]}),Trace:l.log_index!=="0"&&n(_i,{of:l}),
+oe,{timeline:m.source?.timeline??m.timeline,seq:u.seq_id}),", ",n(S,{of:u.time})]}),Trace:l.log_index!=="0"&&n(gi,{of:l}),
 Command:n("code",{children:C("explain",m.timeline,"--seq",m.seq_id)})}})})]})}})}var us=({params:e})=>n(p,{children:[n(V,
 {fields:{timeline:{label:"Timeline",required:!0},seq:{label:"SeqId"},id:{label:"or message id"}},values:e,button:"Explai\
-n",send:t=>D("message",t)}),e.timeline?n(gi,{...e},JSON.stringify(e)):n("p",{class:"soft",children:"Name a message to se\
-e its way from the log to the devices."})]});var bi=20;function yi({of:e}){return e.failure?n(p,{children:[n(w,{tone:"bad",children:"failing"})," for ",N(e.failing_for),
+n",send:t=>D("message",t)}),e.timeline?n(bi,{...e},JSON.stringify(e)):n("p",{class:"soft",children:"Name a message to se\
+e its way from the log to the devices."})]});var yi=20;function vi({of:e}){return e.failure?n(p,{children:[n(w,{tone:"bad",children:"failing"})," for ",N(e.failing_for),
 ": ",e.failure]}):e.held_reason?n(p,{children:[n(w,{tone:"warn",children:"held"})," ",e.held_reason]}):n(w,{tone:"good",
-children:e.backlog==="0"?"idle":"working"})}function vi(){return n(T,{of:v(t=>_("ClusterService/ListUserErasures",{page_size:bi},
+children:e.backlog==="0"?"idle":"working"})}function wi(){return n(T,{of:v(t=>_("ClusterService/ListUserErasures",{page_size:yi},
 t),[],5*j),children:({erasures:t,next_page_token:o})=>n(p,{children:[n(x,{name:"Erasures that have not ended",rows:t,id:s=>s.
 user,columns:{User:s=>s.user,"Requested by":s=>s.requested_by,Started:s=>n(S,{of:s.erasure?.started_at}),Messages:s=>g(s.
 erasure?.messages??0),"Waits for":s=>s.erasure?.outage}}),o&&n("p",{class:"soft",children:[n("code",{children:"tidemark \
@@ -704,31 +705,31 @@ erase-user --list"})," shows the others."]})]})})}function ms({of:e}){let t=te("
 1,Math.round((Date.parse(e.cluster_time??"")-Date.parse(r))/1e3)))} ago`;return n(b,{title:"The leader's jobs",children:[
 n(x,{name:"Jobs",rows:o,id:r=>r.name,empty:"Not known.",columns:{Job:r=>n("strong",{children:r.name}),Backlog:r=>g(r.backlog)+
 (r.backlog_is_lower_bound?"+":""),"Oldest due":r=>N(r.oldest_due_age),"Last success":r=>r.last_success_at?s(r.last_success_at):
-"\u2013",Failures:r=>g(r.failures),State:r=>n(yi,{of:r})}}),e.jobs_unknown_reason&&n(k,{tone:"warn",children:[e.node_id,
-": ",e.jobs_unknown_reason,"."]}),t&&o.some(r=>r.name==="user-erasure"&&r.backlog!=="0")&&n(vi,{})]})}var wi=new RegExp(`^(${["insecure","disk_.*","tls_.*","auth_token_keys_broken","rpc_(messages_appended|calls_refused)_to\
+"\u2013",Failures:r=>g(r.failures),State:r=>n(vi,{of:r})}}),e.jobs_unknown_reason&&n(k,{tone:"warn",children:[e.node_id,
+": ",e.jobs_unknown_reason,"."]}),t&&o.some(r=>r.name==="user-erasure"&&r.backlog!=="0")&&n(wi,{})]})}var ki=new RegExp(`^(${["insecure","disk_.*","tls_.*","auth_token_keys_broken","rpc_(messages_appended|calls_refused)_to\
 tal","raft_(commit|log_append)_seconds_bucket","raft_(staleness|standstill)_seconds","raft_(is_leader|clock_agreed)","ra\
 ft_(leader_changes|snapshots_installed)_total","erasure_.*","store_memory_short",Ct,"archive_(failing|garbage_age|grace)\
 _seconds","archive_damaged_reads_total","credentials_expiring","job_(oldest_due_seconds|interval_seconds|failing_seconds\
-|held)","raft_installs_since_caught_up"].join("|")})$`);async function ki(e,t=[]){let o=await ce(e,wi),s=performance.now();
-return[...t.filter(r=>r.millis>s-Ye),{millis:s,nodes:o}]}var Si=(e,t)=>e.length?Ve(e.map(o=>Pe(o,t)/o.seconds)):NaN,Ti=({
-nodes:e})=>Math.max(...(W(e)?.members??[]).filter(t=>t.reachable).map(t=>Number(t.lag))),xi=[["Appends a second",e=>Si(e,
+|held)","raft_installs_since_caught_up"].join("|")})$`);async function Si(e,t=[]){let o=await ce(e,ki),s=performance.now();
+return[...t.filter(r=>r.millis>s-Ye),{millis:s,nodes:o}]}var Ti=(e,t)=>e.length?Ve(e.map(o=>Pe(o,t)/o.seconds)):NaN,xi=({
+nodes:e})=>Math.max(...(W(e)?.members??[]).filter(t=>t.reachable).map(t=>Number(t.lag))),Ai=[["Appends a second",e=>Ti(e,
 "rpc_messages_appended_total"),we],["Commit, p99",e=>Je(e,"raft_commit_seconds"),N],["Fsync, p99",e=>Je(e,"raft_log_appe\
-nd_seconds"),N],["Largest lag, entries",(e,t)=>Ti(t),we]];function Ai(e){let[t,[o,s]]=[e.points[0][0],e.points.at(-1)],r=Math.
+nd_seconds"),N],["Largest lag, entries",(e,t)=>xi(t),we]];function Ni(e){let[t,[o,s]]=[e.points[0][0],e.points.at(-1)],r=Math.
 max(...e.points.map(([,c])=>c).filter(Number.isFinite)),i=Math.max(o-t,10*j),a=e.points.map(([c,l],m)=>{let u=e.points[m-
 1],h=u&&Number.isFinite(u[1])&&c-u[0]<5*j,f=`${100-100*(o-c)/i} ${100-100*l/(r||1)}`;return Number.isFinite(l)?`${h?"L":
 "M"}${f}h0`:""});return n("figure",{class:"tile",children:[n("figcaption",{children:e.name}),n("strong",{children:e.format(
 s)}),n("svg",{viewBox:"0 0 100 100",preserveAspectRatio:"none","aria-hidden":"true",children:n("path",{d:a.join("")})}),
 n("small",{class:"soft",children:Number.isFinite(r)?`peak ${e.format(r)} in ${N(Math.ceil((o-t+1)/1e3))}`:"nothing measu\
-red yet"})]})}function Ni({history:e}){let t=e.map(({nodes:o},s)=>o.flatMap((r,i)=>yt(e.slice(Math.max(0,s-1),s+1),i)));
-return n("div",{class:"tiles",children:xi.map(([o,s,r])=>n(Ai,{name:o,format:r,points:e.map((i,a)=>[i.millis,s(t[a],i)])}))})}
-function Ci({alerts:e,backups:t}){return n(b,{title:"Alerts that would fire",tools:n("a",{href:H("runbook"),children:"Al\
+red yet"})]})}function Ci({history:e}){let t=e.map(({nodes:o},s)=>o.flatMap((r,i)=>yt(e.slice(Math.max(0,s-1),s+1),i)));
+return n("div",{class:"tiles",children:Ai.map(([o,s,r])=>n(Ni,{name:o,format:r,points:e.map((i,a)=>[i.millis,s(t[a],i)])}))})}
+function Ri({alerts:e,backups:t}){return n(b,{title:"Alerts that would fire",tools:n("a",{href:H("runbook"),children:"Al\
 l runbooks"}),children:[n("div",{"aria-live":"polite",children:n(x,{name:"Alerts",rows:e,id:o=>o.name,empty:"None.",columns:{
 Severity:o=>n(w,{tone:o.severity==="critical"?"bad":"warn",children:o.severity}),Alert:o=>n(p,{children:[n("strong",{children:o.
 name}),n("br",{}),o.summary]}),About:o=>o.name==="TidemarkBackupTooOld"?n(p,{children:["Restore point: ",t]}):o.about.join(
 ", "),Runbook:o=>n(Q,{alert:o.name})}})}),n("small",{class:"soft",children:["Only Prometheus can judge ",ts.join(", "),"\
-."]})]})}function Ri({status:e,error:t}){return e?[e.not_serving_reason.startsWith("this node is a standby")?"":e.not_serving_reason,
+."]})]})}function Pi({status:e,error:t}){return e?[e.not_serving_reason.startsWith("this node is a standby")?"":e.not_serving_reason,
 e.sparing_reason,e.retention_held_reason,...e.warnings,e.upgrade_held_reason&&`the upgrade is not complete: ${e.upgrade_held_reason}`].
-filter(Boolean):[t]}var ho=(e,t)=>n(p,{children:[e,n("br",{}),n("small",{class:"soft",children:t})]});function Pi({nodes:e}){
+filter(Boolean):[t]}var ho=(e,t)=>n(p,{children:[e,n("br",{}),n("small",{class:"soft",children:t})]});function $i({nodes:e}){
 let t=W(e),o=s=>r=>{let i=e.find(({status:a})=>a?.node_id===r.node_id);return i&&s(i.status,i)};return n(b,{title:"Membe\
 rs",children:[n(x,{name:"Members",rows:t?.members??[],id:s=>s.node_id,empty:"Not known.",columns:{...mo,Log:o(s=>ho(`${g(
 s.first_log_index)} to ${g(s.last_log_index)}`,s.snapshot_index==="0"?"no snapshot":`snapshot at ${g(s.snapshot_index)}`)),
@@ -736,14 +737,14 @@ Data:o((s,{metrics:r})=>ho(B(s.disk_used_bytes),`${B(s.disk_free_bytes)} of ${B(
 (s,{metrics:r})=>{let i=Ke(r,"tls_expiry_timestamp_seconds")-Date.now()/1e3;return Number.isNaN(i)?"none":i<0?"expired":
 `${N(i)} left`}),Version:s=>s.reachable&&ho(s.version,o(r=>n("span",{title:r.started_at,children:["up ",N(Math.round((Date.
 parse(r.cluster_time??"")-Date.parse(r.started_at??""))/1e3))]}))(s))}}),t&&n(p,{children:[n(po,{of:t}),n(fo,{of:t})]}),
-e.flatMap(s=>Ri(s).map(r=>n(k,{tone:"warn",children:[s.name,": ",r]})))]})}function ps(){let e=te("audit"),t=v(async s=>e?
-oo(s):{},[],Ye).data,o=v($t,[],5*j).data?.hooks??[];return n(T,{of:v(ki,[],j),children:s=>{let{nodes:r}=s.at(-1),i=no(r,
+e.flatMap(s=>Pi(s).map(r=>n(k,{tone:"warn",children:[s.name,": ",r]})))]})}function ps(){let e=te("audit"),t=v(async s=>e?
+oo(s):{},[],Ye).data,o=v($t,[],5*j).data?.hooks??[];return n(T,{of:v(Si,[],j),children:s=>{let{nodes:r}=s.at(-1),i=no(r,
 t),[a,c]=[W(r),os(o,s,so(i,r))],l=n(ro,{of:i,nodes:r});return n(p,{children:[n(k,{tone:a?.leader_id?c.length?"warn":"goo\
 d":"bad",children:[a?a.leader_id?`${a.leader_id} leads, in term ${a.term}.`:"The cluster has no leader.":"No node answer\
-s.",c.length>0&&` ${P(c.length,"alert")} would fire.`]}),n(Ci,{alerts:c,backups:l}),a&&n(p,{children:[n(En,{of:a}),n(Mn,
-{of:a})]}),n(Ni,{history:s}),a&&a.members.length>R.nodes.length&&n("p",{class:"soft",children:["Charts, disks and certif\
+s.",c.length>0&&` ${P(c.length,"alert")} would fire.`]}),n(Ri,{alerts:c,backups:l}),a&&n(p,{children:[n(En,{of:a}),n(Mn,
+{of:a})]}),n(Ci,{history:s}),a&&a.members.length>R.nodes.length&&n("p",{class:"soft",children:["Charts, disks and certif\
 icates are those of ",r.map(m=>m.name).join(", ")," only, and only a leader measures commits. ",n("code",{children:"tide\
-mark console"})," shows all nodes."]}),n(Pi,{nodes:r}),a&&n(ms,{of:a}),n(Tt,{of:a}),a&&n(b,{title:"Cluster",children:n(X,
+mark console"})," shows all nodes."]}),n($i,{nodes:r}),a&&n(ms,{of:a}),n(Tt,{of:a}),a&&n(b,{title:"Cluster",children:n(X,
 {of:{Id:n("code",{children:a.cluster_id}),Epoch:a.epoch,"Commit index":g(a.commit_index),Clock:n(S,{of:a.cluster_time}),
 "Restore point":l}})})]})}})}var hs="20",st=(e="0")=>e==="0"?"":e;function bo(e){let t=[e.max_age&&`older than ${N(e.max_age)}`,e.max_messages!=="0"&&
 `beyond the newest ${g(e.max_messages)}`,e.max_bytes!=="0"&&`beyond ${B(e.max_bytes)}`,e.acked_by_all&&"delivered to all\
@@ -756,7 +757,7 @@ ould trim ${o.truncated?"at least ":""}${P(o.messages_trimmed,"message")} in ${g
 "timeline")}.`}var _s={hours:{label:"Trim what is older than, in hours",hint:"720, or 30d"},messages:{label:"and beyond \
 the newest so many messages"},keep:{label:"Always keep so many"},archive:{label:"Archive what is older than, in hours",hint:"\
 720, or 30d"},hot:{label:"but for the newest so many messages",hint:hs}},fs={prefix:{label:"Prefix",hint:"conv/",required:!0},
-..._s},$i=e=>({hours:Xe(e.max_age),messages:st(e.max_messages),keep:st(e.keep_at_least),archive:Xe(e.archive_after),hot:st(
+..._s},Ei=e=>({hours:Xe(e.max_age),messages:st(e.max_messages),keep:st(e.keep_at_least),archive:Xe(e.archive_after),hot:st(
 e.keep_hot)}),_o=(e,t)=>({...t,prefix:t?.prefix??e.prefix,max_age:e.hours?Ze(e.hours):void 0,max_messages:e.messages||void 0,
 keep_at_least:e.keep||void 0,archive_after:e.archive?Ze(e.archive):void 0,keep_hot:e.hot||void 0});function go(e,t,...o){
 let s=Object.entries({"max-age":Ie(e.hours??""),"max-messages":e.messages,"keep-at-least":e.keep,"archive-after":Ie(e.archive??
@@ -766,47 +767,47 @@ icy","set",t?.prefix??(e.prefix||"PREFIX"),...s,t?.acked_by_all&&"--acked-by-all
 max_age:o,max_messages:s,max_bytes:r,cursor_max_idle:i,compact_revisions_after:a,archive_after:c}=e;if(![o,s,r,i,a,c].some(
 m=>parseFloat(m??""))&&!e.acked_by_all&&!e.acked_by?.length)throw new Error("give an age or a number of messages");return await _(
 "TimelineService/SetPolicy",{policy:e},t),"The policy is set."}var bs="A retry of an archived message may be recognised \
-only by its client time.",Ei=n(p,{children:[n(O,{verb:"policy",title:"Try a policy",effect:"This changes nothing.",fields:fs,
+only by its client time.",Mi=n(p,{children:[n(O,{verb:"policy",title:"Try a policy",effect:"This changes nothing.",fields:fs,
 command:e=>go(e,void 0,"--dry-run"),run:async(e,t)=>yo(_o(t),e)}),n(O,{verb:"policy",title:"Set a policy",fields:fs,command:e=>go(
 e),effect:`It replaces the whole policy of the prefix. What it trims is gone for good, so try it first.
         ${bs}`,run:async(e,t)=>{let{policies:o}=await _("TimelineService/ListPolicies",{},e);if(!t.archive&&o.some(s=>s.
 prefix===t.prefix&&s.archive_after))throw new Error("the present policy archives, and this one would end that: use Edit \
-in its row");return gs(_o(t),e)}})]}),Mi=({of:e})=>n(O,{label:"Edit",title:`Edit the policy of ${e.prefix||"all timeline\
-s"}`,fields:_s,values:$i(e),command:t=>go(t,e),effect:`Conditions without a field here stay. What the policy trims is go\
-ne for good. ${bs}`,run:async(t,o)=>gs(_o(o,e),t)}),Oi=({prefix:e})=>n(O,{label:"Remove",title:`Remove the policy of ${e||
+in its row");return gs(_o(t),e)}})]}),Oi=({of:e})=>n(O,{label:"Edit",title:`Edit the policy of ${e.prefix||"all timeline\
+s"}`,fields:_s,values:Ei(e),command:t=>go(t,e),effect:`Conditions without a field here stay. What the policy trims is go\
+ne for good. ${bs}`,run:async(t,o)=>gs(_o(o,e),t)}),Li=({prefix:e})=>n(O,{label:"Remove",title:`Remove the policy of ${e||
 "all timelines"}`,effect:"A policy with a shorter prefix then applies, and may trim more. What is archived stays there.",
 command:()=>C("policy","remove",e),run:t=>_("TimelineService/SetPolicy",{policy:{prefix:e}},t).then(()=>"It is removed.")}),
-ys=()=>n(b,{title:"Retention",tools:Ei,children:[n("p",{class:"soft",children:"The policy with the longest prefix holds,\
+ys=()=>n(b,{title:"Retention",tools:Mi,children:[n("p",{class:"soft",children:"The policy with the longest prefix holds,\
  alone. You see those that you may set."}),n(T,{of:v(e=>_("TimelineService/ListPolicies",{},e)),children:({policies:e})=>n(
 x,{name:"Policies",rows:e,id:t=>t.prefix,columns:{Prefix:({prefix:t})=>n("a",{href:H("timelines",{prefix:t}),children:t||
-"all timelines"}),Conditions:bo,Actions:t=>n("div",{class:"row",children:[n(Mi,{of:t}),n(Oi,{prefix:t.prefix})]})}})})]});var vo=e=>e.server_time?Re(e.server_time):0n,wo=e=>`${e.timeline}\0${BigInt(e.seq_id).toString(16).padStart(16,"0")}`,vs=(e,t)=>Number(
-vo(t)-vo(e))||_t(wo(t),wo(e)),Li=(e,t)=>t.score-e.score||vs(e,t);function Ii(e){let t=new Uint8Array([...new Uint8Array(
+"all timelines"}),Conditions:bo,Actions:t=>n("div",{class:"row",children:[n(Oi,{of:t}),n(Li,{prefix:t.prefix})]})}})})]});var vo=e=>e.server_time?Re(e.server_time):0n,wo=e=>`${e.timeline}\0${BigInt(e.seq_id).toString(16).padStart(16,"0")}`,vs=(e,t)=>Number(
+vo(t)-vo(e))||_t(wo(t),wo(e)),Ii=(e,t)=>t.score-e.score||vs(e,t);function qi(e){let t=new Uint8Array([...new Uint8Array(
 16),...ge(wo(e))]),o=new DataView(t.buffer);return o.setFloat64(0,e.score),o.setBigInt64(8,vo(e)),be(t).replaceAll("+","\
 -").replaceAll("/","_").replaceAll("=","")}function ws(e,t,o){if(e.length===1)return e[0];let s=e.flatMap(u=>u.hits).sort(
-t?Li:vs),r=s.slice(0,o),i=s.length>o||e.some(u=>u.next_page_token),a=e.some(u=>u.rebuilding),[c,l]=[e.map(u=>u.total),e.
-map(u=>u.indexed_prefix)],m=e.flatMap(u=>u.indexed_since??[]);return{hits:r,rebuilding:a,next_page_token:i&&r.length?Ii(
+t?Ii:vs),r=s.slice(0,o),i=s.length>o||e.some(u=>u.next_page_token),a=e.some(u=>u.rebuilding),[c,l]=[e.map(u=>u.total),e.
+map(u=>u.indexed_prefix)],m=e.flatMap(u=>u.indexed_since??[]);return{hits:r,rebuilding:a,next_page_token:i&&r.length?qi(
 r.at(-1)):"",total:c.includes(void 0)?void 0:String(c.reduce((u,h)=>u+BigInt(h),0n)),lag:a?void 0:`${Math.max(...e.map(u=>parseFloat(
-u.lag??"0")))}s`,indexed_prefix:l.includes("")?"":l.join(" or "),indexed_since:m.sort((u,h)=>Number(Re(h)-Re(u)))[0]}}var[Ss,ks]=[R.search_urls??[],20],qi=({found:e,shown:t})=>n(p,{children:[n(k,{tone:e.rebuilding?"warn":"",children:[e.total!==
+u.lag??"0")))}s`,indexed_prefix:l.includes("")?"":l.join(" or "),indexed_since:m.sort((u,h)=>Number(Re(h)-Re(u)))[0]}}var[Ss,ks]=[R.search_urls??[],20],Bi=({found:e,shown:t})=>n(p,{children:[n(k,{tone:e.rebuilding?"warn":"",children:[e.total!==
 void 0&&`${P(e.total,"hit")}. `,e.rebuilding?"The index is being built, and hits may be missing.":`The index is at most ${N(
 e.lag)} behind.`,e.indexed_prefix&&` It has only timelines that begin with ${e.indexed_prefix}.`,e.indexed_since&&n(p,{children:[
 " It has only messages since ",n(S,{of:e.indexed_since}),"."]})]}),n(x,{name:"Hits",rows:e.hits,empty:"Nothing that you \
 may read matches.",columns:{Timeline:o=>n(z,{id:o.timeline}),SeqId:o=>o.seq_id!=="0"&&n(oe,{timeline:o.timeline,seq:o.seq_id}),
 Time:o=>n(S,{of:o.server_time}),Sender:o=>o.sender,Text:o=>t||o.seq_id==="0"?n("span",{class:"payload",children:o.snippet.
-map(({text:s,match:r})=>r?n("mark",{children:s}):s)}):n("span",{class:"soft",children:"masked"})}})]});function Bi({params:e}){
+map(({text:s,match:r})=>r?n("mark",{children:s}):s)}):n("span",{class:"soft",children:"masked"})}})]});function Di({params:e}){
 let[t,o]=A(!1),{token:s,buttons:r}=G(e),{query:i,prefix:a,sender:c,type:l,timelines:m,best:u}=e,h={query:i,prefix:a,sender:c,
 type:l,timelines:!!m,page_size:ks,page_token:s,order:u?"SEARCH_ORDER_SCORE":"SEARCH_ORDER_NEWEST"},f=v(async I=>{let $=async L=>JSON.
 parse(await _e(L.replace(/\/$/,"")+"/tidemark.v1.SearchService/Search",h,I));return ws(await Promise.all(Ss.map($)),!!u,
 ks)},[h]),d=(I,$)=>n(Z,{on:!!e[I],set:L=>D("search",{...e,[I]:L?"1":""}),children:$}),y=n(p,{children:[d("best","Best fi\
 rst"),d("timelines","Find timelines"),n(Z,{on:t,set:o,children:"Show payloads"})]});return n(b,{title:"Hits",tools:y,children:[
-n(T,{of:f,children:I=>n(qi,{found:I,shown:t})}),r(f.data?.next_page_token)]})}function Ts({params:e}){return Ss.length?n(
+n(T,{of:f,children:I=>n(Bi,{found:I,shown:t})}),r(f.data?.next_page_token)]})}function Ts({params:e}){return Ss.length?n(
 p,{children:[n(V,{fields:{query:{label:"Words",hint:'word "a phrase" -not'},prefix:{label:"Prefix"},sender:{label:"Sende\
-r"},type:{label:"Type"}},values:e,button:"Search",send:t=>D("search",{...e,...t})}),Object.keys(e).length>0&&n(Bi,{params:e})]}):
-n(k,{children:["No search server is known. Start one, and give its address with ",n("code",{children:"--search-url"}),"."]})}var Di=1e3;async function ji({id:e,from:t,before:o},s){if(o)return{before_seq_id:o};if(!t)return{newest:!0};if(/^\d+$/.test(
+r"},type:{label:"Type"}},values:e,button:"Search",send:t=>D("search",{...e,...t})}),Object.keys(e).length>0&&n(Di,{params:e})]}):
+n(k,{children:["No search server is known. Start one, and give its address with ",n("code",{children:"--search-url"}),"."]})}var ji=1e3;async function Fi({id:e,from:t,before:o},s){if(o)return{before_seq_id:o};if(!t)return{newest:!0};if(/^\d+$/.test(
 t))return{from_seq_id:t};let r=/^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d(?::[\d.]+)?)(Z|[+-]\d\d:\d\d| UTC)?)?$/.exec(t);if(r){
 let[,c,l="00:00",m="Z"]=r;return{from_time:new Date(`${c}T${l}${m.replace(" UTC","Z")}`).toISOString()}}let i={timeline:e,
-message_id:t,without_content:!0},{message:a}=await _("TimelineService/Get",i,s);return{from_seq_id:a.seq_id}}async function Fi(e,t,o,s){
-let r=await ji(e,s);r.from_seq_id&&BigInt(r.from_seq_id)<BigInt(t.first_seq_id)&&(r.from_seq_id=t.first_seq_id);let i={timeline:t.
-timeline,limit:q,max_bytes:262144,without_content:!o};return _("TimelineService/Read",{...i,...r},s)}function Ui({params:e,
+message_id:t,without_content:!0},{message:a}=await _("TimelineService/Get",i,s);return{from_seq_id:a.seq_id}}async function Ui(e,t,o,s){
+let r=await Fi(e,s);r.from_seq_id&&BigInt(r.from_seq_id)<BigInt(t.first_seq_id)&&(r.from_seq_id=t.first_seq_id);let i={timeline:t.
+timeline,limit:q,max_bytes:262144,without_content:!o};return _("TimelineService/Read",{...i,...r},s)}function Hi({params:e,
 page:t,head:o,shown:s}){let[r,i,{id:a}]=[BigInt(t.first_seq_id),BigInt(t.last_seq_id),e],c=r>BigInt(o.first_seq_id),l=i>
 0n&&i<BigInt(o.last_seq_id);return n(p,{children:[n("div",{class:"row",children:[n("button",{disabled:!e.from&&!e.before,
 onClick:()=>D("timeline",{id:a}),children:"Newest"}),n("button",{disabled:!l,onClick:()=>D("timeline",{id:a,from:String(
@@ -815,37 +816,37 @@ n("button",{disabled:!c,onClick:()=>D("timeline",{id:a,from:o.first_seq_id}),chi
 rows:t.messages.toReversed(),id:m=>m.seq_id,columns:{SeqId:m=>n(oe,{timeline:o.timeline,seq:m.seq_id}),Time:m=>n(S,{of:m.
 server_time}),Sender:m=>m.sender,Type:m=>m.type,Content:m=>n($e,{of:m,shown:s})}}),!c&&BigInt(o.first_seq_id)>1n&&n(k,{children:[
 "Everything before #",o.first_seq_id," is gone: it was trimmed, deleted with an earlier timeline of this name, or left o\
-ut of an import. To a participant, what precedes its join is gone too. There are no other gaps in a timeline."]})]})}function Hi({
+ut of an import. To a participant, what precedes its join is gone too. There are no other gaps in a timeline."]})]})}function Gi({
 timeline:e}){let[t,o]=A(),{token:s,buttons:r}=G(t),i=v(a=>_("TimelineService/ListCursors",{timeline:e,read_at_least:t,page_size:q,
 page_token:s},a),[t,s]);return n(b,{title:"Cursors",children:[n(V,{fields:{n:{label:"Who has read up to SeqId"}},button:"\
 Ask",send:a=>o(a.n||void 0)}),n(T,{of:i,children:({cursors:a})=>n(x,{name:"Cursors",rows:a,empty:"Nobody.",columns:{Reader:c=>c.
 reader,Delivered:c=>g(c.delivered_seq_id),Read:c=>g(c.read_seq_id),Updated:c=>n(S,{of:c.updated_at})}})}),r(i.data?.next_page_token)]})}
-function Gi({timeline:e}){let{token:t,buttons:o}=G(),s=v(r=>_("TimelineService/ListRecipients",{timeline:e,page_size:q,page_token:t},
+function Wi({timeline:e}){let{token:t,buttons:o}=G(),s=v(r=>_("TimelineService/ListRecipients",{timeline:e,page_size:q,page_token:t},
 r),[t]);return n(b,{title:"Recipients",children:[n(T,{of:s,children:r=>n(p,{children:[n("p",{children:[P(r.count,"recipi\
 ent"),", in version ",r.version," of the set."]}),n("div",{class:"row",children:r.inboxes.map(i=>n(z,{id:i}))})]})}),o(s.
-data?.next_page_token)]})}function Wi({timeline:e}){let[t,o]=A(!1),s=v(async r=>{let{policies:i}=await _("TimelineServic\
+data?.next_page_token)]})}function zi({timeline:e}){let[t,o]=A(!1),s=v(async r=>{let{policies:i}=await _("TimelineServic\
 e/ListPolicies",{},r),a=i.findLast(({prefix:c})=>e.startsWith(c)&&(c||e[0]!=="_"));return{policy:a,effect:a&&t?await yo(
 {...a,prefix:e},r):""}},[t]);return n(b,{title:"Retention",children:n(T,{of:s,children:({policy:r,effect:i})=>r?n(p,{children:[
 n(X,{of:{"Policy of":r.prefix||"all timelines",Conditions:bo(r)}}),i?n(k,{children:["Of the timelines whose ids begin wi\
 th ",e,": ",i]}):n("div",{children:n("button",{onClick:()=>o(!0),children:"What would it trim?"})})]}):n("p",{children:"\
-No policy that you may see applies."})})})}var zi=e=>!/^(inbox\/|_)/.test(e),xs=(e,t="")=>/^[1-9]\d*$/.test(t)&&`${e} ${N(
+No policy that you may see applies."})})})}var Vi=e=>!/^(inbox\/|_)/.test(e),xs=(e,t="")=>/^[1-9]\d*$/.test(t)&&`${e} ${N(
 t)}`,As=e=>[e.first_seq_id,e.last_seq_id,e.count].join();function Ns({params:e}){let{id:t="",from:o,before:s}=e,[[r,i],[
 a,c]]=[A(!1),A(!1)],l=v(async(f,d)=>{let y=(await _("TimelineService/GetTimeline",{timeline:t,without_content:!r},f)).timeline,
-I=d&&As(d.head)===As(y);return{head:y,page:I?d.page:await Fi(e,y,r,f)}},[o,s,r],a&&!o&&!s?Di:0),m=l.data?.head;return n(
+I=d&&As(d.head)===As(y);return{head:y,page:I?d.page:await Ui(e,y,r,f)}},[o,s,r],a&&!o&&!s?ji:0),m=l.data?.head;return n(
 p,{children:[n(b,{title:"Messages",tools:n(p,{children:[n(Z,{on:a&&!o&&!s,set:f=>(c(f),D("timeline",{id:t})),children:"L\
 ive"}),n(Se,{verb:"read",timeline:t,on:r,set:i})]}),children:[n(V,{fields:{from:{label:"From SeqId, time or message id",
-hint:"2026-12-24 18:00"}},values:{from:o},button:"Go",send:f=>D("timeline",{id:t,...f})}),n(T,{of:l,children:f=>n(Ui,{params:e,
-shown:r,...f})})]}),zi(t)&&n(zn,{timeline:t}),n("div",{class:"columns",children:[m&&n(b,{title:"Head",children:n(X,{of:{
+hint:"2026-12-24 18:00"}},values:{from:o},button:"Go",send:f=>D("timeline",{id:t,...f})}),n(T,{of:l,children:f=>n(Hi,{params:e,
+shown:r,...f})})]}),Vi(t)&&n(zn,{timeline:t}),n("div",{class:"columns",children:[m&&n(b,{title:"Head",children:n(X,{of:{
 Holds:`${P(m.count,"message")}, ${B(m.bytes)}`,SeqIds:`${g(m.first_seq_id)} to ${g(m.last_seq_id)}`,Created:n(S,{of:m.created_at}),
 Timer:xs("new messages disappear after",m.attributes["tidemark.timer"]),Lifetime:xs("all messages are deleted after",m.attributes["\
 tidemark.lifetime"]),Digest:r&&n("code",{children:ke(m.digest)}),Attributes:xt(m.attributes)&&n("span",{class:"payload",
-children:xt(m.attributes)})}})}),n(Wi,{timeline:t}),n(Hi,{timeline:t}),n(Gi,{timeline:t})]})]})}var Cs=new Map([["id","TIMELINE_ORDER_UNSPECIFIED"],["messages","TIMELINE_ORDER_MESSAGES"],["size","TIMELINE_ORDER_BYTES"],
+children:xt(m.attributes)})}})}),n(zi,{timeline:t}),n(Gi,{timeline:t}),n(Wi,{timeline:t})]})]})}var Cs=new Map([["id","TIMELINE_ORDER_UNSPECIFIED"],["messages","TIMELINE_ORDER_MESSAGES"],["size","TIMELINE_ORDER_BYTES"],
 ["activity","TIMELINE_ORDER_ACTIVITY"]]);async function Rs(e,t,o){try{return await _("TimelineService/ListTimelines",{...e,
 without_content:!0},o)}catch(s){let r=s instanceof U&&s.transient;throw t&&r?new Error(`${s.message}. Ask again, or give\
- a longer prefix`):s}}function Vi({prefix:e}){let t=v(o=>Rs({prefix:e,count_only:!0},!0,o));return n(T,{of:t,children:o=>n(
+ a longer prefix`):s}}function Ki({prefix:e}){let t=v(o=>Rs({prefix:e,count_only:!0},!0,o));return n(T,{of:t,children:o=>n(
 "span",{role:"status",children:P(o.count,"timeline")})})}function Ps({params:{prefix:e,by:t="id"}}){let[[o,s],[r,i]]=[A(),
 A(0)],{token:a,buttons:c}=G(e,t),l={prefix:e,order:Cs.get(t),page_size:q,page_token:a},m=v(f=>Rs(l,t!=="id",f),[l,r]),u=o&&
-o.prefix===e?n(Vi,{prefix:e},e):n("button",{onClick:()=>s({prefix:e}),children:"Count them"}),h=f=>f===t?i(r+1):D("timel\
+o.prefix===e?n(Ki,{prefix:e},e):n("button",{onClick:()=>s({prefix:e}),children:"Count them"}),h=f=>f===t?i(r+1):D("timel\
 ines",{prefix:e,by:f});return n(p,{children:[n(V,{fields:{prefix:{label:"Prefix",hint:"conv/"}},values:{prefix:e},button:"\
 List",send:f=>D("timelines",f)}),n(b,{title:e?`Beginning with ${e}`:"All that you may see",tools:u,children:[n("div",{class:"\
 row",children:[n("span",{class:"soft",children:"Sort by"}),[...Cs.keys()].map(f=>n(Z,{on:f===t,set:()=>h(f),children:f}))]}),
@@ -861,15 +862,15 @@ soft",children:"You can do here what your grants allow. This tab keeps the key u
 eline",Ns,"timelines"]],["conversations",["Conversations",Vn]],["message",["Message",us]],["search",["Search",Ts]],["dev\
 ices",["Devices",Yn]],["hooks",["Hooks",is]],["changes",["Changes",Kn]],["policies",["Policies",ys]],["archive",["Archiv\
 e",$n]],["access",["Keys and grants",Cn]],["trail",["Audit trail",Bn]],["backups",["Backups",jn]],["runbook",["Runbooks",
-_n,"overview"]]]);function Ki({caller:e}){let{page:t,params:o}=tn(),[s,r]=A(),[i,a,c=t]=Es.get(t)??["No such page",()=>null],
-l=t==="timeline"?`${i} ${o.id??""}`:i,m=he(null);return se(()=>{document.title=`${l} \xB7 Tidemark`,m.current.focus()},[
+_n,"overview"]]]);function Ji({caller:e}){let{page:t,params:o}=tn(),[s,r]=A(),[i,a,c=t]=Es.get(t)??["No such page",()=>null],
+l=t==="timeline"?`${i} ${o.id??""}`:i,m=he(null);return re(()=>{document.title=`${l} \xB7 Tidemark`,m.current.focus()},[
 l]),n(ae.Provider,{value:{caller:e,ask:r},children:[n("div",{class:"shell",children:[n("header",{children:[n("button",{class:"\
 skip",onClick:()=>m.current.focus(),children:"Skip to the content"}),n("div",{class:"brand",children:[n("img",{src:"icon\
 .svg",alt:"",width:"24",height:"24"}),"Tidemark"]}),n("nav",{"aria-label":"Pages",children:[...Es].map(([u,[h,,f]])=>!f&&
 n("a",{href:H(u),"aria-current":u===c?"page":void 0,children:h}))}),n("div",{class:"caller row",children:[n("span",{class:"\
 soft",children:e.method==="anonymous"?"Nobody has to sign in":`${e.principal}, by ${e.method}`}),me.get()&&n("button",{onClick:()=>ko(
 ""),children:"Sign out"})]})]}),n("main",{children:[n("h1",{ref:m,tabIndex:-1,children:l}),n(gn,{quiet:c==="overview"||c===
-"members"}),n(a,{params:o},l)]})]}),s&&n(on,{action:s,closed:()=>r(void 0)})]})}function Ji({problem:e}){let[t,o]=A(!!e);
-se(()=>addEventListener("refused",()=>o(!0)),[]);let s=v(r=>_("AccessService/WhoAmI",{},r));return t?n($s,{problem:e}):s.
-data?n(Ki,{caller:s.data}):n("main",{class:"narrow",children:[n("h1",{children:"Tidemark"}),n(T,{of:s,children:()=>null})]})}
-var Yi=await mn().then(()=>{},e=>e.message);Do(n(Ji,{problem:Yi}),document.getElementById("app"));
+"members"}),n(a,{params:o},l)]})]}),s&&n(on,{action:s,closed:()=>r(void 0)})]})}function Yi({problem:e}){let[t,o]=A(!!e);
+re(()=>addEventListener("refused",()=>o(!0)),[]);let s=v(r=>_("AccessService/WhoAmI",{},r));return t?n($s,{problem:e}):s.
+data?n(Ji,{caller:s.data}):n("main",{class:"narrow",children:[n("h1",{children:"Tidemark"}),n(T,{of:s,children:()=>null})]})}
+var Zi=await mn().then(()=>{},e=>e.message);Do(n(Yi,{problem:Zi}),document.getElementById("app"));

@@ -22,6 +22,8 @@ const past = (test: (node: Node[]) => boolean): Check => (history) =>
 
 const leads = (history: Sample[]) => now(history).some(({ status }) => status?.leader_id);
 
+const isScheduled = (history: Sample[]) => now(history).some(({ status }) => status?.backup_schedules?.length);
+
 const used = (metric: (name: string) => number) => 1 - metric("disk_free_bytes") / metric("disk_size_bytes");
 
 // A standby that is down or cut off is only behind.
@@ -115,7 +117,7 @@ const rules: Rule<Check>[] = [
   ["TidemarkBackupOverdue", "warning", "A schedule has not stored its backup in time.",
     inStatus((s) => s.backup_schedules?.filter((schedule) => isOverdue(schedule, s)).map(({ name }) => name))],
   ["TidemarkBackupTooOld", "warning", "No node has delivered a backup for 26 hours.",
-    (_, backupAgeSeconds) => (backupAgeSeconds > 26 * 3600 ? ["cluster"] : [])],
+    (history, backupAgeSeconds) => (backupAgeSeconds > 26 * 3600 && !isScheduled(history) ? ["cluster"] : [])],
 ];
 
 const hourSeconds = 3600;

@@ -183,9 +183,10 @@ test("the hits of two search servers are merged into pages", async (t) => {
 test("the trail tells whether a backup is overdue", async (t) => {
   const tab = await open(t);
   let hours = 25;
+  let backup_schedules = [];
   await tab.page.route("**/Status", async (route) => {
     const cluster_time = new Date(Date.now() + hours * 3600_000).toISOString();
-    return route.fulfill({ json: { ...(await world.call("ClusterService/Status")), cluster_time } });
+    return route.fulfill({ json: { ...(await world.call("ClusterService/Status")), cluster_time, backup_schedules } });
   });
   await tab.page.reload();
   await tab.shows(/Restore point \S+ \S+ UTC, 1\.04 d ago/);
@@ -193,6 +194,11 @@ test("the trail tells whether a backup is overdue", async (t) => {
   hours = 27;
   await tab.page.reload();
   await tab.shows(/TidemarkBackupTooOld No node has delivered .* Restore point: \S+ \S+ UTC, 1\.1\d d ago/);
+  backup_schedules = [{ name: "weekly", every: "604800s", due_at: new Date(Date.now() + 604800_000).toISOString() }];
+  await tab.page.reload();
+  await tab.shows(/weekly on time/);
+  await tab.shows(/Restore point \S+ \S+ UTC, 1\.1\d d ago/);
+  assert.doesNotMatch(await tab.text(), /TidemarkBackupTooOld/);
 });
 
 test("the overview tells of settings, deadlines, schedules and the standby", async (t) => {

@@ -790,6 +790,16 @@ tests:
       - {series: 'tidemark_rpc_calls_total{job="tidemark", instance="n1", method="Backup", code="OK"}', values: '1x999 2x700'}
       - {series: 'tidemark_insecure{job="tidemark", instance="n1"}', values: '0x1700'}
     alert_rule_test: [{alertname: TidemarkBackupTooOld, eval_time: 1680m, exp_alerts: []}]
+  - name: TidemarkBackupTooOld is quiet while a weekly schedule is on time
+    interval: 1m
+    input_series:
+      - series: 'tidemark_rpc_calls_total{job="tidemark", instance="n1", method="Backup", code="OK"}'
+        values: '1x1700'
+      - {series: 'tidemark_insecure{job="tidemark", instance="n1"}', values: '0x1700'}
+      - series: 'tidemark_rpc_backup_restore_point_timestamp_seconds{job="tidemark", instance="n1"}'
+        values: '60x1700'
+      - {series: 'tidemark_backup_overdue_seconds{job="tidemark", instance="n2", schedule="weekly"}', values: '0x1700'}
+    alert_rule_test: [{alertname: TidemarkBackupTooOld, eval_time: 1680m, exp_alerts: []}]
   - name: TidemarkBackupTooOld fires although stale backups succeed, and names the restore point from before a restart
     interval: 1m
     input_series:
