@@ -35,11 +35,8 @@ func (q *DialogQueue) Add(d *QueuedDialog) error {
 	return q.records.Add(binary.BigEndian.AppendUint64([]byte(d.Timeline+"\x00"), q.added), value)
 }
 
-// Each visits the dialogs by timeline, and within one in the order of Add. It may be called once.
+// Each visits the dialogs by timeline, and within one in the order of Add.
 func (q *DialogQueue) Each(ctx context.Context, visit func(*QueuedDialog) error) error {
-	if err := q.records.Sort(ctx); err != nil {
-		return err
-	}
 	return q.records.Each(ctx, func(_, value []byte) error {
 		var d QueuedDialog
 		if err := json.Unmarshal(value, &d); err != nil {

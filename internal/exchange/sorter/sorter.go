@@ -24,8 +24,8 @@ const (
 	indexBytes = 24
 )
 
-// Sorter sorts records by the bytes of their keys. The order of equal keys is not defined. Call Add, then Sort once,
-// then Each, and Close in any case. The zero value is ready, and none of its methods is safe for concurrent use.
+// Sorter sorts records by the bytes of their keys. The order of equal keys is not defined. Call Add, then Each, and
+// Close in any case. The zero value is ready, and none of its methods is safe for concurrent use.
 type Sorter struct {
 	// Memory is the size of a run in bytes; 0 for DefaultMemory.
 	Memory int
@@ -33,6 +33,8 @@ type Sorter struct {
 	// A record is the lengths of its key and value, u32 each, then both. records point into arena.
 	arena   []byte
 	records [][]byte
+	// unsorted says that Sort has not seen the last record.
+	unsorted bool
 
 	file *os.File
 	// linked reports that the file still has its name.
@@ -76,6 +78,7 @@ func (s *Sorter) Add(key, value []byte) error {
 	s.arena = binary.LittleEndian.AppendUint32(s.arena, uint32(len(value)))
 	s.arena = append(append(s.arena, key...), value...)
 	s.records = append(s.records, s.arena[start:])
+	s.unsorted = true
 	return nil
 }
 
@@ -129,6 +132,10 @@ func temporary(err error) error {
 
 // Sort does the work that Each would otherwise need before its first record.
 func (s *Sorter) Sort(ctx context.Context) error {
+	if !s.unsorted {
+		return nil
+	}
+	s.unsorted = false
 	if s.file == nil {
 		slices.SortFunc(s.records, compare)
 		return nil
@@ -151,6 +158,9 @@ func (s *Sorter) Sort(ctx context.Context) error {
 
 // Each visits the records in the order of their keys. Key and value are valid only during the call.
 func (s *Sorter) Each(ctx context.Context, visit func(key, value []byte) error) error {
+	if err := s.Sort(ctx); err != nil {
+		return err
+	}
 	record := func(record []byte) error { return visit(split(record)) }
 	if s.file == nil {
 		return s.eachInMemory(record)

@@ -46,6 +46,29 @@ func TestSort(t *testing.T) {
 	}
 }
 
+// A reader that has not called Sort must not lose the records that are still in memory.
+func TestEachSortsByItself(t *testing.T) {
+	for _, memory := range []int{1 << 20, 60} {
+		s := Sorter{Memory: memory}
+		defer s.Close()
+		for _, key := range "ebdca" {
+			if err := s.Add([]byte{byte(key)}, nil); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for range 2 {
+			got := ""
+			err := s.Each(t.Context(), func(key, _ []byte) error {
+				got += string(key)
+				return nil
+			})
+			if err != nil || got != "abcde" {
+				t.Errorf("memory %d: got %q, %v", memory, got, err)
+			}
+		}
+	}
+}
+
 func TestMissingDirectoryIsNamed(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir()+"/missing")
 	s := Sorter{Memory: 1}
