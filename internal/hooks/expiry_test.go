@@ -56,8 +56,9 @@ func TestExpiredTextIsNotSentLate(t *testing.T) {
 			must(w.SetLifetime(w.ctx, "conv/1", time.Minute))
 			w.eventually("it has expired", func() bool { return must(w.Timeline(w.ctx, "conv/1")).Count == 0 })
 			w.backend.answerBy(nil)
-			must(Resend(w.ctx, w.Client, "test"))
 			w.eventually("the events have come", func() bool {
+				// Once is not enough: the refusal of the withdrawal may still be on its way.
+				must(Resend(w.ctx, w.Client, "test"))
 				server := w.status()
 				return server.Held+server.Refused == 0 && !server.Failing &&
 					slices.Contains(w.backend.summaries(), "message conv/1 1 gone")
