@@ -1,20 +1,20 @@
 /* Built by make fix-console. Contains Preact (MIT). */
-var M,Co,Ms,fe,Mt,dt,Ro,it,Po,It,Ot,$o,Ue=Symbol.for("pv"),ut={},mt=[],Os=/^m(i|n|o|s|text|space)$/,Eo=Array.isArray,Mo=mt.
-slice,Ne=Object.assign;function Ae(e){e&&e.parentNode&&e.remove()}function at(e,t,o,s,r){var i={type:e,props:t,key:o,ref:s,__k:null,__:null,__b:0,__e:null,__c:null,constructor:Ue,__v:r||
-++Co,__i:-1,__u:0};return!r&&M.vnode&&M.vnode(i),i}function p(e){return e.children}function ct(e,t){this.props=e,this.context=t,this.__g=0}function Ce(e,t){if(t!=null){for(var o;t<
+var M,Co,Ms,fe,Mt,ut,Ro,at,Po,It,Ot,$o,Ue=Symbol.for("pv"),mt={},pt=[],Os=/^m(i|n|o|s|text|space)$/,Eo=Array.isArray,Mo=pt.
+slice,Ne=Object.assign;function Ae(e){e&&e.parentNode&&e.remove()}function ct(e,t,o,s,r){var i={type:e,props:t,key:o,ref:s,__k:null,__:null,__b:0,__e:null,__c:null,constructor:Ue,__v:r||
+++Co,__i:-1,__u:0};return!r&&M.vnode&&M.vnode(i),i}function p(e){return e.children}function lt(e,t){this.props=e,this.context=t,this.__g=0}function Ce(e,t){if(t!=null){for(var o;t<
 e.__k.length;t++)if((o=e.__k[t])&&o.__e)return o.__e;if(typeof e.type!="function"||e.props.__P)return null}return e.__&&
-Ce(e.__,e.__i+1)}function Lt(e){(8&e.__g||(e.__g|=8,fe.push(e),dt++))&&Mt==M.debounceRendering||((Mt=M.debounceRendering)||
+Ce(e.__,e.__i+1)}function Lt(e){(8&e.__g||(e.__g|=8,fe.push(e),ut++))&&Mt==M.debounceRendering||((Mt=M.debounceRendering)||
 queueMicrotask)(Oo)}function Oo(){try{for(var e,t,o,s,r,i,a,c=1;fe.length;)if(M.__k&&M.__k(),fe.length>c&&fe.sort(Ro),e=
 fe.shift(),c=fe.length,e&&8&e.__g&&(r=e.__P)&&(s=(t=e.__v).__e,i=[],a=[],(o=Ne({constructor:Ue},t)).__v=t.__v+1,M.vnode&&
 M.vnode(o),qt(r,o,t,e.__n,r.namespaceURI,32&t.__u?[s]:null,i,s||Ce(t),32&t.__u,a),o.__v=t.__v,o.__.__k[o.__i]=o,Bo(i,o,a),
 t.__=t.__e=null,o.__e!=s))for(;(o=o.__)&&o.__c&&!o.props.__P;)o.__e=null,o.__k.some(function(l){return l&&(o.__e=l.__e)})}finally{
-(dt=fe.length)&&(Mt||queueMicrotask)(Oo)}}function Lo(e,t,o,s,r,i,a,c,l,m,u){var h,f,d,y,I,$,L,E=s.__k||mt;for(Eo(t)||(t=
-[t]),l=Ls(o,t,E,l,$=t.length),h=0;h<$;h++)(d=o.__k[h])!=null&&(f=~d.__i&&E[d.__i]||ut,d.__i=h,L=qt(e,d,f,r,i,a,c,l,m,u),
+(ut=fe.length)&&(Mt||queueMicrotask)(Oo)}}function Lo(e,t,o,s,r,i,a,c,l,m,u){var h,f,d,y,I,$,L,E=s.__k||pt;for(Eo(t)||(t=
+[t]),l=Ls(o,t,E,l,$=t.length),h=0;h<$;h++)(d=o.__k[h])!=null&&(f=~d.__i&&E[d.__i]||mt,d.__i=h,L=qt(e,d,f,r,i,a,c,l,m,u),
 y=d.__e,(f.ref!=d.ref||8&f.__u)&&(f.ref&&Bt(f.ref,null,d,f),d.ref&&u.push(d.ref,d.__c||y,d)),I=I||y,!(4&d.__u)||d.__v&&l&&
 l==f.__e&&typeof d.type=="function"?typeof d.type=="function"&&L!==void 0?l=L:y&&(l=y.nextSibling):l=Io(d,l,e,!f.__v),f.
 __&&(f.__=f.__e=null),d.__u&=-21);return o.__e=I,l}function Ls(e,t,o,s,r){var i,a,c,l,m,u,h,f,d,y=o.length,I=y,$=0,L=0,E=e.
 __k=Array(r);for(i=0;i<r;i++)(a=t[i])!=null&&typeof a!="boolean"&&typeof a!="function"?(typeof a!="object"||a.constructor===
-String?a=E[i]=at(null,a):Eo(a)?a=E[i]=at(p,{children:a}):a.constructor===Ue&&a.__b?a=E[i]=at(a.type,a.props,a.key,a.ref,
+String?a=E[i]=ct(null,a):Eo(a)?a=E[i]=ct(p,{children:a}):a.constructor===Ue&&a.__b?a=E[i]=ct(a.type,a.props,a.key,a.ref,
 a.__v):E[i]=a,l=i+$,a.__=e,a.__b=e.__b+1,c=null,~(m=a.__i=Is(a,o,l,I))&&(I--,(c=o[m])&&(c.__u|=2)),c&&c.__v?(a.__u|=16,m==
 l-1?$--:m==l+1?$++:m!=l&&(m>l?$--:$++,L=1)):(~m||(r>y?$--:r<y&&$++),typeof a.type!="function"&&(a.__u|=4))):E[i]=null;if(L){
 for(u=[],h=[],i=0;i<r;i++)if((a=E[i])&&16&a.__u){for($=0,f=u.length;$<f;)u[d=$+f>>1]<a.__i?$=d+1:f=d;u[$]=a.__i,h[i]=$+1}
@@ -25,84 +25,84 @@ t;l&&l.nodeType==8;)l=l.nextSibling;for(c!=l&&(!s&&o.moveBefore&&c.parentNode?o.
 t=c;(t=t&&t.nextSibling)&&t.nodeType==8&&!t.data.startsWith("$s"););return t}function Is(e,t,o,s){var r,i=e.key,a=e.type,c=t[o],l=c&&!(2&c.__u);if(c===null&&i==null||l&&i==c.key&&a==c.type)return o;
 if(s>(l?1:0)){for(r=o-1;r>=0;r--)if((c=t[r])&&!(2&c.__u)&&i==c.key&&a==c.type)return r;for(r=o+1;r<t.length;r++)if((c=t[r])&&
 !(2&c.__u)&&i==c.key&&a==c.type)return r}return-1}function No(e,t,o){o==null&&(o=""),t[0]=="-"?e.setProperty(t,o):e[t]=o}
-function rt(e,t,o,s,r){var i,a;if(t=="style")if(typeof o=="string")e.style.cssText=o;else{if(typeof s=="string"&&(e.style.
+function it(e,t,o,s,r){var i,a;if(t=="style")if(typeof o=="string")e.style.cssText=o;else{if(typeof s=="string"&&(e.style.
 cssText=s=""),s)for(t in s)o&&t in o||No(e.style,t);if(o)for(t in o)s&&o[t]===s[t]||No(e.style,t,o[t])}else if(t[0]=="o"&&
 t[1]=="n")typeof o!="function"&&(o=null),(e.__e||(e.__e={}))[t]=o,o&&typeof s=="function"||(a=Ot[t]||(Ot[t]=qs(t)),(e.__a||
 (e.__a={}))[t]=It,i=t!=(t=t.replace(Po,"$1")),(t=t.slice(2))[0]<"a"&&(t=t.toLowerCase()),o?e.addEventListener(t,a,i):e.removeEventListener(
 t,a,i));else{if(r=="http://www.w3.org/2000/svg")t=t.replace(/xlink(H|:h)/,"h").replace(/sName$/,"s");else if(t!="width"&&
 t!="height"&&t!="href"&&t!="list"&&t!="form"&&t!="tabIndex"&&t!="download"&&t!="rowSpan"&&t!="colSpan"&&t!="role"&&t!="p\
 opover"&&t in e)try{return void(e[t]=o??"")}catch{}if(typeof o=="function")return;o==null||o===!1&&t[4]!="-"?e.removeAttribute(
-t):e.setAttribute(t,t=="popover"&&o==1?"":o)}}function qs(e){return function(t){var o=this.__e;if(o){if(o=o[e],t[it]==null)
-t[it]=It++;else if(t[it]<this.__a[e])return;return o(M.event?M.event(t):t)}}}function qt(e,t,o,s,r,i,a,c,l,m){var u,h,f,
+t):e.setAttribute(t,t=="popover"&&o==1?"":o)}}function qs(e){return function(t){var o=this.__e;if(o){if(o=o[e],t[at]==null)
+t[at]=It++;else if(t[at]<this.__a[e])return;return o(M.event?M.event(t):t)}}}function qt(e,t,o,s,r,i,a,c,l,m){var u,h,f,
 d,y,I,$,L,E,K,F,Et,So,To,Te,xo,pe,xe,de=t.type;if(t.constructor!==Ue)return null;128&o.__u&&(l=32&o.__u,u=o.__c.__z)&&(t.
-__u|=l,h=i=[],u.nodeType==8?c=lt(u,i):i.push(u),c=i[0]||c),(u=M.__b)&&u(t);e:if(typeof de=="function"){f=a.length;try{if(L=
+__u|=l,h=i=[],u.nodeType==8?c=dt(u,i):i.push(u),c=i[0]||c),(u=M.__b)&&u(t);e:if(typeof de=="function"){f=a.length;try{if(L=
 t.props,E=(u=de.prototype)&&u.render,K=(u=de.contextType)&&s[u.__c],F=u?K?K.props.value:u.__:s,(d=o.__c)?(t.__c=d,2&d.__g&&
-(d.__g|=1)):(E?t.__c=d=new de(L,F):(t.__c=d=new ct(L,F),d.constructor=de,d.render=Ds),K&&K.sub(d),d.state||(d.state={}),
+(d.__g|=1)):(E?t.__c=d=new de(L,F):(t.__c=d=new lt(L,F),d.constructor=de,d.render=Ds),K&&K.sub(d),d.state||(d.state={}),
 d.__n=s,d.__g|=8,d.__h=[],d.__k=[]),E&&(d.__s||(d.__s=d.state),de.getDerivedStateFromProps&&(d.__s==d.state&&(d.__s=Ne({},
 d.__s)),Ne(d.__s,de.getDerivedStateFromProps(L,d.__s)))),y=d.props,I=d.state,d.__v=t,o.__c){if(L!==y&&E&&!de.getDerivedStateFromProps&&
 d.componentWillReceiveProps&&d.componentWillReceiveProps(L,F),t.__v==o.__v&&!(8&d.__g)||!(4&d.__g)&&d.shouldComponentUpdate&&
 d.shouldComponentUpdate(L,d.__s,F)===!1){t.__v!=o.__v&&(d.props=L,d.state=d.__s,d.__g&=-9),t.__e=o.__e,t.__k=o.__k,t.__k.
-some(function(se){se&&(se.__=t)}),mt.push.apply(d.__h,d.__k),d.__k=[],d.__h.length&&a.push(d),c=Ce(o);break e}d.componentWillUpdate&&
+some(function(se){se&&(se.__=t)}),pt.push.apply(d.__h,d.__k),d.__k=[],d.__h.length&&a.push(d),c=Ce(o);break e}d.componentWillUpdate&&
 d.componentWillUpdate(L,d.__s,F),E&&d.componentDidUpdate&&d.__h.push(function(){d.componentDidUpdate(y,I,$)})}else E&&!de.
 getDerivedStateFromProps&&d.componentWillMount&&d.componentWillMount(),E&&d.componentDidMount&&d.__h.push(d.componentDidMount);
 d.context=F,d.props=L,d.__P=e,d.__g&=-5,Et=M.__r,So=E?1:25;do d.__g&=-9,Et&&Et(t),u=d.render(d.props,d.state=d.__s,d.context);while(8&
-d.__g&&--So);E&&(mt.push.apply(d.__h,d.__k),d.__k=[]),d.state=d.__s,d.getChildContext&&(s=Ne({},s,d.getChildContext())),
+d.__g&&--So);E&&(pt.push.apply(d.__h,d.__k),d.__k=[]),d.state=d.__s,d.getChildContext&&(s=Ne({},s,d.getChildContext())),
 E&&o.__c&&d.getSnapshotBeforeUpdate&&($=d.getSnapshotBeforeUpdate(y,I)),To=u&&u.type===p&&u.key==null?u.props.children:u,
 L.__P&&(u=c,r=(e=L.__P).namespaceURI,l=i=null,o.props&&o.props.__P!=e&&(o.__k.some(function(se){se&&Dt(se,se)}),o.__k=null),
 c=o.__k&&Ce(o,0)),c=Lo(e,To,t,o,s,r,i,a,c,l,m),L.__P&&(t.__e=null,c=u),t.__u&=-161,h&&h.some(Ae),d.__h.length&&a.push(d),
 1&d.__g&&(d.__g&=-4)}catch(se){if(a.length=f,t.__v=null,l||i)if(se&&se.then){if(t.__u|=128|l,i){for(~(pe=i.indexOf(c||void 0))||
 (pe=i.length);(xe=i[pe-1])&&xe.nodeType==8;)pe--;for(;pe<i.length;pe++)if(xe=i[pe])if(i[pe]=null,Te){if(xe==xo)break}else{
-if(xe.nodeType!=8)break;xe.data.startsWith("$s")&&(xo=lt(Te=xe))}}if(!Te){for(;c&&c.nodeType==8&&c.nextSibling;)c=c.nextSibling;
-Te=c}(u=lt(Te=t.__c.__z||(t.__c.__z=Te)))?(t.__e=Te,c=u):t.__e=c,c=c&&c.nextSibling}else i&&i.some(Ae);else t.__e=o.__e;
+if(xe.nodeType!=8)break;xe.data.startsWith("$s")&&(xo=dt(Te=xe))}}if(!Te){for(;c&&c.nodeType==8&&c.nextSibling;)c=c.nextSibling;
+Te=c}(u=dt(Te=t.__c.__z||(t.__c.__z=Te)))?(t.__e=Te,c=u):t.__e=c,c=c&&c.nextSibling}else i&&i.some(Ae);else t.__e=o.__e;
 t.__k||(t.__k=o.__k||[]),t.__k.some(function(Ao){Ao&&(Ao.__=t)}),se&&se.then||qo(t),(u=o.__c)&&u.__v!=t&&((t.__c=u).__v=
-t),M.__e(se,t,o)}}else c=t.__e=Bs(o.__e,t,o,s,r,i,a,l,m,e);return(u=M.diffed)&&u(t),c}function lt(e,t){if(e&&e.nodeType==
+t),M.__e(se,t,o)}}else c=t.__e=Bs(o.__e,t,o,s,r,i,a,l,m,e);return(u=M.diffed)&&u(t),c}function dt(e,t){if(e&&e.nodeType==
 8&&e.data.startsWith("$s"))for(var o=1;e=e.nextSibling;){if(e.nodeType==8){if(e.data.startsWith("$s"))o++;else if(e.data.
 startsWith("/$s")&&!--o)return e}t&&t.push(e)}}function qo(e){e&&(e.__c&&(e.__c.__g|=4),e.__k&&e.__k.some(qo))}function Bo(e,t,o){
 for(var s=0;s<o.length;)Bt(o[s++],o[s++],o[s++]);M.__c&&M.__c(t,e),e.some(function(r){try{e=r.__h,r.__h=[],e.some(function(i){
-i.call(r)})}catch(i){M.__e(i,r.__v)}})}function Bs(e,t,o,s,r,i,a,c,l,m){var u,h,f,d,y,I,$,L,E=o.props||ut,K=t.props,F=t.
+i.call(r)})}catch(i){M.__e(i,r.__v)}})}function Bs(e,t,o,s,r,i,a,c,l,m){var u,h,f,d,y,I,$,L,E=o.props||mt,K=t.props,F=t.
 type;if(F=="svg"?r="http://www.w3.org/2000/svg":F=="math"?r="http://www.w3.org/1998/Math/MathML":r||(r="http://www.w3.or\
 g/1999/xhtml"),i){for(u=0;u<i.length;u++)if((y=i[u])&&(F?y.localName==F:y.nodeType==3)){e=y,i[u]=null;break}}if(!e){if(L=
 m.ownerDocument||document,!F)return L.createTextNode(K);e=L.createElementNS(r,F,K.is?K:m),c&&(M.__m&&M.__m(t,i),c=!1),i=
 null}if(F){if(m=F=="template"&&e.content||e,i=F=="textarea"&&K.defaultValue!=null?null:i&&Mo.call(m.childNodes),!c&&i)for(E=
 {},u=0;u<e.attributes.length;u++)E[(y=e.attributes[u]).name]=y.value;for(u in E)y=E[u],u=="dangerouslySetInnerHTML"?f=y:
-u=="children"||u in K||u=="value"&&"defaultValue"in K||u=="checked"&&"defaultChecked"in K||rt(e,u,null,y,r);for(u in K)y=
+u=="children"||u in K||u=="value"&&"defaultValue"in K||u=="checked"&&"defaultChecked"in K||it(e,u,null,y,r);for(u in K)y=
 K[u],u=="children"?d=y:u=="dangerouslySetInnerHTML"?h=y:u=="value"?I=y:u=="checked"?$=y:c&&typeof y!="function"||E[u]===
-y||rt(e,u,y,E[u],r);h?(c||f&&(h.__html==f.__html||h.__html==e.innerHTML)||(e.innerHTML=h.__html),t.__k=[]):(f&&(e.textContent=
+y||it(e,u,y,E[u],r);h?(c||f&&(h.__html==f.__html||h.__html==e.innerHTML)||(e.innerHTML=h.__html),t.__k=[]):(f&&(e.textContent=
 ""),(F=="foreignObject"||r=="http://www.w3.org/1998/Math/MathML"&&Os.test(F))&&(r="http://www.w3.org/1999/xhtml"),Lo(m,d,
 t,o,s,r,i,a,i?i[0]:o.__k&&Ce(o,0),c,l),i&&i.some(Ae)),c&&F!="textarea"||(u="value",F=="progress"&&I==null?e.removeAttribute(
-u):I==null||I===e[u]&&(F!="progress"||I)||rt(e,u,I,E[u],r),u="checked",$!=null&&$!=e[u]&&rt(e,u,$,E[u],r))}else E===K||c&&
+u):I==null||I===e[u]&&(F!="progress"||I)||it(e,u,I,E[u],r),u="checked",$!=null&&$!=e[u]&&it(e,u,$,E[u],r))}else E===K||c&&
 e.data==K||(e.data=K);return e}function Bt(e,t,o,s){try{typeof e=="function"?t?t.__x=e(t)||1:s&&(s=s.__c||s.__e)&&(t=s.__x)&&
 (s.__x=null,typeof t=="function"?t():e(null)):e.current=t}catch(r){M.__e(r,o)}}function Dt(e,t,o){var s,r,i,a;if(M.unmount&&
 M.unmount(e),!(s=e.ref)||s.current&&s.current!=e.__e||Bt(s,null,t,e),s=e.__c){if(s.componentWillUnmount)try{s.componentWillUnmount()}catch(c){
 M.__e(c,t)}s.__P=s.__n=null}if(s=e.__k)for(a=0;a<s.length;a++)s[a]&&Dt(s[a],t,typeof e.type!="function"||o&&!e.props.__P);
-o||((s=e.__c)&&(s=s.__z)&&(r=lt(s,i=[]))&&(s==e.__e&&i.some(Ae),Ae(r),Ae(s)),Ae(e.__e)),e.__e=e.__c=e.__=null}function Ds(e,t,o){
+o||((s=e.__c)&&(s=s.__z)&&(r=dt(s,i=[]))&&(s==e.__e&&i.some(Ae),Ae(r),Ae(s)),Ae(e.__e)),e.__e=e.__c=e.__=null}function Ds(e,t,o){
 return this.constructor(e,o)}function Do(e,t){var o,s,r,i;M.__&&M.__(e,t),t.nodeType==9&&(t=t.documentElement),s=(o=e&&32&
-e.__u)?null:t.__k,t.__k=at(p,{children:[e]}),r=[],i=[],qt(t,t.__k,s||ut,ut,t.namespaceURI,s?null:t.firstChild?Mo.call(t.
+e.__u)?null:t.__k,t.__k=ct(p,{children:[e]}),r=[],i=[],qt(t,t.__k,s||mt,mt,t.namespaceURI,s?null:t.firstChild?Mo.call(t.
 childNodes):null,r,s?s.__e:t.firstChild,o,i),Bo(r,t.__k,i),t.__k.props.children=null}function jo(e){function t(o){var s,r;return this.getChildContext||(s=new Set,(r={})[t.__c]=this,this.getChildContext=function(){
 return r},this.shouldComponentUpdate=function(i){this.props.value!=i.value&&s.forEach(function(a){a.__g|=4,Lt(a)})},this.
 sub=function(i){s.add(i);var a=i.componentWillUnmount;i.componentWillUnmount=function(){s.delete(i),a&&a.call(i)}}),o.children}
 return t.__c="__cC"+$o++,t.__=e,t.Provider=(t.Consumer=function(o,s){return o.children(s)}).contextType=t,t}M={__e:function(e,t,o,s){for(var r,i,a;t=t.__;)if((r=t.__c)&&(t=r.__v)&&!(1&r.__g)){r.__g|=4;try{if((a=(i=r.constructor)&&
 i.getDerivedStateFromError)&&r.setState(i.getDerivedStateFromError(e)),r.componentDidCatch&&(r.componentDidCatch(e,s||{}),
-a=1),a&&8&r.__g)return void(r.__g|=2)}catch(c){e=c}}throw dt=0,e}},Co=0,Ms=function(e){return e!=null&&e.constructor===Ue},
-ct.prototype.setState=function(e,t){var o=this.__s;o&&o!=this.state||(o=this.__s=Ne({},this.state)),typeof e=="function"&&
-(e=e(Ne({},o),this.props)),e&&(Ne(o,e),this.__v&&(t&&this.__k.push(t),Lt(this)))},ct.prototype.forceUpdate=function(e){this.
-__v&&(this.__g|=4,e&&this.__h.push(e),Lt(this))},ct.prototype.render=p,fe=[],dt=0,Ro=function(e,t){return e.__v.__b-t.__v.
-__b},it=Symbol(),Po=/(PointerCapture)$|Capture$/i,It=0,Ot={},$o=0;var Ko,Y,Fo,jt=Object.is,pt=0,Jo=[],ft=[],J=M,Uo=J.__r,Ho=J.diffed,Go=J.__c,Wo=J.unmount;function Ge(e){var t=Ko++;J.__h&&
-J.__h(Y,t,pt||e),pt=0;var o=Y.__H||(Y.__H={__:[],__h:[]});return o.__[t]||(o.__[t]={})}function A(e){return pt=1,js(Xo,e)}
+a=1),a&&8&r.__g)return void(r.__g|=2)}catch(c){e=c}}throw ut=0,e}},Co=0,Ms=function(e){return e!=null&&e.constructor===Ue},
+lt.prototype.setState=function(e,t){var o=this.__s;o&&o!=this.state||(o=this.__s=Ne({},this.state)),typeof e=="function"&&
+(e=e(Ne({},o),this.props)),e&&(Ne(o,e),this.__v&&(t&&this.__k.push(t),Lt(this)))},lt.prototype.forceUpdate=function(e){this.
+__v&&(this.__g|=4,e&&this.__h.push(e),Lt(this))},lt.prototype.render=p,fe=[],ut=0,Ro=function(e,t){return e.__v.__b-t.__v.
+__b},at=Symbol(),Po=/(PointerCapture)$|Capture$/i,It=0,Ot={},$o=0;var Ko,Y,Fo,jt=Object.is,ft=0,Jo=[],ht=[],J=M,Uo=J.__r,Ho=J.diffed,Go=J.__c,Wo=J.unmount;function Ge(e){var t=Ko++;J.__h&&
+J.__h(Y,t,ft||e),ft=0;var o=Y.__H||(Y.__H={__:[],__h:[]});return o.__[t]||(o.__[t]={})}function A(e){return ft=1,js(Xo,e)}
 function js(e,t,o){var s,r=Ge(2);return r.t=e,r.__c||(r.__=[o?o(t):Xo(void 0,t),function(i){var a=(r.__N||r.__)[0],c=r.t(
 a,i);jt(a,c)||(r.__N=[c,r.__[1]],r.__c.setState({}))}],r.__c=Y,Y.__f||(Y.__f=!0,Y.shouldComponentUpdate=(s=Y.shouldComponentUpdate,
 function(i,a,c){var l=this.__H;if(!l)return!0;var m=!1,u=this.props!=i;if(l.__.some(function(f){f.__N&&(m=!0,jt(f.__[0],
 f.__N[0])||(u=!0))}),s){var h=s.call(this,i,a,c);return m?h||u:h}return!m||u}))),r.__}function re(e,t){var o=Ge(3);!J.__s&&
 Ut(o.__H,t)&&(o.__P=!0,o.__=e,o.u=t,Y.__H.__h.push(o))}function Yo(e,t){var o=Ge(4);!J.__s&&Ut(o.__H,t)&&(o.__P=!1,o.__=
-e,o.u=t,Y.__h.push(o))}function he(e){return pt=5,Fs(function(){return{current:e}},[])}function Fs(e,t){var o=Ge(7);return Ut(o.__H,t)&&(o.__=e(),o.__H=t),o.__}function ue(e){var t=Y.context[e.__c],o=Ge(9);return o.c=e,t?(o.__==null&&(o.__=!0,t.sub(Y)),t.props.value):e.__}function Zo(e){for(var t,o=[],s=function(){try{He(t)}catch(r){e?J.__e(r,{__:(t=t.__P)&&t.__v}):(t.__c=function(){throw r},
-o.push(t))}};t=ft.shift();)s();ft=o}function Us(){var e;do for(Zo(1);e=Jo.shift();){var t=e.__H;if(e.__P&&t)try{t.__h.some(
-He),t.__h.some(Ft),t.__h=[]}catch(o){t.__h=[],J.__e(o,e.__v)}}while(ft.length)}J.__k=Zo,J.__r=function(e){Uo&&Uo(e);var t=e.
+e,o.u=t,Y.__h.push(o))}function he(e){return ft=5,Fs(function(){return{current:e}},[])}function Fs(e,t){var o=Ge(7);return Ut(o.__H,t)&&(o.__=e(),o.__H=t),o.__}function ue(e){var t=Y.context[e.__c],o=Ge(9);return o.c=e,t?(o.__==null&&(o.__=!0,t.sub(Y)),t.props.value):e.__}function Zo(e){for(var t,o=[],s=function(){try{He(t)}catch(r){e?J.__e(r,{__:(t=t.__P)&&t.__v}):(t.__c=function(){throw r},
+o.push(t))}};t=ht.shift();)s();ht=o}function Us(){var e;do for(Zo(1);e=Jo.shift();){var t=e.__H;if(e.__P&&t)try{t.__h.some(
+He),t.__h.some(Ft),t.__h=[]}catch(o){t.__h=[],J.__e(o,e.__v)}}while(ht.length)}J.__k=Zo,J.__r=function(e){Uo&&Uo(e);var t=e.
 __c,o=t.__H;o&&(Y==t?t.__h=[]:(o.__h.some(He),o.__h.some(Ft)),o.__h=[],o.__.some(function(s){s.__N&&(s.__=s.__N),s.u=s.__N=
 void 0})),Y=t,Ko=0},J.diffed=function(e){Ho&&Ho(e);var t=e.__c;t&&t.__H&&(t.__H.__h.length&&Vo(Jo.push(t)),t.__H.__.some(
 function(o){o.u&&(o.__H=o.u)})),Y=null},J.__c=function(e,t){t.some(function(o){try{o.__h.some(He),o.__h=o.__h.filter(function(s){
 return!s.__||Ft(s)})}catch(s){o.__h=[function(){throw s}]}}),Go&&Go(e,t)},J.unmount=function(e){Wo&&Wo(e);var t,o,s=e.__c;
 s&&s.__H&&(s.__H.__.some(function(r){try{if(r.__P&&r.__c){if(o===void 0){for(o=e.__;o&&(!o.__c||!o.__c.__P);)o=o.__;o=o&&
-o.__c}r.__P=o,Vo(ft.push(r))}else He(r)}catch(i){t=i}}),s.__H=void 0,t&&J.__e(t,s.__v))};var zo=typeof requestAnimationFrame==
+o.__c}r.__P=o,Vo(ht.push(r))}else He(r)}catch(i){t=i}}),s.__H=void 0,t&&J.__e(t,s.__v))};var zo=typeof requestAnimationFrame==
 "function";function Hs(e){var t=function(){clearTimeout(o),zo&&cancelAnimationFrame(s),setTimeout(e)},o=setTimeout(t,35),
 s=zo&&requestAnimationFrame(t)}function Vo(e){e!=1&&Fo==J.requestAnimationFrame||((Fo=J.requestAnimationFrame)||Hs)(Us)}
 function He(e){var t=e.__c;typeof t=="function"&&(e.__c=void 0,t())}function Ft(e){e.__c=e.__()}function Ut(e,t){return!e||
@@ -174,9 +174,9 @@ d=>u=d,d=>f=d),m.aborted||(i({key:s,data:u,error:f}),h=f?f instanceof U&&f.trans
 e);throw new ze("INVALID_ARGUMENT",`${o} of setCryptography must return ${t} bytes`)}async function Kt(e){if(nn.sha256)return Xs(await nn.sha256(e),32,"sha256");let t=globalThis.process?.getBuiltinModule?.(
 "node:crypto");if(t?.hash)return t.hash("sha256",e,"buffer");let o=Vt(globalThis.crypto?.subtle,"crypto.subtle","pass sh\
 a256 to setCryptography");return new Uint8Array(await o.digest("SHA-256",e))}var Qs;var ge=e=>(Qs??=new(Vt(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(e);function be(e){let t="";for(let o of typeof e==
-"string"?ge(e):e)t+=String.fromCharCode(o);return btoa(t)}function ht(e=""){let t=atob(e),o=new Uint8Array(t.length);for(let s=0;s<
+"string"?ge(e):e)t+=String.fromCharCode(o);return btoa(t)}function _t(e=""){let t=atob(e),o=new Uint8Array(t.length);for(let s=0;s<
 o.length;s++)o[s]=t.charCodeAt(s);return o}function sn(e){return e.length/4*3-(e.endsWith("==")?2:e.endsWith("=")?1:0)}function Re(e){let[t="",o=""]=/\.(\d+)/.exec(e)??[];return BigInt(Date.parse(e.replace(t,"")))*1000000n+BigInt(o.padEnd(
-9,"0").slice(0,9))}function _t(e,t){for(let o=0,s=Math.min(e.length,t.length);o<s;o++)if(e.charCodeAt(o)!==t.charCodeAt(o))return e.codePointAt(
+9,"0").slice(0,9))}function gt(e,t){for(let o=0,s=Math.min(e.length,t.length);o<s;o++)if(e.charCodeAt(o)!==t.charCodeAt(o))return e.codePointAt(
 o)-t.codePointAt(o);return e.length-t.length}var an=e=>be(e).replaceAll("+","-").replaceAll("/","_").replaceAll("=",""),Le=()=>an(crypto.getRandomValues(new Uint8Array(
 32))),Jt=async e=>new Uint8Array(await crypto.subtle.digest("SHA-256",ge(e))),cn={client_id:R.oidc_client_id,redirect_uri:location.
 origin+location.pathname,...R.oidc_resource&&{resource:R.oidc_resource}};async function ln(e,t){let{origin:o}=new URL(e);
@@ -202,9 +202,9 @@ s))continue;let a=Array.from(r.matchAll(/(\w+)="((?:[^"\\]|\\.)*)"/g),([,c,l])=>
 {labels:Object.fromEntries(a),value:Number(i)})}return o}var Ve=e=>e.reduce((t,o)=>t+o,0),ye=(e,t)=>e?.get(t)?.map(o=>o.
 value)??[],Ke=(e,t)=>e?.has(t)?Ve(ye(e,t)):NaN,Pe=({from:e,to:t},o)=>Math.max(0,Ve(ye(t,o))-Ve(ye(e,o)));function Je(e,t){
 let o=new Map;for(let{from:s,to:r}of e)for(let[i,a]of[[r,1],[s,-1]])for(let{labels:c,value:l}of i.get(t+"_bucket")??[]){
-let m=c.le==="+Inf"?1/0:Number(c.le);o.set(m,(o.get(m)??0)+a*l)}return gt(.99,[...o].sort(([s],[r])=>s-r))}function gt(e,t){
+let m=c.le==="+Inf"?1/0:Number(c.le);o.set(m,(o.get(m)??0)+a*l)}return bt(.99,[...o].sort(([s],[r])=>s-r))}function bt(e,t){
 let o=e*(t.at(-1)?.[1]??0),[s,r]=[0,0];for(let[i,a]of o>0?t:[]){if(a>=o)return i===1/0?s:s+(i-s)*(o-r)/(a-r);[s,r]=[i,a]}
-return NaN}var ve=e=>e.role==="MEMBER_ROLE_VOTER",bt=(e,t)=>Date.parse(t.cluster_time??"")>Date.parse(e.due_at??""),Ye=5*6e4,Yt=5e3,
+return NaN}var ve=e=>e.role==="MEMBER_ROLE_VOTER",Ye=(e,t)=>Date.parse(t.cluster_time??"")>Date.parse(e.due_at??""),Ze=5*6e4,Yt=5e3,
 fn=e=>"name of "+e;function er(e){let t=e.filter(i=>!i.name),s=(W(e)?.members??[]).filter(i=>!e.some(a=>a.name===i.node_id)),
 r=t.length===1&&s.length===1&&!s[0].reachable?s[0].node_id:void 0;for(let i of t)i.name=r??/^https?:\/\/(\S+)/.exec(i.error)?.[1]??
 location.host}async function ce(e,t){let o=AbortSignal.any([e,AbortSignal.timeout(Yt)]),s=await Promise.all(R.nodes.map(
@@ -237,9 +237,9 @@ e)===1?"":"s"}`,we=e=>Number.isFinite(e)?or.format(e):"\u2013";function B(e){let
 t/=1024;return Number.isFinite(t)?`${we(t)} ${["B","KiB","MiB","GiB","TiB","PiB"][o]}`:"\u2013"}function N(e){let t=typeof e==
 "number"?e:parseFloat(e??"");if(!Number.isFinite(t))return"\u2013";let s=[[86400,"d"],[3600,"h"],[60,"min"],[1,"s"]].find(
 ([r])=>Math.abs(t)>=r);return s?`${we(t/s[0])} ${s[1]}`:`${we(Math.round(t*1e5)/100)} ms`}var Zt={s:1,m:60,h:3600,d:86400,
-w:7*86400,y:365*86400},Ie=e=>e.replace(/\s/g,"").replace(/^[\d.]+$/,"$&h");function Ze(e){let t=0;if(Ie(e).replace(/(\d*\.?\d+)([smhdwy])/g,
+w:7*86400,y:365*86400},Ie=e=>e.replace(/\s/g,"").replace(/^[\d.]+$/,"$&h");function Xe(e){let t=0;if(Ie(e).replace(/(\d*\.?\d+)([smhdwy])/g,
 (s,r,i)=>(t+=Number(r)*Zt[i],"")))throw new Error(`${e} is not a number of hours, or a duration such as 30d`);return`${Math.
-round(t*1e3)/1e3}s`}function Xe(e){if(!e)return"";let t=["d","h","m"].find(o=>parseFloat(e)%Zt[o]===0);return t?parseFloat(
+round(t*1e3)/1e3}s`}function Qe(e){if(!e)return"";let t=["d","h","m"].find(o=>parseFloat(e)%Zt[o]===0);return t?parseFloat(
 e)/Zt[t]+t:e}var ke=e=>Array.from(atob(e),t=>t.charCodeAt(0).toString(16).padStart(2,"0")).join("");function C(...e){let t=o=>/^[\w@%+=:,./-]+$/.
 test(o)?o:`'${o.replaceAll("'","'\\''")}'`;return["tidemark",...e.filter(o=>typeof o=="string").map(t)].join(" ")}var bn=["reader","writer","moderator"],yn="PARTICIPANT_ROLE_",qe=e=>e.slice(yn.length).toLowerCase(),vn=e=>yn+e.toUpperCase(),
 wn=(e,t)=>e!=="PARTICIPANT_ROLE_READER"||["read","tail","ack"].includes(t),kn=(e,t)=>!e.verbs.includes(t)&&!!e.participant_verbs?.
@@ -247,8 +247,8 @@ includes(t);function Be(e,t){return t==="moderate"&&e.verbs.includes("revise")&&
 !!e.participant&&wn(e.participant.role,t):e.verbs.includes(t)}function Sn(e,t,o,s){if(!kn(e,o))return"";if(!e.participant)
 return`Only participants have ${o}, and ${t} is no participant of ${s}.`;let{role:r,first_seq_id:i}=e.participant,a=wn(r,
 o)?`sees it from #${g(i)} on`:`that role lacks ${o}`;return`${t} is a ${qe(r)} in ${s}, and ${a}.`}var De="Participants \
-need feature level 13, and the node that answers runs an older version",Qe=e=>e instanceof U&&(e.status===501||/unknown field "(with_)?participants"/.
-test(e.message));function wt(e){throw Qe(e)?new Error(De):e}var Xt={Subject:e=>e.subject,Effect:e=>n(w,{tone:e.deny?"bad":"good",children:e.deny?"deny":"allow"}),Verbs:e=>e.verbs.join(
+need feature level 13, and the node that answers runs an older version",et=e=>e instanceof U&&(e.status===501||/unknown field "(with_)?participants"/.
+test(e.message));function wt(e){throw et(e)?new Error(De):e}var Xt={Subject:e=>e.subject,Effect:e=>n(w,{tone:e.deny?"bad":"good",children:e.deny?"deny":"allow"}),Verbs:e=>e.verbs.join(
 ", "),Scope:e=>n(p,{children:[e.exact?`exactly ${e.scope}`:e.scope||"everywhere"," ",e.participants&&n(w,{children:"for \
 participants"})]})};function nr(e,t,o,s){if(e.participants&&(!s||s.startsWith("_")))return!1;let r=e.scope.split("{sub}").
 join(t);if(!e.deny&&r!==e.scope&&t.includes("/"))return!1;let i=!e.exact&&s.startsWith(r.endsWith("/")?r:r+"/");if(r&&r!==
@@ -282,7 +282,7 @@ subject,e.verbs.join(),e.scope||"--everywhere",e.exact&&"--exact",e.deny&&"--den
 ts hash.",fields:{name:{label:"Name",required:!0},principal:{label:"Principal",required:!0},hours:{label:"Lifetime in ho\
 urs",hint:"2160, or 90d",required:!0}},command:e=>C("key","create",e.name||"NAME",`--principal=${e.principal||"PRINCIPAL"}`,
 `--lifetime=${Ie(e.hours||"DURATION")}`),run:async(e,{name:t,principal:o,hours:s})=>{if(!isSecureContext)throw new Error(
-"the browser computes hashes only with https, or on localhost");let[r,i]=["tmk_"+Le(),Ze(s)],a={name:t,principal:o,lifetime:i,
+"the browser computes hashes only with https, or on localhost");let[r,i]=["tmk_"+Le(),Xe(s)],a={name:t,principal:o,lifetime:i,
 hash:be(await Jt(r))};return`${await St({create_key:a},e)} The key is ${r}`}}),lr=({params:e})=>n(p,{children:[n(Tn,{params:e}),
 te("admin")?n(p,{children:[n(kt,{title:"Grants",kind:"ACCESS_KIND_GRANTS",field:"grant",tools:ir,columns:{...Xt,Actions:ar}}),
 n(kt,{title:"Keys",kind:"ACCESS_KIND_KEYS",field:"key",tools:cr,columns:{Name:t=>t.name,Principal:t=>t.principal,Issued:t=>n(
@@ -339,24 +339,24 @@ kind,Name:t=>n("strong",{children:t.name}),"Held by":t=>t.holder,Expires:t=>n(S,
 parse(t.expires_at??"")-Date.parse(e.cluster_time??""))/1e3;return o>0?N(Math.ceil(o)):n(w,{tone:"bad",children:"expired"})}}})}):
 null,Tt=({of:e})=>e?.backup_schedules?.length?n(b,{title:"Schedules of backups",tools:n(Q,{alert:"TidemarkBackupOverdue"}),
 children:n(x,{name:"Schedules of backups",rows:e.backup_schedules,id:t=>t.name,empty:"None.",columns:{Schedule:t=>n("str\
-ong",{children:t.name}),State:t=>bt(t,e)?n(w,{tone:"bad",children:"overdue"}):t.failed_at?n(w,{tone:"warn",children:"the\
+ong",{children:t.name}),State:t=>Ye(t,e)?n(w,{tone:"bad",children:"overdue"}):t.failed_at?n(w,{tone:"warn",children:"the\
  last run failed"}):n(w,{tone:"good",children:"on time"}),Every:t=>N(t.every),"Restore point":t=>t.restore_point?n(S,{of:t.
-restore_point}):"none","Overdue after":t=>n(S,{of:t.due_at})}})}):null;var et=class{#e;constructor(t){this.#e=Array.from(t,o=>o.charCodeAt(0))}raw(t){for(let o of t)this.#e.push(o);return this}fixed(t,o){
+restore_point}):"none","Overdue after":t=>n(S,{of:t.due_at})}})}):null;var tt=class{#e;constructor(t){this.#e=Array.from(t,o=>o.charCodeAt(0))}raw(t){for(let o of t)this.#e.push(o);return this}fixed(t,o){
 let s=atob(t??"");for(let r=0;r<o;r++)this.#e.push(s.charCodeAt(r)||0);return this}u32(t){return this.#e.push(t>>>24,t>>>
 16,t>>>8,t),this}u64(t=0n){let o=BigInt(t);return this.u32(Number(BigInt.asUintN(32,o>>32n))).u32(Number(BigInt.asUintN(
 32,o)))}text(t=""){let o=ge(t);return this.u32(o.length).raw(o)}async hash(t){return be((await Kt(new Uint8Array(this.#e))).
-subarray(0,t))}},On=e=>new et(`tidemark timeline 1
+subarray(0,t))}},On=e=>new tt(`tidemark timeline 1
 `).raw(ge(e)).hash(16);async function gr(e){if(e.revision)return e.revision.original_content_hash??"";if(e.withheld)return e.withheld.content_hash??
-"";let t=Object.entries(e.attributes??{}).sort(([s],[r])=>_t(s,r)),o=new et(`tidemark content 1
+"";let t=Object.entries(e.attributes??{}).sort(([s],[r])=>gt(s,r)),o=new tt(`tidemark content 1
 `).text(e.sender).text(e.type).u32(t.length);for(let[s,r]of t)o.text(s).text(r);return e.client_time?o.raw([1]).u64(Re(e.
-client_time)):o.raw([0]),o.raw(await Kt(ht(e.payload))).hash(32)}async function br(e,t){let{source:o,revises:s}=t;if(!o&&
-s?.compacted)return t.digest??"";let r=new et(`tidemark ${o?"reference":s?"revision":"message"} 1
+client_time)):o.raw([0]),o.raw(await Kt(_t(e.payload))).hash(32)}async function br(e,t){let{source:o,revises:s}=t;if(!o&&
+s?.compacted)return t.digest??"";let r=new tt(`tidemark ${o?"reference":s?"revision":"message"} 1
 `);return r.fixed(e,16).u64(t.seq_id).u64(t.server_time?Re(t.server_time):1n<<63n).text(t.message_id),o?r.text(o.timeline).
 u64(o.seq_id).fixed(o.digest,16):s?r.text(t.sender).u64(s.seq_id).u64(s.revision).fixed(s.content_hash,32):r.fixed(await gr(
 t),32).raw([0]),r.hash(16)}async function Ln(e,t){let o=await br(e,t).catch(()=>"");return!!o&&o===t.digest}var Qt=2e3,yr="which was trimmed or deleted, or edited after this inbox had left";function Se(e){let{data:t}=v(s=>_("Acc\
 essService/Can",{timeline:e.timeline},s),[e.timeline]),o=t?Be(t,e.verb):Me.on;return e.on||o?n(Z,{on:e.on,set:e.set,children:"\
-Show payloads"}):t?n("span",{class:"soft",children:["Payloads need the verb ",e.verb,"."]}):null}function tt(e){try{return new TextDecoder(
-"utf-8",{fatal:!0}).decode(ht(e))}catch{return}}function vr({of:e}){let[t,o]=[tt(e),B(sn(e))],s=i=>i.length>Qt?`${i.slice(
+Show payloads"}):t?n("span",{class:"soft",children:["Payloads need the verb ",e.verb,"."]}):null}function ot(e){try{return new TextDecoder(
+"utf-8",{fatal:!0}).decode(_t(e))}catch{return}}function vr({of:e}){let[t,o]=[ot(e),B(sn(e))],s=i=>i.length>Qt?`${i.slice(
 0,Qt)}\u2026 (${o})`:i;if(t!==void 0)return n("div",{class:"payload",children:s(t)});let r=ke(e.slice(0,2*Qt));return n(
 "details",{children:[n("summary",{children:["Binary, ",o]}),n("pre",{children:s(r.replace(/.{8}/g,"$& "))})]})}var xt=e=>Object.
 entries(e).map(([t,o])=>`${t}=${o}`).join(`
@@ -371,8 +371,8 @@ on ${s.revision}`})]})}var In=({source:e,revision:t,revises:o,withheld:s})=>s||e
 o?.gone,$e=({of:e,shown:t})=>n(p,{children:[n(wr,{of:e}),t?n(p,{children:[n(vr,{of:e.payload}),n("div",{class:"payload s\
 oft",children:xt(e.attributes)})]}):!In(e)&&n("div",{class:"soft",children:"masked"})]});var At="_audit/admin",Nt=async(e,t,o)=>await _("TimelineService/Read",{timeline:At,limit:t,...e?{before_seq_id:e}:{newest:!0}},
 o).catch(Oe(404))??null,eo=n("p",{class:"soft",children:"There is no audit trail. Only a cluster with certificates keeps\
- one."});function to(e){let[t,o]=[tt(e.payload)??"",`: ${e.attributes.outcome}`];return t.endsWith(o)?t.slice(0,-o.length):
-t}var ot={SeqId:e=>e.seq_id,Time:e=>n(S,{of:e.server_time}),Who:e=>n(p,{children:[e.sender,n("br",{}),n("small",{class:"\
+ one."});function to(e){let[t,o]=[ot(e.payload)??"",`: ${e.attributes.outcome}`];return t.endsWith(o)?t.slice(0,-o.length):
+t}var nt={SeqId:e=>e.seq_id,Time:e=>n(S,{of:e.server_time}),Who:e=>n(p,{children:[e.sender,n("br",{}),n("small",{class:"\
 soft",children:[e.attributes.how," ",e.attributes.from]})]}),Act:e=>e.type,Outcome:({attributes:{outcome:e}})=>n(w,{tone:e===
 "done"?"good":e==="begun"?"":"warn",children:e}),Detail:to};async function qn(e,t){if(!isSecureContext)throw new Error("\
 Not verified: the browser computes hashes only with https, or on localhost");for(let o of t.messages){if(o.revision||o.revises||
@@ -388,7 +388,7 @@ let[e,t]=A(0),{token:o,buttons:s}=G(),r=v(async a=>{let c=await Nt(o,q,a);return
 c).then(()=>"",l=>l.message)}:null},[o]),i=r.data&&n("button",{onClick:()=>t(e+1),children:"Verify the whole trail"});return n(
 b,{title:"Administrative acts",tools:i,children:[e>0&&n(kr,{},e),n(T,{of:r,children:a=>a?n(p,{children:[a.broken?n(k,{tone:"\
 bad",children:[a.broken,"."]}):n(k,{tone:"good",children:"This browser has verified the digests of the entries on this p\
-age."}),n(x,{name:"Acts",rows:a.messages.toReversed(),columns:ot})]}):eo}),s(r.data?.has_more?r.data.first_seq_id:void 0)]})}var Dn=500,Sr=`tidemark backup full.tmb
+age."}),n(x,{name:"Acts",rows:a.messages.toReversed(),columns:nt})]}):eo}),s(r.data?.has_more?r.data.first_seq_id:void 0)]})}var Dn=500,Sr=`tidemark backup full.tmb
 tidemark backup --after full.tmb increment.tmb
 tidemark backup verify full.tmb increment.tmb`,Ct="rpc_backup_restore_point_timestamp_seconds";function le(e){let[,t,o,s,
 r,i]=/^(.*?)(?:, up to index (\d+), (\d+) bytes, (?:complete as of (\S+)( if stored)?|may be stale))?$/s.exec(to(e));return{
@@ -407,8 +407,8 @@ Restore point: ",n(ro,{of:r,nodes:s}),"."]})," A restore brings back every write
 t, if the files were kept. The audit trail says only what the nodes have sent."]}),n(Tt,{of:W(s)})]})}})}function xr(e){
 let t=[],o=r=>[r.attributes.node,r.attributes.from,r.sender,le(r).kind].join(),s=new Set;for(let r of e.filter(i=>i.type===
 "backup"||i.type==="restore").reverse()){if(r.attributes.outcome!=="begun")s.add(o(r));else if(s.delete(o(r)))continue;t.
-push(r)}return t}var Ar={Time:ot.Time,Who:ot.Who,Act:e=>n(p,{children:[e.type,n("br",{}),n("small",{class:"soft",children:le(
-e).kind})]}),Outcome:ot.Outcome,Node:e=>e.attributes.node,"Log index":e=>le(e).index&&g(le(e).index),Size:e=>le(e).size&&
+push(r)}return t}var Ar={Time:nt.Time,Who:nt.Who,Act:e=>n(p,{children:[e.type,n("br",{}),n("small",{class:"soft",children:le(
+e).kind})]}),Outcome:nt.Outcome,Node:e=>e.attributes.node,"Log index":e=>le(e).index&&g(le(e).index),Size:e=>le(e).size&&
 B(le(e).size),"Complete as of":e=>{let{complete:t,stale:o}=le(e);return o?n(w,{tone:"warn",children:"may be stale"}):t&&
 n(S,{of:t})}};function jn(){let{token:e,buttons:t}=G(),o=v(s=>Nt(e,Dn,s),[e]);return n(p,{children:[n(Tr,{}),n(b,{title:"\
 Backups and restores",children:[n(T,{of:o,children:s=>s?n(p,{children:[n("p",{class:"soft",children:["From #",s.first_seq_id,
@@ -430,7 +430,7 @@ z,{id:l.timeline}),Unread:l=>g(l.unread),"Read up to":l=>`${g(l.read_seq_id)} of
 active_at}),State:Rr}})]}):n(k,{children:"Dialogs need feature level 16, and the upgrade to it is not complete."})}),r(a.
 data?.next_page_token),n("pre",{children:C("dialogs",t&&"--hidden",e.startsWith("-")&&"--",e)})]})}var ao=({user:e})=>n("a",{href:H("conversations",{user:e}),children:e});function Un(e){let{token:t,buttons:o}=G(e),s=v(async r=>{
 try{let i={...e,page_size:q,page_token:t};return await _("TimelineService/ListParticipants",i,r).catch(Oe(404))??{participants:[],
-next_page_token:""}}catch(i){if(Qe(i))return null;throw i}},[e,t]);return{page:s,buttons:o(s.data?.next_page_token)}}var Hn={
+next_page_token:""}}catch(i){if(et(i))return null;throw i}},[e,t]);return{page:s,buttons:o(s.data?.next_page_token)}}var Hn={
 Role:e=>qe(e.role),"Sees from":e=>`#${g(e.first_seq_id)}`,Joined:e=>n(S,{of:e.joined_at})};async function Gn(e,t){let{conversation:o}=await _(
 "TimelineService/SetParticipants",e,t).catch(wt);return o?`It is done. ${e.timeline} has ${P(o.count,"participant")}.`:"\
 It is done."}var io="all messages";function Wn(e,t,o,s){return{fields:{...t,role:{label:"Role",options:bn},sees:{label:"\
@@ -465,7 +465,7 @@ Name a user to see its dialogs, and where it is a participant."})]});var Or=({ro
 function Lr({timeline:e,appended:t,participant:o,gone_seq_id:s,trimmed_first_seq_id:r,deleted_last_seq_id:i}){return o?n(
 p,{children:[n(ao,{user:o.user})," ",Or(o)]}):t?n(p,{children:["appended ",n(oe,{timeline:e,seq:t.seq_id})]}):s?`appende\
 d #${s}, which is gone`:r?`trimmed before #${r}`:`deleted up to #${i}`}async function co(e,t,o){try{let s={...e,with_participants:!t||
-void 0};return{...await Gt("/v1/changes",s,o),old:t}}catch(s){if(t||!Qe(s))throw s;return co(e,!0,o)}}async function Ir(e,t,o){
+void 0};return{...await Gt("/v1/changes",s,o),old:t}}catch(s){if(t||!et(s))throw s;return co(e,!0,o)}}async function Ir(e,t,o){
 let s=o&&!o.more?{position:o.position}:{now:!0},r=await co({...e,...s},!!o?.old,t);return{changes:[...r.changes.toReversed(),
 ...o?.changes??[]].slice(0,q),position:r.position,more:"position"in s&&!r.caught_up,old:r.old}}async function qr(e,t,o){
 let s=await co({...e,position:t||void 0},!1,o),[r,i]=[s.changes.slice(0,q),s.changes.length>q],a=i?r.at(-1).position:s.position;
@@ -480,14 +480,14 @@ d.changed_at)&&n(S,{of:d.appended?.server_time??d.changed_at}),Sender:d=>d.appen
 n($e,{of:d.appended,shown:s})}})]})}),!t&&a(l.data?.more?l.data.position:void 0)]})]})}var je=e=>Number(e.uptime_millis);function Br(e,t){let[o,s]=[(je(t)-je(e))/1e3,[...t.bucket_seconds,1/0]],r=(i,a)=>Math.
 max(0,Number(a)-Number(i));return t.stages.map(({stage:i,messages:a,buckets:c},l)=>{let m=e.stages[l];return{gateway:t.gateway,
 stage:i,messages:a,seconds:o,rate:r(m.messages,a)/o,buckets:s.map((u,h)=>[u,r(m.buckets[h],c[h])])}})}function Dr(e){let t=he(
-[]);return t.current=e.map(o=>[...(t.current.find(s=>s[0].gateway===o.gateway)??[]).filter(s=>je(s)<je(o)&&je(s)>je(o)-Ye),
+[]);return t.current=e.map(o=>[...(t.current.find(s=>s[0].gateway===o.gateway)??[]).filter(s=>je(s)<je(o)&&je(s)>je(o)-Ze),
 o]),t.current.flatMap(o=>Br(o[0],o.at(-1)))}function Jn({of:e}){let t=Dr(e.figures),o=r=>e.figures.find(i=>i.gateway===r),
 s=r=>r===void 0?"\u2013":g(r);return n(p,{children:[n(b,{title:"Gateways",children:n(x,{name:"Gateways",rows:e.gateways,
 empty:"No gateway is attached.",columns:{Gateway:r=>r,State:r=>e.silent_gateways.includes(r)?n(w,{tone:"bad",children:"s\
 ilent"}):n(w,{tone:"good",children:"answers"}),Sessions:r=>s(o(r)?.sessions),Slow:r=>s(o(r)?.slow_sessions),Up:r=>N(Number(
 o(r)?.uptime_millis)/1e3)}})}),t.length>0&&n(b,{title:"Delivery",children:[n(x,{name:"Delivery",rows:t,columns:{Gateway:r=>r.
-gateway,Stage:r=>r.stage,"Since its start":r=>g(r.messages),"A second":r=>we(r.rate),p50:r=>N(gt(.5,r.buckets)),p99:r=>N(
-gt(.99,r.buckets)),Over:r=>N(r.seconds||NaN)}}),n("small",{class:"soft",children:"A message counts for each session. Tim\
+gateway,Stage:r=>r.stage,"Since its start":r=>g(r.messages),"A second":r=>we(r.rate),p50:r=>N(bt(.5,r.buckets)),p99:r=>N(
+bt(.99,r.buckets)),Over:r=>N(r.seconds||NaN)}}),n("small",{class:"soft",children:"A message counts for each session. Tim\
 es run from its append. Rates and times are of all sessions, since you opened this page, and five minutes at most."})]})]})}var Rt=e=>`${e.user}#${e.device}`;function jr({of:e}){let t=v(async o=>{let{sessions:s}=await _("SessionService/ListSess\
 ions",{user:e.user,limit:1e3},o),r=s.find(i=>i.device===e.device)?.subscriptions??[];return Promise.all(r.map(async i=>{
 let a=await _("TimelineService/GetTimeline",{timeline:i.timeline,without_content:!0},o).catch(Oe(403,404));return{...i,head:a?.
@@ -506,61 +506,61 @@ s",d)}),n(T,{of:u,children:({sessions:d})=>n(x,{name:"Sessions",rows:d,id:Rt,col
 Gateway:y=>`${y.gateway}, by ${y.transport}`,App:y=>y.app_version,Age:y=>N(Number(y.age_millis)/1e3),Unsent:y=>n(p,{children:[
 B(y.unsent_bytes)," ",y.slow&&n(w,{tone:"warn",children:"slow"})]}),Actions:y=>n("div",{class:"row",children:[n("button",
 {"aria-label":`Position of ${Rt(y)}`,onClick:()=>a(y),children:"Position"}),n(Fr,{of:y})]})}})}),l(h&&JSON.stringify({after_user:h.
-user,after_device:h.device}))]})]})}var ne=e=>e.at(-1).nodes,ee=e=>t=>ne(t).filter(o=>e(s=>Ke(o.metrics,s),o)).map(o=>o.name),nt=e=>t=>ne(t).filter((o,s)=>yt(
+user,after_device:h.device}))]})]})}var ne=e=>e.at(-1).nodes,ee=e=>t=>ne(t).filter(o=>e(s=>Ke(o.metrics,s),o)).map(o=>o.name),st=e=>t=>ne(t).filter((o,s)=>yt(
 t,s).some(e)).map(o=>o.name),Zn=e=>t=>ne(t).filter((o,s)=>e(t.map(r=>r.nodes[s]))).map(o=>o.name),Xn=e=>ne(e).some(({status:t})=>t?.
-leader_id),Ur=e=>ne(e).some(({status:t})=>t?.backup_schedules?.length),lo=e=>1-e("disk_free_bytes")/e("disk_size_bytes"),
-Hr=e=>ne(e).flatMap(({status:t})=>t?.standby?[]:t?.members??[]).filter(t=>!t.reachable&&!t.standby).map(t=>t.node_id),Qn=e=>t=>(W(
-ne(t))?.members??[]).filter(e).map(o=>o.node_id),Gr=e=>{let t=W(ne(e))?.members.filter(o=>o.standby&&!o.reachable)??[];return ee(
-(o,s)=>!s.status&&!t.some(r=>r.node_id===s.name))(e)},es=e=>t=>{let o=W(ne(t));return(o&&e(o))??[]},Wr=e=>t=>ne(t).flatMap(
-({metrics:o})=>(o?.get("job_held")??[]).map(s=>s.labels.name).filter(s=>e(r=>o.get(r)?.find(i=>i.labels.name===s)?.value??
-NaN))),zr=[["TidemarkNodeDown","critical","A node does not answer.",Gr],["TidemarkMemberUnreachable","critical","A membe\
-r is not reached by another one.",Hr],["TidemarkNoLeader","critical","The cluster has no leader, and takes no writes.",e=>W(
-ne(e))&&!Xn(e)?["cluster"]:[]],["TidemarkStandstill","critical","A node has work, and makes no progress.",Zn(e=>e.some(t=>ye(
-t.metrics,"raft_standstill_seconds").some(o=>o>5)))],["TidemarkDiskAlmostFull","critical","A disk is more than 90 % full\
-, or close to the reserve of its node.",ee(e=>lo(e)>.9||e("disk_free_bytes")<4*e("disk_reserve_bytes"))],["TidemarkNodeR\
-estarts","warning","A node ends and starts again and again.",Zn(e=>new Set(e.flatMap(t=>t.status?.started_at??[])).size-
-1>2)],["TidemarkLeaderChanges","warning","The leader changes again and again.",nt(e=>Pe(e,"raft_leader_changes_total")>12)],
-["TidemarkFollowerLags","warning","A node is more than ten seconds behind the leader.",e=>Xn(e)?ee(t=>t("raft_staleness_\
-seconds")>10)(e):[]],["TidemarkFsyncSlow","warning","One in a hundred syncs of the log takes more than 100 ms.",nt(e=>Je(
-[e],"raft_log_append_seconds")>.1)],["TidemarkDiskFilling","warning","A disk is more than 80 % full.",ee(e=>lo(e)>.8&&lo(
-e)<=.9)],["TidemarkCertificateExpires","warning","The certificate of a node expires within 14 days.",ee(e=>e("tls_expiry\
-_timestamp_seconds")-Date.now()/1e3<14*86400)],["TidemarkKeysUnusable","warning","A node cannot use its new TLS files, o\
-r read the keys for tokens.",ee(e=>e("tls_files_broken")===1||e("auth_token_keys_broken")===1)],["TidemarkInsecure","war\
-ning","Anybody who reaches a node can read and delete everything.",ee(e=>e("insecure")===1)],["TidemarkCallsRefused","wa\
-rning","A node refuses calls because too much is in flight.",nt(e=>Pe(e,"rpc_calls_refused_total")/e.seconds>.1)],["Tide\
-markClocksApart","warning","The clock of a member is more than 500 ms off.",Qn(e=>Math.abs(parseFloat(e.clock_offset??""))-
-parseFloat(e.clock_error??"")>.5)],["TidemarkRetentionHeldBack","warning","Nothing is deleted by age, because the clocks\
- disagree.",ee(e=>e("raft_clock_agreed")===0&&e("raft_is_leader")===1)],["TidemarkSnapshotInstallsRepeat","warning","A n\
-ode needs one snapshot after the other.",e=>nt(t=>Pe(t,"raft_snapshots_installed_total")>2.5)(e,0).concat(ee(t=>t("raft_\
-installs_since_caught_up")>1)(e))],["TidemarkJobBehind","warning","A job of the leader keeps failing, or is more than an\
- hour behind.",Wr(e=>e("job_failing_seconds")>900||e("job_oldest_due_seconds")>e("job_interval_seconds")+3600&&e("job_he\
-ld")===0)],["TidemarkErasureOverdue","warning","Removed text is not erased from a server's files in time.",ee(e=>e("eras\
-ure_pending_seconds")>e("erasure_deadline_seconds"))],["TidemarkCacheTooSmall","warning","A cache of the store is too sm\
-all.",e=>ne(e).flatMap(t=>(t.metrics?.get("store_memory_short")??[]).filter(o=>o.value>.5).map(o=>`${t.name} (${o.labels.
-flag})`))],["TidemarkArchiveFails","warning","A node cannot use the archive.",ee(e=>e("archive_failing_seconds")>0)],["T\
-idemarkArchiveDamaged","critical","An object of the archive is lost or damaged.",nt(e=>Pe(e,"archive_damaged_reads_total")>
-0)],["TidemarkArchiveGarbageOverdue","warning","Removed text is not deleted from the archive in time.",ee((e,{metrics:t})=>ye(
-t,"archive_garbage_age_seconds").some(o=>o>e("archive_grace_seconds")+3600))],["TidemarkArchiveIncomplete","critical","T\
-he object store lacks objects of the archive.",ee(e=>e("archive_missing_objects")>0)],["TidemarkArchiveComparisonOverdue",
-"warning","The archive was not compared with its index in time.",ee(e=>e("archive_comparison_age_seconds")>e("archive_co\
-mparison_interval_seconds")+21600)],["TidemarkArchiveUnclaimed","warning","A restored or recovered cluster only reads th\
-e archive.",ee(e=>e("archive_unclaimed")>0)],["TidemarkSettingsDiffer","critical","A setting that must be equal differs \
-among the nodes.",es(e=>e.setting_differences?.filter(t=>parseFloat(t.unchanged_for??"")>900).map(t=>t.flag))],["Tidemar\
-kCredentialExpires","warning","A key, token, certificate or revocation list expires soon.",e=>ne(e).flatMap(t=>t.metrics?.
-get("credentials_expiring")??[]).filter(t=>t.value>0&&t.labels.kind!=="node-certificate").map(t=>t.labels.kind)],["Tidem\
-arkStandbyBehind","warning","A standby is more than a minute behind.",Qn(e=>parseFloat(e.standby_lag??"")>60||e.standby&&
-!e.reachable)],["TidemarkBackupOverdue","warning","A schedule has not stored its backup in time.",es(e=>e.backup_schedules?.
-filter(t=>bt(t,e)).map(({name:t})=>t))],["TidemarkBackupTooOld","warning","No node has delivered a backup for 26 hours.",
-(e,t)=>t>26*3600&&!Ur(e)?["cluster"]:[]]],Vr=3600,Kr=[["TidemarkHookStopped","critical","No server works for a hook.",e=>e.
-status==="stopped"||e.status==="silent"],["TidemarkHookLags","critical","A hook is more than five minutes behind.",e=>e.
-lag>300],["TidemarkHookGap","critical","A hook has missed changes, and its backend must catch up by itself.",e=>e.gapAge<
-Vr],["TidemarkHookFails","warning","A hook cannot deliver its events.",e=>e.status==="failing"],["TidemarkHookRefused","\
-warning","The endpoint of a hook has refused events for good.",e=>e.refused>0]],ts=["TidemarkNotScraped","TidemarkNodesD\
-iffer","TidemarkComparisonTooOld","TidemarkServerDown","TidemarkNoGateway","TidemarkGatewayDetached","TidemarkGatewayRef\
-uses","TidemarkBeforeAppendFails","TidemarkArrivalDrops","TidemarkArchiveBacklog"],uo=(...e)=>Kr.map(([t,o,s,r])=>({name:t,
-severity:o,summary:s,about:e.filter(r).map(i=>i.name)})).filter(t=>t.about.length),os=(e,...t)=>zr.map(([o,s,r,i])=>({name:o,
-severity:s,summary:r,about:[...new Set(i(...t))]})).filter(o=>o.about.length).concat(uo(...e)).sort((o,s)=>o.severity.localeCompare(
-s.severity));var Ee="hooks/",ie=e=>typeof e=="string"?e:"",ns=e=>Number.isSafeInteger(e)?Number(e):0,Pt=e=>Object(e);function ss({attributes:e}){
+leader_id),Ur=e=>ne(e).some(({status:t})=>t?.backup_schedules?.some(o=>!Ye(o,t))),lo=e=>1-e("disk_free_bytes")/e("disk_s\
+ize_bytes"),Hr=e=>ne(e).flatMap(({status:t})=>t?.standby?[]:t?.members??[]).filter(t=>!t.reachable&&!t.standby).map(t=>t.
+node_id),Qn=e=>t=>(W(ne(t))?.members??[]).filter(e).map(o=>o.node_id),Gr=e=>{let t=W(ne(e))?.members.filter(o=>o.standby&&
+!o.reachable)??[];return ee((o,s)=>!s.status&&!t.some(r=>r.node_id===s.name))(e)},es=e=>t=>{let o=W(ne(t));return(o&&e(o))??
+[]},Wr=e=>t=>ne(t).flatMap(({metrics:o})=>(o?.get("job_held")??[]).map(s=>s.labels.name).filter(s=>e(r=>o.get(r)?.find(i=>i.
+labels.name===s)?.value??NaN))),zr=[["TidemarkNodeDown","critical","A node does not answer.",Gr],["TidemarkMemberUnreach\
+able","critical","A member is not reached by another one.",Hr],["TidemarkNoLeader","critical","The cluster has no leader\
+, and takes no writes.",e=>W(ne(e))&&!Xn(e)?["cluster"]:[]],["TidemarkStandstill","critical","A node has work, and makes\
+ no progress.",Zn(e=>e.some(t=>ye(t.metrics,"raft_standstill_seconds").some(o=>o>5)))],["TidemarkDiskAlmostFull","critic\
+al","A disk is more than 90 % full, or close to the reserve of its node.",ee(e=>lo(e)>.9||e("disk_free_bytes")<4*e("disk\
+_reserve_bytes"))],["TidemarkNodeRestarts","warning","A node ends and starts again and again.",Zn(e=>new Set(e.flatMap(t=>t.
+status?.started_at??[])).size-1>2)],["TidemarkLeaderChanges","warning","The leader changes again and again.",st(e=>Pe(e,
+"raft_leader_changes_total")>12)],["TidemarkFollowerLags","warning","A node is more than ten seconds behind the leader.",
+e=>Xn(e)?ee(t=>t("raft_staleness_seconds")>10)(e):[]],["TidemarkFsyncSlow","warning","One in a hundred syncs of the log \
+takes more than 100 ms.",st(e=>Je([e],"raft_log_append_seconds")>.1)],["TidemarkDiskFilling","warning","A disk is more t\
+han 80 % full.",ee(e=>lo(e)>.8&&lo(e)<=.9)],["TidemarkCertificateExpires","warning","The certificate of a node expires w\
+ithin 14 days.",ee(e=>e("tls_expiry_timestamp_seconds")-Date.now()/1e3<14*86400)],["TidemarkKeysUnusable","warning","A n\
+ode cannot use its new TLS files, or read the keys for tokens.",ee(e=>e("tls_files_broken")===1||e("auth_token_keys_brok\
+en")===1)],["TidemarkInsecure","warning","Anybody who reaches a node can read and delete everything.",ee(e=>e("insecure")===
+1)],["TidemarkCallsRefused","warning","A node refuses calls because too much is in flight.",st(e=>Pe(e,"rpc_calls_refuse\
+d_total")/e.seconds>.1)],["TidemarkClocksApart","warning","The clock of a member is more than 500 ms off.",Qn(e=>Math.abs(
+parseFloat(e.clock_offset??""))-parseFloat(e.clock_error??"")>.5)],["TidemarkRetentionHeldBack","warning","Nothing is de\
+leted by age, because the clocks disagree.",ee(e=>e("raft_clock_agreed")===0&&e("raft_is_leader")===1)],["TidemarkSnapsh\
+otInstallsRepeat","warning","A node needs one snapshot after the other.",e=>st(t=>Pe(t,"raft_snapshots_installed_total")>
+2.5)(e,0).concat(ee(t=>t("raft_installs_since_caught_up")>1)(e))],["TidemarkJobBehind","warning","A job of the leader ke\
+eps failing, or is more than an hour behind.",Wr(e=>e("job_failing_seconds")>900||e("job_oldest_due_seconds")>e("job_int\
+erval_seconds")+3600&&e("job_held")===0)],["TidemarkErasureOverdue","warning","Removed text is not erased from a server'\
+s files in time.",ee(e=>e("erasure_pending_seconds")>e("erasure_deadline_seconds"))],["TidemarkCacheTooSmall","warning",
+"A cache of the store is too small.",e=>ne(e).flatMap(t=>(t.metrics?.get("store_memory_short")??[]).filter(o=>o.value>.5).
+map(o=>`${t.name} (${o.labels.flag})`))],["TidemarkArchiveFails","warning","A node cannot use the archive.",ee(e=>e("arc\
+hive_failing_seconds")>0)],["TidemarkArchiveDamaged","critical","An object of the archive is lost or damaged.",st(e=>Pe(
+e,"archive_damaged_reads_total")>0)],["TidemarkArchiveGarbageOverdue","warning","Removed text is not deleted from the ar\
+chive in time.",ee((e,{metrics:t})=>ye(t,"archive_garbage_age_seconds").some(o=>o>e("archive_grace_seconds")+3600))],["T\
+idemarkArchiveIncomplete","critical","The object store lacks objects of the archive.",ee(e=>e("archive_missing_objects")>
+0)],["TidemarkArchiveComparisonOverdue","warning","The archive was not compared with its index in time.",ee(e=>e("archiv\
+e_comparison_age_seconds")>e("archive_comparison_interval_seconds")+21600)],["TidemarkArchiveUnclaimed","warning","A res\
+tored or recovered cluster only reads the archive.",ee(e=>e("archive_unclaimed")>0)],["TidemarkSettingsDiffer","critical",
+"A setting that must be equal differs among the nodes.",es(e=>e.setting_differences?.filter(t=>parseFloat(t.unchanged_for??
+"")>900).map(t=>t.flag))],["TidemarkCredentialExpires","warning","A key, token, certificate or revocation list expires s\
+oon.",e=>ne(e).flatMap(t=>t.metrics?.get("credentials_expiring")??[]).filter(t=>t.value>0&&t.labels.kind!=="node-certifi\
+cate").map(t=>t.labels.kind)],["TidemarkStandbyBehind","warning","A standby is more than a minute behind.",Qn(e=>parseFloat(
+e.standby_lag??"")>60||e.standby&&!e.reachable)],["TidemarkBackupOverdue","warning","A schedule has not stored its backu\
+p in time.",es(e=>e.backup_schedules?.filter(t=>Ye(t,e)).map(({name:t})=>t))],["TidemarkBackupTooOld","warning","No node\
+ has delivered a backup for 26 hours.",(e,t)=>t>26*3600&&!Ur(e)?["cluster"]:[]]],Vr=3600,Kr=[["TidemarkHookStopped","cri\
+tical","No server works for a hook.",e=>e.status==="stopped"||e.status==="silent"],["TidemarkHookLags","critical","A hoo\
+k is more than five minutes behind.",e=>e.lag>300],["TidemarkHookGap","critical","A hook has missed changes, and its bac\
+kend must catch up by itself.",e=>e.gapAge<Vr],["TidemarkHookFails","warning","A hook cannot deliver its events.",e=>e.status===
+"failing"],["TidemarkHookRefused","warning","The endpoint of a hook has refused events for good.",e=>e.refused>0]],ts=["\
+TidemarkNotScraped","TidemarkNodesDiffer","TidemarkComparisonTooOld","TidemarkServerDown","TidemarkNoGateway","TidemarkG\
+atewayDetached","TidemarkGatewayRefuses","TidemarkBeforeAppendFails","TidemarkArrivalDrops","TidemarkArchiveBacklog"],uo=(...e)=>Kr.
+map(([t,o,s,r])=>({name:t,severity:o,summary:s,about:e.filter(r).map(i=>i.name)})).filter(t=>t.about.length),os=(e,...t)=>zr.
+map(([o,s,r,i])=>({name:o,severity:s,summary:r,about:[...new Set(i(...t))]})).filter(o=>o.about.length).concat(uo(...e)).
+sort((o,s)=>o.severity.localeCompare(s.severity));var Ee="hooks/",ie=e=>typeof e=="string"?e:"",ns=e=>Number.isSafeInteger(e)?Number(e):0,Pt=e=>Object(e);function ss({attributes:e}){
 try{return Pt(JSON.parse(e.state??""))}catch{return{}}}function Jr(e,t){let o=ss(e),s=c=>(t-Date.parse(ie(c)))/1e3,r=s(o.
 reported_at),i=!(r<=Number(o.lease_seconds)),a=Math.max(0,...Object.values(Pt(o.streams)).map(c=>Number(Pt(c).lag_seconds)||
 0));return{name:e.timeline.slice(Ee.length),status:o.stopped?"stopped":i?"silent":o.failing?"failing":"active",server:ie(
@@ -581,7 +581,7 @@ c=v(u=>_("TimelineService/Read",a,u),[t],j),l=n("span",{class:"soft",children:"m
 ad",timeline:r,on:t,set:o}),i&&Be(i,"recipients")&&n(O,{...Xr(e)})]});return n(b,{title:"Refused events",tools:m,children:[
 n(T,{of:c,children:({messages:u})=>n(x,{name:"Refused events",rows:u.toReversed(),id:h=>h.seq_id,columns:{Refused:h=>n(S,
 {of:h.server_time}),Type:h=>h.type,Answer:h=>t?n("div",{class:"payload",children:h.attributes.answer}):l,Event:h=>t?n("c\
-ode",{class:"payload",children:tt(h.payload)}):l}})}),e.refused>q&&n("p",{class:"soft",children:["The older ones are in ",
+ode",{class:"payload",children:ot(h.payload)}):l}})}),e.refused>q&&n("p",{class:"soft",children:["The older ones are in ",
 n(z,{id:r}),"."]})]})}function ei({hook:e}){return n(p,{children:[n(b,{title:`The hook ${e.name}`,children:[uo(e).map(t=>n(
 k,{tone:t.severity==="critical"?"bad":"warn",children:[t.summary," ",n(Q,{alert:t.name})]})),e.blocked.map(t=>n(k,{tone:"\
 warn",children:["The endpoint keeps failing on an event of the type ",t.type,t.timeline&&n(p,{children:[" in ",n(z,{id:t.
@@ -711,7 +711,7 @@ tal","raft_(commit|log_append)_seconds_bucket","raft_(staleness|standstill)_seco
 ft_(leader_changes|snapshots_installed)_total","erasure_.*","store_memory_short",Ct,"archive_(failing|garbage_age|grace)\
 _seconds","archive_damaged_reads_total","credentials_expiring","job_(oldest_due_seconds|interval_seconds|failing_seconds\
 |held)","raft_installs_since_caught_up"].join("|")})$`);async function Si(e,t=[]){let o=await ce(e,ki),s=performance.now();
-return[...t.filter(r=>r.millis>s-Ye),{millis:s,nodes:o}]}var Ti=(e,t)=>e.length?Ve(e.map(o=>Pe(o,t)/o.seconds)):NaN,xi=({
+return[...t.filter(r=>r.millis>s-Ze),{millis:s,nodes:o}]}var Ti=(e,t)=>e.length?Ve(e.map(o=>Pe(o,t)/o.seconds)):NaN,xi=({
 nodes:e})=>Math.max(...(W(e)?.members??[]).filter(t=>t.reachable).map(t=>Number(t.lag))),Ai=[["Appends a second",e=>Ti(e,
 "rpc_messages_appended_total"),we],["Commit, p99",e=>Je(e,"raft_commit_seconds"),N],["Fsync, p99",e=>Je(e,"raft_log_appe\
 nd_seconds"),N],["Largest lag, entries",(e,t)=>xi(t),we]];function Ni(e){let[t,[o,s]]=[e.points[0][0],e.points.at(-1)],r=Math.
@@ -738,7 +738,7 @@ Data:o((s,{metrics:r})=>ho(B(s.disk_used_bytes),`${B(s.disk_free_bytes)} of ${B(
 `${N(i)} left`}),Version:s=>s.reachable&&ho(s.version,o(r=>n("span",{title:r.started_at,children:["up ",N(Math.round((Date.
 parse(r.cluster_time??"")-Date.parse(r.started_at??""))/1e3))]}))(s))}}),t&&n(p,{children:[n(po,{of:t}),n(fo,{of:t})]}),
 e.flatMap(s=>Pi(s).map(r=>n(k,{tone:"warn",children:[s.name,": ",r]})))]})}function ps(){let e=te("audit"),t=v(async s=>e?
-oo(s):{},[],Ye).data,o=v($t,[],5*j).data?.hooks??[];return n(T,{of:v(Si,[],j),children:s=>{let{nodes:r}=s.at(-1),i=no(r,
+oo(s):{},[],Ze).data,o=v($t,[],5*j).data?.hooks??[];return n(T,{of:v(Si,[],j),children:s=>{let{nodes:r}=s.at(-1),i=no(r,
 t),[a,c]=[W(r),os(o,s,so(i,r))],l=n(ro,{of:i,nodes:r});return n(p,{children:[n(k,{tone:a?.leader_id?c.length?"warn":"goo\
 d":"bad",children:[a?a.leader_id?`${a.leader_id} leads, in term ${a.term}.`:"The cluster has no leader.":"No node answer\
 s.",c.length>0&&` ${P(c.length,"alert")} would fire.`]}),n(Ri,{alerts:c,backups:l}),a&&n(p,{children:[n(En,{of:a}),n(Mn,
@@ -746,22 +746,22 @@ s.",c.length>0&&` ${P(c.length,"alert")} would fire.`]}),n(Ri,{alerts:c,backups:
 icates are those of ",r.map(m=>m.name).join(", ")," only, and only a leader measures commits. ",n("code",{children:"tide\
 mark console"})," shows all nodes."]}),n($i,{nodes:r}),a&&n(ms,{of:a}),n(Tt,{of:a}),a&&n(b,{title:"Cluster",children:n(X,
 {of:{Id:n("code",{children:a.cluster_id}),Epoch:a.epoch,"Commit index":g(a.commit_index),Clock:n(S,{of:a.cluster_time}),
-"Restore point":l}})})]})}})}var hs="20",st=(e="0")=>e==="0"?"":e;function bo(e){let t=[e.max_age&&`older than ${N(e.max_age)}`,e.max_messages!=="0"&&
+"Restore point":l}})})]})}})}var hs="20",rt=(e="0")=>e==="0"?"":e;function bo(e){let t=[e.max_age&&`older than ${N(e.max_age)}`,e.max_messages!=="0"&&
 `beyond the newest ${g(e.max_messages)}`,e.max_bytes!=="0"&&`beyond ${B(e.max_bytes)}`,e.acked_by_all&&"delivered to all\
  readers",e.acked_by.length&&`delivered to ${e.acked_by.join(", ")}`].filter(Boolean).join(" and ");return[t?`Trims what\
  is ${t}.`:"Trims nothing.",e.keep_at_least!=="0"&&`Keeps at least ${g(e.keep_at_least)}.`,e.cursor_max_idle&&`Removes c\
 ursors that are idle for ${N(e.cursor_max_idle)}.`,e.compact_revisions_after&&`Compacts revisions after ${N(e.compact_revisions_after)}\
-.`,e.archive_after&&`Archives what is older than ${N(e.archive_after)}, but for the newest ${g(st(e.keep_hot)||hs)}.`].filter(
+.`,e.archive_after&&`Archives what is older than ${N(e.archive_after)}, but for the newest ${g(rt(e.keep_hot)||hs)}.`].filter(
 Boolean).join(" ")}async function yo(e,t){let o=await _("TimelineService/SetPolicy",{policy:e,dry_run:!0},t);return`It w\
 ould trim ${o.truncated?"at least ":""}${P(o.messages_trimmed,"message")} in ${g(o.timelines_trimmed)} of ${P(o.timelines_seen,
 "timeline")}.`}var _s={hours:{label:"Trim what is older than, in hours",hint:"720, or 30d"},messages:{label:"and beyond \
 the newest so many messages"},keep:{label:"Always keep so many"},archive:{label:"Archive what is older than, in hours",hint:"\
 720, or 30d"},hot:{label:"but for the newest so many messages",hint:hs}},fs={prefix:{label:"Prefix",hint:"conv/",required:!0},
-..._s},Ei=e=>({hours:Xe(e.max_age),messages:st(e.max_messages),keep:st(e.keep_at_least),archive:Xe(e.archive_after),hot:st(
-e.keep_hot)}),_o=(e,t)=>({...t,prefix:t?.prefix??e.prefix,max_age:e.hours?Ze(e.hours):void 0,max_messages:e.messages||void 0,
-keep_at_least:e.keep||void 0,archive_after:e.archive?Ze(e.archive):void 0,keep_hot:e.hot||void 0});function go(e,t,...o){
+..._s},Ei=e=>({hours:Qe(e.max_age),messages:rt(e.max_messages),keep:rt(e.keep_at_least),archive:Qe(e.archive_after),hot:rt(
+e.keep_hot)}),_o=(e,t)=>({...t,prefix:t?.prefix??e.prefix,max_age:e.hours?Xe(e.hours):void 0,max_messages:e.messages||void 0,
+keep_at_least:e.keep||void 0,archive_after:e.archive?Xe(e.archive):void 0,keep_hot:e.hot||void 0});function go(e,t,...o){
 let s=Object.entries({"max-age":Ie(e.hours??""),"max-messages":e.messages,"keep-at-least":e.keep,"archive-after":Ie(e.archive??
-""),"keep-hot":e.hot,"max-bytes":st(t?.max_bytes),"cursor-max-idle":Xe(t?.cursor_max_idle),"compact-revisions-after":Xe(
+""),"keep-hot":e.hot,"max-bytes":rt(t?.max_bytes),"cursor-max-idle":Qe(t?.cursor_max_idle),"compact-revisions-after":Qe(
 t?.compact_revisions_after)}).map(([i,a])=>!!a&&`--${i}=${a}`),r=t?.acked_by.map(i=>`--acked-by=${i}`)??[];return C("pol\
 icy","set",t?.prefix??(e.prefix||"PREFIX"),...s,t?.acked_by_all&&"--acked-by-all",...r,...o)}async function gs(e,t){let{
 max_age:o,max_messages:s,max_bytes:r,cursor_max_idle:i,compact_revisions_after:a,archive_after:c}=e;if(![o,s,r,i,a,c].some(
@@ -781,7 +781,7 @@ ys=()=>n(b,{title:"Retention",tools:Mi,children:[n("p",{class:"soft",children:"T
  alone. You see those that you may set."}),n(T,{of:v(e=>_("TimelineService/ListPolicies",{},e)),children:({policies:e})=>n(
 x,{name:"Policies",rows:e,id:t=>t.prefix,columns:{Prefix:({prefix:t})=>n("a",{href:H("timelines",{prefix:t}),children:t||
 "all timelines"}),Conditions:bo,Actions:t=>n("div",{class:"row",children:[n(Oi,{of:t}),n(Li,{prefix:t.prefix})]})}})})]});var vo=e=>e.server_time?Re(e.server_time):0n,wo=e=>`${e.timeline}\0${BigInt(e.seq_id).toString(16).padStart(16,"0")}`,vs=(e,t)=>Number(
-vo(t)-vo(e))||_t(wo(t),wo(e)),Ii=(e,t)=>t.score-e.score||vs(e,t);function qi(e){let t=new Uint8Array([...new Uint8Array(
+vo(t)-vo(e))||gt(wo(t),wo(e)),Ii=(e,t)=>t.score-e.score||vs(e,t);function qi(e){let t=new Uint8Array([...new Uint8Array(
 16),...ge(wo(e))]),o=new DataView(t.buffer);return o.setFloat64(0,e.score),o.setBigInt64(8,vo(e)),be(t).replaceAll("+","\
 -").replaceAll("/","_").replaceAll("=","")}function ws(e,t,o){if(e.length===1)return e[0];let s=e.flatMap(u=>u.hits).sort(
 t?Ii:vs),r=s.slice(0,o),i=s.length>o||e.some(u=>u.next_page_token),a=e.some(u=>u.rebuilding),[c,l]=[e.map(u=>u.total),e.

@@ -22,7 +22,8 @@ const past = (test: (node: Node[]) => boolean): Check => (history) =>
 
 const leads = (history: Sample[]) => now(history).some(({ status }) => status?.leader_id);
 
-const isScheduled = (history: Sample[]) => now(history).some(({ status }) => status?.backup_schedules?.length);
+const isOnSchedule = (history: Sample[]) =>
+  now(history).some(({ status }) => status?.backup_schedules?.some((schedule) => !isOverdue(schedule, status)));
 
 const used = (metric: (name: string) => number) => 1 - metric("disk_free_bytes") / metric("disk_size_bytes");
 
@@ -117,7 +118,7 @@ const rules: Rule<Check>[] = [
   ["TidemarkBackupOverdue", "warning", "A schedule has not stored its backup in time.",
     inStatus((s) => s.backup_schedules?.filter((schedule) => isOverdue(schedule, s)).map(({ name }) => name))],
   ["TidemarkBackupTooOld", "warning", "No node has delivered a backup for 26 hours.",
-    (history, backupAgeSeconds) => (backupAgeSeconds > 26 * 3600 && !isScheduled(history) ? ["cluster"] : [])],
+    (history, backupAgeSeconds) => (backupAgeSeconds > 26 * 3600 && !isOnSchedule(history) ? ["cluster"] : [])],
 ];
 
 const hourSeconds = 3600;

@@ -322,19 +322,19 @@ groups:
           runbook: docs/runbooks.md#tidemarkbackupoverdue
 
       # The value is the restore point, or 0 if none is known. A node forgets it when it restarts, so the rule looks
-      # back a week. The part after "or" is for nodes that have not exported it for 26 hours yet. A schedule may be
-      # slower than that, and has TidemarkBackupOverdue.
+      # back a week. The part after "or" is for nodes that have not exported it for 26 hours yet. A schedule that is
+      # on time may be slower than that.
       - alert: TidemarkBackupTooOld
         expr: |-
           (
             max by (namespace, job) (max_over_time(tidemark_rpc_backup_restore_point_timestamp_seconds[7d]))
               < time() - 26 * 3600
             and count by (namespace, job) (tidemark_rpc_backup_restore_point_timestamp_seconds offset 26h)
-            unless on (namespace, job) tidemark_backup_overdue_seconds
+            unless on (namespace, job) tidemark_backup_overdue_seconds == 0
           ) or (
             sum by (namespace, job) (increase(tidemark_rpc_calls_total{method="Backup", code="OK"}[26h])) == 0
             and count by (namespace, job) (tidemark_insecure offset 26h)
-            unless on (namespace, job) tidemark_backup_overdue_seconds
+            unless on (namespace, job) tidemark_backup_overdue_seconds == 0
           )
         for: 10m
         labels: {severity: warning}

@@ -800,6 +800,15 @@ tests:
         values: '60x1700'
       - {series: 'tidemark_backup_overdue_seconds{job="tidemark", instance="n2", schedule="weekly"}', values: '0x1700'}
     alert_rule_test: [{alertname: TidemarkBackupTooOld, eval_time: 1680m, exp_alerts: []}]
+  - name: TidemarkBackupTooOld fires while the only schedule is overdue
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_rpc_backup_restore_point_timestamp_seconds{job="tidemark", instance="n1"}', values: '60x1700'}
+      - {series: 'tidemark_backup_overdue_seconds{job="tidemark", instance="n1", schedule="default"}', values: '1+60x1700'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="TidemarkBackupTooOld", alertstate="firing"})
+        eval_time: 1680m
+        exp_samples: [{labels: '{}', value: 1}]
   - name: TidemarkBackupTooOld fires although stale backups succeed, and names the restore point from before a restart
     interval: 1m
     input_series:
