@@ -113,7 +113,7 @@ type Node struct {
 // Open starts a node. Before the node listens or votes, Open checks that the log and the state
 // machine are consistent. The error may wrap tidemark.ErrForeignData, tidemark.ErrNewerFormat,
 // tidemark.ErrCorrupt, tidemark.ErrInvalid or logstore.ErrOtherKind.
-func Open(cfg Config) (node *Node, err error) {
+func Open(cfg Config) (*Node, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
@@ -128,6 +128,15 @@ func Open(cfg Config) (node *Node, err error) {
 	n.reachability.logger = n.logger
 	n.elections = newElections(n.environment)
 	n.watchdog = newWatchdog(n.environment)
+	if err := n.open(); err != nil {
+		return nil, err
+	}
+	return n, nil
+}
+
+// open starts the parts, or releases them all. Its deferred call must not move into Open. While a goroutine ends, Go
+// 1.26 scans the first argument of the deferring function again, and crashes on what it has freed of a Config.
+func (n *Node) open() (err error) {
 	defer func() {
 		// Not by err: Config.Fatal may end this goroutine and leave the process alive.
 		if n.raft != nil {
@@ -140,16 +149,16 @@ func Open(cfg Config) (node *Node, err error) {
 		err = errors.Join(err, n.closeStores())
 	}()
 	if err := n.openStores(); err != nil {
-		return nil, err
+		return err
 	}
 	if err := n.listen(); err != nil {
-		return nil, err
+		return err
 	}
 	if err := n.startRaft(); err != nil {
-		return nil, err
+		return err
 	}
 	n.start()
-	return n, nil
+	return nil
 }
 
 // openStores claims the directory, opens the log and checks both.

@@ -2,6 +2,7 @@ package raftnode
 
 import (
 	"errors"
+	"net"
 	"runtime"
 	"strings"
 	"sync"
@@ -100,8 +101,17 @@ func TestConfigNamesWhatIsWrong(t *testing.T) {
 type endingLog struct{ raft.LogStore }
 
 func (endingLog) LastIndex() (uint64, error) {
+	runtime.GC() // frees what only a dead argument of Open points to
 	runtime.Goexit()
 	return 0, nil
+}
+
+// collectingListener collects garbage while a failed Open releases its port.
+type collectingListener struct{ net.Listener }
+
+func (l collectingListener) Close() error {
+	runtime.GC()
+	return l.Listener.Close()
 }
 
 // The next start needs the directory, the log and the port. The bubble reports goroutines that are left.
@@ -112,10 +122,12 @@ func TestOpenReleasesAllWhenItsGoroutineEnds(t *testing.T) {
 		c.stop("n1")
 		node := c.nodes["n1"]
 		cfg := c.config(node)
-		cfg.Listener = c.listen(node.address)
+		cfg.Listener = collectingListener{c.listen(node.address)}
 		cfg.wrapLog = func(l raft.LogStore) raft.LogStore { return endingLog{l} }
 		var opening sync.WaitGroup
 		opening.Go(func() {
+			cfg := cfg
+			cfg.Logger = testLogger(t) // nothing else keeps it alive
 			_, err := Open(cfg)
 			t.Errorf("Open has returned: %v", err)
 		})
