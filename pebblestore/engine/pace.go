@@ -39,8 +39,8 @@ const (
 type pace struct {
 	// waiting counts those who wait for a flush or a compaction.
 	waiting atomic.Int32
-	// sublevels is the number of runs of fresh tables after the last flush or compaction.
-	sublevels atomic.Int32
+	// depth is the freshDepth after the last flush or compaction.
+	depth atomic.Int32
 	// behind says that a lower level is much larger than it should be.
 	behind atomic.Bool
 	// closing ends each compaction at its next write, and lets no other begin.
@@ -51,10 +51,11 @@ type pace struct {
 	slowedNanos atomic.Int64
 }
 
-// measureDebt notes how far compactions are behind, and returns the number of runs of fresh tables.
+// measureDebt notes how far compactions are behind, and returns the freshDepth.
 func (g *generation) measureDebt() int32 {
 	m := g.db.Metrics()
-	if m.Levels[0].Sublevels >= slowTables {
+	depth := g.freshDepth(m.Levels[0].Sublevels)
+	if depth >= slowTables {
 		g.compactions.start() // deferring them any longer would slow the writer down
 	}
 	behind := false
@@ -63,13 +64,13 @@ func (g *generation) measureDebt() int32 {
 	}
 	if !g.replaced.Load() { // the writer has moved on
 		g.events.pace.behind.Store(behind)
-		g.events.pace.sublevels.Store(m.Levels[0].Sublevels)
+		g.events.pace.depth.Store(depth)
 	}
 	// Pebble reads the filter of a table as one block. That costs far more than the one block of keys that it
 	// spares, unless it stays in the cache.
 	last := m.Levels[len(m.Levels)-1].TablesSize
 	g.lastFilters.Store(last/tableBytesPerFilterByte <= g.options.CacheSize/2)
-	return m.Levels[0].Sublevels
+	return depth
 }
 
 // admit waits until the writer may begin a batch.
@@ -84,7 +85,7 @@ func (p *pace) admit() {
 
 // wrote is called after a batch has added bytes to the memtable.
 func (p *pace) wrote(bytes uint64) {
-	if over := p.sublevels.Load() - slowTables; over >= 0 {
+	if over := p.depth.Load() - slowTables; over >= 0 {
 		seconds := float64(bytes) / (slowRate * math.Pow(slowStep, float64(over)))
 		p.next = p.admitted.Add(time.Duration(min(seconds, longestDelay.Seconds()) * float64(time.Second)))
 	}
@@ -101,7 +102,7 @@ func (p *pace) compactionRest() float64 {
 	if p.behind.Load() {
 		return 0
 	}
-	piled := float64(p.sublevels.Load()-freshTables) / (slowTables - freshTables)
+	piled := float64(p.depth.Load()-freshTables) / (slowTables - freshTables)
 	return restFactor * (1 - max(0, piled))
 }
 

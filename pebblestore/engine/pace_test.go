@@ -152,3 +152,32 @@ func TestCloseWaitsForNoCompaction(t *testing.T) {
 		}
 	})
 }
+
+// Tables that overlap only their neighbours pile up in many sublevels, and Pebble sees no reason to compact them. A
+// writer that waited for that would wait for ever.
+func TestAChainOfTablesDoesNotSlowTheWriter(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		o := testOptions(t, vfs.NewMem())
+		o.MemtableBytes = 128 << 10
+		o.Layout.Cuts = []byte{tableOrdered, tableOrdered + 1}
+		db := open(t, o)
+		defer mustClose(t, db)
+		key := func(n uint64) string { return ordered(fmt.Sprintf("%03d", n)) }
+		value := strings.Repeat("x", 40<<10)
+		for index := uint64(1); index <= l0StopThreshold+5; index++ {
+			db.commitPairs(t, index, key(index), value, key(index+1), value)
+			if err := db.Sync(); err != nil {
+				t.Fatal(err)
+			}
+			synctest.Wait()
+			if m := db.Metrics(); m.WriteSlowed > 0 {
+				t.Fatalf("with %d sublevels and %d running compactions, the writer was slowed by %v",
+					m.L0Sublevels, m.CompactionsRunning, m.WriteSlowed)
+			}
+		}
+		if m := db.Metrics(); m.L0Sublevels < l0StopThreshold {
+			t.Errorf("there are only %d sublevels; the test shows nothing", m.L0Sublevels)
+		}
+	})
+}
