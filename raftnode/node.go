@@ -112,7 +112,7 @@ type Node struct {
 
 // Open starts a node. Before the node listens or votes, Open checks that the log and the state
 // machine are consistent. The error may wrap tidemark.ErrForeignData, tidemark.ErrNewerFormat,
-// tidemark.ErrCorrupt, tidemark.ErrInvalid or logstore.ErrOtherKind.
+// tidemark.ErrCorrupt, tidemark.ErrInvalid, ErrRecovering, ErrSuperseded or logstore.ErrOtherKind.
 func Open(cfg Config) (*Node, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err
@@ -172,6 +172,9 @@ func (n *Node) openStores() error {
 	} else if id := datadir.IdentityOf(n.dir); id.NodeID != n.cfg.NodeID || id.LogStore != n.cfg.LogStore {
 		return fmt.Errorf("%w: the claimed directory belongs to node %s and has log store %s",
 			tidemark.ErrForeignData, id.NodeID, id.LogStore)
+	}
+	if err := datadir.RefuseRecovering(n.dir.Path()); err != nil {
+		return err
 	}
 	n.retention = newRetention(n.cfg.TrailingTime, n.cfg.TrailingBytes)
 	cluster, err := datadir.OpenCluster(n.dir.Path(), n.machine.Applied().History.Cluster)

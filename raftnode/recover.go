@@ -15,6 +15,9 @@ import (
 	"tidemark/raftnode/internal/standby"
 )
 
+// ErrRecovering is returned by Open after a Recover that has failed or crashed halfway.
+var ErrRecovering = datadir.ErrRecovering
+
 // Recover makes this node, alone or with others, the start of a new cluster after the majority of
 // the old one is lost. No process may use the data directory meanwhile. Recover applies the whole
 // log, including entries that were never known to be committed, replaces the members by peers, and
@@ -25,8 +28,8 @@ import (
 // leader by the old membership.
 //
 // Recover fails if a process uses the directory, if there is no state to recover, or if peers does
-// not name this node as a voter. A crash leaves either the old node or the recovered one, and
-// Recover can be called again.
+// not name this node as a voter. A crash leaves the old node, the recovered one, or one that Open
+// refuses with ErrRecovering. In each case Recover can be called again.
 func Recover(cfg Config, peers []Peer) (err error) {
 	configuration, err := checkPeers(peers)
 	if err != nil {
@@ -86,6 +89,9 @@ func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configur
 	if err != nil {
 		return err
 	}
+	if err := datadir.BeginRecovery(dir.Path()); err != nil {
+		return err
+	}
 	adapter := newFSMAdapter(cfg, nil, newRetention(cfg.TrailingTime, cfg.TrailingBytes))
 	a, err := replay(adapter, logs, logs.LastIndex())
 	if err != nil {
@@ -110,6 +116,10 @@ func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configur
 		return fmt.Errorf("forget the old members: %w", err)
 	}
 	if err := datadir.AcceptRolledBack(dir.Path()); err != nil {
+		return err
+	}
+	// While the standby still has its mark, or its promotion could not be repeated.
+	if err := datadir.FinishRecovery(dir.Path()); err != nil {
 		return err
 	}
 	if err := standby.Forget(dir.Path()); err != nil {

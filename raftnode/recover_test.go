@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"tidemark"
+	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
@@ -130,4 +131,89 @@ func testRecoverIsRefused(t *testing.T) {
 	delete(c.nodes, "n5")
 	c.restart("n1")
 	c.propose("b")
+}
+
+var errInterrupted = errors.New("interrupted")
+
+// interruptedMachine ends a recovery just before it stores the new members, or just after.
+type interruptedMachine struct {
+	*fakeMachine
+	stores bool
+}
+
+func (m interruptedMachine) SetMembership(a raftlog.Applied) error {
+	if m.stores {
+		return errors.Join(m.fakeMachine.SetMembership(a), errInterrupted)
+	}
+	return errInterrupted
+}
+
+// interruptRecovery leaves a stopped node half recovered, and checks that it does not start.
+func (c *testCluster) interruptRecovery(node *testNode, storesMembers bool) {
+	c.t.Helper()
+	cfg := c.config(node)
+	cfg.Machine = interruptedMachine{node.machine, storesMembers}
+	if err := Recover(cfg, []Peer{{ID: node.id, Address: node.address}}); !errors.Is(err, errInterrupted) {
+		c.t.Fatalf("the recovery: %v", err)
+	}
+	node.machine.crash()
+	cfg = c.config(node)
+	cfg.Listener = c.listen(node.address)
+	defer cfg.Listener.Close()
+	started, err := Open(cfg)
+	if err == nil {
+		defer started.Shutdown(testContext(c.t))
+	}
+	if !errors.Is(err, ErrRecovering) {
+		c.t.Fatalf("a start with the commands %v: %v", node.machine.commands(), err)
+	}
+}
+
+// The node has applied an entry that its cluster has replaced by another. As a member it would differ for good.
+func TestAHalfRecoveredNodeDoesNotReturnToItsCluster(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := newCluster(t, logstore.WAL, 3, nil)
+		c.propose("a")
+		old := c.leader()
+		c.network.isolate(old.id)
+		if _, err := old.Propose(testContext(t), []byte("uncommitted")); !errors.Is(err, tidemark.ErrOutcomeUnknown) {
+			t.Fatalf("a write without a majority: %v", err)
+		}
+		c.stop(old.id)
+		c.propose("committed")
+		c.interruptRecovery(old, false)
+
+		for id := range c.nodes {
+			if id != old.id {
+				c.stop(id)
+			}
+		}
+		c.recoverAlone(old)
+		c.restart(old.id)
+		c.propose("b")
+		if got := c.agree(); !slices.Equal(got, []string{"a", "uncommitted", "b"}) {
+			t.Errorf("the recovered node has %v", got)
+		}
+	})
+}
+
+func TestAHalfPromotedStandbyStartsOnlyAfterAnotherPromotion(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c, far := withStandby(t)
+		for id := range c.nodes {
+			c.stop(id)
+		}
+		for _, storesMembers := range []bool{false, true} {
+			c.interruptRecovery(far, storesMembers)
+			if plan := c.planPromotion(far); plan.Self != (Peer{ID: "far", Address: far.address}) {
+				t.Errorf("the next plan is %+v", plan)
+			}
+		}
+		c.recoverAlone(far)
+		c.restart("far")
+		c.propose("b")
+		if got := c.agree(); far.IsStandby() || !slices.Equal(got, []string{"a", "b"}) {
+			t.Errorf("the promoted standby has %v", got)
+		}
+	})
 }

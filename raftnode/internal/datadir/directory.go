@@ -1,5 +1,5 @@
-// Package datadir owns the files that say whose a data directory is and what happened to it: LOCK, NODE, CLUSTER, AGE
-// and RESTORING.
+// Package datadir owns the files that say whose a data directory is and what happened to it: LOCK, NODE, CLUSTER, AGE,
+// RECOVERING and RESTORING.
 //
 // raftnode exports Directory, so each of its exported methods is public API. What only the node may do with a
 // directory is a function here.

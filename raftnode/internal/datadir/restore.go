@@ -3,7 +3,6 @@ package datadir
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -26,14 +25,7 @@ func ClaimForRestore(path, nodeID string, kind logstore.Kind) (*Directory, error
 }
 
 func (d *Directory) refuseRestoring() error {
-	_, err := os.Stat(filepath.Join(d.path, restoringFile))
-	switch {
-	case err == nil:
-		return fmt.Errorf("%w: %s", ErrRestoring, d.path)
-	case errors.Is(err, fs.ErrNotExist):
-		return nil
-	}
-	return err
+	return refuseMarked(d.path, restoringFile, ErrRestoring)
 }
 
 func (d *Directory) beginRestore() error {

@@ -67,7 +67,8 @@ func Status(err error) int {
 	case standstill || errors.Is(err, raftnode.ErrRestart):
 		return Restart
 	case isAny(err, tidemark.ErrCorrupt, tidemark.ErrNewerFormat, tidemark.ErrForeignData, tidemark.ErrRolledBack,
-		tidemark.ErrDataLost, logstore.ErrOtherKind, raftnode.ErrRestoring, raftnode.ErrSuperseded, backup.ErrDamaged):
+		tidemark.ErrDataLost, logstore.ErrOtherKind, raftnode.ErrRestoring, raftnode.ErrRecovering,
+		raftnode.ErrSuperseded, backup.ErrDamaged):
 		return Broken
 	}
 	return Failed
@@ -114,6 +115,10 @@ var nextSteps = []struct {
 			"SUPERSEDED in each old data directory. If clients have used the new cluster, then back up the old one " +
 			"and restore it: they refuse its earlier epoch."},
 	{raftnode.ErrRestoring, "Run `tidemark restore` again; it starts over."},
+	{raftnode.ErrRecovering,
+		"Run the same `tidemark recover` again. If the old cluster has a leader after all, run " +
+			"`tidemark rebuild --data-dir DIR --endpoints HOST:PORT,…` instead, and start the node with --join: " +
+			"it may hold writes that the cluster has never accepted."},
 	{backup.ErrDamaged, "Use another copy of the file, or the backups before it."},
 	{tidemark.ErrDiskFull,
 		"Make room: `tidemark status` shows which disk is full. Enlarge it, or move other files off it. " +

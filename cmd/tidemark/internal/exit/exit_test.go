@@ -28,6 +28,7 @@ func TestStatus(t *testing.T) {
 		{fmt.Errorf("open: %w", tidemark.ErrCorrupt), Broken},
 		{tidemark.ErrNewerFormat, Broken},
 		{tidemark.ErrForeignData, Broken},
+		{raftnode.ErrRecovering, Broken},
 		{tidemark.ErrDiskFull, DiskFull},
 		{&fs.PathError{Op: "write", Path: "x", Err: syscall.ENOSPC}, DiskFull},
 		{&raftnode.Standstill{What: []string{"apply"}}, Restart},
@@ -55,6 +56,7 @@ func TestNextStepForWhatOperatorsMeet(t *testing.T) {
 	for _, err := range []error{
 		Usagef("x"), tidemark.ErrCorrupt, tidemark.ErrDiskFull, tidemark.ErrForeignData, tidemark.ErrNewerFormat,
 		tidemark.ErrNoLeader, tidemark.ErrOutcomeUnknown, os.NewSyscallError("bind", syscall.EADDRINUSE),
+		raftnode.ErrRecovering,
 	} {
 		if NextStep(fmt.Errorf("wrapped: %w", err)) == "" {
 			t.Errorf("nothing to do about %v", err)
