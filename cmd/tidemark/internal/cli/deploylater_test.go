@@ -182,3 +182,27 @@ func TestDeployKeepsReplacedCertificatesForARevocation(t *testing.T) {
 	revokeNamed(s.try("", "[n1, n2]", "[n2]").out, read("node-n1"), first)
 	revokeNamed(s.try("", "[n1, n2]", "[n2]").out)
 }
+
+// A misspelt denial would leave its principal with the right, and no call would fail.
+func TestDeployWarnsOfAGrantForNobody(t *testing.T) {
+	s := startSite(t)
+	s.text = strings.Replace(s.text, "nodes:\n", `nodes:
+  jwt-keys: /etc/tidemark/token.pub
+  jwt-issuer: chat
+  jwt-audience: tidemark
+  jwt-principal-prefix: "user:"
+`, 1) + `grants:
+  - chat-server --rights backend conv/
+  - role:support read conv/
+  - user:ann read news/
+  - chat-sever read conv/board/ --deny
+  - everyone --rights user conv/
+`
+	for _, command := range []string{"write", "apply --dry-run"} {
+		out := s.deploy(command)
+		s.says(out, `Line 16 has a grant for "chat-sever"`, `Line 17 has a grant for "everyone"`)
+		if got := strings.Count(out, "has a grant for"); got != 2 {
+			t.Errorf("%s has %d warnings:\n%s", command, got, out)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package deployment
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -54,8 +55,22 @@ func (d *Deployment) readGrants(e entry) error {
 			return &Mistake{item.Line, err}
 		}
 		d.grants = append(d.grants, grants...)
+		if i := slices.IndexFunc(grants, d.isForUnknown); i >= 0 {
+			d.warnings = append(d.warnings, fmt.Sprintf("Line %d has a grant for %q, who is no user and gets no key "+
+				"from this file. Check the name, unless you give it credentials yourself.",
+				item.Line, grants[i].Subject))
+		}
 	}
 	return nil
+}
+
+// isForUnknown reports whether nothing in the file lets the subject of a grant sign in. That is no mistake, because
+// the operator may issue a certificate. Tokens and other commands assign roles, so any role may exist.
+func (d *Deployment) isForUnknown(g tidemark.Grant) bool {
+	_, isRole := g.Subject.Role()
+	users := d.servers[0].settings.text(usersFlag)
+	isUser := users != "" && strings.HasPrefix(string(g.Subject), users)
+	return !isRole && !isUser && !slices.Contains(d.principals(), string(g.Subject))
 }
 
 // grantLine returns the text of a grant. YAML takes one with a word such as user: for a key and its value.

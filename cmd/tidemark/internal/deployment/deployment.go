@@ -30,6 +30,8 @@ type Deployment struct {
 	services []string
 	grants   []tidemark.Grant
 	policies []tidemark.Policy
+	// warnings name the lines that are valid, but probably not meant.
+	warnings []string
 }
 
 // Commands is the command line. The file uses its flags as keys, so that it needs no list of its own.

@@ -37,7 +37,7 @@ type Change struct {
 // Plan has the changes that bring a cluster to what the file says. Their order makes it safe to stop after any one.
 type Plan struct {
 	Changes []Change
-	// Notes are differences that no change repairs.
+	// Notes are differences that no change repairs, and warnings about the file.
 	Notes []string
 	// Unusable names the keys of the directory that the cluster will not accept.
 	Unusable []string
@@ -52,7 +52,7 @@ func (d *Deployment) Compare(ctx context.Context, dir *Directory, cluster *clien
 	if err := d.checkOwns(dir); err != nil {
 		return nil, err
 	}
-	p := &Plan{file: d, dir: dir, cluster: cluster}
+	p := &Plan{Notes: slices.Clone(d.warnings), file: d, dir: dir, cluster: cluster}
 	for _, compare := range []func(context.Context) error{p.grants, p.keys, p.policies, p.members} {
 		if err := compare(ctx); err != nil {
 			return nil, err

@@ -56,6 +56,7 @@ func (d *Deployment) Write(path string, renew []string) (Written, error) {
 				"Match it on %s with `systemctl edit %s`.", every, timerInterval, s.machine.name, s.unit)
 		}
 	}
+	w.Notes = append(w.Notes, d.warnings...)
 	w.noteRevocable()
 	err = w.noteLeftovers()
 	return w.Written, err
