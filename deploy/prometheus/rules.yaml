@@ -287,7 +287,7 @@ groups:
 
       # Each step of a rolling change sets the time back to 0.
       - alert: TidemarkSettingsDiffer
-        expr: max by (namespace, job, flag) (tidemark_setting_differs_seconds) > 900
+        expr: max by (namespace, job, flag, node_id) (tidemark_setting_differs_seconds) > 900
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -665,20 +665,20 @@ tests:
   - name: TidemarkSettingsDiffer fires
     interval: 1m
     input_series:
-      - series: 'tidemark_setting_differs_seconds{job="tidemark", instance="n1", flag="--jwt-issuer"}'
+      - series: 'tidemark_setting_differs_seconds{job="tidemark", instance="n1", flag="--jwt-issuer", node_id="n3"}'
         values: '0+60x30'
     alert_rule_test:
       - alertname: TidemarkSettingsDiffer
         eval_time: 25m
         exp_alerts:
-          - exp_labels: {job: tidemark, flag: "--jwt-issuer", severity: critical}
+          - exp_labels: {job: tidemark, flag: "--jwt-issuer", node_id: n3, severity: critical}
             exp_annotations:
               summary: A setting that must be equal differs among the nodes.
               runbook: docs/runbooks.md#tidemarksettingsdiffer
   - name: TidemarkSettingsDiffer is quiet during a rolling change
     interval: 1m
     input_series:
-      - series: 'tidemark_setting_differs_seconds{job="tidemark", instance="n1", flag="--jwt-issuer"}'
+      - series: 'tidemark_setting_differs_seconds{job="tidemark", instance="n1", flag="--jwt-issuer", node_id="n3"}'
         values: '0+60x10 0+60x10 0+60x10'
     alert_rule_test: [{alertname: TidemarkSettingsDiffer, eval_time: 24m, exp_alerts: []}]
 
@@ -730,6 +730,23 @@ tests:
             exp_annotations:
               summary: A node does not answer.
               runbook: docs/runbooks.md#tidemarknodedown
+  - name: A standby that a restore or a recovery has left out reports its own lag
+    interval: 1m
+    input_series:
+      - series: 'tidemark_raft_is_leader{job="tidemark", instance="n1"}'
+        values: '1x30'
+      - series: 'tidemark_standby{job="tidemark", instance="far1"}'
+        values: '1x30'
+      - series: 'tidemark_raft_staleness_seconds{job="tidemark", instance="far1"}'
+        values: '0+60x30'
+    alert_rule_test:
+      - alertname: TidemarkFollowerLags
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: tidemark, instance: far1, severity: warning}
+            exp_annotations:
+              summary: A node is more than ten seconds behind the leader.
+              runbook: docs/runbooks.md#tidemarkfollowerlags
   - name: TidemarkStandbyBehind fires
     interval: 1m
     input_series:

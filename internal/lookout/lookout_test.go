@@ -12,6 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"tidemark"
 	"tidemark/internal/testbed/must"
 )
@@ -108,6 +110,39 @@ func TestSettingsAreCompared(t *testing.T) {
 		w.want("[{--a [[n1 n2] [n3]] 10m10s}]", differences)
 		w.pass(time.Minute)
 		w.want("[]", differences)
+	})
+}
+
+func TestTheMetricNamesTheNodeThatDiffers(t *testing.T) {
+	series := func(l *Lookout) any {
+		registry := prometheus.NewRegistry()
+		registry.MustRegister(l)
+		var words []string
+		for _, family := range must.Get(registry.Gather()) {
+			if family.GetName() != "tidemark_setting_differs_seconds" {
+				continue
+			}
+			for _, m := range family.GetMetric() {
+				for _, label := range m.GetLabel() {
+					words = append(words, label.GetValue())
+				}
+				words = append(words, fmt.Sprint(m.GetGauge().GetValue()))
+			}
+		}
+		return strings.Join(words, ",")
+	}
+	inWorld(t, func(w *world) {
+		for _, id := range ids {
+			w.settings[id] = map[string]string{"--a": "old"}
+		}
+		w.pass(time.Minute)
+		w.want("--a,,0", series)
+		w.settings["n2"]["--a"] = "new"
+		w.pass(time.Minute)
+		w.want("--a,n2,60", series)
+		delete(w.nodes, "n3")
+		w.pass(time.Minute)
+		w.want("--a,n1,120,--a,n2,120", series)
 	})
 }
 

@@ -5,8 +5,9 @@ import "github.com/prometheus/client_golang/prometheus"
 // Every principal may read metrics, so they name no key and no principal.
 var (
 	differsDesc = prometheus.NewDesc("tidemark_setting_differs_seconds",
-		"How long a setting has differed among the nodes without a change on any of them. 0 if it is equal.",
-		[]string{"flag"}, nil)
+		"How long a node's setting has differed from the most common one, without a change on any node. "+
+			"An equal setting has 0, and no node.",
+		[]string{"flag", "node_id"}, nil)
 	expiryDesc = prometheus.NewDesc("tidemark_credential_expiry_timestamp_seconds",
 		"When the first credential of a kind expires, in the whole cluster.", []string{"kind"}, nil)
 	expiringDesc = prometheus.NewDesc("tidemark_credentials_expiring",
@@ -27,13 +28,7 @@ func (*Lookout) Describe(out chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (l *Lookout) Collect(out chan<- prometheus.Metric) {
 	now := l.options.Cluster.Now()
-	differs := make(map[string]float64)
-	for _, d := range l.Differences() {
-		differs[d.Flag] = d.Unchanged.Seconds()
-	}
-	for flag := range l.options.Settings() {
-		out <- prometheus.MustNewConstMetric(differsDesc, prometheus.GaugeValue, differs[flag], flag)
-	}
+	l.collectDifferences(out)
 	near := make(map[Kind]float64)
 	for _, d := range l.Deadlines.known() {
 		if _, seen := near[d.Kind]; !seen {
@@ -53,5 +48,20 @@ func (l *Lookout) Collect(out chan<- prometheus.Metric) {
 	for _, s := range l.Backups.Schedules() {
 		late := max(0, now.Sub(s.Due))
 		out <- prometheus.MustNewConstMetric(overdueDesc, prometheus.GaugeValue, late.Seconds(), s.Name)
+	}
+}
+
+func (l *Lookout) collectDifferences(out chan<- prometheus.Metric) {
+	differs := make(map[string]bool)
+	for _, d := range l.Differences() {
+		differs[d.Flag] = true
+		for _, id := range d.outliers() {
+			out <- prometheus.MustNewConstMetric(differsDesc, prometheus.GaugeValue, d.Unchanged.Seconds(), d.Flag, id)
+		}
+	}
+	for flag := range l.options.Settings() {
+		if !differs[flag] {
+			out <- prometheus.MustNewConstMetric(differsDesc, prometheus.GaugeValue, 0, flag, "")
+		}
 	}
 }

@@ -28,6 +28,14 @@ type Difference struct {
 	Unchanged time.Duration
 }
 
+// outliers returns the nodes outside the largest group, or all nodes if no group is the largest.
+func (d Difference) outliers() []string {
+	if len(d.Groups[0]) == len(d.Groups[1]) {
+		return slices.Concat(d.Groups...)
+	}
+	return slices.Concat(d.Groups[1:]...)
+}
+
 func digests(settings map[string]string) map[string]string {
 	all := make(map[string]string, len(settings))
 	for flag, value := range settings {
