@@ -173,7 +173,7 @@ func (n *Node) openStores() error {
 		return fmt.Errorf("%w: the claimed directory belongs to node %s and has log store %s",
 			tidemark.ErrForeignData, id.NodeID, id.LogStore)
 	}
-	if err := datadir.RefuseRecovering(n.dir.Path()); err != nil {
+	if err := RefuseRecovering(n.dir.Path()); err != nil {
 		return err
 	}
 	n.retention = newRetention(n.cfg.TrailingTime, n.cfg.TrailingBytes)

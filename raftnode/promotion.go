@@ -32,6 +32,8 @@ type Promotion struct {
 	Complete time.Time
 	// Heard is when the standby last heard a leader. It is not before Complete, or zero if it is unknown.
 	Heard time.Time
+	// Unfinished says that an earlier promotion was interrupted, so the node cannot start as a standby again.
+	Unfinished bool
 }
 
 // PlanPromotion examines a stopped standby, and tries to reach the other members. It changes no data. It fails as
@@ -39,6 +41,9 @@ type Promotion struct {
 func PlanPromotion(ctx context.Context, cfg Config) (p Promotion, err error) {
 	err = withStoppedNode(&cfg, func(dir *Directory, logs Logs) error {
 		if err := p.measure(&cfg, dir, logs); err != nil {
+			return err
+		}
+		if _, p.Unfinished, err = datadir.ReadRecovery(dir.Path()); err != nil {
 			return err
 		}
 		members, err := lastMembers(dir, logs, cfg.Machine)
@@ -115,21 +120,13 @@ func (p *Promotion) probe(ctx context.Context, cfg *Config, members []Peer) {
 	}
 }
 
-// lastMembers returns the members that a stopped node would start with. After a crash, only its log may have them.
+// lastMembers returns the members of the cluster that a stopped node has last run in, or was recovered to.
 func lastMembers(dir *Directory, logs Logs, machine StateMachine) (members []Peer, err error) {
-	applied := machine.Applied()
-	encoded := applied.Membership
-	for index := logs.LastIndex(); index > applied.Index; index-- {
-		var entry raft.Log
-		if err := logs.Log().GetLog(index, &entry); err != nil {
-			return nil, fmt.Errorf("read log entry %d: %w", index, err)
-		}
-		if entry.Type == raft.LogConfiguration {
-			encoded = entry.Data
-			break
-		}
+	recovery, err := recoveryOf(dir, logs, machine)
+	if err != nil {
+		return nil, err
 	}
-	c, err := membership.Decode(encoded)
+	c, err := membership.Decode(recovery.Membership)
 	if err != nil {
 		return nil, err
 	}

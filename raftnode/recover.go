@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -17,6 +18,15 @@ import (
 
 // ErrRecovering is returned by Open after a Recover that has failed or crashed halfway.
 var ErrRecovering = datadir.ErrRecovering
+
+// RefuseRecovering returns an error that wraps ErrRecovering if Open would. It changes nothing.
+func RefuseRecovering(dataDir string) error {
+	_, unfinished, err := datadir.ReadRecovery(dataDir)
+	if unfinished {
+		return fmt.Errorf("%w: %s", ErrRecovering, dataDir)
+	}
+	return err
+}
 
 // Recover makes this node, alone or with others, the start of a new cluster after the majority of
 // the old one is lost. No process may use the data directory meanwhile. Recover applies the whole
@@ -85,33 +95,14 @@ func withStoppedNode(cfg *Config, use func(*Directory, Logs) error) (err error) 
 // rewrite replaces the members and empties the log. The order makes it crash-safe: the record that
 // explains a missing log is durable before the log goes.
 func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configuration) error {
-	step, err := epochStep(cfg, dir, logs)
-	if err != nil {
+	if err := replaceMembers(cfg, dir, logs, configuration); err != nil {
 		return err
-	}
-	if err := datadir.BeginRecovery(dir.Path()); err != nil {
-		return err
-	}
-	adapter := newFSMAdapter(cfg, nil, newRetention(cfg.TrailingTime, cfg.TrailingBytes))
-	a, err := replay(adapter, logs, logs.LastIndex())
-	if err != nil {
-		return err
-	}
-	if err := cfg.Machine.Sync(); err != nil {
-		return fmt.Errorf("make the state machine durable: %w", err)
-	}
-	a.Membership, a.MembershipIndex, a.InstalledIndex = raft.EncodeConfiguration(configuration), a.Index, a.Index
-	if !a.History.Cluster.IsZero() {
-		a.History.Epoch += step // the new history lacks what only the lost nodes had acknowledged
-	}
-	if err := cfg.Machine.SetMembership(a); err != nil {
-		return fmt.Errorf("write the new membership: %w", err)
 	}
 	if err := logs.Reset(); err != nil {
 		return fmt.Errorf("empty the log: %w", err)
 	}
 	// Nodes with new data directories may join under any id.
-	err = os.Remove(filepath.Join(dir.Path(), datadir.RegistryFile))
+	err := os.Remove(filepath.Join(dir.Path(), datadir.RegistryFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("forget the old members: %w", err)
 	}
@@ -125,9 +116,65 @@ func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configur
 	if err := standby.Forget(dir.Path()); err != nil {
 		return fmt.Errorf("forget the standbys: %w", err)
 	}
-	cfg.Logger.Warn("recovered this node after the majority was lost", "node_id", cfg.NodeID, "index", a.Index,
-		"members", len(configuration.Servers))
+	cfg.Logger.Warn("recovered this node after the majority was lost", "node_id", cfg.NodeID,
+		"index", cfg.Machine.Applied().Index, "members", len(configuration.Servers))
 	return nil
+}
+
+// replaceMembers applies the whole log, and then stores the new members with the new epoch.
+func replaceMembers(cfg *Config, dir *Directory, logs Logs, configuration raft.Configuration) error {
+	step, err := epochStep(cfg, dir, logs)
+	if err != nil {
+		return err
+	}
+	recovery, err := recoveryOf(dir, logs, cfg.Machine)
+	if err != nil {
+		return err
+	}
+	if err := datadir.RecordRecovery(dir.Path(), recovery); err != nil {
+		return err
+	}
+	adapter := newFSMAdapter(cfg, nil, newRetention(cfg.TrailingTime, cfg.TrailingBytes))
+	a, err := replay(adapter, logs, logs.LastIndex())
+	if err != nil {
+		return err
+	}
+	if err := cfg.Machine.Sync(); err != nil {
+		return fmt.Errorf("make the state machine durable: %w", err)
+	}
+	a.Membership, a.MembershipIndex, a.InstalledIndex = raft.EncodeConfiguration(configuration), a.Index, a.Index
+	if !a.History.Cluster.IsZero() {
+		// The new history lacks what only the lost nodes had acknowledged. A second attempt keeps the epoch of the
+		// first, because the next one may be that of a promoted standby.
+		recovery.Epoch = cmp.Or(recovery.Epoch, a.History.Epoch+step)
+		if err := datadir.RecordRecovery(dir.Path(), recovery); err != nil {
+			return err
+		}
+		a.History.Epoch = recovery.Epoch
+	}
+	if err := cfg.Machine.SetMembership(a); err != nil {
+		return fmt.Errorf("write the new membership: %w", err)
+	}
+	return nil
+}
+
+// recoveryOf returns the record of a stopped node's unfinished recovery, or else that with which one would begin.
+func recoveryOf(dir *Directory, logs Logs, machine StateMachine) (datadir.Recovery, error) {
+	if r, unfinished, err := datadir.ReadRecovery(dir.Path()); err != nil || unfinished {
+		return r, err
+	}
+	// After a crash, only the log may have the members.
+	applied := machine.Applied()
+	for index := logs.LastIndex(); index > applied.Index; index-- {
+		var entry raft.Log
+		if err := logs.Log().GetLog(index, &entry); err != nil {
+			return datadir.Recovery{}, fmt.Errorf("read log entry %d: %w", index, err)
+		}
+		if entry.Type == raft.LogConfiguration {
+			return datadir.Recovery{Membership: entry.Data}, nil
+		}
+	}
+	return datadir.Recovery{Membership: applied.Membership}, nil
 }
 
 // epochStep returns by how much a recovery raises the epoch. Somebody at the old site may recover a voter too, unaware

@@ -182,6 +182,7 @@ func TestAHalfRecoveredNodeDoesNotReturnToItsCluster(t *testing.T) {
 		c.stop(old.id)
 		c.propose("committed")
 		c.interruptRecovery(old, false)
+		c.interruptRecovery(old, true)
 
 		for id := range c.nodes {
 			if id != old.id {
@@ -194,6 +195,9 @@ func TestAHalfRecoveredNodeDoesNotReturnToItsCluster(t *testing.T) {
 		if got := c.agree(); !slices.Equal(got, []string{"a", "uncommitted", "b"}) {
 			t.Errorf("the recovered node has %v", got)
 		}
+		if epoch := old.machine.Applied().History.Epoch; epoch != 2 {
+			t.Errorf("three attempts have led to epoch %d, and a promoted standby gets 3", epoch)
+		}
 	})
 }
 
@@ -205,8 +209,8 @@ func TestAHalfPromotedStandbyStartsOnlyAfterAnotherPromotion(t *testing.T) {
 		}
 		for _, storesMembers := range []bool{false, true} {
 			c.interruptRecovery(far, storesMembers)
-			if plan := c.planPromotion(far); plan.Self != (Peer{ID: "far", Address: far.address}) {
-				t.Errorf("the next plan is %+v", plan)
+			if plan := c.planPromotion(far); !plan.Unfinished || len(plan.Silent) != len(siteVoters) {
+				t.Errorf("the next attempt must try the old site again: %+v", plan)
 			}
 		}
 		c.recoverAlone(far)

@@ -10,19 +10,36 @@ import (
 	"tidemark/internal/files/durable"
 )
 
-// recoveringFile is empty. It exists while the state machine may hold uncommitted entries under its old membership.
-// The old cluster may commit other entries at their indexes, and this node would skip those as applied.
+// recoveringFile holds a Recovery, and keeps the node from starting. The state machine may have applied uncommitted
+// entries. The old cluster may commit others at their indexes, and this node would skip those.
 const recoveringFile = "RECOVERING"
 
 // ErrRecovering is raftnode.ErrRecovering.
 var ErrRecovering = errors.New("a recovery of this node was not finished")
 
-// BeginRecovery keeps the node from starting until FinishRecovery. It can be repeated.
-func BeginRecovery(dir string) error {
-	if err := durable.WriteFile(filepath.Join(dir, recoveringFile), nil, dataFileMode); err != nil {
-		return fmt.Errorf("begin the recovery: %w", err)
+// Recovery is what a second attempt needs after the first one has changed the state machine.
+type Recovery struct {
+	// Membership is the encoded Raft configuration of the old cluster.
+	Membership []byte `json:"membership"`
+	// Epoch is that of the new history, or 0 until it is chosen.
+	Epoch uint32 `json:"epoch,omitempty"`
+}
+
+// RecordRecovery keeps the node from starting until FinishRecovery.
+func RecordRecovery(dir string, r Recovery) error {
+	if err := WriteSmallFile(filepath.Join(dir, recoveringFile), r); err != nil {
+		return fmt.Errorf("record the recovery: %w", err)
 	}
 	return nil
+}
+
+// ReadRecovery returns the record of an unfinished recovery, if there is one.
+func ReadRecovery(dir string) (r Recovery, unfinished bool, err error) {
+	err = ReadSmallFile(filepath.Join(dir, recoveringFile), &r)
+	if errors.Is(err, fs.ErrNotExist) {
+		return r, false, nil
+	}
+	return r, err == nil, err
 }
 
 // FinishRecovery lets the node start again. Its new membership must be durable.
@@ -31,21 +48,4 @@ func FinishRecovery(dir string) error {
 		return fmt.Errorf("finish the recovery: %w", err)
 	}
 	return durable.SyncDir(dir)
-}
-
-// RefuseRecovering returns an error that wraps ErrRecovering between BeginRecovery and FinishRecovery.
-func RefuseRecovering(dir string) error {
-	return refuseMarked(dir, recoveringFile, ErrRecovering)
-}
-
-// refuseMarked wraps refusal if the directory has the file mark.
-func refuseMarked(dir, mark string, refusal error) error {
-	_, err := os.Stat(filepath.Join(dir, mark))
-	switch {
-	case err == nil:
-		return fmt.Errorf("%w: %s", refusal, dir)
-	case errors.Is(err, fs.ErrNotExist):
-		return nil
-	}
-	return err
 }

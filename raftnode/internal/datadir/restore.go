@@ -3,6 +3,7 @@ package datadir
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -25,7 +26,14 @@ func ClaimForRestore(path, nodeID string, kind logstore.Kind) (*Directory, error
 }
 
 func (d *Directory) refuseRestoring() error {
-	return refuseMarked(d.path, restoringFile, ErrRestoring)
+	_, err := os.Stat(filepath.Join(d.path, restoringFile))
+	switch {
+	case err == nil:
+		return fmt.Errorf("%w: %s", ErrRestoring, d.path)
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	}
+	return err
 }
 
 func (d *Directory) beginRestore() error {
