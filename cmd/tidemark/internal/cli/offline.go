@@ -134,5 +134,6 @@ func (a *app) rebuild(ctx context.Context, c *client.Client, dataDir, nodeID str
 	return a.printOne(document, func(t *table) {
 		t.row(fmt.Sprintf("%s is no longer a member, and its data is in %s.", nodeID, moved))
 		t.row("Start it with --join HOST:PORT instead of --initial-cluster; it copies all data from the other members.")
+		t.row("A standby also needs --standby, or it joins as a voter.")
 	})
 }

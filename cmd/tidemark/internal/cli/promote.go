@@ -34,7 +34,6 @@ func (p promotion) run(ctx context.Context, a *app, dataDir string) error {
 		return p.approve(a, plan)
 	})
 	if errors.Is(err, errDryRun) {
-		fmt.Fprintln(a.Out, "dry run: nothing was changed; start the standby again")
 		return nil
 	}
 	if err != nil {
@@ -48,6 +47,7 @@ func (p promotion) run(ctx context.Context, a *app, dataDir string) error {
 
 func (p promotion) approve(a *app, plan raftnode.Promotion) error {
 	if p.dryRun {
+		fmt.Fprintln(a.Out, "dry run: nothing was changed;", server.WayBack(plan))
 		return errDryRun
 	}
 	if err := server.RefuseAnswering(plan); err != nil || p.yes {

@@ -2,11 +2,15 @@ package cli
 
 import (
 	"net"
+	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"tidemark/cmd/tidemark/internal/server"
+	"tidemark/internal/testbed/must"
 	"tidemark/raftnode"
+	"tidemark/raftnode/logstore"
 )
 
 // A broken resolver at the second site makes a living voter look dead. Only the cause tells the operator.
@@ -18,5 +22,23 @@ func TestAPromotionSaysWhyAMemberIsSilent(t *testing.T) {
 	const want = "n1 does not answer at n1.example:7401: lookup n1.example: no such host\n"
 	if got := describePromotion(plan, time.Now()); !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want it to begin with %q", got, want)
+	}
+}
+
+func TestARefusalOffersNoStartToAHalfPromotedStandby(t *testing.T) {
+	for unfinished, want := range map[bool]string{false: "start the standby again", true: "tidemark rebuild"} {
+		plan := raftnode.Promotion{Answering: []raftnode.Peer{{ID: "n1"}}, Unfinished: unfinished}
+		if err := server.RefuseAnswering(plan); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+func TestCheckNamesAnUnfinishedRecovery(t *testing.T) {
+	dir := t.TempDir()
+	must.Get(0, must.Get(raftnode.Claim(dir, "n1", logstore.WAL)).Close())
+	must.Get(0, os.CopyFS(dir, os.DirFS("../../../../raftnode/internal/datadir/testdata/level-20")))
+	if got := runLine(t.Context(), "check --data-dir", dir); !strings.Contains(got.out, raftnode.ErrRecovering.Error()) {
+		t.Errorf("status %d: %s%s", got.status, got.out, got.err)
 	}
 }

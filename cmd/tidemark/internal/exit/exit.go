@@ -116,9 +116,9 @@ var nextSteps = []struct {
 			"and restore it: they refuse its earlier epoch."},
 	{raftnode.ErrRestoring, "Run `tidemark restore` again; it starts over."},
 	{raftnode.ErrRecovering,
-		"Run the same `tidemark recover` again. If the old cluster has a leader after all, run " +
-			"`tidemark rebuild --data-dir DIR --endpoints HOST:PORT,…` instead, and start the node with --join: " +
-			"it may hold writes that the cluster has never accepted."},
+		"The node may hold writes that its cluster has never accepted. If that cluster has a leader after all, run " +
+			"`tidemark rebuild --data-dir DIR --endpoints HOST:PORT,…`, and start the node with --join, and with " +
+			"--standby if it was one. Otherwise run the same `tidemark recover` again."},
 	{backup.ErrDamaged, "Use another copy of the file, or the backups before it."},
 	{tidemark.ErrDiskFull,
 		"Make room: `tidemark status` shows which disk is full. Enlarge it, or move other files off it. " +

@@ -63,14 +63,23 @@ func Check(dataDir string, logger *slog.Logger, progress func(pebblestore.CheckP
 	directory, owner, err := claim(dataDir)
 	if isReadOnly(err) && owner.NodeID != "" {
 		findings, err := checkReadOnly(dataDir, owner, logger, progress)
-		return owner, findings, err
+		return owner, append(findings, checkRecovery(dataDir)...), err
 	}
 	if err != nil {
 		return owner, nil, err
 	}
 	defer directory.Close()
 	store, durable := checkStore(dataDir, logger, progress)
-	return owner, []Finding{store, checkLog(dataDir, owner, durable, logger)}, nil
+	findings := []Finding{store, checkLog(dataDir, owner, durable, logger)}
+	return owner, append(findings, checkRecovery(dataDir)...), nil
+}
+
+// checkRecovery has a finding only for an unfinished recovery. Its empty log would make the best survivor look worst.
+func checkRecovery(dataDir string) []Finding {
+	if err := raftnode.RefuseRecovering(dataDir); err != nil {
+		return []Finding{{Part: "recovery", Err: err}}
+	}
+	return nil
 }
 
 func checkStore(
@@ -186,7 +195,15 @@ func RefuseAnswering(plan raftnode.Promotion) error {
 			"Otherwise stop it, and promote only one of the two", plan.Answering[0].ID)
 	}
 	return fmt.Errorf("the old site still answers, at the address of %s, so a promotion could leave two clusters; "+
-		"nothing was changed. Start the standby again, or stop every other member first", plan.Answering[voter].ID)
+		"nothing was changed. Stop every other member first, or %s", plan.Answering[voter].ID, WayBack(plan))
+}
+
+// WayBack tells an operator who does not promote the node how it follows its cluster again.
+func WayBack(plan raftnode.Promotion) string {
+	if plan.Unfinished {
+		return "give up the unfinished promotion with `tidemark rebuild`, and start the node with --standby and --join"
+	}
+	return "start the standby again"
 }
 
 // recoverWith opens a stopped node, and recovers it with the members that choose returns.
