@@ -148,7 +148,8 @@ func (m *Metrics) watch(n *Node) (stop func()) {
 		}
 		return float64(size)
 	})
-	gauge("staleness_seconds", "How old a local read may be.", func() float64 { return n.Staleness().Seconds() })
+	gauge("staleness_seconds", "How old a local read may be. It is above 9e9 until the node has caught up once.",
+		func() float64 { return n.Staleness().Seconds() })
 	gauge("installs_since_caught_up", "Snapshots installed since this node last kept up.",
 		func() float64 { return float64(n.arrival.installsSinceKeptUp()) })
 	collectors := []prometheus.Collector{

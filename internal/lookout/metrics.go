@@ -6,7 +6,7 @@ import "github.com/prometheus/client_golang/prometheus"
 var (
 	differsDesc = prometheus.NewDesc("tidemark_setting_differs_seconds",
 		"How long a node's setting has differed from the most common one, without a change on any node. "+
-			"An equal setting has 0, and no node.",
+			"If all nodes agree, it is 0 and node_id is empty.",
 		[]string{"flag", "node_id"}, nil)
 	expiryDesc = prometheus.NewDesc("tidemark_credential_expiry_timestamp_seconds",
 		"When the first credential of a kind expires, in the whole cluster.", []string{"kind"}, nil)

@@ -56,8 +56,8 @@ func (d *Deployment) readGrants(e entry) error {
 		}
 		d.grants = append(d.grants, grants...)
 		if i := slices.IndexFunc(grants, d.isForUnknown); i >= 0 {
-			d.warnings = append(d.warnings, fmt.Sprintf("Line %d has a grant for %q, who is no user and gets no key "+
-				"from this file. Check the name, unless you give it credentials yourself.",
+			d.warnings = append(d.warnings, fmt.Sprintf("Line %d has a grant for %q, which is not a user, a server "+
+				"or an entry of keys. Check the name, unless you issue its credentials yourself.",
 				item.Line, grants[i].Subject))
 		}
 	}
