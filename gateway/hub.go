@@ -105,6 +105,8 @@ type subscription struct {
 	head       tidemark.SeqID
 	progress   progress
 	posts      postNotices
+	// lead is how much of inboxLeadBytes the backlog of an inbox has used.
+	lead int
 	// deferred are the gaps of the inbox that were left to this subscription. skipped is the last head so far.
 	deferred []span
 	skipped  tidemark.SeqID

@@ -3,6 +3,7 @@ package gateway
 import (
 	"context"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -75,6 +76,46 @@ func TestALostInboxLeavesNoSilentGap(t *testing.T) {
 		s.cork(false)
 		ann.wants("append 2; messages conv/1:3; head; ended PERMISSION_DENIED")
 	})
+}
+
+// A user who returns after a week reads the conversation on the screen while all others still load.
+func TestAnOpenConversationPassesALongBacklogOfTheInbox(t *testing.T) {
+	for name, pause := range map[string]time.Duration{"fast link": 0, "slow link": 100 * time.Millisecond} {
+		bubble.Subtest(t, name, func(t *testing.T) {
+			const missed = 1000
+			w := newTokenWorld(t, 1, nil)
+			w.invite("conv/1", tidemark.Join{User: "ann"})
+			post := func() {
+				must.Get(w.sdk.Append(within(t), client.Draft{Timeline: "conv/1", Sender: "bob"}, client.FanOut()))
+			}
+			post()
+			w.append("inbox/ann", missed, 8<<10)
+			post()
+			ann := w.site.dial(ProtobufProtocolV2)
+			ann.send(helloV2+`"frames": [`+firstScreen+`]`, w.token("ann", time.Hour), "ann", "ann")
+			var inbox, shownAfter uint64
+			var direct []uint64
+			for caughtUp := 0; caughtUp < 2; time.Sleep(pause) {
+				f := ann.read()
+				if f.GetCaughtUp() != nil {
+					caughtUp++
+				}
+				for _, m := range f.GetMessages().GetMessages() {
+					if m.GetTimeline() == "conv/1" {
+						direct = append(direct, m.GetSeqId())
+						shownAfter = inbox
+					} else if inbox++; m.GetSeqId() != inbox {
+						t.Fatalf("entry %d of the inbox came in place of %d", m.GetSeqId(), inbox)
+					}
+				}
+			}
+			if !slices.Equal(direct, []uint64{2}) || shownAfter > missed/2 {
+				t.Errorf("the conversation has brought %v, after %d of %d inbox entries", direct, shownAfter, inbox)
+			}
+			post()
+			ann.wants("messages inbox/ann:" + strconv.FormatUint(inbox+1, 10))
+		})
+	}
 }
 
 func TestTheReceiptsOfACrowdLeaveRoomForMessages(t *testing.T) {

@@ -15,6 +15,9 @@ const (
 	// what the cluster sends beyond the room is thrown away.
 	maxBacklogBytes = 128 << 10
 	maxCatchingUp   = 4
+	// inboxLeadBytes is how much of the inbox's backlog an open conversation waits for, so that its messages come once.
+	// Behind a longer one, they rather come twice than last.
+	inboxLeadBytes = 64 << 10
 )
 
 // sendQueue is what waits for one device, and decides what is left out for a slow one. It is not safe for
@@ -29,7 +32,8 @@ type sendQueue struct {
 	// behind are the subscriptions with a head to tell. waiting are those that are new or paused, in their order.
 	behind, waiting []*subscription
 	catchingUp      int
-	// inboxBehind says that the user's inbox waits or catches up. It may bring what open conversations lack.
+	// inboxBehind says that the user's inbox waits or catches up, within inboxLeadBytes. It may bring what open
+	// conversations lack.
 	inboxBehind bool
 	// presence has, by user, what has found no room.
 	presence map[string]*frame
@@ -78,8 +82,12 @@ func (q *sendQueue) addNews(sub *subscription, f *frame, live bool) {
 	q.frames = append(q.frames, f)
 	if sub.progress.queued(f); live {
 		q.unsent += f.size
-	} else {
-		q.backlog += f.size
+		return
+	}
+	q.backlog += f.size
+	if sub.isInbox {
+		sub.lead = min(sub.lead+f.size, inboxLeadBytes)
+		q.inboxBehind = q.inboxBehind && sub.lead < inboxLeadBytes
 	}
 }
 
@@ -109,7 +117,7 @@ func (q *sendQueue) addPresence(f *frame) bool {
 func (q *sendQueue) await(sub *subscription) {
 	q.endCatchUp(sub)
 	q.waiting = append(q.waiting, sub)
-	q.inboxBehind = q.inboxBehind || sub.isInbox
+	q.inboxBehind = q.inboxBehind || sub.isInbox && sub.lead < inboxLeadBytes
 }
 
 func (q *sendQueue) endCatchUp(sub *subscription) {
