@@ -16,7 +16,7 @@ const (
 	maxBacklogBytes = 128 << 10
 	maxCatchingUp   = 4
 	// inboxLeadBytes is how much of the inbox's backlog an open conversation waits for, so that its messages come once.
-	// Behind a longer one, they rather come twice than last.
+	// Beyond that the screen matters more than the bytes, and they may come twice.
 	inboxLeadBytes = 64 << 10
 )
 

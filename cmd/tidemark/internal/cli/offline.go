@@ -30,8 +30,9 @@ func checkCommand(a *app) *cobra.Command {
 		Short: "Check the data of a stopped node",
 		Long: `Check the data directory of a stopped node: every message, digest, cursor and message id in
 the store, and every entry of the Raft log. The command fails if it finds damage, and names the
-damaged file. It also works on a read-only mount; it then writes some files to $TMPDIR.
-It does not read the archive: "tidemark archive verify" does.`,
+damaged file. It also fails after an unfinished "tidemark recover". It works on a read-only mount,
+and then writes some files to $TMPDIR. It does not read the archive:
+"tidemark archive verify" does.`,
 		Example: `  tidemark check --data-dir /var/lib/tidemark/data`,
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -96,9 +97,9 @@ func rebuildCommand(a *app) *cobra.Command {
 		Short: "Prepare to rebuild a damaged node from the others",
 		Long: `Remove a stopped node from its cluster, and rename its data directory to DIR.damaged-TIME.
 Then start the node with --join HOST:PORT instead of --initial-cluster: it copies all data from
-the other members.
+the other members. A standby also needs --standby.
 
-The command deletes nothing. Delete the renamed directory when the node is a voter again.`,
+The command deletes nothing. Delete the renamed directory when the node has caught up again.`,
 		Example: `  tidemark rebuild --data-dir /var/lib/tidemark/data --endpoints 10.0.0.2:7400,10.0.0.3:7400`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
