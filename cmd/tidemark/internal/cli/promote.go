@@ -47,7 +47,11 @@ func (p promotion) run(ctx context.Context, a *app, dataDir string) error {
 
 func (p promotion) approve(a *app, plan raftnode.Promotion) error {
 	if p.dryRun {
-		fmt.Fprintln(a.Out, "dry run: nothing was changed;", server.WayBack(plan))
+		next := server.WayBack(plan)
+		if plan.Unfinished {
+			next = "if the old site stays down, run the command without --dry-run. Otherwise " + next
+		}
+		fmt.Fprintln(a.Out, "dry run: nothing was changed;", next)
 		return errDryRun
 	}
 	if err := server.RefuseAnswering(plan); err != nil || p.yes {

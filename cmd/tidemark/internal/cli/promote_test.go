@@ -34,6 +34,19 @@ func TestARefusalOffersNoStartToAHalfPromotedStandby(t *testing.T) {
 	}
 }
 
+// While the old site is silent, the half-promoted standby may be the only copy of the data.
+func TestADryRunOffersToFinishAPromotion(t *testing.T) {
+	for _, unfinished := range []bool{false, true} {
+		var out strings.Builder
+		a := &app{}
+		a.Out = &out
+		err := promotion{dryRun: true}.approve(a, raftnode.Promotion{Unfinished: unfinished})
+		if err != errDryRun || strings.Contains(out.String(), "without --dry-run") != unfinished {
+			t.Errorf("unfinished %t: got %q and %v", unfinished, &out, err)
+		}
+	}
+}
+
 func TestCheckNamesAnUnfinishedRecovery(t *testing.T) {
 	dir := t.TempDir()
 	must.Get(0, must.Get(raftnode.Claim(dir, "n1", logstore.WAL)).Close())
