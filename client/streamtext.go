@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"sync"
 	"time"
 	"unicode/utf8"
@@ -33,7 +34,7 @@ func (c *Client) StreamText(
 	if err != nil {
 		return nil, err
 	}
-	s := &textStream{sessions: c.Sessions(), draft: draft, seq: placed.SeqID}
+	s := &textStream{sessions: c.Sessions(), logger: c.options.logger, draft: draft, seq: placed.SeqID}
 	failure := s.showWhile(ctx, write)
 	text := s.written()
 	if failure != nil {
@@ -63,8 +64,10 @@ func withoutPartialRune(text []byte) []byte {
 // textStream signals a growing text. Its writer never waits for the cluster.
 type textStream struct {
 	sessions *Sessions
+	logger   *slog.Logger
 	draft    Draft
 	seq      tidemark.SeqID
+	refused  sync.Once
 
 	mu   sync.Mutex
 	text []byte
@@ -116,6 +119,11 @@ func (s *textStream) signal(ctx context.Context, offset int) int {
 			Timelines: []string{string(s.draft.Timeline)}, Sender: s.draft.Sender, Type: textstream.Type,
 			Payload: textstream.Payload(s.seq, offset, text[offset:end]),
 		})
+		if errors.Is(err, tidemark.ErrPermissionDenied) { // the edit may still succeed, so no caller would hear of it
+			s.refused.Do(func() {
+				s.logger.Warn("screens do not get the streamed text", "timeline", s.draft.Timeline, "error", err)
+			})
+		}
 		if err != nil {
 			break
 		}

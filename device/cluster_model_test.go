@@ -14,6 +14,7 @@ import (
 	"tidemark/device/internal/link"
 	"tidemark/device/internal/outbox"
 	"tidemark/device/internal/record"
+	"tidemark/internal/api/audiencehash"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -67,6 +68,8 @@ type modelLog struct {
 	// others are the participants beside the user, and version is that of the recipient set.
 	others  []*pb.Participant
 	version uint64
+	// versioned has the answers to writes report that version as the participants', and lists give hashes.
+	versioned bool
 	// collapsed is the setting for threads. The replies up to settled count for nobody.
 	collapsed bool
 	settled   uint64
@@ -413,14 +416,20 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 		if l := m.logs[r.Append.Timeline]; l != nil && l.version > 0 {
 			appended.Inboxes, appended.RecipientsVersion = uint32(len(l.others)+1), l.version
 		}
+		appended.ParticipantsVersion = m.participantsVersion(r.Append.Timeline)
 		answer.Content = &pb.GatewayFrame_Append{Append: appended}
 	case *pb.DeviceFrame_ListParticipants:
 		listed := &pb.GatewayFrame_ListParticipants{}
 		listed.ListParticipants, reason = m.listParticipants(r.ListParticipants.GetTimeline())
+		if page := listed.ListParticipants; page != nil && f.AcceptHash {
+			answer.ParticipantsHash, page.Participants = audiencehash.Of(page), nil
+		}
 		answer.Content = listed
 	case *pb.DeviceFrame_Revise:
 		entry, reason = m.revise(r.Revise)
-		answer.Content = &pb.GatewayFrame_Revise{Revise: &pb.ReviseResponse{SeqId: entry.GetSeqId()}}
+		answer.Content = &pb.GatewayFrame_Revise{Revise: &pb.ReviseResponse{
+			SeqId: entry.GetSeqId(), ParticipantsVersion: m.participantsVersion(r.Revise.Timeline),
+		}}
 	case *pb.DeviceFrame_SyncDialogs:
 		answer.Content = &pb.GatewayFrame_SyncDialogs{SyncDialogs: m.syncDialogs(r.SyncDialogs)}
 	case *pb.DeviceFrame_UpdateDialogs:

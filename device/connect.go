@@ -124,6 +124,9 @@ func (d *Device) finish(s *session) {
 	d.disconnect()
 	d.session = nil
 	d.live.disconnect()
+	for _, id := range d.live.streams.end() {
+		d.notify(topic{timeline: id})
+	}
 	d.notify(topic{live: true})
 }
 

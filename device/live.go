@@ -195,7 +195,7 @@ func (l *live) take(e Event, now time.Time) (changed topic, asks bool) {
 		l.online[p.GetUser()] = int(p.GetDevices())
 		return topic{presence: true}, false
 	}
-	if id := l.streams.take(e); id != "" {
+	if id := l.streams.take(e, now); id != "" {
 		return topic{timeline: id}, false
 	}
 	if id := l.takeCounts(e.Frame); id != "" {

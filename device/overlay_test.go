@@ -81,6 +81,36 @@ func TestOnlyItsSenderOverlaysAMessage(t *testing.T) {
 	})
 }
 
+func TestAStreamedTextEndsAfterItsLastSignal(t *testing.T) {
+	withCouple(t, unchanged, func(t *testing.T, c couple) {
+		must.Get(c.sdk.Append(within(t), placeholder))
+		window := latest(c.alice.Window(t.Context(), chat, 0, 10))
+		shows := func(payload string, after time.Duration, want string) {
+			t.Helper()
+			must.Get(c.sdk.Sessions().Signal(within(t), &pb.SignalRequest{
+				Timelines: []string{chat}, Sender: "bot", Type: "tidemark.stream", Payload: []byte(payload),
+			}))
+			if time.Sleep(after); window().Streamed[3] != want || c.alice.streamed() != want {
+				t.Errorf("%v after %q: %q, and %q in a new window; want %q",
+					after, payload, window().Streamed[3], c.alice.streamed(), want)
+			}
+		}
+		shows("3 0 one", 7*time.Second, "one")
+		shows("3 0 one", 7*time.Second, "one")
+		shows("3 0 one", 9*time.Second, "")
+		shows("3 3 two", time.Second, "onetwo")
+		shows("3 6 three", time.Minute, "")
+		shows("3 0 anew", time.Second, "anew")
+		c.alice.SetOnline(false)
+		if time.Sleep(2 * time.Second); window().Streamed != nil {
+			t.Errorf("offline: %v", window().Streamed)
+		}
+		c.alice.SetOnline(true)
+		time.Sleep(time.Second)
+		shows("3 0 anew again", time.Second, "anew again")
+	})
+}
+
 func TestARecallEndsAStream(t *testing.T) {
 	withCouple(t, unchanged, func(t *testing.T, c couple) {
 		long := strings.Repeat("é", 20_000)

@@ -20,7 +20,27 @@ func (m *model) listParticipants(id string) (*pb.ListParticipantsResponse, strin
 	if l.role != "" {
 		page.Participants = append([]*pb.Participant{{User: me, FirstSeqId: l.first}}, l.others...)
 	}
+	if l.versioned {
+		page.Conversation.Version = l.version
+	}
 	return page, ""
+}
+
+func (m *model) participantsVersion(id string) *uint64 {
+	if l := m.logs[id]; l != nil && l.versioned {
+		return new(l.version)
+	}
+	return nil
+}
+
+// withVersionedBob is withBob in a cluster that reports the version of the participants.
+func (w *world) withVersionedBob(ids ...string) *model {
+	w.withBob()
+	w.cluster.logs[group].versioned = true
+	for _, id := range ids {
+		w.act(Append, id, 0)
+	}
+	return w.cluster.clone()
 }
 
 // invite adds somebody else to a conversation, and expel removes that one.
@@ -112,6 +132,34 @@ var restoreStories = map[string]func(*world){
 		w.restore(backup)
 		w.expel(group, "bob")
 		w.holds("hello secret")
+	},
+	"an-edit-reveals-a-removal-by-its-version": func(w *world) {
+		backup := w.withVersionedBob("typo", "hello")
+		w.act(Edit, "mended", 1)
+		w.require(w.lists() == 1, "the same participants were listed %d times", w.lists())
+		w.expel(group, "bob")
+		w.act(Edit, "secret", 2)
+		w.restore(backup)
+		const kept = " " + outbox.ParticipantsChanged
+		w.holds("typo hello", "mended"+kept, "secret"+kept)
+	},
+	"a-gateways-hash-equals-that-of-a-list": func(w *world) {
+		backup := w.withVersionedBob("hello")
+		w.expel(group, "bob")
+		w.act(Append, "secret", 0)
+		w.restore(backup)
+		w.expel(group, "bob")
+		w.holds("hello secret")
+	},
+	"an-equal-version-proves-nothing-after-a-restore": func(w *world) {
+		w.withVersionedBob("hello")
+		w.invite(group, "carol")
+		backup := w.cluster.clone()
+		w.expel(group, "bob")
+		w.act(Append, "secret", 0)
+		w.restore(backup)
+		w.expel(group, "carol")
+		w.holds("hello", "secret "+outbox.ParticipantsChanged)
 	},
 	"another-removal-after-a-restore": func(w *world) {
 		w.withBob("hello")

@@ -104,16 +104,17 @@ func (d *Device) View(ctx context.Context, timeline string, v View) (iter.Seq[Wi
 }
 
 func (d *Device) view(ctx context.Context, timeline string, v View) iter.Seq[Window] {
-	return observe(ctx, d, topic{timeline: timeline, blocks: true}, func() Window {
+	return observeUntil(ctx, d, topic{timeline: timeline, blocks: true}, func() (Window, time.Time) {
 		w, fetch := d.replica.window(timeline, v)
 		if fetch != nil && d.replica.ledger.Failed == nil {
 			_ = d.run(fetch) // the status has the error
 		}
-		w.Streamed = d.live.streams.over(&w)
+		var end time.Time
+		w.Streamed, end = d.live.streams.over(&w, time.Now())
 		if room := d.live.rooms[timeline]; room != nil {
 			w.ReadBy = readBy(room.counts, &w)
 		}
-		return w
+		return w, end
 	})
 }
 

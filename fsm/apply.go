@@ -230,7 +230,7 @@ func (r *run) cannotApply(e *raftlog.Entry, i int, err error) {
 func (t *transition) apply(c *command) (any, error) {
 	switch c.kind {
 	case kindAppend:
-		return boxed(t.append(&c.append))
+		return boxed(t.appendWithVersion(&c.append))
 	case kindAppendBatch:
 		return boxed(t.appendBatch(&c.batch))
 	case kindAck:
@@ -256,7 +256,7 @@ func (t *transition) apply(c *command) (any, error) {
 	case kindImport:
 		return boxed(importing{t}.importHistory(&c.imp))
 	case kindRevise:
-		return boxed(t.revise(&c.revise))
+		return boxed(t.reviseWithVersion(&c.revise))
 	case kindUpdateBlocks:
 		return boxed(blocking{t}.update(c.updateBlocks))
 	case kindDeleteCursors:

@@ -166,6 +166,8 @@ type ReviseResult struct {
 	Duplicate bool
 	// Inboxes is the number of inboxes that got a reference to the entry; 0 for a duplicate.
 	Inboxes int
+	// ParticipantsVersion is the version of the conversation, or 0 if it has no participants.
+	ParticipantsVersion uint64
 	// Err is nil, or wraps tidemark.ErrInvalid, ErrTimelineNotFound, ErrMessageNotFound,
 	// ErrMessageIDConflict, ErrRevisionConflict, ErrRedacted or ErrPermissionDenied; then nothing changed.
 	Err error
@@ -320,6 +322,9 @@ type AppendResult struct {
 	// of the recipient set that was used. Both are 0 for a duplicate.
 	Inboxes           int
 	RecipientsVersion uint64
+	// ParticipantsVersion is the version of the conversation, or 0 if it has no participants. Only the result of a
+	// single Append has it.
+	ParticipantsVersion uint64
 	// Err is nil, or wraps tidemark.ErrInvalid, ErrMessageIDConflict, ErrSequenceConflict or
 	// ErrPermissionDenied, or, within an atomic batch, ErrBatchAborted; then nothing was appended.
 	Err error

@@ -40,6 +40,8 @@ type attachment struct {
 	watches, follows *interests
 	// routes says that the leader of the present stream takes signals and follows, and tells blocks.
 	routes atomic.Bool
+	// restricts says that the leader of the present stream can keep users' streamed text away.
+	restricts atomic.Bool
 	// breaks counts the streams that have followed an earlier one.
 	breaks atomic.Uint64
 
@@ -112,6 +114,10 @@ func (a *attachment) Speak(ctx context.Context, send func(*pb.AttachRequest) err
 	a.next = &pb.AttachRequest{Gateway: a.options.Name, MaxDevices: uint32(a.options.MaxDevices), Instance: a.instance}
 	a.next.KeepsPrivacy = a.routes.Load()
 	a.next.ListsFollows = a.routes.Load()
+	if a.restricts.Load() && a.options.restrictsStreaming() {
+		a.next.RestrictStreaming = true
+		a.next.UncheckedUsers = a.options.UncheckedUsers
+	}
 	a.watches.restart(true, a.deafSince)
 	a.follows.restart(a.routes.Load(), a.deafSince)
 	for _, sessions := range a.users {
@@ -218,6 +224,7 @@ func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 	a.passNotices(response, first)
 	if first { // the notices have just put all permits in doubt
 		a.routes.Store(response.GetRoutesSignals())
+		a.restricts.Store(response.GetRestrictsStreaming())
 	}
 	for _, blocks := range response.GetBlocks() {
 		a.takeBlocks(blocks)

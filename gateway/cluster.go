@@ -109,6 +109,9 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 		if err := c.guard.judgeSignal(ctx, signal); err != nil {
 			return err
 		}
+		if err := c.guard.judgeStreamed(ctx, signal); err != nil {
+			return err
+		}
 	}
 	defer func() { err = unlessTooOld(request, err) }()
 	if isAboutDialogs(request) {

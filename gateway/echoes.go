@@ -117,6 +117,7 @@ func (own *echo) merged(answer *frame) *frame {
 	short := &pb.AppendResponse{
 		SeqId: appended.GetSeqId(), ServerTime: appended.GetServerTime(), Digest: appended.GetDigest(),
 		Inboxes: appended.GetInboxes(), RecipientsVersion: appended.GetRecipientsVersion(),
+		ParticipantsVersion: appended.ParticipantsVersion,
 	}
 	f := newFrame(&pb.GatewayFrame{
 		Id: answer.content.GetId(), Content: &pb.GatewayFrame_Append{Append: short}, Echo: told,

@@ -85,7 +85,9 @@ type Options struct {
 	// SignalRate and SignalBurst are the same for signals.
 	SignalRate  float64
 	SignalBurst int
-	// UncheckedUsers are exempt from BeforeAppend, AppendRate and SignalRate.
+	// RestrictStreaming passes streamed text only from backends and UncheckedUsers. BeforeAppend implies it.
+	RestrictStreaming bool
+	// UncheckedUsers are exempt from BeforeAppend, AppendRate, SignalRate and RestrictStreaming.
 	UncheckedUsers []string
 
 	// Registerer takes the metrics, and Logger what operators should know. Both may be nil.
@@ -115,6 +117,8 @@ func DefaultOptions() Options {
 		SignalBurst: 100,
 	}
 }
+
+func (o *Options) restrictsStreaming() bool { return o.RestrictStreaming || o.BeforeAppend.URL != "" }
 
 func (o *Options) check() error {
 	if o.MaxConnections < 1 || o.MaxPerAddress < 0 || o.MaxDevices < 1 || o.SessionRate < 1 || o.Heartbeat <= 0 {

@@ -21,13 +21,15 @@ type guard struct {
 	cluster   *cluster
 	metrics   *metrics
 	unchecked []string
+	// restrictsStreaming says that users may not stream text.
+	restrictsStreaming bool
 	// Each may be nil.
 	rates, signals *appendRates
 	backend        *backend
 }
 
 func newGuard(o Options, c *cluster, m *metrics) (_ *guard, err error) {
-	g := &guard{cluster: c, metrics: m, unchecked: o.UncheckedUsers}
+	g := &guard{cluster: c, metrics: m, unchecked: o.UncheckedUsers, restrictsStreaming: o.restrictsStreaming()}
 	switch {
 	case o.AppendRate > 0 && o.AppendBurst > 0:
 		g.rates = newAppendRates(o.AppendRate, o.AppendBurst)

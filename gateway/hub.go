@@ -110,8 +110,8 @@ type subscription struct {
 	// deferred are the gaps of the inbox that were left to this subscription. skipped is the last head so far.
 	deferred []span
 	skipped  tidemark.SeqID
-	// streamed has the lengths of the streamed texts that the device has got.
-	streamed textstream.Recent[int]
+	// streamed has what the device has got of the streamed texts.
+	streamed textstream.Recent[sentText]
 }
 
 // newHub starts the tails. In a cluster with certificates, each also follows the two trails after a SeqId.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/api/audiencehash"
 	"tidemark/internal/api/multiplex"
 	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
@@ -176,12 +177,16 @@ func (s *session) answer(ctx context.Context, r *pb.DeviceFrame) *frame {
 		defer s.endWrite(answer)
 	}
 	pullsInbox := s.pullsInbox(r)
-	options.Undecoded = options.Undecoded && !pullsInbox
+	options.Undecoded = options.Undecoded && !pullsInbox && !r.GetAcceptHash()
 	ctx = multiplex.WithOptions(relay.Accepted(ctx, r), options)
 	err := s.gateway.cluster.Invoke(ctx, call.Method, call.Request, call.Reply)
 	s.protocol.clearCountsAtEnd(answer)
 	if pullsInbox && err == nil {
 		s.supplyPulled(answer.GetSync())
+	}
+	if page := answer.GetListParticipants(); page != nil && r.GetAcceptHash() && err == nil {
+		answer.ParticipantsHash = audiencehash.Of(page)
+		page.Participants = nil
 	}
 	return s.gateway.answerFrame(answer, err)
 }

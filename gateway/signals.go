@@ -31,7 +31,8 @@ func (s *session) passSignal(signal *pb.SignalRequest) bool {
 	permitted := c != nil && c.signals && c.judgedAt == s.doubted() && !s.isHeld()
 	waiting := len(s.in.waiting)
 	s.mu.Unlock()
-	if !permitted || !g.attachment.routes.Load() {
+	// The leader must know who streams text, and a permit does not tell it.
+	if !permitted || !g.attachment.routes.Load() || textstream.MayShow(signal) {
 		return waiting >= maxRequests // it would be stale by its turn
 	}
 	if g.cluster.guard.judgeSignal(s.callContext(), signal) == nil {
@@ -86,24 +87,4 @@ func (sub *subscription) offerSignal(f *frame) {
 	if f = sub.newPartOf(f); f != nil {
 		s.enqueue(f)
 	}
-}
-
-// newPartOf cuts a signal with streamed text down to what the device lacks, because writers repeat their whole text. It
-// returns nil if the device cannot use any of it, or may not see its message. The caller holds session.mu, and sends
-// the result.
-func (sub *subscription) newPartOf(f *frame) *frame {
-	signal := f.content.GetSignal()
-	piece, streamed := textstream.Parse(signal)
-	if !streamed {
-		return f
-	}
-	seq, has := tidemark.SeqID(piece.SeqID), sub.streamed.Get(piece.Key)
-	if seq < sub.first || !piece.Extends(has) {
-		return nil
-	}
-	if sub.streamed.Put(piece.Key, piece.End()); piece.Offset == has {
-		return f
-	}
-	rest := textstream.Payload(seq, has, piece.Text[has-piece.Offset:])
-	return signalFrame(sub.timeline, &pb.SignalRequest{Sender: signal.Sender, Type: signal.Type, Payload: rest})
 }

@@ -61,9 +61,18 @@ func toAppended(result *fsm.AppendResult, position tidemark.Position) *tidemarkv
 		Duplicate:  result.Duplicate,
 		Position:   position.Token(),
 
-		Inboxes:           uint32(result.Inboxes),
-		RecipientsVersion: result.RecipientsVersion,
+		Inboxes:             uint32(result.Inboxes),
+		RecipientsVersion:   result.RecipientsVersion,
+		ParticipantsVersion: versionIfAny(result.ParticipantsVersion),
 	}
+}
+
+// versionIfAny leaves the version of participants out of the answers about plain timelines.
+func versionIfAny(version uint64) *uint64 {
+	if version == 0 {
+		return nil
+	}
+	return new(version)
 }
 
 // AppendBatch implements tidemarkv1.TimelineServiceServer.

@@ -47,5 +47,6 @@ func toReviseResponse(w service.Written[fsm.ReviseResult]) *tidemarkv1.ReviseRes
 		Revision: result.Revision, SeqId: uint64(result.SeqID), ServerTime: toTimestamp(result.ServerTime),
 		Digest:    result.Digest[:],
 		Duplicate: result.Duplicate, Inboxes: uint32(result.Inboxes), Position: w.Position.Token(),
+		ParticipantsVersion: versionIfAny(result.ParticipantsVersion),
 	}
 }

@@ -199,6 +199,7 @@ var callRules = []callRule{
 	{"Record", `{"message_id": "forged", "who": "bob"}`, "-"},
 
 	{"Signal", `{"timelines": ["conv/1", "conv/2"], "sender": "ME#phone"}`, "append append@conv/2"},
+	{"Signal", `{"timelines": ["conv/1"], "sender": "ME", "type": "tidemark.stream"}`, "append"},
 	{"Signal", `{"timelines": ["conv/1"], "sender": "bob"}`, "append append-as"},
 	{"Attach", `{"gateway": "g"}`, "append@presence/ append-as@presence/"},
 	{"Multiplex", `{"calls": [{"id": 1, "method": "none"}]}`, "append@presence/ append-as@presence/"},

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/api/textstream"
 	"tidemark/rpc/service"
 	"tidemark/rpc/switchboard"
 	"tidemark/rpc/tidemarkv1"
@@ -34,8 +35,28 @@ func (s *Server) Signal(ctx context.Context, req *tidemarkv1.SignalRequest) (*ti
 		if err != nil {
 			return nil, err
 		}
-		return &tidemarkv1.SignalResponse{Gateways: s.board.Signal(req)}, nil
+		if !textstream.MayShow(req) {
+			return &tidemarkv1.SignalResponse{Gateways: s.board.Signal(req)}, nil
+		}
+		return s.streamText(ctx, req)
 	}, (*leaderConnection).Signal)
+}
+
+// streamText passes on an admitted signal with streamed text. Every route to a gateway leads through the leader, and
+// only the leader knows the caller, so the gateways' restriction is enforced here.
+func (s *Server) streamText(ctx context.Context, req *tidemarkv1.SignalRequest) (*tidemarkv1.SignalResponse, error) {
+	user, err := s.service.StreamingUser(ctx, timelineIDs(req.GetTimelines()), textstream.BackendVerbs)
+	if err != nil {
+		return nil, err
+	}
+	if user == "" {
+		return &tidemarkv1.SignalResponse{Gateways: s.board.Signal(req)}, nil
+	}
+	gateways, err := s.board.SignalOfUser(user, req)
+	if err != nil {
+		return nil, err
+	}
+	return &tidemarkv1.SignalResponse{Gateways: gateways}, nil
 }
 
 // GetPresence implements tidemarkv1.SessionServiceServer.

@@ -594,6 +594,7 @@ export interface AppendResponse {
   position: string;
   inboxes: number;
   recipients_version: string;
+  participants_version?: string;
 }
 
 export interface AppendBatchRequest {
@@ -953,6 +954,7 @@ export interface ReviseResponse {
   duplicate: boolean;
   inboxes: number;
   position: string;
+  participants_version?: string;
 }
 
 export interface SetParticipantsRequest {

@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/access"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/query"
 )
 
@@ -47,6 +48,28 @@ func (s *Service) AdmitSignal(ctx context.Context, signal *Signal) error {
 		return err
 	}
 	return s.guard.certainly(ctx, &Consistency{}, func() error { return s.guard.needWriter(p, signal.Timelines) })
+}
+
+// StreamingUser returns the caller that streams text into some timelines, or "" if it is a bot in all of them or
+// has one of the verbs of a backend. A bot needs no more than append and revise. Users may have those two as well, but
+// they sign in by JSON Web Tokens.
+func (s *Service) StreamingUser(
+	ctx context.Context, timelines []tidemark.TimelineID, backend tidemark.Verbs,
+) (tidemark.Principal, error) {
+	p, err := s.guard.permissions(ctx)
+	if err != nil || p == access.Unrestricted {
+		return "", err
+	}
+	caller := authn.CallerOf(ctx)
+	mayBeBot := caller != nil && caller.Method != authn.Token
+	for _, id := range timelines {
+		verbs := p.On(id)
+		isBot := mayBeBot && verbs.Has(tidemark.VerbAppend|tidemark.VerbRevise)
+		if !isBot && verbs&backend == 0 {
+			return p.Principal(), nil
+		}
+	}
+	return "", nil
 }
 
 // LastRemoval returns the last SeqID of the removal trail on this node, or 0 if there is none.

@@ -49,6 +49,9 @@ type line struct {
 	// or after a change.
 	keepsPrivacy               bool
 	firstBlocks, changedBlocks map[string]struct{}
+	// These two are those of the first request.
+	restrictsStreaming bool
+	uncheckedUsers     []string
 	// since is when the line began, by the board's clock.
 	since int64
 	// pace is how long the gateway takes to answer a question.
@@ -82,7 +85,8 @@ func (b *Board) Serve(ctx context.Context, stream Stream, has func(tidemark.Verb
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	l := &line{
-		watches: map[string]struct{}{}, stale: map[string]struct{}{}, next: &pb.AttachResponse{RoutesSignals: true},
+		watches: map[string]struct{}{}, stale: map[string]struct{}{},
+		next: &pb.AttachResponse{RoutesSignals: true, RestrictsStreaming: true},
 		wake: make(chan struct{}, 1), end: end, merged: map[string][]string{}, since: b.clock(),
 		firstBlocks: map[string]struct{}{}, changedBlocks: map[string]struct{}{},
 	}
@@ -143,6 +147,8 @@ func (b *Board) introduce(l *line, first *pb.AttachRequest) error {
 	}
 	l.gateway, l.instance, l.maxDevices = first.GetGateway(), first.GetInstance(), int(first.GetMaxDevices())
 	l.keepsPrivacy = first.GetKeepsPrivacy()
+	l.restrictsStreaming = first.GetRestrictStreaming()
+	l.uncheckedUsers = first.GetUncheckedUsers()
 	if first.GetListsFollows() {
 		l.follows = map[string]struct{}{}
 	}

@@ -129,7 +129,7 @@ func byLogIndex(x, y *kept[receipt]) int {
 func (b *Board) replaySignals(l *line, changes []*pb.WatchChange) {
 	follows := beginningsOf(changes)
 	for _, k := range b.signals.since(max(follows.earliest(), l.since), b.clock()) {
-		if follows.cover(k.item.GetTimelines()[0], k.at) && k.goesTo(l) {
+		if follows.cover(k.item.GetTimelines()[0], k.at) && l.takesRouted(k.item) && k.goesTo(l) {
 			l.next.Signals = append(l.next.Signals, k.item)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/api/textstream"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -29,6 +30,42 @@ func (l *line) needsSignalsOf(timeline string) bool {
 	return follows || l.follows == nil
 }
 
+// takesFrom reports whether the gateway takes a signal from a user who is no backend. Until its first request, nobody
+// knows whether it restricts streaming.
+func (l *line) takesFrom(user string, signal *pb.SignalRequest) bool {
+	open := l.gateway != "" && !l.restrictsStreaming
+	return open || !textstream.MayShow(signal) || slices.Contains(l.uncheckedUsers, user)
+}
+
+// takesRouted is takesFrom for a signal that a gateway has judged. A session sends those only in its own name.
+func (l *line) takesRouted(signal *pb.SignalRequest) bool {
+	return l.takesFrom(tidemark.UserOf(signal.GetSender()), signal)
+}
+
+// SignalOfUser is Signal for a caller that is no backend. It leaves out the gateways that take no streamed text from
+// that user. If those are all, its error wraps tidemark.ErrPermissionDenied.
+func (b *Board) SignalOfUser(user tidemark.Principal, signal *pb.SignalRequest) (gateways uint32, err error) {
+	size := proto.Size(signal)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	var taken, refused bool
+	for l := range b.lines {
+		if !l.takesFrom(string(user), signal) {
+			refused = refused || l.restrictsStreaming
+			continue
+		}
+		taken = true
+		if l.reserve(size) {
+			l.next.Signals = append(l.next.Signals, signal)
+			gateways++
+		}
+	}
+	if refused && !taken {
+		return 0, textstream.ErrRestricted
+	}
+	return gateways, nil
+}
+
 // route passes the signals of a gateway to those that have a follower. An invalid one is a device's, so it ends no
 // stream.
 func (b *Board) route(from *line, signals []*pb.PassedSignal, has func(tidemark.Verbs, tidemark.TimelineID) bool) {
@@ -44,6 +81,7 @@ func (b *Board) route(from *line, signals []*pb.PassedSignal, has func(tidemark.
 		k.lines = append(k.lines, from.number)
 		for l := range b.lines {
 			switch {
+			case !l.takesRouted(signal):
 			case l == from && passed.GetSession() != 0 && l.reserve(size):
 				l.next.Returned = append(l.next.Returned, passed)
 			case l.needsSignalsOf(signal.GetTimelines()[0]) && k.goesTo(l):

@@ -76,7 +76,10 @@ type DeviceFrame struct {
 	// fails with NOT_ATTEMPTED.
 	After uint64 `protobuf:"varint,38,opt,name=after,proto3" json:"after,omitempty"`
 	// With append: the answer may have an echo. It may then wait 100 ms for that, while later answers pass it.
-	AcceptEcho    bool `protobuf:"varint,39,opt,name=accept_echo,json=acceptEcho,proto3" json:"accept_echo,omitempty"`
+	AcceptEcho bool `protobuf:"varint,39,opt,name=accept_echo,json=acceptEcho,proto3" json:"accept_echo,omitempty"`
+	// With list_participants: the answer may have participants_hash in place of the participants. Send this only after an
+	// answer of this connection has had a participants_version.
+	AcceptHash    bool `protobuf:"varint,50,opt,name=accept_hash,json=acceptHash,proto3" json:"accept_hash,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -388,6 +391,13 @@ func (x *DeviceFrame) GetAfter() uint64 {
 func (x *DeviceFrame) GetAcceptEcho() bool {
 	if x != nil {
 		return x.AcceptEcho
+	}
+	return false
+}
+
+func (x *DeviceFrame) GetAcceptHash() bool {
+	if x != nil {
+		return x.AcceptHash
 	}
 	return false
 }
@@ -1415,9 +1425,13 @@ type GatewayFrame struct {
 	// In version 2, frames that leave together come in one that has nothing else. Take them in order.
 	Frames []*GatewayFrame `protobuf:"bytes,35,rep,name=frames,proto3" json:"frames,omitempty"`
 	// Only with append, if the request had accept_echo.
-	Echo          *Echo `protobuf:"bytes,39,opt,name=echo,proto3" json:"echo,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Echo *Echo `protobuf:"bytes,39,opt,name=echo,proto3" json:"echo,omitempty"`
+	// Only with list_participants, if the request had accept_hash and the page was the last one: the first 18 bytes of a
+	// SHA-256, in base64. It covers a line "USER FIRST_SEQ_ID JOINED_AT" for each participant, with the time in
+	// milliseconds. Without participants, it covers recipients_version in decimal.
+	ParticipantsHash string `protobuf:"bytes,50,opt,name=participants_hash,json=participantsHash,proto3" json:"participants_hash,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *GatewayFrame) Reset() {
@@ -1827,6 +1841,13 @@ func (x *GatewayFrame) GetEcho() *Echo {
 		return x.Echo
 	}
 	return nil
+}
+
+func (x *GatewayFrame) GetParticipantsHash() string {
+	if x != nil {
+		return x.ParticipantsHash
+	}
+	return ""
 }
 
 type isGatewayFrame_Content interface {
@@ -2512,7 +2533,7 @@ var File_rpc_tidemarkv1_gateway_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1brpc/tidemarkv1/search.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xa7\r\n" +
+	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1brpc/tidemarkv1/search.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xc8\r\n" +
 	"\vDeviceFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12*\n" +
 	"\x05hello\x18\x02 \x01(\v2\x12.tidemark.v1.HelloH\x00R\x05hello\x12'\n" +
@@ -2549,7 +2570,9 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\ahistory\x18% \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12\x14\n" +
 	"\x05after\x18& \x01(\x04R\x05after\x12\x1f\n" +
 	"\vaccept_echo\x18' \x01(\bR\n" +
-	"acceptEchoB\t\n" +
+	"acceptEcho\x12\x1f\n" +
+	"\vaccept_hash\x182 \x01(\bR\n" +
+	"acceptHashB\t\n" +
 	"\arequest\"I\n" +
 	"\x04Open\x12+\n" +
 	"\x06follow\x18\x01 \x01(\v2\x13.tidemark.v1.FollowR\x06follow\x12\x14\n" +
@@ -2611,7 +2634,7 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\tsummaries\x18\x03 \x03(\v2\x1b.tidemark.v1.MessageSummaryR\tsummaries\x12\x1e\n" +
 	"\n" +
 	"incomplete\x18\x04 \x01(\bR\n" +
-	"incomplete\"\xc5\x12\n" +
+	"incomplete\"\xf2\x12\n" +
 	"\fGatewayFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\awelcome\x18\x02 \x01(\v2\x14.tidemark.v1.WelcomeH\x00R\awelcome\x12'\n" +
@@ -2657,7 +2680,8 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\areacted\x18- \x01(\v2\x14.tidemark.v1.ReactedH\x00R\areacted\x12C\n" +
 	"\x0ereceipt_counts\x18. \x01(\v2\x1a.tidemark.v1.ReceiptCountsH\x00R\rreceiptCounts\x121\n" +
 	"\x06frames\x18# \x03(\v2\x19.tidemark.v1.GatewayFrameR\x06frames\x12%\n" +
-	"\x04echo\x18' \x01(\v2\x11.tidemark.v1.EchoR\x04echoB\t\n" +
+	"\x04echo\x18' \x01(\v2\x11.tidemark.v1.EchoR\x04echo\x12+\n" +
+	"\x11participants_hash\x182 \x01(\tR\x10participantsHashB\t\n" +
 	"\acontent\"<\n" +
 	"\bReceipts\x120\n" +
 	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xe0\x02\n" +

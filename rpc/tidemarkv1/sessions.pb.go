@@ -734,9 +734,13 @@ type AttachRequest struct {
 	Follows      []*WatchChange  `protobuf:"bytes,8,rep,name=follows,proto3" json:"follows,omitempty"`
 	Signals      []*PassedSignal `protobuf:"bytes,9,rep,name=signals,proto3" json:"signals,omitempty"`
 	// Only in the first: the gateway acts on AttachResponse.blocks and private_receipts.
-	KeepsPrivacy  bool `protobuf:"varint,10,opt,name=keeps_privacy,json=keepsPrivacy,proto3" json:"keeps_privacy,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	KeepsPrivacy bool `protobuf:"varint,10,opt,name=keeps_privacy,json=keepsPrivacy,proto3" json:"keeps_privacy,omitempty"`
+	// Only in the first, and only if the first response has restricts_streaming: the gateway gets streamed text only from
+	// backends and from unchecked_users.
+	RestrictStreaming bool     `protobuf:"varint,11,opt,name=restrict_streaming,json=restrictStreaming,proto3" json:"restrict_streaming,omitempty"`
+	UncheckedUsers    []string `protobuf:"bytes,12,rep,name=unchecked_users,json=uncheckedUsers,proto3" json:"unchecked_users,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *AttachRequest) Reset() {
@@ -837,6 +841,20 @@ func (x *AttachRequest) GetKeepsPrivacy() bool {
 		return x.KeepsPrivacy
 	}
 	return false
+}
+
+func (x *AttachRequest) GetRestrictStreaming() bool {
+	if x != nil {
+		return x.RestrictStreaming
+	}
+	return false
+}
+
+func (x *AttachRequest) GetUncheckedUsers() []string {
+	if x != nil {
+		return x.UncheckedUsers
+	}
+	return nil
 }
 
 // PassedSignal is a signal whose sender a gateway has judged. It goes to the other gateways that follow its conversation.
@@ -1075,8 +1093,10 @@ type AttachResponse struct {
 	Blocks []*UserBlocks `protobuf:"bytes,12,rep,name=blocks,proto3" json:"blocks,omitempty"`
 	// Only with keeps_privacy. They take the place of receipts that show a private deletion.
 	PrivateReceipts []*PrivateReceipt `protobuf:"bytes,13,rep,name=private_receipts,json=privateReceipts,proto3" json:"private_receipts,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Only in the first: the leader knows AttachRequest.restrict_streaming.
+	RestrictsStreaming bool `protobuf:"varint,14,opt,name=restricts_streaming,json=restrictsStreaming,proto3" json:"restricts_streaming,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *AttachResponse) Reset() {
@@ -1198,6 +1218,13 @@ func (x *AttachResponse) GetPrivateReceipts() []*PrivateReceipt {
 		return x.PrivateReceipts
 	}
 	return nil
+}
+
+func (x *AttachResponse) GetRestrictsStreaming() bool {
+	if x != nil {
+		return x.RestrictsStreaming
+	}
+	return false
 }
 
 // UserBlocks says whose signals a user does not get, and who sees the user as offline. No device may get it.
@@ -1725,7 +1752,7 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\tR\x06device\",\n" +
 	"\x14CloseSessionResponse\x12\x14\n" +
-	"\x05found\x18\x01 \x01(\bR\x05found\"\xbc\x03\n" +
+	"\x05found\x18\x01 \x01(\bR\x05found\"\x94\x04\n" +
 	"\rAttachRequest\x12\x18\n" +
 	"\agateway\x18\x01 \x01(\tR\agateway\x12\x1f\n" +
 	"\vmax_devices\x18\x02 \x01(\rR\n" +
@@ -1738,7 +1765,9 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\afollows\x18\b \x03(\v2\x18.tidemark.v1.WatchChangeR\afollows\x123\n" +
 	"\asignals\x18\t \x03(\v2\x19.tidemark.v1.PassedSignalR\asignals\x12#\n" +
 	"\rkeeps_privacy\x18\n" +
-	" \x01(\bR\fkeepsPrivacy\"\\\n" +
+	" \x01(\bR\fkeepsPrivacy\x12-\n" +
+	"\x12restrict_streaming\x18\v \x01(\bR\x11restrictStreaming\x12'\n" +
+	"\x0funchecked_users\x18\f \x03(\tR\x0euncheckedUsers\"\\\n" +
 	"\fPassedSignal\x122\n" +
 	"\x06signal\x18\x01 \x01(\v2\x1a.tidemark.v1.SignalRequestR\x06signal\x12\x18\n" +
 	"\asession\x18\x02 \x01(\x04R\asession\"\x9e\x01\n" +
@@ -1753,7 +1782,7 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x14\n" +
 	"\x05ended\x18\x02 \x01(\bR\x05ended\x12&\n" +
 	"\fsince_micros\x18\x03 \x01(\x12H\x00R\vsinceMicros\x88\x01\x01B\x0f\n" +
-	"\r_since_micros\"\x95\x05\n" +
+	"\r_since_micros\"\xc6\x05\n" +
 	"\x0eAttachResponse\x12!\n" +
 	"\fclock_micros\x18\x01 \x01(\x04R\vclockMicros\x124\n" +
 	"\asignals\x18\x02 \x03(\v2\x1a.tidemark.v1.SignalRequestR\asignals\x120\n" +
@@ -1769,7 +1798,8 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	" \x01(\bR\rroutesSignals\x125\n" +
 	"\breturned\x18\v \x03(\v2\x19.tidemark.v1.PassedSignalR\breturned\x12/\n" +
 	"\x06blocks\x18\f \x03(\v2\x17.tidemark.v1.UserBlocksR\x06blocks\x12F\n" +
-	"\x10private_receipts\x18\r \x03(\v2\x1b.tidemark.v1.PrivateReceiptR\x0fprivateReceipts\"T\n" +
+	"\x10private_receipts\x18\r \x03(\v2\x1b.tidemark.v1.PrivateReceiptR\x0fprivateReceipts\x12/\n" +
+	"\x13restricts_streaming\x18\x0e \x01(\bR\x12restrictsStreaming\"T\n" +
 	"\n" +
 	"UserBlocks\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +

@@ -947,8 +947,10 @@ type AppendResponse struct {
 	// 0 for a duplicate.
 	Inboxes           uint32 `protobuf:"varint,6,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
 	RecipientsVersion uint64 `protobuf:"varint,7,opt,name=recipients_version,json=recipientsVersion,proto3" json:"recipients_version,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// The version of the conversation, if the timeline has participants. Only the answer to a single append has it.
+	ParticipantsVersion *uint64 `protobuf:"varint,8,opt,name=participants_version,json=participantsVersion,proto3,oneof" json:"participants_version,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *AppendResponse) Reset() {
@@ -1026,6 +1028,13 @@ func (x *AppendResponse) GetInboxes() uint32 {
 func (x *AppendResponse) GetRecipientsVersion() uint64 {
 	if x != nil {
 		return x.RecipientsVersion
+	}
+	return 0
+}
+
+func (x *AppendResponse) GetParticipantsVersion() uint64 {
+	if x != nil && x.ParticipantsVersion != nil {
+		return *x.ParticipantsVersion
 	}
 	return 0
 }
@@ -9116,10 +9125,12 @@ type ReviseResponse struct {
 	// The same revision was made before; the fields above are those of the first time.
 	Duplicate bool `protobuf:"varint,5,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
 	// How many inboxes got a reference to the entry; 0 for a duplicate.
-	Inboxes       uint32 `protobuf:"varint,6,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
-	Position      []byte `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Inboxes  uint32 `protobuf:"varint,6,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
+	Position []byte `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
+	// The version of the conversation, if the timeline has participants.
+	ParticipantsVersion *uint64 `protobuf:"varint,8,opt,name=participants_version,json=participantsVersion,proto3,oneof" json:"participants_version,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *ReviseResponse) Reset() {
@@ -9199,6 +9210,13 @@ func (x *ReviseResponse) GetPosition() []byte {
 		return x.Position
 	}
 	return nil
+}
+
+func (x *ReviseResponse) GetParticipantsVersion() uint64 {
+	if x != nil && x.ParticipantsVersion != nil {
+		return *x.ParticipantsVersion
+	}
+	return 0
 }
 
 type TrimRequest struct {
@@ -13236,7 +13254,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\n" +
 	"recipients\x18\x01 \x01(\bR\n" +
 	"recipients\x12\x18\n" +
-	"\ainboxes\x18\x02 \x03(\tR\ainboxes\"\xff\x01\n" +
+	"\ainboxes\x18\x02 \x03(\tR\ainboxes\"\xd0\x02\n" +
 	"\x0eAppendResponse\x12\x15\n" +
 	"\x06seq_id\x18\x01 \x01(\x04R\x05seqId\x12;\n" +
 	"\vserver_time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
@@ -13245,7 +13263,9 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\tduplicate\x18\x04 \x01(\bR\tduplicate\x12\x1a\n" +
 	"\bposition\x18\x05 \x01(\fR\bposition\x12\x18\n" +
 	"\ainboxes\x18\x06 \x01(\rR\ainboxes\x12-\n" +
-	"\x12recipients_version\x18\a \x01(\x04R\x11recipientsVersion\"\xe4\x06\n" +
+	"\x12recipients_version\x18\a \x01(\x04R\x11recipientsVersion\x126\n" +
+	"\x14participants_version\x18\b \x01(\x04H\x00R\x13participantsVersion\x88\x01\x01B\x17\n" +
+	"\x15_participants_version\"\xe4\x06\n" +
 	"\vReadRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\vfrom_seq_id\x18\x02 \x01(\x04H\x00R\tfromSeqId\x12$\n" +
@@ -13942,7 +13962,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"attributes\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xec\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xbd\x02\n" +
 	"\x0eReviseResponse\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x04R\brevision\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12;\n" +
@@ -13951,7 +13971,9 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x06digest\x18\x04 \x01(\fR\x06digest\x12\x1c\n" +
 	"\tduplicate\x18\x05 \x01(\bR\tduplicate\x12\x18\n" +
 	"\ainboxes\x18\x06 \x01(\rR\ainboxes\x12\x1a\n" +
-	"\bposition\x18\a \x01(\fR\bposition\"\x87\x01\n" +
+	"\bposition\x18\a \x01(\fR\bposition\x126\n" +
+	"\x14participants_version\x18\b \x01(\x04H\x00R\x13participantsVersion\x88\x01\x01B\x17\n" +
+	"\x15_participants_version\"\x87\x01\n" +
 	"\vTrimRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
@@ -14836,6 +14858,7 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		return
 	}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[1].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[3].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[4].OneofWrappers = []any{
 		(*ReadRequest_FromSeqId)(nil),
 		(*ReadRequest_BeforeSeqId)(nil),
@@ -14907,6 +14930,7 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*ReviseRequest_Content)(nil),
 		(*ReviseRequest_Redact)(nil),
 	}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[96].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[97].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[107].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[113].OneofWrappers = []any{}

@@ -76,6 +76,7 @@ serve:
   - raft-advertise
   - raft-listen
   - receipt-counts-above
+  - restrict-streaming
   - retention-interval
   - retention-share
   - s3-addressing
@@ -174,6 +175,7 @@ gateway:
   - origins
   - output
   - receipt-counts-above
+  - restrict-streaming
   - search
   - search-ca
   - session-rate

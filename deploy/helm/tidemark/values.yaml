@@ -187,7 +187,7 @@ gateway:
   certSecretName: ""
   # Serves devices without TLS, for an ingress or a load balancer that encrypts.
   plaintext: false
-  # More flags of `tidemark gateway`, such as {origins: [https://chat.example.com]}.
+  # More flags of `tidemark gateway`, such as {origins: [https://chat.example.com], restrict-streaming: true}.
   flags: {}
   service:
     type: ClusterIP

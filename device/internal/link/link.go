@@ -72,6 +72,8 @@ type Link struct {
 	// KnowsTags is that of the welcome. If the cluster does not know them yet, it is asked again at TagsAt.
 	KnowsTags bool
 	TagsAt    time.Time
+	// Hashes says that a write was answered with the version of the participants, so their hash may be asked for.
+	Hashes bool
 	// KnowsTerms is that of the welcome. ToldOfTerms says that Account.Terms is of this connection.
 	KnowsTerms, ToldOfTerms bool
 	// BlocksVersion is that of the last sync until the blocks were listed, or nil.

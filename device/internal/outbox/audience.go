@@ -1,21 +1,23 @@
 package outbox
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
-	"fmt"
 	"slices"
-	"strings"
 
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/link"
 	"tidemark/device/internal/record"
+	"tidemark/internal/api/audiencehash"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 // A restore can bring back a participant who was removed. The device therefore lists the participants after it has
 // written, and again before it sends anything that is older than a restore. The hash of a list has the time of each
 // join. If the two are equal, everybody who takes part now did so from before the backup until after the last write.
+// A write's answer has the version of the participants, so the list is due only after a change. The gateway then sends
+// only its hash.
 
 // ParticipantsChanged is the Reason of an operation that might reach other people than it was written for.
 const ParticipantsChanged = "PARTICIPANTS_CHANGED"
@@ -28,18 +30,26 @@ func awaitsAudience(op *record.Operation) bool { return op.Restored && record.Wr
 
 func hasAudience(t *ledger.Timeline) bool { return t.Role != "" || t.Left || t.Audience.Exists }
 
-// wrote takes the answer to an append or an edit. answer is nil for an edit.
-func (o *Outbox) wrote(t *ledger.Timeline, answer *pb.AppendResponse) {
+// wrote takes the answer to an append or an edit.
+func (o *Outbox) wrote(t *ledger.Timeline, f *pb.GatewayFrame) {
 	if o.link.V2 && o.listing == t { // an echo may overtake the answer with an older list
 		o.listing = nil
 	}
-	a, version := t.Audience, answer.GetRecipientsVersion()
-	if answer.GetInboxes() > 0 && version > 0 {
+	a, version := t.Audience, f.GetAppend().GetRecipientsVersion()
+	participants := max(f.GetAppend().GetParticipantsVersion(), f.GetRevise().GetParticipantsVersion())
+	switch {
+	case participants > 0:
+		o.link.Hashes = true
+		if participants != a.Participants {
+			a = record.Audience{Exists: true, Participants: participants}
+		}
+		a.Outdated = a.Hash == ""
+	case f.GetAppend().GetInboxes() > 0 && version > 0:
 		if version != a.Version {
 			a = record.Audience{Exists: true, Version: version}
 		}
 		a.Outdated = a.Hash == ""
-	} else {
+	default:
 		a.Outdated = true
 	}
 	if a != t.Audience {
@@ -61,6 +71,7 @@ func (o *Outbox) AskAudience(t *ledger.Timeline) {
 		By: &pb.ListParticipantsRequest_Timeline{Timeline: t.ID}, PageSize: maxAudience,
 	}
 	a, frame := t.Asked(), &pb.DeviceFrame{Request: &pb.DeviceFrame_ListParticipants{ListParticipants: request}}
+	frame.AcceptHash = o.link.Hashes
 	o.listing = t
 	o.link.Ask(link.ListingAudience, frame, func(f *pb.GatewayFrame) {
 		page := f.GetListParticipants()
@@ -69,15 +80,15 @@ func (o *Outbox) AskAudience(t *ledger.Timeline) {
 			o.link.Greeted = false // the cluster that answers next may be a restored one
 			o.link.Pause(f.GetProblem())
 		case a.Current() && t.Doubt != record.Restored:
-			o.takeAudience(o.ledger.Change(t.ID), page)
+			o.takeAudience(o.ledger.Change(t.ID), page, cmp.Or(f.GetParticipantsHash(), audiencehash.Of(page)))
 		}
 	})
 }
 
 // takeAudience lets the operations go that have waited for the participants, or keeps them for the user to decide.
-// page is nil if the cluster has refused it.
-func (o *Outbox) takeAudience(t *ledger.Timeline, page *pb.ListParticipantsResponse) {
-	before, now := t.Audience.Hash, audienceHash(page)
+// page is nil if the cluster has refused it, and now is its hash.
+func (o *Outbox) takeAudience(t *ledger.Timeline, page *pb.ListParticipantsResponse, now string) {
+	before := t.Audience.Hash
 	waiting := slices.DeleteFunc(slices.Clone(o.ops), func(op *record.Operation) bool {
 		return op.Timeline != t.ID || !awaitsAudience(op)
 	})
@@ -94,25 +105,13 @@ func (o *Outbox) takeAudience(t *ledger.Timeline, page *pb.ListParticipantsRespo
 	}
 	t.Audience.Hash = now
 	t.Audience.TooMany = now == ""
+	if page != nil { // it may be older or newer than the last write
+		t.Audience.Participants = page.GetConversation().GetVersion()
+	}
 	t.Audience.Outdated = o.writing[t] > 0 || o.listing != t
 	if c := page.GetConversation(); c.GetCount() > 0 && !c.GetFanOut() { // the recipient set does not follow them
 		t.Audience.Version = 0
 	}
-}
-
-// audienceHash returns "" unless the page has all participants. Of a plain recipient set it has only the version.
-func audienceHash(page *pb.ListParticipantsResponse) string {
-	if page == nil || page.GetNextPageToken() != "" {
-		return ""
-	}
-	var text strings.Builder
-	for _, p := range page.GetParticipants() {
-		fmt.Fprintln(&text, p.GetUser(), p.GetFirstSeqId(), record.MillisOf(p.GetJoinedAt()))
-	}
-	if text.Len() == 0 {
-		fmt.Fprint(&text, page.GetRecipientsVersion())
-	}
-	return shortHash(text.String())
 }
 
 func shortHash(text string) string {

@@ -123,7 +123,7 @@ func (o *Outbox) send(t *ledger.Timeline, op, after *record.Operation) {
 			o.writing[t]--
 			o.ledger.Pending[t.ID] = t
 			if f.GetProblem() == nil {
-				o.wrote(t, f.GetAppend())
+				o.wrote(t, f)
 			}
 		}
 		o.answered(op, f)

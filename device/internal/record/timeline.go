@@ -178,6 +178,9 @@ type Audience struct {
 	// appends report the same one, the participants need not be listed again.
 	Exists  bool   `json:"exists,omitempty"`
 	Version uint64 `json:"version,omitempty"`
+	// Participants is the version of the conversation that Hash is of, or 0. It does the same for all writes, but older
+	// nodes and gateways do not report it.
+	Participants uint64 `json:"participants,omitempty"`
 }
 
 // Selection is what a device remembers of the views with one Tag and WithoutReplies. Apps do not need it.

@@ -43,7 +43,8 @@ type Window struct {
 	Counting bool
 	// Blocked has the SeqIds of the messages whose senders the user has blocked.
 	Blocked []uint64
-	// Streamed has the text so far of the messages that are being streamed, by SeqId. Show it in place of the payload.
+	// Streamed has the text so far of the messages that are being streamed, by SeqId. Show it in place of the payload,
+	// marked as not stored. A text ends 8 seconds after its last signal, and with the connection.
 	// Only a Device sets this field and the next, for a timeline on the screen.
 	Streamed map[uint64]string `json:",omitempty"`
 	// ReadBy has how many users have read each of the newest messages, by SeqId, while Receipts observes a large

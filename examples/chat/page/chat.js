@@ -64,27 +64,27 @@ ListCursorsRequest",signal:"SignalRequest",watch:"Watch",set_participants:"SetPa
 stParticipantsRequest",update_dialogs:"UpdateDialogsRequest",list_dialogs:"ListDialogsRequest",sync_dialogs:"SyncDialogs\
 Request",count_tags:"CountTagsRequest",open:"Open",list_threads:"ListThreadsRequest",update_blocks:"UpdateBlocksRequest",
 list_blocks:"ListBlocksRequest",search:"SearchRequest",accept_withheld:"bool",frames:"DeviceFrame[]",report:"Report",history:"\
-History",after:"uint64",accept_echo:"bool"},Hello:{token:"string",user:"string",device:"string",subscribe:"Follow[]",app_version:"\
-string",announce_large:"bool"},Ping:{},Subscribe:{timelines:"Follow[]"},AppendRequest:{timeline:"string",message_id:"str\
-ing",sender:"string",type:"string",payload:"base64",attributes:"string{}",client_time:"Timestamp",expected_last_seq_id:"\
-uint64",fan_out:"FanOut",advance_sender_cursor:"bool",timer_seconds:"uint32",expires_at:"Timestamp",advance_own_line:"bo\
-ol"},AckRequest:{reader:"string",items:"AckItem[]",rewind:"bool",partial_success:"bool"},SyncRequest:{reader:"string",have:"\
-SyncPosition[]",acks:"AckItem[]",max_bytes:"uint32",limit:"uint32",consistency:"Consistency",page_token:"string",partial_success:"\
-bool"},ReviseRequest:{timeline:"string",seq_id:"uint64",expected_revision:"uint64",message_id:"string",sender:"string",content:"\
-RevisedContent",redact:"bool"},ReadRequest:{timeline:"string",from_seq_id:"uint64",before_seq_id:"uint64",newest:"bool",
-from_time:"Timestamp",to_seq_id:"uint64",to_time:"Timestamp",limit:"uint32",messages_only:"bool",sender:"string",max_bytes:"\
-uint32",direction:"DIRECTION_UNSPECIFIED|DIRECTION_FORWARD|DIRECTION_BACKWARD",consistency:"Consistency",reader:"string",
-ack:"ReadAck",without_content:"bool",tags:"string[]",without_reactions:"bool",without_replies:"bool",with_summaries:"boo\
-l",with_previous_digests:"bool",without_expired:"bool"},VerifyRequest:{timeline:"string",points:"VerifyPoint[]",consistency:"\
-Consistency"},ListCursorsRequest:{timeline:"string",reader:"string",read_at_least:"uint64",count_only:"bool",page_size:"\
-uint32",page_token:"string",consistency:"Consistency",order:"CURSOR_ORDER_UNSPECIFIED|CURSOR_ORDER_ACTIVITY",timelines:"\
-string[]",with_previews:"bool",max_bytes:"uint32",counts_above:"uint32"},SignalRequest:{timelines:"string[]",sender:"str\
-ing",type:"string",payload:"base64"},Watch:{presence:"string[]",receipts:"string[]",merge_receipts:"bool"},SetParticipantsRequest:{
-timeline:"string",add:"Join[]",remove:"string[]",fan_out:"bool",private_read_marks:"bool",expected_version:"uint64",message:"\
-AppendRequest",always_fan_out:"bool",readers_react:"bool",moderators_mention_all:"bool",collapsed_threads:"bool",direct:"\
-bool",private_deletions:"bool",messenger:"bool",added_by:"string",quiet_reactions:"bool",reaction_limits:"ReactionLimits",
-channel_above:"uint32"},ListParticipantsRequest:{timeline:"string",user:"string",page_size:"uint32",page_token:"string",
-consistency:"Consistency",kept_deletions:"bool"},UpdateDialogsRequest:{user:"string",updates:"DialogUpdate[]",partial_success:"\
+History",after:"uint64",accept_echo:"bool",accept_hash:"bool"},Hello:{token:"string",user:"string",device:"string",subscribe:"\
+Follow[]",app_version:"string",announce_large:"bool"},Ping:{},Subscribe:{timelines:"Follow[]"},AppendRequest:{timeline:"\
+string",message_id:"string",sender:"string",type:"string",payload:"base64",attributes:"string{}",client_time:"Timestamp",
+expected_last_seq_id:"uint64",fan_out:"FanOut",advance_sender_cursor:"bool",timer_seconds:"uint32",expires_at:"Timestamp",
+advance_own_line:"bool"},AckRequest:{reader:"string",items:"AckItem[]",rewind:"bool",partial_success:"bool"},SyncRequest:{
+reader:"string",have:"SyncPosition[]",acks:"AckItem[]",max_bytes:"uint32",limit:"uint32",consistency:"Consistency",page_token:"\
+string",partial_success:"bool"},ReviseRequest:{timeline:"string",seq_id:"uint64",expected_revision:"uint64",message_id:"\
+string",sender:"string",content:"RevisedContent",redact:"bool"},ReadRequest:{timeline:"string",from_seq_id:"uint64",before_seq_id:"\
+uint64",newest:"bool",from_time:"Timestamp",to_seq_id:"uint64",to_time:"Timestamp",limit:"uint32",messages_only:"bool",sender:"\
+string",max_bytes:"uint32",direction:"DIRECTION_UNSPECIFIED|DIRECTION_FORWARD|DIRECTION_BACKWARD",consistency:"Consisten\
+cy",reader:"string",ack:"ReadAck",without_content:"bool",tags:"string[]",without_reactions:"bool",without_replies:"bool",
+with_summaries:"bool",with_previous_digests:"bool",without_expired:"bool"},VerifyRequest:{timeline:"string",points:"Veri\
+fyPoint[]",consistency:"Consistency"},ListCursorsRequest:{timeline:"string",reader:"string",read_at_least:"uint64",count_only:"\
+bool",page_size:"uint32",page_token:"string",consistency:"Consistency",order:"CURSOR_ORDER_UNSPECIFIED|CURSOR_ORDER_ACTI\
+VITY",timelines:"string[]",with_previews:"bool",max_bytes:"uint32",counts_above:"uint32"},SignalRequest:{timelines:"stri\
+ng[]",sender:"string",type:"string",payload:"base64"},Watch:{presence:"string[]",receipts:"string[]",merge_receipts:"boo\
+l"},SetParticipantsRequest:{timeline:"string",add:"Join[]",remove:"string[]",fan_out:"bool",private_read_marks:"bool",expected_version:"\
+uint64",message:"AppendRequest",always_fan_out:"bool",readers_react:"bool",moderators_mention_all:"bool",collapsed_threads:"\
+bool",direct:"bool",private_deletions:"bool",messenger:"bool",added_by:"string",quiet_reactions:"bool",reaction_limits:"\
+ReactionLimits",channel_above:"uint32"},ListParticipantsRequest:{timeline:"string",user:"string",page_size:"uint32",page_token:"\
+string",consistency:"Consistency",kept_deletions:"bool"},UpdateDialogsRequest:{user:"string",updates:"DialogUpdate[]",partial_success:"\
 bool"},ListDialogsRequest:{user:"string",prefix:"string",page_size:"uint32",page_token:"string",consistency:"Consistency",
 with_previews:"bool",max_bytes:"uint32",with_hidden:"bool"},SyncDialogsRequest:{user:"string",prefix:"string",sync_token:"\
 string",consistency:"Consistency",with_previews:"bool",max_bytes:"uint32"},CountTagsRequest:{timeline:"string",reader:"s\
@@ -275,49 +275,51 @@ t)||(i.restart(!1),this.#e.delete(t))}sent({id:e,open:t,subscribe:i,unsubscribe:
 r&&this.#r(r);for(let{timeline:n="",background:o}of i?.timelines??[])this.#r(n),o||this.#i.add(n);if(t){let n=t.follow.timeline;
 this.#i.delete(n),this.#t.set(e,n),this.of(n).restart(!0)}return!!(t??i??r)}received({id:e,opened:t,ended:i}){let r=this.#t.
 get(e)??i?.metadata?.timeline;return r?(this.#t.delete(e),t?t.next_page_token&&this.find(r)?.open&&(this.of(r).nextPage=
-t.next_page_token):this.#r(r),!0):!1}#r(e){this.#i.delete(e),this.find(e)?.open&&this.of(e).restart(!1)}};var kc=64,xc=262144,Ea=(s,e,t)=>`${s}
+t.next_page_token):this.#r(r),!0):!1}#r(e){this.#i.delete(e),this.find(e)?.open&&this.of(e).restart(!1)}};var kc=64,xc=262144,Tc=8e3,Ea=(s,e,t)=>`${s}
 ${e}
-${A(t)}`,ir=class{constructor(e){this.changed=e}changed;#e=new Map;take(e){switch(e.kind){case"history_changed":return this.#e.
-clear();case"diverged":case"deleted":case"left":return this.#t(`${e.timeline}
-`);case"revised":return this.#t(`${e.timeline}
+${A(t)}`,ir=class{constructor(e){this.changed=e}changed;#e=new Map;take(e){switch(e.kind){case"history_changed":return this.
+forget("");case"diverged":case"deleted":case"left":return this.forget(`${e.timeline}
+`);case"revised":return this.forget(`${e.timeline}
 ${u(e.new)}
 `);case"news":e.frame.signal?.type==="tidemark.stream"&&this.#i(e.frame.signal)}}over({timeline:e,messages:t,blocked:i}){
-let r;for(let n of t){let o=this.#e.get(Ea(e.id,u(n),n.sender));!o||n.revision||i?.includes(u(n))||(r??={},r[u(n)]=Re({payload:we(
-o)}).replace(/\uFFFD$/,""))}return r}#t(e){for(let t of this.#e.keys())t.startsWith(e)&&this.#e.delete(t)}#i(e){let t=Cs(
-e),i=/^(\d+) (\d+) /.exec(String.fromCharCode(...t.subarray(0,32))),r=e.timelines?.[0];if(!i||!r)return;let n=Ea(r,Number(
-i[1]),e.sender),o=this.#e.get(n)??new Uint8Array,a=t.subarray(i[0].length),d=Number(i[2]),l=d+a.length;if(d>o.length||l<=
-o.length||l>xc)return;let c=new Uint8Array(l);c.set(a,d),c.set(o),this.#e.delete(n),this.#e.set(n,c),this.#e.size>kc&&this.#e.
-delete(this.#e.keys().next().value),this.changed(r)}};var Tc=1024,qa=32,sr=s=>/^(presence|typing|receipts|shown)$/.test(s.of),_c=JSON.stringify({presence:[],receipts:[]}),di=class{constructor(e,t){
-this.user=e;this.source=t}user;source;shown=new ai("the screen",qa,"conversations");#e=new ai("presence",Tc,"users");#t=new ai(
+let r;for(let n of t){let o=this.#e.get(Ea(e.id,u(n),n.sender));!o?.timer||n.revision||i?.includes(u(n))||(r??={},r[u(n)]=
+Re({payload:we(o.text)}).replace(/\uFFFD$/,""))}return r}forget(e){for(let t of this.#e.keys())t.startsWith(e)&&this.#t(
+t)}#t(e){clearTimeout(this.#e.get(e)?.timer),this.#e.delete(e),this.changed(e.split(`
+`)[0])}#i(e){let t=Cs(e),i=/^(\d+) (\d+) /.exec(String.fromCharCode(...t.subarray(0,32))),r=e.timelines?.[0];if(!i||!r)return;
+let n=Ea(r,Number(i[1]),e.sender),o=this.#e.get(n),a=t.subarray(i[0].length),d=Number(i[2]),l=d+a.length,c=o&&(o.timer||
+d>0)?o.text:new Uint8Array;if(d>c.length||l===0||l>xc)return;let m={text:new Uint8Array(Math.max(l,c.length))};m.text.set(
+a,d),m.text.set(c),m.timer=setTimeout(()=>{m.timer=void 0,this.changed(r)},Tc),clearTimeout(o?.timer),this.#e.delete(n),
+this.#e.set(n,m),this.changed(r),this.#e.size>kc&&this.#t(this.#e.keys().next().value)}};var _c=1024,qa=32,sr=s=>/^(presence|typing|receipts|shown)$/.test(s.of),Mc=JSON.stringify({presence:[],receipts:[]}),di=class{constructor(e,t){
+this.user=e;this.source=t}user;source;shown=new ai("the screen",qa,"conversations");#e=new ai("presence",_c,"users");#t=new ai(
 "receipts",qa,"timelines");#i=new Set;#s=new Set;#r=new Map;#n=new Ws(e=>this.#p(t=>t.of==="typing"&&t.timeline===e));#o=new tr(
 e=>this.#p(t=>t.of==="receipts"&&t.timeline===e));#a=new ir(e=>this.source.overlayChanged?.(e));#d;#l=!1;observe(e,t){let i={
 query:e,observer:t},r=e.of==="presence"?[]:[e.timeline];return this.#c(i,e.of==="presence"?e.users:[],e.of==="receipts"?
 r:[],r),this.#s.add(i),this.#u(i),()=>{this.#s.delete(i)&&this.#c(i,[],[],[])}}watch(e,[t,i]){let r=new Set(this.#e.of(e));
 return this.#c(e,t,i,[]),i.length>0?this.#i.add(e):this.#i.delete(e),this.#g(t.filter(n=>!r.has(n))).map(([n,o])=>({user:n,
-devices:o}))}connected(e){this.#d={wish:_c,watched:[]},this.#o.reset(e),this.#f()}disconnected(){this.#d=void 0,this.#o.
-reset(!1),this.#n.clear(),this.#r.clear(),this.#p(e=>e.of==="presence")}watching({presence:e,receipts:t=[]}){let i=new Set(
-e??this.#r.keys());for(let r of this.#r.keys())i.has(r)||this.#r.delete(r);this.#d&&(this.#d.watched=t);for(let r of t)this.#o.
-find(r)?.counts&&this.#m({timeline:r});this.#f()}sent(e){this.#d&&this.#o.sent(e)&&this.#f()}received(e){let t=e.opened&&
-!e.opened.receipt_counts?this.#o.opening(e.id):void 0;t?.counts&&this.#m({timeline:t.timeline}),this.#o.received(e)&&this.#f();
-let i=e.opened?.receipt_counts?.timeline;if(i&&this.#d?.watched.includes(i)&&(this.#o.of(i).nextPage=""),!e.presence)return;
-let{user:r="",devices:n=0}=e.presence;this.#r.set(r,n),this.#p(o=>o.of==="presence"&&o.users.includes(r))}take(e){if(this.#a.
-take(e),e.kind==="arrived"&&!e.new.silent&&this.#n.stop(e.timeline,A(e.new.sender)),(e.kind==="history_changed"||e.kind===
-"diverged"||e.kind==="deleted")&&(this.#o.clear("timeline"in e?e.timeline:void 0),this.#f()),e.kind!=="news"||!this.#d)return;
-let{receipt:t,signal:i,receipt_counts:r}=e.frame;r&&!this.#d.watched.includes(r.timeline)&&this.#m(r),t&&this.#h(t);let n=A(
-i?.sender);if(!(!i||!n||n===this.user))for(let o of i.timelines??[])i.type===ao&&this.#n.start(o,n),i.type===lo&&this.#n.
-stop(o,n)}overlaid(e){let t=this.#a.over(e),i=this.#o.find(e.timeline.id)?.readBy(e.messages);return{...e,...t&&{streamed:t},
-...i&&{readBy:i}}}end(){this.#s.clear(),this.disconnected()}#h(e){let t=this.#o.find(e.timeline);t?.counts&&A(e.reader)!==
-this.user&&this.#m({timeline:e.timeline}),t?.take(e)}#m(e){this.#o.find(e.timeline)?.count(e),this.source.overlayChanged?.(
-e.timeline),this.#f()}#c(e,t,i,r){let n=[[this.#e,t],[this.#t,i],[this.shown,r]],o=this.shown.all.size;for(let[a,d]of n)
-a.check(e,d);for(let[a,d]of n)a.set(e,d);this.shown.all.size!==o&&this.source.shownChanged(),this.#f()}#f(){this.#l||queueMicrotask(
-()=>this.#y()),this.#l=!0}#y(){this.#l=!1;let e=[...this.#s].flatMap(o=>this.#t.of(o));this.#o.keep(e);let t=this.#d;if(!t)
-return;let i=[...this.#i].flatMap(o=>this.#t.of(o)),r=[...this.#t.all].filter(o=>i.includes(o)||this.#o.needsWatch(o)),n={
-presence:[...this.#e.all].sort(),receipts:r.sort()};t.wish!==JSON.stringify(n)&&this.source.watch(n),t.wish=JSON.stringify(
-n),t.watched=t.watched.filter(o=>r.includes(o));for(let o of e){let a=this.#o.of(o);(a.open||t.watched.includes(o))&&a.list(
-this.source.call)}}#g(e){return e.filter(t=>this.#r.has(t)).map(t=>[t,this.#r.get(t)])}#p(e){for(let t of this.#s)!t.due&&
-e(t.query)&&this.#u(t)}#u(e){e.due=!0,queueMicrotask(()=>{if(e.due=!1,!this.#s.has(e))return;let t=this.#b(e.query),i=e.
-told;e.told=JSON.stringify([t]),e.told!==i&&e.observer(t)})}#b(e){return e.of==="presence"?Object.fromEntries(this.#g(e.
-users)):e.of==="typing"?this.#n.of(e.timeline):e.of==="receipts"?this.#o.of(e.timeline).byUser():void 0}};var li=class{beneath=new Map;#e=new Map;follow(e,t,i){let r=this.#e.get(t)??new Map;i===k.Background?r.delete(e):r.set(e,
+devices:o}))}connected(e){this.#d={wish:Mc,watched:[]},this.#o.reset(e),this.#f()}disconnected(){this.#d=void 0,this.#o.
+reset(!1),this.#n.clear(),this.#a.forget(""),this.#r.clear(),this.#p(e=>e.of==="presence")}watching({presence:e,receipts:t=[]}){
+let i=new Set(e??this.#r.keys());for(let r of this.#r.keys())i.has(r)||this.#r.delete(r);this.#d&&(this.#d.watched=t);for(let r of t)
+this.#o.find(r)?.counts&&this.#m({timeline:r});this.#f()}sent(e){this.#d&&this.#o.sent(e)&&this.#f()}received(e){let t=e.
+opened&&!e.opened.receipt_counts?this.#o.opening(e.id):void 0;t?.counts&&this.#m({timeline:t.timeline}),this.#o.received(
+e)&&this.#f();let i=e.opened?.receipt_counts?.timeline;if(i&&this.#d?.watched.includes(i)&&(this.#o.of(i).nextPage=""),!e.
+presence)return;let{user:r="",devices:n=0}=e.presence;this.#r.set(r,n),this.#p(o=>o.of==="presence"&&o.users.includes(r))}take(e){
+if(this.#d&&this.#a.take(e),e.kind==="arrived"&&!e.new.silent&&this.#n.stop(e.timeline,A(e.new.sender)),(e.kind==="histo\
+ry_changed"||e.kind==="diverged"||e.kind==="deleted")&&(this.#o.clear("timeline"in e?e.timeline:void 0),this.#f()),e.kind!==
+"news"||!this.#d)return;let{receipt:t,signal:i,receipt_counts:r}=e.frame;r&&!this.#d.watched.includes(r.timeline)&&this.#m(
+r),t&&this.#h(t);let n=A(i?.sender);if(!(!i||!n||n===this.user))for(let o of i.timelines??[])i.type===ao&&this.#n.start(
+o,n),i.type===lo&&this.#n.stop(o,n)}overlaid(e){let t=this.#a.over(e),i=this.#o.find(e.timeline.id)?.readBy(e.messages);
+return{...e,...t&&{streamed:t},...i&&{readBy:i}}}end(){this.#s.clear(),this.disconnected()}#h(e){let t=this.#o.find(e.timeline);
+t?.counts&&A(e.reader)!==this.user&&this.#m({timeline:e.timeline}),t?.take(e)}#m(e){this.#o.find(e.timeline)?.count(e),this.
+source.overlayChanged?.(e.timeline),this.#f()}#c(e,t,i,r){let n=[[this.#e,t],[this.#t,i],[this.shown,r]],o=this.shown.all.
+size;for(let[a,d]of n)a.check(e,d);for(let[a,d]of n)a.set(e,d);this.shown.all.size!==o&&this.source.shownChanged(),this.#f()}#f(){
+this.#l||queueMicrotask(()=>this.#y()),this.#l=!0}#y(){this.#l=!1;let e=[...this.#s].flatMap(o=>this.#t.of(o));this.#o.keep(
+e);let t=this.#d;if(!t)return;let i=[...this.#i].flatMap(o=>this.#t.of(o)),r=[...this.#t.all].filter(o=>i.includes(o)||this.#o.
+needsWatch(o)),n={presence:[...this.#e.all].sort(),receipts:r.sort()};t.wish!==JSON.stringify(n)&&this.source.watch(n),t.
+wish=JSON.stringify(n),t.watched=t.watched.filter(o=>r.includes(o));for(let o of e){let a=this.#o.of(o);(a.open||t.watched.
+includes(o))&&a.list(this.source.call)}}#g(e){return e.filter(t=>this.#r.has(t)).map(t=>[t,this.#r.get(t)])}#p(e){for(let t of this.#s)
+!t.due&&e(t.query)&&this.#u(t)}#u(e){e.due=!0,queueMicrotask(()=>{if(e.due=!1,!this.#s.has(e))return;let t=this.#b(e.query),
+i=e.told;e.told=JSON.stringify([t]),e.told!==i&&e.observer(t)})}#b(e){return e.of==="presence"?Object.fromEntries(this.#g(
+e.users)):e.of==="typing"?this.#n.of(e.timeline):e.of==="receipts"?this.#o.of(e.timeline).byUser():void 0}};var li=class{beneath=new Map;#e=new Map;follow(e,t,i){let r=this.#e.get(t)??new Map;i===k.Background?r.delete(e):r.set(e,
 i),r.size>0?this.#e.set(t,r):this.#e.delete(t);let n=Math.max(k.Background,...r.values());return this.beneath.has(t)?(this.
 beneath.set(t,n),[t,k.OnScreen]):[t,n]}leave(e){let t=[...this.#e].filter(([,i])=>i.has(e));for(let[i,r]of t)r.size===1&&
 this.forget(i);return t.filter(([i])=>this.#e.has(i)).map(([i])=>this.follow(e,i,k.Background))}forget(e){this.#e.delete(
@@ -326,8 +328,8 @@ r,n]));for(let r of e){let n=t(r),o=this.beneath.has(r);(n===void 0?o||!i:o&&n==
 yield[r,k.OnScreen])}}};var mo="v",rr=class{constructor(e,t){this.disk=e;this.follow=t}disk;follow;priorities=new li;#e="{}";async load(){let[e={}]=await ne(
 this.disk,mo,mo);this.#e=JSON.stringify(e),this.priorities.beneath=new Map(Object.entries(e))}async apply(e){for(let t of e)
 this.#t(),await this.follow(...t);this.#t(),this.disk.riders.size>0&&await this.disk.commit({deletes:[],puts:new Map})}#t(){
-let e=JSON.stringify(Object.fromEntries(this.priorities.beneath));e!==this.#e&&this.disk.riders.set(mo,e),this.#e=e}};function nr(s,e,t){return s.hidden||s.id==="settings/"+e?!1:!!(s.listed||s.left||s.role||s.announced>0)||t.has(s.id)}var Mc=s=>s.
-unread>0||s.markedUnread&&!s.hidden;function It(s){let e=s.filter(n=>n.listed&&Mc(n)&&Ls(n.id)),t=e.filter(n=>!n.muted),
+let e=JSON.stringify(Object.fromEntries(this.priorities.beneath));e!==this.#e&&this.disk.riders.set(mo,e),this.#e=e}};function nr(s,e,t){return s.hidden||s.id==="settings/"+e?!1:!!(s.listed||s.left||s.role||s.announced>0)||t.has(s.id)}var Oc=s=>s.
+unread>0||s.markedUnread&&!s.hidden;function It(s){let e=s.filter(n=>n.listed&&Oc(n)&&Ls(n.id)),t=e.filter(n=>!n.muted),
 i=n=>n.reduce((o,a)=>o+a.unread,0),r={unread:i(e),badge:i(t),unreadDialogs:e.length,badgeDialogs:t.length};for(let{unreadMentions:n,
 muted:o}of e)n&&(r.mentions=(r.mentions??0)+n,o&&(r.mutedMentions=(r.mutedMentions??0)+n));return r}var or=class{constructor(e){this.subject=e}subject;#e=new Set;add(e,t){let i={query:e,observer:t,due:!1};return this.#e.
 add(i),this.#t(i),()=>{this.#e.delete(i)}}take({events:e,changed:t,blocksChanged:i},r){let n=e.flatMap(o=>"operation"in o?
@@ -340,7 +342,7 @@ of==="blocks")return e.blocks();if("totals"in t)return It(e.timelines());if(t.of
 d=>d.timeline));return e.timelines().filter(d=>!e.isFeed(d.id)&&nr(d,this.subject.user,a)).map(Ia)}let{timeline:i,messages:r,
 pending:n,...o}=await this.subject.view(t.timeline,t);return{...o,timeline:Ia(i),messages:r.map(he),pending:n.map(he)}}};
 function Ia(s){let e=s.newest&&he(s.newest);return e===s.newest?s:{...s,newest:e}}var ar=class{#e=[];send(e,t,i){let r=this.#e.length>0;for(let n of t)this.#e.push([e,n]);r||(t.some(n=>n.open)?i.then(()=>this.
-flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var Oc=3e4,ja="UNAVAILABLE";function Ua(s,{timeoutMillis:e,signal:t}){let i=e??Oc,r=[];return new Promise((n,o)=>{let a=()=>o(
+flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var Sc=3e4,ja="UNAVAILABLE";function Ua(s,{timeoutMillis:e,signal:t}){let i=e??Sc,r=[];return new Promise((n,o)=>{let a=()=>o(
 new x("CANCELLED","the sync was aborted"));if(t?.aborted)return a();let d="",c=setTimeout(()=>o(new x("DEADLINE_EXCEEDED",
 `the sync took over ${i} ms${d}`)),Math.min(i,2**31-1));t?.addEventListener("abort",a),r.push(()=>clearTimeout(c),()=>t?.
 removeEventListener("abort",a)),r.push(s.observe({of:"status"},({error:v})=>d=v?": "+v.message:""));let m=()=>r.push(s.observe(
@@ -351,14 +353,14 @@ length>1){let a=[e.slice(0,e.length>>1),e.slice(e.length>>1)];return(await Promi
 cursors:r=[],failed:n=[]}=i.list_cursors??{},o=n.filter(({error:a})=>a?.reason==="TIMELINE_NOT_FOUND");return[...r,...o].
 map(a=>({head:{timeline:a.timeline,seq_id:a.last_seq_id}}))}var dr=class{#e=new Set;add(e){return this.#e.add(e),()=>{this.#e.
 delete(e)}}get waiting(){return this.#e.size>0}review({phase:e,error:t},i){let r=e!=="online"&&e!=="connecting";for(let n of this.#e)
-e==="online"&&n.connected?.(),!(!r&&!(i&&n.begun))&&(this.#e.delete(n),r?n.reject(t?new x(t.reason,t.message):ie()):n.resolve())}};var Sc=1e3,Fa=3e4,lr=class{constructor(e){this.store=e}store;readOnly;riders=new Map;#e=new Vi;#t=[];#i=0;#s=0;get pause(){
+e==="online"&&n.connected?.(),!(!r&&!(i&&n.begun))&&(this.#e.delete(n),r?n.reject(t?new x(t.reason,t.message):ie()):n.resolve())}};var Rc=1e3,Fa=3e4,lr=class{constructor(e){this.store=e}store;readOnly;riders=new Map;#e=new Vi;#t=[];#i=0;#s=0;get pause(){
 return this.#i}async scan(e,t){let i=await this.store.scan(e,t);if(!this.readOnly)return i;let r=i.filter(([n])=>!this.#t.
 some(([o,a])=>o<=n&&n<=a));return[...new Map([...r,...await this.#e.scan(e,t)])].sort(([n],[o])=>n<o?-1:1)}async commit(e){
 return this.riders.forEach((t,i)=>e.puts.set(i,t)),this.riders.clear(),this.readOnly?(this.#t=this.#t.concat(e.deletes),
 this.#e.commit(e)):this.#r(e)}async probe(){return this.#r({deletes:[],puts:new Map(await this.store.scan(Ae,Ae))})}retry(){
 this.readOnly=void 0,this.#e=new Vi,this.#t=[]}async#r(e){try{await this.store.commit(e)}catch(t){let i=J(t,"STORE");throw i.
 reason!=="STORE"||(this.readOnly=new x("READ_ONLY","the local store cannot be written: "+i.message,{cause:t}),this.#i=Date.
-now()-this.#s>2*Fa?Sc:Math.min(2*this.#i,Fa),this.#s=Date.now()),i}}};var Na=1e3,Rc=100;function Ji(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var cr=class{constructor(e,t){
+now()-this.#s>2*Fa?Rc:Math.min(2*this.#i,Fa),this.#s=Date.now()),i}}};var Na=1e3,Pc=100;function Ji(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var cr=class{constructor(e,t){
 this.ledger=e;this.link=t}ledger;link;#e={users:[],version:0,history:"",unsent:[],own:[]};#t=new Set;#i=!1;#s=[];async load(){
 let[e=this.#e]=await ne(this.ledger.store,Is,Is);if(![e.users,e.unsent,e.own].every(Array.isArray))throw gt("the blocks \
 lack a field");this.#e=e,this.#t=Ji(e.users,e.unsent),this.#s=e.unsent.map(t=>t.user)}hasFound(){return this.#s.length>0}dropFound(){
@@ -379,7 +381,7 @@ this.#e={users:n,version:h(i.version),history:t,unsent:a,own:o.filter(d=>n.inclu
 if(!(!i.attempted||t<=Math.max(i.version,i.applied??0))){for(let r of i.unsent)i.attempted.includes(r.user)&&(r.blocked===
 e.includes(r.user)?i.own=[...Ji(i.own,[r])].sort(z):this.ledger.emit({kind:"refused",timeline:this.ledger.settings,reason:"\
 OUTDATED"}));this.#r(i.attempted)}}#d(){let e=(d,l)=>d.filter(c=>c.blocked===l),{unsent:t}=this.#e,{history:i}=this.ledger.
-account,r=[...e(t,!1),...e(t,!0)].slice(0,this.#i?1:Rc),[n,o]=[!0,!1].map(d=>e(r,d).map(l=>l.user)),a={user:this.ledger.
+account,r=[...e(t,!1),...e(t,!0)].slice(0,this.#i?1:Pc),[n,o]=[!0,!1].map(d=>e(r,d).map(l=>l.user)),a={user:this.ledger.
 config.user,block:n,unblock:o};this.#e.attempted=r.map(d=>d.user),this.#n(),this.link.ask("blocks",{update_blocks:a},({update_blocks:d,
 problem:l})=>{if(this.link.doubtOutcome(l),Lt(l)||(this.#e.attempted=void 0),this.#n(),!d&&q(l))return this.link.pauseOutbox(
 l);let c=this.#e;if(d)c.applied=h(d.applied_index),c.users.length===0&&(c.history=i),c.users=[...Ji(c.users,r)],c.own=[...Ji(
@@ -420,21 +422,21 @@ subarray(0,e))}},vi=s=>new bi(`tidemark timeline 1
 "";if(s.withheld)return s.withheld.content_hash??"";let e=Object.entries(s.attributes??{}).sort(([i],[r])=>z(i,r)),t=new bi(
 `tidemark content 1
 `).text(s.sender).text(s.type).u32(e.length);for(let[i,r]of e)t.text(i).text(r);return s.client_time?t.raw([1]).u64(Kt(s.
-client_time)):t.raw([0]),t.raw(await zt(Zn(s.payload))).hash(32)}async function Pc(s,e){let{source:t,revises:i}=e;if(!t&&
+client_time)):t.raw([0]),t.raw(await zt(Zn(s.payload))).hash(32)}async function Cc(s,e){let{source:t,revises:i}=e;if(!t&&
 i?.compacted)return e.digest??"";let r=new bi(`tidemark ${t?"reference":i?"revision":"message"} 1
 `);return r.fixed(s,16).u64(e.seq_id).u64(e.server_time?Kt(e.server_time):1n<<63n).text(e.message_id),t?r.text(t.timeline).
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await et(
-e),32).raw([0]),r.hash(16)}async function Nt(s,e){let t=await Pc(s,e).catch(()=>"");return!!t&&t===e.digest}var vt=s=>C(s.expires_at),wi=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,pe=s=>!!s?.revision?.expired;async function pr(s){let{
+e),32).raw([0]),r.hash(16)}async function Nt(s,e){let t=await Cc(s,e).catch(()=>"");return!!t&&t===e.digest}var vt=s=>C(s.expires_at),wi=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,pe=s=>!!s?.revision?.expired;async function pr(s){let{
 revision:e="0",seq_id:t="0"}=s.revision??{};return{...Te(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await et(
-s)}}}var ki=s=>pe(s)&&!s.revision.time,ss=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...h(t)>0&&{thread_seq_id:t}});var Cc=160,Ac=1024,bo=(s,e)=>Math.floor(s[e].first/Ac),Wa=(s,e)=>Us(s,bo(e.intervals,0))+e.list,go=s=>[Us(s,0),Us(s,Number.
-MAX_SAFE_INTEGER)],Dc=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function $a(s,e){
+s)}}}var ki=s=>pe(s)&&!s.revision.time,ss=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...h(t)>0&&{thread_seq_id:t}});var Ac=160,Dc=1024,bo=(s,e)=>Math.floor(s[e].first/Dc),Wa=(s,e)=>Us(s,bo(e.intervals,0))+e.list,go=s=>[Us(s,0),Us(s,Number.
+MAX_SAFE_INTEGER)],Lc=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function $a(s,e){
 s.intervals=e("stored",s.intervals),s.unsummed&&=e("unsummed",s.unsummed),s.selections&&=s.selections.map(t=>t.tag?t:{...t,
 gaps:e(t.withoutReplies?"main":"gaps",t.gaps)})}var gr=class{#e=new Map;async read(e,t){let i=await ne(e,...go(t.id));this.#e.
 set(t.id,new Map(i.map(r=>[Wa(t.id,r),r]))),$a(t,(r,n)=>i.flatMap(o=>o.list===r?o.intervals:[]).concat(n)),delete t.shelved}write(e,t){
-let i={...t,newest:void 0},r=new Map;$a(i,(o,a)=>{let d=0;for(let l=1;l<a.length&&a.length>Cc;l++){if(bo(a,l)===bo(a,d))
+let i={...t,newest:void 0},r=new Map;$a(i,(o,a)=>{let d=0;for(let l=1;l<a.length&&a.length>Ac;l++){if(bo(a,l)===bo(a,d))
 continue;let c={list:o,intervals:a.slice(d,l)};r.set(Wa(t.id,c),c),d=l}return a.slice(d)});let n=this.#e.get(t.id);for(let o of n?.
 keys()??[])r.has(o)||e.deletes.push([o,o]);if(this.#e.delete(t.id),r.size===0)return i;n||e.deletes.push(go(t.id));for(let[
-o,a]of r)Dc(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));return this.#e.set(t.id,r),{...i,shelved:!0}}forget(e,t){
+o,a]of r)Lc(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));return this.#e.set(t.id,r),{...i,shelved:!0}}forget(e,t){
 this.#e.delete(t)&&e.deletes.push(go(t))}};var yt={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},rs={...yt,subscribed:!1,probed:!1,hiddenAsked:!1,
 unaccounted:!1,movedBack:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function xi(s){let e=new Map(
 s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var Ti="broadcast",$e=-1/0;function _i(s,e){
@@ -449,7 +451,7 @@ s.unsent,{markedUnread:!1}))}var qe=s=>!s.unackable&&(s.read>s.readAcked||!!s.un
 threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Mi=s=>s.intervals.at(-1)?.last??0;function yo(s,e){
 s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-1?p(s.quietRun.first,e.last):e)}var wo=({quietRun:s},e,t)=>!!s&&
 e<t&&s.first<=e+1&&t<=s.last;var Va=xe(""),za=Object.keys(Va),Ga=[...za,...ya],ko=256,kr=(s=[],e)=>s.filter(t=>t!==e),ns=(s,e)=>[...kr(s,e),e].slice(
--ko),xr=256,xo=128,Lc=1e4,wr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.settings="settings/"+
+-ko),xr=256,xo=128,Ec=1e4,wr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.settings="settings/"+
 e.user,this.inbox="inbox/"+e.user,this.deviceInbox=`${this.inbox}/${e.device}`}config;store;account;stats={pulls:0,differences:0,
 strangers:0};timelines=new Map;pending=new Set;changedSinceList=new Set;shelves=new gr;setBack=0;settings;inbox;deviceInbox;now=0;out;batch;touched=new Set;#e=new Map;async load(){
 let e=new Map((await ne(this.store,"p","q")).map(t=>[t.timeline,t]));for(let t of await ne(this.store,"t","u")){if(za.some(
@@ -491,7 +493,7 @@ e.intervals=T(e.intervals,t),e.blanks&&=T(e.blanks,t),e.unsummed&&=T(e.unsummed,
 e,t),this.batch.deletes.push([We(e.id,t.first),We(e.id,t.last)]);let i=this.#e.get(e.id);i?.forEach((r,n)=>w(e.intervals,
 n)||i.delete(n))}isWithheld(e){return!!e.withheld&&!e.expires_at&&!this.refersToConversation(e)}#n(e,t){if(!t.withheld||
 this.refersToConversation(t))return!1;let i=e.withheld;if(e.wanted=T(e.wanted,p(u(t),u(t))),i.until=this.clusterMillis()+
-Lc,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(t.revises??t);return r>i.last&&Object.assign(i,{last:r,millis:C(
+Ec,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(t.revises??t);return r>i.last&&Object.assign(i,{last:r,millis:C(
 t.server_time)}),!t.revises}async*walk(e,t){let i=1;for(let r of e.intervals)for(let n=Math.max(t,r.first);n<=r.last;n+=
 i,i=Math.min(2*i,xr))yield*await this.read(e,p(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<e.floor&&(e.newest=
 void 0),e.newest!==e.saved?.newest&&(e.newest?this.batch.puts.set(zi(e.id),JSON.stringify(e.newest)):this.deleteKey(zi(e.
@@ -517,12 +519,12 @@ e);continue}e.maybe=!0,this.outbox.end(e,Ka(e)?ft:e.reason)}this.blocks.dropFoun
 e.found&&is(this.ledger.change(e.id),e.found)}};function Oi(s,e){return De(e)&&!e.revision?.redacted&&!e.source?.gone&&A(e.sender)!==s.config.user}var Si={unread:0,unreadMentions:void 0,
 nextMention:void 0},Ja={unread:0,unreadMentions:0,latest:[],partial:!1};function Bt(s,e){s.mainLine?s.mainLine=N(e):Object.
 assign(s,e)}function To(s,e,t,i){u(i)<=e.read||!Oi(s,i)||Ct(e,i)||(t.unread++,mt(i,s.config.user)&&(t.unreadMentions=(t.
-unreadMentions??0)+1,t.nextMention??=u(i)))}function Ec(s,e,{revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||
+unreadMentions??0)+1,t.nextMention??=u(i)))}function qc(s,e,{revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||
 mt({attributes:i},s.config.user))}function Qa(s,e,t){let i=u(t);if(!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||
-t.revises?.redacted||Ec(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},To(s,e,e.mainLine??e,t),e.counted=i}}
-function Ya(s,e,t){if(Ct(e,t))return qc(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...Si}];To(s,e,r,t);let n=Math.
+t.revises?.redacted||qc(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},To(s,e,e.mainLine??e,t),e.counted=i}}
+function Ya(s,e,t){if(Ct(e,t))return Ic(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...Si}];To(s,e,r,t);let n=Math.
 max(0,i.unread-r.unread),o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;Bt(e,{unread:n,unreadMentions:o,
-nextMention:o&&i.nextMention})}function qc(s,e,t){let i=e.threads,r=i.latest.find(({root:a})=>a===E(t));if(!r?.unread||u(
+nextMention:o&&i.nextMention})}function Ic(s,e,t){let i=e.threads,r=i.latest.find(({root:a})=>a===E(t));if(!r?.unread||u(
 t)<r.firstUnread||u(t)>r.last||!Oi(s,t))return;let n=Math.min(r.unreadMentions,Number(mt(t,s.config.user))),o=a=>({...a,
 unread:Math.max(0,a.unread-1),unreadMentions:Math.max(0,a.unreadMentions-n)});e.threads={...o(i),latest:i.latest.map(a=>a===
 r?o(r):a)},i.nextMention===u(t)&&(e.threads.nextMention=0)}async function os(s,e,t){let i=Math.max(e.read+1,W(e)),r=e.selections&&
@@ -532,7 +534,7 @@ d&&E(a)>0}return[n,o]}async function Xa(s,e){if(!e.uncounted||s.isFeed(e.id))ret
 [i,r]=await os(s,e,t);i?(e.threads?.unreadMentions&&i.nextMention!==e.mainLine?.nextMention&&(e.threads={...e.threads,nextMention:0},
 e.stale=!0),Bt(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.uncounted=!1}var it=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function as(s,e,t){return it(s,e)&&!I(e)&&t-
 e.complete>s.config.maxBehind}function Za(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
-!1:e.complete===0||!!e.joinedMillis||it(s,e)}var Ic=100;function ed(s,e){let t=h(e.last_seq_id);return C(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Ic)}function _r(s){
+!1:e.complete===0||!!e.joinedMillis||it(s,e)}var jc=100;function ed(s,e){let t=h(e.last_seq_id);return C(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-jc)}function _r(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var ds=(s="")=>/^\d{1,15}$/.
 test(s)?h(s):0;function td(s,{missed_seq_id:e,recalls:t}={}){Ge(s,ds(e)),t==="none"&&Ge(s,s.complete+1)}function _o(s,e=""){
 let t={...s.attributes,[Hi]:e};s.attributes=N(t,i=>i===Hi&&!re({attributes:t}))}var id=100,sd=(s,e=[])=>e.map(t=>({timeline:s,root:h(t.root_seq_id),unread:h(t.unread),unreadMentions:h(t.unread_mentions),
@@ -566,7 +568,7 @@ ngsVersion");for(let{root:n,following:o}of r?[]:t)o||yr(e,n,e.announced),await t
 o);Ft(e,n=>!t.some(({root:o,following:a})=>o===n.root&&a===n.following)),bt(e)})}};var ls=class{#e=new Map;#t=new Set;#i=new Set;begin({timelines:e,changedSinceList:t}){for(let i of this.#e.size>0?t:e.keys()){
 let r=e.get(i);this.#e.delete(i),r&&(this.#e.set(i,r.announced),this.#i.add(i),r.overtaken=!1)}this.#t.clear(),t.clear()}show(e){
 if(!this.#t.has(e))return this.#t.add(e),this.#e.get(e)}end({changedSinceList:e},t){let i=t?this.#e.keys():new Set([...this.#i,
-...e]);return this.#i.clear(),[...i].filter(r=>this.#e.has(r)&&!this.#t.has(r)).sort(z)}};var cs=400,rd=64,us={with_previews:!0,max_bytes:262144},nd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),jc=s=>s.left&&s.
+...e]);return this.#i.clear(),[...i].filter(r=>this.#e.has(r)&&!this.#t.has(r)).sort(z)}};var cs=400,rd=64,us={with_previews:!0,max_bytes:262144},nd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),Uc=s=>s.left&&s.
 doubt===M.Restored&&!s.leftAt,Sr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;
 this.resets=n;this.stream=o;this.marks=a}ledger;link;outbox;restore;resets;stream;marks;pageToken="";roll=new ls;#e=rd;reset(){
 this.pageToken="",this.roll=new ls,this.#e=rd}async#t(e,t,i=0){let r=h(t.last_seq_id);if(e.left||(e.probed=!0,r<i&&te(e),
@@ -585,7 +587,7 @@ a&&!e.unackable&&te(e)),e.counted=i,e.uncounted=!1}beginList(){this.link.listed=
 ledger)}async takeListed(e){let t=e.timeline??"",i=this.roll.show(t),r=this.ledger.change(t);if(!(!r&&i!==void 0)){if(r??=
 await this.ledger.create(t,h(e.last_seq_id)),r.left){if(r.overtaken)return;r.returned||=!r.leftAt,this.resets.readmit(r),
 r.overtaken=!1}this.ledger.account.missed&&Object.assign(r,yt),r.listed=!0,Mo(r,e.threads),bt(r),await this.#t(r,e,i)}}takeUnlisted(e,t){
-if((jc(e)||this.ledger.account.missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&Ge(e,e.complete+1),e.left||this.
+if((Uc(e)||this.ledger.account.missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&Ge(e,e.complete+1),e.left||this.
 ledger.isFeed(e.id)){e.listed=!1;return}if(e.stale=!0,e.role&&e.overtaken){this.link.dialogs&&this.link.relist();return}
 e.listed=!1,e.role||Mo(e);let i=this.ledger.account.missed||e.doubt===M.Restored,r=n=>n.timeline===e.id&&n.state==="sent";
 i||=t&&e.refused&&this.outbox.operations.some(r),(e.role&&(t||i)||i&&this.ledger.isConversation(e.id)&&e.announced>0)&&(e.
@@ -593,7 +595,7 @@ unaccounted=!0,e.unseen=!0,e.refused=!1)}async endList(){this.link.listed&&(awai
 !1),!this.ledger.account.listed&&(this.ledger.account.listed=!0,this.ledger.storeAccount()))}cursorsFailed(e,t){if(!e.with_previews||
 t?.title!=="INVALID_ARGUMENT")return this.link.pause(t);this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){
 let t=e.slice(0,cs),i=this.link.greeted&&this.hasPreviews(),r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(
-0,this.#e));let n=Uc(t),o=xi(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&us};this.link.ask("count",
+0,this.#e));let n=Fc(t),o=xi(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&us};this.link.ask("count",
 {list_cursors:a},async({list_cursors:d,problem:l})=>{if(!d)return this.cursorsFailed(a,l);this.resets.takeHistory(d.history),
 this.learnVersion(d),this.link.greeted=!0;for(let c of d.cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),
 c,n.get(c.timeline));for(let{timeline:c}of d.failed??[])o(c)&&await this.#s(this.ledger.change(c),n.get(c))})}async#s(e,t){
@@ -603,22 +605,22 @@ nd(e.attributes,r)||(e.attributes=r),(this.ledger.account.terms||e.timerSeconds!
 e.overtaken||h(t.last_seq_id)<e.complete,!e.unseen&&(e.previewed=h(t.last_seq_id),e.dialog?.exists&&i&&!this.ledger.account.
 terms&&(e.activityMillis=0),e.activityMillis=Math.max(e.activityMillis,C(i?.server_time)),nd(e.newest,i)||(e.newest=i),await this.
 stream.takeRole(e,t))}hasPreviews(){return this.link.modern&&this.#e>0}learnVersion(e){this.link.modern||h(e.cursors?.[0]?.
-first_seq_id)===0||(this.link.modern=!0,this.link.listed=!1)}};function Uc(s){for(let e of s)e.overtaken=!1;return new Map(
+first_seq_id)===0||(this.link.modern=!0,this.link.listed=!1)}};function Fc(s){for(let e of s)e.overtaken=!1;return new Map(
 s.map(e=>[e.id,e.announced]))}function od(s,e,t){if(!s?.dialog?.exists)return!1;let{unsent:i={},rewound:r,read:n}=s,o=!1;if(e.settingsVersion>(s.dialog.
-settingsVersion??0)){let{unreadFrom:a,...d}=s.attempted??{};Fc(s.dialog,e,d.settings)||is(s,d),o=hr(me(e,s.unsent),i),s.
+settingsVersion??0)){let{unreadFrom:a,...d}=s.attempted??{};Nc(s.dialog,e,d.settings)||is(s,d),o=hr(me(e,s.unsent),i),s.
 attempted=N({unreadFrom:a}),s.read>s.readAcked&&!s.freshRead&&is(s,{settings:{markedUnread:!1}})}return e.rewinds>(s.dialog.
-rewinds??0)&&Nc(s,t),o||!!r&&s.read>n}function Fc(s,e,t={}){let i=a=>(s[a]||0)!==(e[a]||0),n=Object.keys({...s.attributes,
+rewinds??0)&&Bc(s,t),o||!!r&&s.read>n}function Nc(s,e,t={}){let i=a=>(s[a]||0)!==(e[a]||0),n=Object.keys({...s.attributes,
 ...e.attributes}).filter(a=>s.attributes?.[a]!==e.attributes?.[a]).map(a=>t.attributes?.[a]);return(i("muted")||i("muted\
 UntilMillis")||i("notificationLevel"))&&n.push(t.muted),i("pinned")&&n.push(t.pinned),i("markedUnread")&&n.push(t.markedUnread),
-e.settingsVersion===(s.settingsVersion??0)+1&&n.length>0&&n.every(a=>a===void 0)}function Nc(s,e){let{unreadFrom:t=0,...i}=s.
+e.settingsVersion===(s.settingsVersion??0)+1&&n.length>0&&n.every(a=>a===void 0)}function Bc(s,e){let{unreadFrom:t=0,...i}=s.
 attempted??{};(s.rewound?t===0:s.freshRead)||((!s.rewound||s.read<t)&&(s.read=e,s.unsentRead=void 0),s.readAcked=Math.min(
-e,s.read),s.rewound=void 0,s.attempted=N(i),s.uncounted=!0)}var Bc=200,Hc=32768,ad=64,Wc=24*36e5,Rr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.resets=
+e,s.read),s.rewound=void 0,s.attempted=N(i),s.uncounted=!0)}var Hc=200,Wc=32768,ad=64,$c=24*36e5,Rr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.resets=
 r;this.cursors=n;this.fallback=o}ledger;link;outbox;resets;cursors;fallback;#e={};get synced(){return!!this.#e.synced}isCurrent(){
 let{greeted:e,listed:t,busy:i,dialogs:r,changed:n}=this.link;return e&&t&&!this.cursors.pageToken&&!i.has("count")&&!(r&&
 n)}beginListing(){let{dialogs:e}=this.link;this.cursors.reset();let t=!!this.ledger.account.forgotten?.length;for(let o of this.
 ledger.timelines.values())t||=o.listed&&!o.dialog?.exists,o.unseen||=o.stale&&e;(t||!e)&&this.link.relist();let{token:i,
-inboxMillis:r=0}=this.ledger.account,n=!!i&&Math.abs(this.ledger.now-r)<Wc;this.#e={resumes:n,inboxFrom:this.ledger.timelines.
-get(this.ledger.inbox).complete}}greet(){if(this.#e.resumes&&this.ledger.account.token)return this.#s(Hc);let{config:e,account:t}=this.
+inboxMillis:r=0}=this.ledger.account,n=!!i&&Math.abs(this.ledger.now-r)<$c;this.#e={resumes:n,inboxFrom:this.ledger.timelines.
+get(this.ledger.inbox).complete}}greet(){if(this.#e.resumes&&this.ledger.account.token)return this.#s(Wc);let{config:e,account:t}=this.
 ledger;if(this.link.mayYetCatchUp()&&e.maxBehind&&t.history)return this.#t();this.link.greeted=this.#e.resumes=!1,this.#e.
 inboxAsked=!0,this.cursors.askCursors([this.ledger.timelines.get(this.ledger.inbox)])}#t(){let e={user:this.ledger.config.
 user,max_bytes:1};this.link.ask("count",{sync_dialogs:e},({sync_dialogs:t,problem:i})=>{if(!t)return Le(i)||!q(i)?this.fallBack():
@@ -628,7 +630,7 @@ inbox);return!this.link.dialogs||this.link.live||t.probed?!1:it(this.ledger,t)&&
 changed:t}=this.link,{inboxAsked:i,syncAt:r=0}=this.#e,n=this.link.listed&&!this.cursors.pageToken;if(!e)return this.#l();
 n&&!t||!this.link.hasWholeInbox()||(!this.ledger.account.token&&!i?this.greet():n&&this.ledger.now<r?this.ledger.wakeAt(
 r):this.#s(us.max_bytes))}#s(e){let t=!this.link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.
-changed=!1,this.#e.syncAt=this.ledger.now+Bc);let i={user:this.ledger.config.user,sync_token:this.cursors.pageToken||this.
+changed=!1,this.#e.syncAt=this.ledger.now+Hc);let i={user:this.ledger.config.user,sync_token:this.cursors.pageToken||this.
 ledger.account.token,with_previews:!0,max_bytes:e};this.link.ask("count",{sync_dialogs:i},({sync_dialogs:r,problem:n})=>{
 if(this.link.dialogs)return r?this.#r(r,t):Le(n)||!q(n)?this.fallBack():(this.link.listed&&=!t,this.link.pause(n))})}async#r(e,t){
 if(this.link.modern=!0,this.#e.resumes=!1,this.resets.takeHistory(e.history),this.link.learnTerms(e.blocks_version!==void 0,
@@ -640,7 +642,7 @@ r.last_seq_id)-n.complete)}let i=r=>this.ledger.timelines.has(r)&&!this.ledger.t
 e.has_more||e.removed?.some(i)||!this.link.live&&this.#i(t)}async#o(e){e.from_start&&(this.ledger.account.forgotten=void 0,
 this.ledger.storeAccount());for(let t of e.removed??[]){this.link.setForgotten(t,!1);let i=this.ledger.change(t);i&&(i.dialog=
 void 0,this.cursors.takeUnlisted(i,!0))}for(let t of e.dialogs??[])await this.#a(t);e.has_more?this.cursors.pageToken=e.
-sync_token??"":this.link.listed&&await this.#d(e.sync_token)}async#a(e){let t=$c(e);this.outbox.dropLeavesBefore(e.timeline,
+sync_token??"":this.link.listed&&await this.#d(e.sync_token)}async#a(e){let t=Gc(e);this.outbox.dropLeavesBefore(e.timeline,
 C(e.joined_at)),this.link.awaitsSync()&&od(this.ledger.change(e.timeline),t,h(e.read_seq_id))&&this.ledger.emit({kind:"r\
 efused",timeline:e.timeline,reason:"OUTDATED"}),await this.cursors.takeListed({...e,last_server_time:e.active_at,preview:{
 ...e.preview,role:e.role}});let i=this.ledger.change(e.timeline);this.link.setForgotten(e.timeline??"",!i),i&&(i.dialog=
@@ -649,7 +651,7 @@ e.reaction_limits.keys:void 0,i.reactionsPerUser=e.reaction_limits?.per_user||vo
 hiddenAt=i.dialog.hiddenBefore||void 0,h(e.last_seq_id)>=i.complete&&(i.revived=void 0)),e.hidden&&(i.hiddenTo=h(e.last_seq_id)),
 !e.hidden&&this.link.hasTerms()&&i.dialog.hiddenBefore>(i.revived??0)&&(i.revived=i.dialog.hiddenBefore),(h(e.last_seq_id)>=
 i.complete||i.doubt===M.Restored)&&(i.activityMillis=C(e.active_at)),I(i)?i.stale=i.unseen=!0:this.link.v2&&!i.left&&i.complete===
-h(e.last_seq_id)&&(i.digest||=Gc(e)))}async#d(e){let{synced:t,inboxAsked:i}=this.#e;for(let r of this.cursors.roll.end(this.
+h(e.last_seq_id)&&(i.digest||=Vc(e)))}async#d(e){let{synced:t,inboxAsked:i}=this.#e;for(let r of this.cursors.roll.end(this.
 ledger,!this.ledger.account.token||!t)){let n=this.ledger.timelines.get(r);if(!n)continue;let o=r===this.ledger.settings&&
 n.priority>k.Background;if(this.ledger.isSynced(n)&&n.left&&!n.overtaken?this.resets.readmit(this.ledger.change(r)):this.
 ledger.isSynced(n)||o&&!n.stale&&!i?n.probed=!0:(!this.ledger.account.token||!t)&&(this.ledger.change(r).dialog=void 0,this.
@@ -661,11 +663,11 @@ this.link.changed=!1,this.#e={retryAt:this.ledger.now+6e4}}#l(){let{retryAt:e}=t
 pageToken)return this.fallback.listCursors();if(e){if(this.ledger.now<e)return this.ledger.wakeAt(e);this.#e.retryAt=this.
 ledger.now+6e4,this.link.ask("count",{sync_dialogs:{user:this.ledger.config.user,max_bytes:1}},t=>{t.sync_dialogs&&(this.
 link.relist(),this.link.dialogs=!0,this.link.changed=!1,this.#e={})})}}mayList(){let e=this.ledger.timelines.get(this.ledger.
-inbox);return this.ledger.account.restored?this.link.hasWholeInbox()&&(e.doubt===M.NoDoubt||e.refused):!0}};function $c(s){
+inbox);return this.ledger.account.restored?this.link.hasWholeInbox()&&(e.doubt===M.NoDoubt||e.refused):!0}};function Gc(s){
 return N({exists:!0,muted:s.muted,mutedUntilMillis:C(s.muted_until),pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.
 attributes,hiddenBefore:h(s.hidden_before_seq_id),timed:!!s.muted_until||void 0,direct:s.direct||void 0,notificationLevel:s.
 notification_level&&Wi.find(e=>Qi[e]===s.notification_level),joinedMillis:C(s.joined_at),settingsVersion:h(s.settings_version),
-rewinds:h(s.rewinds)})}function Gc({digest:s,preview:e,last_seq_id:t}){return s||u(e?.newest)===h(t)&&e?.newest?.digest||
+rewinds:h(s.rewinds)})}function Vc({digest:s,preview:e,last_seq_id:t}){return s||u(e?.newest)===h(t)&&e?.newest?.digest||
 ""}var Pr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.resets=i;this.stream=r;this.marks=n;this.cursors=o}ledger;link;resets;stream;marks;cursors;listCursors(){
 this.cursors.pageToken||this.cursors.beginList();let e=this.cursors.hasPreviews()&&us,t={reader:this.ledger.config.user,
 page_size:cs,page_token:this.cursors.pageToken,...e};this.cursors.pageToken="",this.link.ask("count",{list_cursors:t},async({
@@ -677,15 +679,15 @@ e?.priority&&this.stream.takeMutes(await this.ledger.read(e,p(1))),await this.cu
 ledger.hiddenReader(),timelines:e.map(i=>i.id)};this.link.ask("count",{list_cursors:t},({list_cursors:i,problem:r})=>{if(!i&&
 q(r))return this.link.pause(r);for(let n of e)n.hiddenAsked=!0;for(let n of i?.cursors??[])this.marks.takeHidden(n)})}};
 function dd(s,e){if(!e&&s.announced>=s.floor)return!1;let t=!s.newest&&s.unread===0&&(s.floor>1||s.complete===0);return s.
-listed&&!s.hiddenAsked&&(s.hiddenAt??0)<s.floor&&t}var Vc=500,zc=6e4,Cr=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}ledger;outbox;timers;#e=0;isDue(e){
-return this.ledger.clusterMillis(e)>=this.#e}setClockOffset(e){if(!(Math.abs(e-(this.ledger.account.offsetMillis??0))<=Vc)){
+listed&&!s.hiddenAsked&&(s.hiddenAt??0)<s.floor&&t}var zc=500,Kc=6e4,Cr=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}ledger;outbox;timers;#e=0;isDue(e){
+return this.ledger.clusterMillis(e)>=this.#e}setClockOffset(e){if(!(Math.abs(e-(this.ledger.account.offsetMillis??0))<=zc)){
 this.ledger.account.offsetMillis=e,this.ledger.storeAccount(),this.#e=0;for(let t of this.ledger.timelines.values())t.expiryDue=
 0}}#t(e,t){let i=tt(e,C(t.server_time));return this.ledger.hasPassed(i)||(e.expiryDue=Math.min(e.expiryDue,i)),this.ledger.
 hasPassed(i)}async reviewLifetimes(){let e=this.ledger.clusterMillis(),t=new Set(this.ledger.touched),i=r=>this.#e=Math.
 min(this.#e,r);if(e>=this.#e){this.#e=1/0;for(let r of this.ledger.timelines.values())e>=r.expiryDue?t.add(r):i(r.expiryDue)}
 for(let r of[...t].sort((n,o)=>z(n.id,o.id)))this.ledger.timelines.has(r.id)&&(await this.#s(r),await this.timers.reviewTimers(
 r),i(r.expiryDue));for(let r of this.outbox.operations){let n=this.#i(r);!n||r.state==="sending"||(this.ledger.hasPassed(
-n)?this.outbox.remove(r):i(n))}this.#e<1/0&&this.ledger.wakeAt(this.ledger.now+Math.min(this.#e-e,zc))}#i(e){let t=this.
+n)?this.outbox.remove(r):i(n))}this.#e<1/0&&this.ledger.wakeAt(this.ledger.now+Math.min(this.#e-e,Kc))}#i(e){let t=this.
 ledger.timelines.get(e.timeline);return e.kind!=="edit"||!re(t)?e.expiresMillis:e.target<=(t.expired??0)?wi(e.expiresMillis,
 tt(t,t.expiredMillis)):e.expiresMillis??tt(t,this.ledger.clusterMillis(e.sinceMillis))}async#s(e){if(e.expiryDue=1/0,this.#r(
 e),e.expired&&!e.withheld.until&&!this.ledger.hasPassed(tt(e,e.expiredMillis))&&(this.ledger.change(e.id),e.expired=e.expiredMillis=
@@ -697,19 +699,19 @@ last=0),this.ledger.hasPassed(t.until)&&(t.until=void 0,this.ledger.change(e.id)
 emit({kind:"expired",timeline:e.id,from:W(e),to:r.last}),e.expired=r.last,e.expiredMillis=i,e.uncounted=!0)}async#o(e){let t=this.
 ledger.timelines.get(this.ledger.inbox);if(!(!t||this.ledger.isConversation(e.id)))for await(let i of this.ledger.walk(t,
 e.copiesFrom)){if(e.copiesFrom=u(i),i.source?.timeline!==e.id||i.source.gone)continue;if(!this.#t(e,i))return;let r={...Te(
-i,{}),source:{...i.source,gone:!0}};await this.ledger.put(this.ledger.change(t.id),r)}}};var Kc=1e4,Jc=256,Ar=class{constructor(e,t){this.ledger=e;this.index=t}ledger;index;async reviewTimers(e){e.blankMillis&&
+i,{}),source:{...i.source,gone:!0}};await this.ledger.put(this.ledger.change(t.id),r)}}};var Jc=1e4,Qc=256,Ar=class{constructor(e,t){this.ledger=e;this.index=t}ledger;index;async reviewTimers(e){e.blankMillis&&
 !this.ledger.hasPassed(e.blankMillis)&&!e.withheld.until&&!e.left&&await this.#i(this.ledger.change(e.id));let t=e.timers?.
 filter(i=>this.ledger.hasPassed(i.dueMillis))??[];t.length>0&&(this.ledger.change(e.id).timers=e.timers.filter(i=>!t.includes(
 i)));for(let{first:i}of t.sort((r,n)=>r.first-n.first))for(let r of await this.ledger.read(e,p(i,i+xo-1)))this.ledger.hasRunOut(
 r)?await this.blank(e,r):this.ledger.noteTimer(e,r);await this.#e(e);for(let i of e.timers??[])e.expiryDue=Math.min(e.expiryDue,
 i.dueMillis)}async blank(e,t){let i=await pr(t);if(Ya(this.ledger,e,t),await this.index.noteBlank(e,t),t.revision?.redacted&&
-u(t)===u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()+Kc),!w(e.intervals,u(t))){e.newest=i,e.blankMillis=Math.max(
+u(t)===u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()+Jc),!w(e.intervals,u(t))){e.newest=i,e.blankMillis=Math.max(
 e.blankMillis??0,vt(t));return}e.uncounted=!0,await this.ledger.put(e,i),this.ledger.emit({kind:"revised",timeline:e.id,
 old:t,new:i})}async#e(e){this.ledger.hasRunOut(e.newest)&&!w(e.intervals,u(e.newest))&&await this.blank(this.ledger.change(
 e.id),e.newest);let t=this.ledger.hasPassed(e.previewAt);(e.newest?pe(e.newest)||this.ledger.hasRunOut(e.newest):t)&&!await this.#t(
 this.ledger.change(e.id))&&t&&xt(e),(t||e.newest)&&(e.previewAt=void 0),e.expiryDue=Math.min(e.expiryDue,e.previewAt??1/0),
 this.ledger.isTimed(e.newest)&&(e.expiryDue=Math.min(e.expiryDue,vt(e.newest)))}async#t(e){let t=e.newest?u(e.newest)-1:
-e.complete;e.newest=void 0;for(let i=0;i<Jc&&t>=W(e);i++){let r=mr(e,t);if(r){t=r.first-1;continue}let n=await this.ledger.
+e.complete;e.newest=void 0;for(let i=0;i<Qc&&t>=W(e);i++){let r=mr(e,t);if(r){t=r.first-1;continue}let n=await this.ledger.
 get(e,t--);if(!n||this.ledger.mayPreview(e,n))return e.newest=n,!!n}return t<W(e)}async#i(e){e.blankMillis=void 0;for(let t of e.
 blanks??[])for(let i of await this.ledger.read(e,t))this.ledger.hasPassed(vt(i))?e.blankMillis=Math.max(e.blankMillis??0,
 vt(i)):(this.ledger.drop(e,R(u(i))),wt(e,R(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},hi(e),e.views.
@@ -724,20 +726,20 @@ a+o.brought),t))}}#e(e,t){e.allowance={last:e.announced,messages:t,streamed:e.su
 e.announced)};let i={last_seq_id:String(t.last),skip_above:String(t.messages)};if(e.id!==this.ledger.inbox)t.newestMillis=
 await this.#t(e);else{if(t.streamed)return i;if(t.newestMillis===0)for(let r of this.ledger.timelines.values())t.newestMillis=
 Math.max(t.newestMillis,await this.#t(r),C(r.newest?.server_time))}return{...i,newest_stored:new Date(t.newestMillis+1).
-toISOString()}}async#t(e){return C((await this.ledger.get(e,Mi(e)))?.server_time)}};var Qc=16,Yc=6e5,ld=s=>s.activityMillis+(s.subscribed?Yc:0),Lr=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;#e=[];reset(){
+toISOString()}}async#t(e){return C((await this.ledger.get(e,Mi(e)))?.server_time)}};var Yc=16,Xc=6e5,ld=s=>s.activityMillis+(s.subscribed?Xc:0),Lr=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;#e=[];reset(){
 this.#e=[]}has(e){return this.#e.includes(e)}choose(e){this.#e=this.#e.filter(t=>this.#t(t));for(let t of e){if(!this.#t(
-t)||this.has(t)||(this.#e.push(t),this.#e.length<=Qc))continue;let i=this.#e.sort((r,n)=>ld(n)-ld(r)).pop();i.unwatched&&
+t)||this.has(t)||(this.#e.push(t),this.#e.length<=Yc))continue;let i=this.#e.sort((r,n)=>ld(n)-ld(r)).pop();i.unwatched&&
 this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Background&&!e.refused&&!e.unfollowable&&this.link.
-catchesUp()&&this.ledger.timelines.get(e.id)===e}};var Xc=256,So=1e3,Zc=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],Er=class{constructor(e,t,i,r,n,o,a){
+catchesUp()&&this.ledger.timelines.get(e.id)===e}};var Zc=256,So=1e3,eu=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],Er=class{constructor(e,t,i,r,n,o,a){
 this.ledger=e;this.link=t;this.holes=i;this.resets=r;this.stream=n;this.catchUps=o;this.allowances=a}ledger;link;holes;resets;stream;catchUps;allowances;async pull(e){
 let t=e.reduce((d,l)=>Math.min(d,this.holes.pullAt(l)),1/0);if(this.ledger.now<t)return this.ledger.wakeAt(t);let i=e.slice(
-0,Xc),r=[];for(let d of i)r.push(await this.#e(d));let n=i.map((d,l)=>({t:d,after:h(r[l].after_seq_id),stored:Mi(d)}));this.
+0,Zc),r=[];for(let d of i)r.push(await this.#e(d));let n=i.map((d,l)=>({t:d,after:h(r[l].after_seq_id),stored:Mi(d)}));this.
 ledger.stats.pulls++;let o=xi(i),a={reader:this.ledger.config.user,limit:So,have:r};this.link.ask("pull",{sync:a},async({
 sync:d,problem:l})=>{if(d)return this.#i(n,o,d);let c=i.find(({id:m})=>m===l?.metadata?.timeline);if(!c)return this.link.
 pause(l);o(c.id)&&(l?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(this.ledger.change(c.id))||(c.refused=
 this.link.failedFor(this.ledger.change(c.id),l)))})}async#e(e){let t=this.holes.missing(e);this.holes.forgetRevised(e),(e.
 allowance||e.quietReactions&&this.link.catchesUp())&&(t=T(t,p(e.complete+1)));let i=t[0]?t[0].first-1:e.complete,r={timeline:e.
-id,after_seq_id:String(i),priority:Zc[e.priority]};return t[0]?{...r,only:t.map(n=>({first:String(n.first),last:String(n.
+id,after_seq_id:String(i),priority:eu[e.priority]};return t[0]?{...r,only:t.map(n=>({first:String(n.first),last:String(n.
 last)}))}:{...r,catch_up:await this.allowances.catchUpOf(e)}}async#t({t:e,after:t,stored:i},{messages:r=[],caught_up:n={}}){
 if(e.complete<t)return;n.skipped&&u(n)>e.complete&&e.id!==this.ledger.inbox&&this.ledger.drop(e,p(i+1)),await this.catchUps.
 take(e,r,n);let o=e.allowance;o?.messages&&(o.messages=n.skipped?0:Math.max(1,o.messages-r.filter(De).length))}async#i(e,t,i){
@@ -745,7 +747,7 @@ this.resets.takeHistory(i.history);let r=new Map(i.timelines?.map(n=>[n.timeline
 if(!t(o.id))continue;let a=r.get(o.id),d=this.ledger.change(o.id).floor;if(I(o))continue;if(await this.stream.raiseFloor(
 o,Math.max(h(a?.timeline?.first_seq_id),h(a?.cursor?.floor_seq_id))),u(a?.caught_up)>n.after){await this.#t(n,a);continue}
 let l=a?.messages??[];await this.stream.fill(o,l,a?.previous_digest);for(let c of l)await this.stream.take(o,{message:c});
-l.length===0&&o.floor===d&&!(a??i).has_more&&te(o)}}};var eu=256,cd=32,ud=8,tu=1e3,qr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.channels=i}ledger;link;channels;#e=new Set;#t=0;#i;reset(){
+l.length===0&&o.floor===d&&!(a??i).has_more&&te(o)}}};var tu=256,cd=32,ud=8,iu=1e3,qr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.channels=i}ledger;link;channels;#e=new Set;#t=0;#i;reset(){
 this.#e.clear(),this.#t=0,this.#i=void 0}opens({id:e,priority:t}){let i=t===k.OnScreen&&this.ledger.isConversation(e)&&!this.
 ledger.isFeed(e);return this.link.v2&&i&&(this.#e.has(e)||this.#e.size<cd)}lacks(e){let t=e.priority===k.Background;return e.
 unfollowable||e.allowance||t&&!this.channels.has(e)?!1:e.subscribed?this.#e.has(e.id)!==this.opens(e)||e.unwatched!==t||
@@ -753,7 +755,7 @@ e.withoutReactions!==this.#s(e):!t||!this.link.awaitsSync()&&!I(e)&&e.announced<
 this.link.catchesUp()&&(e.priority!==k.OnScreen||this.opens(e))}#r(e){e.views.owedTo>e.views.toldTo&&Ze(e),e.views.owedTo=
 0,e.withoutReactions=this.#s(e),e.unwatched=e.priority===k.Background,e.getsCounts=e.withoutReactions&&this.#e.has(e.id);
 let t=e.fromNow?0:e.complete;return{timeline:e.id,after_seq_id:String(t),newest:e.fromNow,digest:t?e.digest:"",...e.withoutReactions&&
-{without_reactions:!0},...e.unwatched&&{background:!0}}}subscribe(e){let t=e.slice(0,eu);for(let i of t)i.subscribed=!0,
+{without_reactions:!0},...e.unwatched&&{background:!0}}}subscribe(e){let t=e.slice(0,tu);for(let i of t)i.subscribed=!0,
 this.#e.delete(i.id);this.link.ask("subscribe",{subscribe:{timelines:t.map(i=>this.#r(i))}},i=>{i.done||this.#d(t,i.problem)})}open(e=[],t=[]){
 if(e.length===0||this.#t>=ud)return!1;for(let i of t)this.link.unfollow(i);for(let i of e)this.#t<ud&&this.opens(i)&&this.#n(
 i);return!0}#n(e){e.subscribed=!0,this.#a();let t=this.link.unfollowed.splice(0,cd);for(let i of t)this.#e.delete(i);this.#e.
@@ -762,14 +764,14 @@ i&&e.getsCounts&&this.ledger.change(e.id),i)return this.#o(e.id,i);this.#e.delet
 this.#d([e],r)})}#o(e,{marks:t=[],next_page_token:i,receipt_counts:r}){let n=o=>this.ledger.emit({kind:"news",frame:o});
 for(let o of t)o.reader!==this.ledger.hiddenReader()&&n({receipt:{...o,timeline:e}});r&&n({receipt_counts:{...r,timeline:e}}),
 i&&n({opened:{next_page_token:i}})}unsubscribe(e){if(this.#a(),this.link.unfollowed.length===0&&!e){this.#i=void 0;return}
-if(this.#i??=this.ledger.now+tu,this.link.v2&&!this.ledger.isDue(this.#i))return;this.link.unfollowed.length===0&&this.link.
+if(this.#i??=this.ledger.now+iu,this.link.v2&&!this.ledger.isDue(this.#i))return;this.link.unfollowed.length===0&&this.link.
 unfollow(e);let t=this.link.unfollowed.shift();this.#e.delete(t),this.link.ask("unsubscribe",{unsubscribe:t},()=>{})}ended(e,t){
 if(e.subscribed=!1,this.#e.delete(e.id),e.channel&&this.link.resync(),!e.left){if(e.role&&!e.resubscribed&&t.title==="PE\
 RMISSION_DENIED"){e.resubscribed=!0;return}e.unfollowable=this.link.failedFor(e,t),this.link.live||=e.unfollowable&&e.id===
 this.ledger.inbox}}#a(){this.link.unfollowed=this.link.unfollowed.filter(e=>!this.ledger.timelines.get(e)?.subscribed)}#d(e,t){
-this.link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};var iu=16,su=6e4,hs=s=>({count:h(s?.count),last:h(s?.last_seq_id),read:h(s?.read_seq_id),unread:h(s?.unread),firstUnread:h(
+this.link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};var su=16,ru=6e4,hs=s=>({count:h(s?.count),last:h(s?.last_seq_id),read:h(s?.read_seq_id),unread:h(s?.unread),firstUnread:h(
 s?.first_unread_seq_id)}),jr=s=>({seq:s,at:0,reactions:[],replies:hs()}),Ir=class{constructor(e){this.ledger=e}ledger;storeSelection(e,t){
-let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>su,n=i.slice(0,-iu).filter(r);for(let{tag:a}of n)a!==
+let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>ru,n=i.slice(0,-su).filter(r);for(let{tag:a}of n)a!==
 t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!At(a,t));e.selections=[...o,{...t,fetchedMillis:this.
 ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=R(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
 P(e.views.fresh.summaries,i)),e.untold=T(e.untold,p(1,i.last)),e.threads&&!mt(t,this.ledger.config.user)&&(e.views.fresh.
@@ -797,7 +799,7 @@ assign(v,{at:r,reactions:c,replies:m,following:b}))}}}readBack(e,t,i,r,n){return
 return this.#s(e,t,i,r,n,1)}async#s(e,t,i,r,n,o){let a=o>0,d=a?i.first:i.last,l={messages:[],next:d,lacks:r,passed:0,uncounted:0,
 void:[],reactions:[]},{gaps:c}=ee(e,t),m=ee(e,{}).gaps,b=new Map,v=new Set,_=0;for(let j=1;i.first<=l.next&&l.next<=i.last;j++){
 let{next:D}=l,be=w(c,D)??w(m,D)??w(e.views.void,D);if(be){l.next=a?be.last+1:be.first-1,j=0;continue}if(l.lacks===0&&!a||
-!w(e.intervals,D))break;if(!b.has(D)){let ve=t.tag?j:Math.max(1,l.lacks,l.passed,_),Se=a?p(D,ru(e.intervals,D,ve)):p(Da(
+!w(e.intervals,D))break;if(!b.has(D)){let ve=t.tag?j:Math.max(1,l.lacks,l.passed,_),Se=a?p(D,nu(e.intervals,D,ve)):p(Da(
 e.intervals,D,ve),D),Fe=await this.ledger.read(e,Se);for(let le of Fe)b.set(u(le),le);let ze=Fe.some(pe)?await this.readSummaries(
 e,Se):[];for(let le of ze)le.replies.count>0&&v.add(le.seq)}let K=b.get(D);if(K.revises?.expired||pe(K)&&!v.has(D)){l.void=
 P(l.void,R(D)),l.next+=o,_++;continue}let Q=Dt(t,K),de=Q&&this.ledger.isMessage(K),Oe=Q&&(De(K)||t.tag);if(!Q&&l.passed>=
@@ -805,10 +807,10 @@ n||l.lacks===0&&(de||Oe))break;de&&l.messages.push(K),!Q&&F(K)&&(l.reactions=P(l
 (l.passed++,Q&&l.uncounted++)}return a||l.messages.reverse(),l}async shownCount(e,t,i){if(!i||i.last<W(e))return hs();let r={
 ...i,read:Math.max(i.read,mi(e,t),Pe(t)&&fi(e))},n=Math.max(r.read+1,W(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.
 readBack(e,{tag:t},p(n,i.last),1/0,1/0),a=o.messages.filter(d=>Oi(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,
-firstUnread:u(a[0])}}};function ru(s,e,t){for(let i of _e(s,p(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
+firstUnread:u(a[0])}}};function nu(s,e,t){for(let i of _e(s,p(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
 i.first}}function Ro(s,{key:e,removed:t}){s.reactions.some(i=>i.key===e)||s.reactions.push({key:e,count:0,own:!1}),s.reactions=
 s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var Ve={awaited:150,crowded:2e3,idle:5e3},hd=1e3;function md(s){let e=2166136261;for(let t=0;t<s.length;t++)e=Math.imul(
-e^s.charCodeAt(t),16777619);return(e>>>0)%(2*hd)-hd}var Pi=class{reportAt=1/0;unreported=0};var Ur=class s{constructor(e){this.ledger=e}ledger;up=!1;v2=!1;answered=!1;progress=new Pi;fencedBy="";lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;dialogs=!1;changed=!1;compared=!1;attempting=[];modern=!1;unfollowed=[];pausedUntil=$e;outboxPausedUntil=$e;grants=0;knowsTags=!1;tagsAt=$e;knowsWithheld=!1;acceptsWithheld=!1;knowsTerms=!1;toldOfTerms=!1;blocksVersion;#e=0;connect(e,t){
+e^s.charCodeAt(t),16777619);return(e>>>0)%(2*hd)-hd}var Pi=class{reportAt=1/0;unreported=0};var Ur=class s{constructor(e){this.ledger=e}ledger;up=!1;v2=!1;answered=!1;progress=new Pi;fencedBy="";lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;dialogs=!1;changed=!1;compared=!1;attempting=[];modern=!1;hashes=!1;unfollowed=[];pausedUntil=$e;outboxPausedUntil=$e;grants=0;knowsTags=!1;tagsAt=$e;knowsWithheld=!1;acceptsWithheld=!1;knowsTerms=!1;toldOfTerms=!1;blocksVersion;#e=0;connect(e,t){
 Object.assign(this,new s(this.ledger)),this.up=!0,this.v2=t,this.reportWithin(Ve.awaited),this.knowsWithheld=!!e.knows_withheld,
 this.dialogs=!!e.knows_dialogs,this.knowsTerms=!!e.knows_terms,this.knowsTerms||this.learnTerms(!1),this.#i(!!e.knows_tags)}hasTerms(){
 return this.up&&!!this.ledger.account.terms}catchesUp(){return this.v2&&this.hasTerms()}awaitsTerms(){return this.dialogs&&
@@ -842,7 +844,7 @@ account.forgotten??[];t!==i.includes(e)&&(t?i.length<ko?this.ledger.account.forg
 account.forgotten=i.filter(r=>r!==e),this.ledger.storeAccount())}doubtCursors(){this.listed&&=this.dialogs}unfollow(e){e.
 subscribed&&this.up&&this.unfollowed.push(e.id),e.subscribed=!1}hasTags(){return this.up&&this.knowsTags&&this.ledger.now>=
 this.tagsAt}#i(e){this.knowsTags=e,!!this.ledger.account.mentions!==e&&(this.ledger.account.mentions=e,this.ledger.storeAccount(),
-e&&this.relist())}};var nu=200,Nr=256,Fr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}ledger;link;stream;#e;reset(){this.#e=
+e&&this.relist())}};var ou=200,Nr=256,Fr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}ledger;link;stream;#e;reset(){this.#e=
 void 0}#t(e,t){let i=this.ledger.timelines.get(e);return i?.unread===0&&!i.markedUnread&&wo(i,i.read,Math.min(t,i.complete))?
 void 0:this.ledger.change(e)}markRead(e,t){let i=this.#t(e,t);if(!i)return;let r=Math.min(t,i.complete);i.mainOnly&&r>Math.
 max(i.threads?.read??i.readAcked,i.unsentRead??0)&&(i.unreadReplies&&this.link.reportWithin(Ve.awaited),i.unsentRead=r,i.
@@ -872,29 +874,29 @@ l={reader:r,partial_success:!0,items:d,...n&&{rewind:n}};this.link.ask(e==="hide
 e.rewound?{timeline:e.id,read_seq_id:String(e.read)}:{timeline:e.id,...this.readMarks(e),...e.cleared&&{floor_seq_id:String(
 e.cleared)}}}answered(e,{t,turn:i,item:r,rewind:n=!1},o){let a=o?.find(({timeline:d})=>d===t.id);if(e!=="ack stored"&&this.
 link.dialogs&&!a&&this.#r(t.id),t.turn===i){if(this.ledger.change(t.id),a)t.unackable||=a.error?.reason!=="TIMELINE_NOT_\
-FOUND",a.error?.reason!=="PERMISSION_DENIED"&&te(t);else if(!t.unackable){ou(t,e,r,n),n&&this.link.hasTerms()&&gi(t,"rew\
+FOUND",a.error?.reason!=="PERMISSION_DENIED"&&te(t);else if(!t.unackable){au(t,e,r,n),n&&this.link.hasTerms()&&gi(t,"rew\
 inds");let d=t.threads?.unread&&(r.read_seq_id??r.floor_seq_id);e==="ack read"&&t.threads&&(n||d)&&this.link.resync()}}}#r(e){
 let t=this.ledger.change(e);!t||!this.ledger.mayHaveDialog(e)||(t.uncounted=!0,(!t.dialog?.exists||t.dialog.markedUnread&&
-t.unsent?.markedUnread===void 0)&&this.link.resync())}isAckDue(){return this.#e??=this.ledger.now+nu,this.ledger.isDue(this.#e)?
+t.unsent?.markedUnread===void 0)&&this.link.resync())}isAckDue(){return this.#e??=this.ledger.now+ou,this.ledger.isDue(this.#e)?
 (this.#e=void 0,!0):!1}};function fd(s,e){e>s.read||(s.read=e-1,s.readAcked=Math.min(s.readAcked,s.read),s.unsentRead&&=
-Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,pi(s,{unreadFrom:e}),s.uncounted=!0)}function ou(s,e,t,i){let r=h(t.read_seq_id),
+Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,pi(s,{unreadFrom:e}),s.uncounted=!0)}function au(s,e,t,i){let r=h(t.read_seq_id),
 n=h(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(h(t.delivered_seq_id),s.complete)):e==="h\
 ide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,h(t.main_read_seq_id)),
 s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads={...s.threads,read:r}),
-i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var au=64,pd=32,du=1e4,Br=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}ledger;link;marks;#e=0;#t=[];#i=!1;reset(){
+i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var du=64,pd=32,lu=1e4,Br=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}ledger;link;marks;#e=0;#t=[];#i=!1;reset(){
 this.#e=0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===M.NoDoubt&&qe(e)&&
 !e.rewound&&!e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.
 length>0&&(this.#i||this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(m=>this.#n(
 m)??[]),n=t>=(this.#t[0]?.askAt??1/0),o=this.#i||n||e.some(m=>this.#r(m));this.link.reportAround(Ve.idle);let a=r.length>
 0&&this.#s(o||i.length>0),d=a?this.#o(r.slice(0,Nr)):{};(a||r.length===0)&&(this.link.progress=new Pi);let l=a&&r.length>
 Nr;l&&this.link.reportWithin(0);let c=this.#a(o||l);if(c&&i.length===0)return this.#d(d);a&&i.unshift(d),c&&this.#d({})}#s(e){
-let{unreported:t,reportAt:i}=this.link.progress;return this.#t.length>=pd?!1:e||t>=au||this.ledger.isDue(i)}#r(e){let i=this.
+let{unreported:t,reportAt:i}=this.link.progress;return this.#t.length>=pd?!1:e||t>=du||this.ledger.isDue(i)}#r(e){let i=this.
 link.dialogs&&this.ledger.mayHaveDialog(e.id)&&(!e.dialog?.exists||!!e.dialog.markedUnread);return this.carriesRead(e)&&
 (e.stale||!!e.unsent||i||!!(e.unsentRead&&e.threads?.unread))}#n(e){let t=this.#t.flatMap(o=>o.marks.get(e)??[]).filter(
 o=>o.turn===e.turn),i=(o,a)=>t.every(d=>h(d.item[o])<a),r={};this.marks.owesStored(e)&&i("delivered_seq_id",e.complete)&&
 (r.delivered_seq_id=String(e.complete));let n=this.carriesRead(e)?this.marks.readMarks(e):{};for(let o of["read_seq_id",
 "main_read_seq_id"])n[o]&&i(o,h(n[o]))&&(r[o]=n[o]);return Object.keys(r).length>0?{t:e,turn:e.turn,item:r}:void 0}#o(e){
-let t=++this.#e,i=this.ledger.now+du;this.#t.push({number:t,askAt:i,marks:new Map(e.map(n=>[n.t,n]))});let r=e.map(({t:n,
+let t=++this.#e,i=this.ledger.now+lu;this.#t.push({number:t,askAt:i,marks:new Map(e.map(n=>[n.t,n]))});let r=e.map(({t:n,
 item:{delivered_seq_id:o,...a}})=>({timeline:n.id,stored_seq_id:o,...a}));return{report:{number:String(t),marks:r}}}#a(e){
 if(this.link.busy.has("confirm"))return!1;this.#i=!1;let[t]=this.#t;return!!t&&(e||this.#t.length>=pd||this.ledger.isDue(
 t.askAt))}#d(e){this.link.ask("confirm",e,t=>{t.done||this.link.pause(t.problem)})}takeFailure(e){let t=this.#t.find(i=>i.
@@ -930,7 +932,7 @@ this.#n(e),this.storeOperation(e),this.ledger.emit({kind:"outbox",timeline:e.tim
 setState(e,e.maybe?"unknown":"queued")}end(e,t){e.reason=t,this.setState(e,e.maybe?"unknown":"rejected")}remove(e){this.
 operations=this.operations.filter(t=>t!==e),this.found.delete(e),e.state!=="sent"&&this.#n(e),this.ledger.deleteKey(oo(e.
 order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}async echo(e,t){let i=this.operation(e.id,
-t.message_id);i&&i.state!=="sent"&&(i.maybe||i.state==="sending")&&t.sender===(i.sender??this.ledger.reader)&&await lu(i,
+t.message_id);i&&i.state!=="sent"&&(i.maybe||i.state==="sending")&&t.sender===(i.sender??this.ledger.reader)&&await cu(i,
 t)&&(i.seqId=u(t),i.reason="",delete i.detail,Ye(i)&&Co(e),this.setState(i,"sent")),this.forgetSent(e),this.anchor(e,t)}anchor(e,t){
 this.#t(e,t);for(let i of this.operations)!i.adrift||i.timeline!==e.id||i.targetId!==t.message_id||(delete i.adrift,gd(i,
 t),i.reason===Y?this.revive(i):this.setState(i,i.state))}#t(e,t){let i=this.operation(e.id,t.message_id);i?.reason!==ft||
@@ -956,23 +958,25 @@ expectedRevision+1))}#r(e){for(let t of this.operations)!kd(e,t)||t.order<=e.ord
 e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){let t=i=>!i.reason&&i.state!=="sent"&&this.
 ledger.mutedBy(i)===e;return this.operations.filter(t).map(ci).at(-1)}#n(e){let t=this.ledger.mutedBy(e);!t||e.state==="\
 sending"||(this.#e=!0,e.state==="sent"&&(!this.ledger.account.token||t.dialog?.exists&&!e.maybe)&&(this.ledger.change(t.
-id).dialog=me(t.dialog,ci(e))))}};async function lu(s,e){if(s.target!==u(e.revises))return!1;let t=Te({sender:e.sender,client_time:s.
+id).dialog=me(t.dialog,ci(e))))}};async function cu(s,e){if(s.target!==u(e.revises))return!1;let t=Te({sender:e.sender,client_time:s.
 clientTime},s);return s.kind!=="append"||await et(e)===await et(t)}function Co(s){s.audience?.outdated||(s.audience={...s.
-audience,outdated:!0})}var cu=400,$r=s=>!!(s.role||s.left||s.audience?.exists),Gr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
+audience,outdated:!0})}var uu=400,$r=s=>!!(s.role||s.left||s.audience?.exists),Gr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}ledger;link;outbox;#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){
-this.#e.clear()}wrote(e,t){this.link.v2&&this.#t===e&&(this.#t=void 0);let i=e.audience??{},r=t?.inboxes?h(t.recipients_version):
-0;if(r>0&&r!==i.version){this.ledger.change(e.id).audience={exists:!0,version:r,outdated:!0};return}let n=r===0||!i.hash;
-n!==!!i.outdated&&(this.ledger.change(e.id).audience={...i,outdated:n})}needsAudience(e){return this.link.modern?$r(e)&&
-e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&Xt(t)):!1}askAudience(e){
-let{turn:t}=e;this.#t=e;let i={timeline:e.id,page_size:cu};this.link.ask("audience",{list_participants:i},async({list_participants:r,
-problem:n})=>{!r&&q(n)?(this.link.greeted=!1,this.link.pause(n)):e.turn===t&&e.doubt!==M.Restored&&await this.#i(this.ledger.
-change(e.id),r)})}async#i(e,t){let i=await uu(t),r=this.outbox.operations.filter(o=>o.timeline===e.id&&Xt(o)),n=e.audience?.
-hash?e.audience.hash===i:!r.some(o=>o.maybe);for(let o of r)delete o.restored,n?this.outbox.storeOperation(o):this.outbox.
-end(o,Yt);e.audience={...e.audience,hash:i,tooMany:!i,outdated:this.#e.has(e)||this.#t!==e},h(t?.conversation?.count)>0&&
-!t?.conversation?.fan_out&&(e.audience.version=0)}doubtAudiences(){for(let e of this.outbox.operations){let t=this.ledger.
-timelines.get(e.timeline);if(e.adrift&&e.reason===Y&&this.outbox.revive(e),!Ye(e)||e.reason||!$r(t))continue;let i=this.
-link.v2&&e.kind==="append";(e.maybe||e.state==="sending"&&!i)&&Co(t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.
-ledger.timelines.values())e.audience&&={exists:!!e.audience.exists,hash:!e.audience.outdated&&e.audience.hash||""}}};async function uu(s){
+this.#e.clear()}wrote(e,{append:t,revise:i}){this.link.v2&&this.#t===e&&(this.#t=void 0);let r=e.audience??{},n=h((t??i)?.
+participants_version),o=n?"participants":"version",a=n||(t?.inboxes?h(t.recipients_version):0);if(n&&(this.link.hashes=!0),
+a>0&&a!==r[o]){this.ledger.change(e.id).audience={exists:!0,[o]:a,outdated:!0};return}let d=a===0||!r.hash;d!==!!r.outdated&&
+(this.ledger.change(e.id).audience={...r,outdated:d})}needsAudience(e){return this.link.modern?$r(e)&&e.audience?.outdated&&
+!e.audience.tooMany&&!this.#e.has(e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&Xt(t)):!1}askAudience(e){let{turn:t}=e;
+this.#t=e;let i={list_participants:{timeline:e.id,page_size:uu}};this.link.hashes&&(i.accept_hash=!0),this.link.ask("aud\
+ience",i,async({list_participants:r,participants_hash:n,problem:o})=>{!r&&q(o)?(this.link.greeted=!1,this.link.pause(o)):
+e.turn===t&&e.doubt!==M.Restored&&this.#i(this.ledger.change(e.id),n||await hu(r),r)})}#i(e,t,i){let r=this.outbox.operations.
+filter(o=>o.timeline===e.id&&Xt(o)),n=e.audience?.hash?e.audience.hash===t:!r.some(o=>o.maybe);for(let o of r)delete o.restored,
+n?this.outbox.storeOperation(o):this.outbox.end(o,Yt);e.audience={...e.audience,hash:t,tooMany:!t,outdated:this.#e.has(e)||
+this.#t!==e},i&&(e.audience.participants=h(i.conversation?.version)),h(i?.conversation?.count)>0&&!i?.conversation?.fan_out&&
+(e.audience.version=0)}doubtAudiences(){for(let e of this.outbox.operations){let t=this.ledger.timelines.get(e.timeline);
+if(e.adrift&&e.reason===Y&&this.outbox.revive(e),!Ye(e)||e.reason||!$r(t))continue;let i=this.link.v2&&e.kind==="append";
+(e.maybe||e.state==="sending"&&!i)&&Co(t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.ledger.timelines.
+values())e.audience&&={exists:!!e.audience.exists,hash:!e.audience.outdated&&e.audience.hash||""}}};async function hu(s){
 if(!s||s.next_page_token)return"";let e=(s.participants??[]).map(t=>`${t.user} ${h(t.first_seq_id)} ${C(t.joined_at)}
 `);return yi(e.join("")||String(h(s.recipients_version)))}var Vr=(s,e)=>A(e?.sender)===s.config.user,zr=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
 r;this.first=n}ledger;outbox;t;equal;first;recalls=[];writes=[];#e=new Map;#t=new Map;async takeEntry(e){let{t}=this,i=u(
@@ -1014,9 +1018,9 @@ ledger.account.restored){let t=await yi(`${this.ledger.reader} ${this.ledger.acc
 `);this.outbox.operation(e,t)||this.outbox.enqueue({kind:"leave",id:t,timeline:e})}}this.ledger.account.restored&&(this.
 ledger.account.restored=void 0,this.ledger.storeAccount())}async keepUnverified(e,t){if(!e.lostAfterMillis)return;let i=(await this.
 ledger.read(e,p(1,t-1))).find(n=>C(n.server_time)>e.lostAfterMillis);if(!i)return;e.lostAfterMillis=void 0;let r=await this.
-lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),Yt)}};var hu=8,mu=16,fu=131072,pu=8192,Qr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}ledger;link;outbox;audiences;#e=new WeakMap;#t;sendOutbox(){
+lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),Yt)}};var mu=8,fu=16,pu=131072,gu=8192,Qr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}ledger;link;outbox;audiences;#e=new WeakMap;#t;sendOutbox(){
 this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===M.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!Hs(
-this.ledger.account))return;let e=pu;this.#i((t,i)=>{let r=St(i.payload)+X(i.type+Object.entries(i.attributes).flat().join(
+this.ledger.account))return;let e=gu;this.#i((t,i)=>{let r=St(i.payload)+X(i.type+Object.entries(i.attributes).flat().join(
 "")).length;return i.kind!=="append"||i.restored||t.doubt!==M.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
 void 0,e}#i(e){let t=this.outbox.operations.filter(r=>r.state==="sending"),i=new Set;for(let r of this.outbox.operations){
 let n=this.ledger.timelines.get(r.timeline);if(!ke(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
@@ -1026,30 +1030,30 @@ r,Y);else{if(!this.#a(t,r))return;t.push(r),this.#d(n,r,o)}}}#s(e,t){return!t||t
 "append"&&t.order<e.order}#r(e){let t=this.outbox.operation(e.timeline,e.targetId);return!!t&&!t.reason&&(t.order<e.order||
 !ke(t))}#n(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e){return!this.link.knowsTerms&&
 e.kind==="append"&&Po(e)?!0:e.kind==="leave"&&!this.link.modern||!this.link.knowsTags&&!!F(e)}#a(e,t){let i=e.reduce((r,n)=>r+
-St(n.payload),St(t.payload));return e.length>0&&i>fu?!1:e.length<(this.link.v2?mu:hu)}#d(e,t,i){t.attempts++,this.outbox.
+St(n.payload),St(t.payload));return e.length>0&&i>pu?!1:e.length<(this.link.v2?fu:mu)}#d(e,t,i){t.attempts++,this.outbox.
 setState(t,"sending"),Ye(t)&&this.audiences.countWrites(e,1);let r=this.#l(t);i&&(r.after=this.#e.get(i)),this.link.v2&&
-r.append&&(r.accept_echo=!0);let n=this.link.ask("outbox",r,o=>{o.echo&&r.accept_echo&&(this.#t=bu(this.ledger.inbox,r.append,
+r.append&&(r.accept_echo=!0);let n=this.link.ask("outbox",r,o=>{o.echo&&r.accept_echo&&(this.#t=vu(this.ledger.inbox,r.append,
 o));let a=this.ledger.timelines.get(e.id)!==e;Ye(t)&&!a&&(this.audiences.countWrites(e,-1),this.ledger.pending.add(e),o.
-problem||this.audiences.wrote(e,o.append)),this.#h(t,o)});this.#e.set(t,n)}#l(e){if(e.kind==="leave")return{set_participants:{
-timeline:e.timeline,remove:[this.ledger.config.user]}};let t={timeline:e.timeline,message_id:e.id,sender:e.sender??this.
-ledger.reader},i={type:e.type,payload:e.payload,attributes:e.attributes};if(e.kind==="append"){let o=e.clientTime&&{client_time:e.
-clientTime},a=vd(e,this.link.hasTerms());return{append:{...t,...i,...o,...a,fan_out:{recipients:!0}}}}let r=e.kind==="ed\
-it"?{content:i}:{redact:!0},n=e.expectedRevision!==void 0&&{expected_revision:String(e.expectedRevision)};return{revise:{
-...t,seq_id:String(e.target),...r,...n}}}#h(e,t){let{append:i,revise:r,set_participants:n,problem:o}=t;if(e.state!=="sen\
-ding")return;let a=u(i??r),d=Le(o)&&(Z(e).length>0||Po(e));if(n)this.ledger.setQuit(e.timeline,!0),this.outbox.finish(e);else if(gu(
-e,o))this.outbox.remove(e);else if(a>0){let l=this.ledger.change(e.timeline);e.seqId=a,l.announced=Math.max(l.announced,
-a),Ci(e,yd(t,e)),this.outbox.setState(e,"sent"),this.outbox.forgetSent(l)}else this.link.wasHeldBack(o)?(e.attempts--,this.
-link.recover(o),this.outbox.requeue(e)):q(o)&&!d?(e.maybe||=!o||Lt(o),e.kind==="leave"&&this.link.doubtOutcome(o),this.link.
-pauseOutbox(o),this.outbox.requeue(e)):(e.maybe&&=o?.title!=="MESSAGE_ID_CONFLICT"&&o?.title!==As,o?.detail&&(e.detail=o.
-detail),this.outbox.end(e,o?.title??""))}};function gu(s,e){return s.kind==="append"?!!s.expiresAt&&e?.title==="REDACTED":
-!!s.restored&&s.kind==="recall"&&(e?.title==="REDACTED"||e?.title==="MESSAGE_NOT_FOUND")}function bu(s,e,{append:t,echo:i={}}){
-let{fan_out:r,timer_seconds:n,expires_at:o,...a}=e,{seq_id:d,server_time:l,digest:c}=t??{},m=ss({...a,seq_id:d,server_time:l,
-digest:c,silent:!!i.silent},i);return h(i.inbox_seq_id)===0?m:{...m,timeline:s,seq_id:i.inbox_seq_id,digest:i.inbox_digest,
-server_time:i.inbox_server_time??l,source:{timeline:m.timeline,seq_id:d,digest:c,gone:!1}}}var vu=900,Yr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.restore=i;this.holes=r;this.resets=n;this.stream=
+problem||this.audiences.wrote(e,o)),this.#h(t,o)});this.#e.set(t,n)}#l(e){if(e.kind==="leave")return{set_participants:{timeline:e.
+timeline,remove:[this.ledger.config.user]}};let t={timeline:e.timeline,message_id:e.id,sender:e.sender??this.ledger.reader},
+i={type:e.type,payload:e.payload,attributes:e.attributes};if(e.kind==="append"){let o=e.clientTime&&{client_time:e.clientTime},
+a=vd(e,this.link.hasTerms());return{append:{...t,...i,...o,...a,fan_out:{recipients:!0}}}}let r=e.kind==="edit"?{content:i}:
+{redact:!0},n=e.expectedRevision!==void 0&&{expected_revision:String(e.expectedRevision)};return{revise:{...t,seq_id:String(
+e.target),...r,...n}}}#h(e,t){let{append:i,revise:r,set_participants:n,problem:o}=t;if(e.state!=="sending")return;let a=u(
+i??r),d=Le(o)&&(Z(e).length>0||Po(e));if(n)this.ledger.setQuit(e.timeline,!0),this.outbox.finish(e);else if(bu(e,o))this.
+outbox.remove(e);else if(a>0){let l=this.ledger.change(e.timeline);e.seqId=a,l.announced=Math.max(l.announced,a),Ci(e,yd(
+t,e)),this.outbox.setState(e,"sent"),this.outbox.forgetSent(l)}else this.link.wasHeldBack(o)?(e.attempts--,this.link.recover(
+o),this.outbox.requeue(e)):q(o)&&!d?(e.maybe||=!o||Lt(o),e.kind==="leave"&&this.link.doubtOutcome(o),this.link.pauseOutbox(
+o),this.outbox.requeue(e)):(e.maybe&&=o?.title!=="MESSAGE_ID_CONFLICT"&&o?.title!==As,o?.detail&&(e.detail=o.detail),this.
+outbox.end(e,o?.title??""))}};function bu(s,e){return s.kind==="append"?!!s.expiresAt&&e?.title==="REDACTED":!!s.restored&&
+s.kind==="recall"&&(e?.title==="REDACTED"||e?.title==="MESSAGE_NOT_FOUND")}function vu(s,e,{append:t,echo:i={}}){let{fan_out:r,
+timer_seconds:n,expires_at:o,...a}=e,{seq_id:d,server_time:l,digest:c}=t??{},m=ss({...a,seq_id:d,server_time:l,digest:c,
+silent:!!i.silent},i);return h(i.inbox_seq_id)===0?m:{...m,timeline:s,seq_id:i.inbox_seq_id,digest:i.inbox_digest,server_time:i.
+inbox_server_time??l,source:{timeline:m.timeline,seq_id:d,digest:c,gone:!1}}}var yu=900,Yr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.restore=i;this.holes=r;this.resets=n;this.stream=
 o}ledger;link;restore;holes;resets;stream;#e=new WeakMap;async#t(e){let t=new Map([[e.complete+1,await vi(e.id)]]);e.complete>
 0&&e.digest&&t.set(e.complete,e.digest);let i=e.intervals.at(-1)?.last;i&&t.set(i,(await this.ledger.get(e,i)).digest);let r=e.
 intervals[0]?.first??1/0;for(let d=0,l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Math.max(e.complete-d,r);let c=await this.ledger.
-get(e,l);c&&t.set(l,c.digest)}let n=this.#e.get(e),o=n?await this.ledger.read(e,n):[],a=Math.floor(o.length/vu)+1;for(let[
+get(e,l);c&&t.set(l,c.digest)}let n=this.#e.get(e),o=n?await this.ledger.read(e,n):[],a=Math.floor(o.length/yu)+1;for(let[
 d,l]of o.entries())(d%a===0||d===o.length-1)&&t.set(u(l),l.digest);return[...t].sort(([d],[l])=>d-l).map(([d,l])=>({seq_id:String(
 d),digest:l}))}#i(e,t){let i=h(t.equal_to_seq_id),r=Math.max(1,h(t.timeline?.first_seq_id)),n={first:Math.max(i,r),last:h(
 t.differs_at_seq_id)},o=this.#e.get(e),a=n.first!==o?.first||n.last!==o.last,d=_e(e.intervals,{first:Math.max(i+1,r),last:n.
@@ -1068,23 +1072,23 @@ o,d),n);this.ledger.stats.differences++,this.ledger.emit({kind:"diverged",timeli
 restore.lostOperations(e,o,r);await this.resets.rewind(e,o,c),this.restore.rewindOutbox(e,o),this.restore.repeat(e,m)}else
 e.doubt===M.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));e.complete>0&&!w(e.intervals,
 e.complete)&&(e.digest=""),e.doubt===M.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(e,e.complete),xt(
-e),yu(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===i&&(this.
+e),wu(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===i&&(this.
 holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),await this.stream.raiseFloor(e,r)}async#n(e,t){
 e.complete===0&&e.role&&this.ledger.emit({kind:"deleted",timeline:e.id,from:0}),await this.resets.vanished(e,t),e.role&&
 await this.stream.depart(e)}async#o(e,t,i,r){let n=C((await this.ledger.get(e,i))?.server_time)||+r;for(let o of this.ledger.
 timelines.values()){let a=o.left&&o.leftAt||1/0;o.doubt!==M.Restored||this.ledger.isFeed(o.id)||a<=t||(this.ledger.change(
 o.id).leftAt=void 0,n&&a>i&&(o.lostAfterMillis=Math.min(n,o.lostAfterMillis??n)))}this.link.relist()}};function Ao(s,e){
-let t=h(e.differs_at_seq_id);return t>0&&t<=s.complete||h(e.timeline?.last_seq_id)<s.complete}function yu(s,e,t){s.floor=
+let t=h(e.differs_at_seq_id);return t>0&&t<=s.complete||h(e.timeline?.last_seq_id)<s.complete}function wu(s,e,t){s.floor=
 Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,s.floor=Math.max(s.floor,s.clearedTo),
-s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiddenAsked=!1,s.hiding||(s.hiddenAt=void 0)}var wu=9223372036854,ku=1024,xu=100,Xr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}ledger;link;outbox;dialogs;#e=0;#t=!1;outdate(){
+s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiddenAsked=!1,s.hiding||(s.hiddenAt=void 0)}var ku=9223372036854,xu=1024,Tu=100,Xr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}ledger;link;outbox;dialogs;#e=0;#t=!1;outdate(){
 this.#e=0}wake(){this.#e<1/0&&this.ledger.wakeAt(Math.max(this.#e,this.ledger.now))}unsentAfter(e,t){let i=this.ledger.timelines.
 get(e),r=t.mutedUntilMillis??0;y(!!i&&!i.left&&this.ledger.mayHaveDialog(e),"timeline","must be a conversation that the \
 user has"),y(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to true");let n=!t.notificationLevel||t.muted===
 (t.notificationLevel!=="everything");y(n,"notificationLevel","goes only with muted set to true, or to false for everythi\
-ng");let o=Number.isInteger(r)&&r>=0&&r<=wu;y(o,"mutedUntilMillis","must be a whole number, and between 1970 and 2262");
+ng");let o=Number.isInteger(r)&&r>=0&&r<=ku;y(o,"mutedUntilMillis","must be a whole number, and between 1970 and 2262");
 let a=jt(i.unsent,t);if(!N(t.attributes))return a;y(t.attributes[""]===void 0,"attributes","must not have an empty key");
 let d=Object.entries(me(i.dialog,a).attributes??{}).flat();for(let l of[d,xd(e,a).remove_attributes])for(let c of[...l,l.
-join("")])Ce("attributes",c,ku);return a}replaceMute(e){let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=
+join("")])Ce("attributes",c,xu);return a}replaceMute(e){let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=
 N({...t.unsent,...ur}))}#i(e){if(e.left)return{};let t=N(me(me(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
 {};return t.muted&&(t.notificationLevel??="mentions"),!t.mutedUntilMillis||t.timed&&this.#t||(t.mutedUntilMillis>this.ledger.
 now?this.#e=Math.min(this.#e,t.mutedUntilMillis):Object.assign(t,ur)),t}reviewMutes(){let e=this.link.up&&this.dialogs.synced;
@@ -1095,7 +1099,7 @@ markedUnread:o,direct:d});let c=N(a);JSON.stringify(c)!==JSON.stringify(e.dialog
 this.ledger.isSynced(e)&&!e.left;let m=Math.max(e.hiddenAt??0,l),b=m>(e.revived??0)&&(m>=W(e)||this.ledger.account.terms);
 e.hidden=b&&u(e.newest)<=(e.hiddenTo??0)&&e.unread===0||void 0}mayUpdate(e){return this.link.awaitsSync()||e.unsent?.notificationLevel&&
 this.link.awaitsTerms()?!1:this.link.dialogs&&!e.unsettable&&!qe(e)&&!this.outbox.queuedMute(e)}updateDialogs(e){let t=e.
-slice(0,xu).map(o=>[o,o.unsent]);for(let[o,a]of t)this.link.attempt(o,{settings:a});let i=xi(e),r=this.link.hasTerms(),n={
+slice(0,Tu).map(o=>[o,o.unsent]);for(let[o,a]of t)this.link.attempt(o,{settings:a});let i=xi(e),r=this.link.hasTerms(),n={
 user:this.ledger.config.user,partial_success:!0,updates:t.map(([o,a])=>xd(o.id,a,r))};this.link.ask("ack read",{update_dialogs:n},
 ({update_dialogs:o,problem:a})=>{if(Le(a))return this.dialogs.fallBack();if(!o&&q(a))return this.link.pauseOutbox(a);for(let[
 d,l]of t){let c=a?.title??o?.failed?.find(m=>m.timeline===d.id)?.error?.reason;this.ledger.change(d.id)!==d||c&&!i(d.id)||
@@ -1110,25 +1114,25 @@ sort(z)}}var Td=1024,_d=s=>!!s.bytes||s.intervals.length===0,Zr=s=>s.reduce((e,t
 length,0);async function en(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=Td){let o=await s.scan(We(e,n),
 We(e,Math.min(r.last,n+Td-1)));for(let[a,d]of o)i+=a.length+d.length}return i}async function Md(s,e,t){let i=e.saved?.intervals??
 [];if(e.intervals.length===0)e.bytes=void 0;else if(e.bytes||i.length===0){let n=t.map(u).filter(o=>w(i,o)).map(R).reduce(
-P,Xs(i,e.intervals));e.bytes=(e.bytes??0)+Zr(t)-await en(s,e.id,n)}}var Sd=1024,Tu=4096,_u=256,Rd=16,Od=128;function ps(s,e,t){s.drop(s.change(e.id),t),e.wanted=T(e.wanted,t),e.quietReactions&&
+P,Xs(i,e.intervals));e.bytes=(e.bytes??0)+Zr(t)-await en(s,e.id,n)}}var Sd=1024,_u=4096,Mu=256,Rd=16,Od=128;function ps(s,e,t){s.drop(s.change(e.id),t),e.wanted=T(e.wanted,t),e.quietReactions&&
 (e.intervals[0]?.first??1/0)>t.last&&Ee(e,i=>T(i.gaps,p(1,t.last)))}async function Pd(s,e,t,i){let r=Math.max(e.pruned??
-0,e.intervals[0]?.first??1/0)+1,n=r+_u-1;if(n>t)return;let o=[];for(let a of await s.read(e,p(r,n))){let d=u(a);s.refersToConversation(
-a)&&d%Tu>0&&w(i,d)&&(o=P(o,R(d)))}for(let a of o){let d=a.last-a.first+1>=Rd;(!w(e.intervals,a.first-1)||d&&await Mu(s,e))&&
-ps(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function Mu(s,e){if(e.intervals.length<=Od)return!0;for(let t of e.
+0,e.intervals[0]?.first??1/0)+1,n=r+Mu-1;if(n>t)return;let o=[];for(let a of await s.read(e,p(r,n))){let d=u(a);s.refersToConversation(
+a)&&d%_u>0&&w(i,d)&&(o=P(o,R(d)))}for(let a of o){let d=a.last-a.first+1>=Rd;(!w(e.intervals,a.first-1)||d&&await Ou(s,e))&&
+ps(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function Ou(s,e){if(e.intervals.length<=Od)return!0;for(let t of e.
 intervals.slice(1,Od/2))if(!(t.last>(e.pruned??0)||t.last-t.first>=Rd)&&(await s.read(e,t)).every(i=>s.refersToConversation(
-i)||s.isParticipation(i)))return ps(s,e,t),!0;return!1}var Ou=1024,Su=64,Ru=1e4,tn=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;consumed=new Set;#e=[];#t=!1;keepWindow(e,{
+i)||s.isParticipation(i)))return ps(s,e,t),!0;return!1}var Su=1024,Ru=64,Pu=1e4,tn=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;consumed=new Set;#e=[];#t=!1;keepWindow(e,{
 timeline:t,messages:i,loading:r,older:n,newer:o}){let a=i.map(u),d=t.complete+a.length,l=Math.min(e.around||e.last||t.complete,
 d),c=n?Math.min(l,a[0]??l):1,m=e.last||o?Math.max(l,...a.slice(-1)):d,b=p(c,m),v=e.tag?a.map(R):void 0;this.#i({timeline:t.
 id,view:JSON.stringify(e),read:b,tagged:v,loading:r})}keepLoaded(e,{first:t,last:i}){this.#i({timeline:e.id,view:"",read:p(
 t,Math.min(i,e.complete))})}#i(e){let t=this.#e.filter(i=>i.timeline!==e.timeline||i.view!==e.view);this.#e=[...t,e].slice(
--Su)}async usage(){let e=[];for(let t of this.ledger.timelines.values())t.intervals.length>0&&e.push([t.id,t.bytes??await en(
+-Ru)}async usage(){let e=[];for(let t of this.ledger.timelines.values())t.intervals.length>0&&e.push([t.id,t.bytes??await en(
 this.ledger.store,t.id,t.intervals)]);return{bytes:e.reduce((t,[,i])=>t+i,0),timelines:Object.fromEntries(e)}}objection(e){
 return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==M.NoDoubt||e.lostAfterMillis?"has yet to\
  be compared with the cluster's":e.id===this.ledger.settings?"must not be that of the settings":""}#s(e){let t=e.id===this.
 ledger.inbox?e.complete-Sd:e.complete;return[...this.consumed].some(i=>e.id.startsWith(i))?Math.min(t,e.consumed):t}#r(e){
 if(this.objection(e))return[];let t=this.link.hasTags()&&!this.ledger.isFeed(e.id);return this.#e.filter(r=>r.timeline===
 e.id).flatMap(r=>t&&r.tagged||[r.read]).reduce(T,_e(e.intervals,p(1,this.#s(e))))}#n(e){let t=this.#e.filter(r=>r.timeline===
-e.id&&r.loading),i=e.views.pages.length>0||kt(e).length>0;for(let r of t)r.lookBy=i?0:r.lookBy||this.ledger.now+Ru,r.loading=
+e.id&&r.loading),i=e.views.pages.length>0||kt(e).length>0;for(let r of t)r.lookBy=i?0:r.lookBy||this.ledger.now+Pu,r.loading=
 i||!this.ledger.isDue(r.lookBy);return t.some(r=>r.loading)}evict(e){ps(this.ledger,e,p(1,this.#s(e)))}async review(){if(!this.
 link.up||!this.link.greeted)return;let e=this.ledger.timelines.get(this.ledger.inbox);this.objection(e)||await Pd(this.ledger,
 e,this.#s(e),this.#r(e)),this.ledger.config.maxStoreBytes&&await this.#o(this.ledger.config.maxStoreBytes)}async#o(e){let t=0;
@@ -1138,7 +1142,7 @@ this.#t&&i>0)&&await this.#a(i);let r=Zr([...this.ledger.touched].flatMap(n=>thi
 r>e)&&this.ledger.wakeAt(this.ledger.now)}async#a(e){let t=[...this.ledger.timelines.values()].filter(i=>i.bytes);for(let i of t.
 sort((r,n)=>n.bytes-r.bytes||z(r.id,n.id))){let r=this.#r(i),[n]=r;if(!n)continue;if(this.#n(i)){if(e<=this.ledger.config.
 maxStoreBytes/5)return!1;continue}let o=n.first;e=Math.min(e,i.bytes/2);let a=Xs(i.intervals,r).find(d=>d.first>n.first)?.
-first??1/0;for(let d of await this.ledger.read(i,p(n.first,Math.min(a,n.first+Ou)-1)))if(o=u(d),e-=Zr([d]),e<=0)break;return ps(
+first??1/0;for(let d of await this.ledger.read(i,p(n.first,Math.min(a,n.first+Su)-1)))if(o=u(d),e-=Zr([d]),e<=0)break;return ps(
 this.ledger,i,p(n.first,o)),!0}return!1}};var sn=class{constructor(e,t,i,r,n){this.ledger=e;this.link=t;this.outbox=i;this.gaps=r;this.stream=n}ledger;link;outbox;gaps;stream;async take(e,t,i){
 let r=t.map((n,o)=>i.previous_digests?.[o]||t[o-1]?.digest);for(let[n,o]of t.entries())if(r[n]&&!await Nt(r[n],o))return this.
 ledger.damaged(e,u(o));if(e.id===this.ledger.inbox&&this.#e(),i.skipped)return this.#t(e,t,i);for(let[n,o]of t.entries())
@@ -1157,17 +1161,17 @@ s.counted<e,s.previewed<e&&xt(s)}var rn=class{constructor(e,t,i){this.ledger=e;t
 t<=e.complete||(this.index.noteCrossed(e,p(e.complete+1,t)),e.counted>=e.complete&&(e.counted=Math.max(e.counted,t)),e.consumed===
 e.complete&&(e.consumed=t),e.complete=t,e.announced=Math.max(e.announced,t),e.digest=i)}keepOvertaken(e,t){let i=A(t.sender)===
 this.ledger.config.user&&F(t);!i||!this.link.catchesUp()||w(e.intervals,u(t))||(Ze(e,R(i.target)),!I(e)&&w(ee(e,{}).gaps,
-u(t))&&wt(e,R(u(t))))}};var Pu=1024,Cu={quiet:100,age:1e3},Au={quiet:500,age:5e3},Du=64,nn=class{constructor(e){this.ledger=e}ledger;#e=new WeakMap;#t=0;#i=new WeakMap;#s(e){
+u(t))&&wt(e,R(u(t))))}};var Cu=1024,Au={quiet:100,age:1e3},Du={quiet:500,age:5e3},Lu=64,nn=class{constructor(e){this.ledger=e}ledger;#e=new WeakMap;#t=0;#i=new WeakMap;#s(e){
 return this.#e.has(e)||this.#e.set(e,{parked:new Map,since:$e,lastPush:$e}),this.#e.get(e)}park(e,t){let i=this.#s(e),r=i.
-parked.get(u(t.message));i.lastPush=this.ledger.now,!(r?!r.derived:this.#t>=Pu)&&(i.parked.set(u(t.message),t),r||this.#t++)}takeNext(e,t){
+parked.get(u(t.message));i.lastPush=this.ledger.now,!(r?!r.derived:this.#t>=Cu)&&(i.parked.set(u(t.message),t),r||this.#t++)}takeNext(e,t){
 let i=this.#e.get(e)?.parked;if(!i)return;let r=e.complete+1;i.has(r)||(r=Math.min(...[...i.keys()].filter(o=>t(i.get(o).
 message))));let n=i.get(r);return i.delete(r)&&this.#t--,n}settle(e){if(e.announced<=e.complete&&(e.brought=0),e.announced<=
 e.complete&&!this.#e.has(e))return;let t=this.#s(e);e.announced<=e.complete?t.since=$e:t.since===$e&&(t.since=t.lastPush=
 this.ledger.now)}noteRevised(e,t){this.#i.set(e,(this.#i.get(e)??new Set).add(t))}wasRevised(e,t){return!!this.#i.get(e)?.
 has(t)}forgetRevised(e){this.#i.delete(e)}unpark(e,t=1/0){let i=this.#e.get(e)?.parked;for(let r of i?.keys()??[])r<=t&&
 i.delete(r)&&this.#t--}missing(e){let t=kt(e),i=e.complete+1;for(let[r,{derived:n}]of[...this.#s(e).parked].sort(([o],[a])=>o-
-a))n||(t=P(t,p(i,r-1)),i=r+1);return P(t,p(i,e.announced)).slice(0,Du)}pullAt(e){let{quiet:t,age:i}=e.priority===k.OnScreen?
-Cu:Au,{lastPush:r,since:n}=this.#s(e);return e.wanted.length>0||e.allowance?$e:Math.min(r+t,n+i)}};var on=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
+a))n||(t=P(t,p(i,r-1)),i=r+1);return P(t,p(i,e.announced)).slice(0,Lu)}pullAt(e){let{quiet:t,age:i}=e.priority===k.OnScreen?
+Au:Du,{lastPush:r,since:n}=this.#s(e);return e.wanted.length>0||e.allowance?$e:Math.min(r+t,n+i)}};var on=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
 o}ledger;link;outbox;audiences;restore;holes;beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,rs),e.overtaken=
 !0}readmit(e){this.beginTurn(e),e.left&&e.doubt===M.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.left&&
 !e.hiding&&!this.link.dialogs&&(e.hiddenAt=e.revived=void 0),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=void 0,e.views=
@@ -1193,12 +1197,12 @@ r)}}async rewind(e,t,i){this.ledger.drop(e,p(t+1)),await this.refetchRevised(e,t
 (e.hiddenAt??0)>i+1&&(e.hiddenAt=void 0,e.hiding=void 0),this.holes.unpark(e),e.complete=e.announced=i,e.digest=i===0?await vi(
 e.id):(await this.ledger.get(e,i))?.digest??"";for(let r of["read","readAcked","delivered","consumed"])e[r]=Math.min(e[r],
 i);e.pruned&&=Math.min(e.pruned,i),e.unsentRead&&=Math.min(e.unsentRead,i)||void 0,e.floor=Math.min(e.floor,i+1),e.wanted=
-T(e.wanted,p(i+1)),this.beginAnew(e)}};var Lu=(s,e)=>s&&e?Kt(s)===Kt(e):!s&&!e,an=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.timers=i;this.holes=
+T(e.wanted,p(i+1)),this.beginAnew(e)}};var Eu=(s,e)=>s&&e?Kt(s)===Kt(e):!s&&!e,an=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.timers=i;this.holes=
 r}ledger;link;timers;holes;async revise(e,t){let i=t.revises,r=await this.ledger.shown(e,u(i)),n=w(e.intervals,u(i));if(!n&&
 this.link.busy.has("pull")&&this.holes.noteRevised(e,u(i)),i.expired&&u(i)>=u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()),
 !i.redacted&&(ki(r)||t.withheld||this.ledger.hasRunOut(r))){r&&!r.revision?.redacted&&await this.timers.blank(e,ss(r,t));
 return}let o=i.redacted||!(i.superseded||i.gone||i.compacted);if(!r||!o||h(r.revision?.revision)>h(i.revision))return;let a=h(
-r.revision?.revision)===h(i.revision);if(a&&Lu(r.revision?.time,t.server_time))return;let d=ss(Te(r,t),t);if(d.revision=
+r.revision?.revision)===h(i.revision);if(a&&Eu(r.revision?.time,t.server_time))return;let d=ss(Te(r,t),t);if(d.revision=
 {revision:i.revision,time:t.server_time,seq_id:t.seq_id,redacted:!!i.redacted,original_content_hash:await et(r),...i.expired&&
 {expired:!0}},!n)return void(e.newest=d);d=await this.ledger.lapsed(d),await this.ledger.put(e,d),!(a||pe(r)&&pe(d))&&this.
 ledger.emit({kind:"revised",timeline:e.id,old:r,new:d})}async redactCopies(e,t){let{source:i,revises:r}=t,n=!1;for(let o=u(
@@ -1262,20 +1266,20 @@ unsent:n}),!0}async jump(e,t,i=""){t>e.complete&&(e.complete=t,e.delivered=t,e.c
 t),e.counted=Math.max(e.counted,t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(e)}async dropUnreached(e){let t=(e.
 unreached??0)>e.complete;e.left&&t&&br(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.max(e.complete,u(e.newest))+1)),(e.
 left||!t)&&(e.unreached=void 0)}takeMutes(e){if(!this.link.dialogs)for(let[t,i]of new Map(e.map(r=>[this.ledger.mutedBy(
-r),r])))t&&ci(i).muted!==!!t.dialog?.muted&&(this.ledger.change(t.id).dialog=me(t.dialog,ci(i)))}};var Eu=200,Do=100,qu=1e4,Iu=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",ln=class{constructor(e,t,i,r,n){this.ledger=
+r),r])))t&&ci(i).muted!==!!t.dialog?.muted&&(this.ledger.change(t.id).dialog=me(t.dialog,ci(i)))}};var qu=200,Do=100,Iu=1e4,ju=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",ln=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.outbox=r;this.stream=n}ledger;index;link;outbox;stream;pullPages(e){if(!this.link.hasTags()||
 this.ledger.isFeed(e.id))for(let t of e.views.pages.splice(0))wt(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,
 wished:n,countAt:o}=t.views;this.ledger.now>=r&&(t.views.postponed=[]);for(let a of i){if(!t.views.postponed.includes(Xi(
 a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(ui(n)){if(this.ledger.now>=o)return this.#s(t);this.ledger.wakeAt(o)}}}#e(e,t,i){
 let{turn:r,complete:n}=e;this.link.ask("select",t,async o=>{let a=o.problem,d=h((o.read?.timeline??o.count_tags)?.last_seq_id);
 e.turn!==r||I(this.ledger.change(e.id))||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e)||(Le(a)?this.
-link.tagsAt=this.ledger.now+6e4:(a?a.title==="TIMELINE_NOT_FOUND":d<n)?te(e):!a||t.read&&Iu(a.title)?await i(o):e.refused=
+link.tagsAt=this.ledger.now+6e4:(a?a.title==="TIMELINE_NOT_FOUND":d<n)?te(e):!a||t.read&&ju(a.title)?await i(o):e.refused=
 this.link.failedFor(e,a))})}#t(e,t){let i={timeline:e.id,reader:this.ledger.config.user,...t.forward?{from_seq_id:String(
 t.first)}:{before_seq_id:String(t.last+1)},limit:Math.min(t.last+1-t.first,So),with_summaries:!0,with_previous_digests:!0,
 without_reactions:!t.tag,without_replies:t.withoutReplies,tags:t.tag?[t.tag]:[],without_expired:this.link.hasTerms()||void 0};
 e.views.unrevised=[t.forward?p(t.first,e.complete):p(1,t.last)],e.views.replied=[],e.views.asking=fe(e.views.unrevised),
 this.ledger.stats.pulls++,this.#e(e,{read:i},async r=>{if(e.views.pages=[],!r.problem)return this.#i(e,t,r.read??{});e.views.
-postponed.push(Xi(t)),e.views.retryAt=this.ledger.now+qu})}async#i(e,t,i){let{timeline:r,messages:n=[]}=i;await this.stream.
+postponed.push(Xi(t)),e.views.retryAt=this.ledger.now+Iu})}async#i(e,t,i){let{timeline:r,messages:n=[]}=i;await this.stream.
 raiseFloor(e,Math.max(h(r?.first_seq_id),h(i.floor_seq_id)));let o=h(i.next_seq_id),a=t.forward&&o?p(o):p(1,o),d=T(T(e.views.
 unrevised,p(1,e.floor-1)),a),l=[];for(let[m,b]of n.entries()){let v=u(b),_=i.previous_digests?.[m];if(w(d,v)&&!w(e.intervals,
 v)){if(!_||!await this.ledger.fitsBetween(e,b,_)){this.ledger.damaged(e,v);break}await this.ledger.put(e,b),this.outbox.
@@ -1288,22 +1292,22 @@ d,l);n.views.toldTo=Math.max(l,o),r&&(Ze(n),n.untold=P(n.untold,p(n.complete+1,o
 b=>b.timeline===n.id&&!b.reason);for(let b of i){let v=u(b);v>n.complete?n.untold=P(n.untold,R(v)):c||m.some(_=>F(_)?.target===
 v)?Ze(n,R(v)):(a.summaries=T(a.summaries,R(v)),await this.index.takeReactions(n,b,o))}}#s(e){let{wished:t}=e.views,i=[...t.
 tags].slice(0,Do),r=[];for(let o of t.summaries)for(let a=o.first;a<=o.last&&r.length<Do;a++)r.push(a);r.length<Do&&(e.views.
-countAt=this.ledger.now+Eu),e.views.asking=fe(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,
+countAt=this.ledger.now+qu),e.views.asking=fe(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,
 seq_ids:r.map(String)};this.#e(e,{count_tags:n},async({count_tags:o={}})=>{await this.index.takeSummaries(e,r,o.summaries??
 [],h(o.last_seq_id));for(let a of o.counts??[])this.index.storeSelection(e,{...ee(e,a),count:hs(a)}),e.views.wished.tags.
-delete(a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var Ad=256,ju=16,Uu={messages:[],void:[],reactions:[],pages:[],more:!1},cn=class{constructor(e,t,i,r,n){this.ledger=e;this.
+delete(a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var Ad=256,Uu=16,Fu={messages:[],void:[],reactions:[],pages:[],more:!1},cn=class{constructor(e,t,i,r,n){this.ledger=e;this.
 index=t;this.link=i;this.blocks=r;this.outbox=n}ledger;index;link;blocks;outbox;async viewOf(e,t){let[i,...r]=await this.
 windowOf(e,t),n=await this.#e(e,t,i),o=await this.#o(e,t,i),a=n?fe():o;return r.length===0&&!ui(a)?[i]:[i,()=>{let{wished:l}=e.
 views;for(let c of r)this.ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(P,l.summaries);for(let c of a.
 tags)l.tags.add(c);this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max(W(e),Pe(t.tag)+1),n=Math.
-min(i||t.last||e.complete,e.complete),o=await this.#t(e,t,p(r,n)),a=i?await this.#i(e,t,p(Math.max(r,n+1),e.complete)):Uu,
+min(i||t.last||e.complete,e.complete),o=await this.#t(e,t,p(r,n)),a=i?await this.#i(e,t,p(Math.max(r,n+1),e.complete)):Fu,
 d=[...o.pages,...a.pages],l=[...o.messages,...a.messages],c=Math.min(i,e.announced)>e.complete&&!e.left,m=this.outbox.operations.
 filter(D=>D.timeline===e.id&&Gs(t,D)&&!(a.more&&D.kind==="append")),b=l.filter(D=>this.blocks.has(D.sender)).map(u),v={timeline:e.
 saved,messages:l,pending:m.map(D=>({...D})),loading:d.length>0||c,older:o.more,...i>0&&{newer:a.more},...b.length>0&&{blocked:b}};
-this.link.hasTags()&&(e.views.void=[...o.reactions,...a.reactions].reduce(P,e.views.void));let _=Fu(e,a.void.reduce(P,o.
+this.link.hasTags()&&(e.views.void=[...o.reactions,...a.reactions].reduce(P,e.views.void));let _=Nu(e,a.void.reduce(P,o.
 void));_>0&&d.length===0&&this.#s(e)&&this.link.hasTerms()&&d.push({...t,...p(Math.max(r,_-Ad),_)});let j=!!e.withheld.until&&
-this.ledger.isFeed(e.id);return[v,...d.filter(D=>!j&&!Nu(e,D))]}async#e(e,t,i){if(!(!t.last&&!t.around&&!t.tag)||i.messages.
-length>0||!(i.loading||e.left)||this.ledger.isFeed(e.id))return!1;for(let{last:n}of e.intervals.slice(-ju).reverse()){let[
+this.ledger.isFeed(e.id);return[v,...d.filter(D=>!j&&!Bu(e,D))]}async#e(e,t,i){if(!(!t.last&&!t.around&&!t.tag)||i.messages.
+length>0||!(i.loading||e.left)||this.ledger.isFeed(e.id))return!1;for(let{last:n}of e.intervals.slice(-Uu).reverse()){let[
 o]=await this.windowOf(e,{...t,last:n});if(o.messages.length!==0)return Object.assign(i,o,{loading:i.loading}),!0}return!1}async#t(e,t,i){
 let r=await this.index.readBack(e,t,i,Math.max(0,t.count),this.#r(e,t)),{next:n}=r,o=r.lacks>0&&n>=i.first&&!e.left,a=o?
 Math.max(i.first,n+1-this.#n(r)):n+1,d=a>i.first&&(!e.left||!!w(e.intervals,a-1));return{...r,more:d,pages:o?[{...t,...p(
@@ -1321,8 +1325,8 @@ let m=o.get(c.target)??jr(c.target);o.set(m.seq,m),(l.state!=="sent"||l.seqId>m.
 summaries={};for(let l of t.messages){let{seq:c,replies:m,reactions:b,following:v}=o.get(u(l))??jr(u(l));w(a.summaries,c)&&
 (m.count===0&&!e.threads||w(a.replies,c))||(d=P(d,R(c)));let j=l.revision?.redacted?[]:b,D=e.threads&&!e.left&&(Ut(e,c)??
 v);j.length+m.count===0&&!D||(t.summaries[c]={reactions:j,replies:await this.index.shownCount(e,ce(c),m)},D&&(t.summaries[c].
-following=!0))}return d}};function Fu(s,e){let t=s.unsummed?.reduce(T,e)??e;return s.views.void=t.reduce(P,s.views.void),
-t.reduce(T,e).at(-1)?.last??0}function Nu(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===e.forward;return s.
+following=!0))}return d}};function Nu(s,e){let t=s.unsummed?.reduce(T,e)??e;return s.views.void=t.reduce(P,s.views.void),
+t.reduce(T,e).at(-1)?.last??0}function Bu(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===e.forward;return s.
 views.pages.some(i=>At(i,e)&&t(i))?!0:!w(s.intervals,Xi(e))&&ho(s.wanted.reduce(P,s.intervals),e)}function Dd(s){let e=new Ir(s),t=new Ur(s),i=new cr(s,t),r=new Wr(s),n=new Gr(s,t,r),o=new Qr(s,t,r,n),a=new Jr(s,r),d=new Tr(
 s,t,i,r),l=new Ar(s,e),c=new Cr(s,r,l),m=new nn(s),b=new an(s,t,l,m),v=new on(s,t,r,n,a,m),_=new rn(s,e,t),j=new dn(s,e,
 t,r,a,m,_,b,v),D=new sn(s,t,r,_,j),be=new Lr(s,t),K=new Dr(s,t),Q=new qr(s,t,be),de=new Er(s,t,m,v,j,D,K),Oe=new Yr(s,t,
@@ -1337,17 +1341,17 @@ let i=s.ledger.known(t.timeline);if(!i)return;e.head?s.stream.head(i,u(t)):e.cau
 stream.raiseFloor(i,u(t))}else if(e.ended){let i=s.ledger.known(e.ended.metadata?.timeline);i&&s.subscriptions.ended(i,e.
 ended)}else if(e.receipt)await s.marks.takeReceipt(e);else if(e.receipts)for(let i of e.receipts.receipts??[])await s.marks.
 takeReceipt({receipt:i});else e.reacted?await s.pages.takeReacted(e.reacted):e.dialogs_changed?s.dialogs.takeDialogsChanged(
-e.dialogs_changed):(e.signal?!s.blocks.has(e.signal.sender):e.presence??e.receipt_counts)&&s.ledger.emit({kind:"news",frame:e})}var qd=16,Bu=4096,Id=s=>we(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function jd(s,e){if(e.kind===
+e.dialogs_changed):(e.signal?!s.blocks.has(e.signal.sender):e.presence??e.receipt_counts)&&s.ledger.emit({kind:"news",frame:e})}var qd=16,Hu=4096,Id=s=>we(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function jd(s,e){if(e.kind===
 "recall"||e.attributes?.[Ki]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Id(Ps(qd)),s.storeAccount());let t=await zt(
 X(`${s.account.saltKey}
 ${e.timeline}
-${e.id}`)),i={...e.attributes,[Ki]:Id(t.subarray(0,qd))};return X(Object.entries(i).flat().join("")).length>Bu?e:{...e,attributes:i}}function Ud(s){let e=[...s.ledger.timelines.values()].filter(n=>!n.left&&!n.refused),t=s.outbox.operations.some(n=>!n.reason&&
+${e.id}`)),i={...e.attributes,[Ki]:Id(t.subarray(0,qd))};return X(Object.entries(i).flat().join("")).length>Hu?e:{...e,attributes:i}}function Ud(s){let e=[...s.ledger.timelines.values()].filter(n=>!n.left&&!n.refused),t=s.outbox.operations.some(n=>!n.reason&&
 n.state!=="sent"&&!n.adrift),i=n=>!n.refused&&!n.unackable&&!!n.left&&s.marks.clearsByUpdate(n),r=[...s.ledger.timelines.
 values()].some(i);return{listLoaded:!!(s.ledger.account.listed||s.ledger.account.token),caughtUp:s.link.up&&s.link.hasWholeInbox()&&
-s.dialogs.isCurrent()&&!e.some(Hu),sent:!t&&!(s.link.hasTerms()&&(r||s.blocks.hasUnsent()))&&!e.some(n=>Wu(s,n))}}function Hu(s){
+s.dialogs.isCurrent()&&!e.some(Wu),sent:!t&&!(s.link.hasTerms()&&(r||s.blocks.hasUnsent()))&&!e.some(n=>$u(s,n))}}function Wu(s){
 return s.priority>k.Background&&!s.listed&&!s.unfollowable&&!s.heard||s.doubt!==M.NoDoubt||!!s.joinedMillis||s.announced>
-s.complete&&!s.fromNow}function Wu({link:s},e){let t=s.dialogs&&e.unsent||s.hasTags()&&e.unsentTags||s.hasTerms()&&e.unsentFollows;
-return qe(e)||!!e.hiding&&!e.unackable||!!t&&!e.unsettable}var $u=32;function Fd(s){let e=new Map,t=[...s.ledger.pending].sort((i,r)=>r.priority-i.priority||z(i.id,r.id));s.allowances.
+s.complete&&!s.fromNow}function $u({link:s},e){let t=s.dialogs&&e.unsent||s.hasTags()&&e.unsentTags||s.hasTerms()&&e.unsentFollows;
+return qe(e)||!!e.hiding&&!e.unackable||!!t&&!e.unsettable}var Gu=32;function Fd(s){let e=new Map,t=[...s.ledger.pending].sort((i,r)=>r.priority-i.priority||z(i.id,r.id));s.allowances.
 allot(t),s.channels.choose(t);for(let i of t){let r=s.channels.has(i),n=i.announced>i.complete&&s.allowances.awaitsList(
 i),o=n||r&&!i.subscribed,a=(b,v)=>{!v||i.refused||i.left&&b!=="clear"||(o=!0,e.has(b)||e.set(b,[]),e.get(b).push(i))};s.
 pages.pullPages(i);let d=i.doubt===M.NoDoubt;a("verify",!d);let l=Za(s.ledger,i);a(s.subscriptions.opens(i)?"open":"subs\
@@ -1375,23 +1379,23 @@ t",r=>s.fallback.askHidden(r.slice(0,cs)),"ask hidden"),t("ack stored",r=>s.mark
 s.link.live&&!s.link.busy.has("count")&&s.dialogs.mayList()&&s.dialogs.list(),s.link.hasTerms()&&t("count",([r])=>s.threads.
 listThreads(r),"list threads"),s.link.v2&&s.reports.report(e.get("report"))}function Bd(s){if(s.copies.ask(),s.dialogs.greet(),
 s.copies.unsure||!s.ledger.out.frames[0].sync_dialogs&&s.ledger.account.history)return;let e=Fd(s),t=e.get("subscribe")?.
-filter(i=>i.fromNow||!it(s.ledger,i));t?.length&&s.subscriptions.subscribe(t.slice(0,$u)),s.subscriptions.open(e.get("op\
+filter(i=>i.fromNow||!it(s.ledger,i));t?.length&&s.subscriptions.subscribe(t.slice(0,Gu)),s.subscriptions.open(e.get("op\
 en")),s.pages.askViews(e.get("select")??[])}var Lo=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,un=s=>typeof s=="string",fn=s=>typeof s=="function",Ie=[
 "a string",un],st=["true or false",s=>typeof s=="boolean"],oe=["a number, and not negative",s=>typeof s=="number"&&s>=0],
 hn=["a function",fn],mn={type:Ie,payload:["a string or a Uint8Array",s=>un(s)||Lo("Uint8Array",s)],attributes:["a plain \
 object of strings",s=>Lo("Object",s)&&Object.values(s).every(un)],silent:st,timerSeconds:oe,tags:["an array of strings",
-s=>Array.isArray(s)&&s.every(un)]},Hd={...mn,kind:Ie,timeline:Ie,id:Ie,target:oe,clientTime:Ie,expectedRevision:oe},Gu={
+s=>Array.isArray(s)&&s.every(un)]},Hd={...mn,kind:Ie,timeline:Ie,id:Ie,target:oe,clientTime:Ie,expectedRevision:oe},Vu={
 muted:st,mutedUntilMillis:oe,pinned:st,markedUnread:st,attributes:mn.attributes,notificationLevel:[Wi.join(" or "),s=>Wi.
-includes(s)]},Vu={tag:Ie,withoutReplies:st,last:oe,count:oe,around:oe,after:oe},zu={first:oe,last:oe},Wd={user:Ie,device:Ie,
+includes(s)]},zu={tag:Ie,withoutReplies:st,last:oe,count:oe,around:oe,after:oe},Ku={first:oe,last:oe},Wd={user:Ie,device:Ie,
 conversations:Ie,maxAttempts:oe,maxAgeMillis:oe,maxBehind:oe,migrations:["an array of functions",s=>Array.isArray(s)&&s.
 every(fn)],overwritingEdits:st,withoutPushes:st,dial:hn,token:hn,appVersion:Ie,onEvent:hn,adoptCopy:st,maxStoreBytes:oe,
 offline:st};function rt(s,e,t,i=[]){y(Lo("Object",e),s,"must be an object");let r=e,n=Object.keys(t);for(let o of Object.
 keys(r))y(n.includes(o),o,`is no field of ${s}, which has ${n.join(", ")}`);for(let[o,[a,d]]of Object.entries(t)){let l=r[o]===
 void 0||r[o]===null;y(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var pn=s=>rt("the content",s,Hd);function $d(s){rt("the \
-submission",s,Hd,["kind","timeline"])}function gs(s,e){rt("the update",s,Gu,e)}function Gd(s){if(rt("the view",s,Vu,["co\
+submission",s,Hd,["kind","timeline"])}function gs(s,e){rt("the update",s,Vu,e)}function Gd(s){if(rt("the view",s,zu,["co\
 unt"]),G("last",s.last??0),G("count",s.count),G("around",s.around??0),G("after",s.after??0),y(!s.around||!s.last,"around",
 "must not go with last"),!s.tag)return;Pt("tag",[s.tag]);let e=!Jt(s.tag)&&!s.withoutReplies;y(e,"tag","must not be that\
- of a reaction, or go with withoutReplies")}var Eo=s=>rt("the interval",s,zu,["first","last"]);function Vd(s){rt("the op\
+ of a reaction, or go with withoutReplies")}var Eo=s=>rt("the interval",s,Ku,["first","last"]);function Vd(s){rt("the op\
 tions",s,{...Wd,store:["a Store",t=>["scan","commit"].every(i=>fn(Object(t)[i]))]},["user","device","dial","store"])}function zd(s){
 rt("the options",s,{...Wd,name:Ie,store:hn},["user","device","dial"])}function Kd(s){rt("the options",s,{timeoutMillis:oe,
 signal:["an AbortSignal",t=>fn(Object(t).addEventListener)]})}function gn(s,e){rt("the watch",{presence:s,receipts:e},{presence:mn.
@@ -1438,10 +1442,10 @@ t);return n&&i(n)})}async#i(e,t,i){return y(!this.isFeed(t),"timeline","must not
 this.#t(e,t,i)}async#s(e){if(this.failed)throw this.failed;try{return await e()}catch(t){throw this.failed=J(t,"STORE")}}#r(e,t,i=Nd){
 let r=this.#e;return this.#s(async()=>{r.ledger.begin(e);let n=r.copies.adopt();n&&r.resets.forget(n),await t(r),await r.
 expiry.reviewLifetimes(),await r.space.review(),r.outbox.takeMuteChange()&&r.settings.outdate(),r.settings.reviewMutes();
-for(let o of[...r.ledger.touched].sort((a,d)=>z(a.id,d.id)))await Ku(r,o);return r.outbox.expire(),r.outbox.takeMuteChange()&&
+for(let o of[...r.ledger.touched].sort((a,d)=>z(a.id,d.id)))await Ju(r,o);return r.outbox.expire(),r.outbox.takeMuteChange()&&
 r.settings.outdate(),r.settings.wake(),r.link.up&&await i(r),r.link.fence(),r.ledger.commit()})}};async function qo(s,e,t){
 s.ledger.timelines.has(e)||((await s.ledger.create(e,0)).fromNow=t),s.ledger.timelines.get(e).priority===k.Background&&(s.
-ledger.change(e).priority=k.Followed)}async function Ku(s,e){if(s.ledger.out.changed.push(e.id),!s.ledger.timelines.has(
+ledger.change(e).priority=k.Followed)}async function Ju(s,e){if(s.ledger.out.changed.push(e.id),!s.ledger.timelines.has(
 e.id))return;await s.catchUps.skipBlindly(e),await s.stream.dropUnreached(e),s.ledger.storePreview(e),e.floor!==e.saved?.
 floor&&bt(e),await Xa(s.ledger,e),await s.threads.settleThreads(e),e.newestBlocked=s.blocks.has(e.newest?.sender)||void 0,
 e.left&&s.resets.settleLeft(e),e.stale&&=!s.ledger.isFeed(e.id),!e.saved&&s.ledger.account.forgotten?.includes(e.id)&&(s.
@@ -1460,7 +1464,7 @@ this.failed||(this.disk.readOnly&&!this.#e?await this.#s():this.replica.failed&&
 try{this.replica=await Yd(this.disk,this.options),this.#e=!!this.disk.readOnly,this.#r(),await this.keeper?.reopened()}catch(e){
 this.fail(J(e,"STORE"))}}#r(){clearTimeout(this.#t),this.disk.readOnly&&!this.failed&&(this.#t=setTimeout(()=>{this.recover()},
 this.disk.pause))}};async function Yd(s,e){try{return(await Ai.open(s,e))[bs]()}catch(t){if(!s.readOnly||(await s.store.
-scan(Ae,Ae)).length===0)throw t;return(await Ai.open(s,e))[bs]()}}var Ju=256,Qu=1e3,Di=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#S(),failed:i=>this.#T(
+scan(Ae,Ae)).length===0)throw t;return(await Ai.open(s,e))[bs]()}}var Qu=256,Yu=1e3,Di=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#S(),failed:i=>this.#T(
 i)},this.#n=new rr(t.disk,(i,r)=>this.#P((n,o)=>n.follow(o,i,r))),this.#s=new Zs({look:i=>this.#I(i),write:i=>this.#v(i),
 ended:()=>!!t.failed}),this.#i=new or({user:e.user,status:()=>this.status,look:i=>this.#I(i),view:async(i,r)=>{let[n,o]=await this.#u.
 view(this.#O(),i,r);return o&&this.#j(o),this.#r.overlaid(n)}}),this.#r=new di(e.user,{watch:i=>this.#t.watch(i),call:i=>this.#L(
@@ -1490,7 +1494,7 @@ return this.#F(r).catch(r.reject),this.#o.add(r)}consume(e,t){this.#s.handlers.s
 async()=>this.#G(this.#u.timelines().map(i=>i.id)))}leave(e){this.#r.watch(e,[[],[]]),this.#C(()=>this.#n.apply(this.#n.
 priorities.leave(e)))}close(e=()=>this.#w()){return this.#c?this.#c.then(()=>this.close(e)):(this.#C(async()=>this.#y=!0),
 this.#M(e))}abandon(){let e=this.#w();return this.#t.setOnline(!1),e}#w(){return this.#e.take(async()=>this.#e.fail(ye())).
-catch(vs)}async#M(e){if(!this.#k)return e();let t=new Promise(i=>{let r=setTimeout(i,Qu);this.#A((n,o)=>(this.#f=()=>{clearTimeout(
+catch(vs)}async#M(e){if(!this.#k)return e();let t=new Promise(i=>{let r=setTimeout(i,Yu);this.#A((n,o)=>(this.#f=()=>{clearTimeout(
 r),i()},n.flush(o,!0)))});return this.#c=t.then(e).finally(()=>this.#c=this.#f=void 0),this.#c}get#k(){let{phase:e,receiptsOnScreen:t}=this.#t.
 status;return e==="online"&&!!t}#x(e){return this.#e.take(async()=>{let t=await this.#u.flush(this.#O(),!1);return this.#d?.
 upgraded&&t.frames.push(e),this.#j(t),{}})}#_(){return this.#B((e,t)=>e.flush(t,!1)).then(()=>this.#m.flush(),vs)}async#L(e){
@@ -1516,7 +1520,7 @@ this.#g-Date.now()),this.#u.clockWasSetBack(this.#p),this.#g=Date.now()+this.#p}
 return this.#e.take(()=>this.#P(e))}#v(e){return this.#$(()=>this.#P(e))}#$(e){let{disk:t}=this.#e;return this.#e.take(()=>t.
 readOnly?Promise.reject(t.readOnly):e())}#C(e){this.#e.take(e).catch(vs)}#A(e){this.#B(e).catch(vs)}#z({update_dialogs:e,
 sync_dialogs:t,update_blocks:i,ack:r}){!e&&!t&&!i&&r?.reader!==this.options.user||this.#A((n,o)=>n.receive(o,{dialogs_changed:{}}))}#K(e){
-if(this.#c&&!(e.confirmed??e.report_failed??e.done))return;if(this.#r.received(e),this.#l&&this.#l.length<Ju)return void this.#l.
+if(this.#c&&!(e.confirmed??e.report_failed??e.done))return;if(this.#r.received(e),this.#l&&this.#l.length<Qu)return void this.#l.
 push(e);let t=this.#l=[e];this.#A((i,r)=>(this.#l===t&&(this.#l=void 0),i.receive(r,...t)))}#j(e,t=!0){let{frames:i,events:r,
 changed:n,wake:o}=e;if(this.#H(o),this.#d?.alive)for(let d of i)this.#r.sent(d);this.#m.send(this.#d,i,this.#e.queued),this.#u.
 awaitsConfirmation()||this.#f?.(),this.#i.take(e,this.#u);for(let d of r)this.#W(d);this.#G(n),this.#r.shown.all.size+this.#n.
@@ -1530,7 +1534,7 @@ submit({...i,kind:"edit",timeline:e,target:t})}recall(e,t){return this.submit({k
 return this.#s("react",e,t,i)}unreact(e,t,i){return this.#s("unreact",e,t,i)}async#s(e,t,i,r){return G("seq",i),Ce("key",
 r,64),this.send(t,{type:"reaction",tags:[`${e}/${i}/${r}`]})}leave(e){return this.submit({kind:"leave",timeline:e})}set(e,t){
 return this.send(this.settings,{type:e,payload:t})}async submit(e){$d(e);let t=e.id||Vt(),i=e.kind==="append"?new Date(Date.
-now()+this.#t.clockOffset).toISOString():"",r=we(e.payload??""),n=Yu(e);e.kind==="append"&&!(Rt in n)&&this.#i.reset(e.timeline);
+now()+this.#t.clockOffset).toISOString():"",r=we(e.payload??""),n=Xu(e);e.kind==="append"&&!(Rt in n)&&this.#i.reset(e.timeline);
 let o=typeof e.timerSeconds=="number"?"submitTimed":"submit";return await this.#t.run(o,{...e,id:t,payload:r,attributes:n,
 clientTime:e.clientTime||i}),t}retry(e,t){return this.#t.run("retry",e,t)}discard(e,t){return this.#t.run("discard",e,t)}async follow(e,t){
 He(e);let i=Object.values(k).includes(t)&&e!==this.inbox;return y(i,"priority","must be 0 to 2, and not be given for the\
@@ -1560,7 +1564,7 @@ filter(a=>Gs(r,a))});return this.#t.observe(r,o=>i(o.summaries?o:n(o)))}presence
 observe({of:"presence",users:[...e]},t,i)),i)}typing(e,t,i){return this.#n("typing",e,t,i)}receipts(e,t,i){let r=0,n=o=>(r++===
 0||o)&&t(o??{});return this.#n("receipts",e,n,i)}show(e,t){return this.#n("shown",e,()=>{},t)}#n(e,t,i,r){return Ui(()=>(gn(
 [],[t]),y(t!==this.inbox,"timeline","must not be the inbox"),this.#t.observe({of:e,timeline:t},i,r)),r)}consume(e,t){this.#t.
-consume(e,t)}close(){return this.#t.close()}logout(){return this.#t.run("logout")}};function Yu({kind:s,attributes:e,silent:t,
+consume(e,t)}close(){return this.#t.close()}logout(){return this.#t.run("logout")}};function Xu({kind:s,attributes:e,silent:t,
 tags:i}){let r=[...new Set(i)];Pt("tags",r);let n={...e};return(t||Jt(r[0]))&&(n[Rt]??=""),i&&(n[Je]=r.join(`
 `)),i?.length===0&&s!=="edit"&&delete n[Je],n}function yn(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var wn=class{constructor(e,t,i,r){this.
 name=e;this.fenced=t;this.ended=i;this.hold=r;this.#r=e+`
@@ -1576,12 +1580,12 @@ shared"},e):e()}async takeOver(e){let{held:t=[]}=await navigator.locks.query(),i
 if(i.name!=="AbortError")throw i}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=Vt(),i=navigator.locks.
 request(this.#n+t,async()=>{let{held:r=[]}=await navigator.locks.query(),o=r.filter(a=>a.name.startsWith(this.#n)).map(a=>a.
 name.slice(this.#n.length)).filter(a=>a!==t);e.signal.aborted||await this.hold({id:t,rivals:o,over:e.signal,end:()=>e.abort()})});
-this.#s=Promise.allSettled([this.#s,i]),await Promise.race([yn(e.signal),i]),this.fenced&&this.#t||await i}};var Xu=5e3,kn=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){
+this.#s=Promise.allSettled([this.#s,i]),await Promise.race([yn(e.signal),i]),this.fenced&&this.#t||await i}};var Zu=5e3,kn=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){
 let{id:e,over:t}=this.term,i;this.#n();try{i=await this.host.openStore();let o=d=>this.#r({is:"event",from:e,event:d}),a=this.#i=
 await Di.open({...this.host.options,store:i,onEvent:o});a.observe({of:"status"},({phase:d,error:l})=>{d==="failed"&&l.reason!==
 "CLOSED"&&this.#o(l)}),this.host.consumers.forEach((d,l)=>a.consume(l,d)),this.#n()}catch(o){this.#o(Be(o))}await yn(t),
 this.host.say({is:"resigned",from:e}),await this.#i?.abandon(),i?.close?.();let r=new AbortController,n=setTimeout(()=>r.
-abort(),Xu);await Promise.allSettled(this.#t.map(o=>this.#h(o,r.signal,()=>{}))),clearTimeout(n)}async close(e){this.#i?
+abort(),Zu);await Promise.allSettled(this.#t.map(o=>this.#h(o,r.signal,()=>{}))),clearTimeout(n)}async close(e){this.#i?
 await this.#i.close(async()=>e()):e()}consume(e,t){this.#i?.consume(e,t)}hear(e){if(!(this.term.over.aborted||e.to&&e.to!==
 this.term.id))switch(e.is){case"who":return this.#n(e.from);case"resigned":return this.#n();case"request":return this.#a(
 e.from,e.id,e.request);case"unsubscribe":return this.#e.get(e.from)?.observations.get(e.id)?.(),void this.#e.get(e.from)?.
@@ -1598,11 +1602,11 @@ this.#i.leave(e)};return this.#h(e,this.term.over,r).catch(()=>{}),i}#h(e,t,i){r
 name}/${e}`,{signal:t},i)}};var Uo="records",Xd=0,Zd=s=>[s];async function No(s,e){let t=new Fo(s,e);return await t.open(),{async scan(i,r){if(r<i)return[];let n=IDBKeyRange.bound(
 i,r),[o,a]=await t.transact("readonly",l=>[l.getAllKeys(n),l.getAll(n)]),d=a.result;return o.result.map((l,c)=>[l,d[c]])},
 commit:i=>t.transact("readwrite",r=>{for(let[n,o]of i.deletes)n<=o&&r.delete(IDBKeyRange.bound(n,o));for(let[n,o]of i.puts)
-r.put(o,n)}),close:()=>t.end()}}var Io=()=>new x("STORE","the browser has cleared the local store"),Zu=["InvalidStateErr\
+r.put(o,n)}),close:()=>t.end()}}var Io=()=>new x("STORE","the browser has cleared the local store"),eh=["InvalidStateErr\
 or","AbortError","UnknownError"],Fo=class{constructor(e,t){this.name=e;this.term=t}name;term;#e;#t;#i;#s;async open(){try{
 if(this.#t=await this.#n(),!this.term)return;let{rivals:e}=this.term;await this.#o("readwrite",t=>{t.delete(IDBKeyRange.
 lowerBound([]));for(let i of e)t.put("",Zd(i))})}catch(e){throw this.end(J(e,"STORE"))}}end(e=new x("STORE","the local s\
-tore is closed")){return this.#e?.close(),this.#s??=e}transact(e,t){return this.#o(e,t).catch(async i=>{if(this.#s||!Zu.
+tore is closed")){return this.#e?.close(),this.#s??=e}transact(e,t){return this.#o(e,t).catch(async i=>{if(this.#s||!eh.
 includes(i?.name))throw i;return await(this.#i??=this.#r().finally(()=>this.#i=void 0)),this.#o(e,t)}).catch(i=>Promise.
 reject(this.#s??J(i,"STORE")))}async#r(){this.#e.close(),await this.#n()!==this.#t&&this.end(Io())}async#n(){let e=ue(globalThis.
 indexedDB,"IndexedDB","pass a store of your own").open(this.name,1),t=await new Promise((i,r)=>{e.onupgradeneeded=()=>{if(!this.#e)
@@ -1620,18 +1624,18 @@ t.observe({of:"status"},({phase:i})=>this.#o(i==="online")),t.observe({of:"timel
 r.priority])),this.#a()})]}user;holder;#e;#t=new li;#i;#s;#r=!1;does(e,t){if(["search","evict","usage"].includes(e))throw el(
 e);return e==="watch"&&this.#e.watch("",t),e!=="follow"?e==="watch"||e==="followAgain":(this.#t.follow("",...t),this.#t.
 beneath.has(t[0]))}observe(e,t){if(e.of==="synced")throw el("sync");if(sr(e))return this.#e.observe(e,t);if(e.of==="stat\
-us")return this.holder.observe({of:"status"},n=>t(eh(n)));if(e.of==="timelines"&&!("totals"in e))return this.#n(t);if(e.
+us")return this.holder.observe({of:"status"},n=>t(th(n)));if(e.of==="timelines"&&!("totals"in e))return this.#n(t);if(e.
 of!=="window"||!e.around)return;let i=e.around+(e.after??0),r={...e,last:i,count:e.count+(e.after??0)};return this.holder.
 observe(r,n=>t({...n,newer:i<n.timeline.complete}))}take(e){e.kind==="news"&&this.#e.received(e.frame),this.#e.take(e)}end(){
 this.#e.end(),this.#a(new Set),this.#s=void 0;for(let e of this.#i)e()}#n(e){let t=new Set,i,r=()=>i&&e(i.filter(o=>nr(o,
 this.user,t))),n=[this.holder.observe({of:"outbox"},o=>{t=new Set(o.map(a=>a.timeline)),r()}),this.holder.observe({of:"t\
 imelines"},o=>{i=o,r()})];return()=>n.forEach(o=>o())}#o(e){e!==this.#r&&(this.#r=e,e?this.#e.connected(!1):this.#e.disconnected())}#a(e=this.#e.
 shown.all){let t=this.#s;if(t)for(let i of this.#t.review(e,r=>t.get(r),!0))t.set(...i),this.holder.run("follow",...i).catch(
-tl)}},eh=s=>({...s,listLoaded:!0,caughtUp:s.phase==="online"});async function Wo(s){ue(globalThis.navigator?.locks,"navigator.locks","use Device.open"),ue(globalThis.BroadcastChannel,
+tl)}},th=s=>({...s,listLoaded:!0,caughtUp:s.phase==="online"});async function Wo(s){ue(globalThis.navigator?.locks,"navigator.locks","use Device.open"),ue(globalThis.BroadcastChannel,
 "BroadcastChannel","use Device.open"),zd(s);let e=async i=>{let r=new Ho({...s,offline:i});return await r.opened,r},t=new si(
-await e(s.offline),e);return th(t,sl(s)),new vn(s.user,t)}var sl=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function th(s,e){
+await e(s.offline),e);return ih(t,sl(s)),new vn(s.user,t)}var sl=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function ih(s,e){
 let t;s.suspending=()=>{t??=new BroadcastChannel(e),t.onmessage=({data:i})=>i.is==="failed"&&s.close()},s.observe({of:"s\
-tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var il=1e3,ih=2,Bo=6,Ho=class{constructor(e){this.options=e;this.#t=
+tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var il=1e3,sh=2,Bo=6,Ho=class{constructor(e){this.options=e;this.#t=
 sl(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;this.#a=new wn(this.#t,!e.store,
 t,i=>this.#q(i)),this.#r=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=({data:r})=>this.#_(r),this.#x(
 {is:"who",from:this.#e});let i=setInterval(()=>this.#R(),il);return this.#a.run().finally(()=>clearInterval(i))}).catch(
@@ -1665,7 +1669,7 @@ get(e),r=this.#s.signal.reason,n={...this.status,phase:"failed",caughtUp:!1,erro
 us"&&queueMicrotask(()=>this.#T(e,n)),("command"in t||t.query.of==="synced")&&i?.(r)}async#q(e){let t={...this.options,offline:this.
 offline},i=this.#t,r=()=>t.store?.(i)??No(i,e),n={id:this.#e,name:i,options:t,consumers:this.#o,openStore:r,say:this.#x.
 bind(this)};this.#h=new kn(n,e),await this.#h.run()}#R(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#f>Bo*il;
-if(this.#f=Date.now(),e&&this.#l&&this.#l!==this.#h?.term.id&&this.#S(this.#l),++this.#m%ih===0&&this.#x({is:"who",from:this.#e}),
+if(this.#f=Date.now(),e&&this.#l&&this.#l!==this.#h?.term.id&&this.#S(this.#l),++this.#m%sh===0&&this.#x({is:"who",from:this.#e}),
 !(this.#m<Bo)){if(!this.#c){this.#c=!0;let t=Be(ie("the tab that holds the store does not answer"));this.#F({...this.status,
 phase:"connecting",caughtUp:!1,error:t})}this.#a.takeOver(()=>this.#m>=Bo).catch(()=>{})}}#U(e){this.#m=0,!(e!==this.#l||
 !this.#c)&&(this.#c=!1,this.#S(e))}#F(e){for(let[t,{request:i}]of this.#n)"query"in i&&i.query.of==="status"&&queueMicrotask(
@@ -1674,7 +1678,7 @@ phase:"connecting",caughtUp:!1,error:t})}this.#a.takeOver(()=>this.#m>=Bo).catch
 e.report&&e.id===void 0?e={...e,id:"0",...n}:i.push(n)}return JSON.stringify(i.length>0?{...e,frames:i}:e)}function $o({
 frames:s,...e}){return s?.length?s.flatMap($o):[e]}var Go="tidemark.v1.json",nl="tidemark.v2.json";function Vo(s,e=ue(globalThis.WebSocket,"WebSocket","pass one")){let t=e===
 globalThis.WebSocket||"protocol"in Object(e.prototype),i=t?[nl,Go]:Go,r=n=>{try{return new e(n,i)}catch(o){if(!t)throw o;
-return new e(n,Go)}};return Pa(s,(n,o)=>sh(r(n.replace(/^http/,"ws")+"/v1/connect"),o))}function sh(s,e){let t=[],i=!1,r,
+return new e(n,Go)}};return Pa(s,(n,o)=>rh(r(n.replace(/^http/,"ws")+"/v1/connect"),o))}function rh(s,e){let t=[],i=!1,r,
 n=()=>{for(;t.length>0;)s.send(r?rl(t):JSON.stringify(t.shift()))},o=d=>e.closed(d),a=async()=>{s.protocol===nl&&(r=Ks.get(
 t[0]?.hello??{})),r&&(t[0]={...t[0],hello:{...t[0].hello,announce_large:!0}},await r()),i=!0,n()};return s.addEventListener(
 "open",()=>{a().catch(o)}),s.addEventListener("message",({data:d})=>{try{for(let l of $o(JSON.parse(String(d))))e.frame(
@@ -1690,17 +1694,17 @@ rs",{conversation:e,members:t})}remove(e,t){return this.#e("remove",{conversatio
 "rename",{conversation:e,title:t})}setTimer(e,t){return this.#e("timer",{conversation:e,seconds:t})}endRetention(e){return this.#e(
 "lifetime",{conversation:e,seconds:0})}setPermissions(e,t){return this.#e("permissions",{conversation:e,...t})}ask(e,t){
 return this.#e("ask",{conversation:e,seq_id:t})}pushKey(){return this.#e("push-key",{})}subscribe(e){return this.#e("sub\
-scription",{subscription:e})}async#e(e,t){return ys(e,t,await this.token())}};var dl=11;function nh(s,e){var t=e.attributes,i,r,n,o,a;if(!(e.nodeType===dl||s.nodeType===dl)){for(var d=t.length-1;d>=
+scription",{subscription:e})}async#e(e,t){return ys(e,t,await this.token())}};var dl=11;function oh(s,e){var t=e.attributes,i,r,n,o,a;if(!(e.nodeType===dl||s.nodeType===dl)){for(var d=t.length-1;d>=
 0;d--)i=t[d],r=i.name,n=i.namespaceURI,o=i.value,n?(r=i.localName||r,a=s.getAttributeNS(n,r),a!==o&&(i.prefix==="xmlns"&&
 (r=i.name),s.setAttributeNS(n,r,o))):(a=s.getAttribute(r),a!==o&&s.setAttribute(r,o));for(var l=s.attributes,c=l.length-
 1;c>=0;c--)i=l[c],r=i.name,n=i.namespaceURI,n?(r=i.localName||r,e.hasAttributeNS(n,r)||s.removeAttributeNS(n,r)):e.hasAttribute(
-r)||s.removeAttribute(r)}}var Mn,oh="http://www.w3.org/1999/xhtml",ae=typeof document>"u"?void 0:document,ah=!!ae&&"cont\
-ent"in ae.createElement("template"),dh=!!ae&&ae.createRange&&"createContextualFragment"in ae.createRange();function lh(s){
-var e=ae.createElement("template");return e.innerHTML=s,e.content.childNodes[0]}function ch(s){Mn||(Mn=ae.createRange(),
-Mn.selectNode(ae.body));var e=Mn.createContextualFragment(s);return e.childNodes[0]}function uh(s){var e=ae.createElement(
-"body");return e.innerHTML=s,e.childNodes[0]}function hh(s){return s=s.trim(),ah?lh(s):dh?ch(s):uh(s)}function On(s,e){var t=s.
+r)||s.removeAttribute(r)}}var Mn,ah="http://www.w3.org/1999/xhtml",ae=typeof document>"u"?void 0:document,dh=!!ae&&"cont\
+ent"in ae.createElement("template"),lh=!!ae&&ae.createRange&&"createContextualFragment"in ae.createRange();function ch(s){
+var e=ae.createElement("template");return e.innerHTML=s,e.content.childNodes[0]}function uh(s){Mn||(Mn=ae.createRange(),
+Mn.selectNode(ae.body));var e=Mn.createContextualFragment(s);return e.childNodes[0]}function hh(s){var e=ae.createElement(
+"body");return e.innerHTML=s,e.childNodes[0]}function mh(s){return s=s.trim(),dh?ch(s):lh?uh(s):hh(s)}function On(s,e){var t=s.
 nodeName,i=e.nodeName,r,n;return t===i?!0:(r=t.charCodeAt(0),n=i.charCodeAt(0),r<=90&&n>=97?t===i.toUpperCase():n<=90&&r>=
-97?i===t.toUpperCase():!1)}function mh(s,e){return!e||e===oh?ae.createElement(s):ae.createElementNS(e,s)}function fh(s,e){
+97?i===t.toUpperCase():!1)}function fh(s,e){return!e||e===ah?ae.createElement(s):ae.createElementNS(e,s)}function ph(s,e){
 for(var t=s.firstChild;t;){var i=t.nextSibling;e.appendChild(t),t=i}return e}function zo(s,e,t){s[t]!==e[t]&&(s[t]=e[t],
 s[t]?s.setAttribute(t,""):s.removeAttribute(t))}var ll={OPTION:function(s,e){var t=s.parentNode;if(t){var i=t.nodeName.toUpperCase();
 i==="OPTGROUP"&&(t=t.parentNode,i=t&&t.nodeName.toUpperCase()),i==="SELECT"&&!t.hasAttribute("multiple")&&(s.hasAttribute(
@@ -1710,11 +1714,11 @@ e,"selected")},INPUT:function(s,e){zo(s,e,"checked"),zo(s,e,"disabled"),s.value!
 var r=i.nodeValue;if(r==t||!t&&r==s.placeholder)return;i.nodeValue=t}},SELECT:function(s,e){if(!e.hasAttribute("multiple")){
 for(var t=-1,i=0,r=s.firstChild,n,o;r;)if(o=r.nodeName&&r.nodeName.toUpperCase(),o==="OPTGROUP")n=r,r=n.firstChild,r||(r=
 n.nextSibling,n=null);else{if(o==="OPTION"){if(r.hasAttribute("selected")){t=i;break}i++}r=r.nextSibling,!r&&n&&(r=n.nextSibling,
-n=null)}s.selectedIndex=t}}},ws=1,cl=11,ul=3,hl=8;function Tt(){}function ph(s){if(s)return s.getAttribute&&s.getAttribute(
-"id")||s.id}function gh(s){return function(t,i,r){if(r||(r={}),typeof i=="string")if(t.nodeName==="#document"||t.nodeName===
+n=null)}s.selectedIndex=t}}},ws=1,cl=11,ul=3,hl=8;function Tt(){}function gh(s){if(s)return s.getAttribute&&s.getAttribute(
+"id")||s.id}function bh(s){return function(t,i,r){if(r||(r={}),typeof i=="string")if(t.nodeName==="#document"||t.nodeName===
 "HTML"){var n=i;i=ae.createElement("html"),i.innerHTML=n}else if(t.nodeName==="BODY"){var o=i;i=ae.createElement("html"),
-i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=hh(i);else i.nodeType===cl&&(i=i.firstElementChild);var d=r.
-getNodeKey||ph,l=r.onBeforeNodeAdded||Tt,c=r.onNodeAdded||Tt,m=r.onBeforeElUpdated||Tt,b=r.onElUpdated||Tt,v=r.onBeforeNodeDiscarded||
+i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=mh(i);else i.nodeType===cl&&(i=i.firstElementChild);var d=r.
+getNodeKey||gh,l=r.onBeforeNodeAdded||Tt,c=r.onNodeAdded||Tt,m=r.onBeforeElUpdated||Tt,b=r.onElUpdated||Tt,v=r.onBeforeNodeDiscarded||
 Tt,_=r.onNodeDiscarded||Tt,j=r.onBeforeElChildrenUpdated||Tt,D=r.skipFromChildren||Tt,be=r.addChild||function(O,S){return O.
 appendChild(S)},K=r.childrenOnly===!0,Q=Object.create(null),de=[];function Oe(O){de.push(O)}function ve(O,S){if(O.nodeType===
 ws)for(var $=O.firstChild;$;){var L=void 0;S&&(L=d($))?Oe(L):(_($),$.firstChild&&ve($,S)),$=$.nextSibling}}function Se(O,S,$){
@@ -1729,11 +1733,11 @@ L.nodeType&&(Os===ws?($t?$t!==Ke&&((dt=Q[$t])?Gt===dt?lt=!1:(O.insertBefore(dt,U
 !1):Ke&&(lt=!1),lt=lt!==!1&&On(U,L),lt&&Ne(U,L)):(Os===ul||Os==hl)&&(lt=!0,U.nodeValue!==L.nodeValue&&(U.nodeValue=L.nodeValue))),
 lt){L=Ms,U=Gt;continue e}Ke?Oe(Ke):Se(U,O,!0),U=Gt}if($t&&(dt=Q[$t])&&On(dt,L))$||be(O,dt),Ne(dt,L);else{var Xn=l(L);Xn!==
 !1&&(Xn&&(L=Xn),L.actualize&&(L=L.actualize(O.ownerDocument||ae)),be(O,L),ze(L))}L=Ms,U=Gt}le(O,U,Ke);var ma=ll[O.nodeName];
-ma&&ma(O,S)}var V=t,at=V.nodeType,Wt=i.nodeType;if(!K){if(at===ws)Wt===ws?On(t,i)||(_(t),V=fh(t,mh(i.nodeName,i.namespaceURI))):
+ma&&ma(O,S)}var V=t,at=V.nodeType,Wt=i.nodeType;if(!K){if(at===ws)Wt===ws?On(t,i)||(_(t),V=ph(t,fh(i.nodeName,i.namespaceURI))):
 V=i;else if(at===ul||at===hl){if(Wt===at)return V.nodeValue!==i.nodeValue&&(V.nodeValue=i.nodeValue),V;V=i}}if(V===i)_(t);else{
 if(i.isSameNode&&i.isSameNode(V))return;if(Ne(V,i,K),de)for(var ji=0,sc=de.length;ji<sc;ji++){var Yn=Q[de[ji]];Yn&&Se(Yn,
 Yn.parentNode,!1)}}return!K&&V!==t&&t.parentNode&&(V.actualize&&(V=V.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
-V,t)),V}}var bh=gh(nh),ml=bh;function g(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
+V,t)),V}}var vh=bh(oh),ml=vh;function g(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
 r,String(n));return i.append(...t.filter(r=>!!r)),i}var _t=s=>Object.keys(s).filter(e=>s[e]).join(" "),f=(s,e)=>s.querySelector(
 e),Mt=s=>document.importNode(f(document,"#"+s).content.firstElementChild,!0);function se(s,e){ml(s,g(s.localName,{},...e),
 {childrenOnly:!0,getNodeKey:t=>t instanceof HTMLElement?t.dataset.key:void 0,onBeforeElUpdated(t,i){return i.toggleAttribute(
@@ -1759,22 +1763,22 @@ let n=i.oldReactions.get(r)?.has(t);if(n){let o={target:String(i.seq),on:"false"
 attributes:o,silent:!0})}i.summary?.reactions.some(o=>o.key===r&&o.own)?await s.unreact(e,i.seq,r):n||await s.react(e,i.
 seq,r)}async function bl({device:s,openId:e},t,i){let{read:r}=await s.call({read:{timeline:e,tags:[`react/${t.seq}/${i}`],
 limit:20}});return[...new Set([...t.oldReactions.get(i)??[],...(r?.messages??[]).map(o=>B(o.sender))])].join(", ")+(r?.has_more?
-" and others":"")}var Cn={recalled:!0,text:"Message removed",attributes:{},tags:[]},vh={...Cn,text:"This message has disappeared"},Qo={...Cn,
-text:"Message of a blocked user"},yh=s=>!!F(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,Ts=s=>s.type!=="react\
-ion"&&s.type!=="about"&&!yh(s),Yo=({reason:s})=>s==="PARTICIPANTS_CHANGED"||s==="DIVERGED"||s==="INHERITED";function An(s){
+" and others":"")}var Cn={recalled:!0,text:"Message removed",attributes:{},tags:[]},yh={...Cn,text:"This message has disappeared"},Qo={...Cn,
+text:"Message of a blocked user"},wh=s=>!!F(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,Ts=s=>s.type!=="react\
+ion"&&s.type!=="about"&&!wh(s),Yo=({reason:s})=>s==="PARTICIPANTS_CHANGED"||s==="DIVERGED"||s==="INHERITED";function An(s){
 return{id:s.message_id,seq:u(s),sender:B(s.sender),text:Re(s),oldReactions:new Map,time:new Date(s.client_time??s.server_time),
 attributes:s.attributes??{},edited:s.sender!==Ko&&!!(s.revision??s.attributes?.edited),tags:Z(s),root:E(s),notice:s.sender===
-xs,...s.revision?.redacted&&Cn,...s.revision?.expired&&vh}}function Ei(s,e){return{id:s.id,seq:0,sender:e,text:Re(s),oldReactions:new Map,
+xs,...s.revision?.redacted&&Cn,...s.revision?.expired&&yh}}function Ei(s,e){return{id:s.id,seq:0,sender:e,text:Re(s),oldReactions:new Map,
 time:new Date(s.clientTime||s.sinceMillis),attributes:s.attributes,pending:s,tags:Z(s),root:E(s)}}function nt(s,e){let t=Number(
 s?.timeline.attributes?.["tidemark.import.start"])||0,i=(s?.messages??[]).filter(d=>u(d)>=t),r=new Set(s?.timeline.direct?
-[]:s?.blocked),n=i.filter(Ts).map(d=>{let l=An(d);return{...l,text:s?.streamed?.[l.seq]??l.text,summary:s?.summaries?.[l.
-seq],...r.has(l.seq)&&Qo}}),o=new Map(n.map(d=>[d.seq,d])),a=(d,l)=>{let c=l.type==="reaction"&&o.get(Number(l.attributes?.
-target));c&&pl(c.oldReactions,d,l)};i.forEach(d=>a(B(d.sender),d));for(let d of s?.pending??[]){if(d.kind==="append"){Ts(
-d)?n.push(Ei(d,e)):d.reason?Object.assign(o.get(Number(d.attributes.target))??{},{pending:d}):a(e,d);continue}let l=d.kind===
-"recall"?Cn:{text:Re(d),tags:Z(d),edited:!0},c=o.get(d.target);Yo(d)?n.push({...Ei(d,e),...l}):c&&Object.assign(c,{pending:d},
-!d.reason&&l)}return n}var Xo=s=>new Intl.DateTimeFormat(void 0,s).format,vl=s=>s.toDateString()===new Date().toDateString(),
-wh=Xo({dateStyle:"long"}),kh=Xo({dateStyle:"medium"}),Zo=Xo({timeStyle:"short"}),ea=s=>vl(s)?"Today":wh(s),yl=s=>vl(s)?Zo(
-s):kh(s);var wl=32,Dn=class{constructor(e,t){this.account=e;this.id=t}account;id;#e=new Map;get lines(){return[...this.#e.values()].
+[]:s?.blocked),n=i.filter(Ts).map(d=>{let l=An(d),c=s?.streamed?.[l.seq];return{...l,summary:s?.summaries?.[l.seq],...c!==
+void 0&&{text:c,streamed:!0},...r.has(l.seq)&&Qo}}),o=new Map(n.map(d=>[d.seq,d])),a=(d,l)=>{let c=l.type==="reaction"&&
+o.get(Number(l.attributes?.target));c&&pl(c.oldReactions,d,l)};i.forEach(d=>a(B(d.sender),d));for(let d of s?.pending??[]){
+if(d.kind==="append"){Ts(d)?n.push(Ei(d,e)):d.reason?Object.assign(o.get(Number(d.attributes.target))??{},{pending:d}):a(
+e,d);continue}let l=d.kind==="recall"?Cn:{text:Re(d),tags:Z(d),edited:!0},c=o.get(d.target);Yo(d)?n.push({...Ei(d,e),...l}):
+c&&Object.assign(c,{pending:d},!d.reason&&l)}return n}var Xo=s=>new Intl.DateTimeFormat(void 0,s).format,vl=s=>s.toDateString()===
+new Date().toDateString(),kh=Xo({dateStyle:"long"}),xh=Xo({dateStyle:"medium"}),Zo=Xo({timeStyle:"short"}),ea=s=>vl(s)?"\
+Today":kh(s),yl=s=>vl(s)?Zo(s):xh(s);var wl=32,Dn=class{constructor(e,t){this.account=e;this.id=t}account;id;#e=new Map;get lines(){return[...this.#e.values()].
 flatMap(({window:e})=>nt(e,this.account.user))}show(e){for(let t of e.slice(0,wl)){let i=this.#e.get(t)??{};this.#e.delete(
 t),this.#e.set(t,i),i.stop??=this.account.device.view(this.id,{around:t,count:1},r=>{i.window=r,this.account.changed()})}
 this.#t(wl)}close(){this.#t(0)}#t(e){for(let[t,{stop:i}]of this.#e){if(this.#e.size<=e)return;i?.(),this.#e.delete(t)}}};var Ln=class{constructor(e,t,i){this.account=e;this.id=t;this.root=i;this.pager=new Li(e,t,[{tag:ce(i)}]),this.#e=e.device.
@@ -1843,7 +1847,7 @@ id)),l=(await t.openGroups().catch(()=>[])).filter(({id:c})=>!a.has(c)).map(({id
 "button",{type:"button",class:"plain","data-join":c,"aria-label":"Join "+m},"Join")));se(f(n,".people"),l),f(n,".directo\
 ry").hidden=l.length===0}async function Ol(s){let{account:e,id:t}=s,{form:i,run:r}=ot("members",o=>e.backend.add(t,_l(o(
 "members"))));f(i,".leave").onclick=()=>r(()=>e.leave(t)),Me(i,({remove:o})=>o&&r(()=>e.backend.remove(t,o))),Me(i,({block:o})=>o&&
-r(()=>e.toggleBlock(o)));let n=()=>se(f(i,".people"),s.members.map(o=>xh(s,o)));n(),await s.readMembers(),n()}function xh({
+r(()=>e.toggleBlock(o)));let n=()=>se(f(i,".people"),s.members.map(o=>Th(s,o)));n(),await s.readMembers(),n()}function Th({
 account:s,moderates:e},{principal:t,name:i,moderator:r}){let n=i===s.user,o=n||!!s.live.online.get(i),a=[n&&"you",r&&"mo\
 derator",o&&!n&&"online"].filter(Boolean).join(", "),d={type:"button",class:"plain danger","data-remove":i,"aria-label":"\
 Remove "+i};return g("li",{class:_t({online:o}),"data-key":i},g("span",{},i,a&&g("small",{}," "+a)),!n&&Sl(s,t),e&&!n&&g(
@@ -1852,8 +1856,8 @@ Remove "+i};return g("li",{class:_t({online:o}),"data-key":i},g("span",{},i,a&&g
 addEventListener("storage",Cl=s),s()}function ta(s){localStorage.setItem(Pl,JSON.stringify(s)),Cl()}var Dl=()=>`${Rl[je().
 length%Rl.length]}-${crypto.randomUUID().slice(0,8)}`;function qi(s){let e=je(),t=e.findIndex(i=>i.device===s.device);ta(
 t<0?[...e,s]:e.with(t,s))}var Ll=s=>ta(je().filter(e=>e.device!==s)),El=(s,e)=>ta(je().map(t=>t.device===s?{...t,cut:e}:
-t)),ia=s=>je().some(e=>e.device===s&&e.cut);var sa="service-worker.js",Th=globalThis.trustedTypes?.createPolicy("service-worker",{createScriptURL:()=>sa});async function ql(s){
-await navigator.serviceWorker.register(Th?.createScriptURL(sa)??sa);let{pushManager:e}=await navigator.serviceWorker.ready,
+t)),ia=s=>je().some(e=>e.device===s&&e.cut);var sa="service-worker.js",_h=globalThis.trustedTypes?.createPolicy("service-worker",{createScriptURL:()=>sa});async function ql(s){
+await navigator.serviceWorker.register(_h?.createScriptURL(sa)??sa);let{pushManager:e}=await navigator.serviceWorker.ready,
 t={userVisibleOnly:!0,applicationServerKey:s};try{return await e.subscribe(t)}catch(i){if(i.name!=="InvalidStateError")throw i;
 return await(await e.getSubscription())?.unsubscribe(),e.subscribe(t)}}var jn=class{constructor(e,t){this.device=e;this.
 backend=t}device;backend;#e="";get on(){return je().some(e=>e.device===this.device&&e.push)}async arePossible(){return"P\
@@ -1864,16 +1868,16 @@ subscribe(await ql(this.#e)),this.#t(!0)}async turnOff(){!je().some(t=>t.push&&t
 serviceWorker.getRegistration())?.pushManager.getSubscription())?.unsubscribe(),this.#t(!1)),await this.backend.subscribe(),
 this.#t(!1)}#t(e){let t=je().find(i=>i.device===this.device);t&&qi({...t,push:e})}};function Il(s){let e=()=>{let t=new URLSearchParams(
 location.hash.slice(1)),[i,r]=[t.get("device"),t.get("conversation")];!i||!r||(history.replaceState(null,"",location.pathname+
-location.search),s(i,r))};addEventListener("hashchange",e),e()}var jl=({id:s,seq:e})=>({reply_to:s,reply_seq_id:String(e)}),_h=/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;function Un({
-id:s,attributes:{reply_to:e,reply_seq_id:t}}){let i=t||_h.test(s)&&e||"";return e&&/^[1-9]\d{0,14}$/.test(i)?Number(i):0}
+location.search),s(i,r))};addEventListener("hashchange",e),e()}var jl=({id:s,seq:e})=>({reply_to:s,reply_seq_id:String(e)}),Mh=/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;function Un({
+id:s,attributes:{reply_to:e,reply_seq_id:t}}){let i=t||Mh.test(s)&&e||"";return e&&/^[1-9]\d{0,14}$/.test(i)?Number(i):0}
 function Ul(s,e){let{reply_to:t,reply_seq_id:i}=s.attributes,r=!i&&Un(s);return e.find(n=>r?n.seq===r:n.id===t)}function Fn({
 sender:s,attributes:{sender_name:e}}){return e&&e.toLowerCase()!==s.toLowerCase()?`${s} (${e})`:s}function ra({attributes:s}){
 let e=t=>typeof t=="string"?t:"";try{return JSON.parse(s.attachments??"[]").map(({title:i,name:r,url:n,path:o})=>{let a=e(
 i)||e(r)||e(o).split("/").at(-1)||"unnamed",d=[n,o].map(e).find(l=>/^https?:/.test(l));return d?`File: ${a} ${d}`:`File:\
- ${a}`})}catch{return[]}}var Nn=s=>s.text||(ra(s)[0]??"");var Mh=200,Bn=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
+ ${a}`})}catch{return[]}}var Nn=s=>s.text||(ra(s)[0]??"");var Oh=200,Bn=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
 stringify([e,[...t].sort()]);if(i===this.#e)return;this.#i?.abort(),[this.#e,this.#t,this.#i]=[i,void 0,new AbortController];
 let{signal:r}=this.#i;e&&setTimeout(async()=>{let n=await this.#r(e,t,r).catch(()=>{});!n||r.aborted||(this.#t=n,this.account.
-changed())},Mh)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),sender:B(t.sender),time:new Date(
+changed())},Oh)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),sender:B(t.sender),time:new Date(
 t.server_time),excerpt:(t.snippet??[]).map(({text:i,match:r})=>r?g("mark",{},i):i)}))}async#r(e,t,i){let{principal:r,user:n}=this.
 account,o=r===n?t.map(d=>({timeline:d})):[{prefix:"conv/"}],a=[];for(let d of o){i.throwIfAborted();let{hits:l=[]}=await this.#n(
 {query:e,...d,type:"text",page_size:50},i);a.push(...l)}return a}async#n(e,t){let{device:i,backend:r}=this.account;try{return await i.
@@ -1896,20 +1900,20 @@ t: open to decide":t?i+Nn(t):n,a=e.timeline.left?"You are no longer a member":o,
 "li",{"data-key":e.id},g("button",{class:"row","data-conversation":e.id,"aria-current":d},...this.#a(e,t),g("span",{class:"\
 flags"},e.lifetime>0&&Mt("timed"),e.timeline.muted&&Mt("muted"),e.timeline.pinned&&Mt("pinned")),g("span",{class:"last"},
 g("span",{class:"preview"},a),!!e.timeline.unreadMentions&&g("span",{class:"at",role:"img","aria-label":"mentions you"},
-"@"),Fl([e]))),...Oh(e))}#a(e,t){let i=!e.isGroup&&!!this.account.live.online.get(e.title),r=g("span",{class:_t({avatar:!0,
+"@"),Fl([e]))),...Sh(e))}#a(e,t){let i=!e.isGroup&&!!this.account.live.online.get(e.title),r=g("span",{class:_t({avatar:!0,
 group:e.isGroup,online:i}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[Rn(e.title,r),g("strong",{},e.title),
 i&&g("span",{class:"unseen"},"online"),t&&g("time",{},yl(t.time))]}async#d(e,t){let i=new RegExp(t.replace(/[\\^$.*+?()[\]{}|]/g,
 "\\$&"),"iu"),r=await Promise.all(e.map(async a=>{let d=(await this.account.device.messages(a.id)).filter(m=>m.type==="t\
 ext"||m.revision?.redacted).map(An),l=d.filter(m=>!m.recalled&&i.test(m.text)),c=new Set([...l,...d.filter(m=>m.recalled)].
-map(m=>m.seq));return[...l.map(m=>({c:a,...m,excerpt:Sh(m.text,i)})),...this.#t.hits(a.id).filter(m=>!c.has(m.seq)).map(
+map(m=>m.seq));return[...l.map(m=>({c:a,...m,excerpt:Rh(m.text,i)})),...this.#t.hits(a.id).filter(m=>!c.has(m.seq)).map(
 m=>({c:a,...m}))]})),n=new Set(this.account.blocks.map(a=>B(a)));return r.flat().filter(({c:a,seq:d,sender:l})=>!a.isGone(
 d)&&!(a.isGroup&&n.has(l))).sort((a,d)=>+d.time-+a.time).map(a=>g("li",{"data-key":`${a.c.id} ${a.seq}`},g("button",{class:"\
 row found","data-conversation":a.c.id,"data-seq":a.seq},...this.#a(a.c,a),g("span",{class:"preview"},`${a.sender}: `,...a.
-excerpt))))}};function Oh({id:s,timeline:e}){return(e.unreadThreads??[]).slice(0,3).map(({root:t,unread:i,unreadMentions:r})=>g(
+excerpt))))}};function Sh({id:s,timeline:e}){return(e.unreadThreads??[]).slice(0,3).map(({root:t,unread:i,unreadMentions:r})=>g(
 "button",{class:"thread-row","data-conversation":s,"data-thread":t},`${i} new in a thread${r?" that mentions you":""}`))}
 function Fl(s){let{badge:e,badgeDialogs:t,unreadDialogs:i}=It(s.map(n=>n.timeline)),r=e?" unread":t?"marked as unread":"\
 unread, muted";return i>0&&g("span",{class:_t({badge:!0,dot:!e,quiet:!t})},e>0&&String(e),g("span",{class:"unseen"},r))}
-function Sh(s,e){let{index:i,0:r}=e.exec(s),n=i+r.length;return[i>30&&"\u2026",s.slice(Math.max(0,i-30),i),g("mark",{},r),
+function Rh(s,e){let{index:i,0:r}=e.exec(s),n=i+r.length;return[i>30&&"\u2026",s.slice(Math.max(0,i-30),i),g("mark",{},r),
 s.slice(n,n+30),s.length>n+30&&"\u2026"]}var aa=/(?<![\p{L}\p{N}_/=@])@([\p{L}\p{N}_.|-]*)/gu,Nl=s=>s.replace(/(?<![.-])[.-]+$/,"");function Bl(s,e){let t=Nl(s);
 return[s,t].find(i=>e.includes(i))??e.find(i=>i.toLowerCase()===t.toLowerCase())}function da(s,{members:e,account:t}){let i=t.
 principal.slice(0,-t.user.length),r=["all",...e.map(n=>n.name)];return[...s.matchAll(aa)].flatMap(([,n=""])=>{let o=Bl(n,
@@ -1917,20 +1921,20 @@ r)??(e.length===0&&Nl(n));return o?o==="all"?ht:Ni(e.find(a=>a.name===o)?.princi
 matchAll(aa)].at(-1);return e&&e.index+e[0].length===s.length?e[1]:void 0}var Wl=({tags:s},e)=>s.includes(ht)||s.includes(
 Ni(e));function $l(s,{tags:e}){if(typeof s!="string"||e.length===0)return[s];let t=e.filter(i=>i.startsWith("@")).map(i=>B(
 i.slice(1)));return s.split(aa).flatMap((i,r)=>{if(r%2===0)return[i];let n=Bl(i,t)?.length;return n?[g("span",{class:"me\
-ntion"},"@"+i.slice(0,n)),i.slice(n)]:["@"+i]})}var Rh=6,Wn=class{constructor(e,t,i){this.list=e;this.input=t;this.account=i;e.id="offers-"+crypto.randomUUID(),t.setAttribute(
+ntion"},"@"+i.slice(0,n)),i.slice(n)]:["@"+i]})}var Ph=6,Wn=class{constructor(e,t,i){this.list=e;this.input=t;this.account=i;e.id="offers-"+crypto.randomUUID(),t.setAttribute(
 "aria-controls",e.id),t.addEventListener("input",()=>{this.#t=0,this.#i=!1});for(let r of["input","keyup","click","blur"])
 t.addEventListener(r,()=>this.render());e.onmousedown=r=>r.preventDefault(),e.onclick=({target:r})=>this.#n(r.closest("l\
 i")?.dataset.key)}list;input;account;#e=[];#t=0;#i=!1;get#s(){return Hl(this.input.value.slice(0,this.input.selectionStart))}take({
 key:e,shiftKey:t,isComposing:i}){let r=this.#e[this.#t];if(!r||t||i)return!1;let n={ArrowUp:this.#e.length-1,ArrowDown:1}[e];
 if(n!==void 0)this.#t=(this.#t+n)%this.#e.length;else if(e==="Escape")this.#i=!0;else if(e==="Tab"||e==="Enter"&&r!==this.#s)
-this.#n(r);else return!1;return this.render(),!0}render(){let{list:e,input:t}=this;this.#e=this.#r().slice(0,Rh),this.#t>=
+this.#n(r);else return!1;return this.render(),!0}render(){let{list:e,input:t}=this;this.#e=this.#r().slice(0,Ph),this.#t>=
 this.#e.length&&(this.#t=0),e.hidden=this.#e.length===0,se(e,this.#e.map((i,r)=>g("li",{id:`${e.id}-${r}`,role:"option",
 "data-key":i,"aria-selected":String(r===this.#t)},"@"+i,i==="all"&&g("small",{}," everybody here")))),e.hidden?t.removeAttribute(
 "aria-activedescendant"):t.setAttribute("aria-activedescendant",`${e.id}-${this.#t}`)}#r(){let e=this.account.current,t=this.#s?.
 toLowerCase();if(!e||t===void 0||this.#i||document.activeElement!==this.input)return[];let i=new Set(e.isGroup&&e.mayMentionAll?
 [...e.others,"all"]:e.others),r=n=>+(n.length===t.length);return[...i].filter(n=>n.toLowerCase().startsWith(t)).sort((n,o)=>r(
 o)-r(n))}#n(e){let t=this.#s;if(!e||t===void 0)return;let i=this.input.selectionStart;this.input.setRangeText(e+" ",i-t.
-length,i,"end"),this.input.dispatchEvent(new Event("input"))}};var Ph=16,$n=class{constructor(e,t,i){this.account=t;this.onSend=i;let r=f(e,".composer");this.#e=f(r,"textarea"),this.#t=
+length,i,"end"),this.input.dispatchEvent(new Event("input"))}};var Ch=16,$n=class{constructor(e,t,i){this.account=t;this.onSend=i;let r=f(e,".composer");this.#e=f(r,"textarea"),this.#t=
 f(e,".context"),this.#i=f(e,".refusal"),this.#s=new Wn(f(r,".offers"),this.#e,t),f(this.#t,"button").onclick=()=>this.#d(),
 r.onsubmit=n=>{n.preventDefault(),this.#l()},this.#e.oninput=()=>{this.#r.set(this.#n,{about:this.#o.about,text:this.#e.
 value}),H(this.#i,""),t.device.setTyping(t.openId,!!this.#e.value).catch(()=>{})},this.#e.onkeydown=n=>{if(this.#s.take(
@@ -1943,24 +1947,24 @@ this.#e.value!==e&&(this.#e.value=e),this.#e.placeholder=this.account.current?.r
 ssage",this.#s.render(),H(this.#i,i),this.#t.hidden=!t,f(this.#t,"p").textContent=t?`${t.edit?"Editing":"Replying to "+t.
 line.sender}: ${t.line.text}`:""}#a(e){this.#r.set(this.#n,e),this.render(),this.focus()}#d(){this.#a({text:this.#o.about?.
 edit?"":this.#o.text})}async#l(){let{device:e,openId:t,current:i}=this.account,r=this.#n,n=this.#o,{about:o}=n,a=n.text.
-trim();if(!a||!i)return;let d=o?.edit?o.line:void 0,l=Ch(a,i,d);if(l.length>Ph)return this.#a({...n,refusal:"That is too\
+trim();if(!a||!i)return;let d=o?.edit?o.line:void 0,l=Ah(a,i,d);if(l.length>Ch)return this.#a({...n,refusal:"That is too\
  many mentions for one message."});if(l.includes(ht)&&!i.mayMentionAll&&!d?.tags.includes(ht))return this.#a({...n,refusal:"\
 Only moderators can mention @all here."});let c=o&&(o.edit?o.line.attributes:jl(o.line)),m={type:"text",payload:a,attributes:c,
 tags:l};this.#a({text:""}),d||this.onSend();try{let b=await(d?e.edit(t,d.seq,m):e.send(t,m));!d&&a.startsWith("/bot ")&&
-this.account.questions.add(b)}catch(b){this.#r.set(r,{...n,refusal:b.message}),this.render()}}};function Ch(s,e,t){let i=da(
+this.account.questions.add(b)}catch(b){this.#r.set(r,{...n,refusal:b.message}),this.render()}}};function Ah(s,e,t){let i=da(
 t?.text??"",e),r=t?.tags.filter(n=>!i.includes(n))??(e.replies?[ce(e.replies.root)]:[]);return[...new Set([...r,...da(s,
-e)])]}var Ah=/\b(https?:\/\/[^\s<>"\p{C}]+)/iu;function la(s){return s.split(Ah).flatMap((e,t)=>{if(t%2===0)return[e];let i=Dh(
+e)])]}var Dh=/\b(https?:\/\/[^\s<>"\p{C}]+)/iu;function la(s){return s.split(Dh).flatMap((e,t)=>{if(t%2===0)return[e];let i=Lh(
 e),r=URL.canParse(i)?new URL(i):void 0;return!r||r.username||r.password?[e]:[g("a",{href:r.href,target:"_blank",rel:"noo\
-pener noreferrer"},i),e.slice(i.length)]})}function Dh(s){let e=s.split(")").length-s.split("(").length,t=s.length;for(;"\
+pener noreferrer"},i),e.slice(i.length)]})}function Lh(s){let e=s.split(")").length-s.split("(").length,t=s.length;for(;"\
 .,;:!?'".includes(s[t-1])||s[t-1]===")"&&e-- >0;)t--;return s.slice(0,t)}function Vl(s){let{user:e}=s.account,t=nt(s.window,e);if(s.replies){let{root:r,rootWindow:n,window:o}=s.replies,a=[...t,
 ...nt(n,e)].find(d=>d.seq===r);return[...a?[a]:[],...nt(o,e),...Gl(s)]}let i=r=>r.seq||Number.MAX_SAFE_INTEGER;return[...t,
-...Lh(s,t),...Gl(s)].sort((r,n)=>i(r)-i(n))}function _s(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
-sender:r})=>t>=s.unreadFrom&&!i&&r!==s.account.user)}function Lh({window:s,withReplies:e,account:t},i){let r=nt(s&&e,t.user).
+...Eh(s,t),...Gl(s)].sort((r,n)=>i(r)-i(n))}function _s(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
+sender:r})=>t>=s.unreadFrom&&!i&&r!==s.account.user)}function Eh({window:s,withReplies:e,account:t},i){let r=nt(s&&e,t.user).
 filter(l=>l.root),n=new Set(i.map(l=>l.seq)),o=new Set(i.filter(l=>!l.notice).map(l=>l.seq)),a=new Map(r.filter(l=>l.seq).
 map(l=>[l.root,l])),d=l=>a.get(l.root)===l&&!o.has(l.root);return r.filter(l=>!l.seq||(l.pending?.reason||d(l))&&!n.has(
 l.seq))}function Gl({id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&F(t);return i?{...Ei(t,
-e.user),text:`${i.removed?"Take back":"React"} ${i.key}`}:[]})}var Eh={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
-ice",rejected:"Not sent"},qh={PARTICIPANTS_CHANGED:"The server was restored, and the members may have changed. Send this\
+e.user),text:`${i.removed?"Take back":"React"} ${i.key}`}:[]})}var qh={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
+ice",rejected:"Not sent"},Ih={PARTICIPANTS_CHANGED:"The server was restored, and the members may have changed. Send this\
  to those who are here now?",INHERITED:"This device was restored from a backup, in which this was not yet sent. Send it \
 now?"};function zl(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.window?.tagged?.count??
 0,e.filter(c=>c.root).length),o=[...e,...nt(r?s.window:s.withReplies,s.account.user),...s.quotes.lines],a=_s(s,e),d=e.flatMap(
@@ -1970,33 +1974,33 @@ li",{class:"notice","data-key":c.id},c.text)];let be=j||b.seq===r||Fn(b)!==Fn(c)
 first:be,recalled:Q,waiting:ve,failed:K?.reason}),ze=g("strong",{class:_t({sender:!0,unseen:de||!be||!s.isGroup})},Fn(c)),
 {reply_to:le,topic:Ne,forwarded_from:Ot}=c.attributes,V=le?Ul(c,o):void 0,at=!!le&&!(r&&V?.seq===r);return[D,c===a&&g("l\
 i",{class:"unread-from"},"New messages"),g("li",{class:Fe,"data-key":c.id,"data-seq":c.seq,tabindex:-1},g("div",{class:"\
-bubble"},Rn(c.sender,ze),Ne?ca(`Topic: ${Ne}`):at&&jh(V,c.id===t),!!Ot&&ca(`Forwarded from ${Ot}`),...ra(c).map(ca),g("s\
-pan",{class:"text"},...la(c.text).flatMap(Wt=>$l(Wt,c))),g("time",{},c.edited&&!Q&&"edited \xB7 ",Zo(c.time)),c.seq>0&&!Q&&
-s.mayReact&&Uh(s,c,c.id===t)),!Q&&Fh(s,c,c.id===t),!r&&Ih(s,c,c.id===t),K?Nh(K):de&&Oe&&!c.root&&!r&&!s.timeline.left&&Bh(
-s,c.seq)),c.seq===r&&g("li",{class:"divider"},Kl(n))]});return[!!r&&s.isGone(r)&&g("li",{class:"divider"},"The first mes\
-sage is not available"),...d]}var Kl=s=>s===1?"1 reply":`${s||"No"} replies`;function Ih(s,{id:e,root:t,summary:i},r){let n=i?.
-replies?.count??0,o=s.timeline.collapsedThreads&&!i?.following?0:i?.replies?.unread??0,a={class:"replies","data-do":"Thr\
-ead","data-id":e,tabindex:!r&&-1};return t?g("button",a,"In a thread"):n>0&&g("button",a,Kl(n),o>0&&g("span",{class:"bad\
-ge"},` ${o} new`))}var ca=s=>g("span",{class:"detail"},...la(s));function jh(s,e){let t=s&&{"data-quoted":s.seq,tabindex:!e&&
--1};return g(t?"button":"span",{class:"quote",...t},g("span",{class:"unseen"},"In reply to "),s?`${s.sender}: ${Nn(s)}`:
-"an earlier message")}function Uh(s,e,t){let i=e.sender===s.account.user,r={"data-id":e.id,tabindex:!t&&-1},n=c=>g("butt\
-on",{...r,"data-do":c},c),o=[...Pn].map(([c,m])=>g("button",{...r,class:"emoji","data-do":"React","data-emoji":c,"aria-l\
-abel":m},c)),a=g("button",{...r,class:"emoji","data-do":"Pick","aria-label":"More reactions"},"+"),d=!s.replies&&!e.root,
-l=[n("Reply"),d&&n("Thread"),i&&n("Edit"),i?n("Recall"):s.moderates&&n("Remove")];return g("div",{class:"actions"},...s.
-writable?l:[],...o,a)}function Fh(s,e,t){let i=gl(e,s.account.user);return i.length>0&&g("div",{class:"reactions"},...i.
-map(({key:r,count:n,own:o})=>g("button",{"data-do":"React","data-id":e.id,"data-emoji":r,"aria-pressed":String(o),tabindex:!t&&
--1,disabled:!s.mayReact&&""},g("bdi",{},r),` ${n}`)))}function Nh({id:s,state:e,reason:t,detail:i}){let r=(a,d=a)=>!!t&&
-g("button",{"data-do":a,"data-id":s},d),n=qh[t];if(n)return g("p",{class:"state"},n,r("Retry","Send"),r("Discard"));if(t===
-"DIVERGED")return g("p",{class:"state"},"Not applied: the server has lost the message",r("Discard"));let o=t==="REFUSED"&&
-i?`: ${i}`:t&&` (${t})`;return g("p",{class:"state"},Eh[e],o,r("Retry"),r("Discard"))}function Bh(s,e){let t=s.window?.readBy,
-i=t?s.account.live.marked.filter(a=>a!==s.account.user):s.others,r=s.account.live.reached(i,"read",e),n=s.account.live.reached(
-i,"delivered",e);if(!s.isGroup||!r.length||t&&!t[e])return g("p",{class:"state"},r.length?"Read":n.length?"Delivered":"S\
-ent");if(t)return g("details",{class:"receipt"},g("summary",{"data-readers":e},`Read by ${t[e]}`),s.account.live.readers.
-get(e)??"\u2026");let o=g("summary",{},`Read by ${r.length} of ${s.others.length}`);return g("details",{class:"receipt"},
-o,r.join(", "))}function Jl(s,e,t){let{device:i}=s.account,r=s.window?.timeline;if(!r||r.left||document.hidden||(e&&s.replies?.markRead(),
+bubble"},Rn(c.sender,ze),Ne?ca(`Topic: ${Ne}`):at&&Uh(V,c.id===t),!!Ot&&ca(`Forwarded from ${Ot}`),...ra(c).map(ca),g("s\
+pan",{class:"text"},...la(c.text).flatMap(Wt=>$l(Wt,c))),g("time",{},!Q&&(c.streamed?"still writing \xB7 ":c.edited&&"ed\
+ited \xB7 "),Zo(c.time)),c.seq>0&&!Q&&s.mayReact&&Fh(s,c,c.id===t)),!Q&&Nh(s,c,c.id===t),!r&&jh(s,c,c.id===t),K?Bh(K):de&&
+Oe&&!c.root&&!r&&!s.timeline.left&&Hh(s,c.seq)),c.seq===r&&g("li",{class:"divider"},Kl(n))]});return[!!r&&s.isGone(r)&&g(
+"li",{class:"divider"},"The first message is not available"),...d]}var Kl=s=>s===1?"1 reply":`${s||"No"} replies`;function jh(s,{
+id:e,root:t,summary:i},r){let n=i?.replies?.count??0,o=s.timeline.collapsedThreads&&!i?.following?0:i?.replies?.unread??
+0,a={class:"replies","data-do":"Thread","data-id":e,tabindex:!r&&-1};return t?g("button",a,"In a thread"):n>0&&g("button",
+a,Kl(n),o>0&&g("span",{class:"badge"},` ${o} new`))}var ca=s=>g("span",{class:"detail"},...la(s));function Uh(s,e){let t=s&&
+{"data-quoted":s.seq,tabindex:!e&&-1};return g(t?"button":"span",{class:"quote",...t},g("span",{class:"unseen"},"In repl\
+y to "),s?`${s.sender}: ${Nn(s)}`:"an earlier message")}function Fh(s,e,t){let i=e.sender===s.account.user,r={"data-id":e.
+id,tabindex:!t&&-1},n=c=>g("button",{...r,"data-do":c},c),o=[...Pn].map(([c,m])=>g("button",{...r,class:"emoji","data-do":"\
+React","data-emoji":c,"aria-label":m},c)),a=g("button",{...r,class:"emoji","data-do":"Pick","aria-label":"More reactions"},
+"+"),d=!s.replies&&!e.root,l=[n("Reply"),d&&n("Thread"),i&&n("Edit"),i?n("Recall"):s.moderates&&n("Remove")];return g("d\
+iv",{class:"actions"},...s.writable?l:[],...o,a)}function Nh(s,e,t){let i=gl(e,s.account.user);return i.length>0&&g("div",
+{class:"reactions"},...i.map(({key:r,count:n,own:o})=>g("button",{"data-do":"React","data-id":e.id,"data-emoji":r,"aria-\
+pressed":String(o),tabindex:!t&&-1,disabled:!s.mayReact&&""},g("bdi",{},r),` ${n}`)))}function Bh({id:s,state:e,reason:t,
+detail:i}){let r=(a,d=a)=>!!t&&g("button",{"data-do":a,"data-id":s},d),n=Ih[t];if(n)return g("p",{class:"state"},n,r("Re\
+try","Send"),r("Discard"));if(t==="DIVERGED")return g("p",{class:"state"},"Not applied: the server has lost the message",
+r("Discard"));let o=t==="REFUSED"&&i?`: ${i}`:t&&` (${t})`;return g("p",{class:"state"},qh[e],o,r("Retry"),r("Discard"))}
+function Hh(s,e){let t=s.window?.readBy,i=t?s.account.live.marked.filter(a=>a!==s.account.user):s.others,r=s.account.live.
+reached(i,"read",e),n=s.account.live.reached(i,"delivered",e);if(!s.isGroup||!r.length||t&&!t[e])return g("p",{class:"st\
+ate"},r.length?"Read":n.length?"Delivered":"Sent");if(t)return g("details",{class:"receipt"},g("summary",{"data-readers":e},
+`Read by ${t[e]}`),s.account.live.readers.get(e)??"\u2026");let o=g("summary",{},`Read by ${r.length} of ${s.others.length}`);
+return g("details",{class:"receipt"},o,r.join(", "))}function Jl(s,e,t){let{device:i}=s.account,r=s.window?.timeline;if(!r||r.left||document.hidden||(e&&s.replies?.markRead(),
 s.replies&&r.collapsedThreads))return;let{id:n,read:o,complete:a}=r,{unreadMentions:d,nextMention:l=0}=r.mainLine??r,c=0;
-e&&(c=s.replies?Hh(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let m=r.stale&&s.account.status?.phase==="online";c>o&&!m&&i.markMainRead(
-n,c)}function Hh({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;
+e&&(c=s.replies?Wh(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let m=r.stale&&s.account.status?.phase==="online";c>o&&!m&&i.markMainRead(
+n,c)}function Wh({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;
 let n=s.messages.find(o=>u(o)>i&&!o.silent&&A(o.sender)!==t.principal&&E(o)!==e?.root);return n?u(n)-1:s.newer?u(s.messages.
 at(-1)):s.timeline.complete}var Gn=class{constructor(e){this.element=e}element;#e=0;#t=!1;get atEnd(){return this.element.scrollTop>-40}get scrolled(){
 return this.#t||this.element.scrollTop!==this.#e}get nearTop(){let{scrollHeight:e,scrollTop:t,clientHeight:i}=this.element;
@@ -2023,22 +2027,22 @@ seq),this.#r=!0,e.openThread(E(i),t.seq);let r=t.unread?_s(e,this.#t):this.#t.fi
 this.#e.rest(),i&&r&&t?e.older():i&&n&&e.hasNewer?e.newer():o&&e.joinEnd()}#d(e){let t=this.#e,i=o=>t.shows(t.itemOf(o));
 Jl(e,t.atEnd&&this.#i,i),f(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=_s(e,this.#t);e.unreadSeen||=
 r?i(r.seq):!e.replies&&e.reachesUnread&&this.#i,f(this.root,".to-unread").hidden=!e.unreadFrom||e.unreadSeen||!!e.replies||
-e.pager.loading;let n=this.#t.filter(o=>Un(o)&&i(o.seq)).map(Un);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Ii={week:604800,day:86400,hour:3600,minute:60,second:1},Wh=[0,30,5*Ii.minute,Ii.hour,Ii.day,Ii.week,4*Ii.week];function ua(s){
+e.pager.loading;let n=this.#t.filter(o=>Un(o)&&i(o.seq)).map(Un);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Ii={week:604800,day:86400,hour:3600,minute:60,second:1},$h=[0,30,5*Ii.minute,Ii.hour,Ii.day,Ii.week,4*Ii.week];function ua(s){
 let[e,t]=Object.entries(Ii).find(([,i])=>s%i===0);return`${s/t} ${e}${s===t?"":"s"}`}function Ql({account:s,id:e,timeline:{
-timerSeconds:t=0}}){let{form:i}=ot("disappearing",n=>s.backend.setTimer(e,Number(n("seconds")))),r=[...new Set([...Wh,t])].
+timerSeconds:t=0}}){let{form:i}=ot("disappearing",n=>s.backend.setTimer(e,Number(n("seconds")))),r=[...new Set([...$h,t])].
 sort((n,o)=>n-o);se(f(i,".timers"),r.map(n=>g("label",{class:"choice"},g("input",{type:"radio",name:"seconds",value:n,checked:n===
 t&&""}),n?ua(n):"Off"))),f(i,":checked").focus()}async function Yl(s){if(await s.readMembers(),!s.permissions)throw new Error(
 "The permissions are unknown while the device is offline.");let{form:e}=ot("permissions",t=>s.account.backend.setPermissions(
 s.id,{readers_react:!!t("react"),moderators_mention_all:!!t("all")}));f(e,"[name=react]").checked=!!s.permissions.readers_react,
 f(e,"[name=all]").checked=!!s.permissions.moderators_mention_all}var Xl=36e5;function Zl(s){let{account:e,id:t,timeline:i,partner:r}=s,{device:n}=e,o={[i.pinned?"Unpin":"Pin to the top"]:()=>n.
-pin(t,!i.pinned),"Notify me of\u2026":async()=>$h(s),"Mute for an hour":()=>n.muteUntil(t,Date.now()+Xl),"Mute for a day":()=>n.
+pin(t,!i.pinned),"Notify me of\u2026":async()=>Gh(s),"Mute for an hour":()=>n.muteUntil(t,Date.now()+Xl),"Mute for a day":()=>n.
 muteUntil(t,Date.now()+24*Xl),"Mark as unread":()=>(e.open(""),n.setMarkedUnread(t,!0)),"Clear and hide until the next m\
 essage":()=>e.hide(t)};i.unread>0&&(o["Mark all as read"]=()=>n.markRead(t,i.complete)),(s.isGroup?s.moderates:s.writable)&&
 (o["Disappearing messages\u2026"]=async()=>Ql(s),re(i)&&(o["Stop deleting all older messages"]=()=>e.backend.endRetention(
 t))),r&&(o[`${s.blocked?"Unblock":"Block"} ${s.title}`]=()=>e.toggleBlock(r)),s.moderates&&(o["Permissions\u2026"]=()=>Yl(
 s));let{form:a,run:d}=ot("options",l=>e.backend.rename(t,l("title")));f(a,"h2").textContent=s.title,f(a,".rename").hidden=
 !s.moderates,f(a,"input").value=s.title,se(f(a,".choices"),Object.keys(o).map(l=>g("button",{type:"button",class:"plain",
-"data-action":l},l))),Me(a,({action:l})=>l&&d(o[l]))}function $h({account:s,id:e,timeline:t}){let{form:i}=ot("levels",n=>s.
+"data-action":l},l))),Me(a,({action:l})=>l&&d(o[l]))}function Gh({account:s,id:e,timeline:t}){let{form:i}=ot("levels",n=>s.
 device.setNotificationLevel(e,n("level"))),r=t.notificationLevel??(t.muted?"mentions":"everything");f(i,`[value=${r}]`).
 checked=!0,f(i,":checked").focus()}var zn=class{constructor(e,t,i){this.root=e;let{device:r}=t,n=()=>t.current.replies.root;f(e,".in-thread .icon").onclick=
 ()=>i(0),f(e,".follow").onclick=()=>r.followThread(t.openId,n()),f(e,".unfollow").onclick=()=>r.leaveThread(t.openId,n()),
@@ -2055,7 +2059,7 @@ readers);r&&t.live.nameReaders(r,t.user).catch(()=>{})}),this.#s.onkeydown=i=>th
 in",t.changed),this.#s.addEventListener("focusout",t.changed)}root;account;#e;#t;#i;#s;#r;#n=[];open(e,t,i=0){this.account.
 open(e,t);let r=this.account.current;r?.timeline.markedUnread&&this.account.device.setMarkedUnread(e,!1),r?.openThread(i),
 this.#i.jump(t),this.#e.render()}render(e){let{account:t,root:i}=this;H(f(i,"h3"),e.title);let r=!e.writable&&!e.timeline.
-left&&!e.blocked&&"read-only";H(f(i,".presence"),[r,Vh(e),Gh(e)].filter(Boolean).join(" \xB7 ")),f(i,".mute").ariaPressed=
+left&&!e.blocked&&"read-only";H(f(i,".presence"),[r,zh(e),Vh(e)].filter(Boolean).join(" \xB7 ")),f(i,".mute").ariaPressed=
 String(!!e.timeline.muted);let n=!!e.timeline.left;f(i,".members").hidden=!e.isGroup||n,f(i,".mute").hidden=n,f(i,".opti\
 ons").hidden=n,f(i,".composer").hidden=!e.writable,f(i,".gone").hidden=!n,H(f(i,".gone p"),n?"You were removed from this\
  group, or left it on another device.":""),f(i,".blocked").hidden=!e.blocked||n,this.#t.render(e),f(i,".lifetime").hidden=
@@ -2073,10 +2077,10 @@ at(-1))?.focus()}#f(e,t,i){let{device:r,openId:n}=this.account,o=this.#n.find(a=
 Reply":return o.root&&!this.account.current?.replies&&this.#l(o.root),this.#e.reply(o);case"Thread":return this.#l(o.root||
 o.seq);case"Edit":return this.#e.edit(o);case"Recall":case"Remove":return r.recall(n,o.seq);case"React":return Jo(this.account,
 o,i);case"Pick":return Tl(a=>Jo(this.account,o,a));case"Retry":return r.retry(n,t);case"Discard":return r.discard(n,t)}}};
-function Gh({timeline:{muted:s,mutedUntilMillis:e}}){return!s||!e?"":"muted until "+new Date(e).toLocaleString([],{weekday:"\
-short",hour:"numeric",minute:"2-digit"})}function Vh({account:s,others:e,members:t,isGroup:i,timeline:r}){if(r.left||i&&
+function Vh({timeline:{muted:s,mutedUntilMillis:e}}){return!s||!e?"":"muted until "+new Date(e).toLocaleString([],{weekday:"\
+short",hour:"numeric",minute:"2-digit"})}function zh({account:s,others:e,members:t,isGroup:i,timeline:r}){if(r.left||i&&
 t.length===0)return"";let n=e.some(d=>s.live.online.has(d)),o=e.filter(d=>s.live.online.get(d)).length,a=t.length===1?"1\
- member":`${t.length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var zh={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Jn=class{constructor(e,t,i){
+ member":`${t.length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var Kh={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Jn=class{constructor(e,t,i){
 this.seat=e;this.showBadge=i;let r=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=this.#r("h2").textContent=
 r;let n=this.#r(".network");n.onchange=()=>El(e.device,!n.checked),this.#r(".sign-out").onclick=()=>this.#l(),this.#n(Vo(
 t)).catch(o=>H(this.#r(".trouble"),o.message))}seat;showBadge;element=Mt("device");#e;#t;#i=!1;#s=0;followSwitch(){this.#r(
@@ -2098,21 +2102,21 @@ timeline!==t?.openId||e.new.type!=="text"||t.blocks.includes(A(e.new.sender)))re
 new.sender)],n={"data-in":e.timeline,"data-at":e.new.seq_id};r!==t.user&&i.append(g("span",n,`${r}: ${Re(e.new)} `)),i.childElementCount>
 10&&i.firstElementChild.remove()}#d(){if(!this.#e||!this.element.isConnected)return;let{account:e,sidebar:t,thread:i}=this.#e,
 {status:r,outbox:n,current:o}=e,a=r?.phase??"connecting";this.element.dataset.phase=a;let d=a!=="online"&&n.length?` \xB7 ${n.
-length} to send`:"",l=a==="online"&&!r?.clusterAvailable,c=a==="online"&&!r?.caughtUp?"Updating\u2026":zh[a]+d;if(H(this.#r(
+length} to send`:"",l=a==="online"&&!r?.clusterAvailable,c=a==="online"&&!r?.caughtUp?"Updating\u2026":Kh[a]+d;if(H(this.#r(
 ".phase"),l?"Waiting for the cluster":c),(a==="failed"||a==="stopped")&&H(this.#r(".trouble"),r?.error?.message??""),a!==
 "failed"){for(let m of[".new",".members"])this.#r(m).disabled=this.#i;this.element.classList.toggle("open",!!o),sessionStorage.
 setItem(this.seat.device,e.openId);for(let m of this.#r(".announcer").querySelectorAll("span"))(m.dataset.in!==o?.id||o?.
 lacksText(Number(m.dataset.at)))&&m.remove();e.watch(),t.render(),o&&i.render(o)}}async#l(){let e=this.#e?.account,t=e?.
 outbox.length;if(t&&!confirm(`Sign out, and lose what this device has not sent (${t})?`))return;let{user:i,device:r,credentials:n}=this.
 seat;this.#t?.on&&await this.#t.turnOff().catch(console.warn),await e?.device.logout().catch(()=>{}),indexedDB.deleteDatabase(
-`tidemark/${n?.principal??i}#${r}`),Ll(r)}};var Kh=await ol(),Ue=new Map,ge=f(document,"#sign-in"),ha=f(document,"#add"),ec=document.title;function tc(){let e=[...new Map(
+`tidemark/${n?.principal??i}#${r}`),Ll(r)}};var Jh=await ol(),Ue=new Map,ge=f(document,"#sign-in"),ha=f(document,"#add"),ec=document.title;function tc(){let e=[...new Map(
 [...Ue.values()].reverse().map(i=>[i.seat.user,i.badge])).values()].reduce((i,r)=>i+r,0),t=e?`(${e}) ${ec}`:ec;document.
 title!==t&&(document.title=t)}function Qn(s){ge.hidden=!s&&Ue.size>0,ha.hidden=!ge.hidden,f(ge,"#three").hidden=Ue.size>
 0,f(ge,"#cancel").hidden=Ue.size===0,ge.hidden||f(ge,"input").focus()}async function ic(...s){for(let e of s){let t=Dl();
 qi({user:e,device:t,credentials:await _n(e,t)})}ge.reset(),Qn(!1)}ha.onclick=()=>Qn(!0);f(ge,"#cancel").onclick=()=>{Qn(
 !1),ha.focus()};f(ge,"#three").onclick=()=>ks(ge,()=>ic("histo","ronin","sydney"));Sn(ge,async s=>{await ic(s("user")),f(
 ge.previousElementSibling,".network").focus()});Al(()=>{let s=je();for(let[e,t]of Ue)s.some(i=>i.device===e)||(t.close(),
-Ue.delete(e));for(let e of s){if(!Ue.has(e.device)){let t=new Jn(e,Kh,tc);Ue.set(e.device,t),ge.before(t.element)}Ue.get(
+Ue.delete(e));for(let e of s){if(!Ue.has(e.device)){let t=new Jn(e,Jh,tc);Ue.set(e.device,t),ge.before(t.element)}Ue.get(
 e.device).followSwitch()}tc(),Qn(!1)});Il((s,e)=>Ue.get(s)?.show(e));document.addEventListener("visibilitychange",()=>Ue.
 forEach(s=>s.changed()));addEventListener("unhandledrejection",s=>{s.reason instanceof x&&s.reason.reason==="CLOSED"&&s.
 preventDefault()});

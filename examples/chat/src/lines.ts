@@ -22,6 +22,8 @@ export interface Line {
   /** The backend has written it. That goes by the sender, because a user can choose any type. */
   notice?: boolean;
   edited?: boolean;
+  /** Its text is being streamed, and is not what the cluster has stored. */
+  streamed?: boolean;
   recalled?: boolean;
   /** The last operation of the outbox that is about it. */
   pending?: Operation;
@@ -73,8 +75,9 @@ export function linesOf(window: Window | undefined, user: string): Line[] {
   const covered = new Set(window?.timeline.direct ? [] : window?.blocked);
   const lines = messages.filter(hasLine).map((m): Line => {
     const line = lineOf(m);
+    const text = window?.streamed?.[line.seq];
     return {
-      ...line, text: window?.streamed?.[line.seq] ?? line.text, summary: window?.summaries?.[line.seq],
+      ...line, summary: window?.summaries?.[line.seq], ...(text !== undefined && { text, streamed: true }),
       ...(covered.has(line.seq) && blocked),
     };
   });

@@ -51,7 +51,7 @@ export async function startCluster(...flags) {
   /** Runs a command as the admin. */
   const run = (...command) => promisify(execFile)(binary, command, { env });
   return {
-    url, gateways, nodes, dir, run,
+    url, gateways, nodes, dir, run, env,
     async leader() {
       const { stdout } = await run("status", "-o", "json");
       return nodes.find((node) => node.name === /"leader_id": ?"(\w+)"/.exec(stdout)[1]);

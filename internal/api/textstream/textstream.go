@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
+	"time"
+	"unicode"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -16,7 +19,30 @@ const (
 	Type = "tidemark.stream"
 	// MaxPieceBytes leaves room for the two numbers in a signal.
 	MaxPieceBytes = 16_000
+	// Life is how long a device shows a text after its last piece. While a writer only repeats its text, a gateway
+	// sends an empty piece after each KeepAlive.
+	Life, KeepAlive = 8 * time.Second, 2 * time.Second
 )
+
+// ErrRestricted is returned when a user streams text, and gateways pass that only from backends.
+var ErrRestricted = fmt.Errorf("%w: only a backend or an --unchecked-user may stream text, because nothing checks it",
+	tidemark.ErrPermissionDenied)
+
+// BackendVerbs mark a backend: it has one of them on a timeline, without taking part in it.
+const BackendVerbs = tidemark.VerbAppendAs | tidemark.VerbModerate
+
+// MayShow reports whether an app might take a signal for streamed text, whatever its payload. The device layers compare
+// the type exactly, but other code may ignore case or invisible characters, or stop at a zero byte.
+func MayShow(s *pb.SignalRequest) bool {
+	name, _, _ := strings.Cut(s.GetType(), "\x00")
+	visible := strings.Map(func(r rune) rune {
+		if r == ' ' || !unicode.IsPrint(r) {
+			return -1
+		}
+		return r
+	}, name)
+	return strings.EqualFold(visible, Type)
+}
 
 // Key names a stream. It has the user, so that nobody can disturb the stream of another one.
 type Key struct {
@@ -57,6 +83,14 @@ func (p Piece) End() int { return p.Offset + len(p.Text) }
 // Extends reports whether the piece continues a text of some length without a gap.
 func (p Piece) Extends(length int) bool { return p.Offset <= length && length < p.End() }
 
+// After returns what the piece adds to a text of some length, which is at least its offset.
+func (p Piece) After(length int) []byte { return p.Text[min(length-p.Offset, len(p.Text)):] }
+
+// Restarts reports whether the piece begins the text anew, after a stream whose last piece has come so long ago.
+func (p Piece) Restarts(silence time.Duration) bool {
+	return silence >= Life && p.Offset == 0 && len(p.Text) > 0
+}
+
 // maxStreams bounds what a gateway keeps for a subscription, and a device for all its conversations.
 const maxStreams = 64
 
@@ -83,6 +117,14 @@ func (r *Recent[V]) Put(key Key, value V) {
 		*r = slices.Delete(*r, 0, 1)
 	}
 	*r = append(*r, stream[V]{key, value})
+}
+
+// Timelines returns that of each stream.
+func (r Recent[V]) Timelines() (ids []string) {
+	for _, s := range r {
+		ids = append(ids, s.key.Timeline)
+	}
+	return ids
 }
 
 // Delete forgets the streams that match.

@@ -23,6 +23,7 @@ var (
 var settings = map[string][]string{
 	"docs/build/offline.md":           {"30 seconds"},
 	"docs/build/presence.md":          {"2 seconds", "4 seconds"},
+	"docs/build/streaming.md":         {"8 seconds"},
 	"docs/operate/proxies.md":         {"300 ms"},
 	"docs/operate/servers.md":         {"30 seconds"},
 	"docs/operate/troubleshooting.md": {"3 seconds"},

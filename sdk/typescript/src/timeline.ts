@@ -284,6 +284,8 @@ export interface Audience {
   exists?: boolean;
   /** That of the set. While appends report the same one, the participants need not be listed again. */
   version?: number;
+  /** The version of the conversation that `hash` is of. It does the same for all writes, but older servers lack it. */
+  participants?: number;
 }
 
 /** The fields of a Timeline that may be absent. */
@@ -466,7 +468,10 @@ export interface Window {
   counting?: boolean;
   /** The SeqIds of the messages whose senders the user has blocked, if there are any. */
   blocked?: number[];
-  /** The text so far of the messages that are being streamed, by SeqId. Show it in place of the payload. */
+  /**
+   * The text so far of the messages that are being streamed, by SeqId. Show it in place of the payload, marked as not
+   * stored. A text ends 8 seconds after its last signal, and with the connection.
+   */
   streamed?: Record<number, string>;
   /** Only in a large conversation on the screen: how many users have read each of the newest messages, by SeqId. */
   readBy?: Record<number, number>;

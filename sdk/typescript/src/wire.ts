@@ -75,6 +75,11 @@ export interface DeviceFrame {
   after?: string;
   /** With append: the answer may have an echo. It may then wait 100 ms for that, while later answers pass it. */
   accept_echo?: boolean;
+  /**
+   * With list_participants: the answer may have participants_hash in place of the participants. Send this only after an
+   * answer of this connection has had a participants_version.
+   */
+  accept_hash?: boolean;
 }
 
 /** GatewayFrame is an answer, or news. */
@@ -153,6 +158,12 @@ export interface GatewayFrame {
   frames?: GatewayFrame[];
   /** Only with append, if the request had accept_echo. */
   echo?: Echo;
+  /**
+   * Only with list_participants, if the request had accept_hash and the page was the last one: the first 18 bytes of a
+   * SHA-256, in base64. It covers a line "USER FIRST_SEQ_ID JOINED_AT" for each participant, with the time in
+   * milliseconds. Without participants, it covers recipients_version in decimal.
+   */
+  participants_hash?: string;
 }
 
 export interface Hello {
@@ -711,6 +722,8 @@ export interface AppendResponse {
    */
   inboxes?: number;
   recipients_version?: string;
+  /** The version of the conversation, if the timeline has participants. Only the answer to a single append has it. */
+  participants_version?: string;
 }
 
 export interface AckResponse {
@@ -762,6 +775,8 @@ export interface ReviseResponse {
   /** How many inboxes got a reference to the entry; 0 for a duplicate. */
   inboxes?: number;
   position?: string;
+  /** The version of the conversation, if the timeline has participants. */
+  participants_version?: string;
 }
 
 export interface ReadResponse {
@@ -1873,6 +1888,7 @@ export const requestFields: Record<string, Record<string, string>> = {
     history: "History",
     after: "uint64",
     accept_echo: "bool",
+    accept_hash: "bool",
   },
   Hello: {
     token: "string",

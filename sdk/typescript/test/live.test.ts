@@ -47,6 +47,30 @@ test("typing ends by time, by a stop and by a message, and is never the user's o
   assert.deepEqual(seen, ["bob,carol,dan", "bob,carol", "bob", "", "erin", ""]);
 });
 
+test("a streamed text ends after its last signal and with the connection, and its writer may go on", async (t) => {
+  const { stage, device, pass } = await setUp(t);
+  await device.follow("conv/1", 1);
+  const m = { timeline: "conv/1", seq_id: "1", sender: "bot" };
+  stage.say({ messages: { messages: [{ ...m, digest: await chainDigest(await initialDigest(m.timeline), m) }] } });
+  await device.messages("conv/1");
+  let shown: string | undefined;
+  device.window("conv/1", 0, 9, (w) => (shown = w.streamed?.[1]));
+  const steps: [payload: string, millis: number, want?: string, type?: string][] = [
+    ["1 0 alike", 0, undefined, "Tidemark.stream"], ["1 0 one", 7000, "one"], ["1 3 ", 7000, "one"], ["1 9 gap", 1000],
+    ["1 3 two", 1000, "onetwo"], ["1 6 three", 8000], ["1 0 anew", 0, "anew"],
+  ];
+  for (const [payload, millis, want, type = "tidemark.stream"] of steps) {
+    stage.say({ signal: { timelines: ["conv/1"], sender: "bot", type, payload: btoa(payload) } });
+    await pass(millis);
+    assert.equal(shown, want, payload);
+  }
+  const offline = device.setOnline(false);
+  await pass(1000);
+  await offline;
+  await pass(0);
+  assert.equal(shown, undefined);
+});
+
 test("setTyping sends a signal in two seconds, one stop, and nothing offline", async (t) => {
   const { stage, device, pass } = await setUp(t);
   for (const typing of [false, true, true, true, false, false]) {

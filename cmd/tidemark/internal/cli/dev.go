@@ -250,6 +250,9 @@ func startGateways(ctx context.Context, a *app, cluster *localcluster.Cluster, f
 	if f.search {
 		args = append(args, "--search", f.searchURL())
 	}
+	if f.chat {
+		args = append(args, "--restrict-streaming")
+	}
 	if f.beforeAppend != "" {
 		args = append(args, "--before-append", f.beforeAppend, "--before-append-secret-file", f.hooksSecretFile())
 	}

@@ -83,6 +83,7 @@ export class Live {
     this.#link = undefined;
     this.#readers.reset(false);
     this.#typists.clear();
+    this.#streams.forget(""); // the next connection brings those that still run from their start
     this.#presence.clear();
     this.#notify((query) => query.of === "presence");
   }
@@ -118,7 +119,7 @@ export class Live {
 
   /** Takes an event of the replica, which has dropped the signals of blocked users. */
   take(event: Event): void {
-    this.#streams.take(event);
+    if (this.#link) this.#streams.take(event);
     if (event.kind === "arrived" && !event.new.silent) this.#typists.stop(event.timeline, userOf(event.new.sender));
     if (event.kind === "history_changed" || event.kind === "diverged" || event.kind === "deleted") {
       this.#readers.clear("timeline" in event ? event.timeline : undefined);

@@ -306,7 +306,7 @@ class CloseSessionResponse(_message.Message):
     def __init__(self, found: _Optional[bool] = ...) -> None: ...
 
 class AttachRequest(_message.Message):
-    __slots__ = ("gateway", "max_devices", "sessions", "watches", "answers", "instance", "lists_follows", "follows", "signals", "keeps_privacy")
+    __slots__ = ("gateway", "max_devices", "sessions", "watches", "answers", "instance", "lists_follows", "follows", "signals", "keeps_privacy", "restrict_streaming", "unchecked_users")
     GATEWAY_FIELD_NUMBER: _ClassVar[int]
     MAX_DEVICES_FIELD_NUMBER: _ClassVar[int]
     SESSIONS_FIELD_NUMBER: _ClassVar[int]
@@ -317,6 +317,8 @@ class AttachRequest(_message.Message):
     FOLLOWS_FIELD_NUMBER: _ClassVar[int]
     SIGNALS_FIELD_NUMBER: _ClassVar[int]
     KEEPS_PRIVACY_FIELD_NUMBER: _ClassVar[int]
+    RESTRICT_STREAMING_FIELD_NUMBER: _ClassVar[int]
+    UNCHECKED_USERS_FIELD_NUMBER: _ClassVar[int]
     gateway: str
     max_devices: int
     sessions: _containers.RepeatedCompositeFieldContainer[SessionChange]
@@ -327,7 +329,9 @@ class AttachRequest(_message.Message):
     follows: _containers.RepeatedCompositeFieldContainer[WatchChange]
     signals: _containers.RepeatedCompositeFieldContainer[PassedSignal]
     keeps_privacy: bool
-    def __init__(self, gateway: _Optional[str] = ..., max_devices: _Optional[int] = ..., sessions: _Optional[_Iterable[_Union[SessionChange, _Mapping]]] = ..., watches: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ..., answers: _Optional[_Iterable[_Union[SessionsAnswer, _Mapping]]] = ..., instance: _Optional[int] = ..., lists_follows: _Optional[bool] = ..., follows: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ..., signals: _Optional[_Iterable[_Union[PassedSignal, _Mapping]]] = ..., keeps_privacy: _Optional[bool] = ...) -> None: ...
+    restrict_streaming: bool
+    unchecked_users: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, gateway: _Optional[str] = ..., max_devices: _Optional[int] = ..., sessions: _Optional[_Iterable[_Union[SessionChange, _Mapping]]] = ..., watches: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ..., answers: _Optional[_Iterable[_Union[SessionsAnswer, _Mapping]]] = ..., instance: _Optional[int] = ..., lists_follows: _Optional[bool] = ..., follows: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ..., signals: _Optional[_Iterable[_Union[PassedSignal, _Mapping]]] = ..., keeps_privacy: _Optional[bool] = ..., restrict_streaming: _Optional[bool] = ..., unchecked_users: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class PassedSignal(_message.Message):
     __slots__ = ("signal", "session")
@@ -364,7 +368,7 @@ class WatchChange(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., ended: _Optional[bool] = ..., since_micros: _Optional[int] = ...) -> None: ...
 
 class AttachResponse(_message.Message):
-    __slots__ = ("clock_micros", "signals", "receipts", "presence", "evictions", "questions", "removals_seq_id", "dialogs", "all_dialogs", "routes_signals", "returned", "blocks", "private_receipts")
+    __slots__ = ("clock_micros", "signals", "receipts", "presence", "evictions", "questions", "removals_seq_id", "dialogs", "all_dialogs", "routes_signals", "returned", "blocks", "private_receipts", "restricts_streaming")
     CLOCK_MICROS_FIELD_NUMBER: _ClassVar[int]
     SIGNALS_FIELD_NUMBER: _ClassVar[int]
     RECEIPTS_FIELD_NUMBER: _ClassVar[int]
@@ -378,6 +382,7 @@ class AttachResponse(_message.Message):
     RETURNED_FIELD_NUMBER: _ClassVar[int]
     BLOCKS_FIELD_NUMBER: _ClassVar[int]
     PRIVATE_RECEIPTS_FIELD_NUMBER: _ClassVar[int]
+    RESTRICTS_STREAMING_FIELD_NUMBER: _ClassVar[int]
     clock_micros: int
     signals: _containers.RepeatedCompositeFieldContainer[SignalRequest]
     receipts: _containers.RepeatedCompositeFieldContainer[Receipt]
@@ -391,7 +396,8 @@ class AttachResponse(_message.Message):
     returned: _containers.RepeatedCompositeFieldContainer[PassedSignal]
     blocks: _containers.RepeatedCompositeFieldContainer[UserBlocks]
     private_receipts: _containers.RepeatedCompositeFieldContainer[PrivateReceipt]
-    def __init__(self, clock_micros: _Optional[int] = ..., signals: _Optional[_Iterable[_Union[SignalRequest, _Mapping]]] = ..., receipts: _Optional[_Iterable[_Union[Receipt, _Mapping]]] = ..., presence: _Optional[_Iterable[_Union[Presence, _Mapping]]] = ..., evictions: _Optional[_Iterable[_Union[Eviction, _Mapping]]] = ..., questions: _Optional[_Iterable[_Union[SessionsQuestion, _Mapping]]] = ..., removals_seq_id: _Optional[int] = ..., dialogs: _Optional[_Iterable[_Union[DialogNotice, _Mapping]]] = ..., all_dialogs: _Optional[bool] = ..., routes_signals: _Optional[bool] = ..., returned: _Optional[_Iterable[_Union[PassedSignal, _Mapping]]] = ..., blocks: _Optional[_Iterable[_Union[UserBlocks, _Mapping]]] = ..., private_receipts: _Optional[_Iterable[_Union[PrivateReceipt, _Mapping]]] = ...) -> None: ...
+    restricts_streaming: bool
+    def __init__(self, clock_micros: _Optional[int] = ..., signals: _Optional[_Iterable[_Union[SignalRequest, _Mapping]]] = ..., receipts: _Optional[_Iterable[_Union[Receipt, _Mapping]]] = ..., presence: _Optional[_Iterable[_Union[Presence, _Mapping]]] = ..., evictions: _Optional[_Iterable[_Union[Eviction, _Mapping]]] = ..., questions: _Optional[_Iterable[_Union[SessionsQuestion, _Mapping]]] = ..., removals_seq_id: _Optional[int] = ..., dialogs: _Optional[_Iterable[_Union[DialogNotice, _Mapping]]] = ..., all_dialogs: _Optional[bool] = ..., routes_signals: _Optional[bool] = ..., returned: _Optional[_Iterable[_Union[PassedSignal, _Mapping]]] = ..., blocks: _Optional[_Iterable[_Union[UserBlocks, _Mapping]]] = ..., private_receipts: _Optional[_Iterable[_Union[PrivateReceipt, _Mapping]]] = ..., restricts_streaming: _Optional[bool] = ...) -> None: ...
 
 class UserBlocks(_message.Message):
     __slots__ = ("user", "hashes", "sessions")

@@ -199,7 +199,7 @@ class FanOut(_message.Message):
     def __init__(self, recipients: _Optional[bool] = ..., inboxes: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class AppendResponse(_message.Message):
-    __slots__ = ("seq_id", "server_time", "digest", "duplicate", "position", "inboxes", "recipients_version")
+    __slots__ = ("seq_id", "server_time", "digest", "duplicate", "position", "inboxes", "recipients_version", "participants_version")
     SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     SERVER_TIME_FIELD_NUMBER: _ClassVar[int]
     DIGEST_FIELD_NUMBER: _ClassVar[int]
@@ -207,6 +207,7 @@ class AppendResponse(_message.Message):
     POSITION_FIELD_NUMBER: _ClassVar[int]
     INBOXES_FIELD_NUMBER: _ClassVar[int]
     RECIPIENTS_VERSION_FIELD_NUMBER: _ClassVar[int]
+    PARTICIPANTS_VERSION_FIELD_NUMBER: _ClassVar[int]
     seq_id: int
     server_time: _timestamp_pb2.Timestamp
     digest: bytes
@@ -214,7 +215,8 @@ class AppendResponse(_message.Message):
     position: bytes
     inboxes: int
     recipients_version: int
-    def __init__(self, seq_id: _Optional[int] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., duplicate: _Optional[bool] = ..., position: _Optional[bytes] = ..., inboxes: _Optional[int] = ..., recipients_version: _Optional[int] = ...) -> None: ...
+    participants_version: int
+    def __init__(self, seq_id: _Optional[int] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., duplicate: _Optional[bool] = ..., position: _Optional[bytes] = ..., inboxes: _Optional[int] = ..., recipients_version: _Optional[int] = ..., participants_version: _Optional[int] = ...) -> None: ...
 
 class ReadRequest(_message.Message):
     __slots__ = ("timeline", "from_seq_id", "before_seq_id", "newest", "from_time", "to_seq_id", "to_time", "limit", "messages_only", "sender", "max_bytes", "direction", "consistency", "reader", "ack", "without_content", "tags", "without_reactions", "without_replies", "with_summaries", "with_previous_digests", "without_expired")
@@ -1581,7 +1583,7 @@ class RevisedContent(_message.Message):
     def __init__(self, type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class ReviseResponse(_message.Message):
-    __slots__ = ("revision", "seq_id", "server_time", "digest", "duplicate", "inboxes", "position")
+    __slots__ = ("revision", "seq_id", "server_time", "digest", "duplicate", "inboxes", "position", "participants_version")
     REVISION_FIELD_NUMBER: _ClassVar[int]
     SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     SERVER_TIME_FIELD_NUMBER: _ClassVar[int]
@@ -1589,6 +1591,7 @@ class ReviseResponse(_message.Message):
     DUPLICATE_FIELD_NUMBER: _ClassVar[int]
     INBOXES_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
+    PARTICIPANTS_VERSION_FIELD_NUMBER: _ClassVar[int]
     revision: int
     seq_id: int
     server_time: _timestamp_pb2.Timestamp
@@ -1596,7 +1599,8 @@ class ReviseResponse(_message.Message):
     duplicate: bool
     inboxes: int
     position: bytes
-    def __init__(self, revision: _Optional[int] = ..., seq_id: _Optional[int] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., duplicate: _Optional[bool] = ..., inboxes: _Optional[int] = ..., position: _Optional[bytes] = ...) -> None: ...
+    participants_version: int
+    def __init__(self, revision: _Optional[int] = ..., seq_id: _Optional[int] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., duplicate: _Optional[bool] = ..., inboxes: _Optional[int] = ..., position: _Optional[bytes] = ..., participants_version: _Optional[int] = ...) -> None: ...
 
 class TrimRequest(_message.Message):
     __slots__ = ("timeline", "first_seq_id", "keep_messages")

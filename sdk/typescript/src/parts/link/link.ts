@@ -42,6 +42,8 @@ export class Link {
   private attempting: string[] = [];
   /** The gateway and the cluster know previews and participants. */
   modern = false;
+  /** A write was answered with the version of the participants, so their hash may be asked for. */
+  hashes = false;
   /** The subscriptions that the device has given up. */
   unfollowed: string[] = [];
   /** When requests go on after a failure. */

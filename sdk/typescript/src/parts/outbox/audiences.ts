@@ -1,13 +1,15 @@
 // A restore can bring back a participant who was removed. The device therefore lists the participants after it has
 // written, and again before it sends anything that is older than a restore. The hash of a list has the time of each
 // join. If the two are equal, everybody who takes part now did so from before the backup until after the last write.
+// A write's answer has the version of the participants, so the list is due only after a change. The gateway then sends
+// only its hash.
 
 import { shortHash } from "../../digest.js";
 import { millisOf, num } from "../../encoding.js";
 import { awaitsAudience, diverged, participantsChanged, writes } from "../../operation.js";
 import { mayPass } from "../../problems.js";
 import { Doubt, type Audience } from "../../timeline.js";
-import type { AppendResponse, ListParticipantsResponse } from "../../wire.js";
+import type { DeviceFrame, GatewayFrame, ListParticipantsResponse } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
@@ -39,13 +41,16 @@ export class Audiences {
     this.#writing.clear();
   }
 
-  /** Takes the answer to an append or an edit. There is none for an edit. */
-  wrote(t: Tracked, answer?: AppendResponse): void {
+  /** Takes the answer to an append or an edit. */
+  wrote(t: Tracked, { append, revise }: GatewayFrame): void {
     if (this.link.v2 && this.#listing === t) this.#listing = undefined; // an echo may overtake an older list
     const before: Audience = t.audience ?? {};
-    const version = answer?.inboxes ? num(answer.recipients_version) : 0;
-    if (version > 0 && version !== before.version) {
-      this.ledger.change(t.id)!.audience = { exists: true, version, outdated: true };
+    const participants = num((append ?? revise)?.participants_version);
+    const field = participants ? "participants" : "version";
+    const version = participants || (append?.inboxes ? num(append.recipients_version) : 0);
+    if (participants) this.link.hashes = true;
+    if (version > 0 && version !== before[field]) {
+      this.ledger.change(t.id)!.audience = { exists: true, [field]: version, outdated: true };
       return;
     }
     const outdated = version === 0 || !before.hash;
@@ -63,13 +68,14 @@ export class Audiences {
   askAudience(t: Tracked): void {
     const { turn } = t;
     this.#listing = t;
-    const list_participants = { timeline: t.id, page_size: maxAudience };
-    this.link.ask("audience", { list_participants }, async ({ list_participants: page, problem }) => {
+    const request: DeviceFrame = { list_participants: { timeline: t.id, page_size: maxAudience } };
+    if (this.link.hashes) request.accept_hash = true;
+    this.link.ask("audience", request, async ({ list_participants: page, participants_hash, problem }) => {
       if (!page && mayPass(problem)) {
         this.link.greeted = false; // the cluster that answers next may be a restored one
         this.link.pause(problem);
       } else if (t.turn === turn && t.doubt !== Doubt.Restored) {
-        await this.#takeAudience(this.ledger.change(t.id)!, page);
+        this.#takeAudience(this.ledger.change(t.id)!, participants_hash || await audienceHash(page), page);
       }
     });
   }
@@ -78,8 +84,7 @@ export class Audiences {
    * Lets the operations go that have waited for the participants, or keeps them for the user to decide. There is no
    * page if the cluster has refused it.
    */
-  async #takeAudience(t: Tracked, page?: ListParticipantsResponse): Promise<void> {
-    const hash = await audienceHash(page);
+  #takeAudience(t: Tracked, hash: string, page?: ListParticipantsResponse): void {
     const waiting = this.outbox.operations.filter((op) => op.timeline === t.id && awaitsAudience(op));
     // What was never sent is no replay. It stays only if a change is known, or behind something else that stays.
     const same = t.audience?.hash ? t.audience.hash === hash : !waiting.some((op) => op.maybe);
@@ -89,6 +94,7 @@ export class Audiences {
       else this.outbox.end(op, participantsChanged);
     }
     t.audience = { ...t.audience, hash, tooMany: !hash, outdated: this.#writing.has(t) || this.#listing !== t };
+    if (page) t.audience.participants = num(page.conversation?.version); // it may be older or newer than the last write
     // The recipient set does not follow the participants of a conversation without fan-out.
     if (num(page?.conversation?.count) > 0 && !page?.conversation?.fan_out) t.audience.version = 0;
   }

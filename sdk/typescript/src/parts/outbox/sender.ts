@@ -126,7 +126,7 @@ export class Sender {
       if (writes(op) && !forgotten) {
         this.audiences.countWrites(t, -1);
         this.ledger.pending.add(t);
-        if (!f.problem) this.audiences.wrote(t, f.append);
+        if (!f.problem) this.audiences.wrote(t, f);
       }
       this.#answered(op, f);
     });

@@ -34,7 +34,10 @@ data class Window(
     val counting: Boolean = false,
     /** The SeqIds of the messages whose senders are blocked. */
     val blocked: List<Long> = emptyList(),
-    /** The text so far of the messages that are being streamed, by SeqId. Show it in place of the payload. */
+    /**
+     * The text so far of the messages that are being streamed, by SeqId. Show it in place of the payload, marked as not
+     * stored. A text ends 8 seconds after its last signal, and with the connection.
+     */
     val streamed: Map<Long, String> = emptyMap(),
     /** Only in a large conversation: how many users have read each of the newest messages, by SeqId. */
     val readBy: Map<Long, Long> = emptyMap(),
