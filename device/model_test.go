@@ -262,6 +262,9 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 		}
 	}
 	d.storeFails, d.syncLimit = false, 0
+	if seed%3 != 0 {
+		d.comeBack()
+	}
 	if d.tags { // the clock was wrong, so all that has expired must come back
 		d.do(input{Do: "set_clock_offset"})
 	}
@@ -363,7 +366,16 @@ func TestPlantedBuild(t *testing.T) {
 	if at < 0 {
 		t.Skip("this build has no planted bug")
 	}
-	want := []string{"double echo", "hole forgotten", "ack before store", "unread differs"}[at]
+	want := []string{
+		"double echo", "hole forgotten", "ack before store", "unread differs", "old state", "needless wait", "timer off",
+	}[at]
+	story := map[string]string{
+		"old state": "a-return-takes-the-state-first", "needless wait": "a-message-waits-only-for-its-dialog",
+		"timer off": "an-early-answer-gets-the-timer",
+	}[want]
+	if story != "" && firstDifference(scripts+"/"+story+".json") == "" {
+		t.Errorf("the script %s has not found %q", story, want)
+	}
 	var other violation
 	for seed := range 1000 {
 		_, broken := randomScript(seed, false)

@@ -27,8 +27,9 @@ func (r *Replica) findNeeds() (n needs) {
 	r.fetch.Allot(pending)
 	r.fetch.ChooseChannels(pending)
 	for _, t := range pending {
-		chosen, waits := r.fetch.IsChosen(t), t.Announced > t.Complete && r.fetch.AwaitsList(t)
-		needed := waits || chosen && !t.Subscribed
+		chosen, waits := r.fetch.IsChosen(t), t.Announced > t.Complete && r.fetch.AwaitsList(t) || r.stream.Holds(t)
+		holds := r.dialogs.HoldsInbox(t)
+		needed := waits || holds || chosen && !t.Subscribed
 		add := func(to *[]*ledger.Timeline, needs bool) {
 			if needs && !t.Refused && (!t.Left || to == &n.clear) {
 				*to, needed = append(*to, t), true
@@ -37,7 +38,7 @@ func (r *Replica) findNeeds() (n needs) {
 		r.views.PullPages(t)
 		sure, probe := t.Doubt == NoDoubt, r.fetch.MustProbe(t)
 		add(&n.verify, !sure)
-		follow := sure && !probe && r.fetch.LacksSubscription(t)
+		follow := sure && !probe && !holds && r.fetch.LacksSubscription(t)
 		add(&n.subscribe, follow && !r.fetch.Opens(t))
 		add(&n.open, follow && r.fetch.Opens(t))
 		add(&n.unsubscribe, t.Priority == Background && t.Subscribed && !chosen)
@@ -84,6 +85,7 @@ func (r *Replica) request() {
 	if r.copies.Unsure() {
 		return
 	}
+	r.dialogs.Prepare()
 	n := r.findNeeds()
 	if r.isDue(link.Subscribing, n.subscribe) {
 		r.fetch.Subscribe(n.subscribe[:min(len(n.subscribe), link.MaxSubscribes)])

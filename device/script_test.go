@@ -70,6 +70,7 @@ type outcome struct {
 	Events []string          `json:"events,omitempty"`
 	State  []string          `json:"state,omitempty"`
 	Window string            `json:"window,omitempty"`
+	Shows  string            `json:"shows,omitempty"`
 	Wake   int64             `json:"wake,omitempty"`
 }
 
@@ -97,6 +98,8 @@ type player struct {
 	// seen describes the window of the last step, if that was one.
 	seen       string
 	lastWindow Window
+	// described is the last Shows of an outcome.
+	described string
 }
 
 func newPlayer(s *script) *player {
@@ -191,6 +194,9 @@ func (p *player) outcomeOf(out Output, err error) outcome {
 	o := outcome{Fails: err != nil}
 	if err == nil {
 		o.Window = p.seen
+		if now := p.screen().String(); now != p.described {
+			o.Shows, p.described = now, now
+		}
 	}
 	if !out.Wake.IsZero() {
 		o.Wake = out.Wake.UnixMilli()
@@ -361,19 +367,27 @@ func TestConformance(t *testing.T) {
 		t.Errorf("there are %d scripts of %d stories; run the tests with -update", len(files), len(allStories()))
 	}
 	for _, file := range files {
-		var s script
-		must.Get(0, json.Unmarshal(must.Get(os.ReadFile(file)), &s))
-		p := newPlayer(&s)
-		for n, step := range s.Steps {
-			frames := make([]*pb.GatewayFrame, len(step.Frames))
-			for i, text := range step.Frames {
-				frames[i] = &pb.GatewayFrame{}
-				must.Get(0, protojson.Unmarshal(text, frames[i]))
-			}
-			if got := p.outcomeOf(p.play(&step.input, frames)); !reflect.DeepEqual(plain(got), plain(step.outcome)) {
-				t.Errorf("%s, step %d:\ngot  %s\nwant %s", file, n, record.Encode(got), record.Encode(step.outcome))
-				break
-			}
+		if difference := firstDifference(file); difference != "" {
+			t.Error(difference)
 		}
 	}
+}
+
+// firstDifference plays a script, and describes the first step with another outcome.
+func firstDifference(file string) string {
+	var s script
+	must.Get(0, json.Unmarshal(must.Get(os.ReadFile(file)), &s))
+	p := newPlayer(&s)
+	for n, step := range s.Steps {
+		frames := make([]*pb.GatewayFrame, len(step.Frames))
+		for i, text := range step.Frames {
+			frames[i] = &pb.GatewayFrame{}
+			must.Get(0, protojson.Unmarshal(text, frames[i]))
+		}
+		if got := p.outcomeOf(p.play(&step.input, frames)); !reflect.DeepEqual(plain(got), plain(step.outcome)) {
+			return fmt.Sprintf("%s, step %d:\ngot  %s\nwant %s",
+				file, n, record.Encode(got), record.Encode(step.outcome))
+		}
+	}
+	return ""
 }

@@ -221,6 +221,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, gapStories)
 	maps.Copy(all, catchUpStories)
 	maps.Copy(all, channelStories)
+	maps.Copy(all, returnStories)
 	return all
 }
 

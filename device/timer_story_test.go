@@ -168,7 +168,7 @@ var timerStories = map[string]func(*world){
 	},
 	"a-message-has-the-timer-that-its-user-saw": func(w *world) {
 		w.withTerms()
-		for i, id := range []string{"lasting", "secret"} {
+		for i, id := range []string{"unaware", "secret"} {
 			w.version2 = i > 0
 			w.disconnect()
 			w.queue(id)
@@ -176,7 +176,7 @@ var timerStories = map[string]func(*world){
 			w.restart()
 			w.settle()
 		}
-		w.lasts("lasting", 0)
+		w.lasts("unaware", 100)
 		w.lasts("secret", 100)
 		for _, op := range []Operation{
 			{Kind: Append, ID: "own", TimerSeconds: new(uint32(70))},
@@ -189,6 +189,11 @@ var timerStories = map[string]func(*world){
 		w.require(len(w.Outbox()) == 1, "the outbox has %v", w.Outbox())
 		w.settle()
 		w.lasts("own", 70)
+		w.setTimer("100")
+		lasting := &Operation{Kind: Append, ID: "lasting", Timeline: group, TimerSeconds: new(uint32(0))}
+		w.do(input{Do: "submit", Operation: lasting})
+		w.settle()
+		w.lasts("lasting", 0)
 	},
 	"an-older-gateway-gets-no-timed-message": func(w *world) {
 		w.withTerms()

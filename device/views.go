@@ -43,20 +43,23 @@ func (d *Device) Outbox(ctx context.Context) iter.Seq[[]Operation] {
 // messages or operations. It has no hidden one, and not the inbox, the pushes or the settings. The pinned ones come
 // before the others, each with the newest message first.
 func (d *Device) Timelines(ctx context.Context) iter.Seq[[]Timeline] {
-	return observe(ctx, d, topic{timelines: true, outbox: true}, func() []Timeline {
-		pending := map[string]bool{}
-		for _, op := range d.replica.outbox.Operations() {
-			pending[op.Timeline] = true
-		}
-		all := slices.DeleteFunc(d.replica.Timelines(), func(t Timeline) bool {
-			belongs := t.Listed || t.Role != "" || t.Left || t.Announced > 0 || pending[t.ID]
-			return !belongs || t.Hidden || d.replica.ledger.IsFeed(t.ID) || t.ID == d.Settings()
-		})
-		for i := range all {
-			all[i] = record.TimelineForApp(all[i])
-		}
-		return all
+	return observe(ctx, d, topic{timelines: true, outbox: true}, func() []Timeline { return d.replica.rows() })
+}
+
+// rows returns the list that Device.Timelines describes.
+func (r *Replica) rows() []Timeline {
+	pending := map[string]bool{}
+	for _, op := range r.outbox.Operations() {
+		pending[op.Timeline] = true
+	}
+	all := slices.DeleteFunc(r.Timelines(), func(t Timeline) bool {
+		belongs := t.Listed || t.Role != "" || t.Left || t.Announced > 0 || pending[t.ID]
+		return !belongs || t.Hidden || r.ledger.IsFeed(t.ID) || t.ID == r.ledger.Settings()
 	})
+	for i := range all {
+		all[i] = record.TimelineForApp(all[i])
+	}
+	return all
 }
 
 // Totals observes the sums over the user's dialogs, with what the cluster has yet to learn. It costs no request.

@@ -54,6 +54,7 @@ type world struct {
 	events []string
 	ids    int
 	copying
+	judging
 }
 
 type violation string
@@ -74,6 +75,7 @@ func newWorld(s script) *world {
 
 func (w *world) do(in input, frames ...*pb.GatewayFrame) {
 	in.At, in.StoreFails, w.storeFails = w.now, w.storeFails && in.Do != "restart", false
+	before := w.screen()
 	out, err := w.play(&in, frames)
 	if w.recording {
 		for _, f := range frames {
@@ -100,7 +102,7 @@ func (w *world) do(in input, frames ...*pb.GatewayFrame) {
 	for _, e := range out.Events {
 		w.checkEvent(e)
 	}
-	w.checkOutbox()
+	w.judge(&moment{in: in, frames: frames, out: out, before: before, after: w.screen()})
 	w.checkInherited(in, out)
 	most := 20
 	if w.session.v2 != nil {
@@ -150,7 +152,7 @@ func (w *world) checkEvent(e Event) {
 }
 
 // checkOutbox checks that no message is both stored and on its way.
-func (w *world) checkOutbox() {
+func (w *world) checkOutbox(*moment) {
 	for _, op := range w.outbox.Operations() {
 		if op.State != Sending && op.State != Sent || op.Attempts > 1 || op.Maybe || op.ID == reusedID {
 			continue
@@ -166,6 +168,7 @@ const reusedID = "reused"
 
 func (w *world) connect() {
 	w.requests, w.answers, w.news, w.tails, w.connected = nil, nil, nil, map[string]uint64{}, true
+	w.noteBeginning()
 	w.session = modelSession{dialogs: w.dialogs && !w.cluster.old}
 	w.session.follows, w.session.posted = map[string]*pb.Follow{}, map[string]uint64{}
 	if w.session.dialogs && w.version2 {
@@ -201,6 +204,7 @@ func (w *world) perform(f *pb.DeviceFrame) *pb.GatewayFrame {
 	}
 	delete(w.tails, f.GetUnsubscribe())
 	w.notice()
+	w.forgetChanged()
 	answer := w.withholding(f, w.cluster.answer(f, w.syncLimit))
 	w.served(f)
 	w.push()

@@ -46,7 +46,8 @@ device-model: ## run SCRIPTS random scripts on the device layer in Go and in Typ
 	TIDEMARK_REPLAY='npm --prefix ../sdk/typescript run --silent replay' go test -count=1 -v -timeout 60m ./device -run TestModel -scripts $(SCRIPTS)
 
 device-bugs: ## run the model on builds of the device layer with planted bugs: it finds each of them
-	for bug in device-double-echo device-hole-forgotten device-ack-before-store device-unread-redacted; do \
+	for bug in device-double-echo device-hole-forgotten device-ack-before-store device-unread-redacted \
+	  device-state-late device-waits-for-list device-timer-off; do \
 	  TIDEMARK_PLANTED_BUG=$$bug go test -count=1 -v -tags plantedbugs ./device -run TestPlantedBuild || exit 1; \
 	done
 

@@ -132,6 +132,12 @@ const (
 	DeviceAckBeforeStore Bug = "device-ack-before-store"
 	// DeviceUnreadRedacted goes on counting a message that was redacted.
 	DeviceUnreadRedacted Bug = "device-unread-redacted"
+	// DeviceStateLate applies a message before the connection has brought its dialog.
+	DeviceStateLate Bug = "device-state-late"
+	// DeviceWaitsForList holds a message until the last page of the list, although its dialog has come.
+	DeviceWaitsForList Bug = "device-waits-for-list"
+	// DeviceTimerOff makes a message last because the device has not heard of the conversation's timer.
+	DeviceTimerOff Bug = "device-timer-off"
 )
 
 // HooksPositionEarly moves the position of a hook past events before the endpoint has answered (internal/hooks).
@@ -162,7 +168,10 @@ func OfStore() []Bug { return []Bug{FlushHashesLost} }
 
 // OfDevices returns the bugs of package device.
 func OfDevices() []Bug {
-	return []Bug{DeviceDoubleEcho, DeviceHoleForgotten, DeviceAckBeforeStore, DeviceUnreadRedacted}
+	return []Bug{
+		DeviceDoubleEcho, DeviceHoleForgotten, DeviceAckBeforeStore, DeviceUnreadRedacted, DeviceStateLate,
+		DeviceWaitsForList, DeviceTimerOff,
+	}
 }
 
 // OfSimulation returns the bugs of the server that need a fault at one instant, or disks that follow each write. Only

@@ -138,22 +138,30 @@ func (b *Blocks) save() {
 	}
 }
 
+// IsOutdated reports whether the last sync has told of other blocks than the device has.
+func (b *Blocks) IsOutdated() bool {
+	restored := (len(b.stored.Users) > 0 || b.stored.Version > 0) && b.stored.History != b.ledger.Account.History
+	announced := b.link.BlocksVersion
+	return b.link.HasTerms() && announced != nil && (*announced != b.stored.Version || restored)
+}
+
 // Request lists the blocks if the cluster has others, or else sends the next changes.
 func (b *Blocks) Request() {
-	restored := (len(b.stored.Users) > 0 || b.stored.Version > 0) && b.stored.History != b.ledger.Account.History
-	switch announced := b.link.BlocksVersion; {
+	switch {
 	case !b.link.HasTerms() || b.link.Busy[link.Blocking]:
-	case announced != nil && (*announced != b.stored.Version || restored):
-		b.list(*announced)
+	case b.IsOutdated():
+		b.List(link.Blocking, func() {})
 	case b.link.MayWrite() && !b.link.AwaitsSync() && len(b.stored.Unsent) > 0:
 		b.send()
 	}
 }
 
-func (b *Blocks) list(announced uint64) {
-	history, request := b.ledger.Account.History, &pb.ListBlocksRequest{User: b.ledger.Config.User}
+// List asks for the outdated blocks by a request of some kind, and calls then after any answer.
+func (b *Blocks) List(kind string, then func()) {
+	history, announced := b.ledger.Account.History, *b.link.BlocksVersion
+	request := &pb.ListBlocksRequest{User: b.ledger.Config.User}
 	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_ListBlocks{ListBlocks: request}}
-	b.link.Ask(link.Blocking, frame, func(f *pb.GatewayFrame) {
+	b.link.Ask(kind, frame, func(f *pb.GatewayFrame) {
 		switch list := f.GetListBlocks(); {
 		case list == nil && link.MayPass(f.GetProblem()):
 			b.link.Pause(f.GetProblem())
@@ -165,6 +173,7 @@ func (b *Blocks) list(announced uint64) {
 				b.takeList(list)
 			}
 		}
+		then()
 	})
 }
 

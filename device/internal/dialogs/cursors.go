@@ -88,6 +88,7 @@ func (ds *Dialogs) takeCounts(t *ledger.Timeline, c *pb.Cursor) {
 func (ds *Dialogs) beginList() {
 	l := ds.link
 	l.Listed, ds.pageToken = true, ""
+	l.Ahead = map[string]*pb.Dialog{}
 	ds.roll.begin(ds.ledger)
 }
 
@@ -141,6 +142,7 @@ func (ds *Dialogs) takeUnlisted(t *ledger.Timeline, mayBeRemoved bool) {
 	unsure := ds.ledger.Account.Missed || t.Doubt == record.Restored
 	// A removal before the inbox's first subscription leaves no role, and an echo would be awaited for ever.
 	unsure = unsure || mayBeRemoved && t.Refused && ds.outbox.AwaitsEcho(t)
+	unsure = unsure || mayBeRemoved && t.Doubt != record.NoDoubt // the last connection may have ended before the verify
 	if t.Role != "" && (mayBeRemoved || unsure) || unsure && ds.ledger.IsConversation(t.ID) && t.Announced > 0 {
 		t.Unaccounted = true
 		t.Unseen = true
@@ -254,7 +256,9 @@ func (ds *Dialogs) takePreview(t *ledger.Timeline, c *pb.Cursor) {
 	if newest := record.WithoutGap(p.GetNewest()); !proto.Equal(t.Newest, newest) {
 		t.Newest = newest
 	}
-	ds.stream.TakeRole(t, c)
+	if ds.link.HasState || !ds.link.Dialogs { // otherwise the inbox tells
+		ds.stream.TakeRole(t, c)
+	}
 }
 
 // addPreviews names the bound of a gateway's answers itself: an older one passes the request on as it is.

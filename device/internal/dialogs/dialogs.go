@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/device/internal/blocks"
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/link"
 	"tidemark/device/internal/marks"
@@ -19,6 +20,7 @@ import (
 type Dialogs struct {
 	ledger *ledger.Ledger
 	link   *link.Link
+	blocks *blocks.Blocks
 	outbox *outbox.Outbox
 	stream *stream.Stream
 	marks  *marks.Marks
@@ -27,8 +29,10 @@ type Dialogs struct {
 }
 
 // New returns the part on top of those that it calls.
-func New(l *ledger.Ledger, c *link.Link, o *outbox.Outbox, s *stream.Stream, m *marks.Marks) *Dialogs {
-	return &Dialogs{ledger: l, link: c, outbox: o, stream: s, marks: m}
+func New(
+	l *ledger.Ledger, c *link.Link, b *blocks.Blocks, o *outbox.Outbox, s *stream.Stream, m *marks.Marks,
+) *Dialogs {
+	return &Dialogs{ledger: l, link: c, blocks: b, outbox: o, stream: s, marks: m}
 }
 
 // The list comes by sync_dialogs, which tells of each change once. So Timeline.Dialog takes every answer, and a
@@ -37,8 +41,8 @@ func New(l *ledger.Ledger, c *link.Link, o *outbox.Outbox, s *stream.Stream, m *
 const (
 	// syncGap is the least time between two syncs. It lets changes come together.
 	syncGap = 200 * time.Millisecond
-	// The first answer of a connection has at most greetingBytes, because it may be of no use. It is taken before the
-	// inbox has caught up if it announces at most fewEntries.
+	// The first answer of a connection has at most greetingBytes, because the screen waits behind it. With MaxBehind,
+	// the device asks where the inbox ends before it catches up with more than fewEntries.
 	greetingBytes, fewEntries = 32 << 10, 64
 	// InboxLife is how long connections go without the inbox's cursor. Nothing else tells of a trim of its old entries.
 	InboxLife = 24 * time.Hour
@@ -53,8 +57,9 @@ type listing struct {
 	// The next sync begins at syncAt or later. synced says that one has ended.
 	synced bool
 	syncAt time.Time
-	// resumes says that a sync is the first request. inboxFrom is where the inbox stood then.
-	resumes   bool
+	// repeats says that this sync has had a join or a removal. probes says that the inbox's cursor is needed.
+	repeats, probes bool
+	// inboxFrom is where the inbox stood when the connection began.
 	inboxFrom uint64
 	// inboxAsked says that the device has asked where the inbox ends since the last sync.
 	inboxAsked bool
@@ -74,10 +79,11 @@ func (ds *Dialogs) Begin() {
 	if incomplete || !dialogs {
 		ds.link.Relist()
 	}
-	ds.listing = listing{}
-	ds.inboxFrom = ds.ledger.Timelines[ds.ledger.Inbox()].Complete
-	age := ds.ledger.Now.Sub(time.UnixMilli(ds.ledger.Account.InboxMillis)).Abs()
-	ds.resumes = ds.ledger.Account.Token != "" && age < InboxLife
+	account, inbox := &ds.ledger.Account, ds.ledger.Timelines[ds.ledger.Inbox()]
+	probes := account.Token == "" || ds.ledger.Now.Sub(time.UnixMilli(account.InboxMillis)).Abs() >= InboxLife
+	ds.listing = listing{inboxFrom: inbox.Complete, probes: probes, inboxAsked: probes}
+	// A new device has no older state, and after a restore its state is newer than the cluster's.
+	ds.link.HasState = inbox.FromNow || inbox.Doubt == record.Restored
 }
 
 // SetForgotten notes whether the token covers a dialog that the device has dropped.
@@ -98,32 +104,12 @@ func (ds *Dialogs) SetForgotten(id string, forgotten bool) {
 // Greet sends the request whose answer tells the history.
 func (ds *Dialogs) Greet() {
 	l := ds.link
-	if ds.resumes && ds.ledger.Account.Token != "" {
+	if l.Dialogs && !l.HasState {
 		ds.syncDialogs(greetingBytes)
 		return
 	}
-	if l.MayYetCatchUp() && ds.ledger.Config.MaxBehind > 0 && ds.ledger.Account.History != "" {
-		ds.askTerms()
-		return
-	}
-	l.Greeted, ds.resumes, ds.inboxAsked = false, false, true
+	l.Greeted, ds.inboxAsked = false, true
 	ds.AskCursors([]*ledger.Timeline{ds.ledger.Timelines[ds.ledger.Inbox()]})
-}
-
-// askTerms learns whether a skip can keep the store, before the inbox's cursor causes one.
-func (ds *Dialogs) askTerms() {
-	probe := syncFrame(&pb.SyncDialogsRequest{User: ds.ledger.Config.User, MaxBytes: 1})
-	ds.link.Ask(link.Counting, probe, func(f *pb.GatewayFrame) {
-		switch page, p := f.GetSyncDialogs(), f.GetProblem(); {
-		case page != nil:
-			ds.stream.TakeHistory(page.GetHistory())
-			ds.learnTerms(ds.link.KnowsTerms && page.BlocksVersion != nil)
-		case link.LacksDialogs(p) || !link.MayPass(p):
-			ds.FallBack()
-		default:
-			ds.link.Pause(p)
-		}
-	})
 }
 
 // isMany reports whether the device asks where the inbox ends before it catches up with so many entries.
@@ -185,64 +171,23 @@ func (ds *Dialogs) syncDialogs(maxBytes uint32) {
 
 func (ds *Dialogs) takeSync(page *pb.SyncDialogsResponse, first bool) {
 	l := ds.link
-	l.Modern, ds.resumes = true, false
+	l.Modern = true
 	ds.stream.TakeHistory(page.GetHistory())
+	l.HasState = l.HasState || ds.ledger.Timelines[ds.ledger.Inbox()].Doubt == record.Restored
 	ds.learnTerms(l.KnowsTerms && page.BlocksVersion != nil)
 	l.BlocksVersion = page.BlocksVersion
 	if page.GetFromStart() && ds.ledger.Account.Token != "" {
 		ds.ledger.SetToken("")
 		ds.ledger.EndRefusals() // the grants may be the reason
 	}
-	switch {
-	case !l.Listed:
-	case page.GetFromStart() && !first:
-		ds.link.Relist()
-	case !ds.inboxAsked && ds.isAheadOfInbox(page):
-		l.Greeted, l.Listed = false, false
-	default:
-		l.Greeted = true
-		ds.takeChanges(page)
+	if l.Listed && !l.Greeted && ds.blocks.IsOutdated() { // they judge the page's previews too
+		ds.blocks.List(link.Counting, func() {
+			l.Listed = l.Listed && !ds.blocks.IsOutdated()
+			ds.takePage(page, first)
+		})
+		return
 	}
-}
-
-// isAheadOfInbox reports whether an answer has what the inbox must tell first. Otherwise the messages after a join
-// would not arrive, nor those before a removal.
-func (ds *Dialogs) isAheadOfInbox(page *pb.SyncDialogsResponse) bool {
-	var behind uint64
-	for _, d := range page.GetDialogs() {
-		t := ds.ledger.Timelines[d.GetTimeline()]
-		if t == nil || t.Left || t.Role != stream.RoleOf(d.GetRole()) {
-			return true
-		}
-		behind += d.GetLastSeqId() - min(d.GetLastSeqId(), t.Complete)
-	}
-	stays := func(id string) bool { return ds.ledger.Timelines[id] != nil && !ds.ledger.Timelines[id].Left }
-	return page.GetFromStart() || page.GetHasMore() || slices.ContainsFunc(page.GetRemoved(), stays) ||
-		!ds.link.Live && ds.isMany(behind)
-}
-
-// takeChanges stores only the token of the last page: what a whole list lacks is known only then.
-func (ds *Dialogs) takeChanges(page *pb.SyncDialogsResponse) {
-	l := ds.link
-	if page.GetFromStart() {
-		ds.ledger.Account.Forgotten = nil
-		ds.ledger.StoreAccount()
-	}
-	for _, id := range page.GetRemoved() {
-		ds.SetForgotten(id, false)
-		if t := ds.ledger.Change(id); t != nil {
-			t.Dialog = record.Dialog{}
-			ds.takeUnlisted(t, true)
-		}
-	}
-	for _, d := range page.GetDialogs() {
-		ds.takeDialog(d)
-	}
-	if page.GetHasMore() {
-		ds.pageToken = page.GetSyncToken()
-	} else if l.Listed {
-		ds.endSync(page.GetSyncToken())
-	}
+	ds.takePage(page, first)
 }
 
 func (ds *Dialogs) takeDialog(d *pb.Dialog) {

@@ -20,6 +20,7 @@ func (ds *Dialogs) FallBack() {
 
 func (ds *Dialogs) listWithoutDialogs() {
 	switch l := ds.link; {
+	case !l.HasState && !l.HasWholeInbox(): // held joins and removals come first
 	case !l.Listed || ds.pageToken != "":
 		ds.listCursors()
 	case ds.retryAt.IsZero():
@@ -70,6 +71,7 @@ func (ds *Dialogs) listCursors() {
 }
 
 func (ds *Dialogs) endCursors() {
+	ds.link.HasState = true
 	for _, id := range ds.roll.end(ds.ledger, true) {
 		if t := ds.ledger.Change(id); t != nil {
 			ds.takeUnlisted(t, true)

@@ -15,10 +15,11 @@ import (
 // SeqIds do not tell how many messages a device has missed. Beyond Config.MaxBehind of them it gives each timeline an
 // allowance, and the cluster counts and decides.
 
-// AwaitsList reports whether a timeline is not pulled yet, because the list must first tell what all others miss.
+// AwaitsList reports whether a timeline is not pulled yet: the inbox may still bring what the list has announced, or
+// the list must first tell what all others miss.
 func (x *Fetcher) AwaitsList(t *ledger.Timeline) bool {
-	return t.Priority == record.Background && x.link.CatchesUp() && x.stream.MaySkip(t) && x.link.AwaitsSync() &&
-		len(t.Lacking()) == 0
+	shares := x.link.CatchesUp() && x.stream.MaySkip(t) && x.link.AwaitsSync()
+	return t.Priority == record.Background && (shares || !x.link.HasWholeInbox()) && len(t.Lacking()) == 0
 }
 
 func behind(t *ledger.Timeline) uint64 { return record.Minus(t.Announced, t.Complete) }

@@ -55,8 +55,12 @@ type Link struct {
 	fence string
 	Progress
 	// Greeted says that the history is known, and Live that the inbox has caught up. Nothing else is asked
-	// before the first, and nothing is listed before the second.
+	// before the first, and only the state is listed before the second.
 	Greeted, Live bool
+	// HasState says that the user's marks and settings are at least as new as the connection. Ahead has the dialogs
+	// whose joins the inbox has yet to bring, and nil for each such removal.
+	HasState bool
+	Ahead    map[string]*pb.Dialog
 	// Dialogs says that the list comes by sync_dialogs. Listed says that it was asked for, and Changed asks for another
 	// sync.
 	Dialogs, Listed, Changed bool

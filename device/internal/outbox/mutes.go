@@ -24,7 +24,7 @@ func (o *Outbox) noteMute(op *record.Operation) {
 	}
 	o.muteChanged = true
 	// An earlier attempt may be older than what the last sync has brought.
-	if op.State == record.Sent && (o.ledger.Account.Token == "" || t.Dialog.Exists && !op.Maybe) {
+	if op.State == record.Sent && (t.Dialog.Exists && !op.Maybe || !t.Dialog.Exists && o.ledger.Account.Token == "") {
 		o.ledger.Change(t.ID).Dialog = record.Updated(t.Dialog, record.MuteOf(op.Payload))
 	}
 }

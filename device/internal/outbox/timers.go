@@ -12,7 +12,8 @@ import (
 )
 
 // A message disappears as its user was promised when writing it, whatever the conversation's timer is by the time
-// that the cluster gets it.
+// that the cluster gets it. A message without that promise gets the cluster's timer: a device cannot know that nobody
+// has turned one on.
 
 func validateTimer(op *record.Operation) error {
 	switch {
@@ -34,7 +35,8 @@ func isTimed(op *record.Operation) bool {
 
 // giveTimer gives a new append the timer that the user sees. Without a dialog, nothing keeps that up to date.
 func giveTimer(t *ledger.Timeline, op *record.Operation) {
-	if op.TimerSeconds == nil && takesTimer(op) && t.Dialog.Exists {
+	seen := t.TimerSeconds != nil && *t.TimerSeconds > 0 || plantedTimerOff()
+	if op.TimerSeconds == nil && takesTimer(op) && t.Dialog.Exists && seen {
 		op.TimerSeconds = t.TimerSeconds
 	}
 }

@@ -46,7 +46,7 @@ type Operation struct {
 	// of the message. That of a message that was never revised is 0.
 	ExpectedRevision *uint64 `json:"expected_revision,omitempty"`
 	// TimerSeconds has an append disappear so long after the cluster has taken it, or last if it is 0. If it is nil,
-	// the append gets Timeline.TimerSeconds.
+	// the append gets Timeline.TimerSeconds if that is above 0, and else the timer that the cluster has on its arrival.
 	TimerSeconds *uint32 `json:"timer_seconds,omitempty"`
 
 	// Order is its place in the outbox.

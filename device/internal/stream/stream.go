@@ -24,6 +24,8 @@ type Stream struct {
 	holes map[*ledger.Timeline]*hole
 	// parked counts the messages of all holes.
 	parked int
+	// held are the timelines whose next entry waits for its dialog.
+	held []*ledger.Timeline
 	// crowded is that of the frame whose messages are being taken.
 	crowded bool
 }
@@ -69,7 +71,7 @@ func (s *Stream) take(t *ledger.Timeline, m parkedMessage) {
 		return
 	}
 	t.Announced = max(t.Announced, seq)
-	if s.isNext(t, m.Message) && !t.Frozen() {
+	if s.isNext(t, m.Message) && !t.Frozen() && !s.hold(t, m.Message) {
 		s.apply(t, m)
 		s.Drain(t)
 		return
@@ -86,6 +88,7 @@ func (s *Stream) take(t *ledger.Timeline, m parkedMessage) {
 		h.parked[seq] = m
 		s.parked++
 	}
+	s.passAhead(m.Message)
 }
 
 // Drain applies what is parked and next, and forgets what is parked and past.
@@ -93,9 +96,10 @@ func (s *Stream) Drain(t *ledger.Timeline) {
 	h := s.holeOf(t)
 	for !t.Frozen() {
 		m, next := s.nextParked(t)
-		if !next {
+		if !next || s.hold(t, m.Message) {
 			break
 		}
+		s.ledger.Change(t.ID)
 		delete(h.parked, m.GetSeqId())
 		s.parked--
 		s.apply(t, m)
@@ -203,10 +207,10 @@ func (s *Stream) derive(entry *pb.Message) {
 	}
 	t.Refused = false // the user may have been let in again
 	s.PlaceJoined(t, max(1, source.GetSeqId())-1)
-	m := record.WithContent(entry, entry)
-	m.Timeline, m.SeqId, m.Digest, m.Source = t.ID, source.GetSeqId(), source.GetDigest(), nil
-	m.Withheld, m.Gap = entry.GetWithheld(), entry.GetGap()
-	s.take(t, parkedMessage{m, true})
+	s.RaiseFloor(t, s.link.Ahead[t.ID].GetFloorSeqId())
+	derived := derivedOf(entry)
+	m := derived.Message
+	s.take(t, derived)
 	s.keepOvertaken(t, m)
 	if m.GetSeqId() > t.Complete && m.GetRevises() == nil {
 		t.Brought++
@@ -219,6 +223,14 @@ func (s *Stream) derive(entry *pb.Message) {
 		!s.ledger.Shown(t, m.GetRevises().GetSeqId()).GetRevision().GetRedacted():
 		s.revise(t, m) // after a removal no pull closes the hole before a redaction, so it does not wait for one
 	}
+}
+
+// derivedOf returns the message that an inbox entry refers to.
+func derivedOf(entry *pb.Message) parkedMessage {
+	m, source := record.WithContent(entry, entry), entry.GetSource()
+	m.Timeline, m.SeqId, m.Digest, m.Source = source.GetTimeline(), source.GetSeqId(), source.GetDigest(), nil
+	m.Withheld, m.Gap = entry.GetWithheld(), entry.GetGap()
+	return parkedMessage{m, true}
 }
 
 // revise changes the stored message, or the preview, that a revision entry is about.

@@ -47,7 +47,7 @@ export function assemble(ledger: Ledger) {
   const copies = new Copies(ledger, link, blocks, outbox);
   const timers = new Timers(ledger, index);
   const expiry = new Expiry(ledger, outbox, timers);
-  const holes = new Holes(ledger);
+  const holes = new Holes(ledger, link);
   const revisions = new Revisions(ledger, link, timers, holes);
   const resets = new Resets(ledger, link, outbox, audiences, restore, holes);
   const gaps = new Gaps(ledger, index, link);
@@ -64,7 +64,7 @@ export function assemble(ledger: Ledger) {
   const threads = new Threads(ledger, index, link, outbox);
   const cursors = new Cursors(ledger, link, outbox, restore, resets, stream, marks);
   const fallback = new Fallback(ledger, link, resets, stream, marks, cursors);
-  const dialogs = new Dialogs(ledger, link, outbox, resets, cursors, fallback);
+  const dialogs = new Dialogs(ledger, link, blocks, outbox, resets, cursors, fallback);
   const settings = new Settings(ledger, link, outbox, dialogs);
   const pages = new Pages(ledger, index, link, outbox, stream);
   const views = new Views(ledger, index, link, blocks, outbox);

@@ -393,6 +393,8 @@ export class Replica {
       const formerPushes = p.copies.adopt();
       if (formerPushes) p.resets.forget(formerPushes);
       await input(p);
+      await p.stream.release();
+      await p.dialogs.review();
       await p.expiry.reviewLifetimes();
       await p.space.review();
       if (p.outbox.takeMuteChange()) p.settings.outdate();
@@ -415,6 +417,7 @@ async function addFeed(p: Parts, id: string, fromNow: boolean): Promise<void> {
 
 /** Draws the conclusions from what a step has done to a timeline, and stores it. */
 async function settle(p: Parts, t: Tracked): Promise<void> {
+  if ((p.ledger.timelines.get(t.id) ?? t) !== t) return; // it was forgotten, and a held entry has brought it back
   p.ledger.out.changed.push(t.id);
   if (!p.ledger.timelines.has(t.id)) return; // it was forgotten
   await p.catchUps.skipBlindly(t);

@@ -23,8 +23,9 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
   p.channels.choose(pending);
   for (const t of pending) {
     const chosen = p.channels.has(t);
-    const waits = t.announced > t.complete && p.allowances.awaitsList(t);
-    let needed = waits || (chosen && !t.subscribed);
+    const waits = (t.announced > t.complete && p.allowances.awaitsList(t)) || p.holes.holds(t);
+    const holds = p.dialogs.holdsInbox(t);
+    let needed = waits || holds || (chosen && !t.subscribed);
     const add = (kind: Need, needsIt: boolean) => {
       if (!needsIt || t.refused || (t.left && kind !== "clear")) return;
       needed = true;
@@ -35,7 +36,7 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
     const sure = t.doubt === Doubt.NoDoubt;
     add("verify", !sure);
     const probe = mustProbe(p.ledger, t);
-    add(p.subscriptions.opens(t) ? "open" : "subscribe", sure && !probe && p.subscriptions.lacks(t));
+    add(p.subscriptions.opens(t) ? "open" : "subscribe", sure && !probe && !holds && p.subscriptions.lacks(t));
     add("unsubscribe", t.priority === Priority.Background && t.subscribed && !chosen);
     // The rest of the inbox may tell where the stream of a joined conversation begins.
     const count = sure && (probe || (t.stale && !hasUnsentMarks(t)) || !!t.joinedMillis);
@@ -71,6 +72,7 @@ export async function request(p: Parts): Promise<void> {
     return;
   }
   if (p.copies.unsure) return;
+  p.dialogs.prepare();
   const needs = findNeeds(p);
   const ifDue = <T>(kind: RequestKind, send: (timelines: Tracked[]) => T, need: Need = kind) =>
     needs.has(need) && !p.link.busy.has(kind) && send(needs.get(need)!);

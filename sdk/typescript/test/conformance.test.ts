@@ -15,7 +15,7 @@ for (const script of scripts()) {
 }
 
 test("the runner sees a difference in each part of an outcome", async () => {
-  for (const part of ["sent", "events", "state", "window", "wake"] as const) {
+  for (const part of ["sent", "events", "state", "window", "shows", "wake"] as const) {
     const script = scripts().find((s) => s.steps.some((step) => step[part]))!;
     delete script.steps.find((step) => step[part])![part];
     assert.match((await firstDifference(script)) ?? "", new RegExp(`, ${part}:`));

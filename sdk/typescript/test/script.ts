@@ -1,11 +1,12 @@
 // This runs the scripts that testdata/device/README.md describes.
 
 import { isDeepStrictEqual } from "node:util";
-import { Memory, Replica, seqOf, textOf } from "@tidemark/device";
+import { Memory, Replica, seqOf, textOf, totalsOf } from "@tidemark/device";
 import type { Batch, DeviceFrame, Event, GatewayFrame, Output, Priority, Store, Timeline } from "@tidemark/device";
 import type { TagCount, Window } from "@tidemark/device";
 import { nanosOf } from "../dist/encoding.js";
 import { notificationLevels } from "../dist/timeline.js";
+import { isRow } from "../dist/views.js";
 
 export interface Script {
   name: string;
@@ -51,6 +52,7 @@ interface Outcome {
   events?: string[];
   state?: string[];
   window?: string;
+  shows?: string;
   wake?: number;
 }
 
@@ -59,6 +61,7 @@ export class Player {
   replica!: Replica;
   /** Describes the window of the last step, if that was one. */
   seen?: string;
+  #described?: string;
   #full = false;
   #saved: [string, string][] = [];
   #copy?: { device: string; adoptCopy: boolean };
@@ -74,6 +77,13 @@ export class Player {
     const config = { user, device, maxAttempts, maxAgeMillis, maxBehind, ...switches };
     this.replica = await Replica.open(store, { ...config, ...this.#copy });
     return this;
+  }
+
+  /** Describes what the app shows, if that has changed since the last call. */
+  shows(): string | undefined {
+    const before = this.#described;
+    this.#described = describeScreen(this.replica, this.script.user);
+    return this.#described === before ? undefined : this.#described;
   }
 
   async play(input: Input): Promise<Output> {
@@ -145,13 +155,13 @@ export async function firstDifference(script: Script, store: Store = new Memory(
     let error = "";
     const got = await player.play(step).then(
       ({ frames, events, changed, blocksChanged, wake }): Outcome => ({
-        sent: frames, events: events.map(describeEvent), wake, window: player.seen,
+        sent: frames, events: events.map(describeEvent), wake, window: player.seen, shows: player.shows(),
         state: changed.map((id) => describeTimeline(id, player.replica.timeline(id)))
           .concat(blocksChanged ? [`blocks [${player.replica.blocks().join()}]`] : []),
       }),
       (thrown): Outcome => ((error = `\n${(thrown.cause ?? thrown).stack}`), { fails: true }),
     );
-    for (const part of ["fails", "sent", "events", "state", "window", "wake"] as const) {
+    for (const part of ["fails", "sent", "events", "state", "window", "shows", "wake"] as const) {
       const [has, wants] = [plain(got[part]), plain(step[part])];
       if (isDeepStrictEqual(has, wants)) continue;
       const where = `${script.name}, step ${n} (${step.do}), ${part}`;
@@ -210,6 +220,15 @@ function describeTimeline(id: string, t?: Timeline): string {
     (t.unsent || t.unsentTags || t.unsentFollows) && "unsent",
   ];
   return words.filter(Boolean).join(" ");
+}
+
+/** Returns the line of the badge, the list and the outbox. It is screen.String in Go's device/shown_model_test.go. */
+function describeScreen(r: Replica, user: string): string {
+  const pending = new Set(r.outbox().map((op) => op.timeline));
+  const rows = r.timelines().filter((t) => !r.isFeed(t.id) && isRow(t, user, pending))
+    .map((t) => `${t.id}:${t.unread}:${seqOf(t.newest)}`);
+  const outbox = r.outbox().map((op) => op.id);
+  return `badge=${totalsOf(r.timelines()).badge} rows=[${rows.join()}] outbox=[${outbox.join()}]`;
 }
 
 const describeCount = (name: string, c?: TagCount) =>

@@ -3,7 +3,7 @@ import { mayHaveApplied, mayPass } from "../../problems.js";
 import { blocksKey, corrupt, scanRecords } from "../../store.js";
 import { check, checkUser } from "../../validate.js";
 import type { Ledger } from "../ledger/ledger.js";
-import type { Link } from "../link/link.js";
+import type { Link, RequestKind } from "../link/link.js";
 
 /** These bound the users that one user has blocked, and those of one request. */
 const maxBlocks = 1000;
@@ -119,32 +119,44 @@ export class Blocks {
     }
   }
 
-  /** Lists the blocks if the cluster has others, or else sends the next changes. */
-  request(mayWrite: boolean): void {
-    const { users, version, history, unsent } = this.#stored;
+  /** Reports whether the last sync has told of other blocks than the device has. */
+  isOutdated(): boolean {
+    const { users, version, history } = this.#stored;
     const { blocksVersion } = this.link;
-    if (!this.link.hasTerms() || this.link.busy.has("blocks")) return;
     const restored = (users.length > 0 || version > 0) && history !== this.ledger.account.history;
-    if (blocksVersion !== undefined && (blocksVersion !== version || restored)) this.#list(blocksVersion);
-    else if (mayWrite && !this.link.awaitsSync() && unsent.length > 0) this.#send();
+    return this.link.hasTerms() && blocksVersion !== undefined && (blocksVersion !== version || restored);
   }
 
-  #list(announced: number): void {
+  /** Lists the blocks if the cluster has others, or else sends the next changes. */
+  request(mayWrite: boolean): void {
+    if (!this.link.hasTerms() || this.link.busy.has("blocks")) return;
+    if (this.isOutdated()) this.list("blocks");
+    else if (mayWrite && !this.link.awaitsSync() && this.hasUnsent()) this.#send();
+  }
+
+  /** Asks for the outdated blocks by a request of some kind, and calls `then` after any answer. */
+  list(kind: RequestKind, then?: () => Promise<void>): void {
     const { history } = this.ledger.account;
-    this.link.ask("blocks", { list_blocks: { user: this.ledger.config.user } }, ({ list_blocks: list, problem }) => {
-      if (!list && mayPass(problem)) return this.link.pause(problem);
-      if (history !== this.ledger.account.history) return;
-      if (this.link.blocksVersion === announced) this.link.blocksVersion = undefined;
-      if (!list) return;
-      const { users = [] } = list;
-      this.#dropOutdated(users, num(list.version));
-      const { own, unsent } = this.#stored;
-      for (const user of history === this.#stored.history ? [] : own) {
-        if (!users.includes(user) && !unsent.some((c) => c.user === user)) unsent.push({ user, blocked: true });
+    const announced = this.link.blocksVersion;
+    this.link.ask(kind, { list_blocks: { user: this.ledger.config.user } }, ({ list_blocks: list, problem }) => {
+      if (!list && mayPass(problem)) {
+        this.link.pause(problem);
+      } else if (history === this.ledger.account.history) {
+        if (this.link.blocksVersion === announced) this.link.blocksVersion = undefined;
+        if (list) this.#takeList(list.users ?? [], num(list.version), history);
       }
-      this.#stored = { users, version: num(list.version), history, unsent, own: own.filter((u) => users.includes(u)) };
-      this.#save();
+      return then?.();
     });
+  }
+
+  #takeList(users: string[], version: number, history: string): void {
+    this.#dropOutdated(users, version);
+    const { own, unsent } = this.#stored;
+    for (const user of history === this.#stored.history ? [] : own) {
+      if (!users.includes(user) && !unsent.some((c) => c.user === user)) unsent.push({ user, blocked: true });
+    }
+    this.#stored = { users, version, history, unsent, own: own.filter((u) => users.includes(u)) };
+    this.#save();
   }
 
   /** Gives up the repeats that could undo what a list has got since they were sent. */

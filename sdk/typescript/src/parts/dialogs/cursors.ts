@@ -121,6 +121,7 @@ export class Cursors {
   beginList(): void {
     this.link.listed = true;
     this.pageToken = "";
+    this.link.ahead.clear();
     this.roll.begin(this.ledger);
   }
 
@@ -169,6 +170,7 @@ export class Cursors {
     // A removal before the inbox's first subscription leaves no role, and an echo would be awaited for ever.
     const awaitsEcho = (op: Operation) => op.timeline === t.id && op.state === "sent";
     unsure ||= mayBeRemoved && t.refused && this.outbox.operations.some(awaitsEcho);
+    unsure ||= mayBeRemoved && t.doubt !== Doubt.NoDoubt; // the last connection may have ended before the verify
     if ((t.role && (mayBeRemoved || unsure)) || (unsure && this.ledger.isConversation(t.id) && t.announced > 0)) {
       t.unaccounted = true;
       t.unseen = true;
@@ -238,7 +240,7 @@ export class Cursors {
     if (t.dialog?.exists && newest && !this.ledger.account.terms) t.activityMillis = 0;
     t.activityMillis = Math.max(t.activityMillis, millisOf(newest?.server_time));
     if (!sameJSON(t.newest, newest)) t.newest = newest;
-    await this.stream.takeRole(t, c);
+    if (this.link.hasState || !this.link.dialogs) await this.stream.takeRole(t, c); // otherwise the inbox tells
   }
 
   /** Reports whether previews may be asked for. An older gateway ends a connection in JSON that does. */

@@ -2,12 +2,14 @@
 // timeline that cannot take its marks and its preview stays stale in the store until a count has brought them.
 
 import { pruned, wireLevels } from "../../dialog.js";
-import { millisOf, num, seqOf } from "../../encoding.js";
+import { compareText, millisOf, num, seqOf } from "../../encoding.js";
 import { dialogsRetry, lacksDialogs, mayPass } from "../../problems.js";
 import { Doubt, notificationLevels, Priority, type Dialog } from "../../timeline.js";
 import type { DialogsChanged, SyncDialogsResponse } from "../../wire.js";
+import type { Blocks } from "../blocks/blocks.js";
 import type { Ledger } from "../ledger/ledger.js";
-import { frozen } from "../ledger/tracked.js";
+import { frozen, type Tracked } from "../ledger/tracked.js";
+import { setTally } from "../ledger/unread.js";
 import type { Link } from "../link/link.js";
 import type { Outbox } from "../outbox/outbox.js";
 import { maySkip } from "../stream/behind.js";
@@ -20,9 +22,9 @@ import type * as wire from "../../wire.js";
 
 /** The least milliseconds between two syncs. It lets changes come together. */
 const syncGap = 200;
-/** Bounds the first answer of a connection, because that may be of no use. */
+/** Bounds the first answer of a connection, because the screen waits behind it. */
 const greetingBytes = 32 << 10;
-/** That answer is taken before the inbox has caught up if it announces at most so many entries. */
+/** With maxBehind, the device asks where the inbox ends before it catches up with more entries. */
 const fewEntries = 64;
 /** How many milliseconds connections go without the inbox's cursor. Nothing else tells of a trim of its old entries. */
 const inboxLife = 24 * 3_600_000;
@@ -34,8 +36,10 @@ interface Listing {
   /** The next sync goes at syncAt or later. synced says that one has ended. */
   syncAt?: number;
   synced?: boolean;
-  /** A sync is the first request. inboxFrom is where the inbox stood then. */
-  resumes?: boolean;
+  /** This sync has had a join or a removal. probes says that the inbox's cursor is needed. */
+  repeats?: boolean;
+  probes?: boolean;
+  /** Where the inbox stood when the connection began. */
   inboxFrom?: number;
   /** The device has asked where the inbox ends since the last sync. */
   inboxAsked?: boolean;
@@ -48,6 +52,7 @@ export class Dialogs {
   constructor(
     private readonly ledger: Ledger,
     private readonly link: Link,
+    private readonly blocks: Blocks,
     private readonly outbox: Outbox,
     private readonly resets: Resets,
     private readonly cursors: Cursors,
@@ -76,28 +81,37 @@ export class Dialogs {
     }
     if (incomplete || !dialogs) this.link.relist();
     const { token, inboxMillis = 0 } = this.ledger.account;
-    const resumes = !!token && Math.abs(this.ledger.now - inboxMillis) < inboxLife;
-    this.#listing = { resumes, inboxFrom: this.ledger.timelines.get(this.ledger.inbox)!.complete };
+    const probes = !token || Math.abs(this.ledger.now - inboxMillis) >= inboxLife;
+    this.#listing = { probes, inboxAsked: probes, inboxFrom: this.#inbox.complete };
+    // A new device has no older state, and after a restore its state is newer than the cluster's.
+    this.link.hasState = this.#inbox.fromNow || this.#inbox.doubt === Doubt.Restored;
+  }
+
+  get #inbox(): Tracked {
+    return this.ledger.timelines.get(this.ledger.inbox)!;
   }
 
   /** Sends the request whose answer tells the history. */
   greet(): void {
-    if (this.#listing.resumes && this.ledger.account.token) return this.#syncDialogs(greetingBytes);
-    const { config, account } = this.ledger;
-    if (this.link.mayYetCatchUp() && config.maxBehind && account.history) return this.#askTerms();
-    this.link.greeted = this.#listing.resumes = false;
+    if (this.link.dialogs && !this.link.hasState) return this.#syncDialogs(greetingBytes);
+    this.link.greeted = false;
     this.#listing.inboxAsked = true;
-    this.cursors.askCursors([this.ledger.timelines.get(this.ledger.inbox)!]);
+    this.cursors.askCursors([this.#inbox]);
   }
 
-  /** Learns whether a skip can keep the store, before the inbox's cursor causes one. */
-  #askTerms(): void {
-    const probe = { user: this.ledger.config.user, max_bytes: 1 };
-    this.link.ask("count", { sync_dialogs: probe }, ({ sync_dialogs: page, problem }) => {
-      if (!page) return lacksDialogs(problem) || !mayPass(problem) ? this.fallBack() : this.link.pause(problem);
-      this.resets.takeHistory(page.history);
-      this.link.learnTerms(page.blocks_version !== undefined);
-    });
+  /** Asks for what the backlog waits for: the next page of the state, and then the inbox's cursor if that is due. */
+  prepare(): void {
+    if (!this.link.dialogs || this.link.busy.has("count")) return;
+    if (!this.link.hasState) return this.#syncDialogs(withPreviews.max_bytes);
+    if (!this.#listing.probes || this.#inbox.probed) return;
+    this.#inbox.unseen = false; // it has no preview
+    this.cursors.askCursors([this.#inbox]);
+  }
+
+  /** Reports whether a timeline is the inbox, and is not subscribed to yet because it may have to skip. */
+  holdsInbox(t: Tracked): boolean {
+    return t === this.#inbox && this.link.dialogs && maySkip(this.ledger, t) &&
+      (!this.link.hasState || (!!this.#listing.probes && !t.probed));
   }
 
   /** Reports whether the device asks where the inbox ends before it catches up with so many entries. */
@@ -108,9 +122,8 @@ export class Dialogs {
   /** Reports whether the inbox may be far behind by pushes, of which no dialog tells. */
   mayBeFlooded(): boolean {
     const { inboxFrom = 0 } = this.#listing;
-    const inbox = this.ledger.timelines.get(this.ledger.inbox)!;
-    if (!this.link.dialogs || this.link.live || inbox.probed) return false;
-    return maySkip(this.ledger, inbox) && this.#isMany(inbox.complete - inboxFrom);
+    if (!this.link.dialogs || this.link.live || this.#inbox.probed) return false;
+    return maySkip(this.ledger, this.#inbox) && this.#isMany(this.#inbox.complete - inboxFrom);
   }
 
   /** Asks for the next part of the list, if one is due. */
@@ -147,55 +160,97 @@ export class Dialogs {
 
   async #takeSync(page: SyncDialogsResponse, first: boolean): Promise<void> {
     this.link.modern = true;
-    this.#listing.resumes = false;
     this.resets.takeHistory(page.history);
+    this.link.hasState ||= this.#inbox.doubt === Doubt.Restored;
     this.link.learnTerms(page.blocks_version !== undefined, !!this.cursors.pageToken);
     this.link.blocksVersion = num(page.blocks_version);
     if (page.from_start && this.ledger.account.token) {
       this.ledger.setToken();
       this.ledger.endRefusals(); // the grants may be the reason
     }
-    if (!this.link.listed) return;
-    if (page.from_start && !first) return this.link.relist();
-    if (!this.#listing.inboxAsked && this.#isAheadOfInbox(page)) {
-      this.link.greeted = this.link.listed = false;
-      return;
-    }
-    this.link.greeted = true;
-    await this.#takeChanges(page);
+    if (!this.link.listed || this.link.greeted || !this.blocks.isOutdated()) return this.#takePage(page, first);
+    // They judge the page's previews too.
+    this.blocks.list("count", () => {
+      this.link.listed &&= !this.blocks.isOutdated();
+      return this.#takePage(page, first);
+    });
   }
 
   /**
-   * Reports whether an answer has what the inbox must tell first. Otherwise the messages after a join would not arrive,
-   * nor those before a removal.
+   * Takes a page of a sync. Only joins and removals wait for their place in the inbox: otherwise the messages after a
+   * join would not arrive, nor those before a removal. A sync that has any is repeated when the inbox has caught up.
+   * Only the last page's token is stored: what a whole list lacks is known only then.
    */
-  #isAheadOfInbox(page: SyncDialogsResponse): boolean {
-    let behind = 0;
-    for (const d of page.dialogs ?? []) {
-      const t = this.ledger.timelines.get(d.timeline ?? "");
-      if (!t || t.left || t.role !== roleOf(d.role)) return true;
-      behind += Math.max(0, num(d.last_seq_id) - t.complete);
-    }
-    const stays = (id: string) => this.ledger.timelines.has(id) && !this.ledger.timelines.get(id)!.left;
-    return page.from_start || page.has_more || page.removed?.some(stays) || (!this.link.live && this.#isMany(behind));
-  }
-
-  /** Stores only the token of the last page: what a whole list lacks is known only then. */
-  async #takeChanges(page: SyncDialogsResponse): Promise<void> {
-    if (page.from_start) {
+  async #takePage(page: SyncDialogsResponse, first: boolean): Promise<void> {
+    const early = !this.link.hasState || !this.#listing.inboxAsked; // the page may be ahead of the inbox
+    if (!this.link.listed || !this.link.dialogs) return;
+    if (page.from_start && (!first || (early && this.link.hasState))) return this.link.relist();
+    this.#listing.repeats ||= page.from_start && early;
+    if (page.from_start && !early) {
       this.ledger.account.forgotten = undefined;
       this.ledger.storeAccount();
     }
-    for (const id of page.removed ?? []) {
-      this.link.setForgotten(id, false);
-      const t = this.ledger.change(id);
-      if (!t) continue;
-      t.dialog = undefined;
+    this.link.greeted = true;
+    for (const id of page.removed ?? []) this.#takeRemoved(id, early);
+    for (const d of page.dialogs ?? []) {
+      const t = this.ledger.timelines.get(d.timeline!);
+      const joins = early && (!t || t.left || (!!t.joinedMillis && !this.link.hasState));
+      this.#listing.repeats ||= joins || (early && t!.role !== roleOf(d.role));
+      if (joins) this.link.ahead.set(d.timeline!, d);
+      else await this.#takeDialog(d);
+    }
+    if (page.has_more) this.cursors.pageToken = page.sync_token ?? "";
+    else if (this.link.listed) await this.#takeEnd(page.sync_token);
+  }
+
+  /** Takes the news that the user has no dialog in a timeline any more. */
+  #takeRemoved(id: string, early: boolean): void {
+    this.link.setForgotten(id, false);
+    const t = this.ledger.change(id);
+    if (t) t.dialog = undefined;
+    if (early && (!this.link.hasState || (t && !t.left))) {
+      this.link.ahead.set(id, undefined);
+      this.#listing.repeats = true;
+    } else if (t) {
       this.cursors.takeUnlisted(t, true);
     }
-    for (const d of page.dialogs ?? []) await this.#takeDialog(d);
-    if (page.has_more) this.cursors.pageToken = page.sync_token ?? "";
-    else if (this.link.listed) await this.#endSync(page.sync_token);
+  }
+
+  /** Follows the last page. */
+  async #takeEnd(token?: string): Promise<void> {
+    if (!this.link.hasState) {
+      let behind = 0;
+      for (const t of this.ledger.timelines.values()) {
+        behind += t.announced - t.complete;
+        const unlisted = t.dialog?.exists && !this.cursors.roll.shown.has(t.id) && !this.link.ahead.get(t.id);
+        if (!this.ledger.account.token && unlisted) this.#takeRemoved(t.id, true); // the whole list lacks it
+      }
+      this.#listing.probes ||= maySkip(this.ledger, this.#inbox) && this.#isMany(behind);
+      this.link.hasState = true;
+    }
+    if (!this.#listing.repeats) return this.#endSync(token);
+    this.#listing.repeats = this.link.listed = this.#inbox.probed = false;
+    this.#listing.probes = this.#listing.inboxAsked = true;
+  }
+
+  /**
+   * Applies link.ahead to the timelines of this step: one that the inbox has added gets its dialog, and one that awaits
+   * its removal counts nothing.
+   */
+  async review(): Promise<void> {
+    for (const t of [...this.ledger.touched].sort((a, b) => compareText(a.id, b.id))) {
+      if (!this.link.ahead.has(t.id) || !this.ledger.timelines.has(t.id) || t.left) continue;
+      const d = this.link.ahead.get(t.id);
+      if (d) {
+        t.overtaken = true; // the device may have heard of later marks
+        await this.#takeDialog(d);
+        if (!t.joinedMillis) this.link.ahead.delete(t.id);
+      } else {
+        t.listed = t.uncounted = false;
+        t.counted = Math.max(t.counted, t.complete);
+        setTally(t, { unread: 0, unreadMentions: undefined, nextMention: undefined });
+      }
+    }
   }
 
   async #takeDialog(d: wire.Dialog): Promise<void> {
@@ -278,6 +333,7 @@ export class Dialogs {
   /** Asks for the next part of the list, or tries dialogs again, if either is due. */
   #listWithoutDialogs(): void {
     const { retryAt } = this.#listing;
+    if (!this.link.hasState && !this.link.hasWholeInbox()) return; // held joins and removals come first
     if (!this.link.listed || this.cursors.pageToken) return this.fallback.listCursors();
     if (!retryAt) return;
     if (this.ledger.now < retryAt) return this.ledger.wakeAt(retryAt);
@@ -293,9 +349,8 @@ export class Dialogs {
 
   /** Holds the list back until the inbox has told of all joins since a restore, if leaveAgain needs that. */
   mayList(): boolean {
-    const inbox = this.ledger.timelines.get(this.ledger.inbox)!;
     if (!this.ledger.account.restored) return true;
-    return this.link.hasWholeInbox() && (inbox.doubt === Doubt.NoDoubt || inbox.refused);
+    return this.link.hasWholeInbox() && (this.#inbox.doubt === Doubt.NoDoubt || this.#inbox.refused);
   }
 }
 

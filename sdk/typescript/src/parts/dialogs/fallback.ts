@@ -44,6 +44,7 @@ export class Fallback {
   }
 
   async #endCursors(): Promise<void> {
+    this.link.hasState = true;
     for (const id of this.cursors.roll.end(this.ledger, true)) {
       const t = this.ledger.change(id);
       if (t) this.cursors.takeUnlisted(t, true);

@@ -6,7 +6,7 @@ export class Roll {
   /** Their announced at that time. */
   readonly #announced = new Map<string, number>();
   /** Those that a page has had since, and those that had changed since the last sync's end. */
-  readonly #shown = new Set<string>();
+  readonly shown = new Set<string>();
   readonly #changed = new Set<string>();
 
   /** Precedes the request for the first page. */
@@ -19,14 +19,14 @@ export class Roll {
       this.#changed.add(id);
       t.overtaken = false;
     }
-    this.#shown.clear();
+    this.shown.clear();
     changedSinceList.clear();
   }
 
   /** Takes a timeline off the roll, and returns its announced if it was there. */
   show(id: string): number | undefined {
-    if (this.#shown.has(id)) return undefined;
-    this.#shown.add(id);
+    if (this.shown.has(id)) return undefined;
+    this.shown.add(id);
     return this.#announced.get(id);
   }
 
@@ -34,6 +34,6 @@ export class Roll {
   end({ changedSinceList }: Ledger, all: boolean): string[] {
     const ids = all ? this.#announced.keys() : new Set([...this.#changed, ...changedSinceList]);
     this.#changed.clear();
-    return [...ids].filter((id) => this.#announced.has(id) && !this.#shown.has(id)).sort(compareText);
+    return [...ids].filter((id) => this.#announced.has(id) && !this.shown.has(id)).sort(compareText);
   }
 }

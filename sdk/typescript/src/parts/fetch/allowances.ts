@@ -15,10 +15,13 @@ const behind = (t: Tracked): number => t.announced - t.complete;
 export class Allowances {
   constructor(private readonly ledger: Ledger, private readonly link: Link) {}
 
-  /** Reports whether a timeline is not pulled yet, because the list must first tell what all others miss. */
+  /**
+   * Reports whether a timeline is not pulled yet: the inbox may still bring what the list has announced, or the list
+   * must first tell what all others miss.
+   */
   awaitsList(t: Tracked): boolean {
-    return t.priority === Priority.Background && this.link.catchesUp() && maySkip(this.ledger, t) &&
-      this.link.awaitsSync() && history(t).length === 0;
+    const shares = this.link.catchesUp() && maySkip(this.ledger, t) && this.link.awaitsSync();
+    return t.priority === Priority.Background && (shares || !this.link.hasWholeInbox()) && history(t).length === 0;
   }
 
   /** Gives an allowance to the timelines that are too far behind. Those in the background share one budget. */

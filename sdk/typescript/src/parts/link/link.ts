@@ -2,7 +2,7 @@ import { num } from "../../encoding.js";
 import { defaultPause, dialogsRetry, lacksDialogs, mayHaveApplied, mayPass, notAttempted } from "../../problems.js";
 import { historyOf } from "../../store.js";
 import type { Changes } from "../../timeline.js";
-import type { DeviceFrame, DialogUpdate, GatewayFrame, Problem, Welcome } from "../../wire.js";
+import type { DeviceFrame, Dialog, DialogUpdate, GatewayFrame, Problem, Welcome } from "../../wire.js";
 import { maxRemembered, type Ledger } from "../ledger/ledger.js";
 import { longAgo, suspect, type Tracked } from "../ledger/tracked.js";
 import { Progress, reportDelays, shiftOf } from "./progress.js";
@@ -29,8 +29,12 @@ export class Link {
   readonly busy = new Set<RequestKind>();
   /** The history is known. Nothing else is asked before. */
   greeted = false;
-  /** The inbox has caught up. Nothing is listed before. */
+  /** The inbox has caught up. Only the state is listed before. */
   live = false;
+  /** The user's marks and settings are at least as new as the connection. */
+  hasState = false;
+  /** The dialogs whose joins the inbox has yet to bring, and undefined for each such removal. */
+  readonly ahead = new Map<string, Dialog | undefined>();
   /** The list was asked for. */
   listed = false;
   /** The list comes by sync_dialogs, and changed asks for another sync. */
@@ -94,11 +98,6 @@ export class Link {
   /** Reports whether the first sync may yet allow them. */
   awaitsTerms(): boolean {
     return this.dialogs && !this.toldOfTerms && !this.ledger.account.terms;
-  }
-
-  /** Reports whether the greeting may still turn catchesUp true. */
-  mayYetCatchUp(): boolean {
-    return this.v2 && !this.greeted && this.awaitsTerms();
   }
 
   /** Notes whether the cluster knows them. What the device has stored before lacks them. */

@@ -282,7 +282,7 @@ export class Outbox {
     if (!t || op.state === "sending") return;
     this.#muteChanged = true;
     // An earlier attempt may be older than what the last sync has brought.
-    if (op.state === "sent" && (!this.ledger.account.token || (t.dialog?.exists && !op.maybe))) {
+    if (op.state === "sent" && (t.dialog?.exists ? !op.maybe : !this.ledger.account.token)) {
       this.ledger.change(t.id)!.dialog = applied(t.dialog, muteOf(op));
     }
   }

@@ -1,5 +1,6 @@
 // A message disappears as its user was promised when writing it, whatever the conversation's timer is by the time
-// that the cluster gets it.
+// that the cluster gets it. A message without that promise gets the cluster's timer: a device cannot know that nobody
+// has turned one on.
 
 import { millisOf, seqOf } from "../../encoding.js";
 import { takesTimer, type Prepared } from "../../operation.js";
@@ -12,7 +13,7 @@ export const isTimed = (op: Operation): boolean => !!(op.expiresAt || op.timerSe
 
 /** Gives a new append the timer that the user sees. Without a dialog, nothing keeps that up to date. */
 export function giveTimer(t: Tracked, op: Prepared): void {
-  if (takesTimer(op) && t.dialog?.exists) op.timerSeconds ??= t.timerSeconds;
+  if (takesTimer(op) && t.dialog?.exists) op.timerSeconds ??= t.timerSeconds || undefined;
 }
 
 /** Returns the terms of an operation for its request. */

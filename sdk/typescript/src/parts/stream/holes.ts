@@ -4,6 +4,7 @@ import { Priority } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { history, longAgo, type Tracked } from "../ledger/tracked.js";
+import type { Link } from "../link/link.js";
 
 /** Bounds the parked messages of all timelines. Beyond it only the height is kept. */
 const maxParked = 1024;
@@ -34,8 +35,40 @@ export class Holes {
   #parked = 0;
   /** Messages that were revised while a pull was in flight, which may bring their old content. */
   readonly #revised = new WeakMap<Tracked, Set<number>>();
+  /** The timelines whose next entry waits for its dialog. */
+  readonly held: Tracked[] = [];
 
-  constructor(private readonly ledger: Ledger) {}
+  constructor(private readonly ledger: Ledger, private readonly link: Link) {}
+
+  /**
+   * Reports whether the state of a timeline may be older than the connection. Without dialogs the device has to ask for
+   * the cursor, and waits only where it can do that.
+   */
+  #awaitsDialog(id: string): boolean {
+    const t = this.ledger.timelines.get(id);
+    if (this.link.hasState || !this.ledger.mayHaveDialog(id)) return false;
+    return !t || t.left || t.refused || t.joinedMillis ? this.link.dialogs : !t.probed;
+  }
+
+  /**
+   * Reports whether the next entry of a timeline waits for its dialog, so that no older mark or setting judges it. The
+   * inbox stops at such an entry: it stores no content, and after a removal no pull would bring the message again.
+   */
+  hold(t: Tracked, m: Message): boolean {
+    let id: string | undefined = t.id;
+    if (this.ledger.refersToConversation(m)) id = m.source!.timeline;
+    else if (this.ledger.isParticipation(m)) id = m.attributes?.timeline;
+    if (!id || !this.#awaitsDialog(id)) return false;
+    if (!this.link.dialogs && !this.ledger.timelines.get(id)!.stale) this.ledger.change(id)!.stale = true;
+    if (!this.held.includes(t)) this.held.push(t);
+    return true;
+  }
+
+  /** Reports whether a timeline is not pulled yet, because its entries would have to wait. */
+  holds(t: Tracked): boolean {
+    return this.held.includes(t) || this.#awaitsDialog(t.id) ||
+      (t.id === this.ledger.inbox && this.link.dialogs && !this.link.hasState);
+  }
 
   #of(t: Tracked): Hole {
     if (!this.#holes.has(t)) this.#holes.set(t, { parked: new Map(), since: longAgo, lastPush: longAgo });
@@ -52,14 +85,16 @@ export class Holes {
     if (!before) this.#parked++;
   }
 
-  /** Removes and returns the first parked message that the stream can go on with. */
+  /** Removes and returns the first parked message that the stream can go on with, unless that waits. */
   takeNext(t: Tracked, isNext: (m: Message) => boolean): Parked | undefined {
     const parked = this.#holes.get(t)?.parked;
     if (!parked) return undefined;
     let seq = t.complete + 1;
     if (!parked.has(seq)) seq = Math.min(...[...parked.keys()].filter((key) => isNext(parked.get(key)!.message)));
     const m = parked.get(seq);
-    if (parked.delete(seq)) this.#parked--;
+    if (!m || this.hold(t, m.message)) return undefined;
+    parked.delete(seq);
+    this.#parked--;
     return m;
   }
 

@@ -21,6 +21,12 @@ import { numberIn, roleOf, takeLacks, takeLifetime } from "./participation.js";
 import type { Resets } from "./resets.js";
 import type { Revisions } from "./revisions.js";
 
+/** Returns the message that an inbox entry refers to. */
+function derivedOf({ source = {}, ...entry }: Message): Parked {
+  const message = { ...entry, timeline: source.timeline, seq_id: source.seq_id, digest: source.digest };
+  return { message, derived: true };
+}
+
 /** Stream applies the entries of each timeline once and in order, with the joins and removals that they tell of. */
 export class Stream {
   /** That of the frame whose messages are being taken. */
@@ -81,17 +87,31 @@ export class Stream {
     const seq = seqOf(m.message);
     if (seq <= t.complete) return;
     t.announced = Math.max(t.announced, seq);
-    if (this.gaps.isNext(t, m.message) && !frozen(t)) {
+    if (this.gaps.isNext(t, m.message) && !frozen(t) && !this.holes.hold(t, m.message)) {
       await this.#apply(t, m);
       return this.drain(t);
     }
     this.holes.park(t, m);
+    // A conversation that has its dialog gets the message of an entry that waits in the inbox.
+    const { source } = m.message;
+    const ahead = this.holes.held.length > 0 && this.ledger.refersToConversation(m.message) && !source!.gone;
+    if (ahead && this.ledger.timelines.get(source!.timeline!)?.probed) {
+      await this.take(this.ledger.change(source!.timeline)!, derivedOf(m.message));
+    }
+  }
+
+  /** Applies the held entries whose dialogs have come. */
+  async release(): Promise<void> {
+    for (const t of this.holes.held.splice(0)) await this.drain(t);
   }
 
   /** Applies what is parked and next, and forgets what is parked and past. */
   async drain(t: Tracked): Promise<void> {
     const isNext = (m: Message): boolean => this.gaps.isNext(t, m);
-    for (let m; !frozen(t) && (m = this.holes.takeNext(t, isNext)); ) await this.#apply(t, m);
+    for (let m; !frozen(t) && (m = this.holes.takeNext(t, isNext)); ) {
+      this.ledger.change(t.id);
+      await this.#apply(t, m);
+    }
     this.holes.unpark(t, t.complete);
   }
 
@@ -142,7 +162,8 @@ export class Stream {
    * Passes an inbox entry on to its conversation. The entry has all of the message but its server time, which nearly
    * always is the entry's. The digest then proves it, and no pull is needed.
    */
-  async #derive({ source = {}, ...entry }: Message): Promise<void> {
+  async #derive(entry: Message): Promise<void> {
+    const { source = {} } = entry;
     let t = this.ledger.change(source.timeline);
     const redacts = !!entry.revises?.redacted;
     const before = Math.max(1, seqOf(source)) - 1;
@@ -157,8 +178,10 @@ export class Stream {
     if (t.left && !redacts) this.resets.readmit(t);
     t.refused = false; // the user may have been let in again
     await this.placeJoined(t, before);
-    const message = { ...entry, timeline: t.id, seq_id: source.seq_id, digest: source.digest };
-    await this.take(t, { message, derived: true });
+    await this.raiseFloor(t, num(this.link.ahead.get(t.id)?.floor_seq_id));
+    const derived = derivedOf(entry);
+    const { message } = derived;
+    await this.take(t, derived);
     this.gaps.keepOvertaken(t, message);
     if (seqOf(message) > t.complete && !message.revises) t.brought++;
     if (!redacts) return;

@@ -1,0 +1,7 @@
+package stream
+
+import "tidemark/internal/planted"
+
+func plantedStateLate() bool { return planted.Is(planted.DeviceStateLate) }
+
+func plantedWaitsForList() bool { return planted.Is(planted.DeviceWaitsForList) }

@@ -1,0 +1,163 @@
+package device
+
+import (
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// away has the user in three conversations that it has read, and the device offline. It comes back by version 2.
+func (w *world) away(maxBehind uint64) {
+	w.configure(func(s *script) { s.MaxBehind = maxBehind })
+	w.tags, w.terms, w.cluster.terms, w.version2 = true, true, true, true
+	w.withDialogs()
+	w.setClock(0)
+	for _, id := range []string{group, second, "conv/c"} {
+		w.do(input{Do: "mark_read", Timeline: id, Last: 1})
+	}
+	w.settle()
+	w.disconnect()
+	w.settle() // the token now covers those marks
+	w.disconnect()
+}
+
+// hideElsewhere has another device of the user delete a conversation.
+func (w *world) hideElsewhere(id string) {
+	floor := w.cluster.logs[id].last() + 1
+	w.cluster.updateDialogs(&pb.DialogUpdate{Timeline: id, FloorSeqId: floor, HideBeforeSeqId: floor})
+}
+
+func (w *world) shows(want string) {
+	got := w.screen().String()
+	w.require(got == want, "the screen has %s, want %s", got, want)
+}
+
+// trickle hands the device each frame alone, the news before the answers, and calls check after each.
+func (w *world) trickle(check func()) {
+	for len(w.requests)+len(w.answers)+len(w.news) > 0 {
+		switch {
+		case len(w.requests) > 0:
+			w.serve()
+		case len(w.news) > 0:
+			w.deliver(0)
+		default:
+			w.answer()
+		}
+		check()
+	}
+}
+
+func (w *world) hasNoBadge() {
+	w.require(w.screen().totals.Badge == 0, "the screen has %s", w.screen())
+}
+
+// firstAnswer connects, has the gateway do the hello, and hands the device only the first answer.
+func (w *world) firstAnswer() {
+	for w.connect(); len(w.requests) > 0; {
+		w.serve()
+	}
+	w.answer()
+}
+
+var returnStories = map[string]func(*world){
+	"a-return-takes-the-state-first": func(w *world) {
+		w.away(0)
+		w.write(second, "bob", 2)
+		w.write(group, "bob", 3)
+		w.markElsewhere(group, 4, 0)
+		w.hideElsewhere(second)
+		w.connect()
+		w.trickle(w.hasNoBadge)
+		w.told("arrived conv/a 2 m6 text-m6", "arrived conv/a 3 m7 text-m7", "arrived conv/a 4 m8 text-m8")
+		w.settle()
+	},
+	"the-list-is-right-before-a-long-backlog": func(w *world) {
+		w.away(0)
+		w.write(group, "bob", 66)
+		w.markElsewhere(group, 65, 0)
+		w.pass(25 * 3600_000)
+		w.firstAnswer()
+		const right = "badge=2 rows=[conv/a:2:67,conv/c:0:1,conv/b:0:1] outbox=[]"
+		w.shows(right)
+		w.deliver(0, 1, 2)
+		w.pass(6000)
+		w.pulled(0)
+		w.restart()
+		w.shows(right)
+		w.settle()
+		w.shows(right)
+	},
+	"a-skip-comes-after-the-state": func(w *world) {
+		w.away(3)
+		w.write(group, "bob", 6)
+		w.markElsewhere(group, 7, 0)
+		w.firstAnswer()
+		w.shows("badge=0 rows=[conv/a:0:7,conv/c:0:1,conv/b:0:1] outbox=[]")
+		w.sends("list_cursors")
+		w.trickle(w.hasNoBadge)
+		w.settle()
+		w.neverTold(Arrived)
+	},
+	"a-message-waits-only-for-its-dialog": func(w *world) {
+		w.away(0)
+		for _, id := range []string{"conv/c", group, second} {
+			w.write(id, "bob", 1)
+		}
+		w.markElsewhere("conv/c", 2, 0)
+		w.firstAnswer()
+		w.deliver(0)
+		w.deliver(0)
+		w.told("arrived conv/a 2 m5 text-m5")
+		w.restart()
+		w.settle()
+		w.told("arrived conv/c 2 m4 text-m4", "arrived conv/b 2 m6 text-m6")
+	},
+	"joins-and-removals-wait-for-the-inbox": func(w *world) {
+		w.away(0)
+		w.write(group, "bob", 1)
+		w.dismiss(group, tidemark.EventRemoved)
+		w.join("conv/d", "writer", 1)
+		w.write("conv/d", "bob", 1)
+		w.hideElsewhere("conv/d")
+		w.write("conv/d", "bob", 1)
+		w.cluster.updateDialogs(&pb.DialogUpdate{Timeline: "conv/d", Muted: new(true)})
+		w.firstAnswer()
+		w.neverTold(Left)
+		w.trickle(w.hasNoBadge)
+		w.settle()
+		w.told("arrived conv/a 2 m4 text-m4", "left conv/a", "joined conv/d writer 1", "arrived conv/d 2 m6 text-m6")
+	},
+	"blocks-come-before-the-previews": func(w *world) {
+		w.away(0)
+		w.write(group, "carol", 1)
+		w.cluster.updateBlocks([]string{"carol"}, nil)
+		w.connect()
+		w.trickle(func() {
+			row := w.screen().row(group)
+			w.require(row.Newest.SeqId == 1 || row.NewestBlocked, "the list has %s", describeTimeline(row))
+		})
+		w.has(group, "newest=2:text-m4", "blocked")
+		w.settle()
+	},
+	"an-older-gateway-gives-the-marks-first": func(w *world) {
+		w.away(0)
+		w.dialogs = false
+		w.write(group, "bob", 3)
+		w.markElsewhere(group, 4, 3)
+		w.connect()
+		w.trickle(w.hasNoBadge)
+		w.settle()
+		w.told("arrived conv/a 3 m5 text-m5", "arrived conv/a 4 m6 text-m6")
+	},
+	"an-early-answer-gets-the-timer": func(w *world) {
+		w.away(0)
+		w.setTimer("100")
+		w.queue("answer")
+		for w.connect(); len(w.requests) > 0; {
+			w.serve()
+		}
+		w.restart()
+		w.setTimer("50")
+		w.holds("text-m1 answer")
+		w.lasts("answer", 100)
+	},
+}

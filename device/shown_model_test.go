@@ -1,0 +1,216 @@
+package device
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"tidemark"
+	"tidemark/device/internal/record"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// This file judges what an app shows after each step of each story and random script. A new rule is a method of world
+// in invariants. What the scripts compare in both languages is screen.String, and describeScreen in TypeScript.
+
+var invariants = []func(*world, *moment){
+	(*world).checkOutbox, (*world).checkStateFirst, (*world).checkNoNeedlessWait, (*world).checkTimerStaysOn,
+}
+
+// screen is what an app gets from its observers of the list, the totals and the outbox.
+type screen struct {
+	rows   []Timeline
+	totals tidemark.UnreadTotals
+	outbox []Operation
+}
+
+func (p *player) screen() screen {
+	return screen{rows: p.rows(), totals: TotalsOf(p.Timelines()), outbox: p.Outbox()}
+}
+
+// row returns that of a timeline, or a zero one.
+func (s screen) row(id string) Timeline {
+	if at := slices.IndexFunc(s.rows, func(t Timeline) bool { return t.ID == id }); at >= 0 {
+		return s.rows[at]
+	}
+	return Timeline{}
+}
+
+func (s screen) String() string {
+	var rows, pending []string
+	for _, t := range s.rows {
+		rows = append(rows, fmt.Sprintf("%s:%d:%d", t.ID, t.Unread, t.Newest.GetSeqId()))
+	}
+	for _, op := range s.outbox {
+		pending = append(pending, op.ID)
+	}
+	return fmt.Sprintf("badge=%d rows=[%s] outbox=[%s]",
+		s.totals.Badge, strings.Join(rows, ","), strings.Join(pending, ","))
+}
+
+// moment is a step that has succeeded, with the screens around it.
+type moment struct {
+	in            input
+	frames        []*pb.GatewayFrame
+	out           Output
+	before, after screen
+}
+
+// judging is what the invariants remember.
+type judging struct {
+	// began has the state of each conversation when the connection began, while the cluster has not changed it.
+	began map[string]beginning
+	// lasting has the ids of the messages for which the app itself has turned the timer off.
+	lasting []string
+}
+
+type beginning struct {
+	// dialog is nil after a removal.
+	dialog *pb.Dialog
+	stamp  stamp
+}
+
+// stamp changes with all of a user's state in a conversation but its messages.
+type stamp struct {
+	epoch                             uint32
+	version, settings, first, blocks  uint64
+	timer, role                       string
+	barred, deleted, removed, threads bool
+}
+
+func (m *model) stampOf(id string) stamp {
+	l := m.logs[id]
+	if l == nil {
+		return stamp{}
+	}
+	c := l.cursors[me]
+	return stamp{
+		m.epoch, c.version, c.settingsVersion, l.first, m.blocksVersion, l.timer, l.role,
+		l.barred, l.deleted, l.removed, l.collapsed,
+	}
+}
+
+// noteBeginning precedes a connection. A new device has no older state, and after a restore the cluster has none.
+func (w *world) noteBeginning() {
+	w.began = map[string]beginning{}
+	inbox := w.ledger.Timelines[myInbox]
+	if inbox == nil || inbox.Frozen() || w.ledger.Account.History != record.FormatHistory(w.cluster.history()) {
+		return
+	}
+	dialogs := w.cluster.dialogs()
+	for id, l := range w.cluster.logs {
+		switch t := w.ledger.Timelines[id]; {
+		case t != nil && t.Threads.Partial: // a wrong clock may have taken replies from the count
+		case t != nil && t.Stale && t.HasUnsentMarks(): // nobody can count until the cluster has those
+		case dialogs[id] != nil || l.removed && t != nil && t.Dialog.Exists:
+			w.began[id] = beginning{dialogs[id], w.cluster.stampOf(id)}
+		}
+	}
+}
+
+func (w *world) forgetChanged() {
+	maps.DeleteFunc(w.began, func(id string, b beginning) bool { return b.stamp != w.cluster.stampOf(id) })
+}
+
+func (w *world) judge(m *moment) {
+	w.forgetChanged()
+	for _, check := range invariants {
+		check(w, m)
+	}
+}
+
+// checkStateFirst checks that no message arrives or counts under a state that is older than the connection.
+func (w *world) checkStateFirst(m *moment) {
+	for id, b := range w.began {
+		t := w.ledger.Timelines[id]
+		// The user's own changes come on top of that state, and a doubted timeline takes no marks.
+		acts := m.in.Timeline == id && m.in.Do != "follow" && m.in.Do != "window"
+		differs := t != nil && (t.Doubt != NoDoubt || t.Rewound || !t.Unsent.IsZero())
+		if acts || differs || !w.link.Dialogs && (t == nil || t.Left) {
+			delete(w.began, id)
+			continue
+		}
+		if m.in.Do != "receive" || t == nil || t.Left {
+			continue
+		}
+		before, after := m.before.row(id), m.after.row(id)
+		if b.dialog == nil {
+			w.require(!w.link.Dialogs || after.Unread <= before.Unread, "old state: %s counts after a removal", id)
+			continue
+		}
+		d, shown := b.dialog, describeTimeline(t.Timeline)
+		most := d.Unread + w.cluster.logs[id].last() - d.LastSeqId
+		w.require(after.Unread <= max(before.Unread, most), "old state: %s counts more than %v", shown, d)
+		for _, e := range m.out.Events {
+			if e.Kind == Arrived && e.Timeline == id {
+				w.require(e.New.SeqId >= d.FloorSeqId && t.Read >= d.ReadSeqId && w.hasSettings(t.Timeline, d),
+					"old state: %s in %s, and the cluster had %v", describeEvent(e), shown, d)
+			}
+		}
+	}
+}
+
+// hasSettings reports whether a timeline has the settings and the timer of a dialog, and the device the user's blocks.
+func (w *world) hasSettings(t Timeline, d *pb.Dialog) bool {
+	blocks := !w.link.HasTerms() || w.blocks.HasUnsent() || slices.Equal(w.Blocks(), w.cluster.blocks)
+	return !w.link.Dialogs || blocks && t.Dialog.Muted == d.Muted && t.Pinned == d.Pinned &&
+		t.Attributes[tidemark.TimerAttribute] == d.Preview.Attributes[tidemark.TimerAttribute]
+}
+
+// checkNoNeedlessWait checks that the next message of a timeline is applied at once if its dialog has come.
+func (w *world) checkNoNeedlessWait(m *moment) {
+	if len(m.frames) != 1 {
+		return
+	}
+	for _, pushed := range m.frames[0].GetMessages().GetMessages() {
+		if t := w.ledger.Timelines[pushed.Timeline]; t != nil && t.Probed && !t.Frozen() && !w.ledger.IsFeed(t.ID) {
+			next := pushed.SeqId == t.Complete+1 && bytes.Equal(record.ChainDigest(t.Digest, pushed), pushed.Digest)
+			w.require(!next, "needless wait: %s", describeTimeline(t.Timeline))
+		}
+	}
+}
+
+// checkTimerStaysOn checks that only the app makes a new message last in a conversation with a timer.
+func (w *world) checkTimerStaysOn(m *moment) {
+	if op := m.in.Operation; op != nil && op.TimerSeconds != nil {
+		w.lasting = append(w.lasting, op.ID)
+	}
+	for _, f := range m.out.Frames {
+		r := f.GetAppend()
+		if l := w.cluster.log(r.GetTimeline()); l != nil && l.timer != "" && w.cluster.epoch == 1 {
+			off := r.TimerSeconds != nil && *r.TimerSeconds == 0
+			w.require(!off || slices.Contains(w.lasting, r.MessageId), "timer off: %v", r)
+		}
+	}
+}
+
+// comeBack has the device miss much, and then take the frames one by one. The link may break on the way.
+func (d *dice) comeBack() {
+	d.disconnect()
+	for range 5 + d.IntN(20) {
+		if id, _ := d.somewhere(); d.IntN(3) == 0 && !d.cluster.upgrading && d.cluster.dialogs()[id] != nil {
+			d.cluster.updateDialogs(&pb.DialogUpdate{Timeline: id, Muted: new(d.IntN(2) == 0)})
+		}
+		if d.elsewhere(); d.terms && d.IntN(4) == 0 {
+			d.useTimers()
+		}
+	}
+	for range 120 {
+		switch n := d.IntN(60); {
+		case !d.connected:
+			d.connect()
+		case n == 0:
+			d.disconnect()
+		case n == 1:
+			d.submit(Append, modelTimelines[d.IntN(2)], d.newID(), 0)
+		case n < 25 && len(d.requests) > 0:
+			d.serve()
+		case n < 38 && len(d.answers) > 0:
+			d.answer()
+		case len(d.news) > 0:
+			d.deliver(0)
+		}
+	}
+}
