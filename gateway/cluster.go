@@ -97,7 +97,7 @@ func tokenOf(ctx context.Context) string {
 func (c *cluster) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) (err error) {
 	switch request.(type) {
 	case *pb.SearchRequest, *pb.EraseIndexRequest:
-		return c.searches.invoke(ctx, request, reply)
+		return c.searches.invoke(ctx, c.searcher, request, reply)
 	}
 	boundAnswer(request)
 	began := time.Now()

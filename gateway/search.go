@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// maxSearches may wait or run, and maxSearchesOfUser of them for one user, or for one token over HTTP.
+	// maxSearches may wait or run, and maxSearchesOfUser of them for one user, on all routes together.
 	maxSearches, maxSearchesOfUser = 1024, 8
 	// maxRunningSearches is half of what a search server takes from one network.
 	maxRunningSearches = 16
@@ -45,7 +45,7 @@ func newSearches(o Options) (s searches, err error) {
 		return s, nil
 	}
 	s.admitted = overload.NewPool(maxSearches, overload.Caps{Principal: maxSearchesOfUser})
-	s.running = overload.NewPool(maxRunningSearches, overload.Caps{})
+	s.running = overload.NewEvenPool(maxRunningSearches)
 	s.servers, err = searchers.Dial(searchers.Options{
 		URLs: o.Search, Authorities: o.SearchAuthorities, Cluster: o.Credentials, DialOptions: o.DialOptions,
 		Logger: o.Logger,
@@ -59,9 +59,9 @@ func (s searches) close() {
 	}
 }
 
-// do searches with the token of ctx, within the share of who.
-func (s searches) do(ctx context.Context, who string, r *pb.SearchRequest) (*pb.SearchResponse, error) {
-	caller := overload.Client{Principal: who}
+// do searches with the token of ctx, within the share of a user.
+func (s searches) do(ctx context.Context, user string, r *pb.SearchRequest) (*pb.SearchResponse, error) {
+	caller := overload.Client{Principal: user}
 	switch size := proto.Size(r); {
 	case s.servers == nil:
 		return nil, errNoSearch
@@ -85,22 +85,41 @@ func (s searches) do(ctx context.Context, who string, r *pb.SearchRequest) (*pb.
 	return page, err
 }
 
-// invoke does a call of SearchService that has come over HTTP.
-func (s searches) invoke(ctx context.Context, request, reply any) error {
+// invoke does a call of SearchService that has come over HTTP. userOf is asked only if there are search servers.
+func (s searches) invoke(ctx context.Context, userOf func(context.Context) (string, error), request, reply any) error {
 	r, ok := request.(*pb.SearchRequest)
 	if !ok {
 		return tidemark.Invalid("method", "is EraseIndex, which gateways do not pass on; call each search server")
 	}
-	page, err := s.do(ctx, tokenOf(ctx), r)
+	if s.servers == nil {
+		return errNoSearch
+	}
+	user, err := userOf(ctx)
+	if err != nil {
+		return err
+	}
+	page, err := s.do(ctx, user, r)
 	if err == nil {
 		proto.Merge(reply.(proto.Message), page)
 	}
 	return err
 }
 
+// searcher returns the holder of the token of ctx, as the cluster confirms it. Without certificates it is empty.
+func (c *cluster) searcher(ctx context.Context) (user string, err error) {
+	if !c.secure {
+		return "", nil
+	}
+	err = c.admit(ctx, pb.AccessService_WhoAmI_FullMethodName, func(ctx context.Context) error {
+		who, err := c.whoIs(ctx, tokenOf(ctx))
+		user = who.GetPrincipal()
+		return err
+	})
+	return user, err
+}
+
 // search answers a search. It runs beside the worker, so later requests do not wait for it.
 func (s *session) search(r *pb.DeviceFrame) {
-	who := "user " + s.user // no token has a space, so an unverified one cannot take this share
-	page, err := s.gateway.cluster.searches.do(s.callContext(), who, r.GetSearch())
+	page, err := s.gateway.cluster.searches.do(s.callContext(), s.user, r.GetSearch())
 	s.send(s.gateway.answerFrame(&pb.GatewayFrame{Id: r.GetId(), Content: &pb.GatewayFrame_Search{Search: page}}, err))
 }

@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -143,7 +144,7 @@ func TestSearchNeedsNoServerOfOtherTimelines(t *testing.T) {
 	})
 }
 
-// Only the search server verifies the token of a POST, so until then it may be any text.
+// The token of a POST may be any text until the cluster has verified it.
 func TestATokenDoesNotShareTheSearchesOfAUserWithItsText(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w, x := secureWorld(t, 1), startIndex(t, "", false)
@@ -158,6 +159,31 @@ func TestATokenDoesNotShareTheSearchesOfAUserWithItsText(t *testing.T) {
 		synctest.Wait()
 		if f := d.ask(`"search": {}`); f.GetSearch() == nil {
 			t.Errorf("the user gets %v", f)
+		}
+	})
+}
+
+func TestAUserHasOneShareOfSearchesOnAllRoutes(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w, x := secureWorld(t, 1), startIndex(t, "", false)
+		s := w.gateway(func(o *Options) { o.Search = []string{x.url} })
+		d := s.connect(fmt.Sprintf(`"device": "d", "token": %q`, w.key("a", "ann", 0)))
+		post := func(token, query string) error {
+			return s.cluster.Invoke(withToken(t.Context(), token), pb.SearchService_Search_FullMethodName,
+				&pb.SearchRequest{Query: query}, &pb.SearchResponse{})
+		}
+		second, third, other := w.key("b", "ann", 0), w.key("c", "ann", 0), w.key("d", "bob", 0)
+		for range maxSearchesOfUser {
+			go func() { _ = post(second, "hang") }()
+		}
+		if err := post(other, ""); err != nil { // it takes a second, in which the others begin
+			t.Errorf("another user gets %v", err)
+		}
+		if f := d.ask(`"search": {}`); f.GetProblem().GetTitle() != "OVERLOADED" {
+			t.Errorf("the user's session gets %v", f)
+		}
+		if err := post(third, ""); !errors.Is(err, errTooManySearches) {
+			t.Errorf("another token of the user gets %v", err)
 		}
 	})
 }

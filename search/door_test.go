@@ -102,3 +102,23 @@ func TestEachCallerHasAShare(t *testing.T) {
 	running[0]()
 	expect("a", "10.0.1.1:1", 1, "64 queries")
 }
+
+func TestAUserHasOneShareWithAllItsTokens(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, rpctest.Options{Secure: true})
+	s := w.open(w.restricted())
+	first := w.signedIn(s, "alice")
+	second := must(s.cluster.signIn(w.ctx, "Bearer "+must(w.Access().CreateKey(w.ctx, "second", "alice", 0)).Key))
+	var leave func()
+	for range maxUserQueries {
+		var err error
+		_, leave, err = s.admitUser(first)
+		check(err)
+	}
+	if _, err := s.search(second, words("")); !errors.Is(err, tidemark.ErrOverloaded) {
+		t.Errorf("another token of the user gets %v", err)
+	}
+	must(s.search(w.signedIn(s, "bob"), words("")))
+	leave()
+	must(s.search(second, words("")))
+}

@@ -36,7 +36,12 @@ func (s *Server) search(ctx context.Context, r *pb.SearchRequest) (answer *pb.Se
 	defer done()
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	v, err := s.sightOf(ctx, r)
+	user, leave, err := s.admitUser(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	v, err := s.sightOf(ctx, user, r)
 	if err != nil {
 		return nil, err
 	}

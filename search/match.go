@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"iter"
 	"math"
 	"slices"
 	"strings"
@@ -138,21 +139,75 @@ func (m *matcher) inARow(docs *roaring.Bitmap, phrase []string) *roaring.Bitmap 
 		return docs
 	}
 	last := len(phrase) - 1
-	prefix, ok := strings.CutSuffix(phrase[last], wildcard)
-	if !ok {
-		return m.exactlyInARow(docs, phrase)
+	if prefix, ok := strings.CutSuffix(phrase[last], wildcard); ok {
+		return m.followedBy(docs, phrase[:last], prefix)
 	}
+	locations := m.locationsOf(phrase)
+	return m.filter(docs, func(doc uint32) bool {
+		for range rowsIn(locations(doc)) {
+			return true
+		}
+		return false
+	})
+}
+
+// place is a position in a document. Places sort by document first.
+type place uint64
+
+func placeOf(doc uint32, position uint64) place { return place(doc)<<32 | place(position) }
+
+// maxPlaces bounds the memory of followedBy, beyond the places of one document.
+const maxPlaces = 1 << 20
+
+// followedBy returns those of docs in which a word with a prefix follows a phrase without a wildcard. It reads the
+// positions of the phrase once, however many words have the prefix.
+func (m *matcher) followedBy(docs *roaring.Bitmap, phrase []string, prefix string) *roaring.Bitmap {
+	found, open, locations := roaring.New(), roaring.New(), m.locationsOf(phrase)
+	var next []place
+	for doc := range roaring.Values(docs) {
+		if !m.ok(m.ctx.Err()) {
+			break
+		}
+		before := len(next)
+		for start := range rowsIn(locations(doc)) {
+			next = append(next, placeOf(doc, start+uint64(len(phrase))))
+		}
+		if len(next) > before {
+			open.Add(doc)
+		}
+		if len(next) >= maxPlaces {
+			found.Or(m.withPrefixAt(open, next, prefix))
+			open, next = roaring.New(), next[:0]
+		}
+	}
+	if len(next) > 0 {
+		found.Or(m.withPrefixAt(open, next, prefix))
+	}
+	return found
+}
+
+// withPrefixAt returns those of docs that have a word with a prefix at one of some sorted places.
+func (m *matcher) withPrefixAt(docs *roaring.Bitmap, places []place, prefix string) *roaring.Bitmap {
 	found := roaring.New()
 	m.ok(m.eachTerm(m.ctx, fieldText, prefix, func(term string, having *roaring.Bitmap) {
-		if open := roaring.AndNot(roaring.And(docs, having), found); !open.IsEmpty() {
-			found.Or(m.exactlyInARow(open, append(phrase[:last:last], term)))
+		open := roaring.AndNot(roaring.And(docs, having), found)
+		if open.IsEmpty() {
+			return
 		}
+		word := m.cursor(term, true)
+		found.Or(m.filter(open, func(doc uint32) bool {
+			return slices.ContainsFunc(word.locations(doc), func(l segmentapi.Location) bool {
+				_, is := slices.BinarySearch(places, placeOf(doc, l.Pos()))
+				return is
+			})
+		}))
 	}))
 	return found
 }
 
-// exactlyInARow is inARow for a phrase without a wildcard.
-func (m *matcher) exactlyInARow(docs *roaring.Bitmap, phrase []string) *roaring.Bitmap {
+// locationsOf returns a function that gives the locations of each term of a phrase without a wildcard. Call it with
+// documents in ascending order. Its result is good until the next call.
+func (m *matcher) locationsOf(phrase []string) func(doc uint32) [][]segmentapi.Location {
 	terms := map[string]*cursor{} // a term that repeats is decoded once
 	for _, term := range phrase {
 		if terms[term] == nil {
@@ -160,33 +215,41 @@ func (m *matcher) exactlyInARow(docs *roaring.Bitmap, phrase []string) *roaring.
 		}
 	}
 	locations := make([][]segmentapi.Location, len(phrase))
-	return m.filter(docs, func(doc uint32) bool {
+	return func(doc uint32) [][]segmentapi.Location {
 		for i, term := range phrase {
 			locations[i] = terms[term].locations(doc)
 		}
-		return haveARow(locations)
-	})
+		return locations
+	}
 }
 
-// haveARow reports whether each list has the position after one of the list before it, in one chain. The lists must be
-// in ascending order. It consumes them, and looks at each location at most once.
-func haveARow(lists [][]segmentapi.Location) bool {
-	start := uint64(0)
-	for i, agreed := 0, 0; agreed < len(lists); i = (i + 1) % len(lists) {
-		want := start + uint64(i)
-		for len(lists[i]) > 0 && lists[i][0].Pos() < want {
-			lists[i] = lists[i][1:]
-		}
-		if len(lists[i]) == 0 {
-			return false
-		}
-		if position := lists[i][0].Pos(); position > want {
-			start = position - uint64(i)
+// rowsIn yields the start of each chain in which every list has the position after that of the list before it. The
+// lists must be in ascending order. It consumes them, and passes each location at most once.
+func rowsIn(lists [][]segmentapi.Location) iter.Seq[uint64] {
+	return func(yield func(uint64) bool) {
+		start := uint64(0)
+		for i, agreed := 0, 0; ; i = (i + 1) % len(lists) {
+			want := start + uint64(i)
+			for len(lists[i]) > 0 && lists[i][0].Pos() < want {
+				lists[i] = lists[i][1:]
+			}
+			if len(lists[i]) == 0 {
+				return
+			}
+			if position := lists[i][0].Pos(); position > want {
+				start = position - uint64(i)
+				agreed = 0
+			}
+			if agreed++; agreed < len(lists) {
+				continue
+			}
+			if !yield(start) {
+				return
+			}
+			start++
 			agreed = 0
 		}
-		agreed++
 	}
-	return true
 }
 
 // score adds up, for each term, the square root of the share of a document's words that the term makes up. A term with

@@ -3,6 +3,7 @@ package search
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -42,6 +43,42 @@ func TestAWordThatRepeatsCostsLinearTime(t *testing.T) {
 	s := w.open(w.options())
 	w.expect(s, words(`"a a a a a a a b"`), "c:1")
 	w.expect(s, words(`"a a b a"`), "")
+}
+
+// Decoding positions is what takes the time, and what allocates.
+func TestAPhraseWithAPrefixCostsLinearTime(t *testing.T) {
+	w := newWorld(t, 1, rpctest.Options{})
+	sizes := []int{200, 2000}
+	for _, n := range sizes {
+		text := strings.Repeat(fmt.Sprintf("a%d ", n), n) + "z"
+		for i := range n {
+			text += fmt.Sprintf(" b%dx%d", n, i)
+		}
+		w.say("c", text)
+	}
+	s := w.open(w.options())
+	var bytes []uint64
+	for _, n := range sizes {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		w.expect(s, words(fmt.Sprintf(`"a%d b%dx*"`, n, n)), "")
+		runtime.ReadMemStats(&after)
+		bytes = append(bytes, after.TotalAlloc-before.TotalAlloc)
+	}
+	if bytes[1] > 15*bytes[0] {
+		t.Errorf("%v words allocate %v bytes", sizes, bytes)
+	}
+	w.expect(s, words(`"a200 a200 z b2*"`), "c:1")
+	w.expect(s, words(`"a2000 a20*"`), "c:2")
+	w.expect(s, words(`"z a*"`), "")
+	w.expect(s, words(`z -"b200x7 b200x8*"`), "c:2")
+}
+
+func TestAPhraseWithAPrefixFindsEachPlace(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, rpctest.Options{})
+	w.say("c", "a a a bx", "a x a a x a bx", "bx a a", "a a x a a by", "a bx a by")
+	w.expect(w.open(w.options()), words(`"a a b*"`), "c:4 c:1")
 }
 
 func TestFields(t *testing.T) {

@@ -93,9 +93,9 @@ type Server struct {
 	listing sync.Mutex
 	// awaitingListing counts the goroutines that wait for it.
 	awaitingListing atomic.Int32
-	// queries counts the queries that run.
-	queries *overload.Pool
-	erasure erasure
+	// queries counts the queries that run by token and network, and userQueries by user.
+	queries, userQueries *overload.Pool
+	erasure              erasure
 }
 
 // Open checks the server's grants, and opens or creates its index. Call Run to keep the index up to date, and Close
@@ -134,7 +134,7 @@ func connect(ctx context.Context, o Options) (s *Server, err error) {
 	}
 	s = &Server{
 		options: o, index: newIndex(o.Dir), maxListed: maxListed, timeout: queryTimeout, queries: newQueryPool(),
-		now: time.Now,
+		userQueries: newUserPool(), now: time.Now,
 	}
 	s.index.logger = o.Logger
 	s.progress.Store(&progress{})

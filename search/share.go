@@ -10,16 +10,21 @@ import (
 	"tidemark/internal/overload"
 )
 
-// The limits of the queries that run at once. Only the nodes know whose a token is, so a share goes by the token. The
-// share of a network also holds for a caller with many tokens, and in a cluster without any.
+// The limits of the queries that run at once. Only the nodes know whose a token is, so a query counts for its token
+// first, and also for its user once they have answered. The share of a network also holds in a cluster without tokens.
 const (
 	maxQueries        = 64
 	maxTokenQueries   = 16
+	maxUserQueries    = maxTokenQueries
 	maxNetworkQueries = 32
 )
 
 func newQueryPool() *overload.Pool {
 	return overload.NewPool(maxQueries, overload.Caps{Principal: maxTokenQueries, Network: maxNetworkQueries})
+}
+
+func newUserPool() *overload.Pool {
+	return overload.NewPool(maxQueries, overload.Caps{Principal: maxUserQueries})
 }
 
 type networkKey struct{}
@@ -44,4 +49,22 @@ func (s *Server) admit(ctx context.Context) (done func(), err error) {
 		return nil, fmt.Errorf(refusal, tidemark.ErrOverloaded, maxQueries, "")
 	}
 	return func() { s.queries.Release(caller, 1) }, nil
+}
+
+// admitUser counts an admitted query for the holder of its token until done is called. The user is empty in a cluster
+// without certificates.
+func (s *Server) admitUser(ctx context.Context) (user tidemark.Principal, done func(), err error) {
+	if !s.cluster.secure {
+		return "", func() {}, nil
+	}
+	who, err := s.cluster.callers.Access().WhoAmI(ctx)
+	if err != nil {
+		return "", nil, told(err)
+	}
+	caller := overload.Client{Principal: who.GetPrincipal()}
+	if s.userQueries.TryTake(caller, 1) != nil {
+		const refusal = "%w: this search server already runs %d queries of this user"
+		return "", nil, fmt.Errorf(refusal, tidemark.ErrOverloaded, maxUserQueries)
+	}
+	return tidemark.Principal(caller.Principal), func() { s.userQueries.Release(caller, 1) }, nil
 }

@@ -26,18 +26,14 @@ type sight struct {
 	all, listed bool
 }
 
-// sightOf asks the nodes, with the token of ctx, about the timelines that a request covers.
-func (s *Server) sightOf(ctx context.Context, r *pb.SearchRequest) (*sight, error) {
+// sightOf asks the nodes, with the user's token in ctx, about the timelines that a request covers.
+func (s *Server) sightOf(ctx context.Context, user tidemark.Principal, r *pb.SearchRequest) (*sight, error) {
 	v := &sight{cluster: s.cluster, verdicts: map[string]tidemark.SeqID{}, all: !s.cluster.secure}
 	if v.all {
 		return v, nil
 	}
 	if !r.GetTimelines() {
-		caller, err := s.cluster.callers.Access().WhoAmI(ctx)
-		if err != nil {
-			return nil, told(err)
-		}
-		v.user = tidemark.Principal(caller.GetPrincipal())
+		v.user = user
 	}
 	if id := r.GetTimeline(); id != "" {
 		v.listed = true

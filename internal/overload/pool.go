@@ -52,6 +52,8 @@ type Pool struct {
 	// turns has the lanes of each class, the next one first.
 	turns   [classes]list.List
 	granted uint64
+	// even is set by NewEvenPool.
+	even bool
 }
 
 // NewPool returns a pool of a size, which must be positive.
@@ -61,6 +63,14 @@ func NewPool(size int64, caps Caps) *Pool {
 		principals: share[string]{caps.Principal, map[string]int64{}},
 		networks:   share[netip.Prefix]{caps.Network, map[netip.Prefix]int64{}},
 	}
+}
+
+// NewEvenPool returns a pool for parts that are held for long. Within a class, a free part goes to the principal that
+// holds the least, and only among equals in turn.
+func NewEvenPool(size int64) *Pool {
+	p := NewPool(size, Caps{Principal: size})
+	p.even = true
+	return p
 }
 
 // NewDividedPool returns a pool whose caps follow its size: one principal may hold a quarter, and an eighth is kept for
@@ -260,8 +270,9 @@ func (p *Pool) next(now time.Time) (chosen *lane, w *waiter) {
 	return chosen, w
 }
 
-// firstOf returns the first lane of a class that is within its shares, or nil.
-func (p *Pool) firstOf(class Class, now time.Time) *lane {
+// firstOf returns the first lane of a class that is within its shares, or nil. In an even pool it is the first of those
+// whose principals hold the least.
+func (p *Pool) firstOf(class Class, now time.Time) (first *lane) {
 	if !p.reads.allows(class != Write, 1, 1) {
 		return nil
 	}
@@ -270,11 +281,17 @@ func (p *Pool) firstOf(class Class, now time.Time) *lane {
 		turn = turn.Next()
 		if l.shed(now); l.waiters.Len() == 0 {
 			p.endIfEmpty(l)
-		} else if w := l.next(); p.checkShares(w.client, w.n, 1) == nil {
+			continue
+		}
+		switch w := l.next(); {
+		case p.checkShares(w.client, w.n, 1) != nil:
+		case !p.even:
 			return l
+		case first == nil || p.principals.held[w.client.Principal] < p.principals.held[first.key.client.Principal]:
+			first = l
 		}
 	}
-	return nil
+	return first
 }
 
 // checkShares goes by a part of the caps.

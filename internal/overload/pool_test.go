@@ -196,3 +196,29 @@ func TestNothingLeaksWhenCallersGiveUp(t *testing.T) {
 		}
 	})
 }
+
+func TestAnEvenPoolServesWhoHoldsTheLeast(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, served := NewEvenPool(3), make(chan string, 3)
+		a, b, c := Client{Principal: "a"}, Client{Principal: "b"}, Client{Principal: "c"}
+		for _, holder := range []Client{a, a, b} {
+			p.TakeNow(holder, 1)
+		}
+		for _, waiting := range []Client{a, b, c} {
+			go func() {
+				if p.Await(t.Context(), waiting, 1) == nil {
+					served <- waiting.Principal
+				}
+			}()
+			synctest.Wait()
+		}
+		order := ""
+		for _, holder := range []Client{a, b, a} {
+			p.Release(holder, 1)
+			order += <-served
+		}
+		if order != "cba" {
+			t.Errorf("served %s", order)
+		}
+	})
+}
