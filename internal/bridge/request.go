@@ -14,6 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/device"
+	"tidemark/internal/api/requests"
 )
 
 // MaxRequestBytes has room for the largest frame of a gateway in base64.
@@ -73,6 +74,9 @@ func parse(text []byte) (*request, error) {
 	}
 	if !utf8.Valid(text) { // the decoder would replace what it cannot read
 		return nil, tidemark.Invalid("request", "must be UTF-8, which the strings of JNI are not")
+	}
+	if err := requests.CheckJSON(text); err != nil { // a decoded part takes a hundred times the bytes of an empty one
+		return nil, err
 	}
 	envelope := struct {
 		ID   int64

@@ -178,9 +178,6 @@ func testRequestsOfTooManyParts(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "messages in it") {
 		t.Errorf("gRPC: got %v", err)
 	}
-	if n := countObjects([]byte(`{"a\\": "{\"{", "b": {}}`)); n != 2 {
-		t.Errorf("counted %d objects", n)
-	}
 }
 
 // Once much waits for slow clients, one more that does not read is cut off.

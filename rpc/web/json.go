@@ -31,10 +31,7 @@ func ToJSON(m proto.Message) ([]byte, error) {
 
 // FromJSON decodes a request. It refuses unknown fields, as the API does. Its error wraps tidemark.ErrInvalid.
 func FromJSON(body []byte, m proto.Message) error {
-	if countObjects(body) > requests.MaxRequestParts {
-		return requests.ErrTooManyParts
-	}
-	if err := checkValues(body); err != nil {
+	if err := requests.CheckJSON(body); err != nil {
 		return err
 	}
 	if err := (protojson.UnmarshalOptions{RecursionLimit: requests.MaxDepth}).Unmarshal(body, m); err != nil {
@@ -54,22 +51,6 @@ func causeOf(err error) string {
 		cause += "; bytes must be a string in base64"
 	}
 	return strings.ToValidUTF8(cause, "?")
-}
-
-// countObjects counts the braces that open outside of strings.
-func countObjects(text []byte) (objects int) {
-	quoted := false
-	for i := 0; i < len(text); i++ {
-		switch c := text[i]; {
-		case c == '\\':
-			i++
-		case c == '"':
-			quoted = !quoted
-		case c == '{' && !quoted:
-			objects++
-		}
-	}
-	return objects
 }
 
 // writeJSON answers with a message, or writes nothing and returns why not.

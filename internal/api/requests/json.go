@@ -1,10 +1,14 @@
-package web
+package requests
 
-import (
-	"google.golang.org/protobuf/reflect/protoreflect"
+import "google.golang.org/protobuf/reflect/protoreflect"
 
-	"tidemark/internal/api/requests"
-)
+// CheckJSON is CheckParts for a request in JSON.
+func CheckJSON(text []byte) error {
+	if countObjects(text) > MaxRequestParts {
+		return ErrTooManyParts
+	}
+	return checkValues(text)
+}
 
 // maxNameBytes is longer than the name of any field.
 const maxNameBytes = 64
@@ -16,14 +20,14 @@ type container struct {
 	values int
 }
 
-// checkValues is the part of requests.CheckParts that bounds lists and maps, for JSON. It counts the commas between
-// values. Commas after objects separate messages, which requests.MaxRequestParts bounds.
+// checkValues is the part of CheckParts that bounds lists and maps, for JSON. It counts the commas between
+// values. Commas after objects separate messages, which MaxRequestParts bounds.
 func checkValues(text []byte) error {
-	if len(text) <= requests.MaxItemValues {
+	if len(text) <= MaxItemValues {
 		return nil
 	}
 	var (
-		open       [requests.MaxDepth]container
+		open       [MaxDepth]container
 		lastString []byte
 		previous   byte
 		depth, all int
@@ -37,8 +41,8 @@ func checkValues(text []byte) error {
 			lastString = text[i+1 : end]
 			i = end
 		case '[', '{':
-			if depth == requests.MaxDepth {
-				return requests.ErrTooDeep
+			if depth == MaxDepth {
+				return ErrTooDeep
 			}
 			open[depth] = container{name: lastString}
 			depth++
@@ -50,8 +54,8 @@ func checkValues(text []byte) error {
 			}
 			inner := &open[depth-1]
 			inner.values++
-			if all++; inner.values >= requests.MaxItemValues || all >= requests.MaxRequestValues {
-				return requests.TooManyValues(inner.field())
+			if all++; inner.values >= MaxItemValues || all >= MaxRequestValues {
+				return TooManyValues(inner.field())
 			}
 		}
 		if i < len(text) {
@@ -79,4 +83,20 @@ func (c *container) field() string {
 		return string(c.name)
 	}
 	return "body"
+}
+
+// countObjects counts the braces that open outside of strings.
+func countObjects(text []byte) (objects int) {
+	quoted := false
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			quoted = !quoted
+		case c == '{' && !quoted:
+			objects++
+		}
+	}
+	return objects
 }
