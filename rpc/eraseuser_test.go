@@ -26,6 +26,9 @@ func testEraseUserResumes(t *testing.T, c *secureCluster) {
 	must(c.admin.Revise(ctx, "conv/1", 1, saying("edited")))(t)
 	c.say("plain", "bob#laptop", "second", client.AdvanceSenderCursor())
 	c.say("inbox/bob/phone", "", "push")
+	c.say("settings/bob/own", "bob", "made", client.FanOutTo("settings/bob/listed"))
+	c.say("settings/bob/plan", "backend", "stays")
+	c.say("settings/bobby/own", "bobby", "stays")
 
 	_, err := c.client(c.signIn("backend", tidemark.Grant{Verbs: tidemark.AllVerbs &^ tidemark.VerbAdmin})).
 		EraseUser(ctx, "bob", nil)
@@ -54,7 +57,11 @@ func testEraseUserResumes(t *testing.T, c *secureCluster) {
 	c.wantTexts("conv/1", "- kept - -")
 	c.wantTexts("inbox/bobby", "joined - kept - -")
 	c.wantTexts("plain", "- -")
-	for _, inbox := range []tidemark.TimelineID{"inbox/bob", "inbox/bob/phone"} {
+	c.wantTexts("settings/bob/plan", "stays")
+	c.wantTexts("settings/bobby/own", "stays")
+	for _, inbox := range []tidemark.TimelineID{
+		"inbox/bob", "inbox/bob/phone", "settings/bob/own", "settings/bob/listed",
+	} {
 		_, err := c.admin.Timeline(ctx, inbox)
 		wantError(t, string(inbox), err, tidemark.ErrTimelineNotFound)
 	}

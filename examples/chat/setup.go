@@ -24,7 +24,7 @@ const (
 var grants = []tidemark.Grant{
 	{Subject: everyone, Verbs: tidemark.ParticipantVerbs, Scope: conversationPrefix, Participants: true},
 	{Subject: everyone, Verbs: followsOwn, Scope: "inbox/{sub}"},
-	{Subject: everyone, Verbs: followsOwn | tidemark.VerbAppend, Scope: "settings/{sub}"},
+	{Subject: everyone, Verbs: followsOwn | tidemark.VerbAppend, Scope: "settings/{sub}", Exact: true},
 	{Subject: everyone, Verbs: tidemark.VerbRead, Scope: "presence/"},
 	{Subject: tidemark.Subject(Service), Verbs: moderates, Scope: conversationPrefix},
 	{Subject: tidemark.Subject(Service), Verbs: manages, Scope: recordPrefix},

@@ -75,7 +75,7 @@ type Erasure struct {
 
 // Run continues from e.Progress until the phase is Done, or until an error.
 func (e *Erasure) Run(ctx context.Context) error {
-	phases := [Done]func(context.Context) error{e.leave, e.search, e.dropMutes, e.deleteInboxes}
+	phases := [Done]func(context.Context) error{e.leave, e.search, e.dropSettings, e.deleteInboxes}
 	for ; e.Phase < Done; e.Phase++ {
 		if err := e.UnlessDamaged(phases[e.Phase](ctx)); err != nil && !e.passes(err) {
 			return err
@@ -223,6 +223,36 @@ func (e *Erasure) removals(ctx context.Context, trace *query.Trace) (writes []wr
 
 func (e *Erasure) redaction(ctx context.Context, id tidemark.TimelineID, seq tidemark.SeqID) write {
 	return one(&e.Messages, func() error { return e.Cluster.Redact(ctx, id, seq) })
+}
+
+// dropSettings also deletes the timelines below the user's settings, which the grants of earlier releases let a user
+// create. It keeps each that has attributes, or a message that the search has not redacted: those are the backend's.
+func (e *Erasure) dropSettings(ctx context.Context) error {
+	var deleted uint64 // no count of Progress is for these
+	below := e.Cluster.Timelines(ctx, tidemark.SettingsPrefix+string(e.User)+"/")
+	err := e.each(below, &deleted, func(id tidemark.TimelineID) error { return e.deleteIfBare(ctx, id) })
+	if err != nil {
+		return err
+	}
+	return e.dropMutes(ctx)
+}
+
+// deleteIfBare deletes a timeline that has nothing but redacted messages and references.
+func (e *Erasure) deleteIfBare(ctx context.Context, id tidemark.TimelineID) error {
+	for {
+		head, err := e.Cluster.Describe(ctx, id)
+		if err != nil || head.HasAttributes {
+			return err
+		}
+		for m, err := range e.Cluster.Messages(ctx, id) {
+			if err != nil || !m.Reference {
+				return err
+			}
+		}
+		if err := e.Cluster.Delete(ctx, id, head.Last); !errors.Is(err, tidemark.ErrSequenceConflict) {
+			return err
+		}
+	}
 }
 
 // dropMutes removes the mutes that the search does not find: those that a backend has sent under another name, and

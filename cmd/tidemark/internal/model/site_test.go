@@ -150,6 +150,7 @@ func (s *site) grantAccess(w *world) {
 			Subject: tidemark.Subject(g.subject), Scope: g.scope,
 			Verbs:        must(tidemark.ParseVerbs("verbs", strings.Split(g.verbs, ","))),
 			Participants: g.subject == "role:everyone" && g.scope == "conv/",
+			Exact:        g.scope == "settings/{sub}",
 		}))
 	}
 	for _, principal := range append([]user{"gateway", "hooks", moderator}, users...) {

@@ -82,7 +82,7 @@ func (s Set) grants() ([]tidemark.Grant, error) {
 		return []tidemark.Grant{
 			{Verbs: tidemark.ParticipantVerbs, Scope: s.Scope, Participants: true},
 			{Verbs: follows | tidemark.VerbAck, Scope: "inbox/{sub}"},
-			{Verbs: follows | tidemark.VerbAck | tidemark.VerbAppend, Scope: "settings/{sub}"},
+			{Verbs: follows | tidemark.VerbAck | tidemark.VerbAppend, Scope: "settings/{sub}", Exact: true},
 			{Verbs: read, Scope: "presence/"},
 			{Verbs: follows, Scope: "broadcast", Exact: true},
 		}, nil

@@ -105,7 +105,7 @@ func (l *local) grant(ctx context.Context) error {
 	for _, g := range []tidemark.Grant{
 		{Verbs: follows | tidemark.VerbAppend | tidemark.VerbRevise, Scope: l.conversationPrefix, Participants: true},
 		{Verbs: follows, Scope: "inbox/{sub}"},
-		{Verbs: follows | tidemark.VerbAppend, Scope: "settings/{sub}"},
+		{Verbs: follows | tidemark.VerbAppend, Scope: "settings/{sub}", Exact: true},
 		{Verbs: tidemark.VerbRead, Scope: "presence/"},
 	} {
 		g.Subject = tidemark.Everyone.Subject()
