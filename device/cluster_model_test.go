@@ -268,7 +268,7 @@ func (m *model) cursor(id string) *pb.Cursor {
 	for _, e := range l.visible() {
 		if l.isUnread(e) {
 			*c.Unread++
-			if TagsOf(e).Mention(me) {
+			if m.mentions(e) {
 				c.UnreadMentions, c.NextMentionSeqId = c.UnreadMentions+1, cmp.Or(c.NextMentionSeqId, e.SeqId)
 			}
 		}
@@ -439,7 +439,7 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 	case *pb.DeviceFrame_CountTags:
 		answer.Content, reason = m.countTags(r.CountTags)
 	case *pb.DeviceFrame_ListThreads:
-		all := cmp.Or(m.log(r.ListThreads.Timeline), &modelLog{first: 1}).unreadThreads()
+		all := m.unreadThreads(cmp.Or(m.log(r.ListThreads.Timeline), &modelLog{first: 1}))
 		answer.Content = &pb.GatewayFrame_ListThreads{ListThreads: &pb.ListThreadsResponse{Threads: all}}
 	case *pb.DeviceFrame_ListBlocks:
 		list := &pb.ListBlocksResponse{Users: m.blocks, Version: m.blocksVersion}

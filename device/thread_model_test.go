@@ -60,7 +60,7 @@ func (m *model) follow(l *modelLog, root, from uint64) {
 
 // noteArrival takes a new message, which may make the user a follower, and end a hide.
 func (m *model) noteArrival(l *modelLog, e *pb.Message) {
-	if e.ThreadSeqId != 0 && (tidemark.UserOf(e.Sender) == me || TagsOf(e).Has("@"+me)) {
+	if e.ThreadSeqId != 0 && (tidemark.UserOf(e.Sender) == me || TagsOf(e).Has("@"+me) && m.mentions(e)) {
 		m.follow(l, e.ThreadSeqId, e.SeqId)
 	}
 	if l.isMain(e) || l.isUnread(e) {
@@ -68,7 +68,12 @@ func (m *model) noteArrival(l *modelLog, e *pb.Message) {
 	}
 }
 
-func (l *modelLog) unreadThreads() (all []*pb.Thread) {
+// mentions reports whether a message counts as a mention of the user.
+func (m *model) mentions(e *pb.Message) bool {
+	return TagsOf(e).Mention(me) && !slices.Contains(m.blocks, tidemark.UserOf(e.Sender))
+}
+
+func (m *model) unreadThreads(l *modelLog) (all []*pb.Thread) {
 	for _, e := range slices.Backward(l.visible()) {
 		if l.isMain(e) || !l.isUnread(e) {
 			continue
@@ -80,7 +85,7 @@ func (l *modelLog) unreadThreads() (all []*pb.Thread) {
 		}
 		all[at].Unread++
 		all[at].FirstUnreadSeqId = e.SeqId
-		if TagsOf(e).Mention(me) {
+		if m.mentions(e) {
 			all[at].UnreadMentions++
 			all[at].NextMentionSeqId = e.SeqId
 		}
@@ -99,7 +104,7 @@ func (m *model) addTerms(d *pb.Dialog, l *modelLog) {
 	if !l.collapsed {
 		return
 	}
-	all := l.unreadThreads()
+	all := m.unreadThreads(l)
 	d.Threads = &pb.DialogThreads{ReadSeqId: l.repliesRead(), Count: uint64(len(all)), Latest: all[:min(len(all), 1)]}
 	for _, th := range all {
 		d.Threads.Unread += th.Unread
@@ -185,7 +190,7 @@ func (d *dice) useThreads() {
 // checkTerms compares the blocks, the level and the unread threads of a settled device with the cluster's.
 func (w *world) checkTerms(t Timeline, d *pb.Dialog) {
 	var threads []Thread
-	for _, th := range w.cluster.logs[t.ID].unreadThreads() {
+	for _, th := range w.cluster.unreadThreads(w.cluster.logs[t.ID]) {
 		threads = append(threads, Thread{
 			Timeline: t.ID, Root: th.RootSeqId, Unread: th.Unread, UnreadMentions: th.UnreadMentions,
 			NextMention: th.NextMentionSeqId, FirstUnread: th.FirstUnreadSeqId,

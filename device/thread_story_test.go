@@ -277,6 +277,22 @@ var threadStories = map[string]func(*world){
 		w.cluster.updateBlocks(nil, []string{"bob"})
 		w.settlesAt(all, "[1]")
 	},
+	"a-blocked-mention-does-not-count": func(w *world) {
+		all := w.withTerms()
+		w.post(group, "bob", "@alice")
+		w.post(group, "carol", "@all")
+		w.settlesAt(all, "[1,2,3]")
+		w.has(group, "mentions=2:2")
+		w.disconnect()
+		w.do(input{Do: "block", ID: "bob"})
+		w.keeps("unread=3", "mentions=1:3")
+		w.post(group, "bob#phone", "@alice")
+		w.settle()
+		w.has(group, "unread=4", "mentions=1:3")
+		w.disconnect()
+		w.do(input{Do: "unblock", ID: "bob"})
+		w.keeps("unread=4", "mentions=3:2")
+	},
 	"a-refused-block-fails-alone": func(w *world) {
 		w.withTerms()
 		w.disconnect()

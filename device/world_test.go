@@ -434,8 +434,10 @@ func (w *world) checkComplete() {
 func (w *world) checkUnread(id string) {
 	if t := w.ledger.Timelines[id]; t != nil && w.cluster.log(id) != nil && !w.cluster.refuses(id) {
 		want := w.cluster.cursor(id)
-		w.require(t.Unread == want.GetUnread() && t.UnreadMentions == want.UnreadMentions &&
-			t.NextMention == want.NextMentionSeqId && !t.Stale, "unread differs: %s, and the cluster has %v",
+		// Through a gateway without terms, the device and the cluster cannot tell each other their blocks.
+		apart := !w.link.HasTerms() && (w.cluster.blocksVersion > 0 || len(w.Blocks()) > 0)
+		mentions := apart || t.UnreadMentions == want.UnreadMentions && t.NextMention == want.NextMentionSeqId
+		w.require(t.Unread == want.GetUnread() && mentions && !t.Stale, "unread differs: %s, and the cluster has %v",
 			describeTimeline(t.Timeline), want)
 	}
 }

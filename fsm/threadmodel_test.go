@@ -57,6 +57,8 @@ type threadModel struct {
 	begun           map[tidemark.SeqID]bool
 	members         map[tidemark.Principal]*threadMember
 	kept            map[tidemark.Principal]tidemark.SeqID
+	// blocked has pairs of a user and a sender.
+	blocked map[[2]tidemark.Principal]bool
 }
 
 func (m *threadModel) last() tidemark.SeqID { return tidemark.SeqID(len(m.entries) - 1) }
@@ -84,10 +86,23 @@ func (m *threadModel) do(command []byte) {
 	}
 }
 
+// names reports whether a message has a tag, and its sender is not blocked by a user.
+func (m *threadModel) names(s *said, user tidemark.Principal, tag string) bool {
+	return slices.Contains(s.mentions, tag) && !m.blocked[[2]tidemark.Principal{user, s.sender}]
+}
+
+func (m *threadModel) switchBlock(user, sender tidemark.Principal) {
+	pair, change := [2]tidemark.Principal{user, sender}, tidemark.BlockChange{Unblock: []tidemark.Principal{sender}}
+	if m.blocked[pair] = !m.blocked[pair] && user != sender; m.blocked[pair] {
+		change = tidemark.BlockChange{Block: change.Unblock}
+	}
+	m.do(UpdateBlocks{user, change}.Encode())
+}
+
 func (m *threadModel) involve(s said, seq, root, since tidemark.SeqID, again bool) {
 	for user, u := range m.members {
 		_, follows := u.follows[root]
-		named := s.sender == user || slices.Contains(s.mentions, tidemark.MentionTag(user))
+		named := s.sender == user || m.names(&s, user, tidemark.MentionTag(user))
 		if named && !follows && u.first <= seq && (again || !u.left[root]) {
 			u.follows[root] = since
 		}
@@ -155,7 +170,9 @@ func (m *threadModel) revise(seq tidemark.SeqID) {
 		s.mentions = m.someMentions()
 		m.do(Revise{Draft: s.draft(m.last() + 1), SeqID: seq}.Encode())
 	}
-	added := slices.DeleteFunc(slices.Clone(s.mentions), func(tag string) bool { return slices.Contains(before, tag) })
+	added := slices.DeleteFunc(slices.Clone(s.mentions), func(tag string) bool {
+		return slices.Contains(before, tag) || m.blocked[[2]tidemark.Principal{tidemark.Principal(tag[1:]), s.sender}]
+	})
 	switch {
 	case !m.collapsed || s.silent:
 	case s.root != 0:
@@ -267,6 +284,8 @@ func (m *threadModel) step() {
 		m.do(Trim{team, m.first}.Encode())
 	case n < 20:
 		m.importReplies(user, []int{3, 3, 3, 2100}[m.IntN(4)])
+	case n < 28:
+		m.switchBlock(user, threadUsers[m.IntN(len(threadUsers))])
 	case n < 80:
 		m.revise(m.recent([]int{6, 6, 1500}[m.IntN(3)]))
 	case n < 190:
@@ -319,7 +338,7 @@ func (m *threadModel) facts(user tidemark.Principal) (f threadFacts) {
 		f.Unread++
 		thread.Unread++
 		thread.FirstUnread = seq
-		if slices.Contains(s.mentions, tidemark.MentionAll) || slices.Contains(s.mentions, tidemark.MentionTag(user)) {
+		if m.names(s, user, tidemark.MentionAll) || m.names(s, user, tidemark.MentionTag(user)) {
 			f.Mentions = tidemark.Mentions{Unread: f.Mentions.Unread + 1, Next: seq}
 			thread.UnreadMentions++
 			thread.NextMention = seq
@@ -352,8 +371,12 @@ func (m *threadModel) compare(c *dialogCopy, noticed bool) {
 	if p := asked.Timelines[0]; cursors.Unread[0] != d.Unread || p.Unread != d.Unread || p.Mentions != d.Mentions {
 		b.t.Fatalf("%s has %+v and %+v beside %+v", c.user, cursors, p, d.Dialog)
 	}
-	if s := m.entries[seq]; seq >= max(m.first, u.floor) && !s.recalled && asked.Messages[0] != m.attention(u, seq) {
-		b.t.Fatalf("%d has the attention %d of %s, want %d", seq, asked.Messages[0], c.user, m.attention(u, seq))
+	s, want := m.entries[seq], m.attention(u, seq)
+	if m.blocked[[2]tidemark.Principal{c.user, s.sender}] {
+		want = tidemark.AttentionNone
+	}
+	if seq >= max(m.first, u.floor) && !s.recalled && asked.Messages[0] != want {
+		b.t.Fatalf("%d has the attention %d of %s, want %d", seq, asked.Messages[0], c.user, want)
 	}
 }
 
@@ -363,6 +386,7 @@ func TestThreadsAgree(t *testing.T) {
 	for seed := range cmp.Or(*dialogSeeds, depth.Seeds(3)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			m := &threadModel{Rand: rand.New(rand.NewPCG(seed, 20)), b: newArchiveBench(t), entries: []said{{}}}
+			m.blocked = map[[2]tidemark.Principal]bool{}
 			m.b.makeRoom()
 			m.b.raise()
 			m.start()

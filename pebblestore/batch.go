@@ -34,8 +34,9 @@ type Batch struct {
 	// entry is the log entry that is being applied, and news is what the watcher of dialogs gets at the commit.
 	entry logEntry
 	news  []query.DialogNews
-	// moves is what Store.receipts gets at the commit.
-	moves []cursorMove
+	// moves is what Store.receipts gets at the commit, and threadNotes what Store.threads gets.
+	moves       []cursorMove
+	threadNotes []threadNote
 	// now is the time of the garbage that the batch makes.
 	now tidemark.Time
 	// unkept takes the changes of summaries below SummaryLevel.
@@ -323,6 +324,7 @@ func (b *Batch) Commit() error {
 		defer b.store.upkeep.change()()
 	}
 	b.store.receipts.committing(b.moves)
+	b.store.threads.committing(b.threadNotes, b.applied.Index)
 	// The rules come first: whoever sees what followed a revocation must see the revocation.
 	rules := b.store.access.Swap(b.Access())
 	if err := b.engine.Commit(b.applied.Index, record); err != nil {

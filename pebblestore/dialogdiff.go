@@ -18,6 +18,8 @@ type userView struct {
 	inbox   tidemark.Head
 	// unjournaled is that of dialogState.
 	unjournaled uint64
+	// blocks is the log index of the last change of the user's blocks.
+	blocks uint64
 	// settings is the number of the user's settings or 0, if knowsSettings.
 	settings      uint64
 	knowsSettings bool
@@ -33,6 +35,10 @@ func (v *view) openUser(user tidemark.Principal, spills *journalSpills) (*userVi
 	}
 	u := &userView{view: v, user: tidemark.ReaderID(user), spills: spills, unjournaled: state.unjournaled}
 	if u.journal, err = v.journal(u.user); err != nil {
+		return nil, err
+	}
+	blocks, err := v.peekBlocks(user)
+	if u.blocks = blocks.version; err != nil {
 		return nil, err
 	}
 	u.inbox, _, err = v.anyHead(tidemark.InboxOf(user))
@@ -67,7 +73,7 @@ func (u *userView) changedSince(p query.DialogPoint, after uint64, limit int) ([
 	complete, err := u.addReferenced(found, p)
 	switch {
 	case err != nil:
-	case !complete || p.Index < u.unjournaled || !u.addSpilled(found, p.Index):
+	case !complete || p.Index < max(u.unjournaled, u.blocks) || !u.addSpilled(found, p.Index):
 		err = u.addStamped(found, appendReaderKey(nil, u.user, after+1), p.Index, limit)
 	case u.journal.polled > 0:
 		err = u.addStamped(found, appendPolledKey(nil, u.user, after+1), p.Index, limit)
@@ -118,7 +124,7 @@ func (u *userView) addReferenced(found candidates, p query.DialogPoint) (complet
 }
 
 // addStamped goes through the user's part of an index from a key on. It adds the first limit timelines whose head or
-// dialog has changed after a log index.
+// dialog has changed after a log index, or whose mentions a later change of the blocks may concern.
 func (u *userView) addStamped(found candidates, from []byte, index uint64, limit int) error {
 	v := u.view
 	numbers, err := v.indexed(from, unlimited)
@@ -135,11 +141,15 @@ func (u *userView) addStamped(found candidates, from []byte, index uint64, limit
 		if err == nil && summary.stamp <= index && index < u.journal.changed.forgotten {
 			c, _, err = v.storedCursor(numbers[i], u.user)
 		}
+		changed := max(summary.stamp, c.version) > index
+		if err == nil && !changed && index < u.blocks {
+			changed, err = u.mayHaveMentions(numbers[i])
+		}
 		if err != nil {
 			return err
 		}
 		// An inbox is in the order of a user's cursors, and gets no stamp when the message of a reference goes.
-		if max(summary.stamp, c.version) > index || !id.HasDialogs() {
+		if changed || !id.HasDialogs() {
 			found[numbers[i]] = true
 			limit--
 		}

@@ -195,11 +195,7 @@ func (s sight) Dialogs(q *query.DialogQuery, after *query.DialogPlace, withHidde
 func (s sight) SyncDialogs(q *query.DialogQuery, has query.DialogSync) (query.DialogPage, error) {
 	return s.page(q, func(p *dialogPager, cache *userCache) error {
 		u := p.user
-		blocks, err := u.view.peekBlocks(q.User)
-		if err != nil {
-			return err
-		}
-		p.page.Blocks = blocks.version
+		p.page.Blocks = u.blocks
 		paging := has.After > 0
 		listing := paging && has.Since.Index == 0
 		if !listing && !u.reaches(has.Since) || paging && !u.reaches(has.Next) {
@@ -213,6 +209,7 @@ func (s sight) SyncDialogs(q *query.DialogQuery, has query.DialogSync) (query.Di
 			p.page.Sync = has
 			return err
 		}
+		var err error
 		if p.page.Totals = has.Totals; paging || p.bytes > 0 {
 			p.page.Totals, err = cache.totals(u, &q.DialogScope)
 		}

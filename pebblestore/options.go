@@ -21,7 +21,8 @@ type Options struct {
 	MemtableBytes int
 	// ResidentBytes bounds the memory for what the writer remembers: heads, recipient sets, and how many
 	// messages each user has sent in them. If twice as much as is in use fits into it, appends read no table.
-	// A twentieth of it is for the unread totals of users, and the order of their lists.
+	// A twentieth of it is for the unread totals of users, and the order of their lists. The counts of
+	// readers with many unread threads may take as much again.
 	ResidentBytes int64
 	// FilterBytes bounds the memory of the filters that spare appends the lookup of new names: message ids,
 	// timelines, and users in a timeline. A name takes 16 bits, and one kind of name gets at most three quarters.

@@ -90,6 +90,8 @@ func (s *Store) Install(in *Incoming) error {
 	defer s.upkeep.change()()
 	defer s.fronts.forget()
 	s.recorder.replacing()
+	s.threads.suspend()
+	defer func() { s.threads.resume(s.Applied().Index) }()
 	s.newDevices.setAll(math.MaxUint64)
 	defer func() { s.newDevices.setAll(s.Applied().Index) }()
 	// The rules come first, as in Batch.Commit.

@@ -40,6 +40,7 @@ type Store struct {
 	// newDevices says which lists of devices in that cache still hold.
 	newDevices newDevices
 	receipts   receiptCache
+	threads    threadCache
 	// dialogWatcher is that of WatchDialogs.
 	dialogWatcher atomic.Pointer[func([]query.DialogNews)]
 	// someAlwaysFanOut is that of dialogState, or is set a little earlier.
@@ -65,6 +66,7 @@ func Open(dir string, o Options) (*Store, error) {
 	s.writer.replaying.Store(o.DeferCompactions)
 	s.sight.store = s
 	s.dialogs.limit = o.ResidentBytes / 20
+	s.threads.limit = o.ResidentBytes / 20
 	if err := s.load(); err != nil {
 		return nil, fmt.Errorf("open store %s: %w", dir, joined(err, db.Close()))
 	}

@@ -1,6 +1,7 @@
 package pebblestore
 
 import (
+	"cmp"
 	"slices"
 
 	"tidemark"
@@ -102,6 +103,9 @@ func (t TagBatch) revised(number uint64, m *tidemark.Message) error {
 	if before.tagClass == after.tagClass && slices.Equal(before.names, after.names) {
 		return nil
 	}
+	if before.seq != 0 || !tags.None() {
+		t.noteRevised(number, &before, m.SeqID, cmp.Or(tags.Thread, m.Thread))
+	}
 	if before.seq != 0 {
 		err = t.remove(number, &before)
 	}
@@ -111,6 +115,15 @@ func (t TagBatch) revised(number uint64, m *tidemark.Message) error {
 	}
 	t.put(number, &after)
 	return t.countInBlock(number, &after, 1)
+}
+
+// noteRevised has readers count the thread of a message again, or everything if the message has left another thread.
+func (t TagBatch) noteRevised(number uint64, before *tagged, seq, root tidemark.SeqID) {
+	change := threadChange{root: root, revised: seq}
+	if before.isAloudReply() && !slices.Contains(before.names, repliesTo(number, root).name) {
+		change = threadChange{}
+	}
+	t.batch.noteThread(userThreads{number: number}, change)
 }
 
 // dropped takes the messages from a SeqID on, up to before another one, out of the index. It needs no archive.

@@ -13,166 +13,233 @@ type unreadCounts struct {
 	// unread and mentions include the replies of threads.
 	unread   uint64
 	mentions tidemark.Mentions
-	// threads has all unread threads in Latest, without their times.
+	// threads has no times in Latest.
 	threads tidemark.DialogThreads
+}
+
+// counting counts tagged messages for the reader of one cursor.
+type counting struct {
+	view *view
+	// head is as the reader sees it.
+	head         *tidemark.Head
+	cursor       *tidemark.Cursor
+	keys         userThreads
+	conversation conversationRecord
+	// These are set if threads are collapsed. All replies are read up to repliesRead, from is the first one that may
+	// count, and top is that of threadPart.
+	repliesRead, from, top tidemark.SeqID
+}
+
+func (v *view) counting(h *tidemark.Head, c *tidemark.Cursor) (k counting, err error) {
+	k = counting{view: v, head: h, cursor: c, keys: userThreads{h.Number, keyOfUser(c.Reader.User())}}
+	if k.conversation, err = v.conversationIn(h); err != nil || !k.conversation.CollapsedThreads {
+		return k, err
+	}
+	dialog, _, err := v.storedCursor(h.Number, tidemark.ReaderID(c.Reader.User()))
+	k.top = dialog.threads.top
+	k.repliesRead = max(dialog.repliesRead(), k.conversation.switched)
+	k.from = max(k.repliesRead+1, firstVisible(h, c), dialog.Floor)
+	if !isUser(c.Reader) { // a device has one mark for everything
+		k.from = max(k.from, c.Read+1)
+	}
+	return k, err
+}
+
+// unreadFrom returns the first entry after the read mark that the reader sees.
+func (k *counting) unreadFrom() tidemark.SeqID {
+	return max(k.cursor.Read+1, firstVisible(k.head, k.cursor))
 }
 
 // unreadCounts takes the head as the reader sees it.
 func (v *view) unreadCounts(h *tidemark.Head, c *tidemark.Cursor) (n unreadCounts, err error) {
-	if n.conversation, err = v.conversationIn(h); err != nil {
+	k, err := v.counting(h, c)
+	if n.conversation = k.conversation; err != nil {
 		return n, err
 	}
 	if n.unread, err = v.unread(h, c); err != nil {
 		return n, err
 	}
-	if n.unread > 0 {
-		err = n.countTagged(v, h, c)
-	}
-	if err == nil && n.conversation.CollapsedThreads {
-		err = n.addThreads(v, h, c)
+	if k.conversation.CollapsedThreads {
+		err = k.withTally(func(t *threadTally) error { return n.addTally(&k, t) })
+	} else if n.unread > 0 {
+		var tagged taggedCounts
+		tagged, err = k.countTagged(k.unreadFrom())
+		n.addTagged(tagged)
 	}
 	return n, err
 }
 
-// countTagged counts the mentions after the read mark, and takes the replies out that do not count by that mark.
-func (n *unreadCounts) countTagged(v *view, h *tidemark.Head, c *tidemark.Cursor) error {
-	all, user := tagSeries{number: h.Number}, keyOfUser(c.Reader.User())
-	from, err := v.firstIn(all, max(c.Read+1, firstVisible(h, c)))
-	if from == 0 {
-		return err
+func (n *unreadCounts) addTagged(t taggedCounts) {
+	n.unread -= min(n.unread, t.aside) // the index still has the replies of a run that was lost
+	n.mentions = t.mentions
+}
+
+func (n *unreadCounts) addTally(k *counting, t *threadTally) error {
+	if n.unread > 0 {
+		line, err := t.countLine(k)
+		if err != nil {
+			return err
+		}
+		n.addTagged(line)
+	}
+	n.threads = tidemark.DialogThreads{
+		Unread: t.unread, UnreadMentions: t.mentions, Read: k.repliesRead,
+		Count: uint64(len(t.byLast)), Latest: t.latest(len(t.byLast), tidemark.MaxDialogThreads),
+	}
+	if n.unread += t.unread; t.mentions > 0 {
+		addMentions(&n.mentions, tidemark.Mentions{Unread: t.mentions, Next: t.byMention[0].key})
+	}
+	return nil
+}
+
+func addMentions(to *tidemark.Mentions, more tidemark.Mentions) {
+	to.Unread += more.Unread
+	to.Next = earliest(to.Next, more.Next)
+}
+
+// taggedCounts is what the index of tags adds to a count by the read mark.
+type taggedCounts struct {
+	// aside counts the replies that do not count by that mark.
+	aside    uint64
+	mentions tidemark.Mentions
+}
+
+// countTagged counts from a SeqID on.
+func (k *counting) countTagged(from tidemark.SeqID) (t taggedCounts, err error) {
+	v, all, user := k.view, tagSeries{number: k.keys.number}, k.keys.user
+	if from, err = v.firstIn(all, from); from == 0 {
+		return t, err
 	}
 	// From the SeqID plain on, replies count as any message does.
-	plain := n.conversation.switched + 1
-	if n.conversation.CollapsedThreads {
+	plain := k.conversation.switched + 1
+	if k.conversation.CollapsedThreads {
 		plain = afterAll
 	}
 	if plain <= from {
-		return n.addMentions(v, h, c, from, func(c tagClass) bool { return c.isUnreadTo(user) })
+		err = k.countMentions(&t.mentions, from, func(c tagClass) bool { return c.isUnreadTo(user) })
+		return t, err
 	}
 	isReply := func(c tagClass) bool { return c.isUnreadTo(user) && c.flags&classReply != 0 }
 	isMain := func(c tagClass) bool { return c.isUnreadTo(user) && c.flags&classReply == 0 }
 	replies, err := v.countTag(all, from, isReply)
 	if err != nil {
-		return err
+		return t, err
 	}
 	later, err := v.countTag(all, plain, isReply)
 	if err != nil {
-		return err
+		return t, err
 	}
-	n.unread -= min(n.unread, replies.count-later.count) // the index still has the replies of a run that was lost
-	if err := n.addMentions(v, h, c, from, isMain); err != nil || later.count == 0 {
-		return err
+	t.aside = replies.count - later.count
+	if err = k.countMentions(&t.mentions, from, isMain); err == nil && later.count > 0 {
+		err = k.countMentions(&t.mentions, plain, isReply)
 	}
-	return n.addMentions(v, h, c, plain, isReply)
+	return t, err
 }
 
 func mentionsOf(number uint64, reader tidemark.ReaderID) tagSeries {
 	return tagSeries{number, seriesTag, nameOfTag(tidemark.MentionTag(tidemark.Principal(reader.User())))}
 }
 
-// addMentions adds the messages from a SeqID on that match, and mention the user of the cursor.
-func (n *unreadCounts) addMentions(
-	v *view, h *tidemark.Head, c *tidemark.Cursor, from tidemark.SeqID, matches func(tagClass) bool,
-) error {
-	ofAll := tagSeries{h.Number, seriesTag, nameOfTag(tidemark.MentionAll)}
-	for i, s := range [...]tagSeries{ofAll, mentionsOf(h.Number, c.Reader)} {
-		t, err := v.countTag(s, from, func(c tagClass) bool {
-			return matches(c) && (i == 0 || c.flags&classMentionsAll == 0)
+func mentionsOfAll(number uint64) tagSeries {
+	return tagSeries{number, seriesTag, nameOfTag(tidemark.MentionAll)}
+}
+
+// countMentions adds the messages from a SeqID on that match, and mention the reader's user.
+func (k *counting) countMentions(to *tidemark.Mentions, from tidemark.SeqID, matches func(tagClass) bool) error {
+	blocked, err := k.view.blockedBy(k.cursor.Reader)
+	if err != nil {
+		return err
+	}
+	for i, s := range [...]tagSeries{mentionsOfAll(k.keys.number), mentionsOf(k.keys.number, k.cursor.Reader)} {
+		t, err := k.view.countTag(s, from, func(c tagClass) bool {
+			return matches(c) && (i == 0 || c.flags&classMentionsAll == 0) && !blocked.keys[c.sender]
 		})
 		if err != nil {
 			return err
 		}
-		n.mentions.Unread += t.count
-		n.mentions.Next = earliest(n.mentions.Next, t.first)
+		addMentions(to, tidemark.Mentions{Unread: t.count, Next: t.first})
 	}
 	return nil
 }
 
-// addThreads adds the unread replies in the threads that the cursor's user follows.
-func (n *unreadCounts) addThreads(v *view, h *tidemark.Head, c *tidemark.Cursor) error {
-	dialog, _, err := v.storedCursor(h.Number, tidemark.ReaderID(c.Reader.User()))
-	n.threads.Read = max(dialog.repliesRead(), n.conversation.switched)
-	from := max(n.threads.Read+1, firstVisible(h, c), dialog.Floor)
-	if !isUser(c.Reader) { // a device has one mark for everything
-		from = max(from, c.Read+1)
+// countThread counts a thread again. before has at least its root, and is used up. The messages in revised have got
+// other tags since. The result has only the root if nothing is unread.
+func (k *counting) countThread(before countedThread, revised []tidemark.SeqID) (t countedThread, err error) {
+	v, replies := k.view, repliesTo(k.keys.number, before.root)
+	t.root = before.root
+	f, err := v.following(k.keys, t.root)
+	if err != nil || f.newest < k.from {
+		return t, err
 	}
-	if err != nil || dialog.threads.top < from {
-		return err
-	}
-	counter := threadCounter{v, userThreads{h.Number, keyOfUser(c.Reader.User())}, mentionsOf(h.Number, c.Reader), from}
-	var listed []tidemark.Thread
-	for at := dialog.threads.top; at >= from && err == nil; {
-		var link unreadLink
-		link, err = v.unreadLink(counter.keys, at)
-		listed = append(listed, tidemark.Thread{Root: link.root, Last: at})
-		at = link.older
-	}
-	for i := 0; i < len(listed) && err == nil; i++ {
-		err = counter.count(&listed[i])
-		n.mentions.Next = earliest(n.mentions.Next, listed[i].NextMention)
-		n.threads.Unread += listed[i].Unread
-		n.threads.UnreadMentions += listed[i].UnreadMentions
-	}
-	listed = slices.DeleteFunc(listed, func(t tidemark.Thread) bool { return t.Unread == 0 })
-	slices.SortFunc(listed, func(a, b tidemark.Thread) int { return int(b.Last) - int(a.Last) })
-	n.threads.Latest = listed
-	n.threads.Count = uint64(len(listed))
-	n.unread += n.threads.Unread
-	n.mentions.Unread += n.threads.UnreadMentions
-	return err
-}
-
-// threadCounter counts the replies from a SeqID on for one follower.
-type threadCounter struct {
-	view  *view
-	keys  userThreads
-	named tagSeries
-	from  tidemark.SeqID
-}
-
-// count completes a thread that has its Root and an upper bound of Last.
-func (c *threadCounter) count(t *tidemark.Thread) error {
-	v, user, replies := c.view, c.keys.user, repliesTo(c.keys.number, t.Root)
-	f, err := v.following(c.keys, t.Root)
-	if err != nil {
-		return err
-	}
-	isUnread := func(c tagClass) bool { return c.isUnreadTo(user) }
-	unread, err := v.countTag(replies, max(c.from, f.read+1), isUnread)
+	isUnread := func(c tagClass) bool { return c.isUnreadTo(k.keys.user) }
+	unread, err := v.countTag(replies, max(k.from, f.read+1), isUnread)
 	if err != nil || unread.count == 0 {
-		return err
+		return t, err
 	}
-	t.Unread = unread.count
-	t.FirstUnread = unread.first
-	err = v.walkClasses(replies, t.Last, query.Backward, func(seq tidemark.SeqID, c tagClass) bool {
-		t.Last = seq
+	t = countedThread{root: t.root, first: unread.first, last: f.newest, unread: unread.count, upTo: k.head.Last}
+	err = v.walkClasses(replies, t.last, query.Backward, func(seq tidemark.SeqID, c tagClass) bool {
+		t.last = seq
 		return !isUnread(c)
 	})
 	if err != nil {
-		return err
+		return t, err
 	}
-	ofAll, err := v.countTag(replies, t.FirstUnread, func(c tagClass) bool {
-		return isUnread(c) && c.flags&classMentionsAll != 0
+	blocked, err := v.blockedBy(k.cursor.Reader)
+	if err != nil {
+		return t, err
+	}
+	mayMention := func(c tagClass) bool { return isUnread(c) && !blocked.keys[c.sender] }
+	ofAll, err := v.countTag(replies, t.first, func(c tagClass) bool {
+		return mayMention(c) && c.flags&classMentionsAll != 0
 	})
 	if err != nil {
-		return err
+		return t, err
 	}
-	t.UnreadMentions = ofAll.count
-	t.NextMention = ofAll.first
-	return v.walkBoth(c.named, replies, t.FirstUnread, func(seq tidemark.SeqID, c tagClass) {
-		if isUnread(c) && c.flags&classMentionsAll == 0 {
-			t.UnreadMentions++
-			t.NextMention = earliest(t.NextMention, seq)
-		}
+	err = k.listNamed(&t, before, revised, func(c tagClass) bool {
+		return mayMention(c) && c.flags&classMentionsAll == 0
 	})
+	t.mentions = ofAll.count + uint64(len(t.named))
+	if t.nextMention = ofAll.first; len(t.named) > 0 {
+		t.nextMention = earliest(ofAll.first, t.named[0])
+	}
+	return t, err
 }
 
-// walkBoth visits the messages from a SeqID on that have two tags. It seeks in each series to the next message of the
+// listNamed sets t.named. It reads only the replies that the count before has not seen as they are now.
+func (k *counting) listNamed(
+	t *countedThread, before countedThread, revised []tidemark.SeqID, matches func(tagClass) bool,
+) error {
+	named, replies := mentionsOf(k.keys.number, k.cursor.Reader), repliesTo(k.keys.number, t.root)
+	add := func(seq tidemark.SeqID, c tagClass) {
+		if at, _ := slices.BinarySearch(t.named, seq); matches(c) {
+			t.named = slices.Insert(t.named, at, seq)
+		}
+	}
+	if t.first < before.first || before.upTo > t.upTo {
+		before = countedThread{}
+	}
+	passed, _ := slices.BinarySearch(before.named, t.first)
+	t.named = before.named[passed:]
+	for _, seq := range revised {
+		if seq < t.first || seq > before.upTo {
+			continue
+		}
+		if at, found := slices.BinarySearch(t.named, seq); found {
+			t.named = slices.Delete(t.named, at, at+1)
+		}
+		if err := k.view.walkBoth(named, replies, seq, seq, add); err != nil {
+			return err
+		}
+	}
+	return k.view.walkBoth(named, replies, max(t.first, before.upTo+1), t.upTo, add)
+}
+
+// walkBoth visits the messages in an interval that have two tags. It seeks in each series to the next message of the
 // other, so it costs what the shorter one costs.
-func (v *rows) walkBoth(a, b tagSeries, from tidemark.SeqID, visit func(tidemark.SeqID, tagClass)) error {
-	for from != 0 {
+func (v *rows) walkBoth(a, b tagSeries, from, last tidemark.SeqID, visit func(tidemark.SeqID, tagClass)) error {
+	for from != 0 && from <= last {
 		next, err := v.firstIn(a, from)
-		if next == 0 {
+		if next == 0 || next > last {
 			return err
 		}
 		from = 0

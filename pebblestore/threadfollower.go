@@ -91,6 +91,7 @@ func (f *follower) settle() error {
 
 // save writes the following, and moves the thread in the user's list of unread ones.
 func (f *follower) save() error {
+	f.thread.batch.noteThread(f.keys, threadChange{root: f.thread.root})
 	if f.following == f.stored {
 		return nil
 	}
@@ -173,6 +174,7 @@ func (d DialogBatch) dropThreads(number uint64, user tidemark.ReaderID) error {
 	if b.view.iter.SeekGE(all.Start, engine.SameSeries) {
 		b.engine.DeleteRange(all)
 		b.engine.PurgeRange(all, 0)
+		b.noteThread(keys, threadChange{})
 	}
 	return b.view.err(all.Start)
 }

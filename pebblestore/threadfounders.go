@@ -31,7 +31,7 @@ func (t *ThreadBatch) begin(reply tidemark.SeqID) error {
 		var users []tidemark.Principal
 		users, err = finder.usersOf(earlier[i])
 		for j := 0; j < len(users) && t.Reached < maxFounders && err == nil; j++ {
-			err = t.involve(users[j], earlier[i], reply-1, false)
+			err = t.involve(users[j], users[0], earlier[i], reply-1, false)
 		}
 	}
 	return err

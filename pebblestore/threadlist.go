@@ -3,6 +3,7 @@ package pebblestore
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"tidemark"
 	"tidemark/internal/query"
@@ -25,7 +26,6 @@ func (n *unreadCounts) ofDialog(v *view, number uint64) (*tidemark.DialogThreads
 		return nil, nil
 	}
 	threads := n.threads
-	threads.Latest = append([]tidemark.Thread(nil), threads.Latest[:min(threads.Count, tidemark.MaxDialogThreads)]...)
 	return &threads, v.timeThreads(number, threads.Latest)
 }
 
@@ -46,7 +46,7 @@ type threadPager struct {
 	listed []listedThread
 }
 
-// Threads implements query.ThreadSight. A page costs what all unread threads of the user cost.
+// Threads implements query.ThreadSight. It reads up to a page from each conversation with unread threads.
 func (s sight) Threads(q *query.ThreadQuery) (page query.ThreadPage, err error) {
 	if err := validateLimit(q.Limit); err != nil {
 		return page, err
@@ -88,7 +88,6 @@ func (p *threadPager) timelines(cache *userCache) (numbers []uint64, err error) 
 }
 
 func (p *threadPager) add(number uint64) error {
-	v, after := p.user.view, p.query.After
 	s, shown, err := p.user.dialogIn(&p.query.DialogScope, number)
 	if !shown {
 		return err
@@ -96,16 +95,30 @@ func (p *threadPager) add(number uint64) error {
 	if p.query.All {
 		return p.addAll(&s.head)
 	}
-	n, err := v.unreadCounts(&s.head, &s.cursor.Cursor)
-	if err == nil {
-		err = v.timeThreads(number, n.threads.Latest)
+	k, err := p.user.view.counting(&s.head, &s.cursor.Cursor)
+	if err != nil || !k.conversation.CollapsedThreads {
+		return err
 	}
-	for _, t := range n.threads.Latest {
-		t.Timeline = s.head.Timeline
-		place := query.ThreadPlace{Activity: query.Activity{Time: t.ActiveTime, Number: number}, SeqID: t.Last}
-		if after == nil || compareThreads(place, *after) < 0 {
-			p.listed = append(p.listed, listedThread{t, place})
-		}
+	return k.withTally(func(t *threadTally) error { return p.addUnread(&s.head, t) })
+}
+
+// addUnread adds the unread threads of a timeline, one more than a page. Times rise with SeqIDs, so a search finds the
+// end of the page before.
+func (p *threadPager) addUnread(h *tidemark.Head, tally *threadTally) (err error) {
+	placeOf := func(last tidemark.SeqID) query.ThreadPlace {
+		time, failed := p.user.view.timeOf(h.Number, last, atLatest)
+		err = cmp.Or(err, failed)
+		return query.ThreadPlace{Activity: query.Activity{Time: time, Number: h.Number}, SeqID: last}
+	}
+	end := len(tally.byLast)
+	if after := p.query.After; after != nil {
+		end = sort.Search(end, func(i int) bool { return compareThreads(placeOf(tally.byLast[i].key), *after) >= 0 })
+	}
+	for _, t := range tally.latest(end, p.query.Limit+1) {
+		place := placeOf(t.Last)
+		t.Timeline = h.Timeline
+		t.ActiveTime = place.Time
+		p.listed = append(p.listed, listedThread{t, place})
 	}
 	return err
 }

@@ -56,7 +56,7 @@ func (t *ThreadBatch) Replied(m *tidemark.Message) error {
 		return err
 	}
 	for _, user := range usersOf(m) {
-		if err := t.involve(user, m.SeqID, m.SeqID-1, true); err != nil {
+		if err := t.involve(user, senderOf(m), m.SeqID, m.SeqID-1, true); err != nil {
 			return err
 		}
 	}
@@ -69,10 +69,14 @@ func (t *ThreadBatch) Replied(m *tidemark.Message) error {
 	})
 }
 
+func senderOf(m *tidemark.Message) tidemark.Principal {
+	return tidemark.Principal(tidemark.UserOf(m.Sender))
+}
+
 // usersOf returns the sender of a message, and those whom it mentions by name.
 func usersOf(m *tidemark.Message) []tidemark.Principal {
 	tags, _ := m.Tags()
-	return append([]tidemark.Principal{tidemark.Principal(tidemark.UserOf(m.Sender))}, namedIn(tags)...)
+	return append([]tidemark.Principal{senderOf(m)}, namedIn(tags)...)
 }
 
 func namedIn(tags tidemark.Tags) (users []tidemark.Principal) {
@@ -85,9 +89,12 @@ func namedIn(tags tidemark.Tags) (users []tidemark.Principal) {
 }
 
 // involve has a participant who sees a message follow the replies after since. again also brings back one who has left.
-func (t *ThreadBatch) involve(user tidemark.Principal, message, since tidemark.SeqID, again bool) error {
+func (t *ThreadBatch) involve(user, sender tidemark.Principal, message, since tidemark.SeqID, again bool) error {
 	p, err := t.batch.view.participant(&t.head, user)
 	if err != nil || p.Role == 0 || p.First > message {
+		return err
+	}
+	if ignores, err := t.ignoresMentions(user, sender); ignores || err != nil {
 		return err
 	}
 	f, err := t.follower(user)
@@ -111,7 +118,7 @@ func (t *ThreadBatch) Revised(m *tidemark.Message, before tidemark.Tags) error {
 		if before.Has(tidemark.MentionTag(user)) {
 			continue
 		}
-		if err := t.involve(user, m.SeqID, since, true); err != nil {
+		if err := t.involve(user, senderOf(m), m.SeqID, since, true); err != nil {
 			return err
 		}
 	}

@@ -276,6 +276,7 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 	b.engine.Delete(appendRecipientSetKey(b.key[:0], h.Number))
 	b.engine.Delete(appendAttributesKey(b.key[:0], h.Number))
 	b.store.writer.forgetTimeline(h.Number)
+	b.noteThread(userThreads{number: h.Number}, threadChange{})
 	b.store.writer.recipients.changed(h.Timeline, h.Number)
 	b.cursor = lastCursor{}
 	b.changed(tidemark.ChangeDeleted, h.Number, h.Last)

@@ -32,6 +32,8 @@ type view struct {
 	firstSeen map[uint64]tidemark.SeqID
 	// expired is nil for a view that shows all content.
 	expired *expiredContent
+	// blocked is the last answer of blockedBy.
+	blocked *blockedSenders
 }
 
 // rows finds, decodes and walks the records under one iterator. It knows no cache, no reference and no viewer.

@@ -11,14 +11,12 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// Blocks owns the record at record.BlocksKey.
+// Blocks owns the record at record.BlocksKey, and Ledger.Blocked.
 type Blocks struct {
 	ledger *ledger.Ledger
 	link   *link.Link
 
 	stored stored
-	// shown is in byte order.
-	shown []string
 	// singly says that the cluster has refused several changes together, so each is tried alone.
 	singly bool
 	// found are the users whose unsent changes the store was opened with.
@@ -69,7 +67,7 @@ func (b *Blocks) HasUnsent() bool { return len(b.stored.Unsent) > 0 }
 func (b *Blocks) Load() error {
 	return b.ledger.Store.Scan(record.BlocksKey, record.BlocksKey, func(_ string, value []byte) error {
 		err := record.Decode(value, &b.stored)
-		b.shown = changed(b.stored.Users, b.stored.Unsent)
+		b.ledger.Blocked = changed(b.stored.Users, b.stored.Unsent)
 		for _, c := range b.stored.Unsent {
 			b.found = append(b.found, c.User)
 		}
@@ -95,13 +93,10 @@ func (b *Blocks) withdraw(users ...string) {
 }
 
 // Users returns the users in byte order.
-func (b *Blocks) Users() []string { return slices.Clone(b.shown) }
+func (b *Blocks) Users() []string { return slices.Clone(b.ledger.Blocked) }
 
 // Has reports whether a user, or the user of a device, is blocked.
-func (b *Blocks) Has(sender string) bool {
-	_, found := slices.BinarySearch(b.shown, tidemark.UserOf(sender))
-	return found
-}
+func (b *Blocks) Has(sender string) bool { return b.ledger.HasBlocked(sender) }
 
 // Validate fails unless the cluster would take a change.
 func (b *Blocks) Validate(user string, blocked bool) error {
@@ -110,7 +105,7 @@ func (b *Blocks) Validate(user string, blocked bool) error {
 		return err
 	case user == b.ledger.Config.User:
 		return tidemark.Invalid("user", "must be another user")
-	case blocked && !b.Has(user) && len(b.shown) >= tidemark.MaxBlocks:
+	case blocked && !b.Has(user) && len(b.ledger.Blocked) >= tidemark.MaxBlocks:
 		return tidemark.Invalid("user", "cannot be blocked: the limit is %d users", tidemark.MaxBlocks)
 	}
 	return nil
@@ -124,15 +119,18 @@ func (b *Blocks) Set(user string, blocked bool) {
 }
 
 func (b *Blocks) save() {
-	before := b.shown
-	b.shown = changed(b.stored.Users, b.stored.Unsent)
+	before := b.ledger.Blocked
+	b.ledger.Blocked = changed(b.stored.Users, b.stored.Unsent)
 	b.ledger.Batch.Puts[record.BlocksKey] = record.Encode(b.stored)
-	if slices.Equal(before, b.shown) {
+	if slices.Equal(before, b.ledger.Blocked) {
 		return
 	}
 	b.ledger.Out.BlocksChanged = true
+	unblocked := slices.ContainsFunc(before, func(user string) bool { return !b.Has(user) })
 	for id, t := range b.ledger.Timelines {
-		if b.Has(t.Newest.GetSender()) != t.NewestBlocked {
+		if t.UnreadMentions > 0 || unblocked && t.Unread > 0 {
+			b.ledger.Change(id).Uncounted = true
+		} else if b.Has(t.Newest.GetSender()) != t.NewestBlocked {
 			b.ledger.Change(id)
 		}
 	}

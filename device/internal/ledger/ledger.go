@@ -29,6 +29,8 @@ type Ledger struct {
 	ChangedSinceList map[string]bool
 	// Resting has the priorities that the store gets for the timelines that an app shows for a while.
 	Resting map[string]record.Priority
+	// Blocked has the users whose mentions do not count, in byte order. The part blocks sets it.
+	Blocked []string
 
 	// These belong to one step. written has the messages that the store gets, by timeline and SeqId.
 	Now     time.Time

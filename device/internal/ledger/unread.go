@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"cmp"
+	"slices"
 
 	"tidemark"
 	"tidemark/device/internal/record"
@@ -17,9 +18,15 @@ func (l *Ledger) Counts(m *pb.Message) bool {
 	return record.IsAloud(m) && !m.GetRevision().GetRedacted() && !m.GetSource().GetGone() && !l.IsUsers(m)
 }
 
-// Mentions reports whether a message mentions the user.
+// HasBlocked reports whether a user, or the user of a device, is blocked.
+func (l *Ledger) HasBlocked(sender string) bool {
+	_, found := slices.BinarySearch(l.Blocked, tidemark.UserOf(sender))
+	return found
+}
+
+// Mentions reports whether a message counts as a mention of the user.
 func (l *Ledger) Mentions(m *pb.Message) bool {
-	return record.TagsOf(m).Mention(tidemark.Principal(l.Config.User))
+	return record.TagsOf(m).Mention(tidemark.Principal(l.Config.User)) && !l.HasBlocked(m.GetSender())
 }
 
 // tally returns what the device counts itself.

@@ -27,7 +27,7 @@ func (s *site) openUnread(w *world, u user, d client.Dialog) (unread, mentioning
 			}
 			if m.Revises == nil && e.text != "" && e.isUnreadTo(u) {
 				mark.seq = m.SeqID
-				if unread++; mentions(e.tags, u) {
+				if unread++; s.rooms[d.Timeline].mentions(&e, u) {
 					mentioning++
 				}
 			}

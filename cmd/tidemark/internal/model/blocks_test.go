@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
+	"reflect"
 	"slices"
 
 	"tidemark"
@@ -24,7 +26,28 @@ func (ref *reference) blockers(r *room, sender string) []user {
 	return slices.DeleteFunc(r.users(), func(u user) bool { return !ref.blocks[block{u, user(tidemark.UserOf(sender))}] })
 }
 
+func (r *room) isBlockedBy(u user, e *entry) bool {
+	return r.blocks[block{u, user(tidemark.UserOf(e.sender))}]
+}
+
+// mentions reports whether an entry counts as a mention of a user.
+func (r *room) mentions(e *entry, u user) bool { return mentions(e.tags, u) && !r.isBlockedBy(u, e) }
+
+// hasBlockedMentions reports whether a sender whom a user has blocked has ever mentioned that user. A released phone
+// counts those mentions until the cluster's next word.
+func (r *room) hasBlockedMentions(u user) bool {
+	return slices.ContainsFunc(r.entries, func(e entry) bool {
+		return r.isBlockedBy(u, &e) && mentions(slices.Concat(e.tags, slices.Concat(e.formerTags...)), u)
+	})
+}
+
+// isReleased reports whether a gate has given the phone the device layer of a release.
+func (p *phone) isReleased() bool {
+	return reflect.TypeOf(p.Device).Elem().PkgPath() != path.Join(reflect.TypeFor[user]().PkgPath(), "device")
+}
+
 func (ref *reference) setBlock(b block, on bool) {
+	ref.reblocked[b.by] = true
 	if ref.blocks[b] = on; on {
 		return
 	}

@@ -24,6 +24,7 @@ func copyByExport(w *world) bool {
 	must(s.cluster.Certificates.FirstKey(w.ctx, s.cluster.Addresses(), network(w)))
 	must((&transfer.History{}).Run(w.ctx, s.admin, exchange.NewReader(&file)))
 	s.reference = w.live.clone()
+	clear(s.blocks) // an export has none
 	for _, r := range s.rooms {
 		for u, m := range r.members {
 			if r.isHidden(m) { // what is trimmed cannot bring it back

@@ -78,7 +78,7 @@ func (r *room) unreadThreads(u user) (list []tidemark.Thread) {
 			list = append(list, tidemark.Thread{Root: e.thread, Last: seq})
 		}
 		list[i].FirstUnread = seq
-		if list[i].Unread++; mentions(e.tags, u) {
+		if list[i].Unread++; r.mentions(e, u) {
 			list[i].UnreadMentions++
 			list[i].NextMention = seq
 		}
@@ -99,10 +99,10 @@ func (r *room) follow(u user, root, since seqID) {
 
 func (r *room) leave(u user, root seqID) { r.follows[userThread{u, root}] = follow{left: true} }
 
-// involves reports whether a member sees a message, and has sent it or is named in it.
+// involves reports whether a member sees a message, and has sent it or is named in it by an unblocked sender.
 func (r *room) involves(u user, seq seqID) bool {
 	e := r.at(seq)
-	return seq >= r.start(r.members[u]) && e.revises == 0 && (e.isBy(u) || e.names(u))
+	return seq >= r.start(r.members[u]) && e.revises == 0 && (e.isBy(u) || e.names(u) && !r.isBlockedBy(u, e))
 }
 
 // noteAppend has those follow whom a reply involves. The first one also looks at the root and at older replies.

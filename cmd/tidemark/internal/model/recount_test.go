@@ -33,7 +33,7 @@ func threadOf(tags []string) (root seqID) {
 
 func (r *room) unreadMentions(u user) (found tidemark.Mentions) {
 	for seq := r.visible(r.members[u]); seq <= r.last(); seq++ {
-		if mentions(r.at(seq).tags, u) && r.isUnread(u, seq) {
+		if r.mentions(r.at(seq), u) && r.isUnread(u, seq) {
 			found.Unread++
 			found.Next = cmp.Or(found.Next, seq)
 		}

@@ -36,12 +36,16 @@ type reference struct {
 	// erased has the users who were erased, and have got nothing since.
 	erased map[user]bool
 	blocks map[block]bool
+	// reblocked has the users whose blocks have changed since a badge had their mentions. No event tells of a block.
+	reblocked map[user]bool
 }
 
 // room is a conversation.
 type room struct {
 	id     roomID
 	exists bool
+	// blocks are those of the reference.
+	blocks map[block]bool
 	// wasDeleted outlasts the room's return.
 	wasDeleted bool
 	// entries has the one with SeqID n at n-1. Those before first were trimmed or deleted.
@@ -157,13 +161,13 @@ type delivery struct {
 func newReference() *reference {
 	ref := &reference{
 		rooms: map[roomID]*room{}, inboxes: map[user][]delivery{}, policies: map[string]tidemark.Policy{},
-		erased: map[user]bool{}, blocks: map[block]bool{},
+		erased: map[user]bool{}, blocks: map[block]bool{}, reblocked: map[user]bool{},
 	}
 	for _, id := range roomIDs {
 		ref.rooms[id] = &room{
 			id: id, first: 1, members: map[user]member{}, left: map[user]seqID{}, removed: map[user]bool{},
 			mutes: map[user]mute{}, tagMarks: map[userTag]seqID{}, follows: map[userThread]follow{},
-			kept: map[user]member{}, unsure: map[userThread]seqID{},
+			kept: map[user]member{}, unsure: map[userThread]seqID{}, blocks: ref.blocks,
 		}
 	}
 	return ref
@@ -174,8 +178,10 @@ func (ref *reference) clone() *reference {
 	c.policies = maps.Clone(ref.policies)
 	c.erased = maps.Clone(ref.erased)
 	c.blocks = maps.Clone(ref.blocks)
+	c.reblocked = maps.Clone(ref.reblocked)
 	for id, r := range ref.rooms {
 		copied := *r
+		copied.blocks = c.blocks
 		copied.entries = slices.Clone(r.entries)
 		copied.members = maps.Clone(r.members)
 		copied.left = maps.Clone(r.left)

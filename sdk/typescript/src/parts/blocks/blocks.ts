@@ -42,7 +42,6 @@ function changed(users: string[], changes: Change[]): Set<string> {
 /** Blocks has the users that the user has blocked: the cluster's, with the unsent changes on top. */
 export class Blocks {
   #stored: StoredBlocks = { users: [], version: 0, history: "", unsent: [], own: [] };
-  #shown = new Set<string>();
   /** The cluster has refused several changes together, so each is tried alone. */
   #singly = false;
   /** The users whose unsent changes the store was opened with. */
@@ -55,7 +54,7 @@ export class Blocks {
     const [stored = this.#stored] = await scanRecords<StoredBlocks>(this.ledger.store, blocksKey, blocksKey);
     if (![stored.users, stored.unsent, stored.own].every(Array.isArray)) throw corrupt("the blocks lack a field");
     this.#stored = stored;
-    this.#shown = changed(stored.users, stored.unsent);
+    this.ledger.blocked = changed(stored.users, stored.unsent);
     this.#found = stored.unsent.map((c) => c.user);
   }
 
@@ -85,19 +84,19 @@ export class Blocks {
 
   /** Returns the users in byte order. */
   users(): string[] {
-    return [...this.#shown].sort(compareText);
+    return [...this.ledger.blocked].sort(compareText);
   }
 
   /** Reports whether a user, or the user of a device, is blocked. */
   has(sender?: string): boolean {
-    return this.#shown.has(userOf(sender));
+    return this.ledger.blocked.has(userOf(sender));
   }
 
   /** Throws unless the cluster would take a change. */
   check(user: string, blocked: boolean): void {
     checkUser(user);
     check(user !== this.ledger.config.user, "user", "must be another user");
-    const fits = !blocked || this.has(user) || this.#shown.size < maxBlocks;
+    const fits = !blocked || this.has(user) || this.ledger.blocked.size < maxBlocks;
     check(fits, "user", `cannot be blocked: the limit is ${maxBlocks} users`);
   }
 
@@ -109,13 +108,16 @@ export class Blocks {
   }
 
   #save(): void {
-    const before = this.#shown;
-    this.#shown = changed(this.#stored.users, this.#stored.unsent);
+    const before = this.ledger.blocked;
+    const after = changed(this.#stored.users, this.#stored.unsent);
+    this.ledger.blocked = after;
     this.ledger.batch.puts.set(blocksKey, JSON.stringify(this.#stored));
-    if (before.size === this.#shown.size && [...before].every((user) => this.#shown.has(user))) return;
+    if (before.size === after.size && [...before].every((user) => after.has(user))) return;
     this.ledger.out.blocksChanged = true;
+    const unblocked = [...before].some((user) => !this.has(user));
     for (const t of this.ledger.timelines.values()) {
-      if (this.has(t.newest?.sender) !== !!t.newestBlocked) this.ledger.change(t.id);
+      if (t.unreadMentions || (unblocked && t.unread > 0)) this.ledger.change(t.id)!.uncounted = true;
+      else if (this.has(t.newest?.sender) !== !!t.newestBlocked) this.ledger.change(t.id);
     }
   }
 

@@ -44,6 +44,8 @@ export class Ledger {
   readonly pending = new Set<Tracked>();
   /** The ids of those that may have changed since the list was last asked for. */
   readonly changedSinceList = new Set<string>();
+  /** The users whose mentions do not count. The part blocks sets it. */
+  blocked: ReadonlySet<string> = new Set();
   readonly shelves = new Shelves();
   /** How far the time of a step is ahead of the device's clock. */
   setBack = 0;

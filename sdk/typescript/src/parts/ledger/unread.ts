@@ -19,6 +19,11 @@ export function counts(ledger: Ledger, m: Message): boolean {
   return isAloud(m) && !m.revision?.redacted && !m.source?.gone && userOf(m.sender) !== ledger.config.user;
 }
 
+/** Reports whether a message mentions the user, and its sender is not blocked. */
+export function countsAsMention(ledger: Ledger, m: Message): boolean {
+  return mentions(m, ledger.config.user) && !ledger.blocked.has(userOf(m.sender));
+}
+
 export const noTally: Readonly<Tally> = { unread: 0, unreadMentions: undefined, nextMention: undefined };
 
 /** The share of collapsed threads without an unread reply. */
@@ -33,7 +38,7 @@ export function setTally(t: Tracked, tally: Tally): void {
 function add(ledger: Ledger, t: Tracked, to: Tally, m: Message): void {
   if (seqOf(m) <= t.read || !counts(ledger, m) || isCollapsed(t, m)) return;
   to.unread++;
-  if (!mentions(m, ledger.config.user)) return;
+  if (!countsAsMention(ledger, m)) return;
   to.unreadMentions = (to.unreadMentions ?? 0) + 1;
   to.nextMention ??= seqOf(m);
 }
@@ -71,7 +76,7 @@ function discountReply(ledger: Ledger, t: Tracked, m: Message): void {
   const threads = t.threads!;
   const th = threads.latest.find(({ root }) => root === threadOf(m));
   if (!th?.unread || seqOf(m) < th.firstUnread || seqOf(m) > th.last || !counts(ledger, m)) return;
-  const mention = Math.min(th.unreadMentions, Number(mentions(m, ledger.config.user)));
+  const mention = Math.min(th.unreadMentions, Number(countsAsMention(ledger, m)));
   const less = <T extends { unread: number; unreadMentions: number }>(c: T): T =>
     ({ ...c, unread: Math.max(0, c.unread - 1), unreadMentions: Math.max(0, c.unreadMentions - mention) });
   t.threads = { ...less(threads), latest: threads.latest.map((other) => (other === th ? less(th) : other)) };

@@ -5,14 +5,14 @@ import { millisOf, num, seqOf } from "../../encoding.js";
 import { span, within } from "../../intervals.js";
 import { waits } from "../../operation.js";
 import { mayPass } from "../../problems.js";
-import { maxTags, mentions, threadOf, threadTag } from "../../tags.js";
+import { maxTags, threadOf, threadTag } from "../../tags.js";
 import type { Thread } from "../../thread.js";
 import { firstOf } from "../../timeline.js";
 import type { Index } from "../index/index.js";
 import { countOwn, renew } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { confirmThreadMark, separateMarks, type Tracked } from "../ledger/tracked.js";
-import { counts, countStored } from "../ledger/unread.js";
+import { counts, countsAsMention, countStored } from "../ledger/unread.js";
 import { keepFollows, outdateMarks, repliesRead, unsentFollowing, unsentMark } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Outbox } from "../outbox/outbox.js";
@@ -117,7 +117,7 @@ export class Threads {
     const found = await this.index.readBack(t, filter, rest, Infinity, Infinity);
     if (found.next >= rest.first) return th;
     const unread = found.messages.filter((m) => counts(this.ledger, m));
-    const mentioning = unread.filter((m) => mentions(m, this.ledger.config.user));
+    const mentioning = unread.filter((m) => countsAsMention(this.ledger, m));
     return {
       ...th, unread: unread.length, firstUnread: seqOf(unread[0]),
       unreadMentions: mentioning.length, nextMention: seqOf(mentioning[0]),
