@@ -84,6 +84,8 @@ type transition struct {
 	delivered int
 	// upcoming is memory for prefetch.
 	upcoming []pebblestore.Upcoming
+	// erasing says that the present command is a write of a user's erasure.
+	erasing bool
 	// begun counts the commands so far, and the parts of an Acks.
 	begun   int
 	planted *plantedState

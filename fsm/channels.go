@@ -49,7 +49,7 @@ func (t channeling) mentioned(d *tidemark.Draft, seq tidemark.SeqID) (inboxes []
 // a mention or from the time of the group. A redaction goes to those whom the former text names, since their inboxes
 // may have only an edit.
 func (t channeling) concerned(
-	former *tidemark.Draft, edited *tidemark.Message, holders []holder,
+	former *tidemark.Draft, edited *tidemark.Message, s *spread,
 ) ([]tidemark.TimelineID, error) {
 	if edited.Revision.Redacted {
 		return t.mentioned(former, edited.SeqID)
@@ -58,11 +58,8 @@ func (t channeling) concerned(
 	if !is {
 		return nil, err
 	}
-	inboxes := make([]tidemark.TimelineID, len(holders))
-	for i := range holders {
-		inboxes[i] = holders[i].inbox
-	}
-	if inboxes, err = t.ofReaders(&head, edited.SeqID, inboxes); err != nil {
+	inboxes, err := t.ofReaders(&head, edited.SeqID, s.inboxes())
+	if err != nil {
 		return nil, err
 	}
 	mentioned, err := t.mentioned(&edited.Draft, edited.SeqID)

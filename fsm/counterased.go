@@ -37,7 +37,9 @@ func (t *transition) countErased(e *CountErased) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.erasing = true
 	result, err := t.apply(&c)
+	t.erasing = false
 	if err != nil {
 		return nil, err
 	}

@@ -121,9 +121,12 @@ func (t *transition) deliverTo(
 
 // prefetch loads what references to a message in these inboxes need. There are at most pebblestore.MaxPrefetch.
 func (t *transition) prefetch(inboxes []tidemark.TimelineID, message *tidemark.Message) {
-	upcoming, user := t.upcoming[:0], pebblestore.CountedUser(message)
-	for _, inbox := range inboxes {
-		upcoming = append(upcoming, pebblestore.Upcoming{Timeline: inbox, User: user})
+	upcoming, next := t.upcoming[:0], pebblestore.Upcoming{Revision: message.Revises != nil}
+	if !next.Revision {
+		next.User = pebblestore.CountedUser(message)
+	}
+	for _, next.Timeline = range inboxes {
+		upcoming = append(upcoming, next)
 	}
 	t.batch.Prefetch(upcoming)
 }
@@ -141,16 +144,6 @@ func (t *transition) targets(
 		targets, version = set.Inboxes, set.Version
 	}
 	return union(targets, fanOut.Inboxes), version, nil
-}
-
-// union adds inboxes to some that are distinct and ordered by name, and keeps them so. It modifies neither list.
-func union(ordered, more []tidemark.TimelineID) []tidemark.TimelineID {
-	if len(more) == 0 {
-		return ordered
-	}
-	all := slices.Concat(ordered, more)
-	slices.Sort(all)
-	return slices.Compact(all)
 }
 
 // advance moves the sender's own cursor to its message.

@@ -13,8 +13,8 @@ import (
 const rule15Formers = 10_000
 
 // readersOf returns the inboxes of the present and former participants who could read the message of a redaction
-// entry. Where the present ones are more than one command can tell, it leaves them out and records that: their
-// devices follow the timeline itself.
+// entry, ordered by name. Where the present ones are more than one command can tell, it leaves them out and records
+// that: their devices follow the timeline itself.
 func (t *transition) readersOf(head *tidemark.Head, entry *tidemark.Message) ([]tidemark.TimelineID, error) {
 	c, err := t.batch.Conversation(head.Number)
 	if err != nil || c.Version == 0 {
@@ -28,14 +28,22 @@ func (t *transition) readersOf(head *tidemark.Head, entry *tidemark.Message) ([]
 	if c.Count > rule3Recipients {
 		return inboxes, t.batch.PutUnsent(head.Number, entry.SeqID)
 	}
-	participants, err := t.batch.Participants(head, rule3Recipients)
-	for i := range participants {
-		if p := &participants[i]; p.First <= seq {
-			inboxes = append(inboxes, tidemark.InboxOf(p.User))
-		}
-	}
-	return inboxes, err
+	present, err := t.presentReaders(head, seq)
+	return union(present, inboxes), err
 }
+
+// presentReaders returns the inboxes of those of the first rule3Recipients participants who may see an entry, ordered
+// by name.
+func (t *transition) presentReaders(head *tidemark.Head, seq tidemark.SeqID) ([]tidemark.TimelineID, error) {
+	members, err := t.batch.Members(head.Number)
+	if err != nil {
+		return nil, err
+	}
+	return filtered(members.Inboxes, func(i int) bool { return members.First[i] <= seq }), nil
+}
+
+// The store lists as many participants as a redaction reaches.
+const _, _ uint = rule3Recipients - pebblestore.MaxMembers, pebblestore.MaxMembers - rule3Recipients
 
 // formerInboxes returns the inboxes of the former participants who could read an entry from first to last, each
 // once and ordered by name. It leaves out those that were deleted, as that of an erased user is.

@@ -119,6 +119,7 @@ const (
 	// LevelMoves lets an edit that names a thread move its message there, as below LevelTerms, unless the conversation
 	// has collapsed threads. The entry that raises the level has names purged that earlier snapshots have left.
 	// From this level on, a mention by a blocked user makes no follower.
+	// Redactions mark the entries of inboxes in a cheaper form, and an erased quiet reaction stays out of most inboxes.
 	LevelMoves uint32 = 21
 )
 

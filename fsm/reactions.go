@@ -71,6 +71,39 @@ func (t reacting) deliverQuietly(
 	return inboxes, err
 }
 
+// isErased reports whether a draft is a reaction that the erasure of its user removes.
+func (t reacting) isErased(d *tidemark.Draft) bool {
+	if !t.erasing || t.batch.Level() < LevelMoves {
+		return false
+	}
+	tags, _ := t.tagsOf(d)
+	return tags.IsReaction()
+}
+
+// erasureTargets returns the inboxes that get the redaction of an erased reaction, which did not go to the recipient
+// set: those that have the reaction, and those of the former participants who could read it. The present ones learn of
+// the entry by their dialogs. If one of them leaves before its device has the entry, the removal says so.
+func (t reacting) erasureTargets(
+	head *tidemark.Head, entry *tidemark.Message, s *spread,
+) ([]tidemark.TimelineID, error) {
+	seq := entry.Revises.SeqID
+	formers, err := t.formerInboxes(head, seq, seq)
+	if err != nil {
+		return nil, err
+	}
+	targets := union(formers, s.inboxes())
+	c, err := t.batch.Conversation(head.Number)
+	if err != nil {
+		return nil, err
+	}
+	if c.Count <= rule3Recipients {
+		if present, err := t.presentReaders(head, seq); err != nil || includes(targets, present) {
+			return targets, err
+		}
+	}
+	return targets, t.batch.PutUnsent(head.Number, entry.SeqID)
+}
+
 // heldReactions has the keys of users' reactions as the earlier items of a batch leave them.
 type heldReactions map[reactor][]string
 

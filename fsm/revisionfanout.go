@@ -15,95 +15,125 @@ type holder struct {
 	retained bool
 }
 
+// spread says where a message has gone, and where a new one would go.
+type spread struct {
+	holders []holder
+	// toSet says that the message went to the recipient set. A delivery list without routes does not tell.
+	toSet bool
+	set   *pebblestore.RecipientSet
+}
+
+func (s *spread) inboxes() []tidemark.TimelineID {
+	inboxes := make([]tidemark.TimelineID, len(s.holders))
+	for i := range s.holders {
+		inboxes[i] = s.holders[i].inbox
+	}
+	return inboxes
+}
+
 // deliverRevision adds a reference to a revision entry to the inboxes that must learn of it, and returns their
 // number. It marks the references to the message as they are shown afterwards. former is what the target was.
 func (t *transition) deliverRevision(
 	head *tidemark.Head, former *tidemark.Draft, target, entry *tidemark.Message,
 ) (int, error) {
-	list, err := t.batch.Deliveries(head.Number, target.SeqID)
+	s, err := t.spreadOf(head.Number, target.SeqID)
 	if err != nil {
 		return 0, err
 	}
-	holders, err := t.holders(list)
-	if err != nil {
-		return 0, err
-	}
-	t.delivered += len(holders)
+	t.delivered += len(s.holders)
 	var targets []tidemark.TimelineID
-	if t.batch.Level() >= LevelPresentRecipients {
-		targets, err = t.revisionTargets(head, entry, list, holders)
-	} else {
-		for i := range holders {
-			targets = append(targets, holders[i].inbox)
-		}
+	switch {
+	case t.batch.Level() < LevelPresentRecipients:
+		targets = s.inboxes()
+	case entry.Revises.Redacted && !s.toSet && (reacting{t}).isErased(former):
+		targets, err = reacting{t}.erasureTargets(head, entry, &s)
+	default:
+		targets, err = t.revisionTargets(head, entry, &s)
 	}
 	if err != nil {
 		return 0, err
 	}
-	concerned, err := channeling{t}.concerned(former, target, holders)
+	concerned, err := channeling{t}.concerned(former, target, &s)
 	if targets = union(targets, concerned); err == nil {
-		err = t.tellDialogsOfRevision(head, target, targets)
+		err = t.tellDialogs(target, len(s.set.Inboxes) > 0 && includes(targets, s.set.Inboxes))
 	}
 	if err == nil {
 		err = t.deliverTo(targets, entry, head.Number, unrecorded)
 	}
-	for i := range holders {
-		if h := &holders[i]; err == nil && h.retained {
-			err = t.markRevised(h, target, targets)
-		}
+	if err == nil {
+		err = t.markRevised(s.holders, target, targets)
 	}
 	return len(targets), err
 }
 
-// tellDialogsOfRevision takes the inboxes that get the revision entry, ordered by name.
-func (t *transition) tellDialogsOfRevision(
-	head *tidemark.Head, m *tidemark.Message, targets []tidemark.TimelineID,
-) error {
-	set, err := t.batch.Recipients(head.Number)
+// markRevised marks the references to a message that was just revised. targets are the inboxes that have got the
+// revision. To any other one the message is gone, until a later revision reaches it.
+func (t *transition) markRevised(holders []holder, m *tidemark.Message, targets []tidemark.TimelineID) (err error) {
+	user, told := pebblestore.CountedUser(m), finder{ordered: targets}
+	for i := 0; i < len(holders) && err == nil; i++ {
+		if m.Revision.Redacted && i%pebblestore.MaxPrefetch == 0 {
+			t.prefetchMarks(holders[i:min(i+pebblestore.MaxPrefetch, len(holders))])
+		}
+		h := &holders[i]
+		if !h.retained {
+			continue
+		}
+		// The first revision finds no mark.
+		if reached := told.has(h.inbox); t.batch.Level() >= LevelRecallReach && (!reached || m.Revision.Number > 1) {
+			err = t.batch.SetWithheld(h.Delivery, user, !reached)
+		}
+		if err == nil && m.Revision.Redacted {
+			err = t.batch.PutRedactedReference(h.inbox, h.SeqID, user)
+		}
+	}
+	return err
+}
+
+func (t *transition) prefetchMarks(holders []holder) {
+	upcoming := t.upcoming[:0]
+	for i := range holders {
+		upcoming = append(upcoming, pebblestore.Upcoming{Timeline: holders[i].inbox})
+	}
+	t.batch.PrefetchMarks(upcoming)
+}
+
+func (t *transition) spreadOf(number uint64, seq tidemark.SeqID) (s spread, err error) {
+	list, err := t.batch.Deliveries(number, seq)
 	if err != nil {
-		return err
+		return s, err
 	}
-	missed := slices.ContainsFunc(set.Inboxes, func(inbox tidemark.TimelineID) bool {
-		_, reached := slices.BinarySearch(targets, inbox)
-		return !reached
-	})
-	return t.tellDialogs(m, len(set.Inboxes) > 0 && !missed)
-}
-
-// markRevised marks an inbox's reference to a message that was just revised. targets are the inboxes that have got
-// the revision. To any other one the message is gone, until a later revision reaches it.
-func (t *transition) markRevised(h *holder, m *tidemark.Message, targets []tidemark.TimelineID) error {
-	user := pebblestore.CountedUser(m)
-	if t.batch.Level() >= LevelRecallReach {
-		_, reached := slices.BinarySearch(targets, h.inbox)
-		if !reached || m.Revision.Number > 1 { // the first revision finds no mark
-			if err := t.batch.SetWithheld(h.Delivery, user, !reached); err != nil {
-				return err
-			}
-		}
+	if s.set, err = t.batch.Recipients(number); err != nil {
+		return s, err
 	}
-	if !m.Revision.Redacted {
-		return nil
-	}
-	return t.batch.PutRedacted(h.Inbox, h.SeqID, user)
-}
-
-func (t *transition) holders(list []pebblestore.Delivery) ([]holder, error) {
-	holders := make([]holder, 0, len(list))
+	s.toSet = slices.ContainsFunc(list, func(d pebblestore.Delivery) bool { return d.Route == pebblestore.BySet })
+	s.holders = make([]holder, 0, len(list))
+	set := finder{ordered: s.set.Inboxes}
 	for _, delivery := range list {
-		id, err := t.batch.TimelineID(delivery.Inbox)
+		head, exists, err := t.inboxOf(delivery, &set)
 		if err != nil {
-			return nil, err
-		}
-		head, exists, err := t.batch.Head(id)
-		if err != nil {
-			return nil, err
+			return s, err
 		}
 		if exists {
-			holders = append(holders, holder{delivery, id, delivery.SeqID >= head.First})
+			s.holders = append(s.holders, holder{delivery, head.Timeline, delivery.SeqID >= head.First})
 		}
 	}
-	return holders, nil
+	return s, nil
+}
+
+// inboxOf returns the head of a delivery's inbox. That is mostly the next one of the set, which spares a look-up.
+func (t *transition) inboxOf(d pebblestore.Delivery, set *finder) (head tidemark.Head, exists bool, err error) {
+	if set.next < len(set.ordered) {
+		if head, exists, err = t.batch.Head(set.ordered[set.next]); err != nil || head.Number == d.Inbox {
+			set.next++
+			return head, exists, err
+		}
+	}
+	id, err := t.batch.TimelineID(d.Inbox)
+	if err != nil {
+		return head, false, err
+	}
+	set.find(id)
+	return t.batch.Head(id)
 }
 
 // revisionTargets returns the inboxes that get a revision, ordered by name:
@@ -116,65 +146,73 @@ func (t *transition) holders(list []pebblestore.Delivery) ([]holder, error) {
 // A delivery list without routes does not say whether the message went to the set. Of the present set, only the
 // inboxes that have the message then get the revision.
 func (t *transition) revisionTargets(
-	head *tidemark.Head, entry *tidemark.Message, list []pebblestore.Delivery, holders []holder,
+	head *tidemark.Head, entry *tidemark.Message, s *spread,
 ) ([]tidemark.TimelineID, error) {
 	r := entry.Revises
-	set, err := t.batch.Recipients(head.Number)
+	readers, err := t.audienceOf(head, r.SeqID)
 	if err != nil {
 		return nil, err
 	}
-	late, early, err := t.inboxesOfParticipants(head, r.SeqID)
-	if err != nil {
-		return nil, err
+	targets := filtered(s.set.Inboxes, func(i int) bool {
+		member, sees := readers.judge(s.set.Inboxes[i])
+		return sees || s.toSet && !member
+	})
+	if !r.Redacted {
+		holders, err := t.holdersOfEdit(entry.Sender, s, &readers)
+		return union(targets, holders), err
 	}
-	toSet := slices.ContainsFunc(list, func(d pebblestore.Delivery) bool { return d.Route == pebblestore.BySet })
-	var targets []tidemark.TimelineID
-	if r.Redacted && t.batch.Level() >= LevelRecallReach {
-		if targets, err = t.readersOf(head, entry); err != nil {
-			return nil, err
-		}
+	targets = union(targets, s.inboxes())
+	if t.batch.Level() < LevelRecallReach {
+		return targets, nil
 	}
-	for _, inbox := range set.Inboxes {
-		if toSet && !late[inbox] || early[inbox] {
-			targets = append(targets, inbox)
-		}
-	}
-	for i := range holders {
-		h := &holders[i]
-		_, inSet := slices.BinarySearch(set.Inboxes, h.inbox)
-		listed := h.WasListed(set.Version)
-		if listed && !r.Redacted {
-			closed, err := blocking{t}.closes(h.inbox, entry.Sender)
+	all, err := t.readersOf(head, entry)
+	return union(targets, all), err
+}
+
+// holdersOfEdit returns the inboxes that have a message, and get an edit of it.
+func (t *transition) holdersOfEdit(
+	editor string, s *spread, readers *audience,
+) (inboxes []tidemark.TimelineID, err error) {
+	set := finder{ordered: s.set.Inboxes}
+	for i := range s.holders {
+		h := &s.holders[i]
+		listed := h.WasListed(s.set.Version)
+		if listed {
+			closed, err := blocking{t}.closes(h.inbox, editor)
 			if err != nil {
 				return nil, err
 			}
 			listed = !closed
 		}
-		if r.Redacted || listed || inSet && !late[h.inbox] {
-			targets = append(targets, h.inbox)
+		if member, sees := readers.judge(h.inbox); listed || set.has(h.inbox) && (sees || !member) {
+			inboxes = append(inboxes, h.inbox)
 		}
 	}
-	slices.Sort(targets)
-	return slices.Compact(targets), nil
+	return inboxes, nil
 }
 
-// inboxesOfParticipants returns the inboxes of the participants who may not see a message, and of those who may.
-// Both are empty for a conversation without fan-out.
-func (t *transition) inboxesOfParticipants(
-	head *tidemark.Head, seq tidemark.SeqID,
-) (late, early map[tidemark.TimelineID]bool, err error) {
+// audience says which participants may see one message. The zero value has no participants.
+type audience struct {
+	inboxes finder
+	first   []tidemark.SeqID
+	seq     tidemark.SeqID
+}
+
+// judge reports whether an inbox is that of a participant, and whether that one may see the message.
+func (a *audience) judge(inbox tidemark.TimelineID) (member, sees bool) {
+	at, member := a.inboxes.find(inbox)
+	return member, member && a.first[at] <= a.seq
+}
+
+// audienceOf returns no participants for a conversation without fan-out.
+func (t *transition) audienceOf(head *tidemark.Head, seq tidemark.SeqID) (audience, error) {
 	c, err := t.batch.Conversation(head.Number)
 	if err != nil || c.Count == 0 || c.WithoutFanOut {
-		return nil, nil, err
+		return audience{}, err
 	}
-	participants, err := t.batch.Participants(head, rule3Recipients)
-	late, early = make(map[tidemark.TimelineID]bool), make(map[tidemark.TimelineID]bool)
-	for i := range participants {
-		if p := &participants[i]; p.First > seq {
-			late[tidemark.InboxOf(p.User)] = true
-		} else {
-			early[tidemark.InboxOf(p.User)] = true
-		}
+	members, err := t.batch.Members(head.Number)
+	if err != nil {
+		return audience{}, err
 	}
-	return late, early, err
+	return audience{finder{ordered: members.Inboxes}, members.First, seq}, nil
 }

@@ -76,6 +76,7 @@ type writer struct {
 	sent        resident[sentRow]
 	sentEpochs  map[uint64]uint32
 	recipients  recipientSets
+	members     knownMembers
 	spills      journalSpills
 	batch       stage // the last one, for its memory
 	prefetching prefetching
@@ -101,6 +102,7 @@ func newWriter(o *Options) writer {
 		absent:     make(map[absentID]bool),
 		sentEpochs: make(map[uint64]uint32),
 		recipients: newRecipientSets(o.ResidentBytes / 10),
+		members:    knownMembers{lists: make(map[uint64]*Members), limit: o.ResidentBytes / 20},
 	}
 }
 
@@ -110,6 +112,7 @@ func (w *writer) forget() {
 	w.sent.clear()
 	clear(w.sentEpochs)
 	w.recipients.clear()
+	w.members.clear()
 	w.spills.clear()
 	w.warming = warming{paid: w.lookups()}
 }
@@ -124,6 +127,7 @@ func (w *writer) forgetTimeline(number uint64) {
 		clear(w.sentEpochs)
 	}
 	w.sentEpochs[number]++
+	w.members.forget(number)
 }
 
 // NewBatch starts a batch. It panics if another one is open: two writers would be a bug that costs

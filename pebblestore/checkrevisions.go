@@ -129,13 +129,21 @@ func (c *checker) checkDelivery(key []byte, delivery Delivery, number uint64, so
 // marksOf is what an index of marks has for one user, or for everyone.
 type marksOf struct {
 	user string
-	// messages counts the entries, and inBlock counts them by block.
+	// messages counts the entries, and inBlock counts them by block, without those that the head counts.
 	messages uint64
-	inBlock  map[uint64]uint64
+	inBlock  map[uint64]int64
 }
 
 func (c *checker) checkRedacted(h *tidemark.Head) error { return c.checkMarks(h, tableRedacted) }
 func (c *checker) checkGone(h *tidemark.Head) error     { return c.checkMarks(h, tableGone) }
+
+// countedInHead returns the start of marksOf.inBlock for everyone.
+func (c *checker) countedInHead(table byte) map[uint64]int64 {
+	if open := c.summary.redacted; table == tableRedacted {
+		return map[uint64]int64{open.block: -int64(open.count)}
+	}
+	return map[uint64]int64{}
+}
 
 // checkMarks checks an index of marks. Each marked message has one entry for everyone and one under the name of its
 // user, there are no other entries, and the counts of the blocks are right. The count of a block may include
@@ -143,7 +151,7 @@ func (c *checker) checkGone(h *tidemark.Head) error     { return c.checkMarks(h,
 func (c *checker) checkMarks(h *tidemark.Head, table byte) error {
 	w := c.walkers[table]
 	want := make(map[string]uint64) // entries by user, from those of everyone
-	got := marksOf{inBlock: make(map[uint64]uint64)}
+	got := marksOf{inBlock: c.countedInHead(table)}
 	finish := func() error {
 		if got.user != everyone && got.messages != want[got.user] {
 			return damaged(appendMarkPrefix(nil, table, h.Number, got.user, markEntries),
@@ -151,7 +159,7 @@ func (c *checker) checkMarks(h *tidemark.Head, table byte) error {
 		}
 		delete(want, got.user)
 		for block, count := range got.inBlock {
-			if block > uint64(h.First)>>markBlockBits {
+			if count != 0 && block > uint64(h.First)>>markBlockBits {
 				return damaged(appendMarkKey(nil, table, h.Number, got.user, markBlocks, block),
 					"count of %d is missing", count)
 			}
@@ -172,7 +180,7 @@ func (c *checker) checkMarks(h *tidemark.Head, table byte) error {
 			if err := finish(); err != nil {
 				return err
 			}
-			got = marksOf{user: user, inBlock: make(map[uint64]uint64)}
+			got = marksOf{user: user, inBlock: make(map[uint64]int64)}
 		}
 		if kind == markBlocks {
 			count, err := decodeCount(key, value)
@@ -180,7 +188,7 @@ func (c *checker) checkMarks(h *tidemark.Head, table byte) error {
 				return err
 			}
 			whole := at > uint64(h.First)>>markBlockBits
-			if have := got.inBlock[at]; whole && count != have || count < have {
+			if have := got.inBlock[at]; whole && int64(count) != have || int64(count) < have {
 				return damaged(key, "it is %d, and the block has %d marked messages", count, have)
 			}
 			delete(got.inBlock, at)
@@ -238,7 +246,8 @@ func (c *checker) checkMark(h *tidemark.Head, key []byte, user string, seq tidem
 		marked = marked || m.Revision != nil && m.Revision.Redacted
 	} else if string(value) == redactedUser {
 		sender = redactedUser
-	} else if isLone(value) && isOthersInbox(h.Timeline, sender) {
+	}
+	if isLone(value) && isOthersInbox(h.Timeline, sender) {
 		sender = lonePrefix + sender
 	}
 	if !marked || m.Revises != nil || string(value) != sender {

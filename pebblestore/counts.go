@@ -138,7 +138,7 @@ func (v *view) unread(h *tidemark.Head, c *tidemark.Cursor) (uint64, error) {
 		}
 		not += own
 	}
-	twice, err := entries.loneFrom(h.Timeline, user, from) // as gone, and as the user's own
+	twice, err := entries.loneFrom(h.Timeline, user, from) // as gone or redacted, and as the user's own
 	if err != nil {
 		return 0, err
 	}
@@ -163,7 +163,7 @@ func (c *counter) unreadToNobody(user string, from tidemark.SeqID) (uint64, erro
 		return 0, err
 	}
 	if count > 0 && !planted.Is(planted.UnreadRedacted) {
-		redacted, err := v.markedOfOthers(tableRedacted, number, from, user, silentUser)
+		redacted, err := c.redactedOfOthers(user, from)
 		if err != nil {
 			return 0, err
 		}

@@ -59,6 +59,16 @@ func appendDeliveries(b []byte, list []Delivery) []byte {
 	return b
 }
 
+// countDeliveries reads the length of a list from its record. That is a version and two varints for each delivery, and
+// each varint ends with a byte below 128.
+func countDeliveries(record []byte) int {
+	ends := 0
+	for _, b := range record {
+		ends += int(^b >> 7)
+	}
+	return ends / 2
+}
+
 func decodeDeliveries(key, record []byte) (list []Delivery, err error) {
 	d := decoder{rest: record}
 	version, err := d.versionUpTo(mentionedVersion, key)
@@ -66,6 +76,7 @@ func decodeDeliveries(key, record []byte) (list []Delivery, err error) {
 		return nil, err
 	}
 	d.bad = d.bad || len(d.rest) == 0
+	list = make([]Delivery, 0, countDeliveries(record))
 	for len(d.rest) > 0 && !d.bad {
 		delivery := Delivery{Inbox: d.uvarint(), SeqID: tidemark.SeqID(d.uvarint())}
 		if bits := version - recordVersion; bits > 0 {

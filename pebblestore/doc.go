@@ -37,8 +37,8 @@
 //	                                       redacted message; see marks.go
 //	0x12  number u64  length u8  user  0x01  block u64
 //	                                      count uvarint of redacted messages in the block
-//	0x13  …                               the same of references whose message is gone. With 0xf8 before it, the
-//	                                       user has no entry under its name; see lonemarks.go
+//	0x13  …                               the same of references whose message is gone. In both, a user
+//	                                       after 0xf8 has no entry under its name; see lonemarks.go
 //	0x14  name, see access.NameOf         access record, see access.go
 //	0x15                                  log index u64, if references are unsettled; see settled.go. Then, if
 //	                                      the search has begun: next seq uvarint  timeline id text
@@ -150,6 +150,10 @@
 //	last seq uvarint of the open span, or 0  earlier uvarint, unless that is 0      after each ordinal
 //
 // Version 5 is of a timeline that ends in quiet reactions (gaps.go). It has their number u32 before the first lean seq.
+//
+// Version 6 is of an inbox whose head counts marks (inboxmarks.go). Before the first lean seq, it has:
+//
+//	block uvarint  redacted entries that its count lacks uvarint  quiet reactions uvarint
 //
 // Message record; the timeline id and the SeqID are known from the key:
 //

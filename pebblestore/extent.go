@@ -67,12 +67,7 @@ func (v *view) countReferences(number uint64, first, end tidemark.SeqID, limit i
 		if tidemark.SeqID(binary.BigEndian.Uint64(key[len(key)-8:])) >= end {
 			return false, nil
 		}
-		// A list is its version and two varints for each delivery, and each varint ends with a byte below 128.
-		ends := 0
-		for _, b := range record {
-			ends += int(^b >> 7)
-		}
-		count += ends / 2
+		count += countDeliveries(record)
 		return count <= limit, nil
 	})
 	return count, err

@@ -8,12 +8,13 @@ import (
 
 const (
 	// trimmedVersion is the version of the head of a timeline that was trimmed or deleted, summaryVersion that of
-	// a head with a summary, leanHeadVersion that of a timeline with lean entries, and headVersion that of one that
-	// ends in quiet reactions.
-	trimmedVersion  = 2
-	summaryVersion  = 3
-	leanHeadVersion = 4
-	headVersion     = 5
+	// a head with a summary, leanHeadVersion that of a timeline with lean entries, quietHeadVersion that of one that
+	// ends in quiet reactions, and headVersion that of one whose head counts marks.
+	trimmedVersion   = 2
+	summaryVersion   = 3
+	leanHeadVersion  = 4
+	quietHeadVersion = 5
+	headVersion      = 6
 
 	flagDeleted byte = 1 << 0
 	// flagTrimmed says from summaryVersion on that the trimmed digest follows.
@@ -25,8 +26,10 @@ func appendHead(b []byte, h *tidemark.Head, s *summary) []byte {
 	trimmed := hasTrimmedDigest(h)
 	version, flags := byte(recordVersion), s.flags()
 	switch {
-	case s.quiet != 0:
+	case s.redacted.count != 0:
 		version = headVersion
+	case s.quiet != 0:
+		version = quietHeadVersion
 	case s.leanFrom != 0:
 		version = leanHeadVersion
 	case *s != summary{}:
@@ -81,7 +84,7 @@ func decodeSummarized(key, record []byte) (tidemark.Head, summary, error) {
 		flags := d.u8()
 		h.Deleted, h.TrimmedDigest = flags == flagDeleted, d.digest()
 		d.bad = d.bad || flags&^flagDeleted != 0
-	case summaryVersion, leanHeadVersion, headVersion:
+	case summaryVersion, leanHeadVersion, quietHeadVersion, headVersion:
 		flags := d.u8()
 		h.Deleted = flags&flagDeleted != 0
 		if flags&flagTrimmed != 0 {

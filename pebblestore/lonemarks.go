@@ -7,10 +7,10 @@ import (
 )
 
 // The marks under a sender's name serve only that sender's own unread count, and hardly anybody counts in the inbox of
-// another user. A trim therefore leaves them out there, which halves its writes. The mark for everyone is then a lone
-// one: its value has lonePrefix before the sender.
+// another user. Trims and redactions therefore leave them out there, which halves their writes. The mark for everyone
+// is then a lone one: its value has lonePrefix before the sender.
 
-// loneLevel is the feature level from which marks may be lone.
+// loneLevel is the feature level from which the marks of gone entries may be lone.
 const loneLevel uint32 = 20
 
 // lonePrefix is not UTF-8, so no name begins with it.
@@ -42,12 +42,17 @@ func (c *counter) loneFrom(id tidemark.TimelineID, user string, seq tidemark.Seq
 	if sent, err := c.sentFrom(user, seq); err != nil || sent == 0 {
 		return 0, err
 	}
-	from := appendMarkKey(nil, tableGone, c.number, everyone, markEntries, uint64(seq))
-	err = c.view.scanSeries(from, func(_, value []byte) (bool, error) {
-		if isLone(value) && string(value[len(lonePrefix):]) == user {
-			count++
+	for _, table := range []byte{tableGone, tableRedacted} {
+		from := appendMarkKey(nil, table, c.number, everyone, markEntries, uint64(seq))
+		err := c.view.scanSeries(from, func(_, value []byte) (bool, error) {
+			if isLone(value) && string(value[len(lonePrefix):]) == user {
+				count++
+			}
+			return true, nil
+		})
+		if err != nil {
+			return 0, err
 		}
-		return true, nil
-	})
-	return count, err
+	}
+	return count, nil
 }

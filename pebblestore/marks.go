@@ -15,7 +15,7 @@ import (
 // one, without reading messages. There are two. One marks redacted messages, and the entries of inboxes
 // that refer to them. The other one marks entries of inboxes whose message is gone. Each index has an
 // entry for each mark, and the number of marks in each block of 1,024 SeqIDs. Both exist once for
-// everyone, and once for the user who sent the message, if it has one; but see lonemarks.go.
+// everyone, and once for the user who sent the message, if it has one; but see lonemarks.go and inboxmarks.go.
 //
 // A count from a SeqID on consists of the entries of its own block from there on, and the counts of the
 // blocks after it. The count of a block is therefore only used as a whole, and need not be right any more
@@ -95,7 +95,12 @@ func (b *Batch) mark(table byte, number uint64, seq tidemark.SeqID, user string)
 // markFor writes the entry under one name, and counts it in its block.
 func (b *stage) markFor(name string, table byte, number uint64, seq tidemark.SeqID, value []byte) error {
 	b.engine.Set(appendMarkKey(b.key[:0], table, number, name, markEntries, uint64(seq)), value)
-	b.key = appendMarkKey(b.key[:0], table, number, name, markBlocks, uint64(seq)>>markBlockBits)
+	return b.addToBlock(name, table, number, uint64(seq)>>markBlockBits, 1)
+}
+
+// addToBlock raises the count of a block under one name.
+func (b *stage) addToBlock(name string, table byte, number, block, marks uint64) error {
+	b.key = appendMarkKey(b.key[:0], table, number, name, markBlocks, block)
 	before, found, err := b.view.find(b.key)
 	if err != nil {
 		return err
@@ -106,7 +111,7 @@ func (b *stage) markFor(name string, table byte, number uint64, seq tidemark.Seq
 			return err
 		}
 	}
-	b.engine.Set(b.key, binary.AppendUvarint(b.value[:0], count+1))
+	b.engine.Set(b.key, binary.AppendUvarint(b.value[:0], count+marks))
 	return nil
 }
 
@@ -153,11 +158,18 @@ func (v *view) markedFrom(table byte, number uint64, user string, seq tidemark.S
 // markedOfOthers counts the marks from a SeqID on, without those of some users ("" for none).
 func (v *view) markedOfOthers(table byte, number uint64, seq tidemark.SeqID, users ...string) (uint64, error) {
 	count, err := v.markedFrom(table, number, everyone, seq)
-	if err != nil || count == 0 {
+	if err != nil {
 		return 0, err
 	}
+	return v.withoutMarksOf(count, table, number, seq, users...)
+}
+
+// withoutMarksOf takes the marks of some users from the count of all marks from a SeqID on.
+func (v *view) withoutMarksOf(
+	count uint64, table byte, number uint64, seq tidemark.SeqID, users ...string,
+) (uint64, error) {
 	for _, user := range users {
-		if user == "" {
+		if user == "" || count == 0 {
 			continue
 		}
 		own, err := v.markedFrom(table, number, user, seq)

@@ -274,6 +274,7 @@ func (b *Batch) PutParticipant(h *tidemark.Head, p *tidemark.Participant) {
 		return
 	}
 	number := h.Number
+	b.store.writer.members.forget(number)
 	if row := b.store.writer.sent.find(b.sentName(number, string(p.User))); row != nil {
 		row.role = 0
 	}

@@ -13,6 +13,8 @@ type Upcoming struct {
 	ID tidemark.MessageID
 	// User is the user who sent the message, or empty.
 	User string
+	// Revision says that the entry refers to a revision entry.
+	Revision bool
 	// Tags is the value of tidemark.TagsAttribute, which need not be valid.
 	Tags string
 }
@@ -58,6 +60,26 @@ func (b *Batch) Prefetch(entries []Upcoming) {
 	b.engine.Prefetch()
 }
 
+// PrefetchMarks is Prefetch for PutRedactedReference in timelines whose heads are in memory.
+func (b *Batch) PrefetchMarks(entries []Upcoming) {
+	if b.err != nil || len(entries) < 2 {
+		return
+	}
+	heads, p := b.store.writer.heads.young, &b.store.writer.prefetching
+	hashes := p.hashes[:len(entries)]
+	for i := range entries {
+		hashes[i] = heads.hash(string(entries[i].Timeline))
+	}
+	p.sum += heads.prefetch(hashes, p.heads[:])
+	for _, head := range p.heads[:len(entries)] {
+		if head != nil {
+			b.key = appendMarkPrefix(b.key[:0], tableRedacted, head.row.number, everyone, markEntries)
+			b.engine.PlanPrefetch(nil, b.key)
+		}
+	}
+	b.engine.Prefetch()
+}
+
 // planPrefetch collects the keys of an entry. head is its row in memory, or nil. In rare cases it is the row of
 // another timeline, because only the hashes were compared.
 func (b *stage) planPrefetch(entry *Upcoming, head *residentRow[headRow]) {
@@ -70,6 +92,10 @@ func (b *stage) planPrefetch(entry *Upcoming, head *residentRow[headRow]) {
 	b.engine.PlanPrefetch(&head.row.messages, appendNumberPrefix(b.key[:0], tableMessage, number))
 	if entry.ID != "" {
 		b.engine.PlanPrefetch(nil, appendDedupeKey(b.key[:0], number, spell(entry.ID, s.leanFrom != 0)))
+	}
+	if entry.Revision {
+		b.engine.PlanPrefetch(nil, appendSenderPrefix(b.key[:0], number, revisions))
+		return
 	}
 	if entry.Tags != "" {
 		b.planTags(&head.row, entry.Tags)

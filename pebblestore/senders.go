@@ -147,6 +147,9 @@ func (b *stage) sentName(number uint64, user string) string {
 
 // lastOrdinal returns that of the last message of a user who is not in the timeline's summary, or 0.
 func (v *view) lastOrdinal(row *headRow, user string) (uint64, error) {
+	if s := &row.summary; user == revisions && row.first == 1 && s.leanFrom != 0 && s.nonMessages == 0 {
+		return 0, nil // there never was a revision entry
+	}
 	if s := &row.summary; s.isSpanned(user, s.leanFrom) {
 		last, err := v.lastSpan(row.number, keyOfUser(user))
 		if err != nil || last.ordinal > 0 || s.isLean(1) {

@@ -38,6 +38,8 @@ type summary struct {
 	// leanFrom is the first entry that was added at LeanLevel, or 0. Only with it, nonMessages is Head.NonMessages.
 	leanFrom    tidemark.SeqID
 	nonMessages uint64
+	// redacted has the marks that the head counts; see inboxmarks.go.
+	redacted openMarks
 	// senders are the users who sent the last messages, the newest first. An unused one has the ordinal 0.
 	senders [2]recentSender
 }
@@ -178,7 +180,10 @@ func (s *summary) flags() (flags byte) {
 }
 
 func (s *summary) append(b []byte) []byte {
-	if s.quiet != 0 {
+	if s.redacted.count != 0 {
+		b = binary.AppendUvarint(binary.AppendUvarint(b, s.redacted.block), s.redacted.count)
+		b = binary.AppendUvarint(b, uint64(s.quiet))
+	} else if s.quiet != 0 {
 		b = binary.BigEndian.AppendUint32(b, s.quiet)
 	}
 	if s.leanFrom != 0 {
@@ -212,7 +217,13 @@ func (s *summary) append(b []byte) []byte {
 
 // summary reads the rest of the record.
 func (d *decoder) summary(flags, version byte) (s summary) {
-	if version == headVersion {
+	switch version {
+	case headVersion:
+		s.redacted = openMarks{block: d.uvarint(), count: d.uvarint()}
+		quiet := d.uvarint()
+		s.quiet = uint32(quiet)
+		d.bad = d.bad || s.redacted.count == 0 || quiet != uint64(s.quiet)
+	case quietHeadVersion:
 		s.quiet = d.u32()
 		d.bad = d.bad || s.quiet == 0
 	}

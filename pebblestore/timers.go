@@ -172,6 +172,9 @@ func (s *Store) DueTimers(after query.Expiry, now tidemark.Time, limit int) ([]q
 	return viewed(s, func(v *view) ([]query.Expiry, error) { return v.expiries(tableTimerQueue, after, now, limit) })
 }
 
+// maxDueMessages fills about one log entry.
+const maxDueMessages = 1000
+
 // DueMessages returns the first messages of a timeline whose timers have run out: as many as reach about so many
 // inboxes, and at least one. It returns none while the expiry pauses.
 func (s *Store) DueMessages(number uint64, now tidemark.Time, inboxes int) (query.DueMessages, error) {
@@ -183,18 +186,58 @@ func (s *Store) DueMessages(number uint64, now tidemark.Time, inboxes int) (quer
 		if due.Timeline, err = v.timelineID(number); err != nil {
 			return due, err
 		}
-		_, recipients, err := v.recipientSet(number)
-		if err != nil {
+		if due.Messages, err = v.timed(number, r.due, now, 1); err != nil || len(due.Messages) == 0 {
 			return due, err
 		}
-		c, err := v.conversation(number)
-		if err != nil {
+		if due.Reach, err = v.reachOfExpiry(number, due.Messages[0].SeqID); err != nil {
 			return due, err
 		}
-		due.Reach = 1 + int(max(recipients, c.Count))
-		limit := max(inboxes/due.Reach, 1)
+		limit := min(max(inboxes/due.Reach, 1), maxDueMessages)
 		due.Messages, err = v.timed(number, r.due, now, limit)
 		due.More = len(due.Messages) == limit
 		return due, err
+	})
+}
+
+// reachOfExpiry returns about how many timelines get an entry when a message expires.
+func (v *view) reachOfExpiry(number uint64, seq tidemark.SeqID) (int, error) {
+	holders, err := v.countReferences(number, seq, seq+1, 0)
+	if err != nil {
+		return 0, err
+	}
+	_, recipients, err := v.recipientSet(number)
+	if err != nil {
+		return 0, err
+	}
+	c, err := v.conversation(number)
+	if err != nil {
+		return 0, err
+	}
+	reach, err := v.reach(number)
+	return 1 + max(holders, int(recipients), int(min(c.Count, MaxMembers))) + int(reach.Formers), err
+}
+
+// StartsTimer reports whether an append would now store a message that expires by a timer. It is false if the timeline
+// has the message id, or if the sender has to be a participant and is none.
+func (s *Store) StartsTimer(d *tidemark.Draft, asParticipant bool) (bool, error) {
+	own := d.Timer.Seconds != 0 || d.Timer.At != 0
+	if tags, _ := d.Tags(); tags.IsReaction() || d.Timer.Given && !own {
+		return false, nil
+	}
+	return viewed(s, func(v *view) (bool, error) {
+		h, summary, found, err := v.summarizedHead(d.Timeline)
+		if err != nil || !found {
+			return own && !asParticipant, err
+		}
+		if r, err := v.timer(h.Number); err != nil || !own && r.timer == 0 {
+			return false, err
+		}
+		if asParticipant {
+			if p, err := v.participant(&h, tidemark.Principal(tidemark.UserOf(d.Sender))); err != nil || p.Role == 0 {
+				return false, err
+			}
+		}
+		known, err := v.dedupe(h.Number, summary.spellingsOf(d.ID, h.First))
+		return known.SeqID == 0, err
 	})
 }

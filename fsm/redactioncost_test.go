@@ -1,0 +1,124 @@
+//go:build !race
+
+package fsm
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+func redactionIn(id tidemark.TimelineID, seq tidemark.SeqID) []byte {
+	d := tidemark.Draft{Timeline: id, ID: tidemark.MessageID(fmt.Sprint("recall", seq)), ClientTime: tidemark.NoTime}
+	return Revise{Draft: d, SeqID: seq, Redact: true}.Encode()
+}
+
+func (b *bench) wantReach(command []byte, want int) {
+	b.t.Helper()
+	if got := b.next(command)[0].(ReviseResult); got.Err != nil || got.Inboxes != want {
+		b.t.Errorf("the redaction has the result %+v, want %d inboxes", got, want)
+	}
+}
+
+// Below LevelMoves, each mark is in the records of its block and of its sender. Those counts are the reference.
+func TestMarksInHeadsCountAsMarksInRecords(t *testing.T) {
+	t.Parallel()
+	before, now := newDialogBench(t, LevelMoves-1), newDialogBench(t, LevelMoves)
+	both := func(commands ...[]byte) {
+		before.next(commands...)
+		now.next(commands...)
+	}
+	const messages = 2300
+	var posts [][]byte
+	for i := range messages {
+		post := deliveredTo("inbox/ann", sentBy([]string{"ann", "bob", "cy"}[i%3], "conv/1", i))
+		if i%7 == 0 {
+			post = silently(post)
+		}
+		posts = append(posts, post.Encode())
+	}
+	for ; len(posts) > 0; posts = posts[100:] {
+		both(posts[:100]...)
+	}
+	random := rand.New(rand.NewPCG(1, 2))
+	for round := range tidemark.SeqID(40) {
+		for range 4 {
+			seq := 1 + tidemark.SeqID(random.IntN(messages-1))
+			both(redactionIn("conv/1", seq), redactionIn("conv/1", seq+1))
+		}
+		read := round * 50
+		for _, reader := range []tidemark.ReaderID{"ann", "bob"} {
+			both(Ack{Reader: reader, Items: []AckItem{{Timeline: "inbox/ann", Read: &read}}}.Encode())
+			want, err := before.store.CursorsIn(reader, []tidemark.TimelineID{"inbox/ann"})
+			before.succeed(err)
+			got, err := now.store.CursorsIn(reader, []tidemark.TimelineID{"inbox/ann"})
+			if now.succeed(err); round > 0 && (len(got.Unread) != 1 || got.Unread[0] != want.Unread[0]) {
+				t.Fatalf("round %d: %s has %v unread, want %v", round, reader, got.Unread, want.Unread)
+			}
+		}
+		if round%10 == 9 {
+			both(Trim{Timeline: "inbox/ann", First: read - 100}.Encode(), Trim{Timeline: "conv/1", First: read / 2}.Encode())
+			now.reopen()
+			now.check()
+		}
+	}
+}
+
+// The writer remembers the participants from one redaction to the next.
+func TestARedactionReachesThePresentParticipants(t *testing.T) {
+	t.Parallel()
+	b := newDialogBench(t, Level)
+	var users []tidemark.Principal
+	for i := range 40 {
+		users = append(users, tidemark.Principal(fmt.Sprint("u", i)))
+	}
+	b.next(joinOf("conv/1", users...), fanOutTo("conv/1", "1"), fanOutTo("conv/1", "2"), fanOutTo("conv/1", "3"))
+	b.wantReach(redactionIn("conv/1", 1), 40)
+	b.next(joinOf("conv/1", "late"))
+	b.wantReach(redactionIn("conv/1", 2), 40)
+	history := tidemark.ParticipantChange{Add: []tidemark.Join{{User: "late", First: 1}}}
+	b.next(SetParticipants{Timeline: "conv/1", Change: history}.Encode())
+	b.wantReach(redactionIn("conv/1", 3), 41)
+	b.check()
+}
+
+func TestAnErasedReactionReachesThoseWhomItReached(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		name           string
+		level          uint32
+		quiet, erasure bool
+		inboxes        int
+		missed         string
+	}{
+		{"a quiet one", LevelMoves, true, true, 3, "3"}, // its sender, the author, and the one who has left
+		{"a recall", LevelMoves, true, false, 5, ""},
+		{"one that went to all", LevelMoves, false, true, 5, ""},
+		{"an older log", LevelMoves - 1, true, true, 5, ""},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			b := newDialogBench(t, test.level)
+			settings := tidemark.ParticipantChange{Messenger: true, QuietReactions: &test.quiet}
+			b.next(joinOf(tagged, "ann", "bob", "cy", "dan", "eve"), taggedSettings(settings).Encode(),
+				taggedBy("ann", 1).Encode(), taggedBy("bob", 2, "react/1/x").Encode(), removalOf(tagged, "dan"))
+			cy, woken := b.copyOf("cy"), false
+			b.store.WatchDialogs(func([]query.DialogNews) { woken = true })
+			command := redactionIn(tagged, 2)
+			if test.erasure {
+				command = CountErased{User: "bob", Command: command}.Encode()
+			}
+			b.wantReach(command, test.inboxes)
+			if changed := cy.sync(b); changed != 1 || !woken && test.missed != "" {
+				t.Errorf("another member gets %d dialogs, and is woken: %v", changed, woken)
+			}
+			b.next(removalOf(tagged, "eve"))
+			if got := b.lastOf("inbox/eve").Attributes.Value("missed_seq_id"); got != test.missed {
+				t.Errorf("a later removal says that %q was missed, want %q", got, test.missed)
+			}
+			b.check()
+		})
+	}
+}
