@@ -95,7 +95,7 @@ func (a *archivedTrimmer) trim(ctx context.Context, id tidemark.TimelineID) erro
 		var batch trims
 		var refusal error
 		batch.add(id, trim, entries)
-		_, err = a.proposeTrims(ctx, &batch, func(_ any, err error) { refusal = err })
+		_, err = batch.propose(ctx, a.Node, func(_ any, err error) { refusal = err })
 		if err := cmp.Or(err, refusal, jobs.Rest(ctx)); err != nil {
 			return err
 		}

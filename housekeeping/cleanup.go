@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -71,7 +72,7 @@ func (c *cleaner) step(ctx context.Context, _ tidemark.Time) (more bool, err err
 		if more || len(numbers) < listedRemains {
 			break
 		}
-		// All of these wait for room. Later ones may free some.
+		// All of these are refused. Later ones may pass, and free space.
 		if numbers, err = c.whole.RemainsAfter(numbers[len(numbers)-1]); err != nil {
 			return false, err
 		}
@@ -85,15 +86,15 @@ func (c *cleaner) step(ctx context.Context, _ tidemark.Time) (more bool, err err
 	return more, nil
 }
 
-// cleanUpEach proposes a command for each timeline, and reports whether the disk had room for any.
+// cleanUpEach proposes a command for each timeline, and reports whether any was applied.
 func (c *cleaner) cleanUpEach(ctx context.Context, numbers []uint64) (proposed bool, err error) {
 	for _, number := range numbers {
 		if c.job.Aside(number) {
 			continue
 		}
 		err := c.propose(ctx, fsm.CleanUp{Number: number}.Encode())
-		if errors.Is(err, tidemark.ErrDiskFull) {
-			c.job.Fail(number, err)
+		if err != nil && !isUnproposed(err) {
+			c.job.Fail(number, fmt.Errorf("timeline number %d: %w", number, err))
 			continue
 		}
 		if err := cmp.Or(err, jobs.Rest(ctx)); err != nil {

@@ -59,7 +59,7 @@ func (e *expirer) step(ctx context.Context, now tidemark.Time) (more bool, err e
 		e.after = due[0]
 		e.visit(ctx, &batch, e.after.Number, now)
 	}
-	unfinished, err := e.proposeTrims(ctx, &batch, e.job.Fail)
+	unfinished, err := batch.propose(ctx, e.Node, e.job.Fail)
 	e.again = e.again || len(unfinished) > 0
 	if more || len(due) > 0 {
 		return true, err

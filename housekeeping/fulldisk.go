@@ -3,7 +3,6 @@ package housekeeping
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"tidemark"
 	"tidemark/internal/query"
@@ -39,23 +38,6 @@ func (k *Keeper) guardDisk() {
 		k.disk.Full = func() error { return nil }
 	}
 	k.Node = guardedNode{k.Node, k.disk}
-}
-
-// proposeTrims is trims.propose. It first takes out the trims that have to wait for room, since a pipeline would refuse
-// all trims after them.
-func (k *Keeper) proposeTrims(
-	ctx context.Context, batch *trims, refused func(key any, err error),
-) (unfinished []tidemark.TimelineID, failed error) {
-	if k.disk.Full() != nil {
-		batch.waiting = slices.DeleteFunc(batch.waiting, func(c waitingTrim) bool {
-			err := k.disk.Refusal(c.Encode())
-			if err != nil {
-				refused(c.key, inTimeline(c.Timeline, err))
-			}
-			return err != nil
-		})
-	}
-	return batch.propose(ctx, k.Node, refused)
 }
 
 // thawForTrim returns how far one command trims a timeline on the way to a first entry, and thaws what that needs. On a

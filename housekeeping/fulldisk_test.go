@@ -3,7 +3,6 @@ package housekeeping
 import (
 	"context"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -25,7 +24,6 @@ type fullNode struct {
 	room   atomic.Bool
 	// weighed counts the commands that were judged while there was no room.
 	weighed atomic.Int64
-	mu      sync.Mutex
 }
 
 func (n *fullNode) Propose(ctx context.Context, command []byte) (raftlog.Proposal, error) {
@@ -35,8 +33,6 @@ func (n *fullNode) Propose(ctx context.Context, command []byte) (raftlog.Proposa
 func (n *fullNode) NewPipeline() raftlog.Pipeline { return n }
 
 func (n *fullNode) ProposeAsync(commands ...[]byte) raftlog.Pending {
-	n.mu.Lock()
-	defer n.mu.Unlock()
 	return applied{results: n.apply(commands...)}
 }
 
@@ -55,12 +51,7 @@ func onAFullDisk(t *testing.T, setUp func(*soleNode), test func(*testing.T, *ful
 				return n.machine.Weigh(command)
 			},
 		})
-		ctx, cancel := context.WithCancel(t.Context())
-		ended := n.keeper.Start(ctx)
-		defer func() {
-			cancel()
-			<-ended
-		}()
+		defer runJobs(t, n.keeper)()
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		test(t, n)

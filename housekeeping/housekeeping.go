@@ -61,10 +61,10 @@ type Options struct {
 	// Interval is the time between two rounds; 0 is DefaultInterval.
 	Interval time.Duration
 	// PollInterval is the time between two looks for the work that users wait for; 0 is a second. A mute may end that
-	// late, an expired entry may be trimmed that late, and a new leader continues to erase users that soon.
+	// late, an expired entry may be removed that late, and a new leader continues to erase users that soon.
 	PollInterval time.Duration
 	// Share is the part of the time, in percent from 1 to 100, that all jobs together work while clients ask
-	// the node for anything; 0 is DefaultShare.
+	// the node for anything; 0 is DefaultShare. Timers are a part of the clients' traffic, and do not count.
 	Share int
 	// ChangesMaxAge and ChangesMaxEntries bound the change feed, by the age of changes and by the
 	// number of log entries that it goes back; 0 for no bound.
@@ -125,6 +125,7 @@ type Keeper struct {
 	cleaner   *cleaner
 	retention *retention
 	archived  *archivedTrimmer
+	lag       timerLag
 	// mover is nil without an archive.
 	mover *mover
 	// revisionsImported says that there may be revision entries older than those that the last round
@@ -179,7 +180,7 @@ func (k *Keeper) addJobs() {
 	if k.Archive != nil {
 		k.mover = k.addMover(k.retention.job)
 	}
-	k.search = k.runner.Add(k.searchJob(k.retention.job))
+	k.search = k.addSearcher(k.retention.job)
 	k.runner.Add(k.erasureRecordJob())
 	k.runner.Add(k.dialogIndexJob())
 	k.runner.Add(k.userIndexJob())
@@ -213,30 +214,6 @@ func (k *Keeper) onFailure(err error) (log bool) {
 		return false
 	}
 	return !archive.IsOutage(err) || errors.Is(err, archive.ErrNotConfigured)
-}
-
-// proposeTimeout bounds one command.
-const proposeTimeout = 10 * time.Second
-
-// unproposed is the error of a command that the cluster has not taken. It says nothing about the command's item.
-type unproposed struct{ error }
-
-func (e unproposed) Unwrap() error { return e.error }
-
-// propose proposes one command. It ignores the result: what the command asks for may have become needless meanwhile.
-func (k *Keeper) propose(ctx context.Context, command []byte) error {
-	_, err := k.proposeFor(ctx, command)
-	return err
-}
-
-func (k *Keeper) proposeFor(ctx context.Context, command []byte) (result any, err error) {
-	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
-	defer cancel()
-	proposal, err := k.Node.Propose(ctx, command)
-	if err != nil {
-		return nil, unproposed{err}
-	}
-	return proposal.Result(), nil
 }
 
 // inTimeline names the timeline of an error, which may be nil.

@@ -211,7 +211,7 @@ func (r *retention) visitSome(ctx context.Context) error {
 	for ; visited < len(round.queue) && !batch.full() && (visited == 0 || !jobs.Tired(ctx)); visited++ {
 		v := &round.queue[visited]
 		more, err := r.visit(ctx, &batch, v)
-		if _, ok := errors.AsType[unproposed](err); ok || ctx.Err() != nil {
+		if isUnproposed(err) || ctx.Err() != nil {
 			return errors.Join(err, ctx.Err())
 		}
 		if err != nil {
@@ -220,7 +220,7 @@ func (r *retention) visitSome(ctx context.Context) error {
 			again = append(again, v.id)
 		}
 	}
-	unfinished, err := r.proposeTrims(ctx, &batch, r.fail)
+	unfinished, err := batch.propose(ctx, r.Node, r.fail)
 	if err != nil {
 		return err
 	}

@@ -1,10 +1,12 @@
 package housekeeping
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -27,16 +29,25 @@ type soleNode struct {
 	store   *pebblestore.Store
 	machine *fsm.Machine
 	now     time.Time
+	// applying lets several goroutines propose.
+	applying sync.Mutex
 }
 
 func newSoleNode(tb testing.TB, store *pebblestore.Store) *soleNode {
+	return newSoleNodeAt(tb, store, 0)
+}
+
+// newSoleNodeAt takes a feature level, or 0 for the present one.
+func newSoleNodeAt(tb testing.TB, store *pebblestore.Store, level uint32) *soleNode {
 	n := &soleNode{store: store, now: time.Unix(1_800_000_000, 0)}
 	n.machine = fsm.New(store, fsm.Options{Fatal: func(err error) { tb.Fatal(err) }})
-	n.apply(fsm.RaiseLevel{Level: fsm.Level}.Encode())
+	n.apply(fsm.RaiseLevel{Level: cmp.Or(level, fsm.Level)}.Encode())
 	return n
 }
 
 func (n *soleNode) apply(commands ...[]byte) []any {
+	n.applying.Lock()
+	defer n.applying.Unlock()
 	entry := raftlog.Entry{
 		Index: n.store.Applied().Index + 1, Term: 1, Kind: raftlog.EntryCommands,
 		Data: fsm.AppendEntry(nil, n.now, commands),
@@ -44,13 +55,20 @@ func (n *soleNode) apply(commands ...[]byte) []any {
 	return n.machine.ApplyBatch([]raftlog.Entry{entry})[0]
 }
 
+// applied is a proposal whose outcome is known at once.
 type applied struct {
-	raftlog.Pending
 	results []any
+	err     error
+}
+
+func (applied) Done() <-chan struct{} {
+	done := make(chan struct{})
+	close(done)
+	return done
 }
 
 func (a applied) Wait(context.Context) (raftlog.Proposal, error) {
-	return raftlog.Proposal{Results: a.results}, nil
+	return raftlog.Proposal{Results: a.results}, a.err
 }
 
 func (n *soleNode) Propose(ctx context.Context, command []byte) (raftlog.Proposal, error) {

@@ -1,6 +1,7 @@
 package housekeeping
 
 import (
+	"cmp"
 	"context"
 
 	"tidemark"
@@ -20,38 +21,79 @@ const searchLooks = 256
 
 // searcher continues the search where the state says. The entry that raises the cluster to its level begins one, which
 // finds whatever lower levels have left.
-type searcher struct{ *Keeper }
-
-func (k *Keeper) searchJob(after *jobs.Worker) jobs.Job {
-	s := searcher{k}
-	return jobs.Job{
-		Name: "inbox-search", Level: fsm.LevelCleanUp, Every: k.Interval, After: after, Unable: k.partial,
-		Pending: s.pending, Step: s.step,
-	}
+type searcher struct {
+	*Keeper
+	job *jobs.Worker
+	// stuck has the timelines that the search has passed over after a failure, each with the entry at which it
+	// continues. While there are any, the state keeps an earlier place, and at and ended say how far the search is.
+	stuck map[tidemark.TimelineID]tidemark.SeqID
+	at    query.Search
+	ended bool
 }
 
-func (s searcher) pending(tidemark.Time) (jobs.Backlog, error) {
+func (k *Keeper) addSearcher(after *jobs.Worker) *jobs.Worker {
+	s := &searcher{Keeper: k, stuck: map[tidemark.TimelineID]tidemark.SeqID{}}
+	s.job = k.runner.Add(jobs.Job{
+		Name: "inbox-search", Level: fsm.LevelCleanUp, Every: k.Interval, After: after, Unable: k.partial,
+		Pending: s.pending, Step: s.step, Idle: func(context.Context) { clear(s.stuck) },
+	})
+	return s.job
+}
+
+func (s *searcher) pending(tidemark.Time) (jobs.Backlog, error) {
 	at, err := s.whole.Search()
 	return some(at.Index != 0), err
 }
 
-func (s searcher) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
-	at, err := s.whole.Search()
-	if err != nil || at.Index == 0 {
+func (s *searcher) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
+	recorded, err := s.whole.Search()
+	if err != nil || recorded.Index == 0 {
 		return false, err
 	}
-	done, err := s.searchOn(ctx, &at)
-	if err != nil {
-		return false, err
+	if len(s.stuck) == 0 || recorded.Index != s.at.Index {
+		clear(s.stuck)
+		s.at = recorded
+		s.ended = false
 	}
-	if done {
-		at = query.Search{Index: at.Index}
+	if more = s.retryStuck(ctx); !s.ended && len(s.stuck) < jobs.MaxCounted {
+		at := s.at
+		if s.ended, err = s.searchOn(ctx, &at); err != nil {
+			return false, err
+		}
+		s.at = at
+		more = true
 	}
-	return true, s.propose(ctx, fsm.Settle{Index: at.Index, Timeline: at.Timeline, Next: at.Next}.Encode())
+	if len(s.stuck) > 0 {
+		return more, nil
+	}
+	settle := fsm.Settle{Index: s.at.Index}
+	if !s.ended {
+		settle.Timeline = s.at.Timeline
+		settle.Next = s.at.Next
+	}
+	return true, s.propose(ctx, settle.Encode())
+}
+
+// retryStuck looks at the next part of each stuck timeline, and reports whether any of that has succeeded.
+func (s *searcher) retryStuck(ctx context.Context) (progress bool) {
+	for id, next := range s.stuck {
+		done := s.job.Do(ctx, id, func(ctx context.Context) (err error) {
+			next, err = s.look(ctx, id, next)
+			return inTimeline(id, err)
+		})
+		if !done {
+			continue
+		}
+		progress = true
+		if s.stuck[id] = next; next == 0 {
+			delete(s.stuck, id)
+		}
+	}
+	return progress
 }
 
 // searchOn moves a search on by searchLooks, and reports whether it has come to the end.
-func (s searcher) searchOn(ctx context.Context, at *query.Search) (done bool, err error) {
+func (s *searcher) searchOn(ctx context.Context, at *query.Search) (done bool, err error) {
 	page, err := s.Store.Timelines("", at.Timeline, searchLooks)
 	if err != nil {
 		return false, err
@@ -63,15 +105,22 @@ func (s searcher) searchOn(ctx context.Context, at *query.Search) (done bool, er
 			}
 			at.Timeline, page.Timelines = page.Timelines[0].Head.Timeline, page.Timelines[1:]
 		}
-		if at.Next, err = s.look(ctx, at.Timeline, at.Next); err != nil {
-			return false, err
+		next, err := s.look(ctx, at.Timeline, at.Next)
+		if isUnproposed(err) || ctx.Err() != nil {
+			return false, cmp.Or(err, ctx.Err())
 		}
+		if err != nil {
+			s.job.Fail(at.Timeline, inTimeline(at.Timeline, err))
+			s.stuck[at.Timeline] = at.Next
+			next = 0
+		}
+		at.Next = next
 	}
 	return false, nil
 }
 
 // look has the references marked that need it in a part of a timeline. It returns where the next part begins, or 0.
-func (s searcher) look(ctx context.Context, id tidemark.TimelineID, from tidemark.SeqID) (tidemark.SeqID, error) {
+func (s *searcher) look(ctx context.Context, id tidemark.TimelineID, from tidemark.SeqID) (tidemark.SeqID, error) {
 	if err := jobs.Rest(ctx); err != nil { // reading is work, too
 		return 0, err
 	}

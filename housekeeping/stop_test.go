@@ -35,7 +35,7 @@ func TestStopsWithinAnInbox(t *testing.T) {
 			cancel()
 		}
 	}}})
-	if _, err := (searcher{k}).searchOn(ctx, &query.Search{}); !errors.Is(err, context.Canceled) || looks != 3 {
+	if _, err := (&searcher{Keeper: k}).searchOn(ctx, &query.Search{}); !errors.Is(err, context.Canceled) || looks != 3 {
 		t.Errorf("it looked %d times and ended with %v", looks, err)
 	}
 }

@@ -2,8 +2,9 @@ package housekeeping
 
 import (
 	"context"
-	"errors"
 	"fmt"
+
+	"golang.org/x/sync/semaphore"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -16,27 +17,44 @@ import (
 type timerStore interface {
 	DueTimers(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error)
 	DueMessages(number uint64, now tidemark.Time, inboxes int) (query.DueMessages, error)
+	StartsTimer(d *tidemark.Draft, asParticipant bool) (bool, error)
 }
 
-// A conversation's turn writes about turnEntries entries, and a step ends after stepEntries or stepTimelines.
-const turnEntries, stepEntries, stepTimelines = 400, 2000, 512
+const (
+	// turnEntries is about how many entries a conversation's turn writes.
+	turnEntries = raftlog.MaxEntryWeight
+	// maxTurns bounds the turns that have begun, and stepTurns those that one step begins.
+	maxTurns, stepTurns = 4096, 256
+	// flightEntries bounds the entries of the commands in flight, for each size of conversation. That keeps the log
+	// busy, and leaves most of the proposer's queue to the users. A command counts for at least commandEntries.
+	flightEntries, commandEntries = 3 * tidemark.MaxRecipients, 15
+	// These divide the conversations by the entries that an expiry writes. The first size has the light commands.
+	smallReach, mediumReach = raftlog.LightWeight / 4, 512
+)
 
-// timerRunner redacts the messages whose timers have run out. It goes through the queue in passes, and gives a
-// conversation one turn in each, so a backlog holds up no other.
+// timerRunner redacts the messages whose timers have run out. That is a part of the users' traffic, and takes no share
+// of the jobs' time: the proposer gives each conversation its turns, for posts and expiries alike.
+//
+// It goes through the queue in passes, and begins a turn for each conversation that has none. The turns run side by
+// side, so neither a distant voter nor a conversation that has to wait holds up the others.
 type timerRunner struct {
 	*Keeper
 	job *jobs.Worker
-	// after is the last item that this pass has visited. unfinished has the timelines whose turn has left messages:
-	// they move back in the queue, where the pass meets them again.
-	after      query.Expiry
-	unfinished map[uint64]bool
+	// small, medium and large have the room for commands in flight. Large groups leave the others theirs.
+	small, medium, large *semaphore.Weighted
+	// after is the last item that this pass has visited, and until the time at which the pass began.
+	after query.Expiry
+	until tidemark.Time
 }
 
 func (k *Keeper) addTimerRunner() *jobs.Worker {
-	r := &timerRunner{Keeper: k, unfinished: map[uint64]bool{}}
+	r := &timerRunner{
+		Keeper: k, small: semaphore.NewWeighted(flightEntries), medium: semaphore.NewWeighted(flightEntries),
+		large: semaphore.NewWeighted(flightEntries),
+	}
 	r.job = k.runner.Add(jobs.Job{
-		Name: "timers", Level: fsm.LevelTerms, Clock: jobs.TrustedClock, Urgent: true, Every: k.PollInterval,
-		Unable: k.partial, Pending: r.pending, Step: r.step,
+		Name: "timers", Level: fsm.LevelTerms, Clock: jobs.TrustedClock, Unshared: true, Every: k.PollInterval,
+		Unable: k.partial, MaxWaiting: maxTurns, Pending: r.pending, Step: r.step,
 	})
 	return r.job
 }
@@ -50,58 +68,74 @@ func (r *timerRunner) pending(now tidemark.Time) (jobs.Backlog, error) {
 }
 
 func (r *timerRunner) step(ctx context.Context, now tidemark.Time) (more bool, err error) {
-	due, err := r.whole.DueTimers(r.after, now, stepTimelines)
+	resumes := r.after != query.Expiry{}
+	if !resumes {
+		r.until = now
+	}
+	due, err := r.whole.DueTimers(r.after, r.until, stepTurns)
 	if err != nil {
 		return false, err
 	}
-	more = len(due) == stepTimelines
-	var commands []fsm.Expire
-	for entries := 0; len(due) > 0 && entries < stepEntries; due = due[1:] {
-		r.after = due[0]
-		turn := r.turnOf(r.after.Number, now)
-		for _, m := range turn.Messages {
-			commands = append(commands, fsm.Expire{Timeline: turn.Timeline, SeqID: m.SeqID, Due: m.Due})
-			entries += turn.Reach
+	for _, next := range due {
+		if !r.job.HasRoom() {
+			return false, nil // the end of a turn wakes the job
 		}
+		r.after = next
+		r.job.Go(ctx, next.Number, func(ctx context.Context) (bool, error) { return r.turn(ctx, next.Number, now) })
 	}
-	err = r.expire(ctx, commands)
-	if more || len(due) > 0 {
-		return true, err
+	if len(due) < stepTurns {
+		r.after = query.Expiry{}
+		return resumes && now-r.until >= tidemark.Time(r.PollInterval), nil // a long pass has missed a poll
 	}
-	more = len(r.unfinished) > 0
-	r.after = query.Expiry{}
-	clear(r.unfinished)
-	return more, err
+	return r.disk.Full() == nil, nil // nearly all would be refused, so one step a poll is enough
 }
 
-func (r *timerRunner) turnOf(number uint64, now tidemark.Time) query.DueMessages {
-	if r.unfinished[number] || r.job.Aside(number) {
-		return query.DueMessages{}
-	}
-	turn, err := r.whole.DueMessages(number, now, turnEntries)
+// turn expires the first due messages of a conversation, and reports whether further ones may be due.
+func (r *timerRunner) turn(ctx context.Context, number uint64, now tidemark.Time) (more bool, err error) {
+	due, err := r.whole.DueMessages(number, now, turnEntries)
 	if err != nil {
-		r.job.Fail(number, fmt.Errorf("timeline number %d: %w", number, err))
-		return query.DueMessages{}
+		return false, fmt.Errorf("timeline number %d: %w", number, err)
 	}
-	if turn.More {
-		r.unfinished[number] = true
+	if len(due.Messages) == 0 {
+		return false, nil
 	}
-	return turn
+	room := r.roomFor(due.Reach)
+	entries := int64(min(len(due.Messages)*max(due.Reach, commandEntries), flightEntries))
+	if err := room.Acquire(ctx, entries); err != nil {
+		return false, err
+	}
+	defer room.Release(entries)
+	expired, err := r.expire(ctx, &due)
+	if expired > 0 && err != nil { // the next turn begins with the command that has failed
+		return true, nil
+	}
+	return err == nil && due.More, inTimeline(due.Timeline, err)
 }
 
-// expire proposes commands together. What a busy leader does not take stays in the queue.
-func (r *timerRunner) expire(ctx context.Context, commands []fsm.Expire) error {
-	if len(commands) == 0 {
-		return nil
+func (r *timerRunner) roomFor(reach int) *semaphore.Weighted {
+	switch {
+	case reach <= smallReach:
+		return r.small
+	case reach <= mediumReach:
+		return r.medium
 	}
-	pipeline, pending := r.Node.NewPipeline(), make([]raftlog.Pending, len(commands))
-	for i, c := range commands {
-		pending[i] = pipeline.ProposeAsync(c.Encode())
+	return r.large
+}
+
+// expire proposes the commands of a turn together, and returns how many were applied before the first error.
+func (r *timerRunner) expire(ctx context.Context, due *query.DueMessages) (expired int, err error) {
+	pipeline, pending := r.Node.NewPipeline(), make([]raftlog.Pending, len(due.Messages))
+	for i, m := range due.Messages {
+		pending[i] = pipeline.ProposeAsync(fsm.Expire{Timeline: due.Timeline, SeqID: m.SeqID, Due: m.Due}.Encode())
 	}
 	for i := range pending {
-		if _, err := await(ctx, pending[i]); err != nil && (i == 0 || !errors.Is(err, tidemark.ErrOverloaded)) {
-			return unproposed{err}
+		proposal, err := await(ctx, pending[i])
+		if err != nil {
+			return i, err
+		}
+		if archived, ok := proposal.Result().(fsm.ArchivedResult); ok {
+			return i, archived.Run.Blame(&query.ArchivedError{Run: archived.Run})
 		}
 	}
-	return nil
+	return len(pending), nil
 }

@@ -1,14 +1,18 @@
 package housekeeping
 
 import (
+	"bytes"
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/query"
+	"tidemark/internal/raftlog"
 	"tidemark/pebblestore/storetest"
 )
 
@@ -20,10 +24,13 @@ func setTimer(id tidemark.TimelineID, seconds int) []byte {
 	return update.Encode()
 }
 
+// runTimers needs a bubble. It returns when a pass has proposed nothing.
 func runTimers(t *testing.T, node Node, n *soleNode) {
 	t.Helper()
 	k := New(Options{Node: node, Store: n.store})
-	for k.timers.Work(t.Context()) {
+	for before := uint64(0); before != n.store.Applied().Index; synctest.Wait() {
+		before = n.store.Applied().Index
+		k.timers.Work(t.Context())
 	}
 	if job := k.statusOf("timers"); job.Failures > 0 {
 		t.Fatalf("the job is %+v", job)
@@ -60,6 +67,10 @@ func (n *soleNode) countExpired(t *testing.T, id tidemark.TimelineID) (count int
 
 func TestEachMessageExpiresAsItsSenderWasPromised(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testEachMessageExpiresAsItsSenderWasPromised)
+}
+
+func testEachMessageExpiresAsItsSenderWasPromised(t *testing.T) {
 	n, random := newSoleNode(t, storetest.Open(t, nil)), rand.New(rand.NewPCG(3, 4))
 	timers, promised := map[tidemark.TimelineID]int{}, map[tidemark.MessageID]tidemark.Time{}
 	for step := range 400 {
@@ -107,30 +118,98 @@ func TestEachMessageExpiresAsItsSenderWasPromised(t *testing.T) {
 	}
 }
 
+// slowNode never answers a command for the timelines that begin with "conv/slow".
+type slowNode struct{ *soleNode }
+
+func (n slowNode) NewPipeline() raftlog.Pipeline { return n }
+
+func (n slowNode) ProposeAsync(commands ...[]byte) raftlog.Pending {
+	if bytes.Contains(commands[0], []byte("conv/slow")) {
+		return unanswered{}
+	}
+	return applied{results: n.apply(commands...)}
+}
+
+type unanswered struct{ raftlog.Pending }
+
+func (unanswered) Wait(ctx context.Context) (raftlog.Proposal, error) {
+	<-ctx.Done()
+	return raftlog.Proposal{}, ctx.Err()
+}
+
+// The groups wait for their turns with all the room that groups of their size have.
 func TestABacklogOfTimersHoldsUpNoOtherConversation(t *testing.T) {
 	t.Parallel()
-	n := newSoleNode(t, storetest.Open(t, nil))
-	commands := [][]byte{setTimer("conv/busy", 1), setTimer("conv/quiet", 2), appendTo("conv/quiet", 1)}
-	for i := range turnEntries + 50 {
-		commands = append(commands, appendTo("conv/busy", i))
-	}
-	n.apply(commands...)
-	n.now = n.now.Add(time.Minute)
-	runTimers(t, doubtingNode{n}, n)
-	if count := n.countExpired(t, "conv/busy"); count != 0 {
-		t.Fatalf("%d messages have expired by a clock in doubt", count)
-	}
-	k := New(Options{Node: n, Store: n.store})
-	r := timerRunner{Keeper: k, job: k.timers, unfinished: map[uint64]bool{}}
-	more, err := r.step(t.Context(), timeOf(n.now))
-	if busy, quiet := n.countExpired(t, "conv/busy"), n.countExpired(t, "conv/quiet"); !more || err != nil ||
-		busy != turnEntries || quiet != 1 {
-		t.Errorf("one step has expired %d and %d messages; more: %v, %v", busy, quiet, more, err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		n := newSoleNode(t, roomyStore(t))
+		for i := range 2 + flightEntries/turnEntries {
+			id := tidemark.TimelineID(fmt.Sprint("conv/slow", i))
+			n.apply(setTimer(id, 1))
+			n.fillGroup(id, 2*smallReach, turnEntries/commandEntries)
+		}
+		commands := [][]byte{setTimer("conv/busy", 2), setTimer("conv/quiet", 3), appendTo("conv/quiet", 1)}
+		const busy = 1010 // more than one turn takes
+		for i := range busy {
+			commands = append(commands, appendTo("conv/busy", i))
+		}
+		n.apply(commands...)
+		n.now = n.now.Add(time.Minute)
+		runTimers(t, doubtingNode{n}, n)
+		if count := n.countExpired(t, "conv/busy"); count != 0 {
+			t.Fatalf("%d messages have expired by a clock in doubt", count)
+		}
+		defer runJobs(t, New(Options{Node: slowNode{n}, Store: n.store}))()
+		time.Sleep(time.Second)
+		synctest.Wait()
+		n.wantEntries(t, "conv/busy", 2*busy)
+		n.wantEntries(t, "conv/quiet", 2)
+	})
+}
+
+// More conversations are due than may have a turn at a time.
+func TestManyLaggingConversationsSlowAllTimedMessages(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		n := newSoleNode(t, roomyStore(t))
+		timed := func(id any) *fsm.Append {
+			return &fsm.Append{Draft: tidemark.Draft{
+				Timeline: tidemark.TimelineID(fmt.Sprint("conv/", id)), ID: "m", Timer: tidemark.Timer{Given: true, Seconds: 1},
+				ClientTime: tidemark.NoTime,
+			}}
+		}
+		for i := range maxTurns + 10 {
+			n.apply(timed(i).Encode())
+		}
+		k, lasting := New(Options{Node: n, Store: n.store}), timed("new")
+		lasting.Draft.Timer = tidemark.Timer{}
+		want := func(k *Keeper, a *fsm.Append, slowed bool, what string) {
+			t.Helper()
+			if time.Sleep(lagLookAge); k.TimersLagFor(a) != slowed {
+				t.Errorf("%s is slowed: %v", what, !slowed)
+			}
+		}
+		n.now = n.now.Add(2 * time.Second)
+		want(k, timed("new"), false, "a message just after a poll")
+		n.now = n.now.Add(2 * time.Second)
+		want(k, timed("new"), true, "a new message")
+		want(k, timed(0), false, "a retry")
+		want(k, lasting, false, "a lasting message")
+		want(New(Options{Node: doubtingNode{n}, Store: n.store}), timed("new"), false, "a message while the clocks disagree")
+		defer runJobs(t, k)()
+		time.Sleep(time.Second)
+		want(k, timed("new"), false, "a message after the poll")
+		if job := k.statusOf("timers"); job.Backlog != 0 {
+			t.Errorf("after one poll, the job is %+v", job)
+		}
+	})
 }
 
 func TestAnExpiryTakesNoSeqIDAmidAnImport(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testAnExpiryTakesNoSeqIDAmidAnImport)
+}
+
+func testAnExpiryTakesNoSeqIDAmidAnImport(t *testing.T) {
 	n := newSoleNode(t, storetest.Open(t, nil))
 	past := timeOf(n.now.Add(-time.Hour))
 	n.apply(setTimer("conv/1", 1))

@@ -40,40 +40,34 @@ func (t *trims) full() bool {
 }
 
 // propose applies each trim once. It returns the timelines that need another command: a trim stops early when it has
-// met many references, and a busy leader may take only some. refused gets the errors that concern one timeline.
+// met many references. refused gets the errors that concern one timeline.
 func (t *trims) propose(
 	ctx context.Context, node Node, refused func(key any, err error),
 ) (unfinished []tidemark.TimelineID, failed error) {
 	if len(t.waiting) == 0 {
 		return nil, nil
 	}
-	pipeline, pending := node.NewPipeline(), make([]raftlog.Pending, len(t.waiting))
+	commands := make([][]byte, len(t.waiting))
 	for i, c := range t.waiting {
-		pending[i] = pipeline.ProposeAsync(c.Encode())
+		commands[i] = c.Encode()
 	}
-	for i, c := range t.waiting {
-		proposal, err := await(ctx, pending[i])
-		if err != nil && (i == 0 || !errors.Is(err, tidemark.ErrOverloaded)) {
-			return nil, unproposed{err}
+	for i, pending := range proposeEach(ctx, node, commands) {
+		c := &t.waiting[i]
+		proposal, err := await(ctx, pending)
+		if isUnproposed(err) {
+			return nil, err
 		}
 		result, ok := proposal.Result().(fsm.TrimResult)
 		// A run that was archived since the trim was chosen brings the timeline back later.
 		_, archived := proposal.Result().(fsm.ArchivedResult)
 		switch {
-		case err != nil, result.Trimmed > 0 && result.Head.First < c.First:
+		case result.Trimmed > 0 && result.Head.First < c.First:
 			unfinished = append(unfinished, c.Timeline)
 		case archived, errors.Is(result.Err, tidemark.ErrTimelineNotFound):
 		case !ok || result.Err != nil:
-			err = cmp.Or(result.Err, fmt.Errorf("a trim has the result %T", proposal.Result()))
+			err = cmp.Or(err, result.Err, fmt.Errorf("a trim has the result %T", proposal.Result()))
 			refused(c.key, inTimeline(c.Timeline, err))
 		}
 	}
 	return unfinished, nil
-}
-
-// await gives each command its own time, since heavy ones before it are applied one by one.
-func await(ctx context.Context, p raftlog.Pending) (raftlog.Proposal, error) {
-	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
-	defer cancel()
-	return p.Wait(ctx)
 }

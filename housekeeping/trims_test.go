@@ -29,15 +29,7 @@ func (n *fakeNode) Propose(ctx context.Context, command []byte) (raftlog.Proposa
 
 func (n *fakeNode) ProposeAsync(...[]byte) raftlog.Pending {
 	n.proposed++
-	return fakePending{n.outcome(n.proposed)}
-}
-
-type fakePending struct{ result fsm.TrimResult }
-
-func (p fakePending) Done() <-chan struct{} { panic("not used") }
-
-func (p fakePending) Wait(context.Context) (raftlog.Proposal, error) {
-	return raftlog.Proposal{Results: []any{p.result}}, nil
+	return applied{results: []any{n.outcome(n.proposed)}}
 }
 
 // A trim stops early when it has met many references, and one that is refused holds up no other.

@@ -38,7 +38,11 @@ func (c *secureCluster) appendRoutes(key signin.Credentials) map[string]appendRo
 	streamed := func(r *pb.AppendStreamRequest) string {
 		stream := must(api.AppendStream(ctx))(c.t)
 		must(0, cmp.Or(stream.Send(r), stream.CloseSend()))(c.t)
-		return must(stream.Recv())(c.t).GetError().GetReason()
+		reply, err := stream.Recv()
+		if err != nil { // a refusal that may be retried ends the stream
+			return reason(err)
+		}
+		return reply.GetError().GetReason()
 	}
 	return map[string]appendRoute{
 		"single":    func(r *pb.AppendRequest) string { return reasonOrNone(errorOf(api.Append(ctx, r))) },

@@ -85,9 +85,11 @@ func (e *Erasure) Run(ctx context.Context) error {
 	return nil
 }
 
-// Waits reports whether an error stops only some of the work, for a while: what needs the archive, or disk space.
+// Waits reports whether an error stops only some of the work, for a while: what needs the archive, disk space,
+// or room in the queue of a busy conversation.
 func Waits(err error) bool {
-	return errors.Is(err, tidemark.ErrArchiveUnavailable) || errors.Is(err, tidemark.ErrDiskFull)
+	return errors.Is(err, tidemark.ErrArchiveUnavailable) || errors.Is(err, tidemark.ErrDiskFull) ||
+		errors.Is(err, tidemark.ErrOverloaded)
 }
 
 func (e *Erasure) passes(err error) bool { return e.Detour && Waits(err) }

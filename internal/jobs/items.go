@@ -5,6 +5,8 @@ import (
 	"errors"
 	"sync"
 	"time"
+
+	"tidemark"
 )
 
 // item is a part of a job's work that is in flight, or that has failed.
@@ -29,7 +31,7 @@ func (w *Worker) Aside(key any) bool {
 	return it != nil && it.aside()
 }
 
-// HasRoom reports whether another item may wait for the object store.
+// HasRoom reports whether another item may be in flight beside the job.
 func (w *Worker) HasRoom() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -49,7 +51,8 @@ func (w *Worker) Unfinished() (items uint64) {
 	return uint64(max(w.waiting, w.record.failedItems))
 }
 
-// Fail sets an item aside for the Backoff. The job counts as failing until the item succeeds in Do, or no longer fails.
+// Fail sets an item aside for a backoff. The job counts as failing until the item succeeds in Do or Go, or no longer
+// fails.
 func (w *Worker) Fail(key any, err error) {
 	w.report(err)
 	w.mu.Lock()
@@ -60,6 +63,9 @@ func (w *Worker) Fail(key any, err error) {
 	}
 	it.failed = time.Now()
 	it.notBefore = it.failed.Add(Backoff)
+	if errors.Is(err, tidemark.ErrOverloaded) {
+		it.notBefore = it.failed.Add(overloadBackoff)
+	}
 }
 
 // item is called with mu held.
@@ -139,6 +145,32 @@ func (w *Worker) Do(ctx context.Context, key any, work func(context.Context) err
 	case <-waits:
 		return false
 	}
+}
+
+// Go works on an item beside the job, unless the item is aside or Job.MaxWaiting others are in flight. Only a step of
+// an Unshared job may call it. The end of the work wakes the job if the item has more to do, or if there was no room.
+func (w *Worker) Go(ctx context.Context, key any, work func(context.Context) (more bool, err error)) {
+	if ctx.Err() != nil || !w.HasRoom() || !w.take(key) {
+		return
+	}
+	w.takeSlot() // only the step takes any, so there still is one
+	w.inFlight.Go(func() {
+		more, err := work(ctx)
+		if err != nil && ctx.Err() == nil {
+			w.Fail(key, err)
+		}
+		w.release(key, err == nil, false)
+		if wasFull := w.freeSlot(); wasFull || more {
+			w.Wake()
+		}
+	})
+}
+
+func (w *Worker) freeSlot() (wasFull bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.waiting--
+	return w.waiting+1 == w.job.MaxWaiting
 }
 
 func (w *Worker) take(key any) bool {

@@ -1,7 +1,7 @@
 // Package jobs runs what the leader does by itself. A job says what is due and does one bounded step. The runner owns
 // all else: leadership, feature levels, the trust in the clock, the backoff, the share of time, and what operators see.
 //
-// Each job has a goroutine, so a job that waits blocks no other. They all rest for one share of the time (share.go).
+// Each job has a goroutine, so a job that waits blocks no other. They rest for one share of the time (share.go).
 // Within a job, an item that fails or waits for the object store is set aside, and the others continue (items.go).
 package jobs
 
@@ -14,8 +14,12 @@ import (
 	"tidemark"
 )
 
-// Backoff is how long a job or an item is left alone after a failure, at least.
-const Backoff = 5 * time.Second
+const (
+	// Backoff is how long a job or an item is left alone after a failure, at least.
+	Backoff = 5 * time.Second
+	// overloadBackoff takes its place for an item that a full queue has refused. That soon has room again.
+	overloadBackoff = 500 * time.Millisecond
+)
 
 // Trust is the trust that a job needs in the cluster clock.
 type Trust uint8
@@ -38,12 +42,14 @@ type Job struct {
 	Clock Trust
 	// Urgent says that users wait for it. It gets the share of time before the other jobs.
 	Urgent bool
+	// Unshared says that its work is a part of the users' traffic. It neither rests, nor makes other jobs rest.
+	Unshared bool
 	// Every is the pause after it has caught up.
 	Every time.Duration
 	// After replaces the timer: the job runs each time that another one has had its turn. It waits for that one's
 	// items too, but no longer than its Every. It may be nil.
 	After *Worker
-	// MaxWaiting is how many of its items may wait for the object store at a time; see Worker.Do.
+	// MaxWaiting is how many of its items may be in flight beside it; see Worker.Do and Worker.Go.
 	MaxWaiting int
 	// Unable says why the job can never run on this node; nil if it can.
 	Unable error

@@ -111,7 +111,10 @@ func (w *Worker) Work(ctx context.Context) (more bool) {
 	}
 	begun := time.Now()
 	w.fallBehind(begun)
-	watch := w.runner.share.start(w.job.Urgent)
+	var watch *stopwatch
+	if !w.job.Unshared {
+		watch = w.runner.share.start(w.job.Urgent)
+	}
 	defer watch.stop()
 	ctx = watch.in(ctx)
 	for more = true; more; {

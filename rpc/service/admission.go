@@ -47,7 +47,7 @@ const (
 // LimitNames are all that Meter.Refused is called with.
 var LimitNames = []string{
 	limitCalls, limitBytes, limitStreams, limitProposals, limitReadIndexes, limitPages, limitDeliveries,
-	limitSubscriptions,
+	limitSubscriptions, limitTimed,
 }
 
 func newAdmission(l Limits, meter Meter) *admission {

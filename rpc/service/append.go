@@ -41,6 +41,9 @@ func (s *Service) Append(ctx context.Context, a *fsm.Append) (Written[fsm.Append
 		return Written[fsm.AppendResult]{}, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.AppendResult], err error) {
+		if err := s.slowTimed(a); err != nil {
+			return w, err
+		}
 		if err := s.admission.enterProposer(ctx, 1); err != nil {
 			return w, err
 		}

@@ -154,6 +154,9 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 			return a.refuseOrEnd(received, err)
 		}
 	}
+	if err := a.service.slowTimed(received.Append); err != nil {
+		return a.endAfter(err)
+	}
 	if !received.Append.FanOut.None() || a.service.appender.reachesSet(received.Append) ||
 		reachesFollowers(a.service.store, &received.Append.Draft) {
 		return a.takeFanOut(received)

@@ -65,6 +65,9 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 		if err := s.appender.checkFanOuts(valid); err != nil {
 			return BatchResult{}, err
 		}
+		if err := s.slowTimed(valid...); err != nil {
+			return BatchResult{}, err
+		}
 		if !b.Atomic {
 			return s.appender.appendEach(ctx, b.Items, errs)
 		}

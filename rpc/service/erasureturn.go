@@ -152,6 +152,8 @@ func outageOf(err error) string {
 		return actText(err.Error())
 	case errors.Is(err, tidemark.ErrDiskFull):
 		return "the disk is nearly full, so the redactions wait for free space"
+	case errors.Is(err, tidemark.ErrOverloaded):
+		return "too many other writes wait, so some redactions wait for their turn"
 	}
 	return "the last attempt has failed; the leader's log says why"
 }

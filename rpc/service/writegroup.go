@@ -115,6 +115,9 @@ func (g *writeGroup) judge(w *GroupedWrite) error {
 	if err := s.appender.prepare(w.Context, w.Append); err != nil {
 		return err
 	}
+	if err := s.slowTimed(w.Append); err != nil {
+		return err
+	}
 	if inboxes, err := s.appender.inboxesOf(w.Append); err != nil || inboxes >= raftlog.LightWeight {
 		return errAlone
 	}
