@@ -51,10 +51,14 @@ func TestLevel20FixtureOfTerms(t *testing.T) {
 		return page.Dialogs[0]
 	}
 	b.wantPage(tidemark.TagOptions{WithoutExpired: true}, "1 3/1 4/1 5 6/1")
+	if d := dialogOf("ann"); d.Threads.Unread != 1 || d.Threads.UnreadMentions != 0 {
+		t.Errorf("a follower who has blocked the sender has %+v", d.Threads)
+	}
+	b.wantOutcome(taggedBy("bob", 8), tidemark.ErrPermissionDenied)
+	b.next(UpdateBlocks{"ann", tidemark.BlockChange{Unblock: []tidemark.Principal{"bob"}}}.Encode())
 	if d := dialogOf("ann"); d.Read != 5 || d.Threads.UnreadMentions != 1 || d.Notify != tidemark.NotifyNamedMentions {
 		t.Errorf("a follower has %+v with %+v", d, d.Threads)
 	}
-	b.wantOutcome(taggedBy("bob", 8), tidemark.ErrPermissionDenied)
 	b.wantOutcome(taggedBy("ann", 8, "thread/1"), nil)
 	if d := dialogOf("bob"); d.Threads.Unread != 0 {
 		t.Errorf("one who has left the thread has %+v", d.Threads)

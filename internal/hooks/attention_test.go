@@ -163,7 +163,7 @@ func TestBlockedSenderNeitherNotifiesNorHidesAnother(t *testing.T) {
 		w.tag("blocked", "@bob")
 		w.react("alice", tidemark.Reaction{Target: 1, Key: "+"})
 		w.serve()
-		w.expect(fmt.Sprintf("undelivered bob conv/1 from 2 2 wanted %d/%[1]d @1/1/0", 2*askedPerPlace+2))
+		w.expect(fmt.Sprintf("undelivered bob conv/1 from 2 2 wanted %d/%[1]d", 2*askedPerPlace+2))
 	})
 }
 
