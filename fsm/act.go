@@ -63,7 +63,7 @@ func (t *transition) act(a *Act) (any, error) {
 	if ended, ok := result.(ErasureResult); ok && c.kind == kindRecordErasure && t.batch.Level() >= LevelExactErasures {
 		return result, t.recordErased(*a, c.recordErasure.User, &ended.Job)
 	}
-	if revised, ok := result.(ReviseResult); ok && (revised.Duplicate || revised.Err != nil) {
+	if isUnrecorded(result) {
 		return result, nil
 	}
 	outcome, err := outcomeOf(result)
@@ -71,6 +71,12 @@ func (t *transition) act(a *Act) (any, error) {
 		_, err = t.append(a.message(outcome))
 	}
 	return result, err
+}
+
+// isUnrecorded reports whether a result is that of a revision which has changed nothing.
+func isUnrecorded(result any) bool {
+	revised, ok := result.(ReviseResult)
+	return ok && (revised.Duplicate || revised.Err != nil)
 }
 
 func outcomeOf(result any) (string, error) {

@@ -44,23 +44,13 @@ func (t blocking) update(c *UpdateBlocks) (AckResult, error) {
 	if err := t.check(c); err != nil {
 		return AckResult{Err: err}, nil
 	}
-	before, err := t.batch.Blocks().Of(c.User)
-	if err != nil {
-		return AckResult{}, err
-	}
-	after := slices.DeleteFunc(slices.Concat(before, c.Block), func(user tidemark.Principal) bool {
-		return slices.Contains(c.Unblock, user)
-	})
-	slices.Sort(after)
-	after = slices.Compact(after)
-	if len(after) > rule20Blocks {
-		err := tidemark.Invalid("block", "would make %d blocked users; limit is %d users", len(after), rule20Blocks)
+	count, written, err := t.batch.Blocks().Change(c.User, &c.BlockChange, rule20Blocks)
+	if count > rule20Blocks {
+		err := tidemark.Invalid("block", "would make %d blocked users; limit is %d users", count, rule20Blocks)
 		return AckResult{Err: err}, nil
 	}
-	if !slices.Equal(before, after) {
-		t.batch.Blocks().Put(c.User, after)
-	}
-	return AckResult{}, nil
+	t.delivered += written / deliveredBytes
+	return AckResult{}, err
 }
 
 func (t blocking) check(c *UpdateBlocks) error {

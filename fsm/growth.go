@@ -28,8 +28,6 @@ func (s scale) growth(c *command) (raftlog.Growth, error) {
 		if !slices.ContainsFunc(c.updateDialogs.Items, DialogItem.adds) {
 			return raftlog.Trades, nil
 		}
-	case kindUpdateBlocks:
-		return freesIf(len(c.updateBlocks.Block) == 0, raftlog.Adds), nil
 	case kindThaw:
 		return freesIf(c.thaw.Lost, raftlog.Adds), nil
 	case kindTendUsers:
@@ -88,6 +86,7 @@ type sizes interface {
 	ThreadReach(id tidemark.TimelineID, revised tidemark.SeqID, roots ...tidemark.SeqID) (query.ThreadReach, error)
 	TrimGrows(id tidemark.TimelineID, first tidemark.SeqID, limit int) (bool, error)
 	CleanUpGrows(number uint64) (bool, error)
+	BlockBytes(tidemark.Principal) (int, error)
 }
 
 // noSizes are those of an empty store.
@@ -110,3 +109,4 @@ func (noSizes) AlwaysFansOut(tidemark.TimelineID) (bool, error)                 
 func (noSizes) IsQuietReaction(*tidemark.Draft) (bool, error)                    { return false, nil }
 func (noSizes) TrimGrows(tidemark.TimelineID, tidemark.SeqID, int) (bool, error) { return false, nil }
 func (noSizes) CleanUpGrows(uint64) (bool, error)                                { return false, nil }
+func (noSizes) BlockBytes(tidemark.Principal) (int, error)                       { return 0, nil }

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"encoding/binary"
 	"math"
 
 	"tidemark"
@@ -21,6 +22,9 @@ func (s scale) load(encoded []byte) raftlog.Load {
 	}
 	load, err := s.weigh(c)
 	load.Alone = load.Alone || err != nil // apply stops the node if it needs what cannot be read
+	if load.Weight >= raftlog.LightWeight || load.Alone || c.kind == kindParticipants {
+		nameCaller(&load, c)
+	}
 	return load
 }
 
@@ -42,8 +46,8 @@ func (s scale) weigh(c *command) (load raftlog.Load, err error) {
 		return s.revise(c.expire.redaction())
 	case kindUpdate:
 		return s.update(&c.updateTimeline)
-	case kindUpdateBlocks: // it writes the whole set again
-		load = raftlog.Load{Weight: 1 + dialogWrites, Timeline: tidemark.TimelineID(c.updateBlocks.User)}
+	case kindUpdateBlocks:
+		return s.blocks(c.updateBlocks)
 	case kindTrim:
 		return s.trim(&c.trim)
 	case kindSetRecipients:
@@ -96,6 +100,19 @@ func ownWeight(c *command) int {
 		}
 	}
 	return 0
+}
+
+// blocks counts the bytes of the whole set, which the command writes again. Its names join those of later changes.
+func (s scale) blocks(c *UpdateBlocks) (raftlog.Load, error) {
+	added := 0
+	for _, user := range c.Block {
+		added += len(user) + binary.MaxVarintLen16
+	}
+	stored, err := s.store.BlockBytes(c.User)
+	return raftlog.Load{
+		Weight: 1 + dialogWrites + (stored+added)/deliveredBytes, Timeline: tidemark.TimelineID(c.User),
+		Joins: (added + deliveredBytes - 1) / deliveredBytes, Reach: 1, Growth: freesIf(added == 0, raftlog.Adds),
+	}, err
 }
 
 func dialogsLoad(c *UpdateDialogs) raftlog.Load {

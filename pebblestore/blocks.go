@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"iter"
+	"slices"
 
 	"tidemark"
 )
@@ -52,6 +53,34 @@ func (s blockSet) has(sender string) bool {
 	return false
 }
 
+// appendChanged appends the encoded names after a change, and returns their number. It decodes none of them.
+func (s blockSet) appendChanged(names []byte, change *tidemark.BlockChange) (_ []byte, count int) {
+	added := slices.Compact(slices.Sorted(slices.Values(change.Block)))
+	removed := slices.Sorted(slices.Values(change.Unblock))
+	names = slices.Grow(names, len(s.names))
+	keep := func(name []byte) {
+		for len(removed) > 0 && string(removed[0]) < string(name) {
+			removed = removed[1:]
+		}
+		if len(removed) == 0 || string(removed[0]) != string(name) {
+			names = appendText(names, name)
+			count++
+		}
+	}
+	for name := range s.all() {
+		for ; len(added) > 0 && string(added[0]) <= string(name); added = added[1:] {
+			if string(added[0]) != string(name) {
+				keep([]byte(added[0]))
+			}
+		}
+		keep(name)
+	}
+	for _, name := range added {
+		keep([]byte(name))
+	}
+	return names, count
+}
+
 func (s blockSet) list() tidemark.Blocks {
 	blocks := tidemark.Blocks{Version: s.version}
 	for name := range s.all() {
@@ -84,6 +113,14 @@ func (s *Store) Blocks(user tidemark.Principal) (blocks tidemark.Blocks, applied
 		return v.index, err
 	})
 	return blocks, applied, err
+}
+
+// BlockBytes returns the size of a user's blocks, which each change of them writes again.
+func (s *Store) BlockBytes(user tidemark.Principal) (int, error) {
+	return viewed(s, func(v *view) (int, error) {
+		set, err := v.peekBlocks(user)
+		return len(set.names), err
+	})
 }
 
 // HasBlocked reports whether a user has blocked a sender, which is a user or a device.
@@ -127,9 +164,32 @@ func (k BlockBatch) Put(user tidemark.Principal, blocked []tidemark.Principal) {
 	for _, name := range blocked {
 		names = appendText(names, name)
 	}
-	record := binary.AppendUvarint([]byte{recordVersion}, k.batch.entry.index)
-	k.batch.engine.Set(appendBlocksKey(nil, user), appendText(record, names))
+	k.put(user, names)
+}
+
+func (k BlockBatch) put(user tidemark.Principal, names []byte) {
+	head := binary.AppendUvarint([]byte{recordVersion}, k.batch.entry.index)
+	head = binary.AppendUvarint(head, uint64(len(names)))
+	record := k.batch.engine.Put(appendBlocksKey(nil, user), len(head)+len(names))
+	copy(record[copy(record, head):], names)
 	k.announce(user)
+}
+
+// Change blocks some users, and then unblocks some. It returns the number of blocked users after that, and the bytes of
+// the names that it has written. It writes nothing if that number is above limit, or if the set stays the same.
+func (k BlockBatch) Change(
+	user tidemark.Principal, change *tidemark.BlockChange, limit int,
+) (count, written int, err error) {
+	set, err := k.peek(user)
+	if err != nil {
+		return 0, 0, err
+	}
+	b := k.batch
+	if b.value, count = set.appendChanged(b.value[:0], change); count > limit || bytes.Equal(b.value, set.names) {
+		return count, 0, nil
+	}
+	k.put(user, b.value)
+	return count, len(b.value), nil
 }
 
 // Erase removes the blocks of a user from the store and its files.

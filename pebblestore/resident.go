@@ -64,6 +64,22 @@ func (c *resident[R]) add(key string) *R { return c.young.add(key, c.young.hash(
 // clear forgets everything.
 func (c *resident[R]) clear() { c.young, c.old = newResidentTable[R](), newResidentTable[R]() }
 
+// reset is clear for a cache that had few rows. It keeps their memory.
+func (c *resident[R]) reset() {
+	t := c.young
+	if t.n > residentShards || len(t.keys) > 1 || c.old.n > 0 {
+		c.clear()
+		return
+	}
+	for i := range t.shards {
+		clear(t.shards[i].slots)
+		t.shards[i].used = 0
+	}
+	if t.n = 0; len(t.keys) > 0 {
+		t.keys[0] = t.keys[0][:0]
+	}
+}
+
 // residentTable is a hash table with open addressing. A slot has the upper half of a hash, and the
 // number of a row plus 1.
 type residentTable[R any] struct {

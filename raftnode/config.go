@@ -106,6 +106,9 @@ type Config struct {
 	// Weigh returns the work of an encoded command, by which the leader bounds entries and lets conversations take
 	// turns. It is called concurrently. If nil, all commands are light.
 	Weigh func(command []byte) raftlog.Load
+	// Rehearse says what a command would do in the applied state, at a time. The leader answers a heavy command that
+	// would change nothing without the log. It is called concurrently. If nil, all commands go to the log.
+	Rehearse func(command []byte, now time.Time) raftlog.Rehearsal
 	// Removes reports whether an entry's data takes text or access away. After a crash, Open replays the log up to
 	// the last such entry that the node has applied. If nil, Open replays nothing.
 	Removes func(entry []byte) bool

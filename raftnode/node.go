@@ -382,6 +382,8 @@ func (n *Node) startRaft() error {
 		Now:                n.clock.Now,
 		AppendEntry:        n.cfg.AppendEntry,
 		Weigh:              n.cfg.Weigh,
+		Rehearse:           n.cfg.Rehearse,
+		Barrier:            n.awaitReadIndex,
 		MaxInFlightEntries: n.cfg.MaxInFlightEntries,
 		MaxQueuedBytes:     n.cfg.MaxQueuedBytes,
 		MaxQueuedCommands:  n.cfg.MaxQueuedCommands,

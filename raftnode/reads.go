@@ -14,6 +14,15 @@ import (
 // the leader does not answer, and tidemark.ErrStopping if the node stops.
 func (n *Node) ReadIndex(ctx context.Context) (uint64, error) { return n.reads.Index(ctx) }
 
+// awaitReadIndex returns when this node has applied every write that was acknowledged before the call.
+func (n *Node) awaitReadIndex(ctx context.Context) error {
+	index, err := n.ReadIndex(ctx)
+	if err != nil {
+		return err
+	}
+	return n.WaitApplied(ctx, index)
+}
+
 // SeekCommit says that a caller is about to wait for an index that it has seen elsewhere. A follower that does not know
 // of that commit asks the leader for it, and otherwise would learn of it after CommitTimeout. SeekCommit does not wait.
 func (n *Node) SeekCommit(index uint64) {

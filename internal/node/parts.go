@@ -135,6 +135,7 @@ func (n *Node) RaftConfig(p *Parts) raftnode.Config {
 	cfg.Watched = append(p.Machine.Meters(), cfg.Watched...)
 	cfg.Steps = p.Machine.Steps
 	cfg.Weigh = p.Machine.Weigh
+	cfg.Rehearse = p.Machine.Rehearse
 	cfg.SnapshotBytes = cmp.Or(cfg.SnapshotBytes, memtablesPerSnapshot*uint64(n.cfg.Store.MemtableBytes))
 	cfg.Levels = raftnode.Levels{
 		Supported: fsm.Level, InForce: p.Machine.Level,

@@ -2,6 +2,7 @@ package raftlog
 
 import (
 	"fmt"
+	"strings"
 
 	"tidemark"
 )
@@ -48,6 +49,34 @@ type Load struct {
 	// Undoes is how many more records the command writes for each that is written before it, by commands of Timeline
 	// or of no single one.
 	Undoes int
+
+	// Rehearsed says that a caller has asked for the command, and that it gets a Rehearsal if it is heavy.
+	Rehearsed bool
+	// Own says that the command counts against the share of User, the user in whose name it acts. User may be empty.
+	Own  bool
+	User string
+	// Joiners has the users who get or change a role in Timeline, each between two line feeds.
+	Joiners string
+}
+
+// Admits reports whether the command gives a user a role.
+func (l *Load) Admits(user string) bool {
+	return l.Joiners != "" && strings.Contains(l.Joiners, "\n"+user+"\n")
+}
+
+// Rehearsal is what a command would do in the applied state.
+type Rehearsal struct {
+	// Writes says that the command would change something, or that the state cannot be read. The rest is then zero.
+	Writes bool
+	// Result is that of the command in the state at Position.
+	Result   any
+	Position tidemark.Position
+	// Known says that the command repeats one that was applied.
+	Known bool
+	// Early says that it expects a SeqId that its timeline has not reached yet.
+	Early bool
+	// Record, if not nil, is a light command that must be applied in its place: the entry of the audit trail.
+	Record []byte
 }
 
 // After returns the weight of the command after so many inboxes have joined.

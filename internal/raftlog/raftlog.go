@@ -71,7 +71,7 @@ type Pipeline interface {
 	// of them is; only after ErrOutcomeUnknown may the first ones alone be applied. A group of several
 	// commands has at most MaxGroupCommands and MaxGroupBytes.
 	// The commands must not be changed until the group is Done. A group that is refused at once is Done
-	// when ProposeAsync returns.
+	// when ProposeAsync returns, unless a heavy command of the pipeline waits outside the queue.
 	ProposeAsync(group ...[]byte) Pending
 }
 

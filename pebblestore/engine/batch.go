@@ -64,7 +64,7 @@ func (b *Batch) Put(key []byte, n int) (value []byte) {
 
 // PutAt is Put for a key that the hint belongs to.
 func (b *Batch) PutAt(hint *Hint, key []byte, n int) (value []byte) {
-	b.wrote = true
+	b.beginWrite()
 	return b.memtable.put(hint, key, n)
 }
 
@@ -79,7 +79,7 @@ func (b *Batch) DeleteRange(r Range) {
 	if bytes.Compare(r.Start, r.End) >= 0 {
 		return
 	}
-	b.wrote = true
+	b.beginWrite()
 	b.memtable.deleteRange(r.Start, r.End)
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -50,34 +51,79 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 				"of an atomic batch take %d bytes when encoded; limit is %d bytes", len(command), limit)
 		}
 	}
+	valid := b.valid(errs)
+	if slices.ContainsFunc(valid, needsFanOut) {
+		if err := s.levels.need(ctx, fsm.LevelFanOut); err != nil {
+			return BatchResult{}, err
+		}
+	}
+	items := b.Items
+	result, err := onLeader(ctx, s.leader, func(ctx context.Context) (_ BatchResult, err error) {
+		var changed bool
+		if items, changed, err = s.appender.boundBatch(ctx, b, errs); err != nil {
+			return BatchResult{}, err
+		}
+		switch err := s.slowTimed(valid...); {
+		case err != nil:
+			return BatchResult{}, err
+		case !b.Atomic:
+			return s.appender.appendEach(ctx, items, errs)
+		case changed:
+			return s.appender.appendAtomic(ctx, fsm.AppendBatch{Items: items}.Encode())
+		}
+		return s.appender.appendAtomic(ctx, command)
+	})
+	s.appender.settleArchived(ctx, items, &result)
+	return result, err
+}
+
+// valid returns the items without an error.
+func (b *Batch) valid(errs []error) []*fsm.Append {
 	valid := make([]*fsm.Append, 0, len(b.Items))
 	for i := range b.Items {
 		if errs[i] == nil {
 			valid = append(valid, &b.Items[i])
 		}
 	}
-	if slices.ContainsFunc(valid, needsFanOut) {
-		if err := s.levels.need(ctx, fsm.LevelFanOut); err != nil {
-			return BatchResult{}, err
+	return valid
+}
+
+// boundBatch returns the items to propose, or refuses a batch that reaches too many users. That refusal tells the size
+// of conversations, so the items of an outsider do not count. They get a condition that never holds, and changed is
+// true. The state machine then refuses the outsider as usual or answers its retry, and never delivers such an item.
+func (ap *appender) boundBatch(
+	ctx context.Context, b *Batch, errs []error,
+) (items []fsm.Append, changed bool, err error) {
+	valid := b.valid(errs)
+	err = ap.checkReach(valid, b.Atomic)
+	if !errors.Is(err, tidemark.ErrInvalid) ||
+		!slices.ContainsFunc(valid, func(a *fsm.Append) bool { return a.Participant }) {
+		return b.Items, false, err
+	}
+	if _, err := ap.guard.gate.await(ctx, &Consistency{}); err != nil { // a join may not be applied yet
+		return nil, false, err
+	}
+	bounded := Batch{Items: slices.Clone(b.Items)}
+	var counted []*fsm.Append
+	for _, a := range bounded.valid(errs) {
+		sender, _, err := ap.store.Participant(a.Draft.Timeline, tidemark.Principal(tidemark.UserOf(a.Draft.Sender)))
+		switch {
+		case err != nil:
+			return nil, false, err
+		case a.Participant && sender.Role == 0:
+			a.Expected = new(tidemark.SeqID(math.MaxUint64))
+		default:
+			counted = append(counted, a)
 		}
 	}
-	result, err := onLeader(ctx, s.leader, func(ctx context.Context) (BatchResult, error) {
-		if err := s.appender.checkFanOuts(valid); err != nil {
-			return BatchResult{}, err
-		}
-		if err := s.slowTimed(valid...); err != nil {
-			return BatchResult{}, err
-		}
-		if !b.Atomic {
-			return s.appender.appendEach(ctx, b.Items, errs)
-		}
-		if err := checkFollowers(s.store, b.Items); err != nil {
-			return BatchResult{}, err
-		}
-		return s.appender.appendAtomic(ctx, command)
-	})
-	s.appender.settleArchived(ctx, b.Items, &result)
-	return result, err
+	return bounded.Items, true, ap.checkReach(counted, b.Atomic)
+}
+
+func (ap *appender) checkReach(appends []*fsm.Append, atomic bool) error {
+	if err := ap.checkFanOuts(appends); err != nil || !atomic {
+		return err
+	}
+	return checkFollowers(ap.store, appends)
 }
 
 // settlePatience is for how long settleArchived begins appends.

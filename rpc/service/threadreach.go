@@ -40,7 +40,7 @@ func reachesFollowers(store Store, d *tidemark.Draft) bool {
 
 // checkFollowers refuses an atomic batch whose replies may reach too many followers. A reply also reaches the senders
 // of the earlier items in its thread, and those whom they mention.
-func checkFollowers(store Store, items []fsm.Append) error {
+func checkFollowers(store Store, items []*fsm.Append) error {
 	reached, joined := 0, map[tidemark.MessagePlace]map[string]bool{}
 	for i := range items {
 		d := &items[i].Draft

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"tidemark"
@@ -118,7 +119,8 @@ func (g *writeGroup) judge(w *GroupedWrite) error {
 	if err := s.slowTimed(w.Append); err != nil {
 		return err
 	}
-	if inboxes, err := s.appender.inboxesOf(w.Append); err != nil || inboxes >= raftlog.LightWeight {
+	mentions := strings.Count(w.Append.Draft.Attributes.Value(tidemark.TagsAttribute), "@")
+	if inboxes, err := s.appender.inboxesOf(w.Append); err != nil || inboxes+mentions >= raftlog.LightWeight {
 		return errAlone
 	}
 	if reachesFollowers(s.store, &w.Append.Draft) {

@@ -25,6 +25,10 @@ type Pending struct {
 	weight       int
 	conversation tidemark.TimelineID
 	heavy        bool
+	// opening is Proposer.openings before the commands were weighed.
+	opening uint64
+	// claim is nil unless the group is one command that is vetted, or that gives users a role.
+	claim *claim
 	// ordered says that later groups of its caller stay behind it.
 	ordered bool
 	// arrival, due and place belong to the queue.
@@ -112,6 +116,9 @@ func (p *Pending) resolve(result raftlog.Proposal, err error) {
 		result.Results = append(p.earlier, result.Results...)
 	}
 	p.result, p.err = result, err
+	if p.claim != nil {
+		p.claim.end()
+	}
 	close(p.done)
 }
 

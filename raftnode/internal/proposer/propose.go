@@ -14,11 +14,38 @@ func (p *Proposer) Propose(ctx context.Context, command []byte) (raftlog.Proposa
 	if err := ctx.Err(); err != nil {
 		return raftlog.Proposal{}, fmt.Errorf("command was not proposed: %w", err)
 	}
-	pending, _ := p.enqueueWith([][]byte{command}, 0, nil)
+	pending := p.prepare([][]byte{command}, false)
+	if pending.isVetted() {
+		r, err := p.vetter.vet(ctx, pending, nil, p.vetter.barrier)
+		if err != nil || !r.Writes {
+			return p.answer(ctx, pending, &r, err)
+		}
+	}
+	p.join(pending, 0, nil)
 	proposal, err := pending.Wait(ctx)
 	if err != nil && pending.heavy && p.withdraw(pending) {
-		return proposal, fmt.Errorf("command was not proposed, because others came first: %w", ctx.Err())
+		err = errOthersFirst(ctx)
+		pending.resolve(proposal, err)
 	}
+	return proposal, err
+}
+
+func errOthersFirst(ctx context.Context) error {
+	return fmt.Errorf("command was not proposed, because others came first: %w", ctx.Err())
+}
+
+// answer ends a vetted command that does not join the queue.
+func (p *Proposer) answer(
+	ctx context.Context, pending *Pending, r *raftlog.Rehearsal, err error,
+) (proposal raftlog.Proposal, _ error) {
+	proposal.Position = r.Position
+	if err == nil && r.Record != nil {
+		proposal, err = p.Propose(ctx, r.Record)
+	}
+	if err == nil {
+		proposal.Results = []any{r.Result}
+	}
+	pending.resolve(proposal, err)
 	return proposal, err
 }
 
@@ -30,7 +57,7 @@ func (p *Proposer) withdraw(pending *Pending) bool {
 }
 
 // ProposeAsync queues a command, in whichever epoch is the current one. Raft receives the commands in the order of
-// these calls.
+// these calls. They are not vetted.
 func (p *Proposer) ProposeAsync(command []byte) *Pending {
 	pending, _ := p.enqueue([][]byte{command}, 0)
 	return pending
@@ -41,35 +68,74 @@ func (p *Proposer) enqueue(group [][]byte, want uint64) (*Pending, uint64) {
 	return p.enqueueWith(group, want, &p.lastAsync)
 }
 
-// enqueueWith queues a group of commands, and returns the epoch of the proposal. If want is not 0, it refuses the
-// proposal in any other epoch. If last is not nil, the group stays behind *last, and then becomes that; mu guards it.
+// enqueueWith is prepare and join.
 func (p *Proposer) enqueueWith(group [][]byte, want uint64, last **Pending) (*Pending, uint64) {
+	pending := p.prepare(group, last != nil)
+	return pending, p.join(pending, want, last)
+}
+
+// prepare weighs a group of commands. It resolves one that no entry can hold.
+func (p *Proposer) prepare(group [][]byte, ordered bool) *Pending {
 	pending := newPending(group)
 	if err := pending.check(); err != nil {
-		return failedPending(err), want
+		return failedPending(err)
 	}
-	pending.ordered = last != nil
-	opening := p.openings.Load()
+	pending.ordered = ordered
+	pending.opening = p.openings.Load()
 	pending.weigh(p.scale)
+	if p.vetter != nil && len(group) == 1 {
+		pending.claim = p.vetter.claims.of(pending)
+	}
+	return pending
+}
+
+// join queues a prepared group or resolves it, and returns the epoch of the proposal. If want is not 0, it refuses the
+// proposal in any other epoch. If last is not nil, the group stays behind *last, and then becomes that; mu guards it.
+func (p *Proposer) join(pending *Pending, want uint64, last **Pending) (epoch uint64) {
+	if len(pending.commands) == 0 { // prepare has refused it
+		return want
+	}
+	if pending.claim != nil {
+		pending.claim.open()
+	}
+	epoch, err := p.tryJoin(pending, want, last)
+	if err != nil {
+		pending.resolve(raftlog.Proposal{}, err)
+	}
+	return epoch
+}
+
+func (p *Proposer) tryJoin(pending *Pending, want uint64, last **Pending) (epoch uint64, err error) {
 	stall := p.stall()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
 	case p.state == proposerClosed:
-		return failedPending(p.refusal), want
+		return want, p.refusal
 	case stall != nil:
-		return failedPending(stall), want
+		return want, stall
 	case want != 0 && want != p.epoch:
-		return failedPending(fmt.Errorf("%w: leadership changed since the pipeline began", tidemark.ErrNotLeader)), want
-	case opening != p.openings.Load():
+		return want, fmt.Errorf("%w: leadership changed since the pipeline began", tidemark.ErrNotLeader)
+	case pending.opening != p.openings.Load():
 		pending.measure(p.scale)
 	}
 	if err := p.admit(pending, last); err != nil {
-		p.metrics.Overloads.Add(float64(len(group)))
-		return failedPending(err), p.epoch
+		p.metrics.Overloads.Add(float64(len(pending.commands)))
+		return p.epoch, err
 	}
 	p.notify()
-	return pending, p.epoch
+	return p.epoch, nil
+}
+
+// refusalNow returns why the proposer takes no command at all, or nil.
+func (p *Proposer) refusalNow() error {
+	stall := p.stall()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.state == proposerClosed {
+		return p.refusal
+	}
+	return stall
 }
 
 // admit adds a group to the queue if that has room. The caller holds mu.

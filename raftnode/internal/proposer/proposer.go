@@ -3,6 +3,7 @@
 package proposer
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"sync"
@@ -23,7 +24,10 @@ type Config struct {
 	Stalled func() error
 	// Now returns the time to stamp an entry with.
 	Now func() time.Time
-	// AppendEntry, Weigh and the limits are those of raftnode.Config.
+	// Barrier returns when this node has applied every write that was acknowledged before the call. Rehearse needs it.
+	Barrier func(context.Context) error
+	// AppendEntry, Weigh, Rehearse and the limits are those of raftnode.Config.
+	Rehearse                                              func(command []byte, now time.Time) raftlog.Rehearsal
 	AppendEntry                                           func(b []byte, leaderTime time.Time, commands [][]byte) []byte
 	Weigh                                                 func(command []byte) raftlog.Load
 	MaxInFlightEntries, MaxQueuedBytes, MaxQueuedCommands int
@@ -60,6 +64,8 @@ type Proposer struct {
 	maxCount int
 	metrics  Metrics
 	scale    *scale
+	// vetter is nil without Config.Rehearse.
+	vetter *vetter
 
 	mu    sync.Mutex
 	state proposerState
@@ -128,6 +134,9 @@ func New(cfg Config) *Proposer {
 		abandoned: make(chan struct{}),
 	}
 	p.queue.scale = p.scale
+	if cfg.Rehearse != nil {
+		p.vetter = newVetter(&cfg, p.refusalNow)
+	}
 	p.wg.Add(2)
 	go p.run()
 	go p.reap()
@@ -392,6 +401,9 @@ func (p *Proposer) Stop() {
 		close(p.stopping)
 		p.mu.Unlock()
 		p.End(tidemark.ErrStopping)
+		if p.vetter != nil {
+			p.vetter.stop()
+		}
 	})
 }
 

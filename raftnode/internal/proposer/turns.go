@@ -3,7 +3,6 @@ package proposer
 import (
 	"cmp"
 	"container/heap"
-	"fmt"
 
 	"tidemark"
 	"tidemark/internal/raftlog"
@@ -46,8 +45,7 @@ func (t *turns) admit(p *Pending) error {
 	ahead := min(t.weight, len(t.lanes)*(l.weight+p.weight))
 	crowds := t.calls >= mostHeavyCalls || t.calls >= maxHeavyCalls && 2*l.calls*len(t.lanes) >= maxHeavyCalls
 	if ahead > maxWeightAhead || crowds && !p.ordered {
-		return fmt.Errorf("%w: %d in %d writes of this conversation, and %d in all", raftlog.ErrTooMuchWork,
-			l.weight, l.groups, t.weight)
+		return raftlog.ErrTooMuchWork // without numbers, which would tell the size of a conversation
 	}
 	return nil
 }
