@@ -99,15 +99,16 @@ func testNoCallFallsBackToTheGateway(t *testing.T) {
 	}
 }
 
-func TestCallsOfOneTokenAreBounded(t *testing.T) { bubble.Run(t, testCallsOfOneTokenAreBounded) }
-func testCallsOfOneTokenAreBounded(t *testing.T) {
+func TestCallsOfOneUserAreBounded(t *testing.T) { bubble.Run(t, testCallsOfOneUserAreBounded) }
+func testCallsOfOneUserAreBounded(t *testing.T) {
 	w := secureWorld(t, 1)
 	s, alice, bob := w.gateway(nil), w.key("a", "alice", 0), w.key("b", "bob", 0)
-	reading := overload.Client{Class: overload.History, Principal: alice}
+	reading := overload.Client{Class: overload.History, Principal: "alice"}
 	for range maxCallsOfToken * 5 / 8 {
 		must.Get(s.cluster.calls.enter(t.Context(), reading))
 	}
 	s.want(http.StatusTooManyRequests, "GET /v1/timelines", "", "Authorization: Bearer "+alice)
+	s.want(http.StatusTooManyRequests, "GET /v1/timelines", "", "Authorization: Bearer "+w.key("a2", "alice", 0))
 	s.want(http.StatusOK, "GET /v1/timelines", "", "Authorization: Bearer "+bob)
 	s.cluster.calls.leave(reading)
 	s.want(http.StatusOK, "GET /v1/timelines", "", "Authorization: Bearer "+alice)

@@ -25,22 +25,44 @@ func newAppendRates(perSecond float64, burst int) *appendRates {
 	return &appendRates{limit: rate.Limit(perSecond), burst: burst, buckets: map[string]*rate.Limiter{}}
 }
 
-// take takes n tokens, at most the burst, and returns 0. Otherwise it takes none, and returns when there will be n.
+// take takes n tokens and returns 0, or takes none and returns when there will be enough. A full bucket is enough for
+// any n, so no request is impossible: the user owes the rest.
 func (a *appendRates) take(user string, n int) (wait time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	now := time.Now()
+	bucket := a.bucketOf(user, now)
+	reservation := bucket.ReserveN(now, min(n, a.burst))
+	if wait = reservation.DelayFrom(now); wait > 0 {
+		reservation.CancelAt(now)
+		return wait
+	}
+	a.owe(bucket, now, n-a.burst)
+	return 0
+}
+
+// charge takes n tokens for work that is done, even if the user then owes them.
+func (a *appendRates) charge(user string, n int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	now := time.Now()
+	a.owe(a.bucketOf(user, now), now, n)
+}
+
+func (a *appendRates) owe(bucket *rate.Limiter, now time.Time, n int) {
+	for ; n > 0; n -= a.burst { // a limiter reserves at most its burst at once
+		bucket.ReserveN(now, min(n, a.burst))
+	}
+}
+
+func (a *appendRates) bucketOf(user string, now time.Time) *rate.Limiter {
 	bucket := a.buckets[user]
 	if bucket == nil {
 		a.sweep(now)
 		bucket = rate.NewLimiter(a.limit, a.burst)
 		a.buckets[user] = bucket
 	}
-	reservation := bucket.ReserveN(now, n)
-	if wait = reservation.DelayFrom(now); wait > 0 {
-		reservation.CancelAt(now)
-	}
-	return wait
+	return bucket
 }
 
 // sweep forgets full buckets, which equal new ones, whenever the number of buckets has doubled.

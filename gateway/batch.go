@@ -37,13 +37,13 @@ type batchedWrite struct {
 // start begins a write, and never blocks. A write gets a goroutine only for a retry, and an append also while it waits
 // for the guard or for its turn.
 func (c *cluster) start(w *batchedWrite) {
-	f := &flight{batchedWrite: w, cluster: c, began: time.Now()}
+	f := &flight{batchedWrite: w, cluster: c, began: time.Now(), holder: w.session.holder(w.token)}
 	if w.append != nil {
 		f.Method, f.Request, f.Reply = pb.TimelineService_Append_FullMethodName, w.append, &pb.AppendResponse{}
 	} else {
 		f.Method, f.Request, f.Reply = pb.TimelineService_Ack_FullMethodName, w.ack, &pb.AckResponse{}
 	}
-	if requests.CheckSize(f.Request) == nil && (w.append == nil || c.guard.allowsAtOnce(w.session)) {
+	if requests.CheckSize(f.Request) == nil && (w.append == nil || c.guard.allowsAtOnce(w.session, w.append)) {
 		f.send()
 	} else {
 		w.session.gateway.workers.Go(f.judge)
@@ -54,11 +54,11 @@ func (c *cluster) start(w *batchedWrite) {
 func (c *cluster) hurry() { c.shared.Hurry() }
 
 // allowsAtOnce is judge for an append that needs no question. If it reports false, it has changed nothing.
-func (g *guard) allowsAtOnce(s *session) bool {
+func (g *guard) allowsAtOnce(s *session, m *pb.AppendRequest) bool {
 	if !g.checksWrites() || slices.Contains(g.unchecked, s.user) {
 		return true
 	}
-	return g.backend == nil && s.postponed() == nil && g.rates.take(s.user, 1) == 0
+	return g.backend == nil && s.postponed() == nil && g.rates.take(s.user, costOf(m).tokens()) == 0
 }
 
 // flight takes a batchedWrite through the steps of cluster.Invoke.
@@ -66,6 +66,7 @@ type flight struct {
 	*batchedWrite
 	relay.Call
 	cluster *cluster
+	holder  string
 	// admitted is when the write got its place and its turn.
 	began, admitted time.Time
 	// An append holds a share and a place among the calls, and an ack holds a turn.
@@ -75,7 +76,7 @@ type flight struct {
 }
 
 func (f *flight) caller() overload.Client {
-	return overload.Client{Class: classOf(f.Method), Principal: f.token}
+	return overload.Client{Class: classOf(f.Method), Principal: f.holder}
 }
 
 func (f *flight) ofSession() context.Context {
@@ -96,7 +97,7 @@ func (f *flight) judge() {
 	writes := writesOf(f.Request)
 	err := requests.CheckSize(f.Request)
 	if err == nil {
-		err = f.cluster.guard.judge(withToken(f.ofSession(), f.token), writes)
+		_, err = f.cluster.guard.judge(withToken(f.ofSession(), f.token), f.Request, writes)
 	}
 	if err == nil {
 		err = withhold(f.Request, writes)
@@ -159,7 +160,7 @@ func (f *flight) attempt(patient bool) {
 // enterNow reports whether an append has its turn. leave must then follow.
 func (f *flight) enterNow() (ok bool) {
 	c := f.cluster
-	if f.share, ok = c.conversations.enterNow(f.append.GetTimeline(), f.token); !ok {
+	if f.share, ok = c.conversations.enterNow(f.append.GetTimeline(), f.holder); !ok {
 		return false
 	}
 	if ok = c.calls.enterNow(f.caller()); !ok {
@@ -211,6 +212,8 @@ func (f *flight) end(err error) {
 	f.cluster.count(f.ofSession(), f.Request, err, time.Since(f.began))
 	if err != nil {
 		f.Reply = nil
+	} else if f.append != nil {
+		f.cluster.guard.chargeDeliveries(f.session.user, f.Reply)
 	}
 	f.done(f.Reply, unlessTooOld(f.Request, err))
 }

@@ -27,8 +27,8 @@ const (
 	maxQueueTime = time.Second
 )
 
-// calls admits what the gateway passes on, by the rules of a node: see docs/reference/overload.md. The gateway does not
-// know the principal behind each token, so the token stands for it.
+// calls admits what the gateway passes on, by the rules of a node: see docs/reference/overload.md. Its principals are
+// the results of holderOf.
 type calls struct {
 	admitted, underWay *overload.Pool
 	congestion         *overload.Congestion
@@ -54,10 +54,10 @@ func classOf(method string) overload.Class {
 	return requests.ClassOf(method)
 }
 
-// do runs a call for a token when it has its turn, or refuses it.
-func (c calls) do(ctx context.Context, token, method string, call func(context.Context) error) error {
+// do runs a call for a holder when it has its turn, or refuses it.
+func (c calls) do(ctx context.Context, holder, method string, call func(context.Context) error) error {
 	if !hasTurn(ctx) {
-		caller, err := c.enter(ctx, overload.Client{Class: classOf(method), Principal: token})
+		caller, err := c.enter(ctx, overload.Client{Class: classOf(method), Principal: holder})
 		if err != nil {
 			return err
 		}
@@ -112,7 +112,7 @@ func (c calls) enter(ctx context.Context, caller overload.Client) (overload.Clie
 	return caller, err
 }
 
-// takeTurn gives up after maxQueueTime. The queue itself drops only the calls of a token that has many.
+// takeTurn gives up after maxQueueTime. The queue itself drops only the calls of a user who has many.
 // The time begins after a measurement of the congestion, which holds calls back although the cluster may have room.
 func (c calls) takeTurn(ctx context.Context, caller overload.Client) error {
 	if measuring := c.congestion.Measuring(); measuring != nil && c.awaitTurn(ctx, caller, measuring) {

@@ -41,6 +41,7 @@ type cluster struct {
 	calls         calls
 	crowd         crowdQueues
 	conversations conversations
+	tokens        knownTokens
 	guard         *guard
 	searches      searches
 }
@@ -121,9 +122,11 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 		return c.forward(ctx, method, request.(proto.Message), reply.(proto.Message))
 	}
 	writes := writesOf(request.(proto.Message))
-	if err := c.guard.judge(ctx, writes); err != nil {
+	payer, err := c.guard.judge(ctx, request.(proto.Message), writes)
+	if err != nil {
 		return err
 	}
+	defer c.guard.chargeDeliveries(payer, reply.(proto.Message))
 	if err := withhold(request.(proto.Message), writes); err != nil {
 		return err
 	}
@@ -141,10 +144,9 @@ func (c *cluster) forward(ctx context.Context, method string, request, reply pro
 
 // admit runs a call for the token of ctx when it has its turn in the class of a method, and bounds its time.
 func (c *cluster) admit(ctx context.Context, method string, call func(context.Context) error) error {
-	token := tokenOf(ctx)
-	bounded, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
+	bounded, cancel := context.WithTimeout(withToken(ctx, tokenOf(ctx)), callTimeout)
 	defer cancel()
-	return c.calls.do(bounded, token, method, call)
+	return c.calls.do(bounded, holderOf(ctx), method, call)
 }
 
 // boundAnswer lowers the limits of a request. It returns the one on bytes, or nil if there is none.

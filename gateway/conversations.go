@@ -11,10 +11,10 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// conversations gives the writes to one conversation a quarter of the calls in flight, and one token half of that.
+// conversations gives the writes to one conversation a quarter of the calls in flight, and one user half of that.
 // Writes to a large group wait at the leader for their turns, and its members together could otherwise hold every call.
 type conversations struct {
-	// writing counts a conversation as a principal, and senders a token in a conversation. Only their caps matter.
+	// writing counts a conversation as a principal, and senders a user in a conversation. Only their caps matter.
 	writing, senders *overload.Pool
 	calls            calls
 }
@@ -34,7 +34,7 @@ func (c conversations) do(ctx context.Context, request proto.Message, call func(
 		return call()
 	}
 	c.followLimit()
-	return holding(ctx, c.senders, senderIn(timeline, tokenOf(ctx)), func() error {
+	return holding(ctx, c.senders, senderIn(timeline, holderOf(ctx)), func() error {
 		return holding(ctx, c.writing, timeline, call)
 	})
 }
@@ -49,24 +49,24 @@ func (c conversations) followLimit() {
 }
 
 // senderIn returns the holder of a place among the senders. Without security all callers look alike, and have no cap.
-func senderIn(timeline, token string) string {
-	if token == "" {
+func senderIn(timeline, holder string) string {
+	if holder == "" {
 		return ""
 	}
-	return timeline + " " + token
+	return timeline + " " + holder
 }
 
 // share is what one write holds of a conversation.
 type share struct{ writing, sender overload.Client }
 
 // enterNow takes a place without waiting, or reports false. leave must follow a success.
-func (c conversations) enterNow(timeline, token string) (p share, ok bool) {
+func (c conversations) enterNow(timeline, holder string) (p share, ok bool) {
 	if timeline == "" {
 		return p, true
 	}
 	c.followLimit()
 	p.writing.Principal = timeline
-	p.sender.Principal = senderIn(timeline, token)
+	p.sender.Principal = senderIn(timeline, holder)
 	if c.senders.TryTake(p.sender, 1) != nil {
 		return p, false
 	}

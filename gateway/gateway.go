@@ -78,8 +78,8 @@ type Options struct {
 
 	// BeforeAppend is asked before an append or an edit is stored.
 	BeforeAppend BeforeAppend
-	// AppendRate is how many appends and edits a user may send in a second, or 0 for any number. AppendBurst is how
-	// many of them may come at once.
+	// AppendRate is how many writes a user may send in a second, or 0 for any number. A write that is much work counts
+	// as several. AppendBurst is how many of them may come at once.
 	AppendRate  float64
 	AppendBurst int
 	// SignalRate and SignalBurst are the same for signals.
@@ -252,7 +252,7 @@ func (g *Gateway) openDoor() (err error) {
 	o := &g.options
 	streams := &frameStreams{gateway: g}
 	g.door, err = web.New(web.Options{
-		API: g.cluster, Authenticate: g.authenticate, Origins: o.Origins, LocalOnly: o.LocalOnly,
+		API: httpCalls{g.cluster}, Authenticate: g.authenticate, Origins: o.Origins, LocalOnly: o.LocalOnly,
 		Retries: retryafter.New(o.SessionRate, retryHorizon), Events: g.serveEvents, Logger: o.Logger,
 		Others: map[string]func(http.ResponseWriter, *http.Request, []byte) error{
 			"GET " + connectPath: g.serveSocket, "POST /v1/push": g.servePush,

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"golang.org/x/sync/errgroup"
+	"google.golang.org/protobuf/proto"
 
 	"tidemark"
 	"tidemark/internal/api/relay"
@@ -59,33 +60,46 @@ func (g *guard) close() {
 	}
 }
 
-// judge sets the refusal of each write that must never be stored. After an error none may be stored for now: a
-// part of a batch would overtake the rest.
-func (g *guard) judge(ctx context.Context, writes []*write) error {
-	if len(writes) == 0 {
-		return nil
+// judge sets the refusal of each write of a request that must never be stored, and returns whose request it is, if it
+// had to know. After an error nothing may be stored for now: a part of a batch would overtake the rest.
+func (g *guard) judge(ctx context.Context, request proto.Message, writes []*write) (user string, err error) {
+	work, checked := costOf(request), len(writes) > 0 && !writes[0].recall
+	if !checked && (g.rates == nil || work.entries == 0) {
+		return "", nil
 	}
 	if len(writes) > tidemark.MaxBatchMessages {
-		return tidemark.Invalid("items", "has %d items; limit is %d", len(writes), tidemark.MaxBatchMessages)
+		return "", tidemark.Invalid("items", "has %d items; limit is %d", len(writes), tidemark.MaxBatchMessages)
 	}
 	s, _ := ctx.Value(sessionKey{}).(*session)
-	user, err := g.userOf(ctx, s, writes[0].draft.Sender)
-	if err != nil || slices.Contains(g.unchecked, user) {
-		return err
+	user, err = g.userOf(ctx, s, authorOf(request, writes))
+	// Without security, a backend changes participants and takes messages down in nobody's name.
+	if err != nil || slices.Contains(g.unchecked, user) || user == "" && !checked {
+		return user, err
 	}
 	postponed := s.postponed()
 	if g.rates != nil && postponed == nil {
-		if len(writes) > g.rates.burst {
-			return tidemark.Invalid("items", "has %d items; this gateway takes %d at once", len(writes), g.rates.burst)
+		if err := work.check(g.rates.burst); err != nil {
+			return user, err
 		}
-		if wait := g.rates.take(user, len(writes)); wait > 0 {
-			g.metrics.rateLimited.Add(float64(len(writes)))
-			postponed = rateLimited("messages", wait)
+		if wait := g.rates.take(user, work.tokens()); wait > 0 {
+			g.metrics.rateLimited.Add(float64(work.entries))
+			postponed = rateLimited("messages or changes", wait)
 		}
 	}
-	if postponed == nil && g.backend == nil {
-		return nil
+	switch {
+	case postponed == nil && (g.backend == nil || !checked):
+	case len(writes) == 0:
+		err = postponed
+	default:
+		err = g.judgeEach(ctx, user, writes, postponed)
 	}
+	if temporary, ok := errors.AsType[*refusal](err); ok && s != nil {
+		s.postpone(temporary)
+	}
+	return user, err
+}
+
+func (g *guard) judgeEach(ctx context.Context, user string, writes []*write, postponed *refusal) error {
 	ctx, cancel := context.WithTimeout(ctx, MaxBeforeAppendTimeout+callTimeout)
 	defer cancel()
 	group, ctx := errgroup.WithContext(ctx)
@@ -93,11 +107,18 @@ func (g *guard) judge(ctx context.Context, writes []*write) error {
 	for _, w := range writes {
 		group.Go(func() error { return g.judgeOne(ctx, user, w, postponed) })
 	}
-	err = group.Wait()
-	if temporary, ok := errors.AsType[*refusal](err); ok && s != nil {
-		s.postpone(temporary)
+	return group.Wait()
+}
+
+// chargeDeliveries counts the inboxes that a write has reached against the rate of its user. Only the reply tells
+// their number, so they delay the user's next writes. g may be nil.
+func (g *guard) chargeDeliveries(user string, reply proto.Message) {
+	if g == nil || g.rates == nil || user == "" || slices.Contains(g.unchecked, user) {
+		return
 	}
-	return err
+	if tokens := deliveriesOf(reply) / deliveriesPerEntry; tokens > 0 {
+		g.rates.charge(user, tokens)
+	}
 }
 
 // userOf returns who writes. With certificates the cluster has confirmed that, so nobody uses up another's rate.

@@ -59,7 +59,7 @@ func newMetrics(g *Gateway) (*metrics, error) {
 		heads:    counter("heads", "Times that a slow device was told the head of a timeline in place of messages."),
 		delivery: newDelivery(),
 
-		rateLimited:    counter("rate_limited", "Appends and edits that were beyond the rate of their user."),
+		rateLimited:    counter("rate_limited", "Writes that were beyond the rate of their user."),
 		signalsLimited: counter("signals_limited", "Signals that were beyond the rate of their user."),
 		checks:         labelled("before_append", "Questions to the backend about appends and edits.", "outcome"),
 		checkSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{

@@ -33,7 +33,7 @@ func (g *Gateway) servePush(w http.ResponseWriter, r *http.Request, body []byte)
 		err = web.SetMessageID(request, r.Header.Values(web.KeyHeader))
 	}
 	if err == nil {
-		err = g.cluster.Invoke(r.Context(), pb.TimelineService_Append_FullMethodName, request, reply)
+		err = httpCalls{g.cluster}.Invoke(r.Context(), pb.TimelineService_Append_FullMethodName, request, reply)
 	}
 	if err != nil {
 		return err
@@ -53,7 +53,8 @@ func (g *Gateway) serveSignal(w http.ResponseWriter, r *http.Request, like *pb.A
 	if len(signal.Timelines) == 0 {
 		signal.Timelines = []string{like.GetTimeline()}
 	}
-	if err := g.cluster.Invoke(r.Context(), pb.SessionService_Signal_FullMethodName, signal, reply); err != nil {
+	err := httpCalls{g.cluster}.Invoke(r.Context(), pb.SessionService_Signal_FullMethodName, signal, reply)
+	if err != nil {
 		return err
 	}
 	w.Header().Set("Content-Type", "application/json")

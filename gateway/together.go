@@ -134,7 +134,7 @@ func (g *readGroup) ask() (_ []*multiplexpb.Answer, err error) {
 		return relay.Told(g.cluster.devices.Forward(ctx, multiplex.ReadsMethod, &g.request, reply))
 	}
 	if i := slices.IndexFunc(g.calls, func(c *readCall) bool { return !isAboutAccess(c.Method) }); i >= 0 {
-		err = g.cluster.calls.do(g.ctx, tokenOf(g.ctx), g.calls[i].Method, call)
+		err = g.cluster.calls.do(g.ctx, holderOf(g.ctx), g.calls[i].Method, call)
 	} else {
 		err = call(g.ctx)
 	}

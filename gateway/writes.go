@@ -12,10 +12,12 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// write is content that a call would store: a message, or an edit of one. One of append and edit is set.
+// write is an entry with a message id that a call would store: a message, or a revision. One of append and edit is set.
 type write struct {
 	append *pb.AppendRequest
 	edit   *pb.ReviseRequest
+	// recall says that edit has no content, so the backend is not asked.
+	recall bool
 	// draft has the content of either. prefix is its place in the request, as in "items[3].".
 	draft  tidemark.Draft
 	prefix string
@@ -23,7 +25,7 @@ type write struct {
 	refusal error
 }
 
-// writesOf returns the content that a request would store. A recall has none.
+// writesOf returns the entries with a message id that a request would store.
 // TestEveryForwardedCallIsGuarded fails if a gateway forwards a call that needs a case here.
 func writesOf(request proto.Message) (writes []*write) {
 	switch request := request.(type) {
@@ -38,8 +40,8 @@ func writesOf(request proto.Message) (writes []*write) {
 			writes = append(writes, appendWrite(m, request.GetTimeline(), "message."))
 		}
 	case *pb.ReviseRequest:
-		if content := request.GetContent(); content != nil {
-			writes = append(writes, &write{edit: request, draft: tidemark.Draft{
+		if content := request.GetContent(); content != nil || request.GetRedact() {
+			writes = append(writes, &write{edit: request, recall: content == nil, draft: tidemark.Draft{
 				Timeline: tidemark.TimelineID(request.GetTimeline()), ID: tidemark.MessageID(request.GetMessageId()),
 				Sender: request.GetSender(), Type: content.GetType(), Payload: content.GetPayload(),
 				Attributes: tidemark.AttributesFromMap(content.GetAttributes()),

@@ -98,9 +98,9 @@ func addGuardFlags(cmd *cobra.Command, cfg *server.GatewayConfig) {
 		"`action` while that backend does not answer: refuse with a time to retry, or allow")
 	complete(cmd, "before-append-fallback", server.FallbackRefuse, server.FallbackAllow)
 	flags.Float64Var(&cfg.AppendRate, "append-rate", 0,
-		"most appends and edits of one user in a second; 0 for no limit")
+		"most writes of one user in a second, where a large one counts as several; 0 for no limit")
 	flags.IntVar(&cfg.AppendBurst, "append-burst", cfg.AppendBurst,
-		"most appends and edits of one user at once, with --append-rate")
+		"most writes of one user at once, with --append-rate")
 	flags.Float64Var(&cfg.SignalRate, "signal-rate", cfg.SignalRate,
 		"most signals of one user in a second; 0 for no limit")
 	flags.IntVar(&cfg.SignalBurst, "signal-burst", cfg.SignalBurst, "most signals of one user at once")
