@@ -27,6 +27,9 @@ func isUnproposed(err error) bool {
 
 // judged wraps the error of a proposal, which may be nil, if it concerns all items. ctx is that of the job.
 func judged(ctx context.Context, err error) error {
+	if errors.Is(err, tidemark.ErrOverloaded) { // also if a pipeline has broken by a refusal that came late
+		return err
+	}
 	if err != nil && ctx.Err() != nil || errors.Is(err, tidemark.ErrNotLeader) ||
 		errors.Is(err, tidemark.ErrNoLeader) || errors.Is(err, tidemark.ErrStopping) {
 		return unproposed{err}

@@ -175,6 +175,17 @@ func (job stuckJob) test(t *testing.T, refusal error) {
 	}
 }
 
+func TestOnlyALostLeadershipEndsAStep(t *testing.T) {
+	followsRefusal := fmt.Errorf("%w: an earlier proposal failed: %w", tidemark.ErrNotLeader, raftlog.ErrTooMuchWork)
+	for err, want := range map[error]bool{
+		tidemark.ErrNotLeader: true, tidemark.ErrStopping: true, tidemark.ErrDiskFull: false, followsRefusal: false,
+	} {
+		if got := isUnproposed(judged(t.Context(), err)); got != want {
+			t.Errorf("%v ends the step: %v", err, got)
+		}
+	}
+}
+
 func runJobs(t *testing.T, k *Keeper) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := k.Start(ctx)

@@ -42,6 +42,7 @@ func (s *Store) Rehearse(do func(*Batch, raftlog.Applied) error) (writes bool, e
 	w.heads.reset()
 	w.sent.reset()
 	w.recipients.clear()
+	w.members.clear()
 	w.spills.clear()
 	clear(w.sentEpochs)
 	w.batch.value = b.value
