@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"sync"
 	"time"
 
@@ -111,6 +112,7 @@ func (d *Device) connect(ctx context.Context, end context.CancelCauseFunc) error
 			batch = append(batch, <-frames)
 		}
 		_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.Receive(now, batch...) })
+		runtime.Gosched() // observers get the lock first: the next transaction may be a long one, of the backlog
 	}
 	parts.Wait()
 	return context.Cause(ctx)

@@ -22,6 +22,9 @@ import (
 
 const subprotocol1, subprotocol2 = "tidemark.v1.proto", "tidemark.v2.proto"
 
+// creditProtocol is never chosen. It tells the gateway that the transport confirms checkpoints.
+const creditProtocol = "tidemark.credit"
+
 // WebSocket returns a Dialer that connects to some gateways, such as https://chat.example.com, in turn from a random
 // one on. A retry then avoids a dead one. If a goodbye names another gateway, the next attempt goes there.
 // There must be at least one. client may be nil.
@@ -36,7 +39,7 @@ func WebSocket(client *http.Client, gateways ...string) Dialer {
 		}
 		offered := []string{subprotocol1}
 		if offers, _ := ctx.Value(offersVersion2{}).(bool); offers {
-			offered = []string{subprotocol2, subprotocol1}
+			offered = []string{subprotocol2, subprotocol1, creditProtocol}
 		}
 		ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: endKeepAlive})
 		conn, _, err := websocket.Dial(ctx, gateway+"/v1/connect",
@@ -88,6 +91,9 @@ func (s *socket) Send(ctx context.Context, f *pb.DeviceFrame) error {
 func (s *socket) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
 	if len(s.rest) == 0 {
 		f, err := s.read(ctx)
+		for ; err == nil && f.GetCheckpoint() != 0; f, err = s.read(ctx) {
+			go s.confirm(f.GetCheckpoint()) // an upload may be in the way, and must not hold up the reader
+		}
 		if err != nil || s.packed {
 			return f, err
 		}
@@ -96,6 +102,11 @@ func (s *socket) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
 	f := s.rest[0]
 	s.rest = s.rest[1:]
 	return f, nil
+}
+
+// confirm ends with the connection. The reader learns if that has failed.
+func (s *socket) confirm(checkpoint uint64) {
+	_ = s.Send(context.Background(), &pb.DeviceFrame{Request: &pb.DeviceFrame_Checkpoint{Checkpoint: checkpoint}})
 }
 
 func (s *socket) read(ctx context.Context) (*pb.GatewayFrame, error) {

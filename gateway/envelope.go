@@ -76,6 +76,9 @@ const (
 	framesField = 35
 )
 
+// comesAlone reports whether the frame is for the device's transport, which looks into no envelope.
+func (f *frame) comesAlone() bool { return f.isOfTransport() || f.content.GetCheckpoint() != 0 }
+
 // pack puts consecutive frames into envelopes, so a device wakes once and stores them in one transaction.
 func (p protocol) pack(frames []*frame) (packed []*frame) {
 	if p == version1 || len(frames) == 1 {
@@ -83,7 +86,7 @@ func (p protocol) pack(frames []*frame) (packed []*frame) {
 	}
 	for len(frames) > 0 {
 		n, size := 0, 0
-		for n < len(frames) && !frames[n].isOfTransport() && size+frames[n].size <= maxEnvelopeBytes {
+		for n < len(frames) && !frames[n].comesAlone() && size+frames[n].size <= maxEnvelopeBytes {
 			size += frames[n].size
 			n++
 		}

@@ -48,6 +48,9 @@ func (f *frameStreams) serveStream(w http.ResponseWriter, r *http.Request, body 
 	link := &frameStream{id: rand.Text(), w: w, ready: make(chan struct{}), done: make(chan struct{})}
 	s := g.newSession(link, tokenOf(r.Context()))
 	s.protocol = spoken
+	if r.URL.Query().Has(creditParameter) {
+		s.useCredit()
+	}
 	if err := g.admit(s, r); err != nil {
 		return err
 	}

@@ -24,7 +24,7 @@ const (
 // A feed is one subscription of a tail, with the sessions' subscriptions that it serves. Each of those begins on a
 // feed of its own, at its own position. When that has caught up and stands at the same SeqId as the timeline's
 // shared feed, its member moves over. A subscription therefore gets exactly what a tail of the cluster would send.
-// The hub keeps no messages, and never decides what is missing.
+// The hub keeps only the stock of a backlog, and never decides what is missing.
 type hub struct {
 	shards [shards]shard
 }
@@ -76,6 +76,7 @@ type feed struct {
 	trimmed bool
 	// joining are, of a shared feed, the other live feeds of its timeline. Those without members have ended.
 	joining []*feed
+	stock   stock
 }
 
 // subscription is one timeline that a session follows.
@@ -105,7 +106,7 @@ type subscription struct {
 	head       tidemark.SeqID
 	progress   progress
 	posts      postNotices
-	// lead is how much of inboxLeadBytes the backlog of an inbox has used.
+	// lead is how much of its backlog was queued, up to maxBacklogBytes. The beginning of a backlog has precedence.
 	lead int
 	// deferred are the gaps of the inbox that were left to this subscription. skipped is the last head so far.
 	deferred []span
@@ -305,12 +306,24 @@ func hasEnded(f *feed) bool { return len(f.members) == 0 }
 func (s *shard) dispatch(event *client.TailEvent) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	f, id, err := s.feeds[event.Subscription], event.Subscription.Timeline, event.Err
-	switch {
+	switch f := s.feeds[event.Subscription]; {
 	case f == nil: // it has ended, and the event was on its way
-		return
+	case f.live:
+		s.apply(f, event, 0, len(event.Messages))
+	default:
+		s.stockUp(f, event)
+	}
+}
+
+// apply offers an event to the members of a feed. Of its messages, it takes those between two indexes.
+func (s *shard) apply(f *feed, event *client.TailEvent, from, to int) {
+	id, err := event.Subscription.Timeline, event.Err
+	switch {
 	case len(event.Messages) > 0:
 		shown := f.excerpt(event)
+		if to-from < len(event.Messages) {
+			shown = shown.part(from, to)
+		}
 		if err = s.publishMessages(f, &shown); err == nil {
 			f.trimmed = false
 			s.advance(f, shown.end())
@@ -373,8 +386,7 @@ func (s *shard) publish(f *feed, news *frame, shown *excerpt, after place) {
 		}
 	} else if sub := f.members[0]; !(offer{sub: sub, news: news, shown: shown}).make() {
 		// A device that catches up sets the pace. The cluster is asked again when it has read what it has.
-		sub.from, sub.newest = f.sent, false
-		s.detach(sub)
+		s.suspend(sub)
 	}
 	f.sent = after
 }

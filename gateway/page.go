@@ -63,7 +63,8 @@ type excerpt struct {
 func (f *feed) excerpt(event *client.TailEvent) excerpt {
 	e := excerpt{
 		timeline: f.upstream.Timeline, messages: event.Messages,
-		previous: f.at.digest, live: f.live, oldest: oldestShown(event.Messages), crowded: isCrowded(event.Encoded),
+		previous: f.at.digest, live: f.live, oldest: oldestShown(event.Messages),
+		crowded: isTrue(event.Encoded, crowdedField),
 	}
 	if e.previous != (tidemark.Digest{}) { // the node's bytes always have that digest
 		e.encoded = event.Encoded
@@ -71,11 +72,11 @@ func (f *feed) excerpt(event *client.TailEvent) excerpt {
 	return e
 }
 
-// isCrowded reads that field of an encoded TailMessages. It is absent unless it is true.
-func isCrowded(encoded []byte) bool {
+// isTrue reads a bool of an encoded message. It is absent unless it is true.
+func isTrue(encoded []byte, number protowire.Number) bool {
 	for {
 		field, _, n := protowire.ConsumeField(encoded)
-		if n < 0 || field == crowdedField {
+		if n < 0 || field == number {
 			return n > 0
 		}
 		encoded = encoded[n:]

@@ -36,6 +36,9 @@ func (s *session) doAtOnce(r request) bool {
 		s.sendIfRoom(s.answer(s.callContext(), r.DeviceFrame))
 		return true
 	}
+	if r.GetCheckpoint() != 0 {
+		return r.GetId() == 0 && s.confirmCheckpoint(r.GetCheckpoint())
+	}
 	return r.unanswered && r.GetSignal() != nil && s.passSignal(r.GetSignal())
 }
 
@@ -50,6 +53,7 @@ func (s *session) queue(frame request, requests []request) (works bool, err erro
 		return false, err
 	}
 	for i, r := range requests {
+		s.out.boundPull(r.GetSync())
 		r.faults = frame.faults
 		r.arrived = time.Since(s.gateway.began)
 		r.showsHistory = r.GetSyncDialogs() != nil && (frame.GetHello() != nil || frame.GetHistory() != nil)
@@ -224,6 +228,8 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 		return nil
 	case *pb.DeviceFrame_Watch:
 		return s.watch(asked.Watch)
+	case *pb.DeviceFrame_Checkpoint:
+		return errCheckpoint
 	case nil:
 		if s.protocol == version2 && len(r.ProtoReflect().GetUnknown()) == 0 {
 			return nil // it has only waited for the marks

@@ -109,7 +109,7 @@ func TestAnOpenConversationPassesALongBacklogOfTheInbox(t *testing.T) {
 					}
 				}
 			}
-			if !slices.Equal(direct, []uint64{2}) || shownAfter > missed/2 {
+			if !slices.Equal(direct, []uint64{1, 2}) || shownAfter > 0 {
 				t.Errorf("the conversation has brought %v, after %d of %d inbox entries", direct, shownAfter, inbox)
 			}
 			post()

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"tidemark"
+	"tidemark/gateway/internal/credit"
 )
 
 const (
@@ -12,12 +13,12 @@ const (
 	maxUnsentBytes = 256 << 10
 	// Backlogs have their own room, so that they neither starve nor crowd out the rest: maxBacklogBytes in the
 	// queue, and as much again that is being written. Only maxCatchingUp subscriptions fetch one at a time, because
-	// what the cluster sends beyond the room is thrown away.
+	// what the cluster sends beyond the room is thrown away. The inbox and open conversations have as many more places.
 	maxBacklogBytes = 128 << 10
 	maxCatchingUp   = 4
 	// inboxLeadBytes is how much of the inbox's backlog an open conversation waits for, so that its messages come once.
-	// Beyond that the screen matters more than the bytes, and they may come twice.
-	inboxLeadBytes = 64 << 10
+	// If there is more, the screen matters more than the bytes, and they may come twice.
+	inboxLeadBytes = 16 << 10
 )
 
 // sendQueue is what waits for one device, and decides what is left out for a slow one. It is not safe for
@@ -35,6 +36,9 @@ type sendQueue struct {
 	// inboxBehind says that the user's inbox waits or catches up, within inboxLeadBytes. It may bring what open
 	// conversations lack.
 	inboxBehind bool
+	lineup      lineup
+	// credit is nil unless the device confirms checkpoints. It is set before the session begins.
+	credit *credit.Window
 	// presence has, by user, what has found no room.
 	presence map[string]*frame
 }
@@ -50,7 +54,15 @@ func (q *sendQueue) add(f *frame) {
 		q.frames[n-1] = f
 		return
 	}
-	q.frames = append(q.frames, f)
+	// A device without credit may ask for the next page only when its inbox has caught up.
+	if page := f.content.GetSyncDialogs(); page != nil && q.credit != nil {
+		q.lineup.noteList(page)
+	}
+	if f.content.GetSync() != nil {
+		q.addOnCredit(f)
+	} else {
+		q.frames = append(q.frames, f)
+	}
 	q.unsent += f.size
 }
 
@@ -79,15 +91,21 @@ func (q *sendQueue) admit(sub *subscription, live bool, last tidemark.SeqID) boo
 
 // addNews queues a frame that was admitted.
 func (q *sendQueue) addNews(sub *subscription, f *frame, live bool) {
-	q.frames = append(q.frames, f)
 	if sub.progress.queued(f); live {
+		q.frames = append(q.frames, f)
 		q.unsent += f.size
 		return
 	}
+	q.addOnCredit(f)
 	q.backlog += f.size
+	sub.lead = min(sub.lead+f.size, maxBacklogBytes)
+}
+
+// endLead has open conversations stop waiting for a subscription, if that is the inbox.
+func (q *sendQueue) endLead(sub *subscription) {
 	if sub.isInbox {
-		sub.lead = min(sub.lead+f.size, inboxLeadBytes)
-		q.inboxBehind = q.inboxBehind && sub.lead < inboxLeadBytes
+		sub.lead = maxBacklogBytes
+		q.inboxBehind = false
 	}
 }
 
@@ -131,8 +149,9 @@ func (q *sendQueue) endCatchUp(sub *subscription) {
 // forget drops what is noted of a subscription that has ended. Its frames stay.
 func (q *sendQueue) forget(sub *subscription) {
 	sub.head = 0
-	q.waiting = slices.DeleteFunc(q.waiting, func(other *subscription) bool { return other == sub })
+	q.waiting = without(q.waiting, sub)
 	q.endCatchUp(sub)
+	q.lineup.drop(sub)
 }
 
 // remove drops frames that the device may no longer have. An echo of such a frame becomes a plain answer.
@@ -189,7 +208,11 @@ func (q *sendQueue) take() (frames []*frame, size, heads int) {
 // nextToCatchUp returns the waiting subscriptions whose turn has come.
 func (q *sendQueue) nextToCatchUp() (next []*subscription) {
 	q.waiting = slices.DeleteFunc(q.waiting, func(sub *subscription) bool {
-		if q.catchingUp == maxCatchingUp || q.inboxBehind && sub.screen != nil && !sub.isInbox {
+		places := maxCatchingUp
+		if sub.urgency() > ofOthers {
+			places *= 2
+		}
+		if q.catchingUp >= places || q.inboxBehind && sub.urgency() == ofScreen {
 			return false
 		}
 		sub.catchingUp = true

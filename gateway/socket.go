@@ -98,6 +98,9 @@ func (g *Gateway) serveSocket(w http.ResponseWriter, r *http.Request, _ []byte) 
 	}
 	s := g.newSession(c, tokenOf(r.Context()))
 	s.protocol = spoken.protocol
+	if offersCredit(r) {
+		s.useCredit()
+	}
 	c.session = s
 	c.done.Add(1)
 	// A browser does not show a page the status of a handshake, so a refusal is a goodbye too.

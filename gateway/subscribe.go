@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -110,6 +111,7 @@ func (s *session) subscribe(sub *subscription) error {
 		}
 		if s.subscriptions = append(s.subscriptions, sub); !fromNow {
 			s.out.await(sub)
+			s.out.lineup.expect(sub, time.Now())
 			s.startWriter()
 		}
 	}

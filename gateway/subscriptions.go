@@ -43,10 +43,11 @@ func (all subscriptions) admit(another *subscription) error {
 	return nil
 }
 
-// bring reports whether one of them is likely to bring a message that was appended to a timeline.
+// bring reports whether one of them is likely to bring a message soon that was appended to a timeline.
 func (all subscriptions) bring(id tidemark.TimelineID, appended *pb.AppendResponse) bool {
 	return slices.ContainsFunc(all, func(sub *subscription) bool {
-		return sub.timeline == id || sub.isInbox && appended.GetInboxes() > 0
+		farBehind := sub.catchingUp && sub.lead == maxBacklogBytes
+		return !farBehind && (sub.timeline == id || sub.isInbox && appended.GetInboxes() > 0)
 	})
 }
 

@@ -33,6 +33,7 @@ func (s *session) caughtUp(sub *subscription, last tidemark.SeqID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.out.endCatchUp(sub)
+	s.out.lineup.drop(sub)
 	if s.protocol == version1 || sub.isInbox || sub.newest || last != sub.from.seq {
 		s.enqueue(f) // the writer's next turn starts the next subscription
 		return
@@ -41,7 +42,7 @@ func (s *session) caughtUp(sub *subscription, last tidemark.SeqID) {
 	if sub.screen == nil {
 		patience = caughtUpTime
 	}
-	if s.enqueueWithin(patience, f); len(s.out.waiting) > 0 {
+	if s.enqueueWithin(patience, f); len(s.out.waiting)+len(s.out.lineup.held) > 0 {
 		s.startWriter()
 	}
 }
@@ -128,6 +129,9 @@ func (s *session) write(w *crew.Worker) {
 		for _, sub := range next.start {
 			g.hub.start(sub)
 		}
+		if next.resume != nil {
+			g.hub.resume(next.resume)
+		}
 		if written = next.size; len(next.frames) > 0 {
 			// After a failure nothing may follow, because the device would take it for the next.
 			outlet.Attend(w)
@@ -182,6 +186,7 @@ type turn struct {
 	frames []*frame
 	size   int
 	start  []*subscription
+	resume *subscription
 	last   bool
 }
 
@@ -196,7 +201,7 @@ func (t *turn) mayTakeLong() bool {
 			return true
 		}
 	}
-	return len(t.start) > 0 || t.last
+	return len(t.start) > 0 || t.resume != nil || t.last
 }
 
 func (s *session) takeTurn(written int) (next turn) {
@@ -224,6 +229,7 @@ func (s *session) takeTurn(written int) (next turn) {
 	}
 	if !s.closed {
 		next.start = s.out.nextToCatchUp()
+		next.resume = s.nextToResume()
 	}
 	s.startWorker()
 	next.last, s.writing = s.closed, s.closed || len(next.frames) > 0

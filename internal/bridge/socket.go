@@ -20,6 +20,9 @@ const subprotocol1, subprotocol2 = "tidemark.v1.proto", "tidemark.v2.proto"
 
 var subprotocols = []string{subprotocol2, subprotocol1}
 
+// offers has one more that is never chosen. It tells the gateway that the socket confirms checkpoints.
+var offers = append(slices.Clone(subprotocols), "tidemark.credit")
+
 // maxUnreadFrames is how many frames wait for the device before the app's socket has to.
 const maxUnreadFrames = 8
 
@@ -61,7 +64,7 @@ func (d *dialer) dial(ctx context.Context) (device.Conn, error) {
 	s := &socket{dialer: d, ready: make(chan struct{}), frames: make(chan []byte, maxUnreadFrames)}
 	s.ctx, s.end = context.WithCancelCause(ctx)
 	s.id = d.host.sockets.add(s)
-	open := message{Type: "socketOpen", Socket: s.id, URL: d.nextURL(), Protocols: subprotocols}
+	open := message{Type: "socketOpen", Socket: s.id, URL: d.nextURL(), Protocols: offers}
 	if err := d.host.mailbox.deliver(s.ctx, open); err != nil {
 		d.host.sockets.remove(s.id)
 		return nil, err
@@ -130,6 +133,21 @@ func (s *socket) Send(_ context.Context, f *pb.DeviceFrame) error {
 }
 
 func (s *socket) Receive(context.Context) (*pb.GatewayFrame, error) {
+	for {
+		f, err := s.read()
+		if err != nil || f.GetCheckpoint() == 0 {
+			return f, err
+		}
+		// The app may be waiting until this reader takes its next frame, so the reader must not wait for the app.
+		go s.confirm(f.GetCheckpoint())
+	}
+}
+
+func (s *socket) confirm(checkpoint uint64) {
+	_ = s.Send(s.ctx, &pb.DeviceFrame{Request: &pb.DeviceFrame_Checkpoint{Checkpoint: checkpoint}}) // a number encodes
+}
+
+func (s *socket) read() (*pb.GatewayFrame, error) {
 	var data []byte
 	select {
 	case data = <-s.frames:

@@ -59,6 +59,7 @@ type DeviceFrame struct {
 	//	*DeviceFrame_UpdateBlocks
 	//	*DeviceFrame_ListBlocks
 	//	*DeviceFrame_Search
+	//	*DeviceFrame_Checkpoint
 	Request isDeviceFrame_Request `protobuf_oneof:"request"`
 	// The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
 	// after a request has failed with WITHHELD: such a request costs the gateway more.
@@ -353,6 +354,15 @@ func (x *DeviceFrame) GetSearch() *SearchRequest {
 	return nil
 }
 
+func (x *DeviceFrame) GetCheckpoint() uint64 {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_Checkpoint); ok {
+			return x.Checkpoint
+		}
+	}
+	return 0
+}
+
 func (x *DeviceFrame) GetAcceptWithheld() bool {
 	if x != nil {
 		return x.AcceptWithheld
@@ -515,6 +525,11 @@ type DeviceFrame_Search struct {
 	Search *SearchRequest `protobuf:"bytes,43,opt,name=search,proto3,oneof"`
 }
 
+type DeviceFrame_Checkpoint struct {
+	// The number of a checkpoint that the device has read. Send it at once, with the id 0. It gets no answer.
+	Checkpoint uint64 `protobuf:"varint,47,opt,name=checkpoint,proto3,oneof"`
+}
+
 func (*DeviceFrame_Hello) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Ping) isDeviceFrame_Request() {}
@@ -564,6 +579,8 @@ func (*DeviceFrame_UpdateBlocks) isDeviceFrame_Request() {}
 func (*DeviceFrame_ListBlocks) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Search) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_Checkpoint) isDeviceFrame_Request() {}
 
 // Open shows a conversation, and is answered by opened. It subscribes, but leaves out the messages that the session gets
 // through the user's inbox. It also brings the conversation's receipts. A session has at most 32 open conversations.
@@ -1421,6 +1438,7 @@ type GatewayFrame struct {
 	//	*GatewayFrame_ComingBytes
 	//	*GatewayFrame_Reacted
 	//	*GatewayFrame_ReceiptCounts
+	//	*GatewayFrame_Checkpoint
 	Content isGatewayFrame_Content `protobuf_oneof:"content"`
 	// In version 2, frames that leave together come in one that has nothing else. Take them in order.
 	Frames []*GatewayFrame `protobuf:"bytes,35,rep,name=frames,proto3" json:"frames,omitempty"`
@@ -1829,6 +1847,15 @@ func (x *GatewayFrame) GetReceiptCounts() *ReceiptCounts {
 	return nil
 }
 
+func (x *GatewayFrame) GetCheckpoint() uint64 {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_Checkpoint); ok {
+			return x.Checkpoint
+		}
+	}
+	return 0
+}
+
 func (x *GatewayFrame) GetFrames() []*GatewayFrame {
 	if x != nil {
 		return x.Frames
@@ -2029,6 +2056,11 @@ type GatewayFrame_ReceiptCounts struct {
 	ReceiptCounts *ReceiptCounts `protobuf:"bytes,46,opt,name=receipt_counts,json=receiptCounts,proto3,oneof"`
 }
 
+type GatewayFrame_Checkpoint struct {
+	// Comes alone, and only to a device that has asked for credit. Backlogs pause until the device returns this number.
+	Checkpoint uint64 `protobuf:"varint,47,opt,name=checkpoint,proto3,oneof"`
+}
+
 func (*GatewayFrame_Welcome) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Pong) isGatewayFrame_Content() {}
@@ -2106,6 +2138,8 @@ func (*GatewayFrame_ComingBytes) isGatewayFrame_Content() {}
 func (*GatewayFrame_Reacted) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_ReceiptCounts) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_Checkpoint) isGatewayFrame_Content() {}
 
 // Receipts are of one watched timeline, and of different readers.
 type Receipts struct {
@@ -2533,7 +2567,7 @@ var File_rpc_tidemarkv1_gateway_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1brpc/tidemarkv1/search.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xc8\r\n" +
+	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1brpc/tidemarkv1/search.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xea\r\n" +
 	"\vDeviceFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12*\n" +
 	"\x05hello\x18\x02 \x01(\v2\x12.tidemark.v1.HelloH\x00R\x05hello\x12'\n" +
@@ -2563,7 +2597,10 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\rupdate_blocks\x18) \x01(\v2 .tidemark.v1.UpdateBlocksRequestH\x00R\fupdateBlocks\x12A\n" +
 	"\vlist_blocks\x18* \x01(\v2\x1e.tidemark.v1.ListBlocksRequestH\x00R\n" +
 	"listBlocks\x124\n" +
-	"\x06search\x18+ \x01(\v2\x1a.tidemark.v1.SearchRequestH\x00R\x06search\x12'\n" +
+	"\x06search\x18+ \x01(\v2\x1a.tidemark.v1.SearchRequestH\x00R\x06search\x12 \n" +
+	"\n" +
+	"checkpoint\x18/ \x01(\x04H\x00R\n" +
+	"checkpoint\x12'\n" +
 	"\x0faccept_withheld\x18! \x01(\bR\x0eacceptWithheld\x120\n" +
 	"\x06frames\x18# \x03(\v2\x18.tidemark.v1.DeviceFrameR\x06frames\x12+\n" +
 	"\x06report\x18$ \x01(\v2\x13.tidemark.v1.ReportR\x06report\x12.\n" +
@@ -2634,7 +2671,7 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\tsummaries\x18\x03 \x03(\v2\x1b.tidemark.v1.MessageSummaryR\tsummaries\x12\x1e\n" +
 	"\n" +
 	"incomplete\x18\x04 \x01(\bR\n" +
-	"incomplete\"\xf2\x12\n" +
+	"incomplete\"\x94\x13\n" +
 	"\fGatewayFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\awelcome\x18\x02 \x01(\v2\x14.tidemark.v1.WelcomeH\x00R\awelcome\x12'\n" +
@@ -2678,7 +2715,10 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\tconfirmed\x18% \x01(\x04H\x00R\tconfirmed\x12#\n" +
 	"\fcoming_bytes\x18, \x01(\rH\x00R\vcomingBytes\x120\n" +
 	"\areacted\x18- \x01(\v2\x14.tidemark.v1.ReactedH\x00R\areacted\x12C\n" +
-	"\x0ereceipt_counts\x18. \x01(\v2\x1a.tidemark.v1.ReceiptCountsH\x00R\rreceiptCounts\x121\n" +
+	"\x0ereceipt_counts\x18. \x01(\v2\x1a.tidemark.v1.ReceiptCountsH\x00R\rreceiptCounts\x12 \n" +
+	"\n" +
+	"checkpoint\x18/ \x01(\x04H\x00R\n" +
+	"checkpoint\x121\n" +
 	"\x06frames\x18# \x03(\v2\x19.tidemark.v1.GatewayFrameR\x06frames\x12%\n" +
 	"\x04echo\x18' \x01(\v2\x11.tidemark.v1.EchoR\x04echo\x12+\n" +
 	"\x11participants_hash\x182 \x01(\tR\x10participantsHashB\t\n" +
@@ -2927,6 +2967,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*DeviceFrame_UpdateBlocks)(nil),
 		(*DeviceFrame_ListBlocks)(nil),
 		(*DeviceFrame_Search)(nil),
+		(*DeviceFrame_Checkpoint)(nil),
 	}
 	file_rpc_tidemarkv1_gateway_proto_msgTypes[13].OneofWrappers = []any{
 		(*GatewayFrame_Welcome)(nil),
@@ -2968,6 +3009,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_ComingBytes)(nil),
 		(*GatewayFrame_Reacted)(nil),
 		(*GatewayFrame_ReceiptCounts)(nil),
+		(*GatewayFrame_Checkpoint)(nil),
 	}
 	file_rpc_tidemarkv1_gateway_proto_msgTypes[15].OneofWrappers = []any{}
 	type x struct{}

@@ -80,7 +80,7 @@ export class StreamConn implements Conn {
 
   /** Returns nothing if the gateway or a proxy may lack the route. A browser may see only a failed preflight. */
   async #open(hello: DeviceFrame): Promise<Response | undefined> {
-    const url = this.gateway + "/v1/session/events";
+    const url = this.gateway + "/v1/session/events?credit";
     const init = { signal: this.#stop.signal };
     const response = await postFrames(url, this.#hello, JSON.stringify(hello), init).catch(() => undefined);
     if (!response || response.ok || (hasProblem(response) && ![404, 405].includes(response.status))) return response;
@@ -89,6 +89,7 @@ export class StreamConn implements Conn {
   }
 
   #take(frame: GatewayFrame): void {
+    if (frame.checkpoint) return this.send({ checkpoint: frame.checkpoint });
     if (frame.goodbye?.title === "RENEWAL") return this.listener.closed(new Redial());
     if (this.#renewal && frame.id === this.#renewal.id) {
       if (frame.welcome) this.#hello = { ...this.#hello, token: this.#renewal.renew };

@@ -6,6 +6,8 @@ import type { DeviceFrame } from "./wire.js";
 
 const version1 = "tidemark.v1.json";
 const version2 = "tidemark.v2.json";
+/** Is never chosen. It tells the gateway that the transport confirms checkpoints. */
+const credit = "tidemark.credit";
 
 /** Socket is what this package needs of a WebSocket. That of the package ws has it too. */
 export interface Socket {
@@ -25,7 +27,7 @@ export function webSocket(
 ): Dialer {
   // A class of the app's own may take only one subprotocol, and not tell which one holds.
   const negotiates = constructor === globalThis.WebSocket || "protocol" in Object(constructor.prototype);
-  const offer = negotiates ? [version2, version1] : version1;
+  const offer = negotiates ? [version2, version1, credit] : version1;
   const open = (url: string) => {
     try {
       return new constructor(url, offer as string);
@@ -58,7 +60,10 @@ function connOf(socket: Socket & { protocol?: unknown }, listener: Listener): Co
   socket.addEventListener("open", () => void begin().catch(fail));
   socket.addEventListener("message", ({ data }) => {
     try {
-      for (const frame of unpack(JSON.parse(String(data)))) listener.frame(frame);
+      for (const frame of unpack(JSON.parse(String(data)))) {
+        if (frame.checkpoint) socket.send(JSON.stringify({ checkpoint: frame.checkpoint }));
+        else listener.frame(frame);
+      }
     } catch (error) {
       fail(error);
     }

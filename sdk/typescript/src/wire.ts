@@ -48,6 +48,8 @@ export interface DeviceFrame {
   list_blocks?: ListBlocksRequest;
   /** Send this only if the welcome has searches. Later requests do not wait for it, and may be answered first. */
   search?: SearchRequest;
+  /** The number of a checkpoint that the device has read. Send it at once, with the id 0. It gets no answer. */
+  checkpoint?: string;
   /**
    * The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
    * after a request has failed with WITHHELD: such a request costs the gateway more.
@@ -154,6 +156,8 @@ export interface GatewayFrame {
    * conversation has become small, and that receipts follow.
    */
   receipt_counts?: ReceiptCounts;
+  /** Comes alone, and only to a device that has asked for credit. Backlogs pause until the device returns this number. */
+  checkpoint?: string;
   /** In version 2, frames that leave together come in one that has nothing else. Take them in order. */
   frames?: GatewayFrame[];
   /** Only with append, if the request had accept_echo. */
@@ -1882,6 +1886,7 @@ export const requestFields: Record<string, Record<string, string>> = {
     update_blocks: "UpdateBlocksRequest",
     list_blocks: "ListBlocksRequest",
     search: "SearchRequest",
+    checkpoint: "uint64",
     accept_withheld: "bool",
     frames: "DeviceFrame[]",
     report: "Report",

@@ -182,7 +182,7 @@ test("a WebSocket of the app's own is offered version 2 only if it can tell the 
     }
   }
   for (const Socket of [Plain, Telling]) webSocket("https://a", Socket as never)({ frame() {}, closed() {} });
-  assert.deepEqual(offers, ["tidemark.v1.json", ["tidemark.v2.json", "tidemark.v1.json"]]);
+  assert.deepEqual(offers, ["tidemark.v1.json", ["tidemark.v2.json", "tidemark.v1.json", "tidemark.credit"]]);
 });
 
 /** Opens a device of version 2 that has stored a push, and has yet to report that. */
@@ -190,7 +190,7 @@ async function withMark(t: TestContext) {
   const stage = new Stage();
   t.after(() => stage.say({ goodbye: { title: "REPLACED" } })); // or close would wait for the stopped timers
   const made = await setUp(t, { dial: stage.dial2 }, stage);
-  await stage.answer("list_cursors", { list_cursors: {} });
+  await stage.answer("list_cursors", { list_cursors: { cursors: [{ timeline: "inbox/alice" }] } });
   const m = { timeline: "inbox/alice/d", seq_id: "1" };
   stage.say({ messages: { messages: [{ ...m, digest: await chainDigest(await initialDigest(m.timeline), m) }] } });
   assert.equal((await made.device.messages(m.timeline)).length, 1);

@@ -116,7 +116,7 @@ test("each part of a large event keeps a stream alive", async (t) => {
   let write: (text: string) => void = () => {};
   const body = new ReadableStream({ start: (to) => void (write = (text) => to.enqueue(Buffer.from(text))) });
   t.mock.method(globalThis, "fetch", async (url: string, init: { body: string }) => {
-    if (!url.endsWith("/session/events")) return new Response();
+    if (!url.includes("/session/events")) return new Response();
     const welcome: GatewayFrame = { id: JSON.parse(init.body).id, welcome: { heartbeat_millis: 25_000 } };
     write(`event: stream\ndata: {"id":"1"}\n\nevent: frame\ndata: ${JSON.stringify(welcome)}\n\n`);
     return new Response(body);
