@@ -58,8 +58,8 @@ type modelLog struct {
 	deleted bool
 	cursors map[string]modelCursor
 	title   string
-	// lifetime and timer are the attributes. The model removes nothing for them by itself.
-	lifetime, timer string
+	// These are the attributes. The model removes nothing for them by itself.
+	lifetime, timer, priority string
 	// role is the user's. removed says that it has lost one, and may do nothing.
 	role    string
 	removed bool

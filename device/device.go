@@ -112,7 +112,8 @@ type Device struct {
 	typed   keystrokes
 	events  []Event
 	// consumed has the prefixes of the consumers.
-	consumed []string
+	consumed  []string
+	consumers consumers
 	// observers are woken by a change of their topic.
 	observers map[signal]topic
 }

@@ -87,6 +87,7 @@ func (m *model) listed(id string, r *pb.ListCursorsRequest) *pb.Cursor {
 		c.Preview = &pb.Preview{Newest: m.newest(id), Role: pb.ParticipantRole(role)}
 		attributes := map[string]string{"title": l.title, tidemark.LifetimeAttribute: l.lifetime}
 		attributes[tidemark.TimerAttribute] = l.timer
+		attributes[tidemark.PriorityAttribute] = l.priority
 		c.Preview.Attributes = record.Merged(attributes, nil, func(_, value string) bool { return value == "" })
 	}
 	return c

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"tidemark/device/internal/dialogs"
+	"tidemark/device/internal/fetch"
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/link"
 	"tidemark/device/internal/marks"
@@ -41,7 +42,7 @@ func (r *Replica) findNeeds() (n needs) {
 		follow := sure && !probe && !holds && r.fetch.LacksSubscription(t)
 		add(&n.subscribe, follow && !r.fetch.Opens(t))
 		add(&n.open, follow && r.fetch.Opens(t))
-		add(&n.unsubscribe, t.Priority == Background && t.Subscribed && !chosen)
+		add(&n.unsubscribe, (t.Priority == Background || fetch.IsPulledOnly(t)) && t.Subscribed && !chosen)
 		// The rest of the inbox may tell where the stream of a joined conversation begins.
 		count := sure && (probe || t.Stale && !t.HasUnsentMarks() || t.JoinedMillis != 0)
 		needed = needed || count

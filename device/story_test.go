@@ -204,6 +204,7 @@ func allStories() map[string]func(*world) {
 	all := maps.Clone(stories)
 	maps.Copy(all, participationStories)
 	maps.Copy(all, listStories)
+	maps.Copy(all, rankStories)
 	maps.Copy(all, spaceStories)
 	maps.Copy(all, refusalStories)
 	maps.Copy(all, restoreStories)

@@ -5,12 +5,9 @@ import (
 	"context"
 	"iter"
 	"slices"
-	"strings"
 	"time"
 
 	"tidemark"
-	"tidemark/device/internal/ledger"
-	"tidemark/device/internal/link"
 	"tidemark/device/internal/record"
 	"tidemark/device/internal/views"
 	pb "tidemark/rpc/tidemarkv1"
@@ -119,78 +116,6 @@ func (d *Device) view(ctx context.Context, timeline string, v View) iter.Seq[Win
 		}
 		return w, end
 	})
-}
-
-// consumerBatch bounds the entries that a consumer has in memory.
-const consumerBatch = 256
-
-// Consume calls handle with each entry that arrives in the timelines with a prefix, revision entries too. Each
-// timeline has one call at a time, in order, so a slow one holds up nothing else. The place is stored after each
-// batch: after a crash or a suspension, up to 256 entries come again. After an error the entry comes again a second
-// later. Prefixes of consumers must not overlap. Consume returns at once, and ctx of handle ends with Close.
-func (d *Device) Consume(prefix string, handle func(context.Context, *pb.Message) error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.consumed = append(d.consumed, prefix)
-	d.replica.KeepUnconsumed(prefix)
-	d.running.Go(func() {
-		running := map[string]bool{} // guarded by mu
-		for range observe(d.ctx, d, topic{timelines: true}, func() (none struct{}) {
-			for id, t := range d.replica.ledger.Timelines {
-				if strings.HasPrefix(id, prefix) && t.Consumed < t.Complete && !running[id] && d.halted == nil {
-					running[id] = true
-					d.running.Go(func() { d.consume(t, handle, running) })
-				}
-			}
-			return none
-		}) {
-		}
-	})
-}
-
-func (d *Device) consume(t *ledger.Timeline, handle func(context.Context, *pb.Message) error, running map[string]bool) {
-	for {
-		d.mu.Lock()
-		id, from := t.ID, t.Consumed
-		to := min(max(from, t.First()-1)+consumerBatch, t.Complete)
-		if from >= to || d.refusal() != nil || d.replica.ledger.Timelines[id] != t {
-			delete(running, id)
-			if again := d.replica.ledger.Timelines[id]; again != nil && again != t { // it is back, or was read anew
-				d.notify(topic{timelines: true})
-			}
-			d.mu.Unlock()
-			return
-		}
-		entries := d.replica.ledger.Read(t, record.Span(from+1, to))
-		if d.replica.ledger.Failed != nil { // the place must not pass what could not be read
-			d.fail(d.replica.ledger.Failed)
-		}
-		d.mu.Unlock()
-		if d.handleAll(entries, handle) {
-			_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.MarkConsumed(now, id, from, to) })
-		}
-	}
-}
-
-// handleAll reports false if the device has halted or ended before the last entry was handled.
-func (d *Device) handleAll(entries []*pb.Message, handle func(context.Context, *pb.Message) error) bool {
-	for len(entries) > 0 {
-		d.mu.Lock()
-		err := d.refusal()
-		d.mu.Unlock()
-		if err != nil {
-			return false
-		}
-		if handle(d.ctx, record.MessageForApp(entries[0])) == nil {
-			entries = entries[1:]
-			continue
-		}
-		select {
-		case <-time.After(link.DefaultPause):
-		case <-d.ctx.Done():
-		}
-	}
-	return true
 }
 
 // Interleave returns messages in the order in which their senders wrote them. Senders keep the places that the

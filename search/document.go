@@ -75,11 +75,11 @@ func messageHit(m *client.Message) *pb.SearchHit {
 	return hit
 }
 
-// timelineHit has the values of the attributes as its text. A lifetime or a timer is no text.
+// timelineHit has the values of the attributes as its text. A lifetime, a timer or a priority is no text.
 func timelineHit(t *client.Timeline) *pb.SearchHit {
 	var values []string
 	for _, key := range slices.Sorted(maps.Keys(t.Attributes)) {
-		if key != tidemark.LifetimeAttribute && key != tidemark.TimerAttribute {
+		if key != tidemark.LifetimeAttribute && key != tidemark.TimerAttribute && key != tidemark.PriorityAttribute {
 			values = append(values, t.Attributes[key])
 		}
 	}

@@ -19,7 +19,8 @@ import (
 // the list must first tell what all others miss.
 func (x *Fetcher) AwaitsList(t *ledger.Timeline) bool {
 	shares := x.link.CatchesUp() && x.stream.MaySkip(t) && x.link.AwaitsSync()
-	return t.Priority == record.Background && (shares || !x.link.HasWholeInbox()) && len(t.Lacking()) == 0
+	alone := t.Channel && !x.stream.MaySkip(t) // neither the inbox nor a budget concerns it
+	return t.Priority == record.Background && (shares || !alone && !x.link.HasWholeInbox()) && len(t.Lacking()) == 0
 }
 
 func behind(t *ledger.Timeline) uint64 { return record.Minus(t.Announced, t.Complete) }
@@ -45,12 +46,14 @@ func (x *Fetcher) Allot(timelines []*ledger.Timeline) {
 	if sum <= budget {
 		return
 	}
-	// What a quiet conversation does not need of its share goes to the busier ones.
+	// What a quiet conversation does not need of its share goes to the busier ones, and then to the next rank.
 	slices.SortStableFunc(sharing, func(a, b *ledger.Timeline) int { return cmp.Compare(behind(a), behind(b)) })
-	for i, t := range sharing {
-		share := min(behind(t), budget/uint64(len(sharing)-i))
-		budget -= share
-		x.allow(t, min(max(1, share+t.Brought), x.ledger.Config.MaxBehind))
+	for _, peers := range byRank(sharing) {
+		for i, t := range peers {
+			share := min(behind(t), budget/uint64(len(peers)-i))
+			budget -= share
+			x.allow(t, min(max(1, share+t.Brought), x.ledger.Config.MaxBehind))
+		}
 	}
 }
 

@@ -37,7 +37,7 @@ func (x *Fetcher) ChooseChannels(timelines []*ledger.Timeline) {
 
 func (x *Fetcher) mayChoose(t *ledger.Timeline) bool {
 	return t.Channel && t.Listed && t.Priority == record.Background && !t.Refused && !t.Unfollowable &&
-		x.link.CatchesUp() && x.ledger.Timelines[t.ID] == t
+		!IsPulledOnly(t) && x.link.CatchesUp() && x.ledger.Timelines[t.ID] == t
 }
 
 func rank(t *ledger.Timeline) int64 {

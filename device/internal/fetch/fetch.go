@@ -25,6 +25,8 @@ type Fetcher struct {
 	closeAt time.Time
 	// channels are those that are followed in the background.
 	channels []*ledger.Timeline
+	// contests counts the pulls for which timelines of several ranks have waited.
+	contests int
 }
 
 // New returns the part on top of those that it calls.

@@ -31,7 +31,7 @@ func (x *Fetcher) Opens(t *ledger.Timeline) bool {
 func (x *Fetcher) LacksSubscription(t *ledger.Timeline) bool {
 	unwatched := t.Priority == record.Background
 	switch {
-	case t.Unfollowable || t.Allowance != nil || unwatched && !x.IsChosen(t):
+	case t.Unfollowable || t.Allowance != nil || unwatched && !x.IsChosen(t) || IsPulledOnly(t):
 		return false
 	case t.Subscribed:
 		return x.open[t.ID] != x.Opens(t) || t.Unwatched != unwatched || t.WithoutReactions != x.leavesOutReactions(t)

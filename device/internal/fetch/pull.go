@@ -20,7 +20,7 @@ type pulled struct {
 	after, lastStored uint64
 }
 
-// Pull asks for what all timelines miss, as soon as one of them has waited long enough.
+// Pull asks for what the timelines miss whose turn it is, as soon as any timeline has waited long enough.
 func (x *Fetcher) Pull(timelines []*ledger.Timeline) {
 	sooner := func(a, b *ledger.Timeline) int { return x.stream.PullAt(a).Compare(x.stream.PullAt(b)) }
 	earliest := x.stream.PullAt(slices.MinFunc(timelines, sooner))
@@ -28,6 +28,7 @@ func (x *Fetcher) Pull(timelines []*ledger.Timeline) {
 		x.ledger.WakeAt(earliest)
 		return
 	}
+	timelines = x.inTurn(timelines)
 	timelines = timelines[:min(len(timelines), link.MaxPulled)]
 	request := &pb.SyncRequest{Reader: x.ledger.Config.User, Limit: link.PullMessages}
 	var all []pulled

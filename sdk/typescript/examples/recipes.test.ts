@@ -19,6 +19,7 @@ import { linesWithoutBlocked, setBlocked } from "./recipes/blocking.js";
 import { expiryNotice } from "./recipes/expiry.js";
 import { menuOf, showBadge, showList } from "./recipes/lists.js";
 import { bannerOf, choicesFor, onWakeUp, showConversation } from "./recipes/offline.js";
+import { textFor } from "./recipes/personal.js";
 import { onInput, showOnline, showTicks, showTyping } from "./recipes/presence.js";
 import { linesWithReactions, toggleReaction } from "./recipes/reactions.js";
 import { connect } from "./recipes/sign-in.js";
@@ -77,6 +78,12 @@ async function startConversation(t: TestContext) {
   const { timeline } = await windowOf(bob, id, (w) => w.messages.length === 1 && w.timeline.listed);
   return { id, ann, bob, timeline, bobPrincipal: "user:bob-" + suffix };
 }
+
+test("a notice of the backend has a text for some users, and that of a user has none", () => {
+  const notice = { sender: "service:chat", payload: btoa("paid"), attributes: { "text/user:ann": "You have paid" } };
+  assert.deepEqual([textFor("user:ann", notice), textFor("user:bob", notice)], ["You have paid", "paid"]);
+  assert.equal(textFor("user:ann", { ...notice, sender: "user:bob" }), "paid");
+});
 
 test("a device signs in after a failure of the backend, and stops when its session ends", async (t) => {
   Object.defineProperty(globalThis, "navigator", { value: { locks: new Locks().of("tab") } });

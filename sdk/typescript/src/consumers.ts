@@ -1,13 +1,18 @@
 import type { Handler } from "./engine.js";
 import { span } from "./intervals.js";
 import { defaultPause } from "./problems.js";
+import { high, low, normal, rankOf } from "./rank.js";
 import type { Replica } from "./replica.js";
 import { withoutSalt } from "./salt.js";
-import { firstOf, newTimeline, type Output, type Timeline } from "./timeline.js";
+import { firstOf, newTimeline, Priority, type Output, type Timeline } from "./timeline.js";
 import type { Message } from "./wire.js";
 
 /** Bounds the entries that a consumer has in memory. */
 const batchSize = 256;
+/** These milliseconds precede each entry of a timeline while one of a higher rank has entries to handle. */
+const yieldTime = 100;
+
+const pause = (millis: number) => new Promise((go) => setTimeout(go, millis));
 
 /** Access leads to the replica, in turn. */
 export interface Access {
@@ -21,15 +26,26 @@ export class Consumers {
   readonly handlers = new Map<string, Handler>();
   /** The timelines whose consumer runs. */
   readonly #running = new Set<string>();
+  /** For each rank, the timelines that have entries to handle, with their priorities. */
+  readonly #behind = [low, normal, high].map(() => new Map<string, Priority>());
 
   constructor(readonly access: Access) {}
 
-  wake({ id, consumed, complete }: Timeline): void {
+  /** Takes a timeline that may have changed. It is undefined if the device has forgotten it. */
+  wake(id: string, t?: Timeline): void {
+    for (const peers of this.#behind) peers.delete(id);
     for (const [prefix, handle] of this.handlers) {
-      if (!id.startsWith(prefix) || consumed >= complete || this.#running.has(id)) continue;
+      if (!t || !id.startsWith(prefix) || t.consumed >= t.complete) continue;
+      this.#behind[rankOf(t)]!.set(id, t.priority);
+      if (this.#running.has(id)) continue;
       this.#running.add(id);
       this.#consumeBatch(id, handle).catch(() => this.#running.delete(id)); // the status has the error
     }
+  }
+
+  #mustYield(id: string): boolean {
+    const rank = this.#behind.findIndex((peers) => peers.has(id) && peers.get(id) !== Priority.OnScreen);
+    return rank >= 0 && !this.access.ended() && this.#behind.slice(rank + 1).some((higher) => higher.size > 0);
   }
 
   async #consumeBatch(id: string, handle: Handler): Promise<void> {
@@ -39,9 +55,8 @@ export class Consumers {
       return [t.consumed, to, await r.messages(id, span(t.consumed + 1, to))] as const;
     });
     for (const entry of entries) {
-      while (!this.access.ended() && !(await succeeds(handle, entry))) {
-        await new Promise((go) => setTimeout(go, defaultPause));
-      }
+      if (this.#mustYield(id)) await pause(yieldTime);
+      while (!this.access.ended() && !(await succeeds(handle, entry))) await pause(defaultPause);
     }
     // This step changes the timeline, which begins the next batch.
     await this.access.write((r, now) => {

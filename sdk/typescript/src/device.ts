@@ -457,7 +457,8 @@ export class Device {
    * Calls `handle` with each entry that arrives in the timelines with a prefix, revision entries too. Each timeline has
    * one call at a time, in order, so a slow one holds up nothing else. The place is stored after each batch: after a
    * crash, up to 256 entries come again. After an exception the entry comes again a second later. Prefixes of consumers
-   * must not overlap. Of many tabs, only the one that holds the store consumes.
+   * must not overlap. Of many tabs, only the one that holds the store consumes. While a timeline with a higher
+   * `tidemark.priority` has entries to handle, one that is not on the screen gets ten calls a second.
    */
   consume(prefix: string, handle: Handler): void {
     this.#engine.consume(prefix, handle);

@@ -2,6 +2,7 @@ import type { Parts } from "./assemble.js";
 import { compareText } from "./encoding.js";
 import { maxCursors } from "./parts/dialogs/cursors.js";
 import { mayBeHidden } from "./parts/dialogs/fallback.js";
+import { isPulledOnly } from "./parts/fetch/ranks.js";
 import { frozen, hasUnsentMarks, history, type Tracked } from "./parts/ledger/tracked.js";
 import { hasCounts } from "./parts/ledger/viewing.js";
 import type { RequestKind } from "./parts/link/link.js";
@@ -37,7 +38,7 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
     add("verify", !sure);
     const probe = mustProbe(p.ledger, t);
     add(p.subscriptions.opens(t) ? "open" : "subscribe", sure && !probe && !holds && p.subscriptions.lacks(t));
-    add("unsubscribe", t.priority === Priority.Background && t.subscribed && !chosen);
+    add("unsubscribe", (t.priority === Priority.Background || isPulledOnly(t)) && t.subscribed && !chosen);
     // The rest of the inbox may tell where the stream of a joined conversation begins.
     const count = sure && (probe || (t.stale && !hasUnsentMarks(t)) || !!t.joinedMillis);
     needed ||= count;

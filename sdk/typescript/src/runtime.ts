@@ -446,7 +446,7 @@ export class Runtime implements Waking {
 
   #wakeConsumers(ids: string[]): void {
     if (this.#turns.disk.readOnly) return;
-    for (const t of ids.map((id) => this.#replica.timeline(id))) if (t) this.#consumers.wake(t);
+    for (const id of ids) this.#consumers.wake(id, this.#replica.timeline(id));
   }
 }
 

@@ -16,6 +16,7 @@ import (
 func updateCommand(a *app) *cobra.Command {
 	var set, remove []string
 	var timer, lifetime time.Duration
+	var priority string
 	cmd := &cobra.Command{
 		Use:   "update TIMELINE --set KEY=VALUE… | --remove KEY… | --timer DURATION | --lifetime DURATION",
 		Short: "Change the attributes of a timeline, its timer or its retention",
@@ -28,11 +29,18 @@ they are, and a message keeps its expiry when the timer changes.
 already are deleted at once. "tidemark timelines" shows both.`,
 		Example: `  tidemark update conv/42 --set topic=tides --remove owner
   tidemark update conv/42 --timer 1d
-  tidemark update conv/42 --lifetime 1y`,
+  tidemark update conv/42 --lifetime 1y
+  tidemark update conv/offers --priority low`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("priority") {
+				if err := tidemark.Priority(priority).Validate("--priority"); err != nil {
+					return exit.Usagef("%v", err)
+				}
+				set = append(set, tidemark.PriorityAttribute+"="+priority)
+			}
 			if len(set) == 0 && len(remove) == 0 && !cmd.Flags().Changed("timer") && !cmd.Flags().Changed("lifetime") {
-				return exit.Usagef("--timer, --lifetime, --set or --remove must be given")
+				return exit.Usagef("--priority, --timer, --lifetime, --set or --remove must be given")
 			}
 			attributes, err := parseAttributes("--set", set)
 			if err == nil && cmd.Flags().Changed("lifetime") {
@@ -53,6 +61,7 @@ already are deleted at once. "tidemark timelines" shows both.`,
 	cmd.Flags().StringArrayVar(&remove, "remove", nil, "`key` of an attribute to remove; may be repeated")
 	cmd.Flags().DurationVar(&lifetime, "lifetime", 0, "retention: delete all messages at this age; 0 ends that")
 	cmd.Flags().DurationVar(&timer, "timer", 0, "make later messages disappear after this time; 0 ends that")
+	cmd.Flags().StringVar(&priority, "priority", "", "`priority` of the timeline for devices: high, normal or low")
 	return cmd
 }
 

@@ -5,6 +5,7 @@ import type { Ledger } from "../ledger/ledger.js";
 import { frozen, history, lastStored, type Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
 import { maySkip } from "../stream/behind.js";
+import { byRank } from "./ranks.js";
 
 const behind = (t: Tracked): number => t.announced - t.complete;
 
@@ -21,7 +22,9 @@ export class Allowances {
    */
   awaitsList(t: Tracked): boolean {
     const shares = this.link.catchesUp() && maySkip(this.ledger, t) && this.link.awaitsSync();
-    return t.priority === Priority.Background && (shares || !this.link.hasWholeInbox()) && history(t).length === 0;
+    const alone = t.channel && !maySkip(this.ledger, t); // neither the inbox nor a budget concerns it
+    return t.priority === Priority.Background && (shares || (!alone && !this.link.hasWholeInbox())) &&
+      history(t).length === 0;
   }
 
   /** Gives an allowance to the timelines that are too far behind. Those in the background share one budget. */
@@ -36,12 +39,14 @@ export class Allowances {
       else if (behind(t) > maxBehind) this.#allow(t, maxBehind);
     }
     if (sharing.reduce((sum, t) => sum + behind(t), 0) <= maxBehind) return;
-    // What a quiet conversation does not need of its share goes to the busier ones.
+    // What a quiet conversation does not need of its share goes to the busier ones, and then to the next rank.
     let budget = maxBehind;
-    for (const [i, t] of sharing.sort((a, b) => behind(a) - behind(b)).entries()) {
-      const share = Math.min(behind(t), Math.floor(budget / (sharing.length - i)));
-      budget -= share;
-      this.#allow(t, Math.min(Math.max(1, share + t.brought), maxBehind));
+    for (const peers of byRank(sharing.sort((a, b) => behind(a) - behind(b)))) {
+      for (const [i, t] of peers.entries()) {
+        const share = Math.min(behind(t), Math.floor(budget / (peers.length - i)));
+        budget -= share;
+        this.#allow(t, Math.min(Math.max(1, share + t.brought), maxBehind));
+      }
     }
   }
 

@@ -2,6 +2,7 @@ import { Priority } from "../../timeline.js";
 import type { Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
+import { isPulledOnly } from "./ranks.js";
 
 const maxChannels = 16;
 /** How many milliseconds newer a post must be to take over a subscription, so that busy channels do not take turns. */
@@ -41,6 +42,6 @@ export class Channels {
 
   #mayChoose(t: Tracked): boolean {
     return !!t.channel && t.listed && t.priority === Priority.Background && !t.refused && !t.unfollowable &&
-      this.link.catchesUp() && this.ledger.timelines.get(t.id) === t;
+      !isPulledOnly(t) && this.link.catchesUp() && this.ledger.timelines.get(t.id) === t;
   }
 }

@@ -1,6 +1,8 @@
 import { num, seqOf } from "../../encoding.js";
 import { span, without } from "../../intervals.js";
 import { isAloud } from "../../message.js";
+import { rankOf } from "../../rank.js";
+import { Priority } from "../../timeline.js";
 import type { SyncPosition, SyncResponse, SyncTimeline } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { askedOf, frozen, lastStored, suspect, type Tracked } from "../ledger/tracked.js";
@@ -10,10 +12,14 @@ import type { Holes } from "../stream/holes.js";
 import type { Resets } from "../stream/resets.js";
 import type { Stream } from "../stream/stream.js";
 import type { Allowances } from "./allowances.js";
+import { byRank } from "./ranks.js";
 
 // These bound the items of one request.
 const maxPulled = 256;
 export const pullMessages = 1000;
+
+/** Of the pulls for which several ranks wait, one in so many is for a lower one. */
+const lowerShare = 8;
 
 const syncPriorities = ["SYNC_PRIORITY_LOW", "SYNC_PRIORITY_NORMAL", "SYNC_PRIORITY_HIGH"] as const;
 
@@ -26,6 +32,9 @@ interface Pulled {
 
 /** Pulls brings the stream the entries that it lacks. */
 export class Pulls {
+  /** Counts the pulls for which timelines of several ranks have waited. */
+  #contests = 0;
+
   constructor(
     private readonly ledger: Ledger,
     private readonly link: Link,
@@ -36,11 +45,11 @@ export class Pulls {
     private readonly allowances: Allowances,
   ) {}
 
-  /** Asks for what all timelines miss, as soon as one of them has waited long enough. */
+  /** Asks for what the timelines miss whose turn it is, as soon as any timeline has waited long enough. */
   async pull(timelines: Tracked[]): Promise<void> {
     const earliest = timelines.reduce((at, t) => Math.min(at, this.holes.pullAt(t)), Infinity);
     if (this.ledger.now < earliest) return this.ledger.wakeAt(earliest);
-    const asked = timelines.slice(0, maxPulled);
+    const asked = this.#inTurn(timelines).slice(0, maxPulled);
     const have: SyncPosition[] = [];
     for (const t of asked) have.push(await this.#positionOf(t));
     const pulled = asked.map((t, i): Pulled => ({ t, after: num(have[i]!.after_seq_id), stored: lastStored(t) }));
@@ -57,6 +66,16 @@ export class Pulls {
       }
       t.refused = this.link.failedFor(this.ledger.change(t.id)!, problem);
     });
+  }
+
+  /** Returns the timelines of the next pull: those for which the user waits, and those of one rank. */
+  #inTurn(timelines: Tracked[]): Tracked[] {
+    const isAwaited = (t: Tracked) => t.priority === Priority.OnScreen || t.wanted.length > 0;
+    const groups = byRank(timelines.filter((t) => !isAwaited(t)));
+    if (groups.length < 2) return timelines;
+    const n = ++this.#contests;
+    const turn = groups.at(n % lowerShare ? 0 : n % lowerShare ** 2 ? 1 : -1)!;
+    return timelines.filter((t) => isAwaited(t) || rankOf(t) === rankOf(turn[0]!));
   }
 
   async #positionOf(t: Tracked): Promise<SyncPosition> {

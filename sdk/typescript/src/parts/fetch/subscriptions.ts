@@ -5,6 +5,7 @@ import { frozen, type Tracked } from "../ledger/tracked.js";
 import { outdateSummaries } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Channels } from "./channels.js";
+import { isPulledOnly } from "./ranks.js";
 
 /** Bounds the items of one request. */
 const maxSubscribes = 256;
@@ -44,7 +45,7 @@ export class Subscriptions {
   /** Reports whether a timeline needs a subscription, or one of another kind. */
   lacks(t: Tracked): boolean {
     const unwatched = t.priority === Priority.Background;
-    if (t.unfollowable || t.allowance || (unwatched && !this.channels.has(t))) return false;
+    if (t.unfollowable || t.allowance || (unwatched && !this.channels.has(t)) || isPulledOnly(t)) return false;
     // A pull brings what a channel has missed, within the budget.
     if (!t.subscribed) return !unwatched || (!this.link.awaitsSync() && !frozen(t) && t.announced <= t.complete);
     return this.#open.has(t.id) !== this.opens(t) || t.unwatched !== unwatched ||
