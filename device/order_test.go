@@ -183,7 +183,6 @@ func TestTheScreenAndTheListComeBeforeTheBacklog(t *testing.T) {
 						p.hasUnread(string(id), uint64(1+missed/conversations))
 					}
 				})
-				p.sync()
 			})
 		}
 	}
