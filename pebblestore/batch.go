@@ -110,11 +110,18 @@ func newWriter(o *Options) writer {
 func (w *writer) forget() {
 	w.heads.clear()
 	w.sent.clear()
+	w.reset()
+	w.warming = warming{paid: w.lookups()}
+}
+
+// reset empties every cache, and keeps the memory of those that had few rows.
+func (w *writer) reset() {
+	w.heads.reset()
+	w.sent.reset()
 	clear(w.sentEpochs)
 	w.recipients.clear()
 	w.members.clear()
 	w.spills.clear()
-	w.warming = warming{paid: w.lookups()}
 }
 
 // maxSentEpochs bounds sentEpochs.

@@ -39,12 +39,7 @@ func (s *Store) Rehearse(do func(*Batch, raftlog.Applied) error) (writes bool, e
 		}
 		b.fail(failure)
 	})
-	w.heads.reset()
-	w.sent.reset()
-	w.recipients.clear()
-	w.members.clear()
-	w.spills.clear()
-	clear(w.sentEpochs)
+	w.reset()
 	w.batch.value = b.value
 	standIns.Put(standIn)
 	if err != nil || writes {
