@@ -30,7 +30,31 @@ func newAppendRates(perSecond float64, burst int) *appendRates {
 func (a *appendRates) take(user string, n int) (wait time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	return a.takeAt(time.Now(), user, n)
+}
+
+// messagesOf names a second bucket of a user, which counts only its messages. It alone binds a backend. No principal
+// has a line feed.
+func messagesOf(user string) string { return "\n" + user }
+
+// takeBoth is take for the work of a request and for the messages among it, which are at most the burst. forWork says
+// that the messages alone would have passed.
+func (a *appendRates) takeBoth(user string, work, messages int) (wait time.Duration, forWork bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	now := time.Now()
+	reservation := a.bucketOf(messagesOf(user), now).ReserveN(now, messages)
+	if wait = reservation.DelayFrom(now); wait == 0 {
+		wait = a.takeAt(now, user, work)
+		forWork = wait > 0
+	}
+	if wait > 0 {
+		reservation.CancelAt(now)
+	}
+	return wait, forWork
+}
+
+func (a *appendRates) takeAt(now time.Time, user string, n int) (wait time.Duration) {
 	bucket := a.bucketOf(user, now)
 	reservation := bucket.ReserveN(now, min(n, a.burst))
 	if wait = reservation.DelayFrom(now); wait > 0 {

@@ -38,6 +38,7 @@ type batchedWrite struct {
 // for the guard or for its turn.
 func (c *cluster) start(w *batchedWrite) {
 	f := &flight{batchedWrite: w, cluster: c, began: time.Now(), holder: w.session.holder(w.token)}
+	f.payer = w.session.user
 	if w.append != nil {
 		f.Method, f.Request, f.Reply = pb.TimelineService_Append_FullMethodName, w.append, &pb.AppendResponse{}
 	} else {
@@ -58,7 +59,11 @@ func (g *guard) allowsAtOnce(s *session, m *pb.AppendRequest) bool {
 	if !g.checksWrites() || slices.Contains(g.unchecked, s.user) {
 		return true
 	}
-	return g.backend == nil && s.postponed() == nil && g.rates.take(s.user, costOf(m).tokens()) == 0
+	if g.backend != nil || s.postponed() != nil {
+		return false
+	}
+	wait, _ := g.rates.takeBoth(s.user, costOf(m).tokens(), 1)
+	return wait == 0
 }
 
 // flight takes a batchedWrite through the steps of cluster.Invoke.
@@ -66,7 +71,8 @@ type flight struct {
 	*batchedWrite
 	relay.Call
 	cluster *cluster
-	holder  string
+	// holder has the share of the calls, and payer is charged for the deliveries.
+	holder, payer string
 	// admitted is when the write got its place and its turn.
 	began, admitted time.Time
 	// An append holds a share and a place among the calls, and an ack holds a turn.
@@ -97,7 +103,7 @@ func (f *flight) judge() {
 	writes := writesOf(f.Request)
 	err := requests.CheckSize(f.Request)
 	if err == nil {
-		_, err = f.cluster.guard.judge(withToken(f.ofSession(), f.token), f.Request, writes)
+		f.payer, err = f.cluster.guard.judge(withToken(f.ofSession(), f.token), f.Request, writes)
 	}
 	if err == nil {
 		err = withhold(f.Request, writes)
@@ -213,7 +219,7 @@ func (f *flight) end(err error) {
 	if err != nil {
 		f.Reply = nil
 	} else if f.append != nil {
-		f.cluster.guard.chargeDeliveries(f.session.user, f.Reply)
+		f.cluster.guard.chargeDeliveries(f.payer, f.Reply)
 	}
 	f.done(f.Reply, unlessTooOld(f.Request, err))
 }

@@ -19,7 +19,11 @@ const (
 )
 
 // cost is the work that a request shows. It never depends on stored data, so a refusal tells nothing about that.
-type cost struct{ entries, names, bytes int }
+type cost struct {
+	entries, names, bytes int
+	// messages are the entries that count for a backend too: appends, edits and mutes. The guard sets it.
+	messages int
+}
 
 // costOf is zero for a request that the rate does not count, or that guard.judgeUpdates counts.
 // TestEveryWriteCountsAgainstTheRate fails if a gateway forwards a call that needs a case here.
@@ -34,7 +38,8 @@ func costOf(request proto.Message) (c cost) {
 	case *pb.ReviseRequest:
 		c = cost{entries: 1, bytes: len(request.GetContent().GetPayload())}
 	case *pb.SetParticipantsRequest:
-		c = cost{1, len(request.GetAdd()) + len(request.GetRemove()), len(request.GetMessage().GetPayload())}
+		c = cost{entries: 1, names: len(request.GetAdd()) + len(request.GetRemove())}
+		c.bytes = len(request.GetMessage().GetPayload())
 	case *pb.UpdateBlocksRequest:
 		c = cost{entries: 1, names: len(request.GetBlock()) + len(request.GetUnblock())}
 	}
@@ -50,11 +55,8 @@ func (c *cost) add(m *pb.AppendRequest) {
 // tokens is what the request takes of its user's rate.
 func (c cost) tokens() int { return c.entries + c.names/namesPerEntry + c.bytes/bytesPerEntry }
 
-// check refuses a batch that is more work than the burst allows. Any single write passes.
-func (c cost) check(burst int) error {
-	if c.entries > burst {
-		return tidemark.Invalid("items", "has %d items; this gateway takes %d at once", c.entries, burst)
-	}
+// checkNames refuses a batch that lists more inboxes than the burst allows. Any single write passes.
+func (c cost) checkNames(burst int) error {
 	if most := max(burst*namesPerEntry, tidemark.MaxListedInboxes); c.entries > 1 && c.names > most {
 		return tidemark.Invalid("items", "list %d inboxes; this gateway takes %d at once", c.names, most)
 	}

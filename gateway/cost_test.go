@@ -114,10 +114,57 @@ func TestTheRateCountsWork(t *testing.T) {
 				}
 			}
 		}
-		item := &pb.AppendRequest{Timeline: "conv/1", Sender: "eve", MessageId: "m", FanOut: listing}
-		batch := &pb.AppendBatchRequest{Items: []*pb.AppendRequest{item, item}}
-		if got := s.post(pb.TimelineService_AppendBatch_FullMethodName, batch); !strings.Contains(got, "list 2000 inboxes") {
-			t.Errorf("got %s", got)
+	})
+}
+
+// Programs with a backend's rights do not expect a refusal for anything but the number of their messages.
+func TestTheRateCountsOnlyTheMessagesOfABackend(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := messengerWorld(t, 1)
+		const manages = tidemark.VerbAppend | tidemark.VerbAppendAs | tidemark.VerbRevise | tidemark.VerbRecipients
+		w.grant(tidemark.Grant{Subject: "backend", Verbs: manages})
+		w.grant(tidemark.Grant{Subject: "eve", Verbs: manages, Scope: "own/"})
+		s := w.gateway(func(o *Options) { o.AppendRate, o.AppendBurst = 0.001, 3 })
+		key := w.key("b", "backend", 0)
+		backend, eve := "Authorization: Bearer "+key, "Authorization: Bearer "+w.key("e", "eve", 0)
+		const call = "POST /tidemark.v1.TimelineService/"
+		for i := range 5 {
+			s.want(200, call+"SetParticipants", fmt.Sprintf(`{"timeline": "conv/1", "add": [{"user": "u%d"}]}`, i), backend)
+			s.want(200, call+"UpdateBlocks", fmt.Sprintf(`{"user": "ann", "block": ["u%d"]}`, i), backend)
+		}
+		listing := &pb.FanOut{}
+		for i := range tidemark.MaxListedInboxes {
+			listing.Inboxes = append(listing.Inboxes, fmt.Sprint("inbox/", i))
+		}
+		batchOf := func(first string) string {
+			return string(must.Get(web.ToJSON(&pb.AppendBatchRequest{Atomic: true, Items: []*pb.AppendRequest{
+				{Timeline: first, Sender: "ann", MessageId: "1", FanOut: listing},
+				{Timeline: "conv/1", Sender: "ann", MessageId: "2", FanOut: listing},
+			}})))
+		}
+		s.want(200, call+"AppendBatch", batchOf("conv/1"), backend)
+		d := s.connect(`"token": %q, "device": "d"`, key)
+		d.ok(`"revise": {"timeline": "conv/1", "seq_id": 1, "sender": "ann", "message_id": "r", "redact": true}`)
+		d.ok(`"append": {"timeline": "conv/1", "sender": "ann", "message_id": "3"}`)
+		s.want(429, call+"Append", `{"timeline": "conv/1", "sender": "ann", "message_id": "4"}`, backend)
+		s.want(200, call+"SetParticipants", `{"timeline": "conv/1", "remove": ["u1"]}`, backend)
+
+		if got := s.want(400, call+"AppendBatch", batchOf("own/1"), eve); !strings.Contains(got, "list 2000 inboxes") {
+			t.Errorf("one who is a backend only for a part of its batch got %s", got)
+		}
+	})
+}
+
+func TestWithoutSecurityACallOverHTTPIsABackends(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		s := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) { o.AppendRate, o.AppendBurst = 0.001, 1 })
+		const block = `{"user": "ann", "block": ["eve"]}`
+		for range 3 {
+			s.want(200, "POST "+pb.TimelineService_UpdateBlocks_FullMethodName, block)
+		}
+		f := s.connect(`"user": "ann", "device": "d"`).ask(`"update_blocks": ` + block)
+		if f.GetProblem().GetTitle() != "RATE_LIMITED" {
+			t.Errorf("a device got %v", f)
 		}
 	})
 }

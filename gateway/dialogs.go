@@ -65,9 +65,11 @@ func (g *guard) judgeUpdates(ctx context.Context, request *pb.UpdateDialogsReque
 		return err
 	}
 	// A device does not know the burst, and must be able to send what it has gathered while offline.
-	if wait := g.rates.take(user, min(mutes, g.rates.burst)); wait > 0 {
+	counted := min(mutes, g.rates.burst)
+	_, wait, err := g.spend(ctx, user, request, cost{entries: counted, messages: counted})
+	if wait > 0 {
 		g.metrics.rateLimited.Add(float64(mutes))
 		return rateLimited("mutes", wait)
 	}
-	return nil
+	return err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
@@ -60,9 +61,9 @@ func (g *guard) close() {
 	}
 }
 
-// judge sets the refusal of each write of a request that must never be stored, and returns whose request it is, if it
-// had to know. After an error nothing may be stored for now: a part of a batch would overtake the rest.
-func (g *guard) judge(ctx context.Context, request proto.Message, writes []*write) (user string, err error) {
+// judge sets the refusal of each write of a request that must never be stored, and returns who pays for its deliveries,
+// if anybody does. After an error nothing may be stored for now: a part of a batch would overtake the rest.
+func (g *guard) judge(ctx context.Context, request proto.Message, writes []*write) (payer string, err error) {
 	work, checked := costOf(request), len(writes) > 0 && !writes[0].recall
 	if !checked && (g.rates == nil || work.entries == 0) {
 		return "", nil
@@ -71,17 +72,21 @@ func (g *guard) judge(ctx context.Context, request proto.Message, writes []*writ
 		return "", tidemark.Invalid("items", "has %d items; limit is %d", len(writes), tidemark.MaxBatchMessages)
 	}
 	s, _ := ctx.Value(sessionKey{}).(*session)
-	user, err = g.userOf(ctx, s, authorOf(request, writes))
+	user, err := g.userOf(ctx, s, authorOf(request, writes))
 	// Without security, a backend changes participants and takes messages down in nobody's name.
 	if err != nil || slices.Contains(g.unchecked, user) || user == "" && !checked {
-		return user, err
+		return "", err
 	}
 	postponed := s.postponed()
 	if g.rates != nil && postponed == nil {
-		if err := work.check(g.rates.burst); err != nil {
-			return user, err
+		if checked {
+			work.messages = len(writes)
 		}
-		if wait := g.rates.take(user, work.tokens()); wait > 0 {
+		var wait time.Duration
+		if payer, wait, err = g.spend(ctx, user, request, work); err != nil {
+			return "", err
+		}
+		if wait > 0 {
 			g.metrics.rateLimited.Add(float64(work.entries))
 			postponed = rateLimited("messages or changes", wait)
 		}
@@ -96,7 +101,7 @@ func (g *guard) judge(ctx context.Context, request proto.Message, writes []*writ
 	if temporary, ok := errors.AsType[*refusal](err); ok && s != nil {
 		s.postpone(temporary)
 	}
-	return user, err
+	return payer, err
 }
 
 func (g *guard) judgeEach(ctx context.Context, user string, writes []*write, postponed *refusal) error {
@@ -108,17 +113,6 @@ func (g *guard) judgeEach(ctx context.Context, user string, writes []*write, pos
 		group.Go(func() error { return g.judgeOne(ctx, user, w, postponed) })
 	}
 	return group.Wait()
-}
-
-// chargeDeliveries counts the inboxes that a write has reached against the rate of its user. Only the reply tells
-// their number, so they delay the user's next writes. g may be nil.
-func (g *guard) chargeDeliveries(user string, reply proto.Message) {
-	if g == nil || g.rates == nil || user == "" || slices.Contains(g.unchecked, user) {
-		return
-	}
-	if tokens := deliveriesOf(reply) / deliveriesPerEntry; tokens > 0 {
-		g.rates.charge(user, tokens)
-	}
 }
 
 // userOf returns who writes. With certificates the cluster has confirmed that, so nobody uses up another's rate.
