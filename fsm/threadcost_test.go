@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"runtime"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"tidemark"
@@ -112,6 +114,37 @@ func TestKeptCountsEqualFreshOnes(t *testing.T) {
 				t.Fatalf("%d threads, after a %s: %+v, want %+v", threads, name, kept, fresh)
 			}
 		}
+	}
+}
+
+// Readers share a tally while their views differ in age. Bob has read nothing, so each view shows what it must count.
+func TestConcurrentReadsCountTheirOwnViews(t *testing.T) {
+	t.Parallel()
+	const threads = 20
+	b := newCrowdedBench(t, threads, threads)
+	var readers sync.WaitGroup
+	defer readers.Wait()
+	var done atomic.Bool
+	defer done.Store(true)
+	for range 4 {
+		readers.Go(func() {
+			for !done.Load() {
+				page, err := b.store.Dialogs(dialogsOf("bob", 1), nil, false)
+				if err != nil {
+					t.Error(err)
+					return
+				}
+				d := page.Dialogs[0]
+				if replies := uint64(d.Last - threads); d.Threads.Unread != replies || d.Mentions.Unread != replies {
+					t.Errorf("of %d replies bob has %+v and %+v", replies, d.Threads, d.Mentions)
+					return
+				}
+				runtime.Gosched()
+			}
+		})
+	}
+	for i := range 400 {
+		crowdedChanges["reply"](b, i)
 	}
 }
 

@@ -106,25 +106,28 @@ func (c *threadCache) committing(notes []threadNote, index uint64) {
 	for _, n := range notes {
 		n.index = index
 		*c.slot(n.number) = index
-		for _, e := range c.byUser[n.userThreads] {
-			e.queue(n.threadChange)
+		for _, e := range slices.Backward(c.byUser[n.userThreads]) { // a drop moves the later ones
+			c.queue(e, n.threadChange)
 		}
 		if n.user == (userKey{}) {
 			for e := range c.byTimeline[n.number] {
-				e.queue(n.threadChange)
+				c.queue(e, n.threadChange)
 			}
 		}
 	}
 }
 
-func (e *cachedThreads) queue(change threadChange) {
-	if change.root == 0 && change.revised == 0 || len(e.changes) >= e.room {
+func (c *threadCache) queue(e *cachedThreads, change threadChange) {
+	switch {
+	case change.root == 0 && change.revised == 0:
+		c.drop(e) // it has a name, and no read follows the erasure of a user or the deletion of a timeline
+	case len(e.changes) >= e.room:
 		e.changes = nil
 		e.lost = true
 		e.since = change.index
-		return
+	default:
+		e.changes = append(e.changes, change)
 	}
-	e.changes = append(e.changes, change)
 }
 
 // find returns nil if a reader has no entry.

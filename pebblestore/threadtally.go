@@ -57,6 +57,8 @@ type threadTally struct {
 	// These are sums over the threads.
 	unread, mentions uint64
 	named            int
+	// most is the largest number of threads so far. The map keeps room for those.
+	most int
 
 	// line has the tagged messages from lineFrom to lineLast.
 	line               taggedCounts
@@ -71,8 +73,8 @@ func (t *threadTally) isCostly() bool {
 
 // size is about the memory of the tally, with the room that maps and slices leave.
 func (t *threadTally) size() int64 {
-	const tallyBytes, threadBytes, mentionBytes = 256, 184, 12
-	return int64(tallyBytes + threadBytes*len(t.threads) + mentionBytes*t.named)
+	const tallyBytes, threadBytes, roomBytes, mentionBytes = 256, 96, 88, 12
+	return int64(tallyBytes + threadBytes*len(t.threads) + roomBytes*t.most + mentionBytes*t.named)
 }
 
 // maxMoves is the number of changed threads from which sorting all costs less than moving each.
@@ -148,6 +150,7 @@ func (t *threadTally) replace(before, after *countedThread) {
 	if t.threads[after.root] = after; after.unread == 0 {
 		delete(t.threads, after.root)
 	}
+	t.most = max(t.most, len(t.threads))
 }
 
 func (t *threadTally) sort() {
