@@ -89,7 +89,10 @@ func (r remoteCluster) Find(ctx context.Context, user tidemark.Principal, token 
 
 func (r remoteCluster) Describe(ctx context.Context, id tidemark.TimelineID) (erasure.Timeline, error) {
 	head, err := r.c.Timeline(ctx, id, Linearizable())
-	return erasure.Timeline{First: head.First, Last: head.Last, HasAttributes: len(head.Attributes) > 0}, err
+	return erasure.Timeline{
+		First: head.First, Last: head.Last,
+		HasAttributes: len(head.Attributes) > 0, HasParticipants: head.Participants > 0,
+	}, err
 }
 
 func (r remoteCluster) Leave(ctx context.Context, id tidemark.TimelineID, user tidemark.Principal) error {

@@ -28,6 +28,7 @@ func testEraseUserResumes(t *testing.T, c *secureCluster) {
 	c.say("inbox/bob/phone", "", "push")
 	c.say("settings/bob/own", "bob", "made", client.FanOutTo("settings/bob/listed"))
 	c.say("settings/bob/plan", "backend", "stays")
+	c.join("settings/bob/family", "bob", "carol")
 	c.say("settings/bobby/own", "bobby", "stays")
 
 	_, err := c.client(c.signIn("backend", tidemark.Grant{Verbs: tidemark.AllVerbs &^ tidemark.VerbAdmin})).
@@ -59,6 +60,9 @@ func testEraseUserResumes(t *testing.T, c *secureCluster) {
 	c.wantTexts("plain", "- -")
 	c.wantTexts("settings/bob/plan", "stays")
 	c.wantTexts("settings/bobby/own", "stays")
+	if family, err := c.admin.Conversation(ctx, "settings/bob/family"); err != nil || family.Count != 1 {
+		t.Errorf("carol has lost her conversation: %+v, %v", family, err)
+	}
 	for _, inbox := range []tidemark.TimelineID{
 		"inbox/bob", "inbox/bob/phone", "settings/bob/own", "settings/bob/listed",
 	} {

@@ -45,8 +45,8 @@ type Found struct {
 
 // Timeline is what the procedure needs of a head.
 type Timeline struct {
-	First, Last   tidemark.SeqID
-	HasAttributes bool
+	First, Last                    tidemark.SeqID
+	HasAttributes, HasParticipants bool
 }
 
 // Message is what the procedure needs of a message. Reference says that it belongs to another timeline.
@@ -228,7 +228,8 @@ func (e *Erasure) redaction(ctx context.Context, id tidemark.TimelineID, seq tid
 }
 
 // dropSettings also deletes the timelines below the user's settings, which the grants of earlier releases let a user
-// create. It keeps each that has attributes, or a message that the search has not redacted: those are the backend's.
+// create. It keeps each that has attributes, participants, or a message that the search has not redacted. Those grants
+// gave a user none of these, so such a timeline is the backend's.
 func (e *Erasure) dropSettings(ctx context.Context) error {
 	var deleted uint64 // no count of Progress is for these
 	below := e.Cluster.Timelines(ctx, tidemark.SettingsPrefix+string(e.User)+"/")
@@ -243,7 +244,7 @@ func (e *Erasure) dropSettings(ctx context.Context) error {
 func (e *Erasure) deleteIfBare(ctx context.Context, id tidemark.TimelineID) error {
 	for {
 		head, err := e.Cluster.Describe(ctx, id)
-		if err != nil || head.HasAttributes {
+		if err != nil || head.HasAttributes || head.HasParticipants {
 			return err
 		}
 		for m, err := range e.Cluster.Messages(ctx, id) {

@@ -117,7 +117,10 @@ func (c localCluster) Find(ctx context.Context, user tidemark.Principal, token s
 
 func (c localCluster) Describe(_ context.Context, id tidemark.TimelineID) (erasure.Timeline, error) {
 	info, _, err := c.service.store.Describe(id)
-	return erasure.Timeline{First: info.Head.First, Last: info.Head.Last, HasAttributes: len(info.Attributes) > 0}, err
+	return erasure.Timeline{
+		First: info.Head.First, Last: info.Head.Last,
+		HasAttributes: len(info.Attributes) > 0, HasParticipants: info.Participants > 0,
+	}, err
 }
 
 func (c localCluster) Messages(ctx context.Context, id tidemark.TimelineID) iter.Seq2[erasure.Message, error] {
