@@ -55,6 +55,12 @@ func TestNoWriteDownloadsTheParticipants(t *testing.T) {
 					func() { must.Get(c.alice.React(chat, 2, "b")) },
 					func() { must.Get(c.alice.Edit(chat, 1, device.Content{Payload: []byte("edited")})) },
 					func() { c.alice.say(chat, "more") },
+					func() { // the first write of a connection
+						must.Get(0, c.alice.Suspend())
+						time.Sleep(quiet)
+						must.Get(0, c.alice.Resume())
+						must.Get(c.alice.React(chat, 2, "c"))
+					},
 					func() { must.Get(c.alice.Recall(chat, 1)) },
 				} {
 					write()
