@@ -4,7 +4,10 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"log/slog"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -13,6 +16,8 @@ import (
 	"tidemark/internal/api/textstream"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/must"
+	"tidemark/internal/testbed/wait"
+	"tidemark/rpc"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -87,7 +92,9 @@ func TestOnlyBackendsStreamTextThroughARestrictedGateway(t *testing.T) {
 }
 
 func testOnlyBackendsStreamTextThroughARestrictedGateway(t *testing.T) {
-	r := &streamRoutes{tokenWorld: newTokenWorld(t, 3, nil)}
+	var log nodeLog
+	logging := func(_ string, o *rpc.Options) { o.Logger = slog.New(slog.NewTextHandler(&log, nil)) }
+	r := &streamRoutes{tokenWorld: newTokenWorld(t, 3, logging)}
 	r.strict = r.attached("strict", func(o *Options) { o.RestrictStreaming, o.UncheckedUsers = true, []string{"vip"} })
 	r.invite("conv/1", tidemark.Join{User: "ann"}, tidemark.Join{User: "eve"}, tidemark.Join{User: "vip"})
 	const edits = tidemark.VerbRead | tidemark.VerbTail | tidemark.VerbAppend | tidemark.VerbRevise
@@ -129,9 +136,35 @@ func testOnlyBackendsStreamTextThroughARestrictedGateway(t *testing.T) {
 		}
 	}
 	r.site.Close()
-	eventually(t, "a node refuses what no gateway takes", func() bool {
-		return strings.Contains(r.try("node", nil, jwt("eve"), "eve", textstream.Type), "only a backend")
+	wait.UntilNil(t, time.Second, func() error { // each try has a TLS handshake, so a long wait would look like a hang
+		if refusal := r.try("node", nil, jwt("eve"), "eve", textstream.Type); !strings.Contains(refusal, "only a backend") {
+			return fmt.Errorf("a node answers %q to what no gateway takes", refusal)
+		}
+		return nil
 	})
+	r.try("node", nil, jwt("editor"), "editor", textstream.Type)
+	if lines := log.with("--unchecked-user"); len(lines) != 1 || !strings.Contains(lines[0], "principal=eve") {
+		t.Errorf("the nodes have logged %q; want the first refusal alone", lines)
+	}
+}
+
+// nodeLog collects the lines that several nodes log.
+type nodeLog struct {
+	mu    sync.Mutex
+	lines []string
+}
+
+func (l *nodeLog) Write(line []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lines = append(l.lines, string(line))
+	return len(line), nil
+}
+
+func (l *nodeLog) with(text string) []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(l.lines), func(line string) bool { return !strings.Contains(line, text) })
 }
 
 func TestRepeatsKeepAStreamAliveAndASilentOneStartsAnew(t *testing.T) {

@@ -53,7 +53,10 @@ func (s *Server) streamText(ctx context.Context, req *tidemarkv1.SignalRequest) 
 		return &tidemarkv1.SignalResponse{Gateways: s.board.Signal(req)}, nil
 	}
 	gateways, err := s.board.SignalOfUser(user, req)
-	if err != nil {
+	if err != nil { // the SDKs go on to their edit, so only this line tells an operator why a bot no longer streams
+		s.failures.Warn(s.options.Logger, "streamed text",
+			"refused streamed text; if the caller is a bot, name it with --unchecked-user on each gateway",
+			"principal", user)
 		return nil, err
 	}
 	return &tidemarkv1.SignalResponse{Gateways: gateways}, nil
