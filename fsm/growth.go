@@ -14,7 +14,7 @@ import (
 // disk must not delay a revocation.
 //
 // It judges as if the store were empty. Machine.Weigh knows the state.
-func Grows(command []byte) bool { return scale{noSizes{}}.load(command).Growth == raftlog.Adds }
+func Grows(command []byte) bool { return scale{store: noSizes{}}.load(command).Growth == raftlog.Adds }
 
 // growth judges the commands whose weight does not read the store. Those that have no case add to it.
 func (s scale) growth(c *command) (raftlog.Growth, error) {
@@ -83,6 +83,9 @@ type sizes interface {
 	CountRecipients(tidemark.TimelineID) (uint64, error)
 	AlwaysFansOut(tidemark.TimelineID) (bool, error)
 	IsQuietReaction(*tidemark.Draft) (bool, error)
+	WasQuietReaction(tidemark.TimelineID, tidemark.SeqID) (bool, error)
+	CountRevised(tidemark.TimelineID, tidemark.SeqID) (int, error)
+	Level() uint32
 	ThreadReach(id tidemark.TimelineID, revised tidemark.SeqID, roots ...tidemark.SeqID) (query.ThreadReach, error)
 	TrimGrows(id tidemark.TimelineID, first tidemark.SeqID, limit int) (bool, error)
 	CleanUpGrows(number uint64) (bool, error)
@@ -110,3 +113,7 @@ func (noSizes) IsQuietReaction(*tidemark.Draft) (bool, error)                   
 func (noSizes) TrimGrows(tidemark.TimelineID, tidemark.SeqID, int) (bool, error) { return false, nil }
 func (noSizes) CleanUpGrows(uint64) (bool, error)                                { return false, nil }
 func (noSizes) BlockBytes(tidemark.Principal) (int, error)                       { return 0, nil }
+
+func (noSizes) WasQuietReaction(tidemark.TimelineID, tidemark.SeqID) (bool, error) { return false, nil }
+func (noSizes) CountRevised(tidemark.TimelineID, tidemark.SeqID) (int, error)      { return 0, nil }
+func (noSizes) Level() uint32                                                      { return 0 }

@@ -122,3 +122,78 @@ func TestAnErasedReactionReachesThoseWhomItReached(t *testing.T) {
 		})
 	}
 }
+
+func crowdOf(prefix string, count int) (users []tidemark.Principal) {
+	for i := range count {
+		users = append(users, tidemark.Principal(fmt.Sprint(prefix, i)))
+	}
+	return users
+}
+
+// wantWeight applies a command, which must weigh at least what it writes, and at most slack more.
+func (b *bench) wantWeight(what string, command []byte, slack int) {
+	b.t.Helper()
+	weight := b.machine.Weigh(command).Weight
+	if writes := b.writesOf(command); weight < writes || weight > writes+slack {
+		b.t.Errorf("%s weighs %d, and writes %d records", what, weight, writes)
+	}
+}
+
+func TestARevisionWeighsEachInboxOnce(t *testing.T) {
+	t.Parallel()
+	b := newDialogBench(t, Level)
+	var others []tidemark.TimelineID
+	for _, user := range crowdOf("other", 70) {
+		others = append(others, tidemark.InboxOf(user))
+	}
+	recipients := func(change tidemark.RecipientChange) []byte {
+		return SetRecipients{Timeline: "conv/1", Change: change}.Encode()
+	}
+	withHistory := func(users []tidemark.Principal) []byte {
+		var change tidemark.ParticipantChange
+		for _, user := range users {
+			change.Add = append(change.Add, tidemark.Join{User: user, First: 1})
+		}
+		return SetParticipants{Timeline: "conv/1", Change: change}.Encode()
+	}
+	b.next(joinOf("conv/1", crowdOf("u", 100)...), fanOutTo("conv/1", "1"), fanOutTo("conv/1", "2"))
+	b.wantWeight("an edit", Revise{Draft: draft("conv/1", "edit", "new"), SeqID: 1}.Encode(), 0)
+	b.wantWeight("a recall", redactionIn("conv/1", 1), 0)
+	b.next(withHistory(crowdOf("late", 20)))
+	b.wantWeight("a recall after joins", redactionIn("conv/1", 2), 0)
+	b.next(recipients(tidemark.RecipientChange{Add: others}), fanOutTo("conv/1", "3"), fanOutTo("conv/1", "4"))
+	b.wantWeight("a recall with other recipients", redactionIn("conv/1", 6), 0)
+	b.next(recipients(tidemark.RecipientChange{Remove: others}), withHistory(crowdOf("last", 70)))
+	b.wantWeight("a recall after they were replaced", redactionIn("conv/1", 7), 0)
+}
+
+func TestAnErasedQuietReactionIsLight(t *testing.T) {
+	t.Parallel()
+	for _, quiet := range []bool{true, false} {
+		b := newDialogBench(t, Level)
+		settings := tidemark.ParticipantChange{AlwaysFanOut: new(true), QuietReactions: &quiet}
+		b.next(joinOf(tagged, append(crowdOf("u", 100), "ann", "bob")...), taggedSettings(settings).Encode(),
+			taggedBy("ann", 1).Encode(), taggedBy("bob", 2, "react/1/x").Encode(),
+			taggedBy("bob", 3, "react/1/y").Encode(), removalOf(tagged, "u1"))
+		b.wantWeight("the erasure", CountErased{User: "bob", Command: redactionIn(tagged, 2)}.Encode(), 2)
+		b.wantWeight("a recall", redactionIn(tagged, 3), 110)
+		b.wantWeight("an erased message", CountErased{User: "ann", Command: redactionIn(tagged, 1)}.Encode(), 2)
+	}
+}
+
+const marksFixture = "testdata/level-21-marks.snapshot"
+
+// The head of each inbox counts a mark, and that in the other user's inbox is a lone one.
+func TestLevel21MarksFixture(t *testing.T) {
+	t.Parallel()
+	today := newDialogBench(t, LevelMoves)
+	today.next(joinOf(tagged, "ann", "bob"), taggedSettings(tidemark.ParticipantChange{Messenger: true}).Encode(),
+		taggedBy("ann", 1).Encode(), taggedBy("ann", 2).Encode(), redactionIn(tagged, 1))
+	b := storedIn(t, marksFixture, *writeLevel21, today)
+	if !sameButApplied(b.dump(), today.dump()) {
+		t.Error("the stored records differ from today's")
+	}
+	b.check()
+	b.wantReach(redactionIn(tagged, 2), 2)
+	b.check()
+}

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"tidemark"
+	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 )
@@ -12,7 +13,7 @@ import (
 // Weigh returns an upper bound of the work of an encoded command, for the proposer, and says whether the command can
 // grow the store. It reads the store, but no result of any command depends on it: apply does what is committed,
 // whatever that weighs.
-func (m *Machine) Weigh(encoded []byte) raftlog.Load { return scale{m.store}.load(encoded) }
+func (m *Machine) Weigh(encoded []byte) raftlog.Load { return scale{store: m.store}.load(encoded) }
 
 func (s scale) load(encoded []byte) raftlog.Load {
 	c := spareCommands.Get().(*command)
@@ -32,7 +33,11 @@ func (s scale) load(encoded []byte) raftlog.Load {
 func (m *Machine) HeaviestEntry() int { return int(m.heaviest.Load()) }
 
 // scale weighs commands. Its unit is that of transition.delivered, and one more for the command itself.
-type scale struct{ store sizes }
+type scale struct {
+	store sizes
+	// erasing says that the command is a write of a user's erasure.
+	erasing bool
+}
 
 func (s scale) weigh(c *command) (load raftlog.Load, err error) {
 	switch c.kind {
@@ -57,6 +62,7 @@ func (s scale) weigh(c *command) (load raftlog.Load, err error) {
 	case kindAct:
 		return s.act(c.act), nil
 	case kindCountErased:
+		s.erasing = true
 		load = s.load(c.countErased.Command)
 		load.Weight++ // the record of the job
 		return load, nil
@@ -169,14 +175,14 @@ func (s scale) batch(b *AppendBatch) (load raftlog.Load, err error) {
 	return load, nil
 }
 
-// revise counts a mark and a new entry for each inbox that has the message, and an entry for each that may lack it.
+// revise counts a mark for each inbox that has the message, and an entry for each that may learn of the revision.
 // A redaction adds these entries too, while the text that it removes keeps its space until a compaction or a purge.
 func (s scale) revise(c *Revise) (raftlog.Load, error) {
 	load := raftlog.Load{Timeline: c.Draft.Timeline, Reach: 2}
 	e, err := s.store.Extent(c.Draft.Timeline, c.SeqID, c.SeqID+1, 0)
-	load.Weight = 1 + 2*e.References + e.Recipients + mostMentions(&c.Draft)
-	if c.Redact {
-		load.Weight += min(e.Participants, rule3Recipients) + e.Formers
+	load.Weight = 1 + e.References + mostMentions(&c.Draft)
+	if err == nil {
+		err = s.addRevised(&load, c, &e)
 	}
 	if c.Redact && c.SeqID < e.First { // the message was trimmed
 		load.Growth = raftlog.Frees
@@ -188,6 +194,39 @@ func (s scale) revise(c *Revise) (raftlog.Load, error) {
 		err = s.addThread(&load, &c.Draft, c.SeqID)
 	}
 	return load, err
+}
+
+// addRevised adds the inboxes that get a revision's entry.
+func (s scale) addRevised(load *raftlog.Load, c *Revise, e *query.Extent) (err error) {
+	const (
+		// Below fewInboxes, an exact count would cost more than it saves.
+		fewInboxes = 64
+		// Above manyInboxes, the marks and entries of those who have the message outweigh a log entry in any case.
+		manyInboxes = raftlog.MaxEntryWeight / 2
+	)
+	id, participants := c.Draft.Timeline, 0
+	if c.Redact {
+		participants = min(e.Participants, rule3Recipients)
+		load.Weight += e.Formers
+	}
+	if s.erasing && c.Redact && s.store.Level() >= LevelMoves {
+		if quiet, err := s.store.WasQuietReaction(id, c.SeqID); err != nil || quiet {
+			load.Weight += e.References
+			load.Undoes = 1 // each participant who leaves meanwhile gets an entry too
+			return err
+		}
+	}
+	inboxes := e.References + e.Recipients + participants
+	switch present := max(e.Recipients, e.Participants); {
+	case e.References > manyInboxes:
+		inboxes = max(e.References, e.Recipients, participants)
+	case e.References >= fewInboxes && present <= manyInboxes:
+		var distinct int
+		distinct, err = s.store.CountRevised(id, c.SeqID)
+		inboxes = min(inboxes, distinct)
+	}
+	load.Weight += inboxes
+	return err
 }
 
 // update tells former participants of a new lifetime. Any participant may become one meanwhile.

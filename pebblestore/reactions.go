@@ -1,6 +1,10 @@
 package pebblestore
 
-import "tidemark"
+import (
+	"slices"
+
+	"tidemark"
+)
 
 // Each reaction and each removal of one is a message, so message ids make their retries harmless. The index keeps what
 // follows from them: the last one of each user for a target and key, and how many users that makes.
@@ -112,6 +116,22 @@ func (s *Store) IsQuietReaction(d *tidemark.Draft) (bool, error) {
 	}
 	c, err := s.SettingsOf(d.Timeline)
 	return c.QuietReactions, err
+}
+
+// WasQuietReaction reports whether an entry is a reaction that is known not to have gone to the recipient set.
+func (s *Store) WasQuietReaction(id tidemark.TimelineID, seq tidemark.SeqID) (bool, error) {
+	return viewed(s, func(v *view) (bool, error) {
+		h, summary, found, err := v.summarizedHead(id)
+		if err != nil || !found {
+			return false, err
+		}
+		if entry, err := v.tagged(h.Number, seq); err != nil || entry.flags&classReaction == 0 {
+			return false, err
+		}
+		list, err := v.storedDeliveries(h.Number, seq)
+		toSet := slices.ContainsFunc(list, func(d Delivery) bool { return d.Route == BySet })
+		return !toSet && (len(list) > 0 || !summary.archived), err
+	})
 }
 
 // Target says whether an entry is a message and no reaction, and whether it is redacted. It needs no archive.

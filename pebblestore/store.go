@@ -41,6 +41,7 @@ type Store struct {
 	newDevices newDevices
 	receipts   receiptCache
 	threads    threadCache
+	audiences  audiences
 	// dialogWatcher is that of WatchDialogs.
 	dialogWatcher atomic.Pointer[func([]query.DialogNews)]
 	// someAlwaysFanOut is that of dialogState, or is set a little earlier.
