@@ -76,7 +76,7 @@ func (p *Pending) weigh(s *scale) {
 		p.heavy = p.heavy || weight > lightWeight*max(1, load.Parts)
 		if weight > heaviest {
 			heaviest = weight
-			p.conversation = load.Timeline
+			p.conversation = laneOf(&load.Load)
 		}
 	}
 }

@@ -31,6 +31,17 @@ type turns struct {
 // lane is what waits in one conversation. due is that of its last group.
 type lane struct{ due, weight, groups, calls int }
 
+// jobsLane is no timeline's name. It has the leader's commands without a single conversation, such as the end of mutes,
+// so that callers' batches across conversations neither delay them nor get them refused.
+const jobsLane = "\x00jobs"
+
+func laneOf(load *raftlog.Load) tidemark.TimelineID {
+	if load.Timeline == "" && !load.Rehearsed {
+		return jobsLane
+	}
+	return load.Timeline
+}
+
 // callsOf returns 0 for a group of a pipeline, which holds its caller back by itself.
 func callsOf(p *Pending) int {
 	if p.ordered {
