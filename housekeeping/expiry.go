@@ -20,7 +20,8 @@ type expiryStore interface {
 }
 
 // expirer trims the entries whose lifetime has ended. It asks no policy. It goes through the queue in passes, and gives
-// a timeline one command in each, so a long history holds up no other.
+// a timeline one command in each, so a long history holds up no other. Its work grows with the users' traffic, so it
+// takes no share of the jobs' time.
 //
 // A trim may be applied after the lifetime has changed. It then removes only entries that had expired before.
 type expirer struct {
@@ -34,7 +35,7 @@ type expirer struct {
 func (k *Keeper) addExpirer() *jobs.Worker {
 	e := &expirer{Keeper: k}
 	e.job = k.runner.Add(jobs.Job{
-		Name: "expiry", Level: fsm.LevelLifetimes, Clock: jobs.TrustedClock, Urgent: true, Every: k.PollInterval,
+		Name: "expiry", Level: fsm.LevelLifetimes, Clock: jobs.TrustedClock, Unshared: true, Every: k.PollInterval,
 		Unable: k.partial, MaxWaiting: maxThaws, Pending: e.pending, Step: e.step,
 	})
 	return e.job

@@ -64,7 +64,7 @@ type Options struct {
 	// late, an expired entry may be removed that late, and a new leader continues to erase users that soon.
 	PollInterval time.Duration
 	// Share is the part of the time, in percent from 1 to 100, that all jobs together work while clients ask
-	// the node for anything; 0 is DefaultShare. Timers are a part of the clients' traffic, and do not count.
+	// the node for anything; 0 is DefaultShare. Timers and lifetimes are a part of the clients' traffic.
 	Share int
 	// ChangesMaxAge and ChangesMaxEntries bound the change feed, by the age of changes and by the
 	// number of log entries that it goes back; 0 for no bound.

@@ -17,6 +17,7 @@ import (
 type timerStore interface {
 	DueTimers(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error)
 	DueMessages(number uint64, now tidemark.Time, inboxes int) (query.DueMessages, error)
+	Get(tidemark.TimelineID, tidemark.SeqID) (m tidemark.Message, applied uint64, err error)
 	StartsTimer(d *tidemark.Draft, asParticipant bool) (bool, error)
 }
 

@@ -234,3 +234,60 @@ func testAnExpiryTakesNoSeqIDAmidAnImport(t *testing.T) {
 	}
 	n.wantEntries(t, "conv/1", 5)
 }
+
+func TestOneUsersOverdueMessagesSlowNoOtherUser(t *testing.T) {
+	t.Parallel()
+	timed := func(id any, sender string) *fsm.Append {
+		return &fsm.Append{Draft: tidemark.Draft{
+			Timeline: tidemark.TimelineID(fmt.Sprint("conv/", id)), ID: "m", Sender: sender,
+			Timer: tidemark.Timer{Given: true, Seconds: 1}, ClientTime: tidemark.NoTime,
+		}}
+	}
+	for senders, slowsOthers := range map[string]bool{"eve#%d": false, "user%d": true} {
+		n := newSoleNode(t, roomyStore(t))
+		var commands [][]byte
+		for i := range manyLagging {
+			commands = append(commands, timed(i, fmt.Sprintf(senders, i)).Encode())
+		}
+		n.apply(commands...)
+		n.now = n.now.Add(time.Minute)
+		k := New(Options{Node: n, Store: n.store})
+		if !k.TimersLagFor(timed("new", "eve")) || k.TimersLagFor(timed("new", "ann")) != slowsOthers {
+			t.Errorf("after messages of %s, eve is not slowed, or ann is: %v", senders, !slowsOthers)
+		}
+	}
+}
+
+// distantNode takes a round trip for each command of a pipeline.
+type distantNode struct{ *soleNode }
+
+func (n distantNode) NewPipeline() raftlog.Pipeline { return n }
+
+func (n distantNode) ProposeAsync(commands ...[]byte) raftlog.Pending {
+	time.Sleep(100 * time.Millisecond)
+	return applied{results: n.apply(commands...)}
+}
+
+func TestLifetimesDoNotRestBesideClients(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		n := newSoleNode(t, roomyStore(t))
+		n.apply(setLifetime("conv/1", 1))
+		for part := range 4 {
+			var posts [][]byte
+			for i := range raftlog.MaxTrimMessages {
+				posts = append(posts, appendTo("conv/1", part*raftlog.MaxTrimMessages+i))
+			}
+			n.apply(posts...)
+		}
+		n.now = n.now.Add(time.Minute)
+		began := time.Now()
+		asked := func() uint64 { return uint64(time.Since(began)) }
+		for k := New(Options{Node: distantNode{n}, Store: n.store, Asked: asked}); k.expiry.Work(t.Context()); {
+		}
+		n.wantEntries(t, "conv/1", 0)
+		if took := time.Since(began); took > 500*time.Millisecond {
+			t.Errorf("four trims have taken %v", took)
+		}
+	})
+}

@@ -21,6 +21,8 @@ type admission struct {
 	meter  Meter
 	// asked counts all unary calls and all items of streams.
 	asked atomic.Uint64
+	// held is the bytes of all heldAppends.
+	held atomic.Int64
 
 	calls, streams, bytes         limited
 	proposals, readIndexes, pages limited

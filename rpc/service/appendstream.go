@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -50,6 +51,7 @@ type StreamedAppend struct {
 // AppendStream serves a stream of appends on the leader. Appends take effect in the order in
 // which they came. The stream ends at the first append that has to be retried, so a client that
 // goes on with it elsewhere keeps its order. An append whose id is in the archive is answered out of turn.
+// Appends to other timelines pass one that waits for overdue timers.
 func (s *Service) AppendStream(ctx context.Context, client AppendClient) error {
 	if err := s.admitOnLeader(ctx, anybody); err != nil {
 		return err
@@ -62,6 +64,7 @@ func (s *Service) AppendStream(ctx context.Context, client AppendClient) error {
 		next:  &appendGroup{},
 		late:  newLateRetries(ctx, s),
 	}
+	a.held.stream = a
 	return a.run()
 }
 
@@ -82,6 +85,13 @@ type appendStream struct {
 	// room is what the receiver has acquired for the present request.
 	room room
 	late *lateRetries
+	held heldAppends
+
+	// turn lets held propose while the receiver waits for the client. It guards held and ended, and keeps the queue in
+	// the order of the proposals.
+	turn sync.Mutex
+	// ended says that nothing more may be proposed or queued.
+	ended bool
 }
 
 // room is what a request takes of the limits.
@@ -104,13 +114,19 @@ func (a *appendStream) run() error {
 
 // receive fills the queue until the client has sent everything, or the stream ends.
 func (a *appendStream) receive() {
-	defer close(a.queue)
-	defer func() { a.release(a.room) }()
+	a.turn.Lock()
+	defer func() {
+		a.ended = true
+		a.held.drop()
+		a.release(a.room)
+		close(a.queue)
+		a.turn.Unlock()
+	}()
 	defer a.service.faults.recovered("AppendStream", func(err error) { a.end(err) })
 	for {
-		received, err := a.client.Receive()
+		received, err := a.awaitClient()
 		switch {
-		case err == io.EOF:
+		case a.ended, err == io.EOF:
 			return
 		case err != nil:
 			a.end(check.GoneAway(a.ctx, err))
@@ -119,6 +135,17 @@ func (a *appendStream) receive() {
 			return
 		}
 	}
+}
+
+// awaitClient gives up the turn until the next append has come. It returns io.EOF only when none is held any more.
+func (a *appendStream) awaitClient() (*StreamedAppend, error) {
+	a.turn.Unlock()
+	defer a.turn.Lock()
+	received, err := a.client.Receive()
+	if err == io.EOF {
+		a.held.watching.Wait()
+	}
+	return received, err
 }
 
 // take waits for room for a request, adds the append to the next group, and proposes the group when
@@ -154,9 +181,10 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 			return a.refuseOrEnd(received, err)
 		}
 	}
-	if err := a.service.slowTimed(received.Append); err != nil {
-		return a.endAfter(err)
+	if a.held.has(received.Append.Draft.Timeline) || a.service.slowTimed(received.Append) != nil {
+		return a.hold(received)
 	}
+	a.held.passed = true
 	if !received.Append.FanOut.None() || a.service.appender.reachesSet(received.Append) ||
 		reachesFollowers(a.service.store, &received.Append.Draft) {
 		return a.takeFanOut(received)
@@ -167,6 +195,18 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 	}
 	a.next.add(received.Tag, command)
 	return received.More || a.propose(true)
+}
+
+// hold sets an append aside, after those that were taken so far. It keeps none of its request's room.
+func (a *appendStream) hold(received *StreamedAppend) bool {
+	if !a.propose(!received.More) {
+		return false
+	}
+	if !received.More {
+		a.release(a.room)
+		a.room = room{}
+	}
+	return a.held.add(received) || a.end(errTimersLag)
 }
 
 // refuseOrEnd answers an append with an error that is final, and ends the stream with any other.
@@ -218,6 +258,7 @@ func (a *appendStream) propose(whole bool) bool {
 // end has the answering goroutine end the stream with err. What was not proposed is not answered. It
 // returns false.
 func (a *appendStream) end(err error) bool {
+	a.ended = true
 	a.pass(&appendGroup{end: err})
 	return false
 }

@@ -33,7 +33,7 @@ type BatchResult struct {
 }
 
 // AppendBatch appends the items in order. Without Atomic, an item that fails for good does not
-// hold up those after it. If one is not applied and could be later, none after it is applied, so
+// hold up those after it. If one is not applied and could be later, no later one of its timeline is, so
 // a retry keeps the order. If no item has a final result, the call fails.
 func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error) {
 	errs, err := b.validate()
@@ -63,11 +63,12 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 		if items, changed, err = s.appender.boundBatch(ctx, b, errs); err != nil {
 			return BatchResult{}, err
 		}
+		if !b.Atomic {
+			return s.appender.appendEach(ctx, items, s.slowEach(items, errs))
+		}
 		switch err := s.slowTimed(valid...); {
 		case err != nil:
 			return BatchResult{}, err
-		case !b.Atomic:
-			return s.appender.appendEach(ctx, items, errs)
 		case changed:
 			return s.appender.appendAtomic(ctx, fsm.AppendBatch{Items: items}.Encode())
 		}

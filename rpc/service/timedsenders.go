@@ -18,13 +18,31 @@ type timerKeeper interface {
 	TimersLagFor(*fsm.Append) bool
 }
 
-// slowTimed refuses appends, on the leader, if one of them would add to timers that have fallen behind. A wait in its
-// place would hold room that other senders need.
-func (s *Service) slowTimed(appends ...*fsm.Append) error {
+// isSlowed reports whether an append would add to timers that have fallen behind.
+func (s *Service) isSlowed(a *fsm.Append) bool {
 	keeper, ok := s.options.Housekeeper.(timerKeeper)
-	if !ok || !slices.ContainsFunc(appends, keeper.TimersLagFor) {
+	return ok && keeper.TimersLagFor(a)
+}
+
+// slowTimed refuses appends, on the leader, if one of them is slowed. A wait in its place would hold room that other
+// senders need.
+func (s *Service) slowTimed(appends ...*fsm.Append) error {
+	if !slices.ContainsFunc(appends, s.isSlowed) {
 		return nil
 	}
 	s.meter.Refused(limitTimed)
 	return errTimersLag
+}
+
+// slowEach returns the errors of a batch's items with the refusals of the slowed ones. It also refuses the later items
+// of their timelines, so that a retry keeps the order.
+func (s *Service) slowEach(items []fsm.Append, errs []error) []error {
+	errs, slowed := slices.Clone(errs), map[tidemark.TimelineID]bool{}
+	for i := range items {
+		if id := items[i].Draft.Timeline; errs[i] == nil && (slowed[id] || s.slowTimed(&items[i]) != nil) {
+			slowed[id] = true
+			errs[i] = errTimersLag
+		}
+	}
+	return errs
 }

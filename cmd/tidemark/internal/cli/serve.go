@@ -165,7 +165,7 @@ func registerLimits(flags *pflag.FlagSet, cfg *server.Config) {
 	flags.StringVar(&cfg.LogStore, "log-store", cfg.LogStore,
 		"format of the Raft log, wal or boltdb; fixed once the data directory exists")
 	flags.IntVar(&cfg.RetentionShare, "retention-share", cfg.RetentionShare,
-		"a busy leader's share of time for all jobs but timers; also scales the pace of archiving, 1 to 100 `percent`")
+		"a busy leader's share of time for all jobs but expiries; also scales archiving's pace, 1 to 100 `percent`")
 	flags.DurationVar(&cfg.RetentionInterval, "retention-interval", cfg.RetentionInterval,
 		"time between two runs of the retention policies on the leader")
 	flags.DurationVar(&cfg.ChangesMaxAge, "changes-max-age", cfg.ChangesMaxAge,
