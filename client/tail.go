@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"tidemark"
@@ -22,7 +23,8 @@ const (
 	encodedTailEvents = 128
 	// tailRequestPause is the least time between two requests that are not full.
 	tailRequestPause = 5 * time.Millisecond
-	// unfollowDelay is how long the end of a subscription waits for a request to go with.
+	// unfollowDelay is how long the end of a subscription waits for a request to go with. One that has never caught up
+	// does not wait, because the node would go on reading its backlog.
 	unfollowDelay = 100 * time.Millisecond
 )
 
@@ -66,7 +68,8 @@ type Subscription struct {
 	// Timeline is the id of the timeline.
 	Timeline tidemark.TimelineID
 
-	options followOptions
+	options  followOptions
+	caughtUp atomic.Bool
 
 	// The fields below belong to the goroutine that receives while a stream is open, and to run
 	// otherwise.
@@ -223,7 +226,7 @@ func (s *Subscription) Unfollow() {
 	}
 	t.removed = append(t.removed, s.tag)
 	switch {
-	case !t.c.options.encodedTails:
+	case !t.c.options.encodedTails || !s.caughtUp.Load():
 		t.signalChange()
 	case t.unfollowed == nil:
 		t.unfollowed = time.AfterFunc(unfollowDelay, t.signalChange)
