@@ -10,7 +10,8 @@ const settle = async () => {
 function answerTo(f: DeviceFrame): GatewayFrame | undefined {
   if (f.ping) return { pong: { cluster_available: true } };
   const history = { cluster_id: "c", epoch: 1 };
-  if (f.list_cursors) return { list_cursors: { history } };
+  const cursors = f.list_cursors?.timelines?.map((timeline) => ({ timeline, last_seq_id: "5" }));
+  if (cursors) return { list_cursors: { history, cursors } };
   if (f.sync_dialogs) return { sync_dialogs: { history, sync_token: "t" } };
   return f.subscribe ? { done: {} } : undefined;
 }
