@@ -6,7 +6,6 @@ import (
 	"iter"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"tidemark"
@@ -23,8 +22,7 @@ const (
 	encodedTailEvents = 128
 	// tailRequestPause is the least time between two requests that are not full.
 	tailRequestPause = 5 * time.Millisecond
-	// unfollowDelay is how long the end of a subscription waits for a request to go with. One that has never caught up
-	// does not wait, because the node would go on reading its backlog.
+	// unfollowDelay is how long the end of a subscription waits for a request to go with.
 	unfollowDelay = 100 * time.Millisecond
 )
 
@@ -68,8 +66,7 @@ type Subscription struct {
 	// Timeline is the id of the timeline.
 	Timeline tidemark.TimelineID
 
-	options  followOptions
-	caughtUp atomic.Bool
+	options followOptions
 
 	// The fields below belong to the goroutine that receives while a stream is open, and to run
 	// otherwise.
@@ -226,7 +223,7 @@ func (s *Subscription) Unfollow() {
 	}
 	t.removed = append(t.removed, s.tag)
 	switch {
-	case !t.c.options.encodedTails || !s.caughtUp.Load():
+	case !t.c.options.encodedTails:
 		t.signalChange()
 	case t.unfollowed == nil:
 		t.unfollowed = time.AfterFunc(unfollowDelay, t.signalChange)

@@ -286,7 +286,6 @@ func (s *Subscription) advance(node *endpoint, history tidemark.History, reply *
 		s.moveTo(event.Notified, tidemark.Digest{})
 	case *pb.TailEvent_CaughtUp:
 		event.CaughtUp = true
-		s.caughtUp.Store(true)
 		if !s.known {
 			s.moveTo(tidemark.SeqID(reply.CaughtUp.GetLastSeqId()), tidemark.Digest{})
 		}

@@ -25,11 +25,14 @@ type Content struct {
 	Tags []string
 	// TimerSeconds, if not nil, takes the place of the conversation's timer for a new message. With 0 it lasts.
 	TimerSeconds *uint32
+	// Merge has an edit keep what it does not name: the type if Type is empty, the payload if Payload is nil, and all
+	// other attributes. An empty value removes its attribute. The edit fails unless the device has the message.
+	Merge bool
 }
 
 func (d *Device) submitContent(op Operation, c Content) (id string, err error) {
 	op.Type, op.Payload, op.Attributes = c.Type, c.Payload, c.Attributes
-	op.TimerSeconds = c.TimerSeconds
+	op.TimerSeconds, op.Merge = c.TimerSeconds, c.Merge
 	if c.Silent {
 		op.Attributes = record.WithSilence(op.Attributes)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"tidemark"
 	"tidemark/device/internal/link"
+	"tidemark/device/internal/outbox"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -72,18 +73,20 @@ func (r *Replica) Follow(now time.Time, id string, priority Priority) (Output, e
 // Load asks for older messages of a timeline that the device knows. The wish lasts until it is met or the replica is
 // closed.
 func (r *Replica) Load(now time.Time, id string, wanted Interval) (Output, error) {
+	if err := r.validateKnown(id); err != nil {
+		return Output{}, err
+	}
 	return r.step(now, func() {
-		if t := r.ledger.Change(id); t != nil {
-			t.Want(wanted)
-			r.space.KeepLoaded(t, wanted)
-		}
+		t := r.ledger.Change(id)
+		t.Want(wanted)
+		r.space.KeepLoaded(t, wanted)
 	})
 }
 
 // MarkRead moves the user's read mark forward, but not beyond Complete. The cluster gets only the newest one.
-// It covers the replies in collapsed threads too.
+// It covers the replies in collapsed threads too. Like all marks, it fails if the device does not know the timeline.
 func (r *Replica) MarkRead(now time.Time, id string, seq uint64) (Output, error) {
-	return r.step(now, func() { r.marks.MarkRead(id, seq) })
+	return r.mark(now, id, seq, func() { r.marks.MarkRead(id, seq) })
 }
 
 // MarkConsumed sets Timeline.Consumed, unless it has moved away from where the consumer began.
@@ -118,6 +121,10 @@ func (r *Replica) Submit(now time.Time, op Operation) (Output, error) {
 }
 
 func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, error) {
+	op, err := r.outbox.Merged(op)
+	if err != nil {
+		return Output{}, err
+	}
 	if err := r.outbox.Validate(&op); err != nil {
 		return Output{}, err
 	}
@@ -128,21 +135,37 @@ func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, erro
 }
 
 // Retry sends an operation again that has a Reason, with the same id, in one step. After REVISION_CONFLICT it expects
-// the revision that the device has now. After DIVERGED it does nothing: the operation waits for its target.
+// the revision that the device has now. It fails if the outbox lacks the operation, and after DIVERGED.
 func (r *Replica) Retry(now time.Time, timeline, id string) (Output, error) {
-	return r.step(now, func() { r.outbox.Retry(timeline, id) })
+	op := r.outbox.Operation(timeline, id)
+	if op == nil {
+		return Output{}, errNoOperation
+	}
+	if op.Reason == outbox.Diverged {
+		return Output{}, tidemark.Invalid("id", "names an operation whose target the cluster has lost")
+	}
+	return r.step(now, func() { r.outbox.Retry(op) })
 }
 
-// Discard takes an operation out of the outbox in one step, unless it is Sending. One that is Sent or Unknown may
-// still arrive.
+// Discard takes an operation out of the outbox in one step, so it is never sent again. An attempt that has left the
+// device may still arrive. It fails if the outbox lacks the operation, as when the timeline has it already.
 func (r *Replica) Discard(now time.Time, timeline, id string) (Output, error) {
-	return r.step(now, func() { r.outbox.Discard(timeline, id) })
+	op := r.outbox.Operation(timeline, id)
+	if op == nil {
+		return Output{}, errNoOperation
+	}
+	return r.step(now, func() { r.outbox.Discard(op) })
 }
+
+var errNoOperation = tidemark.Invalid("id", "must be that of an operation in the outbox")
 
 // MarkUnread moves the user's read mark back to before a message, on all devices, in one step.
 func (r *Replica) MarkUnread(now time.Time, id string, seq uint64) (Output, error) {
 	if seq == 0 {
 		return Output{}, tidemark.Invalid("seq", "must be the SeqId of the first message that is unread again")
+	}
+	if t := r.ledger.Timelines[id]; t == nil || t.Left {
+		return Output{}, tidemark.Invalid("timeline", "must be a conversation that the user has")
 	}
 	return r.step(now, func() { r.marks.MarkUnread(id, seq) })
 }
@@ -153,20 +176,29 @@ func (r *Replica) MarkTagRead(now time.Time, id, tag string, seq uint64) (Output
 	if err := tidemark.ValidateTag("tag", tag); err != nil {
 		return Output{}, err
 	}
-	return r.step(now, func() { r.marks.MarkTagRead(id, tag, seq) })
+	return r.mark(now, id, seq, func() { r.marks.MarkTagRead(id, tag, seq) })
 }
 
 // Clear takes the messages that a timeline has so far away from the user, on all devices, in one step.
 func (r *Replica) Clear(now time.Time, id string) (Output, error) { return r.clear(now, id, false) }
 
 // Hide is Clear, and also takes the timeline out of the list on all devices until its next message: "delete for me".
+// It discards the timeline's failed operations, which would keep it in the list.
 func (r *Replica) Hide(now time.Time, id string) (Output, error) { return r.clear(now, id, true) }
 
 func (r *Replica) clear(now time.Time, id string, hide bool) (Output, error) {
 	if r.ledger.IsFeed(id) {
 		return Output{}, tidemark.Invalid("timeline", "must not be one that the device always follows")
 	}
-	return r.step(now, func() { r.marks.Clear(id, hide) })
+	if err := r.validateKnown(id); err != nil {
+		return Output{}, err
+	}
+	return r.step(now, func() {
+		r.marks.Clear(id, hide)
+		if hide {
+			r.outbox.DiscardFailed(id)
+		}
+	})
 }
 
 // UpdateDialog changes the user's settings in a conversation on all devices, in one step. It fails, and changes

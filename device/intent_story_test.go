@@ -74,6 +74,13 @@ func (w *world) takesPart(want bool) {
 	w.require((role != "") == want && len(w.Outbox()) == 0, "the role is %q, and the outbox %+v", role, w.Outbox())
 }
 
+// yields requires that a leave fails after a newer join, and discards it.
+func (w *world) yields(id string) {
+	w.settle()
+	w.endedWith(id, "OUTDATED")
+	w.do(input{Do: "discard", Timeline: group, ID: id})
+}
+
 func (w *world) hasRead(want uint64) {
 	w.settle()
 	w.require(w.dialog(group).ReadSeqId == want, "the cluster has %v, want the mark %d", w.dialog(group), want)
@@ -91,6 +98,7 @@ var intentStories = map[string]func(*world){
 		w.roundTrip()
 		w.require(!w.Progress().CaughtUp && !w.Progress().Sent, "the progress is %+v", w.Progress())
 		w.hasChanged(false)
+		w.told("refused settings/alice INHERITED", "refused conv/a INHERITED")
 		w.has(group, "muted=0")
 		w.holds(threadTexts+" sent new", "regret INHERITED")
 	},
@@ -201,15 +209,18 @@ var intentStories = map[string]func(*world){
 		w.disconnect()
 		w.act(Leave, "late", 0)
 		w.join(group, "writer", 1)
+		w.yields("late")
 		w.takesPart(true)
 	},
 	"the-list-tells-a-leave-of-a-later-participation": func(w *world) {
 		w.withVersions()
 		w.disconnect()
 		w.act(Leave, "old", 0)
+		w.cluster.clock += 60e9
 		w.dismiss(group, tidemark.EventRemoved)
 		w.join(group, "writer", 1)
 		w.cluster.logs[myInbox].first = w.cluster.logs[myInbox].last() + 1
+		w.yields("old")
 		w.takesPart(true)
 		w.dismiss(group, tidemark.EventRemoved)
 		w.join(group, "writer", 1)
@@ -231,7 +242,7 @@ var intentStories = map[string]func(*world){
 			w.restart()
 			w.hasChanged(false)
 		})
-		w.told(outdated, outdated, "refused settings/alice OUTDATED") // no dialog shows what became of a follow
+		w.told(outdated, outdated, outdated, "refused settings/alice OUTDATED")
 		w.eachChange(func() {
 			w.fail(true)
 			w.undoAll()

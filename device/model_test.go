@@ -108,7 +108,7 @@ func (d *dice) app() {
 	case n >= 25 && d.evicts:
 		d.do(input{Do: "evict", Timeline: id})
 	case n >= 24:
-		d.do(input{Do: "window", Timeline: id, Count: d.IntN(6)})
+		d.do(input{Do: "window", Timeline: id, Count: d.IntN(6), Optimistic: true})
 	case n >= 22:
 		d.do(input{Do: "mark_unread", Timeline: id, Last: seq})
 	case n >= 21:
@@ -292,6 +292,9 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	for _, id := range modelTimelines {
 		d.undoElsewhere(id)
 	}
+	if !d.harsh {
+		d.actOffline()
+	}
 	d.checkDialogs()
 	return d.world, ""
 }
@@ -368,10 +371,15 @@ func TestPlantedBuild(t *testing.T) {
 	}
 	want := []string{
 		"double echo", "hole forgotten", "ack before store", "unread differs", "old state", "needless wait", "timer off",
+		"in no list", "no row", "pending hidden", "needless yield", "unheard", "not done", "no effect", "merge loses",
 	}[at]
 	story := map[string]string{
 		"old state": "a-return-takes-the-state-first", "needless wait": "a-message-waits-only-for-its-dialog",
-		"timer off": "an-early-answer-gets-the-timer",
+		"timer off": "an-early-answer-gets-the-timer", "in no list": "a-skipped-message-stays-pending",
+		"no row": "a-hidden-conversation-leads-to-its-outbox", "pending hidden": "edits-and-recalls-show-at-once",
+		"needless yield": "intentions-outlast-unrelated-changes", "unheard": "a-removal-drops-a-setting-with-an-event",
+		"not done": "a-leave-yields-only-to-a-newer-join", "no effect": "a-call-has-an-effect-or-fails",
+		"merge loses": "an-edit-keeps-what-it-does-not-name",
 	}[want]
 	if story != "" && firstDifference(scripts+"/"+story+".json") == "" {
 		t.Errorf("the script %s has not found %q", story, want)

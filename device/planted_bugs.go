@@ -7,6 +7,8 @@ import (
 
 func plantedHoleForgotten() bool { return planted.Is(planted.DeviceHoleForgotten) }
 
+func plantedRowMissing() bool { return planted.Is(planted.DeviceRowMissing) }
+
 // plantedAckBeforeStore returns what a step whose transaction has failed still sends.
 func (r *Replica) plantedAckBeforeStore() Output {
 	if !planted.Is(planted.DeviceAckBeforeStore) {

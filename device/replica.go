@@ -27,6 +27,8 @@ import (
 
 // Replica is the protocol of one device. It is not safe for concurrent use. After an error of its store all steps
 // fail: open it again.
+//
+// Internal: apps use a Device. A Replica stays exported for the programs that drive it themselves.
 type Replica struct {
 	// Each part calls only parts before it. DESIGN.md describes them.
 	ledger   *ledger.Ledger
@@ -187,6 +189,7 @@ func (r *Replica) settle(t ledger.Touch) {
 	r.ledger.Recount(t.Timeline)
 	r.threads.Settle(t.Timeline)
 	t.NewestBlocked = r.blocks.Has(t.Newest.GetSender())
+	r.outbox.ForgetSent(t.Timeline)
 	if t.Left {
 		r.stream.SettleLeft(t.Timeline)
 	}
@@ -213,6 +216,22 @@ func (r *Replica) passMutes() {
 // Outbox returns the operations in their order.
 func (r *Replica) Outbox() []Operation {
 	return r.outbox.Copies()
+}
+
+// validateKnown fails unless the device has a timeline. A call about another one would have no effect.
+func (r *Replica) validateKnown(id string) error {
+	if r.ledger.Timelines[id] == nil {
+		return tidemark.Invalid("timeline", "must be one that the device knows")
+	}
+	return nil
+}
+
+// mark runs a step that moves a mark up to a SeqId. An empty window has the SeqId 0, which asks for nothing.
+func (r *Replica) mark(now time.Time, id string, seq uint64, input func()) (Output, error) {
+	if err := r.validateKnown(id); err != nil && seq > 0 {
+		return Output{}, err
+	}
+	return r.step(now, input)
 }
 
 // window returns what is stored of a view. fetch is nil, or the step that asks for what it lacks.

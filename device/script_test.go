@@ -59,6 +59,7 @@ type input struct {
 	Terms      bool              `json:"terms,omitempty"`
 	Tag        string            `json:"tag,omitempty"`
 	MainLine   bool              `json:"without_replies,omitempty"`
+	Optimistic bool              `json:"optimistic,omitempty"`
 	Offset     int64             `json:"offset,omitempty"`
 	Confirm    bool              `json:"confirm,omitempty"`
 	StoreFails bool              `json:"store_fails,omitempty"`
@@ -172,7 +173,10 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	case "window":
 		w, fetch := p.window(in.Timeline, in.view())
 		p.lastWindow = w
-		if p.seen = describeWindow(w); fetch != nil {
+		if p.seen = describeWindow(w); in.Optimistic {
+			p.seen += describeTexts(w)
+		}
+		if fetch != nil {
 			return fetch(p.Replica, now)
 		}
 		return p.Tick(now)
@@ -344,6 +348,24 @@ func describeWindow(w Window) string {
 		text += " newer"
 	}
 	return text + describeCount("tagged", w.Tagged)
+}
+
+func describeText(m *pb.Message) string {
+	if m.GetRevision().GetRedacted() {
+		return "-"
+	}
+	return string(m.Payload)
+}
+
+func describeTexts(w Window) string {
+	var texts, pending []string
+	for _, m := range w.Messages {
+		texts = append(texts, describeText(m))
+	}
+	for _, op := range w.Pending {
+		pending = append(pending, op.ID)
+	}
+	return fmt.Sprintf(" texts=[%s] pending=[%s]", strings.Join(texts, ","), strings.Join(pending, ","))
 }
 
 func describeCount(name string, c tidemark.TagCount) string {

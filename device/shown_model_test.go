@@ -17,6 +17,8 @@ import (
 
 var invariants = []func(*world, *moment){
 	(*world).checkOutbox, (*world).checkStateFirst, (*world).checkNoNeedlessWait, (*world).checkTimerStaysOn,
+	(*world).checkInOneList, (*world).checkRows, (*world).checkPendingShows, (*world).checkIntentions,
+	(*world).checkSentIsDone, (*world).checkEffect, (*world).checkMerge,
 }
 
 // screen is what an app gets from its observers of the list, the totals and the outbox.
@@ -41,7 +43,11 @@ func (s screen) row(id string) Timeline {
 func (s screen) String() string {
 	var rows, pending []string
 	for _, t := range s.rows {
-		rows = append(rows, fmt.Sprintf("%s:%d:%d", t.ID, t.Unread, t.Newest.GetSeqId()))
+		row := fmt.Sprintf("%s:%d:%d", t.ID, t.Unread, t.Newest.GetSeqId())
+		if t.PendingNewest != nil {
+			row += ">" + describeText(t.PendingNewest)
+		}
+		rows = append(rows, row)
 	}
 	for _, op := range s.outbox {
 		pending = append(pending, op.ID)

@@ -223,6 +223,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, catchUpStories)
 	maps.Copy(all, channelStories)
 	maps.Copy(all, returnStories)
+	maps.Copy(all, actStories)
 	return all
 }
 

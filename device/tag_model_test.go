@@ -169,7 +169,7 @@ type observed struct {
 
 func (w *world) observe(id string, v View) *observed {
 	in := input{Do: "window", Timeline: id, Tag: v.Tag, MainLine: v.WithoutReplies, Last: v.Last, Count: v.Count}
-	in.Around, in.After = v.Around, v.After
+	in.Around, in.After, in.Optimistic = v.Around, v.After, v.Optimistic
 	o := &observed{input: in, due: true}
 	w.observed = append(w.observed, o)
 	return o
@@ -178,6 +178,7 @@ func (w *world) observe(id string, v View) *observed {
 func (in *input) view() View {
 	return View{
 		Tag: in.Tag, WithoutReplies: in.MainLine, Last: in.Last, Count: in.Count, Around: in.Around, After: in.After,
+		Optimistic: in.Optimistic,
 	}
 }
 
@@ -227,7 +228,7 @@ func (d *dice) useTags() {
 		d.setClock(100_000 + d.Int64N(30))
 	default:
 		v := []View{{}, {WithoutReplies: true}, {Tag: tag}}[d.IntN(3)]
-		v.Count = []int{2, 100}[d.IntN(2)]
+		v.Count, v.Optimistic = []int{2, 100}[d.IntN(2)], d.ids%2 == 0
 		if n >= 22 {
 			v.Around, v.After = seq, []int{0, 2, 100}[d.ids%3]
 		}

@@ -10,7 +10,7 @@ import (
 
 // MarkMainRead is MarkRead, but leaves the replies in collapsed threads unread. MarkTagRead marks those.
 func (r *Replica) MarkMainRead(now time.Time, id string, seq uint64) (Output, error) {
-	return r.step(now, func() { r.marks.MarkMainRead(id, seq) })
+	return r.mark(now, id, seq, func() { r.marks.MarkMainRead(id, seq) })
 }
 
 // SetFollowing follows a thread on all devices, or leaves it, in one step. It fails, and changes nothing, unless the

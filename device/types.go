@@ -34,7 +34,7 @@ const (
 	OnScreen   = record.OnScreen
 )
 
-// Doubt says why a timeline is compared with the cluster's before anything more is applied to it. See [record.Doubt].
+// Doubt is internal. It says why a timeline is compared with the cluster's. See [record.Doubt].
 type Doubt = record.Doubt
 
 // The values of Doubt.
@@ -48,17 +48,16 @@ const (
 // [record.Timeline].
 type Timeline = record.Timeline
 
-// Audience is what a device knows of those who could read what it has written in a timeline. See [record.Audience].
+// Audience is internal. It says who could read what the device has written in a timeline. See [record.Audience].
 type Audience = record.Audience
 
-// Selection is what a device remembers of the views with one Tag and WithoutReplies. Apps do not need it. See
-// [record.Selection].
+// Selection is internal. It is what a device remembers of the views with one filter. See [record.Selection].
 type Selection = record.Selection
 
 // Thread is a collapsed thread that the user follows, and that has unread replies. See [record.Thread].
 type Thread = record.Thread
 
-// Dialog is what the cluster has last said of the user's settings in a conversation. Apps show the fields of Timeline,
+// Dialog is internal. It is what the cluster has last said of the user's settings. Apps show the fields of Timeline,
 // which include what the user has changed since. See [record.Dialog].
 type Dialog = record.Dialog
 
@@ -121,7 +120,7 @@ const (
 // what they point to. See [record.Event].
 type Event = record.Event
 
-// Output is the result of a step. The store has all that it tells of. See [record.Output].
+// Output is internal. It is the result of a step of a Replica. See [record.Output].
 type Output = record.Output
 
 // Stats count what a replica has done since it was opened. See [record.Stats].

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/device/internal/outbox"
 	"tidemark/device/internal/record"
 	"tidemark/device/internal/views"
 	pb "tidemark/rpc/tidemarkv1"
@@ -37,24 +38,26 @@ func (d *Device) Outbox(ctx context.Context) iter.Seq[[]Operation] {
 }
 
 // Timelines observes the list of conversations: the user's dialogs, those that it has left, and other timelines with
-// messages or operations. It has no hidden one, and not the inbox, the pushes or the settings. The pinned ones come
-// before the others, each with the newest message first.
+// messages or operations. It lacks the inbox, the pushes and the settings, and has a hidden one only while that has a
+// pending message or a failed operation. The pinned ones come before the others, each with the newest message first.
 func (d *Device) Timelines(ctx context.Context) iter.Seq[[]Timeline] {
 	return observe(ctx, d, topic{timelines: true, outbox: true}, func() []Timeline { return d.replica.rows() })
 }
 
 // rows returns the list that Device.Timelines describes.
 func (r *Replica) rows() []Timeline {
-	pending := map[string]bool{}
+	pending := map[string][]*Operation{}
 	for _, op := range r.outbox.Operations() {
-		pending[op.Timeline] = true
+		pending[op.Timeline] = append(pending[op.Timeline], op)
 	}
 	all := slices.DeleteFunc(r.Timelines(), func(t Timeline) bool {
-		belongs := t.Listed || t.Role != "" || t.Left || t.Announced > 0 || pending[t.ID]
-		return !belongs || t.Hidden || r.ledger.IsFeed(t.ID) || t.ID == r.ledger.Settings()
+		belongs := t.Listed || t.Role != "" || t.Left || t.Announced > 0 || pending[t.ID] != nil
+		hidden := t.Hidden && (!slices.ContainsFunc(pending[t.ID], outbox.NeedsRow) || plantedRowMissing())
+		return !belongs || hidden || r.ledger.IsFeed(t.ID) || t.ID == r.ledger.Settings()
 	})
-	for i := range all {
-		all[i] = record.TimelineForApp(all[i])
+	for i, t := range all {
+		t.PendingNewest = r.outbox.PendingNewest(&t, pending[t.ID])
+		all[i] = record.TimelineForApp(t)
 	}
 	return all
 }

@@ -16,18 +16,14 @@ import (
 
 // dialWithCredit says hello as Ann, and subscribes to some timelines.
 func (s *site) dialWithCredit(timelines ...string) *device {
-	return s.dialDeviceWithCredit("d", timelines...)
-}
-
-func (s *site) dialDeviceWithCredit(name string, timelines ...string) *device {
 	conn, _, err := websocket.Dial(within(s.t), s.server.URL+connectPath, &websocket.DialOptions{
 		HTTPClient: s.server.Client(), Subprotocols: []string{ProtobufProtocolV2, creditProtocol},
 	})
 	d := &device{t: s.t, conn: must.Get(conn, err)}
 	conn.SetReadLimit(-1)
 	s.t.Cleanup(func() { conn.CloseNow() })
-	d.ask(`"hello": {"user": "ann", "device": "%s", "subscribe": [{"timeline": "%s"}]}`,
-		name, strings.Join(timelines, `"}, {"timeline": "`))
+	d.ask(`"hello": {"user": "ann", "device": "d", "subscribe": [{"timeline": "%s"}]}`,
+		strings.Join(timelines, `"}, {"timeline": "`))
 	return d
 }
 

@@ -46,8 +46,6 @@ type shard struct {
 	mu     sync.Mutex
 	feeds  map[*client.Subscription]*feed
 	shared map[feedKey]*feed
-	// stocked is the sum of the bytes in the feeds' stocks.
-	stocked int
 }
 
 // place is a position in a timeline. digest is zero if it is not known.
@@ -292,7 +290,6 @@ func (s *shard) detach(sub *subscription) {
 		return
 	}
 	f.upstream.Unfollow()
-	s.count(&f.stock, -f.stock.bytes)
 	delete(s.feeds, f.upstream)
 	s.load.Add(-1)
 	if s.shared[f.key] != f {

@@ -17,15 +17,6 @@ type stock struct {
 	cut bool
 }
 
-// Each cut loses what the node has sent meanwhile. So a stock may grow from maxBacklogBytes to maxStockBytes, while
-// all stocks of its shard have less than roomyStockBytes.
-const maxStockBytes, roomyStockBytes = 1 << 20, 8 << 20
-
-func (s *shard) count(k *stock, bytes int) {
-	k.bytes += bytes
-	s.stocked += bytes
-}
-
 // messageOverhead is about what the numbers, times and digests of a message take.
 const messageOverhead = 96
 
@@ -53,12 +44,12 @@ func (s *shard) stockUp(f *feed, event *client.TailEvent) {
 	}
 	_, size := fitting(event.Messages, anySize)
 	k.events = append(k.events, *event)
-	s.count(k, size)
+	k.bytes += size
 	if s.release(f); len(k.events) == 0 {
 		return
 	}
 	unshare(&k.events[len(k.events)-1])
-	if k.cut = k.bytes >= maxStockBytes || k.bytes >= maxBacklogBytes && s.stocked >= roomyStockBytes; k.cut {
+	if k.cut = k.bytes >= maxBacklogBytes; k.cut {
 		f.upstream.Unfollow()
 	}
 }
@@ -95,10 +86,10 @@ func (s *shard) release(f *feed) {
 			}
 		}
 		n, size := fitting(rest, limit)
-		s.count(k, -size)
 		if !k.cut || !event.CaughtUp { // a feed without a tail cannot be live
 			s.apply(f, &event, k.taken, k.taken+n)
 		}
+		k.bytes -= size
 		if k.taken += n; n == len(rest) {
 			k.events, k.taken = slices.Delete(k.events, 0, 1), 0
 		}

@@ -47,7 +47,9 @@ device-model: ## run SCRIPTS random scripts on the device layer in Go and in Typ
 
 device-bugs: ## run the model on builds of the device layer with planted bugs: it finds each of them
 	for bug in device-double-echo device-hole-forgotten device-ack-before-store device-unread-redacted \
-	  device-state-late device-waits-for-list device-timer-off; do \
+	  device-state-late device-waits-for-list device-timer-off device-sent-dropped device-row-missing \
+	  device-recall-hidden device-yields-to-all device-drops-silently device-leave-undone device-discard-ignored \
+	  device-merge-loses; do \
 	  TIDEMARK_PLANTED_BUG=$$bug go test -count=1 -v -tags plantedbugs ./device -run TestPlantedBuild || exit 1; \
 	done
 

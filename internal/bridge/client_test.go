@@ -234,3 +234,16 @@ func TestASuspendedClientCanBeReplacedAndCanLogOut(t *testing.T) {
 		want(t, a.do("outbox", ""), "[]")
 	})
 }
+
+func TestTheUsersOwnActs(t *testing.T) {
+	withApp(t, func(_ *testing.T, a *app) {
+		a.do("open", a.options(offline))
+		id := a.do("send", hello)
+		a.shows(a.start("timelines", ""), `"pendingNewest":{`)
+		a.shows(a.start("window", `"timeline":"conv/a","view":{"count":1,"optimistic":true}`), id)
+		a.fails("edit", `"timeline":"conv/a","seq":1,"content":{"merge":true}`, "INVALID_ARGUMENT")
+		a.fails("submit", `"operation":{"kind":"edit","timeline":"conv/a","target":1,"merge":true}`, "INVALID_ARGUMENT")
+		a.do("discard", `"timeline":"conv/a","id":`+id)
+		a.fails("discard", `"timeline":"conv/a","id":`+id, "INVALID_ARGUMENT")
+	})
+}

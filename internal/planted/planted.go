@@ -138,6 +138,22 @@ const (
 	DeviceWaitsForList Bug = "device-waits-for-list"
 	// DeviceTimerOff makes a message last because the device has not heard of the conversation's timer.
 	DeviceTimerOff Bug = "device-timer-off"
+	// DeviceSentDropped takes a sent message out of the outbox although the stream has skipped it.
+	DeviceSentDropped Bug = "device-sent-dropped"
+	// DeviceRowMissing leaves a hidden conversation out of the list although a message waits there.
+	DeviceRowMissing Bug = "device-row-missing"
+	// DeviceRecallHidden shows a message with a pending recall as if it were only edited.
+	DeviceRecallHidden Bug = "device-recall-hidden"
+	// DeviceYieldsToAll gives up a setting after any change of its dialog.
+	DeviceYieldsToAll Bug = "device-yields-to-all"
+	// DeviceDropsSilently gives up a setting at a removal without an event.
+	DeviceDropsSilently Bug = "device-drops-silently"
+	// DeviceLeaveUndone reports a leave as sent that has yielded to a join.
+	DeviceLeaveUndone Bug = "device-leave-undone"
+	// DeviceDiscardIgnored keeps an operation in flight that the app has discarded.
+	DeviceDiscardIgnored Bug = "device-discard-ignored"
+	// DeviceMergeLoses drops the attributes that a merging edit does not name.
+	DeviceMergeLoses Bug = "device-merge-loses"
 )
 
 // HooksPositionEarly moves the position of a hook past events before the endpoint has answered (internal/hooks).
@@ -170,7 +186,8 @@ func OfStore() []Bug { return []Bug{FlushHashesLost} }
 func OfDevices() []Bug {
 	return []Bug{
 		DeviceDoubleEcho, DeviceHoleForgotten, DeviceAckBeforeStore, DeviceUnreadRedacted, DeviceStateLate,
-		DeviceWaitsForList, DeviceTimerOff,
+		DeviceWaitsForList, DeviceTimerOff, DeviceSentDropped, DeviceRowMissing, DeviceRecallHidden, DeviceYieldsToAll,
+		DeviceDropsSilently, DeviceLeaveUndone, DeviceDiscardIgnored, DeviceMergeLoses,
 	}
 }
 

@@ -78,10 +78,17 @@ func (b *Blocks) Load() error {
 // HasFound reports whether the store was opened with unsent changes.
 func (b *Blocks) HasFound() bool { return len(b.found) > 0 }
 
-// DropFound gives those up.
-func (b *Blocks) DropFound() {
+// DropFound gives those up for a reason.
+func (b *Blocks) DropFound(reason string) {
+	if b.HasFound() {
+		b.refuse(reason)
+	}
 	b.withdraw(b.found...)
 	b.save()
+}
+
+func (b *Blocks) refuse(reason string) {
+	b.ledger.Emit(record.Event{Kind: record.Refused, Timeline: b.ledger.Settings(), Reason: reason})
 }
 
 // withdraw removes the unsent changes of some users.
@@ -127,9 +134,12 @@ func (b *Blocks) save() {
 	}
 	b.ledger.Out.BlocksChanged = true
 	unblocked := slices.ContainsFunc(before, func(user string) bool { return !b.Has(user) })
+	// The device must not count by a dialog that is older than the connection, so the cluster counts then.
+	early := b.link.Up && !b.link.HasState && !b.HasUnsent()
 	for id, t := range b.ledger.Timelines {
 		if t.UnreadMentions > 0 || unblocked && t.Unread > 0 {
-			b.ledger.Change(id).Uncounted = true
+			b.ledger.Change(id)
+			t.Stale, t.Uncounted = t.Stale || early, t.Uncounted || !early
 		} else if b.Has(t.Newest.GetSender()) != t.NewestBlocked {
 			b.ledger.Change(id)
 		}
@@ -175,10 +185,15 @@ func (b *Blocks) List(kind string, then func()) {
 	})
 }
 
-// dropOutdated gives up the repeats that could undo what a list has got since they were sent.
+// dropOutdated gives up the repeats that could undo what a list has got since they were sent. It keeps them if the
+// list differs, and only in other users.
 func (b *Blocks) dropOutdated(list *pb.ListBlocksResponse) {
 	s := &b.stored
-	if list.GetVersion() <= max(s.Version, s.Applied) {
+	differs := func(user string) bool {
+		return slices.Contains(s.Users, user) != slices.Contains(list.GetUsers(), user)
+	}
+	unrelated := !slices.Equal(s.Users, list.GetUsers()) && !slices.ContainsFunc(s.Attempted, differs)
+	if list.GetVersion() <= max(s.Version, s.Applied) || unrelated {
 		return
 	}
 	for _, c := range s.Unsent {
@@ -187,7 +202,7 @@ func (b *Blocks) dropOutdated(list *pb.ListBlocksResponse) {
 		case c.Blocked == slices.Contains(list.GetUsers(), c.User):
 			s.Own = changed(s.Own, []change{c})
 		default:
-			b.ledger.Emit(record.Event{Kind: record.Refused, Timeline: b.ledger.Settings(), Reason: "OUTDATED"})
+			b.refuse(record.Outdated)
 		}
 	}
 	b.withdraw(s.Attempted...)
@@ -256,7 +271,7 @@ func (b *Blocks) answered(f *pb.GatewayFrame, sent []change, history string) {
 		b.singly = true
 		return
 	default:
-		b.ledger.Emit(record.Event{Kind: record.Refused, Timeline: b.ledger.Settings(), Reason: p.GetTitle()})
+		b.refuse(p.GetTitle())
 	}
 	s.Unsent = slices.DeleteFunc(s.Unsent, func(c change) bool { return slices.Contains(sent, c) })
 	b.singly = b.singly && len(s.Unsent) > 0

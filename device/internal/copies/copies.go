@@ -3,6 +3,8 @@
 package copies
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"tidemark/device/internal/blocks"
@@ -87,10 +89,10 @@ func (cs *Copies) Ask() {
 
 func (cs *Copies) inherit() {
 	cs.outbox.Inherit(cs.ledger.Account.Reader)
-	cs.blocks.DropFound()
-	for id, t := range cs.ledger.Timelines {
-		if !t.Found.IsZero() {
-			cs.ledger.Change(id).Withdraw(t.Found)
+	cs.blocks.DropFound(outbox.Inherited)
+	for _, id := range slices.Sorted(maps.Keys(cs.ledger.Timelines)) {
+		if t := cs.ledger.Timelines[id]; !t.Found.IsZero() {
+			cs.ledger.Abandon(t, t.Found, outbox.Inherited)
 		}
 	}
 }

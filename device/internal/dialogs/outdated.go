@@ -7,20 +7,18 @@ import (
 )
 
 // dropOutdated gives up the repeats that could undo what has happened between the stored dialog and a new one. The app
-// is told if the dialog lacks what they were meant for.
+// is told if the dialog may lack what they were meant for.
 func (ds *Dialogs) dropOutdated(d *pb.Dialog) {
-	ds.outbox.DropLeavesBefore(d.GetTimeline(), record.MillisOf(d.GetJoinedAt()))
+	ds.outbox.TakeJoin(d.GetTimeline(), record.MillisOf(d.GetJoinedAt()), false)
 	t := ds.ledger.Change(d.GetTimeline())
 	if t == nil || !t.Dialog.Exists || !ds.link.AwaitsSync() {
 		return
 	}
 	now, lacks := dialogOf(d), false
 	if now.SettingsVersion > t.Dialog.SettingsVersion {
-		if !isUnrelated(t.Dialog, now, t.Attempted.Settings) {
-			meant := record.Updated(now, t.Unsent)
-			t.Withdraw(record.Changes{Settings: t.Attempted.Settings, Follows: t.Attempted.Follows})
-			lacks = !record.SameSettings(meant, record.Updated(now, t.Unsent))
-		}
+		meant, follows := record.Updated(now, t.Unsent), len(t.UnsentFollows)
+		t.Withdraw(overtaken(t, now))
+		lacks = !record.SameSettings(meant, record.Updated(now, t.Unsent)) || len(t.UnsentFollows) < follows
 		t.Attempted = record.Changes{UnreadFrom: t.Attempted.UnreadFrom}
 		if t.Read > t.ReadAcked && !t.FreshRead { // the mark ends the reminder that it meant by itself
 			t.Withdraw(record.Changes{Settings: record.DialogUpdate{MarkedUnread: new(false)}})
@@ -32,22 +30,18 @@ func (ds *Dialogs) dropOutdated(d *pb.Dialog) {
 		lacks = lacks || rewound && t.Read > meant
 	}
 	if lacks {
-		ds.ledger.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: "OUTDATED"})
+		ds.ledger.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: record.Outdated})
 	}
 }
 
-// isUnrelated reports whether a dialog has had a single update, and that of other settings than u has.
-func isUnrelated(before, now record.Dialog, u record.DialogUpdate) bool {
-	for key := range u.Attributes {
-		if before.Attributes[key] != now.Attributes[key] {
-			return false
-		}
+// overtaken returns the attempted changes that a newer dialog has decided: the settings that have changed there, or all
+// if another device may have undone them. That takes two updates which no other changed setting explains.
+func overtaken(t *ledger.Timeline, now record.Dialog) record.Changes {
+	changed, others := record.ChangedSettings(t.Dialog, now, t.Attempted.Settings)
+	if now.SettingsVersion >= t.Dialog.SettingsVersion+others+2 || plantedYieldsToAll() {
+		return record.Changes{Settings: t.Attempted.Settings, Follows: t.Attempted.Follows}
 	}
-	sameMute := before.Muted == now.Muted && before.MutedUntilMillis == now.MutedUntilMillis &&
-		before.NotificationLevel == now.NotificationLevel
-	return now.SettingsVersion == before.SettingsVersion+1 && !record.SameSettings(before, now) &&
-		(u.Muted == nil || sameMute) && (u.Pinned == nil || before.Pinned == now.Pinned) &&
-		(u.MarkedUnread == nil || before.MarkedUnread == now.MarkedUnread)
+	return record.Changes{Settings: changed}
 }
 
 // yieldToRewind takes the cluster's read mark, unless the user has moved the device's since that was last sent.

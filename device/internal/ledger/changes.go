@@ -36,6 +36,19 @@ func (t *Timeline) Withdraw(c record.Changes) {
 	}
 }
 
+// Abandon withdraws unsent changes, and tells the app if the user sees a difference.
+func (l *Ledger) Abandon(t *Timeline, c record.Changes, reason string) {
+	meant, follows, rewound := record.Updated(t.Dialog, t.Unsent), len(t.UnsentFollows), t.Rewound
+	l.Change(t.ID).Withdraw(c)
+	same := record.SameSettings(meant, record.Updated(t.Dialog, t.Unsent))
+	if !t.Dialog.Exists { // there is nothing to compare; a read mark ends a reminder by itself
+		same = same && record.Remaining(c.Settings, record.DialogUpdate{MarkedUnread: new(false)}).IsZero()
+	}
+	if (!same || len(t.UnsentFollows) < follows || t.Rewound != rewound) && !plantedDropsSilently() {
+		l.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: reason})
+	}
+}
+
 func among(follows []record.Following) func(record.Following) bool {
 	return func(f record.Following) bool { return slices.Contains(follows, f) }
 }

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"maps"
 
 	"tidemark"
@@ -10,6 +11,34 @@ import (
 
 // Conflict is the Reason of an edit whose message no longer has the expected revision.
 const Conflict = "REVISION_CONFLICT"
+
+// Merged returns an edit with Merge as a whole one, and any other operation as it is. It fails unless the device has
+// the content to keep.
+func (o *Outbox) Merged(op record.Operation) (record.Operation, error) {
+	if !op.Merge || op.Kind != record.Edit {
+		return op, nil
+	}
+	var m *pb.Message
+	if t := o.ledger.Timelines[op.Timeline]; t != nil {
+		m = Revised(o.ledger.Shown(t, op.Target), o.ops)
+	}
+	if m == nil || m.GetRevises() != nil || m.GetRevision().GetRedacted() {
+		return op, cmp.Or(o.ledger.Failed, tidemark.Invalid("merge", "needs a message that the device has"))
+	}
+	if op.Payload == nil {
+		op.Payload = m.GetPayload()
+	}
+	op.Type = cmp.Or(op.Type, m.GetType())
+	kept, given := record.WithoutSalt(m.GetAttributes()), op.Attributes
+	if plantedMergeLoses() {
+		kept = nil
+	}
+	op.Attributes = record.Merged(kept, given, func(key, value string) bool {
+		_, named := given[key]
+		return named && value == "" && key != tidemark.TagsAttribute // keepTags would bring those back
+	})
+	return op, nil
+}
 
 // prepareEdit keeps a message's silence, tags and terms, and adds the condition unless Config.OverwritingEdits.
 func (o *Outbox) prepareEdit(op *record.Operation) {

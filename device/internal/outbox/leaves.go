@@ -1,6 +1,10 @@
 package outbox
 
-import "tidemark/device/internal/record"
+import (
+	"time"
+
+	"tidemark/device/internal/record"
+)
 
 // A Leave means one participation, and its request cannot say which. So it waits until the inbox and the list have told
 // whether that one still lasts.
@@ -21,11 +25,22 @@ func (o *Outbox) EndLeaves(id string, millis int64) {
 	}
 }
 
-// DropLeavesBefore follows the news that the user's present participation began at a time.
-func (o *Outbox) DropLeavesBefore(id string, joinedMillis int64) {
+// TakeJoin follows the news that the user's present participation began at a time. A Leave that was meant for an
+// earlier one yields only if the join is newer than the Leave.
+func (o *Outbox) TakeJoin(id string, joinedMillis int64, afterRemoval bool) {
 	for _, op := range o.Operations() {
-		if op.Timeline == id && op.JoinedMillis != 0 && op.JoinedMillis < joinedMillis {
+		knowsEarlier := op.JoinedMillis < joinedMillis && (op.JoinedMillis != 0 || afterRemoval)
+		if op.Kind != record.Leave || op.Timeline != id || !knowsEarlier {
+			continue
+		}
+		op.JoinedMillis = joinedMillis
+		switch {
+		case op.Reason != "" || joinedMillis <= o.ledger.ClusterMillis(time.UnixMilli(op.SinceMillis)):
+			o.storeOperation(op)
+		case op.Maybe || op.State == record.Sending || plantedLeaveUndone():
 			o.finish(op)
+		default:
+			o.end(op, record.Outdated)
 		}
 	}
 }

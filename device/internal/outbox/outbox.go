@@ -94,6 +94,8 @@ func (o *Outbox) Validate(op *record.Operation) error {
 	case !revises(op) && op.Kind != record.Append && op.Kind != record.Leave || revises(op) == (op.Target == 0):
 		return tidemark.Invalid("kind",
 			"must be append or leave without a target, or edit or recall with one")
+	case op.Merge && op.Kind != record.Edit:
+		return tidemark.Invalid("merge", "goes with an edit only")
 	case op.ExpectedRevision != nil && !revises(op):
 		return tidemark.Invalid("expected_revision", "goes with an edit or a recall only")
 	case o.Operation(op.Timeline, op.ID) != nil:
@@ -133,16 +135,17 @@ func (o *Outbox) Submit(op record.Operation, salted bool) {
 	o.enqueue(op)
 }
 
-// Retry queues an operation again that has a Reason.
-func (o *Outbox) Retry(timeline, id string) {
-	if op := o.Operation(timeline, id); op != nil && op.Reason != "" && op.Reason != Diverged {
-		if op.Reason == Conflict {
-			op.ExpectedRevision = o.knownRevision(op)
-		}
-		op.Restored = false
-		delete(o.found, op)
-		o.revive(op)
+// Retry queues an operation again if it has a Reason.
+func (o *Outbox) Retry(op *record.Operation) {
+	if op.Reason == "" {
+		return
 	}
+	if op.Reason == Conflict {
+		op.ExpectedRevision = o.knownRevision(op)
+	}
+	op.Restored = false
+	delete(o.found, op)
+	o.revive(op)
 }
 
 // revive takes the Reason from an operation.
@@ -152,10 +155,23 @@ func (o *Outbox) revive(op *record.Operation) {
 	o.requeue(op)
 }
 
-// Discard removes an operation, unless it is in flight.
-func (o *Outbox) Discard(timeline, id string) {
-	if op := o.Operation(timeline, id); op != nil && op.State != record.Sending {
-		o.Remove(op)
+// Discard removes an operation. The answer to one in flight is then ignored.
+func (o *Outbox) Discard(op *record.Operation) {
+	if op.State == record.Sending {
+		if plantedDiscardIgnored() {
+			return
+		}
+		op.State = record.Unknown
+	}
+	o.Remove(op)
+}
+
+// DiscardFailed removes the operations of a timeline that only the user could send again.
+func (o *Outbox) DiscardFailed(id string) {
+	for _, op := range o.Operations() {
+		if op.Timeline == id && record.HasFailed(op) {
+			o.Remove(op)
+		}
 	}
 }
 
@@ -246,8 +262,8 @@ func (o *Outbox) Remove(op *record.Operation) {
 	o.ledger.Emit(record.Event{Kind: record.Removed, Timeline: op.Timeline, Operation: new(*op)})
 }
 
-// Echo takes the operation out that an entry stands for, in the transaction that stores the entry. If the entry may
-// merely have the same id, the cluster's answer decides.
+// Echo takes the operation out that an entry stands for, in the transaction that stores the entry, by whichever way
+// that has come. If the entry may merely have the same id, the cluster's answer decides.
 func (o *Outbox) Echo(t *ledger.Timeline, m *pb.Message) {
 	op := o.Operation(t.ID, m.GetMessageId())
 	if op != nil && op.State != record.Sent && (op.Maybe || op.State == record.Sending) &&
@@ -259,7 +275,10 @@ func (o *Outbox) Echo(t *ledger.Timeline, m *pb.Message) {
 		o.setState(op, record.Sent)
 	}
 	o.ForgetSent(t)
-	o.Anchor(t, m)
+	if op := o.Operation(t.ID, m.GetMessageId()); op != nil && op.SeqID == m.GetSeqId() {
+		o.Remove(op) // the store does not take a withheld entry
+	}
+	o.anchor(t, m)
 }
 
 // saysTheSame compares by the hash of what was appended, which a later revision leaves alone.
@@ -277,13 +296,25 @@ func parseTime(text string) *timestamppb.Timestamp {
 	return nil
 }
 
-// ForgetSent removes the operations that the timeline has come past.
+// maxAfterSent bounds the later entries that are fetched with a skipped message of the user. A window begins at the end
+// of the timeline, and needs them to reach the message.
+const maxAfterSent = 63
+
+// ForgetSent removes the operations whose results the timeline has. It asks for a message that the stream has skipped.
 func (o *Outbox) ForgetSent(t *ledger.Timeline) {
-	for _, op := range slices.Clone(o.ops) {
-		if op.Timeline == t.ID && op.State == record.Sent && op.SeqID <= t.Complete {
+	for _, op := range o.Operations() {
+		switch {
+		case op.Timeline != t.ID || op.State != record.Sent || op.SeqID > t.Complete:
+		case isMessage(op) && op.SeqID >= t.First() && !t.Intervals.Has(op.SeqID) && !plantedSentDropped():
+			t.Want(record.Span(op.SeqID, op.SeqID+maxAfterSent))
+		default:
 			o.Remove(op)
 		}
 	}
+}
+
+func isMessage(op *record.Operation) bool {
+	return op.Kind == record.Append && !record.OperationTags(op).IsReaction()
 }
 
 // ResendSent follows a change of the history, which may lack what was acknowledged.
@@ -318,13 +349,9 @@ func (o *Outbox) Expire() {
 // Forget removes the operations of a timeline.
 func (o *Outbox) Forget(id string) {
 	for _, op := range slices.Clone(o.ops) {
-		if op.Timeline != id {
-			continue
+		if op.Timeline == id {
+			o.Discard(op)
 		}
-		if op.State == record.Sending { // its answer is then ignored
-			op.State = record.Unknown
-		}
-		o.Remove(op)
 	}
 }
 

@@ -201,4 +201,9 @@ func (o *Outbox) Interrupt() {
 			o.requeue(op)
 		}
 	}
+	for _, op := range o.Operations() {
+		if op.State == record.Sent { // what a timeline wants is not stored
+			o.ForgetSent(o.ledger.Timelines[op.Timeline])
+		}
+	}
 }

@@ -39,8 +39,8 @@ func (o *Outbox) awaitsTarget(op *record.Operation) bool {
 	return target != nil && target.Reason == "" && (target.Order < op.Order || !waits(target))
 }
 
-// Anchor has the operations that are adrift follow their target, if that is this message of the cluster.
-func (o *Outbox) Anchor(t *ledger.Timeline, m *pb.Message) {
+// anchor has the operations that are adrift follow their target, if that is this message of the cluster.
+func (o *Outbox) anchor(t *ledger.Timeline, m *pb.Message) {
 	o.findInherited(t, m)
 	for _, op := range o.ops {
 		if !op.Adrift || op.Timeline != t.ID || op.TargetID != m.GetMessageId() {

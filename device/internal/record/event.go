@@ -33,7 +33,8 @@ const (
 	Outbox  EventKind = "outbox"
 	Removed EventKind = "removed"
 	// Refused says that the cluster does not serve the timeline or take a DialogUpdate, for a Reason of docs/errors.md.
-	// A refused block names the timeline of the settings. OUTDATED says that the device has given up a repeat.
+	// A refused block names the timeline of the settings. The device has dropped a change by itself if the Reason is
+	// OUTDATED, after a newer change or a removal, or INHERITED, with a copied store.
 	Refused EventKind = "refused"
 	// News has a Frame that is never stored: a signal, a receipt, counts of receipts or a presence.
 	News EventKind = "news"

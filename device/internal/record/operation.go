@@ -48,14 +48,14 @@ type Operation struct {
 	// TimerSeconds has an append disappear so long after the cluster has taken it, or last if it is 0. If it is nil,
 	// the append gets Timeline.TimerSeconds if that is above 0, and else the timer that the cluster has on its arrival.
 	TimerSeconds *uint32 `json:"timer_seconds,omitempty"`
+	// Merge has an edit keep what it does not name: see Content.Merge. The outbox has the whole content, without it.
+	Merge bool `json:"merge,omitempty"`
 
-	// Order is its place in the outbox.
-	Order uint64 `json:"order,omitempty"`
-	State State  `json:"state,omitempty"`
+	State State `json:"state,omitempty"`
 	// SeqID is that of its entry, once it is Sent.
 	SeqID uint64 `json:"seq_id,omitempty"`
 	// Reason says why it is not sent again: one of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway,
-	// PARTICIPANTS_CHANGED after a restore, or INHERITED with a copied store.
+	// PARTICIPANTS_CHANGED after a restore, INHERITED with a copied store, or OUTDATED for a Leave before a new join.
 	Reason string `json:"reason,omitempty"`
 	// Detail is the text that came with the Reason. That of REFUSED is the backend's, and is meant for the user.
 	Detail string `json:"detail,omitempty"`
@@ -63,13 +63,18 @@ type Operation struct {
 	Attempts    int   `json:"attempts,omitempty"`
 	SinceMillis int64 `json:"since_millis,omitempty"`
 	Maybe       bool  `json:"maybe,omitempty"`
+	// ExpiresAt is the end of the message's timer in RFC 3339, once the cluster has fixed it.
+	ExpiresAt string `json:"expires_at,omitempty"`
+
+	// Internal: the fields from here on are the device's bookkeeping. Apps do not need them.
+
+	// Order is its place in the outbox.
+	Order uint64 `json:"order,omitempty"`
 	// Restored marks a recall that the device repeats after a restore, and an append or an edit that waits until the
 	// participants have been compared after one.
 	Restored bool `json:"restored,omitempty"`
 	// ExpiresMillis is when content that the cluster has once taken expires and leaves the outbox, or 0.
 	ExpiresMillis int64 `json:"expires_millis,omitempty"`
-	// ExpiresAt is the end of the message's timer in RFC 3339, once the cluster has fixed it.
-	ExpiresAt string `json:"expires_at,omitempty"`
 	// TargetID is the id of the message that it revises, replies to or reacts to, if the device had that. Adrift says
 	// that a restore has lost that message. The operation gets its new SeqId when it comes back.
 	TargetID string `json:"target_id,omitempty"`
@@ -82,6 +87,12 @@ type Operation struct {
 
 // OperationTags returns the tags of an operation's content.
 func OperationTags(op *Operation) tidemark.Tags { return tidemark.TagsOf(op.Attributes) }
+
+// Outdated is the reason of an intention that has yielded to a newer change.
+const Outdated = "OUTDATED"
+
+// HasFailed reports whether only the user can have an operation sent again.
+func HasFailed(op *Operation) bool { return op.Reason != "" && !op.Adrift }
 
 // Writes reports whether an operation has content that others get to read.
 func Writes(op *Operation) bool { return op.Kind == Append || op.Kind == Edit }

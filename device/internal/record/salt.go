@@ -33,9 +33,9 @@ func MessageForApp(m *pb.Message) *pb.Message {
 	return WithContent(m, &pb.Message{Type: m.GetType(), Payload: m.GetPayload(), Attributes: own})
 }
 
-// TimelineForApp returns a timeline without the salt of its preview.
+// TimelineForApp returns a timeline without the salts of its previews.
 func TimelineForApp(t Timeline) Timeline {
-	t.Newest = MessageForApp(t.Newest)
+	t.Newest, t.PendingNewest = MessageForApp(t.Newest), MessageForApp(t.PendingNewest)
 	return t
 }
 

@@ -123,3 +123,30 @@ func BeyondMute(level tidemark.NotificationLevel) tidemark.NotificationLevel {
 	}
 	return 0
 }
+
+// ChangedSettings returns the part of an update that names settings in which two dialogs differ, and the number of
+// other settings in which they differ.
+func ChangedSettings(a, b Dialog, u DialogUpdate) (named DialogUpdate, others uint64) {
+	note := func(differs bool, given *bool) *bool {
+		if !differs {
+			return nil
+		}
+		if given == nil {
+			others++
+		}
+		return given
+	}
+	named = u
+	named.Muted = note(a.Muted != b.Muted || a.MutedUntilMillis != b.MutedUntilMillis ||
+		a.NotificationLevel != b.NotificationLevel, u.Muted)
+	named.Pinned = note(a.Pinned != b.Pinned, u.Pinned)
+	named.MarkedUnread = note(a.MarkedUnread != b.MarkedUnread, u.MarkedUnread)
+	same := func(key, _ string) bool { return a.Attributes[key] == b.Attributes[key] }
+	named.Attributes = Merged(u.Attributes, nil, same)
+	for key := range Merged(a.Attributes, b.Attributes, same) {
+		if _, given := u.Attributes[key]; !given {
+			others++
+		}
+	}
+	return named, others
+}

@@ -19,6 +19,9 @@ type View struct {
 	// SeqId, also one that is no message of the view.
 	Around uint64
 	After  int
+	// Optimistic shows the messages as they will be after the edits and recalls of Pending that have no Reason. The
+	// revision of such a message has no SeqId.
+	Optimistic bool
 }
 
 // Window is a part of a timeline in which no message of its View is missing.

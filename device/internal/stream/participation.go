@@ -23,9 +23,7 @@ func (s *Stream) takeParticipation(m *pb.Message) {
 	at := record.MillisOf(m.GetServerTime())
 	switch t := s.ledger.Change(id); said["event"] {
 	case tidemark.EventJoined:
-		if t != nil && t.Left {
-			s.outbox.EndLeaves(id, at)
-		}
+		s.outbox.TakeJoin(id, at, t != nil && t.Left)
 		s.ledger.SetQuit(id, false)
 		s.takeJoin(record.Joined, t, m)
 		d := &s.ledger.Timelines[id].Dialog
@@ -38,7 +36,7 @@ func (s *Stream) takeParticipation(m *pb.Message) {
 			s.ledger.Emit(record.Event{Kind: record.Left, Timeline: id})
 		}
 		if t != nil {
-			s.Depart(t)
+			s.depart(t, t.Dialog.JoinedMillis > at) // the list may have told of a later join
 			t.LeftAt = m.GetSeqId()
 			takeLacks(t, said)
 			s.takeCleared(t, said)
@@ -138,7 +136,13 @@ func (s *Stream) Readmit(t *ledger.Timeline) {
 }
 
 // Depart ends all requests about a conversation. Its messages stay, as far as DropUnreached leaves them.
-func (s *Stream) Depart(t *ledger.Timeline) {
+func (s *Stream) Depart(t *ledger.Timeline) { s.depart(t, false) }
+
+// depart is Depart. If the user may be back, its unsent changes wait for that.
+func (s *Stream) depart(t *ledger.Timeline, mayBeBack bool) {
+	if !mayBeBack {
+		s.ledger.Abandon(t, t.UnsentChanges(), record.Outdated)
+	}
 	if t.Doubt == record.Suspected { // nobody would answer a verify
 		t.Doubt = record.NoDoubt
 	}
@@ -152,13 +156,10 @@ func (s *Stream) Depart(t *ledger.Timeline) {
 	t.LeftAt = 0
 	t.Listed = false
 	t.Role = ""
-	t.Rewound = false
 	if !s.link.HasTerms() && !s.link.AwaitsTerms() { // an older cluster forgets them with the participant
 		t.Cleared, t.Hiding, t.ClearedTo = 0, false, 0
 	}
 	t.Threads = record.CountedThreads{Read: t.Threads.Read}
-	t.UnsentFollows = nil
-	t.Unsent = record.DialogUpdate{}
 	t.Audience = record.Audience{} // the user's own removal has changed them
 	if s.ledger.Account.Missed || t.Doubt == record.Restored {
 		t.MayMissRecalls(t.Complete + 1)
@@ -210,9 +211,8 @@ func (s *Stream) ConcludeRemoval(t *ledger.Timeline) bool {
 		return false
 	}
 	s.ledger.Emit(record.Event{Kind: record.Left, Timeline: t.ID})
-	before := t.Timeline
-	s.Depart(t)
-	// The user may only have lost a grant for a while.
-	t.Rewound, t.Cleared, t.Hiding, t.Unsent = before.Rewound, before.Cleared, before.Hiding, before.Unsent
+	cleared, hiding := t.Cleared, t.Hiding
+	s.depart(t, true) // the user may only have lost a grant for a while
+	t.Cleared, t.Hiding = cleared, hiding
 	return true
 }

@@ -328,7 +328,7 @@ func (s *Stream) Fill(t *ledger.Timeline, messages []*pb.Message, previous []byt
 		if s.ledger.Put(t, m); seq == t.Complete {
 			t.Digest = m.GetDigest()
 		}
-		s.outbox.Anchor(t, m)
+		s.outbox.Echo(t, m)
 		filled = filled.With(record.Only(seq))
 	}
 	for _, i := range filled {

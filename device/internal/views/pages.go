@@ -126,7 +126,7 @@ func (vs *Views) takePage(t *ledger.Timeline, p ledger.PageWish, page *pb.ReadRe
 				break
 			}
 			vs.ledger.Put(t, m)
-			vs.outbox.Anchor(t, m)
+			vs.outbox.Echo(t, m)
 			loaded = loaded.With(record.Only(seq))
 			if seq == t.Complete {
 				t.Digest = m.GetDigest()

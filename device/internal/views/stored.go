@@ -7,6 +7,7 @@ import (
 
 	"tidemark/device/internal/index"
 	"tidemark/device/internal/ledger"
+	"tidemark/device/internal/outbox"
 	"tidemark/device/internal/record"
 )
 
@@ -47,8 +48,12 @@ func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Windo
 		first := max(floor, record.Minus(unsure, maxPassed))
 		pages = []ledger.PageWish{{Filter: f, Interval: record.Span(first, unsure)}}
 	}
+	var applied []*record.Operation
+	if v.Optimistic {
+		applied = vs.outbox.Operations()
+	}
 	for _, m := range append(older.Messages, newer.Messages...) {
-		w.Messages = append(w.Messages, record.MessageForApp(m))
+		w.Messages = append(w.Messages, record.MessageForApp(outbox.Revised(m, applied)))
 		if vs.blocks.Has(m.GetSender()) {
 			w.Blocked = append(w.Blocked, m.GetSeqId())
 		}

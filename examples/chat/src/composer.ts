@@ -109,8 +109,8 @@ export class Composer {
     if (tags.includes(mentionAll) && !current.mayMentionAll && !edited?.tags.includes(mentionAll)) {
       return this.#set({ ...draft, refusal: "Only moderators can mention @all here." });
     }
-    const attributes = about && (about.edit ? about.line.attributes : replyTo(about.line));
-    const content = { type: "text", payload, attributes, tags };
+    const rest = edited ? { merge: true } : { type: "text", attributes: about && replyTo(about.line) };
+    const content = { ...rest, payload, tags };
     this.#set({ text: "" });
     if (!edited) this.onSend();
     try {

@@ -47,11 +47,11 @@ export const hasLine = (m: Message | Operation): boolean =>
 export const awaitsUser = ({ reason }: Operation): boolean =>
   reason === "PARTICIPANTS_CHANGED" || reason === "DIVERGED" || reason === "INHERITED";
 
-/** Returns the line of a stored message. */
+/** Returns the line of a message. */
 export function lineOf(m: Message): Line {
   return {
     id: m.message_id!, seq: seqOf(m), sender: nameOf(m.sender), text: textOf(m), oldReactions: new Map(),
-    time: new Date(m.client_time ?? m.server_time!), attributes: m.attributes ?? {},
+    time: new Date(m.client_time ?? m.server_time ?? Date.now()), attributes: m.attributes ?? {},
     edited: m.sender !== bot && !!(m.revision ?? m.attributes?.edited), tags: tagsOf(m), root: threadOf(m),
     notice: m.sender === service, ...(m.revision?.redacted && recalled), ...(m.revision?.expired && expired),
   };
@@ -62,7 +62,8 @@ export function pendingLine(pending: Operation, user: string): Line {
   return {
     id: pending.id, seq: 0, sender: user, text: textOf(pending), oldReactions: new Map(),
     time: new Date(pending.clientTime || pending.sinceMillis), attributes: pending.attributes, pending,
-    tags: tagsOf(pending), root: threadOf(pending),
+    tags: tagsOf(pending), root: threadOf(pending), edited: pending.kind === "edit",
+    ...(pending.kind === "recall" && recalled),
   };
 }
 
@@ -88,17 +89,12 @@ export function linesOf(window: Window | undefined, user: string): Line[] {
   };
   messages.forEach((m) => takeReaction(nameOf(m.sender), m));
   for (const pending of window?.pending ?? []) {
-    if (pending.kind === "append") {
-      if (hasLine(pending)) lines.push(pendingLine(pending, user));
-      else if (!pending.reason) takeReaction(user, pending);
-      else Object.assign(bySeq.get(Number(pending.attributes.target)) ?? {}, { pending });
-      continue;
-    }
-    const change = pending.kind === "recall" ? recalled : { text: textOf(pending), tags: tagsOf(pending), edited: true };
-    const target = bySeq.get(pending.target);
+    const appends = pending.kind === "append";
+    const target = bySeq.get(pending.target || Number(pending.attributes.target));
     // The user decides on what a restore has left in the outbox, and must see its text for that.
-    if (awaitsUser(pending)) lines.push({ ...pendingLine(pending, user), ...change });
-    else if (target) Object.assign(target, { pending }, !pending.reason && change);
+    if (appends ? hasLine(pending) : awaitsUser(pending)) lines.push(pendingLine(pending, user));
+    else if (appends && !pending.reason) takeReaction(user, pending);
+    else if (target) target.pending = pending;
   }
   return lines;
 }

@@ -8,7 +8,7 @@ const pageSize = 50;
 export class Pager {
   /** One for each filter, once the device has answered. The last one is on the screen. */
   windows: (Window | undefined)[] = [];
-  #extent = { around: 0, count: 0, after: 0 };
+  #extent = { around: 0, count: 0, after: 0, optimistic: true };
   /** The filters whose windows lack something, or are still those of an earlier extent. */
   #waiting = new Set<Partial<View>>();
   #stops: Unsubscribe[] = [];

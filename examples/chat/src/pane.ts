@@ -124,6 +124,10 @@ export class Pane {
     if (event.kind === "history_changed") {
       setText(this.#find(".trouble"), "The cluster was restored or replaced. This device now follows its history.");
     }
+    if (event.kind === "refused" && ["OUTDATED", "INHERITED"].includes(event.reason)) {
+      const title = account?.conversations.find((c) => c.id === event.timeline)?.title ?? "your settings";
+      setText(this.#find(".trouble"), `Your change to ${title} was dropped, because something else changed first.`);
+    }
     if (event.kind !== "arrived" || event.timeline !== account?.openId || event.new.type !== "text") return;
     if (account.blocks.includes(userOf(event.new.sender))) return;
     // The list of messages is no live region: a screen reader would also read older messages as they load.

@@ -22,7 +22,7 @@ export class Quotes {
       const quote = this.#observed.get(around) ?? {};
       this.#observed.delete(around);
       this.#observed.set(around, quote);
-      quote.stop ??= this.account.device.view(this.id, { around, count: 1 }, (window) => {
+      quote.stop ??= this.account.device.view(this.id, { around, count: 1, optimistic: true }, (window) => {
         quote.window = window;
         this.account.changed();
       });

@@ -12,7 +12,7 @@ export class Replies {
 
   constructor(readonly account: Account, readonly id: string, readonly root: number) {
     this.pager = new Pager(account, id, [{ tag: threadTag(root) }]);
-    this.#stopRoot = account.device.window(id, root, 1, (window) => {
+    this.#stopRoot = account.device.view(id, { last: root, count: 1, optimistic: true }, (window) => {
       this.rootWindow = window;
       account.changed();
     });

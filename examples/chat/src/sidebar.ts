@@ -3,7 +3,7 @@ import type { Account } from "./account.js";
 import { summaryOf } from "./attributes.js";
 import type { Conversation } from "./conversation.js";
 import { classes, coloured, copyOf, find, h, onButton, setText, update, type Child } from "./dom.js";
-import { awaitsUser, blocked, hasLine, lineOf, momentOf, pendingLine, type Line } from "./lines.js";
+import { awaitsUser, blocked, hasLine, lineOf, momentOf } from "./lines.js";
 import { nameOf } from "./names.js";
 import { ServerSearch } from "./search.js";
 
@@ -60,17 +60,11 @@ export class Sidebar {
     return h("button", attributes, name, badgeOf(this.account.conversations.filter(folders[name]!)));
   }
 
-  /** The list comes with the newest message of each conversation, so a row needs no window. */
-  #last(c: Conversation): Line | undefined {
-    const { outbox, user } = this.account;
-    const unsent = outbox.findLast((op) => op.timeline === c.id && op.kind === "append" && hasLine(op));
-    const { newest, newestBlocked } = c.timeline;
-    if (unsent) return pendingLine(unsent, user);
-    return newest && hasLine(newest) ? { ...lineOf(newest), ...(newestBlocked && c.isGroup && blocked) } : undefined;
-  }
-
   #row(c: Conversation): HTMLElement {
-    const last = this.#last(c);
+    const { pendingNewest, newest: stored, newestBlocked } = c.timeline;
+    const m = pendingNewest ?? stored;
+    const covered = !pendingNewest && newestBlocked && c.isGroup;
+    const last = m && hasLine(m) ? { ...lineOf(m), ...(covered && blocked) } : undefined;
     const sender = last?.sender === this.account.user ? "You: " : c.isGroup ? `${last?.sender}: ` : "";
     const asks = this.account.outbox.some((op) => op.timeline === c.id && awaitsUser(op));
     const none = c.lifetime ? "No messages" : "No messages yet";

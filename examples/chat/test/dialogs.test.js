@@ -115,9 +115,14 @@ test("levels, blocks, and deleting after a removal", async (t) => {
     await mobile.has("Hello", "Hello again");
   });
 
-  await t.test("a group leaves both devices", async () => {
+  await t.test("a removal drops a mute with a notice, and the group leaves both devices", async () => {
     const id = await laptop.row("Club").getAttribute("data-conversation");
+    await mobile.open("Club");
+    await mobile.setNetwork(false);
+    await mobile.root.locator(".mute").click();
     await cluster.run("participants", id, "--remove", "user:mia");
+    await mobile.setNetwork(true);
+    await mobile.shows(".trouble", "Your change to Club was dropped, because something else changed first.");
     await laptop.button("Delete from all my devices").click();
     for (const pane of [laptop, mobile]) await pane.row("Club").waitFor({ state: "detached" });
   });

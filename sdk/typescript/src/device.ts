@@ -40,7 +40,7 @@ export class Device {
   readonly #engine: Engine;
   readonly #typing = new Throttle();
 
-  /** Use `Device.open` or `openShared`. */
+  /** @internal Use `Device.open` or `openShared`. */
   constructor(user: string, engine: Engine) {
     this.inbox = "inbox/" + user;
     this.settings = "settings/" + user;
@@ -61,7 +61,7 @@ export class Device {
     return this.submit({ ...content, kind: "append", timeline });
   }
 
-  /** Replaces the content of a message. It is rejected if the message was changed meanwhile. */
+  /** Replaces the content of a message, or with `merge` a part. It is rejected if that was changed meanwhile. */
   async edit(timeline: string, seq: number, content: Content): Promise<string> {
     checkContent(content);
     return this.submit({ ...content, kind: "edit", timeline, target: seq });
@@ -109,20 +109,21 @@ export class Device {
     checkSubmission(given);
     const id = given.id || randomId();
     const now = given.kind === "append" ? new Date(Date.now() + this.#engine.clockOffset).toISOString() : "";
-    const payload = toBase64(given.payload ?? "");
+    const payload = given.merge && (given.payload ?? null) === null ? undefined : toBase64(given.payload ?? "");
     const attributes = attributesOf(given);
     if (given.kind === "append" && !(silentAttribute in attributes)) this.#typing.reset(given.timeline);
-    const command = typeof given.timerSeconds === "number" ? "submitTimed" : "submit";
+    const plain = typeof given.timerSeconds === "number" ? "submitTimed" : "submit";
+    const command = given.merge ? "submitMerging" : plain;
     await this.#engine.run(command, { ...given, id, payload, attributes, clientTime: given.clientTime || now });
     return id;
   }
 
-  /** Sends an operation again that has a reason other than DIVERGED, with the same id. */
+  /** Sends an operation again that has a reason, with the same id. It fails after DIVERGED, or if the id is gone. */
   retry(timeline: string, id: string): Promise<void> {
     return this.#engine.run("retry", timeline, id);
   }
 
-  /** Takes an operation out of the outbox, unless it is sending. One that is sent or unknown may still arrive. */
+  /** Takes an operation out of the outbox, and fails if it is not there. An earlier attempt may still arrive. */
   discard(timeline: string, id: string): Promise<void> {
     return this.#engine.run("discard", timeline, id);
   }
@@ -238,7 +239,7 @@ export class Device {
     return this.#engine.run("clear", timeline);
   }
 
-  /** Is clear, and also takes the timeline out of the list on all devices until its next message: "delete for me". */
+  /** Is clear, and takes the timeline out of each device's list until its next message. Its failed operations go. */
   hide(timeline: string): Promise<void> {
     return this.#engine.run("hide", timeline);
   }
@@ -360,8 +361,8 @@ export class Device {
 
   /**
    * Observes the list of conversations: those that the user has or has left, and other timelines with messages or
-   * operations. It leaves out the inbox, `pushes`, the settings and the hidden ones. The pinned ones come before the
-   * others, each with the newest message first.
+   * operations. It leaves out the inbox, `pushes`, the settings, and hidden ones without a pending message or a failed
+   * operation. The pinned ones come before the others, each with the newest message first.
    */
   timelines(observer: (timelines: Timeline[]) => void): Unsubscribe {
     return this.#engine.observe({ of: "timelines" }, observer);

@@ -67,6 +67,8 @@ export interface Commands {
   submit(draft: TimedDraft): void;
   /** Is submit under a name that a tab of an older version does not answer. That would drop the draft's timer. */
   submitTimed(draft: TimedDraft): void;
+  /** Is the same for an edit that merges. Such a tab would drop all that the edit does not name. */
+  submitMerging(draft: TimedDraft): void;
   retry(timeline: string, id: string): void;
   discard(timeline: string, id: string): void;
   /** The holder adds `tab`, here and to the other wishes. */

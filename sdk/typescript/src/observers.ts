@@ -2,7 +2,7 @@ import type { Query, Status, Unsubscribe } from "./engine.js";
 import type { Replica } from "./replica.js";
 import { withoutSalt } from "./salt.js";
 import type { Output, Timeline, View, Window } from "./timeline.js";
-import { isRow, totalsOf } from "./views.js";
+import { rowsOf, totalsOf } from "./views.js";
 
 interface Observation {
   query: Query;
@@ -13,7 +13,8 @@ interface Observation {
 
 /** Subject is what observers look at. */
 export interface Subject {
-  user: string;
+  /** The user#device. */
+  reader: string;
   status(): Status;
   /** Runs a query in turn. */
   look(query: (replica: Replica) => Promise<void>): Promise<void>;
@@ -35,12 +36,12 @@ export class Observers {
   }
 
   /** Refreshes those that a step concerns. */
-  take({ events, changed, blocksChanged }: Output, r: Replica): void {
+  take({ events, changed, blocksChanged }: Output): void {
     const operated = events.flatMap((e) => ("operation" in e ? [e.timeline] : []));
     this.notify((query) => {
       if (blocksChanged && (query.of === "window" || query.of === "blocks")) return true;
       if (query.of === "window") return changed.includes(query.timeline) || operated.includes(query.timeline);
-      if (query.of === "timelines") return changed.length > 0 || operated.some((id) => !r.timeline(id)?.listed);
+      if (query.of === "timelines") return changed.length > 0 || (operated.length > 0 && !("totals" in query));
       return query.of === "outbox" && operated.length > 0;
     });
   }
@@ -67,8 +68,8 @@ export class Observers {
     if (query.of === "blocks") return r.blocks();
     if ("totals" in query) return totalsOf(r.timelines());
     if (query.of !== "window") {
-      const pending = new Set(r.outbox().map((op) => op.timeline));
-      return r.timelines().filter((t) => !r.isFeed(t.id) && isRow(t, this.subject.user, pending)).map(timelineForApp);
+      const timelines = r.timelines().filter((t) => !r.isFeed(t.id)).map(timelineForApp);
+      return rowsOf(timelines, r.outbox().map(withoutSalt), this.subject.reader);
     }
     const { timeline, messages, pending, ...rest } = await this.subject.view(query.timeline, query);
     return {

@@ -1,5 +1,5 @@
 import { reactionOf } from "./tags.js";
-import type { Draft, Operation } from "./timeline.js";
+import { silentAttribute, type Draft, type Operation } from "./timeline.js";
 
 /** Prepared is an operation that has yet to get its place in the outbox. */
 export type Prepared = Draft & Partial<Operation>;
@@ -16,6 +16,15 @@ export const participantsChanged = "PARTICIPANTS_CHANGED";
 /** The reason of an operation in a copied store. The original may have sent or discarded it. */
 export const inherited = "INHERITED";
 
+/** The reason of an intention that has yielded to a newer change. */
+export const outdated = "OUTDATED";
+
+/** Reports whether only the user can have an operation sent again. */
+export const hasFailed = (op: Operation): boolean => !!op.reason && !op.adrift;
+
+/** Reports whether an operation is a message that a list shows. */
+export const appendsAloud = (op: Operation): boolean => op.kind === "append" && !(silentAttribute in op.attributes);
+
 /** Reports whether an operation is to be sent. */
 export const waits = (op: Operation): boolean => !op.reason && (op.state === "queued" || op.state === "unknown");
 
@@ -25,5 +34,5 @@ export const writes = (op: Operation): boolean => op.kind === "append" || op.kin
 /** Reports whether an operation waits for the comparison of the participants. */
 export const awaitsAudience = (op: Operation): boolean => !!op.restored && writes(op) && waits(op);
 
-/** Reports whether an operation may have a timer. */
+/** Reports whether an operation is a message, and so may have a timer. */
 export const takesTimer = (op: Draft): boolean => op.kind === "append" && !reactionOf(op);

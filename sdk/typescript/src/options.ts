@@ -51,6 +51,11 @@ export interface Content {
   tags?: string[];
   /** Takes the place of the conversation's timer for a new message. With 0 it lasts. */
   timerSeconds?: number;
+  /**
+   * An edit keeps what it does not name: the type, the payload and all other attributes. An empty value removes its
+   * attribute. The edit fails unless the device has the message.
+   */
+  merge?: boolean;
 }
 
 /** Submission is an operation as the app gives it. */

@@ -5,6 +5,7 @@ import { takeAnswer, takeNews } from "./dispatch.js";
 import { compareText, num } from "./encoding.js";
 import { asDeviceError, DeviceError } from "./errors.js";
 import { span, type Interval } from "./intervals.js";
+import { diverged } from "./operation.js";
 import { reweigh } from "./parts/ledger/bytes.js";
 import { renew } from "./parts/ledger/changes.js";
 import { Ledger } from "./parts/ledger/ledger.js";
@@ -12,6 +13,7 @@ import { broadcast, noAccess, track, want, type Tracked } from "./parts/ledger/t
 import { recount } from "./parts/ledger/unread.js";
 import { outdateMarks, unsentFollowing } from "./parts/ledger/viewing.js";
 import { markUnread } from "./parts/marks/marks.js";
+import { merged } from "./parts/outbox/merging.js";
 import { addSalt } from "./parts/outbox/salting.js";
 import { setFollowing } from "./parts/threads/threads.js";
 import { progressOf } from "./progress.js";
@@ -33,6 +35,7 @@ type Work = (p: Parts) => void | Promise<void>;
  * Replica is the protocol of one device, without a connection or a clock. Each method that takes `now`, in
  * milliseconds, is one step and one transaction. Await each call before the next. After an error of its store all
  * steps fail: open it again.
+ * @internal Apps use a Device. A Replica stays exported for the programs that drive it themselves.
  */
 export class Replica {
   /** The error of the store, if there was one. */
@@ -219,6 +222,7 @@ export class Replica {
   async load(now: number, id: string, { first, last }: Interval): Promise<Output> {
     checkSeq("first", first);
     checkSeq("last", last);
+    this.#checkKnown(id);
     return this.#change(now, id, (t) => {
       want(t, span(first, last));
       this.#parts.space.keepLoaded(t, span(first, last));
@@ -227,13 +231,13 @@ export class Replica {
 
   /** Moves the user's read mark forward, but not beyond complete. The cluster gets only the newest one. */
   async markRead(now: number, id: string, seq: number): Promise<Output> {
-    checkSeq("seq", seq);
+    this.#checkMark(id, seq);
     return this.#step(now, (p) => p.marks.markRead(id, seq));
   }
 
   /** Is markRead, but leaves the replies in collapsed threads unread. */
   async markMainRead(now: number, id: string, seq: number): Promise<Output> {
-    checkSeq("seq", seq);
+    this.#checkMark(id, seq);
     return this.#step(now, (p) => p.marks.markMainRead(id, seq));
   }
 
@@ -255,7 +259,7 @@ export class Replica {
   /** Moves the user's read mark for a tag forward on all devices, but not beyond complete. */
   async markTagRead(now: number, id: string, tag: string, seq: number): Promise<Output> {
     checkTags("tag", [tag]);
-    checkSeq("seq", seq);
+    this.#checkMark(id, seq);
     return this.#step(now, (p) => p.tagMarks.markTagRead(id, tag, seq));
   }
 
@@ -263,6 +267,7 @@ export class Replica {
   async markUnread(now: number, id: string, seq: number): Promise<Output> {
     checkSeq("seq", seq);
     check(seq > 0, "seq", "must be the SeqId of the first message that is unread again");
+    check(!this.#checkKnown(id).left, "timeline", "must be a conversation that the user has");
     return this.#change(now, id, (t) => markUnread(t, seq));
   }
 
@@ -280,13 +285,18 @@ export class Replica {
   }
 
   /** Takes the messages that a timeline has so far away from the user, on all devices. */
-  clear(now: number, id: string): Promise<Output> {
+  async clear(now: number, id: string): Promise<Output> {
+    this.#checkKnown(id);
     return this.#changeListed(now, id, (t) => this.#parts.marks.clear(t, false));
   }
 
   /** Is clear, and also takes the timeline out of the list on all devices until its next message. */
-  hide(now: number, id: string): Promise<Output> {
-    return this.#changeListed(now, id, (t) => this.#parts.marks.clear(t, true));
+  async hide(now: number, id: string): Promise<Output> {
+    this.#checkKnown(id);
+    return this.#changeListed(now, id, async (t) => {
+      await this.#parts.marks.clear(t, true);
+      this.#parts.outbox.discardFailed(id);
+    });
   }
 
   /**
@@ -333,6 +343,9 @@ export class Replica {
    * an append or an edit gets a salt among its attributes, as those of a Device do.
    */
   async submit(now: number, draft: Draft | ConditionalDraft | TimedDraft, { salted = false } = {}): Promise<Output> {
+    if ("merge" in draft && draft.merge && draft.kind === "edit") {
+      draft = merged(draft, await this.#guarded(() => this.#parts.outbox.latest(draft)));
+    }
     checkDraft(draft);
     if (this.#parts.outbox.operation(draft.timeline, draft.id)) {
       throw new DeviceError("MESSAGE_ID_CONFLICT", `the outbox has ${JSON.stringify(draft.id)} already`);
@@ -347,20 +360,29 @@ export class Replica {
     });
   }
 
-  /**
-   * Sends an operation again that has a reason, with the same id. After a conflict it expects the present revision.
-   * After DIVERGED it does nothing: the operation waits for its target.
-   */
-  retry(now: number, timeline: string, id: string): Promise<Output> {
-    return this.#step(now, (p) => p.outbox.retry(timeline, id));
+  /** Sends an operation again that has a reason, with the same id. After a conflict it expects the new revision. */
+  async retry(now: number, timeline: string, id: string): Promise<Output> {
+    const op = this.#parts.outbox.named(timeline, id);
+    check(op.reason !== diverged, "id", "names an operation whose target the cluster has lost");
+    return this.#step(now, (p) => p.outbox.retry(op));
   }
 
-  /** Takes an operation out of the outbox, unless it is sending. One that is sent or unknown may still arrive. */
-  discard(now: number, timeline: string, id: string): Promise<Output> {
-    return this.#step(now, (p) => {
-      const op = p.outbox.operation(timeline, id);
-      if (op && op.state !== "sending") p.outbox.remove(op);
-    });
+  /** Takes an operation out of the outbox. An attempt that has left the device may still arrive. */
+  async discard(now: number, timeline: string, id: string): Promise<Output> {
+    const op = this.#parts.outbox.named(timeline, id);
+    return this.#step(now, (p) => p.outbox.discard(op));
+  }
+
+  /** A call about a timeline that the device does not have would have no effect. */
+  #checkKnown(id: string): Timeline {
+    check(!!this.timeline(id), "timeline", "must be one that the device knows");
+    return this.timeline(id)!;
+  }
+
+  /** An empty window has the SeqId 0, which asks for nothing. */
+  #checkMark(id: string, seq: number): void {
+    checkSeq("seq", seq);
+    if (seq > 0) this.#checkKnown(id);
   }
 
   #change(now: number, id: string, change: (t: Tracked) => void | Promise<void>): Promise<Output> {
@@ -427,6 +449,7 @@ async function settle(p: Parts, t: Tracked): Promise<void> {
   await recount(p.ledger, t);
   await p.threads.settleThreads(t);
   t.newestBlocked = p.blocks.has(t.newest?.sender) || undefined;
+  p.outbox.forgetSent(t);
   if (t.left) p.resets.settleLeft(t);
   t.stale &&= !p.ledger.isFeed(t.id);
   if (!t.saved && p.ledger.account.forgotten?.includes(t.id)) {

@@ -73,7 +73,7 @@ export class Runtime implements Waking {
       look: (query) => this.#look(query), write: (step) => this.#write(step), ended: () => !!turns.failed,
     });
     this.#observers = new Observers({
-      user: options.user,
+      reader: `${options.user}#${options.device}`,
       status: () => this.status,
       look: (query) => this.#look(query),
       view: async (timeline, view) => {
@@ -120,6 +120,7 @@ export class Runtime implements Waking {
   readonly #commands: Implementations = {
     submit: (draft) => this.#write((r, now) => r.submit(now, draft, { salted: true })),
     submitTimed: (draft) => this.#commands.submit(draft),
+    submitMerging: (draft) => this.#commands.submit(draft),
     retry: (timeline, id) => this.#write((r, now) => r.retry(now, timeline, id)),
     discard: (timeline, id) => this.#write((r, now) => r.discard(now, timeline, id)),
     follow: (timeline, priority, tab = "") =>
@@ -419,7 +420,7 @@ export class Runtime implements Waking {
     if (this.#session?.alive) for (const frame of frames) this.#live.sent(frame);
     this.#outgoing.send(this.#session!, frames, this.#turns.queued);
     if (!this.#replica.awaitsConfirmation()) this.#reported?.();
-    this.#observers.take(output, this.#replica);
+    this.#observers.take(output);
     for (const event of events) this.#emit(event);
     this.#wakeConsumers(changed);
     if (this.#live.shown.all.size + this.#screen.priorities.beneath.size > 0) this.#reviewScreen();

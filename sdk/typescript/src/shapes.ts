@@ -28,6 +28,7 @@ const content: Shape<Content> = {
   payload: ["a string or a Uint8Array", (value) => isText(value) || isA("Uint8Array", value)],
   attributes: ["a plain object of strings", (value) => isA("Object", value) && Object.values(value!).every(isText)],
   silent: flag,
+  merge: flag,
   timerSeconds: amount,
   tags: ["an array of strings", (value) => Array.isArray(value) && value.every(isText)],
 };
@@ -42,7 +43,7 @@ const update: Shape<DialogUpdate> = {
 };
 
 const view: Shape<View> = {
-  tag: text, withoutReplies: flag, last: amount, count: amount, around: amount, after: amount,
+  tag: text, withoutReplies: flag, last: amount, count: amount, around: amount, after: amount, optimistic: flag,
 };
 
 const interval: Shape<Interval> = { first: amount, last: amount };

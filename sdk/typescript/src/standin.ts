@@ -2,8 +2,8 @@ import type { Engine, Query, Status, Unsubscribe, Wish } from "./engine.js";
 import { DeviceError } from "./errors.js";
 import { isLive, Live } from "./live/live.js";
 import { Priorities, type Change } from "./live/priorities.js";
-import type { Event, Priority, Timeline, Window } from "./timeline.js";
-import { isRow } from "./views.js";
+import type { Event, Operation, Priority, Timeline, Window } from "./timeline.js";
+import { rowsOf } from "./views.js";
 
 /** Plain leads to a holder as it is. */
 export type Plain = Pick<Engine, "run" | "observe">;
@@ -75,12 +75,12 @@ export class StandIn {
   }
 
   #list(observer: (rows: Timeline[]) => void): Unsubscribe {
-    let pending = new Set<string>();
+    let pending: Operation[] = [];
     let all: Timeline[] | undefined;
-    const tell = () => all && observer(all.filter((t) => isRow(t, this.user, pending)));
+    const tell = () => all && observer(rowsOf(all, pending, this.user));
     const stops = [
       this.holder.observe({ of: "outbox" }, (operations) => {
-        pending = new Set(operations.map((op) => op.timeline));
+        pending = operations;
         tell();
       }),
       this.holder.observe({ of: "timelines" }, (timelines) => {

@@ -1,8 +1,14 @@
-import type { Interval, Intervals } from "./intervals.js";
-import type { CountedThreads, Following, Tally, Thread } from "./thread.js";
+import type { Filter, TagCount } from "./filter.js";
+import { Doubt, type OperationInternals, type TimelineInternals } from "./internals.js";
+import type { Intervals } from "./intervals.js";
+import type { Tally, Thread } from "./thread.js";
+import type { NotificationLevel } from "./update.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 export type { Config, Stats, Usage } from "./config.js";
+export type { Filter, TagCount } from "./filter.js";
+export { Doubt, type Audience, type Changes, type Dialog, type Selection, type TagMark } from "./internals.js";
+export { notificationLevels, type DialogUpdate, type NotificationLevel } from "./update.js";
 
 /** Priority says how a timeline is kept up to date. */
 export const Priority = {
@@ -15,64 +21,72 @@ export const Priority = {
 } as const;
 export type Priority = (typeof Priority)[keyof typeof Priority];
 
-/** Doubt says why a timeline is compared with the cluster's before anything more is applied to it. */
-export const Doubt = {
-  NoDoubt: 0,
-  /** An answer or a digest did not fit. */
-  Suspected: 1,
-  /** The cluster's history has changed. */
-  Restored: 2,
-} as const;
-export type Doubt = (typeof Doubt)[keyof typeof Doubt];
-
 /** Timeline is what a device knows of one timeline. All of it is stored in the same transaction as its messages. */
-export interface Timeline {
+export interface Timeline extends TimelineInternals {
   id: string;
   priority: Priority;
-  /** The SeqIds that are stored. None is below floor or above complete. */
-  intervals: Intervals;
-  /** The first SeqId that exists and that the user may see, as far as the device knows. */
-  floor: number;
-  /** Where the app's stream of messages stands. It began at 0, or where the device first heard of the timeline. */
-  complete: number;
-  /** That of complete in base64, or empty if it is not known. */
-  digest: string;
-  /** The highest SeqId that the device has heard of. There is a hole while it is above complete. */
-  announced: number;
-  /** The user's read mark. The cluster has readAcked of it, and delivered as the mark of this device. */
-  read: number;
-  readAcked: number;
-  delivered: number;
-  /** Counts as the cluster does, up to the SeqId counted. While it is stale, the cluster has to be asked. */
-  unread: number;
-  counted: number;
-  stale: boolean;
-  /** How far the timeline's consumer has come. */
-  consumed: number;
-  /** The server time of the newest message, since 1970. */
-  activityMillis: number;
-  doubt: Doubt;
-  /** The user has a dialog in it. */
-  listed: boolean;
-  /** complete has yet to be learnt. */
-  fromNow: boolean;
-  /** The newest message that is neither silent nor expired. It need not be among the stored ones. */
-  newest?: Message;
   /** Those of the timeline. */
   attributes?: Record<string, string>;
   /** That of a participant. */
   role?: Role;
+  /** The user has a dialog in it. */
+  listed: boolean;
   /** The user was removed, or the conversation deleted. The device then asks nothing about it. */
   left?: boolean;
-  /** The time of a join, while complete has yet to be learnt after it. */
-  joinedMillis?: number;
-  /** The user has deleted it for itself, when the floor was hiddenAt, and no message has come since. */
+  /** The user has deleted it for itself, and no message has come since. */
   hidden?: boolean;
-  hiddenAt?: number;
-  /** The cluster has yet to learn these: that read was moved back, the floor of a clear, and hiddenAt. */
-  rewound?: boolean;
-  cleared?: number;
-  hiding?: boolean;
+  /** The conversation is one of two users, where a block refuses messages. */
+  direct?: boolean;
+  /** The timer of new messages, or 0 if they last. It is absent until a cluster with timers has told it. */
+  timerSeconds?: number;
+  /** Replies count only in the threads that the user follows, and are no preview. */
+  collapsedThreads?: boolean;
+  /** The conversation has no fan-out. */
+  channel?: boolean;
+  /** Most reactions come only as counts. */
+  quietReactions?: boolean;
+  /** The allowed reactions, and how many one user may give to a message. Each is absent without a limit. */
+  reactionKeys?: string[];
+  reactionsPerUser?: number;
+
+  /** The newest message that is neither silent nor expired. It need not be among the stored ones. */
+  newest?: Message;
+  /** The user has blocked the sender of newest. */
+  newestBlocked?: boolean;
+  /**
+   * The preview with the outbox applied, if that changes it: the user's last pending or failed message, which has no
+   * SeqId, or newest after a pending edit or recall. Only `Device.timelines` sets it.
+   */
+  pendingNewest?: Message;
+  /** The server time of the newest message, since 1970. */
+  activityMillis: number;
+
+  /** The SeqIds that are stored. None is below floor or above complete. */
+  intervals: Intervals;
+  /** The first SeqId that exists and that the user may see, as far as the device knows. */
+  floor: number;
+  /** The last entry that the device has dropped for its lifetime. */
+  expired?: number;
+  /** Where the app's stream of messages stands. It began at 0, or where the device first heard of the timeline. */
+  complete: number;
+  /** The highest SeqId that the device has heard of. There is a hole while it is above complete. */
+  announced: number;
+  /** The user's read mark. The cluster has delivered as the mark of this device. */
+  read: number;
+  delivered: number;
+
+  /** Counts as the cluster does. While it is stale, the cluster has to be asked. */
+  unread: number;
+  stale: boolean;
+  /** How many of the unread messages mention the user, and the oldest of them. Both are absent if none does. */
+  unreadMentions?: number;
+  nextMention?: number;
+  /** How many of the unread messages are replies in collapsed threads, and up to 100 of those, the latest first. */
+  unreadReplies?: number;
+  unreadThreads?: Thread[];
+  /** The counts without those replies, if threads are collapsed. */
+  mainLine?: Tally;
+
   /** These are the user's settings, the same on all devices. Each is absent unless it is set. */
   muted?: boolean;
   /** The end of the mute, since 1970. */
@@ -84,81 +98,6 @@ export interface Timeline {
   markedUnread?: boolean;
   /** The app's own. */
   dialogAttributes?: Record<string, string>;
-  /** What the cluster has of the settings, and what it has yet to learn. */
-  dialog?: Dialog;
-  unsent?: DialogUpdate;
-  /** The part of the unsent changes that the cluster may have applied. Apps do not need it. */
-  attempted?: Changes;
-  /**
-   * These are for a restore. clearedTo is the floor of this device's last clear. recalled has the ids of recalled
-   * messages that the cluster has lost, and that their senders may send again.
-   */
-  audience?: Audience;
-  clearedTo?: number;
-  recalled?: string[];
-  /** The SeqId up to which the timeline may have recalls that the inbox does not bring. */
-  unreached?: number;
-  /** The device has raised the floor for those, after the user had left. */
-  dropped?: boolean;
-  /** The SeqId of the inbox entry that told of the removal, unless the cluster may not have one. */
-  leftAt?: number;
-  /** The server time after which a restore may have lost entries, until they are compared. */
-  lostAfterMillis?: number;
-  /** The size of the stored entries, if it was counted. pruned is how far an inbox has dropped its references. */
-  bytes?: number;
-  pruned?: number;
-  /** How many of the unread messages mention the user, and the oldest of them. Both are absent if none does. */
-  unreadMentions?: number;
-  nextMention?: number;
-  /** The read marks of tags that the cluster has yet to learn. */
-  unsentTags?: TagMark[];
-  selections?: Selection[];
-  /** The last entry that the device has dropped for its lifetime, and its server time. */
-  expired?: number;
-  expiredMillis?: number;
-  /** Replies count only in the threads that the user follows, and are no preview. */
-  collapsedThreads?: boolean;
-  /** How many of the unread messages are such replies, and up to 100 of their threads, the latest first. */
-  unreadReplies?: number;
-  unreadThreads?: Thread[];
-  /** The two shares of the counts, if threads are collapsed. */
-  threads?: CountedThreads;
-  mainLine?: Tally;
-  /** read covers only the main line. unsentRead is a mark for everything that the cluster has yet to learn. */
-  mainOnly?: boolean;
-  unsentRead?: number;
-  unsentFollows?: Following[];
-  /** The hiddenAt that a message has ended. That lasts when the message has gone. */
-  revived?: number;
-  /**
-   * The SeqId up to which the cluster has said that no entry ends the hide. Only the cluster knows which replies were
-   * written while threads were collapsed.
-   */
-  hiddenTo?: number;
-  /** The conversation is one of two users, where a block refuses messages. */
-  direct?: boolean;
-  /** The user has blocked the sender of newest. */
-  newestBlocked?: boolean;
-  /** The timer of new messages, or 0 if they last. It is absent until a cluster with timers has told it. */
-  timerSeconds?: number;
-  /** The earliest expiry in each block of stored messages. */
-  timers?: { first: number; dueMillis: number }[];
-  /** The messages that have expired here, and not yet in the cluster. None of them was due after blankMillis. */
-  blanks?: Intervals;
-  blankMillis?: number;
-  /** Stored messages that may have replies although no summary says so. An expired one then stays. */
-  unsummed?: Intervals;
-  /** The SeqId up to which an older device or gateway may have left out the expiries of messages. */
-  termless?: number;
-  /** The conversation has no fan-out. */
-  channel?: boolean;
-  /** Most reactions come only as counts. */
-  quietReactions?: boolean;
-  /** The allowed reactions, and how many one user may give to a message. Each is absent without a limit. */
-  reactionKeys?: string[];
-  reactionsPerUser?: number;
-  /** The newest run of quiet reactions. No mark is sent for them alone. Apps do not need it. */
-  quietRun?: Interval;
 }
 
 /** The key of the attribute of a timeline that makes its messages disappear. Its value is a number of seconds. */
@@ -180,41 +119,6 @@ export const timerOf = (t: Timeline): number => secondsIn(t.attributes?.["tidema
 /** Returns the first SeqId that the app may see. */
 export const firstOf = (t: Timeline): number => Math.max(t.floor, (t.expired ?? 0) + 1);
 
-/** Filter says which messages a view has. None has reactions. */
-export interface Filter {
-  /** Selects the messages with it, such as the replies of `threadTag`. */
-  tag?: string;
-  /** Leaves out the messages that are in a thread. It does not go with a tag. */
-  withoutReplies?: boolean;
-}
-
-/** Selection is what a device remembers of the views with one filter. Apps do not need it. */
-export interface Selection extends Filter {
-  /** SeqIds that such a view leaves out. */
-  gaps: Intervals;
-  /** What the cluster has last said of the tag. */
-  count?: TagCount;
-  fetchedMillis: number;
-}
-
-/** TagMark says that the user has read the messages with a tag up to a SeqId. */
-export interface TagMark {
-  tag: string;
-  read: number;
-}
-
-/** TagCount counts the messages with one tag that the user can see. */
-export interface TagCount {
-  count: number;
-  /** The newest of them, or 0. */
-  last: number;
-  /** The user's read mark for the tag. */
-  read: number;
-  /** Those after the mark that are neither silent nor the user's own, and the oldest of these, or 0. */
-  unread: number;
-  firstUnread: number;
-}
-
 /** Summary is what later messages say of one message. */
 export interface Summary {
   /** How many users have given each reaction, and whether the user is one of them. */
@@ -224,69 +128,8 @@ export interface Summary {
   following?: boolean;
 }
 
-/** NotificationLevel says which messages notify. Each but the first mutes. "named-mentions" leaves out mentionAll. */
-export type NotificationLevel = (typeof notificationLevels)[number];
-export const notificationLevels = ["everything", "mentions", "named-mentions", "nothing"] as const;
-
-/** DialogUpdate changes the user's settings in a conversation. A field that is absent changes nothing. */
-export interface DialogUpdate {
-  muted?: boolean;
-  /** Goes with a muted that is true. It is the end of the mute, since 1970. */
-  mutedUntilMillis?: number;
-  /** Goes with a muted that is true, and is "mentions" by default. "everything" goes with one that is false. */
-  notificationLevel?: NotificationLevel;
-  pinned?: boolean;
-  markedUnread?: boolean;
-  /** They are set key by key. An empty value removes its key. A dialog has at most 1,024 bytes of them. */
-  attributes?: Record<string, string>;
-}
-
-/**
- * Dialog is what the cluster has last said of the user's settings in a conversation. Apps show the fields of Timeline,
- * which include what the user has changed since.
- */
-export interface Dialog extends DialogUpdate {
-  exists?: boolean;
-  hiddenBefore?: number;
-  direct?: boolean;
-  /**
-   * A sync has shown the end of the mute, so the cluster will tell when that has come. It does not tell of an update
-   * whose time had passed.
-   */
-  timed?: boolean;
-  /** When the participation began. */
-  joinedMillis?: number;
-  /** These count the changes of settings and follows, and the read mark's moves back. */
-  settingsVersion?: number;
-  rewinds?: number;
-}
-
-/** Changes are those of the user in one conversation that could undo later ones. */
-export interface Changes {
-  settings?: DialogUpdate;
-  follows?: Following[];
-  /** The SeqId before which the read mark is moved back. */
-  unreadFrom?: number;
-}
-
 /** Reports whether users can have a dialog in a timeline. Inboxes, settings and the cluster's own have none. */
 export const hasDialogs = (id: string): boolean => !/^(inbox\/|settings\/|_)/.test(id);
-
-/** Audience is what a device knows of those who could read what it has written in a timeline. */
-export interface Audience {
-  /** That of the participants, if they are known. */
-  hash?: string;
-  /** The device has written since it listed them. */
-  outdated?: boolean;
-  /** It cannot list them. */
-  tooMany?: boolean;
-  /** The timeline has had participants or a recipient set. */
-  exists?: boolean;
-  /** That of the set. While appends report the same one, the participants need not be listed again. */
-  version?: number;
-  /** The version of the conversation that `hash` is of. It does the same for all writes, but older servers lack it. */
-  participants?: number;
-}
 
 /** The fields of a Timeline that may be absent. */
 export const optionalFields = [
@@ -329,7 +172,7 @@ export type Kind = "append" | "edit" | "recall" | "leave";
 export type State = "queued" | "sending" | "sent" | "rejected" | "unknown";
 
 /** Operation is something that the user has done, from then until the timeline has it. */
-export interface Operation {
+export interface Operation extends OperationInternals {
   kind: Kind;
   /** The message id. */
   id: string;
@@ -349,14 +192,12 @@ export interface Operation {
   expectedRevision?: number;
   /** An append disappears so long after the cluster has taken it, or lasts if this is 0. */
   timerSeconds?: number;
-  /** Its place in the outbox. */
-  order: number;
   state: State;
   /** That of its entry once it is sent, or 0. */
   seqId: number;
   /**
    * Why it is not sent again: a reason of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway,
-   * PARTICIPANTS_CHANGED after a restore, or INHERITED with a copied store; or empty.
+   * PARTICIPANTS_CHANGED after a restore, INHERITED with a copied store, or OUTDATED for a leave before a new join.
    */
   reason: string;
   /** The text that came with the reason, if any. That of REFUSED is the backend's, and is meant for the user. */
@@ -366,23 +207,8 @@ export interface Operation {
   sinceMillis: number;
   /** One of the attempts may have been applied. */
   maybe: boolean;
-  /**
-   * Marks a recall that the device repeats after a restore, and an append or an edit that waits until the participants
-   * have been compared after one.
-   */
-  restored?: boolean;
-  /** When content that the cluster has once taken expires and leaves the outbox. */
-  expiresMillis?: number;
   /** The end of the message's timer in RFC 3339, once the cluster has fixed it. */
   expiresAt?: string;
-  /** The id of the message that it revises, replies to or reacts to, if the device had that. */
-  targetId?: string;
-  /** A restore has lost that message. The operation gets its new SeqId when it comes back. */
-  adrift?: boolean;
-  /** The user#device that queued it before the store was copied. It is sent under that name. */
-  sender?: string;
-  /** When the participation began that a leave ends, if the device knew that. */
-  joinedMillis?: number;
 }
 
 /** Draft is the part of an operation that the app decides. */
@@ -392,8 +218,8 @@ export type Draft = Pick<Operation, "kind" | "id" | "timeline"> &
 /** ConditionalDraft is a draft that may name the revision which it expects. */
 export type ConditionalDraft = Draft & Pick<Operation, "expectedRevision">;
 
-/** TimedDraft is one that may also have a timer of its own. */
-export type TimedDraft = ConditionalDraft & Pick<Operation, "timerSeconds">;
+/** TimedDraft is one that may also have a timer of its own, or be an edit that keeps what it does not name. */
+export type TimedDraft = ConditionalDraft & Pick<Operation, "timerSeconds"> & { merge?: boolean };
 
 /** Event is something that the app is told, after it was stored. */
 export type Event =
@@ -419,7 +245,8 @@ export type Event =
   | { kind: "outbox" | "removed"; timeline: string; operation: Operation }
   /**
    * The cluster does not serve the timeline or take a DialogUpdate, for a reason of docs/errors.md. A refused block
-   * names the timeline of the settings. OUTDATED says that the device has given up a repeat.
+   * names the timeline of the settings. The device has dropped a change by itself if the reason is OUTDATED, after a
+   * newer change or a removal, or INHERITED, with a copied store.
    */
   | { kind: "refused"; timeline: string; reason: string }
   /** The user has become a participant, or its role or its first SeqId `to` has changed. */
@@ -445,6 +272,11 @@ export interface View extends Filter {
   /** A SeqId that takes the place of `last`. Up to `after` messages follow it. */
   around?: number;
   after?: number;
+  /**
+   * Shows the messages as they will be after the edits and recalls of `pending` that have no reason. The revision of
+   * such a message has no SeqId.
+   */
+  optimistic?: boolean;
 }
 
 /** Window is a part of a timeline in which no message of its view is missing. */
@@ -477,7 +309,7 @@ export interface Window {
   readBy?: Record<number, number>;
 }
 
-/** Output is the result of a step. The store has all that it tells of. */
+/** @internal Output is the result of a step. The store has all that it tells of. */
 export interface Output {
   /** They go to the gateway, in order. */
   frames: DeviceFrame[];

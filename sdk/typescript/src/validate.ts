@@ -74,6 +74,7 @@ export function checkDraft(draft: TimedDraft): void {
   check(timer !== draft.timerSeconds || takesTimer(draft), "timerSeconds", "goes with an append that is no reaction");
   checkSeq("timerSeconds", timer);
   check(timer <= maxSeconds, "timerSeconds", "must be at most " + maxSeconds);
+  check(!draft.merge || kind === "edit", "merge", "goes with an edit only");
   if (expectedRevision === undefined) return;
   check(revises, "expectedRevision", "goes with an edit or a recall only");
   checkSeq("expectedRevision", expectedRevision);

@@ -1,5 +1,7 @@
-import { nanosOf } from "./encoding.js";
-import { hasDialogs, type Timeline } from "./timeline.js";
+import { nanosOf, userOf } from "./encoding.js";
+import { appendsAloud, hasFailed } from "./operation.js";
+import { withPendingNewest } from "./pending.js";
+import { hasDialogs, type Operation, type Timeline } from "./timeline.js";
 import type { Message } from "./wire.js";
 
 /**
@@ -17,10 +19,17 @@ export function interleave(messages: readonly Message[]): Message[] {
   return messages.map((m) => (m.client_time ? bySender.get(m.sender)!.pop()![1] : m));
 }
 
-/** Reports whether a timeline belongs into a user's list. `pending` has the timelines with operations. */
-export function isRow(t: Timeline, user: string, pending: ReadonlySet<string>): boolean {
-  if (t.hidden || t.id === "settings/" + user) return false;
-  return !!(t.listed || t.left || t.role || t.announced > 0) || pending.has(t.id);
+/** Returns the timelines that belong into the list of a user#device, with what the outbox does to them. */
+export function rowsOf(timelines: Timeline[], outbox: Operation[], reader: string): Timeline[] {
+  const pending = new Map<string, Operation[]>(outbox.map((op) => [op.timeline, []]));
+  for (const op of outbox) pending.get(op.timeline)!.push(op);
+  return timelines.flatMap((t) => {
+    const operations = pending.get(t.id) ?? [];
+    const belongs = t.listed || t.left || t.role || t.announced > 0 || operations.length > 0;
+    const hidden = t.hidden && !operations.some((op) => appendsAloud(op) || hasFailed(op));
+    if (!belongs || hidden || t.id === "settings/" + userOf(reader)) return [];
+    return withPendingNewest(t, operations, reader);
+  });
 }
 
 /** Leaves out the reminder of a hidden conversation: no list would show the user why it counts. */

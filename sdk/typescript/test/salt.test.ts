@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
-import { Device, Memory, Replica, type Event, type Message, type Store } from "@tidemark/device";
+import { Device, Memory, Replica, type Event, type Message, type Store, type Window } from "@tidemark/device";
 import { chainDigest, initialDigest } from "../dist/digest.js";
 import { Stage } from "./stage.js";
 import { Log, until } from "./support.js";
@@ -80,4 +80,25 @@ test("attributes without room for a salt, and stored operations, are sent as the
     await device.send("of " + size, { attributes: { k: "v".repeat(size) } });
     assert.equal(Object.keys((await stage.take("append")).append!.attributes!).length, keys);
   }
+});
+
+test("an edit that merges keeps all but the salt, and shows before it is sent", async (t) => {
+  const { device, stage, events } = await setUp(t);
+  await device.send("a", { type: "image", payload: "caption", attributes: { file: "cat", alt: "a cat" } });
+  const { fan_out: _, ...content } = (await stage.take("append")).append!;
+  const m: Message = { ...content, seq_id: "1", server_time: "2026-01-02T03:04:05Z" };
+  stage.say({ messages: { messages: [{ ...m, digest: await chainDigest(await initialDigest("a"), m) }] } });
+  await events.find((e) => e.kind === "arrived");
+
+  await device.edit("a", 1, { attributes: { alt: "" }, merge: true });
+  const { type, payload, attributes } = (await stage.take("revise")).revise!.content!;
+  assert.deepEqual([type, payload, Object.keys(attributes!)], ["image", m.payload, ["file", key]]);
+  assert.notEqual(attributes![key], m.attributes![key]);
+  const window = await until<Window>((observer) => device.view("a", { count: 1, optimistic: true }, observer), Boolean);
+  const [row] = await until(device.timelines.bind(device), Boolean);
+  for (const shown of [window.messages[0], row!.pendingNewest]) assert.deepEqual(shown!.attributes, { file: "cat" });
+  assert.equal(row!.newest!.attributes!.alt, "a cat");
+
+  await assert.rejects(device.edit("a", 2, { merge: true }), /merge needs a message/);
+  await assert.rejects(device.send("a", { merge: true }), /merge goes with an edit only/);
 });

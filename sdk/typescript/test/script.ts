@@ -3,10 +3,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { Memory, Replica, seqOf, textOf, totalsOf } from "@tidemark/device";
 import type { Batch, DeviceFrame, Event, GatewayFrame, Output, Priority, Store, Timeline } from "@tidemark/device";
-import type { TagCount, Window } from "@tidemark/device";
+import type { Message, TagCount, Window } from "@tidemark/device";
 import { nanosOf } from "../dist/encoding.js";
 import { notificationLevels } from "../dist/timeline.js";
-import { isRow } from "../dist/views.js";
+import { rowsOf } from "../dist/views.js";
 
 export interface Script {
   name: string;
@@ -41,6 +41,7 @@ interface Input {
   terms?: boolean;
   tag?: string;
   without_replies?: boolean;
+  optimistic?: boolean;
   offset?: number;
   confirm?: boolean;
   store_fails?: boolean;
@@ -132,9 +133,10 @@ export class Player {
       case "evict": return r.evict(at, timeline);
       case "forget": return r.forget(at, timeline);
       case "window": {
-        const { tag, without_replies: withoutReplies, count = 0, around, after } = input;
-        const [window, output] = await r.view(at, timeline, { tag, withoutReplies, last, count, around, after });
-        this.seen = describeWindow(window);
+        const { tag, without_replies: withoutReplies, count = 0, around, after, optimistic } = input;
+        const view = { tag, withoutReplies, last, count, around, after, optimistic };
+        const [window, output] = await r.view(at, timeline, view);
+        this.seen = describeWindow(window) + (optimistic ? describeTexts(window) : "");
         return output ?? r.tick(at);
       }
       case "submit": {
@@ -224,12 +226,16 @@ function describeTimeline(id: string, t?: Timeline): string {
 
 /** Returns the line of the badge, the list and the outbox. It is screen.String in Go's device/shown_model_test.go. */
 function describeScreen(r: Replica, user: string): string {
-  const pending = new Set(r.outbox().map((op) => op.timeline));
-  const rows = r.timelines().filter((t) => !r.isFeed(t.id) && isRow(t, user, pending))
-    .map((t) => `${t.id}:${t.unread}:${seqOf(t.newest)}`);
+  const rows = rowsOf(r.timelines().filter((t) => !r.isFeed(t.id)), r.outbox(), user).map((t) =>
+    `${t.id}:${t.unread}:${seqOf(t.newest)}${t.pendingNewest ? ">" + describeText(t.pendingNewest) : ""}`);
   const outbox = r.outbox().map((op) => op.id);
   return `badge=${totalsOf(r.timelines()).badge} rows=[${rows.join()}] outbox=[${outbox.join()}]`;
 }
+
+const describeText = (m: Message) => (m.revision?.redacted ? "-" : textOf(m));
+
+const describeTexts = ({ messages, pending }: Window) =>
+  ` texts=[${messages.map(describeText).join()}] pending=[${pending.map((op) => op.id).join()}]`;
 
 const describeCount = (name: string, c?: TagCount) =>
   (c?.count ? ` ${name}=${c.count}:${c.unread}:${c.firstUnread}` : "");

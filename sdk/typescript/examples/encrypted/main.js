@@ -1,6 +1,6 @@
 // Alice sends Bob a message that the cluster cannot read. README.md says what this does not cover.
 
-import { bytesOf, Device, Memory, Priority, textOf, webSocket } from "@tidemark/device";
+import { bytesOf, Device, Memory, textOf, webSocket } from "@tidemark/device";
 import sodium from "libsodium-wrappers";
 import WebSocket from "ws";
 
@@ -45,7 +45,7 @@ async function write(device) {
 }
 
 async function read(device) {
-  await device.follow(timeline, Priority.OnScreen);
+  device.show(timeline);
   const [box, secret] = await new Promise((resolve) =>
     device.window(timeline, 0, 50, ({ messages }) => messages.length === 2 && resolve(messages)),
   );

@@ -7,7 +7,7 @@ function pendingLine(operation: Operation): string {
 }
 
 export function showConversation(device: Device, conversation: string, draw: (lines: string[]) => void) {
-  return device.window(conversation, 0, 50, ({ messages, pending }) => {
+  return device.view(conversation, { count: 50, optimistic: true }, ({ messages, pending }) => {
     const unsent = pending.filter((operation) => operation.kind === "append");
     draw([...messages.map(textOf), ...unsent.map(pendingLine)]);
   });

@@ -1,10 +1,10 @@
-import { openShared, Priority, textOf, userOf, webSocket } from "@tidemark/device";
+import { openShared, textOf, userOf, webSocket } from "@tidemark/device";
 
 const conversation = "conv/lunch";
 const user = new URLSearchParams(location.search).get("user") ?? "alice";
 const dial = webSocket("http://127.0.0.1:7405");
 const device = await openShared({ user, device: "browser", dial, maxBehind: 1000 });
-await device.follow(conversation, Priority.OnScreen);
+device.show(conversation);
 
 function line(text: string): HTMLElement {
   const item = document.createElement("li");

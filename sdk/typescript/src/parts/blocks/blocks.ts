@@ -1,4 +1,5 @@
 import { compareText, num, userOf } from "../../encoding.js";
+import { outdated } from "../../operation.js";
 import { mayHaveApplied, mayPass } from "../../problems.js";
 import { blocksKey, corrupt, scanRecords } from "../../store.js";
 import { check, checkUser } from "../../validate.js";
@@ -63,8 +64,13 @@ export class Blocks {
     return this.#found.length > 0;
   }
 
-  /** Gives those up. */
-  dropFound(): void {
+  #refuse(reason: string): void {
+    this.ledger.emit({ kind: "refused", timeline: this.ledger.settings, reason });
+  }
+
+  /** Gives up the changes that the store was opened with. */
+  dropFound(reason: string): void {
+    if (this.hasFound()) this.#refuse(reason);
     this.#withdraw(this.#found);
     this.#save();
   }
@@ -115,8 +121,10 @@ export class Blocks {
     if (before.size === after.size && [...before].every((user) => after.has(user))) return;
     this.ledger.out.blocksChanged = true;
     const unblocked = [...before].some((user) => !this.has(user));
+    // The device must not count by a dialog that is older than the connection, so the cluster counts then.
+    const doubt = this.link.up && !this.link.hasState && !this.hasUnsent() ? "stale" : "uncounted";
     for (const t of this.ledger.timelines.values()) {
-      if (t.unreadMentions || (unblocked && t.unread > 0)) this.ledger.change(t.id)!.uncounted = true;
+      if (t.unreadMentions || (unblocked && t.unread > 0)) this.ledger.change(t.id)![doubt] = true;
       else if (this.has(t.newest?.sender) !== !!t.newestBlocked) this.ledger.change(t.id);
     }
   }
@@ -161,14 +169,19 @@ export class Blocks {
     this.#save();
   }
 
-  /** Gives up the repeats that could undo what a list has got since they were sent. */
+  /**
+   * Gives up the repeats that could undo what a list has got since they were sent. It keeps them if the list differs,
+   * and only in other users.
+   */
   #dropOutdated(users: string[], version: number): void {
     const s = this.#stored;
     if (!s.attempted || version <= Math.max(s.version, s.applied ?? 0)) return;
+    const differs = (user: string) => s.users.includes(user) !== users.includes(user);
+    if ([...s.users, ...users].some(differs) && !s.attempted.some(differs)) return;
     for (const c of s.unsent) {
       if (!s.attempted.includes(c.user)) continue;
       if (c.blocked === users.includes(c.user)) s.own = [...changed(s.own, [c])].sort(compareText);
-      else this.ledger.emit({ kind: "refused", timeline: this.ledger.settings, reason: "OUTDATED" });
+      else this.#refuse(outdated);
     }
     this.#withdraw(s.attempted);
   }
@@ -198,7 +211,7 @@ export class Blocks {
         this.#singly = true;
         return;
       } else {
-        this.ledger.emit({ kind: "refused", timeline: this.ledger.settings, reason: problem?.title ?? "" });
+        this.#refuse(problem?.title ?? "");
       }
       s.unsent = s.unsent.filter((c) => !sent.some(({ user, blocked }) => user === c.user && blocked === c.blocked));
       this.#singly &&= s.unsent.length > 0;

@@ -1,10 +1,10 @@
-import { num } from "../../encoding.js";
+import { compareText, num } from "../../encoding.js";
 import { diverged, inherited, waits } from "../../operation.js";
 import { mayPass } from "../../problems.js";
 import { formatHistory } from "../../store.js";
 import { Doubt, type Operation } from "../../timeline.js";
 import type { Blocks } from "../blocks/blocks.js";
-import { unsentChanges, withdraw } from "../ledger/changes.js";
+import { abandon, unsentChanges } from "../ledger/changes.js";
 import { remember, type Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
@@ -87,9 +87,9 @@ export class Copies {
       op.maybe = true;
       this.outbox.end(op, goesByItself(op) ? inherited : op.reason);
     }
-    this.blocks.dropFound();
-    for (const t of this.ledger.timelines.values()) {
-      if (t.found) withdraw(this.ledger.change(t.id)!, t.found);
+    this.blocks.dropFound(inherited);
+    for (const t of [...this.ledger.timelines.values()].sort((a, b) => compareText(a.id, b.id))) {
+      if (t.found) abandon(this.ledger, t, t.found, inherited);
     }
   }
 }

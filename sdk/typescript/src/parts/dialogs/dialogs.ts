@@ -3,6 +3,7 @@
 
 import { pruned, wireLevels } from "../../dialog.js";
 import { compareText, millisOf, num, seqOf } from "../../encoding.js";
+import { outdated } from "../../operation.js";
 import { dialogsRetry, lacksDialogs, mayPass } from "../../problems.js";
 import { Doubt, notificationLevels, Priority, type Dialog } from "../../timeline.js";
 import type { DialogsChanged, SyncDialogsResponse } from "../../wire.js";
@@ -255,9 +256,9 @@ export class Dialogs {
 
   async #takeDialog(d: wire.Dialog): Promise<void> {
     const dialog = dialogOf(d);
-    this.outbox.dropLeavesBefore(d.timeline, millisOf(d.joined_at));
+    this.outbox.takeJoin(d.timeline, millisOf(d.joined_at));
     if (this.link.awaitsSync() && dropOutdated(this.ledger.change(d.timeline), dialog, num(d.read_seq_id))) {
-      this.ledger.emit({ kind: "refused", timeline: d.timeline!, reason: "OUTDATED" });
+      this.ledger.emit({ kind: "refused", timeline: d.timeline!, reason: outdated });
     }
     await this.cursors.takeListed({ ...d, last_server_time: d.active_at, preview: { ...d.preview, role: d.role } });
     const t = this.ledger.change(d.timeline);

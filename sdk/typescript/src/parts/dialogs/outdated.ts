@@ -1,20 +1,19 @@
-import { alters, applied, pruned } from "../../dialog.js";
-import type { Dialog, DialogUpdate } from "../../timeline.js";
+import { noMute, pruned } from "../../dialog.js";
+import type { Changes, Dialog } from "../../timeline.js";
 import { withdraw } from "../ledger/changes.js";
 import type { Tracked } from "../ledger/tracked.js";
 
 /**
  * Gives up the repeats that could undo what has happened between the stored dialog and a new one. It reports whether
- * the dialog lacks what they were meant for.
+ * the dialog may lack what they were meant for.
  */
 export function dropOutdated(t: Tracked | undefined, d: Dialog, read: number): boolean {
   if (!t?.dialog?.exists) return false;
-  const { unsent = {}, rewound, read: meant } = t;
+  const { rewound, read: meant } = t;
   let lacks = false;
   if (d.settingsVersion! > (t.dialog.settingsVersion ?? 0)) {
     const { unreadFrom, ...others } = t.attempted ?? {};
-    if (!isUnrelated(t.dialog, d, others.settings)) withdraw(t, others);
-    lacks = alters(applied(d, t.unsent), unsent);
+    lacks = withdraw(t, overtaken(t.dialog, d, others), d);
     t.attempted = pruned({ unreadFrom });
     // The mark ends the reminder that it meant by itself.
     if (t.read > t.readAcked && !t.freshRead) withdraw(t, { settings: { markedUnread: false } });
@@ -23,18 +22,26 @@ export function dropOutdated(t: Tracked | undefined, d: Dialog, read: number): b
   return lacks || (!!rewound && t.read > meant);
 }
 
-/** Reports whether a dialog has had a single update, and that of other settings than u has. */
-function isUnrelated(before: Dialog, now: Dialog, u: DialogUpdate = {}): boolean {
+/**
+ * Returns the attempted changes that a newer dialog has decided: the settings that have changed there, or all if
+ * another device may have undone them. That takes two updates which no other changed setting explains.
+ */
+function overtaken(before: Dialog, now: Dialog, attempted: Changes): Changes {
+  const { settings: u = {} } = attempted;
   const differs = (field: keyof Dialog): boolean => (before[field] || 0) !== (now[field] || 0);
-  const keys = Object.keys({ ...before.attributes, ...now.attributes });
-  // It has what u says of each setting that has changed.
-  const said: unknown[] = keys.filter((key) => before.attributes?.[key] !== now.attributes?.[key])
-    .map((key) => u.attributes?.[key]);
+  const same = (key: string): boolean => before.attributes?.[key] === now.attributes?.[key];
+  const keys = Object.keys({ ...before.attributes, ...now.attributes }).filter((key) => !same(key));
+  const settings = { ...u, attributes: pruned(u.attributes, same) };
+  // It has what the update says of each setting that has changed.
+  const said: unknown[] = keys.map((key) => u.attributes?.[key]);
   if (differs("muted") || differs("mutedUntilMillis") || differs("notificationLevel")) said.push(u.muted);
-  if (differs("pinned")) said.push(u.pinned);
-  if (differs("markedUnread")) said.push(u.markedUnread);
-  const single = now.settingsVersion === (before.settingsVersion ?? 0) + 1;
-  return single && said.length > 0 && said.every((value) => value === undefined);
+  else Object.assign(settings, noMute);
+  for (const field of ["pinned", "markedUnread"] as const) {
+    if (differs(field)) said.push(u[field]);
+    else settings[field] = undefined;
+  }
+  const others = said.filter((value) => value === undefined).length;
+  return now.settingsVersion! >= (before.settingsVersion ?? 0) + others + 2 ? attempted : { settings };
 }
 
 /** Takes the cluster's read mark, unless the user has moved the device's since that was last sent. */

@@ -1,6 +1,7 @@
-import { pruned, unsentRest } from "../../dialog.js";
+import { alters, applied, pruned, unsentRest } from "../../dialog.js";
 import type { Following } from "../../thread.js";
-import type { Changes } from "../../timeline.js";
+import type { Changes, Dialog } from "../../timeline.js";
+import type { Ledger } from "./ledger.js";
 import type { Tracked } from "./tracked.js";
 import { keepFollows } from "./viewing.js";
 
@@ -23,13 +24,24 @@ export function renew(t: Tracked, now: Changes): void {
   }
 }
 
-/** Gives up unsent changes. */
-export function withdraw(t: Tracked, c: Changes): void {
-  t.unsent = unsentRest(t.unsent, c.settings ?? {});
+/** Gives up unsent changes. It reports whether a dialog may lack what they were meant for. */
+export function withdraw(t: Tracked, c: Changes, d?: Dialog): boolean {
+  const { unsent = {}, unsentFollows } = t;
+  t.unsent = unsentRest(unsent, c.settings ?? {});
   keepFollows(t, notIn(c));
-  if (!c.unreadFrom || !t.rewound) return;
+  if (!c.unreadFrom || !t.rewound) {
+    return alters(applied(d, t.unsent), unsent) || t.unsentFollows?.length !== unsentFollows?.length;
+  }
   t.rewound = undefined;
   t.stale = true;
+  return true;
+}
+
+/** Withdraws unsent changes, and tells the app if the user sees a difference. */
+export function abandon(ledger: Ledger, t: Tracked, c: Changes, reason: string): void {
+  // Without a dialog there is nothing to compare. A read mark ends a reminder by itself.
+  const unknown = !t.dialog?.exists && !!unsentRest(c.settings, { markedUnread: false });
+  if (withdraw(ledger.change(t.id)!, c, t.dialog) || unknown) ledger.emit({ kind: "refused", timeline: t.id, reason });
 }
 
 /** Counts a confirmed change as the cluster does. The gateway tells a device nothing of its own ones. */

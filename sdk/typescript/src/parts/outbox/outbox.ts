@@ -1,19 +1,30 @@
 import { applied, muteOf, pruned } from "../../dialog.js";
 import { contentHash } from "../../digest.js";
 import { millisOf, num, seqOf } from "../../encoding.js";
+import { find, span } from "../../intervals.js";
 import { withContent } from "../../message.js";
-import { conflict, diverged, inherited, waits, writes, type Prepared } from "../../operation.js";
+import {
+  conflict, diverged, hasFailed, inherited, outdated, takesTimer, waits, writes, type Prepared,
+} from "../../operation.js";
+import { revised } from "../../pending.js";
 import { corrupt, outboxKey, scanRecords } from "../../store.js";
 import { referringTo, tagsAttribute, tagsOf, threadOf } from "../../tags.js";
 import { earlier } from "../../terms.js";
 import {
-  silentAttribute, type ConditionalDraft, type DialogUpdate, type Operation, type TimedDraft,
+  firstOf, silentAttribute, type ConditionalDraft, type DialogUpdate, type Operation, type TimedDraft,
 } from "../../timeline.js";
+import { check } from "../../validate.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
-import { endOf, type Tracked } from "../ledger/tracked.js";
+import { endOf, want, type Tracked } from "../ledger/tracked.js";
 import { nameTarget, retarget } from "./targets.js";
 import { fixExpiry, giveTimer } from "./timers.js";
+
+/**
+ * Bounds the later entries that are fetched with a skipped message of the user. A window begins at the end of the
+ * timeline, and needs them to reach the message.
+ */
+const maxAfterSent = 63;
 
 const isConditionalLike = (op: Operation, other: ConditionalDraft) =>
   op.expectedRevision !== undefined && op.timeline === other.timeline && op.target === other.target;
@@ -48,6 +59,20 @@ export class Outbox {
   /** Returns an operation, if the outbox has it. */
   operation(timeline: string, id?: string): Operation | undefined {
     return this.operations.find((op) => op.timeline === timeline && op.id === id);
+  }
+
+  /** Returns the operation that the app names. It throws unless the outbox has that. */
+  named(timeline: string, id: string): Operation {
+    const op = this.operation(timeline, id);
+    check(!!op, "id", "must be that of an operation in the outbox");
+    return op!;
+  }
+
+  /** Returns the target of a draft after the edits and recalls of the outbox, if the device has it. */
+  async latest({ timeline, target = 0 }: ConditionalDraft): Promise<Message | undefined> {
+    const t = this.ledger.timelines.get(timeline);
+    const m = t && (await this.ledger.shown(t, target));
+    return m && revised(m, this.operations);
   }
 
   /** Returns the place after the last operation. */
@@ -108,9 +133,20 @@ export class Outbox {
     this.ledger.emit({ kind: "removed", timeline: op.timeline, operation: { ...op } });
   }
 
+  /** Removes an operation. The answer to one in flight is then ignored. */
+  discard(op: Operation): void {
+    if (op.state === "sending") op.state = "unknown";
+    this.remove(op);
+  }
+
+  /** Removes the operations of a timeline that only the user could send again. */
+  discardFailed(id: string): void {
+    for (const op of this.operations) if (op.timeline === id && hasFailed(op)) this.remove(op);
+  }
+
   /**
-   * Takes the operation out that an entry stands for, in the transaction that stores the entry. If the entry may merely
-   * have the same id, the cluster's answer decides.
+   * Takes the operation out that an entry stands for, in the transaction that stores the entry, by whichever way that
+   * has come. If the entry may merely have the same id, the cluster's answer decides.
    */
   async echo(t: Tracked, m: Message): Promise<void> {
     const op = this.operation(t.id, m.message_id);
@@ -123,11 +159,12 @@ export class Outbox {
       this.setState(op, "sent");
     }
     this.forgetSent(t);
-    this.anchor(t, m);
+    if (op?.seqId === seqOf(m) && this.operations.includes(op)) this.remove(op); // a withheld entry is not stored
+    this.#anchor(t, m);
   }
 
   /** Has the operations that are adrift follow their target, if that is this message of the cluster. */
-  anchor(t: Tracked, m: Message): void {
+  #anchor(t: Tracked, m: Message): void {
     this.#findInherited(t, m);
     for (const op of this.operations) {
       if (!op.adrift || op.timeline !== t.id || op.targetId !== m.message_id) continue;
@@ -163,17 +200,29 @@ export class Outbox {
     }
   }
 
-  /** Follows the news that the user's present participation began at a time. */
-  dropLeavesBefore(id: string | undefined, joinedMillis: number): void {
+  /**
+   * Follows the news that the user's present participation began at a time. A leave that was meant for an earlier one
+   * yields only if the join is newer than the leave.
+   */
+  takeJoin(id: string | undefined, joinedMillis: number, afterRemoval?: boolean): void {
     for (const op of this.operations) {
-      if (op.timeline === id && op.joinedMillis && op.joinedMillis < joinedMillis) this.finish(op);
+      const knowsEarlier = (op.joinedMillis ?? 0) < joinedMillis && (op.joinedMillis || afterRemoval);
+      if (op.kind !== "leave" || op.timeline !== id || !knowsEarlier) continue;
+      op.joinedMillis = joinedMillis;
+      if (op.reason || joinedMillis <= this.ledger.clusterMillis(op.sinceMillis)) this.storeOperation(op);
+      else if (op.maybe || op.state === "sending") this.finish(op);
+      else this.end(op, outdated);
     }
   }
 
-  /** Removes the operations that the timeline has come past. */
+  /** Removes the operations whose results the timeline has. It asks for a message that the stream has skipped. */
   forgetSent(t: Tracked): void {
     for (const op of this.operations) {
-      if (op.timeline === t.id && op.state === "sent" && op.seqId <= t.complete) this.remove(op);
+      const { seqId } = op;
+      if (op.timeline !== t.id || op.state !== "sent" || seqId > t.complete) continue;
+      const skipped = takesTimer(op) && seqId >= firstOf(t) && !find(t.intervals, seqId);
+      if (skipped) want(t, span(seqId, seqId + maxAfterSent));
+      else this.remove(op);
     }
   }
 
@@ -194,6 +243,8 @@ export class Outbox {
       op.maybe = true;
       this.requeue(op);
     }
+    // What a timeline wants is not stored.
+    for (const op of this.operations) if (op.state === "sent") this.forgetSent(this.ledger.timelines.get(op.timeline)!);
   }
 
   /** Applies the policy of attempts and time. */
@@ -207,10 +258,9 @@ export class Outbox {
     }
   }
 
-  /** Sends an operation again that has a reason. */
-  async retry(timeline: string, id: string): Promise<void> {
-    const op = this.operation(timeline, id);
-    if (!op?.reason || op.reason === diverged) return;
+  /** Sends an operation again if it has a reason. */
+  async retry(op: Operation): Promise<void> {
+    if (!op.reason) return;
     if (op.reason === conflict) op.expectedRevision = await this.#knownRevision(op);
     delete op.restored;
     this.found.delete(op);

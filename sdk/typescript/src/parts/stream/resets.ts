@@ -62,11 +62,7 @@ export class Resets {
 
   /** Removes a timeline from the device, with its messages and its operations. */
   forget(t: Tracked): void {
-    for (const op of this.outbox.operations) {
-      if (op.timeline !== t.id) continue;
-      if (op.state === "sending") op.state = "unknown"; // its answer is then ignored
-      this.outbox.remove(op);
-    }
+    for (const op of this.outbox.operations) if (op.timeline === t.id) this.outbox.discard(op);
     this.ledger.drop(t, span(1));
     this.holes.unpark(t);
     this.link.unfollow(t);

@@ -3,10 +3,12 @@ import { follows } from "../../digest.js";
 import { millisOf, num, seqOf, userOf } from "../../encoding.js";
 import { find, span, union, without, type Intervals } from "../../intervals.js";
 import { isAloud, isCollapsed, isOwnRevision, withoutGap } from "../../message.js";
+import { outdated } from "../../operation.js";
 import { Doubt, Priority, type Role } from "../../timeline.js";
 import { isTimeline } from "../../validate.js";
 import type { Cursor, Message, TailMessages } from "../../wire.js";
 import type { Index } from "../index/index.js";
+import { abandon, unsentChanges } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { frozen, hasContent, mayMissRecalls, noRefusals, suspect, type Tracked } from "../ledger/tracked.js";
 import { count, noReplies } from "../ledger/unread.js";
@@ -232,7 +234,7 @@ export class Stream {
       }
       await this.ledger.put(t, m);
       if (seq === t.complete) t.digest = m.digest ?? "";
-      this.outbox.anchor(t, m);
+      await this.outbox.echo(t, m);
       filled = union(filled, span(seq, seq));
     }
     for (const i of filled) this.ledger.emit({ kind: "loaded", timeline: t.id, from: i.first, to: i.last });
@@ -245,8 +247,8 @@ export class Stream {
     this.link.resync();
     const t = this.ledger.change(timeline);
     const at = millisOf(m.server_time);
-    if (event === "removed" || (event === "joined" && t?.left)) this.outbox.endLeaves(timeline, at);
     if (event === "joined") {
+      this.outbox.takeJoin(timeline, at, t?.left);
       this.ledger.setQuit(timeline, false);
       await this.#takeJoin(event, m, t);
       const joined = this.ledger.timelines.get(timeline)!;
@@ -254,9 +256,10 @@ export class Stream {
     } else if (event === "changed") {
       await this.#takeJoin(event, m, t);
     } else if (event === "removed") {
+      this.outbox.endLeaves(timeline, at);
       if (!t?.left) this.ledger.emit({ kind: "left", timeline });
       if (!t) return;
-      await this.depart(t);
+      await this.depart(t, (t.dialog?.joinedMillis ?? 0) > at); // the list may have told of a later join
       t.leftAt = seqOf(m);
       takeLacks(t, m.attributes);
       if (lifetime || this.ledger.account.terms) takeLifetime(t, lifetime); // an older cluster never tells it
@@ -304,8 +307,12 @@ export class Stream {
     await this.jump(t, after);
   }
 
-  /** Ends all requests about a conversation. Its messages stay, as far as dropUnreached leaves them. */
-  async depart(t: Tracked): Promise<void> {
+  /**
+   * Ends all requests about a conversation. Its messages stay, as far as dropUnreached leaves them. If the user may be
+   * back, its unsent changes wait for that.
+   */
+  async depart(t: Tracked, mayBeBack = false): Promise<void> {
+    if (!mayBeBack) abandon(this.ledger, t, unsentChanges(t) ?? {}, outdated);
     if (t.doubt === Doubt.Suspected) t.doubt = Doubt.NoDoubt; // nobody would answer a verify
     t.joinedMillis = undefined;
     await this.drain(t);
@@ -314,12 +321,9 @@ export class Stream {
     t.leftAt = undefined;
     t.listed = false;
     t.role = undefined;
-    t.rewound = undefined;
     // An older cluster forgets them with the participant.
     if (!this.link.hasTerms() && !this.link.awaitsTerms()) t.cleared = t.hiding = t.clearedTo = undefined;
     t.threads &&= { ...t.threads, ...noReplies };
-    t.unsentFollows = undefined;
-    t.unsent = undefined;
     t.audience = undefined; // the user's own removal has changed them
     if (this.ledger.account.missed || t.doubt === Doubt.Restored) mayMissRecalls(t, t.complete + 1);
   }
@@ -345,9 +349,9 @@ export class Stream {
   async concludeRemoval(t: Tracked): Promise<boolean> {
     if (!t.unaccounted) return false;
     this.ledger.emit({ kind: "left", timeline: t.id });
-    const { rewound, cleared, hiding, unsent } = t;
-    await this.depart(t);
-    Object.assign(t, { rewound, cleared, hiding, unsent }); // the user may only have lost a grant for a while
+    const { cleared, hiding } = t;
+    await this.depart(t, true); // the user may only have lost a grant for a while
+    Object.assign(t, { cleared, hiding });
     return true;
   }
 

@@ -105,7 +105,7 @@ export class Pages {
           break;
         }
         await this.ledger.put(t, m);
-        this.outbox.anchor(t, m);
+        await this.outbox.echo(t, m);
         loaded = union(loaded, only(seq));
         if (seq === t.complete) t.digest = m.digest ?? "";
       }

@@ -4,6 +4,7 @@
 import { seqOf } from "../../encoding.js";
 import { covers, find, only, span, union, without, type Interval, type Intervals } from "../../intervals.js";
 import { isPendingIn, sameFilter } from "../../message.js";
+import { revised } from "../../pending.js";
 import { reactionOf, rootOf, threadTag } from "../../tags.js";
 import { firstOf, type View, type Window } from "../../timeline.js";
 import type { Blocks } from "../blocks/blocks.js";
@@ -68,7 +69,8 @@ export class Views {
     const older = await this.#olderSide(t, v, span(floor, anchor));
     const newer = around ? await this.#newerSide(t, v, span(Math.max(floor, anchor + 1), t.complete)) : noSide;
     const pages = [...older.pages, ...newer.pages];
-    const messages = [...older.messages, ...newer.messages];
+    const applied = v.optimistic ? this.outbox.operations : [];
+    const messages = [...older.messages, ...newer.messages].map((m) => revised(m, applied));
     const awaitsAnchor = Math.min(around, t.announced) > t.complete && !t.left; // the stream brings it
     const pending = this.outbox.operations.filter((op) =>
       op.timeline === t.id && isPendingIn(v, op) && !(newer.more && op.kind === "append"));

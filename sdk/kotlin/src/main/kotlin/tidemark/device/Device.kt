@@ -162,7 +162,7 @@ class Device private constructor(private val client: Client) {
         client.command("retry", "timeline" to timeline, "id" to id)
     }
 
-    /** Takes an operation out of the outbox. */
+    /** Takes an operation out of the outbox, and fails if it is not there. An earlier attempt may still arrive. */
     suspend fun discard(timeline: String, id: String) {
         client.command("discard", "timeline" to timeline, "id" to id)
     }

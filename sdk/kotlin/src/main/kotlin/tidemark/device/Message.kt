@@ -71,6 +71,8 @@ data class Content(
     val tags: List<String>? = null,
     /** Takes the place of the conversation's timer. With 0 the message lasts. */
     val timerSeconds: Long? = null,
+    /** An edit keeps the type and the payload if these are empty, and the attributes that it does not name. */
+    val merge: Boolean = false,
 ) {
     constructor(text: String, tags: List<String>? = null) : this("text", text.encodeUtf8(), tags = tags)
 }

@@ -50,6 +50,8 @@ data class Draft(
     val clientTime: Instant? = null,
     val expectedRevision: Long? = null,
     val timerSeconds: Long? = null,
+    /** See [Content.merge]. */
+    val merge: Boolean = false,
 )
 
 /** What an operation does. */

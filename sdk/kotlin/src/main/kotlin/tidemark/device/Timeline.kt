@@ -50,6 +50,8 @@ data class Timeline(
     val reactionKeys: List<String> = emptyList(),
     /** How many reactions one user may give to a message, or 0 without a limit. */
     val reactionsPerUser: Long = 0,
+    /** The preview with the outbox applied, or null if that changes nothing. Only the list has it. */
+    val pendingNewest: Message? = null,
 )
 
 /** SeqIds, with both ends included. */

@@ -14,6 +14,8 @@ data class View(
     /** Selects the messages with it, such as those of [Tags.thread]. */
     val tag: String = "",
     val withoutReplies: Boolean = false,
+    /** Shows the messages as they will be after the pending edits and recalls. */
+    val optimistic: Boolean = false,
 )
 
 /** A part of a timeline in which no message of its view is missing. */
