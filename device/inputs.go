@@ -83,7 +83,7 @@ func (r *Replica) Load(now time.Time, id string, wanted Interval) (Output, error
 	})
 }
 
-// MarkRead moves the user's read mark forward, but not beyond Complete. The cluster gets only the newest one.
+// MarkRead moves the user's read mark forward, but not beyond what the device has. The cluster gets the newest one.
 // It covers the replies in collapsed threads too. Like all marks, it fails if the device does not know the timeline.
 func (r *Replica) MarkRead(now time.Time, id string, seq uint64) (Output, error) {
 	return r.mark(now, id, seq, func() { r.marks.MarkRead(id, seq) })

@@ -87,7 +87,7 @@ type returner struct {
 }
 
 func newReturner(t *testing.T, conversations int, maxBehind uint64) *returner {
-	nodes := rpctest.Start(t, 1, rpctest.Options{})
+	nodes := rpctest.Start(t, 1, rpctest.Options{StoreCacheBytes: 64 << 20})
 	p := &returner{buffering: &buffering{rate: 250_000, roundTrip: 200 * time.Millisecond}}
 	p.sdk = must.Get(client.New(nodes.Addresses(), client.WithDialOptions(bubble.DialOption(t))))
 	t.Cleanup(func() { p.sdk.Close() })
@@ -182,6 +182,32 @@ func TestTheScreenAndTheListComeBeforeTheBacklog(t *testing.T) {
 					for _, id := range p.conversations {
 						p.hasUnread(string(id), uint64(1+missed/conversations))
 					}
+				})
+				p.sync()
+			})
+		}
+	}
+}
+
+func TestTheNewestPageComesBeforeTheRestOfItsConversation(t *testing.T) {
+	for _, missed := range depth.Pick([]int{900, 3000}, []int{100, 900, 3000, 50_000}) {
+		for _, maxBehind := range []uint64{0, 1000} {
+			bubble.Subtest(t, fmt.Sprintf("%d missed, max behind %d", missed, maxBehind), func(t *testing.T) {
+				p, last := newReturner(t, 1, maxBehind), uint64(1+missed)
+				must.Get(0, p.Follow("conv/0", device.OnScreen))
+				p.post(missed, "conv/0")
+				p.waitsLittle("the screen", little, func() {
+					p.SetOnline(true)
+					until(t, "the window", p.Window(within(t), "conv/0", 0, 30), func(w device.Window) bool {
+						return !w.Loading && len(w.Messages) == 30 && w.Messages[29].GetSeqId() == last
+					})
+				})
+				must.Get(0, p.MarkRead("conv/0", last))
+				p.hasUnread("conv/0", 0)
+				p.sync()
+				p.knows("conv/0", "the rest has come", func(t device.Timeline) bool {
+					whole := t.Intervals.Covers(device.Interval{First: 2, Last: last})
+					return t.Complete == last && t.Unread == 0 && whole == (maxBehind == 0 || missed <= 1000)
 				})
 			})
 		}

@@ -120,7 +120,12 @@ func (r *Replica) Timelines() []Timeline {
 		case b.Pinned && !a.Pinned:
 			return 1
 		}
-		return cmp.Or(cmp.Compare(b.ActivityMillis, a.ActivityMillis), cmp.Compare(a.ID, b.ID))
+		if a.ActivityMillis != b.ActivityMillis {
+			return cmp.Compare(b.ActivityMillis, a.ActivityMillis)
+		}
+		// The cluster's list goes by nanoseconds.
+		nanos := cmp.Compare(b.Newest.GetServerTime().GetNanos(), a.Newest.GetServerTime().GetNanos())
+		return cmp.Or(nanos, cmp.Compare(a.ID, b.ID))
 	})
 	return all
 }

@@ -151,6 +151,9 @@ func (t *Timeline) LastStored() uint64 {
 	return t.Intervals[len(t.Intervals)-1].Last
 }
 
+// Reach is Complete, or the end of a page that a window has fetched ahead of the stream.
+func (t *Timeline) Reach() uint64 { return max(t.Complete, t.LastStored()) }
+
 // NoteQuiet takes reactions that the stream passes.
 func (t *Timeline) NoteQuiet(run record.Interval) {
 	if t.QuietRun.Last > 0 && t.QuietRun.Last+1 == run.First {

@@ -36,7 +36,7 @@ func (m *Marks) Begin() { m.ackAt, m.reporting = time.Time{}, reporting{} }
 // an app that marks after each one would never come to rest.
 func (m *Marks) toMark(id string, seq uint64) *ledger.Timeline {
 	t := m.ledger.Timelines[id]
-	if t == nil || t.Unread == 0 && !t.MarkedUnread && t.PassesOnlyReactions(t.Read, min(seq, t.Complete)) {
+	if t == nil || t.Unread == 0 && !t.MarkedUnread && t.PassesOnlyReactions(t.Read, min(seq, t.Reach())) {
 		return nil
 	}
 	return m.ledger.Change(id)
@@ -52,7 +52,7 @@ func (m *Marks) MarkRead(id string, seq uint64) {
 	if t.CollapsedThreads {
 		acked = t.Threads.Read
 	}
-	if read := min(seq, t.Complete); t.MainOnly && read > max(acked, t.UnsentRead) {
+	if read := min(seq, t.Reach()); t.MainOnly && read > max(acked, t.UnsentRead) {
 		if t.UnreadReplies > 0 {
 			m.link.ReportWithin(link.AwaitedDelay)
 		}
@@ -88,11 +88,11 @@ func (m *Marks) readMarks(t *ledger.Timeline) (all, main uint64) {
 }
 
 func (m *Marks) raiseRead(t *ledger.Timeline, seq uint64) {
-	if min(seq, t.Complete) > t.Read {
+	if min(seq, t.Reach()) > t.Read {
 		if t.Unread > 0 || t.Stale {
 			m.link.ReportWithin(link.AwaitedDelay)
 		}
-		t.Read, t.Uncounted = min(seq, t.Complete), true
+		t.Read, t.Uncounted = min(seq, t.Reach()), true
 		t.FreshRead = true
 		endReminder(t)
 	}

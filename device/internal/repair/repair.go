@@ -127,6 +127,7 @@ func (r *Repairer) verified(t *ledger.Timeline, answer *pb.VerifyResponse, absen
 		r.compare(t, answer, had)
 	}
 	if t.Doubt == record.Restored {
+		r.ledger.Drop(t, record.Span(t.Complete+1, record.Everything.Last)) // no digest vouches for a page ahead
 		r.outbox.RewindTags(t, answer.GetEqualToSeqId())
 	}
 	t.Doubt = record.NoDoubt

@@ -21,7 +21,7 @@ func takeLacks(t *ledger.Timeline, said map[string]string) {
 func (s *Stream) DropUnreached(t *ledger.Timeline) {
 	if t.Left && t.Unreached > t.Complete && t.HasContent() {
 		t.Dropped = true
-		s.RaiseFloor(t, max(t.Complete, t.Newest.GetSeqId())+1)
+		s.RaiseFloor(t, max(t.Reach(), t.Newest.GetSeqId())+1)
 	}
 	if t.Left || t.Unreached <= t.Complete {
 		t.Unreached = 0

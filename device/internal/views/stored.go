@@ -29,7 +29,8 @@ type side struct {
 // storedWindow returns a window without counts, and the pages to load next.
 func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Window, pages []ledger.PageWish) {
 	f := ledger.Filter{Tag: v.Tag, WithoutReplies: v.WithoutReplies}
-	floor, anchor := max(t.First(), record.RootOf(v.Tag)+1), min(cmp.Or(v.Around, v.Last, t.Complete), t.Complete)
+	floor, end := max(t.First(), record.RootOf(v.Tag)+1), vs.endOf(t, v)
+	anchor := min(cmp.Or(v.Around, v.Last, end), end)
 	older, newer := vs.olderSide(t, f, record.Span(floor, anchor), v.Count), side{}
 	if v.Around != 0 {
 		newer = vs.newerSide(t, f, record.Span(max(floor, anchor+1), t.Complete), v.After)
@@ -62,6 +63,20 @@ func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Windo
 		return op.Timeline != t.ID || op.Kind == record.Append && (w.Newer || !f.Matches(record.OperationTags(&op)))
 	})
 	return w, pages
+}
+
+// maxAwaited is for how many entries of the stream a window waits. Beyond that it fetches its page ahead of them.
+const maxAwaited = 100
+
+// endOf returns the last SeqId that a view can show. The stream still brings each entry once and in order.
+func (vs *Views) endOf(t *ledger.Timeline, v record.View) uint64 {
+	switch {
+	case v.Around != 0 || v.Tag != "" || vs.link.Up && !vs.link.HasTags():
+		return t.Complete
+	case vs.canSelect(t) && t.Allowance == nil && t.Announced > t.Complete+maxAwaited:
+		return t.Announced
+	}
+	return t.Reach()
 }
 
 // maxEarlier bounds the stored intervals in which showEarlier looks for a message.

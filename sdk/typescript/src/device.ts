@@ -145,7 +145,7 @@ export class Device {
     return this.#engine.run("load", timeline, wanted);
   }
 
-  /** Moves the user's read mark forward, but not beyond what is complete. It covers collapsed threads too. */
+  /** Moves the user's read mark forward, but not beyond what the device has. It covers collapsed threads too. */
   markRead(timeline: string, seq: number): Promise<void> {
     return this.#engine.run("markRead", timeline, seq);
   }

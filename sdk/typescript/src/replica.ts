@@ -98,8 +98,11 @@ export class Replica {
   /** Returns all timelines: the pinned ones and then the others, each with the newest message first. */
   timelines(): Timeline[] {
     const all = Array.from(this.#parts.ledger.timelines.values(), (t) => t.saved!);
+    // The cluster's list goes by nanoseconds.
+    const fraction = (t: Timeline) => parseFloat(t.newest?.server_time?.slice(19) ?? "") || 0;
     return all.sort((a, b) =>
-      Number(!a.pinned) - Number(!b.pinned) || b.activityMillis - a.activityMillis || compareText(a.id, b.id));
+      Number(!a.pinned) - Number(!b.pinned) || b.activityMillis - a.activityMillis || fraction(b) - fraction(a) ||
+      compareText(a.id, b.id));
   }
 
   /** Returns the users that the user has blocked, in byte order. */
@@ -229,7 +232,7 @@ export class Replica {
     });
   }
 
-  /** Moves the user's read mark forward, but not beyond complete. The cluster gets only the newest one. */
+  /** Moves the user's read mark forward, but not beyond what the device has. The cluster gets only the newest one. */
   async markRead(now: number, id: string, seq: number): Promise<Output> {
     this.#checkMark(id, seq);
     return this.#step(now, (p) => p.marks.markRead(id, seq));

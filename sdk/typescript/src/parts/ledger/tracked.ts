@@ -183,6 +183,9 @@ export function confirmThreadMark(t: Tracked, root: number, read: number): void 
 /** Returns the SeqId of the last stored entry, or 0. */
 export const lastStored = (t: Timeline): number => t.intervals.at(-1)?.last ?? 0;
 
+/** Returns complete, or the end of a page that a window has fetched ahead of the stream. */
+export const reachOf = (t: Timeline): number => Math.max(t.complete, lastStored(t));
+
 /** Takes reactions that the stream passes. */
 export function noteQuiet(t: Timeline, run: Interval): void {
   if (t.quietReactions) t.quietRun = t.quietRun?.last === run.first - 1 ? span(t.quietRun.first, run.last) : run;

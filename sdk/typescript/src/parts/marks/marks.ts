@@ -4,7 +4,7 @@ import type { AckItem, GatewayFrame, TimelineError } from "../../wire.js";
 import { countOwn, renew } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
 import {
-  endReminder, frozen, hasUnsentMarks, passesOnlyReactions, separateMarks, suspect, type Tracked,
+  endReminder, frozen, hasUnsentMarks, passesOnlyReactions, reachOf, separateMarks, suspect, type Tracked,
 } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
 import { reportDelays } from "../link/progress.js";
@@ -45,15 +45,15 @@ export class Marks {
    */
   #toMark(id: string, seq: number): Tracked | undefined {
     const t = this.ledger.timelines.get(id);
-    const needless = t?.unread === 0 && !t.markedUnread && passesOnlyReactions(t, t.read, Math.min(seq, t.complete));
+    const needless = t?.unread === 0 && !t.markedUnread && passesOnlyReactions(t, t.read, Math.min(seq, reachOf(t)));
     return needless ? undefined : this.ledger.change(id);
   }
 
-  /** Marks everything as read up to a SeqId, but not beyond complete. */
+  /** Marks everything as read up to a SeqId, but not beyond what the device has. */
   markRead(id: string, seq: number): void {
     const t = this.#toMark(id, seq);
     if (!t) return;
-    const read = Math.min(seq, t.complete);
+    const read = Math.min(seq, reachOf(t));
     if (t.mainOnly && read > Math.max(t.threads?.read ?? t.readAcked, t.unsentRead ?? 0)) {
       if (t.unreadReplies) this.link.reportWithin(reportDelays.awaited);
       t.unsentRead = read;
@@ -87,9 +87,9 @@ export class Marks {
   }
 
   #raiseRead(t: Tracked, seq: number): void {
-    if (Math.min(seq, t.complete) <= t.read) return;
+    if (Math.min(seq, reachOf(t)) <= t.read) return;
     if (t.unread > 0 || t.stale) this.link.reportWithin(reportDelays.awaited);
-    t.read = Math.min(seq, t.complete);
+    t.read = Math.min(seq, reachOf(t));
     t.freshRead = true;
     t.uncounted = true;
     endReminder(t);

@@ -3,7 +3,7 @@
 
 import { initialDigest } from "../../digest.js";
 import { millisOf, num, seqOf } from "../../encoding.js";
-import { find, within, type Interval } from "../../intervals.js";
+import { find, span, within, type Interval } from "../../intervals.js";
 import { Doubt } from "../../timeline.js";
 import type { VerifyPoint, VerifyResponse } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
@@ -101,7 +101,10 @@ export class Repair {
     if (absent) await this.#notFound(t, had);
     else if (answer) await this.#compare(t, answer, had);
     else await this.stream.raiseFloor(t, t.complete + 2);
-    if (t.doubt === Doubt.Restored) this.restore.rewindTags(t, num(answer?.equal_to_seq_id));
+    if (t.doubt === Doubt.Restored) {
+      this.ledger.drop(t, span(t.complete + 1)); // no digest vouches for a page ahead
+      this.restore.rewindTags(t, num(answer?.equal_to_seq_id));
+    }
     t.doubt = Doubt.NoDoubt;
     t.lostAfterMillis = undefined;
     await this.stream.drain(t);

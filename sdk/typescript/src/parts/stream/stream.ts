@@ -10,7 +10,7 @@ import type { Cursor, Message, TailMessages } from "../../wire.js";
 import type { Index } from "../index/index.js";
 import { abandon, unsentChanges } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
-import { frozen, hasContent, mayMissRecalls, noRefusals, suspect, type Tracked } from "../ledger/tracked.js";
+import { frozen, hasContent, mayMissRecalls, noRefusals, reachOf, suspect, type Tracked } from "../ledger/tracked.js";
 import { count, noReplies } from "../ledger/unread.js";
 import { changeGaps } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
@@ -377,7 +377,7 @@ export class Stream {
     const open = (t.unreached ?? 0) > t.complete;
     if (t.left && open && hasContent(t)) {
       t.dropped = true;
-      await this.raiseFloor(t, Math.max(t.complete, seqOf(t.newest)) + 1);
+      await this.raiseFloor(t, Math.max(reachOf(t), seqOf(t.newest)) + 1);
     }
     if (t.left || !open) t.unreached = undefined;
   }

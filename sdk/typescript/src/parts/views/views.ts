@@ -10,7 +10,7 @@ import { firstOf, type View, type Window } from "../../timeline.js";
 import type { Blocks } from "../blocks/blocks.js";
 import { blankSummary, react, type Finding, type Index, type StoredSummary } from "../index/index.js";
 import type { Ledger } from "../ledger/ledger.js";
-import type { Tracked } from "../ledger/tracked.js";
+import { reachOf, type Tracked } from "../ledger/tracked.js";
 import { countsOf, hasCounts, selection, startOf, unsentFollowing } from "../ledger/viewing.js";
 import type { Counts, PageWish } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
@@ -20,6 +20,8 @@ import type { Outbox } from "../outbox/outbox.js";
 const maxPassed = 256;
 /** Bounds the stored intervals in which showEarlier looks for a message. */
 const maxEarlier = 16;
+/** For how many entries of the stream a window waits. Beyond that it fetches its page ahead of them. */
+const maxAwaited = 100;
 
 /** Side is what the store has of a window in one direction. */
 interface Side extends Pick<Finding, "messages" | "void" | "reactions"> {
@@ -65,7 +67,8 @@ export class Views {
   async windowOf(t: Tracked, v: View): Promise<[Window, ...PageWish[]]> {
     const { around = 0 } = v;
     const floor = Math.max(firstOf(t), rootOf(v.tag) + 1);
-    const anchor = Math.min(around || v.last || t.complete, t.complete);
+    const end = this.#endOf(t, v);
+    const anchor = Math.min(around || v.last || end, end);
     const older = await this.#olderSide(t, v, span(floor, anchor));
     const newer = around ? await this.#newerSide(t, v, span(Math.max(floor, anchor + 1), t.complete)) : noSide;
     const pages = [...older.pages, ...newer.pages];
@@ -108,6 +111,12 @@ export class Views {
       return true;
     }
     return false;
+  }
+
+  /** Returns the last SeqId that a view can show. The stream still brings each entry once and in order. */
+  #endOf(t: Tracked, v: View): number {
+    if (v.around || v.tag || (this.link.up && !this.link.hasTags())) return t.complete;
+    return this.#canSelect(t) && !t.allowance && t.announced > t.complete + maxAwaited ? t.announced : reachOf(t);
   }
 
   async #olderSide(t: Tracked, v: View, bounds: Interval): Promise<Side> {
