@@ -31,16 +31,21 @@ type Batch struct {
 	changesUpkeep bool
 	// nextNumber is the number of the next timeline, or 0 if the batch has created none.
 	nextNumber uint64
-	// entry is the log entry that is being applied, and news is what the watcher of dialogs gets at the commit.
+	// entry is the log entry that is being applied.
 	entry logEntry
-	news  []query.DialogNews
-	// moves is what Store.receipts gets at the commit, and threadNotes what Store.threads gets.
-	moves       []cursorMove
-	threadNotes []threadNote
+	batchFeatures
 	// now is the time of the garbage that the batch makes.
 	now tidemark.Time
 	// unkept takes the changes of summaries below SummaryLevel.
 	unkept summary
+}
+
+// logEntry is what a batch knows of the log entry that it applies.
+type logEntry struct {
+	index uint64
+	// actor is who has sent the command, if that is known.
+	actor tidemark.Principal
+	entryFeatures
 }
 
 // stage is the lower half of a batch: the records and heads that wait for the commit, and the memory that the next
@@ -77,12 +82,11 @@ type writer struct {
 	sentEpochs  map[uint64]uint32
 	recipients  recipientSets
 	members     knownMembers
-	spills      journalSpills
 	batch       stage // the last one, for its memory
 	prefetching prefetching
 	warming     warming
 	lastUser    lastUser
-	tagNames    tagNames
+	writerFeatures
 	// absent has the ids that the last Prefetch of the open batch has not found.
 	absent map[absentID]bool
 	// changedHeads counts the heads that batches wrote, and coldHeads those that they read from the store.
@@ -121,7 +125,7 @@ func (w *writer) reset() {
 	clear(w.sentEpochs)
 	w.recipients.clear()
 	w.members.clear()
-	w.spills.clear()
+	w.onReset()
 }
 
 // maxSentEpochs bounds sentEpochs.
@@ -168,6 +172,18 @@ func (s *Store) NewBatch() *Batch {
 	w.warm(b.view.iter)
 	return b
 }
+
+// BeginCommand says that the next writes are those of a command of the log entry with the index.
+func (b *Batch) BeginCommand(index uint64, command int) {
+	if b.entry.index != index {
+		b.entry = logEntry{index: index}
+	}
+	b.entry.actor = ""
+	b.onCommand(command)
+}
+
+// SetActor names who makes the changes of participants until the next command. A name needs DialogLevel.
+func (b *Batch) SetActor(actor tidemark.Principal) { b.entry.actor = actor }
 
 // fail keeps the first error.
 func (b *stage) fail(err error) {
@@ -252,16 +268,13 @@ func (b *Batch) PutRevisionEntry(number uint64, m *tidemark.Message, request tid
 }
 
 func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.ContentHash) (record []byte) {
-	b.giveGap(number, m)
+	b.beforeAppend(number, m)
 	s, err := b.extend(number, m.SeqID)
 	if err == nil {
 		err = b.raiseCeiling(number, m)
 	}
 	if err == nil {
-		err = b.Tags().appended(number, m)
-	}
-	if err == nil {
-		err = b.Timers().appended(number, m)
+		err = b.onAppend(number, m)
 	}
 	if err != nil {
 		b.fail(err)
@@ -275,7 +288,7 @@ func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.
 	if m.Revises != nil {
 		b.countSent(number, s, revisions, m.SeqID)
 	} else if user := CountedUser(m); user != "" {
-		b.indexSender(number, m, b.countSent(number, s, user, m.SeqID))
+		b.onSent(number, m, b.countSent(number, s, user, m.SeqID))
 	}
 	b.changed(tidemark.ChangeAppended, number, m.SeqID)
 	b.store.recorder.message(number, m)
@@ -288,7 +301,7 @@ func (b *Batch) ReplaceMessage(number uint64, m *tidemark.Message) {
 		b.putRecord(number, m, spell(m.ID, b.Level() >= LeanLevel))
 		b.engine.Purge(b.key)
 		b.store.recorder.removing(number)
-		b.fail(b.Tags().revised(number, m))
+		b.fail(b.onRevise(number, m))
 	}
 }
 
@@ -334,13 +347,12 @@ func (b *Batch) Commit() error {
 	if b.changesUpkeep {
 		defer b.store.upkeep.change()()
 	}
-	b.store.receipts.committing(b.moves)
-	b.store.threads.committing(b.threadNotes, b.applied.Index)
+	b.beforeCommit()
 	// The rules come first: whoever sees what followed a revocation must see the revocation.
 	rules := b.store.access.Swap(b.Access())
 	if err := b.engine.Commit(b.applied.Index, record); err != nil {
 		b.store.access.Store(rules)
-		b.store.receipts.clear()
+		b.onFailedCommit()
 		return err
 	}
 	b.store.fronts.committed(b.view.queues.added)
@@ -349,7 +361,7 @@ func (b *Batch) Commit() error {
 	b.store.shared.share(&b.store.writer.heads, record)
 	b.store.recorder.committed(b.heads, b.applied.Index)
 	b.end()
-	b.store.publishNews(b.news)
+	b.afterCommit()
 	return nil
 }
 

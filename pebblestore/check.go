@@ -98,12 +98,10 @@ type checker struct {
 	deletedCursors uint64
 	// participants counts those of all timelines so far.
 	participants uint64
-	dialogs      dialogCounts
-	dialogState  dialogState
-	users        userCounts
 	// archived counts the entries in the runs of the timeline, and archive has the sums of all timelines so far.
 	archived uint64
 	archive  query.ArchiveState
+	checkFeatures
 }
 
 func (c *checker) run(s *Store) (err error) {
@@ -132,8 +130,7 @@ func (c *checker) run(s *Store) (err error) {
 	}
 	for _, step := range []func() error{
 		c.checkSingles, c.checkTimelines, c.checkHeads, c.checkReaders, c.checkDescriptions, c.checkChanges,
-		c.checkAccess, c.checkParticipations, c.checkGarbage, c.checkJournals, c.checkUsers, c.checkErasures,
-		c.checkLifetimes, c.checkTimers, c.checkBlocks,
+		c.checkAccess, c.checkParticipations, c.checkGarbage, c.checkLifetimes, c.onCheckStore,
 	} {
 		if err := step(); err != nil {
 			return err
@@ -280,6 +277,14 @@ func (c *checker) checkReaders() error {
 	})
 	if err == nil && p.Done != p.Total {
 		err = damaged(key, "there are %d entries in the readers' indexes and %d cursors", p.Done, p.Total)
+	}
+	return err
+}
+
+func (c *checker) mustHave(key []byte) error {
+	_, found, err := c.look.find(key)
+	if err == nil && !found {
+		return damaged(key, "entry is missing")
 	}
 	return err
 }

@@ -40,11 +40,8 @@ func (c *checker) checkParticipants(h *tidemark.Head) error {
 		if !bytes.Equal(indexed, record) {
 			return damaged(entry, "entry is missing, or not that of the participant")
 		}
-		if c.dialogState.ready() {
-			user := tidemark.ReaderID(key[numberPrefixBytes:])
-			if err := c.mustHave(appendCursorKey(nil, h.Number, user)); err != nil {
-				return err
-			}
+		if err := c.onCheckParticipant(h, tidemark.ReaderID(key[numberPrefixBytes:])); err != nil {
+			return err
 		}
 		count++
 	}

@@ -35,7 +35,7 @@ func (c *checker) passRuns(h *tidemark.Head, at *chain) error {
 		case !c.summary.archived || c.summary.until < run.until:
 			return damaged(key, "the head of %q does not know it", h.Timeline)
 		}
-		if err := c.checkRunAuthors(h, &run); err != nil {
+		if err := c.onCheckRun(h, &run); err != nil {
 			return err
 		}
 		*at = chain{next: run.Object.Last + 1, digest: run.Digest, last: run.LastTime, size: at.size + run.bytes}

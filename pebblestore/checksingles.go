@@ -73,17 +73,7 @@ func (c *checker) checkSearch() error {
 	return err
 }
 
-func (c *checker) checkDialogState() (err error) {
-	c.dialogState, err = c.look.dialogState()
-	return err
-}
-
 func (c *checker) checkCountOfFeed() error {
 	_, _, err := c.look.feedCount()
-	return err
-}
-
-func (c *checker) checkBackfill() (err error) {
-	c.users.unindexed, err = c.look.backfill()
 	return err
 }

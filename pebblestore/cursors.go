@@ -3,6 +3,7 @@ package pebblestore
 import (
 	"encoding/binary"
 	"slices"
+	"strings"
 
 	"tidemark"
 )
@@ -24,6 +25,9 @@ type cursorRecord struct {
 	deletions uint64
 	dialogPart
 }
+
+// isUser reports whether a reader is a user, and not one of its devices.
+func isUser(reader tidemark.ReaderID) bool { return !strings.Contains(string(reader), "#") }
 
 func appendCursor(b []byte, c *tidemark.Cursor) []byte { return appendStampedCursor(b, c, 0) }
 

@@ -35,21 +35,14 @@ func (b *Batch) Cursor(number uint64, reader tidemark.ReaderID) (tidemark.Cursor
 // PutCursor writes a cursor, and the timeline into its reader's index. The caller ensures that marks
 // only rise.
 func (b *Batch) PutCursor(number uint64, c tidemark.Cursor) {
-	if b.Level() >= DialogLevel && isUser(c.Reader) {
-		b.fail(b.Dialogs().setMarks(number, &c, nil))
-		return
+	if !b.featuresTakeCursor(number, &c) {
+		b.fail(b.writeCursor(number, &cursorRecord{Cursor: c}))
 	}
-	// The view of what is hidden has only a floor. Any other mark of that reader needs a record.
-	if b.Dialogs().hideAs(number, c.Reader, c.Floor) && c.Delivered == 0 {
-		b.deleteStoredCursor(number, c.Reader)
-		return
-	}
-	b.fail(b.writeCursor(number, &cursorRecord{Cursor: c}))
 }
 
 // DeleteCursor deletes a cursor, which need not exist.
 func (b *Batch) DeleteCursor(number uint64, reader tidemark.ReaderID) {
-	b.Dialogs().hideAs(number, reader, 0)
+	b.beforeDeleteCursor(number, reader)
 	b.deleteStoredCursor(number, reader)
 }
 
@@ -71,14 +64,14 @@ func (b *Batch) writeCursor(number uint64, c *cursorRecord) error {
 	if err != nil {
 		return err
 	}
-	b.noteMove(number, &before.Cursor, &c.Cursor)
+	b.onCursorMove(number, &before.Cursor, &c.Cursor)
 	c.Timeline = ""
 	c.deletions = left.stamp(c.Reader)
 	b.value = appendCursorRecord(b.value[:0], c)
 	b.engine.Set(appendCursorKey(b.key[:0], number, c.Reader), b.value)
 	if !found {
 		b.engine.Set(appendReaderKey(b.key[:0], c.Reader, number), nil)
-		b.store.newDevices.note(c.Reader, b.engine.Index())
+		b.onNewCursor(c.Reader)
 	}
 	b.cursor = lastCursor{number, *c, true}
 	b.touched = append(b.touched, number)
@@ -87,7 +80,7 @@ func (b *Batch) writeCursor(number uint64, c *cursorRecord) error {
 
 // eraseCursor deletes a cursor that exists.
 func (b *Batch) eraseCursor(number uint64, c *cursorRecord) error {
-	b.noteMove(number, &c.Cursor, &tidemark.Cursor{})
+	b.onCursorMove(number, &c.Cursor, &tidemark.Cursor{})
 	return b.eraseCursorRecord(number, c)
 }
 
@@ -100,8 +93,5 @@ func (b *Batch) eraseCursorRecord(number uint64, c *cursorRecord) error {
 	}
 	b.engine.Delete(appendReaderKey(b.key[:0], c.Reader, number))
 	b.cursor = lastCursor{}
-	if c.version == 0 {
-		return nil
-	}
-	return b.Dialogs().removed(number, c)
+	return b.onEraseCursor(number, c)
 }

@@ -1,6 +1,7 @@
 package pebblestore
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -154,4 +155,40 @@ func (v *view) placeOfCursor(number uint64, reader tidemark.ReaderID) (place que
 	place.Number = number
 	place.Time, err = v.lastMessageTime(&h, v.viewerIn(id))
 	return place, true, err
+}
+
+// Conversations lists the cursors of a reader by activity: the timeline with the newest last message comes first.
+// The page starts after a position from an earlier page (nil for the first page). A timeline with activity since
+// then does not appear again, except on the next first page. A reader can have tidemark.MaxConversations.
+// The order of a user is cached. That of a device costs five lookups for each of its timelines.
+func (s sight) Conversations(
+	reader tidemark.ReaderID, after *query.Activity, limit int,
+) (page query.CursorPage, err error) {
+	if err := validateLimit(limit); err != nil {
+		return page, err
+	}
+	var from *query.DialogPlace
+	if after != nil {
+		from = &query.DialogPlace{Activity: *after}
+	}
+	cached := cacheReader{sight: s}
+	defer cached.close()
+	err = cached.with(tidemark.Principal(reader), func(v *view, cache *userCache) error {
+		page.Applied = v.index
+		order, err := v.cursorOrder(reader, cache)
+		if err != nil {
+			return err
+		}
+		var places []query.DialogPlace
+		places, page.More = order.page(from, limit)
+		for i := 0; i < len(places) && err == nil; i++ {
+			err = v.addReaderCursor(&page, reader, places[i].Number)
+		}
+		return err
+	})
+	return page, err
+}
+
+func compareActivity(a, b query.Activity) int {
+	return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Number, b.Number))
 }

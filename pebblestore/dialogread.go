@@ -17,9 +17,6 @@ type standing struct {
 	listed bool
 }
 
-// firstVisible returns the first entry that counts for the reader of a cursor. h is the head as that reader sees it.
-func firstVisible(h *tidemark.Head, c *tidemark.Cursor) tidemark.SeqID { return max(h.First, c.Floor) }
-
 func (u *userView) standingIn(id tidemark.TimelineID) (s standing, err error) {
 	if u.last.head.Number != 0 && u.last.head.Timeline == id {
 		return u.last, nil

@@ -9,45 +9,16 @@ import (
 
 // DialogBatch is the only writer of dialogs, and of all that tells of their changes: journals, the index of polled
 // dialogs, the stamps of heads and the change feed. Below DialogLevel no head has a stamp, so Touch and Appended do
-// nothing. The other writes need that level.
+// nothing. The other writes need that level. DESIGN.md explains how readers find the dialogs that have changed.
 type DialogBatch struct{ batch *Batch }
 
 // Dialogs returns the part of the batch that writes dialogs.
 func (b *Batch) Dialogs() DialogBatch { return DialogBatch{b} }
 
-// logEntry is what a batch knows of the log entry that it applies.
-type logEntry struct {
-	index   uint64
-	command int
-	// actor is who has sent the command, if that is known.
-	actor tidemark.Principal
-	// touched has the timelines of Touch, with a bit for each query.NewsKind. journaled counts the journals that it
-	// has written.
-	touched   map[uint64]uint8
-	journaled uint64
-	// quiet keeps changes of dialogs out of the feed and the news.
-	quiet bool
-	// counted is the dialog whose settings the command has changed last.
-	counted dialogName
-}
-
 type dialogName struct {
 	number uint64
 	user   tidemark.ReaderID
 }
-
-// BeginCommand says that the next writes are those of a command of the log entry with the index.
-func (b *Batch) BeginCommand(index uint64, command int) {
-	if b.entry.index != index {
-		b.entry = logEntry{index: index}
-	}
-	b.entry.command = command
-	b.entry.actor = ""
-	b.entry.counted = dialogName{}
-}
-
-// SetActor names who makes the changes of participants until the next command. A name needs DialogLevel.
-func (b *Batch) SetActor(actor tidemark.Principal) { b.entry.actor = actor }
 
 // Settings returns those of a user's dialog, and false if the user has none.
 func (d DialogBatch) Settings(number uint64, user tidemark.Principal) (DialogSettings, bool, error) {
@@ -66,6 +37,12 @@ func (d DialogBatch) EditSettings(number uint64, user tidemark.Principal, edit f
 		d.countSetting(number, c)
 		return true
 	})
+}
+
+// sameChoices leaves out HiddenBefore, which only rises, as marks do.
+func (s *DialogSettings) sameChoices(other *DialogSettings) bool {
+	return s.Pinned == other.Pinned && s.MarkedUnread == other.MarkedUnread &&
+		slices.Equal(s.Attributes, other.Attributes)
 }
 
 // countSetting counts a change of settings. An update that changes several counts once.

@@ -4,7 +4,9 @@
 // It promises that what it holds is an exact prefix of the batches that were committed, with the applied record
 // of the last of them, whatever crashes; that a page shows one consistent view; and that damaged records are
 // named and refused. Package engine stores the bytes. pebblestore knows neither Pebble, Raft nor gRPC, and must
-// not import them. DESIGN.md says why it is built as it is.
+// not import them. DESIGN.md has a map of the files, and says why it is built as it is.
+//
+// The messenger's features stand on the database, which calls them only through features.go.
 //
 // # Keys
 //
@@ -56,7 +58,7 @@
 //	                                      first seq uvarint: a participation that has ended
 //	0x1f  number u64                      remains of a deleted timeline; see remains.go
 //	0x20  number u64  last seq u64        run without users and ids: it was dropped, and references to it may count
-//	0x21                                  state of the dialogs; see reconcile.go
+//	0x21                                  state of the dialogs; see dialogreconcile.go
 //	0x22  user                            journal of the user's dialogs
 //	0x23  length u8  user  number u64     nothing: the polled dialogs of a user
 //	0x24  number u64  timeline id         mute, under the number of its user's settings
@@ -89,7 +91,7 @@
 //	                                      state (0: marked; 1: followed; 2: left), read seq, newest unread seq
 //	0x35  number u64  0x01  user  0x03  seq u64
 //	                                      root of the thread with that newest unread reply, seq of the key before
-//	0x36  number u64                      the four fields of a mainLine; see mainline.go
+//	0x36  number u64                      the four fields of a mainLine; see threadmainline.go
 //	0x37  number u64  inbox u64           of a removed user: end, floor, hidden before, created time of the inbox
 //
 // The values of 0x35 to 0x37 are a version u8 and uvarints, without the zeros at their end. In 0x2d 0x02, the tag of
@@ -149,7 +151,8 @@
 //	first lean seq uvarint  entries that are no messages uvarint      before until
 //	last seq uvarint of the open span, or 0  earlier uvarint, unless that is 0      after each ordinal
 //
-// Version 5 is of a timeline that ends in quiet reactions (gaps.go). It has their number u32 before the first lean seq.
+// Version 5 is of a timeline that ends in quiet reactions (tagreactiongaps.go). It has their number u32 before the
+// first lean seq.
 //
 // Version 6 is of an inbox whose head counts marks (inboxmarks.go). Before the first lean seq, it has:
 //

@@ -79,6 +79,11 @@ func splitMessageKey(key []byte) (number uint64, seq tidemark.SeqID, ok bool) {
 	return binary.BigEndian.Uint64(key[1:]), tidemark.SeqID(binary.BigEndian.Uint64(key[numberPrefixBytes:])), true
 }
 
+// seqOfKey returns the number in which a key of a series ends.
+func seqOfKey(key []byte) tidemark.SeqID {
+	return tidemark.SeqID(binary.BigEndian.Uint64(key[len(key)-8:]))
+}
+
 func splitReaderKey(key []byte) (reader tidemark.ReaderID, number uint64, ok bool) {
 	if len(key) < 2 || len(key) != 2+int(key[1])+8 {
 		return "", 0, false

@@ -16,7 +16,7 @@ func (b *Batch) extend(number uint64, seq tidemark.SeqID) (*summary, error) {
 	if b.err != nil {
 		return nil, b.err
 	}
-	if err := b.Tags().extending(number, seq); err != nil {
+	if err := b.onExtend(number, seq); err != nil {
 		return nil, err
 	}
 	row, err := b.summarized(number)

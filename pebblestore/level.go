@@ -6,6 +6,12 @@ import "encoding/binary"
 // cluster are known to understand; what it means is up to the caller.
 const FirstLevel uint32 = 1
 
+// DialogLevel is the feature level from which the cursors of users are dialogs. Nodes of lower levels cannot read them.
+const DialogLevel uint32 = 16
+
+// TagLevel is the feature level from which tags are indexed. DESIGN.md explains the index.
+const TagLevel uint32 = 19
+
 // Level returns the feature level that the last committed batch left.
 func (s *Store) Level() uint32 { return s.level.Load() }
 
@@ -45,10 +51,8 @@ func (s *Store) loadLevel() error {
 		level, err = decodeLevel(record)
 	}
 	s.level.Store(level)
-	if err != nil || level < DialogLevel {
+	if err != nil {
 		return err
 	}
-	state, err := v.dialogState()
-	s.someAlwaysFanOut.Store(state.someAlwaysFanOut)
-	return err
+	return s.onLoad(v, level)
 }

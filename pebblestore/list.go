@@ -1,7 +1,6 @@
 package pebblestore
 
 import (
-	"cmp"
 	"strings"
 
 	"tidemark"
@@ -133,42 +132,6 @@ func (s sight) CursorsIn(
 	return page, nil
 }
 
-// Conversations lists the cursors of a reader by activity: the timeline with the newest last message comes first.
-// The page starts after a position from an earlier page (nil for the first page). A timeline with activity since
-// then does not appear again, except on the next first page. A reader can have tidemark.MaxConversations.
-// The order of a user is cached. That of a device costs five lookups for each of its timelines.
-func (s sight) Conversations(
-	reader tidemark.ReaderID, after *query.Activity, limit int,
-) (page query.CursorPage, err error) {
-	if err := validateLimit(limit); err != nil {
-		return page, err
-	}
-	var from *query.DialogPlace
-	if after != nil {
-		from = &query.DialogPlace{Activity: *after}
-	}
-	cached := cacheReader{sight: s}
-	defer cached.close()
-	err = cached.with(tidemark.Principal(reader), func(v *view, cache *userCache) error {
-		page.Applied = v.index
-		order, err := v.cursorOrder(reader, cache)
-		if err != nil {
-			return err
-		}
-		var places []query.DialogPlace
-		places, page.More = order.page(from, limit)
-		for i := 0; i < len(places) && err == nil; i++ {
-			err = v.addReaderCursor(&page, reader, places[i].Number)
-		}
-		return err
-	})
-	return page, err
-}
-
-func compareActivity(a, b query.Activity) int {
-	return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Number, b.Number))
-}
-
 func (v *view) addReaderCursor(page *query.CursorPage, reader tidemark.ReaderID, number uint64) error {
 	c, found, err := v.cursor(number, reader)
 	if err == nil && !found {
@@ -205,17 +168,16 @@ func (v *view) addCursor(page *query.CursorPage, h *tidemark.Head, c *tidemark.C
 	if v.viewer != nil {
 		page.Hidden = append(page.Hidden, hidden)
 	}
-	n, err := v.unreadCounts(h, c)
+	unread, err := v.onCountUnread(h, c)
 	if err != nil {
 		return err
 	}
-	c.Mentions = n.mentions
-	if h.LastTime, err = v.lastMessageTime(h, v.viewerIn(h.Timeline)); err != nil {
+	if err := v.onListHead(h); err != nil {
 		return err
 	}
 	page.Cursors = append(page.Cursors, *c)
 	page.Heads = append(page.Heads, *h)
-	page.Unread = append(page.Unread, n.unread)
+	page.Unread = append(page.Unread, unread)
 	return nil
 }
 

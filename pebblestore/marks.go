@@ -81,7 +81,7 @@ func (b *Batch) PutRedacted(number uint64, seq tidemark.SeqID, user string) erro
 func (b *Batch) mark(table byte, number uint64, seq tidemark.SeqID, user string) error {
 	b.touched = append(b.touched, number)
 	if table == tableGone { // a redaction comes with an entry
-		b.fail(b.touchMarked(number))
+		b.fail(b.onMarkGone(number))
 		b.fail(b.countGone(number, 1))
 	}
 	// The mark for everyone names the user whose entries a trim deletes with it.

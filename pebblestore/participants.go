@@ -251,8 +251,8 @@ func (b *Batch) PutConversation(number uint64, c *tidemark.Conversation) {
 		b.value = appendConversation(b.value[:0], &record)
 		b.engine.Set(appendNumberPrefix(b.key[:0], tableConversation, number), b.value)
 	}
-	if b.err == nil && b.Level() >= DialogLevel {
-		b.fail(b.Dialogs().noteConversation(number, c))
+	if b.err == nil {
+		b.fail(b.onConversation(number, c))
 	}
 }
 

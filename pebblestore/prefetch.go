@@ -97,9 +97,7 @@ func (b *stage) planPrefetch(entry *Upcoming, head *residentRow[headRow]) {
 		b.engine.PlanPrefetch(nil, appendSenderPrefix(b.key[:0], number, revisions))
 		return
 	}
-	if entry.Tags != "" {
-		b.planTags(&head.row, entry.Tags)
-	}
+	b.onPrefetch(&head.row, entry)
 	if leaving := &s.senders[1]; leaving.last != 0 && s.sender(b.store.writer.lastUser.keyOf(entry.User)).ordinal == 0 {
 		b.engine.PlanPrefetch(nil, appendSpanPrefix(b.key[:0], number, leaving.user))
 	}

@@ -92,12 +92,9 @@ func (p *pulling) news() ([]query.SyncTimeline, error) {
 			continue
 		}
 		if found && q.Reader != "" {
-			n, err := v.unreadCounts(&head, &pulled.Cursor)
-			if err != nil {
+			if pulled.Unread, err = v.onCountUnread(&head, &pulled.Cursor); err != nil {
 				return nil, err
 			}
-			pulled.Unread = n.unread
-			pulled.Cursor.Mentions = n.mentions
 		}
 		if err := v.countOthers(&pulled.Head); err != nil {
 			return nil, err
@@ -172,9 +169,7 @@ type pulling struct {
 	more, full bool
 	// archived is the first error for which a timeline was passed over or cut short.
 	archived error
-	// catching has the positions with a query.CatchUp, by their place in served. leftOut and counted are their steps.
-	catching         map[int]*catchingUp
-	leftOut, counted int
+	pullFeatures
 }
 
 // advances reports whether the answer takes the reader further in some timeline.
@@ -283,7 +278,7 @@ func (p *pulling) read(i, part int) (err error) {
 	}
 	part = min(part, p.left)
 	if t.CatchUp != nil {
-		return p.catchUp(i, part)
+		return p.onCatchUp(i, part)
 	}
 	next := max(t.After+1, h.First, t.Cursor.Floor)
 	if n := len(t.Messages); n > 0 {

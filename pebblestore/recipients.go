@@ -181,11 +181,11 @@ func (b *Batch) EditRecipients(number uint64, e *RecipientEdit) error {
 	}
 	for _, inbox := range e.removed {
 		b.engine.Delete(appendRecipientKey(b.key[:0], number, inbox))
-		b.indexRecipient(number, inbox, false)
+		b.onRecipient(number, inbox, false)
 	}
 	for _, inbox := range e.added {
 		b.engine.Set(appendRecipientKey(b.key[:0], number, inbox), nil)
-		b.indexRecipient(number, inbox, true)
+		b.onRecipient(number, inbox, true)
 	}
 	b.value = appendRecipientSet(b.value[:0], e.Version, uint64(e.Count))
 	b.engine.Set(appendRecipientSetKey(b.key[:0], number), b.value)

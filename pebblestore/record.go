@@ -135,6 +135,13 @@ func damaged(key []byte, format string, args ...any) error {
 	return fmt.Errorf("%w: %s: %s", tidemark.ErrCorrupt, describeKey(key), fmt.Sprintf(format, args...))
 }
 
+func flagIf(set bool, flag byte) byte {
+	if set {
+		return flag
+	}
+	return 0
+}
+
 func appendText[T ~string | ~[]byte](b []byte, text T) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(text))), text...)
 }

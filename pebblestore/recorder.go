@@ -64,7 +64,7 @@ func (r *recorder) reference(v *view, inbox *tidemark.Head, source *tidemark.Mes
 		return
 	}
 	e := query.LiveEntry{Reference: true, SeqID: inbox.Last, ServerTime: inbox.LastTime, Digest: inbox.Digest}
-	if v.sharesGap(inbox.Timeline, source, sourceNumber) {
+	if v.featuresShareContent(inbox.Timeline, source, sourceNumber) {
 		e.Content = r.content(sourceNumber, source)
 	}
 	r.add(inbox.Number, e)

@@ -17,8 +17,7 @@ type sources struct {
 	ids map[uint64]tidemark.TimelineID
 	// origin is that of the content that was filled in last.
 	origin origin
-	// ended has the participations that were searched for gaps.
-	ended map[inboxIn][]Former
+	sourceFeatures
 }
 
 // openSources returns v.sources.
@@ -45,10 +44,7 @@ func (v *view) decode(timeline tidemark.TimelineID, key, record []byte) (tidemar
 func (v *view) decodeWhole(timeline tidemark.TimelineID, key, record []byte) (tidemark.Message, error) {
 	record, room := v.copyOf(record)
 	m, r, err := decodeWithRoom(timeline, key, record, room)
-	if m.Gap != nil {
-		number, _, _ := splitMessageKey(key)
-		m.Gap = gapFrom(&m, v.firstSeen[number])
-	}
+	v.onDecode(key, &m)
 	if err != nil || r == (reference{}) && (m.Revises == nil || m.Revises.Compacted) {
 		return m, err
 	}
@@ -115,8 +111,7 @@ func (s *sources) resolve(m *tidemark.Message, inbox uint64, r reference) error 
 	m.Timeline, m.ID = own, r.id
 	m.Silent = source.Silent
 	m.ExpiresAt, m.Thread = source.ExpiresAt, source.Thread
-	m.Gap, err = s.gapIn(own, inboxIn{inbox, r.number}, &source)
-	return err
+	return s.onResolve(m, inbox, &source, r.number)
 }
 
 // withheldAt is withheld for the entry of the inbox at seq, without a list of all inboxes. A lean edit is recent enough
@@ -242,6 +237,6 @@ func (b *Batch) PutReference(h *tidemark.Head, source *tidemark.Message, sourceN
 	appendReference(record[:0], h.LastTime, h.Digest, r, id)
 	b.store.recorder.reference(&b.view, h, source, sourceNumber)
 	if (r.user != "" || r.revision) && b.countSent(h.Number, s, r.user, h.Last) {
-		b.indexReference(h, r.user)
+		b.onFirstReference(h, r.user)
 	}
 }

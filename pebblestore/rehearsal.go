@@ -29,7 +29,7 @@ func (s *Store) Rehearse(do func(*Batch, raftlog.Applied) error) (writes bool, e
 	writes, err = s.db.Rehearse(func(opened *engine.Batch) {
 		standIn.level.Store(s.level.Load())
 		standIn.access.Store(s.access.Load())
-		standIn.someAlwaysFanOut.Store(s.someAlwaysFanOut.Load())
+		s.onRehearse(standIn)
 		b.engine = engineBatch{opened, &standIn.purgedTables}
 		b.view = view{rows: rows{iter: opened.Iterator(), queues: queues}, index: opened.Index(), pending: &w.heads}
 		b.entry.index = opened.Index() + 1
@@ -50,5 +50,5 @@ func (s *Store) Rehearse(do func(*Batch, raftlog.Applied) error) (writes bool, e
 
 // hasEffect reports whether the batch keeps anything for its commit, beside the records that it has written.
 func (b *Batch) hasEffect() bool {
-	return len(b.heads)+len(b.touched)+len(b.changes)+len(b.news)+len(b.moves) > 0 || b.access != nil
+	return len(b.heads)+len(b.touched)+len(b.changes) > 0 || b.access != nil || b.featuresAwaitCommit()
 }

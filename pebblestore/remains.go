@@ -130,7 +130,7 @@ func (b *Batch) leaveRemains(h *tidemark.Head) (writes int, left bool, err error
 		return 0, false, err
 	}
 	b.engine.Delete(appendNumberPrefix(b.key[:0], tableArchived, h.Number))
-	b.moves = append(b.moves, cursorMove{number: h.Number, after: b.engine.Index()})
+	b.onLeaveRemains(h.Number)
 	c := cleanup{
 		batch: b, number: h.Number, stored: before.first != 0,
 		remains: remains{first: h.Last + 1, deletions: before.deletions + 1},
@@ -153,7 +153,7 @@ type cleanup struct {
 
 func (c *cleanup) step() error {
 	b := c.batch
-	for _, part := range []func() error{c.deleteCursors, c.deleteAuthors, c.dropRuns, c.markReferences} {
+	for _, part := range []func() error{c.deleteCursors, c.onStep, c.dropRuns, c.markReferences} {
 		if err := part(); err != nil {
 			return err
 		}

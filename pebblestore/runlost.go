@@ -34,9 +34,7 @@ func (a ArchiveBatch) GiveUp(o query.Object) (done, referenced bool, err error) 
 	run.ids = nil
 	b.engine.Set(appendRunKey(nil, o.Number, o.Last), appendRun(nil, &run))
 	b.PutHead(h)
-	b.fail(b.Tags().dropped(o.Number, max(run.First, h.First), o.Last+1))
-	b.noteThread(userThreads{number: o.Number}, threadChange{})
-	b.fail(b.Dialogs().Touch(h.Timeline))
+	b.onLose(&h, max(run.First, h.First), o.Last+1)
 	return true, referenced, a.release(&run.Run)
 }
 

@@ -93,7 +93,7 @@ func (p *planner) findHot() error {
 	if err != nil || p.hot <= h.First {
 		return err
 	}
-	preview, err := v.newestInLine(h, h.First, h.Last)
+	preview, err := v.featuresKeepHot(h)
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,7 @@ const maxRound = 4096
 // nor fetched. The record has the last word, because no index knows the sender of a silent entry or the tags of a
 // reference.
 type selection struct {
-	tagReader
+	view *view
 	query.Range
 	options   tidemark.TagOptions
 	entries   counter
@@ -30,12 +30,13 @@ type selection struct {
 	round int
 	// leftOut counts the entries that the indexes have excluded.
 	leftOut int
+	selectionFeatures
 }
 
 func (v *view) newSelection(
 	page *query.Page, within interval, direction query.Direction, r *query.Range,
 ) (s selection, err error) {
-	s = selection{Range: *r, within: within, direction: direction, round: r.Limit + 1}
+	s = selection{view: v, Range: *r, within: within, direction: direction, round: r.Limit + 1}
 	if r.Tags != nil {
 		s.options = *r.Tags
 	}
@@ -46,8 +47,7 @@ func (v *view) newSelection(
 	if s.entries, err = v.counter(&page.Head); err != nil {
 		return s, err
 	}
-	s.tagReader = v.tagReader(&page.Head, page.Floor, s.options.User)
-	err = s.withThreads(&page.Head, s.options.User)
+	err = s.onSelect(page)
 	return s, err
 }
 
@@ -72,58 +72,9 @@ func (s *selection) choose(from tidemark.SeqID) (seqs []tidemark.SeqID, next tid
 	round := min(s.round, maxRound)
 	s.round = 2 * round
 	if len(s.options.Tags) > 0 {
-		return s.chooseTagged(from, round)
+		return s.onChooseByTags(from, round)
 	}
 	return s.chooseOthers(from, tidemark.SeqID(round))
-}
-
-// chooseTagged returns up to count messages with one of the tags.
-func (s *selection) chooseTagged(
-	from tidemark.SeqID, count int,
-) (seqs []tidemark.SeqID, next tidemark.SeqID, err error) {
-	var stops []tidemark.SeqID
-	for _, name := range s.names() {
-		series, enough, leftOut := tagSeries{s.number, seriesTag, name}, len(seqs)+count, 0
-		err := s.view.walkClasses(series, from, s.direction, func(seq tidemark.SeqID, c tagClass) bool {
-			switch {
-			case !s.within.has(seq):
-				return false
-			case len(seqs) == enough || leftOut == maxLeftOut:
-				stops = append(stops, seq)
-				return false
-			case s.excludes(c) || s.options.WithoutExpired && c.flags&classExpired != 0:
-				leftOut++
-			default:
-				seqs = append(seqs, seq)
-			}
-			return true
-		})
-		if err != nil {
-			return nil, 0, err
-		}
-		s.leftOut += leftOut
-	}
-	seqs = append(seqs, stops...)
-	slices.Sort(seqs)
-	if s.direction == query.Backward {
-		slices.Reverse(seqs)
-	}
-	// Only the entries before the first stop are complete.
-	if i := slices.IndexFunc(seqs, func(seq tidemark.SeqID) bool { return slices.Contains(stops, seq) }); i >= 0 {
-		seqs, next = seqs[:i], seqs[i]
-	}
-	return slices.Compact(seqs), next, nil
-}
-
-// names returns the series of the tags, and those of the redacted replies of threads.
-func (s *selection) names() (names []tagName) {
-	for _, tag := range s.options.Tags {
-		names = append(names, nameOfTag(tag))
-		if parsed, _ := tidemark.ParseTags(tag); parsed.Thread != 0 {
-			names = append(names, recalledIn(parsed.Thread))
-		}
-	}
-	return names
 }
 
 // chooseOthers returns those of the next count entries that no index excludes.
@@ -166,28 +117,7 @@ func (s *selection) sift(part interval) ([]bool, error) {
 	if err != nil || !s.needsClasses() {
 		return kept, err
 	}
-	all := tagSeries{number: s.number}
-	return kept, s.view.walkClasses(all, part.first, query.Forward, func(seq tidemark.SeqID, c tagClass) bool {
-		if seq <= part.last && kept[seq-part.first] {
-			expired := s.options.WithoutExpired && c.flags&classExpired != 0
-			kept[seq-part.first] = !s.excludes(c) && (!expired || s.hasReplies(seq))
-		}
-		return seq < part.last
-	})
-}
-
-// excludes reports whether a class shows that its entry is not wanted, apart from its expiry.
-func (s *selection) excludes(c tagClass) bool {
-	unwanted := flagIf(s.options.WithoutReactions, classReaction) | flagIf(s.options.WithoutReplies, classReply)
-	return c.flags&unwanted != 0 ||
-		s.Sender != "" && c.flags&classHasSender != 0 && c.sender != keyOfUser(tidemark.UserOf(s.Sender))
-}
-
-// hasReplies may be called during a walk. After an error it reports true: the entry stays, and reading it or its
-// summary reports the error.
-func (s *selection) hasReplies(seq tidemark.SeqID) bool {
-	first, err := s.view.openSources().view.firstIn(repliesTo(s.number, seq), seq)
-	return err != nil || first != 0
+	return kept, s.onSift(part, kept)
 }
 
 // wants judges a candidate by its record. refused says that its content has expired, and that the caller accepts no
@@ -203,7 +133,7 @@ func (s *selection) wants(m *tidemark.Message, refused bool) bool {
 	case m.Silent && m.Revision != nil && m.Revision.Redacted: // it may have been a reaction
 		return false
 	case refused || m.Withheld != nil || m.Revision != nil && m.Revision.Expired:
-		return m.Source == nil && s.hasReplies(m.SeqID)
+		return m.Source == nil && s.featuresKeepExpired(m.SeqID)
 	case m.Source != nil:
 		tags, _ := m.Tags()
 		return !m.Source.Gone && !tags.IsReaction()

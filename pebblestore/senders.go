@@ -111,8 +111,7 @@ type sentRow struct {
 	// first and role are those of a participant who has appended. The role is 0 if they are not known.
 	first tidemark.SeqID
 	role  tidemark.ParticipantRole
-	// indexed has the entries that the index of users is known to have.
-	indexed traceKind
+	senderFeatures
 }
 
 // sent returns the row of a user in a timeline, for the caller to change. It is good until the batch ends.

@@ -61,6 +61,14 @@ var errNoParticipant = fmt.Errorf("%w: the caller is no participant, so it needs
 // limited reports whether the viewer sees a timeline only as its participant.
 func (v *view) limited(id tidemark.TimelineID) bool { return v.viewer != nil && v.viewer.Limited(id) }
 
+// viewerIn returns the user to whom narrow limits a timeline, or "".
+func (v *view) viewerIn(id tidemark.TimelineID) tidemark.Principal {
+	if v.limited(id) {
+		return v.viewer.User
+	}
+	return ""
+}
+
 // narrow makes the head of a timeline what the viewer sees of it, or returns errNoParticipant. exists is false for
 // a timeline that never existed or was deleted.
 //

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 
 	"tidemark"
 	"tidemark/internal/raftlog"
@@ -90,10 +89,8 @@ func (s *Store) Install(in *Incoming) error {
 	defer s.upkeep.change()()
 	defer s.fronts.forget()
 	s.recorder.replacing()
-	s.threads.suspend()
-	defer func() { s.threads.resume(s.Applied().Index) }()
-	s.newDevices.setAll(math.MaxUint64)
-	defer func() { s.newDevices.setAll(s.Applied().Index) }()
+	s.beforeInstall()
+	defer s.afterInstall()
 	// The rules come first, as in Batch.Commit.
 	rules = s.access.Swap(rules)
 	if err := s.db.Install(in.Incoming); err != nil {
@@ -103,8 +100,7 @@ func (s *Store) Install(in *Incoming) error {
 	s.shared.withdraw()
 	s.writer.forget()
 	s.touched.replaced()
-	s.dialogs.clear()
-	s.receipts.clear()
+	s.onInstall()
 	defer s.recorder.replaced()
 	if err := s.loadLevel(); err != nil && !errors.Is(err, tidemark.ErrStopping) {
 		return fmt.Errorf("install snapshot: %w", err)

@@ -9,7 +9,6 @@ import (
 
 	"tidemark/internal/auth/access"
 	"tidemark/internal/failstop/progress"
-	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore/engine"
 )
@@ -31,22 +30,14 @@ type Store struct {
 	writer   writer
 	recorder recorder
 	// shared offers the writer's heads to reads between batches.
-	shared  sharedHeads
-	touched touched
-	upkeep  upkeep
-	fronts  queueFronts
-	feedIDs feedIDs
-	dialogs dialogCache
-	// newDevices says which lists of devices in that cache still hold.
-	newDevices newDevices
-	receipts   receiptCache
-	threads    threadCache
-	audiences  audiences
-	// dialogWatcher is that of WatchDialogs.
-	dialogWatcher atomic.Pointer[func([]query.DialogNews)]
-	// someAlwaysFanOut is that of dialogState, or is set a little earlier.
-	someAlwaysFanOut atomic.Bool
-	purgedTables     purgedTables
+	shared       sharedHeads
+	touched      touched
+	upkeep       upkeep
+	fronts       queueFronts
+	feedIDs      feedIDs
+	audiences    audiences
+	purgedTables purgedTables
+	storeFeatures
 }
 
 type decodedApplied struct {
@@ -66,8 +57,7 @@ func Open(dir string, o Options) (*Store, error) {
 	s := &Store{db: db, dir: dir, writer: newWriter(&o)}
 	s.writer.replaying.Store(o.DeferCompactions)
 	s.sight.store = s
-	s.dialogs.limit = o.ResidentBytes / 20
-	s.threads.limit = o.ResidentBytes / 20
+	s.onOpen(&o)
 	if err := s.load(); err != nil {
 		return nil, fmt.Errorf("open store %s: %w", dir, joined(err, db.Close()))
 	}

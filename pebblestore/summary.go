@@ -30,7 +30,7 @@ type summary struct {
 	archived, shadowed bool
 	// conversation says that the timeline has that record. It is set from DialogLevel on.
 	conversation bool
-	// quiet counts the quiet reactions in which the timeline ends; see gaps.go.
+	// quiet counts the quiet reactions in which the timeline ends; see tagreactiongaps.go.
 	quiet uint32
 	until tidemark.Time
 	// stamp is the log index at which the head or the attributes have changed last, or 0 if there never was a dialog.

@@ -9,9 +9,6 @@ import (
 	"tidemark"
 )
 
-// TagLevel is the feature level from which tags are indexed. DESIGN.md explains the index.
-const TagLevel uint32 = 19
-
 // The kinds of series in tableTag. They share one table, and with it one filter.
 const (
 	// seriesTagged has what the index knows of each message, by SeqID.
@@ -32,6 +29,10 @@ func nameOfTag(tag string) tagName {
 	hash := sha256.Sum256(append(room[:0], tag...))
 	return tagName(hash[:])
 }
+
+// recalledIn returns the name under which the index has the redacted replies of a thread. Pages of the thread include
+// them, and counts do not. No tag has a control character.
+func recalledIn(root tidemark.SeqID) tagName { return nameOfTag("\x00" + tidemark.ThreadTag(root)) }
 
 // tagSeries names one series of tableTag.
 type tagSeries struct {
@@ -64,11 +65,6 @@ func splitTagKey(key []byte) (s tagSeries, at tidemark.SeqID, ok bool) {
 	}
 	at = tidemark.SeqID(d.u64())
 	return s, at, !d.bad && len(d.rest) == 0 && s.kind <= seriesOwnReactions
-}
-
-// seqOfKey returns the number in which a key of a series ends.
-func seqOfKey(key []byte) tidemark.SeqID {
-	return tidemark.SeqID(binary.BigEndian.Uint64(key[len(key)-8:]))
 }
 
 func describeTagKey(key []byte) string {
@@ -142,6 +138,18 @@ type tagged struct {
 	// target is that of a reaction that counts, and else 0. A reaction that does not count has no names either.
 	target tidemark.SeqID
 	names  []tagName
+}
+
+// placeOf returns what the index of tags has of a redacted message or a revision entry, so that pages can leave it
+// out without reading it. It returns false for one without terms, and for any other entry.
+func placeOf(m *tidemark.Message) (tagged, bool) {
+	t := termsOf(m)
+	place := tagged{seq: m.SeqID}
+	place.flags = classSilent | flagIf(t.thread != 0, classReply) | flagIf(t.expired, classExpired)
+	if t.thread != 0 && m.Revises == nil {
+		place.names = []tagName{recalledIn(t.thread)}
+	}
+	return place, t.thread != 0 || t.expired
 }
 
 func (t *tagged) append(b []byte) []byte {

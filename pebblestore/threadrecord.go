@@ -59,16 +59,6 @@ type following struct {
 	newest tidemark.SeqID
 }
 
-// threadPart is what the record of a dialog has for collapsed threads.
-type threadPart struct {
-	// behind is how far the read mark is ahead of the SeqID up to which all replies are read.
-	behind tidemark.SeqID
-	// top is the highest key in userUnread, or 0.
-	top tidemark.SeqID
-	// latest is the newest reply that has ever been unread.
-	latest tidemark.SeqID
-}
-
 // repliesRead returns the SeqID up to which the user has read all replies.
 func (c *cursorRecord) repliesRead() tidemark.SeqID { return c.Read - c.threads.behind }
 

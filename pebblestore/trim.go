@@ -30,16 +30,13 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 		return 0, err
 	}
 	s := &of.row.summary
-	line, err := b.Dialogs().afterTrim(h, s, first)
+	kept, err := b.beforeTrim(h, s, first)
 	if err != nil {
 		return 0, err
 	}
 	t := trimming{batch: b, head: h, summary: s, references: references, senders: make(map[string]tidemark.SeqID)}
 	if first, err = t.pass(first); err != nil {
 		return 0, err
-	}
-	if line.trimmedEnd != 0 {
-		b.Dialogs().putMainLine(h.Number, line)
 	}
 	for _, user := range slices.Sorted(maps.Keys(t.senders)) {
 		if err := b.trimSender(h, s, user, t.senders[user]); err != nil {
@@ -49,7 +46,7 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 	if err := b.trimIndexes(h.Number, from, first); err != nil {
 		return 0, err
 	}
-	if err := b.Tags().dropped(h.Number, from, first); err != nil {
+	if err := b.onTrim(h.Number, from, first, kept); err != nil {
 		return 0, err
 	}
 	if s.nonMessages > 0 {
@@ -238,13 +235,7 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 	if b.err != nil {
 		return 0, false, b.err
 	}
-	if err := b.Dialogs().deleting(h); err != nil {
-		return 0, false, err
-	}
-	if err := b.Timers().deleting(h.Number); err != nil {
-		return 0, false, err
-	}
-	recipients, err := b.indexRecipients(h.Number, false)
+	ofFeatures, err := b.beforeDelete(h)
 	if err != nil {
 		return 0, false, err
 	}
@@ -276,12 +267,12 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 	b.engine.Delete(appendRecipientSetKey(b.key[:0], h.Number))
 	b.engine.Delete(appendAttributesKey(b.key[:0], h.Number))
 	b.store.writer.forgetTimeline(h.Number)
-	b.noteThread(userThreads{number: h.Number}, threadChange{})
+	b.onDelete(h.Number)
 	b.store.writer.recipients.changed(h.Timeline, h.Number)
 	b.cursor = lastCursor{}
 	b.changed(tidemark.ChangeDeleted, h.Number, h.Last)
 	h.First, h.TrimmedDigest, h.Bytes, h.Deleted = h.Last+1, h.Digest, 0, true
-	return deleteWrites + writes + recipients, left, nil
+	return deleteWrites + writes + ofFeatures, left, nil
 }
 
 // deleteAtOnce takes the place of leaveRemains below RemainsLevel.

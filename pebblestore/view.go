@@ -32,8 +32,7 @@ type view struct {
 	firstSeen map[uint64]tidemark.SeqID
 	// expired is nil for a view that shows all content.
 	expired *expiredContent
-	// blocked is the last answer of blockedBy.
-	blocked *blockedSenders
+	viewFeatures
 }
 
 // rows finds, decodes and walks the records under one iterator. It knows no cache, no reference and no viewer.
@@ -88,6 +87,12 @@ func (v *rows) find(key []byte) (value []byte, found bool, err error) {
 		return nil, false, wrap(key, err)
 	}
 	return value, value != nil, nil
+}
+
+// has reports whether a key exists. Its value may be empty.
+func (v *view) has(key []byte) (bool, error) {
+	_, found, err := v.find(key)
+	return found, err
 }
 
 // err returns the error that ended the last positioning, if any.

@@ -120,13 +120,8 @@ func (c *checker) checkMessage(h *tidemark.Head, at *chain) error {
 		return nil
 	}
 	c.own++
-	if err := c.checkWillExpire(h.Number, &stored); err != nil {
+	if err := c.onCheckMessage(h, &stored); err != nil {
 		return err
-	}
-	if stored.Revises == nil {
-		if err := c.checkAuthor(h, tidemark.UserOf(stored.Sender), traceKindOf(&stored)); err != nil {
-			return err
-		}
 	}
 	if err := c.checkDedupe(h, &stored); err != nil || stored.Revision == nil {
 		return err
@@ -176,7 +171,7 @@ func (c *checker) checkRecipients(h *tidemark.Head) error {
 	count := uint64(0)
 	for ; w.at(h.Number); w.next() {
 		count++
-		if err := c.checkIndexedRecipient(h, tidemark.TimelineID(w.iter.Key()[numberPrefixBytes:])); err != nil {
+		if err := c.onCheckRecipient(h, tidemark.TimelineID(w.iter.Key()[numberPrefixBytes:])); err != nil {
 			return err
 		}
 	}
@@ -240,7 +235,7 @@ func (c *checker) checkCursors(h *tidemark.Head) error {
 		if err := c.mustHave(appendReaderKey(nil, cursor.Reader, h.Number)); err != nil {
 			return err
 		}
-		if err := c.checkDialog(h, &cursor); err != nil {
+		if err := c.onCheckCursor(h, &cursor); err != nil {
 			return err
 		}
 	}

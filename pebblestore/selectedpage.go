@@ -15,8 +15,8 @@ const (
 	droppedRecordBytes = 1 << 10
 )
 
-// tagPager fills a page that selects entries, or has summaries.
-type tagPager struct {
+// pager fills a page that selects entries, or has summaries.
+type pager struct {
 	selection
 	page *query.Page
 	// size is that of the page so far, and dropped that of the records which were read in vain.
@@ -27,7 +27,7 @@ type tagPager struct {
 func (v *view) readSelected(
 	page *query.Page, start tidemark.SeqID, within interval, direction query.Direction, r *query.Range,
 ) (err error) {
-	p := tagPager{page: page}
+	p := pager{page: page}
 	if p.selection, err = v.newSelection(page, within, direction, r); err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func (v *view) readSelected(
 }
 
 // fill sets the page's Next if it stops before the end of the interval.
-func (p *tagPager) fill(next tidemark.SeqID) error {
+func (p *pager) fill(next tidemark.SeqID) error {
 	for p.within.has(next) {
 		if p.leftOut >= maxLeftOut {
 			p.page.Next = next
@@ -77,19 +77,19 @@ func (p *tagPager) fill(next tidemark.SeqID) error {
 }
 
 // add adds an entry with what belongs beside it, drops it, or reports that the page ends before it.
-func (p *tagPager) add(seq tidemark.SeqID) (full bool, err error) {
+func (p *pager) add(seq tidemark.SeqID) (full bool, err error) {
 	page, v := p.page, p.view
 	if len(page.Messages) == p.Limit || p.dropped >= maxDroppedBytes {
 		return true, nil
 	}
-	m, err := v.message(page.Head.Timeline, p.number, seq)
+	m, err := v.message(page.Head.Timeline, page.Head.Number, seq)
 	if refused := isRefusedAsWithheld(err); (err == nil || refused) && !p.wants(&m, refused) {
 		p.dropped += droppedRecordBytes + m.Size()
 		return false, nil
 	}
 	var summary tidemark.MessageSummary
 	if err == nil && p.options.WithSummaries {
-		summary, err = p.summary(seq)
+		summary, err = p.onSummarize(seq)
 		p.size += summaryBytes(&summary)
 	}
 	var previous tidemark.Digest

@@ -187,9 +187,3 @@ func (t *tracer) endPart(h *tidemark.Head) (err error) {
 	}
 	return err
 }
-
-// has reports whether a key exists. Its value may be empty.
-func (v *view) has(key []byte) (bool, error) {
-	_, found, err := v.find(key)
-	return found, err
-}

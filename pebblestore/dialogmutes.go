@@ -302,3 +302,9 @@ func (d DialogBatch) deleting(h *tidemark.Head) error {
 		j.removed = recentTimelines{forgotten: b.entry.index}
 	})
 }
+
+// CountEndedMutes counts the mutes that are in force although their end has come, up to a limit.
+func (s *Store) CountEndedMutes(now tidemark.Time, limit int) (int, error) {
+	ends, err := viewed(s, func(v *view) ([]muteEnd, error) { return v.muteEnds(now, limit) })
+	return len(ends), err
+}

@@ -52,9 +52,3 @@ func (s *Store) CountEndedErasures(before tidemark.Time, limit int) (count int, 
 	}
 	return count, err
 }
-
-// CountEndedMutes counts the mutes that are in force although their end has come, up to a limit.
-func (s *Store) CountEndedMutes(now tidemark.Time, limit int) (int, error) {
-	ends, err := viewed(s, func(v *view) ([]muteEnd, error) { return v.muteEnds(now, limit) })
-	return len(ends), err
-}

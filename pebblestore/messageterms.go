@@ -102,19 +102,3 @@ func TaggedThread(m *tidemark.Message) tidemark.SeqID {
 func awaitsExpiry(m *tidemark.Message) bool {
 	return m.ExpiresAt != 0 && m.Revises == nil && (m.Revision == nil || !m.Revision.Expired)
 }
-
-// recalledIn returns the name under which the index has the redacted replies of a thread. Pages of the thread include
-// them, and counts do not. No tag has a control character.
-func recalledIn(root tidemark.SeqID) tagName { return nameOfTag("\x00" + tidemark.ThreadTag(root)) }
-
-// placeOf returns what the index of tags has of a redacted message or a revision entry, so that pages can leave it
-// out without reading it. It returns false for one without terms, and for any other entry.
-func placeOf(m *tidemark.Message) (tagged, bool) {
-	t := termsOf(m)
-	place := tagged{seq: m.SeqID}
-	place.flags = classSilent | flagIf(t.thread != 0, classReply) | flagIf(t.expired, classExpired)
-	if t.thread != 0 && m.Revises == nil {
-		place.names = []tagName{recalledIn(t.thread)}
-	}
-	return place, t.thread != 0 || t.expired
-}

@@ -2,31 +2,20 @@ package pebblestore
 
 import (
 	"encoding/binary"
-	"fmt"
-	"slices"
 	"strings"
 
 	"tidemark"
 	"tidemark/internal/query"
 )
 
-// A dialog is the record of a user's own cursor, grown by the user's settings. DESIGN.md explains how readers find
-// the dialogs that have changed.
-
-// DialogLevel is the feature level from which the cursors of users are dialogs. Nodes of lower levels cannot read them.
-const DialogLevel uint32 = 16
+// A dialog is the record of a user's own cursor, grown by the user's settings. This file has only that format, which
+// each read of a cursor must know. The feature is in dialog*.go.
 
 // DialogSettings are what a user has set in a dialog, beside the marks of its cursor and the mute.
 type DialogSettings struct {
 	Pinned, MarkedUnread bool
 	HiddenBefore         tidemark.SeqID
 	Attributes           tidemark.Attributes
-}
-
-// sameChoices leaves out HiddenBefore, which only rises, as marks do.
-func (s *DialogSettings) sameChoices(other *DialogSettings) bool {
-	return s.Pinned == other.Pinned && s.MarkedUnread == other.MarkedUnread &&
-		slices.Equal(s.Attributes, other.Attributes)
 }
 
 // dialogPart is what the record of a dialog has beyond a cursor.
@@ -41,6 +30,16 @@ type dialogPart struct {
 	counts query.DialogCounts
 }
 
+// threadPart is what the record of a dialog has for collapsed threads.
+type threadPart struct {
+	// behind is how far the read mark is ahead of the SeqID up to which all replies are read.
+	behind tidemark.SeqID
+	// top is the highest key in userUnread, or 0.
+	top tidemark.SeqID
+	// latest is the newest reply that has ever been unread.
+	latest tidemark.SeqID
+}
+
 const (
 	flagPinned byte = 1 << iota
 	flagMarkedUnread
@@ -48,13 +47,6 @@ const (
 	flagThreads
 	flagCounts
 )
-
-func flagIf(set bool, flag byte) byte {
-	if set {
-		return flag
-	}
-	return 0
-}
 
 func appendCursorRecord(b []byte, c *cursorRecord) []byte {
 	if c.version == 0 {
@@ -103,9 +95,6 @@ func (d *decoder) dialogPart() (p dialogPart) {
 	return p
 }
 
-// isUser reports whether a reader is a user, and not one of its devices.
-func isUser(reader tidemark.ReaderID) bool { return !strings.Contains(string(reader), "#") }
-
 const hiddenSuffix = "#" + tidemark.HiddenDevice
 
 // hiderOf returns the user whose DialogSettings.HiddenBefore is the floor of a reader, if there is one.
@@ -120,17 +109,4 @@ func (c *cursorRecord) hiddenCursor() (tidemark.Cursor, bool) {
 		return tidemark.Cursor{}, false
 	}
 	return tidemark.Cursor{Reader: c.Reader + hiddenSuffix, Floor: c.HiddenBefore, UpdatedTime: c.UpdatedTime}, true
-}
-
-// appendPolledKey has the form of a key of the readers' index.
-func appendPolledKey(b []byte, user tidemark.ReaderID, number uint64) []byte {
-	return binary.BigEndian.AppendUint64(append(append(b, tablePolled, byte(len(user))), user...), number)
-}
-
-func describePolledKey(key []byte) string {
-	user, number, ok := splitReaderKey(key)
-	if !ok {
-		return ""
-	}
-	return fmt.Sprintf("entry of the polled dialog of %q in timeline number %d", user, number)
 }

@@ -17,6 +17,11 @@ type userCounts struct {
 	last userEntry
 }
 
+func (c *checker) checkBackfill() (err error) {
+	c.users.unindexed, err = c.look.backfill()
+	return err
+}
+
 // checkAuthor looks for the sender of a message in the index. checkAuthors looks for the twin.
 func (c *checker) checkAuthor(h *tidemark.Head, user string, kind traceKind) error {
 	if user == revisions || user == silentUser || c.users.unindexed.lacks(h.Number) {

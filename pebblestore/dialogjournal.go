@@ -2,6 +2,7 @@ package pebblestore
 
 import (
 	"encoding/binary"
+	"fmt"
 	"slices"
 
 	"tidemark"
@@ -115,4 +116,17 @@ func (b *stage) editJournal(user tidemark.ReaderID, edit func(*journal)) error {
 	b.value = appendJournal(b.value[:0], &j)
 	b.engine.Set(appendJournalKey(b.key[:0], user), b.value)
 	return nil
+}
+
+// appendPolledKey has the form of a key of the readers' index.
+func appendPolledKey(b []byte, user tidemark.ReaderID, number uint64) []byte {
+	return binary.BigEndian.AppendUint64(append(append(b, tablePolled, byte(len(user))), user...), number)
+}
+
+func describePolledKey(key []byte) string {
+	user, number, ok := splitReaderKey(key)
+	if !ok {
+		return ""
+	}
+	return fmt.Sprintf("entry of the polled dialog of %q in timeline number %d", user, number)
 }

@@ -5,6 +5,11 @@ import "tidemark"
 // dialogCounts counts dialogs, also among the remains of deletions.
 type dialogCounts struct{ all, polled uint64 }
 
+func (c *checker) checkDialogState() (err error) {
+	c.dialogState, err = c.look.dialogState()
+	return err
+}
+
 // checkDialog checks a cursor of the timeline. A dialog that is not polled must learn of each change in another way.
 func (c *checker) checkDialog(h *tidemark.Head, cursor *cursorRecord) error {
 	key, exists := appendCursorKey(nil, h.Number, cursor.Reader), !c.remains.hides(cursor)
@@ -39,14 +44,6 @@ func (c *checker) checkDialog(h *tidemark.Head, cursor *cursorRecord) error {
 		return err
 	}
 	return c.mustHave(appendRecipientKey(nil, h.Number, tidemark.InboxOf(user)))
-}
-
-func (c *checker) mustHave(key []byte) error {
-	_, found, err := c.look.find(key)
-	if err == nil && !found {
-		return damaged(key, "entry is missing")
-	}
-	return err
 }
 
 // checkMutes checks those of a user's settings. One with an end must be in the queue.

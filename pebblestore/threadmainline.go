@@ -143,14 +143,6 @@ func (v *view) beginning(h *tidemark.Head) (tidemark.Time, error) {
 	return first, err
 }
 
-// viewerIn returns the user to whom narrow limits a timeline, or "".
-func (v *view) viewerIn(id tidemark.TimelineID) tidemark.Principal {
-	if v.limited(id) {
-		return v.viewer.User
-	}
-	return ""
-}
-
 // isHidden reports whether the user has hidden a dialog, and nothing has brought it back.
 func (u *userView) isHidden(s *standing) (bool, error) {
 	v, h := u.view, &s.head
