@@ -30,11 +30,12 @@ type listing struct {
 	syncAt  time.Time
 }
 
+// beginListing decides how the list comes. A phone that has been connected before asks for its state first.
 func (p *phone) beginListing(dialogs bool) {
 	if !dialogs {
 		p.syncToken = ""
 	}
-	p.link.listing = listing{dialogs: dialogs, resumes: p.syncToken != ""}
+	p.link.listing = listing{dialogs: dialogs, resumes: dialogs && p.history != nil && !p.link.greeted}
 }
 
 // askFirst sends the request whose answer all others wait for.

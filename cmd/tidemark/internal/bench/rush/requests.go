@@ -236,9 +236,6 @@ func (p *phone) sendAppend(o *outgoing, frame *pb.DeviceFrame) {
 		Attributes: map[string]string{tidemark.SaltAttribute: o.salt}, ClientTime: timestamppb.New(o.due),
 		FanOut: &pb.FanOut{Recipients: true},
 	}
-	if p.terms {
-		request.TimerSeconds = new(uint32(0))
-	}
 	frame.Request = &pb.DeviceFrame_Append{Append: request}
 	p.ask(frame, question{kind: appending, failed: func() { o.request = 0 }, answered: func(f *pb.GatewayFrame) {
 		if p.confirmed(o.id); f.GetEcho() != nil {
