@@ -14,8 +14,8 @@ func TestOneDataDirectoryEverywhere(t *testing.T) {
 	const want = "/var/lib/tidemark/data"
 	setting := regexp.MustCompile(`(?i)(?:data[-_]dir[=: ]+|\bdir: "|cp -a )(/var/lib/[\w/-]+)`)
 	for _, patterns := range []string{
-		"docs/*.md docs/*/*.md", "cmd/tidemark/internal/cli/*.go", "console/src/pages/*.tsx", "deploy/Dockerfile",
-		"deploy/package/*", "deploy/helm/tidemark/templates/*",
+		"docs/*.md docs/*/*.md", "cmd/tidemark/internal/cli/*.go cmd/tidemark/internal/cli/*/*.go",
+		"console/src/pages/*.tsx", "deploy/Dockerfile", "deploy/package/*", "deploy/helm/tidemark/templates/*",
 	} {
 		var names []string
 		for pattern := range strings.FieldsSeq(patterns) {

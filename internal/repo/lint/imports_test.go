@@ -160,6 +160,28 @@ func TestOnlyTheEngineImportsPebble(t *testing.T) {
 	}
 }
 
+// The command line has one direction: its root imports the groups of commands, and they import the kit. The commands
+// of the messenger also build on those of the database.
+func TestGroupsOfCommandsImportOnlyTheKit(t *testing.T) {
+	t.Chdir(root)
+	const below = "tidemark/cmd/tidemark/internal/cli/"
+	out, err := exec.Command("go", "list", "-f", "{{.ImportPath}} {{range .Imports}}{{.}} {{end}}", below+"...").Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+	for line := range strings.Lines(string(out)) {
+		fields := strings.Fields(line)
+		group, isBelow := strings.CutPrefix(fields[0], below)
+		for _, path := range fields[1:] {
+			other, isSibling := strings.CutPrefix(path, below)
+			allowed := other == "kit" || group == "messengercmd" && other == "datacmd"
+			if isBelow && isSibling && !allowed {
+				t.Errorf("%s imports %s; move what they share to kit, or let the root pass it in", fields[0], other)
+			}
+		}
+	}
+}
+
 func check(t *testing.T, floor floor, format, verb string) {
 	t.Helper()
 	out, err := exec.Command("go", "list", "-f", "{{.ImportPath}} "+format, floor.packages).Output()

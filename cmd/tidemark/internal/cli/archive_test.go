@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/archive"
 	"tidemark/internal/archive/bucket/buckettest"
@@ -17,7 +16,6 @@ import (
 	"tidemark/internal/testbed/wait"
 	"tidemark/pebblestore"
 	"tidemark/rpc/rpctest"
-	pb "tidemark/rpc/tidemarkv1"
 )
 
 // archiveShell is the shell of a node that has an archive.
@@ -87,7 +85,13 @@ func TestArchiveVerifyListsWhatIsLost(t *testing.T) {
 	}
 	s.quiet("archive verify conv/1", "intact")
 	s.want(exit.Failed, "archive verify", "lost or damaged 1 run", "conv/2    1      2     "+lost, "copy of the bucket")
-	var got walkDocument
+	var got struct {
+		Verdict string `json:"verdict"`
+		Runs    uint64 `json:"runs,string"`
+		Damaged []struct {
+			Problem string `json:"problem"`
+		} `json:"damaged"`
+	}
 	if err := json.Unmarshal([]byte(s.want(exit.Failed, "archive verify -o json").out), &got); err != nil ||
 		got.Verdict != "damaged" || got.Runs != 1 || len(got.Damaged) != 1 ||
 		strings.Contains(got.Damaged[0].Problem, lost) {
@@ -167,25 +171,4 @@ func TestAdoptAFormerOwner(t *testing.T) {
 	s.quiet("archive adopt "+id+" --yes", "Adopted")
 	s.quiet("archive status", "adopted at 2")
 	s.quiet("archive collect --grace 0s --yes -o jsonl", `"garbage_objects":"0"`)
-}
-
-func TestArchiveStatusNamesEachNodeThatDiffers(t *testing.T) {
-	t.Parallel()
-	member := func(id, location string) client.MemberArchive {
-		node := &pb.ArchiveNode{NodeId: id, Configured: location != "", Location: location}
-		return client.MemberArchive{NodeID: id, Status: &pb.GetArchiveStatusResponse{Runs: 1, Node: node}}
-	}
-	view := archiveView{member("n1", "s3://a").Status, []client.MemberArchive{
-		member("n1", "s3://a"), member("n2", "s3://a"), member("n3", ""),
-		{NodeID: "n4", Err: client.ErrMemberUnreachable},
-	}}
-	problems := strings.Split(fmt.Sprint(view.problems()), "\n")
-	if len(problems) != 2 || !strings.HasPrefix(problems[0], "node n3 has no archive") ||
-		!strings.HasPrefix(problems[1], "node n4 does not answer") || len(view.notes()) != 0 {
-		t.Errorf("got %q and %q", problems, view.notes())
-	}
-	view.members[1] = member("n2", "s3://b")
-	if notes := view.notes(); len(notes) != 1 || !strings.Contains(notes[0], "different locations") {
-		t.Errorf("got %q", notes)
-	}
 }

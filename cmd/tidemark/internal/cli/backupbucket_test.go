@@ -2,10 +2,8 @@ package cli
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,8 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"tidemark"
 	"tidemark/internal/archive/bucket"
@@ -264,29 +260,4 @@ func TestLocationsOfBackupsThatAreRefused(t *testing.T) {
 	if m.server.Requests() > 0 {
 		t.Errorf("made %d requests", m.server.Requests())
 	}
-}
-
-type slowWriter struct{}
-
-func (slowWriter) Write(p []byte) (int, error) {
-	time.Sleep(time.Minute)
-	return len(p), nil
-}
-
-func TestSlowUploadIsNoStalledNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		a := &app{global: globalFlags{timeout: 10 * time.Second}}
-		err := a.watch(t.Context(), func(ctx context.Context, progress func()) error {
-			w := &progressWriter{Writer: slowWriter{}, progress: progress}
-			go w.excuseWrites(ctx, a.global.timeout, progress)
-			if _, err := io.WriteString(w, "part"); err != nil || ctx.Err() != nil {
-				t.Errorf("during the upload: %v, %v", err, ctx.Err())
-			}
-			<-ctx.Done() // Now the node stalls.
-			return ctx.Err()
-		})
-		if !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("got %v", err)
-		}
-	})
 }

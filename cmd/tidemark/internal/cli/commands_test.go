@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"tidemark/cmd/tidemark/internal/cli/kit/kittest"
 	"tidemark/cmd/tidemark/internal/exit"
 )
 
@@ -150,11 +151,11 @@ func TestImportOfSavedFiles(t *testing.T) {
 	s := shellOfNode(t)
 	const line = `{"timeline":"c","message_id":"m1","body":"Grüße 😀"}` + "\n"
 	s.quiet("import "+s.file(line), "1 messages, 0 of them")
-	s.quiet("import "+s.file(asPowerShell(line)), "1 messages, 1 of them")
+	s.quiet("import "+s.file(kittest.AsPowerShell(line)), "1 messages, 1 of them")
 	s.quiet("import "+s.file("\ufeff"+line), "1 messages, 1 of them")
 	s.want(exit.Failed, "import "+s.file(line+"\ufeff"+line), "line 2: begins with a byte order mark")
 	s.want(exit.Failed, "import "+s.file(strings.ReplaceAll(line+line, "\n", "\r")), "end in CR alone")
-	s.in = strings.NewReader(asPowerShell(line))
+	s.in = strings.NewReader(kittest.AsPowerShell(line))
 	s.quiet("import -", "1 messages, 1 of them")
 
 	// A payload is bytes.

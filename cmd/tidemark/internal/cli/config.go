@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
 )
@@ -21,8 +22,8 @@ func environmentName(flag string) string {
 // configure sets each flag that is not on the command line from the environment or, if it is not
 // there either, from the file that --config names. Then it checks the flags, and warns of doubtful input.
 func (a *app) configure(cmd *cobra.Command, args []string) error {
-	a.typed = make(map[string]bool)
-	cmd.Flags().Visit(func(flag *pflag.Flag) { a.typed[flag.Name] = true })
+	a.Typed = make(map[string]bool)
+	cmd.Flags().Visit(func(flag *pflag.Flag) { a.Typed[flag.Name] = true })
 	known := settings(cmd)
 	if err := a.applySettings(cmd, known); err != nil {
 		return err
@@ -43,7 +44,7 @@ func (a *app) configure(cmd *cobra.Command, args []string) error {
 }
 
 func (a *app) applySettings(cmd *cobra.Command, known map[string]bool) error {
-	file, err := a.expandPath("--config", cmp.Or(a.global.config, environmentValue("config")))
+	file, err := a.expandPath("--config", cmp.Or(a.Global.Config, environmentValue("config")))
 	if err != nil {
 		return exit.Usagef("--config: %w", err)
 	}
@@ -51,7 +52,7 @@ func (a *app) applySettings(cmd *cobra.Command, known map[string]bool) error {
 	if err != nil {
 		return exit.Usagef("--config %s: %w", file, err)
 	}
-	a.sources = make(map[string]string)
+	a.Sources = make(map[string]string)
 	var failed error
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed || failed != nil || !known[flag.Name] {
@@ -72,7 +73,7 @@ func (a *app) applySettings(cmd *cobra.Command, known map[string]bool) error {
 		default:
 			return
 		}
-		a.sources[flag.Name] = source
+		a.Sources[flag.Name] = source
 		if err := setFlag(cmd.Flags(), flag, values); err != nil {
 			failed = exit.Usagef("%s: %w", source, valueError(err))
 		}
@@ -102,24 +103,18 @@ func environmentValue(flag string) string {
 	return strings.TrimSuffix(os.Getenv(environmentName(flag)), "\r")
 }
 
-// onCommandLine reports whether a flag was typed. Flag.Changed is true for the environment and the file too.
-func (a *app) onCommandLine(flag string) bool { return a.typed[flag] }
-
-// sourceOf names the flag, variable or key that has set a flag.
-func (a *app) sourceOf(flag string) string { return cmp.Or(a.sources[flag], "--"+flag) }
-
 func (a *app) expandPaths(cmd *cobra.Command) error {
 	var failed error
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
 		if failed != nil || !namesPath(flag) || flag.Name == "config" {
 			return
 		}
-		path, err := a.expandPath(a.sourceOf(flag.Name), flag.Value.String())
+		path, err := a.expandPath(a.SourceOf(flag.Name), flag.Value.String())
 		if err == nil {
 			err = flag.Value.Set(path)
 		}
 		if err != nil {
-			failed = exit.Usagef("%s: %w", a.sourceOf(flag.Name), err)
+			failed = exit.Usagef("%s: %w", a.SourceOf(flag.Name), err)
 		}
 	})
 	return failed
@@ -163,26 +158,26 @@ var readServerSettings = []string{
 // addSettings leaves out cobra's own flags, the one that names the file, and the one that checks it.
 func addSettings(names map[string]bool, flags *pflag.FlagSet) {
 	flags.VisitAll(func(flag *pflag.Flag) {
-		if !slices.Contains([]string{"help", "version", "config", checkConfigFlag}, flag.Name) {
+		if !slices.Contains([]string{"help", "version", "config", kit.CheckConfigFlag}, flag.Name) {
 			names[flag.Name] = true
 		}
 	})
 }
 
 func (a *app) checkGlobal() error {
-	if !slices.Contains([]string{outputTable, outputJSON, outputJSONLines}, a.global.output) {
-		return exit.Usagef("--output must be table, json or jsonl; it is %q", a.global.output)
+	if !slices.Contains([]string{kit.OutputTable, kit.OutputJSON, kit.OutputJSONLines}, a.Global.Output) {
+		return exit.Usagef("--output must be table, json or jsonl; it is %q", a.Global.Output)
 	}
 	var err error
-	if a.global.endpoints, err = server.ParseAddresses("--endpoints", a.global.endpoints); err != nil {
+	if a.Global.Endpoints, err = server.ParseAddresses("--endpoints", a.Global.Endpoints); err != nil {
 		return err
 	}
-	if len(a.global.endpoints) == 0 {
+	if len(a.Global.Endpoints) == 0 {
 		return exit.Usagef("--endpoints must not be empty")
 	}
-	if a.global.timeout <= 0 {
-		return exit.Usagef("--timeout must be positive; it is %v", a.global.timeout)
+	if a.Global.Timeout <= 0 {
+		return exit.Usagef("--timeout must be positive; it is %v", a.Global.Timeout)
 	}
-	_, err = a.logger()
+	_, err = a.Logger()
 	return err
 }

@@ -3,6 +3,8 @@ package cli
 import (
 	"bytes"
 	"context"
+	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
 )
 
@@ -28,12 +31,12 @@ func configured(t *testing.T, file string, env map[string]string, args ...string
 		}
 		args = append(args, "--config", path)
 	}
-	a := &app{Streams: Streams{Out: &bytes.Buffer{}, Err: &bytes.Buffer{}}}
+	a := newApp(Streams{Out: &bytes.Buffer{}, Err: &bytes.Buffer{}})
 	root := a.root()
 	for _, cmd := range root.Commands() {
 		if cmd.Name() == "serve" {
 			cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-				values = map[string]string{"endpoints": strings.Join(a.global.endpoints, " ")}
+				values = map[string]string{"endpoints": strings.Join(a.Global.Endpoints, " ")}
 				for _, name := range []string{"output", "node-id", "initial-cluster", "disk-reserve", "timeout"} {
 					values[name] = cmd.Flag(name).Value.String()
 				}
@@ -175,17 +178,17 @@ func TestHelpIsAlwaysTheSame(t *testing.T) {
 
 func TestByteSize(t *testing.T) {
 	for text, want := range map[string]uint64{"0": 0, "4096": 4096, "12B": 12, "1KiB": 1024, "1.5GiB": 3 << 29, "2 TiB": 2 << 40} {
-		var size byteSize
+		var size kit.ByteSize
 		if err := size.Set(text); err != nil || uint64(size) != want {
 			t.Errorf("%s: got %d, %v", text, size, err)
 		}
-		var again byteSize
+		var again kit.ByteSize
 		if err := again.Set(size.String()); err != nil || again != size {
 			t.Errorf("%s is shown as %s", text, size.String())
 		}
 	}
 	for _, text := range []string{"", "x", "-1", "1XB", "NaN", "Inf", "1e30", "KiB"} {
-		var size byteSize
+		var size kit.ByteSize
 		if err := size.Set(text); err == nil {
 			t.Errorf("%q is taken for %d", text, size)
 		}
@@ -213,4 +216,27 @@ func TestNamesAreNotDivided(t *testing.T) {
 		}
 	}
 	check((&app{}).root())
+}
+
+// Two conditions that are read as one would let in the tokens that they exclude.
+func TestConditionsStayApartInEverySetting(t *testing.T) {
+	want := []string{"how!=anonymous", "group=cn=a,dc=b"}
+	file := filepath.Join(t.TempDir(), "config.yaml")
+	if err := os.WriteFile(file, fmt.Appendf(nil, "jwt-require: [%q, %q]", want[0], want[1]), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	check := func(args ...string) {
+		root := newApp(Streams{Out: io.Discard, Err: io.Discard}).root()
+		serve, _, _ := root.Find([]string{"serve"})
+		serve.RunE = func(*cobra.Command, []string) error { return nil }
+		root.SetArgs(append([]string{"serve"}, args...))
+		err := root.ExecuteContext(t.Context())
+		if got := serve.Flag("jwt-require").Value.(pflag.SliceValue).GetSlice(); !slices.Equal(got, want) {
+			t.Errorf("with %q: got %q, %v", args, got, err)
+		}
+	}
+	check("--jwt-require", want[0], "--jwt-require", want[1])
+	check("--config", file)
+	t.Setenv("TIDEMARK_JWT_REQUIRE", strings.Join(want, "\r\n")+"\r\n")
+	check()
 }

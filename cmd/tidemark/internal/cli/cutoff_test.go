@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark"
-	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/rpc/rpctest"
 )
@@ -38,38 +36,7 @@ func TestReportsOfANodeThatIsCutOff(t *testing.T) {
 	}
 }
 
-func TestBacklogOfATail(t *testing.T) {
-	t.Parallel()
-	for name, last := range map[string]client.TailEvent{
-		"messages":     {Messages: []client.Message{{SeqID: 4}, {SeqID: 5}}},
-		"a notice":     {Notified: 5},
-		"a deletion":   {Trimmed: 6},
-		"another node": {CaughtUp: true, Last: 5},
-	} {
-		b := backlog{end: 5}
-		if b.endsWith(&client.TailEvent{CaughtUp: true, Last: 3}) || !b.endsWith(&last) {
-			t.Errorf("with %s, the backlog is %+v", name, b)
-		}
-	}
-}
-
 func TestTailOfNoTimelineGetsAWarning(t *testing.T) {
 	t.Parallel()
 	shellOfNode(t).want(exit.OK, "tail nosuch --until-caught-up", `"nosuch" does not exist`)
-}
-
-func TestChangesWarnOfDeniedTimelines(t *testing.T) {
-	t.Parallel()
-	var errs strings.Builder
-	p := feedPrinter{app: &app{Streams: Streams{Out: &strings.Builder{}, Err: &errs}}}
-	for i, step := range []struct{ exceptions, says string }{
-		{"a", "leaves out"}, {"a", ""}, {"b", "has changed"}, {"", "has changed"}, {"", ""},
-	} {
-		errs.Reset()
-		batch := client.ChangeBatch{Exceptions: []byte(step.exceptions), Position: tidemark.ChangePosition{Index: 1}}
-		_, err := p.print(&batch)
-		if err != nil || !strings.Contains(errs.String(), step.says) || step.says == "" && errs.Len() > 0 {
-			t.Errorf("batch %d: %v: %s", i, err, &errs)
-		}
-	}
 }

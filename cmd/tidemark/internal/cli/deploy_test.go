@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v3"
 
+	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/cmd/tidemark/internal/startup"
 )
@@ -224,13 +225,14 @@ func TestChartStartsItsServers(t *testing.T) {
 
 func TestVerdictFile(t *testing.T) {
 	t.Parallel()
+	errTimelineDiffers := errors.New("the timeline differs")
 	file := filepath.Join(t.TempDir(), "verify.prom")
 	for _, run := range []struct {
 		outcome error
 		want    string
 	}{{errTimelineDiffers, "1"}, {errors.New("no node answers"), "1"}, {nil, "0"}} {
 		cmd := &cobra.Command{Use: "verify", RunE: func(*cobra.Command, []string) error { return run.outcome }}
-		err := addVerdictFile(cmd, errTimelineDiffers).Flags().Set("metrics-file", file)
+		err := kit.AddVerdictFile(cmd, errTimelineDiffers).Flags().Set("metrics-file", file)
 		err = errors.Join(err, cmd.RunE(cmd, []string{"conv/1"}))
 		got, _ := os.ReadFile(file)
 		want := `tidemark_comparison_difference{command="verify",timeline="conv/1"} ` + run.want + "\n"

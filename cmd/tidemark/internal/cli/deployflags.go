@@ -11,8 +11,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"tidemark"
+	"tidemark/cmd/tidemark/internal/cli/accesscmd"
+	"tidemark/cmd/tidemark/internal/cli/datacmd"
+	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/deployment"
-	"tidemark/cmd/tidemark/internal/rights"
 	"tidemark/cmd/tidemark/internal/server"
 )
 
@@ -23,8 +25,10 @@ type commandTree struct {
 	root *cobra.Command
 }
 
-func newCommandTree() commandTree {
-	a := &app{Streams: Streams{Out: io.Discard, Err: io.Discard}}
+func newCommandTree() deployment.Commands { return freshTree() }
+
+func freshTree() commandTree {
+	a := newApp(Streams{Out: io.Discard, Err: io.Discard})
 	return commandTree{a, a.root()}
 }
 
@@ -79,7 +83,7 @@ func (c commandTree) Flag(command, name string, values []string) (deployment.Fla
 
 // Check implements deployment.Commands.
 func (commandTree) Check(command string, flags map[string][]string, args ...string) error {
-	fresh := newCommandTree()
+	fresh := freshTree()
 	cmd, err := fresh.find(command)
 	if err != nil {
 		return err
@@ -87,7 +91,7 @@ func (commandTree) Check(command string, flags map[string][]string, args ...stri
 	if err := errors.Join(setFlags(cmd.Flags(), flags), fresh.app.checkGlobal()); err != nil {
 		return err
 	}
-	if err := cmd.Flags().Set(checkConfigFlag, "true"); err != nil {
+	if err := cmd.Flags().Set(kit.CheckConfigFlag, "true"); err != nil {
 		return err
 	}
 	if err := cmd.RunE(cmd, args); !errors.Is(err, server.ErrRunsElsewhere) { // which is about this machine
@@ -98,36 +102,23 @@ func (commandTree) Check(command string, flags map[string][]string, args ...stri
 
 // Grants implements deployment.Commands.
 func (commandTree) Grants(args []string, users string) ([]tidemark.Grant, error) {
-	var flags rightsFlags
-	cmd := new(cobra.Command)
-	flags.register(cmd)
-	if err := cmd.ParseFlags(args); err != nil {
-		return nil, err
-	}
-	if args = cmd.Flags().Args(); len(args) < 1 || len(args) > 3 {
-		return nil, errors.New("a grant must be SUBJECT VERBS [SCOPE], with no spaces within VERBS, " +
-			"or SUBJECT --rights SET [SCOPE]")
-	}
-	if flags.set.Name == rights.Backend && !cmd.Flags().Changed("users") {
-		flags.set.Users = users
-	}
-	return flags.parse(args)
+	return accesscmd.ParseGrants(args, users)
 }
 
 // Policy implements deployment.Commands.
 func (commandTree) Policy(prefix string, flags map[string][]string) (tidemark.Policy, error) {
 	p := tidemark.Policy{Prefix: prefix}
 	if strings.Contains(prefix, "*") {
-		return p, errors.New(noWildcards(prefix))
+		return p, errors.New(kit.NoWildcards(prefix))
 	}
 	var readers []string
 	set := pflag.NewFlagSet("policy", pflag.ContinueOnError)
-	registerConditions(set, &p, &readers)
+	datacmd.RegisterConditions(set, &p, &readers)
 	set.VisitAll(wrapValue)
 	if err := setFlags(set, flags); err != nil {
 		return p, err
 	}
-	if err := completePolicy(&p, readers); err != nil {
+	if err := datacmd.CompletePolicy(&p, readers); err != nil {
 		return p, err
 	}
 	return p, p.Validate()

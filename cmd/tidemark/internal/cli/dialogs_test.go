@@ -35,7 +35,16 @@ func (s *shell) matches(line, pattern string) {
 	}
 }
 
-func (s *shell) dialogs(line string) (d dialogChangesDocument) {
+// printedDialogs is the part of the JSON of `tidemark dialogs` that the tests read.
+type printedDialogs struct {
+	Dialogs []struct {
+		MutedUntil time.Time `json:"muted_until"`
+	} `json:"dialogs"`
+	FromStart bool   `json:"from_start"`
+	SyncToken string `json:"sync_token"`
+}
+
+func (s *shell) dialogs(line string) (d printedDialogs) {
 	s.t.Helper()
 	if err := json.Unmarshal([]byte(s.quiet(line+" -o json").out), &d); err != nil {
 		s.t.Fatal(err)

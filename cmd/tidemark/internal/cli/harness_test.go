@@ -9,11 +9,15 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"tidemark/rpc/rpctest"
 )
+
+// year is a lifetime of certificates.
+const year = 365 * 24 * time.Hour
 
 // outcome is what a command line has printed and returned.
 type outcome struct {
@@ -62,7 +66,8 @@ func eachCommand(cmd *cobra.Command, visit func(*cobra.Command)) {
 // run splits the line at spaces, and adds more as they are.
 func (s *shell) run(line string, more ...string) outcome {
 	var out, errs bytes.Buffer
-	a := &app{Streams: Streams{In: s.in, Out: &out, Err: &errs}, interactive: s.interactive}
+	a := newApp(Streams{In: s.in, Out: &out, Err: &errs})
+	a.Interactive = s.interactive
 	if a.In == nil {
 		a.In = strings.NewReader("")
 	}

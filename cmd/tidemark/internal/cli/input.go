@@ -1,13 +1,9 @@
 package cli
 
 import (
-	"bufio"
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"os"
-	"strings"
 
 	"golang.org/x/term"
 )
@@ -41,20 +37,4 @@ func (i input) Read(p []byte) (int, error) {
 func isTerminal(stream any) bool {
 	file, ok := stream.(*os.File)
 	return ok && term.IsTerminal(int(file.Fd()))
-}
-
-// confirm asks the person at the terminal. It returns nil only for a yes.
-func (a *app) confirm(question string) error {
-	fmt.Fprintf(a.Err, "%s [y/N] ", printable(question))
-	answer, err := bufio.NewReader(a.In).ReadString('\n')
-	if err != nil {
-		fmt.Fprintln(a.Err)
-	}
-	if err != nil && !errors.Is(err, io.EOF) {
-		return err
-	}
-	if plainBool(strings.TrimSpace(answer)) != "true" {
-		return errors.New("not confirmed; nothing was changed")
-	}
-	return nil
 }

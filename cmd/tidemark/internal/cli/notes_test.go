@@ -38,6 +38,7 @@ func TestOnlyAPersonIsToldBeyondTheStartOfATimeline(t *testing.T) {
 	t.Parallel()
 	s := shellOfNode(t)
 	s.quiet("participants conv/1 --add ann")
+	const checkedEntries = 10
 	for range checkedEntries {
 		s.want(0, "append conv/1 hi", undelivered)
 	}
@@ -63,16 +64,5 @@ func TestAckSaysThatADeviceLeavesTheUnreadCount(t *testing.T) {
 	s.quiet("unread bob -o jsonl", `"unread":"0"`)
 	if got := s.want(1, "ack missing --reader bob#phone --read 1"); strings.Contains(got.err, note) {
 		t.Errorf("a refused mark gets the note: %s", got.err)
-	}
-}
-
-func TestNamesInNotesAreSafeToPaste(t *testing.T) {
-	t.Parallel()
-	for name, want := range map[string]string{
-		"conv/1": "conv/1", "a b;$c": "'a b;$c'", "it's": `'it'\''s'`, "-x": "-- -x",
-	} {
-		if got := shellArgument(name); got != want {
-			t.Errorf("%s becomes %s, want %s", name, got, want)
-		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 func TestLongNumbersAreStringsInJSON(t *testing.T) {
 	t.Parallel()
 	var files []string
-	for _, pattern := range []string{"*.go", "../audit/*.go"} {
+	for _, pattern := range []string{"*.go", "*/*.go", "../audit/*.go"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil || len(found) == 0 {
 			t.Fatalf("%s: %v", pattern, err)

@@ -8,134 +8,18 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/protobuf/types/known/durationpb"
 
 	"tidemark"
-	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/rpc/tidemarkv1"
 )
-
-var at = time.Date(2026, 1, 2, 3, 4, 5, 678_000_000, time.UTC)
-
-// printed returns what f prints in the format.
-func printed(t *testing.T, format string, f func(*app) error) string {
-	t.Helper()
-	var out bytes.Buffer
-	a := &app{Streams: Streams{Out: &out}, global: globalFlags{output: format}}
-	if err := f(a); err != nil {
-		t.Fatal(err)
-	}
-	return out.String()
-}
-
-func TestCursorsAreShown(t *testing.T) {
-	t.Parallel()
-	print := func(a *app) error {
-		return printCursors(a, []client.Cursor{
-			{Timeline: "conv/1", Reader: "bob", Delivered: 3, Read: 2, Floor: 2, Last: 5, UpdatedTime: at, Unread: 1, UnreadKnown: true},
-			{Timeline: "conv/\x1b[2J", Reader: "eve", Last: 5},
-		})
-	}
-	for format, want := range map[string]string{
-		outputTable: `TIMELINE      READER  DELIVERED  READ  FLOOR  LAST  UNREAD  UPDATED
-conv/1        bob     3          2     2      5     1       2026-01-02T03:04:05.678Z
-conv/\x1b[2J  eve     0          0     0      5             -
-`,
-		outputJSONLines: `{"timeline":"conv/1","reader":"bob","delivered_seq_id":"3","read_seq_id":"2","last_seq_id":"5","floor_seq_id":"2","unread":"1","updated_at":"2026-01-02T03:04:05.678Z"}
-{"timeline":"conv/\u001b[2J","reader":"eve","delivered_seq_id":"0","read_seq_id":"0","last_seq_id":"5"}
-`,
-		outputJSON: `[
-  {
-    "timeline": "conv/1",
-    "reader": "bob",
-    "delivered_seq_id": "3",
-    "read_seq_id": "2",
-    "last_seq_id": "5",
-    "floor_seq_id": "2",
-    "unread": "1",
-    "updated_at": "2026-01-02T03:04:05.678Z"
-  },
-  {
-    "timeline": "conv/\u001b[2J",
-    "reader": "eve",
-    "delivered_seq_id": "0",
-    "read_seq_id": "0",
-    "last_seq_id": "5"
-  }
-]
-`,
-	} {
-		if got := printed(t, format, print); got != want {
-			t.Errorf("%s:\n%s\nwant\n%s", format, got, want)
-		}
-	}
-}
-
-func TestTimelinesAreShown(t *testing.T) {
-	t.Parallel()
-	print := func(a *app) error {
-		return printTimelines(a, []client.Timeline{{
-			ID: "conv/1", First: 1, Last: 2, Count: 2, Bytes: 1536, CreatedTime: at, LastTime: at, Digest: tidemark.Digest{0: 0xab},
-		}})
-	}
-	for format, want := range map[string]string{
-		outputTable: `TIMELINE  FIRST  LAST  COUNT  BYTES    LAST TIME                 DIGEST
-conv/1    1      2     2      1.5 KiB  2026-01-02T03:04:05.678Z  ab000000000000000000000000000000
-`,
-		outputJSONLines: `{"timeline":"conv/1","first_seq_id":"1","last_seq_id":"2","count":"2","bytes":"1536",` +
-			`"created_at":"2026-01-02T03:04:05.678Z","last_server_time":"2026-01-02T03:04:05.678Z","digest":"ab000000000000000000000000000000"}` + "\n",
-	} {
-		if got := printed(t, format, print); got != want {
-			t.Errorf("%s:\n%s\nwant\n%s", format, got, want)
-		}
-	}
-	none := func(a *app) error { return printTimelines(a, nil) }
-	if got := printed(t, outputJSON, none); got != "[]\n" {
-		t.Errorf("no timelines: %s", got)
-	}
-}
-
-func TestMessagesAreStreamed(t *testing.T) {
-	t.Parallel()
-	messages := []client.Message{
-		{Draft: client.Draft{Timeline: "conv/1", ID: "m1", Sender: "alice", Type: "text", Payload: []byte("a\nb")}, SeqID: 1, ServerTime: at},
-		{Draft: client.Draft{Timeline: "conv/1", ID: "m2", Payload: []byte{0xff}}, SeqID: 2, ServerTime: at},
-	}
-	stream := func(n int) func(*app) error {
-		return func(a *app) error {
-			p := newMessagePrinter(a)
-			for i := range messages[:n] {
-				if err := p.print(&messages[i]); err != nil {
-					return err
-				}
-			}
-			return p.close()
-		}
-	}
-	if got, want := printed(t, outputTable, stream(2)), `SEQ  SERVER TIME               SENDER  TYPE  MESSAGE ID  PAYLOAD
-1    2026-01-02T03:04:05.678Z  alice   text  m1          a\nb
-2    2026-01-02T03:04:05.678Z                m2          (1 bytes)
-`; got != want {
-		t.Errorf("table:\n%s\nwant\n%s", got, want)
-	}
-	if got := printed(t, outputJSONLines, stream(2)); strings.Count(got, "\n") != 2 || !strings.Contains(got, `"payload":"/w=="`) {
-		t.Errorf("jsonl:\n%s", got)
-	}
-	for n, want := range []string{"[]\n", "[\n{\n", "}\n,\n{\n"} {
-		if got := printed(t, outputJSON, stream(n)); !strings.Contains(got, want) {
-			t.Errorf("json of %d messages:\n%s", n, got)
-		}
-	}
-}
 
 func TestByteText(t *testing.T) {
 	t.Parallel()
 	for n, want := range map[uint64]string{0: "0 B", 1023: "1023 B", 1024: "1.0 KiB", 1 << 40: "1.0 TiB", 1<<64 - 1: "16.0 EiB"} {
-		if got := byteText(n); got != want {
+		if got := kit.ByteText(n); got != want {
 			t.Errorf("%d: got %s, want %s", n, got, want)
 		}
 	}
@@ -196,18 +80,6 @@ func TestRunTellsErrors(t *testing.T) {
 	}
 }
 
-func TestMembersAreShown(t *testing.T) {
-	t.Parallel()
-	members := []*tidemarkv1.Member{{NodeId: "n1"}, {NodeId: "n2"}}
-	print := func(a *app) error { return printMembers(a, members) }
-	if lines := strings.Split(printed(t, outputJSONLines, print), "\n"); len(lines) != 3 || !strings.HasPrefix(lines[1], `{"node_id":"n2"`) {
-		t.Errorf("not one member a line: %q", lines)
-	}
-	if whole := printed(t, outputJSON, print); !strings.HasPrefix(whole, "{\n  \"members\": [") {
-		t.Errorf("got %s", whole)
-	}
-}
-
 // An error names the flag that was given, or the API's field for an argument.
 func TestErrorsSpeakOfFlags(t *testing.T) {
 	t.Parallel()
@@ -224,26 +96,6 @@ func TestErrorsSpeakOfFlags(t *testing.T) {
 		err := fmt.Errorf("Call: %w (once)", tidemark.Invalid(field, "is wrong"))
 		if got := errorText(cmd, err); got != "Call: "+want+" is wrong (once)" {
 			t.Errorf("%s: %s", field, got)
-		}
-	}
-}
-
-// The members are those that the leader knows, whichever node answers first.
-func TestStatusShowsTheMembersThatTheLeaderKnows(t *testing.T) {
-	t.Parallel()
-	member := func(address string) []*tidemarkv1.Member {
-		return []*tidemarkv1.Member{{NodeId: "n1", RaftAddress: address}}
-	}
-	replies := []*tidemarkv1.StatusResponse{
-		{NodeId: "n1", Term: 9, Members: member("alone:1")},
-		{NodeId: "n2", Term: 5, LeaderId: "n2", Members: member("leader:1")},
-		{NodeId: "n3", Term: 4, LeaderId: "n3", Members: member("cut-off:1")},
-		{NodeId: "n4", Term: 5, LeaderId: "n2", Members: member("follower:1")},
-	}
-	for range replies {
-		replies = append(replies[1:], replies[0])
-		if text := printed(t, outputTable, func(a *app) error { return printStatus(a, replies) }); !strings.Contains(text, "leader:1") {
-			t.Errorf("the members are not those of the leader:\n%s", text)
 		}
 	}
 }
@@ -294,25 +146,6 @@ func TestOutputThatFails(t *testing.T) {
 	}
 }
 
-// A table says why there is no payload.
-func TestWhatBecameOfContent(t *testing.T) {
-	t.Parallel()
-	source, text := &tidemark.Source{Timeline: "conv/1", SeqID: 3, Gone: true}, client.Draft{Payload: []byte("hello")}
-	for want, m := range map[string]client.Message{
-		"hello":                                  {Draft: text},
-		"(gone)":                                 {Source: source},
-		"(redacted)":                             {Revision: &tidemark.Revision{Redacted: true}},
-		"(edits 3) hello":                        {Draft: text, Revises: &tidemark.Revises{SeqID: 3}},
-		"(redacts 3)":                            {Revises: &tidemark.Revises{SeqID: 3, Redacted: true}},
-		"(edited 3, which is gone)":              {Revises: &tidemark.Revises{SeqID: 3, Gone: true}},
-		"(edited 3, which has a newer revision)": {Revises: &tidemark.Revises{SeqID: 3, Superseded: true}},
-	} {
-		if got := contentText(&m); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
 func TestVersion(t *testing.T) {
 	t.Parallel()
 	for _, args := range [][]string{{"--version"}, {"-v"}} {
@@ -334,29 +167,5 @@ func TestCompletion(t *testing.T) {
 		if status := Run(context.Background(), []string{"completion", shell}, Streams{Out: &out, Err: &out}, "test"); status != exit.OK || !strings.Contains(out.String(), "tidemark") {
 			t.Errorf("%s: status %d", shell, status)
 		}
-	}
-}
-
-// The status reports each clock that is wrong by more than half a second.
-func TestWrongClocksAreShown(t *testing.T) {
-	t.Parallel()
-	member := func(id string, offset, within time.Duration) *tidemarkv1.Member {
-		return &tidemarkv1.Member{NodeId: id, ClockOffset: durationpb.New(offset), ClockError: durationpb.New(within)}
-	}
-	got := printed(t, outputTable, func(a *app) error {
-		return printStatus(a, []*tidemarkv1.StatusResponse{{NodeId: "n1", RetentionHeldReason: "they differ", Members: []*tidemarkv1.Member{
-			member("n1", 500*time.Millisecond, 0), member("n2", -501*time.Millisecond, 200*time.Microsecond), member("n3", 240*time.Hour+time.Millisecond, time.Millisecond),
-		}}})
-	})
-	for _, want := range []string{
-		"+500.0ms ±0.0ms\n", "-501.0ms ±0.2ms\n", "+240h0m0s ±1.0ms\n", "The clock of n2 is wrong by -501.0ms: ", "The clock of n3 is wrong by +240h0m0s: ",
-		"Retention by age is held back: they differ\n",
-	} {
-		if !strings.Contains(got, want) {
-			t.Errorf("the status lacks %q:\n%s", want, got)
-		}
-	}
-	if strings.Contains(got, "clock of n1") {
-		t.Errorf("the clock of n1 is right enough:\n%s", got)
 	}
 }

@@ -3,9 +3,6 @@ package cli
 import (
 	"strings"
 	"testing"
-
-	"tidemark"
-	"tidemark/client"
 )
 
 func TestParticipantsCommand(t *testing.T) {
@@ -36,24 +33,4 @@ func TestParticipantsCommand(t *testing.T) {
 	s.want(1, "erase-user alice", "nothing was changed")
 	s.want(0, "erase-user alice --yes -o json", `"messages": "1"`, `"participations": "1"`)
 	s.want(0, "erase-user alice --yes -o json", `"messages": "0"`)
-}
-
-func TestCanNamesTheParticipation(t *testing.T) {
-	t.Parallel()
-	for role, want := range map[tidemark.ParticipantRole]string{
-		0:               "bob is no participant of conv/1",
-		tidemark.Reader: "that role lacks append",
-		tidemark.Writer: "from message 7 on",
-	} {
-		d := client.Decision{
-			ParticipantVerbs: tidemark.ParticipantVerbs, Participant: tidemark.Participant{Role: role, First: 7},
-		}
-		if got := byParticipation(&d, tidemark.VerbAppend, "bob", "conv/1"); !strings.Contains(got, want) {
-			t.Errorf("got %q, want %q", got, want)
-		}
-		d.Verbs = tidemark.VerbAppend
-		if got := byParticipation(&d, tidemark.VerbAppend, "bob", "conv/1"); got != "" {
-			t.Errorf("with a grant of his own: %q", got)
-		}
-	}
 }

@@ -27,7 +27,7 @@ func (a *app) expandPath(source, path string) (string, error) {
 	}
 	// Older versions took such a path literally, and a node must find its data again.
 	if _, err := os.Lstat(path); err == nil {
-		a.warnf("%s: %q exists under this very name, so it is not expanded", source, path)
+		a.Warnf("%s: %q exists under this very name, so it is not expanded", source, path)
 		return path, nil
 	}
 	expanded := path

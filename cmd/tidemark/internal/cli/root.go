@@ -1,65 +1,54 @@
-// Package cli is the command line of tidemark: flags, configuration and output. It calls clusters
-// through the Go SDK and starts nodes with package server. It keeps no state, and makes no decision
-// that another client could not make.
+// Package cli is the command line of tidemark. It builds the tree of commands, sets their flags from the environment
+// and the file, and reports mistakes. The commands are in the packages below it, by the groups of the help, and what
+// they share is in package kit. They call clusters through the Go SDK and start nodes with package server. They keep
+// no state, and make no decision that another client could not make.
+//
+// The tests that run whole command lines are here, whichever package has the command.
 package cli
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"tidemark"
-	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/cli/accesscmd"
+	"tidemark/cmd/tidemark/internal/cli/benchcmd"
+	"tidemark/cmd/tidemark/internal/cli/datacmd"
+	"tidemark/cmd/tidemark/internal/cli/importcmd"
+	"tidemark/cmd/tidemark/internal/cli/kit"
+	"tidemark/cmd/tidemark/internal/cli/messengercmd"
+	"tidemark/cmd/tidemark/internal/cli/operatecmd"
+	"tidemark/cmd/tidemark/internal/cli/recoverycmd"
+	"tidemark/cmd/tidemark/internal/cli/runcmd"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/pebblestore"
 )
 
 // Streams are the standard streams of a command.
-type Streams struct {
-	In       io.Reader
-	Out, Err io.Writer
-}
+type Streams = kit.Streams
 
-// app holds what all commands share. A command is a function that takes it.
+// app reads one command line. It fills in the kit.App that the commands get.
 type app struct {
-	Streams
-	version string
-	global  globalFlags
+	kit.App
 	// args is the command line as it was typed.
 	args []string
-	// typed has the flags on the command line. sources names the variable or the key of each other flag that is set.
-	typed   map[string]bool
-	sources map[string]string
-	// interactive is true if a person at a terminal can answer a question.
-	interactive bool
 }
 
-// globalFlags are the flags of every command.
-type globalFlags struct {
-	config    string
-	endpoints []string
-	output    string
-	timeout   time.Duration
-	logLevel  string
-	logFormat string
-
-	credentials credentialFlags
-}
+func newApp(streams Streams) *app { return &app{App: kit.App{Streams: streams}} }
 
 // Run runs one command line and returns the exit status. The command stops when ctx ends.
 func Run(ctx context.Context, args []string, streams Streams, version string) int {
-	a := &app{Streams: streams, version: version, interactive: isTerminal(streams.In) && isTerminal(streams.Err)}
+	a := newApp(streams)
+	a.Version, a.Interactive = version, isTerminal(streams.In) && isTerminal(streams.Err)
 	return a.run(ctx, a.root(), args)
 }
 
 func (a *app) run(ctx context.Context, root *cobra.Command, args []string) int {
 	a.In = input{ctx, a.In}
-	a.Out = output{a.Out}
+	a.Out = kit.Output{Writer: a.Out}
 	a.args = args
 	root.SetArgs(args)
 	root.SetIn(a.In)
@@ -136,7 +125,7 @@ func (a *app) root() *cobra.Command {
 		Use:               "tidemark",
 		Short:             "A replicated timeline database for instant messaging",
 		Long:              rootHelp,
-		Version:           a.version,
+		Version:           a.Version,
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		Args:              cobra.NoArgs,
@@ -146,7 +135,7 @@ func (a *app) root() *cobra.Command {
 	root.SetVersionTemplate("tidemark {{.Version}}\n")
 	root.SetFlagErrorFunc(flagError)
 	root.SetHelpFunc(withCommandHint(withFirstSteps(root.HelpFunc())))
-	a.global.register(root)
+	a.Global.Register(root)
 	root.AddGroup(
 		&cobra.Group{ID: groupRun, Title: "Run nodes:"},
 		&cobra.Group{ID: groupUse, Title: "Use a cluster:"},
@@ -154,29 +143,29 @@ func (a *app) root() *cobra.Command {
 		&cobra.Group{ID: groupSecure, Title: "Decide who may do what:"},
 		&cobra.Group{ID: groupOffline, Title: "Repair a stopped node:"},
 	)
-	add := func(group string, commands ...*cobra.Command) {
+	addCommands(root, &a.App)
+	a.wrapArgs(root)
+	wrapValues(root)
+	return root
+}
+
+// addCommands adds the commands of each group to root.
+func addCommands(root *cobra.Command, a *kit.App) {
+	add := func(group string, commands []*cobra.Command) {
 		for _, command := range commands {
 			command.GroupID = group
 			root.AddCommand(command)
 		}
 	}
-	add(groupRun, devCommand(a), serveCommand(a), deployCommand(a), gatewayCommand(a), hooksCommand(a))
-	add(groupUse, appendCommand(a), readCommand(a), tailCommand(a), syncCommand(a), ackCommand(a),
-		getCommand(a), reviseCommand(a), redactCommand(a), cursorsCommand(a), leaveCommand(a),
-		timelinesCommand(a), updateCommand(a), trimCommand(a), deleteCommand(a), policyCommand(a),
-		changesCommand(a), explainCommand(a), verifyCommand(a), importCommand(a), exportCommand(a),
-		participantsCommand(a), recipientsCommand(a), unreadCommand(a), dialogsCommand(a), dialogCommand(a),
-		tagsCommand(a), threadsCommand(a), blocksCommand(a), searchCommand(a), eraseUserCommand(a))
-	add(groupOperate, statusCommand(a), memberCommand(a), leaderCommand(a), clockCommand(a), snapshotCommand(a),
-		backupCommand(a), archiveCommand(a), eraseCommand(a), auditCommand(a), healthCommand(a), diagnoseCommand(a),
-		selftestCommand(a), benchCommand(a), consoleCommand(a), sessionCommand(a))
-	add(groupSecure, certCommand(a), keyCommand(a), grantCommand(a), revokeCommand(a), grantsCommand(a),
-		roleCommand(a), whoAmICommand(a), canCommand(a), tokenCommand(a))
-	add(groupOffline, checkCommand(a), logCommand(a), restoreCommand(a), recoverCommand(a), rebuildCommand(a))
+	add(groupRun, runcmd.Commands(a, newCommandTree))
+	add(groupUse, datacmd.Commands(a))
+	add(groupUse, importcmd.Commands(a))
+	add(groupUse, messengercmd.Commands(a, runcmd.SearchCommands(a)))
+	add(groupOperate,
+		operatecmd.Commands(a, recoverycmd.BackupCommand(a), benchcmd.Command(a), runcmd.ConsoleCommand(a)))
+	add(groupSecure, accesscmd.Commands(a))
+	add(groupOffline, recoverycmd.Commands(a))
 	root.AddCommand(versionCommand(a))
-	a.wrapArgs(root)
-	wrapValues(root)
-	return root
 }
 
 const (
@@ -212,89 +201,4 @@ func knownCommand(cmd *cobra.Command, args []string) error {
 		return unknownCommand(parent, rest)
 	}
 	return err
-}
-
-func (g *globalFlags) register(root *cobra.Command) {
-	flags := root.PersistentFlags()
-	flags.StringVar(&g.config, "config", "", "read flag values from this YAML `file`")
-	flags.StringSliceVar(&g.endpoints, "endpoints", []string{"127.0.0.1:7400"},
-		"client addresses of nodes of the cluster, `HOST:PORT`,…")
-	flags.StringVarP(&g.output, "output", "o", outputTable, "output format: table, json or jsonl")
-	flags.DurationVar(&g.timeout, "timeout", 10*time.Second, "time limit of one call to the cluster, including retries")
-	flags.StringVar(&g.logLevel, "log-level", "info", "lowest level to log: debug, info, warn or error")
-	flags.StringVar(&g.logFormat, "log-format", "text", "log format: text or json")
-	g.credentials.register(flags)
-	complete(root, "output", outputTable, outputJSON, outputJSONLines)
-	complete(root, "log-level", "debug", "info", "warn", "error")
-	complete(root, "log-format", "text", "json")
-}
-
-// These describe flags that several commands have.
-const (
-	prefixUsage = "only timelines whose ids start with this prefix"
-	readerUsage = "`name` of the reader: a user, or user#device"
-)
-
-// complete offers values of a flag for shell completion.
-func complete(cmd *cobra.Command, flag string, values ...string) {
-	// This fails only for a flag that does not exist.
-	err := cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp))
-	if err != nil {
-		panic(err)
-	}
-}
-
-// hide leaves a flag out of the help.
-func hide(cmd *cobra.Command, flag string) {
-	// This fails only for a flag that does not exist.
-	if err := cmd.Flags().MarkHidden(flag); err != nil {
-		panic(err)
-	}
-}
-
-// client connects to the cluster. The caller closes it.
-func (a *app) client(options ...client.Option) (*client.Client, error) {
-	return a.clientOf(a.global.endpoints, options...)
-}
-
-// clientOf is client for other nodes than those of --endpoints.
-func (a *app) clientOf(endpoints []string, options ...client.Option) (*client.Client, error) {
-	logger, err := a.logger()
-	if err != nil {
-		return nil, err
-	}
-	credentials, err := a.global.credentials.read()
-	if err != nil {
-		return nil, err
-	}
-	return credentials.Client(endpoints, append([]client.Option{client.WithLogger(logger)}, options...)...)
-}
-
-// call makes one call to the cluster, with the time limit --timeout. It may get withheld messages, so a
-// command that copies messages makes a client of its own.
-func (a *app) call(ctx context.Context, f func(context.Context, *client.Client) error) error {
-	c, err := a.client(client.WithWithheld())
-	if err != nil {
-		return err
-	}
-	defer c.Close()
-	ctx, cancel := context.WithTimeout(ctx, a.global.timeout)
-	defer cancel()
-	return f(ctx, c)
-}
-
-func versionCommand(a *app) *cobra.Command {
-	return &cobra.Command{
-		Use:   "version",
-		Short: "Print the version of this binary",
-		Args:  cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			info := versionOf(a.version, pebblestore.FormatVersion)
-			return a.printOne(info, func(t *table) {
-				t.row("tidemark", info.Version)
-				t.row("go", info.Go)
-				t.row("store format", info.StoreFormat)
-			})
-		},
-	}
 }

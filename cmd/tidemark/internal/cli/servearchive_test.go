@@ -59,13 +59,30 @@ func (n *aloneNode) start(more ...string) (stop func()) {
 	return stop
 }
 
+// page returns a page of the HTTP port. Only /readyz has a body that counts with any status.
+func (n *aloneNode) page(ctx context.Context, path string) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+n.http+path, nil)
+	if err != nil {
+		return nil, err
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK && path != "/readyz" {
+		return nil, fmt.Errorf("status %s", response.Status)
+	}
+	return io.ReadAll(response.Body)
+}
+
 // await waits until a page of the HTTP port matches a pattern.
 func (n *aloneNode) await(path, pattern string) {
 	n.t.Helper()
 	ctx, cancel := context.WithTimeout(n.t.Context(), hangTimeout)
 	defer cancel()
 	for tick := time.Tick(20 * time.Millisecond); ; <-tick {
-		page, err := getPage(ctx, http.DefaultClient, n.http, path)
+		page, err := n.page(ctx, path)
 		if regexp.MustCompile(pattern).Match(page) {
 			return
 		}

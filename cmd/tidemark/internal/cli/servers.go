@@ -1,13 +1,14 @@
 package cli
 
-import "github.com/spf13/cobra"
+import (
+	"github.com/spf13/cobra"
 
-// serverAnnotation marks a command that runs a server, but is not named "serve".
-const serverAnnotation = "server"
+	"tidemark/cmd/tidemark/internal/cli/kit"
+)
 
 // isServer reports whether a command runs until it is stopped, and follows its credential files.
 func isServer(cmd *cobra.Command) bool {
-	_, marked := cmd.Annotations[serverAnnotation]
+	_, marked := cmd.Annotations[kit.ServerAnnotation]
 	return marked || cmd.Name() == "serve"
 }
 

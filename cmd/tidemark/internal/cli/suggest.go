@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
 )
 
@@ -89,7 +90,7 @@ var flagHints = map[string]string{
 	"format": "write -o table, -o json or -o jsonl",
 	"html": "it has moved out of the binary: save the output of -o json, and give it to " +
 		"`go run -C bench ./cmd/charts` in the source tree",
-	"token":   "put the token into a file for --token-file, or into " + tokenVariable,
+	"token":   "put the token into a file for --token-file, or into " + kit.TokenVariable,
 	"verbose": "write --log-level debug",
 
 	"read follow": followHint,

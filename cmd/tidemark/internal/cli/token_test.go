@@ -8,6 +8,8 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"tidemark/cmd/tidemark/internal/cli/kit"
+	"tidemark/cmd/tidemark/internal/cli/runcmd"
 	"tidemark/cmd/tidemark/internal/exit"
 )
 
@@ -16,19 +18,23 @@ var tokenRanges = map[string]ends{"valid-for": {"999ms", "1s", "8760h", "8760h1n
 func TestTokenHasTheClaimsThatDevAccepts(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	key, err := devFlags{dataDir: dir}.chatKey()
+	key, err := runcmd.SigningKey(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := tokenRanges["valid-for"]
 	for life, args := range map[string][]string{
 		r.least: {"ann", "--data-dir", dir},
-		r.most:  {"user:ann", "--signing-key", signingKeyFile(dir)},
+		r.most:  {"user:ann", "--signing-key", kit.SigningKeyFile(dir)},
 	} {
 		length, _ := time.ParseDuration(life)
 		earliest := time.Now().Add(length).Truncate(time.Second)
 		got := runLine(t.Context(), "token --device phone -o json --valid-for "+life, args...)
-		var out tokenJSON
+		var out struct {
+			Token     string    `json:"token"`
+			Principal string    `json:"principal"`
+			Expires   time.Time `json:"expires"`
+		}
 		if err := json.Unmarshal([]byte(got.out), &out); err != nil {
 			t.Fatalf("%v: %+v", err, got)
 		}

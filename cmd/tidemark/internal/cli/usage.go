@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"tidemark"
+	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
 )
 
@@ -168,4 +169,13 @@ func (a *app) wrapArgs(cmd *cobra.Command) {
 	for _, child := range cmd.Commands() {
 		a.wrapArgs(child)
 	}
+}
+
+// printableLines is printable for a text of several lines.
+func printableLines(text string) string {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		lines[i] = kit.Printable(line)
+	}
+	return strings.Join(lines, "\n")
 }

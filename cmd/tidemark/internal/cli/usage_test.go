@@ -24,7 +24,7 @@ func runEnded(t *testing.T, path, args []string, address string) outcome {
 		}
 	}()
 	var out, errs bytes.Buffer
-	a := &app{Streams: Streams{In: strings.NewReader(""), Out: &out, Err: &errs}}
+	a := newApp(Streams{In: strings.NewReader(""), Out: &out, Err: &errs})
 	root := a.root()
 	line := slices.Concat(path, args, []string{"--endpoints", address})
 	if cmd, _, err := root.Find(path); err == nil {

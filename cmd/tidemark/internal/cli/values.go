@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"tidemark/cmd/tidemark/internal/cli/kit"
 )
 
 // This file lets every flag take the usual spellings of its type. It wraps the values of the finished command
@@ -44,7 +46,7 @@ func wrapValue(flag *pflag.Flag) {
 	value := &spelledValue{Value: flag.Value}
 	switch kind := flag.Value.Type(); {
 	case kind == "bool":
-		value.translate = plainBool
+		value.translate = kit.PlainBool
 	case kind == "duration":
 		value.translate = plainDuration
 		if flag.DefValue == "0s" {
@@ -71,16 +73,6 @@ func countsBytes(flag *pflag.Flag) bool {
 	return isInteger(flag) && (strings.HasSuffix(flag.Name, "-bytes") || flag.Name == "payload")
 }
 
-func plainBool(text string) string {
-	switch strings.ToLower(text) {
-	case "true", "yes", "y", "on":
-		return "true"
-	case "false", "no", "n", "off":
-		return "false"
-	}
-	return text
-}
-
 var (
 	longUnit    = regexp.MustCompile(`[0-9]*\.?[0-9]+[dwy]`)
 	hoursOfUnit = map[byte]int64{'d': 24, 'w': 7 * 24, 'y': 365 * 24}
@@ -105,7 +97,7 @@ func plainInteger(text string) string { return leadingZeros.ReplaceAllString(tex
 
 func plainBytes(text string) string {
 	text = plainInteger(text)
-	var size byteSize
+	var size kit.ByteSize
 	if _, err := strconv.ParseUint(text, 0, 64); err == nil || size.Set(text) != nil {
 		return text
 	}

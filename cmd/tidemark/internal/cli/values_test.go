@@ -6,11 +6,11 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"unicode/utf16"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"tidemark/cmd/tidemark/internal/cli/kit/kittest"
 	"tidemark/cmd/tidemark/internal/exit"
 )
 
@@ -83,15 +83,6 @@ func TestSpellingsInTheEnvironmentAndTheFile(t *testing.T) {
 	s.wantFlags("max-bytes", "18446744073709551615")
 }
 
-// asPowerShell returns the text as Windows PowerShell saves it: UTF-16 with a byte order mark, and CRLF.
-func asPowerShell(text string) string {
-	var data []byte
-	for _, unit := range utf16.Encode([]rune("\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"))) {
-		data = append(data, byte(unit), byte(unit>>8))
-	}
-	return string(data)
-}
-
 func TestFormsOfTheFile(t *testing.T) {
 	t.Parallel()
 	const plain = "trailing-time: 1h\nsnapshot-interval: 1h\njoin: [a:1, b:2]\n"
@@ -101,7 +92,7 @@ func TestFormsOfTheFile(t *testing.T) {
 		"<<: {trailing-time: 1h, snapshot-interval: 2h}\nsnapshot-interval: 1h\njoin: a:1,b:2\n",
 		"---\n" + plain + "---\n# nothing\n",
 		"\ufeff" + plain,
-		asPowerShell(plain),
+		kittest.AsPowerShell(plain),
 	} {
 		s := &shell{t: t}
 		s.quiet("serve --config " + s.file(file))
@@ -117,17 +108,6 @@ func TestFormsOfTheFile(t *testing.T) {
 		"\xff\xfea":                               "begins as UTF-16",
 	} {
 		s.want(exit.Usage, "serve --config "+s.file(file), want)
-	}
-}
-
-func TestPeersFileInAnyEncoding(t *testing.T) {
-	t.Parallel()
-	const text = `[{"id": "n1", "address": "a:1"}]` + "\n"
-	for _, file := range []string{"\ufeff" + text, asPowerShell(text)} {
-		peers, err := readPeers((&shell{t: t}).file(file))
-		if err != nil || len(peers) != 1 || peers[0].Address != "a:1" {
-			t.Errorf("%q gives %v, %v", file, peers, err)
-		}
 	}
 }
 

@@ -2,47 +2,34 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"os"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/cli/kit"
 )
 
 // This file warns of input that is valid, but probably does not mean what its author wants. A warning changes
 // neither what the command does nor its exit status.
-
-// warnf prints a warning to standard error. With --log-format json it is a record of the log.
-func (a *app) warnf(format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
-	if a.global.logFormat == "json" {
-		if logger, err := a.logger(); err == nil {
-			logger.Warn(text)
-			return
-		}
-	}
-	fmt.Fprintln(a.Err, "tidemark: warning:", printable(text))
-}
 
 // warnOfInput checks the flags and arguments of a command whose configuration is complete.
 func (a *app) warnOfInput(cmd *cobra.Command, args []string) {
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
 		a.warnOfCommas(flag)
 		a.warnOfMissingUnit(flag)
-		if !a.onCommandLine(flag.Name) && !namesPath(flag) && strings.Contains(flag.Value.String(), "${") {
-			a.warnf("%s is taken as written: variables are expanded only in paths", a.sourceOf(flag.Name))
+		if !a.OnCommandLine(flag.Name) && !namesPath(flag) && strings.Contains(flag.Value.String(), "${") {
+			a.Warnf("%s is taken as written: variables are expanded only in paths", a.SourceOf(flag.Name))
 		}
 	})
 	if flag, word := a.detachedBool(cmd); word == "true" || word == "false" {
-		a.warnf("%q is taken as an argument; to give it to --%s, write --%[2]s=%[1]s", word, flag)
+		a.Warnf("%q is taken as an argument; to give it to --%s, write --%[2]s=%[1]s", word, flag)
 	}
 	a.warnOfWildcards(cmd, args)
 }
@@ -67,7 +54,7 @@ func (a *app) warnOfCommas(flag *pflag.Flag) {
 				repeated = append(repeated, "--"+flag.Name+" "+part)
 			}
 		}
-		a.warnf("--%s %q is one value with a comma in it; to give several, repeat the flag: %s",
+		a.Warnf("--%s %q is one value with a comma in it; to give several, repeat the flag: %s",
 			flag.Name, item, strings.Join(repeated, " "))
 	}
 }
@@ -81,8 +68,8 @@ func (a *app) warnOfMissingUnit(flag *pflag.Flag) {
 		return
 	}
 	if n, err := strconv.ParseFloat(value.given, 64); err == nil && n > 0 && n < smallestLikelySize {
-		a.warnf("%s has no unit, so it means %s bytes; write a unit, such as %[2]sMiB or %[2]sB",
-			a.sourceOf(flag.Name), value.given)
+		a.Warnf("%s has no unit, so it means %s bytes; write a unit, such as %[2]sMiB or %[2]sB",
+			a.SourceOf(flag.Name), value.given)
 	}
 }
 
@@ -94,7 +81,7 @@ func (a *app) detachedBool(cmd *cobra.Command) (flag, word string) {
 		if !isFlag || found == nil || found.Value.Type() != "bool" {
 			continue
 		}
-		if plain := plainBool(a.args[i+1]); plain == "true" || plain == "false" {
+		if plain := kit.PlainBool(a.args[i+1]); plain == "true" || plain == "false" {
 			return name, a.args[i+1]
 		}
 	}
@@ -113,16 +100,16 @@ func (a *app) warnOfEnvironment(cmd *cobra.Command, known map[string]bool) {
 		name := strings.ToLower(strings.ReplaceAll(rest, "_", "-"))
 		if !known[name] {
 			if near := misspelt(name, slices.Sorted(maps.Keys(known))); len(near) > 0 {
-				a.warnf("%s is not a setting; did you mean %s?", variable, environmentName(near[0]))
+				a.Warnf("%s is not a setting; did you mean %s?", variable, environmentName(near[0]))
 			}
 			continue
 		}
 		flag := cmd.Flags().Lookup(name)
-		if value != "" || flag == nil || a.onCommandLine(name) {
+		if value != "" || flag == nil || a.OnCommandLine(name) {
 			continue
 		}
 		if used := flag.Value.String(); !slices.Contains([]string{"", "[]", "false"}, used) {
-			a.warnf("%s is empty, which counts as not set; the value is %s", variable, strings.Trim(used, "[]"))
+			a.Warnf("%s is empty, which counts as not set; the value is %s", variable, strings.Trim(used, "[]"))
 		}
 	}
 }
@@ -144,27 +131,18 @@ func (a *app) warnOfWildcards(cmd *cobra.Command, args []string) {
 	asksCluster := cmd.Flags().Lookup("search-url") == nil
 	for _, name := range names {
 		if strings.Contains(name, "*") && !(asksCluster && a.anyTimelineBegins(cmd.Context(), name)) {
-			a.warnf("%s", noWildcards(name))
+			a.Warnf("%s", kit.NoWildcards(name))
 			return
 		}
 	}
 }
 
-func noWildcards(name string) string {
-	before, _, _ := strings.Cut(name, "*")
-	return fmt.Sprintf("the * in %q is an ordinary character: timeline ids and prefixes have no wildcards; "+
-		"the prefix %q selects every timeline that begins with it", name, before)
-}
-
-// lookupLimit bounds a call that only decides about a warning.
-const lookupLimit = 3 * time.Second
-
 // anyTimelineBegins returns false if the cluster does not answer.
 func (a *app) anyTimelineBegins(ctx context.Context, prefix string) bool {
-	ctx, cancel := context.WithTimeout(ctx, lookupLimit)
+	ctx, cancel := context.WithTimeout(ctx, kit.LookupLimit)
 	defer cancel()
 	var count uint64
-	err := a.call(ctx, func(ctx context.Context, c *client.Client) (err error) {
+	err := a.Call(ctx, func(ctx context.Context, c *client.Client) (err error) {
 		count, err = c.CountTimelines(ctx, prefix)
 		return err
 	})

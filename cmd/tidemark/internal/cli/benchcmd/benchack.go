@@ -1,0 +1,43 @@
+package benchcmd
+
+import (
+	"context"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"tidemark/cmd/tidemark/internal/bench"
+	"tidemark/cmd/tidemark/internal/cli/kit"
+	"tidemark/internal/testbed/measure"
+)
+
+func benchAckCommand(a *kit.App) *cobra.Command {
+	cfg := bench.AckConfig{Plan: defaultPlan(2*time.Second, 10*time.Second)}
+	var flags benchFlags
+	cmd := &cobra.Command{
+		Use:   "ack",
+		Short: "Measure acknowledgements: cursors a second, latency, what the nodes use",
+		Long: `Append messages to timelines, and then acknowledge them: each call moves the cursors of a
+random reader in random timelines by one message. "tidemark bench --help" explains closed and
+open loops.`,
+		Example: `  tidemark bench ack --local 3 --callers 256
+  tidemark bench ack --local 3 --items 20 --rate 1000`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			run := func(ctx context.Context, target measure.Target) (*bench.AckReport, error) {
+				completePlan(a, &cfg.Plan, target)
+				return bench.Ack(ctx, cfg)
+			}
+			return runBench(a, cmd, &flags, run, func(r *bench.AckReport) []bench.AckMeasure { return r.Runs })
+		},
+	}
+	set := cmd.Flags()
+	flags.register(set)
+	planFlags(set, &cfg.Plan)
+	set.IntVar(&cfg.Timelines, "timelines", 1000, "timelines")
+	set.IntVar(&cfg.Messages, "messages", 100, "messages of each timeline")
+	set.IntVar(&cfg.Payload, "payload", 256, "bytes of each message")
+	set.IntVar(&cfg.Readers, "readers", 1000, "readers")
+	set.IntVar(&cfg.Items, "items", 1, "cursors that a call moves, each in another timeline")
+	return cmd
+}

@@ -1,0 +1,269 @@
+package datacmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/cli/kit"
+	"tidemark/cmd/tidemark/internal/exit"
+)
+
+func policyCommand(a *kit.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "policy",
+		Short: "Manage retention policies",
+		Long: `A retention policy lets the leader trim the oldest messages of all timelines with a prefix. It trims
+a message only if all conditions of the policy allow it. Revision entries do not count as messages.
+A policy can also remove the cursors of inactive readers, compact superseded revision entries, and
+move old messages to the archive.
+If several prefixes match a timeline, only the policy with the longest one applies.`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(policySetCommand(a), policyListCommand(a), policyRemoveCommand(a))
+	return cmd
+}
+
+func policySetCommand(a *kit.App) *cobra.Command {
+	var p tidemark.Policy
+	var readers []string
+	var dryRun bool
+	cmd := &cobra.Command{
+		Use:   "set PREFIX",
+		Short: "Set the retention policy of a prefix",
+		Long: `Set the retention policy of all timelines whose ids begin with PREFIX. A prefix has no wildcards.
+The command replaces the whole policy of that prefix: conditions that you leave out no longer apply.
+
+--archive-after moves old messages to the nodes' --archive. They are read as before, only more slowly,
+and not while the object store fails. A retry of an archived message is recognised only by its client
+time, or within an hour of the message: any other retry appends the message again.`,
+		Example: `  tidemark policy set conv/ --max-age 90d --keep-at-least 100 --dry-run
+  tidemark policy set inbox/ --max-messages 10000 --acked-by-all
+  tidemark policy set conv/ --archive-after 30d --keep-hot 50`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			p.Prefix, p.AckedBy = args[0], nil
+			if err := CompletePolicy(&p, readers); err != nil {
+				return err
+			}
+			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				if err := refuseWildcard(ctx, a, c, p.Prefix); err != nil {
+					return err
+				}
+				if dryRun {
+					return tryPolicy(ctx, a, c, p)
+				}
+				return setPolicy(ctx, a, c, p)
+			})
+		},
+	}
+	RegisterConditions(cmd.Flags(), &p, &readers)
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what the policy would trim now, and change nothing")
+	return cmd
+}
+
+// CompletePolicy adds the readers of --acked-by, and refuses a policy that would do nothing.
+func CompletePolicy(p *tidemark.Policy, readers []string) error {
+	for _, reader := range readers {
+		p.AckedBy = append(p.AckedBy, tidemark.ReaderID(reader))
+	}
+	if p.KeepHot > 0 && p.ArchiveAfter == 0 {
+		return exit.Usagef("--keep-hot needs --archive-after")
+	}
+	if p.Empty() {
+		return exit.Usagef("one of these must be given: --max-age, --max-messages, --max-bytes, " +
+			"--acked-by-all, --acked-by, --cursor-max-idle, --compact-revisions-after or --archive-after")
+	}
+	return nil
+}
+
+// RegisterConditions adds the flags of a policy. Call CompletePolicy when they are set.
+func RegisterConditions(flags *pflag.FlagSet, p *tidemark.Policy, readers *[]string) {
+	flags.DurationVar(&p.MaxAge, "max-age", 0, "trim messages older than this, such as 30d")
+	flags.Uint64Var(&p.MaxMessages, "max-messages", 0, "trim all but the newest `N` messages")
+	flags.Uint64Var(&p.MaxBytes, "max-bytes", 0, "trim the oldest messages beyond this size in `bytes`, such as 1GiB")
+	flags.BoolVar(&p.AckedByAll, "acked-by-all", false,
+		"trim messages that were delivered to every reader with a cursor")
+	flags.StringArrayVar(readers, "acked-by", nil,
+		"trim messages that were delivered to this `reader`; may be repeated")
+	flags.Uint64Var(&p.KeepAtLeast, "keep-at-least", 0, "always keep the newest `N` messages")
+	flags.DurationVar(&p.CursorMaxIdle, "cursor-max-idle", 0,
+		"remove cursors of readers that acknowledged nothing for this long despite new messages, such as 90d")
+	flags.DurationVar(&p.CompactRevisionsAfter, "compact-revisions-after", 0,
+		"compact superseded revision entries older than this, such as 24h")
+	flags.DurationVar(&p.ArchiveAfter, "archive-after", 0, "move messages older than this to the archive, such as 30d")
+	flags.Uint64Var(&p.KeepHot, "keep-hot", 0,
+		fmt.Sprintf("keep the newest `N` messages out of the archive; 0 is %d", tidemark.DefaultKeepHot))
+}
+
+// refuseWildcard rejects a prefix such as conv/*, unless timelines have that very character in their ids. Such a
+// policy would never trim anything.
+func refuseWildcard(ctx context.Context, a *kit.App, c *client.Client, prefix string) error {
+	if !strings.Contains(prefix, "*") {
+		return nil
+	}
+	count, err := c.CountTimelines(ctx, prefix)
+	switch {
+	case errors.Is(err, tidemark.ErrPermissionDenied):
+		a.Warnf("%s", kit.NoWildcards(prefix))
+		return nil
+	case err == nil && count == 0:
+		return exit.Usagef("no timeline matches, and %s", kit.NoWildcards(prefix))
+	}
+	return err
+}
+
+func setPolicy(ctx context.Context, a *kit.App, c *client.Client, p tidemark.Policy) error {
+	if err := c.SetPolicy(ctx, p); err != nil {
+		return err
+	}
+	if p.ArchiveAfter > 0 {
+		a.Warnf("after %v, a retry of an append is recognised only if it has the client time of its message; "+
+			"any other one appends the message again", max(p.ArchiveAfter, time.Hour))
+	}
+	if err := printPolicies(a, []tidemark.Policy{p}); err != nil || a.Global.Output != kit.OutputTable {
+		return err
+	}
+	count, err := c.CountTimelines(ctx, p.Prefix)
+	if err != nil {
+		return nil // The policy is set. The count needs another grant, and only informs.
+	}
+	_, err = fmt.Fprintf(a.Out, "\nThe prefix matches %s now.\n", kit.Counted(count, "timeline"))
+	return err
+}
+
+// removePolicy succeeds if the prefix has no policy, so that it can be repeated.
+func removePolicy(ctx context.Context, a *kit.App, c *client.Client, prefix string) error {
+	policies, err := c.Policies(ctx)
+	if err != nil && !errors.Is(err, tidemark.ErrPermissionDenied) {
+		return err
+	}
+	if err == nil && !slices.ContainsFunc(policies, func(p tidemark.Policy) bool { return p.Prefix == prefix }) {
+		a.Warnf("the prefix %q has no policy; `tidemark policy list` shows those that have one", prefix)
+	}
+	return c.SetPolicy(ctx, tidemark.Policy{Prefix: prefix})
+}
+
+func tryPolicy(ctx context.Context, a *kit.App, c *client.Client, p tidemark.Policy) error {
+	trial, err := c.TryPolicy(ctx, p)
+	if err != nil {
+		return err
+	}
+	return a.PrintOne(struct {
+		Seen     uint64 `json:"timelines_seen,string"`
+		Trimmed  uint64 `json:"timelines_trimmed,string"`
+		Messages uint64 `json:"messages_trimmed,string"`
+
+		Truncated bool `json:"truncated,omitempty"`
+	}{trial.Seen, trial.Trimmed, trial.Messages, trial.Truncated}, func(t *kit.Table) {
+		t.Row("TIMELINES SEEN", "TIMELINES TRIMMED", "MESSAGES TRIMMED")
+		t.Row(trial.Seen, trial.Trimmed, trial.Messages)
+		if trial.Truncated {
+			t.Row("")
+			t.Row("Stopped early: the policy would trim at least this much.")
+		}
+		if p.ArchiveAfter > 0 {
+			t.Row("")
+			t.Row("What the policy would archive is not counted: it stays readable.")
+		}
+	})
+}
+
+func policyListCommand(a *kit.App) *cobra.Command {
+	var consistency ConsistencyFlags
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "List the retention policies",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			chosen, err := consistency.Value()
+			if err != nil {
+				return err
+			}
+			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				policies, err := c.Policies(ctx, chosen)
+				if err != nil {
+					return err
+				}
+				return printPolicies(a, policies)
+			})
+		},
+	}
+	consistency.Register(cmd)
+	return cmd
+}
+
+func policyRemoveCommand(a *kit.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "remove PREFIX",
+		Short: "Remove the retention policy of a prefix",
+		Args:  cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				return removePolicy(ctx, a, c, args[0])
+			})
+		},
+	}
+}
+
+type policyDocument struct {
+	Prefix      string              `json:"prefix"`
+	MaxAge      string              `json:"max_age,omitempty"`
+	MaxMessages uint64              `json:"max_messages,omitempty,string"`
+	MaxBytes    uint64              `json:"max_bytes,omitempty,string"`
+	AckedByAll  bool                `json:"acked_by_all,omitempty"`
+	AckedBy     []tidemark.ReaderID `json:"acked_by,omitempty"`
+	KeepAtLeast uint64              `json:"keep_at_least,omitempty,string"`
+
+	CursorMaxIdle         string `json:"cursor_max_idle,omitempty"`
+	CompactRevisionsAfter string `json:"compact_revisions_after,omitempty"`
+	ArchiveAfter          string `json:"archive_after,omitempty"`
+	KeepHot               uint64 `json:"keep_hot,omitempty,string"`
+}
+
+func printPolicies(a *kit.App, policies []tidemark.Policy) error {
+	documents := make([]policyDocument, len(policies))
+	for i, p := range policies {
+		documents[i] = policyDocument{
+			p.Prefix, ageText(p.MaxAge), p.MaxMessages, p.MaxBytes, p.AckedByAll, p.AckedBy, p.KeepAtLeast,
+			ageText(p.CursorMaxIdle), ageText(p.CompactRevisionsAfter), ageText(p.ArchiveAfter), p.KeepHot,
+		}
+	}
+	archives := slices.ContainsFunc(policies, func(p tidemark.Policy) bool { return p.ArchiveAfter > 0 })
+	return kit.PrintList(a, documents, documents, func(t *kit.Table) {
+		// The table is wide already, so it has the two columns of the archive only where they say something.
+		row := func(cells ...any) {
+			if !archives {
+				cells = cells[:len(cells)-2]
+			}
+			t.Row(cells...)
+		}
+		row("PREFIX", "MAX AGE", "MAX MESSAGES", "MAX BYTES", "ACKED BY ALL", "ACKED BY", "KEEP AT LEAST",
+			"CURSOR MAX IDLE", "COMPACT REVISIONS AFTER", "ARCHIVE AFTER", "KEEP HOT")
+		for _, d := range documents {
+			if d.ArchiveAfter != "" {
+				d.KeepHot = cmp.Or(d.KeepHot, tidemark.DefaultKeepHot)
+			}
+			row(d.Prefix, d.MaxAge, d.MaxMessages, d.MaxBytes, d.AckedByAll, d.AckedBy, d.KeepAtLeast,
+				d.CursorMaxIdle, d.CompactRevisionsAfter, d.ArchiveAfter, d.KeepHot)
+		}
+	})
+}
+
+// ageText returns an empty text for an age that is not set.
+func ageText(age time.Duration) string {
+	if age == 0 {
+		return ""
+	}
+	return age.String()
+}

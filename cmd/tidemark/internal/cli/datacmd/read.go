@@ -1,0 +1,284 @@
+package datacmd
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/cli/kit"
+	"tidemark/cmd/tidemark/internal/exit"
+)
+
+// readFlags select the messages to read.
+type readFlags struct {
+	ConsistencyFlags
+	from, before    uint64
+	after           uint64
+	newest          bool
+	fromTime        string
+	to              uint64
+	toTime, sender  string
+	messagesOnly    bool
+	backward, all   bool
+	limit, maxBytes int
+	reader          string
+	delivered, read uint64
+	tagged          tagReadFlags
+}
+
+func readCommand(a *kit.App) *cobra.Command {
+	var f readFlags
+	cmd := &cobra.Command{
+		Use:   "read TIMELINE",
+		Short: "Read messages from a timeline",
+		Long: `Read one page of a timeline, or with --all everything from there on. A page is printed in order of
+SeqId, even if it was read backward. A table shows tags in brackets, and summaries in parentheses.`,
+		Example: `  tidemark read conv/42 --newest --limit 20 --messages-only
+  tidemark read conv/42 --from 100 --all -o jsonl
+  tidemark read conv/42 --before 100
+  tidemark read conv/42 --from-time 2026-01-01T09:00:00Z --to-time 2026-01-01T17:00:00Z --sender ann
+  tidemark read conv/42 --tag thread/17
+  tidemark read conv/42 --messages-only --without-replies --summaries --reader bob`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			options, err := f.options(cmd)
+			if err != nil {
+				return err
+			}
+			if f.all {
+				return readAll(cmd.Context(), a, tidemark.TimelineID(args[0]), options)
+			}
+			return readPage(cmd.Context(), a, tidemark.TimelineID(args[0]), options, f.readsBackward(cmd))
+		},
+	}
+	f.ConsistencyFlags.Register(cmd)
+	f.tagged.register(cmd)
+	flags := cmd.Flags()
+	flags.Uint64Var(&f.from, "from", 1, "start with this `SeqId`")
+	flags.Uint64Var(&f.after, "after", 0, "start after this `SeqId`")
+	flags.Uint64Var(&f.before, "before", 0, "read backward, starting before this `SeqId`")
+	flags.BoolVar(&f.newest, "newest", false, "read backward, starting with the last message")
+	flags.StringVar(&f.fromTime, "from-time", "", "start at this server time, in `RFC3339`, or on this date in UTC")
+	flags.Uint64Var(&f.to, "to", 0, "end with this `SeqId`")
+	flags.StringVar(&f.toTime, "to-time", "", "end at this server time, in `RFC3339`, or with this whole date in UTC")
+	flags.StringVar(&f.sender, "sender", "", "read only the entries of this `user`, or of this user#device")
+	flags.BoolVar(&f.messagesOnly, "messages-only", false,
+		"leave out the entries of edits, reactions, recalls and expiries")
+	flags.BoolVar(&f.backward, "backward", false, "read toward older messages")
+	flags.BoolVar(&f.all, "all", false, "read to the end instead of one page")
+	flags.IntVar(&f.limit, "limit", tidemark.DefaultPageMessages, "maximum number of messages in a page, 1 to 1000")
+	flags.IntVar(&f.maxBytes, "max-bytes", tidemark.MaxPageBytes, "maximum size of a page in bytes")
+	flags.StringVar(&f.reader, "reader", "", "`name` of the reader for --ack-delivered, --ack-read, tags and summaries")
+	flags.Uint64Var(&f.delivered, "ack-delivered", 0,
+		"also acknowledge that the reader has received everything up to this `SeqId`")
+	flags.Uint64Var(&f.read, "ack-read", 0, "also acknowledge that the reader has read everything up to this `SeqId`")
+	cmd.MarkFlagsMutuallyExclusive("from", "after", "before", "newest", "from-time")
+	cmd.MarkFlagsMutuallyExclusive("to", "to-time")
+	cmd.MarkFlagsMutuallyExclusive("after", "backward")
+	cmd.MarkFlagsMutuallyExclusive("all", "limit")
+	return cmd
+}
+
+func (f *readFlags) options(cmd *cobra.Command) ([]client.ReadOption, error) {
+	consistency, err := f.ConsistencyFlags.Value()
+	if err != nil {
+		return nil, err
+	}
+	selected, err := f.selection(cmd)
+	if err != nil {
+		return nil, err
+	}
+	options := append([]client.ReadOption{consistency, client.MaxBytes(f.maxBytes)}, selected...)
+	switch changed := cmd.Flags().Changed; {
+	case changed("before"):
+		options = append(options, client.Before(tidemark.SeqID(f.before)))
+	case changed("after"):
+		options = append(options, client.From(tidemark.SeqID(min(f.after, math.MaxUint64-1)+1)))
+	case f.newest:
+		options = append(options, client.Newest(0))
+	case f.fromTime != "":
+		at, err := time.Parse(time.DateOnly, f.fromTime)
+		if err != nil {
+			at, err = kit.ParseTime("--from-time", f.fromTime)
+		}
+		if err != nil {
+			return nil, err
+		}
+		options = append(options, client.FromTime(at))
+	default:
+		options = append(options, client.From(tidemark.SeqID(f.from)))
+	}
+	if f.backward {
+		options = append(options, client.Backward())
+	}
+	if !f.all {
+		if f.limit < 1 || f.limit > tidemark.MaxPageMessages {
+			return nil, exit.Usagef("--limit must be 1 to %d; it is %d (--all reads everything)",
+				tidemark.MaxPageMessages, f.limit)
+		}
+		options = append(options, client.Limit(f.limit))
+	}
+	switch acks := f.delivered > 0 || f.read > 0; {
+	case acks && f.reader == "":
+		return nil, exit.Usagef("--ack-delivered and --ack-read need --reader")
+	case !acks && f.reader != "" && len(selected) == 0:
+		return nil, exit.Usagef("--reader needs --ack-delivered or --ack-read, or a flag such as --tag or --summaries")
+	case acks && f.all:
+		return nil, exit.Usagef("--ack-delivered and --ack-read exclude --all")
+	case !acks:
+		options = append(options, client.As(tidemark.ReaderID(f.reader)))
+	default:
+		options = append(options,
+			client.AckPrevious(tidemark.ReaderID(f.reader), tidemark.SeqID(f.delivered), tidemark.SeqID(f.read)))
+	}
+	return options, nil
+}
+
+// selection returns the options that end the read, or choose among its entries.
+func (f *readFlags) selection(cmd *cobra.Command) ([]client.ReadOption, error) {
+	options := f.tagged.options()
+	if f.messagesOnly {
+		options = append(options, client.MessagesOnly())
+	}
+	if cmd.Flags().Changed("sender") {
+		options = append(options, client.SentBy(f.sender))
+	}
+	if cmd.Flags().Changed("to") {
+		options = append(options, client.To(tidemark.SeqID(f.to)))
+	}
+	if !cmd.Flags().Changed("to-time") {
+		return options, nil
+	}
+	end, err := time.Parse(time.DateOnly, f.toTime)
+	switch {
+	case err != nil:
+		end, err = kit.ParseTime("--to-time", f.toTime)
+	case !f.readsBackward(cmd):
+		end = end.AddDate(0, 0, 1).Add(-time.Nanosecond)
+	}
+	return append(options, client.ToTime(end)), err
+}
+
+func (f *readFlags) readsBackward(cmd *cobra.Command) bool {
+	return f.backward || f.newest || cmd.Flags().Changed("before")
+}
+
+// nextPage returns the flag that reads the page after this one.
+func nextPage(page *client.Page, backward bool) string {
+	switch {
+	case page.Next != 0 && backward:
+		return fmt.Sprintf("--before %d", page.Next+1)
+	case page.Next != 0:
+		return fmt.Sprintf("--from %d", page.Next)
+	case backward:
+		return fmt.Sprintf("--before %d", page.Messages[0].SeqID)
+	}
+	return fmt.Sprintf("--from %d", page.Messages[len(page.Messages)-1].SeqID+1)
+}
+
+func readPage(
+	ctx context.Context, a *kit.App, timeline tidemark.TimelineID, options []client.ReadOption, backward bool,
+) error {
+	return a.Call(ctx, func(ctx context.Context, c *client.Client) error {
+		page, err := c.Read(ctx, timeline, options...)
+		if err != nil {
+			return err
+		}
+		document := pageDocument{
+			Messages: make([]messageDocument, len(page.Messages)), HasMore: page.More, NextSeqID: uint64(page.Next),
+			PreviousDigest: page.PreviousDigest.String(), Timeline: timelineDocumentOf(page.Timeline),
+			Position: page.Position.Token(), AppliedIndex: page.AppliedIndex,
+			StalenessMillis: page.Staleness.Milliseconds(), Endpoint: page.Endpoint,
+		}
+		for i := range page.Messages {
+			if document.Messages[i], err = messageDocumentOf(&page.Messages[i]); err != nil {
+				return err
+			}
+		}
+		return kit.PrintList(a, document, document.Messages, func(t *kit.Table) {
+			messageRows(t, page.Messages)
+			if len(page.Messages) == 0 {
+				t.Row("")
+				t.Row("No messages there. The timeline ends at " + page.Timeline.Last.String() + ".")
+			}
+			if page.More && (len(page.Messages) > 0 || page.Next != 0) {
+				t.Row("")
+				t.Row("There is more: continue with " + nextPage(page, backward))
+			}
+		})
+	})
+}
+
+// readAll streams a timeline. It may take any time, but a message must arrive at least once in
+// --timeout.
+func readAll(ctx context.Context, a *kit.App, timeline tidemark.TimelineID, options []client.ReadOption) error {
+	c, err := a.Client(client.WithWithheld())
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	out := newMessagePrinter(a)
+	err = a.Watch(ctx, func(ctx context.Context, progress func()) error {
+		for message, err := range c.Messages(ctx, timeline, options...) {
+			if err != nil {
+				return err
+			}
+			progress()
+			if err := out.print(&message); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return out.close()
+}
+
+func getCommand(a *kit.App) *cobra.Command {
+	var consistency ConsistencyFlags
+	var seq uint64
+	var id string
+	cmd := &cobra.Command{
+		Use:     "get TIMELINE SEQ-ID | --message-id ID",
+		Short:   "Get a message by SeqId or message id",
+		Example: "  tidemark get conv/42 7",
+		Args:    timelineAndSeq,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			chosen, err := consistency.Value()
+			if err != nil {
+				return err
+			}
+			timeline := tidemark.TimelineID(args[0])
+			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				var message client.Message
+				var err error
+				if cmd.Flags().Changed("message-id") {
+					message, err = c.GetByID(ctx, timeline, tidemark.MessageID(id), chosen)
+				} else {
+					message, err = c.Get(ctx, timeline, tidemark.SeqID(seq), chosen)
+				}
+				if err != nil {
+					return err
+				}
+				record, err := RecordOf(&message)
+				if err != nil {
+					return err
+				}
+				return a.PrintOne(record, func(t *kit.Table) { messageRows(t, []client.Message{message}) })
+			})
+		},
+	}
+	consistency.Register(cmd)
+	cmd.Flags().Uint64Var(&seq, "seq", 0, seqUsage)
+	cmd.Flags().StringVar(&id, "message-id", "", "`id` of the message")
+	cmd.MarkFlagsOneRequired("seq", "message-id")
+	cmd.MarkFlagsMutuallyExclusive("seq", "message-id")
+	return cmd
+}

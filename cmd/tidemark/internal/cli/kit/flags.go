@@ -1,0 +1,67 @@
+package kit
+
+import (
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/internal/exchange"
+)
+
+// PrefixUsage describes the flag --prefix.
+const PrefixUsage = "only timelines whose ids start with this prefix"
+
+// InitialClusterUsage describes the flag --initial-cluster.
+const InitialClusterUsage = "first members of the cluster with their Raft addresses, `n1=HOST:PORT`,…"
+
+// ServerAnnotation marks a command that runs a server, but is not named "serve".
+const ServerAnnotation = "server"
+
+// Complete offers values of a flag for shell completion.
+func Complete(cmd *cobra.Command, flag string, values ...string) {
+	// This fails only for a flag that does not exist.
+	err := cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp))
+	if err != nil {
+		panic(err)
+	}
+}
+
+// TakesPrincipal makes a command explain how to name a principal that begins with "-", as random ids can.
+func TakesPrincipal(cmd *cobra.Command) *cobra.Command {
+	cmd.SetFlagErrorFunc(func(failed *cobra.Command, err error) error {
+		unknown, ok := errors.AsType[*pflag.NotExistError](err)
+		if ok && len(unknown.GetSpecifiedShortnames()) > 1 {
+			return exit.Usagef(`%w; for a principal that begins with "-", put the flags first and then --: %s -- -NAME`,
+				err, failed.CommandPath())
+		}
+		return failed.Root().FlagErrorFunc()(failed, err)
+	})
+	return cmd
+}
+
+// ParseTime parses RFC 3339. An empty text is the zero time.
+func ParseTime(flag, text string) (time.Time, error) {
+	if text == "" {
+		return time.Time{}, nil
+	}
+	at, err := exchange.ParseTime(text)
+	if err != nil {
+		return at, exit.Usagef("%s %w; it is %q", flag, err, text)
+	}
+	return at, nil
+}
+
+// PlainBool turns the usual words for yes and no into "true" and "false". It returns any other text unchanged.
+func PlainBool(text string) string {
+	switch strings.ToLower(text) {
+	case "true", "yes", "y", "on":
+		return "true"
+	case "false", "no", "n", "off":
+		return "false"
+	}
+	return text
+}
