@@ -37,7 +37,7 @@ func TestMovingInPage(t *testing.T) {
 	}
 	c := start(t, 1)
 	shell := c.shell(replace...)
-	commands := transcripts(readRoot(t, "docs/build/importing.md"))
+	commands := transcripts(readRoot(t, "docs/build/importing.md") + readRoot(t, "internal/exchange/DESIGN.md"))
 	if len(commands) < 10 {
 		t.Fatalf("found only %d commands", len(commands))
 	}

@@ -1,4 +1,4 @@
-// Sends a notice by Web Push. A sender for APNs or FCM has the same form: see docs/build/push.md.
+// Sends a notice by Web Push. A sender for APNs or FCM has the same form: see ../README.md.
 
 import { Agent } from "node:https";
 import { sendNotification, WebPushError } from "web-push";
