@@ -111,7 +111,8 @@ func WithConsistency(consistency Consistency) Option {
 }
 
 // WithoutDiscovery restricts the client to the given endpoints, for writes too. By default it sends
-// appends directly to the leader, and turns to other members if none of the endpoints works.
+// appends directly to the leader, and turns to other members if none of the endpoints works. Use it
+// behind a proxy: a client that cannot reach the nodes directly otherwise tries each node's address once in vain.
 func WithoutDiscovery() Option {
 	return func(o *options) { o.discovery = false }
 }

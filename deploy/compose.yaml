@@ -6,7 +6,12 @@
 # at :7405, search at :7407, and the dashboard at http://127.0.0.1:3000. Nobody signs in, so all ports are published on
 # loopback only.
 #
-# The profile "hooks" also posts events to your backend: see docs/operate/install.md#with-compose.
+# The profile "hooks" also posts events to your backend, which must listen on an address that containers can reach:
+#
+#     echo "whsec_$(openssl rand -base64 32)" > deploy/hooks.secret && chmod 644 deploy/hooks.secret
+#     export COMPOSE_PROFILES=hooks HOOKS_URL=http://host.docker.internal:8080/tidemark
+#     docker compose -f deploy/compose.yaml up
+#
 # compose.archive.yaml adds an object store for old messages.
 name: tidemark
 

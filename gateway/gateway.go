@@ -61,6 +61,9 @@ type Options struct {
 	// Compress accepts permessage-deflate from devices that offer it.
 	Compress bool
 	// TailLeader gets messages from the leader, which has them first. Otherwise any node serves them.
+	// That saves a few milliseconds, but the leader alone then carries all subscriptions, and 11 streams for each
+	// gateway. If the leader hangs, all messages wait for up to seven seconds. After a change of leader, the gateway
+	// uses any node until it is restarted.
 	TailLeader bool
 	// Elsewhere are other gateways, such as https://b.example.com. A drain names one of them to each device.
 	Elsewhere []string

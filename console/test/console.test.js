@@ -61,6 +61,7 @@ const pages = [
   ["trail", /has verified the digests.*key\.create/, 0],
   ["backups", /point: \d{4}-.* as of \S+ \S+ UTC admin .* backup full done n\d [\d,]+ \S+ \S*B \S+ \S+ UTC Take/, 0],
   ["runbook?alert=TidemarkNoLeader", /^Runbooks TidemarkNoLeader .* tidemark status .* For every alert/, 0],
+  ["runbook?alert=a-full-disk", /^Runbooks A full disk .* 64 MiB [^|]*waits until you free space.* For every alert/, 0],
 ];
 
 test("every page is accessible, at both widths and in both schemes", async (t) => {

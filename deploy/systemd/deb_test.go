@@ -247,13 +247,13 @@ func (m *machine) restore() {
 	m.run("systemctl stop tidemark-backup.timer; systemctl reset-failed; systemctl start tidemark-backup")
 	m.checkData("lost")
 	m.messages = m.messages[:len(m.messages)-1]
-	m.run(m.manual("operate/restore.md", "data.replaced"))
-	m.t.Log(m.run(m.manual("operate/restore.md", "sudo -u tidemark tidemark restore")))
+	m.run(m.manual("operate/backup.md", "data.replaced"))
+	m.t.Log(m.run(m.manual("operate/backup.md", "sudo -u tidemark tidemark restore")))
 	m.await(healthy)
 	m.refuse("systemctl start tidemark-backup")
 	m.await("journalctl --unit tidemark-backup | grep 'choose a new folder'")
 	m.run("systemctl start " + units)
-	m.run(m.manual("operate/restore.md", "before-restore"))
+	m.run(m.manual("operate/backup.md", "before-restore"))
 	m.run("ls "+backups, "-full.tmb")
 	m.checkData("restored")
 	if hits := m.run(searchFor("lost")); strings.Contains(hits, "snippet") {
@@ -278,7 +278,7 @@ func (m *machine) losePower() {
 
 // repair runs the commands for a stopped node, which must leave files that the unit can open.
 func (m *machine) repair() {
-	m.t.Log(m.run(m.manual("operate/troubleshooting.md", "tidemark check")))
+	m.t.Log(m.run(m.manual("runbooks.md", "tidemark check")))
 	m.checkData("checked")
 	m.run(`systemctl stop tidemark; cd /tmp; echo '[{"id": "n1", "address": "127.0.0.1:7401"}]' > peers.json
 		sudo -u tidemark tidemark recover --data-dir /var/lib/tidemark/data --peers peers.json

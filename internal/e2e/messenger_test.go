@@ -94,7 +94,7 @@ func (m *messengerReader) follow(block, kind, text string) (commands int) {
 	return commands
 }
 
-// The commands of the page build a messenger, and print what it shows.
+// The commands of the page build a messenger, those of its server's README use it, and all print what the pages show.
 func TestMessengerPage(t *testing.T) {
 	t.Parallel()
 	for _, tool := range []string{"curl", "jq", "openssl", "nginx"} {
@@ -111,7 +111,7 @@ func TestMessengerPage(t *testing.T) {
 		"--data-dir data", fmt.Sprint("--data-dir data --base-port ", m.port),
 		"127.0.0.1:7400", m.address(0), "127.0.0.1:7405", m.address(5), "127.0.0.1:7415", m.address(15),
 		"127.0.0.1:7408", m.address(8), "127.0.0.1:8080", m.address(29),
-	).Replace(readRoot(t, "docs/start/messenger.md"))
+	).Replace(readRoot(t, "docs/start/messenger.md") + readRoot(t, "examples/chat/server/README.md"))
 	commands := 0
 	for _, block := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```\n").FindAllStringSubmatch(page, -1) {
 		commands += m.follow(block[0], block[1], block[2])

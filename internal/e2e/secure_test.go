@@ -80,8 +80,8 @@ func (c *testCluster) restart(node *localcluster.Node) {
 	c.startAll()
 }
 
-// TestOperatingConsole goes from nothing to a secure cluster by the commands of docs/operate/cluster.md alone, and
-// compares what they print with what the page shows.
+// TestOperatingConsole goes from nothing to a secure cluster by the transcripts of docs/operate/production.md
+// alone, and compares what they print with what the page shows.
 func TestOperatingConsole(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux has all of 127.0.0.0/8 on loopback")
@@ -90,7 +90,7 @@ func TestOperatingConsole(t *testing.T) {
 	network := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(250), rand.IntN(250))
 	here := strings.NewReplacer("10.0.0.", network, "certs/", dir+"/certs/")
 	prelude := fmt.Sprintf("PATH=%s:%s:$PATH\n", filepath.Dir(program), filepath.Dir(grpcurlPath(t)))
-	commands := transcripts(readRoot(t, "docs/operate/cluster.md"))
+	commands := transcripts(readRoot(t, "docs/operate/production.md"))
 	for _, command := range commands {
 		line := here.Replace(command.line)
 		switch {
@@ -106,11 +106,11 @@ func TestOperatingConsole(t *testing.T) {
 		out, _ := cmd.CombinedOutput() // some must fail, and say so
 		printed := strings.NewReplacer(network, "10.0.0.", dir+"/", "").Replace(string(out))
 		if settled(printed) != settled(command.output) {
-			t.Errorf("$ %s\nprints\n%s\nand docs/operate/cluster.md shows\n%s", command.line, printed, command.output)
+			t.Errorf("$ %s\nprints\n%s\nand the page shows\n%s", command.line, printed, command.output)
 		}
 	}
 	if len(commands) < 15 {
-		t.Errorf("docs/operate/cluster.md has only %d commands", len(commands))
+		t.Errorf("docs/operate/production.md has only %d commands", len(commands))
 	}
 }
 

@@ -34,8 +34,8 @@ func TestTrialClusterIsFormedAndRestored(t *testing.T) {
 		t.Fatal(err)
 	}
 	script := "trap 'kill $(cat n?.pid); wait' EXIT\n" +
-		scriptBelow(t, "docs/operate/cluster.md", "Trying it on one machine") +
-		scriptBelow(t, "docs/operate/restore.md", "Practicing on one machine") +
+		scriptBelow(t, "docs/operate/production.md", "Trying it on one machine") +
+		scriptBelow(t, "docs/operate/backup.md", "Practicing on one machine") +
 		"echo voters: $(tidemark member list | grep -c '^n. *true')\n" +
 		"unset TIDEMARK_CERT TIDEMARK_CERT_KEY\n" +
 		"! tidemark read conv/practice\n"

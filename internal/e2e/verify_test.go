@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// After a move as in docs/operate/backup.md, verify compares two clusters, also if a timeline has several pages.
+// After a move as in docs/operate/maintenance.md, verify compares two clusters, also if a timeline has several pages.
 func TestVerifyAcrossClusters(t *testing.T) {
 	t.Parallel()
 	original, copied := start(t, 1), start(t, 1)

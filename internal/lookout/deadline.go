@@ -17,7 +17,7 @@ const day = 24 * time.Hour
 // Kind is a kind of credential. The values are in the API and in metrics.
 type Kind string
 
-// docs/operate/monitoring.md describes the kinds.
+// DESIGN.md describes the kinds.
 const (
 	NodeCertificate   Kind = "node-certificate"
 	ServerCertificate Kind = "server-certificate"

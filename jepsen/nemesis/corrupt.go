@@ -226,7 +226,7 @@ func mend(ctx context.Context, w *World, n host.Node) (outcome string, err error
 	return fmt.Sprintf("%s, was rebuilt as %s", outcome, added.ID()), nil
 }
 
-// rebuild is the procedure of docs/operate/troubleshooting.md for a damaged node. It comes back
+// rebuild is the procedure of docs/runbooks.md for a damaged node. It comes back
 // under a new name, which is to be preferred where others may have been away.
 func rebuild(ctx context.Context, w *World, n host.Node) (host.Node, error) {
 	var others []string

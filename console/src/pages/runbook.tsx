@@ -1,9 +1,9 @@
-// The runbooks, as the server of this page has them. They are made of paragraphs and numbered lists.
+// The runbooks, as the server of this page has them. They are made of paragraphs, numbered lists, tables and code.
 
 import { send } from "../client.js";
 import { useLoad } from "../load.js";
 import { href, type Params } from "../route.js";
-import { Section, Show } from "../ui.js";
+import { Section, Show, Table } from "../ui.js";
 
 export const RunbookLink = ({ alert }: { alert: string }) =>
   <a href={href("runbook", { alert })} aria-label={`What to do about ${alert}`}>What to do</a>;
@@ -24,10 +24,17 @@ const Inline = ({ of }: { of: string }) => (
   </>
 );
 
-const Blocks = ({ of }: { of: string }) => (
+function Grid({ of, name }: { of: string; name: string }) {
+  const [head, , ...rows] = of.split("\n").map((line) => line.split("|").slice(1, -1).map((cell) => cell.trim()));
+  const columns = head!.map((label, i) => [label, (row: string[]) => <Inline of={row[i]!} />] as const);
+  return <Table name={name} rows={rows} columns={Object.fromEntries(columns)} />;
+}
+
+const Blocks = ({ of, name }: { of: string; name: string }) => (
   <>
     {of.trim().split(/\n{2,}/).map((block) => {
-      if (/^(```|\|| {4})/.test(block)) return <pre>{block.replace(/^```.*\n?/gm, "")}</pre>;
+      if (block[0] === "|") return <Grid of={block} name={name} />;
+      if (/^(```| {4})/.test(block)) return <pre>{block.replace(/^```.*\n?/gm, "")}</pre>;
       const [first, ...steps] = block.split(/^\d+\. /m);
       return (
         <>
@@ -39,19 +46,22 @@ const Blocks = ({ of }: { of: string }) => (
   </>
 );
 
+/** anchorOf returns the anchor by which the runbooks link to one of their headings. */
+const anchorOf = (title: string) => title.toLowerCase().replaceAll(",", "").replaceAll(" ", "-");
+
 export function Runbook({ params: { alert = "" } }: { params: Params }) {
   return (
     <Show of={useLoad((signal) => send("runbooks.md", undefined, signal))}>
       {(text) => {
         const [introduction, ...sections] = text.replace(/^# .*/, "").split(/^## /m);
         const all = sections.map((section) => /(.*)\n([^]*)/.exec(section)!);
-        const wanted = all.filter(([, name]) => name!.toLowerCase() === alert.toLowerCase());
+        const wanted = all.filter(([, name]) => anchorOf(name!) === anchorOf(alert));
         return (
           <>
             {(wanted.length ? wanted : all).map(([, name, body]) =>
-              <Section title={name!}><Blocks of={body!} /></Section>)}
+              <Section title={name!}><Blocks of={body!} name={name!} /></Section>)}
             <Section title="For every alert" tools={<a href={href("runbook")}>All runbooks</a>}>
-              <Blocks of={introduction!} />
+              <Blocks of={introduction!} name="For every alert" />
             </Section>
           </>
         );

@@ -22,7 +22,7 @@ updateStrategy: RollingUpdate
 
 tls:
   # Required unless issuerRef or insecure: a secret with ca.crt and ca.crl, and with node-POD.crt and node-POD.key
-  # for each pod.
+  # for each pod. Each pod can read the private keys of the others, which gives it no data that it lacks.
   secretName: ""
   # Whether the secret has ca.crl.
   crl: true
@@ -84,7 +84,9 @@ extraVolumes: []
 extraVolumeMounts: []
 
 storage:
-  # docs/operate/kubernetes.md#enlarging-the-disks says how to raise it later.
+  # docs/operate/kubernetes.md#enlarging-the-disks says how to raise it later. For a smaller size or another className,
+  # run only the last two commands there with that value. Then replace each volume in turn, as if it were lost. Before
+  # you delete the next claim, wait until `tidemark member list` shows all pods as voters.
   size: 50Gi
   # Empty for the default class.
   className: ""
@@ -173,7 +175,8 @@ restore:
   enabled: false
   # The moment to restore, such as "2026-01-05T03:12:00Z". Empty is the newest one.
   toTime: ""
-  # More flags of `tidemark restore`, such as {to-index: 4711}.
+  # More flags of `tidemark restore`, such as {to-index: 4711}. The Job checks the archive only if archive here names
+  # its location. The Job then uses the endpoint and the keys of backup.
   flags: {}
 
 # Gateways hold the connections of devices.
@@ -188,6 +191,9 @@ gateway:
   # Serves devices without TLS, for an ingress or a load balancer that encrypts.
   plaintext: false
   # More flags of `tidemark gateway`, such as {origins: [https://chat.example.com], restrict-streaming: true}.
+  # The chart connects the gateways to the search servers if both are without TLS. Otherwise set search here to a URL
+  # with a name in the search servers' certificate, and search-ca unless the cluster's authority has signed that
+  # certificate. Mount the files that flags name with extraVolumes.
   flags: {}
   service:
     type: ClusterIP
@@ -223,6 +229,8 @@ search:
     port: 7407
     annotations: {}
   callers: []
+  # Change it like the storage of the nodes, with tidemark-search as the name in the labels, and NAME-search as the
+  # instance and the StatefulSet.
   storage:
     size: 50Gi
     className: ""

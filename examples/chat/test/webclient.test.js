@@ -1,5 +1,5 @@
-// Follows docs/start/web-client.md on ports of its own. It links the built packages instead of installing them:
-// sdk/typescript/test/package.test.ts tests the tarball.
+// Follows the README of sdk/typescript/examples/web-client on ports of its own. It links the built packages instead of
+// installing them: sdk/typescript/test/package.test.ts tests the tarball.
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
@@ -12,13 +12,13 @@ import { binary, inRepository, ownPorts, startBrowser } from "./world.js";
 
 const port = await ownPorts();
 const site = `127.0.0.1:${port + 50}`;
-const manual = (await readFile(inRepository("docs/start/web-client.md"), "utf8"))
+const read = async (name) => (await readFile(inRepository(`sdk/typescript/examples/web-client/${name}`), "utf8"))
   .replaceAll("127.0.0.1:7405", `127.0.0.1:${port + 5}`)
   .replaceAll("127.0.0.1:5173", site);
+const manual = await read("README.md");
 const dir = await mkdtemp(join(tmpdir(), "tidemark-web-client-"));
 after(() => rm(dir, { recursive: true }));
 
-const blockOf = (language) => manual.split("```" + language + "\n")[1].split("```")[0];
 const wordsOf = (start) => manual.split("\n").find((line) => line.startsWith(start)).split(" ");
 
 /** Runs a server until the test ends, and waits until it prints a text. */
@@ -46,8 +46,7 @@ async function followManual(t) {
   execFileSync(binary, [...wordsOf("tidemark participants").slice(1), `--endpoints=127.0.0.1:${port}`]);
   await mkdir(join(dir, "node_modules/@tidemark"), { recursive: true });
   await symlink(inRepository("sdk/typescript"), join(dir, "node_modules/@tidemark/device"));
-  await writeFile(join(dir, "index.html"), blockOf("html"));
-  await writeFile(join(dir, "main.ts"), blockOf("ts"));
+  for (const name of ["index.html", "main.ts"]) await writeFile(join(dir, name), await read(name));
   await serve(t, inRepository("examples/chat/node_modules/.bin/esbuild"), wordsOf("npx esbuild").slice(2), site);
 }
 
@@ -68,7 +67,7 @@ async function shows(page, ...lines) {
   assert.deepEqual(await page.getByRole("listitem").allTextContents(), lines);
 }
 
-test("two users chat in the manual's web client, also after one was offline", { timeout: 180_000 }, async (t) => {
+test("two users chat in the example's web client, also after one was offline", { timeout: 180_000 }, async (t) => {
   const browser = await startBrowser();
   t.after(() => browser.close());
   await followManual(t);

@@ -21,20 +21,18 @@ var (
 // settings lists the times and rates of the manual that nobody has measured: timeouts and limits of the code, and the
 // numbers of examples. No pattern can tell them from a measured figure.
 var settings = map[string][]string{
-	"docs/build/offline.md":           {"30 seconds"},
-	"docs/build/presence.md":          {"2 seconds", "4 seconds"},
-	"docs/build/streaming.md":         {"8 seconds"},
-	"docs/operate/proxies.md":         {"300 ms"},
-	"docs/operate/servers.md":         {"30 seconds"},
-	"docs/operate/troubleshooting.md": {"3 seconds"},
-	"docs/reference/calls.md":         {"30 seconds"},
-	"docs/reference/clients.md":       {"2 seconds", "5 seconds", "7 seconds"},
-	"docs/reference/gateway.md":       {"7 seconds", "10 seconds", "30 seconds"},
-	"docs/reference/hooks.md":         {"250 ms"},
-	"docs/reference/http.md":          {"2 seconds", "5 seconds", "10 seconds"},
-	"docs/reference/overload.md":      {"250 times a second"},
-	"docs/runbooks.md":                {"100 ms", "20 seconds"},
-	"docs/reference/search.md":        {"200 ms", "11 seconds", "30 seconds"},
+	"docs/build/offline.md":      {"30 seconds"},
+	"docs/build/presence.md":     {"2 seconds", "4 seconds"},
+	"docs/build/streaming.md":    {"8 seconds"},
+	"docs/operate/servers.md":    {"30 seconds"},
+	"docs/reference/calls.md":    {"30 seconds"},
+	"docs/reference/clients.md":  {"2 seconds", "5 seconds", "7 seconds"},
+	"docs/reference/gateway.md":  {"7 seconds", "10 seconds", "30 seconds"},
+	"docs/reference/hooks.md":    {"250 ms"},
+	"docs/reference/http.md":     {"2 seconds", "5 seconds", "10 seconds"},
+	"docs/reference/overload.md": {"250 times a second"},
+	"docs/runbooks.md":           {"3 seconds"},
+	"docs/reference/search.md":   {"200 ms", "11 seconds", "30 seconds"},
 }
 
 // looseFigures returns the figures of a page that are neither settings nor links to docs/reference/benchmarks.md. Pages
@@ -80,7 +78,7 @@ func TestLooseFiguresAreFound(t *testing.T) {
 		"It takes [12 ms](benchmarks.md#failover).":          "",
 		"It waits for 3 seconds, or as `--timeout 5s` says.": "",
 	} {
-		if got := strings.Join(looseFigures("docs/operate/troubleshooting.md", page), "; "); got != want {
+		if got := strings.Join(looseFigures("docs/runbooks.md", page), "; "); got != want {
 			t.Errorf("the figures of %q are %q, want %q", page, got, want)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"tidemark/raftnode/logstore"
 )
 
-// These are the exit statuses. Scripts and supervisors may rely on them; docs/operate/troubleshooting.md
+// These are the exit statuses. Scripts and supervisors may rely on them; docs/runbooks.md
 // lists them.
 const (
 	// OK means success.
@@ -143,7 +143,7 @@ var nextSteps = []struct {
 			"refuses to start and other members have a leader, run " +
 			"`tidemark rebuild --data-dir DIR --endpoints HOST:PORT,…`, then start it with --join HOST:PORT. " +
 			"If it has the last copy, `tidemark recover` with --standby or --peers replaces the file and keeps the " +
-			"data. Only the file NODE must be written by hand: see docs/operate/troubleshooting.md."},
+			"data. Only the file NODE must be written by hand: see docs/runbooks.md#a-damaged-disk."},
 	{tidemark.ErrCorrupt, rebuild},
 	{tidemark.ErrChangesTrimmed,
 		"A consumer at this position has missed changes. Begin anew: note the position that " +

@@ -76,7 +76,8 @@ func (p *part) last() tidemark.SeqID {
 }
 
 // explain says why the part does not continue its timeline. It never advises to trim the timeline: the digests
-// that could prove its messages to be an earlier import of the same history are in the gap.
+// that could prove its messages to be an earlier import of the same history are in the gap. An operator who is sure
+// can trim the timeline to nothing and import again, which deletes the messages of the earlier import.
 func (p *part) explain(c *tidemark.SequenceConflictError) string {
 	const otherwise = "import these lines under another timeline id, or without --history"
 	holds := fmt.Sprintf("%s has messages of its own, with the SeqIds %d to %d", p.timeline, c.First, c.Last)
