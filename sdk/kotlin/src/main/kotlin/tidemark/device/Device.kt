@@ -130,7 +130,7 @@ class Device private constructor(private val client: Client) {
 
     /** Replaces the content of a message. */
     suspend fun edit(timeline: String, seq: Long, content: Content): String =
-        client.command("edit", "timeline" to timeline, "seq" to seq, "content" to encode(content)).decode()
+        client.command("edit", "timeline" to timeline, "seq" to seq, "content" to content.encoded()).decode()
 
     /** Takes the content of a message away for good. */
     suspend fun recall(timeline: String, seq: Long): String =
@@ -148,7 +148,7 @@ class Device private constructor(private val client: Client) {
     suspend fun leave(timeline: String): String = client.command("leave", "timeline" to timeline).decode()
 
     /** Puts any operation into the outbox. */
-    suspend fun submit(operation: Draft): String = client.command("submit", "operation" to encode(operation)).decode()
+    suspend fun submit(operation: Draft): String = client.command("submit", "operation" to operation.encoded()).decode()
 
     /** Changes a setting of the user. */
     suspend fun set(name: String, value: ByteString): String =
@@ -162,7 +162,7 @@ class Device private constructor(private val client: Client) {
         client.command("retry", "timeline" to timeline, "id" to id)
     }
 
-    /** Takes an operation out of the outbox, and fails if it is not there. An earlier attempt may still arrive. */
+    /** Takes an operation out of the outbox, if it is still there. An earlier attempt may still arrive. */
     suspend fun discard(timeline: String, id: String) {
         client.command("discard", "timeline" to timeline, "id" to id)
     }

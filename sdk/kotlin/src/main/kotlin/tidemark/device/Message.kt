@@ -63,7 +63,7 @@ data class Revises(
 @Serializable
 data class Content(
     val type: String = "",
-    val payload: ByteString = ByteString.EMPTY,
+    val payload: ByteString = noPayload,
     val attributes: Map<String, String> = emptyMap(),
     /** The message is unread to nobody, and is no preview. */
     val silent: Boolean = false,
@@ -71,7 +71,7 @@ data class Content(
     val tags: List<String>? = null,
     /** Takes the place of the conversation's timer. With 0 the message lasts. */
     val timerSeconds: Long? = null,
-    /** An edit keeps the type and the payload if these are empty, and the attributes that it does not name. */
+    /** An edit keeps the type, the payload and the attributes that it does not name. */
     val merge: Boolean = false,
 ) {
     constructor(text: String, tags: List<String>? = null) : this("text", text.encodeUtf8(), tags = tags)

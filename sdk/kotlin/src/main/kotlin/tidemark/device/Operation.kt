@@ -45,7 +45,7 @@ data class Draft(
     /** The SeqId that an edit or a recall is about. */
     val target: Long = 0,
     val type: String = "",
-    val payload: ByteString = ByteString.EMPTY,
+    val payload: ByteString = noPayload,
     val attributes: Map<String, String> = emptyMap(),
     val clientTime: Instant? = null,
     val expectedRevision: Long? = null,

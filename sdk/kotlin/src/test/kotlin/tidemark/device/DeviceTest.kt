@@ -229,6 +229,24 @@ class DeviceTest {
     }
 
     @Test
+    fun `an edit that merges keeps what it does not name, and can empty the payload`(): Unit = scenario {
+        val room = chat.group("kim")
+        val kim = open("kim")
+        val photo = Content("image", "a cat".encodeUtf8(), mapOf("file" to "cat"))
+        val seq = kim.message(room, kim.send(room, photo)).seqId
+        suspend fun shown(): List<Any> = kim.window(room, View(50, optimistic = true)).first()
+            .messages.single { it.seqId == seq }.let { listOf(it.type, it.text, it.attributes) }
+        kim.setOnline(false)
+        kim.edit(room, seq, Content(attributes = mapOf("file" to "dog"), merge = true))
+        assertEquals(listOf("image", "a cat", mapOf("file" to "dog")), shown())
+        kim.edit(room, seq, Content(payload = "".encodeUtf8(), merge = true))
+        assertEquals(listOf("image", "", mapOf("file" to "dog")), shown())
+        kim.edit(room, seq, Content(payload = "a dog".encodeUtf8(), merge = true))
+        kim.submit(Draft(OperationKind.EDIT, room, target = seq, payload = "".encodeUtf8(), merge = true))
+        assertEquals(listOf("image", "", mapOf("file" to "dog")), shown())
+    }
+
+    @Test
     fun `a rejected message waits for the user`(): Unit = scenario {
         val room = chat.group("ann")
         val max = open("max")
