@@ -38,7 +38,7 @@ func (w *world) checkInOneList(m *moment) {
 	for i, e := range m.out.Events {
 		t := w.ledger.Timelines[e.Timeline]
 		switch op := e.Operation; {
-		case t == nil || t.Left || m.in.Do == "discard":
+		case t == nil || m.in.Do == "discard" || e.Kind == Removed && op.Reason == "LEFT" && t.Left:
 		case e.Kind == Removed && op.State == Sent && isWritten(op):
 			later := moment{out: Output{Events: m.out.Events[i:]}}
 			gone := op.SeqID < t.First() || w.ledger.HasPassed(op.ExpiresMillis) || w.withheld[t.ID] > 0 ||
@@ -107,19 +107,20 @@ func (w *world) checkSentIsDone(m *moment) {
 	}
 }
 
-// checkEffect checks that a call which has succeeded was about something that the device has.
+// checkEffect checks that a call which has succeeded has what it asked for, or an event.
 func (w *world) checkEffect(m *moment) {
 	id := m.in.Timeline
 	had, has := m.before.operation(id, m.in.ID), m.after.operation(id, m.in.ID)
+	heeded := w.ledger.Timelines[id] != nil || m.told(id, Refused)
 	switch m.in.Do {
 	case "discard":
-		w.require(had != nil && has == nil, "no effect: %s is not discarded", m.in.ID)
+		w.require(has == nil, "no effect: %s is not discarded", m.in.ID)
 	case "retry":
-		w.require(had != nil && (had.Reason == "" || m.told(id, Outbox)), "no effect: %s is not retried", m.in.ID)
+		w.require(had == nil || had.Reason == "" || m.told(id, Outbox, Refused), "no effect: %s is not retried", m.in.ID)
 	case "clear", "hide", "load", "mark_unread":
-		w.require(w.ledger.Timelines[id] != nil, "no effect: %s of %s", m.in.Do, id)
+		w.require(heeded, "no effect: %s of %s", m.in.Do, id)
 	case "mark_read", "mark_main_read", "mark_tag_read":
-		w.require(w.ledger.Timelines[id] != nil || m.in.Last == 0, "no effect: %s of %s", m.in.Do, id)
+		w.require(heeded || m.in.Last == 0, "no effect: %s of %s", m.in.Do, id)
 	}
 }
 

@@ -31,6 +31,10 @@ func (w *world) merge(id string, target uint64, payload []byte, attributes map[s
 	}})
 }
 
+func (w *world) succeeded() {
+	w.require(!w.script.Steps[len(w.script.Steps)-1].Fails, "the step has failed")
+}
+
 // rejoin has the user removed and added again, a minute later than all before.
 func (w *world) rejoin() {
 	w.cluster.clock += 60e9
@@ -94,7 +98,9 @@ var actStories = map[string]func(*world){
 		w.settle()
 		w.endedWith("again", "PERMISSION_DENIED")
 		w.previews("again")
-		w.at(0, "hide")
+		w.at(0, "hide") // only the user gives a text up
+		w.previews("again")
+		w.do(input{Do: "discard", Timeline: group, ID: "again"})
 		w.shows("badge=0 rows=[] outbox=[]")
 		w.settle()
 	},
@@ -163,24 +169,42 @@ var actStories = map[string]func(*world){
 		w.act(Leave, "late", 0)
 		w.takesPart(false)
 	},
-	"a-call-has-an-effect-or-fails": func(w *world) {
+	"a-call-has-an-effect-or-an-event": func(w *world) {
 		w.withBob("hello")
 		w.queue("regret")
 		w.do(input{Do: "discard", Timeline: group, ID: "regret"})
 		w.disconnect()
 		w.holds("hello")
 		for _, do := range []string{"discard", "retry"} {
-			w.do(input{Do: do, Timeline: group, ID: "hello"})
-			w.failed()
+			w.do(input{Do: do, Timeline: group, ID: "hello"}) // a second tap
+			w.succeeded()
 		}
-		for _, do := range []string{"clear", "hide", "load", "mark_read", "mark_main_read", "mark_unread"} {
-			w.do(input{Do: do, Timeline: "conv/unknown", Last: 1})
-			w.failed()
+		w.do(input{Do: "mark_read", Timeline: "conv/unknown"}) // of an empty window
+		w.succeeded()
+		w.neverTold(Refused)
+		for _, do := range []string{"clear", "hide", "load", "mark_read", "mark_main_read", "mark_tag_read", "mark_unread"} {
+			w.do(input{Do: do, Timeline: "conv/unknown", Tag: "thread/1", Last: 1})
+			w.told("refused conv/unknown UNKNOWN_TIMELINE")
 		}
 		w.queue("gone") // its request has left, so it arrives as any other message
 		w.do(input{Do: "discard", Timeline: group, ID: "gone"})
 		w.holds("hello gone")
 		w.reads("texts=[hello,gone] pending=[]")
+		w.dismiss(group, tidemark.EventRemoved)
+		w.settle()
+		w.at(1, "mark_unread")
+		w.told(outdated)
+	},
+	"a-removal-tells-of-a-sent-message-that-cannot-show": func(w *world) {
+		w.away(3)
+		w.write(group, "bob", 6)
+		w.queue("mine")
+		w.connect()
+		w.until(func() bool { return w.ledger.Timelines[group].Complete == 8 })
+		w.disconnect()
+		w.dismiss(group, tidemark.EventRemoved)
+		w.settle()
+		w.told("removed conv/a mine sent 8 LEFT")
 	},
 	"an-edit-keeps-what-it-does-not-name": func(w *world) {
 		w.withBob()

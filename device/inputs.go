@@ -5,7 +5,7 @@ import (
 
 	"tidemark"
 	"tidemark/device/internal/link"
-	"tidemark/device/internal/outbox"
+	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -73,10 +73,7 @@ func (r *Replica) Follow(now time.Time, id string, priority Priority) (Output, e
 // Load asks for older messages of a timeline that the device knows. The wish lasts until it is met or the replica is
 // closed.
 func (r *Replica) Load(now time.Time, id string, wanted Interval) (Output, error) {
-	if err := r.validateKnown(id); err != nil {
-		return Output{}, err
-	}
-	return r.step(now, func() {
+	return r.stepIn(now, id, func() {
 		t := r.ledger.Change(id)
 		t.Want(wanted)
 		r.space.KeepLoaded(t, wanted)
@@ -84,7 +81,7 @@ func (r *Replica) Load(now time.Time, id string, wanted Interval) (Output, error
 }
 
 // MarkRead moves the user's read mark forward, but not beyond what the device has. The cluster gets the newest one.
-// It covers the replies in collapsed threads too. Like all marks, it fails if the device does not know the timeline.
+// It covers the replies in collapsed threads too. The event Refused follows if the timeline is unknown.
 func (r *Replica) MarkRead(now time.Time, id string, seq uint64) (Output, error) {
 	return r.mark(now, id, seq, func() { r.marks.MarkRead(id, seq) })
 }
@@ -135,39 +132,33 @@ func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, erro
 }
 
 // Retry sends an operation again that has a Reason, with the same id, in one step. After REVISION_CONFLICT it expects
-// the revision that the device has now. It fails if the outbox lacks the operation, and after DIVERGED.
+// the revision that the device has now. After DIVERGED the operation goes on waiting, and the event Refused follows.
 func (r *Replica) Retry(now time.Time, timeline, id string) (Output, error) {
-	op := r.outbox.Operation(timeline, id)
-	if op == nil {
-		return Output{}, errNoOperation
-	}
-	if op.Reason == outbox.Diverged {
-		return Output{}, tidemark.Invalid("id", "names an operation whose target the cluster has lost")
-	}
-	return r.step(now, func() { r.outbox.Retry(op) })
+	return r.step(now, func() { r.outbox.Retry(timeline, id) })
 }
 
-// Discard takes an operation out of the outbox in one step, so it is never sent again. An attempt that has left the
-// device may still arrive. It fails if the outbox lacks the operation, as when the timeline has it already.
+// Discard takes an operation out of the outbox in one step, if it is still there, so it is never sent again. An attempt
+// that has left the device may still arrive.
 func (r *Replica) Discard(now time.Time, timeline, id string) (Output, error) {
-	op := r.outbox.Operation(timeline, id)
-	if op == nil {
-		return Output{}, errNoOperation
-	}
-	return r.step(now, func() { r.outbox.Discard(op) })
+	return r.step(now, func() {
+		if op := r.outbox.Operation(timeline, id); op != nil {
+			r.outbox.Discard(op)
+		}
+	})
 }
-
-var errNoOperation = tidemark.Invalid("id", "must be that of an operation in the outbox")
 
 // MarkUnread moves the user's read mark back to before a message, on all devices, in one step.
 func (r *Replica) MarkUnread(now time.Time, id string, seq uint64) (Output, error) {
 	if seq == 0 {
 		return Output{}, tidemark.Invalid("seq", "must be the SeqId of the first message that is unread again")
 	}
-	if t := r.ledger.Timelines[id]; t == nil || t.Left {
-		return Output{}, tidemark.Invalid("timeline", "must be a conversation that the user has")
-	}
-	return r.step(now, func() { r.marks.MarkUnread(id, seq) })
+	return r.stepIn(now, id, func() {
+		if r.ledger.Timelines[id].Left {
+			r.ledger.Refuse(id, record.Outdated)
+		} else {
+			r.marks.MarkUnread(id, seq)
+		}
+	})
 }
 
 // MarkTagRead moves the user's read mark for a tag forward on all devices, but not beyond Complete, in one step. The
@@ -183,22 +174,14 @@ func (r *Replica) MarkTagRead(now time.Time, id, tag string, seq uint64) (Output
 func (r *Replica) Clear(now time.Time, id string) (Output, error) { return r.clear(now, id, false) }
 
 // Hide is Clear, and also takes the timeline out of the list on all devices until its next message: "delete for me".
-// It discards the timeline's failed operations, which would keep it in the list.
+// A pending message or a failed operation keeps it in this device's list, until that is sent or discarded.
 func (r *Replica) Hide(now time.Time, id string) (Output, error) { return r.clear(now, id, true) }
 
 func (r *Replica) clear(now time.Time, id string, hide bool) (Output, error) {
 	if r.ledger.IsFeed(id) {
 		return Output{}, tidemark.Invalid("timeline", "must not be one that the device always follows")
 	}
-	if err := r.validateKnown(id); err != nil {
-		return Output{}, err
-	}
-	return r.step(now, func() {
-		r.marks.Clear(id, hide)
-		if hide {
-			r.outbox.DiscardFailed(id)
-		}
-	})
+	return r.stepIn(now, id, func() { r.marks.Clear(id, hide) })
 }
 
 // UpdateDialog changes the user's settings in a conversation on all devices, in one step. It fails, and changes

@@ -312,6 +312,9 @@ var intentStories = map[string]func(*world){
 		w.restore(backup)
 		w.act(Edit, "better", 2)
 		w.holds("hello", "edited INHERITED", "lost INHERITED", "better DIVERGED")
+		w.events = nil
+		w.do(input{Do: "retry", Timeline: group, ID: "better"})
+		w.told("refused conv/a DIVERGED")
 		w.do(input{Do: "retry", Timeline: group, ID: "edited"})
 		w.do(input{Do: "retry", Timeline: group, ID: "lost"})
 		w.holds("edited better")

@@ -378,7 +378,7 @@ func TestPlantedBuild(t *testing.T) {
 		"timer off": "an-early-answer-gets-the-timer", "in no list": "a-skipped-message-stays-pending",
 		"no row": "a-hidden-conversation-leads-to-its-outbox", "pending hidden": "edits-and-recalls-show-at-once",
 		"needless yield": "intentions-outlast-unrelated-changes", "unheard": "a-removal-drops-a-setting-with-an-event",
-		"not done": "a-leave-yields-only-to-a-newer-join", "no effect": "a-call-has-an-effect-or-fails",
+		"not done": "a-leave-yields-only-to-a-newer-join", "no effect": "a-call-has-an-effect-or-an-event",
 		"merge loses": "an-edit-keeps-what-it-does-not-name",
 	}[want]
 	if story != "" && firstDifference(scripts+"/"+story+".json") == "" {

@@ -16,6 +16,7 @@ import (
 	"tidemark/device/internal/link"
 	"tidemark/device/internal/marks"
 	"tidemark/device/internal/outbox"
+	"tidemark/device/internal/record"
 	"tidemark/device/internal/repair"
 	"tidemark/device/internal/settings"
 	"tidemark/device/internal/space"
@@ -223,20 +224,24 @@ func (r *Replica) Outbox() []Operation {
 	return r.outbox.Copies()
 }
 
-// validateKnown fails unless the device has a timeline. A call about another one would have no effect.
-func (r *Replica) validateKnown(id string) error {
-	if r.ledger.Timelines[id] == nil {
-		return tidemark.Invalid("timeline", "must be one that the device knows")
-	}
-	return nil
+// stepIn runs a step that needs a timeline. Without it, the app gets an event and no error: a screen may always be a
+// little ahead of the list or behind it, and apps do not wait for such calls.
+func (r *Replica) stepIn(now time.Time, id string, input func()) (Output, error) {
+	return r.step(now, func() {
+		if r.ledger.Timelines[id] == nil {
+			r.ledger.Refuse(id, record.UnknownTimeline)
+		} else {
+			input()
+		}
+	})
 }
 
 // mark runs a step that moves a mark up to a SeqId. An empty window has the SeqId 0, which asks for nothing.
 func (r *Replica) mark(now time.Time, id string, seq uint64, input func()) (Output, error) {
-	if err := r.validateKnown(id); err != nil && seq > 0 {
-		return Output{}, err
+	if seq == 0 {
+		return r.step(now, input)
 	}
-	return r.step(now, input)
+	return r.stepIn(now, id, input)
 }
 
 // window returns what is stored of a view. fetch is nil, or the step that asks for what it lacks.

@@ -244,6 +244,7 @@ func TestTheUsersOwnActs(t *testing.T) {
 		a.fails("edit", `"timeline":"conv/a","seq":1,"content":{"merge":true}`, "INVALID_ARGUMENT")
 		a.fails("submit", `"operation":{"kind":"edit","timeline":"conv/a","target":1,"merge":true}`, "INVALID_ARGUMENT")
 		a.do("discard", `"timeline":"conv/a","id":`+id)
-		a.fails("discard", `"timeline":"conv/a","id":`+id, "INVALID_ARGUMENT")
+		a.do("discard", `"timeline":"conv/a","id":`+id) // a second tap
+		want(t, a.do("outbox", ""), "[]")
 	})
 }

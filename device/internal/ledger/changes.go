@@ -45,8 +45,13 @@ func (l *Ledger) Abandon(t *Timeline, c record.Changes, reason string) {
 		same = same && record.Remaining(c.Settings, record.DialogUpdate{MarkedUnread: new(false)}).IsZero()
 	}
 	if (!same || len(t.UnsentFollows) < follows || t.Rewound != rewound) && !plantedDropsSilently() {
-		l.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: reason})
+		l.Refuse(t.ID, reason)
 	}
+}
+
+// Refuse tells the app that something which it has asked for is not done.
+func (l *Ledger) Refuse(id, reason string) {
+	l.Emit(record.Event{Kind: record.Refused, Timeline: id, Reason: reason})
 }
 
 func among(follows []record.Following) func(record.Following) bool {

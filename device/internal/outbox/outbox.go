@@ -136,8 +136,13 @@ func (o *Outbox) Submit(op record.Operation, salted bool) {
 }
 
 // Retry queues an operation again if it has a Reason.
-func (o *Outbox) Retry(op *record.Operation) {
-	if op.Reason == "" {
+func (o *Outbox) Retry(timeline, id string) {
+	op := o.Operation(timeline, id)
+	if op == nil || op.Reason == "" {
+		return
+	}
+	if op.Reason == Diverged {
+		o.ledger.Refuse(timeline, Diverged)
 		return
 	}
 	if op.Reason == Conflict {
@@ -164,15 +169,6 @@ func (o *Outbox) Discard(op *record.Operation) {
 		op.State = record.Unknown
 	}
 	o.Remove(op)
-}
-
-// DiscardFailed removes the operations of a timeline that only the user could send again.
-func (o *Outbox) DiscardFailed(id string) {
-	for _, op := range o.Operations() {
-		if op.Timeline == id && record.HasFailed(op) {
-			o.Remove(op)
-		}
-	}
 }
 
 // gaveUp is the Reason of an operation that has used up Config.MaxAttempts or MaxAge.
@@ -355,10 +351,16 @@ func (o *Outbox) Forget(id string) {
 	}
 }
 
+// left is the Reason with which a sent message leaves the outbox if the device can no longer fetch it.
+const left = "LEFT"
+
 // DropSent removes the operations whose echoes will never come.
 func (o *Outbox) DropSent(t *ledger.Timeline) {
 	for _, op := range slices.Clone(o.ops) {
 		if op.Timeline == t.ID && op.State == record.Sent {
+			if isMessage(op) {
+				op.Reason = left
+			}
 			o.Remove(op)
 		}
 	}

@@ -34,7 +34,8 @@ const (
 	Removed EventKind = "removed"
 	// Refused says that the cluster does not serve the timeline or take a DialogUpdate, for a Reason of docs/errors.md.
 	// A refused block names the timeline of the settings. The device has dropped a change by itself if the Reason is
-	// OUTDATED, after a newer change or a removal, or INHERITED, with a copied store.
+	// OUTDATED, after a newer change or a removal, or INHERITED, with a copied store. UNKNOWN_TIMELINE follows a mark,
+	// Clear, Hide or Load of a timeline that the device does not have, and DIVERGED a Retry that comes too early.
 	Refused EventKind = "refused"
 	// News has a Frame that is never stored: a signal, a receipt, counts of receipts or a presence.
 	News EventKind = "news"

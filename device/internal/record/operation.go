@@ -56,6 +56,7 @@ type Operation struct {
 	SeqID uint64 `json:"seq_id,omitempty"`
 	// Reason says why it is not sent again: one of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway,
 	// PARTICIPANTS_CHANGED after a restore, INHERITED with a copied store, or OUTDATED for a Leave before a new join.
+	// In the event Removed, LEFT says that the cluster has the message, but the user has left before the device got it.
 	Reason string `json:"reason,omitempty"`
 	// Detail is the text that came with the Reason. That of REFUSED is the backend's, and is meant for the user.
 	Detail string `json:"detail,omitempty"`
@@ -90,6 +91,9 @@ func OperationTags(op *Operation) tidemark.Tags { return tidemark.TagsOf(op.Attr
 
 // Outdated is the reason of an intention that has yielded to a newer change.
 const Outdated = "OUTDATED"
+
+// UnknownTimeline is the reason of a call about a timeline that the device does not have.
+const UnknownTimeline = "UNKNOWN_TIMELINE"
 
 // HasFailed reports whether only the user can have an operation sent again.
 func HasFailed(op *Operation) bool { return op.Reason != "" && !op.Adrift }

@@ -94,9 +94,10 @@ export class Account {
     return this.device.forget(id);
   }
 
-  /** Deletes a conversation from all devices of the user. Only a new message brings it back. */
+  /** Deletes a conversation from all devices, with what has failed in it. Only a new message brings it back. */
   hide(id: string): Promise<void> {
     this.open("");
+    for (const op of this.outbox) if (op.timeline === id && op.reason) void this.device.discard(id, op.id);
     return this.device.hide(id);
   }
 

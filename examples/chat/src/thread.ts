@@ -145,8 +145,8 @@ export class Thread {
       case "Remove": return device.recall(openId, line.seq);
       case "React": return toggleReaction(this.account, line, emoji);
       case "Pick": return showPicker((key) => toggleReaction(this.account, line, key));
-      case "Retry": return device.retry(openId, id).catch(console.warn); // another tab may have been faster
-      case "Discard": return device.discard(openId, id).catch(console.warn);
+      case "Retry": return device.retry(openId, id);
+      case "Discard": return device.discard(openId, id);
     }
   }
 }

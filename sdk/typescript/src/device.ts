@@ -118,12 +118,12 @@ export class Device {
     return id;
   }
 
-  /** Sends an operation again that has a reason, with the same id. It fails after DIVERGED, or if the id is gone. */
+  /** Sends an operation again that has a reason, with the same id. After DIVERGED, the event "refused" follows. */
   retry(timeline: string, id: string): Promise<void> {
     return this.#engine.run("retry", timeline, id);
   }
 
-  /** Takes an operation out of the outbox, and fails if it is not there. An earlier attempt may still arrive. */
+  /** Takes an operation out of the outbox, if it is still there. An earlier attempt may still arrive. */
   discard(timeline: string, id: string): Promise<void> {
     return this.#engine.run("discard", timeline, id);
   }
@@ -239,7 +239,10 @@ export class Device {
     return this.#engine.run("clear", timeline);
   }
 
-  /** Is clear, and takes the timeline out of each device's list until its next message. Its failed operations go. */
+  /**
+   * Is clear, and takes the timeline out of each device's list until its next message: "delete for me". A pending
+   * message or a failed operation keeps it in this device's list, until that is sent or discarded.
+   */
   hide(timeline: string): Promise<void> {
     return this.#engine.run("hide", timeline);
   }

@@ -5,9 +5,9 @@ import { takeAnswer, takeNews } from "./dispatch.js";
 import { compareText, num } from "./encoding.js";
 import { asDeviceError, DeviceError } from "./errors.js";
 import { span, type Interval } from "./intervals.js";
-import { diverged } from "./operation.js";
+import { outdated } from "./operation.js";
 import { reweigh } from "./parts/ledger/bytes.js";
-import { renew } from "./parts/ledger/changes.js";
+import { refuse, renew } from "./parts/ledger/changes.js";
 import { Ledger } from "./parts/ledger/ledger.js";
 import { broadcast, noAccess, track, want, type Tracked } from "./parts/ledger/tracked.js";
 import { recount } from "./parts/ledger/unread.js";
@@ -225,23 +225,21 @@ export class Replica {
   async load(now: number, id: string, { first, last }: Interval): Promise<Output> {
     checkSeq("first", first);
     checkSeq("last", last);
-    this.#checkKnown(id);
-    return this.#change(now, id, (t) => {
+    return this.#stepIn(now, id, (p) => {
+      const t = p.ledger.change(id)!;
       want(t, span(first, last));
-      this.#parts.space.keepLoaded(t, span(first, last));
+      p.space.keepLoaded(t, span(first, last));
     });
   }
 
   /** Moves the user's read mark forward, but not beyond what the device has. The cluster gets only the newest one. */
   async markRead(now: number, id: string, seq: number): Promise<Output> {
-    this.#checkMark(id, seq);
-    return this.#step(now, (p) => p.marks.markRead(id, seq));
+    return this.#mark(now, id, seq, (p) => p.marks.markRead(id, seq));
   }
 
   /** Is markRead, but leaves the replies in collapsed threads unread. */
   async markMainRead(now: number, id: string, seq: number): Promise<Output> {
-    this.#checkMark(id, seq);
-    return this.#step(now, (p) => p.marks.markMainRead(id, seq));
+    return this.#mark(now, id, seq, (p) => p.marks.markMainRead(id, seq));
   }
 
   /** Follows a collapsed thread on all devices, or leaves it. */
@@ -262,16 +260,15 @@ export class Replica {
   /** Moves the user's read mark for a tag forward on all devices, but not beyond complete. */
   async markTagRead(now: number, id: string, tag: string, seq: number): Promise<Output> {
     checkTags("tag", [tag]);
-    this.#checkMark(id, seq);
-    return this.#step(now, (p) => p.tagMarks.markTagRead(id, tag, seq));
+    return this.#mark(now, id, seq, (p) => p.tagMarks.markTagRead(id, tag, seq));
   }
 
   /** Moves the user's read mark back to before a message, on all devices. */
   async markUnread(now: number, id: string, seq: number): Promise<Output> {
     checkSeq("seq", seq);
     check(seq > 0, "seq", "must be the SeqId of the first message that is unread again");
-    check(!this.#checkKnown(id).left, "timeline", "must be a conversation that the user has");
-    return this.#change(now, id, (t) => markUnread(t, seq));
+    return this.#stepIn(now, id, ({ ledger }) =>
+      this.timeline(id)!.left ? refuse(ledger, id, outdated) : markUnread(ledger.change(id)!, seq));
   }
 
   /**
@@ -289,25 +286,23 @@ export class Replica {
 
   /** Takes the messages that a timeline has so far away from the user, on all devices. */
   async clear(now: number, id: string): Promise<Output> {
-    this.#checkKnown(id);
-    return this.#changeListed(now, id, (t) => this.#parts.marks.clear(t, false));
+    this.#checkNoFeed(id);
+    return this.#stepIn(now, id, (p) => p.marks.clear(p.ledger.change(id)!, false));
   }
 
   /** Is clear, and also takes the timeline out of the list on all devices until its next message. */
   async hide(now: number, id: string): Promise<Output> {
-    this.#checkKnown(id);
-    return this.#changeListed(now, id, async (t) => {
-      await this.#parts.marks.clear(t, true);
-      this.#parts.outbox.discardFailed(id);
-    });
+    this.#checkNoFeed(id);
+    return this.#stepIn(now, id, (p) => p.marks.clear(p.ledger.change(id)!, true));
   }
 
   /**
    * Removes a timeline from the device, with its messages and its operations. The cluster is not told: a conversation
    * that the user still has comes back with the list or its next message.
    */
-  forget(now: number, id: string): Promise<Output> {
-    return this.#changeListed(now, id, (t) => this.#parts.resets.forget(t));
+  async forget(now: number, id: string): Promise<Output> {
+    this.#checkNoFeed(id);
+    return this.#change(now, id, (t) => this.#parts.resets.forget(t));
   }
 
   /** Removes the messages of a timeline from this device alone. It fails if the cluster may not give them again. */
@@ -364,28 +359,30 @@ export class Replica {
   }
 
   /** Sends an operation again that has a reason, with the same id. After a conflict it expects the new revision. */
-  async retry(now: number, timeline: string, id: string): Promise<Output> {
-    const op = this.#parts.outbox.named(timeline, id);
-    check(op.reason !== diverged, "id", "names an operation whose target the cluster has lost");
-    return this.#step(now, (p) => p.outbox.retry(op));
+  retry(now: number, timeline: string, id: string): Promise<Output> {
+    return this.#step(now, (p) => p.outbox.retry(timeline, id));
   }
 
-  /** Takes an operation out of the outbox. An attempt that has left the device may still arrive. */
-  async discard(now: number, timeline: string, id: string): Promise<Output> {
-    const op = this.#parts.outbox.named(timeline, id);
-    return this.#step(now, (p) => p.outbox.discard(op));
+  /** Takes an operation out of the outbox, if it is still there. An attempt that has left the device may arrive. */
+  discard(now: number, timeline: string, id: string): Promise<Output> {
+    return this.#step(now, (p) => {
+      const op = p.outbox.operation(timeline, id);
+      if (op) p.outbox.discard(op);
+    });
   }
 
-  /** A call about a timeline that the device does not have would have no effect. */
-  #checkKnown(id: string): Timeline {
-    check(!!this.timeline(id), "timeline", "must be one that the device knows");
-    return this.timeline(id)!;
+  /**
+   * Runs a step that needs a timeline. Without it, the app gets an event and no error: a screen may always be a little
+   * ahead of the list or behind it, and apps do not wait for such calls.
+   */
+  #stepIn(now: number, id: string, input: Work): Promise<Output> {
+    return this.#step(now, (p) => (this.timeline(id) ? input(p) : refuse(p.ledger, id, "UNKNOWN_TIMELINE")));
   }
 
   /** An empty window has the SeqId 0, which asks for nothing. */
-  #checkMark(id: string, seq: number): void {
+  #mark(now: number, id: string, seq: number, input: Work): Promise<Output> {
     checkSeq("seq", seq);
-    if (seq > 0) this.#checkKnown(id);
+    return seq > 0 ? this.#stepIn(now, id, input) : this.#step(now, input);
   }
 
   #change(now: number, id: string, change: (t: Tracked) => void | Promise<void>): Promise<Output> {
@@ -395,9 +392,8 @@ export class Replica {
     });
   }
 
-  async #changeListed(now: number, id: string, change: (t: Tracked) => void | Promise<void>): Promise<Output> {
+  #checkNoFeed(id: string): void {
     check(!this.isFeed(id), "timeline", "must not be one that the device always follows");
-    return this.#change(now, id, change);
   }
 
   /** After an exception, memory may be ahead of the store. Nothing of it may then be told or acknowledged. */

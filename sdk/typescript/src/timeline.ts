@@ -198,6 +198,7 @@ export interface Operation extends OperationInternals {
   /**
    * Why it is not sent again: a reason of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway,
    * PARTICIPANTS_CHANGED after a restore, INHERITED with a copied store, or OUTDATED for a leave before a new join.
+   * In the event "removed", LEFT says that the cluster has the message, but the user has left before the device got it.
    */
   reason: string;
   /** The text that came with the reason, if any. That of REFUSED is the backend's, and is meant for the user. */
@@ -246,7 +247,8 @@ export type Event =
   /**
    * The cluster does not serve the timeline or take a DialogUpdate, for a reason of docs/errors.md. A refused block
    * names the timeline of the settings. The device has dropped a change by itself if the reason is OUTDATED, after a
-   * newer change or a removal, or INHERITED, with a copied store.
+   * newer change or a removal, or INHERITED, with a copied store. UNKNOWN_TIMELINE follows a mark, clear, hide or load
+   * of a timeline that the device does not have, and DIVERGED a retry that comes too early.
    */
   | { kind: "refused"; timeline: string; reason: string }
   /** The user has become a participant, or its role or its first SeqId `to` has changed. */

@@ -254,3 +254,28 @@ test("a message and a reply expire on a device that is offline", async (t) => {
   assert.deepEqual([texts(w), textOf(w.timeline.newest!), w.timeline.unread], ["root", "root", 0]);
   assert.equal(await stores(store, "a secret"), false);
 });
+
+test("what the user does offline shows at once, and no call that comes too late or too early fails", async (t) => {
+  const { bob, conv, append, open } = await setUp(t, socket);
+  await append(bob, "listed");
+  const { device, log, sees } = await open("phone");
+  const sent = await device.send(conv, { type: "image", payload: "caption", attributes: { file: "cat" } });
+  await sees((w) => texts(w) === "listed caption");
+  await device.setOnline(false);
+  const preview = (text: string) =>
+    until<Timeline[]>(device.timelines.bind(device), ([row]) => textOf(row!.pendingNewest ?? row!.newest!) === text);
+
+  await device.edit(conv, 1, { payload: "changed", merge: true });
+  await device.edit(conv, 2, { payload: "", merge: true });
+  const regret = await device.edit(conv, 2, { payload: "regret", merge: true });
+  await sees((w) => texts(w) === "changed regret", { optimistic: true });
+  await preview("regret");
+  await Promise.all([device.discard(conv, regret), device.discard(conv, regret), device.retry(conv, sent)]);
+  await preview("");
+  await device.markRead("conv/unknown", 1);
+  await log.find((e) => e.kind === "refused" && e.timeline === "conv/unknown" && e.reason === "UNKNOWN_TIMELINE");
+
+  await device.setOnline(true);
+  const { messages } = await sees((w) => texts(w) === "changed " && w.pending.length === 0);
+  assert.deepEqual([messages[1]!.type, messages[1]!.attributes], ["image", { file: "cat" }]);
+});

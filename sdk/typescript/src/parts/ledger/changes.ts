@@ -41,7 +41,12 @@ export function withdraw(t: Tracked, c: Changes, d?: Dialog): boolean {
 export function abandon(ledger: Ledger, t: Tracked, c: Changes, reason: string): void {
   // Without a dialog there is nothing to compare. A read mark ends a reminder by itself.
   const unknown = !t.dialog?.exists && !!unsentRest(c.settings, { markedUnread: false });
-  if (withdraw(ledger.change(t.id)!, c, t.dialog) || unknown) ledger.emit({ kind: "refused", timeline: t.id, reason });
+  if (withdraw(ledger.change(t.id)!, c, t.dialog) || unknown) refuse(ledger, t.id, reason);
+}
+
+/** Tells the app that something which it has asked for is not done. */
+export function refuse(ledger: Ledger, timeline: string, reason: string): void {
+  ledger.emit({ kind: "refused", timeline, reason });
 }
 
 /** Counts a confirmed change as the cluster does. The gateway tells a device nothing of its own ones. */

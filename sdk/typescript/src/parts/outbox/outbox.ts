@@ -3,9 +3,7 @@ import { contentHash } from "../../digest.js";
 import { millisOf, num, seqOf } from "../../encoding.js";
 import { find, span } from "../../intervals.js";
 import { withContent } from "../../message.js";
-import {
-  conflict, diverged, hasFailed, inherited, outdated, takesTimer, waits, writes, type Prepared,
-} from "../../operation.js";
+import { conflict, diverged, inherited, outdated, takesTimer, waits, writes, type Prepared } from "../../operation.js";
 import { revised } from "../../pending.js";
 import { corrupt, outboxKey, scanRecords } from "../../store.js";
 import { referringTo, tagsAttribute, tagsOf, threadOf } from "../../tags.js";
@@ -13,8 +11,8 @@ import { earlier } from "../../terms.js";
 import {
   firstOf, silentAttribute, type ConditionalDraft, type DialogUpdate, type Operation, type TimedDraft,
 } from "../../timeline.js";
-import { check } from "../../validate.js";
 import type { Message } from "../../wire.js";
+import { refuse } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { endOf, want, type Tracked } from "../ledger/tracked.js";
 import { nameTarget, retarget } from "./targets.js";
@@ -59,13 +57,6 @@ export class Outbox {
   /** Returns an operation, if the outbox has it. */
   operation(timeline: string, id?: string): Operation | undefined {
     return this.operations.find((op) => op.timeline === timeline && op.id === id);
-  }
-
-  /** Returns the operation that the app names. It throws unless the outbox has that. */
-  named(timeline: string, id: string): Operation {
-    const op = this.operation(timeline, id);
-    check(!!op, "id", "must be that of an operation in the outbox");
-    return op!;
   }
 
   /** Returns the target of a draft after the edits and recalls of the outbox, if the device has it. */
@@ -137,11 +128,6 @@ export class Outbox {
   discard(op: Operation): void {
     if (op.state === "sending") op.state = "unknown";
     this.remove(op);
-  }
-
-  /** Removes the operations of a timeline that only the user could send again. */
-  discardFailed(id: string): void {
-    for (const op of this.operations) if (op.timeline === id && hasFailed(op)) this.remove(op);
   }
 
   /**
@@ -226,6 +212,15 @@ export class Outbox {
     }
   }
 
+  /** Removes the operations whose echoes will never come. */
+  dropSent(t: Tracked): void {
+    for (const op of this.operations) {
+      if (op.timeline !== t.id || op.state !== "sent") continue;
+      if (takesTimer(op)) op.reason = "LEFT";
+      this.remove(op);
+    }
+  }
+
   /** Follows a change of the history, which may lack what was acknowledged. */
   resendSent(): void {
     for (const op of this.operations) {
@@ -259,8 +254,10 @@ export class Outbox {
   }
 
   /** Sends an operation again if it has a reason. */
-  async retry(op: Operation): Promise<void> {
-    if (!op.reason) return;
+  async retry(timeline: string, id: string): Promise<void> {
+    const op = this.operation(timeline, id);
+    if (!op?.reason) return;
+    if (op.reason === diverged) return refuse(this.ledger, timeline, diverged);
     if (op.reason === conflict) op.expectedRevision = await this.#knownRevision(op);
     delete op.restored;
     this.found.delete(op);

@@ -57,7 +57,7 @@ export class Resets {
     t.wanted = [];
     Object.assign(t, noTally);
     t.stale = false;
-    for (const op of this.outbox.operations) if (op.timeline === t.id && op.state === "sent") this.outbox.remove(op);
+    this.outbox.dropSent(t);
   }
 
   /** Removes a timeline from the device, with its messages and its operations. */
