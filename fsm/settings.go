@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"tidemark"
+	"tidemark/internal/api/settings"
 )
 
 // rule20ReactionsPerUser is what a messenger allows each user on one message.
@@ -22,9 +23,7 @@ func checkSettings(change *tidemark.ParticipantChange) error {
 
 // applySettings gives a conversation the settings that a change names.
 func applySettings(c *tidemark.Conversation, change *tidemark.ParticipantChange) {
-	if change.FanOut != nil {
-		c.WithoutFanOut = !*change.FanOut
-	}
+	applyNamed(c, change)
 	if change.Messenger {
 		c.CollapsedThreads = true
 		c.PrivateDeletions = true
@@ -33,21 +32,12 @@ func applySettings(c *tidemark.Conversation, change *tidemark.ParticipantChange)
 		c.AlwaysFanOut = c.AlwaysFanOut || !c.WithoutFanOut
 		c.ReactionLimits.PerUser = cmp.Or(c.ReactionLimits.PerUser, rule20ReactionsPerUser)
 		c.ChannelAbove = cmp.Or(c.ChannelAbove, rule3Recipients)
+		applyNamed(c, change) // what the change names wins
 	}
-	setIfGiven(&c.PrivateReadMarks, change.PrivateReadMarks)
-	setIfGiven(&c.AlwaysFanOut, change.AlwaysFanOut)
-	setIfGiven(&c.ReadersReact, change.ReadersReact)
-	setIfGiven(&c.ModeratorsMentionAll, change.ModeratorsMentionAll)
-	setIfGiven(&c.CollapsedThreads, change.CollapsedThreads)
-	setIfGiven(&c.Direct, change.Direct)
-	setIfGiven(&c.PrivateDeletions, change.PrivateDeletions)
-	setIfGiven(&c.QuietReactions, change.QuietReactions)
-	setIfGiven(&c.ReactionLimits, change.ReactionLimits)
-	setIfGiven(&c.ChannelAbove, change.ChannelAbove)
 }
 
-func setIfGiven[T any](setting, to *T) {
-	if to != nil {
-		*setting = *to
+func applyNamed(c *tidemark.Conversation, change *tidemark.ParticipantChange) {
+	for s := range settings.Named(change) {
+		s.Apply(c, change)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"tidemark"
+	"tidemark/internal/api/settings"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
@@ -312,8 +313,7 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 	change := &c.Change
 	e, err := s.store.Extent(c.Timeline, 0, 0, 0)
 	load := raftlog.Load{Timeline: c.Timeline, Joins: len(change.Add), Reach: 4, Growth: s.participantsGrowth(c, &e)}
-	if change.FanOut != nil || change.AlwaysFanOut != nil || change.QuietReactions != nil || change.Messenger ||
-		change.ChannelAbove != nil {
+	if change.Messenger || settings.Deliver(change) {
 		load.Reach += 2
 		if !s.repeatsSettings(c) { // later appends may reach all who are there
 			load.Joins += e.Recipients + min(e.Participants, rule3Recipients)

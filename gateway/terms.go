@@ -4,7 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	"google.golang.org/protobuf/reflect/protoreflect"
+
 	"tidemark"
+	"tidemark/internal/api/settings"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -34,11 +37,17 @@ func isAboutTerms(request any) bool {
 				len(u.GetFollowThreads())+len(u.GetLeaveThreads()) > 0
 		})
 	case *pb.SetParticipantsRequest:
-		return r.CollapsedThreads != nil || r.Direct != nil || r.PrivateDeletions != nil || r.GetMessenger() ||
-			r.GetAddedBy() != "" || hasTerms(r.GetMessage()) ||
-			r.QuietReactions != nil || r.GetReactionLimits() != nil || r.ChannelAbove != nil
+		return r.GetMessenger() || r.GetAddedBy() != "" || hasTerms(r.GetMessage()) || hasTermsSettings(r)
 	}
 	return false
+}
+
+// hasTermsSettings reports whether a request names a setting that came with the terms of messages, or later.
+func hasTermsSettings(r *pb.SetParticipantsRequest) bool {
+	m := r.ProtoReflect()
+	return slices.ContainsFunc(settings.All, func(s settings.Setting) bool {
+		return s.Level >= settings.LevelTerms && m.Has(m.Descriptor().Fields().ByName(protoreflect.Name(s.Field)))
+	})
 }
 
 func hasTerms(r *pb.AppendRequest) bool {

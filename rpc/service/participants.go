@@ -2,10 +2,12 @@ package service
 
 import (
 	"context"
+	"reflect"
 	"slices"
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/api/settings"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
@@ -56,22 +58,14 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 
 // levelOf returns the feature level that a change needs.
 func levelOf(c *tidemark.ParticipantChange) uint32 {
-	if c.QuietReactions != nil || c.ReactionLimits != nil || c.ChannelAbove != nil {
-		return fsm.LevelLargeConversations
+	level := max(fsm.LevelParticipants, settings.Level(c))
+	if slices.ContainsFunc(c.Add, func(join tidemark.Join) bool { return join.MarkRead }) {
+		level = max(level, fsm.LevelDialogs)
 	}
-	if c.Direct != nil || c.AddedBy != "" {
-		return fsm.LevelBlocks
+	if c.Messenger || c.AddedBy != "" {
+		level = max(level, fsm.LevelThreads, fsm.LevelBlocks)
 	}
-	if c.CollapsedThreads != nil || c.PrivateDeletions != nil || c.Messenger {
-		return fsm.LevelThreads
-	}
-	if c.ReadersReact != nil || c.ModeratorsMentionAll != nil {
-		return fsm.LevelTags
-	}
-	if c.AlwaysFanOut != nil || slices.ContainsFunc(c.Add, func(join tidemark.Join) bool { return join.MarkRead }) {
-		return fsm.LevelDialogs
-	}
-	return fsm.LevelParticipants
+	return level
 }
 
 // prepareParticipants validates a command, and addresses its message to the participants.
@@ -100,11 +94,14 @@ func prepareParticipants(c *fsm.SetParticipants) error {
 
 // leaves reports whether a change removes the caller, and does nothing else.
 func leaves(p *access.Permissions, c *tidemark.ParticipantChange) bool {
-	return slices.Equal(c.Remove, []tidemark.Principal{p.Principal()}) && len(c.Add) == 0 &&
-		c.FanOut == nil && c.PrivateReadMarks == nil && c.AlwaysFanOut == nil && c.ExpectedVersion == nil &&
-		c.ReadersReact == nil && c.ModeratorsMentionAll == nil &&
-		c.CollapsedThreads == nil && c.Direct == nil && c.PrivateDeletions == nil && !c.Messenger &&
-		c.QuietReactions == nil && c.ReactionLimits == nil && c.ChannelAbove == nil
+	if !slices.Equal(c.Remove, []tidemark.Principal{p.Principal()}) || len(c.Add) > 0 {
+		return false
+	}
+	rest := *c
+	rest.Add = nil
+	rest.Remove = nil
+	rest.AddedBy = "" // it concerns only the users of Add
+	return reflect.ValueOf(rest).IsZero()
 }
 
 // setsParticipants is the rule of SetParticipants. Anybody may leave.

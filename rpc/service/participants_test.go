@@ -8,7 +8,7 @@ import (
 	"tidemark/internal/auth/access"
 )
 
-// Leaving needs no verb, so no other change may come with it. A new field fails this test until leaves knows it.
+// Leaving needs no verb, so no other change may come with it.
 func TestALeaveChangesNothingElse(t *testing.T) {
 	t.Parallel()
 	ann := access.NewRules().Permissions("ann")

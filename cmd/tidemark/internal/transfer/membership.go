@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/api/settings"
 )
 
 // versionAttribute of a timeline has the version of the participants that an import has left. While that is their
@@ -101,26 +102,9 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 	if m.conversation.WithoutFanOut && above != 0 && m.conversation.Count > above {
 		change.FanOut = nil // The group has become a channel, perhaps by an earlier import, and cannot turn back.
 	}
-	change.FanOut = setting(m, "fan-out", change.FanOut, !m.conversation.WithoutFanOut)
-	change.PrivateReadMarks = setting(m, "private read marks", change.PrivateReadMarks, m.conversation.PrivateReadMarks)
-	change.AlwaysFanOut = setting(m, "fan-out of every append", change.AlwaysFanOut, m.conversation.AlwaysFanOut)
-	change.ReadersReact = setting(m, "reactions of readers", change.ReadersReact, m.conversation.ReadersReact)
-	change.ModeratorsMentionAll = setting(m, "@all", change.ModeratorsMentionAll, m.conversation.ModeratorsMentionAll)
-	if change.ReadersReact != nil || change.ModeratorsMentionAll != nil {
-		if err := m.needTags(ctx, m.id); err != nil {
-			return nil, err
-		}
-	}
-	change.CollapsedThreads = setting(m, "collapsed threads", change.CollapsedThreads, m.conversation.CollapsedThreads)
-	change.Direct = setting(m, "direct", change.Direct, m.conversation.Direct)
-	change.PrivateDeletions = setting(m, "private deletions", change.PrivateDeletions, m.conversation.PrivateDeletions)
-	change.QuietReactions = setting(m, "quiet reactions", change.QuietReactions, m.conversation.QuietReactions)
-	change.ReactionLimits = setting(m, "limits of reactions", change.ReactionLimits, m.conversation.ReactionLimits)
-	change.ChannelAbove = setting(m, "channel_above", change.ChannelAbove, m.conversation.ChannelAbove)
-	if hasTermsSettings(&change) {
-		if err := m.needTerms(ctx, m.id); err != nil {
-			return nil, err
-		}
+	m.siftSettings(&change)
+	if err := m.needSettings(ctx, &change); err != nil {
+		return nil, err
 	}
 	if len(change.Add) == 0 && !hasSettings(&change) {
 		return nil, nil
@@ -155,15 +139,17 @@ func (m *membership) send(ctx context.Context, change tidemark.ParticipantChange
 	return err
 }
 
-func hasSettings(change *tidemark.ParticipantChange) bool {
-	return cmp.Or(change.FanOut, change.PrivateReadMarks, change.AlwaysFanOut, change.ReadersReact,
-		change.ModeratorsMentionAll) != nil || hasTermsSettings(change)
-}
+func hasSettings(change *tidemark.ParticipantChange) bool { return settings.Level(change) != 0 }
 
-// hasTermsSettings reports whether a change has settings that came with the terms of messages.
-func hasTermsSettings(change *tidemark.ParticipantChange) bool {
-	return cmp.Or(change.CollapsedThreads, change.Direct, change.PrivateDeletions, change.QuietReactions) != nil ||
-		change.ReactionLimits != nil || change.ChannelAbove != nil
+// needSettings returns an error unless the cluster knows the settings of a change.
+func (m *membership) needSettings(ctx context.Context, change *tidemark.ParticipantChange) error {
+	switch level := settings.Level(change); {
+	case level >= settings.LevelTerms:
+		return m.needTerms(ctx, m.id)
+	case level >= settings.LevelTags:
+		return m.needTags(ctx, m.id)
+	}
+	return nil
 }
 
 // refuseDeleted returns errDeleted if the joins would create a deleted timeline again.
@@ -254,15 +240,18 @@ func (m *membership) objection(ctx context.Context, user tidemark.Principal, oth
 	return "", err
 }
 
-// setting returns the wanted value of a setting if it is to be sent, and otherwise nil.
-func setting[T comparable](m *membership, name string, wanted *T, is T) *T {
-	switch {
-	case wanted == nil || *wanted == is:
-		return nil
-	case m.ours || m.overrule:
-		return wanted
+// siftSettings drops the settings of a change that the conversation has already, and those that the cluster decides.
+func (m *membership) siftSettings(change *tidemark.ParticipantChange) {
+	for s := range settings.Named(change) {
+		wanted := m.conversation
+		s.Apply(&wanted, change)
+		switch {
+		case wanted == m.conversation:
+			s.Drop(change)
+		case !m.ours && !m.overrule:
+			s.Drop(change)
+			m.leaveOut("settings of conversations, which the cluster has changed")
+			m.warnf("%s keeps its setting of %s, because its participants were changed in the cluster", m.id, s.Title)
+		}
 	}
-	m.leaveOut("settings of conversations, which the cluster has changed")
-	m.warnf("%s keeps its setting of %s, because its participants were changed in the cluster", m.id, name)
-	return nil
 }
