@@ -7,12 +7,7 @@ import (
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/must"
-	"tidemark/pebblestore"
-	"tidemark/rpc/switchboard"
 )
-
-// Otherwise a node would list all members of a channel for each post.
-var _ switchboard.PollStore = (*pebblestore.Store)(nil)
 
 func TestAChannelTellsItsOnlineParticipants(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {

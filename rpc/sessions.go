@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/textstream"
+	"tidemark/rpc/internal/wholestore"
 	"tidemark/rpc/service"
 	"tidemark/rpc/switchboard"
 	"tidemark/rpc/tidemarkv1"
@@ -195,18 +196,13 @@ type dialogNews struct {
 // passDialogs gives the store's news and blocks to the switchboard until the service stops.
 func (s *Server) passDialogs() {
 	store := s.options.Store
-	if blocks, has := store.(switchboard.BlockStore); has {
-		s.board.SetBlocks(blocks)
-	}
-	users := store.DialogUsers
-	if polls, has := store.(switchboard.PollStore); has {
-		s.board.SetPolls(polls)
-		users = polls.JournaledUsers
-	}
+	whole, _ := wholestore.Of(store) // the service has logged the error
+	s.board.SetBlocks(whole)
+	s.board.SetPolls(whole)
 	store.WatchDialogs(s.board.DialogsChanged)
 	s.news.running.Go(func() {
 		defer store.WatchDialogs(nil)
-		s.board.PassDialogs(s.service.Stopping(), users)
+		s.board.PassDialogs(s.service.Stopping(), whole.JournaledUsers)
 	})
 }
 

@@ -8,12 +8,14 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/raftlog"
+	"tidemark/rpc/internal/wholestore"
 )
 
 // appender has the steps that single appends, batches and streams share.
 type appender struct {
 	node      raftlog.Proposer
 	store     Store
+	whole     wholestore.Store
 	admission *admission
 	guard     *guard
 	leader    *leaderWatch
@@ -99,11 +101,6 @@ func validateAppend(a *fsm.Append) error {
 // needsFanOut reports whether an append asks for what came with fsm.LevelFanOut.
 func needsFanOut(a *fsm.Append) bool { return a.AdvanceSender || !a.FanOut.None() }
 
-// quietReactions is a Store that has them; a *pebblestore.Store is one.
-type quietReactions interface {
-	IsQuietReaction(d *tidemark.Draft) (bool, error)
-}
-
 // reachesSet reports whether an append goes to the recipient set. After an error of the store it says so.
 func (ap *appender) reachesSet(a *fsm.Append) bool {
 	if a.FanOut.Recipients {
@@ -129,10 +126,8 @@ func (ap *appender) appended(ctx context.Context, given any, took time.Duration)
 
 // inboxesOf returns how many inboxes an append reaches at most, by the applied state.
 func (ap *appender) inboxesOf(a *fsm.Append) (int, error) {
-	if store, ok := ap.store.(quietReactions); ok {
-		if quiet, err := store.IsQuietReaction(&a.Draft); err != nil || quiet {
-			return len(a.FanOut.Inboxes) + 2, err // its sender's and the author's
-		}
+	if quiet, err := ap.whole.IsQuietReaction(&a.Draft); err != nil || quiet {
+		return len(a.FanOut.Inboxes) + 2, err // its sender's and the author's
 	}
 	if !ap.reachesSet(a) {
 		return len(a.FanOut.Inboxes), nil

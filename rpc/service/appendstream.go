@@ -186,7 +186,7 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 	}
 	a.held.passed = true
 	if !received.Append.FanOut.None() || a.service.appender.reachesSet(received.Append) ||
-		reachesFollowers(a.service.store, &received.Append.Draft) {
+		reachesFollowers(a.service.whole, &received.Append.Draft) {
 		return a.takeFanOut(received)
 	}
 	command := received.command()

@@ -124,7 +124,7 @@ func (ap *appender) checkReach(appends []*fsm.Append, atomic bool) error {
 	if err := ap.checkFanOuts(appends); err != nil || !atomic {
 		return err
 	}
-	return checkFollowers(ap.store, appends)
+	return checkFollowers(ap.whole, appends)
 }
 
 // settlePatience is for how long settleArchived begins appends.

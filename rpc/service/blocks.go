@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"tidemark"
@@ -52,11 +51,6 @@ type BlockList struct {
 	Shown
 }
 
-// blockLister is a Store that has blocks. Store itself takes no new method, because other programs implement it.
-type blockLister interface {
-	Blocks(tidemark.Principal) (blocks tidemark.Blocks, applied uint64, err error)
-}
-
 // ListBlocks returns all users that a user has blocked.
 func (s *Service) ListBlocks(ctx context.Context, r *BlocksRequest) (list BlockList, err error) {
 	if err := r.User.ValidateUser("user"); err != nil {
@@ -69,11 +63,7 @@ func (s *Service) ListBlocks(ctx context.Context, r *BlocksRequest) (list BlockL
 	if err := s.levels.need(ctx, fsm.LevelBlocks); err != nil {
 		return list, err
 	}
-	store, ok := s.store.(blockLister)
-	if !ok {
-		return list, fmt.Errorf("%w: the store of this node lists no blocks", errors.ErrUnsupported)
-	}
-	blocks, applied, err := store.Blocks(r.User)
+	blocks, applied, err := s.whole.Blocks(r.User)
 	if err != nil {
 		return list, err
 	}

@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"errors"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -10,12 +9,6 @@ import (
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/erasure"
 )
-
-// erasureStore is a Store that has the jobs that erase users; a *pebblestore.Store is one.
-type erasureStore interface {
-	Erasure(tidemark.Principal) (job *erasure.Job, applied uint64, err error)
-	RunningErasures(from []byte, limit int) (erasure.Page, error)
-}
 
 // UserErasure is the answer of EraseUser and GetUserErasure.
 type UserErasure struct {
@@ -76,11 +69,10 @@ func (s *Service) GetUserErasure(ctx context.Context, user tidemark.Principal) (
 	if _, _, err := s.guard.awaitAllowed(ctx, c, s.guard.actsOn(tidemark.VerbEraseUser, user)); err != nil {
 		return found, err
 	}
-	store, err := s.erasureStore(ctx)
-	if err != nil {
+	if err := s.levels.need(ctx, fsm.LevelUserErasure); err != nil {
 		return found, err
 	}
-	job, applied, err := store.Erasure(user)
+	job, applied, err := s.whole.Erasure(user)
 	return UserErasure{job, s.gate.shown(c, applied, 0).Position}, err
 }
 
@@ -101,25 +93,13 @@ func (s *Service) ListUserErasures(ctx context.Context, l Listing) (list UserEra
 	if _, _, err := s.guard.awaitAllowed(ctx, &l.Consistency, onCluster(tidemark.VerbAudit)); err != nil {
 		return list, err
 	}
-	store, err := s.erasureStore(ctx)
-	if err != nil {
+	if err := s.levels.need(ctx, fsm.LevelUserErasure); err != nil {
 		return list, err
 	}
-	page, err := store.RunningErasures(from, l.PageSize)
+	page, err := s.whole.RunningErasures(from, l.PageSize)
 	list = UserErasureList{Jobs: page.Jobs, Position: s.gate.shown(&l.Consistency, page.Applied, 0).Position}
 	if page.Next != nil {
 		list.NextPageToken = s.gate.pageToken(name, page.Next)
 	}
 	return list, err
-}
-
-func (s *Service) erasureStore(ctx context.Context) (erasureStore, error) {
-	if err := s.levels.need(ctx, fsm.LevelUserErasure); err != nil {
-		return nil, err
-	}
-	store, ok := s.store.(erasureStore)
-	if !ok {
-		return nil, errors.New("erasures of users need a *pebblestore.Store, or a Store that embeds one")
-	}
-	return store, nil
 }

@@ -16,6 +16,7 @@ import (
 	"tidemark/internal/lookout"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
+	"tidemark/rpc/internal/wholestore"
 	"tidemark/rpc/service/internal/tail"
 )
 
@@ -87,6 +88,10 @@ type Service struct {
 	meter     Meter
 	logger    *slog.Logger
 
+	// whole has the newer methods of store. If it is a stand-in, partial says why.
+	whole   wholestore.Store
+	partial error
+
 	// The parts own all state. See makeParts.
 	followers followers
 	faults    *faults
@@ -131,6 +136,11 @@ func New(o Options) (*Service, error) {
 	if o.Full != nil {
 		s.node = newSavingNode(&o)
 	}
+	if s.whole, s.partial = wholestore.Of(o.Store); s.partial != nil {
+		s.logger.Warn("the store lacks methods of this release: blocks and erasures cannot be listed, a gateway "+
+			"gets no signals once a user with blocks has connected to it, and without Options.Archive expired "+
+			"text may be read while its removal is late", "error", s.partial)
+	}
 	s.makeParts()
 	s.leader.note()
 	go s.leader.watch()
@@ -156,7 +166,7 @@ func (s *Service) makeParts() {
 		sessionWait: s.limits.SessionWait,
 	}
 	s.levels = &levelGate{node: s.node, store: s.store}
-	history := wholeHistory{s.store, o.Archive, newExpiryWatch(s.node, s.store)}
+	history := wholeHistory{s.store, o.Archive, newExpiryWatch(s.node, s.whole, s.partial != nil && o.Archive == nil)}
 	s.guard = &guard{auth: o.Auth, store: s.store, history: history, gate: s.gate, levels: s.levels}
 	s.erasures = newErasures(s)
 	s.thawer = &thawer{archive: o.Archive, node: s.node, maxBytes: s.limits.MaxBytes / 4}
@@ -178,7 +188,7 @@ func (s *Service) makeParts() {
 		standby: o.Standby,
 	}
 	s.appender = &appender{
-		node: s.node, store: s.store, admission: s.admission, leader: s.leader,
+		node: s.node, store: s.store, whole: s.whole, admission: s.admission, leader: s.leader,
 		guard: s.guard, levels: s.levels, proposer: s.proposer, faults: s.faults, meter: s.meter,
 	}
 	s.acker = &acker{

@@ -11,6 +11,16 @@ import (
 // Store is what the service reads from; a *pebblestore.Store is one. Each call sees one
 // consistent view. All methods are safe for concurrent use. Reads of one timeline return
 // tidemark.ErrTimelineNotFound if it does not exist.
+//
+// The service also uses newer methods of *pebblestore.Store, so a wrapper should embed that type. With any other
+// Store, New logs a warning, and the service differs in these ways:
+//
+//   - It cannot tell whether the removal of expired content is late, so each read withholds that content by the clock.
+//     Without Options.Archive, a read that does not depend on participation keeps using the Store's own methods. It
+//     withholds, through SeenBy, only after the clock has been in doubt for five seconds.
+//   - A user who has ever blocked somebody is shown as offline. That user's gateway gets no more signals until it
+//     attaches again.
+//   - Calls that list such a user's blocks, or erasures, fail with errors.ErrUnsupported.
 type Store interface {
 	MessageStore
 	CursorStore

@@ -6,6 +6,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/query"
+	"tidemark/rpc/internal/wholestore"
 )
 
 // A reply in a collapsed thread writes to each follower, also in a conversation without fan-out. It therefore needs the
@@ -14,33 +15,27 @@ import (
 // maxBatchFollowers bounds the followers that the replies of an atomic batch reach, because that is one command.
 const maxBatchFollowers = 2 * tidemark.MaxThreadFollowers
 
-// followerCounter is a Store that has collapsed threads; a *pebblestore.Store is one.
-type followerCounter interface {
-	ThreadReach(id tidemark.TimelineID, reply tidemark.SeqID, roots ...tidemark.SeqID) (query.ThreadReach, error)
-}
-
 // threadReach goes by the applied state. It is zero unless the draft is a reply in a collapsed thread.
-func threadReach(store Store, d *tidemark.Draft) (query.ThreadReach, error) {
+func threadReach(store wholestore.Store, d *tidemark.Draft) (query.ThreadReach, error) {
 	if len(d.Attributes) == 0 {
 		return query.ThreadReach{}, nil
 	}
-	tags, _ := d.Tags()
-	if counter, ok := store.(followerCounter); ok && tags.Thread != 0 {
-		return counter.ThreadReach(d.Timeline, 0, tags.Thread)
+	if tags, _ := d.Tags(); tags.Thread != 0 {
+		return store.ThreadReach(d.Timeline, 0, tags.Thread)
 	}
 	return query.ThreadReach{}, nil
 }
 
 // reachesFollowers reports whether a draft may have to wait for the turn of its conversation as a reply, and would then
 // hold up the writes that are proposed with it. After an error of the store it says so.
-func reachesFollowers(store Store, d *tidemark.Draft) bool {
+func reachesFollowers(store wholestore.Store, d *tidemark.Draft) bool {
 	r, err := threadReach(store, d)
 	return err != nil || r.Most > 0
 }
 
 // checkFollowers refuses an atomic batch whose replies may reach too many followers. A reply also reaches the senders
 // of the earlier items in its thread, and those whom they mention.
-func checkFollowers(store Store, items []*fsm.Append) error {
+func checkFollowers(store wholestore.Store, items []*fsm.Append) error {
 	reached, joined := 0, map[tidemark.MessagePlace]map[string]bool{}
 	for i := range items {
 		d := &items[i].Draft

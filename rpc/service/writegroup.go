@@ -123,7 +123,7 @@ func (g *writeGroup) judge(w *GroupedWrite) error {
 	if inboxes, err := s.appender.inboxesOf(w.Append); err != nil || inboxes+mentions >= raftlog.LightWeight {
 		return errAlone
 	}
-	if reachesFollowers(s.store, &w.Append.Draft) {
+	if reachesFollowers(s.whole, &w.Append.Draft) {
 		return errAlone
 	}
 	if w.proposing = s.admission.proposals.TakeNow(clientOf(w.Context), 1); !w.proposing {

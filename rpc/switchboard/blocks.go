@@ -1,6 +1,7 @@
 package switchboard
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -21,7 +22,8 @@ const (
 )
 
 // BlockStore is where a board reads blocks. Each change of them must reach DialogsChanged, as news of the user without
-// a timeline.
+// a timeline. Blocks may return errors.ErrUnsupported for a user whose blocks it cannot list. That user is then shown
+// as offline, and a gateway with a session of that user gets no more signals.
 type BlockStore interface {
 	Blocks(user tidemark.Principal) (blocks tidemark.Blocks, applied uint64, err error)
 	HasBlocked(user tidemark.Principal, sender string) (bool, error)
@@ -91,7 +93,7 @@ func (b *Board) takeBlocks(l *line, response *pb.AttachResponse) {
 }
 
 // fillBlocks reads the blocks that a response names, and adds those for its presence.
-func (b *Board) fillBlocks(response *pb.AttachResponse) error {
+func (b *Board) fillBlocks(l *line, response *pb.AttachResponse) error {
 	for _, p := range response.GetPresence() {
 		if p.GetDevices() > 0 {
 			response.Blocks = append(response.Blocks, &pb.UserBlocks{User: p.GetUser()})
@@ -99,15 +101,30 @@ func (b *Board) fillBlocks(response *pb.AttachResponse) error {
 	}
 	for _, told := range response.GetBlocks() {
 		blocks, _, err := b.blocks.Blocks(tidemark.Principal(told.GetUser()))
-		if err != nil {
+		if errors.Is(err, errors.ErrUnsupported) {
+			l.lacksBlocks = l.lacksBlocks || len(told.GetSessions()) > 0
+			showOffline(response, told.GetUser())
+		} else if err != nil {
 			return err
 		}
 		told.Hashes = blockset.Of(blocks.Users)
+	}
+	if l.lacksBlocks {
+		response.Signals = nil
+		response.Returned = nil
 	}
 	response.Blocks = slices.DeleteFunc(response.Blocks, func(told *pb.UserBlocks) bool {
 		return len(told.GetHashes())+len(told.GetSessions()) == 0
 	})
 	return nil
+}
+
+func showOffline(response *pb.AttachResponse, user string) {
+	for _, p := range response.GetPresence() {
+		if p.GetUser() == user {
+			p.Devices = 0
+		}
+	}
 }
 
 // applyBlocks completes a response for a gateway that applies blocks. For an older one it drops what it can.
@@ -118,7 +135,7 @@ func (b *Board) applyBlocks(l *line, response *pb.AttachResponse) error {
 	switch {
 	case b.blocks == nil:
 	case keepsPrivacy:
-		return b.fillBlocks(response)
+		return b.fillBlocks(l, response)
 	default:
 		narrowSignals(response, func(sender, timeline string) bool {
 			unwanted, err := b.isUnwanted(l, sender, timeline)
