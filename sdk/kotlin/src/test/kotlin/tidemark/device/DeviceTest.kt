@@ -255,7 +255,7 @@ class DeviceTest {
         max.setOnline(false)
         max.retry(room, id)
         assertEquals(OperationState.QUEUED, max.outbox().first().single().state)
-        assertEquals("let me in", max.timelines().first().single().pendingNewest?.text)
+        assertEquals("let me in", max.row(room).pendingNewest?.text)
         max.discard(room, id)
         assertEquals(emptyList(), max.outbox().first())
     }
