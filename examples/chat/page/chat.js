@@ -15,11 +15,11 @@ globalThis[s],s,"add a polyfill");qs(1),await Xt(new Uint8Array(1))}var Tc,Ca,X=
 "string"?X(s):s)e+=String.fromCharCode(t);return btoa(e)}function mo(s=""){let e=atob(s),t=new Uint8Array(e.length);for(let i=0;i<
 t.length;i++)t[i]=e.charCodeAt(i);return t}function Et(s){return s.length/4*3-(s.endsWith("==")?2:s.endsWith("=")?1:0)}var js=s=>mo(
 s.payload),He=s=>(Ca??=new(fe(globalThis.TextDecoder,"TextDecoder","add a polyfill")),Ca.decode(js(s))),h=s=>Number(s??0),
-u=s=>h(s?.seq_id),A=(s="")=>s.split("#",1)[0]||s;function Lt(s){let[e="",t=""]=/\.(\d+)/.exec(s)??[];return BigInt(Date.
+u=s=>h(s?.seq_id),D=(s="")=>s.split("#",1)[0]||s;function Lt(s){let[e="",t=""]=/\.(\d+)/.exec(s)??[];return BigInt(Date.
 parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var C=s=>s?Date.parse(s):0;function H(s,e){for(let t=0,
 i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(t)-e.codePointAt(t);return s.
-length-e.length}var Ce="tidemark.tags",Ki=16,yt="@all",Ji=s=>"@"+s,me=s=>"thread/"+s,Aa=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Re=(s="")=>Aa(
-/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function Zt(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=Aa(
+length-e.length}var Ce="tidemark.tags",Ki=16,yt="@all",Ji=s=>"@"+s,me=s=>"thread/"+s,Da=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Re=(s="")=>Da(
+/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function Zt(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=Da(
 t);return r&&X(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function fo(s){if(s.length>Ki||new Set(s).size<s.length)
 return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||X(e).length>
 128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!Re(e))return"mus\
@@ -29,8 +29,8 @@ return e?e.split(`
 `):[]}function ie(s){if(!s||s.source||s.revises)return[];let e=h(s.thread_seq_id),t=po(e?ei(s.attributes,e):s.attributes);
 return t.length===0||fo(t)?[]:t}function ei(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ie({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(me(e)),{...s,[Ce]:i.join(`
-`)}}var L=s=>Re(ie(s).find(Re)),B=s=>Zt(ie(s)[0]),tt=s=>B(s)?.target??L(s),Qi=(s,e)=>ie(s).some(t=>t===yt||t===Ji(e));var x={NoDoubt:0,Suspected:1,Restored:2};var ti=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},Yi="tidemark.lifetime",Us=100*365*86400,Da=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
-s)<=Us?Number(s):0;function ne(s){return 1e3*Da(s.attributes?.[Yi])}var ii=s=>Da(s.attributes?.["tidemark.timer"]),$=s=>Math.
+`)}}var L=s=>Re(ie(s).find(Re)),B=s=>Zt(ie(s)[0]),tt=s=>B(s)?.target??L(s),Qi=(s,e)=>ie(s).some(t=>t===yt||t===Ji(e));var x={NoDoubt:0,Suspected:1,Restored:2};var ti=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},Yi="tidemark.lifetime",Us=100*365*86400,Aa=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
+s)<=Us?Number(s):0;function ne(s){return 1e3*Aa(s.attributes?.[Yi])}var ii=s=>Aa(s.attributes?.["tidemark.timer"]),$=s=>Math.
 max(s.floor,(s.expired??0)+1),Fs=s=>!/^(inbox\/|settings\/|_)/.test(s),Ea=["newest","attributes","role","left","joinedMi\
 llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt",
 "lostAfterMillis","bytes","pruned","muted","mutedUntilMillis","pinned","markedUnread","dialogAttributes","dialog","unsen\
@@ -41,23 +41,23 @@ tReactions","reactionKeys","reactionsPerUser","quietRun"],it="tidemark.silent";f
 Background,intervals:[],floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,counted:e,stale:!1,
 consumed:e,activityMillis:0,doubt:x.NoDoubt,listed:!1,fromNow:!1}}var Ns="REVISION_CONFLICT",J="DIVERGED",si="PARTICIPANTS_CHANGED",$e="INHERITED",Ge="OUTDATED",La=s=>!!s.reason&&!s.adrift,
 Bs=s=>s.kind==="append"&&!(it in s.attributes),Te=s=>!s.reason&&(s.state==="queued"||s.state==="unknown"),st=s=>s.kind===
-"append"||s.kind==="edit",ri=s=>!!s.restored&&st(s)&&Te(s),wt=s=>s.kind==="append"&&!B(s);function y(s,e,t){if(!s)throw new _("INVALID_ARGUMENT",`${e} ${t}`)}function Ae(s,e,t){y(typeof e=="string"&&!/\p{Cs}/u.
+"append"||s.kind==="edit",ri=s=>!!s.restored&&st(s)&&Te(s),wt=s=>s.kind==="append"&&!B(s);function y(s,e,t){if(!s)throw new _("INVALID_ARGUMENT",`${e} ${t}`)}function De(s,e,t){y(typeof e=="string"&&!/\p{Cs}/u.
 test(e),s,"must be valid Unicode"),y(X(e).length<=t,s,`must have at most ${t} bytes`)}function Xi(s,e,t){y(/^\P{Cc}+$/u.
-test(e),s,"must not be empty, or contain control characters"),Ae(s,e,t)}var Ve=s=>Xi("timeline",s,320),Ia=s=>/^[^\p{Cc}\p{Cs}]+$/u.
+test(e),s,"must not be empty, or contain control characters"),De(s,e,t)}var Ve=s=>Xi("timeline",s,320),Ia=s=>/^[^\p{Cc}\p{Cs}]+$/u.
 test(s)&&X(s).length<=320,go=s=>/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(s)&&!isNaN(Date.parse(
 s));function Q(s,e){y(Number.isSafeInteger(e)&&e>=0,s,"must be a whole number, and not negative")}function Zi(s){Xi("use\
 r",s,255),y(!/#|^_|^role:/.test(s),"user",'must not contain "#", or begin with "_" or "role:"')}function qa({user:s,device:e,
 maxBehind:t=0,maxStoreBytes:i=0}){Zi(s),Xi("device",e,64),Xi("user#device",`${s}#${e}`,255),Q("maxBehind",t),Q("maxStore\
 Bytes",i)}function ja(s){let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;
-Ve(i),Xi("message_id",t,255),Ae("type",n??"",255),y(Et(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
-entries(a??{}).flat();for(let j of[...c,c.join("")])Ae("attributes",j,4096);y(a?.[""]===void 0,"attributes","must not ha\
+Ve(i),Xi("message_id",t,255),De("type",n??"",255),y(Et(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
+entries(a??{}).flat();for(let j of[...c,c.join("")])De("attributes",j,4096);y(a?.[""]===void 0,"attributes","must not ha\
 ve an empty key"),It("tags",po(a));let m=e==="append"&&a?.[it]!==void 0;y(m||!B(s),"tags","has a reaction, which must be\
  a silent append"),y(!d||go(d),"client_time","must be in RFC 3339"),Q("target",r);let b=e==="edit"||e==="recall",v=b?r>0:
 (e==="append"||e==="leave")&&r===0;y(v,"kind","must be append or leave without a target, or edit or recall with one");let T=s.
 timerSeconds??0;y(T!==s.timerSeconds||wt(s),"timerSeconds","goes with an append that is no reaction"),Q("timerSeconds",T),
 y(T<=Us,"timerSeconds","must be at most "+Us),y(!s.merge||e==="edit","merge","goes with an edit only"),l!==void 0&&(y(b,
 "expectedRevision","goes with an edit or a recall only"),Q("expectedRevision",l))}function It(s,e){let t=fo(e);y(!t,s,t??
-"")}function Ua(s,e,t){Ve(s),Ae("type",e,255),y(Et(t)<=16384,"payload","must have at most 16 KiB")}var Fa={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
+"")}function Ua(s,e,t){Ve(s),De("type",e,255),y(Et(t)<=16384,"payload","must have at most 16 KiB")}var Fa={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
 AppendRequest",ack:"AckRequest",sync:"SyncRequest",revise:"ReviseRequest",read:"ReadRequest",verify:"VerifyRequest",list_cursors:"\
 ListCursorsRequest",signal:"SignalRequest",watch:"Watch",set_participants:"SetParticipantsRequest",list_participants:"Li\
 stParticipantsRequest",update_dialogs:"UpdateDialogsRequest",list_dialogs:"ListDialogsRequest",sync_dialogs:"SyncDialogs\
@@ -115,19 +115,19 @@ length%4;return s.endsWith("=")?e===0:e!==1}var Mc={string:s=>typeof s=="string"
 !1,32),uint64:Ws(!1,64),int32:Ws(!0,31),int64:Ws(!0,63),Timestamp:s=>typeof s=="string"&&go(s),Duration:Na(/^-?\d+(\.\d{1,9})?s$/)};
 function vo(s,e){return y(Object.prototype.toString.call(e)==="[object Object]",s,"must be an object"),Object.entries(e).
 filter(([,t])=>t!==void 0)}function Hs(s,e,t){let i=t instanceof Date?t.toJSON():t,r=Fa[e];if(e.endsWith("[]")){y(Array.
-isArray(i),s,"must be an array");for(let n of i)Hs(s,e.slice(0,-2),n)}else if(e.endsWith("{}"))for(let[n,o]of vo(s,i))Ae(
+isArray(i),s,"must be an array");for(let n of i)Hs(s,e.slice(0,-2),n)}else if(e.endsWith("{}"))for(let[n,o]of vo(s,i))De(
 s,n,bo),Hs(`${s}.${n}`,e.slice(0,-2),o);else if(r)for(let[n,o]of vo(s,i)){let a=r[n.replace(/[A-Z]/g,d=>"_"+d.toLowerCase())];
 y(typeof a=="string",n,`is no field of ${s}`),o!==null&&Hs(`${s}.${n}`,a,o)}else{let n=Mc[e]?.(i)??(typeof i=="number"||
-e.split("|").includes(i));y(n&&typeof i!="bigint",s,"must be of the type "+e),typeof i=="string"&&Ae(s,i,bo)}}function yo(s){
+e.split("|").includes(i));y(n&&typeof i!="bigint",s,"must be of the type "+e),typeof i=="string"&&De(s,i,bo)}}function yo(s){
 let e=vo("request",s).filter(([,t])=>t!==null).map(([t])=>t);for(let t of e)y(!/^(hello|frames|report|history|after)$/.test(
 t),t,"is the device's to send");Hs("request","DeviceFrame",s),y(e.filter(t=>!/^(id$|accept)/.test(t)).length===1,"reques\
-t","must have exactly one call"),y(X(JSON.stringify(s)).length<=bo,"request","must have less than 512 KiB of JSON")}var ni={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var De="a",$s="b",Gs=s=>"t"+s,ze=(s,e)=>`m${s}${zs(e)}`,kt=(s,e)=>`s${s}${zs(e)}`,Vs=(s,e)=>`i${s}${zs(e)}`,ts=s=>"p"+
+t","must have exactly one call"),y(X(JSON.stringify(s)).length<=bo,"request","must have less than 512 KiB of JSON")}var ni={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Ae="a",$s="b",Gs=s=>"t"+s,ze=(s,e)=>`m${s}${zs(e)}`,kt=(s,e)=>`s${s}${zs(e)}`,Vs=(s,e)=>`i${s}${zs(e)}`,ts=s=>"p"+
 s,wo=s=>"o"+zs(s),zs=s=>s.toString(16).padStart(16,"0");async function oe(s,e,t){return(await s.scan(e,t)).map(([i,r])=>{
 try{let n=JSON.parse(r);if(n?.constructor!==Object)throw new TypeError("no object");return n}catch(n){throw xt(`the reco\
 rd ${JSON.stringify(i)} cannot be read`,n)}})}function xt(s,e){return new _("CORRUPT","the local store is damaged: "+s,{
 cause:e})}var Ks=()=>new _("NEWER","the local store was written by a newer version");async function Ba(s,e,t,i=!1){let[r]=await oe(
-s,De,De),n=r??{layout:t.length,reader:e,history:""},o=()=>({deletes:[],puts:new Map([[De,JSON.stringify(n)]])});if(r||await s.
-commit(o()),i?A(n.reader)!==A(e):n.reader!==e)throw new _("OTHER_ACCOUNT","the local store belongs to another account: "+
+s,Ae,Ae),n=r??{layout:t.length,reader:e,history:""},o=()=>({deletes:[],puts:new Map([[Ae,JSON.stringify(n)]])});if(r||await s.
+commit(o()),i?D(n.reader)!==D(e):n.reader!==e)throw new _("OTHER_ACCOUNT","the local store belongs to another account: "+
 n.reader);if(!(n.layout>=0&&n.layout<=t.length))throw Ks();for(let a of t.slice(n.layout)){n.layout++;let d=o();await a(
 s,d),await s.commit(d)}return n}var oi=s=>s.commit({deletes:[["","\uFFFF"]],puts:new Map}),es=class{#e=new Map;#t=[];async scan(e,t){
 return this.#t.slice(this.#i(e),this.#i(t+"\0")).map(i=>[i,this.#e.get(i)])}async commit(e){for(let[t,i]of e.deletes){let r=this.#i(
@@ -165,15 +165,15 @@ stop(e,i)}},Xs=class{#e=new Map;next(e,t){let i=Date.now();for(let[r,n]of this.#
 delete(e)?xo:void 0;if(!(i<(this.#e.get(e)??-1/0)+Wa))return this.#e.set(e,i),ko}reset(e){this.#e.delete(e)}};function ae(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
 r}function li(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var ci=s=>!s.source&&!!s.revises,Ee=s=>!s.revises&&
 !s.silent,rt=(s,e)=>!!s.threads&&L(e)>0,qt=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,jt=(s,e)=>!B(
-e)&&(!s.tag||ie(e).includes(s.tag))&&!(s.withoutReplies&&L(e)),Zs=(s,e)=>e.kind!=="append"||jt(s,e);var To=3e3,Sc=5e3,_o=1e4,Pc=3e4,Rc=4,Cc=8192,Ac=32,Dc=4,Ec=6e4,er=class{factor=1;#e=0;allows(e,t=0){return this.factor*(e+
-(t>Cc?t/Rc:0))}ranOut(){this.factor=Math.min(2*this.factor,Ac),this.#e=Date.now()}waited(e){let t=e<To;t&&Math.abs(Date.
+e)&&(!s.tag||ie(e).includes(s.tag))&&!(s.withoutReplies&&L(e)),Zs=(s,e)=>e.kind!=="append"||jt(s,e);var To=3e3,Sc=5e3,_o=1e4,Pc=3e4,Rc=4,Cc=8192,Dc=32,Ac=4,Ec=6e4,er=class{factor=1;#e=0;allows(e,t=0){return this.factor*(e+
+(t>Cc?t/Rc:0))}ranOut(){this.factor=Math.min(2*this.factor,Dc),this.#e=Date.now()}waited(e){let t=e<To;t&&Math.abs(Date.
 now()-this.#e)<Ec||(t&&(this.factor=Math.max(this.factor/2,1)),this.#e=Date.now())}},tr=class{constructor(e,t){this.patience=
 e;this.watched=t;this.#d()}patience;watched;#e=new Map;#t=0;#i=0;#s;#r=!1;#n="waiting";#o=Date.now();#a;sent(e){if(e.ping)
 return this.#u();this.#t+=JSON.stringify(e).length,h(e.id)&&(this.#e.set(h(e.id),this.#t),this.#t=0,this.#n==="idle"&&this.#d())}heard(e){
 this.#n!=="idle"&&this.patience.waited(Date.now()-this.#o),this.#e.delete(h(e.id)),this.#i=e.coming_bytes??0,this.#r||=!!e.
 welcome,e.pong&&(this.#t=0),this.#e.size>0||this.#i>0?this.#d():this.stop()}measured(e){this.#s=Math.min(this.#s??To,e)}stop(){
 this.#n="idle",clearTimeout(this.#a)}#d(){if(this.#n="waiting",this.#o=Date.now(),this.#r)return this.#c(To+2*(this.#s??
-0),()=>this.#l());this.#c(Pc*Math.min(this.patience.factor,Dc),()=>this.#m(0))}#l(){this.#n="suspicious",this.watched.probe()}#u(){
+0),()=>this.#l());this.#c(Pc*Math.min(this.patience.factor,Ac),()=>this.#m(0))}#l(){this.#n="suspicious",this.watched.probe()}#u(){
 if(this.#n==="pinged")return;this.#n==="idle"&&(this.#o=Date.now());let e=this.#n==="suspicious"?Sc+2*(this.#s??0):_o;this.#n=
 "pinged",this.#m(this.watched.pongTime()??e)}#m(e){let t=[...this.#e.values()].reduce((o,a)=>o+a,this.#t+this.#i),i=this.
 patience.allows(e,t),r=Date.now()+i,n=()=>{this.patience.ranOut(),this.watched.silent()};if(i===0)return n();this.#c(i,()=>Date.
@@ -257,7 +257,7 @@ i.size+r.size;y(n<=this.limit,this.field,`would have ${n} ${this.unit} on this d
 this.#i(e,-1),t.length>0?this.#e.set(e,[...new Set(t)]):this.#e.delete(e),this.#i(e,1)}#i(e,t){for(let i of this.of(e)){
 let r=(this.#t.get(i)??0)+t;this.#t.set(i,r),this.all.add(i),!(r>0)&&(this.#t.delete(i),this.all.delete(i))}}of(e){return this.#e.
 get(e)??[]}};var dr=class{constructor(e,t){this.timeline=e;this.changed=t}timeline;changed;open=!1;nextPage="";#e=new Map;#t=0;#i=!1;counts;#s;byUser(){
-if(!this.#i)return;let e=new Map;for(let[t,{delivered:i,read:r}]of this.#e){let n=A(t),o=e.get(n)??{delivered:0,read:0};
+if(!this.#i)return;let e=new Map;for(let[t,{delivered:i,read:r}]of this.#e){let n=D(t),o=e.get(n)??{delivered:0,read:0};
 t===n&&(o.read=r),o.delivered=Math.max(o.delivered,i,o.read),e.set(n,o)}return Object.fromEntries(e)}take({reader:e="",delivered_seq_id:t,
 read_seq_id:i,log_index:r}){let n=h(r);e.endsWith("#tidemark.hidden")||n<(this.#e.get(e)?.logIndex??0)||(this.#e.set(e,{
 delivered:h(t),read:h(i),logIndex:n}),this.#i=!0,this.changed())}count(e){if(this.clear(),!!e.read?.length){this.counts=
@@ -278,7 +278,7 @@ this.#i.delete(n),this.#t.set(e,n),this.of(n).restart(!0)}return!!(t??i??r)}rece
 get(e)??i?.metadata?.timeline;return r?(this.#t.delete(e),t?t.next_page_token&&this.find(r)?.open&&(this.of(r).nextPage=
 t.next_page_token):this.#r(r),!0):!1}#r(e){this.#i.delete(e),this.find(e)?.open&&this.of(e).restart(!1)}};var Bc=64,Wc=262144,Hc=8e3,Qa=(s,e,t)=>`${s}
 ${e}
-${A(t)}`,cr=class{constructor(e){this.changed=e}changed;#e=new Map;take(e){switch(e.kind){case"history_changed":return this.
+${D(t)}`,cr=class{constructor(e){this.changed=e}changed;#e=new Map;take(e){switch(e.kind){case"history_changed":return this.
 forget("");case"diverged":case"deleted":case"left":return this.forget(`${e.timeline}
 `);case"revised":return this.forget(`${e.timeline}
 ${u(e.new)}
@@ -304,13 +304,13 @@ this.#o.find(r)?.counts&&this.#m({timeline:r});this.#f()}sent(e){this.#d&&this.#
 opened&&!e.opened.receipt_counts?this.#o.opening(e.id):void 0;t?.counts&&this.#m({timeline:t.timeline}),this.#o.received(
 e)&&this.#f();let i=e.opened?.receipt_counts?.timeline;if(i&&this.#d?.watched.includes(i)&&(this.#o.of(i).nextPage=""),!e.
 presence)return;let{user:r="",devices:n=0}=e.presence;this.#r.set(r,n),this.#p(o=>o.of==="presence"&&o.users.includes(r))}take(e){
-if(this.#d&&this.#a.take(e),e.kind==="arrived"&&!e.new.silent&&this.#n.stop(e.timeline,A(e.new.sender)),(e.kind==="histo\
+if(this.#d&&this.#a.take(e),e.kind==="arrived"&&!e.new.silent&&this.#n.stop(e.timeline,D(e.new.sender)),(e.kind==="histo\
 ry_changed"||e.kind==="diverged"||e.kind==="deleted")&&(this.#o.clear("timeline"in e?e.timeline:void 0),this.#f()),e.kind!==
 "news"||!this.#d)return;let{receipt:t,signal:i,receipt_counts:r}=e.frame;r&&!this.#d.watched.includes(r.timeline)&&this.#m(
-r),t&&this.#u(t);let n=A(i?.sender);if(!(!i||!n||n===this.user))for(let o of i.timelines??[])i.type===ko&&this.#n.start(
+r),t&&this.#u(t);let n=D(i?.sender);if(!(!i||!n||n===this.user))for(let o of i.timelines??[])i.type===ko&&this.#n.start(
 o,n),i.type===xo&&this.#n.stop(o,n)}overlaid(e){let t=this.#a.over(e),i=this.#o.find(e.timeline.id)?.readBy(e.messages);
 return{...e,...t&&{streamed:t},...i&&{readBy:i}}}end(){this.#s.clear(),this.disconnected()}#u(e){let t=this.#o.find(e.timeline);
-t?.counts&&A(e.reader)!==this.user&&this.#m({timeline:e.timeline}),t?.take(e)}#m(e){this.#o.find(e.timeline)?.count(e),this.
+t?.counts&&D(e.reader)!==this.user&&this.#m({timeline:e.timeline}),t?.take(e)}#m(e){this.#o.find(e.timeline)?.count(e),this.
 source.overlayChanged?.(e.timeline),this.#f()}#c(e,t,i,r){let n=[[this.#e,t],[this.#t,i],[this.shown,r]],o=this.shown.all.
 size;for(let[a,d]of n)a.check(e,d);for(let[a,d]of n)a.set(e,d);this.shown.all.size!==o&&this.source.shownChanged(),this.#f()}#f(){
 this.#l||queueMicrotask(()=>this.#y()),this.#l=!0}#y(){this.#l=!1;let e=[...this.#s].flatMap(o=>this.#t.of(o));this.#o.keep(
@@ -335,7 +335,7 @@ t;if(!r||n||i.reason||i.adrift||s.revision?.redacted)continue;let o=i.kind==="re
 if(!Bs(r)||rt(s,r)||r.seqId>0&&r.seqId<=u(s.newest))continue;let n=r.clientTime||void 0;i=ae({timeline:s.id,message_id:r.
 id,sender:r.sender??t,client_time:n},r)}return i===s.newest?s:{...s,pendingNewest:i}}function mr(s,e,t){let i=new Map(e.map(r=>[r.timeline,[]]));for(let r of e)i.get(r.timeline).push(r);return s.flatMap(r=>{
 let n=i.get(r.id)??[],o=r.listed||r.left||r.role||r.announced>0||n.length>0,a=r.hidden&&!n.some(d=>Bs(d)||La(d));return!o||
-a||r.id==="settings/"+A(t)?[]:Xa(r,n,t)})}var Vc=s=>s.unread>0||s.markedUnread&&!s.hidden;function Bt(s){let e=s.filter(
+a||r.id==="settings/"+D(t)?[]:Xa(r,n,t)})}var Vc=s=>s.unread>0||s.markedUnread&&!s.hidden;function Bt(s){let e=s.filter(
 n=>n.listed&&Vc(n)&&Fs(n.id)),t=e.filter(n=>!n.muted),i=n=>n.reduce((o,a)=>o+a.unread,0),r={unread:i(e),badge:i(t),unreadDialogs:e.
 length,badgeDialogs:t.length};for(let{unreadMentions:n,muted:o}of e)n&&(r.mentions=(r.mentions??0)+n,o&&(r.mutedMentions=
 (r.mutedMentions??0)+n));return r}var fr=class{constructor(e){this.subject=e}subject;#e=new Set;add(e,t){let i={query:e,observer:t,due:!1};return this.#e.
@@ -364,7 +364,7 @@ e==="online"&&n.connected?.(),!(!r&&!(i&&n.begun))&&(this.#e.delete(n),r?n.rejec
 return this.#i}async scan(e,t){let i=await this.store.scan(e,t);if(!this.readOnly)return i;let r=i.filter(([n])=>!this.#t.
 some(([o,a])=>o<=n&&n<=a));return[...new Map([...r,...await this.#e.scan(e,t)])].sort(([n],[o])=>n<o?-1:1)}async commit(e){
 return this.riders.forEach((t,i)=>e.puts.set(i,t)),this.riders.clear(),this.readOnly?(this.#t=this.#t.concat(e.deletes),
-this.#e.commit(e)):this.#r(e)}async probe(){return this.#r({deletes:[],puts:new Map(await this.store.scan(De,De))})}retry(){
+this.#e.commit(e)):this.#r(e)}async probe(){return this.#r({deletes:[],puts:new Map(await this.store.scan(Ae,Ae))})}retry(){
 this.readOnly=void 0,this.#e=new es,this.#t=[]}async#r(e){try{await this.store.commit(e)}catch(t){let i=K(t,"STORE");throw i.
 reason!=="STORE"||(this.readOnly=new _("READ_ONLY","the local store cannot be written: "+i.message,{cause:t}),this.#i=Date.
 now()-this.#s>2*id?Kc:Math.min(2*this.#i,id),this.#s=Date.now()),i}}};var sd=1e3,Jc=100;function os(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var vr=class{constructor(e,t){
@@ -374,7 +374,7 @@ this.ledger.blocked=os(e.users,e.unsent),this.#i=e.unsent.map(t=>t.user)}hasFoun
 emit({kind:"refused",timeline:this.ledger.settings,reason:e})}dropFound(e){this.hasFound()&&this.#s(e),this.#r(this.#i),
 this.#n()}#r(e){let t=i=>!e.includes(i);this.#e.unsent=this.#e.unsent.filter(i=>t(i.user)),this.#e.attempted&&=this.#e.attempted.
 filter(t),this.#i=this.#i.filter(t)}hasUnsent(){return this.#e.unsent.length>0}users(){return[...this.ledger.blocked].sort(
-H)}has(e){return this.ledger.blocked.has(A(e))}check(e,t){Zi(e),y(e!==this.ledger.config.user,"user","must be another us\
+H)}has(e){return this.ledger.blocked.has(D(e))}check(e,t){Zi(e),y(e!==this.ledger.config.user,"user","must be another us\
 er");let i=!t||this.has(e)||this.ledger.blocked.size<sd;y(i,"user",`cannot be blocked: the limit is ${sd} users`)}set(e,t){
 this.#r([e]),this.#e.unsent.push({user:e,blocked:t}),this.#n()}#n(){let e=this.ledger.blocked,t=os(this.#e.users,this.#e.
 unsent);if(this.ledger.blocked=t,this.ledger.batch.puts.set($s,JSON.stringify(this.#e)),e.size===t.size&&[...e].every(n=>t.
@@ -451,28 +451,28 @@ continue;let c={list:o,intervals:a.slice(d,l)};r.set(nd(t.id,c),c),d=l}return a.
 keys()??[])r.has(o)||e.deletes.push([o,o]);if(this.#e.delete(t.id),r.size===0)return i;n||e.deletes.push(Ro(t.id));for(let[
 o,a]of r)Zc(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));return this.#e.set(t.id,r),{...i,shelved:!0}}forget(e,t){
 this.#e.delete(t)&&e.deletes.push(Ro(t))}};var Ot={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},ms={...Ot,subscribed:!1,probed:!1,hiddenAsked:!1,
-unaccounted:!1,movedBack:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function Ai(s){let e=new Map(
-s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var Di="broadcast",Je=-1/0;function Ei(s,e){
+unaccounted:!1,movedBack:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function Di(s){let e=new Map(
+s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var Ai="broadcast",Je=-1/0;function Ei(s,e){
 return Object.assign(xe(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...ms,
 expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:ls(),brought:0,untold:[]})}var q=s=>s.doubt!==x.NoDoubt||s.fromNow||
 !!s.joinedMillis;function ee(s){s.doubt||=x.Suspected}function Qe(s,{first:e,last:t}){s.wanted=R(s.wanted,f(Math.max(e,$(
 s)),Math.min(t,s.complete)))}function St(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(M,s.wanted)),s.wanted}
 var Sr=s=>s.intervals.length>0||!!s.newest;function Ye(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function Pt(s){
-s.newest=void 0,s.unseen=!0,s.stale=!0}var dt=(s,e=0)=>ne(s)?e+ne(s):void 0;function Ao(s){s.markedUnread&&(s.unsent=Wt(
+s.newest=void 0,s.unseen=!0,s.stale=!0}var dt=(s,e=0)=>ne(s)?e+ne(s):void 0;function Do(s){s.markedUnread&&(s.unsent=Wt(
 s.unsent,{markedUnread:!1}))}var Ie=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.rewound||!!s.cleared);function Pr(s){
 !s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function Rr(s,e,t){s.threads&&={...s.threads,latest:s.
 threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Vt=s=>s.intervals.at(-1)?.last??0,lt=s=>Math.max(s.
-complete,Vt(s));function Do(s,e){s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-1?f(s.quietRun.first,e.last):e)}
-var Eo=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var dd=xe(""),ld=Object.keys(dd),ad=[...ld,...Ea],Lo=256,Ar=(s=[],e)=>s.filter(t=>t!==e),fs=(s,e)=>[...Ar(s,e),e].slice(
--Lo),Dr=256,Io=128,eu=1e4,Cr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.settings="settings/"+
+complete,Vt(s));function Ao(s,e){s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-1?f(s.quietRun.first,e.last):e)}
+var Eo=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var dd=xe(""),ld=Object.keys(dd),ad=[...ld,...Ea],Lo=256,Dr=(s=[],e)=>s.filter(t=>t!==e),fs=(s,e)=>[...Dr(s,e),e].slice(
+-Lo),Ar=256,Io=128,eu=1e4,Cr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.settings="settings/"+
 e.user,this.inbox="inbox/"+e.user,this.deviceInbox=`${this.inbox}/${e.device}`}config;store;account;stats={pulls:0,differences:0,
 strangers:0};timelines=new Map;pending=new Set;changedSinceList=new Set;blocked=new Set;shelves=new Or;setBack=0;settings;inbox;deviceInbox;now=0;out;batch;touched=new Set;#e=new Map;async load(){
 let e=new Map((await oe(this.store,"p","q")).map(t=>[t.timeline,t]));for(let t of await oe(this.store,"t","u")){if(ld.some(
 i=>typeof t[i]!=typeof dd[i]))throw xt("a timeline lacks a field");t.shelved&&await this.shelves.read(this.store,t),e.has(
 t.id)&&(t.newest=e.get(t.id)),this.timelines.set(t.id,Ei(t,t))}}isFeed(e){return e===this.inbox||!this.config.withoutPushes&&
-(e===Di||e===this.deviceInbox)}isConversation(e){return e.startsWith(this.config.conversations||"conv/")}mayHaveDialog(e){
+(e===Ai||e===this.deviceInbox)}isConversation(e){return e.startsWith(this.config.conversations||"conv/")}mayHaveDialog(e){
 return Fs(e)&&!this.isFeed(e)}isSynced(e){return!!this.account.token&&!!e.dialog?.exists}get reader(){return this.account.
-reader}hiddenReader(){return this.config.user+"#tidemark.hidden"}acknowledges(e){return e!==Di||!!this.config.withoutPushes}change(e=""){
+reader}hiddenReader(){return this.config.user+"#tidemark.hidden"}acknowledges(e){return e!==Ai||!!this.config.withoutPushes}change(e=""){
 let t=this.timelines.get(e);if(t)return this.touched.add(t),this.changedSinceList.add(e),t}async create(e,t){let i=Ei(xe(
 e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=await Si(e)),this.timelines.set(e,i),this.touched.add(i),
 this.changedSinceList.add(e),i}begin(e){this.now=e,this.out={frames:[],events:[],changed:[]},this.batch={deletes:[],puts:new Map}}save(e){
@@ -480,7 +480,7 @@ if(ad.every(i=>e[i]===e.saved?.[i]))return;let t=ad.filter(i=>e[i]!==void 0);e.s
 this.batch.puts.set(Gs(e.id),JSON.stringify(this.shelves.write(this.batch,e.saved)))}writtenIn(e){return[...this.#e.get(
 e.id)?.values()??[]]}async commit(){for(let[e,t]of this.#e)for(let[i,r]of t)this.batch.puts.set(ze(e,i),JSON.stringify(r));
 return this.touched.clear(),this.#e.clear(),this.batch.puts.size+this.batch.deletes.length>0&&await this.store.commit(this.
-batch),this.out}storeAccount(){this.batch.puts.set(De,JSON.stringify(this.account))}deleteKey(e){this.batch.puts.delete(
+batch),this.out}storeAccount(){this.batch.puts.set(Ae,JSON.stringify(this.account))}deleteKey(e){this.batch.puts.delete(
 e),this.batch.deletes.push([e,e])}emit(e){this.out.events.push(e)}wakeAt(e){this.out.wake=Math.min(e,this.out.wake??e)}isDue(e){
 return this.now<e&&this.wakeAt(e),this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of _e(e.intervals,
 t))for(let a=o.first;a<=o.last;a++){let d=i?.get(a)??(n??=await this.#t(e.id,a,t.last)).get(a);if(!d)throw xt(`message ${a}\
@@ -508,16 +508,16 @@ n)||i.delete(n))}isWithheld(e){return!!e.withheld&&!e.expires_at&&!this.refersTo
 this.refersToConversation(t))return!1;let i=e.withheld;if(e.wanted=M(e.wanted,f(u(t),u(t))),i.until=this.clusterMillis()+
 eu,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(t.revises??t);return r>i.last&&Object.assign(i,{last:r,millis:C(
 t.server_time)}),!t.revises}async*walk(e,t){let i=1;for(let r of e.intervals)for(let n=Math.max(t,r.first);n<=r.last;n+=
-i,i=Math.min(2*i,Dr))yield*await this.read(e,f(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<e.floor&&(e.newest=
+i,i=Math.min(2*i,Ar))yield*await this.read(e,f(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<e.floor&&(e.newest=
 void 0),e.newest!==e.saved?.newest&&(e.newest?this.batch.puts.set(ts(e.id),JSON.stringify(e.newest)):this.deleteKey(ts(e.
 id)))}async fitsBetween(e,t,i){let r=await this.get(e,u(t)-1),n=await this.get(e,u(t)+1);return r&&(i=r.digest),(!i||await Gt(
 i,t))&&(!n||Gt(t.digest??"",n))}damaged(e,t){this.stats.differences++,this.emit({kind:"damaged",timeline:e.id,to:t}),ee(
-e)}known(e){let t=this.change(e);return!t&&e!==Di&&this.stats.strangers++,t}isParticipation(e){return e.type==="tidemark\
+e)}known(e){let t=this.change(e);return!t&&e!==Ai&&this.stats.strangers++,t}isParticipation(e){return e.type==="tidemark\
 .participation"&&e.timeline===this.inbox&&!e.source&&!e.sender}isMessage(e){return!e.revises&&!this.isParticipation(e)}hasPassed(e=1/0){
 return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,type:i}){if(!(e!=="append"||t!==this.settings||!i?.startsWith(
 "mute/")))return this.timelines.get(i.slice(5))}setToken(e){this.account.token!==e&&(this.account.token=e,this.storeAccount())}reachInbox(e){
 this.account.inboxReached=e,this.storeAccount()}setQuit(e,t){!t&&!this.account.quit?.includes(e)||(this.account.quit=(t?
-fs:Ar)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(Ot);for(let t of this.timelines.values())
+fs:Dr)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(Ot);for(let t of this.timelines.values())
 e.some(i=>t[i])&&Object.assign(this.change(t.id),Ot),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var cd=s=>Te(s)||!!s.adrift&&s.reason===J,Er=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r}ledger;link;blocks;outbox;unsure=!1;#e=0;#t="";load(){let{account:e,timelines:t}=this.ledger,i=this.blocks.hasFound()||
 this.outbox.operations.some(cd);for(let n of t.values())n.found=xr(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.
@@ -529,8 +529,8 @@ ntify",{list_cursors:e},({list_cursors:t,problem:i})=>{if(!t&&I(i))return this.l
 delivered_seq_id);r<=this.#e||Js(t?.history)!==this.#t||(this.#i(),this.ledger.reachInbox(r))})}#i(){for(let e of this.outbox.
 operations.filter(t=>this.outbox.found.has(t))){if(e.sender??=this.ledger.reader,e.state==="sent"){this.outbox.storeOperation(
 e);continue}e.maybe=!0,this.outbox.end(e,cd(e)?$e:e.reason)}this.blocks.dropFound($e);for(let e of[...this.ledger.timelines.
-values()].sort((t,i)=>H(t.id,i.id)))e.found&&_r(this.ledger,e,e.found,$e)}};function Li(s,e){return Ee(e)&&!e.revision?.redacted&&!e.source?.gone&&A(e.sender)!==s.config.user}function Lr(s,e){return Qi(
-e,s.config.user)&&!s.blocked.has(A(e.sender))}var Ii={unread:0,unreadMentions:void 0,nextMention:void 0},ud={unread:0,unreadMentions:0,
+values()].sort((t,i)=>H(t.id,i.id)))e.found&&_r(this.ledger,e,e.found,$e)}};function Li(s,e){return Ee(e)&&!e.revision?.redacted&&!e.source?.gone&&D(e.sender)!==s.config.user}function Lr(s,e){return Qi(
+e,s.config.user)&&!s.blocked.has(D(e.sender))}var Ii={unread:0,unreadMentions:void 0,nextMention:void 0},ud={unread:0,unreadMentions:0,
 latest:[],partial:!1};function ct(s,e){s.mainLine?s.mainLine=U(e):Object.assign(s,e)}function qo(s,e,t,i){u(i)<=e.read||
 !Li(s,i)||rt(e,i)||(t.unread++,Lr(s,i)&&(t.unreadMentions=(t.unreadMentions??0)+1,t.nextMention??=u(i)))}function tu(s,e,{
 revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||Qi({attributes:i},s.config.user))}function hd(s,e,t){let i=u(
@@ -608,7 +608,7 @@ ledger.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.unseen=!0,e.ref
 (await this.restore.leaveAgain(),this.link.setMissed(!1),!this.ledger.account.listed&&(this.ledger.account.listed=!0,this.
 ledger.storeAccount()))}cursorsFailed(e,t){if(!e.with_previews||t?.title!=="INVALID_ARGUMENT")return this.link.pause(t);
 this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){let t=e.slice(0,ys),i=this.link.greeted&&this.hasPreviews(),
-r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(0,this.#e));let n=nu(t),o=Ai(t),a={reader:this.ledger.config.
+r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(0,this.#e));let n=nu(t),o=Di(t),a={reader:this.ledger.config.
 user,timelines:[...n.keys()],...r&&qi};this.link.ask("count",{list_cursors:a},async({list_cursors:d,problem:l})=>{if(!d)
 return this.cursorsFailed(a,l);this.resets.takeHistory(d.history),this.learnVersion(d),this.link.greeted=!0;for(let c of d.
 cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??
@@ -758,7 +758,7 @@ this.link.catchesUp()&&this.ledger.timelines.get(e.id)===e}};var yu=256,No=1e3,O
 this.ledger=e;this.link=t;this.holes=i;this.resets=r;this.stream=n;this.catchUps=o;this.allowances=a}ledger;link;holes;resets;stream;catchUps;allowances;#e=0;async pull(e){
 let t=e.reduce((d,l)=>Math.min(d,this.holes.pullAt(l)),1/0);if(this.ledger.now<t)return this.ledger.wakeAt(t);let i=this.#t(
 e).slice(0,yu),r=[];for(let d of i)r.push(await this.#i(d));let n=i.map((d,l)=>({t:d,after:h(r[l].after_seq_id),stored:Vt(
-d)}));this.ledger.stats.pulls++;let o=Ai(i),a={reader:this.ledger.config.user,limit:No,have:r};this.link.ask("pull",{sync:a},
+d)}));this.ledger.stats.pulls++;let o=Di(i),a={reader:this.ledger.config.user,limit:No,have:r};this.link.ask("pull",{sync:a},
 async({sync:d,problem:l})=>{if(d)return this.#r(n,o,d);let c=i.find(({id:m})=>m===l?.metadata?.timeline);if(!c)return this.
 link.pause(l);o(c.id)&&(l?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(this.ledger.change(c.id))||(c.
 refused=this.link.failedFor(this.ledger.change(c.id),l)))})}#t(e){let t=o=>o.priority===k.OnScreen||o.wanted.length>0,i=Hr(
@@ -802,15 +802,15 @@ t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!qt(a,t));
 ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=P(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
 R(e.views.fresh.summaries,i)),e.untold=M(e.untold,f(1,i.last)),e.threads&&!Qi(t,this.ledger.config.user)&&(e.views.fresh.
 replies=R(e.views.fresh.replies,i)),kr(e,t),Le(e,n=>!n.tag||jt(n,t)?n.gaps:R(n.gaps,i)),L(t)&&!t.revision?.redacted&&await this.#e(
-e,L(t),u(t));let r=B(t);r&&Do(e,i),r&&A(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),ci(t)&&await this.#t(
+e,L(t),u(t));let r=B(t);r&&Ao(e,i),r&&D(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),ci(t)&&await this.#t(
 e,t)}async#e(e,t,i){let r=await this.ledger.get(e,t);r&&!r.expires_at||(e.views.replied=R(e.views.replied,P(t)),Le(e,n=>n.
 tag?n.gaps:M(n.gaps,P(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=n||((o.count===0||be(r))&&(e.views.reacted=
 i),o.count++,o.last=i)}))}noteCrossed(e,t){if(this.ledger.isFeed(e.id))return;e.subscribed&&e.getsCounts?e.views.owedTo=
-t.last:ot(e),Do(e,t);let{fresh:i}=e.views;i.summaries=R(i.summaries,t),i.replies=R(i.replies,t),this.storeSelection(e,Z(
+t.last:ot(e),Ao(e,t);let{fresh:i}=e.views;i.summaries=R(i.summaries,t),i.replies=R(i.replies,t),this.storeSelection(e,Z(
 e,{})),Le(e,r=>r.withoutReplies?r.gaps:R(r.gaps,t))}takeReactions(e,t,i){return this.changeSummary(e,u(t),r=>{i<=r.at||(r.
 reactions=(t.reactions??[]).map(({key:n="",count:o})=>({key:n,count:h(o),own:r.reactions.some(a=>a.own&&a.key===n)})),r.
 toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,L(t),({replies:i})=>{i.count===0||u(t)>i.last||t.revision?.redacted||
-(i.count--,i.unread>0&&u(t)>=i.firstUnread&&A(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){
+(i.count--,i.unread>0&&u(t)>=i.firstUnread&&D(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){
 let r=P(u(t));e.views.unrevised=M(e.views.unrevised,r);let n=a=>qt(a,{})||!jt(a,i)||t.expired;Le(e,a=>n(a)?a.gaps:M(a.gaps,
 r));let o=await this.ledger.get(e,r.first);(!o||Ci(o)||h(o.revision?.revision)+1!==h(t.revision))&&wi(e),kr(e,o),kr(e,i)}readSummaries(e,{
 first:t,last:i}){return oe(this.ledger.store,kt(e.id,t),kt(e.id,i))}async changeSummary(e,t,i){if(!w(e.intervals,t))return;
@@ -877,9 +877,9 @@ i.threads?.read??i.readAcked,i.unsentRead??0)&&(i.unreadReplies&&this.link.repor
 awaitsTerms()||Ie(e)&&this.link.awaitsSync()}readMarks(e){e.freshRead=!1;let t=e.read>e.readAcked?e.read:0,i=Math.max(e.
 unsentRead??0,e.mainOnly&&this.link.hasTerms()?0:t);return{...i>0&&{read_seq_id:String(i)},...t>i&&{main_read_seq_id:String(
 t)}}}#i(e,t){Math.min(t,lt(e))<=e.read||((e.unread>0||e.stale)&&this.link.reportWithin(Xe.awaited),e.read=Math.min(t,lt(
-e)),e.freshRead=!0,e.uncounted=!0,Ao(e))}owesStored(e){return Eo(e,e.delivered,e.complete)?!1:!q(e)&&!e.unackable&&e.complete>
+e)),e.freshRead=!0,e.uncounted=!0,Do(e))}owesStored(e){return Eo(e,e.delivered,e.complete)?!1:!q(e)&&!e.unackable&&e.complete>
 e.delivered&&this.ledger.acknowledges(e.id)}async clear(e,t){let i=Math.max(e.complete,u(e.newest),e.unreadThreads?.[0]?.
-last??0)+1;(i>e.floor||e.dropped)&&(e.cleared=i,e.clearedTo=i,Ao(e),await this.stream.raiseFloor(e,i)),t&&(e.hiddenAt=e.
+last??0)+1;(i>e.floor||e.dropped)&&(e.cleared=i,e.clearedTo=i,Do(e),await this.stream.raiseFloor(e,i)),t&&(e.hiddenAt=e.
 floor,e.hiding=!0,e.revived=void 0)}clearsByUpdate(e){return!!(e.cleared??e.hiding)&&(!!e.left||!!e.role&&!e.rewound&&this.
 link.hasTerms())}sendClear(e){let t=e.cleared??0,i=e.hiding?e.hiddenAt??0:0;this.link.updateDialog(e,{floor_seq_id:String(
 t),hide_before_seq_id:String(i)},r=>{!e.left&&!r&&(this.#r(e.id),e.hiding&&e.announced>=e.hiddenAt&&this.link.resync()),
@@ -903,19 +903,19 @@ FOUND",a.error?.reason!=="PERMISSION_DENIED"&&ee(t);else if(!t.unackable){Su(t,e
 inds");let d=t.threads?.unread&&(r.read_seq_id??r.floor_seq_id);e==="ack read"&&t.threads&&(n||d)&&this.link.resync()}}}#r(e){
 let t=this.ledger.change(e);!t||!this.ledger.mayHaveDialog(e)||(t.uncounted=!0,(!t.dialog?.exists||t.dialog.markedUnread&&
 t.unsent?.markedUnread===void 0)&&this.link.resync())}isAckDue(){return this.#e??=this.ledger.now+Ou,this.ledger.isDue(this.#e)?
-(this.#e=void 0,!0):!1}};function Ad(s,e){e>s.read||(s.read=e-1,s.readAcked=Math.min(s.readAcked,s.read),s.unsentRead&&=
+(this.#e=void 0,!0):!1}};function Dd(s,e){e>s.read||(s.read=e-1,s.readAcked=Math.min(s.readAcked,s.read),s.unsentRead&&=
 Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,Ti(s,{unreadFrom:e}),s.uncounted=!0)}function Su(s,e,t,i){let r=h(t.read_seq_id),
 n=h(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(h(t.delivered_seq_id),s.complete)):e==="h\
 ide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,h(t.main_read_seq_id)),
 s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads={...s.threads,read:r}),
-i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var Pu=64,Dd=32,Ru=1e4,Zr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}ledger;link;marks;#e=0;#t=[];#i=!1;reset(){
+i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var Pu=64,Ad=32,Ru=1e4,Zr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}ledger;link;marks;#e=0;#t=[];#i=!1;reset(){
 this.#e=0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===x.NoDoubt&&Ie(e)&&
 !e.rewound&&!e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.
 length>0&&(this.#i||this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(m=>this.#n(
 m)??[]),n=t>=(this.#t[0]?.askAt??1/0),o=this.#i||n||e.some(m=>this.#r(m));this.link.reportAround(Xe.idle);let a=r.length>
 0&&this.#s(o||i.length>0),d=a?this.#o(r.slice(0,Xr)):{};(a||r.length===0)&&(this.link.progress=new Fi);let l=a&&r.length>
 Xr;l&&this.link.reportWithin(0);let c=this.#a(o||l);if(c&&i.length===0)return this.#d(d);a&&i.unshift(d),c&&this.#d({})}#s(e){
-let{unreported:t,reportAt:i}=this.link.progress;return this.#t.length>=Dd?!1:e||t>=Pu||this.ledger.isDue(i)}#r(e){let i=this.
+let{unreported:t,reportAt:i}=this.link.progress;return this.#t.length>=Ad?!1:e||t>=Pu||this.ledger.isDue(i)}#r(e){let i=this.
 link.dialogs&&this.ledger.mayHaveDialog(e.id)&&(!e.dialog?.exists||!!e.dialog.markedUnread);return this.carriesRead(e)&&
 (e.stale||!!e.unsent||i||!!(e.unsentRead&&e.threads?.unread))}#n(e){let t=this.#t.flatMap(o=>o.marks.get(e)??[]).filter(
 o=>o.turn===e.turn),i=(o,a)=>t.every(d=>h(d.item[o])<a),r={};this.marks.owesStored(e)&&i("delivered_seq_id",e.complete)&&
@@ -923,7 +923,7 @@ o=>o.turn===e.turn),i=(o,a)=>t.every(d=>h(d.item[o])<a),r={};this.marks.owesStor
 "main_read_seq_id"])n[o]&&i(o,h(n[o]))&&(r[o]=n[o]);return Object.keys(r).length>0?{t:e,turn:e.turn,item:r}:void 0}#o(e){
 let t=++this.#e,i=this.ledger.now+Ru;this.#t.push({number:t,askAt:i,marks:new Map(e.map(n=>[n.t,n]))});let r=e.map(({t:n,
 item:{delivered_seq_id:o,...a}})=>({timeline:n.id,stored_seq_id:o,...a}));return{report:{number:String(t),marks:r}}}#a(e){
-if(this.link.busy.has("confirm"))return!1;this.#i=!1;let[t]=this.#t;return!!t&&(e||this.#t.length>=Dd||this.ledger.isDue(
+if(this.link.busy.has("confirm"))return!1;this.#i=!1;let[t]=this.#t;return!!t&&(e||this.#t.length>=Ad||this.ledger.isDue(
 t.askAt))}#d(e){this.link.ask("confirm",e,t=>{t.done||this.link.pause(t.problem)})}takeFailure(e){let t=this.#t.find(i=>i.
 number===h(e.number));t&&(t.failed=e,e.problem&&(this.#t=this.#t.filter(i=>i!==t),this.link.reportWithin(0),this.link.doubtOutcome(
 e.problem),this.link.recover(e.problem)))}takeConfirmation(e){for(;this.#t[0]&&this.#t[0].number<=e;){let{marks:t,failed:i}=this.#t.
@@ -959,7 +959,7 @@ delete e.expiresMillis}this.#o(e),this.storeOperation(e),this.ledger.emit({kind:
 wn":"rejected")}remove(e){this.operations=this.operations.filter(t=>t!==e),this.found.delete(e),e.state!=="sent"&&this.#o(
 e),this.ledger.deleteKey(wo(e.order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}discard(e){
 e.state==="sending"&&(e.state="unknown"),this.remove(e)}async echo(e,t){let i=this.operation(e.id,t.message_id);i&&i.state!==
-"sent"&&(i.maybe||i.state==="sending")&&t.sender===(i.sender??this.ledger.reader)&&await Au(i,t)&&(i.seqId=u(t),i.reason=
+"sent"&&(i.maybe||i.state==="sending")&&t.sender===(i.sender??this.ledger.reader)&&await Du(i,t)&&(i.seqId=u(t),i.reason=
 "",delete i.detail,st(i)&&Ho(e),this.setState(i,"sent")),this.forgetSent(e),i?.seqId===u(t)&&this.operations.includes(i)&&
 this.remove(i),this.#t(e,t)}#t(e,t){this.#i(e,t);for(let i of this.operations)!i.adrift||i.timeline!==e.id||i.targetId!==
 t.message_id||(delete i.adrift,Ed(i,t),i.reason===J?this.revive(i):this.setState(i,i.state))}#i(e,t){let i=this.operation(
@@ -989,16 +989,16 @@ Math.max(h(t.revision?.revision),...i.map(r=>r.expectedRevision+1))}#n(e){for(le
 e.order||t.state!=="queued"||t.expectedRevision===e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){
 let t=i=>!i.reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.filter(t).map(vi).at(-1)}#o(e){let t=this.
 ledger.mutedBy(e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(t.dialog?.exists?!e.maybe:!this.ledger.account.
-token)&&(this.ledger.change(t.id).dialog=pe(t.dialog,vi(e))))}};async function Au(s,e){if(s.target!==u(e.revises))return!1;
+token)&&(this.ledger.change(t.id).dialog=pe(t.dialog,vi(e))))}};async function Du(s,e){if(s.target!==u(e.revises))return!1;
 let t=ae({sender:e.sender,client_time:s.clientTime},s);return s.kind!=="append"||await at(e)===await at(t)}function Ho(s){
-s.audience?.outdated||(s.audience={...s.audience,outdated:!0})}var Du=400,sn=s=>!!(s.role||s.left||s.audience?.exists),rn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
+s.audience?.outdated||(s.audience={...s.audience,outdated:!0})}var Au=400,sn=s=>!!(s.role||s.left||s.audience?.exists),rn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}ledger;link;outbox;#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){
 this.#e.clear()}wrote(e,{append:t,revise:i}){this.link.v2&&this.#t===e&&(this.#t=void 0);let r=e.audience??{},n=h((t??i)?.
 participants_version),o=n?"participants":"version",a=n||(t?.inboxes?h(t.recipients_version):0);if(n&&(this.link.hashes=!0),
 a>0&&a!==r[o]){this.ledger.change(e.id).audience={exists:!0,[o]:a,outdated:!0};return}let d=a===0||!r.hash;d!==!!r.outdated&&
 (this.ledger.change(e.id).audience={...r,outdated:d})}needsAudience(e){return this.link.modern?sn(e)&&e.audience?.outdated&&
 !e.audience.tooMany&&!this.#e.has(e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&ri(t)):!1}askAudience(e){let{turn:t}=e;
-this.#t=e;let i={list_participants:{timeline:e.id,page_size:Du}};this.link.hashes&&(i.accept_hash=!0),this.link.ask("aud\
+this.#t=e;let i={list_participants:{timeline:e.id,page_size:Au}};this.link.hashes&&(i.accept_hash=!0),this.link.ask("aud\
 ience",i,async({list_participants:r,participants_hash:n,problem:o})=>{!r&&I(o)?(this.link.greeted=!1,this.link.pause(o)):
 e.turn===t&&e.doubt!==x.Restored&&this.#i(this.ledger.change(e.id),n||await Eu(r),r)})}#i(e,t,i){let r=this.outbox.operations.
 filter(o=>o.timeline===e.id&&ri(o)),n=e.audience?.hash?e.audience.hash===t:!r.some(o=>o.maybe);for(let o of r)delete o.restored,
@@ -1009,7 +1009,7 @@ if(e.adrift&&e.reason===J&&this.outbox.revive(e),!st(e)||e.reason||!sn(t))contin
 (e.maybe||e.state==="sending"&&!i)&&Ho(t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.ledger.timelines.
 values())e.audience&&={exists:!!e.audience.exists,hash:!e.audience.outdated&&e.audience.hash||""}}};async function Eu(s){
 if(!s||s.next_page_token)return"";let e=(s.participants??[]).map(t=>`${t.user} ${h(t.first_seq_id)} ${C(t.joined_at)}
-`);return Pi(e.join("")||String(h(s.recipients_version)))}var nn=(s,e)=>A(e?.sender)===s.config.user,on=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
+`);return Pi(e.join("")||String(h(s.recipients_version)))}var nn=(s,e)=>D(e?.sender)===s.config.user,on=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
 r;this.first=n}ledger;outbox;t;equal;first;recalls=[];writes=[];#e=new Map;#t=new Map;async takeEntry(e){let{t}=this,i=u(
 e.revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,h(e.revises.revision)-1),!(!e.revises.redacted||!nn(this.ledger,
 e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await an(this.ledger,t,i),reason:i>this.equal?J:""})}async takeMessage(e){
@@ -1043,7 +1043,7 @@ e.id&&Te(n)&&t.length>0);for(let n of t){if(this.outbox.operation(e.id,n.id))con
 !!n.maybe,n.sender&&(o.sender=n.sender),n.adrift&&(o.adrift=!0),n.restored&&(o.restored=!0),n.reason||i?this.outbox.end(
 o,n.reason||i):this.outbox.requeue(o)}for(let n of r){let o=this.outbox.nextOrder();this.outbox.remove(n),n.order=o,this.
 outbox.operations.push(n),this.outbox.requeue(n)}}async recallAgain(e,t){e.recalled?.includes(t.message_id)&&(e.recalled=
-Ar(e.recalled,t.message_id),t.revision?.redacted||this.repeat(e,[await an(this.ledger,e,u(t))]))}async leaveAgain(){for(let e of this.
+Dr(e.recalled,t.message_id),t.revision?.redacted||this.repeat(e,[await an(this.ledger,e,u(t))]))}async leaveAgain(){for(let e of this.
 ledger.account.quit??[])if(this.ledger.timelines.get(e)?.listed){if(this.ledger.account.missed)this.ledger.setQuit(e,!1);else if(this.
 ledger.account.restored){let t=await Pi(`${this.ledger.reader} ${this.ledger.account.history}
 `);this.outbox.operation(e,t)||this.outbox.enqueue({kind:"leave",id:t,timeline:e})}}this.ledger.account.restored&&(this.
@@ -1119,7 +1119,7 @@ user has"),y(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to tr
 ng");let o=Number.isInteger(r)&&r>=0&&r<=Wu;y(o,"mutedUntilMillis","must be a whole number, and between 1970 and 2262");
 let a=Wt(i.unsent,t);if(!U(t.attributes))return a;y(t.attributes[""]===void 0,"attributes","must not have an empty key");
 let d=Object.entries(pe(i.dialog,a).attributes??{}).flat();for(let l of[d,Fd(e,a).remove_attributes])for(let c of[...l,l.
-join("")])Ae("attributes",c,Hu);return a}replaceMute(e){let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=
+join("")])De("attributes",c,Hu);return a}replaceMute(e){let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=
 U({...t.unsent,...gi}))}#i(e){if(e.left)return{};let t=U(pe(pe(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
 {};return t.muted&&(t.notificationLevel??="mentions"),!t.mutedUntilMillis||t.timed&&this.#t||(t.mutedUntilMillis>this.ledger.
 now?this.#e=Math.min(this.#e,t.mutedUntilMillis):Object.assign(t,gi)),t}reviewMutes(){let e=this.link.up&&this.dialogs.synced;
@@ -1130,7 +1130,7 @@ markedUnread:o,direct:d});let c=U(a);JSON.stringify(c)!==JSON.stringify(e.dialog
 this.ledger.isSynced(e)&&!e.left;let m=Math.max(e.hiddenAt??0,l),b=m>(e.revived??0)&&(m>=$(e)||this.ledger.account.terms);
 e.hidden=b&&u(e.newest)<=(e.hiddenTo??0)&&e.unread===0||void 0}mayUpdate(e){return this.link.awaitsSync()||e.unsent?.notificationLevel&&
 this.link.awaitsTerms()?!1:this.link.dialogs&&!e.unsettable&&!Ie(e)&&!this.outbox.queuedMute(e)}updateDialogs(e){let t=e.
-slice(0,$u).map(o=>[o,o.unsent]);for(let[o,a]of t)this.link.attempt(o,{settings:a});let i=Ai(e),r=this.link.hasTerms(),n={
+slice(0,$u).map(o=>[o,o.unsent]);for(let[o,a]of t)this.link.attempt(o,{settings:a});let i=Di(e),r=this.link.hasTerms(),n={
 user:this.ledger.config.user,partial_success:!0,updates:t.map(([o,a])=>Fd(o.id,a,r))};this.link.ask("ack read",{update_dialogs:n},
 ({update_dialogs:o,problem:a})=>{if(Ke(a))return this.dialogs.fallBack();if(!o&&I(a))return this.link.pauseOutbox(a);for(let[
 d,l]of t){let c=a?.title??o?.failed?.find(m=>m.timeline===d.id)?.error?.reason;this.ledger.change(d.id)!==d||c&&!i(d.id)||
@@ -1181,7 +1181,7 @@ if(this.gaps.cross(e,u(o)-1,r[n]),await this.stream.take(e,{message:o}),q(e))ret
 outbox.forgetSent(e),await this.stream.drain(e)}#e(){this.link.resync();for(let[e,t]of this.ledger.timelines)!t.dialog?.
 exists&&!t.left&&this.ledger.isConversation(e)&&(this.ledger.change(e).stale=!0)}async#t(e,t,i){let[r,n]=[e.complete+1,u(
 i)];if(!(n<r)){this.ledger.emit({kind:"skipped",timeline:e.id,from:r,to:n});for(let o of t){if(u(o)<r)continue;let a=this.
-ledger.isWithheld(o),d=!o.source&&o.revises?.redacted&&A(o.sender)===this.ledger.config.user;(a||d)&&await this.ledger.put(
+ledger.isWithheld(o),d=!o.source&&o.revises?.redacted&&D(o.sender)===this.ledger.config.user;(a||d)&&await this.ledger.put(
 e,o),a||await this.stream.takeEffect(e,o)}e.id!==this.ledger.inbox&&(cs(e,e.complete),e.intervals[0]&&(e.unsummed=[f(e.intervals[0].
 first,Vt(e))]),zd(e,n)),e.turn++,await this.stream.jump(e,n,i.digest)}}async skipBlindly(e){e.left||!this.link.up||this.
 link.catchesUp()||this.link.v2&&!this.link.greeted&&this.link.awaitsTerms()||gs(this.ledger,e,e.announced)&&(this.ledger.
@@ -1190,7 +1190,7 @@ ledger.drop(e,f(1)),cs(e),zd(e,e.announced)),e.turn++,e.wanted=[],this.link.unfo
 function zd(s,e){s.stale||=s.counted<e,s.previewed<e&&Pt(s)}var gn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}ledger;index;link;isNext(e,t){return u(t)<=e.complete+
 1?u(t)===e.complete+1:this.link.catchesUp()&&!t.source&&!!t.gap?.digest&&h(t.gap.after_seq_id)<=e.complete}cross(e,t,i=""){
 t<=e.complete||(this.index.noteCrossed(e,f(e.complete+1,t)),e.counted>=e.complete&&(e.counted=Math.max(e.counted,t)),e.consumed===
-e.complete&&(e.consumed=t),e.complete=t,e.announced=Math.max(e.announced,t),e.digest=i)}keepOvertaken(e,t){let i=A(t.sender)===
+e.complete&&(e.consumed=t),e.complete=t,e.announced=Math.max(e.announced,t),e.digest=i)}keepOvertaken(e,t){let i=D(t.sender)===
 this.ledger.config.user&&B(t);!i||!this.link.catchesUp()||w(e.intervals,u(t))||(ot(e,P(i.target)),!q(e)&&w(Z(e,{}).gaps,
 u(t))&&Qe(e,P(u(t))))}};var Yu=1024,Xu={quiet:100,age:1e3},Zu={quiet:500,age:5e3},eh=64,bn=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;#e=new WeakMap;#t=0;#i=new WeakMap;held=[];#s(e){
 let t=this.ledger.timelines.get(e);return this.link.hasState||!this.ledger.mayHaveDialog(e)?!1:!t||t.left||t.refused||t.
@@ -1241,7 +1241,7 @@ r.revision?.revision)===h(i.revision);if(a&&th(r.revision?.time,t.server_time))r
 {revision:i.revision,time:t.server_time,seq_id:t.seq_id,redacted:!!i.redacted,original_content_hash:await at(r),...i.expired&&
 {expired:!0}},!n)return void(e.newest=d);d=await this.ledger.lapsed(d),await this.ledger.put(e,d),!(a||be(r)&&be(d))&&this.
 ledger.emit({kind:"revised",timeline:e.id,old:r,new:d})}async redactCopies(e,t){let{source:i,revises:r}=t,n=!1;for(let o=u(
-t)-1;!n&&o>=(e.intervals[0]?.first??1/0);o-=Dr)for(let a of await this.ledger.read(e,f(Math.max(1,o-Dr+1),o)))if(a.source?.
+t)-1;!n&&o>=(e.intervals[0]?.first??1/0);o-=Ar)for(let a of await this.ledger.read(e,f(Math.max(1,o-Ar+1),o)))if(a.source?.
 timeline===i?.timeline){if(n||=u(a.source)<=u(r),u(a.revises)===u(r))await this.ledger.put(e,ae(a,{}));else if(u(a.source)===
 u(r)&&!a.revision?.redacted){let d=ae(a,{});d.revision={revision:r?.revision,time:t.server_time,seq_id:i?.seq_id,redacted:!0,
 original_content_hash:await at(a),...r?.expired&&{expired:!0}},await this.ledger.put(e,d),this.ledger.emit({kind:"revise\
@@ -1252,7 +1252,7 @@ t),e.id===this.ledger.inbox&&this.link.doubtCursors()}async caughtUp(e,t){e.resu
 !1,e.complete=e.delivered=e.consumed=t,t>0&&(e.digest=""),await this.drain(e)),e.announced=Math.max(e.announced,t),e.id===
 this.ledger.inbox&&(this.link.live=!0)}async takePushed({messages:e=[],crowded:t=!1}){this.#e=t;for(let i of e){let r=this.
 ledger.known(i.timeline);r&&await this.take(r,{message:i})}this.#e=!1}#t(e,t){if(this.link.progress.unreported++,!Ee(t)||
-A(t.sender)===this.ledger.config.user)return;this.#e||e.channel&&e.priority===k.Background?this.link.reportAround(Xe.crowded):
+D(t.sender)===this.ledger.config.user)return;this.#e||e.channel&&e.priority===k.Background?this.link.reportAround(Xe.crowded):
 this.link.reportWithin(Xe.awaited)}async take(e,t){let i=u(t.message);if(i<=e.complete)return;if(e.announced=Math.max(e.
 announced,i),this.gaps.isNext(e,t.message)&&!q(e)&&!this.holes.hold(e,t.message))return await this.#i(e,t),this.drain(e);
 this.holes.park(e,t);let{source:r}=t.message;this.holes.held.length>0&&this.ledger.refersToConversation(t.message)&&!r.gone&&
@@ -1372,9 +1372,9 @@ reduce(R,s.intervals),e)}function Qd(s){let e=new Kr(s),t=new Qr(s),i=new vr(s,t
 s,t,i,r),l=new Wr(s,e),c=new Br(s,r,l),m=new bn(s,t),b=new yn(s,t,l,m),v=new vn(s,t,r,n,a,m),T=new gn(s,e,t),j=new wn(s,
 e,t,r,a,m,T,b,v),F=new pn(s,t,r,T,j),ce=new Gr(s,t),E=new $r(s,t),Y=new zr(s,t,ce),ue=new Vr(s,t,m,v,j,F,E),Se=new cn(s,
 t,a,m,v,j),ye=new Yr(s,t,j),Pe=new Zr(s,t,ye),Ne=new en(s,e,t),Ze=new jr(s,e,t,r),he=new Ur(s,t,r,a,v,j,ye),Be=new Nr(s,
-t,v,j,ye,he),Dt=new Fr(s,t,i,r,v,he,Be),z=new un(s,t,r,Dt),ft=new kn(s,e,t,r,j),Kt=new xn(s,e,t,i,r),Vi=new fn(s,t);return{
+t,v,j,ye,he),At=new Fr(s,t,i,r,v,he,Be),z=new un(s,t,r,At),ft=new kn(s,e,t,r,j),Kt=new xn(s,e,t,i,r),Vi=new fn(s,t);return{
 ledger:s,link:t,outbox:r,audiences:n,sender:o,expiry:c,holes:m,resets:v,stream:j,subscriptions:Y,pulls:ue,repair:Se,marks:ye,
-reports:Pe,tagMarks:Ne,cursors:he,fallback:Be,dialogs:Dt,settings:z,pages:ft,views:Kt,blocks:i,threads:Ze,copies:d,space:Vi,
+reports:Pe,tagMarks:Ne,cursors:he,fallback:Be,dialogs:At,settings:z,pages:ft,views:Kt,blocks:i,threads:Ze,copies:d,space:Vi,
 catchUps:F,channels:ce,allowances:E}}async function Yd(s,e){await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}
 async function Xd(s,e){let t=e.head??e.caught_up??e.trimmed;if(e.messages)await s.stream.takePushed(e.messages);else if(e.
 confirmed)s.reports.takeConfirmation(h(e.confirmed));else if(e.report_failed)s.reports.takeFailure(e.report_failed);else if(t){
@@ -1471,7 +1471,7 @@ i))}async setFollowing(e,t,i,r){let n=this.timeline(t);return y(!!n?.threads&&!n
 e,t,o=>Fo(o,i,r))}async setBlocked(e,t,i){return this.#e.blocks.check(t,i),this.#o(e,r=>r.blocks.set(t,i))}async markTagRead(e,t,i,r){
 return It("tag",[i]),this.#i(e,t,r,n=>n.tagMarks.markTagRead(t,i,r))}async markUnread(e,t,i){return Q("seq",i),y(i>0,"se\
 q","must be the SeqId of the first message that is unread again"),this.#t(e,t,({ledger:r})=>this.timeline(t).left?_i(r,t,
-Ge):Ad(r.change(t),i))}async updateDialog(e,t,i){_s(i);let r=this.#e.settings.unsentAfter(t,i);return this.#s(e,t,n=>{n.
+Ge):Dd(r.change(t),i))}async updateDialog(e,t,i){_s(i);let r=this.#e.settings.unsentAfter(t,i);return this.#s(e,t,n=>{n.
 unsent=r,Ti(n,{settings:Wt({},i)})})}async clear(e,t){return this.#r(t),this.#t(e,t,i=>i.marks.clear(i.ledger.change(t),
 !1))}async hide(e,t){return this.#r(t),this.#t(e,t,i=>i.marks.clear(i.ledger.change(t),!0))}async forget(e,t){return this.#r(
 t),this.#s(e,t,i=>this.#e.resets.forget(i))}async evict(e,t){let i=this.#e.ledger.timelines.get(t),r=i?this.#e.space.objection(
@@ -1500,7 +1500,7 @@ includes(e.id)&&(s.link.setForgotten(e.id,!1),s.link.relist()),s.settings.settle
 t&&s.ledger.emit({kind:"unread",timeline:e.id,from:t,to:e.unread}),s.holes.settle(e),await Wd(s.ledger.store,e,s.ledger.
 writtenIn(e)),s.ledger.save(e),s.ledger.pending.add(e)}async function fl(s,e,t){pl(s),s.link.connect(e,t),s.subscriptions.
 reset(),s.channels.reset(),s.marks.reset(),s.reports.reset(),await Ko(s,s.ledger.inbox,!0),s.ledger.config.withoutPushes||
-(await Ko(s,s.ledger.deviceInbox,!1),await Ko(s,Di,!0));for(let i of s.ledger.timelines.values())Object.assign(i,ms),s.holes.
+(await Ko(s,s.ledger.deviceInbox,!1),await Ko(s,Ai,!0));for(let i of s.ledger.timelines.values())Object.assign(i,ms),s.holes.
 forgetRevised(i),s.ledger.pending.add(i);s.dialogs.beginListing()}function pl(s){s.link.up=!1,s.audiences.disconnect(),s.
 outbox.disconnect()}var Rn=class s{constructor(e,t,i){this.options=e;this.disk=t;this.replica=i;this.#e=!!t.readOnly,this.#r()}options;disk;replica;keeper;queued=Promise.
 resolve();failed;#e;#t;static async open(e){let t=new br(e.store);return new s(e,t,await gl(t,e))}take(e){let t=this.queued.
@@ -1512,13 +1512,13 @@ this.failed||(this.disk.readOnly&&!this.#e?await this.#s():this.replica.failed&&
 try{this.replica=await gl(this.disk,this.options),this.#e=!!this.disk.readOnly,this.#r(),await this.keeper?.reopened()}catch(e){
 this.fail(K(e,"STORE"))}}#r(){clearTimeout(this.#t),this.disk.readOnly&&!this.failed&&(this.#t=setTimeout(()=>{this.recover()},
 this.disk.pause))}};async function gl(s,e){try{return(await Bi.open(s,e))[Ms]()}catch(t){if(!s.readOnly||(await s.store.
-scan(De,De)).length===0)throw t;return(await Bi.open(s,e))[Ms]()}}var vh=256,yh=1e3,Wi=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#S(),failed:i=>this.#T(
+scan(Ae,Ae)).length===0)throw t;return(await Bi.open(s,e))[Ms]()}}var vh=256,yh=1e3,Wi=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#S(),failed:i=>this.#T(
 i)},this.#n=new hr(t.disk,(i,r)=>this.#R((n,o)=>n.follow(o,i,r))),this.#s=new ar({look:i=>this.#q(i),write:i=>this.#v(i),
 ended:()=>!!t.failed}),this.#i=new fr({reader:`${e.user}#${e.device}`,status:()=>this.status,look:i=>this.#q(i),view:async(i,r)=>{
 let[n,o]=await this.#h.view(this.#O(),i,r);return o&&this.#j(o),this.#r.overlaid(n)}}),this.#r=new fi(e.user,{watch:i=>this.#t.
 watch(i),call:i=>this.#E(i),shownChanged:()=>this.#N(),overlayChanged:i=>this.#i.notify(r=>r.of==="window"&&r.timeline===
-i)}),this.#t=new nr(e,{connected:i=>this.#D(i),frame:i=>this.#K(i),watched:(i,r)=>r?this.#H({kind:"refused",timeline:"",
-reason:r.title}):this.#r.watching(i),measured:i=>this.#U(i),disconnected:()=>this.#L(),statusChanged:()=>this.#I(),suspending:()=>this.#A(
+i)}),this.#t=new nr(e,{connected:i=>this.#A(i),frame:i=>this.#K(i),watched:(i,r)=>r?this.#H({kind:"refused",timeline:"",
+reason:r.title}):this.#r.watching(i),measured:i=>this.#U(i),disconnected:()=>this.#L(),statusChanged:()=>this.#I(),suspending:()=>this.#D(
 (i,r)=>i.flush(r,!0))})}options;#e;#t;#i;#s;#r;#n;#o=new gr;#a={listLoaded:!1,caughtUp:!1,readOnly:!1,clockOffset:0,clockError:0};#d;#l;#u;#m=new pr;#c;#f;#y=!1;#g=0;#p=0;static async open(e){
 await Ra();let t=await Rn.open(e).catch(r=>Promise.reject(K(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#S()).catch(
 r=>t.fail(K(r,"STORE"))),t.failed)throw t.failed;return i}get#h(){return this.#e.replica}get status(){let{status:e}=this.#t;
@@ -1543,15 +1543,15 @@ this.#s.handlers.set(e,t),this.#h.keepUnconsumed(e),this.#C(async()=>this.#G(thi
 this.#r.watch(e,[[],[]]),this.#C(()=>this.#n.apply(this.#n.priorities.leave(e)))}close(e=()=>this.#w()){return this.#c?this.#c.
 then(()=>this.close(e)):(this.#C(async()=>this.#y=!0),this.#M(e))}abandon(){let e=this.#w();return this.#t.setOnline(!1),
 e}#w(){return this.#e.take(async()=>this.#e.fail(we())).catch(Os)}async#M(e){if(!this.#k)return e();let t=new Promise(i=>{
-let r=setTimeout(i,yh);this.#A((n,o)=>(this.#f=()=>{clearTimeout(r),i()},n.flush(o,!0)))});return this.#c=t.then(e).finally(
+let r=setTimeout(i,yh);this.#D((n,o)=>(this.#f=()=>{clearTimeout(r),i()},n.flush(o,!0)))});return this.#c=t.then(e).finally(
 ()=>this.#c=this.#f=void 0),this.#c}get#k(){let{phase:e,receiptsOnScreen:t}=this.#t.status;return e==="online"&&!!t}#x(e){
 return this.#e.take(async()=>{let t=await this.#h.flush(this.#O(),!1);return this.#d?.upgraded&&t.frames.push(e),this.#j(
 t),{}})}#_(){return this.#B((e,t)=>e.flush(t,!1)).then(()=>this.#m.flush(),Os)}async#E(e){return this.#k&&await this.#_(),
 this.#t.call(e).finally(()=>this.#z(e))}async#S(){await this.#n.load();let{readOnly:e}=this.#e.disk,{listLoaded:t}=this.#h.
 progress();this.#t.begin(e),this.#P({listLoaded:t,readOnly:!!e,clockOffset:this.clockOffset}),this.#s.handlers.forEach((i,r)=>this.
-consume(r,i)),this.#i.notify(()=>!0),this.#W(0)}#T(e){this.#W(void 0),this.#r.end(),this.#t.fail(e)}#D(e){return this.#r.
+consume(r,i)),this.#i.notify(()=>!0),this.#W(0)}#T(e){this.#W(void 0),this.#r.end(),this.#t.fail(e)}#A(e){return this.#r.
 connected(e.upgraded),this.#B((t,i)=>(this.#d=e,e.upgraded?t.hello(i):t.welcomed(i,e.welcome))).then(()=>this.#m.flush(),
-Os)}#L(){this.#l=void 0,this.#f?.(),this.#r.disconnected(),this.#P({caughtUp:!1}),this.#A((e,t)=>e.disconnected(t))}#I(){
+Os)}#L(){this.#l=void 0,this.#f?.(),this.#r.disconnected(),this.#P({caughtUp:!1}),this.#D((e,t)=>e.disconnected(t))}#I(){
 this.#i.notify(e=>e.of==="status"),this.#o.review(this.#t.status,!1)}#P(e){let t=JSON.stringify(this.#a);JSON.stringify(
 Object.assign(this.#a,e))!==t&&this.#I()}#U(e){this.#C(async()=>{await this.#R((i,r)=>i.setClockOffset(r,e.clockOffset));
 let{clockOffset:t}=this;this.#P({clockOffset:t,clockError:e.clockError+Math.abs(e.clockOffset-t)})})}async#F(e){this.#t.
@@ -1567,20 +1567,20 @@ throw we();return this.#h.mayHaveExpired(this.#O())&&await this.#R((i,r)=>i.tick
 disk.readOnly?t():Promise.reject(i))}#O(){return this.#p=Math.max(this.#p,this.#g-Date.now()),this.#h.clockWasSetBack(this.#p),
 this.#g=Date.now()+this.#p}async#R(e){this.#j(await e(this.#h,this.#O()))}#B(e){return this.#e.take(()=>this.#R(e))}#v(e){
 return this.#$(()=>this.#R(e))}#$(e){let{disk:t}=this.#e;return this.#e.take(()=>t.readOnly?Promise.reject(t.readOnly):e())}#C(e){
-this.#e.take(e).catch(Os)}#A(e){this.#B(e).catch(Os)}#z({update_dialogs:e,sync_dialogs:t,update_blocks:i,ack:r}){!e&&!t&&
-!i&&r?.reader!==this.options.user||this.#A((n,o)=>n.receive(o,{dialogs_changed:{}}))}#K(e){if(this.#c&&!(e.confirmed??e.
+this.#e.take(e).catch(Os)}#D(e){this.#B(e).catch(Os)}#z({update_dialogs:e,sync_dialogs:t,update_blocks:i,ack:r}){!e&&!t&&
+!i&&r?.reader!==this.options.user||this.#D((n,o)=>n.receive(o,{dialogs_changed:{}}))}#K(e){if(this.#c&&!(e.confirmed??e.
 report_failed??e.done))return;if(this.#r.received(e),this.#l&&this.#l.length<vh)return void this.#l.push(e);let t=this.#l=
-[e];this.#A((i,r)=>(this.#l===t&&(this.#l=void 0),i.receive(r,...t)))}#j(e,t=!0){let{frames:i,events:r,changed:n,wake:o}=e;
+[e];this.#D((i,r)=>(this.#l===t&&(this.#l=void 0),i.receive(r,...t)))}#j(e,t=!0){let{frames:i,events:r,changed:n,wake:o}=e;
 if(this.#W(o),this.#d?.alive)for(let d of i)this.#r.sent(d);this.#m.send(this.#d,i,this.#e.queued),this.#h.awaitsConfirmation()||
 this.#f?.(),this.#i.take(e);for(let d of r)this.#H(d);this.#G(n),this.#r.shown.all.size+this.#n.priorities.beneath.size>
 0&&this.#N(),(this.#d?.alive&&!this.#a.caughtUp||this.#o.waiting)&&this.#C(()=>this.#V(t))}#W(e){if(clearTimeout(this.#u),
-e===void 0)return;let t=Math.min(Math.max(0,e-this.#O()),2**31-1);this.#u=setTimeout(()=>this.#A((i,r)=>i.tick(r)),t)}#H(e){
+e===void 0)return;let t=Math.min(Math.max(0,e-this.#O()),2**31-1);this.#u=setTimeout(()=>this.#D((i,r)=>i.tick(r)),t)}#H(e){
 if(this.#e.disk.readOnly)return;this.#r.take(e);let{onEvent:t}=this.options;t&&queueMicrotask(()=>t(Ka(e)))}#G(e){if(!this.#e.
 disk.readOnly)for(let t of e)this.#s.wake(t,this.#h.timeline(t))}};function Os(){}var Cn=class s{inbox;settings;#e;#t;#i=new Xs;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=
 e,this.#t=t}static async open(e){ul(e);let t=i=>Wi.open({...e,offline:i});return new s(e.user,new di(await t(e.offline),
 t,e.store))}async send(e,t){return Sn(t),this.submit({...t,kind:"append",timeline:e})}async edit(e,t,i){return Sn(i),this.
 submit({...i,kind:"edit",timeline:e,target:t})}recall(e,t){return this.submit({kind:"recall",timeline:e,target:t})}react(e,t,i){
-return this.#s("react",e,t,i)}unreact(e,t,i){return this.#s("unreact",e,t,i)}async#s(e,t,i,r){return Q("seq",i),Ae("key",
+return this.#s("react",e,t,i)}unreact(e,t,i){return this.#s("unreact",e,t,i)}async#s(e,t,i,r){return Q("seq",i),De("key",
 r,64),this.send(t,{type:"reaction",tags:[`${e}/${i}/${r}`]})}leave(e){return this.submit({kind:"leave",timeline:e})}set(e,t){
 return this.send(this.settings,{type:e,payload:t})}async submit(e){ll(e);let t=e.id||Yt(),i=e.kind==="append"?new Date(Date.
 now()+this.#t.clockOffset).toISOString():"",r=e.merge&&(e.payload??null)===null?void 0:ke(e.payload??""),n=wh(e);e.kind===
@@ -1616,7 +1616,7 @@ observe({of:"presence",users:[...e]},t,i)),i)}typing(e,t,i){return this.#n("typi
 [],[t]),y(t!==this.inbox,"timeline","must not be the inbox"),this.#t.observe({of:e,timeline:t},i,r)),r)}consume(e,t){this.#t.
 consume(e,t)}close(){return this.#t.close()}logout(){return this.#t.run("logout")}};function wh({kind:s,attributes:e,silent:t,
 tags:i}){let r=[...new Set(i)];It("tags",r);let n={...e};return(t||Zt(r[0]))&&(n[it]??=""),i&&(n[Ce]=r.join(`
-`)),i?.length===0&&s!=="edit"&&delete n[Ce],n}function An(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var Dn=class{constructor(e,t,i,r){this.
+`)),i?.length===0&&s!=="edit"&&delete n[Ce],n}function Dn(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var An=class{constructor(e,t,i,r){this.
 name=e;this.fenced=t;this.ended=i;this.hold=r;this.#r=e+`
 fenced`,this.#n=e+`
 term `;let n={signal:i};i.addEventListener("abort",()=>this.#e.abort()),globalThis.document?.addEventListener("freeze",()=>this.#o(
@@ -1626,14 +1626,14 @@ resolve();#r;#n;run(){let e=()=>this.#a().finally(()=>this.#s);return this.fence
 shared"},e):e()}async takeOver(e){let{held:t=[]}=await navigator.locks.query(),i=t.find(n=>n.name===this.name)?.clientId;
 !(this.fenced&&t.some(n=>n.name===this.#r&&n.clientId===i))||this.#t||!e()||(this.#i=!0,this.#e.abort())}#o(e){e!==this.#t&&
 (this.#t=e,this.#e.abort())}async#a(){for(;!this.ended.aborted;){let e=this.#e=new AbortController,t=this.#i?{steal:!0}:
-{signal:e.signal};this.#i=!1;try{this.#t?await An(e.signal):await navigator.locks.request(this.name,t,()=>this.#d(e))}catch(i){
+{signal:e.signal};this.#i=!1;try{this.#t?await Dn(e.signal):await navigator.locks.request(this.name,t,()=>this.#d(e))}catch(i){
 if(i.name!=="AbortError")throw i}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=Yt(),i=navigator.locks.
 request(this.#n+t,async()=>{let{held:r=[]}=await navigator.locks.query(),o=r.filter(a=>a.name.startsWith(this.#n)).map(a=>a.
 name.slice(this.#n.length)).filter(a=>a!==t);e.signal.aborted||await this.hold({id:t,rivals:o,over:e.signal,end:()=>e.abort()})});
-this.#s=Promise.allSettled([this.#s,i]),await Promise.race([An(e.signal),i]),this.fenced&&this.#t||await i}};var kh=5e3,En=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){
+this.#s=Promise.allSettled([this.#s,i]),await Promise.race([Dn(e.signal),i]),this.fenced&&this.#t||await i}};var kh=5e3,En=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){
 let{id:e,over:t}=this.term,i;this.#n();try{i=await this.host.openStore();let o=d=>this.#r({is:"event",from:e,event:d}),a=this.#i=
 await Wi.open({...this.host.options,store:i,onEvent:o});a.observe({of:"status"},({phase:d,error:l})=>{d==="failed"&&l.reason!==
-"CLOSED"&&this.#o(l)}),this.host.consumers.forEach((d,l)=>a.consume(l,d)),this.#n()}catch(o){this.#o(We(o))}await An(t),
+"CLOSED"&&this.#o(l)}),this.host.consumers.forEach((d,l)=>a.consume(l,d)),this.#n()}catch(o){this.#o(We(o))}await Dn(t),
 this.host.say({is:"resigned",from:e}),await this.#i?.abandon(),i?.close?.();let r=new AbortController,n=setTimeout(()=>r.
 abort(),kh);await Promise.allSettled(this.#t.map(o=>this.#u(o,r.signal,()=>{}))),clearTimeout(n)}async close(e){this.#i?
 await this.#i.close(async()=>e()):e()}consume(e,t){this.#i?.consume(e,t)}hear(e){if(!(this.term.over.aborted||e.to&&e.to!==
@@ -1686,10 +1686,10 @@ caughtUp:s.phase==="online"});async function ia(s){fe(globalThis.navigator?.lock
 await e(s.offline),e);return _h(t,xl(s)),new Cn(s.user,t)}var xl=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function _h(s,e){
 let t;s.suspending=()=>{t??=new BroadcastChannel(e),t.onmessage=({data:i})=>i.is==="failed"&&s.close()},s.observe({of:"s\
 tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var kl=1e3,Mh=2,ea=6,ta=class{constructor(e){this.options=e;this.#t=
-xl(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;this.#a=new Dn(this.#t,!e.store,
+xl(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;this.#a=new An(this.#t,!e.store,
 t,i=>this.#I(i)),this.#r=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=({data:r})=>this.#_(r),this.#x(
 {is:"who",from:this.#e});let i=setInterval(()=>this.#P(),kl);return this.#a.run().finally(()=>clearInterval(i))}).catch(
-i=>this.#D(K(i,"STORE"))),this.observe({of:"status"},i=>this.status=i),this.opened=this.run("stats").then(()=>this.run("\
+i=>this.#A(K(i,"STORE"))),this.observe({of:"status"},i=>this.status=i),this.opened=this.run("stats").then(()=>this.run("\
 stats"))}options;opened;#e=Yt();#t;#i;#s=new AbortController;#r;#n=new Map;#o=new Map;#a;#d=0;#l;#u;#m=0;#c=!1;#f=Date.now();status=ni;#y=new ai;offline;#g;get clockOffset(){
 return this.status.clockOffset}run(e,...t){return e==="logout"&&this.#s.signal.aborted?this.#b():(e==="setOnline"&&(this.
 offline=!t[0]),this.#p(e,t).then(i=>(this.#y.note(e,t),i)))}#p(e,t,i=!1){return new Promise((r,n)=>{this.#s.signal.throwIfAborted(),
@@ -1697,7 +1697,7 @@ this.#w({request:{command:e,args:structuredClone(t)},plain:i,resolve:r,reject:n}
 reject:i??vt})}#h(e,t){let i=this.#w({...t,request:{query:e}});return this.#s.signal.aborted?this.#L(i):this.#c&&e.of===
 "status"&&queueMicrotask(()=>this.#T(i,this.status)),()=>{this.#n.get(i)?.stop?.(),this.#n.delete(i),this.#l&&this.#x({is:"\
 unsubscribe",from:this.#e,to:this.#l,id:i})}}consume(e,t){this.#o.set(e,t),this.#u?.consume(e,t)}async close(){this.#k(),
-this.#l&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#D(we());this.#u?await this.#u.close(e):e(),await this.#r}async#b(){
+this.#l&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#A(we());this.#u?await this.#u.close(e):e(),await this.#r}async#b(){
 await this.#r,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw we();let t=await(this.options.
 store??Zo)(this.#t);await oi(t).finally(()=>t.close?.())})}#w(e){let t=++this.#d;return this.#n.set(t,e),this.#l&&this.#M(
 t,e),t}#M(e,t){let{request:i}=t,r=t.plain?void 0:this.#g;try{if("query"in i)t.stop=r?.observe(i.query,n=>this.#T(e,n));else if(r?.
@@ -1708,12 +1708,12 @@ e),queueMicrotask(()=>this.#_(e)))}#_(e){if(!this.#s.signal.aborted&&(this.#u?.h
 is==="opening"||e.is==="holder"||e.is==="result")&&this.#U(e.from),e.is){case"holder":return this.#l||(this.offline=!!e.
 offline),this.#E(e.from,!!e.live);case"result":return e.from===this.#l?this.#T(e.id,e.result,e.error):void 0;case"online":
 return void(this.offline=!e.online);case"event":return this.#g?.take(e.event),this.options.onEvent?.(e.event);case"faile\
-d":return this.#D(new _(e.error.reason,e.error.message))}}#E(e,t){if(e===this.#l)return;let i=!!this.#l;this.#l=void 0,this.#k(),
+d":return this.#A(new _(e.error.reason,e.error.message))}}#E(e,t){if(e===this.#l)return;let i=!!this.#l;this.#l=void 0,this.#k(),
 t||(this.#g=new Ln(this.options.user,{run:(n,...o)=>this.#p(n,o,!0),observe:(n,o)=>this.#h(n,{resolve:o,plain:!0})})),this.#l=
 e,this.#c=!1;let r=[...this.#n];this.#y.repeat(this),this.#S(e,i,r),this.offline&&this.#w({request:{command:"setOnline",
 args:[!1]},resolve(){}})}#S(e,t=!0,i=[...this.#n]){for(let[r,n]of i)n.stop||(n.repeated=t,t&&"query"in n.request&&this.#x(
 {is:"unsubscribe",from:this.#e,to:e,id:r}),this.#M(r,n))}#T(e,t,i){let r=this.#n.get(e);r&&(i||"command"in r.request)&&this.#n.
-delete(e),!i||r?.repeated&&i.reason==="MESSAGE_ID_CONFLICT"?r?.resolve(t):r?.reject?.(new _(i.reason,i.message))}#D(e){if(!this.#s.
+delete(e),!i||r?.repeated&&i.reason==="MESSAGE_ID_CONFLICT"?r?.resolve(t):r?.reject?.(new _(i.reason,i.message))}#A(e){if(!this.#s.
 signal.aborted){this.#s.abort(e),this.#k(),this.#i.close();for(let t of this.#n.keys())this.#L(t)}}#L(e){let{request:t,reject:i}=this.#n.
 get(e),r=this.#s.signal.reason,n={...this.status,phase:"failed",caughtUp:!1,error:We(r)};"query"in t&&t.query.of==="stat\
 us"&&queueMicrotask(()=>this.#T(e,n)),("command"in t||t.query.of==="synced")&&i?.(r)}async#I(e){let t={...this.options,offline:this.
@@ -1748,11 +1748,11 @@ scription",{subscription:e})}async#e(e,t){return Ss(e,t,await this.token())}};va
 0;d--)i=t[d],r=i.name,n=i.namespaceURI,o=i.value,n?(r=i.localName||r,a=s.getAttributeNS(n,r),a!==o&&(i.prefix==="xmlns"&&
 (r=i.name),s.setAttributeNS(n,r,o))):(a=s.getAttribute(r),a!==o&&s.setAttribute(r,o));for(var l=s.attributes,c=l.length-
 1;c>=0;c--)i=l[c],r=i.name,n=i.namespaceURI,n?(r=i.localName||r,e.hasAttributeNS(n,r)||s.removeAttributeNS(n,r)):e.hasAttribute(
-r)||s.removeAttribute(r)}}var jn,Ch="http://www.w3.org/1999/xhtml",le=typeof document>"u"?void 0:document,Ah=!!le&&"cont\
-ent"in le.createElement("template"),Dh=!!le&&le.createRange&&"createContextualFragment"in le.createRange();function Eh(s){
+r)||s.removeAttribute(r)}}var jn,Ch="http://www.w3.org/1999/xhtml",le=typeof document>"u"?void 0:document,Dh=!!le&&"cont\
+ent"in le.createElement("template"),Ah=!!le&&le.createRange&&"createContextualFragment"in le.createRange();function Eh(s){
 var e=le.createElement("template");return e.innerHTML=s,e.content.childNodes[0]}function Lh(s){jn||(jn=le.createRange(),
 jn.selectNode(le.body));var e=jn.createContextualFragment(s);return e.childNodes[0]}function Ih(s){var e=le.createElement(
-"body");return e.innerHTML=s,e.childNodes[0]}function qh(s){return s=s.trim(),Ah?Eh(s):Dh?Lh(s):Ih(s)}function Un(s,e){var t=s.
+"body");return e.innerHTML=s,e.childNodes[0]}function qh(s){return s=s.trim(),Dh?Eh(s):Ah?Lh(s):Ih(s)}function Un(s,e){var t=s.
 nodeName,i=e.nodeName,r,n;return t===i?!0:(r=t.charCodeAt(0),n=i.charCodeAt(0),r<=90&&n>=97?t===i.toUpperCase():n<=90&&r>=
 97?i===t.toUpperCase():!1)}function jh(s,e){return!e||e===Ch?le.createElement(s):le.createElementNS(e,s)}function Uh(s,e){
 for(var t=s.firstChild;t;){var i=t.nextSibling;e.appendChild(t),t=i}return e}function oa(s,e,t){s[t]!==e[t]&&(s[t]=e[t],
@@ -1764,39 +1764,39 @@ e,"selected")},INPUT:function(s,e){oa(s,e,"checked"),oa(s,e,"disabled"),s.value!
 var r=i.nodeValue;if(r==t||!t&&r==s.placeholder)return;i.nodeValue=t}},SELECT:function(s,e){if(!e.hasAttribute("multiple")){
 for(var t=-1,i=0,r=s.firstChild,n,o;r;)if(o=r.nodeName&&r.nodeName.toUpperCase(),o==="OPTGROUP")n=r,r=n.firstChild,r||(r=
 n.nextSibling,n=null);else{if(o==="OPTION"){if(r.hasAttribute("selected")){t=i;break}i++}r=r.nextSibling,!r&&n&&(r=n.nextSibling,
-n=null)}s.selectedIndex=t}}},Ps=1,Rl=11,Cl=3,Al=8;function Rt(){}function Fh(s){if(s)return s.getAttribute&&s.getAttribute(
+n=null)}s.selectedIndex=t}}},Ps=1,Rl=11,Cl=3,Dl=8;function Rt(){}function Fh(s){if(s)return s.getAttribute&&s.getAttribute(
 "id")||s.id}function Nh(s){return function(t,i,r){if(r||(r={}),typeof i=="string")if(t.nodeName==="#document"||t.nodeName===
 "HTML"){var n=i;i=le.createElement("html"),i.innerHTML=n}else if(t.nodeName==="BODY"){var o=i;i=le.createElement("html"),
 i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=qh(i);else i.nodeType===Rl&&(i=i.firstElementChild);var d=r.
 getNodeKey||Fh,l=r.onBeforeNodeAdded||Rt,c=r.onNodeAdded||Rt,m=r.onBeforeElUpdated||Rt,b=r.onElUpdated||Rt,v=r.onBeforeNodeDiscarded||
 Rt,T=r.onNodeDiscarded||Rt,j=r.onBeforeElChildrenUpdated||Rt,F=r.skipFromChildren||Rt,ce=r.addChild||function(O,S){return O.
 appendChild(S)},E=r.childrenOnly===!0,Y=Object.create(null),ue=[];function Se(O){ue.push(O)}function ye(O,S){if(O.nodeType===
-Ps)for(var V=O.firstChild;V;){var D=void 0;S&&(D=d(V))?Se(D):(T(V),V.firstChild&&ye(V,S)),V=V.nextSibling}}function Pe(O,S,V){
+Ps)for(var V=O.firstChild;V;){var A=void 0;S&&(A=d(V))?Se(A):(T(V),V.firstChild&&ye(V,S)),V=V.nextSibling}}function Pe(O,S,V){
 v(O)!==!1&&(S&&S.removeChild(O),T(O),ye(O,V))}function Ne(O){if(O.nodeType===Ps||O.nodeType===Rl)for(var S=O.firstChild;S;){
-var V=d(S);V&&(Y[V]=S),Ne(S),S=S.nextSibling}}Ne(t);function Ze(O){c(O);for(var S=O.firstChild;S;){var V=S.nextSibling,D=d(
-S);if(D){var N=Y[D];N&&Un(S,N)?(S.parentNode.replaceChild(N,S),Be(N,S)):Ze(S)}else Ze(S);S=V}}function he(O,S,V){for(;S;){
-var D=S.nextSibling;(V=d(S))?Se(V):Pe(S,O,!0),S=D}}function Be(O,S,V){var D=d(S);if(D&&delete Y[D],!V){var N=m(O,S);if(N===
-!1||(N instanceof HTMLElement&&(O=N,Ne(O)),s(O,S),b(O),j(O,S)===!1))return}O.nodeName!=="TEXTAREA"?Dt(O,S):Pl.TEXTAREA(O,
-S)}function Dt(O,S){var V=F(O,S),D=S.firstChild,N=O.firstChild,Jt,et,Qt,Ds,pt;e:for(;D;){for(Ds=D.nextSibling,Jt=d(D);!V&&
-N;){if(Qt=N.nextSibling,D.isSameNode&&D.isSameNode(N)){D=Ds,N=Qt;continue e}et=d(N);var Es=N.nodeType,gt=void 0;if(Es===
-D.nodeType&&(Es===Ps?(Jt?Jt!==et&&((pt=Y[Jt])?Qt===pt?gt=!1:(O.insertBefore(pt,N),et?Se(et):Pe(N,O,!0),N=pt,et=d(N)):gt=
-!1):et&&(gt=!1),gt=gt!==!1&&Un(N,D),gt&&Be(N,D)):(Es===Cl||Es==Al)&&(gt=!0,N.nodeValue!==D.nodeValue&&(N.nodeValue=D.nodeValue))),
-gt){D=Ds,N=Qt;continue e}et?Se(et):Pe(N,O,!0),N=Qt}if(Jt&&(pt=Y[Jt])&&Un(pt,D))V||ce(O,pt),Be(pt,D);else{var ho=l(D);ho!==
-!1&&(ho&&(D=ho),D.actualize&&(D=D.actualize(O.ownerDocument||le)),ce(O,D),Ze(D))}D=Ds,N=Qt}he(O,N,et);var Sa=Pl[O.nodeName];
+var V=d(S);V&&(Y[V]=S),Ne(S),S=S.nextSibling}}Ne(t);function Ze(O){c(O);for(var S=O.firstChild;S;){var V=S.nextSibling,A=d(
+S);if(A){var N=Y[A];N&&Un(S,N)?(S.parentNode.replaceChild(N,S),Be(N,S)):Ze(S)}else Ze(S);S=V}}function he(O,S,V){for(;S;){
+var A=S.nextSibling;(V=d(S))?Se(V):Pe(S,O,!0),S=A}}function Be(O,S,V){var A=d(S);if(A&&delete Y[A],!V){var N=m(O,S);if(N===
+!1||(N instanceof HTMLElement&&(O=N,Ne(O)),s(O,S),b(O),j(O,S)===!1))return}O.nodeName!=="TEXTAREA"?At(O,S):Pl.TEXTAREA(O,
+S)}function At(O,S){var V=F(O,S),A=S.firstChild,N=O.firstChild,Jt,et,Qt,As,pt;e:for(;A;){for(As=A.nextSibling,Jt=d(A);!V&&
+N;){if(Qt=N.nextSibling,A.isSameNode&&A.isSameNode(N)){A=As,N=Qt;continue e}et=d(N);var Es=N.nodeType,gt=void 0;if(Es===
+A.nodeType&&(Es===Ps?(Jt?Jt!==et&&((pt=Y[Jt])?Qt===pt?gt=!1:(O.insertBefore(pt,N),et?Se(et):Pe(N,O,!0),N=pt,et=d(N)):gt=
+!1):et&&(gt=!1),gt=gt!==!1&&Un(N,A),gt&&Be(N,A)):(Es===Cl||Es==Dl)&&(gt=!0,N.nodeValue!==A.nodeValue&&(N.nodeValue=A.nodeValue))),
+gt){A=As,N=Qt;continue e}et?Se(et):Pe(N,O,!0),N=Qt}if(Jt&&(pt=Y[Jt])&&Un(pt,A))V||ce(O,pt),Be(pt,A);else{var ho=l(A);ho!==
+!1&&(ho&&(A=ho),A.actualize&&(A=A.actualize(O.ownerDocument||le)),ce(O,A),Ze(A))}A=As,N=Qt}he(O,N,et);var Sa=Pl[O.nodeName];
 Sa&&Sa(O,S)}var z=t,ft=z.nodeType,Kt=i.nodeType;if(!E){if(ft===Ps)Kt===Ps?Un(t,i)||(T(t),z=Uh(t,jh(i.nodeName,i.namespaceURI))):
-z=i;else if(ft===Cl||ft===Al){if(Kt===ft)return z.nodeValue!==i.nodeValue&&(z.nodeValue=i.nodeValue),z;z=i}}if(z===i)T(t);else{
+z=i;else if(ft===Cl||ft===Dl){if(Kt===ft)return z.nodeValue!==i.nodeValue&&(z.nodeValue=i.nodeValue),z;z=i}}if(z===i)T(t);else{
 if(i.isSameNode&&i.isSameNode(z))return;if(Be(z,i,E),ue)for(var Vi=0,xc=ue.length;Vi<xc;Vi++){var uo=Y[ue[Vi]];uo&&Pe(uo,
 uo.parentNode,!1)}}return!E&&z!==t&&t.parentNode&&(z.actualize&&(z=z.actualize(t.ownerDocument||le)),t.parentNode.replaceChild(
-z,t)),z}}var Bh=Nh(Rh),Dl=Bh;function g(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
+z,t)),z}}var Bh=Nh(Rh),Al=Bh;function g(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
 r,String(n));return i.append(...t.filter(r=>!!r)),i}var Ct=s=>Object.keys(s).filter(e=>s[e]).join(" "),p=(s,e)=>s.querySelector(
-e),At=s=>document.importNode(p(document,"#"+s).content.firstElementChild,!0);function re(s,e){Dl(s,g(s.localName,{},...e),
+e),Dt=s=>document.importNode(p(document,"#"+s).content.firstElementChild,!0);function re(s,e){Al(s,g(s.localName,{},...e),
 {childrenOnly:!0,getNodeKey:t=>t instanceof HTMLElement?t.dataset.key:void 0,onBeforeElUpdated(t,i){return i.toggleAttribute(
 "open",t.hasAttribute("open")),t.title&&t.textContent===i.textContent&&(i.title||=t.title),!t.isEqualNode(i)}})}function G(s,e){
 s.textContent!==e&&(s.textContent=e)}function Oe(s,e){s.addEventListener("click",t=>{let i=t.target.closest("button");i&&
 e(i.dataset)})}async function Rs(s,e){let t=s.querySelectorAll("button");t.forEach(i=>i.disabled=!0);try{await e(),p(s,"\
 .error").textContent=""}catch(i){p(s,".error").textContent=i.message}t.forEach(i=>i.disabled=!1)}function Fn(s,e){s.onsubmit=
 t=>{t.preventDefault(),Rs(s,()=>e(i=>String(new FormData(s).get(i)??"").trim()))}}function Nn(s,e){return e.dataset.colour=
-String([...s].reduce((t,i)=>(t*31+i.codePointAt(0))%1009,0)%6),e}var Cs="service:chat",aa=Cs+"#bot",W=s=>s===aa?"Chat bot":A(s).replace(/^user:/,"");var Hi=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
+String([...s].reduce((t,i)=>(t*31+i.codePointAt(0))%1009,0)%6),e}var Cs="service:chat",aa=Cs+"#bot",W=s=>s===aa?"Chat bot":D(s).replace(/^user:/,"");var Hi=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
 after:0,optimistic:!0};#t=new Set;#i=[];get isOpen(){return this.#i.length>0}get anchored(){return this.#e.around>0}get loading(){
 return this.#t.size>0}get hasNewer(){return!!this.windows.at(-1)?.newer}open(e){if(this.isOpen&&e===this.#e.around)return;
 let t=e?50/2:0;this.windows=this.filters.map(()=>{}),this.#s({around:e,count:50-t,after:t})}older(){this.#s({count:this.#e.
@@ -1835,7 +1835,7 @@ changed()})}this.#t(Fl)}close(){this.#t(0)}#t(e){for(let[t,{stop:i}]of this.#e){
 delete(t)}}};var Vn=class{constructor(e,t,i){this.account=e;this.id=t;this.root=i;this.pager=new Hi(e,t,[{tag:me(i)}]),this.#e=e.device.
 view(t,{last:i,count:1,optimistic:!0},r=>{this.rootWindow=r,e.changed()})}account;id;root;pager;rootWindow;#e;#t=0;get following(){
 let{messages:e=[],summaries:t}=this.rootWindow??{};return u(e.at(-1))===this.root?!!t?.[this.root]?.following:void 0}get window(){
-return this.pager.windows[0]}markRead(){let{device:e,principal:t}=this.account,i=u(this.window?.messages.findLast(r=>A(r.
+return this.pager.windows[0]}markRead(){let{device:e,principal:t}=this.account,i=u(this.window?.messages.findLast(r=>D(r.
 sender)!==t));i<=Math.max(this.#t,this.window?.tagged?.read??0)||(this.#t=i,e.markTagRead(this.id,me(this.root),i))}close(){
 this.#e(),this.pager.close()}};var zn=class{constructor(e,t){this.account=e;this.timeline=t;this.#e=new Hi(e,t.id,[{},{withoutReplies:!0}]),this.quotes=
 new Gn(e,t.id)}account;timeline;quotes;replies;permissions;members=[];unreadFrom=0;unreadSeen=!1;removed=new Set;#e;#t=0;get pager(){
@@ -1886,7 +1886,7 @@ e))&&(this.#r=this.device.window(e,0,1,({timeline:t})=>{t.hidden&&(this.#s=t,thi
 this.live.show(e&&!e.timeline.left?e.id:""),!(!e||e.pager.isOpen)&&(e.open(this.#e),e.readMembers())}#d(e){this.#i=e,e.some(
 i=>i.id===this.#s?.id)&&(this.#s=void 0);let t=this.#t;this.#t=new Map;for(let i of this.#s?[this.#s,...e]:e){if(i.left&&
 this.#n.delete(i.id)){this.forget(i.id);continue}let r=t.get(i.id)??new zn(this,i);r.timeline=i,this.#t.set(i.id,r),t.delete(
-i.id)}t.forEach(i=>i.close()),this.#a(),this.changed()}};function mt(s,e){let t=document.body.appendChild(At(s)),i=p(t,"form");return Fn(i,r=>e(r).then(()=>t.close())),p(t,".dis\
+i.id)}t.forEach(i=>i.close()),this.#a(),this.changed()}};function mt(s,e){let t=document.body.appendChild(Dt(s)),i=p(t,"form");return Fn(i,r=>e(r).then(()=>t.close())),p(t,".dis\
 miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:r=>Rs(i,()=>r().then(()=>t.close()))}}function Wl(s){
 let{form:e,run:t}=mt("picker",async()=>{});re(p(e,".emojis"),El.map(i=>g("button",{type:"button","data-emoji":i},i))),Oe(
 e,({emoji:i})=>i&&t(()=>s(i))),p(e,"button").focus()}var Hl=s=>s.split(/[\s,]+/).filter(Boolean);async function $l(s,e){
@@ -1949,7 +1949,7 @@ timeline,n=t??i,o=!t&&r&&e.isGroup,a=n&&Wn(n)?{...$n(n),...o&&la}:void 0,d=a?.se
 `${a?.sender}: `:"",l=this.account.outbox.some(T=>T.timeline===e.id&&ca(T)),c=e.lifetime?"No messages":"No messages yet",
 m=l?"Not sent: open to decide":a?d+Zn(a):c,b=e.timeline.left?"You are no longer a member":m,v=e.id===this.account.openId&&
 "true";return g("li",{"data-key":e.id},g("button",{class:"row","data-conversation":e.id,"aria-current":v},...this.#o(e,a),
-g("span",{class:"flags"},e.lifetime>0&&At("timed"),e.timeline.muted&&At("muted"),e.timeline.pinned&&At("pinned")),g("spa\
+g("span",{class:"flags"},e.lifetime>0&&Dt("timed"),e.timeline.muted&&Dt("muted"),e.timeline.pinned&&Dt("pinned")),g("spa\
 n",{class:"last"},g("span",{class:"preview"},b),!!e.timeline.unreadMentions&&g("span",{class:"at",role:"img","aria-label":"\
 mentions you"},"@"),rc([e]))),...Qh(e))}#o(e,t){let i=!e.isGroup&&!!this.account.live.online.get(e.title),r=g("span",{class:Ct(
 {avatar:!0,group:e.isGroup,online:i}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[Nn(e.title,r),g("stron\
@@ -2008,7 +2008,7 @@ e),r=URL.canParse(i)?new URL(i):void 0;return!r||r.username||r.password?[e]:[g("
 pener noreferrer"},i),e.slice(i.length)]})}function im(s){let e=s.split(")").length-s.split("(").length,t=s.length;for(;"\
 .,;:!?'".includes(s[t-1])||s[t-1]===")"&&e-- >0;)t--;return s.slice(0,t)}function uc(s){let{user:e}=s.account,t=ht(s.window,e);if(s.replies){let{root:r,rootWindow:n,window:o}=s.replies,a=[...t,
 ...ht(n,e)].find(d=>d.seq===r);return[...a?[a]:[],...ht(o,e),...cc(s)]}let i=r=>r.seq||Number.MAX_SAFE_INTEGER;return[...t,
-...sm(s,t),...cc(s)].sort((r,n)=>i(r)-i(n))}function As(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
+...sm(s,t),...cc(s)].sort((r,n)=>i(r)-i(n))}function Ds(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
 sender:r})=>t>=s.unreadFrom&&!i&&r!==s.account.user)}function sm({window:s,withReplies:e,account:t},i){let r=ht(s&&e,t.user).
 filter(l=>l.root),n=new Set(i.map(l=>l.seq)),o=new Set(i.filter(l=>!l.notice).map(l=>l.seq)),a=new Map(r.filter(l=>l.seq).
 map(l=>[l.root,l])),d=l=>a.get(l.root)===l&&!o.has(l.root);return r.filter(l=>!l.seq||(l.pending?.reason||d(l))&&!n.has(
@@ -2017,14 +2017,14 @@ e.user),text:`${i.removed?"Take back":"React"} ${i.key}`}:[]})}var rm={queued:"W
 ice",rejected:"Not sent"},nm={PARTICIPANTS_CHANGED:"The server was restored, and the members may have changed. Send this\
  to those who are here now?",INHERITED:"This device was restored from a backup, in which this was not yet sent. Send it \
 now?"};function hc(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.window?.tagged?.count??
-0,e.filter(c=>c.root).length),o=[...e,...ht(r?s.window:s.withReplies,s.account.user),...s.quotes.lines],a=As(s,e),d=e.flatMap(
+0,e.filter(c=>c.root).length),o=[...e,...ht(r?s.window:s.withReplies,s.account.user),...s.quotes.lines],a=Ds(s,e),d=e.flatMap(
 (c,m)=>{let[b,v]=[e[m-1],e[m+1]],T=fa(c.time),j=!b||fa(b.time)!==T,F=j&&g("li",{class:"day"},T);if(c.notice)return[F,g("\
 li",{class:"notice","data-key":c.id},c.text)];let ce=j||b.seq===r||Xn(b)!==Xn(c),{pending:E,recalled:Y}=c,ue=i(c),Se=!v||
 !i(v)||!v.seq,ye=E?.state==="queued"||E?.state==="unknown",Pe=!ue&&dc(c,s.account.principal),Ne=Ct({message:!0,own:ue,mentioned:Pe,
 first:ce,recalled:Y,waiting:ye,failed:E?.reason}),Ze=g("strong",{class:Ct({sender:!0,unseen:ue||!ce||!s.isGroup})},Xn(c)),
-{reply_to:he,topic:Be,forwarded_from:Dt}=c.attributes,z=he?sc(c,o):void 0,ft=!!he&&!(r&&z?.seq===r);return[F,c===a&&g("l\
+{reply_to:he,topic:Be,forwarded_from:At}=c.attributes,z=he?sc(c,o):void 0,ft=!!he&&!(r&&z?.seq===r);return[F,c===a&&g("l\
 i",{class:"unread-from"},"New messages"),g("li",{class:Ne,"data-key":c.id,"data-seq":c.seq,tabindex:-1},g("div",{class:"\
-bubble"},Nn(c.sender,Ze),Be?_a(`Topic: ${Be}`):ft&&am(z,c.id===t),!!Dt&&_a(`Forwarded from ${Dt}`),...va(c).map(_a),g("s\
+bubble"},Nn(c.sender,Ze),Be?_a(`Topic: ${Be}`):ft&&am(z,c.id===t),!!At&&_a(`Forwarded from ${At}`),...va(c).map(_a),g("s\
 pan",{class:"text"},...Ta(c.text).flatMap(Kt=>lc(Kt,c))),g("time",{},!Y&&(c.streamed?"still writing \xB7 ":c.edited&&"ed\
 ited \xB7 "),ma(c.time)),c.seq>0&&!Y&&s.mayReact&&dm(s,c,c.id===t)),!Y&&lm(s,c,c.id===t),!r&&om(s,c,c.id===t),E?cm(E):ue&&
 Se&&!c.root&&!r&&!s.timeline.left&&um(s,c.seq)),c.seq===r&&g("li",{class:"divider"},mc(n))]});return[!!r&&s.isGone(r)&&g(
@@ -2051,7 +2051,7 @@ return g("details",{class:"receipt"},o,r.join(", "))}function fc(s,e,t){let{devi
 s.replies&&r.collapsedThreads))return;let{id:n,read:o,complete:a}=r,{unreadMentions:d,nextMention:l=0}=r.mainLine??r,c=0;
 e&&(c=s.replies?hm(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let m=r.stale&&s.account.status?.phase==="online";c>o&&!m&&i.markMainRead(
 n,c)}function hm({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;
-let n=s.messages.find(o=>u(o)>i&&!o.silent&&A(o.sender)!==t.principal&&L(o)!==e?.root);return n?u(n)-1:s.newer?u(s.messages.
+let n=s.messages.find(o=>u(o)>i&&!o.silent&&D(o.sender)!==t.principal&&L(o)!==e?.root);return n?u(n)-1:s.newer?u(s.messages.
 at(-1)):s.timeline.complete}var ro=class{constructor(e){this.element=e}element;#e=0;#t=!1;get atEnd(){return this.element.scrollTop>-40}get scrolled(){
 return this.#t||this.element.scrollTop!==this.#e}get nearTop(){let{scrollHeight:e,scrollTop:t,clientHeight:i}=this.element;
 return e+t-i<200}get nearBottom(){return this.element.scrollTop>-200}itemOf(e){return this.element.querySelector(`[data-\
@@ -2071,11 +2071,11 @@ this device";G(p(r,".loading"),n.loading&&n.windows[0]&&t.length===0?o:""),i()})
 e),n.loading||this.#a(e))}#n(e){let t=this.account.current;t?.has(e)||t?.pager.open(e),e||this.#e.toEnd(),this.#r=!0,this.
 account.changed()}#o(e,t){if(t.seq||this.focusEnd(),!t.seq||t.reached&&this.#e.scrolled){this.#s=void 0;return}let i=e.withReplies?.
 messages.find(o=>u(o)===t.seq);if(i&&L(i)&&!e.replies&&!t.unread)return this.account.device.markTagRead(e.id,me(L(i)),t.
-seq),this.#r=!0,e.openThread(L(i),t.seq);let r=t.unread?As(e,this.#t):this.#t.find(({seq:o})=>o===t.seq);e.pager.loading||
+seq),this.#r=!0,e.openThread(L(i),t.seq);let r=t.unread?Ds(e,this.#t):this.#t.find(({seq:o})=>o===t.seq);e.pager.loading||
 (r??=this.#t.find(({seq:o,notice:a})=>o>t.seq&&!a),this.#s=void 0);let n=r&&this.#e.itemOf(r.seq);n&&(t.reached||n.focus(
 {preventScroll:!0}),t.reached=!0,this.#e.centre(n))}#a({pager:e,hasOlder:t}){let{scrolled:i,nearTop:r,nearBottom:n,atEnd:o}=this.#e;
 this.#e.rest(),i&&r&&t?e.older():i&&n&&e.hasNewer?e.newer():o&&e.joinEnd()}#d(e){let t=this.#e,i=o=>t.shows(t.itemOf(o));
-fc(e,t.atEnd&&this.#i,i),p(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=As(e,this.#t);e.unreadSeen||=
+fc(e,t.atEnd&&this.#i,i),p(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=Ds(e,this.#t);e.unreadSeen||=
 r?i(r.seq):!e.replies&&e.reachesUnread&&this.#i,p(this.root,".to-unread").hidden=!e.unreadFrom||e.unreadSeen||!!e.replies||
 e.pager.loading;let n=this.#t.filter(o=>Yn(o)&&i(o.seq)).map(Yn);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Gi={week:604800,day:86400,hour:3600,minute:60,second:1},mm=[0,30,5*Gi.minute,Gi.hour,Gi.day,Gi.week,4*Gi.week];function Ma(s){
 let[e,t]=Object.entries(Gi).find(([,i])=>s%i===0);return`${s/t} ${e}${s===t?"":"s"}`}function pc({account:s,id:e,timeline:{
@@ -2133,7 +2133,7 @@ t.length===0)return"";let n=e.some(d=>s.live.online.has(d)),o=e.filter(d=>s.live
  member":`${t.length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var bm={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},lo=class{constructor(e,t,i){
 this.seat=e;this.showBadge=i;let r=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=this.#r("h2").textContent=
 r;let n=this.#r(".network");n.onchange=()=>Zl(e.device,!n.checked),this.#r(".sign-out").onclick=()=>this.#l(),this.#n(na(
-t)).catch(o=>G(this.#r(".trouble"),o.message))}seat;showBadge;element=At("device");#e;#t;#i=!1;#s=0;followSwitch(){this.#r(
+t)).catch(o=>G(this.#r(".trouble"),o.message))}seat;showBadge;element=Dt("device");#e;#t;#i=!1;#s=0;followSwitch(){this.#r(
 ".notify").ariaPressed=String(!!this.#t?.on);let e=ga(this.seat.device);this.#r(".network").checked=!e,!(!this.#e||e===this.#i)&&
 (this.#i=e,G(this.#r(".trouble"),""),this.#e.account.device.setOnline(!e))}get badge(){return this.#e?.account.badge??0}changed=()=>{
 this.showBadge(),this.#s||=requestAnimationFrame(()=>{this.#s=0,this.#d()})};show(e){sessionStorage.setItem(this.seat.device,
@@ -2150,7 +2150,7 @@ e.turnOn()).catch(r)},await e.renew().catch(r)}#a(e){let t=this.#e?.account;if(t
 this.#r(".trouble"),"The cluster was restored or replaced. This device now follows its history."),e.kind==="refused"&&["\
 OUTDATED","INHERITED"].includes(e.reason)){let o=t?.conversations.find(a=>a.id===e.timeline)?.title??"your settings";G(this.#r(
 ".trouble"),`Your change to ${o} was dropped, because something else changed first.`)}if(e.kind!=="arrived"||e.timeline!==
-t?.openId||e.new.type!=="text"||t.blocks.includes(A(e.new.sender)))return;let[i,r]=[this.#r(".announcer"),W(e.new.sender)],
+t?.openId||e.new.type!=="text"||t.blocks.includes(D(e.new.sender)))return;let[i,r]=[this.#r(".announcer"),W(e.new.sender)],
 n={"data-in":e.timeline,"data-at":e.new.seq_id};r!==t.user&&i.append(g("span",n,`${r}: ${He(e.new)} `)),i.childElementCount>
 10&&i.firstElementChild.remove()}#d(){if(!this.#e||!this.element.isConnected)return;let{account:e,sidebar:t,thread:i}=this.#e,
 {status:r,outbox:n,current:o}=e,a=r?.phase??"connecting";this.element.dataset.phase=a;let d=a!=="online"&&n.length?` \xB7 ${n.

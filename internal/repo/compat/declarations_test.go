@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -150,6 +151,28 @@ func (d *declarations) bind(s scope, statement terms) {
 	}
 }
 
+// withBase spells out the members that an interface inherits from one plain base, since a member that has moved there
+// is still the same to apps. It also returns the names that they may mention. Any other declaration stays as it is.
+func (d *declarations) withBase(derived declaration) (terms, scope) {
+	ts, own := derived.terms, d.scope(derived.file)
+	if len(ts) != 5 || ts[0].text != "interface" || ts[2].text != "extends" {
+		return ts, own
+	}
+	bases := own[ts[3].text]
+	if len(bases) != 1 || len(bases[0].terms) != 3 {
+		return ts, own
+	}
+	members := slices.Clone(ts[4].inside)
+	for _, inherited := range bases[0].terms[2].inside.split(";") {
+		if !slices.ContainsFunc(ts[4].inside.split(";"), func(m terms) bool { return m[0].text == inherited[0].text }) {
+			members = slices.Concat(members, inherited, terms{{text: ";"}})
+		}
+	}
+	names := maps.Clone(d.scope(bases[0].file))
+	maps.Copy(names, own)
+	return terms{ts[0], ts[1], {"{", members}}, names
+}
+
 // madeByThePackage are the types that apps only receive, so they may get required members. Classes may too.
 var madeByThePackage = []string{"Badge", "Event", "Operation", "Output", "Stats", "Status", "Timeline", "Window"}
 
@@ -189,12 +212,19 @@ func (c *comparison) compare(name string, old, current []declaration) {
 		}
 		c.seen[key] = true
 		rules := rules{mayGrow: kind == "class" || slices.Contains(madeByThePackage, was.terms[1].text)}
-		kept := slices.IndexFunc(candidates, func(d declaration) bool { return rules.declaration(was.terms, d.terms) })
-		if kept < 0 {
+		var names scope
+		kept := slices.ContainsFunc(candidates, func(d declaration) bool {
+			now := d.terms
+			if names = c.current.scope(d.file); was.terms.index("extends") < 0 {
+				now, names = c.current.withBase(d)
+			}
+			return rules.declaration(was.terms, now)
+		})
+		if !kept {
 			c.breaks = append(c.breaks, kind+" "+name+": "+rules.why)
 			continue
 		}
-		c.mentioned(was.terms[2:], c.old.scope(was.file), c.current.scope(candidates[kept].file))
+		c.mentioned(was.terms[2:], c.old.scope(was.file), names)
 	}
 }
 
@@ -317,6 +347,10 @@ export declare function open(options: Options, name?: string): Stats;`
 		{"name?: string", "name: string", true},
 		{", name?: string", "", true},
 		{"): Stats", "): Stats | undefined", true},
+		{"Options { user: string;", "Base { user: string; }\ninterface Options extends Base {", false},
+		{"Options { user: string;", "Base { user: number; }\ninterface Options extends Base {", true},
+		{"Options { user: string;", "Base { user: string; age: number; }\ninterface Options extends Base {", true},
+		{"Options { user: string;", `Base { user: string; }` + "\n" + `interface Options extends Base { user: "a";`, true},
 		{"function open", "function start", true},
 	} {
 		var dirs []string

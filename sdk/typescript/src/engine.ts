@@ -1,7 +1,7 @@
 import type { DeviceError } from "./errors.js";
 import type { Interval } from "./intervals.js";
 import type {
-  DialogUpdate, Operation, Priority, Stats, TimedDraft, Timeline, Usage, View, Window,
+  DialogUpdate, MergingDraft, Operation, Priority, Stats, TimedDraft, Timeline, Usage, View, Window,
 } from "./timeline.js";
 import type { DeviceFrame, GatewayFrame, Message, SearchRequest, SearchResponse } from "./wire.js";
 
@@ -68,7 +68,7 @@ export interface Commands {
   /** Is submit under a name that a tab of an older version does not answer. That would drop the draft's timer. */
   submitTimed(draft: TimedDraft): void;
   /** Is the same for an edit that merges. Such a tab would drop all that the edit does not name. */
-  submitMerging(draft: TimedDraft): void;
+  submitMerging(draft: MergingDraft): void;
   retry(timeline: string, id: string): void;
   discard(timeline: string, id: string): void;
   /** The holder adds `tab`, here and to the other wishes. */

@@ -23,8 +23,8 @@ import { spread } from "./spread.js";
 import { openAccount, type Store } from "./store.js";
 import { threadOf } from "./tags.js";
 import {
-  newTimeline, Priority, type ConditionalDraft, type Config, type DialogUpdate, type Draft, type Operation, type Output,
-  type Stats, type TimedDraft, type Timeline, type Usage, type View, type Window,
+  newTimeline, Priority, type ConditionalDraft, type Config, type DialogUpdate, type Draft, type MergingDraft,
+  type Operation, type Output, type Stats, type TimedDraft, type Timeline, type Usage, type View, type Window,
 } from "./timeline.js";
 import { check, checkConfig, checkDraft, checkSeq, checkTags, checkTimeline } from "./validate.js";
 import type { GatewayFrame, Message, Welcome } from "./wire.js";
@@ -340,7 +340,9 @@ export class Replica {
    * outbox has its id already. A timeline that the device does not know is followed in the background. With `salted`,
    * an append or an edit gets a salt among its attributes, as those of a Device do.
    */
-  async submit(now: number, draft: Draft | ConditionalDraft | TimedDraft, { salted = false } = {}): Promise<Output> {
+  async submit(
+    now: number, draft: Draft | ConditionalDraft | TimedDraft | MergingDraft, { salted = false } = {},
+  ): Promise<Output> {
     if ("merge" in draft && draft.merge && draft.kind === "edit") {
       draft = merged(draft, await this.#guarded(() => this.#parts.outbox.latest(draft)));
     }

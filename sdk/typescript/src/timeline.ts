@@ -219,8 +219,11 @@ export type Draft = Pick<Operation, "kind" | "id" | "timeline"> &
 /** ConditionalDraft is a draft that may name the revision which it expects. */
 export type ConditionalDraft = Draft & Pick<Operation, "expectedRevision">;
 
-/** TimedDraft is one that may also have a timer of its own, or be an edit that keeps what it does not name. */
-export type TimedDraft = ConditionalDraft & Pick<Operation, "timerSeconds"> & { merge?: boolean };
+/** TimedDraft is one that may also have a timer of its own. */
+export type TimedDraft = ConditionalDraft & Pick<Operation, "timerSeconds">;
+
+/** MergingDraft is one that may also be an edit which keeps what it does not name. */
+export type MergingDraft = TimedDraft & { merge?: boolean };
 
 /** Event is something that the app is told, after it was stored. */
 export type Event =

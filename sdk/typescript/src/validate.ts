@@ -4,7 +4,7 @@ import { sizeOf, utf8 } from "./encoding.js";
 import { DeviceError } from "./errors.js";
 import { takesTimer } from "./operation.js";
 import { brokenRule, reactionOf, splitTags } from "./tags.js";
-import { maxSeconds, silentAttribute, type TimedDraft, type Config } from "./timeline.js";
+import { maxSeconds, silentAttribute, type MergingDraft, type Config } from "./timeline.js";
 
 /** Throws unless a rule is kept. */
 export function check(kept: boolean, field: string, rule: string): void {
@@ -53,7 +53,7 @@ export function checkConfig({ user, device, maxBehind = 0, maxStoreBytes = 0 }: 
 }
 
 /** Throws unless the cluster would find an operation valid. */
-export function checkDraft(draft: TimedDraft): void {
+export function checkDraft(draft: MergingDraft): void {
   const { kind, id, timeline, target = 0, type, payload, attributes, clientTime, expectedRevision } = draft;
   checkTimeline(timeline);
   checkName("message_id", id, 255);

@@ -1,12 +1,12 @@
 import { pruned } from "../../dialog.js";
 import { withoutSalt } from "../../salt.js";
 import { tagsAttribute } from "../../tags.js";
-import type { TimedDraft } from "../../timeline.js";
+import type { MergingDraft } from "../../timeline.js";
 import { check } from "../../validate.js";
 import type { Message } from "../../wire.js";
 
 /** Returns an edit with all of its message that it does not name. It throws unless there is content to keep. */
-export function merged(edit: TimedDraft, m?: Message): TimedDraft {
+export function merged(edit: MergingDraft, m?: Message): MergingDraft {
   check(!!m && !m.revises && !m.revision?.redacted, "merge", "needs a message that the device has");
   const { type, payload, attributes } = withoutSalt(m!);
   // The outbox removes empty tags itself, and would bring absent ones back.
