@@ -2,6 +2,7 @@ package tidemark
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -248,4 +249,94 @@ func (u *DialogUpdate) validateAttributes() error {
 		}
 	}
 	return nil
+}
+
+// NotificationLevel says which messages of a dialog notify its user. The values are stored: never renumber them.
+type NotificationLevel uint8
+
+// Each level but the first mutes the dialog.
+const (
+	NotifyEverything NotificationLevel = iota + 1
+	// NotifyMentions lets mentions of the user and of all through. A plain mute has this level.
+	NotifyMentions
+	// NotifyNamedMentions lets only mentions of the user through.
+	NotifyNamedMentions
+	NotifyNothing
+)
+
+// NotifyAttribute has the name of the level in the setting of a mute, if that is above NotifyMentions.
+const NotifyAttribute = "tidemark.notify"
+
+var levelNames = [...]string{"", "everything", "mentions", "named-mentions", "nothing"}
+
+// ParseNotificationLevel returns the level with a name, or an *InvalidError that names field.
+func ParseNotificationLevel(field, name string) (NotificationLevel, error) {
+	i := slices.Index(levelNames[:], name)
+	if i <= 0 {
+		return 0, Invalid(field, "is %q; it must be everything, mentions, named-mentions or nothing", name)
+	}
+	return NotificationLevel(i), nil
+}
+
+// String returns the name of the level. It is empty for the zero value.
+func (l NotificationLevel) String() string {
+	if l > NotifyNothing {
+		return fmt.Sprintf("level %d", uint8(l))
+	}
+	return levelNames[l]
+}
+
+// MessagePlace names a message.
+type MessagePlace struct {
+	Timeline TimelineID
+	SeqID    SeqID
+}
+
+// Attention says whether a message calls for a notification of a user, whatever the level of the dialog.
+type Attention uint8
+
+const (
+	// AttentionDue says that none of the user's marks covers the message.
+	AttentionDue Attention = iota + 1
+	// AttentionRead says that a read mark covers it: that of the dialog, or that of its collapsed thread.
+	AttentionRead
+	// AttentionNone says that it is not for the user, such as a reply in a thread that the user does not follow.
+	AttentionNone
+)
+
+// The limits of lists of threads.
+const (
+	// MaxThreadPage bounds a page of unread threads.
+	MaxThreadPage = 100
+	// MaxDialogThreads bounds DialogThreads.Latest.
+	MaxDialogThreads = 8
+	// MaxThreadFollowers bounds the followers of one thread. A reply writes to each, as it does to each recipient.
+	MaxThreadFollowers = 10_000
+)
+
+// Thread is a collapsed thread that a user follows, and that has unread replies.
+type Thread struct {
+	Timeline               TimelineID
+	Root                   SeqID
+	Unread, UnreadMentions uint64
+	// NextMention is the oldest of the unread mentions, or 0.
+	NextMention SeqID
+	// FirstUnread and Last are the oldest and the newest unread reply. ActiveTime is the server time of Last.
+	FirstUnread, Last SeqID
+	ActiveTime        Time
+	// Read, Following and Left are only in a list of all of a user's threads, which has no counts. Read is the SeqID up
+	// to which the replies do not count. Left says that the user has asked not to follow.
+	Read            SeqID
+	Following, Left bool
+}
+
+// DialogThreads is the share of collapsed threads in a dialog.
+type DialogThreads struct {
+	// Unread and UnreadMentions say how many of the dialog's unread messages and mentions are replies.
+	Unread, UnreadMentions uint64
+	// Read is the SeqID up to which all replies are read.
+	Read SeqID
+	// Count is the number of threads with unread replies. Latest has the latest ones, without their Timeline.
+	Count  uint64
+	Latest []Thread
 }

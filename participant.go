@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // InboxPrefix begins the id of each user's inbox.
@@ -229,3 +230,117 @@ const (
 	// RemovalOfReadMarks says that the read marks have become private.
 	RemovalOfReadMarks = "read-marks"
 )
+
+// The limits of blocks.
+const (
+	// MaxBlocks bounds the users that one user has blocked. All of them then fit into one frame of a gateway.
+	MaxBlocks = 1000
+	// MaxBlockChanges bounds the users of one BlockChange.
+	MaxBlockChanges = 100
+)
+
+// Blocks are the users that one user has blocked.
+type Blocks struct {
+	// Users are in byte order.
+	Users []Principal
+	// Version is the log index of the last change, or 0 if the user has never blocked anybody.
+	Version uint64
+}
+
+// Has reports whether a user, or the user of a device, is blocked.
+func (b Blocks) Has(sender string) bool {
+	_, found := slices.BinarySearch(b.Users, Principal(UserOf(sender)))
+	return found
+}
+
+// BlockChange blocks and unblocks users. Applying it twice has the effect of applying it once.
+type BlockChange struct{ Block, Unblock []Principal }
+
+// Validate returns an *InvalidError unless the change is valid for the user.
+func (c *BlockChange) Validate(user Principal) error {
+	if err := user.ValidateUser("user"); err != nil {
+		return err
+	}
+	if n := len(c.Block) + len(c.Unblock); n == 0 || n > MaxBlockChanges {
+		return Invalid("block", "and unblock have %d users; they must have 1 to %d together", n, MaxBlockChanges)
+	}
+	all := slices.Concat(c.Block, c.Unblock)
+	for i, other := range all {
+		field := "block"
+		if i >= len(c.Block) {
+			field = "unblock"
+		}
+		if err := other.Validate(field); err != nil {
+			return err
+		}
+		switch {
+		case other == user:
+			return Invalid(field, "has the user itself")
+		case slices.Contains(all[:i], other):
+			return Invalid(field, "has %q, which the change names twice", other)
+		}
+	}
+	return nil
+}
+
+// PresencePrefix and a user's name are the timeline whose grants say who may know whether the user is online. Presence
+// itself is never stored.
+const PresencePrefix = "presence/"
+
+// These limits apply to what concerns the devices that are connected to gateways.
+const (
+	// MaxDeviceBytes bounds the name that tells the devices of a user apart.
+	MaxDeviceBytes = 64
+	// MaxSignalTimelines and MaxSignalBytes bound the timelines and the payload of one signal. The offer of a video
+	// call fits.
+	MaxSignalTimelines, MaxSignalBytes = 1000, 16 << 10
+	// MaxPresenceUsers bounds the users of one question about presence.
+	MaxPresenceUsers = 1024
+	// MaxUserSessions is the most that gateways may allow one user.
+	MaxUserSessions = 1024
+	// MaxGatewayWatches bounds the users and timelines that the sessions of one gateway watch.
+	MaxGatewayWatches = 500_000
+	// MaxListedSessions bounds one list of sessions.
+	MaxListedSessions = 1000
+)
+
+// TimerAttribute is the key of the attribute of a timeline that makes its later messages disappear. Its value is a
+// whole number of seconds, up to MaxLifetime. A change of it leaves earlier messages as they are.
+const TimerAttribute = "tidemark.timer"
+
+// Timer says when a new message disappears. The zero value leaves that to the TimerAttribute of its timeline.
+type Timer struct {
+	// Given says that Seconds decides: the message disappears so long after its server time, or lasts if that is 0.
+	Given   bool
+	Seconds uint32
+	// At, unless it is 0, is the expiry of a message that is sent again after a restore. It does not go with Given.
+	At Time
+}
+
+// Validate returns an *InvalidError that names the API field after prefix, unless the timer is valid.
+func (t Timer) Validate(prefix string) error {
+	switch most := uint32(MaxLifetime / time.Second); {
+	case t.Seconds > most:
+		return Invalid(prefix+"timer_seconds", "is %d; limit is %d seconds", t.Seconds, most)
+	case t.Seconds != 0 && !t.Given:
+		return Invalid(prefix+"timer_seconds", "counts only if the timer is marked as given")
+	case t.At < 0:
+		return Invalid(prefix+"expires_at", "must be after 1970")
+	case t.At != 0 && t.Given:
+		return Invalid(prefix+"expires_at", "must not be set together with timer_seconds")
+	}
+	return nil
+}
+
+// ParseTimer parses the value of TimerAttribute, or returns 0 and an *InvalidError that names field.
+func ParseTimer(field, value string) (time.Duration, error) {
+	return parseSeconds(field, TimerAttribute, value)
+}
+
+// TimerOf returns the timer in the attributes of a timeline, or 0 if they have no valid one.
+func TimerOf(attributes map[string]string) (timer time.Duration) {
+	if value, set := attributes[TimerAttribute]; set {
+		timer, _ = ParseTimer("", value)
+	}
+	return timer
+}

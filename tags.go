@@ -226,3 +226,138 @@ func parseSeqID(text string) SeqID {
 	}
 	return SeqID(n)
 }
+
+// TagCount counts the messages with one tag that a reader can see.
+type TagCount struct {
+	Tag   string
+	Count uint64
+	// Last is the newest of them, or 0.
+	Last SeqID
+	// Read is the user's read mark for the tag. Unread counts the messages after it that are neither silent nor the
+	// user's own, and FirstUnread is the oldest of those, or 0. All three are 0 without a user.
+	Read, FirstUnread SeqID
+	Unread            uint64
+}
+
+// ReactionCount counts the users who have given one reaction to a message.
+type ReactionCount struct {
+	Key   string
+	Count uint64
+	// Own says that the reader's user is one of them.
+	Own bool
+}
+
+// MessageSummary is what later messages say of one message.
+type MessageSummary struct {
+	SeqID SeqID
+	// Reactions are in the order in which their keys appeared. A redacted message has none.
+	Reactions []ReactionCount
+	// Replies counts the message's thread. Its Tag is empty.
+	Replies TagCount
+	// Following says that the reader's user follows the message's collapsed thread.
+	Following bool
+}
+
+// Empty reports whether the message has neither reactions nor replies, and is not followed.
+func (s *MessageSummary) Empty() bool {
+	return !s.Following && len(s.Reactions) == 0 && s.Replies.Count == 0
+}
+
+// Mentions counts those of a user's unread messages that mention the user.
+type Mentions struct {
+	Unread uint64
+	// Next is the oldest of them, or 0.
+	Next SeqID
+}
+
+// TagMark says that a user has read the messages with a tag up to a SeqID.
+type TagMark struct {
+	Tag  string
+	Read SeqID
+}
+
+// TagOptions are the options of a Range that concern tags.
+type TagOptions struct {
+	// Tags, if not empty, selects the messages that have one of them.
+	Tags []string
+	// WithoutReactions and WithoutReplies leave those messages out. They do not go with Tags.
+	WithoutReactions, WithoutReplies bool
+	// WithSummaries and WithPreviousDigests ask for those fields of the Page.
+	WithSummaries, WithPreviousDigests bool
+	// User is whose reactions and read marks the summaries have. It may be empty.
+	User Principal
+	// WithoutExpired leaves out the messages whose timers have run out, and the entries of their expiry. The root of
+	// a thread that still has replies stays.
+	WithoutExpired bool
+}
+
+// Gap stands for the reactions right before an entry, so that a reader which did not get them can go on. It is a hint
+// that no digest covers.
+type Gap struct {
+	// After is the last entry before the reactions, and Digest is that of the last of them.
+	After  SeqID
+	Digest Digest
+}
+
+// ReactionLimits hold for the new reactions of a conversation. One that was given earlier stays, and can be taken back.
+// The zero value sets no limit.
+type ReactionLimits struct {
+	// Keys has up to MaxReactionKeys allowed keys, with a line feed between two of them. Without any, all are allowed.
+	Keys string
+	// PerUser is how many reactions one user may have on one message, up to MaxReactionKeys. 0 sets no limit.
+	PerUser uint32
+}
+
+// NewReactionLimits returns limits with a list of keys, or an *InvalidError.
+func NewReactionLimits(perUser uint32, keys ...string) (ReactionLimits, error) {
+	if err := validateReactionLimits(perUser, keys); err != nil {
+		return ReactionLimits{}, err
+	}
+	return ReactionLimits{Keys: strings.Join(keys, tagSeparator), PerUser: perUser}, nil
+}
+
+// KeyList returns the allowed keys in the order in which they were given, or nil if all are allowed.
+func (l ReactionLimits) KeyList() []string {
+	if l.Keys == "" {
+		return nil
+	}
+	return strings.Split(l.Keys, tagSeparator)
+}
+
+// Allows reports whether a new reaction may have the key.
+func (l ReactionLimits) Allows(key string) bool { return l.Keys == "" || Tags{text: l.Keys}.Has(key) }
+
+// Validate returns an *InvalidError unless the limits are valid. The state machine uses it, so any change of what it
+// accepts needs a feature level.
+func (l ReactionLimits) Validate() error { return validateReactionLimits(l.PerUser, l.KeyList()) }
+
+func validateReactionLimits(perUser uint32, keys []string) error {
+	const field = "reaction_limits.keys"
+	if perUser > MaxReactionKeys {
+		return Invalid("reaction_limits.per_user", "is %d; limit is %d reactions", perUser, MaxReactionKeys)
+	}
+	if len(keys) > MaxReactionKeys {
+		return Invalid(field, "has %d keys; limit is %d keys", len(keys), MaxReactionKeys)
+	}
+	for i, key := range keys {
+		switch {
+		case key == "" || len(key) > MaxReactionKeyBytes:
+			return Invalid(field, "has a key of %d bytes; limit is 1 to %d bytes", len(key), MaxReactionKeyBytes)
+		case !isTagText(key):
+			return Invalid(field, "has %q; a key must be valid UTF-8 without control characters", key)
+		case slices.Contains(keys[:i], key):
+			return Invalid(field, "has %q twice", key)
+		}
+	}
+	return nil
+}
+
+// IsReaction reports whether the entry gives a reaction or takes one back. A reaction that was redacted or is withheld
+// has no tags, and is just a silent entry.
+func (m *Message) IsReaction() bool {
+	if !m.Silent || m.Revises != nil {
+		return false
+	}
+	tags, _ := m.Tags()
+	return tags.IsReaction()
+}
