@@ -7,8 +7,17 @@ import (
 	"tidemark/internal/auth/access"
 )
 
-// rule20Verbs are all verbs. Versions before feature level 20 stop at the highest one.
-const rule20Verbs = rule18Verbs | tidemark.VerbModerate
+const (
+	// rule18Verbs are the verbs of feature level 18. Earlier versions stop at the highest two.
+	rule18Verbs = 1<<20 - 1
+	// rule20Verbs are all verbs. Versions before feature level 20 stop at the highest one.
+	rule20Verbs = rule18Verbs | tidemark.VerbModerate
+	// rule18SignOutRecords is the number of access records from which only an admin adds one. The rest of
+	// rule10AccessRecords stays free for admins.
+	rule18SignOutRecords = 900_000
+
+	_ uint = rule18Verbs - uint(tidemark.AllVerbs|tidemark.UserVerbs)
+)
 
 // ChangeAccess changes who may do what. It never takes the last admin away. It needs LevelAccess,
 // and LevelInspect, LevelUserVerbs or LevelModeration for those verbs. Its result is a ChangeAccessResult.
@@ -46,6 +55,30 @@ func (a *Author) isValid(rules *access.Rules) bool {
 	return !rules.Revoked(a.Principal, issued)
 }
 
+// mayActOn returns why the author may not use a verb on a user, or nil.
+func (a *Author) mayActOn(rules *access.Rules, verb tidemark.Verbs, user tidemark.Principal) error {
+	if !a.isValid(rules) {
+		return refusef("%w: the caller's credentials were revoked", tidemark.ErrPermissionDenied)
+	}
+	return refuse(rules.MayActOn(rules.Permissions(a.Principal), verb, user))
+}
+
+// maySignOut returns why an author who is no admin may not make a change, or nil.
+func (a *Author) maySignOut(rules *access.Rules, c *tidemark.AccessChange) error {
+	if c.Action != tidemark.RevokePrincipal {
+		return refusef("%w: the caller is no longer an admin", tidemark.ErrPermissionDenied)
+	}
+	user := tidemark.Principal(tidemark.UserOf(string(c.Principal)))
+	if err := a.mayActOn(rules, tidemark.VerbSignOut, user); err != nil {
+		return err
+	}
+	if rules.Len() >= rule18SignOutRecords && rules.NotBefore(c.Principal) == 0 {
+		return invalid("change", "would make more than %d access records, which only an admin may",
+			rule18SignOutRecords)
+	}
+	return nil
+}
+
 // ChangeAccessResult is the outcome of a ChangeAccess. Err is nil, or wraps tidemark.ErrInvalid,
 // ErrPermissionDenied, ErrLastAdmin, ErrAccessRecordNotFound or ErrKeyExists; then nothing changed.
 type ChangeAccessResult struct{ Err error }
@@ -77,7 +110,7 @@ func (t *transition) changeAccess(c *ChangeAccess) (ChangeAccessResult, error) {
 			t.batch.PutAccess(edit.record)
 		}
 	}
-	return ChangeAccessResult{err}, nil
+	return ChangeAccessResult{}, err
 }
 
 // planAccess returns the edits that a change makes, or why it makes none.
@@ -108,9 +141,9 @@ func planAccess(rules *access.Rules, c *ChangeAccess, now tidemark.Time) (edits 
 	}
 	switch {
 	case after.Len() > max(rules.Len(), rule10AccessRecords):
-		return nil, tidemark.Invalid("change", "would make more than %d access records", rule10AccessRecords)
+		return nil, invalid("change", "would make more than %d access records", rule10AccessRecords)
 	case rules.HasAdmin("") && !after.HasAdmin(revoked):
-		return nil, fmt.Errorf("%w: make another principal an admin first", tidemark.ErrLastAdmin)
+		return nil, refusef("%w: make another principal an admin first", tidemark.ErrLastAdmin)
 	}
 	return append(edits, edit), nil
 }
@@ -147,7 +180,7 @@ func addVerbs(rules *access.Rules, g tidemark.Grant) (edit accessEdit, err error
 	if old, found := rules.Get(edit.record); found {
 		g.Verbs |= old.Grant.Verbs
 	} else if rules.Count(access.Grants, string(g.Subject)) >= rule10SubjectGrants {
-		err = tidemark.Invalid("subject", "would have more than %d grants: use prefixes", rule10SubjectGrants)
+		err = invalid("subject", "would have more than %d grants: use prefixes", rule10SubjectGrants)
 	}
 	return edit, err
 }
@@ -157,7 +190,7 @@ func removeVerbs(rules *access.Rules, g tidemark.Grant) (edit accessEdit, err er
 	edit.record.Grant = &g
 	old, found := rules.Get(edit.record)
 	if !found || !old.Grant.Verbs.Has(g.Verbs) {
-		return edit, fmt.Errorf("%w: %s", tidemark.ErrAccessRecordNotFound, g.String())
+		return edit, refusef("%w: %s", tidemark.ErrAccessRecordNotFound, g.String())
 	}
 	g.Verbs = old.Grant.Verbs &^ g.Verbs
 	edit.remove = g.Verbs == 0
@@ -170,9 +203,9 @@ func editRole(rules *access.Rules, c *tidemark.AccessChange) (edit accessEdit, e
 	switch _, found := rules.Get(edit.record); {
 	case found:
 	case edit.remove:
-		err = fmt.Errorf("%w: %s", tidemark.ErrAccessRecordNotFound, c)
+		err = refusef("%w: %s", tidemark.ErrAccessRecordNotFound, c)
 	case rules.Count(access.Assignments, string(c.Principal)) >= rule10Roles:
-		err = tidemark.Invalid("principal", "would have more than %d roles", rule10Roles)
+		err = invalid("principal", "would have more than %d roles", rule10Roles)
 	}
 	return edit, err
 }
@@ -187,11 +220,11 @@ func editKey(rules *access.Rules, c *tidemark.AccessChange, now tidemark.Time) (
 	sameHash, _ := rules.Key(c.Hash)
 	switch {
 	case !found && c.Action != tidemark.CreateKey:
-		return edit, fmt.Errorf("%w: key %s", tidemark.ErrAccessRecordNotFound, c.Name)
+		return edit, refusef("%w: key %s", tidemark.ErrAccessRecordNotFound, c.Name)
 	case found && c.Action == tidemark.CreateKey:
-		return edit, fmt.Errorf("%w: %s", tidemark.ErrKeyExists, c.Name)
+		return edit, refusef("%w: %s", tidemark.ErrKeyExists, c.Name)
 	case sameHash != nil:
-		return edit, fmt.Errorf("%w: %s has this hash", tidemark.ErrKeyExists, sameHash.Name)
+		return edit, refusef("%w: %s has this hash", tidemark.ErrKeyExists, sameHash.Name)
 	case c.Action == tidemark.RotateKey:
 		key.Principal = old.Key.Principal
 	}
@@ -231,11 +264,11 @@ func checkAccess(c *ChangeAccess) error {
 	}
 	switch {
 	case ofGrant && c.Grant.Verbs == 0:
-		return tidemark.Invalid("verbs", "must not be empty")
+		return invalid("verbs", "must not be empty")
 	case ofSecret == (c.Hash == tidemark.KeyHash{}):
-		return tidemark.Invalid("hash", "must be given with a new secret, and only then")
+		return invalid("hash", "must be given with a new secret, and only then")
 	case max(c.Lifetime, c.Overlap) > rule10KeyLifetime:
-		return tidemark.Invalid("lifetime", "and overlap must be at most %v", rule10KeyLifetime)
+		return invalid("lifetime", "and overlap must be at most %v", rule10KeyLifetime)
 	}
 	return nil
 }

@@ -1,16 +1,12 @@
 package fsm
 
-import (
-	"errors"
-
-	"tidemark"
-)
+import "tidemark"
 
 // ack applies one Ack. It checks all items before it writes a cursor. If an item fails, it writes
 // none, or in a partial Ack those of the other items.
 func (t *transition) ack(a *Ack) (result AckResult, err error) {
 	if err := checkName(string(a.Reader), t.names().reader, whole, "reader"); err != nil {
-		return AckResult{Err: err}, nil
+		return AckResult{}, err
 	}
 	valid := make([]*AckItem, 0, len(a.Items))
 	result.Heads = make([]tidemark.Head, 0, len(a.Items))
@@ -20,10 +16,10 @@ func (t *transition) ack(a *Ack) (result AckResult, err error) {
 			at = whole // its timeline names the item
 		}
 		head, err := t.acknowledgeable(a.Reader, item, at)
-		if business := (businessError{}); errors.As(err, &business) {
-			failed := &tidemark.TimelineError{Timeline: item.Timeline, Err: business.error}
+		if reason := reasonOf(err); reason != nil {
+			failed := &tidemark.TimelineError{Timeline: item.Timeline, Err: reason}
 			if !a.Partial {
-				return AckResult{Err: failed}, nil
+				return AckResult{}, refuse(failed)
 			}
 			result.Failed = append(result.Failed, failed)
 			continue
@@ -36,9 +32,7 @@ func (t *transition) ack(a *Ack) (result AckResult, err error) {
 	t.delivered += len(valid)
 	result.Cursors = make([]tidemark.Cursor, 0, len(valid))
 	for i, item := range valid {
-		if item.Read != nil || item.Floor != nil || item.MainRead != 0 {
-			t.batch.Dialogs().Named(item.Timeline, a.Reader)
-		}
+		t.onAck(a.Reader, item)
 		if err := result.add(t.move(a, item, &result.Heads[i])); err != nil {
 			return AckResult{}, err
 		}
@@ -46,12 +40,12 @@ func (t *transition) ack(a *Ack) (result AckResult, err error) {
 	return result, nil
 }
 
-// acknowledgeable returns the head of the item's timeline, or a businessError if the item fails.
+// acknowledgeable returns the head of the item's timeline, or a refusal if the item fails.
 func (t *transition) acknowledgeable(
 	reader tidemark.ReaderID, item *AckItem, at itemIndex,
 ) (head tidemark.Head, err error) {
 	if err := checkName(string(item.Timeline), t.names().timeline, at, "timeline"); err != nil {
-		return head, businessError{err}
+		return head, err
 	}
 	head, exists, err := t.batch.Head(item.Timeline)
 	if err != nil {
@@ -62,33 +56,30 @@ func (t *transition) acknowledgeable(
 		case err != nil:
 			return head, err
 		case p.Role == 0:
-			return head, businessError{refusalOf(p.Role, "ack")}
+			return head, refuse(refusalOf(p.Role, "ack"))
 		}
 	}
 	if !exists {
-		return head, businessError{tidemark.ErrTimelineNotFound}
+		return head, refuse(tidemark.ErrTimelineNotFound)
 	}
-	if err := checkMarks(item, at, head.Last); err != nil {
-		return head, businessError{err}
-	}
-	return head, nil
+	return head, checkMarks(item, at, head.Last)
 }
 
 // checkMarks refuses marks beyond the last SeqID: nobody has read a message that does not exist.
 func checkMarks(item *AckItem, at itemIndex, last tidemark.SeqID) error {
 	if item.Delivered != nil && *item.Delivered > last {
-		return tidemark.Invalid(at.field("delivered_seq_id"),
+		return invalid(at.field("delivered_seq_id"),
 			"is %d, beyond the last sequence id %d", *item.Delivered, last)
 	}
 	if item.Read != nil && *item.Read > last {
-		return tidemark.Invalid(at.field("read_seq_id"), "is %d, beyond the last sequence id %d", *item.Read, last)
+		return invalid(at.field("read_seq_id"), "is %d, beyond the last sequence id %d", *item.Read, last)
 	}
 	if item.MainRead > last {
-		return tidemark.Invalid(at.field("main_read_seq_id"),
+		return invalid(at.field("main_read_seq_id"),
 			"is %d, beyond the last sequence id %d", item.MainRead, last)
 	}
 	if item.Floor != nil && *item.Floor > last+1 {
-		return tidemark.Invalid(at.field("floor_seq_id"), "is %d, beyond the next sequence id %d", *item.Floor, last+1)
+		return invalid(at.field("floor_seq_id"), "is %d, beyond the next sequence id %d", *item.Floor, last+1)
 	}
 	return nil
 }
@@ -128,13 +119,13 @@ func (t *transition) move(a *Ack, item *AckItem, head *tidemark.Head) (c movedCu
 		delivered, read, floor = rewind(&c.Cursor, item)
 	}
 	delivered, read = plantedCursorRegress(item, delivered, read)
-	repliesBefore, replies, err := threading{t}.repliesRead(a, item, head, read)
+	more, moreMoved, err := t.beforeMove(a, item, head, read)
 	if err == nil && floor|c.Floor != 0 {
-		c.private, err = clearing{t}.isPrivate(head)
+		c.private, err = t.hidesFloors(head)
 	}
 	c.marked = delivered != c.Delivered || read != c.Read
 	alive := found && t.batch.Level() >= LevelIdleCursors && t.time-c.UpdatedTime >= rule9CursorLife
-	if err != nil || !c.marked && floor == c.Floor && replies == repliesBefore && !alive {
+	if err != nil || !c.marked && floor == c.Floor && !moreMoved && !alive {
 		return c, err
 	}
 	if !found && item.BoundCursors {
@@ -148,7 +139,7 @@ func (t *transition) move(a *Ack, item *AckItem, head *tidemark.Head) (c movedCu
 		// Time, so this also works for a new cursor.
 		c.UpdatedTime = max(c.UpdatedTime, t.time)
 	}
-	t.batch.Dialogs().PutMarks(head.Number, c.Cursor, replies)
+	t.putCursor(head.Number, c.Cursor, more)
 	return c, nil
 }
 
@@ -190,12 +181,11 @@ func rewind(c *tidemark.Cursor, item *AckItem) (delivered, read, floor tidemark.
 // deleteCursors applies one DeleteCursors.
 func (t *transition) deleteCursors(c *DeleteCursors) (result DeleteCursorsResult, err error) {
 	if n := len(c.Cursors); n > rule9DeleteCursors {
-		err := tidemark.Invalid("cursors", "has %d cursors; limit is %d cursors", n, rule9DeleteCursors)
-		return DeleteCursorsResult{Err: err}, nil
+		return DeleteCursorsResult{}, invalid("cursors", "has %d cursors; limit is %d cursors", n, rule9DeleteCursors)
 	}
 	if c.IdleSince == tidemark.NoTime {
-		if refusal, err := t.keepsDialogs(c.Cursors); refusal != nil || err != nil {
-			return DeleteCursorsResult{Err: refusal}, err
+		if err := t.keepsDialogs(c.Cursors); err != nil {
+			return DeleteCursorsResult{}, err
 		}
 	}
 	for i := range c.Cursors {

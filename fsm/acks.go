@@ -29,10 +29,7 @@ func (a *Acks) fields(c *coder.Coder) {
 func (a *Acks) load() raftlog.Load {
 	load := raftlog.Load{Weight: 1, Parts: len(a.Acks)}
 	for i := range a.Acks {
-		load.Weight += len(a.Acks[i].Items)
-		if a.AllTags {
-			load.Weight += dialogWrites * len(a.Acks[i].Items)
-		}
+		load.Weight += (1 + afterAckWrites(a)) * len(a.Acks[i].Items)
 	}
 	return load
 }
@@ -41,12 +38,18 @@ func (t *transition) acks(c *Acks) (result AcksResult, err error) {
 	result.Results = make([]AckResult, len(c.Acks))
 	for i := range c.Acks {
 		t.beginCommand() // a gateway compares the commands in the news of dialogs with the Acks of a session
-		if result.Results[i], err = t.ack(&c.Acks[i]); err == nil && c.AllTags {
-			err = importing{t}.markTags(&c.Acks[i], result.Results[i].Heads)
+		acked, err := t.ack(&c.Acks[i])
+		if reason := reasonOf(err); reason != nil {
+			result.Results[i].Err = reason
+			continue
+		}
+		if err == nil {
+			err = t.afterAck(c, &c.Acks[i], acked.Heads)
 		}
 		if err != nil {
 			return AcksResult{}, err
 		}
+		result.Results[i] = acked
 	}
 	return result, nil
 }

@@ -43,11 +43,11 @@ type ActResult struct{ Err error }
 // act applies one Act.
 func (t *transition) act(a *Act) (any, error) {
 	if len(a.Command) == 0 {
-		result, err := t.append(a.message(a.Outcome))
-		return ActResult{result.Err}, err
+		_, err := t.append(a.message(a.Outcome))
+		return answer(ActResult{}, err)
 	}
 	if err := checkAppend(a.message(Refused), t.names(), whole); err != nil {
-		return ActResult{err}, nil
+		return answer(ActResult{}, err)
 	}
 	var c command
 	if err := decodeCommand(a.Command, &c); err != nil {
@@ -60,17 +60,26 @@ func (t *transition) act(a *Act) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if ended, ok := result.(ErasureResult); ok && c.kind == kindRecordErasure && t.batch.Level() >= LevelExactErasures {
-		return result, t.recordErased(*a, c.recordErasure.User, &ended.Job)
+	if done, err := t.beforeRecord(a, &c, result); done || err != nil {
+		return result, err
 	}
 	if isUnrecorded(result) {
 		return result, nil
 	}
 	outcome, err := outcomeOf(result)
 	if err == nil {
-		_, err = t.append(a.message(outcome))
+		err = t.record(a, outcome)
 	}
 	return result, err
+}
+
+// record appends an act whose command has been applied. It is too late for a refusal, so the command stands even if
+// the id of the act is taken.
+func (t *transition) record(a *Act, outcome string) error {
+	if _, err := t.append(a.message(outcome)); reasonOf(err) == nil {
+		return err
+	}
+	return nil
 }
 
 // isUnrecorded reports whether a result is that of a revision which has changed nothing.
@@ -80,31 +89,33 @@ func isUnrecorded(result any) bool {
 }
 
 func outcomeOf(result any) (string, error) {
-	var refusal error
+	var reason error
 	switch r := result.(type) {
 	case ChangeAccessResult:
-		refusal = r.Err
+		reason = r.Err
 	case SetPolicyResult:
-		refusal = r.Err
+		reason = r.Err
 	case TrimResult:
-		refusal = r.Err
+		reason = r.Err
 	case DeleteTimelineResult:
-		refusal = r.Err
+		reason = r.Err
 	case UpdateTimelineResult:
-		refusal = r.Err
+		reason = r.Err
 	case ReviseResult:
-		refusal = r.Err
+		reason = r.Err
 	case ImportResult:
-		refusal = r.Err
-	case ErasureResult:
-		refusal = r.Err
+		reason = r.Err
 	default:
-		return "", fmt.Errorf("%w: act has a command whose result is a %T", tidemark.ErrNewerFormat, result)
+		return featureOutcome(result)
 	}
-	if refusal != nil {
-		return Refused, nil
+	return outcomeFor(reason), nil
+}
+
+func outcomeFor(reason error) string {
+	if reason != nil {
+		return Refused
 	}
-	return Done, nil
+	return Done
 }
 
 func (a *Act) message(outcome string) *Append {
@@ -132,6 +143,5 @@ func (t *transition) recordRestore() error {
 		ID: tidemark.MessageID(fmt.Sprintf("restore-%x", id[:])), Who: "_cluster", How: "files", Action: "restore",
 		Detail: fmt.Sprintf("cluster %x from index %d of cluster %x", id[:], parent.Index, parent.History.Cluster[:]),
 	}
-	_, err := t.append(restore.message(Done))
-	return err
+	return t.record(&restore, Done)
 }

@@ -14,14 +14,13 @@ type verdict struct {
 	content tidemark.ContentHash
 	// duplicate is the SeqID that already holds the message, or 0 for a new message.
 	duplicate tidemark.SeqID
-	// err is the business error that the append fails with.
-	err error
 }
 
-// append applies one Append.
+// append applies one Append. It checks the rules, judges the message against its timeline, and only then writes.
+// What the messenger adds to each step is in features.go.
 func (t *transition) append(a *Append) (AppendResult, error) {
 	if err := checkAppend(a, t.names(), whole); err != nil {
-		return AppendResult{Err: err}, nil
+		return AppendResult{}, err
 	}
 	head, exists, err := t.batch.Head(a.Draft.Timeline)
 	if err != nil {
@@ -31,16 +30,13 @@ func (t *transition) append(a *Append) (AppendResult, error) {
 	if err != nil {
 		return AppendResult{}, err
 	}
-	if verdict.err != nil {
-		return AppendResult{Err: verdict.err}, nil
-	}
 	return t.execute(a, &head, exists, &verdict)
 }
 
 // judge decides the outcome of an append whose draft is valid. before has messages that earlier
 // items of the batch will add to the store. judge looks for a duplicate before it checks the
 // expected SeqID: a conditional append that was applied has moved the last SeqID itself, and its
-// retry must get its first result.
+// retry must get its first result. The verdict has the content hash even after a refusal.
 func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before added) (v verdict, err error) {
 	v.content = a.Draft.Hash(tidemark.HashPayload(a.Draft.Payload))
 	known, planned := before[a.Draft.ID]
@@ -55,52 +51,22 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 		return v, nil
 	}
 	var writer tidemark.Participant
-	if a.Participant && exists {
-		if writer, err = t.batch.Sender(head, tidemark.Principal(tidemark.UserOf(a.Draft.Sender))); err != nil {
-			return v, err
-		}
-	}
 	if a.Participant {
-		tags := tagging{t, *head, a.Draft, writer.Role, writer.First}
-		if v.err, err = tags.judgeRole(); v.err != nil || err != nil {
+		if writer, err = t.writerOf(&a.Draft, head, exists); err != nil {
 			return v, err
 		}
 	}
 	switch {
 	case planned:
-		v.err = &tidemark.MessageIDConflictError{}
+		return v, refuse(&tidemark.MessageIDConflictError{})
 	case found && known.SeqID < writer.First:
-		v.err = tidemark.ErrMessageIDConflict // the sender may know nothing else of that message
+		return v, refuse(tidemark.ErrMessageIDConflict) // the sender may know nothing else of that message
 	case found:
-		v.err, err = t.conflict(&a.Draft, head.Number, known.SeqID)
+		return v, t.conflict(&a.Draft, head.Number, known.SeqID)
 	case a.Expected != nil && (*a.Expected != head.Last || plantedFalseConflict(head)):
-		v.err = &tidemark.SequenceConflictError{Expected: *a.Expected, Last: head.Last, First: head.First}
-	default:
-		v.err, err = t.judgeFeatures(&a.Draft, head, &writer, before != nil)
+		return v, refuse(&tidemark.SequenceConflictError{Expected: *a.Expected, Last: head.Last, First: head.First})
 	}
-	return v, err
-}
-
-// judgeFeatures returns why the messenger's rules refuse a new message, and an error of the store. Tags and reactions
-// are attributes, so a draft without any skips their rules.
-func (t *transition) judgeFeatures(
-	d *tidemark.Draft, head *tidemark.Head, writer *tidemark.Participant, inBatch bool,
-) (refusal, err error) {
-	tagged := len(d.Attributes) > 0
-	if tagged {
-		tags := tagging{t, *head, *d, writer.Role, writer.First}
-		refusal, err = tags.judgeAppend()
-	}
-	if refusal == nil && err == nil {
-		refusal, err = blocking{t}.judgeText(head, d)
-	}
-	if refusal == nil && err == nil && tagged && !inBatch { // a batch judges its reactions together
-		refusal, err = reacting{t}.judgeLimits(head.Number, d, nil)
-	}
-	if refusal == nil {
-		refusal = timing{t}.judge(d)
-	}
-	return refusal, err
+	return v, t.judgeAppend(&a.Draft, head, &writer, before != nil)
 }
 
 // lookup finds the id of a draft. An archived message is found only by a retry: one that follows it soon, or has its
@@ -117,16 +83,15 @@ func (t *transition) lookup(head *tidemark.Head, d *tidemark.Draft) (pebblestore
 	return known, false, t.batch.Archive().CheckID(head, d.ID, head.First, written)
 }
 
-// conflict returns the error for a draft whose message id belongs to the message at seq. err is an
-// error of the store.
-func (t *transition) conflict(d *tidemark.Draft, number uint64, seq tidemark.SeqID) (conflict, err error) {
+// conflict returns the refusal of a draft whose message id belongs to the message at seq.
+func (t *transition) conflict(d *tidemark.Draft, number uint64, seq tidemark.SeqID) error {
 	m, err := t.batch.Message(number, seq)
 	if err != nil {
-		return nil, fmt.Errorf("read the message that has the id: %w", err)
+		return fmt.Errorf("read the message that has the id: %w", err)
 	}
 	differs := &tidemark.MessageIDConflictError{SeqID: seq}
 	if m.Revises != nil {
-		return differs, nil // the id belongs to a revision, so there is no message to compare
+		return refuse(differs) // the id belongs to a revision, so there is no message to compare
 	}
 	// To tell another sender whether the content is the same would let it guess what it may not read.
 	compared := m.Revision == nil && m.Sender == d.Sender
@@ -144,7 +109,7 @@ func (t *transition) conflict(d *tidemark.Draft, number uint64, seq tidemark.Seq
 			differs.Fields = append(differs.Fields, field.name)
 		}
 	}
-	return differs, nil
+	return refuse(differs)
 }
 
 // execute writes what judge decided. head is the head of the draft's timeline, if that exists.
@@ -158,48 +123,23 @@ func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *ver
 	}
 	message := tidemark.Message{Draft: *d, SeqID: head.Last + 1, ServerTime: max(t.time, head.LastTime)}
 	message.Silent = t.isSilent(d)
-	if err := (timing{t}).fix(head.Number, &message); err != nil {
-		return AppendResult{}, err
-	}
 	t.plantedServerTime(head, &message)
 	message.Digest = tidemark.NextDigest(head.Digest, message.SeqID, message.ServerTime, d.ID, v.content)
-	target, err := reacting{t}.quietTarget(d)
-	switch {
-	case err != nil:
+	put, err := t.putMessage(head.Number, &message, v.content)
+	if err != nil {
 		return AppendResult{}, err
-	case target != 0:
-		t.batch.PutQuietReaction(head.Number, &message, v.content)
-	default:
-		t.batch.PutMessage(head.Number, &message, v.content)
 	}
 	head.Last = message.SeqID
 	head.Bytes += uint64(d.Size())
 	head.LastTime = message.ServerTime
 	head.Digest = message.Digest
 	t.batch.PutHead(*head)
-	result := AppendResult{SeqID: message.SeqID, ServerTime: message.ServerTime, Digest: message.Digest}
-	if target != 0 {
-		result.Inboxes, err = reacting{t}.deliverQuietly(a, head, &message, target)
-		return result, err
-	}
-	fanOut, err := t.fanOutOf(a)
-	if err == nil {
-		err = t.tellDialogs(&message, fanOut.Recipients)
-	}
-	if err == nil {
-		err = t.batch.Dialogs().TakeSetting(head, &message)
-	}
-	if err == nil && len(d.Attributes) > 0 {
-		err = threading{t}.appended(&message)
-	}
-	if err != nil || fanOut.None() && !a.AdvanceSender && mostMentions(d) == 0 {
-		return result, err
-	}
-	result.Inboxes, result.RecipientsVersion, err = t.deliver(&fanOut, &message, head.Number)
-	if err == nil && a.AdvanceSender {
-		err = t.advance(head, &message, a)
-	}
-	return result, err
+	return t.afterAppend(a, head, &message, put)
+}
+
+// newResult returns the result for a message that was just appended, without its deliveries.
+func newResult(m *tidemark.Message) AppendResult {
+	return AppendResult{SeqID: m.SeqID, ServerTime: m.ServerTime, Digest: m.Digest}
 }
 
 // isSilent reports whether a draft becomes a silent message.

@@ -100,11 +100,8 @@ func (t *transition) beginCommand() {
 // the head of its inbox take in a store batch.
 const deliveredBytes = 256
 
-// dialogWrites is about the records that a change of a dialog writes, and runWrites those of a run.
-const (
-	dialogWrites = 4
-	runWrites    = rule4TrimMessages
-)
+// runWrites is about the records that a change of a run writes.
+const runWrites = rule4TrimMessages
 
 func (r *run) begin() {
 	r.batch, r.open = r.machine.store.NewBatch(), true
@@ -194,7 +191,7 @@ func (r *run) applyCommands(e *raftlog.Entry) []any {
 		r.applied.Time = max(r.applied.Time, t.time)
 	}
 	r.batch.EndEntry(e.Index, t.time, r.batch.Level() >= LevelChangeFeed)
-	r.bytes += (t.delivered + r.batch.Dialogs().Journaled()) * deliveredBytes
+	r.bytes += (t.delivered + t.featureWrites()) * deliveredBytes
 	if writes := int64(len(results) + t.delivered); len(results) > 1 && writes > r.machine.heaviest.Load() {
 		r.machine.heaviest.Store(writes)
 	}
@@ -232,11 +229,11 @@ func (r *run) cannotApply(e *raftlog.Entry, i int, err error) {
 func (t *transition) apply(c *command) (any, error) {
 	switch c.kind {
 	case kindAppend:
-		return boxed(t.appendWithVersion(&c.append))
+		return answer(t.appendWithVersion(&c.append))
 	case kindAppendBatch:
 		return boxed(t.appendBatch(&c.batch))
 	case kindAck:
-		return boxed(t.ack(&c.ack))
+		return answer(t.ack(&c.ack))
 	case kindAcks:
 		return boxed(t.acks(c.acks))
 	case kindNoop:
@@ -246,33 +243,27 @@ func (t *transition) apply(c *command) (any, error) {
 	case kindNameCluster:
 		return boxed(t.nameCluster(&c.nameCluster))
 	case kindSetRecipients:
-		return boxed(t.setRecipients(&c.setRecipients))
+		return answer(t.setRecipients(&c.setRecipients))
 	case kindTrim:
-		return boxed(t.trim(&c.trim))
+		return answer(t.trim(&c.trim))
 	case kindDelete:
-		return boxed(t.deleteTimeline(&c.deleteTimeline))
+		return answer(t.deleteTimeline(&c.deleteTimeline))
 	case kindUpdate:
-		return boxed(t.updateTimeline(&c.updateTimeline))
+		return answer(t.updateTimeline(&c.updateTimeline))
 	case kindSetPolicy:
-		return boxed(t.setPolicy(&c.setPolicy))
+		return answer(t.setPolicy(&c.setPolicy))
 	case kindImport:
-		return boxed(importing{t}.importHistory(&c.imp))
+		return answer(importing{t}.importHistory(&c.imp))
 	case kindRevise:
-		return boxed(t.reviseWithVersion(&c.revise))
-	case kindUpdateBlocks:
-		return boxed(blocking{t}.update(c.updateBlocks))
+		return answer(t.reviseWithVersion(&c.revise))
 	case kindDeleteCursors:
-		return boxed(t.deleteCursors(&c.deleteCursors))
+		return answer(t.deleteCursors(&c.deleteCursors))
 	case kindChangeAccess:
-		return boxed(t.changeAccess(c.changeAccess))
+		return answer(t.changeAccess(c.changeAccess))
 	case kindAct:
 		return t.act(c.act)
 	case kindParticipants:
-		return boxed(t.setParticipants(c.participants))
-	case kindUpdateDialogs:
-		return boxed(t.updateDialogs(c.updateDialogs))
-	case kindEraseUser:
-		return boxed(t.eraseUser(c.eraseUser))
+		return answer(t.setParticipants(c.participants))
 	default:
 		return t.applyUpkeep(c)
 	}
@@ -281,32 +272,22 @@ func (t *transition) apply(c *command) (any, error) {
 // applyUpkeep is apply for the commands that no caller asks for: the leader proposes them by itself.
 func (t *transition) applyUpkeep(c *command) (any, error) {
 	switch c.kind {
-	case kindExpire:
-		return NoopResult{}, timing{t}.expire(c.expire)
 	case kindTrimChanges:
-		return boxed(t.trimChanges(&c.trimChanges))
+		return answer(t.trimChanges(&c.trimChanges))
 	case kindTidy:
-		return boxed(t.tidy(&c.tidy))
+		return answer(t.tidy(&c.tidy))
 	case kindSettle:
 		return boxed(t.settle(&c.settle))
 	case kindCleanUp:
-		return boxed(t.cleanUp(c.cleanUp))
-	case kindTendDialogs:
-		return boxed(t.tendDialogs(c.tendDialogs))
-	case kindRecordErasure:
-		return boxed(t.recordErasure(c.recordErasure))
-	case kindCountErased:
-		return t.countErased(c.countErased)
-	case kindTendUsers:
-		return boxed(t.tendUsers(c.tendUsers))
+		return answer(t.cleanUp(c.cleanUp))
 	case kindArchive:
-		return boxed(t.archiving().archive(c.archive))
+		return answer(t.archiving().archive(c.archive))
 	case kindThaw:
-		return boxed(t.archiving().thaw(c.thaw))
+		return answer(t.archiving().thaw(c.thaw))
 	case kindTendArchive:
-		return boxed(t.archiving().tend(c.tendArchive))
+		return answer(t.archiving().tend(c.tendArchive))
 	default:
-		return nil, fmt.Errorf("%w: command has the unknown kind %d", tidemark.ErrNewerFormat, c.kind)
+		return t.applyFeature(c)
 	}
 }
 
@@ -329,18 +310,8 @@ func (t *transition) raiseLevel(c *RaiseLevel) (RaiseLevelResult, error) {
 				return RaiseLevelResult{}, err
 			}
 		}
-		if before < LevelUserErasure && c.Level >= LevelUserErasure {
-			if err := t.batch.BeginUserIndex(); err != nil {
-				return RaiseLevelResult{}, err
-			}
-		}
-		if before >= LevelUserErasure && before < LevelMoves && c.Level >= LevelMoves {
-			t.batch.PurgeNames() // an earlier snapshot may have left the name of an erased user
-		}
-		if before < LevelDialogs && c.Level >= LevelDialogs {
-			if err := t.batch.Dialogs().BeginReconciling(); err != nil {
-				return RaiseLevelResult{}, err
-			}
+		if err := t.onRaiseLevel(before, c.Level); err != nil {
+			return RaiseLevelResult{}, err
 		}
 	}
 	return RaiseLevelResult{t.batch.Level()}, nil
@@ -365,5 +336,3 @@ func nameCluster(h *tidemark.History, id tidemark.ClusterID) {
 		*h = tidemark.History{Cluster: id, Epoch: 1}
 	}
 }
-
-func boxed[T any](result T, err error) (any, error) { return result, err }

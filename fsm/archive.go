@@ -93,13 +93,13 @@ func (t *transition) archiving() archiving { return archiving{t, t.batch.Archive
 
 func parseObjects(field string, names ...string) ([]query.Object, error) {
 	if len(names) > rule14Objects {
-		return nil, tidemark.Invalid(field, "has %d objects; limit is %d", len(names), rule14Objects)
+		return nil, invalid(field, "has %d objects; limit is %d", len(names), rule14Objects)
 	}
 	objects := make([]query.Object, len(names))
 	for i, name := range names {
 		var ok bool
 		if objects[i], ok = query.ParseObject(name); !ok {
-			return nil, tidemark.Invalid(field, "is not the name of an object")
+			return nil, invalid(field, "is not the name of an object")
 		}
 	}
 	return objects, nil
@@ -109,7 +109,7 @@ func parseObjects(field string, names ...string) ([]query.Object, error) {
 func (a archiving) archive(c *Archive) (ArchiveResult, error) {
 	objects, err := parseObjects("object", c.Object)
 	if err != nil {
-		return ArchiveResult{Err: err}, nil
+		return ArchiveResult{}, err
 	}
 	run := query.Run{Object: objects[0], First: c.First, Hash: c.Hash, Stored: c.Stored}
 	state, err := a.store.State()
@@ -133,7 +133,7 @@ func (a archiving) mayBecomeRun(state *query.ArchiveState, o query.Object) bool 
 func (a archiving) thaw(c *Thaw) (ArchiveResult, error) {
 	objects, err := parseObjects("object", c.Object)
 	if err != nil {
-		return ArchiveResult{Err: err}, nil
+		return ArchiveResult{}, err
 	}
 	a.delivered += runWrites
 	if c.Lost {
@@ -141,7 +141,7 @@ func (a archiving) thaw(c *Thaw) (ArchiveResult, error) {
 	}
 	done, err := a.store.Thaw(objects[0], c.Content)
 	if errors.Is(err, pebblestore.ErrOtherContent) {
-		return ArchiveResult{Err: tidemark.Invalid("content", "is not that of the run")}, nil
+		return ArchiveResult{}, invalid("content", "is not that of the run")
 	}
 	return ArchiveResult{Stale: !done}, err
 }
@@ -168,7 +168,7 @@ func (a archiving) tend(c *TendArchive) (ArchiveResult, error) {
 	orphans, badOrphans := parseObjects("orphans", c.Orphans...)
 	collected, badCollected := parseObjects("collected", c.Collected...)
 	if err := errors.Join(badOrphans, badCollected, a.changeState(&state, c)); err != nil {
-		return ArchiveResult{Err: err}, nil
+		return ArchiveResult{}, err
 	}
 	a.store.SetState(&state)
 	if c.Grace > 0 {

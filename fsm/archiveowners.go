@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"slices"
 
-	"tidemark"
 	"tidemark/internal/query"
 )
 
-// changeState applies the fields of a TendArchive that change only the state of the archive. It returns a business
-// error.
+// changeState applies the fields of a TendArchive that change only the state of the archive. Its error is a
+// refusal.
 func (a archiving) changeState(state *query.ArchiveState, c *TendArchive) error {
 	if a.applied.History.Cluster.IsZero() {
-		return tidemark.Invalid("cluster", "has no name yet")
+		return invalid("cluster", "has no name yet")
 	}
 	if c.Claim != "" {
 		if err := a.claim(state, c.Claim); err != nil {
@@ -50,7 +49,7 @@ func (a archiving) changeState(state *query.ArchiveState, c *TendArchive) error 
 func (a archiving) claim(state *query.ArchiveState, owner string) error {
 	name, ok := query.ParseOwner(owner)
 	if !ok || state.Owner(name) != nil && (name != a.applied.History || !state.NamedIn.IsZero()) {
-		return tidemark.Invalid("claim", "is not a new name of an owner")
+		return invalid("claim", "is not a new name of an owner")
 	}
 	if state.NamedIn == a.applied.History {
 		for i := range state.Owners {
@@ -81,7 +80,7 @@ func (a archiving) adopt(state *query.ArchiveState, c *TendArchive) error {
 	}
 	owner := a.former(state, c.Adopt)
 	if owner == nil {
-		return tidemark.Invalid("owner", "is no cluster that this one was restored or recovered from")
+		return invalid("owner", "is no cluster that this one was restored or recovered from")
 	}
 	owner.Adopted, owner.Swept = a.time, false
 	return nil

@@ -11,7 +11,7 @@ import (
 // updateTimeline applies one UpdateTimeline.
 func (t *transition) updateTimeline(c *UpdateTimeline) (UpdateTimelineResult, error) {
 	if err := checkName(string(c.Timeline), t.names().timeline, whole, "timeline"); err != nil {
-		return UpdateTimelineResult{Err: err}, nil
+		return UpdateTimelineResult{}, err
 	}
 	head, exists, err := t.batch.Head(c.Timeline)
 	if err != nil {
@@ -25,22 +25,19 @@ func (t *transition) updateTimeline(c *UpdateTimeline) (UpdateTimelineResult, er
 	}
 	after := merge(before, c)
 	if size := after.Size(); size > rule1AttributesBytes {
-		err := tidemark.Invalid("set",
+		return UpdateTimelineResult{}, invalid("set",
 			"would make %d bytes of attributes; limit is %d bytes", size, rule1AttributesBytes)
-		return UpdateTimelineResult{Err: err}, nil
 	}
 	if err := checkAttributes(after, whole); err != nil {
-		return UpdateTimelineResult{Err: err}, nil
+		return UpdateTimelineResult{}, err
 	}
-	lifetime, named, refusal := c.Lifetime()
+	lifetime, named, reason := c.Lifetime()
 	named = named && t.batch.Level() >= LevelLifetimes
-	if named && refusal != nil {
-		return UpdateTimelineResult{Err: refusal}, nil
+	if named && reason != nil {
+		return UpdateTimelineResult{}, refuse(reason)
 	}
-	timer, namesTimer, refusal := c.Timer()
-	namesTimer = namesTimer && t.batch.Level() >= LevelTerms
-	if namesTimer && refusal != nil {
-		return UpdateTimelineResult{Err: refusal}, nil
+	if err := t.judgeUpdate(c); err != nil {
+		return UpdateTimelineResult{}, err
 	}
 	if !exists {
 		head = t.batch.CreateTimeline(c.Timeline, t.time)
@@ -48,13 +45,11 @@ func (t *transition) updateTimeline(c *UpdateTimeline) (UpdateTimelineResult, er
 	if named {
 		err = t.setLifetime(&head, lifetime)
 	}
-	if err == nil && namesTimer {
-		err = t.batch.Timers().Set(head.Number, timer)
+	if err == nil {
+		err = t.onUpdate(c, &head)
 	}
 	if err == nil && !slices.Equal(before, after) {
-		if err = t.batch.SetAttributes(head.Number, after); err == nil {
-			err = t.batch.Dialogs().Touch(head.Timeline)
-		}
+		err = t.batch.SetAttributes(head.Number, after)
 	}
 	return UpdateTimelineResult{Head: head, Attributes: after}, err
 }
@@ -89,11 +84,6 @@ func (u *UpdateTimeline) Lifetime() (lifetime time.Duration, named bool, err err
 	return u.duration(tidemark.LifetimeAttribute, tidemark.ParseLifetime)
 }
 
-// Timer is Lifetime for tidemark.TimerAttribute.
-func (u *UpdateTimeline) Timer() (timer time.Duration, named bool, err error) {
-	return u.duration(tidemark.TimerAttribute, tidemark.ParseTimer)
-}
-
 func (u *UpdateTimeline) duration(
 	key string, parse func(field, value string) (time.Duration, error),
 ) (value time.Duration, named bool, err error) {
@@ -101,14 +91,14 @@ func (u *UpdateTimeline) duration(
 		return 0, slices.Contains(u.Remove, key), nil
 	}
 	if !u.Timeline.HasDialogs() {
-		return 0, true, errNoConversation("set", "has "+key)
+		return 0, true, reasonOf(errNoConversation("set", "has "+key))
 	}
 	value, err = parse("set", u.Set.Value(key))
 	return value, true, err
 }
 
 func errNoConversation(field, what string) error {
-	return tidemark.Invalid(field, `%s, which is for conversations: the timeline must not begin with %q, %q or "_"`,
+	return invalid(field, `%s, which is for conversations: the timeline must not begin with %q, %q or "_"`,
 		what, tidemark.InboxPrefix, tidemark.SettingsPrefix)
 }
 

@@ -12,6 +12,8 @@ import (
 // item, and each timeline as the items so far leave it.
 type plan struct {
 	verdicts []verdict
+	// reasons says why each item is refused. It is nil while none is.
+	reasons []error
 	// timelines is only accessed by key, so that map order never matters.
 	timelines map[tidemark.TimelineID]*plannedTimeline
 	// failed is the first item that fails, or whole if none does.
@@ -20,13 +22,10 @@ type plan struct {
 
 type plannedTimeline struct {
 	// head is marked as deleted for a deleted timeline until an item creates it again.
-	head      tidemark.Head
-	exists    bool
-	added     added
-	reactions plannedReactions
-	held      heldReactions
-	// senders has those of the added messages.
-	senders map[tidemark.SeqID]string
+	head     tidemark.Head
+	exists   bool
+	added    added
+	features plannedFeatures
 }
 
 // add plans one more message.
@@ -76,60 +75,49 @@ func (t *transition) appendBatch(b *AppendBatch) (AppendBatchResult, error) {
 	return result, nil
 }
 
-// planItem judges one item. After the first failure, the last SeqID that a later item would see is
-// unknown, so no later item fails for its expected SeqID.
+// planItem judges one item, and notes in the plan if it is refused.
 func (t *transition) planItem(p *plan, a *Append, item itemIndex) error {
-	v := &p.verdicts[item]
-	if v.err = checkAppend(a, t.names(), item); v.err == nil {
-		timeline, err := t.planTimeline(p, a.Draft.Timeline)
-		if err != nil {
-			return err
-		}
-		if *v, err = t.judge(a, timeline.seen(), timeline.exists, timeline.added); err != nil {
-			return err
-		}
-		if p.failed != whole && errors.Is(v.err, tidemark.ErrSequenceConflict) {
-			v.err = nil
-		}
-		if v.err == nil && v.duplicate == 0 {
-			if v.err, err = timeline.reactions.plan(t, &timeline.head, &a.Draft); err != nil {
-				return err
-			}
-		}
-		if v.err == nil && v.duplicate == 0 {
-			if v.err, err = (reacting{t}).judgeLimits(timeline.head.Number, &a.Draft, timeline.held); err != nil {
-				return err
-			}
-		}
-		v.err = item.within(v.err)
-		if v.err == nil && v.duplicate == 0 {
-			timeline.add()
-			timeline.senders[timeline.head.Last] = a.Draft.Sender
-			timeline.added[a.Draft.ID] = pebblestore.DedupeEntry{
-				SeqID: timeline.head.Last, Content: [16]byte(v.content[:]),
-			}
-			if err := t.planFanOut(p, a, timeline); err != nil {
-				return err
-			}
-		}
+	err := checkAppend(a, t.names(), item)
+	if err == nil {
+		err = item.within(t.planValidItem(p, a, &p.verdicts[item]))
 	}
-	if v.err != nil && p.failed == whole {
+	reason := reasonOf(err)
+	if reason == nil {
+		return err
+	}
+	if p.failed == whole {
 		p.failed = item
+		p.reasons = make([]error, len(p.verdicts))
 	}
+	p.reasons[item] = reason
 	return nil
+}
+
+// planValidItem adds an item to the plan, unless it is a retry. After the first failure, the last SeqID that a later
+// item would see is unknown, so no later item fails for its expected SeqID.
+func (t *transition) planValidItem(p *plan, a *Append, v *verdict) error {
+	timeline, err := t.planTimeline(p, a.Draft.Timeline)
+	if err != nil {
+		return err
+	}
+	*v, err = t.judge(a, timeline.seen(), timeline.exists, timeline.added)
+	if p.failed != whole && errors.Is(reasonOf(err), tidemark.ErrSequenceConflict) {
+		err = nil
+	}
+	if err != nil || v.duplicate != 0 {
+		return err
+	}
+	if err := t.judgeBatchItem(&a.Draft, &timeline.head, &timeline.features); err != nil {
+		return err
+	}
+	timeline.add()
+	timeline.added[a.Draft.ID] = pebblestore.DedupeEntry{SeqID: timeline.head.Last, Content: [16]byte(v.content[:])}
+	return t.planFanOut(p, a, timeline)
 }
 
 // planFanOut counts the references that the item delivers, for the expected SeqIDs of later items.
 func (t *transition) planFanOut(p *plan, a *Append, timeline *plannedTimeline) error {
-	var fanOut tidemark.FanOut
-	target, err := reacting{t}.quietTarget(&a.Draft)
-	switch {
-	case err != nil:
-	case target != 0:
-		fanOut, err = reacting{t}.fanOut(a, &timeline.head, target, timeline.senders)
-	default:
-		fanOut, err = t.fanOutOf(a)
-	}
+	fanOut, err := t.plannedFanOut(a, &timeline.head, &timeline.features)
 	if err != nil {
 		return err
 	}
@@ -138,7 +126,7 @@ func (t *transition) planFanOut(p *plan, a *Append, timeline *plannedTimeline) e
 	if err != nil {
 		return err
 	}
-	mentioned, err := channeling{t}.mentioned(&a.Draft, timeline.head.Last)
+	mentioned, err := t.addedInboxes(&a.Draft, timeline.head.Last)
 	if err != nil {
 		return err
 	}
@@ -162,7 +150,7 @@ func (t *transition) planTimeline(p *plan, id tidemark.TimelineID) (*plannedTime
 	}
 	planned := &plannedTimeline{
 		head: head, exists: found && !head.Deleted, added: make(added),
-		held: make(heldReactions), senders: make(map[tidemark.SeqID]string),
+		features: newPlannedFeatures(),
 	}
 	p.timelines[id] = planned
 	return planned, nil
@@ -172,11 +160,11 @@ func (t *transition) planTimeline(p *plan, id tidemark.TimelineID) (*plannedTime
 func (p *plan) abort() AppendBatchResult {
 	result := AppendBatchResult{Results: make([]AppendResult, len(p.verdicts))}
 	for i := range p.verdicts {
-		if result.Results[i].Err = p.verdicts[i].err; result.Results[i].Err == nil {
+		if result.Results[i].Err = p.reasons[i]; result.Results[i].Err == nil {
 			result.Results[i].Err = tidemark.ErrBatchAborted
 		}
 	}
-	result.Err = p.verdicts[p.failed].err
+	result.Err = p.reasons[p.failed]
 	if !errors.Is(result.Err, tidemark.ErrInvalid) { // an InvalidError already names the item
 		result.Err = fmt.Errorf("%s: %w", p.failed, result.Err)
 	}

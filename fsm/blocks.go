@@ -1,12 +1,14 @@
 package fsm
 
 import (
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"strings"
 
 	"tidemark"
 	"tidemark/internal/api/coder"
+	"tidemark/internal/raftlog"
 )
 
 const (
@@ -37,17 +39,16 @@ func (u *UpdateBlocks) fields(c *coder.Coder) {
 	coder.Texts(c, 3, &u.Unblock)
 }
 
-// blocking changes blocks, and judges by them. Its judges return the refusal, and an error of the store.
+// blocking changes blocks, and judges by them.
 type blocking struct{ *transition }
 
 func (t blocking) update(c *UpdateBlocks) (AckResult, error) {
 	if err := t.check(c); err != nil {
-		return AckResult{Err: err}, nil
+		return AckResult{}, err
 	}
 	count, written, err := t.batch.Blocks().Change(c.User, &c.BlockChange, rule20Blocks)
 	if count > rule20Blocks {
-		err := tidemark.Invalid("block", "would make %d blocked users; limit is %d users", count, rule20Blocks)
-		return AckResult{Err: err}, nil
+		return AckResult{}, invalid("block", "would make %d blocked users; limit is %d users", count, rule20Blocks)
 	}
 	t.delivered += written / deliveredBytes
 	return AckResult{}, err
@@ -56,11 +57,11 @@ func (t blocking) update(c *UpdateBlocks) (AckResult, error) {
 func (t blocking) check(c *UpdateBlocks) error {
 	switch n := len(c.Block) + len(c.Unblock); {
 	case t.batch.Level() < LevelBlocks:
-		return fmt.Errorf("%w: blocks need feature level %d", tidemark.ErrUpgradeIncomplete, LevelBlocks)
+		return refusef("%w: blocks need feature level %d", tidemark.ErrUpgradeIncomplete, LevelBlocks)
 	case n > rule20BlockChanges:
-		return tidemark.Invalid("block", "and unblock have %d users; limit is %d users", n, rule20BlockChanges)
+		return invalid("block", "and unblock have %d users; limit is %d users", n, rule20BlockChanges)
 	case slices.Contains(c.Block, c.User):
-		return tidemark.Invalid("block", "has the user itself")
+		return invalid("block", "has the user itself")
 	}
 	for _, user := range c.Block {
 		if err := checkName(string(user), rule9NameBytes, whole, "block"); err != nil {
@@ -100,10 +101,10 @@ func (t blocking) open(inboxes []tidemark.TimelineID, sender string) ([]tidemark
 }
 
 // judgeText is for an append or an edit. The head is zero if the timeline does not exist.
-func (t blocking) judgeText(head *tidemark.Head, d *tidemark.Draft) (refusal, err error) {
+func (t blocking) judgeText(head *tidemark.Head, d *tidemark.Draft) error {
 	c, err := t.batch.Dialogs().Conversation(d.Timeline)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if !c.Direct {
 		return t.judgeInboxes(d, d.Timeline)
@@ -111,39 +112,35 @@ func (t blocking) judgeText(head *tidemark.Head, d *tidemark.Draft) (refusal, er
 	if !c.WithoutFanOut { // the set is in memory
 		set, err := t.batch.Recipients(head.Number)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if len(set.Inboxes) == int(c.Count) {
 			return t.judgeInboxes(d, set.Inboxes...)
 		}
 	}
 	participants, err := t.batch.Participants(head, int(c.Count))
-	for i := 0; i < len(participants) && refusal == nil && err == nil; i++ {
-		refusal, err = t.judgeInboxes(d, tidemark.InboxOf(participants[i].User))
+	for i := 0; i < len(participants) && err == nil; i++ {
+		err = t.judgeInboxes(d, tidemark.InboxOf(participants[i].User))
 	}
-	return refusal, err
+	return err
 }
 
-func (t blocking) judgeInboxes(d *tidemark.Draft, inboxes ...tidemark.TimelineID) (refusal, err error) {
+func (t blocking) judgeInboxes(d *tidemark.Draft, inboxes ...tidemark.TimelineID) error {
 	for _, inbox := range inboxes {
 		if closed, err := t.closes(inbox, d.Sender); err != nil {
-			return nil, err
+			return err
 		} else if closed {
-			return &tidemark.TimelineError{Timeline: d.Timeline, Err: ErrNotAccepted}, nil
+			return refuseIn(d.Timeline, ErrNotAccepted)
 		}
 	}
-	return nil, nil
+	return nil
 }
 
-// judgeJoins returns a businessError if a new participant has blocked who adds it, or the sender of the first message
+// judgeJoins returns a refusal if a new participant has blocked who adds it, or the sender of the first message
 // that it would get in a direct conversation. A change for a user that adds and removes nobody counts as its message.
 func (t blocking) judgeJoins(c *SetParticipants, p *participantPlan) error {
 	if by := c.Change.AddedBy; by != "" && len(c.Change.Add)+len(c.Change.Remove) == 0 {
-		refusal, err := t.judgeText(&p.head, &tidemark.Draft{Timeline: c.Timeline, Sender: string(by)})
-		if refusal != nil {
-			return businessError{refusal}
-		}
-		return err
+		return t.judgeText(&p.head, &tidemark.Draft{Timeline: c.Timeline, Sender: string(by)})
 	}
 	others := []string{string(c.Change.AddedBy), string(c.Actor)}
 	if p.after.Direct && c.Message != nil {
@@ -158,9 +155,24 @@ func (t blocking) judgeJoins(c *SetParticipants, p *participantPlan) error {
 			if closed, err := t.closes(tidemark.InboxOf(user), other); err != nil {
 				return err
 			} else if closed {
-				return businessError{fmt.Errorf("add %q: %w", user, ErrNotAccepted)}
+				return refusef("add %q: %w", user, ErrNotAccepted)
 			}
 		}
 	}
 	return nil
 }
+
+// blocks counts the bytes of the whole set, which the command writes again. Its names join those of later changes.
+func (s scale) blocks(c *UpdateBlocks) (raftlog.Load, error) {
+	added := 0
+	for _, user := range c.Block {
+		added += len(user) + binary.MaxVarintLen16
+	}
+	stored, err := s.store.BlockBytes(c.User)
+	return raftlog.Load{
+		Weight: 1 + dialogWrites + (stored+added)/deliveredBytes, Timeline: tidemark.TimelineID(c.User),
+		Joins: (added + deliveredBytes - 1) / deliveredBytes, Reach: 1, Growth: freesIf(added == 0, raftlog.Adds),
+	}, err
+}
+
+func (noSizes) BlockBytes(tidemark.Principal) (int, error) { return 0, nil }

@@ -31,10 +31,10 @@ func (t *transition) trimChanges(c *TrimChanges) (TrimChangesResult, error) {
 	case err != nil:
 		return TrimChangesResult{}, err
 	case !found:
-		return TrimChangesResult{Err: tidemark.ErrUpgradeIncomplete}, nil
+		return TrimChangesResult{}, refuse(tidemark.ErrUpgradeIncomplete)
 	case c.First == 0 || c.First > t.index:
-		err := tidemark.Invalid("first_index", "is %d; limit is 1 to %d, the index of this entry", c.First, t.index)
-		return TrimChangesResult{Err: err}, nil
+		return TrimChangesResult{}, invalid("first_index",
+			"is %d; limit is 1 to %d, the index of this entry", c.First, t.index)
 	case c.First <= first:
 		return TrimChangesResult{First: first}, nil
 	}

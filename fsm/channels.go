@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"slices"
 	"strings"
 
 	"tidemark"
@@ -84,25 +83,4 @@ func (t channeling) ofReaders(
 		}
 	}
 	return kept, nil
-}
-
-// outgrow makes a channel of a group that a join takes above its size. It returns a businessError for a change that
-// turns a channel of that size back.
-func (p *participantPlan) outgrow(change *tidemark.ParticipantChange) error {
-	c := &p.after
-	switch {
-	case c.WithoutFanOut || c.ChannelAbove == 0 || c.Count <= c.ChannelAbove:
-	case p.mayOutgrow(change):
-		c.WithoutFanOut = true
-	case p.before.WithoutFanOut:
-		return businessError{tidemark.Invalid("fan_out", "would reach %d participants; channel_above is %d",
-			c.Count, c.ChannelAbove)}
-	}
-	return nil
-}
-
-// mayOutgrow reports whether a change has a join. In a channel it may also be the retry of one, which adds nobody.
-func (p *participantPlan) mayOutgrow(change *tidemark.ParticipantChange) bool {
-	return p.before.WithoutFanOut && len(change.Add) > 0 ||
-		slices.ContainsFunc(p.edits, func(e participantEdit) bool { return e.before.Role == 0 })
 }

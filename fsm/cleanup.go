@@ -29,8 +29,7 @@ type CleanUpResult struct{ Err error }
 func (t *transition) cleanUp(c *CleanUp) (CleanUpResult, error) {
 	switch n := len(c.References); {
 	case n > MaxCleanUpReferences:
-		err := tidemark.Invalid("references", "has %d entries; limit is %d", n, MaxCleanUpReferences)
-		return CleanUpResult{err}, nil
+		return CleanUpResult{}, invalid("references", "has %d entries; limit is %d", n, MaxCleanUpReferences)
 	case c.Search:
 		t.batch.ForgetRuns()
 		return CleanUpResult{}, t.unsettle()

@@ -122,3 +122,68 @@ func TestDialogsArePolledWhileTheirConversationIsLarge(t *testing.T) {
 		}
 	}
 }
+
+// A new command may write without a word to the dialogs. They hear of it all the same, and once.
+func TestTheBatchTellsDialogsByItself(t *testing.T) {
+	t.Parallel()
+	for name, write := range map[string]func(*pebblestore.Batch, *tidemark.Head) error{
+		"a message": func(batch *pebblestore.Batch, h *tidemark.Head) error {
+			m := tidemark.Message{Draft: postBy("hugo", "m5").Draft, SeqID: h.Last + 1, ServerTime: h.LastTime}
+			content := m.Hash(tidemark.HashPayload(m.Payload))
+			m.Digest = tidemark.NextDigest(h.Digest, m.SeqID, m.ServerTime, m.ID, content)
+			batch.PutMessage(h.Number, &m, content)
+			h.Last, h.Digest, h.Bytes = m.SeqID, m.Digest, h.Bytes+uint64(m.Size())
+			return nil
+		},
+		"a replaced message": func(batch *pebblestore.Batch, h *tidemark.Head) error {
+			m, err := batch.Message(h.Number, h.Last)
+			batch.ReplaceMessage(h.Number, &m)
+			return err
+		},
+		"a trim": func(batch *pebblestore.Batch, h *tidemark.Head) error {
+			_, err := batch.Trim(h, 3, rule9GoneReferences)
+			return err
+		},
+		"attributes": func(batch *pebblestore.Batch, h *tidemark.Head) error {
+			return batch.SetAttributes(h.Number, attributesOfSize("title", 9))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := benchIn(t, Level, inGroup)
+			device := b.copyOf("walt")
+			var heard []query.DialogNews
+			b.store.WatchDialogs(func(news []query.DialogNews) { heard = append(heard, news...) })
+			b.writeDirectly(t, write)
+			if len(heard) != 1 || heard[0].Timeline != sceneRoom || heard[0].Kind != query.NewsChanged || heard[0].Command != 0 {
+				t.Errorf("the news is %+v, want one change of the timeline by the first command", heard)
+			}
+			if changes := device.agrees(b); changes != 1 {
+				t.Errorf("the next sync has %d dialogs, want 1", changes)
+			}
+		})
+	}
+}
+
+// writeDirectly commits a log entry whose first command is a write to sceneRoom, and whose second one does nothing.
+func (b *bench) writeDirectly(t *testing.T, write func(*pebblestore.Batch, *tidemark.Head) error) {
+	t.Helper()
+	applied := b.store.Applied()
+	applied.Index++
+	batch := b.store.NewBatch()
+	defer batch.Discard()
+	batch.BeginCommand(applied.Index, 0)
+	head, _, err := batch.Head(sceneRoom)
+	if err == nil {
+		err = write(batch, &head)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	batch.PutHead(head)
+	batch.BeginCommand(applied.Index, 1)
+	batch.EndEntry(applied.Index, applied.Time, true)
+	batch.SetApplied(applied)
+	if err := batch.Commit(); err != nil {
+		t.Fatal(err)
+	}
+}

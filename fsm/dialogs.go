@@ -2,13 +2,12 @@ package fsm
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"tidemark"
 	"tidemark/internal/api/coder"
+	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 )
 
@@ -21,6 +20,9 @@ const (
 	_ uint = rule16DialogItems - tidemark.MaxDialogUpdates
 	_ uint = rule16DialogAttributesBytes - tidemark.MaxDialogAttributesBytes
 )
+
+// dialogWrites is about the records that a change of a dialog writes.
+const dialogWrites = 4
 
 // UpdateDialogs changes dialogs of one user: all of its items, or none, unless Partial is set. It needs LevelDialogs.
 // Its result is an AckResult with the cursors that have moved, also those that are views of what is hidden.
@@ -105,16 +107,16 @@ type dialogPlan struct {
 // updateDialogs applies one UpdateDialogs.
 func (t *transition) updateDialogs(c *UpdateDialogs) (result AckResult, err error) {
 	if err := t.checkDialogs(c); err != nil {
-		return AckResult{Err: err}, nil
+		return AckResult{}, err
 	}
 	var plans []dialogPlan
 	for i := range c.Items {
 		plan, err := t.planDialog(c.User, &c.Items[i])
-		switch {
-		case isBusiness(err):
-			failed := &tidemark.TimelineError{Timeline: c.Items[i].Timeline, Err: errors.Unwrap(err)}
+		switch reason := reasonOf(err); {
+		case reason != nil:
+			failed := &tidemark.TimelineError{Timeline: c.Items[i].Timeline, Err: reason}
 			if !c.Partial {
-				return AckResult{Err: failed}, nil
+				return AckResult{}, refuse(failed)
 			}
 			result.Failed = append(result.Failed, failed)
 		case err != nil:
@@ -137,22 +139,22 @@ func (t *transition) updateDialogs(c *UpdateDialogs) (result AckResult, err erro
 func (t *transition) checkDialogs(c *UpdateDialogs) error {
 	switch {
 	case t.batch.Level() < LevelDialogs:
-		return fmt.Errorf("%w: dialogs need feature level %d", tidemark.ErrUpgradeIncomplete, LevelDialogs)
+		return refusef("%w: dialogs need feature level %d", tidemark.ErrUpgradeIncomplete, LevelDialogs)
 	case len(c.Items) > rule16DialogItems:
-		return tidemark.Invalid("updates", "has %d items; limit is %d items", len(c.Items), rule16DialogItems)
+		return invalid("updates", "has %d items; limit is %d items", len(c.Items), rule16DialogItems)
 	case strings.ContainsAny(string(c.User), "#/"):
-		return tidemark.Invalid("user", `must have no "#" and no "/"`)
+		return invalid("user", `must have no "#" and no "/"`)
 	}
 	for i := range c.Items {
 		id := c.Items[i].Timeline
 		if slices.ContainsFunc(c.Items[:i], func(other DialogItem) bool { return other.Timeline == id }) {
-			return tidemark.Invalid("updates", "has the timeline %q twice", id)
+			return invalid("updates", "has the timeline %q twice", id)
 		}
 	}
 	return checkName(string(c.User), t.names().reader, whole, "user")
 }
 
-// planDialog returns a businessError if the item fails.
+// planDialog returns a refusal if the item fails.
 func (t *transition) planDialog(user tidemark.Principal, item *DialogItem) (p dialogPlan, err error) {
 	if p, err = (clearing{t}).plan(user, item); err != nil || p.former.End != 0 {
 		return p, err
@@ -169,19 +171,19 @@ func (t *transition) planDialog(user tidemark.Principal, item *DialogItem) (p di
 	p.attributes = merge(settings.Attributes, &UpdateTimeline{Set: item.SetAttributes, Remove: item.RemoveAttributes})
 	switch size, next := p.attributes.Size(), p.head.Last+1; {
 	case !found || !item.Timeline.HasDialogs():
-		err = tidemark.Invalid("user", "has no dialog there: add it as a participant first")
+		err = invalid("user", "has no dialog there: add it as a participant first")
 	case item.HideBefore > next:
-		err = tidemark.Invalid("hide_before_seq_id", "is %d, beyond the next sequence id %d", item.HideBefore, next)
+		err = invalid("hide_before_seq_id", "is %d, beyond the next sequence id %d", item.HideBefore, next)
 	case item.Notify > tidemark.NotifyNothing:
-		err = tidemark.Invalid("notification_level", "has the unknown level %d", item.Notify)
+		err = invalid("notification_level", "has the unknown level %d", item.Notify)
 	case size > rule16DialogAttributesBytes:
-		err = tidemark.Invalid("set_attributes", "would make %d bytes of attributes; limit is %d bytes",
+		err = invalid("set_attributes", "would make %d bytes of attributes; limit is %d bytes",
 			size, rule16DialogAttributesBytes)
 	default:
 		err = cmp.Or(checkAttributes(p.attributes, whole), checkTagMarks(item.ReadTags, &p.head))
 	}
 	if err != nil {
-		return p, businessError{err}
+		return p, err
 	}
 	return p, threading{t}.judge(user, item, &p.head)
 }
@@ -258,4 +260,26 @@ func (t *transition) tendDialogs(c *TendDialogs) (NoopResult, error) {
 		err = t.setMute(&ended[i])
 	}
 	return NoopResult{}, err
+}
+
+func dialogsLoad(c *UpdateDialogs) raftlog.Load {
+	load := raftlog.Load{Weight: 1, Timeline: tidemark.TimelineID(c.User)}
+	for i := range c.Items {
+		load.Weight += dialogWrites * (2 + len(c.Items[i].ReadTags)) // the dialog, its mute, and marks
+		load.Weight += followerWrites * (len(c.Items[i].FollowThreads) + len(c.Items[i].LeaveThreads))
+	}
+	if !slices.ContainsFunc(c.Items, DialogItem.adds) {
+		load.Growth = raftlog.Trades
+	}
+	return load
+}
+
+// adds reports whether an item writes more than the marks and flags that an Ack would.
+func (d DialogItem) adds() bool {
+	return d.Level() != 0 || len(d.SetAttributes)+len(d.ReadTags)+len(d.FollowThreads)+len(d.LeaveThreads) > 0
+}
+
+// hides reports whether an item can hide messages, or replace the text of a dialog's attributes.
+func (d DialogItem) hides() bool {
+	return d.Floor != 0 || d.HideBefore != 0 || len(d.SetAttributes)+len(d.RemoveAttributes) > 0
 }

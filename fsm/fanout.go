@@ -7,24 +7,19 @@ import (
 	"tidemark/pebblestore"
 )
 
-// fanOutOf returns the fan-out that an append asks for, or that its conversation does.
-func (t *transition) fanOutOf(a *Append) (fanOut tidemark.FanOut, err error) {
-	if fanOut = a.FanOut; !fanOut.Recipients {
-		fanOut.Recipients, err = t.batch.Dialogs().AlwaysFansOut(a.Draft.Timeline)
+// fanOut delivers a new message, moves its sender's cursor if the append asks for that, and returns the result.
+func (t *transition) fanOut(
+	a *Append, to *tidemark.FanOut, head *tidemark.Head, message *tidemark.Message,
+) (result AppendResult, err error) {
+	result = newResult(message)
+	if to.None() && !a.AdvanceSender && mostAdded(&a.Draft) == 0 {
+		return result, nil
 	}
-	if err == nil {
-		fanOut.Inboxes, err = blocking{t}.open(fanOut.Inboxes, a.Draft.Sender)
+	result.Inboxes, result.RecipientsVersion, err = t.deliver(to, message, head.Number)
+	if err == nil && a.AdvanceSender {
+		err = t.advance(head, message, a)
 	}
-	return fanOut, err
-}
-
-// tellDialogs is called when a message or its revision has been appended. toSet says that the whole recipient set
-// gets the entry. Nobody is woken for a silent message, but its recall must reach all who may have stored it.
-func (t *transition) tellDialogs(m *tidemark.Message, toSet bool) error {
-	if m.Silent && (m.Revision == nil || !m.Revision.Redacted) && t.batch.Level() >= LevelLargeConversations {
-		return t.batch.Dialogs().AppendedSilently(m.Timeline, toSet)
-	}
-	return t.batch.Dialogs().Appended(m.Timeline, toSet)
+	return result, err
 }
 
 // deliver adds a reference to a newly appended message to each inbox of the fan-out, and to those that it mentions in
@@ -39,7 +34,7 @@ func (t *transition) deliver(fanOut *tidemark.FanOut, message *tidemark.Message,
 	if err != nil {
 		return 0, 0, err
 	}
-	mentioned, err := channeling{t}.mentioned(&message.Draft, message.SeqID)
+	mentioned, err := t.addedInboxes(&message.Draft, message.SeqID)
 	if err != nil {
 		return 0, 0, err
 	}
@@ -108,9 +103,6 @@ func (t *transition) deliverTo(
 		head.Digest = tidemark.NextReferenceDigest(head.Digest, head.Last, head.LastTime, message.ID, &from)
 		t.batch.PutReference(&head, message, source)
 		t.batch.PutHead(head)
-		if err := t.batch.Dialogs().Touch(inbox); err != nil {
-			return err
-		}
 		list = append(list, pebblestore.Delivery{Inbox: head.Number, SeqID: head.Last, Route: route(inbox)})
 	}
 	if len(list) > 0 && t.batch.Level() >= LevelRevisions {
@@ -148,10 +140,8 @@ func (t *transition) targets(
 
 // advance moves the sender's own cursor to its message.
 func (t *transition) advance(head *tidemark.Head, message *tidemark.Message, a *Append) error {
-	if a.OwnLine {
-		if done, err := (threading{t}).advance(head, message); done || err != nil {
-			return err
-		}
+	if done, err := t.beforeAdvance(a, head, message); done || err != nil {
+		return err
 	}
 	item := AckItem{MainRead: message.SeqID, BoundCursors: a.BoundCursors}
 	if !a.OwnLine {
@@ -164,7 +154,7 @@ func (t *transition) advance(head *tidemark.Head, message *tidemark.Message, a *
 // setRecipients applies one SetRecipients. It creates the timeline if it does not exist.
 func (t *transition) setRecipients(c *SetRecipients) (SetRecipientsResult, error) {
 	if err := checkRecipients(c, t.names()); err != nil {
-		return SetRecipientsResult{Err: err}, nil
+		return SetRecipientsResult{}, err
 	}
 	head, exists, err := t.batch.Head(c.Timeline)
 	if err != nil {
@@ -178,22 +168,21 @@ func (t *transition) setRecipients(c *SetRecipients) (SetRecipientsResult, error
 	}
 	change := &c.Change
 	if change.ExpectedVersion != nil && *change.ExpectedVersion != set.Version {
-		err := &tidemark.VersionConflictError{Expected: *change.ExpectedVersion, Version: set.Version}
-		return SetRecipientsResult{Err: err}, nil
+		reason := &tidemark.VersionConflictError{Expected: *change.ExpectedVersion, Version: set.Version}
+		return SetRecipientsResult{}, refuse(reason)
 	}
 	next := changed(set.Inboxes, change)
 	t.delivered += len(set.Inboxes) + len(next)
 	if len(next) > rule3Recipients {
-		err := tidemark.Invalid("add",
+		return SetRecipientsResult{}, invalid("add",
 			"would make %d recipients; limit is %d: use fan-out on read (Sync) for larger groups",
 			len(next), rule3Recipients)
-		return SetRecipientsResult{Err: err}, nil
 	}
 	if exists && slices.Equal(next, set.Inboxes) && set.Version > 0 {
 		return SetRecipientsResult{Version: set.Version, Count: uint64(len(next))}, nil
 	}
-	if refusal, err := t.keepsInboxes(&head, set.Inboxes, next); refusal != nil || err != nil {
-		return SetRecipientsResult{Err: refusal}, err
+	if err := t.keepsInboxes(&head, set.Inboxes, next); err != nil {
+		return SetRecipientsResult{}, err
 	}
 	if !exists {
 		head = t.batch.CreateTimeline(c.Timeline, t.time)
@@ -252,14 +241,14 @@ func checkInboxes(
 	item itemIndex, field string,
 ) error {
 	if len(inboxes) > limit {
-		return tidemark.Invalid(item.field(field), "has %d inboxes; limit is %d inboxes", len(inboxes), limit)
+		return invalid(item.field(field), "has %d inboxes; limit is %d inboxes", len(inboxes), limit)
 	}
 	for _, inbox := range inboxes {
 		if err := checkName(string(inbox), names.timeline, item, field); err != nil {
 			return err
 		}
 		if inbox == timeline {
-			return tidemark.Invalid(item.field(field), "must not have the timeline itself")
+			return invalid(item.field(field), "must not have the timeline itself")
 		}
 	}
 	return nil

@@ -252,7 +252,8 @@ func (a *Append) fields(c *coder.Coder) {
 	coder.Flag(c, 11, &a.AdvanceSender)
 	coder.Flag(c, 12, &a.Participant)
 	coder.Flag(c, 13, &a.BoundCursors)
-	timerFields(c, &d.Timer)
+	coder.Given(c, 14, &d.Timer.Seconds, &d.Timer.Given)
+	coder.Number(c, 15, &d.Timer.At)
 	coder.Flag(c, 16, &a.OwnLine)
 }
 

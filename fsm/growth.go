@@ -1,8 +1,6 @@
 package fsm
 
 import (
-	"slices"
-
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
@@ -20,18 +18,12 @@ func Grows(command []byte) bool { return scale{store: noSizes{}}.load(command).G
 func (s scale) growth(c *command) (raftlog.Growth, error) {
 	switch c.kind {
 	case kindNoop, kindRaiseLevel, kindNameCluster, kindTrimChanges, kindSettle, kindDeleteCursors, kindArchive,
-		kindTendArchive, kindRecordErasure:
+		kindTendArchive:
 		return raftlog.Frees, nil
-	case kindAck, kindAcks, kindSetPolicy, kindChangeAccess, kindEraseUser: // each may write a first record
+	case kindAck, kindAcks, kindSetPolicy, kindChangeAccess: // each may write a first record
 		return raftlog.Trades, nil
-	case kindUpdateDialogs:
-		if !slices.ContainsFunc(c.updateDialogs.Items, DialogItem.adds) {
-			return raftlog.Trades, nil
-		}
 	case kindThaw:
 		return freesIf(c.thaw.Lost, raftlog.Adds), nil
-	case kindTendUsers:
-		return freesIf(c.tendUsers.ForgetBefore != 0, raftlog.Adds), nil
 	case kindTidy: // it only marks references unless it compacts
 		return freesIf(c.tidy.Compact, raftlog.Trades), nil
 	case kindCleanUp:
@@ -45,11 +37,6 @@ func freesIf(frees bool, otherwise raftlog.Growth) raftlog.Growth {
 		return raftlog.Frees
 	}
 	return otherwise
-}
-
-// adds reports whether an item writes more than the marks and flags that an Ack would.
-func (d DialogItem) adds() bool {
-	return d.Level() != 0 || len(d.SetAttributes)+len(d.ReadTags)+len(d.FollowThreads)+len(d.LeaveThreads) > 0
 }
 
 func (s scale) cleanUpGrowth(c *CleanUp) (raftlog.Growth, error) {
@@ -78,18 +65,15 @@ func (s scale) participantsGrowth(c *SetParticipants, e *query.Extent) raftlog.G
 
 // sizes is what a scale reads; a *pebblestore.Store is one.
 type sizes interface {
+	featureSizes
 	Extent(id tidemark.TimelineID, first, end tidemark.SeqID, limit int) (query.Extent, error)
 	SettingsOf(tidemark.TimelineID) (tidemark.Conversation, error)
 	CountRecipients(tidemark.TimelineID) (uint64, error)
 	AlwaysFansOut(tidemark.TimelineID) (bool, error)
-	IsQuietReaction(*tidemark.Draft) (bool, error)
-	WasQuietReaction(tidemark.TimelineID, tidemark.SeqID) (bool, error)
 	CountRevised(tidemark.TimelineID, tidemark.SeqID) (int, error)
 	Level() uint32
-	ThreadReach(id tidemark.TimelineID, revised tidemark.SeqID, roots ...tidemark.SeqID) (query.ThreadReach, error)
 	TrimGrows(id tidemark.TimelineID, first tidemark.SeqID, limit int) (bool, error)
 	CleanUpGrows(number uint64) (bool, error)
-	BlockBytes(tidemark.Principal) (int, error)
 }
 
 // noSizes are those of an empty store.
@@ -103,17 +87,10 @@ func (noSizes) SettingsOf(tidemark.TimelineID) (tidemark.Conversation, error) {
 	return tidemark.Conversation{}, nil
 }
 
-func (noSizes) ThreadReach(tidemark.TimelineID, tidemark.SeqID, ...tidemark.SeqID) (query.ThreadReach, error) {
-	return query.ThreadReach{}, nil
-}
-
 func (noSizes) CountRecipients(tidemark.TimelineID) (uint64, error)              { return 0, nil }
 func (noSizes) AlwaysFansOut(tidemark.TimelineID) (bool, error)                  { return false, nil }
-func (noSizes) IsQuietReaction(*tidemark.Draft) (bool, error)                    { return false, nil }
 func (noSizes) TrimGrows(tidemark.TimelineID, tidemark.SeqID, int) (bool, error) { return false, nil }
 func (noSizes) CleanUpGrows(uint64) (bool, error)                                { return false, nil }
-func (noSizes) BlockBytes(tidemark.Principal) (int, error)                       { return 0, nil }
 
-func (noSizes) WasQuietReaction(tidemark.TimelineID, tidemark.SeqID) (bool, error) { return false, nil }
-func (noSizes) CountRevised(tidemark.TimelineID, tidemark.SeqID) (int, error)      { return 0, nil }
-func (noSizes) Level() uint32                                                      { return 0 }
+func (noSizes) CountRevised(tidemark.TimelineID, tidemark.SeqID) (int, error) { return 0, nil }
+func (noSizes) Level() uint32                                                 { return 0 }

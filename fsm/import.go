@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -15,11 +14,10 @@ type importing struct{ *transition }
 // importHistory applies one Import. It judges all items, and writes them only if none fails.
 func (t importing) importHistory(c *Import) (ImportResult, error) {
 	if err := checkName(string(c.Timeline), t.names().timeline, whole, "timeline"); err != nil {
-		return ImportResult{Err: err}, nil
+		return ImportResult{}, err
 	}
 	if c.First == 0 || c.First > rule6ImportSeqID || len(c.Items) > rule6ImportSeqID-int(c.First) {
-		err := tidemark.Invalid("items", "must have SeqIds of 1 to %d", uint64(rule6ImportSeqID))
-		return ImportResult{Err: err}, nil
+		return ImportResult{}, invalid("items", "must have SeqIds of 1 to %d", uint64(rule6ImportSeqID))
 	}
 	chain, err := t.importTarget(c)
 	duplicates := 0
@@ -36,14 +34,9 @@ func (t importing) importHistory(c *Import) (ImportResult, error) {
 	case err != nil:
 	case len(chain.added) > 0:
 		t.delivered += len(chain.added)
-		if err = t.writeImport(c, &chain, chain.added[0].ServerTime); err == nil {
-			err = threading(t).imported(c)
-		}
+		err = t.writeImport(c, &chain, chain.added[0].ServerTime)
 	case len(c.Items) == 0 && t.batch.Level() >= LevelRevisedImports:
 		err = t.importEmptied(c, &chain)
-	}
-	if isBusiness(err) {
-		return ImportResult{Err: err}, nil
 	}
 	return ImportResult{Head: chain.head, Duplicates: duplicates}, err
 }
@@ -62,8 +55,8 @@ type importChain struct {
 	// revised has messages of the timeline that revision entries in added change.
 	revised map[tidemark.SeqID]*tidemark.Message
 	// redacted has the messages of added and revised that such entries redact.
-	redacted  []*tidemark.Message
-	reactions plannedReactions
+	redacted []*tidemark.Message
+	features plannedFeatures
 }
 
 // importedMessage is a message and the content hash by which a retry of it is recognized.
@@ -113,8 +106,8 @@ func (t importing) importTarget(c *Import) (chain importChain, err error) {
 		known = head.FirstDigest()
 	}
 	if c.Previous != (tidemark.Digest{}) && c.Previous != known {
-		return chain, businessError{tidemark.Invalid("previous_digest",
-			"is %v, and message %d here has %v: it is another history", c.Previous, c.First-1, known)}
+		return chain, invalid("previous_digest",
+			"is %v, and message %d here has %v: it is another history", c.Previous, c.First-1, known)
 	}
 	return chain, nil
 }
@@ -127,11 +120,11 @@ func (t importing) judgeImport(
 	head := &chain.head
 	item.Draft.Timeline = head.Timeline
 	if err := checkImportItem(item, t.names(), at, seq); err != nil {
-		return false, businessError{err}
+		return false, err
 	}
 	message := item.message(seq)
-	if err := t.checkTerms(item, at, &message.Message); err != nil {
-		return false, businessError{err}
+	if err := t.checkImported(item, at, &message.Message); err != nil {
+		return false, err
 	}
 	if chain.exists {
 		if held, err := t.holds(item, at, &message, head); held || err != nil {
@@ -151,12 +144,12 @@ func (t importing) judgeImport(
 		return true, nil
 	case seq != head.Last+1:
 		conflict := &tidemark.SequenceConflictError{Expected: seq - 1, Last: head.Last, First: head.First}
-		return false, businessError{fmt.Errorf("%s: %w", at, conflict)}
+		return false, refusef("%s: %w", at, conflict)
 	case item.ServerTime < head.LastTime:
-		return false, businessError{tidemark.Invalid(at.field("server_time"),
-			"is before that of the message before it")}
+		return false, invalid(at.field("server_time"),
+			"is before that of the message before it")
 	}
-	if err := t.judgeTags(item, at, chain); err != nil {
+	if err := t.judgeImported(item, at, chain); err != nil {
 		return false, err
 	}
 	message.Digest = message.digestAfter(head.Digest)
@@ -218,20 +211,20 @@ func (t importing) otherMessage(
 		return nil
 	}
 	if same && message.Revises == nil && known.Matches(message.content) {
-		return businessError{tidemark.Invalid(at.field("server_time"),
-			"is not that of message %d, which the timeline holds", known.SeqID)}
+		return invalid(at.field("server_time"),
+			"is not that of message %d, which the timeline holds", known.SeqID)
 	}
-	conflict, err := t.conflict(&item.Draft, number, known.SeqID)
-	if err != nil {
-		return err
+	err := t.conflict(&item.Draft, number, known.SeqID)
+	if reason := reasonOf(err); reason != nil {
+		return refusef("%s: %w", at, reason)
 	}
-	return businessError{fmt.Errorf("%s: %w", at, conflict)}
+	return err
 }
 
 func checkImportDigest(item *ImportItem, at itemIndex, digest tidemark.Digest) error {
 	if item.Digest != (tidemark.Digest{}) && item.Digest != digest {
-		return businessError{tidemark.Invalid(at.field("digest"),
-			"is %v, but would be %v here: this message or one before it differs", item.Digest, digest)}
+		return invalid(at.field("digest"),
+			"is %v, but would be %v here: this message or one before it differs", item.Digest, digest)
 	}
 	return nil
 }
@@ -242,9 +235,9 @@ func (t importing) importEmptied(c *Import, chain *importChain) error {
 	head := &chain.head
 	switch {
 	case c.First == 1 || c.PreviousTime < head.LastTime && chain.starts:
-		return businessError{tidemark.Invalid("trimmed", "must have the seq_id and server_time of a message")}
+		return invalid("trimmed", "must have the seq_id and server_time of a message")
 	case head.Last+1 < c.First:
-		return businessError{&tidemark.SequenceConflictError{Expected: c.First - 1, Last: head.Last, First: head.First}}
+		return refuse(&tidemark.SequenceConflictError{Expected: c.First - 1, Last: head.Last, First: head.First})
 	case !chain.starts && !chain.jumps:
 		return nil
 	}
@@ -288,12 +281,9 @@ func (t importing) writeImport(c *Import, chain *importChain, first tidemark.Tim
 		message.Silent = t.isSilent(&message.Draft) || message.Silent && t.batch.Level() >= LevelTerms
 		t.batch.PutMessage(head.Number, &message.Message, message.content)
 		head.Bytes += uint64(message.Size())
-		if err := t.batch.Dialogs().TakeSetting(head, &message.Message); err != nil {
-			return err
-		}
 	}
 	for _, seq := range slices.Sorted(maps.Keys(chain.revised)) {
-		if err := t.reviseSetting(head, chain.revised[seq]); err != nil {
+		if err := t.beforeImportedContent(head, chain.revised[seq]); err != nil {
 			return err
 		}
 		t.batch.ReplaceMessage(head.Number, chain.revised[seq])
@@ -305,48 +295,5 @@ func (t importing) writeImport(c *Import, chain *importChain, first tidemark.Tim
 			return err
 		}
 	}
-	if err := t.batch.Timers().Imported(head.Number, t.time); err != nil {
-		return err
-	}
-	return t.batch.Dialogs().Touch(c.Timeline)
-}
-
-// reviseSetting is called before a message gets its new content.
-func (t importing) reviseSetting(head *tidemark.Head, revised *tidemark.Message) error {
-	former, err := t.batch.Message(head.Number, revised.SeqID)
-	if err != nil {
-		return err
-	}
-	if err := t.batch.Dialogs().DropSetting(head, &former); err != nil {
-		return err
-	}
-	return t.batch.Dialogs().TakeSetting(head, revised)
-}
-
-// markTags follows an Ack of Acks.AllTags. heads are those of its items that have succeeded.
-func (t importing) markTags(a *Ack, heads []tidemark.Head) error {
-	if len(heads) != len(a.Items) || a.Reader.User() != string(a.Reader) {
-		return nil
-	}
-	for i, item := range a.Items {
-		if item.Read == nil || !item.Participant {
-			continue
-		}
-		t.delivered += dialogWrites
-		if err := t.batch.Dialogs().RaiseAllTags(&heads[i], tidemark.Principal(a.Reader), *item.Read); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// businessError refuses a command. It is the same on every replica, so it is a result, and does not
-// stop the machine.
-type businessError struct{ error }
-
-func (e businessError) Unwrap() error { return e.error }
-
-func isBusiness(err error) bool {
-	_, ok := err.(businessError)
-	return ok
+	return t.afterImport(c, chain)
 }

@@ -1,10 +1,6 @@
 package fsm
 
-import (
-	"fmt"
-
-	"tidemark"
-)
+import "tidemark"
 
 // An import gives no id to a second message, even if the first one is archived. An export is the exception: its source
 // may have given an id again after it had archived or trimmed the first message. The digests of its items prove that
@@ -28,7 +24,7 @@ func (t importing) judgeImportedID(
 		return false, nil
 	}
 	if chain.ids[item.Draft.ID] {
-		return false, businessError{fmt.Errorf("%s: %w", at, &tidemark.MessageIDConflictError{})}
+		return false, refusef("%s: %w", at, &tidemark.MessageIDConflictError{})
 	}
 	if !chain.exists {
 		return false, nil

@@ -1,11 +1,9 @@
 package fsm
 
 import (
-	"cmp"
 	"strings"
 
 	"tidemark"
-	"tidemark/pebblestore"
 )
 
 // An export has each message with its newest revision. The entry of that revision, which proves the
@@ -71,24 +69,15 @@ func (t importing) importRevision(
 		return nil // the message was lost
 	}
 	if target.Revises != nil {
-		return businessError{tidemark.Invalid(at.field("revises.seq_id"), "is %d, which is a revision entry", seq)}
+		return invalid(at.field("revises.seq_id"), "is %d, which is a revision entry", seq)
 	}
-	if len(target.Attributes) > 0 {
-		target.Thread = pebblestore.TaggedThread(target)
-	}
-	t.passTerms(target, entry)
-	if t.batch.Level() >= LevelMoves && entry.Revises.Superseded { // a later edit may have moved the message
-		entry.Thread = cmp.Or(item.Thread, entry.Thread)
-	}
+	t.beforeImportedRevision(item, target, entry)
 	size := target.Size()
 	changed, err := item.revise(at, entry, target)
 	if err != nil || !changed {
 		return err
 	}
-	if t.batch.Level() >= LevelMoves {
-		target.Thread = item.threadOfRevised(target)
-		entry.Thread = target.Thread
-	}
+	t.afterImportedRevision(item, target, entry)
 	if stored {
 		chain.revised[seq] = target
 		head.Bytes -= uint64(size)
@@ -97,18 +86,6 @@ func (t importing) importRevision(
 		chain.redacted = append(chain.redacted, target)
 	}
 	return nil
-}
-
-// threadOfRevised returns the thread of a message to which the item's revision was applied. New content may name
-// another thread. A redaction has no content, so only its entry tells of a move before it.
-func (item *ImportItem) threadOfRevised(target *tidemark.Message) tidemark.SeqID {
-	switch {
-	case !item.Revises.Redacted:
-		return pebblestore.TaggedThread(target)
-	case item.Thread != 0 && item.Thread < target.SeqID:
-		return item.Thread
-	}
-	return target.Thread
 }
 
 // importedBefore returns a message that the timeline holds. An import may not revise it if it is in
@@ -123,8 +100,8 @@ func (t importing) importedBefore(at itemIndex, seq tidemark.SeqID, number uint6
 		return nil, err
 	}
 	if reference || len(delivered) > 0 {
-		return nil, businessError{tidemark.Invalid(at.field("revises"),
-			"is a revision of message %d, which is in inboxes here: they would not learn of it", seq)}
+		return nil, invalid(at.field("revises"),
+			"is a revision of message %d, which is in inboxes here: they would not learn of it", seq)
 	}
 	stored, err := t.batch.Message(number, seq)
 	return &stored, err
@@ -145,8 +122,8 @@ func (item *ImportItem) revise(at itemIndex, entry, target *tidemark.Message) (c
 	}
 	newer := r.Number > before.Number
 	if newer && before.Redacted || !newer && (!awaited || r.Redacted != before.Redacted) {
-		return false, businessError{tidemark.Invalid(at.field("revises.revision"),
-			"is %d, and message %d has revision %d: it is another history", r.Number, target.SeqID, before.Number)}
+		return false, invalid(at.field("revises.revision"),
+			"is %d, and message %d has revision %d: it is another history", r.Number, target.SeqID, before.Number)
 	}
 	if newer {
 		target.Type, target.Attributes, target.Payload = item.Draft.Type, item.Draft.Attributes, item.Draft.Payload
@@ -155,8 +132,8 @@ func (item *ImportItem) revise(at itemIndex, entry, target *tidemark.Message) (c
 		target.ID, target.Sender = tidemark.MessageID(strings.Clone(string(target.ID))), strings.Clone(target.Sender)
 	}
 	if !r.Redacted && target.Hash(tidemark.HashPayload(target.Payload)) != r.Content {
-		return false, businessError{tidemark.Invalid(at.field("revises.content_hash"),
-			"is not that of message %d with revision %d", target.SeqID, r.Number)}
+		return false, invalid(at.field("revises.content_hash"),
+			"is not that of message %d with revision %d", target.SeqID, r.Number)
 	}
 	target.Revision = &tidemark.Revision{
 		Number: r.Number, Time: entry.ServerTime, SeqID: entry.SeqID, Redacted: r.Redacted, Original: before.Original,
@@ -178,30 +155,30 @@ func checkImportItem(item *ImportItem, names *nameRules, at itemIndex, seq tidem
 	if r := item.Revision; r != nil {
 		switch {
 		case r.Number == 0 || r.Number > rule6ImportSeqID:
-			return tidemark.Invalid(at.field("revision.revision"),
+			return invalid(at.field("revision.revision"),
 				"is %d; it must be 1 to %d", r.Number, uint64(rule6ImportSeqID))
 		case r.Redacted && hasContent:
-			return tidemark.Invalid(at.field("revision.redacted"), "must not be set together with content")
+			return invalid(at.field("revision.redacted"), "must not be set together with content")
 		case item.Revises != nil:
-			return tidemark.Invalid(at.field("revises"), "must not be given beside revision")
+			return invalid(at.field("revises"), "must not be given beside revision")
 		}
 	}
 	if r := item.Revises; r != nil {
 		switch {
 		case r.SeqID == 0 || r.SeqID >= seq:
-			return tidemark.Invalid(at.field("revises.seq_id"),
+			return invalid(at.field("revises.seq_id"),
 				"is %d; it must be that of a message before %d", r.SeqID, seq)
 		case r.Number == 0 || r.Number > rule6ImportSeqID:
-			return tidemark.Invalid(at.field("revises.revision"),
+			return invalid(at.field("revises.revision"),
 				"is %d; it must be 1 to %d", r.Number, uint64(rule6ImportSeqID))
 		case r.Redacted != (r.Content == tidemark.ContentHash{}):
-			return tidemark.Invalid(at.field("revises.content_hash"),
+			return invalid(at.field("revises.content_hash"),
 				"must be zero of a redaction, and of no other revision")
 		case r.Redacted && r.Superseded:
-			return tidemark.Invalid(at.field("revises.superseded"),
+			return invalid(at.field("revises.superseded"),
 				"must not be set of a redaction, which is the last revision")
 		case (r.Redacted || r.Superseded) && hasContent, d.ClientTime != tidemark.NoTime:
-			return tidemark.Invalid(at.field("revises"),
+			return invalid(at.field("revises"),
 				"has content or a client_time, which this entry cannot have")
 		}
 	}
@@ -214,10 +191,10 @@ func checkCompactedItem(item *ImportItem, at itemIndex) error {
 	switch {
 	case d.Size() > 0, len(d.Attributes) > 0, d.ClientTime != tidemark.NoTime,
 		item.Revision != nil, *item.Revises != tidemark.Revises{Compacted: true}:
-		return tidemark.Invalid(at.field("revises.compacted"),
+		return invalid(at.field("revises.compacted"),
 			"must not be set together with anything but seq_id, server_time and digest")
 	case item.Digest == tidemark.Digest{}:
-		return tidemark.Invalid(at.field("digest"), "must be given: that of a compacted entry cannot be computed")
+		return invalid(at.field("digest"), "must be given: that of a compacted entry cannot be computed")
 	}
 	return nil
 }

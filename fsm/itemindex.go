@@ -30,13 +30,13 @@ func (i itemIndex) field(name string) string {
 	return i.String() + "." + name
 }
 
-// within names the item in an *InvalidError that has only the field. Other errors pass unchanged.
+// within names the item in a refusal whose *InvalidError has only the field. Other errors pass unchanged.
 func (i itemIndex) within(err error) error {
-	invalid, ok := err.(*tidemark.InvalidError)
+	reason, ok := reasonOf(err).(*tidemark.InvalidError)
 	if !ok {
 		return err
 	}
-	named := *invalid
+	named := *reason
 	named.Field = i.field(named.Field)
-	return &named
+	return refuse(&named)
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"tidemark"
-	"tidemark/pebblestore"
 )
 
 // From LevelDialogs on, only SetParticipants ends a participant's dialog, or takes its inbox out of the recipient set.
@@ -20,31 +19,31 @@ func (t *transition) lasts(head *tidemark.Head, reader tidemark.ReaderID) (bool,
 }
 
 // keepsDialogs returns a refusal if one of the cursors is a participant's dialog.
-func (t *transition) keepsDialogs(cursors []CursorName) (refusal, err error) {
+func (t *transition) keepsDialogs(cursors []CursorName) error {
 	for _, name := range cursors {
 		head, lasts, err := t.batch.Head(name.Timeline)
 		if lasts {
 			lasts, err = t.lasts(&head, name.Reader)
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if lasts {
-			return tidemark.Invalid("reader",
+			return invalid("reader",
 				"is a participant of %q, and keeps its cursor: remove the participant, or hide its dialog",
-				name.Timeline), nil
+				name.Timeline)
 		}
 	}
-	return nil, nil
+	return nil
 }
 
 // keepsInboxes returns a refusal if a recipient set would lose the inbox of a participant. after is in byte order.
-func (t *transition) keepsInboxes(head *tidemark.Head, before, after []tidemark.TimelineID) (refusal, err error) {
+func (t *transition) keepsInboxes(head *tidemark.Head, before, after []tidemark.TimelineID) error {
 	if len(before) == 0 {
-		return nil, nil
+		return nil
 	}
 	if c, err := t.batch.Conversation(head.Number); err != nil || c.Count == 0 || c.WithoutFanOut {
-		return nil, err
+		return err
 	}
 	for _, inbox := range before {
 		user, ofUser := strings.CutPrefix(string(inbox), tidemark.InboxPrefix)
@@ -53,13 +52,13 @@ func (t *transition) keepsInboxes(head *tidemark.Head, before, after []tidemark.
 		}
 		switch lasts, err := t.lasts(head, tidemark.ReaderID(user)); {
 		case err != nil:
-			return nil, err
+			return err
 		case lasts:
-			return tidemark.Invalid("remove",
-				"or replace would take out %q, which is a participant's inbox: remove the participant", inbox), nil
+			return invalid("remove",
+				"or replace would take out %q, which is a participant's inbox: remove the participant", inbox)
 		}
 	}
-	return nil, nil
+	return nil
 }
 
 // removesStray reports whether a user who is no participant loses its inbox in the set, and its cursors. Anybody may
@@ -68,24 +67,37 @@ func (t *transition) removesStray(c *SetParticipants, p *participantPlan, user t
 	return p.exists && t.batch.Level() >= LevelDialogs && (p.before.Version > 0 || user != c.Actor)
 }
 
-// refreshDialogs is called after a change of the participants, which may have started or ended their journals.
-func (t *transition) refreshDialogs(p *participantPlan) error {
-	shown := p.before.CollapsedThreads != p.after.CollapsedThreads || p.before.Direct != p.after.Direct ||
-		p.before.QuietReactions != p.after.QuietReactions || p.before.ReactionLimits != p.after.ReactionLimits ||
-		p.before.WithoutFanOut != p.after.WithoutFanOut && t.batch.Level() >= LevelLargeConversations
-	// When read marks become public, gateways try the refused watches again.
-	if shown || p.before.PrivateReadMarks && !p.after.PrivateReadMarks {
-		if err := t.batch.Dialogs().Touch(p.head.Timeline); err != nil {
-			return err
-		}
+// outgrow makes a channel of a group that a join takes above its size. It returns a refusal for a change that
+// turns a channel of that size back.
+func (p *participantPlan) outgrow(change *tidemark.ParticipantChange) error {
+	c := &p.after
+	switch {
+	case c.WithoutFanOut || c.ChannelAbove == 0 || c.Count <= c.ChannelAbove:
+	case p.mayOutgrow(change):
+		c.WithoutFanOut = true
+	case p.before.WithoutFanOut:
+		return invalid("fan_out", "would reach %d participants; channel_above is %d",
+			c.Count, c.ChannelAbove)
 	}
-	if t.batch.Level() < LevelDialogs || pebblestore.IsJournaled(&p.before) == pebblestore.IsJournaled(&p.after) {
-		return nil
+	return nil
+}
+
+// mayOutgrow reports whether a change has a join. In a channel it may also be the retry of one, which adds nobody.
+func (p *participantPlan) mayOutgrow(change *tidemark.ParticipantChange) bool {
+	return p.before.WithoutFanOut && len(change.Add) > 0 ||
+		slices.ContainsFunc(p.edits, func(e participantEdit) bool { return e.before.Role == 0 })
+}
+
+// writerOf returns the record of the sender of a participant's append, or a refusal if its role does not allow that.
+func (t *transition) writerOf(d *tidemark.Draft, head *tidemark.Head, exists bool) (p tidemark.Participant, err error) {
+	if exists {
+		p, err = t.batch.Sender(head, tidemark.Principal(tidemark.UserOf(d.Sender)))
 	}
-	all, err := t.batch.Participants(&p.head, pebblestore.MaxJournaledParticipants+rule13ParticipantChanges)
-	t.delivered += len(all)
-	for i := 0; i < len(all) && err == nil; i++ {
-		err = t.batch.Dialogs().Refresh(p.head.Number, &all[i], false)
+	if err != nil || p.Role >= tidemark.Writer {
+		return p, err
 	}
-	return err
+	if allowed, err := t.judgeReader(d, head, p.Role); allowed || err != nil {
+		return p, err
+	}
+	return p, refuseIn(d.Timeline, refusalOf(p.Role, "append, and ack to advance its cursor"))
 }

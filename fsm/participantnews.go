@@ -92,15 +92,15 @@ func (t *transition) recordRemoval(id tidemark.TimelineID, kind string, payload 
 }
 
 // participantsToDismiss returns the participants of a timeline that is to be deleted, and the former ones, whose
-// devices no redaction could reach afterwards. It returns a businessError if there are more than one command can tell.
+// devices no redaction could reach afterwards. It returns a refusal if there are more than one command can tell.
 func (t *transition) participantsToDismiss(head *tidemark.Head) ([]tidemark.Participant, error) {
 	c, err := t.batch.Conversation(head.Number)
 	if err != nil || c.Version == 0 {
 		return nil, err
 	}
 	if c.Count > rule3Recipients {
-		return nil, businessError{tidemark.Invalid("timeline",
-			"has %d participants; a deletion tells at most %d: remove the others first", c.Count, rule3Recipients)}
+		return nil, invalid("timeline",
+			"has %d participants; a deletion tells at most %d: remove the others first", c.Count, rule3Recipients)
 	}
 	present, err := t.batch.Participants(head, rule3Recipients)
 	if err != nil {

@@ -92,13 +92,10 @@ func (p *participantPlan) changes() bool { return len(p.edits) > 0 || p.after !=
 
 // setParticipants applies one SetParticipants.
 func (t *transition) setParticipants(c *SetParticipants) (result SetParticipantsResult, err error) {
-	if err := cmp.Or(checkParticipants(c, t.names()), checkSettings(&c.Change)); err != nil {
-		return SetParticipantsResult{Err: err}, nil
+	if err := cmp.Or(checkParticipants(c, t.names()), refuse(checkSettings(&c.Change))); err != nil {
+		return SetParticipantsResult{}, err
 	}
 	plan, err := t.planParticipants(c)
-	if business, ok := err.(businessError); ok {
-		return SetParticipantsResult{Err: business.error}, nil
-	}
 	if err == nil {
 		err = t.changeRecipients(c.Timeline, &plan)
 	}
@@ -113,7 +110,7 @@ func (t *transition) setParticipants(c *SetParticipants) (result SetParticipants
 	return result, err
 }
 
-// planParticipants returns a businessError if the command is refused.
+// planParticipants returns a refusal if the command is refused.
 func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, err error) {
 	if p.head, p.exists, err = t.batch.Head(c.Timeline); err != nil {
 		return p, err
@@ -128,19 +125,16 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 		if p.message, err = t.judge(c.Message, &p.head, p.exists, nil); err != nil || p.message.duplicate != 0 {
 			return p, err
 		}
-		if p.message.err != nil {
-			return p, businessError{p.message.err}
-		}
 	}
 	change := &c.Change
 	if expected := change.ExpectedVersion; expected != nil && *expected != p.before.Version {
-		return p, businessError{&tidemark.VersionConflictError{Expected: *expected, Version: p.before.Version}}
+		return p, refuse(&tidemark.VersionConflictError{Expected: *expected, Version: p.before.Version})
 	}
 	applySettings(&p.after, change)
 	if err := t.planEdits(c, &p); err != nil {
 		return p, err
 	}
-	if err := (blocking{t}).judgeJoins(c, &p); err != nil {
+	if err := t.judgeParticipants(c, &p); err != nil {
 		return p, err
 	}
 	if err := p.outgrow(change); err != nil {
@@ -148,21 +142,21 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 	}
 	switch {
 	case p.after.AlwaysFanOut && p.after.WithoutFanOut && p.after.ChannelAbove == 0:
-		return p, businessError{tidemark.Invalid("always_fan_out", "needs fan_out: turn both off, or fan_out on")}
+		return p, invalid("always_fan_out", "needs fan_out: turn both off, or fan_out on")
 	case p.after.Direct && p.after.Count > 2:
-		return p, businessError{tidemark.Invalid("direct",
-			"allows 2 participants, and there would be %d: turn it off for a group", p.after.Count)}
+		return p, invalid("direct",
+			"allows 2 participants, and there would be %d: turn it off for a group", p.after.Count)
 	case p.after.Count > rule13Participants:
-		return p, businessError{tidemark.Invalid("add", "would make %d participants; limit is %d",
-			p.after.Count, rule13Participants)}
+		return p, invalid("add", "would make %d participants; limit is %d",
+			p.after.Count, rule13Participants)
 	case p.after.Count > rule3Recipients && !p.after.WithoutFanOut:
-		return p, businessError{errTooManyInboxes(int(p.after.Count))}
+		return p, errTooManyInboxes(int(p.after.Count))
 	}
 	return p, t.planRecipients(c, &p)
 }
 
 func errTooManyInboxes(count int) error {
-	return tidemark.Invalid("fan_out", "would reach %d inboxes; limit is %d: turn it off for a larger conversation",
+	return invalid("fan_out", "would reach %d inboxes; limit is %d: turn it off for a larger conversation",
 		count, rule3Recipients)
 }
 
@@ -175,8 +169,8 @@ func (t *transition) planEdits(c *SetParticipants, p *participantPlan) error {
 	next := stored.Last + 1
 	for i, join := range c.Change.Add {
 		if join.First > next {
-			return businessError{tidemark.Invalid(fmt.Sprintf("add[%d].first_seq_id", i),
-				"is %d, beyond the next sequence id %d", join.First, next)}
+			return invalid(fmt.Sprintf("add[%d].first_seq_id", i),
+				"is %d, beyond the next sequence id %d", join.First, next)
 		}
 		before, err := t.participant(&p.head, p.exists, string(join.User))
 		if err != nil {
@@ -264,7 +258,7 @@ func (t *transition) planRecipients(c *SetParticipants, p *participantPlan) (err
 		p.after.WithoutFanOut = true
 		return t.planRecipients(c, p)
 	}
-	return businessError{errTooManyInboxes(p.recipients.Count)}
+	return errTooManyInboxes(p.recipients.Count)
 }
 
 // changeRecipients writes the part of a plan that needs no new version of the conversation.
@@ -300,7 +294,7 @@ func (t *transition) changeParticipants(id tidemark.TimelineID, p *participantPl
 			widened = append(widened, edit.after.User) // a gateway would go on hiding edits of the older messages
 		}
 	}
-	if err := t.refreshDialogs(p); err != nil {
+	if err := t.afterParticipants(p); err != nil {
 		return err
 	}
 	if len(removed) > 0 {
@@ -317,54 +311,16 @@ func (t *transition) changeParticipants(id tidemark.TimelineID, p *participantPl
 // editParticipant writes one record, brings the user's cursors in line with it, and tells the user.
 func (t *transition) editParticipant(head *tidemark.Head, edit *participantEdit) error {
 	t.batch.PutParticipant(head, &edit.after)
-	event, err := tidemark.EventChanged, error(nil)
-	switch {
-	case edit.after.Role == 0:
-		return clearing{t}.remove(head, edit)
-	case edit.before.Role == 0:
-		event, err = tidemark.EventJoined, t.setFloor(head, edit)
-	case edit.after.First != edit.before.First:
-		err = t.setFloor(head, edit)
+	if edit.after.Role == 0 {
+		return t.onRemoval(head, edit)
 	}
-	if err == nil && t.batch.Level() >= LevelDialogs {
-		err = t.batch.Dialogs().Refresh(head.Number, &edit.after, true)
-	}
-	if err != nil {
+	if err := t.onParticipant(head, edit); err != nil {
 		return err
 	}
-	return t.tell(&edit.after, event)
-}
-
-// setFloor gives a participant a cursor, so the conversation is in its list, and moves the floor to its first
-// message. A higher floor stays, as does a hidden dialog's: the user has cleared its history.
-func (t *transition) setFloor(head *tidemark.Head, edit *participantEdit) error {
-	reader := tidemark.ReaderID(edit.after.User)
-	cursor, found, err := t.batch.Cursor(head.Number, reader)
-	if err != nil {
-		return err
+	if edit.before.Role == 0 {
+		return t.tell(&edit.after, tidemark.EventJoined)
 	}
-	if !found {
-		cursor = tidemark.Cursor{Reader: reader, UpdatedTime: tidemark.NoTime}
-	}
-	if cursor.Floor <= edit.before.First {
-		settings, _, err := t.batch.Dialogs().Settings(head.Number, edit.after.User)
-		if err != nil {
-			return err
-		}
-		cursor.Floor = min(cursor.Floor, settings.HiddenBefore)
-	}
-	if edit.after.First > 1 {
-		cursor.Floor = max(cursor.Floor, edit.after.First)
-	}
-	if edit.markRead {
-		cursor.Read = head.Last
-		cursor.Delivered = head.Last
-		if err := t.batch.Dialogs().MarkAllTags(head, edit.after.User); err != nil {
-			return err
-		}
-	}
-	cursor.UpdatedTime = max(cursor.UpdatedTime, t.time)
-	return clearing{t}.restore(head, edit, cursor)
+	return t.tell(&edit.after, tidemark.EventChanged)
 }
 
 func (t *transition) deleteCursorsOf(head *tidemark.Head, user tidemark.Principal) error {
@@ -404,17 +360,17 @@ func checkParticipants(c *SetParticipants, names *nameRules) error {
 		return err
 	}
 	if strings.HasPrefix(string(c.Timeline), tidemark.InboxPrefix) || c.Timeline.Reserved() {
-		return tidemark.Invalid("timeline", "must not be an inbox, or belong to the cluster")
+		return invalid("timeline", "must not be an inbox, or belong to the cluster")
 	}
 	users := slices.Clone(c.Change.Remove)
 	for _, join := range c.Change.Add {
 		if join.Role > tidemark.Moderator {
-			return tidemark.Invalid("add", "has the unknown role %d", join.Role)
+			return invalid("add", "has the unknown role %d", join.Role)
 		}
 		users = append(users, join.User)
 	}
 	if len(users) > rule13ParticipantChanges {
-		return tidemark.Invalid("add", "and remove have %d users; limit is %d", len(users), rule13ParticipantChanges)
+		return invalid("add", "and remove have %d users; limit is %d", len(users), rule13ParticipantChanges)
 	}
 	slices.Sort(users)
 	for i, user := range users {
@@ -422,14 +378,14 @@ func checkParticipants(c *SetParticipants, names *nameRules) error {
 			return err
 		}
 		if strings.ContainsAny(string(user), "#/") || i > 0 && user == users[i-1] {
-			return tidemark.Invalid("user", `must have no "#" and no "/", and be named once; %q is not`, user)
+			return invalid("user", `must have no "#" and no "/", and be named once; %q is not`, user)
 		}
 	}
 	if c.Message == nil {
 		return nil
 	}
 	if c.Message.Draft.Timeline != c.Timeline || c.Message.AdvanceSender {
-		return tidemark.Invalid("message", "must be for the timeline of the change, and move no cursor")
+		return invalid("message", "must be for the timeline of the change, and move no cursor")
 	}
 	return checkAppend(c.Message, names, whole)
 }

@@ -7,7 +7,7 @@ import "tidemark"
 
 func (t *transition) appendWithVersion(a *Append) (AppendResult, error) {
 	result, err := t.append(a)
-	if err == nil && result.Err == nil {
+	if err == nil {
 		result.ParticipantsVersion, err = t.participantsVersion(a.Draft.Timeline)
 	}
 	return result, err
@@ -15,7 +15,7 @@ func (t *transition) appendWithVersion(a *Append) (AppendResult, error) {
 
 func (t *transition) reviseWithVersion(c *Revise) (ReviseResult, error) {
 	result, err := t.revise(c)
-	if err == nil && result.Err == nil {
+	if err == nil {
 		result.ParticipantsVersion, err = t.participantsVersion(c.Draft.Timeline)
 	}
 	return result, err
@@ -23,7 +23,7 @@ func (t *transition) reviseWithVersion(c *Revise) (ReviseResult, error) {
 
 // participantsVersion returns 0 for a timeline without participants, and reads nothing for one that never had any.
 func (t *transition) participantsVersion(id tidemark.TimelineID) (uint64, error) {
-	c, err := t.batch.Dialogs().Conversation(id)
+	c, err := t.knownConversation(id)
 	if c.Count == 0 {
 		return 0, err
 	}

@@ -27,7 +27,7 @@ func TestPlainCallsPayForNoFeature(t *testing.T) {
 		allocations, lookups int
 	}{
 		{"an append", p.appendCost(), 2, 1},
-		{"an ack", p.ackCost(), 13, 4},
+		{"an ack", p.ackCost(), 12, 4},
 		{"a page of the newest 20", p.pageCost(), 12, 1},
 	} {
 		t.Logf("%s: %+v", c.call, c.got)

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"tidemark"
+	"tidemark/internal/query"
+	"tidemark/internal/raftlog"
 )
 
 // quietInboxes is how many inboxes a quiet reaction reaches, beside those that its append lists.
@@ -63,12 +65,13 @@ func (t reacting) fanOut(
 // deliverQuietly takes the place of all that follows the write of another message: no dialog changes, and no mark.
 func (t reacting) deliverQuietly(
 	a *Append, head *tidemark.Head, m *tidemark.Message, target tidemark.SeqID,
-) (inboxes int, err error) {
+) (AppendResult, error) {
+	result := newResult(m)
 	fanOut, err := t.fanOut(a, head, target, nil)
 	if err == nil {
-		inboxes, _, err = t.deliver(&fanOut, m, head.Number)
+		result.Inboxes, _, err = t.deliver(&fanOut, m, head.Number)
 	}
-	return inboxes, err
+	return result, err
 }
 
 // isErased reports whether a draft is a reaction that the erasure of its user removes.
@@ -104,6 +107,19 @@ func (t reacting) erasureTargets(
 	return targets, t.batch.PutUnsent(head.Number, entry.SeqID)
 }
 
+// addErasedReaction adds the weight of erasureTargets, and returns true, if the revision goes there.
+func (s scale) addErasedReaction(load *raftlog.Load, c *Revise, e *query.Extent) (bool, error) {
+	if !s.erasing || !c.Redact || s.store.Level() < LevelMoves {
+		return false, nil
+	}
+	quiet, err := s.store.WasQuietReaction(c.Draft.Timeline, c.SeqID)
+	if quiet {
+		load.Weight += e.References
+		load.Undoes = 1 // each participant who leaves meanwhile gets an entry too
+	}
+	return quiet, err
+}
+
 // heldReactions has the keys of users' reactions as the earlier items of a batch leave them.
 type heldReactions map[reactor][]string
 
@@ -112,19 +128,19 @@ type reactor struct {
 	target tidemark.SeqID
 }
 
-// judgeLimits returns why the limits of a conversation refuse a draft, and an error of the store. It adds an accepted
-// reaction to held, which is nil outside a batch.
-func (t reacting) judgeLimits(number uint64, d *tidemark.Draft, held heldReactions) (refusal, err error) {
+// judgeLimits applies the limits of a conversation to a draft. It adds an accepted reaction to held, which is nil
+// outside a batch.
+func (t reacting) judgeLimits(number uint64, d *tidemark.Draft, held heldReactions) error {
 	r, c, err := t.settingsFor(d)
 	limits := c.ReactionLimits
 	if limits == (tidemark.ReactionLimits{}) {
-		return nil, err
+		return err
 	}
 	who := reactor{tidemark.UserOf(d.Sender), r.Target}
 	keys, planned := held[who]
 	if !planned {
 		if keys, err = t.batch.Tags().OwnReactionKeys(number, r.Target, who.user); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	switch {
@@ -132,16 +148,19 @@ func (t reacting) judgeLimits(number uint64, d *tidemark.Draft, held heldReactio
 		keys = slices.DeleteFunc(keys, func(key string) bool { return key == r.Key })
 	case slices.Contains(keys, r.Key): // giving it again adds nothing
 	case !limits.Allows(r.Key):
-		return tidemark.Invalid("tags", "has the reaction %q; this conversation allows only %q",
-			r.Key, limits.KeyList()), nil
+		return invalid("tags", "has the reaction %q; this conversation allows only %q",
+			r.Key, limits.KeyList())
 	case limits.PerUser != 0 && len(keys) >= int(limits.PerUser):
-		return tidemark.Invalid("tags", "would give one user %d reactions on message %d; "+
-			"this conversation's limit is %d: take one back first", len(keys)+1, r.Target, limits.PerUser), nil
+		return invalid("tags", "would give one user %d reactions on message %d; "+
+			"this conversation's limit is %d: take one back first", len(keys)+1, r.Target, limits.PerUser)
 	default:
 		keys = append(keys, r.Key)
 	}
 	if held != nil {
 		held[who] = keys
 	}
-	return nil, nil
+	return nil
 }
+
+func (noSizes) IsQuietReaction(*tidemark.Draft) (bool, error)                      { return false, nil }
+func (noSizes) WasQuietReaction(tidemark.TimelineID, tidemark.SeqID) (bool, error) { return false, nil }

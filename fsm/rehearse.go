@@ -100,10 +100,6 @@ func nameCaller(load *raftlog.Load, c *command) {
 		c.participants.nameUsers(load)
 	case kindAck:
 		load.User, load.Own = string(c.ack.Reader), true
-	case kindUpdateDialogs:
-		load.User, load.Own = string(c.updateDialogs.User), true
-	case kindUpdateBlocks:
-		load.User, load.Own = string(c.updateBlocks.User), true
 	case kindDeleteCursors:
 		if c.deleteCursors.IdleSince != tidemark.NoTime { // a job's
 			return
@@ -113,8 +109,12 @@ func nameCaller(load *raftlog.Load, c *command) {
 	case kindAct: // it has the load of its command
 		return
 	default:
-		load.Rehearsed, load.Own = false, false
-		return
+		user, asked := featureCaller(c)
+		if !asked {
+			load.Rehearsed, load.Own = false, false
+			return
+		}
+		load.User, load.Own = string(user), true
 	}
 	load.User = tidemark.UserOf(load.User)
 	load.Rehearsed = true

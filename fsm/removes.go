@@ -38,7 +38,7 @@ func removes(encoded []byte) bool {
 	return true
 }
 
-// hides reports whether a change of cursors or dialogs can hide messages, or replace the text of a dialog's attributes.
+// hides reports whether a frequent command can hide messages, or replace a text.
 func (c *command) hides() bool {
 	switch c.kind {
 	case kindAck:
@@ -46,9 +46,7 @@ func (c *command) hides() bool {
 	case kindAcks:
 		return slices.ContainsFunc(c.acks.Acks, Ack.hides)
 	}
-	return slices.ContainsFunc(c.updateDialogs.Items, func(item DialogItem) bool {
-		return item.Floor != 0 || item.HideBefore != 0 || len(item.SetAttributes)+len(item.RemoveAttributes) > 0
-	})
+	return c.featureHides()
 }
 
 func (a Ack) hides() bool {

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"errors"
 	"fmt"
 
 	"tidemark"
@@ -12,14 +11,11 @@ import (
 // changed the message's revision number, and may have redacted the message.
 func (t *transition) revise(c *Revise) (ReviseResult, error) {
 	if err := checkRevise(c, t.names()); err != nil {
-		return ReviseResult{Err: err}, nil
+		return ReviseResult{}, err
 	}
 	head, err := t.existing(c.Draft.Timeline)
-	if head == nil && c.Participant {
-		err = &tidemark.TimelineError{Timeline: c.Draft.Timeline, Err: refusalOf(0, toRevise)}
-	}
-	if head == nil {
-		return ReviseResult{Err: err}, nil
+	if c.Participant && reasonOf(err) != nil {
+		err = refuseIn(c.Draft.Timeline, refusalOf(0, toRevise))
 	}
 	if err != nil {
 		return ReviseResult{}, err
@@ -45,48 +41,27 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 	}
 	switch {
 	case c.Participant && reviser.Role < tidemark.Writer:
-		refusal := refusalOf(reviser.Role, toRevise)
-		return ReviseResult{Err: &tidemark.TimelineError{Timeline: head.Timeline, Err: refusal}}, nil
+		return ReviseResult{}, refuseIn(head.Timeline, refusalOf(reviser.Role, toRevise))
 	case found && known.SeqID < reviser.First:
-		return ReviseResult{Err: tidemark.ErrMessageIDConflict}, nil
+		return ReviseResult{}, refuse(tidemark.ErrMessageIDConflict)
 	case found:
-		conflict, err := t.revisionConflict(c, head.Number, known.SeqID)
-		return ReviseResult{Err: conflict}, err
+		return ReviseResult{}, t.revisionConflict(c, head.Number, known.SeqID)
 	}
 	target, err := t.revisable(head, c, &reviser)
-	if business := (businessError{}); errors.As(err, &business) {
-		return ReviseResult{Err: business.error}, nil
+	if err == nil && !c.Redact {
+		err = t.judgeEdit(&c.Draft, head, &target, &reviser)
 	}
 	if err != nil {
 		return ReviseResult{}, err
 	}
-	if !c.Redact {
-		if refusal, err := t.prepareEdit(c, head, &target, &reviser); refusal != nil || err != nil {
-			return ReviseResult{Err: refusal}, err
-		}
-	}
 	return t.execRevise(c, head, &target, request, false)
 }
 
-// prepareEdit judges the new content of a message, and completes it.
-func (t *transition) prepareEdit(
-	c *Revise, head *tidemark.Head, target *tidemark.Message, reviser *tidemark.Participant,
-) (refusal, err error) {
-	tags := tagging{t, *head, c.Draft, reviser.Role, reviser.First}
-	if refusal, err = tags.judgeEdit(target); refusal != nil || err != nil {
-		return refusal, err
-	}
-	if refusal, err = t.settleThread(&c.Draft, target); refusal != nil || err != nil {
-		return refusal, err
-	}
-	return blocking{t}.judgeText(head, &c.Draft)
-}
-
 // revisionConflict is conflict for the message id of a revision.
-func (t *transition) revisionConflict(c *Revise, number uint64, seq tidemark.SeqID) (conflict, err error) {
+func (t *transition) revisionConflict(c *Revise, number uint64, seq tidemark.SeqID) error {
 	m, err := t.batch.Message(number, seq)
 	if err != nil {
-		return nil, fmt.Errorf("read the message that has the id: %w", err)
+		return fmt.Errorf("read the message that has the id: %w", err)
 	}
 	differs := &tidemark.MessageIDConflictError{SeqID: seq}
 	switch r := m.Revises; {
@@ -100,24 +75,24 @@ func (t *transition) revisionConflict(c *Revise, number uint64, seq tidemark.Seq
 	default:
 		differs.Fields = []string{"content"}
 	}
-	return differs, nil
+	return refuse(differs)
 }
 
-// revisable returns the message to revise, or a businessError if it cannot be revised. reviser is zero unless the
+// revisable returns the message to revise, or a refusal if it cannot be revised. reviser is zero unless the
 // command is that of a participant.
 func (t *transition) revisable(
 	head *tidemark.Head, c *Revise, reviser *tidemark.Participant,
 ) (target tidemark.Message, err error) {
 	if c.SeqID < max(head.First, reviser.First) || c.SeqID > head.Last {
-		return target, businessError{tidemark.ErrMessageNotFound}
+		return target, refuse(tidemark.ErrMessageNotFound)
 	}
 	reference, err := t.batch.IsReference(head.Number, c.SeqID)
 	if err != nil {
 		return target, err
 	}
 	if reference {
-		return target, businessError{tidemark.Invalid("seq_id",
-			"is an entry of an inbox: revise the message that it refers to")}
+		return target, invalid("seq_id",
+			"is an entry of an inbox: revise the message that it refers to")
 	}
 	if target, err = t.batch.Message(head.Number, c.SeqID); err != nil {
 		return target, err
@@ -129,21 +104,21 @@ func (t *transition) revisable(
 	}
 	switch {
 	case target.Revises != nil && target.Revises.Lost:
-		return target, businessError{tidemark.ErrMessageNotFound}
+		return target, refuse(tidemark.ErrMessageNotFound)
 	case target.Revises != nil && target.Revises.Compacted:
-		return target, businessError{tidemark.Invalid("seq_id", "is a revision entry: revise the message")}
+		return target, invalid("seq_id", "is a revision entry: revise the message")
 	case target.Revises != nil:
-		return target, businessError{tidemark.Invalid("seq_id",
-			"is a revision entry: revise message %d", target.Revises.SeqID)}
+		return target, invalid("seq_id",
+			"is a revision entry: revise message %d", target.Revises.SeqID)
 	case c.Participant && !reviser.User.Owns(target.Sender) && (reviser.Role != tidemark.Moderator || !c.Redact):
-		return target, businessError{&tidemark.TimelineError{Timeline: head.Timeline, Err: errOthersMessage}}
+		return target, refuseIn(head.Timeline, errOthersMessage)
 	case target.Revision != nil && target.Revision.Redacted:
-		return target, businessError{tidemark.ErrRedacted}
+		return target, refuse(tidemark.ErrRedacted)
 	case c.Expected != nil && *c.Expected != revision:
-		return target, businessError{&tidemark.RevisionConflictError{Expected: *c.Expected, Revision: revision}}
+		return target, refuse(&tidemark.RevisionConflictError{Expected: *c.Expected, Revision: revision})
 	case !c.Redact && t.isSilent(&c.Draft) != t.isSilent(&target.Draft):
-		return target, businessError{tidemark.Invalid("attributes",
-			"must have %s if the message has it, and only then", tidemark.SilentAttribute)}
+		return target, invalid("attributes",
+			"must have %s if the message has it, and only then", tidemark.SilentAttribute)
 	}
 	return target, nil
 }
@@ -161,11 +136,10 @@ func (t *transition) execRevise(
 	} else {
 		revision.Original = target.Hash(tidemark.HashPayload(target.Payload))
 	}
-	if err := t.batch.Dialogs().DropSetting(head, target); err != nil {
+	if err := t.beforeRevise(head, target); err != nil {
 		return ReviseResult{}, err
 	}
 	former := target.Draft
-	tagsBefore, _ := target.Tags()
 	head.Bytes -= uint64(target.Size())
 	target.Type, target.Attributes, target.Payload = c.Draft.Type, c.Draft.Attributes, c.Draft.Payload
 	target.Revision = revision
@@ -180,7 +154,7 @@ func (t *transition) execRevise(
 		Revises:    &tidemark.Revises{SeqID: target.SeqID, Number: revision.Number, Redacted: c.Redact},
 	}
 	entry.Revises.Expired = expired
-	t.passTerms(target, entry)
+	t.completeRevisionEntry(target, entry)
 	t.batch.ReplaceMessage(head.Number, target)
 	if !c.Redact {
 		entry.Revises.Content = target.Hash(tidemark.HashPayload(target.Payload))
@@ -197,10 +171,7 @@ func (t *transition) execRevise(
 
 	inboxes, err := t.deliverRevision(head, &former, target, entry)
 	if err == nil {
-		err = t.batch.Dialogs().TakeSetting(head, target)
-	}
-	if err == nil {
-		err = threading{t}.revised(head, target, tagsBefore)
+		err = t.afterRevise(head, &former, target)
 	}
 	if err == nil && c.Redact {
 		err = t.batch.PutRedacted(head.Number, target.SeqID, pebblestore.CountedUser(target))
@@ -229,9 +200,9 @@ func checkRevise(c *Revise, names *nameRules) error {
 	}
 	switch {
 	case c.SeqID == 0:
-		return tidemark.Invalid("seq_id", "must not be 0")
+		return invalid("seq_id", "must not be 0")
 	case c.Redact && (c.Draft.Type != "" || len(c.Draft.Payload) > 0 || len(c.Draft.Attributes) > 0):
-		return tidemark.Invalid("redact", "must not be set together with content")
+		return invalid("redact", "must not be set together with content")
 	}
 	return nil
 }

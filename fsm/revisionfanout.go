@@ -41,21 +41,9 @@ func (t *transition) deliverRevision(
 		return 0, err
 	}
 	t.delivered += len(s.holders)
-	var targets []tidemark.TimelineID
-	switch {
-	case t.batch.Level() < LevelPresentRecipients:
-		targets = s.inboxes()
-	case entry.Revises.Redacted && !s.toSet && (reacting{t}).isErased(former):
-		targets, err = reacting{t}.erasureTargets(head, entry, &s)
-	default:
-		targets, err = t.revisionTargets(head, entry, &s)
-	}
-	if err != nil {
-		return 0, err
-	}
-	concerned, err := channeling{t}.concerned(former, target, &s)
-	if targets = union(targets, concerned); err == nil {
-		err = t.tellDialogs(target, len(s.set.Inboxes) > 0 && includes(targets, s.set.Inboxes))
+	targets, err := t.revisionInboxes(head, former, target, entry, &s)
+	if err == nil {
+		err = t.onEntry(target, len(s.set.Inboxes) > 0 && includes(targets, s.set.Inboxes))
 	}
 	if err == nil {
 		err = t.deliverTo(targets, entry, head.Number, unrecorded)
@@ -148,6 +136,9 @@ func (t *transition) inboxOf(d pebblestore.Delivery, set *finder) (head tidemark
 func (t *transition) revisionTargets(
 	head *tidemark.Head, entry *tidemark.Message, s *spread,
 ) ([]tidemark.TimelineID, error) {
+	if t.batch.Level() < LevelPresentRecipients {
+		return s.inboxes(), nil
+	}
 	r := entry.Revises
 	readers, err := t.audienceOf(head, r.SeqID)
 	if err != nil {
@@ -178,7 +169,7 @@ func (t *transition) holdersOfEdit(
 		h := &s.holders[i]
 		listed := h.WasListed(s.set.Version)
 		if listed {
-			closed, err := blocking{t}.closes(h.inbox, editor)
+			closed, err := t.isClosedTo(h.inbox, editor)
 			if err != nil {
 				return nil, err
 			}

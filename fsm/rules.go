@@ -136,12 +136,12 @@ func checkAttributes(attributes tidemark.Attributes, item itemIndex) error {
 	for i, attribute := range attributes {
 		switch {
 		case attribute.Key == "":
-			return tidemark.Invalid(item.field("attributes"), "must not have an empty key")
+			return invalid(item.field("attributes"), "must not have an empty key")
 		case i > 0 && attributes[i-1].Key >= attribute.Key:
-			return tidemark.Invalid(item.field("attributes"),
+			return invalid(item.field("attributes"),
 				"keys must be unique and in rising order; %q is not", attribute.Key)
 		case !utf8.ValidString(attribute.Key) || !utf8.ValidString(attribute.Value):
-			return tidemark.Invalid(item.field("attributes"),
+			return invalid(item.field("attributes"),
 				"must be valid UTF-8; the value of %q is not", attribute.Key)
 		}
 	}
@@ -150,14 +150,14 @@ func checkAttributes(attributes tidemark.Attributes, item itemIndex) error {
 
 func checkName(name string, limit int, item itemIndex, field string) error {
 	if name == "" {
-		return tidemark.Invalid(item.field(field), "must not be empty; limit is 1 to %d bytes", limit)
+		return invalid(item.field(field), "must not be empty; limit is 1 to %d bytes", limit)
 	}
 	if err := checkText(name, limit, item, field); err != nil {
 		return err
 	}
 	for i := range len(name) {
 		if name[i] < 0x20 || name[i] == 0x7f {
-			return tidemark.Invalid(item.field(field),
+			return invalid(item.field(field),
 				"must not contain control characters; byte %d is %#02x", i, name[i])
 		}
 	}
@@ -169,11 +169,11 @@ func checkText(text string, limit int, item itemIndex, field string) error {
 		return tooLarge(len(text), limit, item, field)
 	}
 	if !utf8.ValidString(text) {
-		return tidemark.Invalid(item.field(field), "must be valid UTF-8")
+		return invalid(item.field(field), "must be valid UTF-8")
 	}
 	return nil
 }
 
 func tooLarge(size, limit int, item itemIndex, field string) error {
-	return tidemark.Invalid(item.field(field), "has %d bytes; limit is %d bytes", size, limit)
+	return invalid(item.field(field), "has %d bytes; limit is %d bytes", size, limit)
 }

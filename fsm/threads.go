@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"tidemark"
+	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 )
@@ -41,7 +42,8 @@ func (t threading) appended(m *tidemark.Message) error {
 }
 
 // revised is called when the head has the revision entry of a message. An edit that keeps the tags changes no count.
-func (t threading) revised(head *tidemark.Head, m *tidemark.Message, before tidemark.Tags) error {
+func (t threading) revised(head *tidemark.Head, former *tidemark.Draft, m *tidemark.Message) error {
+	before, _ := former.Tags()
 	if after, _ := m.Tags(); m.Silent || after == before || after.None() && m.Thread == 0 {
 		return nil
 	}
@@ -114,7 +116,7 @@ func (t threading) repliesRead(
 	return before, after, nil
 }
 
-// judge returns a businessError unless the user can follow and leave the threads that an item names.
+// judge returns a refusal unless the user can follow and leave the threads that an item names.
 func (t threading) judge(user tidemark.Principal, item *DialogItem, head *tidemark.Head) error {
 	roots := slices.Concat(item.FollowThreads, item.LeaveThreads)
 	if len(roots) == 0 {
@@ -136,17 +138,17 @@ func (t threading) judge(user tidemark.Principal, item *DialogItem, head *tidema
 		case err != nil:
 			return err
 		case len(roots) > tidemark.MaxTags:
-			err = tidemark.Invalid(field, "has %d threads; limit is %d threads", len(roots), tidemark.MaxTags)
+			err = invalid(field, "has %d threads; limit is %d threads", len(roots), tidemark.MaxTags)
 		case thread == nil || p.Role == 0:
-			err = tidemark.Invalid(field, "is for participants of a conversation with collapsed_threads")
+			err = invalid(field, "is for participants of a conversation with collapsed_threads")
 		case root == 0 || root > head.Last:
-			err = tidemark.Invalid(field, "has %d; limit is 1 to %d, the last sequence id", root, head.Last)
+			err = invalid(field, "has %d; limit is 1 to %d, the last sequence id", root, head.Last)
 		case !room:
-			err = tidemark.Invalid(field, "has %d, a thread that has reached the limit of %d followers",
+			err = invalid(field, "has %d, a thread that has reached the limit of %d followers",
 				root, tidemark.MaxThreadFollowers)
 		}
 		if err != nil {
-			return businessError{err}
+			return err
 		}
 	}
 	return nil
@@ -214,15 +216,18 @@ func (s scale) addThread(load *raftlog.Load, d *tidemark.Draft, revised tidemark
 	return err
 }
 
-// imported counts the followers of each thread once.
-func (s scale) imported(c *Import) (raftlog.Load, error) {
-	load := raftlog.Load{Weight: 1 + len(c.Items), Timeline: c.Timeline}
+// addImportedThreads counts the followers of each thread once.
+func (s scale) addImportedThreads(load *raftlog.Load, c *Import) error {
 	roots := c.roots()
 	if len(roots) == 0 {
-		return load, nil
+		return nil
 	}
 	r, err := s.store.ThreadReach(c.Timeline, 0, roots...)
 	load.Weight += followerWrites * (r.Followers + min(lateFollowers, r.Most))
 	load.Reach = followerWrites
-	return load, err
+	return err
+}
+
+func (noSizes) ThreadReach(tidemark.TimelineID, tidemark.SeqID, ...tidemark.SeqID) (query.ThreadReach, error) {
+	return query.ThreadReach{}, nil
 }

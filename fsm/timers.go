@@ -33,10 +33,9 @@ func (e *Expire) redaction() *Revise {
 	return &Revise{Draft: draft, SeqID: e.SeqID, Redact: true}
 }
 
-// timerFields are those of an Append.
-func timerFields(c *coder.Coder, t *tidemark.Timer) {
-	coder.Given(c, 14, &t.Seconds, &t.Given)
-	coder.Number(c, 15, &t.At)
+// Timer is Lifetime for tidemark.TimerAttribute.
+func (u *UpdateTimeline) Timer() (timer time.Duration, named bool, err error) {
+	return u.duration(tidemark.TimerAttribute, tidemark.ParseTimer)
 }
 
 // timing gives messages their expiry, and carries it out.
@@ -50,11 +49,11 @@ func (t timing) judge(d *tidemark.Draft) error {
 	case timer.Seconds == 0 && timer.At == 0:
 		return nil
 	case t.batch.Level() < LevelTerms:
-		return fmt.Errorf("%w: timers need feature level %d", tidemark.ErrUpgradeIncomplete, LevelTerms)
+		return refusef("%w: timers need feature level %d", tidemark.ErrUpgradeIncomplete, LevelTerms)
 	case !d.Timeline.HasDialogs():
 		return errNoConversation("timer_seconds", "or expires_at is given")
 	case timer.At != 0 && timer.At <= t.time:
-		return errExpired
+		return refuse(errExpired)
 	}
 	return nil
 }
@@ -78,6 +77,15 @@ func (t timing) fix(number uint64, m *tidemark.Message) (err error) {
 		m.ExpiresAt = min(max(t.time, 0), math.MaxInt64-tidemark.Time(timer)) + tidemark.Time(timer)
 	}
 	return err
+}
+
+// namedBy reports whether an update sets or removes the timer of its timeline, and returns the new one.
+func (t timing) namedBy(c *UpdateTimeline) (timer time.Duration, named bool, err error) {
+	if t.batch.Level() < LevelTerms {
+		return 0, false, nil
+	}
+	timer, named, reason := c.Timer()
+	return timer, named, refuse(reason)
 }
 
 // expire applies one Expire.
@@ -107,7 +115,7 @@ func (t timing) expire(c *Expire) error {
 	default: // no revision follows a recall, and devices know the time
 		r.Expired = true
 		t.batch.ReplaceMessage(head.Number, &target)
-		return t.batch.Dialogs().Touch(head.Timeline)
+		return nil
 	}
 	r := c.redaction()
 	if r.Draft.ID, err = t.freeID(&head, true); err != nil {

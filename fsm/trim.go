@@ -1,8 +1,6 @@
 package fsm
 
 import (
-	"errors"
-
 	"tidemark"
 	"tidemark/internal/query"
 )
@@ -10,15 +8,12 @@ import (
 // trim applies one Trim.
 func (t *transition) trim(c *Trim) (TrimResult, error) {
 	head, err := t.existing(c.Timeline)
-	if head == nil {
-		return TrimResult{Err: err}, nil
-	}
 	if err != nil {
 		return TrimResult{}, err
 	}
 	if c.First == 0 || c.First > head.Last+1 {
-		err := tidemark.Invalid("first_seq_id", "is %d; limit is 1 to %d, the next sequence id", c.First, head.Last+1)
-		return TrimResult{Err: err}, nil
+		return TrimResult{}, invalid("first_seq_id",
+			"is %d; limit is 1 to %d, the next sequence id", c.First, head.Last+1)
 	}
 	before := head.First
 	first := c.First
@@ -34,7 +29,7 @@ func (t *transition) trim(c *Trim) (TrimResult, error) {
 		}
 		t.delivered += references
 		t.batch.PutHead(*head)
-		if err := t.batch.Dialogs().Trimmed(head.Timeline, head.First >= c.First); err != nil {
+		if err := t.onTrim(head, head.First >= c.First); err != nil {
 			return TrimResult{}, err
 		}
 	}
@@ -46,20 +41,14 @@ func (t *transition) trim(c *Trim) (TrimResult, error) {
 // deleteTimeline applies one DeleteTimeline.
 func (t *transition) deleteTimeline(c *DeleteTimeline) (DeleteTimelineResult, error) {
 	head, err := t.existing(c.Timeline)
-	if head == nil {
-		return DeleteTimelineResult{Err: err}, nil
-	}
 	if err != nil {
 		return DeleteTimelineResult{}, err
 	}
 	if c.Expected != nil && *c.Expected != head.Last {
-		err := &tidemark.SequenceConflictError{Expected: *c.Expected, Last: head.Last, First: head.First}
-		return DeleteTimelineResult{Err: err}, nil
+		reason := &tidemark.SequenceConflictError{Expected: *c.Expected, Last: head.Last, First: head.First}
+		return DeleteTimelineResult{}, refuse(reason)
 	}
 	participants, err := t.participantsToDismiss(head)
-	if isBusiness(err) {
-		return DeleteTimelineResult{Err: errors.Unwrap(err)}, nil
-	}
 	if err != nil {
 		return DeleteTimelineResult{}, err
 	}
@@ -90,16 +79,12 @@ func (t *transition) goneReferences() int {
 // tidy applies one Tidy.
 func (t *transition) tidy(c *Tidy) (TidyResult, error) {
 	head, err := t.existing(c.Timeline)
-	if head == nil {
-		return TidyResult{err}, nil
-	}
 	if err != nil {
 		return TidyResult{}, err
 	}
 	if c.Last < c.First || c.Last-c.First >= rule9TidyEntries {
-		err := tidemark.Invalid("last_seq_id",
+		return TidyResult{}, invalid("last_seq_id",
 			"is %d, with a first of %d; limit is %d entries", c.Last, c.First, rule9TidyEntries)
-		return TidyResult{err}, nil
 	}
 	t.delivered += int(c.Last-c.First) + 1
 	if err := t.batch.Tidy(head, max(c.First, head.First), min(c.Last, head.Last), c.Compact); err != nil {
@@ -134,15 +119,14 @@ func (t *transition) settle(c *Settle) (SettleResult, error) {
 	return SettleResult{}, err
 }
 
-// existing returns the head of a timeline. If the head is nil, the error is the command's result;
-// otherwise it is an error of the store.
+// existing returns the head of a timeline, or a refusal if there is none.
 func (t *transition) existing(id tidemark.TimelineID) (*tidemark.Head, error) {
 	if err := checkName(string(id), t.names().timeline, whole, "timeline"); err != nil {
 		return nil, err
 	}
 	head, exists, err := t.batch.Head(id)
 	if err == nil && !exists {
-		return nil, &tidemark.TimelineError{Timeline: id, Err: tidemark.ErrTimelineNotFound}
+		return nil, refuseIn(id, tidemark.ErrTimelineNotFound)
 	}
 	return &head, err
 }

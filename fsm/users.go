@@ -1,26 +1,15 @@
 package fsm
 
 import (
-	"fmt"
 	"strings"
 
 	"tidemark"
 	"tidemark/internal/api/coder"
-	"tidemark/internal/auth/access"
 	"tidemark/internal/erasure"
 )
 
-const (
-	// rule18Verbs are the verbs of feature level 18. Earlier versions stop at the highest two.
-	rule18Verbs = 1<<20 - 1
-	// rule18SignOutRecords is the number of access records from which only an admin adds one. The rest of
-	// rule10AccessRecords stays free for admins.
-	rule18SignOutRecords = 900_000
-	// rule18ForgottenErasures bounds one TendUsers.
-	rule18ForgottenErasures = 1000
-
-	_ uint = rule18Verbs - uint(tidemark.AllVerbs|tidemark.UserVerbs)
-)
+// rule18ForgottenErasures bounds one TendUsers.
+const rule18ForgottenErasures = 1000
 
 // EraseUser starts the job that erases a user. If that runs, it gets another pass after the present one. The leader
 // does the job with ordinary commands. It needs LevelUserErasure. Its result is an ErasureResult.
@@ -46,6 +35,8 @@ type ErasureResult struct {
 	// Err is nil, or wraps tidemark.ErrInvalid, ErrPermissionDenied or ErrUpgradeIncomplete; then nothing changed.
 	Err error
 }
+
+func (ErasureResult) refused(reason error) any { return ErasureResult{Err: reason} }
 
 // TendUsers does a bounded step of the leader's work on users. It needs LevelUserErasure. Its result is a NoopResult.
 type TendUsers struct {
@@ -89,34 +80,10 @@ func (r *RecordErasure) fields(c *coder.Coder) {
 	coder.Text(c, 13, &r.Outage)
 }
 
-// mayActOn returns why the author may not use a verb on a user, or nil.
-func (a *Author) mayActOn(rules *access.Rules, verb tidemark.Verbs, user tidemark.Principal) error {
-	if !a.isValid(rules) {
-		return fmt.Errorf("%w: the caller's credentials were revoked", tidemark.ErrPermissionDenied)
-	}
-	return rules.MayActOn(rules.Permissions(a.Principal), verb, user)
-}
-
-// maySignOut returns why an author who is no admin may not make a change, or nil.
-func (a *Author) maySignOut(rules *access.Rules, c *tidemark.AccessChange) error {
-	if c.Action != tidemark.RevokePrincipal {
-		return fmt.Errorf("%w: the caller is no longer an admin", tidemark.ErrPermissionDenied)
-	}
-	user := tidemark.Principal(tidemark.UserOf(string(c.Principal)))
-	if err := a.mayActOn(rules, tidemark.VerbSignOut, user); err != nil {
-		return err
-	}
-	if rules.Len() >= rule18SignOutRecords && rules.NotBefore(c.Principal) == 0 {
-		return tidemark.Invalid("change", "would make more than %d access records, which only an admin may",
-			rule18SignOutRecords)
-	}
-	return nil
-}
-
 // eraseUser applies one EraseUser.
 func (t *transition) eraseUser(c *EraseUser) (ErasureResult, error) {
 	if err := t.checkEraseUser(c); err != nil {
-		return ErasureResult{Err: err}, nil
+		return ErasureResult{}, err
 	}
 	job, err := t.batch.Erasure(c.User)
 	if err != nil {
@@ -140,9 +107,9 @@ func (t *transition) checkEraseUser(c *EraseUser) error {
 	case err != nil:
 		return err
 	case strings.ContainsAny(string(c.User), "#/"):
-		return tidemark.Invalid("user", `must have no "#" and no "/"`)
+		return invalid("user", `must have no "#" and no "/"`)
 	case t.batch.Level() < LevelUserErasure:
-		return fmt.Errorf("%w: erasures need feature level %d", tidemark.ErrUpgradeIncomplete, LevelUserErasure)
+		return refusef("%w: erasures need feature level %d", tidemark.ErrUpgradeIncomplete, LevelUserErasure)
 	case c.Author.Principal == "":
 		return nil
 	}
@@ -156,9 +123,9 @@ func (t *transition) recordErasure(c *RecordErasure) (ErasureResult, error) {
 	case err != nil:
 		return ErasureResult{}, err
 	case job == nil || job.Phase == erasure.Done || job.Version != c.Version:
-		return ErasureResult{Err: tidemark.Invalid("version", "is not that of a running job")}, nil
+		return ErasureResult{}, invalid("version", "is not that of a running job")
 	case c.Progress.Phase > erasure.Done:
-		return ErasureResult{Err: tidemark.Invalid("phase", "is %d, which is unknown", c.Progress.Phase)}, nil
+		return ErasureResult{}, invalid("phase", "is %d, which is unknown", c.Progress.Phase)
 	}
 	job.Version = t.index
 	progress := c.Progress
@@ -191,4 +158,15 @@ func (t *transition) tendUsers(c *TendUsers) (NoopResult, error) {
 	writes, err := t.batch.BackfillUserIndex()
 	t.delivered += writes
 	return NoopResult{}, err
+}
+
+// convertUsers is called when the cluster is raised from one feature level to another.
+func (t *transition) convertUsers(before, after uint32) error {
+	if before < LevelUserErasure && after >= LevelUserErasure {
+		return t.batch.BeginUserIndex()
+	}
+	if before >= LevelUserErasure && before < LevelMoves && after >= LevelMoves {
+		t.batch.PurgeNames() // an earlier snapshot may have left the name of an erased user
+	}
+	return nil
 }

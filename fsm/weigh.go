@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"encoding/binary"
 	"math"
 
 	"tidemark"
@@ -48,12 +47,8 @@ func (s scale) weigh(c *command) (load raftlog.Load, err error) {
 		return s.batch(&c.batch)
 	case kindRevise:
 		return s.revise(&c.revise)
-	case kindExpire:
-		return s.revise(c.expire.redaction())
 	case kindUpdate:
 		return s.update(&c.updateTimeline)
-	case kindUpdateBlocks:
-		return s.blocks(c.updateBlocks)
 	case kindTrim:
 		return s.trim(&c.trim)
 	case kindSetRecipients:
@@ -62,25 +57,23 @@ func (s scale) weigh(c *command) (load raftlog.Load, err error) {
 		return s.participants(c.participants)
 	case kindAct:
 		return s.act(c.act), nil
-	case kindCountErased:
-		s.erasing = true
-		load = s.load(c.countErased.Command)
-		load.Weight++ // the record of the job
-		return load, nil
 	case kindDelete:
 		return s.deletion(&c.deleteTimeline)
 	case kindAck: // its reader takes turns as a conversation does
 		load = raftlog.Load{Weight: 1 + len(c.ack.Items), Timeline: tidemark.TimelineID(c.ack.Reader)}
 	case kindAcks:
 		load = c.acks.load()
-	case kindUpdateDialogs:
-		load = dialogsLoad(c.updateDialogs)
 	case kindImport:
-		return s.imported(&c.imp)
+		load = raftlog.Load{Weight: 1 + len(c.imp.Items), Timeline: c.imp.Timeline}
+		err = s.weighImport(&load, &c.imp)
+		return load, err
 	case kindTidy:
 		entries := min(c.tidy.Last-c.tidy.First, rule9TidyEntries)
 		load = raftlog.Load{Weight: 2 + int(entries), Timeline: c.tidy.Timeline}
 	default:
+		if load, known, err := s.weighFeature(c); known {
+			return load, err
+		}
 		if load.Weight = ownWeight(c); load.Weight == 0 { // a step of a job, which finds its work in the state
 			load = raftlog.Load{Weight: raftlog.MaxEntryWeight, Alone: true}
 		}
@@ -92,8 +85,7 @@ func (s scale) weigh(c *command) (load raftlog.Load, err error) {
 // ownWeight weighs a command that shows its work without a look into the store. It returns 0 for any other.
 func ownWeight(c *command) int {
 	switch c.kind {
-	case kindNoop, kindRaiseLevel, kindNameCluster, kindSetPolicy, kindTrimChanges, kindSettle,
-		kindChangeAccess, kindEraseUser, kindRecordErasure:
+	case kindNoop, kindRaiseLevel, kindNameCluster, kindSetPolicy, kindTrimChanges, kindSettle, kindChangeAccess:
 		return 1
 	case kindDeleteCursors:
 		return 1 + len(c.deleteCursors.Cursors)
@@ -109,37 +101,11 @@ func ownWeight(c *command) int {
 	return 0
 }
 
-// blocks counts the bytes of the whole set, which the command writes again. Its names join those of later changes.
-func (s scale) blocks(c *UpdateBlocks) (raftlog.Load, error) {
-	added := 0
-	for _, user := range c.Block {
-		added += len(user) + binary.MaxVarintLen16
-	}
-	stored, err := s.store.BlockBytes(c.User)
-	return raftlog.Load{
-		Weight: 1 + dialogWrites + (stored+added)/deliveredBytes, Timeline: tidemark.TimelineID(c.User),
-		Joins: (added + deliveredBytes - 1) / deliveredBytes, Reach: 1, Growth: freesIf(added == 0, raftlog.Adds),
-	}, err
-}
-
-func dialogsLoad(c *UpdateDialogs) raftlog.Load {
-	load := raftlog.Load{Weight: 1, Timeline: tidemark.TimelineID(c.User)}
-	for i := range c.Items {
-		load.Weight += dialogWrites * (2 + len(c.Items[i].ReadTags)) // the dialog, its mute, and marks
-		load.Weight += followerWrites * (len(c.Items[i].FollowThreads) + len(c.Items[i].LeaveThreads))
-	}
-	return load
-}
-
 // append reads nothing for a plain append, except for the first one to a timeline.
 func (s scale) append(a *Append) (load raftlog.Load, err error) {
 	store, id := s.store, a.Draft.Timeline
-	load = raftlog.Load{Weight: 1 + len(a.FanOut.Inboxes) + mostMentions(&a.Draft), Timeline: id, Reach: 1}
-	if err := s.addThread(&load, &a.Draft, 0); err != nil {
-		return load, err
-	}
-	if quiet, err := store.IsQuietReaction(&a.Draft); err != nil || quiet {
-		load.Weight += quietInboxes
+	load = raftlog.Load{Weight: 1 + len(a.FanOut.Inboxes), Timeline: id, Reach: 1}
+	if all, err := s.weighAppend(&load, &a.Draft); all || err != nil {
 		return load, err
 	}
 	toSet := a.FanOut.Recipients
@@ -161,10 +127,7 @@ func (s scale) batch(b *AppendBatch) (load raftlog.Load, err error) {
 		if err != nil {
 			return load, err
 		}
-		load.Weight += item.Weight
-		if item.Joins > 0 { // a reply also reaches those whom the earlier items have made followers
-			load.Weight += followerWrites * min(load.Joins, tidemark.MaxThreadFollowers)
-		}
+		load.Weight += item.Weight + weighBatchItem(&item, load.Joins)
 		load.Joins += item.Joins
 		load.Reach += item.Reach
 		if i == 0 {
@@ -181,7 +144,7 @@ func (s scale) batch(b *AppendBatch) (load raftlog.Load, err error) {
 func (s scale) revise(c *Revise) (raftlog.Load, error) {
 	load := raftlog.Load{Timeline: c.Draft.Timeline, Reach: 2}
 	e, err := s.store.Extent(c.Draft.Timeline, c.SeqID, c.SeqID+1, 0)
-	load.Weight = 1 + e.References + mostMentions(&c.Draft)
+	load.Weight = 1 + e.References
 	if err == nil {
 		err = s.addRevised(&load, c, &e)
 	}
@@ -192,7 +155,7 @@ func (s scale) revise(c *Revise) (raftlog.Load, error) {
 		load.Undoes = 2
 	}
 	if err == nil {
-		err = s.addThread(&load, &c.Draft, c.SeqID)
+		err = s.weighRevision(&load, c)
 	}
 	return load, err
 }
@@ -210,12 +173,8 @@ func (s scale) addRevised(load *raftlog.Load, c *Revise, e *query.Extent) (err e
 		participants = min(e.Participants, rule3Recipients)
 		load.Weight += e.Formers
 	}
-	if s.erasing && c.Redact && s.store.Level() >= LevelMoves {
-		if quiet, err := s.store.WasQuietReaction(id, c.SeqID); err != nil || quiet {
-			load.Weight += e.References
-			load.Undoes = 1 // each participant who leaves meanwhile gets an entry too
-			return err
-		}
+	if all, err := s.weighRevisionInboxes(load, c, e); all || err != nil {
+		return err
 	}
 	inboxes := e.References + e.Recipients + participants
 	switch present := max(e.Recipients, e.Participants); {
@@ -332,10 +291,8 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 		load.Weight += e.Participants + len(change.Add) // their dialogs may begin or cease to be polled
 	}
 	if c.Message != nil && err == nil {
-		tags, _ := c.Message.Draft.Tags()
-		load.Alone = tags.Thread != 0 // the change itself may collapse the thread, or bring its followers
-		err = s.addThread(&load, &c.Message.Draft, 0)
-		load.Weight += 1 + e.Recipients + len(c.Message.FanOut.Inboxes) + mostMentions(&c.Message.Draft)
+		err = s.weighParticipantsMessage(&load, &c.Message.Draft)
+		load.Weight += 1 + e.Recipients + len(c.Message.FanOut.Inboxes)
 	}
 	return load, err
 }

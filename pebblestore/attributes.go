@@ -60,8 +60,8 @@ func (b *Batch) SetAttributes(number uint64, attributes tidemark.Attributes) err
 	b.engine.Purge(b.key)
 	if len(attributes) == 0 {
 		b.engine.Delete(b.key)
-		return nil
+	} else {
+		b.engine.Set(b.key, appendAttributes(nil, attributes))
 	}
-	b.engine.Set(b.key, appendAttributes(nil, attributes))
-	return nil
+	return b.onAttributes(number)
 }

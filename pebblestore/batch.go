@@ -175,6 +175,7 @@ func (s *Store) NewBatch() *Batch {
 
 // BeginCommand says that the next writes are those of a command of the log entry with the index.
 func (b *Batch) BeginCommand(index uint64, command int) {
+	b.afterCommand()
 	if b.entry.index != index {
 		b.entry = logEntry{index: index}
 	}
@@ -258,6 +259,7 @@ func (b *stage) record(number uint64, seq tidemark.SeqID) ([]byte, error) {
 // is in the message that it revises (see ReplaceMessage).
 func (b *Batch) PutMessage(number uint64, m *tidemark.Message, content tidemark.ContentHash) {
 	b.putMessage(number, m, content)
+	b.afterAppend(number, m)
 }
 
 // PutRevisionEntry is PutMessage for a revision entry whose size is not in the head's Bytes.
@@ -265,6 +267,7 @@ func (b *Batch) PutRevisionEntry(number uint64, m *tidemark.Message, request tid
 	if record := b.putMessage(number, m, request); record != nil {
 		record[1] |= flagUncounted
 	}
+	b.afterAppend(number, m)
 }
 
 func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.ContentHash) (record []byte) {

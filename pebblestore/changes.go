@@ -148,6 +148,7 @@ func (b *stage) changed(kind tidemark.ChangeKind, number uint64, seq tidemark.Se
 // the leader's time now. If listed is set, they go into the change feed, which StartFeed must have started.
 // A reference is only in the feed by the message that it refers to.
 func (b *Batch) EndEntry(index uint64, now tidemark.Time, listed bool) {
+	b.afterCommand()
 	runs := b.changes
 	b.changes = runs[:0]
 	if len(runs) == 0 || !listed || b.err != nil {

@@ -180,7 +180,20 @@ func (d DialogBatch) HasMute(m *Mute) (bool, error) {
 	return record == muteRecord{record.seq, m.Muted, m.Until, m.Level} && record.seq >= settings.First, err
 }
 
-// TakeSetting is called with each message that a timeline gets, and with the new content of a revised one.
+// takeNewSetting is called with each message that the timeline with a number gets.
+func (d DialogBatch) takeNewSetting(number uint64, message *tidemark.Message) error {
+	if !strings.HasPrefix(message.Type, tidemark.MuteTypePrefix) || d.batch.Level() < DialogLevel {
+		return nil
+	}
+	h, err := d.batch.headOf(number)
+	if err != nil {
+		return err
+	}
+	return d.TakeSetting(&h, message)
+}
+
+// TakeSetting is called with the new content of a revised message. PutMessage calls it by itself, and a second call
+// changes nothing.
 func (d DialogBatch) TakeSetting(h *tidemark.Head, message *tidemark.Message) error {
 	m, ok := muteOf(h.Timeline, &message.Draft)
 	if !ok {

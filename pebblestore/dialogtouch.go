@@ -117,8 +117,10 @@ func (s *Store) AlwaysFansOut(id tidemark.TimelineID) (bool, error) {
 	})
 }
 
-// Appended is called when a timeline has got an entry. toSet says that its whole recipient set gets it too.
+// Appended tells the dialogs that a timeline has got an entry. toSet says that its whole recipient set gets it too,
+// which saves the journals. Without this call, the batch calls Touch when the command ends.
 func (d DialogBatch) Appended(id tidemark.TimelineID, toSet bool) error {
+	d.batch.untold.remove(id)
 	row, err := d.batch.headRow(id)
 	if row == nil || row.summary.stamp == 0 {
 		return err
@@ -134,15 +136,16 @@ func (d DialogBatch) Appended(id tidemark.TimelineID, toSet bool) error {
 // AppendedSilently is Appended for an entry that changes no count or preview. Where dialogs are polled, the stamp of
 // the head shows it to the next sync, and nobody is woken.
 func (d DialogBatch) AppendedSilently(id tidemark.TimelineID, toSet bool) error {
+	d.batch.untold.remove(id)
 	if c, err := d.Conversation(id); err != nil || !IsJournaled(&c) {
 		return err
 	}
 	return d.Appended(id, toSet)
 }
 
-// touchMarked is called when a reference in the timeline with a number has stopped or begun to count. Nearly all such
-// timelines are inboxes, whose heads it does not read.
-func (b *Batch) touchMarked(number uint64) error {
+// touchNumber is Touch for the timeline with a number. It does not read the head of an inbox, where most marks of
+// references are.
+func (b *Batch) touchNumber(number uint64) error {
 	if b.Level() < DialogLevel {
 		return nil
 	}
@@ -156,7 +159,8 @@ func (b *Batch) touchMarked(number uint64) error {
 	return b.Dialogs().Touch(id)
 }
 
-// Touch says that a timeline has changed in a way that no inbox shows.
+// Touch says that a timeline has changed in a way that no inbox shows. The batch calls it by itself for entries,
+// references, trims and attributes. A second call in the same log entry has no effect.
 func (d DialogBatch) Touch(id tidemark.TimelineID) error { return d.touch(id, query.NewsChanged) }
 
 // Trimmed is Touch for a step of a trim. Gateways can wait for the last one.
@@ -169,6 +173,7 @@ func (d DialogBatch) Trimmed(id tidemark.TimelineID, last bool) error {
 
 func (d DialogBatch) touch(id tidemark.TimelineID, kind query.NewsKind) error {
 	b := d.batch
+	b.untold.remove(id)
 	row, err := b.headRow(id)
 	if row == nil || row.summary.stamp == 0 || !id.HasDialogs() {
 		return err

@@ -49,6 +49,7 @@ type batchFeatures struct {
 	// moves is what Store.receipts gets at the commit, and threadNotes what Store.threads gets.
 	moves       []cursorMove
 	threadNotes []threadNote
+	untold      untoldTimelines
 }
 
 // entryFeatures begins empty with each log entry.
@@ -140,6 +141,9 @@ func (b *Batch) onCommand(command int) {
 	b.entry.counted = dialogName{}
 }
 
+// afterCommand is called before the next command begins, and before the log entry ends.
+func (b *Batch) afterCommand() { b.fail(b.Dialogs().tellUntold()) }
+
 // featuresAwaitCommit reports whether a commit would have an effect even without a written record.
 func (b *Batch) featuresAwaitCommit() bool { return len(b.news)+len(b.moves) > 0 }
 
@@ -185,16 +189,31 @@ func (b *Batch) onSent(number uint64, m *tidemark.Message, first bool) {
 	b.indexSender(number, m, first)
 }
 
+// afterAppend is called when PutMessage or PutRevisionEntry has written an entry. The head is still the one before it.
+func (b *Batch) afterAppend(number uint64, m *tidemark.Message) {
+	b.fail(b.Dialogs().noteUntold(number))
+	b.fail(b.Dialogs().takeNewSetting(number, m))
+}
+
+// afterReference is called when a timeline has got a reference.
+func (b *Batch) afterReference(h *tidemark.Head) { b.fail(b.Dialogs().Touch(h.Timeline)) }
+
 // onFirstReference is called if the first entry of a user in a timeline is a reference.
 func (b *Batch) onFirstReference(h *tidemark.Head, user string) { b.indexReference(h, user) }
 
 // onRevise is called when an edit or a redaction has replaced the record of a message.
 func (b *Batch) onRevise(number uint64, m *tidemark.Message) error {
-	return b.Tags().revised(number, m)
+	if err := b.Tags().revised(number, m); err != nil {
+		return err
+	}
+	return b.Dialogs().noteUntold(number)
 }
 
 // onMarkGone is called when a reference in a timeline is marked as gone.
-func (b *Batch) onMarkGone(number uint64) error { return b.touchMarked(number) }
+func (b *Batch) onMarkGone(number uint64) error { return b.touchNumber(number) }
+
+// onAttributes is called when the attributes of a timeline have been replaced.
+func (b *Batch) onAttributes(number uint64) error { return b.touchNumber(number) }
 
 // Entries are removed.
 
@@ -209,7 +228,10 @@ func (b *Batch) onTrim(number uint64, from, to tidemark.SeqID, kept trimFeatures
 	if kept.line.trimmedEnd != 0 {
 		b.Dialogs().putMainLine(number, kept.line)
 	}
-	return b.Tags().dropped(number, from, to)
+	if err := b.Tags().dropped(number, from, to); err != nil {
+		return err
+	}
+	return b.Dialogs().noteUntold(number)
 }
 
 // onLose is onTrim for the entries of a run that was given up.

@@ -239,4 +239,5 @@ func (b *Batch) PutReference(h *tidemark.Head, source *tidemark.Message, sourceN
 	if (r.user != "" || r.revision) && b.countSent(h.Number, s, r.user, h.Last) {
 		b.onFirstReference(h, r.user)
 	}
+	b.afterReference(h)
 }

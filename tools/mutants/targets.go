@@ -29,8 +29,8 @@ var targets = []target{
 	{
 		dir: "fsm",
 		files: []string{
-			"access.go", "append.go", "blocks.go", "cleared.go", "formerparticipants.go", "membership.go",
-			"participants.go", "revise.go", "users.go",
+			"access.go", "append.go", "blocks.go", "dialogchanges.go", "dialogcleared.go", "features.go",
+			"formerparticipants.go", "membership.go", "participants.go", "revise.go", "users.go",
 		},
 		suites: []string{"fsm", "rpc/service", "rpc"},
 	},

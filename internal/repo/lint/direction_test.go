@@ -37,6 +37,12 @@ var layerings = []layering{
 		hooks:    "features.go",
 		lists:    []string{"tables.go"},
 	},
+	{
+		path:     "tidemark/fsm",
+		features: []string{"block", "channel", "dialog", "reaction", "tag", "thread", "timer", "user"},
+		hooks:    "features.go",
+		lists:    []string{"fields.go"},
+	},
 }
 
 // Within a package, features use the database, and the database does not know them. So it can be read alone.

@@ -117,8 +117,8 @@ func (t clearing) imported(
 	user tidemark.Principal, item *DialogItem, head *tidemark.Head,
 ) (c pebblestore.Cleared, err error) {
 	if next := head.Last + 1; item.RemovedBefore > next {
-		return c, businessError{tidemark.Invalid("removed_before_seq_id",
-			"is %d, beyond the next sequence id %d", item.RemovedBefore, next)}
+		return c, invalid("removed_before_seq_id",
+			"is %d, beyond the next sequence id %d", item.RemovedBefore, next)
 	}
 	c, err = t.batch.Dialogs().Cleared(head.Number, user)
 	c.End = max(c.End, item.RemovedBefore)

@@ -115,6 +115,5 @@ func (t *transition) recordErased(a Act, user tidemark.Principal, job *erasure.J
 		return nil
 	}
 	a.Detail = job.Summary(user)
-	_, err := t.append(a.message(Done))
-	return err
+	return t.record(&a, Done)
 }
