@@ -96,6 +96,7 @@ class DeviceTest {
         val cat = open("cat")
         val dan = open("dan")
         val root = cat.message(room, cat.send(room, Content("helo"))).seqId
+        launch { dan.show(room) } // only a conversation on the screen gets the counts of quiet reactions at once
         val quote = dan.window(room, View(1, around = root))
         cat.edit(room, root, Content("hello"))
         quote.until { it.messages.singleOrNull()?.text == "hello" }
