@@ -1,7 +1,5 @@
 package fsm
 
-import ()
-
 // setPolicy applies one SetPolicy.
 func (t *transition) setPolicy(c *SetPolicy) (SetPolicyResult, error) {
 	p := &c.Policy

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/query"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/must"
 	"tidemark/rpc"
@@ -12,10 +13,33 @@ import (
 	"tidemark/rpc/switchboard"
 )
 
-// A program of an earlier release may wrap the store, which then cannot list blocks.
-func TestAWrappedStoreLetsNothingPassABlock(t *testing.T) {
+// opaqueStore does not show which store it wraps, so it cannot list blocks.
+type opaqueStore struct{ service.Store }
+
+func (s opaqueStore) SeenBy(v query.Viewer) query.Sight {
+	return struct{ query.Sight }{s.Store.SeenBy(v)}
+}
+
+// A program of an earlier release may wrap the store.
+func TestABlockInAWrappedStoreConcernsNobodyElse(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newTokenWorld(t, 1, func(_ string, o *rpc.Options) { o.Store = struct{ service.Store }{o.Store} })
+		w.invite("conv/1", tidemark.Join{User: "ann"}, tidemark.Join{User: "bob"}, tidemark.Join{User: "cat"})
+		w.append("conv/1", 1, 1)
+		ann, cat := w.screen(w.site, "ann", JSONProtocolV2), w.screen(w.site, "cat", JSONProtocolV2)
+		time.Sleep(switchboard.DefaultSettleTime + 2*time.Second) // in virtual time
+
+		ann.ok(blockBob)
+		ann.hears("")
+		w.signal("bob", "conv/1")
+		ann.hears("")
+		cat.hears("bob")
+	})
+}
+
+func TestAnOpaqueStoreLetsNothingPassABlock(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newTokenWorld(t, 1, func(_ string, o *rpc.Options) { o.Store = opaqueStore{o.Store} })
 		w.grant(tidemark.Grant{Subject: tidemark.Everyone.Subject(), Verbs: tidemark.VerbRead, Scope: "presence/"})
 		w.invite("conv/1", tidemark.Join{User: "ann"}, tidemark.Join{User: "bob"}, tidemark.Join{User: "cat"})
 		w.append("conv/1", 1, 1)

@@ -3,6 +3,7 @@ package rpc_test
 import (
 	"bytes"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -31,11 +32,30 @@ type wrappedStore struct{ service.Store }
 
 func wrapStore(_ string, o *rpc.Options) { o.Store = wrappedStore{o.Store} }
 
+// opaqueStore does not even show by SeenBy which store it wraps.
+type opaqueStore struct{ service.Store }
+
+func (s opaqueStore) SeenBy(v query.Viewer) query.Sight {
+	return struct{ query.Sight }{s.Store.SeenBy(v)}
+}
+
+func hideStore(_ string, o *rpc.Options) { o.Store = opaqueStore{o.Store} }
+
 func TestAWrappedStoreWithholdsExpiredText(t *testing.T) {
+	t.Run("opaque", func(t *testing.T) { testWithholdsExpiredText(t, hideStore) })
+	t.Run("without an archive", func(t *testing.T) {
+		testWithholdsExpiredText(t, func(id string, o *rpc.Options) {
+			wrapStore(id, o)
+			o.Archive = nil
+		})
+	})
+}
+
+func testWithholdsExpiredText(t *testing.T, server func(string, *rpc.Options)) {
 	bubble.Run(t, func(t *testing.T) {
 		var clock longstop.Clock
 		options := clock.Options()
-		options.Server = wrapStore
+		options.Server = server
 		c, ctx := startSecureWith(t, 1, options), within(t)
 		must(c.admin.Append(ctx, client.Draft{Timeline: "conv/1", Payload: []byte("secret")}))(t)
 		must(c.admin.SetLifetime(ctx, "conv/1", time.Hour))(t)
@@ -81,9 +101,26 @@ func startWithBlock(t *testing.T, server func(string, *rpc.Options)) (*rpctest.N
 	return node, api
 }
 
-func TestAWrappedStoreAnswersOrSaysWhyNot(t *testing.T) {
+func TestAWrappedStoreListsBlocksAndErasures(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		node, api := startWithBlock(t, wrapStore)
+		got := must(api.ListBlocks(within(t), &pb.ListBlocksRequest{User: "ann"}))(t).GetUsers()
+		if len(got) != 1 || got[0] != "bob" {
+			t.Errorf("ann has the blocks %q", got)
+		}
+		must(node.Server.Service().ListUserErasures(within(t), service.Listing{}))(t)
+	})
+}
+
+func TestADoubleWithoutAStoreGetsTheStandIn(t *testing.T) {
+	if whole, err := wholestore.Of(wrappedStore{}); whole == nil || !errors.Is(err, wholestore.ErrPartial) {
+		t.Errorf("got %v, %v", whole, err)
+	}
+}
+
+func TestAnOpaqueStoreAnswersOrSaysWhyNot(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		node, api := startWithBlock(t, hideStore)
 		ctx := within(t)
 		if got := must(api.ListBlocks(ctx, &pb.ListBlocksRequest{User: "bob"}))(t); len(got.GetUsers()) > 0 {
 			t.Errorf("bob has the blocks %v", got)
@@ -100,18 +137,20 @@ func TestAWrappedStoreAnswersOrSaysWhyNot(t *testing.T) {
 	})
 }
 
-// blockListingStore forwards one newer method.
+// blockListingStore has one newer method of its own, which adds a user.
 type blockListingStore struct{ service.Store }
 
 func (s blockListingStore) Blocks(user tidemark.Principal) (tidemark.Blocks, uint64, error) {
-	return s.Store.(*pebblestore.Store).Blocks(user)
+	blocks, applied, err := s.Store.(*pebblestore.Store).Blocks(user)
+	blocks.Users = append(slices.Clone(blocks.Users), "eve")
+	return blocks, applied, err
 }
 
-func TestAWrapperThatForwardsBlocksListsThem(t *testing.T) {
+func TestAWrapperKeepsItsOwnListOfBlocks(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		_, api := startWithBlock(t, func(_ string, o *rpc.Options) { o.Store = blockListingStore{o.Store} })
 		got := must(api.ListBlocks(within(t), &pb.ListBlocksRequest{User: "ann"}))(t).GetUsers()
-		if len(got) != 1 || got[0] != "bob" {
+		if !slices.Equal(got, []string{"bob", "eve"}) {
 			t.Errorf("ann has the blocks %q", got)
 		}
 	})

@@ -12,8 +12,10 @@ import (
 // consistent view. All methods are safe for concurrent use. Reads of one timeline return
 // tidemark.ErrTimelineNotFound if it does not exist.
 //
-// The service also uses newer methods of *pebblestore.Store, so a wrapper should embed that type. With any other
-// Store, New logs a warning, and the service differs in these ways:
+// The service also uses newer methods of *pebblestore.Store. If a wrapper lacks them, New finds the wrapped store
+// through SeenBy. While the removal of expired content is late, reads go through SeenBy too, and so bypass a wrapper's
+// own methods. If SeenBy leads to no *pebblestore.Store, as with a test double, New logs a warning, and the service
+// differs in these ways:
 //
 //   - It cannot tell whether the removal of expired content is late, so each read withholds that content by the clock.
 //     Without Options.Archive, a read that does not depend on participation keeps using the Store's own methods. It

@@ -18,6 +18,7 @@ var ErrPartial = fmt.Errorf("%w: it needs a *pebblestore.Store, or a Store that 
 // Base is the part of service.Store that stands in for the newer methods.
 type Base interface {
 	Level() uint32
+	SeenBy(query.Viewer) query.Sight
 	SyncDialogs(q *query.DialogQuery, has query.DialogSync) (query.DialogPage, error)
 	DialogUsers(id tidemark.TimelineID, after tidemark.Principal, limit int) ([]tidemark.Principal, error)
 }
@@ -45,13 +46,41 @@ type blockLister interface {
 	Blocks(tidemark.Principal) (blocks tidemark.Blocks, applied uint64, err error)
 }
 
-// Of returns the store itself if it has all methods, and nil for nil. For any other store it returns ErrPartial, and a
-// stand-in that is good to use.
+// Of returns the store itself if it has all methods, and nil for nil. For a wrapper it returns the wrapped store. For
+// any other store it returns ErrPartial, and a stand-in that is good to use.
 func Of(store Base) (Store, error) {
 	if whole, ok := store.(Store); ok || store == nil {
 		return whole, nil
 	}
-	return partial{store}, ErrPartial
+	source := sourceOf(store)
+	if source == nil {
+		return partial{store}, ErrPartial
+	}
+	if own, lists := store.(blockLister); lists {
+		return withOwnBlocks{source, own}, nil
+	}
+	return source, nil
+}
+
+// sourceOf returns the store behind a wrapper, or nil. Other modules cannot name the types of SeenBy, so their wrappers
+// pass that method on unchanged.
+func sourceOf(wrapper Base) (source Store) {
+	// A test double may embed a nil interface for the methods that it does not expect. Only a call can tell.
+	defer func() { _ = recover() }()
+	if sight, ok := wrapper.SeenBy(query.Viewer{}).(interface{ Source() any }); ok {
+		source, _ = sight.Source().(Store)
+	}
+	return source
+}
+
+// withOwnBlocks keeps the method Blocks of a wrapper, which release 0.5 has called.
+type withOwnBlocks struct {
+	Store
+	own blockLister
+}
+
+func (w withOwnBlocks) Blocks(user tidemark.Principal) (tidemark.Blocks, uint64, error) {
+	return w.own.Blocks(user)
 }
 
 // partial stands in for the methods that a store lacks. It does without what only saves work. It never claims that
