@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"time"
 
 	"golang.org/x/sync/semaphore"
 
@@ -20,6 +21,8 @@ const (
 	// maxAsideOfUser commands of a user may wait outside the queue for other commands, and maxAside of all users.
 	// Together with mostHeavyCalls they leave some of a node's 1,024 places for proposals to light calls.
 	maxAsideOfUser, maxAside = 128, 224
+	// maxRest bounds how long a share outlasts its command, because a stalled disk is not the user's work.
+	maxRest = 250 * time.Millisecond
 )
 
 var errUserBusy = fmt.Errorf("%w: the user's earlier writes must be applied first", raftlog.ErrTooMuchWork)
@@ -74,9 +77,14 @@ func (c *claim) open() {
 	all.open[id][c] = true
 }
 
-// end is called when the command has its outcome.
-func (c *claim) end() {
-	c.dropShare()
+// end is called when the command has its outcome, with the time that applying it took. The share stays taken for as
+// long again. One user thus keeps the state machine busy for at most half of the time, and others find it idle.
+func (c *claim) end(took time.Duration) {
+	if c.holder != nil && took > 0 {
+		time.AfterFunc(min(took, maxRest), c.dropShare)
+	} else {
+		c.dropShare()
+	}
 	all, id := c.all, c.load.Timeline
 	all.mu.Lock()
 	defer all.mu.Unlock()

@@ -3,6 +3,7 @@ package proposer
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"tidemark"
 	"tidemark/internal/raftlog"
@@ -117,7 +118,7 @@ func (p *Pending) resolve(result raftlog.Proposal, err error) {
 	}
 	p.result, p.err = result, err
 	if p.claim != nil {
-		p.claim.end()
+		p.claim.end(time.Duration(result.Applied - result.Committed))
 	}
 	close(p.done)
 }

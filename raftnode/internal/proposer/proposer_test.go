@@ -32,6 +32,7 @@ type fakeFuture struct {
 	fence    uint64
 	answer   chan error
 	void     bool
+	took     time.Duration
 }
 
 func newFakeRaft() *fakeRaft { return &fakeRaft{entries: make(chan *fakeFuture, 1024)} }
@@ -54,7 +55,7 @@ func (f *fakeFuture) Response() any {
 	for _, c := range f.commands {
 		results = append(results, "did "+string(c))
 	}
-	return Result{Results: results, Void: f.void}
+	return Result{Results: results, Void: f.void, Ended: tidemark.Time(f.took)}
 }
 
 func (f *fakeFuture) text() string { return string(bytes.Join(f.commands, []byte(" "))) }

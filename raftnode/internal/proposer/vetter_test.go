@@ -186,6 +186,32 @@ func TestOneUserHasOneShare(t *testing.T) {
 	})
 }
 
+func TestOneUserLeavesTheStateMachineIdleHalfOfTheTime(t *testing.T) {
+	t.Parallel()
+	const usual = 40 * time.Millisecond
+	for took, rest := range map[time.Duration]time.Duration{usual: usual, time.Hour: maxRest} {
+		synctest.Test(t, func(t *testing.T) {
+			v := startVetting(t)
+			first := v.propose(t.Context(), "news:10001/eve")
+			v.step()
+			v.propose(t.Context(), "news:10002/eve")
+			v.flying[0].took = took
+			ended := time.Now()
+			v.step()
+			v.want(first(), "did")
+
+			v.propose(t.Context(), "news:10003/ann")
+			v.collect()
+			v.want(v.step(), "news:10003/ann")
+			v.flying = append(v.flying, <-v.raft.entries)
+			if waited := time.Since(ended); waited < rest || waited > rest+maxGathering {
+				t.Errorf("the user's next command has waited %v, want %v", waited, rest)
+			}
+			v.want(v.step(), "news:10002/eve")
+		})
+	}
+}
+
 func TestAPipelineKeepsItsOrderAroundRefusals(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
