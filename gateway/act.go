@@ -215,9 +215,14 @@ func (a *act) finish(steps []step) {
 		if st.GetOpen() != nil {
 			err = s.open(st.GetOpen(), st.opening, &a.calls[st.call], st.answer)
 		}
+		page := st.answer.GetSyncDialogs()
+		stops := st.showsHistory && (err != nil || !isHistory(page.GetHistory(), st.history))
+		if st.showsHistory && !stops {
+			s.addScreenDialog(st.GetSyncDialogs(), page, steps[i+1:])
+		}
 		s.protocol.clearCountsAtEnd(st.answer)
 		s.send(s.gateway.answerFrame(st.answer, err))
-		if st.showsHistory && (err != nil || !isHistory(st.answer.GetSyncDialogs().GetHistory(), st.history)) {
+		if stops {
 			a.skip(steps[i+1:])
 			return
 		}

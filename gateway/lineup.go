@@ -74,6 +74,12 @@ func (l *lineup) awaitsScreen(now time.Time) bool {
 	return (len(l.screens) > 0 || l.listing) && now.Before(l.until)
 }
 
+// putsScreenFirst reports whether the inbox is read only after the open conversations. It may send nothing before the
+// list has ended, and they would wait while the node reads its first page.
+func (l *lineup) putsScreenFirst() bool {
+	return l.listing && len(l.screens) > 0 && time.Now().Before(l.until)
+}
+
 // drop forgets a subscription that has caught up or ended.
 func (l *lineup) drop(sub *subscription) {
 	l.held = without(l.held, sub)
@@ -150,7 +156,7 @@ func (s *session) awaitTurn(sub *subscription) {
 // nextToResume returns the held backlog whose turn has come, or nil. The caller holds mu.
 func (s *session) nextToResume() *subscription {
 	l := &s.out.lineup
-	if len(l.held) == 0 {
+	if len(l.held)+len(s.out.waiting) == 0 {
 		return nil
 	}
 	now := time.Now()

@@ -207,12 +207,17 @@ func (q *sendQueue) take() (frames []*frame, size, heads int) {
 
 // nextToCatchUp returns the waiting subscriptions whose turn has come.
 func (q *sendQueue) nextToCatchUp() (next []*subscription) {
+	screenFirst := q.lineup.putsScreenFirst()
 	q.waiting = slices.DeleteFunc(q.waiting, func(sub *subscription) bool {
 		places := maxCatchingUp
 		if sub.urgency() > ofOthers {
 			places *= 2
 		}
-		if q.catchingUp >= places || q.inboxBehind && sub.urgency() == ofScreen {
+		yields := q.inboxBehind && sub.urgency() == ofScreen
+		if screenFirst {
+			yields = sub.isInbox
+		}
+		if q.catchingUp >= places || yields {
 			return false
 		}
 		sub.catchingUp = true
