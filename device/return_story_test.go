@@ -58,6 +58,24 @@ func (w *world) firstAnswer() {
 	w.answer()
 }
 
+// awayFromThreads is away, with collapsed threads in the group.
+func (w *world) awayFromThreads() {
+	w.away(0)
+	w.collapse(group, true)
+	w.settle()
+	w.disconnect()
+	w.events = nil
+}
+
+// rejoinForAReply adds the user to the group again, and mentions it in a reply to the new message 2.
+func (w *world) rejoinForAReply() {
+	w.pass(1000)
+	w.join(group, "writer", 2)
+	w.collapse(group, true)
+	w.write(group, "bob", 1)
+	w.post(group, "bob", "thread/2", "@alice")
+}
+
 var returnStories = map[string]func(*world){
 	"a-return-takes-the-state-first": func(w *world) {
 		w.away(0)
@@ -125,6 +143,24 @@ var returnStories = map[string]func(*world){
 		w.trickle(w.hasNoBadge)
 		w.settle()
 		w.told("arrived conv/a 2 m4 text-m4", "left conv/a", "joined conv/d writer 1", "arrived conv/d 2 m6 text-m6")
+	},
+	"a-late-deletion-spares-the-new-conversation": func(w *world) {
+		w.awayFromThreads()
+		w.dismiss(group, tidemark.EventDeleted)
+		w.rejoinForAReply()
+		w.firstAnswer()
+		w.trickle(func() { w.has(group, "threads=1[2:1:1]") })
+		w.settle()
+		w.told("trimmed conv/a 1 2", "joined conv/a writer 2", "arrived conv/a 2 m4 text-m4", "arrived conv/a 3 m5")
+		w.keeps("threads=1[2:1:1]", "newest=2:text-m4")
+	},
+	"a-late-removal-spares-the-new-threads": func(w *world) {
+		w.awayFromThreads()
+		w.dismiss(group, tidemark.EventRemoved)
+		w.rejoinForAReply()
+		w.firstAnswer()
+		w.settle()
+		w.keeps("threads=1[2:1:1]", "newest=2:text-m4")
 	},
 	"blocks-come-before-the-previews": func(w *world) {
 		w.away(0)

@@ -53,13 +53,25 @@ func (s *Stream) takeParticipation(m *pb.Message) {
 			takeLifetime(t, said["lifetime"])
 		}
 	case tidemark.EventDeleted:
-		if t == nil || t.Complete == 0 && !t.Left {
-			s.ledger.Emit(record.Event{Kind: record.Deleted, Timeline: id})
+		s.takeDeletion(id, t, at)
+	}
+}
+
+// takeDeletion takes the entry of a deletion at some time. t is nil if the device does not know the conversation.
+func (s *Stream) takeDeletion(id string, t *ledger.Timeline, at int64) {
+	if t != nil && t.Dialog.Exists && t.Dialog.JoinedMillis > at { // the list has told that it was created again
+		if !t.Frozen() { // that dialog's floor has dropped the old messages, and all else belongs to the new ones
+			t.Audience = record.Audience{}
+			return
 		}
-		if t != nil {
-			s.Vanished(t, t.Announced)
-			s.Depart(t)
-		}
+		s.link.Relist() // no later sync would bring that dialog again
+	}
+	if t == nil || t.Complete == 0 && !t.Left {
+		s.ledger.Emit(record.Event{Kind: record.Deleted, Timeline: id})
+	}
+	if t != nil {
+		s.Vanished(t, t.Announced)
+		s.Depart(t)
 	}
 }
 
@@ -159,7 +171,9 @@ func (s *Stream) depart(t *ledger.Timeline, mayBeBack bool) {
 	if !s.link.HasTerms() && !s.link.AwaitsTerms() { // an older cluster forgets them with the participant
 		t.Cleared, t.Hiding, t.ClearedTo = 0, false, 0
 	}
-	t.Threads = record.CountedThreads{Read: t.Threads.Read}
+	if !mayBeBack || !t.Dialog.Exists { // otherwise they are those of a later join, and no sync would repeat them
+		t.Threads = record.CountedThreads{Read: t.Threads.Read}
+	}
 	t.Audience = record.Audience{} // the user's own removal has changed them
 	if s.ledger.Account.Missed || t.Doubt == record.Restored {
 		t.MayMissRecalls(t.Complete + 1)

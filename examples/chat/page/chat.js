@@ -1283,29 +1283,30 @@ ledger.fitsBetween(e,o,i)){this.ledger.damaged(e,a);break}await this.ledger.put(
 ""),await this.outbox.echo(e,o),r=R(r,f(a,a))}}for(let n of r)this.ledger.emit({kind:"loaded",timeline:e.id,from:n.first,
 to:n.last})}async#r(e){let{timeline:t="",event:i,lifetime:r}=e.attributes??{};if(!Ia(t)||this.ledger.isFeed(t))return;this.
 link.resync();let n=this.ledger.change(t),o=C(e.server_time);if(i==="joined"){this.outbox.takeJoin(t,o,n?.left),this.ledger.
-setQuit(t,!1),await this.#o(i,e,n);let a=this.ledger.timelines.get(t);a.dialog={...a.dialog,joinedMillis:Math.max(a.dialog?.
-joinedMillis??0,o)}}else if(i==="changed")await this.#o(i,e,n);else if(i==="removed"){if(this.outbox.endLeaves(t,o),n?.left||
+setQuit(t,!1),await this.#a(i,e,n);let a=this.ledger.timelines.get(t);a.dialog={...a.dialog,joinedMillis:Math.max(a.dialog?.
+joinedMillis??0,o)}}else if(i==="changed")await this.#a(i,e,n);else if(i==="removed"){if(this.outbox.endLeaves(t,o),n?.left||
 this.ledger.emit({kind:"left",timeline:t}),!n)return;await this.depart(n,(n.dialog?.joinedMillis??0)>o),n.leftAt=u(e),bd(
-n,e.attributes),(r||this.ledger.account.terms)&&jo(n,r),await this.#n(n,e)}else if(i==="retention")n?.left&&jo(n,r);else if(i===
-"cleared")n&&await this.#n(n,e);else if(i==="deleted"){if((!n||n.complete===0&&!n.left)&&this.ledger.emit({kind:"deleted",
-timeline:t,from:0}),!n)return;await this.resets.vanished(n,n.announced),await this.depart(n)}}async#n(e,{attributes:t={}}){
-let i=bs(t.hidden_before_seq_id);i>(e.hiddenAt??0)&&(e.hiddenAt=i),await this.raiseFloor(e,Math.max(i,bs(t.floor_seq_id)))}async#o(e,t,i){
+n,e.attributes),(r||this.ledger.account.terms)&&jo(n,r),await this.#o(n,e)}else i==="retention"?n?.left&&jo(n,r):i==="cl\
+eared"?n&&await this.#o(n,e):i==="deleted"&&await this.#n(t,o,n)}async#n(e,t,i){if(i?.dialog?.exists&&(i.dialog.joinedMillis??
+0)>t){if(!q(i)){i.audience=void 0;return}this.link.relist()}(!i||i.complete===0&&!i.left)&&this.ledger.emit({kind:"delet\
+ed",timeline:e,from:0}),i&&(await this.resets.vanished(i,i.announced),await this.depart(i))}async#o(e,{attributes:t={}}){
+let i=bs(t.hidden_before_seq_id);i>(e.hiddenAt??0)&&(e.hiddenAt=i),await this.raiseFloor(e,Math.max(i,bs(t.floor_seq_id)))}async#a(e,t,i){
 let{timeline:r="",role:n,first_seq_id:o}=t.attributes??{},a=Math.max(1,bs(o));i||(i=await this.ledger.create(r,a-1),i.floor=
 a,i.joinedMillis=C(t.server_time)),this.resets.readmit(i),i.role=n,i.listed=!0,i.returned=!1,this.ledger.emit({kind:e,timeline:r,
 role:i.role,to:a}),await this.raiseFloor(i,a)}async placeJoined(e,t){e.joinedMillis&&(e.joinedMillis=void 0,await this.jump(
 e,t))}async depart(e,t=!1){t||_r(this.ledger,e,xr(e)??{},Ge),e.doubt===x.Suspected&&(e.doubt=x.NoDoubt),e.joinedMillis=void 0,
 await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,e.listed=!1,e.role=void 0,!this.link.hasTerms()&&
-!this.link.awaitsTerms()&&(e.cleared=e.hiding=e.clearedTo=void 0),e.threads&&={...e.threads,...ud},e.audience=void 0,(this.
-ledger.account.missed||e.doubt===x.Restored)&&Ye(e,e.complete+1)}async takeRole(e,t){let i=Ir(t.preview?.role);if(i===e.
-role)return;if(!i)return void await this.concludeRemoval(e);Object.assign(e,Ot);let r=e.role?"changed":"joined";e.role=i,
-(this.ledger.account.missed||e.returned)&&this.ledger.emit({kind:r,timeline:e.id,role:i,to:h(t.first_seq_id)}),e.returned=
-!1}async concludeRemoval(e){if(!e.unaccounted)return!1;this.ledger.emit({kind:"left",timeline:e.id});let{cleared:t,hiding:i}=e;
-return await this.depart(e,!0),Object.assign(e,{cleared:t,hiding:i}),!0}async jump(e,t,i=""){t>e.complete&&(e.complete=t,
-e.delivered=t,e.consumed=t,e.announced=Math.max(e.announced,t),e.counted=Math.max(e.counted,t),e.digest=i,this.outbox.forgetSent(
-e)),await this.drain(e)}async dropUnreached(e){let t=(e.unreached??0)>e.complete;e.left&&t&&Sr(e)&&(e.dropped=!0,await this.
-raiseFloor(e,Math.max(lt(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=void 0)}takeMutes(e){if(!this.link.dialogs)for(let[
-t,i]of new Map(e.map(r=>[this.ledger.mutedBy(r),r])))t&&vi(i).muted!==!!t.dialog?.muted&&(this.ledger.change(t.id).dialog=
-pe(t.dialog,vi(i)))}};var ih=200,Go=100,sh=1e4,rh=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",kn=class{constructor(e,t,i,r,n){this.ledger=
+!this.link.awaitsTerms()&&(e.cleared=e.hiding=e.clearedTo=void 0),(!t||!e.dialog?.exists)&&(e.threads&&={...e.threads,...ud}),
+e.audience=void 0,(this.ledger.account.missed||e.doubt===x.Restored)&&Ye(e,e.complete+1)}async takeRole(e,t){let i=Ir(t.
+preview?.role);if(i===e.role)return;if(!i)return void await this.concludeRemoval(e);Object.assign(e,Ot);let r=e.role?"ch\
+anged":"joined";e.role=i,(this.ledger.account.missed||e.returned)&&this.ledger.emit({kind:r,timeline:e.id,role:i,to:h(t.
+first_seq_id)}),e.returned=!1}async concludeRemoval(e){if(!e.unaccounted)return!1;this.ledger.emit({kind:"left",timeline:e.
+id});let{cleared:t,hiding:i}=e;return await this.depart(e,!0),Object.assign(e,{cleared:t,hiding:i}),!0}async jump(e,t,i=""){
+t>e.complete&&(e.complete=t,e.delivered=t,e.consumed=t,e.announced=Math.max(e.announced,t),e.counted=Math.max(e.counted,
+t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(e)}async dropUnreached(e){let t=(e.unreached??0)>e.complete;e.
+left&&t&&Sr(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.max(lt(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=void 0)}takeMutes(e){
+if(!this.link.dialogs)for(let[t,i]of new Map(e.map(r=>[this.ledger.mutedBy(r),r])))t&&vi(i).muted!==!!t.dialog?.muted&&(this.
+ledger.change(t.id).dialog=pe(t.dialog,vi(i)))}};var ih=200,Go=100,sh=1e4,rh=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",kn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.outbox=r;this.stream=n}ledger;index;link;outbox;stream;pullPages(e){if(!this.link.hasTags()||
 this.ledger.isFeed(e.id))for(let t of e.views.pages.splice(0))Qe(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,
 wished:n,countAt:o}=t.views;this.ledger.now>=r&&(t.views.postponed=[]);for(let a of i){if(!t.views.postponed.includes(ds(

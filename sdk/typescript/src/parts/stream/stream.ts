@@ -269,11 +269,25 @@ export class Stream {
     } else if (event === "cleared") {
       if (t) await this.#takeCleared(t, m);
     } else if (event === "deleted") {
-      if (!t || (t.complete === 0 && !t.left)) this.ledger.emit({ kind: "deleted", timeline, from: 0 });
-      if (!t) return;
-      await this.resets.vanished(t, t.announced);
-      await this.depart(t);
+      await this.#takeDeletion(timeline, at, t);
     }
+  }
+
+  /** Takes the entry of a deletion at some time. */
+  async #takeDeletion(timeline: string, at: number, t?: Tracked): Promise<void> {
+    // The list may have told that it was created again.
+    if (t?.dialog?.exists && (t.dialog.joinedMillis ?? 0) > at) {
+      if (!frozen(t)) {
+        // That dialog's floor has dropped the old messages, and all else belongs to the new ones.
+        t.audience = undefined;
+        return;
+      }
+      this.link.relist(); // no later sync would bring that dialog again
+    }
+    if (!t || (t.complete === 0 && !t.left)) this.ledger.emit({ kind: "deleted", timeline, from: 0 });
+    if (!t) return;
+    await this.resets.vanished(t, t.announced);
+    await this.depart(t);
   }
 
   /** Takes what an entry says that a former participant has cleared and hidden. */
@@ -323,7 +337,8 @@ export class Stream {
     t.role = undefined;
     // An older cluster forgets them with the participant.
     if (!this.link.hasTerms() && !this.link.awaitsTerms()) t.cleared = t.hiding = t.clearedTo = undefined;
-    t.threads &&= { ...t.threads, ...noReplies };
+    // The threads of a later join stay, because no sync would repeat them.
+    if (!mayBeBack || !t.dialog?.exists) t.threads &&= { ...t.threads, ...noReplies };
     t.audience = undefined; // the user's own removal has changed them
     if (this.ledger.account.missed || t.doubt === Doubt.Restored) mayMissRecalls(t, t.complete + 1);
   }
