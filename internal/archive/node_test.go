@@ -147,8 +147,13 @@ func (n *node) Propose(_ context.Context, command []byte) (raftlog.Proposal, err
 }
 
 type applied struct {
-	raftlog.Pending
 	proposal raftlog.Proposal
+}
+
+func (applied) Done() <-chan struct{} {
+	done := make(chan struct{})
+	close(done)
+	return done
 }
 
 func (a applied) Wait(context.Context) (raftlog.Proposal, error) { return a.proposal, nil }
