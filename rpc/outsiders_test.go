@@ -85,7 +85,7 @@ var heavyRequests = map[string][]string{
 
 // framesWithoutWrites are the requests of devices that are no call of the API, and that propose nothing.
 var framesWithoutWrites = []protoreflect.Name{
-	"hello", "ping", "renew", "subscribe", "unsubscribe", "watch", "open", "search",
+	"hello", "ping", "renew", "subscribe", "unsubscribe", "watch", "open", "search", "checkpoint",
 }
 
 // crowdedCluster has the grants of a messenger, and counts the heavy commands that get into its log. A command takes
