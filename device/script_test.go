@@ -30,6 +30,7 @@ type script struct {
 	MaxAttempts      int    `json:"max_attempts,omitempty"`
 	MaxAgeMillis     int64  `json:"max_age_millis,omitempty"`
 	MaxBehind        uint64 `json:"max_behind,omitempty"`
+	MaxStoreBytes    int64  `json:"max_store_bytes,omitempty"`
 	ConditionalEdits bool   `json:"conditional_edits,omitempty"`
 	Pushes           bool   `json:"pushes,omitempty"`
 	Steps            []step `json:"steps"`
@@ -108,6 +109,7 @@ func newPlayer(s *script) *player {
 		User: s.User, Device: s.Device, MaxAttempts: s.MaxAttempts,
 		MaxAge:    time.Duration(s.MaxAgeMillis) * time.Millisecond,
 		MaxBehind: s.MaxBehind, OverwritingEdits: !s.ConditionalEdits, WithoutPushes: !s.Pushes,
+		MaxStoreBytes: s.MaxStoreBytes,
 	}}
 	p.Replica = must.Get(OpenReplica(&p.store, p.config))
 	return p

@@ -3,10 +3,12 @@ package device
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"tidemark/device/internal/record"
 	"tidemark/internal/testbed/must"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 var spaceStories = map[string]func(*world){
@@ -23,6 +25,61 @@ var spaceStories = map[string]func(*world){
 		w.require(len(w.lastWindow.Messages) == 4 && w.lastWindow.Messages[1].Payload == nil, "it shows %s", w.seen)
 		w.checkEqual()
 	},
+	"a-full-budget-spares-the-first-message-of-a-window": func(w *world) {
+		o := w.beyondBudget()
+		w.submit(Append, group, "own", 0)
+		w.keepsInView(o, "own")
+	},
+	"a-full-budget-spares-what-comes-at-once": func(w *world) {
+		o := w.beyondBudget()
+		w.write(group, "bob", 1)
+		w.settle()
+		w.disconnect()
+		w.write(group, "bob", 2)
+		w.submit(Append, group, "own", 0)
+		w.keepsInView(o, "own")
+	},
+}
+
+// beyondBudget observes the empty group on a device that evicts all that it may.
+func (w *world) beyondBudget() *observed {
+	w.configure(func(s *script) { s.MaxStoreBytes = 1 })
+	w.dialogs = true
+	w.settle()
+	w.join(group, "writer", 1)
+	w.settle()
+	o := w.observe(group, View{Count: 5})
+	w.settle()
+	return o
+}
+
+// keepsInView requires that a window has a message of the user in exactly one list after each step, until it is stored.
+// All news come in one step, which is followed by a tick before the observer looks.
+func (w *world) keepsInView(o *observed, id string) {
+	if !w.connected {
+		w.connect()
+	}
+	for {
+		w.look()
+		pending := slices.ContainsFunc(o.window.Pending, func(op Operation) bool { return op.ID == id })
+		stored := slices.ContainsFunc(o.window.Messages, func(m *pb.Message) bool { return m.MessageId == id })
+		w.require(pending != stored, "%s is not in one list of %s", id, describeWindow(o.window))
+		switch {
+		case len(w.requests) > 0:
+			w.serve()
+		case len(w.answers) > 0:
+			w.answer()
+		case len(w.news) > 0:
+			all := w.news
+			w.news = nil
+			w.do(input{Do: "receive"}, all...)
+			w.do(input{Do: "tick"})
+		default:
+			w.require(stored, "%s stays pending", id)
+			w.settle()
+			return
+		}
+	}
 }
 
 // watchNewest reads a window as its observer would, until it is whole.
@@ -122,6 +179,20 @@ func TestTheBudgetOutwaitsAWindowThatWasClosedWhileLoading(t *testing.T) {
 	slightlyTooMany := (budget-w.checkUsage())/(w.Usage().Timelines["hall"]/10) + 5
 	w.do(input{Do: "window", Timeline: "room", Last: 100, Count: int(slightlyTooMany)})
 	w.require(w.lastWindow.Loading, "the window has %s", w.seen)
+	w.settle()
+	w.require(w.checkUsage() <= budget, "it stores %v", w.Usage())
+	w.require(w.stores("hall", 1, 10), "the quiet conversation has paid for the window")
+}
+
+func TestTheBudgetOutwaitsAWindowThatWasClosedAtTheEnd(t *testing.T) {
+	const budget = 20_000
+	w := newWorld(script{MaxStoreBytes: budget})
+	w.show("hall")
+	w.show("room")
+	w.flood("hall", 10)
+	w.flood("room", 10)
+	w.watchNewest("room", 5)
+	w.write("room", "bob", 400)
 	w.settle()
 	w.require(w.checkUsage() <= budget, "it stores %v", w.Usage())
 	w.require(w.stores("hall", 1, 10), "the quiet conversation has paid for the window")

@@ -46,6 +46,10 @@ type shown struct {
 	// something is being fetched.
 	loading bool
 	lookBy  time.Time
+	// grows says that the window takes the entries after read as they come. They stay until its observer has looked
+	// again, or until seeBy.
+	grows bool
+	seeBy time.Time
 }
 
 // New returns the part on top of those that it calls.
@@ -60,10 +64,9 @@ func (s *Space) KeepUnconsumed(prefix string) {
 
 // KeepWindow spares the entries of a window. Its observer would fetch them again at once.
 func (s *Space) KeepWindow(v record.View, w record.Window) {
-	// A window reads all entries from its anchor to its messages, and on to each end that it reaches. The step that
-	// brings a new message comes before the next window.
-	end := w.Timeline.Complete + uint64(len(w.Messages))
-	span := record.Only(min(cmp.Or(v.Around, v.Last, w.Timeline.Complete), end))
+	// A window reads all entries from its anchor to its messages, and on to each end that it reaches.
+	end := w.Timeline.Complete
+	span := record.Only(min(cmp.Or(v.Around, v.Last, end), end))
 	var messages []record.Interval
 	for _, m := range w.Messages {
 		messages = append(messages, record.Only(m.GetSeqId()))
@@ -72,10 +75,11 @@ func (s *Space) KeepWindow(v record.View, w record.Window) {
 	if !w.Older {
 		span.First = 1
 	}
-	if v.Last == 0 && !w.Newer {
+	grows := (v.Last == 0 || v.Last > end) && !w.Newer
+	if grows {
 		span.Last = end
 	}
-	s.keep(shown{timeline: w.Timeline.ID, view: v, read: span, messages: messages, loading: w.Loading})
+	s.keep(shown{timeline: w.Timeline.ID, view: v, read: span, messages: messages, loading: w.Loading, grows: grows})
 }
 
 // KeepLoaded spares the entries that the app has last asked for in a timeline.
@@ -124,12 +128,29 @@ func (s *Space) lastSpare(t *ledger.Timeline) uint64 {
 	return last
 }
 
+// lastSeen returns the SeqId after which an observer has yet to look at the entries. Any number of steps may come
+// before it does, and a message of the user has left the outbox by then.
+func (s *Space) lastSeen(t *ledger.Timeline) uint64 {
+	last := t.Complete
+	for i := range s.shown {
+		w := &s.shown[i]
+		if w.timeline != t.ID || !w.grows || w.read.Last >= t.Complete {
+			continue
+		}
+		w.seeBy = cmp.Or(w.seeBy, s.ledger.Now.Add(lookTime))
+		if !s.ledger.IsDue(w.seeBy) {
+			last = min(last, w.read.Last)
+		}
+	}
+	return last
+}
+
 // spare returns the stored entries that nobody uses.
 func (s *Space) spare(t *ledger.Timeline) record.Intervals {
 	if s.Check(t) != nil {
 		return nil
 	}
-	spare := t.Intervals.Without(record.Span(s.lastSpare(t)+1, record.Everything.Last))
+	spare := t.Intervals.Without(record.Span(min(s.lastSpare(t), s.lastSeen(t))+1, record.Everything.Last))
 	for _, w := range s.shown {
 		switch {
 		case w.timeline != t.ID:
@@ -209,6 +230,9 @@ func (s *Space) evictOldest(excess int64) bool {
 	for _, t := range slices.SortedFunc(maps.Values(s.ledger.Timelines), larger) {
 		spare := s.spare(t)
 		if len(spare) == 0 {
+			if s.lastSeen(t) < t.Complete { // the others need not pay for what may soon be spare
+				return false
+			}
 			continue
 		}
 		if s.isLoading(t) {

@@ -15,6 +15,7 @@ export interface Script {
   max_attempts?: number;
   max_age_millis?: number;
   max_behind?: number;
+  max_store_bytes?: number;
   conditional_edits?: boolean;
   pushes?: boolean;
   steps: (Input & Outcome)[];
@@ -73,9 +74,9 @@ export class Player {
     const { user, device, max_attempts: maxAttempts, max_age_millis: maxAgeMillis } = this.script;
     const commit = (batch: Batch) => (this.#full ? Promise.reject(new Error("full")) : this.store.commit(batch));
     const store = { scan: this.store.scan.bind(this.store), commit };
-    const { max_behind: maxBehind, conditional_edits: conditional, pushes } = this.script;
+    const { max_behind: maxBehind, max_store_bytes: maxStoreBytes, conditional_edits: conditional, pushes } = this.script;
     const switches = { overwritingEdits: !conditional, withoutPushes: !pushes };
-    const config = { user, device, maxAttempts, maxAgeMillis, maxBehind, ...switches };
+    const config = { user, device, maxAttempts, maxAgeMillis, maxBehind, maxStoreBytes, ...switches };
     this.replica = await Replica.open(store, { ...config, ...this.#copy });
     return this;
   }

@@ -25,6 +25,9 @@ interface Shown {
   loading?: boolean;
   /** Is 0 while something is being fetched. */
   lookBy?: number;
+  /** The window takes the entries after read as they come. They stay until its observer looks again, or until seeBy. */
+  grows?: boolean;
+  seeBy?: number;
 }
 
 /** Space keeps the store small. It drops only entries that windows can fetch again. */
@@ -42,14 +45,14 @@ export class Space {
   keepWindow(view: View, { timeline, messages, loading, older, newer }: Window): void {
     // A window reads all entries from its anchor to its messages, and on to each end that it reaches.
     const seqs = messages.map(seqOf);
-    // The step that brings a new message comes before the next window.
-    const end = timeline.complete + seqs.length;
-    const anchor = Math.min(view.around || view.last || timeline.complete, end);
+    const end = timeline.complete;
+    const anchor = Math.min(view.around || view.last || end, end);
     const first = older ? Math.min(anchor, seqs[0] ?? anchor) : 1;
-    const last = view.last || newer ? Math.max(anchor, ...seqs.slice(-1)) : end;
+    const grows = (!view.last || view.last > end) && !newer;
+    const last = grows ? end : Math.max(anchor, ...seqs.slice(-1));
     const read = span(first, last);
     const tagged = view.tag ? seqs.map(only) : undefined;
-    this.#keep({ timeline: timeline.id, view: JSON.stringify(view), read, tagged, loading });
+    this.#keep({ timeline: timeline.id, view: JSON.stringify(view), read, tagged, loading, grows });
   }
 
   /** Spares the entries that the app has last asked for in a timeline. */
@@ -84,12 +87,26 @@ export class Space {
     return [...this.consumed].some((prefix) => t.id.startsWith(prefix)) ? Math.min(last, t.consumed) : last;
   }
 
+  /**
+   * Returns the SeqId after which an observer has yet to look at the entries. Any number of steps may come before it
+   * does, and a message of the user has left the outbox by then.
+   */
+  #lastSeen(t: Tracked): number {
+    let last = t.complete;
+    for (const w of this.#shown) {
+      if (w.timeline !== t.id || !w.grows || w.read.last >= t.complete) continue;
+      w.seeBy ??= this.ledger.now + lookMillis;
+      if (!this.ledger.isDue(w.seeBy)) last = Math.min(last, w.read.last);
+    }
+    return last;
+  }
+
   /** Returns the stored entries that nobody uses. */
   #spare(t: Tracked): Intervals {
     if (this.objection(t)) return [];
     const selects = this.link.hasTags() && !this.ledger.isFeed(t.id);
     const shown = this.#shown.filter((w) => w.timeline === t.id).flatMap((w) => (selects && w.tagged) || [w.read]);
-    return shown.reduce(without, within(t.intervals, span(1, this.#lastSpare(t))));
+    return shown.reduce(without, within(t.intervals, span(1, Math.min(this.#lastSpare(t), this.#lastSeen(t)))));
   }
 
   /** Reports whether a window still waits for entries of a timeline. */
@@ -143,6 +160,7 @@ export class Space {
     for (const t of all.sort((a, b) => b.bytes! - a.bytes! || compareText(a.id, b.id))) {
       const unused = this.#spare(t);
       const [spare] = unused;
+      if (!spare && this.#lastSeen(t) < t.complete) return false; // the others need not pay for what may soon be spare
       if (!spare) continue;
       if (this.#isLoading(t)) {
         // The others need not pay for so short a time.
