@@ -154,6 +154,14 @@ var returnStories = map[string]func(*world){
 		w.told("trimmed conv/a 1 2", "joined conv/a writer 2", "arrived conv/a 2 m4 text-m4", "arrived conv/a 3 m5")
 		w.keeps("threads=1[2:1:1]", "newest=2:text-m4")
 	},
+	"a-late-deletion-spares-a-sent-message": func(w *world) {
+		w.awayFromThreads()
+		o := w.observe(group, View{Count: 5})
+		w.submit(Append, group, "own", 0)
+		w.dismiss(group, tidemark.EventDeleted)
+		w.rejoinForAReply()
+		w.keepsInView(o, "own")
+	},
 	"a-late-removal-spares-the-new-threads": func(w *world) {
 		w.awayFromThreads()
 		w.dismiss(group, tidemark.EventRemoved)
