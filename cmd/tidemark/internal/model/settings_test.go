@@ -260,6 +260,10 @@ func changeOffline(w *world) bool {
 		return false
 	}
 	p.awaitEnd(w, r)
+	// The cluster's count may cover quiet reactions that the phone has not fetched. Offline it cannot count those again.
+	if t := p.timeline(r); t.Counted > t.Complete {
+		return false
+	}
 	p.online = false
 	p.SetOnline(false)
 	shown := s.clone()
