@@ -37,7 +37,8 @@ func (p *phone) seenTimer(id roomID) tidemark.Timer {
 	if d := current(p.Device); d != nil {
 		// Without a dialog nothing keeps the timer up to date, so the phone leaves it to the room.
 		if t := now(d.Window(p.ctx, string(id), 0, 0)).Timeline; t.TimerSeconds != nil && t.Dialog.Exists {
-			return tidemark.Timer{Given: true, Seconds: *t.TimerSeconds}
+			// Only a released phone switches the timer off because it has seen none.
+			return tidemark.Timer{Given: *t.TimerSeconds > 0 || p.isReleased(), Seconds: *t.TimerSeconds}
 		}
 	}
 	return tidemark.Timer{}
