@@ -38,7 +38,7 @@ func TestOnlyAPersonIsToldBeyondTheStartOfATimeline(t *testing.T) {
 	t.Parallel()
 	s := shellOfNode(t)
 	s.quiet("participants conv/1 --add ann")
-	const checkedEntries = 10
+	const checkedEntries = 10 // as in package datacmd
 	for range checkedEntries {
 		s.want(0, "append conv/1 hi", undelivered)
 	}

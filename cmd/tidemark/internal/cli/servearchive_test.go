@@ -18,6 +18,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // aloneNode is a cluster of one node that `tidemark serve` runs in this process.
@@ -59,35 +60,18 @@ func (n *aloneNode) start(more ...string) (stop func()) {
 	return stop
 }
 
-// page returns a page of the HTTP port. Only /readyz has a body that counts with any status.
-func (n *aloneNode) page(ctx context.Context, path string) ([]byte, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+n.http+path, nil)
-	if err != nil {
-		return nil, err
-	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return nil, err
-	}
-	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK && path != "/readyz" {
-		return nil, fmt.Errorf("status %s", response.Status)
-	}
-	return io.ReadAll(response.Body)
-}
-
 // await waits until a page of the HTTP port matches a pattern.
 func (n *aloneNode) await(path, pattern string) {
 	n.t.Helper()
 	ctx, cancel := context.WithTimeout(n.t.Context(), hangTimeout)
 	defer cancel()
 	for tick := time.Tick(20 * time.Millisecond); ; <-tick {
-		page, err := n.page(ctx, path)
-		if regexp.MustCompile(pattern).Match(page) {
+		status, page, err := localcluster.Get(ctx, http.DefaultClient, n.http, path)
+		if status == http.StatusOK && regexp.MustCompile(pattern).Match(page) {
 			return
 		}
 		if ctx.Err() != nil {
-			n.t.Fatalf("%s does not match %s: %v", path, pattern, err)
+			n.t.Fatalf("%s does not match %s: status %d, %v", path, pattern, status, err)
 		}
 	}
 }

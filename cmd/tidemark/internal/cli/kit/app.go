@@ -1,5 +1,6 @@
 // Package kit has what several groups of commands share: the global flags, the connection to the cluster, output,
-// warnings and progress bars. It has no command. What only one group uses belongs in that group.
+// warnings and progress bars. It has no command. What only one group uses belongs in that group, unless it
+// needs the private fields of a type here, as the kinds of progress bars do.
 package kit
 
 import (
