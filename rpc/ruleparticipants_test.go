@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/archive/bucket/buckettest"
@@ -157,10 +160,20 @@ func TestAnOutsidersEditTellsNothingWhileTheArchiveFails(t *testing.T) {
 		c.bucket.Set(buckettest.Fail, buckettest.Get)
 		_, archived := ann.Revise(within(t), "conv/00", 1, saying("edited"), client.RevisedBy("ann"))
 		_, missing := ann.Revise(within(t), "conv/00", 9, saying("edited"), client.RevisedBy("ann"))
-		if !errors.Is(archived, tidemark.ErrPermissionDenied) || archived.Error() != missing.Error() {
+		if !errors.Is(archived, tidemark.ErrPermissionDenied) || !proto.Equal(sentStatus(archived), sentStatus(missing)) {
 			t.Errorf("an archived message gives %v, and a missing one %v", archived, missing)
 		}
 		_, err := bob.Revise(within(t), "conv/00", 1, saying("edited"), client.RevisedBy("bob"))
 		wantError(t, "the edit of a participant", err, tidemark.ErrArchiveUnavailable)
 	})
+}
+
+// sentStatus returns what a node has sent for an error of the SDK. The error's own text also names that node, and two
+// calls may reach different ones.
+func sentStatus(err error) proto.Message {
+	var sent interface{ GRPCStatus() *status.Status }
+	if !errors.As(err, &sent) {
+		return nil
+	}
+	return sent.GRPCStatus().Proto()
 }
