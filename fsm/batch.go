@@ -14,7 +14,8 @@ type plan struct {
 	verdicts []verdict
 	// reasons says why each item is refused. It is nil while none is.
 	reasons []error
-	// timelines is only accessed by key, so that map order never matters.
+	// timelines has a key for each timeline that an item names, with nil until it is read. It is only accessed by key,
+	// so that map order never matters.
 	timelines map[tidemark.TimelineID]*plannedTimeline
 	// failed is the first item that fails, or whole if none does.
 	failed itemIndex
@@ -52,6 +53,9 @@ func (t *transition) appendBatch(b *AppendBatch) (AppendBatchResult, error) {
 		verdicts:  make([]verdict, len(b.Items)),
 		timelines: make(map[tidemark.TimelineID]*plannedTimeline),
 		failed:    whole,
+	}
+	for i := range b.Items {
+		p.timelines[b.Items[i].Draft.Timeline] = nil
 	}
 	for i := range b.Items {
 		if err := t.planItem(&p, &b.Items[i], itemIndex(i)); err != nil {
@@ -115,7 +119,8 @@ func (t *transition) planValidItem(p *plan, a *Append, v *verdict) error {
 	return t.planFanOut(p, a, timeline)
 }
 
-// planFanOut counts the references that the item delivers, for the expected SeqIDs of later items.
+// planFanOut counts the references that the item delivers, for the expected SeqIDs of later items. It reads no inbox
+// that no item names: the leader rehearses many batches at once, outside the shares of their users.
 func (t *transition) planFanOut(p *plan, a *Append, timeline *plannedTimeline) error {
 	fanOut, err := t.plannedFanOut(a, &timeline.head, &timeline.features)
 	if err != nil {
@@ -131,6 +136,9 @@ func (t *transition) planFanOut(p *plan, a *Append, timeline *plannedTimeline) e
 		return err
 	}
 	for _, inbox := range union(targets, mentioned) {
+		if _, named := p.timelines[inbox]; !named {
+			continue
+		}
 		planned, err := t.planTimeline(p, inbox)
 		if err != nil {
 			return err

@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"testing"
+	"testing/synctest"
 
 	"tidemark"
 	"tidemark/internal/testbed/depth"
@@ -15,6 +16,8 @@ import (
 // newGroupBench has so many participants in the team.
 func newGroupBench(t testing.TB, size int) teamBench {
 	b := newTeamBench(t)
+	b.roomy = true // or the number of tables, and so the cost of a read, depends on how far the merges have come
+	b.reopen()
 	for users := range slices.Chunk(manyUsers(size-3), rule13ParticipantChanges) {
 		b.succeed(b.do(joinOf(team, users...)).(SetParticipantsResult).Err)
 	}
@@ -22,8 +25,7 @@ func newGroupBench(t testing.TB, size int) teamBench {
 }
 
 // memberActs returns what concerns one member of a group. Each can be repeated, with a rising number.
-func memberActs(t testing.TB, size int) map[string]func(int) {
-	b := newGroupBench(t, size)
+func (b teamBench) memberActs() map[string]func(int) {
 	b.say("ann")
 	b.do(teamEdit(1, "edit"))
 	change := func(command []byte) {
@@ -32,7 +34,7 @@ func memberActs(t testing.TB, size int) map[string]func(int) {
 	}
 	return map[string]func(int){
 		"rejoin": func(i int) {
-			user := tidemark.Principal(fmt.Sprint("u", i%190))
+			user := tidemark.Principal(fmt.Sprint("u", i/5%190)) // users differ in cost, so each gets several samples
 			change(removalOf(team, user))
 			change(joinOf(team, user))
 		},
@@ -42,16 +44,19 @@ func memberActs(t testing.TB, size int) map[string]func(int) {
 		},
 		"edited": func(int) {
 			if m, _, err := b.store.Get("inbox/bob", 2); err != nil || m.Revision == nil {
-				t.Fatalf("got %+v, %v", m, err)
+				b.t.Fatalf("got %+v, %v", m, err)
 			}
 		},
 	}
 }
 
-// leastBytes returns what the cheapest of some calls allocates. The others include work in the background.
-func leastBytes(act func(int)) uint64 {
+// leastBytes returns what the cheapest of some calls allocates. It runs in a bubble, since it counts for the whole
+// process: no call begins with a flush or a merge under way. The flush lets all sizes read from tables.
+func (b *bench) leastBytes(act func(int)) uint64 {
 	var all []uint64
+	b.succeed(b.store.Sync())
 	for i := range 20 {
+		synctest.Wait()
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		act(i)
@@ -62,19 +67,48 @@ func leastBytes(act func(int)) uint64 {
 }
 
 func TestOneMemberCostsTheSameInAnyGroup(t *testing.T) {
-	size := depth.Pick(2000, tidemark.MaxRecipients)
-	small, large := memberActs(t, 200), memberActs(t, size)
-	for name := range small {
-		few, many := leastBytes(small[name]), leastBytes(large[name])
-		if t.Logf("%s: %d bytes among 200, and %d among %d", name, few, many, size); 2*many > 3*few {
-			t.Errorf("%s costs more in a large group", name)
+	synctest.Test(t, func(t *testing.T) {
+		size := depth.Pick(2000, tidemark.MaxRecipients)
+		small, large := newGroupBench(t, 200), newGroupBench(t, size)
+		inSmall, inLarge := small.memberActs(), large.memberActs()
+		for name := range inSmall {
+			few, many := small.leastBytes(inSmall[name]), large.leastBytes(inLarge[name])
+			if t.Logf("%s: %d bytes among 200, and %d among %d", name, few, many, size); 2*many > 3*few {
+				t.Errorf("%s costs more in a large group", name)
+			}
 		}
-	}
+	})
+}
+
+// The leader rehearses a user's batches side by side, before they take that user's share. A rehearsal may list the
+// members, but must not read the inbox of each.
+func TestTheRehearsalOfABatchReadsNoInbox(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newGroupBench(t, depth.Pick(2000, tidemark.MaxRecipients))
+		posts := []Append{{Draft: teamDraft("ann", "1")}, {Draft: teamDraft("ann", "2")}}
+		batch := AppendBatch{Items: posts}.Encode()
+		rehearsal := b.leastBytes(func(int) {
+			if r := b.rehearse(batch); !r.Writes {
+				t.Fatalf("the rehearsal is %+v", r)
+			}
+		})
+		members := uint64(len(posts)) * b.leastBytes(func(int) {
+			var after tidemark.TimelineID
+			for more := true; more; {
+				page, err := b.store.Recipients(team, after, 1000)
+				b.succeed(err)
+				after, more = page.Inboxes[len(page.Inboxes)-1], page.More
+			}
+		})
+		if t.Logf("the rehearsal allocates %d bytes, and the lists %d", rehearsal, members); rehearsal > 2*members {
+			t.Error("the rehearsal costs more than twice the lists of the members")
+		}
+	})
 }
 
 func BenchmarkOneMember(b *testing.B) {
 	for _, size := range []int{200, tidemark.MaxRecipients} {
-		acts := memberActs(b, size)
+		acts := newGroupBench(b, size).memberActs()
 		for _, name := range []string{"edited", "role", "rejoin"} {
 			b.Run(fmt.Sprint(name, "/", size), func(b *testing.B) {
 				b.ReportAllocs()
@@ -105,7 +139,9 @@ func TestAFullSetMakesAChannel(t *testing.T) {
 	}
 }
 
-func TestManyMarksCostTheSameAmongAnyDialogs(t *testing.T) {
+func TestManyMarksCostTheSameAmongAnyDialogs(t *testing.T) { synctest.Test(t, compareManyMarks) }
+
+func compareManyMarks(t *testing.T) {
 	var costs []uint64
 	for _, dialogs := range []int{600, 4000} {
 		b := newDialogBench(t, Level)
@@ -126,7 +162,7 @@ func TestManyMarksCostTheSameAmongAnyDialogs(t *testing.T) {
 			}
 		}
 		read(70)
-		costs = append(costs, leastBytes(func(int) {
+		costs = append(costs, b.leastBytes(func(int) {
 			_, err := b.store.SyncDialogs(dialogsOf("bot", 100), bot.has)
 			b.succeed(err)
 		}))
