@@ -10,12 +10,15 @@ SECURE ?= false
 TIMES ?= 20
 SPIKES ?= $(if $(filter command%,$(origin DURATION)),$(DURATION),20m)
 SOAK ?= 45m
+SELFTEST_TIME ?= 90m
+SELFTEST_RATE ?= 0
 TRIALS ?= 20
 PARTY ?= 10m
 ARCHIVING ?= $(if $(filter command%,$(origin DURATION)),$(DURATION),10m)
 
 .PHONY: sim sim-disks sim-bugs store-bugs model device-model device-bugs jepsen-smoke jepsen jepsen-scripts jepsen-failover \
-	jepsen-spikes jepsen-soak jepsen-participants jepsen-hooks jepsen-archive jepsen-everything jepsen-bugs selftest-bugs
+	jepsen-spikes jepsen-soak jepsen-participants jepsen-hooks jepsen-archive jepsen-everything jepsen-bugs selftest-bugs \
+	selftest-long
 
 ##@ Faults
 
@@ -94,6 +97,9 @@ jepsen-bugs: ## run servers with planted bugs: the checkers find each of them
 
 selftest-bugs: ## run tidemark selftest on servers with planted bugs: it names each of them, and passes without one
 	go run ./jepsen/cmd/jepsen bugs --selftest --out build/jepsen/selftest
+
+selftest-long: ## as root: run tidemark selftest at full load for SELFTEST_TIME (90m) under faults, and replace a node twice
+	go run ./jepsen/cmd/jepsen long --duration $(SELFTEST_TIME) --rate $(SELFTEST_RATE) --out build/jepsen/long
 
 jepsen-%: ## run one nemesis or mix: make jepsen-power DURATION=2m
 	go run ./jepsen/cmd/jepsen run --mix $* --duration $(DURATION) --out build/jepsen/$*

@@ -86,6 +86,7 @@ func DefaultResourceLimits() ResourceLimits {
 
 // Resources finds nodes whose memory, goroutines or file descriptors are not back to
 // normal after healing. Nodes without samples before or after the faults are not judged.
+// Nor is a long run, which has limits of its own.
 func Resources(limits ResourceLimits) Checker {
 	return direct{"resources", func(x *index, f *findings) { resources(x.h, limits, f) }}
 }
@@ -110,7 +111,7 @@ func firstCalm(faults []history.Fault, healed time.Duration) (from, to time.Dura
 
 func resources(h *history.History, limits ResourceLimits, f *findings) {
 	healed, ok := healedAt(h)
-	if len(h.Faults) == 0 || !ok {
+	if len(h.Faults) == 0 || !ok || h.Meta.Long {
 		return
 	}
 	from, to := firstCalm(h.Faults, healed)

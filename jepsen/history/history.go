@@ -36,6 +36,8 @@ type Meta struct {
 	// SilenceBound is how long no append may be acknowledged while a majority of nodes
 	// is up and connected. 0 does not judge that.
 	SilenceBound time.Duration `json:"silence_bound_ns,omitempty"`
+	// Long says that the store grew so much that a node's first seconds do not show what it normally holds.
+	Long bool `json:"long,omitempty"`
 	// LoadEnded is when clients were told to stop, 0 if that is not known.
 	LoadEnded time.Duration `json:"load_ended_ns,omitempty"`
 	// ReadBack are the nodes of which final reads were to be made, named as in

@@ -161,6 +161,8 @@ type Stats struct {
 	FirstLogIndex, LastLogIndex uint64
 	// SmallQuestions counts those of its read index rounds, and CommitsLearned the commits that it has learned early.
 	SmallQuestions, CommitsLearned uint64
+	// LogBytes and StoreBytes are the sizes on the disk. FiltersLoading counts the filters that the store is filling.
+	LogBytes, StoreBytes, FiltersLoading int
 }
 
 // Exit is the end of a process.

@@ -115,6 +115,13 @@ func (s *Server) Start() (err error) {
 	return err
 }
 
+// Running reports whether the process has not ended.
+func (s *Server) Running() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.process.Running()
+}
+
 // noteEnd notes if the process has ended by itself. The caller holds mu.
 func (s *Server) noteEnd() {
 	if p := s.process; p != nil && !p.Running() && !s.asked {

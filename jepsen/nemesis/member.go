@@ -134,18 +134,34 @@ func join(ctx context.Context, w *World) (host.Node, error) {
 	if err := added.Start(); err != nil {
 		return added, err
 	}
-	return added, askUntilDone(ctx, func(ctx context.Context) error {
-		status, err := w.Operator.Cluster().Status(ctx)
-		if err != nil {
-			return err
+	return added, askUntilDone(ctx, func(ctx context.Context) error { return Votes(ctx, w, added) })
+}
+
+// Votes returns nil if the cluster lists the node as a voter.
+func Votes(ctx context.Context, w *World, n host.Node) error {
+	status, err := w.Operator.Cluster().Status(ctx)
+	if err != nil {
+		return err
+	}
+	for _, member := range status.GetMembers() {
+		if member.GetNodeId() == string(n.ID()) && member.GetRole() == pb.MemberRole_MEMBER_ROLE_VOTER {
+			return nil
 		}
-		for _, member := range status.GetMembers() {
-			if member.GetNodeId() == string(added.ID()) && member.GetRole() == pb.MemberRole_MEMBER_ROLE_VOTER {
-				return nil
-			}
-		}
-		return fmt.Errorf("%s does not vote yet", added.ID())
-	})
+	}
+	return fmt.Errorf("%s does not vote yet", n.ID())
+}
+
+// Swap removes a random node and starts a new one. It does not wait for the new one, which takes minutes to get a
+// large store.
+func Swap(ctx context.Context, w *World) (removed, added host.Node, err error) {
+	removed = shuffled(w.Cluster.Nodes(), w.Rand)[0]
+	if err := expel(ctx, w, removed); err != nil {
+		return nil, nil, err
+	}
+	if added, err = w.Cluster.Add(); err != nil {
+		return nil, nil, err
+	}
+	return removed, added, added.Start()
 }
 
 // changeTimeout bounds one change of members, which waits for a leader and for the

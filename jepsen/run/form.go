@@ -55,11 +55,14 @@ func (r *run) form(ctx context.Context) error {
 	}
 	r.recorder = history.NewRecorder(history.Meta{
 		Name: "tidemark", Seed: r.Seed, Mix: r.Mix, Version: r.Version, CommandLine: r.CommandLine,
-		Formed: r.Nodes, SilenceBound: r.silenceBound(),
+		Formed: r.Nodes, SilenceBound: r.silenceBound(), Long: r.Long,
 	})
 	r.clock = newWallClock(r.recorder.Started())
 	r.logs = newLogs(r.Binary, r.Env, r.recorder)
-	options.Inspect = func(n host.Node) { r.logs.read(ctx, n) }
+	// A long run would read gigabytes of log before each start, and keep a hash of each entry.
+	if !r.Long {
+		options.Inspect = func(n host.Node) { r.logs.read(ctx, n) }
+	}
 	var err error
 	if r.host, err = host.New(options); err != nil {
 		return err

@@ -44,6 +44,9 @@ type Options struct {
 	// change meanwhile. Soak does an operator's chores under half of the full load, also in
 	// place of Mix; memory and goroutines of the nodes must stay flat.
 	Spikes, Soak bool
+	// Long runs tidemark selftest, without a limit if Selftest is 0, and replaces a node twice beside what Mix names.
+	// What the nodes hold must stay below fixed limits. See LongDefaults.
+	Long bool
 	// Calm and Hold are the mean times between two faults and until one is healed.
 	Calm, Hold time.Duration
 	// Patience bounds one operation of a client.
@@ -136,7 +139,7 @@ func (o *Options) validate() error {
 	case o.Archive && (o.OldBinary != "" || nemesis.Want(o.Mix, host.FeatureClock)):
 		return errors.New("--archive goes with no older version and no faults of clocks, which decide what is due")
 	case o.Selftest < 0:
-		return errors.New("--selftest must not be negative")
+		return errors.New("the rate of selftest must not be negative")
 	case o.Out == "":
 		return errors.New("--out names the folder to write")
 	case o.Binary == "":

@@ -37,6 +37,12 @@ type Result struct {
 	Failovers []failover.Case `json:"failovers,omitempty"`
 	// Growth is how nodes grew in a soak.
 	Growth []leak.Growth `json:"growth,omitempty"`
+	// Bounds, Faults and Waited are of a long run. Waited is how long it waited for nodes without faults.
+	Bounds []leak.Bound  `json:"bounds,omitempty"`
+	Faults []FaultCount  `json:"faults,omitempty"`
+	Waited time.Duration `json:"waited_ns,omitempty"`
+	// Selftest is the verdict line of tidemark selftest.
+	Selftest string `json:"selftest,omitempty"`
 	// Loaded counts acknowledged appends that were not recorded.
 	Loaded int64 `json:"loaded,omitempty"`
 	// Pages are Porcupine's, in the same folder.
@@ -57,6 +63,11 @@ func (r *Result) Page(h *history.History) report.Page {
 	if len(r.Growth) > 0 {
 		page.Tables = append(page.Tables,
 			report.Table{Title: "Growth after the warm-up", Head: leak.Head, Rows: leak.Rows(r.Growth)})
+	}
+	if len(r.Bounds) > 0 {
+		page.Tables = append(page.Tables,
+			report.Table{Title: "What the nodes held", Head: leak.BoundsHead, Rows: leak.BoundsRows(r.Bounds)})
+		page.Links = append(page.Links, report.Parameter{Name: "Plots of what the nodes held", Value: "usage.svg"})
 	}
 	return page
 }
@@ -87,7 +98,16 @@ func (r *run) judge(h *history.History) (*Result, error) {
 		growth = leak.Measure(h, leak.DefaultLimits())
 		found = append(found, leak.Anomalies(growth, leak.DefaultLimits())...)
 	}
+	var bounds []leak.Bound
+	var faults []FaultCount
+	if r.Long {
+		var missing []checker.Anomaly
+		faults, missing = countFaults(h, append(slices.Clip(r.Mix), replacement))
+		bounds = leak.Bounds(r.usage, longLimits, h.Meta.LoadEnded)
+		found = slices.Concat(found, leak.Unbounded(bounds), missing)
+	}
 	result := Judge(h, found, r.Out, r.Options.Porcupine)
+	result.Bounds, result.Faults, result.Waited, result.Selftest = bounds, faults, r.waited, r.selftestLine
 	result.Failovers, result.Growth, result.Loaded = failovers, growth, r.env.Tally.Loaded.Load()
 	if result.Pass && r.partyCounts != "" {
 		result.Reason += "; participants: " + r.partyCounts
@@ -196,9 +216,14 @@ const backupsName = "nodes/backups"
 // DropData removes the nodes' data and the backups from the folder of a run that has ended.
 // The history, the report and the nodes' logs stay.
 func DropData(folder string) error {
-	errs := []error{os.RemoveAll(filepath.Join(folder, backupsName))}
+	return errors.Join(os.RemoveAll(filepath.Join(folder, backupsName)), dropNodeData(folder, "*"))
+}
+
+// dropNodeData removes the data of the nodes whose ids match a pattern. They must not run.
+func dropNodeData(folder, pattern string) error {
+	var errs []error
 	for _, name := range []string{"data", "disk"} {
-		dirs, err := filepath.Glob(filepath.Join(folder, "nodes", "*", name))
+		dirs, err := filepath.Glob(filepath.Join(folder, "nodes", pattern, name))
 		errs = append(errs, err)
 		for _, dir := range dirs {
 			errs = append(errs, os.RemoveAll(dir))

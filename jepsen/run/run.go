@@ -17,6 +17,7 @@ import (
 	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
+	"tidemark/jepsen/leak"
 	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/workload"
 )
@@ -31,6 +32,7 @@ type run struct {
 
 	hookServers []*host.Server
 	receiver    *host.Server
+	selftest    *host.Server
 	archive     archive
 
 	// mu guards what follows.
@@ -58,6 +60,9 @@ type run struct {
 	hookCounts string
 	// selftestLine is the verdict of tidemark selftest.
 	selftestLine string
+	// usage has the samples of a long run, and waited is how long it waited for nodes without faults.
+	usage  []leak.Usage
+	waited time.Duration
 }
 
 // Run does a run, and judges it. An error says that there is no verdict: the
@@ -108,6 +113,9 @@ func (r *run) live(ctx context.Context) error {
 	group.Go(func() { r.clock.follow(sampling, r.recorder.Now) })
 	group.Go(func() { r.sample(sampling) })
 	group.Go(func() { r.watch.run(sampling) })
+	if r.Long {
+		group.Go(func() { r.troubles.note("not-sampled", "usage", r.watchUsage(sampling)) })
+	}
 
 	workloads, err := workload.Named(r.Workloads...)
 	if err != nil {
@@ -186,6 +194,10 @@ func (r *run) harm(ctx context.Context) error {
 	}
 	if r.Spikes {
 		return r.spike(ctx)
+	}
+	if r.Long {
+		r.endure(ctx)
+		return nil
 	}
 	within, cancel := context.WithTimeout(ctx, r.Duration)
 	defer cancel()

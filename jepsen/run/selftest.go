@@ -21,7 +21,7 @@ const SelftestPrefix = "selftest-"
 
 // startSelftest runs tidemark selftest until the load ends, and takes over its verdict.
 func (r *run) startSelftest(ctx context.Context, clients *sync.WaitGroup) error {
-	if r.Selftest == 0 {
+	if r.Selftest == 0 && !r.Long {
 		return nil
 	}
 	folder := r.path("selftest")
@@ -29,10 +29,16 @@ func (r *run) startSelftest(ctx context.Context, clients *sync.WaitGroup) error 
 		return err
 	}
 	// The first fault may come before the run has begun.
-	process, err := r.host.StartSelftest("--rate", strconv.Itoa(r.Selftest), "--report", folder, "--timeout", "30s")
+	flags := []string{"--rate", strconv.Itoa(r.Selftest), "--report", folder, "--timeout", "30s"}
+	if r.Long {
+		// After hours of load, a member that stalls for some minutes must not cost the verdict.
+		flags = append(flags, "--wait", "10m")
+	}
+	process, err := r.host.StartSelftest(flags...)
 	if err != nil {
 		return err
 	}
+	r.selftest = process
 	clients.Go(func() {
 		<-r.env.Stop
 		ended := errors.Join(process.Terminate(ctx), process.Close())

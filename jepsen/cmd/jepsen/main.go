@@ -37,8 +37,8 @@ them, heals them, reads everything back from every node, and judges the history.
 Exit status: 0 the run passed, 1 it failed, 2 there is no verdict.`,
 		SilenceUsage: true, SilenceErrors: true,
 	}
-	root.AddCommand(runCommand(), suiteCommand(), failoverCommand(), spikesCommand(), soakCommand(), bugsCommand(),
-		judgeCommand(), listCommand(), receiverCommand())
+	root.AddCommand(runCommand(), suiteCommand(), failoverCommand(), spikesCommand(), soakCommand(), longCommand(),
+		bugsCommand(), judgeCommand(), listCommand(), receiverCommand())
 	err := root.ExecuteContext(ctx)
 	stop()
 	switch {
