@@ -47,6 +47,8 @@ type phone struct {
 	blocked map[user]bool
 	// skipped has the ids of the timelines with such an event.
 	skipped sync.Map
+	// skips has a key of the type skip for each such event since the last restore.
+	skips sync.Map
 }
 
 func newPhone(w *world, u user) *phone { return newPhoneCalled(w, u, "phone") }
@@ -80,6 +82,7 @@ func (p *phone) start(w *world) {
 		OnEvent: func(e device.Event) {
 			if e.Kind == device.Skipped {
 				p.skipped.Store(roomID(e.Timeline), true)
+				p.skips.Store(skip{roomID(e.Timeline), seqID(e.From), seqID(e.To)}, true)
 			}
 		},
 	}))

@@ -31,11 +31,28 @@ func (p *phone) noteLoss(w *world, lost *site, restored *reference) {
 			case p.recalls[e.id] && e.recalled:
 				p.lostRecalls[e.id] = id
 			case r.isReplaced(seq), p.evictedReactions[e.id]:
+			case e.isReaction() && p.isReleased() && p.hasSkipped(id, seq): // it fetches only messages afterwards
 			case e.sender == p.reader() && !e.recalled && restored.rooms[id].find(e.id) == 0:
 				p.lost[e.id] = id
 			}
 		}
 	}
+	p.skips.Clear() // the restored cluster uses the SeqIDs again
+}
+
+// skip is the entries of a room that a phone has reported as skipped.
+type skip struct {
+	room     roomID
+	from, to seqID
+}
+
+func (p *phone) hasSkipped(id roomID, seq seqID) bool {
+	for key := range p.skips.Range {
+		if s := key.(skip); s.room == id && s.from <= seq && seq <= s.to {
+			return true
+		}
+	}
+	return false
 }
 
 // isReplaced reports whether its user has repeated a reaction or changed its mind. A phone sends only the last again.
