@@ -62,6 +62,26 @@ func (w *world) withManyGaps(posts int) {
 	w.roundTrip()
 }
 
+// loseWithinSkip has a returning device skip the entry of its own operation, and then a restore lose that entry. The
+// group begins with a message of another user and one of the device.
+func (w *world) loseWithinSkip(submit func()) {
+	w.joinLarge(3, true, group)
+	w.queue("own")
+	w.settle()
+	backup := w.cluster.clone()
+	w.disconnect()
+	w.write(group, "bob", 5)
+	submit()
+	w.connect()
+	w.until(func() bool { return w.ledger.Timelines[group].Complete == 8 })
+	w.has(group, "[1-2]")
+	w.restart()
+	w.settle()
+	w.require(len(w.Outbox()) == 0, "the outbox has %+v", w.Outbox())
+	w.restore(backup)
+	w.settle()
+}
+
 var gapStories = map[string]func(*world){
 	"a-gap-is-crossed-without-a-pull": func(w *world) {
 		w.joinLarge(2, true, group)
@@ -259,6 +279,15 @@ var catchUpStories = map[string]func(*world){
 		w.restore(backup)
 		w.settle()
 		w.hasText(group, 1, "")
+	},
+	"a-reaction-within-a-skip-outlasts-a-restore": func(w *world) {
+		w.loseWithinSkip(func() { w.sendTagged(group, "mine", likeOf(1)) })
+		w.comesTo(w.observe(group, View{Count: 10}), "[1 k0=1*,2]")
+	},
+	"an-edit-within-a-skip-outlasts-a-restore": func(w *world) {
+		edit := &Operation{Kind: Edit, ID: "edit", Timeline: group, Target: 2, Payload: []byte("edited")}
+		w.loseWithinSkip(func() { w.do(input{Do: "submit", Operation: edit}) })
+		w.hasText(group, 2, "edited")
 	},
 	"the-background-shares-one-budget": func(w *world) {
 		w.joinLarge(6, false, group, hall, "conv/small", "conv/shown")

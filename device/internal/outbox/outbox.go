@@ -296,15 +296,18 @@ func parseTime(text string) *timestamppb.Timestamp {
 // of the timeline, and needs them to reach the message.
 const maxAfterSent = 63
 
-// ForgetSent removes the operations whose results the timeline has. It asks for a message that the stream has skipped.
+// ForgetSent removes the operations whose results the timeline has. It asks for an entry that the stream has passed:
+// a window needs a message, and a restore also needs a reaction or an edit.
 func (o *Outbox) ForgetSent(t *ledger.Timeline) {
 	for _, op := range o.Operations() {
 		switch {
 		case op.Timeline != t.ID || op.State != record.Sent || op.SeqID > t.Complete:
-		case isMessage(op) && op.SeqID >= t.First() && !t.Intervals.Has(op.SeqID) && !plantedSentDropped():
+		case !record.Writes(op) || op.SeqID < t.First() || t.Intervals.Has(op.SeqID) || plantedSentDropped():
+			o.Remove(op)
+		case isMessage(op):
 			t.Want(record.Span(op.SeqID, op.SeqID+maxAfterSent))
 		default:
-			o.Remove(op)
+			t.Want(record.Only(op.SeqID))
 		}
 	}
 }

@@ -201,13 +201,16 @@ export class Outbox {
     }
   }
 
-  /** Removes the operations whose results the timeline has. It asks for a message that the stream has skipped. */
+  /**
+   * Removes the operations whose results the timeline has. It asks for an entry that the stream has passed: a window
+   * needs a message, and a restore also needs a reaction or an edit.
+   */
   forgetSent(t: Tracked): void {
     for (const op of this.operations) {
       const { seqId } = op;
       if (op.timeline !== t.id || op.state !== "sent" || seqId > t.complete) continue;
-      const skipped = takesTimer(op) && seqId >= firstOf(t) && !find(t.intervals, seqId);
-      if (skipped) want(t, span(seqId, seqId + maxAfterSent));
+      const skipped = writes(op) && seqId >= firstOf(t) && !find(t.intervals, seqId);
+      if (skipped) want(t, span(seqId, takesTimer(op) ? seqId + maxAfterSent : seqId));
       else this.remove(op);
     }
   }
