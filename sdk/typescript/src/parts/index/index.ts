@@ -5,13 +5,13 @@ import { num, seqOf, userOf } from "../../encoding.js";
 import { back, find, only, span, union, within, without, type Interval, type Intervals } from "../../intervals.js";
 import { isAloud, isOwnRevision, matches, sameFilter } from "../../message.js";
 import { scanRecords, summaryKey } from "../../store.js";
-import { mentions, reactionOf, rootOf, threadOf, type Reaction } from "../../tags.js";
+import { reactionOf, rootOf, threadOf, type Reaction } from "../../tags.js";
 import { isBlank, isExpired } from "../../terms.js";
 import { firstOf, type Filter, type Selection, type Summary, type TagCount } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { noteQuiet, type Tracked } from "../ledger/tracked.js";
-import { counts } from "../ledger/unread.js";
+import { counts, countsAsMention } from "../ledger/unread.js";
 import {
   changeGaps, outdateAll, outdateSummaries, outdateTags, repliesRead, selection, unsentMark,
 } from "../ledger/viewing.js";
@@ -71,7 +71,7 @@ export class Index {
     // Whatever refers to it comes later.
     if (!find(t.untold, one.first)) t.views.fresh.summaries = union(t.views.fresh.summaries, one);
     t.untold = without(t.untold, span(1, one.last));
-    if (t.threads && !mentions(m, this.ledger.config.user)) t.views.fresh.replies = union(t.views.fresh.replies, one);
+    if (t.threads && !countsAsMention(this.ledger, m)) t.views.fresh.replies = union(t.views.fresh.replies, one);
     outdateTags(t, m);
     changeGaps(t, (s) => (!s.tag || matches(s, m) ? s.gaps : union(s.gaps, one)));
     if (threadOf(m) && !m.revision?.redacted) await this.#noteReply(t, threadOf(m), seqOf(m));
