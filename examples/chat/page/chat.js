@@ -2,7 +2,7 @@ var _=class extends Error{constructor(t,i,r){super(i,r);this.reason=t}reason;nam
 the user is signed out"){super("SIGNED_OUT",e)}};function K(s,e){return s instanceof _?s:new _(e,String(s),{cause:s})}var we=()=>new _(
 "CLOSED","the device is closed"),te=(s="the device is not connected")=>new _("OFFLINE",s);function We(s){let{reason:e,message:t}=K(
 s,"STORE");return{reason:e,message:t}}var Ls=(s={})=>new _(s.title??"",`${s.title}: ${s.detail}`,{cause:s});function vt(s){
-throw s}function zi(s,e=vt){try{return s()}catch(t){return e(K(t,"INVALID_ARGUMENT")),()=>{}}}var Is={};function fe(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
+throw s}function Ki(s,e=vt){try{return s()}catch(t){return e(K(t,"INVALID_ARGUMENT")),()=>{}}}var Is={};function fe(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
 "";throw new _("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function Pa(s,e,t){if(s?.byteLength===e)return new Uint8Array(
 s);throw new _("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function qs(s){return Is.randomBytes?
 Pa(Is.randomBytes(s),s,"randomBytes"):(fe(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
@@ -12,24 +12,24 @@ if(Is.sha256)return Pa(await Is.sha256(s),32,"sha256");let e=globalThis.process?
 hash)return e.hash("sha256",s,"buffer");let t=fe(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograp\
 hy");return new Uint8Array(await t.digest("SHA-256",s))}async function Ra(){for(let s of["TextEncoder","atob","btoa"])fe(
 globalThis[s],s,"add a polyfill");qs(1),await Xt(new Uint8Array(1))}var _c,Ca,X=s=>(_c??=new(fe(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function ke(s){let e="";for(let t of typeof s==
-"string"?X(s):s)e+=String.fromCharCode(t);return btoa(e)}function mo(s=""){let e=atob(s),t=new Uint8Array(e.length);for(let i=0;i<
-t.length;i++)t[i]=e.charCodeAt(i);return t}function Et(s){return s.length/4*3-(s.endsWith("==")?2:s.endsWith("=")?1:0)}var js=s=>mo(
+"string"?X(s):s)e+=String.fromCharCode(t);return btoa(e)}function ho(s=""){let e=atob(s),t=new Uint8Array(e.length);for(let i=0;i<
+t.length;i++)t[i]=e.charCodeAt(i);return t}function Et(s){return s.length/4*3-(s.endsWith("==")?2:s.endsWith("=")?1:0)}var js=s=>ho(
 s.payload),He=s=>(Ca??=new(fe(globalThis.TextDecoder,"TextDecoder","add a polyfill")),Ca.decode(js(s))),h=s=>Number(s??0),
 u=s=>h(s?.seq_id),D=(s="")=>s.split("#",1)[0]||s;function Lt(s){let[e="",t=""]=/\.(\d+)/.exec(s)??[];return BigInt(Date.
 parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var C=s=>s?Date.parse(s):0;function H(s,e){for(let t=0,
 i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(t)-e.codePointAt(t);return s.
-length-e.length}var Ce="tidemark.tags",Ki=16,yt="@all",Ji=s=>"@"+s,me=s=>"thread/"+s,Da=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Re=(s="")=>Da(
+length-e.length}var Ce="tidemark.tags",Ji=16,yt="@all",Qi=s=>"@"+s,me=s=>"thread/"+s,Da=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Re=(s="")=>Da(
 /^thread\/([1-9]\d*)$/.exec(s)?.[1]);function Zt(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=Da(
-t);return r&&X(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function fo(s){if(s.length>Ki||new Set(s).size<s.length)
+t);return r&&X(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function mo(s){if(s.length>Ji||new Set(s).size<s.length)
 return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||X(e).length>
 128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!Re(e))return"mus\
 t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!Zt(e)||s.length>1))return"must have a reaction alone, with \
-a SeqId and a key of 1 to 64 bytes"}return s.filter(Re).length>1?"must name at most one thread":void 0}function po(s){let e=s?.[Ce];
+a SeqId and a key of 1 to 64 bytes"}return s.filter(Re).length>1?"must name at most one thread":void 0}function fo(s){let e=s?.[Ce];
 return e?e.split(`
-`):[]}function ie(s){if(!s||s.source||s.revises)return[];let e=h(s.thread_seq_id),t=po(e?ei(s.attributes,e):s.attributes);
-return t.length===0||fo(t)?[]:t}function ei(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ie({attributes:s}).map(r=>r.replace(
+`):[]}function ie(s){if(!s||s.source||s.revises)return[];let e=h(s.thread_seq_id),t=fo(e?ei(s.attributes,e):s.attributes);
+return t.length===0||mo(t)?[]:t}function ei(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ie({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(me(e)),{...s,[Ce]:i.join(`
-`)}}var L=s=>Re(ie(s).find(Re)),B=s=>Zt(ie(s)[0]),tt=s=>B(s)?.target??L(s),Qi=(s,e)=>ie(s).some(t=>t===yt||t===Ji(e));var T={NoDoubt:0,Suspected:1,Restored:2};var ti=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},Yi="tidemark.lifetime",Us=100*365*86400,Aa=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
+`)}}var L=s=>Re(ie(s).find(Re)),B=s=>Zt(ie(s)[0]),it=s=>B(s)?.target??L(s),po=(s,e)=>ie(s).some(t=>t===yt||t===Qi(e));var T={NoDoubt:0,Suspected:1,Restored:2};var ti=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},Yi="tidemark.lifetime",Us=100*365*86400,Aa=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
 s)<=Us?Number(s):0;function ne(s){return 1e3*Aa(s.attributes?.[Yi])}var ii=s=>Aa(s.attributes?.["tidemark.timer"]),$=s=>Math.
 max(s.floor,(s.expired??0)+1),Fs=s=>!/^(inbox\/|settings\/|_)/.test(s),Ea=["newest","attributes","role","left","joinedMi\
 llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt",
@@ -37,27 +37,27 @@ llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","r
 t","attempted","unreadMentions","nextMention","unsentTags","selections","expired","expiredMillis","collapsedThreads","un\
 readReplies","unreadThreads","threads","mainLine","mainOnly","unsentRead","unsentFollows","revived","hiddenTo","direct",
 "newestBlocked","notificationLevel","timerSeconds","timers","blanks","blankMillis","unsummed","termless","channel","quie\
-tReactions","reactionKeys","reactionsPerUser","quietRun"],it="tidemark.silent";function xe(s,e=0){return{id:s,priority:k.
+tReactions","reactionKeys","reactionsPerUser","quietRun"],st="tidemark.silent";function xe(s,e=0){return{id:s,priority:k.
 Background,intervals:[],floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,counted:e,stale:!1,
 consumed:e,activityMillis:0,doubt:T.NoDoubt,listed:!1,fromNow:!1}}var Ns="REVISION_CONFLICT",J="DIVERGED",si="PARTICIPANTS_CHANGED",$e="INHERITED",Ge="OUTDATED",La=s=>!!s.reason&&!s.adrift,
-Bs=s=>s.kind==="append"&&!(it in s.attributes),Te=s=>!s.reason&&(s.state==="queued"||s.state==="unknown"),st=s=>s.kind===
-"append"||s.kind==="edit",ri=s=>!!s.restored&&st(s)&&Te(s),wt=s=>s.kind==="append"&&!B(s);function y(s,e,t){if(!s)throw new _("INVALID_ARGUMENT",`${e} ${t}`)}function De(s,e,t){y(typeof e=="string"&&!/\p{Cs}/u.
+Bs=s=>s.kind==="append"&&!(st in s.attributes),Te=s=>!s.reason&&(s.state==="queued"||s.state==="unknown"),Ve=s=>s.kind===
+"append"||s.kind==="edit",ri=s=>!!s.restored&&Ve(s)&&Te(s),wt=s=>s.kind==="append"&&!B(s);function y(s,e,t){if(!s)throw new _("INVALID_ARGUMENT",`${e} ${t}`)}function De(s,e,t){y(typeof e=="string"&&!/\p{Cs}/u.
 test(e),s,"must be valid Unicode"),y(X(e).length<=t,s,`must have at most ${t} bytes`)}function Xi(s,e,t){y(/^\P{Cc}+$/u.
-test(e),s,"must not be empty, or contain control characters"),De(s,e,t)}var Ve=s=>Xi("timeline",s,320),Ia=s=>/^[^\p{Cc}\p{Cs}]+$/u.
+test(e),s,"must not be empty, or contain control characters"),De(s,e,t)}var ze=s=>Xi("timeline",s,320),Ia=s=>/^[^\p{Cc}\p{Cs}]+$/u.
 test(s)&&X(s).length<=320,go=s=>/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(s)&&!isNaN(Date.parse(
 s));function Q(s,e){y(Number.isSafeInteger(e)&&e>=0,s,"must be a whole number, and not negative")}function Zi(s){Xi("use\
 r",s,255),y(!/#|^_|^role:/.test(s),"user",'must not contain "#", or begin with "_" or "role:"')}function qa({user:s,device:e,
 maxBehind:t=0,maxStoreBytes:i=0}){Zi(s),Xi("device",e,64),Xi("user#device",`${s}#${e}`,255),Q("maxBehind",t),Q("maxStore\
 Bytes",i)}function ja(s){let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;
-Ve(i),Xi("message_id",t,255),De("type",n??"",255),y(Et(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
+ze(i),Xi("message_id",t,255),De("type",n??"",255),y(Et(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
 entries(a??{}).flat();for(let j of[...c,c.join("")])De("attributes",j,4096);y(a?.[""]===void 0,"attributes","must not ha\
-ve an empty key"),It("tags",po(a));let m=e==="append"&&a?.[it]!==void 0;y(m||!B(s),"tags","has a reaction, which must be\
+ve an empty key"),It("tags",fo(a));let m=e==="append"&&a?.[st]!==void 0;y(m||!B(s),"tags","has a reaction, which must be\
  a silent append"),y(!d||go(d),"client_time","must be in RFC 3339"),Q("target",r);let b=e==="edit"||e==="recall",v=b?r>0:
 (e==="append"||e==="leave")&&r===0;y(v,"kind","must be append or leave without a target, or edit or recall with one");let x=s.
 timerSeconds??0;y(x!==s.timerSeconds||wt(s),"timerSeconds","goes with an append that is no reaction"),Q("timerSeconds",x),
 y(x<=Us,"timerSeconds","must be at most "+Us),y(!s.merge||e==="edit","merge","goes with an edit only"),l!==void 0&&(y(b,
-"expectedRevision","goes with an edit or a recall only"),Q("expectedRevision",l))}function It(s,e){let t=fo(e);y(!t,s,t??
-"")}function Ua(s,e,t){Ve(s),De("type",e,255),y(Et(t)<=16384,"payload","must have at most 16 KiB")}var Fa={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
+"expectedRevision","goes with an edit or a recall only"),Q("expectedRevision",l))}function It(s,e){let t=mo(e);y(!t,s,t??
+"")}function Ua(s,e,t){ze(s),De("type",e,255),y(Et(t)<=16384,"payload","must have at most 16 KiB")}var Fa={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
 AppendRequest",ack:"AckRequest",sync:"SyncRequest",revise:"ReviseRequest",read:"ReadRequest",verify:"VerifyRequest",list_cursors:"\
 ListCursorsRequest",signal:"SignalRequest",watch:"Watch",set_participants:"SetParticipantsRequest",list_participants:"Li\
 stParticipantsRequest",update_dialogs:"UpdateDialogsRequest",list_dialogs:"ListDialogsRequest",sync_dialogs:"SyncDialogs\
@@ -121,7 +121,7 @@ y(typeof a=="string",n,`is no field of ${s}`),o!==null&&Hs(`${s}.${n}`,a,o)}else
 e.split("|").includes(i));y(n&&typeof i!="bigint",s,"must be of the type "+e),typeof i=="string"&&De(s,i,bo)}}function yo(s){
 let e=vo("request",s).filter(([,t])=>t!==null).map(([t])=>t);for(let t of e)y(!/^(hello|frames|report|history|after)$/.test(
 t),t,"is the device's to send");Hs("request","DeviceFrame",s),y(e.filter(t=>!/^(id$|accept)/.test(t)).length===1,"reques\
-t","must have exactly one call"),y(X(JSON.stringify(s)).length<=bo,"request","must have less than 512 KiB of JSON")}var ni={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Ae="a",$s="b",Gs=s=>"t"+s,ze=(s,e)=>`m${s}${zs(e)}`,kt=(s,e)=>`s${s}${zs(e)}`,Vs=(s,e)=>`i${s}${zs(e)}`,ts=s=>"p"+
+t","must have exactly one call"),y(X(JSON.stringify(s)).length<=bo,"request","must have less than 512 KiB of JSON")}var ni={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Ae="a",$s="b",Gs=s=>"t"+s,Ke=(s,e)=>`m${s}${zs(e)}`,kt=(s,e)=>`s${s}${zs(e)}`,Vs=(s,e)=>`i${s}${zs(e)}`,ts=s=>"p"+
 s,wo=s=>"o"+zs(s),zs=s=>s.toString(16).padStart(16,"0");async function oe(s,e,t){return(await s.scan(e,t)).map(([i,r])=>{
 try{let n=JSON.parse(r);if(n?.constructor!==Object)throw new TypeError("no object");return n}catch(n){throw xt(`the reco\
 rd ${JSON.stringify(i)} cannot be read`,n)}})}function xt(s,e){return new _("CORRUPT","the local store is damaged: "+s,{
@@ -178,7 +178,7 @@ if(this.#n==="pinged")return;this.#n==="idle"&&(this.#o=Date.now());let e=this.#
 "pinged",this.#m(this.watched.pongTime()??e)}#m(e){let t=[...this.#e.values()].reduce((o,a)=>o+a,this.#t+this.#i),i=this.
 patience.allows(e,t),r=Date.now()+i,n=()=>{this.patience.ranOut(),this.watched.silent()};if(i===0)return n();this.#c(i,()=>Date.
 now()>r+1e3?this.#c(1e3,n):n())}#c(e,t){clearTimeout(this.#a),this.#a=setTimeout(t,e)}};var ui="NOT_ATTEMPTED";function I(s){return!s||s.title===ui?!0:s.retry_after_millis!==void 0||(s.status??0)>=500||s.status===
-401}var Ke=s=>s?.title==="UPGRADE_INCOMPLETE"||s?.status===501,Ut=s=>!!s&&I(s)&&(s.retry_after_millis===void 0||s.title===
+401}var Je=s=>s?.title==="UPGRADE_INCOMPLETE"||s?.status===501,Ut=s=>!!s&&I(s)&&(s.retry_after_millis===void 0||s.title===
 "OUTCOME_UNKNOWN");function $a(s,e){let t=[s].flat(),i=o=>/^(https|wss):/.test(o),r=Math.floor(Math.random()*t.length),n;return o=>{let a=t[r++%
 t.length].replace(/\/$/,""),d=n&&(i(n)||!i(a))?n:a;return n=void 0,e(d,{frame(l){n=l.goodbye?.metadata?.elsewhere??n,o.frame(
 l)},closed:l=>o.closed(l)})}}var ir=new WeakMap,Ft=class extends _{constructor(){super("OFFLINE","the stream has to be o\
@@ -415,7 +415,7 @@ void:[],postponed:[],retryAt:0,toldTo:0,owedTo:0});function cs(s,e=0){let t=Z(s,
 M(t.summaries,e)}function Z(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>qt(r,e))??{tag:t,withoutReplies:i,
 gaps:[],fetchedMillis:0}}var wr=(s,e)=>w(Z(s,{}).gaps,e)??(s.threads&&w(Z(s,{withoutReplies:!0}).gaps,e));function Le(s,e){
 s.selections&&=s.selections.map(t=>({...t,gaps:e(t)}))}function kr({views:s},e){for(let t of ie(e))for(let i of[s.fresh,
-s.asking])i.summaries=M(i.summaries,P(tt(e))),i.tags.delete(t)}function _t({views:s}){for(let e of[s.fresh,s.asking])e.replies=
+s.asking])i.summaries=M(i.summaries,P(it(e))),i.tags.delete(t)}function _t({views:s}){for(let e of[s.fresh,s.asking])e.replies=
 [],e.tags.clear()}function wi({views:s}){s.fresh=ge(),s.asking=ge()}var ki=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
 0;function us(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var xi=s=>s.threads?Math.max(s.threads.
 read,s.unsentRead??0):0,Ht=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function $t(s,e){s.unsentFollows=s.unsentFollows?.
@@ -435,7 +435,7 @@ subarray(0,e))}},Si=s=>new Oi(`tidemark timeline 1
 "";if(s.withheld)return s.withheld.content_hash??"";let e=Object.entries(s.attributes??{}).sort(([i],[r])=>H(i,r)),t=new Oi(
 `tidemark content 1
 `).text(s.sender).text(s.type).u32(e.length);for(let[i,r]of e)t.text(i).text(r);return s.client_time?t.raw([1]).u64(Lt(s.
-client_time)):t.raw([0]),t.raw(await Xt(mo(s.payload))).hash(32)}async function Yc(s,e){let{source:t,revises:i}=e;if(!t&&
+client_time)):t.raw([0]),t.raw(await Xt(ho(s.payload))).hash(32)}async function Yc(s,e){let{source:t,revises:i}=e;if(!t&&
 i?.compacted)return e.digest??"";let r=new Oi(`tidemark ${t?"reference":i?"revision":"message"} 1
 `);return r.fixed(s,16).u64(e.seq_id).u64(e.server_time?Lt(e.server_time):1n<<63n).text(e.message_id),t?r.text(t.timeline).
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await at(
@@ -452,12 +452,12 @@ keys()??[])r.has(o)||e.deletes.push([o,o]);if(this.#e.delete(t.id),r.size===0)re
 o,a]of r)eu(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));return this.#e.set(t.id,r),{...i,shelved:!0}}forget(e,t){
 this.#e.delete(t)&&e.deletes.push(Ro(t))}};var Ot={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},ms={...Ot,subscribed:!1,probed:!1,hiddenAsked:!1,
 unaccounted:!1,movedBack:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function Di(s){let e=new Map(
-s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var Ai="broadcast",Je=-1/0;function Ei(s,e){
+s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var Ai="broadcast",Qe=-1/0;function Ei(s,e){
 return Object.assign(xe(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...ms,
 expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:ls(),brought:0,untold:[]})}var q=s=>s.doubt!==T.NoDoubt||s.fromNow||
-!!s.joinedMillis;function ee(s){s.doubt||=T.Suspected}function Qe(s,{first:e,last:t}){s.wanted=R(s.wanted,f(Math.max(e,$(
+!!s.joinedMillis;function ee(s){s.doubt||=T.Suspected}function Ye(s,{first:e,last:t}){s.wanted=R(s.wanted,f(Math.max(e,$(
 s)),Math.min(t,s.complete)))}function St(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(M,s.wanted)),s.wanted}
-var Sr=s=>s.intervals.length>0||!!s.newest;function Ye(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function Pt(s){
+var Sr=s=>s.intervals.length>0||!!s.newest;function Xe(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function Pt(s){
 s.newest=void 0,s.unseen=!0,s.stale=!0}var dt=(s,e=0)=>ne(s)?e+ne(s):void 0;function Do(s){s.markedUnread&&(s.unsent=Wt(
 s.unsent,{markedUnread:!1}))}var Ie=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.rewound||!!s.cleared);function Pr(s){
 !s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function Rr(s,e,t){s.threads&&={...s.threads,latest:s.
@@ -478,13 +478,13 @@ e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=await Si(e)),th
 this.changedSinceList.add(e),i}begin(e){this.now=e,this.out={frames:[],events:[],changed:[]},this.batch={deletes:[],puts:new Map}}save(e){
 if(ad.every(i=>e[i]===e.saved?.[i]))return;let t=ad.filter(i=>e[i]!==void 0);e.saved=Object.fromEntries(t.map(i=>[i,e[i]])),
 this.batch.puts.set(Gs(e.id),JSON.stringify(this.shelves.write(this.batch,e.saved)))}writtenIn(e){return[...this.#e.get(
-e.id)?.values()??[]]}async commit(){for(let[e,t]of this.#e)for(let[i,r]of t)this.batch.puts.set(ze(e,i),JSON.stringify(r));
+e.id)?.values()??[]]}async commit(){for(let[e,t]of this.#e)for(let[i,r]of t)this.batch.puts.set(Ke(e,i),JSON.stringify(r));
 return this.touched.clear(),this.#e.clear(),this.batch.puts.size+this.batch.deletes.length>0&&await this.store.commit(this.
 batch),this.out}storeAccount(){this.batch.puts.set(Ae,JSON.stringify(this.account))}deleteKey(e){this.batch.puts.delete(
 e),this.batch.deletes.push([e,e])}emit(e){this.out.events.push(e)}wakeAt(e){this.out.wake=Math.min(e,this.out.wake??e)}isDue(e){
 return this.now<e&&this.wakeAt(e),this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of _e(e.intervals,
 t))for(let a=o.first;a<=o.last;a++){let d=i?.get(a)??(n??=await this.#t(e.id,a,t.last)).get(a);if(!d)throw xt(`message ${a}\
- of ${e.id} is missing`);r.push(d)}return r}async#t(e,t,i){let r=await oe(this.store,ze(e,t),ze(e,i));return new Map(r.map(
+ of ${e.id} is missing`);r.push(d)}return r}async#t(e,t,i){let r=await oe(this.store,Ke(e,t),Ke(e,i));return new Map(r.map(
 n=>[u(n),n]))}async get(e,t){return w(e.intervals,t)&&(await this.read(e,f(t,t)))[0]}async shown(e,t){return await this.
 get(e,t)??(u(e.newest)===t?e.newest:void 0)}async put(e,t){if(this.#n(e,t))return;t=await this.lapsed(li(t)),this.noteTimer(
 e,t);let i=u(t);this.#e.has(e.id)||this.#e.set(e.id,new Map);let r=this.#i(t)?ae(t,{}):t;this.#e.get(e.id).set(i,r),this.#r(
@@ -503,7 +503,7 @@ r||i>r&&!this.mayPreview(e,t))&&(i===r&&h(t.revision?.revision)<h(e.newest?.revi
 i,r]=[kt(e.id,t.first),kt(e.id,t.last)];for(let n of this.batch.puts.keys())i<=n&&n<=r&&this.batch.puts.delete(n);this.batch.
 deletes.push([i,r]),e.views.fresh.summaries=M(e.views.fresh.summaries,t)}drop(e,t){if(_e(e.intervals,t).length===0)return;
 e.intervals=M(e.intervals,t),e.blanks&&=M(e.blanks,t),e.unsummed&&=M(e.unsummed,t),e.views.void=M(e.views.void,t),this.dropSummaries(
-e,t),this.batch.deletes.push([ze(e.id,t.first),ze(e.id,t.last)]);let i=this.#e.get(e.id);i?.forEach((r,n)=>w(e.intervals,
+e,t),this.batch.deletes.push([Ke(e.id,t.first),Ke(e.id,t.last)]);let i=this.#e.get(e.id);i?.forEach((r,n)=>w(e.intervals,
 n)||i.delete(n))}isWithheld(e){return!!e.withheld&&!e.expires_at&&!this.refersToConversation(e)}#n(e,t){if(!t.withheld||
 this.refersToConversation(t))return!1;let i=e.withheld;if(e.wanted=M(e.wanted,f(u(t),u(t))),i.until=this.clusterMillis()+
 tu,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(t.revises??t);return r>i.last&&Object.assign(i,{last:r,millis:C(
@@ -529,63 +529,63 @@ ntify",{list_cursors:e},({list_cursors:t,problem:i})=>{if(!t&&I(i))return this.l
 delivered_seq_id);r<=this.#e||Js(t?.history)!==this.#t||(this.#i(),this.ledger.reachInbox(r))})}#i(){for(let e of this.outbox.
 operations.filter(t=>this.outbox.found.has(t))){if(e.sender??=this.ledger.reader,e.state==="sent"){this.outbox.storeOperation(
 e);continue}e.maybe=!0,this.outbox.end(e,cd(e)?$e:e.reason)}this.blocks.dropFound($e);for(let e of[...this.ledger.timelines.
-values()].sort((t,i)=>H(t.id,i.id)))e.found&&_r(this.ledger,e,e.found,$e)}};function Li(s,e){return Ee(e)&&!e.revision?.redacted&&!e.source?.gone&&D(e.sender)!==s.config.user}function Lr(s,e){return Qi(
-e,s.config.user)&&!s.blocked.has(D(e.sender))}var Ii={unread:0,unreadMentions:void 0,nextMention:void 0},ud={unread:0,unreadMentions:0,
+values()].sort((t,i)=>H(t.id,i.id)))e.found&&_r(this.ledger,e,e.found,$e)}};function Li(s,e){return Ee(e)&&!e.revision?.redacted&&!e.source?.gone&&D(e.sender)!==s.config.user}function Ii(s,e){return po(
+e,s.config.user)&&!s.blocked.has(D(e.sender))}var qi={unread:0,unreadMentions:void 0,nextMention:void 0},ud={unread:0,unreadMentions:0,
 latest:[],partial:!1};function ct(s,e){s.mainLine?s.mainLine=U(e):Object.assign(s,e)}function qo(s,e,t,i){u(i)<=e.read||
-!Li(s,i)||rt(e,i)||(t.unread++,Lr(s,i)&&(t.unreadMentions=(t.unreadMentions??0)+1,t.nextMention??=u(i)))}function iu(s,e,{
-revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||Qi({attributes:i},s.config.user))}function hd(s,e,t){let i=u(
+!Li(s,i)||rt(e,i)||(t.unread++,Ii(s,i)&&(t.unreadMentions=(t.unreadMentions??0)+1,t.nextMention??=u(i)))}function iu(s,e,{
+revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||po({attributes:i},s.config.user))}function hd(s,e,t){let i=u(
 t);if(!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||t.revises?.redacted||iu(s,e,t)){e.uncounted=!0;return}e.mainLine&&=
 {...e.mainLine},qo(s,e,e.mainLine??e,t),e.counted=i}}function md(s,e,t){if(rt(e,t))return su(s,e,t);if(u(t)>e.counted)return;
-let[i,r]=[e.mainLine??e,{...Ii}];qo(s,e,r,t);let n=Math.max(0,i.unread-r.unread),o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??
+let[i,r]=[e.mainLine??e,{...qi}];qo(s,e,r,t);let n=Math.max(0,i.unread-r.unread),o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??
 0))||void 0;ct(e,{unread:n,unreadMentions:o,nextMention:o&&i.nextMention})}function su(s,e,t){let i=e.threads,r=i.latest.
 find(({root:a})=>a===L(t));if(!r?.unread||u(t)<r.firstUnread||u(t)>r.last||!Li(s,t))return;let n=Math.min(r.unreadMentions,
-Number(Lr(s,t))),o=a=>({...a,unread:Math.max(0,a.unread-1),unreadMentions:Math.max(0,a.unreadMentions-n)});e.threads={...o(
+Number(Ii(s,t))),o=a=>({...a,unread:Math.max(0,a.unread-1),unreadMentions:Math.max(0,a.unreadMentions-n)});e.threads={...o(
 i),latest:i.latest.map(a=>a===r?o(r):a)},i.nextMention===u(t)&&(e.threads.nextMention=0)}async function ps(s,e,t){let i=Math.
 max(e.read+1,$(e)),r=e.selections&&e.newest&&t===e.complete?Math.min(t,u(e.newest)):t;for(let a=i;a<=r;){let d=w(e.intervals,
-a)??wr(e,a);if(!d)return[];a=d.last+1}let n={...Ii},o=!1;for(let a of await s.read(e,f(i,r))){let d=n.unread;qo(s,e,n,a),
+a)??wr(e,a);if(!d)return[];a=d.last+1}let n={...qi},o=!1;for(let a of await s.read(e,f(i,r))){let d=n.unread;qo(s,e,n,a),
 o||=!!s.account.terms&&n.unread>d&&L(a)>0}return[n,o]}async function fd(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.
 max(e.complete,e.counted),[i,r]=await ps(s,e,t);i?(e.threads?.unreadMentions&&i.nextMention!==e.mainLine?.nextMention&&(e.
 threads={...e.threads,nextMention:0},e.stale=!0),ct(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.uncounted=!1}var Me=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function gs(s,e,t){return Me(s,e)&&!q(e)&&t-
 e.complete>s.config.maxBehind}function pd(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
-!1:e.complete===0||!!e.joinedMillis||Me(s,e)}var ru=100;function gd(s,e){let t=h(e.last_seq_id);return C(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-ru)}function Ir(s){
+!1:e.complete===0||!!e.joinedMillis||Me(s,e)}var ru=100;function gd(s,e){let t=h(e.last_seq_id);return C(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-ru)}function Lr(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var bs=(s="")=>/^\d{1,15}$/.
-test(s)?h(s):0;function bd(s,{missed_seq_id:e,recalls:t}={}){Ye(s,bs(e)),t==="none"&&Ye(s,s.complete+1)}function jo(s,e=""){
+test(s)?h(s):0;function bd(s,{missed_seq_id:e,recalls:t}={}){Xe(s,bs(e)),t==="none"&&Xe(s,s.complete+1)}function jo(s,e=""){
 let t={...s.attributes,[Yi]:e};s.attributes=U(t,i=>i===Yi&&!ne({attributes:t}))}var vd=100,yd=(s,e=[])=>e.map(t=>({timeline:s,root:h(t.root_seq_id),unread:h(t.unread),unreadMentions:h(t.unread_mentions),
 nextMention:h(t.next_mention_seq_id),firstUnread:h(t.first_unread_seq_id),last:h(t.last_seq_id),activityMillis:C(t.active_at)})),
-qr=(s,e)=>s.reduce((t,i)=>t+i[e],0);function Uo(s,e){if(!e){s.threads=s.mainLine=void 0;return}Pr(s);let t=yd(s.id,e.latest),
+Ir=(s,e)=>s.reduce((t,i)=>t+i[e],0);function Uo(s,e){if(!e){s.threads=s.mainLine=void 0;return}Pr(s);let t=yd(s.id,e.latest),
 i=h(e.count)>t.length,r=t.at(-1)?.last??0;for(let n of i&&s.threads?.latest||[])!n.read&&n.last<r&&n.firstUnread>h(e.read_seq_id)&&
 t.length<vd&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:h(
 e.read_seq_id),unread:h(e.unread),unreadMentions:h(e.unread_mentions),nextMention:0,latest:t,partial:i}}function Fo(s,e,t){
 $t(s,i=>i.root!==e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}],Ti(s,{follows:[{root:e,following:t}]})}
-var jr=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.outbox=r}ledger;index;link;outbox;async settleThreads(e){
+var qr=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.outbox=r}ledger;index;link;outbox;async settleThreads(e){
 let{threads:t}=e,{mainLine:i}=e;if(e.collapsedThreads=!!t||void 0,!t||!i||e.left){e.unreadReplies=e.unreadThreads=void 0;
 return}let r=Math.max(xi(e),$(e)-1),n=[];for(let{read:l=0,...c}of t.latest){if(c.nextMention&&c.nextMention===i.nextMention){
 let[b]=await ps(this.ledger,e,e.counted);e.mainLine=i={...i,nextMention:b?.nextMention||c.nextMention}}let m=await this.#e(
 e,c,Math.max(r,l,ki(e,me(c.root))));m?.unread&&Ht(e,c.root)!==!1&&n.push(m)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?
-t[l]-qr(t.latest,l):0;return Math.max(0,qr(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.unreadReplies=a||void 0,
+t[l]-Ir(t.latest,l):0;return Math.max(0,Ir(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.unreadReplies=a||void 0,
 e.unread=i.unread+a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.
 filter(m=>m.unreadMentions).map(m=>m.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.
 min(l,i.nextMention??l)}JSON.stringify(n)!==JSON.stringify(e.unreadThreads)&&(e.unreadThreads=n)}async#e(e,t,i){if(i>=t.
 last)return;let r=f(Math.max(i+1,t.firstUnread),t.last);if(i<t.firstUnread&&_e(e.blanks??[],r).length===0)return t;let n={
 tag:me(t.root)},o=await this.index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.messages.filter(l=>Li(this.
-ledger,l)),d=a.filter(l=>Lr(this.ledger,l));return{...t,unread:a.length,firstUnread:u(a[0]),unreadMentions:d.length,nextMention:u(
+ledger,l)),d=a.filter(l=>Ii(this.ledger,l));return{...t,unread:a.length,firstUnread:u(a[0]),unreadMentions:d.length,nextMention:u(
 d[0])}}listThreads(e){let{turn:t}=e,i={user:this.ledger.config.user,timeline:e.id,page_size:vd};this.link.ask("count",{list_threads:i},
 ({list_threads:r,problem:n})=>{if(!r&&I(n))return this.link.pause(n);if(e.turn!==t||!e.threads)return;let o={...e.threads,
-partial:!1};r&&(o.latest=yd(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=qr(o.latest,"unread"),o.unreadMentions=qr(
+partial:!1};r&&(o.latest=yd(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=Ir(o.latest,"unread"),o.unreadMentions=Ir(
 o.latest,"unreadMentions"),e.stale||=o.unread!==e.threads.unread||o.unreadMentions!==e.threads.unreadMentions),this.ledger.
 change(e.id).threads=o})}maySendFollows(e){return!e.unsettable&&!this.link.awaitsSync()&&!this.outbox.operations.some(t=>t.
-timeline===e.id&&(Te(t)||t.state==="sending")&&Ht(e,L(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,Ki),i=r=>t.
+timeline===e.id&&(Te(t)||t.state==="sending")&&Ht(e,L(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,Ji),i=r=>t.
 filter(n=>n.following===r).map(n=>String(n.root));this.link.attempt(e,{follows:t}),this.link.updateDialog(e,{follow_threads:i(
 !0),leave_threads:i(!1)},async r=>{if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}r||Mi(e,"settingsVersion");for(let{
 root:n,following:o}of r?[]:t)o||Rr(e,n,e.announced),await this.index.changeSummary(e,n,a=>a.following=o);$t(e,n=>!t.some(
 ({root:o,following:a})=>o===n.root&&a===n.following)),_t(e)})}};var vs=class{#e=new Map;shown=new Set;#t=new Set;begin({timelines:e,changedSinceList:t}){for(let i of this.#e.size>0?t:e.
 keys()){let r=e.get(i);this.#e.delete(i),r&&(this.#e.set(i,r.announced),this.#t.add(i),r.overtaken=!1)}this.shown.clear(),
 t.clear()}show(e){if(!this.shown.has(e))return this.shown.add(e),this.#e.get(e)}end({changedSinceList:e},t){let i=t?this.#e.
-keys():new Set([...this.#t,...e]);return this.#t.clear(),[...i].filter(r=>this.#e.has(r)&&!this.shown.has(r)).sort(H)}};var ys=400,wd=64,qi={with_previews:!0,max_bytes:262144},kd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),nu=s=>s.left&&s.
-doubt===T.Restored&&!s.leftAt,Ur=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;
+keys():new Set([...this.#t,...e]);return this.#t.clear(),[...i].filter(r=>this.#e.has(r)&&!this.shown.has(r)).sort(H)}};var ys=400,wd=64,ji={with_previews:!0,max_bytes:262144},kd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),nu=s=>s.left&&s.
+doubt===T.Restored&&!s.leftAt,jr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;
 this.resets=n;this.stream=o;this.marks=a}ledger;link;outbox;restore;resets;stream;marks;pageToken="";roll=new vs;#e=wd;reset(){
 this.pageToken="",this.roll=new vs,this.#e=wd}async#t(e,t,i=0){let r=h(t.last_seq_id);if(e.left||(e.probed=!0,r<i&&ee(e),
-this.ledger.account.missed&&Sr(e)&&!this.ledger.isFeed(e.id)&&Ye(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.
+this.ledger.account.missed&&Sr(e)&&!this.ledger.isFeed(e.id)&&Xe(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.
 stream.placeJoined(e,gd(e,t)),q(e)))return;if(this.ledger.isFeed(e.id)){await this.stream.raiseFloor(e,h(t.first_seq_id)),
 (gs(this.ledger,e,r)||this.link.dialogs&&this.link.live)&&(e.announced=Math.max(e.announced,r));return}e.announced=Math.
 max(e.announced,r);let n=gs(this.ledger,e,r)&&!this.link.catchesUp();(e.activityMillis===0||n)&&(e.activityMillis=C(t.last_server_time)),
@@ -600,7 +600,7 @@ a&&!e.unackable&&ee(e)),e.counted=i,e.uncounted=!1}beginList(){this.link.listed=
 this.roll.begin(this.ledger)}async takeListed(e){let t=e.timeline??"",i=this.roll.show(t),r=this.ledger.change(t);if(!(!r&&
 i!==void 0)){if(r??=await this.ledger.create(t,h(e.last_seq_id)),r.left){if(r.overtaken)return;r.returned||=!r.leftAt,this.
 resets.readmit(r),r.overtaken=!1}this.ledger.account.missed&&Object.assign(r,Ot),r.listed=!0,Uo(r,e.threads),_t(r),await this.#t(
-r,e,i)}}takeUnlisted(e,t){if((nu(e)||this.ledger.account.missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&Ye(
+r,e,i)}}takeUnlisted(e,t){if((nu(e)||this.ledger.account.missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&Xe(
 e,e.complete+1),e.left||this.ledger.isFeed(e.id)){e.listed=!1;return}if(e.stale=!0,e.role&&e.overtaken){this.link.dialogs&&
 this.link.relist();return}e.listed=!1,e.role||Uo(e);let i=this.ledger.account.missed||e.doubt===T.Restored,r=n=>n.timeline===
 e.id&&n.state==="sent";i||=t&&e.refused&&this.outbox.operations.some(r),i||=t&&e.doubt!==T.NoDoubt,(e.role&&(t||i)||i&&this.
@@ -609,7 +609,7 @@ ledger.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.unseen=!0,e.ref
 ledger.storeAccount()))}cursorsFailed(e,t){if(!e.with_previews||t?.title!=="INVALID_ARGUMENT")return this.link.pause(t);
 this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){let t=e.slice(0,ys),i=this.link.greeted&&this.hasPreviews(),
 r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(0,this.#e));let n=ou(t),o=Di(t),a={reader:this.ledger.config.
-user,timelines:[...n.keys()],...r&&qi};this.link.ask("count",{list_cursors:a},async({list_cursors:d,problem:l})=>{if(!d)
+user,timelines:[...n.keys()],...r&&ji};this.link.ask("count",{list_cursors:a},async({list_cursors:d,problem:l})=>{if(!d)
 return this.cursorsFailed(a,l);this.resets.takeHistory(d.history),this.learnVersion(d),this.link.greeted=!0;for(let c of d.
 cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??
 [])o(c)&&await this.#s(this.ledger.change(c),n.get(c))})}async#s(e,t){e.probed=!0,await this.stream.placeJoined(e,0),t>0||
@@ -628,7 +628,7 @@ let{settings:i={}}=t,r=c=>(s[c]||0)!==(e[c]||0),n=c=>s.attributes?.[c]===e.attri
 tedUntilMillis")||r("notificationLevel")?d.push(i.muted):Object.assign(a,gi);for(let c of["pinned","markedUnread"])r(c)?
 d.push(i[c]):a[c]=void 0;let l=d.filter(c=>c===void 0).length;return e.settingsVersion>=(s.settingsVersion??0)+l+2?t:{settings:a}}
 function du(s,e){let{unreadFrom:t=0,...i}=s.attempted??{};(s.rewound?t===0:s.freshRead)||((!s.rewound||s.read<t)&&(s.read=
-e,s.unsentRead=void 0),s.readAcked=Math.min(e,s.read),s.rewound=void 0,s.attempted=U(i),s.uncounted=!0)}var lu=200,cu=32768,Td=64,uu=24*36e5,Fr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
+e,s.unsentRead=void 0),s.readAcked=Math.min(e,s.read),s.rewound=void 0,s.attempted=U(i),s.uncounted=!0)}var lu=200,cu=32768,Td=64,uu=24*36e5,Ur=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r;this.resets=n;this.cursors=o;this.fallback=a}ledger;link;blocks;outbox;resets;cursors;fallback;#e={};get synced(){return!!this.#e.
 synced}isCurrent(){let{greeted:e,listed:t,busy:i,dialogs:r,changed:n}=this.link;return e&&t&&!this.cursors.pageToken&&!i.
 has("count")&&!(r&&n)}beginListing(){let{dialogs:e}=this.link;this.cursors.reset();let t=!!this.ledger.account.forgotten?.
@@ -637,16 +637,16 @@ relist();let{token:i,inboxMillis:r=0}=this.ledger.account,n=!i||Math.abs(this.le
 inboxFrom:this.#t.complete},this.link.hasState=this.#t.fromNow||this.#t.doubt===T.Restored}get#t(){return this.ledger.timelines.
 get(this.ledger.inbox)}greet(){if(this.link.dialogs&&!this.link.hasState)return this.#s(cu);this.link.greeted=!1,this.#e.
 inboxAsked=!0,this.cursors.askCursors([this.#t])}prepare(){if(!(!this.link.dialogs||this.link.busy.has("count"))){if(!this.
-link.hasState)return this.#s(qi.max_bytes);!this.#e.probes||this.#t.probed||(this.#t.unseen=!1,this.cursors.askCursors([
+link.hasState)return this.#s(ji.max_bytes);!this.#e.probes||this.#t.probed||(this.#t.unseen=!1,this.cursors.askCursors([
 this.#t]))}}holdsInbox(e){return e===this.#t&&this.link.dialogs&&Me(this.ledger,e)&&(!this.link.hasState||!!this.#e.probes&&
 !e.probed)}#i(e){return e>Math.min(Td,this.ledger.config.maxBehind||Td)}mayBeFlooded(){let{inboxFrom:e=0}=this.#e;return!this.
 link.dialogs||this.link.live||this.#t.probed?!1:Me(this.ledger,this.#t)&&this.#i(this.#t.complete-e)}list(){let{dialogs:e,
 changed:t}=this.link,{inboxAsked:i,syncAt:r=0}=this.#e,n=this.link.listed&&!this.cursors.pageToken;if(!e)return this.#u();
 n&&!t||!this.link.hasWholeInbox()||(!this.ledger.account.token&&!i?this.greet():n&&this.ledger.now<r?this.ledger.wakeAt(
-r):this.#s(qi.max_bytes))}#s(e){let t=!this.link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.
+r):this.#s(ji.max_bytes))}#s(e){let t=!this.link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.
 changed=!1,this.#e.syncAt=this.ledger.now+lu);let i={user:this.ledger.config.user,sync_token:this.cursors.pageToken||this.
 ledger.account.token,with_previews:!0,max_bytes:e};this.link.ask("count",{sync_dialogs:i},({sync_dialogs:r,problem:n})=>{
-if(this.link.dialogs)return r?this.#r(r,t):Ke(n)||!I(n)?this.fallBack():(this.link.listed&&=!t,this.link.pause(n))})}async#r(e,t){
+if(this.link.dialogs)return r?this.#r(r,t):Je(n)||!I(n)?this.fallBack():(this.link.listed&&=!t,this.link.pause(n))})}async#r(e,t){
 if(this.link.modern=!0,this.resets.takeHistory(e.history),this.link.hasState||=this.#t.doubt===T.Restored,this.link.learnTerms(
 e.blocks_version!==void 0,!!this.cursors.pageToken),this.link.blocksVersion=h(e.blocks_version),e.from_start&&this.ledger.
 account.token&&(this.ledger.setToken(),this.ledger.endRefusals()),!this.link.listed||this.link.greeted||!this.blocks.isOutdated())
@@ -655,7 +655,7 @@ let i=!this.link.hasState||!this.#e.inboxAsked;if(!(!this.link.listed||!this.lin
 link.hasState))return this.link.relist();this.#e.repeats||=e.from_start&&i,e.from_start&&!i&&(this.ledger.account.forgotten=
 void 0,this.ledger.storeAccount()),this.link.greeted=!0;for(let r of e.removed??[])this.#o(r,i);for(let r of e.dialogs??
 []){let n=this.ledger.timelines.get(r.timeline),o=i&&(!n||n.left||!!n.joinedMillis&&!this.link.hasState);this.#e.repeats||=
-o||i&&n.role!==Ir(r.role),o?this.link.ahead.set(r.timeline,r):await this.#d(r)}e.has_more?this.cursors.pageToken=e.sync_token??
+o||i&&n.role!==Lr(r.role),o?this.link.ahead.set(r.timeline,r):await this.#d(r)}e.has_more?this.cursors.pageToken=e.sync_token??
 "":this.link.listed&&await this.#a(e.sync_token)}}#o(e,t){this.link.setForgotten(e,!1);let i=this.ledger.change(e);i&&(i.
 dialog=void 0),t&&(!this.link.hasState||i&&!i.left)?(this.link.ahead.set(e,void 0),this.#e.repeats=!0):i&&this.cursors.takeUnlisted(
 i,!0)}async#a(e){if(!this.link.hasState){let t=0;for(let i of this.ledger.timelines.values()){t+=i.announced-i.complete;
@@ -690,8 +690,8 @@ link.dialogs=!0,this.link.changed=!1,this.#e={})})}}}mayList(){return this.ledge
 muted_until),pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.attributes,hiddenBefore:h(s.hidden_before_seq_id),
 timed:!!s.muted_until||void 0,direct:s.direct||void 0,notificationLevel:s.notification_level&&ti.find(e=>as[e]===s.notification_level),
 joinedMillis:C(s.joined_at),settingsVersion:h(s.settings_version),rewinds:h(s.rewinds)})}function mu({digest:s,preview:e,
-last_seq_id:t}){return s||u(e?.newest)===h(t)&&e?.newest?.digest||""}var Nr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.resets=i;this.stream=r;this.marks=n;this.cursors=o}ledger;link;resets;stream;marks;cursors;listCursors(){
-this.cursors.pageToken||this.cursors.beginList();let e=this.cursors.hasPreviews()&&qi,t={reader:this.ledger.config.user,
+last_seq_id:t}){return s||u(e?.newest)===h(t)&&e?.newest?.digest||""}var Fr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.resets=i;this.stream=r;this.marks=n;this.cursors=o}ledger;link;resets;stream;marks;cursors;listCursors(){
+this.cursors.pageToken||this.cursors.beginList();let e=this.cursors.hasPreviews()&&ji,t={reader:this.ledger.config.user,
 page_size:ys,page_token:this.cursors.pageToken,...e};this.cursors.pageToken="",this.link.ask("count",{list_cursors:t},async({
 list_cursors:i,problem:r})=>{if(!i)return this.link.listed=!1,this.cursors.cursorsFailed(t,r);this.resets.takeHistory(i.
 history),this.cursors.learnVersion(i);for(let n of i.cursors??[])await this.cursors.takeListed(n);this.cursors.pageToken=
@@ -701,7 +701,7 @@ this.ledger.settings);e?.priority&&this.stream.takeMutes(await this.ledger.read(
 let t={reader:this.ledger.hiddenReader(),timelines:e.map(i=>i.id)};this.link.ask("count",{list_cursors:t},({list_cursors:i,
 problem:r})=>{if(!i&&I(r))return this.link.pause(r);for(let n of e)n.hiddenAsked=!0;for(let n of i?.cursors??[])this.marks.
 takeHidden(n)})}};function _d(s,e){if(!e&&s.announced>=s.floor)return!1;let t=!s.newest&&s.unread===0&&(s.floor>1||s.complete===
-0);return s.listed&&!s.hiddenAsked&&(s.hiddenAt??0)<s.floor&&t}var fu=500,pu=6e4,Br=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}ledger;outbox;timers;#e=0;isDue(e){
+0);return s.listed&&!s.hiddenAsked&&(s.hiddenAt??0)<s.floor&&t}var fu=500,pu=6e4,Nr=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}ledger;outbox;timers;#e=0;isDue(e){
 return this.ledger.clusterMillis(e)>=this.#e}setClockOffset(e){if(!(Math.abs(e-(this.ledger.account.offsetMillis??0))<=fu)){
 this.ledger.account.offsetMillis=e,this.ledger.storeAccount(),this.#e=0;for(let t of this.ledger.timelines.values())t.expiryDue=
 0}}#t(e,t){let i=dt(e,C(t.server_time));return this.ledger.hasPassed(i)||(e.expiryDue=Math.min(e.expiryDue,i)),this.ledger.
@@ -714,14 +714,14 @@ ledger.timelines.get(e.timeline);return e.kind!=="edit"||!ne(t)?e.expiresMillis:
 dt(t,t.expiredMillis)):e.expiresMillis??dt(t,this.ledger.clusterMillis(e.sinceMillis))}async#s(e){if(e.expiryDue=1/0,this.#r(
 e),e.expired&&!e.withheld.until&&!this.ledger.hasPassed(dt(e,e.expiredMillis))&&(this.ledger.change(e.id),e.expired=e.expiredMillis=
 void 0,e.stale=e.unseen=!0,wi(e)),!ne(e))return;await this.#o(e);let t;for await(let i of this.ledger.walk(e,1)){if(!this.#t(
-e,i))break;t=i}e.newest&&this.#t(e,e.newest)&&(u(e.newest)>u(t)&&(t=e.newest),e.newest=void 0,ct(e,Ii)),t&&this.#n(e,u(t),
+e,i))break;t=i}e.newest&&this.#t(e,e.newest)&&(u(e.newest)>u(t)&&(t=e.newest),e.newest=void 0,ct(e,qi)),t&&this.#n(e,u(t),
 C(t.server_time))}#r(e){let t=e.withheld;t.last>0&&(u(e.newest)<=t.last&&(e.newest=void 0),this.#n(e,t.last,t.millis),t.
 last=0),this.ledger.hasPassed(t.until)&&(t.until=void 0,this.ledger.change(e.id)),e.expiryDue=Math.min(e.expiryDue,t.until??
 1/0)}#n(e,t,i){let r=f(1,t);this.ledger.drop(this.ledger.change(e.id),r),e.wanted=M(e.wanted,r),!(r.last<$(e))&&(this.ledger.
 emit({kind:"expired",timeline:e.id,from:$(e),to:r.last}),e.expired=r.last,e.expiredMillis=i,e.uncounted=!0)}async#o(e){let t=this.
 ledger.timelines.get(this.ledger.inbox);if(!(!t||this.ledger.isConversation(e.id)))for await(let i of this.ledger.walk(t,
 e.copiesFrom)){if(e.copiesFrom=u(i),i.source?.timeline!==e.id||i.source.gone)continue;if(!this.#t(e,i))return;let r={...ae(
-i,{}),source:{...i.source,gone:!0}};await this.ledger.put(this.ledger.change(t.id),r)}}};var gu=1e4,bu=256,Wr=class{constructor(e,t){this.ledger=e;this.index=t}ledger;index;async reviewTimers(e){e.blankMillis&&
+i,{}),source:{...i.source,gone:!0}};await this.ledger.put(this.ledger.change(t.id),r)}}};var gu=1e4,bu=256,Br=class{constructor(e,t){this.ledger=e;this.index=t}ledger;index;async reviewTimers(e){e.blankMillis&&
 !this.ledger.hasPassed(e.blankMillis)&&!e.withheld.until&&!e.left&&await this.#i(this.ledger.change(e.id));let t=e.timers?.
 filter(i=>this.ledger.hasPassed(i.dueMillis))??[];t.length>0&&(this.ledger.change(e.id).timers=e.timers.filter(i=>!t.includes(
 i)));for(let{first:i}of t.sort((r,n)=>r.first-n.first))for(let r of await this.ledger.read(e,f(i,i+Io-1)))this.ledger.hasRunOut(
@@ -736,32 +736,32 @@ this.ledger.isTimed(e.newest)&&(e.expiryDue=Math.min(e.expiryDue,Mt(e.newest)))}
 e.complete;e.newest=void 0;for(let i=0;i<bu&&t>=$(e);i++){let r=wr(e,t);if(r){t=r.first-1;continue}let n=await this.ledger.
 get(e,t--);if(!n||this.ledger.mayPreview(e,n))return e.newest=n,!!n}return t<$(e)}async#i(e){e.blankMillis=void 0;for(let t of e.
 blanks??[])for(let i of await this.ledger.read(e,t))this.ledger.hasPassed(Mt(i))?e.blankMillis=Math.max(e.blankMillis??0,
-Mt(i)):(this.ledger.drop(e,P(u(i))),Qe(e,P(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},wi(e),e.views.
-void=[],Le(e,()=>[]),e.unsummed=e.intervals}};var Ui=s=>Tt(s)===hi&&s.priority!==k.OnScreen&&(!!s.channel&&s.listed||!s.subscribed&&s.announced>s.complete),Hr=s=>[ss,
-is,hi].map(e=>s.filter(t=>Tt(t)===e)).filter(e=>e.length>0);var zt=s=>s.announced-s.complete,$r=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;awaitsList(e){let t=this.
+Mt(i)):(this.ledger.drop(e,P(u(i))),Ye(e,P(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},wi(e),e.views.
+void=[],Le(e,()=>[]),e.unsummed=e.intervals}};var Fi=s=>Tt(s)===hi&&s.priority!==k.OnScreen&&(!!s.channel&&s.listed||!s.subscribed&&s.announced>s.complete),Wr=s=>[ss,
+is,hi].map(e=>s.filter(t=>Tt(t)===e)).filter(e=>e.length>0);var zt=s=>s.announced-s.complete,Hr=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;awaitsList(e){let t=this.
 link.catchesUp()&&Me(this.ledger,e)&&this.link.awaitsSync(),i=e.channel&&!Me(this.ledger,e);return e.priority===k.Background&&
 (t||!i&&!this.link.hasWholeInbox())&&St(e).length===0}allot(e){let{maxBehind:t=0}=this.ledger.config,i=[];for(let n of e){
 let o=this.link.catchesUp()&&Me(this.ledger,n)&&!q(n)&&!n.refused&&zt(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&
 (n.allowance=void 0),!(!o||n.allowance||this.awaitsList(n))&&(n.priority===k.Background?i.push(n):zt(n)>t&&this.#e(n,t))}
-if(i.reduce((n,o)=>n+zt(o),0)<=t)return;let r=t;for(let n of Hr(i.sort((o,a)=>zt(o)-zt(a))))for(let[o,a]of n.entries()){
+if(i.reduce((n,o)=>n+zt(o),0)<=t)return;let r=t;for(let n of Wr(i.sort((o,a)=>zt(o)-zt(a))))for(let[o,a]of n.entries()){
 let d=Math.min(zt(a),Math.floor(r/(n.length-o)));r-=d,this.#e(a,Math.min(Math.max(1,d+a.brought),t))}}#e(e,t){e.allowance=
 {last:e.announced,messages:t,streamed:e.subscribed||this.link.live,newestMillis:0},!e.withoutReactions&&zt(e)>t&&this.link.
 unfollow(e)}async catchUpOf(e){let t=e.allowance;if(!t)return{last_seq_id:String(e.announced)};let i={last_seq_id:String(
 t.last),skip_above:String(t.messages)};if(e.id!==this.ledger.inbox)t.newestMillis=await this.#t(e);else{if(t.streamed)return i;
 if(t.newestMillis===0)for(let r of this.ledger.timelines.values())t.newestMillis=Math.max(t.newestMillis,await this.#t(r),
 C(r.newest?.server_time))}return{...i,newest_stored:new Date(t.newestMillis+1).toISOString()}}async#t(e){return C((await this.
-ledger.get(e,Vt(e)))?.server_time)}};var vu=16,yu=6e5,Md=s=>s.activityMillis+(s.subscribed?yu:0),Gr=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;#e=[];reset(){
+ledger.get(e,Vt(e)))?.server_time)}};var vu=16,yu=6e5,Md=s=>s.activityMillis+(s.subscribed?yu:0),$r=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;#e=[];reset(){
 this.#e=[]}has(e){return this.#e.includes(e)}choose(e){this.#e=this.#e.filter(t=>this.#t(t));for(let t of e){if(!this.#t(
 t)||this.has(t)||(this.#e.push(t),this.#e.length<=vu))continue;let i=this.#e.sort((r,n)=>Md(n)-Md(r)).pop();i.unwatched&&
-this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Background&&!e.refused&&!e.unfollowable&&!Ui(e)&&
-this.link.catchesUp()&&this.ledger.timelines.get(e.id)===e}};var wu=256,No=1e3,Od=8,ku=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],Vr=class{constructor(e,t,i,r,n,o,a){
+this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Background&&!e.refused&&!e.unfollowable&&!Fi(e)&&
+this.link.catchesUp()&&this.ledger.timelines.get(e.id)===e}};var wu=256,No=1e3,Od=8,ku=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],Gr=class{constructor(e,t,i,r,n,o,a){
 this.ledger=e;this.link=t;this.holes=i;this.resets=r;this.stream=n;this.catchUps=o;this.allowances=a}ledger;link;holes;resets;stream;catchUps;allowances;#e=0;async pull(e){
 let t=e.reduce((d,l)=>Math.min(d,this.holes.pullAt(l)),1/0);if(this.ledger.now<t)return this.ledger.wakeAt(t);let i=this.#t(
 e).slice(0,wu),r=[];for(let d of i)r.push(await this.#i(d));let n=i.map((d,l)=>({t:d,after:h(r[l].after_seq_id),stored:Vt(
 d)}));this.ledger.stats.pulls++;let o=Di(i),a={reader:this.ledger.config.user,limit:No,have:r};this.link.ask("pull",{sync:a},
 async({sync:d,problem:l})=>{if(d)return this.#r(n,o,d);let c=i.find(({id:m})=>m===l?.metadata?.timeline);if(!c)return this.
 link.pause(l);o(c.id)&&(l?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(this.ledger.change(c.id))||(c.
-refused=this.link.failedFor(this.ledger.change(c.id),l)))})}#t(e){let t=o=>o.priority===k.OnScreen||o.wanted.length>0,i=Hr(
+refused=this.link.failedFor(this.ledger.change(c.id),l)))})}#t(e){let t=o=>o.priority===k.OnScreen||o.wanted.length>0,i=Wr(
 e.filter(o=>!t(o)));if(i.length<2)return e;let r=++this.#e,n=i.at(r%Od?0:r%Od**2?1:-1);return e.filter(o=>t(o)||Tt(o)===
 Tt(n[0]))}async#i(e){let t=this.holes.missing(e);this.holes.forgetRevised(e),(e.allowance||e.quietReactions&&this.link.catchesUp())&&
 (t=M(t,f(e.complete+1)));let i=t[0]?t[0].first-1:e.complete,r={timeline:e.id,after_seq_id:String(i),priority:ku[e.priority]};
@@ -773,10 +773,10 @@ i.timelines?.map(n=>[n.timeline?.timeline,n]));for(let n of e){let{t:o}=n;if(!t(
 ledger.change(o.id).floor;if(q(o))continue;if(await this.stream.raiseFloor(o,Math.max(h(a?.timeline?.first_seq_id),h(a?.
 cursor?.floor_seq_id))),u(a?.caught_up)>n.after){await this.#s(n,a);continue}let l=a?.messages??[];await this.stream.fill(
 o,l,a?.previous_digest);for(let c of l)await this.stream.take(o,{message:c});l.length===0&&o.floor===d&&!(a??i).has_more&&
-ee(o)}}};var xu=256,Sd=32,Pd=8,Tu=1e3,zr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.channels=i}ledger;link;channels;#e=new Set;#t=0;#i;reset(){
+ee(o)}}};var xu=256,Sd=32,Pd=8,Tu=1e3,Vr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.channels=i}ledger;link;channels;#e=new Set;#t=0;#i;reset(){
 this.#e.clear(),this.#t=0,this.#i=void 0}opens({id:e,priority:t}){let i=t===k.OnScreen&&this.ledger.isConversation(e)&&!this.
 ledger.isFeed(e);return this.link.v2&&i&&(this.#e.has(e)||this.#e.size<Sd)}lacks(e){let t=e.priority===k.Background;return e.
-unfollowable||e.allowance||t&&!this.channels.has(e)||Ui(e)?!1:e.subscribed?this.#e.has(e.id)!==this.opens(e)||e.unwatched!==
+unfollowable||e.allowance||t&&!this.channels.has(e)||Fi(e)?!1:e.subscribed?this.#e.has(e.id)!==this.opens(e)||e.unwatched!==
 t||e.withoutReactions!==this.#s(e):!t||!this.link.awaitsSync()&&!q(e)&&e.announced<=e.complete}#s(e){return!!e.quietReactions&&
 this.link.catchesUp()&&(e.priority!==k.OnScreen||this.opens(e))}#r(e){e.views.owedTo>e.views.toldTo&&ot(e),e.views.owedTo=
 0,e.withoutReactions=this.#s(e),e.unwatched=e.priority===k.Background,e.getsCounts=e.withoutReactions&&this.#e.has(e.id);
@@ -796,13 +796,13 @@ if(e.subscribed=!1,this.#e.delete(e.id),e.channel&&this.link.resync(),!e.left){i
 RMISSION_DENIED"){e.resubscribed=!0;return}e.unfollowable=this.link.failedFor(e,t),this.link.live||=e.unfollowable&&e.id===
 this.ledger.inbox}}#a(){this.link.unfollowed=this.link.unfollowed.filter(e=>!this.ledger.timelines.get(e)?.subscribed)}#d(e,t){
 this.link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};var _u=16,Mu=6e4,ws=s=>({count:h(s?.count),last:h(s?.last_seq_id),read:h(s?.read_seq_id),unread:h(s?.unread),firstUnread:h(
-s?.first_unread_seq_id)}),Jr=s=>({seq:s,at:0,reactions:[],replies:ws()}),Kr=class{constructor(e){this.ledger=e}ledger;storeSelection(e,t){
+s?.first_unread_seq_id)}),Kr=s=>({seq:s,at:0,reactions:[],replies:ws()}),zr=class{constructor(e){this.ledger=e}ledger;storeSelection(e,t){
 let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>Mu,n=i.slice(0,-_u).filter(r);for(let{tag:a}of n)a!==
 t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!qt(a,t));e.selections=[...o,{...t,fetchedMillis:this.
 ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=P(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
-R(e.views.fresh.summaries,i)),e.untold=M(e.untold,f(1,i.last)),e.threads&&!Qi(t,this.ledger.config.user)&&(e.views.fresh.
-replies=R(e.views.fresh.replies,i)),kr(e,t),Le(e,n=>!n.tag||jt(n,t)?n.gaps:R(n.gaps,i)),L(t)&&!t.revision?.redacted&&await this.#e(
-e,L(t),u(t));let r=B(t);r&&Ao(e,i),r&&D(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),ci(t)&&await this.#t(
+R(e.views.fresh.summaries,i)),e.untold=M(e.untold,f(1,i.last)),e.threads&&!Ii(this.ledger,t)&&(e.views.fresh.replies=R(e.
+views.fresh.replies,i)),kr(e,t),Le(e,n=>!n.tag||jt(n,t)?n.gaps:R(n.gaps,i)),L(t)&&!t.revision?.redacted&&await this.#e(e,
+L(t),u(t));let r=B(t);r&&Ao(e,i),r&&D(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),ci(t)&&await this.#t(
 e,t)}async#e(e,t,i){let r=await this.ledger.get(e,t);r&&!r.expires_at||(e.views.replied=R(e.views.replied,P(t)),Le(e,n=>n.
 tag?n.gaps:M(n.gaps,P(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=n||((o.count===0||be(r))&&(e.views.reacted=
 i),o.count++,o.last=i)}))}noteCrossed(e,t){if(this.ledger.isFeed(e.id))return;e.subscribed&&e.getsCounts?e.views.owedTo=
@@ -814,7 +814,7 @@ toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,L(t),({replies:i})=>{i.co
 let r=P(u(t));e.views.unrevised=M(e.views.unrevised,r);let n=a=>qt(a,{})||!jt(a,i)||t.expired;Le(e,a=>n(a)?a.gaps:M(a.gaps,
 r));let o=await this.ledger.get(e,r.first);(!o||Ci(o)||h(o.revision?.revision)+1!==h(t.revision))&&wi(e),kr(e,o),kr(e,i)}readSummaries(e,{
 first:t,last:i}){return oe(this.ledger.store,kt(e.id,t),kt(e.id,i))}async changeSummary(e,t,i){if(!w(e.intervals,t))return;
-let r=kt(e.id,t),n=this.ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=Jr(t);n?a=JSON.
+let r=kt(e.id,t),n=this.ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=Kr(t);n?a=JSON.
 parse(n):o||(a=(await this.readSummaries(e,P(t)))[0]??a),await i(a),e.views.void=M(e.views.void,P(t)),this.ledger.batch.
 puts.set(r,JSON.stringify(a))}#i(e,t,i){return e.views.reacted=t,this.changeSummary(e,i.target,r=>t>Math.max(r.at,r.toldAt??
 0)&&Bo(r,i))}async takeSummaries(e,t,i,r){let{fresh:n,asking:o,wished:a,reacted:d}=e.views;if(!(r<d)){for(let l of t)this.
@@ -826,8 +826,8 @@ return this.#s(e,t,i,r,n,1)}async#s(e,t,i,r,n,o){let a=o>0,d=a?i.first:i.last,l=
 void:[],reactions:[]},{gaps:c}=Z(e,t),m=Z(e,{}).gaps,b=new Map,v=new Set,x=0;for(let j=1;i.first<=l.next&&l.next<=i.last;j++){
 let{next:F}=l,ce=w(c,F)??w(m,F)??w(e.views.void,F);if(ce){l.next=a?ce.last+1:ce.first-1,j=0;continue}if(l.lacks===0&&!a||
 !w(e.intervals,F))break;if(!b.has(F)){let ye=t.tag?j:Math.max(1,l.lacks,l.passed,x),Pe=a?f(F,Ou(e.intervals,F,ye)):f(za(
-e.intervals,F,ye),F),Ne=await this.ledger.read(e,Pe);for(let he of Ne)b.set(u(he),he);let Ze=Ne.some(be)?await this.readSummaries(
-e,Pe):[];for(let he of Ze)he.replies.count>0&&v.add(he.seq)}let E=b.get(F);if(E.revises?.expired||be(E)&&!v.has(F)){l.void=
+e.intervals,F,ye),F),Ne=await this.ledger.read(e,Pe);for(let he of Ne)b.set(u(he),he);let et=Ne.some(be)?await this.readSummaries(
+e,Pe):[];for(let he of et)he.replies.count>0&&v.add(he.seq)}let E=b.get(F);if(E.revises?.expired||be(E)&&!v.has(F)){l.void=
 R(l.void,P(F)),l.next+=o,x++;continue}let Y=jt(t,E),ue=Y&&this.ledger.isMessage(E),Se=Y&&(Ee(E)||t.tag);if(!Y&&l.passed>=
 n||l.lacks===0&&(ue||Se))break;ue&&l.messages.push(E),!Y&&B(E)&&(l.reactions=R(l.reactions,P(F))),l.next+=o,Se?l.lacks--:
 (l.passed++,Y&&l.uncounted++)}return a||l.messages.reverse(),l}async shownCount(e,t,i){if(!i||i.last<$(e))return ws();let r={
@@ -835,9 +835,9 @@ n||l.lacks===0&&(ue||Se))break;ue&&l.messages.push(E),!Y&&B(E)&&(l.reactions=R(l
 readBack(e,{tag:t},f(n,i.last),1/0,1/0),a=o.messages.filter(d=>Li(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,
 firstUnread:u(a[0])}}};function Ou(s,e,t){for(let i of _e(s,f(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
 i.first}}function Bo(s,{key:e,removed:t}){s.reactions.some(i=>i.key===e)||s.reactions.push({key:e,count:0,own:!1}),s.reactions=
-s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var Xe={awaited:150,crowded:2e3,idle:5e3},Rd=1e3;function Cd(s){let e=2166136261;for(let t=0;t<s.length;t++)e=Math.imul(
-e^s.charCodeAt(t),16777619);return(e>>>0)%(2*Rd)-Rd}var Fi=class{reportAt=1/0;unreported=0};var Qr=class s{constructor(e){this.ledger=e}ledger;up=!1;v2=!1;answered=!1;progress=new Fi;fencedBy="";lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;hasState=!1;ahead=new Map;listed=!1;dialogs=!1;changed=!1;compared=!1;attempting=[];modern=!1;hashes=!1;unfollowed=[];pausedUntil=Je;outboxPausedUntil=Je;grants=0;knowsTags=!1;tagsAt=Je;knowsWithheld=!1;acceptsWithheld=!1;knowsTerms=!1;toldOfTerms=!1;blocksVersion;#e=0;connect(e,t){
-Object.assign(this,new s(this.ledger)),this.up=!0,this.v2=t,this.reportWithin(Xe.awaited),this.knowsWithheld=!!e.knows_withheld,
+s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var Ze={awaited:150,crowded:2e3,idle:5e3},Rd=1e3;function Cd(s){let e=2166136261;for(let t=0;t<s.length;t++)e=Math.imul(
+e^s.charCodeAt(t),16777619);return(e>>>0)%(2*Rd)-Rd}var Ni=class{reportAt=1/0;unreported=0};var Jr=class s{constructor(e){this.ledger=e}ledger;up=!1;v2=!1;answered=!1;progress=new Ni;fencedBy="";lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;hasState=!1;ahead=new Map;listed=!1;dialogs=!1;changed=!1;compared=!1;attempting=[];modern=!1;hashes=!1;unfollowed=[];pausedUntil=Qe;outboxPausedUntil=Qe;grants=0;knowsTags=!1;tagsAt=Qe;knowsWithheld=!1;acceptsWithheld=!1;knowsTerms=!1;toldOfTerms=!1;blocksVersion;#e=0;connect(e,t){
+Object.assign(this,new s(this.ledger)),this.up=!0,this.v2=t,this.reportWithin(Ze.awaited),this.knowsWithheld=!!e.knows_withheld,
 this.dialogs=!!e.knows_dialogs,this.knowsTerms=!!e.knows_terms,this.knowsTerms||this.learnTerms(!1),this.#i(!!e.knows_tags)}hasTerms(){
 return this.up&&!!this.ledger.account.terms}catchesUp(){return this.v2&&this.hasTerms()}awaitsTerms(){return this.dialogs&&
 !this.toldOfTerms&&!this.ledger.account.terms}learnTerms(e,t=!1){let{account:i}=this.ledger,r=e&&this.knowsTerms;if(this.
@@ -853,7 +853,7 @@ async o=>{this.busy.delete(e),e==="ack read"&&this.#t(o.problem),await i(o),this
 let n=this.acceptsWithheld&&(t.sync??t.read)&&{accept_withheld:!0};return this.ledger.out.frames.push({id:String(this.lastId),
 ...t,...n}),String(this.lastId)}updateDialog(e,t,i){let{turn:r,id:n}=e,o={user:this.ledger.config.user,partial_success:!0,
 updates:[{timeline:n,...t}]};this.ask("ack read",{update_dialogs:o},async({update_dialogs:a,problem:d})=>{let l=d?.title??
-a?.failed?.[0]?.error?.reason;Ke(d)?this.tagsAt=this.ledger.now+6e4:!a&&I(d)?this.pauseOutbox(d):e.turn===r&&(this.ledger.
+a?.failed?.[0]?.error?.reason;Je(d)?this.tagsAt=this.ledger.now+6e4:!a&&I(d)?this.pauseOutbox(d):e.turn===r&&(this.ledger.
 change(n),l?this.ledger.emit({kind:"refused",timeline:n,reason:l}):e.threads&&!e.left&&this.resync(),await i(l))})}fence(){
 let{account:e,out:{frames:[t]}}=this.ledger;if(!this.v2||!t||this.fencedBy===e.history)return;this.fencedBy=e.history;let i=Qs(
 e);i&&(t.history=i)}reportWithin(e){this.progress.reportAt=Math.min(this.progress.reportAt,this.ledger.now+e)}reportAround(e){
@@ -869,14 +869,14 @@ e&&(this.ledger.account.missed=e,this.ledger.storeAccount())}setForgotten(e,t){l
 i.includes(e)&&(t?i.length<Lo?this.ledger.account.forgotten=[...i,e]:this.relist():this.ledger.account.forgotten=i.filter(
 r=>r!==e),this.ledger.storeAccount())}doubtCursors(){this.listed&&=this.dialogs}unfollow(e){e.subscribed&&this.up&&this.
 unfollowed.push(e.id),e.subscribed=!1}hasTags(){return this.up&&this.knowsTags&&this.ledger.now>=this.tagsAt}#i(e){this.
-knowsTags=e,!!this.ledger.account.mentions!==e&&(this.ledger.account.mentions=e,this.ledger.storeAccount(),e&&this.relist())}};var Su=200,Xr=256,Yr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}ledger;link;stream;#e;reset(){this.#e=
+knowsTags=e,!!this.ledger.account.mentions!==e&&(this.ledger.account.mentions=e,this.ledger.storeAccount(),e&&this.relist())}};var Su=200,Yr=256,Qr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}ledger;link;stream;#e;reset(){this.#e=
 void 0}#t(e,t){let i=this.ledger.timelines.get(e);return i?.unread===0&&!i.markedUnread&&Eo(i,i.read,Math.min(t,lt(i)))?
 void 0:this.ledger.change(e)}markRead(e,t){let i=this.#t(e,t);if(!i)return;let r=Math.min(t,lt(i));i.mainOnly&&r>Math.max(
-i.threads?.read??i.readAcked,i.unsentRead??0)&&(i.unreadReplies&&this.link.reportWithin(Xe.awaited),i.unsentRead=r,i.freshRead=
+i.threads?.read??i.readAcked,i.unsentRead??0)&&(i.unreadReplies&&this.link.reportWithin(Ze.awaited),i.unsentRead=r,i.freshRead=
 !0),this.#i(i,t)}markMainRead(e,t){let i=this.#t(e,t);i&&(Pr(i),this.#i(i,t))}holdsRead(e){return!!e.mainOnly&&this.link.
 awaitsTerms()||Ie(e)&&this.link.awaitsSync()}readMarks(e){e.freshRead=!1;let t=e.read>e.readAcked?e.read:0,i=Math.max(e.
 unsentRead??0,e.mainOnly&&this.link.hasTerms()?0:t);return{...i>0&&{read_seq_id:String(i)},...t>i&&{main_read_seq_id:String(
-t)}}}#i(e,t){Math.min(t,lt(e))<=e.read||((e.unread>0||e.stale)&&this.link.reportWithin(Xe.awaited),e.read=Math.min(t,lt(
+t)}}}#i(e,t){Math.min(t,lt(e))<=e.read||((e.unread>0||e.stale)&&this.link.reportWithin(Ze.awaited),e.read=Math.min(t,lt(
 e)),e.freshRead=!0,e.uncounted=!0,Do(e))}owesStored(e){return Eo(e,e.delivered,e.complete)?!1:!q(e)&&!e.unackable&&e.complete>
 e.delivered&&this.ledger.acknowledges(e.id)}async clear(e,t){let i=Math.max(e.complete,u(e.newest),e.unreadThreads?.[0]?.
 last??0)+1;(i>e.floor||e.dropped)&&(e.cleared=i,e.clearedTo=i,Do(e),await this.stream.raiseFloor(e,i)),t&&(e.hiddenAt=e.
@@ -891,7 +891,7 @@ change(t.timeline),r=h(t.read_seq_id);i&&(r<i.readAcked||i.movedBack&&r>i.read)&
 takeMarks(i,r,h(t.floor_seq_id)):this.link.doubtCursors()}this.ledger.emit({kind:"news",frame:e})}async takeMarks(e,t,i){
 e.rewound||(e.readAcked=Math.max(e.readAcked,t),t>e.read&&(e.read=t,e.uncounted=!0,e.overtaken=!0)),await this.stream.raiseFloor(
 e,i)}ack(e,t){let{user:i}=this.ledger.config,r={"ack stored":this.ledger.reader,"ack read":i,hide:this.ledger.hiddenReader()}[e],
-n=e==="ack read"&&!!t[0].rewound,o=t.filter(c=>e!=="ack read"||!!c.rewound===n).slice(0,Xr),a=o.map(c=>({t:c,turn:c.turn,
+n=e==="ack read"&&!!t[0].rewound,o=t.filter(c=>e!=="ack read"||!!c.rewound===n).slice(0,Yr),a=o.map(c=>({t:c,turn:c.turn,
 item:this.#s(c,e),rewind:n}));for(let c of n?o:[])this.link.attempt(c,{unreadFrom:c.read+1});let d=a.map(({item:c})=>c),
 l={reader:r,partial_success:!0,items:d,...n&&{rewind:n}};this.link.ask(e==="hide"?"ack read":e,{ack:l},c=>{if(!c.ack&&(e!==
 "hide"||I(c.problem)))return this.link.pause(c.problem);for(let m of a)this.answered(e,m,c.ack?.failed)})}#s(e,t){return t===
@@ -908,13 +908,13 @@ Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,Ti(s,{unreadFrom:e}),s.uncoun
 n=h(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(h(t.delivered_seq_id),s.complete)):e==="h\
 ide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,h(t.main_read_seq_id)),
 s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads={...s.threads,read:r}),
-i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var Ru=64,Ad=32,Cu=1e4,Zr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}ledger;link;marks;#e=0;#t=[];#i=!1;reset(){
+i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var Ru=64,Ad=32,Cu=1e4,Xr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}ledger;link;marks;#e=0;#t=[];#i=!1;reset(){
 this.#e=0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===T.NoDoubt&&Ie(e)&&
 !e.rewound&&!e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.
 length>0&&(this.#i||this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(m=>this.#n(
-m)??[]),n=t>=(this.#t[0]?.askAt??1/0),o=this.#i||n||e.some(m=>this.#r(m));this.link.reportAround(Xe.idle);let a=r.length>
-0&&this.#s(o||i.length>0),d=a?this.#o(r.slice(0,Xr)):{};(a||r.length===0)&&(this.link.progress=new Fi);let l=a&&r.length>
-Xr;l&&this.link.reportWithin(0);let c=this.#a(o||l);if(c&&i.length===0)return this.#d(d);a&&i.unshift(d),c&&this.#d({})}#s(e){
+m)??[]),n=t>=(this.#t[0]?.askAt??1/0),o=this.#i||n||e.some(m=>this.#r(m));this.link.reportAround(Ze.idle);let a=r.length>
+0&&this.#s(o||i.length>0),d=a?this.#o(r.slice(0,Yr)):{};(a||r.length===0)&&(this.link.progress=new Ni);let l=a&&r.length>
+Yr;l&&this.link.reportWithin(0);let c=this.#a(o||l);if(c&&i.length===0)return this.#d(d);a&&i.unshift(d),c&&this.#d({})}#s(e){
 let{unreported:t,reportAt:i}=this.link.progress;return this.#t.length>=Ad?!1:e||t>=Ru||this.ledger.isDue(i)}#r(e){let i=this.
 link.dialogs&&this.ledger.mayHaveDialog(e.id)&&(!e.dialog?.exists||!!e.dialog.markedUnread);return this.carriesRead(e)&&
 (e.stale||!!e.unsent||i||!!(e.unsentRead&&e.threads?.unread))}#n(e){let t=this.#t.flatMap(o=>o.marks.get(e)??[]).filter(
@@ -928,20 +928,20 @@ t.askAt))}#d(e){this.link.ask("confirm",e,t=>{t.done||this.link.pause(t.problem)
 number===h(e.number));t&&(t.failed=e,e.problem&&(this.#t=this.#t.filter(i=>i!==t),this.link.reportWithin(0),this.link.doubtOutcome(
 e.problem),this.link.recover(e.problem)))}takeConfirmation(e){for(;this.#t[0]&&this.#t[0].number<=e;){let{marks:t,failed:i}=this.#t.
 shift();for(let r of t.values())r.item.delivered_seq_id&&this.marks.answered("ack stored",r,i?.stored),(r.item.read_seq_id??
-r.item.main_read_seq_id)&&this.marks.answered("ack read",r,i?.read)}}};var en=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}ledger;index;link;markTagRead(e,t,i){let r=this.ledger.
+r.item.main_read_seq_id)&&this.marks.answered("ack read",r,i?.read)}}};var Zr=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}ledger;index;link;markTagRead(e,t,i){let r=this.ledger.
 timelines.get(e);if(!r||r.left||!this.ledger.mayHaveDialog(e))return;let n=Math.min(i,r.complete),o=Math.max(r.views.sentMarks.
 get(t)??0,Z(r,{tag:t}).count?.read??0);n<=Math.max(ki(r,t),o)||(us(r,a=>a.tag!==t),this.ledger.change(e).unsentTags=[...r.
-unsentTags??[],{tag:t,read:n}])}sendTagMarks(e){let t=e.unsentTags.slice(0,Ki),i=t.map(({tag:r,read:n})=>({tag:r,read_seq_id:String(
+unsentTags??[],{tag:t,read:n}])}sendTagMarks(e){let t=e.unsentTags.slice(0,Ji),i=t.map(({tag:r,read:n})=>({tag:r,read_seq_id:String(
 n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){if(i==="PERMISSION_DENIED"){e.unsettable=
 !0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||Rr(e,Re(r),n),await this.index.changeSummary(e,Re(r),
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=Z(e,{tag:r});o.count?.count&&this.index.storeSelection(
-e,{...o,count:await this.index.shownCount(e,r,o.count)})}us(e,r=>!t.includes(r)),_t(e)}};var ks=s=>s.target||tt(s);async function xs(s,e,t){if(!ks(t)||t.targetId||t.reason===J)return;let i=await s.shown(e,ks(t));
+e,{...o,count:await this.index.shownCount(e,r,o.count)})}us(e,r=>!t.includes(r)),_t(e)}};var ks=s=>s.target||it(s);async function xs(s,e,t){if(!ks(t)||t.targetId||t.reason===J)return;let i=await s.shown(e,ks(t));
 i&&(t.targetId=i.message_id)}function Ed(s,e){if(s.target===0){s.attributes=ei(s.attributes,u(e));return}s.target=u(e),s.
 expectedRevision&&=0,L(e)&&s.kind==="edit"&&(s.attributes=ei(s.attributes,L(e)))}var Wo=s=>!!(s.expiresAt||s.timerSeconds);function Ld(s,e){wt(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds||void 0)}
-function Id(s,e){return s.expiresAt?{expires_at:s.expiresAt}:s.timerSeconds||e?{timer_seconds:s.timerSeconds}:{}}function Ni(s,e){
+function Id(s,e){return s.expiresAt?{expires_at:s.expiresAt}:s.timerSeconds||e?{timer_seconds:s.timerSeconds}:{}}function Bi(s,e){
 e&&(s.expiresAt=e,s.expiresMillis=Ri(s.expiresMillis,C(e)))}function qd({append:s,echo:e},t){let i=s?.server_time;return!i||
 t.expiresAt||!t.timerSeconds?e?.expires_at:new Date(C(i)+1e3*t.timerSeconds).toISOString().slice(0,19)+i.slice(19)}function jd(s,e,t){
-!wt(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?e.timerSeconds=0:e.timerSeconds=ii(s)||void 0)}var Du=63,Ud=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,tn=class{constructor(e){this.
+!wt(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?e.timerSeconds=0:e.timerSeconds=ii(s)||void 0)}var Du=63,Ud=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,en=class{constructor(e){this.
 ledger=e}ledger;operations=[];found=new Set;#e=!1;async load(){this.operations=await oe(this.ledger.store,"o","p");for(let e of this.
 operations){if(!this.ledger.timelines.has(e.timeline))throw xt("an operation lacks its timeline");this.found.add(e),e.state===
 "sending"&&Object.assign(e,{state:"unknown",maybe:!0})}}takeMuteChange(){let e=this.#e;return this.#e=!1,e}operation(e,t){
@@ -952,7 +952,7 @@ timerSeconds:m,expiresAt:b,expiresMillis:v,targetId:x}=e,j={kind:t,id:i,timeline
 ...d},clientTime:l,order:this.nextOrder(),state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,
 ...U({expectedRevision:c,timerSeconds:m,expiresAt:b,expiresMillis:v,targetId:x})};return t==="leave"&&(j.joinedMillis=this.
 ledger.timelines.get(r).dialog?.joinedMillis??0),this.operations.push(j),this.setState(j,"queued"),j}storeOperation(e){this.
-ledger.batch.puts.set(wo(e.order),JSON.stringify(e))}setState(e,t){if(e.state=t,t==="sent"&&this.#n(e),t==="sent"&&st(e)){
+ledger.batch.puts.set(wo(e.order),JSON.stringify(e))}setState(e,t){if(e.state=t,t==="sent"&&this.#n(e),t==="sent"&&Ve(e)){
 let i=dt(this.ledger.timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=Ri(i,C(e.expiresAt)),e.expiresMillis||
 delete e.expiresMillis}this.#o(e),this.storeOperation(e),this.ledger.emit({kind:"outbox",timeline:e.timeline,operation:{
 ...e}})}requeue(e){return this.setState(e,e.maybe?"unknown":"queued")}end(e,t){e.reason=t,this.setState(e,e.maybe?"unkno\
@@ -960,7 +960,7 @@ wn":"rejected")}remove(e){this.operations=this.operations.filter(t=>t!==e),this.
 e),this.ledger.deleteKey(wo(e.order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}discard(e){
 e.state==="sending"&&(e.state="unknown"),this.remove(e)}async echo(e,t){let i=this.operation(e.id,t.message_id);i&&i.state!==
 "sent"&&(i.maybe||i.state==="sending")&&t.sender===(i.sender??this.ledger.reader)&&await Au(i,t)&&(i.seqId=u(t),i.reason=
-"",delete i.detail,st(i)&&Ho(e),this.setState(i,"sent")),this.forgetSent(e),i?.seqId===u(t)&&this.operations.includes(i)&&
+"",delete i.detail,Ve(i)&&Ho(e),this.setState(i,"sent")),this.forgetSent(e),i?.seqId===u(t)&&this.operations.includes(i)&&
 this.remove(i),this.#t(e,t)}#t(e,t){this.#i(e,t);for(let i of this.operations)!i.adrift||i.timeline!==e.id||i.targetId!==
 t.message_id||(delete i.adrift,Ed(i,t),i.reason===J?this.revive(i):this.setState(i,i.state))}#i(e,t){let i=this.operation(
 e.id,t.message_id);i?.reason!==$e||i.sender!==t.sender||(i.seqId=u(t),this.finish(i))}finish(e){e.reason="",delete e.detail,
@@ -968,11 +968,11 @@ this.setState(e,"sent"),this.remove(e)}endLeaves(e,t){for(let i of this.operatio
 joinedMillis??0)>t||(i.reason||this.ledger.setQuit(e,!0),this.finish(i))}takeJoin(e,t,i){for(let r of this.operations){let n=(r.
 joinedMillis??0)<t&&(r.joinedMillis||i);r.kind!=="leave"||r.timeline!==e||!n||(r.joinedMillis=t,r.reason||t<=this.ledger.
 clusterMillis(r.sinceMillis)?this.storeOperation(r):r.maybe||r.state==="sending"?this.finish(r):this.end(r,Ge))}}forgetSent(e){
-for(let t of this.operations){let{seqId:i}=t;if(t.timeline!==e.id||t.state!=="sent"||i>e.complete)continue;wt(t)&&i>=$(e)&&
-!w(e.intervals,i)?Qe(e,f(i,i+Du)):this.remove(t)}}dropSent(e){for(let t of this.operations)t.timeline!==e.id||t.state!==
-"sent"||(wt(t)&&(t.reason="LEFT"),this.remove(t))}resendSent(){for(let e of this.operations)e.state==="sent"&&(e.seqId=0,
-e.maybe=!0,this.requeue(e))}disconnect(){for(let e of this.operations)e.state==="sending"&&(e.maybe=!0,this.requeue(e));
-for(let e of this.operations)e.state==="sent"&&this.forgetSent(this.ledger.timelines.get(e.timeline))}expire(){let{maxAttempts:e=0,
+for(let t of this.operations){let{seqId:i}=t;if(t.timeline!==e.id||t.state!=="sent"||i>e.complete)continue;Ve(t)&&i>=$(e)&&
+!w(e.intervals,i)?Ye(e,f(i,wt(t)?i+Du:i)):this.remove(t)}}dropSent(e){for(let t of this.operations)t.timeline!==e.id||t.
+state!=="sent"||(wt(t)&&(t.reason="LEFT"),this.remove(t))}resendSent(){for(let e of this.operations)e.state==="sent"&&(e.
+seqId=0,e.maybe=!0,this.requeue(e))}disconnect(){for(let e of this.operations)e.state==="sending"&&(e.maybe=!0,this.requeue(
+e));for(let e of this.operations)e.state==="sent"&&this.forgetSent(this.ledger.timelines.get(e.timeline))}expire(){let{maxAttempts:e=0,
 maxAgeMillis:t=0}=this.ledger.config;for(let i of this.operations.filter(Te)){let r=i.sinceMillis+t;e>0&&i.attempts>=e||
 t>0&&this.ledger.now>=r?this.end(i,"GAVE_UP"):t>0&&this.ledger.wakeAt(r)}}async retry(e,t){let i=this.operation(e,t);if(i?.
 reason){if(i.reason===J)return _i(this.ledger,e,J);i.reason===Ns&&(i.expectedRevision=await this.#r(i)),delete i.restored,
@@ -980,10 +980,10 @@ this.found.delete(i),this.revive(i)}}revive(e){delete e.detail,this.requeue(Obje
 ledger.now}))}async prepare(e,t){let{kind:i,id:r,timeline:n,target:o,type:a,payload:d,attributes:l,clientTime:c,expectedRevision:m}=t,
 b={kind:i,id:r,timeline:n,target:o,type:a,payload:d,attributes:l,clientTime:c,expectedRevision:m};return b.timerSeconds=
 t.timerSeconds??void 0,await xs(this.ledger,e,b),Ld(e,b),i==="edit"&&await this.#s(e,b),b}async#s(e,t){let i=await this.
-ledger.shown(e,t.target);i?.silent&&(t.attributes={[it]:"",...t.attributes});let r=this.operations.filter(o=>o.kind==="e\
+ledger.shown(e,t.target);i?.silent&&(t.attributes={[st]:"",...t.attributes});let r=this.operations.filter(o=>o.kind==="e\
 dit"&&o.timeline===t.timeline&&o.target===t.target&&!o.reason);t.attributes={[Ce]:(r.at(-1)??i)?.attributes?.[Ce]??"",...t.
 attributes},ie(t).length===0&&delete t.attributes[Ce];let n=h(i?.thread_seq_id);n&&!L(t)&&(t.attributes=ei(t.attributes,
-n)),Ni(t,i?.expires_at),this.ledger.config.overwritingEdits||(t.expectedRevision??=await this.#r(t))}async#r(e){let t=await this.
+n)),Bi(t,i?.expires_at),this.ledger.config.overwritingEdits||(t.expectedRevision??=await this.#r(t))}async#r(e){let t=await this.
 ledger.shown(this.ledger.timelines.get(e.timeline),e.target),i=this.operations.filter(r=>r.state==="sent"&&Ud(r,e));return t&&
 Math.max(h(t.revision?.revision),...i.map(r=>r.expectedRevision+1))}#n(e){for(let t of this.operations)!Ud(e,t)||t.order<=
 e.order||t.state!=="queued"||t.expectedRevision===e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){
@@ -991,12 +991,12 @@ let t=i=>!i.reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.ope
 ledger.mutedBy(e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(t.dialog?.exists?!e.maybe:!this.ledger.account.
 token)&&(this.ledger.change(t.id).dialog=pe(t.dialog,vi(e))))}};async function Au(s,e){if(s.target!==u(e.revises))return!1;
 let t=ae({sender:e.sender,client_time:s.clientTime},s);return s.kind!=="append"||await at(e)===await at(t)}function Ho(s){
-s.audience?.outdated||(s.audience={...s.audience,outdated:!0})}var Eu=400,sn=s=>!!(s.role||s.left||s.audience?.exists),rn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
+s.audience?.outdated||(s.audience={...s.audience,outdated:!0})}var Eu=400,tn=s=>!!(s.role||s.left||s.audience?.exists),sn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}ledger;link;outbox;#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){
 this.#e.clear()}wrote(e,{append:t,revise:i}){this.link.v2&&this.#t===e&&(this.#t=void 0);let r=e.audience??{},n=h((t??i)?.
 participants_version),o=n?"participants":"version",a=n||(t?.inboxes?h(t.recipients_version):0);if(n&&(this.link.hashes=!0),
 a>0&&a!==r[o]){this.ledger.change(e.id).audience={exists:!0,[o]:a,outdated:!0};return}let d=a===0||!r.hash;d!==!!r.outdated&&
-(this.ledger.change(e.id).audience={...r,outdated:d})}needsAudience(e){return this.link.modern?sn(e)&&e.audience?.outdated&&
+(this.ledger.change(e.id).audience={...r,outdated:d})}needsAudience(e){return this.link.modern?tn(e)&&e.audience?.outdated&&
 !e.audience.tooMany&&!this.#e.has(e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&ri(t)):!1}askAudience(e){let{turn:t}=e;
 this.#t=e;let i={list_participants:{timeline:e.id,page_size:Eu}};this.link.hashes&&(i.accept_hash=!0),this.link.ask("aud\
 ience",i,async({list_participants:r,participants_hash:n,problem:o})=>{!r&&I(o)?(this.link.greeted=!1,this.link.pause(o)):
@@ -1005,19 +1005,19 @@ filter(o=>o.timeline===e.id&&ri(o)),n=e.audience?.hash?e.audience.hash===t:!r.so
 n?this.outbox.storeOperation(o):this.outbox.end(o,si);e.audience={...e.audience,hash:t,tooMany:!t,outdated:this.#e.has(e)||
 this.#t!==e},i&&(e.audience.participants=h(i.conversation?.version)),h(i?.conversation?.count)>0&&!i?.conversation?.fan_out&&
 (e.audience.version=0)}doubtAudiences(){for(let e of this.outbox.operations){let t=this.ledger.timelines.get(e.timeline);
-if(e.adrift&&e.reason===J&&this.outbox.revive(e),!st(e)||e.reason||!sn(t))continue;let i=this.link.v2&&e.kind==="append";
+if(e.adrift&&e.reason===J&&this.outbox.revive(e),!Ve(e)||e.reason||!tn(t))continue;let i=this.link.v2&&e.kind==="append";
 (e.maybe||e.state==="sending"&&!i)&&Ho(t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.ledger.timelines.
 values())e.audience&&={exists:!!e.audience.exists,hash:!e.audience.outdated&&e.audience.hash||""}}};async function Lu(s){
 if(!s||s.next_page_token)return"";let e=(s.participants??[]).map(t=>`${t.user} ${h(t.first_seq_id)} ${C(t.joined_at)}
-`);return Pi(e.join("")||String(h(s.recipients_version)))}var nn=(s,e)=>D(e?.sender)===s.config.user,on=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
+`);return Pi(e.join("")||String(h(s.recipients_version)))}var rn=(s,e)=>D(e?.sender)===s.config.user,nn=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
 r;this.first=n}ledger;outbox;t;equal;first;recalls=[];writes=[];#e=new Map;#t=new Map;async takeEntry(e){let{t}=this,i=u(
-e.revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,h(e.revises.revision)-1),!(!e.revises.redacted||!nn(this.ledger,
-e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await an(this.ledger,t,i),reason:i>this.equal?J:""})}async takeMessage(e){
-let{t,equal:i}=this,r=u(e),n=this.#e.get(u(e.revision)),o=nn(this.ledger,e)&&B(e);if(o&&(this.writes=this.writes.filter(
-x=>tt(x)!==o.target||B(x)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!nn(
-this.ledger,e)&&!nn(this.ledger,n))return;r<=i?this.recalls.push(await an(this.ledger,t,r)):this.#i(e);return}let{type:a,
+e.revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,h(e.revises.revision)-1),!(!e.revises.redacted||!rn(this.ledger,
+e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await on(this.ledger,t,i),reason:i>this.equal?J:""})}async takeMessage(e){
+let{t,equal:i}=this,r=u(e),n=this.#e.get(u(e.revision)),o=rn(this.ledger,e)&&B(e);if(o&&(this.writes=this.writes.filter(
+x=>it(x)!==o.target||B(x)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!rn(
+this.ledger,e)&&!rn(this.ledger,n))return;r<=i?this.recalls.push(await on(this.ledger,t,r)):this.#i(e);return}let{type:a,
 payload:d,attributes:l}=e,c=dt(t,C(e.server_time)),m={kind:"append",id:e.message_id,timeline:t.id,type:a,payload:d,attributes:l,
-maybe:!0,restored:sn(t),expiresMillis:c};Ni(m,e.expires_at);let{sender:b="",message_id:v}=(r>i?e:n)??{};if(b!==this.ledger.
+maybe:!0,restored:tn(t),expiresMillis:c};Bi(m,e.expires_at);let{sender:b="",message_id:v}=(r>i?e:n)??{};if(b!==this.ledger.
 reader){if(!this.ledger.account.former?.includes(b))return;m.sender=b,m.reason=$e}if(r>i)jd(t,m,e),this.writes.push({...m,
 clientTime:e.client_time});else{let x=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...m,
 kind:"edit",id:v,target:r,expectedRevision:x})}}#i(e){this.writes=this.writes.filter(t=>t.id!==e.message_id),e.sender!==
@@ -1026,30 +1026,30 @@ get(this.t,e.target);if(!i||e.reason===J||e.reason===$e)return;if(e.target>t&&e.
 remove(e);if(e.reason)return;let r=this.writes.find(o=>o.target===e.target||o.kind==="append"&&o.id===i.message_id),n=this.#t.
 get(e.target);if(e.target>t&&r&&r.reason!==$e)Object.assign(r,{type:e.type,payload:e.payload,attributes:e.attributes}),this.
 outbox.remove(e);else if(e.target<=t&&n!==void 0){if(this.writes=this.writes.filter(o=>o!==r),e.expectedRevision===void 0)
-return;e.expectedRevision=n+Math.max(0,e.expectedRevision-h(i.revision?.revision)),this.outbox.storeOperation(e)}}};async function an(s,e,t){
+return;e.expectedRevision=n+Math.max(0,e.expectedRevision-h(i.revision?.revision)),this.outbox.storeOperation(e)}}};async function on(s,e,t){
 return{kind:"recall",id:await Pi(`${s.reader} ${s.account.history} ${t}
-`),timeline:e.id,target:t,restored:!0}}var dn=class{constructor(e,t){this.ledger=e;this.outbox=t}ledger;outbox;async lostOperations(e,t,i){let r=new on(this.ledger,
+`),timeline:e.id,target:t,restored:!0}}var an=class{constructor(e,t){this.ledger=e;this.outbox=t}ledger;outbox;async lostOperations(e,t,i){let r=new nn(this.ledger,
 this.outbox,e,t,i),n=(await this.ledger.read(e,f(Math.max(1,i)))).filter(o=>!o.source);for(let o of n)u(o)>t&&u(o.revises)>
 0&&await r.takeEntry(o);for(let o of n)o.revises||await r.takeMessage(o);for(let o of this.outbox.operations)o.timeline!==
 e.id||o.adrift||(await xs(this.ledger,e,o),o.target>0&&o.state!=="sending"&&o.state!=="sent"&&await r.adapt(o));for(let o of r.
-writes)await xs(this.ledger,e,o),o.adrift=!!o.targetId&&ks(o)>t,!o.adrift&&tt(o)>t&&(o.reason=J);return[...r.recalls,...r.
+writes)await xs(this.ledger,e,o),o.adrift=!!o.targetId&&ks(o)>t,!o.adrift&&it(o)>t&&(o.reason=J);return[...r.recalls,...r.
 writes.filter(o=>!this.ledger.hasPassed(o.expiresMillis))]}#e(e,t){if(!e.targetId||ks(e)<=t)return this.outbox.end(e,J);
 e.adrift=!0,this.outbox.storeOperation(e)}rewindOutbox(e,t){for(let i of this.outbox.operations)i.timeline!==e.id||i.state===
 "sending"||i.reason===J||(i.state==="sent"?this.outbox.remove(i):i.target>t&&this.#e(i,t));this.rewindTags(e,t)}rewindTags(e,t){
-for(let i of this.outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===J||tt(i)>t&&this.#e(i,t);us(e,i=>i.
+for(let i of this.outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===J||it(i)>t&&this.#e(i,t);us(e,i=>i.
 read<=t),$t(e,i=>i.root<=t),e.expired=e.expiredMillis=void 0,e.termless&&=Math.min(e.termless,t),cs(e,t),e.quietRun=void 0,
 this.ledger.dropSummaries(e,f(1)),e.unsummed=e.intervals}repeat(e,t,i=""){let r=this.outbox.operations.filter(n=>n.timeline===
 e.id&&Te(n)&&t.length>0);for(let n of t){if(this.outbox.operation(e.id,n.id))continue;let o=this.outbox.enqueue(n);o.maybe=
 !!n.maybe,n.sender&&(o.sender=n.sender),n.adrift&&(o.adrift=!0),n.restored&&(o.restored=!0),n.reason||i?this.outbox.end(
 o,n.reason||i):this.outbox.requeue(o)}for(let n of r){let o=this.outbox.nextOrder();this.outbox.remove(n),n.order=o,this.
 outbox.operations.push(n),this.outbox.requeue(n)}}async recallAgain(e,t){e.recalled?.includes(t.message_id)&&(e.recalled=
-Dr(e.recalled,t.message_id),t.revision?.redacted||this.repeat(e,[await an(this.ledger,e,u(t))]))}async leaveAgain(){for(let e of this.
+Dr(e.recalled,t.message_id),t.revision?.redacted||this.repeat(e,[await on(this.ledger,e,u(t))]))}async leaveAgain(){for(let e of this.
 ledger.account.quit??[])if(this.ledger.timelines.get(e)?.listed){if(this.ledger.account.missed)this.ledger.setQuit(e,!1);else if(this.
 ledger.account.restored){let t=await Pi(`${this.ledger.reader} ${this.ledger.account.history}
 `);this.outbox.operation(e,t)||this.outbox.enqueue({kind:"leave",id:t,timeline:e})}}this.ledger.account.restored&&(this.
 ledger.account.restored=void 0,this.ledger.storeAccount())}async keepUnverified(e,t){if(!e.lostAfterMillis)return;let i=(await this.
 ledger.read(e,f(1,t-1))).find(n=>C(n.server_time)>e.lostAfterMillis);if(!i)return;e.lostAfterMillis=void 0;let r=await this.
-lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),si)}};var Iu=8,qu=16,ju=131072,Uu=8192,ln=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}ledger;link;outbox;audiences;#e=new WeakMap;#t;sendOutbox(){
+lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),si)}};var Iu=8,qu=16,ju=131072,Uu=8192,dn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}ledger;link;outbox;audiences;#e=new WeakMap;#t;sendOutbox(){
 this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===T.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!Qs(
 this.ledger.account))return;let e=Uu;this.#i((t,i)=>{let r=Et(i.payload)+X(i.type+Object.entries(i.attributes).flat().join(
 "")).length;return i.kind!=="append"||i.restored||t.doubt!==T.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
@@ -1062,17 +1062,17 @@ r,J);else{if(!this.#a(t,r))return;t.push(r),this.#d(n,r,o)}}}#s(e,t){return!t||t
 !Te(t))}#n(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e){return!this.link.knowsTerms&&
 e.kind==="append"&&Wo(e)?!0:e.kind==="leave"&&!this.link.modern||!this.link.knowsTags&&!!B(e)}#a(e,t){let i=e.reduce((r,n)=>r+
 Et(n.payload),Et(t.payload));return e.length>0&&i>ju?!1:e.length<(this.link.v2?qu:Iu)}#d(e,t,i){t.attempts++,this.outbox.
-setState(t,"sending"),st(t)&&this.audiences.countWrites(e,1);let r=this.#l(t);i&&(r.after=this.#e.get(i)),this.link.v2&&
+setState(t,"sending"),Ve(t)&&this.audiences.countWrites(e,1);let r=this.#l(t);i&&(r.after=this.#e.get(i)),this.link.v2&&
 r.append&&(r.accept_echo=!0);let n=this.link.ask("outbox",r,o=>{o.echo&&r.accept_echo&&(this.#t=Nu(this.ledger.inbox,r.append,
-o));let a=this.ledger.timelines.get(e.id)!==e;st(t)&&!a&&(this.audiences.countWrites(e,-1),this.ledger.pending.add(e),o.
+o));let a=this.ledger.timelines.get(e.id)!==e;Ve(t)&&!a&&(this.audiences.countWrites(e,-1),this.ledger.pending.add(e),o.
 problem||this.audiences.wrote(e,o)),this.#u(t,o)});this.#e.set(t,n)}#l(e){if(e.kind==="leave")return{set_participants:{timeline:e.
 timeline,remove:[this.ledger.config.user]}};let t={timeline:e.timeline,message_id:e.id,sender:e.sender??this.ledger.reader},
 i={type:e.type,payload:e.payload,attributes:e.attributes};if(e.kind==="append"){let o=e.clientTime&&{client_time:e.clientTime},
 a=Id(e,this.link.hasTerms());return{append:{...t,...i,...o,...a,fan_out:{recipients:!0}}}}let r=e.kind==="edit"?{content:i}:
 {redact:!0},n=e.expectedRevision!==void 0&&{expected_revision:String(e.expectedRevision)};return{revise:{...t,seq_id:String(
 e.target),...r,...n}}}#u(e,t){let{append:i,revise:r,set_participants:n,problem:o}=t;if(e.state!=="sending")return;let a=u(
-i??r),d=Ke(o)&&(ie(e).length>0||Wo(e));if(n)this.ledger.setQuit(e.timeline,!0),this.outbox.finish(e);else if(Fu(e,o))this.
-outbox.remove(e);else if(a>0){let l=this.ledger.change(e.timeline);e.seqId=a,l.announced=Math.max(l.announced,a),Ni(e,qd(
+i??r),d=Je(o)&&(ie(e).length>0||Wo(e));if(n)this.ledger.setQuit(e.timeline,!0),this.outbox.finish(e);else if(Fu(e,o))this.
+outbox.remove(e);else if(a>0){let l=this.ledger.change(e.timeline);e.seqId=a,l.announced=Math.max(l.announced,a),Bi(e,qd(
 t,e)),this.outbox.setState(e,"sent"),this.outbox.forgetSent(l)}else this.link.wasHeldBack(o)?(e.attempts--,this.link.recover(
 o),this.outbox.requeue(e)):I(o)&&!d?(e.maybe||=!o||Ut(o),e.kind==="leave"&&this.link.doubtOutcome(o),this.link.pauseOutbox(
 o),this.outbox.requeue(e)):(e.maybe&&=o?.title!=="MESSAGE_ID_CONFLICT"&&o?.title!==Ns,o?.detail&&(e.detail=o.detail),this.
@@ -1080,7 +1080,7 @@ outbox.end(e,o?.title??""))}};function Fu(s,e){return s.kind==="append"?!!s.expi
 s.kind==="recall"&&(e?.title==="REDACTED"||e?.title==="MESSAGE_NOT_FOUND")}function Nu(s,e,{append:t,echo:i={}}){let{fan_out:r,
 timer_seconds:n,expires_at:o,...a}=e,{seq_id:d,server_time:l,digest:c}=t??{},m=hs({...a,seq_id:d,server_time:l,digest:c,
 silent:!!i.silent},i);return h(i.inbox_seq_id)===0?m:{...m,timeline:s,seq_id:i.inbox_seq_id,digest:i.inbox_digest,server_time:i.
-inbox_server_time??l,source:{timeline:m.timeline,seq_id:d,digest:c,gone:!1}}}var Bu=900,cn=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.restore=i;this.holes=r;this.resets=n;this.stream=
+inbox_server_time??l,source:{timeline:m.timeline,seq_id:d,digest:c,gone:!1}}}var Bu=900,ln=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.restore=i;this.holes=r;this.resets=n;this.stream=
 o}ledger;link;restore;holes;resets;stream;#e=new WeakMap;async#t(e){let t=new Map([[e.complete+1,await Si(e.id)]]);e.complete>
 0&&e.digest&&t.set(e.complete,e.digest);let i=e.intervals.at(-1)?.last;i&&t.set(i,(await this.ledger.get(e,i)).digest);let r=e.
 intervals[0]?.first??1/0;for(let d=0,l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Math.max(e.complete-d,r);let c=await this.ledger.
@@ -1111,7 +1111,7 @@ resets.vanished(e,t),e.role&&await this.stream.depart(e)}async#o(e,t,i,r){let n=
 a<=t||(this.ledger.change(o.id).leftAt=void 0,n&&a>i&&(o.lostAfterMillis=Math.min(n,o.lostAfterMillis??n)))}this.link.relist()}};
 function $o(s,e){let t=h(e.differs_at_seq_id);return t>0&&t<=s.complete||h(e.timeline?.last_seq_id)<s.complete}function Wu(s,e,t){
 s.floor=Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,s.floor=Math.max(s.floor,s.
-clearedTo),s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiddenAsked=!1,s.hiding||(s.hiddenAt=void 0)}var Hu=9223372036854,$u=1024,Gu=100,un=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}ledger;link;outbox;dialogs;#e=0;#t=!1;outdate(){
+clearedTo),s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiddenAsked=!1,s.hiding||(s.hiddenAt=void 0)}var Hu=9223372036854,$u=1024,Gu=100,cn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}ledger;link;outbox;dialogs;#e=0;#t=!1;outdate(){
 this.#e=0}wake(){this.#e<1/0&&this.ledger.wakeAt(Math.max(this.#e,this.ledger.now))}unsentAfter(e,t){let i=this.ledger.timelines.
 get(e),r=t.mutedUntilMillis??0;y(!!i&&!i.left&&this.ledger.mayHaveDialog(e),"timeline","must be a conversation that the \
 user has"),y(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to true");let n=!t.notificationLevel||t.muted===
@@ -1132,7 +1132,7 @@ e.hidden=b&&u(e.newest)<=(e.hiddenTo??0)&&e.unread===0||void 0}mayUpdate(e){retu
 this.link.awaitsTerms()?!1:this.link.dialogs&&!e.unsettable&&!Ie(e)&&!this.outbox.queuedMute(e)}updateDialogs(e){let t=e.
 slice(0,Gu).map(o=>[o,o.unsent]);for(let[o,a]of t)this.link.attempt(o,{settings:a});let i=Di(e),r=this.link.hasTerms(),n={
 user:this.ledger.config.user,partial_success:!0,updates:t.map(([o,a])=>Fd(o.id,a,r))};this.link.ask("ack read",{update_dialogs:n},
-({update_dialogs:o,problem:a})=>{if(Ke(a))return this.dialogs.fallBack();if(!o&&I(a))return this.link.pauseOutbox(a);for(let[
+({update_dialogs:o,problem:a})=>{if(Je(a))return this.dialogs.fallBack();if(!o&&I(a))return this.link.pauseOutbox(a);for(let[
 d,l]of t){let c=a?.title??o?.failed?.find(m=>m.timeline===d.id)?.error?.reason;this.ledger.change(d.id)!==d||c&&!i(d.id)||
 (this.#s(d,l,c),!(c||r||!l.notificationLevel)&&(d.dialog=U({...d.dialog,notificationLevel:void 0}),this.ledger.emit({kind:"\
 refused",timeline:d.id,reason:"UNSUPPORTED"})))}})}#s(e,t,i){if(!i&&this.link.hasTerms()&&yr(e.dialog,t)&&Mi(e,"settings\
@@ -1141,23 +1141,23 @@ link.resync(),i==="PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=bi(e.unse
 t)}};function Fd(s,e,t=!1){let i=t&&e.notificationLevel&&as[e.notificationLevel];return{...i?{notification_level:i}:{muted:e.
 muted},timeline:s,pinned:e.pinned,marked_unread:e.markedUnread,muted_until:e.mutedUntilMillis?new Date(e.mutedUntilMillis).
 toISOString():void 0,set_attributes:pe({},e).attributes,remove_attributes:Object.keys(e.attributes??{}).filter(r=>!e.attributes[r]).
-sort(H)}}var Nd=1024,Bd=s=>!!s.bytes||s.intervals.length===0,hn=s=>s.reduce((e,t)=>e+ze(t.timeline??"",0).length+JSON.stringify(t).
-length,0);async function mn(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=Nd){let o=await s.scan(ze(e,n),
-ze(e,Math.min(r.last,n+Nd-1)));for(let[a,d]of o)i+=a.length+d.length}return i}async function Wd(s,e,t){let i=e.saved?.intervals??
+sort(H)}}var Nd=1024,Bd=s=>!!s.bytes||s.intervals.length===0,un=s=>s.reduce((e,t)=>e+Ke(t.timeline??"",0).length+JSON.stringify(t).
+length,0);async function hn(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=Nd){let o=await s.scan(Ke(e,n),
+Ke(e,Math.min(r.last,n+Nd-1)));for(let[a,d]of o)i+=a.length+d.length}return i}async function Wd(s,e,t){let i=e.saved?.intervals??
 [];if(e.intervals.length===0)e.bytes=void 0;else if(e.bytes||i.length===0){let n=t.map(u).filter(o=>w(i,o)).map(P).reduce(
-R,or(i,e.intervals));e.bytes=(e.bytes??0)+hn(t)-await mn(s,e.id,n)}}var $d=1024,Vu=4096,zu=256,Gd=16,Hd=128;function Ts(s,e,t){s.drop(s.change(e.id),t),e.wanted=M(e.wanted,t),e.quietReactions&&
+R,or(i,e.intervals));e.bytes=(e.bytes??0)+un(t)-await hn(s,e.id,n)}}var $d=1024,Vu=4096,zu=256,Gd=16,Hd=128;function Ts(s,e,t){s.drop(s.change(e.id),t),e.wanted=M(e.wanted,t),e.quietReactions&&
 (e.intervals[0]?.first??1/0)>t.last&&Le(e,i=>M(i.gaps,f(1,t.last)))}async function Vd(s,e,t,i){let r=Math.max(e.pruned??
 0,e.intervals[0]?.first??1/0)+1,n=r+zu-1;if(n>t)return;let o=[];for(let a of await s.read(e,f(r,n))){let d=u(a);s.refersToConversation(
 a)&&d%Vu>0&&w(i,d)&&(o=R(o,P(d)))}for(let a of o){let d=a.last-a.first+1>=Gd;(!w(e.intervals,a.first-1)||d&&await Ku(s,e))&&
 Ts(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function Ku(s,e){if(e.intervals.length<=Hd)return!0;for(let t of e.
 intervals.slice(1,Hd/2))if(!(t.last>(e.pruned??0)||t.last-t.first>=Gd)&&(await s.read(e,t)).every(i=>s.refersToConversation(
-i)||s.isParticipation(i)))return Ts(s,e,t),!0;return!1}var Ju=1024,Qu=64,zd=1e4,fn=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;consumed=new Set;#e=[];#t=!1;keepWindow(e,{
+i)||s.isParticipation(i)))return Ts(s,e,t),!0;return!1}var Ju=1024,Qu=64,zd=1e4,mn=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;consumed=new Set;#e=[];#t=!1;keepWindow(e,{
 timeline:t,messages:i,loading:r,older:n,newer:o}){let a=i.map(u),d=t.complete,l=Math.min(e.around||e.last||d,d),c=n?Math.
 min(l,a[0]??l):1,m=(!e.last||e.last>d)&&!o,b=m?d:Math.max(l,...a.slice(-1)),v=f(c,b),x=e.tag?a.map(P):void 0;this.#i({timeline:t.
 id,view:JSON.stringify(e),read:v,tagged:x,loading:r,grows:m})}keepLoaded(e,{first:t,last:i}){this.#i({timeline:e.id,view:"",
 read:f(t,Math.min(i,e.complete))})}#i(e){let t=this.#e.filter(i=>i.timeline!==e.timeline||i.view!==e.view);this.#e=[...t,
 e].slice(-Qu)}async usage(){let e=[];for(let t of this.ledger.timelines.values())t.intervals.length>0&&e.push([t.id,t.bytes??
-await mn(this.ledger.store,t.id,t.intervals)]);return{bytes:e.reduce((t,[,i])=>t+i,0),timelines:Object.fromEntries(e)}}objection(e){
+await hn(this.ledger.store,t.id,t.intervals)]);return{bytes:e.reduce((t,[,i])=>t+i,0),timelines:Object.fromEntries(e)}}objection(e){
 return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==T.NoDoubt||e.lostAfterMillis?"has yet to\
  be compared with the cluster's":e.id===this.ledger.settings?"must not be that of the settings":""}#s(e){let t=e.id===this.
 ledger.inbox?e.complete-$d:e.complete;return[...this.consumed].some(i=>e.id.startsWith(i))?Math.min(t,e.consumed):t}#r(e){
@@ -1169,14 +1169,14 @@ f(1,Math.min(this.#s(e),this.#r(e)))))}#o(e){let t=this.#e.filter(r=>r.timeline=
 some(r=>r.loading)}evict(e){Ts(this.ledger,e,f(1,this.#s(e)))}async review(){if(!this.link.up||!this.link.greeted)return;
 let e=this.ledger.timelines.get(this.ledger.inbox);this.objection(e)||await Vd(this.ledger,e,this.#s(e),this.#n(e)),this.
 ledger.config.maxStoreBytes&&await this.#a(this.ledger.config.maxStoreBytes)}async#a(e){let t=0;for(let n of this.ledger.
-timelines.values()){if(!Bd(n)&&!this.ledger.touched.has(n))return this.ledger.change(n.id).bytes=await mn(this.ledger.store,
+timelines.values()){if(!Bd(n)&&!this.ledger.touched.has(n))return this.ledger.change(n.id).bytes=await hn(this.ledger.store,
 n.id,n.intervals),this.ledger.wakeAt(this.ledger.now);t+=n.bytes??0}let i=t-.9*e;this.#t=(t>e||this.#t&&i>0)&&await this.#d(
-i);let r=hn([...this.ledger.touched].flatMap(n=>this.ledger.writtenIn(n)));(this.#t||r>0&&t+r>e)&&this.ledger.wakeAt(this.
+i);let r=un([...this.ledger.touched].flatMap(n=>this.ledger.writtenIn(n)));(this.#t||r>0&&t+r>e)&&this.ledger.wakeAt(this.
 ledger.now)}async#d(e){let t=[...this.ledger.timelines.values()].filter(i=>i.bytes);for(let i of t.sort((r,n)=>n.bytes-r.
 bytes||H(r.id,n.id))){let r=this.#n(i),[n]=r;if(!n&&this.#r(i)<i.complete)return!1;if(!n)continue;if(this.#o(i)){if(e<=this.
 ledger.config.maxStoreBytes/5)return!1;continue}let o=n.first;e=Math.min(e,i.bytes/2);let a=or(i.intervals,r).find(d=>d.
-first>n.first)?.first??1/0;for(let d of await this.ledger.read(i,f(n.first,Math.min(a,n.first+Ju)-1)))if(o=u(d),e-=hn([d]),
-e<=0)break;return Ts(this.ledger,i,f(n.first,o)),!0}return!1}};var pn=class{constructor(e,t,i,r,n){this.ledger=e;this.link=t;this.outbox=i;this.gaps=r;this.stream=n}ledger;link;outbox;gaps;stream;async take(e,t,i){
+first>n.first)?.first??1/0;for(let d of await this.ledger.read(i,f(n.first,Math.min(a,n.first+Ju)-1)))if(o=u(d),e-=un([d]),
+e<=0)break;return Ts(this.ledger,i,f(n.first,o)),!0}return!1}};var fn=class{constructor(e,t,i,r,n){this.ledger=e;this.link=t;this.outbox=i;this.gaps=r;this.stream=n}ledger;link;outbox;gaps;stream;async take(e,t,i){
 let r=t.map((n,o)=>i.previous_digests?.[o]||t[o-1]?.digest);for(let[n,o]of t.entries())if(r[n]&&!await Gt(r[n],o))return this.
 ledger.damaged(e,u(o));if(e.id===this.ledger.inbox&&this.#e(),i.skipped)return this.#t(e,t,i);for(let[n,o]of t.entries())
 if(this.gaps.cross(e,u(o)-1,r[n]),await this.stream.take(e,{message:o}),q(e))return;this.gaps.cross(e,u(i),i.digest),this.
@@ -1189,31 +1189,31 @@ first,Vt(e))]),Kd(e,n)),e.turn++,await this.stream.jump(e,n,i.digest)}}async ski
 link.catchesUp()||this.link.v2&&!this.link.greeted&&this.link.awaitsTerms()||gs(this.ledger,e,e.announced)&&(this.ledger.
 emit({kind:"skipped",timeline:e.id,from:e.complete+1,to:e.announced}),e.id===this.ledger.inbox?this.link.setMissed(!0):(this.
 ledger.drop(e,f(1)),cs(e),Kd(e,e.announced)),e.turn++,e.wanted=[],this.link.unfollow(e),await this.stream.jump(e,e.announced))}};
-function Kd(s,e){s.stale||=s.counted<e,s.previewed<e&&Pt(s)}var gn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}ledger;index;link;isNext(e,t){return u(t)<=e.complete+
+function Kd(s,e){s.stale||=s.counted<e,s.previewed<e&&Pt(s)}var pn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}ledger;index;link;isNext(e,t){return u(t)<=e.complete+
 1?u(t)===e.complete+1:this.link.catchesUp()&&!t.source&&!!t.gap?.digest&&h(t.gap.after_seq_id)<=e.complete}cross(e,t,i=""){
 t<=e.complete||(this.index.noteCrossed(e,f(e.complete+1,t)),e.counted>=e.complete&&(e.counted=Math.max(e.counted,t)),e.consumed===
 e.complete&&(e.consumed=t),e.complete=t,e.announced=Math.max(e.announced,t),e.digest=i)}keepOvertaken(e,t){let i=D(t.sender)===
 this.ledger.config.user&&B(t);!i||!this.link.catchesUp()||w(e.intervals,u(t))||(ot(e,P(i.target)),!q(e)&&w(Z(e,{}).gaps,
-u(t))&&Qe(e,P(u(t))))}};var Yu=1024,Xu={quiet:100,age:1e3},Zu={quiet:500,age:5e3},eh=64,bn=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;#e=new WeakMap;#t=0;#i=new WeakMap;held=[];#s(e){
+u(t))&&Ye(e,P(u(t))))}};var Yu=1024,Xu={quiet:100,age:1e3},Zu={quiet:500,age:5e3},eh=64,gn=class{constructor(e,t){this.ledger=e;this.link=t}ledger;link;#e=new WeakMap;#t=0;#i=new WeakMap;held=[];#s(e){
 let t=this.ledger.timelines.get(e);return this.link.hasState||!this.ledger.mayHaveDialog(e)?!1:!t||t.left||t.refused||t.
 joinedMillis?this.link.dialogs:!t.probed}hold(e,t){let i=e.id;return this.ledger.refersToConversation(t)?i=t.source.timeline:
 this.ledger.isParticipation(t)&&(i=t.attributes?.timeline),!i||!this.#s(i)?!1:(!this.link.dialogs&&!this.ledger.timelines.
 get(i).stale&&(this.ledger.change(i).stale=!0),this.held.includes(e)||this.held.push(e),!0)}holds(e){return this.held.includes(
 e)||this.#s(e.id)||e.id===this.ledger.inbox&&this.link.dialogs&&!this.link.hasState}#r(e){return this.#e.has(e)||this.#e.
-set(e,{parked:new Map,since:Je,lastPush:Je}),this.#e.get(e)}park(e,t){let i=this.#r(e),r=i.parked.get(u(t.message));i.lastPush=
+set(e,{parked:new Map,since:Qe,lastPush:Qe}),this.#e.get(e)}park(e,t){let i=this.#r(e),r=i.parked.get(u(t.message));i.lastPush=
 this.ledger.now,!(r?!r.derived:this.#t>=Yu)&&(i.parked.set(u(t.message),t),r||this.#t++)}takeNext(e,t){let i=this.#e.get(
 e)?.parked;if(!i)return;let r=e.complete+1;i.has(r)||(r=Math.min(...[...i.keys()].filter(o=>t(i.get(o).message))));let n=i.
 get(r);if(!(!n||this.hold(e,n.message)))return i.delete(r),this.#t--,n}settle(e){if(e.announced<=e.complete&&(e.brought=
-0),e.announced<=e.complete&&!this.#e.has(e))return;let t=this.#r(e);e.announced<=e.complete?t.since=Je:t.since===Je&&(t.
+0),e.announced<=e.complete&&!this.#e.has(e))return;let t=this.#r(e);e.announced<=e.complete?t.since=Qe:t.since===Qe&&(t.
 since=t.lastPush=this.ledger.now)}noteRevised(e,t){this.#i.set(e,(this.#i.get(e)??new Set).add(t))}wasRevised(e,t){return!!this.#i.
 get(e)?.has(t)}forgetRevised(e){this.#i.delete(e)}unpark(e,t=1/0){let i=this.#e.get(e)?.parked;for(let r of i?.keys()??[])
 r<=t&&i.delete(r)&&this.#t--}missing(e){let t=St(e),i=e.complete+1;for(let[r,{derived:n}]of[...this.#r(e).parked].sort(([
 o],[a])=>o-a))n||(t=R(t,f(i,r-1)),i=r+1);return R(t,f(i,e.announced)).slice(0,eh)}pullAt(e){let{quiet:t,age:i}=e.priority===
-k.OnScreen?Xu:Zu,{lastPush:r,since:n}=this.#r(e);return e.wanted.length>0||e.allowance?Je:Math.min(r+t,n+i)}};var vn=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
+k.OnScreen?Xu:Zu,{lastPush:r,since:n}=this.#r(e);return e.wanted.length>0||e.allowance?Qe:Math.min(r+t,n+i)}};var bn=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
 o}ledger;link;outbox;audiences;restore;holes;beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,ms),e.overtaken=
 !0}readmit(e){this.beginTurn(e),e.left&&e.doubt===T.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.left&&
 !e.hiding&&!this.link.dialogs&&(e.hiddenAt=e.revived=void 0),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=void 0,e.views=
-ls(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=e.complete,e.wanted=[],Object.assign(e,Ii),e.
+ls(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=e.complete,e.wanted=[],Object.assign(e,qi),e.
 stale=!1,this.outbox.dropSent(e)}forget(e){for(let t of this.outbox.operations)t.timeline===e.id&&this.outbox.discard(t);
 this.ledger.drop(e,f(1)),this.holes.unpark(e),this.link.unfollow(e),e.turn++,this.link.setForgotten(e.id,!!e.dialog?.exists),
 this.ledger.deleteKey(Gs(e.id)),this.ledger.deleteKey(ts(e.id)),this.ledger.shelves.forget(this.ledger.batch,e.id),this.
@@ -1234,7 +1234,7 @@ r)}}async rewind(e,t,i){this.ledger.drop(e,f(t+1)),await this.refetchRevised(e,t
 (e.hiddenAt??0)>i+1&&(e.hiddenAt=void 0,e.hiding=void 0),this.holes.unpark(e),e.complete=e.announced=i,e.digest=i===0?await Si(
 e.id):(await this.ledger.get(e,i))?.digest??"";for(let r of["read","readAcked","delivered","consumed"])e[r]=Math.min(e[r],
 i);e.pruned&&=Math.min(e.pruned,i),e.unsentRead&&=Math.min(e.unsentRead,i)||void 0,e.floor=Math.min(e.floor,i+1),e.wanted=
-M(e.wanted,f(i+1)),this.beginAnew(e)}};var th=(s,e)=>s&&e?Lt(s)===Lt(e):!s&&!e,yn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.timers=i;this.holes=
+M(e.wanted,f(i+1)),this.beginAnew(e)}};var th=(s,e)=>s&&e?Lt(s)===Lt(e):!s&&!e,vn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.timers=i;this.holes=
 r}ledger;link;timers;holes;async revise(e,t){let i=t.revises,r=await this.ledger.shown(e,u(i)),n=w(e.intervals,u(i));if(!n&&
 this.link.busy.has("pull")&&this.holes.noteRevised(e,u(i)),i.expired&&u(i)>=u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()),
 !i.redacted&&(Ci(r)||t.withheld||this.ledger.hasRunOut(r))){r&&!r.revision?.redacted&&await this.timers.blank(e,hs(r,t));
@@ -1247,15 +1247,15 @@ t)-1;!n&&o>=(e.intervals[0]?.first??1/0);o-=Ar)for(let a of await this.ledger.re
 timeline===i?.timeline){if(n||=u(a.source)<=u(r),u(a.revises)===u(r))await this.ledger.put(e,ae(a,{}));else if(u(a.source)===
 u(r)&&!a.revision?.redacted){let d=ae(a,{});d.revision={revision:r?.revision,time:t.server_time,seq_id:i?.seq_id,redacted:!0,
 original_content_hash:await at(a),...r?.expired&&{expired:!0}},await this.ledger.put(e,d),this.ledger.emit({kind:"revise\
-d",timeline:e.id,old:a,new:d})}}}};function Jd({source:s={},...e}){return{message:{...e,timeline:s.timeline,seq_id:s.seq_id,digest:s.digest},derived:!0}}var wn=class{constructor(e,t,i,r,n,o,a,d,l){
+d",timeline:e.id,old:a,new:d})}}}};function Jd({source:s={},...e}){return{message:{...e,timeline:s.timeline,seq_id:s.seq_id,digest:s.digest},derived:!0}}var yn=class{constructor(e,t,i,r,n,o,a,d,l){
 this.ledger=e;this.index=t;this.link=i;this.outbox=r;this.restore=n;this.holes=o;this.gaps=a;this.revisions=d;this.resets=
 l}ledger;index;link;outbox;restore;holes;gaps;revisions;resets;#e=!1;head(e,t){e.heard=!0,e.announced=Math.max(e.announced,
 t),e.id===this.ledger.inbox&&this.link.doubtCursors()}async caughtUp(e,t){e.resubscribed=!1,e.heard=!0,e.fromNow&&(e.fromNow=
 !1,e.complete=e.delivered=e.consumed=t,t>0&&(e.digest=""),await this.drain(e)),e.announced=Math.max(e.announced,t),e.id===
 this.ledger.inbox&&(this.link.live=!0)}async takePushed({messages:e=[],crowded:t=!1}){this.#e=t;for(let i of e){let r=this.
 ledger.known(i.timeline);r&&await this.take(r,{message:i})}this.#e=!1}#t(e,t){if(this.link.progress.unreported++,!Ee(t)||
-D(t.sender)===this.ledger.config.user)return;this.#e||e.channel&&e.priority===k.Background?this.link.reportAround(Xe.crowded):
-this.link.reportWithin(Xe.awaited)}async take(e,t){let i=u(t.message);if(i<=e.complete)return;if(e.announced=Math.max(e.
+D(t.sender)===this.ledger.config.user)return;this.#e||e.channel&&e.priority===k.Background?this.link.reportAround(Ze.crowded):
+this.link.reportWithin(Ze.awaited)}async take(e,t){let i=u(t.message);if(i<=e.complete)return;if(e.announced=Math.max(e.
 announced,i),this.gaps.isNext(e,t.message)&&!q(e)&&!this.holes.hold(e,t.message))return await this.#i(e,t),this.drain(e);
 this.holes.park(e,t);let{source:r}=t.message;this.holes.held.length>0&&this.ledger.refersToConversation(t.message)&&!r.gone&&
 this.ledger.timelines.get(r.timeline)?.probed&&await this.take(this.ledger.change(r.timeline),Jd(t.message))}async release(){
@@ -1271,10 +1271,10 @@ Math.max(e.activityMillis,C(t.server_time))),this.ledger.emit({kind:"arrived",ti
 if(this.ledger.refersToConversation(t))await this.#s(t);else if(ci(t))await this.revisions.revise(e,t);else if(this.ledger.
 isParticipation(t))await this.#r(t);else return t.revises?.redacted&&await this.revisions.redactCopies(e,t),!0;return!1}async#s(e){
 let{source:t={}}=e,i=this.ledger.change(t.timeline),r=!!e.revises?.redacted,n=Math.max(1,u(t))-1;if(t.gone){if(!i||u(t)<
-i.floor)return;Ye(i,u(t)),i.left||ee(i);return}if(!i&&r)return;i??=await this.ledger.create(t.timeline,n),i.left&&!r&&this.
+i.floor)return;Xe(i,u(t)),i.left||ee(i);return}if(!i&&r)return;i??=await this.ledger.create(t.timeline,n),i.left&&!r&&this.
 resets.readmit(i),i.refused=!1,await this.placeJoined(i,n),await this.raiseFloor(i,h(this.link.ahead.get(i.id)?.floor_seq_id));
 let o=Jd(e),{message:a}=o;if(await this.take(i,o),this.gaps.keepOvertaken(i,a),u(a)>i.complete&&!a.revises&&i.brought++,
-!r)return;let d=i.doubt===T.Restored;if(d&&!i.left)return Ye(i,i.complete+1);i.complete>=u(a)&&!d||(await this.ledger.shown(
+!r)return;let d=i.doubt===T.Restored;if(d&&!i.left)return Xe(i,i.complete+1);i.complete>=u(a)&&!d||(await this.ledger.shown(
 i,u(e.revises)))?.revision?.redacted||await this.revisions.revise(i,a)}async raiseFloor(e,t){if(t<=e.floor)return;await this.
 restore.keepUnverified(e,t),this.ledger.emit({kind:"trimmed",timeline:e.id,from:e.floor,to:t});let i=f(1,t-1);this.ledger.
 drop(e,i),Le(e,r=>M(r.gaps,i)),e.floor=t,e.wanted=M(e.wanted,i),e.uncounted=e.overtaken=!0,e.complete<i.last&&(e.id===this.
@@ -1299,7 +1299,7 @@ role:i.role,to:a}),await this.raiseFloor(i,a)}async placeJoined(e,t){e.joinedMil
 e,t))}async depart(e,t=!1){t||_r(this.ledger,e,xr(e)??{},Ge),e.doubt===T.Suspected&&(e.doubt=T.NoDoubt),e.joinedMillis=void 0,
 await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,e.listed=!1,e.role=void 0,!this.link.hasTerms()&&
 !this.link.awaitsTerms()&&(e.cleared=e.hiding=e.clearedTo=void 0),(!t||!e.dialog?.exists)&&(e.threads&&={...e.threads,...ud}),
-e.audience=void 0,(this.ledger.account.missed||e.doubt===T.Restored)&&Ye(e,e.complete+1)}async takeRole(e,t){let i=Ir(t.
+e.audience=void 0,(this.ledger.account.missed||e.doubt===T.Restored)&&Xe(e,e.complete+1)}async takeRole(e,t){let i=Lr(t.
 preview?.role);if(i===e.role)return;if(!i)return void await this.concludeRemoval(e);Object.assign(e,Ot);let r=e.role?"ch\
 anged":"joined";e.role=i,(this.ledger.account.missed||e.returned)&&this.ledger.emit({kind:r,timeline:e.id,role:i,to:h(t.
 first_seq_id)}),e.returned=!1}async concludeRemoval(e){if(!e.unaccounted)return!1;this.ledger.emit({kind:"left",timeline:e.
@@ -1308,13 +1308,13 @@ t>e.complete&&(e.complete=t,e.delivered=t,e.consumed=t,e.announced=Math.max(e.an
 t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(e)}async dropUnreached(e){let t=(e.unreached??0)>e.complete;e.
 left&&t&&Sr(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.max(lt(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=void 0)}takeMutes(e){
 if(!this.link.dialogs)for(let[t,i]of new Map(e.map(r=>[this.ledger.mutedBy(r),r])))t&&vi(i).muted!==!!t.dialog?.muted&&(this.
-ledger.change(t.id).dialog=pe(t.dialog,vi(i)))}};var ih=200,Go=100,sh=1e4,rh=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",kn=class{constructor(e,t,i,r,n){this.ledger=
+ledger.change(t.id).dialog=pe(t.dialog,vi(i)))}};var ih=200,Go=100,sh=1e4,rh=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",wn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.outbox=r;this.stream=n}ledger;index;link;outbox;stream;pullPages(e){if(!this.link.hasTags()||
-this.ledger.isFeed(e.id))for(let t of e.views.pages.splice(0))Qe(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,
+this.ledger.isFeed(e.id))for(let t of e.views.pages.splice(0))Ye(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,
 wished:n,countAt:o}=t.views;this.ledger.now>=r&&(t.views.postponed=[]);for(let a of i){if(!t.views.postponed.includes(ds(
 a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(yi(n)){if(this.ledger.now>=o)return this.#s(t);this.ledger.wakeAt(o)}}}#e(e,t,i){
 let{turn:r,complete:n}=e;this.link.ask("select",t,async o=>{let a=o.problem,d=h((o.read?.timeline??o.count_tags)?.last_seq_id);
-e.turn!==r||q(this.ledger.change(e.id))||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e)||(Ke(a)?this.
+e.turn!==r||q(this.ledger.change(e.id))||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e)||(Je(a)?this.
 link.tagsAt=this.ledger.now+6e4:(a?a.title==="TIMELINE_NOT_FOUND":d<n)?ee(e):!a||t.read&&rh(a.title)?await i(o):e.refused=
 this.link.failedFor(e,a))})}#t(e,t){let i={timeline:e.id,reader:this.ledger.config.user,...t.forward?{from_seq_id:String(
 t.first)}:{before_seq_id:String(t.last+1)},limit:Math.min(t.last+1-t.first,No),with_summaries:!0,with_previous_digests:!0,
@@ -1337,7 +1337,7 @@ v)):(a.summaries=M(a.summaries,P(v)),await this.index.takeReactions(n,b,o))}}#s(
 this.ledger.now+ih),e.views.asking=ge(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,seq_ids:r.
 map(String)};this.#e(e,{count_tags:n},async({count_tags:o={}})=>{await this.index.takeSummaries(e,r,o.summaries??[],h(o.
 last_seq_id));for(let a of o.counts??[])this.index.storeSelection(e,{...Z(e,a),count:ws(a)}),e.views.wished.tags.delete(
-a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var Qd=256,nh=16,oh=100,ah={messages:[],void:[],reactions:[],pages:[],more:!1},xn=class{constructor(e,t,i,r,n){this.ledger=
+a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var Qd=256,nh=16,oh=100,ah={messages:[],void:[],reactions:[],pages:[],more:!1},kn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.blocks=r;this.outbox=n}ledger;index;link;blocks;outbox;async viewOf(e,t){let[i,...r]=await this.
 windowOf(e,t),n=await this.#e(e,t,i),o=await this.#a(e,t,i),a=n?ge():o;return r.length===0&&!yi(a)?[i]:[i,()=>{let{wished:l}=e.
 views;for(let c of r)this.ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(R,l.summaries);for(let c of a.
@@ -1364,20 +1364,20 @@ e,t,Z(e,{tag:t}).count),!i&&!r.loading&&!r.older&&!r.newer&&(r.tagged.count=r.me
 length)),e.left)return ge();let d=t&&!n.tags.has(t)?[t]:[];return r.counting=a.length+d.length>0,ge(a.filter(l=>!Mo(o.summaries,
 l)),d.filter(l=>!o.tags.has(l)))}async#d(e,t,i){let r=t.messages.map(u),n=i||r.length===0?r.map(P):[f(r[0],r.at(-1))],o=new Map;
 for(let l of n)for(let c of await this.index.readSummaries(e,l))o.set(c.seq,c);for(let l of this.outbox.operations){let c=l.
-timeline===e.id&&!l.reason&&!l.adrift&&B(l);if(!c)continue;let m=o.get(c.target)??Jr(c.target);o.set(m.seq,m),(l.state!==
+timeline===e.id&&!l.reason&&!l.adrift&&B(l);if(!c)continue;let m=o.get(c.target)??Kr(c.target);o.set(m.seq,m),(l.state!==
 "sent"||l.seqId>m.at)&&Bo(m,c)}let{fresh:a}=e.views,d=[];t.summaries={};for(let l of t.messages){let{seq:c,replies:m,reactions:b,
-following:v}=o.get(u(l))??Jr(u(l));w(a.summaries,c)&&(m.count===0&&!e.threads||w(a.replies,c))||(d=R(d,P(c)));let j=l.revision?.
+following:v}=o.get(u(l))??Kr(u(l));w(a.summaries,c)&&(m.count===0&&!e.threads||w(a.replies,c))||(d=R(d,P(c)));let j=l.revision?.
 redacted?[]:b,F=e.threads&&!e.left&&(Ht(e,c)??v);j.length+m.count===0&&!F||(t.summaries[c]={reactions:j,replies:await this.
 index.shownCount(e,me(c),m)},F&&(t.summaries[c].following=!0))}return d}};function dh(s,e){let t=s.unsummed?.reduce(M,e)??
 e;return s.views.void=t.reduce(R,s.views.void),t.reduce(M,e).at(-1)?.last??0}function lh(s,e){let t=i=>i.first===e.first&&
 i.last===e.last&&i.forward===e.forward;return s.views.pages.some(i=>qt(i,e)&&t(i))?!0:!w(s.intervals,ds(e))&&Mo(s.wanted.
-reduce(R,s.intervals),e)}function Yd(s){let e=new Kr(s),t=new Qr(s),i=new vr(s,t),r=new tn(s),n=new rn(s,t,r),o=new ln(s,t,r,n),a=new dn(s,r),d=new Er(
-s,t,i,r),l=new Wr(s,e),c=new Br(s,r,l),m=new bn(s,t),b=new yn(s,t,l,m),v=new vn(s,t,r,n,a,m),x=new gn(s,e,t),j=new wn(s,
-e,t,r,a,m,x,b,v),F=new pn(s,t,r,x,j),ce=new Gr(s,t),E=new $r(s,t),Y=new zr(s,t,ce),ue=new Vr(s,t,m,v,j,F,E),Se=new cn(s,
-t,a,m,v,j),ye=new Yr(s,t,j),Pe=new Zr(s,t,ye),Ne=new en(s,e,t),Ze=new jr(s,e,t,r),he=new Ur(s,t,r,a,v,j,ye),Be=new Nr(s,
-t,v,j,ye,he),At=new Fr(s,t,i,r,v,he,Be),z=new un(s,t,r,At),ft=new kn(s,e,t,r,j),Kt=new xn(s,e,t,i,r),Vi=new fn(s,t);return{
+reduce(R,s.intervals),e)}function Yd(s){let e=new zr(s),t=new Jr(s),i=new vr(s,t),r=new en(s),n=new sn(s,t,r),o=new dn(s,t,r,n),a=new an(s,r),d=new Er(
+s,t,i,r),l=new Br(s,e),c=new Nr(s,r,l),m=new gn(s,t),b=new vn(s,t,l,m),v=new bn(s,t,r,n,a,m),x=new pn(s,e,t),j=new yn(s,
+e,t,r,a,m,x,b,v),F=new fn(s,t,r,x,j),ce=new $r(s,t),E=new Hr(s,t),Y=new Vr(s,t,ce),ue=new Gr(s,t,m,v,j,F,E),Se=new ln(s,
+t,a,m,v,j),ye=new Qr(s,t,j),Pe=new Xr(s,t,ye),Ne=new Zr(s,e,t),et=new qr(s,e,t,r),he=new jr(s,t,r,a,v,j,ye),Be=new Fr(s,
+t,v,j,ye,he),At=new Ur(s,t,i,r,v,he,Be),z=new cn(s,t,r,At),ft=new wn(s,e,t,r,j),Kt=new kn(s,e,t,i,r),zi=new mn(s,t);return{
 ledger:s,link:t,outbox:r,audiences:n,sender:o,expiry:c,holes:m,resets:v,stream:j,subscriptions:Y,pulls:ue,repair:Se,marks:ye,
-reports:Pe,tagMarks:Ne,cursors:he,fallback:Be,dialogs:At,settings:z,pages:ft,views:Kt,blocks:i,threads:Ze,copies:d,space:Vi,
+reports:Pe,tagMarks:Ne,cursors:he,fallback:Be,dialogs:At,settings:z,pages:ft,views:Kt,blocks:i,threads:et,copies:d,space:zi,
 catchUps:F,channels:ce,allowances:E}}async function Xd(s,e){await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}
 async function Zd(s,e){let t=e.head??e.caught_up??e.trimmed;if(e.messages)await s.stream.takePushed(e.messages);else if(e.
 confirmed)s.reports.takeConfirmation(h(e.confirmed));else if(e.report_failed)s.reports.takeFailure(e.report_failed);else if(t){
@@ -1402,7 +1402,7 @@ allot(t),s.channels.choose(t);for(let i of t){let r=s.channels.has(i),n=i.announ
 i)||s.holes.holds(i),o=s.dialogs.holdsInbox(i),a=n||o||r&&!i.subscribed,d=(v,x)=>{!x||i.refused||i.left&&v!=="clear"||(a=
 !0,e.has(v)||e.set(v,[]),e.get(v).push(i))};s.pages.pullPages(i);let l=i.doubt===T.NoDoubt;d("verify",!l);let c=pd(s.ledger,
 i);d(s.subscriptions.opens(i)?"open":"subscribe",l&&!c&&!o&&s.subscriptions.lacks(i)),d("unsubscribe",(i.priority===k.Background||
-Ui(i))&&i.subscribed&&!r);let m=l&&(c||i.stale&&!Ie(i)||!!i.joinedMillis);a||=m,d("count",m&&(!i.joinedMillis||s.link.hasWholeInbox())),
+Fi(i))&&i.subscribed&&!r);let m=l&&(c||i.stale&&!Ie(i)||!!i.joinedMillis);a||=m,d("count",m&&(!i.joinedMillis||s.link.hasWholeInbox())),
 d("pull",!n&&!q(i)&&(i.announced>i.complete||St(i).length>0)),d(s.link.v2?"report":"ack stored",s.marks.owesStored(i)||s.
 reports.carriesRead(i)),a||=s.marks.holdsRead(i);let b=s.marks.clearsByUpdate(i);d("ack read",l&&!b&&Ie(i)&&!s.reports.carriesRead(
 i)&&!s.marks.holdsRead(i)),d("hide",l&&!b&&!i.unackable&&!!i.hiding&&!i.cleared),a||=!!i.unsent,d("update",l&&!!i.unsent&&
@@ -1426,27 +1426,27 @@ r=>s.marks.isAckDue()&&s.marks.ack("ack stored",r)),s.link.live&&!s.link.busy.ha
 list(),s.link.hasTerms()&&t("count",([r])=>s.threads.listThreads(r),"list threads"),s.link.v2&&s.reports.report(e.get("r\
 eport"))}function al(s){if(s.copies.ask(),s.dialogs.greet(),s.copies.unsure||!s.ledger.out.frames[0].sync_dialogs&&s.ledger.
 account.history)return;let e=nl(s),t=e.get("subscribe")?.filter(i=>i.fromNow||!Me(s.ledger,i));t?.length&&s.subscriptions.
-subscribe(t.slice(0,mh)),s.subscriptions.open(e.get("open")),s.pages.askViews(e.get("select")??[])}var Vo=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,Tn=s=>typeof s=="string",On=s=>typeof s=="function",qe=[
-"a string",Tn],je=["true or false",s=>typeof s=="boolean"],de=["a number, and not negative",s=>typeof s=="number"&&s>=0],
-_n=["a function",On],Mn={type:qe,payload:["a string or a Uint8Array",s=>Tn(s)||Vo("Uint8Array",s)],attributes:["a plain \
-object of strings",s=>Vo("Object",s)&&Object.values(s).every(Tn)],silent:je,merge:je,timerSeconds:de,tags:["an array of \
-strings",s=>Array.isArray(s)&&s.every(Tn)]},dl={...Mn,kind:qe,timeline:qe,id:qe,target:de,clientTime:qe,expectedRevision:de},
-fh={muted:je,mutedUntilMillis:de,pinned:je,markedUnread:je,attributes:Mn.attributes,notificationLevel:[ti.join(" or "),s=>ti.
+subscribe(t.slice(0,mh)),s.subscriptions.open(e.get("open")),s.pages.askViews(e.get("select")??[])}var Vo=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,xn=s=>typeof s=="string",Mn=s=>typeof s=="function",qe=[
+"a string",xn],je=["true or false",s=>typeof s=="boolean"],de=["a number, and not negative",s=>typeof s=="number"&&s>=0],
+Tn=["a function",Mn],_n={type:qe,payload:["a string or a Uint8Array",s=>xn(s)||Vo("Uint8Array",s)],attributes:["a plain \
+object of strings",s=>Vo("Object",s)&&Object.values(s).every(xn)],silent:je,merge:je,timerSeconds:de,tags:["an array of \
+strings",s=>Array.isArray(s)&&s.every(xn)]},dl={..._n,kind:qe,timeline:qe,id:qe,target:de,clientTime:qe,expectedRevision:de},
+fh={muted:je,mutedUntilMillis:de,pinned:je,markedUnread:je,attributes:_n.attributes,notificationLevel:[ti.join(" or "),s=>ti.
 includes(s)]},ph={tag:qe,withoutReplies:je,last:de,count:de,around:de,after:de,optimistic:je},gh={first:de,last:de},ll={
 user:qe,device:qe,conversations:qe,maxAttempts:de,maxAgeMillis:de,maxBehind:de,migrations:["an array of functions",s=>Array.
-isArray(s)&&s.every(On)],overwritingEdits:je,withoutPushes:je,dial:_n,token:_n,appVersion:qe,onEvent:_n,adoptCopy:je,maxStoreBytes:de,
+isArray(s)&&s.every(Mn)],overwritingEdits:je,withoutPushes:je,dial:Tn,token:Tn,appVersion:qe,onEvent:Tn,adoptCopy:je,maxStoreBytes:de,
 offline:je};function ut(s,e,t,i=[]){y(Vo("Object",e),s,"must be an object");let r=e,n=Object.keys(t);for(let o of Object.
 keys(r))y(n.includes(o),o,`is no field of ${s}, which has ${n.join(", ")}`);for(let[o,[a,d]]of Object.entries(t)){let l=r[o]===
-void 0||r[o]===null;y(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var Sn=s=>ut("the content",s,dl);function cl(s){ut("the \
+void 0||r[o]===null;y(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var On=s=>ut("the content",s,dl);function cl(s){ut("the \
 submission",s,dl,["kind","timeline"])}function _s(s,e){ut("the update",s,fh,e)}function ul(s){if(ut("the view",s,ph,["co\
 unt"]),Q("last",s.last??0),Q("count",s.count),Q("around",s.around??0),Q("after",s.after??0),y(!s.around||!s.last,"around",
 "must not go with last"),!s.tag)return;It("tag",[s.tag]);let e=!Zt(s.tag)&&!s.withoutReplies;y(e,"tag","must not be that\
  of a reaction, or go with withoutReplies")}var zo=s=>ut("the interval",s,gh,["first","last"]);function hl(s){ut("the op\
-tions",s,{...ll,store:["a Store",t=>["scan","commit"].every(i=>On(Object(t)[i]))]},["user","device","dial","store"])}function ml(s){
-ut("the options",s,{...ll,name:qe,store:_n},["user","device","dial"])}function fl(s){ut("the options",s,{timeoutMillis:de,
-signal:["an AbortSignal",t=>On(Object(t).addEventListener)]})}function Pn(s,e){ut("the watch",{presence:s,receipts:e},{presence:Mn.
-tags,receipts:Mn.tags},["presence","receipts"]),s.forEach(Zi),e.forEach(Ve),y(!e.some(t=>t.startsWith("presence/")),"rec\
-eipts","must not begin with presence/")}var Ms=Symbol("spread");var Bi=class s{failed;#e;constructor(e){this.#e=e}static async open(e,t){qa(t);let i=`${t.user}#${t.device}`,r=await Ba(
+tions",s,{...ll,store:["a Store",t=>["scan","commit"].every(i=>Mn(Object(t)[i]))]},["user","device","dial","store"])}function ml(s){
+ut("the options",s,{...ll,name:qe,store:Tn},["user","device","dial"])}function fl(s){ut("the options",s,{timeoutMillis:de,
+signal:["an AbortSignal",t=>Mn(Object(t).addEventListener)]})}function Sn(s,e){ut("the watch",{presence:s,receipts:e},{presence:_n.
+tags,receipts:_n.tags},["presence","receipts"]),s.forEach(Zi),e.forEach(ze),y(!e.some(t=>t.startsWith("presence/")),"rec\
+eipts","must not begin with presence/")}var Ms=Symbol("spread");var Wi=class s{failed;#e;constructor(e){this.#e=e}static async open(e,t){qa(t);let i=`${t.user}#${t.device}`,r=await Ba(
 e,i,t.migrations??[],t.adoptCopy),n=Yd(new Cr(t,e,r));return await n.ledger.load(),await n.outbox.load(),await n.blocks.
 load(),n.copies.load(),new s(n)}[Ms](){return this.#e.link.spread(),this}get inbox(){return this.#e.ledger.inbox}get clockOffset(){
 return this.#e.ledger.account.offsetMillis??0}isFeed(e){return this.#e.ledger.isFeed(e)}isMessage(e){return this.#e.ledger.
@@ -1463,11 +1463,11 @@ return this.welcomed(e,{})}welcomed(e,t){return this.#o(e,i=>pl(i,t,!1))}hello(e
 i={knows_dialogs:!0,knows_tags:!0,knows_withheld:!0,knows_terms:!0};return this.#o(e,r=>pl(r,i,!0),r=>{al(r),!t&&!r.copies.
 unsure&&r.sender.sendWithHello()})}flush(e,t){return this.#o(e,i=>i.reports.flush(t))}awaitsConfirmation(){return this.#e.
 reports.awaitsConfirmation()}disconnected(e){return this.#o(e,gl)}receive(e,...t){return this.#o(e,async i=>{if(i.link.up)
-for(let r of t)await(h(r.id)===0?Zd(i,r):Xd(i,r))})}async follow(e,t,i){Ve(t);let r=Object.values(k).includes(i)&&t!==this.
+for(let r of t)await(h(r.id)===0?Zd(i,r):Xd(i,r))})}async follow(e,t,i){ze(t);let r=Object.values(k).includes(i)&&t!==this.
 inbox;return y(r,"priority","must be 0 to 2, and not be given for the inbox"),this.#o(e,async n=>{let o=n.ledger.change(
 t)??await n.ledger.create(t,0);i===k.OnScreen&&o.priority!==i&&!n.ledger.isSynced(o)&&(o.stale=!0,o.unseen=!0),o.probed&&=
 o.priority>k.Background||n.ledger.isSynced(o),o.priority=i,o.refused=o.unfollowable=!1})}async load(e,t,{first:i,last:r}){
-return Q("first",i),Q("last",r),this.#t(e,t,n=>{let o=n.ledger.change(t);Qe(o,f(i,r)),n.space.keepLoaded(o,f(i,r))})}async markRead(e,t,i){
+return Q("first",i),Q("last",r),this.#t(e,t,n=>{let o=n.ledger.change(t);Ye(o,f(i,r)),n.space.keepLoaded(o,f(i,r))})}async markRead(e,t,i){
 return this.#i(e,t,i,r=>r.marks.markRead(t,i))}async markMainRead(e,t,i){return this.#i(e,t,i,r=>r.marks.markMainRead(t,
 i))}async setFollowing(e,t,i,r){let n=this.timeline(t);return y(!!n?.threads&&!n.left,"timeline","must be a conversation\
  of the user with collapsed threads"),Q("root",i),y(i>0&&i<=n.announced,"root","must be the SeqId of a message"),this.#s(
@@ -1505,17 +1505,17 @@ writtenIn(e)),s.ledger.save(e),s.ledger.pending.add(e)}async function pl(s,e,t){
 reset(),s.channels.reset(),s.marks.reset(),s.reports.reset(),await Ko(s,s.ledger.inbox,!0),s.ledger.config.withoutPushes||
 (await Ko(s,s.ledger.deviceInbox,!1),await Ko(s,Ai,!0));for(let i of s.ledger.timelines.values())Object.assign(i,ms),s.holes.
 forgetRevised(i),s.ledger.pending.add(i);s.dialogs.beginListing()}function gl(s){s.link.up=!1,s.audiences.disconnect(),s.
-outbox.disconnect()}var Rn=class s{constructor(e,t,i){this.options=e;this.disk=t;this.replica=i;this.#e=!!t.readOnly,this.#r()}options;disk;replica;keeper;queued=Promise.
+outbox.disconnect()}var Pn=class s{constructor(e,t,i){this.options=e;this.disk=t;this.replica=i;this.#e=!!t.readOnly,this.#r()}options;disk;replica;keeper;queued=Promise.
 resolve();failed;#e;#t;static async open(e){let t=new br(e.store);return new s(e,t,await bl(t,e))}take(e){let t=this.queued.
 then(()=>this.failed?Promise.reject(this.failed):e());return this.queued=t.catch(()=>this.#i()),t}fail(e){this.failed||(this.
 failed=e,clearTimeout(this.#t),this.keeper?.failed(e))}recover(){let e=async()=>{this.disk.readOnly&&(await this.disk.probe(),
 this.disk.retry(),await this.#s())};return this.take(e).catch(()=>this.#r())}async force(e){let t=this.disk.readOnly;this.
-disk.retry();try{await e(await Bi.open(this.disk,this.options))}catch(i){throw this.disk.readOnly??=t,i}finally{await this.#s()}}async#i(){
+disk.retry();try{await e(await Wi.open(this.disk,this.options))}catch(i){throw this.disk.readOnly??=t,i}finally{await this.#s()}}async#i(){
 this.failed||(this.disk.readOnly&&!this.#e?await this.#s():this.replica.failed&&this.fail(this.replica.failed))}async#s(){
 try{this.replica=await bl(this.disk,this.options),this.#e=!!this.disk.readOnly,this.#r(),await this.keeper?.reopened()}catch(e){
 this.fail(K(e,"STORE"))}}#r(){clearTimeout(this.#t),this.disk.readOnly&&!this.failed&&(this.#t=setTimeout(()=>{this.recover()},
-this.disk.pause))}};async function bl(s,e){try{return(await Bi.open(s,e))[Ms]()}catch(t){if(!s.readOnly||(await s.store.
-scan(Ae,Ae)).length===0)throw t;return(await Bi.open(s,e))[Ms]()}}var vh=256,yh=1e3,Wi=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#S(),failed:i=>this.#T(
+this.disk.pause))}};async function bl(s,e){try{return(await Wi.open(s,e))[Ms]()}catch(t){if(!s.readOnly||(await s.store.
+scan(Ae,Ae)).length===0)throw t;return(await Wi.open(s,e))[Ms]()}}var vh=256,yh=1e3,Hi=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#S(),failed:i=>this.#T(
 i)},this.#n=new hr(t.disk,(i,r)=>this.#R((n,o)=>n.follow(o,i,r))),this.#s=new ar({look:i=>this.#q(i),write:i=>this.#v(i),
 ended:()=>!!t.failed}),this.#i=new fr({reader:`${e.user}#${e.device}`,status:()=>this.status,look:i=>this.#q(i),view:async(i,r)=>{
 let[n,o]=await this.#h.view(this.#O(),i,r);return o&&this.#j(o),this.#r.overlaid(n)}}),this.#r=new fi(e.user,{watch:i=>this.#t.
@@ -1523,7 +1523,7 @@ watch(i),call:i=>this.#E(i),shownChanged:()=>this.#N(),overlayChanged:i=>this.#i
 i)}),this.#t=new nr(e,{connected:i=>this.#A(i),frame:i=>this.#K(i),watched:(i,r)=>r?this.#H({kind:"refused",timeline:"",
 reason:r.title}):this.#r.watching(i),measured:i=>this.#U(i),disconnected:()=>this.#L(),statusChanged:()=>this.#I(),suspending:()=>this.#D(
 (i,r)=>i.flush(r,!0))})}options;#e;#t;#i;#s;#r;#n;#o=new gr;#a={listLoaded:!1,caughtUp:!1,readOnly:!1,clockOffset:0,clockError:0};#d;#l;#u;#m=new pr;#c;#f;#y=!1;#g=0;#p=0;static async open(e){
-await Ra();let t=await Rn.open(e).catch(r=>Promise.reject(K(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#S()).catch(
+await Ra();let t=await Pn.open(e).catch(r=>Promise.reject(K(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#S()).catch(
 r=>t.fail(K(r,"STORE"))),t.failed)throw t.failed;return i}get#h(){return this.#e.replica}get status(){let{status:e}=this.#t;
 return{...e,...this.#a,caughtUp:this.#a.caughtUp&&e.phase==="online"}}get clockOffset(){return this.#h.clockOffset}get offline(){
 return!this.#t.wanted}#b={submit:e=>this.#v((t,i)=>t.submit(i,e,{salted:!0})),submitTimed:e=>this.#b.submit(e),submitMerging:e=>this.#b.
@@ -1540,7 +1540,7 @@ i,[e,t]);for(let n of r)this.#H({kind:"news",frame:{presence:n}})},search:e=>thi
 e):this.#E(e),setOnline:async e=>{if(!e)return this.#M(()=>this.#t.setOnline(!1));this.#t.setOnline(!0),this.#e.disk.readOnly&&
 await this.#e.recover()},stats:async()=>this.#h.stats(),messages:(e,t)=>this.#q(()=>this.#h.messages(e,t)).then(i=>i.filter(
 r=>this.#h.isMessage(r)).map(se)),logout:()=>this.close().then(()=>oi(this.options.store))};run(e,...t){return this.#c?this.#c.
-then(()=>this.run(e,...t)):this.#b[e](...t)}observe(e,t,i){if(ur(e))return zi(()=>this.#r.observe(e,t),i);if(e.of!=="syn\
+then(()=>this.run(e,...t)):this.#b[e](...t)}observe(e,t,i){if(ur(e))return Ki(()=>this.#r.observe(e,t),i);if(e.of!=="syn\
 ced")return this.#i.add(e,t);let r={resolve:t,reject:i??vt};return this.#F(r).catch(r.reject),this.#o.add(r)}consume(e,t){
 this.#s.handlers.set(e,t),this.#h.keepUnconsumed(e),this.#C(async()=>this.#G(this.#h.timelines().map(i=>i.id)))}leave(e){
 this.#r.watch(e,[[],[]]),this.#C(()=>this.#n.apply(this.#n.priorities.leave(e)))}close(e=()=>this.#w()){return this.#c?this.#c.
@@ -1579,17 +1579,17 @@ this.#f?.(),this.#i.take(e);for(let d of r)this.#H(d);this.#G(n),this.#r.shown.a
 0&&this.#N(),(this.#d?.alive&&!this.#a.caughtUp||this.#o.waiting)&&this.#C(()=>this.#V(t))}#W(e){if(clearTimeout(this.#u),
 e===void 0)return;let t=Math.min(Math.max(0,e-this.#O()),2**31-1);this.#u=setTimeout(()=>this.#D((i,r)=>i.tick(r)),t)}#H(e){
 if(this.#e.disk.readOnly)return;this.#r.take(e);let{onEvent:t}=this.options;t&&queueMicrotask(()=>t(Ka(e)))}#G(e){if(!this.#e.
-disk.readOnly)for(let t of e)this.#s.wake(t,this.#h.timeline(t))}};function Os(){}var Cn=class s{inbox;settings;#e;#t;#i=new Xs;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=
-e,this.#t=t}static async open(e){hl(e);let t=i=>Wi.open({...e,offline:i});return new s(e.user,new di(await t(e.offline),
-t,e.store))}async send(e,t){return Sn(t),this.submit({...t,kind:"append",timeline:e})}async edit(e,t,i){return Sn(i),this.
+disk.readOnly)for(let t of e)this.#s.wake(t,this.#h.timeline(t))}};function Os(){}var Rn=class s{inbox;settings;#e;#t;#i=new Xs;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=
+e,this.#t=t}static async open(e){hl(e);let t=i=>Hi.open({...e,offline:i});return new s(e.user,new di(await t(e.offline),
+t,e.store))}async send(e,t){return On(t),this.submit({...t,kind:"append",timeline:e})}async edit(e,t,i){return On(i),this.
 submit({...i,kind:"edit",timeline:e,target:t})}recall(e,t){return this.submit({kind:"recall",timeline:e,target:t})}react(e,t,i){
 return this.#s("react",e,t,i)}unreact(e,t,i){return this.#s("unreact",e,t,i)}async#s(e,t,i,r){return Q("seq",i),De("key",
 r,64),this.send(t,{type:"reaction",tags:[`${e}/${i}/${r}`]})}leave(e){return this.submit({kind:"leave",timeline:e})}set(e,t){
 return this.send(this.settings,{type:e,payload:t})}async submit(e){cl(e);let t=e.id||Yt(),i=e.kind==="append"?new Date(Date.
 now()+this.#t.clockOffset).toISOString():"",r=e.merge&&(e.payload??null)===null?void 0:ke(e.payload??""),n=wh(e);e.kind===
-"append"&&!(it in n)&&this.#i.reset(e.timeline);let o=typeof e.timerSeconds=="number"?"submitTimed":"submit",a=e.merge?"\
+"append"&&!(st in n)&&this.#i.reset(e.timeline);let o=typeof e.timerSeconds=="number"?"submitTimed":"submit",a=e.merge?"\
 submitMerging":o;return await this.#t.run(a,{...e,id:t,payload:r,attributes:n,clientTime:e.clientTime||i}),t}retry(e,t){
-return this.#t.run("retry",e,t)}discard(e,t){return this.#t.run("discard",e,t)}async follow(e,t){Ve(e);let i=Object.values(
+return this.#t.run("retry",e,t)}discard(e,t){return this.#t.run("discard",e,t)}async follow(e,t){ze(e);let i=Object.values(
 k).includes(t)&&e!==this.inbox;return y(i,"priority","must be 0 to 2, and not be given for the inbox"),this.#t.run("foll\
 ow",e,t)}async load(e,t){return zo(t),this.#t.run("load",e,t)}markRead(e,t){return this.#t.run("markRead",e,t)}markMainRead(e,t){
 return this.#t.run("markMainRead",e,t)}followThread(e,t){return this.#t.run("setFollowing",e,t,!0)}leaveThread(e,t){return this.#t.
@@ -1600,11 +1600,11 @@ return this.#r(e,{muted:t!==0,mutedUntilMillis:t})}setNotificationLevel(e,t,i=0)
 {muted:r,notificationLevel:t,mutedUntilMillis:i})}pin(e,t){return this.#r(e,{pinned:t})}setMarkedUnread(e,t){return this.#r(
 e,{markedUnread:t})}setDialogAttributes(e,t){return this.#r(e,{attributes:t})}async#r(e,t){return _s(t,Object.keys(t)),this.
 updateDialog(e,t)}clear(e){return this.#t.run("clear",e)}hide(e){return this.#t.run("hide",e)}forget(e){return this.#t.run(
-"forget",e)}async evict(e){return Ve(e),this.#t.run("evict",e)}usage(){return this.#t.run("usage")}async watch(e,t){return Pn(
+"forget",e)}async evict(e){return ze(e),this.#t.run("evict",e)}usage(){return this.#t.run("usage")}async watch(e,t){return Sn(
 e,t),this.#t.run("watch",[...e],[...t])}async call(e){return yo(e),this.#t.run("call",e)}async search(e){return yo({search:e}),
-this.#t.run("search",e)}async setTyping(e,t){Ve(e),y(typeof t=="boolean","typing","must be true or false");let i=this.#i.
+this.#t.run("search",e)}async setTyping(e,t){ze(e),y(typeof t=="boolean","typing","must be true or false");let i=this.#i.
 next(e,t);i&&await this.signal(e,i).catch(r=>{if(this.#i.reset(e),r.reason!=="OFFLINE")throw r})}async signal(e,t,i=""){
-Sn({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:ke(i)};Ua(e,t,r.payload),await this.#t.run("ca\
+On({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:ke(i)};Ua(e,t,r.payload),await this.#t.run("ca\
 ll",{signal:r},!0)}setOnline(e){return this.#t.run("setOnline",e)}async sync(e={}){return fl(e),td(this.#t,e)}async suspend(){
 return this.#t.suspend()}async resume(){return this.#t.resume()}stats(){return this.#t.run("stats")}async messages(e,t){
 return t!==void 0&&zo(t),this.#t.run("messages",e,t)}status(e){return this.#t.observe({of:"status"},e)}outbox(e){return this.#t.
@@ -1613,13 +1613,13 @@ flatMap(i=>i.unreadThreads??[]).sort((i,r)=>r.activityMillis-i.activityMillis)))
 locks"},t=>e(t.filter(i=>typeof i=="string")))}totals(e){let t=i=>e(Array.isArray(i)?Bt(i):i);return this.#t.observe({of:"\
 timelines",totals:!0},t)}window(e,t,i,r){return Q("last",t),Q("count",i),this.view(e,{last:t,count:i},r)}view(e,t,i){ul(
 t);let r={...t,of:"window",timeline:e,last:t.last??0},n=o=>({...o,messages:o.messages.filter(a=>jt(r,a)),pending:o.pending.
-filter(a=>Zs(r,a))});return this.#t.observe(r,o=>i(o.summaries?o:n(o)))}presence(e,t,i){return zi(()=>(Pn(e,[]),this.#t.
+filter(a=>Zs(r,a))});return this.#t.observe(r,o=>i(o.summaries?o:n(o)))}presence(e,t,i){return Ki(()=>(Sn(e,[]),this.#t.
 observe({of:"presence",users:[...e]},t,i)),i)}typing(e,t,i){return this.#n("typing",e,t,i)}receipts(e,t,i){let r=0,n=o=>(r++===
-0||o)&&t(o??{});return this.#n("receipts",e,n,i)}show(e,t){return this.#n("shown",e,()=>{},t)}#n(e,t,i,r){return zi(()=>(Pn(
+0||o)&&t(o??{});return this.#n("receipts",e,n,i)}show(e,t){return this.#n("shown",e,()=>{},t)}#n(e,t,i,r){return Ki(()=>(Sn(
 [],[t]),y(t!==this.inbox,"timeline","must not be the inbox"),this.#t.observe({of:e,timeline:t},i,r)),r)}consume(e,t){this.#t.
 consume(e,t)}close(){return this.#t.close()}logout(){return this.#t.run("logout")}};function wh({kind:s,attributes:e,silent:t,
-tags:i}){let r=[...new Set(i)];It("tags",r);let n={...e};return(t||Zt(r[0]))&&(n[it]??=""),i&&(n[Ce]=r.join(`
-`)),i?.length===0&&s!=="edit"&&delete n[Ce],n}function Dn(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var An=class{constructor(e,t,i,r){this.
+tags:i}){let r=[...new Set(i)];It("tags",r);let n={...e};return(t||Zt(r[0]))&&(n[st]??=""),i&&(n[Ce]=r.join(`
+`)),i?.length===0&&s!=="edit"&&delete n[Ce],n}function Cn(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var Dn=class{constructor(e,t,i,r){this.
 name=e;this.fenced=t;this.ended=i;this.hold=r;this.#r=e+`
 fenced`,this.#n=e+`
 term `;let n={signal:i};i.addEventListener("abort",()=>this.#e.abort()),globalThis.document?.addEventListener("freeze",()=>this.#o(
@@ -1629,14 +1629,14 @@ resolve();#r;#n;run(){let e=()=>this.#a().finally(()=>this.#s);return this.fence
 shared"},e):e()}async takeOver(e){let{held:t=[]}=await navigator.locks.query(),i=t.find(n=>n.name===this.name)?.clientId;
 !(this.fenced&&t.some(n=>n.name===this.#r&&n.clientId===i))||this.#t||!e()||(this.#i=!0,this.#e.abort())}#o(e){e!==this.#t&&
 (this.#t=e,this.#e.abort())}async#a(){for(;!this.ended.aborted;){let e=this.#e=new AbortController,t=this.#i?{steal:!0}:
-{signal:e.signal};this.#i=!1;try{this.#t?await Dn(e.signal):await navigator.locks.request(this.name,t,()=>this.#d(e))}catch(i){
+{signal:e.signal};this.#i=!1;try{this.#t?await Cn(e.signal):await navigator.locks.request(this.name,t,()=>this.#d(e))}catch(i){
 if(i.name!=="AbortError")throw i}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=Yt(),i=navigator.locks.
 request(this.#n+t,async()=>{let{held:r=[]}=await navigator.locks.query(),o=r.filter(a=>a.name.startsWith(this.#n)).map(a=>a.
 name.slice(this.#n.length)).filter(a=>a!==t);e.signal.aborted||await this.hold({id:t,rivals:o,over:e.signal,end:()=>e.abort()})});
-this.#s=Promise.allSettled([this.#s,i]),await Promise.race([Dn(e.signal),i]),this.fenced&&this.#t||await i}};var kh=5e3,En=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){
+this.#s=Promise.allSettled([this.#s,i]),await Promise.race([Cn(e.signal),i]),this.fenced&&this.#t||await i}};var kh=5e3,An=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){
 let{id:e,over:t}=this.term,i;this.#n();try{i=await this.host.openStore();let o=d=>this.#r({is:"event",from:e,event:d}),a=this.#i=
-await Wi.open({...this.host.options,store:i,onEvent:o});a.observe({of:"status"},({phase:d,error:l})=>{d==="failed"&&l.reason!==
-"CLOSED"&&this.#o(l)}),this.host.consumers.forEach((d,l)=>a.consume(l,d)),this.#n()}catch(o){this.#o(We(o))}await Dn(t),
+await Hi.open({...this.host.options,store:i,onEvent:o});a.observe({of:"status"},({phase:d,error:l})=>{d==="failed"&&l.reason!==
+"CLOSED"&&this.#o(l)}),this.host.consumers.forEach((d,l)=>a.consume(l,d)),this.#n()}catch(o){this.#o(We(o))}await Cn(t),
 this.host.say({is:"resigned",from:e}),await this.#i?.abandon(),i?.close?.();let r=new AbortController,n=setTimeout(()=>r.
 abort(),kh);await Promise.allSettled(this.#t.map(o=>this.#u(o,r.signal,()=>{}))),clearTimeout(n)}async close(e){this.#i?
 await this.#i.close(async()=>e()):e()}consume(e,t){this.#i?.consume(e,t)}hear(e){if(!(this.term.over.aborted||e.to&&e.to!==
@@ -1671,7 +1671,7 @@ this.#e,e,a=>(e==="readonly"?n=a.count(r):(a.add("",r),a.delete(r)),t(a)));if(!n
 ConstraintError")throw o}throw i.end(),this.end()}};function Qo(s,e,t){return new Promise((i,r)=>{let n=s.transaction(Yo,
 e,{durability:"strict"});n.onabort=()=>r(n.error??"the transaction was aborted");try{let o=t(n.objectStore(Yo));n.oncomplete=
 ()=>i(o),n.commit?.()}catch(o){r(o),n.abort()}})}var wl=s=>new _("UNSUPPORTED",`${s} needs a newer version in the tab that holds the store: reload that tab`);function kl(){}
-var Ln=class{constructor(e,t){this.user=e;this.holder=t;this.#e=new fi(e,{watch:({presence:i=[],receipts:r=[]})=>{t.run(
+var En=class{constructor(e,t){this.user=e;this.holder=t;this.#e=new fi(e,{watch:({presence:i=[],receipts:r=[]})=>{t.run(
 "watch",i,r).then(()=>this.#e.watching({receipts:r}),kl)},call:i=>t.run("call",i),shownChanged:()=>this.#a()}),this.#i=[
 t.observe({of:"status"},({phase:i})=>this.#o(i==="online")),t.observe({of:"timelines"},i=>{this.#s=new Map(i.map(r=>[r.id,
 r.priority])),this.#a()})]}user;holder;#e;#t=new pi;#i;#s;#r=!1;does(e,t){if(["search","evict","usage"].includes(e))throw wl(
@@ -1686,10 +1686,10 @@ o=>o())}#o(e){e!==this.#r&&(this.#r=e,e?this.#e.connected(!1):this.#e.disconnect
 if(t)for(let i of this.#t.review(e,r=>t.get(r),!0))t.set(...i),this.holder.run("follow",...i).catch(kl)}},Th=s=>({...s,listLoaded:!0,
 caughtUp:s.phase==="online"});async function ia(s){fe(globalThis.navigator?.locks,"navigator.locks","use Device.open"),fe(globalThis.BroadcastChannel,
 "BroadcastChannel","use Device.open"),ml(s);let e=async i=>{let r=new ta({...s,offline:i});return await r.opened,r},t=new di(
-await e(s.offline),e);return _h(t,Tl(s)),new Cn(s.user,t)}var Tl=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function _h(s,e){
+await e(s.offline),e);return _h(t,Tl(s)),new Rn(s.user,t)}var Tl=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function _h(s,e){
 let t;s.suspending=()=>{t??=new BroadcastChannel(e),t.onmessage=({data:i})=>i.is==="failed"&&s.close()},s.observe({of:"s\
 tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var xl=1e3,Mh=2,ea=6,ta=class{constructor(e){this.options=e;this.#t=
-Tl(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;this.#a=new An(this.#t,!e.store,
+Tl(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;this.#a=new Dn(this.#t,!e.store,
 t,i=>this.#I(i)),this.#r=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=({data:r})=>this.#_(r),this.#x(
 {is:"who",from:this.#e});let i=setInterval(()=>this.#P(),xl);return this.#a.run().finally(()=>clearInterval(i))}).catch(
 i=>this.#A(K(i,"STORE"))),this.observe({of:"status"},i=>this.status=i),this.opened=this.run("stats").then(()=>this.run("\
@@ -1712,7 +1712,7 @@ is==="opening"||e.is==="holder"||e.is==="result")&&this.#U(e.from),e.is){case"ho
 offline),this.#E(e.from,!!e.live);case"result":return e.from===this.#l?this.#T(e.id,e.result,e.error):void 0;case"online":
 return void(this.offline=!e.online);case"event":return this.#g?.take(e.event),this.options.onEvent?.(e.event);case"faile\
 d":return this.#A(new _(e.error.reason,e.error.message))}}#E(e,t){if(e===this.#l)return;let i=!!this.#l;this.#l=void 0,this.#k(),
-t||(this.#g=new Ln(this.options.user,{run:(n,...o)=>this.#p(n,o,!0),observe:(n,o)=>this.#h(n,{resolve:o,plain:!0})})),this.#l=
+t||(this.#g=new En(this.options.user,{run:(n,...o)=>this.#p(n,o,!0),observe:(n,o)=>this.#h(n,{resolve:o,plain:!0})})),this.#l=
 e,this.#c=!1;let r=[...this.#n];this.#y.repeat(this),this.#S(e,i,r),this.offline&&this.#w({request:{command:"setOnline",
 args:[!1]},resolve(){}})}#S(e,t=!0,i=[...this.#n]){for(let[r,n]of i)n.stop||(n.repeated=t,t&&"query"in n.request&&this.#x(
 {is:"unsubscribe",from:this.#e,to:e,id:r}),this.#M(r,n))}#T(e,t,i){let r=this.#n.get(e);r&&(i||"command"in r.request)&&this.#n.
@@ -1721,7 +1721,7 @@ signal.aborted){this.#s.abort(e),this.#k(),this.#i.close();for(let t of this.#n.
 get(e),r=this.#s.signal.reason,n={...this.status,phase:"failed",caughtUp:!1,error:We(r)};"query"in t&&t.query.of==="stat\
 us"&&queueMicrotask(()=>this.#T(e,n)),("command"in t||t.query.of==="synced")&&i?.(r)}async#I(e){let t={...this.options,offline:this.
 offline},i=this.#t,r=()=>t.store?.(i)??Zo(i,e),n={id:this.#e,name:i,options:t,consumers:this.#o,openStore:r,say:this.#x.
-bind(this)};this.#u=new En(n,e),await this.#u.run()}#P(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#f>ea*xl;
+bind(this)};this.#u=new An(n,e),await this.#u.run()}#P(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#f>ea*xl;
 if(this.#f=Date.now(),e&&this.#l&&this.#l!==this.#u?.term.id&&this.#S(this.#l),++this.#m%Mh===0&&this.#x({is:"who",from:this.#e}),
 !(this.#m<ea)){if(!this.#c){this.#c=!0;let t=We(te("the tab that holds the store does not answer"));this.#F({...this.status,
 phase:"connecting",caughtUp:!1,error:t})}this.#a.takeOver(()=>this.#m>=ea).catch(()=>{})}}#U(e){this.#m=0,!(e!==this.#l||
@@ -1740,7 +1740,7 @@ r",()=>o(te("the WebSocket has failed"))),s.addEventListener("close",()=>o(te("t
 d),i&&(r?t.length===1&&Promise.resolve().then(n).catch(o):n())},close:()=>s.close()}}async function Ss(s,e,t){let i=t?{Authorization:"Bearer "+t}:void 0,r=await fetch("api/"+s,e&&{method:"POST",headers:i,body:JSON.
 stringify(e)});if(r.status===401)throw new bt("This device was signed out. Wipe it, and sign in again.");if(!r.ok)throw new Error(
 await r.text());return r.json()}var Ol=async()=>(await Ss("gateways")).map(s=>s.startsWith("/")?location.origin+s:s),Sl=()=>Ss(
-"search-server"),qn=(s,e)=>Ss("sign-in",{user:s,device:e}),In=class{constructor(e){this.session=e}session;token=()=>Ss("\
+"search-server"),In=(s,e)=>Ss("sign-in",{user:s,device:e}),Ln=class{constructor(e){this.session=e}session;token=()=>Ss("\
 token",{},this.session);create(e){return this.#e("conversations",e)}openGroups(){return this.#e("open-groups",{})}join(e){
 return this.#e("join",{conversation:e})}leave(e){return this.#e("leave",{conversation:e})}add(e,t){return this.#e("membe\
 rs",{conversation:e,members:t})}remove(e,t){return this.#e("remove",{conversation:e,user:t})}rename(e,t){return this.#e(
@@ -1751,11 +1751,11 @@ scription",{subscription:e})}async#e(e,t){return Ss(e,t,await this.token())}};va
 0;d--)i=t[d],r=i.name,n=i.namespaceURI,o=i.value,n?(r=i.localName||r,a=s.getAttributeNS(n,r),a!==o&&(i.prefix==="xmlns"&&
 (r=i.name),s.setAttributeNS(n,r,o))):(a=s.getAttribute(r),a!==o&&s.setAttribute(r,o));for(var l=s.attributes,c=l.length-
 1;c>=0;c--)i=l[c],r=i.name,n=i.namespaceURI,n?(r=i.localName||r,e.hasAttributeNS(n,r)||s.removeAttributeNS(n,r)):e.hasAttribute(
-r)||s.removeAttribute(r)}}var jn,Ch="http://www.w3.org/1999/xhtml",le=typeof document>"u"?void 0:document,Dh=!!le&&"cont\
+r)||s.removeAttribute(r)}}var qn,Ch="http://www.w3.org/1999/xhtml",le=typeof document>"u"?void 0:document,Dh=!!le&&"cont\
 ent"in le.createElement("template"),Ah=!!le&&le.createRange&&"createContextualFragment"in le.createRange();function Eh(s){
-var e=le.createElement("template");return e.innerHTML=s,e.content.childNodes[0]}function Lh(s){jn||(jn=le.createRange(),
-jn.selectNode(le.body));var e=jn.createContextualFragment(s);return e.childNodes[0]}function Ih(s){var e=le.createElement(
-"body");return e.innerHTML=s,e.childNodes[0]}function qh(s){return s=s.trim(),Dh?Eh(s):Ah?Lh(s):Ih(s)}function Un(s,e){var t=s.
+var e=le.createElement("template");return e.innerHTML=s,e.content.childNodes[0]}function Lh(s){qn||(qn=le.createRange(),
+qn.selectNode(le.body));var e=qn.createContextualFragment(s);return e.childNodes[0]}function Ih(s){var e=le.createElement(
+"body");return e.innerHTML=s,e.childNodes[0]}function qh(s){return s=s.trim(),Dh?Eh(s):Ah?Lh(s):Ih(s)}function jn(s,e){var t=s.
 nodeName,i=e.nodeName,r,n;return t===i?!0:(r=t.charCodeAt(0),n=i.charCodeAt(0),r<=90&&n>=97?t===i.toUpperCase():n<=90&&r>=
 97?i===t.toUpperCase():!1)}function jh(s,e){return!e||e===Ch?le.createElement(s):le.createElementNS(e,s)}function Uh(s,e){
 for(var t=s.firstChild;t;){var i=t.nextSibling;e.appendChild(t),t=i}return e}function oa(s,e,t){s[t]!==e[t]&&(s[t]=e[t],
@@ -1776,20 +1776,20 @@ Rt,x=r.onNodeDiscarded||Rt,j=r.onBeforeElChildrenUpdated||Rt,F=r.skipFromChildre
 appendChild(S)},E=r.childrenOnly===!0,Y=Object.create(null),ue=[];function Se(O){ue.push(O)}function ye(O,S){if(O.nodeType===
 Ps)for(var V=O.firstChild;V;){var A=void 0;S&&(A=d(V))?Se(A):(x(V),V.firstChild&&ye(V,S)),V=V.nextSibling}}function Pe(O,S,V){
 v(O)!==!1&&(S&&S.removeChild(O),x(O),ye(O,V))}function Ne(O){if(O.nodeType===Ps||O.nodeType===Cl)for(var S=O.firstChild;S;){
-var V=d(S);V&&(Y[V]=S),Ne(S),S=S.nextSibling}}Ne(t);function Ze(O){c(O);for(var S=O.firstChild;S;){var V=S.nextSibling,A=d(
-S);if(A){var N=Y[A];N&&Un(S,N)?(S.parentNode.replaceChild(N,S),Be(N,S)):Ze(S)}else Ze(S);S=V}}function he(O,S,V){for(;S;){
+var V=d(S);V&&(Y[V]=S),Ne(S),S=S.nextSibling}}Ne(t);function et(O){c(O);for(var S=O.firstChild;S;){var V=S.nextSibling,A=d(
+S);if(A){var N=Y[A];N&&jn(S,N)?(S.parentNode.replaceChild(N,S),Be(N,S)):et(S)}else et(S);S=V}}function he(O,S,V){for(;S;){
 var A=S.nextSibling;(V=d(S))?Se(V):Pe(S,O,!0),S=A}}function Be(O,S,V){var A=d(S);if(A&&delete Y[A],!V){var N=m(O,S);if(N===
 !1||(N instanceof HTMLElement&&(O=N,Ne(O)),s(O,S),b(O),j(O,S)===!1))return}O.nodeName!=="TEXTAREA"?At(O,S):Rl.TEXTAREA(O,
-S)}function At(O,S){var V=F(O,S),A=S.firstChild,N=O.firstChild,Jt,et,Qt,As,pt;e:for(;A;){for(As=A.nextSibling,Jt=d(A);!V&&
-N;){if(Qt=N.nextSibling,A.isSameNode&&A.isSameNode(N)){A=As,N=Qt;continue e}et=d(N);var Es=N.nodeType,gt=void 0;if(Es===
-A.nodeType&&(Es===Ps?(Jt?Jt!==et&&((pt=Y[Jt])?Qt===pt?gt=!1:(O.insertBefore(pt,N),et?Se(et):Pe(N,O,!0),N=pt,et=d(N)):gt=
-!1):et&&(gt=!1),gt=gt!==!1&&Un(N,A),gt&&Be(N,A)):(Es===Dl||Es==Al)&&(gt=!0,N.nodeValue!==A.nodeValue&&(N.nodeValue=A.nodeValue))),
-gt){A=As,N=Qt;continue e}et?Se(et):Pe(N,O,!0),N=Qt}if(Jt&&(pt=Y[Jt])&&Un(pt,A))V||ce(O,pt),Be(pt,A);else{var ho=l(A);ho!==
-!1&&(ho&&(A=ho),A.actualize&&(A=A.actualize(O.ownerDocument||le)),ce(O,A),Ze(A))}A=As,N=Qt}he(O,N,et);var Sa=Rl[O.nodeName];
-Sa&&Sa(O,S)}var z=t,ft=z.nodeType,Kt=i.nodeType;if(!E){if(ft===Ps)Kt===Ps?Un(t,i)||(x(t),z=Uh(t,jh(i.nodeName,i.namespaceURI))):
+S)}function At(O,S){var V=F(O,S),A=S.firstChild,N=O.firstChild,Jt,tt,Qt,As,pt;e:for(;A;){for(As=A.nextSibling,Jt=d(A);!V&&
+N;){if(Qt=N.nextSibling,A.isSameNode&&A.isSameNode(N)){A=As,N=Qt;continue e}tt=d(N);var Es=N.nodeType,gt=void 0;if(Es===
+A.nodeType&&(Es===Ps?(Jt?Jt!==tt&&((pt=Y[Jt])?Qt===pt?gt=!1:(O.insertBefore(pt,N),tt?Se(tt):Pe(N,O,!0),N=pt,tt=d(N)):gt=
+!1):tt&&(gt=!1),gt=gt!==!1&&jn(N,A),gt&&Be(N,A)):(Es===Dl||Es==Al)&&(gt=!0,N.nodeValue!==A.nodeValue&&(N.nodeValue=A.nodeValue))),
+gt){A=As,N=Qt;continue e}tt?Se(tt):Pe(N,O,!0),N=Qt}if(Jt&&(pt=Y[Jt])&&jn(pt,A))V||ce(O,pt),Be(pt,A);else{var uo=l(A);uo!==
+!1&&(uo&&(A=uo),A.actualize&&(A=A.actualize(O.ownerDocument||le)),ce(O,A),et(A))}A=As,N=Qt}he(O,N,tt);var Sa=Rl[O.nodeName];
+Sa&&Sa(O,S)}var z=t,ft=z.nodeType,Kt=i.nodeType;if(!E){if(ft===Ps)Kt===Ps?jn(t,i)||(x(t),z=Uh(t,jh(i.nodeName,i.namespaceURI))):
 z=i;else if(ft===Dl||ft===Al){if(Kt===ft)return z.nodeValue!==i.nodeValue&&(z.nodeValue=i.nodeValue),z;z=i}}if(z===i)x(t);else{
-if(i.isSameNode&&i.isSameNode(z))return;if(Be(z,i,E),ue)for(var Vi=0,Tc=ue.length;Vi<Tc;Vi++){var uo=Y[ue[Vi]];uo&&Pe(uo,
-uo.parentNode,!1)}}return!E&&z!==t&&t.parentNode&&(z.actualize&&(z=z.actualize(t.ownerDocument||le)),t.parentNode.replaceChild(
+if(i.isSameNode&&i.isSameNode(z))return;if(Be(z,i,E),ue)for(var zi=0,Tc=ue.length;zi<Tc;zi++){var co=Y[ue[zi]];co&&Pe(co,
+co.parentNode,!1)}}return!E&&z!==t&&t.parentNode&&(z.actualize&&(z=z.actualize(t.ownerDocument||le)),t.parentNode.replaceChild(
 z,t)),z}}var Bh=Nh(Rh),El=Bh;function g(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
 r,String(n));return i.append(...t.filter(r=>!!r)),i}var Ct=s=>Object.keys(s).filter(e=>s[e]).join(" "),p=(s,e)=>s.querySelector(
 e),Dt=s=>document.importNode(p(document,"#"+s).content.firstElementChild,!0);function re(s,e){El(s,g(s.localName,{},...e),
@@ -1797,9 +1797,9 @@ e),Dt=s=>document.importNode(p(document,"#"+s).content.firstElementChild,!0);fun
 "open",t.hasAttribute("open")),t.title&&t.textContent===i.textContent&&(i.title||=t.title),!t.isEqualNode(i)}})}function G(s,e){
 s.textContent!==e&&(s.textContent=e)}function Oe(s,e){s.addEventListener("click",t=>{let i=t.target.closest("button");i&&
 e(i.dataset)})}async function Rs(s,e){let t=s.querySelectorAll("button");t.forEach(i=>i.disabled=!0);try{await e(),p(s,"\
-.error").textContent=""}catch(i){p(s,".error").textContent=i.message}t.forEach(i=>i.disabled=!1)}function Fn(s,e){s.onsubmit=
-t=>{t.preventDefault(),Rs(s,()=>e(i=>String(new FormData(s).get(i)??"").trim()))}}function Nn(s,e){return e.dataset.colour=
-String([...s].reduce((t,i)=>(t*31+i.codePointAt(0))%1009,0)%6),e}var Cs="service:chat",aa=Cs+"#bot",W=s=>s===aa?"Chat bot":D(s).replace(/^user:/,"");var Hi=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
+.error").textContent=""}catch(i){p(s,".error").textContent=i.message}t.forEach(i=>i.disabled=!1)}function Un(s,e){s.onsubmit=
+t=>{t.preventDefault(),Rs(s,()=>e(i=>String(new FormData(s).get(i)??"").trim()))}}function Fn(s,e){return e.dataset.colour=
+String([...s].reduce((t,i)=>(t*31+i.codePointAt(0))%1009,0)%6),e}var Cs="service:chat",aa=Cs+"#bot",W=s=>s===aa?"Chat bot":D(s).replace(/^user:/,"");var $i=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
 after:0,optimistic:!0};#t=new Set;#i=[];get isOpen(){return this.#i.length>0}get anchored(){return this.#e.around>0}get loading(){
 return this.#t.size>0}get hasNewer(){return!!this.windows.at(-1)?.newer}open(e){if(this.isOpen&&e===this.#e.around)return;
 let t=e?50/2:0;this.windows=this.filters.map(()=>{}),this.#s({around:e,count:50-t,after:t})}older(){this.#s({count:this.#e.
@@ -1807,9 +1807,9 @@ count+50})}newer(){this.#s({after:this.#e.after+50})}joinEnd(){!this.anchored||t
 count:Math.max(50,this.windows.at(-1).messages.length),after:0})}close(){this.#i.splice(0).forEach(e=>e()),this.windows=
 []}#s(e){let{device:t,changed:i}=this.account;Object.assign(this.#e,e),this.#t=new Set(this.filters),this.#i.forEach(r=>r()),
 this.#i=this.filters.map((r,n)=>t.view(this.id,{...r,...this.#e},o=>{this.windows[n]=o,o.loading?this.#t.add(r):this.#t.
-delete(r),i()})),i()}};var Bn=new Map([["\u{1F44D}","Like"],["\u2764\uFE0F","Love"],["\u{1F602}","Laugh"]]),Ll=[...Bn.keys(),..."\u{1F44E}\u{1F389}\u{1F64F}\u{1F44F}\u{1F525}\u{1F440}\u2705\u{1F4AF}\
+delete(r),i()})),i()}};var Nn=new Map([["\u{1F44D}","Like"],["\u2764\uFE0F","Love"],["\u{1F602}","Laugh"]]),Ll=[...Nn.keys(),..."\u{1F44E}\u{1F389}\u{1F64F}\u{1F44F}\u{1F525}\u{1F440}\u2705\u{1F4AF}\
 \u{1F680}\u{1F914}\u{1F62E}\u{1F622}\u{1F621}\u{1F60D}\u{1F605}\u{1F60E}\u{1F91D}\u{1F4A1}\u{1F64C}\u{1F973}\u{1F355}"];
-function Il(s,e,t){let i=He(t);if(!Bn.has(i))return;let r=s.get(i)??new Set;t.attributes?.on==="true"?r.add(e):r.delete(
+function Il(s,e,t){let i=He(t);if(!Nn.has(i))return;let r=s.get(i)??new Set;t.attributes?.on==="true"?r.add(e):r.delete(
 e),r.size>0?s.set(i,r):s.delete(i)}function ql({summary:s,oldReactions:e},t){let i=new Map([...e].map(([r,n])=>[r,{key:r,
 count:n.size,own:n.has(t)}]));for(let{key:r,count:n,own:o}of s?.reactions??[]){let a=i.get(r)??{count:0,own:!1};i.set(r,
 {key:r,count:n+a.count-Number(o&&a.own),own:o||a.own})}return[...i.values()]}async function da({device:s,openId:e,user:t},i,r){
@@ -1817,31 +1817,31 @@ let n=i.oldReactions.get(r)?.has(t);if(n){let o={target:String(i.seq),on:"false"
 attributes:o,silent:!0})}i.summary?.reactions.some(o=>o.key===r&&o.own)?await s.unreact(e,i.seq,r):n||await s.react(e,i.
 seq,r)}async function jl({device:s,openId:e},t,i){let{read:r}=await s.call({read:{timeline:e,tags:[`react/${t.seq}/${i}`],
 limit:20}});return[...new Set([...t.oldReactions.get(i)??[],...(r?.messages??[]).map(o=>W(o.sender))])].join(", ")+(r?.has_more?
-" and others":"")}var Hn={recalled:!0,text:"Message removed",attributes:{},tags:[]},Wh={...Hn,text:"This message has disappeared"},la={...Hn,
-text:"Message of a blocked user"},Hh=s=>!!B(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,Wn=s=>s.type!=="react\
-ion"&&s.type!=="about"&&!Hh(s),ca=({reason:s})=>s==="PARTICIPANTS_CHANGED"||s==="DIVERGED"||s==="INHERITED";function $n(s){
+" and others":"")}var Wn={recalled:!0,text:"Message removed",attributes:{},tags:[]},Wh={...Wn,text:"This message has disappeared"},la={...Wn,
+text:"Message of a blocked user"},Hh=s=>!!B(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,Bn=s=>s.type!=="react\
+ion"&&s.type!=="about"&&!Hh(s),ca=({reason:s})=>s==="PARTICIPANTS_CHANGED"||s==="DIVERGED"||s==="INHERITED";function Hn(s){
 return{id:s.message_id,seq:u(s),sender:W(s.sender),text:He(s),oldReactions:new Map,time:new Date(s.client_time??s.server_time??
 Date.now()),attributes:s.attributes??{},edited:s.sender!==aa&&!!(s.revision??s.attributes?.edited),tags:ie(s),root:L(s),
-notice:s.sender===Cs,...s.revision?.redacted&&Hn,...s.revision?.expired&&Wh}}function ua(s,e){return{id:s.id,seq:0,sender:e,
+notice:s.sender===Cs,...s.revision?.redacted&&Wn,...s.revision?.expired&&Wh}}function ua(s,e){return{id:s.id,seq:0,sender:e,
 text:He(s),oldReactions:new Map,time:new Date(s.clientTime||s.sinceMillis),attributes:s.attributes,pending:s,tags:ie(s),
-root:L(s),edited:s.kind==="edit",...s.kind==="recall"&&Hn}}function ht(s,e){let t=Number(s?.timeline.attributes?.["tidem\
-ark.import.start"])||0,i=(s?.messages??[]).filter(d=>u(d)>=t),r=new Set(s?.timeline.direct?[]:s?.blocked),n=i.filter(Wn).
-map(d=>{let l=$n(d),c=s?.streamed?.[l.seq];return{...l,summary:s?.summaries?.[l.seq],...c!==void 0&&{text:c,streamed:!0},
+root:L(s),edited:s.kind==="edit",...s.kind==="recall"&&Wn}}function ht(s,e){let t=Number(s?.timeline.attributes?.["tidem\
+ark.import.start"])||0,i=(s?.messages??[]).filter(d=>u(d)>=t),r=new Set(s?.timeline.direct?[]:s?.blocked),n=i.filter(Bn).
+map(d=>{let l=Hn(d),c=s?.streamed?.[l.seq];return{...l,summary:s?.summaries?.[l.seq],...c!==void 0&&{text:c,streamed:!0},
 ...r.has(l.seq)&&la}}),o=new Map(n.map(d=>[d.seq,d])),a=(d,l)=>{let c=l.type==="reaction"&&o.get(Number(l.attributes?.target));
 c&&Il(c.oldReactions,d,l)};i.forEach(d=>a(W(d.sender),d));for(let d of s?.pending??[]){let l=d.kind==="append",c=o.get(d.
-target||Number(d.attributes.target));(l?Wn(d):ca(d))?n.push(ua(d,e)):l&&!d.reason?a(e,d):c&&(c.pending=d)}return n}var ha=s=>new Intl.
+target||Number(d.attributes.target));(l?Bn(d):ca(d))?n.push(ua(d,e)):l&&!d.reason?a(e,d):c&&(c.pending=d)}return n}var ha=s=>new Intl.
 DateTimeFormat(void 0,s).format,Ul=s=>s.toDateString()===new Date().toDateString(),$h=ha({dateStyle:"long"}),Gh=ha({dateStyle:"\
-medium"}),ma=ha({timeStyle:"short"}),fa=s=>Ul(s)?"Today":$h(s),Fl=s=>Ul(s)?ma(s):Gh(s);var Nl=32,Gn=class{constructor(e,t){this.account=e;this.id=t}account;id;#e=new Map;get lines(){return[...this.#e.values()].
+medium"}),ma=ha({timeStyle:"short"}),fa=s=>Ul(s)?"Today":$h(s),Fl=s=>Ul(s)?ma(s):Gh(s);var Nl=32,$n=class{constructor(e,t){this.account=e;this.id=t}account;id;#e=new Map;get lines(){return[...this.#e.values()].
 flatMap(({window:e})=>ht(e,this.account.user))}show(e){for(let t of e.slice(0,Nl)){let i=this.#e.get(t)??{};this.#e.delete(
 t),this.#e.set(t,i),i.stop??=this.account.device.view(this.id,{around:t,count:1,optimistic:!0},r=>{i.window=r,this.account.
 changed()})}this.#t(Nl)}close(){this.#t(0)}#t(e){for(let[t,{stop:i}]of this.#e){if(this.#e.size<=e)return;i?.(),this.#e.
-delete(t)}}};var Vn=class{constructor(e,t,i){this.account=e;this.id=t;this.root=i;this.pager=new Hi(e,t,[{tag:me(i)}]),this.#e=e.device.
+delete(t)}}};var Gn=class{constructor(e,t,i){this.account=e;this.id=t;this.root=i;this.pager=new $i(e,t,[{tag:me(i)}]),this.#e=e.device.
 view(t,{last:i,count:1,optimistic:!0},r=>{this.rootWindow=r,e.changed()})}account;id;root;pager;rootWindow;#e;#t=0;get following(){
 let{messages:e=[],summaries:t}=this.rootWindow??{};return u(e.at(-1))===this.root?!!t?.[this.root]?.following:void 0}get window(){
 return this.pager.windows[0]}markRead(){let{device:e,principal:t}=this.account,i=u(this.window?.messages.findLast(r=>D(r.
 sender)!==t));i<=Math.max(this.#t,this.window?.tagged?.read??0)||(this.#t=i,e.markTagRead(this.id,me(this.root),i))}close(){
-this.#e(),this.pager.close()}};var zn=class{constructor(e,t){this.account=e;this.timeline=t;this.#e=new Hi(e,t.id,[{},{withoutReplies:!0}]),this.quotes=
-new Gn(e,t.id)}account;timeline;quotes;replies;permissions;members=[];unreadFrom=0;unreadSeen=!1;removed=new Set;#e;#t=0;get pager(){
+this.#e(),this.pager.close()}};var Vn=class{constructor(e,t){this.account=e;this.timeline=t;this.#e=new $i(e,t.id,[{},{withoutReplies:!0}]),this.quotes=
+new $n(e,t.id)}account;timeline;quotes;replies;permissions;members=[];unreadFrom=0;unreadSeen=!1;removed=new Set;#e;#t=0;get pager(){
 return this.replies?.pager??this.#e}get withReplies(){return this.#e.windows[0]}get window(){return this.#e.windows[1]}get reachesUnread(){
 let{messages:[e]=[],older:t,loading:i=!0}=this.window??{};return this.unreadFrom>0&&(!!e&&u(e)<=this.unreadFrom||!t&&!i)}get id(){
 return this.timeline.id}get isGroup(){return!this.partner}get partner(){return this.timeline.attributes?.between?.split(
@@ -1856,12 +1856,12 @@ this.isGone(1)&&!!this.withReplies?.older}isGone(e){return e<this.timeline.floor
 return this.isGone(e)||this.removed.has(e)}get others(){return this.partner?[W(this.partner)]:this.members.filter(e=>e.principal!==
 this.account.principal).map(e=>e.name)}has(e){return this.pager.windows.some(t=>t?.messages.some(i=>u(i)===e))}open(e){let{
 unread:t}=this.timeline.mainLine??this.timeline;this.unreadFrom=t?this.timeline.read+1:0,this.unreadSeen=!1,this.#e.open(
-e)}openThread(e,t=0){e!==(this.replies?.root??0)&&(this.replies?.close(),this.replies=e?new Vn(this.account,this.id,e):void 0,
+e)}openThread(e,t=0){e!==(this.replies?.root??0)&&(this.replies?.close(),this.replies=e?new Gn(this.account,this.id,e):void 0,
 this.replies?.pager.open(t),this.account.changed())}async readMembers(){let e=++this.#t,t={list_participants:{timeline:this.
 id,page_size:1e3}},i=await this.account.device.call(t).catch(()=>{});!i?.list_participants||e!==this.#t||(this.permissions=
 i.list_participants.conversation??{},this.members=(i.list_participants.participants??[]).map(({user:r,role:n})=>({principal:r,
 name:W(r),moderator:n==="PARTICIPANT_ROLE_MODERATOR"})),this.account.changed())}close(){this.openThread(0),this.#e.close(),
-this.quotes.close()}};var Bl=1024,Wl=s=>new Map(Object.entries(s).map(([e,t])=>[W(e),t])),Kn=class{constructor(e,t){this.device=e;this.changed=
+this.quotes.close()}};var Bl=1024,Wl=s=>new Map(Object.entries(s).map(([e,t])=>[W(e),t])),zn=class{constructor(e,t){this.device=e;this.changed=
 t}device;changed;online=new Map;typing=[];readers=new Map;#e=new Map;#t="";#i=[];#s=[];#r;show(e){e!==this.#t&&(this.#t=
 e,this.#i.splice(0).forEach(t=>t()),this.typing=[],this.#e.clear(),this.readers.clear(),e&&(this.#i=[this.device.typing(
 e,t=>{this.typing=t.map(W),this.changed()},console.warn),this.device.receipts(e,t=>{this.#e=Wl(t),this.changed()},console.
@@ -1870,8 +1870,8 @@ length<=Bl;r||i?.(),this.#s=t,this.#r=this.device.presence(t,n=>{this.online=Wl(
 let i=this.#t,r={timeline:i,read_at_least:String(e),page_size:50},{list_cursors:n}=await this.device.call({list_cursors:r});
 if(!n||i!==this.#t)return;let o=new Set((n.cursors??[]).map(a=>W(a.reader)));o.delete(t),this.readers.set(e,[...o].join(
 ", ")+(n.next_page_token?" and others":"")),this.changed()}get marked(){return[...this.#e.keys()]}reached(e,t,i){return e.
-filter(r=>(this.#e.get(r)?.[t]??0)>=i)}};var Jn=class{constructor(e,t,i,r){this.principal=e;this.device=t;this.backend=i;this.changed=r;this.user=W(e),this.live=
-new Kn(t,r),t.status(n=>{let o=n.phase==="online"&&this.status?.phase!=="online";this.status=n,(o||this.current?.members.
+filter(r=>(this.#e.get(r)?.[t]??0)>=i)}};var Kn=class{constructor(e,t,i,r){this.principal=e;this.device=t;this.backend=i;this.changed=r;this.user=W(e),this.live=
+new zn(t,r),t.status(n=>{let o=n.phase==="online"&&this.status?.phase!=="online";this.status=n,(o||this.current?.members.
 length===0)&&this.current?.readMembers(),r()}),t.outbox(n=>{this.outbox=n,r()}),t.blocks(n=>{this.blocks=n,r()}),t.timelines(
 n=>this.#d(n.filter(o=>o.id.startsWith("conv/")))),t.totals(({badge:n,mutedMentions:o=0})=>{this.badge=n+o,r()})}principal;device;backend;changed;user;live;status;outbox=[];blocks=[];badge=0;openId="";questions=new Set;#e=0;#t=new Map;#i=[];#s;#r;#n=new Set;get conversations(){
 return[...this.#t.values()].filter(e=>e.title).sort((e,t)=>+e.dormant-+t.dormant)}get current(){let e=this.#t.get(this.openId);
@@ -1888,8 +1888,8 @@ openId)&&e.new.sender===Cs&&this.current?.readMembers()}#o(e){this.#r?.(),this.#
 e))&&(this.#r=this.device.window(e,0,1,({timeline:t})=>{t.hidden&&(this.#s=t,this.#d(this.#i))}))}#a(){let e=this.current;
 this.live.show(e&&!e.timeline.left?e.id:""),!(!e||e.pager.isOpen)&&(e.open(this.#e),e.readMembers())}#d(e){this.#i=e,e.some(
 i=>i.id===this.#s?.id)&&(this.#s=void 0);let t=this.#t;this.#t=new Map;for(let i of this.#s?[this.#s,...e]:e){if(i.left&&
-this.#n.delete(i.id)){this.forget(i.id);continue}let r=t.get(i.id)??new zn(this,i);r.timeline=i,this.#t.set(i.id,r),t.delete(
-i.id)}t.forEach(i=>i.close()),this.#a(),this.changed()}};function mt(s,e){let t=document.body.appendChild(Dt(s)),i=p(t,"form");return Fn(i,r=>e(r).then(()=>t.close())),p(t,".dis\
+this.#n.delete(i.id)){this.forget(i.id);continue}let r=t.get(i.id)??new Vn(this,i);r.timeline=i,this.#t.set(i.id,r),t.delete(
+i.id)}t.forEach(i=>i.close()),this.#a(),this.changed()}};function mt(s,e){let t=document.body.appendChild(Dt(s)),i=p(t,"form");return Un(i,r=>e(r).then(()=>t.close())),p(t,".dis\
 miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:r=>Rs(i,()=>r().then(()=>t.close()))}}function Hl(s){
 let{form:e,run:t}=mt("picker",async()=>{});re(p(e,".emojis"),Ll.map(i=>g("button",{type:"button","data-emoji":i},i))),Oe(
 e,({emoji:i})=>i&&t(()=>s(i))),p(e,"button").focus()}var $l=s=>s.split(/[\s,]+/).filter(Boolean);async function Gl(s,e){
@@ -1909,27 +1909,27 @@ Remove "+i};return g("li",{class:Ct({online:o}),"data-key":i},g("span",{},i,a&&g
 "button",d,"Remove"))}function zl({blocks:s},e){let t=s.includes(e)?"Unblock":"Block",i=`${t} ${W(e)}`;return g("button",
 {type:"button",class:"plain","data-block":e,"aria-label":i},t)}var Jl="chat.devices",Kl=["laptop","phone","tablet"],Ql=()=>{},Ue=()=>JSON.parse(localStorage.getItem(Jl)??"[]");function Yl(s){
 addEventListener("storage",Ql=s),s()}function pa(s){localStorage.setItem(Jl,JSON.stringify(s)),Ql()}var Xl=()=>`${Kl[Ue().
-length%Kl.length]}-${crypto.randomUUID().slice(0,8)}`;function $i(s){let e=Ue(),t=e.findIndex(i=>i.device===s.device);pa(
+length%Kl.length]}-${crypto.randomUUID().slice(0,8)}`;function Gi(s){let e=Ue(),t=e.findIndex(i=>i.device===s.device);pa(
 t<0?[...e,s]:e.with(t,s))}var Zl=s=>pa(Ue().filter(e=>e.device!==s)),ec=(s,e)=>pa(Ue().map(t=>t.device===s?{...t,cut:e}:
 t)),ga=s=>Ue().some(e=>e.device===s&&e.cut);var ba="service-worker.js",zh=globalThis.trustedTypes?.createPolicy("service-worker",{createScriptURL:()=>ba});async function tc(s){
 await navigator.serviceWorker.register(zh?.createScriptURL(ba)??ba);let{pushManager:e}=await navigator.serviceWorker.ready,
 t={userVisibleOnly:!0,applicationServerKey:s};try{return await e.subscribe(t)}catch(i){if(i.name!=="InvalidStateError")throw i;
-return await(await e.getSubscription())?.unsubscribe(),e.subscribe(t)}}var Qn=class{constructor(e,t){this.device=e;this.
+return await(await e.getSubscription())?.unsubscribe(),e.subscribe(t)}}var Jn=class{constructor(e,t){this.device=e;this.
 backend=t}device;backend;#e="";get on(){return Ue().some(e=>e.device===this.device&&e.push)}async arePossible(){return"P\
 ushManager"in globalThis&&(this.#e=await this.backend.pushKey()),!!this.#e}async renew(){this.on&&Notification.permission===
 "granted"?await this.backend.subscribe(await tc(this.#e)):this.on&&await this.turnOff()}async turnOn(){if(await Notification.
 requestPermission()!=="granted")throw new Error("The browser blocks the notifications of this site.");await this.backend.
 subscribe(await tc(this.#e)),this.#t(!0)}async turnOff(){!Ue().some(t=>t.push&&t.device!==this.device)&&(await(await(await navigator.
 serviceWorker.getRegistration())?.pushManager.getSubscription())?.unsubscribe(),this.#t(!1)),await this.backend.subscribe(),
-this.#t(!1)}#t(e){let t=Ue().find(i=>i.device===this.device);t&&$i({...t,push:e})}};function ic(s){let e=()=>{let t=new URLSearchParams(
+this.#t(!1)}#t(e){let t=Ue().find(i=>i.device===this.device);t&&Gi({...t,push:e})}};function ic(s){let e=()=>{let t=new URLSearchParams(
 location.hash.slice(1)),[i,r]=[t.get("device"),t.get("conversation")];!i||!r||(history.replaceState(null,"",location.pathname+
-location.search),s(i,r))};addEventListener("hashchange",e),e()}var sc=({id:s,seq:e})=>({reply_to:s,reply_seq_id:String(e)}),Kh=/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;function Yn({
+location.search),s(i,r))};addEventListener("hashchange",e),e()}var sc=({id:s,seq:e})=>({reply_to:s,reply_seq_id:String(e)}),Kh=/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;function Qn({
 id:s,attributes:{reply_to:e,reply_seq_id:t}}){let i=t||Kh.test(s)&&e||"";return e&&/^[1-9]\d{0,14}$/.test(i)?Number(i):0}
-function rc(s,e){let{reply_to:t,reply_seq_id:i}=s.attributes,r=!i&&Yn(s);return e.find(n=>r?n.seq===r:n.id===t)}function Xn({
+function rc(s,e){let{reply_to:t,reply_seq_id:i}=s.attributes,r=!i&&Qn(s);return e.find(n=>r?n.seq===r:n.id===t)}function Yn({
 sender:s,attributes:{sender_name:e}}){return e&&e.toLowerCase()!==s.toLowerCase()?`${s} (${e})`:s}function va({attributes:s}){
 let e=t=>typeof t=="string"?t:"";try{return JSON.parse(s.attachments??"[]").map(({title:i,name:r,url:n,path:o})=>{let a=e(
 i)||e(r)||e(o).split("/").at(-1)||"unnamed",d=[n,o].map(e).find(l=>/^https?:/.test(l));return d?`File: ${a} ${d}`:`File:\
- ${a}`})}catch{return[]}}var Zn=s=>s.text||(va(s)[0]??"");var Jh=200,eo=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
+ ${a}`})}catch{return[]}}var Xn=s=>s.text||(va(s)[0]??"");var Jh=200,Zn=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
 stringify([e,[...t].sort()]);if(i===this.#e)return;this.#i?.abort(),[this.#e,this.#t,this.#i]=[i,void 0,new AbortController];
 let{signal:r}=this.#i;e&&setTimeout(async()=>{let n=await this.#r(e,t,r).catch(()=>{});!n||r.aborted||(this.#t=n,this.account.
 changed())},Jh)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),sender:W(t.sender),time:new Date(
@@ -1938,8 +1938,8 @@ account,o=r===n?t.map(d=>({timeline:d})):[{prefix:"conv/"}],a=[];for(let d of o)
 {query:e,...d,type:"text",page_size:50},i);a.push(...l)}return a}async#n(e,t){let{device:i,backend:r}=this.account;try{return await i.
 search(e)}catch(a){if(a.reason!=="UNSUPPORTED"||(this.#s??=await Sl(),!this.#s))throw a}let n={"Content-Type":"applicati\
 on/json",Authorization:"Bearer "+await r.token()},o=await fetch(this.#s+"/tidemark.v1.SearchService/Search",{method:"POS\
-T",headers:n,body:JSON.stringify(e),signal:t});if(!o.ok)throw new Error(await o.text());return o.json()}};var ya={All:()=>!0,Groups:s=>s.isGroup,People:s=>!s.isGroup},wa=50,to=class{constructor(e,t,i){this.root=e;this.account=
-t;this.#e=p(e,".search"),this.#t=new eo(t),this.#e.oninput=t.changed,Oe(e,({folder:r,conversation:n,seq:o,thread:a})=>{n&&
+T",headers:n,body:JSON.stringify(e),signal:t});if(!o.ok)throw new Error(await o.text());return o.json()}};var ya={All:()=>!0,Groups:s=>s.isGroup,People:s=>!s.isGroup},wa=50,eo=class{constructor(e,t,i){this.root=e;this.account=
+t;this.#e=p(e,".search"),this.#t=new Zn(t),this.#e.oninput=t.changed,Oe(e,({folder:r,conversation:n,seq:o,thread:a})=>{n&&
 i(n,Number(o??0),Number(a??0)),this.#i=r??this.#i,t.changed()})}root;account;#e;#t;#i="All";#s=0;focus(e){(this.root.querySelector(
 `[data-conversation="${CSS.escape(e)}"]`)??this.#e).focus()}async render(){let e=++this.#s;re(p(this.root,".folders"),Object.
 keys(ya).map(d=>this.#r(d)));let t=this.#e.value.trim(),i=this.account.conversations.filter(ya[this.#i]);this.#t.ask(this.
@@ -1948,17 +1948,17 @@ re(p(this.root,".list"),r.slice(0,t?wa:void 0));let n=this.#t.answered?"here and
 length} found ${n}${r.length>wa?`, ${wa} shown`:""}`,a=this.account.status?.listLoaded?"No conversations yet":"Loading t\
 he conversations\u2026";G(p(this.root,".note"),t?o:r.length?"":a)}#r(e){let t={"data-folder":e,"aria-pressed":String(e===
 this.#i)};return g("button",t,e,nc(this.account.conversations.filter(ya[e])))}#n(e){let{pendingNewest:t,newest:i,newestBlocked:r}=e.
-timeline,n=t??i,o=!t&&r&&e.isGroup,a=n&&Wn(n)?{...$n(n),...o&&la}:void 0,d=a?.sender===this.account.user?"You: ":e.isGroup?
+timeline,n=t??i,o=!t&&r&&e.isGroup,a=n&&Bn(n)?{...Hn(n),...o&&la}:void 0,d=a?.sender===this.account.user?"You: ":e.isGroup?
 `${a?.sender}: `:"",l=this.account.outbox.some(x=>x.timeline===e.id&&ca(x)),c=e.lifetime?"No messages":"No messages yet",
-m=l?"Not sent: open to decide":a?d+Zn(a):c,b=e.timeline.left?"You are no longer a member":m,v=e.id===this.account.openId&&
+m=l?"Not sent: open to decide":a?d+Xn(a):c,b=e.timeline.left?"You are no longer a member":m,v=e.id===this.account.openId&&
 "true";return g("li",{"data-key":e.id},g("button",{class:"row","data-conversation":e.id,"aria-current":v},...this.#o(e,a),
 g("span",{class:"flags"},e.lifetime>0&&Dt("timed"),e.timeline.muted&&Dt("muted"),e.timeline.pinned&&Dt("pinned")),g("spa\
 n",{class:"last"},g("span",{class:"preview"},b),!!e.timeline.unreadMentions&&g("span",{class:"at",role:"img","aria-label":"\
 mentions you"},"@"),nc([e]))),...Qh(e))}#o(e,t){let i=!e.isGroup&&!!this.account.live.online.get(e.title),r=g("span",{class:Ct(
-{avatar:!0,group:e.isGroup,online:i}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[Nn(e.title,r),g("stron\
+{avatar:!0,group:e.isGroup,online:i}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[Fn(e.title,r),g("stron\
 g",{},e.title),i&&g("span",{class:"unseen"},"online"),t&&g("time",{},Fl(t.time))]}async#a(e,t){let i=new RegExp(t.replace(
 /[\\^$.*+?()[\]{}|]/g,"\\$&"),"iu"),r=await Promise.all(e.map(async a=>{let d=(await this.account.device.messages(a.id)).
-filter(m=>m.type==="text"||m.revision?.redacted).map($n),l=d.filter(m=>!m.recalled&&i.test(m.text)),c=new Set([...l,...d.
+filter(m=>m.type==="text"||m.revision?.redacted).map(Hn),l=d.filter(m=>!m.recalled&&i.test(m.text)),c=new Set([...l,...d.
 filter(m=>m.recalled)].map(m=>m.seq));return[...l.map(m=>({c:a,...m,excerpt:Yh(m.text,i)})),...this.#t.hits(a.id).filter(
 m=>!c.has(m.seq)).map(m=>({c:a,...m}))]})),n=new Set(this.account.blocks.map(a=>W(a)));return r.flat().filter(({c:a,seq:d,
 sender:l})=>!a.isGone(d)&&!(a.isGroup&&n.has(l))).sort((a,d)=>+d.time-+a.time).map(a=>g("li",{"data-key":`${a.c.id} ${a.
@@ -1971,11 +1971,11 @@ read":t?"marked as unread":"unread, muted";return i>0&&g("span",{class:Ct({badge
 max(0,i-30),i),g("mark",{},r),s.slice(n,n+30),s.length>n+30&&"\u2026"]}var ka=/(?<![\p{L}\p{N}_/=@])@([\p{L}\p{N}_.|-]*)/gu,oc=s=>s.replace(/(?<![.-])[.-]+$/,"");function ac(s,e){let t=oc(s);
 return[s,t].find(i=>e.includes(i))??e.find(i=>i.toLowerCase()===t.toLowerCase())}function xa(s,{members:e,account:t}){let i=t.
 principal.slice(0,-t.user.length),r=["all",...e.map(n=>n.name)];return[...s.matchAll(ka)].flatMap(([,n=""])=>{let o=ac(n,
-r)??(e.length===0&&oc(n));return o?o==="all"?yt:Ji(e.find(a=>a.name===o)?.principal??i+o):[]})}function dc(s){let e=[...s.
+r)??(e.length===0&&oc(n));return o?o==="all"?yt:Qi(e.find(a=>a.name===o)?.principal??i+o):[]})}function dc(s){let e=[...s.
 matchAll(ka)].at(-1);return e&&e.index+e[0].length===s.length?e[1]:void 0}var lc=({tags:s},e)=>s.includes(yt)||s.includes(
-Ji(e));function cc(s,{tags:e}){if(typeof s!="string"||e.length===0)return[s];let t=e.filter(i=>i.startsWith("@")).map(i=>W(
+Qi(e));function cc(s,{tags:e}){if(typeof s!="string"||e.length===0)return[s];let t=e.filter(i=>i.startsWith("@")).map(i=>W(
 i.slice(1)));return s.split(ka).flatMap((i,r)=>{if(r%2===0)return[i];let n=ac(i,t)?.length;return n?[g("span",{class:"me\
-ntion"},"@"+i.slice(0,n)),i.slice(n)]:["@"+i]})}var Xh=6,io=class{constructor(e,t,i){this.list=e;this.input=t;this.account=i;e.id="offers-"+crypto.randomUUID(),t.setAttribute(
+ntion"},"@"+i.slice(0,n)),i.slice(n)]:["@"+i]})}var Xh=6,to=class{constructor(e,t,i){this.list=e;this.input=t;this.account=i;e.id="offers-"+crypto.randomUUID(),t.setAttribute(
 "aria-controls",e.id),t.addEventListener("input",()=>{this.#t=0,this.#i=!1});for(let r of["input","keyup","click","blur"])
 t.addEventListener(r,()=>this.render());e.onmousedown=r=>r.preventDefault(),e.onclick=({target:r})=>this.#n(r.closest("l\
 i")?.dataset.key)}list;input;account;#e=[];#t=0;#i=!1;get#s(){return dc(this.input.value.slice(0,this.input.selectionStart))}take({
@@ -1988,8 +1988,8 @@ this.#e.length&&(this.#t=0),e.hidden=this.#e.length===0,re(e,this.#e.map((i,r)=>
 toLowerCase();if(!e||t===void 0||this.#i||document.activeElement!==this.input)return[];let i=new Set(e.isGroup&&e.mayMentionAll?
 [...e.others,"all"]:e.others),r=n=>+(n.length===t.length);return[...i].filter(n=>n.toLowerCase().startsWith(t)).sort((n,o)=>r(
 o)-r(n))}#n(e){let t=this.#s;if(!e||t===void 0)return;let i=this.input.selectionStart;this.input.setRangeText(e+" ",i-t.
-length,i,"end"),this.input.dispatchEvent(new Event("input"))}};var Zh=16,so=class{constructor(e,t,i){this.account=t;this.onSend=i;let r=p(e,".composer");this.#e=p(r,"textarea"),this.#t=
-p(e,".context"),this.#i=p(e,".refusal"),this.#s=new io(p(r,".offers"),this.#e,t),p(this.#t,"button").onclick=()=>this.#d(),
+length,i,"end"),this.input.dispatchEvent(new Event("input"))}};var Zh=16,io=class{constructor(e,t,i){this.account=t;this.onSend=i;let r=p(e,".composer");this.#e=p(r,"textarea"),this.#t=
+p(e,".context"),this.#i=p(e,".refusal"),this.#s=new to(p(r,".offers"),this.#e,t),p(this.#t,"button").onclick=()=>this.#d(),
 r.onsubmit=n=>{n.preventDefault(),this.#l()},this.#e.oninput=()=>{this.#r.set(this.#n,{about:this.#o.about,text:this.#e.
 value}),G(this.#i,""),t.device.setTyping(t.openId,!!this.#e.value).catch(()=>{})},this.#e.onkeydown=n=>{if(this.#s.take(
 n))return n.preventDefault();n.key==="Escape"&&this.#d(),!(n.key!=="Enter"||n.shiftKey||n.isComposing)&&(n.preventDefault(),
@@ -2022,12 +2022,12 @@ ice",rejected:"Not sent"},nm={PARTICIPANTS_CHANGED:"The server was restored, and
 now?"};function mc(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.window?.tagged?.count??
 0,e.filter(c=>c.root).length),o=[...e,...ht(r?s.window:s.withReplies,s.account.user),...s.quotes.lines],a=Ds(s,e),d=e.flatMap(
 (c,m)=>{let[b,v]=[e[m-1],e[m+1]],x=fa(c.time),j=!b||fa(b.time)!==x,F=j&&g("li",{class:"day"},x);if(c.notice)return[F,g("\
-li",{class:"notice","data-key":c.id},c.text)];let ce=j||b.seq===r||Xn(b)!==Xn(c),{pending:E,recalled:Y}=c,ue=i(c),Se=!v||
+li",{class:"notice","data-key":c.id},c.text)];let ce=j||b.seq===r||Yn(b)!==Yn(c),{pending:E,recalled:Y}=c,ue=i(c),Se=!v||
 !i(v)||!v.seq,ye=E?.state==="queued"||E?.state==="unknown",Pe=!ue&&lc(c,s.account.principal),Ne=Ct({message:!0,own:ue,mentioned:Pe,
-first:ce,recalled:Y,waiting:ye,failed:E?.reason}),Ze=g("strong",{class:Ct({sender:!0,unseen:ue||!ce||!s.isGroup})},Xn(c)),
+first:ce,recalled:Y,waiting:ye,failed:E?.reason}),et=g("strong",{class:Ct({sender:!0,unseen:ue||!ce||!s.isGroup})},Yn(c)),
 {reply_to:he,topic:Be,forwarded_from:At}=c.attributes,z=he?rc(c,o):void 0,ft=!!he&&!(r&&z?.seq===r);return[F,c===a&&g("l\
 i",{class:"unread-from"},"New messages"),g("li",{class:Ne,"data-key":c.id,"data-seq":c.seq,tabindex:-1},g("div",{class:"\
-bubble"},Nn(c.sender,Ze),Be?_a(`Topic: ${Be}`):ft&&am(z,c.id===t),!!At&&_a(`Forwarded from ${At}`),...va(c).map(_a),g("s\
+bubble"},Fn(c.sender,et),Be?_a(`Topic: ${Be}`):ft&&am(z,c.id===t),!!At&&_a(`Forwarded from ${At}`),...va(c).map(_a),g("s\
 pan",{class:"text"},...Ta(c.text).flatMap(Kt=>cc(Kt,c))),g("time",{},!Y&&(c.streamed?"still writing \xB7 ":c.edited&&"ed\
 ited \xB7 "),ma(c.time)),c.seq>0&&!Y&&s.mayReact&&dm(s,c,c.id===t)),!Y&&lm(s,c,c.id===t),!r&&om(s,c,c.id===t),E?cm(E):ue&&
 Se&&!c.root&&!r&&!s.timeline.left&&um(s,c.seq)),c.seq===r&&g("li",{class:"divider"},fc(n))]});return[!!r&&s.isGone(r)&&g(
@@ -2036,8 +2036,8 @@ id:e,root:t,summary:i},r){let n=i?.replies?.count??0,o=s.timeline.collapsedThrea
 0,a={class:"replies","data-do":"Thread","data-id":e,tabindex:!r&&-1};return t?g("button",a,"In a thread"):n>0&&g("button",
 a,fc(n),o>0&&g("span",{class:"badge"},` ${o} new`))}var _a=s=>g("span",{class:"detail"},...Ta(s));function am(s,e){let t=s&&
 {"data-quoted":s.seq,tabindex:!e&&-1};return g(t?"button":"span",{class:"quote",...t},g("span",{class:"unseen"},"In repl\
-y to "),s?`${s.sender}: ${Zn(s)}`:"an earlier message")}function dm(s,e,t){let i=e.sender===s.account.user,r={"data-id":e.
-id,tabindex:!t&&-1},n=c=>g("button",{...r,"data-do":c},c),o=[...Bn].map(([c,m])=>g("button",{...r,class:"emoji","data-do":"\
+y to "),s?`${s.sender}: ${Xn(s)}`:"an earlier message")}function dm(s,e,t){let i=e.sender===s.account.user,r={"data-id":e.
+id,tabindex:!t&&-1},n=c=>g("button",{...r,"data-do":c},c),o=[...Nn].map(([c,m])=>g("button",{...r,class:"emoji","data-do":"\
 React","data-emoji":c,"aria-label":m},c)),a=g("button",{...r,class:"emoji","data-do":"Pick","aria-label":"More reactions"},
 "+"),d=!s.replies&&!e.root,l=[n("Reply"),d&&n("Thread"),i&&n("Edit"),i?n("Recall"):s.moderates&&n("Remove")];return g("d\
 iv",{class:"actions"},...s.writable?l:[],...o,a)}function lm(s,e,t){let i=ql(e,s.account.user);return i.length>0&&g("div",
@@ -2055,7 +2055,7 @@ s.replies&&r.collapsedThreads))return;let{id:n,read:o,complete:a}=r,{unreadMenti
 e&&(c=s.replies?hm(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let m=r.stale&&s.account.status?.phase==="online";c>o&&!m&&i.markMainRead(
 n,c)}function hm({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;
 let n=s.messages.find(o=>u(o)>i&&!o.silent&&D(o.sender)!==t.principal&&L(o)!==e?.root);return n?u(n)-1:s.newer?u(s.messages.
-at(-1)):s.timeline.complete}var ro=class{constructor(e){this.element=e}element;#e=0;#t=!1;get atEnd(){return this.element.scrollTop>-40}get scrolled(){
+at(-1)):s.timeline.complete}var so=class{constructor(e){this.element=e}element;#e=0;#t=!1;get atEnd(){return this.element.scrollTop>-40}get scrolled(){
 return this.#t||this.element.scrollTop!==this.#e}get nearTop(){let{scrollHeight:e,scrollTop:t,clientHeight:i}=this.element;
 return e+t-i<200}get nearBottom(){return this.element.scrollTop>-200}itemOf(e){return this.element.querySelector(`[data-\
 seq="${e}"]`)}shows(e){let t=e?.getBoundingClientRect(),{top:i,bottom:r}=this.element.getBoundingClientRect();return!!t&&
@@ -2063,7 +2063,7 @@ t.bottom>i+24&&t.top<r-24}rest(){this.#e=this.element.scrollTop,this.#t=!1}toEnd
 let[t,i]=[e.getBoundingClientRect(),this.element.getBoundingClientRect()];this.element.scrollTop+=t.top-i.top-Math.max(0,
 i.height-t.height)/2,this.rest()}change(e,t){this.#t=this.scrolled;let r=(e&&this.atEnd?[]:[...this.element.querySelectorAll(
 ".message")]).findLast(a=>this.shows(a)),n=r?.getBoundingClientRect().top??0;t();let o=r?.isConnected?r.getBoundingClientRect().
-top-n:0;o&&(this.element.scrollTop+=o),this.#e=this.element.scrollTop}};var no=class{constructor(e,t,i){this.root=e;this.account=t;this.focusEnd=i;let r=new ro(p(e,".scroll"));this.#e=r,p(e,".\
+top-n:0;o&&(this.element.scrollTop+=o),this.#e=this.element.scrollTop}};var ro=class{constructor(e,t,i){this.root=e;this.account=t;this.focusEnd=i;let r=new so(p(e,".scroll"));this.#e=r,p(e,".\
 older").onclick=()=>t.current?.pager.older(),p(e,".newer").onclick=()=>t.current?.pager.newer(),p(e,".to-newest").onclick=
 ()=>this.jump(0),p(e,".to-unread").onclick=()=>this.jump(t.current.unreadFrom,!0),r.element.onscroll=()=>{t.current&&!this.#r&&
 this.#d(t.current),(r.nearTop||r.nearBottom)&&t.changed()}}root;account;focusEnd;#e;#t=[];#i=!1;#s;#r=!1;jump(e,t=!1){this.#s=
@@ -2080,8 +2080,8 @@ seq),this.#r=!0,e.openThread(L(i),t.seq);let r=t.unread?Ds(e,this.#t):this.#t.fi
 this.#e.rest(),i&&r&&t?e.older():i&&n&&e.hasNewer?e.newer():o&&e.joinEnd()}#d(e){let t=this.#e,i=o=>t.shows(t.itemOf(o));
 pc(e,t.atEnd&&this.#i,i),p(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=Ds(e,this.#t);e.unreadSeen||=
 r?i(r.seq):!e.replies&&e.reachesUnread&&this.#i,p(this.root,".to-unread").hidden=!e.unreadFrom||e.unreadSeen||!!e.replies||
-e.pager.loading;let n=this.#t.filter(o=>Yn(o)&&i(o.seq)).map(Yn);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Gi={week:604800,day:86400,hour:3600,minute:60,second:1},mm=[0,30,5*Gi.minute,Gi.hour,Gi.day,Gi.week,4*Gi.week];function Ma(s){
-let[e,t]=Object.entries(Gi).find(([,i])=>s%i===0);return`${s/t} ${e}${s===t?"":"s"}`}function gc({account:s,id:e,timeline:{
+e.pager.loading;let n=this.#t.filter(o=>Qn(o)&&i(o.seq)).map(Qn);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Vi={week:604800,day:86400,hour:3600,minute:60,second:1},mm=[0,30,5*Vi.minute,Vi.hour,Vi.day,Vi.week,4*Vi.week];function Ma(s){
+let[e,t]=Object.entries(Vi).find(([,i])=>s%i===0);return`${s/t} ${e}${s===t?"":"s"}`}function gc({account:s,id:e,timeline:{
 timerSeconds:t=0}}){let{form:i}=mt("disappearing",n=>s.backend.setTimer(e,Number(n("seconds")))),r=[...new Set([...mm,t])].
 sort((n,o)=>n-o);re(p(i,".timers"),r.map(n=>g("label",{class:"choice"},g("input",{type:"radio",name:"seconds",value:n,checked:n===
 t&&""}),n?Ma(n):"Off"))),p(i,":checked").focus()}async function bc(s){if(await s.readMembers(),!s.permissions)throw new Error(
@@ -2097,15 +2097,15 @@ s));let{form:a,run:d}=mt("options",l=>e.backend.rename(t,l("title")));p(a,"h2").
 !s.moderates,p(a,"input").value=s.title,re(p(a,".choices"),Object.keys(o).map(l=>g("button",{type:"button",class:"plain",
 "data-action":l},l))),Oe(a,({action:l})=>l&&d(o[l]))}function fm({account:s,id:e,timeline:t}){let{form:i}=mt("levels",n=>s.
 device.setNotificationLevel(e,n("level"))),r=t.notificationLevel??(t.muted?"mentions":"everything");p(i,`[value=${r}]`).
-checked=!0,p(i,":checked").focus()}var oo=class{constructor(e,t,i){this.root=e;let{device:r}=t,n=()=>t.current.replies.root;p(e,".in-thread .icon").onclick=
+checked=!0,p(i,":checked").focus()}var no=class{constructor(e,t,i){this.root=e;let{device:r}=t,n=()=>t.current.replies.root;p(e,".in-thread .icon").onclick=
 ()=>i(0),p(e,".follow").onclick=()=>r.followThread(t.openId,n()),p(e,".unfollow").onclick=()=>r.leaveThread(t.openId,n()),
 p(e,".unread-threads").onclick=()=>i(t.current?.timeline.unreadThreads?.[0]?.root??0)}root;render({replies:e,timeline:t}){
 let{root:i}=this,r=t.collapsedThreads&&!t.left;p(i,".in-thread").hidden=!e,p(i,".follow").hidden=!r||e?.following===!0,p(
 i,".unfollow").hidden=!r||e?.following===!1;let n=t.unreadThreads?.length??0;p(i,".unread-threads").hidden=!!e||n===0,G(
-p(i,".unread-threads"),`New replies in ${n===1?"a thread":`${n} threads`}`)}};var ao=class{constructor(e,t){this.root=e;this.account=t;this.#e=new so(e,t,()=>this.#i.follow()),this.#i=new no(e,t,()=>this.#a()),
+p(i,".unread-threads"),`New replies in ${n===1?"a thread":`${n} threads`}`)}};var oo=class{constructor(e,t){this.root=e;this.account=t;this.#e=new io(e,t,()=>this.#i.follow()),this.#i=new ro(e,t,()=>this.#a()),
 this.#s=p(e,".scroll"),this.#r=p(e,".messages"),p(e,".mute").onclick=()=>t.device.mute(t.openId,!t.current?.timeline.muted),
 p(e,".options").onclick=()=>yc(t.current),p(e,".forget").onclick=()=>t.forget(t.openId),p(e,".delete").onclick=()=>t.hide(
-t.openId),p(e,".blocked button").onclick=()=>t.toggleBlock(t.current.partner),this.#t=new oo(e,t,i=>this.#l(i)),p(e,".ju\
+t.openId),p(e,".blocked button").onclick=()=>t.toggleBlock(t.current.partner),this.#t=new no(e,t,i=>this.#l(i)),p(e,".ju\
 mp").onclick=()=>this.#u(),this.#r.onpointerover=({target:i})=>this.#m(i.closest(".reactions button")),Oe(this.#r,i=>i.quoted?
 this.#d(Number(i.quoted)):this.#f(i.do,i.id,i.emoji)),this.#r.addEventListener("click",({target:i})=>{let r=Number(i.dataset.
 readers);r&&t.live.nameReaders(r,t.user).catch(()=>{})}),this.#s.onkeydown=i=>this.#c(i),this.#s.addEventListener("focus\
@@ -2133,7 +2133,7 @@ o,i);case"Pick":return Hl(a=>da(this.account,o,a));case"Retry":return r.retry(n,
 function pm({timeline:{muted:s,mutedUntilMillis:e}}){return!s||!e?"":"muted until "+new Date(e).toLocaleString([],{weekday:"\
 short",hour:"numeric",minute:"2-digit"})}function gm({account:s,others:e,members:t,isGroup:i,timeline:r}){if(r.left||i&&
 t.length===0)return"";let n=e.some(d=>s.live.online.has(d)),o=e.filter(d=>s.live.online.get(d)).length,a=t.length===1?"1\
- member":`${t.length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var bm={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},lo=class{constructor(e,t,i){
+ member":`${t.length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var bm={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},ao=class{constructor(e,t,i){
 this.seat=e;this.showBadge=i;let r=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=this.#r("h2").textContent=
 r;let n=this.#r(".network");n.onchange=()=>ec(e.device,!n.checked),this.#r(".sign-out").onclick=()=>this.#l(),this.#n(na(
 t)).catch(o=>G(this.#r(".trouble"),o.message))}seat;showBadge;element=Dt("device");#e;#t;#i=!1;#s=0;followSwitch(){this.#r(
@@ -2142,12 +2142,12 @@ t)).catch(o=>G(this.#r(".trouble"),o.message))}seat;showBadge;element=Dt("device
 this.showBadge(),this.#s||=requestAnimationFrame(()=>{this.#s=0,this.#d()})};show(e){sessionStorage.setItem(this.seat.device,
 e),this.#e?.thread.open(e,0),this.element.scrollIntoView()}close(){this.element.remove(),sessionStorage.removeItem(this.
 seat.device),this.#e?.account.device.close()}#r(e){return p(this.element,e)}async#n(e){let{user:t,device:i}=this.seat;this.
-seat.credentials||(this.seat.credentials=await qn(t,i),$i(this.seat));let{principal:r,session:n}=this.seat.credentials,o=new In(
+seat.credentials||(this.seat.credentials=await In(t,i),Gi(this.seat));let{principal:r,session:n}=this.seat.credentials,o=new Ln(
 n);this.#i=ga(i);let a=await ia({user:r,device:i,token:o.token,appVersion:"chat",maxBehind:1e3,withoutPushes:!0,dial:e,offline:this.#i,
-onEvent:m=>this.#a(m)}),d=new Jn(r,a,o,this.changed),l=new ao(this.#r(".thread"),d),c=new to(this.#r(".side"),d,(...m)=>l.
+onEvent:m=>this.#a(m)}),d=new Kn(r,a,o,this.changed),l=new oo(this.#r(".thread"),d),c=new eo(this.#r(".side"),d,(...m)=>l.
 open(...m));this.#e={account:d,sidebar:c,thread:l},this.#r(".new").onclick=()=>Gl(d,m=>l.open(m,0)),this.#r(".members").
 onclick=()=>Vl(d.current),this.#r(".back").onclick=()=>{let m=d.openId;d.open(""),this.#d(),c.focus(m)},d.open(sessionStorage.
-getItem(i)??""),this.#o(new Qn(i,o)),this.followSwitch()}async#o(e){if(this.#t=e,!await e.arePossible().catch(()=>!1))return;
+getItem(i)??""),this.#o(new Jn(i,o)),this.followSwitch()}async#o(e){if(this.#t=e,!await e.arePossible().catch(()=>!1))return;
 let[t,i]=[this.#r(".notify"),this.#r(".trouble")],r=n=>G(i,n.message);t.hidden=!1,t.onclick=()=>{G(i,""),(e.on?e.turnOff():
 e.turnOn()).catch(r)},await e.renew().catch(r)}#a(e){let t=this.#e?.account;if(t?.take(e),e.kind==="history_changed"&&G(
 this.#r(".trouble"),"The cluster was restored or replaced. This device now follows its history."),e.kind==="refused"&&["\
@@ -2166,13 +2166,13 @@ outbox.length;if(t&&!confirm(`Sign out, and lose what this device has not sent (
 seat;this.#t?.on&&await this.#t.turnOff().catch(console.warn),await e?.device.logout().catch(()=>{}),indexedDB.deleteDatabase(
 `tidemark/${n?.principal??i}#${r}`),Zl(r)}};var vm=await Ol(),Fe=new Map,ve=p(document,"#sign-in"),Oa=p(document,"#add"),wc=document.title;function kc(){let e=[...new Map(
 [...Fe.values()].reverse().map(i=>[i.seat.user,i.badge])).values()].reduce((i,r)=>i+r,0),t=e?`(${e}) ${wc}`:wc;document.
-title!==t&&(document.title=t)}function co(s){ve.hidden=!s&&Fe.size>0,Oa.hidden=!ve.hidden,p(ve,"#three").hidden=Fe.size>
+title!==t&&(document.title=t)}function lo(s){ve.hidden=!s&&Fe.size>0,Oa.hidden=!ve.hidden,p(ve,"#three").hidden=Fe.size>
 0,p(ve,"#cancel").hidden=Fe.size===0,ve.hidden||p(ve,"input").focus()}async function xc(...s){for(let e of s){let t=Xl();
-$i({user:e,device:t,credentials:await qn(e,t)})}ve.reset(),co(!1)}Oa.onclick=()=>co(!0);p(ve,"#cancel").onclick=()=>{co(
-!1),Oa.focus()};p(ve,"#three").onclick=()=>Rs(ve,()=>xc("histo","ronin","sydney"));Fn(ve,async s=>{await xc(s("user")),p(
+Gi({user:e,device:t,credentials:await In(e,t)})}ve.reset(),lo(!1)}Oa.onclick=()=>lo(!0);p(ve,"#cancel").onclick=()=>{lo(
+!1),Oa.focus()};p(ve,"#three").onclick=()=>Rs(ve,()=>xc("histo","ronin","sydney"));Un(ve,async s=>{await xc(s("user")),p(
 ve.previousElementSibling,".network").focus()});Yl(()=>{let s=Ue();for(let[e,t]of Fe)s.some(i=>i.device===e)||(t.close(),
-Fe.delete(e));for(let e of s){if(!Fe.has(e.device)){let t=new lo(e,vm,kc);Fe.set(e.device,t),ve.before(t.element)}Fe.get(
-e.device).followSwitch()}kc(),co(!1)});ic((s,e)=>Fe.get(s)?.show(e));document.addEventListener("visibilitychange",()=>Fe.
+Fe.delete(e));for(let e of s){if(!Fe.has(e.device)){let t=new ao(e,vm,kc);Fe.set(e.device,t),ve.before(t.element)}Fe.get(
+e.device).followSwitch()}kc(),lo(!1)});ic((s,e)=>Fe.get(s)?.show(e));document.addEventListener("visibilitychange",()=>Fe.
 forEach(s=>s.changed()));addEventListener("unhandledrejection",s=>{s.reason instanceof _&&s.reason.reason==="CLOSED"&&s.
 preventDefault()});
 /*! The bundle includes morphdom: Copyright (c) Patrick Steele-Idem, MIT license. */
