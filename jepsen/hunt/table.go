@@ -58,7 +58,7 @@ var Searches = []Search{
 	},
 	{
 		Bug: planted.HeartbeatFastPath, Mix: []string{"usurp"}, Checkers: []string{logMismatch},
-		Duration: 20 * time.Second, Adjust: keepLogs,
+		Duration: 20 * time.Second, Adjust: hushable,
 	},
 	{
 		Bug: planted.CursorRegress, Mix: []string{"none"}, Checkers: []string{"cursor-regress"},
@@ -329,6 +329,13 @@ func flushing(o *run.Options) {
 func keepLogs(o *run.Options) {
 	hasty(o)
 	o.Args = []string{"--trailing-time=1h"}
+}
+
+// hushable is keepLogs with clients that leave the log alone when they are hushed. Some workloads keep their own pace,
+// and a removal makes the leader write later. A paused node would miss those entries, and could not be elected.
+func hushable(o *run.Options) {
+	keepLogs(o)
+	o.Workloads = []string{"stream", "unary"}
 }
 
 // backedUp has nodes keep their whole logs, so that all backups but the first are increments.

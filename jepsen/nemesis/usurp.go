@@ -120,7 +120,10 @@ func elect(ctx context.Context, w *World, leader, next host.Node, others []host.
 	if err := next.Resume(); err != nil {
 		return false, err
 	}
-	return eventually(ctx, usurpPatience, func() bool { return termOf(ctx, next) > term }), nil
+	return eventually(ctx, usurpPatience, func() bool {
+		stats, err := next.Stats(ctx)
+		return err == nil && stats.Leads && stats.Term > term
+	}), nil
 }
 
 // termOf is the term that a node is in, or 0 if it does not say.
