@@ -38,6 +38,7 @@ func (w *world) checkInOneList(m *moment) {
 	for i, e := range m.out.Events {
 		t := w.ledger.Timelines[e.Timeline]
 		switch op := e.Operation; {
+		case m.in.Do == "forget" && m.in.Timeline == e.Timeline: // a held inbox entry may add it again in this step
 		case t == nil || m.in.Do == "discard" || e.Kind == Removed && op.Reason == "LEFT" && t.Left:
 		case e.Kind == Removed && op.State == Sent && isWritten(op):
 			later := moment{out: Output{Events: m.out.Events[i:]}}

@@ -179,3 +179,10 @@ func (w *world) checkListing(t Timeline) {
 func (w *world) checkLeft(t Timeline) {
 	w.require(t.Role == "" && t.Unread == 0 && !t.Listed, "the user has left %s", describeTimeline(t))
 }
+
+// isOutOfReach reports whether nothing can tell the device that the user may read a conversation which it has left.
+// The user has no cursor there, so no list has it, and a restore or a skip has taken the inbox's entries.
+func (w *world) isOutOfReach(id string) bool {
+	_, listed := w.cluster.logs[id].cursors[me]
+	return w.ledger.Timelines[id].Left && !listed && (w.cluster.epoch > 1 || w.skippedInbox)
+}

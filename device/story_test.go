@@ -205,6 +205,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, participationStories)
 	maps.Copy(all, listStories)
 	maps.Copy(all, rankStories)
+	maps.Copy(all, raceStories)
 	maps.Copy(all, aheadStories)
 	maps.Copy(all, spaceStories)
 	maps.Copy(all, refusalStories)

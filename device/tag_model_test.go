@@ -240,7 +240,8 @@ func (d *dice) useTags() {
 func (w *world) checkViews() {
 	for _, o := range w.observed {
 		l := w.cluster.log(o.Timeline)
-		if l == nil || l.removed || w.ledger.Timelines[o.Timeline] == nil || !w.link.HasTags() {
+		if l == nil || l.removed || w.ledger.Timelines[o.Timeline] == nil || !w.link.HasTags() ||
+			w.isOutOfReach(o.Timeline) {
 			continue
 		}
 		request := &pb.ReadRequest{

@@ -53,6 +53,8 @@ type world struct {
 	shown  map[string]uint64
 	events []string
 	ids    int
+	// skippedInbox says that the device has left out a part of the inbox.
+	skippedInbox bool
 	copying
 	judging
 }
@@ -145,6 +147,7 @@ func (w *world) checkEvent(e Event) {
 		far := e.To-e.From >= w.config.MaxBehind || w.link.CatchesUp() // that skips by shares, and in pages
 		w.require(w.config.MaxBehind > 0 && far, "needless: %s", describeEvent(e))
 		w.shown[e.Timeline] = e.To
+		w.skippedInbox = w.skippedInbox || e.Timeline == myInbox
 	case Diverged, Deleted:
 		w.require(e.Kind == Deleted || w.cluster.epoch > 1, "false alarm: %s", describeEvent(e))
 		w.shown[e.Timeline] = e.To
@@ -459,7 +462,7 @@ func (w *world) checkEqual() {
 			w.require(len(t.Intervals) == 0 || id == myInbox, "%s is still there", describeTimeline(t.Timeline))
 			continue
 		}
-		if l.removed {
+		if l.removed || w.isOutOfReach(id) {
 			w.checkLeft(t.Timeline)
 			w.checkRecalls(id)
 			continue

@@ -264,6 +264,7 @@ func (b *Blocks) answered(f *pb.GatewayFrame, sent []change, history string) {
 			s.History = history
 		}
 		s.Users, s.Own = changed(s.Users, sent), changed(s.Own, sent)
+		b.recountUnlisted(slices.ContainsFunc(sent, func(c change) bool { return !c.Blocked }))
 	case link.MayPass(p):
 		b.link.PauseOutbox(p)
 		return
@@ -275,4 +276,14 @@ func (b *Blocks) answered(f *pb.GatewayFrame, sent []change, history string) {
 	}
 	s.Unsent = slices.DeleteFunc(s.Unsent, func(c change) bool { return slices.Contains(sent, c) })
 	b.singly = b.singly && len(s.Unsent) > 0
+}
+
+// recountUnlisted follows a confirmed change. The cluster may have counted mentions without it meanwhile, and no sync
+// corrects those of a timeline without a dialog.
+func (b *Blocks) recountUnlisted(unblocked bool) {
+	for id, t := range b.ledger.Timelines {
+		if !b.ledger.IsSynced(t) && (t.UnreadMentions > 0 || unblocked && t.Unread > 0) {
+			b.ledger.Change(id).Uncounted = true
+		}
+	}
 }

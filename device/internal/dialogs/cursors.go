@@ -28,6 +28,9 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 	if t.JoinedMillis != 0 && ds.link.HasWholeInbox() {
 		ds.stream.PlaceJoined(t, joinedAfter(t, c))
 	}
+	if t.FromNow && len(ds.ledger.WithContent()) == 0 {
+		t.BeforeContent = last
+	}
 	if t.Frozen() {
 		return
 	}
@@ -135,6 +138,7 @@ func (ds *Dialogs) takeUnlisted(t *ledger.Timeline, mayBeRemoved bool) {
 		return
 	}
 	t.Listed = false
+	t.Threads = record.CountedThreads{Read: t.Threads.Read}
 	if t.Role == "" { // only a dialog tells of threads, and nothing tells this user of a deletion
 		t.Uncollapse()
 	}

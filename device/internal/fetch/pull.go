@@ -51,6 +51,9 @@ func (x *Fetcher) Pull(timelines []*ledger.Timeline) {
 		default:
 			all[at].Refused = x.link.FailedFor(x.ledger.Change(all[at].ID), p)
 		}
+		for _, t := range all {
+			x.stream.EndPull(t.Timeline)
+		}
 	})
 }
 

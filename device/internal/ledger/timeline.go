@@ -33,8 +33,10 @@ type Timeline struct {
 	Withheld   Withholding
 	// Brought counts the entries of the hole that the inbox has had. They have counted against its allowance already.
 	Brought uint64
-	// Untold are entries above Complete whose counts of reactions have come too early.
+	// Untold are entries above Complete whose reactions, or the counts of those, have come too early.
 	Untold record.Intervals
+	// BeforeContent is where the inbox ended before a new device had any message of a conversation.
+	BeforeContent uint64
 	Viewing
 	Access
 	// shelves are those that the store has, by their keys.
@@ -52,6 +54,8 @@ type Access struct {
 	Unaccounted bool
 	// MovedBack says that this connection has moved the read mark back. A receipt may be older than that.
 	MovedBack bool
+	// Lowers says that the unsent rewind is known to be below the cluster's mark, and so counts in Dialog.Rewinds.
+	Lowers bool
 	Subscription
 	// Allowance is nil unless the timeline is too far behind.
 	Allowance *Allowance
@@ -130,6 +134,16 @@ func (t *Timeline) Lacking() record.Intervals {
 
 // HasContent reports whether the device stores any message of the timeline.
 func (t *Timeline) HasContent() bool { return len(t.Intervals) > 0 || t.Newest != nil }
+
+// WithContent returns the conversations of which the device stores any message.
+func (l *Ledger) WithContent() (all []*Timeline) {
+	for id, t := range l.Timelines {
+		if t.HasContent() && l.IsConversation(id) {
+			all = append(all, t)
+		}
+	}
+	return all
+}
 
 // MayMissRecalls notes that the entries up to a SeqId may have recalls that the inbox does not bring.
 func (t *Timeline) MayMissRecalls(upTo uint64) {

@@ -135,7 +135,10 @@ func (l *Ledger) Recount(t *Timeline) {
 			t.Threads.NextMention = 0
 			t.Stale = true // only the cluster knows the mentions in replies
 		}
-		t.SetTally(c.Tally)
+		// A rise that no new entry and no rewind explains comes from replies that count for nobody.
+		if !c.Unsure || t.Rewound || c.Unread <= t.tally().Unread+upTo-t.Counted {
+			t.SetTally(c.Tally)
+		}
 		t.Stale = t.Stale || c.Unsure
 		t.Counted = upTo
 	} else {

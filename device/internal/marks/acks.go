@@ -143,7 +143,7 @@ func (m *Marks) ackedRead(t *ledger.Timeline, item *pb.AckItem, rewind bool) {
 		t.Threads.Read = max(t.Threads.Read, read)
 	}
 	if rewind && m.link.HasTerms() {
-		t.Dialog.Rewinds++
+		m.countRewind(t)
 	}
 	if rewind && read <= t.Read {
 		t.Rewound = false
@@ -157,4 +157,15 @@ func (m *Marks) ackedRead(t *ledger.Timeline, item *pb.AckItem, rewind bool) {
 	if t.CollapsedThreads && (rewind || passesReplies) {
 		m.link.Resync()
 	}
+}
+
+// countRewind counts a confirmed rewind as the cluster does, or has a sync tell whether it has moved the mark. One too
+// many would hide a later rewind of another device.
+func (m *Marks) countRewind(t *ledger.Timeline) {
+	if t.Lowers {
+		t.Dialog.Rewinds++
+	} else {
+		m.link.Resync()
+	}
+	t.Lowers = false
 }

@@ -101,7 +101,7 @@ func (m *Marks) raiseRead(t *ledger.Timeline, seq uint64) {
 // MarkUnread moves the user's read mark back to before a message.
 func (m *Marks) MarkUnread(id string, seq uint64) {
 	if t := m.ledger.Change(id); t != nil && seq <= t.Read {
-		t.Read = seq - 1
+		t.Read, t.Lowers = seq-1, seq <= t.ReadAcked
 		t.ReadAcked, t.UnsentRead = min(t.ReadAcked, t.Read), min(t.UnsentRead, t.Read)
 		t.Rewound = true
 		t.Renew(record.Changes{UnreadFrom: seq})

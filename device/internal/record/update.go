@@ -125,22 +125,22 @@ func BeyondMute(level tidemark.NotificationLevel) tidemark.NotificationLevel {
 }
 
 // ChangedSettings returns the part of an update that names settings in which two dialogs differ, and the number of
-// other settings in which they differ.
+// other settings in which they differ. That leaves out the end of a timed mute or of a reminder, which needs no update.
 func ChangedSettings(a, b Dialog, u DialogUpdate) (named DialogUpdate, others uint64) {
-	note := func(differs bool, given *bool) *bool {
+	note := func(differs, ends bool, given *bool) *bool {
 		if !differs {
 			return nil
 		}
-		if given == nil {
+		if given == nil && !ends {
 			others++
 		}
 		return given
 	}
 	named = u
 	named.Muted = note(a.Muted != b.Muted || a.MutedUntilMillis != b.MutedUntilMillis ||
-		a.NotificationLevel != b.NotificationLevel, u.Muted)
-	named.Pinned = note(a.Pinned != b.Pinned, u.Pinned)
-	named.MarkedUnread = note(a.MarkedUnread != b.MarkedUnread, u.MarkedUnread)
+		a.NotificationLevel != b.NotificationLevel, a.MutedUntilMillis > 0 && !b.Muted, u.Muted)
+	named.Pinned = note(a.Pinned != b.Pinned, false, u.Pinned)
+	named.MarkedUnread = note(a.MarkedUnread != b.MarkedUnread, a.MarkedUnread, u.MarkedUnread)
 	same := func(key, _ string) bool { return a.Attributes[key] == b.Attributes[key] }
 	named.Attributes = Merged(u.Attributes, nil, same)
 	for key := range Merged(a.Attributes, b.Attributes, same) {

@@ -115,10 +115,7 @@ func (r *Repairer) verified(t *ledger.Timeline, answer *pb.VerifyResponse, absen
 	}
 	switch {
 	case absent:
-		if t.Complete == 0 && t.Role != "" {
-			r.ledger.Emit(record.Event{Kind: record.Deleted, Timeline: t.ID})
-		}
-		if r.stream.Vanished(t, had); t.Role != "" {
+		if r.stream.Vanished(t, had, t.Role != ""); t.Role != "" {
 			r.stream.Depart(t)
 		}
 	case answer == nil:

@@ -195,15 +195,16 @@ func (s *Settings) updated(t ledger.Asked, sent record.DialogUpdate, withLevel b
 	case reason == "":
 		before := t.Dialog
 		t.Dialog = record.Updated(t.Dialog, sent)
-		if s.link.HasTerms() && !record.SameSettings(before, t.Dialog) {
-			t.Dialog.SettingsVersion++
-		}
+		s.countOwn(t.Timeline, before)
 		if sent.NotificationLevel != 0 && !withLevel {
 			t.Dialog.NotificationLevel = 0
 			s.ledger.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: outbox.Unsupported})
 		}
 		if sent.MutedUntilMillis > 0 { // the time may have passed by the cluster's clock
 			s.link.Resync()
+			if sent.MutedUntilMillis <= s.ledger.Now.UnixMilli() { // no sync would tell that nothing has changed
+				t.Dialog = record.Updated(t.Dialog, record.DialogUpdate{Muted: new(false)})
+			}
 		}
 	case reason == "PERMISSION_DENIED":
 		t.Unsettable = true
@@ -212,6 +213,19 @@ func (s *Settings) updated(t ledger.Asked, sent record.DialogUpdate, withLevel b
 		sent = record.DialogUpdate{Attributes: sent.Attributes}
 	}
 	t.Unsent = record.Remaining(t.Unsent, sent)
+}
+
+// countOwn counts a confirmed update as the cluster does: the gateway tells a device nothing of its own ones. The
+// cluster ends mutes and reminders by itself, so with those the update may have changed nothing, and a sync has to
+// tell. One too many would hide a later change of another device.
+func (s *Settings) countOwn(t *ledger.Timeline, before record.Dialog) {
+	switch {
+	case !s.link.HasTerms() || record.SameSettings(before, t.Dialog):
+	case before.MarkedUnread || before.MutedUntilMillis > 0 || t.Dialog.MutedUntilMillis > 0:
+		s.link.Resync()
+	default:
+		t.Dialog.SettingsVersion++
+	}
 }
 
 // Outdate has the next Review look at all mutes.

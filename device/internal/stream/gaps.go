@@ -47,7 +47,11 @@ func (s *Stream) keepOvertaken(t *ledger.Timeline, m *pb.Message) {
 	if !s.link.CatchesUp() || !tags.IsReaction() || !s.ledger.IsUsers(m) || t.Intervals.Has(seq) {
 		return
 	}
-	t.OutdateSummaries(record.Only(record.RefersTo(tags)))
+	target := record.Only(record.RefersTo(tags))
+	t.OutdateSummaries(target)
+	if target.First > t.Complete {
+		t.Untold = t.Untold.With(target)
+	}
 	if !t.Frozen() && t.Selection(ledger.Filter{}).Gaps.Has(seq) {
 		t.Want(record.Only(seq))
 	}

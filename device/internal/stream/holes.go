@@ -27,7 +27,8 @@ type hole struct {
 	parked map[uint64]parkedMessage
 	// holeSince is when the hole opened, or zero. lastPush is when a message was last parked.
 	holeSince, lastPush time.Time
-	// revised are messages that were revised while a pull was under way, which may bring their old content.
+	// revised are messages that were revised while a pull was under way, which may bring their old content. It is
+	// nil without a pull.
 	revised map[uint64]bool
 }
 
@@ -51,7 +52,14 @@ func (s *Stream) Forget(t *ledger.Timeline) {
 }
 
 // BeginPull precedes a pull, whose answer has all revisions so far.
-func (s *Stream) BeginPull(t *ledger.Timeline) { s.holeOf(t).revised = nil }
+func (s *Stream) BeginPull(t *ledger.Timeline) { s.holeOf(t).revised = map[uint64]bool{} }
+
+// EndPull follows the whole answer to a pull. Its part for the inbox may revise what its other parts bring.
+func (s *Stream) EndPull(t *ledger.Timeline) {
+	if h := s.holes[t]; h != nil {
+		h.revised = nil
+	}
+}
 
 // Parked returns the number of messages that wait above holes.
 func (s *Stream) Parked() int { return s.parked }

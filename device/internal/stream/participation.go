@@ -66,13 +66,12 @@ func (s *Stream) takeDeletion(id string, t *ledger.Timeline, at int64) {
 		}
 		s.link.Relist() // no later sync would bring that dialog again
 	}
-	if t == nil || t.Complete == 0 && !t.Left {
+	if t == nil {
 		s.ledger.Emit(record.Event{Kind: record.Deleted, Timeline: id})
+		return
 	}
-	if t != nil {
-		s.Vanished(t, t.Announced)
-		s.Depart(t)
-	}
+	s.Vanished(t, t.Announced, !t.Left)
+	s.Depart(t)
 }
 
 // numberIn returns the number in an attribute of such an entry, or 0.
@@ -186,6 +185,7 @@ func (s *Stream) SettleLeft(t *ledger.Timeline) {
 	t.Announced = t.Complete
 	t.Wanted = nil
 	t.Unread, t.UnreadMentions, t.NextMention = 0, 0, 0
+	t.SetTally(record.Tally{}) // the main line's would come back with a join
 	t.Stale = false
 	s.outbox.DropSent(t)
 }

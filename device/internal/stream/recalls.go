@@ -17,6 +17,14 @@ func takeLacks(t *ledger.Timeline, said map[string]string) {
 	}
 }
 
+// doubtEarlyContent follows entries that the inbox has got before its first subscription. They may have recalled what a
+// new device has fetched by then.
+func (s *Stream) doubtEarlyContent() {
+	for _, t := range s.ledger.WithContent() {
+		s.ledger.Change(t.ID).MayMissRecalls(t.Announced + 1)
+	}
+}
+
 // DropUnreached drops the messages of a conversation that the user has left, if any of them may have been recalled.
 func (s *Stream) DropUnreached(t *ledger.Timeline) {
 	if t.Left && t.Unreached > t.Complete && t.HasContent() {

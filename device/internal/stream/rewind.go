@@ -35,9 +35,10 @@ func (s *Stream) TakeHistory(h *pb.History) {
 	s.ledger.StoreAccount()
 }
 
-// Vanished handles a timeline that the cluster does not have.
-func (s *Stream) Vanished(t *ledger.Timeline, had uint64) {
-	if t.Complete > 0 {
+// Vanished handles a timeline that the cluster does not have. The app is told if the timeline has existed: the caller
+// knows that, or the device has got a message of it, or the answer to one.
+func (s *Stream) Vanished(t *ledger.Timeline, had uint64, existed bool) {
+	if existed || t.Complete > 0 || s.outbox.AwaitsEcho(t) {
 		s.ledger.Emit(record.Event{Kind: record.Deleted, Timeline: t.ID, From: t.Complete})
 	}
 	var lost []record.Operation

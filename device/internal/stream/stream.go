@@ -53,6 +53,9 @@ func (s *Stream) Take(t *ledger.Timeline, m *pb.Message) { s.take(t, parkedMessa
 func (s *Stream) CaughtUp(t *ledger.Timeline, last uint64) {
 	t.Resubscribed, t.Heard = false, true
 	if t.FromNow {
+		if t.ID == s.ledger.Inbox() && last > t.BeforeContent {
+			s.doubtEarlyContent()
+		}
 		t.FromNow, t.Complete, t.Delivered, t.Consumed = false, last, last, last
 		if last > 0 {
 			t.Digest = nil
@@ -237,12 +240,8 @@ func derivedOf(entry *pb.Message) parkedMessage {
 func (s *Stream) revise(t *ledger.Timeline, entry *pb.Message) {
 	about := entry.GetRevises()
 	old, stored := s.ledger.Shown(t, about.GetSeqId()), t.Intervals.Has(about.GetSeqId())
-	if !stored && s.link.Busy[link.Pulling] {
-		h := s.holeOf(t)
-		if h.revised == nil {
-			h.revised = map[uint64]bool{}
-		}
-		h.revised[about.GetSeqId()] = true
+	if revised := s.holeOf(t).revised; revised != nil && !stored {
+		revised[about.GetSeqId()] = true
 	}
 	if about.GetExpired() && about.GetSeqId() >= t.Newest.GetSeqId() {
 		t.PreviewAt = s.ledger.ClusterMillis(s.ledger.Now)

@@ -67,7 +67,6 @@ func (ts *Threads) Send(t *ledger.Timeline) {
 			return
 		case "":
 			ts.confirm(t, sent)
-			t.Dialog.SettingsVersion++
 		}
 		t.DropFollows(func(f record.Following) bool { return slices.Contains(sent, f) })
 		t.OutdateMarks()

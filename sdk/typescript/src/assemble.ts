@@ -48,7 +48,7 @@ export function assemble(ledger: Ledger) {
   const timers = new Timers(ledger, index);
   const expiry = new Expiry(ledger, outbox, timers);
   const holes = new Holes(ledger, link);
-  const revisions = new Revisions(ledger, link, timers, holes);
+  const revisions = new Revisions(ledger, timers, holes);
   const resets = new Resets(ledger, link, outbox, audiences, restore, holes);
   const gaps = new Gaps(ledger, index, link);
   const stream = new Stream(ledger, index, link, outbox, restore, holes, gaps, revisions, resets);

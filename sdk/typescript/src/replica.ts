@@ -480,7 +480,7 @@ async function beginLink(p: Parts, welcome: Welcome, v2: boolean): Promise<void>
   }
   for (const t of p.ledger.timelines.values()) {
     Object.assign(t, noAccess);
-    p.holes.forgetRevised(t);
+    p.holes.endPull(t);
     p.ledger.pending.add(t);
   }
   p.dialogs.beginListing();

@@ -207,6 +207,12 @@ export class Blocks {
         if (s.users.length === 0) s.history = history;
         s.users = [...changed(s.users, sent)];
         s.own = [...changed(s.own, sent)].sort(compareText);
+        // The cluster may have counted mentions without the change meanwhile, and only a dialog would be corrected.
+        const unblocked = sent.some((c) => !c.blocked);
+        for (const t of this.ledger.timelines.values()) {
+          if (this.ledger.isSynced(t)) continue;
+          if (t.unreadMentions || (unblocked && t.unread > 0)) this.ledger.change(t.id)!.uncounted = true;
+        }
       } else if (sent.length > 1) {
         this.#singly = true;
         return;

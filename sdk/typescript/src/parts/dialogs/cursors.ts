@@ -1,10 +1,10 @@
 import { millisOf, num } from "../../encoding.js";
 import { withoutGap } from "../../message.js";
-import { Doubt, firstOf, timerOf, type Operation } from "../../timeline.js";
+import { Doubt, firstOf, timerOf } from "../../timeline.js";
 import type { Cursor, DialogThreads, ListCursorsRequest, ListCursorsResponse, Problem } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { askedOf, frozen, hasContent, mayMissRecalls, noRefusals, suspect, type Tracked } from "../ledger/tracked.js";
-import { countStored, setTally } from "../ledger/unread.js";
+import { countStored, noReplies, setTally } from "../ledger/unread.js";
 import { outdateMarks } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Marks } from "../marks/marks.js";
@@ -70,6 +70,7 @@ export class Cursors {
     if (last < had) suspect(t);
     if (this.ledger.account.missed && hasContent(t) && !this.ledger.isFeed(t.id)) mayMissRecalls(t, last);
     if (t.joinedMillis && this.link.hasWholeInbox()) await this.stream.placeJoined(t, joinedAfter(t, c));
+    if (t.fromNow && this.ledger.withContent().length === 0) t.beforeContent = last;
     if (frozen(t)) return;
     if (this.ledger.isFeed(t.id)) {
       await this.stream.raiseFloor(t, num(c.first_seq_id));
@@ -164,12 +165,12 @@ export class Cursors {
       return;
     }
     t.listed = false;
+    t.threads &&= { ...t.threads, ...noReplies };
     if (!t.role) takeThreads(t); // only a dialog tells of threads, and nothing tells this user of a deletion
     // What was missed or lost may have told of a join too.
     let unsure = this.ledger.account.missed || t.doubt === Doubt.Restored;
     // A removal before the inbox's first subscription leaves no role, and an echo would be awaited for ever.
-    const awaitsEcho = (op: Operation) => op.timeline === t.id && op.state === "sent";
-    unsure ||= mayBeRemoved && t.refused && this.outbox.operations.some(awaitsEcho);
+    unsure ||= mayBeRemoved && t.refused && this.outbox.awaitsEcho(t);
     unsure ||= mayBeRemoved && t.doubt !== Doubt.NoDoubt; // the last connection may have ended before the verify
     if ((t.role && (mayBeRemoved || unsure)) || (unsure && this.ledger.isConversation(t.id) && t.announced > 0)) {
       t.unaccounted = true;

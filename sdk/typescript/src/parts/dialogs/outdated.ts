@@ -32,13 +32,14 @@ function overtaken(before: Dialog, now: Dialog, attempted: Changes): Changes {
   const same = (key: string): boolean => before.attributes?.[key] === now.attributes?.[key];
   const keys = Object.keys({ ...before.attributes, ...now.attributes }).filter((key) => !same(key));
   const settings = { ...u, attributes: pruned(u.attributes, same) };
-  // It has what the update says of each setting that has changed.
+  // It has what the update says of each setting that has changed. The end of a timed mute or of a reminder needs no
+  // update, so it explains none.
   const said: unknown[] = keys.map((key) => u.attributes?.[key]);
-  if (differs("muted") || differs("mutedUntilMillis") || differs("notificationLevel")) said.push(u.muted);
-  else Object.assign(settings, noMute);
+  if (!(["muted", "mutedUntilMillis", "notificationLevel"] as const).some(differs)) Object.assign(settings, noMute);
+  else if (now.muted || !before.mutedUntilMillis) said.push(u.muted);
   for (const field of ["pinned", "markedUnread"] as const) {
-    if (differs(field)) said.push(u[field]);
-    else settings[field] = undefined;
+    if (!differs(field)) settings[field] = undefined;
+    else if (field === "pinned" || now.markedUnread) said.push(u[field]);
   }
   const others = said.filter((value) => value === undefined).length;
   return now.settingsVersion! >= (before.settingsVersion ?? 0) + others + 2 ? attempted : { settings };

@@ -80,7 +80,7 @@ export class Pulls {
 
   async #positionOf(t: Tracked): Promise<SyncPosition> {
     let only = this.holes.missing(t);
-    this.holes.forgetRevised(t);
+    this.holes.beginPull(t);
     // One position cannot ask for both, and the app waits for the history.
     if (t.allowance || (t.quietReactions && this.link.catchesUp())) only = without(only, span(t.complete + 1));
     const after = only[0] ? only[0].first - 1 : t.complete;
@@ -120,5 +120,6 @@ export class Pulls {
       // The cluster does not have what was announced.
       if (messages.length === 0 && t.floor === floor && !(part ?? answer).has_more) suspect(t);
     }
+    for (const { t } of asked) this.holes.endPull(t);
   }
 }

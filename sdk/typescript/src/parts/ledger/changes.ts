@@ -48,8 +48,3 @@ export function abandon(ledger: Ledger, t: Tracked, c: Changes, reason: string):
 export function refuse(ledger: Ledger, timeline: string, reason: string): void {
   ledger.emit({ kind: "refused", timeline, reason });
 }
-
-/** Counts a confirmed change as the cluster does. The gateway tells a device nothing of its own ones. */
-export function countOwn(t: Tracked, counter: "settingsVersion" | "rewinds"): void {
-  t.dialog = { ...t.dialog, [counter]: (t.dialog?.[counter] ?? 0) + 1 };
-}

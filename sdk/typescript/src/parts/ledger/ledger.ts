@@ -14,7 +14,7 @@ import {
 } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import { Shelves, type TimelineRecord } from "./shelves.js";
-import { broadcast, noRefusals, suspect, track, type Tracked } from "./tracked.js";
+import { broadcast, hasContent, noRefusals, suspect, track, type Tracked } from "./tracked.js";
 
 const blank = newTimeline("");
 const requiredFields = Object.keys(blank) as (keyof Timeline)[];
@@ -86,6 +86,11 @@ export class Ledger {
     return id.startsWith(this.config.conversations || "conv/");
   }
 
+  /** Returns the conversations of which the device stores any message. */
+  withContent(): Tracked[] {
+    return [...this.timelines.values()].filter((t) => hasContent(t) && this.isConversation(t.id));
+  }
+
   mayHaveDialog(id: string): boolean {
     return hasDialogs(id) && !this.isFeed(id);
   }
@@ -146,9 +151,13 @@ export class Ledger {
 
   /** Stores a timeline if the step has changed it. */
   save(t: Tracked): void {
-    if (storedFields.every((field) => t[field] === t.saved?.[field])) return;
+    const { saved } = t;
+    const replaced = storedFields.filter((field) => t[field] !== saved?.[field]);
+    if (replaced.length === 0) return;
     const present = storedFields.filter((field) => t[field] !== undefined);
     t.saved = Object.fromEntries(present.map((field) => [field, t[field]])) as unknown as Timeline;
+    // The intervals may be long, and are compared last.
+    if (replaced.reverse().every((field) => JSON.stringify(t[field]) === JSON.stringify(saved?.[field]))) return;
     this.batch.puts.set(timelineKey(t.id), JSON.stringify(this.shelves.write(this.batch, t.saved)));
   }
 

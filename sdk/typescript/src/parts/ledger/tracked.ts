@@ -32,8 +32,10 @@ export interface Tracked extends Viewed, Access {
   withheld: Withholding;
   /** Counts the entries of the hole that the inbox has had. They have counted against its allowance already. */
   brought: number;
-  /** Entries above complete whose counts of reactions have come too early. */
+  /** Entries above complete whose reactions, or the counts of those, have come too early. */
   untold: Intervals;
+  /** Where the inbox ended before a new device had any message of a conversation. */
+  beforeContent?: number;
 }
 
 /** Access holds for one connection and one participation. */
@@ -53,6 +55,8 @@ interface Access {
   unaccounted: boolean;
   /** This connection has moved the read mark back. A receipt may be older than that. */
   movedBack: boolean;
+  /** The unsent rewind is known to be below the cluster's mark, and so counts in Dialog.rewinds. */
+  lowers: boolean;
   /** A subscription has told where the timeline ends. */
   heard: boolean;
   /** These describe the last subscription. An unwatched one is in the background, and only an open one gets counts. */
@@ -81,6 +85,7 @@ export const noRefusals = {
 /** The Access with which a connection and a participation begin. */
 export const noAccess: Readonly<Access> = {
   ...noRefusals, subscribed: false, probed: false, hiddenAsked: false, unaccounted: false, movedBack: false,
+  lowers: false,
   heard: false, withoutReactions: false, unwatched: false, getsCounts: false, allowance: undefined,
 };
 

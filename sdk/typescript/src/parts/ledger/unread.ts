@@ -118,7 +118,8 @@ export async function recount(ledger: Ledger, t: Tracked): Promise<void> {
       t.threads = { ...t.threads, nextMention: 0 };
       t.stale = true; // only the cluster knows the mentions in replies
     }
-    setTally(t, tally);
+    // A rise that no new entry and no rewind explains comes from replies that count for nobody.
+    if (!unsure || t.rewound || tally.unread <= (t.mainLine ?? t).unread + upTo - t.counted) setTally(t, tally);
     t.stale ||= !!unsure;
     t.counted = upTo;
   }

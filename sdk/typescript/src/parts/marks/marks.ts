@@ -1,7 +1,7 @@
 import { num, seqOf } from "../../encoding.js";
 import { mayPass } from "../../problems.js";
 import type { AckItem, GatewayFrame, TimelineError } from "../../wire.js";
-import { countOwn, renew } from "../ledger/changes.js";
+import { renew } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
 import {
   endReminder, frozen, hasUnsentMarks, passesOnlyReactions, reachOf, separateMarks, suspect, type Tracked,
@@ -217,10 +217,20 @@ export class Marks {
       if (failure.error?.reason !== "PERMISSION_DENIED") suspect(t);
     } else if (!t.unackable) {
       acked(t, kind, item, rewind);
-      if (rewind && this.link.hasTerms()) countOwn(t, "rewinds");
+      if (rewind && this.link.hasTerms()) this.#countRewind(t);
       const passesReplies = t.threads?.unread && (item.read_seq_id ?? item.floor_seq_id);
       if (kind === "ack read" && t.threads && (rewind || passesReplies)) this.link.resync();
     }
+  }
+
+  /**
+   * Counts a confirmed rewind as the cluster does, or has a sync tell whether it has moved the mark. One too many would
+   * hide a later rewind of another device.
+   */
+  #countRewind(t: Tracked): void {
+    if (t.lowers) t.dialog = { ...t.dialog, rewinds: (t.dialog?.rewinds ?? 0) + 1 };
+    else this.link.resync();
+    t.lowers = false;
   }
 
   /**
@@ -246,6 +256,7 @@ export class Marks {
 export function markUnread(t: Tracked, seq: number): void {
   if (seq > t.read) return;
   t.read = seq - 1;
+  t.lowers = seq <= t.readAcked;
   t.readAcked = Math.min(t.readAcked, t.read);
   t.unsentRead &&= Math.min(t.unsentRead, t.read) || undefined;
   t.rewound = true;

@@ -215,6 +215,11 @@ export class Outbox {
     }
   }
 
+  /** Reports whether the cluster has taken an operation that the timeline lacks. */
+  awaitsEcho(t: Tracked): boolean {
+    return this.operations.some((op) => op.timeline === t.id && op.state === "sent");
+  }
+
   /** Removes the operations whose echoes will never come. */
   dropSent(t: Tracked): void {
     for (const op of this.operations) {

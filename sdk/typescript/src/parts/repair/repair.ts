@@ -157,8 +157,7 @@ export class Repair {
   }
 
   async #notFound(t: Tracked, had: number): Promise<void> {
-    if (t.complete === 0 && t.role) this.ledger.emit({ kind: "deleted", timeline: t.id, from: 0 });
-    await this.resets.vanished(t, had);
+    await this.resets.vanished(t, had, !!t.role);
     if (t.role) await this.stream.depart(t);
   }
 

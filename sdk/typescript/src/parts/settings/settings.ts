@@ -8,7 +8,6 @@ import { lacksDialogs, mayPass } from "../../problems.js";
 import { firstOf, type Dialog, type DialogUpdate } from "../../timeline.js";
 import { check, checkText } from "../../validate.js";
 import type { Dialogs } from "../dialogs/dialogs.js";
-import { countOwn } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { askedOf, hasUnsentMarks, type Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
@@ -138,12 +137,27 @@ export class Settings {
     });
   }
 
+  /**
+   * Counts a confirmed update as the cluster does: the gateway tells a device nothing of its own ones. The cluster ends
+   * mutes and reminders by itself, so with those the update may have changed nothing, and a sync has to tell. One too
+   * many would hide a later change of another device.
+   */
+  #countOwn(t: Tracked, sent: DialogUpdate): void {
+    const { markedUnread, mutedUntilMillis, settingsVersion = 0 } = t.dialog ?? {};
+    if (markedUnread || mutedUntilMillis || sent.mutedUntilMillis) this.link.resync();
+    else t.dialog = { ...t.dialog, settingsVersion: settingsVersion + 1 };
+  }
+
   /** Takes the answer to an update. It has no reason if the cluster has applied it. */
   #updated(t: Tracked, sent: DialogUpdate, reason?: string): void {
-    if (!reason && this.link.hasTerms() && alters(t.dialog, sent)) countOwn(t, "settingsVersion");
+    if (!reason && this.link.hasTerms() && alters(t.dialog, sent)) this.#countOwn(t, sent);
     if (reason) this.ledger.emit({ kind: "refused", timeline: t.id, reason });
     else t.dialog = applied(t.dialog, sent);
-    if (!reason && sent.mutedUntilMillis) this.link.resync(); // the time may have passed by the cluster's clock
+    if (!reason && sent.mutedUntilMillis) {
+      this.link.resync(); // the time may have passed by the cluster's clock
+      // No sync would tell that nothing has changed.
+      if (sent.mutedUntilMillis <= this.ledger.now) t.dialog = applied(t.dialog, { muted: false });
+    }
     if (reason === "PERMISSION_DENIED") {
       t.unsettable = true;
       return;

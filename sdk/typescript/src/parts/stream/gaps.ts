@@ -1,5 +1,5 @@
 import { num, seqOf, userOf } from "../../encoding.js";
-import { find, only, span } from "../../intervals.js";
+import { find, only, span, union } from "../../intervals.js";
 import { reactionOf } from "../../tags.js";
 import type { Message } from "../../wire.js";
 import type { Index } from "../index/index.js";
@@ -38,6 +38,7 @@ export class Gaps {
     const reaction = userOf(m.sender) === this.ledger.config.user && reactionOf(m);
     if (!reaction || !this.link.catchesUp() || find(t.intervals, seqOf(m))) return;
     outdateSummaries(t, only(reaction.target));
+    if (reaction.target > t.complete) t.untold = union(t.untold, only(reaction.target));
     if (!frozen(t) && find(selection(t, {}).gaps, seqOf(m))) want(t, only(seqOf(m)));
   }
 }

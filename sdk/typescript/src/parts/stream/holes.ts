@@ -108,14 +108,20 @@ export class Holes {
   }
 
   noteRevised(t: Tracked, seq: number): void {
-    this.#revised.set(t, (this.#revised.get(t) ?? new Set<number>()).add(seq));
+    this.#revised.get(t)?.add(seq);
   }
 
   wasRevised(t: Tracked, seq: number): boolean {
     return !!this.#revised.get(t)?.has(seq);
   }
 
-  forgetRevised(t: Tracked): void {
+  /** Precedes a pull, whose answer has all revisions so far. */
+  beginPull(t: Tracked): void {
+    this.#revised.set(t, new Set());
+  }
+
+  /** Follows the whole answer to a pull. Its part for the inbox may revise what its other parts bring. */
+  endPull(t: Tracked): void {
     this.#revised.delete(t);
   }
 

@@ -7,7 +7,7 @@ import { Doubt } from "../../timeline.js";
 import type { History } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { dropPreview, noAccess, type Tracked } from "../ledger/tracked.js";
-import { noTally } from "../ledger/unread.js";
+import { noTally, setTally } from "../ledger/unread.js";
 import { noViews, repliesRead } from "../ledger/viewing.js";
 import type { Link } from "../link/link.js";
 import type { Audiences } from "../outbox/audiences.js";
@@ -56,6 +56,7 @@ export class Resets {
     t.announced = t.complete;
     t.wanted = [];
     Object.assign(t, noTally);
+    setTally(t, noTally); // the main line's would come back with a join
     t.stale = false;
     this.outbox.dropSent(t);
   }
@@ -106,9 +107,13 @@ export class Resets {
     t.subscribed = t.unackable = false;
   }
 
-  /** Handles a timeline that the cluster does not have. */
-  async vanished(t: Tracked, had: number): Promise<void> {
-    if (t.complete > 0) this.ledger.emit({ kind: "deleted", timeline: t.id, from: t.complete });
+  /**
+   * Handles a timeline that the cluster does not have. The app is told if the timeline has existed: the caller knows
+   * that, or the device has got a message of it, or the answer to one.
+   */
+  async vanished(t: Tracked, had: number, existed: boolean): Promise<void> {
+    existed ||= t.complete > 0 || this.outbox.awaitsEcho(t);
+    if (existed) this.ledger.emit({ kind: "deleted", timeline: t.id, from: t.complete });
     if (t.left) await this.restore.keepUnverified(t, t.complete + 1);
     const announced = t.announced;
     for (const field of ["rewound", "hiding", "hiddenAt", "joinedMillis", "attributes"] as const) t[field] = undefined;

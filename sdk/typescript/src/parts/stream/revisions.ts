@@ -7,7 +7,6 @@ import type { Message } from "../../wire.js";
 import type { Timers } from "../expiry/timers.js";
 import { copiesPage, type Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
-import type { Link } from "../link/link.js";
 import type { Holes } from "./holes.js";
 
 const sameTime = (a?: string, b?: string) => (a && b ? nanosOf(a) === nanosOf(b) : !a && !b);
@@ -16,7 +15,6 @@ const sameTime = (a?: string, b?: string) => (a && b ? nanosOf(a) === nanosOf(b)
 export class Revisions {
   constructor(
     private readonly ledger: Ledger,
-    private readonly link: Link,
     private readonly timers: Timers,
     private readonly holes: Holes,
   ) {}
@@ -26,7 +24,7 @@ export class Revisions {
     const about = entry.revises!;
     const old = await this.ledger.shown(t, seqOf(about));
     const stored = find(t.intervals, seqOf(about));
-    if (!stored && this.link.busy.has("pull")) this.holes.noteRevised(t, seqOf(about));
+    if (!stored) this.holes.noteRevised(t, seqOf(about));
     if (about.expired && seqOf(about) >= seqOf(t.newest)) t.previewAt = this.ledger.clusterMillis();
     // A message that is due takes no edit. If a clock was wrong, it is fetched again.
     if (!about.redacted && (isBlank(old) || entry.withheld || this.ledger.hasRunOut(old))) {

@@ -56,6 +56,10 @@ export class Stream {
     t.resubscribed = false;
     t.heard = true;
     if (t.fromNow) {
+      // The entries before the first subscription may have recalled what a new device has fetched by then.
+      if (t.id === this.ledger.inbox && last > (t.beforeContent ?? 0)) {
+        for (const c of this.ledger.withContent()) mayMissRecalls(this.ledger.change(c.id)!, c.announced + 1);
+      }
       t.fromNow = false;
       t.complete = t.delivered = t.consumed = last;
       if (last > 0) t.digest = "";
@@ -284,9 +288,8 @@ export class Stream {
       }
       this.link.relist(); // no later sync would bring that dialog again
     }
-    if (!t || (t.complete === 0 && !t.left)) this.ledger.emit({ kind: "deleted", timeline, from: 0 });
-    if (!t) return;
-    await this.resets.vanished(t, t.announced);
+    if (!t) return this.ledger.emit({ kind: "deleted", timeline, from: 0 });
+    await this.resets.vanished(t, t.announced, !t.left);
     await this.depart(t);
   }
 

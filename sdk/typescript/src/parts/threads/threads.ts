@@ -9,7 +9,7 @@ import { maxTags, threadOf, threadTag } from "../../tags.js";
 import type { Thread } from "../../thread.js";
 import { firstOf } from "../../timeline.js";
 import type { Index } from "../index/index.js";
-import { countOwn, renew } from "../ledger/changes.js";
+import { renew } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { confirmThreadMark, separateMarks, type Tracked } from "../ledger/tracked.js";
 import { counts, countsAsMention, countStored } from "../ledger/unread.js";
@@ -159,7 +159,6 @@ export class Threads {
         t.unsettable = true;
         return;
       }
-      if (!reason) countOwn(t, "settingsVersion");
       for (const { root, following } of reason ? [] : sent) {
         if (!following) confirmThreadMark(t, root, t.announced);
         await this.index.changeSummary(t, root, (s) => (s.following = following));
