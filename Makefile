@@ -31,9 +31,10 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all build install demo run test test-deep test-race test-e2e check fix-format fix-generated \
-	clean test-sizes test-harnesses race-binary test-race-rush test-web test-deploy test-kubernetes test-install \
-	test-long coverage fuzz test-chat test-postgres test-archive test-search test-packages test-console-scale \
-	test-snapshot-1gib test-restart-5m restore-drill release dist lint verify-format verify-tidy fix-tidy verify-vet \
+	clean test-sizes test-harnesses race-binary verify-race-tests test-race-rush test-web test-deploy \
+	test-kubernetes test-install test-long coverage fuzz test-chat test-postgres test-archive test-search \
+	test-packages test-console-scale test-snapshot-1gib test-restart-5m restore-drill release dist lint \
+	verify-format verify-tidy fix-tidy verify-vet \
 	verify-repository verify-staticcheck verify-eslint verify-bundles verify-web verify-phones \
 	verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat fix-chart
 
@@ -143,6 +144,10 @@ test-harnesses: ## run the tests of the harnesses, the examples, the manual and 
 RACE_BIN := build/race/tidemark
 race-binary:
 	CGO_ENABLED=1 go build -race -tags pebblegozstd,plantedbugs -buildvcs=false -ldflags='-s -w' -o $(RACE_BIN) ./cmd/tidemark
+
+# Many test files of these packages are left out with the detector. The tags are those of the binary, to share its cache.
+verify-race-tests: ## fail if the tests of the store and the state machine do not compile with the race detector
+	CGO_ENABLED=1 $(TEST) -race -tags pebblegozstd,plantedbugs -run '^$$' $(STORE)
 
 test-race-rush: race-binary ## run a messenger with the race detector through a rush hour and changes of the leader; needs a C compiler
 	TEST_TIDEMARK_BINARY=$(abspath $(RACE_BIN)) $(TEST) -count=1 -v -tags e2e,raced -timeout 20m $(TESTFLAGS) \
