@@ -18,7 +18,7 @@ import (
 var invariants = []func(*world, *moment){
 	(*world).checkOutbox, (*world).checkStateFirst, (*world).checkNoNeedlessWait, (*world).checkTimerStaysOn,
 	(*world).checkInOneList, (*world).checkRows, (*world).checkPendingShows, (*world).checkIntentions,
-	(*world).checkSentIsDone, (*world).checkEffect, (*world).checkMerge,
+	(*world).checkSentIsDone, (*world).checkEffect, (*world).checkMerge, (*world).checkHeadIsKept,
 }
 
 // screen is what an app gets from its observers of the list, the totals and the outbox.
@@ -175,6 +175,18 @@ func (w *world) checkNoNeedlessWait(m *moment) {
 			next := pushed.SeqId == t.Complete+1 && bytes.Equal(record.ChainDigest(t.Digest, pushed), pushed.Digest)
 			w.require(!next, "needless wait: %s", describeTimeline(t.Timeline))
 		}
+	}
+}
+
+// checkHeadIsKept checks that the device notes the messages which a gateway has left out. At rest that seldom shows,
+// because any later message or list tells of them too.
+func (w *world) checkHeadIsKept(m *moment) {
+	if len(m.frames) != 1 {
+		return
+	}
+	head := m.frames[0].GetHead()
+	if t := w.ledger.Timelines[head.GetTimeline()]; t != nil && !t.Left {
+		w.require(t.Announced >= head.SeqId, "hole forgotten: %s, of %d", describeTimeline(t.Timeline), head.SeqId)
 	}
 }
 
