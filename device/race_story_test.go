@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"tidemark"
+	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -150,6 +151,17 @@ var raceStories = map[string]func(*world){
 		w.dismiss(group, tidemark.EventRemoved)
 		w.settle()
 		w.storeLacks("text-m1")
+	},
+	"a-connection-forgets-the-announced-blocks": func(w *world) {
+		w.withVersions()
+		w.do(input{Do: "block", ID: "bob"})
+		w.settle()
+		w.restore(w.cluster.clone())
+		w.connect()
+		w.until(func() bool { return w.ledger.Timelines[myInbox].Doubt == record.Restored })
+		w.disconnect()
+		w.settle()
+		w.hasBlocked("bob")
 	},
 	"a-repeated-setting-writes-nothing": func(w *world) {
 		w.withVersions()

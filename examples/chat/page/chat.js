@@ -845,40 +845,40 @@ e^s.charCodeAt(t),16777619);return(e>>>0)%(2*Pd)-Pd}var Ni=class{constructor(){t
 this.lastId=0;this.waiting=new Map;this.busy=new Set;this.greeted=!1;this.live=!1;this.hasState=!1;this.ahead=new Map;this.
 listed=!1;this.dialogs=!1;this.changed=!1;this.compared=!1;this.attempting=[];this.modern=!1;this.hashes=!1;this.unfollowed=
 [];this.pausedUntil=Xe;this.outboxPausedUntil=Xe;this.grants=0;this.knowsTags=!1;this.tagsAt=Xe;this.knowsWithheld=!1;this.
-acceptsWithheld=!1;this.knowsTerms=!1;this.toldOfTerms=!1;this.#e=0}#e;connect(e,t){Object.assign(this,new s(this.ledger)),
-this.up=!0,this.v2=t,this.reportWithin(et.awaited),this.knowsWithheld=!!e.knows_withheld,this.dialogs=!!e.knows_dialogs,
-this.knowsTerms=!!e.knows_terms,this.knowsTerms||this.learnTerms(!1),this.#i(!!e.knows_tags)}hasTerms(){return this.up&&
-!!this.ledger.account.terms}catchesUp(){return this.v2&&this.hasTerms()}awaitsTerms(){return this.dialogs&&!this.toldOfTerms&&
-!this.ledger.account.terms}learnTerms(e,t=!1){let{account:i}=this.ledger,r=e&&this.knowsTerms;if(this.toldOfTerms=!0,!!i.
-terms!==r&&(i.terms=r,this.ledger.storeAccount(),!!r)){(i.token||t)&&this.relist();for(let n of this.ledger.timelines.values())
-n.intervals.length===0||n.timerSeconds!==void 0||this.ledger.isFeed(n.id)||(this.ledger.change(n.id).termless=n.complete,
-n.unsummed=n.intervals,n.views.void=[])}}awaitsSync(){return this.hasTerms()&&this.dialogs&&!this.compared}doubtOutcome(e){
-!Ut(e)||!this.hasTerms()||(this.compared=!1,this.resync())}attempt(e,t){this.hasTerms()&&(e.attempted=t,this.attempting.
-push(e.id),this.ledger.save(e))}#t(e){this.doubtOutcome(e);for(let t of this.attempting.splice(0)){let i=this.ledger.change(
-t);i&&!Ut(e)&&(i.attempted=void 0)}}async takeAnswer(e){let t=this.waiting.get(h(e.id));this.waiting.delete(h(e.id)),this.
-answered||=!!t,await t?.(e)}hasWholeInbox(){let e=this.ledger.timelines.get(this.ledger.inbox);return this.live&&(e.announced<=
-e.complete||e.refused)}ask(e,t,i){let{grants:r}=this;this.busy.add(e),this.waiting.set(++this.lastId,async o=>{this.busy.
-delete(e),e==="ack read"&&this.#t(o.problem),await i(o),this.grants!==r&&this.ledger.endRefusals()});let n=this.acceptsWithheld&&
-(t.sync??t.read)&&{accept_withheld:!0};return this.ledger.out.frames.push({id:String(this.lastId),...t,...n}),String(this.
-lastId)}updateDialog(e,t,i){let{turn:r,id:n}=e,o={user:this.ledger.config.user,partial_success:!0,updates:[{timeline:n,...t}]};
-this.ask("ack read",{update_dialogs:o},async({update_dialogs:a,problem:d})=>{let l=d?.title??a?.failed?.[0]?.error?.reason;
-Ye(d)?this.tagsAt=this.ledger.now+6e4:!a&&I(d)?this.pauseOutbox(d):e.turn===r&&(this.ledger.change(n),l?this.ledger.emit(
-{kind:"refused",timeline:n,reason:l}):e.threads&&!e.left&&this.resync(),await i(l))})}fence(){let{account:e,out:{frames:[
-t]}}=this.ledger;if(!this.v2||!t||this.fencedBy===e.history)return;this.fencedBy=e.history;let i=Qs(e);i&&(t.history=i)}reportWithin(e){
-this.progress.reportAt=Math.min(this.progress.reportAt,this.ledger.now+e)}reportAround(e){this.reportWithin(e+this.#e)}spread(){
-this.#e=Rd(this.ledger.reader)}wasHeldBack(e){return this.v2&&(e?.title===hi||e?.title==="HISTORY_CHANGED")}recover(e){this.
-greeted&&=e?.title!=="HISTORY_CHANGED",this.pause(e)}pause(e){if(!(e?.title===hi&&e.retry_after_millis===void 0)){if(e?.
-title==="WITHHELD"&&this.knowsWithheld&&!this.acceptsWithheld){this.acceptsWithheld=!0;return}this.pausedUntil=Math.max(
-this.pausedUntil,this.ledger.now+(e?.retry_after_millis||1e3))}}pauseOutbox(e){if(e?.title!=="RATE_LIMITED"&&e?.title!==
-"CHECK_UNAVAILABLE")return this.pause(e);let t=this.ledger.now+(e.retry_after_millis||1e3);this.outboxPausedUntil=Math.max(
-this.outboxPausedUntil,t)}failedFor(e,t){if(t?.title==="DIVERGED")ee(e);else if(t?.title==="HISTORY_CHANGED"||I(t))this.
-recover(t);else return this.ledger.emit({kind:"refused",timeline:e.id,reason:t?.title??""}),!0;return!1}relist(){this.ledger.
-setToken(),this.listed=!1}resync(){this.changed=!0}setMissed(e){e&&this.relist(),!!this.ledger.account.missed!==e&&(this.
-ledger.account.missed=e,this.ledger.storeAccount())}setForgotten(e,t){let i=this.ledger.account.forgotten??[];t!==i.includes(
-e)&&(t?i.length<Lo?this.ledger.account.forgotten=[...i,e]:this.relist():this.ledger.account.forgotten=i.filter(r=>r!==e),
-this.ledger.storeAccount())}doubtCursors(){this.listed&&=this.dialogs}unfollow(e){e.subscribed&&this.up&&this.unfollowed.
-push(e.id),e.subscribed=!1}hasTags(){return this.up&&this.knowsTags&&this.ledger.now>=this.tagsAt}#i(e){this.knowsTags=e,
-!!this.ledger.account.mentions!==e&&(this.ledger.account.mentions=e,this.ledger.storeAccount(),e&&this.relist())}};var Ou=200,Yr=256,Qr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}#e;reset(){this.#e=void 0}#t(e,t){
+acceptsWithheld=!1;this.knowsTerms=!1;this.toldOfTerms=!1;this.blocksVersion=void 0;this.#e=0}#e;connect(e,t){Object.assign(
+this,new s(this.ledger)),this.up=!0,this.v2=t,this.reportWithin(et.awaited),this.knowsWithheld=!!e.knows_withheld,this.dialogs=
+!!e.knows_dialogs,this.knowsTerms=!!e.knows_terms,this.knowsTerms||this.learnTerms(!1),this.#i(!!e.knows_tags)}hasTerms(){
+return this.up&&!!this.ledger.account.terms}catchesUp(){return this.v2&&this.hasTerms()}awaitsTerms(){return this.dialogs&&
+!this.toldOfTerms&&!this.ledger.account.terms}learnTerms(e,t=!1){let{account:i}=this.ledger,r=e&&this.knowsTerms;if(this.
+toldOfTerms=!0,!!i.terms!==r&&(i.terms=r,this.ledger.storeAccount(),!!r)){(i.token||t)&&this.relist();for(let n of this.
+ledger.timelines.values())n.intervals.length===0||n.timerSeconds!==void 0||this.ledger.isFeed(n.id)||(this.ledger.change(
+n.id).termless=n.complete,n.unsummed=n.intervals,n.views.void=[])}}awaitsSync(){return this.hasTerms()&&this.dialogs&&!this.
+compared}doubtOutcome(e){!Ut(e)||!this.hasTerms()||(this.compared=!1,this.resync())}attempt(e,t){this.hasTerms()&&(e.attempted=
+t,this.attempting.push(e.id),this.ledger.save(e))}#t(e){this.doubtOutcome(e);for(let t of this.attempting.splice(0)){let i=this.
+ledger.change(t);i&&!Ut(e)&&(i.attempted=void 0)}}async takeAnswer(e){let t=this.waiting.get(h(e.id));this.waiting.delete(
+h(e.id)),this.answered||=!!t,await t?.(e)}hasWholeInbox(){let e=this.ledger.timelines.get(this.ledger.inbox);return this.
+live&&(e.announced<=e.complete||e.refused)}ask(e,t,i){let{grants:r}=this;this.busy.add(e),this.waiting.set(++this.lastId,
+async o=>{this.busy.delete(e),e==="ack read"&&this.#t(o.problem),await i(o),this.grants!==r&&this.ledger.endRefusals()});
+let n=this.acceptsWithheld&&(t.sync??t.read)&&{accept_withheld:!0};return this.ledger.out.frames.push({id:String(this.lastId),
+...t,...n}),String(this.lastId)}updateDialog(e,t,i){let{turn:r,id:n}=e,o={user:this.ledger.config.user,partial_success:!0,
+updates:[{timeline:n,...t}]};this.ask("ack read",{update_dialogs:o},async({update_dialogs:a,problem:d})=>{let l=d?.title??
+a?.failed?.[0]?.error?.reason;Ye(d)?this.tagsAt=this.ledger.now+6e4:!a&&I(d)?this.pauseOutbox(d):e.turn===r&&(this.ledger.
+change(n),l?this.ledger.emit({kind:"refused",timeline:n,reason:l}):e.threads&&!e.left&&this.resync(),await i(l))})}fence(){
+let{account:e,out:{frames:[t]}}=this.ledger;if(!this.v2||!t||this.fencedBy===e.history)return;this.fencedBy=e.history;let i=Qs(
+e);i&&(t.history=i)}reportWithin(e){this.progress.reportAt=Math.min(this.progress.reportAt,this.ledger.now+e)}reportAround(e){
+this.reportWithin(e+this.#e)}spread(){this.#e=Rd(this.ledger.reader)}wasHeldBack(e){return this.v2&&(e?.title===hi||e?.title===
+"HISTORY_CHANGED")}recover(e){this.greeted&&=e?.title!=="HISTORY_CHANGED",this.pause(e)}pause(e){if(!(e?.title===hi&&e.retry_after_millis===
+void 0)){if(e?.title==="WITHHELD"&&this.knowsWithheld&&!this.acceptsWithheld){this.acceptsWithheld=!0;return}this.pausedUntil=
+Math.max(this.pausedUntil,this.ledger.now+(e?.retry_after_millis||1e3))}}pauseOutbox(e){if(e?.title!=="RATE_LIMITED"&&e?.
+title!=="CHECK_UNAVAILABLE")return this.pause(e);let t=this.ledger.now+(e.retry_after_millis||1e3);this.outboxPausedUntil=
+Math.max(this.outboxPausedUntil,t)}failedFor(e,t){if(t?.title==="DIVERGED")ee(e);else if(t?.title==="HISTORY_CHANGED"||I(
+t))this.recover(t);else return this.ledger.emit({kind:"refused",timeline:e.id,reason:t?.title??""}),!0;return!1}relist(){
+this.ledger.setToken(),this.listed=!1}resync(){this.changed=!0}setMissed(e){e&&this.relist(),!!this.ledger.account.missed!==
+e&&(this.ledger.account.missed=e,this.ledger.storeAccount())}setForgotten(e,t){let i=this.ledger.account.forgotten??[];t!==
+i.includes(e)&&(t?i.length<Lo?this.ledger.account.forgotten=[...i,e]:this.relist():this.ledger.account.forgotten=i.filter(
+r=>r!==e),this.ledger.storeAccount())}doubtCursors(){this.listed&&=this.dialogs}unfollow(e){e.subscribed&&this.up&&this.
+unfollowed.push(e.id),e.subscribed=!1}hasTags(){return this.up&&this.knowsTags&&this.ledger.now>=this.tagsAt}#i(e){this.
+knowsTags=e,!!this.ledger.account.mentions!==e&&(this.ledger.account.mentions=e,this.ledger.storeAccount(),e&&this.relist())}};var Ou=200,Yr=256,Qr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}#e;reset(){this.#e=void 0}#t(e,t){
 let i=this.ledger.timelines.get(e);return i?.unread===0&&!i.markedUnread&&Eo(i,i.read,Math.min(t,ct(i)))?void 0:this.ledger.
 change(e)}markRead(e,t){let i=this.#t(e,t);if(!i)return;let r=Math.min(t,ct(i));i.mainOnly&&r>Math.max(i.threads?.read??
 i.readAcked,i.unsentRead??0)&&(i.unreadReplies&&this.link.reportWithin(et.awaited),i.unsentRead=r,i.freshRead=!0),this.#i(

@@ -66,7 +66,7 @@ export class Link {
   knowsTerms = false;
   private toldOfTerms = false;
   /** That of the last sync, until the blocks were listed. */
-  blocksVersion?: number;
+  blocksVersion: number | undefined = undefined; // connect resets only the fields that have a value here
   /** It is set by spread, and outlasts connections. */
   #shift = 0;
 
