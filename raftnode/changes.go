@@ -297,7 +297,12 @@ func (m *memberChanges) reconfigure(
 	done, answered := make(chan error, 1), make(chan struct{})
 	m.unanswered = answered
 	go func() {
-		done <- change(timeout).Error()
+		future := change(timeout)
+		// Raft may have dropped a new voter's answer to the change, and asks again only with the next entry (trap 22).
+		nudge := time.AfterFunc(m.cfg.restTime(), func() { m.proposer.ProposeAsync(m.cfg.Noop) })
+		err := future.Error()
+		nudge.Stop()
+		done <- err
 		close(answered)
 	}()
 	select {
