@@ -297,9 +297,9 @@ func (m *memberChanges) reconfigure(
 	done, answered := make(chan error, 1), make(chan struct{})
 	m.unanswered = answered
 	go func() {
+		term := m.raft.CurrentTerm()
 		future := change(timeout)
-		// Raft may have dropped a new voter's answer to the change, and asks again only with the next entry (trap 22).
-		nudge := time.AfterFunc(m.cfg.restTime(), func() { m.proposer.ProposeAsync(m.cfg.Noop) })
+		nudge := time.AfterFunc(m.cfg.restTime(), func() { m.appendNoop(term) })
 		err := future.Error()
 		nudge.Stop()
 		done <- err
@@ -317,6 +317,14 @@ func (m *memberChanges) reconfigure(
 	case <-m.raftDone:
 		return fmt.Errorf("%s: %w: %w", what, tidemark.ErrOutcomeUnknown, tidemark.ErrStopping)
 	}
+}
+
+// appendNoop follows a change that waits. Raft may have dropped a new voter's answer to it, and asks again only with
+// the next entry (trap 22). The proposer would hold that entry behind those in flight, which wait for the same voter.
+// A refusal does no harm: each leadership begins with an entry, also after a transfer that has failed.
+func (m *memberChanges) appendNoop(term uint64) {
+	data := m.cfg.AppendEntry(proposer.EntryHead(term), m.leadership.clock.Clock.Now(), [][]byte{m.cfg.Noop})
+	m.raft.ApplyLog(raft.Log{Data: data}, 0)
 }
 
 // awaitAccepted waits until a majority of the servers accepts another request, for as long as commits may stall.

@@ -4,26 +4,22 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-metrics"
+	"github.com/hashicorp/raft"
 
 	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 )
 
-// dispatchHooks run on the leader's main loop, around the next entry that it stores and passes to replication. The
+// dispatchHooks run on the leader's main loop, after the next entry that it stores and passes to replication. The
 // library's metrics are the only calls that it makes there.
 type dispatchHooks struct {
 	metrics.BlackholeSink
-	armed         atomic.Bool
-	before, after func()
-}
-
-func (h *dispatchHooks) SetGaugeWithLabels(key []string, _ float32, _ []metrics.Label) {
-	if slices.Contains(key, "dispatchNumLogs") && h.armed.Load() {
-		h.before()
-	}
+	armed atomic.Bool
+	after func()
 }
 
 func (h *dispatchHooks) AddSampleWithLabels(key []string, _ float32, _ []metrics.Label) {
@@ -32,8 +28,18 @@ func (h *dispatchHooks) AddSampleWithLabels(key []string, _ float32, _ []metrics
 	}
 }
 
-// Trap 22. The library's metrics belong to the process, so the test runs alone.
+// Trap 22. The library's metrics belong to the process, so the tests run alone.
 func TestAPromotionCommitsIfTheMemberAnswersBeforeItCounts(t *testing.T) {
+	promoteInTheGap(t, false)
+}
+
+// The proposer sends no single command while an entry is in flight, and that entry waits for the new voter too.
+func TestAPromotionCommitsBehindAnEntryInFlight(t *testing.T) {
+	promoteInTheGap(t, true)
+}
+
+// promoteInTheGap promotes a member that the majority needs, and whose answer comes before the leader counts it.
+func promoteInTheGap(t *testing.T, inFlight bool) {
 	hooks := &dispatchHooks{}
 	if _, err := metrics.NewGlobal(&metrics.Config{FilterDefault: true, TimerGranularity: time.Second}, hooks); err != nil {
 		t.Fatal(err)
@@ -50,10 +56,17 @@ func TestAPromotionCommitsIfTheMemberAnswersBeforeItCounts(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.agree()
-		hooks.before = func() { c.network.isolate(other.id) } // so the majority needs the new voter
 		hooks.after = func() { time.Sleep(50 * time.Millisecond) }
-		hooks.armed.Store(true)
-		if err := leader.PromoteMember(testContext(t), joined.id); err != nil {
+		promote := func(timeout time.Duration) raft.IndexFuture {
+			c.network.isolate(other.id) // after the checks, so the majority needs the new voter
+			if inFlight {
+				leader.ProposeAsync(leader.cfg.Noop)
+				synctest.Wait()
+			}
+			hooks.armed.Store(true)
+			return leader.raft.AddVoter(raft.ServerID(joined.id), raft.ServerAddress(joined.address), 0, timeout)
+		}
+		if err := leader.changes.reconfigure(testContext(t), "promote", promote); err != nil {
 			t.Fatal(err)
 		}
 		if hooks.armed.Load() {
