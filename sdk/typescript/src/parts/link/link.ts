@@ -14,6 +14,10 @@ export type RequestKind =
 
 type Answered = (answer: GatewayFrame) => void | Promise<void>;
 
+// connect copies the fields of a fresh link, and the compiler emits none that lacks a value.
+/* eslint no-restricted-syntax: ["error", { selector: "PropertyDefinition[value=null]", message: "Give it a value." }]
+*/
+
 /** Link is the state of the present connection, or of the last one. It gives each answer to the part that asked. */
 export class Link {
   up = false;
@@ -66,7 +70,7 @@ export class Link {
   knowsTerms = false;
   private toldOfTerms = false;
   /** That of the last sync, until the blocks were listed. */
-  blocksVersion: number | undefined = undefined; // connect resets only the fields that have a value here
+  blocksVersion: number | undefined = undefined;
   /** It is set by spread, and outlasts connections. */
   #shift = 0;
 
