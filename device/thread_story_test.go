@@ -49,6 +49,28 @@ func (w *world) failed() {
 }
 
 var threadStories = map[string]func(*world){
+	"a-thread-is-read-again-after-a-rewind-elsewhere": func(w *world) {
+		w.withThreads()
+		w.at(5, "mark_read")
+		w.settlesAt(w.observe(group, View{Tag: "thread/1", Count: 9}), "[2,3] tagged=2:0:0")
+		w.observed = nil
+		w.markUnreadElsewhere(group, 2)
+		w.settle()
+		w.has(group, "unread=3")
+		w.readThread(1, 3)
+		w.keeps("unread=1")
+	},
+	"a-thread-is-read-again-after-an-own-rewind": func(w *world) {
+		w.withThreads()
+		w.at(5, "mark_read")
+		w.settlesAt(w.observe(group, View{Tag: "thread/1", Count: 9}), "[2,3] tagged=2:0:0")
+		w.observed = nil
+		w.at(2, "mark_unread")
+		w.settle()
+		w.has(group, "unread=3")
+		w.readThread(1, 3)
+		w.keeps("unread=1")
+	},
 	"a-thread-and-the-main-line-are-read-apart": func(w *world) {
 		w.withThreads()
 		w.disconnect()

@@ -55,7 +55,11 @@ func (m *Marks) MarkTagRead(id, tag string, seq uint64) {
 		return
 	}
 	read := tidemark.SeqID(min(seq, t.Complete))
-	if read <= max(t.UnsentMark(tag), t.SentMarks[tag], t.Selection(ledger.Filter{Tag: tag}).Count.Read) {
+	known := max(t.UnsentMark(tag), t.SentMarks[tag])
+	if record.RootOf(tag) == 0 { // a thread's count may have the mark of all replies, which a rewind takes back
+		known = max(known, t.Selection(ledger.Filter{Tag: tag}).Count.Read)
+	}
+	if read <= known {
 		return
 	}
 	others := slices.DeleteFunc(slices.Clone(t.UnsentTags), func(m tidemark.TagMark) bool { return m.Tag == tag })

@@ -15,8 +15,9 @@ export class TagMarks {
     const t = this.ledger.timelines.get(id);
     if (!t || t.left || !this.ledger.mayHaveDialog(id)) return;
     const read = Math.min(seq, t.complete);
-    const sent = Math.max(t.views.sentMarks.get(tag) ?? 0, selection(t, { tag }).count?.read ?? 0);
-    if (read <= Math.max(unsentMark(t, tag), sent)) return;
+    // A thread's count may have the mark of all replies, which a rewind takes back.
+    const counted = rootOf(tag) ? 0 : (selection(t, { tag }).count?.read ?? 0);
+    if (read <= Math.max(unsentMark(t, tag), t.views.sentMarks.get(tag) ?? 0, counted)) return;
     keepMarks(t, (mark) => mark.tag !== tag);
     this.ledger.change(id)!.unsentTags = [...(t.unsentTags ?? []), { tag, read }];
   }
