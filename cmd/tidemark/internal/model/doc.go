@@ -19,11 +19,13 @@
 //	go test ./cmd/tidemark/internal/model -model.seeds 200
 //	go test ./cmd/tidemark/internal/model -model.first 17 -model.seeds 1 -v
 //
-// A failure prints the seed and its steps. The seed fixes the steps, but not the scheduling of goroutines, so a race
-// may need -count.
+// A failure prints the seed and its steps. The seed fixes the random numbers, but not the scheduling of goroutines.
+// That decides how long a wait takes, and so whether a backup is young enough for a restore or a timer is due. It also
+// decides in which order the reference takes what phones send by themselves. Two runs of a seed can thus part ways,
+// and a failure may need -count.
 //
 // A new feature takes its state in reference_test.go, what users see of it in views_test.go, a line in the table of
 // steps in model_test.go, and a comparison in judges_test.go. The reference holds values only, so a backup clones it.
-// A step chooses by the seed and the reference, never by what the product answers.
+// A step chooses by the seed, the reference and the clock. It asks a phone only to leave out what that cannot do.
 // Calls that released devices lack go into terms_test.go.
 package model

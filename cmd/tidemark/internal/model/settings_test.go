@@ -230,6 +230,9 @@ func (p *phone) change(w *world, r *room, c dialogChange) dialogChange {
 	case filing:
 		check(p.SetDialogAttributes(id, map[string]string{"folder": c.folder}))
 	case readingThread:
+		if p.ignores(r, c.threadMark()) {
+			c.seq = 0
+		}
 		check(p.MarkTagRead(id, c.threadMark().Tag, uint64(c.seq)))
 	case readingMain, following, leaving, leveling:
 		check(p.changeTerms(id, c))
