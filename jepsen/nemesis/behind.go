@@ -67,6 +67,9 @@ const (
 	// minBandwidth leaves room for what else the node is sent. With less, even heartbeats
 	// come too late, and the transfer is given up.
 	minBandwidth = 128 << 10
+	// swapTime holds an install up where it replaces the store's file CURRENT. It outlasts the sending of a backup
+	// on a busy host, so that the next backup is opened during the swap.
+	swapTime = 2 * time.Second
 	// snapshotPause is how long after a snapshot of its own a node is asked for the next one.
 	snapshotPause = time.Second
 	// transferPatience bounds a transfer, and catchUpPatience what is left to do after it.
@@ -107,6 +110,7 @@ func (a absence) inject(ctx context.Context, w *World) (Harm, error) {
 	}
 	shorten := func() error { return takeSnapshot(ctx, w, leader) }
 	if err := outrun(ctx, leader, left.LastLogIndex, shorten); err != nil || ctx.Err() != nil {
+		harm.Detail = a.how + ", and away until the end: no snapshot was needed yet"
 		return harm, err
 	}
 	before, err := standing(ctx, leader, victim)
@@ -174,10 +178,11 @@ func (a absence) hinder(w *World, leader, victim host.Node, harm *Harm) error {
 	if err != nil {
 		return err
 	}
-	d := between(w, 20*time.Millisecond, 200*time.Millisecond).Round(time.Millisecond)
-	harm.Detail += fmt.Sprintf(", then backed up, with an fsync that takes %v", d)
-	_, err = control.Stall(disk.Rule{Ops: disk.OpsSync}, d)
-	return err
+	d := between(w, 20*time.Millisecond, 100*time.Millisecond).Round(time.Millisecond)
+	harm.Detail += fmt.Sprintf(", then backed up, with an fsync that takes %v and a swap that takes %v", d, swapTime)
+	_, errAll := control.Stall(disk.Rule{Ops: disk.OpsSync}, d)
+	_, errSwap := control.Stall(disk.Rule{Ops: disk.OpsSync, Path: "**/store/CURRENT*"}, swapTime)
+	return errors.Join(errAll, errSwap)
 }
 
 // storeSize is what the node's state takes on its disk, and so about what a snapshot has.
@@ -211,7 +216,9 @@ func (a absence) meanwhile(ctx context.Context, w *World, leader, victim host.No
 		})
 	}
 	if a.backups {
-		again(time.Millisecond, func() { _, _ = w.Operator.Cluster().At(victim.Endpoint()).Backup(ctx, io.Discard) })
+		// Any other backup waits until the node has caught up, and so opens its snapshot only after the install.
+		at := w.Operator.Cluster().At(victim.Endpoint())
+		again(time.Millisecond, func() { _, _ = at.BackupStale(ctx, nil, io.Discard) })
 		return group.Wait
 	}
 	for _, n := range []host.Node{leader, victim} {
