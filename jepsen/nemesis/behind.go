@@ -221,10 +221,19 @@ func (a absence) meanwhile(ctx context.Context, w *World, leader, victim host.No
 		again(time.Millisecond, func() { _, _ = at.BackupStale(ctx, nil, io.Discard) })
 		return group.Wait
 	}
-	for _, n := range []host.Node{leader, victim} {
-		again(snapshotPause, func() { _ = takeSnapshot(ctx, w, n) })
-	}
+	again(snapshotPause, func() { _ = takeSnapshot(ctx, w, leader) })
+	group.Go(func() { leaveSnapshotWaiting(ctx, w, victim) })
 	return group.Wait
+}
+
+// leaveSnapshotWaiting asks a node for snapshots until one does not end, because it waits for the install. A further
+// one would end right after it, and put right whatever the overtaken one has done to Raft.
+func leaveSnapshotWaiting(ctx context.Context, w *World, n host.Node) {
+	for waits := false; !waits && pause.For(ctx, snapshotPause); {
+		asking, cancel := context.WithTimeout(ctx, snapshotPause)
+		waits = takeSnapshot(asking, w, n) != nil && asking.Err() != nil
+		cancel()
+	}
 }
 
 // stand is how far a transfer has come.
