@@ -32,7 +32,7 @@ func (m *Mux) accept(conn net.Conn) {
 		if c != nil {
 			c.Close()
 		}
-		if m.ctx.Err() == nil {
+		if m.ctx.Err() == nil && !errors.Is(err, errOvertaken) {
 			m.refused(refusal.because(err))
 		}
 		return
@@ -111,7 +111,11 @@ func (m *Mux) acceptHandshake(conn net.Conn) (_ *Conn, _ Refusal, err error) {
 	// The registry remembers only dialers that are accepted: a refused one leaves no trace.
 	if err := m.cfg.Registry.Remember(h.fromID, h.from); err != nil {
 		seen := refusal.remembering(err, h.fromID, m.cfg.NodeID)
-		return c, refusal, m.answer(conn, refusal, seen)
+		err = m.answer(conn, refusal, seen)
+		if refusal.Reason == ReasonDialerRolledBack && seen.Process == h.from.Process {
+			err = errOvertaken // as after a pause of this node, which then accepts old and new connections together
+		}
+		return c, refusal, err
 	}
 	if h.address != "" {
 		m.cfg.OnAddress(h.fromID, h.address)

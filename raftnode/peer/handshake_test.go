@@ -178,6 +178,9 @@ func TestOvertakenConnection(t *testing.T) {
 		t.Fatal(err)
 	}
 	conn.Close()
+	if r, reported := n2.refusal(func(Refusal) bool { return true }); reported {
+		t.Errorf("the peer reports a refusal: %+v", r)
+	}
 }
 
 // TestRefusedLeavesNoTrace: a stranger must not be able to occupy an id.
