@@ -18,18 +18,18 @@ s.payload),Ge=s=>(Ca??=new(pe(globalThis.TextDecoder,"TextDecoder","add a polyfi
 u=s=>h(s?.seq_id),D=(s="")=>s.split("#",1)[0]||s;function Lt(s){let[e="",t=""]=/\.(\d+)/.exec(s)??[];return BigInt(Date.
 parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var C=s=>s?Date.parse(s):0;function H(s,e){for(let t=0,
 i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(t)-e.codePointAt(t);return s.
-length-e.length}var Ce="tidemark.tags",Ji=16,yt="@all",Qi=s=>"@"+s,me=s=>"thread/"+s,Da=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Re=(s="")=>Da(
+length-e.length}var Ce="tidemark.tags",Ji=16,yt="@all",Qi=s=>"@"+s,me=s=>"thread/"+s,Da=s=>s&&BigInt(s)<1n<<63n?Number(s):0,xe=(s="")=>Da(
 /^thread\/([1-9]\d*)$/.exec(s)?.[1]);function ei(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=Da(
 t);return r&&X(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function mo(s){if(s.length>Ji||new Set(s).size<s.length)
 return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||X(e).length>
-128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!Re(e))return"mus\
+128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!xe(e))return"mus\
 t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!ei(e)||s.length>1))return"must have a reaction alone, with \
-a SeqId and a key of 1 to 64 bytes"}return s.filter(Re).length>1?"must name at most one thread":void 0}function fo(s){let e=s?.[Ce];
+a SeqId and a key of 1 to 64 bytes"}return s.filter(xe).length>1?"must name at most one thread":void 0}function fo(s){let e=s?.[Ce];
 return e?e.split(`
 `):[]}function ie(s){if(!s||s.source||s.revises)return[];let e=h(s.thread_seq_id),t=fo(e?ti(s.attributes,e):s.attributes);
 return t.length===0||mo(t)?[]:t}function ti(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ie({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(me(e)),{...s,[Ce]:i.join(`
-`)}}var L=s=>Re(ie(s).find(Re)),B=s=>ei(ie(s)[0]),st=s=>B(s)?.target??L(s),po=(s,e)=>ie(s).some(t=>t===yt||t===Qi(e));var T={NoDoubt:0,Suspected:1,Restored:2};var ii=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},Yi="tidemark.lifetime",Us=100*365*86400,Aa=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
+`)}}var L=s=>xe(ie(s).find(xe)),B=s=>ei(ie(s)[0]),st=s=>B(s)?.target??L(s),po=(s,e)=>ie(s).some(t=>t===yt||t===Qi(e));var T={NoDoubt:0,Suspected:1,Restored:2};var ii=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},Yi="tidemark.lifetime",Us=100*365*86400,Aa=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
 s)<=Us?Number(s):0;function ne(s){return 1e3*Aa(s.attributes?.[Yi])}var si=s=>Aa(s.attributes?.["tidemark.timer"]),$=s=>Math.
 max(s.floor,(s.expired??0)+1),Fs=s=>!/^(inbox\/|settings\/|_)/.test(s),Ea=["newest","attributes","role","left","joinedMi\
 llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt",
@@ -37,11 +37,11 @@ llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","r
 t","attempted","unreadMentions","nextMention","unsentTags","selections","expired","expiredMillis","collapsedThreads","un\
 readReplies","unreadThreads","threads","mainLine","mainOnly","unsentRead","unsentFollows","revived","hiddenTo","direct",
 "newestBlocked","notificationLevel","timerSeconds","timers","blanks","blankMillis","unsummed","termless","channel","quie\
-tReactions","reactionKeys","reactionsPerUser","quietRun"],rt="tidemark.silent";function xe(s,e=0){return{id:s,priority:k.
+tReactions","reactionKeys","reactionsPerUser","quietRun"],rt="tidemark.silent";function Te(s,e=0){return{id:s,priority:k.
 Background,intervals:[],floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,counted:e,stale:!1,
 consumed:e,activityMillis:0,doubt:T.NoDoubt,listed:!1,fromNow:!1}}var Ns="REVISION_CONFLICT",J="DIVERGED",ri="PARTICIPANTS_CHANGED",Ve="INHERITED",ze="OUTDATED",La=s=>!!s.reason&&!s.adrift,
-Bs=s=>s.kind==="append"&&!(rt in s.attributes),Te=s=>!s.reason&&(s.state==="queued"||s.state==="unknown"),Ke=s=>s.kind===
-"append"||s.kind==="edit",ni=s=>!!s.restored&&Ke(s)&&Te(s),wt=s=>s.kind==="append"&&!B(s);function y(s,e,t){if(!s)throw new _("INVALID_ARGUMENT",`${e} ${t}`)}function De(s,e,t){y(typeof e=="string"&&!/\p{Cs}/u.
+Bs=s=>s.kind==="append"&&!(rt in s.attributes),_e=s=>!s.reason&&(s.state==="queued"||s.state==="unknown"),Ke=s=>s.kind===
+"append"||s.kind==="edit",ni=s=>!!s.restored&&Ke(s)&&_e(s),wt=s=>s.kind==="append"&&!B(s);function y(s,e,t){if(!s)throw new _("INVALID_ARGUMENT",`${e} ${t}`)}function De(s,e,t){y(typeof e=="string"&&!/\p{Cs}/u.
 test(e),s,"must be valid Unicode"),y(X(e).length<=t,s,`must have at most ${t} bytes`)}function Xi(s,e,t){y(/^\P{Cc}+$/u.
 test(e),s,"must not be empty, or contain control characters"),De(s,e,t)}var Je=s=>Xi("timeline",s,320),Ia=s=>/^[^\p{Cc}\p{Cs}]+$/u.
 test(s)&&X(s).length<=320,go=s=>/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(s)&&!isNaN(Date.parse(
@@ -241,8 +241,8 @@ e.last+1?i.push(r):e=f(Math.min(r.first,e.first),Math.max(r.last,e.last));return
 e.first)return s;let t=[];for(let i of s)i.first<e.first&&t.push(f(i.first,Math.min(i.last,e.first-1))),i.last>e.last&&t.
 push(f(Math.max(i.first,e.last+1),i.last));return t}function or(s,e){let t=[],i=0;for(let r of s){let{first:n}=r;for(let o;(o=
 e[i])&&o.first<=r.last&&(o.first>n&&t.push(f(n,o.first-1)),n=Math.max(n,o.last+1),!(n>r.last));i++);n<=r.last&&t.push(f(
-n,r.last))}return t}function _e(s,e){return s.map(t=>f(Math.max(t.first,e.first),Math.min(t.last,e.last))).filter(t=>t.first<=
-t.last)}function za(s,e,t){for(let i of[..._e(s,f(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
+n,r.last))}return t}function Me(s,e){return s.map(t=>f(Math.max(t.first,e.first),Math.min(t.last,e.last))).filter(t=>t.first<=
+t.last)}function za(s,e,t){for(let i of[...Me(s,f(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
 i.first}return 1}var[mi,is,ss]=[0,1,2];function Tt(s){let e=s.attributes?.["tidemark.priority"];return e==="low"?mi:e==="high"?ss:is}var rs="tidemark.salt",jc=/^[A-Za-z0-9_-]{22}$/;function se(s){if(!jc.test(s.attributes?.[rs]??""))return s;let e={...s.
 attributes};return delete e[rs],{...s,attributes:e}}function Ka(s){return s.kind==="arrived"?{...s,new:se(s.new)}:s.kind===
 "revised"?{...s,old:se(s.old),new:se(s.new)}:"operation"in s?{...s,operation:se(s.operation)}:s}var Uc=256,Fc=100,Ja=s=>new Promise(e=>setTimeout(e,s)),ar=class{constructor(e){this.access=e;this.handlers=new Map;this.#e=
@@ -250,7 +250,7 @@ new Set;this.#t=[mi,is,ss].map(()=>new Map)}#e;#t;wake(e,t){for(let i of this.#t
 !t||!e.startsWith(i)||t.consumed>=t.complete||(this.#t[Tt(t)].set(e,t.priority),!this.#e.has(e)&&(this.#e.add(e),this.#s(
 e,r).catch(()=>this.#e.delete(e))))}#i(e){let t=this.#t.findIndex(i=>i.has(e)&&i.get(e)!==k.OnScreen);return t>=0&&!this.
 access.ended()&&this.#t.slice(t+1).some(i=>i.size>0)}async#s(e,t){let[i,r,n]=await this.access.look(async o=>{let a=o.timeline(
-e)??xe(e),d=Math.min(Math.max(a.consumed,$(a)-1)+Uc,a.complete);return[a.consumed,d,await o.messages(e,f(a.consumed+1,d))]});
+e)??Te(e),d=Math.min(Math.max(a.consumed,$(a)-1)+Uc,a.complete);return[a.consumed,d,await o.messages(e,f(a.consumed+1,d))]});
 for(let o of n)for(this.#i(e)&&await Ja(Fc);!this.access.ended()&&!await Nc(t,o);)await Ja(1e3);await this.access.write(
 (o,a)=>(this.#e.delete(e),o.markConsumed(a,e,i,r)))}};async function Nc(s,e){try{return await s(se(e)),!0}catch{return!1}}var fi=class{constructor(e,t,i){this.field=e;this.limit=t;this.unit=i;this.#e=new Map;this.#t=new Map;this.all=new Set}#e;#t;check(e,t){
 let i=new Set(this.of(e).filter(o=>this.#t.get(o)===1)),r=new Set(t.filter(o=>i.has(o)||!this.all.has(o))),n=this.all.size-
@@ -455,7 +455,7 @@ o,a]of r)Zc(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));r
 this.#e.delete(t)&&e.deletes.push(Ro(t))}};var Ot={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},ms={...Ot,subscribed:!1,probed:!1,hiddenAsked:!1,
 unaccounted:!1,movedBack:!1,lowers:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function Di(s){
 let e=new Map(s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var Ai="broadcas\
-t",Xe=-1/0;function Ei(s,e){return Object.assign(xe(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,
+t",Xe=-1/0;function Ei(s,e){return Object.assign(Te(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,
 turn:0,returned:!1,...ms,expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:ls(),brought:0,untold:[]})}var q=s=>s.
 doubt!==T.NoDoubt||s.fromNow||!!s.joinedMillis;function ee(s){s.doubt||=T.Suspected}function Ze(s,{first:e,last:t}){s.wanted=
 O(s.wanted,f(Math.max(e,$(s)),Math.min(t,s.complete)))}function St(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(
@@ -465,7 +465,7 @@ s.markedUnread&&(s.unsent=Wt(s.unsent,{markedUnread:!1}))}var qe=s=>!s.unackable
 rewound||!!s.cleared);function Sr(s){!s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function Pr(s,e,t){
 s.threads&&={...s.threads,latest:s.threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Vt=s=>s.intervals.
 at(-1)?.last??0,ct=s=>Math.max(s.complete,Vt(s));function Ao(s,e){s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-
-1?f(s.quietRun.first,e.last):e)}var Eo=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var dd=xe(""),ld=Object.keys(dd),ad=[...ld,...Ea],Lo=256,Cr=(s=[],e)=>s.filter(t=>t!==e),fs=(s,e)=>[...Cr(s,e),e].slice(
+1?f(s.quietRun.first,e.last):e)}var Eo=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var dd=Te(""),ld=Object.keys(dd),ad=[...ld,...Ea],Lo=256,Cr=(s=[],e)=>s.filter(t=>t!==e),fs=(s,e)=>[...Cr(s,e),e].slice(
 -Lo),Dr=256,Io=128,eu=1e4,Rr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.stats={pulls:0,differences:0,
 strangers:0};this.timelines=new Map;this.pending=new Set;this.changedSinceList=new Set;this.blocked=new Set;this.shelves=
 new Or;this.setBack=0;this.now=0;this.touched=new Set;this.#e=new Map;this.settings="settings/"+e.user,this.inbox="inbox\
@@ -477,7 +477,7 @@ return e.startsWith(this.config.conversations||"conv/")}withContent(){return[...
 this.isConversation(e.id))}mayHaveDialog(e){return Fs(e)&&!this.isFeed(e)}isSynced(e){return!!this.account.token&&!!e.dialog?.
 exists}get reader(){return this.account.reader}hiddenReader(){return this.config.user+"#tidemark.hidden"}acknowledges(e){
 return e!==Ai||!!this.config.withoutPushes}change(e=""){let t=this.timelines.get(e);if(t)return this.touched.add(t),this.
-changedSinceList.add(e),t}async create(e,t){let i=Ei(xe(e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=
+changedSinceList.add(e),t}async create(e,t){let i=Ei(Te(e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=
 await Si(e)),this.timelines.set(e,i),this.touched.add(i),this.changedSinceList.add(e),i}begin(e){this.now=e,this.out={frames:[],
 events:[],changed:[]},this.batch={deletes:[],puts:new Map}}save(e){let{saved:t}=e,i=ad.filter(n=>e[n]!==t?.[n]);if(i.length===
 0)return;let r=ad.filter(n=>e[n]!==void 0);e.saved=Object.fromEntries(r.map(n=>[n,e[n]])),!i.reverse().every(n=>JSON.stringify(
@@ -486,7 +486,7 @@ return[...this.#e.get(e.id)?.values()??[]]}async commit(){for(let[e,t]of this.#e
 e,i),JSON.stringify(r));return this.touched.clear(),this.#e.clear(),this.batch.puts.size+this.batch.deletes.length>0&&await this.
 store.commit(this.batch),this.out}storeAccount(){this.batch.puts.set(Ae,JSON.stringify(this.account))}deleteKey(e){this.
 batch.puts.delete(e),this.batch.deletes.push([e,e])}emit(e){this.out.events.push(e)}wakeAt(e){this.out.wake=Math.min(e,this.
-out.wake??e)}isDue(e){return this.now<e&&this.wakeAt(e),this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of _e(
+out.wake??e)}isDue(e){return this.now<e&&this.wakeAt(e),this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of Me(
 e.intervals,t))for(let a=o.first;a<=o.last;a++){let d=i?.get(a)??(n??=await this.#t(e.id,a,t.last)).get(a);if(!d)throw xt(
 `message ${a} of ${e.id} is missing`);r.push(d)}return r}async#t(e,t,i){let r=await oe(this.store,Qe(e,t),Qe(e,i));return new Map(
 r.map(n=>[u(n),n]))}async get(e,t){return w(e.intervals,t)&&(await this.read(e,f(t,t)))[0]}async shown(e,t){return await this.
@@ -505,7 +505,7 @@ i>=Math.max(r,e.hiddenAt)&&i>(e.hiddenTo??0)&&Ee(t)&&(!L(t)||this.account.terms&
 r||i>r&&!this.mayPreview(e,t))&&(i===r&&h(t.revision?.revision)<h(e.newest?.revision?.revision)||(r>0||i===e.complete)&&
 (e.newest=t))}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}dropSummaries(e,t){let[
 i,r]=[kt(e.id,t.first),kt(e.id,t.last)];for(let n of this.batch.puts.keys())i<=n&&n<=r&&this.batch.puts.delete(n);this.batch.
-deletes.push([i,r]),e.views.fresh.summaries=M(e.views.fresh.summaries,t)}drop(e,t){if(_e(e.intervals,t).length===0)return;
+deletes.push([i,r]),e.views.fresh.summaries=M(e.views.fresh.summaries,t)}drop(e,t){if(Me(e.intervals,t).length===0)return;
 e.intervals=M(e.intervals,t),e.blanks&&=M(e.blanks,t),e.unsummed&&=M(e.unsummed,t),e.views.void=M(e.views.void,t),this.dropSummaries(
 e,t),this.batch.deletes.push([Qe(e.id,t.first),Qe(e.id,t.last)]);let i=this.#e.get(e.id);i?.forEach((r,n)=>w(e.intervals,
 n)||i.delete(n))}isWithheld(e){return!!e.withheld&&!e.expires_at&&!this.refersToConversation(e)}#n(e,t){if(!t.withheld||
@@ -522,7 +522,7 @@ return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,type:i}){if(!
 "mute/")))return this.timelines.get(i.slice(5))}setToken(e){this.account.token!==e&&(this.account.token=e,this.storeAccount())}reachInbox(e){
 this.account.inboxReached=e,this.storeAccount()}setQuit(e,t){!t&&!this.account.quit?.includes(e)||(this.account.quit=(t?
 fs:Cr)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(Ot);for(let t of this.timelines.values())
-e.some(i=>t[i])&&Object.assign(this.change(t.id),Ot),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var cd=s=>Te(s)||!!s.adrift&&s.reason===J,Ar=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
+e.some(i=>t[i])&&Object.assign(this.change(t.id),Ot),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var cd=s=>_e(s)||!!s.adrift&&s.reason===J,Ar=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r;this.unsure=!1;this.#e=0;this.#t=""}#e;#t;load(){let{account:e,timelines:t}=this.ledger,i=this.blocks.hasFound()||this.
 outbox.operations.some(cd);for(let n of t.values())n.found=xr(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.fromNow||
 r.doubt===T.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){let{account:e,
@@ -550,9 +550,9 @@ a)??wr(e,a);if(!d)return[];a=d.last+1}let n={...zt},o=!1;for(let a of await s.re
 o||=!!s.account.terms&&n.unread>d&&L(a)>0}return[n,o]}async function md(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.
 max(e.complete,e.counted),[i,r]=await ps(s,e,t);i?(e.threads?.unreadMentions&&i.nextMention!==e.mainLine?.nextMention&&(e.
 threads={...e.threads,nextMention:0},e.stale=!0),(!r||e.rewound||i.unread<=(e.mainLine??e).unread+t-e.counted)&&je(e,i),
-e.stale||=!!r,e.counted=t):e.stale=!0,e.uncounted=!1}var Me=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function gs(s,e,t){return Me(s,e)&&!q(e)&&t-
+e.stale||=!!r,e.counted=t):e.stale=!0,e.uncounted=!1}var Oe=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function gs(s,e,t){return Oe(s,e)&&!q(e)&&t-
 e.complete>s.config.maxBehind}function fd(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
-!1:e.complete===0||!!e.joinedMillis||Me(s,e)}var su=100;function pd(s,e){let t=h(e.last_seq_id);return C(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-su)}function Lr(s){
+!1:e.complete===0||!!e.joinedMillis||Oe(s,e)}var su=100;function pd(s,e){let t=h(e.last_seq_id);return C(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-su)}function Lr(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var bs=(s="")=>/^\d{1,15}$/.
 test(s)?h(s):0;function gd(s,{missed_seq_id:e,recalls:t}={}){Ie(s,bs(e)),t==="none"&&Ie(s,s.complete+1)}function jo(s,e=""){
 let t={...s.attributes,[Yi]:e};s.attributes=U(t,i=>i===Yi&&!ne({attributes:t}))}var bd=100,vd=(s,e=[])=>e.map(t=>({timeline:s,root:h(t.root_seq_id),unread:h(t.unread),unreadMentions:h(t.unread_mentions),
@@ -571,7 +571,7 @@ l):0;return Math.max(0,Ir(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.
 a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.filter(m=>m.unreadMentions).
 map(m=>m.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.min(l,i.nextMention??l)}JSON.
 stringify(n)!==JSON.stringify(e.unreadThreads)&&(e.unreadThreads=n)}async#e(e,t,i){if(i>=t.last)return;let r=f(Math.max(
-i+1,t.firstUnread),t.last);if(i<t.firstUnread&&_e(e.blanks??[],r).length===0)return t;let n={tag:me(t.root)},o=await this.
+i+1,t.firstUnread),t.last);if(i<t.firstUnread&&Me(e.blanks??[],r).length===0)return t;let n={tag:me(t.root)},o=await this.
 index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.messages.filter(l=>Ii(this.ledger,l)),d=a.filter(l=>qi(
 this.ledger,l));return{...t,unread:a.length,firstUnread:u(a[0]),unreadMentions:d.length,nextMention:u(d[0])}}listThreads(e){
 let{turn:t}=e,i={user:this.ledger.config.user,timeline:e.id,page_size:bd};this.link.ask("count",{list_threads:i},({list_threads:r,
@@ -579,7 +579,7 @@ problem:n})=>{if(!r&&I(n))return this.link.pause(n);if(e.turn!==t||!e.threads)re
 (o.latest=vd(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=Ir(o.latest,"unread"),o.unreadMentions=Ir(o.latest,"unrea\
 dMentions"),e.stale||=o.unread!==e.threads.unread||o.unreadMentions!==e.threads.unreadMentions),this.ledger.change(e.id).
 threads=o})}maySendFollows(e){return!e.unsettable&&!this.link.awaitsSync()&&!this.outbox.operations.some(t=>t.timeline===
-e.id&&(Te(t)||t.state==="sending")&&Ht(e,L(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,Ji),i=r=>t.filter(n=>n.
+e.id&&(_e(t)||t.state==="sending")&&Ht(e,L(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,Ji),i=r=>t.filter(n=>n.
 following===r).map(n=>String(n.root));this.link.attempt(e,{follows:t}),this.link.updateDialog(e,{follow_threads:i(!0),leave_threads:i(
 !1)},async r=>{if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}for(let{root:n,following:o}of r?[]:t)o||Pr(e,n,e.announced),
 await this.index.changeSummary(e,n,a=>a.following=o);$t(e,n=>!t.some(({root:o,following:a})=>o===n.root&&a===n.following)),
@@ -645,9 +645,9 @@ hasState=this.#t.fromNow||this.#t.doubt===T.Restored}get#t(){return this.ledger.
 if(this.link.dialogs&&!this.link.hasState)return this.#s(lu);this.link.greeted=!1,this.#e.inboxAsked=!0,this.cursors.askCursors(
 [this.#t])}prepare(){if(!(!this.link.dialogs||this.link.busy.has("count"))){if(!this.link.hasState)return this.#s(ji.max_bytes);
 !this.#e.probes||this.#t.probed||(this.#t.unseen=!1,this.cursors.askCursors([this.#t]))}}holdsInbox(e){return e===this.#t&&
-this.link.dialogs&&Me(this.ledger,e)&&(!this.link.hasState||!!this.#e.probes&&!e.probed)}#i(e){return e>Math.min(xd,this.
+this.link.dialogs&&Oe(this.ledger,e)&&(!this.link.hasState||!!this.#e.probes&&!e.probed)}#i(e){return e>Math.min(xd,this.
 ledger.config.maxBehind||xd)}mayBeFlooded(){let{inboxFrom:e=0}=this.#e;return!this.link.dialogs||this.link.live||this.#t.
-probed?!1:Me(this.ledger,this.#t)&&this.#i(this.#t.complete-e)}list(){let{dialogs:e,changed:t}=this.link,{inboxAsked:i,syncAt:r=0}=this.#e,
+probed?!1:Oe(this.ledger,this.#t)&&this.#i(this.#t.complete-e)}list(){let{dialogs:e,changed:t}=this.link,{inboxAsked:i,syncAt:r=0}=this.#e,
 n=this.link.listed&&!this.cursors.pageToken;if(!e)return this.#u();n&&!t||!this.link.hasWholeInbox()||(!this.ledger.account.
 token&&!i?this.greet():n&&this.ledger.now<r?this.ledger.wakeAt(r):this.#s(ji.max_bytes))}#s(e){let t=!this.link.listed||
 !this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.changed=!1,this.#e.syncAt=this.ledger.now+du);let i={user:this.
@@ -666,7 +666,7 @@ r.timeline,r):await this.#d(r)}e.has_more?this.cursors.pageToken=e.sync_token??"
 this.link.setForgotten(e,!1);let i=this.ledger.change(e);i&&(i.dialog=void 0),t&&(!this.link.hasState||i&&!i.left)?(this.
 link.ahead.set(e,void 0),this.#e.repeats=!0):i&&this.cursors.takeUnlisted(i,!0)}async#a(e){if(!this.link.hasState){let t=0;
 for(let i of this.ledger.timelines.values()){t+=i.announced-i.complete;let r=i.dialog?.exists&&!this.cursors.roll.shown.
-has(i.id)&&!this.link.ahead.get(i.id);!this.ledger.account.token&&r&&this.#o(i.id,!0)}this.#e.probes||=Me(this.ledger,this.#t)&&
+has(i.id)&&!this.link.ahead.get(i.id);!this.ledger.account.token&&r&&this.#o(i.id,!0)}this.#e.probes||=Oe(this.ledger,this.#t)&&
 this.#i(t),this.link.hasState=!0}if(!this.#e.repeats)return this.#l(e);this.#e.repeats=this.link.listed=this.#t.probed=!1,
 this.#e.probes=this.#e.inboxAsked=!0}async review(){for(let e of[...this.ledger.touched].sort((t,i)=>H(t.id,i.id))){if(!this.
 link.ahead.has(e.id)||!this.ledger.timelines.has(e.id)||e.left)continue;let t=this.link.ahead.get(e.id);t?(e.overtaken=!0,
@@ -745,9 +745,9 @@ ledger.read(e,t))this.ledger.hasPassed(Mt(i))?e.blankMillis=Math.max(e.blankMill
 Ze(e,R(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},ki(e),e.views.void=[],Le(e,()=>[]),e.unsummed=e.
 intervals}};var Fi=s=>Tt(s)===mi&&s.priority!==k.OnScreen&&(!!s.channel&&s.listed||!s.subscribed&&s.announced>s.complete),Wr=s=>[ss,
 is,mi].map(e=>s.filter(t=>Tt(t)===e)).filter(e=>e.length>0);var Kt=s=>s.announced-s.complete,Hr=class{constructor(e,t){this.ledger=e;this.link=t}awaitsList(e){let t=this.link.catchesUp()&&
-Me(this.ledger,e)&&this.link.awaitsSync(),i=e.channel&&!Me(this.ledger,e);return e.priority===k.Background&&(t||!i&&!this.
+Oe(this.ledger,e)&&this.link.awaitsSync(),i=e.channel&&!Oe(this.ledger,e);return e.priority===k.Background&&(t||!i&&!this.
 link.hasWholeInbox())&&St(e).length===0}allot(e){let{maxBehind:t=0}=this.ledger.config,i=[];for(let n of e){let o=this.link.
-catchesUp()&&Me(this.ledger,n)&&!q(n)&&!n.refused&&Kt(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&(n.allowance=
+catchesUp()&&Oe(this.ledger,n)&&!q(n)&&!n.refused&&Kt(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&(n.allowance=
 void 0),!(!o||n.allowance||this.awaitsList(n))&&(n.priority===k.Background?i.push(n):Kt(n)>t&&this.#e(n,t))}if(i.reduce(
 (n,o)=>n+Kt(o),0)<=t)return;let r=t;for(let n of Wr(i.sort((o,a)=>Kt(o)-Kt(a))))for(let[o,a]of n.entries()){let d=Math.min(
 Kt(a),Math.floor(r/(n.length-o)));r-=d,this.#e(a,Math.min(Math.max(1,d+a.brought),t))}}#e(e,t){e.allowance={last:e.announced,
@@ -830,15 +830,15 @@ assign(v,{at:r,reactions:c,replies:m,following:g}))}}}readBack(e,t,i,r,n){return
 return this.#s(e,t,i,r,n,1)}async#s(e,t,i,r,n,o){let a=o>0,d=a?i.first:i.last,l={messages:[],next:d,lacks:r,passed:0,uncounted:0,
 void:[],reactions:[]},{gaps:c}=Z(e,t),m=Z(e,{}).gaps,g=new Map,v=new Set,x=0;for(let j=1;i.first<=l.next&&l.next<=i.last;j++){
 let{next:F}=l,ce=w(c,F)??w(m,F)??w(e.views.void,F);if(ce){l.next=a?ce.last+1:ce.first-1,j=0;continue}if(l.lacks===0&&!a||
-!w(e.intervals,F))break;if(!g.has(F)){let ye=t.tag?j:Math.max(1,l.lacks,l.passed,x),Pe=a?f(F,Mu(e.intervals,F,ye)):f(za(
-e.intervals,F,ye),F),We=await this.ledger.read(e,Pe);for(let he of We)g.set(u(he),he);let tt=We.some(be)?await this.readSummaries(
-e,Pe):[];for(let he of tt)he.replies.count>0&&v.add(he.seq)}let E=g.get(F);if(E.revises?.expired||be(E)&&!v.has(F)){l.void=
-O(l.void,R(F)),l.next+=o,x++;continue}let Y=jt(t,E),ue=Y&&this.ledger.isMessage(E),Se=Y&&(Ee(E)||t.tag);if(!Y&&l.passed>=
-n||l.lacks===0&&(ue||Se))break;ue&&l.messages.push(E),!Y&&B(E)&&(l.reactions=O(l.reactions,R(F))),l.next+=o,Se?l.lacks--:
+!w(e.intervals,F))break;if(!g.has(F)){let ye=t.tag?j:Math.max(1,l.lacks,l.passed,x),Re=a?f(F,Mu(e.intervals,F,ye)):f(za(
+e.intervals,F,ye),F),We=await this.ledger.read(e,Re);for(let he of We)g.set(u(he),he);let tt=We.some(be)?await this.readSummaries(
+e,Re):[];for(let he of tt)he.replies.count>0&&v.add(he.seq)}let E=g.get(F);if(E.revises?.expired||be(E)&&!v.has(F)){l.void=
+O(l.void,R(F)),l.next+=o,x++;continue}let Y=jt(t,E),ue=Y&&this.ledger.isMessage(E),Pe=Y&&(Ee(E)||t.tag);if(!Y&&l.passed>=
+n||l.lacks===0&&(ue||Pe))break;ue&&l.messages.push(E),!Y&&B(E)&&(l.reactions=O(l.reactions,R(F))),l.next+=o,Pe?l.lacks--:
 (l.passed++,Y&&l.uncounted++)}return a||l.messages.reverse(),l}async shownCount(e,t,i){if(!i||i.last<$(e))return ws();let r={
-...i,read:Math.max(i.read,xi(e,t),Re(t)&&Ti(e))},n=Math.max(r.read+1,$(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.
+...i,read:Math.max(i.read,xi(e,t),xe(t)&&Ti(e))},n=Math.max(r.read+1,$(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.
 readBack(e,{tag:t},f(n,i.last),1/0,1/0),a=o.messages.filter(d=>Ii(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,
-firstUnread:u(a[0])}}};function Mu(s,e,t){for(let i of _e(s,f(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
+firstUnread:u(a[0])}}};function Mu(s,e,t){for(let i of Me(s,f(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
 i.first}}function Bo(s,{key:e,removed:t}){s.reactions.some(i=>i.key===e)||s.reactions.push({key:e,count:0,own:!1}),s.reactions=
 s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var et={awaited:150,crowded:2e3,idle:5e3},Pd=1e3;function Rd(s){let e=2166136261;for(let t=0;t<s.length;t++)e=Math.imul(
 e^s.charCodeAt(t),16777619);return(e>>>0)%(2*Pd)-Pd}var Ni=class{constructor(){this.reportAt=1/0;this.unreported=0}};var Jr=class s{constructor(e){this.ledger=e;this.up=!1;this.v2=!1;this.answered=!1;this.progress=new Ni;this.fencedBy="";
@@ -939,11 +939,11 @@ this.#t.filter(i=>i!==t),this.link.reportWithin(0),this.link.doubtOutcome(e.prob
 for(;this.#t[0]&&this.#t[0].number<=e;){let{marks:t,failed:i}=this.#t.shift();for(let r of t.values())r.item.delivered_seq_id&&
 this.marks.answered("ack stored",r,i?.stored),(r.item.read_seq_id??r.item.main_read_seq_id)&&this.marks.answered("ack re\
 ad",r,i?.read)}}};var Zr=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}markTagRead(e,t,i){let r=this.ledger.timelines.get(
-e);if(!r||r.left||!this.ledger.mayHaveDialog(e))return;let n=Math.min(i,r.complete),o=Math.max(r.views.sentMarks.get(t)??
-0,Z(r,{tag:t}).count?.read??0);n<=Math.max(xi(r,t),o)||(us(r,a=>a.tag!==t),this.ledger.change(e).unsentTags=[...r.unsentTags??
+e);if(!r||r.left||!this.ledger.mayHaveDialog(e))return;let n=Math.min(i,r.complete),o=xe(t)?0:Z(r,{tag:t}).count?.read??
+0;n<=Math.max(xi(r,t),r.views.sentMarks.get(t)??0,o)||(us(r,a=>a.tag!==t),this.ledger.change(e).unsentTags=[...r.unsentTags??
 [],{tag:t,read:n}])}sendTagMarks(e){let t=e.unsentTags.slice(0,Ji),i=t.map(({tag:r,read:n})=>({tag:r,read_seq_id:String(
 n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){if(i==="PERMISSION_DENIED"){e.unsettable=
-!0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||Pr(e,Re(r),n),await this.index.changeSummary(e,Re(r),
+!0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||Pr(e,xe(r),n),await this.index.changeSummary(e,xe(r),
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=Z(e,{tag:r});o.count?.count&&this.index.storeSelection(
 e,{...o,count:await this.index.shownCount(e,r,o.count)})}us(e,r=>!t.includes(r)),_t(e)}};var ks=s=>s.target||st(s);async function xs(s,e,t){if(!ks(t)||t.targetId||t.reason===J)return;let i=await s.shown(e,ks(t));
 i&&(t.targetId=i.message_id)}function Ad(s,e){if(s.target===0){s.attributes=ti(s.attributes,u(e));return}s.target=u(e),s.
@@ -984,7 +984,7 @@ t.state==="sent")}dropSent(e){for(let t of this.operations)t.timeline!==e.id||t.
 this.remove(t))}resendSent(){for(let e of this.operations)e.state==="sent"&&(e.seqId=0,e.maybe=!0,this.requeue(e))}disconnect(){
 for(let e of this.operations)e.state==="sending"&&(e.maybe=!0,this.requeue(e));for(let e of this.operations)e.state==="s\
 ent"&&this.forgetSent(this.ledger.timelines.get(e.timeline))}expire(){let{maxAttempts:e=0,maxAgeMillis:t=0}=this.ledger.
-config;for(let i of this.operations.filter(Te)){let r=i.sinceMillis+t;e>0&&i.attempts>=e||t>0&&this.ledger.now>=r?this.end(
+config;for(let i of this.operations.filter(_e)){let r=i.sinceMillis+t;e>0&&i.attempts>=e||t>0&&this.ledger.now>=r?this.end(
 i,"GAVE_UP"):t>0&&this.ledger.wakeAt(r)}}async retry(e,t){let i=this.operation(e,t);if(i?.reason){if(i.reason===J)return Mi(
 this.ledger,e,J);i.reason===Ns&&(i.expectedRevision=await this.#r(i)),delete i.restored,this.found.delete(i),this.revive(
 i)}}revive(e){delete e.detail,this.requeue(Object.assign(e,{reason:"",attempts:0,sinceMillis:this.ledger.now}))}async prepare(e,t){
@@ -1049,7 +1049,7 @@ outbox.storeOperation(e)}rewindOutbox(e,t){for(let i of this.outbox.operations)i
 reason===J||(i.state==="sent"?this.outbox.remove(i):i.target>t&&this.#e(i,t));this.rewindTags(e,t)}rewindTags(e,t){for(let i of this.
 outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===J||st(i)>t&&this.#e(i,t);us(e,i=>i.read<=t),$t(e,i=>i.
 root<=t),e.expired=e.expiredMillis=void 0,e.termless&&=Math.min(e.termless,t),cs(e,t),e.quietRun=void 0,this.ledger.dropSummaries(
-e,f(1)),e.unsummed=e.intervals}repeat(e,t,i=""){let r=this.outbox.operations.filter(n=>n.timeline===e.id&&Te(n)&&t.length>
+e,f(1)),e.unsummed=e.intervals}repeat(e,t,i=""){let r=this.outbox.operations.filter(n=>n.timeline===e.id&&_e(n)&&t.length>
 0);for(let n of t){if(this.outbox.operation(e.id,n.id))continue;let o=this.outbox.enqueue(n);o.maybe=!!n.maybe,n.sender&&
 (o.sender=n.sender),n.adrift&&(o.adrift=!0),n.restored&&(o.restored=!0),n.reason||i?this.outbox.end(o,n.reason||i):this.
 outbox.requeue(o)}for(let n of r){let o=this.outbox.nextOrder();this.outbox.remove(n),n.order=o,this.outbox.operations.push(
@@ -1065,12 +1065,12 @@ this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===T.NoDoubt||
 this.ledger.account))return;let e=ju;this.#i((t,i)=>{let r=Et(i.payload)+X(i.type+Object.entries(i.attributes).flat().join(
 "")).length;return i.kind!=="append"||i.restored||t.doubt!==T.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
 void 0,e}#i(e){let t=this.outbox.operations.filter(r=>r.state==="sending"),i=new Set;for(let r of this.outbox.operations){
-let n=this.ledger.timelines.get(r.timeline);if(!Te(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
+let n=this.ledger.timelines.get(r.timeline);if(!_e(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
 r,o)||!e(n,r))i.add(n);else if(this.#o(r))this.outbox.end(r,"UNSUPPORTED");else if(ni(r)&&(n.left||n.refused||!this.link.
 modern))this.outbox.end(r,ri);else if(ni(r)||r.adrift&&this.#r(r)||this.#n(r))i.add(n);else if(r.adrift)this.outbox.end(
 r,J);else{if(!this.#a(t,r))return;t.push(r),this.#d(n,r,o)}}}#s(e,t){return!t||this.link.v2&&e.kind==="append"&&t.kind===
 "append"&&t.order<e.order}#r(e){let t=this.outbox.operation(e.timeline,e.targetId);return!!t&&!t.reason&&(t.order<e.order||
-!Te(t))}#n(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e){return!this.link.knowsTerms&&
+!_e(t))}#n(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e){return!this.link.knowsTerms&&
 e.kind==="append"&&Wo(e)?!0:e.kind==="leave"&&!this.link.modern||!this.link.knowsTags&&!!B(e)}#a(e,t){let i=e.reduce((r,n)=>r+
 Et(n.payload),Et(t.payload));return e.length>0&&i>qu?!1:e.length<(this.link.v2?Iu:Lu)}#d(e,t,i){t.attempts++,this.outbox.
 setState(t,"sending"),Ke(t)&&this.audiences.countWrites(e,1);let r=this.#l(t);i&&(r.after=this.#e.get(i)),this.link.v2&&
@@ -1098,7 +1098,7 @@ l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Math.max(e.complete-d,r);let c=await thi
 get(e),o=n?await this.ledger.read(e,n):[],a=Math.floor(o.length/Nu)+1;for(let[d,l]of o.entries())(d%a===0||d===o.length-
 1)&&t.set(u(l),l.digest);return[...t].sort(([d],[l])=>d-l).map(([d,l])=>({seq_id:String(d),digest:l}))}#i(e,t){let i=h(t.
 equal_to_seq_id),r=Math.max(1,h(t.timeline?.first_seq_id)),n={first:Math.max(i,r),last:h(t.differs_at_seq_id)},o=this.#e.
-get(e),a=n.first!==o?.first||n.last!==o.last,d=_e(e.intervals,{first:Math.max(i+1,r),last:n.last-1}),l=$o(e,t)&&a&&d.length>
+get(e),a=n.first!==o?.first||n.last!==o.last,d=Me(e.intervals,{first:Math.max(i+1,r),last:n.last-1}),l=$o(e,t)&&a&&d.length>
 0;return this.#e.set(e,l?n:void 0),l}async verify(e){let t=await this.#t(e),{announced:i,complete:r,turn:n}=e;this.link.
 ask("verify",{verify:{timeline:e.id,points:t}},async({verify:o,problem:a})=>{if(e.turn!==n||this.ledger.change(e.id).complete!==
 r||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e))return;let d=a?.title==="TIMELINE_NOT_FOUND";!o&&
@@ -1175,7 +1175,7 @@ return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==
 ledger.inbox?e.complete-Hd:e.complete;return[...this.consumed].some(i=>e.id.startsWith(i))?Math.min(t,e.consumed):t}#r(e){
 let t=e.complete;for(let i of this.#e)i.timeline!==e.id||!i.grows||i.read.last>=e.complete||(i.seeBy??=this.ledger.now+Vd,
 this.ledger.isDue(i.seeBy)||(t=Math.min(t,i.read.last)));return t}#n(e){if(this.objection(e))return[];let t=this.link.hasTags()&&
-!this.ledger.isFeed(e.id);return this.#e.filter(r=>r.timeline===e.id).flatMap(r=>t&&r.tagged||[r.read]).reduce(M,_e(e.intervals,
+!this.ledger.isFeed(e.id);return this.#e.filter(r=>r.timeline===e.id).flatMap(r=>t&&r.tagged||[r.read]).reduce(M,Me(e.intervals,
 f(1,Math.min(this.#s(e),this.#r(e)))))}#o(e){let t=this.#e.filter(r=>r.timeline===e.id&&r.loading),i=e.views.pages.length>
 0||St(e).length>0;for(let r of t)r.lookBy=i?0:r.lookBy||this.ledger.now+Vd,r.loading=i||!this.ledger.isDue(r.lookBy);return t.
 some(r=>r.loading)}evict(e){Ts(this.ledger,e,f(1,this.#s(e)))}async review(){if(!this.link.up||!this.link.greeted)return;
@@ -1353,7 +1353,7 @@ e.views.fresh.tags.add(a)})}};var Jd=256,rh=16,nh=100,oh={messages:[],void:[],re
 e;this.index=t;this.link=i;this.blocks=r;this.outbox=n}async viewOf(e,t){let[i,...r]=await this.windowOf(e,t),n=await this.#e(
 e,t,i),o=await this.#a(e,t,i),a=n?ge():o;return r.length===0&&!wi(a)?[i]:[i,()=>{let{wished:l}=e.views;for(let c of r)this.
 ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(O,l.summaries);for(let c of a.tags)l.tags.add(c);
-this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max($(e),Re(t.tag)+1),n=this.#t(e,t),o=Math.min(
+this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max($(e),xe(t.tag)+1),n=this.#t(e,t),o=Math.min(
 i||t.last||n,n),a=await this.#i(e,t,f(r,o)),d=i?await this.#s(e,t,f(Math.max(r,o+1),e.complete)):oh,l=[...a.pages,...d.pages],
 c=t.optimistic?this.outbox.operations:[],m=[...a.messages,...d.messages].map(E=>ns(E,c)),g=Math.min(i,e.announced)>e.complete&&
 !e.left,v=this.outbox.operations.filter(E=>E.timeline===e.id&&Zs(t,E)&&!(d.more&&E.kind==="append")),x=m.filter(E=>this.
@@ -1385,11 +1385,11 @@ e;return s.views.void=t.reduce(O,s.views.void),t.reduce(M,e).at(-1)?.last??0}fun
 i.last===e.last&&i.forward===e.forward;return s.views.pages.some(i=>qt(i,e)&&t(i))?!0:!w(s.intervals,ds(e))&&Mo(s.wanted.
 reduce(O,s.intervals),e)}function Qd(s){let e=new zr(s),t=new Jr(s),i=new vr(s,t),r=new en(s),n=new sn(s,t,r),o=new dn(s,t,r,n),a=new an(s,r),d=new Ar(
 s,t,i,r),l=new Br(s,e),c=new Nr(s,r,l),m=new gn(s,t),g=new vn(s,l,m),v=new bn(s,t,r,n,a,m),x=new pn(s,e,t),j=new yn(s,e,
-t,r,a,m,x,g,v),F=new fn(s,t,r,x,j),ce=new $r(s,t),E=new Hr(s,t),Y=new Vr(s,t,ce),ue=new Gr(s,t,m,v,j,F,E),Se=new ln(s,t,
-a,m,v,j),ye=new Qr(s,t,j),Pe=new Xr(s,t,ye),We=new Zr(s,e,t),tt=new qr(s,e,t,r),he=new jr(s,t,r,a,v,j,ye),He=new Fr(s,t,
+t,r,a,m,x,g,v),F=new fn(s,t,r,x,j),ce=new $r(s,t),E=new Hr(s,t),Y=new Vr(s,t,ce),ue=new Gr(s,t,m,v,j,F,E),Pe=new ln(s,t,
+a,m,v,j),ye=new Qr(s,t,j),Re=new Xr(s,t,ye),We=new Zr(s,e,t),tt=new qr(s,e,t,r),he=new jr(s,t,r,a,v,j,ye),He=new Fr(s,t,
 v,j,ye,he),At=new Ur(s,t,i,r,v,he,He),z=new cn(s,t,r,At),ft=new wn(s,e,t,r,j),Jt=new kn(s,e,t,i,r),zi=new mn(s,t);return{
-ledger:s,link:t,outbox:r,audiences:n,sender:o,expiry:c,holes:m,resets:v,stream:j,subscriptions:Y,pulls:ue,repair:Se,marks:ye,
-reports:Pe,tagMarks:We,cursors:he,fallback:He,dialogs:At,settings:z,pages:ft,views:Jt,blocks:i,threads:tt,copies:d,space:zi,
+ledger:s,link:t,outbox:r,audiences:n,sender:o,expiry:c,holes:m,resets:v,stream:j,subscriptions:Y,pulls:ue,repair:Pe,marks:ye,
+reports:Re,tagMarks:We,cursors:he,fallback:He,dialogs:At,settings:z,pages:ft,views:Jt,blocks:i,threads:tt,copies:d,space:zi,
 catchUps:F,channels:ce,allowances:E}}async function Yd(s,e){await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}
 async function Xd(s,e){let t=e.head??e.caught_up??e.trimmed;if(e.messages)await s.stream.takePushed(e.messages);else if(e.
 confirmed)s.reports.takeConfirmation(h(e.confirmed));else if(e.report_failed)s.reports.takeFailure(e.report_failed);else if(t){
@@ -1437,7 +1437,7 @@ ark tags"))&&s.ledger.wakeAt(s.link.tagsAt),t("count",r=>s.fallback.askHidden(r.
 r=>s.marks.isAckDue()&&s.marks.ack("ack stored",r)),s.link.live&&!s.link.busy.has("count")&&s.dialogs.mayList()&&s.dialogs.
 list(),s.link.hasTerms()&&t("count",([r])=>s.threads.listThreads(r),"list threads"),s.link.v2&&s.reports.report(e.get("r\
 eport"))}function ol(s){if(s.copies.ask(),s.dialogs.greet(),s.copies.unsure||!s.ledger.out.frames[0].sync_dialogs&&s.ledger.
-account.history)return;let e=rl(s),t=e.get("subscribe")?.filter(i=>i.fromNow||!Me(s.ledger,i));t?.length&&s.subscriptions.
+account.history)return;let e=rl(s),t=e.get("subscribe")?.filter(i=>i.fromNow||!Oe(s.ledger,i));t?.length&&s.subscriptions.
 subscribe(t.slice(0,hh)),s.subscriptions.open(e.get("open")),s.pages.askViews(e.get("select")??[])}var Vo=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,xn=s=>typeof s=="string",Mn=s=>typeof s=="function",Ue=[
 "a string",xn],Fe=["true or false",s=>typeof s=="boolean"],de=["a number, and not negative",s=>typeof s=="number"&&s>=0],
 Tn=["a function",Mn],_n={type:Ue,payload:["a string or a Uint8Array",s=>xn(s)||Vo("Uint8Array",s)],attributes:["a plain \
@@ -1466,9 +1466,9 @@ return{...this.#e.ledger.stats}}timeline(e){return this.#e.ledger.timelines.get(
 ledger.timelines.values(),i=>i.saved),t=i=>parseFloat(i.newest?.server_time?.slice(19)??"")||0;return e.sort((i,r)=>+!i.
 pinned-+!r.pinned||r.activityMillis-i.activityMillis||t(r)-t(i)||H(i.id,r.id))}blocks(){return this.#e.blocks.users()}outbox(){
 return this.#e.outbox.operations.map(e=>({...e}))}messages(e,t=f(1)){let i=this.#e.ledger.timelines.get(e);return this.#n(
-async()=>i?this.#e.ledger.read(i,t):[])}async window(e,t,i){let r=this.#e.ledger.timelines.get(e)??Ei(xe(e),xe(e)),[n,o]=await this.#n(
+async()=>i?this.#e.ledger.read(i,t):[])}async window(e,t,i){let r=this.#e.ledger.timelines.get(e)??Ei(Te(e),Te(e)),[n,o]=await this.#n(
 ()=>this.#e.views.windowOf(r,{last:t,count:i}));return o?[n,f(o.first,o.last)]:[n]}async view(e,t,i){let r=this.#e.ledger.
-timelines.get(t)??Ei(xe(t),xe(t)),[n,o]=await this.#n(()=>this.#e.views.viewOf(r,i));return this.#e.space.keepWindow(i,n),
+timelines.get(t)??Ei(Te(t),Te(t)),[n,o]=await this.#n(()=>this.#e.views.viewOf(r,i));return this.#e.space.keepWindow(i,n),
 [n,o&&await this.#o(e,o)]}setClockOffset(e,t){return this.#o(e,i=>i.expiry.setClockOffset(t))}clockWasSetBack(e){this.#e.
 ledger.setBack=e}mayHaveExpired(e){return this.#e.expiry.isDue(e)}tick(e){return this.#o(e,()=>{})}connected(e){return this.
 welcomed(e,{})}welcomed(e,t){return this.#o(e,i=>fl(i,t,!1))}hello(e){let t=this.#e.link.v2&&!this.#e.link.answered,i={knows_dialogs:!0,
@@ -1784,29 +1784,29 @@ n=null)}s.selectedIndex=t}}},Ps=1,Rl=11,Cl=3,Dl=8;function Rt(){}function Uh(s){
 i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=Ih(i);else i.nodeType===Rl&&(i=i.firstElementChild);var d=r.
 getNodeKey||Uh,l=r.onBeforeNodeAdded||Rt,c=r.onNodeAdded||Rt,m=r.onBeforeElUpdated||Rt,g=r.onElUpdated||Rt,v=r.onBeforeNodeDiscarded||
 Rt,x=r.onNodeDiscarded||Rt,j=r.onBeforeElChildrenUpdated||Rt,F=r.skipFromChildren||Rt,ce=r.addChild||function(S,P){return S.
-appendChild(P)},E=r.childrenOnly===!0,Y=Object.create(null),ue=[];function Se(S){ue.push(S)}function ye(S,P){if(S.nodeType===
-Ps)for(var V=S.firstChild;V;){var A=void 0;P&&(A=d(V))?Se(A):(x(V),V.firstChild&&ye(V,P)),V=V.nextSibling}}function Pe(S,P,V){
+appendChild(P)},E=r.childrenOnly===!0,Y=Object.create(null),ue=[];function Pe(S){ue.push(S)}function ye(S,P){if(S.nodeType===
+Ps)for(var V=S.firstChild;V;){var A=void 0;P&&(A=d(V))?Pe(A):(x(V),V.firstChild&&ye(V,P)),V=V.nextSibling}}function Re(S,P,V){
 v(S)!==!1&&(P&&P.removeChild(S),x(S),ye(S,V))}function We(S){if(S.nodeType===Ps||S.nodeType===Rl)for(var P=S.firstChild;P;){
 var V=d(P);V&&(Y[V]=P),We(P),P=P.nextSibling}}We(t);function tt(S){c(S);for(var P=S.firstChild;P;){var V=P.nextSibling,A=d(
 P);if(A){var N=Y[A];N&&jn(P,N)?(P.parentNode.replaceChild(N,P),He(N,P)):tt(P)}else tt(P);P=V}}function he(S,P,V){for(;P;){
-var A=P.nextSibling;(V=d(P))?Se(V):Pe(P,S,!0),P=A}}function He(S,P,V){var A=d(P);if(A&&delete Y[A],!V){var N=m(S,P);if(N===
+var A=P.nextSibling;(V=d(P))?Pe(V):Re(P,S,!0),P=A}}function He(S,P,V){var A=d(P);if(A&&delete Y[A],!V){var N=m(S,P);if(N===
 !1||(N instanceof HTMLElement&&(S=N,We(S)),s(S,P),g(S),j(S,P)===!1))return}S.nodeName!=="TEXTAREA"?At(S,P):Pl.TEXTAREA(S,
 P)}function At(S,P){var V=F(S,P),A=P.firstChild,N=S.firstChild,Qt,it,Yt,As,pt;e:for(;A;){for(As=A.nextSibling,Qt=d(A);!V&&
 N;){if(Yt=N.nextSibling,A.isSameNode&&A.isSameNode(N)){A=As,N=Yt;continue e}it=d(N);var Es=N.nodeType,gt=void 0;if(Es===
-A.nodeType&&(Es===Ps?(Qt?Qt!==it&&((pt=Y[Qt])?Yt===pt?gt=!1:(S.insertBefore(pt,N),it?Se(it):Pe(N,S,!0),N=pt,it=d(N)):gt=
+A.nodeType&&(Es===Ps?(Qt?Qt!==it&&((pt=Y[Qt])?Yt===pt?gt=!1:(S.insertBefore(pt,N),it?Pe(it):Re(N,S,!0),N=pt,it=d(N)):gt=
 !1):it&&(gt=!1),gt=gt!==!1&&jn(N,A),gt&&He(N,A)):(Es===Cl||Es==Dl)&&(gt=!0,N.nodeValue!==A.nodeValue&&(N.nodeValue=A.nodeValue))),
-gt){A=As,N=Yt;continue e}it?Se(it):Pe(N,S,!0),N=Yt}if(Qt&&(pt=Y[Qt])&&jn(pt,A))V||ce(S,pt),He(pt,A);else{var uo=l(A);uo!==
+gt){A=As,N=Yt;continue e}it?Pe(it):Re(N,S,!0),N=Yt}if(Qt&&(pt=Y[Qt])&&jn(pt,A))V||ce(S,pt),He(pt,A);else{var uo=l(A);uo!==
 !1&&(uo&&(A=uo),A.actualize&&(A=A.actualize(S.ownerDocument||le)),ce(S,A),tt(A))}A=As,N=Yt}he(S,N,it);var Sa=Pl[S.nodeName];
 Sa&&Sa(S,P)}var z=t,ft=z.nodeType,Jt=i.nodeType;if(!E){if(ft===Ps)Jt===Ps?jn(t,i)||(x(t),z=jh(t,qh(i.nodeName,i.namespaceURI))):
 z=i;else if(ft===Cl||ft===Dl){if(Jt===ft)return z.nodeValue!==i.nodeValue&&(z.nodeValue=i.nodeValue),z;z=i}}if(z===i)x(t);else{
-if(i.isSameNode&&i.isSameNode(z))return;if(He(z,i,E),ue)for(var zi=0,xc=ue.length;zi<xc;zi++){var co=Y[ue[zi]];co&&Pe(co,
+if(i.isSameNode&&i.isSameNode(z))return;if(He(z,i,E),ue)for(var zi=0,xc=ue.length;zi<xc;zi++){var co=Y[ue[zi]];co&&Re(co,
 co.parentNode,!1)}}return!E&&z!==t&&t.parentNode&&(z.actualize&&(z=z.actualize(t.ownerDocument||le)),t.parentNode.replaceChild(
 z,t)),z}}var Nh=Fh(Ph),Al=Nh;function b(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
 r,String(n));return i.append(...t.filter(r=>!!r)),i}var Ct=s=>Object.keys(s).filter(e=>s[e]).join(" "),p=(s,e)=>s.querySelector(
 e),Dt=s=>document.importNode(p(document,"#"+s).content.firstElementChild,!0);function re(s,e){Al(s,b(s.localName,{},...e),
 {childrenOnly:!0,getNodeKey:t=>t instanceof HTMLElement?t.dataset.key:void 0,onBeforeElUpdated(t,i){return i.toggleAttribute(
 "open",t.hasAttribute("open")),t.title&&t.textContent===i.textContent&&(i.title||=t.title),!t.isEqualNode(i)}})}function G(s,e){
-s.textContent!==e&&(s.textContent=e)}function Oe(s,e){s.addEventListener("click",t=>{let i=t.target.closest("button");i&&
+s.textContent!==e&&(s.textContent=e)}function Se(s,e){s.addEventListener("click",t=>{let i=t.target.closest("button");i&&
 e(i.dataset)})}async function Rs(s,e){let t=s.querySelectorAll("button");t.forEach(i=>i.disabled=!0);try{await e(),p(s,"\
 .error").textContent=""}catch(i){p(s,".error").textContent=i.message}t.forEach(i=>i.disabled=!1)}function Un(s,e){s.onsubmit=
 t=>{t.preventDefault(),Rs(s,()=>e(i=>String(new FormData(s).get(i)??"").trim()))}}function Fn(s,e){return e.dataset.colour=
@@ -1902,17 +1902,17 @@ i=>i.id===this.#s?.id)&&(this.#s=void 0);let t=this.#t;this.#t=new Map;for(let i
 this.#n.delete(i.id)){this.forget(i.id);continue}let r=t.get(i.id)??new Vn(this,i);r.timeline=i,this.#t.set(i.id,r),t.delete(
 i.id)}t.forEach(i=>i.close()),this.#a(),this.changed()}};function mt(s,e){let t=document.body.appendChild(Dt(s)),i=p(t,"form");return Un(i,r=>e(r).then(()=>t.close())),p(t,".dis\
 miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:r=>Rs(i,()=>r().then(()=>t.close()))}}function Wl(s){
-let{form:e,run:t}=mt("picker",async()=>{});re(p(e,".emojis"),El.map(i=>b("button",{type:"button","data-emoji":i},i))),Oe(
+let{form:e,run:t}=mt("picker",async()=>{});re(p(e,".emojis"),El.map(i=>b("button",{type:"button","data-emoji":i},i))),Se(
 e,({emoji:i})=>i&&t(()=>s(i))),p(e,"button").focus()}var Hl=s=>s.split(/[\s,]+/).filter(Boolean);async function $l(s,e){
 let{backend:t,conversations:i,blocks:r}=s,{form:n,run:o}=mt("create",async c=>{let m={title:c("title"),members:Hl(c("mem\
 bers")),open:!!c("open"),hide_history:!!c("hide")},g=i.find(x=>x.timeline.attributes?.["tidemark.import.source"]&&!x.isGroup&&
-x.writable&&x.title===m.members.join(" ")),v=!m.title&&!m.open&&!m.hide_history;e(v&&g?g.id:await t.create(m))});Oe(n,({
-join:c})=>c&&o(()=>t.join(c).then(e))),Oe(n,({block:c})=>c&&o(()=>s.toggleBlock(c))),p(n,".blocks").hidden=r.length===0,
+x.writable&&x.title===m.members.join(" ")),v=!m.title&&!m.open&&!m.hide_history;e(v&&g?g.id:await t.create(m))});Se(n,({
+join:c})=>c&&o(()=>t.join(c).then(e))),Se(n,({block:c})=>c&&o(()=>s.toggleBlock(c))),p(n,".blocks").hidden=r.length===0,
 re(p(n,".blocks ul"),r.map(c=>b("li",{},b("span",{},W(c)),Vl(s,c))));let a=new Set(i.filter(c=>!c.timeline.left).map(c=>c.
 id)),l=(await t.openGroups().catch(()=>[])).filter(({id:c})=>!a.has(c)).map(({id:c,title:m})=>b("li",{},b("span",{},m),b(
 "button",{type:"button",class:"plain","data-join":c,"aria-label":"Join "+m},"Join")));re(p(n,".people"),l),p(n,".directo\
 ry").hidden=l.length===0}async function Gl(s){let{account:e,id:t}=s,{form:i,run:r}=mt("members",o=>e.backend.add(t,Hl(o(
-"members"))));p(i,".leave").onclick=()=>r(()=>e.leave(t)),Oe(i,({remove:o})=>o&&r(()=>e.backend.remove(t,o))),Oe(i,({block:o})=>o&&
+"members"))));p(i,".leave").onclick=()=>r(()=>e.leave(t)),Se(i,({remove:o})=>o&&r(()=>e.backend.remove(t,o))),Se(i,({block:o})=>o&&
 r(()=>e.toggleBlock(o)));let n=()=>re(p(i,".people"),s.members.map(o=>Gh(s,o)));n(),await s.readMembers(),n()}function Gh({
 account:s,moderates:e},{principal:t,name:i,moderator:r}){let n=i===s.user,o=n||!!s.live.online.get(i),a=[n&&"you",r&&"mo\
 derator",o&&!n&&"online"].filter(Boolean).join(", "),d={type:"button",class:"plain danger","data-remove":i,"aria-label":"\
@@ -1950,7 +1950,7 @@ account,o=r===n?t.map(d=>({timeline:d})):[{prefix:"conv/"}],a=[];for(let d of o)
 search(e)}catch(a){if(a.reason!=="UNSUPPORTED"||(this.#s??=await Ol(),!this.#s))throw a}let n={"Content-Type":"applicati\
 on/json",Authorization:"Bearer "+await r.token()},o=await fetch(this.#s+"/tidemark.v1.SearchService/Search",{method:"POS\
 T",headers:n,body:JSON.stringify(e),signal:t});if(!o.ok)throw new Error(await o.text());return o.json()}};var ya={All:()=>!0,Groups:s=>s.isGroup,People:s=>!s.isGroup},wa=50,eo=class{constructor(e,t,i){this.root=e;this.account=
-t;this.#e=p(e,".search"),this.#t=new Zn(t),this.#e.oninput=t.changed,Oe(e,({folder:r,conversation:n,seq:o,thread:a})=>{n&&
+t;this.#e=p(e,".search"),this.#t=new Zn(t),this.#e.oninput=t.changed,Se(e,({folder:r,conversation:n,seq:o,thread:a})=>{n&&
 i(n,Number(o??0),Number(a??0)),this.#i=r??this.#i,t.changed()})}root;account;#e;#t;#i="All";#s=0;focus(e){(this.root.querySelector(
 `[data-conversation="${CSS.escape(e)}"]`)??this.#e).focus()}async render(){let e=++this.#s;re(p(this.root,".folders"),Object.
 keys(ya).map(d=>this.#r(d)));let t=this.#e.value.trim(),i=this.account.conversations.filter(ya[this.#i]);this.#t.ask(this.
@@ -2033,15 +2033,15 @@ ice",rejected:"Not sent"},rm={PARTICIPANTS_CHANGED:"The server was restored, and
 now?"};function hc(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.window?.tagged?.count??
 0,e.filter(c=>c.root).length),o=[...e,...ht(r?s.window:s.withReplies,s.account.user),...s.quotes.lines],a=Ds(s,e),d=e.flatMap(
 (c,m)=>{let[g,v]=[e[m-1],e[m+1]],x=fa(c.time),j=!g||fa(g.time)!==x,F=j&&b("li",{class:"day"},x);if(c.notice)return[F,b("\
-li",{class:"notice","data-key":c.id},c.text)];let ce=j||g.seq===r||Yn(g)!==Yn(c),{pending:E,recalled:Y}=c,ue=i(c),Se=!v||
-!i(v)||!v.seq,ye=E?.state==="queued"||E?.state==="unknown",Pe=!ue&&dc(c,s.account.principal),We=Ct({message:!0,own:ue,mentioned:Pe,
+li",{class:"notice","data-key":c.id},c.text)];let ce=j||g.seq===r||Yn(g)!==Yn(c),{pending:E,recalled:Y}=c,ue=i(c),Pe=!v||
+!i(v)||!v.seq,ye=E?.state==="queued"||E?.state==="unknown",Re=!ue&&dc(c,s.account.principal),We=Ct({message:!0,own:ue,mentioned:Re,
 first:ce,recalled:Y,waiting:ye,failed:E?.reason}),tt=b("strong",{class:Ct({sender:!0,unseen:ue||!ce||!s.isGroup})},Yn(c)),
 {reply_to:he,topic:He,forwarded_from:At}=c.attributes,z=he?sc(c,o):void 0,ft=!!he&&!(r&&z?.seq===r);return[F,c===a&&b("l\
 i",{class:"unread-from"},"New messages"),b("li",{class:We,"data-key":c.id,"data-seq":c.seq,tabindex:-1},b("div",{class:"\
 bubble"},Fn(c.sender,tt),He?_a(`Topic: ${He}`):ft&&om(z,c.id===t),!!At&&_a(`Forwarded from ${At}`),...va(c).map(_a),b("s\
 pan",{class:"text"},...Ta(c.text).flatMap(Jt=>lc(Jt,c))),b("time",{},!Y&&(c.streamed?"still writing \xB7 ":c.edited&&"ed\
 ited \xB7 "),ma(c.time)),c.seq>0&&!Y&&s.mayReact&&am(s,c,c.id===t)),!Y&&dm(s,c,c.id===t),!r&&nm(s,c,c.id===t),E?lm(E):ue&&
-Se&&!c.root&&!r&&!s.timeline.left&&cm(s,c.seq)),c.seq===r&&b("li",{class:"divider"},mc(n))]});return[!!r&&s.isGone(r)&&b(
+Pe&&!c.root&&!r&&!s.timeline.left&&cm(s,c.seq)),c.seq===r&&b("li",{class:"divider"},mc(n))]});return[!!r&&s.isGone(r)&&b(
 "li",{class:"divider"},"The first message is not available"),...d]}var mc=s=>s===1?"1 reply":`${s||"No"} replies`;function nm(s,{
 id:e,root:t,summary:i},r){let n=i?.replies?.count??0,o=s.timeline.collapsedThreads&&!i?.following?0:i?.replies?.unread??
 0,a={class:"replies","data-do":"Thread","data-id":e,tabindex:!r&&-1};return t?b("button",a,"In a thread"):n>0&&b("button",
@@ -2106,7 +2106,7 @@ essage":()=>e.hide(t)};i.unread>0&&(o["Mark all as read"]=()=>n.markRead(t,i.com
 t))),r&&(o[`${s.blocked?"Unblock":"Block"} ${s.title}`]=()=>e.toggleBlock(r)),s.moderates&&(o["Permissions\u2026"]=()=>gc(
 s));let{form:a,run:d}=mt("options",l=>e.backend.rename(t,l("title")));p(a,"h2").textContent=s.title,p(a,".rename").hidden=
 !s.moderates,p(a,"input").value=s.title,re(p(a,".choices"),Object.keys(o).map(l=>b("button",{type:"button",class:"plain",
-"data-action":l},l))),Oe(a,({action:l})=>l&&d(o[l]))}function mm({account:s,id:e,timeline:t}){let{form:i}=mt("levels",n=>s.
+"data-action":l},l))),Se(a,({action:l})=>l&&d(o[l]))}function mm({account:s,id:e,timeline:t}){let{form:i}=mt("levels",n=>s.
 device.setNotificationLevel(e,n("level"))),r=t.notificationLevel??(t.muted?"mentions":"everything");p(i,`[value=${r}]`).
 checked=!0,p(i,":checked").focus()}var no=class{constructor(e,t,i){this.root=e;let{device:r}=t,n=()=>t.current.replies.root;p(e,".in-thread .icon").onclick=
 ()=>i(0),p(e,".follow").onclick=()=>r.followThread(t.openId,n()),p(e,".unfollow").onclick=()=>r.leaveThread(t.openId,n()),
@@ -2117,7 +2117,7 @@ p(i,".unread-threads"),`New replies in ${n===1?"a thread":`${n} threads`}`)}};va
 this.#s=p(e,".scroll"),this.#r=p(e,".messages"),p(e,".mute").onclick=()=>t.device.mute(t.openId,!t.current?.timeline.muted),
 p(e,".options").onclick=()=>vc(t.current),p(e,".forget").onclick=()=>t.forget(t.openId),p(e,".delete").onclick=()=>t.hide(
 t.openId),p(e,".blocked button").onclick=()=>t.toggleBlock(t.current.partner),this.#t=new no(e,t,i=>this.#l(i)),p(e,".ju\
-mp").onclick=()=>this.#u(),this.#r.onpointerover=({target:i})=>this.#m(i.closest(".reactions button")),Oe(this.#r,i=>i.quoted?
+mp").onclick=()=>this.#u(),this.#r.onpointerover=({target:i})=>this.#m(i.closest(".reactions button")),Se(this.#r,i=>i.quoted?
 this.#d(Number(i.quoted)):this.#f(i.do,i.id,i.emoji)),this.#r.addEventListener("click",({target:i})=>{let r=Number(i.dataset.
 readers);r&&t.live.nameReaders(r,t.user).catch(()=>{})}),this.#s.onkeydown=i=>this.#c(i),this.#s.addEventListener("focus\
 in",t.changed),this.#s.addEventListener("focusout",t.changed)}root;account;#e;#t;#i;#s;#r;#n=[];open(e,t,i=0){this.account.
