@@ -50,7 +50,7 @@ var aged = []string{"retention", "change-feed"}
 var Searches = []Search{
 	{Bug: "", Mix: []string{"kill", "partition"}, Duration: 12 * time.Second},
 
-	{Bug: planted.EarlyAck, Mix: []string{"part-kill"}, Checkers: lost, Duration: 18 * time.Second},
+	{Bug: planted.EarlyAck, Mix: []string{"part-kill"}, Checkers: lost, Duration: 2 * time.Minute, Adjust: oneScript},
 	{Bug: planted.NoReadIndex, Mix: []string{"none"}, Checkers: []string{"stale-read"}, Duration: 4 * time.Second},
 	{
 		Bug: planted.NoDedupe, Mix: []string{"none"}, Checkers: []string{"duplicate-message"},
@@ -224,8 +224,11 @@ var Searches = []Search{
 		Bug: planted.IncrementOneShort, Mix: []string{"kill", "partition"}, Checkers: lost,
 		Duration: 15 * time.Second, Adjust: backedUp,
 	},
-	{Bug: planted.EarlyAck, Mix: []string{"pause-kill"}, Checkers: lost, Duration: 18 * time.Second},
-	{Bug: planted.EarlyAck, Mix: []string{"power-all"}, Checkers: lost, Duration: 12 * time.Second, Adjust: hasty},
+	{Bug: planted.EarlyAck, Mix: []string{"pause-kill"}, Checkers: lost, Duration: 2 * time.Minute, Adjust: oneScript},
+	{
+		Bug: planted.EarlyAck, Mix: []string{"power-all"}, Checkers: lost, Duration: 12 * time.Second,
+		Adjust: appendsOnly,
+	},
 	{
 		Bug: planted.AppliedOutsideBatch, Mix: []string{"kill"}, Checkers: lost, Duration: 12 * time.Second,
 		Adjust: flushing,
@@ -342,6 +345,21 @@ func keepLogs(o *run.Options) {
 func hushable(o *run.Options) {
 	keepLogs(o)
 	o.Workloads = []string{"stream", "unary"}
+}
+
+// appendsOnly leaves a node no way to notice that it has lost the end of its log. It records the index of each removal
+// beside the log, as a snapshot does in the store, and refuses to start if the log ends before. No client loses
+// anything then.
+func appendsOnly(o *run.Options) {
+	keepLogs(o)
+	o.Args = append(o.Args, "--snapshot-interval=1h")
+	o.Workloads = []string{"stream", "unary"}
+}
+
+// oneScript is appendsOnly with a script that is played once and to its end, however long its waits take.
+func oneScript(o *run.Options) {
+	appendsOnly(o)
+	o.Rounds = 1
 }
 
 // backedUp has nodes keep their whole logs, so that all backups but the first are increments.

@@ -157,6 +157,12 @@ func (n *node) SetClock(offset time.Duration) error {
 }
 func (n *node) Resume() error { n.paused = false; n.c.note("resume %s", n.id); return nil }
 
+// Stats shows a log that grows by an entry every millisecond.
+func (n *node) Stats(context.Context) (host.Stats, error) {
+	index := uint64(time.Now().UnixMilli())
+	return host.Stats{Term: 2, LastLogIndex: index, CommitIndex: index}, nil
+}
+
 // play runs nemeses for a minute of virtual time.
 func play(t *testing.T, seed uint64, names ...string) (*cluster, []history.Fault) {
 	t.Helper()
