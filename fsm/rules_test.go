@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"errors"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -92,16 +93,22 @@ func TestLongNamesNeedTheirLevel(t *testing.T) {
 }
 
 // Apply must accept every draft that Draft.Validate accepts, or a request that passed validation
-// would fail later. Both report an error in the same words.
+// would fail later. Both report an error in the same words, but only the door refuses the controls of Latin-1 in names.
 func FuzzRulesAcceptWhatTheDoorDoes(f *testing.F) {
 	f.Add("conv/1", "m1", "alice", "text", "k", "v", "l", "w", 12)
 	f.Add("", "\x00", "\xff", strings.Repeat("t", 65), "l", "v", "k", "w", 256<<10+1)
+	f.Add("\u0080", "m1", "alice", "text", "k", "v", "k", "w", 12)
+	controls := regexp.MustCompile(`[\x{80}-\x{9f}]`)
+	plain := func(name string) string { return controls.ReplaceAllString(name, "é") } // which has as many bytes
 	f.Fuzz(func(t *testing.T, timeline, id, sender, kind, key1, value1, key2, value2 string, payload int) {
 		draft := tidemark.Draft{
 			Timeline: tidemark.TimelineID(timeline), ID: tidemark.MessageID(id), Sender: sender, Type: kind,
 			Payload:    make([]byte, max(0, payload)%(300<<10)),
 			Attributes: tidemark.Attributes{{Key: key1, Value: value1}, {Key: key2, Value: value2}},
 		}
+		common := draft
+		common.Timeline, common.ID = tidemark.TimelineID(plain(timeline)), tidemark.MessageID(plain(id))
+		common.Sender, common.Type = plain(sender), plain(kind)
 		for _, item := range []itemIndex{whole, 17} {
 			prefix := ""
 			if item != whole {
@@ -111,6 +118,7 @@ func FuzzRulesAcceptWhatTheDoorDoes(f *testing.F) {
 			if door == nil && rules != nil {
 				t.Fatalf("the door accepts %+v, but apply says %v", draft, rules)
 			}
+			door, rules = common.Validate(prefix), checkDraft(&common, &rule9Names, item)
 			if door != nil && rules != nil && door.Error() != rules.Error() {
 				t.Fatalf("the door says %q, but apply says %q", door, rules)
 			}
