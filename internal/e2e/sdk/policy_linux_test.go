@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 
+	healthpb "google.golang.org/grpc/health/grpc_health_v1"
+
 	"tidemark/internal/testbed/localcluster"
 )
 
@@ -95,6 +97,7 @@ func TestChannelOfTheManualAvoidsADrainedNode(t *testing.T) {
 	must(t, eventually(func() error {
 		return p.shell("tidemark member drain " + drained + " --config deployment/admin.yaml").Run()
 	}))
+	p.awaitNotServing(drained) // The node announces it a moment after it has heard of it.
 	counter := regexp.MustCompile(`tidemark_rpc_calls_total\{.*method="[\w./]*Append".*`)
 	appends := func() []string {
 		_, page, err := localcluster.Get(t.Context(), p.credentials.HTTPClient(nil), p.host(drained)+":7402", "/metrics")
@@ -110,4 +113,18 @@ func TestChannelOfTheManualAvoidsADrainedNode(t *testing.T) {
 			t.Errorf("%s has avoided the node: %v; its calls were %q, and are %q", a.language, avoided, before, appends())
 		}
 	}
+}
+
+// awaitNotServing waits until the gRPC health service of a node says that it does not serve.
+func (p *production) awaitNotServing(id string) {
+	conn, err := p.credentials.Dial(p.host(id) + ":7400")
+	must(p.t, err)
+	defer conn.Close()
+	must(p.t, eventually(func() error {
+		reply, err := healthpb.NewHealthClient(conn).Check(p.t.Context(), &healthpb.HealthCheckRequest{})
+		if err == nil && reply.GetStatus() != healthpb.HealthCheckResponse_NOT_SERVING {
+			return fmt.Errorf("%s is %v", id, reply.GetStatus())
+		}
+		return err
+	}))
 }
