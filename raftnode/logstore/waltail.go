@@ -106,7 +106,7 @@ func findWitness(f io.ReaderAt, from, to int64, last uint64) error {
 		}
 		n := int64(binary.LittleEndian.Uint32(head[4:]))
 		isEntry := [4]byte(head[:4]) == [4]byte{walEntry}
-		if !isEntry || n > to-off-walFrameHead {
+		if !isEntry || n == 0 || n > to-off-walFrameHead {
 			continue
 		}
 		payload := make([]byte, n)
