@@ -6,20 +6,22 @@ import (
 	"fmt"
 	"runtime"
 	"testing"
+	"testing/synctest"
 
 	"tidemark"
 	"tidemark/internal/query"
 )
 
-// It counts the allocations of the whole process, so it is not parallel.
+// It counts the allocations of the whole process, so it is not parallel, and waits until flushes and merges have ended.
 func TestATrimOfTagsCostsTheSameForManySenders(t *testing.T) {
-	allocated := func(senders int) uint64 {
+	allocated := func(t *testing.T, senders int) uint64 {
 		b := newDialogBench(t, Level)
 		var appends [][]byte
 		for id := range 1024 {
 			appends = append(appends, Append{Draft: taggedDraft(fmt.Sprint("user", id%senders), id, false, "a", "b")}.Encode())
 		}
 		b.next(appends...)
+		synctest.Wait()
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		b.next(Trim{tagged, 1001}.Encode())
@@ -28,11 +30,13 @@ func TestATrimOfTagsCostsTheSameForManySenders(t *testing.T) {
 		b.check()
 		return after.TotalAlloc - before.TotalAlloc
 	}
-	one, many := allocated(1), allocated(1024)
-	t.Logf("a trim allocates %d kB with one sender, and %d kB with many", one>>10, many>>10)
-	if many > one+10<<20 {
-		t.Error("the senders cost more than 10 MB")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		one, many := allocated(t, 1), allocated(t, 1024)
+		t.Logf("a trim allocates %d kB with one sender, and %d kB with many", one>>10, many>>10)
+		if many > one+10<<20 {
+			t.Error("the senders cost more than 10 MB")
+		}
+	})
 }
 
 func TestAReadMarkTellsNothingOfTagsBeforeTheJoin(t *testing.T) {

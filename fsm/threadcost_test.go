@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"tidemark"
 	"tidemark/internal/query"
@@ -73,10 +74,12 @@ var crowdedReads = map[string]func(*crowdedBench){
 }
 
 // allocations returns those of all reads after some changes. Each count of a thread allocates its keys.
+// It runs in a bubble, since it counts for the whole process, and a recall starts a flush.
 func (b *crowdedBench) allocations(change func(*crowdedBench, int), from int) (total uint64) {
 	var before, after runtime.MemStats
 	for i := range 4 {
 		change(b, from+i)
+		synctest.Wait()
 		runtime.ReadMemStats(&before)
 		for _, read := range crowdedReads {
 			read(b)
@@ -88,13 +91,15 @@ func (b *crowdedBench) allocations(change func(*crowdedBench, int), from int) (t
 }
 
 func TestReadsDoNotCostByTheUnreadThreads(t *testing.T) {
-	few, many := newCrowdedBench(t, 40, 40), newCrowdedBench(t, 1200, 1200)
-	for i, name := range []string{"message", "reply", "recall", "mark", "floor"} {
-		least, most := few.allocations(crowdedChanges[name], 4*i), many.allocations(crowdedChanges[name], 4*i)
-		if most > 2*least {
-			t.Errorf("after a %s the reads allocate %d times with many threads, and %d with few", name, most, least)
+	synctest.Test(t, func(t *testing.T) {
+		few, many := newCrowdedBench(t, 40, 40), newCrowdedBench(t, 1200, 1200)
+		for i, name := range []string{"message", "reply", "recall", "mark", "floor"} {
+			least, most := few.allocations(crowdedChanges[name], 4*i), many.allocations(crowdedChanges[name], 4*i)
+			if most > 2*least {
+				t.Errorf("after a %s the reads allocate %d times with many threads, and %d with few", name, most, least)
+			}
 		}
-	}
+	})
 }
 
 // A reader with a name of its own has no tally yet, so it counts everything.
