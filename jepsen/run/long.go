@@ -76,8 +76,8 @@ func (r *run) endure(ctx context.Context) {
 	}
 }
 
-// round injects faults for a time, and waits until all nodes have caught up.
-func (r *run) round(ctx context.Context, seed uint64, length time.Duration) error {
+// checkLoad returns why the load cannot go on, or nil.
+func (r *run) checkLoad() error {
 	var space unix.Statfs_t
 	if err := unix.Statfs(r.Out, &space); err != nil {
 		return err
@@ -87,6 +87,14 @@ func (r *run) round(ctx context.Context, seed uint64, length time.Duration) erro
 	}
 	if !r.selftest.Running() {
 		return errors.New("tidemark selftest has exited")
+	}
+	return nil
+}
+
+// round injects faults for a time, and waits until all nodes have caught up.
+func (r *run) round(ctx context.Context, seed uint64, length time.Duration) error {
+	if err := r.checkLoad(); err != nil {
+		return err
 	}
 	faulty, cancel := context.WithTimeout(ctx, length)
 	defer cancel()
@@ -122,7 +130,8 @@ func (r *run) catchUp(ctx context.Context) error {
 	})
 }
 
-// waitCalmly polls until done reports true or fails, or ctx ends. The time counts as one without faults.
+// waitCalmly polls until done reports true or fails, the load cannot go on, or ctx ends. The time counts as one
+// without faults.
 func (r *run) waitCalmly(ctx context.Context, what string, done func() (bool, error)) error {
 	begun := time.Now()
 	defer func() {
@@ -131,6 +140,9 @@ func (r *run) waitCalmly(ctx context.Context, what string, done func() (bool, er
 	}()
 	for {
 		ok, err := done()
+		if !ok && err == nil {
+			err = r.checkLoad()
+		}
 		if !ok && err == nil && !pause.For(ctx, catchUpPoll) {
 			err = ctx.Err()
 		}

@@ -3,8 +3,11 @@
 package run
 
 import (
+	"context"
 	"errors"
+	"log/slog"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -52,6 +55,19 @@ func TestALongRunEndsAtTheFirstError(t *testing.T) {
 	if !errors.Is(err, full) {
 		t.Errorf("the error is %v", err)
 	}
+}
+
+// The load goes on during a wait, which may last long enough to fill the disk.
+func TestAWaitEndsWhenTheDiskIsNearlyFull(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), catchUpTimeout)
+		defer cancel()
+		r := &run{Options: Options{Out: "/proc", Logger: slog.New(slog.DiscardHandler)}} // which has no free block
+		err := r.waitCalmly(ctx, "a node", func() (bool, error) { return false, nil })
+		if err == nil || !strings.Contains(err.Error(), "of the disk are free") || r.waited > catchUpPoll {
+			t.Errorf("the wait ended after %v: %v", r.waited, err)
+		}
+	})
 }
 
 func TestCountFaults(t *testing.T) {
