@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httputil"
@@ -45,6 +46,11 @@ func proxy(node *url.URL, transport http.RoundTripper) http.Handler {
 		Transport: transport,
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.SetURL(node)
+			if r.Out.ContentLength > 0 {
+				// The transport reads once more after the last byte. If the answer has begun by then, the server has
+				// closed the body, and the transport would take that error for a reason to cut the answer off.
+				r.Out.Body = io.NopCloser(io.LimitReader(r.Out.Body, r.Out.ContentLength))
+			}
 			r.Out.Header = http.Header{}
 			for _, name := range []string{"Authorization", "Content-Type", "Accept-Encoding"} {
 				r.Out.Header[name] = r.In.Header[name]
