@@ -242,10 +242,10 @@ func (j jail) install(deb string) {
 func TestDebIsInstalledUpgradedAndRemoved(t *testing.T) {
 	r, older := open(t, repository), open(t, checkOut(t, olderCommit))
 	binary := filepath.Join(t.TempDir(), "tidemark")
-	if err := older.build(binary, here); err != nil {
-		t.Fatal(err)
-	}
-	older.source = r.source // it had no packages yet
+	// That commit had neither a recipe for the binary nor packages.
+	must(older.run([]string{"CGO_ENABLED=0"}, "go", "build", "-trimpath", "-gcflags=all=-dwarf=false",
+		"-ldflags=-X main.version="+older.version, "-o", binary, "./cmd/tidemark"))
+	older.source = r.source
 	system := debian(t)
 	system.install(must(older.writePackage(t.TempDir(), "deb", binary, here)))
 
