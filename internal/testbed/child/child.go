@@ -7,9 +7,11 @@
 package child
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"syscall"
@@ -32,6 +34,8 @@ type Process struct {
 
 	process *os.Process
 	exited  chan struct{}
+	// logStart is where the output of this process begins, after that of earlier ones.
+	logStart int64
 }
 
 // Start starts cmd and returns without waiting for it to serve. Its standard output and standard
@@ -43,11 +47,15 @@ func Start(name, logPath string, cmd *exec.Cmd, start func(*exec.Cmd) error) (*P
 		return nil, err
 	}
 	defer log.Close()
+	earlier, err := log.Stat()
+	if err != nil {
+		return nil, err
+	}
 	cmd.Stdout, cmd.Stderr = log, log
 	if start == nil {
 		start = func(cmd *exec.Cmd) error { return StartBound(cmd, nil) }
 	}
-	p := &Process{Name: name, LogPath: logPath, Started: time.Now(), exited: make(chan struct{})}
+	p := &Process{Name: name, LogPath: logPath, Started: time.Now(), exited: make(chan struct{}), logStart: earlier.Size()}
 	if err := start(cmd); err != nil {
 		return nil, fmt.Errorf("start %s: %w", name, err)
 	}
@@ -135,7 +143,28 @@ func (p *Process) WaitSuccess(ctx context.Context) error {
 
 // failure is the error of a process that has ended.
 func (p *Process) failure() error {
+	if line := p.lastLine(); line != "" {
+		return fmt.Errorf("%s ended with exit status %d after %q; see %s", p.Name, p.Status, line, p.LogPath)
+	}
 	return fmt.Errorf("%s ended with exit status %d; see %s", p.Name, p.Status, p.LogPath)
+}
+
+// lastLine returns what the process wrote last, which usually says why it has ended, or "".
+func (p *Process) lastLine() string {
+	const longest = 1024
+	log, err := os.Open(p.LogPath)
+	if err != nil {
+		return ""
+	}
+	defer log.Close()
+	end, err := log.Seek(0, io.SeekEnd)
+	if err != nil {
+		return ""
+	}
+	tail := make([]byte, longest)
+	n, _ := log.ReadAt(tail, max(p.logStart, end-longest))
+	tail = bytes.TrimSpace(tail[:n])
+	return string(tail[bytes.LastIndexByte(tail, '\n')+1:])
 }
 
 // Stop sends SIGTERM and waits until the process has ended. It kills the process when ctx is done,

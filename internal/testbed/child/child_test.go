@@ -41,8 +41,27 @@ func TestWaitReadyReportsTheEnd(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "exit status 3") || !strings.Contains(err.Error(), p.LogPath) {
 		t.Errorf("%v", err)
 	}
+	if err == nil || !strings.Contains(err.Error(), "no such option") {
+		t.Errorf("the error does not name the cause: %v", err)
+	}
 	if log, err := os.ReadFile(p.LogPath); err != nil || string(log) != "no such option\n" {
 		t.Errorf("the log is %q, %v", log, err)
+	}
+}
+
+func TestAFailureQuotesOnlyTheOwnLastLine(t *testing.T) {
+	log := filepath.Join(t.TempDir(), "log")
+	for _, run := range []struct{ script, want string }{
+		{"seq 5000; echo port in use; echo; exit 1", `script ended with exit status 1 after "port in use"; see `},
+		{"exit 2", "script ended with exit status 2; see "},
+	} {
+		p, err := Start("script", log, exec.Command("/bin/sh", "-c", run.script), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := p.WaitSuccess(t.Context()); err == nil || err.Error() != run.want+log {
+			t.Errorf("got %v, want %s", err, run.want)
+		}
 	}
 }
 
