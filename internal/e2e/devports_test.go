@@ -93,6 +93,9 @@ func TestDevOnFreePorts(t *testing.T) {
 		}
 	}
 	secure.stop(t)
+	if _, err := os.Stat(filepath.Join(dir, "data", ".gitignore")); err != nil {
+		t.Errorf("git would take the data directory: %v", err)
+	}
 
 	wantFailure(t, tidemark(t, "", "dev", "--nodes", "1", "--base-port", "0", "--data-dir", filepath.Join(dir, "data")),
 		1, "needs the ports that it was made with")

@@ -175,6 +175,9 @@ func runDev(ctx context.Context, a *kit.App, f devFlags) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := f.makeDataDir(); err != nil {
+		return err
+	}
 	if f.secure {
 		if err := f.secureCluster(cluster); err != nil {
 			return err
