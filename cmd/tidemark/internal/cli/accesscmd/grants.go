@@ -116,9 +116,10 @@ func revokeCommand(a *kit.App) *cobra.Command {
 	var device string
 	cmd := &cobra.Command{
 		Use: "revoke SUBJECT [VERBS] [SCOPE]", Short: "Take verbs, or all credentials, from a principal",
-		Long: `Remove verbs from a grant: name it as you did for "tidemark grant". With --credentials, refuse all
-certificates, keys and tokens that a principal has now. With --device, sign one of its devices
-out for good. All three reach open streams. For an end user, the last two need only the verb sign-out.
+		Long: `Remove verbs from a grant: name it as "tidemark grants" lists it, also if --rights has made it. With
+--credentials, refuse all certificates, keys and tokens that a principal has now. With --device, sign
+one of its devices out for good. All three reach open streams. For an end user, the last two need only
+the verb sign-out.
 
 ` + grantHelp,
 		Example: "  tidemark revoke alice append conv/\n  tidemark revoke alice --credentials\n" +
