@@ -55,7 +55,10 @@ func Start(name, logPath string, cmd *exec.Cmd, start func(*exec.Cmd) error) (*P
 	if start == nil {
 		start = func(cmd *exec.Cmd) error { return StartBound(cmd, nil) }
 	}
-	p := &Process{Name: name, LogPath: logPath, Started: time.Now(), exited: make(chan struct{}), logStart: earlier.Size()}
+	p := &Process{
+		Name: name, LogPath: logPath, Started: time.Now(),
+		exited: make(chan struct{}), logStart: earlier.Size(),
+	}
 	if err := start(cmd); err != nil {
 		return nil, fmt.Errorf("start %s: %w", name, err)
 	}
