@@ -27,7 +27,7 @@ func benchAppendCommand(a *kit.App) *cobra.Command {
   http    one POST of JSON by each caller, on a connection of its own to the leader
 
 "tidemark bench --help" explains closed and open loops.`,
-		Example: `  tidemark bench append --local 3 --callers 256
+		Example: `  tidemark bench append --local 3
   tidemark bench append --local 3 --modes sdk --rate 5000 --callers 1024`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
