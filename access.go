@@ -321,7 +321,14 @@ type Grant struct {
 	// Participants makes the grant hold only where the caller is a Participant, and only as far as its role goes.
 	// Such a grant allows ParticipantVerbs, and never denies.
 	Participants bool
+	// AsUser makes the grant give, in a conversation, only the rights of the user whom a call names as its reader or
+	// sender. In a timeline that never had participants, it is an ordinary grant. Such a grant allows AsUserVerbs, and
+	// never denies.
+	AsUser bool
 }
+
+// AsUserVerbs are the verbs that a grant with AsUser can have.
+const AsUserVerbs = VerbRead | VerbTail | VerbAppend | VerbRevise | VerbAckAny
 
 // Validate returns an *InvalidError that names the API field unless the grant is valid.
 func (g *Grant) Validate() error {
@@ -338,6 +345,11 @@ func (g *Grant) Validate() error {
 	case g.Participants && g.Verbs&^ParticipantVerbs != 0:
 		return Invalid("verbs", "must not have %v for participants; they can have %v",
 			g.Verbs&^ParticipantVerbs, ParticipantVerbs)
+	case g.AsUser && (g.Deny || g.Participants):
+		return Invalid("as_user", "goes with neither deny nor participants")
+	case g.AsUser && g.Verbs&^AsUserVerbs != 0:
+		return Invalid("verbs", "must not have %v with as_user; such a grant can have %v",
+			g.Verbs&^AsUserVerbs, AsUserVerbs)
 	case g.Verbs&UserVerbs != 0:
 		return g.validateOnUsers()
 	case g.Scope == "" && !g.Exact:
@@ -387,6 +399,9 @@ func (g *Grant) String() string {
 	}
 	if g.Participants {
 		where += " for participants"
+	}
+	if g.AsUser {
+		where += " as the named user"
 	}
 	return effect + g.Verbs.String() + where + " to " + string(g.Subject)
 }

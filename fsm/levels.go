@@ -121,7 +121,11 @@ const (
 	// From this level on, a mention by a blocked user makes no follower.
 	// Redactions mark the entries of inboxes in a cheaper form, and an erased quiet reaction stays out of most inboxes.
 	LevelMoves uint32 = 21
+
+	// LevelViews adds grants that hold as the named user, and the records by which removed users and deleted
+	// conversations stay known.
+	LevelViews uint32 = 22
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 21
+const Level uint32 = 22

@@ -179,6 +179,7 @@ export interface TermResponse {
 export interface CanRequest {
   principal: string;
   timeline: string;
+  reader: string;
 }
 
 export interface CanResponse {
@@ -498,6 +499,7 @@ export interface SearchRequest {
   order: SearchOrder;
   page_size: number;
   page_token: string;
+  reader: string;
 }
 
 export interface SearchResponse {
@@ -697,6 +699,7 @@ export interface GetRequest {
   message_id?: string;
   consistency?: Consistency;
   without_content: boolean;
+  reader: string;
 }
 
 export interface GetResponse {
@@ -1176,6 +1179,7 @@ export interface Grant {
   exact: boolean;
   deny: boolean;
   participants: boolean;
+  as_user: boolean;
 }
 
 export interface RoleAssignment {

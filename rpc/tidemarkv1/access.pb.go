@@ -97,7 +97,11 @@ type Grant struct {
 	Deny  bool `protobuf:"varint,5,opt,name=deny,proto3" json:"deny,omitempty"`
 	// It holds only where the caller is a participant, and only as far as its role goes. It has only the verbs
 	// read, tail, append, revise and ack, and does not deny. It needs feature level 13.
-	Participants  bool `protobuf:"varint,6,opt,name=participants,proto3" json:"participants,omitempty"`
+	Participants bool `protobuf:"varint,6,opt,name=participants,proto3" json:"participants,omitempty"`
+	// In a conversation, the grant gives only the rights of the user whom a call names as its reader or sender. In a
+	// timeline that never had participants, it is an ordinary grant. It has only the verbs read, tail, append, revise and
+	// ack-any, and does not deny.
+	AsUser        bool `protobuf:"varint,7,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -170,6 +174,13 @@ func (x *Grant) GetDeny() bool {
 func (x *Grant) GetParticipants() bool {
 	if x != nil {
 		return x.Participants
+	}
+	return false
+}
+
+func (x *Grant) GetAsUser() bool {
+	if x != nil {
+		return x.AsUser
 	}
 	return false
 }
@@ -1128,7 +1139,10 @@ type CanRequest struct {
 	// Empty for the caller. Only an admin may ask about another principal.
 	Principal string `protobuf:"bytes,1,opt,name=principal,proto3" json:"principal,omitempty"`
 	// Empty for the whole cluster.
-	Timeline      string `protobuf:"bytes,2,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	Timeline string `protobuf:"bytes,2,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// The user, or USER#DEVICE, whom the principal would name in a read of the timeline. In a conversation, the answer
+	// then has that user's participation.
+	Reader        string `protobuf:"bytes,3,opt,name=reader,proto3" json:"reader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1173,6 +1187,13 @@ func (x *CanRequest) GetPrincipal() string {
 func (x *CanRequest) GetTimeline() string {
 	if x != nil {
 		return x.Timeline
+	}
+	return ""
+}
+
+func (x *CanRequest) GetReader() string {
+	if x != nil {
+		return x.Reader
 	}
 	return ""
 }
@@ -1382,14 +1403,15 @@ var File_rpc_tidemarkv1_access_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_access_proto_rawDesc = "" +
 	"\n" +
-	"\x1brpc/tidemarkv1/access.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\x9b\x01\n" +
+	"\x1brpc/tidemarkv1/access.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xb4\x01\n" +
 	"\x05Grant\x12\x18\n" +
 	"\asubject\x18\x01 \x01(\tR\asubject\x12\x14\n" +
 	"\x05verbs\x18\x02 \x03(\tR\x05verbs\x12\x14\n" +
 	"\x05scope\x18\x03 \x01(\tR\x05scope\x12\x14\n" +
 	"\x05exact\x18\x04 \x01(\bR\x05exact\x12\x12\n" +
 	"\x04deny\x18\x05 \x01(\bR\x04deny\x12\"\n" +
-	"\fparticipants\x18\x06 \x01(\bR\fparticipants\"B\n" +
+	"\fparticipants\x18\x06 \x01(\bR\fparticipants\x12\x17\n" +
+	"\aas_user\x18\a \x01(\bR\x06asUser\"B\n" +
 	"\x0eRoleAssignment\x12\x1c\n" +
 	"\tprincipal\x18\x01 \x01(\tR\tprincipal\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\"\xfa\x01\n" +
@@ -1460,11 +1482,12 @@ const file_rpc_tidemarkv1_access_proto_rawDesc = "" +
 	"expires_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\x14\n" +
 	"\x05roles\x18\x05 \x03(\tR\x05roles\x12\x14\n" +
 	"\x05verbs\x18\x06 \x03(\tR\x05verbs\x12,\n" +
-	"\x12signed_out_devices\x18\a \x03(\tR\x10signedOutDevices\"F\n" +
+	"\x12signed_out_devices\x18\a \x03(\tR\x10signedOutDevices\"^\n" +
 	"\n" +
 	"CanRequest\x12\x1c\n" +
 	"\tprincipal\x18\x01 \x01(\tR\tprincipal\x12\x1a\n" +
-	"\btimeline\x18\x02 \x01(\tR\btimeline\"\xba\x01\n" +
+	"\btimeline\x18\x02 \x01(\tR\btimeline\x12\x16\n" +
+	"\x06reader\x18\x03 \x01(\tR\x06reader\"\xba\x01\n" +
 	"\vCanResponse\x12\x14\n" +
 	"\x05verbs\x18\x01 \x03(\tR\x05verbs\x12+\n" +
 	"\x11participant_verbs\x18\x02 \x03(\tR\x10participantVerbs\x12:\n" +

@@ -169,7 +169,10 @@ type SearchRequest struct {
 	// 20 by default, at most 100.
 	PageSize uint32 `protobuf:"varint,11,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
 	// The next_page_token of the page before. Keep the other fields as they were.
-	PageToken     string `protobuf:"bytes,12,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	PageToken string `protobuf:"bytes,12,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// The user, or USER#DEVICE, for whom the caller searches. In conversations, the search finds what that user's own
+	// token would find. Without a reader, the search has the caller's own rights.
+	Reader        string `protobuf:"bytes,13,opt,name=reader,proto3" json:"reader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -284,6 +287,13 @@ func (x *SearchRequest) GetPageSize() uint32 {
 func (x *SearchRequest) GetPageToken() string {
 	if x != nil {
 		return x.PageToken
+	}
+	return ""
+}
+
+func (x *SearchRequest) GetReader() string {
+	if x != nil {
+		return x.Reader
 	}
 	return ""
 }
@@ -576,7 +586,7 @@ const file_rpc_tidemarkv1_search_proto_rawDesc = "" +
 	"\n" +
 	"\x1brpc/tidemarkv1/search.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x13\n" +
 	"\x11EraseIndexRequest\"\x14\n" +
-	"\x12EraseIndexResponse\"\xfe\x03\n" +
+	"\x12EraseIndexResponse\"\x96\x04\n" +
 	"\rSearchRequest\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x1a\n" +
@@ -593,7 +603,8 @@ const file_rpc_tidemarkv1_search_proto_rawDesc = "" +
 	" \x01(\x0e2\x18.tidemark.v1.SearchOrderR\x05order\x12\x1b\n" +
 	"\tpage_size\x18\v \x01(\rR\bpageSize\x12\x1d\n" +
 	"\n" +
-	"page_token\x18\f \x01(\tR\tpageToken\x1a=\n" +
+	"page_token\x18\f \x01(\tR\tpageToken\x12\x16\n" +
+	"\x06reader\x18\r \x01(\tR\x06reader\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xbe\x02\n" +

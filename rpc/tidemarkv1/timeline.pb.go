@@ -1752,7 +1752,10 @@ type TailSubscription struct {
 	// Notices in place of messages: that there are some, without their contents.
 	NotifyOnly bool `protobuf:"varint,6,opt,name=notify_only,json=notifyOnly,proto3" json:"notify_only,omitempty"`
 	// As in SyncPosition: that of after_seq_id is enough.
-	Digests       []*VerifyPoint `protobuf:"bytes,7,rep,name=digests,proto3" json:"digests,omitempty"`
+	Digests []*VerifyPoint `protobuf:"bytes,7,rep,name=digests,proto3" json:"digests,omitempty"`
+	// The user, or USER#DEVICE, for whom the caller follows the timeline. In a conversation, the subscription gets what
+	// that user's own token would get, and ends when the user is removed. An inbox needs no reader.
+	Reader        string `protobuf:"bytes,8,opt,name=reader,proto3" json:"reader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1845,6 +1848,13 @@ func (x *TailSubscription) GetDigests() []*VerifyPoint {
 		return x.Digests
 	}
 	return nil
+}
+
+func (x *TailSubscription) GetReader() string {
+	if x != nil {
+		return x.Reader
+	}
+	return ""
 }
 
 type isTailSubscription_Start interface {
@@ -4641,8 +4651,11 @@ type GetRequest struct {
 	Consistency *Consistency    `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// As in ReadRequest.
 	WithoutContent bool `protobuf:"varint,5,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The user, or USER#DEVICE, for whom the caller asks. In a conversation, the call gets what that user's own token
+	// would get. Without a reader, the call has the caller's own rights.
+	Reader        string `protobuf:"bytes,6,opt,name=reader,proto3" json:"reader,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GetRequest) Reset() {
@@ -4719,6 +4732,13 @@ func (x *GetRequest) GetWithoutContent() bool {
 		return x.WithoutContent
 	}
 	return false
+}
+
+func (x *GetRequest) GetReader() string {
+	if x != nil {
+		return x.Reader
+	}
+	return ""
 }
 
 type isGetRequest_By interface {
@@ -13326,7 +13346,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vTailRequest\x12;\n" +
 	"\tsubscribe\x18\x01 \x03(\v2\x1d.tidemark.v1.TailSubscriptionR\tsubscribe\x12 \n" +
 	"\vunsubscribe\x18\x02 \x03(\x04R\vunsubscribe\x12\x16\n" +
-	"\x06credit\x18\x03 \x01(\x04R\x06credit\"\x93\x02\n" +
+	"\x06credit\x18\x03 \x01(\x04R\x06credit\"\xab\x02\n" +
 	"\x10TailSubscription\x12\x10\n" +
 	"\x03tag\x18\x01 \x01(\x04R\x03tag\x12\x1a\n" +
 	"\btimeline\x18\x02 \x01(\tR\btimeline\x12\"\n" +
@@ -13336,7 +13356,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\bpriority\x18\x05 \x01(\x0e2\x19.tidemark.v1.TailPriorityR\bpriority\x12\x1f\n" +
 	"\vnotify_only\x18\x06 \x01(\bR\n" +
 	"notifyOnly\x122\n" +
-	"\adigests\x18\a \x03(\v2\x18.tidemark.v1.VerifyPointR\adigestsB\a\n" +
+	"\adigests\x18\a \x03(\v2\x18.tidemark.v1.VerifyPointR\adigests\x12\x16\n" +
+	"\x06reader\x18\b \x01(\tR\x06readerB\a\n" +
 	"\x05start\"\x88\x02\n" +
 	"\fTailResponse\x12.\n" +
 	"\x06events\x18\x01 \x03(\v2\x16.tidemark.v1.TailEventR\x06events\x12\x1a\n" +
@@ -13575,7 +13596,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\aHistory\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x14\n" +
-	"\x05epoch\x18\x02 \x01(\rR\x05epoch\"\xcd\x01\n" +
+	"\x05epoch\x18\x02 \x01(\rR\x05epoch\"\xe5\x01\n" +
 	"\n" +
 	"GetRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x17\n" +
@@ -13583,7 +13604,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\n" +
 	"message_id\x18\x03 \x01(\tH\x00R\tmessageId\x12:\n" +
 	"\vconsistency\x18\x04 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12'\n" +
-	"\x0fwithout_content\x18\x05 \x01(\bR\x0ewithoutContentB\x04\n" +
+	"\x0fwithout_content\x18\x05 \x01(\bR\x0ewithoutContent\x12\x16\n" +
+	"\x06reader\x18\x06 \x01(\tR\x06readerB\x04\n" +
 	"\x02by\"\xa9\x01\n" +
 	"\vGetResponse\x12.\n" +
 	"\amessage\x18\x01 \x01(\v2\x14.tidemark.v1.MessageR\amessage\x12\x1a\n" +

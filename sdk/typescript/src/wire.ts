@@ -639,6 +639,11 @@ export interface SearchRequest {
   page_size?: number;
   /** The next_page_token of the page before. Keep the other fields as they were. */
   page_token?: string;
+  /**
+   * The user, or USER#DEVICE, for whom the caller searches. In conversations, the search finds what that user's own
+   * token would find. Without a reader, the search has the caller's own rights.
+   */
+  reader?: string;
 }
 
 /** Report says what a device has stored, and what its user has read. Keep each mark until its report is confirmed. */
@@ -2097,6 +2102,7 @@ export const requestFields: Record<string, Record<string, string>> = {
     order: "SEARCH_ORDER_UNSPECIFIED|SEARCH_ORDER_NEWEST|SEARCH_ORDER_SCORE",
     page_size: "uint32",
     page_token: "string",
+    reader: "string",
   },
   Report: {
     number: "uint64",
