@@ -100,6 +100,12 @@ type Conversation struct {
 	ChannelAbove uint64
 }
 
+// IsSubscriber reports whether a participant with the role is in the audience of a channel. A subscriber learns
+// nothing about the other participants, apart from their number and their posts.
+func (c *Conversation) IsSubscriber(role ParticipantRole) bool {
+	return c.WithoutFanOut && role == Reader
+}
+
 // Join adds a participant, or changes one.
 type Join struct {
 	User Principal

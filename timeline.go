@@ -63,6 +63,9 @@ type Cursor struct {
 	UpdatedTime Time
 	// Mentions is not stored. It is counted wherever a cursor comes with its unread count.
 	Mentions Mentions
+	// From is not stored. In the cursors of a timeline, the marks are no receipt for the messages before it: those were
+	// hidden from the reader's user, or marked as read by its join. It is 0 if the marks cover all messages.
+	From SeqID
 }
 
 // FanOut says which inboxes get a reference to a message, in the same log entry as the message. The

@@ -26,7 +26,7 @@ func parseExplain(req *tidemarkv1.ExplainRequest) (*service.ExplainRequest, erro
 		Timeline: tidemark.TimelineID(req.GetTimeline()), SeqID: tidemark.SeqID(req.GetSeqId()),
 		ID:       tidemark.MessageID(req.GetMessageId()),
 		MaxItems: int(req.GetMaxItems()), MaxBytes: int(req.GetMaxBytes()), WithoutContent: req.GetWithoutContent(),
-		WithoutReplicas: req.GetWithoutReplicas(),
+		WithoutReplicas: req.GetWithoutReplicas(), User: tidemark.Principal(req.GetUser()),
 	}, nil
 }
 

@@ -22,6 +22,8 @@ type ExplainRequest struct {
 	WithoutContent bool
 	// WithoutReplicas asks no other member.
 	WithoutReplicas bool
+	// User, unless it is empty, asks why that user has or lacks the message.
+	User tidemark.Principal
 }
 
 // Explanation is the answer to an ExplainRequest.

@@ -1209,8 +1209,10 @@ type CanResponse struct {
 	Participant *Participant `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
 	// With participant: it may see only its own cursors.
 	PrivateReadMarks bool `protobuf:"varint,4,opt,name=private_read_marks,json=privateReadMarks,proto3" json:"private_read_marks,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// With participant: it has the role reader in a channel, and must learn nothing about the other participants.
+	Subscriber    bool `protobuf:"varint,5,opt,name=subscriber,proto3" json:"subscriber,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CanResponse) Reset() {
@@ -1267,6 +1269,13 @@ func (x *CanResponse) GetParticipant() *Participant {
 func (x *CanResponse) GetPrivateReadMarks() bool {
 	if x != nil {
 		return x.PrivateReadMarks
+	}
+	return false
+}
+
+func (x *CanResponse) GetSubscriber() bool {
+	if x != nil {
+		return x.Subscriber
 	}
 	return false
 }
@@ -1487,12 +1496,15 @@ const file_rpc_tidemarkv1_access_proto_rawDesc = "" +
 	"CanRequest\x12\x1c\n" +
 	"\tprincipal\x18\x01 \x01(\tR\tprincipal\x12\x1a\n" +
 	"\btimeline\x18\x02 \x01(\tR\btimeline\x12\x16\n" +
-	"\x06reader\x18\x03 \x01(\tR\x06reader\"\xba\x01\n" +
+	"\x06reader\x18\x03 \x01(\tR\x06reader\"\xda\x01\n" +
 	"\vCanResponse\x12\x14\n" +
 	"\x05verbs\x18\x01 \x03(\tR\x05verbs\x12+\n" +
 	"\x11participant_verbs\x18\x02 \x03(\tR\x10participantVerbs\x12:\n" +
 	"\vparticipant\x18\x03 \x01(\v2\x18.tidemark.v1.ParticipantR\vparticipant\x12,\n" +
-	"\x12private_read_marks\x18\x04 \x01(\bR\x10privateReadMarks\"\xb0\x01\n" +
+	"\x12private_read_marks\x18\x04 \x01(\bR\x10privateReadMarks\x12\x1e\n" +
+	"\n" +
+	"subscriber\x18\x05 \x01(\bR\n" +
+	"subscriber\"\xb0\x01\n" +
 	"\rRecordRequest\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x10\n" +

@@ -1356,7 +1356,9 @@ type Receipt struct {
 	// The log index of the acknowledgement. Of two receipts for one cursor, the higher one counts.
 	LogIndex uint64 `protobuf:"varint,6,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	// The reader's user has acknowledged it, and nobody in its place.
-	ByReader      bool `protobuf:"varint,7,opt,name=by_reader,json=byReader,proto3" json:"by_reader,omitempty"`
+	ByReader bool `protobuf:"varint,7,opt,name=by_reader,json=byReader,proto3" json:"by_reader,omitempty"`
+	// As in Cursor.
+	FromSeqId     uint64 `protobuf:"varint,8,opt,name=from_seq_id,json=fromSeqId,proto3" json:"from_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1438,6 +1440,13 @@ func (x *Receipt) GetByReader() bool {
 		return x.ByReader
 	}
 	return false
+}
+
+func (x *Receipt) GetFromSeqId() uint64 {
+	if x != nil {
+		return x.FromSeqId
+	}
+	return 0
 }
 
 // DialogNotice says that dialogs of a user have changed in a way that its inbox does not show.
@@ -1807,7 +1816,7 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\bsessions\x18\x03 \x03(\x04R\bsessions\"d\n" +
 	"\x0ePrivateReceipt\x12&\n" +
 	"\x03own\x18\x01 \x01(\v2\x14.tidemark.v1.ReceiptR\x03own\x12*\n" +
-	"\x05shown\x18\x02 \x01(\v2\x14.tidemark.v1.ReceiptR\x05shown\"\xe3\x01\n" +
+	"\x05shown\x18\x02 \x01(\v2\x14.tidemark.v1.ReceiptR\x05shown\"\x83\x02\n" +
 	"\aReceipt\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12(\n" +
@@ -1816,7 +1825,8 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\ffloor_seq_id\x18\x05 \x01(\x04R\n" +
 	"floorSeqId\x12\x1b\n" +
 	"\tlog_index\x18\x06 \x01(\x04R\blogIndex\x12\x1b\n" +
-	"\tby_reader\x18\a \x01(\bR\bbyReader\"s\n" +
+	"\tby_reader\x18\a \x01(\bR\bbyReader\x12\x1e\n" +
+	"\vfrom_seq_id\x18\b \x01(\x04R\tfromSeqId\"s\n" +
 	"\fDialogNotice\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1b\n" +
 	"\tlog_index\x18\x02 \x01(\x04R\blogIndex\x12\x1a\n" +

@@ -345,6 +345,88 @@ func (UserErasureState) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5}
 }
 
+// Reach is how far a message has come on its way to a user. No value tells whom the user has blocked.
+type Reach int32
+
+const (
+	Reach_REACH_UNSPECIFIED Reach = 0
+	// The user is no participant, and no removal is on record. Removals are recorded from feature level 22.
+	Reach_REACH_NEVER_TOOK_PART Reach = 1
+	Reach_REACH_REMOVED         Reach = 2
+	// The message is before the user's first_seq_id.
+	Reach_REACH_JOINED_LATER Reach = 3
+	// The message is history that the user may see, and the join has marked it as read.
+	Reach_REACH_MARKED_AT_JOIN Reach = 4
+	// The message is before the user's floor.
+	Reach_REACH_CLEARED Reach = 5
+	// No cursor of the user in the timeline has reached the message, and the caller may not read the user's inbox.
+	Reach_REACH_NOT_FETCHED Reach = 6
+	// The message was not delivered to the user's inbox, and no device has fetched it from the timeline.
+	Reach_REACH_NOT_IN_INBOX Reach = 7
+	// The message was delivered to the user's inbox, and no device has fetched it.
+	Reach_REACH_IN_INBOX Reach = 8
+	// A device of the user has stored the message.
+	Reach_REACH_DELIVERED Reach = 9
+	Reach_REACH_READ      Reach = 10
+)
+
+// Enum value maps for Reach.
+var (
+	Reach_name = map[int32]string{
+		0:  "REACH_UNSPECIFIED",
+		1:  "REACH_NEVER_TOOK_PART",
+		2:  "REACH_REMOVED",
+		3:  "REACH_JOINED_LATER",
+		4:  "REACH_MARKED_AT_JOIN",
+		5:  "REACH_CLEARED",
+		6:  "REACH_NOT_FETCHED",
+		7:  "REACH_NOT_IN_INBOX",
+		8:  "REACH_IN_INBOX",
+		9:  "REACH_DELIVERED",
+		10: "REACH_READ",
+	}
+	Reach_value = map[string]int32{
+		"REACH_UNSPECIFIED":     0,
+		"REACH_NEVER_TOOK_PART": 1,
+		"REACH_REMOVED":         2,
+		"REACH_JOINED_LATER":    3,
+		"REACH_MARKED_AT_JOIN":  4,
+		"REACH_CLEARED":         5,
+		"REACH_NOT_FETCHED":     6,
+		"REACH_NOT_IN_INBOX":    7,
+		"REACH_IN_INBOX":        8,
+		"REACH_DELIVERED":       9,
+		"REACH_READ":            10,
+	}
+)
+
+func (x Reach) Enum() *Reach {
+	p := new(Reach)
+	*p = x
+	return p
+}
+
+func (x Reach) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Reach) Descriptor() protoreflect.EnumDescriptor {
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[6].Descriptor()
+}
+
+func (Reach) Type() protoreflect.EnumType {
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[6]
+}
+
+func (x Reach) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Reach.Descriptor instead.
+func (Reach) EnumDescriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{6}
+}
+
 // TimelineOrder puts the highest value first. Timelines with equal values are in byte order of their ids.
 type TimelineOrder int32
 
@@ -386,11 +468,11 @@ func (x TimelineOrder) String() string {
 }
 
 func (TimelineOrder) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpc_tidemarkv1_timeline_proto_enumTypes[6].Descriptor()
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[7].Descriptor()
 }
 
 func (TimelineOrder) Type() protoreflect.EnumType {
-	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[6]
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[7]
 }
 
 func (x TimelineOrder) Number() protoreflect.EnumNumber {
@@ -399,7 +481,7 @@ func (x TimelineOrder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TimelineOrder.Descriptor instead.
 func (TimelineOrder) EnumDescriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{6}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{7}
 }
 
 // NotificationLevel says which messages of a dialog notify its user.
@@ -444,11 +526,11 @@ func (x NotificationLevel) String() string {
 }
 
 func (NotificationLevel) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpc_tidemarkv1_timeline_proto_enumTypes[7].Descriptor()
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[8].Descriptor()
 }
 
 func (NotificationLevel) Type() protoreflect.EnumType {
-	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[7]
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[8]
 }
 
 func (x NotificationLevel) Number() protoreflect.EnumNumber {
@@ -457,7 +539,7 @@ func (x NotificationLevel) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use NotificationLevel.Descriptor instead.
 func (NotificationLevel) EnumDescriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{8}
 }
 
 // Attention says whether a message calls for a notification, whatever the dialog's level.
@@ -500,11 +582,11 @@ func (x Attention) String() string {
 }
 
 func (Attention) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpc_tidemarkv1_timeline_proto_enumTypes[8].Descriptor()
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[9].Descriptor()
 }
 
 func (Attention) Type() protoreflect.EnumType {
-	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[8]
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[9]
 }
 
 func (x Attention) Number() protoreflect.EnumNumber {
@@ -513,7 +595,7 @@ func (x Attention) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Attention.Descriptor instead.
 func (Attention) EnumDescriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{9}
 }
 
 // Message is one message of a timeline.
@@ -3102,8 +3184,11 @@ type Cursor struct {
 	// Only with unread: how many of those messages have the tag @USER or @all, and the oldest of them, or 0.
 	UnreadMentions   uint64 `protobuf:"varint,12,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
 	NextMentionSeqId uint64 `protobuf:"varint,13,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// Only in the cursors of a timeline: the marks are no receipt for the messages before this SeqId. Those were hidden
+	// from the reader's user, or marked as read by its join. It is 0 if the marks cover all messages.
+	FromSeqId     uint64 `protobuf:"varint,14,opt,name=from_seq_id,json=fromSeqId,proto3" json:"from_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Cursor) Reset() {
@@ -3223,6 +3308,13 @@ func (x *Cursor) GetUnreadMentions() uint64 {
 func (x *Cursor) GetNextMentionSeqId() uint64 {
 	if x != nil {
 		return x.NextMentionSeqId
+	}
+	return 0
+}
+
+func (x *Cursor) GetFromSeqId() uint64 {
+	if x != nil {
+		return x.FromSeqId
 	}
 	return 0
 }
@@ -6060,7 +6152,8 @@ type ListCursorsRequest struct {
 	//	*ListCursorsRequest_Timeline
 	//	*ListCursorsRequest_Reader
 	By isListCursorsRequest_By `protobuf_oneof:"by"`
-	// With timeline: only cursors with at least this read_seq_id.
+	// With timeline: only cursors with at least this read_seq_id. In a conversation these are the readers of that
+	// message: the cursors of users, and not of devices, whose from_seq_id is not after it.
 	ReadAtLeast uint64 `protobuf:"varint,3,opt,name=read_at_least,json=readAtLeast,proto3" json:"read_at_least,omitempty"`
 	// With timeline: no cursors in the reply, only their count. Takes no page_token.
 	CountOnly bool `protobuf:"varint,4,opt,name=count_only,json=countOnly,proto3" json:"count_only,omitempty"`
@@ -6461,8 +6554,10 @@ type UserMarks struct {
 	User           string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	DeliveredSeqId uint64                 `protobuf:"varint,2,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
 	ReadSeqId      uint64                 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// As in Cursor.
+	FromSeqId     uint64 `protobuf:"varint,4,opt,name=from_seq_id,json=fromSeqId,proto3" json:"from_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *UserMarks) Reset() {
@@ -6512,6 +6607,13 @@ func (x *UserMarks) GetDeliveredSeqId() uint64 {
 func (x *UserMarks) GetReadSeqId() uint64 {
 	if x != nil {
 		return x.ReadSeqId
+	}
+	return 0
+}
+
+func (x *UserMarks) GetFromSeqId() uint64 {
+	if x != nil {
+		return x.FromSeqId
 	}
 	return 0
 }
@@ -8386,8 +8488,11 @@ type ExplainRequest struct {
 	WithoutContent bool `protobuf:"varint,6,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	// Leaves out replicas and pushed_to, for which the node asks other servers and may wait.
 	WithoutReplicas bool `protobuf:"varint,7,opt,name=without_replicas,json=withoutReplicas,proto3" json:"without_replicas,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Also says why this user has or lacks the message. A caller that sees the conversation as a participant may name
+	// only itself.
+	User          string `protobuf:"bytes,8,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ExplainRequest) Reset() {
@@ -8469,6 +8574,13 @@ func (x *ExplainRequest) GetWithoutReplicas() bool {
 	return false
 }
 
+func (x *ExplainRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
 type ExplainResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// With its source, if it is an entry of an inbox, and its revision.
@@ -8481,7 +8593,7 @@ type ExplainResponse struct {
 	InboxCount uint64        `protobuf:"varint,3,opt,name=inbox_count,json=inboxCount,proto3" json:"inbox_count,omitempty"`
 	Inboxes    []*InboxEntry `protobuf:"bytes,4,rep,name=inboxes,proto3" json:"inboxes,omitempty"`
 	// All cursors of the timeline, and those whose delivered and read marks are at the message
-	// or past it.
+	// or past it. In a conversation they count each user once, and no user whose from_seq_id is after the message.
 	CursorCount    uint64 `protobuf:"varint,5,opt,name=cursor_count,json=cursorCount,proto3" json:"cursor_count,omitempty"`
 	DeliveredCount uint64 `protobuf:"varint,6,opt,name=delivered_count,json=deliveredCount,proto3" json:"delivered_count,omitempty"`
 	ReadCount      uint64 `protobuf:"varint,7,opt,name=read_count,json=readCount,proto3" json:"read_count,omitempty"`
@@ -8497,7 +8609,9 @@ type ExplainResponse struct {
 	Truncated bool `protobuf:"varint,12,opt,name=truncated,proto3" json:"truncated,omitempty"`
 	// Sessions that are still open, and to which a gateway has pushed the message or its entry in one of the listed
 	// inboxes. It is empty if the caller lacks the verb audit, and has only those that gateways name in time.
-	PushedTo      []*Session `protobuf:"bytes,13,rep,name=pushed_to,json=pushedTo,proto3" json:"pushed_to,omitempty"`
+	PushedTo []*Session `protobuf:"bytes,13,rep,name=pushed_to,json=pushedTo,proto3" json:"pushed_to,omitempty"`
+	// Only if the request names a user.
+	User          *ExplainedUser `protobuf:"bytes,14,opt,name=user,proto3" json:"user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8623,6 +8737,76 @@ func (x *ExplainResponse) GetPushedTo() []*Session {
 	return nil
 }
 
+func (x *ExplainResponse) GetUser() *ExplainedUser {
+	if x != nil {
+		return x.User
+	}
+	return nil
+}
+
+// ExplainedUser says why one user has or lacks a message.
+type ExplainedUser struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Reach Reach                  `protobuf:"varint,1,opt,name=reach,proto3,enum=tidemark.v1.Reach" json:"reach,omitempty"`
+	// The first SeqId that the user may see, or 0 if the user is no participant.
+	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	// The message's entry in the user's inbox, if there is one and the caller may read that inbox.
+	Inbox         *InboxEntry `protobuf:"bytes,3,opt,name=inbox,proto3" json:"inbox,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ExplainedUser) Reset() {
+	*x = ExplainedUser{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExplainedUser) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExplainedUser) ProtoMessage() {}
+
+func (x *ExplainedUser) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ExplainedUser.ProtoReflect.Descriptor instead.
+func (*ExplainedUser) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
+}
+
+func (x *ExplainedUser) GetReach() Reach {
+	if x != nil {
+		return x.Reach
+	}
+	return Reach_REACH_UNSPECIFIED
+}
+
+func (x *ExplainedUser) GetFirstSeqId() uint64 {
+	if x != nil {
+		return x.FirstSeqId
+	}
+	return 0
+}
+
+func (x *ExplainedUser) GetInbox() *InboxEntry {
+	if x != nil {
+		return x.Inbox
+	}
+	return nil
+}
+
 type Session struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	User    string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -8644,7 +8828,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8656,7 +8840,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8669,7 +8853,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Session) GetUser() string {
@@ -8748,7 +8932,7 @@ type Pushed struct {
 
 func (x *Pushed) Reset() {
 	*x = Pushed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8760,7 +8944,7 @@ func (x *Pushed) String() string {
 func (*Pushed) ProtoMessage() {}
 
 func (x *Pushed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8773,7 +8957,7 @@ func (x *Pushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pushed.ProtoReflect.Descriptor instead.
 func (*Pushed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Pushed) GetTimeline() string {
@@ -8810,7 +8994,7 @@ type InboxEntry struct {
 
 func (x *InboxEntry) Reset() {
 	*x = InboxEntry{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8822,7 +9006,7 @@ func (x *InboxEntry) String() string {
 func (*InboxEntry) ProtoMessage() {}
 
 func (x *InboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8835,7 +9019,7 @@ func (x *InboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InboxEntry.ProtoReflect.Descriptor instead.
 func (*InboxEntry) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *InboxEntry) GetInbox() string {
@@ -8876,7 +9060,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8888,7 +9072,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8901,7 +9085,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Replica) GetNodeId() string {
@@ -8964,7 +9148,7 @@ type ReviseRequest struct {
 
 func (x *ReviseRequest) Reset() {
 	*x = ReviseRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8976,7 +9160,7 @@ func (x *ReviseRequest) String() string {
 func (*ReviseRequest) ProtoMessage() {}
 
 func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8989,7 +9173,7 @@ func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseRequest.ProtoReflect.Descriptor instead.
 func (*ReviseRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *ReviseRequest) GetTimeline() string {
@@ -9085,7 +9269,7 @@ type RevisedContent struct {
 
 func (x *RevisedContent) Reset() {
 	*x = RevisedContent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9097,7 +9281,7 @@ func (x *RevisedContent) String() string {
 func (*RevisedContent) ProtoMessage() {}
 
 func (x *RevisedContent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9110,7 +9294,7 @@ func (x *RevisedContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevisedContent.ProtoReflect.Descriptor instead.
 func (*RevisedContent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *RevisedContent) GetType() string {
@@ -9155,7 +9339,7 @@ type ReviseResponse struct {
 
 func (x *ReviseResponse) Reset() {
 	*x = ReviseResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9167,7 +9351,7 @@ func (x *ReviseResponse) String() string {
 func (*ReviseResponse) ProtoMessage() {}
 
 func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9180,7 +9364,7 @@ func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseResponse.ProtoReflect.Descriptor instead.
 func (*ReviseResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ReviseResponse) GetRevision() uint64 {
@@ -9254,7 +9438,7 @@ type TrimRequest struct {
 
 func (x *TrimRequest) Reset() {
 	*x = TrimRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9266,7 +9450,7 @@ func (x *TrimRequest) String() string {
 func (*TrimRequest) ProtoMessage() {}
 
 func (x *TrimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9279,7 +9463,7 @@ func (x *TrimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimRequest.ProtoReflect.Descriptor instead.
 func (*TrimRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *TrimRequest) GetTimeline() string {
@@ -9317,7 +9501,7 @@ type TrimResponse struct {
 
 func (x *TrimResponse) Reset() {
 	*x = TrimResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9329,7 +9513,7 @@ func (x *TrimResponse) String() string {
 func (*TrimResponse) ProtoMessage() {}
 
 func (x *TrimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9342,7 +9526,7 @@ func (x *TrimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimResponse.ProtoReflect.Descriptor instead.
 func (*TrimResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *TrimResponse) GetTimeline() *Timeline {
@@ -9404,7 +9588,7 @@ type Policy struct {
 
 func (x *Policy) Reset() {
 	*x = Policy{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9416,7 +9600,7 @@ func (x *Policy) String() string {
 func (*Policy) ProtoMessage() {}
 
 func (x *Policy) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9429,7 +9613,7 @@ func (x *Policy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Policy.ProtoReflect.Descriptor instead.
 func (*Policy) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Policy) GetPrefix() string {
@@ -9522,7 +9706,7 @@ type SetPolicyRequest struct {
 
 func (x *SetPolicyRequest) Reset() {
 	*x = SetPolicyRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9534,7 +9718,7 @@ func (x *SetPolicyRequest) String() string {
 func (*SetPolicyRequest) ProtoMessage() {}
 
 func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9547,7 +9731,7 @@ func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyRequest.ProtoReflect.Descriptor instead.
 func (*SetPolicyRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *SetPolicyRequest) GetPolicy() *Policy {
@@ -9581,7 +9765,7 @@ type SetPolicyResponse struct {
 
 func (x *SetPolicyResponse) Reset() {
 	*x = SetPolicyResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9593,7 +9777,7 @@ func (x *SetPolicyResponse) String() string {
 func (*SetPolicyResponse) ProtoMessage() {}
 
 func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9606,7 +9790,7 @@ func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyResponse.ProtoReflect.Descriptor instead.
 func (*SetPolicyResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *SetPolicyResponse) GetTimelinesSeen() uint64 {
@@ -9674,7 +9858,7 @@ type ImportRequest struct {
 
 func (x *ImportRequest) Reset() {
 	*x = ImportRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9686,7 +9870,7 @@ func (x *ImportRequest) String() string {
 func (*ImportRequest) ProtoMessage() {}
 
 func (x *ImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9699,7 +9883,7 @@ func (x *ImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRequest.ProtoReflect.Descriptor instead.
 func (*ImportRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *ImportRequest) GetTimeline() string {
@@ -9750,7 +9934,7 @@ type ImportedMarks struct {
 
 func (x *ImportedMarks) Reset() {
 	*x = ImportedMarks{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9762,7 +9946,7 @@ func (x *ImportedMarks) String() string {
 func (*ImportedMarks) ProtoMessage() {}
 
 func (x *ImportedMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9775,7 +9959,7 @@ func (x *ImportedMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedMarks.ProtoReflect.Descriptor instead.
 func (*ImportedMarks) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ImportedMarks) GetUsers() []string {
@@ -9805,7 +9989,7 @@ type ImportResponse struct {
 
 func (x *ImportResponse) Reset() {
 	*x = ImportResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9817,7 +10001,7 @@ func (x *ImportResponse) String() string {
 func (*ImportResponse) ProtoMessage() {}
 
 func (x *ImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9830,7 +10014,7 @@ func (x *ImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportResponse.ProtoReflect.Descriptor instead.
 func (*ImportResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ImportResponse) GetTimeline() *Timeline {
@@ -9863,7 +10047,7 @@ type ListPoliciesRequest struct {
 
 func (x *ListPoliciesRequest) Reset() {
 	*x = ListPoliciesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9875,7 +10059,7 @@ func (x *ListPoliciesRequest) String() string {
 func (*ListPoliciesRequest) ProtoMessage() {}
 
 func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9888,7 +10072,7 @@ func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesRequest.ProtoReflect.Descriptor instead.
 func (*ListPoliciesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ListPoliciesRequest) GetConsistency() *Consistency {
@@ -9909,7 +10093,7 @@ type ListPoliciesResponse struct {
 
 func (x *ListPoliciesResponse) Reset() {
 	*x = ListPoliciesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9921,7 +10105,7 @@ func (x *ListPoliciesResponse) String() string {
 func (*ListPoliciesResponse) ProtoMessage() {}
 
 func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9934,7 +10118,7 @@ func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesResponse.ProtoReflect.Descriptor instead.
 func (*ListPoliciesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ListPoliciesResponse) GetPolicies() []*Policy {
@@ -9970,7 +10154,7 @@ type DeleteTimelineRequest struct {
 
 func (x *DeleteTimelineRequest) Reset() {
 	*x = DeleteTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9982,7 +10166,7 @@ func (x *DeleteTimelineRequest) String() string {
 func (*DeleteTimelineRequest) ProtoMessage() {}
 
 func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9995,7 +10179,7 @@ func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineRequest.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *DeleteTimelineRequest) GetTimeline() string {
@@ -10026,7 +10210,7 @@ type DeleteTimelineResponse struct {
 
 func (x *DeleteTimelineResponse) Reset() {
 	*x = DeleteTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10038,7 +10222,7 @@ func (x *DeleteTimelineResponse) String() string {
 func (*DeleteTimelineResponse) ProtoMessage() {}
 
 func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10051,7 +10235,7 @@ func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineResponse.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *DeleteTimelineResponse) GetTimeline() *Timeline {
@@ -10080,7 +10264,7 @@ type GetTimelineRequest struct {
 
 func (x *GetTimelineRequest) Reset() {
 	*x = GetTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10092,7 +10276,7 @@ func (x *GetTimelineRequest) String() string {
 func (*GetTimelineRequest) ProtoMessage() {}
 
 func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10105,7 +10289,7 @@ func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineRequest.ProtoReflect.Descriptor instead.
 func (*GetTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *GetTimelineRequest) GetTimeline() string {
@@ -10140,7 +10324,7 @@ type GetTimelineResponse struct {
 
 func (x *GetTimelineResponse) Reset() {
 	*x = GetTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10152,7 +10336,7 @@ func (x *GetTimelineResponse) String() string {
 func (*GetTimelineResponse) ProtoMessage() {}
 
 func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10165,7 +10349,7 @@ func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineResponse.ProtoReflect.Descriptor instead.
 func (*GetTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *GetTimelineResponse) GetTimeline() *Timeline {
@@ -10211,7 +10395,7 @@ type ListTimelinesRequest struct {
 
 func (x *ListTimelinesRequest) Reset() {
 	*x = ListTimelinesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10223,7 +10407,7 @@ func (x *ListTimelinesRequest) String() string {
 func (*ListTimelinesRequest) ProtoMessage() {}
 
 func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10236,7 +10420,7 @@ func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesRequest.ProtoReflect.Descriptor instead.
 func (*ListTimelinesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ListTimelinesRequest) GetPrefix() string {
@@ -10303,7 +10487,7 @@ type ListTimelinesResponse struct {
 
 func (x *ListTimelinesResponse) Reset() {
 	*x = ListTimelinesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10315,7 +10499,7 @@ func (x *ListTimelinesResponse) String() string {
 func (*ListTimelinesResponse) ProtoMessage() {}
 
 func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10328,7 +10512,7 @@ func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesResponse.ProtoReflect.Descriptor instead.
 func (*ListTimelinesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *ListTimelinesResponse) GetCount() uint64 {
@@ -10430,7 +10614,7 @@ type Dialog struct {
 
 func (x *Dialog) Reset() {
 	*x = Dialog{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10442,7 +10626,7 @@ func (x *Dialog) String() string {
 func (*Dialog) ProtoMessage() {}
 
 func (x *Dialog) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10455,7 +10639,7 @@ func (x *Dialog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dialog.ProtoReflect.Descriptor instead.
 func (*Dialog) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Dialog) GetTimeline() string {
@@ -10689,7 +10873,7 @@ type UnreadTotals struct {
 
 func (x *UnreadTotals) Reset() {
 	*x = UnreadTotals{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10701,7 +10885,7 @@ func (x *UnreadTotals) String() string {
 func (*UnreadTotals) ProtoMessage() {}
 
 func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10714,7 +10898,7 @@ func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadTotals.ProtoReflect.Descriptor instead.
 func (*UnreadTotals) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *UnreadTotals) GetUnread() uint64 {
@@ -10796,7 +10980,7 @@ type DialogUpdate struct {
 
 func (x *DialogUpdate) Reset() {
 	*x = DialogUpdate{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10808,7 +10992,7 @@ func (x *DialogUpdate) String() string {
 func (*DialogUpdate) ProtoMessage() {}
 
 func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10821,7 +11005,7 @@ func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogUpdate.ProtoReflect.Descriptor instead.
 func (*DialogUpdate) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *DialogUpdate) GetTimeline() string {
@@ -10952,7 +11136,7 @@ type UpdateDialogsRequest struct {
 
 func (x *UpdateDialogsRequest) Reset() {
 	*x = UpdateDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10964,7 +11148,7 @@ func (x *UpdateDialogsRequest) String() string {
 func (*UpdateDialogsRequest) ProtoMessage() {}
 
 func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10977,7 +11161,7 @@ func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsRequest.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *UpdateDialogsRequest) GetUser() string {
@@ -11014,7 +11198,7 @@ type UpdateDialogsResponse struct {
 
 func (x *UpdateDialogsResponse) Reset() {
 	*x = UpdateDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11026,7 +11210,7 @@ func (x *UpdateDialogsResponse) String() string {
 func (*UpdateDialogsResponse) ProtoMessage() {}
 
 func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11039,7 +11223,7 @@ func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsResponse.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *UpdateDialogsResponse) GetFailed() []*TimelineError {
@@ -11084,7 +11268,7 @@ type ListDialogsRequest struct {
 
 func (x *ListDialogsRequest) Reset() {
 	*x = ListDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11096,7 +11280,7 @@ func (x *ListDialogsRequest) String() string {
 func (*ListDialogsRequest) ProtoMessage() {}
 
 func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11109,7 +11293,7 @@ func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsRequest.ProtoReflect.Descriptor instead.
 func (*ListDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ListDialogsRequest) GetUser() string {
@@ -11183,7 +11367,7 @@ type ListDialogsResponse struct {
 
 func (x *ListDialogsResponse) Reset() {
 	*x = ListDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11195,7 +11379,7 @@ func (x *ListDialogsResponse) String() string {
 func (*ListDialogsResponse) ProtoMessage() {}
 
 func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11208,7 +11392,7 @@ func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsResponse.ProtoReflect.Descriptor instead.
 func (*ListDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *ListDialogsResponse) GetDialogs() []*Dialog {
@@ -11270,7 +11454,7 @@ type SyncDialogsRequest struct {
 
 func (x *SyncDialogsRequest) Reset() {
 	*x = SyncDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11282,7 +11466,7 @@ func (x *SyncDialogsRequest) String() string {
 func (*SyncDialogsRequest) ProtoMessage() {}
 
 func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11295,7 +11479,7 @@ func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsRequest.ProtoReflect.Descriptor instead.
 func (*SyncDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *SyncDialogsRequest) GetUser() string {
@@ -11368,7 +11552,7 @@ type SyncDialogsResponse struct {
 
 func (x *SyncDialogsResponse) Reset() {
 	*x = SyncDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11380,7 +11564,7 @@ func (x *SyncDialogsResponse) String() string {
 func (*SyncDialogsResponse) ProtoMessage() {}
 
 func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11393,7 +11577,7 @@ func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsResponse.ProtoReflect.Descriptor instead.
 func (*SyncDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *SyncDialogsResponse) GetDialogs() []*Dialog {
@@ -11479,7 +11663,7 @@ type GetUnreadRequest struct {
 
 func (x *GetUnreadRequest) Reset() {
 	*x = GetUnreadRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11491,7 +11675,7 @@ func (x *GetUnreadRequest) String() string {
 func (*GetUnreadRequest) ProtoMessage() {}
 
 func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11504,7 +11688,7 @@ func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadRequest.ProtoReflect.Descriptor instead.
 func (*GetUnreadRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *GetUnreadRequest) GetUsers() []*UnreadQuery {
@@ -11546,7 +11730,7 @@ type UnreadQuery struct {
 
 func (x *UnreadQuery) Reset() {
 	*x = UnreadQuery{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11558,7 +11742,7 @@ func (x *UnreadQuery) String() string {
 func (*UnreadQuery) ProtoMessage() {}
 
 func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11571,7 +11755,7 @@ func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadQuery.ProtoReflect.Descriptor instead.
 func (*UnreadQuery) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{123}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *UnreadQuery) GetUser() string {
@@ -11624,7 +11808,7 @@ type GetUnreadResponse struct {
 
 func (x *GetUnreadResponse) Reset() {
 	*x = GetUnreadResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11636,7 +11820,7 @@ func (x *GetUnreadResponse) String() string {
 func (*GetUnreadResponse) ProtoMessage() {}
 
 func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11649,7 +11833,7 @@ func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadResponse.ProtoReflect.Descriptor instead.
 func (*GetUnreadResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{124}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *GetUnreadResponse) GetUsers() []*UserUnread {
@@ -11700,7 +11884,7 @@ type UserUnread struct {
 
 func (x *UserUnread) Reset() {
 	*x = UserUnread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11712,7 +11896,7 @@ func (x *UserUnread) String() string {
 func (*UserUnread) ProtoMessage() {}
 
 func (x *UserUnread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11725,7 +11909,7 @@ func (x *UserUnread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserUnread.ProtoReflect.Descriptor instead.
 func (*UserUnread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{125}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *UserUnread) GetUser() string {
@@ -11787,7 +11971,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11799,7 +11983,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11812,7 +11996,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{126}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Progress) GetTimeline() string {
@@ -11926,7 +12110,7 @@ type DialogChange struct {
 
 func (x *DialogChange) Reset() {
 	*x = DialogChange{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11938,7 +12122,7 @@ func (x *DialogChange) String() string {
 func (*DialogChange) ProtoMessage() {}
 
 func (x *DialogChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11951,7 +12135,7 @@ func (x *DialogChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogChange.ProtoReflect.Descriptor instead.
 func (*DialogChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{127}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *DialogChange) GetUser() string {
@@ -11976,7 +12160,7 @@ type CountTagsRequest struct {
 
 func (x *CountTagsRequest) Reset() {
 	*x = CountTagsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11988,7 +12172,7 @@ func (x *CountTagsRequest) String() string {
 func (*CountTagsRequest) ProtoMessage() {}
 
 func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12001,7 +12185,7 @@ func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsRequest.ProtoReflect.Descriptor instead.
 func (*CountTagsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{128}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *CountTagsRequest) GetTimeline() string {
@@ -12055,7 +12239,7 @@ type CountTagsResponse struct {
 
 func (x *CountTagsResponse) Reset() {
 	*x = CountTagsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12067,7 +12251,7 @@ func (x *CountTagsResponse) String() string {
 func (*CountTagsResponse) ProtoMessage() {}
 
 func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12080,7 +12264,7 @@ func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsResponse.ProtoReflect.Descriptor instead.
 func (*CountTagsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{129}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *CountTagsResponse) GetCounts() []*TagCount {
@@ -12137,7 +12321,7 @@ type TagCount struct {
 
 func (x *TagCount) Reset() {
 	*x = TagCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12149,7 +12333,7 @@ func (x *TagCount) String() string {
 func (*TagCount) ProtoMessage() {}
 
 func (x *TagCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12162,7 +12346,7 @@ func (x *TagCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagCount.ProtoReflect.Descriptor instead.
 func (*TagCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{130}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *TagCount) GetTag() string {
@@ -12223,7 +12407,7 @@ type MessageSummary struct {
 
 func (x *MessageSummary) Reset() {
 	*x = MessageSummary{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12235,7 +12419,7 @@ func (x *MessageSummary) String() string {
 func (*MessageSummary) ProtoMessage() {}
 
 func (x *MessageSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12248,7 +12432,7 @@ func (x *MessageSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageSummary.ProtoReflect.Descriptor instead.
 func (*MessageSummary) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{131}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *MessageSummary) GetSeqId() uint64 {
@@ -12292,7 +12476,7 @@ type ReactionCount struct {
 
 func (x *ReactionCount) Reset() {
 	*x = ReactionCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12304,7 +12488,7 @@ func (x *ReactionCount) String() string {
 func (*ReactionCount) ProtoMessage() {}
 
 func (x *ReactionCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12317,7 +12501,7 @@ func (x *ReactionCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionCount.ProtoReflect.Descriptor instead.
 func (*ReactionCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{132}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *ReactionCount) GetKey() string {
@@ -12353,7 +12537,7 @@ type TagMark struct {
 
 func (x *TagMark) Reset() {
 	*x = TagMark{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12365,7 +12549,7 @@ func (x *TagMark) String() string {
 func (*TagMark) ProtoMessage() {}
 
 func (x *TagMark) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12378,7 +12562,7 @@ func (x *TagMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
 func (*TagMark) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{133}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *TagMark) GetTag() string {
@@ -12406,7 +12590,7 @@ type MessagePlace struct {
 
 func (x *MessagePlace) Reset() {
 	*x = MessagePlace{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12418,7 +12602,7 @@ func (x *MessagePlace) String() string {
 func (*MessagePlace) ProtoMessage() {}
 
 func (x *MessagePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12431,7 +12615,7 @@ func (x *MessagePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessagePlace.ProtoReflect.Descriptor instead.
 func (*MessagePlace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{134}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *MessagePlace) GetTimeline() string {
@@ -12465,7 +12649,7 @@ type DialogThreads struct {
 
 func (x *DialogThreads) Reset() {
 	*x = DialogThreads{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12477,7 +12661,7 @@ func (x *DialogThreads) String() string {
 func (*DialogThreads) ProtoMessage() {}
 
 func (x *DialogThreads) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12490,7 +12674,7 @@ func (x *DialogThreads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogThreads.ProtoReflect.Descriptor instead.
 func (*DialogThreads) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{135}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *DialogThreads) GetUnread() uint64 {
@@ -12553,7 +12737,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12565,7 +12749,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12578,7 +12762,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{136}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Thread) GetTimeline() string {
@@ -12688,7 +12872,7 @@ type ListThreadsRequest struct {
 
 func (x *ListThreadsRequest) Reset() {
 	*x = ListThreadsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12700,7 +12884,7 @@ func (x *ListThreadsRequest) String() string {
 func (*ListThreadsRequest) ProtoMessage() {}
 
 func (x *ListThreadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12713,7 +12897,7 @@ func (x *ListThreadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreadsRequest.ProtoReflect.Descriptor instead.
 func (*ListThreadsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{137}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *ListThreadsRequest) GetUser() string {
@@ -12792,7 +12976,7 @@ type ListThreadsResponse struct {
 
 func (x *ListThreadsResponse) Reset() {
 	*x = ListThreadsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12804,7 +12988,7 @@ func (x *ListThreadsResponse) String() string {
 func (*ListThreadsResponse) ProtoMessage() {}
 
 func (x *ListThreadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12817,7 +13001,7 @@ func (x *ListThreadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreadsResponse.ProtoReflect.Descriptor instead.
 func (*ListThreadsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{138}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *ListThreadsResponse) GetThreads() []*Thread {
@@ -12861,7 +13045,7 @@ type UpdateBlocksRequest struct {
 
 func (x *UpdateBlocksRequest) Reset() {
 	*x = UpdateBlocksRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12873,7 +13057,7 @@ func (x *UpdateBlocksRequest) String() string {
 func (*UpdateBlocksRequest) ProtoMessage() {}
 
 func (x *UpdateBlocksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12886,7 +13070,7 @@ func (x *UpdateBlocksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocksRequest.ProtoReflect.Descriptor instead.
 func (*UpdateBlocksRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{139}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *UpdateBlocksRequest) GetUser() string {
@@ -12921,7 +13105,7 @@ type UpdateBlocksResponse struct {
 
 func (x *UpdateBlocksResponse) Reset() {
 	*x = UpdateBlocksResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12933,7 +13117,7 @@ func (x *UpdateBlocksResponse) String() string {
 func (*UpdateBlocksResponse) ProtoMessage() {}
 
 func (x *UpdateBlocksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12946,7 +13130,7 @@ func (x *UpdateBlocksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocksResponse.ProtoReflect.Descriptor instead.
 func (*UpdateBlocksResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{140}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *UpdateBlocksResponse) GetPosition() []byte {
@@ -12973,7 +13157,7 @@ type ListBlocksRequest struct {
 
 func (x *ListBlocksRequest) Reset() {
 	*x = ListBlocksRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12985,7 +13169,7 @@ func (x *ListBlocksRequest) String() string {
 func (*ListBlocksRequest) ProtoMessage() {}
 
 func (x *ListBlocksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12998,7 +13182,7 @@ func (x *ListBlocksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBlocksRequest.ProtoReflect.Descriptor instead.
 func (*ListBlocksRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{141}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *ListBlocksRequest) GetUser() string {
@@ -13029,7 +13213,7 @@ type ListBlocksResponse struct {
 
 func (x *ListBlocksResponse) Reset() {
 	*x = ListBlocksResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[142]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13041,7 +13225,7 @@ func (x *ListBlocksResponse) String() string {
 func (*ListBlocksResponse) ProtoMessage() {}
 
 func (x *ListBlocksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[142]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13054,7 +13238,7 @@ func (x *ListBlocksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBlocksResponse.ProtoReflect.Descriptor instead.
 func (*ListBlocksResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{142}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *ListBlocksResponse) GetUsers() []string {
@@ -13093,7 +13277,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[145]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13105,7 +13289,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[145]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13130,7 +13314,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13142,7 +13326,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13176,7 +13360,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13188,7 +13372,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13451,7 +13635,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vAckResponse\x12-\n" +
 	"\acursors\x18\x01 \x03(\v2\x13.tidemark.v1.CursorR\acursors\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\fR\bposition\x122\n" +
-	"\x06failed\x18\x03 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06failed\"\x9b\x04\n" +
+	"\x06failed\x18\x03 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06failed\"\xbb\x04\n" +
 	"\x06Cursor\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12(\n" +
@@ -13469,7 +13653,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"firstSeqId\x12.\n" +
 	"\apreview\x18\v \x01(\v2\x14.tidemark.v1.PreviewR\apreview\x12'\n" +
 	"\x0funread_mentions\x18\f \x01(\x04R\x0eunreadMentions\x12-\n" +
-	"\x13next_mention_seq_id\x18\r \x01(\x04R\x10nextMentionSeqIdB\t\n" +
+	"\x13next_mention_seq_id\x18\r \x01(\x04R\x10nextMentionSeqId\x12\x1e\n" +
+	"\vfrom_seq_id\x18\x0e \x01(\x04R\tfromSeqIdB\t\n" +
 	"\a_unread\"\x87\x04\n" +
 	"\bTimeline\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
@@ -13740,11 +13925,12 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vlast_seq_id\x18\x04 \x01(\x04R\tlastSeqId\"8\n" +
 	"\tReadCount\x12\x15\n" +
 	"\x06seq_id\x18\x01 \x01(\x04R\x05seqId\x12\x14\n" +
-	"\x05users\x18\x02 \x01(\x04R\x05users\"i\n" +
+	"\x05users\x18\x02 \x01(\x04R\x05users\"\x89\x01\n" +
 	"\tUserMarks\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12(\n" +
 	"\x10delivered_seq_id\x18\x02 \x01(\x04R\x0edeliveredSeqId\x12\x1e\n" +
-	"\vread_seq_id\x18\x03 \x01(\x04R\treadSeqId\"\xbb\x01\n" +
+	"\vread_seq_id\x18\x03 \x01(\x04R\treadSeqId\x12\x1e\n" +
+	"\vfrom_seq_id\x18\x04 \x01(\x04R\tfromSeqId\"\xbb\x01\n" +
 	"\x14SetRecipientsRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x18\n" +
 	"\areplace\x18\x02 \x01(\bR\areplace\x12\x10\n" +
@@ -13909,7 +14095,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"g\n" +
 	"\x16UpdateTimelineResponse\x121\n" +
 	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12\x1a\n" +
-	"\bposition\x18\x02 \x01(\fR\bposition\"\xf0\x01\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\"\x84\x02\n" +
 	"\x0eExplainRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x1d\n" +
@@ -13918,7 +14104,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\tmax_items\x18\x04 \x01(\rR\bmaxItems\x12\x1b\n" +
 	"\tmax_bytes\x18\x05 \x01(\rR\bmaxBytes\x12'\n" +
 	"\x0fwithout_content\x18\x06 \x01(\bR\x0ewithoutContent\x12)\n" +
-	"\x10without_replicas\x18\a \x01(\bR\x0fwithoutReplicas\"\x90\x04\n" +
+	"\x10without_replicas\x18\a \x01(\bR\x0fwithoutReplicas\x12\x12\n" +
+	"\x04user\x18\b \x01(\tR\x04user\"\xc0\x04\n" +
 	"\x0fExplainResponse\x12.\n" +
 	"\amessage\x18\x01 \x01(\v2\x14.tidemark.v1.MessageR\amessage\x12\x1b\n" +
 	"\tlog_index\x18\x02 \x01(\x04R\blogIndex\x12\x1f\n" +
@@ -13935,7 +14122,13 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	" \x01(\fR\bposition\x12#\n" +
 	"\rapplied_index\x18\v \x01(\x04R\fappliedIndex\x12\x1c\n" +
 	"\ttruncated\x18\f \x01(\bR\ttruncated\x121\n" +
-	"\tpushed_to\x18\r \x03(\v2\x14.tidemark.v1.SessionR\bpushedTo\"\x9f\x02\n" +
+	"\tpushed_to\x18\r \x03(\v2\x14.tidemark.v1.SessionR\bpushedTo\x12.\n" +
+	"\x04user\x18\x0e \x01(\v2\x1a.tidemark.v1.ExplainedUserR\x04user\"\x8a\x01\n" +
+	"\rExplainedUser\x12(\n" +
+	"\x05reach\x18\x01 \x01(\x0e2\x12.tidemark.v1.ReachR\x05reach\x12 \n" +
+	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
+	"firstSeqId\x12-\n" +
+	"\x05inbox\x18\x03 \x01(\v2\x17.tidemark.v1.InboxEntryR\x05inbox\"\x9f\x02\n" +
 	"\aSession\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\tR\x06device\x12\x18\n" +
@@ -14357,7 +14550,21 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x1eUSER_ERASURE_STATE_UNSPECIFIED\x10\x00\x12\x1e\n" +
 	"\x1aUSER_ERASURE_STATE_RUNNING\x10\x01\x12\x1b\n" +
 	"\x17USER_ERASURE_STATE_DONE\x10\x02\x12!\n" +
-	"\x1dUSER_ERASURE_STATE_INCOMPLETE\x10\x03*\x83\x01\n" +
+	"\x1dUSER_ERASURE_STATE_INCOMPLETE\x10\x03*\xf9\x01\n" +
+	"\x05Reach\x12\x15\n" +
+	"\x11REACH_UNSPECIFIED\x10\x00\x12\x19\n" +
+	"\x15REACH_NEVER_TOOK_PART\x10\x01\x12\x11\n" +
+	"\rREACH_REMOVED\x10\x02\x12\x16\n" +
+	"\x12REACH_JOINED_LATER\x10\x03\x12\x18\n" +
+	"\x14REACH_MARKED_AT_JOIN\x10\x04\x12\x11\n" +
+	"\rREACH_CLEARED\x10\x05\x12\x15\n" +
+	"\x11REACH_NOT_FETCHED\x10\x06\x12\x16\n" +
+	"\x12REACH_NOT_IN_INBOX\x10\a\x12\x12\n" +
+	"\x0eREACH_IN_INBOX\x10\b\x12\x13\n" +
+	"\x0fREACH_DELIVERED\x10\t\x12\x0e\n" +
+	"\n" +
+	"REACH_READ\x10\n" +
+	"*\x83\x01\n" +
 	"\rTimelineOrder\x12\x1e\n" +
 	"\x1aTIMELINE_ORDER_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17TIMELINE_ORDER_MESSAGES\x10\x01\x12\x18\n" +
@@ -14426,8 +14633,8 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 9)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 155)
+var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 10)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 156)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(TailPriority)(0),                // 1: tidemark.v1.TailPriority
@@ -14435,443 +14642,448 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(CursorOrder)(0),                 // 3: tidemark.v1.CursorOrder
 	(ParticipantRole)(0),             // 4: tidemark.v1.ParticipantRole
 	(UserErasureState)(0),            // 5: tidemark.v1.UserErasureState
-	(TimelineOrder)(0),               // 6: tidemark.v1.TimelineOrder
-	(NotificationLevel)(0),           // 7: tidemark.v1.NotificationLevel
-	(Attention)(0),                   // 8: tidemark.v1.Attention
-	(*Message)(nil),                  // 9: tidemark.v1.Message
-	(*AppendRequest)(nil),            // 10: tidemark.v1.AppendRequest
-	(*FanOut)(nil),                   // 11: tidemark.v1.FanOut
-	(*AppendResponse)(nil),           // 12: tidemark.v1.AppendResponse
-	(*ReadRequest)(nil),              // 13: tidemark.v1.ReadRequest
-	(*Consistency)(nil),              // 14: tidemark.v1.Consistency
-	(*ReadAck)(nil),                  // 15: tidemark.v1.ReadAck
-	(*ReadResponse)(nil),             // 16: tidemark.v1.ReadResponse
-	(*TailRequest)(nil),              // 17: tidemark.v1.TailRequest
-	(*TailSubscription)(nil),         // 18: tidemark.v1.TailSubscription
-	(*TailResponse)(nil),             // 19: tidemark.v1.TailResponse
-	(*TailEvent)(nil),                // 20: tidemark.v1.TailEvent
-	(*TailMessages)(nil),             // 21: tidemark.v1.TailMessages
-	(*TailNotice)(nil),               // 22: tidemark.v1.TailNotice
-	(*TailCaughtUp)(nil),             // 23: tidemark.v1.TailCaughtUp
-	(*TailTrimmed)(nil),              // 24: tidemark.v1.TailTrimmed
-	(*TailUnsubscribed)(nil),         // 25: tidemark.v1.TailUnsubscribed
-	(*SyncRequest)(nil),              // 26: tidemark.v1.SyncRequest
-	(*SyncPosition)(nil),             // 27: tidemark.v1.SyncPosition
-	(*SyncResponse)(nil),             // 28: tidemark.v1.SyncResponse
-	(*SyncTimeline)(nil),             // 29: tidemark.v1.SyncTimeline
-	(*AckRequest)(nil),               // 30: tidemark.v1.AckRequest
-	(*AckItem)(nil),                  // 31: tidemark.v1.AckItem
-	(*AckResponse)(nil),              // 32: tidemark.v1.AckResponse
-	(*Cursor)(nil),                   // 33: tidemark.v1.Cursor
-	(*Timeline)(nil),                 // 34: tidemark.v1.Timeline
-	(*Gap)(nil),                      // 35: tidemark.v1.Gap
-	(*Withheld)(nil),                 // 36: tidemark.v1.Withheld
-	(*Revision)(nil),                 // 37: tidemark.v1.Revision
-	(*Revises)(nil),                  // 38: tidemark.v1.Revises
-	(*Source)(nil),                   // 39: tidemark.v1.Source
-	(*AppendBatchRequest)(nil),       // 40: tidemark.v1.AppendBatchRequest
-	(*AppendBatchResponse)(nil),      // 41: tidemark.v1.AppendBatchResponse
-	(*AppendBatchResult)(nil),        // 42: tidemark.v1.AppendBatchResult
-	(*Error)(nil),                    // 43: tidemark.v1.Error
-	(*TimelineError)(nil),            // 44: tidemark.v1.TimelineError
-	(*AppendStreamRequest)(nil),      // 45: tidemark.v1.AppendStreamRequest
-	(*AppendFrame)(nil),              // 46: tidemark.v1.AppendFrame
-	(*FramedAppend)(nil),             // 47: tidemark.v1.FramedAppend
-	(*FramedAttribute)(nil),          // 48: tidemark.v1.FramedAttribute
-	(*AppendStreamResponse)(nil),     // 49: tidemark.v1.AppendStreamResponse
-	(*AppendOutcome)(nil),            // 50: tidemark.v1.AppendOutcome
-	(*History)(nil),                  // 51: tidemark.v1.History
-	(*GetRequest)(nil),               // 52: tidemark.v1.GetRequest
-	(*GetResponse)(nil),              // 53: tidemark.v1.GetResponse
-	(*CatchUp)(nil),                  // 54: tidemark.v1.CatchUp
-	(*CaughtUp)(nil),                 // 55: tidemark.v1.CaughtUp
-	(*SeqInterval)(nil),              // 56: tidemark.v1.SeqInterval
-	(*Diverged)(nil),                 // 57: tidemark.v1.Diverged
-	(*VerifyRequest)(nil),            // 58: tidemark.v1.VerifyRequest
-	(*VerifyPoint)(nil),              // 59: tidemark.v1.VerifyPoint
-	(*VerifyResponse)(nil),           // 60: tidemark.v1.VerifyResponse
-	(*TailEntries)(nil),              // 61: tidemark.v1.TailEntries
-	(*TailEntry)(nil),                // 62: tidemark.v1.TailEntry
-	(*ChangesRequest)(nil),           // 63: tidemark.v1.ChangesRequest
-	(*ChangesResponse)(nil),          // 64: tidemark.v1.ChangesResponse
-	(*Change)(nil),                   // 65: tidemark.v1.Change
-	(*Preview)(nil),                  // 66: tidemark.v1.Preview
-	(*DeleteCursorsRequest)(nil),     // 67: tidemark.v1.DeleteCursorsRequest
-	(*DeleteCursorsResponse)(nil),    // 68: tidemark.v1.DeleteCursorsResponse
-	(*ListCursorsRequest)(nil),       // 69: tidemark.v1.ListCursorsRequest
-	(*ListCursorsResponse)(nil),      // 70: tidemark.v1.ListCursorsResponse
-	(*ReceiptCounts)(nil),            // 71: tidemark.v1.ReceiptCounts
-	(*ReadCount)(nil),                // 72: tidemark.v1.ReadCount
-	(*UserMarks)(nil),                // 73: tidemark.v1.UserMarks
-	(*SetRecipientsRequest)(nil),     // 74: tidemark.v1.SetRecipientsRequest
-	(*SetRecipientsResponse)(nil),    // 75: tidemark.v1.SetRecipientsResponse
-	(*ListRecipientsRequest)(nil),    // 76: tidemark.v1.ListRecipientsRequest
-	(*ListRecipientsResponse)(nil),   // 77: tidemark.v1.ListRecipientsResponse
-	(*Participant)(nil),              // 78: tidemark.v1.Participant
-	(*Conversation)(nil),             // 79: tidemark.v1.Conversation
-	(*ReactionLimits)(nil),           // 80: tidemark.v1.ReactionLimits
-	(*Join)(nil),                     // 81: tidemark.v1.Join
-	(*SetParticipantsRequest)(nil),   // 82: tidemark.v1.SetParticipantsRequest
-	(*SetParticipantsResponse)(nil),  // 83: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsRequest)(nil),  // 84: tidemark.v1.ListParticipantsRequest
-	(*ListParticipantsResponse)(nil), // 85: tidemark.v1.ListParticipantsResponse
-	(*KeptDeletion)(nil),             // 86: tidemark.v1.KeptDeletion
-	(*FindUserRequest)(nil),          // 87: tidemark.v1.FindUserRequest
-	(*FindUserResponse)(nil),         // 88: tidemark.v1.FindUserResponse
-	(*UserTrace)(nil),                // 89: tidemark.v1.UserTrace
-	(*EraseUserRequest)(nil),         // 90: tidemark.v1.EraseUserRequest
-	(*EraseUserResponse)(nil),        // 91: tidemark.v1.EraseUserResponse
-	(*GetUserErasureRequest)(nil),    // 92: tidemark.v1.GetUserErasureRequest
-	(*GetUserErasureResponse)(nil),   // 93: tidemark.v1.GetUserErasureResponse
-	(*UserErasure)(nil),              // 94: tidemark.v1.UserErasure
-	(*UpdateTimelineRequest)(nil),    // 95: tidemark.v1.UpdateTimelineRequest
-	(*UpdateTimelineResponse)(nil),   // 96: tidemark.v1.UpdateTimelineResponse
-	(*ExplainRequest)(nil),           // 97: tidemark.v1.ExplainRequest
-	(*ExplainResponse)(nil),          // 98: tidemark.v1.ExplainResponse
-	(*Session)(nil),                  // 99: tidemark.v1.Session
-	(*Pushed)(nil),                   // 100: tidemark.v1.Pushed
-	(*InboxEntry)(nil),               // 101: tidemark.v1.InboxEntry
-	(*Replica)(nil),                  // 102: tidemark.v1.Replica
-	(*ReviseRequest)(nil),            // 103: tidemark.v1.ReviseRequest
-	(*RevisedContent)(nil),           // 104: tidemark.v1.RevisedContent
-	(*ReviseResponse)(nil),           // 105: tidemark.v1.ReviseResponse
-	(*TrimRequest)(nil),              // 106: tidemark.v1.TrimRequest
-	(*TrimResponse)(nil),             // 107: tidemark.v1.TrimResponse
-	(*Policy)(nil),                   // 108: tidemark.v1.Policy
-	(*SetPolicyRequest)(nil),         // 109: tidemark.v1.SetPolicyRequest
-	(*SetPolicyResponse)(nil),        // 110: tidemark.v1.SetPolicyResponse
-	(*ImportRequest)(nil),            // 111: tidemark.v1.ImportRequest
-	(*ImportedMarks)(nil),            // 112: tidemark.v1.ImportedMarks
-	(*ImportResponse)(nil),           // 113: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 114: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 115: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 116: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 117: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 118: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 119: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 120: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 121: tidemark.v1.ListTimelinesResponse
-	(*Dialog)(nil),                   // 122: tidemark.v1.Dialog
-	(*UnreadTotals)(nil),             // 123: tidemark.v1.UnreadTotals
-	(*DialogUpdate)(nil),             // 124: tidemark.v1.DialogUpdate
-	(*UpdateDialogsRequest)(nil),     // 125: tidemark.v1.UpdateDialogsRequest
-	(*UpdateDialogsResponse)(nil),    // 126: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsRequest)(nil),       // 127: tidemark.v1.ListDialogsRequest
-	(*ListDialogsResponse)(nil),      // 128: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsRequest)(nil),       // 129: tidemark.v1.SyncDialogsRequest
-	(*SyncDialogsResponse)(nil),      // 130: tidemark.v1.SyncDialogsResponse
-	(*GetUnreadRequest)(nil),         // 131: tidemark.v1.GetUnreadRequest
-	(*UnreadQuery)(nil),              // 132: tidemark.v1.UnreadQuery
-	(*GetUnreadResponse)(nil),        // 133: tidemark.v1.GetUnreadResponse
-	(*UserUnread)(nil),               // 134: tidemark.v1.UserUnread
-	(*Progress)(nil),                 // 135: tidemark.v1.Progress
-	(*DialogChange)(nil),             // 136: tidemark.v1.DialogChange
-	(*CountTagsRequest)(nil),         // 137: tidemark.v1.CountTagsRequest
-	(*CountTagsResponse)(nil),        // 138: tidemark.v1.CountTagsResponse
-	(*TagCount)(nil),                 // 139: tidemark.v1.TagCount
-	(*MessageSummary)(nil),           // 140: tidemark.v1.MessageSummary
-	(*ReactionCount)(nil),            // 141: tidemark.v1.ReactionCount
-	(*TagMark)(nil),                  // 142: tidemark.v1.TagMark
-	(*MessagePlace)(nil),             // 143: tidemark.v1.MessagePlace
-	(*DialogThreads)(nil),            // 144: tidemark.v1.DialogThreads
-	(*Thread)(nil),                   // 145: tidemark.v1.Thread
-	(*ListThreadsRequest)(nil),       // 146: tidemark.v1.ListThreadsRequest
-	(*ListThreadsResponse)(nil),      // 147: tidemark.v1.ListThreadsResponse
-	(*UpdateBlocksRequest)(nil),      // 148: tidemark.v1.UpdateBlocksRequest
-	(*UpdateBlocksResponse)(nil),     // 149: tidemark.v1.UpdateBlocksResponse
-	(*ListBlocksRequest)(nil),        // 150: tidemark.v1.ListBlocksRequest
-	(*ListBlocksResponse)(nil),       // 151: tidemark.v1.ListBlocksResponse
-	nil,                              // 152: tidemark.v1.Message.AttributesEntry
-	nil,                              // 153: tidemark.v1.AppendRequest.AttributesEntry
-	(*Consistency_Linearizable)(nil), // 154: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 155: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 156: tidemark.v1.Consistency.Local
-	nil,                              // 157: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 158: tidemark.v1.Error.MetadataEntry
-	nil,                              // 159: tidemark.v1.Preview.AttributesEntry
-	nil,                              // 160: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 161: tidemark.v1.RevisedContent.AttributesEntry
-	nil,                              // 162: tidemark.v1.Dialog.AttributesEntry
-	nil,                              // 163: tidemark.v1.DialogUpdate.SetAttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 164: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 165: google.protobuf.Duration
+	(Reach)(0),                       // 6: tidemark.v1.Reach
+	(TimelineOrder)(0),               // 7: tidemark.v1.TimelineOrder
+	(NotificationLevel)(0),           // 8: tidemark.v1.NotificationLevel
+	(Attention)(0),                   // 9: tidemark.v1.Attention
+	(*Message)(nil),                  // 10: tidemark.v1.Message
+	(*AppendRequest)(nil),            // 11: tidemark.v1.AppendRequest
+	(*FanOut)(nil),                   // 12: tidemark.v1.FanOut
+	(*AppendResponse)(nil),           // 13: tidemark.v1.AppendResponse
+	(*ReadRequest)(nil),              // 14: tidemark.v1.ReadRequest
+	(*Consistency)(nil),              // 15: tidemark.v1.Consistency
+	(*ReadAck)(nil),                  // 16: tidemark.v1.ReadAck
+	(*ReadResponse)(nil),             // 17: tidemark.v1.ReadResponse
+	(*TailRequest)(nil),              // 18: tidemark.v1.TailRequest
+	(*TailSubscription)(nil),         // 19: tidemark.v1.TailSubscription
+	(*TailResponse)(nil),             // 20: tidemark.v1.TailResponse
+	(*TailEvent)(nil),                // 21: tidemark.v1.TailEvent
+	(*TailMessages)(nil),             // 22: tidemark.v1.TailMessages
+	(*TailNotice)(nil),               // 23: tidemark.v1.TailNotice
+	(*TailCaughtUp)(nil),             // 24: tidemark.v1.TailCaughtUp
+	(*TailTrimmed)(nil),              // 25: tidemark.v1.TailTrimmed
+	(*TailUnsubscribed)(nil),         // 26: tidemark.v1.TailUnsubscribed
+	(*SyncRequest)(nil),              // 27: tidemark.v1.SyncRequest
+	(*SyncPosition)(nil),             // 28: tidemark.v1.SyncPosition
+	(*SyncResponse)(nil),             // 29: tidemark.v1.SyncResponse
+	(*SyncTimeline)(nil),             // 30: tidemark.v1.SyncTimeline
+	(*AckRequest)(nil),               // 31: tidemark.v1.AckRequest
+	(*AckItem)(nil),                  // 32: tidemark.v1.AckItem
+	(*AckResponse)(nil),              // 33: tidemark.v1.AckResponse
+	(*Cursor)(nil),                   // 34: tidemark.v1.Cursor
+	(*Timeline)(nil),                 // 35: tidemark.v1.Timeline
+	(*Gap)(nil),                      // 36: tidemark.v1.Gap
+	(*Withheld)(nil),                 // 37: tidemark.v1.Withheld
+	(*Revision)(nil),                 // 38: tidemark.v1.Revision
+	(*Revises)(nil),                  // 39: tidemark.v1.Revises
+	(*Source)(nil),                   // 40: tidemark.v1.Source
+	(*AppendBatchRequest)(nil),       // 41: tidemark.v1.AppendBatchRequest
+	(*AppendBatchResponse)(nil),      // 42: tidemark.v1.AppendBatchResponse
+	(*AppendBatchResult)(nil),        // 43: tidemark.v1.AppendBatchResult
+	(*Error)(nil),                    // 44: tidemark.v1.Error
+	(*TimelineError)(nil),            // 45: tidemark.v1.TimelineError
+	(*AppendStreamRequest)(nil),      // 46: tidemark.v1.AppendStreamRequest
+	(*AppendFrame)(nil),              // 47: tidemark.v1.AppendFrame
+	(*FramedAppend)(nil),             // 48: tidemark.v1.FramedAppend
+	(*FramedAttribute)(nil),          // 49: tidemark.v1.FramedAttribute
+	(*AppendStreamResponse)(nil),     // 50: tidemark.v1.AppendStreamResponse
+	(*AppendOutcome)(nil),            // 51: tidemark.v1.AppendOutcome
+	(*History)(nil),                  // 52: tidemark.v1.History
+	(*GetRequest)(nil),               // 53: tidemark.v1.GetRequest
+	(*GetResponse)(nil),              // 54: tidemark.v1.GetResponse
+	(*CatchUp)(nil),                  // 55: tidemark.v1.CatchUp
+	(*CaughtUp)(nil),                 // 56: tidemark.v1.CaughtUp
+	(*SeqInterval)(nil),              // 57: tidemark.v1.SeqInterval
+	(*Diverged)(nil),                 // 58: tidemark.v1.Diverged
+	(*VerifyRequest)(nil),            // 59: tidemark.v1.VerifyRequest
+	(*VerifyPoint)(nil),              // 60: tidemark.v1.VerifyPoint
+	(*VerifyResponse)(nil),           // 61: tidemark.v1.VerifyResponse
+	(*TailEntries)(nil),              // 62: tidemark.v1.TailEntries
+	(*TailEntry)(nil),                // 63: tidemark.v1.TailEntry
+	(*ChangesRequest)(nil),           // 64: tidemark.v1.ChangesRequest
+	(*ChangesResponse)(nil),          // 65: tidemark.v1.ChangesResponse
+	(*Change)(nil),                   // 66: tidemark.v1.Change
+	(*Preview)(nil),                  // 67: tidemark.v1.Preview
+	(*DeleteCursorsRequest)(nil),     // 68: tidemark.v1.DeleteCursorsRequest
+	(*DeleteCursorsResponse)(nil),    // 69: tidemark.v1.DeleteCursorsResponse
+	(*ListCursorsRequest)(nil),       // 70: tidemark.v1.ListCursorsRequest
+	(*ListCursorsResponse)(nil),      // 71: tidemark.v1.ListCursorsResponse
+	(*ReceiptCounts)(nil),            // 72: tidemark.v1.ReceiptCounts
+	(*ReadCount)(nil),                // 73: tidemark.v1.ReadCount
+	(*UserMarks)(nil),                // 74: tidemark.v1.UserMarks
+	(*SetRecipientsRequest)(nil),     // 75: tidemark.v1.SetRecipientsRequest
+	(*SetRecipientsResponse)(nil),    // 76: tidemark.v1.SetRecipientsResponse
+	(*ListRecipientsRequest)(nil),    // 77: tidemark.v1.ListRecipientsRequest
+	(*ListRecipientsResponse)(nil),   // 78: tidemark.v1.ListRecipientsResponse
+	(*Participant)(nil),              // 79: tidemark.v1.Participant
+	(*Conversation)(nil),             // 80: tidemark.v1.Conversation
+	(*ReactionLimits)(nil),           // 81: tidemark.v1.ReactionLimits
+	(*Join)(nil),                     // 82: tidemark.v1.Join
+	(*SetParticipantsRequest)(nil),   // 83: tidemark.v1.SetParticipantsRequest
+	(*SetParticipantsResponse)(nil),  // 84: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsRequest)(nil),  // 85: tidemark.v1.ListParticipantsRequest
+	(*ListParticipantsResponse)(nil), // 86: tidemark.v1.ListParticipantsResponse
+	(*KeptDeletion)(nil),             // 87: tidemark.v1.KeptDeletion
+	(*FindUserRequest)(nil),          // 88: tidemark.v1.FindUserRequest
+	(*FindUserResponse)(nil),         // 89: tidemark.v1.FindUserResponse
+	(*UserTrace)(nil),                // 90: tidemark.v1.UserTrace
+	(*EraseUserRequest)(nil),         // 91: tidemark.v1.EraseUserRequest
+	(*EraseUserResponse)(nil),        // 92: tidemark.v1.EraseUserResponse
+	(*GetUserErasureRequest)(nil),    // 93: tidemark.v1.GetUserErasureRequest
+	(*GetUserErasureResponse)(nil),   // 94: tidemark.v1.GetUserErasureResponse
+	(*UserErasure)(nil),              // 95: tidemark.v1.UserErasure
+	(*UpdateTimelineRequest)(nil),    // 96: tidemark.v1.UpdateTimelineRequest
+	(*UpdateTimelineResponse)(nil),   // 97: tidemark.v1.UpdateTimelineResponse
+	(*ExplainRequest)(nil),           // 98: tidemark.v1.ExplainRequest
+	(*ExplainResponse)(nil),          // 99: tidemark.v1.ExplainResponse
+	(*ExplainedUser)(nil),            // 100: tidemark.v1.ExplainedUser
+	(*Session)(nil),                  // 101: tidemark.v1.Session
+	(*Pushed)(nil),                   // 102: tidemark.v1.Pushed
+	(*InboxEntry)(nil),               // 103: tidemark.v1.InboxEntry
+	(*Replica)(nil),                  // 104: tidemark.v1.Replica
+	(*ReviseRequest)(nil),            // 105: tidemark.v1.ReviseRequest
+	(*RevisedContent)(nil),           // 106: tidemark.v1.RevisedContent
+	(*ReviseResponse)(nil),           // 107: tidemark.v1.ReviseResponse
+	(*TrimRequest)(nil),              // 108: tidemark.v1.TrimRequest
+	(*TrimResponse)(nil),             // 109: tidemark.v1.TrimResponse
+	(*Policy)(nil),                   // 110: tidemark.v1.Policy
+	(*SetPolicyRequest)(nil),         // 111: tidemark.v1.SetPolicyRequest
+	(*SetPolicyResponse)(nil),        // 112: tidemark.v1.SetPolicyResponse
+	(*ImportRequest)(nil),            // 113: tidemark.v1.ImportRequest
+	(*ImportedMarks)(nil),            // 114: tidemark.v1.ImportedMarks
+	(*ImportResponse)(nil),           // 115: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 116: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 117: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 118: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 119: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 120: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 121: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 122: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 123: tidemark.v1.ListTimelinesResponse
+	(*Dialog)(nil),                   // 124: tidemark.v1.Dialog
+	(*UnreadTotals)(nil),             // 125: tidemark.v1.UnreadTotals
+	(*DialogUpdate)(nil),             // 126: tidemark.v1.DialogUpdate
+	(*UpdateDialogsRequest)(nil),     // 127: tidemark.v1.UpdateDialogsRequest
+	(*UpdateDialogsResponse)(nil),    // 128: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsRequest)(nil),       // 129: tidemark.v1.ListDialogsRequest
+	(*ListDialogsResponse)(nil),      // 130: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsRequest)(nil),       // 131: tidemark.v1.SyncDialogsRequest
+	(*SyncDialogsResponse)(nil),      // 132: tidemark.v1.SyncDialogsResponse
+	(*GetUnreadRequest)(nil),         // 133: tidemark.v1.GetUnreadRequest
+	(*UnreadQuery)(nil),              // 134: tidemark.v1.UnreadQuery
+	(*GetUnreadResponse)(nil),        // 135: tidemark.v1.GetUnreadResponse
+	(*UserUnread)(nil),               // 136: tidemark.v1.UserUnread
+	(*Progress)(nil),                 // 137: tidemark.v1.Progress
+	(*DialogChange)(nil),             // 138: tidemark.v1.DialogChange
+	(*CountTagsRequest)(nil),         // 139: tidemark.v1.CountTagsRequest
+	(*CountTagsResponse)(nil),        // 140: tidemark.v1.CountTagsResponse
+	(*TagCount)(nil),                 // 141: tidemark.v1.TagCount
+	(*MessageSummary)(nil),           // 142: tidemark.v1.MessageSummary
+	(*ReactionCount)(nil),            // 143: tidemark.v1.ReactionCount
+	(*TagMark)(nil),                  // 144: tidemark.v1.TagMark
+	(*MessagePlace)(nil),             // 145: tidemark.v1.MessagePlace
+	(*DialogThreads)(nil),            // 146: tidemark.v1.DialogThreads
+	(*Thread)(nil),                   // 147: tidemark.v1.Thread
+	(*ListThreadsRequest)(nil),       // 148: tidemark.v1.ListThreadsRequest
+	(*ListThreadsResponse)(nil),      // 149: tidemark.v1.ListThreadsResponse
+	(*UpdateBlocksRequest)(nil),      // 150: tidemark.v1.UpdateBlocksRequest
+	(*UpdateBlocksResponse)(nil),     // 151: tidemark.v1.UpdateBlocksResponse
+	(*ListBlocksRequest)(nil),        // 152: tidemark.v1.ListBlocksRequest
+	(*ListBlocksResponse)(nil),       // 153: tidemark.v1.ListBlocksResponse
+	nil,                              // 154: tidemark.v1.Message.AttributesEntry
+	nil,                              // 155: tidemark.v1.AppendRequest.AttributesEntry
+	(*Consistency_Linearizable)(nil), // 156: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 157: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 158: tidemark.v1.Consistency.Local
+	nil,                              // 159: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 160: tidemark.v1.Error.MetadataEntry
+	nil,                              // 161: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 162: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 163: tidemark.v1.RevisedContent.AttributesEntry
+	nil,                              // 164: tidemark.v1.Dialog.AttributesEntry
+	nil,                              // 165: tidemark.v1.DialogUpdate.SetAttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 166: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 167: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	152, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	164, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	164, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
-	39,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
-	37,  // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
-	38,  // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
-	36,  // 6: tidemark.v1.Message.withheld:type_name -> tidemark.v1.Withheld
-	164, // 7: tidemark.v1.Message.expires_at:type_name -> google.protobuf.Timestamp
-	35,  // 8: tidemark.v1.Message.gap:type_name -> tidemark.v1.Gap
-	153, // 9: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	164, // 10: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
-	11,  // 11: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	164, // 12: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
-	164, // 13: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
-	164, // 14: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
-	164, // 15: tidemark.v1.ReadRequest.to_time:type_name -> google.protobuf.Timestamp
+	154, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	166, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	166, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	40,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
+	38,  // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
+	39,  // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
+	37,  // 6: tidemark.v1.Message.withheld:type_name -> tidemark.v1.Withheld
+	166, // 7: tidemark.v1.Message.expires_at:type_name -> google.protobuf.Timestamp
+	36,  // 8: tidemark.v1.Message.gap:type_name -> tidemark.v1.Gap
+	155, // 9: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	166, // 10: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	12,  // 11: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
+	166, // 12: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
+	166, // 13: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	166, // 14: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	166, // 15: tidemark.v1.ReadRequest.to_time:type_name -> google.protobuf.Timestamp
 	0,   // 16: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
-	14,  // 17: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
-	15,  // 18: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
-	154, // 19: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	155, // 20: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	156, // 21: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	9,   // 22: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	34,  // 23: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	140, // 24: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	18,  // 25: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
+	15,  // 17: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
+	16,  // 18: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
+	156, // 19: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	157, // 20: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	158, // 21: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	10,  // 22: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
+	35,  // 23: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	142, // 24: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	19,  // 25: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
 	1,   // 26: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
-	59,  // 27: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
-	20,  // 28: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
-	51,  // 29: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	9,   // 30: tidemark.v1.TailResponse.shared:type_name -> tidemark.v1.Message
-	21,  // 31: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	22,  // 32: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	23,  // 33: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	24,  // 34: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	43,  // 35: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	25,  // 36: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	61,  // 37: tidemark.v1.TailEvent.entries:type_name -> tidemark.v1.TailEntries
-	9,   // 38: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	27,  // 39: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	31,  // 40: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
-	14,  // 41: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
+	60,  // 27: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
+	21,  // 28: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
+	52,  // 29: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
+	10,  // 30: tidemark.v1.TailResponse.shared:type_name -> tidemark.v1.Message
+	22,  // 31: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	23,  // 32: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	24,  // 33: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	25,  // 34: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	44,  // 35: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	26,  // 36: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	62,  // 37: tidemark.v1.TailEvent.entries:type_name -> tidemark.v1.TailEntries
+	10,  // 38: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
+	28,  // 39: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
+	32,  // 40: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	15,  // 41: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
 	2,   // 42: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
-	59,  // 43: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
-	56,  // 44: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
-	54,  // 45: tidemark.v1.SyncPosition.catch_up:type_name -> tidemark.v1.CatchUp
-	29,  // 46: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
-	51,  // 47: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
-	44,  // 48: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	34,  // 49: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
-	9,   // 50: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	33,  // 51: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
-	57,  // 52: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
-	55,  // 53: tidemark.v1.SyncTimeline.caught_up:type_name -> tidemark.v1.CaughtUp
-	31,  // 54: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	33,  // 55: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	44,  // 56: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	164, // 57: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	164, // 58: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	66,  // 59: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
-	164, // 60: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	164, // 61: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	157, // 62: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	164, // 63: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	10,  // 64: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
-	42,  // 65: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
-	12,  // 66: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
-	43,  // 67: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	158, // 68: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
-	43,  // 69: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
-	10,  // 70: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
-	46,  // 71: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
-	47,  // 72: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
-	48,  // 73: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
-	12,  // 74: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
-	43,  // 75: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
-	50,  // 76: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
-	43,  // 77: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	14,  // 78: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
-	9,   // 79: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
-	164, // 80: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
-	59,  // 81: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	14,  // 82: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	34,  // 83: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
-	62,  // 84: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
-	14,  // 85: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	65,  // 86: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	51,  // 87: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	9,   // 88: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	78,  // 89: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	136, // 90: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	164, // 91: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
-	101, // 92: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
-	9,   // 93: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	159, // 94: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	60,  // 43: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
+	57,  // 44: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
+	55,  // 45: tidemark.v1.SyncPosition.catch_up:type_name -> tidemark.v1.CatchUp
+	30,  // 46: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
+	52,  // 47: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
+	45,  // 48: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
+	35,  // 49: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	10,  // 50: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
+	34,  // 51: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	58,  // 52: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
+	56,  // 53: tidemark.v1.SyncTimeline.caught_up:type_name -> tidemark.v1.CaughtUp
+	32,  // 54: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	34,  // 55: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	45,  // 56: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	166, // 57: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	166, // 58: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	67,  // 59: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
+	166, // 60: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	166, // 61: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	159, // 62: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	166, // 63: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	11,  // 64: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
+	43,  // 65: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
+	13,  // 66: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
+	44,  // 67: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
+	160, // 68: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	44,  // 69: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
+	11,  // 70: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
+	47,  // 71: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
+	48,  // 72: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
+	49,  // 73: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
+	13,  // 74: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
+	44,  // 75: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
+	51,  // 76: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
+	44,  // 77: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
+	15,  // 78: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
+	10,  // 79: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
+	166, // 80: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
+	60,  // 81: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
+	15,  // 82: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	35,  // 83: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	63,  // 84: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
+	15,  // 85: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	66,  // 86: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	52,  // 87: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	10,  // 88: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	79,  // 89: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
+	138, // 90: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	166, // 91: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	103, // 92: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
+	10,  // 93: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
+	161, // 94: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
 	4,   // 95: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
-	14,  // 96: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	15,  // 96: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
 	3,   // 97: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	33,  // 98: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	51,  // 99: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	44,  // 100: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	71,  // 101: tidemark.v1.ListCursorsResponse.receipt_counts:type_name -> tidemark.v1.ReceiptCounts
-	72,  // 102: tidemark.v1.ReceiptCounts.read:type_name -> tidemark.v1.ReadCount
-	73,  // 103: tidemark.v1.ReceiptCounts.highest:type_name -> tidemark.v1.UserMarks
-	14,  // 104: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	34,  // 98: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	52,  // 99: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	45,  // 100: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	72,  // 101: tidemark.v1.ListCursorsResponse.receipt_counts:type_name -> tidemark.v1.ReceiptCounts
+	73,  // 102: tidemark.v1.ReceiptCounts.read:type_name -> tidemark.v1.ReadCount
+	74,  // 103: tidemark.v1.ReceiptCounts.highest:type_name -> tidemark.v1.UserMarks
+	15,  // 104: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
 	4,   // 105: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	164, // 106: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
-	80,  // 107: tidemark.v1.Conversation.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	166, // 106: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	81,  // 107: tidemark.v1.Conversation.reaction_limits:type_name -> tidemark.v1.ReactionLimits
 	4,   // 108: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
-	81,  // 109: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
-	10,  // 110: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
-	80,  // 111: tidemark.v1.SetParticipantsRequest.reaction_limits:type_name -> tidemark.v1.ReactionLimits
-	79,  // 112: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	12,  // 113: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
-	14,  // 114: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
-	78,  // 115: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
-	79,  // 116: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	86,  // 117: tidemark.v1.ListParticipantsResponse.kept_deletions:type_name -> tidemark.v1.KeptDeletion
-	89,  // 118: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
-	94,  // 119: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
-	94,  // 120: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
+	82,  // 109: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
+	11,  // 110: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
+	81,  // 111: tidemark.v1.SetParticipantsRequest.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	80,  // 112: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	13,  // 113: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	15,  // 114: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	79,  // 115: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
+	80,  // 116: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	87,  // 117: tidemark.v1.ListParticipantsResponse.kept_deletions:type_name -> tidemark.v1.KeptDeletion
+	90,  // 118: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	95,  // 119: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
+	95,  // 120: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
 	5,   // 121: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
-	164, // 122: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
-	164, // 123: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
-	160, // 124: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	34,  // 125: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	9,   // 126: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	101, // 127: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	33,  // 128: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	102, // 129: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	99,  // 130: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	100, // 131: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	104, // 132: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	161, // 133: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	164, // 134: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	34,  // 135: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	165, // 136: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	165, // 137: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	165, // 138: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	165, // 139: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
-	108, // 140: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	9,   // 141: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	9,   // 142: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	112, // 143: tidemark.v1.ImportRequest.marks:type_name -> tidemark.v1.ImportedMarks
-	34,  // 144: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	14,  // 145: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	108, // 146: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	34,  // 147: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	14,  // 148: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	34,  // 149: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	14,  // 150: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	6,   // 151: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	34,  // 152: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 153: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	164, // 154: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	162, // 155: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	164, // 156: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	66,  // 157: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	7,   // 158: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
-	144, // 159: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
-	164, // 160: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
-	80,  // 161: tidemark.v1.Dialog.reaction_limits:type_name -> tidemark.v1.ReactionLimits
-	164, // 162: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	163, // 163: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	142, // 164: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
-	7,   // 165: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
-	124, // 166: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	44,  // 167: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	14,  // 168: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	122, // 169: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	123, // 170: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	51,  // 171: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	14,  // 172: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	122, // 173: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	123, // 174: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	51,  // 175: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	132, // 176: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	14,  // 177: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	143, // 178: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
-	134, // 179: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	51,  // 180: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	123, // 181: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	135, // 182: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	8,   // 183: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
-	7,   // 184: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
-	14,  // 185: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
-	139, // 186: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
-	140, // 187: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	141, // 188: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
-	139, // 189: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
-	145, // 190: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
-	164, // 191: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
-	9,   // 192: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
-	14,  // 193: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
-	145, // 194: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
-	14,  // 195: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
-	10,  // 196: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	13,  // 197: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	17,  // 198: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	26,  // 199: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	30,  // 200: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	40,  // 201: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	45,  // 202: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	52,  // 203: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	58,  // 204: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	97,  // 205: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	103, // 206: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	63,  // 207: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	67,  // 208: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	69,  // 209: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	74,  // 210: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	76,  // 211: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	82,  // 212: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	84,  // 213: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	125, // 214: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	127, // 215: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	129, // 216: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	131, // 217: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	137, // 218: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
-	146, // 219: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
-	148, // 220: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
-	150, // 221: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
-	87,  // 222: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	90,  // 223: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	92,  // 224: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	95,  // 225: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	106, // 226: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	116, // 227: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	109, // 228: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	114, // 229: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	111, // 230: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	118, // 231: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	120, // 232: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	12,  // 233: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	16,  // 234: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	19,  // 235: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	28,  // 236: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	32,  // 237: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	41,  // 238: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	49,  // 239: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	53,  // 240: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	60,  // 241: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	98,  // 242: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	105, // 243: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	64,  // 244: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	68,  // 245: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	70,  // 246: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	75,  // 247: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	77,  // 248: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	83,  // 249: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	85,  // 250: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	126, // 251: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	128, // 252: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	130, // 253: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	133, // 254: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	138, // 255: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
-	147, // 256: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
-	149, // 257: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
-	151, // 258: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
-	88,  // 259: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	91,  // 260: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	93,  // 261: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	96,  // 262: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	107, // 263: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	117, // 264: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	110, // 265: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	115, // 266: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	113, // 267: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	119, // 268: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	121, // 269: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	233, // [233:270] is the sub-list for method output_type
-	196, // [196:233] is the sub-list for method input_type
-	196, // [196:196] is the sub-list for extension type_name
-	196, // [196:196] is the sub-list for extension extendee
-	0,   // [0:196] is the sub-list for field type_name
+	166, // 122: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	166, // 123: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	162, // 124: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	35,  // 125: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	10,  // 126: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	103, // 127: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	34,  // 128: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	104, // 129: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	101, // 130: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	100, // 131: tidemark.v1.ExplainResponse.user:type_name -> tidemark.v1.ExplainedUser
+	6,   // 132: tidemark.v1.ExplainedUser.reach:type_name -> tidemark.v1.Reach
+	103, // 133: tidemark.v1.ExplainedUser.inbox:type_name -> tidemark.v1.InboxEntry
+	102, // 134: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	106, // 135: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	163, // 136: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	166, // 137: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	35,  // 138: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	167, // 139: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	167, // 140: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	167, // 141: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	167, // 142: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	110, // 143: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	10,  // 144: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	10,  // 145: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	114, // 146: tidemark.v1.ImportRequest.marks:type_name -> tidemark.v1.ImportedMarks
+	35,  // 147: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 148: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	110, // 149: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	35,  // 150: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 151: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	35,  // 152: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 153: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	7,   // 154: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	35,  // 155: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 156: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	166, // 157: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	164, // 158: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	166, // 159: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	67,  // 160: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	8,   // 161: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
+	146, // 162: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
+	166, // 163: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
+	81,  // 164: tidemark.v1.Dialog.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	166, // 165: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	165, // 166: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	144, // 167: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	8,   // 168: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
+	126, // 169: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	45,  // 170: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	15,  // 171: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	124, // 172: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	125, // 173: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	52,  // 174: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	15,  // 175: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	124, // 176: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	125, // 177: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	52,  // 178: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	134, // 179: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	15,  // 180: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	145, // 181: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
+	136, // 182: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	52,  // 183: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	125, // 184: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	137, // 185: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	9,   // 186: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
+	8,   // 187: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
+	15,  // 188: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	141, // 189: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	142, // 190: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	143, // 191: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	141, // 192: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	147, // 193: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
+	166, // 194: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
+	10,  // 195: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
+	15,  // 196: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
+	147, // 197: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
+	15,  // 198: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
+	11,  // 199: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	14,  // 200: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	18,  // 201: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	27,  // 202: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	31,  // 203: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	41,  // 204: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	46,  // 205: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	53,  // 206: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	59,  // 207: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	98,  // 208: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	105, // 209: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	64,  // 210: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	68,  // 211: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	70,  // 212: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	75,  // 213: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	77,  // 214: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	83,  // 215: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	85,  // 216: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	127, // 217: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	129, // 218: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	131, // 219: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	133, // 220: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	139, // 221: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	148, // 222: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
+	150, // 223: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
+	152, // 224: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
+	88,  // 225: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	91,  // 226: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	93,  // 227: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	96,  // 228: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	108, // 229: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	118, // 230: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	111, // 231: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	116, // 232: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	113, // 233: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	120, // 234: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	122, // 235: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	13,  // 236: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	17,  // 237: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	20,  // 238: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	29,  // 239: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	33,  // 240: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	42,  // 241: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	50,  // 242: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	54,  // 243: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	61,  // 244: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	99,  // 245: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	107, // 246: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	65,  // 247: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	69,  // 248: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	71,  // 249: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	76,  // 250: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	78,  // 251: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	84,  // 252: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	86,  // 253: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	128, // 254: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	130, // 255: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	132, // 256: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	135, // 257: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	140, // 258: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	149, // 259: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
+	151, // 260: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
+	153, // 261: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
+	89,  // 262: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	92,  // 263: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	94,  // 264: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	97,  // 265: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	109, // 266: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	119, // 267: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	112, // 268: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	117, // 269: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	115, // 270: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	121, // 271: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	123, // 272: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	236, // [236:273] is the sub-list for method output_type
+	199, // [199:236] is the sub-list for method input_type
+	199, // [199:199] is the sub-list for extension type_name
+	199, // [199:199] is the sub-list for extension extendee
+	0,   // [0:199] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -14948,24 +15160,24 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*ListParticipantsRequest_Timeline)(nil),
 		(*ListParticipantsRequest_User)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[94].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[95].OneofWrappers = []any{
 		(*ReviseRequest_Content)(nil),
 		(*ReviseRequest_Redact)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[96].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[97].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[107].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[113].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[115].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[121].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[147].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[98].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[108].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[114].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[116].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[122].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[148].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
-			NumEnums:      9,
-			NumMessages:   155,
+			NumEnums:      10,
+			NumMessages:   156,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
