@@ -89,6 +89,8 @@ type movedCursor struct {
 	tidemark.Cursor
 	// private says that others must not see its floor, and marked that its delivered mark or read mark has moved.
 	private, marked bool
+	// user is nil unless the reader is a participant's device. It is then the cursor of that participant.
+	user *movedCursor
 }
 
 // add adds the outcome of move, and returns its error.
@@ -100,12 +102,21 @@ func (r *AckResult) add(c movedCursor, err error) error {
 		r.Private[len(r.Cursors)] = c.marked
 	}
 	r.Cursors = append(r.Cursors, c.Cursor)
-	return err
+	if c.user == nil {
+		return err
+	}
+	if r.OfUser == nil {
+		r.OfUser = new(AckResult)
+	}
+	return r.OfUser.add(*c.user, err)
 }
 
 // move moves one cursor and returns it. If no mark moves, it writes only the time, and only once
 // per tidemark.CursorLifeInterval, to show that the reader is still active.
 func (t *transition) move(a *Ack, item *AckItem, head *tidemark.Head) (c movedCursor, err error) {
+	if c.user, err = t.moveUser(a, item, head); err != nil {
+		return c, err
+	}
 	var found bool
 	if c.Cursor, found, err = t.batch.Cursor(head.Number, a.Reader); err != nil {
 		return c, err
@@ -118,6 +129,9 @@ func (t *transition) move(a *Ack, item *AckItem, head *tidemark.Head) (c movedCu
 	if a.Rewind {
 		delivered, read, floor = rewind(&c.Cursor, item)
 	}
+	if c.user != nil { // the user's cursor has taken these two marks
+		read, floor = min(read, c.Read), min(floor, c.Floor)
+	}
 	delivered, read = plantedCursorRegress(item, delivered, read)
 	more, moreMoved, err := t.beforeMove(a, item, head, read)
 	if err == nil && floor|c.Floor != 0 {
@@ -125,6 +139,7 @@ func (t *transition) move(a *Ack, item *AckItem, head *tidemark.Head) (c movedCu
 	}
 	c.marked = delivered != c.Delivered || read != c.Read
 	alive := found && t.batch.Level() >= LevelIdleCursors && t.time-c.UpdatedTime >= rule9CursorLife
+	alive = alive || (c.user != nil && c.user.marked)
 	if err != nil || !c.marked && floor == c.Floor && !moreMoved && !alive {
 		return c, err
 	}

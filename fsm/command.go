@@ -42,7 +42,8 @@ type Ack struct {
 }
 
 // AckItem moves the reader's cursor in one timeline. A mark that is nil changes nothing. Neither
-// does a mark that is not beyond the cursor's, unless Ack.Rewind is set.
+// does a mark that is not beyond the cursor's, unless Ack.Rewind is set. From LevelViews on, the read
+// mark and the floor that a participant's device names raise those of the participant.
 type AckItem struct {
 	Timeline tidemark.TimelineID
 	// Delivered and Read are at most the timeline's last SeqID. Read also raises the delivered
@@ -355,4 +356,7 @@ type AckResult struct {
 	// Private has the indexes of the cursors whose floors other participants must not see. The value says that a mark
 	// has moved which they may see.
 	Private map[int]bool
+	// OfUser is nil unless the reader is a participant's device in some timelines. Its Cursors and Private are then
+	// those of the user in these timelines, in the same order.
+	OfUser *AckResult
 }

@@ -65,7 +65,7 @@ func TestAnOpenConversationCrossesTheThresholdOfCounts(t *testing.T) {
 		w.expel("cy")
 		w.readBy(0)
 		cy.wants("ended PERMISSION_DENIED")
-		ann.wants("receipt_counts; receipts bob#laptop=1/1 bob=2/2 u2=0/0")
+		ann.wants("receipt_counts; receipts bob#laptop=1/0 bob=2/2 u2=0/0")
 		w.readBy(2, "u2")
 		ann.wants("receipts u2=2/2")
 	})

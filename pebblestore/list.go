@@ -144,6 +144,9 @@ func (v *view) addReaderCursor(page *query.CursorPage, reader tidemark.ReaderID,
 		return err
 	}
 	h, err := v.listedHead(c.Timeline)
+	if err == nil {
+		err = v.addUserMarks(&h, &c)
+	}
 	if err != nil {
 		return err
 	}

@@ -128,14 +128,16 @@ func emptyHead(id tidemark.TimelineID) tidemark.Head {
 // than the budget, and must then be the only one.
 const withoutMessages = math.MaxUint8
 
-// cursorOrNone returns the cursor of a reader, or one without marks if the reader has none.
+// cursorOrNone returns the marks that hold for a reader, who need not have a cursor.
 func (v *view) cursorOrNone(h *tidemark.Head, reader tidemark.ReaderID) (tidemark.Cursor, error) {
 	c, found, err := v.cursor(h.Number, reader)
 	if !found {
 		c = tidemark.Cursor{Reader: reader, UpdatedTime: tidemark.NoTime}
 	}
-	c.Timeline = h.Timeline
-	return c, err
+	if c.Timeline = h.Timeline; err != nil {
+		return c, err
+	}
+	return c, v.addUserMarks(h, &c)
 }
 
 // classesOf groups timelines by class, lowest first, and rotates each class by turn.

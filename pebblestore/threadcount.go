@@ -39,7 +39,11 @@ func (v *view) counting(h *tidemark.Head, c *tidemark.Cursor) (k counting, err e
 	k.top = dialog.threads.top
 	k.repliesRead = max(dialog.repliesRead(), k.conversation.switched)
 	k.from = max(k.repliesRead+1, firstVisible(h, c), dialog.Floor)
-	if !isUser(c.Reader) { // a device has one mark for everything
+	if err != nil || isUser(c.Reader) {
+		return k, err
+	}
+	shares, err := v.sharesMarks(h, c.Reader)
+	if !shares || c.Read > dialog.Read { // a device's own read mark holds for the replies too
 		k.from = max(k.from, c.Read+1)
 	}
 	return k, err

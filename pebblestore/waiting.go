@@ -19,7 +19,9 @@ func (v *view) waiterOf(h *tidemark.Head, c *tidemark.Cursor) (waiter, error) {
 	}
 	p, err := v.participant(h, tidemark.Principal(c.Reader.User()))
 	if p.Role != 0 {
-		w.next = max(w.next, p.First, c.Floor)
+		marks := *c
+		err = v.addUserMarks(h, &marks)
+		w.next = max(w.next, p.First, marks.Floor)
 		w.lasting = isUser(c.Reader)
 	}
 	return w, err

@@ -137,7 +137,27 @@ func (k *acker) acked(
 	if k.onAck != nil {
 		k.onAck(ctx, a, &acked)
 	}
+	if w.Result.OfUser != nil {
+		k.ackedForUser(ctx, a, w.Result.OfUser, &acked)
+	}
 	return acked, nil
+}
+
+// ackedForUser follows the Ack of a participant's device. It has the receipts of the user's cursors sent, and puts the
+// user's read marks and floors into the answer.
+func (k *acker) ackedForUser(ctx context.Context, a *Ack, ofUser *fsm.AckResult, acked *Acked) {
+	namesMark := func(item AckItem) bool { return item.Read != nil || item.MainRead != 0 || item.Floor != nil }
+	if k.onAck != nil && !a.Rewind && slices.ContainsFunc(a.Items, namesMark) {
+		k.onAck(ctx, &Ack{Reader: tidemark.ReaderID(a.Reader.User()), Items: a.Items},
+			&Acked{Cursors: ofUser.Cursors, Position: acked.Position, private: ofUser.Private})
+	}
+	users := ofUser.Cursors
+	for i := range acked.Cursors {
+		if c := &acked.Cursors[i]; len(users) > 0 && c.Timeline == users[0].Timeline {
+			c.Read, c.Floor = max(c.Read, users[0].Read), max(c.Floor, users[0].Floor)
+			users = users[1:]
+		}
+	}
 }
 
 // ackAnywhere is ack for a read that carries an acknowledgement: if another node leads, it is done

@@ -47,22 +47,14 @@ func TestOnlyAPersonIsToldBeyondTheStartOfATimeline(t *testing.T) {
 	s.want(0, "append conv/1 hi", undelivered)
 }
 
-func TestAckSaysThatADeviceLeavesTheUnreadCount(t *testing.T) {
+func TestAckOfADeviceMovesTheReadMarkOfItsUser(t *testing.T) {
 	t.Parallel()
 	s := shellOfNode(t)
 	s.quiet("participants conv/1 --add ann --add bob --messenger")
 	s.quiet("append conv/1 hi --sender ann")
 	s.quiet("ack conv/1 --reader bob#phone --delivered 1")
-	s.quiet("ack inbox/bob --reader bob#phone --read 1")
-	const note = "leaves the unread count of bob unchanged"
-	if got := s.want(0, "ack conv/1 --reader bob#phone --read 1 -o json", note); !json.Valid([]byte(got.out)) {
-		t.Errorf("the output is %s", got.out)
-	}
 	s.quiet("unread bob -o jsonl", `"unread":"1"`)
-	s.quiet("ack conv/1 --reader bob --read 1")
-	s.want(0, "ack conv/1 --reader bob#phone --read 0 --rewind", note)
+	s.quiet("ack conv/1 --reader bob#phone --read 1")
+	s.quiet("ack conv/1 --reader bob#phone --delivered 0 --rewind")
 	s.quiet("unread bob -o jsonl", `"unread":"0"`)
-	if got := s.want(1, "ack missing --reader bob#phone --read 1"); strings.Contains(got.err, note) {
-		t.Errorf("a refused mark gets the note: %s", got.err)
-	}
 }

@@ -29,8 +29,8 @@ func ackCommand(a *kit.App) *cobra.Command {
 hide the messages before one. If a timeline fails, such as a deleted one, the command reports it
 and updates the others. Cursors only move forward; --rewind sets them to any value, even to 0.
 
-A user's unread count follows the read mark of the plain name, such as alice. The cursor of a device,
-such as alice#phone, is separate, and a note on standard error says so if you give it --read.`,
+A participant has one read mark and one floor, which it and its devices move forward. A device,
+such as alice#phone, has its own delivered mark, and --rewind under its name changes only that.`,
 		Example: `  tidemark ack conv/42 --reader alice --read 10
   tidemark ack conv/42 --reader alice#phone --delivered 12
   tidemark ack conv/42 --reader alice --read 7 --rewind`,
@@ -64,7 +64,7 @@ such as alice#phone, is separate, and a note on standard error says so if you gi
 			}
 			return a.Call(ctx, func(ctx context.Context, c *client.Client) error {
 				cursors, err := c.Ack(ctx, tidemark.ReaderID(reader), items...)
-				return printAcked(a, cursors, err, read > 0)
+				return printPartial(a, cursors, err)
 			})
 		},
 	}
@@ -92,17 +92,8 @@ func rewindCursors(
 	}
 	return a.Call(ctx, func(ctx context.Context, c *client.Client) error {
 		cursors, err := c.Rewind(ctx, reader, items...)
-		return printAcked(a, cursors, err, marks.Read != nil)
+		return printPartial(a, cursors, err)
 	})
-}
-
-// printAcked is printPartial for an acknowledgement. marksRead says that it had a read mark.
-func printAcked(a *kit.App, cursors []client.Cursor, err error, marksRead bool) error {
-	err = printPartial(a, cursors, err)
-	if marksRead {
-		noteDeviceMark(a, cursors)
-	}
-	return err
 }
 
 func leaveCommand(a *kit.App) *cobra.Command {

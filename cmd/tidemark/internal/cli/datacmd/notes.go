@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -42,35 +41,17 @@ func noteUndelivered(ctx context.Context, a *kit.App, c *client.Client, result *
 		shellArgument(string(result.Timeline)))
 }
 
-// noteDeviceMark tells the user that the read marks in cursors, if they are a device's, count for nothing in its
-// user's dialogs.
-func noteDeviceMark(a *kit.App, cursors []client.Cursor) {
-	i := slices.IndexFunc(cursors, func(c client.Cursor) bool {
-		return c.Reader.User() != string(c.Reader) && c.Timeline.HasDialogs()
-	})
-	if i < 0 {
-		return
-	}
-	reader := cursors[i].Reader
-	fmt.Fprintf(a.Err, "note: the read mark of the device %s leaves the unread count of %s unchanged\n"+
-		"  To change that count, repeat the command with --reader %s\n",
-		kit.Printable(string(reader)), kit.Printable(reader.User()), shellWord(reader.User()))
-}
-
 var plainWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 
-// shellWord quotes a name for a command that the user may paste into a shell.
-func shellWord(name string) string {
-	if plainWord.MatchString(name) {
-		return name
-	}
-	return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
-}
-
-// shellArgument is shellWord for the last argument of a command, which must not be taken for a flag.
+// shellArgument quotes a name as the last argument of a command that the user may paste into a shell. The name must
+// not be taken for a flag.
 func shellArgument(name string) string {
-	if strings.HasPrefix(name, "-") {
-		return "-- " + shellWord(name)
+	word := name
+	if !plainWord.MatchString(name) {
+		word = "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
 	}
-	return shellWord(name)
+	if strings.HasPrefix(name, "-") {
+		return "-- " + word
+	}
+	return word
 }
