@@ -50,7 +50,7 @@ func (a *Access) Revoke(ctx context.Context, g tidemark.Grant) (AccessChanged, e
 func grantMessage(g *tidemark.Grant) *pb.Grant {
 	return &pb.Grant{
 		Subject: string(g.Subject), Verbs: g.Verbs.Names(), Scope: g.Scope, Exact: g.Exact, Deny: g.Deny,
-		Participants: g.Participants,
+		Participants: g.Participants, AsUser: g.AsUser,
 	}
 }
 
@@ -204,7 +204,15 @@ func (d *Decision) First(verb tidemark.Verbs) tidemark.SeqID {
 
 // Decide is [Access.Can] with the reasons.
 func (a *Access) Decide(ctx context.Context, p tidemark.Principal, id tidemark.TimelineID) (Decision, error) {
-	request := &pb.CanRequest{Principal: string(p), Timeline: string(id)}
+	return a.DecideAs(ctx, "", p, id)
+}
+
+// DecideAs is [Access.Decide] for the calls in which the principal names a reader. In a conversation, the decision has
+// the participation of the reader's user.
+func (a *Access) DecideAs(
+	ctx context.Context, reader tidemark.ReaderID, p tidemark.Principal, id tidemark.TimelineID,
+) (Decision, error) {
+	request := &pb.CanRequest{Principal: string(p), Timeline: string(id), Reader: string(reader)}
 	reply, err := do(ctx, a.c, call{name: "Can"}, func(ctx context.Context, node *endpoint) (*pb.CanResponse, error) {
 		return node.access.Can(ctx, request)
 	})

@@ -123,7 +123,8 @@ func AckPrevious(reader tidemark.ReaderID, delivered, read tidemark.SeqID) ReadO
 	})
 }
 
-// As reads on behalf of reader: the read leaves out messages before the floor of its cursor.
+// As reads for a user, or for a device as user#device. In a conversation, the read gets what that user's own token
+// would get. In any timeline, it leaves out the messages before the reader's floor.
 func As(reader tidemark.ReaderID) ReadOption {
 	return readOption(func(o *readOptions) { o.request.Reader = string(reader) })
 }
@@ -270,8 +271,17 @@ func (c *Client) read(ctx context.Context, request *pb.ReadRequest) (*Page, erro
 func (c *Client) Get(
 	ctx context.Context, timeline tidemark.TimelineID, seq tidemark.SeqID, consistency ...Consistency,
 ) (Message, error) {
+	return c.GetAs(ctx, "", timeline, seq, consistency...)
+}
+
+// GetAs is [Client.Get] for a user, or for a device as user#device. In a conversation, it gets what that user's own
+// token would get.
+func (c *Client) GetAs(
+	ctx context.Context, reader tidemark.ReaderID, timeline tidemark.TimelineID, seq tidemark.SeqID,
+	consistency ...Consistency,
+) (Message, error) {
 	by := &pb.GetRequest_SeqId{SeqId: uint64(seq)}
-	return c.get(ctx, &pb.GetRequest{Timeline: string(timeline), By: by}, consistency)
+	return c.get(ctx, &pb.GetRequest{Timeline: string(timeline), By: by, Reader: string(reader)}, consistency)
 }
 
 // GetByID returns the message with the message id. Apart from that it is [Client.Get]. It shows
@@ -279,8 +289,16 @@ func (c *Client) Get(
 func (c *Client) GetByID(
 	ctx context.Context, timeline tidemark.TimelineID, id tidemark.MessageID, consistency ...Consistency,
 ) (Message, error) {
+	return c.GetByIDAs(ctx, "", timeline, id, consistency...)
+}
+
+// GetByIDAs is [Client.GetByID] for a reader, as in [Client.GetAs].
+func (c *Client) GetByIDAs(
+	ctx context.Context, reader tidemark.ReaderID, timeline tidemark.TimelineID, id tidemark.MessageID,
+	consistency ...Consistency,
+) (Message, error) {
 	by := &pb.GetRequest_MessageId{MessageId: string(id)}
-	return c.get(ctx, &pb.GetRequest{Timeline: string(timeline), By: by}, consistency)
+	return c.get(ctx, &pb.GetRequest{Timeline: string(timeline), By: by, Reader: string(reader)}, consistency)
 }
 
 func (c *Client) get(ctx context.Context, request *pb.GetRequest, given []Consistency) (Message, error) {

@@ -103,6 +103,7 @@ type TailEvent struct {
 	Last tidemark.SeqID
 	// Err is why the subscription has ended. It wraps
 	//   - [tidemark.ErrInvalid] or [tidemark.ErrOverloaded] if the node refuses the subscription;
+	//   - [tidemark.ErrPermissionDenied] if the caller or its reader may not see the timeline, or no longer;
 	//   - [tidemark.ErrDiverged] if the timeline no longer has the messages that were delivered, as
 	//     after a restore of older data. [Client.LastEqual] finds the SeqID to continue from;
 	//   - [tidemark.ErrHistoryChanged] if the cluster has changed its history and the client knows
@@ -119,6 +120,7 @@ type followOptions struct {
 	newest     bool
 	notifyOnly bool
 	priority   pb.TailPriority
+	reader     tidemark.ReaderID
 }
 
 // After starts after the message with the SeqID seq, usually the last one that the caller has. The
@@ -135,6 +137,12 @@ func AfterDigest(d Digest) FollowOption {
 
 // FromNow starts after the last message that the node has.
 func FromNow() FollowOption { return func(o *followOptions) { o.newest = true } }
+
+// FollowAs follows for a user, or for a device as user#device. In a conversation, the subscription gets what that
+// user's own token would get, and ends when the user is removed. One [Tail] can follow a timeline for many readers.
+func FollowAs(reader tidemark.ReaderID) FollowOption {
+	return func(o *followOptions) { o.reader = reader }
+}
 
 // NotifyOnly delivers the last SeqID of the timeline instead of its messages.
 func NotifyOnly() FollowOption { return func(o *followOptions) { o.notifyOnly = true } }

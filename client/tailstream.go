@@ -183,6 +183,7 @@ func (t *Tail) nextRequest() *pb.TailRequest {
 func (s *Subscription) request(withDigest bool) *pb.TailSubscription {
 	item := &pb.TailSubscription{
 		Tag: s.tag, Timeline: string(s.Timeline), NotifyOnly: s.options.notifyOnly, Priority: s.options.priority,
+		Reader: string(s.options.reader),
 	}
 	if !s.known {
 		item.Start = &pb.TailSubscription_Newest{Newest: true}
