@@ -152,6 +152,9 @@ func (s *session) begin(r *http.Request, following web.Subscriptions) error {
 		if asked.GetNotifyOnly() {
 			return tidemark.Invalid("notify_only", "is not served by gateways")
 		}
+		if asked.GetReader() != "" {
+			return tidemark.Invalid("reader", "is not served by gateways for events; use the user's token, or a node")
+		}
 		follow := &pb.Follow{
 			Timeline: asked.GetTimeline(), AfterSeqId: asked.GetAfterSeqId(), Newest: asked.GetNewest(),
 		}

@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -27,11 +28,9 @@ func (g *guard) judgeStreamed(ctx context.Context, signal *pb.SignalRequest) err
 	return g.cluster.admit(ctx, pb.SessionService_Signal_FullMethodName, func(ctx context.Context) error {
 		for _, id := range signal.GetTimelines() {
 			d, err := g.cluster.may(ctx, tokenOf(ctx), tidemark.VerbAppend, tidemark.TimelineID(id))
-			if err != nil {
-				return err
-			}
+			// A frontend has append only as the sender whom it names. The node judges that.
 			if d.Verbs&textstream.BackendVerbs == 0 {
-				return textstream.ErrRestricted
+				return cmp.Or(err, textstream.ErrRestricted)
 			}
 		}
 		return nil

@@ -61,7 +61,7 @@ var routes = withQueryForms([]Route{{
 	Name: "getMessage", Method: http.MethodGet, Path: "/v1/timelines/{id}/message",
 	Summary: "Find one message by its message id or its SeqId.",
 	Request: &pb.GetRequest{}, Response: &pb.GetResponse{}, Reads: true,
-	Query: []string{"message_id", "seq_id", "without_content"},
+	Query: []string{"message_id", "seq_id", "without_content", "reader"},
 	call:  pb.TimelineService_Get_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "getTags", Method: http.MethodGet, Path: "/v1/timelines/{id}/tags",
@@ -72,12 +72,12 @@ var routes = withQueryForms([]Route{{
 }, {
 	Name: "followTimeline", Method: http.MethodGet, Path: "/v1/timelines/{id}/events",
 	Summary: "Follow a timeline as Server-Sent Events.",
-	Request: &pb.TailSubscription{}, Query: []string{"after_seq_id", "newest", "notify_only"},
+	Request: &pb.TailSubscription{}, Query: []string{"after_seq_id", "newest", "notify_only", "reader"},
 	serve: (*Door).serveEvents,
 }, {
 	Name: "followTimelines", Method: http.MethodGet, Path: "/v1/events",
 	Summary: "Follow up to 32 timelines as Server-Sent Events. Repeat timeline, and after_seq_id if it is given.",
-	Request: &pb.TailSubscription{}, Query: []string{"timeline", "after_seq_id", "newest", "notify_only"},
+	Request: &pb.TailSubscription{}, Query: []string{"timeline", "after_seq_id", "newest", "notify_only", "reader"},
 	serve: (*Door).serveEvents,
 }, {
 	Name: "getTimelines", Method: http.MethodGet, Path: "/v1/timelines",

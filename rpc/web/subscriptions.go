@@ -40,7 +40,7 @@ func (x *exchange) subscriptions() (Subscriptions, error) {
 			return nil, tidemark.Invalid("timeline", "must name each timeline once")
 		}
 		all[i] = &pb.TailSubscription{Tag: uint64(i), Timeline: timeline}
-		for _, name := range []string{"after_seq_id", "newest", "notify_only"} {
+		for _, name := range []string{"after_seq_id", "newest", "notify_only", "reader"} {
 			texts := x.query[name]
 			if name == "after_seq_id" && len(starts) > 0 {
 				texts = starts[i : i+1]
