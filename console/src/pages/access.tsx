@@ -37,9 +37,11 @@ function List<K extends keyof AccessRecord>(p: {
 const verbsOf = (v: Params) => (v.verbs ?? "").split(/[\s,]+/).filter(Boolean);
 
 const onlyParticipants = "only for participants";
+const asNamedUser = "as the named user";
 
 /** It is undefined instead of false, because an older node refuses a request that has the field at all. */
 const forParticipants = (v: Params) => v.holds === onlyParticipants || undefined;
+const asUser = (v: Params) => v.holds === asNamedUser || undefined;
 
 const allow = (
   <Act
@@ -47,12 +49,14 @@ const allow = (
     fields={{
       subject: { label: "Subject", required: true }, verbs: { label: "Verbs", hint: "read,tail", required: true },
       scope: { label: "Scope", hint: "conv/", required: true },
-      holds: { label: "Holds", options: ["in the whole scope", onlyParticipants] },
+      holds: { label: "Holds", options: ["in the whole scope", onlyParticipants, asNamedUser] },
     }}
     command={(v) => command("grant", v.subject || "SUBJECT", verbsOf(v).join() || "VERBS", v.scope || "SCOPE",
-      forParticipants(v) && "--participants")}
+      forParticipants(v) && "--participants", asUser(v) && "--as-user")}
     run={(signal, v) => change({
-      grant: { subject: v.subject, verbs: verbsOf(v), scope: v.scope, participants: forParticipants(v) },
+      grant: {
+        subject: v.subject, verbs: verbsOf(v), scope: v.scope, participants: forParticipants(v), as_user: asUser(v),
+      },
     }, signal)}
   />
 );
@@ -62,7 +66,7 @@ const revoke = (g: Grant) => (
     label="Revoke" title={`Revoke ${g.verbs.join(", ")} of ${g.subject}`}
     effect={g.deny ? "What other grants allow is then allowed again." : "Streams that depend on it end."}
     command={() => command("revoke", g.subject, g.verbs.join(), g.scope || "--everywhere", g.exact && "--exact",
-      g.deny && "--deny", g.participants && "--participants")}
+      g.deny && "--deny", g.participants && "--participants", g.as_user && "--as-user")}
     run={(signal) => change({ revoke: g }, signal)}
   />
 );

@@ -15,7 +15,10 @@ export const grantColumns = {
   Effect: (g: Grant) => <Badge tone={g.deny ? "bad" : "good"}>{g.deny ? "deny" : "allow"}</Badge>,
   Verbs: (g: Grant) => g.verbs.join(", "),
   Scope: (g: Grant) => (
-    <>{g.exact ? `exactly ${g.scope}` : g.scope || "everywhere"} {g.participants && <Badge>for participants</Badge>}</>
+    <>
+      {g.exact ? `exactly ${g.scope}` : g.scope || "everywhere"} {g.participants && <Badge>for participants</Badge>}
+      {g.as_user && <Badge>as the named user</Badge>}
+    </>
   ),
 };
 

@@ -43,7 +43,7 @@ func TestRunTellsErrors(t *testing.T) {
 		{[]string{"read", "conv/1", "--from", "-1"}, exit.Usage, `--from must be a whole number from 0; it is "-1"`},
 		{[]string{"policy", "set", "conv/", "--max-age", "1"}, exit.Usage, `--max-age must be a duration such as 90s, 15m, 12h or 30d; it is "1"`},
 		{[]string{"serve", "--disk-reserve", "much"}, exit.Usage, `--disk-reserve: "much" is not a size`},
-		{[]string{"read", "conv/1", "--reader", "bob"}, exit.Usage, "--reader needs --ack-delivered or --ack-read"},
+		{[]string{"read", "conv/1", "--ack-read", "1"}, exit.Usage, "--ack-delivered and --ack-read need --reader"},
 		{[]string{"read", "conv/1", "--ack-read", "1"}, exit.Usage, "--ack-delivered and --ack-read need --reader"},
 		{[]string{"check", "--data-dir", "/nonexistent"}, exit.Failed, "/nonexistent"},
 		{[]string{"read", "conv/1", "--consistency", "eventual"}, exit.Usage, "--consistency must be"},

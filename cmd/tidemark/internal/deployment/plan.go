@@ -13,6 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/rights"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -24,6 +25,8 @@ const (
 	Add     Action = "add"
 	Replace Action = "replace"
 	Remove  Action = "remove"
+	// Supersede removes an ordinary grant that the file has as the named user.
+	Supersede Action = "remove superseded"
 )
 
 // Change is one difference between a cluster and the file.
@@ -66,61 +69,24 @@ func (d *Deployment) Compare(ctx context.Context, dir *Directory, cluster *clien
 // Begin records in the directory what Compare has seen. Call it before the first change.
 func (p *Plan) Begin() error { return p.dir.saveLedger() }
 
-// grantSet has the verbs of each grant. The keys have none.
-type grantSet map[tidemark.Grant]tidemark.Verbs
-
-func (s grantSet) add(g tidemark.Grant) {
-	verbs := g.Verbs
-	g.Verbs = 0
-	s[g] |= verbs
-}
-
-// without returns the grants with an effect that the other set lacks.
-func (s grantSet) without(other grantSet, deny bool) (rest []tidemark.Grant) {
-	for g, verbs := range s {
-		verbs &^= other[g]
-		// One change must not mix verbs on users with others.
-		for _, part := range []tidemark.Verbs{verbs & tidemark.UserVerbs, verbs &^ tidemark.UserVerbs} {
-			if g.Verbs = part; part != 0 && g.Deny == deny {
-				rest = append(rest, g)
-			}
-		}
-	}
-	slices.SortFunc(rest, func(a, b tidemark.Grant) int {
-		return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.String(), b.String()))
-	})
-	return rest
-}
-
 func (p *Plan) grants(ctx context.Context) error {
-	access := p.cluster.Access()
-	have, want := make(grantSet), make(grantSet)
-	for _, g := range p.file.grants {
-		want.add(g)
+	access, want := p.cluster.Access(), rights.Collect(p.file.grants)
+	have, err := rights.Stored(ctx, access, "")
+	if err != nil {
+		return err
 	}
-	for record, err := range access.Records(ctx, pb.AccessKind_ACCESS_KIND_GRANTS, "") {
-		if err != nil {
-			return err
+	plan := func(action Action, do func(context.Context, tidemark.Grant) (client.AccessChanged, error),
+		grants ...[]tidemark.Grant,
+	) {
+		for _, g := range slices.Concat(grants...) {
+			p.Changes = append(p.Changes, Change{action, "grant", g.String(),
+				func(ctx context.Context) (client.AccessChanged, error) { return do(ctx, g) }})
 		}
-		g := record.GetGrant()
-		verbs, err := tidemark.ParseVerbs("a grant of the cluster", g.GetVerbs())
-		if err != nil {
-			return err
-		}
-		have.add(tidemark.Grant{
-			Subject: tidemark.Subject(g.GetSubject()), Verbs: verbs, Scope: g.GetScope(),
-			Exact: g.GetExact(), Deny: g.GetDeny(), Participants: g.GetParticipants(),
-		})
 	}
 	// Denials come first and go last, so nobody gets more in between than before or after.
-	for _, g := range slices.Concat(want.without(have, true), want.without(have, false)) {
-		p.Changes = append(p.Changes, Change{Add, "grant", g.String(),
-			func(ctx context.Context) (client.AccessChanged, error) { return access.Grant(ctx, g) }})
-	}
-	for _, g := range slices.Concat(have.without(want, false), have.without(want, true)) {
-		p.Changes = append(p.Changes, Change{Remove, "grant", g.String(),
-			func(ctx context.Context) (client.AccessChanged, error) { return access.Revoke(ctx, g) }})
-	}
+	plan(Add, access.Grant, want.Without(have, true), want.Without(have, false))
+	plan(Supersede, access.Revoke, have.Supersede(want))
+	plan(Remove, access.Revoke, have.Without(want, false), have.Without(want, true))
 	return nil
 }
 

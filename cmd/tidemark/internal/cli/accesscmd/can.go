@@ -15,7 +15,7 @@ import (
 )
 
 func canCommand(a *kit.App) *cobra.Command {
-	var principal string
+	var principal, reader string
 	cmd := &cobra.Command{
 		Use: "can VERBS [TIMELINE]", Short: "Check whether the grants allow something", Args: cobra.RangeArgs(1, 2),
 		Long: `Print yes, or print no and end with status 1. Without a TIMELINE, ask about the whole cluster.
@@ -31,15 +31,16 @@ If the answer depends on who is a participant, a second line says how.`,
 			}
 			timeline := tidemark.TimelineID(strings.Join(args[1:], ""))
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				d, err := c.Access().Decide(ctx, tidemark.Principal(principal), timeline)
+				d, err := c.Access().DecideAs(ctx, tidemark.ReaderID(reader), tidemark.Principal(principal), timeline)
 				if err != nil {
 					return explainPlaintext(a, err)
 				}
-				return printDecision(a, &d, wanted, cmp.Or(principal, "the caller"), timeline)
+				return printDecision(a, &d, wanted, cmp.Or(tidemark.UserOf(reader), principal, "the caller"), timeline)
 			})
 		},
 	}
 	cmd.Flags().StringVar(&principal, "principal", "", "ask about this principal's `name`; it needs the verb admin")
+	cmd.Flags().StringVar(&reader, "reader", "", "ask about calls that name this `user`, or user#device")
 	return cmd
 }
 

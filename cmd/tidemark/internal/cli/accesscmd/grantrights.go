@@ -40,7 +40,7 @@ func (f *rightsFlags) parse(args []string) ([]tidemark.Grant, error) {
 		g, err := f.verbs.parse(args)
 		return []tidemark.Grant{g}, err
 	case len(args) > 2 || f.verbs != grantFlags{everywhere: f.verbs.everywhere}:
-		return nil, exit.Usagef("--rights goes without VERBS, --exact, --deny and --participants")
+		return nil, exit.Usagef("--rights goes without VERBS, --exact, --deny, --participants and --as-user")
 	case tidemark.Subject(args[0]) == tidemark.Everyone.Subject() && set.Name != rights.User:
 		return nil, exit.Usagef("%s includes every user, so it takes only --rights user", args[0])
 	}

@@ -18,6 +18,7 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/cmd/tidemark/internal/rights"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -33,7 +34,7 @@ but not inbox/alice. The part {sub} stands for the caller. With the verbs on use
 principals, such as user:, or with --exact one principal.`
 
 // grantFlags are the flags of grant and revoke.
-type grantFlags struct{ exact, deny, everywhere, participants bool }
+type grantFlags struct{ exact, deny, everywhere, participants, asUser bool }
 
 func (f *grantFlags) register(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.exact, "exact", false, "SCOPE is one timeline, and nothing below it")
@@ -41,11 +42,16 @@ func (f *grantFlags) register(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.everywhere, "everywhere", false, "all timelines, in place of a SCOPE")
 	cmd.Flags().BoolVar(&f.participants, "participants", false,
 		"the grant holds only where the caller is a participant, and as far as its role goes")
+	cmd.Flags().BoolVar(&f.asUser, "as-user", false,
+		"in a conversation, the grant gives only the rights of the user whom a call names")
 }
 
 // parse returns the grant of SUBJECT VERBS [SCOPE]. A scope that a shell has dropped must not grant everything.
 func (f *grantFlags) parse(args []string) (g tidemark.Grant, err error) {
-	g = tidemark.Grant{Subject: tidemark.Subject(args[0]), Exact: f.exact, Deny: f.deny, Participants: f.participants}
+	g = tidemark.Grant{
+		Subject: tidemark.Subject(args[0]), Exact: f.exact, Deny: f.deny, Participants: f.participants,
+		AsUser: f.asUser,
+	}
 	if len(args) < 2 {
 		return g, exit.Usagef("VERBS must be given")
 	}
@@ -72,7 +78,8 @@ func grantCommand(a *kit.App) *cobra.Command {
 		Use: "grant SUBJECT VERBS [SCOPE]", Short: "Allow or deny verbs to a principal or a role",
 		Long: "Add verbs to a grant. Everything is denied unless a grant allows it. A denial of read also\n" +
 			"denies tail, changes and inspect. With --rights, leave out VERBS: the subject gets the least that a\n" +
-			"user, a backend or a server needs for the conversations in SCOPE.\n\n" + grantHelp,
+			"user, a backend or a server needs for the conversations in SCOPE. The set frontend replaces the\n" +
+			"subject's ordinary read, tail, append, revise and ack-any on that SCOPE.\n\n" + grantHelp,
 		Example: `  tidemark grant role:everyone read,tail,ack 'inbox/{sub}'
   tidemark grant role:everyone read,tail,append,revise,ack conv/ --participants
   tidemark grant alice read,append conv/
@@ -91,23 +98,38 @@ func grantCommand(a *kit.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var done []string
-			for _, g := range grants {
-				done = append(done, g.String())
-			}
-			return changeAccess(a, cmd, "granted: "+strings.Join(done, "; "),
-				func(ctx context.Context, c *client.Access) (changed client.AccessChanged, err error) {
-					for _, g := range grants {
-						if changed, err = c.Grant(ctx, g); err != nil {
-							break
-						}
-					}
-					return changed, err
-				})
+			return grant(a, cmd, grants, flags.set.Name == rights.Frontend)
 		},
 	}
 	flags.register(cmd)
 	return kit.TakesPrincipal(cmd)
+}
+
+// grant makes some grants of one subject. With supersede, it then revokes the ordinary grants that they stand in for.
+func grant(a *kit.App, cmd *cobra.Command, grants []tidemark.Grant, supersede bool) error {
+	return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
+		var changed client.AccessChanged
+		var granted, superseded []string
+		for _, g := range grants {
+			if changed, err = c.Access().Grant(ctx, g); err != nil {
+				return explainPlaintext(a, err)
+			}
+			granted = append(granted, g.String())
+		}
+		if supersede {
+			have, err := rights.Stored(ctx, c.Access(), grants[0].Subject)
+			if err != nil {
+				return err
+			}
+			for _, g := range have.Supersede(rights.Collect(grants)) {
+				if changed, err = c.Access().Revoke(ctx, g); err != nil {
+					return fmt.Errorf("granted the set, but could not revoke %q; repeat the command: %w", &g, err)
+				}
+				superseded = append(superseded, g.String())
+			}
+		}
+		return printChange(a, changed, "granted: "+strings.Join(granted, "; "), superseded)
+	})
 }
 
 func revokeCommand(a *kit.App) *cobra.Command {
@@ -175,12 +197,23 @@ func changeAccess(
 		if err != nil && changed.Key == "" {
 			return explainPlaintext(a, err)
 		}
-		kit.WarnUnconfirmed(a, changed.Unconfirmed)
-		document := struct {
-			Key         string   `json:"key,omitempty"`
-			Unconfirmed []string `json:"unconfirmed_members,omitempty"`
-		}{changed.Key, changed.Unconfirmed}
-		return cmp.Or(err, a.PrintOne(document, func(t *kit.Table) { t.Row(cmp.Or(changed.Key, done)) }))
+		return cmp.Or(err, printChange(a, changed, done, nil))
+	})
+}
+
+// printChange says that a change is done, and names the grants that it has superseded.
+func printChange(a *kit.App, changed client.AccessChanged, done string, superseded []string) error {
+	kit.WarnUnconfirmed(a, changed.Unconfirmed)
+	document := struct {
+		Key         string   `json:"key,omitempty"`
+		Unconfirmed []string `json:"unconfirmed_members,omitempty"`
+		Superseded  []string `json:"superseded,omitempty"`
+	}{changed.Key, changed.Unconfirmed, superseded}
+	return a.PrintOne(document, func(t *kit.Table) {
+		t.Row(cmp.Or(changed.Key, done))
+		for _, g := range superseded {
+			t.Row("revoked, because these grants supersede it: " + g)
+		}
 	})
 }
 
@@ -247,6 +280,9 @@ func accessRow(r *tidemarkv1.AccessRecord) (proto.Message, []any) {
 		}
 		if g.GetParticipants() {
 			scope += " (participants)"
+		}
+		if g.GetAsUser() {
+			scope += " (as user)"
 		}
 		return g, []any{g.GetSubject(), effect, strings.Join(g.GetVerbs(), ","), scope}
 	}

@@ -73,7 +73,7 @@ SeqId, even if it was read backward. A table shows tags in brackets, and summari
 	flags.BoolVar(&f.all, "all", false, "read to the end instead of one page")
 	flags.IntVar(&f.limit, "limit", tidemark.DefaultPageMessages, "maximum number of messages in a page, 1 to 1000")
 	flags.IntVar(&f.maxBytes, "max-bytes", tidemark.MaxPageBytes, "maximum size of a page in bytes")
-	flags.StringVar(&f.reader, "reader", "", "`name` of the reader for --ack-delivered, --ack-read, tags and summaries")
+	flags.StringVar(&f.reader, "reader", "", kit.ReaderUsage)
 	flags.Uint64Var(&f.delivered, "ack-delivered", 0,
 		"also acknowledge that the reader has received everything up to this `SeqId`")
 	flags.Uint64Var(&f.read, "ack-read", 0, "also acknowledge that the reader has read everything up to this `SeqId`")
@@ -126,8 +126,6 @@ func (f *readFlags) options(cmd *cobra.Command) ([]client.ReadOption, error) {
 	switch acks := f.delivered > 0 || f.read > 0; {
 	case acks && f.reader == "":
 		return nil, exit.Usagef("--ack-delivered and --ack-read need --reader")
-	case !acks && f.reader != "" && len(selected) == 0:
-		return nil, exit.Usagef("--reader needs --ack-delivered or --ack-read, or a flag such as --tag or --summaries")
 	case acks && f.all:
 		return nil, exit.Usagef("--ack-delivered and --ack-read exclude --all")
 	case !acks:
@@ -244,7 +242,7 @@ func readAll(ctx context.Context, a *kit.App, timeline tidemark.TimelineID, opti
 func getCommand(a *kit.App) *cobra.Command {
 	var consistency ConsistencyFlags
 	var seq uint64
-	var id string
+	var id, reader string
 	cmd := &cobra.Command{
 		Use:     "get TIMELINE SEQ-ID | --message-id ID",
 		Short:   "Get a message by SeqId or message id",
@@ -255,14 +253,14 @@ func getCommand(a *kit.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			timeline := tidemark.TimelineID(args[0])
+			timeline, as := tidemark.TimelineID(args[0]), tidemark.ReaderID(reader)
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				var message client.Message
 				var err error
 				if cmd.Flags().Changed("message-id") {
-					message, err = c.GetByID(ctx, timeline, tidemark.MessageID(id), chosen)
+					message, err = c.GetByIDAs(ctx, as, timeline, tidemark.MessageID(id), chosen)
 				} else {
-					message, err = c.Get(ctx, timeline, tidemark.SeqID(seq), chosen)
+					message, err = c.GetAs(ctx, as, timeline, tidemark.SeqID(seq), chosen)
 				}
 				if err != nil {
 					return err
@@ -278,6 +276,7 @@ func getCommand(a *kit.App) *cobra.Command {
 	consistency.Register(cmd)
 	cmd.Flags().Uint64Var(&seq, "seq", 0, seqUsage)
 	cmd.Flags().StringVar(&id, "message-id", "", "`id` of the message")
+	cmd.Flags().StringVar(&reader, "reader", "", kit.ReaderUsage)
 	cmd.MarkFlagsOneRequired("seq", "message-id")
 	cmd.MarkFlagsMutuallyExclusive("seq", "message-id")
 	return cmd

@@ -16,6 +16,7 @@ import (
 // tailFlags select the messages to follow, and when to stop.
 type tailFlags struct {
 	after      string
+	reader     string
 	from       uint64
 	newest     bool
 	notifyOnly bool
@@ -67,6 +68,7 @@ too.`,
 	flags.BoolVar(&f.notifyOnly, "notify-only", false, "print only the last SeqId of each timeline, not its messages")
 	flags.BoolVar(&f.untilQuiet, "until-caught-up", false, "stop after the last existing message")
 	flags.IntVar(&f.limit, "limit", 0, "stop after this many messages; 0 for no limit")
+	flags.StringVar(&f.reader, "reader", "", kit.ReaderUsage)
 	cmd.MarkFlagsMutuallyExclusive("after", "from", "newest")
 	return cmd
 }
@@ -91,7 +93,7 @@ func runTail(
 		return err
 	}
 	defer t.Close()
-	options := []client.FollowOption{client.AfterDigest(after)}
+	options := []client.FollowOption{client.AfterDigest(after), client.FollowAs(tidemark.ReaderID(f.reader))}
 	if f.newest {
 		options = append(options, client.FromNow())
 	}

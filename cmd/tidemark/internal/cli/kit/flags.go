@@ -15,6 +15,9 @@ import (
 // PrefixUsage describes the flag --prefix.
 const PrefixUsage = "only timelines whose ids start with this prefix"
 
+// ReaderUsage describes the flag --reader of a command that reads.
+const ReaderUsage = "read for this `user`, or user#device; in a conversation, get only what that user may see"
+
 // InitialClusterUsage describes the flag --initial-cluster.
 const InitialClusterUsage = "first members of the cluster with their Raft addresses, `n1=HOST:PORT`,…"
 

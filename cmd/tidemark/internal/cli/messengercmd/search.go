@@ -52,6 +52,7 @@ Put -- before a query that begins with a minus, or with the word serve or rebuil
 	flags.StringVar(&r.Prefix, "prefix", "", kit.PrefixUsage)
 	flags.StringVar(&r.Timeline, "timeline", "", "only the timeline with this `id`")
 	flags.StringVar(&r.Sender, "sender", "", "only messages of this sender")
+	flags.StringVar(&r.Reader, "reader", "", kit.ReaderUsage)
 	flags.StringVar(&r.Type, "type", "", "only messages of this type")
 	flags.StringArrayVar(&f.attributes, "attribute", nil, "only hits with this attribute, `KEY=VALUE`; may be repeated")
 	flags.StringVar(&f.since, "since", "", "only hits at or after this server time, in `RFC3339`")
