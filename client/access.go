@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"math"
 	"time"
+
+	"google.golang.org/protobuf/types/known/durationpb"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -79,12 +82,16 @@ func (a *Access) CreateKey(
 	})
 }
 
-// RotateKey gives a key a new secret, as CreateKey does. The old one works for overlap. One that is older
-// still stops working at once.
+// KeepLifetime is the lifetime with which [Access.RotateKey] makes the new secret last as long as the old one did.
+const KeepLifetime time.Duration = math.MinInt64
+
+// RotateKey gives a key a new secret, which is valid for lifetime: [KeepLifetime], a duration, or 0 for ever. The old
+// secret works for overlap. One that is older still stops working at once.
 func (a *Access) RotateKey(ctx context.Context, name string, lifetime, overlap time.Duration) (AccessChanged, error) {
 	return a.changeSecret(ctx, func(hash []byte) *pb.ChangeAccessRequest {
-		key := &pb.RotateKey{
-			Name: name, Hash: hash, Lifetime: optionalDuration(lifetime), Overlap: optionalDuration(overlap),
+		key := &pb.RotateKey{Name: name, Hash: hash, Overlap: optionalDuration(overlap)}
+		if lifetime != KeepLifetime {
+			key.Lifetime = durationpb.New(lifetime)
 		}
 		return &pb.ChangeAccessRequest{Change: &pb.ChangeAccessRequest_RotateKey{RotateKey: key}}
 	})
