@@ -69,9 +69,6 @@ func (a absence) judge(w *world, p *phone, r *room, stored ...seqID) {
 	_, skipped := p.skipped.Load(r.id)
 	maySkip := p.user == withSkippingPhone
 	w.crossed[beyondBehind] = w.crossed[beyondBehind] || skipped
-	if maySkip && !p.knowsTerms() { // a released phone counts all entries, and a skip drops the room
-		return
-	}
 	mustSkip := maySkip && a.posts > maxBehind
 	if !a.removed && skipped != mustSkip {
 		failf("%s has missed %d posts of %s, and skipped: %v", p, a.posts, r.id, skipped)

@@ -78,12 +78,12 @@ func readEverything(w *world) bool {
 func readEverythingAs(w *world, u user) {
 	s, p := w.live, w.somePhone(w.live, u)
 	w.log(s, "%s reads everything", u)
-	// A released device sends no mark below the one that it has. Only a newer app can have left replies behind that.
+	// Without dialogs, a device sends no mark below the one that it has. Another app can have left replies behind that.
 	needsTerms := slices.ContainsFunc(roomIDs, func(id roomID) bool { return s.rooms[id].hasRepliesBehindMark(u) })
 	switch t := w.tablets[u]; {
-	case p != nil && w.chance(3) && (t.knowsTerms() || !needsTerms):
+	case p != nil && w.chance(3) && (t.knowsDialogs() || !needsTerms):
 		t.readEverything(w)
-	case p != nil && p.online && (p.knowsTerms() || !needsTerms):
+	case p != nil && p.online:
 		p.readEverything(w)
 	default:
 		for _, d := range must(s.clients[u].ListDialogs(w.ctx, u, "")).Dialogs {
@@ -108,10 +108,6 @@ func (p *phone) readEverything(w *world) {
 		}
 		p.follow(r)
 		await(func() error { return p.compareEnd(r) })
-		if !p.knowsTerms() {
-			p.readView(w, r, device.View{}, dialogChange{action: reading})
-			continue
-		}
 		p.readView(w, r, device.View{WithoutReplies: termsOf(t).collapsed}, dialogChange{action: readingMain})
 		for _, thread := range p.threads(r.id) {
 			view := device.View{Tag: tidemark.ThreadTag(thread.Root)}

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"path"
-	"reflect"
 	"slices"
 
 	"tidemark"
@@ -32,19 +30,6 @@ func (r *room) isBlockedBy(u user, e *entry) bool {
 
 // mentions reports whether an entry counts as a mention of a user.
 func (r *room) mentions(e *entry, u user) bool { return mentions(e.tags, u) && !r.isBlockedBy(u, e) }
-
-// hasBlockedMentions reports whether a sender whom a user has blocked has ever mentioned that user. A released phone
-// counts those mentions until the cluster's next word.
-func (r *room) hasBlockedMentions(u user) bool {
-	return slices.ContainsFunc(r.entries, func(e entry) bool {
-		return r.isBlockedBy(u, &e) && mentions(slices.Concat(e.tags, slices.Concat(e.formerTags...)), u)
-	})
-}
-
-// isReleased reports whether a gate has given the phone the device layer of a release.
-func (p *phone) isReleased() bool {
-	return reflect.TypeOf(p.Device).Elem().PkgPath() != path.Join(reflect.TypeFor[user]().PkgPath(), "device")
-}
 
 func (ref *reference) setBlock(b block, on bool) {
 	ref.reblocked[b.by] = true
@@ -111,7 +96,7 @@ func (s *site) switchBlock(w *world, b block) {
 		w.backend.noteUnblock(s.reference, b)
 	}
 	s.setBlock(b, on)
-	if p := w.somePhone(s, b.by); p != nil && p.online && p.knowsTerms() {
+	if p := w.somePhone(s, b.by); p != nil && p.online {
 		p.setBlock(w, b.of, on)
 		await(func() error { return s.compareBlocks(w, b.by) })
 		return

@@ -186,7 +186,7 @@ func markRead(w *world) bool {
 	seq := pick(w, messages[max(0, len(messages)-3):])
 	defer r.markRead(u, seq)
 	p := w.somePhone(s, u)
-	if p == nil || !p.online || !p.knowsTerms() && seq <= m.read || r.isUnmarkable(seq) {
+	if p == nil || !p.online || r.isUnmarkable(seq) {
 		w.log(s, "%s reads %s up to %d", u, r.id, seq)
 		must(s.clients[u].Ack(w.ctx, tidemark.ReaderID(u), client.AckItem{Timeline: r.id, Read: seq}))
 		return true

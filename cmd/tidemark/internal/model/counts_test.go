@@ -136,13 +136,13 @@ func (s *site) compareSelection(
 }
 
 // isOptional reports whether a device may show an empty entry or not. It may not know that a recalled one was a
-// reaction, or that an expired one has replies. To a released device an expiry is a recall.
-func (r *room) isOptional(seq seqID, knowsTerms bool) bool {
+// reaction, or that an expired one has replies. Without dialogs, an expiry is a recall.
+func (r *room) isOptional(seq seqID, knowsDialogs bool) bool {
 	if seq > r.last() {
 		return false
 	}
 	e := r.at(seq)
-	return e.recalled && e.reaction.Target != 0 || e.expired && (!knowsTerms || !r.hasVanished(seq))
+	return e.recalled && e.reaction.Target != 0 || e.expired && (!knowsDialogs || !r.hasVanished(seq))
 }
 
 // judgeViews has a phone show one tag and the main line. It must notice outdated counts by itself.
@@ -153,11 +153,6 @@ func (p *phone) judgeViews(w *world, r *room) {
 	tags, _ := r.everTagged()
 	tags = slices.DeleteFunc(tags, func(tag string) bool { return must(tidemark.ParseTags(tag)).IsReaction() })
 	tag, c := pick(w, tags), r.recount(r.visible(r.members[p.user]))
-	// A released phone does not know that its own mark reads collapsed threads. Its next sync has them counted again.
-	if mark := r.members[p.user].repliesRead; !p.knowsTerms() && r.collapsed && p.viewedMarks[r.id] != mark {
-		p.viewedMarks[r.id] = mark
-		p.reconnect()
-	}
 	p.follow(r)
 	if r.end() < r.last() { // only the screen has these counts before the next message
 		await(func() error { return p.compareRole(r) })
@@ -176,12 +171,8 @@ func (p *phone) compareView(c recount, v device.View) error {
 	if len(window.Messages) >= v.Count {
 		from = max(from, seqID(window.Messages[0].GetSeqId()))
 	}
-	// A released phone may not know the thread of a recalled reply, and knows no followers.
-	isOpen := func(seq seqID) bool {
-		return c.isOptional(seq, p.knowsTerms()) || !p.knowsTerms() && seq <= c.last() && c.at(seq).recalled && c.at(seq).isReply()
-	}
+	isOpen := func(seq seqID) bool { return c.isOptional(seq, true) }
 	line := func(seq seqID, text string, s tidemark.MessageSummary) string {
-		s.Following = s.Following && p.knowsTerms()
 		return entryLine(seq, text) + c.summaryLine(&s)
 	}
 	got, want := []string{c.countLine(window.Tagged)}, []string{c.countLine(c.count(p.user, v.Tag))}

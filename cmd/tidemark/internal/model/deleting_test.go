@@ -25,7 +25,7 @@ func deleteAfterLeaving(w *world) bool {
 	s.updateDialog(w, r, u, c)
 	s.deleteAsFormer(r, u, c)
 	for _, p := range w.phones {
-		if p.user == u && p.online && p.knowsTerms() {
+		if p.user == u && p.online {
 			p.awaitDeletion(r, c)
 		}
 	}
@@ -36,7 +36,7 @@ func deleteAfterLeaving(w *world) bool {
 func leaveAndDelete(w *world) bool {
 	s, p := w.live, pick(w, w.phones)
 	r := w.someRoom(s)
-	if !p.online || !p.knowsTerms() || !r.has(p.user) || r.visible(r.members[p.user]) > r.end() {
+	if !p.online || !r.has(p.user) || r.visible(r.members[p.user]) > r.end() {
 		return false
 	}
 	p.awaitEnd(w, r)

@@ -27,5 +27,5 @@
 // A new feature takes its state in reference_test.go, what users see of it in views_test.go, a line in the table of
 // steps in model_test.go, and a comparison in judges_test.go. The reference holds values only, so a backup clones it.
 // A step chooses by the seed, the reference and the clock. It asks a phone only to leave out what that cannot do.
-// Calls that released devices lack go into terms_test.go.
+// A gate runs the model with the latest release's device layer, so it uses only the calls that this has.
 package model

@@ -127,9 +127,8 @@ const (
 
 // requireCrossings fails unless the seed has crossed each threshold in both directions.
 func (w *world) requireCrossings() {
-	all := []crossing{toChannel, toGroup, toCounts, toNames, toQuiet, toLoud, aboveLimit, belowLimit, beyondBehind}
-	if w.phones[0].knowsTerms() { // the likes of each absence are too many for a released phone
-		all = append(all, withinBehind)
+	all := []crossing{
+		toChannel, toGroup, toCounts, toNames, toQuiet, toLoud, aboveLimit, belowLimit, beyondBehind, withinBehind,
 	}
 	for _, c := range all {
 		if !w.crossed[c] {

@@ -252,18 +252,11 @@ func (p *phone) compareList(ref *reference) error {
 	want, shown := ref.rows(p.user), rows{}
 	for _, id := range roomIDs {
 		t := p.timeline(ref.rooms[id])
-		if r := ref.rooms[id]; r.has(p.user) && !p.knowsTerms() {
-			want[id] = r.releasedRow(p.user, rowOfTimeline(t))
-		}
 		if r := *ref.rooms[id]; !p.online && t.Stale && !r.collapsed && r.has(p.user) && t.Unread > want[id].unread {
 			r.switched = 0 // only the cluster knows which replies count for nobody
 			line := want[id]
 			line.unread, _ = r.summary(p.user)
 			line.mentions = r.unreadMentions(p.user)
-			want[id] = line
-		}
-		if line, listed := want[id]; listed && p.isReleased() && ref.rooms[id].hasBlockedMentions(p.user) {
-			line.mentions = rowOfTimeline(t).mentions
 			want[id] = line
 		}
 		if t.Listed != ref.rooms[id].has(p.user) || t.Listed && !want[id].allows(rowOfTimeline(t)) {

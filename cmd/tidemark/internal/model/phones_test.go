@@ -37,8 +37,6 @@ type phone struct {
 	leaves  map[roomID]bool
 	// marks has the highest read marks that the user has had in any history.
 	marks, replyMarks map[roomID]seqID
-	// viewedMarks has the mark of all replies when a released phone last showed each room.
-	viewedMarks map[roomID]seqID
 	// cleared has the phone's last clear or hide in each room.
 	cleared map[roomID]dialogChange
 	// timers has the one that the user saw for each queued message.
@@ -47,8 +45,6 @@ type phone struct {
 	blocked map[user]bool
 	// skipped has the ids of the timelines with such an event.
 	skipped sync.Map
-	// skips has a key of the type skip for each such event since the last restore.
-	skips sync.Map
 }
 
 func newPhone(w *world, u user) *phone { return newPhoneCalled(w, u, "phone") }
@@ -60,7 +56,7 @@ func newPhoneCalled(w *world, u user, name string) *phone {
 		lostRecalls: map[tidemark.MessageID]roomID{}, unverified: map[roomID]bool{},
 		evictedReactions: map[tidemark.MessageID]bool{},
 		recalls:          map[tidemark.MessageID]bool{}, leaves: map[roomID]bool{}, name: name, replyMarks: map[roomID]seqID{},
-		timers: map[tidemark.MessageID]tidemark.Timer{}, blocked: map[user]bool{}, viewedMarks: map[roomID]seqID{},
+		timers: map[tidemark.MessageID]tidemark.Timer{}, blocked: map[user]bool{},
 	}
 	p.start(w)
 	return p
@@ -82,7 +78,6 @@ func (p *phone) start(w *world) {
 		OnEvent: func(e device.Event) {
 			if e.Kind == device.Skipped {
 				p.skipped.Store(roomID(e.Timeline), true)
-				p.skips.Store(skip{roomID(e.Timeline), seqID(e.From), seqID(e.To)}, true)
 			}
 		},
 	}))
@@ -262,17 +257,17 @@ func (p *phone) compareRole(r *room) error {
 // compareWindow ignores what the phone shows before a SeqID.
 func (p *phone) compareWindow(r *room, from seqID) error {
 	window := now(p.Window(p.ctx, string(r.id), 0, math.MaxInt))
-	if err := r.compareShown(p.String(), p.knowsTerms(), window.Messages, from); err != nil {
+	if err := r.compareShown(p.String(), true, window.Messages, from); err != nil {
 		return fmt.Errorf("%w: %+v", err, window.Timeline)
 	}
 	return nil
 }
 
 // compareShown compares the messages of a device, USER#DEVICE, from a SeqID on.
-func (r *room) compareShown(on string, knowsTerms bool, shown []*pb.Message, from seqID) error {
+func (r *room) compareShown(on string, knowsDialogs bool, shown []*pb.Message, from seqID) error {
 	var lines []string
 	for _, m := range shown {
-		if seq := seqID(m.GetSeqId()); seq >= from && (len(m.GetPayload()) > 0 || !r.isOptional(seq, knowsTerms)) {
+		if seq := seqID(m.GetSeqId()); seq >= from && (len(m.GetPayload()) > 0 || !r.isOptional(seq, knowsDialogs)) {
 			lines = append(lines, entryLine(seq, string(m.GetPayload())))
 		}
 	}
@@ -287,9 +282,7 @@ func (p *phone) compareRoom(r *room) error {
 	}
 	var unread uint64
 	if _, isMember := r.members[p.user]; isMember {
-		if unread, _ = r.summary(p.user); !p.knowsTerms() {
-			unread = r.releasedRow(p.user, rowOfTimeline(p.timeline(r))).unread
-		}
+		unread, _ = r.summary(p.user)
 		if err := p.compareWindow(r, 0); err != nil {
 			return err
 		}

@@ -12,18 +12,12 @@ import (
 )
 
 // What happens to a phone in a pocket: it sleeps, wakes, runs out of room, and is replaced by a new one.
-// The gates give the phones a released device layer, which can only be copied.
 
 // sleepAndWake requires that a suspension loses nothing, and that Sync returns.
 func (p *phone) sleepAndWake(w *world) {
-	d, isCurrent := any(p.Device).(*device.Device)
-	if !isCurrent {
-		p.reconnect()
-		return
-	}
-	check(d.Suspend())
-	check(d.Resume())
-	p.sync(d)
+	check(p.Suspend())
+	check(p.Resume())
+	p.sync(p.Device)
 	for _, id := range roomIDs {
 		r := w.live.rooms[id]
 		if t := p.timeline(r); r.has(p.user) && seqID(t.Complete) < r.end() {
@@ -43,15 +37,14 @@ func (p *phone) sync(d *device.Device) {
 
 // evictAndJump opens a window around the middle of a room that the phone no longer stores.
 func (p *phone) evictAndJump(w *world, r *room) {
-	d, isCurrent := any(p.Device).(*device.Device)
-	if !isCurrent || !r.has(p.user) {
+	if !r.has(p.user) {
 		return
 	}
 	all := now(p.Window(p.ctx, string(r.id), 0, int(r.last()))).Messages
 	if len(all) == 0 {
 		return
 	}
-	await(func() error { return d.Evict(string(r.id)) })
+	await(func() error { return p.Evict(string(r.id)) })
 	for _, e := range r.entries {
 		if e.isReaction() {
 			p.evictedReactions[e.id] = true
@@ -60,7 +53,7 @@ func (p *phone) evictAndJump(w *world, r *room) {
 	middle := len(all) / 2
 	view := device.View{Around: all[middle].GetSeqId(), Count: 2, After: 2}
 	await(func() error {
-		shown := now(must(d.View(p.ctx, string(r.id), view)))
+		shown := now(must(p.View(p.ctx, string(r.id), view)))
 		for _, want := range all[max(0, middle-1):min(len(all), middle+3)] {
 			same := func(m *pb.Message) bool { return m.SeqId == want.SeqId && bytes.Equal(m.Payload, want.Payload) }
 			if len(want.Payload) > 0 && !slices.ContainsFunc(shown.Messages, same) {

@@ -31,28 +31,11 @@ func (p *phone) noteLoss(w *world, lost *site, restored *reference) {
 			case p.recalls[e.id] && e.recalled:
 				p.lostRecalls[e.id] = id
 			case r.isReplaced(seq), p.evictedReactions[e.id]:
-			case e.isReaction() && p.isReleased() && p.hasSkipped(id, seq): // it fetches only messages afterwards
 			case e.sender == p.reader() && !e.recalled && restored.rooms[id].find(e.id) == 0:
 				p.lost[e.id] = id
 			}
 		}
 	}
-	p.skips.Clear() // the restored cluster uses the SeqIDs again
-}
-
-// skip is the entries of a room that a phone has reported as skipped.
-type skip struct {
-	room     roomID
-	from, to seqID
-}
-
-func (p *phone) hasSkipped(id roomID, seq seqID) bool {
-	for key := range p.skips.Range {
-		if s := key.(skip); s.room == id && s.from <= seq && seq <= s.to {
-			return true
-		}
-	}
-	return false
 }
 
 // isReplaced reports whether its user has repeated a reaction or changed its mind. A phone sends only the last again.
@@ -200,12 +183,9 @@ func (p *phone) takeReadMarks(w *world) {
 	}
 }
 
-// takeReplyMark applies the mark that covers all replies. A released phone has no other.
+// takeReplyMark applies the mark that covers all replies.
 func (p *phone) takeReplyMark(w *world, r *room) {
 	most := p.replyMarks[r.id]
-	if !p.knowsTerms() {
-		most = p.marks[r.id]
-	}
 	for _, d := range must(w.live.clients[p.user].ListDialogs(w.ctx, p.user, "", client.HiddenDialogs())).Dialogs {
 		if d.Timeline == r.id && d.Threads != nil && d.Threads.Read > r.switched { // a switch of the setting is no mark
 			r.markRead(p.user, min(most, d.Threads.Read))

@@ -15,9 +15,8 @@ import (
 
 var (
 	releasedActions = []action{reading, rewinding, clearing, hiding, muting}
-	// These need a device that knows terms.
-	termActions = []action{readingMain, following, leaving, leveling}
-	allActions  = slices.Concat(releasedActions, termActions, []action{pinning, reminding, filing, readingThread})
+	allActions      = slices.Concat(releasedActions,
+		[]action{readingMain, following, leaving, leveling, pinning, reminding, filing, readingThread})
 )
 
 // someChange returns false if the action is not possible. A device does not clear a room in which it shows nothing.
@@ -80,7 +79,7 @@ func act(a action) func(*world) bool {
 func (s *site) act(w *world, r *room, u user, a action) bool {
 	released := slices.Contains(releasedActions, a) && w.chance(2)
 	p, t := w.somePhone(s, u), w.tablets[u]
-	byPhone, byTablet := !released && p != nil && p.online && p.can(a), released && p != nil && t != nil
+	byPhone, byTablet := !released && p != nil && p.online, released && p != nil && t != nil
 	c, possible := someChange(w, r, u, a, byPhone || byTablet)
 	if released {
 		c.until = 0
@@ -104,7 +103,7 @@ func (s *site) act(w *world, r *room, u user, a action) bool {
 	default:
 		s.updateDialog(w, r, u, c)
 	}
-	if byPhone && p.knowsTerms() || byTablet && t.knowsTerms() {
+	if byPhone || (byTablet && t.knowsDialogs()) {
 		r.clearByHide(u, c)
 	}
 	if r.changeDialog(u, c); isPrivate {
@@ -112,8 +111,6 @@ func (s *site) act(w *world, r *room, u user, a action) bool {
 	}
 	return true
 }
-
-func (p *phone) can(a action) bool { return p.knowsTerms() || !slices.Contains(termActions, a) }
 
 func (s *site) updateDialog(w *world, r *room, u user, c dialogChange) {
 	w.log(s, "%s updates %s: %+v", u, r.id, c)
@@ -230,9 +227,6 @@ func (p *phone) change(w *world, r *room, c dialogChange) dialogChange {
 	case filing:
 		check(p.SetDialogAttributes(id, map[string]string{"folder": c.folder}))
 	case readingThread:
-		if p.ignores(r, c.threadMark()) {
-			c.seq = 0
-		}
 		check(p.MarkTagRead(id, c.threadMark().Tag, uint64(c.seq)))
 	case readingMain, following, leaving, leveling:
 		check(p.changeTerms(id, c))
@@ -275,7 +269,7 @@ func changeOffline(w *world) bool {
 		c, possible := someChange(w, shown.rooms[r.id], p.user, pick(w, allActions), true)
 		// Only the cluster knows which replies a rewind makes unread. Of two choices for a thread a phone sends the last.
 		isRepeated := c.root != 0 && slices.ContainsFunc(changes, func(made dialogChange) bool { return made.root == c.root })
-		if possible && p.can(c.action) && !isRepeated && !(r.collapsed && c.action == rewinding) {
+		if possible && !isRepeated && !(r.collapsed && c.action == rewinding) {
 			c = p.change(w, shown.rooms[r.id], c)
 			shown.rooms[r.id].changeDialog(p.user, c)
 			changes = append(changes, c)
@@ -294,9 +288,7 @@ func changeOffline(w *world) bool {
 	p.start(w)
 	await(func() error { return p.hasSent(r) })
 	for _, c := range changes {
-		if p.knowsTerms() { // it sends a hide before a reminder
-			r.clearByHide(p.user, c)
-		}
+		r.clearByHide(p.user, c) // the phone sends a hide before a reminder
 	}
 	for _, c := range changes {
 		r.changeDialog(p.user, c)

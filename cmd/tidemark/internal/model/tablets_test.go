@@ -4,15 +4,11 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"slices"
 
 	"tidemark"
 	"tidemark/device"
 	pb "tidemark/rpc/tidemarkv1"
 )
-
-// The gate TestModelWithReleasedDevices compiles this file against the device layers of releases, so it may use only
-// what 418f1f6 has. Otherwise the tree's device layer plays those parts, and the oldest tablet is told of no dialogs.
 
 // tablet is a user's second device, whose app knows only cursors and settings. The app is installed anew after a
 // restore.
@@ -42,6 +38,8 @@ func newTablet(w *world, u user) *tablet {
 	return t
 }
 
+func (t *tablet) knowsDialogs() bool { return t.user != withOldestTablet }
+
 type withoutDialogs struct{ device.Conn }
 
 func (c withoutDialogs) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
@@ -65,19 +63,9 @@ func (t *tablet) judge(w *world) {
 	if r := w.live.rooms[t.screen]; r != nil && r.has(t.user) {
 		await(func() error {
 			shown := now(t.Window(w.ctx, string(r.id), 0, math.MaxInt)).Messages
-			shown = slices.DeleteFunc(shown, func(m *pb.Message) bool { // 418f1f6 takes reactions for messages
-				return t.knowsNoTags() && tidemark.TagsOf(m.GetAttributes()).IsReaction()
-			})
-			return r.compareShown(string(t.user)+"#tablet", t.knowsTerms(), shown, r.visible(r.members[t.user]))
+			return r.compareShown(string(t.user)+"#tablet", t.knowsDialogs(), shown, r.visible(r.members[t.user]))
 		})
 	}
-}
-
-func (t *tablet) knowsNoTags() bool {
-	_, knows := any(t.Device).(interface {
-		MarkTagRead(timeline, tag string, seq uint64) error
-	})
-	return !knows
 }
 
 func (t *tablet) show(w *world, r *room) {
@@ -130,7 +118,7 @@ func (t *tablet) compareList(w *world) error {
 		}
 		r := w.live.rooms[id]
 		want := r.releasedRow(t.user, got)
-		if t.knowsTerms() {
+		if t.knowsDialogs() {
 			want = r.row(t.user)
 			got.terms = termsOf(shown)
 		}
@@ -180,7 +168,7 @@ func (t *tablet) readEverything(w *world) {
 		t.show(w, r)
 		t.judge(w)
 		mark := dialogChange{action: reading, seq: lastOf(now(t.Window(w.ctx, string(id), 0, math.MaxInt)).Messages)}
-		if mark.seq > r.members[t.user].read || mark.seq > 0 && t.knowsTerms() {
+		if mark.seq > r.members[t.user].read || mark.seq > 0 && t.knowsDialogs() {
 			t.change(w, r, mark)
 			r.changeDialog(t.user, mark)
 		}

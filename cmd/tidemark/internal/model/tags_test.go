@@ -132,26 +132,9 @@ func markTags(w *world) bool {
 func (p *phone) markTag(w *world, r *room, mark tidemark.TagMark) {
 	w.log(w.live, "%s reads %v in %s", p, mark, r.id)
 	p.awaitEnd(w, r)
-	if p.ignores(r, mark) {
-		return
-	}
 	check(p.MarkTagRead(string(r.id), mark.Tag, uint64(mark.Read)))
 	await(func() error { return p.hasSent(r) })
 	r.markTag(p.user, mark)
-}
-
-// ignores reports whether a released phone would drop the mark of a thread. It takes the mark of all replies in its
-// stored count for the thread's own, although a rewind takes only the former back.
-func (p *phone) ignores(r *room, mark tidemark.TagMark) bool {
-	if !p.isReleased() || must(tidemark.ParseTags(mark.Tag)).Thread == 0 || mark.Read > p.replyMarks[r.id] {
-		return false
-	}
-	for _, s := range p.timeline(r).Selections {
-		if s.Tag == mark.Tag && s.Count.Read >= mark.Read {
-			return true
-		}
-	}
-	return false
 }
 
 func switchTagSettings(w *world) bool {

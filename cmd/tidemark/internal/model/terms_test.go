@@ -11,15 +11,6 @@ import (
 	"tidemark/device"
 )
 
-// Only this file may use what the device layer has gained since 82868f1. The gate TestModelWithReleasedDevices leaves
-// it with the tree's layer, while it gives a released one to the phones or to the tablets.
-
-// current returns nil for a released device.
-func current(d any) *device.Device {
-	ofTree, _ := d.(*device.Device)
-	return ofTree
-}
-
 // viewer is a phone or a tablet while its user looks at a room.
 type viewer struct {
 	*device.Device
@@ -29,24 +20,15 @@ type viewer struct {
 	shown crossing
 }
 
-func (p *phone) knowsTerms() bool { return current(p.Device) != nil }
-
-func (t *tablet) knowsTerms() bool { return current(t.Device) != nil && t.user != withOldestTablet }
-
 func (p *phone) seenTimer(id roomID) tidemark.Timer {
-	if d := current(p.Device); d != nil {
-		// Without a dialog nothing keeps the timer up to date, so the phone leaves it to the room.
-		if t := now(d.Window(p.ctx, string(id), 0, 0)).Timeline; t.TimerSeconds != nil && t.Dialog.Exists {
-			// Only a released phone switches the timer off because it has seen none.
-			return tidemark.Timer{Given: *t.TimerSeconds > 0 || p.isReleased(), Seconds: *t.TimerSeconds}
-		}
+	// Without a dialog nothing keeps the timer up to date, so the phone leaves it to the room.
+	if t := now(p.Window(p.ctx, string(id), 0, 0)).Timeline; t.TimerSeconds != nil && t.Dialog.Exists {
+		return tidemark.Timer{Given: *t.TimerSeconds > 0, Seconds: *t.TimerSeconds}
 	}
 	return tidemark.Timer{}
 }
 
-// termsOf takes the Timeline of any device layer.
-func termsOf(timeline any) terms {
-	t, _ := timeline.(device.Timeline)
+func termsOf(t device.Timeline) terms {
 	shown := terms{level: t.NotificationLevel, direct: t.Direct, collapsed: t.CollapsedThreads, replies: t.UnreadReplies}
 	shown.channel, shown.quiet = t.Channel, t.QuietReactions
 	shown.limits = must(tidemark.NewReactionLimits(t.ReactionsPerUser, t.ReactionKeys...))
@@ -56,26 +38,25 @@ func termsOf(timeline any) terms {
 	return shown
 }
 
-// owesTerms reports whether a Timeline has unsent changes that no release knows.
-func owesTerms(timeline any) bool {
-	t, _ := timeline.(device.Timeline)
+// owesTerms reports whether a Timeline has an unsent mark of the main line, or an unsent choice of a thread.
+func owesTerms(t device.Timeline) bool {
 	return t.UnsentRead > 0 || len(t.UnsentFollows) > 0
 }
 
 func (p *phone) changeTerms(id string, c dialogChange) error {
-	switch d := current(p.Device); c.action {
+	switch c.action {
 	case readingMain:
-		return d.MarkMainRead(id, uint64(c.seq))
+		return p.MarkMainRead(id, uint64(c.seq))
 	case following:
-		return d.FollowThread(id, uint64(c.root))
+		return p.FollowThread(id, uint64(c.root))
 	case leaving:
-		return d.LeaveThread(id, uint64(c.root))
+		return p.LeaveThread(id, uint64(c.root))
 	default:
 		var until time.Time
 		if c.until != 0 {
 			until = c.until.Go()
 		}
-		return d.SetNotificationLevel(id, c.level, until)
+		return p.SetNotificationLevel(id, c.level, until)
 	}
 }
 
@@ -84,17 +65,17 @@ func (p *phone) setBlock(w *world, other user, on bool) {
 	w.log(w.live, "%s blocks %s: %v", p, other, on)
 	p.SetOnline(false)
 	if on {
-		check(current(p.Device).Block(string(other)))
+		check(p.Block(string(other)))
 		p.blocked[other] = true
 	} else {
-		check(current(p.Device).Unblock(string(other)))
+		check(p.Unblock(string(other)))
 	}
 	p.SetOnline(true)
 }
 
 // threads returns the list of unread threads in a room.
 func (p *phone) threads(id roomID) (list []tidemark.Thread) {
-	for _, t := range now(current(p.Device).Threads(p.ctx)) {
+	for _, t := range now(p.Threads(p.ctx)) {
 		if roomID(t.Timeline) == id {
 			list = append(list, tidemark.Thread{
 				Root: seqID(t.Root), Unread: t.Unread, UnreadMentions: t.UnreadMentions,
@@ -107,15 +88,12 @@ func (p *phone) threads(id roomID) (list []tidemark.Thread) {
 
 // compareTerms compares the lists of threads and of blocks.
 func (p *phone) compareTerms(ref *reference) error {
-	if !p.knowsTerms() {
-		return nil
-	}
 	for _, r := range ref.rooms {
 		if err := r.compareThreads(p.String(), p.user, p.threads(r.id), tidemark.MaxThreadPage); err != nil {
 			return err
 		}
 	}
-	if got, want := fmt.Sprint(now(current(p.Device).Blocks(p.ctx))), fmt.Sprint(ref.blockedBy(p.user)); got != want {
+	if got, want := fmt.Sprint(now(p.Blocks(p.ctx))), fmt.Sprint(ref.blockedBy(p.user)); got != want {
 		return fmt.Errorf("%s has the blocks %s; want %s", p, got, want)
 	}
 	return nil
@@ -123,10 +101,7 @@ func (p *phone) compareTerms(ref *reference) error {
 
 // compareFlags requires that a phone flags the messages of blocked users, and no others.
 func (p *phone) compareFlags(ref *reference, r *room) error {
-	if !p.knowsTerms() {
-		return nil
-	}
-	window := now(current(p.Device).Window(p.ctx, string(r.id), 0, math.MaxInt))
+	window := now(p.Window(p.ctx, string(r.id), 0, math.MaxInt))
 	for _, m := range window.Messages {
 		want := ref.blocks[block{p.user, user(tidemark.UserOf(m.GetSender()))}]
 		if slices.Contains(window.Blocked, m.GetSeqId()) != want {

@@ -91,9 +91,8 @@ func (w *world) passExpiries(within time.Duration) {
 	w.afterStep()
 	w.live.retryAppend(w)
 	for _, p := range w.phones {
-		if p.online || p.knowsTerms() { // it needs no network for that
-			await(func() error { return p.lacks(w.live.texts((*entry).isDue), "has expired") })
-		}
+		// A phone needs no network for that.
+		await(func() error { return p.lacks(w.live.texts((*entry).isDue), "has expired") })
 	}
 }
 
@@ -170,12 +169,8 @@ func (p *phone) awaitTimer(r *room) {
 	})
 }
 
-// promise gives a message that a phone sends by itself the terms that its user has seen. A released phone leaves them
-// to the room.
+// promise gives a message that a phone sends by itself the terms that its user has seen.
 func (p *phone) promise(w *world, e *entry) {
-	if !p.knowsTerms() {
-		return
-	}
 	timer, isNew := p.timers[e.id]
 	if delete(p.timers, e.id); isNew {
 		e.timer = timer

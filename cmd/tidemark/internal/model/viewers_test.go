@@ -14,14 +14,14 @@ import (
 // countedEntries is how many of the newest entries surely have a count of their readers.
 const countedEntries = 20
 
-// someViewer returns a device with the tree's layer and version 2 of the protocol.
+// someViewer returns a device with version 2 of the protocol.
 func (w *world) someViewer() *viewer {
 	p, t := pick(w, w.phones[:2]), w.tablets[withOldPhone]
-	if !p.knowsTerms() || !p.online && t.knowsTerms() {
-		return &viewer{Device: current(t.Device), user: t.user}
+	if !p.online {
+		return &viewer{Device: t.Device, user: t.user}
 	}
 	p.comeBack(w)
-	return &viewer{Device: current(p.Device), user: p.user}
+	return &viewer{Device: p.Device, user: p.user}
 }
 
 // open shows a room with its receipts.
