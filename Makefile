@@ -203,7 +203,8 @@ test-long: build ## before a release: the race detector, all slow tiers, planted
 	$(MAKE) test-race test-sizes test-web test-archive test-sdks test-c test-install test-deploy verify-bench verify-deploy
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
 	$(DEEP) go test -C bench -count=1 -timeout 30m -p 1 ./cmd/internal/suitecmd ./cmd/peers
-	$(MAKE) test-deep gates-deep model sim sim-disks sim-bugs store-bugs device-model device-bugs sdk-bugs jepsen-bugs selftest-bugs fuzz test-packages test-systemd test-postgres test-kubernetes test-upgrade jepsen-soak
+	$(DEEP) $(MAKE) gates
+	$(MAKE) test-deep model sim sim-disks sim-bugs store-bugs device-model device-bugs sdk-bugs jepsen-bugs selftest-bugs fuzz test-packages test-systemd test-postgres test-kubernetes test-upgrade jepsen-soak
 	$(MAKE) test-react test-hermes test-expo test-native
 
 coverage: ## print the statement coverage of each package by all quick tests together
@@ -262,7 +263,7 @@ restore-drill: build ## back up DRILL (2048) MiB under load, wipe all nodes, res
 
 ##@ Releases
 
-release: verify-vulnerabilities ## tag a commit on which go get and go install work: make release MODULE=host/owner/tidemark TAG=v0.5.0
+release: verify-vulnerabilities ## tag a commit on which go get and go install work: make release MODULE=host/owner/tidemark TAG=v0.7.0
 	go run -C deploy ./cmd/release -module '$(MODULE)' -tag '$(TAG)'
 
 dist: ## build binaries, packages, images and their checksums into build/dist; PLATFORMS=linux/amd64

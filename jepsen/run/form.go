@@ -304,13 +304,9 @@ func (r *run) leave() error {
 // smallSegments lets every few appends begin a new segment of the log.
 const smallSegments = "--log-segment-bytes=8KiB"
 
-// nodeArgs are those of the options, and some that the oldest kept version does not know:
-// policies are looked at every second, and not only every minute, and a nemesis that is
-// about the ends of segments gets to them.
+// nodeArgs are those of the options, and two more: policies are looked at every second, and not only every minute, and
+// a nemesis that is about the ends of segments gets to them.
 func (r *run) nodeArgs() []string {
-	if r.OldBinary != "" {
-		return r.Args
-	}
 	args := append(r.archive.args(), "--retention-interval=1s")
 	if nemesis.WantSmallSegments(r.Mix) {
 		args = append(args, smallSegments)

@@ -123,7 +123,7 @@ func (o *Options) validate() error {
 	case o.Hot < 1 || o.Cold < 0:
 		return errors.New("--hot must be at least 1, --cold not negative")
 	case o.Secure && o.OldBinary != "":
-		return errors.New("--secure does not go with an older version, which knows no TLS")
+		return errors.New("--secure does not go with an older version")
 	case o.Gateways < 0 || o.Gateways > 0 && (o.Trials > 0 || o.Spikes || o.Soak):
 		return errors.New("--gateways must not be negative, and goes only with a run or a suite")
 	case o.Devices < 0 || o.Devices > 0 && (o.Gateways == 0 || o.Secure):

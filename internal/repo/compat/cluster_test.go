@@ -62,6 +62,15 @@ func (c *cluster) start() {
 	}
 }
 
+// stopAndCheck stops the cluster, and checks the data directory of each node.
+func (c *cluster) stopAndCheck() {
+	c.t.Helper()
+	check(c.t, c.Stop(within(c.t)))
+	for _, node := range c.Nodes {
+		c.cli("check --data-dir %s", node.DataDir)
+	}
+}
+
 // startGateway adds a gateway, and returns it with its URL.
 func (c *cluster) startGateway() (*localcluster.Gateway, string) {
 	c.t.Helper()

@@ -72,7 +72,7 @@ func (f *fixture) file(name string) string { return filepath.Join(f.dir, name) }
 
 // secure reports whether the cluster of a fixture has authentication.
 func secure(release Commit, logStore string) bool {
-	return release != firstRelease && logStore == "boltdb"
+	return slices.Index(Releases, release) > 0 && logStore == "boltdb"
 }
 
 // describeFor describes a node for the data of a fixture. It trims nothing, however old the fixture is.
@@ -126,6 +126,9 @@ func testDataDirectory(t *testing.T, f *fixture) {
 	if hasTimers(f.release) {
 		wantTimersAndBlocksToContinue(c)
 	}
+	if hasFrontends(f.release) && secure(f.release, f.logStore) {
+		f.wantFrontendToContinue(c)
+	}
 	wantToContinue(c)
 	if secure(f.release, f.logStore) {
 		if who := c.cli("whoami --token-file %s", f.file(keyFile)); !strings.Contains(who, `"alice"`) {
@@ -136,8 +139,7 @@ func testDataDirectory(t *testing.T, f *fixture) {
 		c.cli("redact _sys/flushed 1")
 		c.cli("delete _sys/replayed --yes")
 	}
-	check(t, c.Stop(within(t)))
-	c.cli("check --data-dir %s", c.Nodes[0].DataDir)
+	c.stopAndCheck()
 }
 
 func testBackup(t *testing.T, f *fixture) {
@@ -146,10 +148,7 @@ func testBackup(t *testing.T, f *fixture) {
 	if f.release != firstRelease {
 		files = append(files, f.file(increment))
 	}
-	node := c.Nodes[0]
-	output(t, "", c.client, slices.Concat([]string{"backup", "verify"}, files)...)
-	output(t, "", c.client, slices.Concat([]string{"restore", "--node-id", node.ID, "--data-dir", node.DataDir,
-		"--log-store", f.logStore, "--initial-cluster", node.ID + "=" + node.RaftListen}, files)...)
+	c.restore(f.logStore, files...)
 	c.useArchive(f.release, f.dir)
 	c.start()
 	f.wantDialogs(c)
@@ -164,6 +163,14 @@ func testBackup(t *testing.T, f *fixture) {
 		wantTimersAndBlocksToContinue(c)
 	}
 	wantToContinue(c)
+}
+
+// restore makes the data directory of the only node from a backup and its increments.
+func (c *cluster) restore(logStore string, files ...string) {
+	node := c.Nodes[0]
+	output(c.t, "", c.client, slices.Concat([]string{"backup", "verify"}, files)...)
+	output(c.t, "", c.client, slices.Concat([]string{"restore", "--node-id", node.ID, "--data-dir", node.DataDir,
+		"--log-store", logStore, "--initial-cluster", node.ID + "=" + node.RaftListen}, files)...)
 }
 
 // An export has the messages of conversations. Cursors, policies and inboxes are not its business.

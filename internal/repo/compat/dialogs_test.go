@@ -116,19 +116,15 @@ func (p puppet) do(t *testing.T, conversation, command string) string {
 	return strings.TrimSpace(must(p.answers.ReadString('\n'))(t))
 }
 
-// A user has devices of the last release, of the last one without dialogs, and of the tree, in Go and in TypeScript.
+// A user has devices of the last release and of the tree, in Go and in TypeScript.
 // What one of them does shows on all others and in the cluster, without a reconnect. That also holds while only the
 // gateway or only the nodes are upgraded.
 func TestDevicesOfTheLastReleaseShareDialogs(t *testing.T) {
 	t.Parallel()
 	t.Run("new servers", func(t *testing.T) { testSharedDialogs(t, today(t), today(t)) })
-	for _, release := range builtReleases() {
-		if hasTags(release) {
-			old := released(t, release)
-			t.Run("gateway of "+release.Short(), func(t *testing.T) { testSharedDialogs(t, today(t), old) })
-			t.Run("nodes of "+release.Short(), func(t *testing.T) { testSharedDialogs(t, old, today(t)) })
-		}
-	}
+	old := released(t, Baseline())
+	t.Run("old gateway", func(t *testing.T) { testSharedDialogs(t, today(t), old) })
+	t.Run("old nodes", func(t *testing.T) { testSharedDialogs(t, old, today(t)) })
 }
 
 func testSharedDialogs(t *testing.T, nodes, gatewayProgram string) {
@@ -143,10 +139,7 @@ func testSharedDialogs(t *testing.T, nodes, gatewayProgram string) {
 	allDialogs(t, sdk, "bob")
 	for store, build := range devicePrograms {
 		devices["new-"+store] = c.startPuppet(build(t, inTree(t)), "new-"+store, gateway)
-		for _, release := range deviceReleases() {
-			name := release.Short() + "-" + store
-			devices[name] = c.startPuppet(build(t, sources(t, release)), name, gateway)
-		}
+		devices["old-"+store] = c.startPuppet(build(t, sources(t, Baseline())), "old-"+store, gateway)
 	}
 	for actor, acting := range devices {
 		id := "conv/" + actor

@@ -11,21 +11,22 @@ import (
 	"testing"
 )
 
-// TestWriteFixtures has each release write the fixtures that are missing. One that exists is never written again: it
-// is the record of what the release stored. Only the recording is replaced, when its inputs have changed.
+// TestWriteFixtures writes the missing fixtures of the latest release and of store format 1. Stored data is never
+// written again: it is the record of what a release stored. The recording is replaced when its inputs change.
 func TestWriteFixtures(t *testing.T) {
-	for _, release := range Releases {
+	for commit, write := range map[Commit]func(t *testing.T, logStore string){
+		Baseline(): writeFixture, OldestFormat: writeFixtureOfFormat1,
+	} {
 		for _, logStore := range logStores {
-			archive := fixtureArchive(t, release, logStore)
-			if _, err := os.Stat(archive); err != nil {
-				t.Run(release.Short()+"/"+logStore, func(t *testing.T) { writeFixture(t, release, logStore, archive) })
+			if _, err := os.Stat(fixtureArchive(t, commit, logStore)); err != nil {
+				t.Run(commit.Short()+"/"+logStore, func(t *testing.T) { write(t, logStore) })
 			}
 		}
-		if _, err := os.Stat(protocolImage(t, release)); err != nil {
-			r := buf(t, "build", sources(t, release), "--exclude-source-info", "--output", protocolImage(t, release))
-			if r.status != 0 {
-				t.Errorf("buf cannot build the protocol of %s:\n%s%s", release.Short(), r.stdout, r.stderr)
-			}
+	}
+	if _, err := os.Stat(protocolImage(t)); err != nil {
+		r := buf(t, "build", sources(t, Baseline()), "--exclude-source-info", "--output", protocolImage(t))
+		if r.status != 0 {
+			t.Errorf("buf cannot build the protocol of the release:\n%s%s", r.stdout, r.stderr)
 		}
 	}
 	if _, err := loadRecording(t); err != nil {
@@ -36,7 +37,11 @@ func TestWriteFixtures(t *testing.T) {
 // writeRecording runs the latest release, and records what it shows.
 func writeRecording(t *testing.T) {
 	old := released(t, Baseline())
-	r := recording{Inputs: recordingInputs(t), Help: map[string]help{}, Facts: runScript(t, old, old)}
+	run := runScript(t, old, old)
+	for step, failure := range run.failed {
+		t.Errorf("%s: status %d\n%s", step, failure.status, failure.stdout)
+	}
+	r := recording{Inputs: recordingInputs(t), Help: map[string]help{}, Facts: run.facts}
 	for pending := []string{""}; len(pending) > 0; pending = pending[1:] {
 		command := pending[0]
 		r.Help[command] = readHelp(t, old, command)
@@ -54,58 +59,80 @@ func writeRecording(t *testing.T) {
 }
 
 // writeFixture leaves one half of the data in tables, and the other half only in the Raft log of a killed node.
-func writeFixture(t *testing.T, release Commit, logStore, archive string) {
+func writeFixture(t *testing.T, logStore string) {
+	release := Baseline()
 	c := describeFor(t, released(t, release), release, logStore)
-	if isMessenger(release) {
-		c.useArchive(release, c.dir)
-		c.Nodes[0].Args = append(c.Nodes[0].Args, "--retention-interval", "200ms")
-	}
+	c.useArchive(release, c.dir)
+	c.Nodes[0].Args = append(c.Nodes[0].Args, "--retention-interval", "200ms")
 	c.start()
-	files := []string{dataDirectory, fullBackup, export, answersFile}
-	fill(c, release, "flushed")
-	if isMessenger(release) {
-		files = append(files, fillImports(c)...)
-		fillMessenger(c, "flushed")
-		fillDialogsAndTags(c, release, "flushed")
-		fillTimersAndBlocks(c, release, "flushed")
-		fillHook(c)
+	files := append(fillImports(c), dataDirectory, fullBackup, increment, export, answersFile, archiveDirectory)
+	fillHalf := func(name string) {
+		fill(c, name)
+		fillMessenger(c, name)
+		fillDialogsAndTags(c, name)
+		fillTimersAndBlocks(c, name)
+		fillServed(c, name)
 	}
-	if release != firstRelease {
-		c.cli("backup %s", fullBackup)
-	}
+	fillHalf("flushed")
+	fillHook(c)
+	c.cli("backup %s", fullBackup)
 	c.cli("snapshot")
-	fill(c, release, "replayed")
-	if isMessenger(release) {
-		fillMessenger(c, "replayed")
-		fillDialogsAndTags(c, release, "replayed")
-		fillTimersAndBlocks(c, release, "replayed")
-		files = append(files, archiveDirectory)
-	}
+	fillHalf("replayed")
 	if secure(release, logStore) {
-		fillAccess(c)
-		files = append(files, keyFile)
+		files = append(files, fillAccess(c)...)
 	}
-	if release != firstRelease && logStore == deviceLogStore {
-		files = append(files, fillDevices(c, release)...)
+	if logStore == deviceLogStore {
+		files = append(files, fillDevices(c)...)
 	}
-	if release == firstRelease {
-		c.cli("backup %s", fullBackup)
-	} else {
-		c.cli("backup %s --after %s", increment, fullBackup)
-		files = append(files, increment)
-	}
+	c.cli("backup %s --after %s", increment, fullBackup)
 	c.cli("export %s --prefix conv/", export)
-	c.write(answersFile, must(json.Marshal(answers(c, release)))(t))
-	check(t, c.KillAll())
-	check(t, os.MkdirAll(filepath.Dir(archive), 0o755))
-	output(t, c.dir, "tar", append([]string{"--numeric-owner", "-cf", "fixture.tar"}, files...)...)
-	if isMessenger(release) {
-		// The release itself shows what its hook has yet to send. The data is packed already, without that.
-		c.start()
-		c.write(eventsFile, must(json.Marshal(c.pendingEvents()))(t))
-		output(t, c.dir, "tar", "--numeric-owner", "-rf", "fixture.tar", eventsFile)
+	c.killAndPack(questions(c), files)
+	// The release itself shows what its hook has yet to send. The data is packed already, without that.
+	c.start()
+	c.write(eventsFile, must(json.Marshal(c.pendingEvents()))(t))
+	output(t, c.dir, "tar", "--numeric-owner", "-rf", "fixture.tar", eventsFile)
+	c.keepFixture(fixtureArchive(t, release, logStore))
+}
+
+func writeFixtureOfFormat1(t *testing.T, logStore string) {
+	old := released(t, OldestFormat)
+	c := describe(t, old, old, 1, "--log-store", logStore)
+	c.start()
+	commands := []string{"timelines"}
+	for _, name := range halves {
+		id := "conv/" + name
+		for i := 1; i <= 6; i++ {
+			c.cli(appendNumbered, id, i)
+		}
+		c.cli("append %s last --sender bob#phone --type text/plain", id)
+		c.cli("ack %s --reader bob --delivered 5 --read 2", id)
+		if name == "flushed" {
+			c.cli("snapshot")
+		}
+		commands = append(commands, "read "+id+" --all", "cursors --timeline "+id)
 	}
-	check(t, os.WriteFile(archive, []byte(output(t, c.dir, "gzip", "-9c", "fixture.tar")), 0o644))
+	c.cli("backup %s", fullBackup)
+	c.cli("export %s --prefix conv/", export)
+	c.killAndPack(commands, []string{dataDirectory, fullBackup, export, answersFile})
+	c.keepFixture(fixtureArchive(t, OldestFormat, logStore))
+}
+
+// killAndPack records the output of the commands, each as an array of its JSON values. It then kills the node, and
+// packs the files as fixture.tar.
+func (c *cluster) killAndPack(commands, files []string) {
+	answers := map[string][]any{}
+	for _, command := range commands {
+		command += " --output jsonl"
+		answers[command] = append([]any{}, must(documents(c.cli("%s", command)))(c.t)...)
+	}
+	c.write(answersFile, must(json.Marshal(answers))(c.t))
+	check(c.t, c.KillAll())
+	output(c.t, c.dir, "tar", append([]string{"--numeric-owner", "-cf", "fixture.tar"}, files...)...)
+}
+
+func (c *cluster) keepFixture(archive string) {
+	check(c.t, os.MkdirAll(filepath.Dir(archive), 0o755))
+	check(c.t, os.WriteFile(archive, []byte(output(c.t, c.dir, "gzip", "-9c", "fixture.tar")), 0o644))
 }
 
 func (c *cluster) write(name string, content []byte) {
@@ -113,13 +140,16 @@ func (c *cluster) write(name string, content []byte) {
 	check(c.t, os.WriteFile(filepath.Join(c.dir, name), content, 0o600))
 }
 
+// appendNumbered takes a timeline and a number.
+const appendNumbered = "append %s héllo-世界-%d --sender alice --message-id m%[2]d --attribute k=v%[2]d " +
+	"--client-time 2020-01-0%[2]dT00:00:00Z"
+
 // fill writes one of each thing that a node stores.
-func fill(c *cluster, release Commit, name string) {
+func fill(c *cluster, name string) {
 	conversation := "conv/" + name
 	c.cli("recipients %s --add inbox/alice --add inbox/bob", conversation)
 	for i := 1; i <= 6; i++ {
-		c.cli("append %s héllo-世界-%d --sender alice --message-id m%[2]d --attribute k=v%[2]d "+
-			"--client-time 2020-01-0%[2]dT00:00:00Z --fan-out --advance-sender-cursor", conversation, i)
+		c.cli(appendNumbered+" --fan-out --advance-sender-cursor", conversation, i)
 	}
 	c.write("binary.jsonl", []byte(`{"timeline":"`+conversation+`","message_id":"b","sender":"bob","payload":"/wD+"}`))
 	c.cli("import binary.jsonl")
@@ -138,27 +168,26 @@ func fill(c *cluster, release Commit, name string) {
 	c.cli("trim empty/%s --first 2", name)
 	c.cli("policy set %s --max-messages 500 --keep-at-least 3 --max-age 8760h", conversation)
 	c.cli("policy set inbox/%s --acked-by bob", name)
-	if release == firstRelease {
-		c.cli("append _sys/%s secret", name)
-	}
 }
 
-func fillAccess(c *cluster) {
+// fillAccess returns the files of its keys.
+func fillAccess(c *cluster) []string {
 	c.cli("grant alice read,append conv/")
 	c.cli("grant alice read conv/board --deny")
 	c.cli("grant role:staff read,tail inbox/{sub}")
 	c.cli("role assign alice staff")
 	c.cli("revoke mallory --credentials")
-	var created struct{ Key string }
-	check(c.t, json.Unmarshal([]byte(c.cli("key create fixture --principal alice")), &created))
-	c.write(keyFile, []byte(created.Key))
+	c.cli(grantFrontend)
+	c.createKey("alice", keyFile)
+	c.createKey("web", frontendKeyFile)
+	return []string{keyFile, frontendKeyFile}
 }
 
 // fillDevices has the device layers of the release write their stores, and returns the files.
-func fillDevices(c *cluster, release Commit) (files []string) {
+func fillDevices(c *cluster) (files []string) {
 	gateway, url := c.startGateway()
 	for store, build := range devicePrograms {
-		program := build(c.t, sources(c.t, release))
+		program := build(c.t, sources(c.t, Baseline()))
 		output(c.t, c.dir, program[0], slices.Concat(program[1:], []string{"fill", store, url})...)
 		shown := output(c.t, c.dir, program[0], slices.Concat(program[1:], []string{"show", store})...)
 		c.write(store+".json", []byte(shown))
@@ -168,35 +197,21 @@ func fillDevices(c *cluster, release Commit) (files []string) {
 	return files
 }
 
-// answers returns the output of commands that show all data, each as an array of its JSON values.
-func answers(c *cluster, release Commit) map[string][]any {
-	commands := []string{"timelines", "policy list", "changes"}
+// questions returns commands that show all data.
+func questions(c *cluster) []string {
+	commands := []string{"timelines", "policy list", "changes", "participants --user alice", "participants --user carol"}
 	for _, reader := range []string{"alice", "bob", "bob#phone", "carol"} {
 		commands = append(commands, "cursors --by-activity --reader "+reader)
 	}
 	for _, head := range must(documents(c.cli("timelines --output jsonl")))(c.t) {
 		id := head.(map[string]any)["timeline"].(string)
 		commands = append(commands, "read "+id+" --all", "cursors --timeline "+id, "recipients "+id)
-		if isMessenger(release) && strings.HasPrefix(id, "conv/") {
+		if strings.HasPrefix(id, "conv/") {
 			commands = append(commands, "participants "+id)
 		}
-	}
-	if isMessenger(release) {
-		commands = append(commands, "participants --user alice", "participants --user carol")
-	}
-	if hasTags(release) {
-		commands = append(commands, questionsOnDialogsAndTags()...)
-	}
-	if hasTimers(release) {
-		commands = append(commands, questionsOnTimersAndBlocks(c)...)
 	}
 	if c.Certificates != nil {
 		commands = append(commands, "grants", "grants --revoked", "role list", "read _audit/admin --from 1 --limit 5")
 	}
-	printed := map[string][]any{}
-	for _, command := range commands {
-		command += " --output jsonl"
-		printed[command] = append([]any{}, must(documents(c.cli("%s", command)))(c.t)...)
-	}
-	return printed
+	return slices.Concat(commands, questionsOnDialogsAndTags(), questionsOnTimersAndBlocks(c), questionsOnServed())
 }

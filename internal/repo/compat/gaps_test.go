@@ -17,10 +17,7 @@ func TestReleasedDevicesKeepThePostsAfterQuietReactions(t *testing.T) {
 	allDialogs(t, c.sdk(), "bob")
 	devices := map[string]puppet{}
 	for store, build := range devicePrograms {
-		for _, release := range deviceReleases() {
-			name := release.Short() + "-" + store
-			devices[name] = c.startPuppet(build(t, sources(t, release)), name, gateway)
-		}
+		devices[store] = c.startPuppet(build(t, sources(t, Baseline())), store, gateway)
 	}
 	wantTexts := func(want string) {
 		eventually(t, func() error {

@@ -4,7 +4,7 @@
 # GATES selects gates by the names of their tests, as in make gates GATES=GoAPI.
 GATES ?= .
 
-.PHONY: gates gates-deep test-upgrade fix-fixtures
+.PHONY: gates test-upgrade fix-fixtures
 
 # The pattern ./... of verify-vet leaves out the program in testdata. The gates start thousands of short commands, and
 # GOGC spares each the collections of garbage while it starts.
@@ -13,11 +13,8 @@ gates: build sdk/typescript/node_modules ## fail if the tree breaks a program of
 	GOGC=400 TEST_BUF='$(BUF)' TIDEMARK_BINARY=$(abspath $(BIN)) \
 		$(TEST) -tags gates -count=1 -timeout 40m -parallel 4 $(TESTFLAGS) -run '$(GATES)' ./internal/repo/compat
 
-gates-deep: ## also build each earlier release, compare its Go API, and run it beside the tree
-	$(DEEP) $(MAKE) --no-print-directory gates
+test-upgrade: build ## upgrade the latest release under load, and stopped nodes of 0.3; TESTFLAGS='-run Rolling' selects the first
+	TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -tags gates,long -count=1 -v -timeout 45m -run Upgrade $(TESTFLAGS) ./internal/repo/compat
 
-test-upgrade: build ## upgrade messengers of 418f1f6 and of later releases during rush hour, and kill their leaders
-	TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -tags gates,long -count=1 -v -timeout 45m -run TestRollingUpgrade ./internal/repo/compat
-
-fix-fixtures: sdk/typescript/node_modules ## have the releases write the fixtures of the gates that are missing or stale
+fix-fixtures: sdk/typescript/node_modules ## have the latest release write the fixtures of the gates that are missing or stale
 	TEST_BUF='$(BUF)' $(TEST) -tags gates,fixtures -count=1 -timeout 40m -run TestWriteFixtures ./internal/repo/compat

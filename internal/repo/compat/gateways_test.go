@@ -20,28 +20,14 @@ import (
 // nodes are upgraded.
 func TestGatewaysAndNodesOfReleases(t *testing.T) {
 	t.Parallel()
-	for _, release := range builtReleases() {
-		if isMessenger(release) {
-			t.Run(release.Short(), func(t *testing.T) { testGatewaysAndNodes(t, release) })
-		}
-	}
-}
-
-func testGatewaysAndNodes(t *testing.T, release Commit) {
-	old := released(t, release)
-	oldDevices := old
-	if release == lastWithoutDialogs {
-		oldDevices = released(t, firstWithDialogs) // the first release that can play a rush hour
-	}
+	old := released(t, Baseline())
 	for name, programs := range map[string]struct {
 		nodes, gateway, devices string
-		// reports says that the devices must have spoken version 2 of the protocol.
-		reports bool
 	}{
-		"old gateway":        {today(t), old, today(t), false},
-		"old nodes":          {old, today(t), today(t), true},
-		"only a new gateway": {old, today(t), oldDevices, false},
-		"old devices":        {today(t), today(t), oldDevices, false},
+		"old gateway":        {today(t), old, today(t)},
+		"old nodes":          {old, today(t), today(t)},
+		"only a new gateway": {old, today(t), old},
+		"old devices":        {today(t), today(t), old},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, rush := startMessenger(t, programs.nodes)
@@ -57,8 +43,8 @@ func testGatewaysAndNodes(t *testing.T, release Commit) {
 			figures := output(t, c.dir, programs.devices, append(rush, "--users", "20", "--online", "12",
 				"--conversations", "6", "--rates", "40", "--duration", "1s", "--gateway-urls", c.url(at[0]),
 				"--http", strings.Join(metrics, ","), "--output", "json")...)
-			if programs.reports && !strings.Contains(figures, `"report"`) {
-				t.Errorf("the devices have sent no report: %s", figures)
+			if !strings.Contains(figures, `"report"`) {
+				t.Errorf("the devices have not spoken version 2 of the protocol: %s", figures)
 			}
 		})
 	}

@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -56,6 +57,7 @@ func TestCommandsAndFlags(t *testing.T) {
 	t.Parallel()
 	recorded := must(loadRecording(t))(t).Help
 	script := "\n" + strings.Join(entries(t, "script.txt"), " \n") + " \n"
+	var found []string
 	flags := 0
 	pending := []string{""}
 	for i := 0; i < len(pending); i++ {
@@ -71,53 +73,34 @@ func TestCommandsAndFlags(t *testing.T) {
 			t.Fatalf("cannot read the release's help of tidemark %s: %+v", command, was)
 		}
 		flags += len(was.Flags)
-		compareHelp(t, command, was, readHelp(t, today(t), command))
+		found = append(found, compareHelp(t, command, was, readHelp(t, today(t), command))...)
 	}
+	wantOnlyAccepted(t, "flags", found)
 	t.Logf("compared %d commands and %d flags", len(pending), flags)
 }
 
-// acceptDefaults gives the flags of a release the defaults that defaults-accepted.txt names.
-func acceptDefaults(t *testing.T, command string, was help) {
+// compareHelp returns what a command has lost or changed.
+func compareHelp(t *testing.T, command string, was, is help) (found []string) {
 	t.Helper()
-	for _, line := range entries(t, "defaults-accepted.txt") {
-		parts := strings.Split(line, " | ")
-		if len(parts) != 3 {
-			t.Fatalf("testdata/defaults-accepted.txt: %q needs a flag, a default and a reason", line)
-		}
-		if name, ok := strings.CutPrefix(parts[0], command+" --"); ok {
-			f := was.Flags[name]
-			f.Default = parts[1]
-			was.Flags[name] = f
-		}
-	}
-}
-
-func compareHelp(t *testing.T, command string, was, is help) {
-	t.Helper()
-	acceptDefaults(t, command, was)
 	if !is.Exists {
-		t.Errorf("tidemark %s is gone", command)
-		return
+		return []string{fmt.Sprintf("tidemark %s is gone", command)}
 	}
 	for name, old := range was.Flags {
 		current, listed := is.Flags[name]
-		if listed && keepsDefault(name, old.Default, current.Default) && current.TakesValue == old.TakesValue &&
-			(old.Shorthand == "" || current.Shorthand == old.Shorthand) {
-			continue
+		if old.Shorthand == "" {
+			current.Shorthand = ""
 		}
 		if listed {
-			t.Errorf("tidemark %s --%s was %+v and is %+v", command, name, old, current)
+			if current != old {
+				found = append(found, fmt.Sprintf("tidemark %s --%s was %+v and is %+v", command, name, old, current))
+			}
 			continue
 		}
 		// The help leaves out hidden flags.
 		probe := try(t, "", nil, today(t), append(strings.Fields(command), "--"+name+"=1", "--help")...)
 		if strings.Contains(probe.stderr, "unknown flag") {
-			t.Errorf("tidemark %s --%s is gone", command, name)
+			found = append(found, fmt.Sprintf("tidemark %s --%s is gone", command, name))
 		}
 	}
-}
-
-// keepsDefault reports whether a flag has its former default. Only the list of accepted algorithms may grow.
-func keepsDefault(name, was, is string) bool {
-	return is == was || name == "jwt-algorithms" && strings.HasPrefix(is, strings.TrimSuffix(was, "]")+",")
+	return found
 }

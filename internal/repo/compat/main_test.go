@@ -15,8 +15,6 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"tidemark/internal/testbed/depth"
 )
 
 // commandTimeout bounds one command, which may be a build with a cold cache.
@@ -120,20 +118,6 @@ func createOnce(t *testing.T, path string, create func(path string)) string {
 	return path
 }
 
-// builtReleases returns the releases that the gates compile. Each takes minutes with a cold cache, so the quick depth
-// has only the latest.
-func builtReleases() []Commit {
-	return depth.Pick([]Commit{Baseline()}, Releases)
-}
-
-// lastWithoutDialogs is the release whose devices keep their settings in a timeline, and firstWithDialogs the next one.
-var lastWithoutDialogs, firstWithDialogs = Releases[2], Releases[3]
-
-// deviceReleases returns the releases whose device layers the gates run. The quick depth has the oldest and the latest.
-func deviceReleases() []Commit {
-	return depth.Pick([]Commit{lastWithoutDialogs, Baseline()}, Releases[2:])
-}
-
 // released returns the program of a release. TIDEMARK_RELEASES may name a directory that has it as tidemark-COMMIT.
 func released(t *testing.T, release Commit) string {
 	t.Helper()
@@ -156,12 +140,7 @@ func today(t *testing.T) string {
 }
 
 // entries returns the lines of a file of testdata, without comments and empty lines.
-func entries(t *testing.T, name string) (lines []string) {
+func entries(t *testing.T, name string) []string {
 	t.Helper()
-	for line := range strings.Lines(string(must(os.ReadFile(filepath.Join("testdata", name)))(t))) {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
-			lines = append(lines, line)
-		}
-	}
-	return lines
+	return withoutComments(readText(t, filepath.Join("testdata", name)))
 }

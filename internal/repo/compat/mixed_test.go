@@ -15,37 +15,35 @@ import (
 	"tidemark/internal/exchange"
 )
 
-// The client of each release works with the tree's nodes, and the tree's client with its nodes. An import keeps
+// The latest release's client works with the tree's nodes, and the tree's client with its nodes. An import keeps
 // thousands of appends in flight, and releases differ in how they put those into the messages of a stream.
 func TestClientsAndNodesOfReleases(t *testing.T) {
 	t.Parallel()
 	sample := inTree(t, "testdata", "irc-sample.jsonl.gz")
 	want, count := readMessages(t, sample)
-	for _, release := range builtReleases() {
-		old := released(t, release)
-		for name, programs := range map[string]struct{ nodes, client string }{
-			"client of " + release.Short(): {today(t), old},
-			"nodes of " + release.Short():  {old, today(t)},
-		} {
-			t.Run(name, func(t *testing.T) {
-				c := describe(t, programs.nodes, programs.client, 3)
-				c.start()
-				cli := func(args ...string) string {
-					return output(t, c.dir, c.client, append(args, "--timeout", patience.String(),
-						"--endpoints", strings.Join(c.Endpoints(), ","))...)
+	old := released(t, Baseline())
+	for name, programs := range map[string]struct{ nodes, client string }{
+		"released client": {today(t), old},
+		"released nodes":  {old, today(t)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := describe(t, programs.nodes, programs.client, 3)
+			c.start()
+			cli := func(args ...string) string {
+				return output(t, c.dir, c.client, append(args, "--timeout", patience.String(),
+					"--endpoints", strings.Join(c.Endpoints(), ","))...)
+			}
+			for _, duplicates := range []int{0, count} {
+				summary := fmt.Sprintf("imported %d messages, %d of them there before, 0 lines", count, duplicates)
+				if got := cli("import", sample); !strings.HasPrefix(got, summary) {
+					t.Errorf("got %q, want %q", got, summary)
 				}
-				for _, duplicates := range []int{0, count} {
-					summary := fmt.Sprintf("imported %d messages, %d of them there before, 0 lines", count, duplicates)
-					if got := cli("import", sample); !strings.HasPrefix(got, summary) {
-						t.Errorf("got %q, want %q", got, summary)
-					}
-				}
-				cli("export", "export.jsonl")
-				if got, n := readMessages(t, filepath.Join(c.dir, "export.jsonl")); !reflect.DeepEqual(got, want) {
-					t.Errorf("the export has %d messages, and differs from the %d that were imported", n, count)
-				}
-			})
-		}
+			}
+			cli("export", "export.jsonl")
+			if got, n := readMessages(t, filepath.Join(c.dir, "export.jsonl")); !reflect.DeepEqual(got, want) {
+				t.Errorf("the export has %d messages, and differs from the %d that were imported", n, count)
+			}
+		})
 	}
 }
 

@@ -4,26 +4,33 @@ package compat
 
 import (
 	"os"
+	"regexp"
 	"testing"
 )
 
-// The .proto files break no rule of buf.yaml against any release.
+// breakingLine matches a complaint of buf. Its position is left out, because every edit above it changes that.
+var breakingLine = regexp.MustCompile(`(?m)^[^:\n]+:\d+:\d+:(.+)$`)
+
+// The .proto files break no rule of buf.yaml against the latest release.
 func TestProtobuf(t *testing.T) {
 	t.Parallel()
-	for _, release := range Releases {
-		image := protocolImage(t, release)
-		if _, err := os.Stat(image); err != nil {
-			t.Fatalf("%v; make fix-fixtures writes the fixtures of a new release", err)
-		}
-		if r := buf(t, "breaking", "--against", image); r.status != 0 {
-			t.Errorf("breaks clients of %s:\n%s%s", release.Short(), r.stdout, r.stderr)
-		}
+	if _, err := os.Stat(protocolImage(t)); err != nil {
+		t.Fatalf("%v; make fix-fixtures writes the fixtures of a new release", err)
 	}
+	r := buf(t, "breaking", "--against", protocolImage(t))
+	var found []string
+	for _, line := range breakingLine.FindAllStringSubmatch(r.stdout, -1) {
+		found = append(found, line[1])
+	}
+	if r.status != 0 && len(found) == 0 {
+		t.Fatalf("buf: exit status %d\n%s%s", r.status, r.stdout, r.stderr)
+	}
+	wantOnlyAccepted(t, "protobuf", found)
 }
 
-// protocolImage returns the path of the fixture with the descriptors of a release's .proto files.
-func protocolImage(t *testing.T, release Commit) string {
-	return inTree(t, "internal", "repo", "compat", "testdata", release.Short(), "protocol.binpb.gz")
+// protocolImage returns the path of the fixture with the descriptors of the latest release's .proto files.
+func protocolImage(t *testing.T) string {
+	return inTree(t, "internal", "repo", "compat", "testdata", Baseline().Short(), "protocol.binpb.gz")
 }
 
 // buf runs the Makefile's buf in the root of the tree.

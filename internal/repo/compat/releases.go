@@ -1,8 +1,7 @@
 // Package compat names the released commits, and gets them from the history of the clone.
 //
 // Its tests with the build tag gates compare the tree with the releases: "make gates" runs them. After a release,
-// add its commit to Releases, and run "make fix-fixtures". Then move the entries of testdata/go-accepted.txt and
-// testdata/go-moved.txt to go-accepted-COMMIT.txt and go-moved-COMMIT.txt, which are named after the release before it.
+// add its commit to Releases, run "make fix-fixtures", and empty testdata/accepted.txt.
 package compat
 
 import (
@@ -25,12 +24,13 @@ var Releases = []Commit{
 	"418f1f6a7de1788da9fca1aa270e26684214de2a",
 	"82868f1cbace900d7d2080035bbf01aea4cf0e32",
 	"4014ed4cb2d0b64dfb18b9be42bddc2b46d5e6f1",
+	"b6bca5f00671df7f06903ca806f3f36db67b86a0",
 }
 
-// OldestFormat has the oldest format of data and peers that a node can be upgraded from. It is no release.
+// OldestFormat is the commit of store format 1. It is no release, but what it stored must open whole too.
 const OldestFormat Commit = "922f306b72401efb83c341de3a80d67a3e217c0f"
 
-// Baseline returns the latest release. Every program that works with it must work with the tree.
+// Baseline returns the latest release. Programs, the API and rolling upgrades are held to it alone.
 func Baseline() Commit { return Releases[len(Releases)-1] }
 
 // ErrNoHistory says that a commit is not in the clone, or that the directory is no clone.

@@ -7,12 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"mime"
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -40,20 +38,27 @@ func TestCommandLineAndHTTP(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got := runScript(t, programs.servers, programs.client)
-			missing := slices.DeleteFunc(slices.Sorted(maps.Keys(want)), func(fact string) bool { return got[fact] })
-			if len(missing) == 0 {
-				return
+			run := runScript(t, programs.servers, programs.client)
+			var found []string
+			for step, failure := range run.failed {
+				t.Logf("%s: status %d\n%s", step, failure.status, failure.stdout)
+				found = append(found, fmt.Sprintf("%s: has the status %d", step, failure.status))
 			}
 			// Some metrics depend on the system and on the version of Go, so the release may lack them here too.
-			here := runScript(t, old, old)
-			for _, fact := range missing {
-				if here[fact] {
-					t.Errorf("no longer true: %s", fact)
-				} else {
-					t.Logf("not true of the release on this machine either: %s", fact)
+			var here facts
+			for fact := range want {
+				if run.facts[fact] || run.hasFailed(fact) {
+					continue
+				}
+				isMetric := strings.Contains(fact, "/metrics: ")
+				if isMetric && here == nil {
+					here = runScript(t, old, old).facts
+				}
+				if !isMetric || here[fact] {
+					found = append(found, "no longer true: "+fact)
 				}
 			}
+			wantOnlyAccepted(t, name, found)
 		})
 	}
 }
@@ -65,12 +70,14 @@ type scriptRun struct {
 	variables map[string]string
 	facts     facts
 	hook      *hook
+	// failed has the steps with another status than the script says. All their output is in stdout.
+	failed map[string]result
 	// step is the line that runs.
 	step string
 }
 
-func runScript(t *testing.T, servers, client string) facts {
-	r := &scriptRun{servers: servers, facts: facts{}}
+func runScript(t *testing.T, servers, client string) *scriptRun {
+	r := &scriptRun{servers: servers, facts: facts{}, failed: map[string]result{}}
 	r.cluster = describe(t, servers, client, 1, "--retention-interval", "200ms")
 	r.useArchive(Baseline(), r.dir)
 	check(t, r.Secure())
@@ -87,7 +94,17 @@ func runScript(t *testing.T, servers, client string) facts {
 	for _, r.step = range entries(t, "script.txt") {
 		r.do(os.Expand(r.step, func(name string) string { return r.variables[name] }))
 	}
-	return r.facts
+	return r
+}
+
+// hasFailed reports whether a fact is of a step that has failed, which is one difference by itself.
+func (r *scriptRun) hasFailed(fact string) bool {
+	for step := range r.failed {
+		if strings.HasPrefix(fact, step+": ") {
+			return true
+		}
+	}
+	return false
 }
 
 func (r *scriptRun) startCompanions() {
@@ -132,7 +149,7 @@ func (r *scriptRun) do(line string) {
 	default:
 		status, text := r.call(words[1:])
 		if want := must(strconv.Atoi(words[0]))(r.t); status != want {
-			r.t.Errorf("%s: status %d\n%s", r.step, status, text)
+			r.failed[r.step] = result{stdout: text, status: status}
 		}
 	}
 }

@@ -4,12 +4,9 @@ package compat
 
 import "strings"
 
-// fillDialogsAndTags writes tags, a lifetime, each setting of a dialog and an erased user, if the release has them.
+// fillDialogsAndTags writes tags, a lifetime, each setting of a dialog and an erased user.
 // Only erin and frank mute, because wantDialogs expects the badges of the other users to count everything.
-func fillDialogsAndTags(c *cluster, release Commit, name string) {
-	if !hasTags(release) {
-		return
-	}
+func fillDialogsAndTags(c *cluster, name string) {
 	id := taggedPrefix + name
 	erased := erasedPrefix + name
 	c.cli("participants %s --add alice --add bob --add erin --add %s --always-fan-out --readers-react "+

@@ -7,12 +7,9 @@ import (
 	"strings"
 )
 
-// fillTimersAndBlocks writes what came with feature level 20, if the release has that. Its users are in no other
-// conversation of the fixture.
-func fillTimersAndBlocks(c *cluster, release Commit, name string) {
-	if !hasTimers(release) {
-		return
-	}
+// fillTimersAndBlocks writes what came with feature level 20. Its users are in no other conversation
+// of the fixture.
+func fillTimersAndBlocks(c *cluster, name string) {
 	room := roomPrefix + name
 	c.cli("participants %s --add gina --add hank --add ivy --messenger --reaction-key like --channel-above 3", room)
 	c.cli("append %s root --sender gina", room)

@@ -5,6 +5,7 @@ package compat
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 )
 
@@ -43,9 +44,7 @@ func TestTypeScriptDeclarations(t *testing.T) {
 	current := buildPackage(t, inTree(t))
 	compared, breaks := compareDeclarations(t, filepath.Join(buildPackage(t, release), "dist"),
 		filepath.Join(current, "dist"))
-	for _, description := range breaks {
-		t.Errorf("breaks apps of the release: %s", description)
-	}
+	wantOnlyAccepted(t, "typescript", breaks)
 	if compared == 0 {
 		t.Error("found no declarations")
 	}
@@ -53,22 +52,24 @@ func TestTypeScriptDeclarations(t *testing.T) {
 	buildTests(t, release, current)
 }
 
+var failedTest = regexp.MustCompile(`(?m)^not ok \d+ - (.+)$`)
+
 // The released package passes its own tests of a real gateway with the tree's gateway and node. It also
-// verifies and shows messages with tags. So does the last package that knows neither dialogs nor tags.
+// verifies and shows messages with tags.
 func TestTypeScriptReleaseWithGateway(t *testing.T) {
 	t.Parallel()
-	for _, release := range deviceReleases() {
-		t.Run(release.Short(), func(t *testing.T) { testPackageWithGateway(t, sources(t, release)) })
-	}
-}
-
-func testPackageWithGateway(t *testing.T, release string) {
+	release := sources(t, Baseline())
 	built := buildPackage(t, release)
 	buildTests(t, release, built)
 	output(t, built, "cp", inTree(t, "internal/repo/compat/testdata/tags.test.js"), "build/tagged.test.js")
 	r := try(t, built, []string{"TIDEMARK_BINARY=" + today(t)},
-		"node", "--test", "build/gateway.test.js", "build/tagged.test.js")
-	if r.status != 0 {
+		"node", "--test", "--test-reporter=tap", "build/gateway.test.js", "build/tagged.test.js")
+	var found []string
+	for _, line := range failedTest.FindAllStringSubmatch(r.stdout, -1) {
+		found = append(found, "fails the test: "+line[1])
+	}
+	wantOnlyAccepted(t, "released typescript", found)
+	if t.Failed() || (r.status != 0 && len(found) == 0) {
 		t.Errorf("exit status %d\n%s%s", r.status, r.stdout, r.stderr)
 	}
 }

@@ -13,19 +13,11 @@ import (
 	"tidemark/internal/testbed/localcluster"
 )
 
-// A cluster of each release is upgraded node by node, and goes back by the commands of docs/operate/upgrade.md. It then
-// has what it had before the upgrade on every node, and takes writes.
+// A cluster of the latest release is upgraded node by node, and goes back by the commands of docs/operate/upgrade.md.
+// It then has what it had before the upgrade on every node, and takes writes.
 func TestWayBack(t *testing.T) {
 	t.Parallel()
-	for _, release := range builtReleases() {
-		t.Run(release.Short(), func(t *testing.T) {
-			t.Parallel()
-			testWayBack(t, released(t, release))
-		})
-	}
-}
-
-func testWayBack(t *testing.T, old string) {
+	old := released(t, Baseline())
 	installed := filepath.Join(t.TempDir(), "tidemark")
 	install := func(binary string) {
 		check(t, os.RemoveAll(installed))

@@ -9,7 +9,7 @@ import (
 	"tidemark/internal/repo/compat"
 )
 
-// The page on upgrades names each release, and the oldest version from which the harness upgrades.
+// The page on upgrades names each release, and the oldest version whose data opens.
 func TestOldestVersion(t *testing.T) {
 	t.Chdir(root)
 	text := strings.Join(strings.Fields(pages(t)["docs/operate/upgrade.md"]), " ")

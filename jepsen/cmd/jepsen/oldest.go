@@ -14,15 +14,14 @@ import (
 	"tidemark/jepsen/run"
 )
 
-// oldest is the version with the oldest binary format that is kept: data and peers of it
-// can be upgraded from. Raising it is a decision about docs/operate/upgrade.md too.
+// oldest is the oldest version whose nodes work together with those of the tree: the latest release.
 var oldest = struct {
 	// commit is where it is built from.
 	commit string
-	// workloads are those whose calls it knows.
+	// workloads are the default ones of an upgrade.
 	workloads []string
 }{
-	commit:    string(compat.OldestFormat),
+	commit:    string(compat.Baseline()),
 	workloads: []string{"stream", "unary", "batch", "reuse", "race", "read", "cursor"},
 }
 

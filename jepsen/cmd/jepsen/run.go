@@ -79,7 +79,7 @@ func flagsOf(flags *pflag.FlagSet, o *run.Options) {
 	flags.DurationVar(&o.Porcupine, "porcupine", o.Porcupine, "bound on the second opinion; 0 does without")
 	flags.StringVar(&o.Binary, "binary", "", "the tidemark to run (default: built from this module)")
 	flags.StringVar(&o.OldBinary, "old-binary", "",
-		"the tidemark that rolling-upgrade starts from (default: built from the oldest kept commit)")
+		"the tidemark that rolling-upgrade starts from (default: built from the latest release)")
 	flags.StringSliceVar(&o.Env, "env", nil, "`NAME=VALUE` for all nodes, such as a planted bug")
 	flags.StringSliceVar(&o.Args, "node-arg", o.Args, "more `arguments` for all nodes")
 	flags.BoolVar(&o.Loopback, "loopback", false,

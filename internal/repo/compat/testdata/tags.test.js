@@ -1,4 +1,4 @@
-// This runs among the compiled tests of a released TypeScript package, which may know nothing of tags.
+// This runs among the compiled tests of a released TypeScript package.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -31,8 +31,7 @@ test("tagged messages and reactions are verified and shown", async (t) => {
   const { summaries } = await cluster.call("CountTags", { timeline, seq_ids: ["1"] });
   assert.deepEqual([summaries[0].replies.count, summaries[0].reactions[0].count], ["1", "1"]);
   for (const device of [early, await open("late")]) {
-    // A package that knows reactions keeps them out of its windows.
-    const window = await shows(device, "react" in device ? "root,reply" : "root,reply,like");
+    const window = await shows(device, "root,reply");
     assert.equal(window.messages[1].attributes["tidemark.tags"], "thread/1\n@bob");
     assert.equal(window.timeline.unread, 2);
     assert.equal((await device.stats()).differences, 0);

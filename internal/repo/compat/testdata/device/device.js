@@ -63,17 +63,12 @@ async function fill(device) {
   await until(device, (w) => w.messages.length >= 5 && !w.loading);
   await device.markRead(conversation, 5);
   await until(device, (w) => w.timeline.readAcked === 5);
-  const hasTags = "react" in device;
-  if (hasTags) {
-    await device.follow(tagged, Priority.OnScreen);
-    await until(device, (w) => w.messages.length >= 3 && !w.loading, tagged);
-  }
+  await device.follow(tagged, Priority.OnScreen);
+  await until(device, (w) => w.messages.length >= 3 && !w.loading, tagged);
   await device.setOnline(false);
-  if (hasTags) {
-    await device.markTagRead(tagged, "thread/1", 2);
-    await device.pin(conversation, true);
-    await device.react(conversation, 5, "offline");
-  }
+  await device.markTagRead(tagged, "thread/1", 2);
+  await device.pin(conversation, true);
+  await device.react(conversation, 5, "offline");
   await device.send(conversation, { payload: "offline 1", attributes: { a: "b" } });
   await device.send(conversation, { payload: "offline 2", type: "text/plain" });
 }
@@ -90,9 +85,6 @@ async function windowOf(device, id, count) {
 }
 
 async function obey(device) {
-  const settings = "settings/" + config.user;
-  const hasDialogs = "mute" in device;
-  if (!hasDialogs) await device.follow(settings, Priority.Followed);
   const verbs = {
     read: (id, seq) => device.markRead(id, seq),
     unread: (id, seq) => device.markUnread(id, seq),
@@ -106,7 +98,7 @@ async function obey(device) {
     },
     clear: (id) => device.clear(id),
     hide: (id) => device.hide(id),
-    mute: (id, on) => (hasDialogs ? device.mute(id, on === 1) : device.set("mute/" + id, String(on === 1))),
+    mute: (id, on) => device.mute(id, on === 1),
   };
   for await (const line of createInterface({ input: process.stdin })) {
     const [id, command, number] = line.split(" ");
@@ -116,12 +108,7 @@ async function obey(device) {
     }
     await verbs[command]?.(id, Number(number));
     const t = (await windowOf(device, id, 0)).timeline;
-    let muted = Boolean(t?.muted);
-    if (!hasDialogs) {
-      const setting = (await windowOf(device, settings, 100)).messages.findLast((m) => m.type === "mute/" + id);
-      muted = setting !== undefined && textOf(setting) === "true";
-    }
-    console.log(`read ${t?.read}, unread ${t?.unread}, muted ${muted}, hidden ${Boolean(t?.hidden)}`);
+    console.log(`read ${t?.read}, unread ${t?.unread}, muted ${Boolean(t?.muted)}, hidden ${Boolean(t?.hidden)}`);
   }
   await device.close();
 }

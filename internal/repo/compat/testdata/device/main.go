@@ -1,4 +1,4 @@
-// Command device uses a device's bbolt store. It compiles against the releases and against the tree.
+// Command device uses a device's bbolt store. It compiles against the latest release and against the tree.
 //
 //	device fill STORE GATEWAY   follow a conversation, read a part of it, and then pin, react and write offline
 //	device show STORE           print what the store holds, as JSON
@@ -53,61 +53,27 @@ func main() {
 		return
 	}
 	if os.Args[1] == "send" {
-		await(d, conversation, func(w device.Window) bool { return len(w.Pending) == 0 && !hasUnsentPin(w.Timeline) })
+		await(d, conversation, func(w device.Window) bool {
+			return len(w.Pending) == 0 && w.Timeline.Pinned == w.Timeline.Dialog.Pinned
+		})
 		return
 	}
 	check(d.Follow(conversation, device.OnScreen))
 	await(d, conversation, func(w device.Window) bool { return len(w.Messages) >= 5 && !w.Loading })
 	check(d.MarkRead(conversation, 5))
 	await(d, conversation, func(w device.Window) bool { return w.Timeline.ReadAcked == 5 })
-	tags, hasTags := any(d).(tagger)
-	if hasTags {
-		check(d.Follow(tagged, device.OnScreen))
-		await(d, tagged, func(w device.Window) bool { return len(w.Messages) >= 3 && !w.Loading })
-	}
+	check(d.Follow(tagged, device.OnScreen))
+	await(d, tagged, func(w device.Window) bool { return len(w.Messages) >= 3 && !w.Loading })
 	d.SetOnline(false)
-	if hasTags {
-		check(tags.MarkTagRead(tagged, "thread/1", 2))
-		check(tags.Pin(conversation, true))
-		must(tags.React(conversation, 5, "offline"))
-	}
+	check(d.MarkTagRead(tagged, "thread/1", 2))
+	check(d.Pin(conversation, true))
+	must(d.React(conversation, 5, "offline"))
 	must(d.Send(conversation, device.Content{Payload: []byte("offline 1"), Attributes: map[string]string{"a": "b"}}))
 	must(d.Send(conversation, device.Content{Payload: []byte("offline 2"), Type: "text/plain"}))
 }
 
-// Older releases lack these methods.
-type (
-	marker interface {
-		MarkUnread(timeline string, seq uint64) error
-		Clear(timeline string) error
-		Hide(timeline string) error
-	}
-	muter interface {
-		Mute(timeline string, muted bool) error
-	}
-	tagger interface {
-		MarkTagRead(timeline, tag string, seq uint64) error
-		Pin(timeline string, pinned bool) error
-		React(timeline string, seq uint64, key string) (string, error)
-	}
-)
-
-// hasUnsentPin reads the fields through JSON, because older releases lack them.
-func hasUnsentPin(t device.Timeline) bool {
-	var newer struct {
-		Pinned bool
-		Dialog struct{ Pinned bool }
-	}
-	check(json.Unmarshal(must(json.Marshal(t)), &newer))
-	return newer.Pinned != newer.Dialog.Pinned
-}
-
 func obey(d *device.Device) {
-	dialogs, hasDialogs := any(d).(muter)
-	if !hasDialogs {
-		check(d.Follow(d.Settings(), device.Followed))
-	}
-	for marks := any(d).(marker); ; {
+	for {
 		var id, verb string
 		var number uint64
 		must(fmt.Scanln(&id, &verb, &number))
@@ -115,7 +81,7 @@ func obey(d *device.Device) {
 		case "read":
 			check(d.MarkRead(id, number))
 		case "unread":
-			check(marks.MarkUnread(id, number))
+			check(d.MarkUnread(id, number))
 		case "open":
 			check(d.Follow(id, device.OnScreen))
 		case "online":
@@ -134,27 +100,14 @@ func obey(d *device.Device) {
 			d.SetOnline(true)
 			await(d, id, func(w device.Window) bool { return len(w.Pending) == 0 })
 		case "clear":
-			check(marks.Clear(id))
+			check(d.Clear(id))
 		case "hide":
-			check(marks.Hide(id))
+			check(d.Hide(id))
 		case "mute":
-			if hasDialogs {
-				check(dialogs.Mute(id, number == 1))
-			} else {
-				must(d.Set("mute/"+id, fmt.Append(nil, number == 1)))
-			}
+			check(d.Mute(id, number == 1))
 		}
 		t := first(d.Window(context.Background(), id, 0, 0)).Timeline
-		var newer struct{ Muted, Hidden bool }
-		check(json.Unmarshal(must(json.Marshal(t)), &newer))
-		if !hasDialogs {
-			for _, m := range first(d.Window(context.Background(), d.Settings(), 0, 100)).Messages {
-				if m.GetType() == "mute/"+id {
-					newer.Muted = string(m.GetPayload()) == "true"
-				}
-			}
-		}
-		fmt.Printf("read %d, unread %d, muted %v, hidden %v\n", t.Read, t.Unread, newer.Muted, newer.Hidden)
+		fmt.Printf("read %d, unread %d, muted %v, hidden %v\n", t.Read, t.Unread, t.Muted, t.Hidden)
 	}
 }
 

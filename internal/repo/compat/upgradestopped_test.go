@@ -3,44 +3,32 @@
 package compat
 
 import (
-	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
-	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/child"
 	"tidemark/internal/testbed/localcluster"
 )
 
-const (
-	// rushTime must outlast the upgrade, also on a busy machine.
-	rushTime = 5 * time.Minute
-	// livePrefix has the conversations of the load and of the hook.
-	livePrefix = "conv/live/"
-)
+// livePrefix has the conversations of the load and of the hook.
+const livePrefix = "conv/live/"
 
-// A messenger without dialogs is upgraded server by server during rush hour, and loses its leader while that reconciles
-// the older data. The load fails unless each message arrives once and in order.
-func TestRollingUpgradeToDialogs(t *testing.T) {
+var lastWithoutDialogs = Releases[2]
+
+// The stopped nodes of a messenger without dialogs are upgraded, and lose their leader while that reconciles the older
+// data.
+func TestUpgradeOfStoppedNodesToDialogs(t *testing.T) {
 	installed := filepath.Join(t.TempDir(), "tidemark")
 	check(t, os.Symlink(released(t, lastWithoutDialogs), installed))
-	c, rushFlags := startMessenger(t, installed)
+	c, _ := startMessenger(t, installed)
 	sdk := c.sdk()
-	gateway, url := c.startGateway()
 	writeDrift(t, sdk)
 	h := c.startNotifier(installed)
 	for _, user := range []string{"reader", "leaver"} {
@@ -49,19 +37,16 @@ func TestRollingUpgradeToDialogs(t *testing.T) {
 	}
 	c.cli("participants %sleaver --remove leaver", livePrefix) // the release withdraws nothing for that
 	appendUUIDs(t, sdk, 2)
-
-	awaitRush := c.startRush(append(rushFlags, "--gateway-urls", url))
-	began := time.Now()
-	check(t, errors.Join(os.Remove(installed), os.Symlink(today(t), installed)))
-	c.restartNodes(sdk)
-	c.killReconcilingLeader(sdk)
-	check(t, gateway.Stop(within(t)))
-	must(c.StartGateway(within(t), gateway.Listen, gateway.AdminListen))(t)
 	check(t, h.Stop(within(t)))
 	c.notify(sdk, "waiter")
+
+	check(t, c.Stop(within(t)))
+	check(t, errors.Join(os.Remove(installed), os.Symlink(today(t), installed)))
+	for _, node := range c.Nodes {
+		check(t, node.Start())
+	}
+	c.killReconcilingLeader(sdk)
 	h = c.startNotifier(installed)
-	wantWithinRush(t, began)
-	awaitRush()
 	appendUUIDs(t, sdk, 4) // the timeline now has ids in both forms
 	appendUUIDs(t, sdk, 4)
 
@@ -75,22 +60,6 @@ func TestRollingUpgradeToDialogs(t *testing.T) {
 	c.stopAndCheck()
 }
 
-func wantWithinRush(t *testing.T, began time.Time) {
-	took := time.Since(began)
-	if t.Logf("the upgrade took %v", took); took > rushTime*3/4 {
-		t.Errorf("the load of %v may have ended before the upgrade", rushTime)
-	}
-}
-
-// stopAndCheck stops the cluster, and checks the data directory of each node.
-func (c *cluster) stopAndCheck() {
-	t := c.t
-	check(t, c.Stop(within(t)))
-	for _, node := range c.Nodes {
-		t.Log(c.cli("check --data-dir %s --output jsonl", node.DataDir))
-	}
-}
-
 // appendUUIDs appends or retries the first messages of one timeline.
 func appendUUIDs(t *testing.T, sdk *client.Client, last tidemark.SeqID) {
 	for seq := tidemark.SeqID(1); seq <= last; seq++ {
@@ -98,18 +67,6 @@ func appendUUIDs(t *testing.T, sdk *client.Client, last tidemark.SeqID) {
 		if got := must(sdk.Append(within(t), client.Draft{Timeline: "retried", ID: id}))(t); got.SeqID != seq {
 			t.Errorf("%s is message %d", id, got.SeqID)
 		}
-	}
-}
-
-// restartNodes restarts the followers, and then the leader. It does not wait for the last one to be ready.
-func (c *cluster) restartNodes(sdk *client.Client) {
-	t := c.t
-	leader := c.Node(must(sdk.Cluster().Status(within(t)))(t).GetLeaderId())
-	followers := slices.DeleteFunc(slices.Clone(c.Nodes), func(n *localcluster.Node) bool { return n == leader })
-	for _, node := range append(followers, leader) {
-		check(t, c.WaitReady(within(t)))
-		check(t, node.Stop(within(t)))
-		check(t, node.Start())
 	}
 }
 
@@ -187,52 +144,4 @@ func (h *hook) awaitLast(user, want string) {
 		}
 		return nil
 	})
-}
-
-// startRush returns when the users write. The result waits for the load to end well.
-func (c *cluster) startRush(flags []string) (await func()) {
-	t := c.t
-	var metrics []string
-	for _, node := range c.Nodes {
-		metrics = append(metrics, c.keepMetrics(node))
-	}
-	log := filepath.Join(c.dir, "rush.log")
-	rush := must(child.Start("rush", log, exec.Command(c.client, slices.Concat(flags, []string{
-		"--users", "100", "--online", "50", "--conversations", "8", "--rates", "20", "--duration", rushTime.String(),
-		"--conversation-prefix", livePrefix, "--http", strings.Join(metrics, ","),
-	})...), nil))(t)
-	t.Cleanup(func() {
-		check(t, rush.Kill())
-		t.Logf("%s", must(os.ReadFile(log))(t))
-	})
-	ctx, cancel := context.WithTimeout(t.Context(), commandTimeout)
-	t.Cleanup(cancel)
-	check(t, rush.WaitReady(ctx, func(context.Context) error {
-		if !strings.Contains(string(must(os.ReadFile(log))(t)), "messages in flight") {
-			return errors.New("the users do not write yet")
-		}
-		return nil
-	}))
-	return func() { check(t, rush.WaitSuccess(ctx)) }
-}
-
-// keepMetrics returns the address of a proxy that repeats a node's last answers while that is down. The load would end
-// at a node that it cannot measure.
-func (c *cluster) keepMetrics(node *localcluster.Node) string {
-	var mu sync.Mutex
-	last := map[string]string{}
-	proxy := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		mu.Lock()
-		defer mu.Unlock()
-		if status, body, err := node.HTTPGet(r.Context(), r.RequestURI); err == nil && status == http.StatusOK &&
-			len(body) > len(last[r.RequestURI])/2 { // a node that starts has few metrics
-			last[r.RequestURI] = body
-		}
-		_, _ = io.WriteString(w, last[r.RequestURI]) // the load reports a broken connection
-	}))
-	files := must(c.Certificates.IssueNode("metrics-"+node.ID, []string{"127.0.0.1"}, time.Hour))(c.t)
-	proxy.TLS = &tls.Config{Certificates: []tls.Certificate{must(tls.LoadX509KeyPair(files.Cert, files.Key))(c.t)}}
-	proxy.StartTLS()
-	c.t.Cleanup(proxy.Close)
-	return proxy.Listener.Addr().String()
 }
